@@ -64,7 +64,7 @@ func (r *request) clustersToAccept() (clusters []intent.Path, err error) {
 	if err != nil {
 		return nil, err
 	}
-	selector, err := r.labelSelector()
+	selector, err := r.LabelSelector()
 	if err != nil {
 		return nil, err
 	}

@@ -31,7 +31,7 @@ func TestAccept(t *testing.T) {
 	if _, err := rules.Commit(t.Context(), s.store, rules.Command{Kind: rules.Acknowledge, Acknowledgments: reports}); err != nil {
 		t.Fatal(err)
 	}
-	agent := s.must(200, "GET", shortPath("status", clustersPath+"/shop-0"), "").decoded(t).(map[string]any)["agent"].(map[string]any)
+	agent := s.must(200, "GET", namedURL("status", clustersPath+"/shop-0"), "").decoded(t).(map[string]any)["agent"].(map[string]any)
 	diff(t, "the paused update", parse(t, `{"timeline":"`+line+`","created":0,"replaced":0,"deleted":1,"objects":[{"effect":"deleted","kind":"Gateway","namespace":"shop","name":"web"}]}`), agent["pausedUpdate"])
 
 	for query, want := range map[string]string{
@@ -100,7 +100,7 @@ func TestAcceptAsksAboutIdentities(t *testing.T) {
 	diff(t, "a named trust domain", 200, accept("cluster=acme/core&confirm=true&readmit=stolen.example").status)
 	diff(t, "the readmitted trust domains", []string{"stolen.example"}, s.store.State().Acceptance(intent.ClusterPath("acme", "core")).ReadmittedDomains)
 	s.must(200, "GET", clustersPath+"/core/agent", "")
-	s.must(200, "GET", shortPath("status", clustersPath+"/core"), "")
+	s.must(200, "GET", namedURL("status", clustersPath+"/core"), "")
 
 	s.must(200, "PUT", clustersPath+"/stolen/quarantine", "")
 	diff(t, "after the quarantine was repeated", 200, accept("paused=true&confirm=true").status)

@@ -15,7 +15,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/clusters/delivery"
-	"github.com/meshwright/meshwright/intentapi/codec"
+	"github.com/meshwright/meshwright/intentapi/emco"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
 	"github.com/meshwright/meshwright/intentapi/openapi"
 	"github.com/meshwright/meshwright/intentapi/pipeline"
@@ -62,7 +62,6 @@ type Config struct {
 	WarnUnencryptedKeys bool // warn when a private key is written, unless the store is encrypted
 
 	MaxBackup         int64         // maximum size of a backup to restore, in bytes
-	MaxPage           int           // maximum number of items on one page of a list
 	HoldTimeout       time.Duration // how long a long poll (watch=true or wait) stays open
 	KeepAliveInterval time.Duration // interval between keep-alive comments in an idle event stream
 	FleetInterval     time.Duration // interval between the events of a fleet watch
@@ -75,7 +74,6 @@ func DefaultConfig() Config {
 		LogLevel:          new(slog.LevelVar),
 		IsStoreEncrypted:  func() bool { return false },
 		MaxBackup:         4 << 30,
-		MaxPage:           1000,
 		HoldTimeout:       55 * time.Second,
 		KeepAliveInterval: 15 * time.Second,
 		FleetInterval:     time.Second,
@@ -85,9 +83,9 @@ func DefaultConfig() Config {
 // API serves the REST API. It implements http.Handler.
 type API struct {
 	Config
+	contract     *openapi.Document
 	server       *rest.Server
 	writes       *pipeline.Pipeline
-	decoder      codec.Decoder
 	engine       *gin.Engine
 	repositories *lru.Cache[intent.Path, *bundle.Repository] // by cluster
 	restoring    atomic.Bool                                 // a restore is running
@@ -104,7 +102,7 @@ func New(config Config) (*API, error) {
 	if err != nil {
 		return nil, err
 	}
-	a := &API{Config: config, server: rest.New(config.Config, doc), decoder: codec.Decoder{Document: doc}, repositories: repositories}
+	a := &API{Config: config, contract: doc, server: rest.New(config.Config, doc), repositories: repositories}
 	warnUnencrypted := func() bool { return config.WarnUnencryptedKeys && !config.IsStoreEncrypted() }
 	a.writes = &pipeline.Pipeline{Store: config.Store, Now: config.Now, HasSuccessor: config.HasSuccessor, IsInUse: a.isClusterInUse, WarnUnencryptedKeys: warnUnencrypted}
 	a.engine = a.newEngine()
@@ -113,7 +111,7 @@ func New(config Config) (*API, error) {
 
 // ServeHTTP serves one request. Path aliases are replaced before the route is chosen.
 func (a *API) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	if canonical := canonicalURLPath(r.URL.EscapedPath()); canonical != "" {
+	if canonical := emco.CanonicalURL(r.URL.EscapedPath()); canonical != "" {
 		u := *r.URL
 		u.RawPath = canonical
 		u.Path, _ = url.PathUnescape(canonical) // can't fail: net/http has already unescaped the path once

@@ -11,6 +11,7 @@ import (
 	"github.com/meshwright/meshwright/api/problem"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/intentapi/documents"
+	"github.com/meshwright/meshwright/intentapi/emco"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
 	"github.com/meshwright/meshwright/intentapi/pipeline"
 	"github.com/meshwright/meshwright/internal/rules"
@@ -42,7 +43,6 @@ func applyDocuments(r *request) (*rest.Response, error) {
 		return nil, err
 	}
 
-	options.Replaced = change.replaced()
 	done, err := r.commitDocuments(func(st *state.State) (rules.Command, error) {
 		command, err := change.Operations(st)
 		if err != nil || !prune {
@@ -50,7 +50,7 @@ func applyDocuments(r *request) (*rest.Response, error) {
 		}
 		deletions, kept := pruneSet(st, change, func(p intent.Path) bool { return r.IsAdminPlan() || r.canExport(p) })
 		for _, e := range deletions {
-			command.Ops = append(command.Ops, e.op)
+			command.Ops = append(command.Ops, e.write.Op)
 		}
 		change.Warnings = append(change.Warnings, kept...)
 		return command, r.authorizeEntries(deletions)
@@ -59,7 +59,7 @@ func applyDocuments(r *request) (*rest.Response, error) {
 		return nil, err
 	}
 	done.Warnings = slices.Concat(skipWarnings(docs), done.Warnings, change.Warnings)
-	return done.documentResponse(change.existing...), nil
+	return documentResponse(&done, change.existing...), nil
 }
 
 func (r *request) setParameters() (set string, prune bool, err error) {
@@ -86,8 +86,8 @@ func deleteDocuments(r *request) (*rest.Response, error) {
 	return r.deleteObjects(docs, options, "")
 }
 
-// deleteDocument deletes the object that the URL names, together with the child objects that its document
-// contains.
+// deleteDocument deletes the document that the URL names. The URL may also name an entry, which is then removed from
+// its service's document.
 func deleteDocument(r *request) (*rest.Response, error) {
 	p, err := r.namedObject(http.MethodDelete, response.WithoutDeleted)
 	if err != nil {
@@ -97,7 +97,7 @@ func deleteDocument(r *request) (*rest.Response, error) {
 	if err != nil {
 		return nil, err
 	}
-	return r.deleteObjects(documents.Documents{Objects: []documents.Document{{Path: p, IsWhole: hasEntries(p)}}}, options, p)
+	return r.deleteObjects(documents.Documents{Objects: []documents.Document{{Path: p}}}, options, p)
 }
 
 // deleteObjects deletes the objects in docs, children first. The If-Match header is checked against the
@@ -117,11 +117,10 @@ func (r *request) deleteObjects(docs documents.Documents, options pipeline.Optio
 		if !slices.Contains(intent.Kinds, d.Path.Kind()) {
 			return nil, problem.New(http.StatusBadRequest, "the documents are invalid", d.Place.Violation("", document.Name(d.Path)+" can't be deleted"))
 		}
-		// Parts are deleted with their object. An implied traffic group may contain other intents, unless its group is deleted too.
-		isKept := d.Part != "" || d.IsImplied && !isListed[d.Path.Parent()]
-		if !isKept && !isListed[d.Path] {
+		// Parts and entries are deleted with their object.
+		if !d.IsPart && !isListed[d.Path] && !isListed[d.Path.Document()] {
 			isListed[d.Path] = true
-			entries = append(entries, changeEntry{Document: &d, op: intent.Op{Method: intent.Delete, Path: d.Path, Cascade: cascade || d.IsWhole}})
+			entries = append(entries, newDeletion(&d, cascade))
 		}
 	}
 	if err := r.authorizeEntries(entries); err != nil {
@@ -129,13 +128,13 @@ func (r *request) deleteObjects(docs documents.Documents, options pipeline.Optio
 	}
 
 	var sources []*documents.Document
-	options.Consent = impliedConsent
+	options.Consent = rest.ImpliedConsent
 	done, err := r.commitDocuments(func(st *state.State) (rules.Command, error) {
 		var ops []intent.Op
 		sources = nil
 		for _, e := range slices.Backward(entries) {
 			if !ignoreAbsent || st.Stored(e.Path) != nil || st.OnlyHeld(e.Path) != nil {
-				ops, sources = append(ops, e.op), append(sources, e.Document)
+				ops, sources = append(ops, e.write.Op), append(sources, e.Document)
 			}
 		}
 		return pipeline.Transaction(ops...), r.checkDocumentVersion(st, named)
@@ -147,7 +146,13 @@ func (r *request) deleteObjects(docs documents.Documents, options pipeline.Optio
 		return nil, err
 	}
 	done.Warnings = append(skipWarnings(docs), done.Warnings...)
-	return done.documentResponse(), nil
+	return documentResponse(&done), nil
+}
+
+// newDeletion returns the entry that deletes the object of d. A service is always deleted with its entries, and a
+// client with its access points.
+func newDeletion(d *documents.Document, cascade bool) changeEntry {
+	return changeEntry{d, &emco.Write{Op: intent.Op{Method: intent.Delete, Path: d.Path, Cascade: cascade || d.Path.Service() != ""}}}
 }
 
 // readDocuments parses the documents in the body, and returns the options for writing them.
@@ -201,11 +206,11 @@ func (r *request) readableIn(st *state.State) func(intent.Path) *intent.Object {
 func (r *request) authorizeEntries(entries []changeEntry) error {
 	var violations []field.Violation
 	for _, e := range entries {
-		isOptional := e.Action == documents.CreateIfAbsent && e.op.Method != intent.Delete
+		isOptional := e.IfAbsent && e.write.Method != intent.Delete
 		if isOptional || len(violations) == document.MaxViolations {
 			continue
 		}
-		if needed := r.RoleFor(e.op); !r.Caller.HasRole(r.State, needed) {
+		if needed := r.RoleFor(e.write.Op); !r.Caller.HasRole(r.State, needed) {
 			violations = append(violations, e.Place.Violation("", document.Name(e.Path)+": "+intent.MissingRole(r.Caller.Name, needed).Detail))
 		}
 	}
@@ -218,27 +223,28 @@ func (r *request) authorizeEntries(entries []changeEntry) error {
 // documentOptions returns the options for writing documents. The Idempotency-Key is bound to the whole request:
 // its method, path, query and body.
 func (r *request) documentOptions(body any) (pipeline.Options, error) {
-	options, err := r.updateOptions([]any{r.Route.Method, r.Gin.Request.URL.Path, r.Gin.Request.URL.Query(), body})
+	options, err := r.UpdateOptions([]any{r.Route.Method, r.Gin.Request.URL.Path, r.Gin.Request.URL.Query(), body})
 	options.RoleFor = r.RoleFor
 	return options, err
 }
 
 // commitDocuments is like [request.commit], but does not call operations for a retried request. The operations
 // would differ or fail, because the first request has already changed the state.
-func (r *request) commitDocuments(operations pipeline.Operations, options pipeline.Options) (commitResult, error) {
+func (r *request) commitDocuments(operations pipeline.Operations, options pipeline.Options) (rest.Committed, error) {
 	return r.commit(func(st *state.State) (rules.Command, error) {
-		if key := options.IdempotencyKey; key != "" && !r.IsDryRun() && r.HasReceipt(st, key) {
+		if _, isRepeated := r.Receipt(st, options); isRepeated {
 			return pipeline.Transaction(), nil
 		}
 		return operations(st)
 	}, options)
 }
 
-// documentResponse returns the response to a write of documents, with one result for each object.
-// existing lists described objects that needed no operation.
-func (c *commitResult) documentResponse(existing ...intent.Path) *rest.Response {
-	if !c.isComplete() {
-		return c.pendingResponse()
+// documentResponse returns the response to a write of documents, with one result for each document. An entry has its
+// own result only if the request has named it without its service's document. existing lists described objects that
+// needed no operation.
+func documentResponse(c *rest.Committed, existing ...intent.Path) *rest.Response {
+	if !c.IsComplete() {
+		return c.PendingResponse()
 	}
 	out := response.Transaction{Revision: c.Revision, Results: []response.OperationResult{}, Running: c.Running, Warnings: c.Warnings}
 	if c.Repeated {
@@ -246,13 +252,23 @@ func (c *commitResult) documentResponse(existing ...intent.Path) *rest.Response 
 		return &rest.Response{Status: http.StatusOK, Body: out, Revision: c.Revision}
 	}
 
+	isWhole := map[intent.Path]bool{}
+	for _, op := range c.Command.Ops {
+		isWhole[op.Path] = isWhole[op.Path] || op.Method == intent.Delete || op.Object.Document != nil
+	}
 	indexOf := map[intent.Path]int{}
-	for i, op := range c.Command.Ops { // several operations may write parts of one object
-		if j, isListed := indexOf[op.Path]; !isListed {
-			indexOf[op.Path] = len(out.Results)
-			out.Results = append(out.Results, response.OperationResult{Name: document.Name(op.Path), Path: op.Path, Effect: c.Effects[i]})
-		} else if out.Results[j].Effect == intent.Unchanged {
-			out.Results[j].Effect = c.Effects[i]
+	for i, op := range c.Command.Ops { // several operations may write parts or entries of one object
+		p, effect := op.Path, c.Effects[i]
+		if p.IsEntry() && isWhole[p.Service()] {
+			if p = p.Service(); effect != intent.Unchanged {
+				effect = intent.Replaced
+			}
+		}
+		if j, isListed := indexOf[p]; !isListed {
+			indexOf[p] = len(out.Results)
+			out.Results = append(out.Results, response.OperationResult{Name: document.Name(p), Path: p, Effect: effect})
+		} else if out.Results[j].Effect == intent.Unchanged || op.Path == p && effect == intent.Deleted {
+			out.Results[j].Effect = effect
 		}
 	}
 	for _, p := range existing {

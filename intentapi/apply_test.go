@@ -17,7 +17,7 @@ import (
 
 const guestBody = `{"metadata":{"name":"guest"},"spec":{"app":"web","appLabel":"app=guest","namespaces":[],"cidrs":[]}}`
 
-// basketURL is the short path of the test fleet's service. webEntry is its client, as listed in a document.
+// basketURL is the URL of the document of the test fleet's service. webEntry is its client, as listed in a document.
 const (
 	basketURL = "/v2/documents/services/basket"
 	webEntry  = `{"name":"web","appLabel":"app=web","accessPoints":[{"name":"read","action":"ALLOW","url":["/basket/*"],"access":["GET"]}]}`
@@ -25,7 +25,7 @@ const (
 
 // basketDocument returns the document for the test fleet's service with the given clients.
 func basketDocument(clients string) string {
-	return `{"apiVersion":"meshwright.io/v1","kind":"Service","metadata":{"name":"basket","project":"shop","group":"store/v1/production","trafficGroup":"traffic"},` +
+	return `{"apiVersion":"meshwright.io/v1","kind":"Service","metadata":{"name":"basket","project":"shop","group":"production"},` +
 		`"spec":{"port":8080,"protocol":"HTTP","appLabel":"app=basket","clients":[` + clients + "]}}\n"
 }
 
@@ -81,17 +81,26 @@ func (r reply) effects(t *testing.T) (out []string) {
 	return out
 }
 
+// entries returns the names of a stored service's clients, access points and routes, in this order.
+func (s *server) entries(service intent.Path) (names []string) {
+	for o := range s.store.State().Entries(service) {
+		names = append(names, o.Path.Name())
+	}
+	return names
+}
+
 func TestUnlistedChildrenAreDeleted(t *testing.T) {
 	s := start(t)
 	s.fleet()
 	keep := basketDocument(webEntry)
-	diff(t, "all are listed", []string{"unchanged " + servicePath, "unchanged " + clientPath, "unchanged " + accessPath}, s.must(200, "POST", "/v2/apply", keep).effects(t))
+	diff(t, "all are listed", []string{"unchanged " + serviceKey}, s.must(200, "POST", "/v2/apply", keep).effects(t))
 
 	before := s.store.State().Revision()
-	replace := basketDocument("") + documentAt(guestPath, guestBody)
-	diff(t, "none is listed", []string{"unchanged " + servicePath, "created " + servicePath + "/clients/guest", "deleted " + accessPath, "deleted " + clientPath},
+	replace := basketDocument(`"guest"`)
+	diff(t, "another one is listed", []string{"replaced " + serviceKey},
 		s.must(200, "POST", "/v2/apply?confirm=true", replace, "Idempotency-Key: k").effects(t))
 	diff(t, "revision", before+1, s.store.State().Revision())
+	diff(t, "entries", []string{"guest"}, s.entries(serviceKey))
 
 	s.must(201, "PUT", clientPath, `{"metadata":{"name":"web"},"spec":{"app":"web","appLabel":"app=web","namespaces":[],"cidrs":[]}}`)
 	first := (before + 1).String()
@@ -110,8 +119,9 @@ func TestReplacementMissesNoChild(t *testing.T) {
 	behind := s.store.State()
 	s.must(201, "PUT", servicePath+"/clients/guest", guestBody)
 	store.paused.Store(behind)
-	diff(t, "effects", []string{"unchanged " + servicePath, "unchanged " + clientPath, "unchanged " + accessPath, "deleted " + servicePath + "/clients/guest"},
+	diff(t, "effects", []string{"replaced " + serviceKey},
 		s.must(200, "POST", "/v2/apply?confirm=true", basketDocument(webEntry)).effects(t))
+	diff(t, "entries", []string{"web", "read"}, s.entries(serviceKey))
 }
 
 // TestRepeatedApplyAuditsNoDeletions checks that the empty transaction of a repeated request does not replace any children.
@@ -123,7 +133,7 @@ func TestRepeatedApplyAuditsNoDeletions(t *testing.T) {
 		request.Header.Set("Idempotency-Key", "k")
 		s.handler.ServeHTTP(httptest.NewRecorder(), request) // returns only after the request has been logged
 	}
-	if log := s.log.String(); !strings.Contains(log, "PUT "+guestPath) || strings.Contains(log, "DELETE ") {
+	if log := s.log.String(); !strings.Contains(log, "PUT "+serviceKey) || strings.Contains(log, "DELETE ") {
 		t.Errorf("the log should contain the new client, and no deletion:\n%s", log)
 	}
 }
@@ -134,11 +144,11 @@ func TestLargeApplyIsAtomic(t *testing.T) {
 	s.fleet()
 	before, documents := s.store.State().Revision(), basketDocument("")
 	for i := range intent.MaxOps {
-		documents += documentAt(fmt.Sprint(tgPath, i), `{"spec":{}}`)
+		documents += groupDocuments("shop", fmt.Sprint("g", i))
 	}
-	s.must(409, "POST", "/v2/apply?confirm=true", documents+documentAt(servicesPath+"/absent/clients/guest", guestBody))
+	s.must(409, "POST", "/v2/apply?confirm=true", documents+resourceAt(servicesPath+"/absent/clients/guest", guestBody))
 	diff(t, "revision after the rejection", before, s.store.State().Revision())
-	diff(t, "the last results", []string{"unchanged " + servicePath, "deleted " + accessPath, "deleted " + clientPath},
+	diff(t, "the last results", []string{"replaced " + serviceKey},
 		s.must(200, "POST", "/v2/apply?confirm=true", documents).effects(t)[intent.MaxOps:])
 	diff(t, "revision", before+1, s.store.State().Revision())
 }
@@ -213,7 +223,7 @@ func TestDocumentsOfServerObjects(t *testing.T) {
 	s.fleet()
 	for path, want := range map[string]string{"/v2/apply": " can be written only by the hub", "/v2/delete": " can't be deleted"} {
 		diff(t, path, "400 the documents are invalid\nline 1 (document 1): "+objectName(agentPath)+want,
-			s.do("POST", path, documentAt(agentPath, `{"spec":{}}`)).report(t))
+			s.do("POST", path, resourceAt(agentPath, `{"spec":{}}`)).report(t))
 	}
 }
 
@@ -232,4 +242,31 @@ func TestDeleteWithMisplacedName(t *testing.T) {
 	s.must(200, "POST", "/v2/apply", fmt.Sprintf(group, ""))
 	s.must(400, "POST", "/v2/delete", fmt.Sprintf(group, `,"spec":{"project":"shop"}`))
 	s.must(200, "POST", "/v2/delete", fmt.Sprintf(group, ""))
+}
+
+// namesDocument returns the document that lists the objects to delete.
+func namesDocument(names ...string) string { return `{"names":["` + strings.Join(names, `","`) + `"]}` }
+
+func TestDeleteByNames(t *testing.T) {
+	s, issuer := startWithAccess(t)
+	root, bank := s.withToken(issuer.Token("root")), s.withToken(issuer.Token("editor-elsewhere"))
+	root.must(201, "PUT", canaryPath, canary)
+	const basket, web, route = "service/shop/production/basket", "client/shop/production/basket/web", "route/shop/production/basket/canary"
+
+	before := s.store.State()
+	root.must(400, "POST", "/v2/apply", namesDocument(basket))
+	for _, malformed := range []string{`{"names":"` + basket + `"}`, namesDocument(web, "service/basket"), namesDocument(web, "thing/a"), namesDocument(web, web)} {
+		root.must(400, "POST", "/v2/delete", malformed)
+	}
+	diff(t, "an absent object", "404 client shop/production/basket/till: the client does not exist\nline 1 (document 1): names[1]: the client does not exist",
+		root.do("POST", "/v2/delete", namesDocument(web, "client/shop/production/basket/till")).report(t))
+	refusal := bank.must(403, "POST", "/v2/delete", namesDocument(basket, web, route)).report(t)
+	diff(t, "the store is unchanged", true, s.store.State() == before)
+
+	diff(t, "entries", "deleted route shop/production/basket/canary\ndeleted client shop/production/basket/web", root.do("POST", "/v2/delete", namesDocument(web, route)).report(t))
+	diff(t, "the remaining entries", []string(nil), s.entries(serviceKey))
+	root.must(409, "POST", "/v2/delete", namesDocument("group/shop/production"))
+	diff(t, "a group with its service", "deleted service shop/production/basket\ndeleted group shop/production",
+		root.do("POST", "/v2/delete?cascade=true", namesDocument("group/shop/production", basket)).report(t))
+	diff(t, "the refusal when the objects are absent", refusal, bank.do("POST", "/v2/delete", namesDocument(basket, web, route)).report(t))
 }

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strings"
 
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
@@ -28,7 +27,7 @@ func checkSetOwnership(st *state.State, written []*documents.Document, set strin
 	}
 	for i, d := range written {
 		other := setOf(st.Get(d.Path))
-		if d.Part == "" && other != "" && other != set {
+		if !d.IsPart && other != "" && other != set {
 			return &intent.Error{Kind: intent.Conflict, Op: i, Path: d.Path, Detail: "the object belongs to apply set " + other + "; describe it in only one apply set, or apply it once without an apply set"}
 		}
 	}
@@ -40,7 +39,7 @@ func checkSetOwnership(st *state.State, written []*documents.Document, set strin
 func pruneSet(st *state.State, c *ChangeSet, canRead func(intent.Path) bool) (deletions []changeEntry, warnings []string) {
 	isDescribed, isReplaced := map[intent.Path]bool{}, map[intent.Path]bool{}
 	for _, e := range c.entries {
-		isDescribed[e.Path], isReplaced[e.Path] = true, e.IsWhole
+		isDescribed[e.Path], isReplaced[e.Path] = true, e.Object != nil && e.Object.Document != nil
 	}
 
 	// Collect the objects in the apply set, and all objects that could prevent their deletion.
@@ -59,24 +58,22 @@ func pruneSet(st *state.State, c *ChangeSet, canRead func(intent.Path) bool) (de
 		}
 	}
 	slices.Sort(paths)
-	paths = slices.Compact(paths)
-	slices.SortStableFunc(paths, func(a, b intent.Path) int { return strings.Count(string(a), "/") - strings.Count(string(b), "/") })
 
 	keptFor := map[intent.Path]intent.Path{}
-	for _, p := range slices.Backward(paths) { // children first
+	for _, p := range slices.Backward(slices.Compact(paths)) { // children first
 		switch {
-		case !isDescribed[p] && (isReplaced[p.Parent()] || isReplaced[p.Service()]):
-			continue // the pipeline deletes it
+		case !isDescribed[p] && p.IsEntry() && (isReplaced[p.Service()] || !isCandidate[p]):
+			continue // it is deleted or kept with its service
 		case !isCandidate[p] && p.Kind() == intent.KindGeneratorResult:
 			continue // it is deleted with its generator
 		case isCandidate[p] && keptFor[p] == "":
-			deletions = append(deletions, changeEntry{Document: &documents.Document{Path: p}, op: intent.Op{Method: intent.Delete, Path: p}})
+			deletions = append(deletions, newDeletion(&documents.Document{Path: p}, false))
 			continue
 		case isCandidate[p]:
 			warnings = append(warnings, fmt.Sprintf("%s was not pruned, because it still contains %s", document.Name(p), document.Name(keptFor[p])))
 		}
 		for above := p.Parent(); above != ""; above = above.Parent() {
-			keptFor[above] = cmp.Or(keptFor[above], p)
+			keptFor[above] = cmp.Or(keptFor[above], p.Document())
 		}
 	}
 	return deletions, warnings

@@ -24,7 +24,7 @@ func TestPrune(t *testing.T) {
 
 	pruned := s.do("POST", pruneMain, a)
 	diff(t, "results", "unchanged group shop/a\ndeleted group shop/b", pruned.report(t))
-	diff(t, "warnings", []any{"group shop/prod was not pruned, because it still contains rule shop/prod/catalog/frontend/allow-get"}, pruned.warnings(t))
+	diff(t, "warnings", []any{"group shop/prod was not pruned, because it still contains service shop/prod/catalog"}, pruned.warnings(t))
 }
 
 // TestPruneMissesNoChange prunes on a lagging node that has missed one object joining the apply set and another
@@ -67,7 +67,7 @@ func TestPruneRequiresRoles(t *testing.T) {
 func TestPruneKeepsLimits(t *testing.T) {
 	s := start(t)
 	s.fleet()
-	s.must(200, "POST", pruneMain, documentAt(accessPath, storedRead))
+	s.must(200, "POST", pruneMain, resourceAt(accessPath, storedRead))
 	s.must(200, "POST", pruneMain+"&confirm=true", groupDocuments("shop", "a"))
 	diff(t, "whether the client has access", false, strings.Contains(s.must(200, "GET", edge1+"/bundle", "").body, "/sa/web"))
 }
@@ -76,7 +76,7 @@ func TestPruneKeepsLimits(t *testing.T) {
 func TestPruneDuringRollout(t *testing.T) {
 	s := start(t)
 	s.fleet()
-	rollout := s.must(202, "POST", pruneMain+"&"+serverFirst[1:], documentAt(canaryPath, canary)+documentAt(guestPath, guest)).header.Get("Location")
-	diff(t, "effects", []string{"unchanged " + canaryPath, "deleted " + guestPath}, s.must(200, "POST", pruneMain, documentAt(canaryPath, canary)).effects(t))
-	diff(t, "rollout", "Progressing canary", s.outline(rollout))
+	rollout := s.must(202, "POST", pruneMain+"&"+serverFirst[1:], resourceAt(canaryPath, canary)+resourceAt(guestPath, guest)).header.Get("Location")
+	diff(t, "effects", []string{"unchanged " + canaryKey, "deleted " + guestKey}, s.must(200, "POST", pruneMain, resourceAt(canaryPath, canary)).effects(t))
+	diff(t, "rollout", "Progressing basket canary", s.outline(rollout))
 }

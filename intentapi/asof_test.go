@@ -31,7 +31,7 @@ func TestMoments(t *testing.T) {
 		"2026-03-02 12:00": "2", "2026-03-02T11:59:59": "1", "2026-03-02T12:30+01:00": "1", "1w": "2", "7d1s": "1", "144h": "3", "0s": "3",
 	} {
 		query := url.QueryEscape(moment)
-		doc := s.must(200, "GET", shortPath("documents", edge1)+"?at="+query, "")
+		doc := s.must(200, "GET", namedURL("documents", edge1)+"?at="+query, "")
 		diff(t, "the document and revision at "+moment, []any{"n" + want, want}, []any{doc.member(t, "spec").(map[string]any)["network"], doc.header.Get("Meshwright-Revision")})
 		diff(t, "the changes since "+moment, nil, s.must(200, "GET", "/v2/diff?to="+want+"&from="+query, "").member(t, "documents"))
 	}
@@ -49,11 +49,11 @@ func TestMoments(t *testing.T) {
 	} {
 		diff(t, path, "the history does not go back to 2026-02-23T12:00:00Z: the oldest available revision is 1 (2026-03-01T12:00:00Z)", s.rejection(410, "GET", path+"at=2w", ""))
 	}
-	s.must(200, "POST", shortPath("rollback", edge1), `{"to":"2026-03-02"}`)
+	s.must(200, "POST", namedURL("rollback", edge1), `{"to":"2026-03-02"}`)
 	diff(t, "the network after a rollback", "n1", s.must(200, "GET", edge1, "").member(t, "spec").(map[string]any)["network"])
 }
 
-const readBasket = "/v2/why?client=web&service=" + servicePath + "&method=GET&path=/basket/1"
+const readBasket = "/v2/why?client=web&service=" + serviceKey + "&method=GET&path=/basket/1"
 
 // TestPastCalls checks that nothing that has happened since a revision affects the answers for that revision.
 func TestPastCalls(t *testing.T) {
@@ -61,7 +61,7 @@ func TestPastCalls(t *testing.T) {
 	s.fleet()
 	paths := []string{
 		readBasket, strings.Replace(readBasket, "GET", "PUT", 1),
-		"/v2/callers?service=" + servicePath, "/v2/calls?app=web", "/v2/traffic?", "/v2/traffic?cluster=acme/edge-1",
+		"/v2/callers?service=" + serviceKey, "/v2/calls?app=web", "/v2/traffic?", "/v2/traffic?cluster=acme/edge-1",
 		"/v2/table/clusters?", "/v2/table/services?", "/v2/documents/services?", "/v2/objects/clients/web?", clientPath + "?",
 	}
 	read := func() (answers []any) {
@@ -100,7 +100,7 @@ func TestPastUsesCurrentRoles(t *testing.T) {
 	root, viewer := s.withToken(issuer.Token("root")), s.withToken(issuer.Token("viewer"))
 	whileViewer := root.currentRevision()
 	statuses := func(revision string) (out []int) {
-		for _, path := range []string{readBasket, "/v2/callers?service=" + servicePath, shortPath("documents", servicePath) + "?", "/v2/documents/services/basket?"} {
+		for _, path := range []string{readBasket, "/v2/callers?service=" + serviceKey, namedURL("documents", servicePath) + "?", "/v2/documents/services/basket?"} {
 			out = append(out, viewer.do("GET", path+"&at="+revision, "").status)
 		}
 		for _, path := range []string{"/v2/traffic", "/v2/table/services", "/v2/documents/services"} {
@@ -127,7 +127,7 @@ func TestPastThatIsUnknown(t *testing.T) {
 		s.currentRevision(): "it was quarantined, and kept an older configuration",
 	} {
 		var e response.Explanation
-		parseInto(t, s.must(200, "GET", "/v2/why?client=basket&cluster=acme/edge-1&service="+servicePath+"&at="+revision, "").body, &e)
+		parseInto(t, s.must(200, "GET", "/v2/why?client=basket&cluster=acme/edge-1&service="+serviceKey+"&at="+revision, "").body, &e)
 		diff(t, "revision "+revision, response.Outcome{
 			Verdict: response.VerdictUnknown, Cause: response.CauseUnknownRevision, Message: "the configuration of acme/edge-1 is unknown, because " + want,
 		}, e.Outcome)

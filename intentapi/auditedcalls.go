@@ -18,7 +18,11 @@ import (
 
 // getAuditedCalls summarizes the audited calls to a group's apps on all clusters.
 func getAuditedCalls(r *request) (*rest.Response, error) {
-	group, kind, err := intent.ParsePath(string(r.pathParameter()))
+	group, err := r.pathParameter()
+	if err != nil {
+		return nil, err
+	}
+	_, kind, err := intent.ParsePath(string(group))
 	if err != nil || kind != intent.KindGroup {
 		return nil, rest.InvalidParameter("path", "must be the path of a group")
 	}

@@ -17,6 +17,7 @@ import (
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/intentapi"
+	"github.com/meshwright/meshwright/intentapi/emco"
 	"github.com/meshwright/meshwright/internal/access"
 	"github.com/meshwright/meshwright/internal/access/accesstest"
 	"github.com/meshwright/meshwright/internal/meshca/meshcatest"
@@ -27,10 +28,11 @@ import (
 
 // Paths of a second project. Most tests use only the first one.
 const (
-	bankGroups    = "/v2/projects/bank/composite-apps/ledger/v1/deployment-intent-groups"
-	bankTG        = bankGroups + "/production/traffic-group-intents/traffic"
+	bankGroups    = "/v2/projects/bank/composite-apps/default/v1/deployment-intent-groups"
+	bankGroupKey  = "/v2/projects/bank/groups/production"
+	bankTG        = bankGroups + "/production/traffic-group-intents/default"
 	bankResources = bankTG + "/istio-resources"
-	bankInbound   = bankTG + "/inbound-intents/ledger"
+	bankLedger    = bankTG + "/inbound-intents/ledger"
 )
 
 func group(name, namespace string) string {
@@ -89,7 +91,7 @@ func TestWatchHidesOtherProjects(t *testing.T) {
 		got = append(got, fmt.Sprint(object["type"], " ", object["path"], " ", e.ID != ""))
 	}
 	diff(t, "events", []string{
-		"PUT " + bankGroups + "/production true", "nothing", "DELETE " + bankGroups + "/production true", "nothing", "nothing",
+		"PUT " + bankGroupKey + " true", "nothing", "DELETE " + bankGroupKey + " true", "nothing", "nothing",
 	}, got)
 }
 
@@ -117,11 +119,11 @@ func TestPreviewHidesOtherProjects(t *testing.T) {
 	root := s.withToken(issuer.Token("root"))
 	root.grant("bank", `"namespaces":["shop"]`)
 	root.must(201, "POST", bankGroups, group("production", "shop"))
-	root.must(201, "POST", bankTG[:strings.LastIndexByte(bankTG, '/')], `{"metadata":{"name":"traffic"}}`)
+	root.must(201, "POST", bankTG[:strings.LastIndexByte(bankTG, '/')], `{"metadata":{"name":"default"}}`)
 	service := `{"metadata":{"name":"ledger"},"spec":{"app":"ledger","appLabel":"app=basket","serviceName":"ledger","port":8080,"protocol":"HTTP","authorization":"clients"}}`
 	touched := func(caller *server) (names []string) {
 		t.Helper()
-		preview := caller.must(200, "PUT", bankInbound+"?dryRun=true", service).decoded(t).(map[string]any)
+		preview := caller.must(200, "PUT", bankLedger+"?dryRun=true", service).decoded(t).(map[string]any)
 		for _, c := range preview["clusters"].([]any) {
 			for _, change := range []string{"added", "changed", "removed"} {
 				for _, o := range c.(map[string]any)[change].([]any) {
@@ -314,27 +316,35 @@ func TestRoles(t *testing.T) {
 	golden.Check(t, file, table.String())
 }
 
-// TestShortPathRoles checks for each kind that an object's short path requires the same roles as its EMCO path.
-func TestShortPathRoles(t *testing.T) {
+// TestNamedURLRoles checks for each kind that the URLs with an object's name require the same roles as its EMCO URL.
+func TestNamedURLRoles(t *testing.T) {
 	s, issuer := startWithAccess(t)
 	for _, name := range callers {
 		caller := s.withToken(issuer.Token(name))
 		isAllowed := func(method, path, body string) bool { return caller.status(method, path, body) != http.StatusForbidden }
 		for _, kind := range intent.Kinds {
-			path, _ := s.openapi.example(nil, kind.Template(), "get")
+			if kind == intent.KindTrafficGroup { // only the adapter serves it
+				continue
+			}
+			path, _ := s.openapi.example(nil, emco.Template(kind), "get")
 			mayRead, mayWrite := isAllowed("GET", path, ""), isAllowed("PUT", path+"?dryRun=true", "[]")
 			isOfCluster := strings.HasPrefix(name, "installer") || strings.HasPrefix(name, "cluster")
-			for request, want := range map[[3]string]bool{
-				{"GET", shortPath("status", path)}:                                        mayRead,
-				{"GET", shortPath("history", path)}:                                       mayRead,
-				{"GET", shortPath("documents", path)}:                                     mayRead && !isOfCluster,
-				{"GET", shortPath("objects", path)}:                                       mayRead && !isOfCluster,
-				{"PUT", shortPath("documents", path) + "?dryRun=true", "{}"}:              mayWrite,
-				{"PATCH", shortPath("documents", path) + "?dryRun=true", `{"kind":null}`}: mayWrite,
-				{"DELETE", shortPath("documents", path) + "?dryRun=true"}:                 mayWrite,
-				{"POST", shortPath("rollback", path) + "?dryRun=true", "{}"}:              mayWrite,
-				{"POST", "/v2/delete?dryRun=true", documentAt(path, `{"spec":{}}`)}:       mayWrite,
-			} {
+			requests := map[[3]string]bool{
+				{"GET", namedURL("status", path)}:                                                      mayRead,
+				{"GET", namedURL("history", path)}:                                                     mayRead,
+				{"GET", namedURL("objects", path)}:                                                     mayRead && !isOfCluster,
+				{"DELETE", namedURL("documents", path) + "?dryRun=true"}:                               mayWrite,
+				{"POST", "/v2/delete?dryRun=true", namesDocument(document.QualifiedName(keyOf(path)))}: mayWrite,
+			}
+			if document.FormOf(kind) != nil {
+				maps.Copy(requests, map[[3]string]bool{
+					{"GET", namedURL("documents", path)}:                                     mayRead && !isOfCluster,
+					{"PUT", namedURL("documents", path) + "?dryRun=true", "{}"}:              mayWrite,
+					{"PATCH", namedURL("documents", path) + "?dryRun=true", `{"kind":null}`}: mayWrite,
+					{"POST", namedURL("rollback", path) + "?dryRun=true", "{}"}:              mayWrite,
+				})
+			}
+			for request, want := range requests {
 				diff(t, fmt.Sprint(request, " as ", name), want, isAllowed(request[0], request[1], request[2]))
 			}
 		}
@@ -385,9 +395,9 @@ func (s *server) status(method, path, body string) int {
 // example builds a request for an operation from the examples in the OpenAPI document, using the standard test
 // fleet. The request is a dry run if the operation supports that.
 func (c *openapiChecker) example(operation map[string]any, template, method string) (path, body string) {
-	path = strings.NewReplacer("{provider}", "acme", "{cluster}", "edge-1", "{project}", "shop", "{compositeApp}", "store", "{version}", "v1",
-		"{group}", "production", "{tg}", "traffic", "{inbound}", "basket", "{client}", "web", "{ap}", "read", "{binding}", "viewer",
-		"{kind}", "services", "{objectName}", document.FullName(servicePath), "{", "", "}", "").Replace(template)
+	path = strings.NewReplacer("{provider}", "acme", "{cluster}", "edge-1", "{project}", "shop", "{compositeApp}", "default", "{version}", "v1",
+		"{group}", "production", "{tg}", "default", "{inbound}", "basket", "{client}", "web", "{ap}", "read", "{binding}", "viewer",
+		"{kind}", "services", "{objectName}", document.FullName(serviceKey), "{", "", "}", "").Replace(template)
 	name := path[strings.LastIndexByte(path, '/')+1:]
 	parameters, _ := operation["parameters"].([]any)
 	for _, p := range parameters {
@@ -502,7 +512,7 @@ func (s *server) writeExample(operation map[string]any, template, method string)
 		s.do("PUT", clustersPath+"/edge-1/labels/core", `{"clusterLabel":"core"}`)
 		path, body = clustersPath+"/edge-1/labels/core", `{"clusterLabel":"core"}`
 	case strings.HasSuffix(template, "/app-intents/{appIntent}"):
-		path, body = intentsPath+"/placements/app-intents/basket", `{"metadata":{"name":"basket"},"spec":{"app":"basket","intent":{"allOf":[{"clusterProvider":"acme","cluster":"edge-1"}]}}}`
+		path, body = groupPath+"/generic-placement-intents/placements/app-intents/basket", `{"metadata":{"name":"basket"},"spec":{"app":"basket","intent":{"allOf":[{"clusterProvider":"acme","cluster":"edge-1"}]}}}`
 	case template == "/v2/transactions":
 		body = tx(op("DELETE", accessPath)) // the example needs an admin
 	case strings.HasSuffix(template, "/{cluster}/add"):

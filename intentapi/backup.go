@@ -11,9 +11,9 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/problem"
 	"github.com/meshwright/meshwright/api/response"
-	"github.com/meshwright/meshwright/intentapi/codec"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
 	"github.com/meshwright/meshwright/intentapi/pipeline"
+	"github.com/meshwright/meshwright/intentapi/secrets"
 	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/state"
 )
@@ -64,7 +64,7 @@ func keysInBackup(st *state.State) (keys []intent.KeyRef) {
 		if stored == nil {
 			continue
 		}
-		for _, key := range codec.KeysOf(stored.Path, stored.Body) {
+		for _, key := range secrets.KeysOf(stored.Path, stored.Body) {
 			if !isListed[key] {
 				keys, isListed[key] = append(keys, key), true
 			}

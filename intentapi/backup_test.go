@@ -68,9 +68,9 @@ func TestRestore(t *testing.T) {
 	want := `{"revision":11,"backup":{"store":"` + id + `","revision":7},"created":2,"replaced":1,"deleted":0,` +
 		`"warnings":["the restore keeps the clusters that were registered after the backup: acme/new"]}`
 	undone := []string{
-		"accesspoint shop/store/v1/production/traffic/basket/web/read would be recreated",
-		"client shop/store/v1/production/traffic/basket/web would be recreated",
-		"service shop/store/v1/production/traffic/basket would be reverted",
+		"accesspoint shop/production/basket/web/read would be recreated",
+		"client shop/production/basket/web would be recreated",
+		"service shop/production/basket would be reverted",
 	}
 	diff(t, "without confirmation", undone, s.do("POST", s.restorePath(), backup).losses(t))
 	diff(t, "dry run", parse(t, strings.TrimSuffix(want, "}")+`,"needsConfirmation":`+encode(t, undone)+"}"), s.must(200, "POST", s.restorePath()+"&dryRun=true", backup).decoded(t))
@@ -80,11 +80,8 @@ func TestRestore(t *testing.T) {
 	r := s.must(200, "POST", s.restorePath()+"&confirm=true", backup)
 	diff(t, "restore", parse(t, want), r.decoded(t))
 	diff(t, "Meshwright-Revision", "11", r.header.Get("Meshwright-Revision"))
-	for i, path := range []string{servicePath, clientPath, accessPath} {
-		e := next(t, events)
-		if !strings.Contains(e.Data, `"path":"`+path+`"`) || (e.ID == "11") != (i == 2) {
-			t.Errorf("event %d is %+v, want one of %s", i, e, path)
-		}
+	if e := next(t, events); !strings.Contains(e.Data, `"path":"`+serviceKey+`"`) || !strings.Contains(e.Data, `"name":"read"`) || e.ID != "11" {
+		t.Errorf("the event is %+v, want a single event for the service with its entries", e)
 	}
 
 	for _, event := range []string{`"msg":"audit".*"method":"GET","path":"/v2/backup".*"revision":7`, `"msg":"audit".*"method":"POST","path":"/v2/backup".*"revision":11`} {
@@ -96,7 +93,7 @@ func TestRestore(t *testing.T) {
 	// The restore gives the object a new version, so a client with an older version must read it again.
 	s.must(412, "PUT", servicePath, serviceBody, `If-Match: "8"`)
 	if r := s.must(200, "GET", servicePath, "", `If-None-Match: "5"`); r.header.Get("ETag") != `"11"` || r.body == whole {
-		t.Errorf("the inbound is %s at %s", r.body, r.header.Get("ETag"))
+		t.Errorf("the service is %s at %s", r.body, r.header.Get("ETag"))
 	}
 
 	again := s.must(200, "POST", s.restorePath()+"&confirm=true", backup)

@@ -24,11 +24,11 @@ import (
 // BenchmarkServe measures writes without the network, the log and the disk. It writes a cluster record, which
 // generates nothing, and intents whose objects Istio validates.
 func BenchmarkServe(b *testing.B) {
-	const tg = "/v2/projects/p/composite-apps/a/v1/deployment-intent-groups/g/traffic-group-intents/t"
+	const tg = "/v2/projects/p/composite-apps/default/v1/deployment-intent-groups/g/traffic-group-intents/default"
 	fleet := []struct{ path, spec string }{
 		{clustersPath + "/a", `{"gateways":[{"name":"ew","role":"eastwest","addresses":["192.0.2.1"]}]}`},
 		{clustersPath + "/b", `{"network":"b","gateways":[{"name":"ew","role":"eastwest","addresses":["192.0.2.2"]}]}`},
-		{strings.TrimSuffix(tg, "/traffic-group-intents/t"), `{"namespace":"shop","placements":[
+		{strings.TrimSuffix(tg, "/traffic-group-intents/default"), `{"namespace":"shop","placements":[
 			{"app":"web","clusters":[{"clusterProvider":"acme","cluster":"b"}]},{"app":"cart","clusters":[{"clusterProvider":"acme","cluster":"a"}]}]}`},
 		{tg, `{}`},
 		{tg + "/inbound-intents/cart", `{"app":"cart","appLabel":"app=cart","serviceName":"cart","port":80,"protocol":"HTTP"}`},
@@ -36,7 +36,7 @@ func BenchmarkServe(b *testing.B) {
 	}
 	for _, object := range []struct{ name, path, spec string }{
 		{"cluster", clustersPath + "/edge-%d", `{"network":"n%d"}`},
-		{"inbound", fleet[4].path, `{"app":"cart","appLabel":"app=cart","serviceName":"cart","port":%d,"protocol":"HTTP"}`},
+		{"service", fleet[4].path, `{"app":"cart","appLabel":"app=cart","serviceName":"cart","port":%d,"protocol":"HTTP"}`},
 		{"access-point", fleet[5].path + "/access-points/read", `{"action":"ALLOW","url":["/%d/*"],"access":["GET"]}`},
 	} {
 		b.Run(object.name, func(b *testing.B) {

@@ -115,8 +115,8 @@ func (s *server) checkNotBuilt(rollout string) {
 	want := map[string]string{"acme/edge-1": unknown, "acme/edge-2": unknown}
 	diff(t, "the fleet", want, s.attention())
 	(&fleetWatcher{t: t.(*testing.T), events: s.stream(t.Context(), "/v2/status/watch")}).until(want)
-	for _, path := range []string{groupPath, tgPath, servicePath, clientPath, accessPath} {
-		for _, c := range s.must(200, "GET", shortPath("status", path), "").member(t, "clusters").([]any) {
+	for _, path := range []string{groupPath, servicePath, clientPath, accessPath} {
+		for _, c := range s.must(200, "GET", namedURL("status", path), "").member(t, "clusters").([]any) {
 			on := c.(map[string]any)
 			diff(t, "the status of "+path, []any{"Pending", "the cluster's configuration has not been built yet"}, []any{syncOf(on)["state"], syncOf(on)["message"]})
 		}
@@ -167,7 +167,7 @@ func TestRevisionNotBuilt(t *testing.T) {
 	}
 	s.must(504, "GET", edge1+"/bundle", "") // the old bundle must never be served
 	s.checkNotBuilt(rollout)
-	diff(t, "the cluster", "Pending", syncOf(s.must(200, "GET", shortPath("status", edge1), "").decoded(t))["state"])
+	diff(t, "the cluster", "Pending", syncOf(s.must(200, "GET", namedURL("status", edge1), "").decoded(t))["state"])
 }
 
 // startCanary starts a rollout whose first wave is edge-1, and returns its path.

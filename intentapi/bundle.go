@@ -62,7 +62,7 @@ func getBundle(r *request) (*rest.Response, error) {
 	if err != nil {
 		return nil, err
 	}
-	known := splitETags(strings.Join(r.Gin.Request.Header.Values("If-None-Match"), ","))
+	known := rest.SplitETags(strings.Join(r.Gin.Request.Header.Values("If-None-Match"), ","))
 	if etag := r.Gin.Query("etag"); etag != "" {
 		known = append(known, `"`+strings.Trim(etag, `"`)+`"`)
 	}
@@ -137,14 +137,14 @@ func (r *request) deliverableSnapshot(p intent.Path) (*snapshot.Snapshot, error)
 	st := r.Store.State()
 	record := st.Get(p)
 	if record == nil {
-		return nil, objectNotFound(p)
+		return nil, rest.NotFound(p)
 	}
 	if err := r.requireBuild(record.Revision()); err != nil { // this revision may have released the cluster from quarantine
 		return nil, err
 	}
 	snap := r.Delivery.Snapshot(st, p)
 	if snap == nil {
-		return nil, objectNotFound(p)
+		return nil, rest.NotFound(p)
 	}
 	return snap, cmp.Or(st.CheckNotShutOut(p), r.Store.State().CheckNotShutOut(p)) // the snapshot may be newer than st
 }
@@ -166,7 +166,7 @@ func (r *request) bundleResponse(snap *snapshot.Snapshot, q bundle.Query, known 
 	r.Gin.Header("Meshwright-Position", position.String())
 	r.Gin.Header("Vary", "Accept")
 	etag := q.ETag(snap)
-	if matchesETag(strings.Join(known, ","), etag) {
+	if rest.MatchesETag(strings.Join(known, ","), etag) {
 		return &rest.Response{Status: http.StatusNotModified, ETag: etag, Revision: revision}, nil
 	}
 	keys, err := q.PrivateKeys(snap)

@@ -162,7 +162,7 @@ func headerWarnings(t testing.TB, r reply) (texts []string) {
 // patchSpec changes fields of a cluster record, and confirms the change.
 func (s *server) patchSpec(cluster, fields string) reply {
 	s.t.Helper()
-	return s.must(200, "PATCH", shortPath("documents", cluster)+"?confirm=true", `{"spec":{`+fields+`}}`, mergePatchHeader)
+	return s.must(200, "PATCH", namedURL("documents", cluster)+"?confirm=true", `{"spec":{`+fields+`}}`, mergePatchHeader)
 }
 
 // TestRecordDecidesBundle downloads a bundle in every way, for each value of delivery.
@@ -227,7 +227,7 @@ func TestPartialBundleWarnings(t *testing.T) {
 func TestPostBundle(t *testing.T) {
 	s := start(t)
 	s.must(201, "POST", groupsPath, `{"metadata":{"name":"production"},"spec":{"namespace":"shop","placements":[{"app":"basket","selector":{"matchLabels":{"tier":"edge"}}}]}}`)
-	s.must(201, "POST", groupPath+"/traffic-group-intents", `{"metadata":{"name":"traffic"}}`)
+	s.must(201, "POST", groupPath+"/traffic-group-intents", `{"metadata":{"name":"default"}}`)
 	s.must(201, "POST", servicesPath, serviceBody)
 	created := s.must(201, "POST", edge1+"/bundle", `{"metadata":{"labels":{"tier":"edge"}},"spec":{"network":"n1"}}`)
 	diff(t, "Location", edge1, created.header.Get("Location"))

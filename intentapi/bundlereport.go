@@ -34,7 +34,7 @@ func postReport(r *request) (*rest.Response, error) {
 	}
 	st := r.Store.State()
 	if st.Get(p) == nil {
-		return nil, objectNotFound(p)
+		return nil, rest.NotFound(p)
 	}
 	if next.Revision > st.Revision() { // another node may have sent the bundle
 		if err := r.catchUp(); err != nil {

@@ -73,7 +73,7 @@ func TestReportEndsNoDrainingRouteAndCompletesNoDeletion(t *testing.T) {
 	root.must(204, "DELETE", canaryPath, "")
 	progress := func() []bool {
 		return []bool{
-			strings.Contains(fmt.Sprint(root.must(200, "GET", shortPath("status", servicePath), "").member(t, "warnings")), "gateways keep the routes"),
+			strings.Contains(fmt.Sprint(root.must(200, "GET", namedURL("status", servicePath), "").member(t, "warnings")), "gateways keep the routes"),
 			strings.Contains(root.inEffect(canaryPath)["acme/edge-2"], "VirtualService"),
 		}
 	}

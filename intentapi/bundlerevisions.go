@@ -29,7 +29,7 @@ func getBundleRevisions(r *request) (*rest.Response, error) {
 	if err != nil {
 		return nil, err
 	}
-	limit, err := r.pageLimit(r.MaxPage)
+	limit, err := r.PageLimit(r.MaxPage)
 	if err != nil {
 		return nil, err
 	}
@@ -39,7 +39,7 @@ func getBundleRevisions(r *request) (*rest.Response, error) {
 	}
 	snap := r.Snapshots.Build(st, p)
 	if snap == nil {
-		return nil, objectNotFound(p)
+		return nil, rest.NotFound(p)
 	}
 	page := []response.BundleRevision{}
 	since, isBeginning := st.ExactSince(p)
@@ -63,7 +63,7 @@ func getBundleRevisions(r *request) (*rest.Response, error) {
 		}
 		st, snap = earlier, before
 	}
-	return &rest.Response{Status: http.StatusOK, Body: page, Link: r.nextPageLink(st.Revision().String())}, nil
+	return &rest.Response{Status: http.StatusOK, Body: page, Link: r.NextPageLink(st.Revision().String())}, nil
 }
 
 // continuedState returns the State at which a page begins.
@@ -72,10 +72,10 @@ func (r *request) continuedState(cluster intent.Path) (*state.State, error) {
 	if token == "" {
 		return r.State, nil
 	}
-	text, ok := decodePageToken(token)
+	text, ok := rest.DecodePageToken(token)
 	revision, err := strconv.ParseUint(text, 10, 64)
 	if !ok || err != nil {
-		return nil, invalidPageToken()
+		return nil, rest.InvalidPageToken()
 	}
 	return r.earlierState(cluster, intent.Revision(revision))
 }
@@ -88,7 +88,7 @@ func (r *request) earlierSnapshot(cluster intent.Path, revision intent.Revision)
 	}
 	snap := r.Snapshots.Build(st, cluster)
 	if snap == nil {
-		return nil, nil, objectNotFound(cluster)
+		return nil, nil, rest.NotFound(cluster)
 	}
 	return st, snap, nil
 }

@@ -25,8 +25,8 @@ func TestBundleRevisions(t *testing.T) {
 	remember()
 	for _, write := range [][3]string{
 		{"POST", clustersPath, `{"metadata":{"name":"edge-3"}}`},
-		{"POST", "/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups", `{"metadata":{"name":"production"},"spec":{"namespace":"shop","placements":[{"app":"basket","clusters":[{"clusterProvider":"acme","cluster":"edge-1"}]}]}}`},
-		{"POST", groupPath + "/traffic-group-intents", `{"metadata":{"name":"traffic"}}`},
+		{"POST", "/v2/projects/shop/composite-apps/default/v1/deployment-intent-groups", `{"metadata":{"name":"production"},"spec":{"namespace":"shop","placements":[{"app":"basket","clusters":[{"clusterProvider":"acme","cluster":"edge-1"}]}]}}`},
+		{"POST", groupPath + "/traffic-group-intents", `{"metadata":{"name":"default"}}`},
 		{"POST", servicesPath, serviceBody},
 		{"PUT", servicePath, changedServiceBody},
 		{"PUT", clustersPath + "/edge-3", `{"metadata":{"name":"edge-3"},"spec":{"network":"n3"}}`},

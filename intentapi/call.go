@@ -6,8 +6,8 @@ import (
 	"net/http"
 
 	"github.com/meshwright/meshwright/api/intent"
-	"github.com/meshwright/meshwright/api/problem"
 	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/intentapi/emco"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
 	"github.com/meshwright/meshwright/intentapi/pipeline"
 	"github.com/meshwright/meshwright/internal/rules"
@@ -36,7 +36,7 @@ func (c Call) Authenticate(ctx context.Context) error {
 
 // GroupStatus returns the delivery status of a group's intents on each cluster.
 func (c Call) GroupStatus(ctx context.Context, group intent.Path) (status *response.IntentStatus, err error) {
-	err = c.run(ctx, intent.KindGroup.Template(), group.Segment(2), func(r *request) (err error) {
+	err = c.run(ctx, emco.Template(intent.KindGroup), group.Project().Name(), func(r *request) (err error) {
 		status, err = r.intentStatus(group, false)
 		return err
 	})
@@ -49,7 +49,7 @@ var errUnchanged = errors.New("no group changes")
 // UpdateGroups replaces groups in one transaction, as if with confirm=true. On each attempt, it calls update
 // for each group, which returns the new version, or nil to leave the group unchanged.
 func (c Call) UpdateGroups(ctx context.Context, groups []intent.Path, update func(*state.State, intent.Path) (*intent.Object, error)) error {
-	return c.run(ctx, intent.KindGroup.Template(), groups[0].Segment(2), func(r *request) error {
+	return c.run(ctx, emco.Template(intent.KindGroup), groups[0].Project().Name(), func(r *request) error {
 		var puts []intent.Op
 		for _, p := range groups {
 			puts = append(puts, intent.Op{Method: intent.Put, Path: p})
@@ -67,8 +67,8 @@ func (c Call) UpdateGroups(ctx context.Context, groups []intent.Path, update fun
 				if op.Object == nil {
 					continue
 				}
-				if op.Object, err = r.revalidateObject(op.Object); err != nil {
-					return command, invalidObjects(problem.From(err).Errors)
+				if err := op.Object.Validate(); err != nil {
+					return command, err
 				}
 				ops = append(ops, op)
 			}
@@ -80,6 +80,6 @@ func (c Call) UpdateGroups(ctx context.Context, groups []intent.Path, update fun
 		if errors.Is(err, errUnchanged) {
 			return nil
 		}
-		return locateOperation(err, result.Command.Ops)
+		return rest.LocateOperation(err, result.Command.Ops)
 	})
 }

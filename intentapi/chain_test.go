@@ -13,6 +13,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 	v1 "github.com/meshwright/meshwright/api/v1"
+	"github.com/meshwright/meshwright/intentapi/emco"
 	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/internal/metricstest"
 	"github.com/meshwright/meshwright/internal/rules"
@@ -21,8 +22,8 @@ import (
 )
 
 var (
-	chainGroup  = string(fleettest.ChainGroup)
-	chainCanary = string(fleettest.ChainService("central-0")) + "/routing-rules/canary"
+	chainGroup  = emco.URLOf(fleettest.ChainGroup)
+	chainCanary = emco.URLOf(fleettest.ChainService("central-0")) + "/routing-rules/canary"
 	inHalves    = withStrategy(`{"waves":[{"percent":50}]}`)
 )
 
@@ -81,7 +82,7 @@ func TestChainStatus(t *testing.T) {
 			allocations[shops][name] = testing.AllocsPerRun(2, func() { s.raw("GET", path, "") })
 		}
 		measure("the fleet", "/v2/status")
-		measure("the group", shortPath("status", chainGroup))
+		measure("the group", namedURL("status", chainGroup))
 		started := s.must(202, "PUT", chainCanary+inHalves, canary)
 		note("the start", started, shops)
 		s.must(200, "POST", started.header.Get("Location")+"/promote", "")
@@ -156,7 +157,7 @@ func BenchmarkChain(b *testing.B) {
 				s.connectInSync(fleettest.ShopPath(i))
 			}
 			measure("fleet-status", get("/v2/status"))
-			measure("group-status", get(shortPath("status", chainGroup)))
+			measure("group-status", get(namedURL("status", chainGroup)))
 			measure("get-services", list(intent.KindService))
 			measure("get-clients", list(intent.KindClient))
 			measure("get-groups", list(intent.KindGroup))
@@ -207,15 +208,15 @@ func TestChainWithFleetScope(t *testing.T) {
 		sizes := map[int][]int{}
 		for _, shops := range []int{small, large} {
 			s := startChain(t, fleettest.Chain{Shops: shops, HasGateways: hasGateways})
-			preview := s.must(200, "PUT", string(service)+"?dryRun=true", body).body
+			preview := s.must(200, "PUT", emco.URLOf(service)+"?dryRun=true", body).body
 			if strings.Contains(preview, "are listed without their content") != hasGateways {
 				t.Errorf("with gateways: %t, the preview of %d shops has %d bytes, and the wrong warnings", hasGateways, shops, len(preview))
 			}
-			written := s.must(200, "PUT", string(service), body).body
+			written := s.must(200, "PUT", emco.URLOf(service), body).body
 			if want := fmt.Sprintf("add an address to its gateways (and %d more like this)", shops-4); !hasGateways && !strings.Contains(written, want) {
 				t.Errorf("the warnings lack %q:\n%.2000s", want, written)
 			}
-			sizes[shops] = []int{len(preview), len(written), len(s.must(200, "GET", shortPath("status", string(service)), "").body)}
+			sizes[shops] = []int{len(preview), len(written), len(s.must(200, "GET", namedURL("status", string(service)), "").body)}
 		}
 		for i, name := range []string{"dry run", "write", "status"} {
 			if was, is := sizes[small][i], sizes[large][i]; is > was*22/10 {
@@ -229,7 +230,7 @@ func TestChainWithFleetScope(t *testing.T) {
 // warnings and in the analysis.
 func TestChainFindings(t *testing.T) {
 	s := startChain(t, fleettest.Chain{Shops: 6})
-	written := s.must(201, "PUT", chainGroup+"/traffic-group-intents/web/istio-resources/lost", `{"metadata": {"name": "lost"}, "spec": {
+	written := s.must(201, "PUT", chainGroup+"/traffic-group-intents/default/istio-resources/lost", `{"metadata": {"name": "lost"}, "spec": {
 		"clusters": {"selector": {"matchLabels": {"tier": "shop"}}},
 		"resource": {"apiVersion": "networking.istio.io/v1", "kind": "VirtualService", "metadata": {"name": "lost", "namespace": "shop"},
 			"spec": {"hosts": ["lost.example"], "gateways": ["nowhere"], "http": [{"directResponse": {"status": 410}}]}}}}`).body

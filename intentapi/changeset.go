@@ -10,11 +10,10 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/field"
 	"github.com/meshwright/meshwright/api/problem"
-	v1 "github.com/meshwright/meshwright/api/v1"
-	"github.com/meshwright/meshwright/intentapi/codec"
 	"github.com/meshwright/meshwright/intentapi/documents"
-	"github.com/meshwright/meshwright/intentapi/openapi"
-	"github.com/meshwright/meshwright/internal/manifest"
+	"github.com/meshwright/meshwright/intentapi/emco"
+	"github.com/meshwright/meshwright/intentapi/internal/rest"
+	"github.com/meshwright/meshwright/intentapi/pipeline"
 	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/state"
 )
@@ -30,24 +29,18 @@ type ChangeSet struct {
 	Warnings []string
 }
 
-// A changeEntry is a decoded object, or an update of an object.
+// A changeEntry is a valid write, and the document that it comes from.
 type changeEntry struct {
 	*documents.Document
-	op     intent.Op
-	update *update
+	write *emco.Write // only emcoctl's documents need more than its operation
 }
 
-// NewChangeSet decodes and validates each object in isolation. The error is a [problem.Problem] that lists all
-// violations with their file positions. stored returns an object's current version if the caller may read it,
-// and nil otherwise.
+// NewChangeSet validates each object in isolation. The error is a [problem.Problem] that lists all violations with
+// their file positions. stored returns an object's current version if the caller may read it, and nil otherwise.
 func NewChangeSet(objects []documents.Document, set string, stored func(intent.Path) *intent.Object) (*ChangeSet, error) {
-	contract, err := openapi.Load()
-	if err != nil {
-		return nil, err
-	}
 	isDescribed := map[intent.Path]bool{}
 	for _, d := range objects {
-		isDescribed[d.Path] = isDescribed[d.Path] || d.Action == documents.Put
+		isDescribed[d.Path] = isDescribed[d.Path] || !d.IsPart && !d.IfAbsent
 	}
 
 	c := &ChangeSet{set: set}
@@ -55,7 +48,7 @@ func NewChangeSet(objects []documents.Document, set string, stored func(intent.P
 	var violations []field.Violation
 	for i := 0; i < len(objects) && len(violations) < document.MaxViolations; i++ {
 		d := &objects[i]
-		if d.Action == documents.CreateIfAbsent && isDescribed[d.Path] {
+		if d.IfAbsent && isDescribed[d.Path] {
 			continue
 		}
 		isDescribed[d.Path] = true
@@ -64,12 +57,12 @@ func NewChangeSet(objects []documents.Document, set string, stored func(intent.P
 			status, violations = http.StatusBadRequest, append(violations, d.Violations...)
 			continue
 		}
-		entry, err := decodeEntry(codec.Decoder{Document: contract}, d, set, stored(d.Path))
+		write, err := newWrite(d, set, stored(d.Path))
 		if err != nil {
 			p := problem.From(err)
-			status, violations = min(status, p.Status), append(violations, locateInDocument(d, p.Detail, p.Errors)...)
+			status, violations = min(status, p.Status), append(violations, d.Place.Locate(p.Detail, p.Errors)...)
 		}
-		c.entries = append(c.entries, entry)
+		c.entries = append(c.entries, changeEntry{d, write})
 	}
 	if len(violations) > 0 {
 		return nil, problem.New(status, "the documents are invalid", violations...)
@@ -77,128 +70,77 @@ func NewChangeSet(objects []documents.Document, set string, stored func(intent.P
 	return c, nil
 }
 
-func decodeEntry(decoder codec.Decoder, d *documents.Document, set string, stored *intent.Object) (changeEntry, error) {
-	e, kind := changeEntry{Document: d, op: intent.Op{Method: intent.Put, Path: d.Path}}, d.Path.Kind()
-	hasState := d.State != nil || d.Decoded != nil && d.Decoded.State != nil
-	if document.FormOf(kind) == nil || kind == intent.KindGeneratorResult && !hasState {
-		return e, intent.Errorf(intent.Malformed, "%s can be written only by the hub", document.Name(d.Path))
+// newWrite validates d, and returns its write. It does not modify d.
+func newWrite(d *documents.Document, set string, stored *intent.Object) (*emco.Write, error) {
+	w, isResult := emco.Write{Op: intent.Op{Method: intent.Put, Path: d.Path}}, d.Path.Kind() == intent.KindGeneratorResult
+	switch {
+	case d.EMCO != nil:
+		w = *d.EMCO
+	case d.Object == nil:
+		return nil, intent.Errorf(intent.Malformed, "a name is enough only to delete an object: apply its whole document")
+	case isResult && d.State == nil:
+		return nil, intent.Errorf(intent.Malformed, "%s can be written only by the hub", document.Name(d.Path))
+	}
+
+	// The entries in a service's document belong to the document's apply set.
+	if w.Object = d.Object; set != "" && d.Object != nil && (d.EMCO != nil || !d.Path.IsEntry()) {
+		w.Object = new(*d.Object)
+		w.Object.Metadata.Labels = maps.Clone(d.Object.Metadata.Labels)
+		w.Object.Metadata.AddLabel(intent.SetLabel, set)
 	}
 	// Setting the state requires the admin role, so include it only where it has an effect.
-	setsState := hasState && (stored == nil || kind == intent.KindGeneratorResult)
-	if d.Decoded != nil {
-		err := e.setDecoded(set, stored, setsState)
-		return e, err
+	if err := w.Validate(stored); err != nil || d.State == nil || stored != nil && !isResult {
+		return &w, err
 	}
-
-	body, err := manifest.DecodeJSON(d.Body)
-	if err != nil {
-		return e, intent.Errorf(intent.Malformed, "the document %v", err)
+	w.State = d.State
+	if err := intent.ValidateState(w.State, d.Path); err != nil {
+		return nil, rest.InMember("/state", err)
 	}
-	if d.Part == "" && set != "" {
-		addLabel(body, intent.SetLabel, set)
-	}
-	codec.RestoreKey(stored, body)
-
-	method := intent.Put
-	if d.Action == documents.PostPart {
-		method = intent.Create
-	}
-	if e.update, err = newUpdate(decoder, method, string(d.Path)+d.Part, body); e.update != nil || err != nil {
-		return e, err
-	}
-	if d.Part != "" {
-		return e, intent.Errorf(intent.Malformed, "the name must not contain a slash")
-	}
-	if e.op.Object, err = decoder.DecodeObject(kind, d.Path, false, body); err != nil {
-		return e, err
-	}
-
-	if setsState {
-		if e.op.State, err = decodeState(decoder, d); err != nil {
-			return e, inMember("/state", err)
-		}
-	}
-	return e, nil
-}
-
-// setDecoded validates the object of a document with apiVersion and kind, and makes it the entry's operation.
-func (e *changeEntry) setDecoded(set string, stored *intent.Object, setsState bool) error {
-	o := *codec.WithStoredKey(stored, e.Decoded.Object)
-	if set != "" {
-		o.Metadata.Labels = maps.Clone(o.Metadata.Labels)
-		o.Metadata.AddLabel(intent.SetLabel, set)
-	}
-	e.op.Object = &o
-	if err := o.Validate(); err != nil || !setsState {
-		return err
-	}
-	e.op.State = e.Decoded.State
-	if err := intent.ValidateState(e.op.State, e.Path); err != nil {
-		return inMember("/state", err)
-	}
-	return nil
-}
-
-// addLabel sets a label in the body of an object. Labels of the wrong type are left for the schema to reject.
-func addLabel(body any, name, value string) {
-	metadata := body.(map[string]any)["metadata"].(map[string]any)
-	if metadata["labels"] == nil {
-		metadata["labels"] = map[string]any{}
-	}
-	if labels, ok := metadata["labels"].(map[string]any); ok {
-		labels[name] = value
-	}
-}
-
-func decodeState(decoder codec.Decoder, d *documents.Document) (*v1.ObjectState, error) {
-	saved, err := decodePart[v1.ObjectState](decoder, "ObjectState", d.State)
-	switch {
-	case saved == nil:
-		return nil, err
-	case err != nil:
-		return nil, problem.Malformed(field.Violation{Message: "contains an invalid time or address"})
-	}
-	return saved, intent.ValidateState(saved, d.Path)
+	return &w, nil
 }
 
 // Operations implements [pipeline.Operations].
 func (c *ChangeSet) Operations(st *state.State) (command rules.Command, err error) {
-	var ops []intent.Op
-	updates := map[int]*update{}
+	var writes []*emco.Write
 	c.written, c.existing = nil, nil
 	for _, e := range c.entries {
-		if e.Action == documents.CreateIfAbsent && st.Get(e.Path) != nil {
-			if !e.IsImplied {
-				c.existing = append(c.existing, e.Path)
-			}
-			continue
+		if e.IfAbsent && st.Get(e.Path) != nil {
+			c.existing = append(c.existing, e.Path)
+		} else {
+			writes, c.written = append(writes, e.write), append(c.written, e.Document)
 		}
-		if e.update != nil {
-			updates[len(ops)] = e.update
-		}
-		ops, c.written = append(ops, e.op), append(c.written, e.Document)
 	}
 	if err := checkSetOwnership(st, c.written, c.set); err != nil {
 		return command, err
 	}
-	command, c.Warnings, err = resolveTransaction(st, ops, updates)
-	return command, err
+	var ops []intent.Op
+	ops, c.Warnings, err = emco.Resolve(st, writes)
+	return pipeline.Transaction(append(ops, omittedEntries(st, ops)...)...), err
+}
+
+// omittedEntries returns the operations that delete the stored entries that the written documents no longer have.
+func omittedEntries(st *state.State, ops []intent.Op) (deletions []intent.Op) {
+	isWritten := map[intent.Path]bool{}
+	for _, op := range ops {
+		isWritten[op.Path] = true
+	}
+	for _, op := range ops {
+		if op.Object.Document == nil {
+			continue
+		}
+		for _, entry := range slices.Backward(slices.Collect(st.Entries(op.Path))) { // children first
+			if !isWritten[entry.Path] {
+				deletions = append(deletions, intent.Op{Method: intent.Delete, Path: entry.Path})
+			}
+		}
+	}
+	return deletions
 }
 
 // paths returns the objects that the documents describe.
 func (c *ChangeSet) paths() (paths []intent.Path) {
 	for _, e := range c.entries {
 		paths = append(paths, e.Path)
-	}
-	return paths
-}
-
-// replaced returns the objects whose documents describe all of their children.
-func (c *ChangeSet) replaced() (paths []intent.Path) {
-	for _, e := range c.entries {
-		if e.IsWhole {
-			paths = append(paths, e.Path)
-		}
 	}
 	return paths
 }
@@ -226,29 +168,18 @@ func locateRejection(err error, sources []*documents.Document) (*documents.Docum
 	}
 
 	p := problem.From(rejection)
-	if d != nil && d.IsImplied && rejection.Kind == intent.NotFound { // the traffic group is implicit, so report the missing group instead
+	isGroupMissing := rejection.Kind == intent.NotFound && slices.ContainsFunc(rejection.Mentions, func(m field.Mention) bool { return m.Path == string(rejection.Path.Parent()) })
+	if d != nil && d.Object != nil && d.EMCO == nil && isGroupMissing {
 		p.Detail = document.Name(d.Path.Group()) + " not found"
 		p.Errors = []field.Violation{d.Place.Violation("/metadata/group", "correct metadata.project and metadata.group, or add a Group document")}
 		return d, p
 	}
 	p.Detail = document.Name(rejection.Path) + ": " + p.Detail
 	if d == nil || d.Path != rejection.Path {
-		p.Errors = describeViolations(rejection, "")
+		p.Errors = rest.DescribeViolations(rejection, "")
 	}
 	if d != nil {
-		p.Errors = locateInDocument(d, rejection.Detail, p.Errors)
+		p.Errors = d.Place.Locate(rejection.Detail, p.Errors)
 	}
 	return d, p
-}
-
-// locateInDocument adds file positions to violations. If there are no violations, it reports detail at the
-// start of the document.
-func locateInDocument(d *documents.Document, detail string, violations []field.Violation) (located []field.Violation) {
-	if len(violations) == 0 {
-		return []field.Violation{d.Place.Violation("", detail)}
-	}
-	for _, v := range violations[:min(len(violations), document.MaxViolations)] {
-		located = append(located, d.Place.Violation(v.Field, v.Message))
-	}
-	return located
 }

@@ -73,8 +73,8 @@ func (r reply) warnings(t testing.TB) any { return r.member(t, "warnings") }
 func TestWarnings(t *testing.T) {
 	s := start(t)
 	s.fleet()
-	diff(t, "status of a sound fleet", parse(t, `[]`), s.must(200, "GET", shortPath("status", servicePath), "").warnings(t))
-	diff(t, "status of its cluster", parse(t, `[]`), s.must(200, "GET", shortPath("status", edge1), "").warnings(t))
+	diff(t, "status of a sound fleet", parse(t, `[]`), s.must(200, "GET", namedURL("status", servicePath), "").warnings(t))
+	diff(t, "status of its cluster", parse(t, `[]`), s.must(200, "GET", namedURL("status", edge1), "").warnings(t))
 
 	const text = "this rule has no effect, because the service's authorization is open and allows all callers"
 	said := []any{"access point web/read: " + text}
@@ -85,14 +85,14 @@ func TestWarnings(t *testing.T) {
 	diff(t, "unchanged", any(said), s.must(200, "PUT", servicePath, open).warnings(t))
 	diff(t, "dry run of the stored object", any(said), s.must(200, "PUT", servicePath+"?dryRun=true", open).warnings(t))
 	diff(t, "transaction", any(said), s.must(200, "POST", "/v2/transactions", tx(op("PUT", servicePath, `,"body":`+open))).warnings(t))
-	want := []any{map[string]any{"intent": accessPath, "message": text}}
-	for _, path := range []string{servicePath, accessPath, groupPath, tgPath, edge1} {
-		diff(t, "status of "+path, any(want), s.must(200, "GET", shortPath("status", path), "").warnings(t))
+	want := []any{map[string]any{"intent": accessKey, "message": text}}
+	for _, path := range []string{servicePath, accessPath, groupPath, edge1} {
+		diff(t, "status of "+path, any(want), s.must(200, "GET", namedURL("status", path), "").warnings(t))
 	}
 
 	mended := s.must(200, "PUT", servicePath, serviceBody)
 	diff(t, "mended", any([]any{peerWarning}), mended.warnings(t))
-	diff(t, "status of the fixed intent", parse(t, `[]`), s.must(200, "GET", shortPath("status", servicePath), "").warnings(t))
+	diff(t, "status of the fixed intent", parse(t, `[]`), s.must(200, "GET", namedURL("status", servicePath), "").warnings(t))
 	diff(t, "GET", nil, s.must(200, "GET", servicePath, "").warnings(t))
 }
 
@@ -103,8 +103,8 @@ func TestWarningsAboutMissingObjects(t *testing.T) {
 	s.fleet()
 	r := s.must(200, "PUT", edge1+"?confirm=true", `{"metadata":{"name":"edge-1"},"spec":{"network":"n1"}}`)
 	diff(t, "a lost gateway", any([]any{
-		"service shop/store/v1/production/traffic/basket on acme/edge-2: cluster acme/edge-1 has no east-west gateway address, so its instances are unreachable from this cluster: add an address to its gateways",
-		"service shop/store/v1/production/traffic/basket on acme/edge-1: this cluster has no east-west gateway, so clients on other clusters can't reach the service here: add an east-west gateway to the cluster record",
+		"service shop/production/basket on acme/edge-2: cluster acme/edge-1 has no east-west gateway address, so its instances are unreachable from this cluster: add an address to its gateways",
+		"service shop/production/basket on acme/edge-1: this cluster has no east-west gateway, so clients on other clusters can't reach the service here: add an east-west gateway to the cluster record",
 	}), r.warnings(t))
 
 	var ops []string
@@ -190,7 +190,7 @@ func TestEachWarning(t *testing.T) {
 			}
 			var said []any
 			for _, w := range warnings {
-				p := intent.Path(w[0])
+				p := keyOf(w[0])
 				said = append(said, p.Kind().Noun()+" "+p.Name()+": "+w[1])
 			}
 			diff(t, "dry run of POST", any(said), s.must(200, "POST", test.collection+"?dryRun=true", test.body).warnings(t))
@@ -199,8 +199,8 @@ func TestEachWarning(t *testing.T) {
 			s.must(204, "DELETE", path, "")
 			diff(t, "PUT", any(said), s.must(201, "PUT", path, test.body).warnings(t))
 			for _, w := range warnings {
-				want := any([]any{map[string]any{"intent": w[0], "message": w[1]}})
-				diff(t, "status of "+w[0], want, s.must(200, "GET", shortPath("status", w[0]), "").warnings(t))
+				want := any([]any{map[string]any{"intent": string(keyOf(w[0])), "message": w[1]}})
+				diff(t, "status of "+w[0], want, s.must(200, "GET", namedURL("status", w[0]), "").warnings(t))
 			}
 		})
 	}

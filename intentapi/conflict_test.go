@@ -9,7 +9,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/problem"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/intentapi"
@@ -27,7 +26,7 @@ type rival struct {
 func (r rival) operations(project string) string {
 	operations := []string{
 		putOperation(mainGroup(project), `"namespace":"common","placements":[{"app":"web","selector":{"matchLabels":{"PROJECT":"x"}}}]`+r.group),
-		putOperation(mainGroup(project)+"/traffic-group-intents/tg", ""),
+		putOperation(mainGroup(project)+"/traffic-group-intents/default", ""),
 	}
 	for _, in := range r.intents {
 		operations = append(operations, putOperation(intentOf(project, in[0]), in[1]))
@@ -103,7 +102,7 @@ func checkConflict(t *testing.T, older, newer rival) {
 	onMall, elsewhere := s.watchObjects(mall), s.watchObjects(onlyNew)
 	before, beforeElsewhere := onMall(), elsewhere().of("new")
 	hasProblem := func(project string) bool {
-		return strings.Contains(s.must(200, "GET", shortPath("status", mainGroup(project)), "").body, "is omitted on this cluster")
+		return strings.Contains(s.must(200, "GET", namedURL("status", mainGroup(project)), "").body, "is omitted on this cluster")
 	}
 
 	diff(t, "without confirmation", problem.UnconfirmedType, s.transact(409, "", labelCluster(mall, "new", "old")).member(t, "type"))
@@ -140,13 +139,13 @@ func TestClusterRecordContradictsIntent(t *testing.T) {
 	}
 
 	expectConfirmation(`"gateways":[{"name":"ingress","role":"ingress","addresses":["192.0.2.9"],"ports":{"https":5432}}]`,
-		"on acme/mall: spec.port of service games/app/v1/main/tg/db would conflict with the cluster record, so the external exposure would be omitted",
+		"on acme/mall: spec.port of service games/main/db would conflict with the cluster record, so the external exposure would be omitted",
 		"on acme/mall: calls from outside the mesh to db.games.mesh.internal would fail: no ingress gateway exposes the service")
 	n.games.put(200, mainGroup("games"), "?confirm=true", `"namespace":"games","dataPlane":"ambient","placements":[{"app":"web","clusters":[`+onMall+`]}]`)
 	expectConfirmation(mallGateway+`,"delivery":"xds"`,
 		"on acme/mall: delivery: xds removes Istio objects from the API server, and no agent has reported that every istiod receives them over xDS, "+
 			"so pods may lose their routes and policies: first add Meshwright to istiod's configSources",
-		"on acme/mall: the ambient pods of group games/app/v1/main would lose their policies, because of the cluster's delivery or Istio version")
+		"on acme/mall: the ambient pods of group games/main would lose their policies, because of the cluster's delivery or Istio version")
 }
 
 // inZone is like labelCluster, for a cluster that publishes names in the DNS zone example.
@@ -177,7 +176,7 @@ func TestWhyNamesConflict(t *testing.T) {
 	s.transact(200, "", db.operations("a"), db.operations("b"))
 	s.transact(200, "", labelCluster(mall, "a", "b"))
 	s.visit("mall")
-	diff(t, "why", "unknown NotEvaluated: service b/app/v1/main/tg/x has a conflict in spec.serviceName, so the service, except its policies, is omitted on acme/mall",
+	diff(t, "why", "unknown NotEvaluated: service b/main/x has a conflict in spec.serviceName, so the service, except its policies, is omitted on acme/mall",
 		s.why("/v2/why?client=web&cluster=acme/mall&service="+intentOf("b", "inbound-intents/x")))
 }
 
@@ -196,9 +195,9 @@ func TestDeleteNamedCluster(t *testing.T) {
 
 	n.root.must(204, "DELETE", mall, "")
 	var status response.IntentStatus
-	parseInto(t, n.games.must(200, "GET", shortPath("status", group), "").body, &status)
+	parseInto(t, n.games.must(200, "GET", namedURL("status", group), "").body, &status)
 	diff(t, "the first warning", response.IntentProblem{
-		Intent: intent.Path(group), Message: "cluster acme/mall does not exist: remove the reference, or it will apply to any new cluster with that name",
+		Intent: keyOf(group), Message: "cluster acme/mall does not exist: remove the reference, or it will apply to any new cluster with that name",
 	}, status.Warnings[0])
 
 	// Existing intents may keep referring to the cluster, but no new references are allowed.
@@ -293,7 +292,7 @@ func TestCallersAvoidLeftOutService(t *testing.T) {
 	s := start(t, tickingClock)
 	s.transact(200, "", chainClusters("dc", 9000, 1), chainClusters("shop", 0, 1), placeChainApps("dc", "shop"))
 	older := serviceRival(serviceSpec(path.Base(chainService), httpPort, `,"globalName":"older.example"`), "").operations("older")
-	s.transact(200, "", strings.ReplaceAll(older, "common", s.store.State().Namespace(retailGroup)))
+	s.transact(200, "", strings.ReplaceAll(older, "common", s.store.State().Namespace(keyOf(retailGroup))))
 	s.transact(200, "", putChainService(chainService, ""), chainClients(chainService, 1, 0))
 	shop := s.watchObjects(clustersPath + "/shop-0")
 	entries := func() []string { return specsOf(t, shop(), "shop", "ServiceEntry") }

@@ -33,11 +33,8 @@ func (r *request) deletionStatus(p intent.Path, marksOffline bool) (*response.In
 		}
 		return nil, problem.New(http.StatusNotFound, fmt.Sprintf("%s does not exist, and the history has no record of its deletion; check the name. If it was deleted long ago, it may still be in effect on clusters that are not in sync", document.Name(p)))
 	}
-	out := &response.IntentStatus{
-		Path: p, Revision: r.State.Revision(), Warnings: []response.IntentProblem{},
-		Deleted: &response.Deletion{Revision: last.Revision, At: last.At, By: last.By},
-	}
-	out.Clusters, out.ClusterGroups, out.SilentMembers = r.Delivery.Intent(r.Context, r.State, p, last.Revision, marksOffline, r.CanRead)
+	out := r.Delivery.Intent(r.Context, r.State, p, delivery.IntentOptions{DeletedAt: last.Revision, MarksOffline: marksOffline, CanRead: r.CanRead})
+	out.Deleted = &response.Deletion{Revision: last.Revision, At: last.At, By: last.By}
 	out.Message = fmt.Sprintf("deleted at revision %s, and no longer in effect on any registered cluster", last.Revision)
 	if len(out.Clusters) > 0 {
 		out.Message = fmt.Sprintf("deleted at revision %s, but still in effect on these clusters", last.Revision)

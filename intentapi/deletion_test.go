@@ -37,7 +37,7 @@ func (s *server) visit(names ...string) {
 
 func (s *server) intentStatus(path string) (status response.IntentStatus) {
 	s.t.Helper()
-	parseInto(s.t, s.must(200, "GET", shortPath("status", path), "").body, &status)
+	parseInto(s.t, s.must(200, "GET", namedURL("status", path), "").body, &status)
 	return status
 }
 
@@ -67,16 +67,16 @@ func TestDeletionStatus(t *testing.T) {
 		deleted, asked string
 		want           []string
 	}{
-		"an access point":             {accessPath, accessPath, []string{server1}},
-		"a client":                    {clientPath, clientPath, []string{server1}},
-		"a routing rule":              {rule, rule, []string{server1, caller}},
-		"an inbound":                  {servicePath, servicePath, []string{server1, caller}},
-		"an outbound":                 {external, external, []string{caller}},
-		"an Istio resource":           {raw, raw, []string{server1}},
-		"a traffic group":             {tgPath, tgPath, []string{server1, caller}},
-		"a group":                     {groupPath, groupPath, []string{server1, caller}},
-		"a project":                   {groupPath, "/v2/projects/shop", []string{server1, caller}},
-		"a client of a deleted group": {groupPath, clientPath, []string{server1}},
+		"an access point":                  {accessPath, accessPath, []string{server1}},
+		"a client":                         {clientPath, clientPath, []string{server1}},
+		"a route":                          {rule, rule, []string{server1, caller}},
+		"a service":                        {servicePath, servicePath, []string{server1, caller}},
+		"an external service":              {external, external, []string{caller}},
+		"an Istio resource":                {raw, raw, []string{server1}},
+		"a service with its traffic group": {tgPath, servicePath, []string{server1, caller}},
+		"a group":                          {groupPath, groupPath, []string{server1, caller}},
+		"a project":                        {groupPath, "/v2/projects/shop", []string{server1, caller}},
+		"a client of a deleted group":      {groupPath, clientPath, []string{server1}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -107,7 +107,7 @@ func TestDeletionStatus(t *testing.T) {
 			s.must(200, "PUT", edge1, `{"metadata":{"name":"edge-1"},"spec":{"network":"n9","gateways":[{"name":"eastwestgateway","role":"eastwest","addresses":["192.0.2.9"]}]}}`)
 			got := s.intentStatus(test.asked)
 			diff(t, "when they have confirmed it, left and fallen behind again", response.IntentStatus{
-				Path: intent.Path(test.asked), Revision: deletedAt + 1, Clusters: []response.IntentDelivery{}, Warnings: []response.IntentProblem{},
+				Path: keyOf(test.asked), Revision: deletedAt + 1, Clusters: []response.IntentDelivery{}, Warnings: []response.IntentProblem{},
 				Deleted: &response.Deletion{Revision: deletedAt, At: got.Deleted.At},
 				Message: fmt.Sprintf("deleted at revision %s, and no longer in effect on any registered cluster", deletedAt),
 			}, got)
@@ -141,7 +141,7 @@ func TestIntentLeavesClusters(t *testing.T) {
 	diff(t, "when most have returned", map[string]string{"acme/shop-1": "Disconnected"}, s.states(servicePath))
 
 	s.must(204, "DELETE", clustersPath+"/edge-1", "")
-	diff(t, "a deleted cluster", []response.IntentProblem{{Intent: servicePath, Message: "the deleted intent may remain in effect on acme/edge-1, because a deleted cluster keeps its configuration"}}, s.intentStatus(servicePath).Warnings)
+	diff(t, "a deleted cluster", []response.IntentProblem{{Intent: serviceKey, Message: "the deleted intent may remain in effect on acme/edge-1, because a deleted cluster keeps its configuration"}}, s.intentStatus(servicePath).Warnings)
 }
 
 // TestUnknownDeletion checks that nothing is reported as deleted on all clusters without evidence.
@@ -149,7 +149,7 @@ func TestUnknownDeletion(t *testing.T) {
 	s := start(t)
 	s.fleet()
 	for _, path := range []string{servicePath + "/clients/typo", "/v2/projects/typo"} {
-		if detail := s.must(404, "GET", shortPath("status", path), "").member(t, "detail").(string); !strings.Contains(detail, "the history has no record of its deletion") {
+		if detail := s.must(404, "GET", namedURL("status", path), "").member(t, "detail").(string); !strings.Contains(detail, "the history has no record of its deletion") {
 			t.Errorf("%s: %s", path, detail)
 		}
 	}
@@ -189,7 +189,7 @@ func TestViewsOfOfflineCluster(t *testing.T) {
 	s.fleet()
 	pending := func() *response.PendingChanges {
 		var status response.ClusterStatus
-		parseInto(t, s.must(200, "GET", shortPath("status", clustersPath+"/edge-2"), "").body, &status)
+		parseInto(t, s.must(200, "GET", namedURL("status", clustersPath+"/edge-2"), "").body, &status)
 		return status.Pending
 	}
 	graph := func(query string) (g response.Traffic) {
@@ -209,7 +209,7 @@ func TestViewsOfOfflineCluster(t *testing.T) {
 	parseInto(t, s.must(200, "DELETE", clientPath+"?cascade=true&dryRun=true", "").body, &dryRun)
 	s.must(204, "DELETE", clientPath+"?cascade=true", "")
 	s.visit("edge-1")
-	want := &response.PendingChanges{AcknowledgedRevision: confirmed, Intents: []intent.Path{servicePath}, Calls: dryRun.Traffic}
+	want := &response.PendingChanges{AcknowledgedRevision: confirmed, Intents: []intent.Path{serviceKey}, Calls: dryRun.Traffic}
 	diff(t, "behind", want, pending())
 	had.Note = fmt.Sprintf("this graph shows the calls at revision %s, the last revision that acme/edge-2 acknowledged; the cluster's status lists the pending changes", confirmed)
 	var e response.Explanation // edge-1 has received the deletion, so the call fails

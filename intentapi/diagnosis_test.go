@@ -100,7 +100,7 @@ func TestDiagnosis(t *testing.T) {
 		d, summary := s.diagnosis()
 		diff(t, step.name+": the diagnosis", step.diagnosis, summary)
 		var status response.ClusterStatus
-		parseInto(t, s.must(200, "GET", shortPath("status", edge1), "").body, &status)
+		parseInto(t, s.must(200, "GET", namedURL("status", edge1), "").body, &status)
 		got := fmt.Sprint(status.Sync.State, " ", status.Sync.Message)
 		if !strings.HasPrefix(got, step.state) {
 			t.Errorf("%s: the cluster is %q, want %q", step.name, got, step.state)
@@ -128,7 +128,7 @@ func TestDiagnosisByRole(t *testing.T) {
 		reader := s.withToken(issuer.Token(caller))
 		d, summary := reader.diagnosis()
 		got[caller] = fmt.Sprintf("%s, hidden %d, facts %t", summary, d.Hidden, d.Facts != nil)
-		answers := encode(t, d) + reader.must(200, "GET", shortPath("status", edge1), "").body
+		answers := encode(t, d) + reader.must(200, "GET", namedURL("status", edge1), "").body
 		for _, name := range []string{"shop/basket", "differs from the root CA of cluster acme/edge-2"} {
 			if strings.Contains(answers, name) {
 				got[caller] += ", " + name

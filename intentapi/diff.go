@@ -29,8 +29,8 @@ func getDiff(r *request) (*rest.Response, error) {
 		}
 		paths = append(paths, e.Path)
 	}
-	changes := from.ChangesTo(to, paths)
-	out, err := r.previewChanges(diff.New(from, to, changes), changes, func(c intent.Path, intents ...intent.Path) bool {
+	changes, documents := from.DocumentChangesTo(to, paths)
+	out, err := r.previewChanges(diff.New(from, to, changes), documents, func(c intent.Path, intents ...intent.Path) bool {
 		return (cluster == "" || c == cluster) && r.CanSee(c, intents...)
 	})
 	if err == nil && cluster == "" && r.State.Len(intent.KindGeneratorResult) > 0 {

@@ -3,14 +3,12 @@
 //
 // Every request passes through package rest, which authenticates the caller, checks the caller's roles,
 // validates the query, and calls the route's handler. A handler is a function that takes a request and returns
-// a response, and is in the file named after its subject. Package codec decodes request bodies into objects,
-// and package response declares the response bodies.
+// a response, and is in the file named after its subject. Package documents parses the documents in
+// request bodies, and package response declares the response bodies.
 //
-// commit.go converts a request's query and headers into write options. violations.go maps validation errors to
-// the fields of the request.
+// commit.go converts a request's query and headers into write options.
 //
-// Some EMCO resources, such as a cluster label, are stored as parts of Meshwright objects. parts.go contains
-// their handlers, and package emco defines their formats.
+// Package emco adapts EMCO's URLs and files, and package emco/restapi has their handlers.
 //
 // To add a route:
 //

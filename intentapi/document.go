@@ -11,16 +11,17 @@ import (
 
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/problem"
 	"github.com/meshwright/meshwright/api/response"
-	"github.com/meshwright/meshwright/intentapi/codec"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
+	"github.com/meshwright/meshwright/intentapi/secrets"
 	"github.com/meshwright/meshwright/internal/manifest"
 	"github.com/meshwright/meshwright/internal/state"
 )
 
 // getDocument returns the document of the object that the URL names.
 func getDocument(r *request) (*rest.Response, error) {
-	p, err := r.namedObject(http.MethodGet, response.WithoutDeleted)
+	p, err := r.namedDocument(http.MethodGet, response.WithoutDeleted)
 	if err != nil {
 		return nil, err
 	}
@@ -30,11 +31,11 @@ func getDocument(r *request) (*rest.Response, error) {
 	} else if o == nil {
 		return nil, r.notFound(referenceTo(p), response.WithoutDeleted)
 	}
-	doc, err := encodeDocument(r.State, o)
+	doc, err := encodeDocument(o)
 	if err != nil {
 		return nil, err
 	}
-	return r.asYAMLIfAccepted(&rest.Response{Status: http.StatusOK, Body: doc, ETag: documentVersion(r.State, o)}, doc)
+	return r.asYAMLIfAccepted(&rest.Response{Status: http.StatusOK, Body: doc, ETag: o.Metadata.ResourceVersion}, doc)
 }
 
 // describeUngranted explains why a project that contains intents has no document.
@@ -42,15 +43,17 @@ func describeUngranted(p intent.Path) string {
 	return document.Name(p) + " has no document, because it has no grants"
 }
 
-// maxPageObjects is the number of objects after which a page of documents ends, even if its limit has not been
-// reached.
-const maxPageObjects = 10_000
+// maxPageBytes is the size of the services' documents after which a page ends, even if its limit has not been reached.
+const maxPageBytes = 1 << 20
 
 // listDocuments returns a page of the documents of a kind, or watches them.
 func listDocuments(r *request) (*rest.Response, error) {
 	q, err := r.listQuery()
 	if err != nil {
 		return nil, err
+	}
+	if document.FormOf(q.scope.Kind) == nil {
+		return nil, problem.New(http.StatusNotFound, document.NoFormError(q.scope.Kind).Error())
 	}
 	if watch, err := r.BoolParameter("watch"); err != nil {
 		return nil, err
@@ -63,10 +66,10 @@ func listDocuments(r *request) (*rest.Response, error) {
 	list := &response.DocumentList{Kind: "List", Items: []map[string]any{}}
 	resp := &rest.Response{Status: http.StatusOK, Body: list}
 	var last intent.Path
-	objects := 0
+	size := 0
 	for o := range r.listMatching(&q) {
-		if len(list.Items)+len(list.Warnings) == q.limit || objects > maxPageObjects {
-			resp.Link = r.nextPageLink(string(last))
+		if len(list.Items)+len(list.Warnings) == q.limit || size > maxPageBytes {
+			resp.Link = r.NextPageLink(string(last))
 			break
 		}
 		last = o.Path
@@ -74,12 +77,12 @@ func listDocuments(r *request) (*rest.Response, error) {
 			list.Warnings = append(list.Warnings, describeUngranted(o.Path))
 			continue
 		}
-		doc, err := encodeDocument(r.State, o)
+		doc, err := encodeDocument(o)
 		if err != nil {
 			return nil, err
 		}
 		list.Items = append(list.Items, doc)
-		objects += len(documentObjects(r.State, o))
+		size += len(o.Document)
 	}
 	return r.asYAMLIfAccepted(resp, list.Items...)
 }
@@ -99,11 +102,9 @@ func (r *request) documentEvents(q *listQuery, transactions []state.Transaction)
 	matches := func(o *intent.Object) bool { return o != nil && q.selector.Matches(labels.Set(o.Metadata.Labels)) }
 	hasMatched := map[intent.Path]bool{} // for each changed document, whether it matched the selector before
 	for _, t := range transactions {
-		for _, c := range t.Changes {
-			for p := c.Path; isInDocument(c.Path, p); p = p.Parent() {
-				if p.Kind() == q.scope.Kind && q.scope.IsInScope(p) && r.CanRead(p) {
-					hasMatched[p] = hasMatched[p] || p == c.Path && matches(c.Old)
-				}
+		for _, c := range t.Documents {
+			if p := c.Path; p.Kind() == q.scope.Kind && q.scope.IsInScope(p) && r.CanRead(p) {
+				hasMatched[p] = hasMatched[p] || matches(c.Old)
 			}
 		}
 	}
@@ -114,7 +115,7 @@ func (r *request) documentEvents(q *listQuery, transactions []state.Transaction)
 			var err error
 			if o := r.State.Get(p); matches(o) {
 				event.Type = intent.Put
-				event.Document, err = encodeDocument(r.State, o)
+				event.Document, err = encodeDocument(o)
 			} else if !hasMatched[p] {
 				continue
 			}
@@ -127,54 +128,42 @@ func (r *request) documentEvents(q *listQuery, transactions []state.Transaction)
 	}
 }
 
-// hasEntries reports whether the document for p embeds the object's children.
-func hasEntries(p intent.Path) bool {
-	return p.Kind() == intent.KindService || p.Kind() == intent.KindClient
+// namedDocument is like [request.namedObject], but rejects the kinds that are not documents.
+func (r *request) namedDocument(method string, deleted response.DeletedObjects) (intent.Path, error) {
+	if reference, err := r.Reference(); err == nil && document.FormOf(reference.Kind) == nil {
+		return "", problem.New(http.StatusNotFound, document.NoFormError(reference.Kind).Error())
+	}
+	return r.namedObject(method, deleted)
 }
 
-// isInDocument reports whether the document for top contains the object at p.
-func isInDocument(p, top intent.Path) bool { return p == top || hasEntries(top) && p.IsWithin(top) }
+// encodeDocument returns the document of o, without its private keys.
+func encodeDocument(o *intent.Object) (map[string]any, error) {
+	return document.Encode(secrets.RedactKeys(o), nil)
+}
 
-// documentObjects returns the objects in o's document, without their private keys. o may be nil.
-func documentObjects(st *state.State, o *intent.Object) []*intent.Object {
+// versionBody returns a version of an object for the history and for events: its stored metadata, and the spec of its
+// document without private keys. It returns nil for nil.
+func versionBody(o *intent.Object) *response.Object {
 	if o == nil {
 		return nil
 	}
-	objects := []*intent.Object{codec.RedactKeys(o)}
-	if hasEntries(o.Path) {
-		objects = slices.AppendSeq(objects, st.Children(o.Path))
-	}
-	return objects
-}
-
-func encodeDocument(st *state.State, o *intent.Object) (map[string]any, error) {
-	return document.EncodeOne(document.FromStored(documentObjects(st, o)...))
-}
-
-// documentVersion returns a document's ETag, which consists of the newest revision and the number of its
-// objects. Writing a child object raises the revision, and deleting one lowers the count.
-func documentVersion(st *state.State, o *intent.Object) string {
-	objects := documentObjects(st, o)
-	newest := slices.MaxFunc(objects, func(a, b *intent.Object) int { return cmp.Compare(a.Revision(), b.Revision()) })
-	if len(objects) == 1 {
-		return newest.Revision().String()
-	}
-	return fmt.Sprintf("%s-%d", newest.Revision(), len(objects))
+	spec, _ := document.SpecOf(secrets.RedactKeys(o)) // the store has decoded the document before
+	return &response.Object{Metadata: o.Metadata, Spec: spec}
 }
 
 // checkDocumentVersion evaluates the request's If-Match and If-None-Match headers for a document.
 func (r *request) checkDocumentVersion(st *state.State, p intent.Path) error {
-	ifMatch, ifNoneMatch, err := r.readConditions()
+	ifMatch, ifNoneMatch, err := r.ReadConditions()
 	if err != nil || len(ifMatch) == 0 && !ifNoneMatch {
 		return err
 	}
-	switch o := st.Get(p); {
+	switch o := cmp.Or(st.Versioned(p), st.Get(p)); {
 	case o != nil && ifNoneMatch:
 		return intent.Errorf(intent.Precondition, "If-None-Match: %s already exists", document.Name(p))
 	case len(ifMatch) == 0:
 	case o == nil:
 		return intent.Errorf(intent.Precondition, "If-Match: %s does not exist", document.Name(p))
-	case !slices.Contains(ifMatch, "*") && !slices.Contains(ifMatch, documentVersion(st, o)):
+	case !slices.Contains(ifMatch, "*") && !slices.Contains(ifMatch, o.Metadata.ResourceVersion):
 		return intent.Errorf(intent.Precondition, "If-Match: %s has been modified; read it again and reapply your change", document.Name(p))
 	}
 	return nil

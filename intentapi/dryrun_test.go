@@ -51,7 +51,7 @@ func TestViewerDryRun(t *testing.T) {
 		got := viewer.raw(method, dryRun, body, headers...)
 		statuses[got.status]++
 		diff(t, "the viewer's answer to "+request, normalize(c.hostile.raw(method, dryRun, body, headers...)), normalize(got))
-		if bankObject.MatchString(got.body) && !strings.Contains(request, "bank/") && !strings.Contains(request, `"project":"bank"`) {
+		if bankObject.MatchString(got.body) && !namesBank(request) {
 			t.Fatalf("%s\nnames the other project: %s", request, got.body)
 		}
 		diff(t, "the viewer's write "+request, 403, viewer.raw(method, path, body, headers...).status)
@@ -114,7 +114,7 @@ func TestViewerDryRunLimits(t *testing.T) {
 		diff(t, operation, name+" is not allowed to perform all of these operations, so nothing was changed", detail(403, "POST", "/v2/transactions?dryRun=true", tx(operation)))
 	}
 	diff(t, "a state", name+" is not allowed to write all of these objects, so nothing was changed",
-		detail(403, "POST", "/v2/apply?dryRun=true", documentAt(tgPath+"-old", `{"state":{"createdAt":"2020-01-01T00:00:00Z"}}`)))
+		detail(403, "POST", "/v2/apply?dryRun=true", groupWithState("shop", "old", `{"createdAt":"2020-01-01T00:00:00Z"}`)))
 
 	root.grant("shop", `"namespaces":["shop"],"quota":{"intents":1}`)
 	rejection := detail(422, "POST", servicesPath+"?dryRun=true", strings.ReplaceAll(serviceBody, "basket", "web"))
@@ -144,10 +144,11 @@ func TestViewerDryRunAndKeys(t *testing.T) {
 	}
 	diff(t, "the answers to a right and a wrong guess", send("viewer-elsewhere", wrong).problem(t), send("viewer-elsewhere", right).problem(t))
 
-	apply := func(fingerprint string) any {
-		return s.withToken(issuer.Token("editor-elsewhere")).do("POST", "/v2/apply", documentAt(servicePath, exposed(certificate, fingerprint))).problem(t)
+	apply := func(text string) any {
+		return s.withToken(issuer.Token("editor-elsewhere")).do("POST", "/v2/apply", text).problem(t)
 	}
-	diff(t, "the answers to guesses in documents", apply(wrong), apply(right))
+	diff(t, "the answers to guesses in documents", apply(exposedDocument(certificate, wrong)), apply(exposedDocument(certificate, right)))
+	diff(t, "the answers to guesses in emcoctl's documents", apply(resourceAt(servicePath, exposed(certificate, wrong))), apply(resourceAt(servicePath, exposed(certificate, right))))
 }
 
 // TestViewerPlansPlatform checks that a viewer of all projects receives an admin's plan for clusters, projects and
@@ -173,7 +174,7 @@ func TestViewerPlansPlatform(t *testing.T) {
 	before := s.store.State()
 
 	// The cluster loses the Secret with the private key, and the group exceeds its project's grants.
-	changed := list(documentAt(edge1, `{"spec":{}}`), opened, project("new"), binding("changed", "given-user"), documentAt(groupsPath+"/other", group("other", "kube-system")))
+	changed := list(documentAt(edge1, `{"spec":{}}`), opened, project("new"), binding("changed", "given-user"), resourceAt(groupsPath+"/other", group("other", "kube-system")))
 	want, got := root.must(200, "POST", plan, changed), viewer.must(200, "POST", plan, changed)
 	for _, member := range []string{"objects", "clusters", "traffic", "warnings"} {
 		diff(t, member, want.member(t, member), got.member(t, member))
@@ -193,7 +194,7 @@ func TestViewerPlansPlatform(t *testing.T) {
 	s.withToken(issuer.Token("editor-everywhere")).must(403, "POST", apply, changed)
 	s.withToken(issuer.Token("viewer")).must(403, "POST", plan, changed)
 	viewer.must(403, "POST", plan, list(opened, documentAt("/v2/generators/g", `{"spec":{"host":"127.0.0.1","port":1}}`)))
-	viewer.must(403, "POST", plan, documentAt(groupsPath+"/other", group("other", "kube-system"))) // a tenant's documents
+	viewer.must(403, "POST", plan, resourceAt(groupsPath+"/other", group("other", "kube-system"))) // a tenant's documents
 	viewer.must(403, "POST", "/v2/rollback/rolebindings/changed?dryRun=true", `{"to":"1"}`)
 	diff(t, "a patch", 403, viewer.raw("PATCH", "/v2/documents/rolebindings/changed?dryRun=true", `{"metadata":{"description":"x"}}`, mergePatchHeader).status)
 	if s.store.State() != before {

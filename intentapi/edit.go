@@ -2,9 +2,7 @@ package intentapi
 
 import (
 	"errors"
-	"maps"
 	"net/http"
-	"reflect"
 	"slices"
 
 	"github.com/meshwright/meshwright/api/document"
@@ -18,8 +16,8 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// An editFunc returns the new text of a document. It may modify its argument.
-type editFunc func(current map[string]any) ([]document.File, error)
+// An editFunc returns the new text of a document. current is the document of stored, and may be modified.
+type editFunc func(current map[string]any, stored *intent.Object) ([]document.File, error)
 
 // putDocument replaces an existing document.
 func putDocument(r *request) (*rest.Response, error) {
@@ -27,7 +25,7 @@ func putDocument(r *request) (*rest.Response, error) {
 	if err != nil {
 		return nil, err
 	}
-	return r.editDocument(files, func(map[string]any) ([]document.File, error) { return files, nil })
+	return r.editDocument(files, func(map[string]any, *intent.Object) ([]document.File, error) { return files, nil })
 }
 
 // patchDocument applies a JSON merge patch to an existing document.
@@ -36,21 +34,20 @@ func patchDocument(r *request) (*rest.Response, error) {
 	if err != nil {
 		return nil, err
 	}
-	resp, err := r.editDocument(patch, func(current map[string]any) ([]document.File, error) { return jsonFile(mergePatch(current, patch)) })
+	resp, err := r.editDocument(patch, func(current map[string]any, stored *intent.Object) ([]document.File, error) {
+		keepProtocol(current, stored, patch)
+		text, err := manifest.EncodeJSON(mergePatch(current, patch))
+		return []document.File{{Data: text}}, err
+	})
 	if p, ok := errors.AsType[*problem.Problem](err); ok {
 		p.DropPositions() // the caller has not seen the patched text
 	}
 	return resp, err
 }
 
-func jsonFile(value any) ([]document.File, error) {
-	text, err := manifest.EncodeJSON(value)
-	return []document.File{{Data: text}}, err
-}
-
-// editDocument edits the document that the URL names. It writes only the objects that the edit changes.
+// editDocument edits the document that the URL names.
 func (r *request) editDocument(body any, edit editFunc) (*rest.Response, error) {
-	p, err := r.namedObject(http.MethodPut, response.WithoutDeleted)
+	p, err := r.namedDocument(http.MethodPut, response.WithoutDeleted)
 	if err != nil {
 		return nil, err
 	}
@@ -62,16 +59,15 @@ func (r *request) editDocument(body any, edit editFunc) (*rest.Response, error) 
 	var sources []*documents.Document
 	done, err := r.commitDocuments(func(st *state.State) (command rules.Command, err error) {
 		if st.Stored(p) == nil {
-			return command, objectNotFound(p)
+			return command, rest.NotFound(p)
 		}
 		if err := r.checkDocumentVersion(st, p); err != nil {
 			return command, err
 		}
-		objects, isChanged, err := r.compareEdit(st, p, edit)
+		objects, err := r.parseEdit(st.Get(p), edit)
 		if err != nil {
 			return command, err
 		}
-		objects = slices.DeleteFunc(objects, func(d documents.Document) bool { return !isChanged[d.Path] })
 		change, err := NewChangeSet(objects, "", r.readableIn(st))
 		if err != nil {
 			return command, err
@@ -79,51 +75,25 @@ func (r *request) editDocument(body any, edit editFunc) (*rest.Response, error) 
 
 		command, err = change.Operations(st)
 		sources = change.written
-		for _, d := range objects {
-			delete(isChanged, d.Path)
-		}
-		for _, removed := range slices.Backward(slices.Sorted(maps.Keys(isChanged))) {
-			command.Ops = append(command.Ops, intent.Op{Method: intent.Delete, Path: removed})
+		for i, op := range command.Ops {
+			old := st.Stored(op.Path)
+			command.Ops[i].IsIncidental = old != nil && op.Object != nil && document.HaveSameContent(old, op.Object)
 		}
 		return command, err
 	}, options)
 	if _, err := locateRejection(err, sources); err != nil {
 		return nil, err
 	}
-	return done.documentResponse(), nil
+	return documentResponse(&done), nil
 }
 
-// compareEdit returns the objects of a document after an edit, and the paths that the edit adds, changes or removes.
-func (r *request) compareEdit(st *state.State, p intent.Path, edit editFunc) ([]documents.Document, map[intent.Path]bool, error) {
-	before, err := r.parseEdit(st, p, func(current map[string]any) ([]document.File, error) { return jsonFile(current) })
-	if err != nil {
-		return nil, nil, err
-	}
-	after, err := r.parseEdit(st, p, edit)
-	if err != nil {
-		return nil, nil, err
-	}
-
-	stored, isChanged := map[intent.Path]*intent.Object{}, map[intent.Path]bool{}
-	for _, d := range before {
-		stored[d.Path], isChanged[d.Path] = d.Decoded.Object, true
-	}
-	for _, d := range after {
-		if d.Decoded != nil && d.Violations == nil && reflect.DeepEqual(d.Decoded.Object, stored[d.Path]) {
-			delete(isChanged, d.Path)
-		} else {
-			isChanged[d.Path] = true
-		}
-	}
-	return after, isChanged, nil
-}
-
-func (r *request) parseEdit(st *state.State, p intent.Path, edit editFunc) ([]documents.Document, error) {
-	current, err := encodeDocument(st, st.Get(p))
+// parseEdit returns the objects of the stored object's document after an edit.
+func (r *request) parseEdit(stored *intent.Object, edit editFunc) ([]documents.Document, error) {
+	current, err := encodeDocument(stored)
 	if err != nil {
 		return nil, err
 	}
-	files, err := edit(current)
+	files, err := edit(current, stored)
 	if err != nil {
 		return nil, err
 	}
@@ -131,14 +101,23 @@ func (r *request) parseEdit(st *state.State, p intent.Path, edit editFunc) ([]do
 	if err != nil {
 		return nil, err
 	}
-
-	objects := slices.DeleteFunc(docs.Objects, func(d documents.Document) bool { return d.IsImplied })
-	isOutside := func(d documents.Document) bool { return d.Action != documents.Put || !isInDocument(d.Path, p) }
-	describesWhole := len(objects) > 0 && objects[0].Path == p && objects[0].IsWhole == hasEntries(p)
-	if !describesWhole || len(docs.Skipped) > 0 || slices.ContainsFunc(objects, isOutside) {
-		return nil, problem.New(http.StatusBadRequest, "the document must describe only "+document.Name(p)+", and must describe it completely")
+	isForeign := func(d documents.Document) bool { return d.EMCO != nil || d.Path.Document() != stored.Path }
+	if len(docs.Objects) == 0 || len(docs.Skipped) > 0 || slices.ContainsFunc(docs.Objects, isForeign) {
+		return nil, problem.New(http.StatusBadRequest, "the document must describe only "+document.Name(stored.Path)+", and must describe it completely")
 	}
-	return objects, nil
+	return docs.Objects, nil
+}
+
+// keepProtocol writes the protocol of a service into its document if patch replaces entries, from which the default
+// protocol is inferred. A patch of the routes must not turn an HTTP port into a TCP port.
+func keepProtocol(current map[string]any, stored *intent.Object, patch any) {
+	members, _ := patch.(map[string]any)
+	changes, _ := members["spec"].(map[string]any)
+	_, hasClients := changes["clients"]
+	_, hasRoutes := changes["routes"]
+	if spec, ok := current["spec"].(map[string]any); ok && stored.Kind() == intent.KindService && (hasClients || hasRoutes) && spec["protocol"] == nil {
+		spec["protocol"] = stored.ServiceSpec().Protocol
+	}
 }
 
 // mergePatch implements RFC 7396, and may modify target. The json-patch library is not used here

@@ -5,6 +5,9 @@ import (
 	"strings"
 	"sync"
 	"testing"
+
+	v1 "github.com/meshwright/meshwright/api/v1"
+	"github.com/meshwright/meshwright/internal/state"
 )
 
 const mergePatchHeader = "Content-Type: application/merge-patch+json"
@@ -14,21 +17,21 @@ const mergePatchHeader = "Content-Type: application/merge-patch+json"
 func TestPatch(t *testing.T) {
 	s := start(t)
 	path := clustersPath + "/shared"
-	s.must(404, "PATCH", shortPath("documents", path), `{}`, mergePatchHeader)
+	s.must(404, "PATCH", namedURL("documents", path), `{}`, mergePatchHeader)
 	first := s.must(201, "PUT", path, bodyAt(path, `"network":"n1","region":"eu","zone":"z1","ipFamilies":["IPv4"]`)).header.Get("ETag")
 
-	s.must(200, "PATCH", shortPath("documents", path), `{"spec":{"zone":null,"ipFamilies":["IPv6"],"istio":{"revision":"canary"}}}`, mergePatchHeader, "If-Match: "+first)
+	s.must(200, "PATCH", namedURL("documents", path), `{"spec":{"zone":null,"ipFamilies":["IPv6"],"istio":{"revision":"canary"}}}`, mergePatchHeader, "If-Match: "+first)
 	diff(t, "spec", parse(t, `{"network":"n1","region":"eu","ipFamilies":["IPv6"],"istio":{"revision":"canary"},
 		"trustDomain":"cluster.local","clusterDomain":"cluster.local","delivery":"both"}`), s.must(200, "GET", path, "").member(t, "spec"))
 
 	revision := s.currentRevision()
-	s.must(200, "PATCH", shortPath("documents", path), `{}`, mergePatchHeader)
-	s.must(412, "PATCH", shortPath("documents", path), `{"spec":{"network":"n2"}}`, mergePatchHeader, "If-Match: "+first)
+	s.must(200, "PATCH", namedURL("documents", path), `{}`, mergePatchHeader)
+	s.must(412, "PATCH", namedURL("documents", path), `{"spec":{"network":"n2"}}`, mergePatchHeader, "If-Match: "+first)
 	for _, malformed := range []string{`{"spec":{"netwerk":"n2"}}`, `{"metadata":null}`, `null`, `[]`} {
-		s.must(400, "PATCH", shortPath("documents", path), malformed, mergePatchHeader)
+		s.must(400, "PATCH", namedURL("documents", path), malformed, mergePatchHeader)
 	}
-	s.must(422, "PATCH", shortPath("documents", path), `{"spec":{"region":"-"}}`, mergePatchHeader)
-	s.must(415, "PATCH", shortPath("documents", path), `{}`)
+	s.must(422, "PATCH", namedURL("documents", path), `{"spec":{"region":"-"}}`, mergePatchHeader)
+	s.must(415, "PATCH", namedURL("documents", path), `{}`)
 	diff(t, "revision", revision, s.currentRevision())
 }
 
@@ -43,7 +46,7 @@ func TestConcurrentPatches(t *testing.T) {
 		label := fmt.Sprint("l", i)
 		want[label] = "a"
 		group.Go(func() {
-			diff(t, label, 200, s.do("PATCH", shortPath("documents", path), `{"metadata":{"labels":{"`+label+`":"a"}}}`, mergePatchHeader).status)
+			diff(t, label, 200, s.do("PATCH", namedURL("documents", path), `{"metadata":{"labels":{"`+label+`":"a"}}}`, mergePatchHeader).status)
 		})
 	}
 	group.Wait()
@@ -55,12 +58,13 @@ func TestPutDocument(t *testing.T) {
 	s.fleet()
 	read := s.must(200, "GET", basketURL, "", "Accept: application/yaml")
 	ifMatch := "If-Match: " + read.header.Get("ETag")
-	diff(t, "the same text", []string(nil), s.must(200, "PUT", basketURL, read.body, ifMatch).effects(t))
-	diff(t, "another client", []string{"created " + guestPath, "deleted " + accessPath, "deleted " + clientPath},
+	diff(t, "the same text", []string{"unchanged " + serviceKey}, s.must(200, "PUT", basketURL, read.body, ifMatch).effects(t))
+	diff(t, "another client", []string{"replaced " + serviceKey},
 		s.must(200, "PUT", basketURL+"?confirm=true", basketDocument(`"guest"`), ifMatch).effects(t))
+	diff(t, "entries", []string{"guest"}, s.entries(serviceKey))
 	s.must(412, "PUT", basketURL, read.body, ifMatch)
 
-	for _, other := range []string{strings.ReplaceAll(read.body, "basket", "cart"), read.body + "---\n" + documentAt(edge1, `{"spec":{}}`), documentAt(servicePath, serviceBody)} {
+	for _, other := range []string{strings.ReplaceAll(read.body, "basket", "cart"), read.body + "---\n" + documentAt(edge1, `{"spec":{}}`), resourceAt(servicePath, serviceBody)} {
 		diff(t, other, "400 the document must describe only "+objectName(servicePath)+", and must describe it completely", s.do("PUT", basketURL, other).report(t))
 	}
 }
@@ -72,9 +76,95 @@ func TestEditDuringRollout(t *testing.T) {
 	rollout := s.pausedRollout(putOp(accessPath, widerRead), putOp(guestPath, guest))
 	s.must(200, "PUT", basketURL, s.must(200, "GET", basketURL, "").body)
 	s.must(200, "PATCH", basketURL, `{"metadata":{"description":"patched"}}`, mergePatchHeader)
-	diff(t, "after edits of the service", "Paused guest read", s.outline(rollout))
-	s.must(200, "PATCH", shortPath("documents", accessPath), storedRead, mergePatchHeader)
-	diff(t, "after a patch that reverts an entry", "Paused guest", s.outline(rollout))
+	diff(t, "after edits of the service", "Paused basket guest read", s.outline(rollout))
+	s.must(200, "PATCH", basketURL, `{"spec":{"clients":[`+webEntry+`,{"name":"guest","app":"web","appLabel":"app=guest","serviceAccount":"guest"}]}}`, mergePatchHeader)
+	diff(t, "after a patch that reverts an entry", "Paused basket guest", s.outline(rollout))
 	s.must(200, "PATCH", basketURL, `{"metadata":{"labels":{"meshwright.io/set":"shop"}}}`, mergePatchHeader)
-	diff(t, "after a patch of the label that entries inherit", "Paused guest", s.outline(rollout))
+	diff(t, "after a patch of the apply set", "Paused basket guest", s.outline(rollout))
+}
+
+// TestEditRemovesLastEntry removes the entry from which a service's protocol or one of its restrictions follows.
+func TestEditRemovesLastEntry(t *testing.T) {
+	type request struct{ method, url, body string }
+	service := func(spec string) string {
+		return `{"apiVersion":"meshwright.io/v1","kind":"Service","metadata":{"name":"basket","project":"shop","group":"production"},"spec":{"port":8080,"appLabel":"app=basket",` + spec + `}}`
+	}
+	patch := func(spec string) request { return request{"PATCH", basketURL, `{"spec":{` + spec + `}}`} }
+	put := func(spec string) request { return request{"PUT", basketURL, service(spec)} }
+	confirmed := func(r request) request { return request{r.method, r.url + "?confirm=true", r.body} }
+	deletion := func(name string) request { return request{"DELETE", "/v2/documents/" + name, ""} }
+
+	isHTTP := func(st *state.State) bool { return st.Get(serviceKey).ServiceSpec().Protocol == "HTTP" }
+	isLimited := func(st *state.State) bool { return st.Get(clientKey).ClientSpec().Access == v1.AccessListed }
+	isClosed := func(st *state.State) bool {
+		external := st.Get(serviceKey).ServiceSpec().External
+		return external != nil && external.ClientsOnly
+	}
+	const (
+		withRule, withRoute = `"clients":[{"name":"web","allow":["GET /a"]}]`, `"routes":[{"name":"slow","timeout":"1s"}]`
+		withPoint           = `"protocol":"HTTP","clients":[` + webEntry + `]`
+		exposed             = `"protocol":"HTTP","externalSupport":true,"externalName":"basket.example",`
+		withCIDRs           = exposed + `"clients":["till",{"name":"web","cidrs":["192.0.2.0/24"]}]`
+	)
+	for name, c := range map[string]struct {
+		before string
+		edit   request
+		holds  func(*state.State) bool
+	}{
+		"PATCH of the last rule":             {withRule, confirmed(patch(`"clients":["web"]`)), isHTTP},
+		"PATCH of all clients":               {withRule, confirmed(patch(`"clients":null`)), isHTTP},
+		"PATCH of the last route":            {withRoute, patch(`"routes":[]`), isHTTP},
+		"DELETE of the last route":           {withRoute, deletion("route/slow"), isHTTP},
+		"DELETE of the client with the rule": {withRule, deletion("client/web"), isHTTP},
+		"PATCH of the last access point":     {withPoint, patch(`"clients":[{"name":"web","appLabel":"app=web"}]`), isLimited},
+		"PUT without the last access point":  {withPoint, put(`"protocol":"HTTP","clients":[{"name":"web","appLabel":"app=web"}]`), isLimited},
+		"DELETE of the last access point":    {withPoint, deletion("accesspoint/read"), isLimited},
+		"PATCH of the client with CIDRs":     {withCIDRs, confirmed(patch(`"clients":["till"]`)), isClosed},
+		"PATCH of the last CIDRs":            {withCIDRs, patch(`"clients":["till","web"]`), isClosed},
+		"PUT without the client with CIDRs":  {withCIDRs, confirmed(put(exposed + `"clients":["till"]`)), isClosed},
+		"DELETE of the client with CIDRs":    {withCIDRs, deletion("client/web"), isClosed},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := start(t)
+			s.fleet()
+			s.must(200, "PUT", edge1, edge1WithIngress)
+			s.must(200, "DELETE", basketURL, "")
+			s.must(200, "POST", "/v2/apply", service(c.before))
+			header := "Content-Type: application/json"
+			if c.edit.method == "PATCH" {
+				header = mergePatchHeader
+			}
+			s.must(200, c.edit.method, c.edit.url, c.edit.body, header)
+			edited := s.must(200, "GET", basketURL, "").body
+			if !c.holds(s.store.State()) {
+				t.Errorf("the edit has changed the protocol or widened access: %s", edited)
+			}
+			diff(t, "applying the edited document", []string{"unchanged " + serviceKey}, s.must(200, "POST", "/v2/apply", edited).effects(t))
+		})
+	}
+}
+
+// TestWiderDocumentNeedsConfirmation writes documents that state a client or a service without its former restriction.
+func TestWiderDocumentNeedsConfirmation(t *testing.T) {
+	s := start(t)
+	s.fleet()
+	want := []string{
+		"on acme/edge-1: client web could make any call to the pods with app=basket in shop (set access: listed to restrict it to its allow rules)",
+		"to confirm by name: --confirm=client/shop/production/basket/web",
+	}
+	diff(t, "apply without the access point", want, s.do("POST", "/v2/apply", basketDocument(`{"name":"web","appLabel":"app=web"}`)).losses(t))
+
+	s.must(200, "PUT", basketURL+"?confirm=true", basketDocument(`{"name":"web","allow":["GET /a"]}`))
+	diff(t, "PUT without the allow list", want, s.do("PUT", basketURL, basketDocument(`"web"`)).losses(t))
+	diff(t, "PATCH without the allow list", want, s.do("PATCH", basketURL, `{"spec":{"clients":["web"]}}`, mergePatchHeader).losses(t))
+
+	s.must(200, "PUT", edge1, edge1WithIngress)
+	exposedTo := func(clients string) string {
+		return strings.Replace(basketDocument(clients), `"port"`, `"externalSupport":true,"externalName":"basket.example","port"`, 1)
+	}
+	s.must(200, "POST", "/v2/apply?confirm=true", exposedTo(`"web",{"name":"office","cidrs":["192.0.2.0/24"]}`))
+	diff(t, "apply without the client with CIDRs", []string{
+		"on acme/edge-1: every address outside the mesh could call the pods with app=basket in shop (set external.clientsOnly to restrict access to the clients' cidrs)",
+		"to confirm by name: --confirm=service/shop/production/basket",
+	}, s.do("POST", "/v2/apply", exposedTo(`"web"`)).losses(t))
 }

@@ -14,7 +14,7 @@ import (
 )
 
 // emcoPrefixes are the abbreviations in the recorded exchanges.
-var emcoPrefixes = strings.NewReplacer("$CLUSTERS", clustersPath, "$GROUPS", groupsPath, "$TRAFFIC", groupPath+"/traffic-group-intents")
+var emcoPrefixes = strings.NewReplacer("$CLUSTERS", clustersPath, "$GROUPS", emcoGroupsPath, "$TRAFFIC", emcoGroupPath+"/traffic-group-intents")
 
 // TestEMCOExchanges replays the requests in testdata/emco, and compares the responses with the recorded ones. The
 // recordings are the contract with EMCO's clients, so run the test with -update only to record a new request.
@@ -91,7 +91,7 @@ func TestConcurrentEMCOClients(t *testing.T) {
 		want = append(want, name)
 		group.Go(func() {
 			body := fmt.Sprintf(`{"metadata":{"name":%q},"spec":{"app":"web","appLabel":"app=%[1]s"}}`, name)
-			if r := s.raw("POST", servicePath+"/clients", body); r.status != 201 {
+			if r := s.raw("POST", emcoServicePath+"/clients", body); r.status != 201 {
 				t.Errorf("client %s: %d %s", name, r.status, r.body)
 			}
 		})
@@ -99,7 +99,7 @@ func TestConcurrentEMCOClients(t *testing.T) {
 	group.Wait()
 
 	var clients []struct{ Metadata struct{ Name string } }
-	parseInto(t, s.must(200, "GET", servicePath+"/clients", "").body, &clients)
+	parseInto(t, s.must(200, "GET", emcoServicePath+"/clients", "").body, &clients)
 	var got []string
 	for _, client := range clients {
 		got = append(got, client.Metadata.Name)

@@ -16,8 +16,8 @@ import (
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
-	"github.com/meshwright/meshwright/intentapi/codec"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
+	"github.com/meshwright/meshwright/intentapi/secrets"
 	"github.com/meshwright/meshwright/internal/manifest"
 	"github.com/meshwright/meshwright/internal/state"
 )
@@ -40,7 +40,7 @@ func getExport(r *request) (*rest.Response, error) {
 		var keys []intent.KeyRef
 		for o := range q.candidates(r.State) {
 			if q.includes(r.State, o) {
-				keys = append(keys, codec.KeysOf(o.Path, o)...)
+				keys = append(keys, secrets.KeysOf(o.Path, o)...)
 			}
 		}
 		r.AuditKeys("", keys)
@@ -54,8 +54,11 @@ func getExport(r *request) (*rest.Response, error) {
 }
 
 func (r *request) exportQuery() (q exportQuery, err error) {
-	q.top = r.pathParameter()
-	if q.selector, err = r.labelSelector(); err != nil {
+	if q.top, err = r.pathParameter(); err != nil {
+		return q, err
+	}
+	q.top = q.top.Document()
+	if q.selector, err = r.LabelSelector(); err != nil {
 		return q, err
 	}
 	text := r.Gin.Query("sealTo")
@@ -87,7 +90,7 @@ func (q *exportQuery) candidates(st *state.State) iter.Seq[*intent.Object] {
 
 // includes reports whether o is within q.top and the selector matches o or one of its ancestors.
 func (q *exportQuery) includes(st *state.State, o *intent.Object) bool {
-	if !o.Path.IsWithin(q.top) {
+	if !o.Path.IsWithin(q.top) || document.FormOf(o.Kind()) == nil {
 		return false
 	}
 	for ; o != nil; o = st.Get(o.Path.Parent()) {
@@ -98,7 +101,7 @@ func (q *exportQuery) includes(st *state.State, o *intent.Object) bool {
 	return false
 }
 
-// writeExport writes a [response.DocumentList]. It keeps only one group in memory at a time.
+// writeExport writes a [response.DocumentList]. It keeps only one document in memory at a time.
 func (r *request) writeExport(w io.Writer, q exportQuery) error {
 	warnings := []string{}
 	if suffix := r.State.Settings().HostSuffix; suffix != intent.DefaultSettings().HostSuffix {
@@ -107,36 +110,18 @@ func (r *request) writeExport(w io.Writer, q exportQuery) error {
 	if q.top == "" && r.State.Len(intent.KindFormerDomain) > 0 {
 		warnings = append(warnings, "an export does not include the trust domains of deleted and stolen clusters, so another store with the same root CA may accept their calls; to move a hub, use a backup")
 	}
-	var batch []document.Object
 	separator := ""
-	flush := func() error {
-		docs, err := document.Encode(batch)
-		for i := 0; i < len(docs) && err == nil; i++ {
-			var text []byte
-			text, err = manifest.EncodeJSON(docs[i])
-			fmt.Fprintf(w, "%s%s", separator, text)
-			separator = ","
-		}
-		batch = nil
-		return cmp.Or(err, r.Context.Err())
-	}
-
 	fmt.Fprintln(w, `{"kind":"List","items":[`)
 	for o := range q.candidates(r.State) {
-		if o.Path.Parent() == "" {
-			if err := flush(); err != nil {
-				return err
-			}
-		}
 		if !q.includes(r.State, o) || !r.canExport(o.Path) {
 			continue
 		}
-		shown := codec.RedactKeys(o)
+		shown := secrets.RedactKeys(o)
 		switch {
-		case !codec.HasPrivateKey(o):
+		case !secrets.HasPrivateKey(o):
 		case q.recipients != nil:
 			var err error
-			if shown, err = codec.SealKeys(o, func(key string) (string, error) { return seal(key, q.recipients) }); err != nil {
+			if shown, err = secrets.SealKeys(o, func(key string) (string, error) { return seal(key, q.recipients) }); err != nil {
 				return err
 			}
 		case o.Kind() == intent.KindAgentCA:
@@ -144,10 +129,16 @@ func (r *request) writeExport(w io.Writer, q exportQuery) error {
 		default:
 			warnings = append(warnings, document.Name(o.Path)+": the private key was not exported, so the document can be applied only where the object already has that key; use --seal-to to export the key")
 		}
-		batch = append(batch, document.Object{Path: o.Path, Metadata: o.Metadata, Spec: shown.Spec, State: r.State.StateOf(o)})
-	}
-	if err := flush(); err != nil {
-		return err
+		doc, err := document.Encode(shown, r.State.StateOf(o))
+		if err != nil {
+			return err
+		}
+		text, err := manifest.EncodeJSON(doc)
+		if err := cmp.Or(err, r.Context.Err()); err != nil {
+			return err
+		}
+		fmt.Fprintf(w, "%s%s", separator, text)
+		separator = ","
 	}
 	tail, err := manifest.EncodeJSON(warnings)
 	fmt.Fprintf(w, "],\"warnings\":%s}\n", bytes.TrimSpace(tail))

@@ -1,11 +1,19 @@
 package intentapi_test
 
 import (
+	"fmt"
+	"path"
 	"strings"
 	"testing"
 
 	"github.com/meshwright/meshwright/api/document"
+	"github.com/meshwright/meshwright/api/response"
 )
+
+// groupWithState returns the document of an empty group, as an export contains it. state is a JSON object.
+func groupWithState(project, name, state string) string {
+	return fmt.Sprintf(`{"apiVersion":"meshwright.io/v1","kind":"Group","metadata":{"name":%q,"project":%q},"spec":{"namespace":%[2]q},"state":%s}`, name, project, state)
+}
 
 // TestExportAccess checks that callers export only objects that they may read, and that only admins may export
 // sealed keys or set an object's state.
@@ -20,10 +28,10 @@ func TestExportAccess(t *testing.T) {
 		}
 		return strings.Join(out, " ")
 	}
-	if got := paths(editor, "?path=/v2/projects"); got != bankGroups+"/production" {
+	if got := paths(editor, "?path=/v2/projects"); got != bankGroupKey {
 		t.Errorf("the editor of project bank exports %s", got)
 	}
-	if got := paths(root, "?path="+groupPath+"/"); !strings.HasPrefix(got, groupPath+" "+tgPath+" ") {
+	if got := paths(root, "?path="+groupKey+"/"); got != groupKey+" "+serviceKey {
 		t.Errorf("the export of a group has %s", got)
 	}
 	if got := paths(root, "?labelSelector=none=such"); got != "" {
@@ -34,10 +42,7 @@ func TestExportAccess(t *testing.T) {
 	root.must(200, "GET", "/v2/export?sealTo="+recipient, "")
 	root.must(400, "GET", "/v2/export?sealTo=age1", "")
 
-	withState := func(name, state string) string {
-		return documentAt(bankGroups+"/"+name, `{"state":`+state+","+group(name, "bank")[1:])
-	}
-	older := withState("older", `{"createdAt":"2001-02-03T04:05:06Z"}`)
+	older := groupWithState("bank", "older", `{"createdAt":"2001-02-03T04:05:06Z"}`)
 	editor.must(403, "POST", "/v2/apply", older)
 	root.must(200, "POST", "/v2/apply", older)
 	editor.must(200, "POST", "/v2/apply", older) // the state is ignored now that the object exists
@@ -46,11 +51,11 @@ func TestExportAccess(t *testing.T) {
 		t.Errorf("the group was created at %v", created)
 	}
 	for state, want := range map[string]string{
-		`{"createdAt":"soon"}`: "400 the documents are invalid\nline 1 (document 1): state: contains an invalid time or address",
-		`{"created":"soon"}`:   "400 the documents are invalid\nline 1 (document 1): state.created: is not a known field",
+		`{"createdAt":"soon"}`: "400 the documents are invalid\nline 1 (document 1): state.createdAt: must be a time such as 2030-01-31T14:00:00Z",
+		`{"created":"soon"}`:   "400 the documents are invalid\nline 1 (document 1): state.created: is not a known field: did you mean createdAt?",
 		`{"virtualAddresses":{"v4":"10.0.0.1","v6":"fd00::1"}}`: "422 the documents are invalid\nline 1 (document 1): state.virtualAddresses: must be one IPv4 and one IPv6 address, and is valid only for a service or an external service",
 	} {
-		diff(t, state, want, root.do("POST", "/v2/apply", withState("other", state)).report(t))
+		diff(t, state, want, root.do("POST", "/v2/apply", groupWithState("bank", "other", state)).report(t))
 	}
 }
 
@@ -66,4 +71,51 @@ func TestExportRoundTrip(t *testing.T) {
 	other.must(200, "POST", "/v2/apply", exported.body)
 	diff(t, "the second export", exported.decoded(t), other.must(200, "GET", "/v2/export", "").decoded(t))
 	diff(t, "the bundle", bundleItems(t, s), bundleItems(t, other))
+}
+
+// TestExportKeepsWhatWasWritten checks that the order of lists, shorthands, omitted defaults and explicit defaults
+// survive, also when another entry is edited.
+func TestExportKeepsWhatWasWritten(t *testing.T) {
+	s := start(t)
+	written := func(more string) string {
+		return `{"apiVersion":"meshwright.io/v1","kind":"Service","metadata":{"name":"basket","project":"shop","group":"production"},"spec":{
+			"port":8080,"appLabel":"app=basket","serviceName":"basket","routes":[{"name":"z","timeout":"1s","priority":1},{"name":"a","timeout":"2s"}],
+			"clients":["web",{"name":"till","allow":["PUT /b","GET /a"]},{"name":"guest","allow":[]}` + more + `]}}`
+	}
+	exported := func() any {
+		var list response.DocumentList
+		parseInto(t, s.must(200, "GET", "/v2/export?path=service/basket", "").body, &list)
+		diff(t, "the number of documents", 1, len(list.Items))
+		delete(list.Items[0], "state")
+		return list.Items[0]
+	}
+	s.must(200, "POST", "/v2/apply", groupDocuments("shop", "production")+written(`,"admin"`))
+	diff(t, "the export", parse(t, written(`,"admin"`)), exported())
+	diff(t, "the document", parse(t, written(`,"admin"`)), s.must(200, "GET", basketURL, "").decoded(t))
+
+	s.must(200, "DELETE", "/v2/documents/client/admin", "")
+	diff(t, "the export without a client", parse(t, written("")), exported())
+}
+
+// TestExportKeepsUserData moves objects with EMCO's user data to another store.
+func TestExportKeepsUserData(t *testing.T) {
+	s, other := start(t), start(t)
+	s.emcoGroup()
+	client := emcoServicePath + "/clients/web"
+	s.put(201, client, "", webClient)
+	s.must(201, "PUT", client+"/access-points/read", storedRead)
+	s.must(201, "PUT", emcoServicePath+"/routing-rules/canary", canary)
+	s.put(201, emcoTrafficPath+"/outbound-intents/pay", "", `"app":"web","externalServiceName":"pay.example.com","port":443,"protocol":"TLS"`)
+	urls := []string{edge1, cloudsPath + "/lc", emcoGroupPath, emcoServicePath, client, client + "/access-points/read", emcoServicePath + "/routing-rules/canary", emcoTrafficPath + "/outbound-intents/pay"}
+	for _, url := range urls {
+		s.must(200, "PUT", url, strings.Replace(s.must(200, "GET", url, "").body, `"metadata":{`, fmt.Sprintf(`"metadata":{"userData1":%q,"userData2":"two words",`, url), 1))
+	}
+
+	other.must(200, "POST", "/v2/apply", s.must(200, "GET", "/v2/export", "").body)
+	for _, url := range urls {
+		got := withoutAdditions(other.must(200, "GET", url, "").decoded(t))
+		diff(t, url, withoutAdditions(s.must(200, "GET", url, "").decoded(t)), got)
+		delete(asMap(asMap(got)["metadata"]), "labels")
+		diff(t, "the metadata of "+url, map[string]any{"name": path.Base(url), "userData1": url, "userData2": "two words"}, asMap(got)["metadata"])
+	}
 }

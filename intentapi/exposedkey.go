@@ -7,7 +7,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
-	"github.com/meshwright/meshwright/intentapi/codec"
+	"github.com/meshwright/meshwright/intentapi/secrets"
 	"github.com/meshwright/meshwright/internal/state"
 )
 
@@ -22,13 +22,13 @@ func exposedKeys(ctx context.Context, st *state.State, cluster intent.Path) ([]r
 	found := map[exposure]bool{}
 	add := func(st *state.State) {
 		for _, o := range intentsWithKeysOn(st.ForCluster(cluster), cluster) {
-			found[exposure{codec.KeyFingerprint(o), o.Path}] = true
+			found[exposure{secrets.KeyFingerprint(o), o.Path}] = true
 		}
 	}
 	earlier := st
 	for e := range st.History() {
 		kind := e.Path.Kind()
-		if e.Revision <= earlier.Revision() && (e.Path == cluster || kind == intent.KindGroup || kind == intent.KindRollout || codec.HasPrivateKey(e.Before)) {
+		if e.Revision <= earlier.Revision() && (e.Path == cluster || kind == intent.KindGroup || kind == intent.KindRollout || secrets.HasPrivateKey(e.Before)) {
 			if err := ctx.Err(); err != nil {
 				return nil, err
 			}
@@ -39,13 +39,13 @@ func exposedKeys(ctx context.Context, st *state.State, cluster intent.Path) ([]r
 	users := map[string][]intent.Path{}
 	for _, kind := range []intent.Kind{intent.KindService, intent.KindExternalService, intent.KindGenerator} {
 		for o := range st.List(kind, "") {
-			if fingerprint := codec.KeyFingerprint(o); fingerprint != "" {
+			if fingerprint := secrets.KeyFingerprint(o); fingerprint != "" {
 				users[fingerprint] = append(users[fingerprint], o.Path)
 			}
 		}
 	}
 	for _, rollout := range st.ActiveRollouts() {
-		for _, key := range codec.KeysOf(rollout.Path, rollout) {
+		for _, key := range secrets.KeysOf(rollout.Path, rollout) {
 			if !slices.Contains(users[key.Fingerprint], key.Path) {
 				users[key.Fingerprint] = append(users[key.Fingerprint], key.Path)
 			}
@@ -68,7 +68,7 @@ func intentsWithKeysOn(st *state.State, cluster intent.Path) (out []*intent.Obje
 	}
 	for group := range st.SelectingCluster(cluster) {
 		add := func(o *intent.Object, app string) {
-			if codec.HasPrivateKey(o) && st.IsAppOnCluster(group.Path, app, st.Get(cluster)) {
+			if secrets.HasPrivateKey(o) && st.IsAppOnCluster(group.Path, app, st.Get(cluster)) {
 				out = append(out, o)
 			}
 		}

@@ -23,7 +23,7 @@ const (
 		"resourceKinds":["ServiceEntry","VirtualService","DestinationRule","Gateway","RequestAuthentication","AuthorizationPolicy","HTTPRoute"]`
 	ledgerSpec = `"app":"ledger","appLabel":"app=ledger","serviceName":"ledger","port":8080,"protocol":"HTTP"`
 	tellerSpec = `"app":"ledger","appLabel":"app=teller","cidrs":[]`
-	shopCaller = `"app":"web","appLabel":"app=web","cidrs":[],"namespaces":[],"group":{"project":"shop","compositeApp":"store","version":"v1","group":"production"}`
+	shopCaller = `"app":"web","appLabel":"app=web","cidrs":[],"namespaces":[],"group":{"project":"shop","group":"production"}`
 )
 
 // bodyAt returns the body for the object at path. members contains the JSON fields of its spec.
@@ -45,7 +45,7 @@ func startBank(root, tenant *server) {
 	root.putSpec(200, bankProject, bankGrants)
 	tenant.must(201, "PUT", bankGroup, group("production", "bank"))
 	tenant.putSpec(201, bankTG, "")
-	tenant.putSpec(201, bankInbound, ledgerSpec)
+	tenant.putSpec(201, bankLedger, ledgerSpec)
 }
 
 func startWithTenant(t *testing.T) (root, tenant *server) {
@@ -94,19 +94,19 @@ func checkGrantCases(t *testing.T, root, tenant *server, cases []grantCase) {
 func TestTenantCannotRedirectCalls(t *testing.T) {
 	root, tenant := startWithTenant(t)
 	named := func(host string) grantCase {
-		return grantCase{host, bankInbound, ledgerSpec + `,"globalName":"` + host + `"`, "/spec/globalName " + needs("host", host, "hostSuffixes")}
+		return grantCase{host, bankLedger, ledgerSpec + `,"globalName":"` + host + `"`, "/spec/globalName " + needs("host", host, "hostSuffixes")}
 	}
-	client := bankInbound + "/clients/teller"
+	client := bankLedger + "/clients/teller"
 	checkGrantCases(t, root, tenant, []grantCase{
 		named("api.pay.example"), named("xbank.example"), named("rates.example"),
 		named("basket.shop.mesh.internal"), named("bank.shop.mesh.internal"), named("basket.shop"), named("basket.shop.ingress.meshwright"), named("ledger.bank.svc.pay.example"),
-		{"its own host", bankInbound, ledgerSpec + `,"globalName":"api.bank.example"`, ""},
-		{"its Kubernetes name", bankInbound, ledgerSpec + `,"globalName":"ledger.bank.svc.cluster.local"`, ""},
+		{"its own host", bankLedger, ledgerSpec + `,"globalName":"api.bank.example"`, ""},
+		{"its Kubernetes name", bankLedger, ledgerSpec + `,"globalName":"ledger.bank.svc.cluster.local"`, ""},
 		{"a caller in its own namespace", client, tellerSpec + `,"namespaces":["bank"]`, ""},
 		{"a caller in another namespace", client, tellerSpec + `,"namespaces":["bank","shop"]`, "/spec/namespaces/1 " + needs("namespace", "shop", "namespaces")},
 		{"a caller among the gateways", client, tellerSpec + `,"namespaces":["istio-system"]`, "/spec/namespaces/0 " + needs("namespace", "istio-system", "namespaces")},
 		{"a caller that runs nowhere yet", client, `"app":"later","appLabel":"app=later","cidrs":[],"namespaces":["shop"]`, "/spec/namespaces/0 " + needs("namespace", "shop", "namespaces")},
-		{"a service that runs nowhere yet", bankInbound, strings.Replace(ledgerSpec, "ledger", "later", 1) + `,"globalName":"api.pay.example"`, named("api.pay.example").want},
+		{"a service that runs nowhere yet", bankLedger, strings.Replace(ledgerSpec, "ledger", "later", 1) + `,"globalName":"api.pay.example"`, named("api.pay.example").want},
 	})
 }
 
@@ -145,17 +145,17 @@ func TestTenantAtSharedGateways(t *testing.T) {
 	}
 	const calls = `"app":"ledger","port":443,"protocol":"HTTP","egressGateway":true,"externalServiceName":`
 	checkGrantCases(t, root, tenant, []grantCase{
-		{"its own name", bankInbound, exposed + `"externalName":"*.bank.example","external":{"externalCerts":{"credentialName":"bank-tls"}}`, ""},
-		{"another name", bankInbound, exposed + `"externalName":"*.shop.example"`, "/spec/externalName " + needs("host", "*.shop.example", "hostSuffixes")},
+		{"its own name", bankLedger, exposed + `"externalName":"*.bank.example","external":{"externalCerts":{"credentialName":"bank-tls"}}`, ""},
+		{"another name", bankLedger, exposed + `"externalName":"*.shop.example"`, "/spec/externalName " + needs("host", "*.shop.example", "hostSuffixes")},
 		{
-			"another Secret", bankInbound, exposed + `"external":{"externalCerts":{"credentialName":"shop-tls"}}`,
+			"another Secret", bankLedger, exposed + `"external":{"externalCerts":{"credentialName":"shop-tls"}}`,
 			"/spec/external/externalCerts/credentialName " + needs("Secret", "shop-tls", "credentialNames"),
 		},
-		{"its own port", bankInbound, tcp("5432"), ""},
-		{"another port", bankInbound, tcp("6379"), "/spec/externalSupport " + needs("port", "6379", "ingressPorts")},
-		{"its own issuer", bankInbound, ledgerSpec + `,"jwt":[{"issuer":"a","jwksUri":"https://id.bank.example/keys"}]`, ""},
+		{"its own port", bankLedger, tcp("5432"), ""},
+		{"another port", bankLedger, tcp("6379"), "/spec/externalSupport " + needs("port", "6379", "ingressPorts")},
+		{"its own issuer", bankLedger, ledgerSpec + `,"jwt":[{"issuer":"a","jwksUri":"https://id.bank.example/keys"}]`, ""},
 		{
-			"another issuer", bankInbound, ledgerSpec + `,"jwt":[{"issuer":"a","jwksUri":"https://id.bank.example@vault.example/keys"}]`,
+			"another issuer", bankLedger, ledgerSpec + `,"jwt":[{"issuer":"a","jwksUri":"https://id.bank.example@vault.example/keys"}]`,
 			"/spec/jwt/0/jwksUri " + needs("host", "vault.example", "jwksHosts"),
 		},
 		{"a granted call", external, calls + `"api.rates.example","endpoints":["198.51.100.7"],"tls":{"mode":"MUTUAL","credentialName":"bank-tls"}`, ""},
@@ -223,7 +223,7 @@ func TestTenantsIstioResources(t *testing.T) {
 // TestClientOfAnotherProjectNeedsConsent also checks that a rejection does not reveal whether a group exists.
 func TestClientOfAnotherProjectNeedsConsent(t *testing.T) {
 	root, tenant := startWithTenant(t)
-	client := bankInbound + "/clients/web"
+	client := bankLedger + "/clients/web"
 	want := parse(t, `{"type":"urn:meshwright:problem:forbidden","title":"Forbidden","status":403,"detail":"the client needs grants that project bank does not have",
 		"errors":[{"field":"/spec/group","message":"needs the other project's consent: an admin must add \"bank\" to spec.clientProjects of project shop"}]}`)
 	diff(t, "for a group that exists", want, tenant.putSpec(403, client, shopCaller).problem(t))
@@ -237,7 +237,7 @@ func TestClientOfAnotherProjectNeedsConsent(t *testing.T) {
 	checkGrantCases(t, root, tenant, []grantCase{
 		{"the group's namespace", client, in("shop"), ""},
 		{"another namespace of that project", client, in("till"), "/spec/namespaces/0 " + needs("namespace", "till", "namespaces")},
-		{"a host of that project", bankInbound, ledgerSpec + `,"globalName":"api.shop.example"`, "/spec/globalName " + needs("host", "api.shop.example", "hostSuffixes")},
+		{"a host of that project", bankLedger, ledgerSpec + `,"globalName":"api.shop.example"`, "/spec/globalName " + needs("host", "api.shop.example", "hostSuffixes")},
 	})
 	diff(t, "warnings", []any{"project shop: " + objectName(client) + " refers to one of the project's groups without consent, but remains in effect until it is changed or deleted"},
 		root.putSpec(200, "/v2/projects/shop", `"clusters":["*"],"namespaces":["shop"]`).member(t, "warnings"))
@@ -246,23 +246,24 @@ func TestClientOfAnotherProjectNeedsConsent(t *testing.T) {
 // TestGrantsHoldAtEachDoor tries to exceed the grants through every endpoint that a tenant can write to.
 func TestGrantsHoldAtEachDoor(t *testing.T) {
 	root, tenant := startWithTenant(t)
-	taken := bodyAt(bankInbound, ledgerSpec+`,"globalName":"api.pay.example"`)
-	earlier := root.must(200, "PUT", bankInbound, taken).header.Get("ETag")
-	root.putSpec(200, bankInbound, ledgerSpec)
+	taken := bodyAt(bankLedger, ledgerSpec+`,"globalName":"api.pay.example"`)
+	earlier := root.must(200, "PUT", bankLedger, taken).header.Get("ETag")
+	root.putSpec(200, bankLedger, ledgerSpec)
 	before := root.store.State().Revision()
 	host, cluster := needs("host", "api.pay.example", "hostSuffixes"), needs("cluster", "acme/edge-2", "clusters")
 	for name, door := range map[string]struct {
 		r    reply
 		want string
 	}{
-		"POST":        {tenant.do("POST", bankTG+"/inbound-intents", strings.ReplaceAll(taken, `"ledger"`, `"other"`)), "/spec/globalName " + host},
-		"confirmed":   {tenant.do("PUT", bankInbound+"?confirm=true", taken), "/spec/globalName " + host},
-		"transaction": {tenant.do("POST", "/v2/transactions", tx(op("PUT", bankTG, `,"body":`+bodyAt(bankTG, "")), op("PUT", bankInbound, `,"body":`+taken))), "/operations/1/body/spec/globalName " + host},
-		"rollout":     {tenant.do("PUT", bankInbound+"?rollout="+url.QueryEscape(`{"waves":[{"percent":50}]}`), taken), "/spec/globalName " + host},
-		"PATCH":       {tenant.do("PATCH", shortPath("documents", bankInbound), taken, mergePatchHeader), "spec.globalName " + host},
-		"apply":       {tenant.do("POST", "/v2/apply", documentAt(bankInbound, taken)), "spec.globalName " + host},
-		"rollback":    {tenant.do("POST", shortPath("rollback", bankInbound), `{"to":`+earlier+`}`), " " + objectName(bankInbound) + "#/spec/globalName: " + host},
-		"restore":     {tenant.do("POST", shortPath("rollback", bankGroup)+"?cascade=true", `{"to":`+earlier+`}`), " " + objectName(bankInbound) + "#/spec/globalName: " + host},
+		"POST":               {tenant.do("POST", bankTG+"/inbound-intents", strings.ReplaceAll(taken, `"ledger"`, `"other"`)), "/spec/globalName " + host},
+		"confirmed":          {tenant.do("PUT", bankLedger+"?confirm=true", taken), "/spec/globalName " + host},
+		"transaction":        {tenant.do("POST", "/v2/transactions", tx(op("PUT", bankTG, `,"body":`+bodyAt(bankTG, "")), op("PUT", bankLedger, `,"body":`+taken))), "/operations/1/body/spec/globalName " + host},
+		"rollout":            {tenant.do("PUT", bankLedger+"?rollout="+url.QueryEscape(`{"waves":[{"percent":50}]}`), taken), "/spec/globalName " + host},
+		"PATCH":              {tenant.do("PATCH", namedURL("documents", bankLedger), taken, mergePatchHeader), "spec.globalName " + host},
+		"apply":              {tenant.do("POST", "/v2/apply", yamlDocument("Service", "name: ledger, project: bank, group: production", "port: 8080, globalName: api.pay.example")), "spec.globalName " + host},
+		"emcoctl's document": {tenant.do("POST", "/v2/apply", resourceAt(bankLedger, taken)), "spec.globalName " + host},
+		"rollback":           {tenant.do("POST", namedURL("rollback", bankLedger), `{"to":`+earlier+`}`), " " + objectName(bankLedger) + "#/spec/globalName: " + host},
+		"restore":            {tenant.do("POST", namedURL("rollback", bankGroup)+"?cascade=true", `{"to":`+earlier+`}`), " " + objectName(bankLedger) + "#/spec/globalName: " + host},
 		"EMCO's app intent": {
 			tenant.do("POST", bankGroup+"/generic-placement-intents/p/app-intents", `{"metadata":{"name":"a"},"spec":{"app":"a","intent":{"allOf":[{"clusterProvider":"acme","cluster":"edge-2"}]}}}`),
 			"/spec/placements/1/clusters/0 " + cluster,
@@ -281,19 +282,19 @@ func TestGrantsHoldAtEachDoor(t *testing.T) {
 // TestNarrowedProject revokes grants that a tenant is using.
 func TestNarrowedProject(t *testing.T) {
 	root, tenant := startWithTenant(t)
-	named, client := ledgerSpec+`,"globalName":"api.bank.example"`, bankInbound+"/clients/teller"
-	tenant.putSpec(200, bankInbound, named)
+	named, client := ledgerSpec+`,"globalName":"api.bank.example"`, bankLedger+"/clients/teller"
+	tenant.putSpec(200, bankLedger, named)
 	tenant.putSpec(201, client, tellerSpec+`,"namespaces":[]`)
 	tenant.putSpec(201, client+"/access-points/read", `"action":"ALLOW","url":["/"],"access":["GET"]`)
 	root.putSpec(200, bankProject, bankGrants+`,"clientProjects":["shop"]`)
 	missing := needs("host", "api.bank.example", "hostSuffixes")
-	diff(t, "warnings", []any{"project bank: " + objectName(bankInbound) + " exceeds the grants, but remains in effect until it is changed or deleted: /spec/globalName " + missing},
+	diff(t, "warnings", []any{"project bank: " + objectName(bankLedger) + " exceeds the grants, but remains in effect until it is changed or deleted: /spec/globalName " + missing},
 		root.putSpec(200, bankProject, `"clusters":["*"],"namespaces":["bank"]`).member(t, "warnings"))
 
-	diff(t, "more of it", " "+objectName(bankInbound)+"#/spec/globalName: "+missing, tenant.putSpec(403, client+"2", tellerSpec+`,"namespaces":[]`).violations(t))
-	tenant.putSpec(200, bankInbound, named)                      // changes nothing
+	diff(t, "more of it", " "+objectName(bankLedger)+"#/spec/globalName: "+missing, tenant.putSpec(403, client+"2", tellerSpec+`,"namespaces":[]`).violations(t))
+	tenant.putSpec(200, bankLedger, named)                       // changes nothing
 	tenant.must(204, "DELETE", client+"/access-points/read", "") // also rewrites the client
-	tenant.putSpec(200, bankInbound, ledgerSpec)
+	tenant.putSpec(200, bankLedger, ledgerSpec)
 
 	diff(t, "warning", `299 - "project bank: the project's intents remain in effect, but its editors can now only delete them"`,
 		root.must(204, "DELETE", bankProject+"?cascade=true", "").header.Get("Warning"))
@@ -342,18 +343,18 @@ func TestGrantsChangeDuringWrite(t *testing.T) {
 	}
 	named, missing := ledgerSpec+`,"globalName":"api.bank.example"`, "/spec/globalName "+needs("host", "api.bank.example", "hostSuffixes")
 	unseen(bankProject, grants())
-	diff(t, "narrowed", missing, tenant.putSpec(403, bankInbound+"?confirm=true", named).violations(t))
+	diff(t, "narrowed", missing, tenant.putSpec(403, bankLedger+"?confirm=true", named).violations(t))
 
 	root.must(201, "POST", "/v2/role-bindings", strings.NewReplacer(`"editor-elsewhere"`, `"all"`, `"bank"`, `"*"`).Replace(root.must(200, "GET", "/v2/role-bindings/editor-elsewhere", "").body))
 	unseen("/v2/role-bindings/all", nil)
-	diff(t, "the author has become a tenant", missing, tenant.putSpec(403, bankInbound, named).violations(t))
+	diff(t, "the author has become a tenant", missing, tenant.putSpec(403, bankLedger, named).violations(t))
 
 	unseen(bankProject, grants("bank.example"))
-	tenant.putSpec(200, bankInbound, named)
+	tenant.putSpec(200, bankLedger, named)
 
 	root.grant("shop", `"namespaces":["shop"],"clientProjects":["bank"]`)
 	unseen("/v2/projects/shop", nil)
-	tenant.putSpec(403, bankInbound+"/clients/web", shopCaller)
+	tenant.putSpec(403, bankLedger+"/clients/web", shopCaller)
 }
 
 // TestOverlappingGrantsWarn gives a project grants that let it interfere with other projects.

@@ -73,7 +73,7 @@ func TestGuardedWrites(t *testing.T) {
 	type write struct{ method, url, body, header string }
 	const asJSON = "Content-Type: application/json"
 	mistyped, both := shopRecord(`"tier":"shpo"`), []string{shopEmpty, basketOpen, webCut, confirmShop}
-	confirmBasket := "to confirm by name: --confirm=" + document.QualifiedName(servicePath)
+	confirmBasket := "to confirm by name: --confirm=" + document.QualifiedName(serviceKey)
 	relabeled := strings.Replace(serviceBody, "app=basket", "app=bakset", 1)
 	// earlier stores a mistake and corrects it. It returns the revision that had the mistake.
 	earlier := func(s *server) string {
@@ -87,7 +87,7 @@ func TestGuardedWrites(t *testing.T) {
 	}{
 		"PUT": {func(*server) write { return write{"PUT", shopPath, mistyped, asJSON} }, both},
 		"PATCH": {func(*server) write {
-			return write{"PATCH", shortPath("documents", shopPath), `{"metadata":{"labels":{"tier":"shpo"}}}`, mergePatchHeader}
+			return write{"PATCH", namedURL("documents", shopPath), `{"metadata":{"labels":{"tier":"shpo"}}}`, mergePatchHeader}
 		}, both},
 		"registration": {func(*server) write { return write{"POST", shopPath + "/bundle", mistyped, asJSON} }, both},
 		"rollout": {func(*server) write {
@@ -97,14 +97,14 @@ func TestGuardedWrites(t *testing.T) {
 			return write{"POST", "/v2/transactions", `{"operations":[{"method":"DELETE","path":"` + accessPath + `"},{"method":"PUT","path":"` + servicePath + `","body":` + relabeled + `}]}`, asJSON}
 		}, []string{basketOpen, confirmBasket}},
 		"prune": {func(s *server) write {
-			s.must(200, "POST", "/v2/apply?set=shop", s.must(200, "GET", shortPath("documents", servicePath), "").body)
-			return write{"POST", "/v2/apply?set=shop&prune=true", documentAt(tgPath, `{"spec":{}}`), asJSON}
+			s.must(200, "POST", "/v2/apply?set=shop", s.must(200, "GET", namedURL("documents", servicePath), "").body)
+			return write{"POST", "/v2/apply?set=shop&prune=true", groupDocuments("shop", "other"), asJSON}
 		}, []string{"on acme/edge-1, acme/edge-2: no intents would remain", basketOpen, confirmBasket}},
 		"rollback": {func(s *server) write {
-			return write{"POST", shortPath("rollback", servicePath), `{"to":"` + earlier(s) + `"}`, asJSON}
+			return write{"POST", namedURL("rollback", servicePath), `{"to":"` + earlier(s) + `"}`, asJSON}
 		}, []string{basketOpen, confirmBasket}},
 		"restore of a group": {func(s *server) write {
-			return write{"POST", shortPath("rollback", groupPath) + "?cascade=true", `{"to":"` + earlier(s) + `"}`, asJSON}
+			return write{"POST", namedURL("rollback", groupPath) + "?cascade=true", `{"to":"` + earlier(s) + `"}`, asJSON}
 		}, []string{basketOpen, confirmBasket}},
 		"restore of a backup": {func(s *server) write {
 			s.must(200, "PUT", shopPath+"?confirm=true", mistyped)
@@ -193,7 +193,7 @@ var scopedServiceBody = strings.Replace(serviceBody, `"port"`, `"scope":"cluster
 func TestGuardJudgesCalls(t *testing.T) {
 	const noGateway = `{"metadata":{"name":"edge-1"},"spec":{"network":"n1","gateways":[]}}`
 	const unreachable = webFails + "cluster acme/edge-1 has no east-west gateway address, so its instances are unreachable from this cluster: add an address to its gateways"
-	basket := document.QualifiedName(servicePath)
+	basket := document.QualifiedName(serviceKey)
 	for name, test := range map[string]struct{ caller, method, url, body, loss, confirm string }{
 		"a scope":              {"editor", "PUT", servicePath, scopedServiceBody, webFails + outOfScope, basket},
 		"a scope in a rollout": {"editor", "PUT", servicePath + serverFirst, scopedServiceBody, webFails + outOfScope, basket},

@@ -17,12 +17,14 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// getHistory returns the changes to the object that the URL names. Deleted objects still have a history.
+// getHistory returns the changes to the document that the URL names, or that contains the named entry. Deleted documents
+// still have a history.
 func getHistory(r *request) (*rest.Response, error) {
 	p, err := r.namedObject(http.MethodGet, response.WithDeleted)
 	if err != nil {
 		return nil, err
 	}
+	p = p.Document()
 	exists := r.State.Get(p) != nil
 	for range r.State.HistoryMatching(func(other intent.Path) bool { return other.IsWithin(p) }) {
 		exists = true
@@ -35,7 +37,13 @@ func getHistory(r *request) (*rest.Response, error) {
 }
 
 // listHistory returns the changes to all objects, or to the objects below a path.
-func listHistory(r *request) (*rest.Response, error) { return r.historyPage(r.pathParameter()) }
+func listHistory(r *request) (*rest.Response, error) {
+	top, err := r.pathParameter()
+	if err != nil {
+		return nil, err
+	}
+	return r.historyPage(top.Document())
+}
 
 // historyQuery selects the entries of the history.
 type historyQuery struct {
@@ -63,7 +71,7 @@ func (r *request) historyQuery(top intent.Path) (q historyQuery, err error) {
 }
 
 func (q *historyQuery) covers(p intent.Path) bool {
-	return q.cascade && p.IsWithin(q.top) || isInDocument(p, q.top)
+	return q.cascade && p.IsWithin(q.top) || p.Document() == q.top
 }
 
 // historyPage returns a page of the changes within top that the caller may read, newest first. Unlike an object
@@ -73,15 +81,15 @@ func (r *request) historyPage(top intent.Path) (*rest.Response, error) {
 	if err != nil {
 		return nil, err
 	}
-	limit, err := r.pageLimit(r.MaxPage)
+	limit, err := r.PageLimit(r.MaxPage)
 	if err != nil {
 		return nil, err
 	}
 	revision, nth := intent.Revision(math.MaxUint64), 0 // the position of the previous page's last entry
 	if token := r.Gin.Query("continue"); token != "" {
-		position, ok := decodePageToken(token)
+		position, ok := rest.DecodePageToken(token)
 		if _, err := fmt.Sscanf(position, "%d.%d", &revision, &nth); err != nil || !ok {
-			return nil, invalidPageToken()
+			return nil, rest.InvalidPageToken()
 		}
 	}
 
@@ -100,7 +108,7 @@ func (r *request) historyPage(top intent.Path) (*rest.Response, error) {
 			continue
 		}
 		if len(page) == limit {
-			resp.Link = r.nextPageLink(last)
+			resp.Link = r.NextPageLink(last)
 			break
 		}
 		page, last = append(page, entry), e.Revision.String()+"."+strconv.Itoa(e.Nth)
@@ -122,7 +130,7 @@ func (r *request) describeEntry(q *historyQuery, e *state.HistoryEntry, after *i
 	}
 	// The objects that only the hub writes, such as an agent's record, contain the hashes of tokens.
 	if !q.omitObjects && slices.Contains(intent.Kinds, e.Path.Kind()) {
-		entry.Before, entry.After = objectBody(e.Before), objectBody(after)
+		entry.Before, entry.After = versionBody(e.Before), versionBody(after)
 	}
 	return entry, r.CanRead(e.Path)
 }

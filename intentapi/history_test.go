@@ -29,13 +29,13 @@ func (s *server) as(by string, ops ...intent.Op) {
 
 func TestHistory(t *testing.T) {
 	s := start(t, at("2026-01-02T03:04:05Z"))
-	s.must(404, "GET", shortPath("history", edge1), "")
+	s.must(404, "GET", namedURL("history", edge1), "")
 	s.must(201, "POST", clustersPath, clusterBody("n1"))
 	s.must(200, "PUT", edge1, clusterBody("n2"))
 	s.must(204, "DELETE", edge1, "")
 	version := func(revision, generation, network string) string {
 		return `{"metadata":{"name":"edge-1","resourceVersion":"` + revision + `","generation":` + generation + `,"createdAt":"2026-01-02T03:04:05Z","updatedAt":"2026-01-02T03:04:05Z"},
-			"spec":{"network":"` + network + `","trustDomain":"cluster.local","clusterDomain":"cluster.local","delivery":"both"}}`
+			"spec":{"network":"` + network + `","trustDomain":"cluster.local"}}`
 	}
 	edit := func(revision, effect, rest string) string {
 		return `{"revision":` + revision + `,"at":"2026-01-02T03:04:05Z","path":"` + edge1 + `","effect":"` + effect + `",` + rest + `}`
@@ -46,10 +46,10 @@ func TestHistory(t *testing.T) {
 		edit("2", "replaced", `"before":`+first+`,"after":`+second),
 		edit("1", "created", `"after":`+first),
 	}
-	diff(t, "history of a deleted object", parse(t, "["+strings.Join(want, ",")+"]"), s.must(200, "GET", shortPath("history", edge1), "").decoded(t))
-	diff(t, "pages", parse(t, "[["+want[0]+"],["+want[1]+"],["+want[2]+"]]"), s.pages(shortPath("history", edge1)+"?limit=1"))
-	s.must(400, "GET", shortPath("history", edge1)+"?continue=eA", "")
-	s.must(400, "GET", shortPath("history", edge1)+"?limit=0", "")
+	diff(t, "history of a deleted object", parse(t, "["+strings.Join(want, ",")+"]"), s.must(200, "GET", namedURL("history", edge1), "").decoded(t))
+	diff(t, "pages", parse(t, "[["+want[0]+"],["+want[1]+"],["+want[2]+"]]"), s.pages(namedURL("history", edge1)+"?limit=1"))
+	s.must(400, "GET", namedURL("history", edge1)+"?continue=eA", "")
+	s.must(400, "GET", namedURL("history", edge1)+"?limit=0", "")
 }
 
 // pages fetches all pages by following the Link headers, starting at next.
@@ -67,20 +67,20 @@ func (s *server) pages(next string) any {
 func TestHistoryOfAllObjects(t *testing.T) {
 	s := start(t)
 	s.fleet() // revisions 1 to 7
-	s.as("ann", intent.Op{Method: intent.Delete, Path: accessPath})
-	s.as("bob", intent.Op{Method: intent.Delete, Path: clientPath}, intent.Op{Method: intent.Delete, Path: servicePath})
+	s.as("ann", intent.Op{Method: intent.Delete, Path: accessKey})
+	s.as("bob", intent.Op{Method: intent.Delete, Path: serviceKey, Cascade: true}, intent.Op{Method: intent.Delete, Path: keyOf(tgPath)})
 	for query, want := range map[string]string{
-		"?limit=1":                      "deleted basket",
-		"?by=ann":                       "replaced web, deleted read",
-		"?by=":                          "created read, created web, created basket, created traffic, created production, created edge-2, created edge-1",
+		"?limit=1":                      "deleted default",
+		"?by=ann":                       "replaced basket",
+		"?by=":                          "replaced basket, replaced basket, created basket, created default, created production, created edge-2, created edge-1",
 		"?by=eve":                       "",
-		"?sinceRevision=7":              "deleted basket, deleted web, replaced web, deleted read",
+		"?sinceRevision=7":              "deleted default, deleted basket, replaced basket",
 		"?sinceRevision=9":              "",
 		"?path=" + clustersPath:         "created edge-2, created edge-1",
 		"?path=" + edge1:                "created edge-1",
-		"?path=" + clustersPath[1:]:     "",
 		"?path=" + edge1[:len(edge1)-1]: "",
-		"?path=" + strings.Replace(tgPath, "intents/traffic", "intent/traffic", 1) + "/&by=bob": "deleted basket, deleted web",
+		"?path=" + strings.Replace(servicePath, "group-intents", "group-intent", 1) + "/&by=bob": "deleted basket",
+		"?path=" + accessKey + "&by=ann": "replaced basket",
 	} {
 		var got []string
 		for _, e := range s.must(200, "GET", "/v2/history"+query, "").decoded(t).([]any) {
@@ -91,11 +91,12 @@ func TestHistoryOfAllObjects(t *testing.T) {
 	}
 	whole := s.must(200, "GET", "/v2/history", "").decoded(t).([]any)
 	var joined []any
-	for _, page := range s.pages("/v2/history?limit=3").([]any) { // the first page ends inside the transaction of revision 8
+	for _, page := range s.pages("/v2/history?limit=1").([]any) { // the first page ends inside the transaction of revision 9
 		joined = append(joined, page.([]any)...)
 	}
 	diff(t, "pages together", any(whole), any(joined))
 	s.must(400, "GET", "/v2/history?sinceRevision=x", "")
+	s.must(400, "GET", "/v2/history?path="+clustersPath[1:], "")
 }
 
 // TestHistoryNamesCallers checks that the history records who made a change, and shows the change only to
@@ -104,11 +105,11 @@ func TestHistoryNamesCallers(t *testing.T) {
 	s, issuer := startWithAccess(t)
 	s.withToken(issuer.Token("editor")).must(204, "DELETE", accessPath, "")
 	query := "/v2/history?by=" + url.QueryEscape(issuer.URL+"#editor")
-	for caller, want := range map[string]int{"admin": 2, "viewer": 2, "viewer-elsewhere": 0} { // the deletion also rewrites the client
+	for caller, want := range map[string]int{"admin": 1, "viewer": 1, "viewer-elsewhere": 0} {
 		edits := s.withToken(issuer.Token(caller)).must(200, "GET", query, "").decoded(t).([]any)
 		diff(t, "edits that "+caller+" sees", want, len(edits))
 	}
-	past := s.withToken(issuer.Token("viewer")).must(200, "GET", shortPath("history", accessPath), "").decoded(t).([]any)
+	past := s.withToken(issuer.Token("viewer")).must(200, "GET", namedURL("history", accessPath), "").decoded(t).([]any)
 	diff(t, "who deleted it", any(issuer.URL+"#editor"), past[0].(map[string]any)["by"])
 }
 
@@ -127,9 +128,9 @@ func TestMessage(t *testing.T) {
 		{"", ""},
 	} {
 		patch := fmt.Sprintf(`{"metadata":{"description":"%d"}}`, i)
-		editor.must(200, "PATCH", shortPath("documents", servicePath)+"?message="+url.QueryEscape(c.given), patch, "Content-Type: application/merge-patch+json")
+		editor.must(200, "PATCH", namedURL("documents", servicePath)+"?message="+url.QueryEscape(c.given), patch, "Content-Type: application/merge-patch+json")
 		var got []entry
-		parseInto(t, viewer.must(200, "GET", shortPath("history", servicePath)+"?limit=1", "").body, &got)
+		parseInto(t, viewer.must(200, "GET", namedURL("history", servicePath)+"?limit=1", "").body, &got)
 		diff(t, "the entry", []entry{{issuer.URL + "#editor", c.want}}, got)
 	}
 	diff(t, "the audit events with the message", 1, strings.Count(s.log.String(), `"change_message":"subject body # heading"`))
@@ -159,7 +160,7 @@ func TestHistoryListsSteps(t *testing.T) {
 		return out
 	}
 	relabeled := strings.Replace(root.must(200, "GET", edge1, "").body, `"network":"n1"`, `"network":"n1","region":"north"`, 1)
-	documents := documentAt(canaryPath, canary) + documentAt(edge1, relabeled) + documentAt(bankGroups+"/production", group("production", "bank"))
+	documents := resourceAt(canaryPath, canary) + resourceAt(edge1, relabeled) + resourceAt(bankGroups+"/production", group("production", "bank"))
 	rollout := root.must(202, "POST", "/v2/apply"+serverFirst, documents).header.Get("Location")
 	root.must(200, "POST", rollout+"/pause", "")
 	root.must(200, "PUT", canaryPath, otherCanary) // the rollout no longer delivers the route
@@ -168,9 +169,9 @@ func TestHistoryListsSteps(t *testing.T) {
 	reached := response.RolloutUpdate{Phase: waves.Progressing, Wave: 1, Clusters: []string{"acme/edge-1"}}
 	paused := response.RolloutUpdate{Phase: waves.Paused}
 	reverted := response.RolloutUpdate{Phase: waves.RollingBack, Reason: issuer.URL + "#root aborted it", Wave: 1, Clusters: reached.Clusters, IsRollback: true}
-	diff(t, "the cluster's steps", []response.RolloutUpdate{reached, paused, reverted}, steps(root, shortPath("history", edge1)))
-	diff(t, "the service's steps", []response.RolloutUpdate{reached, paused}, steps(root, shortPath("history", servicePath)))
-	diff(t, "another document's steps", []response.RolloutUpdate(nil), steps(root, shortPath("history", clientPath)))
+	diff(t, "the cluster's steps", []response.RolloutUpdate{reached, paused, reverted}, steps(root, namedURL("history", edge1)))
+	diff(t, "the service's steps", []response.RolloutUpdate{reached, paused}, steps(root, namedURL("history", servicePath)))
+	diff(t, "another document's steps", []response.RolloutUpdate(nil), steps(root, namedURL("history", clustersPath+"/edge-2")))
 
 	// A tenant may not read the other project's group, and therefore not the rollout.
 	reached.Clusters = nil

@@ -1,6 +1,7 @@
 package intentapi_test
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"path"
@@ -9,6 +10,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/meshwright/meshwright/api/document"
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/waves"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/clusters/rollout"
@@ -16,6 +19,7 @@ import (
 
 const (
 	guestPath  = servicePath + "/clients/guest"
+	guestKey   = serviceKey + "/clients/guest"
 	guest      = `{"metadata":{"name":"guest"},"spec":{"app":"web","appLabel":"app=guest","serviceAccount":"guest","namespaces":[],"cidrs":[]}}`
 	widerRead  = `{"metadata":{"name":"read"},"spec":{"action":"ALLOW","url":["/basket/*","/admin/*"],"access":["GET"]}}`
 	storedRead = `{"metadata":{"name":"read"},"spec":{"action":"ALLOW","url":["/basket/*"],"access":["GET"]}}`
@@ -32,7 +36,8 @@ func (s *server) pausedRollout(ops ...string) string {
 	return rollout
 }
 
-// outline returns the phase of a rollout, and the names of the objects that it has not released.
+// outline returns the phase of a rollout, the names of the documents that it has not released, and the names of their
+// entries that it holds.
 func (s *server) outline(rollout string) string {
 	s.t.Helper()
 	var r response.Rollout
@@ -41,6 +46,11 @@ func (s *server) outline(rollout string) string {
 	for _, c := range r.Changes {
 		if !c.IsReleased {
 			words = append(words, c.Path.Name())
+		}
+	}
+	for _, p := range s.store.State().Get(intent.Path(rollout)).RolloutSpec().Hold.Paths() {
+		if p.IsEntry() {
+			words = append(words, p.Name())
 		}
 	}
 	return strings.Join(words, " ")
@@ -151,12 +161,19 @@ func (r *repository) expect(pattern, first, last string) {
 	diff(r.t, "the first and the last wave", []string{first, last}, []string{r.matches("shop-1", pattern), r.matches("shop-3", pattern)})
 }
 
-// history returns the effect and the name of each change to a service and its entries, newest first.
+// history returns the names of the entries in each version of a service, newest first.
 func (r *repository) history(service string) (out []string) {
-	for e := range r.store.State().History() {
-		if e.Path.Service().Name() == service {
-			out = append(out, string(e.Effect)+" "+e.Path.Name())
+	for _, version := range r.store.State().HistoryMatching(func(p intent.Path) bool { return p.Service().Name() == service }) {
+		_, entries, err := document.Expand(version)
+		if err != nil {
+			r.t.Fatal(err)
 		}
+		slices.SortFunc(entries, func(a, b *intent.Object) int { return cmp.Compare(a.Path, b.Path) })
+		var names []string
+		for _, entry := range entries {
+			names = append(names, entry.Path.Name())
+		}
+		out = append(out, strings.Join(names, " "))
 	}
 	return out
 }
@@ -166,7 +183,7 @@ func TestCommitsDuringRollout(t *testing.T) {
 	r.service("stock", "clients: [till, kiosk], "+slowRoute)
 	first := r.startRollout()
 	r.expect(stockCalls, "sa/kiosk timeout: 9s", "sa/kiosk")
-	r.must(200, "GET", "/v2/documents/route/retail/prod/stock/slow", "")
+	r.must(200, "GET", "/v2/objects/route/retail/prod/stock/slow", "")
 
 	revision := r.currentRevision()
 	diff(t, "the same commit again", []any{path.Base(first)}, r.commit(200).member(t, "running"))
@@ -180,11 +197,11 @@ func TestCommitsDuringRollout(t *testing.T) {
 	r.service("stock", "clients: [till, web], "+slowRoute)
 	second := r.startRollout()
 	r.expect(stockCalls, "sa/web timeout: 9s", "")
-	diff(t, "the rollouts", []string{"Superseded slow", path.Base(second), "Progressing web slow"}, []string{r.outline(first), r.rollout(first).ContinuedBy, r.outline(second)})
+	diff(t, "the rollouts", []string{"Superseded stock", path.Base(second), "Progressing stock web slow"}, []string{r.outline(first), r.rollout(first).ContinuedBy, r.outline(second)})
 
 	r.abort(second)
 	r.expect(stockCalls, "", "")
-	diff(t, "the history", []string{"deleted web", "deleted slow", "created web", "deleted kiosk", "created slow"}, r.history("stock")[:5])
+	diff(t, "the history", []string{"till", "till web slow", "till slow", "kiosk till slow", "kiosk till"}, r.history("stock"))
 }
 
 func TestAbortedChangeStaysOut(t *testing.T) {
@@ -208,7 +225,7 @@ func TestAbortedChangeStaysOut(t *testing.T) {
 	r.must(200, "POST", corrected+"/abort", "")
 	r.must(200, "POST", corrected+"/forget", "")
 	r.finish(r.startRollout()) // it doesn't wait for the rollback
-	diff(t, "the rollback", "RolledBack web slow", r.outline(corrected))
+	diff(t, "the rollback", "RolledBack pay stock", r.outline(corrected))
 	r.expect("timeout: [1-9]s", "timeout: 8s", "timeout: 8s")
 }
 

@@ -12,8 +12,10 @@ import (
 
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
-	"github.com/meshwright/meshwright/intentapi/codec"
+	"github.com/meshwright/meshwright/intentapi/emco"
+	"github.com/meshwright/meshwright/intentapi/secrets"
 	"github.com/meshwright/meshwright/internal/fleettest"
+	"github.com/meshwright/meshwright/internal/state"
 )
 
 // A hostileTenant writes its own intents, but injects strings and numbers taken from the victim's intents and
@@ -55,9 +57,9 @@ var rawResources = map[string][2]string{
 func newHostileTenant(t *testing.T, roll fleettest.Dice, victim *victimHistory) *hostileTenant {
 	t.Helper()
 	h := &hostileTenant{t: t, roll: roll, own: randomIntents(t, roll, "games")}
-	traffic := h.own[slices.IndexFunc(h.own, func(o *intent.Object) bool { return o.Kind() == intent.KindTrafficGroup })].Path
+	group := h.own[slices.IndexFunc(h.own, func(o *intent.Object) bool { return o.Kind() == intent.KindGroup })].Path
 	for _, kind := range slices.Sorted(maps.Keys(rawResources)) {
-		h.own = append(h.own, decodeObject(t, traffic+"/istio-resources/"+intent.Path(kind), fmt.Sprintf(
+		h.own = appendIntent(h.own, decodeObject(t, group.Child(intent.KindIstioResource, kind), fmt.Sprintf(
 			`{"spec":{"clusters":{"selector":{"matchLabels":{"core":""}}},"resource":{"apiVersion":%q,"kind":%q,"metadata":{"name":"raw"},"spec":%s}}}`,
 			rawResources[kind][0], kind, rawResources[kind][1])))
 	}
@@ -75,8 +77,8 @@ func newHostileTenant(t *testing.T, roll fleettest.Dice, victim *victimHistory) 
 		})
 	}
 	for _, o := range victim.intents {
-		h.victims = append(h.victims, codec.RedactKeys(o))
-		learn(parse(t, encode(t, codec.RedactKeys(o))))
+		h.victims = append(h.victims, secrets.RedactKeys(o))
+		learn(parse(t, encode(t, secrets.RedactKeys(o))))
 	}
 	for _, o := range victim.objects {
 		if o.Kind != "Secret" {
@@ -236,20 +238,27 @@ func (h *hostileTenant) nextRequest(s *server) (method, path, body string, isFor
 	if h.next < 4 || h.roll("honest", 5) == 0 { // the groups come first
 		o := h.own[h.next%len(h.own)]
 		h.next++
-		return "PUT", string(o.Path) + query, encode(h.t, o), false
+		return "PUT", emco.URLOf(o.Path) + query, emcoBody(h.t, o), false
 	}
 	if h.roll("in waves", 6) == 0 {
 		query += "&" + inWaves[1:]
 	}
 	// Pick the kind first, so that the many clients don't crowd out the few groups.
 	kind := pick(h.roll, []intent.Kind{intent.KindService, intent.KindService, intent.KindIstioResource, intent.KindIstioResource, intent.KindExternalService, intent.KindClient, pick(h.roll, h.own).Kind(), intent.KindGroup})
-	candidates := slices.DeleteFunc(slices.Clone(h.own), func(o *intent.Object) bool { return o.Kind() != kind || s.store.State().Get(o.Path.Parent()) == nil })
+	candidates := slices.DeleteFunc(slices.Clone(h.own), func(o *intent.Object) bool {
+		return o.Kind() != kind || emco.Get(s.store.State(), emco.ParentOf(o.Path)) == nil
+	})
 	if len(candidates) == 0 {
 		candidates = slices.DeleteFunc(slices.Clone(h.own), func(o *intent.Object) bool { return o.Kind() != intent.KindGroup })
 	}
 	o := h.forge(pick(h.roll, candidates))
-	path, body = string(o.Path), encode(h.t, o)
+	path, body = emco.URLOf(o.Path), emcoBody(h.t, o)
+	top := o.Path.Document()
+	if document.FormOf(top.Kind()) == nil {
+		top = top.Group()
+	}
 	revision := s.store.State().Revision() - intent.Revision(h.roll("revisions ago", 4))
+	doc := documentWith(s.store.State(), o)
 	switch door := h.roll("door", 20); {
 	case door == 0 && kind != intent.KindGroup && kind != intent.KindTrafficGroup:
 		return "DELETE", path + strings.Replace(query, "confirm", "cascade", 1), "", false
@@ -257,28 +266,49 @@ func (h *hostileTenant) nextRequest(s *server) (method, path, body string, isFor
 		return "POST", document.URLPath("rollback", o.Path.Group()) + query + "&cascade=true", fmt.Sprintf(`{"to":"%d"}`, revision), false
 	case door == 2:
 		for e := range s.store.State().History() {
-			if e.Path == o.Path && e.Before != nil {
+			if e.Path == top && e.Before != nil {
 				revision = e.Before.Revision()
 			}
 		}
-		return "POST", shortPath("rollback", path) + query, fmt.Sprintf(`{"to":"%d"}`, revision), false
+		return "POST", document.URLPath("rollback", top) + query, fmt.Sprintf(`{"to":"%d"}`, revision), false
 	case door == 3:
-		return "POST", string(o.Path.Group()) + "/generic-placement-intents/emco/app-intents", fmt.Sprintf(
+		return "POST", emco.URLOf(o.Path.Group()) + "/generic-placement-intents/emco/app-intents", fmt.Sprintf(
 			`{"metadata":{"name":"a%d"},"spec":{"app":%q,"intent":{"allOf":[{"clusterProvider":"edge","clusterLabel":"core"}]}}}`, revision, pick(h.roll, []string{"nowhere", h.text()})), false
 	case door <= 5 && !h.staysAtHome && len(s.store.State().ActiveRollouts()) > 0: // either tenant's rollout
 		return "POST", string(pick(h.roll, s.store.State().ActiveRollouts()).Path) + "/" + pick(h.roll, []string{"promote", "promote", "abort", "pause"}), "", false
 	case door == 6 && !h.staysAtHome:
-		return "POST", "/v2/transactions" + query, tx(op("PUT", path, `,"body":`+body), op("DELETE", string(pick(h.roll, h.victims).Path), `,"cascade":true`)), false
+		return "POST", "/v2/transactions" + query, tx(op("PUT", path, `,"body":`+body), op("DELETE", emco.URLOf(pick(h.roll, h.victims).Path), `,"cascade":true`)), false
 	case door <= 8:
 		other := h.forge(pick(h.roll, candidates))
-		return "POST", "/v2/transactions" + query, tx(op("PUT", path, `,"body":`+body), op("PUT", string(other.Path), `,"body":`+encode(h.t, other))), true
-	case door <= 10:
-		return "PATCH", shortPath("documents", path) + query, `{"spec":` + encode(h.t, o.Spec) + `}`, true
+		return "POST", "/v2/transactions" + query, tx(op("PUT", path, `,"body":`+body), op("PUT", emco.URLOf(other.Path), `,"body":`+emcoBody(h.t, other))), true
+	case door <= 10 && doc != nil:
+		return "PATCH", document.URLPath("documents", top) + query, encode(h.t, map[string]any{"spec": doc["spec"]}), true
 	case door == 11:
-		o.Metadata.Name = fmt.Sprint("new-", revision)
-		return "POST", o.Path.Collection() + query, encode(h.t, o), true
-	case door <= 14:
-		return "POST", "/v2/apply" + query, documentAt(path, body), true
+		o.Path += intent.Path(fmt.Sprint("-", revision))
+		return "POST", intent.Path(path).Collection() + query, emcoBody(h.t, o), true
+	case door <= 14 && doc != nil:
+		return "POST", "/v2/apply" + query, encode(h.t, doc), true
+	case door <= 15:
+		return "POST", "/v2/apply" + query, resourceAt(path, body), true
 	}
 	return "PUT", path + query, body, true
+}
+
+// documentWith returns the document that writes o and keeps the other stored objects of its service. It returns nil if
+// no document can do that.
+func documentWith(st *state.State, o *intent.Object) map[string]any {
+	if o.Path.Service() != "" {
+		service, entries := *o, slices.Collect(st.Entries(o.Path.Service()))
+		if o.Path.IsEntry() {
+			service = *st.Get(o.Path.Service())
+			entries = append(slices.DeleteFunc(entries, func(e *intent.Object) bool { return e.Path == o.Path }), o)
+		}
+		var err error
+		if service.Document, err = document.Compose(&service, entries); err != nil {
+			return nil
+		}
+		o = &service
+	}
+	doc, _ := document.Encode(o, nil)
+	return doc
 }

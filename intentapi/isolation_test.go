@@ -13,9 +13,11 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/intentapi"
+	"github.com/meshwright/meshwright/intentapi/emco"
 	"github.com/meshwright/meshwright/internal/access/accesstest"
 	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/internal/testing/wait"
@@ -147,10 +149,32 @@ func randomIntents(t *testing.T, roll fleettest.Dice, project string) (out []*in
 	size := fleettest.FleetSize{Clusters: len(sharedClusters), Groups: 2, PerGroup: 3, Namespaces: 2}
 	for _, op := range fleettest.RandomFleet(t, roll, size, fleettest.NewTally()).Writes {
 		if op.Path.Project() != "" {
-			out = append(out, decodeObject(t, intent.Path(rename(string(op.Path))), rename(encode(t, op.Object))))
+			out = appendIntent(out, decodeObject(t, intent.Path(rename(string(op.Path))), rename(encode(t, op.Object))))
 		}
 	}
-	return out
+	// The groups and their traffic groups come first, so that a rollout or a forgery can't keep them from being written.
+	isContainer := func(o *intent.Object) bool {
+		return o.Kind() == intent.KindGroup || o.Kind() == intent.KindTrafficGroup
+	}
+	containers := slices.DeleteFunc(slices.Clone(out), func(o *intent.Object) bool { return !isContainer(o) })
+	return append(containers, slices.DeleteFunc(out, isContainer)...)
+}
+
+// appendIntent appends o, after the traffic group that EMCO's URLs require if intents doesn't contain it yet.
+func appendIntent(intents []*intent.Object, o *intent.Object) []*intent.Object {
+	parent := emco.ParentOf(o.Path)
+	if parent.Kind() == intent.KindTrafficGroup && !slices.ContainsFunc(intents, func(other *intent.Object) bool { return other.Path == parent }) {
+		intents = append(intents, intent.PutOp(parent, &intent.TrafficGroupSpec{}).Object)
+	}
+	return append(intents, o)
+}
+
+// emcoBody returns the body that writes o at its EMCO URL. Unlike [emco.ObjectOf], it keeps private keys.
+func emcoBody(t *testing.T, o *intent.Object) string {
+	t.Helper()
+	body := emco.ObjectOf(o)
+	body.Spec = o.Spec
+	return encode(t, body)
 }
 
 func decodeObject(t *testing.T, p intent.Path, body string) *intent.Object {
@@ -232,7 +256,7 @@ func recordHistory(t *testing.T, roll fleettest.Dice) *victimHistory {
 	h := &victimHistory{intents: randomIntents(t, roll, "bank"), objects: fleetObjects{}}
 	add := func(s step) { h.steps = append(h.steps, &s) }
 	for i, o := range h.intents {
-		s := step{method: "PUT", path: string(o.Path), body: encode(t, o)}
+		s := step{method: "PUT", path: emco.URLOf(o.Path), body: emcoBody(t, o)}
 		if i > 3 && roll("in waves", 5) == 0 {
 			s.path += inWaves
 		}
@@ -242,8 +266,8 @@ func recordHistory(t *testing.T, roll fleettest.Dice) *victimHistory {
 			add(step{action: []string{"promote", "promote", "promote", "pause"}[roll("action", 4)]})
 		case 4:
 			if earlier.Kind() != intent.KindGroup && earlier.Kind() != intent.KindTrafficGroup {
-				unchanged := putOp(string(h.intents[0].Path), encode(t, h.intents[0])) // deletions alone would need no confirmation
-				add(step{method: "POST", path: "/v2/transactions", body: tx(op("DELETE", string(earlier.Path), `,"cascade":true`), unchanged)})
+				unchanged := putOp(emco.URLOf(h.intents[0].Path), emcoBody(t, h.intents[0])) // deletions alone would need no confirmation
+				add(step{method: "POST", path: "/v2/transactions", body: tx(op("DELETE", emco.URLOf(earlier.Path), `,"cascade":true`), unchanged)})
 			}
 		case 5:
 			n := roll("cluster", len(sharedClusters))
@@ -279,7 +303,23 @@ func hostileWrites() int {
 }
 
 // bankObject matches the path or the name of an object in the victim's project.
-var bankObject = regexp.MustCompile(`/v2/projects/bank/|\b(logicalcloud|group|trafficgroup|service|client|accesspoint|route|externalservice|istioresource) bank/`)
+var bankObject = regexp.MustCompile(`/v2/projects/bank/|\b(logicalcloud|group|trafficgroup|service|client|accesspoint|rule|route|externalservice|istioresource)[ /]bank/`)
+
+// namesBank reports whether a request itself names the victim's project, so that the response may repeat the name.
+func namesBank(request string) bool {
+	return strings.Contains(request, "bank/") || strings.Contains(request, `"project":"bank"`)
+}
+
+// TestBankObject checks that bankObject matches each way in which a response can refer to one of the victim's intents.
+func TestBankObject(t *testing.T) {
+	for _, o := range randomIntents(t, fleettest.SeededDice(1), "bank") {
+		for _, text := range []string{string(o.Path), emco.URLOf(o.Path), document.Name(o.Path), document.QualifiedName(o.Path)} {
+			if !bankObject.MatchString(text) {
+				t.Errorf("%q does not match", text)
+			}
+		}
+	}
+}
 
 // replay runs the history interleaved with the hostile tenant's writes. It returns a description of the first
 // isolation breach, or "" if there is none.
@@ -290,7 +330,7 @@ func (h *victimHistory) replay(t *testing.T, hostileProject string, hostile *hos
 	for i, s := range h.steps {
 		for range hostileWrites()/len(h.steps) + 1 {
 			request, r := hostile.write(c.hostile, fmt.Sprint("key-", i))
-			if r.status >= 500 || r.status >= 400 && !hostile.staysAtHome && bankObject.MatchString(r.body) && !strings.Contains(request, "bank/") && !strings.Contains(request, `"project":"bank"`) {
+			if r.status >= 500 || r.status >= 400 && !hostile.staysAtHome && bankObject.MatchString(r.body) && !namesBank(request) {
 				return fmt.Sprintf("%s\ngets the answer %s", request, r.body)
 			}
 			if r.status/100 != 2 {

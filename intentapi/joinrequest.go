@@ -39,7 +39,7 @@ func approveAgent(r *request) (*rest.Response, error) {
 		}
 		switch isRegistered := r.State.Get(cluster) != nil; {
 		case !isRegistered && request.SharedToken == "":
-			return nil, objectNotFound(cluster)
+			return nil, rest.NotFound(cluster)
 		case !isRegistered:
 			record := r.State.SharedToken(request.SharedToken).Cluster(cluster.Name())
 			ops = append(ops, registerCluster(withFailedCallReports(r.State, record)))

@@ -161,7 +161,7 @@ func (r *request) readNewCluster(body any) (*intent.Object, error) {
 	if body == nil {
 		body = map[string]any{"metadata": map[string]any{"name": p.Name()}}
 	}
-	o, err := r.decoder.DecodeObject(intent.KindCluster, p, false, body)
+	o, err := decodeRecord(p, body)
 	if err != nil {
 		return nil, err
 	}
@@ -248,7 +248,7 @@ func (r *request) respondWithToken(create func(*access.CA) (*response.JoinToken,
 
 // commitLatest commits the operations that build returns. Before each attempt, it sets r.State to the latest
 // State for build to use.
-func (r *request) commitLatest(build func() ([]intent.Op, error)) (commitResult, error) {
+func (r *request) commitLatest(build func() ([]intent.Op, error)) (rest.Committed, error) {
 	return r.commit(func(st *state.State) (rules.Command, error) {
 		r.State = st
 		ops, err := build()

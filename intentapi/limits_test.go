@@ -13,8 +13,8 @@ import (
 )
 
 const (
-	retailGroup  = "/v2/projects/shop/composite-apps/chain/v1/deployment-intent-groups/prod"
-	chainTraffic = retailGroup + "/traffic-group-intents/t"
+	retailGroup  = "/v2/projects/shop/composite-apps/default/v1/deployment-intent-groups/prod"
+	chainTraffic = retailGroup + "/traffic-group-intents/default"
 	chainService = chainTraffic + "/inbound-intents/stock"
 )
 
@@ -181,7 +181,7 @@ func TestCanceledRequestsEnd(t *testing.T) {
 	for _, request := range [][2]string{
 		{"DELETE", accessPath},
 		{"DELETE", accessPath + "?dryRun=true"},
-		{"GET", shortPath("status", servicePath)},
+		{"GET", namedURL("status", servicePath)},
 		{"GET", "/v2/traffic"},
 		{"GET", "/v2/diff?from=" + (before - 1).String()},
 	} {

@@ -12,6 +12,7 @@ import (
 	"github.com/meshwright/meshwright/api/natural"
 	"github.com/meshwright/meshwright/api/problem"
 	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/intentapi/emco"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
 )
 
@@ -31,22 +32,52 @@ func (r *request) namedObject(method string, deleted response.DeletedObjects) (i
 	if err != nil {
 		return "", err
 	}
-	p, err := reference.Path()
+	p, err := r.resolve(method, reference, deleted)
 	if err != nil {
-		return "", problem.New(http.StatusBadRequest, err.Error())
+		return "", err
 	}
+	return p, r.AuthorizeObject(method, p)
+}
 
-	if p == "" {
-		if method != http.MethodGet { // on a node that is behind, an ambiguous name could appear unique
-			if err := r.catchUp(); err != nil {
-				return "", err
-			}
-		}
-		if p, err = r.findUnique(reference, deleted); err != nil {
+// resolve is like [request.namedObject] for any reference, but does not check the caller's roles for a full name.
+func (r *request) resolve(method string, reference document.Reference, deleted response.DeletedObjects) (intent.Path, error) {
+	if p, err := reference.Path(); err != nil {
+		return "", problem.New(http.StatusBadRequest, err.Error())
+	} else if p != "" {
+		return p, nil
+	}
+	if method != http.MethodGet { // on a node that is behind, an ambiguous name could appear unique
+		if err := r.catchUp(); err != nil {
 			return "", err
 		}
 	}
-	return p, r.AuthorizeObject(method, p)
+	return r.findUnique(reference, deleted)
+}
+
+// pathParameter returns the object or the path prefix that the query parameter path names, or "".
+func (r *request) pathParameter() (intent.Path, error) { return r.objectParameter("path") }
+
+// objectParameter returns the object that a query parameter names, as KIND/NAME with any name that the command line
+// accepts, as a path, or as one of EMCO's URLs. The result may also be a prefix of paths, or "". The caller must check
+// that the user may read the objects.
+func (r *request) objectParameter(name string) (intent.Path, error) {
+	text := strings.TrimSuffix(r.Gin.Query(name), "/")
+	if p, err := emco.ParseURL(text); err == nil && p.Kind() != intent.KindTrafficGroup {
+		return p, nil
+	}
+	word, objectName, _ := strings.Cut(text, "/")
+	if word == "" {
+		if isOnlyEMCOs := strings.HasPrefix(text, "/v2/projects/") && !slices.Contains([]string{"", "groups", "logical-clouds"}, intent.Path(text).Segment(3)); isOnlyEMCOs {
+			return "", rest.InvalidParameter(name, "must name a project, a group or an object in a group, such as service/shop/prod/catalog")
+		}
+		return intent.Path(text), nil
+	}
+	noun, err := document.ParseNoun(field.Clip(word))
+	if err != nil {
+		return "", rest.InvalidParameter(name, "must be a kind and a name, such as service/shop/prod/catalog: "+err.Error())
+	}
+	reference := document.Reference{Kind: noun.Kind, Name: objectName, Project: r.Gin.Query("project"), Group: r.Gin.Query("group")}
+	return r.resolve(http.MethodGet, reference, response.DeletedAsLastResort)
 }
 
 // resolveName returns the path of the object that the URL names, or a 404 that suggests similar names.
@@ -61,7 +92,7 @@ func resolveName(r *request) (*rest.Response, error) {
 	}
 	exists := r.State.Get(p) != nil
 	if !exists && p.Kind() == intent.KindProject { // a project can exist without a Project object
-		exists = isInUse(r.State, p) || deleted != response.WithoutDeleted && r.State.LastDeletion(p) != nil
+		exists = r.State.HasObjectsIn(p) || deleted != response.WithoutDeleted && r.State.LastDeletion(p) != nil
 	}
 	if !exists {
 		_, err = r.findUnique(referenceTo(p), deleted)
@@ -107,7 +138,7 @@ func (r *request) notFound(reference document.Reference, deleted response.Delete
 // read, and then all kinds, because the user may have specified the wrong project, group or kind.
 func (r *request) suggestNames(reference document.Reference, deleted response.DeletedObjects) string {
 	absent, _ := reference.Path()
-	for _, kinds := range [][]intent.Kind{{reference.Kind}, intent.Kinds} {
+	for _, kinds := range [][]intent.Kind{{reference.Kind}, searchedKinds} {
 		s := &search{request: r, kinds: kinds, includesAbsent: deleted != response.WithoutDeleted}
 		found := slices.DeleteFunc(slices.Collect(s.candidates(s.similarTo(reference.Name))), func(o response.FoundObject) bool { return o.Path == absent })
 		if len(found) > 0 {

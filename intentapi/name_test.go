@@ -1,6 +1,10 @@
 package intentapi_test
 
-import "testing"
+import (
+	"net/http"
+	"strings"
+	"testing"
+)
 
 // TestNames checks that only objects that the caller may read can match a name, make it ambiguous, or be
 // suggested.
@@ -21,4 +25,62 @@ func TestNames(t *testing.T) {
 	} {
 		diff(t, c.name+" as "+c.caller, c.want, s.withToken(issuer.Token(c.caller)).do("DELETE", "/v2/documents/"+c.name, "").report(t))
 	}
+}
+
+// TestNamesInParameters checks that the query parameters path and service accept each spelling of a name.
+func TestNamesInParameters(t *testing.T) {
+	s := start(t)
+	s.fleet()
+	for _, prefix := range []string{
+		"/v2/why?client=web&service=", "/v2/callers?service=", "/v2/history?path=", "/v2/export?path=", "/v2/traffic?path=", "/v2/objects?path=",
+		"/v2/table/clients?path=",
+	} {
+		want := s.must(200, "GET", prefix+serviceKey, "").body
+		if !strings.Contains(want, "basket") {
+			t.Errorf("GET %s%s does not mention the service: %s", prefix, serviceKey, want)
+		}
+		for _, name := range []string{"service/basket", "services/production/basket", "service/shop/production/basket", servicePath} {
+			diff(t, prefix+name, want, s.must(200, "GET", prefix+name, "").body)
+		}
+		diff(t, prefix+"service/baskte", "service baskte not found: did you mean service shop/production/basket?", s.rejection(404, "GET", prefix+"service/baskte", ""))
+	}
+	for _, path := range []string{"thing/basket", servicesPath, tgPath} {
+		s.must(400, "GET", "/v2/history?path="+path, "")
+	}
+}
+
+// TestNamesInParametersHideOtherProjects checks that a tenant receives the same responses before and after another
+// project creates, and then deletes, objects that match the names.
+func TestNamesInParametersHideOtherProjects(t *testing.T) {
+	s, issuer := startWithAccess(t)
+	root, viewer := s.withToken(issuer.Token("root")), s.withToken(issuer.Token("viewer"))
+	responses := func() map[string]any {
+		out := map[string]any{}
+		for _, prefix := range []string{
+			"/v2/why?client=web&service=", "/v2/callers?service=", "/v2/history?path=", "/v2/export?path=", "/v2/traffic?path=", "/v2/objects?path=",
+			"/v2/table/services?path=", "/v2/audited-calls?path=",
+		} {
+			for _, name := range []string{
+				"service/basket", "service/safe", "service/save", "service/vault/safe", "service/bank/vault/safe", "service/safe&project=bank",
+				"client/teller", "service/teller", "group/vault", "group/bank/vault", "project/bank", "/v2/projects/bank/groups/vault/services/safe",
+			} {
+				if r := viewer.do("GET", prefix+name, ""); r.status == http.StatusOK {
+					out[prefix+name] = r.decoded(t)
+				} else {
+					out[prefix+name] = r.problem(t)
+				}
+			}
+		}
+		return out
+	}
+	want := responses()
+
+	service := func(name string) string {
+		return yamlDocument("Service", "name: "+name+", project: bank, group: vault", "port: 80, appLabel: app="+name+", clients: [teller]")
+	}
+	root.must(200, "POST", "/v2/apply", yamlDocument("Group", "name: vault, project: bank", "namespace: bank")+service("safe")+service("basket"))
+	root.must(409, "GET", "/v2/history?path=service/basket", "") // the name is ambiguous for an admin
+	diff(t, "the responses while the objects exist", want, responses())
+	root.must(200, "DELETE", "/v2/documents/group/bank/vault?cascade=true", "")
+	diff(t, "the responses after the deletion", want, responses())
 }

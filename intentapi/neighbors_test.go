@@ -25,11 +25,11 @@ const (
 )
 
 func mainGroup(project string) string {
-	return "/v2/projects/" + project + "/composite-apps/app/v1/deployment-intent-groups/main"
+	return "/v2/projects/" + project + "/composite-apps/default/v1/deployment-intent-groups/main"
 }
 
 func intentOf(project, rest string) string {
-	return mainGroup(project) + "/traffic-group-intents/tg/" + rest
+	return mainGroup(project) + "/traffic-group-intents/default/" + rest
 }
 
 // namedBody returns the body for the object at p. members contains the JSON fields of its spec.
@@ -65,7 +65,7 @@ func startNeighbors(t *testing.T, configure ...func(*intentapi.Config, *raftstor
 	n.root.grant("games", shared+`"namespaces":["games"]`)
 	for project, author := range map[string]*server{"bank": n.bank, "games": n.games, "platform": n.root} {
 		author.put(201, mainGroup(project), "", `"namespace":"`+project+`","placements":[{"app":"web","clusters":[`+onMall+`]}]`)
-		author.put(201, mainGroup(project)+"/traffic-group-intents/tg", "", "")
+		author.put(201, mainGroup(project)+"/traffic-group-intents/default", "", "")
 	}
 	return n
 }
@@ -111,8 +111,8 @@ func TestIndirectConflictHidesOtherProject(t *testing.T) {
 	placed := `"namespace":"games","placements":[{"app":"web","clusters":[` + onMall + `]}]`
 	diff(t, "for the tenant", problemJSON(409, "this change conflicts with an intent that you lack permission to read; revise the change, or ask an admin"),
 		n.games.put(409, mainGroup("games"), "", placed).problem(t))
-	diff(t, "for an admin", problemJSON(409, "with this change, service games/app/v1/main/tg/pay: the object conflicts with another intent: "+
-		`/spec/externalName "pay.mall.example" is already claimed on the http port of the ingress gateways in cluster acme/mall by service bank/app/v1/main/tg/pay: choose another externalName`),
+	diff(t, "for an admin", problemJSON(409, "with this change, service games/main/pay: the object conflicts with another intent: "+
+		`/spec/externalName "pay.mall.example" is already claimed on the http port of the ingress gateways in cluster acme/mall by service bank/main/pay: choose another externalName`),
 		n.root.put(409, mainGroup("games"), "", placed).problem(t))
 }
 
@@ -137,7 +137,7 @@ func TestRolloutKeepsItsNames(t *testing.T) {
 	}
 	n.games.put(409, theirExternalService+"-2", "?confirm=true", strings.Replace(outside, "sql.", "db.", 1))
 	n.games.must(204, "DELETE", theirExternalService, "")
-	diff(t, "objects without the neighbor's outbound", before, objects())
+	diff(t, "objects without the neighbor's external service", before, objects())
 	n.games.put(201, theirExternalService, "", outside)
 	n.games.must(204, "DELETE", theirExternalService, "")
 	diff(t, "phase", "Succeeded", n.bank.must(200, "POST", rollout+"/promote", "").member(t, "phase"))
@@ -152,7 +152,7 @@ func TestClientDoesNotHoldItsGroup(t *testing.T) {
 	all := n.root.watchObjects(mall)
 	objects := func() map[string]string { return all().of("games") }
 	alone := objects()
-	n.games.put(201, service+"/clients/bank", "", webClient+`,"group":{"project":"bank","compositeApp":"app","version":"v1","group":"main"}`)
+	n.games.put(201, service+"/clients/bank", "", webClient+`,"group":{"project":"bank","group":"main"}`)
 	called := objects()
 	n.bank.must(204, "DELETE", mainGroup("bank")+"?cascade=true", "")
 	diff(t, "objects without the group", alone, objects())

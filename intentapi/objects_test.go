@@ -23,7 +23,7 @@ func at(now string) func(*intentapi.Config, *raftstore.Config) {
 func TestCreateReadReplaceDelete(t *testing.T) {
 	s := start(t, at("2026-01-02T03:04:05Z"))
 	s.must(201, "POST", groupsPath, `{"metadata":{"name":"production"},"spec":{"namespace":"shop"}}`)
-	s.must(201, "POST", groupPath+"/traffic-group-intents", `{"metadata":{"name":"traffic"}}`)
+	s.must(201, "POST", groupPath+"/traffic-group-intents", `{"metadata":{"name":"default"}}`)
 
 	created := s.must(201, "POST", servicesPath, serviceBody)
 	want := parse(t, `{"metadata":{"name":"basket","resourceVersion":"3","generation":1,"createdAt":"2026-01-02T03:04:05Z","updatedAt":"2026-01-02T03:04:05Z"},
@@ -88,7 +88,7 @@ func TestMissingParent(t *testing.T) {
 	diff(t, "no traffic groups", "[]\n", s.must(200, "GET", groupPath+"/traffic-group-intents", "").body)
 	s.must(404, "GET", clustersPath+"/nowhere", "")
 	s.must(404, "GET", clustersPath+"/nowhere/bundle", "")
-	s.must(404, "GET", shortPath("status", clustersPath+"/nowhere"), "")
+	s.must(404, "GET", namedURL("status", clustersPath+"/nowhere"), "")
 	s.must(404, "POST", clustersPath+"/nowhere/kv-pairs", `{"istioIngressGatewayAddress":"192.0.2.1"}`)
 }
 
@@ -109,7 +109,7 @@ func egressFleet(t *testing.T) *server {
 // intent must be on exactly one cluster.
 func (s *server) kinds(path string) (kinds []string, on map[string]any) {
 	s.t.Helper()
-	clusters := s.must(200, "GET", shortPath("status", path), "").decoded(s.t).(map[string]any)["clusters"].([]any)
+	clusters := s.must(200, "GET", namedURL("status", path), "").decoded(s.t).(map[string]any)["clusters"].([]any)
 	if len(clusters) != 1 {
 		s.t.Fatalf("%s concerns %v", path, clusters)
 	}

@@ -8,23 +8,23 @@ import (
 )
 
 func getOpenAPIYAML(r *request) (*rest.Response, error) {
-	text, err := r.decoder.Document.YAML()
+	text, err := r.contract.YAML()
 	return &rest.Response{Status: http.StatusOK, Raw: text, ContentType: "text/yaml; charset=utf-8"}, err
 }
 
 func getOpenAPIJSON(r *request) (*rest.Response, error) {
-	text, err := r.decoder.Document.JSON()
+	text, err := r.contract.JSON()
 	return &rest.Response{Status: http.StatusOK, Raw: text, ContentType: "application/json"}, err
 }
 
 func getDocumentSchema(r *request) (*rest.Response, error) {
-	text, err := r.decoder.Document.JSONSchema()
+	text, err := r.contract.JSONSchema()
 	return &rest.Response{Status: http.StatusOK, Raw: text, ContentType: "application/json"}, err
 }
 
 // getDocumentation returns the OpenAPI document as a web page.
 func getDocumentation(r *request) (*rest.Response, error) {
-	page, err := r.decoder.Document.Page()
+	page, err := r.contract.Page()
 	if err != nil {
 		return nil, err
 	}

@@ -1,6 +1,7 @@
 package intentapi_test
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"maps"
@@ -18,6 +19,7 @@ import (
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/intentapi"
+	"github.com/meshwright/meshwright/intentapi/emco"
 )
 
 // openapiChecker compares responses with the OpenAPI document.
@@ -142,7 +144,7 @@ func (c *openapiChecker) check(t testing.TB, method, path string, r reply) {
 }
 
 // storagePath matches the path of a stored object.
-var storagePath = regexp.MustCompile(`/v2/(projects|cluster-providers|role-bindings|generators|rollouts|key-sets|retentions|shared-tokens|join-requests)/[\w./-]*\w`)
+var storagePath = regexp.MustCompile(`/v2/(projects|cluster-providers|role-bindings|generators|rollouts|key-sets|draining-routes|shared-tokens|join-requests)/[\w./~-]*\w`)
 
 // checkNoStoragePaths fails the test if a message contains a storage path that was not in the request. Every
 // string that contains a space counts as a message, so that new fields are checked as well.
@@ -164,7 +166,7 @@ func checkNoStoragePaths(t testing.TB, request string, r reply) {
 }
 
 // objectName returns the name that messages use for the object at path.
-func objectName(path string) string { return document.Name(intent.Path(path)) }
+func objectName(path string) string { return document.Name(keyOf(path)) }
 
 func escape(s string) string {
 	s = strings.NewReplacer("~", "~0", "/", "~1").Replace(s)
@@ -203,13 +205,17 @@ func TestOpenAPIExamples(t *testing.T) {
 		intent.KindCluster: "{cluster}", intent.KindGroup: "{group}", intent.KindTrafficGroup: "{tg}",
 		intent.KindService: "{inbound}", intent.KindClient: "{client}",
 	}
+	schemas := map[intent.Kind]string{
+		intent.KindGroup: "DeploymentIntentGroup", intent.KindTrafficGroup: "TrafficGroupIntent", intent.KindService: "InboundIntent",
+		intent.KindRoute: "RoutingRule", intent.KindExternalService: "OutboundIntent",
+	}
 	for _, k := range intent.Kinds {
-		template := k.Template()
+		template := emco.Template(k)
 		collection := template[:strings.LastIndex(template, "/")]
 		for from, to := range names {
 			collection = strings.ReplaceAll(collection, from, to)
 		}
-		r := send("POST", string(k), collection)
+		r := send("POST", cmp.Or(schemas[k], string(k)), collection)
 		want := http.StatusCreated
 		if r.status != want {
 			t.Fatalf("example %s: status %d, want %d: %s", k, r.status, want, r.body)
@@ -229,7 +235,7 @@ func TestOpenAPIExamples(t *testing.T) {
 		"SharedTokenRequest":   "/v2/shared-tokens",
 		"ImpliedResource":      "/v2/cluster-providers",
 		"ClusterLabel":         clustersPath + "/edge-1/labels",
-		"AppIntent":            groupPath + "/generic-placement-intents/placement/app-intents",
+		"AppIntent":            emcoGroupPath + "/generic-placement-intents/placement/app-intents",
 	} {
 		if r := send("POST", name, path); r.status/100 != 2 {
 			t.Errorf("example %s: status %d: %s", name, r.status, r.body)
@@ -259,7 +265,7 @@ func TestOpenAPIExamples(t *testing.T) {
 func TestOpenAPIFields(t *testing.T) {
 	s := start(t)
 	for _, k := range append(slices.Clone(intent.Kinds), intent.KindAgentCA) {
-		item := s.openapi.tree["paths"].(map[string]any)[k.Template()].(map[string]any)
+		item := s.openapi.tree["paths"].(map[string]any)[emco.Template(k)].(map[string]any)
 		body, _ := s.openapi.resolve(item["put"].(map[string]any)["requestBody"])
 		schema := body["content"].(map[string]any)["application/json"].(map[string]any)["schema"]
 		object, _ := s.openapi.resolve(schema)

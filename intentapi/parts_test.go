@@ -29,10 +29,16 @@ func (s *server) postForm(path, body string) reply {
 	return s.do("POST", path, form.String(), "Content-Type: "+w.FormDataContentType())
 }
 
+// The URLs of objects whose names have qualifiers.
 const (
-	cloudsPath    = "/v2/projects/shop/logical-clouds"
-	intentsPath   = groupPath + "/generic-placement-intents"
-	appIntentPath = intentsPath + "/placement/app-intents"
+	emcoGroupsPath   = "/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups"
+	emcoGroupPath    = emcoGroupsPath + "/production"
+	emcoTrafficPath  = emcoGroupPath + "/traffic-group-intents/traffic"
+	emcoServicesPath = emcoTrafficPath + "/inbound-intents"
+	emcoServicePath  = emcoServicesPath + "/basket"
+	cloudsPath       = "/v2/projects/shop/logical-clouds"
+	intentsPath      = emcoGroupPath + "/generic-placement-intents"
+	appIntentPath    = intentsPath + "/placement/app-intents"
 )
 
 // emcoGroup creates a group and its prerequisites as emcoctl does: one document at a time, in the order of
@@ -52,13 +58,13 @@ func (s *server) emcoGroup() {
 	post(cloudsPath, `{"metadata":{"name":"lc"},"spec":{"namespace":"shop","user":{"userName":"u","type":"certificate"}}}`)
 	post(cloudsPath+"/lc/cluster-references", `{"metadata":{"name":"r"},"spec":{"clusterProvider":"acme","cluster":"edge-1","loadbalancerIp":"0.0.0.0"}}`)
 	post("/v2/projects/shop/composite-apps", `{"metadata":{"name":"store"},"spec":{"compositeAppVersion":"v1"}}`)
-	post(groupsPath, `{"metadata":{"name":"production"},"spec":{"compositeProfile":"p","version":"r1","logicalCloud":"lc","overrideValues":[{"app":"web","values":{"a":"b"}}]}}`)
-	post(groupPath+"/intents", `{"metadata":{"name":"i"},"spec":{"intent":{"genericPlacementIntent":"placement","dtc":"traffic"}}}`)
+	post(emcoGroupsPath, `{"metadata":{"name":"production"},"spec":{"compositeProfile":"p","version":"r1","logicalCloud":"lc","overrideValues":[{"app":"web","values":{"a":"b"}}]}}`)
+	post(emcoGroupPath+"/intents", `{"metadata":{"name":"i"},"spec":{"intent":{"genericPlacementIntent":"placement","dtc":"traffic"}}}`)
 	post(intentsPath, `{"metadata":{"name":"placement"}}`)
 	post(appIntentPath, `{"metadata":{"name":"basket-placement"},"spec":{"app":"basket","intent":{"allOf":[{"clusterProvider":"acme","clusterLabel":"core"}]}}}`)
 	post(appIntentPath, `{"metadata":{"name":"web-placement"},"spec":{"app":"web","intent":{"allOf":[{"clusterProvider":"acme","cluster":"edge-1"}],"anyOf":[{"clusterProvider":"acme","clusterLabel":"core"},{"clusterProvider":"acme","cluster":"edge-2"}]}}}`)
-	post(groupPath+"/traffic-group-intents", `{"metadata":{"name":"traffic"}}`)
-	post(servicesPath, serviceBody)
+	post(emcoGroupPath+"/traffic-group-intents", `{"metadata":{"name":"traffic"}}`)
+	post(emcoServicesPath, serviceBody)
 }
 
 // TestEMCOForms checks that writes from EMCO's clients are stored in the group, that the group can be read in
@@ -69,7 +75,7 @@ func TestEMCOForms(t *testing.T) {
 	spec := func(path string) any { return s.must(200, "GET", path, "").member(t, "spec") }
 	diff(t, "group", parse(t, `{"namespace":"shop","logicalCloud":"lc","placements":[
 		{"app":"basket","placementIntent":"placement/basket-placement","clusters":[{"clusterProvider":"acme","clusterLabel":"core"}]},
-		{"app":"web","placementIntent":"placement/web-placement","clusters":[{"clusterProvider":"acme","cluster":"edge-1"}]}]}`), spec(groupPath))
+		{"app":"web","placementIntent":"placement/web-placement","clusters":[{"clusterProvider":"acme","cluster":"edge-1"}]}]}`), spec(emcoGroupPath))
 	diff(t, "app intents", parse(t, `[
 		{"metadata":{"name":"basket-placement"},"spec":{"app":"basket","intent":{"allOf":[{"clusterProvider":"acme","clusterLabel":"core"}]}}},
 		{"metadata":{"name":"web-placement"},"spec":{"app":"web","intent":{"allOf":[{"clusterProvider":"acme","cluster":"edge-1"}]}}}]`),
@@ -81,11 +87,11 @@ func TestEMCOForms(t *testing.T) {
 	s.must(404, "GET", "/v2/projects/other", "")
 
 	// A PUT in EMCO's form keeps the placements, whereas a PUT in our form replaces them.
-	s.must(200, "PUT", groupPath, `{"metadata":{"name":"production","description":"new"},"spec":{"compositeProfile":"p","version":"r1","logicalCloud":"lc"}}`)
-	if got := spec(groupPath).(map[string]any)["placements"].([]any); len(got) != 2 {
+	s.must(200, "PUT", emcoGroupPath, `{"metadata":{"name":"production","description":"new"},"spec":{"compositeProfile":"p","version":"r1","logicalCloud":"lc"}}`)
+	if got := spec(emcoGroupPath).(map[string]any)["placements"].([]any); len(got) != 2 {
 		t.Errorf("after a PUT in EMCO's form: placements %v", got)
 	}
-	s.must(200, "PUT", groupPath, `{"metadata":{"name":"production"},"spec":{"namespace":"shop","placements":[{"app":"basket","selector":{"matchLabels":{"core":""}}}]}}`)
+	s.must(200, "PUT", emcoGroupPath, `{"metadata":{"name":"production"},"spec":{"namespace":"shop","placements":[{"app":"basket","selector":{"matchLabels":{"core":""}}}]}}`)
 	diff(t, "app intents of a placement without a name", parse(t, `[{"metadata":{"name":"basket"},"spec":{"app":"basket","intent":{"allOf":[
 		{"clusterProvider":"acme","cluster":"edge-1"},{"clusterProvider":"acme","cluster":"edge-2"}]}}}]`),
 		s.must(200, "GET", intentsPath+"/placements/app-intents", "").decoded(t))
@@ -98,7 +104,7 @@ func TestEMCOForms(t *testing.T) {
 	s.must(200, "PUT", appIntentPath+"/b", body)
 	s.must(409, "POST", intentsPath+"/second/app-intents", body)
 	s.must(204, "DELETE", appIntentPath+"/b", "")
-	diff(t, "group without placements", parse(t, `{"namespace":"shop"}`), spec(groupPath))
+	diff(t, "group without placements", parse(t, `{"namespace":"shop"}`), spec(emcoGroupPath))
 }
 
 // TestEMCODelete deletes everything as emcoctl does, from the last document to the first.
@@ -107,7 +113,7 @@ func TestEMCODelete(t *testing.T) {
 	s.emcoGroup()
 	s.must(409, "DELETE", "/v2/projects/shop", "")
 	for _, path := range []string{
-		servicePath, tgPath, appIntentPath + "/web-placement", appIntentPath + "/basket-placement", intentsPath + "/placement", groupPath + "/intents/i", groupPath,
+		emcoServicePath, emcoTrafficPath, appIntentPath + "/web-placement", appIntentPath + "/basket-placement", intentsPath + "/placement", emcoGroupPath + "/intents/i", emcoGroupPath,
 		"/v2/projects/shop/composite-apps/store/v1", cloudsPath + "/lc/cluster-references/r", cloudsPath + "/lc",
 		clustersPath + "/edge-2/labels/core", clustersPath + "/edge-1/labels/core", clustersPath + "/edge-2", clustersPath + "/edge-1", "/v2/cluster-providers/acme", "/v2/projects/shop",
 	} {
@@ -125,7 +131,7 @@ func TestEMCORejections(t *testing.T) {
 		want               string
 	}{
 		{404, "POST", "/v2/projects/shop/composite-apps/store/v1/apps", `{}`, "does not install apps"},
-		{404, "POST", groupPath + "/instantiate", `{}`, "take effect as soon as they are written"},
+		{404, "POST", emcoGroupPath + "/instantiate", `{}`, "take effect as soon as they are written"},
 		{404, "POST", "/v2/controllers", `{}`, "does not call EMCO's controllers"},
 		{404, "POST", clustersPath + "/edge-9/labels", `{"clusterLabel":"core"}`, "does not exist"},
 		{409, "POST", clustersPath + "/edge-1/labels", `{"clusterLabel":"core"}`, "already exists"},
@@ -134,9 +140,9 @@ func TestEMCORejections(t *testing.T) {
 		{422, "POST", appIntentPath, `{"metadata":{"name":"y"},"spec":{"app":"a","intent":{}}}`, "selects no cluster"},
 		{422, "POST", appIntentPath, `{"metadata":{"name":"y"},"spec":{"app":"a","intent":{"anyOf":[{"clusterProvider":"acme","clusterLabel":"none"}]}}}`, "no cluster has any of these labels"},
 		{409, "POST", appIntentPath, `{"metadata":{"name":"y"},"spec":{"app":"web","intent":{"allOf":[{"clusterProvider":"acme","cluster":"edge-1"}]}}}`, "already places app web"},
-		{409, "POST", groupsPath, `{"metadata":{"name":"x"},"spec":{"compositeProfile":"p","version":"r1","logicalCloud":"none"}}`, "create its logical cloud first"},
+		{409, "POST", emcoGroupsPath, `{"metadata":{"name":"x"},"spec":{"compositeProfile":"p","version":"r1","logicalCloud":"none"}}`, "create its logical cloud first"},
 		{404, "DELETE", clustersPath + "/edge-1/labels/none", "", "does not exist"},
-		{400, "POST", servicesPath, `{"metadata":{"name":"x"},"spec":{"app":"a","appLabel":"a=b","serviceName":"x","port":80,"protocol":"TCP","edgeCNF":"sdewan"}}`, "edgeCNF"},
+		{400, "POST", emcoServicesPath, `{"metadata":{"name":"x"},"spec":{"app":"a","appLabel":"a=b","serviceName":"x","port":80,"protocol":"TCP","edgeCNF":"sdewan"}}`, "edgeCNF"},
 	} {
 		if r := s.do(test.method, test.path, test.body); r.status != test.status || !strings.Contains(r.body, test.want) {
 			t.Errorf("%s %s %s: %d, want %d with %q: %s", test.method, test.path, test.body, r.status, test.status, test.want, r.body)
@@ -153,7 +159,7 @@ func TestEMCOTransaction(t *testing.T) {
 		{"method":"PUT","path":"` + clustersPath + `/edge-1/labels/core","body":{"clusterLabel":"core"}},
 		{"method":"POST","path":"` + clustersPath + `/edge-1/kv-pairs","body":{"istioIngressGatewayAddress":"192.0.2.1"}},
 		{"method":"PUT","path":"` + cloudsPath + `/lc","body":{"metadata":{"name":"lc"},"spec":{"level":"0"}}},
-		{"method":"PUT","path":"` + groupPath + `","body":{"metadata":{"name":"production"},"spec":{"compositeProfile":"p","version":"r1","logicalCloud":"lc"}}},
+		{"method":"PUT","path":"` + emcoGroupPath + `","body":{"metadata":{"name":"production"},"spec":{"compositeProfile":"p","version":"r1","logicalCloud":"lc"}}},
 		{"method":"PUT","path":"` + appIntentPath + `/web","body":{"metadata":{"name":"web"},"spec":{"app":"web","intent":{"anyOf":[{"clusterProvider":"acme","clusterLabel":"core"}]}}}}]}`
 	body = strings.Replace(body, `"method":"POST","path":"`+clustersPath+`/edge-1","body"`, `"method":"PUT","path":"`+clustersPath+`/edge-1","body"`, 1)
 	first := s.must(200, "POST", "/v2/transactions", body)
@@ -161,7 +167,7 @@ func TestEMCOTransaction(t *testing.T) {
 		t.Errorf("no warning of the choice: %s", first.body)
 	}
 	diff(t, "group", parse(t, `{"namespace":"default","logicalCloud":"lc","placements":[{"app":"web","placementIntent":"placement/web","clusters":[{"clusterProvider":"acme","cluster":"edge-1"}]}]}`),
-		s.must(200, "GET", groupPath, "").member(t, "spec"))
+		s.must(200, "GET", emcoGroupPath, "").member(t, "spec"))
 
 	refused := `{"operations":[{"method":"PUT","path":"` + appIntentPath + `/x","body":{"metadata":{"name":"x"},"spec":{"app":"x","intent":{}}}}]}`
 	if r := s.do("POST", "/v2/transactions", refused); r.status != http.StatusUnprocessableEntity || !strings.Contains(r.body, `"/operations/0/body/spec/intent"`) {
@@ -175,7 +181,7 @@ func TestEMCOTransactionConditions(t *testing.T) {
 	s := start(t)
 	s.emcoGroup()
 	const body = `,"body":{"metadata":{"name":"production"},"spec":{"compositeProfile":"p","version":"r1","logicalCloud":"lc"}}`
-	s.must(412, "POST", "/v2/transactions", tx(op("PUT", groupPath, body, `,"ifNoneMatch":"*"`)))
+	s.must(412, "POST", "/v2/transactions", tx(op("PUT", emcoGroupPath, body, `,"ifNoneMatch":"*"`)))
 	s.must(412, "POST", "/v2/transactions", tx(op("PUT", clustersPath+"/edge-1/labels/new", `,"body":{"clusterLabel":"new"},"ifMatch":"\"1\""`)))
 
 	const writers = 8

@@ -17,7 +17,7 @@ func TestDryRun(t *testing.T) {
 		}
 	}
 	if len(kinds) == 0 {
-		t.Errorf("the preview of a new inbound intent adds nothing: %s", created.body)
+		t.Errorf("the preview of a new service adds nothing: %s", created.body)
 	}
 	s.must(200, "PUT", servicePath+"?dryRun=true", strings.Replace(serviceBody, "8080", "8081", 1))
 	removed := s.must(200, "DELETE", servicePath+"?dryRun=true&cascade=true", "")

@@ -12,6 +12,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/intentapi"
+	"github.com/meshwright/meshwright/intentapi/secrets"
 	"github.com/meshwright/meshwright/internal/access/accesstest"
 	"github.com/meshwright/meshwright/internal/testing/testfile"
 	"github.com/meshwright/meshwright/raftstore"
@@ -41,12 +42,14 @@ func TestPrivateKeyIsNeverShown(t *testing.T) {
 	note("documents", 200, "GET", "/v2/documents/services", "")
 	note("document", 200, "GET", "/v2/documents/services/basket", "")
 	note("export", 200, "GET", "/v2/export", "")
-	note("preview of a document", 200, "POST", "/v2/apply?dryRun=true", documentAt(servicePath, exposed(cert2, key2)))
-	note("a document that is refused", 422, "POST", "/v2/apply", documentAt(servicePath, exposed(cert1, key2)))
+	note("preview of a document", 200, "POST", "/v2/apply?dryRun=true", exposedDocument(cert2, key2))
+	note("preview of emcoctl's document", 200, "POST", "/v2/apply?dryRun=true", resourceAt(servicePath, exposed(cert2, key2)))
+	note("a document that is refused", 422, "POST", "/v2/apply", exposedDocument(cert1, key2))
+	note("emcoctl's document that is refused", 422, "POST", "/v2/apply", resourceAt(servicePath, exposed(cert1, key2)))
 	note("preview of another secret", 200, "PUT", servicePath+"?dryRun=true", exposed(cert2, key2))
 	note("preview of a removal", 200, "DELETE", servicePath+"?dryRun=true&cascade=true", "")
 	note("transaction", 200, "POST", "/v2/transactions", tx(op("PUT", servicePath, put+exposed(cert2, key2))))
-	note("status", 200, "GET", shortPath("status", servicePath)+"?minRevision=10", "")
+	note("status", 200, "GET", namedURL("status", servicePath)+"?minRevision=10", "")
 	answers["first event"], answers["second event"] = next(t, events).Data, next(t, events).Data
 
 	note("keys that don't match", 422, "PUT", servicePath, exposed(cert1, key2))
@@ -100,7 +103,7 @@ func TestKeyDownloadsAreAudited(t *testing.T) {
 	write := func() (ref intent.KeyRef, revision string) {
 		certificate, key, _ := keyPair(t)
 		r := root.must(200, "PUT", servicePath+"?confirm=true", exposed(certificate, key))
-		return intent.KeyRef{Path: servicePath, Fingerprint: regexp.MustCompile(`sha256:\w+`).FindString(r.body)}, r.header.Get("Meshwright-Revision")
+		return intent.KeyRef{Path: serviceKey, Fingerprint: regexp.MustCompile(`sha256:\w+`).FindString(r.body)}, r.header.Get("Meshwright-Revision")
 	}
 	earlier, revision := write()
 	current, latest := write()
@@ -176,14 +179,14 @@ func TestFingerprintKeepsKey(t *testing.T) {
 		path := c.path
 		s.must(c.status, "PUT", path, c.body)
 		stored := func() string {
-			return encode(t, s.store.State().Get(intent.Path(path)).Spec)
+			return encode(t, s.store.State().Get(keyOf(path)).Spec)
 		}
 		was, shown := stored(), s.must(200, "GET", path, "").body
 		edited := func(port string) string { return strings.Replace(shown, `"port":8080`, `"port":`+port, 1) }
 		s.must(200, "PUT", path, edited("8081"))
 		s.must(200, "POST", "/v2/transactions", tx(op("PUT", path, `,"body":`+edited("8082"))))
-		s.must(200, "POST", "/v2/apply", documentAt(path, edited("8083")))
-		short := shortPath("documents", path)
+		s.must(200, "POST", "/v2/apply", resourceAt(path, edited("8083")))
+		short := namedURL("documents", path)
 		s.must(200, "PUT", short, strings.Replace(s.must(200, "GET", short, "").body, `"port":8083`, `"port":8084`, 1))
 		s.must(200, "PATCH", short, `{"spec":{"port":8082}}`, mergePatchHeader)
 		diff(t, path, strings.Replace(was, `"port":8080`, `"port":8082`, 1), stored())
@@ -212,8 +215,16 @@ func TestUnencryptedKeyWarning(t *testing.T) {
 
 // exposed returns the body of a service that clients outside the mesh call over TLS.
 func exposed(certificate, key string) string {
-	return strings.Replace(serviceBody, `"protocol":"HTTP"`, `"protocol":"HTTP","externalSupport":true,"externalName":"basket.example","external":{"externalCerts":{"serviceCertificate":"`+
-		certificate+`","servicePrivateKey":"`+key+`"}}`, 1)
+	return strings.Replace(serviceBody, `"protocol":"HTTP"`, `"protocol":"HTTP",`+exposure(certificate, key), 1)
+}
+
+// exposedDocument is like exposed, but returns the service's document.
+func exposedDocument(certificate, key string) string {
+	return strings.Replace(basketDocument(webEntry), `"protocol":"HTTP"`, `"protocol":"HTTP",`+exposure(certificate, key), 1)
+}
+
+func exposure(certificate, key string) string {
+	return `"externalSupport":true,"externalName":"basket.example","external":{"externalCerts":{"serviceCertificate":"` + certificate + `","servicePrivateKey":"` + key + `"}}`
 }
 
 // keyPair returns a new certificate and its key, encoded as in intents, and a PEM line that appears only in the
@@ -232,4 +243,66 @@ func decode(t *testing.T, text string) string {
 		t.Fatal(err)
 	}
 	return string(raw)
+}
+
+// TestStoredDocumentHidesPrivateKey searches for a private key in the responses that are derived from a service's stored
+// document, which contains the key. The keys are written as part of a document, and then survive edits of its entries.
+func TestStoredDocumentHidesPrivateKey(t *testing.T) {
+	s := start(t)
+	s.fleet()
+	s.must(200, "PUT", edge1, edge1WithIngress)
+	cert1, key1, secret1 := keyPair(t)
+	cert2, key2, secret2 := keyPair(t)
+	search := func(what, text string, hasFingerprint bool) {
+		t.Helper()
+		for _, secret := range []string{key1, key2, secret1, secret2} {
+			// A document that is encoded as bytes appears in base64, at one of three offsets.
+			for offset := range 3 {
+				if strings.Contains(text, secret) || strings.Contains(text, base64.StdEncoding.EncodeToString([]byte(secret[len(secret)-60+offset:][:48]))) {
+					t.Fatalf("%s shows a private key: %s", what, text)
+				}
+			}
+		}
+		if hasFingerprint && !strings.Contains(text, intent.KeyFingerprint(key1)) {
+			t.Errorf("%s shows no fingerprint: %s", what, text)
+		}
+	}
+
+	before := s.currentRevision()
+	events, documentEvents := s.events(t.Context(), ""), s.stream(t.Context(), "/v2/documents/services?watch=true")
+	search("the write", s.must(200, "POST", "/v2/apply?confirm=true", exposedDocument(cert1, key1)).body, false)
+	written := s.currentRevision()
+	search("the document's event", next(t, documentEvents).Data, true)
+	search("a new client", s.must(201, "PUT", guestPath, guest).body, false)
+	search("the preview of a deletion", s.must(200, "DELETE", "/v2/documents/client/guest?dryRun=true", "").body, true)
+	search("the preview of a patch", s.must(200, "PATCH", basketURL+"?dryRun=true", `{"spec":{"routes":[{"name":"slow","timeout":"1s"}]}}`, mergePatchHeader).body, true)
+	search("a patch", s.must(200, "PATCH", basketURL, `{"spec":{"routes":[{"name":"slow","timeout":"1s"}]}}`, mergePatchHeader).body, false)
+	for range 3 {
+		search("an event", next(t, events).Data, true)
+	}
+	diff(t, "the stored key", key1, s.store.State().Get(serviceKey).ServiceSpec().External.ExternalCerts.ServicePrivateKey)
+
+	for _, url := range []string{
+		basketURL, "/v2/documents/services", "/v2/export", "/v2/history", namedURL("history", clientPath), "/v2/diff?from=" + before, "/v2/diff?from=" + written,
+		"/v2/export?sealTo=age1ql3z7hjy54pw3hyww5ayyfg7zqgvc7w3j2elw8zmrj2kg5sfn9aqmcac8p", servicePath, servicesPath,
+	} {
+		search(url, s.must(200, "GET", url, "").body, true)
+	}
+	search("YAML", s.must(200, "GET", basketURL, "", "Accept: application/yaml").body, true)
+	search("the JSON that a generator receives", encode(t, secrets.RedactKeys(s.store.State().Get(serviceKey))), true)
+
+	events = s.events(t.Context(), "")
+	started := s.must(202, "POST", "/v2/apply"+serverFirst+"&confirm=true", exposedDocument(cert2, key2))
+	search("the start of a rollout", started.body, false)
+	for e := (event{}); e.ID == ""; {
+		e = next(t, events)
+		search("an event of the rollout", e.Data, false)
+	}
+	search("an earlier document", s.must(200, "GET", basketURL+"?at="+written, "").body, true)
+	search("the preview of a rollback", s.must(200, "POST", namedURL("rollback", servicePath)+"?dryRun=true", `{"to":`+written+`}`).body, true)
+	for _, url := range []string{started.header.Get("Location"), "/v2/rollouts", "/v2/history", "/v2/history?path=/v2/rollouts", "/v2/table/services", whyWrite, namedURL("status", servicePath)} {
+		search(url, s.must(200, "GET", url, "").body, false)
+	}
+	search("an abort", s.must(200, "POST", started.header.Get("Location")+"/abort", "").body, false)
+	search("the log", s.log.String(), false)
 }

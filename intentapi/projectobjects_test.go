@@ -20,8 +20,8 @@ func TestProjectObjects(t *testing.T) {
 
 	const other = "/v2/projects/shop2/composite-apps/default/v1/deployment-intent-groups/vault"
 	root.must(201, "PUT", other, `{"metadata":{"name":"vault"},"spec":{"namespace":"vault","placements":[{"app":"safe","clusters":[{"clusterProvider":"acme","cluster":"edge-1"}]}]}}`)
-	root.must(201, "PUT", other+"/traffic-group-intents/t", `{"metadata":{"name":"t"}}`)
-	root.must(201, "PUT", other+"/traffic-group-intents/t/inbound-intents/safe", `{"metadata":{"name":"safe"},"spec":{"app":"safe","appLabel":"app=safe","serviceName":"safe","port":80,"protocol":"HTTP"}}`)
+	root.must(201, "PUT", other+"/traffic-group-intents/default", `{"metadata":{"name":"default"}}`)
+	root.must(201, "PUT", other+"/traffic-group-intents/default/inbound-intents/safe", `{"metadata":{"name":"safe"},"spec":{"app":"safe","appLabel":"app=safe","serviceName":"safe","port":80,"protocol":"HTTP"}}`)
 	got := viewer.must(200, "GET", view, "")
 	diff(t, "the view", want, got.decoded(t))
 	for _, name := range []string{"ETag", "Meshwright-Position", "Meshwright-Signature", "Meshwright-Delivery-Signature"} {

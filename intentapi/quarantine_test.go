@@ -52,7 +52,7 @@ func TestQuarantineEndsRoles(t *testing.T) {
 			"earlier bundle":   installer.do("GET", edge1+"/bundle?revision="+revision, "").status,
 			"registry":         installer.do("GET", "/v2/bundles/acme/edge-1/manifests/latest", "").status,
 			"record":           installer.do("POST", edge1+"/bundle?dryRun=true", `{"spec":{"network":"n1"}}`).status,
-			"cluster's status": cluster.do("GET", shortPath("status", edge1), "").status,
+			"cluster's status": cluster.do("GET", namedURL("status", edge1), "").status,
 			"cluster's bundle": cluster.do("GET", edge1+"/bundle", "").status,
 			"admin's bundle":   root.do("GET", edge1+"/bundle", "").status,
 			"admin's registry": root.do("GET", "/v2/bundles/acme/edge-1/manifests/latest", "").status,
@@ -82,7 +82,7 @@ func TestQuarantineEndsRoles(t *testing.T) {
 		"bundle": 403, "earlier bundle": 403, "registry": 403, "record": 403, "cluster's status": 403, "cluster's bundle": 403,
 		"admin's bundle": 409, "admin's registry": 409, "another cluster": 200,
 	}, doors())
-	diff(t, "the state", "Quarantined", syncOf(root.must(200, "GET", shortPath("status", edge1), "").decoded(t))["state"])
+	diff(t, "the state", "Quarantined", syncOf(root.must(200, "GET", namedURL("status", edge1), "").decoded(t))["state"])
 	root.must(409, "POST", edge1+"/join-tokens", `{}`)
 	if bundle := root.must(200, "GET", clustersPath+"/edge-2/bundle", "").body; strings.Contains(bundle, "192.0.2.1") {
 		t.Errorf("another cluster still has its gateway: %s", bundle)
@@ -119,7 +119,7 @@ func TestOnlyReleaseEndsQuarantine(t *testing.T) {
 	}{
 		{"its file", 200, "PUT", edge1, edge1WithIngress},
 		{"an earlier answer", 200, "PUT", edge1, first.body},
-		{"a rollback", 200, "POST", shortPath("rollback", edge1), `{"to":` + first.header.Get("ETag") + `}`},
+		{"a rollback", 200, "POST", namedURL("rollback", edge1), `{"to":` + first.header.Get("ETag") + `}`},
 		{"another trust domain", 409, "PUT", edge1 + "?confirm=true", moved},
 		{"a deletion", 409, "POST", "/v2/transactions?confirm=true", tx(op("DELETE", groupPath, `,"cascade":true`), op("DELETE", edge1))},
 		{"an earlier backup", 200, "POST", s.restorePath() + "&confirm=true", earlier},
@@ -128,7 +128,7 @@ func TestOnlyReleaseEndsQuarantine(t *testing.T) {
 	} {
 		s.must(write.status, write.method, write.path, write.body)
 		domain := s.must(200, "GET", edge1, "").member(t, "spec").(map[string]any)["trustDomain"]
-		diff(t, "after "+write.name, "Quarantined cluster.local", fmt.Sprint(syncOf(s.must(200, "GET", shortPath("status", edge1), "").decoded(t))["state"], " ", domain))
+		diff(t, "after "+write.name, "Quarantined cluster.local", fmt.Sprint(syncOf(s.must(200, "GET", namedURL("status", edge1), "").decoded(t))["state"], " ", domain))
 	}
 	s.must(200, "DELETE", quarantineOfEdge1, "")
 	s.must(200, "POST", s.restorePath()+"&confirm=true", quarantined)
@@ -152,7 +152,7 @@ func TestQuarantineListsKeys(t *testing.T) {
 	write := func(status int, query string) response.ExposedKey {
 		certificate, key, _ := keyPair(t)
 		s.must(status, "PUT", servicePath+query, exposed(certificate, key))
-		return response.ExposedKey{Fingerprint: fmt.Sprintf("sha256:%x", sha256.Sum256([]byte(key))), Intent: servicePath, UsedBy: []intent.Path{}}
+		return response.ExposedKey{Fingerprint: fmt.Sprintf("sha256:%x", sha256.Sum256([]byte(key))), Intent: serviceKey, UsedBy: []intent.Path{}}
 	}
 	byFingerprint := func(keys ...response.ExposedKey) map[string]response.ExposedKey {
 		out := map[string]response.ExposedKey{}
@@ -168,7 +168,7 @@ func TestQuarantineListsKeys(t *testing.T) {
 	s.must(200, "POST", rollout+"/promote", "")
 	s.must(200, "PUT", groupPath+"?confirm=true", placeBasket("edge-2"))
 	stillUsed := left
-	stillUsed.UsedBy = []intent.Path{servicePath}
+	stillUsed.UsedBy = []intent.Path{serviceKey}
 	answer := s.quarantine()
 	diff(t, "the keys", byFingerprint(replaced, stillUsed, staged), byFingerprint(answer.Keys...))
 	diff(t, "whether these are all", true, answer.HasAllKeys)
@@ -247,7 +247,7 @@ func TestTenantCannotBlockRelease(t *testing.T) {
 	policy := istioResource("AuthorizationPolicy", "shop", `{}`)
 	editor.must(201, "POST", tgPath+"/istio-resources", policy)
 	editor.must(201, "POST", tgPath+"/istio-resources", strings.Replace(policy, `"x"`, `"y"`, 1))
-	diff(t, "the first warning", "istioresource shop/store/v1/production/traffic/y on acme/edge-1: the policy uses a generated name on this cluster, "+
+	diff(t, "the first warning", "istioresource shop/production/y on acme/edge-1: the policy uses a generated name on this cluster, "+
 		"because spec.resource.metadata.name conflicts with Istio resource x, which is older: rename one of them",
 		root.must(200, "DELETE", quarantineOfEdge1, "").member(t, "warnings").([]any)[0])
 	root.must(200, "GET", edge1+"/bundle", "")
@@ -276,7 +276,7 @@ func TestClusterLifecycle(t *testing.T) {
 		var fleet response.FleetStatus
 		parseInto(t, s.must(200, "GET", "/v2/status", "").body, &fleet)
 		return fmt.Sprintf("%s, %d need attention, has policies: %t, is called: %t",
-			syncOf(s.must(200, "GET", shortPath("status", edge1), "").decoded(t))["state"], fleet.Clusters.NeedsAttention,
+			syncOf(s.must(200, "GET", namedURL("status", edge1), "").decoded(t))["state"], fleet.Clusters.NeedsAttention,
 			strings.Contains(s.do("GET", edge1+"/bundle", "").body, "AuthorizationPolicy"),
 			strings.Contains(s.must(200, "GET", clustersPath+"/edge-2/bundle", "").body, "192.0.2.1"))
 	}
@@ -317,12 +317,12 @@ func TestRetiredField(t *testing.T) {
 	diff(t, "the revision that calls for a backup", st.Revision(), st.ShutOutRevision())
 	diff(t, "the credentials are revoked", false, st.RevokedBefore(edge1).IsZero())
 	s.withToken(issuer.Token("installer")).must(403, "GET", edge1+"/bundle", "")
-	diff(t, "the document", true, strings.Contains(root.must(200, "GET", shortPath("documents", edge1), "").body, `"retired":true`))
+	diff(t, "the document", true, strings.Contains(root.must(200, "GET", namedURL("documents", edge1), "").body, `"retired":true`))
 	diff(t, "the same file again", nil, root.must(200, "POST", apply, documentAt(edge1, retired)).member(t, "warnings"))
 	diff(t, "the revision after the same file", st.Revision(), s.store.State().Revision())
 
 	revert := func() reply { return root.must(200, "POST", apply, documentAt(edge1, active)) }
-	rollBack := func() reply { return root.must(200, "POST", shortPath("rollback", edge1), `{"to":"`+before+`"}`) }
+	rollBack := func() reply { return root.must(200, "POST", namedURL("rollback", edge1), `{"to":"`+before+`"}`) }
 	for _, isDeleted := range []bool{false, true} {
 		for name, undo := range map[string]func() reply{"revert": revert, "rollback": rollBack} {
 			if isDeleted {

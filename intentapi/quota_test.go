@@ -36,7 +36,7 @@ func startWithQuota(t *testing.T, quota string, configure ...func(*intentapi.Con
 	}
 	c.root.grant("bank", `"namespaces":["bank"],"resourceKinds":["AuthorizationPolicy"],"jwksHosts":["login.example"],"quota":{`+quota+`}`)
 	c.bank.must(201, "POST", bankGroups, group("production", "bank"))
-	c.bank.must(201, "PUT", bankTG, `{"metadata":{"name":"traffic"}}`)
+	c.bank.must(201, "PUT", bankTG, `{"metadata":{"name":"default"}}`)
 	return c, issuer
 }
 
@@ -81,7 +81,7 @@ func TestFullHistory(t *testing.T) {
 
 	answer := c.root.quarantine()
 	diff(t, "the keys", []response.ExposedKey{
-		{Fingerprint: intent.KeyFingerprint(key), Intent: bankTG + "/inbound-intents/basket", UsedBy: []intent.Path{bankTG + "/inbound-intents/basket"}},
+		{Fingerprint: intent.KeyFingerprint(key), Intent: bankGroupKey + "/services/basket", UsedBy: []intent.Path{bankGroupKey + "/services/basket"}},
 	}, answer.Keys)
 	diff(t, "whether these are known to be all", false, answer.HasAllKeys)
 }
@@ -104,7 +104,7 @@ func TestWatchQuota(t *testing.T) {
 	full := "project bank has reached 256 open watches on this node, which is the limit in its quota.watches; close a watch, or use another node"
 	diff(t, "another watch", full, c.bank.rejection(429, "GET", "/v2/watch", ""))
 	c.root.connect("edge-1", "sotw") // this istiod never responds
-	diff(t, "a wait for a project that it only views", full, c.alias.rejection(429, "GET", shortPath("status", servicePath)+"?wait=true", ""))
+	diff(t, "a wait for a project that it only views", full, c.alias.rejection(429, "GET", namedURL("status", servicePath)+"?wait=true", ""))
 
 	installer := c.root.withToken(issuer.Token("installer"))
 	held := edge1 + "/bundle?watch=true&etag=" + strings.Trim(installer.must(200, "GET", edge1+"/bundle", "").header.Get("ETag"), `"`)
@@ -233,7 +233,7 @@ func TestTenantDeadline(t *testing.T) {
 		editor.rejection(503, "DELETE", accessPath, ""))
 	root.must(204, "DELETE", accessPath, "")
 
-	for events := bufio.NewScanner(watch.Body); !strings.Contains(events.Text(), accessPath); {
+	for events := bufio.NewScanner(watch.Body); !strings.Contains(events.Text(), serviceKey); {
 		if !events.Scan() {
 			t.Fatal("the watch ended before the deletion:", events.Err())
 		}

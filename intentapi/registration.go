@@ -10,6 +10,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent/field"
 	"github.com/meshwright/meshwright/api/problem"
 	v1 "github.com/meshwright/meshwright/api/v1"
+	"github.com/meshwright/meshwright/intentapi/emco"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
 	"github.com/meshwright/meshwright/intentapi/pipeline"
 	"github.com/meshwright/meshwright/internal/manifest"
@@ -44,8 +45,8 @@ func postBundle(r *request) (*rest.Response, error) {
 		}
 		return r.patchRecord(p, old, patch)
 	})
-	if err != nil || done.preview != nil { // if the write only repeats a running rollout, the installer still needs its bundle
-		return done.pendingResponse(), err
+	if err != nil || done.Preview != nil { // if the write only repeats a running rollout, the installer still needs its bundle
+		return done.PendingResponse(), err
 	}
 
 	if err := r.requireBuild(done.Revision); err != nil {
@@ -56,7 +57,7 @@ func postBundle(r *request) (*rest.Response, error) {
 		return nil, err
 	}
 	resp.Warnings = slices.Concat(resp.Warnings, done.Warnings) // the bundle's warning comes first, because the number of headers is limited
-	if done.isComplete() && done.Effects[0] == intent.Created {
+	if done.IsComplete() && done.Effects[0] == intent.Created {
 		resp.Status, resp.Location = http.StatusCreated, string(p)
 	}
 	return resp, nil
@@ -102,7 +103,7 @@ func (r *request) readRegistration(cluster intent.Path) (any, error) {
 
 // patchRecord returns the record of cluster that results from applying patch to old, which may be nil.
 func (r *request) patchRecord(cluster intent.Path, old *intent.Object, patch any) (*intent.Object, error) {
-	text, err := manifest.EncodeJSON(objectBody(old))
+	text, err := manifest.EncodeJSON(emco.ObjectOf(old))
 	if err != nil {
 		return nil, err
 	}
@@ -110,15 +111,23 @@ func (r *request) patchRecord(cluster intent.Path, old *intent.Object, patch any
 	if err != nil {
 		return nil, err
 	}
-	next, err := r.decoder.DecodeObject(intent.KindCluster, cluster, false, mergePatch(current, patch))
+	next, err := decodeRecord(cluster, mergePatch(current, patch))
 	if err != nil {
 		return nil, err
 	}
-	for _, text := range []*string{&next.Metadata.Description, &next.Metadata.UserData1, &next.Metadata.UserData2} {
-		*text = field.SanitizeText(*text)
-	}
+	next.Metadata.Description = field.SanitizeText(next.Metadata.Description)
 	for key, text := range next.Metadata.Annotations {
 		next.Metadata.Annotations[key] = field.SanitizeText(text)
 	}
 	return next, nil
+}
+
+// decodeRecord decodes and validates the record of cluster from a body of the form {metadata, spec}.
+func decodeRecord(cluster intent.Path, body any) (*intent.Object, error) {
+	write, err := emco.Decode(intent.Put, string(cluster), body)
+	if err != nil {
+		return nil, err
+	}
+	err = write.Validate(nil)
+	return write.Object, err
 }

@@ -52,7 +52,7 @@ func (c registrations) send(fields string) []string {
 func (c registrations) ignored() []string {
 	c.root.t.Helper()
 	var status response.ClusterStatus
-	parseInto(c.root.t, c.root.must(200, "GET", shortPath("status", edge1), "").body, &status)
+	parseInto(c.root.t, c.root.must(200, "GET", namedURL("status", edge1), "").body, &status)
 	return status.IgnoredFields
 }
 
@@ -119,18 +119,19 @@ func TestInstallerHasNoOtherWayToItsRecord(t *testing.T) {
 	for _, r := range [][3]string{
 		{"POST", edge1 + "/bundle", cluster},
 		{"PUT", edge1, cluster},
-		{"PUT", shortPath("documents", edge1), documentAt(edge1, cluster)},
+		{"PUT", namedURL("documents", edge1), documentAt(edge1, `{"spec":{"region":"north"}}`)},
 		{"POST", clustersPath, cluster},
-		{"POST", shortPath("rollback", edge1), `{"to":"1"}`},
+		{"POST", namedURL("rollback", edge1), `{"to":"1"}`},
 		{"POST", edge1 + "/add", `{"cluster":` + cluster + `}`},
 		{"POST", edge1 + "/labels", `{"clusterLabel":"core"}`},
 		{"POST", "/v2/transactions", tx(op("PUT", edge1, `,"body":`+cluster))},
-		{"POST", "/v2/apply", documentAt(edge1, cluster)},
+		{"POST", "/v2/apply", documentAt(edge1, `{"spec":{"region":"north"}}`)},
+		{"POST", "/v2/apply", resourceAt(edge1, cluster)},
 		{"POST", "/v2/role-bindings", binding},
 	} {
 		c.installer.must(403, r[0], r[1], r[2])
 	}
-	c.installer.must(403, "PATCH", shortPath("documents", edge1), `{"spec":{"region":"north"}}`, mergePatchHeader)
+	c.installer.must(403, "PATCH", namedURL("documents", edge1), `{"spec":{"region":"north"}}`, mergePatchHeader)
 	c.installer.must(200, "POST", edge1+"/bundle", c.registration(`"region":"north"`)) // an editor of all projects is not an admin
 	if c.root.store.State() != before {
 		t.Error("the store has changed")
@@ -142,7 +143,7 @@ func TestInstallerHasNoOtherWayToItsRecord(t *testing.T) {
 func TestIgnoredFieldsInStatus(t *testing.T) {
 	c := startRegistrations(t)
 	c.send(`"region":"north","zone":"n-1"`)
-	c.root.must(200, "PATCH", shortPath("documents", edge1), `{"spec":{"region":"north","zone":"other"}}`, mergePatchHeader)
+	c.root.must(200, "PATCH", namedURL("documents", edge1), `{"spec":{"region":"north","zone":"other"}}`, mergePatchHeader)
 	diff(t, "after an admin's write", []string{"zone"}, c.ignored())
 
 	c.send(`"zone":"z"`)
@@ -293,8 +294,8 @@ func TestRegistrationKeepsOmittedFields(t *testing.T) {
 func TestRegistrationWithDocument(t *testing.T) {
 	const yaml = "Content-Type: application/yaml"
 	c := startRegistrations(t)
-	c.root.must(200, "PATCH", shortPath("documents", edge1), `{"metadata":{"labels":{"tier":"edge"}}}`, mergePatchHeader)
-	printed, record := c.root.must(200, "GET", shortPath("documents", edge1), "", "Accept: application/yaml").body, c.record()
+	c.root.must(200, "PATCH", namedURL("documents", edge1), `{"metadata":{"labels":{"tier":"edge"}}}`, mergePatchHeader)
+	printed, record := c.root.must(200, "GET", namedURL("documents", edge1), "", "Accept: application/yaml").body, c.record()
 	c.root.must(200, "POST", edge1+"/bundle", printed, yaml)
 	c.installer.must(200, "POST", edge1+"/bundle", printed, yaml)
 	diff(t, "ignored", []string(nil), c.ignored())

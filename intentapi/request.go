@@ -1,11 +1,7 @@
 package intentapi
 
 import (
-	"cmp"
-	"strings"
-
 	"github.com/gin-gonic/gin"
-	"k8s.io/apimachinery/pkg/labels"
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
@@ -47,22 +43,6 @@ func (r *request) clusterParameter() (intent.Path, error) {
 		return "", r.notFound(referenceTo(cluster), response.WithoutDeleted)
 	}
 	return cluster, nil
-}
-
-// pathParameter returns the path prefix in the path query parameter, without a trailing slash.
-func (r *request) pathParameter() intent.Path {
-	prefix := strings.TrimSuffix(r.Gin.Query("path"), "/")
-	return intent.Path(cmp.Or(canonicalURLPath(prefix), prefix))
-}
-
-// labelSelector returns the selector in the labelSelector query parameter. Without that parameter, the selector
-// matches everything.
-func (r *request) labelSelector() (labels.Selector, error) {
-	selector, err := labels.Parse(r.Gin.Query("labelSelector"))
-	if err != nil {
-		return nil, rest.InvalidParameter("labelSelector", "is invalid: "+err.Error())
-	}
-	return selector, nil
 }
 
 // existingPath returns the path of the request's object, or a 404 if there is no such object.

@@ -69,16 +69,16 @@ func TestSecrets(t *testing.T) {
 	s := start(t)
 	s.fleet()
 	key := "c2VjcmV0LWtleQ=="
-	in := *s.store.State().Get(servicePath)
+	in := *s.store.State().Get(serviceKey)
 	spec := *in.ServiceSpec()
 	spec.External = &v1.External{ExternalCerts: &v1.Certificates{ServiceCertificate: "c", ServicePrivateKey: key}}
 	in.Spec = &spec
-	externalServicePath := intent.Path(tgPath + "/outbound-intents/pay")
-	out := intent.Object{Path: externalServicePath, Metadata: intent.Metadata{Name: "pay"}, Spec: &v1.ExternalServiceSpec{
+	externalServiceKey := intent.Path(groupKey + "/external-services/pay")
+	out := intent.Object{Path: externalServiceKey, Metadata: intent.Metadata{Name: "pay"}, Spec: &v1.ExternalServiceSpec{
 		App: "basket", ExternalServiceName: "pay.example.com", Port: 443, Protocol: "TLS", TLS: &v1.ExternalServiceTLS{ClientPrivateKey: key},
 	}}
 	_, err := rules.Commit(t.Context(), s.store, rules.Command{Kind: rules.Transact, At: time.Now(), Ops: []intent.Op{
-		{Method: intent.Put, Path: servicePath, Object: &in}, {Method: intent.Create, Path: externalServicePath, Object: &out},
+		{Method: intent.Put, Path: serviceKey, Object: &in}, {Method: intent.Create, Path: externalServiceKey, Object: &out},
 	}})
 	if err != nil {
 		t.Fatal(err)
@@ -86,7 +86,7 @@ func TestSecrets(t *testing.T) {
 	events := s.events(t.Context(), "?sinceRevision=7")
 	answers := []string{
 		s.must(200, "GET", servicePath, "").body, s.must(200, "GET", servicesPath, "").body,
-		s.must(200, "GET", string(externalServicePath), "").body, next(t, events).Data, next(t, events).Data,
+		s.must(200, "GET", externalServicesPath+"/pay", "").body, next(t, events).Data, next(t, events).Data,
 	}
 	for _, a := range answers {
 		if strings.Contains(a, key) || !strings.Contains(a, "sha256:") {

@@ -3,14 +3,12 @@ package intentapi
 import (
 	"fmt"
 	"net/http"
-	"slices"
 
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
 	"github.com/meshwright/meshwright/intentapi/pipeline"
-	"github.com/meshwright/meshwright/internal/manifest"
 	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/state"
 )
@@ -21,23 +19,23 @@ func rollBack(r *request) (*rest.Response, error) {
 	if err := r.catchUp(); err != nil { // the revision may come from another node
 		return nil, err
 	}
-	p, err := r.namedObject(http.MethodPut, response.WithDeleted)
+	p, err := r.namedDocument(http.MethodPut, response.WithDeleted)
 	if err != nil {
 		return nil, err
 	}
 	cascade, err := r.BoolParameter("cascade")
 	if err != nil {
 		return nil, err
-	} else if cascade && p.Kind() != intent.KindGroup && !hasEntries(p) {
+	} else if cascade && p.Kind() != intent.KindGroup && p.Kind() != intent.KindService {
 		return nil, rest.InvalidParameter("cascade", "is only supported for groups")
 	}
 	body, err := r.ReadForm("Rollback")
 	if err != nil {
 		return nil, err
 	}
-	restore, err := r.findRollback(p, fmt.Sprint(body["to"]), cascade || hasEntries(p))
+	restore, err := r.findRollback(p, fmt.Sprint(body["to"]), cascade || p.Kind() == intent.KindService)
 	if err != nil {
-		return nil, locateViolations(err, "")
+		return nil, rest.LocateViolations(err, "")
 	}
 	options, err := r.documentOptions(body)
 	if err != nil {
@@ -52,9 +50,9 @@ func rollBack(r *request) (*rest.Response, error) {
 		return restore(st)
 	}, options)
 	if err != nil {
-		return nil, locateViolations(err, "")
+		return nil, rest.LocateViolations(err, "")
 	}
-	return done.documentResponse(), nil
+	return documentResponse(&done), nil
 }
 
 // findRollback returns the operations that restore the object at p to its version at moment.
@@ -76,30 +74,13 @@ func (r *request) findRollback(p intent.Path, moment string, withChildren bool) 
 			}, nil
 		}
 	}
-	o, err := r.revalidateObject(old)
-	return pipeline.Fixed(pipeline.Transaction(intent.Op{Method: intent.Put, Path: p, Object: o})), err
-}
-
-// revalidateObject decodes a stored object like the body of a write: the rules may have
-// changed since it was stored.
-func (a *API) revalidateObject(o *intent.Object) (*intent.Object, error) {
-	text, err := manifest.EncodeJSON(o)
-	if err != nil {
-		return nil, err
-	}
-	body, err := manifest.DecodeJSON(text)
-	if err != nil {
-		return nil, err
-	}
-	return a.decoder.DecodeObject(o.Kind(), o.Path, false, body)
+	return pipeline.Fixed(pipeline.Transaction(intent.Op{Method: intent.Put, Path: p, Object: old})), old.Validate() // the rules may have changed since
 }
 
 // restoreOperations returns the operations that restore the intent at top and its descendants to their versions
 // in earlier. It fails if they are no longer valid.
 func restoreOperations(st, earlier *state.State, top intent.Path) ([]intent.Op, error) {
-	// Restoring a client must not also restore its service, even if the store has written a limit into that
-	// service.
-	ops := slices.DeleteFunc(rules.OpsToRestore(st, earlier, top), func(op intent.Op) bool { return !op.Path.IsWithin(top) })
+	ops := rules.OpsToRestore(st, earlier, top)
 	for _, op := range ops {
 		if op.Object == nil {
 			continue

@@ -11,7 +11,7 @@ func TestRollback(t *testing.T) {
 	s := start(t)
 	s.must(201, "POST", clustersPath, clusterBody("n1"))
 	s.must(200, "PUT", edge1, clusterBody("n2"))
-	rollback, first := shortPath("rollback", edge1), `{"to":"1"}`
+	rollback, first := namedURL("rollback", edge1), `{"to":"1"}`
 	network := func() string { return s.store.State().Get(edge1).ClusterSpec().Network }
 
 	s.must(200, "POST", rollback+"?dryRun=true", first)
@@ -39,20 +39,20 @@ func TestRollback(t *testing.T) {
 func TestRollbackValidatesAgain(t *testing.T) {
 	s := start(t)
 	s.fleet()
-	old := *s.store.State().Get(servicePath)
+	old := *s.store.State().Get(serviceKey)
 	spec := *old.ServiceSpec()
 	spec.Port = 0 // as if an earlier release had accepted it
 	old.Spec = &spec
-	s.as("", intent.Op{Method: intent.Put, Path: servicePath, Object: &old})
+	s.as("", intent.Op{Method: intent.Put, Path: serviceKey, Object: &old})
 	s.must(200, "PUT", servicePath, strings.Replace(serviceBody, `"port"`, `"globalName":"basket.example","port"`, 1))
 	diff(t, "illegal by now", problemJSON(422, `the service is invalid`,
 		"", objectName(servicePath)+"#/spec/port: must be from 1 to 65535, but is 0"),
-		s.must(422, "POST", shortPath("rollback", servicePath), `{"to":"8"}`).problem(t))
+		s.must(422, "POST", namedURL("rollback", servicePath), `{"to":"8"}`).problem(t))
 
 	s.must(201, "POST", servicesPath, `{"metadata":{"name":"cart"},"spec":{"app":"basket","appLabel":"app=cart","serviceName":"cart","globalName":"basket.shop.mesh.internal","port":8080,"protocol":"HTTP"}}`)
 	diff(t, "taken by now", problemJSON(409, `the object conflicts with another intent`,
 		"", objectName(servicePath)+`#/spec/serviceName: host "basket.shop.mesh.internal" is claimed by `+objectName(servicesPath+"/cart")+`: choose another globalName, or add the port to that intent's ports`),
-		s.must(409, "POST", shortPath("rollback", servicePath), `{"to":"5"}`).problem(t))
+		s.must(409, "POST", namedURL("rollback", servicePath), `{"to":"5"}`).problem(t))
 }
 
 // TestRollbackKeepsPrivateKey checks that the history shows no private key, and that a
@@ -66,18 +66,18 @@ func TestRollbackKeepsPrivateKey(t *testing.T) {
 	s.must(200, "PUT", servicePath, exposed(cert1, key1))
 	s.must(200, "PUT", servicePath, exposed(cert2, key2))
 	answers := []string{
-		s.must(200, "GET", shortPath("history", servicePath), "").body,
-		s.must(200, "POST", shortPath("rollback", servicePath)+"?dryRun=true", `{"to":"9"}`).body,
+		s.must(200, "GET", namedURL("history", servicePath), "").body,
+		s.must(200, "POST", namedURL("rollback", servicePath)+"?dryRun=true", `{"to":"9"}`).body,
 	}
-	diff(t, "the results", parse(t, `[{"name":"`+objectName(servicePath)+`","path":"`+servicePath+`","effect":"replaced"}]`),
-		s.must(200, "POST", shortPath("rollback", servicePath), `{"to":"9"}`).member(t, "results"))
-	answers = append(answers, s.must(200, "GET", shortPath("history", servicePath), "").body)
+	diff(t, "the results", parse(t, `[{"name":"`+objectName(servicePath)+`","path":"`+serviceKey+`","effect":"replaced"}]`),
+		s.must(200, "POST", namedURL("rollback", servicePath), `{"to":"9"}`).member(t, "results"))
+	answers = append(answers, s.must(200, "GET", namedURL("history", servicePath), "").body)
 	for _, a := range answers {
 		if strings.Contains(a, secret1) || strings.Contains(a, secret2) || !strings.Contains(a, "sha256:") {
 			t.Errorf("a response has a key, or no fingerprint: %s", a)
 		}
 	}
-	diff(t, "the key", key1, s.store.State().Get(servicePath).ServiceSpec().External.ExternalCerts.ServicePrivateKey)
+	diff(t, "the key", key1, s.store.State().Get(serviceKey).ServiceSpec().External.ExternalCerts.ServicePrivateKey)
 }
 
 // TestRestoreGroup rolls a group back and forth between revisions at which a service was open, closed and
@@ -100,12 +100,12 @@ func TestRestoreGroup(t *testing.T) {
 		s.do(write[0], write[1], write[2])
 	}
 	diff(t, "moments", 7, len(moments))
-	s.must(404, "POST", shortPath("rollback", groupPath)+"?cascade=true", `{"to":`+s.currentRevision()+`}`)
+	s.must(404, "POST", namedURL("rollback", groupPath)+"?cascade=true", `{"to":`+s.currentRevision()+`}`)
 	for from := range moments {
 		for to, want := range moments {
-			s.must(200, "POST", shortPath("rollback", groupPath)+"?cascade=true", `{"to":`+from+`}`)
+			s.must(200, "POST", namedURL("rollback", groupPath)+"?cascade=true", `{"to":`+from+`}`)
 			diff(t, "bundles at "+from, bundles[from], s.bundles(""))
-			s.must(200, "POST", shortPath("rollback", groupPath)+"?cascade=true&confirm=true", `{"to":`+to+`}`)
+			s.must(200, "POST", namedURL("rollback", groupPath)+"?cascade=true&confirm=true", `{"to":`+to+`}`)
 			diff(t, "calls from "+from+" to "+to, want, calls())
 			s.must(204, "DELETE", groupPath+"?cascade=true", "")
 		}
@@ -116,25 +116,23 @@ func TestRestoreGroupTwice(t *testing.T) {
 	s := start(t)
 	s.fleet()
 	body := `{"to":` + s.currentRevision() + `}`
-	s.must(200, "POST", shortPath("rollback", groupPath)+"?cascade=true", body, "Idempotency-Key: k")
+	s.must(200, "POST", namedURL("rollback", groupPath)+"?cascade=true", body, "Idempotency-Key: k")
 	s.must(201, "PUT", canaryPath, canary)
-	s.must(200, "POST", shortPath("rollback", groupPath)+"?cascade=true", body, "Idempotency-Key: k")
+	s.must(200, "POST", namedURL("rollback", groupPath)+"?cascade=true", body, "Idempotency-Key: k")
 	s.must(200, "GET", canaryPath, "")
 }
 
-// TestRestoreClientKeepsService rolls back a client so that it loses the last CIDRs that restrict an exposed
-// service. The store then writes the restriction explicitly into the service, whose other fields must not
-// change.
-func TestRestoreClientKeepsService(t *testing.T) {
+// TestEntriesHaveNoRollback checks that a rollback restores a service only as a whole.
+func TestEntriesHaveNoRollback(t *testing.T) {
 	s := start(t)
 	s.fleet()
-	earlier := s.currentRevision()
-	s.must(200, "PUT", edge1+"?confirm=true", `{"metadata":{"name":"edge-1"},"spec":{"gateways":[{"name":"ingressgateway","role":"ingress","addresses":["203.0.113.1"]}]}}`)
-	s.must(200, "PUT", servicePath+"?confirm=true", strings.Replace(serviceBody, `"HTTP"`, `"HTTP","externalSupport":true,"externalName":"basket.example"`, 1))
-	s.must(200, "PUT", clientPath+"?confirm=true", `{"metadata":{"name":"web"},"spec":{"app":"web","appLabel":"app=web","namespaces":[],"cidrs":["192.0.2.0/24"]}}`)
-	s.must(200, "POST", shortPath("rollback", clientPath)+"?confirm=true", `{"to":`+earlier+`}`)
-	spec := s.must(200, "GET", servicePath, "").member(t, "spec").(map[string]any)
-	diff(t, "the service", []any{"basket.example", map[string]any{"clientsOnly": true}}, []any{spec["externalName"], spec["external"]})
+	earlier, before := `{"to":`+s.currentRevision()+`}`, s.must(200, "GET", basketURL, "").body
+	s.must(201, "PUT", canaryPath, canary)
+	s.must(204, "DELETE", accessPath, "")
+	s.must(404, "POST", namedURL("rollback", clientPath), earlier)
+
+	diff(t, "effects", []string{"replaced " + serviceKey}, s.must(200, "POST", namedURL("rollback", servicePath), earlier).effects(t))
+	diff(t, "the document", before, s.must(200, "GET", basketURL, "").body)
 }
 
 // TestEditorRestoresDeletedService checks that a rollback does not require an admin, even though it restores

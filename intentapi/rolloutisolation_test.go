@@ -13,7 +13,7 @@ import (
 var allAtOnce = withStrategy(`{"waves":[{"percent":100}]}`)
 
 func groupOf(project, name string) string {
-	return "/v2/projects/" + project + "/composite-apps/app/v1/deployment-intent-groups/" + name
+	return "/v2/projects/" + project + "/composite-apps/default/v1/deployment-intent-groups/" + name
 }
 
 // putGroupOn returns the operation that writes a group with the app "a" on cluster. The group's namespace is
@@ -25,9 +25,9 @@ func putGroupOn(project, name, cluster string) string {
 // putService returns the operations that write a group on edge-1 and a service with the same name. members
 // contains additional JSON fields for the service's spec.
 func putService(project, name, members string) []string {
-	intents := groupOf(project, name) + "/traffic-group-intents/t"
+	intents := groupOf(project, name) + "/traffic-group-intents/default"
 	return []string{
-		putGroupOn(project, name, "edge-1"), putOp(intents, `{"metadata":{"name":"t"}}`),
+		putGroupOn(project, name, "edge-1"), putOp(intents, `{"metadata":{"name":"default"}}`),
 		putOp(intents+"/inbound-intents/in", `{"metadata":{"name":"in"},"spec":{"app":"a","appLabel":"app=`+name+`","serviceName":"`+name+`","port":80,"protocol":"HTTP"`+members+`}}`),
 	}
 }
@@ -102,7 +102,7 @@ func TestRolloutOutlivesGrants(t *testing.T) {
 	bank.must(200, "POST", "/v2/transactions", tx(putService("bank", "api", `,"globalName":"api.bank.example"`)...))
 	rollout := bank.rollOut(op("DELETE", groupOf("bank", "api"), `,"cascade":true`))
 
-	service := objectName(groupOf("bank", "api") + "/traffic-group-intents/t/inbound-intents/in")
+	service := objectName(groupOf("bank", "api") + "/traffic-group-intents/default/inbound-intents/in")
 	diff(t, "the warnings", []any{"project bank: " + service + " exceeds the grants, but remains in effect until it is changed or deleted: /spec/globalName " +
 		needs("host", "api.bank.example", "hostSuffixes") + " (in a version that a rollout holds)"},
 		root.must(200, "PUT", "/v2/projects/bank", `{"metadata":{"name":"bank"},"spec":{"clusters":["*"],"namespaces":["bank"]}}`).member(t, "warnings"))
@@ -118,7 +118,7 @@ func TestFailuresCountForTheirOwnProject(t *testing.T) {
 	root.must(200, "POST", "/v2/transactions", tx(append(putService("bank", "old", ""), putService("bank", "kept", "")...)...))
 	policyOf := func(group string) response.ObjectRef {
 		for o := range s.snapshots.Build(s.store.State(), edge1).Resources(resource.AuthorizationPolicy).All() {
-			if strings.HasPrefix(string(o.Origins[0]), group) {
+			if o.Origins[0].IsWithin(keyOf(group)) {
 				return response.ObjectRef{Kind: o.Type.Kind, Namespace: o.Namespace, Name: o.Name}
 			}
 		}
@@ -188,7 +188,7 @@ func startWaitingRollouts(t testing.TB, groups, services int) (write func()) {
 		count++
 		bank.must(200, "POST", "/v2/transactions", tx(putService("bank", "api", fmt.Sprintf(`,"globalName":"v%d.bank.example"`, count))...))
 		s.waitForSnapshots()
-		bank.must(200, "GET", shortPath("status", groupOf("bank", "api")), "")
+		bank.must(200, "GET", namedURL("status", groupOf("bank", "api")), "")
 	}
 	write()
 	return write

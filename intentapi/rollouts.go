@@ -1,6 +1,7 @@
 package intentapi
 
 import (
+	"encoding/json"
 	"maps"
 	"net/http"
 	"slices"
@@ -13,10 +14,8 @@ import (
 	"github.com/meshwright/meshwright/api/problem"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/clusters/rollout"
-	"github.com/meshwright/meshwright/intentapi/codec"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
 	"github.com/meshwright/meshwright/intentapi/pipeline"
-	"github.com/meshwright/meshwright/internal/manifest"
 	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/state"
 )
@@ -86,16 +85,19 @@ func outlineRollout(st *state.State, o *intent.Object) *response.Rollout {
 	out := &response.Rollout{Name: o.Path.Name(), By: spec.By, CreatedAt: o.Metadata.CreatedAt, Strategy: spec.Strategy, Progress: spec.Progress}
 	out.ChangeMessage = spec.Message
 	out.ContinuedBy, out.BlocksRepetition = spec.ContinuedBy.Name(), spec.Aborted != nil
+	isHeld, indexOf := map[intent.Path]bool{}, map[intent.Path]int{}
+	for _, p := range spec.Hold.Paths() {
+		isHeld[p.Document()] = true
+	}
 	for _, c := range spec.Changes {
-		change := response.RolloutChange{Method: c.Method, Path: c.Path}
-		version, isHeld := spec.Hold.Version(c.Path)
-		if spec.Progress.Phase != waves.RollingBack {
-			version = st.Stored(c.Path)
+		p := c.Path.Document()
+		if _, isListed := indexOf[p]; !isListed {
+			indexOf[p] = len(out.Changes)
+			out.Changes = append(out.Changes, response.RolloutChange{Method: intent.Put, Path: p, IsReleased: spec.Hold != nil && !isHeld[p]})
 		}
-		if change.IsReleased = spec.Hold != nil && !isHeld; isHeld && version != nil {
-			change.Object, _ = manifest.EncodeJSON(codec.RedactKeys(version)) // can't fail: the store has encoded the object before
+		if c.Path == p {
+			out.Changes[indexOf[p]].Method = c.Method
 		}
-		out.Changes = append(out.Changes, change)
 	}
 	return out
 }
@@ -110,10 +112,11 @@ func (r *request) readStrategy() (*waves.Strategy, error) {
 	if err != nil {
 		return nil, rest.InvalidParameter("rollout", `must be a strategy in YAML or JSON, such as {"waves":[{"percent":10}]}, but it `+err.Error())
 	}
-	s, err := decodePart[waves.Strategy](r.decoder, "RolloutStrategy", value)
-	if s == nil {
-		return nil, inMember("?rollout", err)
-	} else if err != nil {
+	if violations := r.contract.Check("RolloutStrategy", value); len(violations) > 0 {
+		return nil, rest.InMember("?rollout", problem.Malformed(violations...))
+	}
+	s := &waves.Strategy{}
+	if encoded, err := json.Marshal(value); err != nil || json.Unmarshal(encoded, s) != nil {
 		return nil, rest.InvalidParameter("rollout", "contains a number that is out of range")
 	}
 	var v field.Violations
@@ -128,7 +131,7 @@ func (r *request) readStrategy() (*waves.Strategy, error) {
 		v.In("metric").Add("requires Prometheus; start the nodes with --prometheus-url")
 	}
 	if len(v.All()) > 0 {
-		return nil, inMember("?rollout", problem.New(http.StatusUnprocessableEntity, "the rollout strategy is invalid", v.All()...))
+		return nil, rest.InMember("?rollout", problem.New(http.StatusUnprocessableEntity, "the rollout strategy is invalid", v.All()...))
 	}
 	return s, nil
 }
@@ -168,7 +171,7 @@ func (r *request) findRollout() (*intent.Object, error) {
 	if o := r.State.Get(p); o != nil && r.canReadRollout(o) {
 		return o, nil
 	}
-	return nil, objectNotFound(p)
+	return nil, rest.NotFound(p)
 }
 
 // getRollout returns a rollout with the state of its clusters.
@@ -205,7 +208,7 @@ func controlRollout(action waves.Action) handler {
 			return nil, intent.Errorf(intent.Forbidden, "%s is not allowed to write all the objects that the rollout changes", r.Caller.Name)
 		}
 		command := rules.Command{Kind: rules.ControlRollout, Control: &rules.RolloutControl{Rollout: o.Path, Action: action}}
-		if command.Control.IfMatch, _, err = r.readConditions(); err != nil {
+		if command.Control.IfMatch, _, err = r.ReadConditions(); err != nil {
 			return nil, err
 		}
 		key, err := r.IdempotencyKey()

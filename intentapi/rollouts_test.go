@@ -8,6 +8,7 @@ import (
 
 const (
 	canaryPath = servicePath + "/routing-rules/canary"
+	canaryKey  = serviceKey + "/routes/canary"
 	canary     = `{"metadata":{"name":"canary"},"spec":{"split":[{"weight":100,"version":{"labels":{"version":"v2"}}}]}}`
 
 	otherCanary = `{"metadata":{"name":"canary"},"spec":{"split":[{"weight":100,"version":{"labels":{"version":"v3"}}}]}}`
@@ -82,9 +83,9 @@ func TestRolloutReverted(t *testing.T) {
 	s.fleet()
 	old, before := s.bundles(""), s.currentRevision()
 	rollout := s.must(202, "PUT", canaryPath+serverFirst, canary).header.Get("Location")
-	s.must(200, "POST", shortPath("rollback", groupPath)+"?cascade=true", `{"to":`+before+`}`)
+	s.must(200, "POST", namedURL("rollback", groupPath)+"?cascade=true", `{"to":`+before+`}`)
 	diff(t, "bundles", old, s.bundles(""))
-	diff(t, "rollout", "Superseded canary", s.outline(rollout))
+	diff(t, "rollout", "Superseded basket", s.outline(rollout))
 }
 
 func TestRolloutAccess(t *testing.T) {

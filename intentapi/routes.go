@@ -9,6 +9,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent/waves"
 	"github.com/meshwright/meshwright/api/problem"
 	"github.com/meshwright/meshwright/intentapi/emco"
+	"github.com/meshwright/meshwright/intentapi/emco/restapi"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
 )
 
@@ -19,19 +20,6 @@ type route struct {
 }
 
 const clusterTemplate = "/v2/cluster-providers/{provider}/clusters/{cluster}"
-
-// appIntentsTemplate is the path of a group's placements in EMCO's API.
-var appIntentsTemplate = intent.KindGroup.Template() + "/generic-placement-intents/{placementIntent}/app-intents"
-
-// impliedTemplates lists the EMCO collections whose resources are not stored as objects, each with the path
-// suffix of one resource.
-var impliedTemplates = [][2]string{
-	{"/v2/cluster-providers", "/{provider}"},
-	{"/v2/projects/{project}/composite-apps", "/{compositeApp}/{version}"},
-	{intent.KindLogicalCloud.Template() + "/cluster-references", "/{clusterReference}"},
-	{intent.KindGroup.Template() + "/intents", "/{groupIntent}"},
-	{intent.KindGroup.Template() + "/generic-placement-intents", "/{placementIntent}"},
-}
 
 // routes returns the route table.
 func routes() []route {
@@ -71,7 +59,6 @@ func routes() []route {
 		{rest.Route{Method: "GET", Template: "/v2/history" + namedTemplate}, getHistory},
 		{rest.Route{Method: "POST", Template: "/v2/rollback" + namedTemplate}, rollBack},
 		{rest.Route{Method: "GET", Template: "/v2/objects" + namedTemplate}, atMoment(resolveName)},
-		{rest.Route{Method: "POST", Template: "/v2/transactions"}, postTransaction},
 		{rest.Route{Method: "GET", Template: "/v2/diff"}, getDiff},
 		{rest.Route{Method: "GET", Template: "/v2/rollouts"}, listRollouts},
 		{rest.Route{Method: "GET", Template: intent.KindRollout.Template(), Kind: intent.KindRollout}, getRollout},
@@ -92,30 +79,15 @@ func routes() []route {
 		{rest.Route{Method: "GET", Template: clusterTemplate + "/diagnosis", Kind: intent.KindCluster}, getDiagnosis},
 		{rest.Route{Method: "GET", Template: clusterTemplate + "/bundle/revisions", Kind: intent.KindCluster}, getBundleRevisions},
 		{rest.Route{Method: "POST", Template: clusterTemplate + "/reports", Kind: intent.KindCluster}, postReport},
-		{rest.Route{Method: "POST", Template: clusterTemplate + "/kv-pairs", Kind: intent.KindCluster}, postKeyValues},
-		{rest.Route{Method: "GET", Template: clusterTemplate + "/labels"}, getPart},
-		{rest.Route{Method: "POST", Template: clusterTemplate + "/labels"}, writePart},
-		{rest.Route{Method: "GET", Template: clusterTemplate + "/labels/{clusterLabel}"}, getPart},
-		{rest.Route{Method: "PUT", Template: clusterTemplate + "/labels/{clusterLabel}"}, writePart},
-		{rest.Route{Method: "DELETE", Template: clusterTemplate + "/labels/{clusterLabel}"}, writePart},
-		{rest.Route{Method: "GET", Template: appIntentsTemplate}, getPart},
-		{rest.Route{Method: "POST", Template: appIntentsTemplate}, writePart},
-		{rest.Route{Method: "GET", Template: appIntentsTemplate + "/{appIntent}"}, getPart},
-		{rest.Route{Method: "PUT", Template: appIntentsTemplate + "/{appIntent}"}, writePart},
-		{rest.Route{Method: "DELETE", Template: appIntentsTemplate + "/{appIntent}"}, writePart},
-		{rest.Route{Method: "GET", Template: intent.KindAgentCA.Template(), Kind: intent.KindAgentCA}, getObject},
-		{rest.Route{Method: "PUT", Template: intent.KindAgentCA.Template(), Kind: intent.KindAgentCA}, putObject},
 		{rest.Route{Method: "GET", Template: string(intent.MeshCAPath)}, getMeshCA},
 		{rest.Route{Method: "POST", Template: string(intent.MeshCAPath)}, createMeshCA},
 		{rest.Route{Method: "POST", Template: string(intent.MeshCAPath) + "/rotate"}, rotateMeshCA},
 		{rest.Route{Method: "POST", Template: string(intent.MeshCAPath) + "/activate"}, activateRoot},
 		{rest.Route{Method: "POST", Template: string(intent.MeshCAPath) + "/finish"}, finishRotation},
-		{rest.Route{Method: "GET", Template: intent.KindAgent.Template(), Kind: intent.KindAgent}, getObject},
 		{rest.Route{Method: "POST", Template: clusterTemplate + "/join-tokens", Kind: intent.KindCluster}, createJoinToken},
 		{rest.Route{Method: "POST", Template: clusterTemplate + "/add", Kind: intent.KindCluster}, addCluster},
 		{rest.Route{Method: "GET", Template: string(intent.SharedTokensPath)}, listSharedTokens},
 		{rest.Route{Method: "POST", Template: string(intent.SharedTokensPath)}, createSharedToken},
-		{rest.Route{Method: "DELETE", Template: intent.KindSharedToken.Template(), Kind: intent.KindSharedToken}, deleteObject},
 		{rest.Route{Method: "GET", Template: string(intent.JoinRequestsPath)}, listJoinRequests},
 		{rest.Route{Method: "POST", Template: intent.KindJoinRequest.Template() + "/approve", Kind: intent.KindJoinRequest}, approveAgent},
 		{rest.Route{Method: "POST", Template: intent.KindJoinRequest.Template() + "/deny", Kind: intent.KindJoinRequest}, denyAgent},
@@ -131,27 +103,14 @@ func routes() []route {
 	for _, action := range []waves.Action{waves.Pause, waves.Resume, waves.Promote, waves.Abort, waves.Forget} {
 		all = append(all, route{rest.Route{Method: "POST", Template: intent.KindRollout.Template() + "/" + string(action), Kind: intent.KindRollout}, controlRollout(action)})
 	}
-	for _, implied := range impliedTemplates {
-		collection, item := implied[0], implied[0]+implied[1]
-		all = append(all,
-			route{rest.Route{Method: "POST", Template: collection}, acceptImplied},
-			route{rest.Route{Method: "GET", Template: item}, getImplied},
-			route{rest.Route{Method: "DELETE", Template: item}, deleteImplied},
-		)
-	}
-	for _, k := range intent.Kinds {
-		item, collection := k.Template(), rest.CollectionTemplate(k)
-		create, get, remove := createObject, getObject, deleteObject
-		if k == intent.KindProject {
-			create, get, remove = createProject, getProject, deleteProject
+	for _, adapted := range restapi.Routes() {
+		serve := func(r *request) (*rest.Response, error) {
+			return adapted.Handler(&restapi.Request{Request: r.Request, Latest: r.Store.State, Commit: r.commit})
 		}
-		all = append(all,
-			route{rest.Route{Method: "GET", Template: collection, Kind: k}, listObjects},
-			route{rest.Route{Method: "POST", Template: collection, Kind: k, WithFile: k == intent.KindCluster}, create},
-			route{rest.Route{Method: "GET", Template: item, Kind: k}, atMoment(get)},
-			route{rest.Route{Method: "PUT", Template: item, Kind: k}, putObject},
-			route{rest.Route{Method: "DELETE", Template: item, Kind: k}, remove},
-		)
+		if adapted.AcceptsAt {
+			serve = atMoment(serve)
+		}
+		all = append(all, route{adapted.Route, serve})
 	}
 	return all
 }

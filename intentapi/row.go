@@ -79,8 +79,6 @@ func (b *rowBuilder) build(o *intent.Object) ([]response.Column, response.Row) {
 		b.add("Clusters", b.describeClusters(b.State.SelectClusters(spec.Clusters))...)
 	case *intent.GroupSpec:
 		b.addGroup(o, spec)
-	case *intent.TrafficGroupSpec:
-		b.add("Services", b.count(intent.KindService, o.Path))
 	case *v1.ClusterSpec:
 		b.addCluster(o, spec)
 	case *v1.LogicalCloudSpec:
@@ -112,16 +110,10 @@ func (b *rowBuilder) addNames(p intent.Path) {
 		b.add("Name", document.Spellings(p)[0])
 		return
 	}
-	groupName := strings.TrimPrefix(document.FullName(group), project.Name()+"/") // with EMCO's composite app, if it has one
-	if group == p {
-		b.add("Name", groupName)
-		return
+	if group != p {
+		b.add("Group", group.Name())
 	}
-	b.add("Group", groupName)
 	b.add("Name", document.Spellings(p)[0])
-	if p.Kind() != intent.KindTrafficGroup {
-		b.addWide("Traffic group", slices.DeleteFunc([]string{p.Segment(9)}, func(name string) bool { return name == document.DefaultName })...)
-	}
 }
 
 func (b *rowBuilder) addMetadata(o *intent.Object) {
@@ -173,7 +165,7 @@ func (b *rowBuilder) addService(o *intent.Object, spec *v1.ServiceSpec) {
 	b.add("Port", ports...)
 	b.add("Clusters", b.describeClusters(b.State.ServerClusters(o))...)
 	b.add("Clients", clients...)
-	b.addWide("Routes", b.names(intent.KindRoutingRule, o.Path)...)
+	b.addWide("Routes", b.names(intent.KindRoute, o.Path)...)
 	b.addWide("App", spec.App)
 	b.addWide("Namespace", b.State.Namespace(o.Path))
 	b.addWide("Pods", b.State.PodLabels(o))

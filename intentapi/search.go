@@ -18,7 +18,7 @@ import (
 // searchObjects finds objects by the words in their paths, or by kind and name. It returns the first matches up
 // to the limit, ordered by kind and then by path.
 func searchObjects(r *request) (*rest.Response, error) {
-	limit, err := r.pageLimit(r.MaxPage)
+	limit, err := r.PageLimit(r.MaxPage)
 	if err != nil {
 		return nil, err
 	}
@@ -40,6 +40,9 @@ func searchObjects(r *request) (*rest.Response, error) {
 	return &rest.Response{Status: http.StatusOK, Body: found}, nil
 }
 
+// searchedKinds lists the kinds that a search finds. Traffic groups exist only on EMCO's paths.
+var searchedKinds = slices.DeleteFunc(slices.Clone(intent.Kinds), func(k intent.Kind) bool { return k == intent.KindTrafficGroup })
+
 // maxSearchWords limits the words of a query, each of which is compared with every path.
 const maxSearchWords = 32
 
@@ -54,15 +57,18 @@ type search struct {
 }
 
 func (r *request) newSearch() (s *search, err error) {
-	s = &search{request: r, kinds: intent.Kinds, top: r.pathParameter(), words: strings.Fields(strings.ToLower(r.Gin.Query("search")))}
+	s = &search{request: r, kinds: searchedKinds, words: strings.Fields(strings.ToLower(r.Gin.Query("search")))}
+	if s.top, err = r.pathParameter(); err != nil {
+		return nil, err
+	}
 	if len(s.words) > maxSearchWords {
 		return nil, rest.InvalidParameter("search", fmt.Sprintf("must have at most %d words", maxSearchWords))
 	}
 	s.reference = document.Reference{Kind: intent.Kind(r.Gin.Query("kind")), Name: r.Gin.Query("name"), Project: r.Gin.Query("project"), Group: r.Gin.Query("group")}
-	if kind := s.reference.Kind; slices.Contains(intent.Kinds, kind) {
+	if kind := s.reference.Kind; slices.Contains(searchedKinds, kind) {
 		s.kinds = []intent.Kind{kind}
 	} else if kind != "" {
-		return nil, rest.InvalidParameter("kind", "must be a user-writable kind, such as InboundIntent")
+		return nil, rest.InvalidParameter("kind", "must be a user-writable kind, such as Service")
 	}
 	if project := s.reference.Project; project != "" && field.CheckName(project) != "" {
 		return nil, rest.InvalidParameter("project", field.CheckName(project))
@@ -92,18 +98,18 @@ func (s *search) nameFilter(match string) (func(intent.Path) bool, error) {
 // similarTo returns a function that reports whether an object's name is among the closest matches for the last
 // segment of name.
 func (s *search) similarTo(name string) func(intent.Path) bool {
-	last, isKnown := intent.Path(name).Name(), map[string]bool{}
+	last, isKnown := intent.Path(name).BaseName(), map[string]bool{}
 	isNear := func(p intent.Path) bool {
-		return !isKnown[p.Name()] && len(document.FindSimilar(last, []string{p.Name()})) > 0
+		return !isKnown[p.BaseName()] && len(document.FindSimilar(last, []string{p.BaseName()})) > 0
 	}
 	for o := range s.candidates(isNear) { // a name that the caller can't read must not displace a readable name
-		isKnown[o.Path.Name()] = true
+		isKnown[o.Path.BaseName()] = true
 	}
 	isNearest := map[string]bool{}
 	for _, similar := range document.FindSimilar(last, slices.Collect(maps.Keys(isKnown))) {
 		isNearest[similar] = true
 	}
-	return func(p intent.Path) bool { return isNearest[p.Name()] }
+	return func(p intent.Path) bool { return isNearest[p.BaseName()] }
 }
 
 // candidates yields the objects that the caller may read and that match the query, each once.
@@ -192,6 +198,11 @@ func (s *search) absentPaths(yield func(intent.Path, response.Absence) bool) {
 	for e := range s.State.History() {
 		if e.Effect == intent.Deleted && !yield(e.Path, response.WasDeleted) {
 			return
+		}
+		for _, entry := range e.DeletedEntries {
+			if !yield(entry, response.WasDeleted) {
+				return
+			}
 		}
 	}
 }

@@ -1,7 +1,6 @@
 package intentapi
 
 import (
-	"cmp"
 	"net/http"
 	"slices"
 	"time"
@@ -18,7 +17,7 @@ import (
 func getFleetStatus(r *request) (*rest.Response, error) {
 	out := r.Delivery.Fleet(r.Context, r.State, r.MaxPage)
 	out.Member, out.Objects = r.Member, map[intent.Kind]int{}
-	for _, k := range intent.Kinds {
+	for _, k := range searchedKinds {
 		out.Objects[k] = r.State.Len(k)
 	}
 	if r.Orchestrators != nil {
@@ -138,35 +137,25 @@ func (r *request) intentStatus(p intent.Path, marksOffline bool) (*response.Inte
 	if !hasIntent(r.State, p) {
 		return r.deletionStatus(p, marksOffline)
 	}
-	object := cmp.Or(r.State.Get(p), &intent.Object{}) // a project may have no object
 	warnings, err := lint.Warnings(r.Context, r.State, p)
 	if err != nil {
 		return nil, err
 	}
-	out := &response.IntentStatus{Path: p, Revision: r.State.Revision(), Warnings: delivery.ReadableProblems(warnings, r.CanRead)}
+	out := r.Delivery.Intent(r.Context, r.State, p, delivery.IntentOptions{MarksOffline: marksOffline, CanRead: r.CanRead})
+	out.Warnings = delivery.ReadableProblems(warnings, r.CanRead)
 	out.Warnings = append(out.Warnings, delivery.ReadableProblems(r.Delivery.DrainingRouteWarnings(r.Context, r.State, p), r.CanRead)...)
 	for _, o := range r.State.RolloutsHolding(p) {
 		out.Warnings = append(out.Warnings, response.IntentProblem{Intent: p, Message: "rollout " + o.Path.Name() + " is changing this object, so some clusters' configuration differs from the stored version"})
 	}
-	out.Clusters, out.ClusterGroups, out.SilentMembers = r.Delivery.Intent(r.Context, r.State, p, 0, marksOffline, r.CanRead)
 	out.DNSNames = r.dnsNames(r.servicesAt(p))
 	if p.Kind() == intent.KindService {
-		for _, other := range r.State.IntentsOfService(object) {
+		for _, other := range r.State.IntentsOfService(r.State.Get(p)) {
 			if other.Path != p && r.CanRead(other.Path) {
 				out.SameService = append(out.SameService, other.Path)
 			}
 		}
 	}
-	if client, ok := object.Spec.(*intent.ClientSpec); ok && len(r.State.ClientClusters(object)) == 0 {
-		out.Message = "the client's app " + client.App + " is not placed on any registered cluster, so no configuration is generated for its calls"
-		if r.State.HasPlacement(intent.ClientGroup(object), client.App) {
-			out.Message = "the placement of the client's app " + client.App + " selects no cluster, so no configuration is generated for its calls: check the placement's selector, and whether its clusters are quarantined or retired"
-		}
-	} else if len(out.Clusters) == 0 && p.Kind() == intent.KindGenerator {
-		out.Message = "the generator has not returned objects for any cluster yet"
-	} else if len(out.Clusters) == 0 {
-		out.Message = "no cluster is affected: the apps are not placed on any registered cluster, or the object contains no intents yet"
-	}
+	out.Message = delivery.ExplainNoEffect(r.State, out)
 	return out, nil
 }
 

@@ -22,7 +22,7 @@ import (
 func (s *server) states(path string) map[string]string {
 	s.t.Helper()
 	out := map[string]string{}
-	for _, c := range s.must(200, "GET", shortPath("status", path), "").decoded(s.t).(map[string]any)["clusters"].([]any) {
+	for _, c := range s.must(200, "GET", namedURL("status", path), "").decoded(s.t).(map[string]any)["clusters"].([]any) {
 		on := c.(map[string]any)
 		out[on["cluster"].(string)] = syncOf(on)["state"].(string)
 	}
@@ -34,13 +34,13 @@ func (s *server) states(path string) map[string]string {
 func TestStatusOfSameService(t *testing.T) {
 	s := start(t)
 	s.fleet()
-	alone := s.must(200, "GET", shortPath("status", servicePath), "").decoded(t).(map[string]any)
+	alone := s.must(200, "GET", namedURL("status", servicePath), "").decoded(t).(map[string]any)
 	diff(t, "alone", nil, alone["sameService"])
 	more := servicePath + "-more"
 	s.must(201, "PUT", more, strings.NewReplacer(`"name":"basket"`, `"name":"basket-more"`, "8080", "8081").Replace(serviceBody))
 	for path, other := range map[string]string{servicePath: more, more: servicePath} {
-		status := s.must(200, "GET", shortPath("status", path), "").decoded(t).(map[string]any)
-		diff(t, "same service", []any{other}, status["sameService"])
+		status := s.must(200, "GET", namedURL("status", path), "").decoded(t).(map[string]any)
+		diff(t, "same service", []any{string(keyOf(other))}, status["sameService"])
 		var kinds []string
 		for _, c := range status["clusters"].([]any) {
 			for _, o := range c.(map[string]any)["objects"].([]any) {
@@ -59,7 +59,7 @@ func TestStatus(t *testing.T) {
 	diff(t, "before any cluster connects", map[string]string{"acme/edge-1": "NeverSeen", "acme/edge-2": "NeverSeen"}, s.states(servicePath))
 	fleet := s.must(200, "GET", "/v2/status", "").decoded(t).(map[string]any)
 	diff(t, "fleet", parse(t, `{"total":2,"connected":0,"disconnected":0,"neverSeen":2,"behind":2,"withProblems":0,"unknown":0,"health":{"Unknown":2},"needsAttention":2}`), fleet["clusters"])
-	diff(t, "objects", parse(t, `{"AccessPoint":1,"Client":1,"Cluster":2,"DeploymentIntentGroup":1,"Generator":0,"InboundIntent":1,"IstioResource":0,"LogicalCloud":0,"Project":0,"OutboundIntent":0,"RoleBinding":0,"RoutingRule":0,"TrafficGroupIntent":1}`), fleet["objects"])
+	diff(t, "objects", parse(t, `{"AccessPoint":1,"Client":1,"Cluster":2,"Group":1,"Generator":0,"Service":1,"IstioResource":0,"LogicalCloud":0,"Project":0,"ExternalService":0,"RoleBinding":0,"Route":0,"TrafficGroup":1}`), fleet["objects"])
 
 	path := intent.ClusterPath("acme", "edge-1")
 	xdsClient := s.tracker.Connect(path, response.Peer{Address: "192.0.2.50:1234", Protocol: "sotw"})
@@ -82,7 +82,7 @@ func TestStatus(t *testing.T) {
 		xdsClient.Acknowledged(name, snap.Resources(typ.ID).Version())
 	}
 	diff(t, "rejected", "Rejected", s.states(servicePath)["acme/edge-1"])
-	status := s.must(200, "GET", shortPath("status", edge1), "").decoded(t).(map[string]any)
+	status := s.must(200, "GET", namedURL("status", edge1), "").decoded(t).(map[string]any)
 	diff(t, "connectivity", "Connected", status["connectivity"])
 	diff(t, "types behind", 1.0, status["lag"].(map[string]any)["types"])
 	for _, name := range names {
@@ -91,7 +91,7 @@ func TestStatus(t *testing.T) {
 	}
 	diff(t, "acknowledged", map[string]string{"acme/edge-1": "InSync", "acme/edge-2": "NeverSeen"}, s.states(servicePath))
 	diff(t, "with the group's namespace", map[string]string{"acme/edge-1": "InSync", "acme/edge-2": "NeverSeen"}, s.states(groupPath))
-	status = s.must(200, "GET", shortPath("status", edge1), "").decoded(t).(map[string]any)
+	status = s.must(200, "GET", namedURL("status", edge1), "").decoded(t).(map[string]any)
 	diff(t, "lag", parse(t, `{"types":0}`), status["lag"])
 	for _, typ := range status["types"].([]any) {
 		m := typ.(map[string]any)
@@ -100,7 +100,7 @@ func TestStatus(t *testing.T) {
 		}
 	}
 	xdsClient.Close()
-	diff(t, "after the connection", "Disconnected", s.must(200, "GET", shortPath("status", edge1), "").member(t, "connectivity"))
+	diff(t, "after the connection", "Disconnected", s.must(200, "GET", namedURL("status", edge1), "").member(t, "connectivity"))
 	fleet = s.must(200, "GET", "/v2/status", "").decoded(t).(map[string]any)
 	diff(t, "fleet", parse(t, `{"total":2,"connected":0,"disconnected":1,"neverSeen":1,"behind":1,"withProblems":0,"unknown":0,"health":{"Unknown":2},"needsAttention":2}`), fleet["clusters"])
 	if fleet["oldestUnacknowledgedRevision"] == nil || fleet["needsAttention"].([]any)[1].(map[string]any)["cluster"] != "acme/edge-2" {
@@ -111,7 +111,7 @@ func TestStatus(t *testing.T) {
 func TestIntentStatus(t *testing.T) {
 	s := start(t)
 	s.fleet()
-	report := s.must(200, "GET", shortPath("status", accessPath), "").decoded(t).(map[string]any)
+	report := s.must(200, "GET", namedURL("status", accessPath), "").decoded(t).(map[string]any)
 	if len(report["clusters"].([]any)) == 0 {
 		t.Errorf("the access point concerns no cluster: %v", report)
 	}
@@ -122,7 +122,7 @@ func TestIntentStatus(t *testing.T) {
 	// A cluster that receives only bundles never acknowledges anything over xDS.
 	s.must(200, "PUT", edge1, `{"metadata":{"name":"edge-1"},"spec":{"network":"n1","delivery":"bundle","gateways":[{"name":"eastwestgateway","role":"eastwest","addresses":["192.0.2.1"]}]}}`)
 	diff(t, "only the bundle", "NeverSeen", s.states(servicePath)["acme/edge-1"])
-	status := s.must(200, "GET", shortPath("status", edge1), "").decoded(t).(map[string]any)
+	status := s.must(200, "GET", namedURL("status", edge1), "").decoded(t).(map[string]any)
 	diff(t, "lag with only bundles", parse(t, `{"types":0}`), status["lag"])
 
 	// A gateway without an address is a problem.
@@ -130,7 +130,7 @@ func TestIntentStatus(t *testing.T) {
 	s.must(200, "PUT", groupPath+"?confirm=true", `{"metadata":{"name":"production"},"spec":{"namespace":"shop","placements":[
 		{"app":"basket","clusters":[{"clusterProvider":"acme","cluster":"edge-3"}]},
 		{"app":"web","clusters":[{"clusterProvider":"acme","cluster":"edge-2"}]}],"serviceAccounts":{"web":"web"}}}`)
-	report = s.must(200, "GET", shortPath("status", servicePath), "").decoded(t).(map[string]any)
+	report = s.must(200, "GET", namedURL("status", servicePath), "").decoded(t).(map[string]any)
 	problems := 0
 	for _, c := range report["clusters"].([]any) {
 		problems += len(c.(map[string]any)["problems"].([]any))
@@ -141,22 +141,22 @@ func TestIntentStatus(t *testing.T) {
 
 	// An app that runs on no cluster.
 	s.must(201, "POST", servicesPath, `{"metadata":{"name":"lone"},"spec":{"app":"lone","appLabel":"a=b","serviceName":"lone","port":1,"protocol":"TCP"}}`)
-	report = s.must(200, "GET", shortPath("status", servicesPath+"/lone"), "").decoded(t).(map[string]any)
+	report = s.must(200, "GET", namedURL("status", servicesPath+"/lone"), "").decoded(t).(map[string]any)
 	diff(t, "placed nowhere", parse(t, `[]`), report["clusters"])
 	if report["message"] == nil {
 		t.Error("the status has no message")
 	}
 	s.must(201, "POST", servicePath+"/clients", `{"metadata":{"name":"lone"},"spec":{"app":"lone","appLabel":"a=b","namespaces":[],"cidrs":[]}}`)
-	report = s.must(200, "GET", shortPath("status", servicePath+"/clients/lone"), "").decoded(t).(map[string]any)
+	report = s.must(200, "GET", namedURL("status", servicePath+"/clients/lone"), "").decoded(t).(map[string]any)
 	diff(t, "client placed nowhere", "the client's app lone is not placed on any registered cluster, so no configuration is generated for its calls", report["message"])
 	s.must(200, "PUT", groupPath+"?confirm=true", `{"metadata":{"name":"production"},"spec":{"namespace":"shop","placements":[
 		{"app":"basket","clusters":[{"clusterProvider":"acme","cluster":"edge-3"}]},
 		{"app":"web","clusters":[{"clusterProvider":"acme","cluster":"edge-2"}]},
 		{"app":"lone","selector":{"matchLabels":{"tier":"none"}}}],"serviceAccounts":{"web":"web"}}}`)
-	report = s.must(200, "GET", shortPath("status", servicePath+"/clients/lone"), "").decoded(t).(map[string]any)
+	report = s.must(200, "GET", namedURL("status", servicePath+"/clients/lone"), "").decoded(t).(map[string]any)
 	diff(t, "client whose placement selects no cluster", "the placement of the client's app lone selects no cluster, so no configuration is generated for its calls: "+
 		"check the placement's selector, and whether its clusters are quarantined or retired", report["message"])
-	s.must(404, "GET", shortPath("status", servicesPath+"/none"), "")
+	s.must(404, "GET", namedURL("status", servicesPath+"/none"), "")
 }
 
 // TestInstallerReports checks that the status of clusters and intents shows an installer's report, and that the
@@ -166,7 +166,7 @@ func TestInstallerReports(t *testing.T) {
 	s.fleet()
 	s.must(200, "PUT", edge1, `{"metadata":{"name":"edge-1"},"spec":{"network":"n1","delivery":"bundle","gateways":[{"name":"eastwestgateway","role":"eastwest","addresses":["192.0.2.1"]}]}}`)
 	installer := func() any {
-		return s.must(200, "GET", shortPath("status", edge1), "").member(t, "installer")
+		return s.must(200, "GET", namedURL("status", edge1), "").member(t, "installer")
 	}
 	report := func(objects string) {
 		t.Helper()
@@ -197,7 +197,7 @@ func TestInstallerReports(t *testing.T) {
 	diff(t, "failed", []any{"Rejected", 1.0}, []any{installer().(map[string]any)["state"], installer().(map[string]any)["failed"]})
 	diff(t, "intent with a failed object", "Rejected", s.states(servicePath)["acme/edge-1"])
 	diff(t, "revision", revision, s.store.State().Revision())
-	diff(t, "lag", 1.0, s.must(200, "GET", shortPath("status", edge1), "").member(t, "lag").(map[string]any)["types"])
+	diff(t, "lag", 1.0, s.must(200, "GET", namedURL("status", edge1), "").member(t, "lag").(map[string]any)["types"])
 
 	report(strings.Repeat(failed+",", 100) + failed)
 	diff(t, "many failures", []any{101.0, intent.MaxFailures}, []any{installer().(map[string]any)["failed"], len(installer().(map[string]any)["objects"].([]any))})
@@ -237,7 +237,7 @@ func TestAgentReports(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	agent := func() any { return s.must(200, "GET", shortPath("status", edge1), "").member(t, "agent") }
+	agent := func() any { return s.must(200, "GET", namedURL("status", edge1), "").member(t, "agent") }
 	fleet := func() string { return s.attention()["acme/edge-1"] }
 	diff(t, "before any report", nil, agent())
 	diff(t, "fleet before any report", "", fleet())
@@ -260,7 +260,7 @@ func TestAgentReports(t *testing.T) {
 		{"kind":"Sidecar","namespace":"a","name":"b","message":"unknown field","state":"Dropped"}]`), got["unused"])
 	diff(t, "held back", "the update deletes 30 of 40 objects", got["pauseReason"])
 	diff(t, "fleet", "Rejected the agent has paused updates: the update deletes 30 of 40 objects", fleet())
-	status := s.must(200, "GET", shortPath("status", servicePath), "").member(t, "clusters").([]any)[0].(map[string]any)
+	status := s.must(200, "GET", namedURL("status", servicePath), "").member(t, "clusters").([]any)[0].(map[string]any)
 	diff(t, "intent with an unused object", []any{"Rejected", "istiod is not using PeerAuthentication " + first.FullName() + ": istiod has another one"}, []any{syncOf(status)["state"], syncOf(status)["message"]})
 	metrics := s.must(200, "GET", "/metrics", "").body
 	for _, line := range []string{"meshwright_fleet_unused_objects 2", "meshwright_fleet_paused_clusters 1"} {
@@ -296,7 +296,7 @@ func TestUnusedObjectsOfOthers(t *testing.T) {
 	}
 	got := map[string]int{}
 	for _, name := range []string{"viewer", "viewer-elsewhere", "installer", "cluster"} {
-		status := s.withToken(issuer.Token(name)).must(200, "GET", shortPath("status", edge1), "").decoded(t).(map[string]any)
+		status := s.withToken(issuer.Token(name)).must(200, "GET", namedURL("status", edge1), "").decoded(t).(map[string]any)
 		got[name] = len(status["agent"].(map[string]any)["unused"].([]any))
 	}
 	diff(t, "the unused objects that they see", map[string]int{"viewer": 1, "viewer-elsewhere": 0, "installer": 1, "cluster": 0}, got)
@@ -308,7 +308,7 @@ func TestWaitForDelivery(t *testing.T) {
 	s := start(t)
 	s.fleet()
 	held := make(chan reply, 1)
-	go func() { held <- s.do("GET", shortPath("status", servicePath)+"?wait=true", "") }()
+	go func() { held <- s.do("GET", namedURL("status", servicePath)+"?wait=true", "") }()
 	s.waitForHeldRequest()
 	for _, name := range []string{"edge-1", "edge-2"} {
 		if len(held) > 0 {
@@ -334,7 +334,7 @@ func TestWaitForDelivery(t *testing.T) {
 func TestWaitForDeliveryTimeout(t *testing.T) {
 	s := start(t, func(c *intentapi.Config, _ *raftstore.Config) { c.HoldTimeout = time.Millisecond })
 	s.fleet()
-	for _, c := range s.must(200, "GET", shortPath("status", servicePath)+"?wait=true", "").member(t, "clusters").([]any) {
+	for _, c := range s.must(200, "GET", namedURL("status", servicePath)+"?wait=true", "").member(t, "clusters").([]any) {
 		diff(t, "state", "NeverSeen", syncOf(c)["state"])
 	}
 }
@@ -346,7 +346,7 @@ func TestAmbientStatus(t *testing.T) {
 	s.fleet()
 	path, at := intent.ClusterPath("acme", "edge-1"), time.Now()
 	warns := func(text string) bool {
-		return strings.Contains(s.must(200, "GET", shortPath("status", edge1), "").body, text)
+		return strings.Contains(s.must(200, "GET", namedURL("status", edge1), "").body, text)
 	}
 	agentSees := func(plane v1.DataPlane) {
 		at = at.Add(time.Second)
@@ -426,7 +426,7 @@ func TestClusterStateOnAllRoutes(t *testing.T) {
 	s.acknowledgeAll(s.connect("edge-1", clusters.AgentProtocol), "edge-1")
 	s.agentReports(intent.AgentReport{AckError: "no istiod"})
 	want := map[string]string{"acme/edge-1": "Unverified no istiod", "acme/edge-2": "NeverSeen "}
-	diff(t, "the cluster", want["acme/edge-1"], describeState(s.must(200, "GET", shortPath("status", edge1), "").decoded(t).(map[string]any)))
+	diff(t, "the cluster", want["acme/edge-1"], describeState(s.must(200, "GET", namedURL("status", edge1), "").decoded(t).(map[string]any)))
 	diff(t, "the intent", "Unverified", s.states(servicePath)["acme/edge-1"])
 	diff(t, "the fleet", want, s.attention())
 	(&fleetWatcher{t: t, events: s.stream(t.Context(), "/v2/status/watch")}).until(want)
@@ -447,16 +447,16 @@ func TestStatusWithoutMesh(t *testing.T) {
 	s := start(t)
 	s.fleet()
 	path := s.fleetWithoutMesh()
-	report := s.must(200, "GET", shortPath("status", path), "").decoded(t).(map[string]any)
+	report := s.must(200, "GET", namedURL("status", path), "").decoded(t).(map[string]any)
 	delete(report, "revision")
-	diff(t, "status", parse(t, `{"path":"`+path+`","warnings":[],"clusters":[
+	diff(t, "status", parse(t, `{"path":"`+string(keyOf(path))+`","warnings":[],"clusters":[
 		{"cluster":"acme/edge-1","problems":[],
 		 "sync":{"state":"NeverSeen","message":"Service, NetworkPolicy: delivered in the cluster's bundle, but the installer has not reported"},
 		 "health":{"state":"Unknown","reason":"Facts","message":"no agent is reporting for the cluster"},
 		 "objects":[{"kind":"Service","namespace":"shop","name":"clock"},{"kind":"NetworkPolicy","namespace":"shop","name":"mw-shop-production-clock-NAME"}]},
 		{"cluster":"acme/edge-2","sync":{"state":"Incomplete","message":"some of the intent's objects could not be generated: see problems"},
 		 "health":{"state":"Unknown","reason":"Facts","message":"no agent is reporting for the cluster"},
-		 "problems":[{"intent":"`+path+`","message":"the service is not in a mesh, so the route into cluster acme/edge-1 is not generated: forward the traffic that arrives there at 192.0.2.11 on 123/UDP to service shop/clock"}],
+		 "problems":[{"intent":"`+string(keyOf(path))+`","message":"the service is not in a mesh, so the route into cluster acme/edge-1 is not generated: forward the traffic that arrives there at 192.0.2.11 on 123/UDP to service shop/clock"}],
 		 "objects":[{"kind":"Service","namespace":"shop","name":"clock"},{"kind":"EndpointSlice","namespace":"shop","name":"mw-shop-production-clock-ipv4-NAME"}]}]}`),
 		withoutHashes(report))
 	s.must(422, "POST", servicesPath, `{"metadata":{"name":"clock2"},"spec":{"app":"basket","appLabel":"app=clock","serviceName":"clock2","port":123,"protocol":"UDP"}}`)
@@ -503,7 +503,7 @@ func TestWaitSkipsOffline(t *testing.T) {
 	s.must(201, "POST", tgPath+"/istio-resources", strings.Replace(logsOfWeb, `"clusters":[{"clusterProvider":"acme","cluster":"edge-2"}]`, `"selector":{"matchLabels":{"tier":"shop"}}`, 1))
 	read := func(query string) (rows []string) {
 		var status response.IntentStatus
-		parseInto(t, s.must(200, "GET", shortPath("status", tgPath+"/istio-resources/web-logs")+query, "").body, &status)
+		parseInto(t, s.must(200, "GET", namedURL("status", tgPath+"/istio-resources/web-logs")+query, "").body, &status)
 		for _, d := range status.Clusters {
 			rows = append(rows, fmt.Sprintf("%s %s offline=%t", d.Cluster, d.Sync.State, d.IsOffline))
 		}
@@ -514,5 +514,5 @@ func TestWaitSkipsOffline(t *testing.T) {
 	diff(t, "before", []string{"4 clusters with tier=shop (not acme/a) NeverSeen offline=true", "acme/a Pending offline=false"}, read("?skipOffline=true"))
 	s.confirmAll(connection, "a")
 	diff(t, "after", []string{"4 clusters with tier=shop (not acme/a) NeverSeen offline=true", "acme/a InSync offline=false"}, read("?skipOffline=true&wait=ready"))
-	s.must(400, "GET", shortPath("status", servicePath)+"?wait=soon", "")
+	s.must(400, "GET", namedURL("status", servicePath)+"?wait=soon", "")
 }

@@ -18,28 +18,32 @@ import (
 
 // listQuery selects a page of the objects of one kind, from all projects.
 type listQuery struct {
-	pageQuery
-	scope document.Reference // without a name
-	top   intent.Path
+	scope    document.Reference // without a name
+	top      intent.Path
+	selector labels.Selector
+	limit    int
+	after    intent.Path // the last object of the previous page
 }
 
 func (r *request) listQuery() (q listQuery, err error) {
 	if q.scope, err = r.Reference(); err != nil {
 		return q, err
 	}
-	if q.top = r.pathParameter(); q.top == "" && q.scope.Project != "" && strings.Contains(q.scope.Kind.Template(), "{project}") {
+	if q.top, err = r.pathParameter(); err != nil {
+		return q, err
+	} else if q.top == "" && q.scope.Project != "" && strings.Contains(q.scope.Kind.Template(), "{project}") {
 		q.top = intent.ProjectPath(q.scope.Project) // avoids scanning other projects
 	}
 	if token := r.Gin.Query("continue"); token != "" {
-		position, ok := decodePagePosition(token)
+		position, ok := rest.DecodePagePosition(token)
 		if q.after = intent.Path(position); !ok || q.after.Kind() != q.scope.Kind {
-			return q, invalidPageToken()
+			return q, rest.InvalidPageToken()
 		}
 	}
-	if q.selector, err = r.labelSelector(); err != nil {
+	if q.selector, err = r.LabelSelector(); err != nil {
 		return q, err
 	}
-	q.limit, err = r.pageLimit(r.MaxPage)
+	q.limit, err = r.PageLimit(r.MaxPage)
 	return q, err
 }
 
@@ -71,6 +75,9 @@ func getTable(r *request) (*rest.Response, error) {
 		if !omitCells {
 			table.Columns, row = builder.build(o)
 		}
+		if o.Path == q.top && !omitCells {
+			row.Annotations = o.Metadata.Annotations
+		}
 		table.Rows = append(table.Rows, row)
 	}
 	if builder.states != nil {
@@ -78,7 +85,7 @@ func getTable(r *request) (*rest.Response, error) {
 	}
 	resp := &rest.Response{Status: http.StatusOK, Body: table}
 	if hasMore { // the token must name only an object that the caller has seen
-		resp.Link = r.nextPageLink(string(table.Rows[len(table.Rows)-1].Path))
+		resp.Link = r.NextPageLink(string(table.Rows[len(table.Rows)-1].Path))
 	}
 	return resp, nil
 }

@@ -95,7 +95,7 @@ func TestTableHidesOtherProjects(t *testing.T) {
 	diff(t, "the groups of a tenant", []string{"shop"}, shop.column("groups", "Project"))
 	diff(t, "its projects", []string{"bank"}, bank.column("projects", "Name"))
 	diff(t, "a full page that only hidden objects follow", 1, len(bank.tablePages("groups?limit=1")))
-	for _, query := range []string{"services", "clients", "accesspoints", "rolebindings", "services?project=shop", "services?path=" + servicePath, "projects?path=/v2/projects/shop"} {
+	for _, query := range []string{"services", "clients", "accesspoints", "rolebindings", "services?project=shop", "services?path=" + serviceKey, "projects?path=/v2/projects/shop"} {
 		diff(t, query, parse(t, `{"columns":[],"rows":[]}`), bank.must(200, "GET", "/v2/table/"+query, "").decoded(t))
 	}
 }
@@ -108,7 +108,7 @@ func TestTableStates(t *testing.T) {
 	check := func(when, wantService string) {
 		t.Helper()
 		diff(t, when, []string{wantService}, s.column("services", "Sync"))
-		for _, kind := range []intent.Kind{intent.KindProject, intent.KindGroup, intent.KindTrafficGroup, intent.KindService, intent.KindClient, intent.KindAccessPoint} {
+		for _, kind := range []intent.Kind{intent.KindProject, intent.KindGroup, intent.KindService, intent.KindClient, intent.KindAccessPoint} {
 			row := s.tablePages(document.NounOf(kind).Plural)[0].Rows[0]
 			deliveries, inState := s.intentStatus(string(row.Path)).Clusters, 0
 			for _, d := range deliveries {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"io"
 	"log/slog"
 	"net/http"
@@ -22,6 +23,7 @@ import (
 	"github.com/meshwright/meshwright/clusters"
 	"github.com/meshwright/meshwright/clusters/delivery"
 	"github.com/meshwright/meshwright/intentapi"
+	"github.com/meshwright/meshwright/intentapi/emco"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
 	"github.com/meshwright/meshwright/internal/logging"
 	"github.com/meshwright/meshwright/internal/state"
@@ -305,23 +307,60 @@ func diff(t testing.TB, what string, want, got any) {
 	}
 }
 
-// shortPath returns the URL of an operation, such as "status", on the object at a storage path.
-func shortPath(operation, path string) string { return document.URLPath(operation, intent.Path(path)) }
+// keyOf returns the path under which the store keeps the object at one of EMCO's URLs. It returns a key unchanged, and
+// panics for any other text, so that no test searches a response for something that can't occur in it.
+func keyOf(url string) intent.Path {
+	p, err := emco.ParseURL(url)
+	if err != nil {
+		p, _, err = intent.ParsePath(url)
+	}
+	if err != nil {
+		panic(err)
+	}
+	return p
+}
 
-// documentAt converts the JSON body of the object at path into a document. Applying the document does not
-// replace the object's children.
-func documentAt(path, body string) string { return `{"anchor":"` + path + `",` + body[1:] + "\n" }
+// namedURL returns the URL of an operation, such as "status", on an object. object is an argument of [keyOf].
+func namedURL(operation, object string) string { return document.URLPath(operation, keyOf(object)) }
 
-// Paths that most tests use.
+// documentAt returns the document of a cluster, a project or another object outside of projects. body has its spec.
+func documentAt(path, body string) string {
+	p := keyOf(path)
+	return fmt.Sprintf(`{"apiVersion":"meshwright.io/v1","kind":%q,"metadata":{"name":%q},%s`+"\n", document.FormOf(p.Kind()).Name, document.FullName(p), body[1:])
+}
+
+// resourceAt returns the document for emcoctl that puts body at url. Unlike a Service document, it leaves the other
+// entries of a service unchanged.
+func resourceAt(url, body string) string {
+	return `{"version":"emco/v2","resourceContext":{"anchor":"` + url + `"},` + body[1:] + "\n"
+}
+
+// op returns an operation of a transaction. members contains further JSON fields, each with a leading comma.
+func op(method, url string, members ...string) string {
+	return fmt.Sprintf(`{"method":%q,"path":%q%s}`, method, url, strings.Join(members, ""))
+}
+
+func tx(ops ...string) string { return `{"operations":[` + strings.Join(ops, ",") + `]}` }
+
+// Most tests write single objects through these URLs of the EMCO adapter. They use the default composite app and traffic
+// group, so the objects have plain names.
 const (
 	clustersPath = "/v2/cluster-providers/acme/clusters"
-	groupsPath   = "/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups"
+	groupsPath   = "/v2/projects/shop/composite-apps/default/v1/deployment-intent-groups"
 	groupPath    = groupsPath + "/production"
-	tgPath       = groupPath + "/traffic-group-intents/traffic"
+	tgPath       = groupPath + "/traffic-group-intents/default"
 	servicesPath = tgPath + "/inbound-intents"
 	servicePath  = servicesPath + "/basket"
 	clientPath   = servicePath + "/clients/web"
 	accessPath   = clientPath + "/access-points/read"
+)
+
+// The keys of the same objects, which the store and all responses outside of the adapter use.
+const (
+	groupKey   = "/v2/projects/shop/groups/production"
+	serviceKey = groupKey + "/services/basket"
+	clientKey  = serviceKey + "/clients/web"
+	accessKey  = clientKey + "/access-points/read"
 )
 
 // fleet creates two clusters, a service on the first cluster, a client on the second, and the client's access
@@ -334,7 +373,7 @@ func (s *server) fleet() {
 		{groupsPath, `{"metadata":{"name":"production"},"spec":{"namespace":"shop","placements":[
 			{"app":"basket","clusters":[{"clusterProvider":"acme","cluster":"edge-1"}]},
 			{"app":"web","clusters":[{"clusterProvider":"acme","cluster":"edge-2"}]}],"serviceAccounts":{"web":"web"}}}`},
-		{groupPath + "/traffic-group-intents", `{"metadata":{"name":"traffic"}}`},
+		{groupPath + "/traffic-group-intents", `{"metadata":{"name":"default"}}`},
 		{servicesPath, serviceBody},
 		{servicePath + "/clients", `{"metadata":{"name":"web"},"spec":{"app":"web","appLabel":"app=web","namespaces":[],"cidrs":[]}}`},
 		{clientPath + "/access-points", `{"metadata":{"name":"read"},"spec":{"action":"ALLOW","url":["/basket/*"],"access":["GET"]}}`},

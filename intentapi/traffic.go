@@ -29,7 +29,11 @@ func getTraffic(r *request) (*rest.Response, error) {
 	if err != nil {
 		return nil, err
 	}
-	q := traffic.Query{Path: r.pathParameter(), Cluster: cluster, CanSee: r.CanSee}
+	top, err := r.pathParameter()
+	if err != nil {
+		return nil, err
+	}
+	q := traffic.Query{Path: top, Cluster: cluster, CanSee: r.CanSee}
 	st, note := r.trafficSource(cluster)
 	if r.Present != nil { // the two ends of a call may have been in different waves
 		held := r.State

@@ -139,7 +139,7 @@ const maxEventsInMemory = 1000
 // encodeEvents yields, in batches, the events of t that the caller may read. Only the last event has an id, so
 // a client that disconnects earlier receives the whole transaction again.
 func (r *request) encodeEvents(t state.Transaction) eventSeq {
-	changes := slices.DeleteFunc(slices.Clone(t.Changes), func(c state.Change) bool {
+	changes := slices.DeleteFunc(slices.Clone(t.Documents), func(c state.Change) bool {
 		return c.Path.Kind() == intent.KindGeneratorResult || !r.CanRead(c.Path)
 	})
 	return func(yield func([]byte, error) bool) {
@@ -152,7 +152,7 @@ func (r *request) encodeEvents(t state.Transaction) eventSeq {
 			for _, c := range chunk {
 				e := response.Event{Revision: t.Revision, Path: c.Path, Type: intent.Delete}
 				if c.New != nil {
-					e.Type, e.Object = intent.Put, objectBody(c.New)
+					e.Type, e.Object = intent.Put, versionBody(c.New)
 				}
 				data, err := manifest.EncodeJSON(e)
 				if err != nil {

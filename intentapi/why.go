@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/field"
 	"github.com/meshwright/meshwright/api/problem"
@@ -80,10 +81,14 @@ func getCallers(r *request) (*rest.Response, error) {
 // URL, it also reads the URL's path.
 func (r *request) serviceQuestion() (q traffic.Question, err error) {
 	service := r.Gin.Query("service")
-	if p, kind, err := intent.ParsePath(service); err == nil && (kind == intent.KindService || kind == intent.KindExternalService) {
-		q.Service = p
-	} else if !parseAddress(service, &q) {
-		return q, rest.InvalidParameter("service", "must be the path of a service or an external service, a host name with an optional port such as catalog.shop:8080, or a URL")
+	if namesObject(service) {
+		if q.Service, err = r.objectParameter("service"); err != nil {
+			return q, err
+		}
+	}
+	_, kind, _ := intent.ParsePath(string(q.Service))
+	if kind != intent.KindService && kind != intent.KindExternalService && (q.Service != "" || !parseAddress(service, &q)) {
+		return q, rest.InvalidParameter("service", "must be a service such as service/catalog, an external service, a host name with an optional port such as catalog.shop:8080, or a URL")
 	}
 	if text, isGiven := r.Gin.GetQuery("port"); isGiven {
 		if q.Port, err = strconv.Atoi(text); err != nil || field.CheckPort(q.Port) != "" {
@@ -92,6 +97,13 @@ func (r *request) serviceQuestion() (q traffic.Question, err error) {
 	}
 	q.Cluster, err = r.clusterParameter()
 	return q, err
+}
+
+// namesObject reports whether the query parameter service names an object, and is not an address.
+func namesObject(service string) bool {
+	word, _, hasSlash := strings.Cut(service, "/")
+	noun, _ := document.ParseNoun(field.Clip(word))
+	return hasSlash && (word == "" || noun.Kind == intent.KindService || noun.Kind == intent.KindExternalService)
 }
 
 // defaultPorts maps the URL schemes that name an HTTP request to their ports.

@@ -12,7 +12,7 @@ import (
 )
 
 const (
-	whyBasket = "/v2/why?service=" + servicePath + "&client=web"
+	whyBasket = "/v2/why?service=" + serviceKey + "&client=web"
 	whyWrite  = whyBasket + "&cluster=acme/edge-2&method=PUT&path=/basket/1"
 	writePath = clientPath + "/access-points/write"
 	writeBody = `{"metadata":{"name":"write"},"spec":{"action":"ALLOW","url":["/basket/*"],"access":["PUT"]}}`
@@ -45,25 +45,25 @@ func TestWhy(t *testing.T) {
 	s := start(t)
 	s.fleet()
 	s.stayInSync("edge-1", "edge-2")
-	const message = "accesspoint shop/store/v1/production/traffic/basket/web/read allows GET /basket/1"
+	const message = "accesspoint shop/production/basket/web/read allows GET /basket/1"
 	revision := s.currentRevision()
 	diff(t, "an allowed call", parse(t, `{
-		"client":"shop/store/v1/production/web","identity":"shop/web","cluster":"acme/edge-2","service":"`+servicePath+`",
+		"client":"shop/production/web","identity":"shop/web","cluster":"acme/edge-2","service":"`+serviceKey+`",
 		"host":"basket.shop.mesh.internal","port":8080,"protocol":"HTTP","method":"GET","path":"/basket/1",
-		"verdict":"allowed","cause":"Client","message":"`+message+`","decidedBy":"`+accessPath+`",
+		"verdict":"allowed","cause":"Client","message":"`+message+`","decidedBy":"`+accessKey+`",
 		"destinations":[{"cluster":"acme/edge-1","hops":[
 			{"kind":"name","cluster":"acme/edge-2","verdict":"allowed","message":"web resolves the service as basket.shop.mesh.internal"},
 			{"kind":"route","cluster":"acme/edge-2","verdict":"allowed","message":"calls go to acme/edge-1"},
 			{"kind":"gateway","cluster":"acme/edge-1","verdict":"allowed","message":"the gateway at 192.0.2.1 routes to the service"},
 			{"kind":"tls","cluster":"acme/edge-1","verdict":"allowed","message":"mutual TLS, as cluster.local/ns/shop/sa/web"},
-			{"kind":"policy","cluster":"acme/edge-1","verdict":"allowed","cause":"Client","message":"`+message+`","decidedBy":"`+accessPath+`"}]}],
+			{"kind":"policy","cluster":"acme/edge-1","verdict":"allowed","cause":"Client","message":"`+message+`","decidedBy":"`+accessKey+`"}]}],
 		"notes":["No agent reports facts for acme/edge-2 and acme/edge-1, so pods and certificates there were not checked."],
 		"clusters":[{"cluster":"acme/edge-2","revision":`+revision+`,"current":true,"health":{"state":"Unknown","reason":"Facts","message":"no agent is reporting for the cluster"}},
 			{"cluster":"acme/edge-1","revision":`+revision+`,"current":true,"health":{"state":"Unknown","reason":"Facts","message":"no agent is reporting for the cluster"}}]}`),
 		s.must(200, "GET", whyBasket+"&method=GET&path=/basket/1", "").decoded(t))
-	diff(t, "the callers", parse(t, `{"service":"`+servicePath+`","host":"basket.shop.mesh.internal","callers":[
-		{"client":"shop/store/v1/production/web","identity":"shop/web","clusters":["acme/edge-2"],"port":8080,"verdict":"unknown","cause":"DependsOnRequest",
-		 "message":"GET /basket/* is allowed","decidedBy":"`+clientPath+`","fix":"Specify a method and a path."}]}`),
+	diff(t, "the callers", parse(t, `{"service":"`+serviceKey+`","host":"basket.shop.mesh.internal","callers":[
+		{"client":"shop/production/web","identity":"shop/web","clusters":["acme/edge-2"],"port":8080,"verdict":"unknown","cause":"DependsOnRequest",
+		 "message":"GET /basket/* is allowed","decidedBy":"`+clientKey+`","fix":"Specify a method and a path."}]}`),
 		s.must(200, "GET", "/v2/callers?service="+servicePath, "").decoded(t))
 	for query, status := range map[string]int{
 		"/v2/why": 400, "/v2/why?service=" + servicePath: 400, "/v2/why?client=web&service=" + groupPath: 400, whyBasket + "/": 400, whyBasket + "%00": 400,
@@ -82,8 +82,8 @@ func TestWhy(t *testing.T) {
 // query after the history is lost.
 func TestWhyDuringRollout(t *testing.T) {
 	const (
-		rejection = "no rule of client shop/store/v1/production/traffic/basket/web allows PUT /basket/1"
-		admission = "accesspoint shop/store/v1/production/traffic/basket/web/write allows PUT /basket/1"
+		rejection = "no rule of client shop/production/basket/web allows PUT /basket/1"
+		admission = "accesspoint shop/production/basket/web/write allows PUT /basket/1"
 	)
 	s := start(t)
 	s.fleet()
@@ -129,14 +129,16 @@ func TestWhyHidesOtherProjects(t *testing.T) {
 	aboutBank := []string{
 		"/v2/why?client=teller&cluster=acme/edge-1&service=" + servicePath, "/v2/why?client=teller&service=" + servicePath,
 		"/v2/why?client=vault/teller&service=" + servicePath, "/v2/why?client=teller&service=example.com", "/v2/callers?service=" + servicePath,
-		"/v2/why?client=web&service=" + bank + "/traffic-group-intents/t/inbound-intents/safe", "/v2/why?client=web&service=safe.bank.mesh.internal",
+		"/v2/why?client=web&service=" + bank + "/traffic-group-intents/default/inbound-intents/safe", "/v2/why?client=web&service=safe.bank.mesh.internal",
+		"/v2/why?client=web&service=service/safe", "/v2/why?client=web&service=service/bank/vault/safe", "/v2/callers?service=service/safe", "/v2/callers?service=service/save",
+		"/v2/callers?service=/v2/projects/bank/groups/vault/services/safe",
 		"/v2/callers?service=safe.bank.mesh.internal", "/v2/why?client=web&service=safe.bank", "/v2/why?client=web&service=safe.bank.svc",
 	}
 	root.visit("edge-1", "edge-2")
 	before := answers(viewer, aboutBank...)
 	root.must(201, "PUT", bank, `{"metadata":{"name":"vault"},"spec":{"namespace":"bank","placements":[{"app":"teller","clusters":[{"clusterProvider":"acme","cluster":"edge-1"}]}]}}`)
-	root.must(201, "PUT", bank+"/traffic-group-intents/t", `{"metadata":{"name":"t"}}`)
-	root.must(201, "PUT", bank+"/traffic-group-intents/t/inbound-intents/safe", `{"metadata":{"name":"safe"},"spec":{"app":"teller","appLabel":"app=teller","serviceName":"safe","port":80,"protocol":"HTTP"}}`)
+	root.must(201, "PUT", bank+"/traffic-group-intents/default", `{"metadata":{"name":"default"}}`)
+	root.must(201, "PUT", bank+"/traffic-group-intents/default/inbound-intents/safe", `{"metadata":{"name":"safe"},"spec":{"app":"teller","appLabel":"app=teller","serviceName":"safe","port":80,"protocol":"HTTP"}}`)
 	root.visit("edge-1", "edge-2")
 	diff(t, "the answers once the bank exists", before, answers(viewer, aboutBank...))
 	root.grant("shop", `"namespaces":["shop"],"externalHosts":["example.com"]`)
@@ -146,7 +148,7 @@ func TestWhyHidesOtherProjects(t *testing.T) {
 	stranger.must(404, "GET", whyBasket, "")
 	stranger.must(404, "GET", "/v2/callers?service="+servicePath, "")
 
-	root.must(201, "PUT", bank+"/traffic-group-intents/t/istio-resources/secret?confirm=true", `{"metadata":{"name":"secret"},"spec":{"clusters":{"clusters":[{"clusterProvider":"acme","cluster":"edge-1"}]},
+	root.must(201, "PUT", bank+"/traffic-group-intents/default/istio-resources/secret?confirm=true", `{"metadata":{"name":"secret"},"spec":{"clusters":{"clusters":[{"clusterProvider":"acme","cluster":"edge-1"}]},
 		"resource":{"apiVersion":"security.istio.io/v1","kind":"AuthorizationPolicy","metadata":{"name":"secret","namespace":"istio-system"},
 		"spec":{"action":"DENY","rules":[{"to":[{"operation":{"paths":["/basket/1"]}}]},{"to":[{"operation":{"paths":["/secret"]}}]},{"when":[{"key":"request.headers[secret]","values":["1"]}]}]}}}}`)
 	root.visit("edge-1", "edge-2")
@@ -189,17 +191,17 @@ func TestWhyForClientOfOtherProject(t *testing.T) {
 		}
 		return out
 	}
-	probes := []string{"/v2/callers?service=" + servicePath, "/v2/callers?service=basket.shop.mesh.internal"}
+	probes := []string{"/v2/callers?service=service/basket", "/v2/why?client=clerk&service=service/basket", "/v2/callers?service=" + servicePath, "/v2/callers?service=basket.shop.mesh.internal"}
 	for _, app := range []string{"web", "production/web", "production/teller", "partner", "clerk", "clerk&port=1", "*&cluster=acme/edge-2"} {
 		probes = append(probes, byPath+app, byHost+app)
 	}
 	probed, undeclared := answers(probes...), answers(byPath+read, byHost+read)
 
 	root.must(201, "PUT", client, `{"metadata":{"name":"partner"},"spec":{"app":"teller","appLabel":"app=teller","namespaces":[],"cidrs":[],
-		"group":{"project":"bank","compositeApp":"default","version":"v1","group":"vault"}}}`)
+		"group":{"project":"bank","group":"vault"}}}`)
 	root.must(201, "PUT", client+"/access-points/read", `{"metadata":{"name":"read"},"spec":{"action":"ALLOW","url":["/basket/*"],"access":["GET"]}}`)
 	want := parse(t, `{
-		"client":"bank/vault/teller","identity":"bank/teller","cluster":"acme/edge-2","service":"`+servicePath+`",
+		"client":"bank/vault/teller","identity":"bank/teller","cluster":"acme/edge-2","service":"`+serviceKey+`",
 		"host":"basket.shop.mesh.internal","port":8080,"protocol":"HTTP","method":"GET","path":"/basket/1",
 		"verdict":"allowed","cause":"Client","message":"the service allows the call",
 		"destinations":[{"cluster":"acme/edge-1","hops":[
@@ -208,7 +210,7 @@ func TestWhyForClientOfOtherProject(t *testing.T) {
 			{"kind":"gateway","cluster":"acme/edge-1","verdict":"allowed","message":"the call passes"},
 			{"kind":"tls","cluster":"acme/edge-1","verdict":"allowed","message":"the call passes"},
 			{"kind":"policy","cluster":"acme/edge-1","verdict":"allowed","cause":"Client","message":"the service allows the call"}]}],
-		"notes":["Details are hidden because service shop/store/v1/production/traffic/basket belongs to another project. Its owners can ask the same question to see them."]}`)
+		"notes":["Details are hidden because service shop/production/basket belongs to another project. Its owners can ask the same question to see them."]}`)
 	diff(t, "an allowed call", []any{want, want, want}, answers(byPath+read, byHost+read, byPath+"vault/"+read))
 	diff(t, "a refused call", "refused NoMatchingRule: no rule of this client allows the call", tenant.why(byPath+"teller&method=PUT&path=/"))
 	diff(t, "questions about other apps", probed, answers(probes...))
@@ -255,8 +257,8 @@ func TestWhyBeforeAnyAcknowledgment(t *testing.T) {
 func TestWhyWhileDisconnected(t *testing.T) {
 	const (
 		remote, local = whyBasket + "&cluster=acme/edge-2&method=GET&path=/basket/1", whyBasket + "&cluster=acme/edge-1&method=GET&path=/basket/1"
-		allowed       = "allowed Client: accesspoint shop/store/v1/production/traffic/basket/web/read allows GET /basket/1"
-		refused       = "refused NoMatchingRule: no rule of client shop/store/v1/production/traffic/basket/web allows PUT /basket/1"
+		allowed       = "allowed Client: accesspoint shop/production/basket/web/read allows GET /basket/1"
+		refused       = "refused NoMatchingRule: no rule of client shop/production/basket/web allows PUT /basket/1"
 	)
 	s := start(t)
 	s.fleet()
@@ -314,8 +316,8 @@ func TestWhyWithOneOfTwoDisconnected(t *testing.T) {
 func TestWhyWhileUnverified(t *testing.T) {
 	const (
 		read, write = whyBasket + "&cluster=acme/edge-1&method=GET&path=/basket/1", whyBasket + "&cluster=acme/edge-1&method=PUT&path=/basket/1"
-		allowed     = "allowed Client: accesspoint shop/store/v1/production/traffic/basket/web/read allows GET /basket/1"
-		rejection   = "no rule of client shop/store/v1/production/traffic/basket/web allows PUT /basket/1"
+		allowed     = "allowed Client: accesspoint shop/production/basket/web/read allows GET /basket/1"
+		rejection   = "no rule of client shop/production/basket/web allows PUT /basket/1"
 	)
 	s := start(t)
 	s.fleet()

@@ -15,6 +15,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/fxamacker/cbor/v2"
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/meshwright/meshwright/api/intent"
@@ -177,6 +178,19 @@ func records(t testing.TB, st *state.State) []string {
 	var out []string
 	for r := range st.Records() {
 		text, err := json.Marshal(r)
+		if err != nil {
+			t.Fatal(err)
+		}
+		out = append(out, string(text))
+		if r.Object == nil || r.Object.Body.Document == nil {
+			continue
+		}
+
+		// The JSON of a service lacks its document. The entries show the defaults, which are part of the format.
+		written, err := cbor.Diagnose(r.Object.Body.Document)
+		if err == nil {
+			text, err = json.Marshal(map[string]any{"document": json.RawMessage(written), "entries": slices.Collect(st.Entries(r.Object.Path))})
+		}
 		if err != nil {
 			t.Fatal(err)
 		}

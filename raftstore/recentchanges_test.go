@@ -102,8 +102,8 @@ func TestRecentChangesAreLimitedInBytes(t *testing.T) {
 	var f recentChanges
 	var replaced []weak.Pointer[intent.Object]
 	for rev := range intent.Revision(1000) {
-		old := &intent.Object{Metadata: intent.Metadata{UserData1: text}}
-		f, replaced = f.append(state.Transaction{Revision: rev + 1, Changes: []state.Change{{Old: old}}}, 10_000, 10_000), append(replaced, weak.Make(old))
+		old := &intent.Object{Metadata: intent.Metadata{Description: text}}
+		f, replaced = f.append(state.Transaction{Revision: rev + 1, Changes: []state.Change{{Old: old}}, Documents: []state.Change{{Old: old}}}, 10_000, 10_000), append(replaced, weak.Make(old))
 	}
 	runtime.GC()
 	inMemory := len(slices.DeleteFunc(replaced, func(p weak.Pointer[intent.Object]) bool { return p.Value() == nil }))

@@ -138,7 +138,7 @@ func TestSettings(t *testing.T) {
 // useSuffix creates a service whose global name depends on the host suffix.
 func useSuffix(t *testing.T, s *Store) {
 	t.Helper()
-	group := intent.Path("/v2/projects/p/composite-apps/a/v1/deployment-intent-groups/g")
+	group := intent.Path("/v2/projects/p/groups/g")
 	op := func(p intent.Path, spec intent.Spec) intent.Op {
 		o := &intent.Object{Metadata: intent.Metadata{Name: p.Name()}, Spec: spec}
 		o.Normalize()
@@ -146,8 +146,7 @@ func useSuffix(t *testing.T, s *Store) {
 	}
 	mustPropose(t, s, rules.Command{Kind: rules.Transact, At: time.Now().UTC(), Ops: []intent.Op{
 		op(group, &intent.GroupSpec{Namespace: "shop"}),
-		op(group+"/traffic-group-intents/t", &intent.TrafficGroupSpec{}),
-		op(group+"/traffic-group-intents/t/inbound-intents/i", &v1.ServiceSpec{App: "web", AppLabel: "app=web", ServiceName: "web"}),
+		op(group+"/services/i", &v1.ServiceSpec{App: "web", AppLabel: "app=web", ServiceName: "web", Port: 80, Protocol: "HTTP"}),
 	}})
 }
 

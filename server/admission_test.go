@@ -181,8 +181,7 @@ func TestNoResponseBeforeStoreIsLoaded(t *testing.T) {
 		t.Error("the stream was admitted before the store was loaded")
 	}
 	m.apply(t, cluster(t, "b"),
-		fleettest.PutOp(t, trafficGroup.Group(), &intent.GroupSpec{Namespace: "shop"}),
-		fleettest.PutOp(t, trafficGroup, &intent.TrafficGroupSpec{}), route(t, "r", "one", "a"))
+		fleettest.PutOp(t, shopGroup, &intent.GroupSpec{Namespace: "shop"}), route(t, "r", "one", "a"))
 	close(m.Ready)
 	diff(t, "first response", []string{"shop/r"}, xdstest.Names(t, c.Next()))
 	if unknown := h.metric(t, "unknown_cluster_streams_total"); unknown != 0 {

@@ -258,7 +258,7 @@ func TestMakeBeforeBreakWithIntents(t *testing.T) {
 	if t.Failed() {
 		return
 	}
-	others := []intent.Kind{intent.KindIstioResource, intent.KindProject, intent.KindRoleBinding, intent.KindGenerator, intent.KindLogicalCloud}
+	others := []intent.Kind{intent.KindIstioResource, intent.KindProject, intent.KindRoleBinding, intent.KindGenerator, intent.KindLogicalCloud, intent.KindTrafficGroup}
 	for _, kind := range intent.Kinds {
 		if !slices.Contains(others, kind) && accepted[kind] == 0 {
 			t.Errorf("no %s was ever written", kind)
@@ -282,15 +282,15 @@ func TestCallerWithSidecarFollowsMovedService(t *testing.T) {
 		}))
 	}
 	group := func(name, namespace, app, cluster string) intent.Op {
-		return fleettest.PutOp(t, intent.Path("/v2/projects/p/composite-apps/ca/v1/deployment-intent-groups/"+name), &intent.GroupSpec{
+		return fleettest.PutOp(t, intent.Path("/v2/projects/p/groups/"+name), &intent.GroupSpec{
 			Namespace: namespace, SidecarScope: namespace == "front",
 			Placements: []intent.Placement{{App: app, Clusters: []intent.ClusterRef{{ClusterProvider: "edge", Cluster: cluster}}}},
 		})
 	}
-	m.apply(t, group("g", "shop", "server", "a"), group("front", "front", "web", "a"), fleettest.PutOp(t, trafficGroup, &intent.TrafficGroupSpec{}))
-	in := trafficGroup + "/inbound-intents/srv"
+	m.apply(t, group("g", "shop", "server", "a"), group("front", "front", "web", "a"))
+	in := shopGroup + "/services/srv"
 	m.apply(t, fleettest.PutOp(t, in, &v1.ServiceSpec{App: "server", AppLabel: "app=srv", ServiceName: "srv", Port: 80, Protocol: "HTTP", TargetPort: 8000}),
-		fleettest.PutOp(t, in+"/clients/web", &intent.ClientSpec{App: "web", AppLabel: "app=web", Namespaces: []string{}, CIDRs: []string{}, Group: &intent.GroupRef{Project: "p", CompositeApp: "ca", Version: "v1", Group: "front"}}))
+		fleettest.PutOp(t, in+"/clients/web", &intent.ClientSpec{App: "web", AppLabel: "app=web", Namespaces: []string{}, CIDRs: []string{}, Group: &intent.GroupRef{Project: "p", Group: "front"}}))
 	h := startServer(t, m, func(c *Config) { c.SubscribeTimeout, c.RemovalDelay = time.Hour, time.Millisecond })
 
 	led := map[*checkedClient]bool{}

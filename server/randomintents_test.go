@@ -112,16 +112,15 @@ func (r *randomIntents) put(path intent.Path, spec intent.Spec) []intent.Op {
 // op returns one random operation, or two that belong together.
 func (r *randomIntents) op() []intent.Op {
 	group := r.group()
-	tg := group + "/traffic-group-intents/tg"
-	in := tg + "/inbound-intents/" + intent.Path(r.one("in0", "in1"))
+	in := group + "/services/" + intent.Path(r.one("in0", "in1"))
 	client := in + "/clients/" + intent.Path(r.one("c0", "c1"))
-	rule := in + "/routing-rules/" + intent.Path(r.one("r0", "r1"))
-	out := tg + "/outbound-intents/" + intent.Path(r.one("o0", "o1"))
+	rule := in + "/routes/" + intent.Path(r.one("r0", "r1"))
+	out := group + "/external-services/" + intent.Path(r.one("o0", "o1"))
 	switch n := r.random.IntN(100); {
 	case n < 8:
 		return r.cluster(r.random.IntN(len(fleetClusters)))
 	case n < 18:
-		return append(r.put(group, r.groupSpec()), r.put(tg, &intent.TrafficGroupSpec{})...)
+		return r.put(group, r.groupSpec())
 	case n < 38:
 		return r.put(in, r.service(group, in))
 	case n < 55:
@@ -143,7 +142,7 @@ func (r *randomIntents) op() []intent.Op {
 }
 
 func (r *randomIntents) group() intent.Path {
-	return intent.Path("/v2/projects/p/composite-apps/ca/v1/deployment-intent-groups/" + r.one("g0", "g1"))
+	return intent.Path("/v2/projects/p/groups/" + r.one("g0", "g1"))
 }
 
 func (r *randomIntents) cluster(i int) []intent.Op {
@@ -239,7 +238,7 @@ func (r *randomIntents) client() *intent.ClientSpec {
 		spec.Namespaces = r.some("ns0", "ns1", "istio-system")
 	}
 	if r.odds(30) {
-		spec.Group = &intent.GroupRef{Project: "p", CompositeApp: "ca", Version: "v1", Group: r.group().Name()}
+		spec.Group = &intent.GroupRef{Project: "p", Group: r.group().Name()}
 	}
 	return spec
 }
@@ -274,7 +273,7 @@ func (r *randomIntents) rule(in intent.Path) *v1.RouteSpec {
 		spec.Mirror = &v1.Mirror{Version: version()}
 	case 1:
 		if other := r.one("in0", "in1"); other != in.Name() {
-			spec.Mirror = &v1.Mirror{Inbound: other}
+			spec.Mirror = &v1.Mirror{Service: other}
 		}
 	}
 	return spec

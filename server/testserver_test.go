@@ -32,7 +32,7 @@ const (
 	serviceEntries  = "networking.istio.io/v1/ServiceEntry"
 	gateways        = "networking.istio.io/v1/Gateway"
 
-	trafficGroup intent.Path = "/v2/projects/p/composite-apps/ca/v1/deployment-intent-groups/g/traffic-group-intents/tg"
+	shopGroup intent.Path = "/v2/projects/p/groups/g"
 )
 
 // memoryStore is the store of a testServer.
@@ -78,7 +78,7 @@ func cluster(t testing.TB, name string, authorities ...string) intent.Op {
 }
 
 func resourcePath(name string) intent.Path {
-	return trafficGroup + "/istio-resources/" + intent.Path(name)
+	return shopGroup + "/istio-resources/" + intent.Path(name)
 }
 
 // resourceOp returns an operation that stores an IstioResource for the given clusters.
@@ -129,8 +129,7 @@ func newStore(t testing.TB) *memoryStore {
 	t.Helper()
 	m := newMemoryStore()
 	m.apply(t, cluster(t, "a"), cluster(t, "b"),
-		fleettest.PutOp(t, trafficGroup.Group(), &intent.GroupSpec{Namespace: "shop"}),
-		fleettest.PutOp(t, trafficGroup, &intent.TrafficGroupSpec{}))
+		fleettest.PutOp(t, shopGroup, &intent.GroupSpec{Namespace: "shop"}))
 	return m
 }
 

@@ -334,28 +334,28 @@ func (c *Cache) buildAll(st *state.State) {
 // shares with other external services for the same host, without duplicates.
 func TestSharedObjectsBelongToEachIntent(t *testing.T) {
 	m := fleettest.Fleet(t, 2)
-	tg := fleettest.GroupPath(0) + "/traffic-group-intents/tg"
+	group := fleettest.GroupPath(0)
 	host := func(port int) *v1.ExternalServiceSpec {
 		return &v1.ExternalServiceSpec{App: "server", ExternalServiceName: "a.example", Port: port, Protocol: "HTTP", TLS: &v1.ExternalServiceTLS{}}
 	}
 	var ops []intent.Op
 	for i, name := range []intent.Path{"a", "b", "c"} {
-		ops = append(ops, fleettest.PutOp(t, tg+"/outbound-intents/"+name, host(8080+i)))
+		ops = append(ops, fleettest.PutOp(t, group+"/external-services/"+name, host(8080+i)))
 	}
 	m.MustApply(t, ops...)
 	cache := newBuiltCache(m)
-	affected := plan.ClustersOf(m.State(), tg+"/outbound-intents/a")
+	affected := plan.ClustersOf(m.State(), group+"/external-services/a")
 	if len(affected) == 0 {
 		t.Fatal("no cluster is affected")
 	}
 	cluster := affected[0]
 	for _, p := range []intent.Path{"a", "b", "c"} {
 		var kinds []string
-		for _, o := range cache.Snapshot(cluster).ObjectsOf(tg + "/outbound-intents/" + p) {
+		for _, o := range cache.Snapshot(cluster).ObjectsOf(group + "/external-services/" + p) {
 			kinds = append(kinds, o.Type.Kind)
 		}
-		part := cache.Builder(m.State(), tg+"/outbound-intents/"+p)(cluster)
-		if diff := cmp.Diff(cache.Snapshot(cluster).ObjectsOf(tg+"/outbound-intents/"+p), part.ObjectsOf(tg+"/outbound-intents/"+p), compareByHash); diff != "" {
+		part := cache.Builder(m.State(), group+"/external-services/"+p)(cluster)
+		if diff := cmp.Diff(cache.Snapshot(cluster).ObjectsOf(group+"/external-services/"+p), part.ObjectsOf(group+"/external-services/"+p), compareByHash); diff != "" {
 			t.Errorf("objects of %s in the whole snapshot and in its own part (-whole +part):\n%s", p, diff)
 		}
 		if got := strings.Join(kinds, " "); got != "ServiceEntry DestinationRule" {

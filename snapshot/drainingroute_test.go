@@ -28,9 +28,9 @@ import (
 )
 
 var (
-	retainedInbound = fleettest.ServicePath(0, 0)
-	retainedRule    = retainedInbound + "/routing-rules/r"
-	retainedClient  = retainedInbound + "/clients/c"
+	retainedService = fleettest.ServicePath(0, 0)
+	retainedRule    = retainedService + "/routes/r"
+	retainedClient  = retainedService + "/clients/c"
 )
 
 // drainingRouteOps builds the writes for the tests below, which use a service on cluster 0 with a client on
@@ -58,7 +58,7 @@ func (o drainingRouteOps) service(change ...func(*v1.ServiceSpec)) intent.Op {
 	for _, f := range change {
 		f(spec)
 	}
-	return fleettest.PutOp(o.t, retainedInbound, spec)
+	return fleettest.PutOp(o.t, retainedService, spec)
 }
 
 func (o drainingRouteOps) split(version string) intent.Op {
@@ -239,7 +239,7 @@ func TestRetainedRoutes(t *testing.T) {
 
 		"a revocation after a move":                 {[]intent.Op{move, fleettest.RemoveOp(retainedClient)}, []string{"c0 takes [] from []", "c2 takes [] from []"}, nil},
 		"a client that leaves a cluster":            {[]intent.Op{move, o.place([]int{2}, []int{3})}, []string{strings.Replace(unchanged, "c1", "c3", 1), strings.Replace(moved, "c1", "c3", 1)}, nil},
-		"a deletion after a move":                   {[]intent.Op{move, fleettest.RemoveOp(retainedInbound)}, nil, nil},
+		"a deletion after a move":                   {[]intent.Op{move, fleettest.RemoveOp(retainedService)}, nil, nil},
 		"a raw policy on both clusters":             {[]intent.Op{o.deny(0, 2), move}, []string{unchanged, moved}, keeps("the instances on c0")},
 		"a raw policy that the former server lacks": {[]intent.Op{move, o.deny(2)}, []string{moved}, breaks("the routes for these callers")},
 		"another port of the pods": {
@@ -315,7 +315,7 @@ func TestRetainedRoutesOfRollouts(t *testing.T) {
 			for route := range m.State().List(intent.KindDrainingRoute, "") {
 				since, until := m.State().DrainingRouteWait(route)
 				if hasEnded := i == len(actions)-1; until.IsZero() == hasEnded || hasEnded && since != m.State().Revision() {
-					t.Errorf("after %v a retention waits for revision %d until %v", actions[:i+1], since, until)
+					t.Errorf("after %v a draining route waits for revision %d until %v", actions[:i+1], since, until)
 				}
 			}
 		}
@@ -356,7 +356,7 @@ func TestDrainingRoutesOfChain(t *testing.T) {
 	for o := range m.State().List(intent.KindDrainingRoute, "") {
 		got := o.DrainingRouteSpec()
 		if diff := cmp.Diff(&intent.DrainingRouteSpec{Pods: got.Pods, Servers: []intent.Path{center}}, got); diff != "" {
-			t.Errorf("a retention (-want +got):\n%s", diff)
+			t.Errorf("a draining route (-want +got):\n%s", diff)
 		}
 	}
 
@@ -427,7 +427,7 @@ func TestDrainingRoutesOfRandomHistories(t *testing.T) {
 				c = rolloutAction(plain.State(), c.Control.Action)
 			}
 			if err := plain.Run(c); err != nil && c.Ops[0].Path.Kind() != intent.KindDrainingRoute {
-				rt.Fatalf("only a store with retentions takes the command: %v", err)
+				rt.Fatalf("only a store with draining routes takes the command: %v", err)
 			}
 			if _, err := drainingRouteWarnings(m, old); err != nil {
 				rt.Fatal(err)
@@ -444,12 +444,12 @@ func TestDrainingRoutesOfRandomHistories(t *testing.T) {
 		}
 		for cluster := range m.State().List(intent.KindCluster, "") {
 			if diff := cmp.Diff(describeSnapshot(cache.Build(plain.State(), cluster.Path)), describeSnapshot(cache.Build(m.State(), cluster.Path))); diff != "" {
-				rt.Fatalf("%s (-without retentions +after their end):\n%s", cluster.Path, diff)
+				rt.Fatalf("%s (-without draining routes +after their end):\n%s", cluster.Path, diff)
 			}
 		}
 	})
 	if retained == 0 {
-		t.Error("no history had a retention")
+		t.Error("no history had a draining route")
 	}
 }
 

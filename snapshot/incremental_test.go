@@ -79,7 +79,7 @@ func TestIncrementalBuildFollowsChainOfDependencies(t *testing.T) {
 	second, target := fleettest.ServicePath(0, 1), fleettest.ServicePath(0, 2)
 	m := fleettest.Fleet(t, 2)
 	m.MustApply(t, fleettest.PutOp(t, second, fleettest.ServiceSpec(0)), fleettest.PutOp(t, target, fleettest.ServiceSpec(2)),
-		fleettest.PutOp(t, second+"/routing-rules/copy", &v1.RouteSpec{Mirror: &v1.Mirror{Inbound: target.Name()}}))
+		fleettest.PutOp(t, second+"/routes/copy", &v1.RouteSpec{Mirror: &v1.Mirror{Service: target.Name()}}))
 	cache := newBuiltCache(m)
 
 	for _, op := range []intent.Op{fleettest.PutOp(t, target+"/clients/c", fleettest.ClientSpec()), fleettest.RemoveOp(target + "/clients/c")} {

@@ -63,7 +63,7 @@ func TestQuarantineReachesSplits(t *testing.T) {
 	group.Placements[0].Clusters, service.Scope = fleettest.ClusterRefs(0, 1), v1.ScopeRegion
 	rule := &v1.RouteSpec{Split: []v1.Split{{Weight: 50, Cluster: "edge/c0"}, {Weight: 50, Cluster: "edge/c1"}}}
 	m.MustApply(t, append(fleettest.GroupOps(t, 0, group), fleettest.ServiceOps(t, 0, 0)...)...)
-	m.MustApply(t, fleettest.PutOp(t, fleettest.ServicePath(0, 0), service), fleettest.PutOp(t, fleettest.ServicePath(0, 0)+"/routing-rules/r", rule))
+	m.MustApply(t, fleettest.PutOp(t, fleettest.ServicePath(0, 0), service), fleettest.PutOp(t, fleettest.ServicePath(0, 0)+"/routes/r", rule))
 	cache := newBuiltCache(m)
 	for _, want := range []int{1, 0} {
 		toggleQuarantine(t, m, fleettest.ClusterPath(1))
@@ -80,7 +80,7 @@ func TestQuarantineOfOnlyClientCluster(t *testing.T) {
 	for _, clientGroup := range []int{0, 1} {
 		m, client := fleettest.Fleet(t, 2), fleettest.ClientSpec()
 		if clientGroup == 1 {
-			client.Group = &intent.GroupRef{Project: "p", CompositeApp: "ca", Version: "v1", Group: "g1"}
+			client.Group = &intent.GroupRef{Project: "p", Group: "g1"}
 			m.MustApply(t, fleettest.GroupOps(t, 1, fleettest.GroupSpec("other", 0, 1))...)
 			m.MustApply(t, fleettest.PutOp(t, fleettest.ServicePath(0, 0)+"/clients/c", client))
 		}

@@ -84,9 +84,9 @@ func toggleClient(t *testing.T, rt *rapid.T, st *state.State, n int) intent.Op {
 func randomMirror(t *testing.T, rt *rapid.T, _ *state.State, n int) intent.Op {
 	spec := &v1.RouteSpec{Match: []v1.Match{{Path: &v1.StringMatch{Exact: fmt.Sprint("/", n)}}}, Timeout: "1s"}
 	if other := relatedPath(rapid.IntRange(0, relatedIntents-1).Draw(rt, "mirrored")); other.Group() == relatedPath(n).Group() {
-		spec.Mirror = &v1.Mirror{Inbound: other.Name()}
+		spec.Mirror = &v1.Mirror{Service: other.Name()}
 	}
-	return fleettest.PutOp(t, relatedPath(n)+"/routing-rules/copy", spec)
+	return fleettest.PutOp(t, relatedPath(n)+"/routes/copy", spec)
 }
 
 // randomTransaction returns the operations of a few random writes. There may be none.
@@ -129,13 +129,13 @@ func randomOp(t *testing.T, rt *rapid.T, st *state.State) []intent.Op {
 	case 4, 5:
 		return []intent.Op{randomGroup(t, rt, group)}
 	case 6:
-		return []intent.Op{fleettest.PutOp(t, in.Group()+"/traffic-group-intents/tg", &intent.TrafficGroupSpec{}), fleettest.PutOp(t, in, randomService(rt, in, n))}
+		return []intent.Op{fleettest.PutOp(t, in, randomService(rt, in, n))}
 	case 7:
 		return append(remove(in), fleettest.PutOp(t, in, fleettest.ServiceSpec(n)))
 	case 8:
 		spec := fleettest.ClientSpec()
 		if rapid.Bool().Draw(rt, "of another group") {
-			spec.Group = &intent.GroupRef{Project: "p", CompositeApp: "ca", Version: "v1", Group: drawOne(rt, "group", "g0", "g1", "g2")}
+			spec.Group = &intent.GroupRef{Project: "p", Group: drawOne(rt, "group", "g0", "g1", "g2")}
 		}
 		spec.Namespaces = rapid.SampledFrom([][]string{{}, {"shop"}, {"bank", "shop"}}).Draw(rt, "client namespaces")
 		spec.ServiceAccount = drawOne(rt, "account", "", "client")
@@ -164,13 +164,12 @@ func randomOp(t *testing.T, rt *rapid.T, st *state.State) []intent.Op {
 	case 18:
 		return append(remove(generatorPath(n%2)), randomGenerator(t, rt, generatorPath(0)))
 	case 12:
-		return []intent.Op{fleettest.PutOp(t, group+"/traffic-group-intents/tg", &intent.TrafficGroupSpec{}), fleettest.PutOp(t, externalServicePath(n%2, n), randomExternalService(rt))}
+		return []intent.Op{fleettest.PutOp(t, externalServicePath(n%2, n), randomExternalService(rt))}
 	case 13: // two external services with the same host
 		one := randomExternalService(rt)
 		two := *one
 		two.Port = 8080
-		tg := externalServicePath(0, 0).Parent()
-		return []intent.Op{fleettest.PutOp(t, tg, &intent.TrafficGroupSpec{}), fleettest.PutOp(t, externalServicePath(0, 0), one), fleettest.PutOp(t, externalServicePath(0, 2), &two)}
+		return []intent.Op{fleettest.PutOp(t, externalServicePath(0, 0), one), fleettest.PutOp(t, externalServicePath(0, 2), &two)}
 	}
 	return []intent.Op{randomIstioResource(t, rt, fleettest.IstioResourcePath(n%2, n))}
 }
@@ -187,13 +186,13 @@ func randomRoutingRule(t *testing.T, rt *rapid.T, in intent.Path) intent.Op {
 		spec.Split = append(spec.Split, s)
 	}
 	if other := rapid.SampledFrom([]intent.Path{fleettest.ServicePath(0, 0), fleettest.ServicePath(0, 2), fleettest.ServicePath(1, 1)}).Draw(rt, "mirrored"); other.Group() == in.Group() && other != in {
-		spec.Mirror = &v1.Mirror{Inbound: other.Name()}
+		spec.Mirror = &v1.Mirror{Service: other.Name()}
 	}
-	return fleettest.PutOp(t, in+"/routing-rules/r", spec)
+	return fleettest.PutOp(t, in+"/routes/r", spec)
 }
 
 func externalServicePath(group, n int) intent.Path {
-	return fleettest.GroupPath(group) + intent.Path(fmt.Sprintf("/traffic-group-intents/tg/outbound-intents/o%d", n))
+	return fleettest.GroupPath(group) + intent.Path(fmt.Sprintf("/external-services/o%d", n))
 }
 
 func randomCluster(t *testing.T, rt *rapid.T, i int) intent.Op {

@@ -36,7 +36,7 @@ func TestScopeFollowsClusters(t *testing.T) {
 			m.MustApply(t, fleettest.GroupOps(t, 0, &intent.GroupSpec{Namespace: "shop", Placements: []intent.Placement{{App: "server", Clusters: fleettest.ClusterRefs(0, 1)}}})...)
 			m.MustApply(t, fleettest.GroupOps(t, 1, &intent.GroupSpec{Namespace: "tills", SidecarScope: true, Placements: []intent.Placement{{App: "client", Clusters: fleettest.ClusterRefs(2, 3)}}})...)
 			service, client := fleettest.ServiceSpec(0), fleettest.ClientSpec()
-			service.Scope, client.Group = scope, &intent.GroupRef{Project: "p", CompositeApp: "ca", Version: "v1", Group: "g1"}
+			service.Scope, client.Group = scope, &intent.GroupRef{Project: "p", Group: "g1"}
 			m.MustApply(t, fleettest.PutOp(t, in, service), fleettest.PutOp(t, in+"/clients/c", client))
 			cache := newBuiltCache(m)
 

@@ -119,7 +119,7 @@ func (s *Snapshot) Problems(p intent.Path) []plan.Problem {
 
 // unitsBelow yields the output of the unit that contains p, and of all units below p.
 func (s *Snapshot) unitsBelow(p intent.Path) iter.Seq2[intent.Path, unitOutput] {
-	unit := plan.UnitOf(p)
+	unit := p.Document()
 	return func(yield func(intent.Path, unitOutput) bool) {
 		s.units.Ascend(unit, func(u intent.Path, made unitOutput) bool {
 			if !strings.HasPrefix(string(u), string(unit)) {

@@ -126,7 +126,7 @@ type typeChangeTest struct {
 // typeChangeTests returns writes in group 7, which runs on cluster 7 and is called from
 // cluster 8. Each write builds on the ones before it.
 func typeChangeTests(t *testing.T) []typeChangeTest {
-	in, tg := fleettest.ServicePath(7, 3), fleettest.ServicePath(7, 3).Parent()
+	in, group := fleettest.ServicePath(7, 3), fleettest.GroupPath(7)
 	rule := &v1.RouteSpec{Split: []v1.Split{{Weight: 100, Version: &v1.Version{Labels: map[string]string{"version": "v1"}}}}}
 	denied := fleettest.AccessPointSpec("GET")
 	denied.Action = v1.Deny
@@ -150,9 +150,9 @@ func typeChangeTests(t *testing.T) []typeChangeTest {
 		return out
 	}
 	return []typeChangeTest{
-		{"a routing rule", fleettest.PutOp(t, in+"/routing-rules/r", rule), slices.Concat(
+		{"a routing rule", fleettest.PutOp(t, in+"/routes/r", rule), slices.Concat(
 			on("c7", "DestinationRule", "VirtualService"), on("c8", "DestinationRule", "VirtualService"))},
-		{"a deleted routing rule", fleettest.RemoveOp(in + "/routing-rules/r"), slices.Concat(
+		{"a deleted routing rule", fleettest.RemoveOp(in + "/routes/r"), slices.Concat(
 			on("c7", "DestinationRule", "VirtualService"), on("c8", "DestinationRule", "VirtualService"))},
 		{"a DENY access point", fleettest.PutOp(t, in+"/clients/c/access-points/never", denied), on("c7", "AuthorizationPolicy")},
 		{"accepted tokens", fleettest.PutOp(t, in, tokens), on("c7", "RequestAuthentication")},
@@ -161,11 +161,11 @@ func typeChangeTests(t *testing.T) []typeChangeTest {
 			on("c7", "AuthorizationPolicy", "DestinationRule", "EnvoyFilter", "Gateway", "NetworkPolicy", "PeerAuthentication", "Service"),
 			on("c8", "DestinationRule", "EndpointSlice", "EnvoyFilter", "Service", "ServiceEntry", "VirtualService"))},
 		{"headless", fleettest.PutOp(t, fleettest.ServicePath(7, 6), headless), on("c7", "AuthorizationPolicy", "EnvoyFilter")},
-		{"an outbound", fleettest.PutOp(t, tg+"/outbound-intents/o", api), on("c8", "ServiceEntry")},
-		{"an outbound through the egress gateway", fleettest.PutOp(t, tg+"/outbound-intents/o", &through), on("c8", "AuthorizationPolicy", "DestinationRule", "Gateway", "ServiceEntry", "VirtualService")},
-		{"a deleted outbound", fleettest.RemoveOp(tg + "/outbound-intents/o"), on("c8", "AuthorizationPolicy", "DestinationRule", "Gateway", "ServiceEntry", "VirtualService")},
-		{"an Istio resource", fleettest.PutOp(t, tg+"/istio-resources/r", fleettest.IstioResourceSpec("r", 2)), on("c2", "VirtualService")},
-		{"a deleted Istio resource", fleettest.RemoveOp(tg + "/istio-resources/r"), on("c2", "VirtualService")},
+		{"an external service", fleettest.PutOp(t, group+"/external-services/o", api), on("c8", "ServiceEntry")},
+		{"an external service through the egress gateway", fleettest.PutOp(t, group+"/external-services/o", &through), on("c8", "AuthorizationPolicy", "DestinationRule", "Gateway", "ServiceEntry", "VirtualService")},
+		{"a deleted external service", fleettest.RemoveOp(group + "/external-services/o"), on("c8", "AuthorizationPolicy", "DestinationRule", "Gateway", "ServiceEntry", "VirtualService")},
+		{"an Istio resource", fleettest.PutOp(t, group+"/istio-resources/r", fleettest.IstioResourceSpec("r", 2)), on("c2", "VirtualService")},
+		{"a deleted Istio resource", fleettest.RemoveOp(group + "/istio-resources/r"), on("c2", "VirtualService")},
 		{"a Sidecar", fleettest.PutOp(t, fleettest.GroupPath(7), scoped), slices.Concat(on("c7", "Sidecar"), on("c8", "Sidecar"))},
 		{"another cluster for clients", fleettest.PutOp(t, fleettest.GroupPath(7), spread), on("c2", "DestinationRule", "EndpointSlice", "EnvoyFilter", "Namespace", "Service", "ServiceEntry", "Sidecar", "VirtualService")},
 		{"a deleted service", fleettest.RemoveOp(fleettest.ServicePath(7, 4)), slices.Concat(
@@ -200,7 +200,7 @@ func TestMirrorFollowsReachability(t *testing.T) {
 	in.App = "other"
 	m.MustApply(t, fleettest.PutOp(t, fleettest.GroupPath(0), spec))
 	m.MustApply(t, fleettest.PutOp(t, other, in))
-	m.MustApply(t, fleettest.PutOp(t, mirrored+"/routing-rules/copy", &v1.RouteSpec{Mirror: &v1.Mirror{Inbound: other.Name()}}))
+	m.MustApply(t, fleettest.PutOp(t, mirrored+"/routes/copy", &v1.RouteSpec{Mirror: &v1.Mirror{Service: other.Name()}}))
 	cache := newBuiltCache(m)
 	isMirrored := func() bool {
 		for o := range cache.Snapshot(fleettest.ClusterPath(1)).Objects() {
@@ -297,7 +297,7 @@ func TestSidecarFollowsOtherGroups(t *testing.T) {
 	scoped := fleettest.GroupSpec("shop", 0, 0)
 	scoped.SidecarScope = true
 	m.MustApply(t, fleettest.PutOp(t, fleettest.GroupPath(0), scoped), fleettest.PutOp(t, fleettest.GroupPath(1), scoped), fleettest.PutOp(t, fleettest.GroupPath(2), fleettest.GroupSpec("bank", 1, 1)))
-	m.MustApply(t, append([]intent.Op{fleettest.PutOp(t, fleettest.GroupPath(2)+"/traffic-group-intents/tg", &intent.TrafficGroupSpec{})}, fleettest.ServiceOps(t, 2, 2)...)...)
+	m.MustApply(t, fleettest.ServiceOps(t, 2, 2)...)
 	cache := newWatchedCache(m)
 	hosts := func() []any {
 		cache.buildAll(m.State())
@@ -315,7 +315,7 @@ func TestSidecarFollowsOtherGroups(t *testing.T) {
 		t.Errorf("at first (-want +got):\n%s", diff)
 	}
 	client := fleettest.ClientSpec()
-	client.Group = &intent.GroupRef{Project: "p", CompositeApp: "ca", Version: "v1", Group: "g1"}
+	client.Group = &intent.GroupRef{Project: "p", Group: "g1"}
 	m.MustApply(t, fleettest.PutOp(t, fleettest.ServicePath(2, 2)+"/clients/c", client))
 	want = []any{"*/svc0.shop.mesh.internal", "./svc0.shop.svc.cluster.local", "./svc2.bank.mesh.internal", "./svc2.bank.svc.cluster.local", "istio-system/*"}
 	if diff := cmp.Diff(want, hosts()); diff != "" {

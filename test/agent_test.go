@@ -7,8 +7,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/meshwright/meshwright/api/document"
-	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/internal/access/accesstest"
 	"github.com/meshwright/meshwright/internal/testing/process"
@@ -137,11 +135,10 @@ func TestUnusedObjects(t *testing.T) {
 	hub := hubFlags(t)
 	h := meshwright.Start(t, hub...)
 	h.Run(t, "", "apply", "-f", exampleFile)
-	put := func(manifest string) (path string) {
+	put := func(manifest string) (statusURL string) {
 		name, body := meshwright.Raw(t, "edge/shop-1", manifest)
-		path = shopIntents + "/istio-resources/" + name
-		h.Put(t, path, body)
-		return path
+		h.Put(t, shopIntents+"/istio-resources/"+name, body)
+		return "/v2/status/istioresources/shop/prod/" + name
 	}
 	gateway := func(revision string) string {
 		return "{apiVersion: networking.istio.io/v1, kind: Gateway, metadata: {name: other, labels: {istio.io/rev: " + revision + "}}, " +
@@ -171,9 +168,9 @@ func TestUnusedObjects(t *testing.T) {
 			}
 			h.Get(t, "/v2/status/clusters/edge/shop-1", &cluster)
 			got := fmt.Sprint(len(cluster.Agent.Istiods), cluster.Agent.Unused, cluster.Agent.Objects-cluster.Agent.Used)
-			for _, path := range []string{dropped, shadowed, catalog} {
+			for _, url := range []string{dropped, shadowed, "/v2/status/services/shop/prod/catalog"} {
 				var status response.IntentStatus
-				h.Get(t, document.URLPath("status", intent.Path(path)), &status)
+				h.Get(t, url, &status)
 				got += " " + string(status.Clusters[0].Sync.State)
 			}
 			if got != want {

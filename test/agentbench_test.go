@@ -64,12 +64,12 @@ func measureAgent(b *testing.B, delivery string) {
 	h.Run(b, strings.Replace(testfile.Read(b, exampleFile), "network: shop-1", "network: shop-1\n  delivery: "+delivery, 1), "apply", "-f", "-")
 	var documents strings.Builder
 	for i := range 1000 {
-		_, body := meshwright.Raw(b, "edge/shop-1", fmt.Sprintf(`
+		name, body := meshwright.Raw(b, "edge/shop-1", fmt.Sprintf(`
 apiVersion: networking.istio.io/v1
 kind: VirtualService
 metadata: {name: route-%[1]d, namespace: shop}
 spec: {hosts: [route-%[1]d.example], http: [{route: [{destination: {host: one.example}, weight: 90}, {destination: {host: two.example}, weight: 10}]}]}`, i))
-		fmt.Fprintf(&documents, "---\n{anchor: %s/istio-resources, %s\n", shopIntents, strings.TrimPrefix(body, "{"))
+		documents.WriteString(meshwright.EMCODoc(shopIntents+"/istio-resources/"+name, body))
 	}
 	h.Run(b, documents.String(), "apply", "-f", "-")
 	link := newCountingProxy(b, h.TLSAddr())

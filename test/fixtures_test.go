@@ -23,7 +23,7 @@ import (
 
 const exampleFile = "../deploy/example/fleet.yaml"
 
-// Paths of objects in the example fleet.
+// EMCO's URLs of objects in the example fleet.
 const (
 	groups      = "/v2/projects/shop/composite-apps/default/v1/deployment-intent-groups/"
 	group       = groups + "prod"

@@ -9,7 +9,6 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/internal/testing/process"
 	"github.com/meshwright/meshwright/internal/testing/wait"
@@ -18,7 +17,7 @@ import (
 	"github.com/meshwright/meshwright/test/meshwright"
 )
 
-const frontendClient = catalog + "/clients/frontend"
+const frontendClient = "client/shop/prod/catalog/frontend"
 
 // TestReplicasBehindAgent runs two real istiods with different Istio revisions, and misconfigures the second
 // istiod in a series of ways.
@@ -26,7 +25,7 @@ func TestReplicasBehindAgent(t *testing.T) {
 	t.Parallel()
 	const (
 		theirs = "{apiVersion: networking.istio.io/v1, kind: Sidecar, metadata: {namespace: books, name: theirs}, spec: {egress: [{hosts: [./*]}]}}"
-		stale  = "{apiVersion: networking.istio.io/v1, kind: Sidecar, metadata: {namespace: shop, name: stale, annotations: {meshwright.io/intents: " + group + "}}, spec: {egress: [{hosts: [./*]}]}}"
+		stale  = "{apiVersion: networking.istio.io/v1, kind: Sidecar, metadata: {namespace: shop, name: stale, annotations: {meshwright.io/intents: group/shop/prod}}, spec: {egress: [{hosts: [./*]}]}}"
 	)
 	first, second := process.FreeAddr(t), process.FreeAddr(t)
 	h, r := startShopAgent(t, "--istiod", "http://"+first+",http://"+second)
@@ -49,7 +48,7 @@ func TestReplicasBehindAgent(t *testing.T) {
 	// Behind a plain Service, the agent cannot query each replica individually.
 	hidden := istiod.Start(t, istiod.Config{ConfigSource: r.XDSAddr(), Revision: "canary"})
 	waitForShopState(t, h, "Unverified", "3 istiods are connected to the agent, but --istiod resolves to only 2")
-	const accessPoint = frontendClient + "/access-points/allow-get" // generates objects only on shop-1
+	const accessPoint = "rule/shop/prod/catalog/frontend/allow-get" // generates objects only on shop-1
 	hidden.Signal(t, syscall.SIGSTOP)
 	h.Run(t, "", "delete", accessPoint)
 	waitForShopState(t, h, "Unverified", "has not acknowledged its")
@@ -72,7 +71,7 @@ func TestReplicasOnSeveralNodes(t *testing.T) {
 	hanging := istiod.Start(t, istiod.Config{ConfigSource: store.Nodes[1].XDSAddr(2)})
 	caller := &meshwright.XDSClient{Authority: "shop-2.edge.example", Addrs: []string{h.XDSAddr(1)}}
 	caller.Connect(t)
-	h.Run(t, "", "wait", "--for=in-sync", catalog, "--timeout", "2m")
+	h.Run(t, "", "wait", "--for=in-sync", "service/catalog", "--timeout", "2m")
 	caller.Disconnect()
 	hanging.Signal(t, syscall.SIGSTOP)
 	h.Run(t, "", "delete", "--cascade", frontendClient)
@@ -88,7 +87,7 @@ func TestReplicasOnSeveralNodes(t *testing.T) {
 				var fleet response.FleetStatus
 				var deletion response.IntentStatus
 				node.Get(t, "/v2/status?consistency=linearizable", &fleet)
-				node.Get(t, document.URLPath("status", frontendClient), &deletion)
+				node.Get(t, "/v2/status/clients/shop/prod/catalog/frontend", &deletion)
 				inFleet, inDeletion := map[string]response.State{}, map[string]response.State{}
 				for _, c := range fleet.NeedsAttention {
 					inFleet[c.Cluster] = c.Sync.State

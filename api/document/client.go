@@ -54,7 +54,7 @@ func (d *decoder) expandAllow(client intent.Path, calls []string, prefix string)
 		}
 		point := points[method]
 		if point == nil {
-			point = d.newObject(fillTemplate(intent.KindAccessPoint, append(namesOf(client), name)), v1.Metadata{})
+			point = d.newObject(client.Child(intent.KindAccessPoint, name), v1.Metadata{})
 			point.Object.Spec = new(allowEntry(method, nil).AccessPointSpec)
 			point.sources[""], point.sources["/metadata"], point.sources["/spec"] = at, at, at
 			points[method] = point
@@ -102,27 +102,26 @@ func (d *decoder) expandClientGroup(client intent.Path, spec *v1.ClientSpec, at 
 	if fault := field.CheckName(project); fault != "" {
 		d.refuse(at+"/project", "%s", fault)
 	}
-	names, fault := groupScope.split(spec.Group)
-	if fault != "" {
+	if fault := intent.KindGroup.CheckName(spec.Group); fault != "" {
 		d.refuse(at+"/group", "%s", fault)
 		return nil
 	}
-	return &intent.GroupRef{Project: project, CompositeApp: names[0], Version: names[1], Group: names[2]}
+	return &intent.GroupRef{Project: project, Group: spec.Group}
 }
 
 // shortenClient is the inverse of expandClient.
-func (e *encoder) shortenClient(p intent.Path, client *intent.ClientSpec) *v1.ClientSpec {
+func shortenClient(p intent.Path, client *intent.ClientSpec, accessPoints []*intent.Object) v1.ClientSpec {
 	spec := v1.ClientSpec{
 		App: client.App, AppLabel: client.AppLabel, ServiceName: client.ServiceName, ServiceAccount: client.ServiceAccount,
 		Namespaces: client.Namespaces, CIDRs: client.CIDRs, Plaintext: client.Plaintext, Access: client.Access,
 	}
 	if ref := client.Group; ref != nil {
-		spec.Project, spec.Group = ref.Project, groupScope.join(ref.CompositeApp, ref.Version, ref.Group)
+		spec.Project, spec.Group = ref.Project, ref.Group
 	}
 
 	isListed := client.Access == v1.AccessListed
-	for _, child := range e.childrenOf(p) {
-		point := v1.AccessPointEntry{Name: child.Path.Name(), AccessPointSpec: *child.Spec.(*v1.AccessPointSpec), Metadata: entryMetadata(child)}
+	for _, child := range accessPoints {
+		point := v1.AccessPointEntry{Name: child.Path.Name(), AccessPointSpec: *child.Spec.(*v1.AccessPointSpec), Metadata: userMetadata(child.Metadata)}
 		if calls := allowedCalls(point); isListed && calls != nil {
 			spec.Allow = append(spec.Allow, calls...)
 		} else {
@@ -132,7 +131,7 @@ func (e *encoder) shortenClient(p intent.Path, client *intent.ClientSpec) *v1.Cl
 	if isListed && (spec.Allow != nil || spec.AccessPoints == nil) { // an empty allow list next to access points would be misleading
 		spec.Access, spec.Allow = "", append([]string{}, spec.Allow...)
 	}
-	return new(withoutDefaults(spec, v1.ClientSpec{App: p.Name(), Project: p.Project().Name()}))
+	return withoutDefaults(spec, v1.ClientSpec{App: p.Name(), Project: p.Project().Name()})
 }
 
 // allowedCalls returns the allow entries that expand to exactly point, or nil if point cannot be written that

@@ -15,7 +15,7 @@ func (d *decoder) expandSelector(at string, selector v1.ClusterSelector) (out in
 		switch names, fault := clusterNameScope.split(cluster.Name); {
 		case cluster.Name == "" && cluster.ClusterLabel != "":
 		case ref != intent.ClusterRef{}:
-			d.refuse(at+"/clusters/"+strconv.Itoa(i), "must have the form %s", clusterNameScope.syntax)
+			d.refuse(at+"/clusters/"+strconv.Itoa(i), clusterSyntax)
 		case fault != "":
 			d.refuse(at+"/clusters/"+strconv.Itoa(i), "%s", fault)
 		default:
@@ -34,7 +34,7 @@ func shortenSelector(selector intent.ClusterSelector) (out v1.ClusterSelector) {
 	for _, ref := range selector.Clusters {
 		cluster := v1.ClusterReference{ClusterProvider: ref.ClusterProvider, ClusterLabel: ref.ClusterLabel}
 		if ref.ClusterLabel == "" {
-			cluster = v1.ClusterReference{Name: clusterNameScope.join(ref.ClusterProvider, ref.Cluster)}
+			cluster = v1.ClusterReference{Name: intent.ClusterPath(ref.ClusterProvider, ref.Cluster).ShortClusterName()}
 		}
 		out.Clusters = append(out.Clusters, cluster)
 	}

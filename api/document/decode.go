@@ -22,12 +22,6 @@ type Decoded struct {
 	// document. If there are any, Object is incomplete, and must not be stored.
 	Violations []field.Violation
 
-	// IsImplied is true for a traffic group that the document requires but does not describe. The caller should
-	// create the traffic group if it does not exist.
-	IsImplied bool
-	// IsWhole is true if the document describes all of this object's descendants.
-	IsWhole bool
-
 	// Defaults describes the default applied to each field that the document omits, keyed by the field's JSON
 	// pointer in the object.
 	Defaults map[string]string
@@ -59,7 +53,8 @@ const (
 	maxEntries = 20_000
 )
 
-// Decode returns the objects that a document describes, parents first. document is a decoded JSON object, with
+// Decode returns the object that a document describes, followed by its entries.
+// document is a decoded JSON object, with
 // numbers as [json.Number].
 //
 // If it is unclear which object the document describes, Decode returns only violations, whose fields are JSON
@@ -70,7 +65,7 @@ func Decode(document map[string]any) ([]*Decoded, []field.Violation) {
 	if len(violations) > 0 {
 		return nil, violations
 	}
-	var d decoder
+	d := decoder{maxObjects: maxEntries + 1}
 	typed := reflect.New(form.Type).Elem()
 	d.decode("", document, typed)
 	isInBody := func(v field.Violation) bool { return isWithin(v.Field, "/spec") || isWithin(v.Field, "/state") }
@@ -79,14 +74,8 @@ func Decode(document map[string]any) ([]*Decoded, []field.Violation) {
 	}
 
 	d.addDocument(path, typed)
-	top := d.objects[0]
-	top.IsWhole = len(form.Children()) > 0
 	d.assignViolations()
-	if path.Parent().Kind() != intent.KindTrafficGroup {
-		return d.objects, nil
-	}
-	implied := &intent.Object{Path: path.Parent(), Metadata: intent.Metadata{Name: path.Parent().Name()}, Spec: &intent.TrafficGroupSpec{}}
-	return slices.Insert(d.objects, 0, &Decoded{Object: implied, IsImplied: true}), nil
+	return d.objects, nil
 }
 
 // Identify returns a document's form and the path of its object, or else the violations in its apiVersion, kind and
@@ -102,7 +91,11 @@ func Identify(document map[string]any) (*Form, intent.Path, []field.Violation) {
 		for _, f := range Forms {
 			names = append(names, f.Name)
 		}
-		return nil, "", []field.Violation{{Field: "/kind", Message: "must be one of " + strings.Join(names, ", ")}}
+		message := "must be one of " + strings.Join(names, ", ")
+		if kind, _ := document["kind"].(string); intent.Kind(kind).IsEntry() {
+			message = NoFormError(intent.Kind(kind)).Error()
+		}
+		return nil, "", []field.Violation{{Field: "/kind", Message: message}}
 	}
 	metadata, _ := document["metadata"].(map[string]any)
 	path, violations := form.pathOf(metadata)
@@ -124,7 +117,8 @@ func isWithin(at, parent string) bool {
 // decoder converts one document into objects.
 type decoder struct {
 	strictDecoder
-	objects []*Decoded
+	objects    []*Decoded
+	maxObjects int
 }
 
 // refuse adds a violation, unless it may only follow from an earlier one.
@@ -140,30 +134,14 @@ func (d *decoder) addDocument(path intent.Path, fields reflect.Value) {
 	metadata := fields.FieldByName("Metadata").Interface().(interface{ Common() v1.Metadata }).Common()
 	top := d.newObject(path, metadata)
 	d.setSpec(top, fields.FieldByName("Spec").Addr().Interface(), "/spec")
-
-	state := fields.FieldByName("State").Interface().(v1.State)
-	set, isInSet := metadata.Labels[intent.SetLabel]
-	top.State = unlessZero(state.ObjectState)
-	for _, o := range d.objects[1:] {
-		o.State = unlessZero(state.Within[relativePath(path, o.Object.Path)])
-		if _, hasOwnSet := o.Object.Metadata.Labels[intent.SetLabel]; isInSet && !hasOwnSet {
-			o.Object.Metadata.AddLabel(intent.SetLabel, set)
-		}
+	if state := fields.FieldByName("State").Interface().(v1.ObjectState); state != (v1.ObjectState{}) {
+		top.State = &state
 	}
 }
-
-func unlessZero(state v1.ObjectState) *v1.ObjectState {
-	if state == (v1.ObjectState{}) {
-		return nil
-	}
-	return &state
-}
-
-func relativePath(top, p intent.Path) string { return string(p[len(top)+1:]) }
 
 // newObject adds an object without a spec.
 func (d *decoder) newObject(path intent.Path, m v1.Metadata) *Decoded {
-	metadata := intent.Metadata{Name: path.Name(), Description: m.Description, Labels: m.Labels, Annotations: m.Annotations, UserData1: m.UserData1, UserData2: m.UserData2}
+	metadata := intent.Metadata{Name: path.Name(), Description: m.Description, Labels: m.Labels, Annotations: m.Annotations}
 	o := &Decoded{Object: &intent.Object{Path: path, Metadata: metadata}, Defaults: map[string]string{}, sources: map[string]string{}}
 	d.objects = append(d.objects, o)
 	return o
@@ -175,11 +153,11 @@ func (d *decoder) addEntry(kind intent.Kind, parent *Decoded, at, name string, m
 		d.refuse(at+"/name", "%s", fault)
 		return
 	}
-	if len(d.objects) > maxEntries {
+	if len(d.objects) >= d.maxObjects {
 		d.refuse(path.Dir(at), "exceeds the limit of %d entries in one document", maxEntries)
 		return
 	}
-	o := d.newObject(fillTemplate(kind, append(namesOf(parent.Object.Path), name)), metadata)
+	o := d.newObject(parent.Object.Path.Child(kind, name), metadata)
 	o.sources[""], o.sources["/metadata"], o.sources["/spec"] = at, at, at
 	d.setSpec(o, spec, at)
 }
@@ -189,6 +167,7 @@ func (d *decoder) addEntry(kind intent.Kind, parent *Decoded, at, name string, m
 func (d *decoder) setSpec(o *Decoded, spec any, at string) {
 	switch spec := spec.(type) {
 	case *v1.ServiceDocumentSpec:
+		o.Object.Document = encodeService(spec) // before the defaults are filled in
 		d.setService(o, spec)
 		return
 	case *v1.ExternalServiceSpec:
@@ -201,8 +180,6 @@ func (d *decoder) setSpec(o *Decoded, spec any, at string) {
 	case *v1.IstioResourceSpec:
 		o.Object.Spec = &intent.IstioResourceSpec{Clusters: d.expandSelector(at, spec.ClusterSelector), Resource: spec.Resource}
 		o.sources["/spec/clusters"], o.sources["/spec/clusters/selector/matchLabels"] = at, at+"/selector"
-	case *struct{}:
-		o.Object.Spec = &intent.TrafficGroupSpec{}
 	case intent.Spec:
 		addProviders(spec)
 		o.Object.Spec = spec
@@ -213,7 +190,7 @@ func (d *decoder) setSpec(o *Decoded, spec any, at string) {
 // defaultToName sets the spec field that value points to, if it is empty, to the object's name.
 func (d *Decoded) defaultToName(name string, value *string) {
 	if *value == "" {
-		*value, d.Defaults["/spec/"+name] = d.Object.Path.Name(), "the object's name"
+		*value, d.Defaults["/spec/"+name] = d.Object.Path.BaseName(), "the object's name"
 	}
 }
 

@@ -1,21 +1,20 @@
 package document_test
 
 import (
-	"slices"
 	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
-	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/testing/testfile"
 )
 
 func TestDecodeRefuses(t *testing.T) {
 	const call = `must be an uppercase method and a path, such as GET /items/*, or "* /items/*" for any method`
-	client := func(spec string) string { return "kind: Client, metadata: {name: c, service: s}, spec: {" + spec + "}" }
+	client := func(spec string) string {
+		return "kind: Service, metadata: {name: s}, spec: {port: 1, clients: [{name: c, " + spec + "}]}"
+	}
 	groupSpec := func(spec string) string { return "kind: Group, metadata: {name: g}, spec: {" + spec + "}" }
 	group := func(placement string) string {
 		return "kind: Group, metadata: {name: g}, spec: {placements: [{" + placement + "}]}"
@@ -24,36 +23,37 @@ func TestDecodeRefuses(t *testing.T) {
 		"kind: Service":                                                      "/metadata/name must not be empty",
 		"kind: Service, metadata: {name: 7}":                                 "/metadata/name must be a string: put it in quotes",
 		"kind: Service, metadata: {name: s, project: }":                      "/metadata/project must not be empty",
-		"kind: Service, metadata: {name: s, group: store/prod}":              "/metadata/group must have the form NAME or COMPOSITE-APP/VERSION/NAME",
+		"kind: Service, metadata: {name: s, group: store/prod}":              `/metadata/group "store/prod" must start and end with a letter or digit and contain only letters, digits, '-', '_' and '.'`,
+		"kind: Service, metadata: {name: default~s}":                         `/metadata/name "default~s" has the default prefix: write "s"`,
 		"kind: Service, metadata: {name: s, projekt: p}, spec: {port: 1}":    "/metadata/projekt is not a known field: did you mean project?",
-		"kind: Cluster, metadata: {name: c, project: p}":                     "/metadata/project is not a known field: valid fields are annotations, description, labels, name, userData1, userData2",
+		"kind: Cluster, metadata: {name: c, project: p}":                     "/metadata/project is not a known field: valid fields are annotations, description, labels, name",
 		"kind: Service, metadata: {name: s}, specs: {}":                      "/specs is not a known field: did you mean spec?",
 		"kind: Service, metadata: {name: s}, spec: []":                       "/spec must be an object",
 		"kind: Service, metadata: {name: s}, spec: {port: 1, clients: c}":    "/spec/clients must be a list",
 		"kind: Service, metadata: {name: s}, spec: {port: 1, routes: [r]}":   "/spec/routes/0 must be an object",
 		"kind: Service, metadata: {name: s}, spec: {port: 1, clients: [{}]}": "/spec/clients/0/name is missing",
-		"kind: Client, metadata: {name: c}":                                  "/metadata/service must not be empty",
+		"kind: Client, metadata: {name: c}":                                  "/kind clients are not documents: they are part of their service's document",
 		groupSpec("serviceAccounts: {a: b}"):                                 "/spec/serviceAccounts is not a known field: valid fields are appContexts, apps, clients, dataPlane, gatewayApi, logicalCloud, namespace, placements, sidecarScope",
 		groupSpec("apps: [a]"):                                               "/spec/apps must be an object",
 		groupSpec("apps: {a: {label: {k: v}}}"):                              "/spec/apps/a/label is not a known field: did you mean labels?",
-		client("alow: [GET /]"):                                              "/spec/alow is not a known field: did you mean allow?",
-		client("allow: "):                                                    "/spec/allow has no value: write a list, or [] for an empty list",
-		client("allow: GET /"):                                               "/spec/allow must be a list",
-		client("allow: [GET]"):                                               "/spec/allow/0 " + call,
-		client("allow: [/items]"):                                            "/spec/allow/0 " + call,
-		client("allow: [GET /, ANY /]"):                                      "/spec/allow/1 " + call,
-		client("allow: [null]"):                                              "/spec/allow/0 has no value: write a string, or remove it",
-		client("allow: [GET /], access: all"):                                "/spec/access conflicts with allow, which limits the client to the listed calls: remove one of the two fields",
-		client("accessPoints: []"):                                           "/spec/accessPoints must not be empty: write allow: [] to allow no calls, or omit this field",
-		client("accessPoints: "):                                             "/spec/accessPoints has no value: write a list, or [] for an empty list",
-		client("group: ''"):                                                  "/spec/group must not be empty: write a value, or remove the field to use the default",
-		client("Allow: []"):                                                  "/spec/Allow is not a known field: did you mean allow?",
-		client("accessPoints: [{name: a, action: DENY, access: [GET], url: [/], ports: [80.5, '80', 1e99]}]"): "/spec/accessPoints/0/ports/0 must be a whole number; " +
-			"/spec/accessPoints/0/ports/1 must be a whole number, without quotes; /spec/accessPoints/0/ports/2 must be a whole number",
+		client("alow: [GET /]"):                                              "/spec/clients/0/alow is not a known field: did you mean allow?",
+		client("allow: "):                                                    "/spec/clients/0/allow has no value: write a list, or [] for an empty list",
+		client("allow: GET /"):                                               "/spec/clients/0/allow must be a list",
+		client("allow: [GET]"):                                               "/spec/clients/0/allow/0 " + call,
+		client("allow: [/items]"):                                            "/spec/clients/0/allow/0 " + call,
+		client("allow: [GET /, ANY /]"):                                      "/spec/clients/0/allow/1 " + call,
+		client("allow: [null]"):                                              "/spec/clients/0/allow/0 has no value: write a string, or remove it",
+		client("allow: [GET /], access: all"):                                "/spec/clients/0/access conflicts with allow, which limits the client to the listed calls: remove one of the two fields",
+		client("accessPoints: []"):                                           "/spec/clients/0/accessPoints must not be empty: write allow: [] to allow no calls, or omit this field",
+		client("accessPoints: "):                                             "/spec/clients/0/accessPoints has no value: write a list, or [] for an empty list",
+		client("group: ''"):                                                  "/spec/clients/0/group must not be empty: write a value, or remove the field to use the default",
+		client("Allow: []"):                                                  "/spec/clients/0/Allow is not a known field: did you mean allow?",
+		client("accessPoints: [{name: a, action: DENY, access: [GET], url: [/], ports: [80.5, '80', 1e99]}]"): "/spec/clients/0/accessPoints/0/ports/0 must be a whole number; " +
+			"/spec/clients/0/accessPoints/0/ports/1 must be a whole number, without quotes; /spec/clients/0/accessPoints/0/ports/2 must be a whole number",
 		"kind: Service, metadata: {name: s}, spec: {port: 1, clients: [7]}": "/spec/clients/0 must be a name or an object: put it in quotes",
 		"kind: Service, metadata: {name: s}, spec: {port: 1, clients: }":    "/spec/clients has no value: write a list, or [] for an empty list",
 		"kind: Cluster, metadata: {name: c}, state: {createdAt: today}":     "/state/createdAt must be a time such as 2030-01-31T14:00:00Z",
-		client("project: p"):                                           "/spec/project requires group: also specify the group of the client's app",
+		client("project: p"):                                           "/spec/clients/0/project requires group: also specify the group of the client's app",
 		group("apps: [a, b]}, {apps: [b]"):                             "/spec/placements/1/apps/0 b is already in placements[0]: an app can have only one placement, which must include all of its clusters",
 		group("apps: [], clusters: [a]"):                               "/spec/placements/0/apps must list at least one app, such as [catalog]",
 		group("apps: [a], clusters: [a/b/c]"):                          "/spec/placements/0/clusters/0 must have the form NAME or PROVIDER/NAME",
@@ -77,24 +77,12 @@ func FuzzDecode(f *testing.F) {
 		if err != nil {
 			return
 		}
-		byPath := func(ops []intent.Op) (all []*intent.Object) {
-			for _, op := range ops {
-				if in, ok := op.Object.Spec.(*v1.ServiceSpec); ok && in.Authorization == "" {
-					in.Authorization = v1.AuthorizeClients // as the store does
-				}
-				if !slices.ContainsFunc(all, func(o *intent.Object) bool { return o.Path == op.Path }) {
-					all = append(all, op.Object)
-				}
-			}
-			slices.SortFunc(all, func(a, b *intent.Object) int { return strings.Compare(string(a.Path), string(b.Path)) })
-			return all
-		}
-		written := marshal(t, document.FromStored(byPath(ops)...))
+		written := marshal(t, ops)
 		again, err := parse(written)
 		if err != nil {
 			t.Fatalf("%v in\n%s", err, written)
 		}
-		if diff := cmp.Diff(toJSON(t, document.FromStored(byPath(ops)...)), toJSON(t, document.FromStored(byPath(again)...))); diff != "" {
+		if diff := cmp.Diff(describe(t, objectsOf(ops)), describe(t, objectsOf(again))); diff != "" {
 			t.Errorf("(-read +read again):\n%s", diff)
 		}
 	})
@@ -114,7 +102,7 @@ func TestGroupClients(t *testing.T) {
 		if diff := cmp.Diff(want, ops[0].Object.GroupSpec().Clients); diff != "" {
 			t.Errorf("(-want +got):\n%s", diff)
 		}
-		text = marshal(t, document.FromStored(ops[0].Object))
+		text = marshal(t, ops)
 	}
 
 	for _, clients := range []string{"a, a", "{name: a, allow: }", "{name: a, allow: []}", "{name: a, alow: [GET /]}", "{name: a, allow: [/metrics]}", `{name: a, allow: ["GET "]}`} {

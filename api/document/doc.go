@@ -1,13 +1,13 @@
-// Package document converts between the documents of package [v1] and the objects that the store keeps, and names
-// those objects for people.
+// Package document decodes and encodes the documents of package [v1], and names objects for people.
 //
 // [Decode] reads a JSON value into the document's Go type, and rejects unknown fields and fields without a value. It
-// then fills in the defaults, and splits the document into objects: a Service becomes one object for the service, and
-// one for each client, access point and route. An object's path is derived from its document's metadata, without
-// contacting the hub.
+// then fills in the defaults, and returns the objects that the planner reads. An object's path is derived from its
+// document's metadata, without contacting the hub. [Encode] returns the document of a stored object.
 //
-// Most kinds are stored with the spec that the user wrote, so a new field needs no change here. The exceptions are
-// groups (group.go), clients (client.go) and lists of clusters (cluster.go).
+// A Service is stored as its author wrote it. [Expand] derives its objects: one for the service, and one for each
+// client, access point and route. [Compose] updates the document after one of these objects has changed. See
+// docs/design/documents.md.
 //
-// [Encode] is the inverse of [Decode]: every stored object survives the round trip unchanged.
+// Most specs are the same in documents and in objects, so a new field needs no change here. The exceptions are groups
+// (group.go), clients (client.go) and lists of clusters (cluster.go).
 package document

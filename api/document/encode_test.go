@@ -44,9 +44,6 @@ func parse(text string) (ops []intent.Op, err error) {
 			}
 		}
 		for _, o := range objects {
-			if o.IsImplied && slices.ContainsFunc(ops, func(op intent.Op) bool { return op.Path == o.Object.Path }) {
-				continue
-			}
 			op := intent.Op{Method: intent.Put, Path: o.Object.Path, Object: o.Object, State: o.State}
 			if err := op.Object.Validate(); err != nil {
 				return nil, err
@@ -67,40 +64,77 @@ func apply(t *testing.T, text string) *state.State {
 	return fleettest.MustTransact(t, state.New(), time.Date(2030, 1, 1, 0, 0, 0, 0, time.UTC), ops...)
 }
 
-func export(st *state.State) (out []document.Object) {
+// export returns the operations that write the documents of st, with their states.
+func export(st *state.State) (ops []intent.Op) {
 	for o := range st.Exported() {
+		ops = append(ops, intent.Op{Method: intent.Put, Path: o.Path, Object: o, State: st.StateOf(o)})
+	}
+	return ops
+}
+
+// marshal returns the documents that ops write, as YAML.
+func marshal(t *testing.T, ops []intent.Op) string {
+	t.Helper()
+	var documents []map[string]any
+	for _, op := range ops {
+		if op.Path.IsEntry() {
+			continue
+		}
+		fields, err := document.Encode(op.Object, op.State)
+		if err != nil {
+			t.Fatal(err)
+		}
+		documents = append(documents, fields)
+	}
+	text, err := document.WriteYAML(documents...)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return string(text)
+}
+
+func objectsOf(ops []intent.Op) (objects []*intent.Object) {
+	for _, op := range ops {
+		objects = append(objects, op.Object)
+	}
+	return objects
+}
+
+// exportedObjects returns the objects that an export of st describes, including the entries.
+func exportedObjects(st *state.State) (objects []*intent.Object) {
+	for _, op := range export(st) {
+		if objects = append(objects, op.Object); op.Path.Kind() == intent.KindService {
+			objects = slices.AppendSeq(objects, st.Entries(op.Path))
+		}
+	}
+	return objects
+}
+
+// describe returns the paths of objects, and everything in them that users write.
+func describe(t *testing.T, objects []*intent.Object) (text string) {
+	t.Helper()
+	for _, o := range objects {
 		m := o.Metadata
-		m.ResourceVersion, m.Generation, m.UpdatedAt = "", 0, time.Time{}
-		out = append(out, document.Object{Path: o.Path, Metadata: m, Spec: o.Spec, State: st.StateOf(o)})
+		body, err := json.Marshal(intent.Object{Metadata: intent.Metadata{Name: m.Name, Description: m.Description, Labels: m.Labels, Annotations: m.Annotations}, Spec: o.Spec})
+		if err != nil {
+			t.Fatal(err)
+		}
+		text += string(o.Path) + "\n  " + string(body) + "\n"
 	}
-	return out
-}
-
-func marshal(t *testing.T, objects []document.Object) string {
-	t.Helper()
-	text, err := document.Marshal(objects)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return string(text)
-}
-
-func toJSON(t *testing.T, value any) string {
-	t.Helper()
-	text, err := json.MarshalIndent(value, "", " ")
-	if err != nil {
-		t.Fatal(err)
-	}
-	return string(text)
+	return text
 }
 
 // checkRoundTrip exports st, applies the export to an empty State, and checks that both contain the same
-// objects. It returns the copy.
+// objects and have the same export. It returns the copy.
 func checkRoundTrip(t *testing.T, st *state.State) *state.State {
 	t.Helper()
-	copied := apply(t, marshal(t, export(st)))
-	if want, got := toJSON(t, export(st)), toJSON(t, export(copied)); want != got {
-		t.Errorf("the objects differ (-exported +applied):\n%s", cmp.Diff(want, got))
+	exported := marshal(t, export(st))
+	copied := apply(t, exported)
+	if diff := cmp.Diff(describe(t, exportedObjects(st)), describe(t, exportedObjects(copied))); diff != "" {
+		t.Errorf("the objects differ (-exported +applied):\n%s", diff)
+	}
+	if diff := cmp.Diff(exported, marshal(t, export(copied))); diff != "" {
+		t.Errorf("the exports differ (-first +second):\n%s", diff)
 	}
 	return copied
 }
@@ -137,25 +171,22 @@ func TestGoldenInputsAreLossless(t *testing.T) {
 func TestEncode(t *testing.T) {
 	st := apply(t, testfile.Read(t, "testdata/short.yaml"))
 	checkRoundTrip(t, st)
-	objects, bodies := export(st), ""
-	for i, o := range objects {
-		objects[i].State, o.Metadata.CreatedAt = nil, time.Time{}
-		body, err := json.Marshal(map[string]any{"metadata": o.Metadata, "spec": o.Spec})
-		if err != nil {
-			t.Fatal(err)
-		}
-		bodies += string(o.Path) + "\n  " + string(body) + "\n"
+	golden.Check(t, "testdata/short.objects", describe(t, exportedObjects(st)))
+
+	ops := export(st)
+	for i := range ops {
+		ops[i].State = nil
 	}
-	golden.Check(t, "testdata/short.objects", bodies)
-	if diff := cmp.Diff(testfile.Read(t, "testdata/short.yaml"), marshal(t, objects)); diff != "" {
+	if diff := cmp.Diff(testfile.Read(t, "testdata/short.yaml"), marshal(t, ops)); diff != "" {
 		t.Errorf("(-read +written):\n%s", diff)
 	}
 }
 
 func TestFormsCoverKinds(t *testing.T) {
 	for _, kind := range intent.Kinds {
-		if document.FormOf(kind) == nil {
-			t.Errorf("%s has no form", kind)
+		isDocument := !kind.IsEntry() && kind != intent.KindTrafficGroup
+		if hasForm := document.FormOf(kind) != nil; hasForm != isDocument {
+			t.Errorf("%s has a form: %t, want %t", kind, hasForm, isDocument)
 		}
 	}
 }
@@ -172,13 +203,13 @@ func FuzzFleets(f *testing.F) {
 		roll := fleettest.SeededDice(seed)
 		st := fleettest.RandomFleet(t, roll, fleettest.FleetSize{Clusters: 4, Groups: 2, PerGroup: 2, Namespaces: 2}, fleettest.NewTally()).Store.State()
 		var ops []intent.Op
-		for stored := range st.Exported() {
+		for _, stored := range exportedObjects(st) {
 			o := *stored
 			switch roll("metadata", 6) {
 			case 0:
 				o.Metadata.Description, o.Metadata.Annotations = text, map[string]string{"example.com/note": text}
 			case 1:
-				o.Metadata.UserData1, o.Metadata.UserData2 = text, "x"
+				o.Metadata.Description = text
 			case 2, 3:
 				if o.Kind() != intent.KindCluster { // selectors depend on a cluster's labels
 					o.Metadata.Labels = map[string]string{intent.SetLabel: []string{"a", "a", "b", ""}[roll("set", 4)]}

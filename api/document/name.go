@@ -9,31 +9,17 @@ import (
 	"github.com/meshwright/meshwright/api/intent/field"
 )
 
-// Defaults for the names that may be omitted in documents and on the command line.
-const (
-	DefaultName    = "default" // for projects, composite apps, groups and traffic groups
-	DefaultVersion = "v1"      // for composite apps
-)
-
-// Positions of the names in an intent's path. The names of the service and its descendants start at ownIndex.
-const (
-	projectIndex = iota
-	compositeAppIndex
-	versionIndex
-	groupIndex
-	trafficGroupIndex
-	ownIndex
-)
-
 // Name returns the kind and full name of the object at p, such as "service shop/prod/catalog". The CLI accepts
 // the result as arguments. Name uses only terms that the object's author has written: it omits the default provider,
-// and calls an access point that comes from an allow list a "rule". If p is not a valid object path, it is returned unchanged.
+// and calls an access point that comes from an allow list a "rule". If p is not
+// an object path, it is returned unchanged.
 func Name(p intent.Path) string {
-	if _, _, err := intent.ParsePath(string(p)); err != nil {
+	kind := p.Kind()
+	if kind == "" {
 		return string(p)
 	}
-	noun, name := NounOf(p.Kind()).Singular, FullName(p)
-	if isNamedAfterCluster(p.Kind()) {
+	noun, name := NounOf(kind).Singular, FullName(p)
+	if isNamedAfterCluster(kind) {
 		name = intent.FormatClusters(name)
 	} else if IsAllowRule(p) {
 		noun = RuleNoun
@@ -43,12 +29,6 @@ func Name(p intent.Path) string {
 
 func isNamedAfterCluster(kind intent.Kind) bool {
 	return kind == intent.KindCluster || kind == intent.KindAgent
-}
-
-// IsImplicit reports whether p is a default traffic group. The hub creates these as needed, so most users have never
-// written one, and lists of changes omit them.
-func IsImplicit(p intent.Path) bool {
-	return p.Kind() == intent.KindTrafficGroup && p.Name() == DefaultName
 }
 
 // Mention returns the object's [Name] as an argument for [intent.Errorf] or [field.Violations.Add], which
@@ -73,7 +53,7 @@ func URLPath(operation string, p intent.Path) string {
 	return "/v2/" + operation + "/" + NounOf(p.Kind()).Plural + "/" + FullName(p)
 }
 
-// ParseQualifiedName parses a [QualifiedName] or a REST path. It returns an error if the kind is unknown or the
+// ParseQualifiedName parses a [QualifiedName] or a path. It returns an error if the kind is unknown or the
 // name is malformed. The object need not exist.
 func ParseQualifiedName(text string) (intent.Path, error) {
 	if word, name, _ := strings.Cut(text, "/"); word != "" {
@@ -87,42 +67,33 @@ func ParseQualifiedName(text string) (intent.Path, error) {
 	return p, err
 }
 
-// FullName returns the name that uniquely identifies an object within its kind. An intent's full name has the
-// form
-//
-//	PROJECT[/COMPOSITE-APP/VERSION]/GROUP[/TRAFFIC-GROUP]/SERVICE/CLIENT/ACCESS-POINT
-//
-// and ends at the segment for its kind. A bracketed part is omitted if it has the default value. The number of
-// segments determines which parts are present.
-func FullName(p intent.Path) string {
-	names := namesOf(p)
-	if len(names) > ownIndex && names[trafficGroupIndex] == DefaultName {
-		names = slices.Delete(names, trafficGroupIndex, ownIndex)
-	}
-	if len(names) > groupIndex && names[compositeAppIndex] == DefaultName && names[versionIndex] == DefaultVersion {
-		names = slices.Delete(names, compositeAppIndex, groupIndex)
-	}
-	return strings.Join(names, "/")
-}
+// FullName returns the name that uniquely identifies an object within its kind. An intent's full name has the form
+// PROJECT/GROUP/SERVICE/CLIENT/ACCESS-POINT, and ends at the segment for its kind.
+func FullName(p intent.Path) string { return strings.Join(namesOf(p), "/") }
 
 // Spellings returns the names that users may use to refer to an object, starting with the most common:
-// catalog/frontend, prod/catalog/frontend, shop/prod/catalog/frontend, and frontend. Only the full name is
-// guaranteed to be unique.
+// catalog/frontend, prod/catalog/frontend, shop/prod/catalog/frontend, and frontend. The qualifiers of groups and
+// intents may be omitted. Only the full name is guaranteed to be unique.
 func Spellings(p intent.Path) []string {
 	names, full := namesOf(p), FullName(p)
 	switch kind := p.Kind(); {
 	case kind == intent.KindGroup:
-		return []string{p.Name(), full, strings.Join(names[compositeAppIndex:], "/")}
+		return slices.Compact([]string{p.Name(), p.BaseName(), full})
 	case kind == intent.KindLogicalCloud, kind == intent.KindCluster && names[0] == intent.DefaultProvider:
 		return []string{p.Name(), full}
 	case p.Group() == "":
 		return []string{full}
 	}
-	own := names[min(ownIndex, len(names)-1):]
+
+	own := names[2:] // without the project and the group
 	usual := strings.Join(own, "/")
-	all := []string{usual, names[groupIndex] + "/" + usual, full}
+	all := []string{usual, p.Group().Name() + "/" + usual, full}
 	for i := 1; i < len(own); i++ {
 		all = append(all, strings.Join(own[i:], "/"))
+	}
+	if strings.Contains(full, "~") {
+		plain := usual[strings.LastIndexByte(usual, '~')+1:]
+		all = append(all, plain, p.Group().BaseName()+"/"+usual, p.Group().BaseName()+"/"+plain)
 	}
 	return all
 }
@@ -149,19 +120,10 @@ func namesOf(p intent.Path) (names []string) {
 
 // parseFullName is the inverse of [FullName]. It returns "" if the number of names is invalid for kind.
 func parseFullName(kind intent.Kind, names []string) intent.Path {
-	want := strings.Count(kind.Template(), "{")
 	if len(names) == 1 && isNamedAfterCluster(kind) {
 		names = []string{intent.DefaultProvider, names[0]}
 	}
-	missing := want - len(names)
-	omitsCompositeApp := missing == 2 || missing == 3 && want > ownIndex
-	if want > groupIndex && omitsCompositeApp {
-		names = slices.Concat(names[:compositeAppIndex], []string{DefaultName, DefaultVersion}, names[compositeAppIndex:])
-	}
-	if want > ownIndex && len(names) == want-1 {
-		names = slices.Concat(names[:trafficGroupIndex], []string{DefaultName}, names[trafficGroupIndex:])
-	}
-	if len(names) != want {
+	if len(names) != strings.Count(kind.Template(), "{") {
 		return ""
 	}
 	return fillTemplate(kind, names)

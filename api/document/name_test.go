@@ -10,25 +10,25 @@ import (
 )
 
 const (
-	shortGroup = "/v2/projects/shop/composite-apps/default/v1/deployment-intent-groups/prod"
-	emcoGroup  = "/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod"
+	plainGroup     = "/v2/projects/shop/groups/prod"
+	qualifiedGroup = "/v2/projects/shop/groups/store~v1~prod"
 )
 
 func TestName(t *testing.T) {
 	for path, want := range map[intent.Path]string{
-		shortGroup: "group shop/prod",
-		emcoGroup:  "group shop/store/v1/prod",
-		shortGroup + "/traffic-group-intents/default":                                          "trafficgroup shop/prod/default",
-		shortGroup + "/traffic-group-intents/default/inbound-intents/catalog":                  "service shop/prod/catalog",
-		shortGroup + "/traffic-group-intents/web/inbound-intents/catalog":                      "service shop/prod/web/catalog",
-		emcoGroup + "/traffic-group-intents/default/outbound-intents/pay":                      "externalservice shop/store/v1/prod/pay",
-		emcoGroup + "/traffic-group-intents/web/inbound-intents/catalog/routing-rules/canary":  "route shop/store/v1/prod/web/catalog/canary",
-		shortGroup + "/traffic-group-intents/default/inbound-intents/catalog/clients/frontend": "client shop/prod/catalog/frontend",
-		"/v2/cluster-providers/edge/clusters/shop-1":                                           "cluster shop-1",
-		"/v2/cluster-providers/acme/clusters/shop-1":                                           "cluster acme/shop-1",
-		"/v2/rollouts/7":      "rollout 7",
-		"/v2/agent-authority": "agentauthority",
-		"/v2/leases/x":        "/v2/leases/x",
+		plainGroup:                                             "group shop/prod",
+		qualifiedGroup:                                         "group shop/store~v1~prod",
+		plainGroup + "/traffic-groups/default":                 "trafficgroup shop/prod/default",
+		plainGroup + "/services/catalog":                       "service shop/prod/catalog",
+		plainGroup + "/services/web~catalog":                   "service shop/prod/web~catalog",
+		qualifiedGroup + "/external-services/pay":              "externalservice shop/store~v1~prod/pay",
+		qualifiedGroup + "/services/web~catalog/routes/canary": "route shop/store~v1~prod/web~catalog/canary",
+		plainGroup + "/services/catalog/clients/frontend":      "client shop/prod/catalog/frontend",
+		"/v2/cluster-providers/edge/clusters/shop-1":           "cluster shop-1",
+		"/v2/cluster-providers/acme/clusters/shop-1":           "cluster acme/shop-1",
+		"/v2/rollouts/7":                                       "rollout 7",
+		"/v2/agent-authority":                                  "agentauthority",
+		"/v2/leases/x":                                         "/v2/leases/x",
 	} {
 		if got := document.Name(path); got != want {
 			t.Errorf("Name(%s) = %q, want %q", path, got, want)
@@ -36,15 +36,17 @@ func TestName(t *testing.T) {
 	}
 }
 
-// TestNamesLeadBack substitutes each default name for each name in each kind's path. The printed name must
+// TestNamesLeadBack substitutes each default name, and qualified names, for each name in each kind's path. The printed name must
 // resolve to the original path, and no other spelling may resolve to a different path.
 func TestNamesLeadBack(t *testing.T) {
 	var check func(kind intent.Kind, template string)
 	check = func(kind intent.Kind, template string) {
 		if before, rest, ok := strings.Cut(template, "{"); ok {
 			_, after, _ := strings.Cut(rest, "}")
-			for _, name := range []string{"default", "v1", "edge"} {
-				check(kind, before+name+after)
+			for _, name := range []string{"default", "v1", "edge", "web~edge", "store~v1~edge"} {
+				if intent.Path(before+name).Kind().CheckName(name) == "" {
+					check(kind, before+name+after)
+				}
 			}
 			return
 		}
@@ -77,7 +79,9 @@ func TestFindSimilar(t *testing.T) {
 }
 
 func FuzzReference(f *testing.F) {
-	f.Add("client", "shop/prod/web/catalog/frontend")
+	f.Add("client", "shop/store~v1~prod/web~catalog/frontend")
+	f.Add("service", "shop/default~v1~prod/catalog")
+	f.Add("cluster", "a~b")
 	f.Add("Role-Bindings", "../x")
 	f.Fuzz(func(t *testing.T, word, name string) {
 		noun, err := document.ParseNoun(word)

@@ -20,16 +20,15 @@ const RuleNoun = "rule"
 
 // Nouns lists the nouns of the user-writable kinds, most common first.
 var Nouns = []Noun{
-	{intent.KindService, "service", "services", []string{"svc", "inbound", "inbounds"}},
+	{intent.KindService, "service", "services", []string{"svc"}},
 	{intent.KindClient, "client", "clients", nil},
 	{intent.KindAccessPoint, "accesspoint", "accesspoints", []string{RuleNoun, RuleNoun + "s"}},
-	{intent.KindRoutingRule, "route", "routes", nil},
-	{intent.KindExternalService, "externalservice", "externalservices", []string{"outbound", "outbounds"}},
+	{intent.KindRoute, "route", "routes", nil},
+	{intent.KindExternalService, "externalservice", "externalservices", nil},
 	{intent.KindIstioResource, "istioresource", "istioresources", nil},
 	{intent.KindCluster, "cluster", "clusters", nil},
 	{intent.KindProject, "project", "projects", nil},
 	{intent.KindGroup, "group", "groups", nil},
-	{intent.KindTrafficGroup, "trafficgroup", "trafficgroups", nil},
 	{intent.KindLogicalCloud, "logicalcloud", "logicalclouds", nil},
 	{intent.KindRoleBinding, "rolebinding", "rolebindings", nil},
 	{intent.KindGenerator, "generator", "generators", nil},
@@ -47,7 +46,7 @@ func NounOf(kind intent.Kind) Noun {
 	return Noun{Kind: kind, Singular: word, Plural: word + "s"}
 }
 
-// ParseNoun returns the noun that matches word, which may be a singular, a plural, an alias or a REST kind
+// ParseNoun returns the noun that matches word, which may be a singular, a plural, an alias or a kind
 // name. Case and hyphens are ignored. If word is unknown, the error suggests a similar noun or lists the valid
 // kinds.
 func ParseNoun(word string) (Noun, error) {

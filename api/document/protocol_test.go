@@ -32,7 +32,7 @@ func TestServiceProtocols(t *testing.T) {
 		if err != nil {
 			got = append(got, err.Error())
 		} else {
-			for _, port := range ops[1].Object.ServiceSpec().AllPorts() {
+			for _, port := range ops[0].Object.ServiceSpec().AllPorts() {
 				got = append(got, string(port.Protocol))
 			}
 		}
@@ -53,7 +53,7 @@ func TestExternalServiceProtocols(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if got := ops[1].Object.ExternalServiceSpec().Protocol; got != want {
+		if got := ops[0].Object.ExternalServiceSpec().Protocol; got != want {
 			t.Errorf("%s: got %s, want %s", spec, got, want)
 		}
 	}

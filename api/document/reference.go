@@ -14,7 +14,7 @@ type Reference struct {
 	Kind    intent.Kind
 	Name    string // one of the object's Spellings
 	Project string // "" for any
-	Group   string // prod or store/v1/prod; "" for any
+	Group   string // one of the group's Spellings; "" for any
 }
 
 // String formats the reference for use in messages.
@@ -37,8 +37,10 @@ func (r Reference) Path() (intent.Path, error) {
 		names = strings.Split(r.Name, "/")
 	}
 	for _, name := range names {
-		if fault := field.CheckName(name); fault != "" {
-			return "", fmt.Errorf("invalid %s name: %s", NounOf(r.Kind).Singular, fault)
+		for part := range strings.SplitSeq(name, "~") {
+			if fault := field.CheckName(part); fault != "" {
+				return "", fmt.Errorf("invalid %s name: %s", NounOf(r.Kind).Singular, fault)
+			}
 		}
 	}
 	p := parseFullName(r.Kind, names)
@@ -47,6 +49,10 @@ func (r Reference) Path() (intent.Path, error) {
 		return "", fmt.Errorf("%q has too many parts to be a valid %s name", r.Name, NounOf(r.Kind).Singular)
 	case p != "" && !r.IsInScope(p):
 		return "", fmt.Errorf("invalid reference to %s: the name specifies a different project or group", r)
+	case p != "":
+		if _, _, err := intent.ParsePath(string(p)); err != nil { // a name has a qualifier that its kind does not allow
+			return "", fmt.Errorf("invalid %s name: %w", NounOf(r.Kind).Singular, err)
+		}
 	}
 	return p, nil
 }
@@ -63,5 +69,5 @@ func (r Reference) IsInScope(p intent.Path) bool {
 
 // Matches reports whether the reference could refer to p, which must be of the reference's kind.
 func (r Reference) Matches(p intent.Path) bool {
-	return strings.HasSuffix(r.Name, p.Name()) && slices.Contains(Spellings(p), r.Name) && r.IsInScope(p)
+	return strings.HasSuffix(r.Name, p.BaseName()) && slices.Contains(Spellings(p), r.Name) && r.IsInScope(p)
 }

@@ -16,20 +16,22 @@ func (s Scope) split(value any) (segments []string, fault string) {
 		return nil, "must not be empty"
 	case !isText:
 		return nil, "must be a string: put it in quotes"
-	case s.prefix == nil || !strings.Contains(text, "/"):
-		segments = append(slices.Clone(s.prefix), text)
+	case s.kind != intent.KindCluster:
+		segments = []string{text}
 	default:
-		if segments = strings.Split(text, "/"); len(segments) != len(s.prefix)+1 {
-			return nil, "must have the form " + s.syntax
+		if segments = strings.Split(intent.FullClusterName(text), "/"); len(segments) != 2 {
+			return nil, clusterSyntax
 		}
 	}
 	for _, segment := range segments {
-		if fault := field.CheckName(segment); fault != "" {
+		if fault := s.kind.CheckName(segment); fault != "" {
 			return nil, fault
 		}
 	}
 	return segments, ""
 }
+
+const clusterSyntax = "must have the form NAME or PROVIDER/NAME"
 
 // pathOf returns the path that a document's metadata specifies, or else the violations in its scopes.
 func (f *Form) pathOf(metadata map[string]any) (_ intent.Path, violations []field.Violation) {
@@ -51,14 +53,6 @@ func (f *Form) pathOf(metadata map[string]any) (_ intent.Path, violations []fiel
 	return fillTemplate(f.Kind, names), nil
 }
 
-// join is the inverse of split.
-func (s Scope) join(segments ...string) string {
-	if slices.Equal(segments[:len(s.prefix)], s.prefix) {
-		return segments[len(s.prefix)]
-	}
-	return strings.Join(segments, "/")
-}
-
 // fillTemplate substitutes names into the path template of kind. It is the inverse of namesOf.
 func fillTemplate(kind intent.Kind, names []string) intent.Path {
 	segments := slices.Clone(templates[kind])
@@ -74,10 +68,12 @@ func fillTemplate(kind intent.Kind, names []string) intent.Path {
 func (f *Form) addScopes(metadata map[string]any, p intent.Path) {
 	names := namesOf(p)
 	for _, s := range f.Scopes {
-		n := len(s.prefix) + 1
-		if value := s.join(names[:n]...); value != s.Default {
+		value := names[0]
+		if names = names[1:]; s.kind == intent.KindCluster {
+			value = intent.ClusterPath(value, names[0]).ShortClusterName()
+		}
+		if value != s.Default {
 			metadata[s.Field] = value
 		}
-		names = names[n:]
 	}
 }

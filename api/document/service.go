@@ -2,7 +2,6 @@ package document
 
 import (
 	"cmp"
-	"maps"
 	"slices"
 	"strconv"
 
@@ -25,7 +24,7 @@ func (d *decoder) setService(o *Decoded, spec *v1.ServiceDocumentSpec) {
 		d.addEntry(intent.KindClient, o, "/spec/clients/"+strconv.Itoa(i), client.Name, client.Metadata, &client.ClientSpec)
 	}
 	for i, route := range spec.Routes {
-		d.addEntry(intent.KindRoutingRule, o, "/spec/routes/"+strconv.Itoa(i), route.Name, route.Metadata, &route.RouteSpec)
+		d.addEntry(intent.KindRoute, o, "/spec/routes/"+strconv.Itoa(i), route.Name, route.Metadata, &route.RouteSpec)
 	}
 	d.inferProtocols(o, service)
 }
@@ -33,7 +32,7 @@ func (d *decoder) setService(o *Decoded, spec *v1.ServiceDocumentSpec) {
 // inferProtocols fills in the protocols that a Service omits. It rejects the document if either choice would be a guess:
 // a path rule does not protect a TCP port, and a database does not work on an HTTP port.
 func (d *decoder) inferProtocols(o *Decoded, service *v1.ServiceSpec) {
-	needsHTTP := slices.ContainsFunc(d.objects, (*Decoded).NeedsHTTP)
+	needsHTTP := slices.ContainsFunc(d.objects, (*Decoded).needsHTTP)
 	infer := func(at string, protocol *v1.Protocol) {
 		if *protocol != "" {
 			return
@@ -56,15 +55,8 @@ func (d *decoder) inferProtocols(o *Decoded, service *v1.ServiceSpec) {
 	}
 }
 
-// DefaultsToTCP reports whether a port of the object is TCP only because its document omits the protocol.
-func (d *Decoded) DefaultsToTCP() bool {
-	service, isService := d.Object.Spec.(*v1.ServiceSpec)
-	hasDefault := slices.Contains(slices.Collect(maps.Values(d.Defaults)), protocolDefault)
-	return isService && hasDefault && (service.Protocol == "TCP" || len(service.Ports) > 0)
-}
-
-// NeedsHTTP reports whether the object is a service, an access point or a route with settings that only work for HTTP.
-func (d *Decoded) NeedsHTTP() bool {
+// needsHTTP reports whether the object is a service, an access point or a route with settings that only work for HTTP.
+func (d *Decoded) needsHTTP() bool {
 	switch spec := d.Object.Spec.(type) {
 	case *v1.ServiceSpec:
 		return serviceNeedsHTTP(spec)
@@ -90,22 +82,12 @@ func serviceNeedsHTTP(s *v1.ServiceSpec) bool {
 	)
 }
 
-// shortenService is the inverse of setService. It keeps the protocol, so that editing the rules in an exported
-// document can't change the protocol.
-func (e *encoder) shortenService(p intent.Path, service *v1.ServiceSpec) *v1.ServiceDocumentSpec {
-	defaults := v1.ServiceSpec{App: p.Name(), ServiceName: p.Name(), Authorization: v1.AuthorizeClients}
+// shortenService returns a service's spec without the fields that have their default values. It keeps the protocol,
+// which would otherwise depend on the entries.
+func shortenService(p intent.Path, service *v1.ServiceSpec) v1.ServiceSpec {
+	defaults := v1.ServiceSpec{App: p.BaseName(), ServiceName: p.BaseName()}
 	defaults.Normalize()
-	spec := &v1.ServiceDocumentSpec{ServiceSpec: withoutDefaults(*service, defaults)}
-	for _, child := range e.childrenOf(p) {
-		name, metadata := child.Path.Name(), entryMetadata(child)
-		switch stored := child.Spec.(type) {
-		case *intent.ClientSpec:
-			spec.Clients = append(spec.Clients, v1.ClientEntry{Name: name, ClientSpec: *e.shortenClient(child.Path, stored), Metadata: metadata})
-		case *v1.RouteSpec:
-			spec.Routes = append(spec.Routes, v1.RouteEntry{Name: name, RouteSpec: *stored, Metadata: metadata})
-		}
-	}
-	return spec
+	return withoutDefaults(*service, defaults)
 }
 
 // setExternalService sets an external service's spec.
@@ -132,7 +114,7 @@ func externalProtocol(spec *v1.ExternalServiceSpec) v1.Protocol {
 
 // shortenExternalService is the inverse of setExternalService.
 func shortenExternalService(p intent.Path, spec *v1.ExternalServiceSpec) v1.ExternalServiceSpec {
-	defaults := v1.ExternalServiceSpec{ExternalServiceName: p.Name(), Protocol: externalProtocol(spec)}
+	defaults := v1.ExternalServiceSpec{ExternalServiceName: p.BaseName(), Protocol: externalProtocol(spec)}
 	defaults.Normalize()
 	return withoutDefaults(*spec, defaults)
 }

@@ -4,41 +4,13 @@ import (
 	"bytes"
 	"cmp"
 	"encoding/json"
-	"fmt"
 	"maps"
 	"regexp"
 	"slices"
 	"strconv"
 
 	"go.yaml.in/yaml/v3"
-
-	"github.com/meshwright/meshwright/api/intent"
-	v1 "github.com/meshwright/meshwright/api/v1"
 )
-
-// Marshal returns the documents of [Encode] as a YAML stream.
-func Marshal(objects []Object) ([]byte, error) {
-	documents, err := Encode(objects)
-	if err != nil {
-		return nil, err
-	}
-	return WriteYAML(documents...)
-}
-
-// MarshalNames returns a YAML stream of documents that contain only the kind and name of each object, which is
-// enough to delete the objects. It returns an error for kinds that have no document form.
-func MarshalNames(paths []intent.Path) ([]byte, error) {
-	var documents []map[string]any
-	for _, p := range paths {
-		form, metadata := FormOf(p.Kind()), map[string]any{}
-		if form == nil {
-			return nil, fmt.Errorf("%s is managed by the hub and has no document form", Name(p))
-		}
-		form.addScopes(metadata, p)
-		documents = append(documents, map[string]any{"apiVersion": v1.APIVersion, "kind": form.Name, "metadata": metadata})
-	}
-	return WriteYAML(documents...)
-}
 
 // WriteYAML formats documents returned by [Encode] as a YAML stream, with their fields in conventional reading
 // order.
@@ -67,7 +39,7 @@ func WriteYAML(documents ...map[string]any) ([]byte, error) {
 
 // The fields that are written first and last. All other fields go between them, in alphabetical order.
 var (
-	firstFields = []string{"apiVersion", "kind", "name", "metadata", "project", "group", "trafficGroup", "service", "client", "description", "labels", "annotations", "app", "apps", "port", "protocol", "action"}
+	firstFields = []string{"apiVersion", "kind", "name", "metadata", "project", "group", "description", "labels", "annotations", "app", "apps", "port", "protocol", "action"}
 	lastFields  = []string{"spec", "resource", "allow", "accessPoints", "clients", "routes", "state"}
 )
 

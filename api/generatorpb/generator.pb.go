@@ -33,9 +33,9 @@ type GenerateRequest struct {
 	Generator string `protobuf:"bytes,1,opt,name=generator,proto3" json:"generator,omitempty"`
 	// The cluster record, which contains the cluster's labels, region, gateways and Istio release.
 	Cluster *Intent `protobuf:"bytes,2,opt,name=cluster,proto3" json:"cluster,omitempty"`
-	// The intents that affect the cluster, ordered by path: the deployment intent groups with apps on the
-	// cluster, the services that run on it or are called from it (with all their child objects), the external
-	// services, and the Istio resources.
+	// The intents that affect the cluster, ordered by path: the groups with apps on the cluster, the services that
+	// run on it or are called from it, the external services, and the Istio resources. A service's clients, access
+	// points and routes are separate intents, whose paths start with the service's path.
 	Intents       []*Intent `protobuf:"bytes,3,rep,name=intents,proto3" json:"intents,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -92,15 +92,14 @@ func (x *GenerateRequest) GetIntents() []*Intent {
 	return nil
 }
 
-// Intent is an object in Meshwright's REST API.
+// Intent is one object, with its defaults applied.
 type Intent struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// The path in the REST API, such as /v2/cluster-providers/edge/clusters/shop-1.
+	// The object's key, such as /v2/projects/shop/groups/prod/services/catalog.
 	Path string `protobuf:"bytes,1,opt,name=path,proto3" json:"path,omitempty"`
-	// The name of the object's schema in the OpenAPI document, such as InboundIntent.
+	// The object's kind: Cluster, Group, Service, Client, AccessPoint, Route, ExternalService or IstioResource.
 	Kind string `protobuf:"bytes,2,opt,name=kind,proto3" json:"kind,omitempty"`
-	// The object's metadata and spec in JSON, as GET returns them. Private keys are replaced by their
-	// fingerprints.
+	// The object's metadata and spec in JSON. Private keys are replaced by their fingerprints.
 	Json          string `protobuf:"bytes,3,opt,name=json,proto3" json:"json,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache

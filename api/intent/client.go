@@ -18,19 +18,14 @@ type ClientSpec struct {
 	Group          *GroupRef `json:"group,omitempty"`  // the app's group, if different from the service's group
 }
 
-// GroupRef identifies a group (in EMCO's terms, a deployment intent group).
+// GroupRef identifies a group.
 type GroupRef struct {
-	Project      string `json:"project"`
-	CompositeApp string `json:"compositeApp"`
-	Version      string `json:"version"`
-	Group        string `json:"group"`
+	Project string `json:"project"`
+	Group   string `json:"group"`
 }
 
 // Path returns the path of the group.
-func (r GroupRef) Path() Path {
-	return Path("/v2/projects/" + r.Project + "/composite-apps/" + r.CompositeApp + "/" + r.Version +
-		"/deployment-intent-groups/" + r.Group)
-}
+func (r GroupRef) Path() Path { return GroupPath(r.Project, r.Group) }
 
 // Normalize implements [Spec].
 func (c *ClientSpec) Normalize() {
@@ -68,9 +63,7 @@ func (c *ClientSpec) Validate(v *field.Violations) {
 	if g := c.Group; g != nil {
 		at := v.In("group")
 		at.In("project").Check(field.CheckName(g.Project))
-		at.In("compositeApp").Check(field.CheckName(g.CompositeApp))
-		at.In("version").Check(field.CheckName(g.Version))
-		at.In("group").Check(field.CheckName(g.Group))
+		at.In("group").Check(KindGroup.CheckName(g.Group))
 	}
 }
 

@@ -1,10 +1,10 @@
 // Package intent defines the objects that the store keeps: their kinds, paths and metadata. Package internal/state
 // stores them.
 //
-// An [Object] is one object in the REST tree, such as a service, one of its clients, or a cluster. It has
-// [Metadata], which is the same for all kinds, and a [Spec], which depends on its [Kind]. Its [Path] is its
-// REST path, which identifies the object everywhere and determines its kind. Most specs that users write are
-// defined in package api/v1. Each other kind is defined in a file named after it.
+// An [Object] is a document, such as a service or a cluster, an entry that is derived from a service's document, such as
+// a client, or a record that the hub writes. It has [Metadata], which is the same for all kinds, and a [Spec], which
+// depends on its [Kind]. Its [Path] identifies the object everywhere and determines its kind. Most specs that users write
+// are defined in package api/v1. Each other kind is defined in a file named after it.
 //
 // # Validation
 //

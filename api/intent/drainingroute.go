@@ -18,7 +18,7 @@ const DrainingRouteLimit = 72 * time.Hour
 // Meshwright writes this kind.
 type DrainingRouteSpec struct {
 	Pods     AppPods           `json:"pods"`
-	Services []RetainedService `json:"services,omitempty"`
+	Services []DrainingService `json:"services,omitempty"`
 
 	// Servers lists the clusters that no longer run the app. If Callers is not empty, it lists all clusters
 	// that the callers could call.
@@ -37,8 +37,8 @@ type AppPods struct {
 	AppLabel  string `json:"appLabel"` // see [FormatLabels]
 }
 
-// RetainedService holds the parts of a TLS server name (SNI) that a service no longer uses.
-type RetainedService struct {
+// DrainingService holds the parts of a TLS server name (SNI) that a service no longer uses.
+type DrainingService struct {
 	Name    string   `json:"name"`           // the service's current serviceName
 	Host    string   `json:"host,omitempty"` // the host that gateways previously used for the service
 	Subsets []Subset `json:"subsets,omitempty"`
@@ -57,7 +57,7 @@ func (p AppPods) Key() string {
 }
 
 // DrainingRoutesPath is the collection of all draining routes. The REST API does not serve this path.
-const DrainingRoutesPath Path = "/v2/retentions"
+const DrainingRoutesPath Path = "/v2/draining-routes"
 
 // DrainingRoutePath returns the path of the draining route r, created by the write at revision. A single write
 // may create a separate draining route for each rollout.

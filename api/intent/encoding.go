@@ -1,6 +1,7 @@
 package intent
 
 import (
+	"bytes"
 	"encoding/json"
 	"fmt"
 	"math"
@@ -49,6 +50,13 @@ var CBORDecoding = must(cbor.DecOptions{
 	MaxMapPairs:       math.MaxInt32,
 	UTF8:              cbor.UTF8DecodeInvalid,
 }.DecMode())
+
+// IsSameEncoded reports whether a and b have the same [CBOREncoding], in which an empty optional list equals nil.
+func IsSameEncoded(a, b any) bool {
+	first, err1 := CBOREncoding.Marshal(a)
+	second, err2 := CBOREncoding.Marshal(b)
+	return err1 == nil && err2 == nil && bytes.Equal(first, second)
+}
 
 func must[T any](mode T, err error) T {
 	if err != nil {

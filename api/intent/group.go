@@ -9,8 +9,7 @@ import (
 	v1 "github.com/meshwright/meshwright/api/v1"
 )
 
-// GroupSpec describes a group (in EMCO's terms, a deployment intent group): a namespace and the clusters on
-// which its apps run.
+// GroupSpec describes a group as the planner reads it: a namespace, and the clusters on which each app runs.
 type GroupSpec struct {
 	Namespace       string                       `json:"namespace"`
 	LogicalCloud    string                       `json:"logicalCloud,omitempty"`

@@ -2,25 +2,24 @@ package intent
 
 import (
 	"slices"
-	"strings"
 
 	v1 "github.com/meshwright/meshwright/api/v1"
 )
 
-// Kind is the type of an object in the REST tree.
+// Kind is the type of an object.
 type Kind string
 
 // Valid values of [Kind]. [Kind.Template] returns each kind's path template.
 const (
 	KindCluster         Kind = "Cluster"
 	KindLogicalCloud    Kind = "LogicalCloud"
-	KindGroup           Kind = "DeploymentIntentGroup"
-	KindTrafficGroup    Kind = "TrafficGroupIntent"
-	KindService         Kind = "InboundIntent"
+	KindGroup           Kind = "Group"
+	KindTrafficGroup    Kind = "TrafficGroup" // only the EMCO adapter reads it
+	KindService         Kind = "Service"
 	KindClient          Kind = "Client"
 	KindAccessPoint     Kind = "AccessPoint"
-	KindRoutingRule     Kind = "RoutingRule"
-	KindExternalService Kind = "OutboundIntent"
+	KindRoute           Kind = "Route"
+	KindExternalService Kind = "ExternalService"
 	KindIstioResource   Kind = "IstioResource"
 	KindProject         Kind = "Project"
 	KindRoleBinding     Kind = "RoleBinding"
@@ -39,14 +38,14 @@ const (
 	KindRollout Kind = "Rollout" // written by Meshwright only
 	KindKeySet  Kind = "KeySet"  // written by Meshwright only
 
-	KindDrainingRoute Kind = "Retention" // written by Meshwright only
+	KindDrainingRoute Kind = "DrainingRoute" // written by Meshwright only
 )
 
 // Kinds lists the user-writable kinds, parents before children. It excludes the agent CA, which has a dedicated
 // path.
 var Kinds = []Kind{
 	KindCluster, KindLogicalCloud, KindGroup, KindTrafficGroup, KindService, KindClient,
-	KindAccessPoint, KindRoutingRule, KindExternalService, KindIstioResource, KindProject, KindRoleBinding, KindGenerator,
+	KindAccessPoint, KindRoute, KindExternalService, KindIstioResource, KindProject, KindRoleBinding, KindGenerator,
 }
 
 // AllKinds lists all kinds, in the order in which a State stores its records.
@@ -64,7 +63,7 @@ var kindDetails = map[Kind]struct {
 	KindService:         {"service", func() Spec { return &v1.ServiceSpec{} }},
 	KindClient:          {"client", func() Spec { return &ClientSpec{} }},
 	KindAccessPoint:     {"access point", func() Spec { return &v1.AccessPointSpec{} }},
-	KindRoutingRule:     {"route", func() Spec { return &v1.RouteSpec{} }},
+	KindRoute:           {"route", func() Spec { return &v1.RouteSpec{} }},
 	KindExternalService: {"external service", func() Spec { return &v1.ExternalServiceSpec{} }},
 	KindIstioResource:   {"Istio resource", func() Spec { return &IstioResourceSpec{} }},
 	KindProject:         {"project", func() Spec { return &v1.ProjectSpec{} }},
@@ -95,21 +94,20 @@ func NewSpec(k Kind) Spec {
 
 // Template returns the path of a kind's objects with names in braces, such as
 // /v2/cluster-providers/{provider}/clusters/{cluster}.
-func (k Kind) Template() string {
-	for _, t := range pathTemplates {
-		if t.kind == k {
-			return "/" + strings.Join(t.segments, "/")
-		}
-	}
-	return ""
-}
+func (k Kind) Template() string { return templates[k] }
 
-// Parent returns the parent kind of k, or "" if k is at the top of the tree.
-func (k Kind) Parent() Kind {
-	for _, t := range pathTemplates {
-		if t.kind == k {
-			return t.parent
-		}
+// Parent returns the parent kind of k, or "" if it has none.
+func (k Kind) Parent() Kind { return Path(k.Template()).Parent().Kind() }
+
+// IsEntry reports whether objects of kind k are entries of a service's document.
+func (k Kind) IsEntry() bool { return k == KindClient || k == KindAccessPoint || k == KindRoute }
+
+var templates = addTemplates(map[Kind]string{}, "/v2", pathTree)
+
+func addTemplates(all map[Kind]string, prefix string, nodes []pathNode) map[Kind]string {
+	for _, node := range nodes {
+		all[node.kind] = prefix + "/" + node.pattern
+		addTemplates(all, all[node.kind], node.children)
 	}
-	return ""
+	return all
 }

@@ -1,6 +1,7 @@
 package intent
 
 import (
+	"maps"
 	"time"
 )
 
@@ -9,8 +10,6 @@ import (
 type Metadata struct {
 	Name        string            `json:"name"`
 	Description string            `json:"description,omitempty"`
-	UserData1   string            `json:"userData1,omitempty"`
-	UserData2   string            `json:"userData2,omitempty"`
 	Labels      map[string]string `json:"labels,omitempty"`
 	Annotations map[string]string `json:"annotations,omitempty"`
 
@@ -22,6 +21,11 @@ type Metadata struct {
 	RetiredAt       time.Time `json:"retiredAt,omitzero"`     // clusters only; never cleared by a write to the cluster record
 }
 
+// HasSameText reports whether the fields that users write are equal.
+func (m *Metadata) HasSameText(other *Metadata) bool {
+	return m.Name == other.Name && m.Description == other.Description && maps.Equal(m.Labels, other.Labels) && maps.Equal(m.Annotations, other.Annotations)
+}
+
 // AddLabel sets a label. m must not belong to a stored object.
 func (m *Metadata) AddLabel(key, value string) {
 	if m.Labels == nil {
@@ -31,5 +35,5 @@ func (m *Metadata) AddLabel(key, value string) {
 }
 
 // SetLabel is the label that names an object's apply set, such as the objects described by one directory of
-// files. Objects nested in a document inherit the document's label.
+// files.
 const SetLabel = "meshwright.io/set"

@@ -3,6 +3,8 @@ package intent
 import (
 	"strconv"
 
+	"github.com/fxamacker/cbor/v2"
+
 	"github.com/meshwright/meshwright/api/intent/field"
 )
 
@@ -14,11 +16,25 @@ type Spec interface {
 	Validate(v *field.Violations)
 }
 
-// Object is one object in the REST tree. Stored objects are shared between goroutines and must not be modified.
+// Object is one object in the store. Stored objects are shared between goroutines and must not be modified.
 type Object struct {
 	Path     Path     `json:"-"`
 	Metadata Metadata `json:"metadata"`
 	Spec     Spec     `json:"spec"`
+
+	// Document is the spec of a service's document as its author wrote it: a [v1.ServiceDocumentSpec] in
+	// [CBOREncoding], with its private key. The store keeps only this field and Metadata, and derives Spec and the
+	// service's entries from it. It is nil for other kinds.
+	Document cbor.RawMessage `json:"-"`
+}
+
+// WithVersionOf returns a copy of an entry with the resourceVersion, generation and times of its service. An entry has
+// no version of its own.
+func (o *Object) WithVersionOf(service *Object) *Object {
+	entry := *o
+	m, from := &entry.Metadata, &service.Metadata
+	m.ResourceVersion, m.Generation, m.CreatedAt, m.UpdatedAt = from.ResourceVersion, from.Generation, from.CreatedAt, from.UpdatedAt
+	return &entry
 }
 
 // Kind returns the kind of the object.
@@ -61,17 +77,13 @@ func (o *Object) Validate() error {
 		return err
 	}
 	m := v.In("metadata")
-	if msg := field.CheckName(o.Metadata.Name); msg != "" {
+	if msg := o.Kind().CheckName(o.Metadata.Name); msg != "" {
 		m.In("name").Add("%s", msg)
 	} else if o.Metadata.Name != o.Path.Name() {
 		m.In("name").Add("%q does not match the name in the path, %q", o.Metadata.Name, o.Path.Name())
 	}
-	for _, f := range []struct{ field, value string }{
-		{"description", o.Metadata.Description}, {"userData1", o.Metadata.UserData1}, {"userData2", o.Metadata.UserData2},
-	} {
-		if len(f.value) > 4096 {
-			m.In(f.field).Add("must be at most 4096 bytes, but is %d", len(f.value))
-		}
+	if n := len(o.Metadata.Description); n > 4096 {
+		m.In("description").Add("must be at most 4096 bytes, but is %d", n)
 	}
 	m.In("labels").CheckLabels(o.Metadata.Labels)
 	m.In("annotations").CheckAnnotations(o.Metadata.Annotations)

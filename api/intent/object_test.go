@@ -85,19 +85,19 @@ func expandWords(s string) string {
 
 // nothingRefused lists the fields for which every value of the field's type is valid.
 var nothingRefused = map[string]string{
-	"Cluster /spec/allowUnauthenticated":                                         "a boolean",
-	"Cluster /spec/planned":                                                      "a boolean",
-	"Cluster /spec/retired":                                                      "a boolean",
-	"DeploymentIntentGroup /spec/sidecarScope":                                   "a boolean",
-	"DeploymentIntentGroup /spec/appContexts/*/active":                           "a boolean",
-	"DeploymentIntentGroup /spec/appContexts/*/replaced":                         "a boolean",
-	"DeploymentIntentGroup /spec/gatewayApi":                                     "a boolean",
-	"InboundIntent /spec/exactPrincipals":                                        "a boolean",
-	"InboundIntent /spec/external/clientsOnly":                                   "a boolean",
-	"InboundIntent /spec/headless":                                               "a boolean",
-	"InboundIntent /spec/jwt/*/forwardOriginalToken":                             "a boolean",
-	"InboundIntent /spec/trafficPolicy/loadBalancing/consistentHash/useSourceIp": "a boolean",
-	"RoutingRule /spec/cors/allowCredentials":                                    "a boolean",
+	"Cluster /spec/allowUnauthenticated":                                   "a boolean",
+	"Cluster /spec/planned":                                                "a boolean",
+	"Cluster /spec/retired":                                                "a boolean",
+	"Group /spec/sidecarScope":                                             "a boolean",
+	"Group /spec/appContexts/*/active":                                     "a boolean",
+	"Group /spec/appContexts/*/replaced":                                   "a boolean",
+	"Group /spec/gatewayApi":                                               "a boolean",
+	"Service /spec/exactPrincipals":                                        "a boolean",
+	"Service /spec/external/clientsOnly":                                   "a boolean",
+	"Service /spec/headless":                                               "a boolean",
+	"Service /spec/jwt/*/forwardOriginalToken":                             "a boolean",
+	"Service /spec/trafficPolicy/loadBalancing/consistentHash/useSourceIp": "a boolean",
+	"Route /spec/cors/allowCredentials":                                    "a boolean",
 }
 
 // TestEveryFieldHasRefusedCase checks that TestValidate's files contain a rejected case for every field of
@@ -120,7 +120,7 @@ func TestEveryFieldHasRefusedCase(t *testing.T) {
 	for _, kind := range Kinds {
 		fields := leaves("/spec", reflect.TypeOf(NewSpec(kind)).Elem())
 		if kind == KindCluster { // metadata is the same for all kinds
-			fields = append(fields, "/metadata/name", "/metadata/description", "/metadata/userData1", "/metadata/userData2", "/metadata/labels/*")
+			fields = append(fields, "/metadata/name", "/metadata/description", "/metadata/labels/*", "/metadata/annotations/*")
 		}
 		for _, field := range fields {
 			_, exempt := nothingRefused[string(kind)+" "+field]
@@ -170,7 +170,7 @@ func TestSizes(t *testing.T) {
 		spec string
 		want []string
 	}{
-		{"/v2/projects/p/composite-apps/c/v1/deployment-intent-groups/g", `{"logicalCloud":"` + long + `"}`, []string{"/spec/logicalCloud must be at most 1024 bytes, but is 1025"}},
+		{"/v2/projects/p/groups/g", `{"logicalCloud":"` + long + `"}`, []string{"/spec/logicalCloud must be at most 1024 bytes, but is 1025"}},
 		{serviceAt + "/clients/x", `{"namespaces":[` + many(65, `"."`) + `],"cidrs":[` + many(256, `"."`) + `]}`, []string{"/spec/namespaces must have at most 64 entries, but has 65"}},
 		{serviceAt + "/clients/x/access-points/x", `{"users":[` + many(65, `{}`) + `]}`, []string{"/spec/users must have at most 64 entries, but has 65"}},
 		{
@@ -179,7 +179,7 @@ func TestSizes(t *testing.T) {
 		},
 		{serviceAt, `{"jwt":[{"jwks":"` + strings.Repeat("x", 65537) + `"}]}`, []string{"/spec/jwt/0/jwks must be at most 65536 bytes, but is 65537"}},
 		{serviceAt, `{"ports":[` + many(33, `{}`) + `]}`, []string{"/spec/ports must have at most 32 entries, but has 33"}},
-		{serviceAt + "/routing-rules/x", `{"match":[{"methods":[` + many(257, `""`) + `]}]}`, []string{"/spec/match/0/methods must have at most 256 entries, but has 257"}},
+		{serviceAt + "/routes/x", `{"match":[{"methods":[` + many(257, `""`) + `]}]}`, []string{"/spec/match/0/methods must have at most 256 entries, but has 257"}},
 	} {
 		o, err := DecodeObject(test.path, []byte(`{"metadata":{"name":"`+test.path.Name()+`"},"spec":`+test.spec+`}`))
 		if err != nil {

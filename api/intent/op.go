@@ -4,8 +4,8 @@ import (
 	v1 "github.com/meshwright/meshwright/api/v1"
 )
 
-// MaxOps is the maximum number of operations in a POST /v2/transactions request, and in a batch that the hub
-// writes itself.
+// MaxOps is the maximum number of operations in a transaction on EMCO's paths, and in a batch that the hub writes
+// itself.
 const MaxOps = 1000
 
 // Method is the HTTP method of an operation.
@@ -26,6 +26,10 @@ type Op struct {
 	IfMatch     []string `json:"ifMatch,omitempty"`     // the object must have one of these resourceVersions; "*" matches any
 	IfNoneMatch bool     `json:"ifNoneMatch,omitempty"` // the object must not exist
 	Cascade     bool     `json:"cascade,omitempty"`     // also delete the object's descendants
+
+	// IsIncidental marks a PUT that only repeats the stored object, as part of an edited document. Unlike any other PUT,
+	// it does not prevent the store from writing a restriction into the object that the edit would otherwise remove.
+	IsIncidental bool `json:"incidental,omitempty"`
 
 	State *v1.ObjectState `json:"state,omitempty"` // exported state for an object that the operation creates
 }

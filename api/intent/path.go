@@ -1,167 +1,127 @@
 package intent
 
 import (
+	"cmp"
 	"strings"
 
 	"github.com/meshwright/meshwright/api/intent/field"
 )
 
-// Path is the canonical REST path of an object, for example
-// /v2/cluster-providers/acme/clusters/shop-1. It identifies the object
-// everywhere: in the store, in events, in annotations and in errors.
+// Path is the key of an object, for example /v2/projects/shop/groups/prod/services/catalog. It identifies the object in
+// the store, in events and in errors. The path of a parent is a prefix of its children's paths, which lists, roles and
+// cascading deletion rely on. People see the names of package api/document instead, such as service/shop/prod/catalog.
 type Path string
 
-// A pathTemplate describes the path of one kind: literal segments, and names in
-// braces.
-type pathTemplate struct {
+// A pathNode describes the paths of one kind.
+type pathNode struct {
 	kind     Kind
-	parent   Kind // empty at the top of the tree
-	segments []string
+	pattern  string // the segments that follow the path of the enclosing node: a collection, and names in braces
+	children []pathNode
 }
 
-const groupTemplate = "v2/projects/{project}/composite-apps/{compositeApp}/{version}/deployment-intent-groups/{group}"
-
-var pathTemplates = []pathTemplate{
-	{KindCluster, "", segments("v2/cluster-providers/{provider}/clusters/{cluster}")},
-	{KindLogicalCloud, "", segments("v2/projects/{project}/logical-clouds/{logicalCloud}")},
-	{KindGroup, "", segments(groupTemplate)},
-	{KindTrafficGroup, KindGroup, segments(groupTemplate + "/traffic-group-intents/{tg}")},
-	{KindService, KindTrafficGroup, segments(groupTemplate + "/traffic-group-intents/{tg}/inbound-intents/{inbound}")},
-	{KindClient, KindService, segments(groupTemplate + "/traffic-group-intents/{tg}/inbound-intents/{inbound}/clients/{client}")},
-	{KindAccessPoint, KindClient, segments(groupTemplate + "/traffic-group-intents/{tg}/inbound-intents/{inbound}/clients/{client}/access-points/{ap}")},
-	{KindRoutingRule, KindService, segments(groupTemplate + "/traffic-group-intents/{tg}/inbound-intents/{inbound}/routing-rules/{rule}")},
-	{KindExternalService, KindTrafficGroup, segments(groupTemplate + "/traffic-group-intents/{tg}/outbound-intents/{outbound}")},
-	{KindIstioResource, KindTrafficGroup, segments(groupTemplate + "/traffic-group-intents/{tg}/istio-resources/{name}")},
-	{KindProject, "", segments("v2/projects/{project}")},
-	{KindRoleBinding, "", segments("v2/role-bindings/{binding}")},
-	{KindGenerator, "", segments("v2/generators/{generator}")},
-	{KindGeneratorResult, KindGenerator, segments("v2/generators/{generator}/cluster-providers/{provider}/clusters/{cluster}")},
-	{KindAgentCA, "", segments("v2/agent-authority")},
-	{KindAgent, KindCluster, segments("v2/cluster-providers/{provider}/clusters/{cluster}/agent")},
-	{KindSharedToken, "", segments("v2/shared-tokens/{sharedToken}")},
-	{KindJoinRequest, "", segments("v2/join-requests/{provider}/{cluster}/{key}")},
-	{KindMeshCA, "", segments("v2/mesh-ca")},
-	{KindFormerDomain, "", segments("v2/former-domains/{formerDomain}")},
-	{KindRollout, "", segments("v2/rollouts/{rollout}")},
-	{KindKeySet, "", segments("v2/key-sets/{keySet}")},
-	{KindDrainingRoute, "", segments("v2/retentions/{retention}")},
+// pathTree contains the paths of all kinds, below /v2.
+var pathTree = []pathNode{
+	{KindProject, "projects/{project}", []pathNode{
+		{KindGroup, "groups/{group}", []pathNode{
+			{KindService, "services/{service}", []pathNode{
+				{KindClient, "clients/{client}", []pathNode{
+					{KindAccessPoint, "access-points/{accessPoint}", nil},
+				}},
+				{KindRoute, "routes/{route}", nil},
+			}},
+			{KindExternalService, "external-services/{externalService}", nil},
+			{KindIstioResource, "istio-resources/{istioResource}", nil},
+			{KindTrafficGroup, "traffic-groups/{trafficGroup}", nil},
+		}},
+		{KindLogicalCloud, "logical-clouds/{logicalCloud}", nil},
+	}},
+	{KindCluster, "cluster-providers/{provider}/clusters/{cluster}", []pathNode{
+		{KindAgent, "agent", nil},
+	}},
+	{KindRoleBinding, "role-bindings/{binding}", nil},
+	{KindGenerator, "generators/{generator}", []pathNode{
+		{KindGeneratorResult, "cluster-providers/{provider}/clusters/{cluster}", nil},
+	}},
+	{KindRollout, "rollouts/{rollout}", nil},
+	{KindDrainingRoute, "draining-routes/{drainingRoute}", nil},
+	{KindKeySet, "key-sets/{keySet}", nil},
+	{KindSharedToken, "shared-tokens/{sharedToken}", nil},
+	{KindJoinRequest, "join-requests/{provider}/{cluster}/{key}", nil},
+	{KindFormerDomain, "former-domains/{formerDomain}", nil},
+	{KindAgentCA, "agent-authority", nil},
+	{KindMeshCA, "mesh-ca", nil},
 }
 
-func segments(path string) []string { return strings.Split(path, "/") }
-
-// segmentAliases maps the spellings of path segments that EMCO's clients use to
-// the canonical ones.
-var segmentAliases = map[string]string{
-	"traffic-group-intent": "traffic-group-intents",
-	"security":             "access-points",
-}
-
-// ParsePath parses the REST path of an object. It replaces segment aliases with their canonical spellings and
-// validates each name. If s is invalid, it returns an [Error] of kind [Malformed].
+// ParsePath parses the path of an object, and validates each name in it. If s is invalid, it returns an [Error] of kind
+// [Malformed].
 func ParsePath(s string) (Path, Kind, error) {
-	trimmed := strings.Trim(s, "/")
-	parts := strings.Split(trimmed, "/")
-	for _, t := range pathTemplates {
-		if len(t.segments) != len(parts) {
+	p := Path("/" + strings.Trim(s, "/"))
+	kind := p.Kind()
+	if kind == "" {
+		return "", "", Errorf(Malformed, "%q is not an object path", field.Clip(s))
+	}
+	for i, segment := range strings.Split(kind.Template()[1:], "/") {
+		if !strings.HasPrefix(segment, "{") {
 			continue
 		}
-		if bad, ok := t.match(parts); ok {
-			if bad != nil {
-				return "", "", bad
-			}
-			return Path("/" + strings.Join(parts, "/")), t.kind, nil
+		if fault := p.firstSegments(i + 1).Kind().CheckName(p.Segment(i)); fault != "" {
+			return "", "", Errorf(Malformed, "path segment %s: %s", segment, fault)
 		}
 	}
-	return "", "", Errorf(Malformed, "%q is not an object path: see the OpenAPI document for the resource tree", field.Clip(s))
+	return p, kind, nil
 }
 
-// match reports whether parts match the template, and replaces aliases in parts in place. If parts match but
-// contain an invalid name, it also returns an error.
-func (t pathTemplate) match(parts []string) (*Error, bool) {
-	var bad *Error
-	for i, want := range t.segments {
-		if strings.HasPrefix(want, "{") {
-			if msg := field.CheckName(parts[i]); msg != "" && bad == nil {
-				bad = Errorf(Malformed, "path segment %s: %s", want, msg)
-			}
-			continue
-		}
-		if canonical, ok := segmentAliases[parts[i]]; ok {
-			parts[i] = canonical
-		}
-		if parts[i] != want {
-			return nil, false
-		}
-	}
-	return bad, true
-}
-
-// Kind returns the kind of the object at a canonical path, or "" if the path
-// did not come from [ParsePath].
+// Kind returns the kind of the object at p, or "" if p is not the path of an object. It does not validate names.
 func (p Path) Kind() Kind {
-	n := strings.Count(string(p), "/")
-	switch n {
-	case 2:
-		if p == MeshCAPath {
-			return KindMeshCA
+	kind, _ := p.locate()
+	return kind
+}
+
+// locate follows p through [pathTree], and returns its kind and the path of the enclosing node.
+func (p Path) locate() (kind Kind, enclosing Path) {
+	rest, isPath := strings.CutPrefix(string(p), "/v2")
+	for nodes, i := pathTree, 0; isPath && i < len(nodes); i++ {
+		switch after, isMatch := cutPattern(rest, nodes[i].pattern); {
+		case isMatch && after == "":
+			return nodes[i].kind, enclosing
+		case isMatch:
+			enclosing, rest = p[:len(p)-len(after)], after
+			nodes, i = nodes[i].children, -1
 		}
-		return KindAgentCA
-	case 3:
-		if strings.HasPrefix(string(p), "/v2/projects/") {
-			return KindProject
-		}
-		if strings.HasPrefix(string(p), "/v2/generators/") {
-			return KindGenerator
-		}
-		if strings.HasPrefix(string(p), "/v2/rollouts/") {
-			return KindRollout
-		}
-		if strings.HasPrefix(string(p), "/v2/key-sets/") {
-			return KindKeySet
-		}
-		if strings.HasPrefix(string(p), "/v2/shared-tokens/") {
-			return KindSharedToken
-		}
-		if strings.HasPrefix(string(p), "/v2/retentions/") {
-			return KindDrainingRoute
-		}
-		if strings.HasPrefix(string(p), "/v2/former-domains/") {
-			return KindFormerDomain
-		}
-		return KindRoleBinding
-	case 5:
-		if strings.HasPrefix(string(p), "/v2/projects/") {
-			return KindLogicalCloud
-		}
-		if strings.HasPrefix(string(p), "/v2/join-requests/") {
-			return KindJoinRequest
-		}
-		return KindCluster
-	case 6:
-		return KindAgent
-	case 7:
-		return KindGeneratorResult
-	case 8:
-		return KindGroup
-	case 10:
-		return KindTrafficGroup
-	case 12, 14:
-		switch collection := p.Collection(); {
-		case strings.HasSuffix(collection, "/inbound-intents"):
-			return KindService
-		case strings.HasSuffix(collection, "/outbound-intents"):
-			return KindExternalService
-		case strings.HasSuffix(collection, "/istio-resources"):
-			return KindIstioResource
-		case strings.HasSuffix(collection, "/clients"):
-			return KindClient
-		case strings.HasSuffix(collection, "/routing-rules"):
-			return KindRoutingRule
-		}
-	case 16:
-		return KindAccessPoint
 	}
-	return ""
+	return "", ""
+}
+
+// cutPattern returns path without the leading segments that match pattern. path starts with a slash.
+func cutPattern(path, pattern string) (after string, isMatch bool) {
+	if len(path) < 2 || path[0] != '/' {
+		return "", false
+	}
+	i := 1
+	for j := 0; j < len(pattern); j++ {
+		switch {
+		case i == len(path):
+			return "", false
+		case pattern[j] == '{':
+			j += strings.IndexByte(pattern[j:], '}')
+			if n := strings.IndexByte(path[i:], '/'); n >= 0 {
+				i += n
+			} else {
+				i = len(path)
+			}
+		case pattern[j] == path[i]:
+			i++
+		default:
+			return "", false
+		}
+	}
+	return path[i:], i == len(path) || path[i] == '/'
+}
+
+// Child returns the path of the object with the given kind and name directly below p. The kind's own part of a path
+// must consist of a collection and one name.
+func (p Path) Child(kind Kind, name string) Path {
+	return p + Path("/"+Path(Path(kind.Template()).Collection()).Name()+"/"+name)
 }
 
 // IsWithin reports whether p is root or below it. Every path is within "".
@@ -188,30 +148,13 @@ func (p Path) Collection() string {
 	return string(p[:i])
 }
 
-// Parent returns the path of p's parent object, or "" if p is at the top of the tree.
+// Parent returns the path of p's parent object, or "" if it has none. A project is not a parent, because it needs no
+// object.
 func (p Path) Parent() Path {
-	switch kind := p.Kind(); {
-	case kind.Parent() == "":
-		return ""
-	case kind == KindGeneratorResult:
-		return p.firstSegments(3)
-	case kind == KindAgent:
-		return p.withoutLast(1)
+	if _, enclosing := p.locate(); enclosing != p.Project() {
+		return enclosing
 	}
-	return p.withoutLast(2)
-}
-
-// withoutLast returns p without its last n segments.
-func (p Path) withoutLast(n int) Path {
-	s := string(p)
-	for ; n > 0; n-- {
-		i := strings.LastIndexByte(s, '/')
-		if i < 0 {
-			return ""
-		}
-		s = s[:i]
-	}
-	return Path(s)
+	return ""
 }
 
 // firstSegments returns the first n segments of p, or "" if it has fewer.
@@ -241,21 +184,27 @@ func (p Path) Project() Path {
 }
 
 // Group returns the path of the group that contains p, p itself if it is a group, and otherwise "".
-func (p Path) Group() Path {
-	if !strings.HasPrefix(string(p), "/v2/projects/") {
-		return ""
-	}
-	return p.firstSegments(8)
-}
+func (p Path) Group() Path { return p.Project().childOnPath(p, "/groups/") }
 
 // Service returns the path of the service that contains p, p itself if it is a service, and otherwise "".
-func (p Path) Service() Path {
-	in := p.firstSegments(12)
-	if in.Kind() != KindService {
+func (p Path) Service() Path { return p.Group().childOnPath(p, "/services/") }
+
+// childOnPath returns the member of p's collection that is or contains descendant, or "". p may be "".
+func (p Path) childOnPath(descendant Path, collection string) Path {
+	rest, isInCollection := strings.CutPrefix(string(descendant[len(p):]), collection)
+	if p == "" || !isInCollection {
 		return ""
 	}
-	return in
+	name, _, _ := strings.Cut(rest, "/")
+	return descendant[:len(p)+len(collection)+len(name)]
 }
+
+// Document returns the path of the document that describes the object at p. Clients, access points and routes are
+// entries of their service's document. Any other object is a document of its own.
+func (p Path) Document() Path { return cmp.Or(p.Service(), p) }
+
+// IsEntry reports whether p is a client, an access point or a route.
+func (p Path) IsEntry() bool { return p.Document() != p }
 
 // Segment returns the i-th segment, counted from 0.
 func (p Path) Segment(i int) string {

@@ -10,15 +10,14 @@ import (
 )
 
 const (
-	testGroup      = "/v2/projects/p/composite-apps/a/v1/deployment-intent-groups/"
-	serviceAt Path = testGroup + "g/traffic-group-intents/t/inbound-intents/i"
+	testGroup      = "/v2/projects/p/groups/"
+	serviceAt Path = testGroup + "g/services/i"
 )
 
 func TestParsePath(t *testing.T) {
 	group := testGroup + "web"
-	tg := group + "/traffic-group-intents/t"
 	type facts struct {
-		Path, Parent, Group, Inbound Path
+		Path, Parent, Group, Service Path
 		Collection, Name             string
 		Kind, ParentKind             Kind
 	}
@@ -31,42 +30,54 @@ func TestParsePath(t *testing.T) {
 			Path: Path(group), Kind: KindGroup, Group: Path(group),
 			Collection: strings.TrimSuffix(testGroup, "/"), Name: "web",
 		},
-		group + "/traffic-group-intent/t": {
-			Path: Path(tg), Kind: KindTrafficGroup, ParentKind: KindGroup, Parent: Path(group), Group: Path(group),
-			Collection: group + "/traffic-group-intents", Name: "t",
+		group + "/traffic-groups/t": {
+			Path: Path(group + "/traffic-groups/t"), Kind: KindTrafficGroup, ParentKind: KindGroup, Parent: Path(group), Group: Path(group),
+			Collection: group + "/traffic-groups", Name: "t",
 		},
-		group + "/traffic-group-intent/t/inbound-intents/cart": {
-			Path: Path(tg + "/inbound-intents/cart"), Kind: KindService, ParentKind: KindTrafficGroup,
-			Parent: Path(tg), Group: Path(group), Inbound: Path(tg + "/inbound-intents/cart"), Collection: tg + "/inbound-intents", Name: "cart",
+		group + "/services/cart": {
+			Path: Path(group + "/services/cart"), Kind: KindService, ParentKind: KindGroup,
+			Parent: Path(group), Group: Path(group), Service: Path(group + "/services/cart"), Collection: group + "/services", Name: "cart",
 		},
-		tg + "/inbound-intents/cart/clients/front": {
-			Path: Path(tg + "/inbound-intents/cart/clients/front"), Kind: KindClient, ParentKind: KindService,
-			Parent: Path(tg + "/inbound-intents/cart"), Group: Path(group), Inbound: Path(tg + "/inbound-intents/cart"),
-			Collection: tg + "/inbound-intents/cart/clients", Name: "front",
+		testGroup + "store~v2~prod/services/web~cart": {
+			Path: testGroup + "store~v2~prod/services/web~cart", Kind: KindService, ParentKind: KindGroup,
+			Parent: testGroup + "store~v2~prod", Group: testGroup + "store~v2~prod", Service: testGroup + "store~v2~prod/services/web~cart",
+			Collection: testGroup + "store~v2~prod/services", Name: "web~cart",
 		},
-		// An object's name may equal a path segment. Only the segment is treated as an alias.
-		tg + "/inbound-intents/cart/clients/security/security/x": {
-			Path: Path(tg + "/inbound-intents/cart/clients/security/access-points/x"),
-			Kind: KindAccessPoint, ParentKind: KindClient, Parent: Path(tg + "/inbound-intents/cart/clients/security"), Group: Path(group),
-			Inbound: Path(tg + "/inbound-intents/cart"), Collection: tg + "/inbound-intents/cart/clients/security/access-points", Name: "x",
+		"/v2/projects/groups/logical-clouds/services": {
+			Path: "/v2/projects/groups/logical-clouds/services", Kind: KindLogicalCloud, Collection: "/v2/projects/groups/logical-clouds", Name: "services",
 		},
-		tg + "/inbound-intents/cart/routing-rules/r": {
-			Path: Path(tg + "/inbound-intents/cart/routing-rules/r"), Kind: KindRoutingRule, ParentKind: KindService,
-			Parent: Path(tg + "/inbound-intents/cart"), Group: Path(group), Inbound: Path(tg + "/inbound-intents/cart"),
-			Collection: tg + "/inbound-intents/cart/routing-rules", Name: "r",
+		"/v2/generators/g/cluster-providers/acme/clusters/a": {
+			Path: "/v2/generators/g/cluster-providers/acme/clusters/a", Kind: KindGeneratorResult, ParentKind: KindGenerator, Parent: "/v2/generators/g",
+			Collection: "/v2/generators/g/cluster-providers/acme/clusters", Name: "a",
 		},
-		tg + "/outbound-intents/pay": {
-			Path: Path(tg + "/outbound-intents/pay"), Kind: KindExternalService, ParentKind: KindTrafficGroup, Parent: Path(tg), Group: Path(group),
-			Collection: tg + "/outbound-intents", Name: "pay",
+		group + "/services/cart/clients/front": {
+			Path: Path(group + "/services/cart/clients/front"), Kind: KindClient, ParentKind: KindService,
+			Parent: Path(group + "/services/cart"), Group: Path(group), Service: Path(group + "/services/cart"),
+			Collection: group + "/services/cart/clients", Name: "front",
+		},
+		// An object's name may equal the name of a collection.
+		group + "/services/cart/clients/routes/access-points/x": {
+			Path: Path(group + "/services/cart/clients/routes/access-points/x"),
+			Kind: KindAccessPoint, ParentKind: KindClient, Parent: Path(group + "/services/cart/clients/routes"), Group: Path(group),
+			Service: Path(group + "/services/cart"), Collection: group + "/services/cart/clients/routes/access-points", Name: "x",
+		},
+		group + "/services/cart/routes/r": {
+			Path: Path(group + "/services/cart/routes/r"), Kind: KindRoute, ParentKind: KindService,
+			Parent: Path(group + "/services/cart"), Group: Path(group), Service: Path(group + "/services/cart"),
+			Collection: group + "/services/cart/routes", Name: "r",
+		},
+		group + "/external-services/pay": {
+			Path: Path(group + "/external-services/pay"), Kind: KindExternalService, ParentKind: KindGroup, Parent: Path(group), Group: Path(group),
+			Collection: group + "/external-services", Name: "pay",
 		},
 		"/v2/agent-authority": {Path: AgentCAPath, Kind: KindAgentCA, Collection: "/v2", Name: "agent-authority"},
 		"/v2/cluster-providers/acme/clusters/a/agent": {
 			Path: AgentPath(ClusterPath("acme", "a")), Kind: KindAgent, ParentKind: KindCluster, Parent: ClusterPath("acme", "a"),
 			Collection: "/v2/cluster-providers/acme/clusters/a", Name: "agent",
 		},
-		tg + "/istio-resources/vs": {
-			Path: Path(tg + "/istio-resources/vs"), Kind: KindIstioResource, ParentKind: KindTrafficGroup, Parent: Path(tg), Group: Path(group),
-			Collection: tg + "/istio-resources", Name: "vs",
+		group + "/istio-resources/vs": {
+			Path: Path(group + "/istio-resources/vs"), Kind: KindIstioResource, ParentKind: KindGroup, Parent: Path(group), Group: Path(group),
+			Collection: group + "/istio-resources", Name: "vs",
 		},
 	} {
 		p, kind, err := ParsePath(in)
@@ -74,7 +85,7 @@ func TestParsePath(t *testing.T) {
 			t.Errorf("ParsePath(%q): %v", in, err)
 			continue
 		}
-		got := facts{Path: p, Parent: p.Parent(), Group: p.Group(), Inbound: p.Service(), Collection: p.Collection(), Name: p.Name(), Kind: kind, ParentKind: kind.Parent()}
+		got := facts{Path: p, Parent: p.Parent(), Group: p.Group(), Service: p.Service(), Collection: p.Collection(), Name: p.Name(), Kind: kind, ParentKind: kind.Parent()}
 		if diff := cmp.Diff(want, got); diff != "" {
 			t.Errorf("ParsePath(%q) (-want +got):\n%s", in, diff)
 		}
@@ -88,7 +99,7 @@ func TestParsePath(t *testing.T) {
 }
 
 func TestParsePathRefuses(t *testing.T) {
-	tree := "is not an object path: see the OpenAPI document for the resource tree"
+	tree := "is not an object path"
 	for in, want := range map[string]string{
 		"": `"" ` + tree,
 
@@ -99,7 +110,11 @@ func TestParsePathRefuses(t *testing.T) {
 		"/v2/cluster-providers/a/clusters/..":                         `path segment {cluster}: ".." must start and end with a letter or digit and contain only letters, digits, '-', '_' and '.'`,
 		"/v2/cluster-providers/a/clusters/b\n":                        `path segment {cluster}: "b\n" must start and end with a letter or digit and contain only letters, digits, '-', '_' and '.'`,
 		"/v2/cluster-providers/a/clusters/" + strings.Repeat("b", 64): "path segment {cluster}: must be at most 63 characters, but has 64",
-		testGroup + "web/traffic-group-intents/t/security/x":          `"` + testGroup + `web/traffic-group-intents/t/security/x" ` + tree,
+		testGroup + "web/traffic-groups/t/services/x":                 `"` + testGroup + `web/traffic-groups/t/services/x" ` + tree,
+		testGroup + "web/servicesx/a":                                 `"` + testGroup + `web/servicesx/a" ` + tree,
+		testGroup + "default~v1~web/services/a":                       `path segment {group}: "default~v1~web" has the default prefix: write "web"`,
+		testGroup + "web/services/default~a/clients/c":                `path segment {service}: "default~a" has the default prefix: write "a"`,
+		testGroup + "web/services/a/clients/b~c":                      `path segment {client}: "b~c" must start and end with a letter or digit and contain only letters, digits, '-', '_' and '.'`,
 		strings.Repeat("/x", 150):                                     `"` + strings.Repeat("/x", 100) + `…" ` + tree,
 	} {
 		p, kind, err := ParsePath(in)
@@ -109,8 +124,32 @@ func TestParsePathRefuses(t *testing.T) {
 	}
 }
 
+func TestPathDocument(t *testing.T) {
+	for p, want := range map[Path]Path{
+		serviceAt:                                        serviceAt,
+		serviceAt + "/clients/c":                         serviceAt,
+		serviceAt + "/clients/c/access-points/a":         serviceAt,
+		serviceAt + "/routes/r":                          serviceAt,
+		testGroup + "services":                           testGroup + "services",
+		testGroup + "g/external-services/services":       testGroup + "g/external-services/services",
+		"/v2/projects/p":                                 "/v2/projects/p",
+		"/v2/cluster-providers/groups/clusters/services": "/v2/cluster-providers/groups/clusters/services",
+	} {
+		if got := p.Document(); got != want || p.IsEntry() != (p != want) || p.Kind().IsEntry() != (p != want) {
+			t.Errorf("%s is in the document %s, want %s; IsEntry is %t, and %t for its kind", p, got, want, p.IsEntry(), p.Kind().IsEntry())
+		}
+	}
+}
+
+func TestPathChild(t *testing.T) {
+	got := GroupPath("p", "g").Child(KindService, "i").Child(KindClient, "c").Child(KindAccessPoint, "a")
+	if want := serviceAt + "/clients/c/access-points/a"; got != want {
+		t.Errorf("got %s, want %s", got, want)
+	}
+}
+
 func TestTemplates(t *testing.T) {
-	for _, k := range Kinds {
+	for _, k := range AllKinds {
 		example := strings.NewReplacer("{", "", "}", "").Replace(k.Template())
 		if p, got, err := ParsePath(example); err != nil || got != k || string(p) != example {
 			t.Errorf("%s: ParsePath(%q) = %q, %q, %v", k, example, p, got, err)
@@ -151,7 +190,7 @@ func FuzzParsePath(f *testing.F) {
 	for _, k := range Kinds {
 		f.Add(strings.NewReplacer("{", "", "}", "").Replace(k.Template()))
 	}
-	f.Add(testGroup + "web/traffic-group-intent/t/inbound-intents/x/clients/y/security/z")
+	f.Add(testGroup + "store~v2~prod/services/web~x/clients/y/access-points/z")
 	f.Add("//v2/cluster-providers/a/clusters/b%00/")
 	f.Fuzz(func(t *testing.T, s string) {
 		p, kind, err := ParsePath(s)
@@ -168,7 +207,7 @@ func FuzzParsePath(f *testing.F) {
 		if parent := p.Parent(); parent.Kind() != kind.Parent() {
 			t.Fatalf("the parent of %q is %q, a %q", p, parent, parent.Kind())
 		}
-		if field.CheckName(p.Name()) != "" || p.Collection()+"/"+p.Name() != string(p) {
+		if kind.CheckName(p.Name()) != "" || p.Collection()+"/"+p.Name() != string(p) {
 			t.Fatalf("%q has name %q in %q", p, p.Name(), p.Collection())
 		}
 	})

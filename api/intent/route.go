@@ -5,10 +5,10 @@ import (
 )
 
 // MirrorTarget returns the path of the service that receives mirrored calls, or "" if the route does not mirror
-// to another service. rule is the route's own path, and the target is in the same traffic group.
-func MirrorTarget(r *v1.RouteSpec, rule Path) Path {
-	if r.Mirror == nil || r.Mirror.Inbound == "" {
+// to another service. route is the route's own path. The target has the same group and qualifier as its service.
+func MirrorTarget(r *v1.RouteSpec, route Path) Path {
+	if r.Mirror == nil || r.Mirror.Service == "" {
 		return ""
 	}
-	return Path(rule.Service().Collection() + "/" + r.Mirror.Inbound)
+	return route.Group().Child(KindService, KindService.JoinName(route.Service().Qualifier(), r.Mirror.Service))
 }

@@ -4,7 +4,8 @@ import (
 	"github.com/meshwright/meshwright/api/intent/field"
 )
 
-// TrafficGroupSpec is a named set of traffic intents. It has no fields.
+// TrafficGroupSpec records that one of EMCO's traffic groups exists, even if no intent has its name as a qualifier. It
+// has no fields, and no effect on any cluster.
 type TrafficGroupSpec struct{}
 
 // Normalize implements [Spec].

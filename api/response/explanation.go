@@ -19,8 +19,8 @@ type Explanation struct {
 	Path     string      `json:"path,omitempty"`
 
 	Outcome
-	// Document is a YAML document that, if applied, would allow the call. It does not revoke any existing
-	// access.
+	// Document is YAML that would allow the call: a clients list with one entry for the service's document, or the
+	// document of a new external service. It does not revoke any existing access.
 	Document string `json:"document,omitempty"`
 
 	Destinations []Destination     `json:"destinations"`

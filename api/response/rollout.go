@@ -1,7 +1,6 @@
 package response
 
 import (
-	"encoding/json"
 	"time"
 
 	"github.com/meshwright/meshwright/api/intent"
@@ -35,9 +34,8 @@ type Rollout struct {
 
 // RolloutChange is one operation of a rollout.
 type RolloutChange struct {
-	Method intent.Method   `json:"method"`
-	Path   intent.Path     `json:"path"`
-	Object json.RawMessage `json:"object,omitempty"` // the new version without private keys, while some clusters have another version
+	Method intent.Method `json:"method"`
+	Path   intent.Path   `json:"path"`
 
 	IsReleased bool `json:"released,omitempty"` // a later write has changed the object on all clusters
 }

@@ -20,4 +20,7 @@ type Row struct {
 	Path  intent.Path `json:"path"`
 	Cells [][]string  `json:"cells"`           // the items in each column, such as a service's ports
 	State State       `json:"state,omitempty"` // the worst state on any cluster; "" if the object has no state
+
+	// Annotations can be large, so they are set only if the request names this object.
+	Annotations map[string]string `json:"annotations,omitempty"`
 }

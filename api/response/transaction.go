@@ -10,10 +10,9 @@ type Transaction struct {
 	Warnings []string          `json:"warnings,omitempty"`
 }
 
-// OperationResult is the effect of one operation.
+// OperationResult is the effect of a write on one document.
 type OperationResult struct {
-	Name   string        `json:"name,omitempty"` // kind and full name; set when documents are written
+	Name   string        `json:"name"` // kind and full name
 	Path   intent.Path   `json:"path"`
 	Effect intent.Effect `json:"effect"`
-	Object *Object       `json:"object,omitempty"` // set only for POST /v2/transactions, and not for deletions
 }

@@ -27,8 +27,6 @@ type ClientSpec struct {
 	// points, all calls are allowed.
 	Allow []string `json:"allow,omitzero" jsonschema:"pattern=^([A-Z]+|[*]) [^ ]+$"`
 	// Rules that deny calls, or that also match ports, end users and conditions.
-	//
-	// Applying the document replaces the whole list: stored access points that no document describes are deleted.
 	AccessPoints []AccessPointEntry `json:"accessPoints,omitempty"`
 	// Which calls the client may make. With `all`, it may make any call. With `listed`, it may make only the calls that
 	// its allow rules (ALLOW access points) match. Deny rules apply in both cases.
@@ -38,8 +36,7 @@ type ClientSpec struct {
 	// writes the client.
 	Access string `json:"access,omitempty" jsonschema:"enum=all,enum=listed"`
 
-	// The group that contains the client's app. Defaults to the service's group. For a group that came from EMCO,
-	// write COMPOSITE-APP/VERSION/NAME.
+	// The group that contains the client's app. Defaults to the service's group.
 	Group string `json:"group,omitempty" jsonschema:"minLength=1"`
 	// The project that contains the client's group. Defaults to the service's project. A tenant may refer to another
 	// project only if that project lists the service's project in its `clientProjects`.

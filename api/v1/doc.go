@@ -13,8 +13,8 @@
 //	  - {name: patient, timeout: 30s}
 //
 // Each kind is a struct in the file with its name. A [Cluster] describes a cluster, a [Group] places apps on
-// clusters, and a [Service] says who may call an app, and how. Package api/document decodes these types, and converts
-// them into the objects that the store keeps.
+// clusters, and a [Service] says who may call an app, and how. Package api/document decodes these types, and derives
+// the objects that the planner reads.
 //
 // # Comments and tags
 //
@@ -35,5 +35,5 @@
 //  3. Use it in package snapshot/plan, and render the result in package snapshot/generate.
 //
 // Then run `make generate` and `make test`, which reports the test cases that the field still lacks. A field that
-// holds a private key must also be redacted from responses, in intentapi/codec/privatekey.go.
+// holds a private key must also be redacted from responses, in intentapi/secrets.
 package v1

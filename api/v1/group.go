@@ -12,8 +12,8 @@ type Group struct {
 
 // GroupMetadata is the metadata of a [Group].
 type GroupMetadata struct {
-	// The name of the group. For a group that came from EMCO, write COMPOSITE-APP/VERSION/NAME.
-	Name string `json:"name" jsonschema:"pattern=^[-A-Za-z0-9_./]+$"`
+	// The name of the group. A group that came from EMCO is named COMPOSITE-APP~VERSION~NAME.
+	Name string `json:"name" jsonschema:"pattern=^[-A-Za-z0-9_.~]+$"`
 	// The project that contains the group.
 	Project string `json:"project,omitempty" jsonschema:"default=default"`
 	Metadata

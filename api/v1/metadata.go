@@ -20,10 +20,6 @@ type Metadata struct {
 	// Data for your own tools, as in Kubernetes: at most 64 entries of 4096 bytes. Annotations have no effect on any
 	// cluster.
 	Annotations map[string]string `json:"annotations,omitempty"`
-	// Free-form text for your own tools, as in EMCO. Meshwright stores it but does not interpret it.
-	UserData1 string `json:"userData1,omitempty" jsonschema:"maxLength=4096"`
-	// Additional free-form text for your own tools, like `userData1`. Meshwright stores it but does not interpret it.
-	UserData2 string `json:"userData2,omitempty" jsonschema:"maxLength=4096"`
 }
 
 // Common returns m. The metadata of each kind of document inherits this method.
@@ -43,16 +39,15 @@ type ProjectScopedMetadata struct {
 	Project string `json:"project,omitempty" jsonschema:"default=default"`
 }
 
-// GroupScopedMetadata is the metadata of a document that belongs to a group.
-type GroupScopedMetadata struct {
-	ProjectScopedMetadata
-	// The name of the group. For a group that came from EMCO, write COMPOSITE-APP/VERSION/NAME.
-	Group string `json:"group,omitempty" jsonschema:"default=default"`
-}
-
 // IntentMetadata is the metadata of a [Service], an [ExternalService] or an [IstioResource].
 type IntentMetadata struct {
-	GroupScopedMetadata
-	// The traffic group, a named set of intents within the group. It is created if it does not exist.
-	TrafficGroup string `json:"trafficGroup,omitempty" jsonschema:"default=default"`
+	// The name of the object: at most 63 letters, digits, '-', '_' and '.', starting and ending with a letter or digit.
+	// It may have a prefix of the same form that ends with '~', as in web~catalog. Defaults that refer to the name
+	// ignore the prefix.
+	Name string `json:"name" jsonschema:"pattern=^([-A-Za-z0-9_.]+~)?[-A-Za-z0-9_.]+$,maxLength=127"`
+	// The project.
+	Project string `json:"project,omitempty" jsonschema:"default=default"`
+	// The name of the group.
+	Group string `json:"group,omitempty" jsonschema:"default=default"`
+	Metadata
 }

@@ -44,7 +44,7 @@ type RouteSpec struct {
 	// Injects delays and errors, to test how callers handle them.
 	Fault *Fault `json:"fault,omitempty"`
 	// Sends a copy of each call to a version or to another service, and discards the responses. Specify either
-	// `version` or `inbound`.
+	// `version` or `service`.
 	Mirror *Mirror `json:"mirror,omitempty"`
 	// Rewrites a call's path or host before forwarding it.
 	Rewrite *Rewrite `json:"rewrite,omitempty"`
@@ -219,9 +219,9 @@ type Mirror struct {
 	// requires the service's `targetPort` only in these cases: the pods use ambient mode, the load balancing type is
 	// PASSTHROUGH, or the cluster has a custom `clusterDomain`.
 	Version *Version `json:"version,omitempty"`
-	// The name of the service that receives the copies. It must be in the same traffic group, be part of the mesh, and
+	// The name of the service that receives the copies. It must be in the same group, be part of the mesh, and
 	// have an HTTP port. Calls are mirrored only from namespaces in which the target service also has clients.
-	Inbound string `json:"inbound,omitempty"`
+	Service string `json:"service,omitempty"`
 	// The percentage of the calls to mirror.
 	Percent float64 `json:"percent,omitempty" jsonschema:"minimum=0,maximum=100,default=100"`
 }
@@ -358,12 +358,12 @@ func (f *Fault) Validate(v *field.Violations) {
 
 // Validate adds the violations in m to v.
 func (m *Mirror) Validate(v *field.Violations) {
-	if (m.Version == nil) == (m.Inbound == "") {
-		v.Add("specify exactly one of version and inbound")
+	if (m.Version == nil) == (m.Service == "") {
+		v.Add("specify exactly one of version and service")
 	}
 	m.Version.Validate(v.In("version"))
-	if m.Inbound != "" {
-		v.In("inbound").Check(field.CheckName(m.Inbound))
+	if m.Service != "" {
+		v.In("service").Check(field.CheckName(m.Service))
 	}
 	v.In("percent").Check(field.CheckPercent(m.Percent))
 }

@@ -56,8 +56,6 @@ type Service struct {
 type ServiceDocumentSpec struct {
 	ServiceSpec
 	// The apps that may call the service. A client that is given only as a name may make all calls.
-	//
-	// Applying the document replaces the whole list: stored clients that no document describes are deleted.
 	Clients []ClientEntry `json:"clients,omitempty"`
 	// How calls to the service are routed: traffic splits, retries, timeouts and more.
 	//
@@ -72,8 +70,6 @@ type ServiceDocumentSpec struct {
 	//
 	// The clients, clusters and mirror targets that a route refers to must exist, and can't be deleted while the route
 	// refers to them. An IstioResource must not define a VirtualService for the same calls.
-	//
-	// Applying the document replaces the whole list: stored routes that no document describes are deleted.
 	Routes []RouteEntry `json:"routes,omitempty"`
 }
 
@@ -290,6 +286,7 @@ func (s *ServiceSpec) TLSMode() string {
 
 // Normalize converts values to their canonical form, and fills in defaults.
 func (s *ServiceSpec) Normalize() {
+	s.Authorization = cmp.Or(s.Authorization, AuthorizeClients)
 	s.Protocol = Protocol(strings.ToUpper(string(s.Protocol)))
 	for i := range s.Ports {
 		s.Ports[i].Protocol = Protocol(strings.ToUpper(string(s.Ports[i].Protocol)))

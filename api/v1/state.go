@@ -9,14 +9,7 @@ import (
 type Exported struct {
 	// The hub-assigned state that affects the clusters' configuration. `meshwright export` writes it. It is applied only
 	// by a write that creates the object, and such a write requires the admin role.
-	State State `json:"state,omitzero"`
-}
-
-// State is the state of a document's object, and of the objects within it.
-type State struct {
-	ObjectState
-	// The states of the clients, access points and routes in the document.
-	Within map[string]ObjectState `json:"within,omitempty"`
+	State ObjectState `json:"state,omitzero"`
 }
 
 // ObjectState holds the store-assigned fields of an object that affect cluster configuration. Exports include

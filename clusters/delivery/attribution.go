@@ -72,7 +72,7 @@ func (a *attribution) includes(f intent.FailedObject) bool {
 
 // isNewOfTenant reports whether a tenant may have changed the intent at origin since the rollout started.
 func (a *attribution) isNewOfTenant(origin intent.Path) bool {
-	o := a.state.Get(origin)
+	o := a.state.Get(origin.Document())
 	return a.state.Project(origin) != nil && (o == nil || o.Revision() > intent.RolloutStart(a.rollout.Path) || len(a.state.RolloutsAt(origin)) > 0)
 }
 

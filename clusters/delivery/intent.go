@@ -2,7 +2,7 @@ package delivery
 
 import (
 	"context"
-	"fmt"
+	"encoding/json"
 	"iter"
 	"maps"
 	"slices"
@@ -27,51 +27,87 @@ func isWorse(a, b response.State) bool {
 	return slices.Index(IntentStates, a) < slices.Index(IntentStates, b)
 }
 
-// Intent returns the delivery status of the intent p for each cluster, or group of equivalent clusters, that
-// the intent affects or on which it is still in effect. It also returns the clusters in each group, and the
-// nodes that did not respond. deletedAt is the revision that deleted the intent, or 0. Only problems of intents
-// that canRead allows are considered. If marksOffline is true, offline clusters are marked as such and grouped
-// separately.
-func (o *Observer) Intent(ctx context.Context, st *state.State, p intent.Path, deletedAt intent.Revision, marksOffline bool, canRead func(intent.Path) bool) (out []response.IntentDelivery, groups []response.ClusterGroup, silent []string) {
+// IntentOptions modifies the result of [Observer.Intent].
+type IntentOptions struct {
+	DeletedAt    intent.Revision        // the revision that deleted the intent, or 0
+	MarksOffline bool                   // offline clusters are marked as such, and grouped separately
+	CanRead      func(intent.Path) bool // selects the intents whose problems are considered
+}
+
+// Intent returns the delivery status of the intent p for each cluster, or group of equivalent clusters, that the intent
+// affects or on which it is still in effect. The result has no warnings and no message.
+func (o *Observer) Intent(ctx context.Context, st *state.State, p intent.Path, options IntentOptions) *response.IntentStatus {
+	out := &response.IntentStatus{Path: p, Revision: st.Revision(), Clusters: []response.IntentDelivery{}, Warnings: []response.IntentProblem{}}
 	building, cancel := context.WithTimeout(ctx, o.BuildTimeout)
 	defer cancel()
 	o.WaitForBuild(building, st.Revision())
-	q := o.newStatesWithoutView(st, canRead).newQuery(ctx, o, p, deletedAt)
+	q := o.newStatesWithoutView(st, options.CanRead).newQuery(ctx, o, p, options.DeletedAt)
 	listed := q.withFormerClusters()
-	if out = []response.IntentDelivery{}; len(listed) == 0 {
-		return out, nil, nil
+	if len(listed) == 0 {
+		return out
 	}
 	o.waitForCache(building, func() bool {
 		isMissing := func(cluster intent.Path) bool { return o.Snapshots.Summary(cluster) == nil }
 		return o.Snapshots.IsComplete() || !slices.ContainsFunc(listed, isMissing)
 	})
 	q.view = o.newView(ctx, st, listed...)
+	out.SilentMembers = q.view.silent
 
-	// Merge cluster classes whose differences are not visible in this status.
-	var distinct []response.IntentDelivery
-	var members [][]intent.Path
-	indexes := map[string]int{}
-	for some, d := range q.deliveries(listed) {
-		e := q.classOf(some[0]).evidence
-		d.IsOffline = e != nil && (marksOffline || e.isPlanned()) && !e.isOnline()
-		key := fmt.Sprint(d)
-		if _, isKnown := indexes[key]; !isKnown {
-			indexes[key], distinct, members = len(distinct), append(distinct, d), append(members, nil)
-		}
-		members[indexes[key]] = append(members[indexes[key]], some...)
-	}
-	for i, d := range distinct {
-		slices.Sort(members[i])
-		for _, name := range st.NameClusters(&groups, members[i]) {
-			d.Cluster, d.Findings = name, nil
+	for _, merged := range q.mergeDeliveries(listed, options.MarksOffline) {
+		for _, name := range st.NameClusters(&out.ClusterGroups, merged.clusters) {
+			d := merged.delivery
+			d.Cluster = name
 			if cluster := intent.ParseClusterName(name); st.Facts(cluster).Facts != nil {
-				d.Findings, _ = q.view.healthOf(cluster, new(q.view.xdsStatus(cluster))).Findings(p, canRead, canRead)
+				d.Findings, _ = q.view.healthOf(cluster, new(q.view.xdsStatus(cluster))).Findings(p, options.CanRead, options.CanRead)
 			}
-			out = append(out, d)
+			out.Clusters = append(out.Clusters, d)
 		}
 	}
-	slices.SortFunc(out, func(a, b response.IntentDelivery) int { return natural.Compare(a.Cluster, b.Cluster) })
-	return out, groups, q.view.silent
+	slices.SortFunc(out.Clusters, func(a, b response.IntentDelivery) int { return natural.Compare(a.Cluster, b.Cluster) })
+	return out
+}
+
+// ExplainNoEffect returns why the intent with the given status generates no configuration, or "" if it does.
+func ExplainNoEffect(st *state.State, status *response.IntentStatus) string {
+	if client := st.Get(status.Path); status.Path.Kind() == intent.KindClient && len(st.ClientClusters(client)) == 0 {
+		app := client.ClientSpec().App
+		if st.HasPlacement(intent.ClientGroup(client), app) {
+			return "the placement of the client's app " + app + " selects no cluster, so no configuration is generated for its calls: check the placement's selector, and whether its clusters are quarantined or retired"
+		}
+		return "the client's app " + app + " is not placed on any registered cluster, so no configuration is generated for its calls"
+	}
+	switch {
+	case len(status.Clusters) > 0:
+		return ""
+	case status.Path.Kind() == intent.KindGenerator:
+		return "the generator has not returned objects for any cluster yet"
+	}
+	return "no cluster is affected: the apps are not placed on any registered cluster, or the object contains no intents yet"
+}
+
+// A sharedDelivery is the delivery status of an intent on several clusters.
+type sharedDelivery struct {
+	delivery response.IntentDelivery
+	clusters []intent.Path // in path order
+}
+
+// mergeDeliveries merges the cluster classes whose differences are not visible in the intent's status.
+func (q *query) mergeDeliveries(listed []intent.Path, marksOffline bool) (merged []sharedDelivery) {
+	indexes := map[string]int{} // by the status as the API shows it
+	for clusters, d := range q.deliveries(listed) {
+		e := q.classOf(clusters[0]).evidence
+		d.IsOffline = e != nil && (marksOffline || e.isPlanned()) && !e.isOnline()
+		shown, _ := json.Marshal(d) //nolint:errchkjson // A response always encodes.
+		i, isKnown := indexes[string(shown)]
+		if !isKnown {
+			i, indexes[string(shown)], merged = len(merged), len(merged), append(merged, sharedDelivery{delivery: d})
+		}
+		merged[i].clusters = append(merged[i].clusters, clusters...)
+	}
+	for _, m := range merged {
+		slices.Sort(m.clusters)
+	}
+	return merged
 }
 
 // A query computes the delivery status of one intent.
@@ -89,8 +125,8 @@ type query struct {
 func (s *States) newQuery(ctx context.Context, o *Observer, p intent.Path, deletedAt intent.Revision) *query {
 	q := &query{States: s, state: s.history.current, path: p, deletedAt: deletedAt}
 	q.rollouts = q.state.RolloutsHolding(p)
-	if s.unit == nil || s.unit.path != plan.UnitOf(p) {
-		s.unit = s.history.of(plan.UnitOf(p))
+	if s.unit == nil || s.unit.path != p.Document() {
+		s.unit = s.history.of(p.Document())
 	}
 	if deletedAt == 0 {
 		if p.Kind() == intent.KindGenerator {

@@ -200,7 +200,7 @@ func (q *query) isLeftoverRoute(o *resource.Resource, then *snapshot.Snapshot) b
 // isStillWanted reports whether other intents generate exactly the same object for cluster, in which case there
 // is nothing to remove.
 func (q *query) isStillWanted(o *resource.Resource, cluster intent.Path) bool {
-	owner, h := plan.UnitOf(intent.Path(o.Annotations[resource.IntentsAnnotation])), q.unit
+	owner, h := resource.OwnerOf(o.Annotations), q.unit
 	if !owner.IsWithin(h.path) {
 		h = h.of(owner)
 	}

@@ -185,7 +185,7 @@ func (r *rig) deliveries(p intent.Path) []response.IntentDelivery {
 	if st.Get(p) == nil {
 		deletedAt = st.LastDeletion(p).Revision
 	}
-	out, _, _ := r.observer.Intent(r.t.Context(), st, p, deletedAt, false, func(intent.Path) bool { return true })
+	out := r.observer.Intent(r.t.Context(), st, p, IntentOptions{DeletedAt: deletedAt, CanRead: func(intent.Path) bool { return true }}).Clusters
 	return out
 }
 

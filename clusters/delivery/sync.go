@@ -70,190 +70,190 @@ func (o obstacles) worst() response.Condition {
 // sync returns the reasons why the cluster may not have the objects in scope s. [States.classOf] must put
 // clusters in different classes whenever this result can differ between them.
 func (e *evidence) sync(s scope) obstacles {
-	j := judgment{evidence: e, scope: s}
+	c := syncCheck{evidence: e, scope: s}
 	acknowledged := 0
 	for _, t := range s.overXDS {
-		if j.checkAcknowledgment(t) {
+		if c.checkAcknowledgment(t) {
 			acknowledged++
 		}
 	}
 	if e.agent != nil {
-		j.checkAgentComplaints()
+		c.checkAgentComplaints()
 	}
 	if acknowledged > 0 && e.isViaAgent() && !s.ignoresIstiod {
-		j.checkIstiod(acknowledged == len(s.overXDS))
+		c.checkIstiod(acknowledged == len(s.overXDS))
 	}
 	if len(s.inBundle) > 0 {
-		j.checkInstaller()
+		c.checkInstaller()
 	}
 	agentReadsBackBundle := e.summary.Delivery == v1.DeliverBundle && e.xds.ViaAgent && e.agent != nil
 	if agentReadsBackBundle && len(s.inBundle) > 0 && !s.ignoresIstiod {
-		j.checkBundleReadBack()
+		c.checkBundleReadBack()
 	}
-	return j.obstacles
+	return c.obstacles
 }
 
-// A judgment holds the state of one call to [evidence.sync].
-type judgment struct {
+// A syncCheck holds the state of one call to [evidence.sync].
+type syncCheck struct {
 	*evidence
 	scope
 	obstacles
 }
 
-func (j *judgment) addDelay(state response.State, message string) {
-	if !j.explainsDelay {
+func (c *syncCheck) addDelay(state response.State, message string) {
+	if !c.explainsDelay {
 		message = ""
 	}
-	j.add(state, message)
+	c.add(state, message)
 }
 
 // checkAcknowledgment reports whether the xDS client (istiod or the agent) has acknowledged the objects of typ.
-func (j *judgment) checkAcknowledgment(typ *resource.Type) bool {
+func (c *syncCheck) checkAcknowledgment(typ *resource.Type) bool {
 	var t response.TypeStatus // stays empty if the type has no objects and was never sent
-	if i := indexOfType(j.xds.Types, typ.GroupKind()); i >= 0 {
-		t = j.xds.Types[i]
+	if i := indexOfType(c.xds.Types, typ.GroupKind()); i >= 0 {
+		t = c.xds.Types[i]
 	}
 	sent, acknowledged := cmp.Or(t.Sent, &response.VersionAt{}), cmp.Or(t.Acknowledged, &response.VersionAt{})
 	rejectsWanted := t.Rejected != nil && t.Rejected.Version == t.Wanted
-	rejectsRecent := t.Rejected != nil && t.Rejected.Version == sent.Version && j.isRecent(sent.Revision)
-	oldest := j.istiodRevision
+	rejectsRecent := t.Rejected != nil && t.Rejected.Version == sent.Version && c.isRecent(sent.Revision)
+	oldest := c.istiodRevision
 	if rejectsWanted && acknowledged.Version == t.Wanted { // the stored reports are from before a restore
 		oldest = 0
 	}
 
 	switch {
-	case j.isWhole && t.Rejected != nil:
-		j.add(response.StateRejected, cmp.Or(t.Rejected.Message, "the cluster rejected "+t.Type))
-	case j.isRemoval && j.xds.Connectivity == response.Disconnected: // the cluster may have received the object even though no acknowledgment arrived
-		j.add(response.StateDisconnected, "the cluster is disconnected and has not acknowledged the removal")
-	case j.isRemoval && j.xds.Connectivity == response.NeverSeen:
-		if j.summary.Delivery != v1.DeliverXDS {
-			j.add(response.StateNeverSeen, "the cluster has never reported, but may have applied a bundle")
+	case c.isWhole && t.Rejected != nil:
+		c.add(response.StateRejected, cmp.Or(t.Rejected.Message, "the cluster rejected "+t.Type))
+	case c.isRemoval && c.xds.Connectivity == response.Disconnected: // the cluster may have received the object even though no acknowledgment arrived
+		c.add(response.StateDisconnected, "the cluster is disconnected and has not acknowledged the removal")
+	case c.isRemoval && c.xds.Connectivity == response.NeverSeen:
+		if c.summary.Delivery != v1.DeliverXDS {
+			c.add(response.StateNeverSeen, "the cluster has never reported, but may have applied a bundle")
 		}
-	case j.isRemoval && t.Wanted == "":
-		j.add(response.StatePending, "the cluster has not acknowledged the removal")
-	case isLagging(t) && j.isUnchanged != nil && j.isUnchanged(typ, oldest): // the type lags only because of other objects
+	case c.isRemoval && t.Wanted == "":
+		c.add(response.StatePending, "the cluster has not acknowledged the removal")
+	case isLagging(t) && c.isUnchanged != nil && c.isUnchanged(typ, oldest): // the type lags only because of other objects
 		return true
-	case rejectsRecent, rejectsWanted && j.since == 0:
-		j.add(response.StateRejected, typ.Kind+": "+t.Rejected.Message)
-	case !isLagging(t), j.isRecent(acknowledged.Revision), rejectsWanted: // this rejection predates j.since
+	case rejectsRecent, rejectsWanted && c.since == 0:
+		c.add(response.StateRejected, typ.Kind+": "+t.Rejected.Message)
+	case !isLagging(t), c.isRecent(acknowledged.Revision), rejectsWanted: // this rejection predates c.since
 		return true
-	case j.xds.Connectivity == response.Disconnected:
-		j.add(response.StatePending, "the cluster is disconnected and still has an older configuration")
+	case c.xds.Connectivity == response.Disconnected:
+		c.add(response.StatePending, "the cluster is disconnected and still has an older configuration")
 	case sent.Version == t.Wanted:
-		j.addDelay(response.StateSent, "the cluster has not acknowledged its "+typ.Kind+" objects")
+		c.addDelay(response.StateSent, "the cluster has not acknowledged its "+typ.Kind+" objects")
 	default:
-		j.addDelay(response.StatePending, "the cluster has not acknowledged its "+typ.Kind+" objects")
+		c.addDelay(response.StatePending, "the cluster has not acknowledged its "+typ.Kind+" objects")
 	}
 	return false
 }
 
 // isReported reports whether the agent's report, and the facts that came with it, cover the objects in scope.
-func (j *judgment) isReported() bool {
-	return j.isReportCurrent || j.agent != nil && j.counts(j.agent.Revision, j.overXDS)
+func (c *syncCheck) isReported() bool {
+	return c.isReportCurrent || c.agent != nil && c.counts(c.agent.Revision, c.overXDS)
 }
 
 // checkAgentComplaints checks whether the agent reports any object in scope as unused by istiod or as
 // extraneous.
-func (j *judgment) checkAgentComplaints() {
-	switch a := j.agent; {
-	case j.isWhole && a.PauseReason != "":
-		j.add(response.StateRejected, "the agent has paused updates: "+a.PauseReason)
-	case j.isWhole && a.UnusedCount() > 0:
-		j.add(response.StateRejected, fmt.Sprintf("istiod is not using %d of %d objects", a.UnusedCount(), a.Objects))
-	case j.isRemoval:
-		if i := slices.IndexFunc(a.ExtraneousObjects, j.failures.includes); i >= 0 {
-			j.add(response.StateUnverified, describeFailedObject(a.ExtraneousObjects[i]))
+func (c *syncCheck) checkAgentComplaints() {
+	switch a := c.agent; {
+	case c.isWhole && a.PauseReason != "":
+		c.add(response.StateRejected, "the agent has paused updates: "+a.PauseReason)
+	case c.isWhole && a.UnusedCount() > 0:
+		c.add(response.StateRejected, fmt.Sprintf("istiod is not using %d of %d objects", a.UnusedCount(), a.Objects))
+	case c.isRemoval:
+		if i := slices.IndexFunc(a.ExtraneousObjects, c.failures.includes); i >= 0 {
+			c.add(response.StateUnverified, describeFailedObject(a.ExtraneousObjects[i]))
 		}
-	case j.ignoresBundle() && !j.ignoresIstiod:
-		j.checkFailures("istiod is not using", a.UnusedCount(), a.Failures(), response.StateUnverified)
-	case len(j.overXDS) == 0, j.ignoresIstiod, a.AckError != "": // an istiod that is starting up is missing objects, but has not rejected them
-	case len(a.Unused)+a.UnusedCount() > 0 && j.isReported():
+	case c.ignoresBundle() && !c.ignoresIstiod:
+		c.checkFailures("istiod is not using", a.UnusedCount(), a.Failures(), response.StateUnverified)
+	case len(c.overXDS) == 0, c.ignoresIstiod, a.AckError != "": // an istiod that is starting up is missing objects, but has not rejected them
+	case len(a.Unused)+a.UnusedCount() > 0 && c.isReported():
 		count := 0
-		if j.isViaAgent() {
+		if c.isViaAgent() {
 			count = a.UnusedCount()
 		}
-		j.checkFailures("istiod is not using", count, a.Failures(), response.StateUnverified)
+		c.checkFailures("istiod is not using", count, a.Failures(), response.StateUnverified)
 	}
 }
 
 // checkIstiod checks that the agent has verified istiod's configuration. No report is due until the agent has
 // received all objects.
-func (j *judgment) checkIstiod(isReportDue bool) {
-	a := cmp.Or(j.agent, &agentReport{})
+func (c *syncCheck) checkIstiod(isReportDue bool) {
+	a := cmp.Or(c.agent, &agentReport{})
 	switch {
 	case a.AckError != "":
-		j.add(response.StateUnverified, a.AckError)
+		c.add(response.StateUnverified, a.AckError)
 	case a.ReadError != "":
-		j.add(response.StateUnverified, "the agent can't read istiod's configuration: "+a.ReadError)
-	case j.isReportExpired(), isReportDue && !j.isReported():
-		j.add(j.explainMissingReport())
+		c.add(response.StateUnverified, "the agent can't read istiod's configuration: "+a.ReadError)
+	case c.isReportExpired(), isReportDue && !c.isReported():
+		c.add(c.explainMissingReport())
 	}
-	hasExtraneous := j.isWhole && j.isReportCurrent && a.Extraneous > 0
-	mayBeExtraneous := j.isRemoval && a.Extraneous > len(a.ExtraneousObjects)
+	hasExtraneous := c.isWhole && c.isReportCurrent && a.Extraneous > 0
+	mayBeExtraneous := c.isRemoval && a.Extraneous > len(a.ExtraneousObjects)
 	if hasExtraneous || mayBeExtraneous {
-		j.add(response.StateUnverified, explainExtraneous(a.Extraneous))
+		c.add(response.StateUnverified, explainExtraneous(a.Extraneous))
 	}
 }
 
 // checkBundleReadBack is like checkIstiod, but for an istiod that reads all its configuration from the API
 // server and therefore sends no acknowledgments.
-func (j *judgment) checkBundleReadBack() {
-	if j.agent.ReadError != "" {
-		j.add(response.StateUnverified, "the agent can't read istiod's configuration: "+j.agent.ReadError)
+func (c *syncCheck) checkBundleReadBack() {
+	if c.agent.ReadError != "" {
+		c.add(response.StateUnverified, "the agent can't read istiod's configuration: "+c.agent.ReadError)
 	}
-	if j.isWhole && j.agent.Extraneous > 0 {
-		j.add(response.StateUnverified, explainExtraneous(j.agent.Extraneous))
+	if c.isWhole && c.agent.Extraneous > 0 {
+		c.add(response.StateUnverified, explainExtraneous(c.agent.Extraneous))
 	}
 }
 
-func (j *judgment) checkInstaller() {
-	switch i := j.installer; {
-	case i == nil && (j.isWhole || j.isRemoval):
-		j.add(response.StateUnverified, j.explainMissingInstaller())
-	case i == nil && j.summary.Delivery == v1.DeliverBundle:
-		j.add(response.StatePending, "the cluster receives only bundles, and its installer has not reported")
+func (c *syncCheck) checkInstaller() {
+	switch i := c.installer; {
+	case i == nil && (c.isWhole || c.isRemoval):
+		c.add(response.StateUnverified, c.explainMissingInstaller())
+	case i == nil && c.summary.Delivery == v1.DeliverBundle:
+		c.add(response.StatePending, "the cluster receives only bundles, and its installer has not reported")
 	case i == nil:
 		var kinds []string
-		for _, t := range j.inBundle {
+		for _, t := range c.inBundle {
 			kinds = append(kinds, t.Kind)
 		}
-		j.add(response.StatePending, strings.Join(kinds, ", ")+": delivered in the cluster's bundle, but the installer has not reported")
+		c.add(response.StatePending, strings.Join(kinds, ", ")+": delivered in the cluster's bundle, but the installer has not reported")
 	case i.Error != "":
-		j.add(response.StatePending, "the agent can't apply objects: "+i.Error)
-	case !i.isCurrent && !j.counts(i.Revision, j.inBundle):
-		j.addDelay(response.StatePending, "the cluster's installer has not applied the bundle")
-	case j.isWhole && i.isOnlyWaiting() && i.Failed == 1:
-		j.add(response.StatePending, "the installer has 1 pending object")
-	case j.isWhole && i.isOnlyWaiting():
-		j.add(response.StatePending, fmt.Sprintf("the installer has %d pending objects", i.Failed))
-	case j.isWhole && i.Failed == 1:
-		j.add(response.StateRejected, "the installer could not apply 1 object")
-	case j.isWhole && i.Failed > 1:
-		j.add(response.StateRejected, fmt.Sprintf("the installer could not apply %d objects", i.Failed))
+		c.add(response.StatePending, "the agent can't apply objects: "+i.Error)
+	case !i.isCurrent && !c.counts(i.Revision, c.inBundle):
+		c.addDelay(response.StatePending, "the cluster's installer has not applied the bundle")
+	case c.isWhole && i.isOnlyWaiting() && i.Failed == 1:
+		c.add(response.StatePending, "the installer has 1 pending object")
+	case c.isWhole && i.isOnlyWaiting():
+		c.add(response.StatePending, fmt.Sprintf("the installer has %d pending objects", i.Failed))
+	case c.isWhole && i.Failed == 1:
+		c.add(response.StateRejected, "the installer could not apply 1 object")
+	case c.isWhole && i.Failed > 1:
+		c.add(response.StateRejected, fmt.Sprintf("the installer could not apply %d objects", i.Failed))
 	default:
-		j.checkFailures("the installer could not apply", i.Failed, i.Objects, response.StatePending)
+		c.checkFailures("the installer could not apply", i.Failed, i.Objects, response.StatePending)
 	}
 }
 
 // checkFailures looks for objects in scope among the failures in a report. The report has count failures, of
 // which named may be a subset.
-func (j *judgment) checkFailures(complaint string, count int, named []intent.FailedObject, ifOmitted response.State) {
-	if j.failures == nil {
+func (c *syncCheck) checkFailures(complaint string, count int, named []intent.FailedObject, ifOmitted response.State) {
+	if c.failures == nil {
 		return
 	}
 	state := response.StateRejected
-	i := slices.IndexFunc(named, func(f intent.FailedObject) bool { return !f.IsPending && j.failures.includes(f) })
-	if pending := slices.IndexFunc(named, j.failures.includes); i < 0 && pending >= 0 {
+	i := slices.IndexFunc(named, func(f intent.FailedObject) bool { return !f.IsPending && c.failures.includes(f) })
+	if pending := slices.IndexFunc(named, c.failures.includes); i < 0 && pending >= 0 {
 		i, state, complaint = pending, response.StatePending, "the installer is waiting to apply"
 	}
 	switch {
-	case i >= 0 && j.failures.canName(named[i]):
-		j.add(state, complaint+" "+describeFailedObject(named[i]))
+	case i >= 0 && c.failures.canName(named[i]):
+		c.add(state, complaint+" "+describeFailedObject(named[i]))
 	case i >= 0:
-		j.add(state, complaint+" an object of another intent: see the cluster's status")
-	case count > len(named) && j.failures.mayBeOmitted(count, named):
-		j.add(ifOmitted, complaint+" some objects that the cluster's report does not list")
+		c.add(state, complaint+" an object of another intent: see the cluster's status")
+	case count > len(named) && c.failures.mayBeOmitted(count, named):
+		c.add(ifOmitted, complaint+" some objects that the cluster's report does not list")
 	}
 }
 

@@ -78,7 +78,7 @@ func (r *rig) expect(when string, after time.Duration, want int) {
 	r.now = r.now.Add(after)
 	r.controller.check(r.t.Context())
 	if got := r.State().Len(intent.KindDrainingRoute); got != want {
-		r.t.Fatalf("%s there are %d retentions, want %d", when, got, want)
+		r.t.Fatalf("%s there are %d draining routes, want %d", when, got, want)
 	}
 }
 

@@ -33,7 +33,7 @@ func explainRequest(t *testing.T, st *state.State, app, method string, canSeeFac
 
 func explainWith(t *testing.T, examiner *health.CallExaminer, app, method string) *response.Explanation {
 	t.Helper()
-	return explainQuestion(t, examiner, traffic.Question{Client: "p/ca/v1/g0/" + app, Service: fleettest.ServicePath(0, 0), Cluster: examiner.State.ClustersOfApp(fleettest.GroupPath(0), app)[0], Method: method, Path: "/"})
+	return explainQuestion(t, examiner, traffic.Question{Client: "p/g0/" + app, Service: fleettest.ServicePath(0, 0), Cluster: examiner.State.ClustersOfApp(fleettest.GroupPath(0), app)[0], Method: method, Path: "/"})
 }
 
 func explainQuestion(t *testing.T, examiner *health.CallExaminer, q traffic.Question) *response.Explanation {
@@ -149,7 +149,7 @@ func TestClientOfAnotherProject(t *testing.T) {
 	service, cluster := fleettest.ServicePath(0, 0), fleettest.ClusterPath(1)
 	m := newStore(t, func(i *intents) {
 		client := fleettest.ClientSpec()
-		client.Group, client.ServiceAccount = &intent.GroupRef{Project: "q", CompositeApp: "ca", Version: "v1", Group: "g0"}, "audit"
+		client.Group, client.ServiceAccount = &intent.GroupRef{Project: "q", Group: "g0"}, "audit"
 		group := intent.Path(strings.Replace(string(fleettest.GroupPath(0)), "/p/", "/q/", 1))
 		i.more = []intent.Op{fleettest.PutOp(t, group, fleettest.GroupSpec("office", 1, 1)), fleettest.PutOp(t, service+"/clients/audit", client)}
 	})

@@ -216,7 +216,7 @@ func TestFindings(t *testing.T) {
 		{"an egress gateway without a ready pod", func(i *intents) {
 			local(i)
 			i.server.Gateways[0].Role = v1.Egress
-			i.more = []intent.Op{fleettest.PutOp(t, fleettest.GroupPath(0)+"/traffic-group-intents/tg/outbound-intents/pay",
+			i.more = []intent.Op{fleettest.PutOp(t, fleettest.GroupPath(0)+"/external-services/pay",
 				&v1.ExternalServiceSpec{App: "server", ExternalServiceName: "pay.example", Port: 443, Protocol: "TLS", EgressGateway: true})}
 		}, func(f *facts) { f.gateway.HasReadyPod = false }},
 
@@ -267,7 +267,7 @@ func TestFindings(t *testing.T) {
 		{"another account of a local service", local, func(f *facts) { f.service.Pods[0].ServiceAccount = "default" }},
 		{"a client of another group", func(i *intents) {
 			client := fleettest.ClientSpec()
-			client.Group, client.ServiceAccount = &intent.GroupRef{Project: "p", CompositeApp: "ca", Version: "v1", Group: "g1"}, "audit"
+			client.Group, client.ServiceAccount = &intent.GroupRef{Project: "p", Group: "g1"}, "audit"
 			i.more = append(fleettest.GroupOps(t, 1, fleettest.GroupSpec("office", 1, 1)), fleettest.PutOp(t, fleettest.ServicePath(0, 0)+"/clients/audit", client))
 		}, func(*facts) {}},
 

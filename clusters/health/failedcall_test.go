@@ -98,13 +98,13 @@ func TestFailedCallsOfAnotherProject(t *testing.T) {
 	service, cluster := fleettest.ServicePath(0, 0), fleettest.ClusterPath(0)
 	m := newStore(t, func(i *intents) {
 		client := fleettest.ClientSpec()
-		client.Group = &intent.GroupRef{Project: "q", CompositeApp: "ca", Version: "v1", Group: "g0"}
+		client.Group = &intent.GroupRef{Project: "q", Group: "g0"}
 		i.more = []intent.Op{fleettest.PutOp(t, client.Group.Path(), fleettest.GroupSpec("office", 0, 0)), fleettest.PutOp(t, service+"/clients/office", client)}
 
 		// The forger's pods also run a service of their own.
-		own, traffic := fleettest.ServiceSpec(1), client.Group.Path()+"/traffic-group-intents/tg"
+		own := fleettest.ServiceSpec(1)
 		own.App, own.AppLabel, own.TargetPort = "client", "app=client", 8080
-		i.more = append(i.more, fleettest.PutOp(t, traffic, &intent.TrafficGroupSpec{}), fleettest.PutOp(t, traffic+"/inbound-intents/own", own))
+		i.more = append(i.more, fleettest.PutOp(t, client.Group.Path()+"/services/own", own))
 	})
 	forger, facts := intent.Pods{Namespace: "office", Selector: "app=client"}, healthyFacts(m.State(), cluster)
 	facts.FailedCalls = append(

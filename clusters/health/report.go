@@ -61,7 +61,7 @@ func (f *finding) affectsHealth() bool { return healthOfLevel[f.level] != "" }
 // all intents.
 func (f *finding) concerns(p intent.Path) bool {
 	switch p.Kind() {
-	case intent.KindRoutingRule: // the clients' proxies apply the route
+	case intent.KindRoute: // the clients' proxies apply the route
 		p = p.Service()
 	case intent.KindIstioResource: // it may select any pods
 		p = p.Group()

@@ -174,7 +174,7 @@ func (c *Cluster) rejectRepeated(item *Item, first *unstructured.Unstructured) {
 
 // originOf returns the intent that owns a delivered object.
 func originOf(delivered *unstructured.Unstructured) intent.Path {
-	return intent.Path(delivered.GetAnnotations()[resource.IntentsAnnotation])
+	return resource.OwnerOf(delivered.GetAnnotations())
 }
 
 // managers lists the labels and annotations that identify tools that recreate deleted objects.
@@ -213,19 +213,19 @@ func (c *Cluster) remarkOnRevision(o *unstructured.Unstructured) string {
 
 // Group returns the path of the group that holds the objects imported from the cluster.
 func (c *Cluster) Group() intent.Path {
-	return intent.Path(fmt.Sprintf("/v2/projects/imported/composite-apps/%s/v1/deployment-intent-groups/%s", c.Path.Segment(2), c.Path.Name()))
+	return intent.GroupPath("imported", intent.KindGroup.JoinName(c.Path.Segment(2)+"~v1", c.Path.Name()))
 }
 
 // RootNamespace returns the namespace of the cluster's mesh-wide objects.
 func (c *Cluster) RootNamespace() string { return plan.RootNamespace(c.Spec) }
 
-// intentFor returns the path of the IstioResource for o. Objects from the same namespace share a traffic group.
+// intentFor returns the path of the IstioResource for o. The object's namespace is the qualifier of its name.
 func (c *Cluster) intentFor(t *resource.Type, o *unstructured.Unstructured) intent.Path {
 	kind := strings.ToLower(t.Kind)
 	if t.ID == resource.KubernetesGateway {
 		kind = "kubernetesgateway"
 	}
-	return c.Group() + intent.Path("/traffic-group-intents/"+o.GetNamespace()+"/istio-resources/"+shortName(kind+"-"+o.GetName()))
+	return c.Group().Child(intent.KindIstioResource, intent.KindIstioResource.JoinName(o.GetNamespace(), shortName(kind+"-"+o.GetName())))
 }
 
 const (

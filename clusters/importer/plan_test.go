@@ -27,7 +27,7 @@ func parseObjects(t *testing.T, text string) (out []unstructured.Unstructured) {
 	return out
 }
 
-const group = "/v2/projects/imported/composite-apps/edge/v1/deployment-intent-groups/shop-1"
+const group = "/v2/projects/imported/groups/edge~v1~shop-1"
 
 func testCluster() Cluster {
 	return Cluster{Path: "/v2/cluster-providers/edge/clusters/shop-1", Spec: &v1.ClusterSpec{ClusterDomain: "cluster.local"}}
@@ -37,23 +37,23 @@ func testCluster() Cluster {
 func TestPlan(t *testing.T) {
 	cluster := testCluster()
 	cluster.Bundle = parseObjects(t, `
-{apiVersion: networking.istio.io/v1, kind: DestinationRule, metadata: {name: same, namespace: shop, annotations: {meshwright.io/intents: `+group+`/traffic-group-intents/shop/istio-resources/destinationrule-same}}, spec: {host: reviews.shop.svc.cluster.local}}
+{apiVersion: networking.istio.io/v1, kind: DestinationRule, metadata: {name: same, namespace: shop, annotations: {meshwright.io/intents: `+group+`/istio-resources/shop~destinationrule-same}}, spec: {host: reviews.shop.svc.cluster.local}}
 ---
-{apiVersion: networking.istio.io/v1, kind: DestinationRule, metadata: {name: changed, namespace: shop, annotations: {meshwright.io/intents: `+group+`/traffic-group-intents/shop/istio-resources/destinationrule-changed}}, spec: {host: old}}
+{apiVersion: networking.istio.io/v1, kind: DestinationRule, metadata: {name: changed, namespace: shop, annotations: {meshwright.io/intents: `+group+`/istio-resources/shop~destinationrule-changed}}, spec: {host: old}}
 ---
 {apiVersion: networking.istio.io/v1, kind: DestinationRule, metadata: {name: other, namespace: shop, annotations: {meshwright.io/intents: /v2/other}}, spec: {host: other}}`)
 	long := strings.Repeat("long-", 20)
 	for name, c := range map[string]struct{ object, decision, reason, intent string }{
-		"new":       {`{apiVersion: networking.istio.io/v1alpha3, kind: VirtualService, metadata: {name: a.b, namespace: shop}}`, "take", "", "shop/virtualservice-a.b"},
-		"same":      {`{apiVersion: networking.istio.io/v1beta1, kind: DestinationRule, metadata: {name: same, namespace: shop}, spec: {host: reviews}}`, "taken", "", "shop/destinationrule-same"},
-		"changed":   {`{apiVersion: networking.istio.io/v1, kind: DestinationRule, metadata: {name: changed, namespace: shop}, spec: {host: new}}`, "update", "", "shop/destinationrule-changed"},
+		"new":       {`{apiVersion: networking.istio.io/v1alpha3, kind: VirtualService, metadata: {name: a.b, namespace: shop}}`, "take", "", "shop~virtualservice-a.b"},
+		"same":      {`{apiVersion: networking.istio.io/v1beta1, kind: DestinationRule, metadata: {name: same, namespace: shop}, spec: {host: reviews}}`, "taken", "", "shop~destinationrule-same"},
+		"changed":   {`{apiVersion: networking.istio.io/v1, kind: DestinationRule, metadata: {name: changed, namespace: shop}, spec: {host: new}}`, "update", "", "shop~destinationrule-changed"},
 		"clash":     {`{apiVersion: networking.istio.io/v1, kind: DestinationRule, metadata: {name: other, namespace: shop}, spec: {host: mine}}`, "refuse", "the cluster already receives a different object with this name from /v2/other: delete or rename one of them", ""},
-		"long name": {`{apiVersion: networking.istio.io/v1, kind: Sidecar, metadata: {name: ` + long + `, namespace: shop}}`, "take", "", "shop/sidecar-long-long-long-long-long-long-long-lon-15f75dc1521de01b"},
-		"Helm":      {`{apiVersion: security.istio.io/v1, kind: PeerAuthentication, metadata: {name: a, namespace: shop, annotations: {meta.helm.sh/release-name: web}}}`, "take", "remove the original from the Helm release web, or it will be recreated", "shop/peerauthentication-a"},
-		"Argo CD":   {`{apiVersion: security.istio.io/v1, kind: PeerAuthentication, metadata: {name: a, namespace: shop, annotations: {argocd.argoproj.io/tracking-id: "web:x/y:shop/a"}}}`, "take", "remove the original from the Argo CD application web, or it will be recreated", "shop/peerauthentication-a"},
-		"revision":  {`{apiVersion: networking.istio.io/v1, kind: Gateway, metadata: {name: a, namespace: shop, labels: {istio.io/rev: canary}}}`, "take", "only istiods of revision canary use it", "shop/gateway-a"},
+		"long name": {`{apiVersion: networking.istio.io/v1, kind: Sidecar, metadata: {name: ` + long + `, namespace: shop}}`, "take", "", "shop~sidecar-long-long-long-long-long-long-long-lon-15f75dc1521de01b"},
+		"Helm":      {`{apiVersion: security.istio.io/v1, kind: PeerAuthentication, metadata: {name: a, namespace: shop, annotations: {meta.helm.sh/release-name: web}}}`, "take", "remove the original from the Helm release web, or it will be recreated", "shop~peerauthentication-a"},
+		"Argo CD":   {`{apiVersion: security.istio.io/v1, kind: PeerAuthentication, metadata: {name: a, namespace: shop, annotations: {argocd.argoproj.io/tracking-id: "web:x/y:shop/a"}}}`, "take", "remove the original from the Argo CD application web, or it will be recreated", "shop~peerauthentication-a"},
+		"revision":  {`{apiVersion: networking.istio.io/v1, kind: Gateway, metadata: {name: a, namespace: shop, labels: {istio.io/rev: canary}}}`, "take", "only istiods of revision canary use it", "shop~gateway-a"},
 
-		"Gateway API": {`{apiVersion: gateway.networking.k8s.io/v1, kind: Gateway, metadata: {name: a, namespace: shop}}`, "take", "keep the original in the API server, where `meshwright install` keeps it up to date", "shop/kubernetesgateway-a"},
+		"Gateway API": {`{apiVersion: gateway.networking.k8s.io/v1, kind: Gateway, metadata: {name: a, namespace: shop}}`, "take", "keep the original in the API server, where `meshwright install` keeps it up to date", "shop~kubernetesgateway-a"},
 
 		"EnvoyFilter": {`{apiVersion: networking.istio.io/v1alpha3, kind: EnvoyFilter, metadata: {name: a, namespace: shop}}`, "leave", "istiod would apply it twice while there are two copies: to move it, delete it from the cluster and write it as an IstioResource", ""},
 		"owner":       {`{apiVersion: networking.istio.io/v1, kind: WorkloadEntry, metadata: {name: a, namespace: shop, ownerReferences: [{kind: WorkloadGroup, name: vms}]}}`, "leave", "it is owned by WorkloadGroup vms, which would recreate it", ""},
@@ -64,7 +64,7 @@ func TestPlan(t *testing.T) {
 			item := NewPlan(parseObjects(t, c.object), cluster)[0]
 			want := c.intent
 			if want != "" {
-				want = group + "/traffic-group-intents/" + strings.Replace(want, "/", "/istio-resources/", 1)
+				want = group + "/istio-resources/" + want
 			}
 			if diff := cmp.Diff([]string{c.decision, c.reason, want}, []string{string(item.Decision), item.Reason, string(item.Intent)}); diff != "" {
 				t.Errorf("(-want +got):\n%s", diff)
@@ -111,7 +111,7 @@ metadata:
   labels: {team: web}
   annotations: {kubectl.kubernetes.io/last-applied-configuration: "{}"}
 spec: {egress: [{hosts: [./*]}]}`), cluster)[0]
-	const want = `{"metadata":{"name":"sidecar-default"},"spec":{"clusters":{"clusters":[{"clusterProvider":"edge","cluster":"shop-1"}]},` +
+	const want = `{"metadata":{"name":"shop~sidecar-default"},"spec":{"clusters":{"clusters":[{"clusterProvider":"edge","cluster":"shop-1"}]},` +
 		`"resource":{"apiVersion":"networking.istio.io/v1beta1","kind":"Sidecar","metadata":{"name":"default","namespace":"shop","labels":{"team":"web"}},"spec":{"egress":[{"hosts":["./*"]}]}}}}`
 	body, err := json.Marshal(map[string]any{"metadata": map[string]any{"name": item.Intent.Name()}, "spec": cluster.ResourceSpec(item)})
 	if err != nil {

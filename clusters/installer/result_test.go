@@ -19,7 +19,7 @@ func TestOneProjectDoesNotHideAnother(t *testing.T) {
 	var results []Result
 	for i, project := range append(slices.Repeat([]string{"games"}, 2*intent.MaxFailures), "bank") {
 		o := newObject(schema.GroupVersionKind{Version: "v1", Kind: "Secret"}, "istio-system", fmt.Sprint(project, i))
-		o.SetAnnotations(map[string]string{resource.IntentsAnnotation: fmt.Sprint("/v2/projects/", project, "/composite-apps/a", i)})
+		o.SetAnnotations(map[string]string{resource.IntentsAnnotation: fmt.Sprint("/v2/projects/", project, "/groups/g", i)})
 		b.Objects, results = append(b.Objects, o), append(results, Result{Kind: "Secret", Namespace: o.GetNamespace(), Name: o.GetName(), Effect: Failed})
 	}
 	var got []string

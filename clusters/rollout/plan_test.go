@@ -19,7 +19,7 @@ import (
 	"github.com/meshwright/meshwright/snapshot/diff"
 )
 
-var rulePath = fleettest.ServicePath(0, 0) + "/routing-rules/split"
+var rulePath = fleettest.ServicePath(0, 0) + "/routes/split"
 
 // place returns a write that places the group's server and client apps on the given clusters.
 func place(t *testing.T, servers, clients []int) intent.Op {
@@ -199,7 +199,7 @@ func TestVerifyJudgesCalls(t *testing.T) {
 func TestPlanOfChain(t *testing.T) {
 	const small, large, maxPerShop = 20, 100, 300
 	rule := func(app string) intent.Op {
-		return fleettest.PutOp(t, fleettest.ChainService(app)+"/routing-rules/split", split(t, "v1", "v2").Object.Spec)
+		return fleettest.PutOp(t, fleettest.ChainService(app)+"/routes/split", split(t, "v1", "v2").Object.Spec)
 	}
 	for name, tc := range map[string]struct {
 		change  intent.Op
@@ -234,10 +234,10 @@ func TestPlanOfChain(t *testing.T) {
 // TestOtherTenantsHaveNoSay covers a rollout that moves a group that is a client of another project's service.
 // The other project's writes and rollouts affect the rollout only as long as nobody but admins can make them.
 func TestOtherTenantsHaveNoSay(t *testing.T) {
-	const group = "/v2/projects/games/composite-apps/ca/v1/deployment-intent-groups/g"
-	const service = group + "/traffic-group-intents/tg/inbound-intents/in"
+	const group = "/v2/projects/games/groups/g"
+	const service = group + "/services/in"
 	client := fleettest.ClientSpec()
-	client.Group = &intent.GroupRef{Project: "p", CompositeApp: "ca", Version: "v1", Group: "g0"}
+	client.Group = &intent.GroupRef{Project: "p", Group: "g0"}
 	for hasTenants, want := range map[bool]string{
 		true:  "<nil>, 0 overlapping",
 		false: "c1 must now receive the change before c2, because of calls to svc0.games.mesh.internal, 1 overlapping",
@@ -247,7 +247,7 @@ func TestOtherTenantsHaveNoSay(t *testing.T) {
 		if hasTenants {
 			store.MustApply(t, fleettest.PutOp(t, intent.ProjectPath("games"), &v1.ProjectSpec{}))
 		}
-		store.MustApply(t, fleettest.PutOp(t, group, fleettest.GroupSpec("games", 1, 1)), fleettest.PutOp(t, group+"/traffic-group-intents/tg", &intent.TrafficGroupSpec{}),
+		store.MustApply(t, fleettest.PutOp(t, group, fleettest.GroupSpec("games", 1, 1)),
 			fleettest.PutOp(t, service, fleettest.ServiceSpec(0)), fleettest.PutOp(t, service+"/clients/c", client))
 		overlapping := FindOverlapping(store.State(), []intent.Path{service}, []intent.Path{intent.ProjectPath("games")}, store.State().ActiveRollouts())
 		if got := fmt.Sprint(Verify(t.Context(), store.State(), store.State().Get(rollout)), ", ", len(overlapping), " overlapping"); got != want {

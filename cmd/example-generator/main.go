@@ -33,7 +33,7 @@ func (generator) Generate(_ context.Context, request *generatorpb.GenerateReques
 			return nil, status.Errorf(codes.InvalidArgument, "read %s: %v", intent.Path, err)
 		}
 		namespace := group.Spec.Namespace
-		if intent.Kind != "DeploymentIntentGroup" || group.Metadata.Labels["access-logs"] != "on" || done[namespace] {
+		if intent.Kind != "Group" || group.Metadata.Labels["access-logs"] != "on" || done[namespace] {
 			continue
 		}
 		done[namespace] = true

@@ -46,9 +46,6 @@ func TestApplyEqualsPost(t *testing.T) {
 
 		want := result{Code: step.code}
 		for _, r := range body.Results {
-			if r.Name == "trafficgroup shop/prod/default" { // the command does not list the default traffic group
-				continue
-			}
 			want.Stdout += fmt.Sprintf("%-9s %s\n", cli.EffectName(r.Effect), r.Name)
 		}
 		for _, warning := range body.Warnings {
@@ -80,7 +77,7 @@ func TestPreview(t *testing.T) {
 		"added":[{"apiVersion":"v1","kind":"Gateway","metadata":{"namespace":"ns","name":"a"},"spec":{}}],
 		"changed":[{"kind":"VirtualService","namespace":"ns","name":"b","patch":{"spec":{"http":[{"timeout":"1s"}]}}}],
 		"removed":[{"kind":"DestinationRule","namespace":"ns","name":"c"}]}],"warnings":["mind the gap"]}`)
-	got := meshwright("anchor: "+group+"\n", nil, "apply", "--dry-run", "-f", "-", "--server", url)
+	got := meshwright(shortGroup, nil, "apply", "--dry-run", "-f", "-", "--server", url)
 	want := result{cli.ExitOK, `cluster c1
   + Gateway ns/a
   ~ VirtualService ns/b
@@ -113,7 +110,7 @@ func TestPreviewOfManyCalls(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	got := meshwright("anchor: "+group+"\n", nil, "apply", "--dry-run", "-f", "-", "--server", startServer(t, 200, "application/json", string(body)))
+	got := meshwright(shortGroup, nil, "apply", "--dry-run", "-f", "-", "--server", startServer(t, 200, "application/json", string(body)))
 	want := result{cli.ExitOK, fmt.Sprintf(`calls
   + 20 calls from c1 become possible: GET is allowed
       such as %s/till0 to stock:80, %[1]s/till1 to stock:80, %[1]s/till2 to stock:80; -o yaml lists all
@@ -182,8 +179,7 @@ func TestLargeFolder(t *testing.T) {
 	compare("a revert of the rollout", stored, 1)
 }
 
-// TestLargeFolderIsAtomic applies 3,000 objects with a mistake in the last file. Nothing may be stored, because
-// a partial write is unsafe: for example, a client stored without its access points could make any call.
+// TestLargeFolderIsAtomic applies 1,000 services with a mistake in the last file. Nothing may be stored.
 func TestLargeFolderIsAtomic(t *testing.T) {
 	env := cli.Environment{"MESHWRIGHT_SERVER": newClient(t, mustStart(t)).URL()}
 	const service = "---\n{apiVersion: meshwright.io/v1, kind: Service, metadata: {name: %s}, spec: {appLabel: app=%[1]s, port: %d, clients: [{name: c, allow: [GET /]}]}}\n"
@@ -199,15 +195,16 @@ func TestLargeFolderIsAtomic(t *testing.T) {
 
 	// The first mistake is found in the document itself, and the second only while the operations are applied.
 	last := filepath.Join(dir, "z.yaml")
-	const noParent = "its parent, service default/default/absent, does not exist: create it first"
 	for _, mistake := range []struct{ text, want string }{
 		{
 			fmt.Sprintf(service, "last", 70000),
 			"422 Unprocessable Entity: the documents are invalid\n  " + last + ":2 (document 1): spec.port: must be from 1 to 65535, but is 70000\n",
 		},
 		{
-			"{apiVersion: meshwright.io/v1, kind: Client, metadata: {name: c, service: absent}}",
-			"409 Conflict: client default/default/absent/c: " + noParent + "\n  " + last + ":1 (document 1): " + noParent + "\n",
+			"{apiVersion: meshwright.io/v1, kind: Service, metadata: {name: twin}, spec: {appLabel: app=twin, serviceName: s0, port: 81}}",
+			"409 Conflict: service default/default/s0: the object conflicts with another intent\n  " + filepath.Join(dir, "services-0.yaml") +
+				`:2 (document 1): spec.serviceName: host "s0.default.mesh.internal" is claimed by service default/default/twin: ` +
+				"choose another globalName, or add the port to that intent's ports (the default is the object's name)\n",
 		},
 	} {
 		testfile.Write(t, last, mistake.text)
@@ -216,7 +213,7 @@ func TestLargeFolderIsAtomic(t *testing.T) {
 	}
 
 	testfile.Write(t, last, fmt.Sprintf(service, "last", 80))
-	if got, want := strings.Count(mustRun(t, "", env, "apply", "-f", dir), "created "), 1+3*1001; got != want {
+	if got, want := strings.Count(mustRun(t, "", env, "apply", "-f", dir), "created "), 1+1001; got != want {
 		t.Errorf("the corrected folder creates %d objects, want %d", got, want)
 	}
 }

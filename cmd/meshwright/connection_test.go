@@ -66,7 +66,7 @@ func TestToken(t *testing.T) {
 		c.OIDCIssuer, c.OIDCAudience, c.Admin = issuer.URL, accesstest.Audience, issuer.URL+"#root"
 	})
 	server := "http://" + n.RESTAddr()
-	binding := "anchor: /v2/role-bindings/readers\nspec: {role: viewer, project: '*', subjects: [{group: '" + issuer.URL + "#staff'}]}\n"
+	binding := "apiVersion: meshwright.io/v1\nkind: RoleBinding\nmetadata: {name: readers}\nspec: {role: viewer, project: '*', subjects: [{group: '" + issuer.URL + "#staff'}]}\n"
 	file := filepath.Join(t.TempDir(), "token")
 	testfile.Write(t, file, issuer.Token("alice", "staff")+"\n")
 	for _, step := range []struct {
@@ -81,7 +81,7 @@ func TestToken(t *testing.T) {
 		{binding, cli.Environment{"MESHWRIGHT_SERVER": server, "MESHWRIGHT_TOKEN": issuer.Token("root")}, []string{"apply", "-f", "-"}, cli.ExitOK, "created   rolebinding readers"},
 		{"", nil, []string{"status", "--token-file", file}, cli.ExitOK, ""},
 		{"", cli.Environment{"MESHWRIGHT_SERVER": server, "MESHWRIGHT_TOKEN": issuer.Token("root") + "\n"}, []string{"status"}, cli.ExitOK, ""},
-		{"", nil, []string{"get", "/v2/role-bindings", "--token", issuer.Token("root")}, cli.ExitOK, "readers"},
+		{"", nil, []string{"get", "rolebindings", "--token", issuer.Token("root")}, cli.ExitOK, "readers"},
 	} {
 		got := meshwright(step.stdin, step.env, append(step.args, "--server", server)...)
 		if got.Code != step.code || !strings.Contains(got.Stdout+got.Stderr, step.says) {

@@ -153,7 +153,6 @@ func TestWriteNamesServer(t *testing.T) {
 	server, env := "http://"+n.RESTAddr(), cli.Environment{"XDG_CONFIG_HOME": t.TempDir()}
 	remote := strings.Replace(server, "127.0.0.1", "0.0.0.0", 1) // not a loopback address, but still reaches this machine
 	mustRun(t, "", env, "context", "set", "dev", "--server", server)
-	const cluster = "/v2/cluster-providers/edge/clusters/shop-1"
 	line := "Writing to " + server + " (context dev)\n"
 	for _, step := range [][2]string{
 		{"apply -f - --context dev --dry-run", ""},
@@ -164,7 +163,7 @@ func TestWriteNamesServer(t *testing.T) {
 		{"apply -f - --server " + server, ""},
 		{"delete shop-1 --server " + remote, "Writing to " + remote + "\n"},
 	} {
-		got := meshwright("anchor: "+cluster+"\nspec: {}\n", env, strings.Fields(step[0])...)
+		got := meshwright("{apiVersion: meshwright.io/v1, kind: Cluster, metadata: {name: shop-1}}", env, strings.Fields(step[0])...)
 		if got.Stderr != step[1] || got.Stdout == "" {
 			t.Errorf("%s: %+v, want %q on standard error", step[0], got, step[1])
 		}
@@ -180,7 +179,7 @@ func TestContextProject(t *testing.T) {
 	mustRun(t, "", env, "context", "set", "dev", "--server", server, "--project", "shop")
 	mustRun(t, "", env, "context", "use", "dev")
 	for _, project := range []string{"shop", "bank", "mail"} {
-		mustRun(t, "anchor: /v2/projects/"+project+"/composite-apps/default/v1/deployment-intent-groups/prod\nspec: {namespace: "+project+"}\n", env, "apply", "-f", "-")
+		mustRun(t, "{apiVersion: meshwright.io/v1, kind: Group, metadata: {name: prod, project: "+project+"}}", env, "apply", "-f", "-")
 	}
 	for _, step := range [][2]string{
 		{"delete group prod", "deleted   group shop/prod\n"},

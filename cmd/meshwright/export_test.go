@@ -19,6 +19,7 @@ import (
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/cmd/internal/cli"
 	"github.com/meshwright/meshwright/intentapi/client"
+	"github.com/meshwright/meshwright/intentapi/emco"
 	"github.com/meshwright/meshwright/internal/doctest"
 	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/internal/testing/testfile"
@@ -48,8 +49,8 @@ func bundleHashes(t *testing.T, c *client.Client) map[string]string {
 	return hashes
 }
 
-// writeRandomFleet writes a fleet of 20 clusters to the hub. It then deletes some of the clients and access
-// points, because the store writes explicit restrictions when these are deleted.
+// writeRandomFleet writes a fleet of 20 clusters to the hub, one object at a time. It then deletes some of the
+// clients and access points, because the store writes explicit restrictions when these are deleted.
 func writeRandomFleet(t *testing.T, c *client.Client) {
 	t.Helper()
 	seed := fleettest.FleetSeeds()[0]
@@ -58,17 +59,20 @@ func writeRandomFleet(t *testing.T, c *client.Client) {
 	fleet := fleettest.RandomFleet(t, roll, fleettest.FleetSize{Clusters: 20, Groups: 8, PerGroup: 3, Namespaces: 4}, fleettest.NewTally())
 	written := map[intent.Path]bool{}
 	for _, op := range fleet.Writes {
-		body, err := json.Marshal(op.Object)
+		body, err := json.Marshal(emco.Object{Metadata: emco.ObjectOf(op.Object).Metadata, Spec: op.Object.Spec}) // with its private keys
 		if err != nil {
 			t.Fatal(err)
 		}
-		_, err = c.Do(t.Context(), client.Request{Method: http.MethodPut, Path: string(op.Path), Body: body})
+		if parent := emco.ParentOf(op.Path); parent.Kind() == intent.KindTrafficGroup {
+			_, _ = c.Do(t.Context(), client.Request{Method: http.MethodPut, Path: emco.URLOf(parent), Body: []byte("{}")}) // if this fails, so does the next write
+		}
+		_, err = c.Do(t.Context(), client.Request{Method: http.MethodPut, Path: emco.URLOf(op.Path), Body: body})
 		written[op.Path] = written[op.Path] || err == nil // Istio's validation may reject the object, because RandomFleet does not run that validation
 	}
 	deleted := 0
 	for _, p := range slices.Sorted(maps.Keys(written)) {
 		if kind := p.Kind(); (kind == intent.KindClient || kind == intent.KindAccessPoint) && roll("delete", 3) == 0 {
-			if _, err := c.Do(t.Context(), client.Request{Method: http.MethodDelete, Path: string(p)}); err == nil {
+			if _, err := c.Do(t.Context(), client.Request{Method: http.MethodDelete, Path: emco.URLOf(p)}); err == nil {
 				deleted++
 			}
 		}
@@ -127,6 +131,23 @@ func TestExport(t *testing.T) {
 				}
 			}
 		})
+	}
+}
+
+// TestExportWithPrivateKey checks that a fingerprint replaces only the key: the rest of the document stays as it was
+// written, and applying the export changes nothing.
+func TestExportWithPrivateKey(t *testing.T) {
+	env, keys := cli.Environment{"MESHWRIGHT_SERVER": newClient(t, mustStart(t)).URL()}, fleettest.KeyPair()
+	mustRun(t, shortGroup+`---
+{apiVersion: meshwright.io/v1, kind: Service, metadata: {name: web}, spec: {app: web, appLabel: app=web, port: 80, protocol: HTTP, externalSupport: true,
+  external: {externalCerts: {serviceCertificate: `+keys.ServiceCertificate+`, servicePrivateKey: `+keys.ServicePrivateKey+`}}}}`, env, "apply", "-f", "-")
+
+	exported := mustRun(t, "", env, "export", "service", "web")
+	if !strings.Contains(exported, "\n  app: web\n") || strings.Contains(exported, keys.ServicePrivateKey) {
+		t.Errorf("the export lacks the field app, or contains the private key:\n%s", exported)
+	}
+	if got, want := mustRun(t, exported, env, "apply", "-f", "-"), "unchanged service default/default/web\n"; got != want {
+		t.Errorf("applying the export prints %q, want %q", got, want)
 	}
 }
 

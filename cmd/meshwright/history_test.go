@@ -12,7 +12,7 @@ func TestHistoryPages(t *testing.T) {
 	n := mustStart(t)
 	var in strings.Builder
 	for i := range 1200 {
-		fmt.Fprintf(&in, "---\nanchor: /v2/cluster-providers/edge/clusters/c%04d\n", i)
+		fmt.Fprintf(&in, "---\n{apiVersion: meshwright.io/v1, kind: Cluster, metadata: {name: c%04d}}\n", i)
 	}
 	server := []string{"--server", "http://" + n.RESTAddr()}
 	mustRun(t, in.String(), nil, append(server, "apply", "-f", "-")...)

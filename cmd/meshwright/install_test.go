@@ -83,9 +83,9 @@ func TestDeletedClusterStaysDeleted(t *testing.T) {
 	p.waitForLog(rejection)
 	p.stop()
 	checkFailure(t, s.run("", append(install, "--once")...), cli.ExitRefused, "409 Conflict", rejection)
-	checkFailure(t, s.run("", "get", cluster), cli.ExitRefused, "404 Not Found")
+	checkFailure(t, s.run("", "get", cluster, "-o", "yaml"), cli.ExitRefused, "404 Not Found")
 
-	s.apply("anchor: " + cluster + "\nspec: {}\n")
+	s.apply("{apiVersion: meshwright.io/v1, kind: Cluster, metadata: {name: a}}")
 	if got := s.run("", append(install, "--once")...); got.Code != 0 {
 		t.Errorf("install after an admin has created the cluster again: %+v", got)
 	}
@@ -102,7 +102,7 @@ func TestInstallerSendsItsRecord(t *testing.T) {
 		return cli.Environment{"MESHWRIGHT_SERVER": strings.Replace(s.url, "http:", "https:", 1), "MESHWRIGHT_CA_FILE": authority.CAFile, "MESHWRIGHT_TOKEN": issuer.Token(user)}
 	}
 	admin := envOf("root")
-	mustRun(t, `{anchor: /v2/role-bindings/shop-1, spec: {role: installer, cluster: edge/shop-1, subjects: [{user: "`+issuer.URL+`#shop-1"}], allow: {fields: [zone]}}}`, admin, "apply", "-f", "-")
+	mustRun(t, `{apiVersion: meshwright.io/v1, kind: RoleBinding, metadata: {name: shop-1}, spec: {role: installer, cluster: edge/shop-1, subjects: [{user: "`+issuer.URL+`#shop-1"}], allow: {fields: [zone]}}}`, admin, "apply", "-f", "-")
 	install := []string{"install", "edge/shop-1", "--once", "--kubeconfig", startRestrictedAPIServer(t), "--cluster-configuration", testfile.Temp(t, "spec: {region: eu-north, zone: a}")}
 	const warning = "warning: ignored the installer's change to region: an admin can update the cluster record, or make the fields writable in the installer's role binding\n"
 	if got := meshwright("", envOf("shop-1"), install...); got.Code != 0 || got.Stderr != warning {
@@ -111,7 +111,7 @@ func TestInstallerSendsItsRecord(t *testing.T) {
 	if out := mustRun(t, "", admin, "status", "edge/shop-1"); !strings.Contains(out, "\nIgnored fields from the installer: region\n") {
 		t.Errorf("status does not list the ignored field:\n%s", out)
 	}
-	mustRun(t, "{anchor: /v2/cluster-providers/edge/clusters/shop-1, spec: {region: eu-north, zone: a}}", admin, "apply", "-f", "-")
+	mustRun(t, "{apiVersion: meshwright.io/v1, kind: Cluster, metadata: {name: shop-1}, spec: {region: eu-north, zone: a}}", admin, "apply", "-f", "-")
 	if got := meshwright("", envOf("shop-1"), install...); got.Code != 0 || got.Stderr != "" {
 		t.Errorf("the install after the admin's write: %+v", got)
 	}
@@ -150,7 +150,7 @@ func TestWebhookOutageInRollout(t *testing.T) {
 
 	status := rollOut("app=blue")
 	api.SetFaults(webhookDown)
-	install("without the webhook", cli.ExitUnreachable, response.Condition{State: response.StatePending, Message: "the installer has 2 pending objects"})
+	install("without the webhook", cli.ExitUnreachable, response.Condition{State: response.StatePending, Message: "the installer has 3 pending objects"})
 	s.waitForOutput(status, `the API server can't reach the webhook "validation.istio.io"`)
 	api.SetFaults()
 	install("with the webhook", cli.ExitOK, inSync)

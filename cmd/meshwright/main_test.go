@@ -150,7 +150,7 @@ func exits(ts *testscript.TestScript, neg bool, args []string) {
 	}
 }
 
-const group = "/v2/projects/p/composite-apps/ca/v1/deployment-intent-groups/g"
+const group = "/v2/projects/p/groups/g"
 
 // result is the output and exit code of a command line.
 type result struct {

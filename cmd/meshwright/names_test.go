@@ -11,10 +11,10 @@ import (
 	"github.com/meshwright/meshwright/internal/testing/testfile"
 )
 
-// restPath matches segments that identify a REST path, even if the start of the path is missing.
-var restPath = regexp.MustCompile(`/v2/|cluster-providers/|composite-apps/|-intents/`)
+// restPath matches segments that identify a REST path, even if the start of the path is missing, and EMCO's terms.
+var restPath = regexp.MustCompile(`(?i)/v2/|cluster-providers/|/groups/|composite|-intents/|traffic.?group|intent.?group|(in|out)bound.?intent|\w~\w`)
 
-// TestNoPathsForPeople runs everyday commands, including failing ones. No output may contain a REST path.
+// TestNoPathsForPeople runs everyday commands, including failing ones. No output may contain a REST path, or a term of EMCO.
 func TestNoPathsForPeople(t *testing.T) {
 	env := cli.Environment{"MESHWRIGHT_SERVER": "http://" + mustStart(t).RESTAddr(), "VISUAL": "sed -i s/port:.80/port:\\ 81/"}
 	waves := filepath.Join(t.TempDir(), "waves.yaml")
@@ -40,7 +40,9 @@ func TestNoPathsForPeople(t *testing.T) {
 		{"{apiVersion: meshwright.io/v1, kind: Cluster, metadata: {name: shop-2}}", "apply -f - --confirm", 0}, // without its gateway
 		{"", "get services", 0},
 		{"", "get clusters", 0},
-		{"", "get clients -o yaml", 0},
+		{"", "get clients -o wide", 0},
+		{"", "get services -o yaml", 0},
+		{"", "get client till -o yaml", 2},
 		{"", "describe service catalog", 0},
 		{"", "describe cluster shop-10", 0},
 		{"", "status", 0},

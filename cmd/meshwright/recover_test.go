@@ -27,8 +27,7 @@ func TestRecover(t *testing.T) {
 	a := start("a", first, "")
 	b := start("b", "127.0.0.1:0", first)
 	c := start("data", "127.0.0.1:0", first)
-	const group = "/v2/projects/p/composite-apps/a/v1/deployment-intent-groups/g"
-	mustRun(t, "anchor: "+group+"\nspec: {namespace: shop}\n", nil, "apply", "-f", "-", "--server", "http://"+c.RESTAddr())
+	mustRun(t, shortGroup, nil, "apply", "-f", "-", "--server", "http://"+c.RESTAddr())
 	if err := errors.Join(c.Stop(), b.Stop(), a.Stop()); err != nil {
 		t.Fatal(err)
 	}
@@ -47,7 +46,7 @@ func TestRecover(t *testing.T) {
 	c = start("data", first, "")
 	d := start("d", "127.0.0.1:0", first)
 	for _, n := range []*node.Node{c, d} {
-		if got := meshwright("", nil, "get", group, "--server", "http://"+n.RESTAddr()); got.Code != cli.ExitOK {
+		if got := meshwright("", nil, "get", "group", "default", "--server", "http://"+n.RESTAddr()); got.Code != cli.ExitOK {
 			t.Errorf("the written objects are missing: %+v", got)
 		}
 	}

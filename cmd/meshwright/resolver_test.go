@@ -60,15 +60,15 @@ func TestResolver(t *testing.T) {
 	env := cli.Environment{"MESHWRIGHT_SERVER": "http://" + mustStart(t).RESTAddr()}
 	mustRun(t, shopClusters()+catalogIn("shop", "prod", readingFrontend)+catalogIn("shop", "test", "")+catalogIn("bank", "prod", ""), env, "apply", "-f", "-")
 
-	want := mustRun(t, "", env, "history", "/v2/projects/shop/composite-apps/default/v1/deployment-intent-groups/test/traffic-group-intents/default/inbound-intents/catalog")
+	want := mustRun(t, "", env, "history", "/v2/projects/shop/groups/test/services/catalog")
 	for _, args := range [][]string{
 		{"service", "shop/test/catalog"},
 		{"service shop/test/catalog"},
 		{"service/shop/test/catalog"},
 		{"svc", "test/catalog"},
 		{"Services", "catalog", "-g", "test"},
-		{"service/catalog", "-p", "shop", "--group", "default/v1/test"},
-		{"service", "shop/default/v1/test/default/catalog"},
+		{"service/catalog", "-p", "shop", "--group", "test"},
+		{"projects/shop/composite-apps/default/v1/deployment-intent-groups/test/traffic-group-intents/default/inbound-intents/catalog"},
 	} {
 		if got := mustRun(t, "", env, append([]string{"history"}, args...)...); got != want {
 			t.Errorf("history %q prints\n%s, want\n%s", args, got, want)
@@ -111,16 +111,13 @@ func TestResolver(t *testing.T) {
 		{"__complete graph --cluster shop-2", 0, "shop-2\n:36\n"},
 		{"__complete wait -p ", 0, "bank\nshop\n:36\n"},
 
-		// A service's history includes its clients and their access points.
+		// A service's history includes the changes to its clients.
 		{"delete client catalog/frontend", 0, "deleted   client shop/prod/catalog/frontend\n"},
-		{"history service catalog -p shop -g prod", 0, `REVISION   AT                     BY   EFFECT    OBJECT                                      CHANGE   MESSAGE
-2             -    deleted   client shop/prod/catalog/frontend           -        -
-2             -    deleted   rule shop/prod/catalog/frontend/allow-get   -        -
-1             -    created   rule shop/prod/catalog/frontend/allow-get   -        -
-1             -    created   client shop/prod/catalog/frontend           -        -
-1             -    created   service shop/prod/catalog                   -        -
+		{"history service catalog -p shop -g prod", 0, `REVISION   AT                     BY   EFFECT    OBJECT                      CHANGE                          MESSAGE
+2             -    updated   service shop/prod/catalog   spec.clients.frontend removed   -
+1             -    created   service shop/prod/catalog   -                               -
 `},
-		{"rollback service shop/prod/catalog 1", 0, "created   client shop/prod/catalog/frontend\ncreated   rule shop/prod/catalog/frontend/allow-get\n"},
+		{"rollback service shop/prod/catalog 1", 0, "updated   service shop/prod/catalog\n"},
 		{"delete service shop/prod/catalog test/catalog", 0, "deleted   service shop/test/catalog\ndeleted   service shop/prod/catalog\n"},
 
 		// A deleted object's name does not resolve to another object with the same name if that would be a
@@ -144,7 +141,7 @@ func TestResolverOfTenant(t *testing.T) {
 	as := func(user string) cli.Environment {
 		return cli.Environment{"MESHWRIGHT_SERVER": "http://" + n.RESTAddr(), "MESHWRIGHT_TOKEN": issuer.Token(user)}
 	}
-	binding := "---\nanchor: /v2/role-bindings/ann\nspec: {role: editor, project: bank, subjects: [{user: '" + issuer.URL + "#ann'}]}\n"
+	binding := "---\napiVersion: meshwright.io/v1\nkind: RoleBinding\nmetadata: {name: ann}\nspec: {role: editor, project: bank, subjects: [{user: '" + issuer.URL + "#ann'}]}\n"
 	mustRun(t, shopClusters()+catalogIn("shop", "prod", readingFrontend)+catalogIn("shop", "test", "")+catalogIn("bank", "prod", "")+catalogIn("ban", "prod", "")+catalogIn("bank-2", "prod", "")+binding, as("root"), "apply", "-f", "-")
 	mustRun(t, "", as("root"), "delete", "service", "test/catalog")
 

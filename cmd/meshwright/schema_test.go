@@ -101,7 +101,7 @@ func TestSchemaFindsMistakes(t *testing.T) {
 		"kind: Cluster, metadata: {name: acme/a}":                                                              "",
 		"kind: Servce, metadata: {name: a}":                                                                    "/kind",
 		"kind: Service, metadata: {name: a, namespace: b}, spec: {port: 80}":                                   "/metadata",
-		"kind: Client, metadata: {name: a}":                                                                    "/metadata",
+		"kind: Client, metadata: {name: a}":                                                                    "/kind",
 		"kind: Cluster, metadata: {name: a b}":                                                                 "/metadata/name",
 		service + "spec: {}":                                                                                   "/spec",
 		service + "spec: {port: 80, client: []}":                                                               "/spec",

@@ -93,7 +93,7 @@ var variableText = regexp.MustCompile(`\d{4}-\d\d-\d\dT[\d:.]+Z|\b[0-9a-f]{8,}\b
 func TestFailedStart(t *testing.T) {
 	t.Parallel()
 	h, dir := startHub(t), newStartDirectory(t)
-	h.mustRun("{anchor: /v2/cluster-providers/edge/clusters/shop-1, spec: {delivery: bundle}}", "apply", "--confirm", "-f", "-") // its bundle causes no warning
+	h.mustRun("{apiVersion: meshwright.io/v1, kind: Cluster, metadata: {name: shop-1}, spec: {delivery: bundle}}", "apply", "--confirm", "-f", "-") // its bundle causes no warning
 	busy := process.Listen(t)
 	createStore(t, filepath.Join(dir, "encrypted"), func(c *node.Config) { c.EncryptionKeyFile = filepath.Join(dir, "keys") })
 	createStore(t, filepath.Join(dir, "damaged"))

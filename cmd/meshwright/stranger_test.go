@@ -98,7 +98,7 @@ func attackXDS(t *testing.T, config node.Config) {
 	wait.True(t, "the node is ready", func() bool { return get("/readyz").Status == http.StatusOK })
 	fleet := testfile.Read(t, "../../deploy/example/fleet.yaml")
 	run(fleet, "apply", "-f", "-")
-	run("anchor: "+exampleService+"/routing-rules/canary\nspec: {split: [{weight: 100, version: {labels: {version: v2}}}]}",
+	run(fleet+"  routes: [{name: canary, split: [{weight: 100, version: {labels: {version: v2}}}]}]\n",
 		"apply", "-f", "-", "--rollout", testfile.Temp(t, "waves: [{clusters: [edge/shop-1]}]\nsoak: 1h"))
 
 	const routes = "networking.istio.io/v1/VirtualService"

@@ -186,12 +186,16 @@ func TestTroubleshooting(t *testing.T) {
 	}
 }
 
-// Paths in the example fleet.
+// Names in the example fleet.
 const (
-	exampleGroup   = "/v2/projects/shop/composite-apps/default/v1/deployment-intent-groups/prod"
-	exampleIntents = exampleGroup + "/traffic-group-intents/default"
-	exampleService = exampleIntents + "/inbound-intents/catalog"
+	exampleGroup   = "group/shop/prod"
+	exampleService = "service/shop/prod/catalog"
 )
+
+// exampleHead returns the start of a document in the example's group.
+func exampleHead(kind, name string) string {
+	return "apiVersion: meshwright.io/v1\nkind: " + kind + "\nmetadata: {name: " + name + ", project: shop, group: prod}\n"
+}
 
 var shopStatus = []string{"status", "edge/shop-1"}
 
@@ -314,7 +318,7 @@ func provokeMissingIstiod(t *testing.T) {
 
 func provokeUnplacedClient(t *testing.T) {
 	s := startExample(t)
-	s.apply("anchor: " + exampleService + "/clients/cart\nspec: {app: cart, appLabel: app=cart, serviceName: cart, serviceAccount: cart, namespaces: [], cidrs: []}\n")
+	s.apply(exampleHead("Service", "catalog") + "spec: {port: 8080, targetPort: 8080, protocol: HTTP, clients: [{name: frontend, allow: [GET /items]}, {name: cart, serviceAccount: cart}]}")
 	s.waitForOutput([]string{"status", exampleService}, "app cart is not placed on any registered cluster")
 	for _, text := range []string{"catalog.shop.mesh.internal", "192.0.2.10", "15443"} {
 		s.waitForOutput([]string{"bundle", "edge/shop-2", "--kinds", "ServiceEntry"}, text)
@@ -390,28 +394,29 @@ func provokePausedUpdate(t *testing.T) {
 }
 
 func provokeMissingParent(t *testing.T) {
-	got := startReadyServer(t).run("anchor: "+exampleIntents, "apply", "-f", "-")
+	got := startReadyServer(t).run(exampleHead("Service", "catalog")+"spec: {port: 80}", "apply", "-f", "-")
 	checkFailure(t, got, cli.ExitRefused, "404 Not Found", "group shop/prod")
 }
 
 func provokeConflict(t *testing.T) {
-	got := startExample(t).run("anchor: "+exampleIntents+"/inbound-intents/other\n"+
+	got := startExample(t).run(exampleHead("Service", "other")+
 		"spec: {app: frontend, appLabel: app=frontend, serviceName: catalog, port: 8080, protocol: TCP}\n", "apply", "-f", "-")
 	checkFailure(t, got, cli.ExitRefused, "409 Conflict", "service shop/prod/catalog")
 }
 
 func provokeStaleWrite(t *testing.T) {
 	s := startExample(t)
-	read := process.MustSend(t, http.DefaultClient, http.MethodGet, s.url+exampleIntents, "")
-	s.apply("anchor: " + exampleIntents + "\nmetadata: {description: changed}\n")
-	got := process.MustSend(t, http.DefaultClient, http.MethodPut, s.url+exampleIntents, `{"metadata":{"name":"default"}}`, "If-Match: "+read.Header.Get("ETag"), "Content-Type: application/json")
+	url := s.url + "/v2/documents/services/shop/prod/catalog"
+	read := process.MustSend(t, http.DefaultClient, http.MethodGet, url, "")
+	mustRun(t, "", nil, "delete", "client", "frontend", "--server", s.url)
+	got := process.MustSend(t, http.DefaultClient, http.MethodPut, url, read.Body, "If-Match: "+read.Header.Get("ETag"), "Content-Type: application/json")
 	if got.Status != http.StatusPreconditionFailed || !strings.Contains(got.Body, "read it again") {
 		t.Errorf("the answer is %d: %s", got.Status, got.Body)
 	}
 }
 
 func provokeInvalidResource(t *testing.T) {
-	got := startExample(t).run("anchor: "+exampleIntents+"/istio-resources/routes\nspec: {clusters: {clusters: [{clusterProvider: edge, cluster: shop-1}]},\n"+
+	got := startExample(t).run(exampleHead("IstioResource", "routes")+"spec: {clusters: [shop-1],\n"+
 		"  resource: {apiVersion: networking.istio.io/v1, kind: VirtualService, metadata: {name: routes}, spec: {hosts: [a.example]}}}\n", "apply", "-f", "-")
 	checkFailure(t, got, cli.ExitRefused, "422 Unprocessable", "http, tcp or tls must be provided in virtual service")
 }
@@ -428,7 +433,7 @@ func provokeInstallerFailure(kind, reason string) func(*testing.T) {
 
 func provokeGenerationProblem(t *testing.T) {
 	s := startExample(t)
-	const withoutGateway = "anchor: /v2/cluster-providers/edge/clusters/shop-1\nspec: {network: shop-1}\n"
+	const withoutGateway = "{apiVersion: meshwright.io/v1, kind: Cluster, metadata: {name: shop-1}, spec: {network: shop-1}}"
 	mustRun(t, withoutGateway, nil, "apply", "-f", "-", "--confirm", "--server", s.url)
 	s.waitForOutput([]string{"status", "edge/shop-2"}, "gateway", "service shop/prod/catalog")
 	s.waitForOutput([]string{"status", "-o", "json"}, `"withProblems": 2`)
@@ -438,19 +443,23 @@ func provokeUnreachableNameServer(t *testing.T) {
 	key := testfile.Temp(t, `key "meshwright" { algorithm hmac-sha256; secret "c2VjcmV0"; };`)
 	s := startExample(t, "--dns-config", testfile.Temp(t, "zones: [{name: example.com, server: '127.0.0.1:1', keyFile: "+key+"}]"))
 	s.apply(`
-anchor: /v2/cluster-providers/edge/clusters/shop-1
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: shop-1}
 spec: {dns: {provider: rfc2136, zone: example.com}, network: shop-1, gateways: [
   {name: eastwestgateway, role: eastwest, addresses: [192.0.2.10]}, {name: ingressgateway, role: ingress, addresses: [203.0.113.10]}]}
 ---
-anchor: ` + exampleService + `
-spec: {app: catalog, appLabel: app=catalog, serviceName: catalog, port: 8080, protocol: HTTP, externalSupport: true, externalName: catalog.example.com}
+apiVersion: meshwright.io/v1
+kind: Service
+metadata: {name: catalog, project: shop, group: prod}
+spec: {port: 8080, targetPort: 8080, clients: [{name: frontend, allow: [GET /items]}], externalSupport: true, externalName: catalog.example.com}
 `)
 	s.waitForOutput([]string{"status", exampleService}, "catalog.example.com", "Pending", "is unreachable")
 }
 
 func provokeUnreachableGenerator(t *testing.T) {
 	s := startExample(t)
-	s.apply("anchor: /v2/generators/logs\nspec: {host: 127.0.0.1, port: 1}\n")
+	s.apply("{apiVersion: meshwright.io/v1, kind: Generator, metadata: {name: logs}, spec: {host: 127.0.0.1, port: 1}}")
 	s.waitForOutput([]string{"status", "/v2/generators/logs"}, "shop-1", "Incomplete")
 	s.waitForOutput([]string{"status", "/v2/generators/logs"}, "the generator is unreachable")
 }

@@ -127,14 +127,14 @@ func TestValidateExport(t *testing.T) {
 `, keys.ServiceCertificate, keys.ServicePrivateKey), nil, "apply", server, "-f", "-")
 	got := mustRun(t, mustRun(t, "", nil, "export", server), nil, "validate", "--strict", "-f", "-")
 	want := "not checked: PLACE: the certificates, because the private key is given as a fingerprint and only the hub has the key\n" +
-		"Partially validated 4 objects: no errors, 0 warnings.\n"
+		"Partially validated 3 objects: no errors, 0 warnings.\n"
 	got, _, _ = strings.Cut(regexp.MustCompile(`\(stdin\):\d+ \(document \d+\)`).ReplaceAllString(got, "PLACE"), "Only the hub")
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
 	}
 }
 
-// TestValidateManyObjects checks files with more than a thousand objects.
+// TestValidateManyObjects checks files with more than a thousand clients.
 func TestValidateManyObjects(t *testing.T) {
 	var files strings.Builder
 	for i := range 26 {
@@ -145,7 +145,7 @@ func TestValidateManyObjects(t *testing.T) {
 		files.WriteString("]}}\n")
 	}
 	got := mustRun(t, files.String(), nil, "validate", "--strict", "-f", "-")
-	if !strings.Contains(got, "\nPartially validated 1067 objects: no errors, 0 warnings.\n") {
+	if !strings.Contains(got, "\nPartially validated 26 objects: no errors, 0 warnings.\n") {
 		t.Errorf("the output is:\n%s", got)
 	}
 }

@@ -17,16 +17,11 @@ import (
 
 // bundledService is a service on a cluster whose installer delivers everything.
 const bundledService = `
-anchor: /v2/cluster-providers/edge/clusters/a
-spec: {delivery: bundle}
+{apiVersion: meshwright.io/v1, kind: Cluster, metadata: {name: a}, spec: {delivery: bundle}}
 ---
-anchor: ` + group + `
-spec: {namespace: shop, placements: [{app: web, clusters: [{clusterProvider: edge, cluster: a}]}]}
+{apiVersion: meshwright.io/v1, kind: Group, metadata: {name: g, project: p}, spec: {namespace: shop, placements: [{apps: [web], clusters: [a]}]}}
 ---
-anchor: ` + group + `/traffic-group-intents/tg
----
-anchor: ` + group + `/traffic-group-intents/tg/inbound-intents/web
-spec: {app: web, appLabel: app=web, serviceName: web, port: 80, protocol: HTTP}
+{apiVersion: meshwright.io/v1, kind: Service, metadata: {name: web, project: p, group: g}, spec: {appLabel: app=web, port: 80, protocol: HTTP}}
 `
 
 // reportBundle acts as the named cluster's installer and reports that it has applied the bundle. If isWhole is
@@ -69,15 +64,15 @@ func TestWait(t *testing.T) {
 	}
 
 	got := meshwright("", env, "wait", group, "--timeout", "10ms")
-	if got.Code != cli.ExitRefused || !strings.HasSuffix(got.Stderr, "group p/ca/v1/g is not ready after 10ms: a: sync is NeverSeen: the cluster receives only bundles, and its installer has not reported\n") {
+	if got.Code != cli.ExitRefused || !strings.HasSuffix(got.Stderr, "group p/g is not ready after 10ms: a: sync is NeverSeen: the cluster receives only bundles, and its installer has not reported\n") {
 		t.Errorf("before the report: %+v", got)
 	}
 	inSync := start("--for=in-sync", group)
 	report(true)
-	if diff := cmp.Diff(result{cli.ExitOK, "in-sync   group p/ca/v1/g\n", ""}, <-inSync); diff != "" {
+	if diff := cmp.Diff(result{cli.ExitOK, "in-sync   group p/g\n", ""}, <-inSync); diff != "" {
 		t.Errorf("in sync (-want +got):\n%s", diff)
 	}
-	if diff := cmp.Diff(result{cli.ExitOK, "ready     group p/ca/v1/g\n", "health is Unknown on a: no agent is reporting for the cluster\n"}, <-start(group)); diff != "" {
+	if diff := cmp.Diff(result{cli.ExitOK, "ready     group p/g\n", "health is Unknown on a: no agent is reporting for the cluster\n"}, <-start(group)); diff != "" {
 		t.Errorf("ready (-want +got):\n%s", diff)
 	}
 	got = meshwright("", env, "wait", "--for=healthy", group, "--timeout", "10ms")
@@ -85,21 +80,21 @@ func TestWait(t *testing.T) {
 		t.Errorf("healthy: %+v", got)
 	}
 	report(false)
-	if got := <-start(group); got.Code != cli.ExitRefused || !strings.Contains(got.Stderr, "no such kind") || !strings.HasSuffix(got.Stderr, "group p/ca/v1/g has failed on a cluster\n") {
+	if got := <-start(group); got.Code != cli.ExitRefused || !strings.Contains(got.Stderr, "no such kind") || !strings.HasSuffix(got.Stderr, "group p/g has failed on a cluster\n") {
 		t.Errorf("failed: %+v", got)
 	}
 	deleted, project := start("--for=deleted", group), start("--for=deleted", "projects/p")
-	if got := meshwright("", env, "delete", "--cascade", group); got.Code != cli.ExitOK || !strings.HasSuffix(got.Stderr, "meshwright wait --for=deleted group p/ca/v1/g\n") {
+	if got := meshwright("", env, "delete", "--cascade", group); got.Code != cli.ExitOK || !strings.HasSuffix(got.Stderr, "meshwright wait --for=deleted group p/g\n") {
 		t.Fatalf("delete: %+v", got)
 	}
 	got = meshwright("", env, "wait", "--for=deleted", group, "--timeout", "10ms")
-	if got.Code != cli.ExitRefused || !strings.Contains(got.Stderr, "STILL IN EFFECT ON") || !strings.HasSuffix(got.Stderr, "group p/ca/v1/g is not deleted after 10ms: a: sync is Pending: still in effect: the cluster's installer has not applied the bundle\n") {
+	if got.Code != cli.ExitRefused || !strings.Contains(got.Stderr, "STILL IN EFFECT ON") || !strings.HasSuffix(got.Stderr, "group p/g is not deleted after 10ms: a: sync is Pending: still in effect: the cluster's installer has not applied the bundle\n") {
 		t.Errorf("before the installer has deleted it: %+v", got)
 	}
-	if got := <-start(group); got.Code != cli.ExitRefused || !strings.HasSuffix(got.Stderr, "group p/ca/v1/g has been deleted; to wait for the deletion, use --for=deleted\n") {
+	if got := <-start(group); got.Code != cli.ExitRefused || !strings.HasSuffix(got.Stderr, "group p/g has been deleted; to wait for the deletion, use --for=deleted\n") {
 		t.Errorf("in sync after the deletion: %+v", got)
 	}
-	for typo, want := range map[string]string{group + "x": "group p/ca/v1/gx does not exist", "/v2/cluster-providers/edge/clusters/x": "cluster x not found"} {
+	for typo, want := range map[string]string{group + "x": "group p/gx does not exist", "/v2/cluster-providers/edge/clusters/x": "cluster x not found"} {
 		if got := <-start("--for=deleted", typo); got.Code != cli.ExitRefused || !strings.Contains(got.Stderr, want) {
 			t.Errorf("%s: %+v", typo, got)
 		}
@@ -108,14 +103,14 @@ func TestWait(t *testing.T) {
 	if diff := cmp.Diff(result{cli.ExitOK, "deleted   project p\n", ""}, <-project); diff != "" {
 		t.Errorf("the project (-want +got):\n%s", diff)
 	}
-	want := result{cli.ExitOK, "deleted   group p/ca/v1/g\n", ""}
+	want := result{cli.ExitOK, "deleted   group p/g\n", ""}
 	if diff := cmp.Diff(want, <-deleted); diff != "" {
 		t.Errorf("deleted (-want +got):\n%s", diff)
 	}
 	if diff := cmp.Diff(want, <-start("--for=deleted", group)); diff != "" {
 		t.Errorf("deleted before (-want +got):\n%s", diff)
 	}
-	checkLine(t, env, "wait --for=deleted service web", cli.ExitOK, "deleted   service p/ca/v1/g/tg/web\n")
+	checkLine(t, env, "wait --for=deleted service web", cli.ExitOK, "deleted   service p/g/web\n")
 	for want, args := range map[string][]string{
 		"must be ready, in-sync, healthy or deleted": {"wait", "--for=done", group},
 		"not delivered to clusters":                  {"wait", "/v2/role-bindings/a"},
@@ -132,12 +127,12 @@ func TestWait(t *testing.T) {
 func TestWaitForService(t *testing.T) {
 	n := mustStart(t)
 	env, c := cli.Environment{"MESHWRIGHT_SERVER": "http://" + n.RESTAddr()}, newClient(t, n)
-	const route = "{apiVersion: meshwright.io/v1, kind: Route, metadata: {name: slow, project: shop, group: prod, service: catalog}, spec: {timeout: 9s}}"
+	withRoute := strings.Replace(catalogIn("shop", "prod", readingFrontend), "port: 80,", "port: 80, routes: [{name: slow, timeout: 9s}],", 1)
 	for _, step := range []struct {
 		stdin, line, last, state string
 	}{
 		{shopClusters() + catalogIn("shop", "prod", readingFrontend), "apply -f -", "shop-10", "NeverSeen"},
-		{route, "apply -f -", "shop-10", "Pending"},
+		{withRoute, "apply -f -", "shop-10", "Pending"},
 		{"", "delete accesspoint allow-get", "shop-2", "Pending"},
 	} {
 		mustRun(t, step.stdin, env, strings.Fields(step.line)...)

@@ -10,6 +10,8 @@ import (
 	"strings"
 	"testing"
 
+	"sigs.k8s.io/yaml"
+
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/cmd/internal/cli"
 	"github.com/meshwright/meshwright/intentapi/client"
@@ -55,15 +57,18 @@ func newWhySession(t *testing.T) *whySession {
 	return s
 }
 
-// write applies a document for each line "KIND [SERVICE/]NAME: SPEC".
+// write applies a document for each line "KIND NAME: SPEC". It then adds the lines "Client SERVICE/NAME: SPEC" and
+// "Route SERVICE/NAME: SPEC" to the document of their service.
 func (s *whySession) write(lines string) {
 	s.t.Helper()
 	var documents []string
+	entries := map[string][]string{}
 	for line := range strings.Lines(strings.TrimSpace(lines)) {
 		head, spec, _ := strings.Cut(strings.TrimSpace(line), ": ")
 		kind, name, _ := strings.Cut(head, " ")
 		if service, own, hasService := strings.Cut(name, "/"); hasService {
-			name = own + ", service: " + service
+			entries[service] = append(entries[service], fmt.Sprintf("%ss: [{name: %s, %s]", strings.ToLower(kind), own, spec[1:]))
+			continue
 		}
 		if head == "Group prod" && !strings.HasPrefix(spec, "{apps:") {
 			spec = "{" + whyApps + ", " + spec[1:]
@@ -80,7 +85,59 @@ func (s *whySession) write(lines string) {
 	}
 	fmt.Fprintf(&s.transcript, "%s\n\n", cli.Indent(strings.TrimSpace(lines), "# "))
 	s.confirmed = nil
-	mustRun(s.t, strings.Join(documents, "---\n"), s.env, "apply", "--confirm", "-f", "-")
+	if len(documents) > 0 {
+		mustRun(s.t, strings.Join(documents, "---\n"), s.env, "apply", "--confirm", "-f", "-")
+	}
+	for service, lists := range entries {
+		mustRun(s.t, s.withEntries("service/"+service, lists...), s.env, "apply", "--confirm", "-f", "-")
+	}
+}
+
+// withEntries returns the document of a service with the entries of lists, such as "clients: [{name: till}]". An entry
+// replaces the one with the same name.
+func (s *whySession) withEntries(service string, lists ...string) string {
+	s.t.Helper()
+	nameOf := func(entry any) any {
+		if fields, isObject := entry.(map[string]any); isObject {
+			return fields["name"]
+		}
+		return entry
+	}
+	var doc map[string]any
+	if err := json.Unmarshal([]byte(mustRun(s.t, "", s.env, "get", service, "-o", "json")), &doc); err != nil {
+		s.t.Fatal(err)
+	}
+
+	spec := doc["spec"].(map[string]any)
+	for _, text := range lists {
+		var added map[string][]any
+		if err := yaml.Unmarshal([]byte(text), &added); err != nil {
+			s.t.Fatal(err)
+		}
+		for field, entries := range added {
+			list, _ := spec[field].([]any)
+			spec[field] = append(slices.DeleteFunc(list, func(old any) bool { return nameOf(old) == nameOf(entries[0]) }), entries...)
+		}
+	}
+	text, err := json.Marshal(doc)
+	if err != nil {
+		s.t.Fatal(err)
+	}
+	return string(text)
+}
+
+// applySuggestion applies the suggestion in e as a user would, without --confirm. It must not remove anything.
+func (s *whySession) applySuggestion(e response.Explanation) {
+	s.t.Helper()
+	text, want := e.Document, "created   externalservice "
+	if strings.HasPrefix(text, "clients:") {
+		text, want = s.withEntries(string(e.Service), text), "updated   service "
+	}
+	output := mustRun(s.t, text, s.env, "apply", "-f", "-")
+	if change := mustRun(s.t, "", s.env, "history", "project", "shop", "--limit", "1"); !strings.HasPrefix(output, want) || strings.Contains(change, "removed") {
+		s.t.Errorf("the suggestion\n%shas this effect:\n%s%s", e.Document, output, change)
+	}
+	s.confirm()
 }
 
 func (s *whySession) run(line string) {
@@ -173,33 +230,22 @@ func (s *whySession) ask(question, want string) response.Explanation {
 	return s.check(question, want)
 }
 
-// follow applies the document that the answer to question suggests, and checks that the call is then allowed.
-// The document must only create objects. follow returns the document.
+// follow applies the suggestion in the answer to question, and checks that the call is then allowed. It returns the
+// suggestion.
 func (s *whySession) follow(question, want string) string {
 	s.t.Helper()
-	suggested := s.ask(question, want).Document
-	output := mustRun(s.t, suggested, s.env, "apply", "-f", "-")
-	if !strings.Contains(output, "created") || strings.Contains(output, "updated") || strings.Contains(output, "deleted") {
-		s.t.Errorf("the document for %s has this effect:\n%s", question, output)
-	}
-	s.confirm()
+	e := s.ask(question, want)
+	s.applySuggestion(e)
 	s.check(question, "allowed Client")
-	return suggested
+	return e.Document
 }
 
-// extendAllowList is like follow for a client that already has an allow list. The suggestion must be a Client
-// document whose list is wantList, and applying it must not delete anything.
+// extendAllowList is like follow for a client that already has an allow list. The suggested list must be wantList.
 func (s *whySession) extendAllowList(question, wantList string) {
 	s.t.Helper()
-	suggested := s.ask(question, "refused NoMatchingRule").Document
-	if !strings.Contains(suggested, "\nkind: Client\n") || !strings.Contains(suggested, " allow: "+wantList+"\n") {
-		s.t.Errorf("the document for %s is not a Client with the allow list %s:\n%s", question, wantList, suggested)
+	if suggested := s.follow(question, "refused NoMatchingRule"); !strings.HasSuffix(suggested, " allow: "+wantList+"\n") {
+		s.t.Errorf("the suggestion for %s lacks the allow list %s:\n%s", question, wantList, suggested)
 	}
-	if output := mustRun(s.t, suggested, s.env, "apply", "-f", "-"); strings.Contains(output, "deleted") {
-		s.t.Errorf("the document for %s has this effect:\n%s", question, output)
-	}
-	s.confirm()
-	s.check(question, "allowed Client")
 }
 
 // callers prints the table of a service's callers, and checks that each row agrees with the why command's
@@ -293,8 +339,8 @@ Service catalog: {port: 8080, jwt: [{issuer: staff, jwks: '{"keys":[{"kty":"EC",
 	s.callers("catalog")
 }
 
-// TestSuggestionKeepsOtherWriters checks that a suggested document stays in its client's apply set, and does not undo
-// a running rollout.
+// TestSuggestionKeepsOtherWriters checks that a suggestion keeps the client's form in an apply set, and does not undo a
+// running rollout.
 func TestSuggestionKeepsOtherWriters(t *testing.T) {
 	t.Parallel()
 	env := cli.NewEnvironment([]string{"MESHWRIGHT_SERVER=http://" + mustStart(t).RESTAddr()})
@@ -309,18 +355,18 @@ func TestSuggestionKeepsOtherWriters(t *testing.T) {
 		return e.Document
 	}
 
-	if got := suggest("POST"); strings.Contains(got, "AccessPoint") || !strings.Contains(got, "allow: [GET /items, GET /items/*, POST /orders]") {
-		t.Errorf("want one Client document with the extended allow list, got:\n%s", got)
+	if got := suggest("POST"); strings.Contains(got, "accessPoints") || !strings.Contains(got, "allow: [GET /items, GET /items/*, POST /orders]") {
+		t.Errorf("want the client with the extended allow list, got:\n%s", got)
 	}
 
 	strategy := testfile.Write(t, filepath.Join(t.TempDir(), "waves.yaml"), "waves: [{clusters: [shop-1]}]")
 	mustRun(t, strings.Replace(fleet, "GET /items, ", "GET /stock, ", 1), env, "apply", "--set", "shop", "--rollout", strategy, "-f", "-")
 	if got := suggest("GET"); !strings.Contains(got, "allow: [GET /stock, GET /items/*, GET /orders]") {
-		t.Errorf("want a document with the rollout's change and the new call, got:\n%s", got)
+		t.Errorf("want the client with the rollout's change and the new call, got:\n%s", got)
 	}
 }
 
-// TestWhySuggestions checks that a suggested document has the form in which the client was written, and that
+// TestWhySuggestions checks that a suggested client has the form in which the client was written, and that
 // applying it leaves the client's other rules in effect.
 func TestWhySuggestions(t *testing.T) {
 	s := newWhySession(t)
@@ -329,12 +375,12 @@ func TestWhySuggestions(t *testing.T) {
 	s.check("frontend catalog GET /items/7", "allowed Client")
 	s.check("frontend catalog POST /items/7", "refused NoMatchingRule")
 
-	// A client with hand-written access points gets an AccessPoint document, even if it also has an allow list.
+	// A client with hand-written access points keeps them, even if it also has an allow list.
 	s.deliver(`Client catalog/till: {accessPoints: [{name: read-items, action: ALLOW, url: [/items/*], access: [GET]}]}
 Client catalog/admin: {allow: [GET /items/*], accessPoints: [{name: secret, action: DENY, url: [/items/secret], access: [GET]}]}`)
 	for _, app := range []string{"till", "admin"} {
-		if suggested := s.follow(app+" catalog GET /orders", "refused NoMatchingRule"); !strings.Contains(suggested, "\nkind: AccessPoint\n") {
-			t.Errorf("the document for %s is not an AccessPoint:\n%s", app, suggested)
+		if suggested := s.follow(app+" catalog GET /orders", "refused NoMatchingRule"); !strings.Contains(suggested, " accessPoints:\n") {
+			t.Errorf("the suggestion for %s lacks its access points:\n%s", app, suggested)
 		}
 		s.check(app+" catalog GET /items/7", "allowed Client")
 	}
@@ -348,8 +394,7 @@ func TestWhyModes(t *testing.T) {
 	s.deliver("Service catalog: {port: 8080, protocol: HTTP, authorization: open}")
 	s.ask("admin catalog", "allowed Open")
 	s.callers("catalog")
-	mustRun(t, s.ask("frontend catalog GET /", "refused NotAClient").Document, s.env, "apply", "-f", "-")
-	s.confirm()
+	s.applySuggestion(s.ask("frontend catalog GET /", "refused NotAClient"))
 	s.check("frontend catalog GET /", "allowed Open")
 	s.check("admin catalog", "allowed Open")
 
@@ -362,8 +407,7 @@ func TestWhyModes(t *testing.T) {
 
 	s.deliver(`Service catalog: {port: 8080, protocol: HTTP, authorization: open}
 Group prod: {sidecarScope: true, placements: [{apps: [catalog, admin], clusters: [center]}, {apps: [frontend, till], clusters: [shop-1]}]}`)
-	mustRun(t, s.ask("admin catalog", "refused SidecarScope").Document, s.env, "apply", "-f", "-")
-	s.confirm()
+	s.applySuggestion(s.ask("admin catalog", "refused SidecarScope"))
 	s.check("admin catalog", "allowed Open")
 
 	s.deliver(`Cluster center: {gateways: [{name: ingress, role: ingress, addresses: [192.0.2.9]}]}

@@ -12,16 +12,17 @@ import (
 	"github.com/meshwright/meshwright/api/response"
 )
 
-// GetObject returns the object at a path. Its Spec has the type of its kind, such as *[v1.ServiceSpec].
+// GetObject returns an object that is outside groups, such as a cluster, with its defaults.
+// Its Spec has the type of its kind, such as *[v1.ServiceSpec].
 func (c *Client) GetObject(ctx context.Context, path intent.Path) (response.Object, error) {
 	object := response.Object{Spec: intent.NewSpec(path.Kind())}
 	err := c.Get(ctx, string(path), nil, &object)
 	return object, err
 }
 
-// Exists reports whether there is an object at a path.
+// Exists reports whether there is a document at a path.
 func (c *Client) Exists(ctx context.Context, path intent.Path) (bool, error) {
-	_, err := c.Do(ctx, Request{Method: http.MethodGet, Path: string(path)})
+	_, err := c.Do(ctx, Request{Method: http.MethodGet, Path: document.URLPath("documents", path)})
 	if IsNotFound(err) {
 		return false, nil
 	}

@@ -73,13 +73,20 @@ func (c *Client) DeleteObjects(ctx context.Context, paths []intent.Path, o Delet
 	if len(paths) == 0 {
 		return WriteResult{}, nil
 	}
-	text, err := document.MarshalNames(slices.Compact(slices.Sorted(slices.Values(paths))))
+	var names []string
+	for _, p := range slices.Compact(slices.Sorted(slices.Values(paths))) {
+		names = append(names, document.QualifiedName(p))
+	}
+	text, err := json.Marshal(map[string]any{"names": names})
 	if err != nil {
 		return WriteResult{}, err
 	}
 	result, err := c.Delete(ctx, []document.File{{Data: text}}, o)
-	if p, ok := errors.AsType[*Problem](err); ok {
+	if p, ok := errors.AsType[*Problem](err); ok { // the caller has not written the list
 		p.DropPositions()
+		for i := range p.Errors {
+			p.Errors[i].Field = ""
+		}
 	}
 	return result, err
 }

@@ -1,7 +1,7 @@
 // Package documents parses streams of documents, in Meshwright's format and in that of EMCO's emcoctl.
 //
-// Each document is converted into the paths and bodies of stored objects. Each object keeps its position in the
-// stream, so that an error can name the line and the field. See docs/design/documents.md.
+// Each document is converted into the objects that it describes. Each object keeps its position in the stream, so that
+// an error can name the line and the field. See docs/design/documents.md.
 package documents
 
 import (
@@ -9,11 +9,9 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"maps"
 	"net/http"
 	"slices"
 	"strconv"
-	"strings"
 
 	"go.yaml.in/yaml/v3"
 
@@ -21,6 +19,8 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/field"
 	"github.com/meshwright/meshwright/api/problem"
+	v1 "github.com/meshwright/meshwright/api/v1"
+	"github.com/meshwright/meshwright/intentapi/emco"
 	"github.com/meshwright/meshwright/internal/manifest"
 )
 
@@ -59,35 +59,22 @@ func (d Documents) CheckComplete() error {
 	return nil
 }
 
-// Document describes one object.
+// Document describes one object, or one entry of a service.
 type Document struct {
-	Action Action
-	Path   intent.Path
-	Part   string          // the suffix of Path that names a part of the object
-	Body   json.RawMessage // metadata and spec
-	State  any             // the server-assigned state of an exported object, or nil
-	Place  Place
+	Path  intent.Path
+	Place Place
 
-	// Decoded is set for a document with apiVersion and kind. It replaces State, and its object is more exact than
-	// Body, which omits empty lists.
-	Decoded *document.Decoded
+	// Object has its defaults, but has not been validated. It is nil if the document has only the object's name, and it
+	// may be nil if EMCO is set or if there are Violations.
+	Object *intent.Object
+	State  *v1.ObjectState // the state of an exported object, or nil
 	// Violations are the faults that make the object malformed, with their positions.
 	Violations []field.Violation
 
-	IsWhole   bool // delete the stored child objects that no document describes
-	IsImplied bool // a traffic group that a short document implies, and that the user did not write
+	// These fields are set only for emcoctl's documents. See [emco.Resource].
+	EMCO             *emco.Write
+	IsPart, IfAbsent bool
 }
-
-// Action is the way in which a document is applied.
-type Action int
-
-// Supported actions.
-const (
-	Put            Action = iota // create or replace the object at Path
-	CreateIfAbsent               // create the object, but leave an existing object unchanged
-	PutPart                      // create or replace a part of the object at Path
-	PostPart                     // POST to a collection of parts, which may be repeated
-)
 
 // Skipped is an EMCO document that Meshwright does not support.
 type Skipped struct {
@@ -107,7 +94,7 @@ func Parse(files []document.File, limits Limits) (Documents, error) {
 	if err := limits.checkSyntax(files); err != nil {
 		return Documents{}, err
 	}
-	p := parser{left: maxExpansion * limits.Bytes, described: map[intent.Path]Place{}, defaultsToTCP: map[intent.Path]bool{}}
+	p := parser{left: maxExpansion * limits.Bytes, described: map[intent.Path]Place{}}
 	count := 0
 	for _, f := range files {
 		if len(bytes.TrimSpace(f.Data)) == 0 {
@@ -129,7 +116,6 @@ func Parse(files []document.File, limits Limits) (Documents, error) {
 		count += len(nodes)
 	}
 
-	p.checkProtocols()
 	p.skipBelow()
 	SortParentsFirst(p.Objects)
 	switch {
@@ -144,13 +130,19 @@ func Parse(files []document.File, limits Limits) (Documents, error) {
 // SortParentsFirst sorts objects into the order in which they can be created. Parts follow all whole objects.
 func SortParentsFirst(objects []Document) {
 	rank := func(d Document) int {
-		depth := strings.Count(string(d.Path), "/")
-		if d.Part != "" {
-			return depth + 100
+		if d.IsPart {
+			return len(creationOrder)
 		}
-		return depth
+		return slices.Index(creationOrder, d.Path.Kind())
 	}
 	slices.SortStableFunc(objects, func(a, b Document) int { return rank(a) - rank(b) })
+}
+
+// creationOrder lists the kinds that have documents, so that an object follows the objects that it refers to.
+var creationOrder = []intent.Kind{
+	intent.KindAgentCA, intent.KindProject, intent.KindRoleBinding, intent.KindGenerator, intent.KindCluster, intent.KindLogicalCloud,
+	intent.KindGeneratorResult, intent.KindGroup, intent.KindTrafficGroup, intent.KindService, intent.KindExternalService,
+	intent.KindIstioResource, intent.KindClient, intent.KindRoute, intent.KindAccessPoint,
 }
 
 // parser collects the results of [Parse].
@@ -159,9 +151,6 @@ type parser struct {
 	violations []field.Violation
 	described  map[intent.Path]Place
 	left       int64 // see [parser.spend]
-
-	defaultsToTCP map[intent.Path]bool // by service
-	httpRules     []Document           // the objects that need an HTTP port
 }
 
 func (d *parser) reject(place Place, pointer, message string) {
@@ -175,18 +164,22 @@ func (d *parser) add(place Place) {
 	fields, err := decodeFields(place.node)
 	switch {
 	case err != nil || !d.spend(place.node): // the node includes the aliases in ignored and overridden fields
-	case fields["anchor"] == nil && (fields["apiVersion"] != nil || fields["kind"] != nil):
-		err = d.addShort(place, fields)
+	case fields["apiVersion"] != nil || fields["kind"] != nil:
+		err = d.addDocument(place, fields)
+	case fields["names"] != nil && len(fields) == 1:
+		err = d.addNames(place, fields["names"])
+	case emco.IsResource(fields):
+		err = d.addEMCO(place, fields)
 	default:
-		err = d.addLong(place, fields)
+		err = errors.New("apiVersion and kind are missing; begin the document with apiVersion: " + v1.APIVersion)
 	}
 	if err != nil {
 		d.reject(place, "", err.Error())
 	}
 }
 
-// addShort adds the objects of a document with apiVersion and kind.
-func (d *parser) addShort(place Place, fields map[string]any) error {
+// addDocument adds the objects of a document with apiVersion and kind.
+func (d *parser) addDocument(place Place, fields map[string]any) error {
 	if spec, ok := fields["spec"].(map[string]any); ok && fields["kind"] == document.FormOf(intent.KindIstioResource).Name {
 		manifest.DropServerFields(spec["resource"])
 	}
@@ -195,7 +188,7 @@ func (d *parser) addShort(place Place, fields map[string]any) error {
 		d.reject(place, v.Field, v.Message)
 	}
 	for _, o := range objects {
-		doc := Document{Action: Put, Path: o.Object.Path, Decoded: o, IsWhole: o.IsWhole, IsImplied: o.IsImplied, Place: place}
+		doc := Document{Path: o.Object.Path, Object: o.Object, State: o.State, Place: place}
 		doc.Place.source, doc.Place.defaults = o.Source, o.Defaults
 		for _, v := range o.Violations {
 			located := place.Violation(v.Field, v.Message)
@@ -203,131 +196,55 @@ func (d *parser) addShort(place Place, fields map[string]any) error {
 				d.malformed = append(d.malformed, located)
 			}
 		}
-		if o.IsImplied {
-			doc.Action = CreateIfAbsent
-		}
-		if o.DefaultsToTCP() {
-			d.defaultsToTCP[doc.Path] = true
-		} else if o.NeedsHTTP() && o.Violations == nil {
-			d.httpRules = append(d.httpRules, doc)
-		}
-		if err := d.addWithBody(doc, o.Object); err != nil {
+		if err := d.checkSize(o.Object); err != nil {
 			return err
+		}
+		d.addObject(doc)
+	}
+	return nil
+}
+
+// addNames adds the objects in a list of names such as client/shop/prod/catalog/till, which is enough to delete them.
+func (d *parser) addNames(place Place, names any) error {
+	list, isList := names.([]any)
+	if !isList {
+		return errors.New("names must be a list, such as [service/shop/prod/catalog]")
+	}
+	for i, name := range list {
+		at := "/names/" + strconv.Itoa(i)
+		if p, err := document.ParseQualifiedName(fmt.Sprint(name)); err != nil {
+			d.reject(place, at, err.Error())
+		} else {
+			place.source = func(string) string { return at }
+			d.addObject(Document{Path: p, Place: place})
+			place.source = nil
 		}
 	}
 	return nil
 }
 
-// checkProtocols rejects HTTP rules for a service that defaults to TCP, which happens when the rules are not in
-// the service's own document.
-func (d *parser) checkProtocols() {
-	for _, rule := range d.httpRules {
-		if service := rule.Path.Service(); d.defaultsToTCP[service] {
-			d.reject(rule.Place, "", "requires HTTP, but "+document.Name(service)+" has no protocol and defaults to TCP; set protocol in the service's document")
-		}
-	}
-}
-
-// addLong parses a document that is identified by a REST path, in Meshwright's or EMCO's format.
-func (d *parser) addLong(place Place, fields map[string]any) error {
-	if _, ok := fields["resourceContext"]; ok {
-		return d.addEMCO(place, fields)
-	}
-	if isEMCOConfig(fields) {
-		d.Skipped = append(d.Skipped, Skipped{Place: place, Subject: "emcoctl's configuration", Reason: "Meshwright has its own settings"})
-		return nil
-	}
-	for key := range fields {
-		if key != "anchor" && key != "metadata" && key != "spec" && key != "state" {
-			return fmt.Errorf("unknown field %q; valid fields are anchor, metadata, spec and, in an export, state", key)
-		}
-	}
-	anchor, ok := fields["anchor"].(string)
-	if !ok || anchor == "" {
-		return errors.New("apiVersion and kind are missing; begin the document with apiVersion: meshwright.io/v1, or set anchor to the object's REST path")
-	}
-	metadata, err := metadataOf(fields)
-	if err != nil {
-		return err
-	}
-	if spec, ok := fields["spec"].(map[string]any); ok {
-		if list, ok := spec["resource"].(map[string]any); ok && list["items"] != nil {
-			return d.addResourceList(place, anchor, metadata, spec, list["items"])
-		}
-	}
-	path, err := objectPath(anchor, metadata)
-	if err != nil {
-		return err
-	}
-	doc := Document{Action: Put, Path: path, State: fields["state"], Place: place}
-	return d.addObject(doc, metadata, fields["spec"])
-}
-
-// addResourceList adds an IstioResource for each item in a List, which is how kubectl get prints several
-// objects. Each IstioResource is named after the item's kind and name.
-func (d *parser) addResourceList(place Place, anchor string, metadata, spec map[string]any, list any) error {
-	items, ok := list.([]any)
-	if !ok {
-		return errors.New("spec.resource.items must be a list of objects")
-	}
-	for i, item := range items {
-		object, _ := item.(map[string]any)
-		kind, _ := object["kind"].(string)
-		objectMetadata, _ := object["metadata"].(map[string]any)
-		name, _ := objectMetadata["name"].(string)
-		if kind == "" || name == "" {
-			return fmt.Errorf("spec.resource.items[%d] must have a kind and a metadata.name", i)
-		}
-		itemMetadata, itemSpec := maps.Clone(metadata), maps.Clone(spec)
-		itemMetadata["name"], itemSpec["resource"] = strings.ToLower(kind)+"-"+name, item
-		path, err := objectPath(anchor, itemMetadata)
-		if err != nil {
-			return err
-		}
-		place.source = func(pointer string) string {
-			return strings.Replace(pointer, "/spec/resource", "/spec/resource/items/"+strconv.Itoa(i), 1)
-		}
-		if err := d.addObject(Document{Action: Put, Path: path, Place: place}, itemMetadata, itemSpec); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-// addObject adds doc with a body built from metadata and spec. The object's name is taken from its path.
-func (d *parser) addObject(doc Document, metadata map[string]any, spec any) error {
-	if spec == nil {
-		spec = map[string]any{}
-	}
-	if doc.Part == "" {
-		metadata["name"] = doc.Path.Name()
-	}
-	if !d.spend(metadata) || !d.spend(spec) {
-		return manifest.ErrTooLarge
-	}
-	return d.addWithBody(doc, map[string]any{"metadata": metadata, "spec": spec})
-}
-
-// addWithBody adds doc with the JSON encoding of value as its body.
-func (d *parser) addWithBody(doc Document, value any) error {
-	if doc.Action == Put {
-		if first, isRepeated := d.described[doc.Path]; isRepeated {
-			d.reject(doc.Place, "", fmt.Sprintf("%s is already described at %s", document.Name(doc.Path), first))
-			return nil
-		}
-		d.described[doc.Path] = doc.Place
-	}
-
-	body, err := json.Marshal(value)
+// checkSize charges the size of an object's JSON encoding, which includes its defaults.
+func (d *parser) checkSize(object any) error {
+	text, err := json.Marshal(object)
 	if err != nil {
 		return fmt.Errorf("cannot be encoded as JSON: %w", err)
 	}
-	if len(body) > document.MaxBytes || doc.Decoded != nil && !d.spend(string(body)) {
+	if len(text) > document.MaxBytes || !d.spend(string(text)) {
 		return manifest.ErrTooLarge
 	}
-	doc.Body = body
-	d.Objects = append(d.Objects, doc)
 	return nil
+}
+
+// addObject adds doc, unless another document describes the same object.
+func (d *parser) addObject(doc Document) {
+	if !doc.IsPart && !doc.IfAbsent {
+		if first, isRepeated := d.described[doc.Path]; isRepeated {
+			d.reject(doc.Place, "", fmt.Sprintf("%s is already described at %s", document.Name(doc.Path), first))
+			return
+		}
+		d.described[doc.Path] = doc.Place
+	}
+	d.Objects = append(d.Objects, doc)
 }
 
 // decodeFields returns the fields of a document, without those that a Kubernetes
@@ -342,27 +259,4 @@ func decodeFields(node *yaml.Node) (map[string]any, error) {
 	}
 	manifest.DropServerFields(value)
 	return value.(map[string]any), nil
-}
-
-func metadataOf(fields map[string]any) (map[string]any, error) {
-	if fields["metadata"] == nil {
-		return map[string]any{}, nil
-	}
-	metadata, ok := fields["metadata"].(map[string]any)
-	if !ok {
-		return nil, errors.New("metadata must be an object")
-	}
-	return metadata, nil
-}
-
-// nameOf returns metadata.name, "" if there is none.
-func nameOf(metadata map[string]any) (string, error) {
-	if metadata["name"] == nil {
-		return "", nil
-	}
-	name, ok := metadata["name"].(string)
-	if !ok {
-		return "", fmt.Errorf("metadata.name must be a string, got %v; put it in quotes", metadata["name"])
-	}
-	return name, nil
 }

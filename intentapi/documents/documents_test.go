@@ -13,7 +13,13 @@ import (
 	"github.com/meshwright/meshwright/api/problem"
 )
 
-const group = "/v2/projects/p/composite-apps/ca/v1/deployment-intent-groups/g"
+const group = "/v2/projects/p/groups/g"
+
+// The first two lines of a document, and the first three lines of the document for group.
+const (
+	groupKind = "apiVersion: meshwright.io/v1\nkind: Group\n"
+	groupHead = groupKind + "metadata: {name: g, project: p}\n"
+)
 
 func parseText(text string, limits Limits) (Documents, error) {
 	return Parse([]document.File{{Name: "in.yaml", Data: []byte(text)}}, limits)
@@ -39,61 +45,67 @@ func parse(t *testing.T, text string) Documents {
 
 // plainDocument is a document without its YAML.
 type plainDocument struct {
-	Action Action
 	Path   intent.Path
-	Body   string
+	Object string // JSON
 	Place  string
 }
 
-func withoutYAML(docs []Document) []plainDocument {
-	var out []plainDocument
+func withoutYAML(t *testing.T, docs []Document) (out []plainDocument) {
+	t.Helper()
 	for _, d := range docs {
-		out = append(out, plainDocument{d.Action, d.Path, string(d.Body), d.Place.String()})
+		text, err := json.Marshal(d.Object)
+		if err != nil || d.Violations != nil {
+			t.Fatal(err, d.Violations)
+		}
+		out = append(out, plainDocument{d.Path, string(text), d.Place.String()})
 	}
 	return out
 }
 
 func TestDocuments(t *testing.T) {
-	cluster := intent.Path("/v2/cluster-providers/edge/clusters/c1")
-	empty := plainDocument{Put, cluster, `{"metadata":{"name":"c1"},"spec":{}}`, "in.yaml:1 (document 1)"}
+	const (
+		binding      = "{apiVersion: meshwright.io/v1, kind: RoleBinding, metadata: {name: b}, spec: {role: admin, subjects: [{user: u}]}}"
+		bindingPath  = "/v2/role-bindings/b"
+		storedAdmin  = `{"metadata":{"name":"b"},"spec":{"role":"admin","subjects":[{"user":"u"}]}}`
+		storedGroup  = `{"metadata":{"name":"g"},"spec":{"namespace":"p"}}`
+		oneLineGroup = "{apiVersion: meshwright.io/v1, kind: Group, metadata: {name: g, project: p}}"
+	)
 	for name, c := range map[string]struct {
 		text string
 		want []plainDocument
 	}{
-		"collection":     {"anchor: /v2/cluster-providers/edge/clusters\nmetadata: {name: c1}\nspec: {}\n", []plainDocument{empty}},
-		"without /v2":    {"anchor: cluster-providers/edge/clusters\nmetadata: {name: c1}\n", []plainDocument{empty}},
-		"item":           {"anchor: /v2/cluster-providers/edge/clusters/c1\n", []plainDocument{empty}},
-		"item with name": {"anchor: /v2/cluster-providers/edge/clusters/c1/\nmetadata: {name: c1}\n", []plainDocument{empty}},
-		"JSON with tabs": {"{\"anchor\": \"/v2/cluster-providers/edge/clusters/c1\",\n\t\"spec\": {}}", []plainDocument{empty}},
+		"YAML": {groupHead, []plainDocument{{group, storedGroup, "in.yaml:1 (document 1)"}}},
+		"JSON with tabs": {
+			"{\"apiVersion\": \"meshwright.io/v1\", \"kind\": \"Group\",\n\t\"metadata\": {\"name\": \"g\", \"project\": \"p\"}}",
+			[]plainDocument{{group, storedGroup, "in.yaml:1 (document 1)"}},
+		},
 		"stream": {
-			"# first\n---\nanchor: " + group + "\n---\nanchor: " + group + "/traffic-group-intent/tg\n",
-			[]plainDocument{
-				{Put, group, `{"metadata":{"name":"g"},"spec":{}}`, "in.yaml:3 (document 1)"},
-				{Put, group + "/traffic-group-intents/tg", `{"metadata":{"name":"tg"},"spec":{}}`, "in.yaml:5 (document 2)"},
-			},
+			"# first\n---\n" + binding + "\n---\n" + groupHead,
+			[]plainDocument{{bindingPath, storedAdmin, "in.yaml:3 (document 1)"}, {group, storedGroup, "in.yaml:5 (document 2)"}},
 		},
 		"list": {
-			"- anchor: " + group + "\n- anchor: /v2/cluster-providers/edge/clusters/c1\n",
-			[]plainDocument{
-				{Put, cluster, `{"metadata":{"name":"c1"},"spec":{}}`, "in.yaml:2 (document 2)"},
-				{Put, group, `{"metadata":{"name":"g"},"spec":{}}`, "in.yaml:1 (document 1)"},
-			},
+			"- " + oneLineGroup + "\n- " + binding + "\n",
+			[]plainDocument{{bindingPath, storedAdmin, "in.yaml:2 (document 2)"}, {group, storedGroup, "in.yaml:1 (document 1)"}},
 		},
 		"List as kubectl prints it": {
-			"kind: List\nitems:\n- anchor: " + group + "\n  metadata: {uid: 1, resourceVersion: x, description: d}\n  status: {}\n",
-			[]plainDocument{{Put, group, `{"metadata":{"description":"d","name":"g"},"spec":{}}`, "in.yaml:3 (document 1)"}},
+			"kind: List\nitems:\n- apiVersion: meshwright.io/v1\n  kind: Group\n  metadata: {name: g, project: p, uid: 1, resourceVersion: x}\n  status: {}\n",
+			[]plainDocument{{group, storedGroup, "in.yaml:3 (document 1)"}},
 		},
 		"words stay words": {
-			"anchor: " + group + "\nspec: {a: yes, b: 'no', c: 2024-01-02, d: 12, e: true, f: 1.5, g: ~, 8: x, h: \"7\"}\n",
-			[]plainDocument{{Put, group, `{"metadata":{"name":"g"},"spec":{"8":"x","a":"yes","b":"no","c":"2024-01-02","d":12,"e":true,"f":1.5,"g":null,"h":"7"}}`, "in.yaml:1 (document 1)"}},
+			groupKind + "metadata: {name: g, project: p, labels: {a: yes, b: 'no', c: 2024-01-02, 8: x, h: \"7\"}}\n",
+			[]plainDocument{{group, `{"metadata":{"name":"g","labels":{"8":"x","a":"yes","b":"no","c":"2024-01-02","h":"7"}},"spec":{"namespace":"p"}}`, "in.yaml:1 (document 1)"}},
 		},
 		"merge keys": {
-			"anchor: " + group + "\nmetadata: &m {description: d}\nspec: {<<: *m, x: 1}\n",
-			[]plainDocument{{Put, group, `{"metadata":{"description":"d","name":"g"},"spec":{"description":"d","x":1}}`, "in.yaml:1 (document 1)"}},
+			groupKind + "metadata: {name: g, project: p, labels: &m {a: b}, annotations: {<<: *m, x: y}}\n",
+			[]plainDocument{{group, `{"metadata":{"name":"g","labels":{"a":"b"},"annotations":{"a":"b","x":"y"}},"spec":{"namespace":"p"}}`, "in.yaml:1 (document 1)"}},
+		},
+		"names": {
+			"names:\n- client/p/g/web~s/c\n- group/p/g\n",
+			[]plainDocument{{group, "null", "in.yaml:3 (document 1)"}, {group + "/services/web~s/clients/c", "null", "in.yaml:2 (document 1)"}},
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			if diff := cmp.Diff(c.want, withoutYAML(parse(t, c.text).Objects)); diff != "" {
+			if diff := cmp.Diff(c.want, withoutYAML(t, parse(t, c.text).Objects)); diff != "" {
 				t.Error(diff)
 			}
 		})
@@ -102,26 +114,25 @@ func TestDocuments(t *testing.T) {
 
 func TestInvalidDocuments(t *testing.T) {
 	for name, c := range map[string]struct{ text, want string }{
-		"only comments":  {"---\n---\n# nothing\n---\n", "the input contains no document"},
-		"empty file":     {"", "the input contains no document"},
-		"no YAML":        {"a: [", "in.yaml: "},
-		"scalar":         {"hello\n", "in.yaml:1 (document 1): must be an object"},
-		"unknown field":  {"anchor: " + group + "\nstat: {}\n", `in.yaml:1 (document 1): unknown field "stat"`},
-		"no anchor":      {"metadata: {name: x}\n", "in.yaml:1 (document 1): apiVersion and kind are missing"},
-		"no such anchor": {"anchor: /v2/nothing\nmetadata: {name: x}\n", `anchor "/v2/nothing" is not the path of an object or a collection`},
-		"no name":        {"anchor: /v2/cluster-providers/edge/clusters\n", "is a collection, so metadata.name must name the object"},
-		"bad name":       {"anchor: /v2/cluster-providers/edge/clusters\nmetadata: {name: a_}\n", "path segment {cluster}"},
-		"number as name": {"anchor: /v2/cluster-providers/edge/clusters\nmetadata: {name: 5}\n", "metadata.name must be a string, got 5"},
-		"other name":     {"anchor: " + group + "\nmetadata: {name: h}\n", `metadata.name is "h", but the name in the anchor is "g"`},
-		"metadata":       {"anchor: " + group + "\nmetadata: [a]\n", "metadata must be an object"},
-		"twice":          {"anchor: " + group + "\n---\nanchor: " + group + "\n", "in.yaml:3 (document 2): group p/ca/v1/g is already described at in.yaml:1 (document 1)"},
-		"same key twice": {"anchor: " + group + "\nanchor: " + group + "\n", `line 2: "anchor" is already defined at line 1`},
-		"key no text":    {"anchor: " + group + "\nspec: {[a]: b}\n", "line 2: a key must be a string"},
-		"too deep":       {"anchor: " + group + "\nspec: " + strings.Repeat("[", 200) + strings.Repeat("]", 200), "nested more than 64 levels deep"},
-		"no list":        {"anchor: " + group + "\nspec: {resource: {items: 1}}\n", "spec.resource.items must be a list of objects"},
-		"list item":      {"anchor: " + group + "\nspec: {resource: {items: [{kind: A}]}}\n", "spec.resource.items[0] must have a kind and a metadata.name"},
-		"no JSON number": {"anchor: " + group + "\nspec: {a: .inf}\n", "line 2: .inf is not a valid JSON number"},
-		"all are named":  {"anchor: a\n---\nanchor: b\n", "in.yaml:3 (document 2)"},
+		"only comments":    {"---\n---\n# nothing\n---\n", "the input contains no document"},
+		"empty file":       {"", "the input contains no document"},
+		"no YAML":          {"a: [", "in.yaml: "},
+		"scalar":           {"hello\n", "in.yaml:1 (document 1): must be an object"},
+		"unknown field":    {groupHead + "stat: {}\n", "in.yaml:4 (document 1): stat: is not a known field"},
+		"no kind":          {"metadata: {name: x}\n", "in.yaml:1 (document 1): apiVersion and kind are missing"},
+		"only a path":      {"anchor: " + group + "\n", "in.yaml:1 (document 1): apiVersion and kind are missing"},
+		"no name":          {groupKind, "in.yaml:1 (document 1): metadata.name: must not be empty"},
+		"bad name":         {groupKind + "metadata: {name: a_}\n", `in.yaml:3 (document 1): metadata.name: "a_" must start and end`},
+		"number as name":   {groupKind + "metadata: {name: 5}\n", "metadata.name: must be a string"},
+		"metadata":         {groupKind + "metadata: [a]\n", "in.yaml:3 (document 1): metadata"},
+		"twice":            {groupHead + "---\n" + groupHead, "in.yaml:5 (document 2): group p/g is already described at in.yaml:1 (document 1)"},
+		"same key twice":   {groupHead + "kind: Group\n", `line 4: "kind" is already defined at line 2`},
+		"key no text":      {groupHead + "spec: {[a]: b}\n", "line 4: a key must be a string"},
+		"too deep":         {groupHead + "spec: " + strings.Repeat("[", 200) + strings.Repeat("]", 200), "nested more than 64 levels deep"},
+		"no JSON number":   {groupHead + "spec: {a: .inf}\n", "line 4: .inf is not a valid JSON number"},
+		"no list of names": {"names: group/p/g\n", "names must be a list"},
+		"partial name":     {"names:\n- group/p/g\n- service/s\n", "in.yaml:3 (document 1): names[1]: "},
+		"all are named":    {"a: a\n---\nb: b\n", "in.yaml:3 (document 2)"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			_, err := parseText(c.text, TenantLimits)
@@ -132,29 +143,8 @@ func TestInvalidDocuments(t *testing.T) {
 	}
 }
 
-func TestSeparateHTTPRules(t *testing.T) {
-	const rejected = "in.yaml:3 (document 2): spec.allow[0]: requires HTTP, but service default/default/s has no protocol and defaults to TCP; set protocol in the service's document"
-	for _, test := range []struct{ service, allow, want string }{
-		{"port: 80", "GET /", rejected},
-		{"port: 80, protocol: HTTP, ports: [{port: 81}]", "GET /", rejected},
-		{"port: 80", "", ""},
-		{"port: 80, protocol: HTTP", "GET /", ""},
-		{"port: 80, routes: [{name: r, timeout: 1s}]", "GET /", ""},
-	} {
-		_, err := parseText("{apiVersion: meshwright.io/v1, kind: Service, metadata: {name: s}, spec: {"+test.service+"}}\n---\n"+
-			"{apiVersion: meshwright.io/v1, kind: Client, metadata: {name: c, service: s}, spec: {allow: ["+test.allow+"]}}", TenantLimits)
-		got := ""
-		if err != nil {
-			got = problem.From(err).Errors[0].String()
-		}
-		if got != test.want {
-			t.Errorf("%s with [%s]: got %q, want %q", test.service, test.allow, got, test.want)
-		}
-	}
-}
-
 func TestLocateField(t *testing.T) {
-	d := parse(t, "anchor: "+group+"\nmetadata:\n  name: g\nspec:\n  ports:\n    - port: 1\n    - port: 2\n      a/b: 3\n").Objects[0]
+	d := parse(t, "{apiVersion: meshwright.io/v1, kind: Service,\nmetadata: {\n  name: s},\nspec: {\n  ports: [\n    {port: 1},\n    {port: 2,\n      a/b: 3}]}}\n").Objects[0]
 	for pointer, want := range map[string]string{
 		"/spec/ports/1/port":   "in.yaml:7 (document 1): spec.ports[1].port",
 		"/spec/ports/1/a~1b":   "in.yaml:8 (document 1): spec.ports[1].a/b",
@@ -169,43 +159,16 @@ func TestLocateField(t *testing.T) {
 	}
 }
 
-// TestResourceList parses a List of Kubernetes objects, as kubectl get prints it.
-func TestResourceList(t *testing.T) {
-	const text = `anchor: ` + group + `/traffic-group-intents/tg/istio-resources
-spec:
-  clusters: {selector: {matchLabels: {a: b}}}
-  resource:
-    apiVersion: v1
-    kind: List
-    metadata: {resourceVersion: ""}
-    items:
-    - kind: VirtualService
-      metadata: {name: x}
-    - kind: DestinationRule
-      metadata:
-        name: x
-`
-	objects := parse(t, text).Objects
-	want := []plainDocument{
-		{Put, group + "/traffic-group-intents/tg/istio-resources/virtualservice-x", `{"metadata":{"name":"virtualservice-x"},"spec":{"clusters":{"selector":{"matchLabels":{"a":"b"}}},"resource":{"kind":"VirtualService","metadata":{"name":"x"}}}}`, "in.yaml:1 (document 1)"},
-		{Put, group + "/traffic-group-intents/tg/istio-resources/destinationrule-x", `{"metadata":{"name":"destinationrule-x"},"spec":{"clusters":{"selector":{"matchLabels":{"a":"b"}}},"resource":{"kind":"DestinationRule","metadata":{"name":"x"}}}}`, "in.yaml:1 (document 1)"},
-	}
-	if diff := cmp.Diff(want, withoutYAML(objects)); diff != "" {
-		t.Error(diff)
-	}
-	if place := objects[1].Place.Violation("/spec/resource/metadata/name", "").Position.String(); place != "in.yaml:13 (document 1)" {
-		t.Errorf("the name of the second object is at %s", place)
-	}
-}
-
 // FuzzDocuments parses arbitrary files. The parser must not panic, and the name of an accepted object must
 // match its path.
 func FuzzDocuments(f *testing.F) {
-	f.Add("anchor: " + group + "\nmetadata: {name: g}\nspec: {a: [yes, 1, ~]}\n---\n[]\n")
+	f.Add(groupHead + "spec: {a: [yes, 1, ~]}\n---\n[]\n")
+	f.Add("{apiVersion: meshwright.io/v1, kind: Service, metadata: {name: a~b}, spec: {port: 80, clients: [{name: c, allow: [GET /]}]}}")
+	f.Add("names: [client/p/g/s/c]")
 	f.Add("version: emco/v2\nresourceContext: {anchor: projects/p/composite-apps/ca/v1/deployment-intent-groups}\nmetadata: {name: g}\nspec: {namespace: n}\n")
 	f.Add("version: emco/v2\nresourceContext: {anchor: cluster-providers/p/clusters/c/kv-pairs}\nspec: {kv: [{istioingressgatewayport: 1}]}\n")
 	f.Add("a: &a [*a]\n")
-	f.Add("{\"anchor\":\t\"/v2\"}")
+	f.Add("{\"kind\":\t\"Group\"}")
 	f.Fuzz(func(t *testing.T, text string) {
 		docs, err := parseText(text, TenantLimits)
 		if err != nil {
@@ -216,14 +179,8 @@ func FuzzDocuments(f *testing.F) {
 			if err != nil || path != d.Path {
 				t.Errorf("path %q: %v", d.Path, err)
 			}
-			var body struct {
-				Metadata struct{ Name string }
-			}
-			if err := json.Unmarshal(d.Body, &body); err != nil {
-				t.Errorf("body %s: %v", d.Body, err)
-			}
-			if d.Part == "" && body.Metadata.Name != path.Name() {
-				t.Errorf("name %q of %s", body.Metadata.Name, path)
+			if d.Object != nil && d.Violations == nil && d.Object.Metadata.Name != path.Name() {
+				t.Errorf("name %q of %s", d.Object.Metadata.Name, path)
 			}
 			d.Place.Violation("/spec/a/0", "")
 		}

@@ -1,10 +1,15 @@
 package documents
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/intentapi/emco"
+	"github.com/meshwright/meshwright/internal/state"
 )
 
 const emcoGroup = "projects/p/composite-apps/ca/v1/deployment-intent-groups"
@@ -12,26 +17,52 @@ const emcoGroup = "projects/p/composite-apps/ca/v1/deployment-intent-groups"
 func TestEMCODocuments(t *testing.T) {
 	docs := parse(t, strings.Join([]string{
 		"version: emco/v2\nresourceContext: {anchor: " + emcoGroup + "/g/traffic-group-intents}\nmetadata: {name: tg}\n",
-		"version: emco/v2\nresourceContext: {anchor: " + emcoGroup + "/g/traffic-group-intents/tg/inbound-intents/in}\nmetadata: {name: in}\nspec: {port: \"80\"}\n",
+		"version: emco/v2\nresourceContext: {anchor: " + emcoGroup + "/g/traffic-group-intents/tg/inbound-intents/in}\nmetadata: {name: in}\nspec: {app: x, appLabel: a=b, serviceName: s, protocol: TCP, port: \"80\"}\n",
 		"version: emco/v2\nresourceContext: {anchor: /v2/cluster-providers/p/clusters}\nmetadata: {name: c}\nfile: kubeconfig\n",
 		"version: emco/v2\nresourceContext: {anchor: cluster-providers/p/clusters/c/kv-pairs}\nmetadata: {name: kv}\n" +
 			"spec: {kv: [{istioingressgatewayaddress: 192.0.2.1}, {istioIngressGatewayPort: 15443, user: x}]}\n",
 		"version: emco/v2\nresourceContext: {anchor: " + emcoGroup + "}\nmetadata: {name: g}\nspec: {namespace: n}\n",
 		"version: emco/v2\nresourceContext: {anchor: cluster-providers/p/clusters/c/labels}\nclusterLabel: edge\n",
-		"version: emco/v2\nresourceContext: {anchor: " + emcoGroup + "/g/generic-placement-intents/gpi/app-intents}\nmetadata: {name: a}\nspec: {app: x}\n",
+		"version: emco/v2\nresourceContext: {anchor: " + emcoGroup + "/g/generic-placement-intents/gpi/app-intents}\nmetadata: {name: a}\nspec: {app: x, intent: {allOf: [{clusterProvider: p, cluster: c}]}}\n",
 		"version: emco/v2\nresourceContext: {anchor: projects}\nmetadata: {name: p}\n",
 	}, "---\n"))
-	want := []plainDocument{
-		{CreateIfAbsent, "/v2/cluster-providers/p/clusters/c", `{"metadata":{"name":"c"},"spec":{"trustDomain":"cluster.local"}}`, "in.yaml:10 (document 3)"},
-		{Put, group, `{"metadata":{"name":"g"},"spec":{"namespace":"n"}}`, "in.yaml:20 (document 5)"},
-		{Put, group + "/traffic-group-intents/tg", `{"metadata":{"name":"tg"},"spec":{}}`, "in.yaml:1 (document 1)"},
-		{Put, group + "/traffic-group-intents/tg/inbound-intents/in", `{"metadata":{"name":"in"},"spec":{"port":"80"}}`, "in.yaml:5 (document 2)"},
-		{PostPart, "/v2/cluster-providers/p/clusters/c", `{"metadata":{"name":"kv"},"spec":{"kv":[{"istioIngressGatewayAddress":"192.0.2.1"},{"istioIngressGatewayPort":"15443"}]}}`, "in.yaml:15 (document 4)"},
-		{PutPart, "/v2/cluster-providers/p/clusters/c", `{"clusterLabel":"edge"}`, "in.yaml:25 (document 6)"},
-		{PutPart, group, `{"metadata":{"name":"a"},"spec":{"app":"x"}}`, "in.yaml:29 (document 7)"},
+
+	const cluster, group = "/v2/cluster-providers/p/clusters/c", "/v2/projects/p/groups/ca~v1~g"
+	type write struct {
+		Path     intent.Path
+		Line     int
+		IfAbsent bool
+		Part     emco.Part
 	}
-	if diff := cmp.Diff(want, withoutYAML(docs.Objects)); diff != "" {
-		t.Error(diff)
+	var got []write
+	var writes []*emco.Write
+	for _, d := range docs.Objects {
+		if d.Violations != nil || d.IsPart != (d.EMCO.Part != emco.Part{}) {
+			t.Fatalf("%s: violations %v, is a part: %t", d.Place, d.Violations, d.IsPart)
+		}
+		got, writes = append(got, write{d.Path, d.Place.DocumentStart().Line, d.IfAbsent, d.EMCO.Part}), append(writes, d.EMCO)
+	}
+	if diff := cmp.Diff([]write{
+		{Path: cluster, Line: 10, IfAbsent: true},
+		{Path: group, Line: 20},
+		{Path: group + "/traffic-groups/tg", Line: 1},
+		{Path: group + "/services/tg~in", Line: 5},
+		{Path: cluster, Line: 15, Part: emco.Part{Collection: emco.KeyValues, Owner: cluster}},
+		{Path: cluster, Line: 25, Part: emco.Part{Collection: emco.Labels, Owner: cluster, Name: "edge"}},
+		{Path: group, Line: 29, Part: emco.Part{Collection: emco.AppIntents, Owner: group, Above: "gpi", Name: "a"}},
+	}, got); diff != "" {
+		t.Fatal(diff)
+	}
+
+	ops, _, err := emco.Resolve(state.New(), writes)
+	if err != nil {
+		t.Fatal(err)
+	}
+	service, record, placements := ops[3].Object.ServiceSpec(), ops[5].Object, ops[6].Object.GroupSpec().Placements
+	gateway := record.ClusterSpec().Gateways[0]
+	const want = "port 80; cluster.local map[edge:] [192.0.2.1] 15443; app x"
+	if got := fmt.Sprintf("port %d; %s %v %v %d; app %s", service.Port, record.ClusterSpec().TrustDomain, record.Metadata.Labels, gateway.Addresses, gateway.Ports.TLS, placements[0].App); got != want {
+		t.Errorf("the objects have %q, want %q", got, want)
 	}
 }
 
@@ -60,12 +91,16 @@ func TestSkippedEMCODocuments(t *testing.T) {
 
 func TestInvalidEMCODocuments(t *testing.T) {
 	for name, c := range map[string]struct{ text, want string }{
-		"version":      {"version: emco/v3\nresourceContext: {anchor: projects}\n", "version is emco/v3"},
-		"no anchor":    {"version: emco/v2\nresourceContext: {}\n", "resourceContext.anchor is required"},
-		"bad name":     {"version: emco/v2\nresourceContext: {anchor: cluster-providers/p/clusters}\nmetadata: {name: -}\n", "path segment {cluster}"},
-		"bad provider": {"version: emco/v2\nresourceContext: {anchor: cluster-providers/-/clusters}\nmetadata: {name: c}\n", "path segment {provider}"},
-		"kv no list":   {"version: emco/v2\nresourceContext: {anchor: cluster-providers/p/clusters/c/kv-pairs}\nspec: {kv: 1}\n", "spec.kv must be a list"},
-		"kv no pair":   {"version: emco/v2\nresourceContext: {anchor: cluster-providers/p/clusters/c/kv-pairs}\nspec: {kv: [1]}\n", "spec.kv[0] must be a pair"},
+		"version":        {"version: emco/v3\nresourceContext: {anchor: projects}\n", "version is emco/v3"},
+		"no anchor":      {"version: emco/v2\nresourceContext: {}\n", "resourceContext.anchor is required"},
+		"bad name":       {"version: emco/v2\nresourceContext: {anchor: cluster-providers/p/clusters}\nmetadata: {name: -}\n", "path segment {cluster}"},
+		"no name":        {"version: emco/v2\nresourceContext: {anchor: cluster-providers/p/clusters}\n", "is a collection, so metadata.name must name the object"},
+		"number as name": {"version: emco/v2\nresourceContext: {anchor: cluster-providers/p/clusters}\nmetadata: {name: 5}\n", "metadata.name must be a string, got 5"},
+		"other name":     {"version: emco/v2\nresourceContext: {anchor: " + emcoGroup + "/g}\nmetadata: {name: h}\n", `metadata.name is "h", but the name in the anchor is "g"`},
+		"metadata":       {"version: emco/v2\nresourceContext: {anchor: " + emcoGroup + "/g}\nmetadata: [a]\n", "metadata must be an object"},
+		"bad provider":   {"version: emco/v2\nresourceContext: {anchor: cluster-providers/-/clusters}\nmetadata: {name: c}\n", "path segment {provider}"},
+		"kv no list":     {"version: emco/v2\nresourceContext: {anchor: cluster-providers/p/clusters/c/kv-pairs}\nspec: {kv: 1}\n", "spec.kv must be a list"},
+		"kv no pair":     {"version: emco/v2\nresourceContext: {anchor: cluster-providers/p/clusters/c/kv-pairs}\nspec: {kv: [1]}\n", "spec.kv[0] must be a pair"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			_, err := parseText(c.text, TenantLimits)

@@ -15,9 +15,10 @@ func TestLimits(t *testing.T) {
 	// groups returns a list of n documents. The first defines a 10 kB YAML anchor, and the others contain
 	// fields.
 	groups := func(n int, fields string) string {
-		text := "- {anchor: " + group + ", spec: &large {a: " + strings.Repeat("x", 10_000) + "}}\n"
+		const start = "- {apiVersion: meshwright.io/v1, kind: Group, metadata: {name: g%d}, %s}\n"
+		text := fmt.Sprintf(start, 0, "spec: &large {namespace: "+strings.Repeat("x", 10_000)+"}")
 		for i := 1; i < n; i++ {
-			text += fmt.Sprintf("- {anchor: %s%d, %s}\n", group, i, fields)
+			text += fmt.Sprintf(start, i, fields)
 		}
 		return text
 	}
@@ -33,7 +34,7 @@ func TestLimits(t *testing.T) {
 		"a few aliases":              {groups(10, "spec: *large"), ""},
 		"too many aliases":           {groups(50, "spec: *large"), exceeded},
 		"aliases in ignored fields":  {groups(50, "status: *large"), exceeded},
-		"overridden aliases":         {groups(50, "spec: {a: b, <<: *large}"), exceeded},
+		"overridden aliases":         {groups(50, "spec: {namespace: b, <<: *large}"), exceeded},
 		"nested aliases":             {bomb, "the documents are invalid [in.yaml:1 (document 1): is too large]"},
 	} {
 		if _, err := parseText(c.text, limits); describe(err) != c.want {

@@ -9,10 +9,9 @@ import (
 )
 
 func TestSortParentsFirst(t *testing.T) {
-	const group = "/v2/projects/p/composite-apps/ca/v1/deployment-intent-groups/g"
 	const clusters = "/v2/cluster-providers/edge/clusters"
 	var docs []Document
-	for _, p := range []intent.Path{group + "/traffic-group-intents/b", group, clusters + "/z", group + "/traffic-group-intents/a", clusters + "/y"} {
+	for _, p := range []intent.Path{group + "/services/b", group, clusters + "/z", group + "/services/a", clusters + "/y"} {
 		docs = append(docs, Document{Path: p})
 	}
 	SortParentsFirst(docs)
@@ -20,7 +19,7 @@ func TestSortParentsFirst(t *testing.T) {
 	for _, d := range docs {
 		got = append(got, d.Path)
 	}
-	want := []intent.Path{clusters + "/z", clusters + "/y", group, group + "/traffic-group-intents/b", group + "/traffic-group-intents/a"}
+	want := []intent.Path{clusters + "/z", clusters + "/y", group, group + "/services/b", group + "/services/a"}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Error(diff)
 	}

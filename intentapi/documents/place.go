@@ -6,6 +6,7 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
+	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent/field"
 	"github.com/meshwright/meshwright/internal/manifest"
 )
@@ -66,4 +67,16 @@ func (p Place) Violation(pointer, message string) field.Violation {
 	}
 	v.Field = strings.TrimPrefix(v.Field, ".")
 	return v
+}
+
+// Locate returns violations with their positions. If there are no violations, it reports detail at the start of the
+// object.
+func (p Place) Locate(detail string, violations []field.Violation) (located []field.Violation) {
+	if len(violations) == 0 {
+		return []field.Violation{p.Violation("", detail)}
+	}
+	for _, v := range violations[:min(len(violations), document.MaxViolations)] {
+		located = append(located, p.Violation(v.Field, v.Message))
+	}
+	return located
 }

@@ -91,10 +91,10 @@ func (a *AppIntent) placement(clusters Clusters) (intent.Placement, []string, er
 	return out, warnings, nil
 }
 
-// WithAppIntent returns a copy of group with the placement for app intent a, and any warnings. An app has only
+// withAppIntent returns a copy of group with the placement for app intent a, and any warnings. An app has only
 // one placement, so it is a conflict if another app intent already places the app. An existing placement
 // without an EMCO name takes the app intent's name.
-func WithAppIntent(group *intent.Object, part Part, a *AppIntent, clusters Clusters) (*intent.Object, []string, error) {
+func withAppIntent(group *intent.Object, part Part, a *AppIntent, clusters Clusters) (*intent.Object, []string, error) {
 	placement, warnings, err := a.placement(clusters)
 	if err != nil {
 		return nil, nil, err
@@ -118,8 +118,8 @@ func WithAppIntent(group *intent.Object, part Part, a *AppIntent, clusters Clust
 	return &next, warnings, nil
 }
 
-// WithoutAppIntent returns a copy of group without the placement for the app intent that part names.
-func WithoutAppIntent(group *intent.Object, part Part) *intent.Object {
+// withoutAppIntent returns a copy of group without the placement for the app intent that part names.
+func withoutAppIntent(group *intent.Object, part Part) *intent.Object {
 	next, spec := *group, *group.GroupSpec()
 	spec.Placements = slices.DeleteFunc(slices.Clone(spec.Placements), func(p intent.Placement) bool { return p.IntentName() == part.Above+"/"+part.Name })
 	next.Spec = &spec

@@ -5,7 +5,9 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/state"
 )
 
 // Part is an EMCO resource that is stored as part of a Meshwright object.
@@ -36,12 +38,12 @@ func ParsePart(path string) (Part, bool) {
 		part, names = Part{Collection: AppIntents, Above: s[9]}, s[11:]
 		s = s[:8]
 	}
-	owner, kind, err := intent.ParsePath(strings.Join(s, "/"))
+	owner, err := ParseURL(strings.Join(s, "/"))
 	ownerKind := intent.KindCluster
 	if part.Collection == AppIntents {
 		ownerKind = intent.KindGroup
 	}
-	hasOwner := err == nil && kind == ownerKind
+	hasOwner := err == nil && owner.Kind() == ownerKind
 	if part.Collection == "" || !hasOwner || len(names) > 1 {
 		return Part{}, false
 	}
@@ -49,14 +51,57 @@ func ParsePart(path string) (Part, bool) {
 	return part, true
 }
 
+// IsIn reports whether owner, which may be nil, contains the part.
+func (p Part) IsIn(owner *intent.Object) bool {
+	switch {
+	case owner == nil:
+		return false
+	case p.Collection == AppIntents:
+		return slices.ContainsFunc(owner.GroupSpec().Placements, func(placement intent.Placement) bool { return placement.IntentName() == p.Above+"/"+p.Name })
+	}
+	return p.Collection == Labels && slices.Contains(labelsOf(owner), ClusterLabel{p.Name})
+}
+
+// removeFrom returns a copy of owner without the part.
+func (p Part) removeFrom(owner *intent.Object) *intent.Object {
+	if p.Collection == AppIntents {
+		return withoutAppIntent(owner, p)
+	}
+	return withoutLabel(owner, p.Name)
+}
+
+// Find returns the part of owner in EMCO's format, or all parts if p names a collection. It returns nil if the part
+// does not exist. warnings are added to an app intent.
+func (p Part) Find(st *state.State, owner *intent.Object, warnings []string) any {
+	switch {
+	case p.Name != "" && !p.IsIn(owner):
+		return nil
+	case p.Collection == Labels && p.Name == "":
+		return labelsOf(owner)
+	case p.Collection == Labels:
+		return ClusterLabel{p.Name}
+	}
+	apps := AppIntentsOf(st, owner, p.Above)
+	if i := slices.IndexFunc(apps, func(a AppIntent) bool { return a.Metadata.Name == p.Name }); i >= 0 {
+		apps[i].Warnings = warnings
+		return apps[i]
+	}
+	return apps
+}
+
+// NotFound returns the error for a part that does not exist.
+func (p Part) NotFound() error {
+	return intent.Errorf(intent.NotFound, "%s does not exist in the %s of %s", p.Name, p.Collection, document.Name(p.Owner))
+}
+
 // ClusterLabel is a cluster label in EMCO's format, which is a name without a value.
 type ClusterLabel struct {
 	ClusterLabel string `json:"clusterLabel"`
 }
 
-// LabelsOf returns the cluster's labels that have no value, which are the only labels that EMCO can represent,
+// labelsOf returns the cluster's labels that have no value, which are the only labels that EMCO can represent,
 // in sorted order.
-func LabelsOf(cluster *intent.Object) []ClusterLabel {
+func labelsOf(cluster *intent.Object) []ClusterLabel {
 	out := []ClusterLabel{}
 	for _, name := range slices.Sorted(maps.Keys(cluster.Metadata.Labels)) {
 		if cluster.Metadata.Labels[name] == "" {
@@ -66,32 +111,31 @@ func LabelsOf(cluster *intent.Object) []ClusterLabel {
 	return out
 }
 
-// WithLabel returns a copy of cluster with label added. It is an error if the cluster already has that label
+// withLabel returns a copy of cluster with label added. It is an error if the cluster already has that label
 // with a value.
-func WithLabel(cluster *intent.Object, label string) (*intent.Object, error) {
+func withLabel(cluster *intent.Object, label string) (*intent.Object, error) {
 	if value := cluster.Metadata.Labels[label]; value != "" {
 		return nil, intent.Errorf(intent.Conflict, "the cluster already has the label %s=%s, but EMCO's labels have no value; delete the label first", label, value)
 	}
 	next := *cluster
-	next.Metadata.Labels = maps.Clone(cluster.Metadata.Labels)
-	if next.Metadata.Labels == nil {
-		next.Metadata.Labels = map[string]string{}
-	}
-	next.Metadata.Labels[label] = ""
+	next.Metadata.Labels = withEntry(cluster.Metadata.Labels, label, "")
 	return &next, nil
 }
 
-// WithoutLabel returns a copy of cluster without label.
-func WithoutLabel(cluster *intent.Object, label string) *intent.Object {
+// withoutLabel returns a copy of cluster without label.
+func withoutLabel(cluster *intent.Object, label string) *intent.Object {
 	next := *cluster
 	next.Metadata.Labels = maps.Clone(cluster.Metadata.Labels)
 	delete(next.Metadata.Labels, label)
 	return &next
 }
 
-// MergeGroup returns the result of writing a group in EMCO's format over old. That format does not say where
+// mergeGroup returns the result of writing a group in EMCO's format over old. That format does not say where
 // the apps run, so the fields that it can't express keep their old values.
-func MergeGroup(old, written *intent.Object) *intent.Object {
+func mergeGroup(old, written *intent.Object) *intent.Object {
+	if old == nil {
+		return written
+	}
 	next, spec, from := *written, *old.GroupSpec(), written.GroupSpec()
 	if from.LogicalCloud != spec.LogicalCloud || from.Namespace != "" {
 		spec.LogicalCloud, spec.Namespace = from.LogicalCloud, from.Namespace

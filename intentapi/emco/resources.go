@@ -1,38 +1,34 @@
-// Package emco models the resources of EMCO, the Edge Multi-Cluster Orchestrator, so that Meshwright can accept
-// EMCO's clients and files unchanged.
-//
-// An EMCO resource is one of the following:
-//
-//   - A Meshwright object.
-//   - A [Part] of an object, such as a cluster's label or an app's placement in its group.
-//   - An implied resource, which only provides a name and is not stored.
-//   - An unsupported resource.
 package emco
 
 import (
 	"slices"
 	"strings"
+
+	"github.com/meshwright/meshwright/api/intent"
 )
 
-// implied lists the collections whose resources are not stored, because other Meshwright objects already
-// contain their information.
-var implied = []string{
-	"v2/projects",
-	"v2/cluster-providers",
-	"v2/projects/*/composite-apps",
-	"v2/projects/*/logical-clouds/*/cluster-references",
-	"v2/projects/*/composite-apps/*/*/deployment-intent-groups/*/intents",
-	"v2/projects/*/composite-apps/*/*/deployment-intent-groups/*/generic-placement-intents",
+// ImpliedResources lists the collections whose resources are not stored, because other Meshwright objects already
+// contain their information. Item is the suffix of the URL of one resource.
+var ImpliedResources = []struct{ Collection, Item string }{
+	{"/v2/cluster-providers", "/{provider}"},
+	{"/v2/projects/{project}/composite-apps", "/{compositeApp}/{version}"},
+	{intent.KindLogicalCloud.Template() + "/cluster-references", "/{clusterReference}"},
+	{groupTemplate + "/intents", "/{groupIntent}"},
+	{groupTemplate + "/generic-placement-intents", "/{placementIntent}"},
 }
 
-// IsImplied reports whether the resources of a collection need no object in Meshwright.
-func IsImplied(collection string) bool {
-	return slices.ContainsFunc(implied, func(pattern string) bool { return matches(pattern, collection) })
+// isImplied reports whether the resources of a collection need no object in Meshwright.
+func isImplied(collection string) bool {
+	for _, implied := range ImpliedResources {
+		if matches(implied.Collection, collection) {
+			return true
+		}
+	}
+	return collection == "/v2/projects" // a project without grants needs no object either
 }
 
-func matches(pattern, path string) bool {
-	want, got := strings.Split(pattern, "/"), strings.Split(strings.Trim(path, "/"), "/")
-	return slices.EqualFunc(want, got, func(w, g string) bool { return w == "*" || w == g })
+func matches(template, url string) bool {
+	return slices.EqualFunc(strings.Split(template, "/"), strings.Split(url, "/"), func(want, got string) bool { return strings.HasPrefix(want, "{") || want == got })
 }
 
 // Reasons why a resource is not supported.

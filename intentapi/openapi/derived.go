@@ -5,8 +5,6 @@ import (
 	"slices"
 
 	jsonyaml "sigs.k8s.io/yaml"
-
-	"github.com/meshwright/meshwright/api/intent"
 )
 
 // putPlaceholder is the line of openapi.yaml that the schemas of PUT bodies replace.
@@ -25,18 +23,22 @@ func addDerivedSchemas(source []byte) ([]byte, error) {
 	if err := jsonyaml.Unmarshal([]byte(baseYAML), &base); err != nil {
 		return nil, err
 	}
-	text, err := jsonyaml.Marshal(putSchemas(base.Components.Schemas))
+	text, err := jsonyaml.Marshal(putSchemas(source, base.Components.Schemas))
 	return bytes.Replace(source, []byte(putPlaceholder), []byte(indentSchemas(string(text))), 1), err
 }
 
-// putSchemas returns the schemas of PUT bodies, such as ClusterPut, in which the name is optional. It modifies base.
-func putSchemas(base map[string]object) object {
+// putSchemas returns the schemas of the PUT bodies that source refers to, such as ClusterPut, in which the name is
+// optional. It modifies base.
+func putSchemas(source []byte, base map[string]object) object {
 	schemas := object{"MetadataPut": makeOptional(base["Metadata"], "name")}
-	for _, kind := range slices.Concat(intent.Kinds, []intent.Kind{intent.KindAgentCA, "AppIntent"}) {
-		s := makeOptional(base[string(kind)], "metadata")
-		s["description"] = "Like " + string(kind) + ", but `metadata.name` defaults to the name in the path."
+	for name, s := range base {
+		if !bytes.Contains(source, []byte(schemaPrefix+name+"Put'")) {
+			continue
+		}
+		makeOptional(s, "metadata")
+		s["description"] = "Like " + name + ", but `metadata.name` defaults to the name in the path."
 		s["properties"].(object)["metadata"] = object{"$ref": schemaPrefix + "MetadataPut"}
-		schemas[string(kind)+"Put"] = s
+		schemas[name+"Put"] = s
 	}
 	return schemas
 }

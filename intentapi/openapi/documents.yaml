@@ -12,35 +12,6 @@ Abort:
   required:
     - percent
     - status
-AccessPointDocument:
-  properties:
-    apiVersion:
-      type: string
-      enum:
-        - meshwright.io/v1
-      description: The version of the document format.
-    kind:
-      type: string
-      enum:
-        - AccessPoint
-      description: The kind of the document.
-    metadata:
-      $ref: '#/components/schemas/ClientScopedMetadata'
-      description: The document's name, and descriptive data for people and tools.
-    spec:
-      $ref: '#/components/schemas/AccessPointSpec'
-      description: The same fields as in an entry of a client's `accessPoints`.
-    state:
-      $ref: '#/components/schemas/State'
-      description: The hub-assigned state that affects the clusters' configuration. `meshwright export` writes it. It is applied only by a write that creates the object, and such a write requires the admin role.
-  additionalProperties: false
-  type: object
-  required:
-    - apiVersion
-    - kind
-    - metadata
-    - spec
-  description: Calls that a client is allowed or forbidden to make.
 AccessPointEntry:
   properties:
     name:
@@ -96,14 +67,6 @@ AccessPointEntry:
         type: string
       type: object
       description: 'Data for your own tools, as in Kubernetes: at most 64 entries of 4096 bytes. Annotations have no effect on any cluster.'
-    userData1:
-      type: string
-      maxLength: 4096
-      description: Free-form text for your own tools, as in EMCO. Meshwright stores it but does not interpret it.
-    userData2:
-      type: string
-      maxLength: 4096
-      description: Additional free-form text for your own tools, like `userData1`. Meshwright stores it but does not interpret it.
   additionalProperties: false
   type: object
   required:
@@ -174,7 +137,7 @@ AgentAuthorityDocument:
       $ref: '#/components/schemas/AgentCASpec'
       description: The CA's certificate and key. The key also signs the configuration that agents cache on disk.
     state:
-      $ref: '#/components/schemas/State'
+      $ref: '#/components/schemas/ObjectState'
       description: The hub-assigned state that affects the clusters' configuration. `meshwright export` writes it. It is applied only by a write that creates the object, and such a write requires the admin role.
   additionalProperties: false
   type: object
@@ -199,14 +162,6 @@ AgentAuthorityMetadata:
         type: string
       type: object
       description: 'Data for your own tools, as in Kubernetes: at most 64 entries of 4096 bytes. Annotations have no effect on any cluster.'
-    userData1:
-      type: string
-      maxLength: 4096
-      description: Free-form text for your own tools, as in EMCO. Meshwright stores it but does not interpret it.
-    userData2:
-      type: string
-      maxLength: 4096
-      description: Additional free-form text for your own tools, like `userData1`. Meshwright stores it but does not interpret it.
   additionalProperties: false
   type: object
 AgentCASpec:
@@ -335,34 +290,6 @@ CircuitBreaking:
       description: The maximum percentage of endpoints that can be ejected at the same time.
   additionalProperties: false
   type: object
-ClientDocument:
-  properties:
-    apiVersion:
-      type: string
-      enum:
-        - meshwright.io/v1
-      description: The version of the document format.
-    kind:
-      type: string
-      enum:
-        - Client
-      description: The kind of the document.
-    metadata:
-      $ref: '#/components/schemas/ServiceScopedMetadata'
-      description: The document's name, and descriptive data for people and tools.
-    spec:
-      $ref: '#/components/schemas/ClientSpec'
-      description: The same fields as in an entry of a Service's `clients`.
-    state:
-      $ref: '#/components/schemas/State'
-      description: The hub-assigned state that affects the clusters' configuration. `meshwright export` writes it. It is applied only by a write that creates the object, and such a write requires the admin role.
-  additionalProperties: false
-  type: object
-  required:
-    - apiVersion
-    - kind
-    - metadata
-  description: An app that may call a service, and the calls that it may make.
 ClientEntry:
   anyOf:
     - type: string
@@ -387,10 +314,7 @@ ClientEntryFields:
       items:
         $ref: '#/components/schemas/AccessPointEntry'
       type: array
-      description: |-
-        Rules that deny calls, or that also match ports, end users and conditions.
-
-        Applying the document replaces the whole list: stored access points that no document describes are deleted.
+      description: Rules that deny calls, or that also match ports, end users and conditions.
     access:
       type: string
       enum:
@@ -403,7 +327,7 @@ ClientEntryFields:
     group:
       type: string
       minLength: 1
-      description: The group that contains the client's app. Defaults to the service's group. For a group that came from EMCO, write COMPOSITE-APP/VERSION/NAME.
+      description: The group that contains the client's app. Defaults to the service's group.
     project:
       type: string
       minLength: 1
@@ -444,132 +368,10 @@ ClientEntryFields:
         type: string
       type: object
       description: 'Data for your own tools, as in Kubernetes: at most 64 entries of 4096 bytes. Annotations have no effect on any cluster.'
-    userData1:
-      type: string
-      maxLength: 4096
-      description: Free-form text for your own tools, as in EMCO. Meshwright stores it but does not interpret it.
-    userData2:
-      type: string
-      maxLength: 4096
-      description: Additional free-form text for your own tools, like `userData1`. Meshwright stores it but does not interpret it.
   additionalProperties: false
   type: object
   required:
     - name
-ClientScopedMetadata:
-  properties:
-    name:
-      type: string
-      maxLength: 63
-      pattern: ^[-A-Za-z0-9_.]+$
-      description: 'The name of the object: at most 63 letters, digits, ''-'', ''_'' and ''.'', starting and ending with a letter or digit.'
-    description:
-      type: string
-      maxLength: 4096
-      description: A free-form description for people. It has no effect on any cluster.
-    labels:
-      additionalProperties:
-        type: string
-      type: object
-      description: Kubernetes-style labels, at most 64. Cluster selectors match on them, and you can filter lists by them.
-    annotations:
-      additionalProperties:
-        type: string
-      type: object
-      description: 'Data for your own tools, as in Kubernetes: at most 64 entries of 4096 bytes. Annotations have no effect on any cluster.'
-    userData1:
-      type: string
-      maxLength: 4096
-      description: Free-form text for your own tools, as in EMCO. Meshwright stores it but does not interpret it.
-    userData2:
-      type: string
-      maxLength: 4096
-      description: Additional free-form text for your own tools, like `userData1`. Meshwright stores it but does not interpret it.
-    project:
-      type: string
-      description: The project.
-      default: default
-    group:
-      type: string
-      description: The name of the group. For a group that came from EMCO, write COMPOSITE-APP/VERSION/NAME.
-      default: default
-    trafficGroup:
-      type: string
-      description: The traffic group, a named set of intents within the group. It is created if it does not exist.
-      default: default
-    service:
-      type: string
-      description: The name of the service.
-    client:
-      type: string
-      description: The name of the client.
-  additionalProperties: false
-  type: object
-  required:
-    - name
-    - service
-    - client
-ClientSpec:
-  properties:
-    app:
-      type: string
-      minLength: 1
-      description: The calling app. The app's placement determines which clusters receive a route to the service. Defaults to the client's name.
-    allow:
-      items:
-        type: string
-        pattern: ^([A-Z]+|[*]) [^ ]+$
-      type: array
-      description: The only calls that the client may make, each as a method and a path, such as `GET /items/*`. The method `*` matches all methods. An empty list allows no calls. If `allow` is omitted and the client has no ALLOW access points, all calls are allowed.
-    accessPoints:
-      items:
-        $ref: '#/components/schemas/AccessPointEntry'
-      type: array
-      description: |-
-        Rules that deny calls, or that also match ports, end users and conditions.
-
-        Applying the document replaces the whole list: stored access points that no document describes are deleted.
-    access:
-      type: string
-      enum:
-        - all
-        - listed
-      description: |-
-        Which calls the client may make. With `all`, it may make any call. With `listed`, it may make only the calls that its allow rules (ALLOW access points) match. Deny rules apply in both cases.
-
-        Defaults to `listed` if the client has an allow rule, and to `all` otherwise. A write that deletes the client's last allow rule, or turns it into a deny rule, sets `listed` automatically, unless the same transaction also writes the client.
-    group:
-      type: string
-      minLength: 1
-      description: The group that contains the client's app. Defaults to the service's group. For a group that came from EMCO, write COMPOSITE-APP/VERSION/NAME.
-    project:
-      type: string
-      minLength: 1
-      description: The project that contains the client's group. Defaults to the service's project. A tenant may refer to another project only if that project lists the service's project in its `clientProjects`.
-    appLabel:
-      type: string
-      description: The label of the calling pods, as key=value, such as `app=frontend`. It overrides the labels that the group specifies for the app. Routes and NetworkPolicies identify the client by its labels.
-    serviceAccount:
-      type: string
-      description: The Kubernetes service account that identifies the client. If neither this field nor the group specifies a service account for the app, the client is identified by namespace only, so every workload in that namespace has the same access.
-    namespaces:
-      items:
-        type: string
-      type: array
-      description: The namespaces that the client calls from. Defaults to the namespace of the client's group.
-    cidrs:
-      items:
-        type: string
-      type: array
-      description: The IP ranges that the client calls from, directly or through an ingress gateway, such as 192.0.2.0/24. If any client of an exposed service has `cidrs`, all other callers outside the mesh are refused (see `external.clientsOnly`). A client that has only `cidrs`, and whose app is not placed on any cluster, is treated as running outside the mesh.
-    plaintext:
-      type: boolean
-      description: Set this if the client has no sidecar and calls the pods directly from its `cidrs`. The service's ports then accept plaintext from these addresses, while all other callers still need mutual TLS. A plaintext client's `cidrs` don't apply to calls through an ingress gateway.
-    serviceName:
-      type: string
-      description: The client's own Kubernetes Service. It is accepted for compatibility with EMCO, and is not used to identify the caller.
-  additionalProperties: false
-  type: object
 ClusterDocument:
   properties:
     apiVersion:
@@ -589,7 +391,7 @@ ClusterDocument:
       $ref: '#/components/schemas/ClusterSpec'
       description: The cluster's network, Istio installation and gateways, and how it receives its configuration.
     state:
-      $ref: '#/components/schemas/State'
+      $ref: '#/components/schemas/ObjectState'
       description: The hub-assigned state that affects the clusters' configuration. `meshwright export` writes it. It is applied only by a write that creates the object, and such a write requires the admin role.
   additionalProperties: false
   type: object
@@ -618,14 +420,6 @@ ClusterMetadata:
         type: string
       type: object
       description: 'Data for your own tools, as in Kubernetes: at most 64 entries of 4096 bytes. Annotations have no effect on any cluster.'
-    userData1:
-      type: string
-      maxLength: 4096
-      description: Free-form text for your own tools, as in EMCO. Meshwright stores it but does not interpret it.
-    userData2:
-      type: string
-      maxLength: 4096
-      description: Additional free-form text for your own tools, like `userData1`. Meshwright stores it but does not interpret it.
   additionalProperties: false
   type: object
   required:
@@ -806,11 +600,7 @@ Document:
     - $ref: '#/components/schemas/ProjectDocument'
     - $ref: '#/components/schemas/LogicalCloudDocument'
     - $ref: '#/components/schemas/GroupDocument'
-    - $ref: '#/components/schemas/TrafficGroupDocument'
     - $ref: '#/components/schemas/ServiceDocument'
-    - $ref: '#/components/schemas/ClientDocument'
-    - $ref: '#/components/schemas/AccessPointDocument'
-    - $ref: '#/components/schemas/RouteDocument'
     - $ref: '#/components/schemas/ExternalServiceDocument'
     - $ref: '#/components/schemas/IstioResourceDocument'
     - $ref: '#/components/schemas/RoleBindingDocument'
@@ -819,9 +609,7 @@ Document:
     - $ref: '#/components/schemas/AgentAuthorityDocument'
   discriminator:
     mapping:
-      AccessPoint: '#/components/schemas/AccessPointDocument'
       AgentAuthority: '#/components/schemas/AgentAuthorityDocument'
-      Client: '#/components/schemas/ClientDocument'
       Cluster: '#/components/schemas/ClusterDocument'
       ExternalService: '#/components/schemas/ExternalServiceDocument'
       Generator: '#/components/schemas/GeneratorDocument'
@@ -831,9 +619,7 @@ Document:
       LogicalCloud: '#/components/schemas/LogicalCloudDocument'
       Project: '#/components/schemas/ProjectDocument'
       RoleBinding: '#/components/schemas/RoleBindingDocument'
-      Route: '#/components/schemas/RouteDocument'
       Service: '#/components/schemas/ServiceDocument'
-      TrafficGroup: '#/components/schemas/TrafficGroupDocument'
     propertyName: kind
 External:
   properties:
@@ -875,7 +661,7 @@ ExternalServiceDocument:
 
         The host must not be a service's global name or Kubernetes name, and must not appear in an IstioResource's ServiceEntry on the same cluster.
     state:
-      $ref: '#/components/schemas/State'
+      $ref: '#/components/schemas/ObjectState'
       description: The hub-assigned state that affects the clusters' configuration. `meshwright export` writes it. It is applied only by a write that creates the object, and such a write requires the admin role.
   additionalProperties: false
   type: object
@@ -1104,7 +890,7 @@ GeneratorDocument:
       $ref: '#/components/schemas/GeneratorSpec'
       description: 'Registers an external generator: a gRPC server that produces additional objects for clusters. The hub requests each cluster''s objects from the generator, and repeats the request whenever an intent that affects the cluster changes. If the generator fails, clusters keep the objects that it last returned. You can register up to 32 generators.'
     state:
-      $ref: '#/components/schemas/State'
+      $ref: '#/components/schemas/ObjectState'
       description: The hub-assigned state that affects the clusters' configuration. `meshwright export` writes it. It is applied only by a write that creates the object, and such a write requires the admin role.
   additionalProperties: false
   type: object
@@ -1133,7 +919,7 @@ GeneratorResultDocument:
       $ref: '#/components/schemas/GeneratorResultSpec'
       description: The generator's objects. You can write them only together with the `state` from an export.
     state:
-      $ref: '#/components/schemas/State'
+      $ref: '#/components/schemas/ObjectState'
       description: The hub-assigned state that affects the clusters' configuration. `meshwright export` writes it. It is applied only by a write that creates the object, and such a write requires the admin role.
   additionalProperties: false
   type: object
@@ -1166,14 +952,6 @@ GeneratorResultMetadata:
         type: string
       type: object
       description: 'Data for your own tools, as in Kubernetes: at most 64 entries of 4096 bytes. Annotations have no effect on any cluster.'
-    userData1:
-      type: string
-      maxLength: 4096
-      description: Free-form text for your own tools, as in EMCO. Meshwright stores it but does not interpret it.
-    userData2:
-      type: string
-      maxLength: 4096
-      description: Additional free-form text for your own tools, like `userData1`. Meshwright stores it but does not interpret it.
   additionalProperties: false
   type: object
   required:
@@ -1274,7 +1052,7 @@ GroupDocument:
       $ref: '#/components/schemas/GroupSpec'
       description: The group's namespace and apps.
     state:
-      $ref: '#/components/schemas/State'
+      $ref: '#/components/schemas/ObjectState'
       description: The hub-assigned state that affects the clusters' configuration. `meshwright export` writes it. It is applied only by a write that creates the object, and such a write requires the admin role.
   additionalProperties: false
   type: object
@@ -1287,8 +1065,8 @@ GroupMetadata:
   properties:
     name:
       type: string
-      pattern: ^[-A-Za-z0-9_./]+$
-      description: The name of the group. For a group that came from EMCO, write COMPOSITE-APP/VERSION/NAME.
+      pattern: ^[-A-Za-z0-9_.~]+$
+      description: The name of the group. A group that came from EMCO is named COMPOSITE-APP~VERSION~NAME.
     project:
       type: string
       description: The project that contains the group.
@@ -1307,55 +1085,6 @@ GroupMetadata:
         type: string
       type: object
       description: 'Data for your own tools, as in Kubernetes: at most 64 entries of 4096 bytes. Annotations have no effect on any cluster.'
-    userData1:
-      type: string
-      maxLength: 4096
-      description: Free-form text for your own tools, as in EMCO. Meshwright stores it but does not interpret it.
-    userData2:
-      type: string
-      maxLength: 4096
-      description: Additional free-form text for your own tools, like `userData1`. Meshwright stores it but does not interpret it.
-  additionalProperties: false
-  type: object
-  required:
-    - name
-GroupScopedMetadata:
-  properties:
-    name:
-      type: string
-      maxLength: 63
-      pattern: ^[-A-Za-z0-9_.]+$
-      description: 'The name of the object: at most 63 letters, digits, ''-'', ''_'' and ''.'', starting and ending with a letter or digit.'
-    description:
-      type: string
-      maxLength: 4096
-      description: A free-form description for people. It has no effect on any cluster.
-    labels:
-      additionalProperties:
-        type: string
-      type: object
-      description: Kubernetes-style labels, at most 64. Cluster selectors match on them, and you can filter lists by them.
-    annotations:
-      additionalProperties:
-        type: string
-      type: object
-      description: 'Data for your own tools, as in Kubernetes: at most 64 entries of 4096 bytes. Annotations have no effect on any cluster.'
-    userData1:
-      type: string
-      maxLength: 4096
-      description: Free-form text for your own tools, as in EMCO. Meshwright stores it but does not interpret it.
-    userData2:
-      type: string
-      maxLength: 4096
-      description: Additional free-form text for your own tools, like `userData1`. Meshwright stores it but does not interpret it.
-    project:
-      type: string
-      description: The project.
-      default: default
-    group:
-      type: string
-      description: The name of the group. For a group that came from EMCO, write COMPOSITE-APP/VERSION/NAME.
-      default: default
   additionalProperties: false
   type: object
   required:
@@ -1658,9 +1387,17 @@ IntentMetadata:
   properties:
     name:
       type: string
-      maxLength: 63
-      pattern: ^[-A-Za-z0-9_.]+$
-      description: 'The name of the object: at most 63 letters, digits, ''-'', ''_'' and ''.'', starting and ending with a letter or digit.'
+      maxLength: 127
+      pattern: ^([-A-Za-z0-9_.]+~)?[-A-Za-z0-9_.]+$
+      description: 'The name of the object: at most 63 letters, digits, ''-'', ''_'' and ''.'', starting and ending with a letter or digit. It may have a prefix of the same form that ends with ''~'', as in web~catalog. Defaults that refer to the name ignore the prefix.'
+    project:
+      type: string
+      description: The project.
+      default: default
+    group:
+      type: string
+      description: The name of the group.
+      default: default
     description:
       type: string
       maxLength: 4096
@@ -1675,26 +1412,6 @@ IntentMetadata:
         type: string
       type: object
       description: 'Data for your own tools, as in Kubernetes: at most 64 entries of 4096 bytes. Annotations have no effect on any cluster.'
-    userData1:
-      type: string
-      maxLength: 4096
-      description: Free-form text for your own tools, as in EMCO. Meshwright stores it but does not interpret it.
-    userData2:
-      type: string
-      maxLength: 4096
-      description: Additional free-form text for your own tools, like `userData1`. Meshwright stores it but does not interpret it.
-    project:
-      type: string
-      description: The project.
-      default: default
-    group:
-      type: string
-      description: The name of the group. For a group that came from EMCO, write COMPOSITE-APP/VERSION/NAME.
-      default: default
-    trafficGroup:
-      type: string
-      description: The traffic group, a named set of intents within the group. It is created if it does not exist.
-      default: default
   additionalProperties: false
   type: object
   required:
@@ -1741,7 +1458,7 @@ IstioResourceDocument:
       $ref: '#/components/schemas/IstioResourceSpec'
       description: The object and its clusters.
     state:
-      $ref: '#/components/schemas/State'
+      $ref: '#/components/schemas/ObjectState'
       description: The hub-assigned state that affects the clusters' configuration. `meshwright export` writes it. It is applied only by a write that creates the object, and such a write requires the admin role.
   additionalProperties: false
   type: object
@@ -1913,7 +1630,7 @@ LogicalCloudDocument:
       $ref: '#/components/schemas/LogicalCloudSpec'
       description: The namespace.
     state:
-      $ref: '#/components/schemas/State'
+      $ref: '#/components/schemas/ObjectState'
       description: The hub-assigned state that affects the clusters' configuration. `meshwright export` writes it. It is applied only by a write that creates the object, and such a write requires the admin role.
   additionalProperties: false
   type: object
@@ -1980,9 +1697,9 @@ Mirror:
     version:
       $ref: '#/components/schemas/Version'
       description: 'A version of the service: the subset of its Kubernetes Service''s pods that have the given labels. Meshwright doesn''t know which clusters run such pods, so calls to a version are distributed and fail over like all other calls to the service. If the Kubernetes Service maps its ports to different pod ports, routing to a version requires the service''s `targetPort` only in these cases: the pods use ambient mode, the load balancing type is PASSTHROUGH, or the cluster has a custom `clusterDomain`.'
-    inbound:
+    service:
       type: string
-      description: The name of the service that receives the copies. It must be in the same traffic group, be part of the mesh, and have an HTTP port. Calls are mirrored only from namespaces in which the target service also has clients.
+      description: The name of the service that receives the copies. It must be in the same group, be part of the mesh, and have an HTTP port. Calls are mirrored only from namespaces in which the target service also has clients.
     percent:
       type: number
       maximum: 100
@@ -2012,14 +1729,6 @@ NamedMetadata:
         type: string
       type: object
       description: 'Data for your own tools, as in Kubernetes: at most 64 entries of 4096 bytes. Annotations have no effect on any cluster.'
-    userData1:
-      type: string
-      maxLength: 4096
-      description: Free-form text for your own tools, as in EMCO. Meshwright stores it but does not interpret it.
-    userData2:
-      type: string
-      maxLength: 4096
-      description: Additional free-form text for your own tools, like `userData1`. Meshwright stores it but does not interpret it.
   additionalProperties: false
   type: object
   required:
@@ -2187,7 +1896,7 @@ ProjectDocument:
       $ref: '#/components/schemas/ProjectSpec'
       description: A project's grants define what its tenants may configure. A tenant (an editor who may not edit all projects) can write only intents whose generated objects stay within the grants, and can't write any intents until the project has a Project object. Admins and editors of all projects don't need grants.
     state:
-      $ref: '#/components/schemas/State'
+      $ref: '#/components/schemas/ObjectState'
       description: The hub-assigned state that affects the clusters' configuration. `meshwright export` writes it. It is applied only by a write that creates the object, and such a write requires the admin role.
   additionalProperties: false
   type: object
@@ -2217,14 +1926,6 @@ ProjectScopedMetadata:
         type: string
       type: object
       description: 'Data for your own tools, as in Kubernetes: at most 64 entries of 4096 bytes. Annotations have no effect on any cluster.'
-    userData1:
-      type: string
-      maxLength: 4096
-      description: Free-form text for your own tools, as in EMCO. Meshwright stores it but does not interpret it.
-    userData2:
-      type: string
-      maxLength: 4096
-      description: Additional free-form text for your own tools, like `userData1`. Meshwright stores it but does not interpret it.
     project:
       type: string
       description: The project.
@@ -2391,7 +2092,7 @@ RoleBindingDocument:
 
         In the REST API reference, `x-roles` lists the roles that may call each operation. There, `editor:*` means an editor of all projects, and `any` means any authenticated caller.
     state:
-      $ref: '#/components/schemas/State'
+      $ref: '#/components/schemas/ObjectState'
       description: The hub-assigned state that affects the clusters' configuration. `meshwright export` writes it. It is applied only by a write that creates the object, and such a write requires the admin role.
   additionalProperties: false
   type: object
@@ -2432,34 +2133,6 @@ RoleBindingSpec:
   required:
     - role
     - subjects
-RouteDocument:
-  properties:
-    apiVersion:
-      type: string
-      enum:
-        - meshwright.io/v1
-      description: The version of the document format.
-    kind:
-      type: string
-      enum:
-        - Route
-      description: The kind of the document.
-    metadata:
-      $ref: '#/components/schemas/ServiceScopedMetadata'
-      description: The document's name, and descriptive data for people and tools.
-    spec:
-      $ref: '#/components/schemas/RouteSpec'
-      description: The same fields as in an entry of a Service's `routes`.
-    state:
-      $ref: '#/components/schemas/State'
-      description: The hub-assigned state that affects the clusters' configuration. `meshwright export` writes it. It is applied only by a write that creates the object, and such a write requires the admin role.
-  additionalProperties: false
-  type: object
-  required:
-    - apiVersion
-    - kind
-    - metadata
-  description: 'How calls to a service are routed: traffic splits, retries, timeouts and more.'
 RouteEntry:
   properties:
     name:
@@ -2494,7 +2167,7 @@ RouteEntry:
       description: Injects delays and errors, to test how callers handle them.
     mirror:
       $ref: '#/components/schemas/Mirror'
-      description: Sends a copy of each call to a version or to another service, and discards the responses. Specify either `version` or `inbound`.
+      description: Sends a copy of each call to a version or to another service, and discards the responses. Specify either `version` or `service`.
     rewrite:
       $ref: '#/components/schemas/Rewrite'
       description: Rewrites a call's path or host before forwarding it.
@@ -2521,14 +2194,6 @@ RouteEntry:
         type: string
       type: object
       description: 'Data for your own tools, as in Kubernetes: at most 64 entries of 4096 bytes. Annotations have no effect on any cluster.'
-    userData1:
-      type: string
-      maxLength: 4096
-      description: Free-form text for your own tools, as in EMCO. Meshwright stores it but does not interpret it.
-    userData2:
-      type: string
-      maxLength: 4096
-      description: Additional free-form text for your own tools, like `userData1`. Meshwright stores it but does not interpret it.
   additionalProperties: false
   type: object
   required:
@@ -2564,7 +2229,7 @@ RouteSpec:
       description: Injects delays and errors, to test how callers handle them.
     mirror:
       $ref: '#/components/schemas/Mirror'
-      description: Sends a copy of each call to a version or to another service, and discards the responses. Specify either `version` or `inbound`.
+      description: Sends a copy of each call to a version or to another service, and discards the responses. Specify either `version` or `service`.
     rewrite:
       $ref: '#/components/schemas/Rewrite'
       description: Rewrites a call's path or host before forwarding it.
@@ -2621,7 +2286,7 @@ ServiceDocument:
 
         Several services for one Kubernetes Service: services in a group that have the same `app` and `serviceName` are merged. The merged service combines their ports, clients, routes and settings for callers outside the mesh. A client may call only the ports of the service that declares the client. If any of the services restricts its callers, all of them do, except those with `authorization: open`. A port uses mutual TLS only if one of the services requests it, as `management.tlsType` does by default. If two of the services contradict each other, the write is rejected, and the error names the other service and the field.
     state:
-      $ref: '#/components/schemas/State'
+      $ref: '#/components/schemas/ObjectState'
       description: The hub-assigned state that affects the clusters' configuration. `meshwright export` writes it. It is applied only by a write that creates the object, and such a write requires the admin role.
   additionalProperties: false
   type: object
@@ -2779,10 +2444,7 @@ ServiceDocumentSpec:
       items:
         $ref: '#/components/schemas/ClientEntry'
       type: array
-      description: |-
-        The apps that may call the service. A client that is given only as a name may make all calls.
-
-        Applying the document replaces the whole list: stored clients that no document describes are deleted.
+      description: The apps that may call the service. A client that is given only as a name may make all calls.
     routes:
       items:
         $ref: '#/components/schemas/RouteEntry'
@@ -2795,8 +2457,6 @@ ServiceDocumentSpec:
         If the service has no HTTP port, its routes can use only `split`. If it has both HTTP and other ports, the first route that has a `split` and no `match` also applies to the other ports. On TLS ports, a split applies to connections whose server name is the global name or the Kubernetes name.
 
         The clients, clusters and mirror targets that a route refers to must exist, and can't be deleted while the route refers to them. An IstioResource must not define a VirtualService for the same calls.
-
-        Applying the document replaces the whole list: stored routes that no document describes are deleted.
   additionalProperties: false
   type: object
   required:
@@ -2836,55 +2496,6 @@ ServicePort:
   type: object
   required:
     - port
-ServiceScopedMetadata:
-  properties:
-    name:
-      type: string
-      maxLength: 63
-      pattern: ^[-A-Za-z0-9_.]+$
-      description: 'The name of the object: at most 63 letters, digits, ''-'', ''_'' and ''.'', starting and ending with a letter or digit.'
-    description:
-      type: string
-      maxLength: 4096
-      description: A free-form description for people. It has no effect on any cluster.
-    labels:
-      additionalProperties:
-        type: string
-      type: object
-      description: Kubernetes-style labels, at most 64. Cluster selectors match on them, and you can filter lists by them.
-    annotations:
-      additionalProperties:
-        type: string
-      type: object
-      description: 'Data for your own tools, as in Kubernetes: at most 64 entries of 4096 bytes. Annotations have no effect on any cluster.'
-    userData1:
-      type: string
-      maxLength: 4096
-      description: Free-form text for your own tools, as in EMCO. Meshwright stores it but does not interpret it.
-    userData2:
-      type: string
-      maxLength: 4096
-      description: Additional free-form text for your own tools, like `userData1`. Meshwright stores it but does not interpret it.
-    project:
-      type: string
-      description: The project.
-      default: default
-    group:
-      type: string
-      description: The name of the group. For a group that came from EMCO, write COMPOSITE-APP/VERSION/NAME.
-      default: default
-    trafficGroup:
-      type: string
-      description: The traffic group, a named set of intents within the group. It is created if it does not exist.
-      default: default
-    service:
-      type: string
-      description: The name of the service.
-  additionalProperties: false
-  type: object
-  required:
-    - name
-    - service
 Split:
   properties:
     weight:
@@ -2902,27 +2513,6 @@ Split:
   type: object
   required:
     - weight
-State:
-  properties:
-    createdAt:
-      type: string
-      description: When the object was created. If two objects conflict, Istio prefers the older one.
-    quarantinedAt:
-      type: string
-      description: When the cluster was quarantined.
-    retiredAt:
-      type: string
-      description: When the cluster was retired.
-    virtualAddresses:
-      $ref: '#/components/schemas/VIP'
-      description: The virtual addresses of a service's global name or of an external service's host. If they are already in use, different addresses are assigned. Addresses in 240.240.0.0/16 and 2001:2::/48 are rejected, because istiod allocates from these ranges.
-    within:
-      additionalProperties:
-        $ref: '#/components/schemas/ObjectState'
-      type: object
-      description: The states of the clients, access points and routes in the document.
-  additionalProperties: false
-  type: object
 StringMatch:
   properties:
     exact:
@@ -2961,36 +2551,6 @@ TCPKeepalive:
       description: The number of unanswered probes after which the connection is closed.
   additionalProperties: false
   type: object
-TrafficGroupDocument:
-  properties:
-    apiVersion:
-      type: string
-      enum:
-        - meshwright.io/v1
-      description: The version of the document format.
-    kind:
-      type: string
-      enum:
-        - TrafficGroup
-      description: The kind of the document.
-    metadata:
-      $ref: '#/components/schemas/GroupScopedMetadata'
-      description: The document's name, and descriptive data for people and tools.
-    spec:
-      properties: {}
-      additionalProperties: false
-      type: object
-      description: A traffic group has no settings.
-    state:
-      $ref: '#/components/schemas/State'
-      description: The hub-assigned state that affects the clusters' configuration. `meshwright export` writes it. It is applied only by a write that creates the object, and such a write requires the admin role.
-  additionalProperties: false
-  type: object
-  required:
-    - apiVersion
-    - kind
-    - metadata
-  description: A named set of intents within a group. It is created automatically when another document needs it.
 TrafficPolicy:
   properties:
     loadBalancing:

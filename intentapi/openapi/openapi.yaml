@@ -75,6 +75,10 @@ tags:
       as documents do, one at a time, as `{metadata, spec}`. A `PUT` may omit the name. Labels are stored as part of
       clusters, and app intents as part of groups, so a change made through either API is visible in the other.
 
+      **Names.** In documents and in all other responses, a group's name starts with its composite app and version, as
+      in `store~v1~prod`, and an intent's name starts with its traffic group, as in `web~catalog`. The prefixes
+      `default~v1~` and `default~` are omitted. A client, an access point or a routing rule has its service's version.
+
       **Aliases.** In a path, `traffic-group-intent` is an alias for `traffic-group-intents`, and `security` for
       `access-points`.
 
@@ -296,12 +300,12 @@ components:
     searchPath:
       name: path
       in: query
-      description: 'Return only objects below this path.'
+      description: 'Return only objects within this object, such as group/prod.'
       schema: { type: string }
     searchKind:
       name: kind
       in: query
-      description: 'Return only objects of this kind, such as InboundIntent.'
+      description: 'Return only objects of this kind, such as Service.'
       schema: { type: string }
     searchName:
       name: name
@@ -322,7 +326,7 @@ components:
     searchGroup:
       name: group
       in: query
-      description: 'Exclude objects that belong to other groups. Specify the group as prod or store/v1/prod.'
+      description: 'Exclude objects that belong to other groups. Specify the group by its name, such as prod.'
       schema: { type: string }
     searchAbsent:
       name: absent
@@ -340,10 +344,12 @@ components:
       name: kind
       in: path
       required: true
-      description: 'The kind of the documents. The singular form is also accepted.'
+      description: >-
+        The kind of the objects. The singular form is also accepted. Clients, access points and routes are entries of a
+        Service document, so they can't be read, edited or rolled back as documents.
       schema:
         type: string
-        enum: [services, clients, accesspoints, routes, externalservices, istioresources, clusters, projects, groups, trafficgroups, logicalclouds, rolebindings, generators]
+        enum: [services, clients, accesspoints, routes, externalservices, istioresources, clusters, projects, groups, logicalclouds, rolebindings, generators]
     objectName:
       name: objectName
       in: path
@@ -399,7 +405,7 @@ components:
     tablePath:
       name: path
       in: query
-      description: 'Return only the object at this path, or the objects below it.'
+      description: 'Return only this object, such as service/catalog, or the objects within it.'
       schema: { type: string }
     omitCells:
       name: omitCells
@@ -409,14 +415,14 @@ components:
     exportPath:
       name: path
       in: query
-      description: 'Export only the object at this path and the objects below it. The path may end at any slash.'
+      description: 'Export only this object, such as group/prod, and the objects within it.'
       schema: { type: string }
     trafficPath:
       name: path
       in: query
       description: >-
-        Show only calls from and to the apps in this group, or in all groups below this path. For the path of a service
-        or an external service, show only the calls to that service.
+        Show only calls from and to the apps in this group or project, such as group/prod. For a service or an
+        external service, show only the calls to that service.
       schema: { type: string }
     trafficCluster:
       name: cluster
@@ -434,7 +440,7 @@ components:
       name: path
       in: query
       required: true
-      description: 'The path of the group.'
+      description: 'The group, such as group/prod.'
       schema: { type: string }
     callApp:
       name: app
@@ -455,7 +461,7 @@ components:
       in: query
       required: true
       description: >-
-        The path of a service or an external service, a host name with an optional port, or a URL. The host name is a
+        A service or an external service such as service/catalog, a host name with an optional port, or a URL. The host name is a
         service's global name, its Kubernetes name in any form, or a host outside the mesh. The path of an HTTP URL
         replaces the parameter `path`, and `method` then defaults to GET.
       schema: { type: string }
@@ -499,7 +505,7 @@ components:
     pathPrefix:
       name: path
       in: query
-      description: 'Return only changes to the object at this path and the objects below it. The path may end at any slash.'
+      description: 'Return only changes to this object, such as group/prod, and the objects within it.'
       schema: { type: string }
     watch:
       name: watch
@@ -1229,14 +1235,12 @@ components:
                 transaction also writes the client.
             group:
               type: object
-              required: [project, compositeApp, version, group]
+              required: [project, group]
               additionalProperties: false
               description: 'The group that contains the client''s app. Defaults to the service''s group.'
               properties:
                 project: { $ref: '#/components/schemas/Name', description: 'The group''s project. A tenant may refer to a group in another project only if that project lists the service''s project in its `clientProjects`.' }
-                compositeApp: { $ref: '#/components/schemas/Name', description: 'The EMCO composite app that contains the group.' }
-                version: { $ref: '#/components/schemas/Name', description: 'The version of the composite app.' }
-                group: { $ref: '#/components/schemas/Name', description: 'The name of the group.' }
+                group: { type: string, description: 'The name of the group: NAME, or COMPOSITE-APP~VERSION~NAME.' }
     AccessPoint:
       type: object
       required: [metadata, spec]
@@ -1363,7 +1367,7 @@ components:
         revision: { type: integer }
         results:
           type: array
-          description: 'The result of each operation, in order.'
+          description: 'The result for each document or, for /v2/transactions, for each operation, in order.'
           items:
             type: object
             required: [path, effect]
@@ -1690,7 +1694,6 @@ components:
             properties:
               method: { type: string, enum: [PUT, DELETE] }
               path: { type: string }
-              object: { type: object, description: 'The new version. Present only while some clusters have another version.' }
               released: { type: boolean, description: 'Whether a later write has changed the object on all clusters. Omitted once the rollout has ended.' }
         strategy: { $ref: '#/components/schemas/RolloutStrategy' }
         phase: { type: string, enum: [Progressing, Soaking, Paused, RollingBack, Succeeded, RolledBack, Superseded] }
@@ -1769,6 +1772,7 @@ components:
               path: { type: string, description: 'The path of the object.' }
               cells: { type: array, description: 'A list of values for each column, such as a service''s ports.', items: { type: array, items: { type: string } } }
               state: { type: string, description: 'The cluster''s state, or the intent''s worst state on any cluster. Omitted for an intent that affects no cluster.' }
+              annotations: { type: object, additionalProperties: { type: string }, description: 'The object''s annotations. Included only if the parameter `path` names this object.' }
         silentMembers: { $ref: '#/components/schemas/SilentMembers' }
     HistoryEntry:
       type: object
@@ -1781,8 +1785,8 @@ components:
         message: { type: string, description: 'The `message` parameter of the write. Unlike `by`, it is not verified.' }
         path: { type: string }
         effect: { type: string, enum: [created, replaced, deleted] }
-        before: { type: object, description: 'The object before the change, if it existed. To roll back to this version, specify its resourceVersion.' }
-        after: { type: object, description: 'The object after the change, if it still exists.' }
+        before: { type: object, description: 'The metadata and the document''s spec before the change, if the object existed. To roll back to this version, specify its resourceVersion.' }
+        after: { type: object, description: 'The metadata and the document''s spec after the change, if the object still exists.' }
         rollout:
           type: object
           required: [phase]
@@ -2139,7 +2143,7 @@ components:
         message: { type: string, description: 'A human-readable explanation.' }
         decidedBy: { type: string, description: 'The path of the intent, IstioResource or cluster that determines the verdict, if the caller may read it.' }
         fix: { type: string, description: 'A suggested command or edit.' }
-        document: { type: string, description: 'A YAML document that would allow the call if you applied it. It contains new objects, or an existing client with its current allow rules extended to cover the call. It never removes access.' }
+        document: { type: string, description: 'YAML that would allow the call: a `clients` list with one entry to add to the service''s document or to replace in it, or the document of a new external service. It never removes access.' }
         destinations:
           type: array
           description: 'The destinations that the call may reach.'
@@ -2468,7 +2472,7 @@ components:
         revision: { type: integer }
         path: { type: string }
         type: { type: string, enum: [PUT, DELETE] }
-        object: { type: object, description: 'The object after the change, if it still exists.' }
+        object: { type: object, description: 'The metadata and the document''s spec after the change, if the object still exists.' }
 
     # ---- status
     VersionAt:

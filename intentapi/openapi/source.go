@@ -10,7 +10,7 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
-	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/intentapi/emco/paths"
 )
 
 // The sources of the document.
@@ -41,10 +41,9 @@ func expandSources() ([]byte, error) {
 		"parameters": formatParameters,
 		"headers":    formatHeaders,
 		"problems":   formatProblems,
-		"pathOf":     func(kind string) string { return intent.Kind(kind).Template() },
 		"dir":        path.Dir,
 		"table":      parseTable,
-	}).Parse(pathsTemplate)
+	}).Parse(pathsTemplate + paths.Template)
 	if err != nil {
 		return nil, err
 	}

@@ -14,10 +14,7 @@ import (
 // stages run in order against one State, and any stage can reject the write. If a concurrent write changes
 // something that they have read, all stages run again.
 var stages = []func(context.Context, *write) error{
-	// Complete the operations.
-	pruneChildren,
-
-	// Apply them to a copy of the state. The rules cover idempotency keys, roles, references and quotas.
+	// Apply the operations to a copy of the state. The rules cover idempotency keys, roles, references and quotas.
 	applyRules,
 
 	// Check what the clusters would receive.

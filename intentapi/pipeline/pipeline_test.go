@@ -196,7 +196,7 @@ func TestOversizedRollout(t *testing.T) {
 		h.MustApply(t, ops...)
 	}
 	_, err := h.Submit(t.Context(), admin, Fixed(Transaction(fleettest.RemoveOp(fleettest.GroupPath(0)))), inWaves)
-	if want := "the rollout changes 12802 objects and exceeds 3 MiB: split the change into several rollouts"; fmt.Sprint(err) != want {
+	if want := "the rollout changes 12801 objects and exceeds 3 MiB: split the change into several rollouts"; fmt.Sprint(err) != want {
 		t.Errorf("got %v, want %s", err, want)
 	}
 }

@@ -79,7 +79,7 @@ func TestFirstClientRevokesNothing(t *testing.T) {
 
 // TestStaleCopyWarningByWrite changes the intents of a cluster whose bundle duplicates xDS.
 func TestStaleCopyWarningByWrite(t *testing.T) {
-	rule, external := service+"/clients/c/access-points/ap", service.Parent()+"/outbound-intents/pay"
+	rule, external := service+"/clients/c/access-points/ap", service.Parent()+"/external-services/pay"
 	client := intent.Op{Method: intent.Delete, Path: service + "/clients/c", Cascade: true}
 	for name, test := range map[string]struct {
 		op      intent.Op

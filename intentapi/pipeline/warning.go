@@ -10,7 +10,7 @@ import (
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/clusters/health"
-	"github.com/meshwright/meshwright/intentapi/codec"
+	"github.com/meshwright/meshwright/intentapi/secrets"
 	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/grant"
@@ -145,7 +145,7 @@ func warnOfGrants(_ context.Context, w *write) ([]string, error) {
 // warnOfUnencryptedKeys returns a warning for each private key that the write stores without encryption.
 func warnOfUnencryptedKeys(_ context.Context, w *write) (out []string, _ error) {
 	for _, op := range w.command.Ops {
-		if w.WarnUnencryptedKeys != nil && w.WarnUnencryptedKeys() && codec.HasPrivateKey(op.Object) {
+		if w.WarnUnencryptedKeys != nil && w.WarnUnencryptedKeys() && secrets.HasPrivateKey(op.Object) {
 			out = append(out, document.Name(op.Path)+": its private key is stored unencrypted in the data directory and in backups; start the nodes with --encryption-key-file")
 		}
 	}

@@ -69,8 +69,6 @@ type Options struct {
 
 	Lease *intent.Lease // the write fails unless the lease still has this token
 
-	// Replaced lists services and clients whose children are deleted unless the write contains them.
-	Replaced []intent.Path
 	// RoleFor returns the roles that an operation needs, in addition to [Caller.Required]. It must be set if the paths
 	// of the operations depend on the state.
 	RoleFor func(intent.Op) intent.RoleRequirement
@@ -141,7 +139,7 @@ func applyRules(_ context.Context, w *write) (err error) {
 	if w.Strategy != nil || w.command.Kind == rules.ControlRollout {
 		// Don't read from w.state here. If we did, any write to an app on the same clusters would conflict with
 		// this write.
-		w.command.HealthProblems = health.NewEvaluator(w.Store.State(), time.Now(), nil).Problems
+		w.command.HealthProblems = health.NewEvaluator(w.Store.State(), w.Now(), nil).Problems
 	}
 	if w.Strategy != nil {
 		w.command.Rollout = &rules.RolloutPlan{Strategy: *w.Strategy} // planRollout adds the steps

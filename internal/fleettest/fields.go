@@ -365,7 +365,7 @@ var clientFields = []optionalField[*intent.ClientSpec]{
 		s.Access = b.one("access", v1.AccessAll, v1.AccessListed)
 	}},
 	{"group", 40, func(b *FleetBuilder, s *intent.ClientSpec) {
-		s.Group = &intent.GroupRef{Project: "p", CompositeApp: "ca", Version: "v1", Group: GroupPath(b.roll("guest of", b.size.Groups)).Name()}
+		s.Group = &intent.GroupRef{Project: "p", Group: GroupPath(b.roll("guest of", b.size.Groups)).Name()}
 	}},
 }
 
@@ -387,7 +387,7 @@ var accessPointFields = []optionalField[*v1.AccessPointSpec]{
 	}},
 }
 
-var routingRuleFields = []optionalField[*v1.RouteSpec]{
+var routeFields = []optionalField[*v1.RouteSpec]{
 	{"match header", 30, func(_ *FleetBuilder, s *v1.RouteSpec) {
 		matchOf(s).Headers = map[string]v1.StringMatch{"x-user": {Regex: "a+"}}
 	}},
@@ -420,7 +420,7 @@ var routingRuleFields = []optionalField[*v1.RouteSpec]{
 	{"mirror version", 15, func(_ *FleetBuilder, s *v1.RouteSpec) {
 		s.Mirror = &v1.Mirror{Version: version("v2"), Percent: 5}
 	}},
-	{"mirror inbound", 15, func(_ *FleetBuilder, s *v1.RouteSpec) { s.Mirror = &v1.Mirror{Inbound: "in0"} }},
+	{"mirror service", 15, func(_ *FleetBuilder, s *v1.RouteSpec) { s.Mirror = &v1.Mirror{Service: "in0"} }},
 	{"rewrite", 20, func(_ *FleetBuilder, s *v1.RouteSpec) {
 		s.Rewrite = &v1.Rewrite{URI: "/new", Authority: "a.example"}
 	}},

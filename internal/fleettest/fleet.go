@@ -75,7 +75,7 @@ func ClusterSpec(i int) *v1.ClusterSpec {
 
 // GroupPath returns the path of group i, which is named g0, g1 and so on.
 func GroupPath(i int) intent.Path {
-	return intent.Path(fmt.Sprintf("/v2/projects/p/composite-apps/ca/v1/deployment-intent-groups/g%d", i))
+	return intent.Path(fmt.Sprintf("/v2/projects/p/groups/g%d", i))
 }
 
 // GroupSpec returns a group whose apps, server and client, run on one cluster each.
@@ -85,14 +85,14 @@ func GroupSpec(namespace string, server, client int) *intent.GroupSpec {
 	}}
 }
 
-// GroupOps returns the operations that store a group with its traffic group intent.
+// GroupOps returns the operations that store a group.
 func GroupOps(t testing.TB, i int, spec *intent.GroupSpec) []intent.Op {
-	return []intent.Op{PutOp(t, GroupPath(i), spec), PutOp(t, GroupPath(i)+"/traffic-group-intents/tg", &intent.TrafficGroupSpec{})}
+	return []intent.Op{PutOp(t, GroupPath(i), spec)}
 }
 
 // ServicePath returns the path of a service in a group.
 func ServicePath(group, i int) intent.Path {
-	return GroupPath(group) + intent.Path(fmt.Sprintf("/traffic-group-intents/tg/inbound-intents/in%d", i))
+	return GroupPath(group) + intent.Path(fmt.Sprintf("/services/in%d", i))
 }
 
 // ServiceSpec returns an HTTP service of the app server.
@@ -123,7 +123,7 @@ func ServiceOps(t testing.TB, group, i int) []intent.Op {
 
 // IstioResourcePath returns the path of an Istio resource in a group.
 func IstioResourcePath(group, i int) intent.Path {
-	return GroupPath(group) + intent.Path(fmt.Sprint("/traffic-group-intents/tg/istio-resources/r", i))
+	return GroupPath(group) + intent.Path(fmt.Sprint("/istio-resources/r", i))
 }
 
 // IstioResourceSpec returns an IstioResource that places a VirtualService on the given clusters.

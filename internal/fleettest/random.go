@@ -51,6 +51,7 @@ type FleetSize struct {
 
 // FleetBuilder builds a random fleet.
 type FleetBuilder struct {
+	t      testing.TB
 	roll   Dice
 	size   FleetSize
 	Store  *MemoryStore
@@ -67,7 +68,7 @@ type FleetBuilder struct {
 // clusters are then updated to remove their gateways or gateway addresses.
 func RandomFleet(t testing.TB, roll Dice, size FleetSize, tally *Tally) *FleetBuilder {
 	t.Helper()
-	b := &FleetBuilder{roll: roll, size: size, Store: NewMemoryStore(), tally: tally}
+	b := &FleetBuilder{t: t, roll: roll, size: size, Store: NewMemoryStore(), tally: tally}
 	b.hasAmbient = b.bool("ambient")
 	for i := range size.Clusters {
 		b.cluster(i)
@@ -121,7 +122,6 @@ func (b *FleetBuilder) group(g int) {
 		spec.Placements = append(spec.Placements, p)
 	}
 	b.put(GroupPath(g), fill(b, GroupPath(g), spec, groupFields), nil)
-	b.put(GroupPath(g)+"/traffic-group-intents/tg", &intent.TrafficGroupSpec{}, nil)
 }
 
 func (b *FleetBuilder) service(g, i int) {
@@ -135,7 +135,7 @@ func (b *FleetBuilder) service(g, i int) {
 		return
 	}
 	b.children(p, spec)
-	if b.roll("another inbound of the service", 4) == 0 {
+	if b.roll("another intent of the service", 4) == 0 {
 		more := fill(b, p, CopySpec(p, spec), sameServiceFields)
 		if p += "-more"; b.put(p, more, nil) {
 			b.children(p, more)
@@ -143,7 +143,7 @@ func (b *FleetBuilder) service(g, i int) {
 	}
 }
 
-// children adds clients and routing rules to a service.
+// children adds clients and routes to a service.
 func (b *FleetBuilder) children(p intent.Path, spec *v1.ServiceSpec) {
 	for _, name := range b.some("clients", "one", "ONE", "two-"+strings.Repeat("long-", 11)+"name") {
 		client := p + "/clients/" + intent.Path(name)
@@ -155,24 +155,24 @@ func (b *FleetBuilder) children(p intent.Path, spec *v1.ServiceSpec) {
 			b.put(ap, fill(b, ap, base, accessPointFields), nil)
 		}
 	}
-	for n, name := range b.some("routing rules", "r1", "r2") {
-		b.routingRule(p+"/routing-rules/"+intent.Path(name), n+len(p.Name())%2, spec.Protocol.IsHTTP())
+	for n, name := range b.some("routes", "r1", "r2") {
+		b.route(p+"/routes/"+intent.Path(name), n+len(p.Name())%2, spec.Protocol.IsHTTP())
 	}
 }
 
-// routingRule adds a routing rule. For a non-HTTP service the rule contains only a split, because the other
+// route adds a route. For a non-HTTP service the rule contains only a split, because the other
 // fields require HTTP.
-func (b *FleetBuilder) routingRule(p intent.Path, n int, http bool) {
+func (b *FleetBuilder) route(p intent.Path, n int, http bool) {
 	spec := &v1.RouteSpec{Priority: 10 * (n + 1), Split: versions}
 	if http {
 		spec = &v1.RouteSpec{Priority: 10 * (n + 1), Match: []v1.Match{{Path: &v1.StringMatch{Prefix: "/" + p.Name()}}}, Timeout: "5s"}
-		spec = fill(b, p, spec, routingRuleFields)
+		spec = fill(b, p, spec, routeFields)
 	}
 	b.put(p, spec, nil)
 }
 
 func (b *FleetBuilder) external(g, i int) {
-	p := GroupPath(g) + intent.Path(fmt.Sprint("/traffic-group-intents/tg/outbound-intents/out", i))
+	p := GroupPath(g) + intent.Path(fmt.Sprint("/external-services/out", i))
 	spec := &v1.ExternalServiceSpec{App: b.one("caller", "web", "job"), ExternalServiceName: b.unique() + ".example.net", Port: 443, Protocol: "TLS"}
 	b.put(p, fill(b, p, spec, externalServiceFields), nil)
 }
@@ -270,6 +270,9 @@ func (b *FleetBuilder) put(p intent.Path, spec intent.Spec, labels map[string]st
 		err = b.Store.Apply(op)
 	}
 	if err != nil {
+		if strings.Contains(err.Error(), "can't be written as a document") { // all valid objects can
+			b.t.Errorf("%s: %v", p, err)
+		}
 		row.refuse(err)
 		return false
 	}

@@ -28,7 +28,7 @@ const (
 )
 
 // ChainGroup is the group that contains all of a chain's apps. Its namespace is shop.
-const ChainGroup intent.Path = "/v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod"
+const ChainGroup intent.Path = "/v2/projects/retail/groups/prod"
 
 // Shops returns a store that contains the chain c.
 func Shops(t testing.TB, c Chain) *MemoryStore {
@@ -49,7 +49,7 @@ func DataCenterPath(i int) intent.Path { return intent.ClusterPath("edge", fmt.S
 // ChainService returns the path of the service for app, such as local-3 or central-0. The service's clients are
 // also named after their apps.
 func ChainService(app string) intent.Path {
-	return ChainGroup + "/traffic-group-intents/web/inbound-intents/" + intent.Path(app)
+	return ChainGroup + "/services/" + intent.Path(app)
 }
 
 // ChainServiceSpec returns the spec of a [ChainService].
@@ -87,7 +87,7 @@ func (c Chain) Ops(t testing.TB) []intent.Op {
 	for i := range CentralServices {
 		add(central(i), "dc", central(i+1), local(i))
 	}
-	ops = append(ops, PutOp(t, ChainGroup, group), PutOp(t, ChainGroup+"/traffic-group-intents/web", &intent.TrafficGroupSpec{}))
+	ops = append(ops, PutOp(t, ChainGroup, group))
 	return append(ops, services...)
 }
 

@@ -111,7 +111,7 @@ func (m *MemoryStore) Propose(_ context.Context, o *state.Outcome) (state.Result
 		return result, err
 	}
 	m.state = next
-	m.log = append(m.log, state.Transaction{Revision: next.Revision(), Changes: result.Changes})
+	m.log = append(m.log, state.Transaction{Revision: next.Revision(), Changes: result.Changes, Documents: result.Documents})
 	close(m.changed)
 	m.changed = make(chan struct{})
 	return result, nil

@@ -313,7 +313,7 @@ func (s *scenario) ask(word, rest string) string {
 	case "LIST":
 		for _, k := range intent.Kinds {
 			for o := range s.state.List(k, "") {
-				m := o.Metadata
+				m := s.state.Versioned(o.Path).Metadata
 				fmt.Fprintf(&b, "\t%s r%s gen %d, %s to %s", o.Path, m.ResourceVersion, m.Generation, m.CreatedAt.Format(time.TimeOnly), m.UpdatedAt.Format(time.TimeOnly))
 				if k == intent.KindService {
 					fmt.Fprintf(&b, " %s %s", s.state.Host(o), s.state.VIP(s.state.Host(o)).V4)

@@ -37,12 +37,10 @@ func fleet(b *testing.B, n int) *state.State {
 	}
 	for i := range n / 3 {
 		group := intent.Path(fmt.Sprintf("%sgroup-%d", testGroup, i/100))
-		tg := group + "/traffic-group-intents/t"
 		if i%100 == 0 {
 			add(group, benchGroup(i/100), nil)
-			add(tg, &intent.TrafficGroupSpec{}, nil)
 		}
-		in := intent.Path(fmt.Sprintf("%s/inbound-intents/service-%d", tg, i))
+		in := intent.Path(fmt.Sprintf("%s/services/service-%d", group, i))
 		add(in, benchService(i), nil)
 		add(in+"/clients/front", benchClient(), nil)
 		add(in+"/clients/front/access-points/read", &v1.AccessPointSpec{Action: v1.Allow, URL: []string{"/api/*"}, Access: []string{"GET"}}, nil)
@@ -61,7 +59,9 @@ func benchGroup(i int) *intent.GroupSpec {
 }
 
 func benchService(i int) *v1.ServiceSpec {
-	return &v1.ServiceSpec{App: "cart", AppLabel: "app=cart", ServiceName: fmt.Sprint("service-", i), Port: 8080, Protocol: "HTTP"}
+	spec := &v1.ServiceSpec{App: "cart", AppLabel: "app=cart", ServiceName: fmt.Sprint("service-", i), Port: 8080, Protocol: "HTTP"}
+	spec.Normalize()
+	return spec
 }
 
 func benchClient() *intent.ClientSpec {
@@ -74,14 +74,14 @@ var benchSizes = []int{10, 1_000, 100_000}
 func BenchmarkApply(b *testing.B) {
 	for _, n := range benchSizes {
 		s := fleet(b, n)
-		in := intent.Path(testGroup + "group-0/traffic-group-intents/t/inbound-intents/service-1")
+		in := intent.Path(testGroup + "group-0/services/service-1")
 		group := intent.Path(testGroup + "group-0")
 		for _, bench := range []struct {
 			name string
 			spec intent.Spec
 			path intent.Path
 		}{
-			{"inbound", benchService(1), in},
+			{"service", benchService(1), in},
 			{"client", benchClient(), in + "/clients/other"},
 			{"group", benchGroup(0), group},
 			{"cluster", &v1.ClusterSpec{}, intent.ClusterPath("acme", "edge-0")},
@@ -106,7 +106,7 @@ func BenchmarkApply(b *testing.B) {
 // number of keys.
 func BenchmarkApplyIdentified(b *testing.B) {
 	st, i := fleet(b, 1000), 0
-	p := intent.Path(testGroup + "group-0/traffic-group-intents/t/inbound-intents/service-1")
+	p := intent.Path(testGroup + "group-0/services/service-1")
 	apply := func() {
 		o := &intent.Object{Path: p, Metadata: intent.Metadata{Name: p.Name(), Description: fmt.Sprint(i)}, Spec: benchService(1)}
 		next, _, err := Apply(st, Command{Kind: Transact, ID: fmt.Sprint("key-", i), Digest: "d", Ops: []intent.Op{{Method: intent.Put, Path: p, Object: o}}})
@@ -149,12 +149,12 @@ func BenchmarkFromRecords(b *testing.B) {
 	}
 }
 
-// BenchmarkHistory searches a full history for one object's entries.
+// BenchmarkHistory searches a long history for an object that has no entries.
 func BenchmarkHistory(b *testing.B) {
 	s := fleet(b, 100_000)
 	b.ReportAllocs()
 	for b.Loop() {
-		for e := range s.HistoryOf(intent.ClusterPath("acme", "edge-1")) {
+		for e := range s.HistoryOf(intent.ClusterPath("acme", "none")) {
 			b.Fatal(e)
 		}
 	}

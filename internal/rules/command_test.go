@@ -20,7 +20,7 @@ func TestApplyRefusesMalformed(t *testing.T) {
 	}
 	for name, c := range map[string]Command{
 		"no path":          {Kind: Transact, Ops: []intent.Op{{Method: intent.Put, Object: o}}},
-		"alias path":       {Kind: Transact, Ops: []intent.Op{{Method: intent.Delete, Path: testGroup + "web/traffic-group-intent/t"}}},
+		"not canonical":    {Kind: Transact, Ops: []intent.Op{{Method: intent.Delete, Path: testGroup + "web/"}}},
 		"no method":        {Kind: Transact, Ops: []intent.Op{{Path: p, Object: o}}},
 		"no object":        {Kind: Transact, Ops: []intent.Op{{Method: intent.Put, Path: p}}},
 		"no spec":          {Kind: Transact, Ops: []intent.Op{{Method: intent.Put, Path: p, Object: &intent.Object{}}}},

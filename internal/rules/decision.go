@@ -1,10 +1,12 @@
 package rules
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"time"
 
+	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
@@ -66,12 +68,31 @@ func Decide(st *state.State, c Command) (*Decision, error) {
 	if err != nil {
 		return nil, err
 	}
+	if err := tx.updateDocuments(c, d); err != nil {
+		return nil, err
+	}
 
 	tx.putReceipt(c, d.Result)
-	d.Changes, d.Next, d.Outcome = tx.Changes(), tx.Snapshot(), tx.Outcome()
+	d.Changes, d.Documents, d.Next, d.Outcome = tx.Changes(), tx.DocumentChanges(), tx.Snapshot(), tx.Outcome()
 	d.Revision, d.Outcome.By = max(st.Revision(), d.Outcome.Revision), c.By
 	d.Outcome.Message = c.Message
 	return d, nil
+}
+
+// updateDocuments writes the command's changes into the documents of their services. It rejects an edit that makes a
+// document too large, unless the edit must not fail, like a revocation or an abort.
+func (tx *txn) updateDocuments(c Command, d *Decision) error {
+	if err := tx.UpdateDocuments(); err != nil || c.Kind != Transact || d.IsRevocation {
+		return err
+	}
+	for _, change := range tx.DocumentChanges() {
+		if service := change.New; service != nil && service.Document != nil && (change.Old == nil || len(service.Document) > len(change.Old.Document)) {
+			if err := document.CheckSize(service, len(slices.Collect(tx.next.Entries(service.Path)))); err != nil {
+				return withOp(err, max(0, slices.IndexFunc(c.Ops, func(op intent.Op) bool { return op.Path.IsWithin(service.Path) })), "")
+			}
+		}
+	}
+	return nil
 }
 
 // Committed returns the command's final result, given the result of applying its outcome.
@@ -82,14 +103,21 @@ func (d *Decision) Committed(applied state.Result) Result {
 	}
 	r.Result, r.Objects = applied, slices.Clone(r.Objects)
 
-	stored := map[*intent.Object]*intent.Object{}
-	for i, c := range applied.Changes {
-		stored[d.Changes[i].New] = c.New
+	next, stored := d.Next.Untracked(), map[intent.Path]*intent.Object{}
+	for _, c := range applied.Documents {
+		stored[c.Path] = c.New
 	}
 	for i, o := range r.Objects {
-		if final, ok := stored[o]; ok {
+		if o == nil {
+			continue
+		}
+		top := o.Path.Document()
+		switch final := cmp.Or(stored[top], next.Stored(top)); {
+		case final != nil && o.Path.IsEntry():
+			r.Objects[i] = o.WithVersionOf(final)
+		case final != nil && document.HaveSameContent(o, next.Stored(top)):
 			r.Objects[i] = final
-		} else if o != nil && o.Revision() == d.Outcome.Revision { // a later operation has replaced it
+		case o.Revision() == d.Outcome.Revision: // a later operation has replaced it
 			intermediate := *o
 			intermediate.Metadata.ResourceVersion = applied.Revision.String()
 			r.Objects[i] = &intermediate

@@ -43,6 +43,7 @@ func TestSerializability(t *testing.T) {
 			}
 
 			want, wantResult, wantErr := w.apply(rt, latest)
+			checkComposed(rt, wantErr)
 			got, gotResult, gotErr := w.applyLagging(rt, seen, latest)
 			if want != latest {
 				rt.Log(shorten(fmt.Sprint(w.Kind, intent.PathsOf(w.Ops), outcome(wantResult, wantErr))))
@@ -55,7 +56,11 @@ func TestSerializability(t *testing.T) {
 				states = append(states, got)
 			}
 		}
-		checkInvariants(rt, states[len(states)-1])
+		last := states[len(states)-1]
+		checkInvariants(rt, last)
+		if diff := cmp.Diff(dumpObjects(rt, restore(rt, last).BeforeRollouts()), dumpObjects(rt, last.BeforeRollouts())); diff != "" {
+			rt.Fatalf("the cached held State is stale (-restarted +running):\n%s", diff)
+		}
 	})
 }
 
@@ -63,7 +68,7 @@ func TestSerializability(t *testing.T) {
 func populatedState(t *rapid.T) *state.State {
 	s := seededState(t)
 	for _, group := range someGroups {
-		for _, below := range []string{"", "/T/t/I/x", "/T/t/I/y", "/T/t/I/x/K/x", "/T/t/I/x/K/x/A/ap"} {
+		for _, below := range []string{"", "/S/x", "/S/y", "/S/x/K/x", "/S/x/K/x/A/ap"} {
 			p := lengthen("G/" + group + below)
 			op := putOp(p, randomSpec(t, p), nil)
 			op.Object.Normalize()
@@ -85,12 +90,14 @@ func hasUntrackedChange(earlier, s *state.State) bool {
 // versions in a rollout's change, because they contain the revision at which the write was evaluated.
 func effectOf(t testingT, s *state.State, r Result, err error) []string {
 	lines := []string{fmt.Sprintln(r.Revision, r.Effects, r.Repeated, r.Lease, err, maps.Collect(vipsOf(s).Scan))}
-	for _, c := range r.Changes {
+	for _, c := range slices.Concat(r.Changes, r.Documents) {
 		var content any = c
 		if c.New != nil {
 			switch spec := c.New.Spec.(type) {
 			case *intent.RolloutSpec:
 				content = []any{spec.Changes, spec.Progress.Phase, spec.Progress.Steps, spec.Hold.Paths(), spec.Aborted}
+			case *v1.ServiceSpec:
+				content = []any{c, c.New.Document}
 			case *intent.DrainingRouteSpec:
 				content = spec
 			}
@@ -151,7 +158,7 @@ func TestReplayUnderOtherRules(t *testing.T) {
 		return digestOf(t, store.State()), accepted
 	}
 	client := func(name string) intent.Op {
-		return putOp(lengthen("G/web/T/t/I/x/K/"+name), &intent.ClientSpec{App: name}, nil)
+		return putOp(lengthen("G/web/S/x/K/"+name), &intent.ClientSpec{App: name}, nil)
 	}
 
 	want, accepted := run(2, restoreOf(t, seededState(t)), transaction(serviceOp("x"), client("revoked")),

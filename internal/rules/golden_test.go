@@ -19,13 +19,13 @@ func eachFile(t *testing.T, pattern string, test func(t *testing.T, file string)
 	}
 }
 
-const testGroup = "/v2/projects/p/composite-apps/a/v1/deployment-intent-groups/"
+const testGroup = "/v2/projects/p/groups/"
 
-// The test files use abbreviated paths. For example, G/web/T/t/I/cart is a service.
+// The test files use abbreviated paths. For example, G/web/S/cart is a service.
 var (
 	shortPairs = []string{
-		"C/", "/v2/cluster-providers/", "G/", testGroup, "/T/", "/traffic-group-intents/", "/I/", "/inbound-intents/",
-		"/K/", "/clients/", "/A/", "/access-points/", "/R/", "/routing-rules/", "/O/", "/outbound-intents/", "/X/", "/istio-resources/",
+		"C/", "/v2/cluster-providers/", "G/", testGroup, "/S/", "/services/",
+		"/K/", "/clients/", "/A/", "/access-points/", "/R/", "/routes/", "/E/", "/external-services/", "/X/", "/istio-resources/",
 	}
 	shortener  = strings.NewReplacer(reversed(shortPairs)...)
 	longMember = regexp.MustCompile(`(/v2/cluster-providers/[^/ ]+)/clusters/`)

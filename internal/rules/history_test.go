@@ -1,7 +1,6 @@
 package rules
 
 import (
-	"encoding/json"
 	"fmt"
 	"maps"
 	"slices"
@@ -74,16 +73,7 @@ func TestAsOfProperties(t *testing.T) {
 func generated(t testingT, s *state.State) string {
 	t.Helper()
 	var b strings.Builder
-	for r := range s.ForBackup().Records() {
-		if r.Object == nil {
-			continue
-		}
-		data, err := json.Marshal(r)
-		if err != nil {
-			t.Fatal(err)
-		}
-		fmt.Fprintf(&b, "%s\n", data)
-	}
+	b.WriteString(dumpObjects(t, s.ForBackup()))
 	indexOf(s).Scan(func(key string, p intent.Path) bool {
 		if !strings.HasPrefix(key, string(state.ByVIP)+"\x00") {
 			fmt.Fprintf(&b, "%q %s\n", key, p)
@@ -143,7 +133,7 @@ func TestHistoryIsBounded(t *testing.T) {
 	s := state.New()
 	for i := range 70 {
 		op := putOp(cluster, &v1.ClusterSpec{}, nil)
-		op.Object.Metadata.UserData1, op.Object.Metadata.UserData2 = text, fmt.Sprint(i)
+		op.Object.Metadata.Description = fmt.Sprint(text, i)
 		s = mustApply(t, s, transaction(op))
 	}
 	restored := mustRestore(t, newStore("new"), s)

@@ -1,7 +1,6 @@
 package rules
 
 import (
-	"bytes"
 	"cmp"
 	"errors"
 	"fmt"
@@ -68,7 +67,7 @@ func changesContent(c state.Change) bool {
 	if c.Old == c.New || c.Old == nil || c.New == nil {
 		return c.Old != c.New
 	}
-	return !maps.Equal(contentLabels(c.Old), contentLabels(c.New)) || !isSameEncoded(c.Old.Spec, c.New.Spec)
+	return !maps.Equal(contentLabels(c.Old), contentLabels(c.New)) || !intent.IsSameEncoded(c.Old.Spec, c.New.Spec)
 }
 
 // contentLabels returns the labels of o that can affect the configuration. Only clusters are selected by their labels.
@@ -77,13 +76,6 @@ func contentLabels(o *intent.Object) map[string]string {
 		return nil
 	}
 	return o.Metadata.Labels
-}
-
-// isSameEncoded reports whether a and b have the same stored encoding, in which an empty list equals nil.
-func isSameEncoded(a, b any) bool {
-	first, err1 := intent.CBOREncoding.Marshal(a)
-	second, err2 := intent.CBOREncoding.Marshal(b)
-	return err1 == nil && err2 == nil && bytes.Equal(first, second)
 }
 
 // putVersions stores versions of objects as they are. Their hosts get the addresses in vips.
@@ -137,12 +129,12 @@ func (tx *txn) releaseFromHolds(c Command, validates bool) error {
 		switch {
 		case len(hold.Versions) == 0:
 			err = tx.moveRollout(o.Path, r, waves.Event{Action: waves.Supersede, By: c.By, Reason: "a later write has replaced its changes"})
-		case !isSameEncoded(hold.Versions, old.Versions):
+		case !intent.IsSameEncoded(hold.Versions, old.Versions):
 			err = tx.moveRollout(o.Path, r, waves.Event{Action: waves.Amend, By: c.By, Reason: describeAmendment(old, hold)})
 			if validates && len(hold.Versions) >= len(old.Versions) {
 				err = cmp.Or(err, checkRolloutSize(&r, tx.next))
 			}
-		case !isSameEncoded(hold, old):
+		case !intent.IsSameEncoded(hold, old):
 			tx.putRollout(o.Path, r)
 		}
 		if err != nil {
@@ -277,9 +269,6 @@ func (h *heldWrite) copy(p intent.Path, o *intent.Object) {
 		h.held.deleteTree(p)
 		return
 	}
-	if parent := p.Parent(); document.IsImplicit(parent) && h.held.next.Stored(parent) == nil {
-		h.copy(parent, h.stored.next.Stored(parent))
-	}
 	if err := h.held.checkParent(p); err != nil {
 		h.orphanError = cmp.Or(h.orphanError, err)
 		return
@@ -370,7 +359,7 @@ func withNarrowedClients(held *intent.Object, c state.Change) *intent.Object {
 	for _, client := range held.GroupSpec().Clients {
 		was, is := groupClient(c.Old, client.Name), groupClient(c.New, client.Name)
 		switch {
-		case isSameEncoded(was, is), is != nil && isNarrowerGroupClient(is, &client):
+		case intent.IsSameEncoded(was, is), is != nil && isNarrowerGroupClient(is, &client):
 			spec.Clients = append(spec.Clients, client)
 		case is != nil:
 			spec.Clients = append(spec.Clients, *is)

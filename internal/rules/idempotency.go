@@ -56,7 +56,7 @@ func findRepeated(st *state.State, c Command) (*Decision, error) {
 	d := &Decision{Outcome: &state.Outcome{}, Next: st}
 	d.Revision, d.Rollout, d.Repeated = receipt.Revision, receipt.Rollout, true
 	for i, op := range c.Ops[:min(len(c.Ops), len(receipt.Effects))] { // the number of operations can depend on the State
-		d.Objects = append(d.Objects, st.Stored(op.Path))
+		d.Objects = append(d.Objects, st.Versioned(op.Path))
 		d.Effects = append(d.Effects, effects[receipt.Effects[i]])
 	}
 	if c.Kind == Acquire && c.Lease != nil {

@@ -16,7 +16,7 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// dump returns the content of s as text: its records, followed by its index and usage.
+// dump returns the content of s as text: its records, followed by its objects, index and usage.
 func dump(t testingT, s *state.State) string {
 	t.Helper()
 	var b strings.Builder
@@ -28,12 +28,29 @@ func dump(t testingT, s *state.State) string {
 		b.Write(data)
 		b.WriteByte('\n')
 	}
+	b.WriteString(dumpObjects(t, s))
 	indexOf(s).Scan(func(key string, p intent.Path) bool {
 		fmt.Fprintf(&b, "%q %s\n", key, p)
 		return true
 	})
 	for project, used := range treeOf[intent.Path, state.Usage](s, "usage").Scan {
 		fmt.Fprintln(&b, project, used)
+	}
+	return b.String()
+}
+
+// dumpObjects returns the objects of s as text, including the entries and the documents of services.
+func dumpObjects(t testingT, s *state.State) string {
+	t.Helper()
+	var b strings.Builder
+	for _, kind := range intent.AllKinds {
+		for o := range s.ListStored(kind, "") {
+			data, err := json.Marshal(o)
+			if err != nil {
+				t.Fatal(err)
+			}
+			fmt.Fprintf(&b, "%s %s %x\n", o.Path, data, []byte(o.Document))
+		}
 	}
 	return b.String()
 }
@@ -87,8 +104,8 @@ func checkInvariants(t testingT, s *state.State) {
 			if parent := o.Path.Parent(); parent != "" && s.Get(parent) == nil {
 				t.Fatalf("%s has no parent", o.Path)
 			}
-			if o.Revision() > s.Revision() || o.Revision() == 0 {
-				t.Fatalf("%s has revision %d, the set is at %d", o.Path, o.Revision(), s.Revision())
+			if r := s.Get(o.Path.Document()).Revision(); r > s.Revision() || r == 0 {
+				t.Fatalf("%s has revision %d, the State is at %d", o.Path, r, s.Revision())
 			}
 			for _, c := range s.Conflicts(o) {
 				isReverse := func(theirs state.Conflict) bool { return theirs.Other == o.Path && theirs.IsLost != c.IsLost }
@@ -144,7 +161,7 @@ func checkInvariants(t testingT, s *state.State) {
 	}
 }
 
-// checkRuleInvariants checks that the objects that a routing rule references exist, that the rule is compatible
+// checkRuleInvariants checks that the objects that a route references exist, that the rule is compatible
 // with its service, and that no other rule of the service has the same matches and priority.
 func checkRuleInvariants(t testingT, s *state.State, p intent.Path, r *v1.RouteSpec) {
 	t.Helper()

@@ -4,12 +4,14 @@ import (
 	"fmt"
 	"net/netip"
 	"slices"
+	"strings"
 	"sync"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
 	"pgregory.net/rapid"
 
+	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
@@ -71,17 +73,18 @@ func TestApplyProperties(t *testing.T) {
 func checkResult(t *rapid.T, base, next *state.State, c Command, r Result, err error) {
 	switch {
 	case err != nil:
-		if next != base || r.Revision != base.Revision() || len(r.Changes) > 0 {
+		checkComposed(t, err)
+		if next != base || r.Revision != base.Revision() || len(r.Changes)+len(r.Documents) > 0 {
 			t.Fatalf("a refused command has the result %+v", r)
 		}
 		return
 	case r.Repeated:
-		if next != base || len(r.Changes) > 0 || len(r.Effects) != len(c.Ops) {
+		if next != base || len(r.Changes)+len(r.Documents) > 0 || len(r.Effects) != len(c.Ops) {
 			t.Fatalf("a repeated command has the result %+v", r)
 		}
 		return
 	}
-	mutates := len(r.Changes) > 0 || next.Settings() != base.Settings()
+	mutates := len(r.Documents) > 0 || next.Settings() != base.Settings()
 	if c.Kind == Acquire {
 		was, held := base.Lease(c.Lease.Name)
 		mutates = c.Lease.Token == 0
@@ -103,32 +106,50 @@ func checkResult(t *rapid.T, base, next *state.State, c Command, r Result, err e
 	if next.Revision() != want || r.Revision != want || next.Time().Before(base.Time()) {
 		t.Fatalf("revision %d after %d, %d changes; time %s after %s", next.Revision(), base.Revision(), len(r.Changes), next.Time(), base.Time())
 	}
-	seen := map[intent.Path]bool{}
-	for _, ch := range r.Changes {
-		if seen[ch.Path] || base.Get(ch.Path) != ch.Old || next.Get(ch.Path) != ch.New || ch.Old == ch.New {
-			t.Fatalf("the change of %s differs from the sets", ch.Path)
+	inChanges, inDocuments := checkChanges(t, base, next, r.Changes), checkChanges(t, base, next, r.Documents)
+	for _, p := range slices.Concat(allPaths(base), allPaths(next)) {
+		was, is := base.Get(p), next.Get(p)
+		if was == is {
+			continue
 		}
-		seen[ch.Path] = true
-	}
-	for _, k := range intent.Kinds {
-		for o := range next.List(k, "") {
-			if base.Get(o.Path) != o && !seen[o.Path] {
-				t.Fatalf("%s changed, but is not in the result", o.Path)
-			}
+		hasSameContent := was != nil && is != nil && document.HaveSameContent(was, is) && was.Metadata.CreatedAt.Equal(is.Metadata.CreatedAt)
+		isOnlyNewDocument := p.Kind() == intent.KindService && hasSameContent
+		if inChanges[p] == isOnlyNewDocument || !inDocuments[p.Document()] || p.IsEntry() && inDocuments[p] {
+			t.Fatalf("%s changed, and the result has the changes %v and the documents %v", p, inChanges, inDocuments)
 		}
 	}
 	entries := oldestFirst(next)
-	for i, e := range entries[len(entries)-len(r.Changes):] {
-		if ch := r.Changes[i]; e.Path != ch.Path || e.Before != ch.Old || e.By != c.By || e.Revision != next.Revision() {
+	for i, e := range entries[len(entries)-len(r.Documents):] {
+		if ch := r.Documents[i]; e.Path != ch.Path || e.Before != ch.Old || e.By != c.By || e.Revision != next.Revision() {
 			t.Fatalf("the history has %+v for the change %+v", e, ch)
 		}
 	}
-	if len(entries) != len(oldestFirst(base))+len(r.Changes) {
-		t.Fatalf("%d changes made %d entries of %d", len(r.Changes), len(entries), len(oldestFirst(base)))
+	if len(entries) != len(oldestFirst(base))+len(r.Documents) {
+		t.Fatalf("%d changes made %d entries of %d", len(r.Documents), len(entries), len(oldestFirst(base)))
 	}
 	if len(r.Effects) != len(c.Ops) || len(r.Objects) != len(c.Ops) {
 		t.Fatalf("%d operations, %d effects, %d objects", len(c.Ops), len(r.Effects), len(r.Objects))
 	}
+}
+
+// checkComposed fails the test if err says that the objects of a command have no document. All valid objects have one.
+func checkComposed(t testingT, err error) {
+	t.Helper()
+	if err != nil && strings.Contains(err.Error(), "can't be written as a document") {
+		t.Fatal(err)
+	}
+}
+
+// checkChanges checks that each change leads from base to next, and returns the changed paths.
+func checkChanges(t *rapid.T, base, next *state.State, changes []state.Change) map[intent.Path]bool {
+	seen := map[intent.Path]bool{}
+	for _, c := range changes {
+		if seen[c.Path] || base.Get(c.Path) != c.Old || next.Get(c.Path) != c.New || c.Old == c.New {
+			t.Fatalf("the change of %s differs from the States", c.Path)
+		}
+		seen[c.Path] = true
+	}
+	return seen
 }
 
 // seededState returns a State with the clusters and groups that the random commands refer to.
@@ -139,7 +160,7 @@ func seededState(t testingT) *state.State {
 		ops = append(ops, putOp(intent.ClusterPath("acme", c), &v1.ClusterSpec{}, map[string]string{"env": "x"}))
 	}
 	for _, g := range someGroups {
-		ops = append(ops, putOp(lengthen("G/"+g), &intent.GroupSpec{Namespace: "x"}, nil), putOp(lengthen("G/"+g+"/T/t"), &intent.TrafficGroupSpec{}, nil))
+		ops = append(ops, putOp(lengthen("G/"+g), &intent.GroupSpec{Namespace: "x"}, nil))
 	}
 	return mustApply(t, state.New(), transaction(ops...))
 }
@@ -150,7 +171,7 @@ func TestConcurrentApply(t *testing.T) {
 	s := seededState(t)
 	service := func(name string) Command {
 		spec := &v1.ServiceSpec{App: "x", AppLabel: "app=x", ServiceName: name, Port: 80, Protocol: "HTTP"}
-		return Command{Kind: Transact, ID: name, Ops: []intent.Op{putOp(lengthen("G/web/T/t/I/"+name), spec, nil)}}
+		return Command{Kind: Transact, ID: name, Ops: []intent.Op{putOp(lengthen("G/web/S/"+name), spec, nil)}}
 	}
 	var wg sync.WaitGroup
 	states := []*state.State{s}
@@ -166,19 +187,19 @@ func TestConcurrentApply(t *testing.T) {
 					for name := range []string{"p", "q"} {
 						next, _, err := Apply(old, service(fmt.Sprintf("preview-%d-%d", preview, name)))
 						if err != nil || next.Len(intent.KindService) != count+1 {
-							t.Errorf("preview: %d inbounds, %v", next.Len(intent.KindService), err)
+							t.Errorf("preview: %d services, %v", next.Len(intent.KindService), err)
 						}
 					}
 				})
 			}
 			wg.Go(func() {
 				if earlier, _ := old.AsOf(1); earlier.Len(intent.KindService) != 0 || old.Len(intent.KindService) != count {
-					t.Errorf("%d inbounds at first, %d of %d after that", earlier.Len(intent.KindService), old.Len(intent.KindService), count)
+					t.Errorf("%d services at first, %d of %d after that", earlier.Len(intent.KindService), old.Len(intent.KindService), count)
 				}
 			})
 			wg.Go(func() {
 				if n := len(slices.Collect(old.List(intent.KindService, ""))); n != count {
-					t.Errorf("%d inbounds, then %d", count, n)
+					t.Errorf("%d services, then %d", count, n)
 				}
 				for o := range old.List(intent.KindService, "") {
 					if !old.VIP(old.Host(o)).V4.IsValid() {

@@ -21,8 +21,8 @@ var (
 // randomPath draws a random object path that is built from the names above.
 func randomPath(t *rapid.T) intent.Path {
 	pick := func(names []string) string { return rapid.SampledFrom(names).Draw(t, "name") }
-	kind := rapid.SampledFrom([]intent.Kind{intent.KindCluster, intent.KindLogicalCloud, intent.KindGroup, intent.KindGroup, intent.KindTrafficGroup, intent.KindService, intent.KindService, intent.KindClient, intent.KindAccessPoint, intent.KindRoutingRule, intent.KindIstioResource, intent.KindRoleBinding}).Draw(t, "kind")
-	tg := "G/" + pick(someGroups) + "/T/t"
+	kind := rapid.SampledFrom([]intent.Kind{intent.KindCluster, intent.KindLogicalCloud, intent.KindGroup, intent.KindGroup, intent.KindService, intent.KindService, intent.KindClient, intent.KindAccessPoint, intent.KindRoute, intent.KindIstioResource, intent.KindRoleBinding}).Draw(t, "kind")
+	group := "G/" + pick(someGroups)
 	switch kind {
 	case intent.KindCluster:
 		return intent.ClusterPath("acme", pick(someClusters))
@@ -31,19 +31,17 @@ func randomPath(t *rapid.T) intent.Path {
 	case intent.KindRoleBinding:
 		return "/v2/role-bindings/" + intent.Path(pick(someNames))
 	case intent.KindGroup:
-		return lengthen("G/" + pick(someGroups))
-	case intent.KindTrafficGroup:
-		return lengthen(tg)
+		return lengthen(group)
 	case intent.KindService:
-		return lengthen(tg + "/I/" + pick(someNames))
+		return lengthen(group + "/S/" + pick(someNames))
 	case intent.KindClient:
-		return lengthen(tg + "/I/" + pick(someNames) + "/K/" + pick(someNames))
-	case intent.KindRoutingRule:
-		return lengthen(tg + "/I/" + pick(someNames) + "/R/" + pick(someNames))
+		return lengthen(group + "/S/" + pick(someNames) + "/K/" + pick(someNames))
+	case intent.KindRoute:
+		return lengthen(group + "/S/" + pick(someNames) + "/R/" + pick(someNames))
 	case intent.KindAccessPoint:
-		return lengthen(tg + "/I/" + pick(someNames) + "/K/" + pick(someNames) + "/A/ap")
+		return lengthen(group + "/S/" + pick(someNames) + "/K/" + pick(someNames) + "/A/ap")
 	}
-	return lengthen(tg + "/X/" + pick(someNames))
+	return lengthen(group + "/X/" + pick(someNames))
 }
 
 // randomSpec draws a valid spec for the object at p.
@@ -107,7 +105,7 @@ func randomSpec(t *rapid.T, p intent.Path) intent.Spec {
 	case intent.KindClient:
 		c := &intent.ClientSpec{App: name("app"), AppLabel: "app=x", Namespaces: []string{}, CIDRs: []string{}}
 		if rapid.Bool().Draw(t, "guest") {
-			c.Group = &intent.GroupRef{Project: "p", CompositeApp: "a", Version: "v1", Group: rapid.SampledFrom(someGroups).Draw(t, "group")}
+			c.Group = &intent.GroupRef{Project: "p", Group: rapid.SampledFrom(someGroups).Draw(t, "group")}
 		}
 		return c
 	case intent.KindAccessPoint:
@@ -116,7 +114,7 @@ func randomSpec(t *rapid.T, p intent.Path) intent.Spec {
 			ap.Users = []v1.User{{Issuer: name("issuer")}}
 		}
 		return ap
-	case intent.KindRoutingRule:
+	case intent.KindRoute:
 		r := &v1.RouteSpec{Priority: rapid.IntRange(0, 1).Draw(t, "priority")}
 		switch rapid.IntRange(0, 3).Draw(t, "rule") {
 		case 0:
@@ -124,7 +122,7 @@ func randomSpec(t *rapid.T, p intent.Path) intent.Spec {
 		case 1:
 			r.Split = []v1.Split{{Weight: 100, Cluster: "acme/" + rapid.SampledFrom(someClusters).Draw(t, "split")}}
 		case 2:
-			r.Mirror = &v1.Mirror{Inbound: name("mirror")}
+			r.Mirror = &v1.Mirror{Service: name("mirror")}
 		}
 		return r
 	case intent.KindIstioResource:

@@ -93,7 +93,7 @@ func servicesThatMayLoseRoutes(old *state.State, changes []state.Change) (servic
 	for _, c := range changes {
 		switch kind := c.Path.Kind(); {
 		case c.Old == nil:
-		case kind == intent.KindService, kind == intent.KindRoutingRule:
+		case kind == intent.KindService, kind == intent.KindRoute:
 			services[c.Path.Service()] = true
 		case c.New == nil:
 		case kind == intent.KindGroup && !samePlacement(c.Old.GroupSpec(), c.New.GroupSpec()):
@@ -157,7 +157,7 @@ func addRemovedServers(r *intent.DrainingRouteSpec, old, next *state.State, rela
 // was to is.
 func addRemovedNames(r *intent.DrainingRouteSpec, old, next *state.State, was, is *intent.Object) {
 	spec := intent.MergeServiceSpecs(next.IntentsOfService(is))
-	service := intent.RetainedService{Name: spec.ServiceName}
+	service := intent.DrainingService{Name: spec.ServiceName}
 	if host := old.GatewayHost(was); next.CanRetainHost(is, host) {
 		service.Host = host
 	}

@@ -1,6 +1,7 @@
 package rules
 
 import (
+	"bytes"
 	"reflect"
 	"slices"
 
@@ -148,7 +149,7 @@ func (r restorer) putObject(saved, own *intent.Object) {
 		o.Metadata.Generation = own.Metadata.Generation
 		if !reflect.DeepEqual(own.Spec, o.Spec) {
 			o.Metadata.Generation++
-		} else if r.hasSameState(own, &o) {
+		} else if r.hasSameState(own, &o) && bytes.Equal(own.Document, o.Document) {
 			return
 		}
 	}
@@ -178,7 +179,7 @@ func (r restorer) keepExclusions(restored, own *intent.Object) {
 // specs.
 func (r restorer) hasSameState(own, saved *intent.Object) bool {
 	switch {
-	case !sameUserMetadata(own.Metadata, saved.Metadata), own.IsQuarantined() != saved.IsQuarantined(), own.IsRetired() != saved.IsRetired():
+	case !own.Metadata.HasSameText(&saved.Metadata), own.IsQuarantined() != saved.IsQuarantined(), own.IsRetired() != saved.IsRetired():
 		return false
 	case own.Kind() == intent.KindCluster: // a cluster's creation time determines which agents are valid
 		return own.Metadata.CreatedAt.Equal(saved.Metadata.CreatedAt)
@@ -251,7 +252,7 @@ func (r restorer) pauseRollouts() error {
 		if err != nil {
 			return err
 		}
-		if o == r.base.Get(o.Path) && isSameEncoded(hold.Versions, spec.Hold.Versions) {
+		if o == r.base.Get(o.Path) && intent.IsSameEncoded(hold.Versions, spec.Hold.Versions) {
 			continue
 		}
 		spec.Hold = hold

@@ -58,7 +58,7 @@ func TestRestoreInPlace(t *testing.T) {
 	s = mustApply(t, s, Command{Kind: Quarantine, At: time.Unix(30, 0), Quarantine: &QuarantineChange{Cluster: a}})
 
 	next, r, err := Apply(s, restoreOf(t, backup))
-	if diff := cmp.Diff("\tr7\n\t- G/web/T/t/I/new\n\t+ G/web/T/t/I/old\n", shorten(outcome(r, err))); diff != "" {
+	if diff := cmp.Diff("\tr7\n\t- G/web/S/new\n\t+ G/web/S/old\n", shorten(outcome(r, err))); diff != "" {
 		t.Errorf("changes (-want +got):\n%s", diff)
 	}
 	got := fmt.Sprintln(next.Timeline().ID, next.RevokedBefore(a).Unix(), next.RevokedBefore(b).Unix(), next.VIP("moved.x.mesh.internal").V4)

@@ -68,7 +68,7 @@ func isRevoking(old, next *state.State, c state.Change) bool {
 	case *intent.GroupSpec:
 		rest := *is
 		rest.Clients = c.Old.GroupSpec().Clients
-		return isSameEncoded(&rest, c.Old.Spec) && !slices.ContainsFunc(is.Clients, func(client intent.GroupClient) bool {
+		return intent.IsSameEncoded(&rest, c.Old.Spec) && !slices.ContainsFunc(is.Clients, func(client intent.GroupClient) bool {
 			return !isNarrowerGroupClient(groupClient(c.Old, client.Name), &client)
 		})
 	case *v1.ServiceSpec: // it only keeps the restriction that its last client with CIDRs implied
@@ -77,7 +77,7 @@ func isRevoking(old, next *state.State, c state.Change) bool {
 			external = *limited.External
 		}
 		external.ClientsOnly, limited.External = true, &external
-		return old.ListsAddresses(c.Old) && isSameEncoded(&limited, is)
+		return old.ListsAddresses(c.Old) && intent.IsSameEncoded(&limited, is)
 	}
 	return false
 }
@@ -139,7 +139,7 @@ func isSameOrFewerCallers(was, is *intent.ClientSpec, allowsFewer bool) bool {
 	if allowsFewer && len(is.CIDRs) > 0 && isSubset(is.CIDRs, was.CIDRs) {
 		rest.CIDRs = was.CIDRs
 	}
-	return isSameEncoded(&rest, was)
+	return intent.IsSameEncoded(&rest, was)
 }
 
 func isSubset(some, all []string) bool {
@@ -163,7 +163,7 @@ func covers(outer, inner []*v1.AccessPointSpec) bool {
 		}
 		candidates := slices.DeleteFunc(slices.Clone(outer), func(o *v1.AccessPointSpec) bool {
 			hasNoConditions := len(o.Ports)+len(o.Users)+len(o.When) == 0
-			return !hasNoConditions && !isSameEncoded([]any{o.Ports, o.Users, o.When}, []any{rule.Ports, rule.Users, rule.When})
+			return !hasNoConditions && !intent.IsSameEncoded([]any{o.Ports, o.Users, o.When}, []any{rule.Ports, rule.Users, rule.When})
 		})
 		for _, method := range orAny(rule.Access) {
 			var patterns []string

@@ -116,7 +116,7 @@ func (tx *txn) continuedRollouts(c Command, changes []state.Change) (out []*inte
 		if !isContinued && slices.Contains(affected, o) {
 			old := o.RolloutSpec().Hold
 			hold, err := tx.holdAfter(o, changes, true)
-			isContinued = err != nil || !isSameEncoded(hold.Versions, old.Versions) || slices.ContainsFunc(changes, func(c state.Change) bool {
+			isContinued = err != nil || !intent.IsSameEncoded(hold.Versions, old.Versions) || slices.ContainsFunc(changes, func(c state.Change) bool {
 				_, isHeld := old.Version(c.Path)
 				// A host consists of a service's name and its group's namespace. If two rollouts held one each, neither
 				// would reserve addresses for the combination.

@@ -19,7 +19,7 @@ func randomRolloutCommand(t *rapid.T, s *state.State) write {
 		op := randomOp(t)
 		if rapid.Bool().Draw(t, "in a service") { // so that writes and rollouts often overlap
 			below := rapid.SampledFrom([]string{"/K/x/A/ap", "/K/x", "", "/R/x", "/K/x/A/other", "/K/y", "/R/y"}).Draw(t, "below")
-			p := lengthen("G/web/T/t/I/" + rapid.SampledFrom([]string{"x", "x", "y"}).Draw(t, "service") + below)
+			p := lengthen("G/web/S/" + rapid.SampledFrom([]string{"x", "x", "y"}).Draw(t, "service") + below)
 			op = putOp(p, randomSpec(t, p), nil)
 			op.Object.Normalize()
 			if s.Get(p) != nil && rapid.Bool().Draw(t, "delete") {

@@ -23,7 +23,7 @@ func (tx *txn) checkRule(o *intent.Object) error {
 	at := v.In("spec")
 	for i, m := range spec.Match {
 		for j, name := range m.Clients {
-			if tx.next.Stored(intent.Path(string(o.Path.Service())+"/clients/"+name)) == nil {
+			if tx.next.Stored(o.Path.Service().Child(intent.KindClient, name)) == nil {
 				at.In("match").At(i).In("clients").At(j).Add("client %s not found in %s: create it first", name, document.Mention(o.Path.Service()))
 			}
 		}
@@ -34,7 +34,7 @@ func (tx *txn) checkRule(o *intent.Object) error {
 		}
 	}
 	if other := intent.MirrorTarget(spec, o.Path); other != "" {
-		tx.checkMirror(at.In("mirror").In("inbound"), other)
+		tx.checkMirror(at.In("mirror").In("service"), other)
 	}
 	if err := conflictError(&v, "the route refers to an object that does not exist or cannot be used"); err != nil {
 		return err
@@ -62,7 +62,7 @@ func (tx *txn) checkRuleProtocol(o *intent.Object) error {
 	var v field.Violations
 	at := v.In("spec")
 	if other := tx.next.Get(intent.MirrorTarget(o.RouteSpec(), o.Path)); other != nil && intent.IsSameService(in, other) {
-		at.In("mirror").In("inbound").Add("%s is the route's own service: use mirror.version to mirror to one of its versions", other.Path.Name())
+		at.In("mirror").In("service").Add("%s is the route's own service: use mirror.version to mirror to one of its versions", other.Path.Name())
 	}
 	if service.ServiceMesh == "none" {
 		at.Add("the service is not in the mesh (serviceMesh none), and routing its calls requires a proxy")

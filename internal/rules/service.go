@@ -11,17 +11,6 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// defaultAuthorization sets a service's authorization field to its default if the field is empty.
-func defaultAuthorization(o *intent.Object) {
-	in, ok := o.Spec.(*v1.ServiceSpec)
-	if !ok || in.Authorization != "" {
-		return
-	}
-	filled := *in
-	filled.Authorization = v1.AuthorizeClients
-	o.Spec = &filled
-}
-
 // checkAgreement rejects a service intent that conflicts with another intent for the same service.
 func (tx *txn) checkAgreement(in *intent.Object, v *field.Violations) {
 	for _, other := range tx.next.IntentsOfService(in) {

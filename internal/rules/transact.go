@@ -1,8 +1,8 @@
 package rules
 
 import (
+	"bytes"
 	"cmp"
-	"maps"
 	"reflect"
 	"slices"
 	"time"
@@ -43,7 +43,7 @@ func (tx *txn) applyOp(op intent.Op) (*intent.Object, intent.Effect, error) {
 		return nil, "", err
 	}
 	old := tx.next.Stored(op.Path)
-	if err := checkConditions(op, old); err != nil {
+	if err := checkConditions(op, tx.next.Versioned(op.Path)); err != nil {
 		return nil, "", err
 	}
 	if err := tx.checkQuarantineHolds(op, old); err != nil {
@@ -158,14 +158,16 @@ func inheritedError(p intent.Path) error {
 func (tx *txn) put(op intent.Op, old *intent.Object) *intent.Object {
 	o := *op.Object
 	o.Path = op.Path
-	defaultAuthorization(&o)
 	keepCAKeys(&o, old)
 	m := &o.Metadata
 	m.ResourceVersion, m.Generation = "", 0
 	m.CreatedAt, m.UpdatedAt, m.QuarantinedAt, m.RetiredAt = time.Time{}, time.Time{}, time.Time{}, time.Time{}
 	sameSpec := old != nil && reflect.DeepEqual(old.Spec, o.Spec)
-	if sameSpec && sameUserMetadata(old.Metadata, *m) {
+	if sameSpec && old.Metadata.HasSameText(m) && (o.Document == nil || bytes.Equal(o.Document, old.Document)) {
 		return old
+	}
+	if sameSpec {
+		o.Spec = old.Spec // a service whose document is only written differently must not count as changed
 	}
 	m.Generation, m.CreatedAt = 1, tx.at
 	if old != nil {
@@ -190,12 +192,6 @@ func (tx *txn) put(op intent.Op, old *intent.Object) *intent.Object {
 	return &o
 }
 
-func sameUserMetadata(a, b intent.Metadata) bool {
-	hasSameUserData := a.UserData1 == b.UserData1 && a.UserData2 == b.UserData2
-	hasSameText := a.Name == b.Name && a.Description == b.Description
-	return hasSameText && hasSameUserData && maps.Equal(a.Labels, b.Labels) && maps.Equal(a.Annotations, b.Annotations)
-}
-
 // delete removes an object and, with Cascade, its descendants. Objects written by Meshwright itself never block
 // a deletion: generator results are deleted with their generator or cluster, and the agent record and join
 // requests are deleted with their cluster.
@@ -209,7 +205,7 @@ func (tx *txn) delete(op intent.Op, old *intent.Object) error {
 	var below []*intent.Object
 	for o := range tx.next.Children(op.Path) {
 		if !op.Cascade && o.Kind() != intent.KindGeneratorResult {
-			return intent.Errorf(intent.Conflict, "the object still has children, such as %s: delete them first, or delete everything with --cascade or ?cascade=true", document.Mention(firstWritten(tx.next, o.Path)))
+			return intent.Errorf(intent.Conflict, "the object still has children, such as %s: delete them first, or delete everything with --cascade or ?cascade=true", document.Mention(o.Path))
 		}
 		below = append(below, o)
 	}
@@ -232,7 +228,7 @@ func (tx *txn) delete(op intent.Op, old *intent.Object) error {
 
 // maxChildren limits the number of children of each kind under one parent. All children of a service or client
 // are regenerated when one of them changes, and they form a single object for the proxies.
-var maxChildren = map[intent.Kind]int{intent.KindClient: 1000, intent.KindAccessPoint: 200, intent.KindRoutingRule: 200, intent.KindGenerator: 32}
+var maxChildren = map[intent.Kind]int{intent.KindClient: 1000, intent.KindAccessPoint: 200, intent.KindRoute: 200, intent.KindGenerator: 32}
 
 // checkChildLimit rejects a new object if its parent already has the maximum number of children of that kind.
 func (tx *txn) checkChildLimit(p intent.Path) error {
@@ -262,15 +258,4 @@ func (tx *txn) restoreState(o *intent.Object, saved *v1.ObjectState) {
 	if saved.VirtualAddresses != nil {
 		tx.wantedVIPs[o.Path] = *saved.VirtualAddresses
 	}
-}
-
-// firstWritten returns p, unless p is a traffic group that the hub created implicitly. It then returns the first object
-// in that traffic group, if there is one, because users recognize only the objects that they have written.
-func firstWritten(st *state.State, p intent.Path) intent.Path {
-	if document.IsImplicit(p) {
-		for child := range st.Children(p) {
-			return child.Path
-		}
-	}
-	return p
 }

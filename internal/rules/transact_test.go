@@ -53,7 +53,7 @@ func allPaths(s *state.State) []intent.Path {
 	return out
 }
 
-const serviceAt = intent.Path("/v2/projects/p/composite-apps/c/v1/deployment-intent-groups/g/traffic-group-intents/t/inbound-intents/i")
+const serviceAt = intent.Path("/v2/projects/p/groups/g/services/i")
 
 // TestChildLimit checks that the number of access points is limited for
 // each client separately.
@@ -64,13 +64,13 @@ func TestChildLimit(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
+		o.Normalize()
 		next, _, err := Apply(st, Command{Kind: Transact, Ops: []intent.Op{{Method: intent.Put, Path: p, Object: o}}})
 		st = next
 		return err
 	}
 	for _, err := range []error{
 		put(at, `{"namespace":"shop"}`),
-		put(at+"/traffic-group-intents/t", `{}`),
 		put(serviceAt, `{"app":"a","appLabel":"a=b","serviceName":"i","port":80,"protocol":"HTTP"}`),
 		put(serviceAt+"/clients/a", `{"app":"a"}`),
 		put(serviceAt+"/clients/b", `{"app":"b"}`),

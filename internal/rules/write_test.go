@@ -21,7 +21,7 @@ func (w write) decide(s *state.State) (*Decision, error) {
 		return Decide(s, w.Command)
 	}
 	o, err := s.Configure(*w.settings, w.At)
-	return &Decision{Outcome: o}, err
+	return &Decision{Outcome: o, Next: s}, err
 }
 
 // apply is like [Apply], but encodes and decodes the outcome as a store does.
@@ -102,5 +102,5 @@ func deleteOp(p intent.Path) intent.Op { return intent.Op{Method: intent.Delete,
 
 // serviceOp returns the operation that adds a service to a [seededState].
 func serviceOp(name string) intent.Op {
-	return putOp(lengthen("G/web/T/t/I/"+name), &v1.ServiceSpec{App: "x", AppLabel: "app=x", ServiceName: name, Port: 80, Protocol: "HTTP"}, nil)
+	return putOp(lengthen("G/web/S/"+name), &v1.ServiceSpec{App: "x", AppLabel: "app=x", ServiceName: name, Port: 80, Protocol: "HTTP"}, nil)
 }

@@ -28,13 +28,23 @@ func (c Change) Effect() intent.Effect {
 // Transaction holds all changes made by one write.
 type Transaction struct {
 	Revision    intent.Revision
-	Changes     []Change
-	TraceParent string // continues [Outcome.TraceParent]
+	Changes     []Change // as in [Result]
+	Documents   []Change // as in [Result]
+	TraceParent string   // continues [Outcome.TraceParent]
 }
 
-// ChangesTo returns the changes from s to next for the objects at paths, in path order.
+// isOnlyDocumentChange reports whether c gives a service a new document, and keeps the rest of the service.
+func (c Change) isOnlyDocumentChange() bool {
+	if c.Old == nil || c.New == nil || c.Path.Kind() != intent.KindService || c.Old.Spec != c.New.Spec {
+		return false
+	}
+	return c.Old.Metadata.HasSameText(&c.New.Metadata) && c.Old.Metadata.CreatedAt.Equal(c.New.Metadata.CreatedAt)
+}
+
+// ChangesTo returns the changes from s to next for the objects at paths, in path order. Like [Txn.Changes], it omits a
+// service of which only entries have changed.
 func (s *State) ChangesTo(next *State, paths []intent.Path) []Change {
-	return changesAt(s, next, slices.Compact(slices.Sorted(slices.Values(paths))))
+	return slices.DeleteFunc(changesAt(s, next, slices.Compact(slices.Sorted(slices.Values(paths)))), Change.isOnlyDocumentChange)
 }
 
 func changesAt(old, next *State, paths []intent.Path) (out []Change) {

@@ -83,7 +83,7 @@ func (s *State) CanRetainHost(service *intent.Object, host string) bool {
 	}
 	for o := range s.objectsAt(s.Lookup(ByRetainedHost, host)) {
 		r := o.DrainingRouteSpec()
-		isOther := func(other intent.RetainedService) bool {
+		isOther := func(other intent.DrainingService) bool {
 			return other.Host == host && other.Name != service.ServiceSpec().ServiceName
 		}
 		if r.Pods != s.PodsOf(service) || slices.ContainsFunc(r.Services, isOther) {
@@ -113,7 +113,7 @@ func (s *State) DrainingRouteCallers(r *intent.DrainingRouteSpec) []intent.Path 
 		if !spec.HasSidecar() {
 			continue
 		}
-		hasOtherNames := slices.ContainsFunc(r.Services, func(service intent.RetainedService) bool { return service.Name == spec.ServiceName })
+		hasOtherNames := slices.ContainsFunc(r.Services, func(service intent.DrainingService) bool { return service.Name == spec.ServiceName })
 		var selectors []intent.ClusterSelector
 		for client := range s.List(intent.KindClient, svc.Path) {
 			selectors = append(selectors, s.clientPlacement(client))

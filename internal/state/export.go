@@ -3,6 +3,7 @@ package state
 import (
 	"iter"
 
+	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
 )
@@ -16,7 +17,7 @@ func (s *State) StateOf(o *intent.Object) *v1.ObjectState {
 	return &state
 }
 
-// Exported yields the objects that another store needs to generate the same configuration: clusters, projects
+// Exported yields the documents that another store needs to generate the same configuration: clusters, projects
 // and logical clouds, then each group with its descendants, then the rest. Parents come before their children.
 func (s *State) Exported() iter.Seq[*intent.Object] {
 	return func(yield func(*intent.Object) bool) {
@@ -26,7 +27,7 @@ func (s *State) Exported() iter.Seq[*intent.Object] {
 					return
 				}
 				for o := range s.Children(top.Path) {
-					if !yield(o) {
+					if document.FormOf(o.Kind()) != nil && !yield(o) {
 						return
 					}
 				}

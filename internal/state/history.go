@@ -15,6 +15,7 @@ const (
 	maxHistoryBytes   = 64 << 20
 	historyEntryBytes = 1 << 10 // estimated size of an entry without its object
 	releasedVIPBytes  = 256
+	deletedEntryBytes = 256
 )
 
 // history holds the most recent changes of all objects.
@@ -30,8 +31,9 @@ func (h *history) isEmpty() bool { return h.last == 0 }
 // append adds an entry, and drops the oldest entries that no longer fit. The tree must be writable.
 func (h *history) append(e HistoryEntry) {
 	h.last++
-	e.number, e.size = h.last, historyEntryBytes+len(e.Message)+sizeOfObject(e.Before)
+	e.number, e.size = h.last, historyEntryBytes+len(e.Message)+sizeOfVersion(e.Before)
 	e.size += releasedVIPBytes * len(e.sideEffects.ReleasedVIPs)
+	e.size += deletedEntryBytes * len(e.DeletedEntries)
 	entries := open(h.entries)
 	entries.Set(e.number, &e)
 	h.bytes += e.size
@@ -51,7 +53,7 @@ func (h *history) scanBackward(yield func(*HistoryEntry) bool) {
 // HistoryHorizon returns the revision up to which the history has dropped entries, or 0 if it is complete.
 func (s *State) HistoryHorizon() intent.Revision { return s.history.horizon }
 
-// HistoryEntry is one change to one object.
+// HistoryEntry is one change to one document, or to one object that the hub writes.
 type HistoryEntry struct {
 	Revision intent.Revision `json:"revision"`
 	Nth      int             `json:"-"` // index among the entries of the revision
@@ -61,6 +63,8 @@ type HistoryEntry struct {
 	Path     intent.Path     `json:"path"`
 	Effect   intent.Effect   `json:"effect"`
 	Before   *intent.Object  `json:"-"` // nil for a new object; a rollout is incomplete, see compactVersion
+
+	DeletedEntries []intent.Path `json:"deletedEntries,omitempty"` // the entries that the change has removed from a service
 
 	sideEffects SideEffects // the command's side effects; set only on its first entry
 	number      uint64      // position in this node's history
@@ -81,9 +85,16 @@ type HistoryGap struct {
 }
 
 // recordHistory adds the changes of a command to the history.
-func (tx *Txn) recordHistory(o *Outcome, changes []Change) {
+func (tx *Txn) recordHistory(o *Outcome, r Result) {
+	deleted := map[intent.Path][]intent.Path{}
+	for _, c := range r.Changes {
+		if c.New == nil && c.Path.IsEntry() {
+			deleted[c.Path.Service()] = append(deleted[c.Path.Service()], c.Path)
+		}
+	}
+
 	sideEffects := SideEffects{ReleasedVIPs: tx.releasedVIPs}
-	for i, c := range changes {
+	for i, c := range r.Documents {
 		if c.Path.Kind() == intent.KindGeneratorResult { // users don't edit these, and they would crowd user edits out of the history
 			if cluster := c.Path.ResultCluster(); tx.next.Get(cluster) != nil {
 				writable(tx, &tx.next.gaps).Set(cluster, tx.next.revision)
@@ -94,7 +105,10 @@ func (tx *Txn) recordHistory(o *Outcome, changes []Change) {
 			writable(tx, &tx.next.gaps).Delete(c.Path)
 		}
 		writable(tx, &tx.next.history.entries)
-		tx.next.history.append(HistoryEntry{Revision: tx.next.revision, Nth: i, At: tx.next.at, By: o.By, Message: o.Message, Path: c.Path, Effect: c.Effect(), Before: compactVersion(c), sideEffects: sideEffects})
+		tx.next.history.append(HistoryEntry{
+			Revision: tx.next.revision, Nth: i, At: tx.next.at, By: o.By, Message: o.Message,
+			Path: c.Path, Effect: c.Effect(), Before: compactVersion(c), DeletedEntries: deleted[c.Path], sideEffects: sideEffects,
+		})
 		sideEffects = SideEffects{}
 	}
 }
@@ -182,7 +196,7 @@ func (s *State) LastDeletion(p intent.Path) *HistoryEntry {
 		return other == p || other.Kind() == intent.KindGroup && other.IsWithin(p)
 	}
 	for e := range s.History() {
-		if e.Effect == intent.Deleted && isIntent(e.Path) {
+		if e.Effect == intent.Deleted && isIntent(e.Path) || e.Path == p.Service() && slices.Contains(e.DeletedEntries, p) {
 			return e
 		}
 	}
@@ -255,7 +269,7 @@ func (s *State) AsOf(r intent.Revision) (*State, []Change) {
 		}
 	}
 	for _, p := range slices.Sorted(maps.Keys(objects)) {
-		tx.replace(p, objects[p])
+		_ = tx.replaceDocument(p, objects[p]) // the document has been decoded before
 	}
 	return tx.next, tx.Changes()
 }

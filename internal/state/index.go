@@ -18,31 +18,31 @@ type Index string
 
 // The indexes.
 const (
-	ByHost                   Index = "host"         // global name → service
-	ByGatewayHost            Index = "gatewayhost"  // see GatewayHost → service
-	ByService                Index = "service"      // namespace/service → service intent
-	ByPodSelector            Index = "pods"         // namespace/all pod labels → service
-	ByPodLabel               Index = "podlabel"     // namespace/each pod label → service
-	ByVIP                    Index = "vip"          // address → host, or the rollout that has reserved it
-	ByIstioResource          Index = "resource"     // group/Kind/namespace/name → Istio resource
-	ByExternalService        Index = "outbound"     // namespace/host → external service
-	ByExternalServiceHost    Index = "outhost"      // external host → external service
-	ByExternalServiceName    Index = "outname"      // namespace/service, if the external host is a Kubernetes name → external service
-	ByExternalServiceAddress Index = "outaddress"   // namespace/address/port, if proxies identify calls by them → external service
-	ByExternalServiceVIP     Index = "outvip"       // external host that needs virtual addresses → external service
-	ByEntryHost              Index = "entryhost"    // host of a ServiceEntry → Istio resource
-	ByAuthority              Index = "authority"    // host name that an istiod connects to → cluster
-	ByTrustDomain            Index = "trustdomain"  // trust domain other than Istio's default → cluster
-	ByDomainLabel            Index = "domainlabel"  // first label of such a trust domain → cluster or former trust domain
-	ByStolenDomain           Index = "stolen"       // "" → quarantined cluster with such a trust domain, or stolen former trust domain
-	ByShutOut                Index = "shutout"      // "" → quarantined or retired cluster, or the former trust domain of one
-	ByLabel                  Index = "label"        // key=value → cluster, unless it is quarantined or retired
-	ByCluster                Index = "cluster"      // cluster → group or Istio resource that names it
-	BySelecting              Index = "selecting"    // "" → group or Istio resource with a selector
-	ByClientGroup            Index = "clientgroup"  // group → client of another group's service
-	ByAccount                Index = "account"      // project:namespace:service account/app → group or client that declares it
-	ByEntryAddress           Index = "entryaddress" // address of a ServiceEntry → Istio resource
-	ByRuleHost               Index = "rulehost"     // see RuleHosts → Istio resource
+	ByHost                   Index = "host"             // global name → service
+	ByGatewayHost            Index = "gatewayhost"      // see GatewayHost → service
+	ByService                Index = "service"          // namespace/service → service intent
+	ByPodSelector            Index = "pods"             // namespace/all pod labels → service
+	ByPodLabel               Index = "podlabel"         // namespace/each pod label → service
+	ByVIP                    Index = "vip"              // address → host, or the rollout that has reserved it
+	ByIstioResource          Index = "resource"         // group/Kind/namespace/name → Istio resource
+	ByExternalService        Index = "external-service" // namespace/host → external service
+	ByExternalServiceHost    Index = "outhost"          // external host → external service
+	ByExternalServiceName    Index = "outname"          // namespace/service, if the external host is a Kubernetes name → external service
+	ByExternalServiceAddress Index = "outaddress"       // namespace/address/port, if proxies identify calls by them → external service
+	ByExternalServiceVIP     Index = "outvip"           // external host that needs virtual addresses → external service
+	ByEntryHost              Index = "entryhost"        // host of a ServiceEntry → Istio resource
+	ByAuthority              Index = "authority"        // host name that an istiod connects to → cluster
+	ByTrustDomain            Index = "trustdomain"      // trust domain other than Istio's default → cluster
+	ByDomainLabel            Index = "domainlabel"      // first label of such a trust domain → cluster or former trust domain
+	ByStolenDomain           Index = "stolen"           // "" → quarantined cluster with such a trust domain, or stolen former trust domain
+	ByShutOut                Index = "shutout"          // "" → quarantined or retired cluster, or the former trust domain of one
+	ByLabel                  Index = "label"            // key=value → cluster, unless it is quarantined or retired
+	ByCluster                Index = "cluster"          // cluster → group or Istio resource that names it
+	BySelecting              Index = "selecting"        // "" → group or Istio resource with a selector
+	ByClientGroup            Index = "clientgroup"      // group → client of another group's service
+	ByAccount                Index = "account"          // project:namespace:service account/app → group or client that declares it
+	ByEntryAddress           Index = "entryaddress"     // address of a ServiceEntry → Istio resource
+	ByRuleHost               Index = "rulehost"         // see RuleHosts → Istio resource
 
 	ByRoutedCluster   Index = "routedcluster" // cluster → route that names it
 	ByMirror          Index = "mirror"        // service → route that mirrors calls to it

@@ -2,6 +2,7 @@ package state
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
@@ -15,7 +16,9 @@ func (s *State) canMigrate(a, b *intent.Object) bool {
 		return false
 	}
 	from, to := a.Path.Group(), b.Path.Group()
-	isSameApp := from.Project() == to.Project() && from.Segment(4) == to.Segment(4)
+	ourApp, _, _ := strings.Cut(from.Qualifier(), "~")
+	theirApp, _, _ := strings.Cut(to.Qualifier(), "~")
+	isSameApp := from.Project() == to.Project() && ourApp == theirApp
 	if from == to || !isSameApp {
 		return false
 	}

@@ -88,8 +88,10 @@ func DecodeOutcome(entry []byte, newest intent.Format) (*Outcome, error) {
 // Result describes an applied outcome.
 type Result struct {
 	Revision intent.Revision // the State's revision after the outcome
-	Changes  []Change        // in the order of the outcome's objects
 	Lease    *intent.Lease   // the lease that was granted or renewed
+
+	Changes   []Change // see [Txn.Changes]
+	Documents []Change // see [Txn.DocumentChanges]
 }
 
 // Apply returns the State after an outcome. appendedAt is the time at which the leader appended the outcome to the
@@ -120,26 +122,29 @@ func (s *State) Apply(o *Outcome, appendedAt time.Time) (*State, Result, error) 
 	if err != nil {
 		return s, unchanged, err
 	}
-	changes, err := tx.apply(o)
+	result, err := tx.apply(o)
 	if err != nil {
 		return s, unchanged, err
 	}
 	if len(tx.copied) == 0 { // all reports were outdated
 		return s, unchanged, nil
 	}
-	tx.next.staged = s.staged.after(o)
-	return tx.next, Result{Revision: tx.next.revision, Changes: changes, Lease: lease}, nil
+	tx.next.staged = s.staged.after(missedWrite{o, tx.changedPaths})
+	result.Revision, result.Lease = tx.next.revision, lease
+	return tx.next, result, nil
 }
 
-// apply writes everything in an outcome except its lease.
-func (tx *Txn) apply(o *Outcome) ([]Change, error) {
+// apply writes everything in an outcome except its lease, and returns the changes.
+func (tx *Txn) apply(o *Outcome) (Result, error) {
 	for _, stored := range o.Objects {
 		stamped := tx.stamp(stored.Body, o)
 		lacksHold := stored.Path.Kind() == intent.KindRollout && IsActiveRollout(stamped) && stamped.RolloutSpec().Hold == nil
-		if stored.Path.Kind() == "" || lacksHold {
-			return nil, fmt.Errorf("the log entry contains an object at %q that has an unknown kind, or is an active rollout without its held versions", stored.Path)
+		if stored.Path.Kind() == "" || stored.Path.IsEntry() || lacksHold {
+			return Result{}, fmt.Errorf("the log entry contains an object at %q that has an invalid kind, or is an active rollout without its held versions", stored.Path)
 		}
-		tx.replace(stored.Path, stamped)
+		if err := tx.replaceDocument(stored.Path, stamped); err != nil {
+			return Result{}, err
+		}
 	}
 	for _, v := range o.VIPs {
 		tx.SetVIP(v.Host, v.VIP)
@@ -163,12 +168,12 @@ func (tx *Txn) apply(o *Outcome) ([]Change, error) {
 		tx.applySettings(*o.Settings)
 	}
 
-	changes := tx.Changes()
-	tx.recordUsage(changes)
-	tx.recordHistory(o, changes)
+	result := Result{Changes: tx.Changes(), Documents: tx.DocumentChanges()}
+	tx.recordUsage(tx.allChanges())
+	tx.recordHistory(o, result)
 	if o.Fork != nil {
 		if err := tx.applyFork(o.Fork); err != nil {
-			return nil, err
+			return Result{}, err
 		}
 	}
 	if o.Receipt != nil {
@@ -179,7 +184,7 @@ func (tx *Txn) apply(o *Outcome) ([]Change, error) {
 		tx.next.recent.append(o.Writes)
 	}
 	tx.next.dropExpiredChunks(tx.next.at)
-	return changes, nil
+	return result, nil
 }
 
 // stamp returns a copy of decided with the commit's revision and time. It returns nil if decided is nil.

@@ -12,6 +12,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/google/go-cmp/cmp/cmpopts"
 
+	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/waves"
 	v1 "github.com/meshwright/meshwright/api/v1"
@@ -33,8 +34,9 @@ func TestDecodeOutcomeRefuses(t *testing.T) {
 		slices.Concat(valid, valid),
 		inCBOR(t, `{"priority":1}`),
 		inCBOR(t, `{"objects":[{"path":"/x","force":true}]}`),
-		inCBOR(t, `{"objects":[{"path":"/x","body":{}}]}`),
-		inCBOR(t, `{"objects":[{"path":"/v2/cluster-providers/a/clusters/b","body":{"spec":{"color":"red"}}}]}`),
+		inCBOR(t, `{"objects":[{"path":"/x","metadata":{}}]}`),
+		inCBOR(t, `{"objects":[{"path":"/v2/cluster-providers/a/clusters/b","metadata":{},"spec":{"color":"red"}}]}`),
+		inCBOR(t, `{"objects":[{"path":"/v2/projects/p/groups/g/services/s","metadata":{},"spec":{"clients":[{"name":"c","alow":[]}]}}]}`),
 	} {
 		if c, err := DecodeOutcome(entryOf(NewestFormat, data), NewestFormat); err == nil || errors.Is(err, ErrUnknownFormat) {
 			t.Errorf("%q: %+v, %v", data, c, err)
@@ -51,8 +53,9 @@ func examples() map[string]*Outcome {
 	put.Receipt = &Receipt{ID: "key", Tenant: a, Digest: "0f1e", Effects: "c", Rollout: rollout}
 	acknowledged := intent.Acknowledgment{Version: "9b74", Revision: 7, At: epoch}
 	return map[string]*Outcome{
-		"put":    put,
-		"delete": {Writes: Keys{1}, Objects: []StoredObject{{Path: a}}, ResetClusters: []intent.Path{a}, Tombstones: []Tombstone{{a, epoch, ClusterIdentity{"a.example", v1.CAFromHub, "retired"}}}},
+		"service": {Writes: Keys{1}, Objects: []StoredObject{{servicePath, exampleService()}}},
+		"put":     put,
+		"delete":  {Writes: Keys{1}, Objects: []StoredObject{{Path: a}}, ResetClusters: []intent.Path{a}, Tombstones: []Tombstone{{a, epoch, ClusterIdentity{"a.example", v1.CAFromHub, "retired"}}}},
 		"rollout": {Writes: Keys{1}, Objects: []StoredObject{{rollout, &intent.Object{Path: rollout, Spec: &intent.RolloutSpec{
 			Changes: []intent.RolloutChange{{Method: intent.Put, Path: a}}, Aborted: map[intent.Path]intent.AbortedChange{a: {Added: []uint64{1}, Removed: []uint64{2}}},
 			Hold:     &intent.Hold{Versions: []intent.HeldVersion{{Path: a, Object: put.Objects[0].Body}}, Keys: put.Writes},
@@ -76,6 +79,29 @@ func examples() map[string]*Outcome {
 		"fork":     {Writes: Keys{wildcardKey}, RetiredCAs: &[]string{}, Fork: &Fork{timeline.Timeline{ID: "0f1e"}, slices.Collect(New().Records())}},
 		"store":    {StoreID: "0f1e", Format: NewestFormat, RequestsDigest: true},
 		"chunk":    {Chunk: &Chunk{ID: "0f1e", Number: 3, IsLast: true, Data: []byte("data")}},
+	}
+}
+
+const servicePath intent.Path = "/v2/projects/shop/groups/prod/services/catalog"
+
+// exampleService returns a service whose document has a client and a route.
+func exampleService() *intent.Object {
+	o := &intent.Object{Path: servicePath, Metadata: intent.Metadata{Name: "catalog"}}
+	o.Document, _ = intent.CBOREncoding.Marshal(v1.ServiceDocumentSpec{
+		ServiceSpec: v1.ServiceSpec{Port: 80},
+		Clients:     []v1.ClientEntry{{Name: "blocked", ClientSpec: v1.ClientSpec{Allow: []string{}}}},
+		Routes:      []v1.RouteEntry{{Name: "patient", RouteSpec: v1.RouteSpec{Timeout: "30s"}}},
+	})
+	o.Spec, _, _ = document.Expand(o)
+	return o
+}
+
+// TestApplyRefusesEntry checks that the log can't store an entry apart from its document. No snapshot would contain it.
+func TestApplyRefusesEntry(t *testing.T) {
+	client, s := servicePath.Child(intent.KindClient, "c"), New()
+	next, _, err := s.Apply(&Outcome{Writes: Keys{1}, Objects: []StoredObject{{client, &intent.Object{Path: client, Spec: &intent.ClientSpec{}}}}}, epoch)
+	if err == nil || next != s {
+		t.Errorf("the outcome is applied with the error %v", err)
 	}
 }
 

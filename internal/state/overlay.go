@@ -83,7 +83,13 @@ type stagedStates struct {
 // computed.
 type stagedState struct {
 	state  *State
-	missed []*Outcome
+	missed []missedWrite
+}
+
+// A missedWrite is an applied outcome with the paths that it has written, including those of derived entries.
+type missedWrite struct {
+	*Outcome
+	paths []intent.Path
 }
 
 // maxMissedOutcomes limits how long an unused result is kept.
@@ -97,13 +103,13 @@ func (c *stagedStates) put(rollout intent.Path, staged stagedState) {
 }
 
 // after returns the cache for the State that results from applying outcomes.
-func (c *stagedStates) after(outcomes ...*Outcome) *stagedStates {
+func (c *stagedStates) after(outcomes ...missedWrite) *stagedStates {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	next := &stagedStates{}
 	for rollout, known := range c.byRollout {
 		endsRollout := func(o StoredObject) bool { return o.Path == rollout && !IsActiveRollout(o.Body) }
-		hasEnded := slices.ContainsFunc(outcomes, func(o *Outcome) bool { return slices.ContainsFunc(o.Objects, endsRollout) })
+		hasEnded := slices.ContainsFunc(outcomes, func(o missedWrite) bool { return slices.ContainsFunc(o.Objects, endsRollout) })
 		if !hasEnded && len(known.missed)+len(outcomes) <= maxMissedOutcomes {
 			next.put(rollout, stagedState{known.state, slices.Concat(known.missed, outcomes)})
 		}
@@ -114,9 +120,9 @@ func (c *stagedStates) after(outcomes ...*Outcome) *stagedStates {
 // missesWriteTo reports whether a missed outcome changed one of the held objects, the settings or the
 // timeline.
 func (st stagedState) missesWriteTo(hold *intent.Hold) bool {
-	isInRollout := func(o StoredObject) bool { return Keys{hashKey(objectSpace, o.Path)}.intersects(hold.Keys) }
-	return slices.ContainsFunc(st.missed, func(o *Outcome) bool {
-		return o.Settings != nil || o.Fork != nil || slices.ContainsFunc(o.Objects, isInRollout)
+	isInRollout := func(p intent.Path) bool { return Keys{hashKey(objectSpace, p)}.intersects(hold.Keys) }
+	return slices.ContainsFunc(st.missed, func(o missedWrite) bool {
+		return o.Settings != nil || o.Fork != nil || slices.ContainsFunc(o.paths, isInRollout)
 	})
 }
 
@@ -124,8 +130,8 @@ func (st stagedState) missesWriteTo(hold *intent.Hold) bool {
 func (st stagedState) catchUp(current *State, r *intent.RolloutSpec) *Txn {
 	tx := begin(st.state, current.at)
 	for _, outcome := range st.missed {
-		for _, o := range outcome.Objects {
-			tx.replace(o.Path, current.Stored(o.Path))
+		for _, p := range outcome.paths {
+			tx.replace(p, current.Stored(p))
 		}
 		for _, v := range outcome.VIPs {
 			tx.SetVIP(v.Host, cmp.Or(r.Hold.VIPs[v.Host], current.VIP(v.Host)))

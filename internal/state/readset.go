@@ -62,7 +62,7 @@ const (
 
 // listDepths are the numbers of path segments at which lists are tracked: the whole store, a project, a
 // group, a service and a client.
-var listDepths = []int{0, 3, 8, 12, 14}
+var listDepths = []int{0, 3, 5, 7, 9}
 
 // listKeys yields the keys of the lists that contain the objects of the given kind under prefix, from widest to
 // narrowest.

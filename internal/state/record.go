@@ -13,7 +13,9 @@ import (
 
 	"github.com/fxamacker/cbor/v2"
 
+	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/intent/field"
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/timeline"
 )
@@ -54,24 +56,52 @@ type Header struct {
 	RetiredCAs []string           `json:"retiredCas,omitempty"`
 }
 
-// StoredObject is an object with its path.
+// StoredObject is an object other than an entry, with its path.
 type StoredObject struct {
-	Path intent.Path    `json:"path"`
-	Body *intent.Object `json:"body,omitempty"`
+	Path intent.Path
+	Body *intent.Object
+}
+
+// encodedObject is the store's format for a [StoredObject]. The spec of a service is its [intent.Object.Document].
+type encodedObject[Spec any] struct {
+	Path     intent.Path      `json:"path"`
+	Metadata *intent.Metadata `json:"metadata,omitempty"` // nil if there is no body
+	Spec     Spec             `json:"spec,omitempty"`
+}
+
+// MarshalCBOR encodes the object in the store's format.
+func (o StoredObject) MarshalCBOR() ([]byte, error) {
+	encoded := encodedObject[any]{Path: o.Path}
+	if o.Body != nil {
+		encoded.Metadata, encoded.Spec = &o.Body.Metadata, o.Body.Spec
+		if o.Path.Kind() == intent.KindService {
+			encoded.Spec = o.Body.Document
+		}
+	}
+	return intent.CBOREncoding.Marshal(encoded)
 }
 
 // UnmarshalCBOR decodes the object, using its path to determine the type of its spec.
 func (o *StoredObject) UnmarshalCBOR(data []byte) error {
-	type plain StoredObject
-	aux := struct {
-		*plain
-		Body cbor.RawMessage `json:"body"`
-	}{plain: (*plain)(o)}
-	err := intent.CBORDecoding.Unmarshal(data, &aux)
-	if err == nil && len(aux.Body) > 0 {
-		o.Body, err = intent.DecodeObjectWith(o.Path, aux.Body, intent.CBORDecoding.Unmarshal)
+	var encoded encodedObject[cbor.RawMessage]
+	err := intent.CBORDecoding.Unmarshal(data, &encoded)
+	if o.Path = encoded.Path; err != nil || encoded.Metadata == nil {
+		return err
 	}
-	return err
+
+	o.Body = &intent.Object{Path: o.Path, Metadata: *encoded.Metadata, Spec: intent.NewSpec(o.Path.Kind())}
+	switch o.Path.Kind() {
+	case "":
+		return fmt.Errorf("%q is not an object path", field.Clip(string(o.Path)))
+	case intent.KindService:
+		o.Body.Document = encoded.Spec
+		o.Body.Spec, _, err = document.Expand(o.Body)
+		return err
+	}
+	if err := intent.CBORDecoding.Unmarshal(encoded.Spec, o.Body.Spec); err != nil {
+		return fmt.Errorf("decode %s %s: %w", o.Path.Kind(), o.Path, err)
+	}
+	return nil
 }
 
 // StoredVIP is a global host with its virtual addresses.
@@ -104,7 +134,7 @@ func (s *State) Records() iter.Seq[Record] {
 		if !yield(Record{Header: header}) {
 			return
 		}
-		for _, k := range intent.AllKinds {
+		for _, k := range slices.DeleteFunc(slices.Clone(intent.AllKinds), intent.Kind.IsEntry) {
 			for o := range s.ListStored(k, "") {
 				if !yield(Record{Object: &StoredObject{o.Path, o}}) {
 					return
@@ -212,7 +242,7 @@ func (s *State) add(r Record) error {
 			s.timeline = *r.Header.Timeline
 		}
 	case r.Object != nil && r.Object.Body != nil:
-		s.load(r.Object.Body)
+		return s.loadDocument(r.Object.Body)
 	case r.VIP != nil:
 		open(s.vips).Load(r.VIP.Host, r.VIP.VIP)
 		for _, key := range vipKeys(r.VIP.VIP, r.VIP.Host) {
@@ -242,11 +272,23 @@ func (s *State) add(r Record) error {
 	return nil
 }
 
+func (s *State) loadDocument(o *intent.Object) error {
+	s.load(o)
+	if o.Kind() != intent.KindService {
+		return nil
+	}
+	_, entries, err := document.Expand(o)
+	for _, entry := range entries {
+		s.load(entry)
+	}
+	return err
+}
+
 func (s *State) load(o *intent.Object) {
 	if o.Kind() == intent.KindCluster {
 		s.selections = &selections{}
 	}
-	open(s.tree(o.Kind())).Load(o.Path, o) // Load is fast because records are in path order
+	open(s.tree(o.Kind())).Load(o.Path, o) // Load is fast for objects in path order
 	visitUsage(o.Path, o, s.addUsage)
 	for _, key := range s.keysOf(o) {
 		open(s.index).Set(key, o.Path)

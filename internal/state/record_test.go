@@ -28,9 +28,9 @@ func TestFromRecordsRefuses(t *testing.T) {
 
 func TestDecodeRecordsRefuses(t *testing.T) {
 	for text, want := range map[string]string{
-		`{"object":{"path":"/x","body":{}}}`:                                 `decode record: "/x" is not an object path`,
-		`{"object":{"path":"/v2/cluster-providers/a/clusters/b","body":[]}}`: "decode record: decode Cluster /v2/cluster-providers/a/clusters/b: ",
-		`{"header":{"color":"red"}}`:                                         "decode record: ",
+		`{"object":{"path":"/x","metadata":{}}}`:                                           `decode record: "/x" is not an object path`,
+		`{"object":{"path":"/v2/cluster-providers/a/clusters/b","metadata":{},"spec":[]}}`: "decode record: decode Cluster /v2/cluster-providers/a/clusters/b: ",
+		`{"header":{"color":"red"}}`:                                                       "decode record: ",
 	} {
 		if r, err := DecodeRecords(inCBOR(t, text)); err == nil || !strings.HasPrefix(err.Error(), want) {
 			t.Errorf("%s: %v, %v; want %s", text, r, err, want)

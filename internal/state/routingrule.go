@@ -11,7 +11,7 @@ import (
 
 // RoutingRules yields the routes of one service intent, in path order.
 func (s *State) RoutingRules(service intent.Path) iter.Seq[*intent.Object] {
-	return s.List(intent.KindRoutingRule, service+"/routing-rules")
+	return s.List(intent.KindRoute, service)
 }
 
 // MirroredBy yields the routes that mirror calls to a service, in path order.

@@ -15,6 +15,14 @@ func sizeOfObject(o *intent.Object) int {
 	return sizeOf(reflect.ValueOf(&o.Metadata)) + sizeOf(reflect.ValueOf(o.Spec))
 }
 
+// sizeOfVersion is like sizeOfObject, but includes the entries in a service's document.
+func sizeOfVersion(o *intent.Object) int {
+	if o == nil {
+		return 0
+	}
+	return sizeOfObject(o) + len(o.Document)
+}
+
 // sizeOf returns the total length of the strings in v, plus a fixed size for each list or map element.
 func sizeOf(v reflect.Value) int {
 	const elementSize = 32
@@ -48,8 +56,8 @@ func sizeOf(v reflect.Value) int {
 // Size estimates the bytes of the objects that a transaction has replaced or deleted. They stay in
 // memory for as long as the transaction does.
 func (t Transaction) Size() (n int) {
-	for _, c := range t.Changes {
-		n += sizeOfObject(c.Old)
+	for _, c := range t.Documents {
+		n += sizeOfVersion(c.Old)
 	}
 	return n
 }

@@ -102,15 +102,28 @@ func (tx *Txn) replace(p intent.Path, o *intent.Object) {
 	}
 }
 
-// Changes returns the changed objects, in the order of the first write to each. It omits objects that
-// were created and deleted again.
-func (tx *Txn) Changes() []Change { return changesAt(tx.base, tx.next, tx.changedPaths) }
+// Changes returns the changed objects, in the order of the first write to each. It omits objects that were created and
+// deleted again, and a service of which only entries have changed.
+func (tx *Txn) Changes() []Change {
+	return slices.DeleteFunc(tx.allChanges(), Change.isOnlyDocumentChange)
+}
+
+// DocumentChanges is like [Txn.Changes], but reports the change to an entry as a change to its service. It is complete
+// only after [Txn.UpdateDocuments].
+func (tx *Txn) DocumentChanges() []Change {
+	return slices.DeleteFunc(tx.allChanges(), func(c Change) bool { return c.Path.IsEntry() })
+}
+
+func (tx *Txn) allChanges() []Change { return changesAt(tx.base, tx.next, tx.changedPaths) }
 
 // Outcome ends the Txn, and returns its changes without a precondition.
 func (tx *Txn) Outcome() *Outcome {
 	o, changes := tx.outcome, tx.Changes()
-	for _, c := range changes {
+	for _, c := range tx.DocumentChanges() {
 		o.Objects = append(o.Objects, StoredObject{c.Path, withoutKnownHold(c)})
+		track(tx.writes, objectSpace, c.Path)
+	}
+	for _, c := range changes {
 		track(tx.writes, objectSpace, c.Path)
 		if invalidatesLists(c) {
 			for key := range listKeys(c.Path.Kind(), string(c.Path)) {
@@ -124,7 +137,7 @@ func (tx *Txn) Outcome() *Outcome {
 		}
 	}
 
-	if len(changes) > 0 {
+	if len(o.Objects) > 0 {
 		o.Revision = tx.next.revision
 	}
 	o.At, o.Writes = tx.next.at, tx.writes.close()

@@ -50,7 +50,7 @@ func TestReach(t *testing.T) {
 			spec.Scope, spec.TrafficPolicy = c.scope, &v1.TrafficPolicy{Locality: c.locality}
 			store.MustApply(t, fleettest.PutOp(t, in, spec), fleettest.PutOp(t, in+"/clients/c", fleettest.ClientSpec()))
 			if c.rule != nil {
-				store.MustApply(t, fleettest.PutOp(t, in+"/routing-rules/r", c.rule))
+				store.MustApply(t, fleettest.PutOp(t, in+"/routes/r", c.rule))
 			}
 
 			st := store.State()

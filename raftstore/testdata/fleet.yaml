@@ -21,8 +21,7 @@ spec:
 # Its east-west gateway loses its address below, and the store remembers it.
 anchor: /v2/cluster-providers/edge/clusters/b
 metadata:
-  userData1: first
-  userData2: second
+  annotations: {example.com/note: first}
   labels: {tier: shop}
 spec:
   network: net-b
@@ -32,8 +31,7 @@ spec:
 ---
 anchor: /v2/cluster-providers/edge/clusters/b
 metadata:
-  userData1: first
-  userData2: second
+  annotations: {example.com/note: first}
   labels: {tier: shop}
 spec:
   network: net-b
@@ -45,7 +43,7 @@ spec:
 anchor: /v2/cluster-providers/edge/clusters/gone
 spec: {trustDomain: gone.example}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod
+anchor: /v2/projects/shop/groups/prod
 spec:
   namespace: shop
   logicalCloud: north
@@ -55,11 +53,11 @@ spec:
     - {app: reviews, clusters: [{clusterProvider: edge, cluster: a}]}
     - {app: web, selector: {matchLabels: {tier: shop}}}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main
+anchor: /v2/projects/shop/groups/prod/traffic-groups/main
 metadata: {description: "Umlaute: äöü, quotes: \"<&>\", a line\nbreak"}
 spec: {}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews
+anchor: /v2/projects/shop/groups/prod/services/reviews
 spec:
   app: reviews
   appLabel: app.kubernetes.io/name=reviews
@@ -83,13 +81,13 @@ spec:
   jwt:
     - {issuer: "https://login.example", jwksUri: "https://login.example/keys", audiences: [shop, store], forwardOriginalToken: true}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/plain
+anchor: /v2/projects/shop/groups/prod/services/plain
 spec: {app: web, appLabel: app=web, serviceName: plain, port: 53, protocol: UDP, serviceMesh: none}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews/clients/web
+anchor: /v2/projects/shop/groups/prod/services/reviews/clients/web
 spec: {app: web, appLabel: app=web, serviceName: web, namespaces: [shop, other], cidrs: [], serviceAccount: web}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews/clients/web/access-points/read
+anchor: /v2/projects/shop/groups/prod/services/reviews/clients/web/access-points/read
 spec:
   action: ALLOW
   url: ["/reviews/*", "/users/{*}/reviews"]
@@ -98,7 +96,7 @@ spec:
   users: [{issuer: "https://login.example", subjects: [ann], claims: {group: [staff, "ops"]}}]
   when: [{key: "request.headers[x-tier]", values: [gold], notValues: [none]}]
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews/routing-rules/canary
+anchor: /v2/projects/shop/groups/prod/services/reviews/routes/canary
 spec:
   priority: 7
   match:
@@ -111,7 +109,7 @@ spec:
   fault: {delay: {percent: 0.5, duration: 100ms}}
   headers: {request: {set: {x-a: b}, remove: [x-c]}}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/outbound-intents/pay
+anchor: /v2/projects/shop/groups/prod/external-services/pay
 spec:
   app: web
   appLabel: app=web
@@ -122,7 +120,7 @@ spec:
   endpoints: [203.0.113.5]
   egressGateway: true
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/istio-resources/lua
+anchor: /v2/projects/shop/groups/prod/istio-resources/lua
 spec:
   clusters: {clusters: [{clusterProvider: edge, cluster: b}], selector: {matchLabels: {region: north}}}
   resource:
@@ -186,7 +184,7 @@ anchor: /v2/key-sets/3c7e3e953c4d471bf3041e7066883d54
 spec: {uri: "https://login.example/keys", failure: The server does not answer.}
 ---
 # The gateways retain the subsets that this rule no longer has.
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews/routing-rules/canary
+anchor: /v2/projects/shop/groups/prod/services/reviews/routes/canary
 spec:
   split:
     - {weight: 100, version: {labels: {version: v3}}}

@@ -33,7 +33,7 @@ func BenchmarkAgents(b *testing.B) {
 	for i := range agents {
 		store.MustApply(b, fleettest.PutOp(b, fleettest.ClusterPath(i), fleettest.ClusterSpec(i), "fleet", "all"))
 	}
-	store.MustApply(b, fleettest.PutOp(b, fleettest.GroupPath(0), &intent.GroupSpec{Namespace: "shop"}), fleettest.PutOp(b, fleettest.GroupPath(0)+"/traffic-group-intents/tg", &intent.TrafficGroupSpec{}))
+	store.MustApply(b, fleettest.PutOp(b, fleettest.GroupPath(0), &intent.GroupSpec{Namespace: "shop"}))
 	change := func(i, version int) {
 		op := route(b, i, fmt.Sprint("v", version))
 		op.Object.IstioResourceSpec().Clusters = intent.ClusterSelector{Selector: &v1.Selector{MatchLabels: map[string]string{"fleet": "all"}}}

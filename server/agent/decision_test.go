@@ -233,7 +233,7 @@ func TestLostWritesAppliedAgain(t *testing.T) {
 		t.Fatal(err)
 	}
 	want := &intent.PausedUpdate{Timeline: next.store.State().Timeline().ID, Replaced: 1, Objects: []intent.PausedObject{
-		{Effect: intent.Replaced, Kind: "AuthorizationPolicy", Namespace: "shop", Name: "mw-p-g0-in1-c-allow-o5kqxcp6iridw4uq"},
+		{Effect: intent.Replaced, Kind: "AuthorizationPolicy", Namespace: "shop", Name: "mw-p-g0-in1-c-allow-r3uunjsdhhxxube2"},
 	}}
 	if diff := cmp.Diff(want, got.PausedUpdate); diff != "" {
 		t.Errorf("the hold in the agent's status (-want +got):\n%s", diff)
@@ -386,11 +386,11 @@ func TestOlderBackup(t *testing.T) {
 		return got != nil
 	})
 	want := &intent.PausedUpdate{Timeline: f.store.State().Timeline().ID, Created: 3, Replaced: 1, Deleted: 1, Admitted: 1, Identities: []string{"cluster.local/ns/shop/sa/client"}, Objects: []intent.PausedObject{
-		{Effect: intent.Created, Kind: "AuthorizationPolicy", Namespace: "shop", Name: "mw-p-g0-in0-c-allow-c7zuom2ajkmbyyg4"},
-		{Effect: intent.Deleted, Kind: "AuthorizationPolicy", Namespace: "shop", Name: "mw-p-g0-in0-allow-mxd43m36ri7oc7wr"},
-		{Effect: intent.Replaced, Kind: "DestinationRule", Namespace: "shop", Name: "mw-p-g0-in0-service-ymintvnepepdph4w"},
-		{Effect: intent.Created, Kind: "Gateway", Namespace: "istio-system", Name: "mw-p-g0-in0-2zx6hzwsrcm5ja5h"},
-		{Effect: intent.Created, Kind: "EnvoyFilter", Namespace: "shop", Name: "mw-p-g0-in0-paths-mzftamhj6arci4lb"},
+		{Effect: intent.Created, Kind: "AuthorizationPolicy", Namespace: "shop", Name: "mw-p-g0-in0-c-allow-grortqggwzjuhuhx"},
+		{Effect: intent.Deleted, Kind: "AuthorizationPolicy", Namespace: "shop", Name: "mw-p-g0-in0-allow-nxgil4ofosdgidrc"},
+		{Effect: intent.Replaced, Kind: "DestinationRule", Namespace: "shop", Name: "mw-p-g0-in0-service-lkepjfcmmq34ow67"},
+		{Effect: intent.Created, Kind: "Gateway", Namespace: "istio-system", Name: "mw-p-g0-in0-plny776wker3nv44"},
+		{Effect: intent.Created, Kind: "EnvoyFilter", Namespace: "shop", Name: "mw-p-g0-in0-paths-2hwqfcvnpkqe3byp"},
 	}}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("the report (-want +got):\n%s", diff)

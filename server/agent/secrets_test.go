@@ -37,7 +37,7 @@ import (
 func externalServiceWithKey(t *testing.T, name string) intent.Op {
 	t.Helper()
 	pair := fleettest.KeyPair()
-	return fleettest.PutOp(t, fleettest.GroupPath(0)+"/traffic-group-intents/tg/outbound-intents/"+intent.Path(name), &v1.ExternalServiceSpec{
+	return fleettest.PutOp(t, fleettest.GroupPath(0)+"/external-services/"+intent.Path(name), &v1.ExternalServiceSpec{
 		App: "client", AppLabel: "app=client", ExternalServiceName: name + ".example", Port: 80, Protocol: "HTTP",
 		TLS: &v1.ExternalServiceTLS{
 			Mode: v1.TLSMutual, ClientCertificate: pair.ServiceCertificate, ClientPrivateKey: pair.ServicePrivateKey, CACertificate: pair.ServiceCertificate,

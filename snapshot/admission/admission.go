@@ -35,7 +35,7 @@ func Validate(ctx context.Context, d *diff.Diff, canRead func(intent.Path) bool)
 	}
 	written := map[intent.Path]bool{}
 	for _, p := range paths {
-		written[plan.UnitOf(p)] = true
+		written[p.Document()] = true
 	}
 	isWritten := func(unit intent.Path) bool { // changed by the write itself, not merely affected by it
 		for unit != "" && !written[unit] {

@@ -55,7 +55,7 @@ func TestLargeObjectsAreRefused(t *testing.T) {
 		want string
 	}{
 		fleettest.ServicePath(0, 0) + "/clients/c/access-points/much": {ap, "would generate an object of "},
-		fleettest.ServicePath(0, 0) + "/routing-rules/much":           {rule, "would generate a VirtualService with 1056 matches, but the limit is 1000"},
+		fleettest.ServicePath(0, 0) + "/routes/much":                  {rule, "would generate a VirtualService with 1056 matches, but the limit is 1000"},
 		fleettest.ServicePath(0, 0):                                   {named, "would generate a TLS server name (SNI) of 262 bytes, but the limit is 255"},
 		fleettest.IstioResourcePath(0, 0):                             {raw, "would generate a VirtualService with 1001 matches, but the limit is 1000"},
 	} {
@@ -93,7 +93,6 @@ func TestFieldsUnknownToRelease(t *testing.T) {
 				cluster := fleettest.ClusterSpec(0)
 				cluster.Istio = &v1.IstioInstall{Version: release}
 				m.MustApply(t, fleettest.PutOp(t, fleettest.ClusterPath(0), cluster), fleettest.PutOp(t, fleettest.GroupPath(0), fleettest.GroupSpec("shop", 0, 0)))
-				m.MustApply(t, fleettest.PutOp(t, fleettest.GroupPath(0)+"/traffic-group-intents/tg", &intent.TrafficGroupSpec{}))
 				raw := fleettest.IstioResourceSpec("r", 0)
 				typ := resource.Types[slices.IndexFunc(resource.Types[:], func(t *resource.Type) bool { return t.Kind == test.kind && strings.Contains(t.Group, "istio.io") })]
 				raw.Resource.APIVersion, raw.Resource.Kind, raw.Resource.Spec = typ.APIVersion(), typ.Kind, json.RawMessage(test.spec)

@@ -40,9 +40,9 @@ func TestSidecarGroupInAmbientCluster(t *testing.T) {
 
 func TestCallsThatNeedSidecars(t *testing.T) {
 	const (
-		remote = "client p/ca/v1/g0/tg/in0/c on cluster c1: ambient mode does not support calls between clusters, so the client and the service need sidecars: " +
+		remote = "client p/g0/in0/c on cluster c1: ambient mode does not support calls between clusters, so the client and the service need sidecars: " +
 			"set dataPlane to sidecar for both apps, or place the service on the client's cluster"
-		external = "externalservice p/ca/v1/g0/tg/bank on cluster c1: ambient mode does not support tls or egressGateway for an external service, " +
+		external = "externalservice p/g0/bank on cluster c1: ambient mode does not support tls or egressGateway for an external service, " +
 			"so app client needs sidecars: set its dataPlane to sidecar, or remove these fields and let the app originate TLS itself"
 	)
 	service := fleettest.ServicePath(0, 0)
@@ -54,7 +54,7 @@ func TestCallsThatNeedSidecars(t *testing.T) {
 	}
 	externalService := func(spec v1.ExternalServiceSpec) intent.Op {
 		spec.App, spec.ExternalServiceName, spec.Port, spec.Protocol = "client", "bank.example.com", 80, "HTTP"
-		return fleettest.PutOp(t, service.Parent()+"/outbound-intents/bank", &spec)
+		return fleettest.PutOp(t, service.Parent()+"/external-services/bank", &spec)
 	}
 	ambientCluster := func(i int) intent.Op {
 		return fleettest.PutOp(t, fleettest.ClusterPath(i), &v1.ClusterSpec{DataPlane: v1.Ambient}, "index", "1")
@@ -65,7 +65,7 @@ func TestCallsThatNeedSidecars(t *testing.T) {
 	known, fleetWide := fleettest.ServiceSpec(0), fleettest.ServiceSpec(0)
 	known.TargetPort, fleetWide.TargetPort, fleetWide.Scope = 8080, 8080, v1.ScopeFleet
 	withoutTargetPort := fleettest.PutOp(t, service, fleettest.ServiceSpec(0))
-	const guessed = "service p/ca/v1/g0/tg/in0 on cluster c1: calls go directly to the service's pods when it has ambient pods or clients: set each port's targetPort to match the Kubernetes Service"
+	const guessed = "service p/g0/in0 on cluster c1: calls go directly to the service's pods when it has ambient pods or clients: set each port's targetPort to match the Kubernetes Service"
 
 	for name, test := range map[string]struct {
 		before []intent.Op

@@ -13,17 +13,13 @@ import (
 // TestValidateIstioResource checks which IstioResources are rejected, and that the error names the invalid
 // field.
 func TestValidateIstioResource(t *testing.T) {
-	const (
-		group = "/v2/projects/p/composite-apps/a/v1/deployment-intent-groups/g"
-		tg    = group + "/traffic-group-intents/tg"
-	)
+	const group = "/v2/projects/p/groups/g"
 	st := state.New()
 	st = fleettest.PutJSON(t, st, 0, "/v2/cluster-providers/edge/clusters/one", []byte(`{"spec":{}}`))
 	st = fleettest.PutJSON(t, st, 1, group, []byte(`{"spec":{"namespace":"shop"}}`))
-	st = fleettest.PutJSON(t, st, 2, tg, []byte(`{"spec":{}}`))
 	resource := func(text string) *intent.Object {
 		body := `{"spec":{"clusters":{"clusters":[{"clusterProvider":"edge","cluster":"one"}]},"resource":` + text + `}}`
-		return fleettest.PutJSON(t, st, 3, tg+"/istio-resources/r", []byte(body)).Get(tg + "/istio-resources/r")
+		return fleettest.PutJSON(t, st, 2, group+"/istio-resources/r", []byte(body)).Get(group + "/istio-resources/r")
 	}
 	for _, test := range []struct {
 		name, resource, field, message string

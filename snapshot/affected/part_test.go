@@ -1,8 +1,11 @@
 package affected
 
 import (
+	"encoding/json"
 	"slices"
 	"testing"
+
+	"github.com/google/go-cmp/cmp"
 
 	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
@@ -32,6 +35,46 @@ func TestPartsAfterWriteOfAccessPoint(t *testing.T) {
 		write := fleettest.PutOp(t, service+"/clients/c/access-points/ap", fleettest.AccessPointSpec("POST"))
 		if got := Parts(m.MustChange(t, append(test.with, write)...))(service); got != test.want {
 			t.Errorf("%s: got parts %b, want %b", name, got, test.want)
+		}
+	}
+}
+
+// TestPartsAfterApplyOfDocument applies a service's whole document with one edited client. The service gets a new
+// version, but only the parts that depend on the edit may be regenerated.
+func TestPartsAfterApplyOfDocument(t *testing.T) {
+	service := fleettest.ServicePath(0, 0)
+	apply := func(clients ...any) []intent.Op {
+		return fleettest.DocumentOps(t, map[string]any{
+			"apiVersion": v1.APIVersion, "kind": "Service",
+			"metadata": map[string]any{"project": "p", "group": "g0", "name": service.Name()},
+			"spec":     map[string]any{"app": "server", "appLabel": "app=server", "port": json.Number("80"), "protocol": "HTTP", "clients": clients},
+		})
+	}
+	client := func(account, call string) any {
+		return map[string]any{"name": "client", "serviceAccount": account, "allow": []any{call}}
+	}
+	for name, test := range map[string]struct {
+		clients []any
+		want    map[intent.Path]plan.Parts
+	}{
+		"another order":   {[]any{"server", client("till", "GET /a")}, map[intent.Path]plan.Parts{}},
+		"another path":    {[]any{client("till", "GET /b"), "server"}, map[intent.Path]plan.Parts{service: plan.AccessPart}},
+		"another account": {[]any{client("web", "GET /a"), "server"}, map[intent.Path]plan.Parts{service: plan.AllParts}},
+	} {
+		m := fleettest.Clusters(t, 2)
+		m.MustApply(t, slices.Concat(fleettest.GroupOps(t, 0, fleettest.GroupSpec("shop", 0, 1)), fleettest.ServiceOps(t, 0, 1), apply(client("till", "GET /a"), "server"))...)
+
+		old, next, changes := m.MustChange(t, apply(test.clients...)...)
+		if old.Get(service).Revision() == next.Get(service).Revision() {
+			t.Errorf("%s: the service has no new version", name)
+		}
+		units, _ := Units(old, next, changes)
+		got := map[intent.Path]plan.Parts{}
+		for _, unit := range units {
+			got[unit] = Parts(old, next, changes)(unit)
+		}
+		if diff := cmp.Diff(test.want, got); diff != "" {
+			t.Errorf("%s: parts (-want +got):\n%s", name, diff)
 		}
 	}
 }

@@ -75,7 +75,7 @@ func (p *peerFinder) changesEverywhere(service *intent.Object) bool {
 	if (len(before) == 0) != (len(after) == 0) {
 		return true
 	}
-	for rule := range next.List(intent.KindRoutingRule, service.Path) {
+	for rule := range next.List(intent.KindRoute, service.Path) {
 		for _, split := range rule.RouteSpec().Split {
 			_, ran := slices.BinarySearch(before, intent.ParseClusterName(split.Cluster))
 			if _, runs := slices.BinarySearch(after, intent.ParseClusterName(split.Cluster)); ran != runs {

@@ -11,7 +11,7 @@ import (
 
 func TestUnitsOfEditedGroup(t *testing.T) {
 	group, service, uncalled := fleettest.GroupPath(0), fleettest.ServicePath(0, 0), fleettest.ServicePath(0, 1)
-	external := service.Parent() + "/outbound-intents/bank"
+	external := service.Parent() + "/external-services/bank"
 	for name, test := range map[string]struct {
 		edit func(*intent.GroupSpec)
 		want []intent.Path
@@ -21,9 +21,9 @@ func TestUnitsOfEditedGroup(t *testing.T) {
 			g.Placements = append(g.Placements, intent.Placement{App: "new", Clusters: fleettest.ClusterRefs(2)})
 		}, []intent.Path{group}},
 		"the server's clusters":   {func(g *intent.GroupSpec) { g.Placements[0].Clusters = fleettest.ClusterRefs(2) }, []intent.Path{group, service, uncalled}},
-		"the client's data plane": {func(g *intent.GroupSpec) { g.Placements[1].DataPlane = v1.Mixed }, []intent.Path{group, service, external}},
-		"the client's account":    {func(g *intent.GroupSpec) { g.ServiceAccounts = map[string]string{"client": "other"} }, []intent.Path{group, service, external}},
-		"the namespace":           {func(g *intent.GroupSpec) { g.Namespace = "other" }, []intent.Path{group, service, uncalled, external}},
+		"the client's data plane": {func(g *intent.GroupSpec) { g.Placements[1].DataPlane = v1.Mixed }, []intent.Path{group, external, service}},
+		"the client's account":    {func(g *intent.GroupSpec) { g.ServiceAccounts = map[string]string{"client": "other"} }, []intent.Path{group, external, service}},
+		"the namespace":           {func(g *intent.GroupSpec) { g.Namespace = "other" }, []intent.Path{group, external, service, uncalled}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			store := fleettest.Fleet(t, 3)
@@ -42,7 +42,7 @@ func TestUnitsOfEditedGroup(t *testing.T) {
 func TestUnitsOfMirrorTarget(t *testing.T) {
 	service := func(i int) intent.Path { return fleettest.ServicePath(0, i) }
 	mirror := func(from, to int) intent.Op {
-		return fleettest.PutOp(t, service(from)+"/routing-rules/copy", &v1.RouteSpec{Mirror: &v1.Mirror{Inbound: service(to).Name()}})
+		return fleettest.PutOp(t, service(from)+"/routes/copy", &v1.RouteSpec{Mirror: &v1.Mirror{Service: service(to).Name()}})
 	}
 	store := fleettest.Fleet(t, 2)
 	for i, name := range []int{0, 0, 2, 3, 4} { // the first two intents describe the same service

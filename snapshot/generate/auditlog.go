@@ -10,7 +10,7 @@ import (
 
 // auditLine returns the format of an audit log line, which `meshwright init` parses. A caller without mutual
 // TLS is logged with the identity "-".
-func auditLine(in *plan.Inbound) string {
+func auditLine(in *plan.ServerConfig) string {
 	return "[%START_TIME%] meshwright audit: would refuse %DOWNSTREAM_PEER_URI_SAN% from %DOWNSTREAM_REMOTE_ADDRESS_WITHOUT_PORT%" +
 		" to " + in.Pods.Namespace + "/" + in.AuditedApp + " at port %DOWNSTREAM_LOCAL_PORT%"
 }
@@ -20,7 +20,7 @@ func auditLine(in *plan.Inbound) string {
 //
 // A Telemetry can't be used for this, because only one applies to a workload and its log format is a mesh-wide
 // setting.
-func addAuditLog(in *plan.Inbound, out output) {
+func addAuditLog(in *plan.ServerConfig, out output) {
 	if in.AuditedApp == "" {
 		return
 	}

@@ -10,7 +10,7 @@ import (
 )
 
 // addPeerAuthentication adds the policy that sets whether the pods require mutual TLS.
-func addPeerAuthentication(in *plan.Inbound, out output) {
+func addPeerAuthentication(in *plan.ServerConfig, out output) {
 	permissive := &security.PeerAuthentication_MutualTLS{Mode: security.PeerAuthentication_MutualTLS_PERMISSIVE}
 	spec := &security.PeerAuthentication{Selector: workloadSelector(in.Pods.Labels), Mtls: permissive}
 	if in.MutualTLS.IsRequired {
@@ -28,7 +28,7 @@ func addPeerAuthentication(in *plan.Inbound, out output) {
 // addRequestAuthentication adds the policy that lists the issuers whose end-user tokens the pods accept. The
 // policy refuses calls with any other token. It allows calls without a token, because only an
 // AuthorizationPolicy can require one.
-func addRequestAuthentication(in *plan.Inbound, out output) {
+func addRequestAuthentication(in *plan.ServerConfig, out output) {
 	if len(in.Access.JWT) > 0 {
 		spec := &security.RequestAuthentication{Selector: workloadSelector(in.Pods.Labels), JwtRules: jwtRules(in.Access.JWT)}
 		out.add(resource.RequestAuthentication, in.Pods.Namespace, roleMain, spec)

@@ -17,12 +17,12 @@ import (
 // [plan.SidecarAccess].
 func SidecarPolicies(u *plan.Unit) []resource.Config {
 	out := newOutput(u)
-	addInbound(u.Inbound, out)
+	addServerConfig(u.ServerConfig, out)
 	return out.configs
 }
 
 // addAuthorizationPolicies adds the policies that control who may call the pods.
-func addAuthorizationPolicies(in *plan.Inbound, out output) {
+func addAuthorizationPolicies(in *plan.ServerConfig, out output) {
 	if in.HasZtunnel {
 		addZtunnelPolicies(in, out)
 		return
@@ -40,7 +40,7 @@ func addAuthorizationPolicies(in *plan.Inbound, out output) {
 // addZtunnelPolicies merges the pods' policies into one ALLOW and one DENY policy with stable names. ztunnel
 // rechecks an open connection only against the policies that existed when the connection was opened, and allows
 // it if none of those policies remain.
-func addZtunnelPolicies(in *plan.Inbound, out output) {
+func addZtunnelPolicies(in *plan.ServerConfig, out output) {
 	if len(in.Access.Policies) == 0 {
 		return
 	}

@@ -23,9 +23,9 @@ import (
 
 // Paths of the objects that TestDeletions changes.
 const (
-	bank    = "/v2/projects/p/composite-apps/ca/v1/deployment-intent-groups/bank"
-	branch  = "/v2/projects/p/composite-apps/ca/v1/deployment-intent-groups/branch"
-	ledger  = bank + "/traffic-group-intents/tg/inbound-intents/ledger"
+	bank    = "/v2/projects/p/groups/bank"
+	branch  = "/v2/projects/p/groups/branch"
+	ledger  = bank + "/services/ledger"
 	teller  = ledger + "/clients/teller"
 	clerk   = ledger + "/clients/clerk"
 	auditor = ledger + "/clients/auditor"
@@ -94,10 +94,10 @@ func TestDeletions(t *testing.T) {
 		{"the last access point", remove(auditor, office, clerk+"/access-points/all", teller+"/access-points/read", teller+"/access-points/staff", teller+"/access-points/no-admin"), narrower},
 		{"a DENY access point of a client with ALLOW ones", remove(teller + "/access-points/no-admin"), narrower},
 		{"the only DENY access point", remove(auditor + "/access-points/no-admin"), wider},
-		{"the inbound, and its policies", remove(ledger), wider},
-		{"the inbound, while another describes its service", append(one(alsoDescribed(vault, same)), remove(ledger)...), narrower},
-		{"another inbound of the service", append(one(alsoDescribed(vault, same)), remove(vault)...), narrower},
-		{"an inbound that describes another service now", append(one(alsoDescribed(vault, same)), alsoDescribed(ledger, func(s *v1.ServiceSpec) {
+		{"the service, and its policies", remove(ledger), wider},
+		{"the service, while another describes its Kubernetes Service", append(one(alsoDescribed(vault, same)), remove(ledger)...), narrower},
+		{"another service for the same Kubernetes Service", append(one(alsoDescribed(vault, same)), remove(vault)...), narrower},
+		{"a service that describes another Kubernetes Service now", append(one(alsoDescribed(vault, same)), alsoDescribed(ledger, func(s *v1.ServiceSpec) {
 			s.AppLabel, s.ServiceName = "app=other", "other"
 		})), narrower},
 
@@ -115,7 +115,7 @@ func TestDeletions(t *testing.T) {
 		{"cidrs of a client without namespaces", one(client(office, func(s *intent.ClientSpec) { s.CIDRs = []string{} })), narrower},
 		{"the last client with cidrs", remove(auditor, office), narrower},
 		{"the last cidrs", append(remove(office), client(auditor, func(s *intent.ClientSpec) { s.CIDRs = []string{} })), narrower},
-		{"the inbound with the cidrs, while another exposes its service", append(one(alsoDescribed(vault, func(s *v1.ServiceSpec) { s.ExternalSupport = true })), remove(ledger)...), narrower},
+		{"the service with the cidrs, while another exposes its Kubernetes Service", append(one(alsoDescribed(vault, func(s *v1.ServiceSpec) { s.ExternalSupport = true })), remove(ledger)...), narrower},
 		{"cidrs of a client with namespaces", one(client(auditor, func(s *intent.ClientSpec) { s.CIDRs = []string{} })), narrower},
 
 		{"jwt as an empty list", one(service(func(s *v1.ServiceSpec) { s.JWT = []v1.JWTRule{} })), "/spec/jwt"},
@@ -227,7 +227,6 @@ func bankFleet(t *testing.T) *fleettest.MemoryStore {
 	m.MustApply(t,
 		fleettest.PutOp(t, bank, &intent.GroupSpec{Namespace: "bank", Placements: []intent.Placement{on("ledger", 0), on("teller", 1), on("clerk", 1)}, ServiceAccounts: map[string]string{"teller": "teller"}}),
 		fleettest.PutOp(t, branch, &intent.GroupSpec{Namespace: "branch", Placements: []intent.Placement{on("auditor", 0)}}),
-		fleettest.PutOp(t, bank+"/traffic-group-intents/tg", &intent.TrafficGroupSpec{}),
 		fleettest.PutOp(t, ledger, &v1.ServiceSpec{
 			App: "ledger", AppLabel: "app=ledger", ServiceName: "ledger", Port: 80, Protocol: "HTTP",
 			ExternalSupport: true, JWT: []v1.JWTRule{known, public},
@@ -252,7 +251,7 @@ func bankFleet(t *testing.T) *fleettest.MemoryStore {
 	client(clerk, &intent.ClientSpec{Namespaces: []string{"desk"}, CIDRs: []string{}}, everything)
 	client(auditor, &intent.ClientSpec{
 		Namespaces: []string{"audit", "control"}, CIDRs: []string{"10.9.0.0/16"},
-		Group: &intent.GroupRef{Project: "p", CompositeApp: "ca", Version: "v1", Group: "branch"},
+		Group: &intent.GroupRef{Project: "p", Group: "branch"},
 	}, map[string]*v1.AccessPointSpec{"no-admin": noAdmin})
 	client(office, &intent.ClientSpec{Namespaces: []string{}, CIDRs: []string{"10.7.0.0/16"}}, everything)
 	return m

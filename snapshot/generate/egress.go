@@ -39,7 +39,9 @@ func egressPort(g *v1.Gateway) uint32 {
 // egressDomain is the domain of all aliases.
 const egressDomain = "." + naming.EgressDomain
 
-func egressAlias(o *plan.Outbound) string { return naming.Object(o.Path, roleEgress) + egressDomain }
+func egressAlias(o *plan.ExternalCall) string {
+	return naming.Object(o.Path, roleEgress) + egressDomain
+}
 
 // routeToGateway adds the rules that make the apps' sidecars open mutual TLS to the gateway and use the alias
 // as the host in HTTP calls. The gateway is the ServiceEntry's only endpoint. An external service with an app
@@ -47,8 +49,8 @@ func egressAlias(o *plan.Outbound) string { return naming.Object(o.Path, roleEgr
 func routeToGateway(e *plan.ExternalService, out output) {
 	rule := &networking.DestinationRule{Host: e.Host, TrafficPolicy: &networking.TrafficPolicy{}, ExportTo: []string{"."}}
 	routes := &networking.VirtualService{Hosts: []string{e.Host}, ExportTo: []string{"."}}
-	for i := range e.Outbounds {
-		if o := &e.Outbounds[i]; o.Spec.AppLabel != "" && e.ExternalServiceFor(o.Spec.Port, o.Spec.AppLabel) == o {
+	for i := range e.Calls {
+		if o := &e.Calls[i]; o.Spec.AppLabel != "" && e.ExternalServiceFor(o.Spec.Port, o.Spec.AppLabel) == o {
 			subset := &networking.Subset{Name: naming.Object(o.Path, roleEgress), TrafficPolicy: &networking.TrafficPolicy{Tls: gatewayTLS(egressAlias(o))}}
 			rule.Subsets = append(rule.Subsets, subset)
 			addAppRoute(routes, o, plan.Destination{Host: e.Host, Subset: subset.Name, Port: o.Spec.Port})
@@ -79,7 +81,7 @@ func gatewayTLS(alias string) *networking.ClientTLSSettings {
 }
 
 // addAppRoute adds a route for calls from the pods that have the external service's app label.
-func addAppRoute(routes *networking.VirtualService, o *plan.Outbound, to plan.Destination) {
+func addAppRoute(routes *networking.VirtualService, o *plan.ExternalCall, to plan.Destination) {
 	port, labels := uint32(to.Port), plan.Labels(o.Spec.AppLabel)
 	destinations := []*networking.RouteDestination{{Destination: destination(to)}}
 	switch {
@@ -147,7 +149,7 @@ func routeFromGateway(e *plan.ExternalService, out output) {
 }
 
 // authority returns the Host header that the service expects in an HTTP call.
-func authority(o *plan.Outbound) string {
+func authority(o *plan.ExternalCall) string {
 	usual := 80
 	if o.Spec.OriginatesTLS() {
 		usual = 443

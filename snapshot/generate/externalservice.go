@@ -27,7 +27,7 @@ func addExternalService(e *plan.ExternalService, out output) {
 	if !e.OwnsSharedObjects() {
 		return
 	}
-	for _, o := range e.Outbounds {
+	for _, o := range e.Calls {
 		out.source.Others = append(out.source.Others, o.Path)
 	}
 	addExternalEntry(e, out)
@@ -44,7 +44,7 @@ func addExternalService(e *plan.ExternalService, out output) {
 // calls are blocked, the entry has no endpoints. It is still needed, because otherwise most meshes would let
 // the calls out as the app sends them, in plaintext where the mesh should have originated TLS.
 func addExternalEntry(e *plan.ExternalService, out output) {
-	first := e.Outbounds[0].Spec
+	first := e.Calls[0].Spec
 	spec := &networking.ServiceEntry{
 		Hosts: []string{e.Host}, Addresses: e.Addresses, Location: networking.ServiceEntry_MESH_EXTERNAL,
 		Resolution: resolution(first), Endpoints: externalServiceEndpoints(first), ExportTo: []string{"."},
@@ -74,7 +74,7 @@ func addExternalEntry(e *plan.ExternalService, out output) {
 
 // externalServicePort returns the port that the app calls. If the service listens on a different port, that
 // port is set as the target port.
-func externalServicePort(o *plan.Outbound) *networking.ServicePort {
+func externalServicePort(o *plan.ExternalCall) *networking.ServicePort {
 	s := &networking.ServicePort{
 		Number: uint32(o.Spec.Port), Name: v1.PortName(o.Spec.Protocol, o.Spec.Port), Protocol: string(o.Spec.Protocol),
 	}
@@ -109,7 +109,7 @@ const systemCAs = "system"
 // second rule.
 func addTLSOrigination(e *plan.ExternalService, out output) {
 	var labels []string
-	for _, o := range e.Outbounds {
+	for _, o := range e.Calls {
 		if o.Spec.HasCredentials() && o.Spec.AppLabel != "" && !slices.Contains(labels, o.Spec.AppLabel) {
 			labels = append(labels, o.Spec.AppLabel)
 		}
@@ -121,8 +121,8 @@ func addTLSOrigination(e *plan.ExternalService, out output) {
 		out.add(resource.DestinationRule, e.Namespace, roleMain, spec)
 	}
 	for _, label := range labels {
-		i := slices.IndexFunc(e.Outbounds, func(o plan.Outbound) bool { return o.Spec.HasCredentials() && o.Spec.AppLabel == label })
-		out.of(e.Outbounds[i].Source).add(resource.DestinationRule, e.Namespace, roleSelected, tlsOriginationRule(e, label), out.source.Others...)
+		i := slices.IndexFunc(e.Calls, func(o plan.ExternalCall) bool { return o.Spec.HasCredentials() && o.Spec.AppLabel == label })
+		out.of(e.Calls[i].Source).add(resource.DestinationRule, e.Namespace, roleSelected, tlsOriginationRule(e, label), out.source.Others...)
 	}
 }
 
@@ -155,7 +155,7 @@ func portTLS(port int, tls *networking.ClientTLSSettings) *networking.TrafficPol
 
 // clientTLS returns the TLS settings that the mesh uses to connect to the service, or nil if TLS is left to the
 // app. The service's certificate must contain the name that is sent as SNI.
-func clientTLS(o *plan.Outbound) *networking.ClientTLSSettings {
+func clientTLS(o *plan.ExternalCall) *networking.ClientTLSSettings {
 	t := o.Spec.TLS
 	if t == nil {
 		return nil

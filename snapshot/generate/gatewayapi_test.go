@@ -52,10 +52,10 @@ func TestGatewayAPIRoutes(t *testing.T) {
 		{"retries", resource.VirtualService, []string{`{"retries":{"attempts":2}}`}},
 		{"a fault", resource.VirtualService, []string{`{"fault":{"abort":{"percent":1,"status":503}}}`}},
 		{"cors", resource.VirtualService, []string{`{"cors":{"allowOrigins":[{"exact":"https://a.example"}]}}`}},
-		{"mirror", resource.HTTPRoute, []string{`{"mirror":{"inbound":"copy"}}`}},
+		{"mirror", resource.HTTPRoute, []string{`{"mirror":{"service":"copy"}}`}},
 		{"mirror to the service itself", resource.VirtualService, []string{`{"mirror":{"version":{"labels":{"v":"1"}}}}`}},
-		{"mirror before 1.26", resource.VirtualService, []string{"1.25.1", `{"mirror":{"inbound":"copy"}}`}},
-		{"mirror of a part of a percent", resource.VirtualService, []string{`{"mirror":{"inbound":"copy","percent":0.5}}`}},
+		{"mirror before 1.26", resource.VirtualService, []string{"1.25.1", `{"mirror":{"service":"copy"}}`}},
+		{"mirror of a part of a percent", resource.VirtualService, []string{`{"mirror":{"service":"copy","percent":0.5}}`}},
 		{"rewrite of an exact path", resource.HTTPRoute, []string{`{"match":[{"path":{"exact":"/a"}}],"rewrite":{"uri":"/b"}}`}},
 		{"rewrite of every path", resource.VirtualService, []string{`{"rewrite":{"uri":"/b"}}`}},
 		{"rewrite of an exact path and others", resource.VirtualService, []string{`{"match":[{"path":{"exact":"/a"}},{"methods":["PUT"]}],"rewrite":{"uri":"/b"}}`}},
@@ -92,7 +92,7 @@ func TestGatewayAPIRoutes(t *testing.T) {
 		{"gRPC with methods of HTTP", resource.VirtualService, []string{`{"match":[{"methods":["POST"]}]}`}},
 		{"gRPC with query parameters", resource.VirtualService, []string{`{"match":[{"queryParams":{"a":{"exact":"1"}}}]}`}},
 		{"gRPC with timeout", resource.VirtualService, []string{`{"timeout":"1s"}`}},
-		{"gRPC with mirror", resource.VirtualService, []string{`{"mirror":{"inbound":"copy"}}`}},
+		{"gRPC with mirror", resource.VirtualService, []string{`{"mirror":{"service":"copy"}}`}},
 		{"gRPC with redirect", resource.VirtualService, []string{`{"redirect":{"uri":"/a"}}`}},
 		{"gRPC in another order", resource.VirtualService, []string{`{"match":[{"headers":{"a":{"exact":"1"}}}]}`, `{"match":[{"path":{"exact":"/a.B/C"}}]}`}},
 
@@ -123,8 +123,8 @@ func ingressRouteTypes(t *testing.T, release, protocol string, rules []string) [
 	t.Helper()
 	const (
 		cluster = "/v2/cluster-providers/edge/clusters/a"
-		group   = "/v2/projects/p/composite-apps/c/v1/deployment-intent-groups/g"
-		service = group + "/traffic-group-intents/t/inbound-intents/"
+		group   = "/v2/projects/p/groups/g"
+		service = group + "/services/"
 	)
 	version, port, _ := strings.Cut(release, " ")
 	port = cmp.Or(port, "80")
@@ -132,7 +132,6 @@ func ingressRouteTypes(t *testing.T, release, protocol string, rules []string) [
 	for i, o := range []struct{ anchor, spec string }{
 		{cluster, `{"gateways":[{"name":"in","role":"ingress","namespace":"edge","addresses":["192.0.2.1"],"ports":{"http":` + port + `}}],"istio":{"version":"` + version + `"}}`},
 		{group, `{"namespace":"shop","gatewayApi":true,"placements":[{"app":"web","clusters":[{"clusterProvider":"edge","cluster":"a"}]}]}`},
-		{group + "/traffic-group-intents/t", `{}`},
 		{service + "copy", `{"app":"web","appLabel":"app=copy","serviceName":"copy","port":8080,"protocol":"HTTP"}`},
 		{service + "web", `{"app":"web","appLabel":"app=web","serviceName":"web","port":9000,"protocol":"` + protocol + `","externalSupport":true}`},
 		{service + "copy/clients/cart", `{"app":"web","appLabel":"app=cart","namespaces":[],"cidrs":[]}`},
@@ -142,7 +141,7 @@ func ingressRouteTypes(t *testing.T, release, protocol string, rules []string) [
 	}
 	for i, r := range rules {
 		r = strings.Replace(r, "{", fmt.Sprintf(`{"priority":%d,`, 100-i), 1)
-		st = fleettest.PutJSON(t, st, 10+i, fmt.Sprintf("%sweb/routing-rules/r%d", service, i), []byte(`{"spec":`+strings.Replace(r, ",}", "}", 1)+`}`))
+		st = fleettest.PutJSON(t, st, 10+i, fmt.Sprintf("%sweb/routes/r%d", service, i), []byte(`{"spec":`+strings.Replace(r, ",}", "}", 1)+`}`))
 	}
 	resources, problems := generate.Configs(plan.Build(st, st.Get(service+"web"), st.Get(cluster)))
 	if len(problems) > 0 {

@@ -37,8 +37,8 @@ func addUnit(u *plan.Unit, out output) {
 	if u.Service != nil {
 		addService(u.Service, out.of(u.Service.Source))
 	}
-	if u.Inbound != nil {
-		addInbound(u.Inbound, out)
+	if u.ServerConfig != nil {
+		addServerConfig(u.ServerConfig, out)
 	}
 	if u.External != nil {
 		addExternalService(u.External, out)
@@ -47,7 +47,7 @@ func addUnit(u *plan.Unit, out output) {
 		addRawObject(raw, out)
 	}
 	for _, in := range u.Retained {
-		addRetainedInbound(in, out)
+		addDrainingServer(in, out)
 	}
 }
 
@@ -84,8 +84,8 @@ func addService(s *plan.Service, out output) {
 	}
 }
 
-// addInbound adds the policies and exposures of one service intent.
-func addInbound(in *plan.Inbound, out output) {
+// addServerConfig adds the policies and exposures of one service intent.
+func addServerConfig(in *plan.ServerConfig, out output) {
 	if in.MutualTLS != nil {
 		addPeerAuthentication(in, out)
 	}

@@ -165,11 +165,10 @@ func readGoldens(t *testing.T, dir string) map[string]string {
 func TestAnnotationsAreLimited(t *testing.T) {
 	const clients = 1000
 	long := strings.Repeat("x", 63)
-	group := intent.Path(fmt.Sprintf("/v2/projects/%s/composite-apps/%[1]s/%[1]s/deployment-intent-groups/%[1]s", long))
-	tg := group + "/traffic-group-intents/" + intent.Path(long)
-	in := tg + "/inbound-intents/" + intent.Path(long)
+	group := intent.Path(fmt.Sprintf("/v2/projects/%s/groups/%[1]s~%[1]s~%[1]s", long))
+	in := group.Child(intent.KindService, long+"~"+long)
 	m := fleettest.Fleet(t, 2)
-	m.MustApply(t, fleettest.PutOp(t, group, fleettest.GroupSpec("long", 0, 1)), fleettest.PutOp(t, tg, &intent.TrafficGroupSpec{}), fleettest.PutOp(t, in, fleettest.ServiceSpec(0)))
+	m.MustApply(t, fleettest.PutOp(t, group, fleettest.GroupSpec("long", 0, 1)), fleettest.PutOp(t, in, fleettest.ServiceSpec(0)))
 	var ops []intent.Op
 	for i := range clients {
 		ops = append(ops, fleettest.PutOp(t, in+"/clients/"+intent.Path(fmt.Sprint("c", i)), fleettest.ClientSpec()))

@@ -1,7 +1,6 @@
 package generate_test
 
 import (
-	"encoding/json"
 	"errors"
 	"fmt"
 	"slices"
@@ -9,6 +8,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/internal/rules"
@@ -61,7 +61,7 @@ func editAtRandom(store *fleettest.MemoryStore, writes []intent.Op, roll fleette
 
 // needsCleanup reports whether writing a cluster record has left behind intents that a new store would reject.
 func needsCleanup(st *state.State) bool {
-	for o := range st.Exported() {
+	for _, o := range objectsOf(st) {
 		if len(st.Conflicts(o))+len(st.MissingClusters(o)) > 0 {
 			return true
 		}
@@ -69,19 +69,26 @@ func needsCleanup(st *state.State) bool {
 	return false
 }
 
-// documentsOf returns a write for each object in st, containing only the fields that users can read.
+// objectsOf returns the objects that the exported documents of st describe, parents first.
+func objectsOf(st *state.State) (objects []*intent.Object) {
+	for o := range st.Exported() {
+		objects = append(objects, o)
+		if o.Kind() == intent.KindService {
+			objects = slices.AppendSeq(objects, st.Entries(o.Path))
+		}
+	}
+	return objects
+}
+
+// documentsOf returns the writes that apply an export of st.
 func documentsOf(t *testing.T, st *state.State) (ops []intent.Op) {
 	t.Helper()
 	for o := range st.Exported() {
-		text, err := json.Marshal(o)
+		fields, err := document.Encode(o, nil)
 		if err != nil {
 			t.Fatal(err)
 		}
-		document, err := intent.DecodeObject(o.Path, text)
-		if err != nil {
-			t.Fatal(err)
-		}
-		ops = append(ops, intent.Op{Method: intent.Put, Path: o.Path, Object: document})
+		ops = append(ops, fleettest.DocumentOps(t, fields)...)
 	}
 	return ops
 }
@@ -91,7 +98,7 @@ func documentsOf(t *testing.T, st *state.State) (ops []intent.Op) {
 func applyWithPrune(t *testing.T, store *fleettest.MemoryStore, documents []intent.Op) {
 	t.Helper()
 	ops := slices.Clone(documents)
-	for _, o := range slices.Backward(slices.Collect(store.State().Exported())) {
+	for _, o := range slices.Backward(objectsOf(store.State())) {
 		if !slices.ContainsFunc(documents, func(op intent.Op) bool { return op.Path == o.Path }) {
 			ops = append(ops, fleettest.RemoveOp(o.Path))
 		}

@@ -12,7 +12,7 @@ import (
 )
 
 // addNetworkPolicy adds the policy that controls who may connect to pods without a sidecar.
-func addNetworkPolicy(in *plan.Inbound, out output) {
+func addNetworkPolicy(in *plan.ServerConfig, out output) {
 	spec := networkingv1.NetworkPolicySpec{
 		PodSelector: metav1.LabelSelector{MatchLabels: in.Pods.Labels},
 		PolicyTypes: []networkingv1.PolicyType{networkingv1.PolicyTypeIngress},

@@ -8,7 +8,6 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"google.golang.org/protobuf/types/known/structpb"
 
-	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/snapshot/generate"
@@ -22,7 +21,7 @@ func TestNetworkPolicyAdmitsIngressGateway(t *testing.T) {
 	m := fleettest.NewMemoryStore()
 	record := fleettest.ClusterSpec(0)
 	record.Gateways = []v1.Gateway{{Name: "in", Role: v1.Ingress, Namespace: "edge", Selector: map[string]string{"istio": "in"}}}
-	m.MustApply(t, fleettest.PutOp(t, fleettest.ClusterPath(0), record), fleettest.PutOp(t, fleettest.GroupPath(0), fleettest.GroupSpec("shop", 0, 0)), fleettest.PutOp(t, fleettest.GroupPath(0)+"/traffic-group-intents/tg", &intent.TrafficGroupSpec{}))
+	m.MustApply(t, fleettest.PutOp(t, fleettest.ClusterPath(0), record), fleettest.PutOp(t, fleettest.GroupPath(0), fleettest.GroupSpec("shop", 0, 0)))
 	spec := fleettest.ServiceSpec(0)
 	spec.Management, spec.Authorization = &v1.Management{SidecarProxy: "no"}, v1.AuthorizeClients
 	op := fleettest.PutOp(t, fleettest.ServicePath(0, 0), spec)

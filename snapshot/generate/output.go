@@ -88,7 +88,7 @@ func labelsFor(labels map[string]string) map[string]string {
 func annotationsFor(owner intent.Path, annotations map[string]string) map[string]string {
 	out := map[string]string{}
 	maps.Copy(out, annotations)
-	out[resource.IntentsAnnotation] = string(owner)
+	out[resource.IntentsAnnotation] = owner.Legacy()
 	return out
 }
 

@@ -21,7 +21,7 @@ const passthroughChain = "virtualInbound-catchall-http"
 //
 // The name depends on the pods and ports, so a filter is replaced rather than modified. This lets the old
 // filter remain for as long as the old policies do.
-func addPathFilter(in *plan.Inbound, out output) {
+func addPathFilter(in *plan.ServerConfig, out output) {
 	if in.PathFilter == nil {
 		return
 	}

@@ -21,15 +21,14 @@ func generateCatalog(t *testing.T, groupFields, serviceFields string, below map[
 	t.Helper()
 	const (
 		cluster = "/v2/cluster-providers/edge/clusters/a"
-		group   = "/v2/projects/p/composite-apps/c/v1/deployment-intent-groups/g"
-		service = group + "/traffic-group-intents/t/inbound-intents/catalog"
+		group   = "/v2/projects/p/groups/g"
+		service = group + "/services/catalog"
 	)
 	specs := map[string]string{
-		cluster:                            `"gateways":[{"name":"in","role":"ingress","namespace":"edge","addresses":["192.0.2.1"]}]`,
-		group:                              groupFields + `"namespace":"shop","placements":[{"app":"web","clusters":[{"clusterProvider":"edge","cluster":"a"}]}]`,
-		group + "/traffic-group-intents/t": "",
-		service:                            serviceFields + `"app":"web","appLabel":"app=catalog","serviceName":"catalog","port":80,"targetPort":8080,"protocol":"HTTP","ports":[{"port":90,"targetPort":9090,"protocol":"HTTP"}]`,
-		service + "/clients/c":             `"app":"web","appLabel":"app=cart","serviceAccount":"cart","namespaces":["office"],"cidrs":[]`,
+		cluster:                `"gateways":[{"name":"in","role":"ingress","namespace":"edge","addresses":["192.0.2.1"]}]`,
+		group:                  groupFields + `"namespace":"shop","placements":[{"app":"web","clusters":[{"clusterProvider":"edge","cluster":"a"}]}]`,
+		service:                serviceFields + `"app":"web","appLabel":"app=catalog","serviceName":"catalog","port":80,"targetPort":8080,"protocol":"HTTP","ports":[{"port":90,"targetPort":9090,"protocol":"HTTP"}]`,
+		service + "/clients/c": `"app":"web","appLabel":"app=cart","serviceAccount":"cart","namespaces":["office"],"cidrs":[]`,
 	}
 	for path, spec := range below {
 		specs[service+path] = spec

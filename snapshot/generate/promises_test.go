@@ -110,17 +110,17 @@ var promises = []struct {
 		map[string]string{"HTTP": sameAs("TCP"), "GRPC": sameAs("TCP"), "TCP": "no-mesh-tcp", "TLS": sameAs("TCP"), "UDP": "no-mesh-udp"},
 	},
 	{
-		"outbound",
+		"external service",
 		[]string{"ServiceEntry", "no Gateway"},
 		map[string]string{"HTTP": "outbound-http", "GRPC": "outbound-grpc", "TCP": "outbound-tcp", "TLS": "outbound-tls", "HTTPS": "outbound-https"},
 	},
 	{
-		"outbound, with TLS origination",
+		"external service, with TLS origination",
 		[]string{"DestinationRule sni subjectAltNames"},
 		map[string]string{"HTTP": "outbound-tls-simple outbound-tls-mutual-credential", "GRPC": sameAs("HTTP"), "TCP": "outbound-tls-mutual", "TLS": notApplicable},
 	},
 	{
-		"outbound, through the egress gateway",
+		"external service, through the egress gateway",
 		[]string{"Gateway/egress ISTIO_MUTUAL", "VirtualService/egress", "ServiceEntry/egress", "DestinationRule ISTIO_MUTUAL", "AuthorizationPolicy/egress DENY"},
 		map[string]string{"HTTP": "outbound-egress-http", "GRPC": "outbound-egress-grpc", "TCP": "outbound-egress-tcp", "TLS": "outbound-egress-tls"},
 	},

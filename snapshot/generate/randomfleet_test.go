@@ -58,17 +58,17 @@ func TestRandomFleets(t *testing.T) {
 	}
 	if len(seeds) > 1 {
 		if deleted == 0 {
-			t.Error("no fleet has a service with several inbounds of which one could be deleted")
+			t.Error("no fleet has a Kubernetes Service with several services of which one could be deleted")
 		}
 		tally.Check(t)
 	}
 }
 
-// countIntents counts the intents that are nested under traffic groups.
+// countIntents counts the intents that are in groups.
 func countIntents(st *state.State) int {
 	n := 0
 	for _, kind := range intent.Kinds {
-		if kind != intent.KindCluster && kind != intent.KindGroup && kind != intent.KindTrafficGroup {
+		if kind != intent.KindCluster && kind != intent.KindGroup {
 			n += st.Len(kind)
 		}
 	}

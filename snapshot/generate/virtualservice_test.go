@@ -118,8 +118,8 @@ func TestExports(t *testing.T) {
 	} {
 		got := map[string][]string{}
 		for _, config := range generateCatalog(t, "", c.service, map[string]string{
-			"/routing-rules/r": `"timeout":"1s"`,
-			"/clients/d":       `"app":"web","appLabel":"app=d","namespaces":["office"],"cidrs":[` + c.cidrs + `]`,
+			"/routes/r":  `"timeout":"1s"`,
+			"/clients/d": `"app":"web","appLabel":"app=d","namespaces":["office"],"cidrs":[` + c.cidrs + `]`,
 		}) {
 			if spec, ok := config.Spec.(*networking.VirtualService); ok && spec.Hosts[0] == host {
 				got["routes"] = spec.ExportTo
@@ -136,7 +136,7 @@ func TestExports(t *testing.T) {
 
 func TestHeaderValuesAreLiteral(t *testing.T) {
 	var got []string
-	rule := map[string]string{"/routing-rules/r": `"headers":{"request":{"add":{"a":"5%"}},"response":{"set":{"link":"</caf%C3%A9.css>"}}}`}
+	rule := map[string]string{"/routes/r": `"headers":{"request":{"add":{"a":"5%"}},"response":{"set":{"link":"</caf%C3%A9.css>"}}}`}
 	for _, config := range generateCatalog(t, `"gatewayApi":true,`, `"externalSupport":true,`, rule) {
 		if spec, ok := config.Spec.(*networking.VirtualService); ok {
 			headers := spec.Http[0].Headers

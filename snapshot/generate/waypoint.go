@@ -41,12 +41,12 @@ func addWaypointPolicies(s *plan.Service, out output) {
 	for _, access := range s.Ambient.Waypoint.Access {
 		if len(access.JWT) > 0 {
 			spec := &security.RequestAuthentication{TargetRefs: waypointTargets(s), JwtRules: jwtRules(access.JWT)}
-			out.addNamed(resource.RequestAuthentication, s.Namespace, naming.Copy(naming.Object(access.Inbound, roleMain), s.Path), spec, access.Inbound)
+			out.addNamed(resource.RequestAuthentication, s.Namespace, naming.Copy(naming.Object(access.Service, roleMain), s.Path), spec, access.Service)
 		}
 		for _, policy := range access.Policies {
 			spec := authorizationPolicy(&policy, out.cluster.TrustDomain)
 			spec.TargetRefs = waypointTargets(s)
-			origins := append(slices.Clip(policy.Origins), policy.Owner, access.Inbound)
+			origins := append(slices.Clip(policy.Origins), policy.Owner, access.Service)
 			out.addNamed(resource.AuthorizationPolicy, s.Namespace, naming.Copy(policyName(&policy), s.Path), spec, origins...)
 		}
 	}

@@ -65,8 +65,8 @@ func TestWaypointRoutesFitRelease(t *testing.T) {
 		record.Istio, group.DataPlane, service.TargetPort = &v1.IstioInstall{Version: test.version}, v1.Ambient, 8080
 		path := fleettest.ServicePath(0, 0)
 		m.MustApply(t, append(fleettest.GroupOps(t, 0, group), fleettest.PutOp(t, fleettest.ClusterPath(0), record), fleettest.PutOp(t, path, service),
-			fleettest.PutOp(t, path+"/routing-rules/r", &v1.RouteSpec{Timeout: "1s", Match: []v1.Match{{Methods: []string{"GET"}}}}),
-			fleettest.PutOp(t, path+"/routing-rules/moved", &v1.RouteSpec{Redirect: &v1.Redirect{Scheme: "https", Status: test.status}}))...)
+			fleettest.PutOp(t, path+"/routes/r", &v1.RouteSpec{Timeout: "1s", Match: []v1.Match{{Methods: []string{"GET"}}}}),
+			fleettest.PutOp(t, path+"/routes/moved", &v1.RouteSpec{Redirect: &v1.Redirect{Scheme: "https", Status: test.status}}))...)
 
 		st := m.State()
 		if got := generate.HasHTTPRoutes(plan.Build(st, st.Get(path), st.Get(fleettest.ClusterPath(0)))); got != test.want {

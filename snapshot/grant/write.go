@@ -112,7 +112,7 @@ func checkEach(st *state.State, ops []intent.Op, check func(*project, intent.Op)
 // unitsOf returns the units in p's project that generate objects for the intent at p. It skips units that are
 // already in listed, and adds the rest to it.
 func unitsOf(st *state.State, p intent.Path, listed map[intent.Path]bool) (out []*intent.Object) {
-	if p.Kind() == intent.KindTrafficGroup || listed[plan.UnitOf(p)] {
+	if p.Kind() == intent.KindTrafficGroup || listed[p.Document()] {
 		return nil
 	}
 	for _, unit := range plan.UnitsAt(st, p) {
@@ -147,7 +147,7 @@ func partsOf(st *state.State, unit *intent.Object) []intent.Path {
 			out = append(out, group)
 		}
 	}
-	for rule := range st.List(intent.KindRoutingRule, unit.Path) {
+	for rule := range st.List(intent.KindRoute, unit.Path) {
 		out = append(out, rule.Path)
 	}
 	return out

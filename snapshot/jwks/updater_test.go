@@ -67,7 +67,7 @@ func TestUpdater(t *testing.T) {
 	wait.True(t, "the rotated key is stored", hasCurrentKey)
 	transactions, _ := m.Since(before.Revision())
 	if units, _ := affected.Units(before, m.State(), affected.ChangesOf(transactions)); !slices.Equal(units, []intent.Path{fleettest.ServicePath(0, 0)}) {
-		t.Errorf("the rotation affects %q, want only the inbound", units)
+		t.Errorf("the rotation affects %q, want only the service", units)
 	}
 
 	issuer.SetBroken(true)

@@ -17,9 +17,8 @@ import (
 // point names to specs.
 func TestAccessPointWarnings(t *testing.T) {
 	const (
-		group = "/v2/projects/p/composite-apps/a/v1/deployment-intent-groups/g"
-		tg    = group + "/traffic-group-intents/tg"
-		in    = tg + "/inbound-intents/in"
+		group = "/v2/projects/p/groups/g"
+		in    = group + "/services/in"
 		jwt   = `,"jwt":[{"issuer":"i","jwksUri":"https://i.example/keys"}]`
 		http  = `"protocol":"HTTP"` + jwt
 		tcp   = `"protocol":"TCP"`
@@ -86,7 +85,6 @@ func TestAccessPointWarnings(t *testing.T) {
 		t.Run(test.name, func(t *testing.T) {
 			st := state.New()
 			st = fleettest.PutJSON(t, st, 0, group, []byte(`{"spec":{"namespace":"shop"}}`))
-			st = fleettest.PutJSON(t, st, 1, tg, []byte(`{"spec":{}}`))
 			st = fleettest.PutJSON(t, st, 2, in, []byte(`{"spec":{"app":"s","appLabel":"app=s","serviceName":"s","port":80,`+test.service+`}}`))
 			st = fleettest.PutJSON(t, st, 3, in+"/clients/c", []byte(`{"spec":{"app":"c","appLabel":"app=c","namespaces":[],"cidrs":[]}}`))
 			for name, spec := range test.points {
@@ -105,8 +103,8 @@ func TestAccessPointWarnings(t *testing.T) {
 
 func TestOutsideCallerWarnings(t *testing.T) {
 	const (
-		group   = "/v2/projects/p/composite-apps/a/v1/deployment-intent-groups/g"
-		service = group + "/traffic-group-intents/tg/inbound-intents/in"
+		group   = "/v2/projects/p/groups/g"
+		service = group + "/services/in"
 		exposed = `,"externalSupport":true,"externalName":"api.example.com"`
 	)
 	warning := plan.NewProblem(service, "the clients' allow rules don't restrict callers outside the mesh: "+
@@ -123,7 +121,6 @@ func TestOutsideCallerWarnings(t *testing.T) {
 		{"", "", "ALLOW", false},
 	} {
 		st := fleettest.PutJSON(t, state.New(), 0, group, []byte(`{"spec":{"namespace":"shop"}}`))
-		st = fleettest.PutJSON(t, st, 1, group+"/traffic-group-intents/tg", []byte(`{"spec":{}}`))
 		st = fleettest.PutJSON(t, st, 2, service, []byte(`{"spec":{"app":"s","appLabel":"app=s","serviceName":"s","port":80,"protocol":"HTTP"`+test.service+`}}`))
 		st = fleettest.PutJSON(t, st, 3, service+"/clients/c", []byte(`{"spec":{"app":"c","appLabel":"app=c","namespaces":[],"cidrs":[`+test.cidrs+`]}}`))
 		st = fleettest.PutJSON(t, st, 4, service+"/clients/c/access-points/a", []byte(`{"spec":{"action":"`+test.action+`","url":["/status"],"access":["GET"]}}`))

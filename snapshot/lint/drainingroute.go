@@ -79,7 +79,7 @@ func lostRouteWarnings(ctx context.Context, d *diff.Diff) (out []plan.Problem) {
 // only by ending a draining route.
 func mayRemoveRoutes(old *state.State, c state.Change) bool {
 	switch c.Path.Kind() {
-	case intent.KindCluster, intent.KindGroup, intent.KindRoutingRule:
+	case intent.KindCluster, intent.KindGroup, intent.KindRoute:
 		return c.Old != nil
 	case intent.KindService:
 		return true

@@ -271,7 +271,7 @@ func (c *clusterChange) newProblems(canRead func(intent.Path) bool) (problems []
 		case !isListed:
 			places[message] = len(problems)
 			problems = append(problems, plan.Problem{Intent: about, Message: message})
-		case slices.Contains(c.after, plan.UnitOf(about)) && !slices.Contains(c.after, plan.UnitOf(problems[i].Intent)):
+		case slices.Contains(c.after, about.Document()) && !slices.Contains(c.after, problems[i].Intent.Document()):
 			problems[i].Intent = about
 		}
 	}

@@ -24,7 +24,7 @@ import (
 func putVirtualService(t testing.TB, name, host, destination string, clusters ...int) intent.Op {
 	spec := fleettest.IstioResourceSpec(name, clusters...)
 	spec.Resource.Spec = fmt.Appendf(nil, `{"hosts":[%q],"http":[{"route":[{"destination":{"host":%q}}]}]}`, host, destination)
-	return fleettest.PutOp(t, fleettest.GroupPath(0)+"/traffic-group-intents/tg/istio-resources/"+intent.Path(name), spec)
+	return fleettest.PutOp(t, fleettest.GroupPath(0)+"/istio-resources/"+intent.Path(name), spec)
 }
 
 // write applies ops and returns only the warnings that come from Istio's analyzers.
@@ -65,7 +65,7 @@ func TestNewFindings(t *testing.T) {
 		}},
 		{"a route for the Kubernetes name of a service", []intent.Op{putVirtualService(t, "six", kubernetes, "cart", 0, 1)}, nil},
 		{"the service is back, with a route of its own", fleettest.ServiceOps(t, 0, 0), []string{
-			"service in0 on c1: " + conflict("shop/mw-p-g0-in0-alias-pyspiglt54lvtwpj,shop/six", "shop/"+kubernetes),
+			"service in0 on c1: " + conflict("shop/mw-p-g0-in0-alias-5mlnexmwdhighmhz,shop/six", "shop/"+kubernetes),
 		}},
 	} {
 		got := write(t, m, nil, step.ops...)

@@ -28,7 +28,7 @@ func TestPreflightWarning(t *testing.T) {
 	expectWarnings(t, m.Copy(), []intent.Op{service}, warning)
 	expectWarnings(t, m.Copy(), []intent.Op{service, public, allow("GET")}, warning)
 	expectWarnings(t, m.Copy(), []intent.Op{service, public, allow("OPTIONS")})
-	route := fleettest.PutOp(t, path+"/routing-rules/cors", &v1.RouteSpec{CORS: cors})
+	route := fleettest.PutOp(t, path+"/routes/cors", &v1.RouteSpec{CORS: cors})
 	expectWarnings(t, m.Copy(), []intent.Op{service, route})
 
 	const (

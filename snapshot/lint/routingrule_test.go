@@ -43,8 +43,8 @@ func TestRouteWarnings(t *testing.T) {
 		}, nil},
 	} {
 		t.Run(test.name, func(t *testing.T) {
-			const group = "/v2/projects/p/composite-apps/a/v1/deployment-intent-groups/g"
-			const in = group + "/traffic-group-intents/t/inbound-intents/in"
+			const group = "/v2/projects/p/groups/g"
+			const in = group + "/services/in"
 			st := state.New()
 			n := 0
 			put := func(path, spec string) {
@@ -57,11 +57,10 @@ func TestRouteWarnings(t *testing.T) {
 				st = fleettest.PutJSON(t, st, n, path, body)
 			}
 			put(group, `{namespace: shop}`)
-			put(group+"/traffic-group-intents/t", `{}`)
 			put(in, `{app: a, appLabel: app=a, serviceName: a, port: 80, protocol: HTTP`+test.ports+`}`)
 			put(in+"/clients/web", `{app: web, appLabel: app=web, namespaces: [], cidrs: []}`)
 			for name, spec := range test.rules {
-				put(in+"/routing-rules/"+name, spec)
+				put(in+"/routes/"+name, spec)
 			}
 			var shadowed, shadows []string
 			for _, p := range routeWarnings(st, st.Get(in)) {

@@ -57,7 +57,7 @@ func TestOlderReleaseWarnings(t *testing.T) {
 // TestWriteWarnings checks that each warning appears once in the response to a write, lists its clusters, and
 // does not name an intent that the writer may not read.
 func TestWriteWarnings(t *testing.T) {
-	reviews, metrics := intent.Path("/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews"), intent.Path("/v2/projects/ops/composite-apps/watch/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/metrics")
+	reviews, metrics := intent.Path("/v2/projects/shop/groups/prod/services/reviews"), intent.Path("/v2/projects/ops/groups/prod/services/metrics")
 	problems := []plan.Problem{
 		plan.NewProblem(reviews, "this cluster has no region"),
 		plan.NewProblem(reviews, "%s has the same pods", metrics),
@@ -68,8 +68,8 @@ func TestWriteWarnings(t *testing.T) {
 		want    []string
 	}{
 		"an admin": {nil, []string{
-			"service ops/watch/v1/prod/main/metrics on a, b: service shop/store/v1/prod/main/reviews has the same pods",
-			"service reviews on a, b: service ops/watch/v1/prod/main/metrics has the same pods",
+			"service ops/prod/metrics on a, b: service shop/prod/reviews has the same pods",
+			"service reviews on a, b: service ops/prod/metrics has the same pods",
 			"service reviews on a, b: this cluster has no region",
 		}},
 		"a tenant": {func(p intent.Path) bool { return strings.HasPrefix(string(p), "/v2/projects/shop/") }, []string{

@@ -11,7 +11,7 @@ import (
 
 // Access describes who may call a service's pods, according to one service intent.
 type Access struct {
-	Inbound  intent.Path
+	Service  intent.Path
 	JWT      []v1.JWTRule // the issuers whose tokens are accepted
 	Policies []Policy
 }
@@ -75,15 +75,15 @@ type Addresses struct {
 // SidecarAccess returns a plan that contains only the service's access rules, as sidecars and waypoints enforce
 // them.
 func SidecarAccess(st *state.State, svc, cluster *intent.Object) *Unit {
-	u := &Unit{Source: sourceOf(svc), Cluster: newCluster(cluster), Inbound: &Inbound{}}
+	u := &Unit{Source: sourceOf(svc), Cluster: newCluster(cluster), ServerConfig: &ServerConfig{}}
 	p := newServiceWithoutEndpoints(st, svc, cluster, nil)
 	if !p.IsLocal && IsRetainedOn(st, svc, cluster) {
 		p = newFormerService(st, svc, cluster)
 	}
 	p = p.ofIntent()
 	if p.IsInMesh && p.IsLocal {
-		u.Inbound.Pods, u.Inbound.Access = p.Pods, planAccess(p, newIngress(p, nil), nil)
-		u.Inbound.MutualTLS, u.Inbound.PathFilter = planMutualTLS(p, nil), planPathFilter(p, u.Inbound.Access)
+		u.ServerConfig.Pods, u.ServerConfig.Access = p.Pods, planAccess(p, newIngress(p, nil), nil)
+		u.ServerConfig.MutualTLS, u.ServerConfig.PathFilter = planMutualTLS(p, nil), planPathFilter(p, u.ServerConfig.Access)
 	}
 	return u
 }
@@ -93,11 +93,11 @@ func SidecarAccess(st *state.State, svc, cluster *intent.Object) *Unit {
 func ZtunnelAccess(st *state.State, svc, cluster *intent.Object) *Unit {
 	u := SidecarAccess(st, svc, cluster)
 	if p := newServiceWithoutEndpoints(st, svc, cluster, nil).ofIntent(); p.Ambient.Waypoint.Name != "" && !p.inRootNamespace() {
-		u.Inbound.Access = accessBehindWaypoint(p, u.Inbound.Access, nil)
+		u.ServerConfig.Access = accessBehindWaypoint(p, u.ServerConfig.Access, nil)
 	}
-	for i, policy := range u.Inbound.Access.Policies {
+	for i, policy := range u.ServerConfig.Access.Policies {
 		if policy.Ztunnel == ZtunnelAllowsNobody {
-			u.Inbound.Access.Policies[i].Rules = nil
+			u.ServerConfig.Access.Policies[i].Rules = nil
 		}
 	}
 	return u
@@ -106,7 +106,7 @@ func ZtunnelAccess(st *state.State, svc, cluster *intent.Object) *Unit {
 // planAccess returns the access rules for a service's pods, as a sidecar enforces them. x may be nil. For pods
 // without a sidecar, see [planNetworkPolicy].
 func planAccess(p *service, x *Ingress, out *report) Access {
-	a := Access{Inbound: p.intent.Path}
+	a := Access{Service: p.intent.Path}
 	if p.inRootNamespace() {
 		return a
 	}

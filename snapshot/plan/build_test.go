@@ -46,7 +46,7 @@ func TestBuildMutualTLS(t *testing.T) {
 		test.edit(spec)
 		_, st, _ := store.MustChange(t, fleettest.PutOp(t, service, spec))
 		got := plan.Build(st, st.Get(service), st.Get(fleettest.ClusterPath(0)))
-		if diff := cmp.Diff(test.want, got.Inbound.MutualTLS, cmpopts.EquateEmpty()); diff != "" {
+		if diff := cmp.Diff(test.want, got.ServerConfig.MutualTLS, cmpopts.EquateEmpty()); diff != "" {
 			t.Errorf("%s (-want +got):\n%s", name, diff)
 		}
 	}
@@ -78,7 +78,7 @@ func TestIngressOfSharedService(t *testing.T) {
 		_, st, _ := store.MustChange(t, fleettest.PutOp(t, fleettest.ServicePath(0, 0), exposed), fleettest.PutOp(t, fleettest.ServicePath(0, 1), other))
 
 		unit := plan.Build(st, st.Get(fleettest.ServicePath(0, 0)), st.Get(fleettest.ClusterPath(0)))
-		got := result{unit.Inbound.Ingress.Listeners[0].Destinations[0].Host, len(unit.Service.IngressEntries)}
+		got := result{unit.ServerConfig.Ingress.Listeners[0].Destinations[0].Host, len(unit.Service.IngressEntries)}
 		if got != want {
 			t.Errorf("%s: got %+v, want %+v", protocol, got, want)
 		}
@@ -95,11 +95,11 @@ func TestMirrorToLeftOutService(t *testing.T) {
 	}
 	service, target, spec := fleettest.ServicePath(1, 1), fleettest.ServicePath(1, 2), fleettest.ServiceSpec(2)
 	spec.ServiceName, spec.GlobalName = "svc0", "copy.example.com"
-	rule := service + "/routing-rules/copy"
+	rule := service + "/routes/copy"
 	store.MustApply(t, fleettest.GroupOps(t, 1, group)...)
 	store.MustApply(t, fleettest.ServiceOps(t, 1, 1)...)
 	store.MustApply(t, fleettest.PutOp(t, target, spec), fleettest.PutOp(t, target+"/clients/c", fleettest.ClientSpec()),
-		fleettest.PutOp(t, rule, &v1.RouteSpec{Mirror: &v1.Mirror{Inbound: target.Name()}}))
+		fleettest.PutOp(t, rule, &v1.RouteSpec{Mirror: &v1.Mirror{Service: target.Name()}}))
 	_, st, _ := store.MustChange(t, fleettest.PutOp(t, fleettest.ClusterPath(0), fleettest.ClusterSpec(0), "index", "2"))
 
 	for cluster, want := range map[int][]string{

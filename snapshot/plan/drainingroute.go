@@ -51,23 +51,23 @@ func retainedHosts(st *state.State, svc *intent.Object) (hosts []string) {
 	return hosts
 }
 
-// A RetainedInbound is a service on a cluster where its app is no longer placed.
-type RetainedInbound struct {
+// A DrainingServer is a service on a cluster where its app is no longer placed.
+type DrainingServer struct {
 	Source
-	Service *Service // contains only the east-west gateway's routes; nil if the cluster has no such gateway for the service
-	Inbound *Inbound // never has an ingress
+	Service      *Service      // contains only the east-west gateway's routes; nil if the cluster has no such gateway for the service
+	ServerConfig *ServerConfig // never has an ingress
 }
 
 // planDrainingRoute returns the services that a draining route keeps on a cluster that used to run them. If
 // several draining routes list the cluster, only the first one generates the services.
-func planDrainingRoute(st *state.State, route, cluster *intent.Object) (out []RetainedInbound) {
+func planDrainingRoute(st *state.State, route, cluster *intent.Object) (out []DrainingServer) {
 	services := st.ServicesOfPods(route.DrainingRouteSpec().Pods)
 	if drainingRouteOn(st, services[0], cluster) != route {
 		return nil
 	}
 	for _, svc := range services {
 		p := newFormerService(st, svc, cluster)
-		retained := RetainedInbound{Source: sourceOf(svc), Inbound: planInbound(p.ofIntent(), AllParts, nil)}
+		retained := DrainingServer{Source: sourceOf(svc), ServerConfig: planServerConfig(p.ofIntent(), AllParts, nil)}
 		if p.EastWestGateway != nil {
 			retained.Service = planService(p, nil)
 		}

@@ -35,7 +35,7 @@ func TestStoredKeys(t *testing.T) {
 		for _, p := range unit.Problems {
 			problem += p.Message
 		}
-		if diff := cmp.Diff([]any{[]v1.JWTRule{c.rule}, c.problem}, []any{unit.Inbound.Access.JWT, problem}); diff != "" {
+		if diff := cmp.Diff([]any{[]v1.JWTRule{c.rule}, c.problem}, []any{unit.ServerConfig.Access.JWT, problem}); diff != "" {
 			t.Errorf("with %+v, the rules and problems differ (-want +got):\n%s", c.stored, diff)
 		}
 	}

@@ -17,12 +17,12 @@ type Unit struct {
 	Cluster  Cluster
 	Problems []Problem // unordered, and may contain duplicates
 
-	Group      *Group
-	Service    *Service // if several intents describe one service, set only for the first
-	Inbound    *Inbound
-	External   *ExternalService
-	RawObjects []RawObject
-	Retained   []RetainedInbound
+	Group        *Group
+	Service      *Service // if several intents describe one service, set only for the first
+	ServerConfig *ServerConfig
+	External     *ExternalService
+	RawObjects   []RawObject
+	Retained     []DrainingServer
 }
 
 // A Source is the intent that objects take their names and creation time from.
@@ -81,7 +81,7 @@ func BuildParts(st *state.State, unit, cluster *intent.Object, parts Parts) *Uni
 		} else {
 			p = newServiceWithoutEndpoints(st, unit, cluster, nil)
 		}
-		u.Inbound = planInbound(p.ofIntent(), parts, out)
+		u.ServerConfig = planServerConfig(p.ofIntent(), parts, out)
 		if len(p.intents) > 1 { // the other intents report their own problems
 			out.problems = slices.DeleteFunc(out.problems, func(problem Problem) bool { return !problem.Intent.IsWithin(unit.Path) })
 		}

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
@@ -18,8 +17,9 @@ type Problem struct {
 	Message string      `json:"message"`
 
 	// Other is another intent that Message mentions, or "". It may belong to a tenant whose intents the reader
-	// may not see; see [Problem.For].
-	Other intent.Path `json:"-"`
+	// may not see, so Redacted is the same message without that intent's name. See [Problem.For].
+	Other    intent.Path `json:"-"`
+	Redacted string      `json:"-"`
 }
 
 // NewProblem formats a message about an intent. An argument of type [intent.Path] is formatted with
@@ -28,7 +28,9 @@ func NewProblem(about intent.Path, format string, args ...any) Problem {
 	p := Problem{Intent: about}
 	for i, arg := range args {
 		if other, ok := arg.(intent.Path); ok {
-			p.Other, args[i] = other, ShortName(other, about)
+			args[i] = "an intent that you may not read"
+			p.Other, p.Redacted = other, fmt.Sprintf(format, args...)
+			args[i] = ShortName(other, about)
 		}
 	}
 	p.Message = fmt.Sprintf(format, args...)
@@ -50,21 +52,20 @@ func ConflictProblem(unit intent.Path, c *state.Conflict) Problem {
 // for which canRead returns false.
 func (p Problem) For(canRead func(intent.Path) bool) Problem {
 	if p.Other != "" && !canRead(p.Other) {
-		p.Message = strings.ReplaceAll(p.Message, ShortName(p.Other, p.Intent), "an intent that you may not read")
-		p.Other = ""
+		return Problem{Intent: p.Intent, Message: p.Redacted}
 	}
 	return p
 }
 
 // ShortName returns the name of the intent at p for use in a message about the intent at about. If both are in
-// the same traffic group, it omits the path elements that they share, as in "access point read". Otherwise it
-// returns the [document.Name].
+// the same group, it omits the names that they share, as in "access point read". Otherwise it returns the
+// [document.Name].
 func ShortName(p, about intent.Path) string {
 	noun, name := p.Kind().Noun(), p.Name()
 	if document.IsAllowRule(p) {
 		noun = document.RuleNoun
 	}
-	for above := p.Parent(); above != "" && above != p.Group(); above = above.Parent() {
+	for above := p.Parent(); above != ""; above = above.Parent() {
 		if about.IsWithin(above) {
 			return noun + " " + name
 		}

@@ -180,18 +180,10 @@ func unitsWithObjectsOf(st *state.State, p intent.Path) []*intent.Object {
 	return units
 }
 
-// UnitOf returns the path of the service that contains p, or p itself if p is not below a service.
-func UnitOf(p intent.Path) intent.Path {
-	if in := p.Service(); in != "" {
-		return in
-	}
-	return p
-}
-
 // UnitsAt returns the units that are at p, contain p, or are below p.
 func UnitsAt(st *state.State, p intent.Path) []*intent.Object {
 	var units []*intent.Object
-	if o := st.Get(UnitOf(p)); o != nil && slices.Contains(UnitKinds, o.Kind()) {
+	if o := st.Get(p.Document()); o != nil && slices.Contains(UnitKinds, o.Kind()) {
 		units = append(units, o)
 	}
 	isProject := p != "" && p == p.Project()
@@ -211,7 +203,7 @@ func UnitsAt(st *state.State, p intent.Path) []*intent.Object {
 func OwnerOf(st *state.State, unit, cluster *intent.Object) intent.Path {
 	switch unit.Spec.(type) {
 	case *v1.ExternalServiceSpec:
-		return newExternalService(st, unit, cluster).Outbounds[0].Path
+		return newExternalService(st, unit, cluster).Calls[0].Path
 	case *v1.ServiceSpec:
 		return st.IntentsOfService(unit)[0].Path
 	}

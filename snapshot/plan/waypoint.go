@@ -155,8 +155,8 @@ func waypointAccess(p *service) (all []Access) {
 		ports[target] = append(ports[target], strconv.Itoa(port.Port))
 	}
 	for _, in := range p.podServices() {
-		atPods := SidecarAccess(p.state, in, p.cluster).Inbound.Access
-		access := Access{Inbound: in.Path, JWT: atPods.JWT}
+		atPods := SidecarAccess(p.state, in, p.cluster).ServerConfig.Access
+		access := Access{Service: in.Path, JWT: atPods.JWT}
 		for _, policy := range atPods.Policies {
 			policy.Rules = ports.translateRules(policy.Rules)
 			if len(policy.Rules) > 0 || policy.Action == v1.Allow {

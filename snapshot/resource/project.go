@@ -6,9 +6,14 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 )
 
+// OwnerOf returns the path of the document that an object's annotations name, or "".
+func OwnerOf(annotations map[string]string) intent.Path {
+	return intent.LegacyDocument(annotations[IntentsAnnotation])
+}
+
 // ProjectOf returns the project of the intent named in an object's annotations, or "".
 func ProjectOf(annotations map[string]string) intent.Path {
-	return intent.Path(annotations[IntentsAnnotation]).Project()
+	return OwnerOf(annotations).Project()
 }
 
 // TakeTurns reorders failures round-robin by project if there are more than a report can list. This prevents

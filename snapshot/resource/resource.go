@@ -36,8 +36,8 @@ const (
 	ManagedBy      = "meshwright"
 )
 
-// IntentsAnnotation holds the path of the intent or generator that owns an object, or
-// [intent.ClusterProvidersPath] if the cluster record owns it. Only objects managed by Meshwright have it.
+// IntentsAnnotation names the document that owns an object, such as service/shop/prod/catalog, or is "cluster" if
+// the cluster record owns it. Only objects managed by Meshwright have it.
 const IntentsAnnotation = "meshwright.io/intents"
 
 // Config is the configuration of one object, before it is encoded.

@@ -65,7 +65,7 @@ func TestPeers(t *testing.T) {
 	const denied = "the pods of svc0.shop.mesh.internal can no longer call each other as peers"
 	shared := []string{denied + ", because other apps may also use the service account db"}
 	own, other, second := fleettest.GroupPath(0), fleettest.GroupPath(1), fleettest.ServicePath(0, 1)
-	const foreign = "/v2/projects/q/composite-apps/ca/v1/deployment-intent-groups/g"
+	const foreign = "/v2/projects/q/groups/g"
 	job := map[string]string{"job": "db"}
 	asDefault := accountsOp(t, own, "shop", map[string]string{"server": "default"})
 	allow := serviceOp(t, func(s *v1.ServiceSpec) { s.Peers = v1.PeersAllow })

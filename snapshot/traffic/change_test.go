@@ -91,7 +91,7 @@ func TestCompareIdentities(t *testing.T) {
 	}{
 		{"another account of the app", fleettest.PutOp(t, in+"/clients/report", report), []string{"g0/client as shop/report on c1 can now call" + service + way}},
 		{"another app with the same account and label", fleettest.PutOp(t, in+"/clients/twin", twin), []string{"g0/twin as shop/client on c1 can now call" + service + way}},
-		{"a rule for one of them", fleettest.PutOp(t, in+"/routing-rules/r", redirect), []string{
+		{"a rule for one of them", fleettest.PutOp(t, in+"/routes/r", redirect), []string{
 			"g0/client as shop/client on c1 calls" + service + " differently. Now: PUT is redirected.",
 			"g0/twin as shop/client on c1 calls" + service + " differently. Now: PUT is redirected.",
 		}},

@@ -31,8 +31,8 @@ func TestDrains(t *testing.T) {
 		{"a client", fleettest.PutOp(t, db+"/clients/c", fleettest.ClientSpec()), []string{"open connections to svc1" + byPolicy}},
 		{"a comment", fleettest.PutOp(t, db+"/clients/c", fleettest.ClientSpec(), "why", "because"), nil},
 		{"another cluster for the client", fleettest.PutOp(t, fleettest.GroupPath(0), spread), nil},
-		{"a split of requests", fleettest.PutOp(t, web+"/routing-rules/r", split), nil},
-		{"a split of connections", fleettest.PutOp(t, db+"/routing-rules/r", split), []string{
+		{"a split of requests", fleettest.PutOp(t, web+"/routes/r", split), nil},
+		{"a split of connections", fleettest.PutOp(t, db+"/routes/r", split), []string{
 			"open TCP connections to svc1.shop.mesh.internal on c0 will be closed within 45 s, because their routes change",
 		}},
 		{"a mode that no pod inherits", putRaw(t, resource.PeerAuthentication, "shop/mode", "spec: {mtls: {mode: PERMISSIVE}}"), nil},

@@ -14,6 +14,7 @@ import (
 	"github.com/meshwright/meshwright/api/response"
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/fleettest"
+	"github.com/meshwright/meshwright/internal/manifest"
 	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/diff"
@@ -108,7 +109,7 @@ func TestExplanationsAgreeWithGraph(t *testing.T) {
 					if i < 0 || way.Outcomes[i].Verdict != e.Verdict || way.Outcomes[i].Cause != e.Cause {
 						t.Errorf("%s: %+v is %+v, and the graph has the outcomes %+v", name, q, e.Outcome, way.Outcomes)
 					}
-					isAtRoute := slices.Contains([]response.Cause{response.CauseAborted, response.CauseRedirected, response.CauseNoEndpoints}, e.Cause) && e.DecidedBy.Kind() == intent.KindRoutingRule
+					isAtRoute := slices.Contains([]response.Cause{response.CauseAborted, response.CauseRedirected, response.CauseNoEndpoints}, e.Cause) && e.DecidedBy.Kind() == intent.KindRoute
 					isAllowedEverywhere := way.Possible && !slices.ContainsFunc(way.Access, func(a response.Access) bool { return !allowsAny(&a) })
 					if e.Verdict == response.VerdictAllowed && (!way.Possible || len(way.NotEvaluated) > 0) || e.Verdict == response.VerdictRefused && isAllowedEverywhere && !isAtRoute {
 						t.Errorf("%s: %+v is %+v, and the graph says %v %v %v", name, q, e.Outcome, way.Summary, way.Problems, way.NotEvaluated)
@@ -123,7 +124,7 @@ func TestExplanationsAgreeWithGraph(t *testing.T) {
 }
 
 // TestSuggestionsRevokeNothing asks whether each app may call the services in its group, and applies each
-// suggested document. Afterward, the app must no longer be refused, and no other call may be lost.
+// suggestion. Afterward, the app must no longer be refused, and no other call may be lost.
 func TestSuggestionsRevokeNothing(t *testing.T) {
 	count := 0
 	for name, st := range exampleFleets(t) {
@@ -135,25 +136,21 @@ func TestSuggestionsRevokeNothing(t *testing.T) {
 					continue
 				}
 				q := Question{Client: document.FullName(group) + "/" + p.App, Service: service.Path, Cluster: clusters[0], Method: "PATCH", Path: "/new"}
-				if e, err := Explain(t.Context(), callQueryOf(st, nil), q); err != nil {
+				e, err := Explain(t.Context(), callQueryOf(st, nil), q)
+				if err != nil {
 					t.Fatalf("%s: %+v: %v", name, q, err)
-				} else if e.Document == "" {
+				}
+				if e.Document == "" {
 					continue
 				}
 				count++
-				in := newCallQuery(callQueryOf(st, nil))
-				s, _ := in.newSubject(&q)
-				var ops []intent.Op
-				for _, o := range in.try(s, nil).missingObjects() {
-					o.Normalize()
-					ops = append(ops, intent.Op{Method: intent.Create, Path: o.Path, Object: o})
-				}
+				ops := suggestedOps(t, st, service, e.Document)
 				next, result, err := rules.Apply(st, rules.Command{Kind: rules.Transact, At: fleettest.Epoch.AddDate(1, 0, 0), Ops: ops})
 				if err != nil {
 					t.Fatalf("%s: %+v: %v", name, q, err)
 				}
 				if e, err := Explain(t.Context(), callQueryOf(next, nil), q); err != nil || e.Verdict == response.VerdictRefused {
-					t.Errorf("%s: with the document, %+v is %+v: %v", name, q, e, err)
+					t.Errorf("%s: with the suggestion, %+v is %+v: %v", name, q, e, err)
 				}
 				changes, err := Compare(t.Context(), st, next, result.Changes, nil)
 				if err != nil {
@@ -164,18 +161,50 @@ func TestSuggestionsRevokeNothing(t *testing.T) {
 					lost := slices.DeleteFunc(slices.Clone(c.Before), func(fact string) bool { return strings.HasPrefix(fact, "the audit would refuse") })
 					losesAccess := slices.Contains(c.Aspects, response.AspectAccess) && len(c.Now) == 0 && len(lost) > 0
 					if c.Effect == response.BecomesImpossible || c.Effect == response.CallsDiffer && c.From.Name != p.App && losesAccess {
-						t.Errorf("%s: with the document for %+v, %s", name, q, c.Text)
+						t.Errorf("%s: with the suggestion for %+v, %s", name, q, c.Text)
 					}
 				}
 				if losses := must(Losses(t.Context(), diff.New(st, next, result.Changes), nil, nil)); len(losses.Effects) > 0 {
-					t.Errorf("%s: the document for %+v needs a confirmation: %v", name, q, losses)
+					t.Errorf("%s: the suggestion for %+v needs a confirmation: %v", name, q, losses)
 				}
 			}
 		}
 	}
 	if count == 0 {
-		t.Error("no answer has a document")
+		t.Error("no answer has a suggestion")
 	}
+}
+
+// suggestedOps returns the operations that follow a suggestion, as a user would: they apply the document of an external
+// service, or merge the suggested client into the document of service and apply the result.
+func suggestedOps(t *testing.T, st *state.State, service *intent.Object, suggestion string) []intent.Op {
+	t.Helper()
+	suggested := must(manifest.DecodeYAML(must(manifest.SplitYAML([]byte(suggestion)))[0], document.MaxBytes)).(map[string]any)
+	if service.Kind() == intent.KindExternalService {
+		return fleettest.DocumentOps(t, suggested)
+	}
+
+	nameOf := func(client any) any {
+		if fields, ok := client.(map[string]any); ok {
+			return fields["name"]
+		}
+		return client
+	}
+	fields := must(document.Encode(service, nil))
+	spec := fields["spec"].(map[string]any)
+	clients, _ := spec["clients"].([]any)
+	for _, client := range suggested["clients"].([]any) {
+		clients = append(slices.DeleteFunc(clients, func(old any) bool { return nameOf(old) == nameOf(client) }), client)
+	}
+	spec["clients"] = clients
+
+	ops := fleettest.DocumentOps(t, fields)
+	for entry := range st.Entries(service.Path) {
+		if !slices.ContainsFunc(ops, func(op intent.Op) bool { return op.Path == entry.Path }) {
+			t.Errorf("the suggestion removes %s:\n%s", entry.Path, suggestion)
+		}
+	}
+	return ops
 }
 
 // TestExplanationWithInferredLabels declares an app twice as a client of a service without a sidecar, once
@@ -198,8 +227,8 @@ func TestExplanationWithInferredLabels(t *testing.T) {
 		got = append(got, fmt.Sprint(e.Verdict, ": ", e.Message))
 	}
 	want := []string{
-		"allowed: the NetworkPolicy admits client p/ca/v1/g0/tg/in0/labeled",
-		"unknown: the NetworkPolicy admits pods with app=client, but the pod labels of client p/ca/v1/g0/tg/in0/unlabeled are unknown",
+		"allowed: the NetworkPolicy admits client p/g0/in0/labeled",
+		"unknown: the NetworkPolicy admits pods with app=client, but the pod labels of client p/g0/in0/unlabeled are unknown",
 	}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("the answers (-want +got):\n%s", diff)
@@ -249,7 +278,7 @@ func TestExplanationInLargeFleet(t *testing.T) {
 		rows = append(rows, fmt.Sprint(row.Client, " ", row.Clusters, " ", row.Cause))
 	}
 	if diff := cmp.Diff([]string{
-		"retail/store/v1/prod/central-1 [edge/dc-0 edge/dc-1] Client", "retail/store/v1/prod/local-0 [140 clusters with tier=shop] Client",
+		"retail/prod/central-1 [edge/dc-0 edge/dc-1] Client", "retail/prod/local-0 [140 clusters with tier=shop] Client",
 	}, rows); diff != "" {
 		t.Errorf("callers (-want +got):\n%s", diff)
 	}
@@ -276,7 +305,7 @@ func FuzzRequest(f *testing.F) {
 // settings must be copied, because other requests read them.
 func TestSuggestedExternalService(t *testing.T) {
 	store := fleettest.Shops(t, fleettest.Chain{Shops: 1})
-	external := fleettest.ChainService("local-0").Parent() + "/outbound-intents/maps"
+	external := fleettest.ChainService("local-0").Parent() + "/external-services/maps"
 	spec := v1.ExternalServiceSpec{
 		App: "central-0", AppLabel: "app=central-0", ExternalServiceName: "maps.example.com", Port: 80, Protocol: "HTTP", Resolution: "DNS",
 		TLS: &v1.ExternalServiceTLS{Mode: v1.TLSSimple}, EgressGateway: true,
@@ -348,7 +377,7 @@ func TestExplanationAfterMove(t *testing.T) {
 	store, moved := fleettest.Fleet(t, 2), fleettest.ServicePath(1, 0)
 	behind := map[intent.Path]intent.Revision{fleettest.ClusterPath(1): store.State().Revision()}
 	client := fleettest.ClientSpec()
-	client.Group = &intent.GroupRef{Project: "p", CompositeApp: "ca", Version: "v1", Group: "g0"}
+	client.Group = &intent.GroupRef{Project: "p", Group: "g0"}
 	store.MustApply(t, fleettest.GroupOps(t, 1, &intent.GroupSpec{Namespace: "shop", Placements: fleettest.GroupSpec("shop", 0, 1).Placements[:1]})...)
 	store.MustApply(t, fleettest.RemoveOp(fleettest.ServicePath(0, 0)), fleettest.PutOp(t, moved, fleettest.ServiceSpec(0)), fleettest.PutOp(t, moved+"/clients/c", client))
 

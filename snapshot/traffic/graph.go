@@ -160,7 +160,7 @@ func unitsWithin(st *state.State, p intent.Path) []intent.Path {
 			out = append(out, o.Path)
 		}
 	}
-	if unit := plan.UnitOf(p); unit != p || st.Get(p) != nil && (p.Kind() == intent.KindService || p.Kind() == intent.KindExternalService) {
+	if unit := p.Document(); unit != p || st.Get(p) != nil && (p.Kind() == intent.KindService || p.Kind() == intent.KindExternalService) {
 		return append(out, unit)
 	}
 	groups := slices.Collect(st.List(intent.KindGroup, p))

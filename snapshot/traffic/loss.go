@@ -203,7 +203,7 @@ func (l *losses) add(ctx context.Context, d *diff.Diff, counts func(cluster inte
 
 	calls, _ := LostCalls(ctx, d, func(p intent.Path) bool { return l.canSee("", p) }) // Losses checks ctx
 	for _, call := range calls {
-		unit := plan.UnitOf(call.Declaration)
+		unit := call.Declaration.Document()
 		found := loss{opening: "calls from", selector: call.caller, closing: call.outcome, isCall: true}
 		subjects := []intent.Path{unit}
 		if slices.ContainsFunc(l.consented, call.Declaration.IsWithin) {

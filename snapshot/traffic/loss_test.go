@@ -213,7 +213,7 @@ func TestLosses(t *testing.T) {
 			policy("PeerAuthentication", "istio-system", strict, "dc"), remove(raw),
 			[]string{"on c2: anyone could call the pods in all namespaces, which would lose mutual TLS"},
 		},
-		"an inbound overrules a raw policy": {
+		"a service overrules a raw policy": {
 			policy("PeerAuthentication", "shop", strict, "shop"),
 			put(fleettest.ServicePath(0, 1), edited(fleettest.ServiceSpec(1), func(s *v1.ServiceSpec) {
 				s.Management, s.Authorization = &v1.Management{TLSType: v1.TLSNone}, v1.AuthorizeOpen
@@ -364,14 +364,14 @@ func randomWrite(t *testing.T, rt *rapid.T) intent.Op {
 	one := func(label string, of ...string) string { return rapid.SampledFrom(of).Draw(rt, label) }
 	g, i := rapid.IntRange(0, 1).Draw(rt, "group"), rapid.IntRange(0, 2).Draw(rt, "number")
 	in, raw := fleettest.ServicePath(g, i%2), fleettest.IstioResourcePath(g, i%2)
-	switch one("kind", "cluster", "group", "inbound", "inbound", "client", "access point", "raw", "deletion") {
+	switch one("kind", "cluster", "group", "service", "service", "client", "access point", "raw", "deletion") {
 	case "cluster":
 		spec := fleettest.ClusterSpec(i)
 		spec.Istio = &v1.IstioInstall{RootNamespace: one("root namespace", "", "", "", "bank")}
 		return fleettest.PutOp(t, fleettest.ClusterPath(i), spec, "tier", one("tier", "a", "b", "c"))
 	case "group":
 		return fleettest.PutOp(t, fleettest.GroupPath(g), tierGroup(one("namespace", "shop", "shop", "bank"), one("server", "a", "b"), one("client", "a", "b", "c")))
-	case "inbound":
+	case "service":
 		spec := fleettest.ServiceSpec(2*g + i%2)
 		spec.AppLabel = one("appLabel", "app=server0", "app=server1")
 		spec.Authorization = one("authorization", "", v1.AuthorizeOpen, v1.AuthorizeAudit)

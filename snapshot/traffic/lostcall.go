@@ -64,7 +64,7 @@ func mayBreakCalls(c state.Change) bool {
 		was, is := *c.Old.GroupSpec(), *c.New.GroupSpec()
 		was.Clients, is.Clients = nil, nil
 		return !reflect.DeepEqual(was, is)
-	case intent.KindService, intent.KindRoutingRule, intent.KindExternalService, intent.KindIstioResource:
+	case intent.KindService, intent.KindRoute, intent.KindExternalService, intent.KindIstioResource:
 		return c.Old == nil || c.New == nil || !reflect.DeepEqual(c.Old.Spec, c.New.Spec)
 	}
 	return false

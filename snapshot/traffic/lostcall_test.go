@@ -45,7 +45,7 @@ func TestLostCalls(t *testing.T) {
 	described := service(func(s *v1.ServiceSpec) { s.OpenPorts = []int{9090} }) // makes the guard evaluate the service
 	allowsNothing := slices.Concat(remove(client+"/access-points/ap"), put(client, edited(fleettest.ClientSpec(), func(s *intent.ClientSpec) { s.Access = v1.AccessListed })))
 	bank := func(edit func(*v1.ExternalServiceSpec)) ops {
-		return put(in.Parent()+"/outbound-intents/bank", edited(&v1.ExternalServiceSpec{App: "client", ExternalServiceName: "bank.example.com", Port: 80, Protocol: "HTTP"}, edit))
+		return put(in.Parent()+"/external-services/bank", edited(&v1.ExternalServiceSpec{App: "client", ExternalServiceName: "bank.example.com", Port: 80, Protocol: "HTTP"}, edit))
 	}
 	const (
 		fails       = "calls from client to svc0.shop.mesh.internal would fail: "

@@ -49,7 +49,7 @@ func (p *protection) addService(d *diff.Diff, service, cluster *intent.Object) {
 	if p.grants == nil {
 		p.grants = map[intent.Path]plan.Policy{}
 	}
-	for _, policy := range u.Inbound.Access.Policies {
+	for _, policy := range u.ServerConfig.Access.Policies {
 		if policy.Kind == plan.ClientPolicy && policy.Action == v1.Allow && intent.RestrictsCallers(service) {
 			p.grants[policy.Owner] = policy
 		}

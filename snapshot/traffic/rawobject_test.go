@@ -54,7 +54,7 @@ func TestRawObjects(t *testing.T) {
 	openAtFirst := fleettest.PutOp(t, in, open)
 	tcp := fleettest.ServiceSpec(0)
 	tcp.Protocol = "TCP"
-	rule := fleettest.PutOp(t, in+"/routing-rules/r", &v1.RouteSpec{Timeout: "1s"})
+	rule := fleettest.PutOp(t, in+"/routes/r", &v1.RouteSpec{Timeout: "1s"})
 	var got strings.Builder
 	for _, test := range []struct {
 		name          string

@@ -16,9 +16,10 @@ import (
 	"github.com/meshwright/meshwright/snapshot/grant"
 )
 
-// suggest adds a suggested document to e if creating a client, a rule or an external service would allow the call.
-// intended is the result of evaluating the call against the latest intents. The document only adds to the intents,
-// so it never revokes anything. suggest first tests the change on a copy of the store.
+// suggest adds a suggestion to e if a new client, rule or external service would allow the call: lines for the service's
+// document, or the document of the external service. intended is the result of evaluating the call against the latest
+// intents. The suggestion only adds to the intents, so it never revokes anything. suggest first tests the change on a
+// copy of the store.
 func (in *callQuery) suggest(ctx context.Context, e *response.Explanation, intended *trace) error {
 	objects := intended.missingObjects()
 	next, changes := in.createInCopy(objects)
@@ -39,14 +40,10 @@ func (in *callQuery) suggest(ctx context.Context, e *response.Explanation, inten
 		return ctx.Err()
 	}
 	if after.Verdict == response.VerdictUnknown {
-		e.Notes = append(e.Notes, "The document may not be enough: "+after.Message+".")
+		e.Notes = append(e.Notes, "The suggestion may not be enough: "+after.Message+".")
 	}
-	text, err := document.Marshal(document.FromStored(inAuthorsForm(in.State, objects)...))
+	text, fix, err := formatSuggestion(in.State, objects)
 	e.Document = string(text)
-	fix := "Apply the suggested document."
-	if !intended.isExternal() {
-		fix = "Apply the suggested document. If you manage the service in a file, add the change to that file; otherwise the next apply of the file will revert it."
-	}
 	if e.Pending != nil {
 		e.Pending.Fix = fix
 	}
@@ -54,45 +51,41 @@ func (in *callQuery) suggest(ctx context.Context, e *response.Explanation, inten
 		e.Fix = fix
 	}
 	if objects[0].Kind() == intent.KindClient && intended.app.account == "" {
-		e.Notes = append(e.Notes, "Without a serviceAccount, the document admits every workload in namespace "+intended.app.namespace+".")
+		e.Notes = append(e.Notes, "Without a serviceAccount, the client admits every workload in namespace "+intended.app.namespace+".")
 	}
 	return err
 }
 
-// inAuthorsForm returns the objects to show for a suggestion. If the suggestion is a new rule (access point) for a
-// client that was written with an allow list, it returns the client and all of its rules, with the new call added.
-// Otherwise it returns objects unchanged.
-func inAuthorsForm(st *state.State, objects []*intent.Object) []*intent.Object {
+// formatSuggestion returns the YAML for the result of [trace.missingObjects], and a sentence that says how to use it.
+func formatSuggestion(st *state.State, objects []*intent.Object) (text []byte, fix string, err error) {
 	added := objects[0]
-	if added.Kind() != intent.KindAccessPoint || len(added.AccessPointSpec().Ports) > 0 {
-		return objects
+	service := document.Name(added.Path.Service())
+	switch added.Kind() {
+	case intent.KindClient:
+		text, err = document.MarshalClient(added, objects[1:])
+		return text, "Add the suggested client to the document of " + service + ".", err
+	case intent.KindAccessPoint:
+		client := st.Get(added.Path.Parent())
+		text, err = document.MarshalClient(client, withRule(slices.Collect(st.List(intent.KindAccessPoint, client.Path)), added))
+		return text, "Replace client " + client.Path.Name() + " in the document of " + service + " with the suggested lines.", err
 	}
-	client := st.Get(added.Path.Parent())
-	if client == nil || client.ClientSpec().Access != v1.AccessListed {
-		return objects
-	}
+	text, err = document.Marshal(added)
+	return text, "Apply the suggested document.", err
+}
 
-	merged, isAdded := []*intent.Object{client}, false
-	for rule := range st.List(intent.KindAccessPoint, client.Path) {
-		if !document.IsAllowRule(rule.Path) {
-			return objects
-		}
+// withRule returns a client's rules with one more. If the client has an allow list with calls of the same method, it
+// extends that rule instead, so that the suggestion is an allow list too.
+func withRule(existing []*intent.Object, added *intent.Object) []*intent.Object {
+	for i, rule := range existing {
 		extended, candidate := *rule.AccessPointSpec(), *added.AccessPointSpec()
 		candidate.URL = extended.URL
-		if !isAdded && reflect.DeepEqual(extended, candidate) {
+		if document.IsAllowRule(rule.Path) && reflect.DeepEqual(extended, candidate) {
 			extended.URL = slices.Concat(extended.URL, added.AccessPointSpec().URL)
-			rule, isAdded = &intent.Object{Path: rule.Path, Metadata: rule.Metadata, Spec: &extended}, true
+			existing[i] = &intent.Object{Path: rule.Path, Metadata: rule.Metadata, Spec: &extended}
+			return existing
 		}
-		merged = append(merged, rule)
 	}
-	if !isAdded {
-		rule := *added
-		if set, ok := client.Metadata.Labels[intent.SetLabel]; ok { // A document can contain only objects of one apply set.
-			rule.Metadata.Labels = map[string]string{intent.SetLabel: set}
-		}
-		merged = append(merged, &rule)
-	}
-	return merged
+	return append(existing, added)
 }
 
 // createInCopy returns a copy of the current State with objects added. It returns nil if objects is empty, or if
@@ -169,15 +162,15 @@ func (t *trace) missingObjects() []*intent.Object {
 	case encodedSlash.MatchString(q.path): // adding the access point would make the service refuse the path
 		return nil
 	case client != nil && cause == response.CauseNoMatchingRule && st.RestrictsClient(client):
-		return []*intent.Object{newObject(st, client.Path+"/access-points", pointName, point)}
+		return []*intent.Object{newObject(st, client.Path, intent.KindAccessPoint, pointName, point)}
 	case client != nil || !slices.Contains([]response.Cause{response.CauseNotAClient, response.CauseSidecarScope, response.CauseCondition, response.CauseTLSMode}, cause):
 		return nil
 	}
 	declared := t.newClient()
-	objects := []*intent.Object{newObject(st, t.service.Path+"/clients", t.app.name, declared)}
+	objects := []*intent.Object{newObject(st, t.service.Path, intent.KindClient, t.app.name, declared)}
 	if isLimited && spec.Authorization != v1.AuthorizeOpen {
 		declared.Access = v1.AccessListed
-		objects = append(objects, newObject(st, objects[0].Path+"/access-points", pointName, point))
+		objects = append(objects, newObject(st, objects[0].Path, intent.KindAccessPoint, pointName, point))
 	}
 	return objects
 }
@@ -193,7 +186,7 @@ func (s *subject) newClient() *intent.ClientSpec {
 		spec.ServiceAccount = w.account
 	}
 	if w.group != s.service.Path.Group() {
-		spec.Group = &intent.GroupRef{Project: w.group.Segment(2), CompositeApp: w.group.Segment(4), Version: w.group.Segment(5), Group: w.group.Name()}
+		spec.Group = &intent.GroupRef{Project: w.group.Project().Name(), Group: w.group.Name()}
 	}
 	return spec
 }
@@ -225,20 +218,15 @@ func (t *trace) newExternalService() []*intent.Object {
 		}
 	}
 	spec.App = t.app.name
-	var objects []*intent.Object
-	trafficGroup := t.app.group + "/traffic-group-intents/" + document.DefaultName
-	if t.known.Get(trafficGroup) == nil {
-		objects = append(objects, newObject(t.known, t.app.group+"/traffic-group-intents", document.DefaultName, &intent.TrafficGroupSpec{}))
-	}
-	return append(objects, newObject(t.known, trafficGroup+"/outbound-intents", strings.TrimPrefix(spec.ExternalServiceName, "*."), &spec))
+	return []*intent.Object{newObject(t.known, t.app.group, intent.KindExternalService, strings.TrimPrefix(spec.ExternalServiceName, "*."), &spec)}
 }
 
-// newObject returns a new object in collection. If st already has an object with that name, a number is
+// newObject returns a new object below parent. If st already has an object with that name, a number is
 // appended to the name.
-func newObject(st *state.State, collection intent.Path, name string, spec intent.Spec) *intent.Object {
-	p := collection + "/" + intent.Path(name)
+func newObject(st *state.State, parent intent.Path, kind intent.Kind, name string, spec intent.Spec) *intent.Object {
+	p := parent.Child(kind, name)
 	for n := 2; st.Get(p) != nil; n++ {
-		p = collection + "/" + intent.Path(name+"-"+strconv.Itoa(n))
+		p = parent.Child(kind, name+"-"+strconv.Itoa(n))
 	}
 	return &intent.Object{Path: p, Metadata: intent.Metadata{Name: p.Name()}, Spec: spec}
 }

@@ -100,7 +100,7 @@ func (t *trace) mayDependOn(p intent.Path) bool {
 		return false
 	case intent.KindCluster:
 		return slices.Contains(t.judged, p)
-	case intent.KindGroup, intent.KindTrafficGroup, intent.KindService, intent.KindClient, intent.KindAccessPoint, intent.KindRoutingRule:
+	case intent.KindGroup, intent.KindTrafficGroup, intent.KindService, intent.KindClient, intent.KindAccessPoint, intent.KindRoute:
 		if t.isExternal() || t.known.Get(p.Group()) == nil {
 			return true
 		}

@@ -43,7 +43,7 @@ func TestUnverifiedClusters(t *testing.T) {
 			c := Confirmation{Revision: verified, Received: store.State().Revision()}
 			return map[intent.Path]Confirmation{fleettest.ClusterPath(0): c, fleettest.ClusterPath(1): c}
 		}
-		e, err := Explain(t.Context(), query, Question{Client: "p/ca/v1/g0/client", Service: fleettest.ServicePath(0, 0), Method: "GET", Path: "/"})
+		e, err := Explain(t.Context(), query, Question{Client: "p/g0/client", Service: fleettest.ServicePath(0, 0), Method: "GET", Path: "/"})
 		if err != nil {
 			t.Fatal(err)
 		}

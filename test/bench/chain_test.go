@@ -12,7 +12,9 @@ import (
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/intentapi/emco"
 	"github.com/meshwright/meshwright/internal/fleettest"
+	"github.com/meshwright/meshwright/test/meshwright"
 )
 
 func TestB10(t *testing.T) {
@@ -48,7 +50,7 @@ func TestB10(t *testing.T) {
 	run(t, part, ours+", 500 services, 1000 shops", func(r row) {
 		c := &chainHub{r.startNode(), fleettest.Chain{Shops: 1000, MoreServices: 470}}
 		c.store(c.chain.Ops(r)...)
-		c.send("DELETE", c.node.URL()+string(fleettest.ChainGroup)+"?cascade=true", "")
+		c.send("DELETE", c.node.URL()+emco.URLOf(fleettest.ChainGroup)+"?cascade=true", "")
 		c.settle(c.pid)
 		for range 3 {
 			c.measure("a deleted group's status: CPU, ms", 500, func() { c.send("GET", c.node.URL()+document.URLPath("status", fleettest.ChainGroup), "") })
@@ -63,7 +65,7 @@ type chainHub struct {
 }
 
 func (c *chainHub) body(op intent.Op) string {
-	metadata := map[string]any{"name": op.Path.Name()}
+	metadata := map[string]any{"name": op.Path.BaseName()}
 	if labels := op.Object.Metadata.Labels; labels != nil {
 		metadata["labels"] = labels
 	}
@@ -76,14 +78,17 @@ func (c *chainHub) store(ops ...intent.Op) {
 	for some := range slices.Chunk(ops, 500) {
 		var operations []string
 		for _, op := range some {
-			operations = append(operations, fmt.Sprintf(`{"method":"PUT","path":%q,"body":%s}`, op.Path, c.body(op)))
+			operations = append(operations, fmt.Sprintf(`{"method":"PUT","path":%q,"body":%s}`, emco.URLOf(op.Path), c.body(op)))
+			if op.Path.Kind() == intent.KindGroup {
+				operations = append(operations, fmt.Sprintf(`{"method":"PUT","path":%q,"body":{}}`, emco.URLOf(op.Path.Child(intent.KindTrafficGroup, intent.DefaultName))))
+			}
 		}
 		c.send("POST", c.node.URL()+"/v2/transactions", `{"operations":[`+strings.Join(operations, ",")+`]}`)
 	}
 }
 
 func (c *chainHub) putOne(op intent.Op, query string) string {
-	return c.send("PUT", c.node.URL()+string(op.Path)+query, c.body(op))
+	return c.send("PUT", c.node.URL()+emco.URLOf(op.Path)+query, c.body(op))
 }
 
 // bundle returns the objects of the first shop.
@@ -122,7 +127,7 @@ func (c *chainHub) measureChanges() {
 	group := ops[slices.IndexFunc(ops, func(op intent.Op) bool { return op.Path == fleettest.ChainGroup })]
 	for n := range 3 {
 		c.measure("an access point, dry run: CPU, ms", 1000, func() {
-			document := fmt.Sprintf(`{"anchor":%q,%s`, accessPoint(n).Path, c.body(accessPoint(n))[1:])
+			document := meshwright.EMCODoc(emco.URLOf(accessPoint(n).Path), c.body(accessPoint(n)))
 			c.add("lines of its plan", float64(strings.Count(c.node.Run(c, document, "apply", "--dry-run", "-f", "-"), "\n")))
 			c.atMost("lines of its plan", 50)
 		})

@@ -2,7 +2,6 @@ package console
 
 import (
 	"fmt"
-	"path"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -26,8 +25,8 @@ func TestGenerationProblems(t *testing.T) {
 	// The frontend on shop-2 calls 600 services on a cluster that has no gateway for such calls.
 	var documents strings.Builder
 	for i := range 599 {
-		fmt.Fprintf(&documents, "---\n{anchor: %s/s%d, spec: {app: catalog, appLabel: app=s%[2]d, serviceName: s%[2]d, port: 80, protocol: HTTP}}\n", path.Dir(catalog), i)
-		fmt.Fprintf(&documents, "---\n{anchor: %s/s%d/clients/frontend, spec: {app: frontend, appLabel: app=frontend, namespaces: [], cidrs: []}}\n", path.Dir(catalog), i)
+		fmt.Fprintf(&documents, "---\n{apiVersion: meshwright.io/v1, kind: Service, metadata: {name: s%d, project: shop, group: prod}, "+
+			"spec: {app: catalog, appLabel: app=s%[1]d, port: 80, protocol: HTTP, clients: [frontend]}}\n", i)
 	}
 	node.Put(t, "/v2/cluster-providers/edge/clusters/shop-1", "{metadata: {name: shop-1}, spec: {network: shop-1, authorities: [shop-1.edge.example]}}")
 	node.Run(t, documents.String(), "apply", "-f", "-")
@@ -65,7 +64,7 @@ func TestUnverifiedCluster(t *testing.T) {
 	p.do("only unverified kinds", "document.querySelector('td .badge.Unverified') && !document.querySelector('main .badge.InSync') && document.body", "")
 	p.setColors("dark")
 	p.checkAccessibility("an unverified cluster in the dark")
-	p.open(node.URL() + "/ui/service?path=" + catalog)
+	p.open(node.URL() + catalogPage)
 	p.see("Unverified")
 }
 
@@ -94,7 +93,7 @@ func TestDegradedCluster(t *testing.T) {
 	p.setColors("dark")
 	p.checkAccessibility("a degraded cluster in the dark")
 	p.do("both conditions", "document.querySelector('h1 .InSync + .Degraded')", "")
-	p.open(node.URL() + "/ui/service?path=" + catalog)
+	p.open(node.URL() + catalogPage)
 	p.see("Error: DNSCapture")
 	p.do("both conditions", "document.querySelector('.delivery .InSync + .Degraded')", "")
 	p.checkAccessibility("a degraded service")
@@ -115,14 +114,14 @@ func TestQuarantinedCluster(t *testing.T) {
 	p.checkAccessibility("a quarantined cluster in the dark")
 }
 
-// TestDeletionOnOfflineCluster deletes a client while the service's cluster is disconnected. The pages
-// must show that the client is still in effect until the cluster reconnects.
+// TestDeletionOnOfflineCluster deletes a client and then its service while the service's cluster is disconnected. The pages
+// must show that both are still in effect until the cluster reconnects.
 func TestDeletionOnOfflineCluster(t *testing.T) {
 	node := meshwright.Start(t)
 	node.Run(t, "", "apply", "-f", filepath.Join("..", "..", "deploy", "example", "fleet.yaml"))
 	connectCluster(t, node.XDSAddr(1), "shop-2.edge.example")
 	disconnect := connectCluster(t, node.XDSAddr(1), "shop-1.edge.example")
-	node.Run(t, "", "wait", "--for=in-sync", catalog)
+	node.Run(t, "", "wait", "--for=in-sync", "service/catalog")
 	wait.Until(t, "the cluster to acknowledge its whole configuration", func() error {
 		var status response.ClusterStatus
 		if node.Get(t, "/v2/status/clusters/edge/shop-1", &status); status.Pending != nil || status.Lag.Types > 0 {
@@ -133,8 +132,8 @@ func TestDeletionOnOfflineCluster(t *testing.T) {
 	disconnect()
 
 	p := newPage(t, browser(t), 1400, 900)
-	node.Run(t, "", "delete", catalog+"/clients/frontend", "--cascade")
-	p.open(node.URL() + "/ui/deletion?path=" + catalog + "/clients/frontend")
+	node.Run(t, "", "delete", "client/catalog/frontend", "--cascade")
+	p.open(node.URL() + "/ui/deletion?name=client/shop/prod/catalog/frontend")
 	p.see("but still in effect on these clusters")
 	p.see("the cluster is disconnected")
 	p.checkAccessibility("a deletion")
@@ -155,8 +154,9 @@ func TestDeletionOnOfflineCluster(t *testing.T) {
 	p.see("the last revision that shop-1 acknowledged")
 	p.seeCall("frontend → catalog.shop.mesh.internal:8080", "Refused") // shop-1 still allows the call, but shop-2 has dropped its route
 
+	node.Run(t, "", "delete", "service/catalog")
 	p.click("Activity")
-	p.do("the deleted client", "[...document.querySelectorAll('a')].find((e) => e.textContent === 'client frontend')", "e.click()")
+	p.do("the deleted service", "[...document.querySelectorAll('a')].find((e) => e.textContent === 'service catalog' && e.parentNode.textContent.startsWith('Deleted'))", "e.click()")
 	p.see("but still in effect on these clusters")
 	connectCluster(t, node.XDSAddr(1), "shop-1.edge.example")
 	p.see("no longer in effect on any registered cluster")

@@ -16,7 +16,13 @@ import (
 	"github.com/meshwright/meshwright/test/meshwright"
 )
 
-const catalog = "/v2/projects/shop/composite-apps/default/v1/deployment-intent-groups/prod/traffic-group-intents/default/inbound-intents/catalog"
+const catalogPage = "/ui/service?name=service/shop/prod/catalog"
+
+// catalogDoc returns the example's service with another port.
+func catalogDoc(port int) string {
+	return fmt.Sprintf(`{apiVersion: meshwright.io/v1, kind: Service, metadata: {name: catalog, project: shop, group: prod},
+  spec: {port: %d, targetPort: %[1]d, clients: [{name: frontend, allow: [GET /items, GET /items/*]}]}}`, port)
+}
 
 // startExample starts a node with the example fleet and its two clusters.
 func startExample(t testing.TB) *meshwright.Node {
@@ -38,7 +44,7 @@ func TestFixCluster(t *testing.T) {
 	p.see("All 2 clusters are in sync")
 	p.checkAccessibility("fleet")
 
-	node.Put(t, catalog, fmt.Sprintf(`{metadata: {name: catalog}, spec: {app: catalog, appLabel: app=catalog, serviceName: catalog, port: %d, protocol: HTTP}}`, reservedPort))
+	node.Run(t, catalogDoc(reservedPort), "apply", "--confirm", "-f", "-")
 	p.see("1 of 2 clusters needs attention")
 	p.see("port 8666 is reserved on this cluster")
 	p.click("shop-2")
@@ -46,7 +52,7 @@ func TestFixCluster(t *testing.T) {
 	p.checkAccessibility("cluster")
 	p.click("service catalog")
 	p.see("kind: Service")
-	node.Put(t, catalog, `{metadata: {name: catalog}, spec: {app: catalog, appLabel: app=catalog, serviceName: catalog, port: 8080, protocol: HTTP}}`)
+	node.Run(t, catalogDoc(8080), "apply", "--confirm", "-f", "-")
 	p.see("In sync")
 	p.click("Fleet")
 	p.see("All 2 clusters are in sync")
@@ -70,8 +76,8 @@ func TestClusterGroups(t *testing.T) {
 	for i := range 4 {
 		node.Put(t, fmt.Sprint("/v2/cluster-providers/edge/clusters/kiosk-", i), fmt.Sprintf("{metadata: {name: kiosk-%d, labels: {tier: kiosk}}, spec: {}}", i))
 	}
-	rollout := node.StartRollout(t, http.MethodPut, path.Join(catalog, "../../istio-resources/logs"),
-		"{metadata: {name: logs}, spec: {clusters: {selector: {matchLabels: {tier: kiosk}}}, resource: {apiVersion: telemetry.istio.io/v1, kind: Telemetry, metadata: {name: logs}, spec: {}}}}",
+	rollout := node.StartRollout(t, http.MethodPost, "/v2/apply", `{apiVersion: meshwright.io/v1, kind: IstioResource, metadata: {name: logs, project: shop, group: prod},
+  spec: {selector: {tier: kiosk}, resource: {apiVersion: telemetry.istio.io/v1, kind: Telemetry, metadata: {name: logs}, spec: {}}}}`,
 		`{"waves":[{"percent":100}]}`)
 	p := newPage(t, browser(t), 1400, 900)
 	p.open(node.URL() + "/ui/rollouts/" + path.Base(rollout))
@@ -85,12 +91,11 @@ func TestClusterGroups(t *testing.T) {
 func TestRollout(t *testing.T) {
 	node := startExample(t)
 	p := newPage(t, browser(t), 1400, 900)
-	rollout := node.StartRollout(t, http.MethodPut, catalog,
-		`{metadata: {name: catalog}, spec: {app: catalog, appLabel: app=catalog, serviceName: catalog, port: 8081, targetPort: 8081, protocol: HTTP}}`,
-		`{"waves":[{"percent":100}],"soak":"5m"}`)
+	rollout := node.StartRollout(t, http.MethodPost, "/v2/apply", catalogDoc(8081), `{"waves":[{"percent":100}],"soak":"5m"}`)
 	p.open(node.URL() + "/ui/rollouts/" + path.Base(rollout))
 	p.see("wave 1 is soaking until")
 	p.see("2 in sync · 2 health unknown · 2 with evidence from acknowledgment")
+	p.see("Writes the service catalog")
 	p.checkAccessibility("rollout")
 	p.click("Pause")
 	p.see("waiting to be resumed")

@@ -42,7 +42,7 @@ func TestJoin(t *testing.T) {
 	shop := launch(shared, "shop-7")
 	p.click("Approve")
 	shop.WaitReady(t)
-	if record := node.Run(t, "", "get", "/v2/cluster-providers/edge/clusters/shop-7"); !strings.Contains(record, "tier: shop") {
+	if record := node.Run(t, "", "get", "cluster", "shop-7", "-o", "yaml"); !strings.Contains(record, "tier: shop") {
 		t.Errorf("the cluster record is\n%s", record)
 	}
 	launch(shared, "depot")
@@ -97,7 +97,7 @@ func TestJoinsDoNotBuryChanges(t *testing.T) {
 	cert, key := accesstest.NewCA(t).ServerFiles()
 	node := meshwright.Start(t, "--xds-cert", cert, "--xds-key", key)
 	node.Run(t, "", "apply", "-f", filepath.Join("..", "..", "deploy", "example", "fleet.yaml"))
-	node.Put(t, catalog+"/clients/frontend/access-points/allow-post", "{metadata: {name: allow-post}, spec: {action: ALLOW, access: [POST], url: [/items]}}")
+	node.Run(t, catalogDoc(8081), "apply", "-f", "-")
 	for i := range 150 {
 		status, answer, err := node.Send(http.MethodPost, fmt.Sprintf("/v2/cluster-providers/edge/clusters/kiosk-%d/add", i), "{}")
 		if err != nil || status >= http.StatusMultipleChoices {
@@ -111,7 +111,7 @@ func TestJoinsDoNotBuryChanges(t *testing.T) {
 	p := newPage(t, browser(t), 1400, 900)
 	p.open(node.URL() + "/ui/activity")
 	p.expectValue("[...document.querySelectorAll('.changes > li')].slice(0, 2).map((e) => e.querySelector('summary, span').textContent).join('|')",
-		"Agent joins, tokens or revocations for 151 clusters|Created the POST rules of client frontend")
+		"Agent joins, tokens or revocations for 151 clusters|Changed the service catalog")
 	p.click("Agent joins")
 	p.see("Created the cluster kiosk-149")
 }

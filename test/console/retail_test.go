@@ -12,10 +12,7 @@ import (
 	"github.com/meshwright/meshwright/test/meshwright"
 )
 
-const (
-	shops          = 300
-	retailServices = "/v2/projects/retail/composite-apps/default/v1/deployment-intent-groups/%s/traffic-group-intents/default/inbound-intents/%s"
-)
+const shops = 300
 
 // retailGroups lists the 30 services of a retail chain by group, each as NAME:CLIENT,CLIENT. The
 // group shop runs in every shop, and the others run in two data centers. Orders and payments call
@@ -125,11 +122,11 @@ func startRetail(t *testing.T) (*meshwright.Node, []view) {
 	agent.WaitReady(t)
 	meshwright.NewAgent(t, "--hub", node.TLSAddr(), "--join-token", token).Launch(t)
 
-	prices, deleted := fmt.Sprintf(retailServices, "sales", "prices"), fmt.Sprintf(retailServices, "shop", "scanner")+"/clients/till"
+	const prices, deleted = "service/retail/sales/prices", "client/retail/shop/scanner/till"
 	node.Run(t, "", "delete", deleted, "--cascade", "--message", "4f2a9c1 Ann <ann@example.com>: Retire the scanners")
-	rollout := node.StartRollout(t, http.MethodPut, path.Join(prices, "../../istio-resources/logs"), `{metadata: {name: logs}, spec: {clusters: {selector: {matchLabels: {tier: shop}}},
+	rollout := node.StartRollout(t, http.MethodPost, "/v2/apply", `{apiVersion: meshwright.io/v1, kind: IstioResource, metadata: {name: logs, project: retail, group: sales}, spec: {selector: {tier: shop},
   resource: {apiVersion: telemetry.istio.io/v1, kind: Telemetry, metadata: {name: logs}, spec: {accessLogging: [{providers: [{name: envoy}]}]}}}}`,
-		`{"description":"Access logs in all shops","waves":[{"clusters":["edge/shop-0001","edge/shop-0002"]},{"clusters":["edge/shop-0003","edge/shop-0004","edge/shop-0005","edge/shop-0006","edge/shop-0007"]},{"percent":9}]}`)
+		`{"description":"Access logs in all shops","absentAfter":"1h","waves":[{"clusters":["edge/shop-0001","edge/shop-0002"]},{"clusters":["edge/shop-0003","edge/shop-0004","edge/shop-0005","edge/shop-0006","edge/shop-0007"]},{"percent":9}]}`)
 
 	return node, []view{
 		{"fleet", "/ui/", []string{"wave 2 of 4", "11 of 303 clusters need attention", "1 is unverified"}},
@@ -137,11 +134,11 @@ func startRetail(t *testing.T) (*meshwright.Node, []view) {
 		{"agent", "/ui/clusters/lab", []string{"last reported"}},
 		{"services", "/ui/services", []string{"30 services"}},
 		{"full-graph", "/ui/graph", []string{"till → prices"}},
-		{"graph", "/ui/graph?path=" + path.Join(prices, "../../../.."), []string{"till → prices"}},
-		{"service", "/ui/service?path=" + prices, []string{"Callers", "Status", "Recent changes"}},
+		{"graph", "/ui/graph?group=retail/sales", []string{"till → prices"}},
+		{"service", "/ui/service?name=" + prices, []string{"Callers", "Status", "Recent changes"}},
 		{"why", "/ui/why?client=till&cluster=shop-0001&method=POST&path=/prices/7&service=" + prices, []string{"Hops", "Callers"}},
 		{"join", "/ui/join", []string{"Approve an agent only if"}},
-		{"deletion", "/ui/deletion?path=" + deleted, []string{"Status"}},
+		{"deletion", "/ui/deletion?name=" + deleted, []string{"Status"}},
 		{"rollout", "/ui/rollouts/" + path.Base(rollout), []string{"4 in sync"}},
 		{"activity", "/ui/activity", []string{"Leader", "Created 300 clusters", "Access logs", "4f2a9c1 Ann <ann@example.com>"}},
 	}

@@ -60,9 +60,10 @@ func TestServices(t *testing.T) {
 	})
 	p.run(chromedp.KeyEvent(kb.Enter))
 	p.see("Service catalog")
+	p.expectValue("location.href", node.URL()+catalogPage)
 	want := node.Run(t, "", "get", "service", "catalog", "-o", "yaml")
 	p.do("the document that the command line prints", "document.querySelector('.document')?.textContent === "+js(want)+" && document.body", "")
-	p.see("Created the client frontend")
+	p.see("Created the service catalog")
 	p.see("shop-2")
 	p.checkAccessibility("service")
 	if text := p.text(); strings.Contains(text, "/v2/") {
@@ -70,11 +71,38 @@ func TestServices(t *testing.T) {
 	}
 
 	// The page shows a change, and then that a cluster rejects it.
-	node.Put(t, catalog, fmt.Sprintf(`{metadata: {name: catalog}, spec: {app: catalog, appLabel: app=catalog, serviceName: catalog, port: %d, protocol: HTTP}}`, reservedPort))
+	node.Run(t, catalogDoc(reservedPort), "apply", "--confirm", "-f", "-")
 	p.see(fmt.Sprint("port: ", reservedPort))
 	p.see("Rejected")
 
-	p.open(node.URL() + "/ui/service?path=" + catalog + "-2")
+	p.open(node.URL() + catalogPage + "-2")
 	p.see(`Service "catalog-2" not found, or you don't have permission to read it`)
 	p.see("Service shop/prod/catalog-2 does not exist")
+}
+
+// TestQualifiedNames follows the links to a service whose name and group have qualifiers, as EMCO's objects do.
+func TestQualifiedNames(t *testing.T) {
+	node := startExample(t)
+	node.Run(t, `{apiVersion: meshwright.io/v1, kind: Group, metadata: {name: store~v1~test, project: shop},
+  spec: {namespace: test, placements: [{apps: [stock, till], clusters: [shop-1]}]}}
+---
+{apiVersion: meshwright.io/v1, kind: Service, metadata: {name: web~stock, project: shop, group: store~v1~test},
+  spec: {appLabel: app=stock, port: 80, clients: [till]}}`, "apply", "-f", "-")
+
+	p := newPage(t, browser(t), 1400, 900)
+	p.open(node.URL() + "/ui/services")
+	p.see("2 services")
+	p.fill("Group", "shop/store~v1~test")
+	p.see("1 of 2 services")
+	p.expectValue("location.search", "?group=shop/store~v1~test")
+	p.click("stock")
+	p.expectValue("location.search", "?name=service/shop/store~v1~test/web~stock")
+	p.see("name: web~stock")
+	p.see("Created the service web~stock")
+	p.click("/till")
+	p.see("calls stock.test.mesh.internal:80")
+
+	p.open(node.URL() + "/ui/graph?group=shop/store~v1~test")
+	p.see("1 call between")
+	p.see("till → stock.test.mesh.internal:80")
 }

@@ -1,14 +1,14 @@
 package console
 
 import (
-	"net/url"
 	"path/filepath"
 	"testing"
 
 	"github.com/meshwright/meshwright/test/meshwright"
+	"github.com/meshwright/meshwright/test/why"
 )
 
-// TestWhy asks why a call is refused, applies the page's document while the service's cluster is offline, and sees
+// TestWhy asks why a call is refused, applies the page's suggestion while the service's cluster is offline, and sees
 // the call become allowed when that cluster is back.
 func TestWhy(t *testing.T) {
 	node := meshwright.Start(t)
@@ -20,7 +20,7 @@ func TestWhy(t *testing.T) {
 		t.Helper()
 		p.do("the verdict "+text, "document.getElementById('verdict')?.textContent === "+js(text)+" && document.body", "")
 	}
-	p.open(node.URL() + "/ui/service?path=" + url.QueryEscape(catalog))
+	p.open(node.URL() + catalogPage)
 	p.see("Callers")
 	p.click("shop/prod/frontend")
 	seeVerdict("Unknown shop/prod/frontend on shop-2 calls catalog.shop.mesh.internal:8080")
@@ -48,7 +48,11 @@ func TestWhy(t *testing.T) {
 	}
 	p.open(link)
 	seeVerdict("Refused" + call)
-	document, err := eval[string](p, "document.querySelector('pre.document').textContent")
+	suggestion, err := eval[string](p, "document.querySelector('pre.document').textContent")
+	if err != nil {
+		t.Fatal(err)
+	}
+	document, err := why.AddSuggestion(node.Run(t, "", "get", "service", "catalog", "-o", "yaml"), suggestion)
 	if err != nil {
 		t.Fatal(err)
 	}

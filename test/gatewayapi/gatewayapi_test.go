@@ -2,6 +2,7 @@ package gatewayapi
 
 import (
 	"fmt"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -61,9 +62,9 @@ spec: {controllerName: istio.io/gateway-controller}
 // TestGatewayAPI converts the golden files with Istio's own code, and checks which
 // connections the existing ingress gateway then accepts and where they go.
 func TestGatewayAPI(t *testing.T) {
-	secret := func(namespace string) string {
-		return "kubernetes-gateway://" + namespace + "/mw-shop-prod-web-external-hbwf547aipruudoh"
-	}
+	// Both cases with TLS generate a Secret with the same name, which ends with a hash.
+	bundle := testfile.Read(t, "../../snapshot/generate/testdata/external-gateway-api-grpc/out.edge.a.yaml")
+	secret := "kubernetes-gateway://istio-ingress/" + regexp.MustCompile(`(?s)\nkind: Secret\n.*?\n  name: (\S+)`).FindStringSubmatch(bundle)[1]
 	for _, test := range []struct {
 		name, namespace string
 		want            []proxy.FilterChain
@@ -74,10 +75,10 @@ func TestGatewayAPI(t *testing.T) {
 			{Port: 8443, ServerNames: "web.example.com", Clusters: []string{"outbound|8443||web.shop.svc.cluster.local"}},
 		}},
 		{"external-gateway-api-grpc", "istio-ingress", []proxy.FilterChain{
-			{Port: 8443, ServerNames: "web.example.com", Secret: secret("istio-ingress"), Clusters: []string{"web.example.com outbound|9090||web.shop.svc.cluster.local"}},
+			{Port: 8443, ServerNames: "web.example.com", Secret: secret, Clusters: []string{"web.example.com outbound|9090||web.shop.svc.cluster.local"}},
 		}},
 		{"external-gateway-api-tcp-tls", "istio-ingress", []proxy.FilterChain{
-			{Port: 8443, ServerNames: "web.example.com", Secret: secret("istio-ingress"), Clusters: []string{"outbound|6379||web.shop.svc.cluster.local"}},
+			{Port: 8443, ServerNames: "web.example.com", Secret: secret, Clusters: []string{"outbound|6379||web.shop.svc.cluster.local"}},
 		}},
 		{"external-gateway-api-same-namespace", "shop", []proxy.FilterChain{
 			{Port: 8080, Clusters: []string{"web.example.com outbound|80||web.shop.svc.cluster.local"}},

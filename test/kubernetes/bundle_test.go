@@ -103,7 +103,7 @@ func runDocumented(t *testing.T, node *meshwright.Node, c *Cluster) {
 	for _, block := range doctest.Blocks(t, "docs/integrations/gitops.md") {
 		s.Run(t, block.Commands...)
 	}
-	node.Run(t, "", "delete", "--cascade", "projects/shop/composite-apps/default/v1/deployment-intent-groups/prod")
+	node.Run(t, "", "delete", "--cascade", "group", "shop/prod")
 	for _, cluster := range []string{"shop-1", "shop-2"} {
 		node.Delete(t, "/v2/cluster-providers/edge/clusters/"+cluster)
 	}

@@ -4,7 +4,6 @@ import (
 	"encoding/json"
 	"maps"
 	"net/http"
-	"path"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -12,6 +11,8 @@ import (
 
 	"sigs.k8s.io/yaml"
 
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/intentapi/emco"
 	"github.com/meshwright/meshwright/internal/testing/testfile"
 	"github.com/meshwright/meshwright/test/meshwright"
 )
@@ -24,7 +25,7 @@ type goldenCase struct {
 	clusters []string // paths of the case's clusters
 }
 
-// write is a request that stores an object, or deletes it if there is no body.
+// write is a request to one of EMCO's URLs that stores an object, or deletes it if there is no body.
 type write struct{ path, body string }
 
 // goldenCases returns the cases that can be applied to an empty cluster. It omits the ambient-mode cases, which
@@ -56,7 +57,7 @@ func allGoldenCases(t *testing.T) (cases []goldenCase) {
 // addWrite adds the write that a document of a case describes.
 func (c *goldenCase) addWrite(document string) error {
 	var object struct {
-		Anchor   string         `json:"anchor"`
+		Anchor   intent.Path    `json:"anchor"`
 		Metadata map[string]any `json:"metadata"`
 		Spec     map[string]any `json:"spec"`
 		Deleted  bool           `json:"deleted"`
@@ -64,15 +65,21 @@ func (c *goldenCase) addWrite(document string) error {
 	if err := yaml.UnmarshalStrict([]byte(document), &object); err != nil {
 		return err
 	}
+	url := emco.URLOf(object.Anchor)
 	if object.Deleted {
-		c.writes = append(c.writes, write{path: object.Anchor})
+		c.writes = append(c.writes, write{path: url})
 		return nil
 	}
-	collection, name := path.Split(object.Anchor)
-	if strings.HasSuffix(collection, "/clusters/") && !slices.Contains(c.clusters, object.Anchor) {
-		c.clusters = append(c.clusters, object.Anchor)
+	if object.Anchor.Kind() == intent.KindCluster && !slices.Contains(c.clusters, url) {
+		c.clusters = append(c.clusters, url)
 	}
-	metadata := map[string]any{"name": name}
+	if parent := emco.ParentOf(object.Anchor); parent.Kind() == intent.KindTrafficGroup { // EMCO's URLs require it
+		if w := (write{emco.URLOf(parent), "{}"}); !slices.Contains(c.writes, w) {
+			c.writes = append(c.writes, w)
+		}
+	}
+
+	metadata := map[string]any{"name": object.Anchor.BaseName()}
 	maps.Copy(metadata, object.Metadata)
 	spec := map[string]any{}
 	maps.Copy(spec, object.Spec)
@@ -80,7 +87,7 @@ func (c *goldenCase) addWrite(document string) error {
 		spec["authorities"] = []string{"127.0.0.2"}
 	}
 	body, err := json.Marshal(map[string]any{"metadata": metadata, "spec": spec})
-	c.writes = append(c.writes, write{object.Anchor, string(body)})
+	c.writes = append(c.writes, write{url, string(body)})
 	return err
 }
 

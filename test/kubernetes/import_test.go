@@ -180,7 +180,7 @@ func TestImport(t *testing.T) {
 
 	applyOriginals()
 	waitForProxies(t, c, i)
-	node.Run(t, "", "delete", "group", "imported/"+strings.Replace(cluster, "/", "/v1/", 1), "--cascade")
+	node.Run(t, "", "delete", "group", "imported/"+strings.Replace(cluster, "/", "~v1~", 1), "--cascade")
 	waitForImport(t, c, i, 0)
 	check("after undoing the import", all)
 	close(callers.stop)

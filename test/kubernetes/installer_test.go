@@ -108,7 +108,7 @@ func TestInstaller(t *testing.T) {
 		t.Errorf("there are %d PeerAuthentications, want 1", n)
 	}
 	var status response.IntentStatus
-	if node.Get(t, document.URLPath("status", shopIntents), &status); len(status.Clusters) != 1 || status.Clusters[0].Sync.State != "InSync" {
+	if node.Get(t, "/v2/status/groups/p/c~v1~g", &status); len(status.Clusters) != 1 || status.Clusters[0].Sync.State != "InSync" {
 		t.Errorf("the status of the intents is %+v, want InSync", status)
 	}
 
@@ -275,7 +275,7 @@ func TestInstallLargeBundle(t *testing.T) {
 		var documents bytes.Buffer
 		for n := range size {
 			path, body := serviceEntry(t, fmt.Sprintf("entry-%d", n), fmt.Sprintf("%d.%s", n, host))
-			fmt.Fprintf(&documents, "---\n{anchor: %q, %s\n", path, strings.TrimPrefix(body, "{"))
+			documents.WriteString(meshwright.EMCODoc(path, body))
 		}
 		node.Run(t, documents.String(), "apply", "-f", "-")
 	}

@@ -43,6 +43,6 @@ func TestImportedPolicy(t *testing.T) {
 	awaitPolicy("meshwright,edge/shop")
 
 	c.Kubectl(t, original, "replace", "-f", "-")
-	node.Run(t, "", "delete", "group", "imported/edge/v1/shop", "--cascade")
+	node.Run(t, "", "delete", "group", "imported/edge~v1~shop", "--cascade")
 	awaitPolicy("Helm,")
 }

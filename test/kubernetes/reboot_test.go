@@ -77,7 +77,7 @@ func TestRebootInRollout(t *testing.T) {
 		t.Helper()
 		name, body := meshwright.Raw(t, "edge/shop", `{apiVersion: security.istio.io/v1, kind: AuthorizationPolicy, metadata: {name: web, namespace: shop},
 			spec: {rules: [{from: [{source: {namespaces: [`+callers+`]}}]}]}}`)
-		out := node.Run(t, fmt.Sprintf("{anchor: %q, %s", shopResources+name, strings.TrimPrefix(body, "{")), "apply", "-f", "-", "--rollout", strategy)
+		out := node.Run(t, meshwright.EMCODoc(shopResources+name, body), "apply", "-f", "-", "--rollout", strategy)
 		_, started, _ := strings.Cut(out, "started")
 		return func() string {
 			out, err := node.TryRun(t, "", "rollout", "status", strings.Fields(started)[1])

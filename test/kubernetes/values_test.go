@@ -18,7 +18,9 @@ import (
 
 // unusualCluster sets a non-default value in every field that affects a chart.
 const unusualCluster = `
-anchor: /v2/cluster-providers/edge/clusters/depot
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: { name: depot }
 spec:
   network: north
   trustDomain: depot.example

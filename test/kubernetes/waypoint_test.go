@@ -104,7 +104,7 @@ func (c *Cluster) firstChange(t *testing.T, collection, since string) metav1.Par
 func TestWaypointAttachment(t *testing.T) {
 	t.Parallel()
 	node, c := startAmbientShop(t)
-	const web = "/v2/projects/shop/composite-apps/default/v1/deployment-intent-groups/prod/traffic-group-intents/default/inbound-intents/web"
+	const web = "/v2/projects/shop/groups/prod/services/web"
 	type state struct {
 		ExitCode, Attached           int
 		AdmitsGuest                  bool

@@ -36,7 +36,7 @@ func TestBrowser(t *testing.T) {
 	expect(t, "whoami", r.whoami(provider.Admin, host, "admin"), r.run("whoami"))
 
 	binding := testfile.Write(t, filepath.Join(r.home, "binding.yaml"),
-		"anchor: /v2/role-bindings/staff\nspec: {role: editor, project: shop, subjects: [{group: '"+r.provider.URL+"#staff'}]}\n")
+		"apiVersion: meshwright.io/v1\nkind: RoleBinding\nmetadata: {name: staff}\nspec: {role: editor, project: shop, subjects: [{group: '"+r.provider.URL+"#staff'}]}\n")
 	applied := r.run("apply", "-f", binding)
 	expect(t, "apply", result{0, applied.Stdout, "Writing to " + r.node.URL() + " (context " + host + ")\n"}, applied)
 

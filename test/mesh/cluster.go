@@ -176,7 +176,8 @@ func (c *Cluster) Record() string {
 	if c.ReportsFailedCalls {
 		fields = fmt.Sprintf("reportFailedCalls: true, failedCallsAddress: %q, %s", failedCallsAddr, fields)
 	}
-	return fmt.Sprintf(`anchor: /v2/cluster-providers/edge/clusters
+	return fmt.Sprintf(`apiVersion: meshwright.io/v1
+kind: Cluster
 metadata: { name: %s }
 spec: { network: %[1]s, region: %q, zone: %q, trustDomain: %s, authorities: [%[1]s.edge.example], allowUnauthenticated: true, gateways: [
   { name: istio-eastwestgateway, role: eastwest, addresses: [%[5]s] },

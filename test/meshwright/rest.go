@@ -163,6 +163,12 @@ func Raw(t testing.TB, cluster, manifest string) (name, body string) {
 	return name, string(text)
 }
 
+// EMCODoc returns a document for emcoctl that writes body to one of EMCO's URLs. body is a YAML flow mapping. Unlike
+// a Service document, such a document can write a single client, access point or route. Results can be concatenated.
+func EMCODoc(url, body string) string {
+	return fmt.Sprintf("\n---\n{version: emco/v2, resourceContext: {anchor: %q}, %s\n", url, strings.TrimPrefix(body, "{"))
+}
+
 // StartRollout sends a write with a JSON rollout strategy, and returns the rollout's path.
 func (node *Node) StartRollout(t testing.TB, method, path, body, strategy string) string {
 	t.Helper()

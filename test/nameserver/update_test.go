@@ -10,8 +10,6 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/meshwright/meshwright/api/document"
-	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/testing/testfile"
 	"github.com/meshwright/meshwright/internal/testing/wait"
 	"github.com/meshwright/meshwright/test/meshwright"
@@ -110,7 +108,7 @@ func waitForState(t testing.TB, node *meshwright.Node, app, state, message strin
 		var status struct {
 			DNSNames []struct{ Name, State, Message string }
 		}
-		node.Get(t, document.URLPath("status", intent.Path(servicePath(app))), &status)
+		node.Get(t, "/v2/status/services/shop/store~v1~prod/main~"+app, &status)
 		if len(status.DNSNames) != 1 || status.DNSNames[0].State != state || !strings.Contains(status.DNSNames[0].Message, message) {
 			return fmt.Errorf("its status has %+v", status.DNSNames)
 		}

@@ -71,7 +71,7 @@ kind: VirtualService
 metadata: { name: reviews, namespace: books }
 spec: { hosts: [reviews], http: [{ route: [{ destination: { host: reviews } }] }] }`)
 	s.shell.Exec(t, "kubectl create namespace books && kubectl create -f mesh.yaml && meshwright import edge/shop-1")
-	s.shell.Exec(t, "meshwright wait projects/imported/composite-apps/edge/v1/deployment-intent-groups/shop-1 --timeout 3m")
+	s.shell.Exec(t, "meshwright wait group imported/edge~v1~shop-1 --timeout 3m")
 	s.follow(t, "delete virtualservice reviews")
 	s.await(t, "kubectl -n books get virtualservices", "No resources found")
 	s.await(t, istiodConfig, `reviews\.books`)

@@ -87,7 +87,7 @@ volumeMounts: [{ name: issuer, mountPath: /etc/issuer }]`)
 		h.follow(t, "settings.rate-limit")
 		h.awaitMembers(t, 3)
 	})
-	h.shell.Exec(t, `echo '{ anchor: /v2/role-bindings/registry, spec: { role: installer, cluster: edge/shop-1,
+	h.shell.Exec(t, `echo '{ apiVersion: meshwright.io/v1, kind: RoleBinding, metadata: { name: registry }, spec: { role: installer, cluster: edge/shop-1,
 		subjects: [{ user: "`+issuer+`#system:serviceaccount:default:default" }] } }' | meshwright apply -f -`)
 	h.shell.Exec(t, "kubectl create token default --audience meshwright >token; export SSL_CERT_FILE=$PWD/ca.crt")
 	h.follow(t, "helm registry login")

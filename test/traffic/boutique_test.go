@@ -3,53 +3,31 @@ package traffic
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"testing"
 
 	"sigs.k8s.io/yaml"
 
-	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/testing/testfile"
 	"github.com/meshwright/meshwright/test/mesh"
 )
 
 // TestBoutique runs a complete shop application on three clusters, and calls every service from every pod. The
-// expected results are derived from the long form of the intents, not from the plan.
+// expected results are derived from the documents, not from the plan.
 func TestBoutique(t *testing.T) {
 	t.Parallel()
 	m := mesh.Shared(t)
-	var placements []intent.Placement
-	services := map[string]v1.ServiceSpec{} // by app
-	declared := map[[2]string][]string{}    // the allowed paths, by service and client
-	for document := range strings.SplitSeq(testfile.Read(t, "testdata/boutique-long.yaml"), "\n---\n") {
-		var d struct {
-			Anchor string
-			Spec   struct {
-				v1.ServiceSpec
-				Placements []intent.Placement
-				URL        []string
-			}
-		}
-		if err := yaml.Unmarshal([]byte(document), &d); err != nil {
-			t.Fatal(err)
-		}
-		placements = append(placements, d.Spec.Placements...)
-		if _, below, ok := strings.Cut(d.Anchor, "/inbound-intents/"); ok {
-			if names := strings.Split(below, "/"); len(names) == 1 {
-				services[d.Spec.App] = d.Spec.ServiceSpec
-			} else {
-				declared[[2]string{names[0], names[2]}] = d.Spec.URL // An access point's document comes after its client's document.
-			}
-		}
-	}
+	documents := testfile.Read(t, "testdata/boutique.yaml")
+	placements, services, declared := readBoutique(t, documents)
 
 	var pods []*mesh.Pod
-	for _, placement := range placements {
-		for _, ref := range placement.Clusters {
-			c, s := m.Cluster(t, ref.Cluster), services[placement.App]
-			port, config := cmp.Or(s.TargetPort, s.Port), mesh.PodConfig{App: placement.App, Ports: []int{}}
+	for _, app := range slices.Sorted(maps.Keys(placements)) {
+		for _, cluster := range placements[app] {
+			c, s := m.Cluster(t, cluster), services[app]
+			port, config := cmp.Or(s.TargetPort, s.Port), mesh.PodConfig{App: app, Ports: []int{}}
 			if s.Port != 0 {
 				c.Service(t, s.ServiceName, servicePort(strings.ToLower(string(s.Protocol)), s.Port, port))
 			}
@@ -62,7 +40,7 @@ func TestBoutique(t *testing.T) {
 			pods = append(pods, pod)
 		}
 	}
-	m.Apply(t, strings.ReplaceAll(testfile.Read(t, "testdata/boutique.yaml"), "project: boutique", "project: ${NS}"))
+	m.Apply(t, strings.ReplaceAll(documents, "project: boutique", "project: ${NS}"))
 
 	var cases []callCase
 	for _, s := range services {
@@ -98,4 +76,49 @@ func TestBoutique(t *testing.T) {
 	cases = byBothNames(cases)
 	expectCases(t, cases)
 	t.Logf("%d pods made %d calls to %d services, for %d declared pairs", len(pods), len(cases), len(services), len(declared))
+}
+
+// readBoutique returns the clusters of each app, the services by app, and the allowed paths by service and client. It
+// does not use package document, so that a mistake in that package can't change the expected results.
+func readBoutique(t *testing.T, documents string) (placements map[string][]string, services map[string]v1.ServiceSpec, declared map[[2]string][]string) {
+	t.Helper()
+	placements, services, declared = map[string][]string{}, map[string]v1.ServiceSpec{}, map[[2]string][]string{}
+	for document := range strings.SplitSeq(documents, "\n---\n") {
+		var d struct {
+			Kind     string
+			Metadata struct{ Name string }
+			Spec     struct {
+				v1.ServiceSpec
+				Placements []struct{ Apps, Clusters []string }
+				Clients    []any
+			}
+		}
+		if err := yaml.Unmarshal([]byte(document), &d); err != nil {
+			t.Fatal(err)
+		}
+		for _, placement := range d.Spec.Placements {
+			for _, app := range placement.Apps {
+				placements[app] = placement.Clusters
+			}
+		}
+		if d.Kind != "Service" {
+			continue
+		}
+
+		name := d.Metadata.Name
+		d.Spec.App, d.Spec.ServiceName = name, name
+		services[name] = d.Spec.ServiceSpec
+		for _, client := range d.Spec.Clients {
+			switch client := client.(type) {
+			case string:
+				declared[[2]string{name, client}] = nil
+			case map[string]any:
+				pair := [2]string{name, client["name"].(string)}
+				for _, call := range client["allow"].([]any) {
+					declared[pair] = append(declared[pair], strings.TrimPrefix(call.(string), "POST "))
+				}
+			}
+		}
+	}
+	return placements, services, declared
 }

@@ -14,7 +14,7 @@ func TestClients(t *testing.T) {
 	m := mesh.Shared(t)
 	a, b := m.Cluster(t, "a"), m.Cluster(t, "b")
 	intents := groupDoc("serviceAccounts: {frontend: web}", "server a", "frontend a b", "batch a", "office a") +
-		intentDoc("/v2/projects/${NS}-bank/composite-apps/bank/v1/deployment-intent-groups/prod", `namespace: "${NS}-bank", placements: [{app: teller, clusters: [{clusterProvider: edge, cluster: a}]}]`)
+		intentDoc("/v2/projects/${NS}-bank/composite-apps/default/v1/deployment-intent-groups/prod", `namespace: "${NS}-bank", placements: [{app: teller, clusters: [{clusterProvider: edge, cluster: a}]}]`)
 	ports := []int{7777} // No service uses this port.
 	for i, s := range []struct{ name, authorization string }{
 		{"by-account", "clients"},
@@ -43,7 +43,7 @@ func TestClients(t *testing.T) {
 		client("by-account", "frontend", plain)+
 		client("by-namespace", "batch", plain)+
 		client("by-namespaces", "batch", `namespaces: ["${NS}-bank"], cidrs: []`)+
-		client("by-group", "teller", plain+`, serviceAccount: web, group: {project: "${NS}-bank", compositeApp: bank, version: v1, group: prod}`)+
+		client("by-group", "teller", plain+`, serviceAccount: web, group: {project: "${NS}-bank", group: prod}`)+
 		client("by-address", "office", fmt.Sprintf("serviceAccount: office, namespaces: [], cidrs: [%s/32, %s/32]", batch.IP, a.Gateway(t, "eastwest").IP))+
 		client("by-address", "frontend", plain+", serviceAccount: nobody")+ // This client gives the frontend's namespace a route to the service.
 		client("open", "frontend", plain))

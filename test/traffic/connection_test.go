@@ -84,7 +84,7 @@ func TestConnectionSettings(t *testing.T) {
 		intents += serviceDoc(s[0], "server", fmt.Sprintf("port: 80, targetPort: %d, protocol: %s, trafficPolicy: {%s}", 8000+i, s[1], s[2])) + clientDoc(s[0], "web")
 	}
 	// The call timeout is between the configured connectTimeout and Istio's default of 10 s.
-	m.Apply(t, intents+routingRuleDoc("patient", "all", "timeout: 6s")+routingRuleDoc("hasty", "all", "timeout: 6s"))
+	m.Apply(t, intents+routeDoc("patient", "all", "timeout: 6s")+routeDoc("hasty", "all", "timeout: 6s"))
 	const domain = ".${NS}.svc.cluster.local"
 
 	connections := func(service string) int {

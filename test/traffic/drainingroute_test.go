@@ -27,7 +27,7 @@ func TestOfflineCaller(t *testing.T) {
 	pod(b, "v1") // c gets the new endpoints a moment before the new routes
 	online, offline, batch := a.Pod(t, mesh.PodConfig{App: "frontend"}), c.Pod(t, mesh.PodConfig{App: "frontend"}), c.Pod(t, mesh.PodConfig{App: "batch"})
 	placeOn := func(cluster string) string { return groupDoc("", "catalog "+cluster, "frontend a c", "batch c") }
-	split := func(v2 int) string { return routingRuleDoc("catalog", "canary", splitByVersion(v2)) }
+	split := func(v2 int) string { return routeDoc("catalog", "canary", splitByVersion(v2)) }
 	m.Apply(t, placeOn("a")+serviceDoc("catalog", "catalog", "port: 80, targetPort: 8080, protocol: HTTP")+
 		clientDoc("catalog", "frontend")+clientDoc("catalog", "batch")+split(0))
 

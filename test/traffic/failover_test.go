@@ -51,12 +51,12 @@ func TestFailover(t *testing.T) {
 	}
 
 	// Only the farthest cluster runs v2.
-	m.Apply(t, routingRuleDoc("catalog", "canary", "split: [{weight: 50, version: {labels: {version: v1}}}, {weight: 50, version: {labels: {version: v2}}}]"))
+	m.Apply(t, routeDoc("catalog", "canary", "split: [{weight: 50, version: {labels: {version: v1}}}, {weight: 50, version: {labels: {version: v2}}}]"))
 	awaitServers(t, calls, near, far)
 	own.SetReady(t, true)
 	awaitServers(t, calls, own, far)
 
-	m.Apply(t, routingRuleDoc("catalog", "canary", "split: [{weight: 100, version: {labels: {version: v1}}}]")+
+	m.Apply(t, routeDoc("catalog", "canary", "split: [{weight: 100, version: {labels: {version: v1}}}]")+
 		catalog("trafficPolicy: {locality: {mode: weighted, weights: {edge/a: 50, edge/b: 50}}}"))
 	awaitServers(t, calls, own, near)
 	own.SetReady(t, false)
@@ -136,7 +136,7 @@ func TestLocality(t *testing.T) {
 			conn.Close()
 		}
 	}()
-	intents := intentDoc("/v2/cluster-providers/edge/clusters/east", "network: east, region: east, gateways: [{name: gateway, role: eastwest, addresses: ["+east.IP+"]}]") +
+	intents := clusterDoc("east", "network: east, region: east, gateways: [{name: gateway, role: eastwest, addresses: ["+east.IP+"]}]") +
 		groupDoc("", "catalog b c", "remote c east", "web a")
 	for i, s := range [][3]string{
 		{"nearest", "catalog", "circuitBreaking: {maxConnections: 100}"},

@@ -133,7 +133,7 @@ spec:
 
 func (s *healthCluster) rejectRoutes() {
 	name, body := meshwright.Raw(s.t, "edge/a", mesh.Expand(s.t, invalidRoutes))
-	hub, path := s.mesh.Hub, mesh.Expand(s.t, webPath+"/istio-resources/"+name)
+	hub, path := s.mesh.Hub, mesh.Expand(s.t, intentsPath+"/istio-resources/"+name)
 	hub.Put(s.t, path, body)
 	s.expectHealth(response.StateDegraded, "ProxyRejection")
 

@@ -83,7 +83,7 @@ func TestHostileValues(t *testing.T) {
 
 		// A proxy that has received the marker has also received all earlier writes.
 		marker := fmt.Sprintf("/round-%d-end", round)
-		m.Apply(t, routingRuleDoc("site", "marker", "priority: 2, match: [{path: {exact: "+marker+"}}], headers: {response: {set: {link: '</caf%C3%A9.css>'}}}")+
+		m.Apply(t, routeDoc("site", "marker", "priority: 2, match: [{path: {exact: "+marker+"}}], headers: {response: {set: {link: '</caf%C3%A9.css>'}}}")+
 			accessPointDoc("site", "frontend", "marker", "action: ALLOW, access: [GET], ports: [8080], url: ["+marker+"]"))
 		mesh.Await(t, "the proxies to have "+marker, func() error {
 			for _, pod := range pods {

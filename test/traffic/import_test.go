@@ -62,7 +62,7 @@ spec: {rules: [{to: [{operation: {methods: [GET]}}]}]}`)
 	if strings.Count(plan, "istiod allocates addresses only for ServiceEntries in the API server") != len(databases) {
 		t.Errorf("the plan does not leave both ServiceEntries:\n%s", plan)
 	}
-	m.Hub.Run(t, "", "wait", "group", "imported/edge/v1/a")
+	m.Hub.Run(t, "", "wait", "group", "imported/edge~v1~a")
 	for _, command := range meshwright.DeleteOriginals(plan) {
 		a.Kubectl(t, command)
 	}

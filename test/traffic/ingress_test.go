@@ -59,7 +59,7 @@ func installBundle(t *testing.T, m *mesh.Mesh, c *mesh.Cluster, kinds string) {
 	var bundle struct{ Items []json.RawMessage }
 	m.Hub.Get(t, "/v2/cluster-providers/edge/clusters/"+c.Name+"/bundle?consistency=linearizable&kinds="+kinds, &bundle)
 	for _, o := range bundle.Items {
-		if strings.Contains(string(o), mesh.Expand(t, prodPath)) && !strings.Contains(string(o), `"apiVersion":"networking.istio.io`) {
+		if strings.Contains(string(o), mesh.Expand(t, ownerText)) && !strings.Contains(string(o), `"apiVersion":"networking.istio.io`) {
 			c.Apply(t, string(o))
 		}
 	}
@@ -119,7 +119,7 @@ func TestIngressHosts(t *testing.T) {
 	s := newIngressApp(t, 8001, 8002, 8003, 8004, 8005)
 	certs := "httpsRedirect: true, externalCerts: {" + s.certificateFields(t, "*.${NS}.example *.stores.${NS}.example") + "}"
 	s.applyWithSecrets(t, s.expose(t, "pages", "HTTP", 8001, "www", "external: {"+certs+"}")+
-		routingRuleDoc("pages", "beta", "match: [{headers: {x-beta: {exact: '1'}}}], timeout: 9s")+
+		routeDoc("pages", "beta", "match: [{headers: {x-beta: {exact: '1'}}}], timeout: 9s")+
 		s.expose(t, "search", "HTTP", 8002, "www", "external: {pathPrefix: /search, "+certs+"}")+
 		s.expose(t, "api", "HTTP", 8003, "api", "external: {"+certs+"}")+
 		s.expose(t, "stores", "HTTP", 8004, "*.stores", "external: {"+certs+"}")+
@@ -282,7 +282,7 @@ func checkIngressRoutes(t *testing.T, s *ingressApp, kinds string) {
 	s.cluster.Apply(t, fmt.Sprintf(`{apiVersion: v1, kind: Secret, type: kubernetes.io/tls, metadata: {name: "${NS}", namespace: istio-system}, data: {tls.crt: %s, tls.key: %s}}`,
 		fileAsBase64(t, certificate), fileAsBase64(t, key)))
 	s.mesh.Apply(t, s.expose(t, "pages", "HTTP", 8001, "www", `external: {httpsRedirect: true, externalCerts: {credentialName: "${NS}"}}`)+
-		routingRuleDoc("pages", "beta", "match: [{headers: {x-beta: {exact: '1'}}}], headers: {request: {set: {x-rule: beta}}}")+
+		routeDoc("pages", "beta", "match: [{headers: {x-beta: {exact: '1'}}}], headers: {request: {set: {x-rule: beta}}}")+
 		outsideClientDoc("pages", "public", "0.0.0.0/0")+accessPointDoc("pages", "public", "no-admin", "action: DENY, url: [/admin], access: ['*']"))
 	installBundle(t, s.mesh, s.cluster, kinds)
 	client, _ := s.caller(t)

@@ -3,20 +3,32 @@ package traffic
 import (
 	"fmt"
 	"strings"
+
+	"github.com/meshwright/meshwright/test/meshwright"
 )
 
-// The paths of a test's intents. [mesh.Mesh.Apply] and [mesh.Expand] replace ${NS}.
+// EMCO's URLs of a test's intents, which let a test change one client, access point or route at a time.
+// [mesh.Mesh.Apply] and [mesh.Expand] replace ${NS}.
 const (
-	prodPath = "/v2/projects/${NS}/composite-apps/store/v1/deployment-intent-groups/prod"
-	webPath  = prodPath + "/traffic-group-intents/web"
+	groupsPath  = "/v2/projects/${NS}/composite-apps/default/v1/deployment-intent-groups/"
+	prodPath    = groupsPath + "prod"
+	intentsPath = prodPath + "/traffic-group-intents/default"
 )
+
+// ownerText occurs in the annotation meshwright.io/intents of each object that is generated from a test's intents.
+const ownerText = "/${NS}/prod"
 
 // The functions below return documents for [mesh.Mesh.Apply], which can be concatenated. Their fields parameter
 // is the content of a YAML flow mapping, without the braces.
 
 // intentDoc returns the document of any intent.
 func intentDoc(path, fields string) string {
-	return fmt.Sprintf("\n---\nanchor: %s\nspec: {%s}\n", path, fields)
+	return meshwright.EMCODoc(path, "{spec: {"+fields+"}}")
+}
+
+// clusterDoc returns a cluster record.
+func clusterDoc(name, fields string) string {
+	return fmt.Sprintf("\n---\n{apiVersion: meshwright.io/v1, kind: Cluster, metadata: {name: %s}, spec: {%s}}\n", name, fields)
 }
 
 // groupDoc returns the test's group, with additional fields, and its traffic group. Each placement is an app
@@ -27,10 +39,10 @@ func groupDoc(fields string, placements ...string) string {
 		words := strings.Fields(placement)
 		list = append(list, fmt.Sprintf("{app: %s, clusters: [{clusterProvider: edge, cluster: %s}]}", words[0], strings.Join(words[1:], "}, {clusterProvider: edge, cluster: ")))
 	}
-	return intentDoc(prodPath, fmt.Sprintf(`namespace: "${NS}", placements: [%s], %s`, strings.Join(list, ", "), fields)) + intentDoc(webPath, "")
+	return intentDoc(prodPath, fmt.Sprintf(`namespace: "${NS}", placements: [%s], %s`, strings.Join(list, ", "), fields)) + intentDoc(intentsPath, "")
 }
 
-func servicePath(service string) string { return webPath + "/inbound-intents/" + service }
+func servicePath(service string) string { return intentsPath + "/inbound-intents/" + service }
 
 // serviceDoc returns a service for the pods whose app label equals app. fields must include the port and
 // protocol.
@@ -47,6 +59,6 @@ func accessPointDoc(service, client, name, fields string) string {
 	return intentDoc(servicePath(service)+"/clients/"+client+"/access-points/"+name, fields)
 }
 
-func routingRuleDoc(service, name, fields string) string {
+func routeDoc(service, name, fields string) string {
 	return intentDoc(servicePath(service)+"/routing-rules/"+name, fields)
 }

@@ -14,7 +14,7 @@ func TestIstioResources(t *testing.T) {
 	a, b := m.Cluster(t, "a"), m.Cluster(t, "b")
 	a.Service(t, "catalog")
 	near, far := a.Pod(t, mesh.PodConfig{App: "catalog"}), b.Pod(t, mesh.PodConfig{App: "frontend"})
-	const resources = webPath + "/istio-resources/"
+	const resources = intentsPath + "/istio-resources/"
 	m.Apply(t, groupDoc("", "catalog a", "frontend b")+
 		serviceDoc("catalog", "catalog", "port: 8080, targetPort: 8080, protocol: HTTP")+clientDoc("catalog", "frontend")+clientDoc("catalog", "catalog")+
 		intentDoc(resources+"no-admin", `clusters: {clusters: [{clusterProvider: edge, cluster: a}]}, resource: {apiVersion: security.istio.io/v1, kind: AuthorizationPolicy,

@@ -6,8 +6,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/meshwright/meshwright/api/document"
-	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/internal/access/accesstest"
 	"github.com/meshwright/meshwright/test/mesh"
@@ -28,7 +26,7 @@ func TestIssuerKeys(t *testing.T) {
 		t.Helper()
 		mesh.Await(t, "the problems in the status", func() error {
 			var status response.IntentStatus
-			m.Hub.Get(t, document.URLPath("status", intent.Path(mesh.Expand(t, servicePath("catalog")))), &status)
+			m.Hub.Get(t, mesh.Expand(t, "/v2/status/services/${NS}/prod/catalog"), &status)
 			if problems := status.Clusters[0].Problems; (len(problems) > 0) != (want != "") || !strings.Contains(fmt.Sprint(problems), want) {
 				return fmt.Errorf("they are %v, want %q", problems, want)
 			}

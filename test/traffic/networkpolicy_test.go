@@ -23,7 +23,7 @@ func TestWithoutMesh(t *testing.T) {
 	office, outsider := m.Outside(t, ""), m.Outside(t, "")
 	m.Apply(t, strings.ReplaceAll(a.Record()+"---\n"+b.Record(), "metadata: {", "metadata: { labels: {tier: front},")+
 		intentDoc(prodPath, `namespace: "${NS}", placements: [{app: legacy, clusters: [{clusterProvider: edge, cluster: a}]}, {app: frontend, selector: {matchLabels: {tier: front}}}]`)+
-		intentDoc(webPath, "")+
+		intentDoc(intentsPath, "")+
 		serviceDoc("legacy", "legacy", "port: 7070, targetPort: 8080, protocol: HTTP, ports: [{port: 53, targetPort: 5300, protocol: UDP}], serviceMesh: none")+
 		intentDoc(servicePath("legacy")+"/clients/frontend", fmt.Sprintf("app: frontend, appLabel: app=frontend, namespaces: [], cidrs: [%s/32, %s/32]", b.WANIP, office.IP)))
 	// The write's warning tells the user to forward this port from the address of the ingress gateway.

@@ -38,7 +38,7 @@ func startChain(t *testing.T, placements, intents string) *chain {
 	for n := 1; n < chainShops; n++ {
 		intents += chainShopDoc(n)
 	}
-	c.Apply(t, c.runningShopDoc("shop")+group+intentDoc(webPath, "")+
+	c.Apply(t, c.runningShopDoc("shop")+group+intentDoc(intentsPath, "")+
 		serviceDoc("catalog", "catalog", "port: 8080, protocol: HTTP")+clientDoc("catalog", "till")+intents)
 	c.till.Expect(t, http.StatusOK, "GET", mesh.Expand(t, chainCatalogURL))
 	return c
@@ -50,7 +50,7 @@ func (c *chain) runningShopDoc(tier string) string {
 }
 
 func chainShopDoc(n int) string {
-	return fmt.Sprintf("\n---\nanchor: /v2/cluster-providers/edge/clusters/shop-%d\nmetadata: {labels: {tier: shop}}\nspec: {trustDomain: shop-%[1]d.shops.example, meshCA: hub}\n", n)
+	return fmt.Sprintf("\n---\napiVersion: meshwright.io/v1\nkind: Cluster\nmetadata: {name: shop-%d, labels: {tier: shop}}\nspec: {trustDomain: shop-%[1]d.shops.example, meshCA: hub}\n", n)
 }
 
 // inboundListener returns the listener with the catalog's policies, and the time of its last update.
@@ -63,7 +63,7 @@ func (c *chain) inboundListener(t *testing.T) string {
 // port. At that point the proxy has received all earlier changes.
 func (c *chain) awaitPush(t *testing.T, port int) {
 	t.Helper()
-	c.Apply(t, intentDoc(fmt.Sprint(webPath, "/outbound-intents/marker-", port),
+	c.Apply(t, intentDoc(fmt.Sprint(intentsPath, "/outbound-intents/marker-", port),
 		fmt.Sprintf("app: catalog, externalServiceName: marker-%d.example, port: %[1]d, protocol: TCP", port)))
 	mesh.Await(t, "the catalog's proxy to get a change", func() error {
 		if !strings.Contains(c.catalog.Admin(t, "listeners"), fmt.Sprint(":", port, "\n")) {

@@ -29,7 +29,7 @@ func TestPlacement(t *testing.T) {
 	stranger := a.Pod(t, mesh.PodConfig{App: "stranger", NoSidecar: true})
 	url := mesh.Expand(t, "http://catalog.${NS}.svc.cluster.local")
 	// Cluster b does not run.
-	m.Apply(t, intentDoc("/v2/cluster-providers/edge/clusters/b", "trustDomain: b.example")+groupDoc("", "catalog b", "frontend b")+catalog(""))
+	m.Apply(t, clusterDoc("b", "trustDomain: b.example")+groupDoc("", "catalog b", "frontend b")+catalog(""))
 	s.expectFinding(response.LevelError, "Placement", "Add a to the clusters in the placement of app catalog")
 	s.expectHealth(response.StateDegraded, "Placement")
 	stranger.Expect(t, http.StatusOK, "DELETE", url)

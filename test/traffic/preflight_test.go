@@ -15,7 +15,7 @@ func TestPreflights(t *testing.T) {
 	jwt := jwtField(t, accesstest.NewIssuer(t))
 	s.mesh.Apply(t, s.expose(t, "closed", "HTTP", 8001, "closed", jwt)+
 		s.expose(t, "routed", "HTTP", 8002, "routed", jwt)+
-		routingRuleDoc("routed", "cors", `cors: {allowOrigins: [{exact: "https://shop.example"}], allowMethods: [GET], allowHeaders: [authorization]}`)+
+		routeDoc("routed", "cors", `cors: {allowOrigins: [{exact: "https://shop.example"}], allowMethods: [GET], allowHeaders: [authorization]}`)+
 		s.expose(t, "own", "HTTP", 8003, "own", jwt)+
 		intentDoc(servicePath("own")+"/clients/public", "app: public, appLabel: app=public, namespaces: [], cidrs: [0.0.0.0/0]")+
 		accessPointDoc("own", "public", "preflight", `action: ALLOW, url: ["*"], access: [OPTIONS]`))

@@ -24,24 +24,16 @@ type randomFleet struct {
 }
 
 const (
-	randomGroup  = "/v2/projects/plan/composite-apps/shop/v1/deployment-intent-groups/prod"
-	randomPrefix = randomGroup + "/traffic-group-intents/main"
+	randomGroup  = "/v2/projects/plan/composite-apps/default/v1/deployment-intent-groups/prod"
+	randomPrefix = randomGroup + "/traffic-group-intents/default"
 	onClusterA   = "{clusterProvider: edge, cluster: a}"
 	onClusterB   = "{clusterProvider: edge, cluster: b}"
 	onBoth       = onClusterA + ", " + onClusterB
 )
 
 func newRandomFleet(t *testing.T, m *mesh.Mesh, dice *rand.Rand) *randomFleet {
-	m.Apply(t, fmt.Sprintf(`anchor: %s
-spec:
-  namespace: plan
-  placements:
-    - {app: orders, clusters: [%[2]s]}
-    - {app: web, clusters: [%[2]s]}
-    - {app: stock, clusters: [%s]}
-    - {app: report, clusters: [%s]}
----
-anchor: %s`, randomGroup, onBoth, onClusterA, onClusterB, randomPrefix))
+	m.Apply(t, intentDoc(randomGroup, fmt.Sprintf(`namespace: plan, placements: [{app: orders, clusters: [%[1]s]}, {app: web, clusters: [%[1]s]},
+  {app: stock, clusters: [%s]}, {app: report, clusters: [%s]}]`, onBoth, onClusterA, onClusterB))+intentDoc(randomPrefix, ""))
 	return &randomFleet{mesh: m, dice: dice, specs: map[string]string{}, hasNames: map[string]bool{}}
 }
 

@@ -59,7 +59,7 @@ func TestSteadyCalls(t *testing.T) {
 		load.awaitAnswers(t, servers)
 	}
 	split := func(v2 int) func() {
-		return func() { m.Apply(t, routingRuleDoc("catalog", "canary", splitByVersion(v2))) }
+		return func() { m.Apply(t, routeDoc("catalog", "canary", splitByVersion(v2))) }
 	}
 	removeRule := func() { m.Hub.Delete(t, mesh.Expand(t, servicePath("catalog")+"/routing-rules/canary")) }
 	move := func(cluster string) func() {

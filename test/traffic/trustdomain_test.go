@@ -48,12 +48,12 @@ func TestIdentities(t *testing.T) {
 	catalog := c.Pod(t, mesh.PodConfig{App: "catalog"})
 	// foreignClient returns a client from another group, which has its own namespace and cluster.
 	foreignClient := func(app, cluster, fields string) string {
-		return intentDoc("/v2/projects/${NS}/composite-apps/store/v1/deployment-intent-groups/"+app,
+		return intentDoc(groupsPath+app,
 			fmt.Sprintf("namespace: %[1]s, placements: [{app: %[1]s, clusters: [{clusterProvider: edge, cluster: %s}]}]", app, cluster)) +
 			intentDoc(servicePath("catalog")+"/clients/"+app, fmt.Sprintf(
-				`app: %[1]s, appLabel: app=%[1]s, namespaces: [], cidrs: [], group: {project: "${NS}", compositeApp: store, version: v1, group: %[1]s}, %s`, app, fields))
+				`app: %[1]s, appLabel: app=%[1]s, namespaces: [], cidrs: [], group: {project: "${NS}", group: %[1]s}, %s`, app, fields))
 	}
-	m.Apply(t, intentDoc("/v2/cluster-providers/edge/clusters/depot", "trustDomain: depots.example")+
+	m.Apply(t, clusterDoc("depot", "trustDomain: depots.example")+
 		groupDoc("", "catalog c", "web a", "far depot", "both a c")+serviceDoc("catalog", "catalog", "port: 8080, protocol: HTTP")+
 		clientDoc("catalog", "web")+clientDoc("catalog", "far")+clientDoc("catalog", "both")+clientDoc("catalog", "nowhere")+
 		accessPointDoc("catalog", "both", "never", "action: DENY, url: [/admin], access: ['*']")+

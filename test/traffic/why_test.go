@@ -44,7 +44,7 @@ type failure struct {
 	*question
 	outcome
 	names  string // text expected in the answer's message, fix or deciding object
-	remedy func() // if nil, the document suggested in the answer is applied
+	remedy func() // if nil, the client that the answer suggests is put in the service's document
 }
 
 // await waits until both the real call and `meshwright why` match want, and returns the answer.
@@ -84,22 +84,28 @@ func firstObstacle(e *response.Explanation) string {
 // expectFailures waits for each failure. Then it applies the remedies, and waits until each call is allowed.
 func expectFailures(t *testing.T, m *mesh.Mesh, failures ...failure) {
 	t.Helper()
-	documents := map[string]string{}
+	suggestions := map[string]string{}
 	for _, f := range failures {
 		e := f.await(t, m, f.outcome)
 		t.Logf("%s: %d, %s: %s", f.name, f.status, e.Cause, e.Message)
 		if text := fmt.Sprintln(e.Message, e.Fix, e.DecidedBy); !strings.Contains(text, f.names) {
 			t.Errorf("%s: the answer does not name %q: %s", f.name, f.names, text)
 		}
-		if documents[f.name] = e.Document; f.remedy == nil && e.Document == "" {
-			t.Fatalf("%s: the answer has no document: %+v", f.name, e)
+		if suggestions[f.name] = e.Document; f.remedy == nil && e.Document == "" {
+			t.Fatalf("%s: the answer has no suggestion: %+v", f.name, e)
 		}
 	}
 	for _, f := range failures {
 		if f.remedy != nil {
 			f.remedy()
-		} else if out, err := m.TryApply(t, documents[f.name]); err != nil {
-			t.Fatalf("%s: the document is refused: %s\n%s", f.name, out, documents[f.name])
+			continue
+		}
+		document, err := why.AddSuggestion(m.Hub.Run(t, "", "get", "service", f.service, "-o", "yaml"), suggestions[f.name])
+		if err != nil {
+			t.Fatalf("%s: %v\n%s", f.name, err, suggestions[f.name])
+		}
+		if out, err := m.TryApply(t, document); err != nil {
+			t.Fatalf("%s: the document is refused: %s\n%s", f.name, out, document)
 		}
 	}
 	for _, f := range failures {
@@ -135,11 +141,11 @@ func TestWhy(t *testing.T) {
 		t.Fatal(err)
 	}
 	const (
-		rawPolicy = webPath + "/istio-resources/no-export"
+		rawPolicy = intentsPath + "/istio-resources/no-export"
 		readAll   = `action: ALLOW, url: [], access: [GET]`
 	)
 	// Cluster c does not run. It exists so that a's gateway keeps its routes while b is quarantined.
-	m.Apply(t, intentDoc("/v2/cluster-providers/edge/clusters/c", "trustDomain: c.example")+
+	m.Apply(t, clusterDoc("c", "trustDomain: c.example")+
 		groupDoc("serviceAccounts: {batch: batch, legacy: legacy}", "server a", "stock a", "ledger a", "frontend b c", "batch b", "worker b", "legacy b")+
 		service("orders", "")+clientDoc("orders", "legacy")+
 		service("items", "")+accessPointDoc("items", "frontend", "read", `action: ALLOW, url: ["/items/*"], access: [GET]`)+
@@ -147,7 +153,7 @@ func TestWhy(t *testing.T) {
 		service("raw", "")+intentDoc(rawPolicy, `clusters: {clusters: [{clusterProvider: edge, cluster: a}]}, resource: {apiVersion: security.istio.io/v1, kind: AuthorizationPolicy,
   metadata: {name: no-export, namespace: "${NS}"}, spec: {action: DENY, rules: [{to: [{operation: {paths: [/export], ports: ["8003"]}}]}]}}`)+
 		service("account", fmt.Sprintf(`jwt: [{issuer: login, jwks: '{"keys": [%s]}'}]`, publicKey))+accessPointDoc("account", "frontend", "read", readAll+", users: [{issuer: login}]")+
-		service("broken", "")+routingRuleDoc("broken", "chaos", "fault: {abort: {percent: 100, status: 418}}")+
+		service("broken", "")+routeDoc("broken", "chaos", "fault: {abort: {percent: 100, status: 418}}")+
 		service("local", "scope: cluster")+service("billing", "")+worker("accountant")+service("idle", "")+
 		serviceDoc("stock", "stock", "port: 80, targetPort: 8080, protocol: HTTP")+clientDoc("stock", "frontend")+
 		serviceDoc("ledger", "ledger", "port: 80, protocol: HTTP")+clientDoc("ledger", "frontend"))
@@ -187,7 +193,7 @@ func TestWhy(t *testing.T) {
 		failure{"an injected abort", get(frontend, "broken"), isRefused(418, response.CauseAborted, routeOnB), "chaos", remove(servicePath("broken") + "/routing-rules/chaos")},
 		failure{"a service out of scope", get(frontend, "local"), isRefused(mesh.NoAnswer, response.CauseOutOfScope, routeOnB), "scope", apply(service("local", "scope: fleet"))},
 	)
-	// The suggested documents have revoked nothing, and have granted only the calls that failed.
+	// The suggestions have revoked nothing, and have granted only the calls that failed.
 	orders.await(t, m, isAllowed)
 	question{frontend, "items", "GET", "/items/1"}.await(t, m, isAllowed)
 	question{frontend, "items", "DELETE", "/items/1"}.await(t, m, isRefused(403, response.CauseNoMatchingRule, policyOnA))
@@ -222,7 +228,7 @@ func TestWhy(t *testing.T) {
 	m.Apply(t, service("late", ""))
 	expectFailures(t, m, failure{"an offline client cluster without the name", get(frontend, "late"), isRefused(mesh.NoAnswer, response.CauseOutdated, nameOnB), "meshwright status b", reconnect})
 
-	m.Apply(t, "{anchor: /v2/cluster-providers/edge/clusters/a, spec: {network: a, trustDomain: a.example}}")
+	m.Apply(t, clusterDoc("a", "network: a, trustDomain: a.example"))
 	expectFailures(t, m, failure{"no east-west gateway", orders, isRefused(mesh.NoAnswer, response.CauseNoGateway, "gateway on edge/b"), "a has no eastwest gateway", apply(a.Record())})
 
 	const gatewayService = "service istio-eastwestgateway --namespace istio-system "

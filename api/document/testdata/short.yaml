@@ -38,7 +38,7 @@ metadata: {name: cloud}
 ---
 apiVersion: meshwright.io/v1
 kind: Group
-metadata: {name: store/v2/old}
+metadata: {name: store~v2~old}
 spec:
   logicalCloud: cloud
   namespace: default
@@ -47,10 +47,6 @@ spec:
     clusters:
     - {clusterLabel: core, clusterProvider: acme}
     placementIntent: generic/report
----
-apiVersion: meshwright.io/v1
-kind: TrafficGroup
-metadata: {name: empty, group: store/v2/old}
 ---
 apiVersion: meshwright.io/v1
 kind: Group
@@ -71,10 +67,6 @@ spec:
     clusters: [shop-1, acme/center]
   - apps: [till, frontend]
     selector: {tier: shop}
----
-apiVersion: meshwright.io/v1
-kind: TrafficGroup
-metadata: {name: web, project: shop, group: prod, userData1: note}
 ---
 apiVersion: meshwright.io/v1
 kind: Service
@@ -99,7 +91,7 @@ spec:
       action: DENY
       access: [GET]
       url: [/items/secret]
-  - {name: report, project: default, group: store/v2/old}
+  - {name: report, project: default, group: store~v2~old}
   - name: stock
     accessPoints:
     - name: allow-get
@@ -107,6 +99,9 @@ spec:
       access: [GET]
       url: [/items]
   - till
+  - name: guest
+    app: till
+    cidrs: [10.0.0.0/8]
   routes:
   - name: patient
     labels: {team: web}
@@ -114,7 +109,7 @@ spec:
 ---
 apiVersion: meshwright.io/v1
 kind: Service
-metadata: {name: inventory, project: shop, group: prod, trafficGroup: web}
+metadata: {name: web~inventory, project: shop, group: prod}
 spec:
   app: stock
   port: 9000
@@ -122,13 +117,6 @@ spec:
   appLabel: name=stock
   authorization: open
   serviceName: db
----
-apiVersion: meshwright.io/v1
-kind: Client
-metadata: {name: guest, project: shop, group: prod, service: catalog}
-spec:
-  app: till
-  cidrs: [10.0.0.0/8]
 ---
 apiVersion: meshwright.io/v1
 kind: ExternalService

@@ -11,7 +11,7 @@ var dnsLabelRE = regexp.MustCompile(`^[a-z0-9]([-a-z0-9]*[a-z0-9])?$`)
 // maxName is the maximum length of a DNS label.
 const maxName = 63
 
-// CheckName checks the name of a project, composite app, cluster or intent. It returns a violation message, or
+// CheckName checks the name of a project, group, cluster or intent. It returns a violation message, or
 // "" if the name is valid.
 func CheckName(name string) string {
 	switch {

@@ -55,9 +55,7 @@ func PrintResult(cmd *cobra.Command, f Format, result client.WriteResult) error 
 	defer PrintWarnings(cmd.ErrOrStderr(), result.Warnings)
 	return PrintValue(cmd.OutOrStdout(), f, changes, func(w io.Writer) {
 		for _, c := range changes {
-			if len(changes) == 1 || !document.IsImplicit(c.Path) {
-				fmt.Fprintf(w, "%-9s %s\n", c.Effect, document.Name(c.Path))
-			}
+			fmt.Fprintf(w, "%-9s %s\n", c.Effect, document.Name(c.Path))
 		}
 	})
 }

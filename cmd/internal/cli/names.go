@@ -9,8 +9,17 @@ import (
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
-	"github.com/meshwright/meshwright/intentapi/documents"
 )
+
+// CheckIsDocument returns a usage error if p is a client, an access point or a route. The error suggests the same
+// command for the service. rest contains the arguments that follow the name.
+func CheckIsDocument(cmd *cobra.Command, p intent.Path, rest ...string) error {
+	if !p.IsEntry() {
+		return nil
+	}
+	line := append([]string{cmd.CommandPath(), document.Name(p.Service())}, rest...)
+	return Usagef("%s is part of its service's document: run `%s`", document.Name(p), strings.Join(line, " "))
+}
 
 // AllowKind lets a command that takes names of one kind accept that kind as an optional first argument, so that
 // users can paste names as they are printed.
@@ -43,7 +52,7 @@ func ParseCluster(arg string) (intent.Path, error) {
 	name := arg
 	if rest, ok := strings.CutPrefix(arg, "cluster/"); ok {
 		name = rest
-	} else if p, kind, _ := intent.ParsePath(documents.RESTPath(arg)); kind == intent.KindCluster {
+	} else if p, _ := parseRESTPath(arg); p.Kind() == intent.KindCluster {
 		return p, nil
 	}
 	p, err := document.Reference{Kind: intent.KindCluster, Name: name}.Path()

@@ -3,9 +3,7 @@ package cli
 import (
 	"fmt"
 	"io"
-	"regexp"
 	"slices"
-	"strings"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/yaml"
@@ -23,8 +21,7 @@ func PrintPreview(out, stderr io.Writer, f Format, p *response.Preview) error {
 		return PrintValue(out, f, p, nil)
 	}
 	for _, o := range p.Objects {
-		isSideEffect := document.IsImplicit(o.Path) && len(p.Objects) > 1
-		if o.Effect == intent.Deleted && !isSideEffect {
+		if o.Effect == intent.Deleted {
 			fmt.Fprintf(out, "would delete %s\n", document.Name(o.Path))
 		}
 	}
@@ -41,20 +38,11 @@ func PrintPreview(out, stderr io.Writer, f Format, p *response.Preview) error {
 	return err
 }
 
-// intentsAnnotation matches the line of a patch that names an intent. Any other path in a patch belongs to the user's API.
-var intentsAnnotation = regexp.MustCompile(`meshwright\.io/intents: .*`)
-
 // PrintRunning prints the running rollouts that already contain part of the previewed change.
 func PrintRunning(stderr io.Writer, p *response.Preview) {
 	for _, name := range p.Running {
 		fmt.Fprintf(stderr, "rollout %s is still delivering some of these documents\n", name)
 	}
-}
-
-// nameIntent replaces the path in a match of [intentsAnnotation] with the intent's name.
-func nameIntent(annotation string) string {
-	key, path, _ := strings.Cut(annotation, ": ")
-	return key + ": " + document.Name(intent.Path(path))
 }
 
 // PrintEffects prints how the calls and each cluster's objects change.
@@ -91,7 +79,7 @@ func PrintEffects(out io.Writer, p *response.Preview) error {
 			if err != nil {
 				return fmt.Errorf("read the patch of %s %s/%s: %w", o.Kind, o.Namespace, o.Name, err)
 			}
-			fmt.Fprintln(out, Indent(intentsAnnotation.ReplaceAllStringFunc(string(patch), nameIntent), "      "))
+			fmt.Fprintln(out, Indent(string(patch), "      "))
 		}
 		for _, o := range c.Removed {
 			fmt.Fprintf(out, "  - %s %s/%s\n", o.Kind, o.Namespace, o.Name)

@@ -14,7 +14,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/intentapi/client"
-	"github.com/meshwright/meshwright/intentapi/documents"
+	"github.com/meshwright/meshwright/intentapi/emco"
 )
 
 // NamesHelp is the help paragraph that explains how to specify objects.
@@ -73,7 +73,10 @@ func (r *Resolver) Resolve(ctx context.Context, args []string) (intent.Path, err
 func (r *Resolver) ResolveScope(ctx context.Context, args []string) (intent.Path, error) {
 	switch {
 	case len(args) == 1 && isRESTPath(args[0]):
-		return intent.Path(documents.RESTPath(args[0])), nil
+		if p, err := parseRESTPath(args[0]); err == nil {
+			return p, nil
+		}
+		return intent.Path(emco.AnchorURL(args[0])), nil
 	case len(args) > 0:
 		return r.Resolve(ctx, args)
 	case r.Group != "":
@@ -104,11 +107,11 @@ func (r *Resolver) Parse(args []string) (references []document.Reference, err er
 		case kind != "":
 			references = append(references, r.Reference(kind, arg))
 		case isRESTPath(arg):
-			p, k, err := intent.ParsePath(documents.RESTPath(arg))
+			p, err := parseRESTPath(arg)
 			if err != nil {
 				return nil, Usagef("%w", err)
 			}
-			references = append(references, r.Reference(k, document.FullName(p)))
+			references = append(references, r.Reference(p.Kind(), document.FullName(p)))
 		case nounErr == nil && (hasSlash || noun.Kind == intent.KindAgentCA):
 			references = append(references, r.Reference(noun.Kind, name))
 		case nounErr == nil && i == len(args)-1:
@@ -127,7 +130,17 @@ func (r *Resolver) Parse(args []string) (references []document.Reference, err er
 // isRESTPath reports whether an argument is meant as a REST path. EMCO's users leave out the leading /v2.
 func isRESTPath(arg string) bool {
 	top, _, hasSlash := strings.Cut(strings.TrimPrefix(arg, "v2/"), "/")
-	return hasSlash && (top == "" || top == "projects" || top == "cluster-providers" || documents.IsObject(documents.RESTPath(arg)))
+	return hasSlash && (top == "" || top == "projects" || top == "cluster-providers" || emco.KindOf(emco.AnchorURL(arg)) != "")
+}
+
+// parseRESTPath returns the object that arg names by its path, as in the output of -o json, or by its URL in EMCO's tree.
+func parseRESTPath(arg string) (intent.Path, error) {
+	url := emco.AnchorURL(arg)
+	if emco.KindOf(url) != "" {
+		return emco.ParseURL(url)
+	}
+	p, _, err := intent.ParsePath(url)
+	return p, err
 }
 
 // Find returns the path of the object that reference identifies. If a search finds no match, the error has

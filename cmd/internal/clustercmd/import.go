@@ -123,6 +123,24 @@ func (i *importCommand) run(ctx context.Context) error {
 	return cmp.Or(i.print(), cli.UnconfirmedError(i.losses))
 }
 
+// marshal returns the documents of items and, if withGroup is true, of their group.
+func (i *importCommand) marshal(items []*importer.Item, withGroup bool) (_ []byte, err error) {
+	docs := make([]map[string]any, len(items))
+	for n, item := range items {
+		if docs[n], err = document.Encode(intent.PutOp(item.Intent, new(i.cluster.ResourceSpec(*item))).Object, item.State()); err != nil {
+			return nil, err
+		}
+	}
+	if withGroup {
+		group, err := document.Encode(intent.PutOp(i.cluster.Group(), &intent.GroupSpec{Namespace: i.cluster.RootNamespace()}).Object, nil)
+		if err != nil {
+			return nil, err
+		}
+		docs = append(docs, group)
+	}
+	return document.WriteYAML(docs...)
+}
+
 // store stores items, and creates their group if it does not exist. It retries without any items that the hub
 // rejects.
 func (i *importCommand) store(ctx context.Context, items []*importer.Item) error {
@@ -131,14 +149,7 @@ func (i *importCommand) store(ctx context.Context, items []*importer.Item) error
 		return err
 	}
 	for len(items) > 0 {
-		var objects []document.Object
-		for _, item := range items {
-			objects = append(objects, document.Object{Path: item.Intent, Spec: new(i.cluster.ResourceSpec(*item)), State: item.State()})
-		}
-		if !hasGroup {
-			objects = append(objects, document.Object{Path: i.cluster.Group(), Spec: &intent.GroupSpec{Namespace: i.cluster.RootNamespace()}})
-		}
-		text, err := document.Marshal(objects)
+		text, err := i.marshal(items, !hasGroup)
 		if err != nil {
 			return err
 		}

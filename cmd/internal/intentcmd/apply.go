@@ -23,9 +23,9 @@ A file can contain any number of documents, such as:
 The hub applies all documents in one transaction, so their order does not matter, and either all or none take effect.
 Warnings are written to standard error. Run ` + "`meshwright explain`" + ` to list the kinds and their fields.
 
-Applying a Service replaces everything in it: its clients, access points and routes are deleted unless a document
-describes them. Likewise, applying a Client replaces its access points. A change that removes authorization policies
-or routes from a cluster, or that breaks declared calls, is rejected unless you specify --confirm.
+A document replaces the stored one as a whole, so applying a Service deletes the clients and routes that it no longer
+lists. A change that removes authorization policies or routes from a cluster, or that breaks declared calls, is
+rejected unless you specify --confirm.
 
 Use --dry-run to preview the changes, which requires only the viewer role. A dry run has the exit code that the write
 would have. Add -o markdown to format the preview as a pull request comment.

@@ -14,7 +14,6 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/natural"
 	v1 "github.com/meshwright/meshwright/api/v1"
-	"github.com/meshwright/meshwright/intentapi/codec"
 	"github.com/meshwright/meshwright/intentapi/documents"
 	"github.com/meshwright/meshwright/snapshot/lint"
 )
@@ -54,10 +53,10 @@ func assume(docs, refused []documents.Document, isUnread bool) *assumptions {
 		apps: map[intent.Path][]string{}, namespaces: map[intent.Path]string{}, selectors: map[string]bool{}, clusters: map[intent.Path]bool{},
 	}
 	for i, d := range slices.Concat(docs, refused) {
-		if d.Part != "" {
+		if d.IsPart {
 			continue
 		}
-		if kind := d.Path.Kind(); !d.IsImplied && !isUnread {
+		if kind := d.Path.Kind(); !isUnread {
 			a.isComplete[kind] = true
 		}
 		if i < len(docs) {
@@ -92,7 +91,7 @@ func (a *assumptions) need(p intent.Path) bool {
 // stand-in, because its ports and issuers determine whether its child objects are valid.
 func (a *assumptions) needOwners(d documents.Document) bool {
 	p, isApplicable := d.Path.Parent(), true
-	if d.Part != "" {
+	if d.IsPart {
 		p = d.Path
 	}
 	for ; p != ""; p = p.Parent() {
@@ -104,7 +103,7 @@ func (a *assumptions) needOwners(d documents.Document) bool {
 }
 
 func hasStandIn(kind intent.Kind) bool {
-	return slices.Contains([]intent.Kind{intent.KindCluster, intent.KindLogicalCloud, intent.KindGroup, intent.KindTrafficGroup}, kind)
+	return slices.Contains([]intent.Kind{intent.KindCluster, intent.KindLogicalCloud, intent.KindGroup}, kind)
 }
 
 // missingAbove returns the topmost ancestor of p that is neither present nor assumed, or "".
@@ -121,15 +120,19 @@ func (a *assumptions) missingAbove(p intent.Path) (missing intent.Path) {
 func (a *assumptions) needReferences(d documents.Document) {
 	var body struct {
 		Spec struct {
-			App, Application, AppName string
-			Namespace, LogicalCloud   string
-			Group                     *intent.GroupRef
-			Split                     []struct{ Cluster string }
-			Placements, Clusters      any
-			Intent                    any // a placement in EMCO's format
+			App                     string
+			Namespace, LogicalCloud string
+			Group                   *intent.GroupRef
+			Split                   []struct{ Cluster string }
+			Placements, Clusters    any
+			Intent                  any // a placement in EMCO's format
 		}
 	}
-	_ = json.Unmarshal(d.Body, &body) // the fields that this kind uses have already passed schema validation
+	text, _ := json.Marshal(d.Object) //nolint:errchkjson // The object was decoded from JSON.
+	if d.EMCO != nil && d.EMCO.AppIntent != nil {
+		text, _ = json.Marshal(d.EMCO.AppIntent) //nolint:errchkjson // So was the app intent.
+	}
+	_ = json.Unmarshal(text, &body) // another kind may use one of these names for a different type
 	spec, group := body.Spec, d.Path.Group()
 	switch d.Path.Kind() {
 	case intent.KindGroup:
@@ -144,7 +147,7 @@ func (a *assumptions) needReferences(d documents.Document) {
 		a.needClusters(spec.Clusters)
 	case intent.KindGeneratorResult:
 		a.need(d.Path.ResultCluster())
-	case intent.KindRoutingRule:
+	case intent.KindRoute:
 		for _, entry := range spec.Split {
 			a.need(intent.ParseClusterName(entry.Cluster))
 		}
@@ -156,7 +159,7 @@ func (a *assumptions) needReferences(d documents.Document) {
 			}
 		}
 	}
-	if app := cmp.Or(spec.App, spec.Application, spec.AppName); app != "" && a.assumed[group] && !slices.Contains(a.apps[group], app) {
+	if app := spec.App; app != "" && a.assumed[group] && !slices.Contains(a.apps[group], app) {
 		a.apps[group] = append(a.apps[group], app)
 	}
 }
@@ -198,10 +201,8 @@ func (a *assumptions) addStandIn(p intent.Path) {
 	switch p.Kind() {
 	case intent.KindCluster:
 		a.addCluster(p, nil)
-	case intent.KindTrafficGroup:
-		a.add(p, nil, intent.TrafficGroupSpec{})
 	case intent.KindLogicalCloud:
-		a.add(p, nil, v1.LogicalCloudSpec{Namespace: cmp.Or(a.namespaces[p], namespace)})
+		a.add(p, nil, &v1.LogicalCloudSpec{Namespace: cmp.Or(a.namespaces[p], namespace)})
 	case intent.KindGroup:
 		spec := intent.GroupSpec{Namespace: namespace, ServiceAccounts: map[string]string{}, AppLabels: map[string]map[string]string{}}
 		for i, app := range a.apps[p] {
@@ -211,7 +212,7 @@ func (a *assumptions) addStandIn(p intent.Path) {
 			spec.Placements, spec.ServiceAccounts[app] = append(spec.Placements, intent.Placement{App: app, Clusters: []intent.ClusterRef{ref}}), fmt.Sprint(unknown, i)
 			spec.AppLabels[app] = map[string]string{unknown + "app": app}
 		}
-		a.add(p, nil, spec)
+		a.add(p, nil, &spec)
 	}
 }
 
@@ -223,16 +224,16 @@ func (a *assumptions) addCluster(p intent.Path, labels map[string]any) {
 	for _, role := range []v1.GatewayRole{"eastwest", "ingress", "egress"} {
 		spec.Gateways = append(spec.Gateways, v1.Gateway{Name: unknown + string(role), Role: role, Addresses: []string{address.String()}})
 	}
-	a.add(p, labels, spec)
+	a.add(p, labels, &spec)
 }
 
-func (a *assumptions) add(p intent.Path, labels map[string]any, spec any) {
-	metadata := map[string]any{"name": p.Name()}
-	if labels != nil {
-		metadata["labels"] = labels
+func (a *assumptions) add(p intent.Path, labels map[string]any, spec intent.Spec) {
+	o := intent.PutOp(p, spec).Object
+	for key, value := range labels {
+		o.Metadata.AddLabel(key, fmt.Sprint(value))
 	}
-	body, _ := json.Marshal(map[string]any{"metadata": metadata, "spec": spec}) // the values come from JSON
-	a.standIns = append(a.standIns, documents.Document{Action: documents.Put, Path: p, Body: body})
+	o.Normalize()
+	a.standIns = append(a.standIns, documents.Document{Path: p, Object: o})
 }
 
 // mayCause reports whether w might be an artifact of a stand-in. It also removes the stand-in clusters from
@@ -272,7 +273,6 @@ var uncheckedByKind = map[intent.Kind]string{
 	intent.KindCluster:      "gateways, labels, Istio release and other objects",
 	intent.KindLogicalCloud: "namespace",
 	intent.KindGroup:        "namespace, labels and placements, including the spelling of apps",
-	intent.KindTrafficGroup: "other intents",
 }
 
 // describe returns one line for each kind of object that is assumed to exist on the hub, saying what was not
@@ -280,7 +280,7 @@ var uncheckedByKind = map[intent.Kind]string{
 func (a *assumptions) describe() (lines []string) {
 	names := map[intent.Kind][]string{}
 	for p := range a.assumed {
-		if !a.refused[p] && !document.IsImplicit(p) {
+		if !a.refused[p] {
 			_, name, _ := strings.Cut(document.Name(p), " ")
 			names[p.Kind()] = append(names[p.Kind()], name)
 		}
@@ -305,38 +305,4 @@ func (a *assumptions) describe() (lines []string) {
 		lines = append(lines, "the files describe no clusters: whether the selectors match any cluster, and anything that depends on the matching clusters")
 	}
 	return lines
-}
-
-// withoutFingerprint handles a document whose private key was replaced by a fingerprint, as in an export. It
-// returns d's body with a placeholder Secret name instead of the key and its certificates. For the agent CA,
-// which can't omit them, body is nil. hasFingerprint is false if d contains no fingerprint.
-func withoutFingerprint(d documents.Document) (body json.RawMessage, hasFingerprint bool) {
-	var object map[string]any
-	decoder := json.NewDecoder(strings.NewReader(string(d.Body)))
-	decoder.UseNumber()
-	if !strings.Contains(string(d.Body), `"sha256:`) || decoder.Decode(&object) != nil {
-		return nil, false
-	}
-	place := codec.KeyField(d.Path.Kind())
-	if place == nil {
-		return nil, false
-	}
-	fields := object
-	for _, name := range place[:len(place)-1] {
-		fields, _ = fields[name].(map[string]any)
-	}
-	if key, _ := fields[place[len(place)-1]].(string); !strings.HasPrefix(key, "sha256:") {
-		return nil, false
-	}
-	if d.Path.Kind() == intent.KindAgentCA {
-		return nil, true
-	}
-	maps.DeleteFunc(fields, func(name string, _ any) bool {
-		return strings.HasSuffix(name, "Certificate") || strings.HasSuffix(name, "PrivateKey")
-	})
-	if d.Path.Kind() != intent.KindGenerator {
-		fields["credentialName"] = unknown + "secret"
-	}
-	body, _ = json.Marshal(object) // the values come from JSON
-	return body, true
 }

@@ -14,8 +14,11 @@ import (
 const deleteLong = `Delete objects by name, or delete the objects that are described in files.
 
 All objects are deleted in one transaction, so either all or none are deleted. Deleting a service also deletes its
-clients and routes, and deleting a client also deletes its access points. To delete any other object that contains
-objects, specify --cascade. The command fails if an object does not exist, unless you specify --ignore-absent.
+clients and routes. To delete any other object that contains objects, specify --cascade. The command fails if an object
+does not exist, unless you specify --ignore-absent.
+
+Deleting a client, a rule or a route removes it from its service's document on the hub. Remove it from your files too,
+or the next apply restores it.
 
 A deleted intent remains in effect on a cluster until the cluster receives the deletion. To list those clusters, run
 ` + "`meshwright status KIND NAME`" + `. To wait for them, run ` + "`meshwright wait --for=deleted KIND NAME`" + `.

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"maps"
 	"slices"
 	"strings"
 
@@ -19,19 +20,18 @@ import (
 
 const describeLong = `Show the details of an object.
 
-The output includes the object's main fields, the objects that it contains, its sync and health on each cluster, and
-its recent changes. For a service, it also includes the hosts and ports, the clusters that run the service, the calls
-that each client is allowed to make, and the routes.
+The output includes the object's main fields, its labels and annotations, the objects that it contains, its sync and
+health on each cluster, and its recent changes. For a service, it also includes the hosts and ports, the clusters that
+run the service, the calls that each client is allowed to make, and the routes.
 
 ` + cli.NamesHelp
 
 // partsOf maps each kind to the child kinds that describe lists for it.
 var partsOf = map[intent.Kind][]intent.Kind{
-	intent.KindProject:      {intent.KindGroup},
-	intent.KindGroup:        {intent.KindService, intent.KindExternalService, intent.KindIstioResource},
-	intent.KindTrafficGroup: {intent.KindService, intent.KindExternalService, intent.KindIstioResource},
-	intent.KindService:      {intent.KindClient, intent.KindRoutingRule},
-	intent.KindClient:       {intent.KindAccessPoint},
+	intent.KindProject: {intent.KindGroup},
+	intent.KindGroup:   {intent.KindService, intent.KindExternalService, intent.KindIstioResource},
+	intent.KindService: {intent.KindClient, intent.KindRoute},
+	intent.KindClient:  {intent.KindAccessPoint},
 }
 
 // recentChanges is the number of recent changes that describe shows.
@@ -120,18 +120,29 @@ func readCallers(ctx context.Context, c *client.Client, service intent.Path) fun
 	return func(w io.Writer) { writeCallers(w, &callers) }
 }
 
-// writeFields writes the cells of a single-row table as "name: value" lines. It skips empty cells and the
-// columns in omitted.
+// writeFields writes the cells of a single-row table as "name: value" lines, followed by the object's annotations. It
+// skips empty cells and the columns in omitted.
 func writeFields(w io.Writer, table response.Table, omitted []string) {
+	row := table.Rows[0]
 	for i, column := range table.Columns {
-		if slices.Contains(omitted, column.Name) {
-			continue
+		if !slices.Contains(omitted, column.Name) {
+			writeField(w, column.Name, row.Cells[i])
 		}
-		label := column.Name + ":"
-		for _, item := range table.Rows[0].Cells[i] {
-			cli.WriteRow(w, label, item)
-			label = " "
-		}
+	}
+
+	var annotations []string
+	for _, key := range slices.Sorted(maps.Keys(row.Annotations)) {
+		annotations = append(annotations, key+": "+row.Annotations[key])
+	}
+	writeField(w, "Annotations", annotations)
+}
+
+// writeField writes one line for each item, and labels the first line with name.
+func writeField(w io.Writer, name string, items []string) {
+	label := name + ":"
+	for _, item := range items {
+		cli.WriteRow(w, label, item)
+		label = " "
 	}
 }
 

@@ -21,7 +21,8 @@ import (
 
 const editLong = `Edit an object in your editor, and save it to the hub when you close the file.
 
-The editor is taken from the VISUAL or EDITOR environment variable, and defaults to vi.
+The editor is taken from the VISUAL or EDITOR environment variable, and defaults to vi. To change a client or a route,
+edit its service.
 
 If the hub rejects the change, the file reopens with the error at the top. If someone else changed the object while
 you were editing, the file reopens with their change at the top. To cancel, close the file without changing it.
@@ -42,6 +43,9 @@ func newEdit(conn *cli.Connection) *cobra.Command {
 		RunE: func(cmd *cobra.Command, args []string) error {
 			path, err := resolver.Resolve(cmd.Context(), args)
 			if err != nil {
+				return err
+			}
+			if err := cli.CheckIsDocument(cmd, path); err != nil {
 				return err
 			}
 			if e.client, err = conn.Open(); err != nil {

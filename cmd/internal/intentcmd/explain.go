@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/meshwright/meshwright/api/document"
+	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/cmd/internal/cli"
 	"github.com/meshwright/meshwright/intentapi/openapi"
@@ -55,6 +56,9 @@ func newExplain() *cobra.Command {
 func printKinds(w io.Writer) error {
 	var fields []schemaField
 	for _, noun := range document.Nouns {
+		if noun.Kind.IsEntry() {
+			continue
+		}
 		f, err := findField(noun.Singular)
 		if err != nil {
 			return err
@@ -97,6 +101,13 @@ type schemaField struct {
 	schema *openapi.Schema
 }
 
+// entryFields contains the fields that list the entries of a service.
+var entryFields = map[intent.Kind]string{
+	intent.KindClient:      "service.spec.clients",
+	intent.KindAccessPoint: "service.spec.clients.accessPoints",
+	intent.KindRoute:       "service.spec.routes",
+}
+
 // findField returns the field that a user names as KIND[.FIELD]....
 func findField(text string) (schemaField, error) {
 	api, err := openapi.Load()
@@ -108,9 +119,12 @@ func findField(text string) (schemaField, error) {
 	if err != nil {
 		return schemaField{}, err
 	}
+	if entry, isEntry := entryFields[noun.Kind]; isEntry {
+		return findField(strings.Join(append([]string{entry}, names[1:]...), "."))
+	}
 	form := document.FormOf(noun.Kind)
 	if form == nil {
-		return schemaField{}, fmt.Errorf("%s are managed by the hub, and can't be written as documents", noun.Plural)
+		return schemaField{}, document.NoFormError(noun.Kind)
 	}
 	schema := api.DocumentSchema(form.Name)
 	for i, name := range names[1:] {

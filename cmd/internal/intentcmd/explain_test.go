@@ -2,7 +2,6 @@ package intentcmd
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 	"testing"
 
@@ -29,37 +28,41 @@ func TestFieldReference(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
+		if noun.Kind.IsEntry() {
+			list := kind.path[strings.LastIndexByte(kind.path, '.')+1:]
+			fmt.Fprintf(&sections, "\n## %s\n\nAn entry in a [Service](#service)'s `%s`.\n", noun.Kind, kind.path)
+			writeFieldList(&sections, "service."+kind.path, list+"[]", kind.schema)
+			continue
+		}
 		metadata, spec := kind.schema.Properties["metadata"], kind.schema.Properties["spec"]
 		fmt.Fprintf(&index, "| [%s](#%s) | %s |\n", kind.kind, noun.Singular, kind.schema.Description)
 		fmt.Fprintf(&sections, "\n## %s\n\n%s\n", kind.kind, joinLines(spec.Description))
-
-		children := document.FormOf(noun.Kind).Children()
-		writeFieldList(&sections, "metadata", metadata, nil)
-		writeFieldList(&sections, "spec", spec, children)
+		writeFieldList(&sections, noun.Singular+".metadata", "metadata", metadata)
+		writeFieldList(&sections, noun.Singular+".spec", "spec", spec)
 	}
 	golden.Check(t, repository.Path(t, "docs/reference/fields.md"), fieldReferenceHeader+index.String()+sections.String())
 }
 
-// writeFieldList writes a Markdown list item for each field below parent, recursively. A field that lists objects of
-// one of the children's kinds links to that kind instead.
-func writeFieldList(w *strings.Builder, parent string, s *openapi.Schema, children []*document.Form) {
+// writeFieldList writes a Markdown list item for each field of s, recursively. s is the schema of the field fullName, which
+// the items call label. A field that lists the entries of a service links to their section instead.
+func writeFieldList(w *strings.Builder, fullName, label string, s *openapi.Schema) {
 	for _, p := range listProperties(s) {
-		path := parent + "." + p.name
-		fmt.Fprintf(w, "\n- **`%s`** (`%s`", path, formatType(p.schema))
+		fmt.Fprintf(w, "\n- **`%s.%s`** (`%s`", label, p.name, formatType(p.schema))
 		if p.isRequired {
 			w.WriteString(", required")
 		}
 		w.WriteString(")\n\n")
 
-		description := joinLines(descriptionOf(p.schema))
-		child := slices.IndexFunc(children, func(f *document.Form) bool { return f.List == p.name })
-		if child >= 0 {
-			kind := children[child].Name
-			description += fmt.Sprintf("\n\nEach entry has a `name` and the `spec` fields of [%s](#%s).", kind, strings.ToLower(kind))
+		description, isEntryList := joinLines(descriptionOf(p.schema)), false
+		for kind, field := range entryFields {
+			if field == fullName+"."+p.name {
+				description += fmt.Sprintf("\n\nFor the fields of an entry, see [%s](#%s).", kind, strings.ToLower(string(kind)))
+				isEntryList = true
+			}
 		}
 		printWrapped(w, strings.TrimSpace(description+"\n"+describeValues(p.schema)), "  ")
-		if child < 0 {
-			writeFieldList(w, path, p.schema, nil)
+		if !isEntryList {
+			writeFieldList(w, fullName+"."+p.name, label+"."+p.name, p.schema)
 		}
 	}
 }

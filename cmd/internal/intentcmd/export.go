@@ -46,6 +46,9 @@ func newExport(conn *cli.Connection) *cobra.Command {
 			if err != nil {
 				return err
 			}
+			if err := cli.CheckIsDocument(cmd, scope); err != nil {
+				return err
+			}
 			options.Path = string(scope)
 			c, err := conn.Open()
 			if err != nil {
@@ -114,7 +117,7 @@ func fileName(p intent.Path) string {
 	name := "store"
 	switch group := p.Group(); {
 	case group != "":
-		name = strings.Join([]string{"group", group.Segment(2), group.Segment(4), group.Segment(5), group.Segment(7)}, "_")
+		name = "group_" + group.Project().Name() + "_" + strings.ReplaceAll(group.Name(), "~", "_")
 	case p.Kind() == intent.KindCluster:
 		name = "clusters_" + p.Segment(2)
 	}

@@ -13,9 +13,9 @@ import (
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/cmd/internal/cli"
 	"github.com/meshwright/meshwright/intentapi/client"
-	"github.com/meshwright/meshwright/intentapi/documents"
 )
 
 const getLong = `List the objects of a kind, or print specific objects by name.
@@ -23,8 +23,8 @@ const getLong = `List the objects of a kind, or print specific objects by name.
 A list covers all projects that you have permission to read. Without arguments, the command lists the kinds. The state
 shown for an intent is its worst state on any cluster. For details, use ` + "`describe`" + `.
 
-With -o yaml or -o json, the command prints documents that can be applied again. A service's document includes its
-clients and routes. To print an object as it is stored, with the metadata that the hub sets, specify its REST path.
+With -o yaml or -o json, the command prints documents that can be applied again. Clients and routes have no documents of
+their own: they are part of their service's document.
 
 With --at MOMENT, the command prints the objects as they were stored at that moment, without their sync and health.
 ` + cli.MomentHelp + `
@@ -80,18 +80,9 @@ func (g *getter) run(cmd *cobra.Command, args []string) error {
 	}
 	if len(args) == 1 {
 		noun, err := document.ParseNoun(args[0])
-		path := documents.RESTPath(args[0])
 		switch {
 		case err == nil && noun.Kind != intent.KindAgentCA:
-			return g.list(cmd, c, noun, "")
-		case documents.IsCollection(path):
-			member, _, err := intent.ParsePath(path + "/x")
-			if err != nil {
-				return cli.Usagef("%w", err)
-			}
-			return g.list(cmd, c, document.NounOf(member.Kind()), intent.Path(member.Collection()))
-		case documents.IsObject(path) && g.format.Format == "":
-			g.format.Format = cli.FormatYAML
+			return g.list(cmd, c, noun)
 		case err != nil && !strings.Contains(args[0], "/"): // more likely a misspelled kind than a cluster
 			if exists, _ := c.Exists(cmd.Context(), intent.ClusterPath(intent.DefaultProvider, args[0])); !exists {
 				return cli.Usagef("%w", err)
@@ -116,7 +107,7 @@ func (g *getter) run(cmd *cobra.Command, args []string) error {
 		return cli.Usagef("all objects must be of the same kind")
 	case kind == intent.KindRollout:
 		return g.printRollouts(cmd, c, paths)
-	case kind == intent.KindAgentCA, kind == intent.KindAgent, g.format.isDocument() && documents.IsObject(documents.RESTPath(args[0])):
+	case kind == intent.KindAgentCA, kind == intent.KindAgent:
 		return g.printStored(cmd, c, paths)
 	case g.format.isDocument():
 		return g.printDocuments(cmd, c, paths)
@@ -140,17 +131,17 @@ func (g *getter) tableOptions(path intent.Path) client.TableOptions {
 	}
 }
 
-// list prints the objects of a kind in collection, or in all collections if collection is "".
-func (g *getter) list(cmd *cobra.Command, c *client.Client, noun document.Noun, collection intent.Path) error {
+// list prints the objects of a kind.
+func (g *getter) list(cmd *cobra.Command, c *client.Client, noun document.Noun) error {
 	switch {
 	case noun.Kind == intent.KindRollout:
 		return g.printRollouts(cmd, c, nil)
 	case !slices.Contains(intent.Kinds, noun.Kind):
 		return cli.Usagef("get cannot list %s; run `meshwright get` for the supported kinds, or `meshwright cluster --help` for the commands that manage agents and tokens", noun.Plural)
 	case g.format.isDocument():
-		return g.listDocuments(cmd, c, noun, collection)
+		return g.listDocuments(cmd, c, noun)
 	}
-	table, err := readTable(cmd, c, noun.Kind, g.tableOptions(collection))
+	table, err := readTable(cmd, c, noun.Kind, g.tableOptions(""))
 	if err != nil {
 		return err
 	}
@@ -160,12 +151,11 @@ func (g *getter) list(cmd *cobra.Command, c *client.Client, noun document.Noun, 
 	return g.print(cmd, table)
 }
 
-func (g *getter) listDocuments(cmd *cobra.Command, c *client.Client, noun document.Noun, collection intent.Path) error {
+func (g *getter) listDocuments(cmd *cobra.Command, c *client.Client, noun document.Noun) error {
 	docs, warnings, err := c.Documents(cmd.Context(), g.resolver.Reference(noun.Kind, ""), g.selector)
 	if err != nil {
 		return err
 	}
-	docs = slices.DeleteFunc(docs, func(d map[string]any) bool { return !document.PathOf(d).IsWithin(collection) })
 	cli.PrintWarnings(cmd.ErrOrStderr(), warnings)
 	if len(docs)+len(warnings) == 0 {
 		fmt.Fprintln(cmd.ErrOrStderr(), g.explainEmptyList(noun))
@@ -176,6 +166,9 @@ func (g *getter) listDocuments(cmd *cobra.Command, c *client.Client, noun docume
 func (g *getter) printDocuments(cmd *cobra.Command, c *client.Client, paths []intent.Path) (err error) {
 	docs := make([]map[string]any, len(paths))
 	for i, p := range paths {
+		if err := cli.CheckIsDocument(cmd, p, "-o", string(g.format.Format)); err != nil {
+			return err
+		}
 		if docs[i], _, err = c.Document(cmd.Context(), p); err != nil {
 			return err
 		}
@@ -287,7 +280,7 @@ func readRollouts(ctx context.Context, c *client.Client, paths []intent.Path) (a
 	return all, nil
 }
 
-// printStored prints objects as they are stored, with the metadata that the hub sets.
+// printStored prints the agent CA as a document that can be applied again, and agents' records as they are stored.
 func (g *getter) printStored(cmd *cobra.Command, c *client.Client, paths []intent.Path) error {
 	if g.format.Format != "" && !g.format.isDocument() {
 		return cli.Usagef("stored objects can be printed only with -o yaml or -o json")
@@ -297,7 +290,9 @@ func (g *getter) printStored(cmd *cobra.Command, c *client.Client, paths []inten
 		if err := c.Get(cmd.Context(), string(p), nil, &objects[i]); err != nil {
 			return err
 		}
-		objects[i]["anchor"] = p
+		if form := document.FormOf(p.Kind()); form != nil {
+			objects[i] = map[string]any{"apiVersion": v1.APIVersion, "kind": form.Name, "spec": objects[i]["spec"]}
+		}
 	}
 	var value any = objects
 	if len(objects) == 1 {

@@ -12,8 +12,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/natural"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/cmd/internal/cli"
 	"github.com/meshwright/meshwright/intentapi/client"
@@ -22,8 +22,11 @@ import (
 const historyLong = `Show who changed which objects, when, and how, newest first.
 
 Without arguments, the command shows the changes to all objects that you have permission to read. With an object, it
-shows the changes to that object and everything in it. For example, a service's history includes its clients and
-routes, and a group's history includes its services. The command also works for deleted objects.
+shows the changes to that object and everything in it. For example, a group's history includes its services. The
+command also works for deleted objects.
+
+Clients and routes are part of their service's document, so their history is the service's history. CHANGE names the
+clients and routes that were added, changed or removed.
 
 A change that is delivered in waves is stored at once, but reaches each cluster later. An object's history therefore
 also lists the steps of its rollouts.
@@ -82,15 +85,8 @@ func newHistory(conn *cli.Connection) *cobra.Command {
 
 func writeHistory(w io.Writer, entries []response.HistoryEntry) {
 	cli.WriteRow(w, "REVISION", "AT", "BY", "EFFECT", "OBJECT", "CHANGE", "MESSAGE")
-	changesByRevision := map[intent.Revision]int{}
 	for _, e := range entries {
-		changesByRevision[e.Revision]++
-	}
-	for _, e := range entries {
-		isSideEffect := document.IsImplicit(e.Path) && e.Effect != intent.Replaced && changesByRevision[e.Revision] > 1
-		if !isSideEffect {
-			cli.WriteRow(w, e.Revision, cli.FormatTime(e.At), e.By, cli.EffectName(e.Effect), e.Path, describeChange(&e), e.Message)
-		}
+		cli.WriteRow(w, e.Revision, cli.FormatTime(e.At), e.By, cli.EffectName(e.Effect), e.Path, describeChange(&e), e.Message)
 	}
 }
 
@@ -142,6 +138,9 @@ func listDifferences(path string, before, after any) []string {
 	if reflect.DeepEqual(before, after) || slices.Contains(serverFields, path) {
 		return nil
 	}
+	if changes, isNamedList := listEntryDifferences(path, before, after); isNamedList {
+		return changes
+	}
 	old, oldIsObject := before.(map[string]any)
 	updated, newIsObject := after.(map[string]any)
 	oldIsLeaf := !oldIsObject && before != nil
@@ -157,6 +156,56 @@ func listDifferences(path string, before, after any) []string {
 		out = append(out, listDifferences(strings.TrimPrefix(path+"."+name, "."), old[name], updated[name])...)
 	}
 	return out
+}
+
+// namedLists are the fields whose entries are identified by their names. The name of a rule in an allow list is its text.
+var namedLists = []string{"clients", "routes", "accessPoints", "allow"}
+
+// listEntryDifferences is like [listDifferences] for one of the namedLists. It reports false for any other field.
+func listEntryDifferences(path string, before, after any) (changes []string, isNamedList bool) {
+	field := path[strings.LastIndexByte(path, '.')+1:]
+	old, oldIsList := before.([]any)
+	updated, newIsList := after.([]any)
+	// A client without an allow list may make any call, so the first rule must not read as an addition.
+	togglesAllowList := field == "allow" && oldIsList != newIsList
+	if !slices.Contains(namedLists, field) || !oldIsList && !newIsList || togglesAllowList {
+		return nil, false
+	}
+
+	oldEntries, newEntries := indexEntries(old), indexEntries(updated)
+	all := maps.Clone(oldEntries)
+	maps.Copy(all, newEntries)
+	for _, name := range slices.SortedFunc(maps.Keys(all), natural.Compare) {
+		label := path + "." + name
+		if field == "allow" {
+			label = fmt.Sprintf("%s %q", path, name)
+		}
+		switch {
+		case oldEntries[name] == nil:
+			changes = append(changes, label+" added")
+		case newEntries[name] == nil:
+			changes = append(changes, label+" removed")
+		default:
+			changes = append(changes, listDifferences(label, oldEntries[name], newEntries[name])...)
+		}
+	}
+	if len(changes) == 0 && len(all) > 0 {
+		changes = []string{path + " reordered"}
+	}
+	return changes, true
+}
+
+// indexEntries returns the entries of a list by name. An entry that is written as a string has only a name.
+func indexEntries(list []any) map[string]map[string]any {
+	entries := map[string]map[string]any{}
+	for _, item := range list {
+		entry, isObject := item.(map[string]any)
+		if !isObject {
+			entry = map[string]any{"name": item}
+		}
+		entries[fmt.Sprint(entry["name"])] = entry
+	}
+	return entries
 }
 
 // summarize shortens a value to fit into a cell.

@@ -16,9 +16,9 @@ const rollbackLong = `Restore an object to an earlier version.
 To list an object's versions, run ` + "`meshwright history KIND NAME`" + `. The hub validates a rollback like any other
 write, and rejects it if the earlier version is no longer valid.
 
-A service is restored with its clients and routes, and a client with its access points, in one transaction. Those that
-were added after MOMENT are deleted. With --cascade, a group is restored in the same way, with everything in it. Any
-other object is restored without the objects that it contained.
+A service is restored as a whole, so clients and routes that were added after MOMENT are deleted. A single client or
+route can't be rolled back. With --cascade, a group is restored with everything in it, in one transaction. Any other
+object is restored without the objects that it contained.
 
 ` + cli.NamesHelp
 
@@ -38,6 +38,9 @@ func newRollback(conn *cli.Connection) *cobra.Command {
 			version := args[len(args)-1]
 			path, err := resolver.Resolve(cmd.Context(), args[:len(args)-1])
 			if err != nil {
+				return err
+			}
+			if err := cli.CheckIsDocument(cmd, path, version); err != nil {
 				return err
 			}
 			c, err := conn.Open()

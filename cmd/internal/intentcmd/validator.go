@@ -1,7 +1,6 @@
 package intentcmd
 
 import (
-	"bytes"
 	"context"
 	"fmt"
 	"maps"
@@ -16,9 +15,9 @@ import (
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/intentapi"
 	"github.com/meshwright/meshwright/intentapi/documents"
+	"github.com/meshwright/meshwright/intentapi/secrets"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/lint"
-	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
 // maxRejections limits how many times the documents are applied. Several attempts are needed because the store
@@ -45,10 +44,9 @@ func validate(ctx context.Context, files []document.File) (*validationReport, er
 	}
 	paths := map[intent.Path]bool{}
 	for _, d := range docs.Objects {
-		if paths[d.Path] && d.IsImplied {
-			continue
+		if d.EMCO != nil || !d.Path.IsEntry() {
+			paths[d.Path] = true
 		}
-		paths[d.Path] = true
 		v.addDocument(d)
 	}
 	v.objects = len(paths)
@@ -75,9 +73,9 @@ func validate(ctx context.Context, files []document.File) (*validationReport, er
 
 // addDocument validates d's fields in isolation, so that its errors are found even if its parent is rejected.
 func (v *validator) addDocument(d documents.Document) {
-	if body, hasFingerprint := withoutFingerprint(d); hasFingerprint {
+	if d.Object != nil && secrets.HasFingerprint(d.Object) {
 		v.unchecked = append(v.unchecked, fmt.Sprintf("%s: the certificates, because the private key is given as a fingerprint and only the hub has the key", d.Place))
-		if d.Body, d.Decoded = body, nil; body == nil {
+		if d.Object = secrets.WithoutCertificates(d.Object, unknown+"secret"); d.Object == nil {
 			return
 		}
 	}
@@ -109,7 +107,7 @@ func (v *validator) apply(ctx context.Context, assumed *assumptions) (isAccepted
 	}
 
 	i := slices.IndexFunc(v.docs, func(d documents.Document) bool {
-		return rejected != nil && d.Path == rejected.Path && bytes.Equal(d.Body, rejected.Body)
+		return rejected != nil && d.Path == rejected.Path && d.Object == rejected.Object && d.EMCO == rejected.EMCO
 	})
 	if i < 0 { // the rejection applies to all documents
 		v.addErrors(err)
@@ -164,7 +162,7 @@ func (v *validator) refuseOrphans(first documents.Document, missing intent.Path)
 // mayFollowFromErrors reports whether d is a route that may have been rejected only because a client or mirror
 // that it refers to is invalid.
 func (v *validator) mayFollowFromErrors(d documents.Document, violations []field.Violation) bool {
-	if d.Path.Kind() != intent.KindRoutingRule {
+	if d.Path.Kind() != intent.KindRoute {
 		return false
 	}
 	return !slices.ContainsFunc(violations, func(violation field.Violation) bool {
@@ -188,7 +186,7 @@ func (v *validator) addWarnings(ctx context.Context, assumed *assumptions) error
 	}
 	byPath := map[intent.Path]documents.Document{}
 	for _, d := range slices.Backward(assumed.applicable) {
-		if _, isKnown := byPath[d.Path]; !isKnown || d.Part == "" {
+		if _, isKnown := byPath[d.Path]; !isKnown || !d.IsPart {
 			byPath[d.Path] = d
 		}
 	}
@@ -207,7 +205,7 @@ func (v *validator) addWarnings(ctx context.Context, assumed *assumptions) error
 	}
 	for _, w := range warnings {
 		d, isDescribed := byPath[w.Intent]
-		isAffected := func(refused documents.Document) bool { return w.Intent.IsWithin(plan.UnitOf(refused.Path)) }
+		isAffected := func(refused documents.Document) bool { return w.Intent.IsWithin(refused.Path.Document()) }
 		if !isDescribed || slices.ContainsFunc(v.refused, isAffected) || assumed.mayCause(&w) {
 			continue
 		}

@@ -19,7 +19,7 @@ import (
 )
 
 const whyLong = `Explain whether an app may call a service. The answer shows the reason, each hop of the call, the effect of pending
-changes, and, for a refused call, a document or command that would allow it.
+changes, and, for a refused call, the lines or the command that would allow it.
 
 CLIENT is the name of an app, which need not be a declared client of the service. Write GROUP/APP if several groups have
 an app with that name. SERVICE is the name of a service or an external service, or the address that the app calls: a
@@ -117,7 +117,7 @@ func newWhy(conn *cli.Connection) *cobra.Command {
 				return err
 			}
 			if format == cli.FormatTable && e.Document != "" {
-				fmt.Fprint(cmd.OutOrStdout(), "\nThis document would allow the call:\n---\n", e.Document)
+				fmt.Fprint(cmd.OutOrStdout(), "\nSuggestion:\n---\n", e.Document)
 			}
 			return cli.VerdictError(e.Verdict)
 		},

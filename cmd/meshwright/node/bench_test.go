@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/access/accesstest"
@@ -216,17 +217,24 @@ func newIntentState(b *testing.B, n int) *state.State {
 // on ten clusters.
 func serviceRecords(n int) func(yield func(state.Record, error) bool) {
 	group := func(i int) intent.Path {
-		return intent.Path(fmt.Sprintf("/v2/projects/p/composite-apps/a/v1/deployment-intent-groups/group-%d", i))
+		return intent.Path(fmt.Sprintf("/v2/projects/p/groups/group-%d", i))
 	}
 	service := func(i int) intent.Path {
-		return group(i/100) + intent.Path(fmt.Sprintf("/traffic-group-intents/t/inbound-intents/service-%d", i))
+		return group(i/100) + intent.Path(fmt.Sprintf("/services/service-%d", i))
 	}
 	return func(yield func(state.Record, error) bool) {
-		add := func(path intent.Path, spec intent.Spec) {
+		add := func(path intent.Path, spec intent.Spec, entries ...*intent.Object) {
 			o := &intent.Object{Path: path, Metadata: intent.Metadata{
 				Name: path.Name(), ResourceVersion: "1", Generation: 1, CreatedAt: time.Unix(0, 0).UTC(), UpdatedAt: time.Unix(0, 0).UTC(),
 			}, Spec: spec}
 			o.Normalize()
+			if path.Kind() == intent.KindService {
+				var err error
+				if o.Document, err = document.Compose(o, entries); err != nil {
+					yield(state.Record{}, err)
+					return
+				}
+			}
 			yield(state.Record{Object: &state.StoredObject{Path: path, Body: o}}, nil)
 		}
 		for r := range state.New().Records() {
@@ -243,17 +251,12 @@ func serviceRecords(n int) func(yield func(state.Record, error) bool) {
 				{App: "cart", Clusters: []intent.ClusterRef{{ClusterProvider: "acme", Cluster: fmt.Sprint("edge-", i%10)}}},
 			}})
 		}
-		for i := range n / 100 {
-			add(group(i)+"/traffic-group-intents/t", &intent.TrafficGroupSpec{})
-		}
 		for i := range n {
-			add(service(i), &v1.ServiceSpec{App: "cart", AppLabel: fmt.Sprint("app=service-", i), ServiceName: fmt.Sprint("service-", i), Port: 8080, Protocol: "HTTP"})
-		}
-		for i := range n {
-			add(service(i)+"/clients/front", &intent.ClientSpec{App: "front", AppLabel: "app=front", Namespaces: []string{"front"}, CIDRs: []string{}, ServiceAccount: "front"})
-		}
-		for i := range n {
-			add(service(i)+"/clients/front/access-points/read", &v1.AccessPointSpec{Action: v1.Allow, URL: []string{"/api/*"}, Access: []string{"GET"}})
+			client, rule := intent.PutOp(service(i)+"/clients/front", &intent.ClientSpec{App: "front", AppLabel: "app=front", Namespaces: []string{"front"}, CIDRs: []string{}, ServiceAccount: "front"}).Object,
+				intent.PutOp(service(i)+"/clients/front/access-points/read", &v1.AccessPointSpec{Action: v1.Allow, URL: []string{"/api/*"}, Access: []string{"GET"}}).Object
+			client.Normalize()
+			rule.Normalize()
+			add(service(i), &v1.ServiceSpec{App: "cart", AppLabel: fmt.Sprint("app=service-", i), ServiceName: fmt.Sprint("service-", i), Port: 8080, Protocol: "HTTP"}, client, rule)
 		}
 		for i := range n {
 			four, six := [4]byte{}, [16]byte{0x20, 1, 0, 2}

@@ -57,8 +57,8 @@ func (n *Node) runComponents(ctx context.Context) error {
 		return fmt.Errorf("--prometheus-url: %w", err)
 	}
 	n.runWhileLeader(ctx, "rollout", rollouts.Run)
-	n.runWhileLeader(ctx, "retention", draining.NewController(draining.Config{
-		Store: n.store, Delivery: n.delivery, Logger: n.componentLogger("retention"), Delay: acknowledgmentInterval,
+	n.runWhileLeader(ctx, "draining", draining.NewController(draining.Config{
+		Store: n.store, Delivery: n.delivery, Logger: n.componentLogger("draining"), Delay: acknowledgmentInterval,
 	}).Run)
 	n.run(ctx, "snapshot", n.snapshots.Run)
 	n.run(ctx, "xds", n.xds.Run)

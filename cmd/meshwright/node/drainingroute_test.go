@@ -78,7 +78,8 @@ func (f *followingIstiod) describe() (out []string) {
 // while its clients' cluster, c, is offline.
 func TestRoutesStayForOfflineCaller(t *testing.T) {
 	t.Parallel()
-	const host, serviceURL = "catalog.shop.svc.cluster.local", tgURL + "/inbound-intents/catalog"
+	const host = "catalog.shop.svc.cluster.local"
+	const serviceKey, serviceURL = groupKey + "/services/catalog", tgURL + "/inbound-intents/catalog"
 	n, istiods := start(t, testConfig(t)), map[string]*followingIstiod{}
 	put := func(path, spec string) (warnings []string) {
 		t.Helper()
@@ -148,28 +149,28 @@ func TestRoutesStayForOfflineCaller(t *testing.T) {
 	expect("the plan", waits, split("v2", "dryRun=true"))
 	expect("the write", waits, split("v2", ""))
 	await("a", host, "sa/batch", "sa/till", "version-v1", "version-v2")
-	expect("the move", []string{"service p/a/v1/g/t/catalog: gateways keep the routes to the instances on a" + limit}, placeOn("b"))
+	expect("the move", []string{"service catalog: gateways keep the routes to the instances on a" + limit}, placeOn("b"))
 	await("a", host, "sa/batch", "sa/till", "version-v1", "version-v2")
 	istiods["a"].disconnect()
 	n.writeAcknowledgments(t.Context())
 	mustCall(t, n, 204, "DELETE", serviceURL+"/clients/batch", "")
 	var revocation response.IntentStatus
-	mustGet(t, n, statusURL(serviceURL+"/clients/batch"), &revocation)
+	mustGet(t, n, statusURL(serviceKey+"/clients/batch"), &revocation)
 	if !slices.ContainsFunc(revocation.Clusters, func(d response.IntentDelivery) bool { return d.Cluster == "edge/a" && len(d.StillInEffect) == 1 }) {
 		t.Errorf("the status of the revocation does not say that the former server lacks it: %+v", revocation.Clusters)
 	}
 	istiods["a"] = followCluster(t, n, "a")
 	await("a", host, "sa/till", "version-v1", "version-v2")
 	await("b", host, "sa/till", "version-v1", "version-v2")
-	for _, path := range []string{serviceURL, "/v2/cluster-providers/edge/clusters/c"} {
+	for _, path := range []string{serviceKey, "/v2/cluster-providers/edge/clusters/c"} {
 		expect("the status of "+path, []string{
 			"gateways keep the routes to subset version-v1 until revision 10 is acknowledged by c, at most until TIME",
 			"gateways keep the routes to the instances on a until revision 11 is acknowledged by c, at most until TIME",
 		}, warningsOf(path))
 	}
 	for _, path := range []string{"/v2/export", "/v2/history"} {
-		if text := mustCall(t, n, 200, "GET", path, ""); strings.Contains(text, "retentions") {
-			t.Errorf("%s shows a retention: %s", path, text)
+		if text := mustCall(t, n, 200, "GET", path, ""); strings.Contains(strings.ToLower(text), "draining") {
+			t.Errorf("%s shows a draining route: %s", path, text)
 		}
 	}
 
@@ -177,7 +178,7 @@ func TestRoutesStayForOfflineCaller(t *testing.T) {
 	await("c", "version-v2")
 	await("a")
 	await("b", host, "sa/till", "version-v2")
-	expect("the status at the end", []string(nil), warningsOf(serviceURL))
+	expect("the status at the end", []string(nil), warningsOf(serviceKey))
 	for _, istiod := range istiods {
 		istiod.disconnect()
 	}

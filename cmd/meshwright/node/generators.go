@@ -4,7 +4,7 @@ import (
 	"context"
 	"slices"
 
-	"github.com/meshwright/meshwright/intentapi/codec"
+	"github.com/meshwright/meshwright/intentapi/secrets"
 	"github.com/meshwright/meshwright/raftstore"
 	"github.com/meshwright/meshwright/snapshot/plugin"
 )
@@ -13,7 +13,7 @@ import (
 func (n *Node) newGenerators(context.Context) error {
 	gc := plugin.DefaultConfig()
 	gc.Store, gc.Logger, gc.Registerer = n.store, n.componentLogger("generators"), n.registry
-	gc.Redact, gc.AllowPlaintext = codec.RedactKeys, n.config.accepts(plaintextGenerators)
+	gc.Redact, gc.AllowPlaintext = secrets.RedactKeys, n.config.accepts(plaintextGenerators)
 	n.generators = plugin.New(gc)
 	raftstore.HandleQuery(n.store, generatorsTopic, n.generators.Report)
 	return nil

@@ -111,7 +111,7 @@ func TestGenerator(t *testing.T) {
 	g := startGenerator(t, 0, func(ctx context.Context, q question) (*generatorpb.GenerateResponse, error) {
 		questions <- q
 		response, _ := entries("one")(ctx, q)
-		response.Objects[0].Intents = []string{tgURL + "/istio-resources/own"}
+		response.Objects[0].Intents = []string{groupKey + "/istio-resources/own"}
 		return response, nil
 	})
 	g.register(t, n, generatorURL, 1, "")
@@ -122,7 +122,7 @@ func TestGenerator(t *testing.T) {
 	for _, o := range q.Intents {
 		paths = append(paths, o.Kind+" "+o.Path)
 	}
-	if want := []string{"DeploymentIntentGroup " + groupURL, "IstioResource " + tgURL + "/istio-resources/own"}; !slices.Equal(paths, want) || q.Generator != "limits" || q.Cluster.Path != clusterURL {
+	if want := []string{"Group " + groupKey, "IstioResource " + groupKey + "/istio-resources/own"}; !slices.Equal(paths, want) || q.Generator != "limits" || q.Cluster.Path != clusterURL {
 		t.Errorf("%s is asked about %s with %v", q.Generator, q.Cluster.Path, paths)
 	}
 	bundle := mustCall(t, n, 200, "GET", clusterURL+"/bundle?kinds=ServiceEntry", "")
@@ -141,7 +141,7 @@ func TestGenerator(t *testing.T) {
 	before, asked := n.store.State().Revision(), g.asked.Load()
 	mustCall(t, n, 200, "PUT", groupURL, `{"metadata":{"name":"g"},"spec":{"namespace":"shop"}}`)
 	wait.True(t, "the generator is asked again", func() bool { return g.asked.Load() != asked })
-	mustCall(t, n, 200, "PUT", tgURL, `{"metadata":{"name":"t","description":"x"}}`)
+	mustCall(t, n, 200, "PUT", tgURL, `{"metadata":{"name":"default","description":"x"}}`)
 	if after := n.store.State().Revision(); after != before+2 {
 		t.Errorf("two writes of intents took the store from revision %d to %d", before, after)
 	}
@@ -175,7 +175,7 @@ func TestGeneratorGetsNoPrivateKey(t *testing.T) {
 	n, pair := start(t, testConfig(t)), fleettest.KeyPair()
 	putCluster(t, n)
 	mustCall(t, n, 201, "PUT", groupURL, `{"metadata":{"name":"g"},"spec":{"namespace":"shop","placements":[{"app":"web","clusters":[{"clusterProvider":"edge","cluster":"a"}]}]}}`)
-	mustCall(t, n, 201, "PUT", tgURL, `{"metadata":{"name":"t"}}`)
+	mustCall(t, n, 201, "PUT", tgURL, `{"metadata":{"name":"default"}}`)
 	mustCall(t, n, 201, "PUT", tgURL+"/outbound-intents/pay", fmt.Sprintf(`{"metadata":{"name":"pay"},"spec":{"app":"web","appLabel":"app=web","externalServiceName":"pay.example",
 		"port":80,"protocol":"HTTP","tls":{"mode":"MUTUAL","clientCertificate":%[1]q,"caCertificate":%[1]q,"clientPrivateKey":%[2]q}}}`, pair.ServiceCertificate, pair.ServicePrivateKey))
 	questions := make(chan question, 100)

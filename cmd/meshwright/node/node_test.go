@@ -116,16 +116,18 @@ func TestFailedStart(t *testing.T) {
 	}
 }
 
+// The tests write single objects through EMCO's URLs. Responses identify the objects by their keys.
 const (
-	groupURL = "/v2/projects/p/composite-apps/a/v1/deployment-intent-groups/g"
-	tgURL    = groupURL + "/traffic-group-intents/t"
+	groupKey = "/v2/projects/p/groups/g"
+	groupURL = "/v2/projects/p/composite-apps/default/v1/deployment-intent-groups/g"
+	tgURL    = groupURL + "/traffic-group-intents/default"
 )
 
 // putGroup stores a group with a traffic group.
 func putGroup(t *testing.T, n *Node) {
 	t.Helper()
 	mustCall(t, n, 201, "PUT", groupURL, `{"metadata":{"name":"g"},"spec":{"namespace":"shop"}}`)
-	mustCall(t, n, 201, "PUT", tgURL, `{"metadata":{"name":"t"}}`)
+	mustCall(t, n, 201, "PUT", tgURL, `{"metadata":{"name":"default"}}`)
 }
 
 // putEntry stores a ServiceEntry for the cluster.

@@ -60,7 +60,7 @@ func TestRestoreWithClients(t *testing.T) {
 	putEntry(t, n, "three")
 	xdsClient.waitFor("one", "one", "three")
 
-	want := []string{`"path":"` + tgURL + `/istio-resources/two","type":"DELETE"`, `"path":"` + tgURL + `/istio-resources/three","type":"PUT"`}
+	want := []string{`"path":"` + groupKey + `/istio-resources/two","type":"DELETE"`, `"path":"` + groupKey + `/istio-resources/three","type":"PUT"`}
 	for lines := bufio.NewScanner(resp.Body); len(want) > 0 && lines.Scan(); {
 		if data, ok := strings.CutPrefix(lines.Text(), "data: "); ok {
 			if !strings.Contains(data, want[0]) {

@@ -15,6 +15,7 @@ import (
 	"google.golang.org/grpc"
 
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/intentapi/emco"
 	"github.com/meshwright/meshwright/internal/testing/grpctest"
 	"github.com/meshwright/meshwright/internal/testing/process"
 )
@@ -87,7 +88,7 @@ func TestTraces(t *testing.T) {
 	xdsClient.waitFor("one", "one", "two", "zero") // ensures that the previous acknowledgment has arrived
 	mustStop(t, n)                                 // flushes the spans
 
-	request := "PUT " + intent.KindIstioResource.Template()
+	request := "PUT " + emco.Template(intent.KindIstioResource)
 	want := []string{
 		request,
 		request + " > propose",
@@ -128,7 +129,7 @@ func TestTraceHeaders(t *testing.T) {
 	}
 	mustStop(t, n) // flushes the spans
 
-	want := []string{"GET " + intent.KindTrafficGroup.Template()}
+	want := []string{"GET " + emco.Template(intent.KindTrafficGroup)}
 	for id, headers := range headersByTrace {
 		if spans := got.chains(id, caller); !slices.Equal(spans, want) {
 			t.Errorf("%q: the trace contains %q, want %q", headers, spans, want)

@@ -59,7 +59,7 @@ func TestIstiodMovesBetweenNodes(t *testing.T) {
 	nodes := threeNodes(t)
 	putCluster(t, nodes[0])
 	mustCall(t, nodes[1], 201, "PUT", groupURL, `{"metadata":{"name":"g"},"spec":{"namespace":"shop"}}`)
-	mustCall(t, nodes[2], 201, "PUT", tgURL, `{"metadata":{"name":"t"}}`)
+	mustCall(t, nodes[2], 201, "PUT", tgURL, `{"metadata":{"name":"default"}}`)
 	var want []string
 	for i, name := range []string{"a", "b", "c"} {
 		putEntry(t, nodes[i%3], name)

@@ -15,6 +15,8 @@ import (
 	"go.uber.org/zap"
 
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/intent/field"
+	"github.com/meshwright/meshwright/intentapi/emco"
 	"github.com/meshwright/meshwright/internal/access"
 	"github.com/meshwright/meshwright/internal/lifecycle"
 )
@@ -30,7 +32,7 @@ type Etcd struct {
 // appContext holds what an app context says about its deployment intent group.
 type appContext struct {
 	id         string
-	group      intent.GroupRef
+	group      intent.Path
 	namespace  string
 	placements []intent.Placement // in the order of the apps' names
 }
@@ -77,14 +79,12 @@ func readAppContext(ctx context.Context, client clientv3.KV, id string) (*appCon
 	if err := json.Unmarshal(meta.Kvs[0].Value, &group); err != nil {
 		return nil, fmt.Errorf("app context %s in the orchestrator's etcd: %w", id, err)
 	}
-	out := &appContext{
-		id:        id,
-		group:     intent.GroupRef{Project: group.Project, CompositeApp: group.CompositeApp, Version: group.Version, Group: group.DeploymentIntentGroup},
-		namespace: group.Namespace,
+	for _, name := range []string{group.Project, group.CompositeApp, group.Version, group.DeploymentIntentGroup} {
+		if fault := field.CheckName(name); fault != "" {
+			return nil, fmt.Errorf("app context %s does not name a valid deployment intent group: %w", id, intent.Errorf(intent.Malformed, "a name %s", fault))
+		}
 	}
-	if _, _, err := intent.ParsePath(string(out.group.Path())); err != nil {
-		return nil, fmt.Errorf("app context %s does not name a valid deployment intent group: %w", id, err)
-	}
+	out := &appContext{id: id, group: emco.GroupPath(group.Project, group.CompositeApp, group.Version, group.DeploymentIntentGroup), namespace: group.Namespace}
 	apps := root + "app/"
 	for from, more := apps, true; more; {
 		page, err := client.Get(ctx, from, clientv3.WithRange(clientv3.GetPrefixRangeEnd(apps)), clientv3.WithKeysOnly(),

@@ -11,8 +11,10 @@ import (
 
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/intent/field"
 	"github.com/meshwright/meshwright/api/response"
 	v1 "github.com/meshwright/meshwright/api/v1"
+	"github.com/meshwright/meshwright/intentapi/emco"
 	"github.com/meshwright/meshwright/internal/state"
 )
 
@@ -49,7 +51,7 @@ func samePlacements(a, b *intent.GroupSpec) bool {
 
 // addTo adds an app context and its placements to its group. It never removes a placement.
 func (app *appContext) addTo(stored *intent.GroupSpec, isActive bool) error {
-	group := app.group.Path()
+	group := app.group
 	if stored == nil {
 		return intent.Errorf(intent.NotFound, "%s not found in Meshwright; create it there, with its traffic intents, before you instantiate it", document.Name(group))
 	}
@@ -124,11 +126,13 @@ func narrowPlacements(st *state.State, placements, needed []intent.Placement) (o
 // checkTrafficGroup returns an error if group does not contain the traffic group intent that the orchestrator
 // named.
 func checkTrafficGroup(st *state.State, group intent.Path, name string) error {
-	path, _, err := intent.ParsePath(string(group) + "/traffic-group-intents/" + name)
-	if err == nil && st.Get(path) == nil {
+	if fault := field.CheckName(name); fault != "" {
+		return intent.Errorf(intent.Malformed, "the name of the traffic group intent %s", fault)
+	}
+	if path := group.Child(intent.KindTrafficGroup, name); emco.Get(st, path) == nil {
 		return intent.Errorf(intent.NotFound, "%s not found in Meshwright; create it there, or correct its name in the deployment intent group's intents", document.Name(path))
 	}
-	return err
+	return nil
 }
 
 // undoTimeout limits the time to undo a change. The undo continues even if the caller has stopped waiting.
@@ -155,7 +159,7 @@ func undo(ctx context.Context, changes map[intent.Path]groupChange) error {
 // returns an error if any cluster's configuration is incomplete or rejected. If mayMigrate is true, it ignores
 // the problems of services that are waiting for a migration to finish.
 func (s *Server) describeDelivery(ctx context.Context, app *appContext, mayMigrate bool) (string, error) {
-	path := app.group.Path()
+	path := app.group
 	report, err := callOf(ctx).GroupStatus(ctx, path)
 	if err != nil {
 		return "", err

@@ -97,7 +97,7 @@ func (r *Reconciler) reconcile(ctx context.Context, client clientv3.KV, group *i
 		if err != nil {
 			return err
 		}
-		if app.group.Path() != group.Path {
+		if app.group != group.Path {
 			return fmt.Errorf("app context %s belongs to another group", c.ID)
 		}
 		needed = unitePlacements(needed, app.placements)
@@ -107,7 +107,7 @@ func (r *Reconciler) reconcile(ctx context.Context, client clientv3.KV, group *i
 
 // isTracked reports whether the group of an app context lists it, and therefore contains its placements.
 func (r *Reconciler) isTracked(app *appContext) bool {
-	group := r.Store.State().Get(app.group.Path())
+	group := r.Store.State().Get(app.group)
 	return group != nil && indexOfContext(group.GroupSpec(), app.id) >= 0
 }
 
@@ -201,7 +201,7 @@ func readStageOfUpdate(ctx context.Context, client clientv3.KV, group intent.Pat
 			return finished, nil
 		case !event.is("Update") || !isTracked(successor):
 			deletion = event
-		case isDeleted && (isInstalled || successor.group.Path() == group): // within a group, the same policies cover the pods that still await the update
+		case isDeleted && (isInstalled || successor.group == group): // within a group, the same policies cover the pods that still await the update
 			return finished, nil
 		case isDeleted || isInstalled:
 			return replaced, nil

@@ -7,8 +7,8 @@ import (
 
 	clientv3 "go.etcd.io/etcd/client/v3"
 
-	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
+	"github.com/meshwright/meshwright/intentapi/emco"
 	"github.com/meshwright/meshwright/intentapi/emco/emcotest"
 )
 
@@ -19,7 +19,7 @@ func TestReadStage(t *testing.T) {
 	replacedBy := func(id string) string { return `{"event":"UpdateDelete","uCID":"` + id + `","status":"Done"}` }
 	const updating = `{"event":"Update","status":"Pending"}`
 	deletingFor := func(id string) string { return `{"event":"UpdateDelete","uCID":"` + id + `","status":"Pending"}` }
-	group := intent.GroupRef{Project: "shop", CompositeApp: "store", Version: "v1", Group: "prod"}.Path()
+	group := emco.GroupPath("shop", "store", "v1", "prod")
 	type queues map[string]string // by app context; "" if there is no queue
 	_, etcd := emcotest.StartEtcd(t)
 	for _, test := range []struct {

@@ -160,16 +160,16 @@ func (s *Server) update(ctx context.Context, req *contextupdatepb.ContextUpdateR
 	if err != nil {
 		return "", err
 	}
-	groups := []intent.Path{app.group.Path()}
+	groups := []intent.Path{app.group}
 	if earlier != nil && earlier.group != app.group {
-		groups = append(groups, earlier.group.Path())
+		groups = append(groups, earlier.group)
 	}
 
 	changes, err := editGroups(ctx, groups, func(st *state.State, group intent.Path, spec *intent.GroupSpec) error {
-		if earlier != nil && group == earlier.group.Path() {
+		if earlier != nil && group == earlier.group {
 			earlier.trackIn(spec)
 		}
-		if group != app.group.Path() {
+		if group != app.group {
 			return nil
 		}
 		return cmp.Or(app.addTo(spec, false), checkTrafficGroup(st, group, req.GetIntentName()))
@@ -205,7 +205,7 @@ func (s *Server) confirm(ctx context.Context, id string) (string, error) {
 		return "", err
 	}
 	activate := func(_ *state.State, _ intent.Path, spec *intent.GroupSpec) error { return app.addTo(spec, true) }
-	if _, err := editGroups(ctx, []intent.Path{app.group.Path()}, activate); err != nil {
+	if _, err := editGroups(ctx, []intent.Path{app.group}, activate); err != nil {
 		return "", err
 	}
 	return s.describeDelivery(ctx, app, true)
@@ -227,8 +227,8 @@ func (s *Server) terminate(ctx context.Context, id string) (string, error) {
 		}
 		return nil
 	}
-	if _, err := editGroups(ctx, []intent.Path{app.group.Path()}, deactivate); err != nil {
+	if _, err := editGroups(ctx, []intent.Path{app.group}, deactivate); err != nil {
 		return "", err
 	}
-	return document.Name(app.group.Path()) + " keeps its placements until its apps are uninstalled", nil
+	return document.Name(app.group) + " keeps its placements until its apps are uninstalled", nil
 }

@@ -25,7 +25,6 @@ import (
 
 	"github.com/meshwright/meshwright/api/contextupdatepb"
 	"github.com/meshwright/meshwright/api/document"
-	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/cmd/meshwright/node"
 	"github.com/meshwright/meshwright/intentapi/emco/emcotest"
 	"github.com/meshwright/meshwright/internal/access/accesstest"
@@ -442,9 +441,9 @@ func TestRejections(t *testing.T) {
 	}{
 		{"no gateway", func(g *emcotest.Group) {
 			g.Clusters = map[string][]string{"catalog": {"edge+shop-3"}, "frontend": {"edge+shop-2"}}
-		}, []string{"cluster shop-2", "service shop/store/v1/blue/web/catalog", "cluster shop-3"}},
+		}, []string{"cluster shop-2", "service shop/store~v1~blue/web~catalog", "cluster shop-3"}},
 		{"an unknown cluster", func(g *emcotest.Group) { g.Clusters = map[string][]string{"catalog": {"edge+shop-9"}} }, []string{"cluster shop-9", "register it first"}},
-		{"an unknown traffic group", func(g *emcotest.Group) { g.Intent = "wbe" }, []string{"trafficgroup shop/store/v1/blue/wbe"}},
+		{"an unknown traffic group", func(g *emcotest.Group) { g.Intent = "wbe" }, []string{"trafficgroup shop/store~v1~blue/wbe"}},
 		{"another namespace", func(g *emcotest.Group) { g.Namespace = "default" }, []string{`"default"`, `"shop"`}},
 		{"no name", func(g *emcotest.Group) { g.Project = "../x" }, []string{"does not name a valid deployment intent group"}},
 	} {
@@ -514,7 +513,8 @@ func TestCredentials(t *testing.T) {
 			t.Errorf("a large request of caller %q: %v, want %v", name, err, want)
 		}
 	}
-	if _, history := f.call("GET", document.URLPath("history", intent.Path(groupURL("blue"))), ""); !strings.Contains(history, `"emco"`) {
+	const blue = "/v2/projects/shop/groups/store~v1~blue"
+	if _, history := f.call("GET", document.URLPath("history", blue), ""); !strings.Contains(history, `"emco"`) {
 		t.Errorf("the history of the group does not name the orchestrator: %s", history)
 	}
 
@@ -530,7 +530,7 @@ func TestCredentials(t *testing.T) {
 		}
 	}
 	slices.Sort(audited)
-	want := []string{"200 emco [PUT " + groupURL("blue") + "]", "401  []", "403 neighbor []", "403 stranger []", "403 viewer []"}
+	want := []string{"200 emco [PUT " + blue + "]", "401  []", "403 neighbor []", "403 stranger []", "403 viewer []"}
 	if !slices.Equal(audited, want) {
 		t.Errorf("the audit log has %q, want %q", audited, want)
 	}

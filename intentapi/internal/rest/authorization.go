@@ -3,6 +3,7 @@ package rest
 import (
 	"cmp"
 	"net/http"
+	"path"
 	"slices"
 	"strconv"
 
@@ -11,6 +12,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent/field"
 	"github.com/meshwright/meshwright/api/problem"
 	v1 "github.com/meshwright/meshwright/api/v1"
+	"github.com/meshwright/meshwright/intentapi/emco"
 	"github.com/meshwright/meshwright/internal/state"
 )
 
@@ -102,14 +104,15 @@ func (r *Request) checkRoleAge() error {
 	return nil
 }
 
-// roleRequirement returns the roles that allow a request for one object.
+// roleRequirement returns the roles that allow a request for one object. The OpenAPI document specifies them once for
+// each kind, on the kind's own path.
 func (r *Request) roleRequirement(method string, p intent.Path) intent.RoleRequirement {
-	template := p.Kind().Template()
+	template := emco.Template(p.Kind())
 	switch {
 	case p.Kind() == intent.KindJoinRequest: // join requests and shared tokens have no GET route of their own, so use the list's
 		template = string(intent.JoinRequestsPath)
 	case p.Kind() == intent.KindSharedToken || method == http.MethodPost:
-		template = CollectionTemplate(p.Kind())
+		template = path.Dir(template)
 	}
 	return intent.RequireRole(r.allowedRoles(method, template), p)
 }

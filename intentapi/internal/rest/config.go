@@ -26,6 +26,7 @@ type Config struct {
 	RateLimit     int // requests per second for one tenant or other caller; 0 means no limit
 
 	MaxBody         int64         // maximum size of a request body, in bytes
+	MaxPage         int           // maximum number of items on one page of a list
 	MaxWatchers     int           // maximum concurrent watches of all tenants combined; non-tenants have a separate limit of the same size
 	QueueTimeout    time.Duration // how long a tenant's request waits for the concurrency limit
 	TenantTimeout   time.Duration // how long a tenant's request may run, unless it is a watch
@@ -40,6 +41,7 @@ func DefaultConfig() Config {
 		Now:             time.Now,
 		RateLimit:       5000,
 		MaxBody:         1 << 20,
+		MaxPage:         1000,
 		MaxWatchers:     4096,
 		QueueTimeout:    15 * time.Second,
 		TenantTimeout:   time.Minute,

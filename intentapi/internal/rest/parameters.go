@@ -15,7 +15,7 @@ import (
 	"github.com/meshwright/meshwright/internal/rules"
 )
 
-// Path returns the path of the object in the request's URL.
+// Path returns the path of the object in the request's URL. The route's kind must be outside groups.
 func (r *Request) Path() (intent.Path, error) { return r.FillPath(r.Route.Kind.Template()) }
 
 // Reference returns the kind and the name in a short path, with the project and the group in the query.
@@ -24,16 +24,11 @@ func (r *Request) Reference() (document.Reference, error) {
 	switch {
 	case err != nil:
 		return document.Reference{}, problem.New(http.StatusNotFound, err.Error())
-	case !slices.Contains(intent.Kinds, noun.Kind):
+	case !slices.Contains(intent.Kinds, noun.Kind) || noun.Kind == intent.KindTrafficGroup:
 		return document.Reference{}, problem.New(http.StatusNotFound, "this path does not support "+noun.Plural+"; see /docs for their paths")
 	}
 	name := strings.TrimPrefix(r.params.ByName("objectName"), "/")
 	return document.Reference{Kind: noun.Kind, Name: name, Project: r.query.Get("project"), Group: r.query.Get("group")}, nil
-}
-
-// Collection returns the path of the collection in the request's URL, without a trailing slash.
-func (r *Request) Collection() (intent.Path, error) {
-	return r.FillPath(CollectionTemplate(r.Route.Kind))
 }
 
 // FillPath substitutes the names from the request's URL into a path template.
@@ -49,12 +44,6 @@ func (r *Request) FillPath(template string) (intent.Path, error) {
 		}
 	}
 	return intent.Path("/" + strings.Join(segments, "/")), nil
-}
-
-// CollectionTemplate returns the path template of the collections of a kind.
-func CollectionTemplate(k intent.Kind) string {
-	item := k.Template()
-	return item[:strings.LastIndexByte(item, '/')]
 }
 
 // checkQuery rejects query parameters that are repeated, or that the OpenAPI document does not define for the

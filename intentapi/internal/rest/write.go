@@ -1,12 +1,17 @@
 package rest
 
 import (
+	"crypto/sha256"
+	"encoding/base64"
 	"errors"
+	"net/http"
 	"time"
 
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/intentapi/pipeline"
 	"github.com/meshwright/meshwright/internal/access"
+	"github.com/meshwright/meshwright/internal/manifest"
 	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/state"
 )
@@ -46,8 +51,50 @@ func (r *Request) RecordOutcome(revision intent.Revision, err error) error {
 // CommandTime returns the current time, truncated to the store's precision.
 func (r *Request) CommandTime() time.Time { return r.server.Now().UTC().Truncate(time.Millisecond) }
 
-// HasReceipt reports whether the caller has already used an idempotency key.
-func (r *Request) HasReceipt(st *state.State, key string) bool {
-	_, ok := st.Receipt(r.tenant, key)
-	return ok
+// Receipt returns the receipt of the earlier write with the same idempotency key, if there is one and this write is not
+// a dry run.
+func (r *Request) Receipt(st *state.State, options pipeline.Options) (state.Receipt, bool) {
+	if options.IdempotencyKey == "" || r.IsDryRun() {
+		return state.Receipt{}, false
+	}
+	return st.Receipt(r.tenant, options.IdempotencyKey)
+}
+
+// UpdateOptions returns the options for a write whose operations depend on the stored objects. The
+// Idempotency-Key is bound to the request's content, not to the resulting objects.
+func (r *Request) UpdateOptions(content []any) (pipeline.Options, error) {
+	key, err := r.IdempotencyKey()
+	if err != nil || key == "" {
+		return pipeline.Options{}, err
+	}
+	text, err := manifest.EncodeJSON(content)
+	sum := sha256.Sum256(text)
+	return pipeline.Options{IdempotencyKey: key, Digest: base64.RawStdEncoding.EncodeToString(sum[:])}, err
+}
+
+// ImpliedConsent is used for requests from EMCO's clients, which can't send the confirm parameter.
+var ImpliedConsent = pipeline.Consent{IsImplied: true}
+
+// Committed is the result of a transaction, or of its dry run.
+type Committed struct {
+	pipeline.Result
+	Started *response.Rollout // the rollout that the transaction started
+	Preview *response.Preview // set for a dry run
+}
+
+// IsComplete reports whether the transaction applies to all clusters, as opposed to being a dry run or starting a rollout.
+func (c *Committed) IsComplete() bool { return c.Preview == nil && c.Started == nil }
+
+// PendingResponse returns the response for a dry run or for a started rollout, and nil otherwise.
+func (c *Committed) PendingResponse() *Response {
+	switch {
+	case c.Preview != nil:
+		c.Preview.Warnings = append(c.Preview.Warnings, c.Warnings...)
+		c.Preview.Running = c.Running
+		return &Response{Status: http.StatusOK, Body: c.Preview}
+	case c.Started != nil:
+		c.Started.Warnings, c.Started.Running = c.Warnings, c.Running
+		return &Response{Status: http.StatusAccepted, Body: c.Started, Location: "/v2/rollouts/" + c.Started.Name, Revision: c.Revision}
+	}
+	return nil
 }

@@ -36,17 +36,17 @@ const (
 // project, group, intent and role in readable form, followed by a hash of the role and path that makes it
 // unique. It is a DNS-1123 label of at most 63 characters.
 func Object(p intent.Path, r Role) string {
-	words := []string{p.Segment(2), p.Segment(7)} // project, group
+	words := []string{p.Project().Name(), p.Group().BaseName()}
 	if in := p.Service(); in != "" {
-		words = append(words, in.Name())
+		words = append(words, in.BaseName())
 	}
 	if p.Service() != p && p.Group() != p {
-		words = append(words, p.Name())
+		words = append(words, p.BaseName())
 	}
 	if r != Main {
 		words = append(words, string(r))
 	}
-	return withHash(words, r, string(p))
+	return withHash(words, r, p.Legacy())
 }
 
 // ForSecret returns the name of an object that is tied to a Secret rather than to one of the intents that use
@@ -61,7 +61,7 @@ func withHash(words []string, r Role, owner string) string {
 
 // Copy returns the name for a copy of a generated object that belongs to the intent at p. It has the same words
 // as original, but a different hash.
-func Copy(original string, p intent.Path) string { return Variant(original, string(p)) }
+func Copy(original string, p intent.Path) string { return Variant(original, p.Legacy()) }
 
 // Variant returns a name with the words of the original, and a hash that also depends on key.
 func Variant(original, key string) string {

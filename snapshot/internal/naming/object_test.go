@@ -11,7 +11,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 )
 
-const namedGroup = "/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main"
+const namedGroup = "/v2/projects/shop/groups/store~v1~prod"
 
 // TestObjectName checks the generated names of some example objects.
 func TestObjectName(t *testing.T) {
@@ -21,11 +21,11 @@ func TestObjectName(t *testing.T) {
 		path intent.Path
 		role Role
 	}{
-		{namedGroup + "/inbound-intents/reviews", Main},
-		{namedGroup + "/inbound-intents/reviews", "gateway"},
-		{namedGroup + "/inbound-intents/Reviews_v1.2", Main},
-		{namedGroup + "/inbound-intents/reviews/clients/web", "allow"},
-		{intent.Path(strings.ReplaceAll(namedGroup+"/inbound-intents/x/clients/web", "shop", long)), "deny"},
+		{namedGroup + "/services/main~reviews", Main},
+		{namedGroup + "/services/main~reviews", "gateway"},
+		{namedGroup + "/services/main~Reviews_v1.2", Main},
+		{namedGroup + "/services/main~reviews/clients/web", "allow"},
+		{intent.Path(strings.ReplaceAll(namedGroup+"/services/main~x/clients/web", "shop", long)), "deny"},
 	} {
 		got = append(got, Object(n.path, n.role))
 	}
@@ -50,8 +50,7 @@ func TestObjectNamesAreUnique(t *testing.T) {
 	seen := map[string][2]string{} // shared across all draws
 	rapid.Check(t, func(rt *rapid.T) {
 		w := rapid.SliceOfN(word, 7, 7).Draw(rt, "words")
-		path := "/v2/projects/" + w[0] + "/composite-apps/" + w[1] + "/" + w[2] + "/deployment-intent-groups/" + w[3] +
-			"/traffic-group-intents/" + w[4] + "/inbound-intents/" + w[5]
+		path := "/v2/projects/" + w[0] + "/groups/" + w[1] + "~" + w[2] + "~" + w[3] + "/services/" + w[4] + "~" + w[5]
 		if rapid.Bool().Draw(rt, "client") {
 			path += "/clients/" + w[6]
 		}

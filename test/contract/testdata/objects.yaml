@@ -10,11 +10,6 @@ metadata: {name: shared, project: shop}
 spec: {namespace: shared}
 ---
 apiVersion: meshwright.io/v1
-kind: Route
-metadata: {name: slow, project: shop, group: prod, service: catalog}
-spec: {timeout: 5s}
----
-apiVersion: meshwright.io/v1
 kind: ExternalService
 metadata: {name: payments, project: shop, group: prod}
 spec: {app: frontend, appLabel: app=frontend, externalServiceName: payments.example, port: 443}

@@ -4,7 +4,7 @@ import { get, nextPage, request } from './api.js';
 import { deletionURL, isDelivered } from './delivery.js';
 import { ago, authored, count, fill, h, icon, panel, table } from './dom.js';
 import { fleet, whenLoaded } from './fleetstate.js';
-import { describePath, intentLink, isImplicit, pluralOf } from './intents.js';
+import { describePath, intentLink, pluralOf } from './intents.js';
 import { rolloutList } from './rollout.js';
 import { keepCurrent } from './table.js';
 
@@ -43,7 +43,7 @@ function isEnrollment(write) {
 /** Groups changes by write, and merges consecutive enrollments so that they don't bury the other changes. */
 function groupChanges(changes) {
   const groups = [];
-  for (const write of Map.groupBy(changes.filter(({ path }) => !isImplicit(path)), ({ revision }) => revision).values()) {
+  for (const write of Map.groupBy(changes, ({ revision }) => revision).values()) {
     const enrolls = isEnrollment(write);
     if (enrolls && groups.at(-1)?.enrolls) groups.at(-1).changes.push(...write);
     else groups.push({ enrolls, changes: write });

@@ -36,5 +36,8 @@ export async function request(path, options) {
 /** Sends a GET request, and returns the body. */
 export const get = async (path, signal) => (await request(path, { signal })).body;
 
+/** Returns a query string without the empty parameters. It keeps the slashes and tildes in names readable. */
+export const toQuery = (parameters) => String(new URLSearchParams(Object.entries(parameters).filter(([, value]) => value))).replace(/%2F|%7E/g, decodeURIComponent);
+
 /** Returns the URL of a list's next page, or undefined on the last page. */
 export const nextPage = (headers) => /<([^>]+)>/.exec(headers.get('Link') ?? '')?.[1];

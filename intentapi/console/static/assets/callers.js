@@ -1,8 +1,9 @@
 // The table of a service's callers.
 
-import { get } from './api.js';
+import { get, toQuery } from './api.js';
 import { clusterGroup, shortName } from './clusternames.js';
 import { h, icon, panel, sentence, table } from './dom.js';
+import { nameOf } from './intents.js';
 
 const anyClient = '*';
 const looks = { allowed: ['InSync', 'check'], refused: ['Rejected', 'cross'], unknown: ['Pending', 'question'] };
@@ -20,17 +21,17 @@ export const outcomeBadge = ({ verdict, cause }) => (cause === 'DependsOnRequest
 export const describe = (message) => message.replace(/^(the|an?|no|its?|by|some|only|calls|mutual|client|service|route|rule|accesspoint) /, sentence).replace(/[^.]$/, '$&.');
 
 /** Returns the URL of the Why page for a question. */
-export const whyURL = (question) => `/ui/why?${new URLSearchParams(Object.entries(question).filter(([, value]) => value))}`;
+export const whyURL = (question) => `/ui/why?${toQuery(question)}`;
 
-/** Reads the callers of the service at a path. */
-export const readCallers = (service, signal) => get(`/v2/callers?${new URLSearchParams({ service })}`, signal);
+/** Reads the callers of the service with a qualified name. */
+export const readCallers = (service, signal) => get(`/v2/callers?${toQuery({ service })}`, signal);
 
 function callerRow(row, { service, clusterGroups = [] }) {
   const { client, port, message, pending } = row;
   const groupOf = (text) => clusterGroups.find(({ name }) => name === text);
   const cluster = groupOf(row.clusters[0])?.clusters[0] ?? row.clusters[0];
   return h('tr',
-    h('th', { scope: 'row' }, client === anyClient ? 'Any other app' : h('a', { href: whyURL({ client, service, cluster: cluster && shortName(cluster), port }) }, client)),
+    h('th', { scope: 'row' }, client === anyClient ? 'Any other app' : h('a', { href: whyURL({ client, service: nameOf(service), cluster: cluster && shortName(cluster), port }) }, client)),
     h('td', row.clusters.map((name) => (groupOf(name) ? clusterGroup(groupOf(name), name) : h('div', shortName(name))))),
     h('td', port),
     h('td', outcomeBadge(row)),

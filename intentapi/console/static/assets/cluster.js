@@ -5,15 +5,18 @@ import { clusterPath, qualifiedName, shortName } from './clusternames.js';
 import { ago, count, failure, fill, h, icon, panel, sentence, table } from './dom.js';
 import { badge, badges } from './fleet.js';
 import { fleet, messageOf, onFleetChange } from './fleetstate.js';
-import { intentLink, operationPath } from './intents.js';
+import { intentLink, operationURL, pathOf } from './intents.js';
 import { callList, clusterPlan } from './plan.js';
 import { toYAML } from './yaml.js';
 
 const kindOf = (type) => type.split('/').at(-1);
 const objectName = ({ kind, namespace, name }) => `${kind} ${[namespace, name].filter(Boolean).join('/')}`;
 
-/** Returns the intents that an object was generated from. */
-const originsOf = (object) => object.metadata.annotations?.['meshwright.io/intents']?.split(/[\s,]+/) ?? [];
+/** Returns the path of the document that an object on a cluster was generated from, as a list that is empty if the object names none. */
+function originsOf(object, { cluster }) {
+  const owner = object.metadata.annotations?.['meshwright.io/intents'] ?? '';
+  return [owner === 'cluster' ? clusterPath(cluster) : pathOf(owner)].filter(Boolean);
+}
 
 const listIntents = (paths) => h('p.intents', paths.length === 1 ? 'Source: ' : 'Sources: ', paths.map((path, i) => [i > 0 && ', ', intentLink(path)]));
 
@@ -25,7 +28,7 @@ function findings(status, items) {
   for (const type of status.types) {
     if (!type.rejected) continue;
     const named = items.filter(({ kind, metadata }) => kind === kindOf(type.type) && type.rejected.message.includes(metadata.name));
-    add('refused', `Istiod rejects the current ${kindOf(type.type)} objects`, type.rejected.message, [...new Set(named.flatMap(originsOf))]);
+    add('refused', `Istiod rejects the current ${kindOf(type.type)} objects`, type.rejected.message, [...new Set(named.flatMap((object) => originsOf(object, status)))]);
   }
   for (const { key, reason, denied } of status.joinRequests ?? []) {
     add('refused', `The hub has not admitted the agent with the key ${key}`, [`${sentence(reason)}. `, denied ? 'An admin denied the request.' : h('a', { href: '/ui/join' }, 'Approve or deny the request.')]);
@@ -34,13 +37,13 @@ function findings(status, items) {
   if (ignoredFields) add('warned', `The installer's change to ${ignoredFields.join(', ')} was ignored`, "An admin can update the cluster record, or allow the change in the installer's role binding.");
   if (agent?.pauseReason) add('refused', 'The agent has paused updates', agent.pauseReason);
   for (const object of agent?.pausedUpdate?.objects ?? []) add('warned', `${objectName(object)} would be ${object.effect} by the paused update`);
-  for (const object of agent?.unused ?? []) add('refused', `Istiod does not use ${objectName(object)}`, object.message, originsOfNamed(items, object));
+  for (const object of agent?.unused ?? []) add('refused', `Istiod does not use ${objectName(object)}`, object.message, originsOfNamed(items, object, status));
   for (const object of agent?.extraneousObjects ?? []) add('warned', `Istiod has an extraneous object: ${objectName(object)}`, object.message);
   if (installer?.state === 'Rejected') {
-    for (const object of installer.objects) add('refused', `The installer could not apply ${objectName(object)}`, object.message, originsOfNamed(items, object));
+    for (const object of installer.objects) add('refused', `The installer could not apply ${objectName(object)}`, object.message, originsOfNamed(items, object, status));
   }
   if (installer?.error) add('warned', 'The agent can’t apply objects', installer.error);
-  for (const repair of installer?.repairs ?? []) add('warned', `${objectName(repair)} was repaired`, `${repair.message}, and restored at ${repair.at}`, originsOfNamed(items, repair));
+  for (const repair of installer?.repairs ?? []) add('warned', `${objectName(repair)} was repaired`, `${repair.message}, and restored at ${repair.at}`, originsOfNamed(items, repair, status));
   for (const { level, check, message, fix, intent } of status.findings ?? []) {
     found.push(h(`li.notice.${{ Error: 'refused', Info: 'plain' }[level] ?? 'warned'}`, icon({ Error: 'cross', Progressing: 'clock', Unknown: 'question', Info: 'dot' }[level] ?? 'warning'),
       h('div', h('strong', `${level}: ${check}`), h('p', message), fix && h('p', fix), intent !== clusterPath(status.cluster) && h('p.intents', 'Required by the ', intentLink(intent)))));
@@ -52,9 +55,9 @@ function findings(status, items) {
 
 const isSame = (object, named) => object.kind === named.kind && object.metadata.name === named.name && (object.metadata.namespace ?? '') === (named.namespace ?? '');
 
-function originsOfNamed(items, named) {
+function originsOfNamed(items, named, status) {
   const object = items.find((item) => isSame(item, named));
-  return object ? originsOf(object) : [];
+  return object ? originsOf(object, status) : [];
 }
 
 /** Shows the delivery state of each kind. A kind without objects is listed only while it is out of sync. */
@@ -74,7 +77,7 @@ function delivery(status, items) {
 }
 
 function facts(status, cluster) {
-  const { spec, metadata } = cluster;
+  const { spec = {}, metadata } = cluster;
   const connection = status.connections[0];
   const pairs = [
     ['Location', [spec.region, spec.zone].filter(Boolean).join(' · ')],
@@ -131,7 +134,8 @@ function objectList(items, status, text) {
       const content = h('div');
       const details = h('details', h('summary', h('b', object.kind), h('span.name', [object.metadata.namespace, object.metadata.name].filter(Boolean).join('/')), problem && badge('Rejected')), content);
       details.addEventListener('toggle', () => {
-        if (details.open && !content.firstChild) fill(content, problem && h('p', problem), originsOf(object).length > 0 && listIntents(originsOf(object)), h('pre', { tabindex: 0 }, toYAML(object)));
+        const origins = originsOf(object, status);
+        if (details.open && !content.firstChild) fill(content, problem && h('p', problem), origins.length > 0 && listIntents(origins), h('pre', { tabindex: 0 }, toYAML(object)));
       });
       return h('li', details);
     })),
@@ -224,7 +228,7 @@ export async function render({ main, rest, signal }) {
     isLoading = true;
     do {
       isOutdated = false;
-      [status, cluster] = await Promise.all([get(operationPath('status', path), signal), get(path, signal)]);
+      [status, cluster] = await Promise.all([get(operationURL('status', path), signal), get(operationURL('documents', path), signal)]);
       await Promise.all([loadBundle(), loadAcknowledged()]);
       fill(head, h('p.links', h('a', { href: '/ui/' }, 'Fleet'), h('a', { href: `/ui/graph?cluster=${name}` }, 'Call graph')), h('h1', name, badges(status)),
         messageOf(status) && h('p.summary', sentence(messageOf(status))), cluster.metadata.description && h('p.summary', cluster.metadata.description), facts(status, cluster));

@@ -12,7 +12,7 @@ export const qualifiedName = (cluster) => (cluster.includes('/') ? cluster : `${
 
 export const providerOf = (cluster) => qualifiedName(cluster).split('/')[0];
 
-/** Returns the REST path of a cluster. */
+/** Returns the path of a cluster, which is also the prefix of the URLs of its bundle and its actions. */
 export function clusterPath(cluster) {
   const [provider, name] = qualifiedName(cluster).split('/');
   return `/v2/cluster-providers/${encodeURIComponent(provider)}/clusters/${encodeURIComponent(name)}`;

@@ -1,11 +1,11 @@
 // An intent's status on each cluster, and the page that tracks a deletion.
 
-import { get } from './api.js';
+import { get, toQuery } from './api.js';
 import { clusterGroup, clusterLink } from './clusternames.js';
 import { ago, count, failure, fill, h, panel, sentence } from './dom.js';
 import { badges } from './fleet.js';
 import { messageOf } from './fleetstate.js';
-import { describePath, operationPath, titleOf } from './intents.js';
+import { describePath, nameOf, operationURL, pathOf, titleOf } from './intents.js';
 
 /** Shows the status of an intent on each cluster. */
 export function deliveryPanel(status) {
@@ -23,16 +23,16 @@ export function deliveryPanel(status) {
 }
 
 /** Returns the URL of the page that tracks the deletion of an intent. */
-export const deletionURL = (path) => `/ui/deletion?path=${encodeURIComponent(path)}`;
+export const deletionURL = (path) => `/ui/deletion?${toQuery({ name: nameOf(path) })}`;
 
-/** Reports whether the object at a path generates configuration for clusters. */
-export const isDelivered = (path) => /^\/v2\/(projects\/[^/]+\/composite-apps|generators)\//.test(path);
+/** Reports whether the document at a path generates configuration for clusters. */
+export const isDelivered = (path) => ['Group', 'Service', 'ExternalService', 'IstioResource', 'Generator'].includes(describePath(path).kind);
 
 const pause = 2000; // between two requests, in milliseconds
 
 export async function render({ main, query, signal }) {
-  const path = query.get('path') ?? '';
-  if (!/^\/v2\/(projects|generators)\//.test(path)) throw new Error(`${path} is not the path of an intent`);
+  const path = pathOf(query.get('name') ?? '') ?? '';
+  if (!/^\/v2\/(projects|generators)\//.test(path)) throw new Error('this URL does not refer to an intent');
   const { name, place } = describePath(path);
   const content = h('div', { 'aria-live': 'polite' });
   document.title = `${name} · Meshwright`;
@@ -41,7 +41,7 @@ export async function render({ main, query, signal }) {
   // Poll, because a cluster can acknowledge a deletion without changing its state, and then the fleet stream sends no event.
   const load = async () => {
     try {
-      const status = await get(operationPath('status', path), signal);
+      const status = await get(operationURL('status', path), signal);
       const text = JSON.stringify({ ...status, revision: 0 });
       if (text !== shown) {
         fill(content, h('p.summary', status.deleted ? ['Deleted ', ago(status.deleted.at), status.deleted.by && ` by ${status.deleted.by}`, '.'] : 'This object has been created again.'),

@@ -1,11 +1,11 @@
 // The Graph page: a drawing and a list of the calls between apps. The hub lays out the drawing.
 
-import { get } from './api.js';
+import { get, toQuery } from './api.js';
 import { describe, outcomeBadge } from './callers.js';
 import { qualifiedName, shortName } from './clusternames.js';
 import { compareNames, count, failure, fill, h, icon, panel, sentence, table } from './dom.js';
 import { fleet } from './fleetstate.js';
-import { groupSelect, serviceURL } from './intents.js';
+import { describePath, groupSelect, serviceURL } from './intents.js';
 import { keepCurrent } from './table.js';
 
 const minReadableScale = 0.7; // a drawing that doesn't fit at this scale scrolls sideways
@@ -22,7 +22,7 @@ function svg({ name, attributes = {}, text = '', children = [] }) {
 function boxURL(node, calls) {
   const services = [...new Set(calls.filter(({ to }) => to === node.id).map(({ intent }) => intent))];
   if (!services.length) return null;
-  return services.length === 1 || !node.group ? serviceURL(services[0]) : `/ui/services?${new URLSearchParams({ path: node.group, q: node.name })}`;
+  return services.length === 1 || !node.group ? serviceURL(services[0]) : `/ui/services?${toQuery({ group: describePath(node.group).fullName, q: node.name })}`;
 }
 
 /** Returns the drawing with links on its boxes. Hovering over or focusing a box fades the unrelated arrows. */
@@ -68,7 +68,7 @@ function groupItem({ name, clusters }) {
 }
 
 export async function render({ main, query, signal }) {
-  const group = await groupSelect(query.get('path'), signal);
+  const group = await groupSelect(query.get('group'), signal);
   const cluster = h('input', { type: 'search', id: 'cluster', list: 'clusters', value: shortName(query.get('cluster') ?? ''), placeholder: 'All', autocomplete: 'off' });
   const clusters = h('datalist', { id: 'clusters' });
   const summary = h('p.summary', { role: 'status' });
@@ -91,13 +91,11 @@ export async function render({ main, query, signal }) {
   };
 
   let shown;
-  const filters = () => new URLSearchParams(Object.entries({ path: group.value, cluster: cluster.value }).filter(([, value]) => value));
+  const filters = () => ({ group: group.value, cluster: cluster.value });
   let applied = filters(); // excludes text that the user is still typing
   const load = async () => {
     const requested = applied;
-    const parameters = new URLSearchParams(requested);
-    if (parameters.has('cluster')) parameters.set('cluster', qualifiedName(parameters.get('cluster')));
-    parameters.set('drawing', true);
+    const parameters = toQuery({ path: requested.group && `group/${requested.group}`, cluster: requested.cluster && qualifiedName(requested.cluster), drawing: true });
     try {
       const graph = await get(`/v2/traffic?${parameters}`, signal);
       const text = JSON.stringify(graph);
@@ -117,7 +115,8 @@ export async function render({ main, query, signal }) {
   };
   const applyFilters = () => {
     applied = filters();
-    history.replaceState(null, '', applied.size ? `?${applied}` : location.pathname);
+    const parameters = toQuery(applied);
+    history.replaceState(null, '', parameters ? `?${parameters}` : location.pathname);
     load();
   };
   group.addEventListener('change', applyFilters);

@@ -1,61 +1,67 @@
-// The names of objects, and links to their pages. The names match the command line's: see package api/document.
+// The names of objects, and links to their pages. Responses identify an object by its path. Requests and links use its
+// qualified name, such as service/shop/prod/catalog, as the command line does: see package api/document.
 
-import { get } from './api.js';
+import { get, toQuery } from './api.js';
 import { clusterURL, shortName } from './clusternames.js';
 import { h } from './dom.js';
 
-/** Maps each collection in a REST path to the kind and the noun of its objects. */
-const collections = {
-  clusters: ['Cluster', 'cluster'],
-  projects: ['Project', 'project'],
-  'logical-clouds': ['LogicalCloud', 'logical cloud'],
-  'deployment-intent-groups': ['DeploymentIntentGroup', 'group'],
-  'traffic-group-intents': ['TrafficGroupIntent', 'traffic group'],
-  'inbound-intents': ['InboundIntent', 'service'],
-  clients: ['Client', 'client'],
-  'access-points': ['AccessPoint', 'access point'],
-  'routing-rules': ['RoutingRule', 'route'],
-  'outbound-intents': ['OutboundIntent', 'external service'],
-  'istio-resources': ['IstioResource', 'Istio resource'],
-  'role-bindings': ['RoleBinding', 'role binding'],
-  'shared-tokens': ['SharedToken', 'shared token'],
-  rollouts: ['Rollout', 'rollout'],
-  generators: ['Generator', 'generator'],
-};
+const groupTemplate = 'projects/*/groups/*';
+const serviceTemplate = `${groupTemplate}/services/*`;
+const clusterTemplate = 'cluster-providers/*/clusters/*';
 
-/** Returns the plural noun for a kind, or undefined for kinds that most users never write themselves. */
+/** The noun of each kind, and the template of its paths below /v2, with * for each name. See package api/intent. */
+const kinds = [
+  { kind: 'Project', noun: 'project', template: 'projects/*', isCounted: true },
+  { kind: 'LogicalCloud', noun: 'logical cloud', template: 'projects/*/logical-clouds/*', isCounted: true },
+  { kind: 'Group', noun: 'group', template: groupTemplate, isCounted: true },
+  { kind: 'Service', noun: 'service', template: serviceTemplate, isCounted: true },
+  { kind: 'Client', noun: 'client', template: `${serviceTemplate}/clients/*` },
+  { kind: 'AccessPoint', noun: 'access point', template: `${serviceTemplate}/clients/*/access-points/*` },
+  { kind: 'Route', noun: 'route', template: `${serviceTemplate}/routes/*` },
+  { kind: 'ExternalService', noun: 'external service', template: `${groupTemplate}/external-services/*`, isCounted: true },
+  { kind: 'IstioResource', noun: 'Istio resource', template: `${groupTemplate}/istio-resources/*`, isCounted: true },
+  { kind: 'TrafficGroup', noun: 'traffic group', template: `${groupTemplate}/traffic-groups/*` },
+  { kind: 'Cluster', noun: 'cluster', template: clusterTemplate, isCounted: true },
+  { kind: 'Agent', noun: 'agent record of', template: `${clusterTemplate}/agent` },
+  { kind: 'JoinRequest', noun: 'join request of', template: 'join-requests/*/*/*' },
+  { kind: 'RoleBinding', noun: 'role binding', template: 'role-bindings/*', isCounted: true },
+  { kind: 'SharedToken', noun: 'shared token', template: 'shared-tokens/*', isCounted: true },
+  { kind: 'Rollout', noun: 'rollout', template: 'rollouts/*', isCounted: true },
+  { kind: 'Generator', noun: 'generator', template: 'generators/*', isCounted: true },
+  { kind: 'GeneratorResult', noun: 'generator result for', template: `generators/*/${clusterTemplate}` },
+  { kind: 'AgentAuthority', noun: 'agent CA', template: 'agent-authority' },
+  { kind: 'MeshCA', noun: 'mesh CA', template: 'mesh-ca' },
+].map((entry) => ({ ...entry, pattern: new RegExp(`^/v2/${entry.template.replaceAll('*', '([^/]+)')}$`) }));
+
+/** Returns the plural noun for a kind. It returns undefined for parts of a document, and for kinds that users rarely write. */
 export function pluralOf(kind) {
-  const noun = Object.values(collections).find(([own]) => own === kind)?.[1];
-  return noun && !['TrafficGroupIntent', 'AccessPoint'].includes(kind) ? `${noun}s` : undefined;
+  const found = kinds.find((entry) => entry.kind === kind);
+  return found?.isCounted ? `${found.noun}s` : undefined;
 }
 
-/** Reports whether a path is a default traffic group, which Meshwright creates for the user. */
-export const isImplicit = (path) => path.endsWith('/traffic-group-intents/default');
-
-const singletons = { '/v2/agent-authority': ['AgentAuthority', 'agent CA'], '/v2/mesh-ca': ['MeshCA', 'mesh CA'] };
-
-/** Describes a cluster record, an agent record or a join request. It returns null for any other path. */
-function describeClusterPath(path) {
-  const record = /^\/v2\/cluster-providers\/([^/]+)\/clusters\/([^/]+)(\/agent)?$/.exec(path);
-  const match = record ?? /^\/v2\/join-requests\/([^/]+)\/([^/]+)\/[^/]+$/.exec(path);
-  if (!match) return null;
-  const fullName = `${match[1]}/${match[2]}`;
-  const cluster = shortName(fullName);
-  if (!record) return { kind: 'JoinRequest', noun: 'join request of', name: cluster, cluster };
-  return record[3] ? { kind: 'Agent', noun: 'agent record of', name: cluster, cluster } : { kind: 'Cluster', noun: 'cluster', name: cluster, cluster, fullName };
-}
-
-/**
- * Describes the object at a REST path. The place consists of the names of the object's parents,
- * without defaults. The full name is the place followed by the name.
- */
+/** Describes the object at a path. The place consists of the names of the object's parents. The full name is the place followed by the name. */
 export function describePath(path) {
-  if (Object.hasOwn(singletons, path)) return { kind: singletons[path][0], noun: singletons[path][1], name: '' };
-  const names = path.replace('/composite-apps/default/v1/', '/').replace(/\/composite-apps\/([^/]+)\//, '/composite-apps/$1/versions/')
-    .replace('/traffic-group-intents/default/', '/').split('/').slice(2).filter((_, i) => i % 2 === 1);
-  const collection = path.split('/').at(-2);
-  const [kind, noun = collection] = Object.hasOwn(collections, collection) ? collections[collection] : [];
-  return describeClusterPath(path) ?? { kind, noun, name: path.split('/').at(-1), place: names.slice(0, -1).join('/'), fullName: names.join('/') };
+  const { kind, noun, pattern } = kinds.find((entry) => entry.pattern.test(path)) ?? {};
+  if (!kind) return { noun: path.split('/').at(-2), name: path.split('/').at(-1) };
+  const names = pattern.exec(path).slice(1);
+  const fullName = names.join('/');
+  if (!['Cluster', 'Agent', 'JoinRequest'].includes(kind)) return { kind, noun, name: names.at(-1) ?? '', place: names.slice(0, -1).join('/'), fullName };
+  const cluster = shortName(names.slice(0, 2).join('/'));
+  return { kind, noun, name: cluster, cluster, fullName };
+}
+
+/** Returns the qualified name of the object at a path. */
+export function nameOf(path) {
+  const { kind, fullName } = describePath(path);
+  return `${kind.toLowerCase()}/${fullName}`;
+}
+
+/** The inverse of nameOf. It returns undefined if the name is malformed. */
+export function pathOf(qualifiedName) {
+  const [word, ...names] = qualifiedName.split('/');
+  const { template } = kinds.find(({ kind }) => kind.toLowerCase() === word) ?? {};
+  const isWellFormed = template?.split('*').length === names.length + 1 && names.every((name) => /^\w[\w.~-]*$/.test(name));
+  return isWellFormed ? `/v2/${template.replaceAll('*', () => names.shift())}` : undefined;
 }
 
 /** Returns an object's noun and name. The access points that store a client's allow list are called its rules. */
@@ -66,13 +72,10 @@ export function titleOf(path) {
   return `${noun} ${name}`.trim();
 }
 
-/** Returns the REST path of an operation on an object, such as /v2/status/services/shop/prod/catalog for "status". */
-export function operationPath(operation, path) {
-  const { noun, fullName } = describePath(path);
-  return `/v2/${operation}/${noun.replaceAll(' ', '').toLowerCase()}s/${fullName}`;
-}
+/** Returns the URL of an operation on an object, such as /v2/status/services/shop/prod/catalog for "status". */
+export const operationURL = (operation, path) => `/v2/${operation}/${nameOf(path).replace('/', 's/')}`;
 
-export const serviceURL = (path) => `/ui/service?path=${encodeURIComponent(path)}`;
+export const serviceURL = (path) => `/ui/service?${toQuery({ name: nameOf(path) })}`;
 
 /** Returns the URL of the page that shows an object, or undefined if the object has no page. */
 function pageURL(path) {
@@ -80,16 +83,16 @@ function pageURL(path) {
   if (kind === 'Rollout') return `/ui/rollouts/${fullName}`;
   if (kind === 'JoinRequest') return '/ui/join';
   if (cluster) return clusterURL(cluster);
-  const service = /^.*?\/traffic-group-intents\/[^/]+\/(in|out)bound-intents\/[^/]+/.exec(path)?.[0];
+  const service = /^\/v2\/projects\/[^/]+\/groups\/[^/]+\/(external-)?services\/[^/]+/.exec(path)?.[0];
   return service && serviceURL(service);
 }
 
 /** Returns an object's title, as a link if the object has a page. */
 export const intentLink = (path, href = pageURL(path)) => h(href ? 'a' : 'span', { href, title: describePath(path).place }, titleOf(path));
 
-/** Returns a drop-down list of all groups. Its value is a group's path, or "" for all groups. */
+/** Returns a drop-down list of all groups. Its value is a group's full name, or "" for all groups. */
 export async function groupSelect(selected, signal) {
-  const found = await get('/v2/objects?search=deployment-intent-groups&limit=500', signal);
-  return h('select', { id: 'group' }, h('option', { value: '' }, 'All'), found.filter(({ kind }) => kind === 'DeploymentIntentGroup')
-    .map(({ path }) => h('option', { value: path, selected: path === selected }, describePath(path).fullName)));
+  const found = await get('/v2/objects?kind=Group&limit=500', signal);
+  return h('select', { id: 'group' }, h('option', { value: '' }, 'All'),
+    found.map(({ path }) => describePath(path).fullName).map((value) => h('option', { value, selected: value === selected }, value)));
 }

@@ -5,7 +5,6 @@ import { clusterGroup, clusterURL, shortName } from './clusternames.js';
 import { ago, authored, compareNames, count, failure, fill, h, icon, panel } from './dom.js';
 import { healthKey, messageOf, rankOf, stateNames, states } from './fleetstate.js';
 import { intentLink } from './intents.js';
-import { toYAML } from './yaml.js';
 
 const phases = {
   Progressing: { look: ['Pending', 'clock', 'Progressing'], actions: ['pause', 'promote', 'abort'] },
@@ -88,7 +87,7 @@ export async function render({ main, rest, signal }) {
     update(actions, possible, () => possible.map((action) => h(action === 'abort' ? 'button.quiet.danger' : 'button', { type: 'button', onclick: () => act(action) }, buttons[action])));
     update(steps, [r.steps, r.clusters], () => stepList(r));
     update(events, r.events, () => r.events.toReversed().map(({ at, by, action, reason, revision }) => h('li', ago(at), h('div', reason ?? `${authored(by, verbs[action])} the rollout`, h('small', `revision ${revision}`)))));
-    update(change, r.changes, () => r.changes.filter((c) => !c.released).map(({ method, path: changed, object }) => h('li', h('p', method === 'DELETE' ? 'Deletes the ' : 'Writes the ', intentLink(changed)), object && h('pre', { tabindex: 0 }, toYAML(object.spec)))));
+    update(change, r.changes, () => r.changes.filter((c) => !c.released).map(({ method, path: changed }) => h('li', h('p', method === 'DELETE' ? 'Deletes the ' : 'Writes the ', intentLink(changed)))));
     return possible.length > 0;
   };
   const follow = async () => {

@@ -1,11 +1,11 @@
 // The page for one service or external service.
 
 import { changeItems } from './activity.js';
-import { get } from './api.js';
+import { get, toQuery } from './api.js';
 import { callersPanel, readCallers, whyURL } from './callers.js';
 import { deliveryPanel } from './delivery.js';
 import { ago, failure, fill, h, panel, sentence } from './dom.js';
-import { describePath, operationPath } from './intents.js';
+import { describePath, operationURL, pathOf } from './intents.js';
 import { warningList } from './plan.js';
 import { documentPanel, healthOf, keepCurrent, readRow, stateOf, whenChanged } from './table.js';
 
@@ -15,9 +15,10 @@ const facts = ({ cells }) => h('dl.facts', Object.entries(cells).filter(([name, 
   .map(([name, items]) => h('div', h('dt', name), h('dd', name === 'Updated' ? ago(items[0]) : items.join(', ')))));
 
 export async function render({ main, query, signal }) {
-  const path = query.get('path') ?? '';
+  const service = query.get('name') ?? '';
+  const path = pathOf(service) ?? '';
   const { kind, noun, name, place } = describePath(path);
-  if (!/^\/v2\/projects\/[\w./-]+$/.test(path) || !['InboundIntent', 'OutboundIntent'].includes(kind)) throw new Error('this URL does not refer to a service');
+  if (!['Service', 'ExternalService'].includes(kind)) throw new Error('this URL does not refer to a service');
   document.title = `${name} · Meshwright`;
   const [head, text, calls, delivery, changes] = Array.from({ length: 5 }, () => h('div'));
   fill(main, h('p', h('a', { href: '/ui/services' }, 'Services'), h('span.faint', ` / ${place}`)), h('h1', sentence(`${noun} ${name}`)), head,
@@ -35,12 +36,12 @@ export async function render({ main, query, signal }) {
     return row;
   };
   const loadHead = part(head, readOwnRow, (row) => [h('p.summary', stateOf(row), ' ', healthOf(row), ' ', row.cells.Description), facts(row),
-    h('p.links', h('a', { href: whyURL({ service: path }) }, 'Explain a call'))]);
+    h('p.links', h('a', { href: whyURL({ service }) }, 'Explain a call'))]);
   const parts = [ // a deleted service has no calls, but may still be in effect
-    part(calls, () => readCallers(path, signal), callersPanel),
-    part(delivery, async () => ({ ...await get(operationPath('status', path), signal), revision: 0 }),
+    part(calls, () => readCallers(service, signal), callersPanel),
+    part(delivery, async () => ({ ...await get(operationURL('status', path), signal), revision: 0 }),
       (status) => [warningList(status.warnings.map(({ message }) => message)), deliveryPanel(status)]),
-    part(changes, () => get(`/v2/history?${new URLSearchParams({ path, omitObjects: true, limit: 10 })}`, signal),
+    part(changes, () => get(`/v2/history?${toQuery({ path: service, omitObjects: true, limit: 10 })}`, signal),
       (entries) => entries.length > 0 && panel('Recent changes', h('ol.changes', changeItems(entries)))),
   ];
   await keepCurrent(async () => {

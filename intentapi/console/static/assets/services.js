@@ -1,7 +1,8 @@
 // The Services page: a searchable list of all services.
 
+import { toQuery } from './api.js';
 import { compareNames, count, failure, fill, h, table } from './dom.js';
-import { groupSelect, serviceURL } from './intents.js';
+import { describePath, groupSelect, serviceURL } from './intents.js';
 import { healthOf, keepCurrent, readRows, stateOf, whenChanged } from './table.js';
 
 const maxRows = 100;
@@ -16,7 +17,7 @@ const serviceRow = (row) => h('tr', h('th', { scope: 'row' }, h('a', { href: ser
 
 export async function render({ main, query, signal }) {
   const search = h('input', { type: 'search', id: 'search', value: query.get('q') ?? '', placeholder: 'Name, host, client or state', autocomplete: 'off' });
-  const group = await groupSelect(query.get('path'), signal);
+  const group = await groupSelect(query.get('group'), signal);
   const summary = h('p.summary', { role: 'status' });
   const content = h('div.services');
   fill(main, h('h1', 'Services'), summary,
@@ -26,15 +27,15 @@ export async function render({ main, query, signal }) {
   const showMatches = () => {
     if (!all) return;
     const words = search.value.toLowerCase().split(/\s+/);
-    const rows = all.filter(({ path, text }) => path.startsWith(`${group.value}/`) && words.every((word) => text.includes(word)));
+    const rows = all.filter(({ place, text }) => (!group.value || place === group.value) && words.every((word) => text.includes(word)));
     const matches = `${rows.length < all.length ? `${count(rows.length)} of ` : ''}${count(all.length, 'service')}`;
     if (!all.length) summary.textContent = 'There are no services yet. Describe one in a file, and run meshwright apply.';
     else summary.textContent = rows.length > maxRows ? `${matches}. Only the first ${maxRows} are shown. Use the filter to find the others.` : matches;
     fill(content, rows.length > 0 && h('div.panel', table('Services', ['Service', ...columns, 'Sync', 'Health'], rows.slice(0, maxRows).map(serviceRow))));
   };
   const applyFilters = () => {
-    const parameters = new URLSearchParams(Object.entries({ q: search.value, path: group.value }).filter(([, value]) => value));
-    history.replaceState(null, '', parameters.size ? `?${parameters}` : location.pathname);
+    const parameters = toQuery({ q: search.value, group: group.value });
+    history.replaceState(null, '', parameters ? `?${parameters}` : location.pathname);
     showMatches();
   };
   search.addEventListener('input', applyFilters);
@@ -47,7 +48,7 @@ export async function render({ main, query, signal }) {
       fill(content, failure(rows));
       return;
     }
-    all = rows.map((row) => ({ ...row, key: sortKey(row), text: Object.values(row.cells).flat().join(' ').toLowerCase() })).sort((a, b) => compareNames(a.key, b.key));
+    all = rows.map((row) => ({ ...row, place: describePath(row.path).place, key: sortKey(row), text: Object.values(row.cells).flat().join(' ').toLowerCase() })).sort((a, b) => compareNames(a.key, b.key));
     showMatches();
   });
   await keepCurrent(async () => show(await readRows('services', signal).catch((error) => error)), signal);

@@ -1,10 +1,10 @@
 // Reads tables from GET /v2/table/KIND. The hub formats their cells.
 
-import { get, nextPage, request } from './api.js';
+import { get, nextPage, request, toQuery } from './api.js';
 import { h, icon, panel, sentence } from './dom.js';
 import { badge } from './fleet.js';
 import { healthKey } from './fleetstate.js';
-import { operationPath } from './intents.js';
+import { nameOf, operationURL } from './intents.js';
 
 /** Returns the rows, with each row's cells keyed by column name. */
 const nameCells = ({ columns, rows }) => rows.map((row) => ({ ...row, cells: Object.fromEntries(columns.map(({ name }, i) => [name, row.cells[i]])) }));
@@ -22,9 +22,9 @@ export async function readRows(kind, signal) {
 
 /** Returns the row of one object with its document, or undefined if the object doesn't exist or the user may not read it. */
 export async function readRow(kind, path, signal) {
-  const row = nameCells(await get(`/v2/table/${kind}?${new URLSearchParams({ path })}`, signal)).find((found) => found.path === path);
+  const row = nameCells(await get(`/v2/table/${kind}?${toQuery({ path: nameOf(path) })}`, signal)).find((found) => found.path === path);
   if (!row) return undefined;
-  const { body } = await request(operationPath('documents', path), { signal, headers: { Accept: 'application/yaml' } });
+  const { body } = await request(operationURL('documents', path), { signal, headers: { Accept: 'application/yaml' } });
   return { ...row, document: body };
 }
 

@@ -6,16 +6,16 @@ import { clusterLink, qualifiedName, shortName } from './clusternames.js';
 import { count, failure, fill, h, icon, panel, sentence, table } from './dom.js';
 import { badge } from './fleet.js';
 import { fleet, healthKey } from './fleetstate.js';
-import { describePath, intentLink } from './intents.js';
+import { intentLink, nameOf } from './intents.js';
 import { keepCurrent, readRows, whenChanged } from './table.js';
 
 const parameters = ['client', 'service', 'cluster', 'port', 'method', 'path'];
-const isPath = (service) => service.startsWith('/');
-const fullName = (path) => describePath(path).fullName;
+const isQualifiedName = (service) => /^(external)?service\//.test(service);
+const fullName = (service) => service.slice(service.indexOf('/') + 1);
 
-/** Returns the path of the service that the user typed. Text that matches no service is treated as a host name. */
-function findService(text, paths) {
-  const found = paths.filter((path) => `/${fullName(path)}`.endsWith(`/${text}`));
+/** Returns the qualified name of the service that the user typed. Text that matches no service is treated as a host name. */
+function findService(text, services) {
+  const found = services.filter((service) => [`/${text}`, `~${text}`].some((suffix) => `/${fullName(service)}`.endsWith(suffix)));
   if (found.length > 1) throw new Error(`several services have this name: specify one of ${found.map(fullName).join(', ')}`);
   if (!found.length && !/[.:]/.test(text)) throw new Error(`service "${text}" not found, or you don't have permission to read it`);
   return found[0] ?? text;
@@ -26,9 +26,9 @@ function questionForm(question, { signal, go }) {
     h('input', { id: name, name, value: question[name], autocomplete: 'off', spellcheck: 'false', ...attributes }));
   const [services, clusters] = ['services', 'clusters'].map((id) => h('datalist', { id }));
   const problem = h('div');
-  const shownService = isPath(question.service) ? fullName(question.service) : question.service;
-  let reading; // the paths of all services, loaded only when the user edits the form
-  const readServices = () => reading ??= readRows('services', signal).then((rows) => rows.map(({ path }) => path));
+  const shownService = isQualifiedName(question.service) ? fullName(question.service) : question.service;
+  let reading; // the qualified names of all services, loaded only when the user edits the form
+  const readServices = () => reading ??= readRows('services', signal).then((rows) => rows.map(({ path }) => nameOf(path)));
   const offer = (list, values) => fill(list, values.map((value) => h('option', { value })));
   const submit = async (event) => {
     event.preventDefault();
@@ -45,7 +45,7 @@ function questionForm(question, { signal, go }) {
     field('client', 'Client', { placeholder: 'all' }),
     field('service', 'Service or host', {
       value: shownService, required: true, list: 'services',
-      onfocus: () => readServices().then((paths) => offer(services, paths.map(fullName)), () => {}), // submit shows the error
+      onfocus: () => readServices().then((all) => offer(services, all.map(fullName)), () => {}), // submit shows the error
     }),
     field('cluster', "Client's cluster", { list: 'clusters', onfocus: () => offer(clusters, [...fleet.clusters.keys()]) }),
     field('port', 'Port', { type: 'number', min: 1, max: 65535 }),
@@ -82,14 +82,20 @@ function verdictSection(e) {
     e.notes?.map((note) => h('p.notice.warned', icon('warning'), h('span', describe(note)))));
 }
 
+/** Shows what would allow the call: lines for the service's document, or the document of a new external service. */
+function suggestionPanel(suggestion) {
+  const instruction = suggestion.startsWith('clients:') ? "Put this client in the service's document, in place of any client with the same name," : 'Save it to a file,';
+  return panel('Suggestion that allows the call', h('pre.document', { tabindex: 0 }, suggestion),
+    h('p.hint', `The suggestion revokes no existing access. ${instruction} and run `, h('code', 'meshwright apply -f FILE'), '.'));
+}
+
 function explanationPanels(e) {
   return [
     e.destinations.length > 0 && panel('Hops', e.destinations.map((to) => [h('h3', describeDestination(to)), hopTable(describeDestination(to), to.hops)]),
       e.omitted > 0 && h('p.faint', `The call may reach ${count(e.omitted, 'other cluster')}.`)),
     e.pending && panel('After the pending changes', h('p', verdictBadge(e.pending.verdict), ' ', describe(e.pending.message)),
       e.pending.hops?.length > 0 && hopTable('Hops that change', e.pending.hops)),
-    e.document && panel('Document that allows the call', h('pre.document', { tabindex: 0 }, e.document),
-      h('p.hint', 'This document revokes no existing access. To apply it, save it to a file and run ', h('code', 'meshwright apply -f FILE'), '.')),
+    e.document && suggestionPanel(e.document),
     e.clusters.length > 0 && panel('Acknowledged configuration', h('ul', e.clusters.map(describeAcknowledgment))),
   ];
 }
@@ -108,7 +114,7 @@ export async function render(view) {
     fill(details, !(e instanceof Error) && explanationPanels(e));
   });
   const showCallers = whenChanged((answer) => fill(callers, answer instanceof Error ? failure(answer) : callersPanel(answer)));
-  const hasCallers = isPath(question.service);
+  const hasCallers = isQualifiedName(question.service);
   if (!question.client && !hasCallers) fill(verdict, h('p.notice', 'Specify the client that calls this host.'));
   await keepCurrent(() => Promise.all([
     question.client && get(whyURL({ ...question, cluster: question.cluster && qualifiedName(question.cluster) }).replace('/ui/', '/v2/'), signal).then(showExplanation, showExplanation),

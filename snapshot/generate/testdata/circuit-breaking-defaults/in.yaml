@@ -8,7 +8,7 @@ spec:
       role: eastwest
       addresses: [192.0.2.10]
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod
+anchor: /v2/projects/shop/groups/store~v1~prod
 spec:
   namespace: shop
   placements:
@@ -19,10 +19,7 @@ spec:
       clusters:
         - {clusterProvider: edge, cluster: a}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main
-spec: {}
----
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/db
+anchor: /v2/projects/shop/groups/store~v1~prod/services/main~db
 spec:
   app: db
   appLabel: app=db
@@ -33,7 +30,7 @@ spec:
     loadbalancing: {type: LEAST_CONN, warmupSeconds: 30}
     circuitBreaking: {http2MaxRequests: 4}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/db/clients/web
+anchor: /v2/projects/shop/groups/store~v1~prod/services/main~db/clients/web
 spec:
   app: web
   appLabel: app=web

@@ -3,20 +3,17 @@
 anchor: /v2/cluster-providers/edge/clusters/a
 spec: {}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod
+anchor: /v2/projects/shop/groups/store~v1~prod
 spec: {namespace: shop, placements: [{app: web, clusters: [{clusterProvider: edge, cluster: a}]}]}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main
-spec: {}
----
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/plain
+anchor: /v2/projects/shop/groups/store~v1~prod/services/main~plain
 spec: {app: web, appLabel: app=plain, serviceName: plain, port: 80, protocol: HTTP, management: {tlsType: NONE}, authorization: clients}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/plain/clients/legacy
+anchor: /v2/projects/shop/groups/store~v1~prod/services/main~plain/clients/legacy
 spec: {app: vm, appLabel: app=vm, namespaces: [], cidrs: [10.1.0.0/16]}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/web
+anchor: /v2/projects/shop/groups/store~v1~prod/services/main~web
 spec: {app: web, appLabel: app=web, serviceName: web, port: 80, protocol: HTTP, authorization: clients}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/web/clients/legacy
+anchor: /v2/projects/shop/groups/store~v1~prod/services/main~web/clients/legacy
 spec: {app: vm, appLabel: app=vm, namespaces: [], cidrs: [10.1.0.0/16]}

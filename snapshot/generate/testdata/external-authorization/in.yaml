@@ -6,17 +6,14 @@ spec:
       namespace: istio-ingress
       addresses: [203.0.113.10]
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod
+anchor: /v2/projects/shop/groups/store~v1~prod
 spec:
   namespace: shop
   placements:
     - app: web
       clusters: [{clusterProvider: edge, cluster: a}]
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main
-spec: {}
----
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/web
+anchor: /v2/projects/shop/groups/store~v1~prod/services/main~web
 spec:
   app: web
   appLabel: app=web
@@ -31,8 +28,8 @@ spec:
   externalSupport: true
   externalName: web.example.com
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/web/clients/cart
+anchor: /v2/projects/shop/groups/store~v1~prod/services/main~web/clients/cart
 spec: {app: cart, appLabel: app=cart, namespaces: [], cidrs: []}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/web/clients/cart
+anchor: /v2/projects/shop/groups/store~v1~prod/services/main~web/clients/cart
 deleted: true

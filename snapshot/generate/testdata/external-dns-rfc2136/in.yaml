@@ -44,7 +44,7 @@ spec:
       addresses: ["203.0.113.50"]
   dns: {provider: rfc2136, zone: example.org}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod
+anchor: /v2/projects/shop/groups/store~v1~prod
 spec:
   namespace: shop
   placements:
@@ -53,10 +53,7 @@ spec:
     - app: shop
       clusters: [{clusterProvider: edge, cluster: c}]
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main
-spec: {}
----
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/web
+anchor: /v2/projects/shop/groups/store~v1~prod/services/main~web
 spec:
   app: web
   appLabel: app=web
@@ -66,7 +63,7 @@ spec:
   externalSupport: true
   externalName: web.example.com
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/shop
+anchor: /v2/projects/shop/groups/store~v1~prod/services/main~shop
 spec:
   app: shop
   appLabel: app=shop

@@ -16,7 +16,7 @@ spec:
       addresses: [203.0.113.10]
   istio: {version: 1.29.6}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod
+anchor: /v2/projects/shop/groups/store~v1~prod
 spec:
   namespace: shop
   gatewayApi: true
@@ -24,10 +24,7 @@ spec:
     - app: web
       clusters: [{clusterProvider: edge, cluster: a}, {clusterProvider: edge, cluster: b}]
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main
-spec: {}
----
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/web
+anchor: /v2/projects/shop/groups/store~v1~prod/services/main~web
 spec:
   app: web
   appLabel: app=web

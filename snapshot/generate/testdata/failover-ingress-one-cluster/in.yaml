@@ -17,7 +17,7 @@ spec:
     - {name: eastwestgateway, role: eastwest, addresses: [192.0.2.20]}
   trustDomain: b.example
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod
+anchor: /v2/projects/shop/groups/store~v1~prod
 spec:
   namespace: shop
   serviceAccounts: {cart: cart}
@@ -25,10 +25,7 @@ spec:
     - {app: cart, clusters: [{clusterProvider: edge, cluster: a}, {clusterProvider: edge, cluster: b}]}
     - {app: web, clusters: [{clusterProvider: edge, cluster: a}]}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main
-spec: {}
----
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/cart
+anchor: /v2/projects/shop/groups/store~v1~prod/services/main~cart
 spec:
   app: cart
   appLabel: app=cart

@@ -10,7 +10,7 @@ spec:
   gateways:
     - {name: istio-ingressgateway, role: ingress, addresses: [192.0.2.20], ports: {http: 30080, https: 32443}}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod
+anchor: /v2/projects/shop/groups/store~v1~prod
 spec:
   namespace: shop
   gatewayApi: true
@@ -20,10 +20,7 @@ spec:
     - app: web
       clusters: [{clusterProvider: edge, cluster: a}, {clusterProvider: edge, cluster: b}]
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main
-spec: {}
----
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/web
+anchor: /v2/projects/shop/groups/store~v1~prod/services/main~web
 spec:
   app: web
   appLabel: app=web
@@ -35,15 +32,15 @@ spec:
   externalSupport: true
   externalName: web.example.com
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/web/clients/web
+anchor: /v2/projects/shop/groups/store~v1~prod/services/main~web/clients/web
 spec:
   app: web
   appLabel: app=web
   namespaces: []
   cidrs: []
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/stock
+anchor: /v2/projects/shop/groups/store~v1~prod/services/main~stock
 spec: {app: stock, appLabel: app=stock, serviceName: stock, port: 80, protocol: HTTP}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/stock/clients/web
+anchor: /v2/projects/shop/groups/store~v1~prod/services/main~stock/clients/web
 spec: {app: web, appLabel: app=web, namespaces: [], cidrs: []}

@@ -4,13 +4,10 @@ spec: {}
 anchor: /v2/cluster-providers/edge/clusters/b
 spec: {clusterDomain: k8s.local}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod
+anchor: /v2/projects/shop/groups/store~v1~prod
 spec: {namespace: shop}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main
-spec: {}
----
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/istio-resources/rule
+anchor: /v2/projects/shop/groups/store~v1~prod/istio-resources/main~rule
 spec:
   clusters: {clusters: [{clusterProvider: edge, cluster: a}, {clusterProvider: edge, cluster: b}]}
   resource:
@@ -19,7 +16,7 @@ spec:
     metadata: {name: reviews}
     spec: {host: reviews}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/istio-resources/routes
+anchor: /v2/projects/shop/groups/store~v1~prod/istio-resources/main~routes
 spec:
   clusters: {clusters: [{clusterProvider: edge, cluster: a}, {clusterProvider: edge, cluster: b}]}
   resource:

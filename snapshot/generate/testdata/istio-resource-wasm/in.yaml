@@ -7,13 +7,10 @@ spec: {istio: {version: 1.29.6}}
 anchor: /v2/cluster-providers/edge/clusters/c
 spec: {delivery: bundle}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod
+anchor: /v2/projects/shop/groups/store~v1~prod
 spec: {namespace: shop}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main
-spec: {}
----
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/istio-resources/audit
+anchor: /v2/projects/shop/groups/store~v1~prod/istio-resources/main~audit
 spec:
   clusters: {clusters: [{clusterProvider: edge, cluster: a}, {clusterProvider: edge, cluster: b}, {clusterProvider: edge, cluster: c}]}
   resource:

@@ -7,7 +7,7 @@ spec:
 anchor: /v2/cluster-providers/edge/clusters/b
 spec: {}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod
+anchor: /v2/projects/shop/groups/store~v1~prod
 spec:
   namespace: shop
   placements:
@@ -15,10 +15,7 @@ spec:
       clusters:
         - {clusterProvider: edge, cluster: b}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main
-spec: {}
----
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/istio-resources/split
+anchor: /v2/projects/shop/groups/store~v1~prod/istio-resources/main~split
 spec:
   clusters: {selector: {matchLabels: {tier: gold}}, clusters: [{clusterProvider: edge, cluster: b}]}
   resource:
@@ -36,7 +33,7 @@ spec:
             - {destination: {host: v1.example.com}, weight: 75}
             - {destination: {host: v2.example.com}, weight: 25}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/istio-resources/limits
+anchor: /v2/projects/shop/groups/store~v1~prod/istio-resources/main~limits
 spec:
   clusters: {clusters: [{clusterProvider: edge, cluster: b}]}
   resource:
@@ -46,7 +43,7 @@ spec:
     spec:
       egress: [{hosts: ["./*"]}]
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/istio-resources/route
+anchor: /v2/projects/shop/groups/store~v1~prod/istio-resources/main~route
 spec:
   clusters: {clusters: [{clusterProvider: edge, cluster: b}]}
   resource:
@@ -57,7 +54,7 @@ spec:
       parentRefs: [{name: public, namespace: ingress}]
       rules: [{backendRefs: [{name: web, port: 80}]}]
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/istio-resources/app
+anchor: /v2/projects/shop/groups/store~v1~prod/istio-resources/main~app
 spec:
   clusters: {clusters: [{clusterProvider: edge, cluster: b}]}
   resource:
@@ -66,7 +63,7 @@ spec:
     metadata: {name: app}
     spec: {}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/istio-resources/old-route
+anchor: /v2/projects/shop/groups/store~v1~prod/istio-resources/main~old-route
 spec:
   clusters: {clusters: [{clusterProvider: edge, cluster: b}]}
   resource:

@@ -19,7 +19,7 @@ spec:
       role: eastwest
       addresses: [192.0.2.20]
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/first
+anchor: /v2/projects/shop/groups/store~v1~first
 spec:
   namespace: shop
   placements:
@@ -27,7 +27,7 @@ spec:
       clusters:
         - {clusterProvider: edge, cluster: a}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/second
+anchor: /v2/projects/shop/groups/store~v1~second
 spec:
   namespace: shop
   placements:

@@ -9,7 +9,7 @@ spec: {}
 anchor: /v2/cluster-providers/edge/clusters/c
 spec: {}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod
+anchor: /v2/projects/shop/groups/store~v1~prod
 spec:
   namespace: shop
   placements:
@@ -20,10 +20,7 @@ spec:
     - app: web
       clusters: [{clusterProvider: edge, cluster: b}, {clusterProvider: edge, cluster: c}]
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main
-spec: {}
----
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/db
+anchor: /v2/projects/shop/groups/store~v1~prod/services/main~db
 spec:
   app: db
   appLabel: app=db
@@ -32,10 +29,10 @@ spec:
   protocol: TCP
   serviceMesh: none
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/db/clients/web
+anchor: /v2/projects/shop/groups/store~v1~prod/services/main~db/clients/web
 spec: {app: web, appLabel: app=web, namespaces: [], cidrs: [198.51.100.0/24]}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/other
+anchor: /v2/projects/shop/groups/store~v1~prod/services/main~other
 spec:
   app: other
   appLabel: app=other

@@ -1,7 +1,7 @@
 anchor: /v2/cluster-providers/edge/clusters/a
 spec: {}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod
+anchor: /v2/projects/shop/groups/store~v1~prod
 spec:
   namespace: shop
   placements:
@@ -10,10 +10,7 @@ spec:
     - app: web
       clusters: [{clusterProvider: edge, cluster: a}]
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main
-spec: {}
----
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/quiet
+anchor: /v2/projects/shop/groups/store~v1~prod/services/main~quiet
 spec:
   app: dns
   appLabel: app=dns
@@ -22,7 +19,7 @@ spec:
   protocol: TCP
   serviceMesh: none
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/dns
+anchor: /v2/projects/shop/groups/store~v1~prod/services/main~dns
 spec:
   app: dns
   appLabel: app=dns
@@ -31,10 +28,10 @@ spec:
   protocol: TCP
   targetPort: 5353
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/dns/clients/web
+anchor: /v2/projects/shop/groups/store~v1~prod/services/main~dns/clients/web
 spec: {app: web, appLabel: app=web, namespaces: [], cidrs: []}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/udp
+anchor: /v2/projects/shop/groups/store~v1~prod/services/main~udp
 spec:
   app: dns
   appLabel: app=dns
@@ -44,5 +41,5 @@ spec:
   protocol: UDP
   serviceMesh: none
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/udp/clients/web
+anchor: /v2/projects/shop/groups/store~v1~prod/services/main~udp/clients/web
 spec: {app: web, appLabel: app=web, namespaces: [], cidrs: []}

@@ -7,7 +7,7 @@ spec:
 anchor: /v2/cluster-providers/edge/clusters/b
 spec: {}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod
+anchor: /v2/projects/shop/groups/store~v1~prod
 spec:
   namespace: shop
   placements:
@@ -16,10 +16,7 @@ spec:
     - app: web
       clusters: [{clusterProvider: edge, cluster: a}, {clusterProvider: edge, cluster: b}]
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main
-spec: {}
----
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/dns
+anchor: /v2/projects/shop/groups/store~v1~prod/services/main~dns
 spec:
   app: dns
   appLabel: app=dns
@@ -31,5 +28,5 @@ spec:
   serviceMesh: none
   authorization: open
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/dns/clients/web
+anchor: /v2/projects/shop/groups/store~v1~prod/services/main~dns/clients/web
 spec: {app: web, appLabel: app=web, namespaces: [], cidrs: []}

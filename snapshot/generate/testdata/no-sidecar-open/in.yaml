@@ -1,7 +1,7 @@
 anchor: /v2/cluster-providers/edge/clusters/a
 spec: {}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod
+anchor: /v2/projects/shop/groups/store~v1~prod
 spec:
   namespace: shop
   placements:
@@ -10,10 +10,7 @@ spec:
     - app: web
       clusters: [{clusterProvider: edge, cluster: a}]
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main
-spec: {}
----
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews
+anchor: /v2/projects/shop/groups/store~v1~prod/services/main~reviews
 spec:
   app: reviews
   appLabel: app=reviews
@@ -23,5 +20,5 @@ spec:
   management: {sidecarProxy: "no", tlsType: SIMPLE}
   authorization: open
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews/clients/web
+anchor: /v2/projects/shop/groups/store~v1~prod/services/main~reviews/clients/web
 spec: {app: web, appLabel: app=web, namespaces: [], cidrs: []}

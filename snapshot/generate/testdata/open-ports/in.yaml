@@ -1,7 +1,7 @@
 anchor: /v2/cluster-providers/edge/clusters/a
 spec: {network: net-a, gateways: [{name: istio-ingressgateway, role: ingress, addresses: [203.0.113.10]}]}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod
+anchor: /v2/projects/shop/groups/store~v1~prod
 spec:
   namespace: shop
   serviceAccounts: {web: web}
@@ -9,23 +9,20 @@ spec:
     - {app: orders, clusters: [{clusterProvider: edge, cluster: a}]}
     - {app: web, clusters: [{clusterProvider: edge, cluster: a}]}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main
-spec: {}
----
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/closed
+anchor: /v2/projects/shop/groups/store~v1~prod/services/main~closed
 spec: {app: orders, appLabel: app=closed, serviceName: closed, port: 80, protocol: HTTP, targetPort: 8080, openPorts: [9090, 9091]}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/closed/clients/web
+anchor: /v2/projects/shop/groups/store~v1~prod/services/main~closed/clients/web
 spec: {app: web, appLabel: app=web, namespaces: [], cidrs: []}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/admin
+anchor: /v2/projects/shop/groups/store~v1~prod/services/main~admin
 spec: {app: orders, appLabel: app=closed, serviceName: admin, port: 80, protocol: HTTP, targetPort: 9091, authorization: open}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/unrestricted
+anchor: /v2/projects/shop/groups/store~v1~prod/services/main~unrestricted
 spec: {app: orders, appLabel: app=unrestricted, serviceName: unrestricted, port: 80, protocol: HTTP, openPorts: [9090], authorization: open}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/plain
+anchor: /v2/projects/shop/groups/store~v1~prod/services/main~plain
 spec: {app: orders, appLabel: app=plain, serviceName: plain, port: 80, protocol: HTTP, serviceMesh: none, openPorts: [9090]}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/plain/clients/web
+anchor: /v2/projects/shop/groups/store~v1~prod/services/main~plain/clients/web
 spec: {app: web, appLabel: app=web, namespaces: [], cidrs: []}

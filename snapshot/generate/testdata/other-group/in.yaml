@@ -18,7 +18,7 @@ spec:
       role: eastwest
       addresses: [192.0.2.20]
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod
+anchor: /v2/projects/shop/groups/store~v1~prod
 spec:
   namespace: shop
   placements:
@@ -26,10 +26,7 @@ spec:
       clusters:
         - {clusterProvider: edge, cluster: a}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main
-spec: {}
----
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews
+anchor: /v2/projects/shop/groups/store~v1~prod/services/main~reviews
 spec:
   app: reviews
   appLabel: app=reviews
@@ -37,7 +34,7 @@ spec:
   port: 9080
   protocol: HTTP
 ---
-anchor: /v2/projects/desk/composite-apps/helpdesk/v2/deployment-intent-groups/Blue_1.x
+anchor: /v2/projects/desk/groups/helpdesk~v2~Blue_1.x
 spec:
   namespace: desk
   placements:
@@ -47,15 +44,15 @@ spec:
   serviceAccounts:
     agent: agent
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews/clients/agent
+anchor: /v2/projects/shop/groups/store~v1~prod/services/main~reviews/clients/agent
 spec:
   app: agent
   appLabel: app=agent
   namespaces: []
   cidrs: []
-  group: {project: desk, compositeApp: helpdesk, version: v2, group: Blue_1.x}
+  group: {project: desk, group: helpdesk~v2~Blue_1.x}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews/clients/agent/access-points/all
+anchor: /v2/projects/shop/groups/store~v1~prod/services/main~reviews/clients/agent/access-points/all
 spec:
   action: ALLOW
   url: []

@@ -3,7 +3,7 @@ spec:
   gateways:
     - {name: istio-egressgateway, role: egress, namespace: istio-egress}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod
+anchor: /v2/projects/shop/groups/store~v1~prod
 spec:
   namespace: shop
   placements:
@@ -11,10 +11,7 @@ spec:
       clusters:
         - {clusterProvider: edge, cluster: a}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main
-spec: {}
----
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/outbound-intents/pay
+anchor: /v2/projects/shop/groups/store~v1~prod/external-services/main~pay
 spec:
   app: cart
   appLabel: app=cart

@@ -4,7 +4,7 @@ spec:
   gateways:
     - {name: egress, role: egress, selector: {app: egress}, ports: {https: 8443}}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod
+anchor: /v2/projects/shop/groups/store~v1~prod
 spec:
   namespace: shop
   placements:
@@ -12,10 +12,7 @@ spec:
       clusters:
         - {clusterProvider: edge, cluster: a}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main
-spec: {}
----
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/outbound-intents/pay
+anchor: /v2/projects/shop/groups/store~v1~prod/external-services/main~pay
 spec:
   app: cart
   appLabel: app=cart

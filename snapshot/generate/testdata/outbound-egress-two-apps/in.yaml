@@ -3,7 +3,7 @@ anchor: /v2/cluster-providers/edge/clusters/a
 spec:
   gateways: [{name: istio-egressgateway, role: egress}]
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod
+anchor: /v2/projects/shop/groups/store~v1~prod
 spec:
   namespace: shop
   serviceAccounts: {pay: pay}
@@ -11,14 +11,11 @@ spec:
     - {app: pay, clusters: [{clusterProvider: edge, cluster: a}]}
     - {app: web, clusters: [{clusterProvider: edge, cluster: a}]}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main
-spec: {}
----
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/outbound-intents/bank-pay
+anchor: /v2/projects/shop/groups/store~v1~prod/external-services/main~bank-pay
 spec: {app: pay, appLabel: app=pay, externalServiceName: bank.example.com, port: 80, protocol: HTTP, egressGateway: true, tls: {mode: MUTUAL, credentialName: pay}}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/outbound-intents/bank-web
+anchor: /v2/projects/shop/groups/store~v1~prod/external-services/main~bank-web
 spec: {app: web, appLabel: app=web, externalServiceName: bank.example.com, port: 80, protocol: HTTP, egressGateway: true, tls: {mode: MUTUAL, credentialName: web}}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/outbound-intents/db
+anchor: /v2/projects/shop/groups/store~v1~prod/external-services/main~db
 spec: {app: pay, externalServiceName: db.example.com, port: 5432, protocol: TCP, egressGateway: true}

@@ -3,7 +3,7 @@ spec:
   gateways:
     - {name: istio-egressgateway, role: egress, namespace: istio-egress}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod
+anchor: /v2/projects/shop/groups/store~v1~prod
 spec:
   namespace: shop
   placements:
@@ -11,10 +11,7 @@ spec:
       clusters:
         - {clusterProvider: edge, cluster: a}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main
-spec: {}
----
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/outbound-intents/api
+anchor: /v2/projects/shop/groups/store~v1~prod/external-services/main~api
 spec:
   app: cart
   externalServiceName: api.example.com
@@ -22,7 +19,7 @@ spec:
   protocol: HTTP
   egressGateway: true
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/outbound-intents/api-tls
+anchor: /v2/projects/shop/groups/store~v1~prod/external-services/main~api-tls
 spec:
   app: cart
   externalServiceName: api.example.com
@@ -31,7 +28,7 @@ spec:
   tls: {}
   egressGateway: true
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/other
+anchor: /v2/projects/shop/groups/store~v1~other
 spec:
   namespace: bank
   placements:
@@ -39,10 +36,7 @@ spec:
       clusters:
         - {clusterProvider: edge, cluster: a}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/other/traffic-group-intents/main
-spec: {}
----
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/other/traffic-group-intents/main/outbound-intents/api
+anchor: /v2/projects/shop/groups/store~v1~other/external-services/main~api
 spec:
   app: cart
   externalServiceName: api.example.com

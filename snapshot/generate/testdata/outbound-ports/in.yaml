@@ -4,7 +4,7 @@ spec: {}
 anchor: /v2/cluster-providers/edge/clusters/b
 spec: {}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod
+anchor: /v2/projects/shop/groups/store~v1~prod
 spec:
   namespace: shop
   placements:
@@ -12,24 +12,21 @@ spec:
       clusters:
         - {clusterProvider: edge, cluster: a}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main
-spec: {}
----
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/outbound-intents/a
+anchor: /v2/projects/shop/groups/store~v1~prod/external-services/main~a
 spec:
   app: cart
   externalServiceName: api.example.com
   port: 80
   protocol: HTTP
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/outbound-intents/b
+anchor: /v2/projects/shop/groups/store~v1~prod/external-services/main~b
 spec:
   app: cart
   externalServiceName: api.example.com
   port: 443
   protocol: TLS
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/outbound-intents/c
+anchor: /v2/projects/shop/groups/store~v1~prod/external-services/main~c
 spec:
   app: cart
   externalServiceName: api.example.com
@@ -37,7 +34,7 @@ spec:
   protocol: HTTP
   tls: {}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/outbound-intents/d
+anchor: /v2/projects/shop/groups/store~v1~prod/external-services/main~d
 spec:
   app: cart
   appLabel: app=cart
@@ -46,7 +43,7 @@ spec:
   protocol: HTTP
   tls: {mode: MUTUAL, credentialName: api-client}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/more
+anchor: /v2/projects/shop/groups/store~v1~more
 spec:
   namespace: shop
   placements:
@@ -54,10 +51,7 @@ spec:
       clusters:
         - {clusterProvider: edge, cluster: b}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/more/traffic-group-intents/main
-spec: {}
----
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/more/traffic-group-intents/main/outbound-intents/a
+anchor: /v2/projects/shop/groups/store~v1~more/external-services/main~a
 spec:
   app: cart
   externalServiceName: api.example.com

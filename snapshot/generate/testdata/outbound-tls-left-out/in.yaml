@@ -2,18 +2,15 @@
 anchor: /v2/cluster-providers/edge/clusters/a
 spec: {}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod
+anchor: /v2/projects/shop/groups/store~v1~prod
 spec:
   namespace: shop
   placements:
     - {app: job, clusters: [{clusterProvider: edge, cluster: a}]}
     - {app: web, clusters: [{clusterProvider: edge, cluster: a}]}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main
-spec: {}
----
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/outbound-intents/job
+anchor: /v2/projects/shop/groups/store~v1~prod/external-services/main~job
 spec: {app: job, externalServiceName: rates.example.com, port: 80, protocol: HTTP}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/outbound-intents/web
+anchor: /v2/projects/shop/groups/store~v1~prod/external-services/main~web
 spec: {app: web, externalServiceName: rates.example.com, port: 80, protocol: HTTP, tls: {mode: NONE}}

@@ -2,30 +2,27 @@
 anchor: /v2/cluster-providers/edge/clusters/a
 spec: {}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod
+anchor: /v2/projects/shop/groups/store~v1~prod
 spec:
   namespace: shop
   placements:
     - {app: pay, clusters: [{clusterProvider: edge, cluster: a}]}
     - {app: web, clusters: [{clusterProvider: edge, cluster: a}]}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main
-spec: {}
----
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/outbound-intents/maps-pay
+anchor: /v2/projects/shop/groups/store~v1~prod/external-services/main~maps-pay
 spec: {app: pay, externalServiceName: maps.example.com, port: 443, protocol: TLS}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/outbound-intents/maps-web
+anchor: /v2/projects/shop/groups/store~v1~prod/external-services/main~maps-web
 spec: {app: web, externalServiceName: maps.example.com, port: 443, protocol: TLS}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/outbound-intents/bank-guest
+anchor: /v2/projects/shop/groups/store~v1~prod/external-services/main~bank-guest
 spec: {app: web, externalServiceName: bank.example.com, port: 80, protocol: HTTP, tls: {}}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/outbound-intents/bank-pay
+anchor: /v2/projects/shop/groups/store~v1~prod/external-services/main~bank-pay
 spec: {app: pay, appLabel: app=pay, externalServiceName: bank.example.com, port: 80, protocol: HTTP, tls: {mode: MUTUAL, credentialName: pay}}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/outbound-intents/db1
+anchor: /v2/projects/shop/groups/store~v1~prod/external-services/main~db1
 spec: {app: pay, externalServiceName: db1.example.com, port: 5432, protocol: TCP}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/outbound-intents/db2
+anchor: /v2/projects/shop/groups/store~v1~prod/external-services/main~db2
 spec: {app: pay, externalServiceName: db2.example.com, port: 5432, protocol: TCP}

@@ -2,7 +2,7 @@ anchor: /v2/cluster-providers/edge/clusters/a
 spec:
   delivery: xds
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod
+anchor: /v2/projects/shop/groups/store~v1~prod
 spec:
   namespace: shop
   placements:
@@ -10,10 +10,7 @@ spec:
       clusters:
         - {clusterProvider: edge, cluster: a}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main
-spec: {}
----
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/outbound-intents/pay
+anchor: /v2/projects/shop/groups/store~v1~prod/external-services/main~pay
 spec:
   app: cart
   appLabel: app.kubernetes.io/name=cart

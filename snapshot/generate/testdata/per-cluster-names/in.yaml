@@ -18,7 +18,7 @@ spec:
   gateways:
     - {name: eastwestgateway, role: eastwest, addresses: [192.0.2.3]}
 ---
-anchor: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod
+anchor: /v2/projects/retail/groups/store~v1~prod
 spec:
   namespace: shop
   sidecarScope: true
@@ -28,10 +28,7 @@ spec:
     - {app: till, clusters: [{clusterProvider: edge, cluster: shop-1}, {clusterProvider: edge, cluster: shop-2}]}
     - {app: office, clusters: [{clusterProvider: edge, cluster: center}]}
 ---
-anchor: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web
-spec: {}
----
-anchor: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/printer
+anchor: /v2/projects/retail/groups/store~v1~prod/services/web~printer
 spec:
   app: printer
   appLabel: app=printer
@@ -41,14 +38,14 @@ spec:
   protocol: HTTP
   perClusterNames: true
 ---
-anchor: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/printer/clients/till
+anchor: /v2/projects/retail/groups/store~v1~prod/services/web~printer/clients/till
 spec:
   app: till
   appLabel: app=till
   namespaces: []
   cidrs: []
 ---
-anchor: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/printer/clients/office
+anchor: /v2/projects/retail/groups/store~v1~prod/services/web~printer/clients/office
 spec:
   app: office
   appLabel: app=office

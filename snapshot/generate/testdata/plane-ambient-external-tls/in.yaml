@@ -2,7 +2,7 @@
 anchor: /v2/cluster-providers/edge/clusters/a
 spec: {}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod
+anchor: /v2/projects/shop/groups/store~v1~prod
 spec:
   namespace: shop
   serviceAccounts: {pay: pay, web: web}
@@ -10,13 +10,10 @@ spec:
     - {app: pay, clusters: [{clusterProvider: edge, cluster: a}]}
     - {app: web, clusters: [{clusterProvider: edge, cluster: a}]}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main
-spec: {}
----
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/outbound-intents/bank-pay
+anchor: /v2/projects/shop/groups/store~v1~prod/external-services/main~bank-pay
 spec: {app: pay, appLabel: app=pay, externalServiceName: bank.example.com, port: 80, protocol: HTTP, tls: {mode: MUTUAL, credentialName: pay}}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/outbound-intents/maps
+anchor: /v2/projects/shop/groups/store~v1~prod/external-services/main~maps
 spec: {app: web, appLabel: app=web, externalServiceName: maps.example.com, port: 443, protocol: TLS, egressGateway: true}
 ---
 anchor: /v2/cluster-providers/edge/clusters/a

@@ -2,14 +2,11 @@
 anchor: /v2/cluster-providers/edge/clusters/a
 spec: {dataPlane: ambient}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod
+anchor: /v2/projects/shop/groups/store~v1~prod
 spec: {namespace: shop, placements: [{app: server, clusters: [{clusterProvider: edge, cluster: a}]}, {app: web, clusters: [{clusterProvider: edge, cluster: a}]}]}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main
-spec: {}
----
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/cart
+anchor: /v2/projects/shop/groups/store~v1~prod/services/main~cart
 spec: {app: server, appLabel: app=cart, serviceName: cart, port: 80, targetPort: 80, protocol: HTTP, authorization: audit}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/cart/clients/web
+anchor: /v2/projects/shop/groups/store~v1~prod/services/main~cart/clients/web
 spec: {app: web, appLabel: app=web, serviceAccount: web, namespaces: [], cidrs: []}

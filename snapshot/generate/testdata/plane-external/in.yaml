@@ -2,30 +2,27 @@
 anchor: /v2/cluster-providers/edge/clusters/a
 spec: {dataPlane: ambient}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod
+anchor: /v2/projects/shop/groups/store~v1~prod
 spec:
   namespace: shop
   placements:
     - {app: web, clusters: [{clusterProvider: edge, cluster: a}]}
     - {app: moving, dataPlane: mixed, clusters: [{clusterProvider: edge, cluster: a}]}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main
-spec: {}
----
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/outbound-intents/ambient-http
+anchor: /v2/projects/shop/groups/store~v1~prod/external-services/main~ambient-http
 spec: {app: web, externalServiceName: api.example.net, port: 80, protocol: HTTP}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/outbound-intents/ambient-tcp
+anchor: /v2/projects/shop/groups/store~v1~prod/external-services/main~ambient-tcp
 spec: {app: web, externalServiceName: db.example.net, port: 5432, protocol: TCP}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/outbound-intents/endpoints
+anchor: /v2/projects/shop/groups/store~v1~prod/external-services/main~endpoints
 spec: {app: web, externalServiceName: fixed.example.net, port: 5432, protocol: TCP, endpoints: [db.example.net]}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/outbound-intents/mixed-tcp
+anchor: /v2/projects/shop/groups/store~v1~prod/external-services/main~mixed-tcp
 spec: {app: moving, externalServiceName: mail.example.net, port: 25, protocol: TCP}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/outbound-intents/shared-ambient
+anchor: /v2/projects/shop/groups/store~v1~prod/external-services/main~shared-ambient
 spec: {app: web, externalServiceName: shared.example.net, port: 80, protocol: HTTP}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/outbound-intents/shared-mixed
+anchor: /v2/projects/shop/groups/store~v1~prod/external-services/main~shared-mixed
 spec: {app: moving, externalServiceName: shared.example.net, port: 443, protocol: HTTPS}

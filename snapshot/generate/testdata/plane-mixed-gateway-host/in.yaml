@@ -18,7 +18,7 @@ spec:
 anchor: /v2/cluster-providers/edge/clusters/c
 spec: {}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod
+anchor: /v2/projects/shop/groups/store~v1~prod
 spec:
   namespace: shop
   serviceAccounts: {cart: cart, web: web}
@@ -26,9 +26,7 @@ spec:
     - {app: cart, clusters: [{clusterProvider: edge, cluster: a}, {clusterProvider: edge, cluster: b}]}
     - {app: web, clusters: [{clusterProvider: edge, cluster: c}]}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main
----
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/cart
+anchor: /v2/projects/shop/groups/store~v1~prod/services/main~cart
 spec:
   app: cart
   appLabel: app=cart
@@ -39,5 +37,5 @@ spec:
   globalName: cart.shop.svc.cluster.local
   trafficPolicy: {loadBalancing: {type: RANDOM}}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/cart/clients/web
+anchor: /v2/projects/shop/groups/store~v1~prod/services/main~cart/clients/web
 spec: {app: web, appLabel: app=web, namespaces: [], cidrs: []}

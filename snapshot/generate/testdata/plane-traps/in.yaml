@@ -2,7 +2,7 @@
 anchor: /v2/cluster-providers/edge/clusters/a
 spec: {dataPlane: ambient}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod
+anchor: /v2/projects/shop/groups/store~v1~prod
 spec:
   namespace: shop
   sidecarScope: true
@@ -12,58 +12,55 @@ spec:
     - {app: moving, dataPlane: mixed, clusters: [{clusterProvider: edge, cluster: a}]}
     - {app: old, dataPlane: sidecar, clusters: [{clusterProvider: edge, cluster: a}]}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main
-spec: {}
----
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/api
+anchor: /v2/projects/shop/groups/store~v1~prod/services/main~api
 spec: {app: moving, appLabel: app=api, serviceName: api, port: 81, targetPort: 81, protocol: HTTP}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/api/clients/web
+anchor: /v2/projects/shop/groups/store~v1~prod/services/main~api/clients/web
 spec: {app: web, appLabel: app=web, serviceAccount: web, namespaces: [], cidrs: []}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/api/clients/web/access-points/admin
+anchor: /v2/projects/shop/groups/store~v1~prod/services/main~api/clients/web/access-points/admin
 spec: {action: DENY, url: [/admin], access: ['*'], when: [{key: 'request.headers[x-role]', values: [guest]}]}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/api/routing-rules/strip
+anchor: /v2/projects/shop/groups/store~v1~prod/services/main~api/routes/strip
 spec: {match: [{path: {prefix: /v1/}}], rewrite: {uri: /}, headers: {request: {set: {x-role: guest}}}}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/canary
+anchor: /v2/projects/shop/groups/store~v1~prod/services/main~canary
 spec: {app: moving, appLabel: track=canary, serviceName: canary, port: 81, targetPort: 81, protocol: HTTP}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/canary/routing-rules/slow
+anchor: /v2/projects/shop/groups/store~v1~prod/services/main~canary/routes/slow
 spec: {timeout: 5s}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/open
+anchor: /v2/projects/shop/groups/store~v1~prod/services/main~open
 spec: {app: server, appLabel: app=open, serviceName: open, port: 80, targetPort: 80, protocol: HTTP, authorization: open, jwt: [{issuer: id.example.com, jwksUri: 'https://id.example.com/keys'}]}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/plain
+anchor: /v2/projects/shop/groups/store~v1~prod/services/main~plain
 spec: {app: server, appLabel: app=plain, serviceName: plain, port: 80, targetPort: 80, protocol: HTTP}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/plain/clients/web
+anchor: /v2/projects/shop/groups/store~v1~prod/services/main~plain/clients/web
 spec: {app: web, appLabel: app=web, serviceAccount: web, namespaces: [], cidrs: []}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/bare
+anchor: /v2/projects/shop/groups/store~v1~prod/services/main~bare
 spec: {app: server, appLabel: app=bare, serviceName: bare, port: 80, protocol: HTTP, management: {sidecarProxy: 'no'}}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/bare/clients/web
+anchor: /v2/projects/shop/groups/store~v1~prod/services/main~bare/clients/web
 spec: {app: web, appLabel: app=web, serviceAccount: web, namespaces: [], cidrs: []}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/bare/routing-rules/slow
+anchor: /v2/projects/shop/groups/store~v1~prod/services/main~bare/routes/slow
 spec: {timeout: 5s}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/outside
+anchor: /v2/projects/shop/groups/store~v1~prod/services/main~outside
 spec: {app: server, appLabel: app=outside, serviceName: outside, port: 80, protocol: HTTP, serviceMesh: none}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/outside/clients/web
+anchor: /v2/projects/shop/groups/store~v1~prod/services/main~outside/clients/web
 spec: {app: web, appLabel: app=web, serviceAccount: web, namespaces: [], cidrs: []}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/istio-resources/pods
+anchor: /v2/projects/shop/groups/store~v1~prod/istio-resources/main~pods
 spec: {clusters: {clusters: [{clusterProvider: edge, cluster: a}]}, resource: {apiVersion: security.istio.io/v1, kind: AuthorizationPolicy, metadata: {name: pods},
   spec: {selector: {matchLabels: {app: api}}, action: DENY, rules: [{from: [{source: {namespaces: [guests]}}]}]}}}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/istio-resources/services
+anchor: /v2/projects/shop/groups/store~v1~prod/istio-resources/main~services
 spec: {clusters: {clusters: [{clusterProvider: edge, cluster: a}]}, resource: {apiVersion: security.istio.io/v1, kind: AuthorizationPolicy, metadata: {name: services},
   spec: {targetRefs: [{kind: Service, name: api}, {kind: Service, name: plain}], action: DENY, rules: [{from: [{source: {namespaces: [guests]}}]}]}}}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/outbound-intents/pay
+anchor: /v2/projects/shop/groups/store~v1~prod/external-services/main~pay
 spec: {app: old, externalServiceName: pay.example.net, port: 80, protocol: HTTP, tls: {mode: SIMPLE}}

@@ -28,7 +28,7 @@ spec:
       role: eastwest
       addresses: [192.0.2.30]
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod
+anchor: /v2/projects/shop/groups/store~v1~prod
 spec:
   namespace: shop
   placements:
@@ -41,10 +41,7 @@ spec:
         - {clusterProvider: edge, cluster: a}
         - {clusterProvider: edge, cluster: c}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main
-spec: {}
----
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews
+anchor: /v2/projects/shop/groups/store~v1~prod/services/main~reviews
 spec:
   app: reviews
   appLabel: app=reviews
@@ -53,14 +50,14 @@ spec:
   targetPort: 9080
   protocol: HTTP
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews/clients/web
+anchor: /v2/projects/shop/groups/store~v1~prod/services/main~reviews/clients/web
 spec:
   app: web
   appLabel: app=web
   namespaces: [front]
   cidrs: []
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews/routing-rules/shift
+anchor: /v2/projects/shop/groups/store~v1~prod/services/main~reviews/routes/shift
 spec:
   split:
     - {weight: 50, cluster: edge/a}

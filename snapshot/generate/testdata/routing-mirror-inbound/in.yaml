@@ -18,7 +18,7 @@ spec:
       role: eastwest
       addresses: [192.0.2.20]
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod
+anchor: /v2/projects/shop/groups/store~v1~prod
 spec:
   namespace: shop
   placements:
@@ -33,10 +33,7 @@ spec:
         - {clusterProvider: edge, cluster: a}
         - {clusterProvider: edge, cluster: b}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main
-spec: {}
----
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/ratings
+anchor: /v2/projects/shop/groups/store~v1~prod/services/main~ratings
 spec:
   app: ratings
   appLabel: app=ratings
@@ -45,14 +42,14 @@ spec:
   protocol: HTTP
   scope: fleet
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/ratings/clients/web
+anchor: /v2/projects/shop/groups/store~v1~prod/services/main~ratings/clients/web
 spec:
   app: web
   appLabel: app=web
   namespaces: [front]
   cidrs: []
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews
+anchor: /v2/projects/shop/groups/store~v1~prod/services/main~reviews
 spec:
   app: reviews
   appLabel: app=reviews
@@ -61,13 +58,13 @@ spec:
   protocol: HTTP
   scope: fleet
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews/clients/web
+anchor: /v2/projects/shop/groups/store~v1~prod/services/main~reviews/clients/web
 spec:
   app: web
   appLabel: app=web
   namespaces: [back, front]
   cidrs: []
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews/routing-rules/copy
+anchor: /v2/projects/shop/groups/store~v1~prod/services/main~reviews/routes/copy
 spec:
-  mirror: {inbound: ratings, percent: 5}
+  mirror: {service: ratings, percent: 5}

@@ -18,7 +18,7 @@ spec:
       role: eastwest
       addresses: [192.0.2.20]
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod
+anchor: /v2/projects/shop/groups/store~v1~prod
 spec:
   namespace: shop
   placements:
@@ -29,10 +29,7 @@ spec:
       clusters:
         - {clusterProvider: edge, cluster: b}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main
-spec: {}
----
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews
+anchor: /v2/projects/shop/groups/store~v1~prod/services/main~reviews
 spec:
   app: reviews
   appLabel: app=reviews
@@ -40,14 +37,14 @@ spec:
   port: 9080
   protocol: HTTP
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews/clients/web
+anchor: /v2/projects/shop/groups/store~v1~prod/services/main~reviews/clients/web
 spec:
   app: web
   appLabel: app=web
   namespaces: []
   cidrs: []
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews/routing-rules/headers
+anchor: /v2/projects/shop/groups/store~v1~prod/services/main~reviews/routes/headers
 spec:
   match:
     - path: {prefix: /headers}
@@ -62,26 +59,26 @@ spec:
     maxAge: 24h
     allowCredentials: true
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews/routing-rules/moved
+anchor: /v2/projects/shop/groups/store~v1~prod/services/main~reviews/routes/moved
 spec:
   match:
     - path: {exact: /old}
   redirect: {uri: /new, authority: shop.example, scheme: https, status: 308}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews/routing-rules/rewrite
+anchor: /v2/projects/shop/groups/store~v1~prod/services/main~reviews/routes/rewrite
 spec:
   match:
     - path: {prefix: /rewrite/}
   rewrite: {uri: /, authority: inner.example}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews/routing-rules/slow
+anchor: /v2/projects/shop/groups/store~v1~prod/services/main~reviews/routes/slow
 spec:
   match:
     - path: {prefix: /slow}
   timeout: 10s
   retries: {attempts: 3, perTryTimeout: 2s, "on": "5xx,reset,503"}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews/routing-rules/test
+anchor: /v2/projects/shop/groups/store~v1~prod/services/main~reviews/routes/test
 spec:
   match:
     - path: {prefix: /test}

@@ -1,7 +1,7 @@
 anchor: /v2/cluster-providers/edge/clusters/a
 spec: {}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod
+anchor: /v2/projects/shop/groups/store~v1~prod
 spec:
   namespace: shop
   placements:
@@ -14,10 +14,7 @@ spec:
   serviceAccounts:
     web: web
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main
-spec: {}
----
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews
+anchor: /v2/projects/shop/groups/store~v1~prod/services/main~reviews
 spec:
   app: reviews
   appLabel: app=reviews
@@ -25,21 +22,21 @@ spec:
   port: 9080
   protocol: TLS
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews/clients/web
+anchor: /v2/projects/shop/groups/store~v1~prod/services/main~reviews/clients/web
 spec:
   app: web
   appLabel: app=web
   namespaces: []
   cidrs: []
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews/clients/web/access-points/read
+anchor: /v2/projects/shop/groups/store~v1~prod/services/main~reviews/clients/web/access-points/read
 spec:
   action: ALLOW
   url: []
   access: ["*"]
   ports: [9080]
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews/routing-rules/canary
+anchor: /v2/projects/shop/groups/store~v1~prod/services/main~reviews/routes/canary
 spec:
   split:
     - {weight: 90, version: {labels: {version: v1}}}

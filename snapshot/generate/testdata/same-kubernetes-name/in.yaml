@@ -10,20 +10,17 @@ spec:
   gateways:
     - {name: eastwestgateway, role: eastwest, addresses: [192.0.2.20]}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/one
+anchor: /v2/projects/shop/groups/store~v1~one
 spec:
   namespace: shop
   placements:
     - app: reviews
       clusters: [{clusterProvider: edge, cluster: a}]
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/one/traffic-group-intents/main
-spec: {}
----
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/one/traffic-group-intents/main/inbound-intents/reviews
+anchor: /v2/projects/shop/groups/store~v1~one/services/main~reviews
 spec: {app: reviews, appLabel: app=reviews, serviceName: reviews, port: 9080, protocol: HTTP, globalName: reviews-one.mesh.internal}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/two
+anchor: /v2/projects/shop/groups/store~v1~two
 spec:
   namespace: shop
   placements:
@@ -32,11 +29,8 @@ spec:
     - app: web
       clusters: [{clusterProvider: edge, cluster: a}]
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/two/traffic-group-intents/main
-spec: {}
----
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/two/traffic-group-intents/main/inbound-intents/reviews
+anchor: /v2/projects/shop/groups/store~v1~two/services/main~reviews
 spec: {app: reviews, appLabel: app=reviews, serviceName: reviews, port: 9080, protocol: HTTP, globalName: reviews-two.mesh.internal}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/two/traffic-group-intents/main/inbound-intents/reviews/clients/web
+anchor: /v2/projects/shop/groups/store~v1~two/services/main~reviews/clients/web
 spec: {app: web, appLabel: app=web, namespaces: [], cidrs: []}

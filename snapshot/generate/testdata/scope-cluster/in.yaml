@@ -14,7 +14,7 @@ spec:
   gateways:
     - {name: eastwestgateway, role: eastwest, addresses: [192.0.2.2]}
 ---
-anchor: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod
+anchor: /v2/projects/retail/groups/store~v1~prod
 spec:
   namespace: shop
   sidecarScope: true
@@ -25,10 +25,7 @@ spec:
     - {app: till, clusters: [{clusterProvider: edge, cluster: a}, {clusterProvider: edge, cluster: b}]}
     - {app: kiosk, clusters: [{clusterProvider: edge, cluster: b}]}
 ---
-anchor: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web
-spec: {}
----
-anchor: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/printer
+anchor: /v2/projects/retail/groups/store~v1~prod/services/web~printer
 spec:
   app: printer
   appLabel: app=printer
@@ -38,21 +35,21 @@ spec:
   protocol: HTTP
   scope: cluster
 ---
-anchor: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/printer/clients/till
+anchor: /v2/projects/retail/groups/store~v1~prod/services/web~printer/clients/till
 spec:
   app: till
   appLabel: app=till
   namespaces: []
   cidrs: []
 ---
-anchor: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/printer/clients/kiosk
+anchor: /v2/projects/retail/groups/store~v1~prod/services/web~printer/clients/kiosk
 spec:
   app: kiosk
   appLabel: app=kiosk
   namespaces: []
   cidrs: []
 ---
-anchor: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/scale
+anchor: /v2/projects/retail/groups/store~v1~prod/services/web~scale
 spec:
   app: scale
   appLabel: app=scale
@@ -63,14 +60,14 @@ spec:
   scope: cluster
   serviceMesh: none
 ---
-anchor: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/scale/clients/till
+anchor: /v2/projects/retail/groups/store~v1~prod/services/web~scale/clients/till
 spec:
   app: till
   appLabel: app=till
   namespaces: []
   cidrs: []
 ---
-anchor: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/scale/clients/kiosk
+anchor: /v2/projects/retail/groups/store~v1~prod/services/web~scale/clients/kiosk
 spec:
   app: kiosk
   appLabel: app=kiosk

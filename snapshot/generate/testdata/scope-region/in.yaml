@@ -40,7 +40,7 @@ spec:
   network: e
   trustDomain: e.example
 ---
-anchor: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod
+anchor: /v2/projects/retail/groups/store~v1~prod
 spec:
   namespace: shop
   serviceAccounts: {stock: stock, till: till}
@@ -48,10 +48,7 @@ spec:
     - {app: stock, clusters: [{clusterProvider: edge, cluster: a}, {clusterProvider: edge, cluster: b}, {clusterProvider: edge, cluster: c}]}
     - {app: till, clusters: [{clusterProvider: edge, cluster: a}, {clusterProvider: edge, cluster: c}, {clusterProvider: edge, cluster: d}, {clusterProvider: edge, cluster: e}]}
 ---
-anchor: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web
-spec: {}
----
-anchor: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/stock
+anchor: /v2/projects/retail/groups/store~v1~prod/services/web~stock
 spec:
   app: stock
   appLabel: app=stock
@@ -63,14 +60,14 @@ spec:
   externalSupport: true
   externalName: stock.example.com
 ---
-anchor: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/stock/clients/till
+anchor: /v2/projects/retail/groups/store~v1~prod/services/web~stock/clients/till
 spec:
   app: till
   appLabel: app=till
   namespaces: []
   cidrs: []
 ---
-anchor: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/stock/routing-rules/reports
+anchor: /v2/projects/retail/groups/store~v1~prod/services/web~stock/routes/reports
 spec:
   match: [{path: {prefix: /reports}}]
   split: [{weight: 100, cluster: edge/b}]

@@ -15,7 +15,7 @@ spec:
   gateways:
     - {name: eastwestgateway, role: eastwest, addresses: [192.0.2.20]}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod
+anchor: /v2/projects/shop/groups/store~v1~prod
 spec:
   namespace: shop
   placements:
@@ -23,10 +23,7 @@ spec:
     - {app: front, clusters: [{clusterProvider: edge, cluster: b}]}
     - {app: job, clusters: [{clusterProvider: edge, cluster: a}]}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main
-spec: {}
----
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/tcp
+anchor: /v2/projects/shop/groups/store~v1~prod/services/main~tcp
 spec:
   app: dns
   appLabel: app=dns
@@ -36,7 +33,7 @@ spec:
   targetPort: 5353
   serviceMesh: none
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/udp
+anchor: /v2/projects/shop/groups/store~v1~prod/services/main~udp
 spec:
   app: dns
   appLabel: app=dns
@@ -46,8 +43,8 @@ spec:
   targetPort: 5353
   serviceMesh: none
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/tcp/clients/front
+anchor: /v2/projects/shop/groups/store~v1~prod/services/main~tcp/clients/front
 spec: {app: front, appLabel: app=front, namespaces: [], cidrs: []}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/udp/clients/job
+anchor: /v2/projects/shop/groups/store~v1~prod/services/main~udp/clients/job
 spec: {app: job, appLabel: app=job, namespaces: [], cidrs: []}

@@ -15,7 +15,7 @@ spec:
   gateways:
     - {name: eastwestgateway, role: eastwest, addresses: [192.0.2.20]}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod
+anchor: /v2/projects/shop/groups/store~v1~prod
 spec:
   namespace: shop
   placements:
@@ -24,10 +24,7 @@ spec:
     - {app: batch, clusters: [{clusterProvider: edge, cluster: b}]}
     - {app: job, clusters: [{clusterProvider: edge, cluster: a}]}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main
-spec: {}
----
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/web
+anchor: /v2/projects/shop/groups/store~v1~prod/services/main~web
 spec:
   app: cart
   appLabel: app=cart
@@ -37,7 +34,7 @@ spec:
   targetPort: 8080
   trafficPolicy: {loadBalancing: {type: LEAST_REQUEST}}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/db
+anchor: /v2/projects/shop/groups/store~v1~prod/services/main~db
 spec:
   app: cart
   appLabel: app=cart
@@ -48,7 +45,7 @@ spec:
   trafficPolicy: {circuitBreaking: {maxConnections: 9}}
   jwt: [{issuer: staff, jwksUri: "https://staff.example/keys"}]
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/metrics
+anchor: /v2/projects/shop/groups/store~v1~prod/services/main~metrics
 spec:
   app: cart
   appLabel: app=cart
@@ -58,17 +55,17 @@ spec:
   authorization: open
   management: {tlsType: NONE}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/web/clients/front
+anchor: /v2/projects/shop/groups/store~v1~prod/services/main~web/clients/front
 spec: {app: front, appLabel: app=front, namespaces: [], cidrs: []}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/db/clients/batch
+anchor: /v2/projects/shop/groups/store~v1~prod/services/main~db/clients/batch
 spec: {app: batch, appLabel: app=batch, namespaces: [], cidrs: []}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/db/clients/front
+anchor: /v2/projects/shop/groups/store~v1~prod/services/main~db/clients/front
 spec: {app: job, appLabel: app=job, namespaces: [], cidrs: []}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/web/routing-rules/canary
+anchor: /v2/projects/shop/groups/store~v1~prod/services/main~web/routes/canary
 spec: {match: [{path: {prefix: /new}, clients: [front]}], split: [{weight: 100, version: {labels: {version: v2}}}]}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/db/routing-rules/slow
+anchor: /v2/projects/shop/groups/store~v1~prod/services/main~db/routes/slow
 spec: {timeout: 7s}

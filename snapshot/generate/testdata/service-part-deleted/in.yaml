@@ -15,17 +15,14 @@ spec:
   gateways:
     - {name: eastwestgateway, role: eastwest, addresses: [192.0.2.20]}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod
+anchor: /v2/projects/shop/groups/store~v1~prod
 spec:
   namespace: shop
   placements:
     - {app: cart, clusters: [{clusterProvider: edge, cluster: a}]}
     - {app: front, clusters: [{clusterProvider: edge, cluster: b}]}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main
-spec: {}
----
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/mesh
+anchor: /v2/projects/shop/groups/store~v1~prod/services/main~mesh
 spec:
   app: cart
   appLabel: app=cart
@@ -33,7 +30,7 @@ spec:
   port: 80
   protocol: HTTP
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/plain
+anchor: /v2/projects/shop/groups/store~v1~prod/services/main~plain
 spec:
   app: cart
   appLabel: app=cart
@@ -42,11 +39,11 @@ spec:
   protocol: HTTP
   externalSupport: true
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/mesh/clients/front
+anchor: /v2/projects/shop/groups/store~v1~prod/services/main~mesh/clients/front
 spec: {app: front, appLabel: app=front, namespaces: [], cidrs: []}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/mesh/clients/front
+anchor: /v2/projects/shop/groups/store~v1~prod/services/main~mesh/clients/front
 deleted: true
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/mesh
+anchor: /v2/projects/shop/groups/store~v1~prod/services/main~mesh
 deleted: true

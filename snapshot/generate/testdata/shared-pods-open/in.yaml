@@ -2,21 +2,18 @@
 anchor: /v2/cluster-providers/edge/clusters/a
 spec: {}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod
+anchor: /v2/projects/shop/groups/store~v1~prod
 spec:
   namespace: shop
   placements:
     - app: web
       clusters: [{clusterProvider: edge, cluster: a}]
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main
-spec: {}
----
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/web
+anchor: /v2/projects/shop/groups/store~v1~prod/services/main~web
 spec: {app: web, appLabel: app=web, serviceName: web, port: 80, protocol: HTTP, authorization: clients}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/web/clients/front
+anchor: /v2/projects/shop/groups/store~v1~prod/services/main~web/clients/front
 spec: {app: web, appLabel: app=front, namespaces: [], cidrs: [], serviceAccount: front}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/other
+anchor: /v2/projects/shop/groups/store~v1~prod/services/main~other
 spec: {app: web, appLabel: app=web, serviceName: other, port: 81, protocol: HTTP, authorization: open}

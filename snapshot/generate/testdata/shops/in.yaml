@@ -48,7 +48,7 @@ spec:
   region: west
   authorities: [shop-3.edge.example]
 ---
-anchor: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod
+anchor: /v2/projects/retail/groups/store~v1~prod
 spec:
   namespace: shop
   placements:
@@ -63,10 +63,7 @@ spec:
     - {app: payments, selector: {matchLabels: {tier: dc}}}
     - {app: reports, selector: {matchLabels: {tier: dc}}}
 ---
-anchor: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web
-spec: {}
----
-anchor: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/stock
+anchor: /v2/projects/retail/groups/store~v1~prod/services/web~stock
 spec:
   app: stock
   appLabel: app=stock
@@ -74,7 +71,7 @@ spec:
   port: 8080
   protocol: HTTP
 ---
-anchor: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/stock/clients/till
+anchor: /v2/projects/retail/groups/store~v1~prod/services/web~stock/clients/till
 spec:
   app: till
   appLabel: app=till
@@ -82,7 +79,7 @@ spec:
   namespaces: []
   cidrs: []
 ---
-anchor: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/stock/clients/kiosk
+anchor: /v2/projects/retail/groups/store~v1~prod/services/web~stock/clients/kiosk
 spec:
   app: kiosk
   appLabel: app=kiosk
@@ -90,7 +87,7 @@ spec:
   namespaces: []
   cidrs: []
 ---
-anchor: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/printer
+anchor: /v2/projects/retail/groups/store~v1~prod/services/web~printer
 spec:
   app: printer
   appLabel: app=printer
@@ -98,7 +95,7 @@ spec:
   port: 8080
   protocol: HTTP
 ---
-anchor: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/printer/clients/till
+anchor: /v2/projects/retail/groups/store~v1~prod/services/web~printer/clients/till
 spec:
   app: till
   appLabel: app=till
@@ -106,7 +103,7 @@ spec:
   namespaces: []
   cidrs: []
 ---
-anchor: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/catalog
+anchor: /v2/projects/retail/groups/store~v1~prod/services/web~catalog
 spec:
   app: catalog
   appLabel: app=catalog
@@ -114,7 +111,7 @@ spec:
   port: 8080
   protocol: HTTP
 ---
-anchor: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/catalog/clients/till
+anchor: /v2/projects/retail/groups/store~v1~prod/services/web~catalog/clients/till
 spec:
   app: till
   appLabel: app=till
@@ -122,7 +119,7 @@ spec:
   namespaces: []
   cidrs: []
 ---
-anchor: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/catalog/clients/kiosk
+anchor: /v2/projects/retail/groups/store~v1~prod/services/web~catalog/clients/kiosk
 spec:
   app: kiosk
   appLabel: app=kiosk
@@ -130,7 +127,7 @@ spec:
   namespaces: []
   cidrs: []
 ---
-anchor: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/prices
+anchor: /v2/projects/retail/groups/store~v1~prod/services/web~prices
 spec:
   app: prices
   appLabel: app=prices
@@ -138,7 +135,7 @@ spec:
   port: 8080
   protocol: HTTP
 ---
-anchor: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/prices/clients/till
+anchor: /v2/projects/retail/groups/store~v1~prod/services/web~prices/clients/till
 spec:
   app: till
   appLabel: app=till
@@ -146,7 +143,7 @@ spec:
   namespaces: []
   cidrs: []
 ---
-anchor: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/orders
+anchor: /v2/projects/retail/groups/store~v1~prod/services/web~orders
 spec:
   app: orders
   appLabel: app=orders
@@ -154,7 +151,7 @@ spec:
   port: 8080
   protocol: HTTP
 ---
-anchor: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/orders/clients/till
+anchor: /v2/projects/retail/groups/store~v1~prod/services/web~orders/clients/till
 spec:
   app: till
   appLabel: app=till
@@ -162,7 +159,7 @@ spec:
   namespaces: []
   cidrs: []
 ---
-anchor: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/orders/clients/reports
+anchor: /v2/projects/retail/groups/store~v1~prod/services/web~orders/clients/reports
 spec:
   app: reports
   appLabel: app=reports
@@ -170,7 +167,7 @@ spec:
   namespaces: []
   cidrs: []
 ---
-anchor: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/loyalty
+anchor: /v2/projects/retail/groups/store~v1~prod/services/web~loyalty
 spec:
   app: loyalty
   appLabel: app=loyalty
@@ -178,7 +175,7 @@ spec:
   port: 8080
   protocol: HTTP
 ---
-anchor: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/loyalty/clients/till
+anchor: /v2/projects/retail/groups/store~v1~prod/services/web~loyalty/clients/till
 spec:
   app: till
   appLabel: app=till
@@ -186,7 +183,7 @@ spec:
   namespaces: []
   cidrs: []
 ---
-anchor: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/payments
+anchor: /v2/projects/retail/groups/store~v1~prod/services/web~payments
 spec:
   app: payments
   appLabel: app=payments
@@ -194,7 +191,7 @@ spec:
   port: 8080
   protocol: HTTP
 ---
-anchor: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/payments/clients/orders
+anchor: /v2/projects/retail/groups/store~v1~prod/services/web~payments/clients/orders
 spec:
   app: orders
   appLabel: app=orders
@@ -202,7 +199,7 @@ spec:
   namespaces: []
   cidrs: []
 ---
-anchor: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/reports
+anchor: /v2/projects/retail/groups/store~v1~prod/services/web~reports
 spec:
   app: reports
   appLabel: app=reports
@@ -210,7 +207,7 @@ spec:
   port: 8080
   protocol: HTTP
 ---
-anchor: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/reports/clients/orders
+anchor: /v2/projects/retail/groups/store~v1~prod/services/web~reports/clients/orders
 spec:
   app: orders
   appLabel: app=orders
@@ -218,7 +215,7 @@ spec:
   namespaces: []
   cidrs: []
 ---
-anchor: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/catalog/clients/kiosk/access-points/read
+anchor: /v2/projects/retail/groups/store~v1~prod/services/web~catalog/clients/kiosk/access-points/read
 spec:
   action: ALLOW
   url: [/items, "/items/*"]

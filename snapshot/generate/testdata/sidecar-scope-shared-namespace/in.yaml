@@ -8,7 +8,7 @@ spec:
       role: eastwest
       addresses: [192.0.2.10]
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/batch
+anchor: /v2/projects/shop/groups/store~v1~batch
 spec:
   namespace: shop
   placements:
@@ -16,10 +16,7 @@ spec:
       clusters:
         - {clusterProvider: edge, cluster: a}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/batch/traffic-group-intents/main
-spec: {}
----
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod
+anchor: /v2/projects/shop/groups/store~v1~prod
 spec:
   namespace: shop
   sidecarScope: true
@@ -31,10 +28,7 @@ spec:
       clusters:
         - {clusterProvider: edge, cluster: a}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main
-spec: {}
----
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/tools
+anchor: /v2/projects/shop/groups/store~v1~tools
 spec:
   namespace: tools
   placements:
@@ -45,10 +39,7 @@ spec:
       clusters:
         - {clusterProvider: edge, cluster: a}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/tools/traffic-group-intents/main
-spec: {}
----
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/catalog
+anchor: /v2/projects/shop/groups/store~v1~prod/services/main~catalog
 spec:
   app: catalog
   appLabel: app=catalog
@@ -56,25 +47,25 @@ spec:
   port: 80
   protocol: HTTP
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/catalog/clients/job
+anchor: /v2/projects/shop/groups/store~v1~prod/services/main~catalog/clients/job
 spec:
   app: job
   appLabel: app=job
   namespaces: []
   cidrs: []
   serviceAccount: job
-  group: {project: shop, compositeApp: store, version: v1, group: batch}
+  group: {project: shop, group: store~v1~batch}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/catalog/clients/probe
+anchor: /v2/projects/shop/groups/store~v1~prod/services/main~catalog/clients/probe
 spec:
   app: probe
   appLabel: app=probe
   namespaces: []
   cidrs: []
   serviceAccount: probe
-  group: {project: shop, compositeApp: store, version: v1, group: tools}
+  group: {project: shop, group: store~v1~tools}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/tools/traffic-group-intents/main/inbound-intents/metrics
+anchor: /v2/projects/shop/groups/store~v1~tools/services/main~metrics
 spec:
   app: metrics
   appLabel: app=metrics
@@ -82,7 +73,7 @@ spec:
   port: 80
   protocol: HTTP
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/tools/traffic-group-intents/main/inbound-intents/metrics/clients/probe
+anchor: /v2/projects/shop/groups/store~v1~tools/services/main~metrics/clients/probe
 spec:
   app: probe
   appLabel: app=probe
@@ -90,7 +81,7 @@ spec:
   cidrs: []
   serviceAccount: probe
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/tools/traffic-group-intents/main/istio-resources/mail
+anchor: /v2/projects/shop/groups/store~v1~tools/istio-resources/main~mail
 spec:
   clusters:
     clusters:

@@ -19,7 +19,7 @@ spec:
       addresses: [192.0.2.20]
   istio: {rootNamespace: istio-config}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod
+anchor: /v2/projects/shop/groups/store~v1~prod
 spec:
   namespace: shop
   sidecarScope: true
@@ -35,10 +35,7 @@ spec:
       clusters:
         - {clusterProvider: edge, cluster: a}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main
-spec: {}
----
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/depot
+anchor: /v2/projects/shop/groups/store~v1~depot
 spec:
   namespace: depot
   placements:
@@ -49,10 +46,7 @@ spec:
       clusters:
         - {clusterProvider: edge, cluster: b}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/depot/traffic-group-intents/main
-spec: {}
----
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/catalog
+anchor: /v2/projects/shop/groups/store~v1~prod/services/main~catalog
 spec:
   app: catalog
   appLabel: app=catalog
@@ -60,7 +54,7 @@ spec:
   port: 80
   protocol: HTTP
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/catalog/clients/web
+anchor: /v2/projects/shop/groups/store~v1~prod/services/main~catalog/clients/web
 spec:
   app: web
   appLabel: app=web
@@ -68,7 +62,7 @@ spec:
   cidrs: []
   serviceAccount: web
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews
+anchor: /v2/projects/shop/groups/store~v1~prod/services/main~reviews
 spec:
   app: reviews
   appLabel: app=reviews
@@ -76,7 +70,7 @@ spec:
   port: 80
   protocol: HTTP
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/depot/traffic-group-intents/main/inbound-intents/stock
+anchor: /v2/projects/shop/groups/store~v1~depot/services/main~stock
 spec:
   app: stock
   appLabel: app=stock
@@ -84,16 +78,16 @@ spec:
   port: 80
   protocol: HTTP
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/depot/traffic-group-intents/main/inbound-intents/stock/clients/web
+anchor: /v2/projects/shop/groups/store~v1~depot/services/main~stock/clients/web
 spec:
   app: web
   appLabel: app=web
   namespaces: []
   cidrs: []
   serviceAccount: web
-  group: {project: shop, compositeApp: store, version: v1, group: prod}
+  group: {project: shop, group: store~v1~prod}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/depot/traffic-group-intents/main/inbound-intents/ledger
+anchor: /v2/projects/shop/groups/store~v1~depot/services/main~ledger
 spec:
   app: ledger
   appLabel: app=ledger
@@ -101,11 +95,11 @@ spec:
   port: 5432
   protocol: TCP
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/depot/traffic-group-intents/main/inbound-intents/ledger/clients/web
+anchor: /v2/projects/shop/groups/store~v1~depot/services/main~ledger/clients/web
 spec:
   app: web
   appLabel: app=web
   namespaces: []
   cidrs: []
   serviceAccount: web
-  group: {project: shop, compositeApp: store, version: v1, group: prod}
+  group: {project: shop, group: store~v1~prod}

@@ -2,7 +2,7 @@
 anchor: /v2/cluster-providers/edge/clusters/a
 spec: {network: net-a, gateways: [{name: istio-ingressgateway, role: ingress, addresses: [203.0.113.10]}]}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod
+anchor: /v2/projects/shop/groups/store~v1~prod
 spec:
   namespace: shop
   serviceAccounts: {web: web}
@@ -10,35 +10,32 @@ spec:
     - {app: orders, clusters: [{clusterProvider: edge, cluster: a}]}
     - {app: web, clusters: [{clusterProvider: edge, cluster: a}]}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main
-spec: {}
----
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/single
+anchor: /v2/projects/shop/groups/store~v1~prod/services/main~single
 spec: {app: orders, appLabel: app=single, serviceName: single, port: 80, protocol: HTTP, externalSupport: true, externalName: single.example.com}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/single/clients/web
+anchor: /v2/projects/shop/groups/store~v1~prod/services/main~single/clients/web
 spec: {app: web, appLabel: app=web, namespaces: [], cidrs: []}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/single/clients/web/access-points/no-delete
+anchor: /v2/projects/shop/groups/store~v1~prod/services/main~single/clients/web/access-points/no-delete
 spec: {action: DENY, url: ['*'], access: [DELETE], ports: [80]}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/several
+anchor: /v2/projects/shop/groups/store~v1~prod/services/main~several
 spec: {app: orders, appLabel: app=several, serviceName: several, port: 80, protocol: HTTP, ports: [{port: 81, protocol: HTTP, targetPort: 8081}, {port: 82, protocol: TCP}]}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/several/clients/web
+anchor: /v2/projects/shop/groups/store~v1~prod/services/main~several/clients/web
 spec: {app: web, appLabel: app=web, namespaces: [], cidrs: []}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/several/clients/web/access-points/no-delete
+anchor: /v2/projects/shop/groups/store~v1~prod/services/main~several/clients/web/access-points/no-delete
 spec: {action: DENY, url: ['*'], access: [DELETE], ports: [80]}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/several/clients/web/access-points/no-admin
+anchor: /v2/projects/shop/groups/store~v1~prod/services/main~several/clients/web/access-points/no-admin
 spec: {action: DENY, url: [/admin], access: ['*']}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/several/clients/web/access-points/feed
+anchor: /v2/projects/shop/groups/store~v1~prod/services/main~several/clients/web/access-points/feed
 spec: {action: ALLOW, url: ['*'], access: ['*'], ports: [82]}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/plain
+anchor: /v2/projects/shop/groups/store~v1~prod/services/main~plain
 spec: {app: orders, appLabel: app=plain, serviceName: plain, port: 80, protocol: HTTP, management: {sidecarProxy: 'no'}}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/plain/clients/web
+anchor: /v2/projects/shop/groups/store~v1~prod/services/main~plain/clients/web
 spec: {app: web, appLabel: app=web, namespaces: [], cidrs: []}

@@ -18,7 +18,7 @@ spec:
       role: eastwest
       addresses: [192.0.2.20]
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod
+anchor: /v2/projects/shop/groups/store~v1~prod
 spec:
   namespace: shop
   placements:
@@ -29,10 +29,7 @@ spec:
       clusters:
         - {clusterProvider: edge, cluster: b}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main
-spec: {}
----
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/db
+anchor: /v2/projects/shop/groups/store~v1~prod/services/main~db
 spec:
   app: db
   appLabel: app=db
@@ -40,14 +37,14 @@ spec:
   port: 5432
   protocol: TCP
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/db/clients/web
+anchor: /v2/projects/shop/groups/store~v1~prod/services/main~db/clients/web
 spec:
   app: web
   appLabel: app=web
   namespaces: []
   cidrs: []
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/db/clients/web/access-points/query
+anchor: /v2/projects/shop/groups/store~v1~prod/services/main~db/clients/web/access-points/query
 spec:
   action: ALLOW
   url: []

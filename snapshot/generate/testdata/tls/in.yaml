@@ -18,7 +18,7 @@ spec:
       role: eastwest
       addresses: [192.0.2.20]
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod
+anchor: /v2/projects/shop/groups/store~v1~prod
 spec:
   namespace: shop
   placements:
@@ -29,10 +29,7 @@ spec:
       clusters:
         - {clusterProvider: edge, cluster: b}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main
-spec: {}
----
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/vault
+anchor: /v2/projects/shop/groups/store~v1~prod/services/main~vault
 spec:
   app: vault
   appLabel: app=vault
@@ -40,7 +37,7 @@ spec:
   port: 8200
   protocol: TLS
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/vault/clients/web
+anchor: /v2/projects/shop/groups/store~v1~prod/services/main~vault/clients/web
 spec:
   app: web
   appLabel: app=web

@@ -30,7 +30,7 @@ spec:
       role: eastwest
       addresses: [192.0.2.30]
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod
+anchor: /v2/projects/shop/groups/store~v1~prod
 spec:
   namespace: shop
   placements:
@@ -49,10 +49,7 @@ spec:
     abroad: abroad
     everywhere: everywhere
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main
-spec: {}
----
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews
+anchor: /v2/projects/shop/groups/store~v1~prod/services/main~reviews
 spec:
   app: reviews
   appLabel: app=reviews
@@ -60,33 +57,33 @@ spec:
   port: 80
   protocol: HTTP
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews/clients/abroad
+anchor: /v2/projects/shop/groups/store~v1~prod/services/main~reviews/clients/abroad
 spec:
   app: abroad
   appLabel: app=abroad
   namespaces: []
   cidrs: []
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews/clients/abroad/access-points/read
+anchor: /v2/projects/shop/groups/store~v1~prod/services/main~reviews/clients/abroad/access-points/read
 spec:
   action: ALLOW
   url: []
   access: [GET]
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews/clients/abroad/access-points/never
+anchor: /v2/projects/shop/groups/store~v1~prod/services/main~reviews/clients/abroad/access-points/never
 spec:
   action: DENY
   url: [/admin/*]
   access: ["*"]
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews/clients/everywhere
+anchor: /v2/projects/shop/groups/store~v1~prod/services/main~reviews/clients/everywhere
 spec:
   app: everywhere
   appLabel: app=everywhere
   namespaces: []
   cidrs: []
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews/clients/everywhere/access-points/read
+anchor: /v2/projects/shop/groups/store~v1~prod/services/main~reviews/clients/everywhere/access-points/read
 spec:
   action: ALLOW
   url: []

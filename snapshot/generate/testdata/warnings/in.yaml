@@ -6,7 +6,7 @@ spec:
       role: eastwest
       addresses: [192.0.2.10]
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod
+anchor: /v2/projects/shop/groups/store~v1~prod
 spec:
   namespace: shop
   placements:
@@ -14,10 +14,7 @@ spec:
       clusters:
         - {clusterProvider: edge, cluster: a}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main
-spec: {}
----
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/served-nowhere
+anchor: /v2/projects/shop/groups/store~v1~prod/services/main~served-nowhere
 spec:
   app: nowhere
   appLabel: app=nowhere
@@ -25,7 +22,7 @@ spec:
   port: 80
   protocol: HTTP
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/called-from-nowhere
+anchor: /v2/projects/shop/groups/store~v1~prod/services/main~called-from-nowhere
 spec:
   app: web
   appLabel: app=web
@@ -33,14 +30,14 @@ spec:
   port: 80
   protocol: HTTP
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/called-from-nowhere/clients/nowhere
+anchor: /v2/projects/shop/groups/store~v1~prod/services/main~called-from-nowhere/clients/nowhere
 spec:
   app: nowhere
   appLabel: app=nowhere
   namespaces: []
   cidrs: []
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/istio-resources/for-no-cluster
+anchor: /v2/projects/shop/groups/store~v1~prod/istio-resources/main~for-no-cluster
 spec:
   clusters:
     selector:
@@ -51,7 +48,7 @@ spec:
     metadata: {name: for-no-cluster}
     spec: {host: web.shop.svc.cluster.local}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/istio-resources/doubtful
+anchor: /v2/projects/shop/groups/store~v1~prod/istio-resources/main~doubtful
 spec:
   clusters:
     clusters: [{clusterProvider: edge, cluster: a}]

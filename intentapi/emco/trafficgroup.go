@@ -1,0 +1,125 @@
+package emco
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+
+	"github.com/meshwright/meshwright/api/document"
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/state"
+)
+
+// A traffic group consists of the intents whose names have its name as their qualifier, such as the service
+// web~catalog. It exists while it has intents, or while it has a record, which EMCO's clients create before the first
+// intent. The store treats the record like any other object of its group, and knows nothing of the intents in it.
+
+// memberKinds lists the kinds of the intents in a traffic group.
+var memberKinds = []intent.Kind{intent.KindService, intent.KindExternalService, intent.KindIstioResource}
+
+// ParentOf returns the path of the object that contains the object at p in EMCO's tree, or "".
+func ParentOf(p intent.Path) intent.Path {
+	if slices.Contains(memberKinds, p.Kind()) {
+		return p.Group().Child(intent.KindTrafficGroup, p.Qualifier())
+	}
+	return p.Parent()
+}
+
+// Get returns the object at p as EMCO's clients see it, or nil. An entry has the version of its service, and a traffic
+// group without a record has the version of its group.
+func Get(st *state.State, p intent.Path) *intent.Object {
+	if o := cmp.Or(st.Versioned(p), st.Get(p)); o != nil || p.Kind() != intent.KindTrafficGroup {
+		return o
+	}
+	if len((&view{state: st}).membersOf(p)) == 0 {
+		return nil
+	}
+	return intent.PutOp(p, &intent.TrafficGroupSpec{}).Object.WithVersionOf(st.Get(p.Group()))
+}
+
+// List returns the objects that are in the same collection of EMCO's tree as the path member, ordered by name.
+func List(st *state.State, member intent.Path) (objects []*intent.Object) {
+	kind, qualifier := member.Kind(), member.Qualifier()
+	paths := map[intent.Path]bool{}
+	for o := range st.List(kind, intent.Path(member.Collection())) {
+		if o.Path.Qualifier() == qualifier {
+			paths[o.Path] = true
+		}
+	}
+	if kind == intent.KindTrafficGroup {
+		for _, memberKind := range memberKinds {
+			for o := range st.List(memberKind, member.Group()) {
+				paths[ParentOf(o.Path)] = true
+			}
+		}
+	}
+	for _, p := range slices.Sorted(maps.Keys(paths)) {
+		objects = append(objects, Get(st, p))
+	}
+	return objects
+}
+
+// EnforceTrafficGroups treats traffic groups as the parents of their intents. It rejects the creation of an intent in a
+// traffic group that does not exist, and adds the deletion of the intents to the deletion of a traffic group. For each
+// returned operation, sources has the index of the operation in ops that it belongs to.
+func EnforceTrafficGroups(st *state.State, ops []intent.Op) (expanded []intent.Op, sources []int, _ error) {
+	v := &view{state: st, written: map[intent.Path]*intent.Object{}}
+	for i, op := range ops {
+		steps, err := v.expand(op)
+		if err != nil {
+			err.Op, err.Path = i, op.Path
+			return nil, nil, err
+		}
+		for _, step := range steps {
+			expanded, sources, v.written[step.Path] = append(expanded, step), append(sources, i), step.Object
+		}
+	}
+	return expanded, sources, nil
+}
+
+// expand returns the operations that carry out op.
+func (v *view) expand(op intent.Op) (steps []intent.Op, _ *intent.Error) {
+	isNewMember := op.Method != intent.Delete && slices.Contains(memberKinds, op.Path.Kind()) && v.get(op.Path) == nil
+	if parent := ParentOf(op.Path); isNewMember && v.get(op.Path.Group()) != nil && v.get(parent) == nil && len(v.membersOf(parent)) == 0 {
+		return nil, intent.Errorf(intent.Conflict, "its parent, %s, does not exist: create it first", document.Mention(parent))
+	}
+	if op.Path.Kind() == intent.KindTrafficGroup && v.matchesWithoutRecord(op) {
+		op.IfMatch = nil // the store would find no object to compare it with
+	}
+	if op.Method != intent.Delete || op.Path.Kind() != intent.KindTrafficGroup {
+		return []intent.Op{op}, nil
+	}
+
+	for _, member := range v.membersOf(op.Path) {
+		if !op.Cascade {
+			return nil, intent.Errorf(intent.Conflict, "the object still has children, such as %s: delete them first, or delete everything with ?cascade=true", document.Mention(member))
+		}
+		steps = append(steps, intent.Op{Method: intent.Delete, Path: member, Cascade: true})
+	}
+	if len(steps) == 0 || v.get(op.Path) != nil || len(op.IfMatch) > 0 {
+		steps = append(steps, op)
+	}
+	return steps, nil
+}
+
+// matchesWithoutRecord reports whether op's traffic group exists without a record, and satisfies op's If-Match.
+func (v *view) matchesWithoutRecord(op intent.Op) bool {
+	if len(op.IfMatch) == 0 || v.get(op.Path) != nil || len(v.membersOf(op.Path)) == 0 {
+		return false
+	}
+	o := Get(v.state, op.Path)
+	return slices.Contains(op.IfMatch, "*") || o != nil && slices.Contains(op.IfMatch, o.Metadata.ResourceVersion)
+}
+
+// membersOf returns the intents in a traffic group, in path order.
+func (v *view) membersOf(trafficGroup intent.Path) []intent.Path {
+	paths := slices.Collect(maps.Keys(v.written))
+	for _, kind := range memberKinds {
+		for o := range v.state.List(kind, trafficGroup.Group()) {
+			paths = append(paths, o.Path)
+		}
+	}
+	paths = slices.DeleteFunc(paths, func(p intent.Path) bool { return ParentOf(p) != trafficGroup || v.get(p) == nil })
+	slices.Sort(paths)
+	return slices.Compact(paths)
+}
