@@ -59,7 +59,7 @@ func TestStatus(t *testing.T) {
 	diff(t, "before any cluster connects", map[string]string{"acme/edge-1": "NeverSeen", "acme/edge-2": "NeverSeen"}, s.states(servicePath))
 	fleet := s.must(200, "GET", "/v2/status", "").decoded(t).(map[string]any)
 	diff(t, "fleet", parse(t, `{"total":2,"connected":0,"disconnected":0,"neverSeen":2,"behind":2,"withProblems":0,"unknown":0,"health":{"Unknown":2},"needsAttention":2}`), fleet["clusters"])
-	diff(t, "objects", parse(t, `{"AccessPoint":1,"Client":1,"Cluster":2,"Group":1,"Generator":0,"Service":1,"IstioResource":0,"LogicalCloud":0,"Project":0,"ExternalService":0,"RoleBinding":0,"Route":0,"TrafficGroup":1}`), fleet["objects"])
+	diff(t, "objects", parse(t, `{"AccessPoint":1,"Client":1,"Cluster":2,"Group":1,"Generator":0,"Service":1,"IstioResource":0,"LogicalCloud":0,"Project":0,"ExternalService":0,"RoleBinding":0,"Route":0}`), fleet["objects"])
 
 	path := intent.ClusterPath("acme", "edge-1")
 	xdsClient := s.tracker.Connect(path, response.Peer{Address: "192.0.2.50:1234", Protocol: "sotw"})

@@ -182,7 +182,7 @@ func wholeResponse(t *testing.T, set *snapshot.ResourceSet, typeURL, name, to st
 		Metadata: &mcp.Metadata{
 			Name: "shop/" + name, CreateTime: timestamppb.New(fleettest.Epoch), Version: set.Get("shop/" + name).Version,
 			Labels:      map[string]string{"app.kubernetes.io/managed-by": "meshwright"},
-			Annotations: map[string]string{"meshwright.io/intents": "/v2/projects/p/composite-apps/default/v1/deployment-intent-groups/g/traffic-group-intents/default/istio-resources/" + name},
+			Annotations: map[string]string{"meshwright.io/intents": "istioresource/p/g/" + name},
 		},
 		Body: body,
 	})

@@ -37,17 +37,17 @@ func testCluster() Cluster {
 func TestPlan(t *testing.T) {
 	cluster := testCluster()
 	cluster.Bundle = parseObjects(t, `
-{apiVersion: networking.istio.io/v1, kind: DestinationRule, metadata: {name: same, namespace: shop, annotations: {meshwright.io/intents: `+group+`/istio-resources/shop~destinationrule-same}}, spec: {host: reviews.shop.svc.cluster.local}}
+{apiVersion: networking.istio.io/v1, kind: DestinationRule, metadata: {name: same, namespace: shop, annotations: {meshwright.io/intents: istioresource/imported/edge~v1~shop-1/shop~destinationrule-same}}, spec: {host: reviews.shop.svc.cluster.local}}
 ---
-{apiVersion: networking.istio.io/v1, kind: DestinationRule, metadata: {name: changed, namespace: shop, annotations: {meshwright.io/intents: `+group+`/istio-resources/shop~destinationrule-changed}}, spec: {host: old}}
+{apiVersion: networking.istio.io/v1, kind: DestinationRule, metadata: {name: changed, namespace: shop, annotations: {meshwright.io/intents: istioresource/imported/edge~v1~shop-1/shop~destinationrule-changed}}, spec: {host: old}}
 ---
-{apiVersion: networking.istio.io/v1, kind: DestinationRule, metadata: {name: other, namespace: shop, annotations: {meshwright.io/intents: /v2/other}}, spec: {host: other}}`)
+{apiVersion: networking.istio.io/v1, kind: DestinationRule, metadata: {name: other, namespace: shop, annotations: {meshwright.io/intents: service/shop/prod/other}}, spec: {host: other}}`)
 	long := strings.Repeat("long-", 20)
 	for name, c := range map[string]struct{ object, decision, reason, intent string }{
 		"new":       {`{apiVersion: networking.istio.io/v1alpha3, kind: VirtualService, metadata: {name: a.b, namespace: shop}}`, "take", "", "shop~virtualservice-a.b"},
 		"same":      {`{apiVersion: networking.istio.io/v1beta1, kind: DestinationRule, metadata: {name: same, namespace: shop}, spec: {host: reviews}}`, "taken", "", "shop~destinationrule-same"},
 		"changed":   {`{apiVersion: networking.istio.io/v1, kind: DestinationRule, metadata: {name: changed, namespace: shop}, spec: {host: new}}`, "update", "", "shop~destinationrule-changed"},
-		"clash":     {`{apiVersion: networking.istio.io/v1, kind: DestinationRule, metadata: {name: other, namespace: shop}, spec: {host: mine}}`, "refuse", "the cluster already receives a different object with this name from /v2/other: delete or rename one of them", ""},
+		"clash":     {`{apiVersion: networking.istio.io/v1, kind: DestinationRule, metadata: {name: other, namespace: shop}, spec: {host: mine}}`, "refuse", "the cluster already receives a different object with this name from service shop/prod/other: delete or rename one of them", ""},
 		"long name": {`{apiVersion: networking.istio.io/v1, kind: Sidecar, metadata: {name: ` + long + `, namespace: shop}}`, "take", "", "shop~sidecar-long-long-long-long-long-long-long-lon-15f75dc1521de01b"},
 		"Helm":      {`{apiVersion: security.istio.io/v1, kind: PeerAuthentication, metadata: {name: a, namespace: shop, annotations: {meta.helm.sh/release-name: web}}}`, "take", "remove the original from the Helm release web, or it will be recreated", "shop~peerauthentication-a"},
 		"Argo CD":   {`{apiVersion: security.istio.io/v1, kind: PeerAuthentication, metadata: {name: a, namespace: shop, annotations: {argocd.argoproj.io/tracking-id: "web:x/y:shop/a"}}}`, "take", "remove the original from the Argo CD application web, or it will be recreated", "shop~peerauthentication-a"},

@@ -7,6 +7,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/snapshot/internal/naming"
 	"github.com/meshwright/meshwright/snapshot/plan"
@@ -83,12 +84,15 @@ func labelsFor(labels map[string]string) map[string]string {
 }
 
 // annotationsFor returns a copy of annotations with Meshwright's annotation added. The annotation names only
-// the owner, because a list of all origins would change the object, and cause a push, even when its behavior
-// stays the same.
+// the owner's document, because a list of all origins would change the object, and cause a push, even when its
+// behavior stays the same.
 func annotationsFor(owner intent.Path, annotations map[string]string) map[string]string {
 	out := map[string]string{}
 	maps.Copy(out, annotations)
-	out[resource.IntentsAnnotation] = owner.Legacy()
+	out[resource.IntentsAnnotation] = "cluster"
+	if owner != intent.ClusterProvidersPath {
+		out[resource.IntentsAnnotation] = document.QualifiedName(owner.Document())
+	}
 	return out
 }
 

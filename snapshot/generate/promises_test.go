@@ -112,17 +112,17 @@ var promises = []struct {
 	{
 		"external service",
 		[]string{"ServiceEntry", "no Gateway"},
-		map[string]string{"HTTP": "outbound-http", "GRPC": "outbound-grpc", "TCP": "outbound-tcp", "TLS": "outbound-tls", "HTTPS": "outbound-https"},
+		map[string]string{"HTTP": "external-service-http", "GRPC": "external-service-grpc", "TCP": "external-service-tcp", "TLS": "external-service-tls", "HTTPS": "external-service-https"},
 	},
 	{
 		"external service, with TLS origination",
 		[]string{"DestinationRule sni subjectAltNames"},
-		map[string]string{"HTTP": "outbound-tls-simple outbound-tls-mutual-credential", "GRPC": sameAs("HTTP"), "TCP": "outbound-tls-mutual", "TLS": notApplicable},
+		map[string]string{"HTTP": "external-service-tls-simple external-service-tls-mutual-credential", "GRPC": sameAs("HTTP"), "TCP": "external-service-tls-mutual", "TLS": notApplicable},
 	},
 	{
 		"external service, through the egress gateway",
 		[]string{"Gateway/egress ISTIO_MUTUAL", "VirtualService/egress", "ServiceEntry/egress", "DestinationRule ISTIO_MUTUAL", "AuthorizationPolicy/egress DENY"},
-		map[string]string{"HTTP": "outbound-egress-http", "GRPC": "outbound-egress-grpc", "TCP": "outbound-egress-tcp", "TLS": "outbound-egress-tls"},
+		map[string]string{"HTTP": "external-service-egress-http", "GRPC": "external-service-egress-grpc", "TCP": "external-service-egress-tcp", "TLS": "external-service-egress-tls"},
 	},
 	{"DNS", []string{"DNSEndpoint 203.0.113"}, sameForAll("external-dns")},
 	{"any other Istio object", []string{"VirtualService", "Sidecar", "HTTPRoute"}, sameForAll("istio-resources")},

@@ -126,7 +126,7 @@ func TestClaimsCoverObjects(t *testing.T) {
 // require each kind of grant.
 func TestObjectsNeedGrants(t *testing.T) {
 	added := map[string]bool{}
-	for _, name := range []string{"public-name", "external-credential", "external-tcp", "jwt", "outbound-static-tcp"} {
+	for _, name := range []string{"public-name", "external-credential", "external-tcp", "jwt", "external-service-static-tcp"} {
 		a, writes := newAdmin(t, fleettest.ReadFleet(t, "../generate/testdata/"+name+"/in.yaml"), added)
 		for _, ops := range writes {
 			for err := CheckObjects(t.Context(), diff.New(a.state, a.state, nil), ops); err != nil; err = CheckObjects(t.Context(), diff.New(a.state, a.state, nil), ops) {

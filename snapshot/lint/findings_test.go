@@ -65,7 +65,7 @@ func TestNewFindings(t *testing.T) {
 		}},
 		{"a route for the Kubernetes name of a service", []intent.Op{putVirtualService(t, "six", kubernetes, "cart", 0, 1)}, nil},
 		{"the service is back, with a route of its own", fleettest.ServiceOps(t, 0, 0), []string{
-			"service in0 on c1: " + conflict("shop/mw-p-g0-in0-alias-5mlnexmwdhighmhz,shop/six", "shop/"+kubernetes),
+			"service in0 on c1: " + conflict("shop/mw-p-g0-in0-alias-ocyypdy7sdvcvcjx,shop/six", "shop/"+kubernetes),
 		}},
 	} {
 		got := write(t, m, nil, step.ops...)

@@ -3,12 +3,14 @@ package resource
 import (
 	"slices"
 
+	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 )
 
 // OwnerOf returns the path of the document that an object's annotations name, or "".
 func OwnerOf(annotations map[string]string) intent.Path {
-	return intent.LegacyDocument(annotations[IntentsAnnotation])
+	p, _ := document.ParseQualifiedName(annotations[IntentsAnnotation]) // "cluster" names no document
+	return p
 }
 
 // ProjectOf returns the project of the intent named in an object's annotations, or "".

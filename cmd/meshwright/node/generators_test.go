@@ -126,7 +126,7 @@ func TestGenerator(t *testing.T) {
 		t.Errorf("%s is asked about %s with %v", q.Generator, q.Cluster.Path, paths)
 	}
 	bundle := mustCall(t, n, 200, "GET", clusterURL+"/bundle?kinds=ServiceEntry", "")
-	if want := `"meshwright.io/intents":"` + generatorURL + `"`; !strings.Contains(strings.ReplaceAll(bundle, " ", ""), want) {
+	if want := `"meshwright.io/intents":"generator/limits"`; !strings.Contains(strings.ReplaceAll(bundle, " ", ""), want) {
 		t.Errorf("the bundle lacks %s: %s", want, bundle)
 	}
 	waitForStatus(t, n, statusURL(generatorURL), `"state":"InSync"`)

@@ -2,7 +2,7 @@ apiVersion: networking.istio.io/v1alpha3
 kind: EnvoyFilter
 metadata:
   annotations:
-    meshwright.io/intents: /v2/cluster-providers
+    meshwright.io/intents: cluster
   labels:
     app.kubernetes.io/managed-by: meshwright
   name: mw-failed-calls

@@ -46,7 +46,7 @@ func Object(p intent.Path, r Role) string {
 	if r != Main {
 		words = append(words, string(r))
 	}
-	return withHash(words, r, p.Legacy())
+	return withHash(words, r, string(p))
 }
 
 // ForSecret returns the name of an object that is tied to a Secret rather than to one of the intents that use
@@ -61,7 +61,7 @@ func withHash(words []string, r Role, owner string) string {
 
 // Copy returns the name for a copy of a generated object that belongs to the intent at p. It has the same words
 // as original, but a different hash.
-func Copy(original string, p intent.Path) string { return Variant(original, p.Legacy()) }
+func Copy(original string, p intent.Path) string { return Variant(original, string(p)) }
 
 // Variant returns a name with the words of the original, and a hash that also depends on key.
 func Variant(original, key string) string {

@@ -30,11 +30,11 @@ func TestObjectName(t *testing.T) {
 		got = append(got, Object(n.path, n.role))
 	}
 	want := []string{
-		"mw-shop-prod-reviews-vvasrh6vufzwmr5t",
-		"mw-shop-prod-reviews-gateway-uk5dl4tl4l5nd7sb",
-		"mw-shop-prod-reviews-v1-2-6ghdxvplycas6epq",
-		"mw-shop-prod-reviews-web-allow-kwh7n3jk2ucq6jif",
-		"mw-long-na-prod-x-web-deny-wf3yrmjiijklqeu4",
+		"mw-shop-prod-reviews-vyj4fp42fuahnock",
+		"mw-shop-prod-reviews-gateway-3qarnf5bbozjo3va",
+		"mw-shop-prod-reviews-v1-2-xximicpo4k5sqtt3",
+		"mw-shop-prod-reviews-web-allow-lmmhgpfvfk3eprgp",
+		"mw-long-na-prod-x-web-deny-w7c7vuxsy3kww2pv",
 	}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("names differ (-want +got):\n%s", diff)

@@ -15,7 +15,7 @@ spec:
   gateways:
     - {name: eastwestgateway, role: eastwest, addresses: [192.0.2.20]}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod
+anchor: /v2/projects/shop/groups/prod
 spec:
   namespace: shop
   serviceAccounts: {cart: cart}
@@ -23,7 +23,7 @@ spec:
     - {app: cart, clusters: [{clusterProvider: edge, cluster: a}]}
     - {app: web, clusters: [{clusterProvider: edge, cluster: a}, {clusterProvider: edge, cluster: b}]}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~cart
+anchor: /v2/projects/shop/groups/prod/services/cart
 spec:
   app: cart
   appLabel: app=cart
@@ -36,5 +36,5 @@ spec:
     tcpKeepalive: {time: 1m, probes: 5}
     idleTimeout: 8h
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~cart/clients/web
+anchor: /v2/projects/shop/groups/prod/services/cart/clients/web
 spec: {app: web, appLabel: app=web, serviceAccount: web, namespaces: [], cidrs: []}

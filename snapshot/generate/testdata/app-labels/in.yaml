@@ -3,7 +3,7 @@
 anchor: /v2/cluster-providers/edge/clusters/a
 spec: {}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod
+anchor: /v2/projects/shop/groups/prod
 spec:
   namespace: shop
   appLabels:
@@ -17,26 +17,26 @@ spec:
     - {app: db, clusters: [{clusterProvider: edge, cluster: a}]}
     - {app: web, clusters: [{clusterProvider: edge, cluster: a}]}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~api
+anchor: /v2/projects/shop/groups/prod/services/api
 spec: {app: api, serviceName: api, port: 80, protocol: HTTP}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~api/clients/batch
+anchor: /v2/projects/shop/groups/prod/services/api/clients/batch
 spec: {app: batch}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~api/clients/web
+anchor: /v2/projects/shop/groups/prod/services/api/clients/web
 spec: {app: web}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~api/routes/patient
+anchor: /v2/projects/shop/groups/prod/services/api/routes/patient
 spec: {match: [{clients: [batch, web]}], timeout: 30s}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~all
+anchor: /v2/projects/shop/groups/prod/services/all
 spec: {app: api, appLabel: name=api, serviceName: all, port: 81, protocol: TCP, authorization: open}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~db
+anchor: /v2/projects/shop/groups/prod/services/db
 spec: {app: db, serviceName: db, port: 5432, protocol: TCP, serviceMesh: none}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~db/clients/batch
+anchor: /v2/projects/shop/groups/prod/services/db/clients/batch
 spec: {app: batch}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~db/clients/web
+anchor: /v2/projects/shop/groups/prod/services/db/clients/web
 spec: {app: web}

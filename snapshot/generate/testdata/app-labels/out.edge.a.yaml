@@ -5,7 +5,7 @@ metadata:
     argocd.argoproj.io/sync-options: Delete=false,Prune=false
     helm.sh/resource-policy: keep
     kustomize.toolkit.fluxcd.io/prune: disabled
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod
+    meshwright.io/intents: group/shop/prod
   labels:
     app.kubernetes.io/managed-by: meshwright
   name: shop
@@ -15,10 +15,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/all
+    meshwright.io/intents: service/shop/prod/all
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-all-service-nz6i6xd5nv7hylim
+  name: mw-shop-prod-all-service-clo33t4ndylnytta
   namespace: shop
 spec:
   host: all.shop.svc.cluster.local
@@ -30,10 +30,10 @@ apiVersion: security.istio.io/v1
 kind: PeerAuthentication
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/all
+    meshwright.io/intents: service/shop/prod/all
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-all-peax6bvlxbdoc6v5
+  name: mw-shop-prod-all-gjv46qxfddqtnvsj
   namespace: shop
 spec:
   mtls:
@@ -46,10 +46,10 @@ apiVersion: networking.istio.io/v1
 kind: ServiceEntry
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/api
+    meshwright.io/intents: service/shop/prod/api
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-api-lfxmit6qlqy7atlc
+  name: mw-shop-prod-api-o35ng3v4rmupqzxw
   namespace: shop
 spec:
   addresses:
@@ -75,10 +75,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/api
+    meshwright.io/intents: service/shop/prod/api
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-api-lfxmit6qlqy7atlc
+  name: mw-shop-prod-api-o35ng3v4rmupqzxw
   namespace: shop
 spec:
   exportTo:
@@ -92,10 +92,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/api
+    meshwright.io/intents: service/shop/prod/api
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-api-service-wzzhdf5fmhoqgms6
+  name: mw-shop-prod-api-service-yy3ichwjpzuk7mhr
   namespace: shop
 spec:
   host: api.shop.svc.cluster.local
@@ -107,10 +107,10 @@ apiVersion: networking.istio.io/v1
 kind: VirtualService
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/api
+    meshwright.io/intents: service/shop/prod/api
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-api-lfxmit6qlqy7atlc
+  name: mw-shop-prod-api-o35ng3v4rmupqzxw
   namespace: shop
 spec:
   exportTo:
@@ -142,10 +142,10 @@ apiVersion: networking.istio.io/v1
 kind: VirtualService
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/api
+    meshwright.io/intents: service/shop/prod/api
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-api-service-wzzhdf5fmhoqgms6
+  name: mw-shop-prod-api-service-yy3ichwjpzuk7mhr
   namespace: shop
 spec:
   exportTo:
@@ -178,10 +178,10 @@ apiVersion: security.istio.io/v1
 kind: PeerAuthentication
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/api
+    meshwright.io/intents: service/shop/prod/api
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-api-lfxmit6qlqy7atlc
+  name: mw-shop-prod-api-o35ng3v4rmupqzxw
   namespace: shop
 spec:
   mtls:
@@ -195,10 +195,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/api
+    meshwright.io/intents: service/shop/prod/api
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-api-batch-allow-prlesut52bzj3kp4
+  name: mw-shop-prod-api-batch-allow-j3omdpqb2lb73ezw
   namespace: shop
 spec:
   rules:
@@ -215,10 +215,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/api
+    meshwright.io/intents: service/shop/prod/api
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-api-peers-qk5ancdoatv5rj55
+  name: mw-shop-prod-api-peers-7nwrncjc4rlz2qtv
   namespace: shop
 spec:
   rules:
@@ -235,10 +235,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/api
+    meshwright.io/intents: service/shop/prod/api
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-api-web-allow-rwmoonxgkt76uhi5
+  name: mw-shop-prod-api-web-allow-owwiclze6wifmcic
   namespace: shop
 spec:
   rules:
@@ -255,7 +255,7 @@ apiVersion: v1
 kind: Service
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/db
+    meshwright.io/intents: service/shop/prod/db
   labels:
     app.kubernetes.io/managed-by: meshwright
   name: db
@@ -274,10 +274,10 @@ apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/db
+    meshwright.io/intents: service/shop/prod/db
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-db-25latrvdywdka6gb
+  name: mw-shop-prod-db-ouc57a7hvdn36f2e
   namespace: shop
 spec:
   ingress:

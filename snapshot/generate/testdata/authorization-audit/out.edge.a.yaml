@@ -5,7 +5,7 @@ metadata:
     argocd.argoproj.io/sync-options: Delete=false,Prune=false
     helm.sh/resource-policy: keep
     kustomize.toolkit.fluxcd.io/prune: disabled
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod
+    meshwright.io/intents: group/shop/prod
   labels:
     app.kubernetes.io/managed-by: meshwright
   name: shop
@@ -15,10 +15,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/bare
+    meshwright.io/intents: service/shop/prod/bare
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-bare-service-g2vjbe5omggu3ftj
+  name: mw-shop-prod-bare-service-4mq7xwohqfnob3mz
   namespace: shop
 spec:
   host: bare.shop.svc.cluster.local
@@ -30,10 +30,10 @@ apiVersion: networking.istio.io/v1
 kind: ServiceEntry
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/cart
+    meshwright.io/intents: service/shop/prod/cart
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-cart-wokhlfuo5ok3g3vu
+  name: mw-shop-prod-cart-bblvyfnmzp2oximd
   namespace: shop
 spec:
   addresses:
@@ -57,22 +57,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/cart
+    meshwright.io/intents: service/shop/prod/cart
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-cart-service-yu4avm2zndxcx7nd
-  namespace: shop
-spec:
-  host: cart.shop.svc.cluster.local
----
-apiVersion: networking.istio.io/v1
-kind: DestinationRule
-metadata:
-  annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/cart
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-cart-wokhlfuo5ok3g3vu
+  name: mw-shop-prod-cart-bblvyfnmzp2oximd
   namespace: shop
 spec:
   exportTo:
@@ -83,13 +71,25 @@ spec:
       mode: ISTIO_MUTUAL
 ---
 apiVersion: networking.istio.io/v1
+kind: DestinationRule
+metadata:
+  annotations:
+    meshwright.io/intents: service/shop/prod/cart
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-cart-service-nucmf52msmgqtjlj
+  namespace: shop
+spec:
+  host: cart.shop.svc.cluster.local
+---
+apiVersion: networking.istio.io/v1
 kind: Gateway
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/cart
+    meshwright.io/intents: service/shop/prod/cart
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-cart-external-ingress-sywbunrgqvxplsju
+  name: mw-shop-prod-cart-external-ingress-7rhrv4eskwoejcqh
   namespace: istio-system
 spec:
   selector:
@@ -106,16 +106,16 @@ apiVersion: networking.istio.io/v1
 kind: VirtualService
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/cart
+    meshwright.io/intents: service/shop/prod/cart
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-cart-external-ingress-sywbunrgqvxplsju
+  name: mw-shop-prod-cart-external-ingress-7rhrv4eskwoejcqh
   namespace: istio-system
 spec:
   exportTo:
   - .
   gateways:
-  - istio-system/mw-shop-prod-cart-external-ingress-sywbunrgqvxplsju
+  - istio-system/mw-shop-prod-cart-external-ingress-7rhrv4eskwoejcqh
   hosts:
   - cart.example.com
   http:
@@ -129,10 +129,10 @@ apiVersion: networking.istio.io/v1
 kind: VirtualService
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/cart
+    meshwright.io/intents: service/shop/prod/cart
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-cart-wokhlfuo5ok3g3vu
+  name: mw-shop-prod-cart-bblvyfnmzp2oximd
   namespace: shop
 spec:
   exportTo:
@@ -152,10 +152,10 @@ apiVersion: networking.istio.io/v1alpha3
 kind: EnvoyFilter
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/cart
+    meshwright.io/intents: service/shop/prod/cart
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-cart-audit-xmoqcivxvt5kqvrl
+  name: mw-shop-prod-cart-audit-c7dygpellejfreum
   namespace: shop
 spec:
   configPatches:
@@ -254,10 +254,10 @@ kind: AuthorizationPolicy
 metadata:
   annotations:
     istio.io/dry-run: "true"
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/cart
+    meshwright.io/intents: service/shop/prod/cart
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-cart-audit-open-azyin5pev5ayi66r
+  name: mw-shop-prod-cart-audit-open-jiwcvlmaegegbd2z
   namespace: shop
 spec:
   rules:
@@ -274,10 +274,10 @@ kind: AuthorizationPolicy
 metadata:
   annotations:
     istio.io/dry-run: "true"
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/cart
+    meshwright.io/intents: service/shop/prod/cart
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-cart-ops-audit-allow-jkgsyd4kfnhe2alk
+  name: mw-shop-prod-cart-ops-audit-allow-nwecqxhl6onwvw3x
   namespace: shop
 spec:
   rules:
@@ -298,10 +298,10 @@ kind: AuthorizationPolicy
 metadata:
   annotations:
     istio.io/dry-run: "true"
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/cart
+    meshwright.io/intents: service/shop/prod/cart
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-cart-ops-audit-deny-rirsbv4k365zzis2
+  name: mw-shop-prod-cart-ops-audit-deny-jc7doyvygo6evmvl
   namespace: shop
 spec:
   action: DENY
@@ -323,10 +323,10 @@ kind: AuthorizationPolicy
 metadata:
   annotations:
     istio.io/dry-run: "true"
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/cart
+    meshwright.io/intents: service/shop/prod/cart
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-cart-partner-audit-allow-xtpcet3u76orxdzs
+  name: mw-shop-prod-cart-partner-audit-allow-cd4jip2bp5xjd77t
   namespace: shop
 spec:
   rules:
@@ -351,10 +351,10 @@ kind: AuthorizationPolicy
 metadata:
   annotations:
     istio.io/dry-run: "true"
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/cart
+    meshwright.io/intents: service/shop/prod/cart
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-cart-web-audit-allow-2f7fmzyah7fj6cvs
+  name: mw-shop-prod-cart-web-audit-allow-cooun3srgp7omvie
   namespace: shop
 spec:
   rules:
@@ -378,10 +378,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/db
+    meshwright.io/intents: service/shop/prod/db
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-db-service-gwydxiucooafx6cr
+  name: mw-shop-prod-db-service-bfgpimlgzrv2djqy
   namespace: shop
 spec:
   host: db.shop.svc.cluster.local
@@ -390,10 +390,10 @@ apiVersion: networking.istio.io/v1alpha3
 kind: EnvoyFilter
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/db
+    meshwright.io/intents: service/shop/prod/db
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-db-audit-qjezrvrknccohwlh
+  name: mw-shop-prod-db-audit-bibluropxnp5n5re
   namespace: shop
 spec:
   configPatches:
@@ -491,10 +491,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/db
+    meshwright.io/intents: service/shop/prod/db
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-db-allow-b5y6roo2zs6x6w7c
+  name: mw-shop-prod-db-allow-45gvbvqpjwdxry75
   namespace: shop
 spec:
   rules:
@@ -511,10 +511,10 @@ kind: AuthorizationPolicy
 metadata:
   annotations:
     istio.io/dry-run: "true"
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/db
+    meshwright.io/intents: service/shop/prod/db
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-db-audit-allow-hja2cwir5fpnzqm5
+  name: mw-shop-prod-db-audit-allow-4ppx4vk6vo73azen
   namespace: shop
 spec:
   selector:
@@ -526,10 +526,10 @@ kind: AuthorizationPolicy
 metadata:
   annotations:
     istio.io/dry-run: "true"
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/db
+    meshwright.io/intents: service/shop/prod/db
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-db-audit-open-vk4xnloo7gzmsfgx
+  name: mw-shop-prod-db-audit-open-gxem7afdomxmrzkd
   namespace: shop
 spec:
   rules:
@@ -545,10 +545,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/db-admin
+    meshwright.io/intents: service/shop/prod/db-admin
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-db-admin-service-for4a4um4iczl5hy
+  name: mw-shop-prod-db-admin-service-sbljvj62omuhz7w3
   namespace: shop
 spec:
   host: db-admin.shop.svc.cluster.local
@@ -560,10 +560,10 @@ apiVersion: security.istio.io/v1
 kind: PeerAuthentication
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/db-admin
+    meshwright.io/intents: service/shop/prod/db-admin
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-db-admin-qh2wmnmtpnookwg3
+  name: mw-shop-prod-db-admin-2jiz3p3ettocecz4
   namespace: shop
 spec:
   mtls:
@@ -579,10 +579,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/db-admin
+    meshwright.io/intents: service/shop/prod/db-admin
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-db-admin-allow-4suru3o6f63bfhle
+  name: mw-shop-prod-db-admin-allow-zpuk2b7bp6naeyco
   namespace: shop
 spec:
   selector:

@@ -8,7 +8,7 @@ spec:
       role: eastwest
       addresses: [192.0.2.10]
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod
+anchor: /v2/projects/shop/groups/prod
 spec:
   namespace: shop
   placements:
@@ -16,7 +16,7 @@ spec:
       clusters:
         - {clusterProvider: edge, cluster: a}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~reviews
+anchor: /v2/projects/shop/groups/prod/services/reviews
 spec:
   app: reviews
   appLabel: app=reviews
@@ -25,8 +25,8 @@ spec:
   protocol: HTTP
   authorization: clients
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~reviews/clients/cart
+anchor: /v2/projects/shop/groups/prod/services/reviews/clients/cart
 spec: {app: cart, appLabel: app=cart, namespaces: [], cidrs: []}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~reviews/clients/cart
+anchor: /v2/projects/shop/groups/prod/services/reviews/clients/cart
 deleted: true

@@ -8,7 +8,7 @@ spec:
       role: eastwest
       addresses: [192.0.2.10]
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod
+anchor: /v2/projects/shop/groups/prod
 spec:
   namespace: shop
   placements:
@@ -28,7 +28,7 @@ spec:
     web: web
     bot: bot
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~reviews
+anchor: /v2/projects/shop/groups/prod/services/reviews
 spec:
   app: reviews
   appLabel: app=reviews
@@ -36,39 +36,39 @@ spec:
   port: 9080
   protocol: HTTP
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~reviews/clients/web
+anchor: /v2/projects/shop/groups/prod/services/reviews/clients/web
 spec:
   app: web
   appLabel: app=web
   namespaces: []
   cidrs: []
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~reviews/clients/web/access-points/read
+anchor: /v2/projects/shop/groups/prod/services/reviews/clients/web/access-points/read
 spec:
   action: ALLOW
   url: []
   access: ["GET", "POST"]
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~reviews/clients/web/access-points/no-admin
+anchor: /v2/projects/shop/groups/prod/services/reviews/clients/web/access-points/no-admin
 spec:
   action: DENY
   url: ["/admin"]
   access: ["*"]
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~reviews/clients/bot
+anchor: /v2/projects/shop/groups/prod/services/reviews/clients/bot
 spec:
   app: bot
   appLabel: app=bot
   namespaces: []
   cidrs: []
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~reviews/clients/bot/access-points/no-write
+anchor: /v2/projects/shop/groups/prod/services/reviews/clients/bot/access-points/no-write
 spec:
   action: DENY
   url: []
   access: ["POST", "PUT", "DELETE"]
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~reviews/clients/new
+anchor: /v2/projects/shop/groups/prod/services/reviews/clients/new
 spec:
   app: new
   appLabel: app=new

@@ -3,29 +3,29 @@
 anchor: /v2/cluster-providers/edge/clusters/a
 spec: {gateways: [{name: in, role: ingress, namespace: edge, addresses: [198.51.100.1], tcpPorts: [{port: 5432, targetPort: 15432}]}]}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod
+anchor: /v2/projects/shop/groups/prod
 spec: {namespace: shop, placements: [{app: web, clusters: [{clusterProvider: edge, cluster: a}]}]}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~db
+anchor: /v2/projects/shop/groups/prod/services/db
 spec: {app: web, appLabel: app=db, serviceName: db, port: 5432, protocol: TCP, externalSupport: true, externalName: db.example.com}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~db/clients/office
+anchor: /v2/projects/shop/groups/prod/services/db/clients/office
 spec: {app: office, appLabel: app=office, namespaces: [], cidrs: [203.0.113.0/24]}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~db/clients/guests
+anchor: /v2/projects/shop/groups/prod/services/db/clients/guests
 spec: {app: guests, appLabel: app=guests, namespaces: [], cidrs: [203.0.113.128/25]}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~db/clients/guests/access-points/none
+anchor: /v2/projects/shop/groups/prod/services/db/clients/guests/access-points/none
 spec: {action: DENY, url: ["*"], access: ["*"]}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~vault
+anchor: /v2/projects/shop/groups/prod/services/vault
 spec: {app: web, appLabel: app=vault, serviceName: vault, port: 8443, protocol: TLS, externalSupport: true, externalName: vault.example.com}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~vault/clients/office
+anchor: /v2/projects/shop/groups/prod/services/vault/clients/office
 spec: {app: office, appLabel: app=office, namespaces: [], cidrs: [203.0.113.0/24]}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~cache
+anchor: /v2/projects/shop/groups/prod/services/cache
 spec: {app: web, appLabel: app=cache, serviceName: cache, port: 6379, protocol: REDIS, externalSupport: true, externalName: cache.example.com}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~cache/clients/office
+anchor: /v2/projects/shop/groups/prod/services/cache/clients/office
 spec: {app: office, appLabel: app=office, namespaces: [], cidrs: [203.0.113.0/24]}

@@ -5,7 +5,7 @@ metadata:
     argocd.argoproj.io/sync-options: Delete=false,Prune=false
     helm.sh/resource-policy: keep
     kustomize.toolkit.fluxcd.io/prune: disabled
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod
+    meshwright.io/intents: group/shop/prod
   labels:
     app.kubernetes.io/managed-by: meshwright
   name: shop
@@ -15,10 +15,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/cache
+    meshwright.io/intents: service/shop/prod/cache
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-cache-service-tuz6alzqye3cyx3r
+  name: mw-shop-prod-cache-service-g7ex5dxwcw27mznb
   namespace: shop
 spec:
   host: cache.shop.svc.cluster.local
@@ -31,10 +31,10 @@ apiVersion: security.istio.io/v1
 kind: PeerAuthentication
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/cache
+    meshwright.io/intents: service/shop/prod/cache
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-cache-2nhvnkticg6tlikc
+  name: mw-shop-prod-cache-vnsjvzpewb6t3q64
   namespace: shop
 spec:
   mtls:
@@ -47,10 +47,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/cache
+    meshwright.io/intents: service/shop/prod/cache
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-cache-allow-ptmtfwkvor4bou4m
+  name: mw-shop-prod-cache-allow-gazz43dbfayria65
   namespace: shop
 spec:
   selector:
@@ -61,10 +61,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/db
+    meshwright.io/intents: service/shop/prod/db
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-db-service-gwydxiucooafx6cr
+  name: mw-shop-prod-db-service-bfgpimlgzrv2djqy
   namespace: shop
 spec:
   host: db.shop.svc.cluster.local
@@ -77,10 +77,10 @@ apiVersion: networking.istio.io/v1
 kind: Gateway
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/db
+    meshwright.io/intents: service/shop/prod/db
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-db-external-in-x54ug3iv7r3b7g76
+  name: mw-shop-prod-db-external-in-xyobalbm6yftofah
   namespace: edge
 spec:
   selector:
@@ -97,16 +97,16 @@ apiVersion: networking.istio.io/v1
 kind: VirtualService
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/db
+    meshwright.io/intents: service/shop/prod/db
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-db-external-in-x54ug3iv7r3b7g76
+  name: mw-shop-prod-db-external-in-xyobalbm6yftofah
   namespace: edge
 spec:
   exportTo:
   - .
   gateways:
-  - edge/mw-shop-prod-db-external-in-x54ug3iv7r3b7g76
+  - edge/mw-shop-prod-db-external-in-xyobalbm6yftofah
   hosts:
   - db.example.com
   tcp:
@@ -122,10 +122,10 @@ apiVersion: security.istio.io/v1
 kind: PeerAuthentication
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/db
+    meshwright.io/intents: service/shop/prod/db
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-db-25latrvdywdka6gb
+  name: mw-shop-prod-db-ouc57a7hvdn36f2e
   namespace: shop
 spec:
   mtls:
@@ -138,10 +138,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/db
+    meshwright.io/intents: service/shop/prod/db
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-db-external-in-x54ug3iv7r3b7g76
+  name: mw-shop-prod-db-external-in-xyobalbm6yftofah
   namespace: edge
 spec:
   action: DENY
@@ -166,10 +166,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/db
+    meshwright.io/intents: service/shop/prod/db
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-db-allow-b5y6roo2zs6x6w7c
+  name: mw-shop-prod-db-allow-45gvbvqpjwdxry75
   namespace: shop
 spec:
   selector:
@@ -180,10 +180,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/db
+    meshwright.io/intents: service/shop/prod/db
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-db-external-yry25jnfuvytyv2q
+  name: mw-shop-prod-db-external-3a722lmxxovpyc2x
   namespace: shop
 spec:
   rules:
@@ -199,10 +199,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/vault
+    meshwright.io/intents: service/shop/prod/vault
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-vault-service-qmxfojp4dleeo4sq
+  name: mw-shop-prod-vault-service-khws6hv4ko3yklap
   namespace: shop
 spec:
   host: vault.shop.svc.cluster.local
@@ -215,10 +215,10 @@ apiVersion: networking.istio.io/v1
 kind: Gateway
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/vault
+    meshwright.io/intents: service/shop/prod/vault
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-vault-external-in-m2ikfrlxfhlnt5ir
+  name: mw-shop-prod-vault-external-in-6bc7ufr3tth4tjbf
   namespace: edge
 spec:
   selector:
@@ -237,16 +237,16 @@ apiVersion: networking.istio.io/v1
 kind: VirtualService
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/vault
+    meshwright.io/intents: service/shop/prod/vault
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-vault-external-in-m2ikfrlxfhlnt5ir
+  name: mw-shop-prod-vault-external-in-6bc7ufr3tth4tjbf
   namespace: edge
 spec:
   exportTo:
   - .
   gateways:
-  - edge/mw-shop-prod-vault-external-in-m2ikfrlxfhlnt5ir
+  - edge/mw-shop-prod-vault-external-in-6bc7ufr3tth4tjbf
   hosts:
   - vault.example.com
   tls:
@@ -264,10 +264,10 @@ apiVersion: security.istio.io/v1
 kind: PeerAuthentication
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/vault
+    meshwright.io/intents: service/shop/prod/vault
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-vault-juysfsi6sylm7jao
+  name: mw-shop-prod-vault-mq3ju2qd7je6g2of
   namespace: shop
 spec:
   mtls:
@@ -280,10 +280,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/vault
+    meshwright.io/intents: service/shop/prod/vault
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-vault-external-in-m2ikfrlxfhlnt5ir
+  name: mw-shop-prod-vault-external-in-6bc7ufr3tth4tjbf
   namespace: edge
 spec:
   action: DENY
@@ -304,10 +304,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/vault
+    meshwright.io/intents: service/shop/prod/vault
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-vault-allow-daex2codni4ppg2i
+  name: mw-shop-prod-vault-allow-2u4a7b4uxhlxazv2
   namespace: shop
 spec:
   selector:
@@ -318,10 +318,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/vault
+    meshwright.io/intents: service/shop/prod/vault
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-vault-external-ucdlpisxpqd6tb4k
+  name: mw-shop-prod-vault-external-t3wcjp5yuhqo3ad6
   namespace: shop
 spec:
   rules:

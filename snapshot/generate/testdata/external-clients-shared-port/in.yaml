@@ -3,14 +3,14 @@
 anchor: /v2/cluster-providers/edge/clusters/a
 spec: {gateways: [{name: in, role: ingress, namespace: edge, addresses: [198.51.100.1]}]}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod
+anchor: /v2/projects/shop/groups/prod
 spec: {namespace: shop, placements: [{app: web, clusters: [{clusterProvider: edge, cluster: a}]}]}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~api
+anchor: /v2/projects/shop/groups/prod/services/api
 spec: {app: web, appLabel: app=api, serviceName: api, port: 8080, protocol: HTTP, externalSupport: true, externalName: api.example.com}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~api/clients/office
+anchor: /v2/projects/shop/groups/prod/services/api/clients/office
 spec: {app: office, appLabel: app=office, namespaces: [], cidrs: [203.0.113.0/24]}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~api-public
+anchor: /v2/projects/shop/groups/prod/services/api-public
 spec: {app: web, appLabel: app=api, serviceName: api, port: 8080, protocol: HTTP, externalSupport: true, externalName: public.example.com}

@@ -5,7 +5,7 @@ metadata:
     argocd.argoproj.io/sync-options: Delete=false,Prune=false
     helm.sh/resource-policy: keep
     kustomize.toolkit.fluxcd.io/prune: disabled
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod
+    meshwright.io/intents: group/shop/prod
   labels:
     app.kubernetes.io/managed-by: meshwright
   name: shop
@@ -15,10 +15,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/api
+    meshwright.io/intents: service/shop/prod/api
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-api-service-wzzhdf5fmhoqgms6
+  name: mw-shop-prod-api-service-yy3ichwjpzuk7mhr
   namespace: shop
 spec:
   host: api.shop.svc.cluster.local
@@ -31,10 +31,10 @@ apiVersion: networking.istio.io/v1
 kind: Gateway
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/api
+    meshwright.io/intents: service/shop/prod/api
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-api-external-in-z47fks6w2hhl7xmx
+  name: mw-shop-prod-api-external-in-3jgpveam5k7kdikc
   namespace: edge
 spec:
   selector:
@@ -51,16 +51,16 @@ apiVersion: networking.istio.io/v1
 kind: VirtualService
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/api
+    meshwright.io/intents: service/shop/prod/api
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-api-external-in-z47fks6w2hhl7xmx
+  name: mw-shop-prod-api-external-in-3jgpveam5k7kdikc
   namespace: edge
 spec:
   exportTo:
   - .
   gateways:
-  - edge/mw-shop-prod-api-external-in-z47fks6w2hhl7xmx
+  - edge/mw-shop-prod-api-external-in-3jgpveam5k7kdikc
   hosts:
   - api.example.com
   http:
@@ -74,10 +74,10 @@ apiVersion: security.istio.io/v1
 kind: PeerAuthentication
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/api
+    meshwright.io/intents: service/shop/prod/api
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-api-lfxmit6qlqy7atlc
+  name: mw-shop-prod-api-o35ng3v4rmupqzxw
   namespace: shop
 spec:
   mtls:
@@ -90,10 +90,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/api
+    meshwright.io/intents: service/shop/prod/api
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-api-office-allow-zb4iqvxdacmjydsg
+  name: mw-shop-prod-api-office-allow-zmtx5vmujezt4zx4
   namespace: shop
 spec:
   rules:
@@ -113,10 +113,10 @@ apiVersion: networking.istio.io/v1
 kind: Gateway
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/api-public
+    meshwright.io/intents: service/shop/prod/api-public
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-api-public-external-in-q4jmmohklvu4vz4q
+  name: mw-shop-prod-api-public-external-in-sr6edbiahuouylhf
   namespace: edge
 spec:
   selector:
@@ -133,16 +133,16 @@ apiVersion: networking.istio.io/v1
 kind: VirtualService
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/api-public
+    meshwright.io/intents: service/shop/prod/api-public
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-api-public-external-in-q4jmmohklvu4vz4q
+  name: mw-shop-prod-api-public-external-in-sr6edbiahuouylhf
   namespace: edge
 spec:
   exportTo:
   - .
   gateways:
-  - edge/mw-shop-prod-api-public-external-in-q4jmmohklvu4vz4q
+  - edge/mw-shop-prod-api-public-external-in-sr6edbiahuouylhf
   hosts:
   - public.example.com
   http:
@@ -156,10 +156,10 @@ apiVersion: security.istio.io/v1
 kind: PeerAuthentication
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/api-public
+    meshwright.io/intents: service/shop/prod/api-public
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-api-public-bcapukgxxhfvlhzx
+  name: mw-shop-prod-api-public-4gg52zfcgdf2blmn
   namespace: shop
 spec:
   mtls:
@@ -172,10 +172,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/api-public
+    meshwright.io/intents: service/shop/prod/api-public
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-api-public-allow-hgnw2f4qioujv2gb
+  name: mw-shop-prod-api-public-allow-iyutkffsi4n67joh
   namespace: shop
 spec:
   selector:

@@ -5,7 +5,7 @@ metadata:
     argocd.argoproj.io/sync-options: Delete=false,Prune=false
     helm.sh/resource-policy: keep
     kustomize.toolkit.fluxcd.io/prune: disabled
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod
+    meshwright.io/intents: group/shop/prod
   labels:
     app.kubernetes.io/managed-by: meshwright
   name: shop
@@ -15,10 +15,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/api
+    meshwright.io/intents: service/shop/prod/api
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-api-service-wzzhdf5fmhoqgms6
+  name: mw-shop-prod-api-service-yy3ichwjpzuk7mhr
   namespace: shop
 spec:
   host: api.shop.svc.cluster.local
@@ -31,10 +31,10 @@ apiVersion: networking.istio.io/v1
 kind: Gateway
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/api
+    meshwright.io/intents: service/shop/prod/api
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-api-external-in-z47fks6w2hhl7xmx
+  name: mw-shop-prod-api-external-in-3jgpveam5k7kdikc
   namespace: edge
 spec:
   selector:
@@ -51,16 +51,16 @@ apiVersion: networking.istio.io/v1
 kind: VirtualService
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/api
+    meshwright.io/intents: service/shop/prod/api
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-api-external-in-z47fks6w2hhl7xmx
+  name: mw-shop-prod-api-external-in-3jgpveam5k7kdikc
   namespace: edge
 spec:
   exportTo:
   - .
   gateways:
-  - edge/mw-shop-prod-api-external-in-z47fks6w2hhl7xmx
+  - edge/mw-shop-prod-api-external-in-3jgpveam5k7kdikc
   hosts:
   - api.example.com
   http:
@@ -74,11 +74,11 @@ apiVersion: networking.istio.io/v1alpha3
 kind: EnvoyFilter
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/api
+    meshwright.io/intents: service/shop/prod/api
   labels:
     app.kubernetes.io/managed-by: meshwright
     meshwright.io/policy-filter: "true"
-  name: mw-shop-prod-api-paths-er2fadv4hhdqr2xa
+  name: mw-shop-prod-api-paths-jwjlam7zr3euctw4
   namespace: shop
 spec:
   configPatches:
@@ -105,10 +105,10 @@ apiVersion: security.istio.io/v1
 kind: PeerAuthentication
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/api
+    meshwright.io/intents: service/shop/prod/api
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-api-lfxmit6qlqy7atlc
+  name: mw-shop-prod-api-o35ng3v4rmupqzxw
   namespace: shop
 spec:
   mtls:
@@ -121,10 +121,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/api
+    meshwright.io/intents: service/shop/prod/api
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-api-office-allow-zb4iqvxdacmjydsg
+  name: mw-shop-prod-api-office-allow-zmtx5vmujezt4zx4
   namespace: shop
 spec:
   rules:
@@ -144,10 +144,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/api
+    meshwright.io/intents: service/shop/prod/api
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-api-office-deny-75leep2cjbtriboh
+  name: mw-shop-prod-api-office-deny-6h5uxxiscainfenx
   namespace: shop
 spec:
   action: DENY
@@ -174,10 +174,10 @@ apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/legacy
+    meshwright.io/intents: service/shop/prod/legacy
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-legacy-qsb5n2mwn3r7dmvf
+  name: mw-shop-prod-legacy-vaxlcvitvlksturo
   namespace: shop
 spec:
   ingress:
@@ -207,10 +207,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/legacy
+    meshwright.io/intents: service/shop/prod/legacy
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-legacy-service-qacvsqlpfy6blvcg
+  name: mw-shop-prod-legacy-service-3ilwdfan7b64b62e
   namespace: shop
 spec:
   host: legacy.shop.svc.cluster.local
@@ -222,10 +222,10 @@ apiVersion: networking.istio.io/v1
 kind: Gateway
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/legacy
+    meshwright.io/intents: service/shop/prod/legacy
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-legacy-external-in-qizn4zlivghzmej6
+  name: mw-shop-prod-legacy-external-in-g6abr7rc4y6gewwm
   namespace: edge
 spec:
   selector:
@@ -242,16 +242,16 @@ apiVersion: networking.istio.io/v1
 kind: VirtualService
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/legacy
+    meshwright.io/intents: service/shop/prod/legacy
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-legacy-external-in-qizn4zlivghzmej6
+  name: mw-shop-prod-legacy-external-in-g6abr7rc4y6gewwm
   namespace: edge
 spec:
   exportTo:
   - .
   gateways:
-  - edge/mw-shop-prod-legacy-external-in-qizn4zlivghzmej6
+  - edge/mw-shop-prod-legacy-external-in-g6abr7rc4y6gewwm
   hosts:
   - legacy.example.com
   http:
@@ -262,10 +262,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/orders
+    meshwright.io/intents: service/shop/prod/orders
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-orders-service-vfc565eyj44a26j2
+  name: mw-shop-prod-orders-service-fx56uuqkx4p5o3k7
   namespace: shop
 spec:
   host: orders.shop.svc.cluster.local
@@ -278,10 +278,10 @@ apiVersion: networking.istio.io/v1
 kind: Gateway
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/orders
+    meshwright.io/intents: service/shop/prod/orders
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-orders-external-in-eic5eyuwsstqhorb
+  name: mw-shop-prod-orders-external-in-zfwsdflu6r3hf7qs
   namespace: edge
 spec:
   selector:
@@ -298,16 +298,16 @@ apiVersion: networking.istio.io/v1
 kind: VirtualService
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/orders
+    meshwright.io/intents: service/shop/prod/orders
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-orders-external-in-eic5eyuwsstqhorb
+  name: mw-shop-prod-orders-external-in-zfwsdflu6r3hf7qs
   namespace: edge
 spec:
   exportTo:
   - .
   gateways:
-  - edge/mw-shop-prod-orders-external-in-eic5eyuwsstqhorb
+  - edge/mw-shop-prod-orders-external-in-zfwsdflu6r3hf7qs
   hosts:
   - orders.example.com
   http:
@@ -321,11 +321,11 @@ apiVersion: networking.istio.io/v1alpha3
 kind: EnvoyFilter
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/orders
+    meshwright.io/intents: service/shop/prod/orders
   labels:
     app.kubernetes.io/managed-by: meshwright
     meshwright.io/policy-filter: "true"
-  name: mw-shop-prod-orders-paths-ikzzpjq6cian3f7k
+  name: mw-shop-prod-orders-paths-bkd2rymf3vvii5xi
   namespace: shop
 spec:
   configPatches:
@@ -352,10 +352,10 @@ apiVersion: security.istio.io/v1
 kind: PeerAuthentication
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/orders
+    meshwright.io/intents: service/shop/prod/orders
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-orders-zjd2qaettcpbtokd
+  name: mw-shop-prod-orders-wjlmg7jjuqlbgtuc
   namespace: shop
 spec:
   mtls:
@@ -368,10 +368,10 @@ apiVersion: security.istio.io/v1
 kind: RequestAuthentication
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/orders
+    meshwright.io/intents: service/shop/prod/orders
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-orders-zjd2qaettcpbtokd
+  name: mw-shop-prod-orders-wjlmg7jjuqlbgtuc
   namespace: shop
 spec:
   jwtRules:
@@ -385,10 +385,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/orders
+    meshwright.io/intents: service/shop/prod/orders
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-orders-public-allow-kzv7zxtmztzqexky
+  name: mw-shop-prod-orders-public-allow-mf3wmzknuz3tknjh
   namespace: shop
 spec:
   rules:

@@ -44,7 +44,7 @@ spec:
       addresses: ["203.0.113.50"]
   dns: {provider: rfc2136, zone: example.org}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod
+anchor: /v2/projects/shop/groups/prod
 spec:
   namespace: shop
   placements:
@@ -53,7 +53,7 @@ spec:
     - app: shop
       clusters: [{clusterProvider: edge, cluster: c}]
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~web
+anchor: /v2/projects/shop/groups/prod/services/web
 spec:
   app: web
   appLabel: app=web
@@ -63,7 +63,7 @@ spec:
   externalSupport: true
   externalName: web.example.com
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~shop
+anchor: /v2/projects/shop/groups/prod/services/shop
 spec:
   app: shop
   appLabel: app=shop

@@ -5,7 +5,7 @@ metadata:
     argocd.argoproj.io/sync-options: Delete=false,Prune=false
     helm.sh/resource-policy: keep
     kustomize.toolkit.fluxcd.io/prune: disabled
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod
+    meshwright.io/intents: group/shop/prod
   labels:
     app.kubernetes.io/managed-by: meshwright
   name: shop
@@ -15,10 +15,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/shop
+    meshwright.io/intents: service/shop/prod/shop
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-shop-service-stoj6arnsys4qrma
+  name: mw-shop-prod-shop-service-24yrvpohzg3o3476
   namespace: shop
 spec:
   host: shop.shop.svc.cluster.local
@@ -30,10 +30,10 @@ apiVersion: networking.istio.io/v1
 kind: Gateway
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/shop
+    meshwright.io/intents: service/shop/prod/shop
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-shop-external-i-ll5fgeegiggw7hce
+  name: mw-shop-prod-shop-external-i-sjva2djwwgspzu7m
   namespace: istio-ingress
 spec:
   selector:
@@ -50,16 +50,16 @@ apiVersion: networking.istio.io/v1
 kind: VirtualService
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/shop
+    meshwright.io/intents: service/shop/prod/shop
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-shop-external-i-ll5fgeegiggw7hce
+  name: mw-shop-prod-shop-external-i-sjva2djwwgspzu7m
   namespace: istio-ingress
 spec:
   exportTo:
   - .
   gateways:
-  - istio-ingress/mw-shop-prod-shop-external-i-ll5fgeegiggw7hce
+  - istio-ingress/mw-shop-prod-shop-external-i-sjva2djwwgspzu7m
   hosts:
   - shop.example.com
   http:
@@ -73,10 +73,10 @@ apiVersion: security.istio.io/v1
 kind: PeerAuthentication
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/shop
+    meshwright.io/intents: service/shop/prod/shop
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-shop-f7lo7kap3icf6dfo
+  name: mw-shop-prod-shop-rissht4sjli5zaxq
   namespace: shop
 spec:
   mtls:
@@ -89,10 +89,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/shop
+    meshwright.io/intents: service/shop/prod/shop
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-shop-allow-ulljplxf2ecunaf3
+  name: mw-shop-prod-shop-allow-sor5dbwu24kfbxbr
   namespace: shop
 spec:
   selector:
@@ -103,10 +103,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/shop
+    meshwright.io/intents: service/shop/prod/shop
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-shop-external-65beefg2ynhlz55p
+  name: mw-shop-prod-shop-external-763ozmpnc6qsybwh
   namespace: shop
 spec:
   rules:
@@ -122,10 +122,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/web
+    meshwright.io/intents: service/shop/prod/web
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-web-service-vew6eb4vdbvgq3bh
+  name: mw-shop-prod-web-service-4rk5u5yinxnh7qs3
   namespace: shop
 spec:
   host: web.shop.svc.cluster.local
@@ -137,10 +137,10 @@ apiVersion: networking.istio.io/v1
 kind: Gateway
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/web
+    meshwright.io/intents: service/shop/prod/web
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-web-external-istio-ingressgateway-bd4tfkcpjimjx7f3
+  name: mw-shop-prod-web-external-istio-ingressgateway-dkamwivhsveal7jh
   namespace: istio-ingress
 spec:
   selector:
@@ -157,16 +157,16 @@ apiVersion: networking.istio.io/v1
 kind: VirtualService
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/web
+    meshwright.io/intents: service/shop/prod/web
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-web-external-istio-ingressgateway-bd4tfkcpjimjx7f3
+  name: mw-shop-prod-web-external-istio-ingressgateway-dkamwivhsveal7jh
   namespace: istio-ingress
 spec:
   exportTo:
   - .
   gateways:
-  - istio-ingress/mw-shop-prod-web-external-istio-ingressgateway-bd4tfkcpjimjx7f3
+  - istio-ingress/mw-shop-prod-web-external-istio-ingressgateway-dkamwivhsveal7jh
   hosts:
   - web.example.com
   http:
@@ -180,10 +180,10 @@ apiVersion: security.istio.io/v1
 kind: PeerAuthentication
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/web
+    meshwright.io/intents: service/shop/prod/web
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-web-mxcji2xanxtqx7fc
+  name: mw-shop-prod-web-pqdo5gtxf5qbckxn
   namespace: shop
 spec:
   mtls:
@@ -196,10 +196,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/web
+    meshwright.io/intents: service/shop/prod/web
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-web-allow-decwo5apmdfq3uld
+  name: mw-shop-prod-web-allow-222gwaqljt6q5eyc
   namespace: shop
 spec:
   selector:
@@ -210,10 +210,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/web
+    meshwright.io/intents: service/shop/prod/web
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-web-external-hbwf547aipruudoh
+  name: mw-shop-prod-web-external-5qviczkrjoj4hu5u
   namespace: shop
 spec:
   rules:

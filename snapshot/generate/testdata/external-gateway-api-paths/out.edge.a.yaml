@@ -5,7 +5,7 @@ metadata:
     argocd.argoproj.io/sync-options: Delete=false,Prune=false
     helm.sh/resource-policy: keep
     kustomize.toolkit.fluxcd.io/prune: disabled
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod
+    meshwright.io/intents: group/shop/prod
   labels:
     app.kubernetes.io/managed-by: meshwright
   name: shop
@@ -15,10 +15,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/api
+    meshwright.io/intents: service/shop/prod/api
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-api-service-wzzhdf5fmhoqgms6
+  name: mw-shop-prod-api-service-yy3ichwjpzuk7mhr
   namespace: shop
 spec:
   host: api.shop.svc.cluster.local
@@ -30,11 +30,11 @@ apiVersion: networking.istio.io/v1alpha3
 kind: EnvoyFilter
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/api
+    meshwright.io/intents: service/shop/prod/api
   labels:
     app.kubernetes.io/managed-by: meshwright
     meshwright.io/policy-filter: "true"
-  name: mw-shop-prod-api-paths-er2fadv4hhdqr2xa
+  name: mw-shop-prod-api-paths-jwjlam7zr3euctw4
   namespace: shop
 spec:
   configPatches:
@@ -61,10 +61,10 @@ apiVersion: security.istio.io/v1
 kind: PeerAuthentication
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/api
+    meshwright.io/intents: service/shop/prod/api
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-api-lfxmit6qlqy7atlc
+  name: mw-shop-prod-api-o35ng3v4rmupqzxw
   namespace: shop
 spec:
   mtls:
@@ -77,10 +77,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/api
+    meshwright.io/intents: service/shop/prod/api
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-api-allow-avkvr7yco2xml7ss
+  name: mw-shop-prod-api-allow-qheylunpzver5hln
   namespace: shop
 spec:
   selector:
@@ -91,10 +91,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/api
+    meshwright.io/intents: service/shop/prod/api
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-api-external-n4dbf6twmlxovz4n
+  name: mw-shop-prod-api-external-drj37ygwfmkaebcs
   namespace: shop
 spec:
   rules:
@@ -110,10 +110,10 @@ apiVersion: gateway.networking.k8s.io/v1
 kind: Gateway
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/api
+    meshwright.io/intents: service/shop/prod/api
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-api-external-in-z47fks6w2hhl7xmx
+  name: mw-shop-prod-api-external-in-3jgpveam5k7kdikc
   namespace: edge
 spec:
   addresses:
@@ -150,16 +150,16 @@ apiVersion: gateway.networking.k8s.io/v1
 kind: HTTPRoute
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/api
+    meshwright.io/intents: service/shop/prod/api
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-api-external-in-https-d6ikde53uoi6hzkx
+  name: mw-shop-prod-api-external-in-https-5hc3bkzxjncrvpcg
   namespace: edge
 spec:
   hostnames:
   - www.example.com
   parentRefs:
-  - name: mw-shop-prod-api-external-in-z47fks6w2hhl7xmx
+  - name: mw-shop-prod-api-external-in-3jgpveam5k7kdikc
     sectionName: https
   rules:
   - backendRefs:
@@ -175,16 +175,16 @@ apiVersion: gateway.networking.k8s.io/v1
 kind: HTTPRoute
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/api
+    meshwright.io/intents: service/shop/prod/api
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-api-redirect-in-mrj476cel5q4i4qp
+  name: mw-shop-prod-api-redirect-in-aumhtm4ennryjrau
   namespace: edge
 spec:
   hostnames:
   - www.example.com
   parentRefs:
-  - name: mw-shop-prod-api-external-in-z47fks6w2hhl7xmx
+  - name: mw-shop-prod-api-external-in-3jgpveam5k7kdikc
     sectionName: http
   rules:
   - filters:
@@ -198,10 +198,10 @@ apiVersion: gateway.networking.k8s.io/v1beta1
 kind: ReferenceGrant
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/api
+    meshwright.io/intents: service/shop/prod/api
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-api-external-n4dbf6twmlxovz4n
+  name: mw-shop-prod-api-external-drj37ygwfmkaebcs
   namespace: shop
 spec:
   from:
@@ -217,10 +217,10 @@ apiVersion: externaldns.k8s.io/v1alpha1
 kind: DNSEndpoint
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/api
+    meshwright.io/intents: service/shop/prod/api
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-api-external-n4dbf6twmlxovz4n
+  name: mw-shop-prod-api-external-drj37ygwfmkaebcs
   namespace: shop
 spec:
   endpoints:
@@ -233,10 +233,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/help
+    meshwright.io/intents: service/shop/prod/help
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-help-service-i6p2owkastv7xqwx
+  name: mw-shop-prod-help-service-ulpa6i73a5hvup35
   namespace: shop
 spec:
   host: help.shop.svc.cluster.local
@@ -248,10 +248,10 @@ apiVersion: networking.istio.io/v1
 kind: Gateway
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/help
+    meshwright.io/intents: service/shop/prod/help
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-help-external-in-nv7vy2rlmyle6ll6
+  name: mw-shop-prod-help-external-in-3wqtuvyub22t5aj2
   namespace: edge
 spec:
   selector:
@@ -268,16 +268,16 @@ apiVersion: networking.istio.io/v1
 kind: VirtualService
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/help
+    meshwright.io/intents: service/shop/prod/help
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-help-external-in-nv7vy2rlmyle6ll6
+  name: mw-shop-prod-help-external-in-3wqtuvyub22t5aj2
   namespace: edge
 spec:
   exportTo:
   - .
   gateways:
-  - edge/mw-shop-prod-help-external-in-nv7vy2rlmyle6ll6
+  - edge/mw-shop-prod-help-external-in-3wqtuvyub22t5aj2
   hosts:
   - help.example.com
   http:
@@ -295,10 +295,10 @@ apiVersion: security.istio.io/v1
 kind: PeerAuthentication
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/help
+    meshwright.io/intents: service/shop/prod/help
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-help-7yosxfsq7ipd6cyu
+  name: mw-shop-prod-help-wqdqh3coajp62443
   namespace: shop
 spec:
   mtls:
@@ -311,10 +311,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/help
+    meshwright.io/intents: service/shop/prod/help
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-help-allow-uaff55bixlqkocxb
+  name: mw-shop-prod-help-allow-shvhmmpfvglkhm4o
   namespace: shop
 spec:
   selector:
@@ -325,10 +325,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/help
+    meshwright.io/intents: service/shop/prod/help
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-help-external-7ohtfpo4nvxbw3p7
+  name: mw-shop-prod-help-external-lrtm53pofxz3h3yb
   namespace: shop
 spec:
   rules:
@@ -344,10 +344,10 @@ apiVersion: externaldns.k8s.io/v1alpha1
 kind: DNSEndpoint
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/help
+    meshwright.io/intents: service/shop/prod/help
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-help-external-7ohtfpo4nvxbw3p7
+  name: mw-shop-prod-help-external-lrtm53pofxz3h3yb
   namespace: shop
 spec:
   endpoints:
@@ -360,10 +360,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/pages
+    meshwright.io/intents: service/shop/prod/pages
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-pages-service-t4xnqhwiejvudbk4
+  name: mw-shop-prod-pages-service-vj2iwcz4gznqpvn3
   namespace: shop
 spec:
   host: pages.shop.svc.cluster.local
@@ -375,10 +375,10 @@ apiVersion: networking.istio.io/v1
 kind: VirtualService
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/pages
+    meshwright.io/intents: service/shop/prod/pages
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-pages-service-t4xnqhwiejvudbk4
+  name: mw-shop-prod-pages-service-vj2iwcz4gznqpvn3
   namespace: shop
 spec:
   exportTo:
@@ -413,10 +413,10 @@ apiVersion: security.istio.io/v1
 kind: PeerAuthentication
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/pages
+    meshwright.io/intents: service/shop/prod/pages
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-pages-nn6jtoen4xandfrl
+  name: mw-shop-prod-pages-guanvisndwhbcrou
   namespace: shop
 spec:
   mtls:
@@ -429,10 +429,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/pages
+    meshwright.io/intents: service/shop/prod/pages
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-pages-allow-wtg5q3lrswq2trss
+  name: mw-shop-prod-pages-allow-qw52kb5khrrthjj3
   namespace: shop
 spec:
   selector:
@@ -443,10 +443,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/pages
+    meshwright.io/intents: service/shop/prod/pages
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-pages-external-m4lgzdkjsu7pnfwx
+  name: mw-shop-prod-pages-external-wkxdlpdwc6ay5n6j
   namespace: shop
 spec:
   rules:
@@ -462,16 +462,16 @@ apiVersion: gateway.networking.k8s.io/v1
 kind: HTTPRoute
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/pages
+    meshwright.io/intents: service/shop/prod/pages
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-pages-external-in-https-wfwy2gizliztpmmz
+  name: mw-shop-prod-pages-external-in-https-l657etm62eppgbwe
   namespace: edge
 spec:
   hostnames:
   - www.example.com
   parentRefs:
-  - name: mw-shop-prod-api-external-in-z47fks6w2hhl7xmx
+  - name: mw-shop-prod-api-external-in-3jgpveam5k7kdikc
     sectionName: https
   rules:
   - backendRefs:
@@ -505,10 +505,10 @@ apiVersion: gateway.networking.k8s.io/v1beta1
 kind: ReferenceGrant
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/pages
+    meshwright.io/intents: service/shop/prod/pages
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-pages-external-m4lgzdkjsu7pnfwx
+  name: mw-shop-prod-pages-external-wkxdlpdwc6ay5n6j
   namespace: shop
 spec:
   from:
@@ -524,10 +524,10 @@ apiVersion: externaldns.k8s.io/v1alpha1
 kind: DNSEndpoint
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/pages
+    meshwright.io/intents: service/shop/prod/pages
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-pages-external-m4lgzdkjsu7pnfwx
+  name: mw-shop-prod-pages-external-wkxdlpdwc6ay5n6j
   namespace: shop
 spec:
   endpoints:
@@ -540,10 +540,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/search
+    meshwright.io/intents: service/shop/prod/search
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-search-service-x3zdganndyqj3gzo
+  name: mw-shop-prod-search-service-t7dmr7taam2c4rkd
   namespace: shop
 spec:
   host: search.shop.svc.cluster.local
@@ -555,16 +555,16 @@ apiVersion: networking.istio.io/v1
 kind: VirtualService
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/search
+    meshwright.io/intents: service/shop/prod/search
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-search-external-in-db6dd2oq3ff3dj4z
+  name: mw-shop-prod-search-external-in-6uhtyt6iy2vqd2h7
   namespace: edge
 spec:
   exportTo:
   - .
   gateways:
-  - edge/mw-shop-prod-help-external-in-nv7vy2rlmyle6ll6
+  - edge/mw-shop-prod-help-external-in-3wqtuvyub22t5aj2
   hosts:
   - help.example.com
   http:
@@ -593,10 +593,10 @@ apiVersion: networking.istio.io/v1
 kind: VirtualService
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/search
+    meshwright.io/intents: service/shop/prod/search
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-search-service-x3zdganndyqj3gzo
+  name: mw-shop-prod-search-service-t7dmr7taam2c4rkd
   namespace: shop
 spec:
   exportTo:
@@ -619,11 +619,11 @@ apiVersion: networking.istio.io/v1alpha3
 kind: EnvoyFilter
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/search
+    meshwright.io/intents: service/shop/prod/search
   labels:
     app.kubernetes.io/managed-by: meshwright
     meshwright.io/policy-filter: "true"
-  name: mw-shop-prod-search-paths-o6mwfolb3igsxile
+  name: mw-shop-prod-search-paths-kkmjxeaj7iwuyuts
   namespace: shop
 spec:
   configPatches:
@@ -650,10 +650,10 @@ apiVersion: security.istio.io/v1
 kind: PeerAuthentication
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/search
+    meshwright.io/intents: service/shop/prod/search
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-search-brwjhih5b3wkllyh
+  name: mw-shop-prod-search-35bruapkc6ybrmrz
   namespace: shop
 spec:
   mtls:
@@ -666,10 +666,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/search
+    meshwright.io/intents: service/shop/prod/search
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-search-allow-pzgih2iayf3cuwgo
+  name: mw-shop-prod-search-allow-uukxwnlfkhqrwm67
   namespace: shop
 spec:
   selector:
@@ -680,10 +680,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/search
+    meshwright.io/intents: service/shop/prod/search
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-search-external-7gd5vchq5humtd5r
+  name: mw-shop-prod-search-external-mjdorieb5x4eor45
   namespace: shop
 spec:
   rules:
@@ -699,10 +699,10 @@ apiVersion: externaldns.k8s.io/v1alpha1
 kind: DNSEndpoint
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/search
+    meshwright.io/intents: service/shop/prod/search
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-search-external-7gd5vchq5humtd5r
+  name: mw-shop-prod-search-external-mjdorieb5x4eor45
   namespace: shop
 spec:
   endpoints:
@@ -715,10 +715,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/stores
+    meshwright.io/intents: service/shop/prod/stores
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-stores-service-vdtqexxsczj2dz74
+  name: mw-shop-prod-stores-service-jtlnbkccob2wc2me
   namespace: shop
 spec:
   host: stores.shop.svc.cluster.local
@@ -730,10 +730,10 @@ apiVersion: security.istio.io/v1
 kind: PeerAuthentication
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/stores
+    meshwright.io/intents: service/shop/prod/stores
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-stores-54kk2lptfj7acxge
+  name: mw-shop-prod-stores-oh5xyh7d3vv7ufrt
   namespace: shop
 spec:
   mtls:
@@ -746,10 +746,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/stores
+    meshwright.io/intents: service/shop/prod/stores
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-stores-allow-reqdppus6k42ykuf
+  name: mw-shop-prod-stores-allow-hwcxteuhmspkttri
   namespace: shop
 spec:
   selector:
@@ -760,10 +760,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/stores
+    meshwright.io/intents: service/shop/prod/stores
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-stores-external-4pzslfa2gz75t62c
+  name: mw-shop-prod-stores-external-5j5gu3ipywd2ltvr
   namespace: shop
 spec:
   rules:
@@ -779,10 +779,10 @@ apiVersion: gateway.networking.k8s.io/v1
 kind: Gateway
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/stores
+    meshwright.io/intents: service/shop/prod/stores
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-stores-external-in-ckdxkasal6dklhwe
+  name: mw-shop-prod-stores-external-in-lou3qeuyxx6otr56
   namespace: edge
 spec:
   addresses:
@@ -805,16 +805,16 @@ apiVersion: gateway.networking.k8s.io/v1
 kind: HTTPRoute
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/stores
+    meshwright.io/intents: service/shop/prod/stores
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-stores-external-in-http-qrc6w26vkilq7ghu
+  name: mw-shop-prod-stores-external-in-http-v4rmurd4ajogezsz
   namespace: edge
 spec:
   hostnames:
   - '*.stores.example.com'
   parentRefs:
-  - name: mw-shop-prod-stores-external-in-ckdxkasal6dklhwe
+  - name: mw-shop-prod-stores-external-in-lou3qeuyxx6otr56
     sectionName: http
   rules:
   - backendRefs:
@@ -826,10 +826,10 @@ apiVersion: gateway.networking.k8s.io/v1beta1
 kind: ReferenceGrant
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/stores
+    meshwright.io/intents: service/shop/prod/stores
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-stores-external-4pzslfa2gz75t62c
+  name: mw-shop-prod-stores-external-5j5gu3ipywd2ltvr
   namespace: shop
 spec:
   from:
@@ -845,10 +845,10 @@ apiVersion: externaldns.k8s.io/v1alpha1
 kind: DNSEndpoint
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/stores
+    meshwright.io/intents: service/shop/prod/stores
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-stores-external-4pzslfa2gz75t62c
+  name: mw-shop-prod-stores-external-5j5gu3ipywd2ltvr
   namespace: shop
 spec:
   endpoints:

@@ -16,7 +16,7 @@ spec:
       addresses: [203.0.113.10]
   delivery: xds
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod
+anchor: /v2/projects/shop/groups/prod
 spec:
   namespace: shop
   gatewayApi: true
@@ -24,7 +24,7 @@ spec:
     - app: web
       clusters: [{clusterProvider: edge, cluster: a}, {clusterProvider: edge, cluster: b}]
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~web
+anchor: /v2/projects/shop/groups/prod/services/web
 spec:
   app: web
   appLabel: app=web
@@ -34,13 +34,13 @@ spec:
   externalSupport: true
   externalName: web.example.com
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~web/routes/checkout
+anchor: /v2/projects/shop/groups/prod/services/web/routes/checkout
 spec:
   priority: 20
   match: [{path: {exact: /shop.v1.Cart/Checkout}}]
   headers: {request: {set: {x-checked: "yes"}}}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~web/routes/beta
+anchor: /v2/projects/shop/groups/prod/services/web/routes/beta
 spec:
   priority: 10
   match: [{headers: {x-stage: {exact: beta}}}]

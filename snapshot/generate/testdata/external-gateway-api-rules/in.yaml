@@ -16,7 +16,7 @@ spec:
       addresses: [203.0.113.10]
   delivery: xds
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod
+anchor: /v2/projects/shop/groups/prod
 spec:
   namespace: shop
   gatewayApi: true
@@ -26,7 +26,7 @@ spec:
     - app: copy
       clusters: [{clusterProvider: edge, cluster: a}, {clusterProvider: edge, cluster: b}]
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~web
+anchor: /v2/projects/shop/groups/prod/services/web
 spec:
   app: web
   appLabel: app=web
@@ -36,7 +36,7 @@ spec:
   externalSupport: true
   externalName: web.example.com
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~copy
+anchor: /v2/projects/shop/groups/prod/services/copy
 spec:
   app: copy
   authorization: open
@@ -45,42 +45,42 @@ spec:
   port: 8080
   protocol: HTTP
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~web/clients/cart
+anchor: /v2/projects/shop/groups/prod/services/web/clients/cart
 spec: {app: cart, appLabel: app=cart, namespaces: [], cidrs: []}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~web/routes/for-cart
+anchor: /v2/projects/shop/groups/prod/services/web/routes/for-cart
 spec:
   priority: 90
   match: [{clients: [cart]}]
   retries: {attempts: 2, "on": 5xx}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~web/routes/moved
+anchor: /v2/projects/shop/groups/prod/services/web/routes/moved
 spec:
   priority: 80
   match: [{path: {exact: /old}}, {path: {exact: /older}}]
   redirect: {uri: /new, status: 302}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~web/routes/login
+anchor: /v2/projects/shop/groups/prod/services/web/routes/login
 spec:
   priority: 70
   match: [{path: {exact: /login}, methods: [POST, PUT]}]
   redirect: {scheme: https, authority: accounts.example.com}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~web/routes/health
+anchor: /v2/projects/shop/groups/prod/services/web/routes/health
 spec:
   priority: 60
   match: [{path: {exact: /health}}]
   rewrite: {uri: /internal/health, authority: health.example.com}
   timeout: 1.5s
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~web/routes/writes
+anchor: /v2/projects/shop/groups/prod/services/web/routes/writes
 spec:
   priority: 50
   match: [{methods: [POST]}]
   mirror: {service: copy, percent: 10}
   timeout: 2m30s
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~web/routes/beta
+anchor: /v2/projects/shop/groups/prod/services/web/routes/beta
 spec:
   priority: 40
   match: [{headers: {x-stage: {exact: beta}, x-user: {regex: "[0-9]+"}}}, {path: {prefix: /}, queryParams: {stage: {exact: beta}}}]

@@ -5,7 +5,7 @@ metadata:
     argocd.argoproj.io/sync-options: Delete=false,Prune=false
     helm.sh/resource-policy: keep
     kustomize.toolkit.fluxcd.io/prune: disabled
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod
+    meshwright.io/intents: group/shop/prod
   labels:
     app.kubernetes.io/managed-by: meshwright
   name: shop
@@ -18,10 +18,10 @@ data:
 kind: Secret
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/web
+    meshwright.io/intents: service/shop/prod/web
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-web-external-hbwf547aipruudoh
+  name: mw-shop-prod-web-external-5qviczkrjoj4hu5u
   namespace: istio-ingress
 type: kubernetes.io/tls
 ---
@@ -29,10 +29,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/web
+    meshwright.io/intents: service/shop/prod/web
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-web-service-vew6eb4vdbvgq3bh
+  name: mw-shop-prod-web-service-4rk5u5yinxnh7qs3
   namespace: shop
 spec:
   host: web.shop.svc.cluster.local
@@ -44,10 +44,10 @@ apiVersion: networking.istio.io/v1
 kind: Gateway
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/web
+    meshwright.io/intents: service/shop/prod/web
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-web-external-istio-ingressgateway-bd4tfkcpjimjx7f3
+  name: mw-shop-prod-web-external-istio-ingressgateway-dkamwivhsveal7jh
   namespace: istio-ingress
 spec:
   selector:
@@ -60,23 +60,23 @@ spec:
       number: 443
       protocol: TLS
     tls:
-      credentialName: mw-shop-prod-web-external-hbwf547aipruudoh
+      credentialName: mw-shop-prod-web-external-5qviczkrjoj4hu5u
       mode: SIMPLE
 ---
 apiVersion: networking.istio.io/v1
 kind: VirtualService
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/web
+    meshwright.io/intents: service/shop/prod/web
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-web-external-istio-ingressgateway-bd4tfkcpjimjx7f3
+  name: mw-shop-prod-web-external-istio-ingressgateway-dkamwivhsveal7jh
   namespace: istio-ingress
 spec:
   exportTo:
   - .
   gateways:
-  - istio-ingress/mw-shop-prod-web-external-istio-ingressgateway-bd4tfkcpjimjx7f3
+  - istio-ingress/mw-shop-prod-web-external-istio-ingressgateway-dkamwivhsveal7jh
   hosts:
   - web.example.com
   tcp:
@@ -92,10 +92,10 @@ apiVersion: security.istio.io/v1
 kind: PeerAuthentication
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/web
+    meshwright.io/intents: service/shop/prod/web
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-web-mxcji2xanxtqx7fc
+  name: mw-shop-prod-web-pqdo5gtxf5qbckxn
   namespace: shop
 spec:
   mtls:
@@ -108,10 +108,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/web
+    meshwright.io/intents: service/shop/prod/web
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-web-allow-decwo5apmdfq3uld
+  name: mw-shop-prod-web-allow-222gwaqljt6q5eyc
   namespace: shop
 spec:
   selector:
@@ -122,10 +122,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/web
+    meshwright.io/intents: service/shop/prod/web
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-web-external-hbwf547aipruudoh
+  name: mw-shop-prod-web-external-5qviczkrjoj4hu5u
   namespace: shop
 spec:
   rules:

@@ -5,7 +5,7 @@ metadata:
     argocd.argoproj.io/sync-options: Delete=false,Prune=false
     helm.sh/resource-policy: keep
     kustomize.toolkit.fluxcd.io/prune: disabled
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod
+    meshwright.io/intents: group/shop/prod
   labels:
     app.kubernetes.io/managed-by: meshwright
   name: shop
@@ -15,10 +15,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/api
+    meshwright.io/intents: service/shop/prod/api
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-api-service-wzzhdf5fmhoqgms6
+  name: mw-shop-prod-api-service-yy3ichwjpzuk7mhr
   namespace: shop
 spec:
   host: api.shop.svc.cluster.local
@@ -30,7 +30,7 @@ apiVersion: networking.istio.io/v1
 kind: Gateway
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/api
+    meshwright.io/intents: service/shop/prod/api
   labels:
     app.kubernetes.io/managed-by: meshwright
   name: mw-star-external-in-lorwbykln2byw4im
@@ -55,10 +55,10 @@ apiVersion: networking.istio.io/v1
 kind: VirtualService
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/api
+    meshwright.io/intents: service/shop/prod/api
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-api-external-in-z47fks6w2hhl7xmx
+  name: mw-shop-prod-api-external-in-3jgpveam5k7kdikc
   namespace: edge
 spec:
   exportTo:
@@ -78,10 +78,10 @@ apiVersion: security.istio.io/v1
 kind: PeerAuthentication
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/api
+    meshwright.io/intents: service/shop/prod/api
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-api-lfxmit6qlqy7atlc
+  name: mw-shop-prod-api-o35ng3v4rmupqzxw
   namespace: shop
 spec:
   mtls:
@@ -94,10 +94,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/api
+    meshwright.io/intents: service/shop/prod/api
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-api-allow-avkvr7yco2xml7ss
+  name: mw-shop-prod-api-allow-qheylunpzver5hln
   namespace: shop
 spec:
   selector:
@@ -108,10 +108,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/api
+    meshwright.io/intents: service/shop/prod/api
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-api-external-n4dbf6twmlxovz4n
+  name: mw-shop-prod-api-external-drj37ygwfmkaebcs
   namespace: shop
 spec:
   rules:
@@ -130,10 +130,10 @@ data:
 kind: Secret
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/blog
+    meshwright.io/intents: service/shop/prod/blog
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-blog-external-etbsunxpz4iupv7h
+  name: mw-shop-prod-blog-external-zj3ga3wyvgvacjgu
   namespace: edge
 type: kubernetes.io/tls
 ---
@@ -141,10 +141,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/blog
+    meshwright.io/intents: service/shop/prod/blog
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-blog-service-nqbh5y3vlsisor3k
+  name: mw-shop-prod-blog-service-o67hwzuomilyvtxe
   namespace: shop
 spec:
   host: blog.shop.svc.cluster.local
@@ -156,10 +156,10 @@ apiVersion: networking.istio.io/v1
 kind: Gateway
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/blog
+    meshwright.io/intents: service/shop/prod/blog
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-blog-external-in-gepjopyejkctb5x6
+  name: mw-shop-prod-blog-external-in-lkotxczp4rkgqown
   namespace: edge
 spec:
   selector:
@@ -173,23 +173,23 @@ spec:
       number: 443
       protocol: HTTPS
     tls:
-      credentialName: mw-shop-prod-blog-external-etbsunxpz4iupv7h
+      credentialName: mw-shop-prod-blog-external-zj3ga3wyvgvacjgu
       mode: SIMPLE
 ---
 apiVersion: networking.istio.io/v1
 kind: VirtualService
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/blog
+    meshwright.io/intents: service/shop/prod/blog
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-blog-external-in-gepjopyejkctb5x6
+  name: mw-shop-prod-blog-external-in-lkotxczp4rkgqown
   namespace: edge
 spec:
   exportTo:
   - .
   gateways:
-  - edge/mw-shop-prod-blog-external-in-gepjopyejkctb5x6
+  - edge/mw-shop-prod-blog-external-in-lkotxczp4rkgqown
   hosts:
   - blog.example.org
   http:
@@ -203,10 +203,10 @@ apiVersion: security.istio.io/v1
 kind: PeerAuthentication
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/blog
+    meshwright.io/intents: service/shop/prod/blog
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-blog-drogp6jwsrsgs73x
+  name: mw-shop-prod-blog-42atlvdrr6i6dqlb
   namespace: shop
 spec:
   mtls:
@@ -219,10 +219,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/blog
+    meshwright.io/intents: service/shop/prod/blog
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-blog-allow-2b6pspnphdjn6fwk
+  name: mw-shop-prod-blog-allow-rgz336fcztwcfz4v
   namespace: shop
 spec:
   selector:
@@ -233,10 +233,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/blog
+    meshwright.io/intents: service/shop/prod/blog
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-blog-external-etbsunxpz4iupv7h
+  name: mw-shop-prod-blog-external-zj3ga3wyvgvacjgu
   namespace: shop
 spec:
   rules:
@@ -252,10 +252,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/news
+    meshwright.io/intents: service/shop/prod/news
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-news-service-a725elp3tp25h2qz
+  name: mw-shop-prod-news-service-lajbjhan6tyo36pt
   namespace: shop
 spec:
   host: news.shop.svc.cluster.local
@@ -267,16 +267,16 @@ apiVersion: networking.istio.io/v1
 kind: VirtualService
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/news
+    meshwright.io/intents: service/shop/prod/news
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-news-external-in-fjstovhgdzjx7ieb
+  name: mw-shop-prod-news-external-in-uehknor7rl2rfnc5
   namespace: edge
 spec:
   exportTo:
   - .
   gateways:
-  - edge/mw-shop-prod-blog-external-in-gepjopyejkctb5x6
+  - edge/mw-shop-prod-blog-external-in-lkotxczp4rkgqown
   hosts:
   - news.example.org
   http:
@@ -290,10 +290,10 @@ apiVersion: security.istio.io/v1
 kind: PeerAuthentication
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/news
+    meshwright.io/intents: service/shop/prod/news
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-news-pd5my47pbmbzmio6
+  name: mw-shop-prod-news-x44u7vtogbvvigvw
   namespace: shop
 spec:
   mtls:
@@ -306,10 +306,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/news
+    meshwright.io/intents: service/shop/prod/news
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-news-allow-lv5vlb55brxjjri4
+  name: mw-shop-prod-news-allow-lymy2dvztbuwkwd2
   namespace: shop
 spec:
   selector:
@@ -320,10 +320,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/news
+    meshwright.io/intents: service/shop/prod/news
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-news-external-g57yd4gh5dvjtkd4
+  name: mw-shop-prod-news-external-ofhspdwsbbhdwr45
   namespace: shop
 spec:
   rules:
@@ -339,10 +339,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/paris
+    meshwright.io/intents: service/shop/prod/paris
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-paris-service-h5evjosj66zqv6el
+  name: mw-shop-prod-paris-service-npynwbfiogelbspd
   namespace: shop
 spec:
   host: paris.shop.svc.cluster.local
@@ -354,10 +354,10 @@ apiVersion: networking.istio.io/v1
 kind: VirtualService
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/paris
+    meshwright.io/intents: service/shop/prod/paris
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-paris-external-in-icnldypqhyyipbvb
+  name: mw-shop-prod-paris-external-in-wpmpyk22zcukntjn
   namespace: edge
 spec:
   exportTo:
@@ -377,10 +377,10 @@ apiVersion: security.istio.io/v1
 kind: PeerAuthentication
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/paris
+    meshwright.io/intents: service/shop/prod/paris
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-paris-np5raze76cu2ihx6
+  name: mw-shop-prod-paris-yjlm43cuifm3rhwu
   namespace: shop
 spec:
   mtls:
@@ -393,10 +393,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/paris
+    meshwright.io/intents: service/shop/prod/paris
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-paris-allow-om7f63ijvoh5qfav
+  name: mw-shop-prod-paris-allow-muc4lutt6ypgnvaj
   namespace: shop
 spec:
   selector:
@@ -407,10 +407,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/paris
+    meshwright.io/intents: service/shop/prod/paris
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-paris-external-oyxlso7drurgjma7
+  name: mw-shop-prod-paris-external-vogjnjql3tsyj4d4
   namespace: shop
 spec:
   rules:
@@ -426,10 +426,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/stores
+    meshwright.io/intents: service/shop/prod/stores
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-stores-service-vdtqexxsczj2dz74
+  name: mw-shop-prod-stores-service-jtlnbkccob2wc2me
   namespace: shop
 spec:
   host: stores.shop.svc.cluster.local
@@ -441,10 +441,10 @@ apiVersion: networking.istio.io/v1
 kind: VirtualService
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/stores
+    meshwright.io/intents: service/shop/prod/stores
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-stores-external-in-ckdxkasal6dklhwe
+  name: mw-shop-prod-stores-external-in-lou3qeuyxx6otr56
   namespace: edge
 spec:
   exportTo:
@@ -464,10 +464,10 @@ apiVersion: security.istio.io/v1
 kind: PeerAuthentication
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/stores
+    meshwright.io/intents: service/shop/prod/stores
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-stores-54kk2lptfj7acxge
+  name: mw-shop-prod-stores-oh5xyh7d3vv7ufrt
   namespace: shop
 spec:
   mtls:
@@ -480,10 +480,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/stores
+    meshwright.io/intents: service/shop/prod/stores
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-stores-allow-reqdppus6k42ykuf
+  name: mw-shop-prod-stores-allow-hwcxteuhmspkttri
   namespace: shop
 spec:
   selector:
@@ -494,10 +494,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/stores
+    meshwright.io/intents: service/shop/prod/stores
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-stores-external-4pzslfa2gz75t62c
+  name: mw-shop-prod-stores-external-5j5gu3ipywd2ltvr
   namespace: shop
 spec:
   rules:
@@ -513,10 +513,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/www
+    meshwright.io/intents: service/shop/prod/www
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-www-service-ttq3qanqw5tdcqlq
+  name: mw-shop-prod-www-service-5js43pfdlewipq5z
   namespace: shop
 spec:
   host: www.shop.svc.cluster.local
@@ -528,10 +528,10 @@ apiVersion: networking.istio.io/v1
 kind: VirtualService
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/www
+    meshwright.io/intents: service/shop/prod/www
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-www-external-in-5cv3mxh6yflsqxqg
+  name: mw-shop-prod-www-external-in-35ibywtocfbsex54
   namespace: edge
 spec:
   exportTo:
@@ -551,10 +551,10 @@ apiVersion: security.istio.io/v1
 kind: PeerAuthentication
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/www
+    meshwright.io/intents: service/shop/prod/www
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-www-h67klxwvwvoyjzic
+  name: mw-shop-prod-www-rlrtftyik6lfynf2
   namespace: shop
 spec:
   mtls:
@@ -567,10 +567,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/www
+    meshwright.io/intents: service/shop/prod/www
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-www-allow-mmep4pgidnyowqmd
+  name: mw-shop-prod-www-allow-ti7rtcdcyktlotpp
   namespace: shop
 spec:
   selector:
@@ -581,10 +581,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/www
+    meshwright.io/intents: service/shop/prod/www
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-www-external-4udopwzxloahwfog
+  name: mw-shop-prod-www-external-7xlbatztwuo4dl3n
   namespace: shop
 spec:
   rules:

@@ -5,7 +5,7 @@ metadata:
     argocd.argoproj.io/sync-options: Delete=false,Prune=false
     helm.sh/resource-policy: keep
     kustomize.toolkit.fluxcd.io/prune: disabled
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod
+    meshwright.io/intents: group/shop/prod
   labels:
     app.kubernetes.io/managed-by: meshwright
   name: shop
@@ -15,10 +15,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/api
+    meshwright.io/intents: service/shop/prod/api
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-api-service-wzzhdf5fmhoqgms6
+  name: mw-shop-prod-api-service-yy3ichwjpzuk7mhr
   namespace: shop
 spec:
   host: api.shop.svc.cluster.local
@@ -30,10 +30,10 @@ apiVersion: networking.istio.io/v1
 kind: Gateway
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/api
+    meshwright.io/intents: service/shop/prod/api
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-api-redirect-in-mrj476cel5q4i4qp
+  name: mw-shop-prod-api-redirect-in-aumhtm4ennryjrau
   namespace: edge
 spec:
   selector:
@@ -50,7 +50,7 @@ apiVersion: networking.istio.io/v1
 kind: Gateway
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/api
+    meshwright.io/intents: service/shop/prod/api
   labels:
     app.kubernetes.io/managed-by: meshwright
   name: mw-star-external-in-lorwbykln2byw4im
@@ -73,10 +73,10 @@ apiVersion: networking.istio.io/v1
 kind: VirtualService
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/api
+    meshwright.io/intents: service/shop/prod/api
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-api-external-in-z47fks6w2hhl7xmx
+  name: mw-shop-prod-api-external-in-3jgpveam5k7kdikc
   namespace: edge
 spec:
   exportTo:
@@ -114,16 +114,16 @@ apiVersion: networking.istio.io/v1
 kind: VirtualService
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/api
+    meshwright.io/intents: service/shop/prod/api
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-api-redirect-in-mrj476cel5q4i4qp
+  name: mw-shop-prod-api-redirect-in-aumhtm4ennryjrau
   namespace: edge
 spec:
   exportTo:
   - .
   gateways:
-  - edge/mw-shop-prod-api-redirect-in-mrj476cel5q4i4qp
+  - edge/mw-shop-prod-api-redirect-in-aumhtm4ennryjrau
   hosts:
   - www.example.com
   http:
@@ -135,10 +135,10 @@ apiVersion: security.istio.io/v1
 kind: PeerAuthentication
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/api
+    meshwright.io/intents: service/shop/prod/api
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-api-lfxmit6qlqy7atlc
+  name: mw-shop-prod-api-o35ng3v4rmupqzxw
   namespace: shop
 spec:
   mtls:
@@ -151,10 +151,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/api
+    meshwright.io/intents: service/shop/prod/api
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-api-allow-avkvr7yco2xml7ss
+  name: mw-shop-prod-api-allow-qheylunpzver5hln
   namespace: shop
 spec:
   selector:
@@ -165,10 +165,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/api
+    meshwright.io/intents: service/shop/prod/api
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-api-external-n4dbf6twmlxovz4n
+  name: mw-shop-prod-api-external-drj37ygwfmkaebcs
   namespace: shop
 spec:
   rules:
@@ -184,10 +184,10 @@ apiVersion: externaldns.k8s.io/v1alpha1
 kind: DNSEndpoint
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/api
+    meshwright.io/intents: service/shop/prod/api
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-api-external-n4dbf6twmlxovz4n
+  name: mw-shop-prod-api-external-drj37ygwfmkaebcs
   namespace: shop
 spec:
   endpoints:
@@ -201,10 +201,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/pages
+    meshwright.io/intents: service/shop/prod/pages
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-pages-service-t4xnqhwiejvudbk4
+  name: mw-shop-prod-pages-service-vj2iwcz4gznqpvn3
   namespace: shop
 spec:
   host: pages.shop.svc.cluster.local
@@ -216,10 +216,10 @@ apiVersion: networking.istio.io/v1
 kind: VirtualService
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/pages
+    meshwright.io/intents: service/shop/prod/pages
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-pages-external-in-hukfisxzkur5346c
+  name: mw-shop-prod-pages-external-in-uoopefwxrux6buwm
   namespace: edge
 spec:
   exportTo:
@@ -260,10 +260,10 @@ apiVersion: networking.istio.io/v1
 kind: VirtualService
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/pages
+    meshwright.io/intents: service/shop/prod/pages
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-pages-service-t4xnqhwiejvudbk4
+  name: mw-shop-prod-pages-service-vj2iwcz4gznqpvn3
   namespace: shop
 spec:
   exportTo:
@@ -298,10 +298,10 @@ apiVersion: security.istio.io/v1
 kind: PeerAuthentication
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/pages
+    meshwright.io/intents: service/shop/prod/pages
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-pages-nn6jtoen4xandfrl
+  name: mw-shop-prod-pages-guanvisndwhbcrou
   namespace: shop
 spec:
   mtls:
@@ -314,10 +314,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/pages
+    meshwright.io/intents: service/shop/prod/pages
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-pages-allow-wtg5q3lrswq2trss
+  name: mw-shop-prod-pages-allow-qw52kb5khrrthjj3
   namespace: shop
 spec:
   selector:
@@ -328,10 +328,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/pages
+    meshwright.io/intents: service/shop/prod/pages
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-pages-external-m4lgzdkjsu7pnfwx
+  name: mw-shop-prod-pages-external-wkxdlpdwc6ay5n6j
   namespace: shop
 spec:
   rules:
@@ -347,10 +347,10 @@ apiVersion: externaldns.k8s.io/v1alpha1
 kind: DNSEndpoint
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/pages
+    meshwright.io/intents: service/shop/prod/pages
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-pages-external-m4lgzdkjsu7pnfwx
+  name: mw-shop-prod-pages-external-wkxdlpdwc6ay5n6j
   namespace: shop
 spec:
   endpoints:

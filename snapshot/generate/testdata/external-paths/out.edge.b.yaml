@@ -5,7 +5,7 @@ metadata:
     argocd.argoproj.io/sync-options: Delete=false,Prune=false
     helm.sh/resource-policy: keep
     kustomize.toolkit.fluxcd.io/prune: disabled
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod
+    meshwright.io/intents: group/shop/prod
   labels:
     app.kubernetes.io/managed-by: meshwright
   name: shop
@@ -15,10 +15,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/cart
+    meshwright.io/intents: service/shop/prod/cart
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-cart-service-yu4avm2zndxcx7nd
+  name: mw-shop-prod-cart-service-nucmf52msmgqtjlj
   namespace: shop
 spec:
   host: cart.shop.svc.cluster.local
@@ -30,10 +30,10 @@ apiVersion: networking.istio.io/v1
 kind: Gateway
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/cart
+    meshwright.io/intents: service/shop/prod/cart
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-cart-redirect-in-s6mdfrtfhj3glyud
+  name: mw-shop-prod-cart-redirect-in-6pyt2dyc6vumpgz7
   namespace: edge
 spec:
   selector:
@@ -50,7 +50,7 @@ apiVersion: networking.istio.io/v1
 kind: Gateway
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/cart
+    meshwright.io/intents: service/shop/prod/cart
   labels:
     app.kubernetes.io/managed-by: meshwright
   name: mw-star-external-in-lorwbykln2byw4im
@@ -73,10 +73,10 @@ apiVersion: networking.istio.io/v1
 kind: VirtualService
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/cart
+    meshwright.io/intents: service/shop/prod/cart
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-cart-external-in-fjq7xiwkvik27peg
+  name: mw-shop-prod-cart-external-in-riuvcdwvdmttrmtz
   namespace: edge
 spec:
   exportTo:
@@ -108,16 +108,16 @@ apiVersion: networking.istio.io/v1
 kind: VirtualService
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/cart
+    meshwright.io/intents: service/shop/prod/cart
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-cart-redirect-in-s6mdfrtfhj3glyud
+  name: mw-shop-prod-cart-redirect-in-6pyt2dyc6vumpgz7
   namespace: edge
 spec:
   exportTo:
   - .
   gateways:
-  - edge/mw-shop-prod-cart-redirect-in-s6mdfrtfhj3glyud
+  - edge/mw-shop-prod-cart-redirect-in-6pyt2dyc6vumpgz7
   hosts:
   - www.example.com
   http:
@@ -129,10 +129,10 @@ apiVersion: security.istio.io/v1
 kind: PeerAuthentication
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/cart
+    meshwright.io/intents: service/shop/prod/cart
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-cart-wokhlfuo5ok3g3vu
+  name: mw-shop-prod-cart-bblvyfnmzp2oximd
   namespace: shop
 spec:
   mtls:
@@ -145,10 +145,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/cart
+    meshwright.io/intents: service/shop/prod/cart
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-cart-allow-jod7bazfcsisfxce
+  name: mw-shop-prod-cart-allow-t7jdsitp2zalpvlp
   namespace: shop
 spec:
   selector:
@@ -159,10 +159,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/cart
+    meshwright.io/intents: service/shop/prod/cart
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-cart-external-sqrtqtajlueixwfd
+  name: mw-shop-prod-cart-external-etjt4g2dwoickked
   namespace: shop
 spec:
   rules:
@@ -178,10 +178,10 @@ apiVersion: externaldns.k8s.io/v1alpha1
 kind: DNSEndpoint
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/cart
+    meshwright.io/intents: service/shop/prod/cart
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-cart-external-sqrtqtajlueixwfd
+  name: mw-shop-prod-cart-external-etjt4g2dwoickked
   namespace: shop
 spec:
   endpoints:

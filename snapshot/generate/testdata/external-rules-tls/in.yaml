@@ -6,14 +6,14 @@ spec:
       namespace: istio-ingress
       addresses: [203.0.113.10]
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod
+anchor: /v2/projects/shop/groups/prod
 spec:
   namespace: shop
   placements:
     - app: web
       clusters: [{clusterProvider: edge, cluster: a}]
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~web
+anchor: /v2/projects/shop/groups/prod/services/web
 spec:
   app: web
   appLabel: app=web
@@ -23,7 +23,7 @@ spec:
   externalSupport: true
   externalName: web.example.com
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~web/routes/canary
+anchor: /v2/projects/shop/groups/prod/services/web/routes/canary
 spec:
   split:
     - {weight: 90, version: {labels: {version: v1}}}

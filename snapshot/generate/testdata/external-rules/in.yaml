@@ -6,7 +6,7 @@ spec:
       namespace: istio-ingress
       addresses: [203.0.113.10]
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod
+anchor: /v2/projects/shop/groups/prod
 spec:
   namespace: shop
   gatewayApi: true
@@ -14,7 +14,7 @@ spec:
     - app: web
       clusters: [{clusterProvider: edge, cluster: a}]
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~web
+anchor: /v2/projects/shop/groups/prod/services/web
 spec:
   app: web
   appLabel: app=web
@@ -24,22 +24,22 @@ spec:
   externalSupport: true
   externalName: web.example.com
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~web/clients/cart
+anchor: /v2/projects/shop/groups/prod/services/web/clients/cart
 spec: {app: cart, appLabel: app=cart, namespaces: [], cidrs: []}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~web/routes/for-cart
+anchor: /v2/projects/shop/groups/prod/services/web/routes/for-cart
 spec:
   priority: 20
   match: [{clients: [cart]}]
   timeout: 1s
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~web/routes/old
+anchor: /v2/projects/shop/groups/prod/services/web/routes/old
 spec:
   priority: 10
   match: [{path: {prefix: /old}}]
   redirect: {uri: /new, status: 301}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~web/routes/canary
+anchor: /v2/projects/shop/groups/prod/services/web/routes/canary
 spec:
   split:
     - {weight: 90, version: {labels: {version: v1}}}

@@ -5,7 +5,7 @@ metadata:
     argocd.argoproj.io/sync-options: Delete=false,Prune=false
     helm.sh/resource-policy: keep
     kustomize.toolkit.fluxcd.io/prune: disabled
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod
+    meshwright.io/intents: group/shop/prod
   labels:
     app.kubernetes.io/managed-by: meshwright
   name: shop
@@ -18,10 +18,10 @@ data:
 kind: Secret
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/web
+    meshwright.io/intents: service/shop/prod/web
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-web-external-hbwf547aipruudoh
+  name: mw-shop-prod-web-external-5qviczkrjoj4hu5u
   namespace: istio-ingress
 type: kubernetes.io/tls
 ---
@@ -32,10 +32,10 @@ data:
 kind: Secret
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/web
+    meshwright.io/intents: service/shop/prod/web
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-web-external-hbwf547aipruudoh
+  name: mw-shop-prod-web-external-5qviczkrjoj4hu5u
   namespace: partners
 type: kubernetes.io/tls
 ---
@@ -43,10 +43,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/web
+    meshwright.io/intents: service/shop/prod/web
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-web-service-vew6eb4vdbvgq3bh
+  name: mw-shop-prod-web-service-4rk5u5yinxnh7qs3
   namespace: shop
 spec:
   host: web.shop.svc.cluster.local
@@ -58,10 +58,10 @@ apiVersion: networking.istio.io/v1
 kind: Gateway
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/web
+    meshwright.io/intents: service/shop/prod/web
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-web-external-private-ctpjhtmm36pdwkcv
+  name: mw-shop-prod-web-external-private-v7cl4yukhtxulwvm
   namespace: istio-ingress
 spec:
   selector:
@@ -74,17 +74,17 @@ spec:
       number: 8443
       protocol: HTTPS
     tls:
-      credentialName: mw-shop-prod-web-external-hbwf547aipruudoh
+      credentialName: mw-shop-prod-web-external-5qviczkrjoj4hu5u
       mode: SIMPLE
 ---
 apiVersion: networking.istio.io/v1
 kind: Gateway
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/web
+    meshwright.io/intents: service/shop/prod/web
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-web-external-public-buq6gjizlvlaudkc
+  name: mw-shop-prod-web-external-public-wu4iryzwuzocl4li
   namespace: istio-ingress
 spec:
   selector:
@@ -97,17 +97,17 @@ spec:
       number: 443
       protocol: HTTPS
     tls:
-      credentialName: mw-shop-prod-web-external-hbwf547aipruudoh
+      credentialName: mw-shop-prod-web-external-5qviczkrjoj4hu5u
       mode: SIMPLE
 ---
 apiVersion: networking.istio.io/v1
 kind: Gateway
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/web
+    meshwright.io/intents: service/shop/prod/web
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-web-external-partners-vnoltpnhsqqctzje
+  name: mw-shop-prod-web-external-partners-w6356574wr2u2rwr
   namespace: partners
 spec:
   selector:
@@ -120,23 +120,23 @@ spec:
       number: 443
       protocol: HTTPS
     tls:
-      credentialName: mw-shop-prod-web-external-hbwf547aipruudoh
+      credentialName: mw-shop-prod-web-external-5qviczkrjoj4hu5u
       mode: SIMPLE
 ---
 apiVersion: networking.istio.io/v1
 kind: VirtualService
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/web
+    meshwright.io/intents: service/shop/prod/web
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-web-external-private-ctpjhtmm36pdwkcv
+  name: mw-shop-prod-web-external-private-v7cl4yukhtxulwvm
   namespace: istio-ingress
 spec:
   exportTo:
   - .
   gateways:
-  - istio-ingress/mw-shop-prod-web-external-private-ctpjhtmm36pdwkcv
+  - istio-ingress/mw-shop-prod-web-external-private-v7cl4yukhtxulwvm
   hosts:
   - web.example.com
   http:
@@ -150,16 +150,16 @@ apiVersion: networking.istio.io/v1
 kind: VirtualService
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/web
+    meshwright.io/intents: service/shop/prod/web
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-web-external-public-buq6gjizlvlaudkc
+  name: mw-shop-prod-web-external-public-wu4iryzwuzocl4li
   namespace: istio-ingress
 spec:
   exportTo:
   - .
   gateways:
-  - istio-ingress/mw-shop-prod-web-external-public-buq6gjizlvlaudkc
+  - istio-ingress/mw-shop-prod-web-external-public-wu4iryzwuzocl4li
   hosts:
   - web.example.com
   http:
@@ -173,16 +173,16 @@ apiVersion: networking.istio.io/v1
 kind: VirtualService
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/web
+    meshwright.io/intents: service/shop/prod/web
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-web-external-partners-vnoltpnhsqqctzje
+  name: mw-shop-prod-web-external-partners-w6356574wr2u2rwr
   namespace: partners
 spec:
   exportTo:
   - .
   gateways:
-  - partners/mw-shop-prod-web-external-partners-vnoltpnhsqqctzje
+  - partners/mw-shop-prod-web-external-partners-w6356574wr2u2rwr
   hosts:
   - web.example.com
   http:
@@ -196,10 +196,10 @@ apiVersion: security.istio.io/v1
 kind: PeerAuthentication
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/web
+    meshwright.io/intents: service/shop/prod/web
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-web-mxcji2xanxtqx7fc
+  name: mw-shop-prod-web-pqdo5gtxf5qbckxn
   namespace: shop
 spec:
   mtls:
@@ -212,10 +212,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/web
+    meshwright.io/intents: service/shop/prod/web
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-web-allow-decwo5apmdfq3uld
+  name: mw-shop-prod-web-allow-222gwaqljt6q5eyc
   namespace: shop
 spec:
   selector:
@@ -226,10 +226,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/web
+    meshwright.io/intents: service/shop/prod/web
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-web-external-hbwf547aipruudoh
+  name: mw-shop-prod-web-external-5qviczkrjoj4hu5u
   namespace: shop
 spec:
   rules:

@@ -5,7 +5,7 @@ metadata:
     argocd.argoproj.io/sync-options: Delete=false,Prune=false
     helm.sh/resource-policy: keep
     kustomize.toolkit.fluxcd.io/prune: disabled
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod
+    meshwright.io/intents: group/shop/prod
   labels:
     app.kubernetes.io/managed-by: meshwright
   name: shop
@@ -15,10 +15,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/api
+    meshwright.io/intents: service/shop/prod/api
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-api-service-wzzhdf5fmhoqgms6
+  name: mw-shop-prod-api-service-yy3ichwjpzuk7mhr
   namespace: shop
 spec:
   host: api.shop.svc.cluster.local
@@ -30,10 +30,10 @@ apiVersion: networking.istio.io/v1
 kind: Gateway
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/api
+    meshwright.io/intents: service/shop/prod/api
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-api-external-in-z47fks6w2hhl7xmx
+  name: mw-shop-prod-api-external-in-3jgpveam5k7kdikc
   namespace: edge
 spec:
   selector:
@@ -50,16 +50,16 @@ apiVersion: networking.istio.io/v1
 kind: VirtualService
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/api
+    meshwright.io/intents: service/shop/prod/api
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-api-external-in-z47fks6w2hhl7xmx
+  name: mw-shop-prod-api-external-in-3jgpveam5k7kdikc
   namespace: edge
 spec:
   exportTo:
   - .
   gateways:
-  - edge/mw-shop-prod-api-external-in-z47fks6w2hhl7xmx
+  - edge/mw-shop-prod-api-external-in-3jgpveam5k7kdikc
   hosts:
   - api.example.com
   http:
@@ -73,10 +73,10 @@ apiVersion: security.istio.io/v1
 kind: PeerAuthentication
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/api
+    meshwright.io/intents: service/shop/prod/api
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-api-lfxmit6qlqy7atlc
+  name: mw-shop-prod-api-o35ng3v4rmupqzxw
   namespace: shop
 spec:
   mtls:
@@ -89,10 +89,10 @@ apiVersion: security.istio.io/v1
 kind: RequestAuthentication
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/api
+    meshwright.io/intents: service/shop/prod/api
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-api-lfxmit6qlqy7atlc
+  name: mw-shop-prod-api-o35ng3v4rmupqzxw
   namespace: shop
 spec:
   jwtRules:
@@ -106,10 +106,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/api
+    meshwright.io/intents: service/shop/prod/api
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-api-allow-avkvr7yco2xml7ss
+  name: mw-shop-prod-api-allow-qheylunpzver5hln
   namespace: shop
 spec:
   selector:
@@ -120,10 +120,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/api
+    meshwright.io/intents: service/shop/prod/api
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-api-external-n4dbf6twmlxovz4n
+  name: mw-shop-prod-api-external-drj37ygwfmkaebcs
   namespace: shop
 spec:
   rules:

@@ -5,7 +5,7 @@ metadata:
     argocd.argoproj.io/sync-options: Delete=false,Prune=false
     helm.sh/resource-policy: keep
     kustomize.toolkit.fluxcd.io/prune: disabled
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod
+    meshwright.io/intents: group/shop/prod
   labels:
     app.kubernetes.io/managed-by: meshwright
   name: shop
@@ -15,10 +15,10 @@ apiVersion: networking.istio.io/v1
 kind: ServiceEntry
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/cart
+    meshwright.io/intents: service/shop/prod/cart
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-cart-wokhlfuo5ok3g3vu
+  name: mw-shop-prod-cart-bblvyfnmzp2oximd
   namespace: shop
 spec:
   addresses:
@@ -48,45 +48,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/cart
+    meshwright.io/intents: service/shop/prod/cart
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-cart-service-yu4avm2zndxcx7nd
-  namespace: shop
-spec:
-  host: cart.shop.svc.cluster.local
-  subsets:
-  - labels:
-      version: v1
-    name: version-v1
-  - labels:
-      version: v2
-    name: version-v2
-  trafficPolicy:
-    connectionPool:
-      tcp:
-        connectTimeout: 2s
-    loadBalancer:
-      localityLbSetting:
-        enabled: false
-    outlierDetection:
-      consecutive5xxErrors: 0
-      consecutiveGatewayErrors: 5
-      consecutiveLocalOriginFailures: 2
-      maxEjectionPercent: 100
-      minHealthPercent: 1
-      splitExternalLocalOriginErrors: true
-    tls:
-      mode: ISTIO_MUTUAL
----
-apiVersion: networking.istio.io/v1
-kind: DestinationRule
-metadata:
-  annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/cart
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-cart-wokhlfuo5ok3g3vu
+  name: mw-shop-prod-cart-bblvyfnmzp2oximd
   namespace: shop
 spec:
   exportTo:
@@ -244,13 +209,80 @@ spec:
       mode: ISTIO_MUTUAL
 ---
 apiVersion: networking.istio.io/v1
+kind: DestinationRule
+metadata:
+  annotations:
+    meshwright.io/intents: service/shop/prod/cart
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-cart-service-nucmf52msmgqtjlj
+  namespace: shop
+spec:
+  host: cart.shop.svc.cluster.local
+  subsets:
+  - labels:
+      version: v1
+    name: version-v1
+  - labels:
+      version: v2
+    name: version-v2
+  trafficPolicy:
+    connectionPool:
+      tcp:
+        connectTimeout: 2s
+    loadBalancer:
+      localityLbSetting:
+        enabled: false
+    outlierDetection:
+      consecutive5xxErrors: 0
+      consecutiveGatewayErrors: 5
+      consecutiveLocalOriginFailures: 2
+      maxEjectionPercent: 100
+      minHealthPercent: 1
+      splitExternalLocalOriginErrors: true
+    tls:
+      mode: ISTIO_MUTUAL
+---
+apiVersion: networking.istio.io/v1
 kind: VirtualService
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/cart
+    meshwright.io/intents: service/shop/prod/cart
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-cart-service-yu4avm2zndxcx7nd
+  name: mw-shop-prod-cart-bblvyfnmzp2oximd
+  namespace: shop
+spec:
+  exportTo:
+  - .
+  hosts:
+  - cart.shop.mesh.internal
+  http:
+  - match:
+    - port: 80
+    name: canary
+    route:
+    - destination:
+        host: cart.shop.mesh.internal
+        port:
+          number: 80
+        subset: version-v1
+      weight: 90
+    - destination:
+        host: cart.shop.mesh.internal
+        port:
+          number: 80
+        subset: version-v2
+      weight: 10
+---
+apiVersion: networking.istio.io/v1
+kind: VirtualService
+metadata:
+  annotations:
+    meshwright.io/intents: service/shop/prod/cart
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-cart-service-nucmf52msmgqtjlj
   namespace: shop
 spec:
   exportTo:
@@ -292,46 +324,14 @@ spec:
         subset: version-v2
       weight: 10
 ---
-apiVersion: networking.istio.io/v1
-kind: VirtualService
-metadata:
-  annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/cart
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-cart-wokhlfuo5ok3g3vu
-  namespace: shop
-spec:
-  exportTo:
-  - .
-  hosts:
-  - cart.shop.mesh.internal
-  http:
-  - match:
-    - port: 80
-    name: canary
-    route:
-    - destination:
-        host: cart.shop.mesh.internal
-        port:
-          number: 80
-        subset: version-v1
-      weight: 90
-    - destination:
-        host: cart.shop.mesh.internal
-        port:
-          number: 80
-        subset: version-v2
-      weight: 10
----
 apiVersion: networking.istio.io/v1alpha3
 kind: EnvoyFilter
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/cart
+    meshwright.io/intents: service/shop/prod/cart
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-cart-wokhlfuo5ok3g3vu
+  name: mw-shop-prod-cart-bblvyfnmzp2oximd
   namespace: shop
 spec:
   configPatches:
@@ -405,10 +405,10 @@ apiVersion: security.istio.io/v1
 kind: PeerAuthentication
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/cart
+    meshwright.io/intents: service/shop/prod/cart
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-cart-wokhlfuo5ok3g3vu
+  name: mw-shop-prod-cart-bblvyfnmzp2oximd
   namespace: shop
 spec:
   mtls:
@@ -421,10 +421,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/cart
+    meshwright.io/intents: service/shop/prod/cart
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-cart-peers-ixhel3ccgr24x2wv
+  name: mw-shop-prod-cart-peers-axw3bfj3wwvhbome
   namespace: shop
 spec:
   rules:
@@ -440,10 +440,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/cart
+    meshwright.io/intents: service/shop/prod/cart
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-cart-web-allow-mdhqecotl4u7wah5
+  name: mw-shop-prod-cart-web-allow-hnvb3ef7uloxmfkm
   namespace: shop
 spec:
   rules:

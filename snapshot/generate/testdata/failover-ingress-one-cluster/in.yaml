@@ -17,7 +17,7 @@ spec:
     - {name: eastwestgateway, role: eastwest, addresses: [192.0.2.20]}
   trustDomain: b.example
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod
+anchor: /v2/projects/shop/groups/prod
 spec:
   namespace: shop
   serviceAccounts: {cart: cart}
@@ -25,7 +25,7 @@ spec:
     - {app: cart, clusters: [{clusterProvider: edge, cluster: a}, {clusterProvider: edge, cluster: b}]}
     - {app: web, clusters: [{clusterProvider: edge, cluster: a}]}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~cart
+anchor: /v2/projects/shop/groups/prod/services/cart
 spec:
   app: cart
   appLabel: app=cart

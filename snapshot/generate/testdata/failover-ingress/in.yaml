@@ -18,7 +18,7 @@ spec:
     - {name: ingressgateway, role: ingress, addresses: [203.0.113.20]}
   trustDomain: b.example
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod
+anchor: /v2/projects/shop/groups/prod
 spec:
   namespace: shop
   serviceAccounts: {cart: cart}
@@ -26,7 +26,7 @@ spec:
     - {app: cart, clusters: [{clusterProvider: edge, cluster: a}, {clusterProvider: edge, cluster: b}]}
     - {app: web, clusters: [{clusterProvider: edge, cluster: a}]}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~cart
+anchor: /v2/projects/shop/groups/prod/services/cart
 spec:
   app: cart
   appLabel: app=cart
@@ -38,10 +38,10 @@ spec:
   externalSupport: true
   externalName: cart.example.com
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~cart/clients/web
+anchor: /v2/projects/shop/groups/prod/services/cart/clients/web
 spec: {app: web, appLabel: app=web, serviceAccount: web, namespaces: [], cidrs: []}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~cart/routes/canary
+anchor: /v2/projects/shop/groups/prod/services/cart/routes/canary
 spec:
   split:
     - {weight: 90, version: {labels: {version: v1}}}

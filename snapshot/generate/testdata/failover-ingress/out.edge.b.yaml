@@ -5,7 +5,7 @@ metadata:
     argocd.argoproj.io/sync-options: Delete=false,Prune=false
     helm.sh/resource-policy: keep
     kustomize.toolkit.fluxcd.io/prune: disabled
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod
+    meshwright.io/intents: group/shop/prod
   labels:
     app.kubernetes.io/managed-by: meshwright
   name: shop
@@ -15,10 +15,10 @@ apiVersion: networking.istio.io/v1
 kind: ServiceEntry
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/cart
+    meshwright.io/intents: service/shop/prod/cart
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-cart-failover-qmlxiktqaifl2ipo
+  name: mw-shop-prod-cart-failover-jubltjinwgfwbehp
   namespace: istio-system
 spec:
   addresses:
@@ -49,10 +49,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/cart
+    meshwright.io/intents: service/shop/prod/cart
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-cart-failover-qmlxiktqaifl2ipo
+  name: mw-shop-prod-cart-failover-jubltjinwgfwbehp
   namespace: istio-system
 spec:
   exportTo:
@@ -213,10 +213,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/cart
+    meshwright.io/intents: service/shop/prod/cart
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-cart-service-yu4avm2zndxcx7nd
+  name: mw-shop-prod-cart-service-nucmf52msmgqtjlj
   namespace: shop
 spec:
   host: cart.shop.svc.cluster.local
@@ -291,30 +291,10 @@ apiVersion: networking.istio.io/v1
 kind: Gateway
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/cart
+    meshwright.io/intents: service/shop/prod/cart
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-cart-external-ingressgateway-yrlwtpz2n26mfkal
-  namespace: istio-system
-spec:
-  selector:
-    istio: ingressgateway
-  servers:
-  - hosts:
-    - ./cart.example.com
-    port:
-      name: http
-      number: 80
-      protocol: HTTP
----
-apiVersion: networking.istio.io/v1
-kind: Gateway
-metadata:
-  annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/cart
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-cart-wokhlfuo5ok3g3vu
+  name: mw-shop-prod-cart-bblvyfnmzp2oximd
   namespace: istio-system
 spec:
   selector:
@@ -330,19 +310,39 @@ spec:
       mode: AUTO_PASSTHROUGH
 ---
 apiVersion: networking.istio.io/v1
+kind: Gateway
+metadata:
+  annotations:
+    meshwright.io/intents: service/shop/prod/cart
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-cart-external-ingressgateway-tb4xcjt4oyasfs5z
+  namespace: istio-system
+spec:
+  selector:
+    istio: ingressgateway
+  servers:
+  - hosts:
+    - ./cart.example.com
+    port:
+      name: http
+      number: 80
+      protocol: HTTP
+---
+apiVersion: networking.istio.io/v1
 kind: VirtualService
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/cart
+    meshwright.io/intents: service/shop/prod/cart
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-cart-external-ingressgateway-yrlwtpz2n26mfkal
+  name: mw-shop-prod-cart-external-ingressgateway-tb4xcjt4oyasfs5z
   namespace: istio-system
 spec:
   exportTo:
   - .
   gateways:
-  - istio-system/mw-shop-prod-cart-external-ingressgateway-yrlwtpz2n26mfkal
+  - istio-system/mw-shop-prod-cart-external-ingressgateway-tb4xcjt4oyasfs5z
   hosts:
   - cart.example.com
   http:
@@ -365,10 +365,10 @@ apiVersion: networking.istio.io/v1
 kind: VirtualService
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/cart
+    meshwright.io/intents: service/shop/prod/cart
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-cart-service-yu4avm2zndxcx7nd
+  name: mw-shop-prod-cart-service-nucmf52msmgqtjlj
   namespace: shop
 spec:
   exportTo:
@@ -397,10 +397,10 @@ apiVersion: networking.istio.io/v1alpha3
 kind: EnvoyFilter
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/cart
+    meshwright.io/intents: service/shop/prod/cart
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-cart-failover-qmlxiktqaifl2ipo
+  name: mw-shop-prod-cart-failover-jubltjinwgfwbehp
   namespace: istio-system
 spec:
   configPatches:
@@ -474,10 +474,10 @@ apiVersion: security.istio.io/v1
 kind: PeerAuthentication
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/cart
+    meshwright.io/intents: service/shop/prod/cart
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-cart-wokhlfuo5ok3g3vu
+  name: mw-shop-prod-cart-bblvyfnmzp2oximd
   namespace: shop
 spec:
   mtls:
@@ -490,10 +490,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/cart
+    meshwright.io/intents: service/shop/prod/cart
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-cart-external-sqrtqtajlueixwfd
+  name: mw-shop-prod-cart-external-etjt4g2dwoickked
   namespace: shop
 spec:
   rules:
@@ -525,10 +525,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/cart
+    meshwright.io/intents: service/shop/prod/cart
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-cart-peers-ixhel3ccgr24x2wv
+  name: mw-shop-prod-cart-peers-axw3bfj3wwvhbome
   namespace: shop
 spec:
   rules:
@@ -544,10 +544,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/cart
+    meshwright.io/intents: service/shop/prod/cart
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-cart-web-allow-mdhqecotl4u7wah5
+  name: mw-shop-prod-cart-web-allow-hnvb3ef7uloxmfkm
   namespace: shop
 spec:
   rules:

@@ -15,7 +15,7 @@ spec:
   gateways:
     - {name: eastwestgateway, role: eastwest, addresses: [192.0.2.20]}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod
+anchor: /v2/projects/shop/groups/prod
 spec:
   namespace: shop
   serviceAccounts: {cart: cart}
@@ -23,7 +23,7 @@ spec:
     - {app: cart, clusters: [{clusterProvider: edge, cluster: a}, {clusterProvider: edge, cluster: b}]}
     - {app: web, clusters: [{clusterProvider: edge, cluster: a}]}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~cart
+anchor: /v2/projects/shop/groups/prod/services/cart
 spec:
   app: cart
   appLabel: app=cart
@@ -33,10 +33,10 @@ spec:
   protocol: HTTP
   scope: fleet
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~cart/clients/web
+anchor: /v2/projects/shop/groups/prod/services/cart/clients/web
 spec: {app: web, appLabel: app=web, serviceAccount: web, namespaces: [], cidrs: []}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/istio-resources/main~cart
+anchor: /v2/projects/shop/groups/prod/istio-resources/cart
 spec:
   clusters: {clusters: [{clusterProvider: edge, cluster: a}]}
   resource:

@@ -5,7 +5,7 @@ metadata:
     argocd.argoproj.io/sync-options: Delete=false,Prune=false
     helm.sh/resource-policy: keep
     kustomize.toolkit.fluxcd.io/prune: disabled
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod
+    meshwright.io/intents: group/shop/prod
   labels:
     app.kubernetes.io/managed-by: meshwright
   name: shop
@@ -15,10 +15,10 @@ apiVersion: networking.istio.io/v1
 kind: ServiceEntry
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/cart
+    meshwright.io/intents: service/shop/prod/cart
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-cart-wokhlfuo5ok3g3vu
+  name: mw-shop-prod-cart-bblvyfnmzp2oximd
   namespace: shop
 spec:
   addresses:
@@ -48,38 +48,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/cart
+    meshwright.io/intents: service/shop/prod/cart
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-cart-service-yu4avm2zndxcx7nd
-  namespace: shop
-spec:
-  host: cart.shop.svc.cluster.local
-  trafficPolicy:
-    connectionPool:
-      tcp:
-        connectTimeout: 2s
-    loadBalancer:
-      localityLbSetting:
-        enabled: false
-    outlierDetection:
-      consecutive5xxErrors: 0
-      consecutiveGatewayErrors: 5
-      consecutiveLocalOriginFailures: 2
-      maxEjectionPercent: 100
-      minHealthPercent: 1
-      splitExternalLocalOriginErrors: true
-    tls:
-      mode: ISTIO_MUTUAL
----
-apiVersion: networking.istio.io/v1
-kind: DestinationRule
-metadata:
-  annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/cart
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-cart-wokhlfuo5ok3g3vu
+  name: mw-shop-prod-cart-bblvyfnmzp2oximd
   namespace: shop
 spec:
   exportTo:
@@ -132,14 +104,42 @@ spec:
     tls:
       mode: ISTIO_MUTUAL
 ---
+apiVersion: networking.istio.io/v1
+kind: DestinationRule
+metadata:
+  annotations:
+    meshwright.io/intents: service/shop/prod/cart
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-cart-service-nucmf52msmgqtjlj
+  namespace: shop
+spec:
+  host: cart.shop.svc.cluster.local
+  trafficPolicy:
+    connectionPool:
+      tcp:
+        connectTimeout: 2s
+    loadBalancer:
+      localityLbSetting:
+        enabled: false
+    outlierDetection:
+      consecutive5xxErrors: 0
+      consecutiveGatewayErrors: 5
+      consecutiveLocalOriginFailures: 2
+      maxEjectionPercent: 100
+      minHealthPercent: 1
+      splitExternalLocalOriginErrors: true
+    tls:
+      mode: ISTIO_MUTUAL
+---
 apiVersion: networking.istio.io/v1alpha3
 kind: EnvoyFilter
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/cart
+    meshwright.io/intents: service/shop/prod/cart
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-cart-wokhlfuo5ok3g3vu
+  name: mw-shop-prod-cart-bblvyfnmzp2oximd
   namespace: shop
 spec:
   configPatches:
@@ -179,10 +179,10 @@ apiVersion: security.istio.io/v1
 kind: PeerAuthentication
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/cart
+    meshwright.io/intents: service/shop/prod/cart
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-cart-wokhlfuo5ok3g3vu
+  name: mw-shop-prod-cart-bblvyfnmzp2oximd
   namespace: shop
 spec:
   mtls:
@@ -195,10 +195,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/cart
+    meshwright.io/intents: service/shop/prod/cart
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-cart-peers-ixhel3ccgr24x2wv
+  name: mw-shop-prod-cart-peers-axw3bfj3wwvhbome
   namespace: shop
 spec:
   rules:
@@ -214,10 +214,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/cart
+    meshwright.io/intents: service/shop/prod/cart
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-cart-web-allow-mdhqecotl4u7wah5
+  name: mw-shop-prod-cart-web-allow-hnvb3ef7uloxmfkm
   namespace: shop
 spec:
   rules:
@@ -237,7 +237,7 @@ apiVersion: networking.istio.io/v1
 kind: VirtualService
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/istio-resources/cart
+    meshwright.io/intents: istioresource/shop/prod/cart
   labels:
     app.kubernetes.io/managed-by: meshwright
   name: cart

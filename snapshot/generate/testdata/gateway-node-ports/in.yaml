@@ -10,7 +10,7 @@ spec:
   gateways:
     - {name: istio-ingressgateway, role: ingress, addresses: [192.0.2.20], ports: {http: 30080, https: 32443}}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod
+anchor: /v2/projects/shop/groups/prod
 spec:
   namespace: shop
   gatewayApi: true
@@ -20,7 +20,7 @@ spec:
     - app: web
       clusters: [{clusterProvider: edge, cluster: a}, {clusterProvider: edge, cluster: b}]
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~web
+anchor: /v2/projects/shop/groups/prod/services/web
 spec:
   app: web
   appLabel: app=web
@@ -32,15 +32,15 @@ spec:
   externalSupport: true
   externalName: web.example.com
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~web/clients/web
+anchor: /v2/projects/shop/groups/prod/services/web/clients/web
 spec:
   app: web
   appLabel: app=web
   namespaces: []
   cidrs: []
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~stock
+anchor: /v2/projects/shop/groups/prod/services/stock
 spec: {app: stock, appLabel: app=stock, serviceName: stock, port: 80, protocol: HTTP}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~stock/clients/web
+anchor: /v2/projects/shop/groups/prod/services/stock/clients/web
 spec: {app: web, appLabel: app=web, namespaces: [], cidrs: []}

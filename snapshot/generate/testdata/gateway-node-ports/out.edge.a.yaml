@@ -5,7 +5,7 @@ metadata:
     argocd.argoproj.io/sync-options: Delete=false,Prune=false
     helm.sh/resource-policy: keep
     kustomize.toolkit.fluxcd.io/prune: disabled
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod
+    meshwright.io/intents: group/shop/prod
   labels:
     app.kubernetes.io/managed-by: meshwright
   name: shop
@@ -15,10 +15,10 @@ apiVersion: networking.istio.io/v1
 kind: ServiceEntry
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/stock
+    meshwright.io/intents: service/shop/prod/stock
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-stock-yh6c2axue65njfi5
+  name: mw-shop-prod-stock-3dpo5witx5eylhiu
   namespace: shop
 spec:
   addresses:
@@ -42,10 +42,27 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/stock
+    meshwright.io/intents: service/shop/prod/stock
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-stock-service-e3xitxfe47qfopiu
+  name: mw-shop-prod-stock-3dpo5witx5eylhiu
+  namespace: shop
+spec:
+  exportTo:
+  - .
+  host: stock.shop.mesh.internal
+  trafficPolicy:
+    tls:
+      mode: ISTIO_MUTUAL
+---
+apiVersion: networking.istio.io/v1
+kind: DestinationRule
+metadata:
+  annotations:
+    meshwright.io/intents: service/shop/prod/stock
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-stock-service-7a5g6qjc4vfoisc4
   namespace: shop
 spec:
   host: stock.shop.svc.cluster.local
@@ -59,30 +76,13 @@ spec:
       mode: ISTIO_MUTUAL
 ---
 apiVersion: networking.istio.io/v1
-kind: DestinationRule
-metadata:
-  annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/stock
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-stock-yh6c2axue65njfi5
-  namespace: shop
-spec:
-  exportTo:
-  - .
-  host: stock.shop.mesh.internal
-  trafficPolicy:
-    tls:
-      mode: ISTIO_MUTUAL
----
-apiVersion: networking.istio.io/v1
 kind: Gateway
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/stock
+    meshwright.io/intents: service/shop/prod/stock
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-stock-yh6c2axue65njfi5
+  name: mw-shop-prod-stock-3dpo5witx5eylhiu
   namespace: istio-system
 spec:
   selector:
@@ -109,10 +109,10 @@ apiVersion: networking.istio.io/v1
 kind: VirtualService
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/stock
+    meshwright.io/intents: service/shop/prod/stock
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-stock-yh6c2axue65njfi5
+  name: mw-shop-prod-stock-3dpo5witx5eylhiu
   namespace: shop
 spec:
   exportTo:
@@ -132,10 +132,10 @@ apiVersion: security.istio.io/v1
 kind: PeerAuthentication
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/stock
+    meshwright.io/intents: service/shop/prod/stock
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-stock-yh6c2axue65njfi5
+  name: mw-shop-prod-stock-3dpo5witx5eylhiu
   namespace: shop
 spec:
   mtls:
@@ -148,10 +148,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/stock
+    meshwright.io/intents: service/shop/prod/stock
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-stock-web-allow-tjidmbkeneyv7emj
+  name: mw-shop-prod-stock-web-allow-alyquscbrf2ackuo
   namespace: shop
 spec:
   rules:
@@ -167,10 +167,10 @@ apiVersion: networking.istio.io/v1
 kind: ServiceEntry
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/web
+    meshwright.io/intents: service/shop/prod/web
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-web-mxcji2xanxtqx7fc
+  name: mw-shop-prod-web-pqdo5gtxf5qbckxn
   namespace: shop
 spec:
   addresses:
@@ -197,10 +197,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/web
+    meshwright.io/intents: service/shop/prod/web
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-web-mxcji2xanxtqx7fc
+  name: mw-shop-prod-web-pqdo5gtxf5qbckxn
   namespace: shop
 spec:
   exportTo:
@@ -214,10 +214,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/web
+    meshwright.io/intents: service/shop/prod/web
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-web-service-vew6eb4vdbvgq3bh
+  name: mw-shop-prod-web-service-4rk5u5yinxnh7qs3
   namespace: shop
 spec:
   host: web.shop.svc.cluster.local
@@ -229,10 +229,10 @@ apiVersion: networking.istio.io/v1
 kind: Gateway
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/web
+    meshwright.io/intents: service/shop/prod/web
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-web-external-istio-ingressgateway-bd4tfkcpjimjx7f3
+  name: mw-shop-prod-web-external-istio-ingressgateway-dkamwivhsveal7jh
   namespace: istio-system
 spec:
   selector:
@@ -271,16 +271,16 @@ apiVersion: networking.istio.io/v1
 kind: VirtualService
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/web
+    meshwright.io/intents: service/shop/prod/web
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-web-external-istio-ingressgateway-bd4tfkcpjimjx7f3
+  name: mw-shop-prod-web-external-istio-ingressgateway-dkamwivhsveal7jh
   namespace: istio-system
 spec:
   exportTo:
   - .
   gateways:
-  - istio-system/mw-shop-prod-web-external-istio-ingressgateway-bd4tfkcpjimjx7f3
+  - istio-system/mw-shop-prod-web-external-istio-ingressgateway-dkamwivhsveal7jh
   hosts:
   - web.example.com
   http:
@@ -307,10 +307,10 @@ apiVersion: networking.istio.io/v1
 kind: VirtualService
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/web
+    meshwright.io/intents: service/shop/prod/web
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-web-mxcji2xanxtqx7fc
+  name: mw-shop-prod-web-pqdo5gtxf5qbckxn
   namespace: shop
 spec:
   exportTo:
@@ -330,10 +330,10 @@ apiVersion: security.istio.io/v1
 kind: PeerAuthentication
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/web
+    meshwright.io/intents: service/shop/prod/web
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-web-mxcji2xanxtqx7fc
+  name: mw-shop-prod-web-pqdo5gtxf5qbckxn
   namespace: shop
 spec:
   mtls:
@@ -346,10 +346,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/web
+    meshwright.io/intents: service/shop/prod/web
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-web-external-hbwf547aipruudoh
+  name: mw-shop-prod-web-external-5qviczkrjoj4hu5u
   namespace: shop
 spec:
   rules:
@@ -365,10 +365,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/web
+    meshwright.io/intents: service/shop/prod/web
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-web-web-allow-neynp7nvwgc3lpjb
+  name: mw-shop-prod-web-web-allow-2mywsn2xezija532
   namespace: shop
 spec:
   rules:

@@ -5,7 +5,7 @@ metadata:
     argocd.argoproj.io/sync-options: Delete=false,Prune=false
     helm.sh/resource-policy: keep
     kustomize.toolkit.fluxcd.io/prune: disabled
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod
+    meshwright.io/intents: group/shop/prod
   labels:
     app.kubernetes.io/managed-by: meshwright
   name: shop
@@ -15,33 +15,10 @@ apiVersion: networking.istio.io/v1
 kind: ServiceEntry
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/stock
+    meshwright.io/intents: service/shop/prod/stock
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-stock-alias-xf3cna6ytb4zslyn
-  namespace: shop
-spec:
-  addresses:
-  - 240.241.140.154
-  exportTo:
-  - .
-  hosts:
-  - stock.shop.svc.cluster.local
-  location: MESH_INTERNAL
-  ports:
-  - name: http-80
-    number: 80
-    protocol: HTTP
-  resolution: STATIC
----
-apiVersion: networking.istio.io/v1
-kind: ServiceEntry
-metadata:
-  annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/stock
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-stock-yh6c2axue65njfi5
+  name: mw-shop-prod-stock-3dpo5witx5eylhiu
   namespace: shop
 spec:
   addresses:
@@ -64,13 +41,36 @@ spec:
   resolution: STATIC
 ---
 apiVersion: networking.istio.io/v1
+kind: ServiceEntry
+metadata:
+  annotations:
+    meshwright.io/intents: service/shop/prod/stock
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-stock-alias-ii5eo6xtbbwx4qam
+  namespace: shop
+spec:
+  addresses:
+  - 240.241.140.154
+  exportTo:
+  - .
+  hosts:
+  - stock.shop.svc.cluster.local
+  location: MESH_INTERNAL
+  ports:
+  - name: http-80
+    number: 80
+    protocol: HTTP
+  resolution: STATIC
+---
+apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/stock
+    meshwright.io/intents: service/shop/prod/stock
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-stock-yh6c2axue65njfi5
+  name: mw-shop-prod-stock-3dpo5witx5eylhiu
   namespace: shop
 spec:
   exportTo:
@@ -119,10 +119,10 @@ apiVersion: networking.istio.io/v1
 kind: VirtualService
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/stock
+    meshwright.io/intents: service/shop/prod/stock
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-stock-alias-xf3cna6ytb4zslyn
+  name: mw-shop-prod-stock-alias-ii5eo6xtbbwx4qam
   namespace: shop
 spec:
   exportTo:
@@ -142,10 +142,10 @@ apiVersion: networking.istio.io/v1alpha3
 kind: EnvoyFilter
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/stock
+    meshwright.io/intents: service/shop/prod/stock
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-stock-yh6c2axue65njfi5
+  name: mw-shop-prod-stock-3dpo5witx5eylhiu
   namespace: shop
 spec:
   configPatches:
@@ -168,10 +168,10 @@ apiVersion: networking.istio.io/v1
 kind: ServiceEntry
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/web
+    meshwright.io/intents: service/shop/prod/web
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-web-mxcji2xanxtqx7fc
+  name: mw-shop-prod-web-pqdo5gtxf5qbckxn
   namespace: shop
 spec:
   addresses:
@@ -198,10 +198,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/web
+    meshwright.io/intents: service/shop/prod/web
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-web-mxcji2xanxtqx7fc
+  name: mw-shop-prod-web-pqdo5gtxf5qbckxn
   namespace: shop
 spec:
   exportTo:
@@ -215,10 +215,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/web
+    meshwright.io/intents: service/shop/prod/web
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-web-service-vew6eb4vdbvgq3bh
+  name: mw-shop-prod-web-service-4rk5u5yinxnh7qs3
   namespace: shop
 spec:
   host: web.shop.svc.cluster.local
@@ -230,10 +230,10 @@ apiVersion: networking.istio.io/v1
 kind: VirtualService
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/web
+    meshwright.io/intents: service/shop/prod/web
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-web-mxcji2xanxtqx7fc
+  name: mw-shop-prod-web-pqdo5gtxf5qbckxn
   namespace: shop
 spec:
   exportTo:
@@ -253,10 +253,10 @@ apiVersion: security.istio.io/v1
 kind: PeerAuthentication
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/web
+    meshwright.io/intents: service/shop/prod/web
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-web-mxcji2xanxtqx7fc
+  name: mw-shop-prod-web-pqdo5gtxf5qbckxn
   namespace: shop
 spec:
   mtls:
@@ -269,10 +269,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/web
+    meshwright.io/intents: service/shop/prod/web
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-web-external-hbwf547aipruudoh
+  name: mw-shop-prod-web-external-5qviczkrjoj4hu5u
   namespace: shop
 spec:
   rules:
@@ -288,10 +288,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/web
+    meshwright.io/intents: service/shop/prod/web
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-web-web-allow-neynp7nvwgc3lpjb
+  name: mw-shop-prod-web-web-allow-2mywsn2xezija532
   namespace: shop
 spec:
   rules:
@@ -307,10 +307,10 @@ apiVersion: gateway.networking.k8s.io/v1
 kind: Gateway
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/web
+    meshwright.io/intents: service/shop/prod/web
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-web-external-istio-ingressgateway-bd4tfkcpjimjx7f3
+  name: mw-shop-prod-web-external-istio-ingressgateway-dkamwivhsveal7jh
   namespace: istio-system
 spec:
   addresses:
@@ -345,16 +345,16 @@ apiVersion: gateway.networking.k8s.io/v1
 kind: HTTPRoute
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/web
+    meshwright.io/intents: service/shop/prod/web
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-web-external-i-ghvrid2aoecmpbbq
+  name: mw-shop-prod-web-external-i-n357nbatqvd65cju
   namespace: istio-system
 spec:
   hostnames:
   - web.example.com
   parentRefs:
-  - name: mw-shop-prod-web-external-istio-ingressgateway-bd4tfkcpjimjx7f3
+  - name: mw-shop-prod-web-external-istio-ingressgateway-dkamwivhsveal7jh
     sectionName: http
   rules:
   - backendRefs:
@@ -366,16 +366,16 @@ apiVersion: gateway.networking.k8s.io/v1
 kind: TLSRoute
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/web
+    meshwright.io/intents: service/shop/prod/web
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-web-external-i-bqtbyi7wielhb5rb
+  name: mw-shop-prod-web-external-i-ovbvyvc5vsju7z6b
   namespace: istio-system
 spec:
   hostnames:
   - web.example.com
   parentRefs:
-  - name: mw-shop-prod-web-external-istio-ingressgateway-bd4tfkcpjimjx7f3
+  - name: mw-shop-prod-web-external-istio-ingressgateway-dkamwivhsveal7jh
     sectionName: https
   rules:
   - backendRefs:
@@ -387,10 +387,10 @@ apiVersion: gateway.networking.k8s.io/v1beta1
 kind: ReferenceGrant
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/web
+    meshwright.io/intents: service/shop/prod/web
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-web-external-hbwf547aipruudoh
+  name: mw-shop-prod-web-external-5qviczkrjoj4hu5u
   namespace: shop
 spec:
   from:

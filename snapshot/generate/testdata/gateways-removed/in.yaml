@@ -10,7 +10,7 @@ spec:
 anchor: /v2/cluster-providers/edge/clusters/b
 spec: {}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod
+anchor: /v2/projects/shop/groups/prod
 spec:
   namespace: shop
   placements:
@@ -19,7 +19,7 @@ spec:
     - app: batch
       clusters: [{clusterProvider: edge, cluster: b}]
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~web
+anchor: /v2/projects/shop/groups/prod/services/web
 spec:
   app: web
   appLabel: app=web
@@ -29,13 +29,13 @@ spec:
   externalSupport: true
   externalName: web.example.com
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~db
+anchor: /v2/projects/shop/groups/prod/services/db
 spec: {app: web, appLabel: app=db, serviceName: db, port: 5432, protocol: TCP, serviceMesh: none}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~db/clients/batch
+anchor: /v2/projects/shop/groups/prod/services/db/clients/batch
 spec: {app: batch, appLabel: app=batch, namespaces: [], cidrs: [192.0.2.0/24]}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/external-services/main~pay
+anchor: /v2/projects/shop/groups/prod/external-services/pay
 spec: {app: web, externalServiceName: api.example.com, port: 80, protocol: HTTP, tls: {mode: SIMPLE}, egressGateway: true}
 ---
 anchor: /v2/cluster-providers/edge/clusters/a

@@ -5,7 +5,7 @@ metadata:
     argocd.argoproj.io/sync-options: Delete=false,Prune=false
     helm.sh/resource-policy: keep
     kustomize.toolkit.fluxcd.io/prune: disabled
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod
+    meshwright.io/intents: group/shop/prod
   labels:
     app.kubernetes.io/managed-by: meshwright
   name: shop
@@ -15,7 +15,7 @@ apiVersion: v1
 kind: Service
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/db
+    meshwright.io/intents: service/shop/prod/db
   labels:
     app.kubernetes.io/managed-by: meshwright
   name: db
@@ -33,10 +33,10 @@ apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/db
+    meshwright.io/intents: service/shop/prod/db
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-db-25latrvdywdka6gb
+  name: mw-shop-prod-db-ouc57a7hvdn36f2e
   namespace: shop
 spec:
   ingress:
@@ -56,10 +56,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/web
+    meshwright.io/intents: service/shop/prod/web
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-web-service-vew6eb4vdbvgq3bh
+  name: mw-shop-prod-web-service-4rk5u5yinxnh7qs3
   namespace: shop
 spec:
   host: web.shop.svc.cluster.local
@@ -71,10 +71,10 @@ apiVersion: networking.istio.io/v1
 kind: Gateway
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/web
+    meshwright.io/intents: service/shop/prod/web
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-web-external-ingress-g47cbpvrgatzeft2
+  name: mw-shop-prod-web-external-ingress-ajkkfmygwi5sazji
   namespace: istio-ingress
 spec:
   selector:
@@ -91,16 +91,16 @@ apiVersion: networking.istio.io/v1
 kind: VirtualService
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/web
+    meshwright.io/intents: service/shop/prod/web
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-web-external-ingress-g47cbpvrgatzeft2
+  name: mw-shop-prod-web-external-ingress-ajkkfmygwi5sazji
   namespace: istio-ingress
 spec:
   exportTo:
   - .
   gateways:
-  - istio-ingress/mw-shop-prod-web-external-ingress-g47cbpvrgatzeft2
+  - istio-ingress/mw-shop-prod-web-external-ingress-ajkkfmygwi5sazji
   hosts:
   - web.example.com
   http:
@@ -114,10 +114,10 @@ apiVersion: security.istio.io/v1
 kind: PeerAuthentication
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/web
+    meshwright.io/intents: service/shop/prod/web
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-web-mxcji2xanxtqx7fc
+  name: mw-shop-prod-web-pqdo5gtxf5qbckxn
   namespace: shop
 spec:
   mtls:
@@ -130,10 +130,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/web
+    meshwright.io/intents: service/shop/prod/web
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-web-allow-decwo5apmdfq3uld
+  name: mw-shop-prod-web-allow-222gwaqljt6q5eyc
   namespace: shop
 spec:
   selector:
@@ -144,10 +144,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/web
+    meshwright.io/intents: service/shop/prod/web
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-web-external-hbwf547aipruudoh
+  name: mw-shop-prod-web-external-5qviczkrjoj4hu5u
   namespace: shop
 spec:
   rules:
@@ -163,10 +163,10 @@ apiVersion: networking.istio.io/v1
 kind: ServiceEntry
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/outbound-intents/pay
+    meshwright.io/intents: externalservice/shop/prod/pay
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-pay-a43fa6qdozpi5zle
+  name: mw-shop-prod-pay-da6hyijvy7xi3vwm
   namespace: shop
 spec:
   exportTo:

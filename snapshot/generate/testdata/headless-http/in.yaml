@@ -15,7 +15,7 @@ spec:
 anchor: /v2/cluster-providers/edge/clusters/c
 spec: {}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod
+anchor: /v2/projects/shop/groups/prod
 spec:
   namespace: shop
   placements:
@@ -24,7 +24,7 @@ spec:
     - app: web
       clusters: [{clusterProvider: edge, cluster: a}, {clusterProvider: edge, cluster: c}]
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~reviews
+anchor: /v2/projects/shop/groups/prod/services/reviews
 spec:
   app: reviews
   appLabel: app=reviews
@@ -37,5 +37,5 @@ spec:
   headless: true
   trafficPolicy: {loadBalancing: {type: LEAST_REQUEST}}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~reviews/clients/web
+anchor: /v2/projects/shop/groups/prod/services/reviews/clients/web
 spec: {app: web, appLabel: app=web, namespaces: [], cidrs: []}

@@ -5,7 +5,7 @@ metadata:
     argocd.argoproj.io/sync-options: Delete=false,Prune=false
     helm.sh/resource-policy: keep
     kustomize.toolkit.fluxcd.io/prune: disabled
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod
+    meshwright.io/intents: group/shop/prod
   labels:
     app.kubernetes.io/managed-by: meshwright
   name: shop
@@ -15,40 +15,10 @@ apiVersion: networking.istio.io/v1
 kind: ServiceEntry
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews
+    meshwright.io/intents: service/shop/prod/reviews
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-reviews-pods-tjsuzhnxt4z57om2
-  namespace: shop
-spec:
-  addresses:
-  - 192.0.0.8
-  exportTo:
-  - .
-  hosts:
-  - reviews.shop.pods.meshwright
-  location: MESH_INTERNAL
-  ports:
-  - name: http-9080
-    number: 9080
-    protocol: HTTP
-    targetPort: 8080
-  - name: peer
-    number: 7000
-    protocol: TCP
-  resolution: STATIC
-  workloadSelector:
-    labels:
-      app: reviews
----
-apiVersion: networking.istio.io/v1
-kind: ServiceEntry
-metadata:
-  annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-reviews-vvasrh6vufzwmr5t
+  name: mw-shop-prod-reviews-h4eydzdcwgj3t4nq
   namespace: shop
 spec:
   addresses:
@@ -76,70 +46,43 @@ spec:
   resolution: DNS
 ---
 apiVersion: networking.istio.io/v1
-kind: DestinationRule
+kind: ServiceEntry
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews
+    meshwright.io/intents: service/shop/prod/reviews
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-reviews-pods-tjsuzhnxt4z57om2
+  name: mw-shop-prod-reviews-pods-n5vpawh4m5md6pyf
   namespace: shop
 spec:
+  addresses:
+  - 192.0.0.8
   exportTo:
   - .
-  host: reviews.shop.pods.meshwright
-  trafficPolicy:
-    connectionPool:
-      tcp:
-        connectTimeout: 2s
-    loadBalancer:
-      localityLbSetting:
-        enabled: false
-      simple: LEAST_REQUEST
-    outlierDetection:
-      consecutive5xxErrors: 0
-      consecutiveGatewayErrors: 5
-      consecutiveLocalOriginFailures: 2
-      maxEjectionPercent: 100
-      minHealthPercent: 1
-      splitExternalLocalOriginErrors: true
-    tls:
-      mode: ISTIO_MUTUAL
+  hosts:
+  - reviews.shop.pods.meshwright
+  location: MESH_INTERNAL
+  ports:
+  - name: http-9080
+    number: 9080
+    protocol: HTTP
+    targetPort: 8080
+  - name: peer
+    number: 7000
+    protocol: TCP
+  resolution: STATIC
+  workloadSelector:
+    labels:
+      app: reviews
 ---
 apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews
+    meshwright.io/intents: service/shop/prod/reviews
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-reviews-service-pq5pyyhs65v7rwem
-  namespace: shop
-spec:
-  host: reviews.shop.svc.cluster.local
-  subsets:
-  - name: remote
-    trafficPolicy:
-      loadBalancer:
-        localityLbSetting:
-          enabled: false
-        simple: LEAST_REQUEST
-      tls:
-        mode: ISTIO_MUTUAL
-  trafficPolicy:
-    loadBalancer:
-      simple: LEAST_REQUEST
-    tls:
-      mode: ISTIO_MUTUAL
----
-apiVersion: networking.istio.io/v1
-kind: DestinationRule
-metadata:
-  annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-reviews-vvasrh6vufzwmr5t
+  name: mw-shop-prod-reviews-h4eydzdcwgj3t4nq
   namespace: shop
 spec:
   exportTo:
@@ -218,13 +161,70 @@ spec:
       mode: ISTIO_MUTUAL
 ---
 apiVersion: networking.istio.io/v1
+kind: DestinationRule
+metadata:
+  annotations:
+    meshwright.io/intents: service/shop/prod/reviews
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-reviews-pods-n5vpawh4m5md6pyf
+  namespace: shop
+spec:
+  exportTo:
+  - .
+  host: reviews.shop.pods.meshwright
+  trafficPolicy:
+    connectionPool:
+      tcp:
+        connectTimeout: 2s
+    loadBalancer:
+      localityLbSetting:
+        enabled: false
+      simple: LEAST_REQUEST
+    outlierDetection:
+      consecutive5xxErrors: 0
+      consecutiveGatewayErrors: 5
+      consecutiveLocalOriginFailures: 2
+      maxEjectionPercent: 100
+      minHealthPercent: 1
+      splitExternalLocalOriginErrors: true
+    tls:
+      mode: ISTIO_MUTUAL
+---
+apiVersion: networking.istio.io/v1
+kind: DestinationRule
+metadata:
+  annotations:
+    meshwright.io/intents: service/shop/prod/reviews
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-reviews-service-fftu7he337k6njwz
+  namespace: shop
+spec:
+  host: reviews.shop.svc.cluster.local
+  subsets:
+  - name: remote
+    trafficPolicy:
+      loadBalancer:
+        localityLbSetting:
+          enabled: false
+        simple: LEAST_REQUEST
+      tls:
+        mode: ISTIO_MUTUAL
+  trafficPolicy:
+    loadBalancer:
+      simple: LEAST_REQUEST
+    tls:
+      mode: ISTIO_MUTUAL
+---
+apiVersion: networking.istio.io/v1
 kind: Gateway
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews
+    meshwright.io/intents: service/shop/prod/reviews
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-reviews-vvasrh6vufzwmr5t
+  name: mw-shop-prod-reviews-h4eydzdcwgj3t4nq
   namespace: istio-system
 spec:
   selector:
@@ -243,10 +243,10 @@ apiVersion: networking.istio.io/v1alpha3
 kind: EnvoyFilter
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews
+    meshwright.io/intents: service/shop/prod/reviews
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-reviews-vvasrh6vufzwmr5t
+  name: mw-shop-prod-reviews-h4eydzdcwgj3t4nq
   namespace: shop
 spec:
   configPatches:
@@ -303,10 +303,10 @@ apiVersion: security.istio.io/v1
 kind: PeerAuthentication
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews
+    meshwright.io/intents: service/shop/prod/reviews
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-reviews-vvasrh6vufzwmr5t
+  name: mw-shop-prod-reviews-h4eydzdcwgj3t4nq
   namespace: shop
 spec:
   mtls:
@@ -319,10 +319,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews
+    meshwright.io/intents: service/shop/prod/reviews
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-reviews-web-allow-kwh7n3jk2ucq6jif
+  name: mw-shop-prod-reviews-web-allow-kytrzeyf75tgr7gm
   namespace: shop
 spec:
   rules:

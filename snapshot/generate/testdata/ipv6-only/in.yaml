@@ -8,7 +8,7 @@ spec:
   gateways:
     - {name: eastwest, role: eastwest, addresses: [2001:db8::20]}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod
+anchor: /v2/projects/shop/groups/prod
 spec:
   namespace: shop
   placements:
@@ -17,7 +17,7 @@ spec:
     - app: web
       clusters: [{clusterProvider: edge, cluster: b}]
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~reviews
+anchor: /v2/projects/shop/groups/prod/services/reviews
 spec:
   app: reviews
   appLabel: app=reviews
@@ -25,8 +25,8 @@ spec:
   port: 9080
   protocol: HTTP
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~reviews/clients/web
+anchor: /v2/projects/shop/groups/prod/services/reviews/clients/web
 spec: {app: web, appLabel: app=web, namespaces: [], cidrs: ["2001:db8:b::/48"]}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~reviews/clients/web/access-points/all
+anchor: /v2/projects/shop/groups/prod/services/reviews/clients/web/access-points/all
 spec: {action: ALLOW, url: ["*"], access: ["*"]}

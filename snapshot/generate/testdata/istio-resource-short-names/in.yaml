@@ -4,10 +4,10 @@ spec: {}
 anchor: /v2/cluster-providers/edge/clusters/b
 spec: {clusterDomain: k8s.local}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod
+anchor: /v2/projects/shop/groups/prod
 spec: {namespace: shop}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/istio-resources/main~rule
+anchor: /v2/projects/shop/groups/prod/istio-resources/rule
 spec:
   clusters: {clusters: [{clusterProvider: edge, cluster: a}, {clusterProvider: edge, cluster: b}]}
   resource:
@@ -16,7 +16,7 @@ spec:
     metadata: {name: reviews}
     spec: {host: reviews}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/istio-resources/main~routes
+anchor: /v2/projects/shop/groups/prod/istio-resources/routes
 spec:
   clusters: {clusters: [{clusterProvider: edge, cluster: a}, {clusterProvider: edge, cluster: b}]}
   resource:

@@ -2,7 +2,7 @@ apiVersion: networking.istio.io/v1
 kind: VirtualService
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/istio-resources/routes
+    meshwright.io/intents: istioresource/shop/prod/routes
   labels:
     app.kubernetes.io/managed-by: meshwright
   name: reviews
@@ -42,7 +42,7 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/istio-resources/rule
+    meshwright.io/intents: istioresource/shop/prod/rule
   labels:
     app.kubernetes.io/managed-by: meshwright
   name: reviews

@@ -7,10 +7,10 @@ spec: {istio: {version: 1.29.6}}
 anchor: /v2/cluster-providers/edge/clusters/c
 spec: {delivery: bundle}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod
+anchor: /v2/projects/shop/groups/prod
 spec: {namespace: shop}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/istio-resources/main~audit
+anchor: /v2/projects/shop/groups/prod/istio-resources/audit
 spec:
   clusters: {clusters: [{clusterProvider: edge, cluster: a}, {clusterProvider: edge, cluster: b}, {clusterProvider: edge, cluster: c}]}
   resource:

@@ -7,7 +7,7 @@ spec:
 anchor: /v2/cluster-providers/edge/clusters/b
 spec: {}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod
+anchor: /v2/projects/shop/groups/prod
 spec:
   namespace: shop
   placements:
@@ -15,7 +15,7 @@ spec:
       clusters:
         - {clusterProvider: edge, cluster: b}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/istio-resources/main~split
+anchor: /v2/projects/shop/groups/prod/istio-resources/split
 spec:
   clusters: {selector: {matchLabels: {tier: gold}}, clusters: [{clusterProvider: edge, cluster: b}]}
   resource:
@@ -33,7 +33,7 @@ spec:
             - {destination: {host: v1.example.com}, weight: 75}
             - {destination: {host: v2.example.com}, weight: 25}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/istio-resources/main~limits
+anchor: /v2/projects/shop/groups/prod/istio-resources/limits
 spec:
   clusters: {clusters: [{clusterProvider: edge, cluster: b}]}
   resource:
@@ -43,7 +43,7 @@ spec:
     spec:
       egress: [{hosts: ["./*"]}]
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/istio-resources/main~route
+anchor: /v2/projects/shop/groups/prod/istio-resources/route
 spec:
   clusters: {clusters: [{clusterProvider: edge, cluster: b}]}
   resource:
@@ -54,7 +54,7 @@ spec:
       parentRefs: [{name: public, namespace: ingress}]
       rules: [{backendRefs: [{name: web, port: 80}]}]
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/istio-resources/main~app
+anchor: /v2/projects/shop/groups/prod/istio-resources/app
 spec:
   clusters: {clusters: [{clusterProvider: edge, cluster: b}]}
   resource:
@@ -63,7 +63,7 @@ spec:
     metadata: {name: app}
     spec: {}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/istio-resources/main~old-route
+anchor: /v2/projects/shop/groups/prod/istio-resources/old-route
 spec:
   clusters: {clusters: [{clusterProvider: edge, cluster: b}]}
   resource:

@@ -2,7 +2,7 @@ apiVersion: networking.istio.io/v1
 kind: VirtualService
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/istio-resources/split
+    meshwright.io/intents: istioresource/shop/prod/split
     note: mine
   labels:
     app.kubernetes.io/managed-by: meshwright

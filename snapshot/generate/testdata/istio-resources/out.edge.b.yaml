@@ -5,7 +5,7 @@ metadata:
     argocd.argoproj.io/sync-options: Delete=false,Prune=false
     helm.sh/resource-policy: keep
     kustomize.toolkit.fluxcd.io/prune: disabled
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod
+    meshwright.io/intents: group/shop/prod
   labels:
     app.kubernetes.io/managed-by: meshwright
   name: shop
@@ -15,7 +15,7 @@ apiVersion: networking.istio.io/v1
 kind: Sidecar
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/istio-resources/limits
+    meshwright.io/intents: istioresource/shop/prod/limits
   labels:
     app.kubernetes.io/managed-by: meshwright
   name: default
@@ -29,7 +29,7 @@ apiVersion: gateway.networking.k8s.io/v1alpha2
 kind: TLSRoute
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/istio-resources/old-route
+    meshwright.io/intents: istioresource/shop/prod/old-route
   labels:
     app.kubernetes.io/managed-by: meshwright
   name: old-route
@@ -49,7 +49,7 @@ apiVersion: gateway.networking.k8s.io/v1
 kind: HTTPRoute
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/istio-resources/route
+    meshwright.io/intents: istioresource/shop/prod/route
   labels:
     app.kubernetes.io/managed-by: meshwright
   name: route
@@ -67,7 +67,7 @@ apiVersion: networking.istio.io/v1
 kind: VirtualService
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/istio-resources/split
+    meshwright.io/intents: istioresource/shop/prod/split
     note: mine
   labels:
     app.kubernetes.io/managed-by: meshwright

@@ -5,7 +5,7 @@ metadata:
     argocd.argoproj.io/sync-options: Delete=false,Prune=false
     helm.sh/resource-policy: keep
     kustomize.toolkit.fluxcd.io/prune: disabled
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod
+    meshwright.io/intents: group/shop/prod
   labels:
     app.kubernetes.io/managed-by: meshwright
   name: shop
@@ -15,10 +15,10 @@ apiVersion: networking.istio.io/v1
 kind: ServiceEntry
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews
+    meshwright.io/intents: service/shop/prod/reviews
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-reviews-vvasrh6vufzwmr5t
+  name: mw-shop-prod-reviews-h4eydzdcwgj3t4nq
   namespace: shop
 spec:
   addresses:
@@ -52,52 +52,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews
+    meshwright.io/intents: service/shop/prod/reviews
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-reviews-service-pq5pyyhs65v7rwem
-  namespace: shop
-spec:
-  host: reviews.shop.svc.cluster.local
-  subsets:
-  - name: remote
-    trafficPolicy:
-      connectionPool:
-        tcp:
-          connectTimeout: 10s
-      loadBalancer:
-        localityLbSetting:
-          enabled: false
-        simple: LEAST_REQUEST
-      outlierDetection:
-        consecutive5xxErrors: 0
-      tls:
-        mode: ISTIO_MUTUAL
-  trafficPolicy:
-    connectionPool:
-      tcp:
-        connectTimeout: 2s
-    loadBalancer:
-      localityLbSetting:
-        enabled: false
-    outlierDetection:
-      consecutive5xxErrors: 0
-      consecutiveGatewayErrors: 5
-      consecutiveLocalOriginFailures: 2
-      maxEjectionPercent: 100
-      minHealthPercent: 1
-      splitExternalLocalOriginErrors: true
-    tls:
-      mode: ISTIO_MUTUAL
----
-apiVersion: networking.istio.io/v1
-kind: DestinationRule
-metadata:
-  annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-reviews-vvasrh6vufzwmr5t
+  name: mw-shop-prod-reviews-h4eydzdcwgj3t4nq
   namespace: shop
 spec:
   exportTo:
@@ -151,13 +109,55 @@ spec:
       mode: ISTIO_MUTUAL
 ---
 apiVersion: networking.istio.io/v1
+kind: DestinationRule
+metadata:
+  annotations:
+    meshwright.io/intents: service/shop/prod/reviews
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-reviews-service-fftu7he337k6njwz
+  namespace: shop
+spec:
+  host: reviews.shop.svc.cluster.local
+  subsets:
+  - name: remote
+    trafficPolicy:
+      connectionPool:
+        tcp:
+          connectTimeout: 10s
+      loadBalancer:
+        localityLbSetting:
+          enabled: false
+        simple: LEAST_REQUEST
+      outlierDetection:
+        consecutive5xxErrors: 0
+      tls:
+        mode: ISTIO_MUTUAL
+  trafficPolicy:
+    connectionPool:
+      tcp:
+        connectTimeout: 2s
+    loadBalancer:
+      localityLbSetting:
+        enabled: false
+    outlierDetection:
+      consecutive5xxErrors: 0
+      consecutiveGatewayErrors: 5
+      consecutiveLocalOriginFailures: 2
+      maxEjectionPercent: 100
+      minHealthPercent: 1
+      splitExternalLocalOriginErrors: true
+    tls:
+      mode: ISTIO_MUTUAL
+---
+apiVersion: networking.istio.io/v1
 kind: Gateway
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews
+    meshwright.io/intents: service/shop/prod/reviews
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-reviews-vvasrh6vufzwmr5t
+  name: mw-shop-prod-reviews-h4eydzdcwgj3t4nq
   namespace: istio-system
 spec:
   selector:
@@ -176,10 +176,10 @@ apiVersion: networking.istio.io/v1
 kind: VirtualService
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews
+    meshwright.io/intents: service/shop/prod/reviews
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-reviews-service-pq5pyyhs65v7rwem
+  name: mw-shop-prod-reviews-service-fftu7he337k6njwz
   namespace: shop
 spec:
   exportTo:
@@ -207,10 +207,10 @@ apiVersion: networking.istio.io/v1alpha3
 kind: EnvoyFilter
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews
+    meshwright.io/intents: service/shop/prod/reviews
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-reviews-vvasrh6vufzwmr5t
+  name: mw-shop-prod-reviews-h4eydzdcwgj3t4nq
   namespace: shop
 spec:
   configPatches:
@@ -250,10 +250,10 @@ apiVersion: security.istio.io/v1
 kind: PeerAuthentication
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews
+    meshwright.io/intents: service/shop/prod/reviews
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-reviews-vvasrh6vufzwmr5t
+  name: mw-shop-prod-reviews-h4eydzdcwgj3t4nq
   namespace: shop
 spec:
   mtls:
@@ -266,10 +266,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews
+    meshwright.io/intents: service/shop/prod/reviews
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-reviews-web-allow-kwh7n3jk2ucq6jif
+  name: mw-shop-prod-reviews-web-allow-kytrzeyf75tgr7gm
   namespace: shop
 spec:
   rules:

@@ -29,7 +29,7 @@ spec:
 anchor: /v2/cluster-providers/edge/clusters/unknown
 spec: {}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod
+anchor: /v2/projects/shop/groups/prod
 spec:
   namespace: shop
   placements:
@@ -38,7 +38,7 @@ spec:
     - app: web
       clusters: [{clusterProvider: edge, cluster: four}, {clusterProvider: edge, cluster: six}, {clusterProvider: edge, cluster: shown}, {clusterProvider: edge, cluster: unknown}]
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~reviews
+anchor: /v2/projects/shop/groups/prod/services/reviews
 spec:
   app: reviews
   appLabel: app=reviews
@@ -46,5 +46,5 @@ spec:
   port: 9080
   protocol: HTTP
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~reviews/clients/web
+anchor: /v2/projects/shop/groups/prod/services/reviews/clients/web
 spec: {app: web, appLabel: app=web, namespaces: [], cidrs: []}

@@ -19,7 +19,7 @@ spec:
       role: eastwest
       addresses: [192.0.2.20]
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod
+anchor: /v2/projects/shop/groups/prod
 spec:
   namespace: shop
   placements:
@@ -33,7 +33,7 @@ spec:
   serviceAccounts:
     web: web
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~reviews
+anchor: /v2/projects/shop/groups/prod/services/reviews
 spec:
   app: reviews
   appLabel: app=reviews
@@ -44,27 +44,27 @@ spec:
     - {name: grpc, port: 9090, protocol: GRPC}
     - {name: tcp-data, port: 9000, protocol: TCP, targetPort: 19000}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~reviews/clients/web
+anchor: /v2/projects/shop/groups/prod/services/reviews/clients/web
 spec:
   app: web
   appLabel: app=web
   namespaces: []
   cidrs: []
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~reviews/clients/web/access-points/read
+anchor: /v2/projects/shop/groups/prod/services/reviews/clients/web/access-points/read
 spec:
   action: ALLOW
   url: ["/reviews/*"]
   access: ["GET"]
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~reviews/clients/web/access-points/data
+anchor: /v2/projects/shop/groups/prod/services/reviews/clients/web/access-points/data
 spec:
   action: ALLOW
   url: []
   access: ["*"]
   ports: [9000]
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~reviews/clients/web/access-points/never
+anchor: /v2/projects/shop/groups/prod/services/reviews/clients/web/access-points/never
 spec:
   action: DENY
   url: ["/admin/*"]

@@ -19,7 +19,7 @@ spec:
       role: eastwest
       addresses: [192.0.2.20]
 ---
-anchor: /v2/projects/shop/groups/store~v1~first
+anchor: /v2/projects/shop/groups/first
 spec:
   namespace: shop
   placements:
@@ -27,7 +27,7 @@ spec:
       clusters:
         - {clusterProvider: edge, cluster: a}
 ---
-anchor: /v2/projects/shop/groups/store~v1~second
+anchor: /v2/projects/shop/groups/second
 spec:
   namespace: shop
   placements:

@@ -1,7 +1,7 @@
 anchor: /v2/cluster-providers/edge/clusters/a
 spec: {}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod
+anchor: /v2/projects/shop/groups/prod
 spec:
   namespace: shop
   placements:
@@ -18,7 +18,7 @@ spec:
     - app: blind
       clusters: [{clusterProvider: edge, cluster: a}]
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~shop
+anchor: /v2/projects/shop/groups/prod/services/shop
 spec:
   app: shop
   appLabel: app=shop
@@ -29,35 +29,35 @@ spec:
   ports: [{name: admin, port: 81, protocol: HTTP}, {name: metrics, port: 82, protocol: HTTP}]
   serviceMesh: none
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~shop/clients/admin
+anchor: /v2/projects/shop/groups/prod/services/shop/clients/admin
 spec: {app: admin, appLabel: app=admin, namespaces: [], cidrs: []}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~shop/clients/blind
+anchor: /v2/projects/shop/groups/prod/services/shop/clients/blind
 spec: {app: blind, appLabel: app=blind, namespaces: [], cidrs: []}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~shop/clients/guest
+anchor: /v2/projects/shop/groups/prod/services/shop/clients/guest
 spec: {app: guest, appLabel: app=guest, namespaces: [], cidrs: []}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~shop/clients/report
+anchor: /v2/projects/shop/groups/prod/services/shop/clients/report
 spec: {app: report, appLabel: app=report, namespaces: [office], cidrs: [10.1.0.0/16]}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~shop/clients/web
+anchor: /v2/projects/shop/groups/prod/services/shop/clients/web
 spec: {app: web, appLabel: app=web, namespaces: [], cidrs: [10.0.0.0/8]}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~shop/clients/admin/access-points/all
+anchor: /v2/projects/shop/groups/prod/services/shop/clients/admin/access-points/all
 spec: {action: ALLOW, url: ["*"], access: ["*"]}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~shop/clients/blind/access-points/pages
+anchor: /v2/projects/shop/groups/prod/services/shop/clients/blind/access-points/pages
 spec: {action: ALLOW, url: ["/pages/*"], access: [GET]}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~shop/clients/report/access-points/no-admin
+anchor: /v2/projects/shop/groups/prod/services/shop/clients/report/access-points/no-admin
 spec: {action: DENY, url: ["*"], access: ["*"], ports: [81]}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~shop/clients/web/access-points/pages
+anchor: /v2/projects/shop/groups/prod/services/shop/clients/web/access-points/pages
 spec: {action: ALLOW, url: ["/pages/*"], access: [GET], ports: [80]}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~shop/clients/web/access-points/rest
+anchor: /v2/projects/shop/groups/prod/services/shop/clients/web/access-points/rest
 spec: {action: ALLOW, url: ["*"], access: ["*"], ports: [81, 82, 9999]}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~shop/clients/web/access-points/no-metrics
+anchor: /v2/projects/shop/groups/prod/services/shop/clients/web/access-points/no-metrics
 spec: {action: DENY, url: ["/metrics"], access: ["*"], ports: [82]}

@@ -7,7 +7,7 @@ spec:
 anchor: /v2/cluster-providers/edge/clusters/b
 spec: {}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod
+anchor: /v2/projects/shop/groups/prod
 spec:
   namespace: shop
   placements:
@@ -18,7 +18,7 @@ spec:
     - app: web
       clusters: [{clusterProvider: edge, cluster: b}]
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~db
+anchor: /v2/projects/shop/groups/prod/services/db
 spec:
   app: db
   appLabel: app=db
@@ -27,10 +27,10 @@ spec:
   protocol: TCP
   serviceMesh: none
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~db/clients/web
+anchor: /v2/projects/shop/groups/prod/services/db/clients/web
 spec: {app: web, appLabel: app=web, namespaces: [], cidrs: [198.51.100.0/24]}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~reviews
+anchor: /v2/projects/shop/groups/prod/services/reviews
 spec:
   app: reviews
   appLabel: app=reviews
@@ -38,5 +38,5 @@ spec:
   port: 9080
   protocol: HTTP
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~reviews/clients/web
+anchor: /v2/projects/shop/groups/prod/services/reviews/clients/web
 spec: {app: web, appLabel: app=web, namespaces: [], cidrs: []}

@@ -24,7 +24,7 @@ spec:
 anchor: /v2/cluster-providers/edge/clusters/f
 spec: {}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod
+anchor: /v2/projects/shop/groups/prod
 spec:
   namespace: shop
   placements:
@@ -33,7 +33,7 @@ spec:
     - app: web
       clusters: [{clusterProvider: edge, cluster: d}, {clusterProvider: edge, cluster: e}]
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~db
+anchor: /v2/projects/shop/groups/prod/services/db
 spec:
   app: db
   appLabel: app=db
@@ -44,5 +44,5 @@ spec:
   headless: true
   authorization: clients
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~db/clients/web
+anchor: /v2/projects/shop/groups/prod/services/db/clients/web
 spec: {app: web, appLabel: app=web, namespaces: [], cidrs: [198.51.100.0/24]}

@@ -5,7 +5,7 @@ metadata:
     argocd.argoproj.io/sync-options: Delete=false,Prune=false
     helm.sh/resource-policy: keep
     kustomize.toolkit.fluxcd.io/prune: disabled
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod
+    meshwright.io/intents: group/shop/prod
   labels:
     app.kubernetes.io/managed-by: meshwright
   name: shop
@@ -15,7 +15,7 @@ apiVersion: v1
 kind: Service
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/db
+    meshwright.io/intents: service/shop/prod/db
   labels:
     app.kubernetes.io/managed-by: meshwright
   name: db
@@ -41,12 +41,12 @@ endpoints:
 kind: EndpointSlice
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/db
+    meshwright.io/intents: service/shop/prod/db
   labels:
     app.kubernetes.io/managed-by: meshwright
     endpointslice.kubernetes.io/managed-by: meshwright
     kubernetes.io/service-name: db
-  name: mw-shop-prod-db-ipv4-l2okdftygurbcts6
+  name: mw-shop-prod-db-ipv4-7zbrq7lwtatcygy5
   namespace: shop
 ports:
 - name: tcp-5432
@@ -67,12 +67,12 @@ endpoints:
 kind: EndpointSlice
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/db
+    meshwright.io/intents: service/shop/prod/db
   labels:
     app.kubernetes.io/managed-by: meshwright
     endpointslice.kubernetes.io/managed-by: meshwright
     kubernetes.io/service-name: db
-  name: mw-shop-prod-db-ipv6-2ikzrgtc23uafgg7
+  name: mw-shop-prod-db-ipv6-gy4xaju3hpkxdflf
   namespace: shop
 ports:
 - name: tcp-5432

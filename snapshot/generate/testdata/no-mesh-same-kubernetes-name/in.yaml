@@ -9,7 +9,7 @@ spec: {}
 anchor: /v2/cluster-providers/edge/clusters/c
 spec: {}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod
+anchor: /v2/projects/shop/groups/prod
 spec:
   namespace: shop
   placements:
@@ -20,7 +20,7 @@ spec:
     - app: web
       clusters: [{clusterProvider: edge, cluster: b}, {clusterProvider: edge, cluster: c}]
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~db
+anchor: /v2/projects/shop/groups/prod/services/db
 spec:
   app: db
   appLabel: app=db
@@ -29,10 +29,10 @@ spec:
   protocol: TCP
   serviceMesh: none
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~db/clients/web
+anchor: /v2/projects/shop/groups/prod/services/db/clients/web
 spec: {app: web, appLabel: app=web, namespaces: [], cidrs: [198.51.100.0/24]}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~other
+anchor: /v2/projects/shop/groups/prod/services/other
 spec:
   app: other
   appLabel: app=other

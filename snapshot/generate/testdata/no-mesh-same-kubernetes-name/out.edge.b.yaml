@@ -5,7 +5,7 @@ metadata:
     argocd.argoproj.io/sync-options: Delete=false,Prune=false
     helm.sh/resource-policy: keep
     kustomize.toolkit.fluxcd.io/prune: disabled
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod
+    meshwright.io/intents: group/shop/prod
   labels:
     app.kubernetes.io/managed-by: meshwright
   name: shop
@@ -15,10 +15,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/other
+    meshwright.io/intents: service/shop/prod/other
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-other-service-p7wavizzjmvj5hkx
+  name: mw-shop-prod-other-service-d2kfldb2sznbhhqm
   namespace: shop
 spec:
   host: db.shop.svc.cluster.local
@@ -30,10 +30,10 @@ apiVersion: security.istio.io/v1
 kind: PeerAuthentication
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/other
+    meshwright.io/intents: service/shop/prod/other
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-other-beaicmylnk3gv6rr
+  name: mw-shop-prod-other-463aew5ifqh6bp7m
   namespace: shop
 spec:
   mtls:
@@ -46,10 +46,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/other
+    meshwright.io/intents: service/shop/prod/other
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-other-allow-fp4spdgigwkgujrc
+  name: mw-shop-prod-other-allow-jygips3gvbrf7h2y
   namespace: shop
 spec:
   selector:

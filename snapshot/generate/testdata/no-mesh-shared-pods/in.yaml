@@ -1,7 +1,7 @@
 anchor: /v2/cluster-providers/edge/clusters/a
 spec: {}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod
+anchor: /v2/projects/shop/groups/prod
 spec:
   namespace: shop
   placements:
@@ -10,7 +10,7 @@ spec:
     - app: web
       clusters: [{clusterProvider: edge, cluster: a}]
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~quiet
+anchor: /v2/projects/shop/groups/prod/services/quiet
 spec:
   app: dns
   appLabel: app=dns
@@ -19,7 +19,7 @@ spec:
   protocol: TCP
   serviceMesh: none
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~dns
+anchor: /v2/projects/shop/groups/prod/services/dns
 spec:
   app: dns
   appLabel: app=dns
@@ -28,10 +28,10 @@ spec:
   protocol: TCP
   targetPort: 5353
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~dns/clients/web
+anchor: /v2/projects/shop/groups/prod/services/dns/clients/web
 spec: {app: web, appLabel: app=web, namespaces: [], cidrs: []}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~udp
+anchor: /v2/projects/shop/groups/prod/services/udp
 spec:
   app: dns
   appLabel: app=dns
@@ -41,5 +41,5 @@ spec:
   protocol: UDP
   serviceMesh: none
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~udp/clients/web
+anchor: /v2/projects/shop/groups/prod/services/udp/clients/web
 spec: {app: web, appLabel: app=web, namespaces: [], cidrs: []}

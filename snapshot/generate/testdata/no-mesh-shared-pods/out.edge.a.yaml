@@ -5,7 +5,7 @@ metadata:
     argocd.argoproj.io/sync-options: Delete=false,Prune=false
     helm.sh/resource-policy: keep
     kustomize.toolkit.fluxcd.io/prune: disabled
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod
+    meshwright.io/intents: group/shop/prod
   labels:
     app.kubernetes.io/managed-by: meshwright
   name: shop
@@ -15,10 +15,10 @@ apiVersion: networking.istio.io/v1
 kind: ServiceEntry
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/dns
+    meshwright.io/intents: service/shop/prod/dns
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-dns-3s3f25iw34liusjg
+  name: mw-shop-prod-dns-yrggtodtnu6s6nfr
   namespace: shop
 spec:
   addresses:
@@ -42,10 +42,25 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/dns
+    meshwright.io/intents: service/shop/prod/dns
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-dns-3s3f25iw34liusjg
+  name: mw-shop-prod-dns-service-3i6c46tvmhrtmcqu
+  namespace: shop
+spec:
+  host: dns.shop.svc.cluster.local
+  trafficPolicy:
+    tls:
+      mode: ISTIO_MUTUAL
+---
+apiVersion: networking.istio.io/v1
+kind: DestinationRule
+metadata:
+  annotations:
+    meshwright.io/intents: service/shop/prod/dns
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-dns-yrggtodtnu6s6nfr
   namespace: shop
 spec:
   exportTo:
@@ -56,28 +71,13 @@ spec:
       mode: ISTIO_MUTUAL
 ---
 apiVersion: networking.istio.io/v1
-kind: DestinationRule
-metadata:
-  annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/dns
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-dns-service-ceo5kkfo2uuvgvj7
-  namespace: shop
-spec:
-  host: dns.shop.svc.cluster.local
-  trafficPolicy:
-    tls:
-      mode: ISTIO_MUTUAL
----
-apiVersion: networking.istio.io/v1
 kind: VirtualService
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/dns
+    meshwright.io/intents: service/shop/prod/dns
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-dns-3s3f25iw34liusjg
+  name: mw-shop-prod-dns-yrggtodtnu6s6nfr
   namespace: shop
 spec:
   exportTo:
@@ -97,10 +97,10 @@ apiVersion: security.istio.io/v1
 kind: PeerAuthentication
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/dns
+    meshwright.io/intents: service/shop/prod/dns
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-dns-3s3f25iw34liusjg
+  name: mw-shop-prod-dns-yrggtodtnu6s6nfr
   namespace: shop
 spec:
   mtls:
@@ -113,10 +113,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/dns
+    meshwright.io/intents: service/shop/prod/dns
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-dns-web-allow-wlzodapkinp7n53t
+  name: mw-shop-prod-dns-web-allow-ijbkbieezxk7lqfq
   namespace: shop
 spec:
   rules:
@@ -136,7 +136,7 @@ apiVersion: v1
 kind: Service
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/quiet
+    meshwright.io/intents: service/shop/prod/quiet
   labels:
     app.kubernetes.io/managed-by: meshwright
   name: quiet
@@ -154,10 +154,10 @@ apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/quiet
+    meshwright.io/intents: service/shop/prod/quiet
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-quiet-ev5kuscv6qv6wyvx
+  name: mw-shop-prod-quiet-qp5rkziplzdiaylx
   namespace: shop
 spec:
   ingress:
@@ -176,7 +176,7 @@ apiVersion: v1
 kind: Service
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/udp
+    meshwright.io/intents: service/shop/prod/udp
   labels:
     app.kubernetes.io/managed-by: meshwright
   name: dns-udp
@@ -194,10 +194,10 @@ apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/udp
+    meshwright.io/intents: service/shop/prod/udp
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-udp-4iuariowr6o5gadu
+  name: mw-shop-prod-udp-zr2oo5mcifnmbxhq
   namespace: shop
 spec:
   ingress:

@@ -6,7 +6,7 @@ spec:
 anchor: /v2/cluster-providers/edge/clusters/b
 spec: {}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod
+anchor: /v2/projects/shop/groups/prod
 spec:
   namespace: shop
   placements:
@@ -17,7 +17,7 @@ spec:
     - app: batch
       clusters: [{clusterProvider: edge, cluster: a}]
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~db
+anchor: /v2/projects/shop/groups/prod/services/db
 spec:
   app: db
   appLabel: app=db
@@ -27,8 +27,8 @@ spec:
   targetPort: 15432
   serviceMesh: none
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~db/clients/batch
+anchor: /v2/projects/shop/groups/prod/services/db/clients/batch
 spec: {app: batch, appLabel: app=batch, namespaces: [], cidrs: []}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~db/clients/web
+anchor: /v2/projects/shop/groups/prod/services/db/clients/web
 spec: {app: web, appLabel: app=web, namespaces: [], cidrs: [198.51.100.0/24, "2001:db8:b::/48"]}

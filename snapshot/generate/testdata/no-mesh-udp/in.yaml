@@ -7,7 +7,7 @@ spec:
 anchor: /v2/cluster-providers/edge/clusters/b
 spec: {}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod
+anchor: /v2/projects/shop/groups/prod
 spec:
   namespace: shop
   placements:
@@ -16,7 +16,7 @@ spec:
     - app: web
       clusters: [{clusterProvider: edge, cluster: a}, {clusterProvider: edge, cluster: b}]
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~dns
+anchor: /v2/projects/shop/groups/prod/services/dns
 spec:
   app: dns
   appLabel: app=dns
@@ -28,5 +28,5 @@ spec:
   serviceMesh: none
   authorization: open
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~dns/clients/web
+anchor: /v2/projects/shop/groups/prod/services/dns/clients/web
 spec: {app: web, appLabel: app=web, namespaces: [], cidrs: []}

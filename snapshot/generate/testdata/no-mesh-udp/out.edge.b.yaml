@@ -5,7 +5,7 @@ metadata:
     argocd.argoproj.io/sync-options: Delete=false,Prune=false
     helm.sh/resource-policy: keep
     kustomize.toolkit.fluxcd.io/prune: disabled
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod
+    meshwright.io/intents: group/shop/prod
   labels:
     app.kubernetes.io/managed-by: meshwright
   name: shop
@@ -15,7 +15,7 @@ apiVersion: v1
 kind: Service
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/dns
+    meshwright.io/intents: service/shop/prod/dns
   labels:
     app.kubernetes.io/managed-by: meshwright
   name: dns
@@ -45,12 +45,12 @@ endpoints:
 kind: EndpointSlice
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/dns
+    meshwright.io/intents: service/shop/prod/dns
   labels:
     app.kubernetes.io/managed-by: meshwright
     endpointslice.kubernetes.io/managed-by: meshwright
     kubernetes.io/service-name: dns
-  name: mw-shop-prod-dns-ipv4-kdthurkfhdhl2mw6
+  name: mw-shop-prod-dns-ipv4-vwr45yn332xjdqcf
   namespace: shop
 ports:
 - name: udp-53

@@ -1,14 +1,14 @@
 anchor: /v2/cluster-providers/edge/clusters/a
 spec: {}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod
+anchor: /v2/projects/shop/groups/prod
 spec:
   namespace: shop
   placements:
     - app: db
       clusters: [{clusterProvider: edge, cluster: a}]
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~db
+anchor: /v2/projects/shop/groups/prod/services/db
 spec:
   app: db
   appLabel: app=db

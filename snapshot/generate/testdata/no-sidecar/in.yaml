@@ -6,7 +6,7 @@ spec:
 anchor: /v2/cluster-providers/edge/clusters/b
 spec: {}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod
+anchor: /v2/projects/shop/groups/prod
 spec:
   namespace: shop
   placements:
@@ -15,7 +15,7 @@ spec:
     - app: web
       clusters: [{clusterProvider: edge, cluster: a}, {clusterProvider: edge, cluster: b}]
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~reviews
+anchor: /v2/projects/shop/groups/prod/services/reviews
 spec:
   app: reviews
   appLabel: app=reviews
@@ -26,5 +26,5 @@ spec:
   management: {sidecarProxy: "no"}
   authorization: clients
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~reviews/clients/web
+anchor: /v2/projects/shop/groups/prod/services/reviews/clients/web
 spec: {app: web, appLabel: app=web, namespaces: [], cidrs: []}

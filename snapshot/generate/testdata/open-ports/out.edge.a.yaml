@@ -5,7 +5,7 @@ metadata:
     argocd.argoproj.io/sync-options: Delete=false,Prune=false
     helm.sh/resource-policy: keep
     kustomize.toolkit.fluxcd.io/prune: disabled
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod
+    meshwright.io/intents: group/shop/prod
   labels:
     app.kubernetes.io/managed-by: meshwright
   name: shop
@@ -15,10 +15,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/admin
+    meshwright.io/intents: service/shop/prod/admin
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-admin-service-sri5avjmrsv2j4rx
+  name: mw-shop-prod-admin-service-g2joqu3qgcamzepk
   namespace: shop
 spec:
   host: admin.shop.svc.cluster.local
@@ -30,10 +30,10 @@ apiVersion: security.istio.io/v1
 kind: PeerAuthentication
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/admin
+    meshwright.io/intents: service/shop/prod/admin
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-admin-kcrttwhcin2apfgv
+  name: mw-shop-prod-admin-j55j75qrgho36rc6
   namespace: shop
 spec:
   mtls:
@@ -49,10 +49,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/admin
+    meshwright.io/intents: service/shop/prod/admin
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-admin-allow-2zb7vaoetw7rd6lv
+  name: mw-shop-prod-admin-allow-szkhbl7bn6lq7s7u
   namespace: shop
 spec:
   rules:
@@ -68,10 +68,10 @@ apiVersion: networking.istio.io/v1
 kind: ServiceEntry
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/closed
+    meshwright.io/intents: service/shop/prod/closed
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-closed-uxc2f6widcefm3yi
+  name: mw-shop-prod-closed-ggfo2c2oahc7cfof
   namespace: shop
 spec:
   addresses:
@@ -95,25 +95,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/closed
+    meshwright.io/intents: service/shop/prod/closed
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-closed-service-vltfq6fiffzsrari
-  namespace: shop
-spec:
-  host: closed.shop.svc.cluster.local
-  trafficPolicy:
-    tls:
-      mode: ISTIO_MUTUAL
----
-apiVersion: networking.istio.io/v1
-kind: DestinationRule
-metadata:
-  annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/closed
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-closed-uxc2f6widcefm3yi
+  name: mw-shop-prod-closed-ggfo2c2oahc7cfof
   namespace: shop
 spec:
   exportTo:
@@ -124,13 +109,28 @@ spec:
       mode: ISTIO_MUTUAL
 ---
 apiVersion: networking.istio.io/v1
+kind: DestinationRule
+metadata:
+  annotations:
+    meshwright.io/intents: service/shop/prod/closed
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-closed-service-na3m3srl75m52brh
+  namespace: shop
+spec:
+  host: closed.shop.svc.cluster.local
+  trafficPolicy:
+    tls:
+      mode: ISTIO_MUTUAL
+---
+apiVersion: networking.istio.io/v1
 kind: VirtualService
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/closed
+    meshwright.io/intents: service/shop/prod/closed
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-closed-uxc2f6widcefm3yi
+  name: mw-shop-prod-closed-ggfo2c2oahc7cfof
   namespace: shop
 spec:
   exportTo:
@@ -150,10 +150,10 @@ apiVersion: security.istio.io/v1
 kind: PeerAuthentication
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/closed
+    meshwright.io/intents: service/shop/prod/closed
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-closed-uxc2f6widcefm3yi
+  name: mw-shop-prod-closed-ggfo2c2oahc7cfof
   namespace: shop
 spec:
   mtls:
@@ -169,10 +169,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/closed
+    meshwright.io/intents: service/shop/prod/closed
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-closed-open-lo5erfpezupl3nrh
+  name: mw-shop-prod-closed-open-knn7nrbeb7p3ij6j
   namespace: shop
 spec:
   rules:
@@ -188,10 +188,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/closed
+    meshwright.io/intents: service/shop/prod/closed
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-closed-web-allow-zyagtrx4bhqilycl
+  name: mw-shop-prod-closed-web-allow-pindg3zi626poslv
   namespace: shop
 spec:
   rules:
@@ -211,7 +211,7 @@ apiVersion: v1
 kind: Service
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/plain
+    meshwright.io/intents: service/shop/prod/plain
   labels:
     app.kubernetes.io/managed-by: meshwright
   name: plain
@@ -229,10 +229,10 @@ apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/plain
+    meshwright.io/intents: service/shop/prod/plain
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-plain-edxlwhbav7lklfvh
+  name: mw-shop-prod-plain-gkvufqoss476f223
   namespace: shop
 spec:
   ingress:
@@ -261,10 +261,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/unrestricted
+    meshwright.io/intents: service/shop/prod/unrestricted
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-unrestricted-service-b2juhynodvbzt5n3
+  name: mw-shop-prod-unrestricted-service-64uuogqgpc6eeqan
   namespace: shop
 spec:
   host: unrestricted.shop.svc.cluster.local
@@ -276,10 +276,10 @@ apiVersion: security.istio.io/v1
 kind: PeerAuthentication
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/unrestricted
+    meshwright.io/intents: service/shop/prod/unrestricted
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-unrestricted-mzrseqdaxhdrm5h2
+  name: mw-shop-prod-unrestricted-2qr5fi643pwzs7dt
   namespace: shop
 spec:
   mtls:

@@ -18,7 +18,7 @@ spec:
       role: eastwest
       addresses: [192.0.2.20]
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod
+anchor: /v2/projects/shop/groups/prod
 spec:
   namespace: shop
   placements:
@@ -26,7 +26,7 @@ spec:
       clusters:
         - {clusterProvider: edge, cluster: a}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~reviews
+anchor: /v2/projects/shop/groups/prod/services/reviews
 spec:
   app: reviews
   appLabel: app=reviews
@@ -44,7 +44,7 @@ spec:
   serviceAccounts:
     agent: agent
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~reviews/clients/agent
+anchor: /v2/projects/shop/groups/prod/services/reviews/clients/agent
 spec:
   app: agent
   appLabel: app=agent
@@ -52,7 +52,7 @@ spec:
   cidrs: []
   group: {project: desk, group: helpdesk~v2~Blue_1.x}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~reviews/clients/agent/access-points/all
+anchor: /v2/projects/shop/groups/prod/services/reviews/clients/agent/access-points/all
 spec:
   action: ALLOW
   url: []

@@ -8,7 +8,7 @@ spec:
       role: eastwest
       addresses: [192.0.2.10]
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod
+anchor: /v2/projects/shop/groups/prod
 spec:
   namespace: shop
   placements:
@@ -19,7 +19,7 @@ spec:
       clusters:
         - {clusterProvider: edge, cluster: a}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~reviews
+anchor: /v2/projects/shop/groups/prod/services/reviews
 spec:
   app: reviews
   appLabel: app=reviews
@@ -29,7 +29,7 @@ spec:
   trafficPolicy:
     loadBalancing: {type: PASSTHROUGH}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~reviews/clients/web
+anchor: /v2/projects/shop/groups/prod/services/reviews/clients/web
 spec:
   app: web
   appLabel: app=web

@@ -18,7 +18,7 @@ spec:
   gateways:
     - {name: eastwestgateway, role: eastwest, addresses: [192.0.2.3]}
 ---
-anchor: /v2/projects/retail/groups/store~v1~prod
+anchor: /v2/projects/retail/groups/prod
 spec:
   namespace: shop
   sidecarScope: true
@@ -28,7 +28,7 @@ spec:
     - {app: till, clusters: [{clusterProvider: edge, cluster: shop-1}, {clusterProvider: edge, cluster: shop-2}]}
     - {app: office, clusters: [{clusterProvider: edge, cluster: center}]}
 ---
-anchor: /v2/projects/retail/groups/store~v1~prod/services/web~printer
+anchor: /v2/projects/retail/groups/prod/services/printer
 spec:
   app: printer
   appLabel: app=printer
@@ -38,14 +38,14 @@ spec:
   protocol: HTTP
   perClusterNames: true
 ---
-anchor: /v2/projects/retail/groups/store~v1~prod/services/web~printer/clients/till
+anchor: /v2/projects/retail/groups/prod/services/printer/clients/till
 spec:
   app: till
   appLabel: app=till
   namespaces: []
   cidrs: []
 ---
-anchor: /v2/projects/retail/groups/store~v1~prod/services/web~printer/clients/office
+anchor: /v2/projects/retail/groups/prod/services/printer/clients/office
 spec:
   app: office
   appLabel: app=office

@@ -5,7 +5,7 @@ metadata:
     argocd.argoproj.io/sync-options: Delete=false,Prune=false
     helm.sh/resource-policy: keep
     kustomize.toolkit.fluxcd.io/prune: disabled
-    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod
+    meshwright.io/intents: group/retail/prod
   labels:
     app.kubernetes.io/managed-by: meshwright
   name: shop
@@ -15,10 +15,10 @@ apiVersion: networking.istio.io/v1
 kind: Sidecar
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod
+    meshwright.io/intents: group/retail/prod
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-tl3rc5egpp2d5oak
+  name: mw-retail-prod-rvfljx43fzi5t4cp
   namespace: shop
 spec:
   egress:
@@ -32,10 +32,10 @@ apiVersion: networking.istio.io/v1
 kind: ServiceEntry
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/printer
+    meshwright.io/intents: service/retail/prod/printer
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-printer-alias-h7hmic3zmfzhxiob
+  name: mw-retail-prod-printer-alias-pqoubjto6dy4aslf
   namespace: shop
 spec:
   addresses:
@@ -55,10 +55,10 @@ apiVersion: networking.istio.io/v1
 kind: ServiceEntry
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/printer
+    meshwright.io/intents: service/retail/prod/printer
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-printer-on-edge-shop-1-ghal67m52466ute6
+  name: mw-retail-prod-printer-on-edge-shop-1-shmvil4v2umv35r5
   namespace: shop
 spec:
   addresses:
@@ -87,10 +87,10 @@ apiVersion: networking.istio.io/v1
 kind: ServiceEntry
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/printer
+    meshwright.io/intents: service/retail/prod/printer
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-printer-on-edge-shop-2-x5lbadztsfavn2ks
+  name: mw-retail-prod-printer-on-edge-shop-2-vfmvb63asb6tqg3b
   namespace: shop
 spec:
   addresses:
@@ -119,10 +119,10 @@ apiVersion: networking.istio.io/v1
 kind: ServiceEntry
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/printer
+    meshwright.io/intents: service/retail/prod/printer
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-printer-tccpg3o2wzp33wxv
+  name: mw-retail-prod-printer-q473kh3boqw6h44s
   namespace: shop
 spec:
   addresses:
@@ -158,10 +158,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/printer
+    meshwright.io/intents: service/retail/prod/printer
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-printer-on-edge-shop-1-ghal67m52466ute6
+  name: mw-retail-prod-printer-on-edge-shop-1-shmvil4v2umv35r5
   namespace: shop
 spec:
   exportTo:
@@ -210,10 +210,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/printer
+    meshwright.io/intents: service/retail/prod/printer
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-printer-on-edge-shop-2-x5lbadztsfavn2ks
+  name: mw-retail-prod-printer-on-edge-shop-2-vfmvb63asb6tqg3b
   namespace: shop
 spec:
   exportTo:
@@ -262,10 +262,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/printer
+    meshwright.io/intents: service/retail/prod/printer
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-printer-tccpg3o2wzp33wxv
+  name: mw-retail-prod-printer-q473kh3boqw6h44s
   namespace: shop
 spec:
   exportTo:
@@ -320,10 +320,10 @@ apiVersion: networking.istio.io/v1
 kind: VirtualService
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/printer
+    meshwright.io/intents: service/retail/prod/printer
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-printer-alias-h7hmic3zmfzhxiob
+  name: mw-retail-prod-printer-alias-pqoubjto6dy4aslf
   namespace: shop
 spec:
   exportTo:
@@ -343,10 +343,10 @@ apiVersion: networking.istio.io/v1alpha3
 kind: EnvoyFilter
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/printer
+    meshwright.io/intents: service/retail/prod/printer
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-printer-tccpg3o2wzp33wxv
+  name: mw-retail-prod-printer-q473kh3boqw6h44s
   namespace: shop
 spec:
   configPatches:

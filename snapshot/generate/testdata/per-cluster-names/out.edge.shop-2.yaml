@@ -5,7 +5,7 @@ metadata:
     argocd.argoproj.io/sync-options: Delete=false,Prune=false
     helm.sh/resource-policy: keep
     kustomize.toolkit.fluxcd.io/prune: disabled
-    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod
+    meshwright.io/intents: group/retail/prod
   labels:
     app.kubernetes.io/managed-by: meshwright
   name: shop
@@ -15,10 +15,10 @@ apiVersion: networking.istio.io/v1
 kind: Sidecar
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod
+    meshwright.io/intents: group/retail/prod
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-tl3rc5egpp2d5oak
+  name: mw-retail-prod-rvfljx43fzi5t4cp
   namespace: shop
 spec:
   egress:
@@ -31,10 +31,10 @@ apiVersion: networking.istio.io/v1
 kind: ServiceEntry
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/printer
+    meshwright.io/intents: service/retail/prod/printer
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-printer-tccpg3o2wzp33wxv
+  name: mw-retail-prod-printer-q473kh3boqw6h44s
   namespace: shop
 spec:
   addresses:
@@ -58,10 +58,27 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/printer
+    meshwright.io/intents: service/retail/prod/printer
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-printer-service-b4nbc6u4h5j3ekwm
+  name: mw-retail-prod-printer-q473kh3boqw6h44s
+  namespace: shop
+spec:
+  exportTo:
+  - .
+  host: printer.shop.mesh.internal
+  trafficPolicy:
+    tls:
+      mode: ISTIO_MUTUAL
+---
+apiVersion: networking.istio.io/v1
+kind: DestinationRule
+metadata:
+  annotations:
+    meshwright.io/intents: service/retail/prod/printer
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-retail-prod-printer-service-jhiaisshzrtkaazc
   namespace: shop
 spec:
   host: printer.shop.svc.cluster.local
@@ -75,30 +92,13 @@ spec:
       mode: ISTIO_MUTUAL
 ---
 apiVersion: networking.istio.io/v1
-kind: DestinationRule
-metadata:
-  annotations:
-    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/printer
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-printer-tccpg3o2wzp33wxv
-  namespace: shop
-spec:
-  exportTo:
-  - .
-  host: printer.shop.mesh.internal
-  trafficPolicy:
-    tls:
-      mode: ISTIO_MUTUAL
----
-apiVersion: networking.istio.io/v1
 kind: Gateway
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/printer
+    meshwright.io/intents: service/retail/prod/printer
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-printer-tccpg3o2wzp33wxv
+  name: mw-retail-prod-printer-q473kh3boqw6h44s
   namespace: istio-system
 spec:
   selector:
@@ -117,10 +117,10 @@ apiVersion: networking.istio.io/v1
 kind: VirtualService
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/printer
+    meshwright.io/intents: service/retail/prod/printer
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-printer-tccpg3o2wzp33wxv
+  name: mw-retail-prod-printer-q473kh3boqw6h44s
   namespace: shop
 spec:
   exportTo:
@@ -140,10 +140,10 @@ apiVersion: security.istio.io/v1
 kind: PeerAuthentication
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/printer
+    meshwright.io/intents: service/retail/prod/printer
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-printer-tccpg3o2wzp33wxv
+  name: mw-retail-prod-printer-q473kh3boqw6h44s
   namespace: shop
 spec:
   mtls:
@@ -156,10 +156,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/printer
+    meshwright.io/intents: service/retail/prod/printer
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-printer-office-allow-lzqwqrz6i2m63pzt
+  name: mw-retail-prod-printer-office-allow-maaye4kfbuvivdml
   namespace: shop
 spec:
   rules:
@@ -179,10 +179,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/printer
+    meshwright.io/intents: service/retail/prod/printer
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-printer-peers-2ej4bkidvz727usa
+  name: mw-retail-prod-printer-peers-zs6h6kbnri2h5nnj
   namespace: shop
 spec:
   rules:
@@ -198,10 +198,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/printer
+    meshwright.io/intents: service/retail/prod/printer
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-printer-till-allow-vo2si6s2llknmgft
+  name: mw-retail-prod-printer-till-allow-kdikj22rz633b6rv
   namespace: shop
 spec:
   rules:

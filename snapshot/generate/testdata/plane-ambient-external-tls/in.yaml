@@ -2,7 +2,7 @@
 anchor: /v2/cluster-providers/edge/clusters/a
 spec: {}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod
+anchor: /v2/projects/shop/groups/prod
 spec:
   namespace: shop
   serviceAccounts: {pay: pay, web: web}
@@ -10,10 +10,10 @@ spec:
     - {app: pay, clusters: [{clusterProvider: edge, cluster: a}]}
     - {app: web, clusters: [{clusterProvider: edge, cluster: a}]}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/external-services/main~bank-pay
+anchor: /v2/projects/shop/groups/prod/external-services/bank-pay
 spec: {app: pay, appLabel: app=pay, externalServiceName: bank.example.com, port: 80, protocol: HTTP, tls: {mode: MUTUAL, credentialName: pay}}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/external-services/main~maps
+anchor: /v2/projects/shop/groups/prod/external-services/maps
 spec: {app: web, appLabel: app=web, externalServiceName: maps.example.com, port: 443, protocol: TLS, egressGateway: true}
 ---
 anchor: /v2/cluster-providers/edge/clusters/a

@@ -5,7 +5,7 @@ metadata:
     argocd.argoproj.io/sync-options: Delete=false,Prune=false
     helm.sh/resource-policy: keep
     kustomize.toolkit.fluxcd.io/prune: disabled
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod
+    meshwright.io/intents: group/shop/prod
   labels:
     app.kubernetes.io/managed-by: meshwright
   name: shop
@@ -15,10 +15,10 @@ apiVersion: networking.istio.io/v1
 kind: ServiceEntry
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/outbound-intents/bank-pay
+    meshwright.io/intents: externalservice/shop/prod/bank-pay
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-bank-pay-jdke63olskz6ih3w
+  name: mw-shop-prod-bank-pay-vmvxtmgv5jkmjrow
   namespace: shop
 spec:
   exportTo:
@@ -36,10 +36,10 @@ apiVersion: networking.istio.io/v1
 kind: ServiceEntry
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/outbound-intents/maps
+    meshwright.io/intents: externalservice/shop/prod/maps
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-maps-tcne6zqkw6pobcsb
+  name: mw-shop-prod-maps-ughdpuzzxdlb6kxi
   namespace: shop
 spec:
   exportTo:

@@ -5,7 +5,7 @@ metadata:
     argocd.argoproj.io/sync-options: Delete=false,Prune=false
     helm.sh/resource-policy: keep
     kustomize.toolkit.fluxcd.io/prune: disabled
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod
+    meshwright.io/intents: group/shop/prod
   labels:
     app.kubernetes.io/managed-by: meshwright
   name: shop
@@ -15,11 +15,11 @@ apiVersion: gateway.networking.k8s.io/v1
 kind: Gateway
 metadata:
   annotations:
-    gateway.istio.io/service-account: mw-shop-prod-waypoint-qnbkx2holav26gww
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod
+    gateway.istio.io/service-account: mw-shop-prod-waypoint-lvpqbz2yluobl5ho
+    meshwright.io/intents: group/shop/prod
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-waypoint-qnbkx2holav26gww
+  name: mw-shop-prod-waypoint-lvpqbz2yluobl5ho
   namespace: shop
 spec:
   gatewayClassName: istio-waypoint
@@ -35,10 +35,10 @@ metadata:
     argocd.argoproj.io/sync-options: Delete=false,Prune=false
     helm.sh/resource-policy: keep
     kustomize.toolkit.fluxcd.io/prune: disabled
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/headless
+    meshwright.io/intents: service/shop/prod/headless
   labels:
     applyset.kubernetes.io/part-of: ""
-    istio.io/use-waypoint: mw-shop-prod-waypoint-qnbkx2holav26gww
+    istio.io/use-waypoint: mw-shop-prod-waypoint-lvpqbz2yluobl5ho
   name: headless
   namespace: shop
 ---
@@ -46,11 +46,11 @@ apiVersion: networking.istio.io/v1
 kind: ServiceEntry
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/headless
+    meshwright.io/intents: service/shop/prod/headless
   labels:
     app.kubernetes.io/managed-by: meshwright
-    istio.io/use-waypoint: mw-shop-prod-waypoint-qnbkx2holav26gww
-  name: mw-shop-prod-headless-i4t3zbqsgau6g2nw
+    istio.io/use-waypoint: mw-shop-prod-waypoint-lvpqbz2yluobl5ho
+  name: mw-shop-prod-headless-4fbxwrvrrzutb2os
   namespace: shop
 spec:
   addresses:
@@ -74,10 +74,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/headless
+    meshwright.io/intents: service/shop/prod/headless
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-headless-i4t3zbqsgau6g2nw
+  name: mw-shop-prod-headless-4fbxwrvrrzutb2os
   namespace: shop
 spec:
   host: headless.shop.mesh.internal
@@ -91,10 +91,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/headless
+    meshwright.io/intents: service/shop/prod/headless
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-headless-service-zfksj4gtz3plcspv
+  name: mw-shop-prod-headless-service-z3rhshds6vvtbc6g
   namespace: shop
 spec:
   host: headless.shop.svc.cluster.local
@@ -108,10 +108,10 @@ apiVersion: security.istio.io/v1
 kind: PeerAuthentication
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/headless
+    meshwright.io/intents: service/shop/prod/headless
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-headless-i4t3zbqsgau6g2nw
+  name: mw-shop-prod-headless-4fbxwrvrrzutb2os
   namespace: shop
 spec:
   mtls:
@@ -124,10 +124,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/headless
+    meshwright.io/intents: service/shop/prod/headless
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-headless-allow-2hjsfyg6meulalhd
+  name: mw-shop-prod-headless-allow-wc7ikoalo3ag3u57
   namespace: shop
 spec:
   rules:
@@ -146,7 +146,7 @@ spec:
   - from:
     - source:
         principals:
-        - cluster.local/ns/shop/sa/mw-shop-prod-waypoint-qnbkx2holav26gww
+        - cluster.local/ns/shop/sa/mw-shop-prod-waypoint-lvpqbz2yluobl5ho
     to:
     - operation:
         ports:
@@ -159,10 +159,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/headless
+    meshwright.io/intents: service/shop/prod/headless
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-headless-deny-pb4e3hifihi4ulc2
+  name: mw-shop-prod-headless-deny-2ntboncyjhxmxepr
   namespace: shop
 spec:
   action: DENY
@@ -179,10 +179,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/headless
+    meshwright.io/intents: service/shop/prod/headless
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-headless-far-allow-h5dw5xbquwjgtqbj
+  name: mw-shop-prod-headless-far-allow-tuuajydx557dxmwa
   namespace: shop
 spec:
   rules:
@@ -199,16 +199,16 @@ spec:
     name: headless
   - group: networking.istio.io
     kind: ServiceEntry
-    name: mw-shop-prod-headless-i4t3zbqsgau6g2nw
+    name: mw-shop-prod-headless-4fbxwrvrrzutb2os
 ---
 apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/headless
+    meshwright.io/intents: service/shop/prod/headless
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-headless-peers-mzpjdgemuiqhlbrn
+  name: mw-shop-prod-headless-peers-kroije25q53nxxda
   namespace: shop
 spec:
   rules:
@@ -221,13 +221,13 @@ spec:
     name: headless
   - group: networking.istio.io
     kind: ServiceEntry
-    name: mw-shop-prod-headless-i4t3zbqsgau6g2nw
+    name: mw-shop-prod-headless-4fbxwrvrrzutb2os
 ---
 apiVersion: v1
 kind: Service
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/legacy
+    meshwright.io/intents: service/shop/prod/legacy
   labels:
     app.kubernetes.io/managed-by: meshwright
   name: legacy
@@ -245,10 +245,10 @@ apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/legacy
+    meshwright.io/intents: service/shop/prod/legacy
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-legacy-qsb5n2mwn3r7dmvf
+  name: mw-shop-prod-legacy-vaxlcvitvlksturo
   namespace: shop
 spec:
   ingress:
@@ -282,10 +282,10 @@ metadata:
     argocd.argoproj.io/sync-options: Delete=false,Prune=false
     helm.sh/resource-policy: keep
     kustomize.toolkit.fluxcd.io/prune: disabled
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/local
+    meshwright.io/intents: service/shop/prod/local
   labels:
     applyset.kubernetes.io/part-of: ""
-    istio.io/use-waypoint: mw-shop-prod-waypoint-qnbkx2holav26gww
+    istio.io/use-waypoint: mw-shop-prod-waypoint-lvpqbz2yluobl5ho
   name: local
   namespace: shop
 ---
@@ -293,11 +293,11 @@ apiVersion: v1
 kind: Service
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/local
+    meshwright.io/intents: service/shop/prod/local
   labels:
     app.kubernetes.io/managed-by: meshwright
     istio.io/use-waypoint: none
-  name: mw-shop-prod-local-to-version-v1-5avwrh5qt6ekgqnh
+  name: mw-shop-prod-local-to-version-v1-nnht37kotgq7zgkj
   namespace: shop
 spec:
   ports:
@@ -313,11 +313,11 @@ apiVersion: v1
 kind: Service
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/local
+    meshwright.io/intents: service/shop/prod/local
   labels:
     app.kubernetes.io/managed-by: meshwright
     istio.io/use-waypoint: none
-  name: mw-shop-prod-local-to-version-v2-6zdrup2qdbyat45b
+  name: mw-shop-prod-local-to-version-v2-nyhvpr4pnut2mwxy
   namespace: shop
 spec:
   ports:
@@ -333,11 +333,11 @@ apiVersion: networking.istio.io/v1
 kind: ServiceEntry
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/local
+    meshwright.io/intents: service/shop/prod/local
   labels:
     app.kubernetes.io/managed-by: meshwright
-    istio.io/use-waypoint: mw-shop-prod-waypoint-qnbkx2holav26gww
-  name: mw-shop-prod-local-zp2ppqd4hmfy5tg4
+    istio.io/use-waypoint: mw-shop-prod-waypoint-lvpqbz2yluobl5ho
+  name: mw-shop-prod-local-chj6ki5aqxdvacxs
   namespace: shop
 spec:
   addresses:
@@ -361,10 +361,27 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/local
+    meshwright.io/intents: service/shop/prod/local
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-local-service-a2ibpq2aclotbnsa
+  name: mw-shop-prod-local-chj6ki5aqxdvacxs
+  namespace: shop
+spec:
+  host: local.shop.mesh.internal
+  trafficPolicy:
+    loadBalancer:
+      simple: RANDOM
+    tls:
+      mode: ISTIO_MUTUAL
+---
+apiVersion: networking.istio.io/v1
+kind: DestinationRule
+metadata:
+  annotations:
+    meshwright.io/intents: service/shop/prod/local
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-local-service-kmrmbde6gozch6kq
   namespace: shop
 spec:
   host: local.shop.svc.cluster.local
@@ -385,13 +402,13 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/local
+    meshwright.io/intents: service/shop/prod/local
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-local-to-version-v1-5avwrh5qt6ekgqnh
+  name: mw-shop-prod-local-to-version-v1-nnht37kotgq7zgkj
   namespace: shop
 spec:
-  host: mw-shop-prod-local-to-version-v1-5avwrh5qt6ekgqnh.shop.svc.cluster.local
+  host: mw-shop-prod-local-to-version-v1-nnht37kotgq7zgkj.shop.svc.cluster.local
   trafficPolicy:
     loadBalancer:
       simple: RANDOM
@@ -402,30 +419,13 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/local
+    meshwright.io/intents: service/shop/prod/local
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-local-to-version-v2-6zdrup2qdbyat45b
+  name: mw-shop-prod-local-to-version-v2-nyhvpr4pnut2mwxy
   namespace: shop
 spec:
-  host: mw-shop-prod-local-to-version-v2-6zdrup2qdbyat45b.shop.svc.cluster.local
-  trafficPolicy:
-    loadBalancer:
-      simple: RANDOM
-    tls:
-      mode: ISTIO_MUTUAL
----
-apiVersion: networking.istio.io/v1
-kind: DestinationRule
-metadata:
-  annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/local
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-local-zp2ppqd4hmfy5tg4
-  namespace: shop
-spec:
-  host: local.shop.mesh.internal
+  host: mw-shop-prod-local-to-version-v2-nyhvpr4pnut2mwxy.shop.svc.cluster.local
   trafficPolicy:
     loadBalancer:
       simple: RANDOM
@@ -436,10 +436,10 @@ apiVersion: security.istio.io/v1
 kind: PeerAuthentication
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/local
+    meshwright.io/intents: service/shop/prod/local
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-local-zp2ppqd4hmfy5tg4
+  name: mw-shop-prod-local-chj6ki5aqxdvacxs
   namespace: shop
 spec:
   mtls:
@@ -452,10 +452,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/local
+    meshwright.io/intents: service/shop/prod/local
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-local-allow-5hvt7rypfr7fsqle
+  name: mw-shop-prod-local-allow-hi2xqnzx7cgeomtr
   namespace: shop
 spec:
   rules:
@@ -474,7 +474,7 @@ spec:
   - from:
     - source:
         principals:
-        - cluster.local/ns/shop/sa/mw-shop-prod-waypoint-qnbkx2holav26gww
+        - cluster.local/ns/shop/sa/mw-shop-prod-waypoint-lvpqbz2yluobl5ho
     to:
     - operation:
         ports:
@@ -487,10 +487,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/local
+    meshwright.io/intents: service/shop/prod/local
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-local-deny-stqoaamuxk7egd4s
+  name: mw-shop-prod-local-deny-mitwkckzk5sfkvwl
   namespace: shop
 spec:
   action: DENY
@@ -507,10 +507,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/local
+    meshwright.io/intents: service/shop/prod/local
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-local-near-allow-3p2zz7ugxts5xudh
+  name: mw-shop-prod-local-near-allow-3cuy2y5f4tl5zigc
   namespace: shop
 spec:
   rules:
@@ -527,16 +527,16 @@ spec:
     name: local
   - group: networking.istio.io
     kind: ServiceEntry
-    name: mw-shop-prod-local-zp2ppqd4hmfy5tg4
+    name: mw-shop-prod-local-chj6ki5aqxdvacxs
 ---
 apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/local
+    meshwright.io/intents: service/shop/prod/local
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-local-peers-iv7yyubqlbt47iul
+  name: mw-shop-prod-local-peers-w37xepjwlbv42qmp
   namespace: shop
 spec:
   rules:
@@ -549,16 +549,16 @@ spec:
     name: local
   - group: networking.istio.io
     kind: ServiceEntry
-    name: mw-shop-prod-local-zp2ppqd4hmfy5tg4
+    name: mw-shop-prod-local-chj6ki5aqxdvacxs
 ---
 apiVersion: gateway.networking.k8s.io/v1
 kind: HTTPRoute
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/local
+    meshwright.io/intents: service/shop/prod/local
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-local-80-qitq7m43u75ytap3
+  name: mw-shop-prod-local-80-jujp5f2oinjq673g
   namespace: shop
 spec:
   parentRefs:
@@ -568,15 +568,15 @@ spec:
     port: 80
   - group: networking.istio.io
     kind: ServiceEntry
-    name: mw-shop-prod-local-zp2ppqd4hmfy5tg4
+    name: mw-shop-prod-local-chj6ki5aqxdvacxs
     port: 80
   rules:
   - backendRefs:
-    - name: mw-shop-prod-local-to-version-v1-5avwrh5qt6ekgqnh
+    - name: mw-shop-prod-local-to-version-v1-nnht37kotgq7zgkj
       namespace: shop
       port: 80
       weight: 90
-    - name: mw-shop-prod-local-to-version-v2-6zdrup2qdbyat45b
+    - name: mw-shop-prod-local-to-version-v2-nyhvpr4pnut2mwxy
       namespace: shop
       port: 80
       weight: 10
@@ -601,10 +601,10 @@ metadata:
     argocd.argoproj.io/sync-options: Delete=false,Prune=false
     helm.sh/resource-policy: keep
     kustomize.toolkit.fluxcd.io/prune: disabled
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/plain
+    meshwright.io/intents: service/shop/prod/plain
   labels:
     applyset.kubernetes.io/part-of: ""
-    istio.io/use-waypoint: mw-shop-prod-waypoint-qnbkx2holav26gww
+    istio.io/use-waypoint: mw-shop-prod-waypoint-lvpqbz2yluobl5ho
   name: plain
   namespace: shop
 ---
@@ -612,11 +612,11 @@ apiVersion: networking.istio.io/v1
 kind: ServiceEntry
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/plain
+    meshwright.io/intents: service/shop/prod/plain
   labels:
     app.kubernetes.io/managed-by: meshwright
-    istio.io/use-waypoint: mw-shop-prod-waypoint-qnbkx2holav26gww
-  name: mw-shop-prod-plain-edxlwhbav7lklfvh
+    istio.io/use-waypoint: mw-shop-prod-waypoint-lvpqbz2yluobl5ho
+  name: mw-shop-prod-plain-gkvufqoss476f223
   namespace: shop
 spec:
   addresses:
@@ -640,10 +640,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/plain
+    meshwright.io/intents: service/shop/prod/plain
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-plain-edxlwhbav7lklfvh
+  name: mw-shop-prod-plain-gkvufqoss476f223
   namespace: shop
 spec:
   host: plain.shop.mesh.internal
@@ -657,10 +657,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/plain
+    meshwright.io/intents: service/shop/prod/plain
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-plain-service-p77unar4ih3i44qt
+  name: mw-shop-prod-plain-service-ed5roffr2rhwjdru
   namespace: shop
 spec:
   host: plain.shop.svc.cluster.local
@@ -674,10 +674,10 @@ apiVersion: security.istio.io/v1
 kind: PeerAuthentication
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/plain
+    meshwright.io/intents: service/shop/prod/plain
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-plain-edxlwhbav7lklfvh
+  name: mw-shop-prod-plain-gkvufqoss476f223
   namespace: shop
 spec:
   mtls:
@@ -693,11 +693,11 @@ metadata:
     argocd.argoproj.io/sync-options: Delete=false,Prune=false
     helm.sh/resource-policy: keep
     kustomize.toolkit.fluxcd.io/prune: disabled
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/public
+    meshwright.io/intents: service/shop/prod/public
   labels:
     applyset.kubernetes.io/part-of: ""
     istio.io/ingress-use-waypoint: "true"
-    istio.io/use-waypoint: mw-shop-prod-waypoint-qnbkx2holav26gww
+    istio.io/use-waypoint: mw-shop-prod-waypoint-lvpqbz2yluobl5ho
   name: public
   namespace: shop
 ---
@@ -705,11 +705,11 @@ apiVersion: networking.istio.io/v1
 kind: ServiceEntry
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/public
+    meshwright.io/intents: service/shop/prod/public
   labels:
     app.kubernetes.io/managed-by: meshwright
-    istio.io/use-waypoint: mw-shop-prod-waypoint-qnbkx2holav26gww
-  name: mw-shop-prod-public-ilcssc6ey2n3tilu
+    istio.io/use-waypoint: mw-shop-prod-waypoint-lvpqbz2yluobl5ho
+  name: mw-shop-prod-public-qokb26evdc7qwkxn
   namespace: shop
 spec:
   addresses:
@@ -733,10 +733,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/public
+    meshwright.io/intents: service/shop/prod/public
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-public-ilcssc6ey2n3tilu
+  name: mw-shop-prod-public-qokb26evdc7qwkxn
   namespace: shop
 spec:
   host: public.shop.mesh.internal
@@ -748,10 +748,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/public
+    meshwright.io/intents: service/shop/prod/public
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-public-service-pttvqjjwh3lpjutd
+  name: mw-shop-prod-public-service-vfvymepezt7id7sn
   namespace: shop
 spec:
   host: public.shop.svc.cluster.local
@@ -763,10 +763,10 @@ apiVersion: networking.istio.io/v1
 kind: Gateway
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/public
+    meshwright.io/intents: service/shop/prod/public
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-public-external-ingress-nbu4omrnmiweir65
+  name: mw-shop-prod-public-external-ingress-dtxc6w25ddopwktk
   namespace: istio-system
 spec:
   selector:
@@ -783,16 +783,16 @@ apiVersion: networking.istio.io/v1
 kind: VirtualService
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/public
+    meshwright.io/intents: service/shop/prod/public
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-public-external-ingress-nbu4omrnmiweir65
+  name: mw-shop-prod-public-external-ingress-dtxc6w25ddopwktk
   namespace: istio-system
 spec:
   exportTo:
   - .
   gateways:
-  - istio-system/mw-shop-prod-public-external-ingress-nbu4omrnmiweir65
+  - istio-system/mw-shop-prod-public-external-ingress-dtxc6w25ddopwktk
   hosts:
   - shop.example.com
   http:
@@ -806,10 +806,10 @@ apiVersion: security.istio.io/v1
 kind: PeerAuthentication
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/public
+    meshwright.io/intents: service/shop/prod/public
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-public-ilcssc6ey2n3tilu
+  name: mw-shop-prod-public-qokb26evdc7qwkxn
   namespace: shop
 spec:
   mtls:
@@ -822,10 +822,10 @@ apiVersion: security.istio.io/v1
 kind: RequestAuthentication
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/public
+    meshwright.io/intents: service/shop/prod/public
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-public-c7esncpmmhu66goz
+  name: mw-shop-prod-public-mewgu4b3j7kfeafm
   namespace: shop
 spec:
   jwtRules:
@@ -836,23 +836,23 @@ spec:
     name: public
   - group: networking.istio.io
     kind: ServiceEntry
-    name: mw-shop-prod-public-ilcssc6ey2n3tilu
+    name: mw-shop-prod-public-qokb26evdc7qwkxn
 ---
 apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/public
+    meshwright.io/intents: service/shop/prod/public
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-public-allow-fdiy6s7oomcdakbu
+  name: mw-shop-prod-public-allow-tkijru6ro2wishet
   namespace: shop
 spec:
   rules:
   - from:
     - source:
         principals:
-        - cluster.local/ns/shop/sa/mw-shop-prod-waypoint-qnbkx2holav26gww
+        - cluster.local/ns/shop/sa/mw-shop-prod-waypoint-lvpqbz2yluobl5ho
     to:
     - operation:
         ports:
@@ -865,10 +865,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/public
+    meshwright.io/intents: service/shop/prod/public
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-public-deny-z6ldv67scbsswmbs
+  name: mw-shop-prod-public-deny-llli3kl62r6wrxtp
   namespace: shop
 spec:
   action: DENY
@@ -885,10 +885,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/public
+    meshwright.io/intents: service/shop/prod/public
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-public-external-ibsxe4b6v6rtig6p
+  name: mw-shop-prod-public-external-pj3jnvgheodpk6us
   namespace: shop
 spec:
   rules:
@@ -907,16 +907,16 @@ spec:
     name: public
   - group: networking.istio.io
     kind: ServiceEntry
-    name: mw-shop-prod-public-ilcssc6ey2n3tilu
+    name: mw-shop-prod-public-qokb26evdc7qwkxn
 ---
 apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/public
+    meshwright.io/intents: service/shop/prod/public
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-public-near-allow-txxyqy3ggdalfvjo
+  name: mw-shop-prod-public-near-allow-pbuer66hgra3z3wi
   namespace: shop
 spec:
   rules:
@@ -933,16 +933,16 @@ spec:
     name: public
   - group: networking.istio.io
     kind: ServiceEntry
-    name: mw-shop-prod-public-ilcssc6ey2n3tilu
+    name: mw-shop-prod-public-qokb26evdc7qwkxn
 ---
 apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/public
+    meshwright.io/intents: service/shop/prod/public
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-public-peers-jxotcdl3uf3max6a
+  name: mw-shop-prod-public-peers-twcjdggzzcyiuukq
   namespace: shop
 spec:
   rules:
@@ -955,16 +955,16 @@ spec:
     name: public
   - group: networking.istio.io
     kind: ServiceEntry
-    name: mw-shop-prod-public-ilcssc6ey2n3tilu
+    name: mw-shop-prod-public-qokb26evdc7qwkxn
 ---
 apiVersion: externaldns.k8s.io/v1alpha1
 kind: DNSEndpoint
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/public
+    meshwright.io/intents: service/shop/prod/public
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-public-external-kskoi5oiczgkxszy
+  name: mw-shop-prod-public-external-2mjizmn2btc5agdv
   namespace: shop
 spec:
   endpoints:
@@ -980,10 +980,10 @@ metadata:
     argocd.argoproj.io/sync-options: Delete=false,Prune=false
     helm.sh/resource-policy: keep
     kustomize.toolkit.fluxcd.io/prune: disabled
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/remote
+    meshwright.io/intents: service/shop/prod/remote
   labels:
     applyset.kubernetes.io/part-of: ""
-    istio.io/use-waypoint: mw-shop-prod-waypoint-qnbkx2holav26gww
+    istio.io/use-waypoint: mw-shop-prod-waypoint-lvpqbz2yluobl5ho
   name: remote
   namespace: shop
 ---
@@ -991,11 +991,11 @@ apiVersion: networking.istio.io/v1
 kind: ServiceEntry
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/remote
+    meshwright.io/intents: service/shop/prod/remote
   labels:
     app.kubernetes.io/managed-by: meshwright
-    istio.io/use-waypoint: mw-shop-prod-waypoint-qnbkx2holav26gww
-  name: mw-shop-prod-remote-p5ij44sjwfqs7ww4
+    istio.io/use-waypoint: mw-shop-prod-waypoint-lvpqbz2yluobl5ho
+  name: mw-shop-prod-remote-e7wcyhqlwklwzuh2
   namespace: shop
 spec:
   addresses:
@@ -1019,10 +1019,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/remote
+    meshwright.io/intents: service/shop/prod/remote
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-remote-p5ij44sjwfqs7ww4
+  name: mw-shop-prod-remote-e7wcyhqlwklwzuh2
   namespace: shop
 spec:
   host: remote.shop.mesh.internal
@@ -1034,10 +1034,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/remote
+    meshwright.io/intents: service/shop/prod/remote
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-remote-service-d6ml6sgrgqaaykra
+  name: mw-shop-prod-remote-service-v4lhkdmppjxghyl4
   namespace: shop
 spec:
   host: remote.shop.svc.cluster.local
@@ -1049,10 +1049,10 @@ apiVersion: security.istio.io/v1
 kind: PeerAuthentication
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/remote
+    meshwright.io/intents: service/shop/prod/remote
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-remote-p5ij44sjwfqs7ww4
+  name: mw-shop-prod-remote-e7wcyhqlwklwzuh2
   namespace: shop
 spec:
   mtls:
@@ -1065,10 +1065,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/remote
+    meshwright.io/intents: service/shop/prod/remote
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-remote-allow-eqj7eszy2ldrvn7e
+  name: mw-shop-prod-remote-allow-faxbqyhd3bwhuzqg
   namespace: shop
 spec:
   rules:
@@ -1079,7 +1079,7 @@ spec:
   - from:
     - source:
         principals:
-        - cluster.local/ns/shop/sa/mw-shop-prod-waypoint-qnbkx2holav26gww
+        - cluster.local/ns/shop/sa/mw-shop-prod-waypoint-lvpqbz2yluobl5ho
     to:
     - operation:
         ports:
@@ -1092,10 +1092,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/remote
+    meshwright.io/intents: service/shop/prod/remote
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-remote-deny-sj3nuq2tm2lqwfcq
+  name: mw-shop-prod-remote-deny-ilozfdexfr35ayoc
   namespace: shop
 spec:
   action: DENY
@@ -1103,7 +1103,7 @@ spec:
   - from:
     - source:
         notPrincipals:
-        - cluster.local/ns/shop/sa/mw-shop-prod-waypoint-qnbkx2holav26gww
+        - cluster.local/ns/shop/sa/mw-shop-prod-waypoint-lvpqbz2yluobl5ho
         principals:
         - cluster.local/ns/shop/sa/far
   selector:
@@ -1114,10 +1114,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/remote
+    meshwright.io/intents: service/shop/prod/remote
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-remote-far-allow-4dxalj7gr2fa2sar
+  name: mw-shop-prod-remote-far-allow-bhlrqdpiwggzn324
   namespace: shop
 spec:
   rules:
@@ -1138,16 +1138,16 @@ spec:
     name: remote
   - group: networking.istio.io
     kind: ServiceEntry
-    name: mw-shop-prod-remote-p5ij44sjwfqs7ww4
+    name: mw-shop-prod-remote-e7wcyhqlwklwzuh2
 ---
 apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/remote
+    meshwright.io/intents: service/shop/prod/remote
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-remote-far-deny-75k66ss3znlcbhw6
+  name: mw-shop-prod-remote-far-deny-3dsakjivkgbw74ts
   namespace: shop
 spec:
   action: DENY
@@ -1167,16 +1167,16 @@ spec:
     name: remote
   - group: networking.istio.io
     kind: ServiceEntry
-    name: mw-shop-prod-remote-p5ij44sjwfqs7ww4
+    name: mw-shop-prod-remote-e7wcyhqlwklwzuh2
 ---
 apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/remote
+    meshwright.io/intents: service/shop/prod/remote
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-remote-peers-7upyfno7sb34o3bv
+  name: mw-shop-prod-remote-peers-gqvd6iysgnq4lclz
   namespace: shop
 spec:
   rules:
@@ -1189,7 +1189,7 @@ spec:
     name: remote
   - group: networking.istio.io
     kind: ServiceEntry
-    name: mw-shop-prod-remote-p5ij44sjwfqs7ww4
+    name: mw-shop-prod-remote-e7wcyhqlwklwzuh2
 ---
 apiVersion: v1
 kind: Service
@@ -1198,10 +1198,10 @@ metadata:
     argocd.argoproj.io/sync-options: Delete=false,Prune=false
     helm.sh/resource-policy: keep
     kustomize.toolkit.fluxcd.io/prune: disabled
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/spread
+    meshwright.io/intents: service/shop/prod/spread
   labels:
     applyset.kubernetes.io/part-of: ""
-    istio.io/use-waypoint: mw-shop-prod-waypoint-qnbkx2holav26gww
+    istio.io/use-waypoint: mw-shop-prod-waypoint-lvpqbz2yluobl5ho
   name: spread
   namespace: shop
 ---
@@ -1209,11 +1209,11 @@ apiVersion: networking.istio.io/v1
 kind: ServiceEntry
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/spread
+    meshwright.io/intents: service/shop/prod/spread
   labels:
     app.kubernetes.io/managed-by: meshwright
-    istio.io/use-waypoint: mw-shop-prod-waypoint-qnbkx2holav26gww
-  name: mw-shop-prod-spread-wqwsnqynfyhzaztx
+    istio.io/use-waypoint: mw-shop-prod-waypoint-lvpqbz2yluobl5ho
+  name: mw-shop-prod-spread-kzgowgbmh3fhrjtw
   namespace: shop
 spec:
   addresses:
@@ -1237,13 +1237,13 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/spread
+    meshwright.io/intents: service/shop/prod/spread
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-spread-service-gujvwezc3xdjwlp2
+  name: mw-shop-prod-spread-kzgowgbmh3fhrjtw
   namespace: shop
 spec:
-  host: spread.shop.svc.cluster.local
+  host: spread.shop.mesh.internal
   trafficPolicy:
     loadBalancer:
       simple: RANDOM
@@ -1254,13 +1254,13 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/spread
+    meshwright.io/intents: service/shop/prod/spread
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-spread-wqwsnqynfyhzaztx
+  name: mw-shop-prod-spread-service-djzzxe7v42bja3rx
   namespace: shop
 spec:
-  host: spread.shop.mesh.internal
+  host: spread.shop.svc.cluster.local
   trafficPolicy:
     loadBalancer:
       simple: RANDOM
@@ -1271,10 +1271,10 @@ apiVersion: security.istio.io/v1
 kind: PeerAuthentication
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/spread
+    meshwright.io/intents: service/shop/prod/spread
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-spread-wqwsnqynfyhzaztx
+  name: mw-shop-prod-spread-kzgowgbmh3fhrjtw
   namespace: shop
 spec:
   mtls:
@@ -1287,10 +1287,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/spread
+    meshwright.io/intents: service/shop/prod/spread
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-spread-allow-e7jzf6zqrrk55srh
+  name: mw-shop-prod-spread-allow-opnk32qlyeq67iky
   namespace: shop
 spec:
   rules:
@@ -1309,7 +1309,7 @@ spec:
   - from:
     - source:
         principals:
-        - cluster.local/ns/shop/sa/mw-shop-prod-waypoint-qnbkx2holav26gww
+        - cluster.local/ns/shop/sa/mw-shop-prod-waypoint-lvpqbz2yluobl5ho
     to:
     - operation:
         ports:
@@ -1322,10 +1322,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/spread
+    meshwright.io/intents: service/shop/prod/spread
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-spread-deny-om3twgl44on2jw22
+  name: mw-shop-prod-spread-deny-bkwdjigeta5ck4rh
   namespace: shop
 spec:
   action: DENY
@@ -1342,10 +1342,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/spread
+    meshwright.io/intents: service/shop/prod/spread
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-spread-far-allow-276hjsot5oarws5h
+  name: mw-shop-prod-spread-far-allow-dhyvs4t2jbyq6tej
   namespace: shop
 spec:
   rules:
@@ -1362,16 +1362,16 @@ spec:
     name: spread
   - group: networking.istio.io
     kind: ServiceEntry
-    name: mw-shop-prod-spread-wqwsnqynfyhzaztx
+    name: mw-shop-prod-spread-kzgowgbmh3fhrjtw
 ---
 apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/spread
+    meshwright.io/intents: service/shop/prod/spread
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-spread-peers-2lz4fhrv7mhyx7hy
+  name: mw-shop-prod-spread-peers-mzyz45yevrgj4rt7
   namespace: shop
 spec:
   rules:
@@ -1384,13 +1384,13 @@ spec:
     name: spread
   - group: networking.istio.io
     kind: ServiceEntry
-    name: mw-shop-prod-spread-wqwsnqynfyhzaztx
+    name: mw-shop-prod-spread-kzgowgbmh3fhrjtw
 ---
 apiVersion: networking.istio.io/v1alpha3
 kind: EnvoyFilter
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/istio-resources/filter
+    meshwright.io/intents: istioresource/shop/prod/filter
   labels:
     app.kubernetes.io/managed-by: meshwright
   name: filter

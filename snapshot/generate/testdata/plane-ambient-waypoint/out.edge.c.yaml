@@ -5,7 +5,7 @@ metadata:
     argocd.argoproj.io/sync-options: Delete=false,Prune=false
     helm.sh/resource-policy: keep
     kustomize.toolkit.fluxcd.io/prune: disabled
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod
+    meshwright.io/intents: group/shop/prod
   labels:
     app.kubernetes.io/managed-by: meshwright
   name: shop
@@ -15,11 +15,11 @@ apiVersion: gateway.networking.k8s.io/v1
 kind: Gateway
 metadata:
   annotations:
-    gateway.istio.io/service-account: mw-shop-prod-waypoint-qnbkx2holav26gww
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod
+    gateway.istio.io/service-account: mw-shop-prod-waypoint-lvpqbz2yluobl5ho
+    meshwright.io/intents: group/shop/prod
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-waypoint-qnbkx2holav26gww
+  name: mw-shop-prod-waypoint-lvpqbz2yluobl5ho
   namespace: shop
 spec:
   gatewayClassName: istio-waypoint
@@ -35,10 +35,10 @@ metadata:
     argocd.argoproj.io/sync-options: Delete=false,Prune=false
     helm.sh/resource-policy: keep
     kustomize.toolkit.fluxcd.io/prune: disabled
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/spread
+    meshwright.io/intents: service/shop/prod/spread
   labels:
     applyset.kubernetes.io/part-of: ""
-    istio.io/use-waypoint: mw-shop-prod-waypoint-qnbkx2holav26gww
+    istio.io/use-waypoint: mw-shop-prod-waypoint-lvpqbz2yluobl5ho
   name: spread
   namespace: shop
 ---
@@ -46,11 +46,11 @@ apiVersion: networking.istio.io/v1
 kind: ServiceEntry
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/spread
+    meshwright.io/intents: service/shop/prod/spread
   labels:
     app.kubernetes.io/managed-by: meshwright
-    istio.io/use-waypoint: mw-shop-prod-waypoint-qnbkx2holav26gww
-  name: mw-shop-prod-spread-wqwsnqynfyhzaztx
+    istio.io/use-waypoint: mw-shop-prod-waypoint-lvpqbz2yluobl5ho
+  name: mw-shop-prod-spread-kzgowgbmh3fhrjtw
   namespace: shop
 spec:
   addresses:
@@ -74,13 +74,13 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/spread
+    meshwright.io/intents: service/shop/prod/spread
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-spread-service-gujvwezc3xdjwlp2
+  name: mw-shop-prod-spread-kzgowgbmh3fhrjtw
   namespace: shop
 spec:
-  host: spread.shop.svc.cluster.local
+  host: spread.shop.mesh.internal
   trafficPolicy:
     loadBalancer:
       simple: RANDOM
@@ -91,13 +91,13 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/spread
+    meshwright.io/intents: service/shop/prod/spread
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-spread-wqwsnqynfyhzaztx
+  name: mw-shop-prod-spread-service-djzzxe7v42bja3rx
   namespace: shop
 spec:
-  host: spread.shop.mesh.internal
+  host: spread.shop.svc.cluster.local
   trafficPolicy:
     loadBalancer:
       simple: RANDOM
@@ -108,10 +108,10 @@ apiVersion: security.istio.io/v1
 kind: PeerAuthentication
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/spread
+    meshwright.io/intents: service/shop/prod/spread
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-spread-wqwsnqynfyhzaztx
+  name: mw-shop-prod-spread-kzgowgbmh3fhrjtw
   namespace: shop
 spec:
   mtls:
@@ -124,10 +124,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/spread
+    meshwright.io/intents: service/shop/prod/spread
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-spread-allow-debic5ophbubmcxi
+  name: mw-shop-prod-spread-allow-kdeq5kffg3qfdzx2
   namespace: shop
 spec:
   targetRefs:
@@ -135,16 +135,16 @@ spec:
     name: spread
   - group: networking.istio.io
     kind: ServiceEntry
-    name: mw-shop-prod-spread-wqwsnqynfyhzaztx
+    name: mw-shop-prod-spread-kzgowgbmh3fhrjtw
 ---
 apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/spread
+    meshwright.io/intents: service/shop/prod/spread
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-spread-allow-e7jzf6zqrrk55srh
+  name: mw-shop-prod-spread-allow-opnk32qlyeq67iky
   namespace: shop
 spec:
   rules:
@@ -155,7 +155,7 @@ spec:
   - from:
     - source:
         principals:
-        - cluster.local/ns/shop/sa/mw-shop-prod-waypoint-qnbkx2holav26gww
+        - cluster.local/ns/shop/sa/mw-shop-prod-waypoint-lvpqbz2yluobl5ho
     to:
     - operation:
         ports:
@@ -168,10 +168,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/spread
+    meshwright.io/intents: service/shop/prod/spread
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-spread-deny-om3twgl44on2jw22
+  name: mw-shop-prod-spread-deny-bkwdjigeta5ck4rh
   namespace: shop
 spec:
   action: DENY
@@ -188,10 +188,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/spread
+    meshwright.io/intents: service/shop/prod/spread
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-spread-peers-2lz4fhrv7mhyx7hy
+  name: mw-shop-prod-spread-peers-mzyz45yevrgj4rt7
   namespace: shop
 spec:
   rules:
@@ -204,4 +204,4 @@ spec:
     name: spread
   - group: networking.istio.io
     kind: ServiceEntry
-    name: mw-shop-prod-spread-wqwsnqynfyhzaztx
+    name: mw-shop-prod-spread-kzgowgbmh3fhrjtw

@@ -5,7 +5,7 @@ metadata:
     argocd.argoproj.io/sync-options: Delete=false,Prune=false
     helm.sh/resource-policy: keep
     kustomize.toolkit.fluxcd.io/prune: disabled
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod
+    meshwright.io/intents: group/shop/prod
   labels:
     app.kubernetes.io/managed-by: meshwright
   name: shop
@@ -15,11 +15,11 @@ apiVersion: networking.istio.io/v1
 kind: ServiceEntry
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/headless
+    meshwright.io/intents: service/shop/prod/headless
   labels:
     app.kubernetes.io/managed-by: meshwright
     istio.io/use-waypoint: none
-  name: mw-shop-prod-headless-i4t3zbqsgau6g2nw
+  name: mw-shop-prod-headless-4fbxwrvrrzutb2os
   namespace: shop
 spec:
   addresses:
@@ -43,10 +43,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/headless
+    meshwright.io/intents: service/shop/prod/headless
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-headless-i4t3zbqsgau6g2nw
+  name: mw-shop-prod-headless-4fbxwrvrrzutb2os
   namespace: shop
 spec:
   host: headless.shop.mesh.internal
@@ -58,10 +58,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/headless
+    meshwright.io/intents: service/shop/prod/headless
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-headless-service-zfksj4gtz3plcspv
+  name: mw-shop-prod-headless-service-z3rhshds6vvtbc6g
   namespace: shop
 spec:
   host: headless.shop.svc.cluster.local
@@ -73,10 +73,10 @@ apiVersion: security.istio.io/v1
 kind: PeerAuthentication
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/headless
+    meshwright.io/intents: service/shop/prod/headless
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-headless-i4t3zbqsgau6g2nw
+  name: mw-shop-prod-headless-4fbxwrvrrzutb2os
   namespace: shop
 spec:
   mtls:
@@ -89,10 +89,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/headless
+    meshwright.io/intents: service/shop/prod/headless
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-headless-allow-2hjsfyg6meulalhd
+  name: mw-shop-prod-headless-allow-wc7ikoalo3ag3u57
   namespace: shop
 spec:
   rules:
@@ -116,10 +116,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/headless
+    meshwright.io/intents: service/shop/prod/headless
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-headless-deny-pb4e3hifihi4ulc2
+  name: mw-shop-prod-headless-deny-2ntboncyjhxmxepr
   namespace: shop
 spec:
   action: DENY
@@ -136,7 +136,7 @@ apiVersion: v1
 kind: Service
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/legacy
+    meshwright.io/intents: service/shop/prod/legacy
   labels:
     app.kubernetes.io/managed-by: meshwright
   name: legacy
@@ -154,10 +154,10 @@ apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/legacy
+    meshwright.io/intents: service/shop/prod/legacy
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-legacy-qsb5n2mwn3r7dmvf
+  name: mw-shop-prod-legacy-vaxlcvitvlksturo
   namespace: shop
 spec:
   ingress:
@@ -188,11 +188,11 @@ apiVersion: networking.istio.io/v1
 kind: ServiceEntry
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/local
+    meshwright.io/intents: service/shop/prod/local
   labels:
     app.kubernetes.io/managed-by: meshwright
     istio.io/use-waypoint: none
-  name: mw-shop-prod-local-zp2ppqd4hmfy5tg4
+  name: mw-shop-prod-local-chj6ki5aqxdvacxs
   namespace: shop
 spec:
   addresses:
@@ -216,13 +216,13 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/local
+    meshwright.io/intents: service/shop/prod/local
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-local-service-a2ibpq2aclotbnsa
+  name: mw-shop-prod-local-chj6ki5aqxdvacxs
   namespace: shop
 spec:
-  host: local.shop.svc.cluster.local
+  host: local.shop.mesh.internal
   trafficPolicy:
     tls:
       mode: ISTIO_MUTUAL
@@ -231,13 +231,13 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/local
+    meshwright.io/intents: service/shop/prod/local
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-local-zp2ppqd4hmfy5tg4
+  name: mw-shop-prod-local-service-kmrmbde6gozch6kq
   namespace: shop
 spec:
-  host: local.shop.mesh.internal
+  host: local.shop.svc.cluster.local
   trafficPolicy:
     tls:
       mode: ISTIO_MUTUAL
@@ -246,10 +246,10 @@ apiVersion: security.istio.io/v1
 kind: PeerAuthentication
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/local
+    meshwright.io/intents: service/shop/prod/local
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-local-zp2ppqd4hmfy5tg4
+  name: mw-shop-prod-local-chj6ki5aqxdvacxs
   namespace: shop
 spec:
   mtls:
@@ -262,10 +262,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/local
+    meshwright.io/intents: service/shop/prod/local
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-local-allow-5hvt7rypfr7fsqle
+  name: mw-shop-prod-local-allow-hi2xqnzx7cgeomtr
   namespace: shop
 spec:
   rules:
@@ -289,10 +289,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/local
+    meshwright.io/intents: service/shop/prod/local
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-local-deny-stqoaamuxk7egd4s
+  name: mw-shop-prod-local-deny-mitwkckzk5sfkvwl
   namespace: shop
 spec:
   action: DENY
@@ -309,11 +309,11 @@ apiVersion: networking.istio.io/v1
 kind: ServiceEntry
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/plain
+    meshwright.io/intents: service/shop/prod/plain
   labels:
     app.kubernetes.io/managed-by: meshwright
     istio.io/use-waypoint: none
-  name: mw-shop-prod-plain-edxlwhbav7lklfvh
+  name: mw-shop-prod-plain-gkvufqoss476f223
   namespace: shop
 spec:
   addresses:
@@ -337,10 +337,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/plain
+    meshwright.io/intents: service/shop/prod/plain
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-plain-edxlwhbav7lklfvh
+  name: mw-shop-prod-plain-gkvufqoss476f223
   namespace: shop
 spec:
   host: plain.shop.mesh.internal
@@ -352,10 +352,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/plain
+    meshwright.io/intents: service/shop/prod/plain
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-plain-service-p77unar4ih3i44qt
+  name: mw-shop-prod-plain-service-ed5roffr2rhwjdru
   namespace: shop
 spec:
   host: plain.shop.svc.cluster.local
@@ -367,10 +367,10 @@ apiVersion: security.istio.io/v1
 kind: PeerAuthentication
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/plain
+    meshwright.io/intents: service/shop/prod/plain
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-plain-edxlwhbav7lklfvh
+  name: mw-shop-prod-plain-gkvufqoss476f223
   namespace: shop
 spec:
   mtls:
@@ -383,11 +383,11 @@ apiVersion: networking.istio.io/v1
 kind: ServiceEntry
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/public
+    meshwright.io/intents: service/shop/prod/public
   labels:
     app.kubernetes.io/managed-by: meshwright
     istio.io/use-waypoint: none
-  name: mw-shop-prod-public-ilcssc6ey2n3tilu
+  name: mw-shop-prod-public-qokb26evdc7qwkxn
   namespace: shop
 spec:
   addresses:
@@ -411,10 +411,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/public
+    meshwright.io/intents: service/shop/prod/public
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-public-ilcssc6ey2n3tilu
+  name: mw-shop-prod-public-qokb26evdc7qwkxn
   namespace: shop
 spec:
   host: public.shop.mesh.internal
@@ -426,10 +426,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/public
+    meshwright.io/intents: service/shop/prod/public
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-public-service-pttvqjjwh3lpjutd
+  name: mw-shop-prod-public-service-vfvymepezt7id7sn
   namespace: shop
 spec:
   host: public.shop.svc.cluster.local
@@ -441,10 +441,10 @@ apiVersion: networking.istio.io/v1
 kind: Gateway
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/public
+    meshwright.io/intents: service/shop/prod/public
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-public-external-ingress-nbu4omrnmiweir65
+  name: mw-shop-prod-public-external-ingress-dtxc6w25ddopwktk
   namespace: istio-system
 spec:
   selector:
@@ -461,16 +461,16 @@ apiVersion: networking.istio.io/v1
 kind: VirtualService
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/public
+    meshwright.io/intents: service/shop/prod/public
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-public-external-ingress-nbu4omrnmiweir65
+  name: mw-shop-prod-public-external-ingress-dtxc6w25ddopwktk
   namespace: istio-system
 spec:
   exportTo:
   - .
   gateways:
-  - istio-system/mw-shop-prod-public-external-ingress-nbu4omrnmiweir65
+  - istio-system/mw-shop-prod-public-external-ingress-dtxc6w25ddopwktk
   hosts:
   - shop.example.com
   http:
@@ -484,10 +484,10 @@ apiVersion: security.istio.io/v1
 kind: PeerAuthentication
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/public
+    meshwright.io/intents: service/shop/prod/public
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-public-ilcssc6ey2n3tilu
+  name: mw-shop-prod-public-qokb26evdc7qwkxn
   namespace: shop
 spec:
   mtls:
@@ -500,10 +500,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/public
+    meshwright.io/intents: service/shop/prod/public
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-public-allow-fdiy6s7oomcdakbu
+  name: mw-shop-prod-public-allow-tkijru6ro2wishet
   namespace: shop
 spec:
   rules:
@@ -535,10 +535,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/public
+    meshwright.io/intents: service/shop/prod/public
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-public-deny-z6ldv67scbsswmbs
+  name: mw-shop-prod-public-deny-llli3kl62r6wrxtp
   namespace: shop
 spec:
   action: DENY
@@ -555,10 +555,10 @@ apiVersion: externaldns.k8s.io/v1alpha1
 kind: DNSEndpoint
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/public
+    meshwright.io/intents: service/shop/prod/public
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-public-external-kskoi5oiczgkxszy
+  name: mw-shop-prod-public-external-2mjizmn2btc5agdv
   namespace: shop
 spec:
   endpoints:
@@ -571,11 +571,11 @@ apiVersion: networking.istio.io/v1
 kind: ServiceEntry
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/remote
+    meshwright.io/intents: service/shop/prod/remote
   labels:
     app.kubernetes.io/managed-by: meshwright
     istio.io/use-waypoint: none
-  name: mw-shop-prod-remote-p5ij44sjwfqs7ww4
+  name: mw-shop-prod-remote-e7wcyhqlwklwzuh2
   namespace: shop
 spec:
   addresses:
@@ -599,10 +599,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/remote
+    meshwright.io/intents: service/shop/prod/remote
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-remote-p5ij44sjwfqs7ww4
+  name: mw-shop-prod-remote-e7wcyhqlwklwzuh2
   namespace: shop
 spec:
   host: remote.shop.mesh.internal
@@ -614,10 +614,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/remote
+    meshwright.io/intents: service/shop/prod/remote
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-remote-service-d6ml6sgrgqaaykra
+  name: mw-shop-prod-remote-service-v4lhkdmppjxghyl4
   namespace: shop
 spec:
   host: remote.shop.svc.cluster.local
@@ -629,10 +629,10 @@ apiVersion: security.istio.io/v1
 kind: PeerAuthentication
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/remote
+    meshwright.io/intents: service/shop/prod/remote
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-remote-p5ij44sjwfqs7ww4
+  name: mw-shop-prod-remote-e7wcyhqlwklwzuh2
   namespace: shop
 spec:
   mtls:
@@ -645,10 +645,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/remote
+    meshwright.io/intents: service/shop/prod/remote
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-remote-allow-eqj7eszy2ldrvn7e
+  name: mw-shop-prod-remote-allow-faxbqyhd3bwhuzqg
   namespace: shop
 spec:
   rules:
@@ -672,10 +672,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/remote
+    meshwright.io/intents: service/shop/prod/remote
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-remote-deny-sj3nuq2tm2lqwfcq
+  name: mw-shop-prod-remote-deny-ilozfdexfr35ayoc
   namespace: shop
 spec:
   action: DENY
@@ -692,11 +692,11 @@ apiVersion: networking.istio.io/v1
 kind: ServiceEntry
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/spread
+    meshwright.io/intents: service/shop/prod/spread
   labels:
     app.kubernetes.io/managed-by: meshwright
     istio.io/use-waypoint: none
-  name: mw-shop-prod-spread-wqwsnqynfyhzaztx
+  name: mw-shop-prod-spread-kzgowgbmh3fhrjtw
   namespace: shop
 spec:
   addresses:
@@ -720,13 +720,13 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/spread
+    meshwright.io/intents: service/shop/prod/spread
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-spread-service-gujvwezc3xdjwlp2
+  name: mw-shop-prod-spread-kzgowgbmh3fhrjtw
   namespace: shop
 spec:
-  host: spread.shop.svc.cluster.local
+  host: spread.shop.mesh.internal
   trafficPolicy:
     tls:
       mode: ISTIO_MUTUAL
@@ -735,13 +735,13 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/spread
+    meshwright.io/intents: service/shop/prod/spread
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-spread-wqwsnqynfyhzaztx
+  name: mw-shop-prod-spread-service-djzzxe7v42bja3rx
   namespace: shop
 spec:
-  host: spread.shop.mesh.internal
+  host: spread.shop.svc.cluster.local
   trafficPolicy:
     tls:
       mode: ISTIO_MUTUAL
@@ -750,10 +750,10 @@ apiVersion: security.istio.io/v1
 kind: PeerAuthentication
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/spread
+    meshwright.io/intents: service/shop/prod/spread
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-spread-wqwsnqynfyhzaztx
+  name: mw-shop-prod-spread-kzgowgbmh3fhrjtw
   namespace: shop
 spec:
   mtls:
@@ -766,10 +766,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/spread
+    meshwright.io/intents: service/shop/prod/spread
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-spread-allow-e7jzf6zqrrk55srh
+  name: mw-shop-prod-spread-allow-opnk32qlyeq67iky
   namespace: shop
 spec:
   rules:
@@ -793,10 +793,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/spread
+    meshwright.io/intents: service/shop/prod/spread
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-spread-deny-om3twgl44on2jw22
+  name: mw-shop-prod-spread-deny-bkwdjigeta5ck4rh
   namespace: shop
 spec:
   action: DENY
@@ -813,7 +813,7 @@ apiVersion: networking.istio.io/v1alpha3
 kind: EnvoyFilter
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/istio-resources/filter
+    meshwright.io/intents: istioresource/shop/prod/filter
   labels:
     app.kubernetes.io/managed-by: meshwright
   name: filter

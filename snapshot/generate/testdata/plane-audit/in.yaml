@@ -2,11 +2,11 @@
 anchor: /v2/cluster-providers/edge/clusters/a
 spec: {dataPlane: ambient}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod
+anchor: /v2/projects/shop/groups/prod
 spec: {namespace: shop, placements: [{app: server, clusters: [{clusterProvider: edge, cluster: a}]}, {app: web, clusters: [{clusterProvider: edge, cluster: a}]}]}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~cart
+anchor: /v2/projects/shop/groups/prod/services/cart
 spec: {app: server, appLabel: app=cart, serviceName: cart, port: 80, targetPort: 80, protocol: HTTP, authorization: audit}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~cart/clients/web
+anchor: /v2/projects/shop/groups/prod/services/cart/clients/web
 spec: {app: web, appLabel: app=web, serviceAccount: web, namespaces: [], cidrs: []}

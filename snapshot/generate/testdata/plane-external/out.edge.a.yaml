@@ -5,7 +5,7 @@ metadata:
     argocd.argoproj.io/sync-options: Delete=false,Prune=false
     helm.sh/resource-policy: keep
     kustomize.toolkit.fluxcd.io/prune: disabled
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod
+    meshwright.io/intents: group/shop/prod
   labels:
     app.kubernetes.io/managed-by: meshwright
   name: shop
@@ -15,10 +15,10 @@ apiVersion: networking.istio.io/v1
 kind: ServiceEntry
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/outbound-intents/endpoints
+    meshwright.io/intents: externalservice/shop/prod/endpoints
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-endpoints-u7cpwlkpzatbuvmk
+  name: mw-shop-prod-endpoints-gtucxkftvjtzi7z6
   namespace: shop
 spec:
   addresses:
@@ -39,10 +39,10 @@ apiVersion: networking.istio.io/v1
 kind: ServiceEntry
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/outbound-intents/mixed-tcp
+    meshwright.io/intents: externalservice/shop/prod/mixed-tcp
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-mixed-tcp-u5sn7brqarbc7qq7
+  name: mw-shop-prod-mixed-tcp-bkvqxtusp7dvorw7
   namespace: shop
 spec:
   addresses:
@@ -61,11 +61,11 @@ apiVersion: networking.istio.io/v1
 kind: ServiceEntry
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/outbound-intents/shared-ambient
+    meshwright.io/intents: externalservice/shop/prod/shared-ambient
   labels:
     app.kubernetes.io/managed-by: meshwright
     networking.istio.io/enable-autoallocate-ip: "false"
-  name: mw-shop-prod-shared-ambient-qhtqzkweht4a47e6
+  name: mw-shop-prod-shared-ambient-huavsf7x4goskclk
   namespace: shop
 spec:
   exportTo:

@@ -18,7 +18,7 @@ spec:
 anchor: /v2/cluster-providers/edge/clusters/c
 spec: {}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod
+anchor: /v2/projects/shop/groups/prod
 spec:
   namespace: shop
   serviceAccounts: {cart: cart, web: web}
@@ -26,7 +26,7 @@ spec:
     - {app: cart, clusters: [{clusterProvider: edge, cluster: a}, {clusterProvider: edge, cluster: b}]}
     - {app: web, clusters: [{clusterProvider: edge, cluster: c}]}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~cart
+anchor: /v2/projects/shop/groups/prod/services/cart
 spec:
   app: cart
   appLabel: app=cart
@@ -37,5 +37,5 @@ spec:
   globalName: cart.shop.svc.cluster.local
   trafficPolicy: {loadBalancing: {type: RANDOM}}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~cart/clients/web
+anchor: /v2/projects/shop/groups/prod/services/cart/clients/web
 spec: {app: web, appLabel: app=web, namespaces: [], cidrs: []}

@@ -26,7 +26,7 @@ spec:
   gateways:
     - {name: eastwest, role: eastwest, addresses: [192.0.2.3]}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod
+anchor: /v2/projects/shop/groups/prod
 spec:
   namespace: shop
   serviceAccounts: {server: server, spread: spread, near: near, far: far}
@@ -37,63 +37,63 @@ spec:
     - {app: spread, clusters: [{clusterProvider: edge, cluster: a}, {clusterProvider: edge, cluster: c}]}
 ---
 # Client and server in the same cluster.
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~local
+anchor: /v2/projects/shop/groups/prod/services/local
 spec: {app: server, appLabel: app=local, serviceName: local, port: 80, targetPort: 8080, protocol: HTTP, trafficPolicy: {loadBalancing: {type: RANDOM}}}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~local/clients/near
+anchor: /v2/projects/shop/groups/prod/services/local/clients/near
 spec: {app: near, appLabel: app=near, namespaces: [], cidrs: []}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~local/routes/canary
+anchor: /v2/projects/shop/groups/prod/services/local/routes/canary
 spec: {match: [{path: {prefix: /new}}], split: [{weight: 90, version: {labels: {version: v1}}}, {weight: 10, version: {labels: {version: v2}}}]}
 ---
 # Different clusters, the old name, and security details.
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~remote
+anchor: /v2/projects/shop/groups/prod/services/remote
 spec: {app: server, appLabel: app=remote, serviceName: remote, port: 80, targetPort: 8080, protocol: HTTP}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~remote/clients/far
+anchor: /v2/projects/shop/groups/prod/services/remote/clients/far
 spec: {app: far, appLabel: app=far, namespaces: [], cidrs: []}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~remote/clients/far/access-points/read
+anchor: /v2/projects/shop/groups/prod/services/remote/clients/far/access-points/read
 spec: {action: ALLOW, url: ['/items/*'], access: [GET], ports: [80]}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~remote/clients/far/access-points/secret
+anchor: /v2/projects/shop/groups/prod/services/remote/clients/far/access-points/secret
 spec: {action: DENY, url: [/items/secret], access: ['*']}
 ---
 # A TCP server on several clusters.
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~spread
+anchor: /v2/projects/shop/groups/prod/services/spread
 spec: {app: spread, appLabel: app=spread, serviceName: spread, port: 80, targetPort: 8080, protocol: TCP, trafficPolicy: {loadBalancing: {type: RANDOM}}}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~spread/clients/far
+anchor: /v2/projects/shop/groups/prod/services/spread/clients/far
 spec: {app: far, appLabel: app=far, namespaces: [], cidrs: []}
 ---
 # External clients, and DNS.
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~public
+anchor: /v2/projects/shop/groups/prod/services/public
 spec: {app: server, appLabel: app=public, serviceName: public, port: 80, targetPort: 8080, protocol: HTTP, externalSupport: true, externalName: shop.example.com, jwt: [{issuer: 'https://id.example.com', jwksUri: 'https://id.example.com/keys'}]}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~public/clients/near
+anchor: /v2/projects/shop/groups/prod/services/public/clients/near
 spec: {app: near, appLabel: app=near, namespaces: [], cidrs: []}
 ---
 # Mutual TLS is optional.
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~plain
+anchor: /v2/projects/shop/groups/prod/services/plain
 spec: {app: server, appLabel: app=plain, serviceName: plain, port: 80, targetPort: 8080, protocol: HTTP, management: {tlsType: NONE}, authorization: open, trafficPolicy: {loadBalancing: {type: RANDOM}}}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~plain/clients/near
+anchor: /v2/projects/shop/groups/prod/services/plain/clients/near
 spec: {app: near, appLabel: app=near, namespaces: [], cidrs: []}
 ---
 # Headless.
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~headless
+anchor: /v2/projects/shop/groups/prod/services/headless
 spec: {app: server, appLabel: app=headless, serviceName: headless, port: 80, targetPort: 8080, protocol: HTTP, headless: true, trafficPolicy: {loadBalancing: {type: RANDOM}}}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~headless/clients/far
+anchor: /v2/projects/shop/groups/prod/services/headless/clients/far
 spec: {app: far, appLabel: app=far, namespaces: [], cidrs: []}
 ---
 # No mesh.
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~legacy
+anchor: /v2/projects/shop/groups/prod/services/legacy
 spec: {app: server, appLabel: app=legacy, serviceName: legacy, port: 80, targetPort: 8080, protocol: HTTP, serviceMesh: none}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~legacy/clients/near
+anchor: /v2/projects/shop/groups/prod/services/legacy/clients/near
 spec: {app: near, appLabel: app=near, namespaces: [], cidrs: []}
 ---
 # Any other Istio object.
-anchor: /v2/projects/shop/groups/store~v1~prod/istio-resources/main~filter
+anchor: /v2/projects/shop/groups/prod/istio-resources/filter
 spec: {clusters: {clusters: [{clusterProvider: edge, cluster: a}]}, resource: {apiVersion: networking.istio.io/v1alpha3, kind: EnvoyFilter, metadata: {name: filter}, spec: {priority: 1}}}

@@ -5,7 +5,7 @@ metadata:
     argocd.argoproj.io/sync-options: Delete=false,Prune=false
     helm.sh/resource-policy: keep
     kustomize.toolkit.fluxcd.io/prune: disabled
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod
+    meshwright.io/intents: group/shop/prod
   labels:
     app.kubernetes.io/managed-by: meshwright
   name: shop
@@ -15,11 +15,11 @@ apiVersion: gateway.networking.k8s.io/v1
 kind: Gateway
 metadata:
   annotations:
-    gateway.istio.io/service-account: mw-shop-prod-waypoint-qnbkx2holav26gww
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod
+    gateway.istio.io/service-account: mw-shop-prod-waypoint-lvpqbz2yluobl5ho
+    meshwright.io/intents: group/shop/prod
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-waypoint-qnbkx2holav26gww
+  name: mw-shop-prod-waypoint-lvpqbz2yluobl5ho
   namespace: shop
 spec:
   gatewayClassName: istio-waypoint
@@ -35,10 +35,10 @@ metadata:
     argocd.argoproj.io/sync-options: Delete=false,Prune=false
     helm.sh/resource-policy: keep
     kustomize.toolkit.fluxcd.io/prune: disabled
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/headless
+    meshwright.io/intents: service/shop/prod/headless
   labels:
     applyset.kubernetes.io/part-of: ""
-    istio.io/use-waypoint: mw-shop-prod-waypoint-qnbkx2holav26gww
+    istio.io/use-waypoint: mw-shop-prod-waypoint-lvpqbz2yluobl5ho
   name: headless
   namespace: shop
 ---
@@ -46,11 +46,11 @@ apiVersion: networking.istio.io/v1
 kind: ServiceEntry
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/headless
+    meshwright.io/intents: service/shop/prod/headless
   labels:
     app.kubernetes.io/managed-by: meshwright
-    istio.io/use-waypoint: mw-shop-prod-waypoint-qnbkx2holav26gww
-  name: mw-shop-prod-headless-i4t3zbqsgau6g2nw
+    istio.io/use-waypoint: mw-shop-prod-waypoint-lvpqbz2yluobl5ho
+  name: mw-shop-prod-headless-4fbxwrvrrzutb2os
   namespace: shop
 spec:
   addresses:
@@ -74,10 +74,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/headless
+    meshwright.io/intents: service/shop/prod/headless
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-headless-i4t3zbqsgau6g2nw
+  name: mw-shop-prod-headless-4fbxwrvrrzutb2os
   namespace: shop
 spec:
   host: headless.shop.mesh.internal
@@ -91,10 +91,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/headless
+    meshwright.io/intents: service/shop/prod/headless
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-headless-service-zfksj4gtz3plcspv
+  name: mw-shop-prod-headless-service-z3rhshds6vvtbc6g
   namespace: shop
 spec:
   host: headless.shop.svc.cluster.local
@@ -117,10 +117,10 @@ apiVersion: networking.istio.io/v1
 kind: Gateway
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/headless
+    meshwright.io/intents: service/shop/prod/headless
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-headless-i4t3zbqsgau6g2nw
+  name: mw-shop-prod-headless-4fbxwrvrrzutb2os
   namespace: istio-system
 spec:
   selector:
@@ -139,10 +139,10 @@ apiVersion: security.istio.io/v1
 kind: PeerAuthentication
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/headless
+    meshwright.io/intents: service/shop/prod/headless
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-headless-i4t3zbqsgau6g2nw
+  name: mw-shop-prod-headless-4fbxwrvrrzutb2os
   namespace: shop
 spec:
   mtls:
@@ -155,10 +155,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/headless
+    meshwright.io/intents: service/shop/prod/headless
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-headless-allow-2hjsfyg6meulalhd
+  name: mw-shop-prod-headless-allow-wc7ikoalo3ag3u57
   namespace: shop
 spec:
   rules:
@@ -177,7 +177,7 @@ spec:
   - from:
     - source:
         principals:
-        - cluster.local/ns/shop/sa/mw-shop-prod-waypoint-qnbkx2holav26gww
+        - cluster.local/ns/shop/sa/mw-shop-prod-waypoint-lvpqbz2yluobl5ho
     to:
     - operation:
         ports:
@@ -190,10 +190,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/headless
+    meshwright.io/intents: service/shop/prod/headless
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-headless-deny-pb4e3hifihi4ulc2
+  name: mw-shop-prod-headless-deny-2ntboncyjhxmxepr
   namespace: shop
 spec:
   action: DENY
@@ -210,10 +210,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/headless
+    meshwright.io/intents: service/shop/prod/headless
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-headless-far-allow-h5dw5xbquwjgtqbj
+  name: mw-shop-prod-headless-far-allow-tuuajydx557dxmwa
   namespace: shop
 spec:
   rules:
@@ -230,16 +230,16 @@ spec:
     name: headless
   - group: networking.istio.io
     kind: ServiceEntry
-    name: mw-shop-prod-headless-i4t3zbqsgau6g2nw
+    name: mw-shop-prod-headless-4fbxwrvrrzutb2os
 ---
 apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/headless
+    meshwright.io/intents: service/shop/prod/headless
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-headless-peers-mzpjdgemuiqhlbrn
+  name: mw-shop-prod-headless-peers-kroije25q53nxxda
   namespace: shop
 spec:
   rules:
@@ -252,13 +252,13 @@ spec:
     name: headless
   - group: networking.istio.io
     kind: ServiceEntry
-    name: mw-shop-prod-headless-i4t3zbqsgau6g2nw
+    name: mw-shop-prod-headless-4fbxwrvrrzutb2os
 ---
 apiVersion: v1
 kind: Service
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/legacy
+    meshwright.io/intents: service/shop/prod/legacy
   labels:
     app.kubernetes.io/managed-by: meshwright
   name: legacy
@@ -276,10 +276,10 @@ apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/legacy
+    meshwright.io/intents: service/shop/prod/legacy
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-legacy-qsb5n2mwn3r7dmvf
+  name: mw-shop-prod-legacy-vaxlcvitvlksturo
   namespace: shop
 spec:
   ingress:
@@ -313,10 +313,10 @@ metadata:
     argocd.argoproj.io/sync-options: Delete=false,Prune=false
     helm.sh/resource-policy: keep
     kustomize.toolkit.fluxcd.io/prune: disabled
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/local
+    meshwright.io/intents: service/shop/prod/local
   labels:
     applyset.kubernetes.io/part-of: ""
-    istio.io/use-waypoint: mw-shop-prod-waypoint-qnbkx2holav26gww
+    istio.io/use-waypoint: mw-shop-prod-waypoint-lvpqbz2yluobl5ho
   name: local
   namespace: shop
 ---
@@ -324,11 +324,11 @@ apiVersion: networking.istio.io/v1
 kind: ServiceEntry
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/local
+    meshwright.io/intents: service/shop/prod/local
   labels:
     app.kubernetes.io/managed-by: meshwright
-    istio.io/use-waypoint: mw-shop-prod-waypoint-qnbkx2holav26gww
-  name: mw-shop-prod-local-zp2ppqd4hmfy5tg4
+    istio.io/use-waypoint: mw-shop-prod-waypoint-lvpqbz2yluobl5ho
+  name: mw-shop-prod-local-chj6ki5aqxdvacxs
   namespace: shop
 spec:
   addresses:
@@ -352,10 +352,27 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/local
+    meshwright.io/intents: service/shop/prod/local
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-local-service-a2ibpq2aclotbnsa
+  name: mw-shop-prod-local-chj6ki5aqxdvacxs
+  namespace: shop
+spec:
+  host: local.shop.mesh.internal
+  trafficPolicy:
+    loadBalancer:
+      simple: RANDOM
+    tls:
+      mode: ISTIO_MUTUAL
+---
+apiVersion: networking.istio.io/v1
+kind: DestinationRule
+metadata:
+  annotations:
+    meshwright.io/intents: service/shop/prod/local
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-local-service-kmrmbde6gozch6kq
   namespace: shop
 spec:
   host: local.shop.svc.cluster.local
@@ -373,30 +390,13 @@ spec:
       mode: ISTIO_MUTUAL
 ---
 apiVersion: networking.istio.io/v1
-kind: DestinationRule
-metadata:
-  annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/local
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-local-zp2ppqd4hmfy5tg4
-  namespace: shop
-spec:
-  host: local.shop.mesh.internal
-  trafficPolicy:
-    loadBalancer:
-      simple: RANDOM
-    tls:
-      mode: ISTIO_MUTUAL
----
-apiVersion: networking.istio.io/v1
 kind: VirtualService
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/local
+    meshwright.io/intents: service/shop/prod/local
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-local-service-a2ibpq2aclotbnsa
+  name: mw-shop-prod-local-service-kmrmbde6gozch6kq
   namespace: shop
 spec:
   hosts:
@@ -433,10 +433,10 @@ apiVersion: security.istio.io/v1
 kind: PeerAuthentication
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/local
+    meshwright.io/intents: service/shop/prod/local
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-local-zp2ppqd4hmfy5tg4
+  name: mw-shop-prod-local-chj6ki5aqxdvacxs
   namespace: shop
 spec:
   mtls:
@@ -449,10 +449,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/local
+    meshwright.io/intents: service/shop/prod/local
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-local-allow-5hvt7rypfr7fsqle
+  name: mw-shop-prod-local-allow-hi2xqnzx7cgeomtr
   namespace: shop
 spec:
   rules:
@@ -471,7 +471,7 @@ spec:
   - from:
     - source:
         principals:
-        - cluster.local/ns/shop/sa/mw-shop-prod-waypoint-qnbkx2holav26gww
+        - cluster.local/ns/shop/sa/mw-shop-prod-waypoint-lvpqbz2yluobl5ho
     to:
     - operation:
         ports:
@@ -484,10 +484,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/local
+    meshwright.io/intents: service/shop/prod/local
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-local-deny-stqoaamuxk7egd4s
+  name: mw-shop-prod-local-deny-mitwkckzk5sfkvwl
   namespace: shop
 spec:
   action: DENY
@@ -504,10 +504,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/local
+    meshwright.io/intents: service/shop/prod/local
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-local-near-allow-3p2zz7ugxts5xudh
+  name: mw-shop-prod-local-near-allow-3cuy2y5f4tl5zigc
   namespace: shop
 spec:
   rules:
@@ -524,16 +524,16 @@ spec:
     name: local
   - group: networking.istio.io
     kind: ServiceEntry
-    name: mw-shop-prod-local-zp2ppqd4hmfy5tg4
+    name: mw-shop-prod-local-chj6ki5aqxdvacxs
 ---
 apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/local
+    meshwright.io/intents: service/shop/prod/local
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-local-peers-iv7yyubqlbt47iul
+  name: mw-shop-prod-local-peers-w37xepjwlbv42qmp
   namespace: shop
 spec:
   rules:
@@ -546,7 +546,7 @@ spec:
     name: local
   - group: networking.istio.io
     kind: ServiceEntry
-    name: mw-shop-prod-local-zp2ppqd4hmfy5tg4
+    name: mw-shop-prod-local-chj6ki5aqxdvacxs
 ---
 apiVersion: v1
 kind: Service
@@ -555,10 +555,10 @@ metadata:
     argocd.argoproj.io/sync-options: Delete=false,Prune=false
     helm.sh/resource-policy: keep
     kustomize.toolkit.fluxcd.io/prune: disabled
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/plain
+    meshwright.io/intents: service/shop/prod/plain
   labels:
     applyset.kubernetes.io/part-of: ""
-    istio.io/use-waypoint: mw-shop-prod-waypoint-qnbkx2holav26gww
+    istio.io/use-waypoint: mw-shop-prod-waypoint-lvpqbz2yluobl5ho
   name: plain
   namespace: shop
 ---
@@ -566,11 +566,11 @@ apiVersion: networking.istio.io/v1
 kind: ServiceEntry
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/plain
+    meshwright.io/intents: service/shop/prod/plain
   labels:
     app.kubernetes.io/managed-by: meshwright
-    istio.io/use-waypoint: mw-shop-prod-waypoint-qnbkx2holav26gww
-  name: mw-shop-prod-plain-edxlwhbav7lklfvh
+    istio.io/use-waypoint: mw-shop-prod-waypoint-lvpqbz2yluobl5ho
+  name: mw-shop-prod-plain-gkvufqoss476f223
   namespace: shop
 spec:
   addresses:
@@ -594,10 +594,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/plain
+    meshwright.io/intents: service/shop/prod/plain
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-plain-edxlwhbav7lklfvh
+  name: mw-shop-prod-plain-gkvufqoss476f223
   namespace: shop
 spec:
   host: plain.shop.mesh.internal
@@ -611,10 +611,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/plain
+    meshwright.io/intents: service/shop/prod/plain
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-plain-service-p77unar4ih3i44qt
+  name: mw-shop-prod-plain-service-ed5roffr2rhwjdru
   namespace: shop
 spec:
   host: plain.shop.svc.cluster.local
@@ -628,10 +628,10 @@ apiVersion: security.istio.io/v1
 kind: PeerAuthentication
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/plain
+    meshwright.io/intents: service/shop/prod/plain
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-plain-edxlwhbav7lklfvh
+  name: mw-shop-prod-plain-gkvufqoss476f223
   namespace: shop
 spec:
   mtls:
@@ -647,11 +647,11 @@ metadata:
     argocd.argoproj.io/sync-options: Delete=false,Prune=false
     helm.sh/resource-policy: keep
     kustomize.toolkit.fluxcd.io/prune: disabled
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/public
+    meshwright.io/intents: service/shop/prod/public
   labels:
     applyset.kubernetes.io/part-of: ""
     istio.io/ingress-use-waypoint: "true"
-    istio.io/use-waypoint: mw-shop-prod-waypoint-qnbkx2holav26gww
+    istio.io/use-waypoint: mw-shop-prod-waypoint-lvpqbz2yluobl5ho
   name: public
   namespace: shop
 ---
@@ -659,11 +659,11 @@ apiVersion: networking.istio.io/v1
 kind: ServiceEntry
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/public
+    meshwright.io/intents: service/shop/prod/public
   labels:
     app.kubernetes.io/managed-by: meshwright
-    istio.io/use-waypoint: mw-shop-prod-waypoint-qnbkx2holav26gww
-  name: mw-shop-prod-public-ilcssc6ey2n3tilu
+    istio.io/use-waypoint: mw-shop-prod-waypoint-lvpqbz2yluobl5ho
+  name: mw-shop-prod-public-qokb26evdc7qwkxn
   namespace: shop
 spec:
   addresses:
@@ -687,10 +687,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/public
+    meshwright.io/intents: service/shop/prod/public
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-public-ilcssc6ey2n3tilu
+  name: mw-shop-prod-public-qokb26evdc7qwkxn
   namespace: shop
 spec:
   host: public.shop.mesh.internal
@@ -702,10 +702,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/public
+    meshwright.io/intents: service/shop/prod/public
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-public-service-pttvqjjwh3lpjutd
+  name: mw-shop-prod-public-service-vfvymepezt7id7sn
   namespace: shop
 spec:
   host: public.shop.svc.cluster.local
@@ -717,10 +717,10 @@ apiVersion: networking.istio.io/v1
 kind: Gateway
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/public
+    meshwright.io/intents: service/shop/prod/public
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-public-external-ingress-nbu4omrnmiweir65
+  name: mw-shop-prod-public-external-ingress-dtxc6w25ddopwktk
   namespace: istio-system
 spec:
   selector:
@@ -737,16 +737,16 @@ apiVersion: networking.istio.io/v1
 kind: VirtualService
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/public
+    meshwright.io/intents: service/shop/prod/public
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-public-external-ingress-nbu4omrnmiweir65
+  name: mw-shop-prod-public-external-ingress-dtxc6w25ddopwktk
   namespace: istio-system
 spec:
   exportTo:
   - .
   gateways:
-  - istio-system/mw-shop-prod-public-external-ingress-nbu4omrnmiweir65
+  - istio-system/mw-shop-prod-public-external-ingress-dtxc6w25ddopwktk
   hosts:
   - shop.example.com
   http:
@@ -760,10 +760,10 @@ apiVersion: security.istio.io/v1
 kind: PeerAuthentication
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/public
+    meshwright.io/intents: service/shop/prod/public
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-public-ilcssc6ey2n3tilu
+  name: mw-shop-prod-public-qokb26evdc7qwkxn
   namespace: shop
 spec:
   mtls:
@@ -776,10 +776,10 @@ apiVersion: security.istio.io/v1
 kind: RequestAuthentication
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/public
+    meshwright.io/intents: service/shop/prod/public
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-public-c7esncpmmhu66goz
+  name: mw-shop-prod-public-mewgu4b3j7kfeafm
   namespace: shop
 spec:
   jwtRules:
@@ -790,16 +790,16 @@ spec:
     name: public
   - group: networking.istio.io
     kind: ServiceEntry
-    name: mw-shop-prod-public-ilcssc6ey2n3tilu
+    name: mw-shop-prod-public-qokb26evdc7qwkxn
 ---
 apiVersion: security.istio.io/v1
 kind: RequestAuthentication
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/public
+    meshwright.io/intents: service/shop/prod/public
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-public-ilcssc6ey2n3tilu
+  name: mw-shop-prod-public-qokb26evdc7qwkxn
   namespace: shop
 spec:
   jwtRules:
@@ -813,10 +813,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/public
+    meshwright.io/intents: service/shop/prod/public
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-public-allow-fdiy6s7oomcdakbu
+  name: mw-shop-prod-public-allow-tkijru6ro2wishet
   namespace: shop
 spec:
   rules:
@@ -857,7 +857,7 @@ spec:
   - from:
     - source:
         principals:
-        - cluster.local/ns/shop/sa/mw-shop-prod-waypoint-qnbkx2holav26gww
+        - cluster.local/ns/shop/sa/mw-shop-prod-waypoint-lvpqbz2yluobl5ho
     to:
     - operation:
         ports:
@@ -870,10 +870,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/public
+    meshwright.io/intents: service/shop/prod/public
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-public-deny-z6ldv67scbsswmbs
+  name: mw-shop-prod-public-deny-llli3kl62r6wrxtp
   namespace: shop
 spec:
   action: DENY
@@ -890,10 +890,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/public
+    meshwright.io/intents: service/shop/prod/public
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-public-external-ibsxe4b6v6rtig6p
+  name: mw-shop-prod-public-external-pj3jnvgheodpk6us
   namespace: shop
 spec:
   rules:
@@ -912,16 +912,16 @@ spec:
     name: public
   - group: networking.istio.io
     kind: ServiceEntry
-    name: mw-shop-prod-public-ilcssc6ey2n3tilu
+    name: mw-shop-prod-public-qokb26evdc7qwkxn
 ---
 apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/public
+    meshwright.io/intents: service/shop/prod/public
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-public-near-allow-txxyqy3ggdalfvjo
+  name: mw-shop-prod-public-near-allow-pbuer66hgra3z3wi
   namespace: shop
 spec:
   rules:
@@ -938,16 +938,16 @@ spec:
     name: public
   - group: networking.istio.io
     kind: ServiceEntry
-    name: mw-shop-prod-public-ilcssc6ey2n3tilu
+    name: mw-shop-prod-public-qokb26evdc7qwkxn
 ---
 apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/public
+    meshwright.io/intents: service/shop/prod/public
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-public-peers-jxotcdl3uf3max6a
+  name: mw-shop-prod-public-peers-twcjdggzzcyiuukq
   namespace: shop
 spec:
   rules:
@@ -960,16 +960,16 @@ spec:
     name: public
   - group: networking.istio.io
     kind: ServiceEntry
-    name: mw-shop-prod-public-ilcssc6ey2n3tilu
+    name: mw-shop-prod-public-qokb26evdc7qwkxn
 ---
 apiVersion: externaldns.k8s.io/v1alpha1
 kind: DNSEndpoint
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/public
+    meshwright.io/intents: service/shop/prod/public
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-public-external-kskoi5oiczgkxszy
+  name: mw-shop-prod-public-external-2mjizmn2btc5agdv
   namespace: shop
 spec:
   endpoints:
@@ -985,10 +985,10 @@ metadata:
     argocd.argoproj.io/sync-options: Delete=false,Prune=false
     helm.sh/resource-policy: keep
     kustomize.toolkit.fluxcd.io/prune: disabled
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/remote
+    meshwright.io/intents: service/shop/prod/remote
   labels:
     applyset.kubernetes.io/part-of: ""
-    istio.io/use-waypoint: mw-shop-prod-waypoint-qnbkx2holav26gww
+    istio.io/use-waypoint: mw-shop-prod-waypoint-lvpqbz2yluobl5ho
   name: remote
   namespace: shop
 ---
@@ -996,11 +996,11 @@ apiVersion: networking.istio.io/v1
 kind: ServiceEntry
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/remote
+    meshwright.io/intents: service/shop/prod/remote
   labels:
     app.kubernetes.io/managed-by: meshwright
-    istio.io/use-waypoint: mw-shop-prod-waypoint-qnbkx2holav26gww
-  name: mw-shop-prod-remote-p5ij44sjwfqs7ww4
+    istio.io/use-waypoint: mw-shop-prod-waypoint-lvpqbz2yluobl5ho
+  name: mw-shop-prod-remote-e7wcyhqlwklwzuh2
   namespace: shop
 spec:
   addresses:
@@ -1024,10 +1024,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/remote
+    meshwright.io/intents: service/shop/prod/remote
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-remote-p5ij44sjwfqs7ww4
+  name: mw-shop-prod-remote-e7wcyhqlwklwzuh2
   namespace: shop
 spec:
   host: remote.shop.mesh.internal
@@ -1039,10 +1039,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/remote
+    meshwright.io/intents: service/shop/prod/remote
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-remote-service-d6ml6sgrgqaaykra
+  name: mw-shop-prod-remote-service-v4lhkdmppjxghyl4
   namespace: shop
 spec:
   host: remote.shop.svc.cluster.local
@@ -1059,10 +1059,10 @@ apiVersion: networking.istio.io/v1
 kind: Gateway
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/remote
+    meshwright.io/intents: service/shop/prod/remote
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-remote-p5ij44sjwfqs7ww4
+  name: mw-shop-prod-remote-e7wcyhqlwklwzuh2
   namespace: istio-system
 spec:
   selector:
@@ -1081,11 +1081,11 @@ apiVersion: networking.istio.io/v1alpha3
 kind: EnvoyFilter
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/remote
+    meshwright.io/intents: service/shop/prod/remote
   labels:
     app.kubernetes.io/managed-by: meshwright
     meshwright.io/policy-filter: "true"
-  name: mw-shop-prod-remote-paths-7u77rc66jirm3vej
+  name: mw-shop-prod-remote-paths-nrzuobexkafxtqjh
   namespace: shop
 spec:
   configPatches:
@@ -1112,10 +1112,10 @@ apiVersion: security.istio.io/v1
 kind: PeerAuthentication
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/remote
+    meshwright.io/intents: service/shop/prod/remote
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-remote-p5ij44sjwfqs7ww4
+  name: mw-shop-prod-remote-e7wcyhqlwklwzuh2
   namespace: shop
 spec:
   mtls:
@@ -1128,10 +1128,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/remote
+    meshwright.io/intents: service/shop/prod/remote
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-remote-allow-eqj7eszy2ldrvn7e
+  name: mw-shop-prod-remote-allow-faxbqyhd3bwhuzqg
   namespace: shop
 spec:
   rules:
@@ -1154,7 +1154,7 @@ spec:
   - from:
     - source:
         principals:
-        - cluster.local/ns/shop/sa/mw-shop-prod-waypoint-qnbkx2holav26gww
+        - cluster.local/ns/shop/sa/mw-shop-prod-waypoint-lvpqbz2yluobl5ho
     to:
     - operation:
         ports:
@@ -1167,10 +1167,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/remote
+    meshwright.io/intents: service/shop/prod/remote
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-remote-deny-sj3nuq2tm2lqwfcq
+  name: mw-shop-prod-remote-deny-ilozfdexfr35ayoc
   namespace: shop
 spec:
   action: DENY
@@ -1178,7 +1178,7 @@ spec:
   - from:
     - source:
         notPrincipals:
-        - cluster.local/ns/shop/sa/mw-shop-prod-waypoint-qnbkx2holav26gww
+        - cluster.local/ns/shop/sa/mw-shop-prod-waypoint-lvpqbz2yluobl5ho
         principals:
         - cluster.local/ns/shop/sa/far
     to:
@@ -1197,10 +1197,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/remote
+    meshwright.io/intents: service/shop/prod/remote
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-remote-far-allow-4dxalj7gr2fa2sar
+  name: mw-shop-prod-remote-far-allow-bhlrqdpiwggzn324
   namespace: shop
 spec:
   rules:
@@ -1221,16 +1221,16 @@ spec:
     name: remote
   - group: networking.istio.io
     kind: ServiceEntry
-    name: mw-shop-prod-remote-p5ij44sjwfqs7ww4
+    name: mw-shop-prod-remote-e7wcyhqlwklwzuh2
 ---
 apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/remote
+    meshwright.io/intents: service/shop/prod/remote
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-remote-far-deny-75k66ss3znlcbhw6
+  name: mw-shop-prod-remote-far-deny-3dsakjivkgbw74ts
   namespace: shop
 spec:
   action: DENY
@@ -1250,16 +1250,16 @@ spec:
     name: remote
   - group: networking.istio.io
     kind: ServiceEntry
-    name: mw-shop-prod-remote-p5ij44sjwfqs7ww4
+    name: mw-shop-prod-remote-e7wcyhqlwklwzuh2
 ---
 apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/remote
+    meshwright.io/intents: service/shop/prod/remote
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-remote-peers-7upyfno7sb34o3bv
+  name: mw-shop-prod-remote-peers-gqvd6iysgnq4lclz
   namespace: shop
 spec:
   rules:
@@ -1272,7 +1272,7 @@ spec:
     name: remote
   - group: networking.istio.io
     kind: ServiceEntry
-    name: mw-shop-prod-remote-p5ij44sjwfqs7ww4
+    name: mw-shop-prod-remote-e7wcyhqlwklwzuh2
 ---
 apiVersion: v1
 kind: Service
@@ -1281,10 +1281,10 @@ metadata:
     argocd.argoproj.io/sync-options: Delete=false,Prune=false
     helm.sh/resource-policy: keep
     kustomize.toolkit.fluxcd.io/prune: disabled
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/spread
+    meshwright.io/intents: service/shop/prod/spread
   labels:
     applyset.kubernetes.io/part-of: ""
-    istio.io/use-waypoint: mw-shop-prod-waypoint-qnbkx2holav26gww
+    istio.io/use-waypoint: mw-shop-prod-waypoint-lvpqbz2yluobl5ho
   name: spread
   namespace: shop
 ---
@@ -1292,11 +1292,11 @@ apiVersion: networking.istio.io/v1
 kind: ServiceEntry
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/spread
+    meshwright.io/intents: service/shop/prod/spread
   labels:
     app.kubernetes.io/managed-by: meshwright
-    istio.io/use-waypoint: mw-shop-prod-waypoint-qnbkx2holav26gww
-  name: mw-shop-prod-spread-wqwsnqynfyhzaztx
+    istio.io/use-waypoint: mw-shop-prod-waypoint-lvpqbz2yluobl5ho
+  name: mw-shop-prod-spread-kzgowgbmh3fhrjtw
   namespace: shop
 spec:
   addresses:
@@ -1320,10 +1320,27 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/spread
+    meshwright.io/intents: service/shop/prod/spread
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-spread-service-gujvwezc3xdjwlp2
+  name: mw-shop-prod-spread-kzgowgbmh3fhrjtw
+  namespace: shop
+spec:
+  host: spread.shop.mesh.internal
+  trafficPolicy:
+    loadBalancer:
+      simple: RANDOM
+    tls:
+      mode: ISTIO_MUTUAL
+---
+apiVersion: networking.istio.io/v1
+kind: DestinationRule
+metadata:
+  annotations:
+    meshwright.io/intents: service/shop/prod/spread
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-spread-service-djzzxe7v42bja3rx
   namespace: shop
 spec:
   host: spread.shop.svc.cluster.local
@@ -1343,30 +1360,13 @@ spec:
       mode: ISTIO_MUTUAL
 ---
 apiVersion: networking.istio.io/v1
-kind: DestinationRule
-metadata:
-  annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/spread
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-spread-wqwsnqynfyhzaztx
-  namespace: shop
-spec:
-  host: spread.shop.mesh.internal
-  trafficPolicy:
-    loadBalancer:
-      simple: RANDOM
-    tls:
-      mode: ISTIO_MUTUAL
----
-apiVersion: networking.istio.io/v1
 kind: Gateway
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/spread
+    meshwright.io/intents: service/shop/prod/spread
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-spread-wqwsnqynfyhzaztx
+  name: mw-shop-prod-spread-kzgowgbmh3fhrjtw
   namespace: istio-system
 spec:
   selector:
@@ -1385,10 +1385,10 @@ apiVersion: security.istio.io/v1
 kind: PeerAuthentication
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/spread
+    meshwright.io/intents: service/shop/prod/spread
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-spread-wqwsnqynfyhzaztx
+  name: mw-shop-prod-spread-kzgowgbmh3fhrjtw
   namespace: shop
 spec:
   mtls:
@@ -1401,10 +1401,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/spread
+    meshwright.io/intents: service/shop/prod/spread
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-spread-allow-e7jzf6zqrrk55srh
+  name: mw-shop-prod-spread-allow-opnk32qlyeq67iky
   namespace: shop
 spec:
   rules:
@@ -1423,7 +1423,7 @@ spec:
   - from:
     - source:
         principals:
-        - cluster.local/ns/shop/sa/mw-shop-prod-waypoint-qnbkx2holav26gww
+        - cluster.local/ns/shop/sa/mw-shop-prod-waypoint-lvpqbz2yluobl5ho
     to:
     - operation:
         ports:
@@ -1436,10 +1436,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/spread
+    meshwright.io/intents: service/shop/prod/spread
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-spread-deny-om3twgl44on2jw22
+  name: mw-shop-prod-spread-deny-bkwdjigeta5ck4rh
   namespace: shop
 spec:
   action: DENY
@@ -1456,10 +1456,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/spread
+    meshwright.io/intents: service/shop/prod/spread
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-spread-far-allow-276hjsot5oarws5h
+  name: mw-shop-prod-spread-far-allow-dhyvs4t2jbyq6tej
   namespace: shop
 spec:
   rules:
@@ -1476,16 +1476,16 @@ spec:
     name: spread
   - group: networking.istio.io
     kind: ServiceEntry
-    name: mw-shop-prod-spread-wqwsnqynfyhzaztx
+    name: mw-shop-prod-spread-kzgowgbmh3fhrjtw
 ---
 apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/spread
+    meshwright.io/intents: service/shop/prod/spread
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-spread-peers-2lz4fhrv7mhyx7hy
+  name: mw-shop-prod-spread-peers-mzyz45yevrgj4rt7
   namespace: shop
 spec:
   rules:
@@ -1498,13 +1498,13 @@ spec:
     name: spread
   - group: networking.istio.io
     kind: ServiceEntry
-    name: mw-shop-prod-spread-wqwsnqynfyhzaztx
+    name: mw-shop-prod-spread-kzgowgbmh3fhrjtw
 ---
 apiVersion: networking.istio.io/v1alpha3
 kind: EnvoyFilter
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/istio-resources/filter
+    meshwright.io/intents: istioresource/shop/prod/filter
   labels:
     app.kubernetes.io/managed-by: meshwright
   name: filter

@@ -9,7 +9,7 @@ anchor: /v2/cluster-providers/edge/clusters/d
 metadata: {labels: {tier: web}}
 spec: {dataPlane: sidecar, gateways: [{name: gateway, role: eastwest, addresses: [192.0.2.4]}]}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod
+anchor: /v2/projects/shop/groups/prod
 spec:
   namespace: shop
   placements:
@@ -17,22 +17,22 @@ spec:
     - {app: web, selector: {matchLabels: {tier: web}}}
     - {app: old, dataPlane: sidecar, clusters: [{clusterProvider: edge, cluster: a}]}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~cart
+anchor: /v2/projects/shop/groups/prod/services/cart
 spec: {app: cart, appLabel: app=cart, serviceName: cart, port: 80, targetPort: 80, protocol: HTTP, scope: fleet}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~cart/routes/retry
+anchor: /v2/projects/shop/groups/prod/services/cart/routes/retry
 spec: {retries: {attempts: 3}}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~cart/clients/web
+anchor: /v2/projects/shop/groups/prod/services/cart/clients/web
 spec: {app: web, appLabel: app=web, serviceAccount: web, namespaces: [], cidrs: []}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~cart/clients/web/access-points/read
+anchor: /v2/projects/shop/groups/prod/services/cart/clients/web/access-points/read
 spec: {action: ALLOW, url: ['*'], access: [GET]}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~cart/clients/old
+anchor: /v2/projects/shop/groups/prod/services/cart/clients/old
 spec: {app: old, appLabel: app=old, serviceAccount: old, namespaces: [], cidrs: []}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~cart/clients/old/access-points/read
+anchor: /v2/projects/shop/groups/prod/services/cart/clients/old/access-points/read
 spec: {action: ALLOW, url: ['*'], access: [GET]}
 ---
 # An ambient cluster is added after the intents were written. Its client gets no objects.

@@ -5,7 +5,7 @@ metadata:
     argocd.argoproj.io/sync-options: Delete=false,Prune=false
     helm.sh/resource-policy: keep
     kustomize.toolkit.fluxcd.io/prune: disabled
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod
+    meshwright.io/intents: group/shop/prod
   labels:
     app.kubernetes.io/managed-by: meshwright
   name: shop
@@ -15,10 +15,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/headless
+    meshwright.io/intents: service/shop/prod/headless
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-headless-service-zfksj4gtz3plcspv
+  name: mw-shop-prod-headless-service-z3rhshds6vvtbc6g
   namespace: shop
 spec:
   host: headless.shop.svc.cluster.local
@@ -41,10 +41,10 @@ apiVersion: networking.istio.io/v1
 kind: Gateway
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/headless
+    meshwright.io/intents: service/shop/prod/headless
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-headless-i4t3zbqsgau6g2nw
+  name: mw-shop-prod-headless-4fbxwrvrrzutb2os
   namespace: istio-system
 spec:
   selector:
@@ -63,10 +63,10 @@ apiVersion: security.istio.io/v1
 kind: PeerAuthentication
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/headless
+    meshwright.io/intents: service/shop/prod/headless
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-headless-i4t3zbqsgau6g2nw
+  name: mw-shop-prod-headless-4fbxwrvrrzutb2os
   namespace: shop
 spec:
   mtls:
@@ -79,10 +79,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/headless
+    meshwright.io/intents: service/shop/prod/headless
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-headless-far-allow-lxzfwmq4xj45qysn
+  name: mw-shop-prod-headless-far-allow-d5xv76oz3xkyucdq
   namespace: shop
 spec:
   rules:
@@ -102,10 +102,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/headless
+    meshwright.io/intents: service/shop/prod/headless
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-headless-peers-rs6yzdy34g2czks3
+  name: mw-shop-prod-headless-peers-sdq73qth2c5d45pf
   namespace: shop
 spec:
   rules:
@@ -121,7 +121,7 @@ apiVersion: v1
 kind: Service
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/legacy
+    meshwright.io/intents: service/shop/prod/legacy
   labels:
     app.kubernetes.io/managed-by: meshwright
   name: legacy
@@ -139,10 +139,10 @@ apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/legacy
+    meshwright.io/intents: service/shop/prod/legacy
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-legacy-qsb5n2mwn3r7dmvf
+  name: mw-shop-prod-legacy-vaxlcvitvlksturo
   namespace: shop
 spec:
   ingress:
@@ -173,10 +173,10 @@ apiVersion: networking.istio.io/v1
 kind: ServiceEntry
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/local
+    meshwright.io/intents: service/shop/prod/local
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-local-zp2ppqd4hmfy5tg4
+  name: mw-shop-prod-local-chj6ki5aqxdvacxs
   namespace: shop
 spec:
   addresses:
@@ -202,10 +202,29 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/local
+    meshwright.io/intents: service/shop/prod/local
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-local-service-a2ibpq2aclotbnsa
+  name: mw-shop-prod-local-chj6ki5aqxdvacxs
+  namespace: shop
+spec:
+  exportTo:
+  - .
+  host: local.shop.mesh.internal
+  trafficPolicy:
+    loadBalancer:
+      simple: RANDOM
+    tls:
+      mode: ISTIO_MUTUAL
+---
+apiVersion: networking.istio.io/v1
+kind: DestinationRule
+metadata:
+  annotations:
+    meshwright.io/intents: service/shop/prod/local
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-local-service-kmrmbde6gozch6kq
   namespace: shop
 spec:
   host: local.shop.svc.cluster.local
@@ -223,32 +242,54 @@ spec:
       mode: ISTIO_MUTUAL
 ---
 apiVersion: networking.istio.io/v1
-kind: DestinationRule
+kind: VirtualService
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/local
+    meshwright.io/intents: service/shop/prod/local
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-local-zp2ppqd4hmfy5tg4
+  name: mw-shop-prod-local-chj6ki5aqxdvacxs
   namespace: shop
 spec:
   exportTo:
   - .
-  host: local.shop.mesh.internal
-  trafficPolicy:
-    loadBalancer:
-      simple: RANDOM
-    tls:
-      mode: ISTIO_MUTUAL
+  hosts:
+  - local.shop.mesh.internal
+  http:
+  - match:
+    - port: 80
+      uri:
+        prefix: /new
+    name: canary
+    route:
+    - destination:
+        host: local.shop.svc.cluster.local
+        port:
+          number: 80
+        subset: version-v1
+      weight: 90
+    - destination:
+        host: local.shop.svc.cluster.local
+        port:
+          number: 80
+        subset: version-v2
+      weight: 10
+  - match:
+    - port: 80
+    route:
+    - destination:
+        host: local.shop.svc.cluster.local
+        port:
+          number: 80
 ---
 apiVersion: networking.istio.io/v1
 kind: VirtualService
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/local
+    meshwright.io/intents: service/shop/prod/local
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-local-service-a2ibpq2aclotbnsa
+  name: mw-shop-prod-local-service-kmrmbde6gozch6kq
   namespace: shop
 spec:
   exportTo:
@@ -282,55 +323,14 @@ spec:
         port:
           number: 80
 ---
-apiVersion: networking.istio.io/v1
-kind: VirtualService
-metadata:
-  annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/local
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-local-zp2ppqd4hmfy5tg4
-  namespace: shop
-spec:
-  exportTo:
-  - .
-  hosts:
-  - local.shop.mesh.internal
-  http:
-  - match:
-    - port: 80
-      uri:
-        prefix: /new
-    name: canary
-    route:
-    - destination:
-        host: local.shop.svc.cluster.local
-        port:
-          number: 80
-        subset: version-v1
-      weight: 90
-    - destination:
-        host: local.shop.svc.cluster.local
-        port:
-          number: 80
-        subset: version-v2
-      weight: 10
-  - match:
-    - port: 80
-    route:
-    - destination:
-        host: local.shop.svc.cluster.local
-        port:
-          number: 80
----
 apiVersion: security.istio.io/v1
 kind: PeerAuthentication
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/local
+    meshwright.io/intents: service/shop/prod/local
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-local-zp2ppqd4hmfy5tg4
+  name: mw-shop-prod-local-chj6ki5aqxdvacxs
   namespace: shop
 spec:
   mtls:
@@ -343,10 +343,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/local
+    meshwright.io/intents: service/shop/prod/local
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-local-near-allow-g5pmxhf2ek7dtxh7
+  name: mw-shop-prod-local-near-allow-p7skns7mvudq63fx
   namespace: shop
 spec:
   rules:
@@ -366,10 +366,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/local
+    meshwright.io/intents: service/shop/prod/local
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-local-peers-722tnfngiu5fzdmr
+  name: mw-shop-prod-local-peers-5zwho5abthe2f3uo
   namespace: shop
 spec:
   rules:
@@ -385,10 +385,10 @@ apiVersion: networking.istio.io/v1
 kind: ServiceEntry
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/plain
+    meshwright.io/intents: service/shop/prod/plain
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-plain-edxlwhbav7lklfvh
+  name: mw-shop-prod-plain-gkvufqoss476f223
   namespace: shop
 spec:
   addresses:
@@ -412,10 +412,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/plain
+    meshwright.io/intents: service/shop/prod/plain
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-plain-edxlwhbav7lklfvh
+  name: mw-shop-prod-plain-gkvufqoss476f223
   namespace: shop
 spec:
   exportTo:
@@ -431,10 +431,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/plain
+    meshwright.io/intents: service/shop/prod/plain
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-plain-service-p77unar4ih3i44qt
+  name: mw-shop-prod-plain-service-ed5roffr2rhwjdru
   namespace: shop
 spec:
   host: plain.shop.svc.cluster.local
@@ -448,10 +448,10 @@ apiVersion: networking.istio.io/v1
 kind: VirtualService
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/plain
+    meshwright.io/intents: service/shop/prod/plain
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-plain-edxlwhbav7lklfvh
+  name: mw-shop-prod-plain-gkvufqoss476f223
   namespace: shop
 spec:
   exportTo:
@@ -471,10 +471,10 @@ apiVersion: security.istio.io/v1
 kind: PeerAuthentication
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/plain
+    meshwright.io/intents: service/shop/prod/plain
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-plain-edxlwhbav7lklfvh
+  name: mw-shop-prod-plain-gkvufqoss476f223
   namespace: shop
 spec:
   mtls:
@@ -487,10 +487,10 @@ apiVersion: networking.istio.io/v1
 kind: ServiceEntry
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/public
+    meshwright.io/intents: service/shop/prod/public
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-public-ilcssc6ey2n3tilu
+  name: mw-shop-prod-public-qokb26evdc7qwkxn
   namespace: shop
 spec:
   addresses:
@@ -516,10 +516,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/public
+    meshwright.io/intents: service/shop/prod/public
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-public-ilcssc6ey2n3tilu
+  name: mw-shop-prod-public-qokb26evdc7qwkxn
   namespace: shop
 spec:
   exportTo:
@@ -533,10 +533,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/public
+    meshwright.io/intents: service/shop/prod/public
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-public-service-pttvqjjwh3lpjutd
+  name: mw-shop-prod-public-service-vfvymepezt7id7sn
   namespace: shop
 spec:
   host: public.shop.svc.cluster.local
@@ -548,10 +548,10 @@ apiVersion: networking.istio.io/v1
 kind: Gateway
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/public
+    meshwright.io/intents: service/shop/prod/public
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-public-external-ingress-nbu4omrnmiweir65
+  name: mw-shop-prod-public-external-ingress-dtxc6w25ddopwktk
   namespace: istio-system
 spec:
   selector:
@@ -568,16 +568,16 @@ apiVersion: networking.istio.io/v1
 kind: VirtualService
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/public
+    meshwright.io/intents: service/shop/prod/public
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-public-external-ingress-nbu4omrnmiweir65
+  name: mw-shop-prod-public-external-ingress-dtxc6w25ddopwktk
   namespace: istio-system
 spec:
   exportTo:
   - .
   gateways:
-  - istio-system/mw-shop-prod-public-external-ingress-nbu4omrnmiweir65
+  - istio-system/mw-shop-prod-public-external-ingress-dtxc6w25ddopwktk
   hosts:
   - shop.example.com
   http:
@@ -591,10 +591,10 @@ apiVersion: networking.istio.io/v1
 kind: VirtualService
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/public
+    meshwright.io/intents: service/shop/prod/public
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-public-ilcssc6ey2n3tilu
+  name: mw-shop-prod-public-qokb26evdc7qwkxn
   namespace: shop
 spec:
   exportTo:
@@ -614,10 +614,10 @@ apiVersion: security.istio.io/v1
 kind: PeerAuthentication
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/public
+    meshwright.io/intents: service/shop/prod/public
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-public-ilcssc6ey2n3tilu
+  name: mw-shop-prod-public-qokb26evdc7qwkxn
   namespace: shop
 spec:
   mtls:
@@ -630,10 +630,10 @@ apiVersion: security.istio.io/v1
 kind: RequestAuthentication
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/public
+    meshwright.io/intents: service/shop/prod/public
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-public-ilcssc6ey2n3tilu
+  name: mw-shop-prod-public-qokb26evdc7qwkxn
   namespace: shop
 spec:
   jwtRules:
@@ -647,10 +647,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/public
+    meshwright.io/intents: service/shop/prod/public
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-public-external-kskoi5oiczgkxszy
+  name: mw-shop-prod-public-external-2mjizmn2btc5agdv
   namespace: shop
 spec:
   rules:
@@ -672,10 +672,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/public
+    meshwright.io/intents: service/shop/prod/public
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-public-near-allow-ubrotg36ywtv5nrg
+  name: mw-shop-prod-public-near-allow-md5sgt5xyaso32gt
   namespace: shop
 spec:
   rules:
@@ -695,10 +695,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/public
+    meshwright.io/intents: service/shop/prod/public
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-public-peers-v4xt753pdpp3dbjc
+  name: mw-shop-prod-public-peers-khcje34bomb5oekm
   namespace: shop
 spec:
   rules:
@@ -714,10 +714,10 @@ apiVersion: externaldns.k8s.io/v1alpha1
 kind: DNSEndpoint
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/public
+    meshwright.io/intents: service/shop/prod/public
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-public-external-kskoi5oiczgkxszy
+  name: mw-shop-prod-public-external-2mjizmn2btc5agdv
   namespace: shop
 spec:
   endpoints:
@@ -730,10 +730,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/remote
+    meshwright.io/intents: service/shop/prod/remote
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-remote-service-d6ml6sgrgqaaykra
+  name: mw-shop-prod-remote-service-v4lhkdmppjxghyl4
   namespace: shop
 spec:
   host: remote.shop.svc.cluster.local
@@ -750,10 +750,10 @@ apiVersion: networking.istio.io/v1
 kind: Gateway
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/remote
+    meshwright.io/intents: service/shop/prod/remote
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-remote-p5ij44sjwfqs7ww4
+  name: mw-shop-prod-remote-e7wcyhqlwklwzuh2
   namespace: istio-system
 spec:
   selector:
@@ -772,11 +772,11 @@ apiVersion: networking.istio.io/v1alpha3
 kind: EnvoyFilter
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/remote
+    meshwright.io/intents: service/shop/prod/remote
   labels:
     app.kubernetes.io/managed-by: meshwright
     meshwright.io/policy-filter: "true"
-  name: mw-shop-prod-remote-paths-7u77rc66jirm3vej
+  name: mw-shop-prod-remote-paths-nrzuobexkafxtqjh
   namespace: shop
 spec:
   configPatches:
@@ -803,10 +803,10 @@ apiVersion: security.istio.io/v1
 kind: PeerAuthentication
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/remote
+    meshwright.io/intents: service/shop/prod/remote
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-remote-p5ij44sjwfqs7ww4
+  name: mw-shop-prod-remote-e7wcyhqlwklwzuh2
   namespace: shop
 spec:
   mtls:
@@ -819,10 +819,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/remote
+    meshwright.io/intents: service/shop/prod/remote
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-remote-far-allow-cos6retpbywlewxb
+  name: mw-shop-prod-remote-far-allow-wzzfjly77i4fars4
   namespace: shop
 spec:
   rules:
@@ -846,10 +846,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/remote
+    meshwright.io/intents: service/shop/prod/remote
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-remote-far-deny-2bnqfqdsc46k2xyz
+  name: mw-shop-prod-remote-far-deny-dflds2jsb6jjfjqw
   namespace: shop
 spec:
   action: DENY
@@ -872,10 +872,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/remote
+    meshwright.io/intents: service/shop/prod/remote
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-remote-peers-ii7t3cnjceqpt4el
+  name: mw-shop-prod-remote-peers-3f2l7ev6or4wenzv
   namespace: shop
 spec:
   rules:
@@ -891,10 +891,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/spread
+    meshwright.io/intents: service/shop/prod/spread
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-spread-service-gujvwezc3xdjwlp2
+  name: mw-shop-prod-spread-service-djzzxe7v42bja3rx
   namespace: shop
 spec:
   host: spread.shop.svc.cluster.local
@@ -917,10 +917,10 @@ apiVersion: networking.istio.io/v1
 kind: Gateway
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/spread
+    meshwright.io/intents: service/shop/prod/spread
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-spread-wqwsnqynfyhzaztx
+  name: mw-shop-prod-spread-kzgowgbmh3fhrjtw
   namespace: istio-system
 spec:
   selector:
@@ -939,10 +939,10 @@ apiVersion: security.istio.io/v1
 kind: PeerAuthentication
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/spread
+    meshwright.io/intents: service/shop/prod/spread
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-spread-wqwsnqynfyhzaztx
+  name: mw-shop-prod-spread-kzgowgbmh3fhrjtw
   namespace: shop
 spec:
   mtls:
@@ -955,10 +955,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/spread
+    meshwright.io/intents: service/shop/prod/spread
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-spread-far-allow-sfnd33uks5fqvidj
+  name: mw-shop-prod-spread-far-allow-3tagm2qjplgnc7jw
   namespace: shop
 spec:
   rules:
@@ -978,10 +978,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/spread
+    meshwright.io/intents: service/shop/prod/spread
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-spread-peers-j3rrnic5g3x6ziek
+  name: mw-shop-prod-spread-peers-2erls772txdg2s3y
   namespace: shop
 spec:
   rules:
@@ -997,10 +997,10 @@ apiVersion: networking.istio.io/v1
 kind: ServiceEntry
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/outbound-intents/maps
+    meshwright.io/intents: externalservice/shop/prod/maps
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-maps-egress-rhul7g3ytu6bosc6
+  name: mw-shop-prod-maps-egress-ujodirs6hxqhc7te
   namespace: istio-system
 spec:
   endpoints:
@@ -1008,7 +1008,7 @@ spec:
   exportTo:
   - .
   hosts:
-  - mw-shop-prod-maps-egress-rhul7g3ytu6bosc6.egress.meshwright
+  - mw-shop-prod-maps-egress-ujodirs6hxqhc7te.egress.meshwright
   ports:
   - name: tls-443
     number: 443
@@ -1019,10 +1019,10 @@ apiVersion: networking.istio.io/v1
 kind: ServiceEntry
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/outbound-intents/maps
+    meshwright.io/intents: externalservice/shop/prod/maps
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-maps-tcne6zqkw6pobcsb
+  name: mw-shop-prod-maps-ughdpuzzxdlb6kxi
   namespace: shop
 spec:
   endpoints:
@@ -1043,10 +1043,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/outbound-intents/maps
+    meshwright.io/intents: externalservice/shop/prod/maps
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-maps-tcne6zqkw6pobcsb
+  name: mw-shop-prod-maps-ughdpuzzxdlb6kxi
   namespace: shop
 spec:
   exportTo:
@@ -1058,23 +1058,23 @@ spec:
         number: 443
       tls:
         mode: ISTIO_MUTUAL
-        sni: mw-shop-prod-maps-egress-rhul7g3ytu6bosc6.egress.meshwright
+        sni: mw-shop-prod-maps-egress-ujodirs6hxqhc7te.egress.meshwright
 ---
 apiVersion: networking.istio.io/v1
 kind: Gateway
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/outbound-intents/maps
+    meshwright.io/intents: externalservice/shop/prod/maps
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-maps-egress-rhul7g3ytu6bosc6
+  name: mw-shop-prod-maps-egress-ujodirs6hxqhc7te
   namespace: istio-system
 spec:
   selector:
     istio: egress
   servers:
   - hosts:
-    - mw-shop-prod-maps-egress-rhul7g3ytu6bosc6.egress.meshwright
+    - mw-shop-prod-maps-egress-ujodirs6hxqhc7te.egress.meshwright
     port:
       name: tls
       number: 443
@@ -1086,22 +1086,22 @@ apiVersion: networking.istio.io/v1
 kind: VirtualService
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/outbound-intents/maps
+    meshwright.io/intents: externalservice/shop/prod/maps
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-maps-egress-rhul7g3ytu6bosc6
+  name: mw-shop-prod-maps-egress-ujodirs6hxqhc7te
   namespace: istio-system
 spec:
   exportTo:
   - .
   gateways:
-  - mw-shop-prod-maps-egress-rhul7g3ytu6bosc6
+  - mw-shop-prod-maps-egress-ujodirs6hxqhc7te
   hosts:
-  - mw-shop-prod-maps-egress-rhul7g3ytu6bosc6.egress.meshwright
+  - mw-shop-prod-maps-egress-ujodirs6hxqhc7te.egress.meshwright
   tcp:
   - route:
     - destination:
-        host: mw-shop-prod-maps-egress-rhul7g3ytu6bosc6.egress.meshwright
+        host: mw-shop-prod-maps-egress-ujodirs6hxqhc7te.egress.meshwright
         port:
           number: 443
 ---
@@ -1109,10 +1109,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/outbound-intents/maps
+    meshwright.io/intents: externalservice/shop/prod/maps
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-maps-egress-rhul7g3ytu6bosc6
+  name: mw-shop-prod-maps-egress-ujodirs6hxqhc7te
   namespace: istio-system
 spec:
   action: DENY
@@ -1124,7 +1124,7 @@ spec:
     when:
     - key: connection.sni
       values:
-      - mw-shop-prod-maps-egress-rhul7g3ytu6bosc6.egress.meshwright
+      - mw-shop-prod-maps-egress-ujodirs6hxqhc7te.egress.meshwright
   selector:
     matchLabels:
       istio: egress
@@ -1133,10 +1133,10 @@ apiVersion: networking.istio.io/v1
 kind: ServiceEntry
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/outbound-intents/pay
+    meshwright.io/intents: externalservice/shop/prod/pay
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-pay-a43fa6qdozpi5zle
+  name: mw-shop-prod-pay-da6hyijvy7xi3vwm
   namespace: shop
 spec:
   exportTo:
@@ -1154,10 +1154,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/outbound-intents/pay
+    meshwright.io/intents: externalservice/shop/prod/pay
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-pay-a43fa6qdozpi5zle
+  name: mw-shop-prod-pay-da6hyijvy7xi3vwm
   namespace: shop
 spec:
   exportTo:
@@ -1178,10 +1178,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/outbound-intents/pay
+    meshwright.io/intents: externalservice/shop/prod/pay
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-pay-selected-mlyjizhssspnuvha
+  name: mw-shop-prod-pay-selected-457otrqwccil6iuw
   namespace: shop
 spec:
   exportTo:
@@ -1205,7 +1205,7 @@ apiVersion: networking.istio.io/v1alpha3
 kind: EnvoyFilter
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/istio-resources/filter
+    meshwright.io/intents: istioresource/shop/prod/filter
   labels:
     app.kubernetes.io/managed-by: meshwright
   name: filter

@@ -5,7 +5,7 @@ metadata:
     argocd.argoproj.io/sync-options: Delete=false,Prune=false
     helm.sh/resource-policy: keep
     kustomize.toolkit.fluxcd.io/prune: disabled
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod
+    meshwright.io/intents: group/shop/prod
   labels:
     app.kubernetes.io/managed-by: meshwright
   name: shop
@@ -15,33 +15,10 @@ apiVersion: networking.istio.io/v1
 kind: ServiceEntry
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/headless
+    meshwright.io/intents: service/shop/prod/headless
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-headless-alias-lkpxcltggvktihk6
-  namespace: shop
-spec:
-  addresses:
-  - 240.241.176.243
-  exportTo:
-  - .
-  hosts:
-  - headless.shop.svc.cluster.local
-  location: MESH_INTERNAL
-  ports:
-  - name: http-80
-    number: 80
-    protocol: HTTP
-  resolution: STATIC
----
-apiVersion: networking.istio.io/v1
-kind: ServiceEntry
-metadata:
-  annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/headless
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-headless-i4t3zbqsgau6g2nw
+  name: mw-shop-prod-headless-4fbxwrvrrzutb2os
   namespace: shop
 spec:
   addresses:
@@ -67,13 +44,36 @@ spec:
   - spiffe://cluster.local/ns/shop/sa/server
 ---
 apiVersion: networking.istio.io/v1
+kind: ServiceEntry
+metadata:
+  annotations:
+    meshwright.io/intents: service/shop/prod/headless
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-headless-alias-y7p7dtoccb3if74g
+  namespace: shop
+spec:
+  addresses:
+  - 240.241.176.243
+  exportTo:
+  - .
+  hosts:
+  - headless.shop.svc.cluster.local
+  location: MESH_INTERNAL
+  ports:
+  - name: http-80
+    number: 80
+    protocol: HTTP
+  resolution: STATIC
+---
+apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/headless
+    meshwright.io/intents: service/shop/prod/headless
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-headless-i4t3zbqsgau6g2nw
+  name: mw-shop-prod-headless-4fbxwrvrrzutb2os
   namespace: shop
 spec:
   exportTo:
@@ -126,10 +126,10 @@ apiVersion: networking.istio.io/v1
 kind: VirtualService
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/headless
+    meshwright.io/intents: service/shop/prod/headless
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-headless-alias-lkpxcltggvktihk6
+  name: mw-shop-prod-headless-alias-y7p7dtoccb3if74g
   namespace: shop
 spec:
   exportTo:
@@ -149,10 +149,10 @@ apiVersion: networking.istio.io/v1alpha3
 kind: EnvoyFilter
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/headless
+    meshwright.io/intents: service/shop/prod/headless
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-headless-i4t3zbqsgau6g2nw
+  name: mw-shop-prod-headless-4fbxwrvrrzutb2os
   namespace: shop
 spec:
   configPatches:
@@ -175,10 +175,10 @@ apiVersion: networking.istio.io/v1
 kind: ServiceEntry
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/remote
+    meshwright.io/intents: service/shop/prod/remote
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-remote-alias-6tkodh335daefejc
+  name: mw-shop-prod-remote-alias-qsuix4s3e56kgtan
   namespace: shop
 spec:
   addresses:
@@ -198,10 +198,10 @@ apiVersion: networking.istio.io/v1
 kind: ServiceEntry
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/remote
+    meshwright.io/intents: service/shop/prod/remote
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-remote-p5ij44sjwfqs7ww4
+  name: mw-shop-prod-remote-e7wcyhqlwklwzuh2
   namespace: shop
 spec:
   addresses:
@@ -230,10 +230,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/remote
+    meshwright.io/intents: service/shop/prod/remote
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-remote-p5ij44sjwfqs7ww4
+  name: mw-shop-prod-remote-e7wcyhqlwklwzuh2
   namespace: shop
 spec:
   exportTo:
@@ -282,10 +282,10 @@ apiVersion: networking.istio.io/v1
 kind: VirtualService
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/remote
+    meshwright.io/intents: service/shop/prod/remote
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-remote-alias-6tkodh335daefejc
+  name: mw-shop-prod-remote-alias-qsuix4s3e56kgtan
   namespace: shop
 spec:
   exportTo:
@@ -305,10 +305,10 @@ apiVersion: networking.istio.io/v1alpha3
 kind: EnvoyFilter
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/remote
+    meshwright.io/intents: service/shop/prod/remote
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-remote-p5ij44sjwfqs7ww4
+  name: mw-shop-prod-remote-e7wcyhqlwklwzuh2
   namespace: shop
 spec:
   configPatches:
@@ -331,10 +331,10 @@ apiVersion: networking.istio.io/v1
 kind: ServiceEntry
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/spread
+    meshwright.io/intents: service/shop/prod/spread
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-spread-alias-cddlej4t2odzaviu
+  name: mw-shop-prod-spread-alias-a4czdc7jeommpptf
   namespace: shop
 spec:
   addresses:
@@ -354,10 +354,10 @@ apiVersion: networking.istio.io/v1
 kind: ServiceEntry
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/spread
+    meshwright.io/intents: service/shop/prod/spread
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-spread-wqwsnqynfyhzaztx
+  name: mw-shop-prod-spread-kzgowgbmh3fhrjtw
   namespace: shop
 spec:
   addresses:
@@ -392,10 +392,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/spread
+    meshwright.io/intents: service/shop/prod/spread
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-spread-wqwsnqynfyhzaztx
+  name: mw-shop-prod-spread-kzgowgbmh3fhrjtw
   namespace: shop
 spec:
   exportTo:
@@ -451,10 +451,10 @@ apiVersion: networking.istio.io/v1
 kind: VirtualService
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/spread
+    meshwright.io/intents: service/shop/prod/spread
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-spread-alias-cddlej4t2odzaviu
+  name: mw-shop-prod-spread-alias-a4czdc7jeommpptf
   namespace: shop
 spec:
   exportTo:
@@ -474,10 +474,10 @@ apiVersion: networking.istio.io/v1alpha3
 kind: EnvoyFilter
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/spread
+    meshwright.io/intents: service/shop/prod/spread
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-spread-wqwsnqynfyhzaztx
+  name: mw-shop-prod-spread-kzgowgbmh3fhrjtw
   namespace: shop
 spec:
   configPatches:

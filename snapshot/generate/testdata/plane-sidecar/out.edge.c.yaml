@@ -5,7 +5,7 @@ metadata:
     argocd.argoproj.io/sync-options: Delete=false,Prune=false
     helm.sh/resource-policy: keep
     kustomize.toolkit.fluxcd.io/prune: disabled
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod
+    meshwright.io/intents: group/shop/prod
   labels:
     app.kubernetes.io/managed-by: meshwright
   name: shop
@@ -15,10 +15,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/spread
+    meshwright.io/intents: service/shop/prod/spread
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-spread-service-gujvwezc3xdjwlp2
+  name: mw-shop-prod-spread-service-djzzxe7v42bja3rx
   namespace: shop
 spec:
   host: spread.shop.svc.cluster.local
@@ -41,10 +41,10 @@ apiVersion: networking.istio.io/v1
 kind: Gateway
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/spread
+    meshwright.io/intents: service/shop/prod/spread
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-spread-wqwsnqynfyhzaztx
+  name: mw-shop-prod-spread-kzgowgbmh3fhrjtw
   namespace: istio-system
 spec:
   selector:
@@ -63,10 +63,10 @@ apiVersion: security.istio.io/v1
 kind: PeerAuthentication
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/spread
+    meshwright.io/intents: service/shop/prod/spread
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-spread-wqwsnqynfyhzaztx
+  name: mw-shop-prod-spread-kzgowgbmh3fhrjtw
   namespace: shop
 spec:
   mtls:
@@ -79,10 +79,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/spread
+    meshwright.io/intents: service/shop/prod/spread
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-spread-far-allow-sfnd33uks5fqvidj
+  name: mw-shop-prod-spread-far-allow-3tagm2qjplgnc7jw
   namespace: shop
 spec:
   rules:
@@ -102,10 +102,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/spread
+    meshwright.io/intents: service/shop/prod/spread
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-spread-peers-j3rrnic5g3x6ziek
+  name: mw-shop-prod-spread-peers-2erls772txdg2s3y
   namespace: shop
 spec:
   rules:

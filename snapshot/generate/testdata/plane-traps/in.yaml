@@ -2,7 +2,7 @@
 anchor: /v2/cluster-providers/edge/clusters/a
 spec: {dataPlane: ambient}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod
+anchor: /v2/projects/shop/groups/prod
 spec:
   namespace: shop
   sidecarScope: true
@@ -12,55 +12,55 @@ spec:
     - {app: moving, dataPlane: mixed, clusters: [{clusterProvider: edge, cluster: a}]}
     - {app: old, dataPlane: sidecar, clusters: [{clusterProvider: edge, cluster: a}]}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~api
+anchor: /v2/projects/shop/groups/prod/services/api
 spec: {app: moving, appLabel: app=api, serviceName: api, port: 81, targetPort: 81, protocol: HTTP}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~api/clients/web
+anchor: /v2/projects/shop/groups/prod/services/api/clients/web
 spec: {app: web, appLabel: app=web, serviceAccount: web, namespaces: [], cidrs: []}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~api/clients/web/access-points/admin
+anchor: /v2/projects/shop/groups/prod/services/api/clients/web/access-points/admin
 spec: {action: DENY, url: [/admin], access: ['*'], when: [{key: 'request.headers[x-role]', values: [guest]}]}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~api/routes/strip
+anchor: /v2/projects/shop/groups/prod/services/api/routes/strip
 spec: {match: [{path: {prefix: /v1/}}], rewrite: {uri: /}, headers: {request: {set: {x-role: guest}}}}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~canary
+anchor: /v2/projects/shop/groups/prod/services/canary
 spec: {app: moving, appLabel: track=canary, serviceName: canary, port: 81, targetPort: 81, protocol: HTTP}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~canary/routes/slow
+anchor: /v2/projects/shop/groups/prod/services/canary/routes/slow
 spec: {timeout: 5s}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~open
+anchor: /v2/projects/shop/groups/prod/services/open
 spec: {app: server, appLabel: app=open, serviceName: open, port: 80, targetPort: 80, protocol: HTTP, authorization: open, jwt: [{issuer: id.example.com, jwksUri: 'https://id.example.com/keys'}]}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~plain
+anchor: /v2/projects/shop/groups/prod/services/plain
 spec: {app: server, appLabel: app=plain, serviceName: plain, port: 80, targetPort: 80, protocol: HTTP}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~plain/clients/web
+anchor: /v2/projects/shop/groups/prod/services/plain/clients/web
 spec: {app: web, appLabel: app=web, serviceAccount: web, namespaces: [], cidrs: []}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~bare
+anchor: /v2/projects/shop/groups/prod/services/bare
 spec: {app: server, appLabel: app=bare, serviceName: bare, port: 80, protocol: HTTP, management: {sidecarProxy: 'no'}}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~bare/clients/web
+anchor: /v2/projects/shop/groups/prod/services/bare/clients/web
 spec: {app: web, appLabel: app=web, serviceAccount: web, namespaces: [], cidrs: []}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~bare/routes/slow
+anchor: /v2/projects/shop/groups/prod/services/bare/routes/slow
 spec: {timeout: 5s}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~outside
+anchor: /v2/projects/shop/groups/prod/services/outside
 spec: {app: server, appLabel: app=outside, serviceName: outside, port: 80, protocol: HTTP, serviceMesh: none}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~outside/clients/web
+anchor: /v2/projects/shop/groups/prod/services/outside/clients/web
 spec: {app: web, appLabel: app=web, serviceAccount: web, namespaces: [], cidrs: []}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/istio-resources/main~pods
+anchor: /v2/projects/shop/groups/prod/istio-resources/pods
 spec: {clusters: {clusters: [{clusterProvider: edge, cluster: a}]}, resource: {apiVersion: security.istio.io/v1, kind: AuthorizationPolicy, metadata: {name: pods},
   spec: {selector: {matchLabels: {app: api}}, action: DENY, rules: [{from: [{source: {namespaces: [guests]}}]}]}}}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/istio-resources/main~services
+anchor: /v2/projects/shop/groups/prod/istio-resources/services
 spec: {clusters: {clusters: [{clusterProvider: edge, cluster: a}]}, resource: {apiVersion: security.istio.io/v1, kind: AuthorizationPolicy, metadata: {name: services},
   spec: {targetRefs: [{kind: Service, name: api}, {kind: Service, name: plain}], action: DENY, rules: [{from: [{source: {namespaces: [guests]}}]}]}}}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/external-services/main~pay
+anchor: /v2/projects/shop/groups/prod/external-services/pay
 spec: {app: old, externalServiceName: pay.example.net, port: 80, protocol: HTTP, tls: {mode: SIMPLE}}

@@ -5,7 +5,7 @@ metadata:
     argocd.argoproj.io/sync-options: Delete=false,Prune=false
     helm.sh/resource-policy: keep
     kustomize.toolkit.fluxcd.io/prune: disabled
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod
+    meshwright.io/intents: group/shop/prod
   labels:
     app.kubernetes.io/managed-by: meshwright
   name: shop
@@ -15,10 +15,10 @@ apiVersion: networking.istio.io/v1
 kind: Sidecar
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod
+    meshwright.io/intents: group/shop/prod
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-ggx2nvddst4e7vd4
+  name: mw-shop-prod-a3yjwysozwsbhu5y
   namespace: shop
 spec:
   egress:
@@ -38,11 +38,11 @@ apiVersion: gateway.networking.k8s.io/v1
 kind: Gateway
 metadata:
   annotations:
-    gateway.istio.io/service-account: mw-shop-prod-waypoint-qnbkx2holav26gww
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod
+    gateway.istio.io/service-account: mw-shop-prod-waypoint-lvpqbz2yluobl5ho
+    meshwright.io/intents: group/shop/prod
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-waypoint-qnbkx2holav26gww
+  name: mw-shop-prod-waypoint-lvpqbz2yluobl5ho
   namespace: shop
 spec:
   gatewayClassName: istio-waypoint
@@ -58,10 +58,10 @@ metadata:
     argocd.argoproj.io/sync-options: Delete=false,Prune=false
     helm.sh/resource-policy: keep
     kustomize.toolkit.fluxcd.io/prune: disabled
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/api
+    meshwright.io/intents: service/shop/prod/api
   labels:
     applyset.kubernetes.io/part-of: ""
-    istio.io/use-waypoint: mw-shop-prod-waypoint-qnbkx2holav26gww
+    istio.io/use-waypoint: mw-shop-prod-waypoint-lvpqbz2yluobl5ho
   name: api
   namespace: shop
 ---
@@ -69,11 +69,11 @@ apiVersion: networking.istio.io/v1
 kind: ServiceEntry
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/api
+    meshwright.io/intents: service/shop/prod/api
   labels:
     app.kubernetes.io/managed-by: meshwright
-    istio.io/use-waypoint: mw-shop-prod-waypoint-qnbkx2holav26gww
-  name: mw-shop-prod-api-lfxmit6qlqy7atlc
+    istio.io/use-waypoint: mw-shop-prod-waypoint-lvpqbz2yluobl5ho
+  name: mw-shop-prod-api-o35ng3v4rmupqzxw
   namespace: shop
 spec:
   addresses:
@@ -95,10 +95,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/api
+    meshwright.io/intents: service/shop/prod/api
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-api-lfxmit6qlqy7atlc
+  name: mw-shop-prod-api-o35ng3v4rmupqzxw
   namespace: shop
 spec:
   host: api.shop.mesh.internal
@@ -110,10 +110,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/api
+    meshwright.io/intents: service/shop/prod/api
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-api-service-wzzhdf5fmhoqgms6
+  name: mw-shop-prod-api-service-yy3ichwjpzuk7mhr
   namespace: shop
 spec:
   host: api.shop.svc.cluster.local
@@ -125,10 +125,10 @@ apiVersion: networking.istio.io/v1
 kind: VirtualService
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/api
+    meshwright.io/intents: service/shop/prod/api
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-api-service-wzzhdf5fmhoqgms6
+  name: mw-shop-prod-api-service-yy3ichwjpzuk7mhr
   namespace: shop
 spec:
   hosts:
@@ -158,11 +158,11 @@ apiVersion: networking.istio.io/v1alpha3
 kind: EnvoyFilter
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/api
+    meshwright.io/intents: service/shop/prod/api
   labels:
     app.kubernetes.io/managed-by: meshwright
     meshwright.io/policy-filter: "true"
-  name: mw-shop-prod-api-paths-er2fadv4hhdqr2xa
+  name: mw-shop-prod-api-paths-jwjlam7zr3euctw4
   namespace: shop
 spec:
   configPatches:
@@ -189,10 +189,10 @@ apiVersion: security.istio.io/v1
 kind: PeerAuthentication
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/api
+    meshwright.io/intents: service/shop/prod/api
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-api-lfxmit6qlqy7atlc
+  name: mw-shop-prod-api-o35ng3v4rmupqzxw
   namespace: shop
 spec:
   mtls:
@@ -205,10 +205,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/api
+    meshwright.io/intents: service/shop/prod/api
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-api-allow-avkvr7yco2xml7ss
+  name: mw-shop-prod-api-allow-qheylunpzver5hln
   namespace: shop
 spec:
   rules:
@@ -227,7 +227,7 @@ spec:
   - from:
     - source:
         principals:
-        - cluster.local/ns/shop/sa/mw-shop-prod-waypoint-qnbkx2holav26gww
+        - cluster.local/ns/shop/sa/mw-shop-prod-waypoint-lvpqbz2yluobl5ho
     to:
     - operation:
         ports:
@@ -240,10 +240,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/api
+    meshwright.io/intents: service/shop/prod/api
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-api-deny-rhwm75tt4rfogvlq
+  name: mw-shop-prod-api-deny-eifiy5k6qfzkih4w
   namespace: shop
 spec:
   action: DENY
@@ -251,7 +251,7 @@ spec:
   - from:
     - source:
         notPrincipals:
-        - cluster.local/ns/shop/sa/mw-shop-prod-waypoint-qnbkx2holav26gww
+        - cluster.local/ns/shop/sa/mw-shop-prod-waypoint-lvpqbz2yluobl5ho
         principals:
         - cluster.local/ns/shop/sa/web
     to:
@@ -274,10 +274,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/api
+    meshwright.io/intents: service/shop/prod/api
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-api-web-allow-3p3pbqd546otnlyz
+  name: mw-shop-prod-api-web-allow-bkpinhna6vhzz3cp
   namespace: shop
 spec:
   rules:
@@ -294,16 +294,16 @@ spec:
     name: api
   - group: networking.istio.io
     kind: ServiceEntry
-    name: mw-shop-prod-api-lfxmit6qlqy7atlc
+    name: mw-shop-prod-api-o35ng3v4rmupqzxw
 ---
 apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/api
+    meshwright.io/intents: service/shop/prod/api
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-api-web-deny-34q7gccbgwsgcrdy
+  name: mw-shop-prod-api-web-deny-ueu66jtp26yqdyow
   namespace: shop
 spec:
   action: DENY
@@ -327,16 +327,16 @@ spec:
     name: api
   - group: networking.istio.io
     kind: ServiceEntry
-    name: mw-shop-prod-api-lfxmit6qlqy7atlc
+    name: mw-shop-prod-api-o35ng3v4rmupqzxw
 ---
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/bare
+    meshwright.io/intents: service/shop/prod/bare
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-bare-aifvvbdqyh7kk2mz
+  name: mw-shop-prod-bare-mrsropy2tigphvwm
   namespace: shop
 spec:
   ingress:
@@ -360,10 +360,10 @@ apiVersion: networking.istio.io/v1
 kind: ServiceEntry
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/bare
+    meshwright.io/intents: service/shop/prod/bare
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-bare-aifvvbdqyh7kk2mz
+  name: mw-shop-prod-bare-mrsropy2tigphvwm
   namespace: shop
 spec:
   addresses:
@@ -385,10 +385,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/bare
+    meshwright.io/intents: service/shop/prod/bare
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-bare-aifvvbdqyh7kk2mz
+  name: mw-shop-prod-bare-mrsropy2tigphvwm
   namespace: shop
 spec:
   exportTo:
@@ -402,10 +402,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/bare
+    meshwright.io/intents: service/shop/prod/bare
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-bare-service-g2vjbe5omggu3ftj
+  name: mw-shop-prod-bare-service-4mq7xwohqfnob3mz
   namespace: shop
 spec:
   host: bare.shop.svc.cluster.local
@@ -417,10 +417,10 @@ apiVersion: networking.istio.io/v1
 kind: VirtualService
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/bare
+    meshwright.io/intents: service/shop/prod/bare
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-bare-aifvvbdqyh7kk2mz
+  name: mw-shop-prod-bare-mrsropy2tigphvwm
   namespace: shop
 spec:
   exportTo:
@@ -442,10 +442,10 @@ apiVersion: networking.istio.io/v1
 kind: VirtualService
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/bare
+    meshwright.io/intents: service/shop/prod/bare
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-bare-service-g2vjbe5omggu3ftj
+  name: mw-shop-prod-bare-service-4mq7xwohqfnob3mz
   namespace: shop
 spec:
   hosts:
@@ -468,10 +468,10 @@ metadata:
     argocd.argoproj.io/sync-options: Delete=false,Prune=false
     helm.sh/resource-policy: keep
     kustomize.toolkit.fluxcd.io/prune: disabled
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/canary
+    meshwright.io/intents: service/shop/prod/canary
   labels:
     applyset.kubernetes.io/part-of: ""
-    istio.io/use-waypoint: mw-shop-prod-waypoint-qnbkx2holav26gww
+    istio.io/use-waypoint: mw-shop-prod-waypoint-lvpqbz2yluobl5ho
   name: canary
   namespace: shop
 ---
@@ -479,11 +479,11 @@ apiVersion: networking.istio.io/v1
 kind: ServiceEntry
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/canary
+    meshwright.io/intents: service/shop/prod/canary
   labels:
     app.kubernetes.io/managed-by: meshwright
-    istio.io/use-waypoint: mw-shop-prod-waypoint-qnbkx2holav26gww
-  name: mw-shop-prod-canary-opamdqbbgahop6co
+    istio.io/use-waypoint: mw-shop-prod-waypoint-lvpqbz2yluobl5ho
+  name: mw-shop-prod-canary-6rtu7sibimjpe5lh
   namespace: shop
 spec:
   addresses:
@@ -505,10 +505,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/canary
+    meshwright.io/intents: service/shop/prod/canary
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-canary-opamdqbbgahop6co
+  name: mw-shop-prod-canary-6rtu7sibimjpe5lh
   namespace: shop
 spec:
   host: canary.shop.mesh.internal
@@ -520,10 +520,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/canary
+    meshwright.io/intents: service/shop/prod/canary
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-canary-service-mtesitxn6dagzyq2
+  name: mw-shop-prod-canary-service-a5tgodb4btsqc3oe
   namespace: shop
 spec:
   host: canary.shop.svc.cluster.local
@@ -535,10 +535,10 @@ apiVersion: networking.istio.io/v1
 kind: VirtualService
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/canary
+    meshwright.io/intents: service/shop/prod/canary
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-canary-service-mtesitxn6dagzyq2
+  name: mw-shop-prod-canary-service-a5tgodb4btsqc3oe
   namespace: shop
 spec:
   hosts:
@@ -559,10 +559,10 @@ apiVersion: security.istio.io/v1
 kind: PeerAuthentication
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/canary
+    meshwright.io/intents: service/shop/prod/canary
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-canary-opamdqbbgahop6co
+  name: mw-shop-prod-canary-6rtu7sibimjpe5lh
   namespace: shop
 spec:
   mtls:
@@ -575,17 +575,34 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/canary
+    meshwright.io/intents: service/shop/prod/canary
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-canary-allow-6l3bshtzl2m7ndd6
+  name: mw-shop-prod-canary-allow-3e7p7yrdjywkjbma
+  namespace: shop
+spec:
+  targetRefs:
+  - kind: Service
+    name: canary
+  - group: networking.istio.io
+    kind: ServiceEntry
+    name: mw-shop-prod-canary-6rtu7sibimjpe5lh
+---
+apiVersion: security.istio.io/v1
+kind: AuthorizationPolicy
+metadata:
+  annotations:
+    meshwright.io/intents: service/shop/prod/canary
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-canary-allow-hxgsxvvrjwhe5ixa
   namespace: shop
 spec:
   rules:
   - from:
     - source:
         principals:
-        - cluster.local/ns/shop/sa/mw-shop-prod-waypoint-qnbkx2holav26gww
+        - cluster.local/ns/shop/sa/mw-shop-prod-waypoint-lvpqbz2yluobl5ho
     to:
     - operation:
         ports:
@@ -598,27 +615,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/canary
+    meshwright.io/intents: service/shop/prod/canary
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-canary-allow-fxz7x7wkzwrau64q
-  namespace: shop
-spec:
-  targetRefs:
-  - kind: Service
-    name: canary
-  - group: networking.istio.io
-    kind: ServiceEntry
-    name: mw-shop-prod-canary-opamdqbbgahop6co
----
-apiVersion: security.istio.io/v1
-kind: AuthorizationPolicy
-metadata:
-  annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/canary
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-canary-deny-w2w4p76wc6zae4jk
+  name: mw-shop-prod-canary-deny-n2wdkoe4mj6k62sa
   namespace: shop
 spec:
   action: DENY
@@ -638,11 +638,11 @@ metadata:
     argocd.argoproj.io/sync-options: Delete=false,Prune=false
     helm.sh/resource-policy: keep
     kustomize.toolkit.fluxcd.io/prune: disabled
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/open
+    meshwright.io/intents: service/shop/prod/open
   labels:
     applyset.kubernetes.io/part-of: ""
     istio.io/ingress-use-waypoint: "true"
-    istio.io/use-waypoint: mw-shop-prod-waypoint-qnbkx2holav26gww
+    istio.io/use-waypoint: mw-shop-prod-waypoint-lvpqbz2yluobl5ho
   name: open
   namespace: shop
 ---
@@ -650,11 +650,11 @@ apiVersion: networking.istio.io/v1
 kind: ServiceEntry
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/open
+    meshwright.io/intents: service/shop/prod/open
   labels:
     app.kubernetes.io/managed-by: meshwright
-    istio.io/use-waypoint: mw-shop-prod-waypoint-qnbkx2holav26gww
-  name: mw-shop-prod-open-4dvdgdaoedj3rr6p
+    istio.io/use-waypoint: mw-shop-prod-waypoint-lvpqbz2yluobl5ho
+  name: mw-shop-prod-open-pitf4dhmw6u5pwui
   namespace: shop
 spec:
   addresses:
@@ -676,10 +676,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/open
+    meshwright.io/intents: service/shop/prod/open
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-open-4dvdgdaoedj3rr6p
+  name: mw-shop-prod-open-pitf4dhmw6u5pwui
   namespace: shop
 spec:
   host: open.shop.mesh.internal
@@ -691,10 +691,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/open
+    meshwright.io/intents: service/shop/prod/open
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-open-service-nyskardoxawox6g3
+  name: mw-shop-prod-open-service-syaxt2mqh3vtloc7
   namespace: shop
 spec:
   host: open.shop.svc.cluster.local
@@ -706,10 +706,10 @@ apiVersion: security.istio.io/v1
 kind: PeerAuthentication
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/open
+    meshwright.io/intents: service/shop/prod/open
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-open-4dvdgdaoedj3rr6p
+  name: mw-shop-prod-open-pitf4dhmw6u5pwui
   namespace: shop
 spec:
   mtls:
@@ -722,10 +722,10 @@ apiVersion: security.istio.io/v1
 kind: RequestAuthentication
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/open
+    meshwright.io/intents: service/shop/prod/open
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-open-a7ou6nqqbxj3b66b
+  name: mw-shop-prod-open-obp4lfdupogf2mef
   namespace: shop
 spec:
   jwtRules:
@@ -736,16 +736,16 @@ spec:
     name: open
   - group: networking.istio.io
     kind: ServiceEntry
-    name: mw-shop-prod-open-4dvdgdaoedj3rr6p
+    name: mw-shop-prod-open-pitf4dhmw6u5pwui
 ---
 apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/open
+    meshwright.io/intents: service/shop/prod/open
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-open-deny-ogtmuyechksxr5zx
+  name: mw-shop-prod-open-deny-b5uugezmw43mzpu6
   namespace: shop
 spec:
   action: DENY
@@ -753,7 +753,7 @@ spec:
   - from:
     - source:
         notPrincipals:
-        - cluster.local/ns/shop/sa/mw-shop-prod-waypoint-qnbkx2holav26gww
+        - cluster.local/ns/shop/sa/mw-shop-prod-waypoint-lvpqbz2yluobl5ho
     to:
     - operation:
         ports:
@@ -766,7 +766,7 @@ apiVersion: v1
 kind: Service
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/outside
+    meshwright.io/intents: service/shop/prod/outside
   labels:
     app.kubernetes.io/managed-by: meshwright
   name: outside
@@ -784,10 +784,10 @@ apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/outside
+    meshwright.io/intents: service/shop/prod/outside
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-outside-d35wkbtkauriflom
+  name: mw-shop-prod-outside-c2rvhfl5trih7ej7
   namespace: shop
 spec:
   ingress:
@@ -811,11 +811,11 @@ apiVersion: networking.istio.io/v1
 kind: ServiceEntry
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/plain
+    meshwright.io/intents: service/shop/prod/plain
   labels:
     app.kubernetes.io/managed-by: meshwright
     istio.io/use-waypoint: none
-  name: mw-shop-prod-plain-edxlwhbav7lklfvh
+  name: mw-shop-prod-plain-gkvufqoss476f223
   namespace: shop
 spec:
   addresses:
@@ -837,10 +837,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/plain
+    meshwright.io/intents: service/shop/prod/plain
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-plain-edxlwhbav7lklfvh
+  name: mw-shop-prod-plain-gkvufqoss476f223
   namespace: shop
 spec:
   host: plain.shop.mesh.internal
@@ -852,10 +852,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/plain
+    meshwright.io/intents: service/shop/prod/plain
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-plain-service-p77unar4ih3i44qt
+  name: mw-shop-prod-plain-service-ed5roffr2rhwjdru
   namespace: shop
 spec:
   host: plain.shop.svc.cluster.local
@@ -867,10 +867,10 @@ apiVersion: security.istio.io/v1
 kind: PeerAuthentication
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/plain
+    meshwright.io/intents: service/shop/prod/plain
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-plain-edxlwhbav7lklfvh
+  name: mw-shop-prod-plain-gkvufqoss476f223
   namespace: shop
 spec:
   mtls:
@@ -883,10 +883,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/plain
+    meshwright.io/intents: service/shop/prod/plain
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-plain-allow-xse4o67fgbzcbypt
+  name: mw-shop-prod-plain-allow-sxwokzdcejzuvza7
   namespace: shop
 spec:
   rules:
@@ -906,10 +906,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/plain
+    meshwright.io/intents: service/shop/prod/plain
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-plain-deny-n74rroynjop6f3eh
+  name: mw-shop-prod-plain-deny-pbv4my53pfaovwhd
   namespace: shop
 spec:
   action: DENY
@@ -926,10 +926,10 @@ apiVersion: networking.istio.io/v1
 kind: ServiceEntry
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/outbound-intents/pay
+    meshwright.io/intents: externalservice/shop/prod/pay
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-pay-a43fa6qdozpi5zle
+  name: mw-shop-prod-pay-da6hyijvy7xi3vwm
   namespace: shop
 spec:
   exportTo:
@@ -947,10 +947,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/outbound-intents/pay
+    meshwright.io/intents: externalservice/shop/prod/pay
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-pay-a43fa6qdozpi5zle
+  name: mw-shop-prod-pay-da6hyijvy7xi3vwm
   namespace: shop
 spec:
   exportTo:
@@ -971,7 +971,7 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/istio-resources/pods
+    meshwright.io/intents: istioresource/shop/prod/pods
   labels:
     app.kubernetes.io/managed-by: meshwright
   name: pods
@@ -991,7 +991,7 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/istio-resources/services
+    meshwright.io/intents: istioresource/shop/prod/services
   labels:
     app.kubernetes.io/managed-by: meshwright
   name: services

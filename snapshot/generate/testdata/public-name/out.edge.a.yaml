@@ -5,7 +5,7 @@ metadata:
     argocd.argoproj.io/sync-options: Delete=false,Prune=false
     helm.sh/resource-policy: keep
     kustomize.toolkit.fluxcd.io/prune: disabled
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod
+    meshwright.io/intents: group/shop/prod
   labels:
     app.kubernetes.io/managed-by: meshwright
   name: shop
@@ -15,10 +15,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/pay
+    meshwright.io/intents: service/shop/prod/pay
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-pay-service-sg4dc2r4qqeaxdvj
+  name: mw-shop-prod-pay-service-ga7f5hwitp3cbyes
   namespace: shop
 spec:
   host: pay.shop.svc.cluster.local
@@ -30,10 +30,10 @@ apiVersion: security.istio.io/v1
 kind: PeerAuthentication
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/pay
+    meshwright.io/intents: service/shop/prod/pay
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-pay-222pmm5wsvs4g4kz
+  name: mw-shop-prod-pay-mno4r5xyu7gkjk5y
   namespace: shop
 spec:
   mtls:

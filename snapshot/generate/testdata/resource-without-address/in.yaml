@@ -2,14 +2,14 @@
 anchor: /v2/cluster-providers/edge/clusters/a
 spec: {}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod
+anchor: /v2/projects/shop/groups/prod
 spec:
   namespace: shop
   placements:
     - {app: pay, clusters: [{clusterProvider: edge, cluster: a}]}
     - {app: web, clusters: [{clusterProvider: edge, cluster: a}]}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/istio-resources/main~db
+anchor: /v2/projects/shop/groups/prod/istio-resources/db
 spec:
   clusters: {clusters: [{clusterProvider: edge, cluster: a}]}
   resource:

@@ -23,7 +23,7 @@ spec:
   clusterDomain: c.local
   istio: {revision: stable}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod
+anchor: /v2/projects/shop/groups/prod
 spec:
   namespace: shop
   placements:
@@ -39,7 +39,7 @@ spec:
     web: web
     reviews: reviews
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~reviews
+anchor: /v2/projects/shop/groups/prod/services/reviews
 spec:
   app: reviews
   appLabel: app=reviews
@@ -48,14 +48,14 @@ spec:
   protocol: HTTP
   scope: fleet
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~reviews/clients/web
+anchor: /v2/projects/shop/groups/prod/services/reviews/clients/web
 spec:
   app: web
   appLabel: app=web
   namespaces: []
   cidrs: []
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~reviews/clients/web/access-points/all
+anchor: /v2/projects/shop/groups/prod/services/reviews/clients/web/access-points/all
 spec:
   action: ALLOW
   url: []

@@ -18,7 +18,7 @@ spec:
       role: eastwest
       addresses: [192.0.2.20]
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod
+anchor: /v2/projects/shop/groups/prod
 spec:
   namespace: shop
   placements:
@@ -33,7 +33,7 @@ spec:
       clusters:
         - {clusterProvider: edge, cluster: b}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~reviews
+anchor: /v2/projects/shop/groups/prod/services/reviews
 spec:
   app: reviews
   appLabel: app=reviews
@@ -41,28 +41,28 @@ spec:
   port: 9080
   protocol: HTTP
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~reviews/clients/web
+anchor: /v2/projects/shop/groups/prod/services/reviews/clients/web
 spec:
   app: web
   appLabel: app=web
   namespaces: [back, front]
   cidrs: []
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~reviews/clients/job
+anchor: /v2/projects/shop/groups/prod/services/reviews/clients/job
 spec:
   app: job
   appLabel: app=job
   namespaces: [front]
   cidrs: []
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~reviews/routes/beta
+anchor: /v2/projects/shop/groups/prod/services/reviews/routes/beta
 spec:
   match:
     - clients: [web]
       headers: {x-beta: {exact: "1"}}
   timeout: 1s
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~reviews/routes/jobs
+anchor: /v2/projects/shop/groups/prod/services/reviews/routes/jobs
 spec:
   match:
     - clients: [job]

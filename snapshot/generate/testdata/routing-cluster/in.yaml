@@ -28,7 +28,7 @@ spec:
       role: eastwest
       addresses: [192.0.2.30]
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod
+anchor: /v2/projects/shop/groups/prod
 spec:
   namespace: shop
   placements:
@@ -40,7 +40,7 @@ spec:
       clusters:
         - {clusterProvider: edge, cluster: c}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~reviews
+anchor: /v2/projects/shop/groups/prod/services/reviews
 spec:
   app: reviews
   appLabel: app=reviews
@@ -48,14 +48,14 @@ spec:
   port: 9080
   protocol: HTTP
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~reviews/clients/web
+anchor: /v2/projects/shop/groups/prod/services/reviews/clients/web
 spec:
   app: web
   appLabel: app=web
   namespaces: []
   cidrs: []
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~reviews/routes/shift
+anchor: /v2/projects/shop/groups/prod/services/reviews/routes/shift
 spec:
   split:
     - {weight: 80, cluster: edge/a}

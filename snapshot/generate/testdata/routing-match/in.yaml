@@ -18,7 +18,7 @@ spec:
       role: eastwest
       addresses: [192.0.2.20]
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod
+anchor: /v2/projects/shop/groups/prod
 spec:
   namespace: shop
   placements:
@@ -29,7 +29,7 @@ spec:
       clusters:
         - {clusterProvider: edge, cluster: b}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~reviews
+anchor: /v2/projects/shop/groups/prod/services/reviews
 spec:
   app: reviews
   appLabel: app=reviews
@@ -37,14 +37,14 @@ spec:
   port: 9080
   protocol: HTTP
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~reviews/clients/web
+anchor: /v2/projects/shop/groups/prod/services/reviews/clients/web
 spec:
   app: web
   appLabel: app=web
   namespaces: []
   cidrs: []
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~reviews/routes/everything
+anchor: /v2/projects/shop/groups/prod/services/reviews/routes/everything
 spec:
   match:
     - path: {prefix: /api/}
@@ -56,19 +56,19 @@ spec:
     - path: {regex: "/v[0-9]+/.*"}
   timeout: 2s
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~reviews/routes/exact
+anchor: /v2/projects/shop/groups/prod/services/reviews/routes/exact
 spec:
   match:
     - path: {exact: /api/x}
   timeout: 3s
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~reviews/routes/first
+anchor: /v2/projects/shop/groups/prod/services/reviews/routes/first
 spec:
   priority: 10
   match:
     - headers: {x-user: {exact: joe}}
   timeout: 4s
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~reviews/routes/last
+anchor: /v2/projects/shop/groups/prod/services/reviews/routes/last
 spec:
   timeout: 5s

@@ -18,7 +18,7 @@ spec:
       role: eastwest
       addresses: [192.0.2.20]
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod
+anchor: /v2/projects/shop/groups/prod
 spec:
   namespace: shop
   placements:
@@ -29,7 +29,7 @@ spec:
       clusters:
         - {clusterProvider: edge, cluster: b}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~reviews
+anchor: /v2/projects/shop/groups/prod/services/reviews
 spec:
   app: reviews
   appLabel: app=reviews
@@ -37,14 +37,14 @@ spec:
   port: 9080
   protocol: HTTP
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~reviews/clients/web
+anchor: /v2/projects/shop/groups/prod/services/reviews/clients/web
 spec:
   app: web
   appLabel: app=web
   namespaces: []
   cidrs: []
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~reviews/routes/headers
+anchor: /v2/projects/shop/groups/prod/services/reviews/routes/headers
 spec:
   match:
     - path: {prefix: /headers}
@@ -59,26 +59,26 @@ spec:
     maxAge: 24h
     allowCredentials: true
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~reviews/routes/moved
+anchor: /v2/projects/shop/groups/prod/services/reviews/routes/moved
 spec:
   match:
     - path: {exact: /old}
   redirect: {uri: /new, authority: shop.example, scheme: https, status: 308}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~reviews/routes/rewrite
+anchor: /v2/projects/shop/groups/prod/services/reviews/routes/rewrite
 spec:
   match:
     - path: {prefix: /rewrite/}
   rewrite: {uri: /, authority: inner.example}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~reviews/routes/slow
+anchor: /v2/projects/shop/groups/prod/services/reviews/routes/slow
 spec:
   match:
     - path: {prefix: /slow}
   timeout: 10s
   retries: {attempts: 3, perTryTimeout: 2s, "on": "5xx,reset,503"}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~reviews/routes/test
+anchor: /v2/projects/shop/groups/prod/services/reviews/routes/test
 spec:
   match:
     - path: {prefix: /test}

@@ -1,7 +1,7 @@
 anchor: /v2/cluster-providers/edge/clusters/a
 spec: {}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod
+anchor: /v2/projects/shop/groups/prod
 spec:
   namespace: shop
   placements:
@@ -14,7 +14,7 @@ spec:
   serviceAccounts:
     web: web
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~reviews
+anchor: /v2/projects/shop/groups/prod/services/reviews
 spec:
   app: reviews
   appLabel: app=reviews
@@ -22,21 +22,21 @@ spec:
   port: 9080
   protocol: TLS
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~reviews/clients/web
+anchor: /v2/projects/shop/groups/prod/services/reviews/clients/web
 spec:
   app: web
   appLabel: app=web
   namespaces: []
   cidrs: []
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~reviews/clients/web/access-points/read
+anchor: /v2/projects/shop/groups/prod/services/reviews/clients/web/access-points/read
 spec:
   action: ALLOW
   url: []
   access: ["*"]
   ports: [9080]
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~reviews/routes/canary
+anchor: /v2/projects/shop/groups/prod/services/reviews/routes/canary
 spec:
   split:
     - {weight: 90, version: {labels: {version: v1}}}

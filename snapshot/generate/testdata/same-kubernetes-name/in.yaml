@@ -10,17 +10,17 @@ spec:
   gateways:
     - {name: eastwestgateway, role: eastwest, addresses: [192.0.2.20]}
 ---
-anchor: /v2/projects/shop/groups/store~v1~one
+anchor: /v2/projects/shop/groups/one
 spec:
   namespace: shop
   placements:
     - app: reviews
       clusters: [{clusterProvider: edge, cluster: a}]
 ---
-anchor: /v2/projects/shop/groups/store~v1~one/services/main~reviews
+anchor: /v2/projects/shop/groups/one/services/reviews
 spec: {app: reviews, appLabel: app=reviews, serviceName: reviews, port: 9080, protocol: HTTP, globalName: reviews-one.mesh.internal}
 ---
-anchor: /v2/projects/shop/groups/store~v1~two
+anchor: /v2/projects/shop/groups/two
 spec:
   namespace: shop
   placements:
@@ -29,8 +29,8 @@ spec:
     - app: web
       clusters: [{clusterProvider: edge, cluster: a}]
 ---
-anchor: /v2/projects/shop/groups/store~v1~two/services/main~reviews
+anchor: /v2/projects/shop/groups/two/services/reviews
 spec: {app: reviews, appLabel: app=reviews, serviceName: reviews, port: 9080, protocol: HTTP, globalName: reviews-two.mesh.internal}
 ---
-anchor: /v2/projects/shop/groups/store~v1~two/services/main~reviews/clients/web
+anchor: /v2/projects/shop/groups/two/services/reviews/clients/web
 spec: {app: web, appLabel: app=web, namespaces: [], cidrs: []}

@@ -5,7 +5,7 @@ metadata:
     argocd.argoproj.io/sync-options: Delete=false,Prune=false
     helm.sh/resource-policy: keep
     kustomize.toolkit.fluxcd.io/prune: disabled
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/one
+    meshwright.io/intents: group/shop/one
   labels:
     app.kubernetes.io/managed-by: meshwright
   name: shop
@@ -15,10 +15,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/one/traffic-group-intents/main/inbound-intents/reviews
+    meshwright.io/intents: service/shop/one/reviews
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-one-reviews-service-ohoa7gguyzxuov2m
+  name: mw-shop-one-reviews-service-ypms6mxur7b44dtj
   namespace: shop
 spec:
   host: reviews.shop.svc.cluster.local
@@ -30,10 +30,10 @@ apiVersion: security.istio.io/v1
 kind: PeerAuthentication
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/one/traffic-group-intents/main/inbound-intents/reviews
+    meshwright.io/intents: service/shop/one/reviews
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-one-reviews-o3tvj2uuz42hefuo
+  name: mw-shop-one-reviews-v2fo47crjssabtk7
   namespace: shop
 spec:
   mtls:
@@ -46,10 +46,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/one/traffic-group-intents/main/inbound-intents/reviews
+    meshwright.io/intents: service/shop/one/reviews
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-one-reviews-allow-3lgi6wz52f2fgc5a
+  name: mw-shop-one-reviews-allow-qyhqp63nmrfzwfbc
   namespace: shop
 spec:
   selector:
@@ -60,10 +60,10 @@ apiVersion: networking.istio.io/v1
 kind: ServiceEntry
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/two/traffic-group-intents/main/inbound-intents/reviews
+    meshwright.io/intents: service/shop/two/reviews
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-two-reviews-lq6wkaq4prkw5wuc
+  name: mw-shop-two-reviews-m46pfu247jjryet4
   namespace: shop
 spec:
   addresses:
@@ -89,10 +89,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/two/traffic-group-intents/main/inbound-intents/reviews
+    meshwright.io/intents: service/shop/two/reviews
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-two-reviews-lq6wkaq4prkw5wuc
+  name: mw-shop-two-reviews-m46pfu247jjryet4
   namespace: shop
 spec:
   exportTo:
@@ -141,10 +141,10 @@ apiVersion: networking.istio.io/v1alpha3
 kind: EnvoyFilter
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/two/traffic-group-intents/main/inbound-intents/reviews
+    meshwright.io/intents: service/shop/two/reviews
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-two-reviews-lq6wkaq4prkw5wuc
+  name: mw-shop-two-reviews-m46pfu247jjryet4
   namespace: shop
 spec:
   configPatches:

@@ -5,7 +5,7 @@ metadata:
     argocd.argoproj.io/sync-options: Delete=false,Prune=false
     helm.sh/resource-policy: keep
     kustomize.toolkit.fluxcd.io/prune: disabled
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/two
+    meshwright.io/intents: group/shop/two
   labels:
     app.kubernetes.io/managed-by: meshwright
   name: shop
@@ -15,10 +15,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/two/traffic-group-intents/main/inbound-intents/reviews
+    meshwright.io/intents: service/shop/two/reviews
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-two-reviews-service-iljse3wy75m6pu7j
+  name: mw-shop-two-reviews-service-van4loygl7b6zcao
   namespace: shop
 spec:
   host: reviews.shop.svc.cluster.local
@@ -35,10 +35,10 @@ apiVersion: networking.istio.io/v1
 kind: Gateway
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/two/traffic-group-intents/main/inbound-intents/reviews
+    meshwright.io/intents: service/shop/two/reviews
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-two-reviews-lq6wkaq4prkw5wuc
+  name: mw-shop-two-reviews-m46pfu247jjryet4
   namespace: istio-system
 spec:
   selector:
@@ -57,10 +57,10 @@ apiVersion: security.istio.io/v1
 kind: PeerAuthentication
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/two/traffic-group-intents/main/inbound-intents/reviews
+    meshwright.io/intents: service/shop/two/reviews
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-two-reviews-lq6wkaq4prkw5wuc
+  name: mw-shop-two-reviews-m46pfu247jjryet4
   namespace: shop
 spec:
   mtls:
@@ -73,10 +73,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/two/traffic-group-intents/main/inbound-intents/reviews
+    meshwright.io/intents: service/shop/two/reviews
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-two-reviews-web-allow-2q7jihskicu5cwoc
+  name: mw-shop-two-reviews-web-allow-67e2azzf73oljfrq
   namespace: shop
 spec:
   rules:

@@ -14,7 +14,7 @@ spec:
   gateways:
     - {name: eastwestgateway, role: eastwest, addresses: [192.0.2.2]}
 ---
-anchor: /v2/projects/retail/groups/store~v1~prod
+anchor: /v2/projects/retail/groups/prod
 spec:
   namespace: shop
   sidecarScope: true
@@ -25,7 +25,7 @@ spec:
     - {app: till, clusters: [{clusterProvider: edge, cluster: a}, {clusterProvider: edge, cluster: b}]}
     - {app: kiosk, clusters: [{clusterProvider: edge, cluster: b}]}
 ---
-anchor: /v2/projects/retail/groups/store~v1~prod/services/web~printer
+anchor: /v2/projects/retail/groups/prod/services/printer
 spec:
   app: printer
   appLabel: app=printer
@@ -35,21 +35,21 @@ spec:
   protocol: HTTP
   scope: cluster
 ---
-anchor: /v2/projects/retail/groups/store~v1~prod/services/web~printer/clients/till
+anchor: /v2/projects/retail/groups/prod/services/printer/clients/till
 spec:
   app: till
   appLabel: app=till
   namespaces: []
   cidrs: []
 ---
-anchor: /v2/projects/retail/groups/store~v1~prod/services/web~printer/clients/kiosk
+anchor: /v2/projects/retail/groups/prod/services/printer/clients/kiosk
 spec:
   app: kiosk
   appLabel: app=kiosk
   namespaces: []
   cidrs: []
 ---
-anchor: /v2/projects/retail/groups/store~v1~prod/services/web~scale
+anchor: /v2/projects/retail/groups/prod/services/scale
 spec:
   app: scale
   appLabel: app=scale
@@ -60,14 +60,14 @@ spec:
   scope: cluster
   serviceMesh: none
 ---
-anchor: /v2/projects/retail/groups/store~v1~prod/services/web~scale/clients/till
+anchor: /v2/projects/retail/groups/prod/services/scale/clients/till
 spec:
   app: till
   appLabel: app=till
   namespaces: []
   cidrs: []
 ---
-anchor: /v2/projects/retail/groups/store~v1~prod/services/web~scale/clients/kiosk
+anchor: /v2/projects/retail/groups/prod/services/scale/clients/kiosk
 spec:
   app: kiosk
   appLabel: app=kiosk

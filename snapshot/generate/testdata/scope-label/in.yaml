@@ -31,7 +31,7 @@ spec:
   gateways:
     - {name: eastwestgateway, role: eastwest, addresses: [192.0.2.4]}
 ---
-anchor: /v2/projects/retail/groups/store~v1~prod
+anchor: /v2/projects/retail/groups/prod
 spec:
   namespace: shop
   serviceAccounts: {stock: stock, till: till}
@@ -39,7 +39,7 @@ spec:
     - {app: stock, clusters: [{clusterProvider: edge, cluster: a}, {clusterProvider: edge, cluster: c}, {clusterProvider: edge, cluster: d}]}
     - {app: till, clusters: [{clusterProvider: edge, cluster: b}, {clusterProvider: edge, cluster: d}]}
 ---
-anchor: /v2/projects/retail/groups/store~v1~prod/services/web~stock
+anchor: /v2/projects/retail/groups/prod/services/stock
 spec:
   app: stock
   appLabel: app=stock
@@ -49,7 +49,7 @@ spec:
   protocol: HTTP
   scope: label:mall
 ---
-anchor: /v2/projects/retail/groups/store~v1~prod/services/web~stock/clients/till
+anchor: /v2/projects/retail/groups/prod/services/stock/clients/till
 spec:
   app: till
   appLabel: app=till

@@ -5,7 +5,7 @@ metadata:
     argocd.argoproj.io/sync-options: Delete=false,Prune=false
     helm.sh/resource-policy: keep
     kustomize.toolkit.fluxcd.io/prune: disabled
-    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod
+    meshwright.io/intents: group/retail/prod
   labels:
     app.kubernetes.io/managed-by: meshwright
   name: shop
@@ -15,10 +15,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/stock
+    meshwright.io/intents: service/retail/prod/stock
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-stock-service-etl5ceg43c534kgd
+  name: mw-retail-prod-stock-service-ty6qyfmzjzunstja
   namespace: shop
 spec:
   host: stock.shop.svc.cluster.local
@@ -35,10 +35,10 @@ apiVersion: networking.istio.io/v1
 kind: Gateway
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/stock
+    meshwright.io/intents: service/retail/prod/stock
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-stock-exudkdkuliibqyd2
+  name: mw-retail-prod-stock-yewvkgcid26mfxn2
   namespace: istio-system
 spec:
   selector:
@@ -57,10 +57,10 @@ apiVersion: security.istio.io/v1
 kind: PeerAuthentication
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/stock
+    meshwright.io/intents: service/retail/prod/stock
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-stock-exudkdkuliibqyd2
+  name: mw-retail-prod-stock-yewvkgcid26mfxn2
   namespace: shop
 spec:
   mtls:
@@ -73,10 +73,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/stock
+    meshwright.io/intents: service/retail/prod/stock
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-stock-peers-cquffkxkagottco6
+  name: mw-retail-prod-stock-peers-qxh6mbpkazoth3xt
   namespace: shop
 spec:
   rules:
@@ -92,10 +92,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/stock
+    meshwright.io/intents: service/retail/prod/stock
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-stock-till-allow-dj24u5fevdl4ah6o
+  name: mw-retail-prod-stock-till-allow-cuqhahnpgihhz5di
   namespace: shop
 spec:
   rules:

@@ -5,7 +5,7 @@ metadata:
     argocd.argoproj.io/sync-options: Delete=false,Prune=false
     helm.sh/resource-policy: keep
     kustomize.toolkit.fluxcd.io/prune: disabled
-    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod
+    meshwright.io/intents: group/retail/prod
   labels:
     app.kubernetes.io/managed-by: meshwright
   name: shop
@@ -15,10 +15,10 @@ apiVersion: networking.istio.io/v1
 kind: ServiceEntry
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/stock
+    meshwright.io/intents: service/retail/prod/stock
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-stock-alias-cpavi2n6aebhxrxc
+  name: mw-retail-prod-stock-alias-voq7uoo7kzvtyegn
   namespace: shop
 spec:
   addresses:
@@ -38,10 +38,10 @@ apiVersion: networking.istio.io/v1
 kind: ServiceEntry
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/stock
+    meshwright.io/intents: service/retail/prod/stock
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-stock-exudkdkuliibqyd2
+  name: mw-retail-prod-stock-yewvkgcid26mfxn2
   namespace: shop
 spec:
   addresses:
@@ -70,10 +70,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/stock
+    meshwright.io/intents: service/retail/prod/stock
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-stock-exudkdkuliibqyd2
+  name: mw-retail-prod-stock-yewvkgcid26mfxn2
   namespace: shop
 spec:
   exportTo:
@@ -122,10 +122,10 @@ apiVersion: networking.istio.io/v1
 kind: VirtualService
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/stock
+    meshwright.io/intents: service/retail/prod/stock
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-stock-alias-cpavi2n6aebhxrxc
+  name: mw-retail-prod-stock-alias-voq7uoo7kzvtyegn
   namespace: shop
 spec:
   exportTo:
@@ -145,10 +145,10 @@ apiVersion: networking.istio.io/v1alpha3
 kind: EnvoyFilter
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/stock
+    meshwright.io/intents: service/retail/prod/stock
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-stock-exudkdkuliibqyd2
+  name: mw-retail-prod-stock-yewvkgcid26mfxn2
   namespace: shop
 spec:
   configPatches:

@@ -5,7 +5,7 @@ metadata:
     argocd.argoproj.io/sync-options: Delete=false,Prune=false
     helm.sh/resource-policy: keep
     kustomize.toolkit.fluxcd.io/prune: disabled
-    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod
+    meshwright.io/intents: group/retail/prod
   labels:
     app.kubernetes.io/managed-by: meshwright
   name: shop
@@ -15,10 +15,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/stock
+    meshwright.io/intents: service/retail/prod/stock
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-stock-service-etl5ceg43c534kgd
+  name: mw-retail-prod-stock-service-ty6qyfmzjzunstja
   namespace: shop
 spec:
   host: stock.shop.svc.cluster.local
@@ -30,10 +30,10 @@ apiVersion: security.istio.io/v1
 kind: PeerAuthentication
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/stock
+    meshwright.io/intents: service/retail/prod/stock
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-stock-exudkdkuliibqyd2
+  name: mw-retail-prod-stock-yewvkgcid26mfxn2
   namespace: shop
 spec:
   mtls:
@@ -46,10 +46,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/stock
+    meshwright.io/intents: service/retail/prod/stock
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-stock-allow-mzdfpdzo4nbm73ie
+  name: mw-retail-prod-stock-allow-4sqjrvyf2ybwfl6a
   namespace: shop
 spec:
   selector:
@@ -60,10 +60,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/stock
+    meshwright.io/intents: service/retail/prod/stock
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-stock-peers-cquffkxkagottco6
+  name: mw-retail-prod-stock-peers-qxh6mbpkazoth3xt
   namespace: shop
 spec:
   rules:

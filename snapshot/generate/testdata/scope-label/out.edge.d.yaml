@@ -5,7 +5,7 @@ metadata:
     argocd.argoproj.io/sync-options: Delete=false,Prune=false
     helm.sh/resource-policy: keep
     kustomize.toolkit.fluxcd.io/prune: disabled
-    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod
+    meshwright.io/intents: group/retail/prod
   labels:
     app.kubernetes.io/managed-by: meshwright
   name: shop
@@ -15,10 +15,10 @@ apiVersion: networking.istio.io/v1
 kind: ServiceEntry
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/stock
+    meshwright.io/intents: service/retail/prod/stock
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-stock-exudkdkuliibqyd2
+  name: mw-retail-prod-stock-yewvkgcid26mfxn2
   namespace: shop
 spec:
   addresses:
@@ -42,10 +42,25 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/stock
+    meshwright.io/intents: service/retail/prod/stock
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-stock-exudkdkuliibqyd2
+  name: mw-retail-prod-stock-service-ty6qyfmzjzunstja
+  namespace: shop
+spec:
+  host: stock.shop.svc.cluster.local
+  trafficPolicy:
+    tls:
+      mode: ISTIO_MUTUAL
+---
+apiVersion: networking.istio.io/v1
+kind: DestinationRule
+metadata:
+  annotations:
+    meshwright.io/intents: service/retail/prod/stock
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-retail-prod-stock-yewvkgcid26mfxn2
   namespace: shop
 spec:
   exportTo:
@@ -56,28 +71,13 @@ spec:
       mode: ISTIO_MUTUAL
 ---
 apiVersion: networking.istio.io/v1
-kind: DestinationRule
-metadata:
-  annotations:
-    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/stock
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-stock-service-etl5ceg43c534kgd
-  namespace: shop
-spec:
-  host: stock.shop.svc.cluster.local
-  trafficPolicy:
-    tls:
-      mode: ISTIO_MUTUAL
----
-apiVersion: networking.istio.io/v1
 kind: VirtualService
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/stock
+    meshwright.io/intents: service/retail/prod/stock
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-stock-exudkdkuliibqyd2
+  name: mw-retail-prod-stock-yewvkgcid26mfxn2
   namespace: shop
 spec:
   exportTo:
@@ -97,10 +97,10 @@ apiVersion: security.istio.io/v1
 kind: PeerAuthentication
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/stock
+    meshwright.io/intents: service/retail/prod/stock
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-stock-exudkdkuliibqyd2
+  name: mw-retail-prod-stock-yewvkgcid26mfxn2
   namespace: shop
 spec:
   mtls:
@@ -113,10 +113,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/stock
+    meshwright.io/intents: service/retail/prod/stock
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-stock-peers-cquffkxkagottco6
+  name: mw-retail-prod-stock-peers-qxh6mbpkazoth3xt
   namespace: shop
 spec:
   rules:
@@ -132,10 +132,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/stock
+    meshwright.io/intents: service/retail/prod/stock
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-stock-till-allow-dj24u5fevdl4ah6o
+  name: mw-retail-prod-stock-till-allow-cuqhahnpgihhz5di
   namespace: shop
 spec:
   rules:

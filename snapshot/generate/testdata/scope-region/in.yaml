@@ -40,7 +40,7 @@ spec:
   network: e
   trustDomain: e.example
 ---
-anchor: /v2/projects/retail/groups/store~v1~prod
+anchor: /v2/projects/retail/groups/prod
 spec:
   namespace: shop
   serviceAccounts: {stock: stock, till: till}
@@ -48,7 +48,7 @@ spec:
     - {app: stock, clusters: [{clusterProvider: edge, cluster: a}, {clusterProvider: edge, cluster: b}, {clusterProvider: edge, cluster: c}]}
     - {app: till, clusters: [{clusterProvider: edge, cluster: a}, {clusterProvider: edge, cluster: c}, {clusterProvider: edge, cluster: d}, {clusterProvider: edge, cluster: e}]}
 ---
-anchor: /v2/projects/retail/groups/store~v1~prod/services/web~stock
+anchor: /v2/projects/retail/groups/prod/services/stock
 spec:
   app: stock
   appLabel: app=stock
@@ -60,14 +60,14 @@ spec:
   externalSupport: true
   externalName: stock.example.com
 ---
-anchor: /v2/projects/retail/groups/store~v1~prod/services/web~stock/clients/till
+anchor: /v2/projects/retail/groups/prod/services/stock/clients/till
 spec:
   app: till
   appLabel: app=till
   namespaces: []
   cidrs: []
 ---
-anchor: /v2/projects/retail/groups/store~v1~prod/services/web~stock/routes/reports
+anchor: /v2/projects/retail/groups/prod/services/stock/routes/reports
 spec:
   match: [{path: {prefix: /reports}}]
   split: [{weight: 100, cluster: edge/b}]

@@ -5,7 +5,7 @@ metadata:
     argocd.argoproj.io/sync-options: Delete=false,Prune=false
     helm.sh/resource-policy: keep
     kustomize.toolkit.fluxcd.io/prune: disabled
-    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod
+    meshwright.io/intents: group/retail/prod
   labels:
     app.kubernetes.io/managed-by: meshwright
   name: shop
@@ -15,10 +15,10 @@ apiVersion: networking.istio.io/v1
 kind: ServiceEntry
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/stock
+    meshwright.io/intents: service/retail/prod/stock
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-stock-exudkdkuliibqyd2
+  name: mw-retail-prod-stock-yewvkgcid26mfxn2
   namespace: shop
 spec:
   addresses:
@@ -42,10 +42,25 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/stock
+    meshwright.io/intents: service/retail/prod/stock
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-stock-exudkdkuliibqyd2
+  name: mw-retail-prod-stock-service-ty6qyfmzjzunstja
+  namespace: shop
+spec:
+  host: stock.shop.svc.cluster.local
+  trafficPolicy:
+    tls:
+      mode: ISTIO_MUTUAL
+---
+apiVersion: networking.istio.io/v1
+kind: DestinationRule
+metadata:
+  annotations:
+    meshwright.io/intents: service/retail/prod/stock
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-retail-prod-stock-yewvkgcid26mfxn2
   namespace: shop
 spec:
   exportTo:
@@ -56,28 +71,13 @@ spec:
       mode: ISTIO_MUTUAL
 ---
 apiVersion: networking.istio.io/v1
-kind: DestinationRule
-metadata:
-  annotations:
-    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/stock
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-stock-service-etl5ceg43c534kgd
-  namespace: shop
-spec:
-  host: stock.shop.svc.cluster.local
-  trafficPolicy:
-    tls:
-      mode: ISTIO_MUTUAL
----
-apiVersion: networking.istio.io/v1
 kind: Gateway
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/stock
+    meshwright.io/intents: service/retail/prod/stock
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-stock-external-ingressgateway-wzhy2tc5ehcs7rwz
+  name: mw-retail-prod-stock-external-ingressgateway-jeiph3semdo7g6ly
   namespace: istio-system
 spec:
   selector:
@@ -94,16 +94,16 @@ apiVersion: networking.istio.io/v1
 kind: VirtualService
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/stock
+    meshwright.io/intents: service/retail/prod/stock
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-stock-external-ingressgateway-wzhy2tc5ehcs7rwz
+  name: mw-retail-prod-stock-external-ingressgateway-jeiph3semdo7g6ly
   namespace: istio-system
 spec:
   exportTo:
   - .
   gateways:
-  - istio-system/mw-retail-prod-stock-external-ingressgateway-wzhy2tc5ehcs7rwz
+  - istio-system/mw-retail-prod-stock-external-ingressgateway-jeiph3semdo7g6ly
   hosts:
   - stock.example.com
   http:
@@ -126,43 +126,10 @@ apiVersion: networking.istio.io/v1
 kind: VirtualService
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/stock
+    meshwright.io/intents: service/retail/prod/stock
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-stock-exudkdkuliibqyd2
-  namespace: shop
-spec:
-  exportTo:
-  - .
-  hosts:
-  - stock.shop.mesh.internal
-  http:
-  - match:
-    - port: 8080
-      uri:
-        prefix: /reports
-    name: reports
-    route:
-    - destination:
-        host: stock.shop.svc.cluster.local
-        port:
-          number: 8080
-  - match:
-    - port: 8080
-    route:
-    - destination:
-        host: stock.shop.svc.cluster.local
-        port:
-          number: 8080
----
-apiVersion: networking.istio.io/v1
-kind: VirtualService
-metadata:
-  annotations:
-    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/stock
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-stock-service-etl5ceg43c534kgd
+  name: mw-retail-prod-stock-service-ty6qyfmzjzunstja
   namespace: shop
 spec:
   exportTo:
@@ -188,14 +155,47 @@ spec:
         port:
           number: 8080
 ---
+apiVersion: networking.istio.io/v1
+kind: VirtualService
+metadata:
+  annotations:
+    meshwright.io/intents: service/retail/prod/stock
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-retail-prod-stock-yewvkgcid26mfxn2
+  namespace: shop
+spec:
+  exportTo:
+  - .
+  hosts:
+  - stock.shop.mesh.internal
+  http:
+  - match:
+    - port: 8080
+      uri:
+        prefix: /reports
+    name: reports
+    route:
+    - destination:
+        host: stock.shop.svc.cluster.local
+        port:
+          number: 8080
+  - match:
+    - port: 8080
+    route:
+    - destination:
+        host: stock.shop.svc.cluster.local
+        port:
+          number: 8080
+---
 apiVersion: security.istio.io/v1
 kind: PeerAuthentication
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/stock
+    meshwright.io/intents: service/retail/prod/stock
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-stock-exudkdkuliibqyd2
+  name: mw-retail-prod-stock-yewvkgcid26mfxn2
   namespace: shop
 spec:
   mtls:
@@ -208,10 +208,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/stock
+    meshwright.io/intents: service/retail/prod/stock
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-stock-external-hgkfrax7kyjtejdx
+  name: mw-retail-prod-stock-external-5ghbozpovfbblspb
   namespace: shop
 spec:
   rules:
@@ -231,10 +231,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/stock
+    meshwright.io/intents: service/retail/prod/stock
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-stock-peers-cquffkxkagottco6
+  name: mw-retail-prod-stock-peers-qxh6mbpkazoth3xt
   namespace: shop
 spec:
   rules:
@@ -250,10 +250,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/stock
+    meshwright.io/intents: service/retail/prod/stock
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-stock-till-allow-dj24u5fevdl4ah6o
+  name: mw-retail-prod-stock-till-allow-cuqhahnpgihhz5di
   namespace: shop
 spec:
   rules:

@@ -5,7 +5,7 @@ metadata:
     argocd.argoproj.io/sync-options: Delete=false,Prune=false
     helm.sh/resource-policy: keep
     kustomize.toolkit.fluxcd.io/prune: disabled
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod
+    meshwright.io/intents: group/shop/prod
   labels:
     app.kubernetes.io/managed-by: meshwright
   name: shop
@@ -19,10 +19,10 @@ data:
 kind: Secret
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/mesh
+    meshwright.io/intents: service/shop/prod/mesh
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-mesh-external-62lem7wgurff3ua3
+  name: mw-shop-prod-mesh-external-rau2sahf3eunacyi
   namespace: istio-ingress
 type: kubernetes.io/tls
 ---
@@ -30,10 +30,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/mesh
+    meshwright.io/intents: service/shop/prod/mesh
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-mesh-service-qdy6puzryscetoxp
+  name: mw-shop-prod-mesh-service-n56tugqt7rrkq6kb
   namespace: shop
 spec:
   host: cart.shop.svc.cluster.local
@@ -50,10 +50,10 @@ apiVersion: networking.istio.io/v1
 kind: Gateway
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/mesh
+    meshwright.io/intents: service/shop/prod/mesh
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-mesh-external-i-5yqzwi4kblsmoqhp
+  name: mw-shop-prod-mesh-external-i-khtblt5wvextld2l
   namespace: istio-ingress
 spec:
   selector:
@@ -66,17 +66,17 @@ spec:
       number: 443
       protocol: HTTPS
     tls:
-      credentialName: mw-shop-prod-mesh-external-62lem7wgurff3ua3
+      credentialName: mw-shop-prod-mesh-external-rau2sahf3eunacyi
       mode: MUTUAL
 ---
 apiVersion: networking.istio.io/v1
 kind: Gateway
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/mesh
+    meshwright.io/intents: service/shop/prod/mesh
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-mesh-nnw7ny22b3polvcd
+  name: mw-shop-prod-mesh-jviiwokncwky3nww
   namespace: istio-system
 spec:
   selector:
@@ -95,16 +95,16 @@ apiVersion: networking.istio.io/v1
 kind: VirtualService
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/mesh
+    meshwright.io/intents: service/shop/prod/mesh
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-mesh-external-i-5yqzwi4kblsmoqhp
+  name: mw-shop-prod-mesh-external-i-khtblt5wvextld2l
   namespace: istio-ingress
 spec:
   exportTo:
   - .
   gateways:
-  - istio-ingress/mw-shop-prod-mesh-external-i-5yqzwi4kblsmoqhp
+  - istio-ingress/mw-shop-prod-mesh-external-i-khtblt5wvextld2l
   hosts:
   - cart.example.com
   http:
@@ -118,11 +118,11 @@ apiVersion: networking.istio.io/v1alpha3
 kind: EnvoyFilter
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/mesh
+    meshwright.io/intents: service/shop/prod/mesh
   labels:
     app.kubernetes.io/managed-by: meshwright
     meshwright.io/policy-filter: "true"
-  name: mw-shop-prod-mesh-paths-qwingzw4ngivfed7
+  name: mw-shop-prod-mesh-paths-joi5k4xwxuxgzcgx
   namespace: shop
 spec:
   configPatches:
@@ -166,10 +166,10 @@ apiVersion: security.istio.io/v1
 kind: PeerAuthentication
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/mesh
+    meshwright.io/intents: service/shop/prod/mesh
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-mesh-nnw7ny22b3polvcd
+  name: mw-shop-prod-mesh-jviiwokncwky3nww
   namespace: shop
 spec:
   mtls:
@@ -182,10 +182,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/mesh
+    meshwright.io/intents: service/shop/prod/mesh
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-mesh-external-62lem7wgurff3ua3
+  name: mw-shop-prod-mesh-external-rau2sahf3eunacyi
   namespace: shop
 spec:
   rules:
@@ -201,10 +201,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/mesh
+    meshwright.io/intents: service/shop/prod/mesh
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-mesh-front-allow-oe5oebawpugdr4d7
+  name: mw-shop-prod-mesh-front-allow-bahzzmyogaqukg4t
   namespace: shop
 spec:
   rules:
@@ -228,10 +228,10 @@ apiVersion: networking.istio.io/v1
 kind: Gateway
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/plain
+    meshwright.io/intents: service/shop/prod/plain
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-plain-external-i-ctomgln6xqfs5z6p
+  name: mw-shop-prod-plain-external-i-5esvnpjlohbuzvgu
   namespace: istio-ingress
 spec:
   selector:
@@ -248,16 +248,16 @@ apiVersion: networking.istio.io/v1
 kind: VirtualService
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/plain
+    meshwright.io/intents: service/shop/prod/plain
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-plain-external-i-ctomgln6xqfs5z6p
+  name: mw-shop-prod-plain-external-i-5esvnpjlohbuzvgu
   namespace: istio-ingress
 spec:
   exportTo:
   - .
   gateways:
-  - istio-ingress/mw-shop-prod-plain-external-i-ctomgln6xqfs5z6p
+  - istio-ingress/mw-shop-prod-plain-external-i-5esvnpjlohbuzvgu
   hosts:
   - cart.example.com
   http:
@@ -271,10 +271,10 @@ apiVersion: security.istio.io/v1
 kind: PeerAuthentication
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/plain
+    meshwright.io/intents: service/shop/prod/plain
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-plain-edxlwhbav7lklfvh
+  name: mw-shop-prod-plain-gkvufqoss476f223
   namespace: shop
 spec:
   mtls:
@@ -287,10 +287,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/plain
+    meshwright.io/intents: service/shop/prod/plain
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-plain-allow-xse4o67fgbzcbypt
+  name: mw-shop-prod-plain-allow-sxwokzdcejzuvza7
   namespace: shop
 spec:
   selector:
@@ -301,10 +301,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/plain
+    meshwright.io/intents: service/shop/prod/plain
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-plain-external-3xikxj5ykwogycoe
+  name: mw-shop-prod-plain-external-22sz43qkqofeqnvf
   namespace: shop
 spec:
   rules:

@@ -15,7 +15,7 @@ spec:
   gateways:
     - {name: eastwestgateway, role: eastwest, addresses: [192.0.2.20]}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod
+anchor: /v2/projects/shop/groups/prod
 spec:
   namespace: shop
   placements:
@@ -23,7 +23,7 @@ spec:
     - {app: front, clusters: [{clusterProvider: edge, cluster: b}]}
     - {app: job, clusters: [{clusterProvider: edge, cluster: a}]}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~tcp
+anchor: /v2/projects/shop/groups/prod/services/tcp
 spec:
   app: dns
   appLabel: app=dns
@@ -33,7 +33,7 @@ spec:
   targetPort: 5353
   serviceMesh: none
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~udp
+anchor: /v2/projects/shop/groups/prod/services/udp
 spec:
   app: dns
   appLabel: app=dns
@@ -43,8 +43,8 @@ spec:
   targetPort: 5353
   serviceMesh: none
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~tcp/clients/front
+anchor: /v2/projects/shop/groups/prod/services/tcp/clients/front
 spec: {app: front, appLabel: app=front, namespaces: [], cidrs: []}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~udp/clients/job
+anchor: /v2/projects/shop/groups/prod/services/udp/clients/job
 spec: {app: job, appLabel: app=job, namespaces: [], cidrs: []}

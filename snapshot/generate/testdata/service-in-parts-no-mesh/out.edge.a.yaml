@@ -5,7 +5,7 @@ metadata:
     argocd.argoproj.io/sync-options: Delete=false,Prune=false
     helm.sh/resource-policy: keep
     kustomize.toolkit.fluxcd.io/prune: disabled
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod
+    meshwright.io/intents: group/shop/prod
   labels:
     app.kubernetes.io/managed-by: meshwright
   name: shop
@@ -15,7 +15,7 @@ apiVersion: v1
 kind: Service
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/tcp
+    meshwright.io/intents: service/shop/prod/tcp
   labels:
     app.kubernetes.io/managed-by: meshwright
   name: dns
@@ -37,10 +37,10 @@ apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/tcp
+    meshwright.io/intents: service/shop/prod/tcp
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-tcp-btturcjmhoblymxr
+  name: mw-shop-prod-tcp-t63xjo2426x4y53i
   namespace: shop
 spec:
   podSelector:
@@ -53,10 +53,10 @@ apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/udp
+    meshwright.io/intents: service/shop/prod/udp
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-udp-4iuariowr6o5gadu
+  name: mw-shop-prod-udp-zr2oo5mcifnmbxhq
   namespace: shop
 spec:
   ingress:

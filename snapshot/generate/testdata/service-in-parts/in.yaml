@@ -15,7 +15,7 @@ spec:
   gateways:
     - {name: eastwestgateway, role: eastwest, addresses: [192.0.2.20]}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod
+anchor: /v2/projects/shop/groups/prod
 spec:
   namespace: shop
   placements:
@@ -24,7 +24,7 @@ spec:
     - {app: batch, clusters: [{clusterProvider: edge, cluster: b}]}
     - {app: job, clusters: [{clusterProvider: edge, cluster: a}]}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~web
+anchor: /v2/projects/shop/groups/prod/services/web
 spec:
   app: cart
   appLabel: app=cart
@@ -34,7 +34,7 @@ spec:
   targetPort: 8080
   trafficPolicy: {loadBalancing: {type: LEAST_REQUEST}}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~db
+anchor: /v2/projects/shop/groups/prod/services/db
 spec:
   app: cart
   appLabel: app=cart
@@ -45,7 +45,7 @@ spec:
   trafficPolicy: {circuitBreaking: {maxConnections: 9}}
   jwt: [{issuer: staff, jwksUri: "https://staff.example/keys"}]
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~metrics
+anchor: /v2/projects/shop/groups/prod/services/metrics
 spec:
   app: cart
   appLabel: app=cart
@@ -55,17 +55,17 @@ spec:
   authorization: open
   management: {tlsType: NONE}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~web/clients/front
+anchor: /v2/projects/shop/groups/prod/services/web/clients/front
 spec: {app: front, appLabel: app=front, namespaces: [], cidrs: []}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~db/clients/batch
+anchor: /v2/projects/shop/groups/prod/services/db/clients/batch
 spec: {app: batch, appLabel: app=batch, namespaces: [], cidrs: []}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~db/clients/front
+anchor: /v2/projects/shop/groups/prod/services/db/clients/front
 spec: {app: job, appLabel: app=job, namespaces: [], cidrs: []}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~web/routes/canary
+anchor: /v2/projects/shop/groups/prod/services/web/routes/canary
 spec: {match: [{path: {prefix: /new}, clients: [front]}], split: [{weight: 100, version: {labels: {version: v2}}}]}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~db/routes/slow
+anchor: /v2/projects/shop/groups/prod/services/db/routes/slow
 spec: {timeout: 7s}

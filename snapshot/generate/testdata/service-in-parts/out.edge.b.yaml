@@ -5,7 +5,7 @@ metadata:
     argocd.argoproj.io/sync-options: Delete=false,Prune=false
     helm.sh/resource-policy: keep
     kustomize.toolkit.fluxcd.io/prune: disabled
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod
+    meshwright.io/intents: group/shop/prod
   labels:
     app.kubernetes.io/managed-by: meshwright
   name: shop
@@ -15,10 +15,36 @@ apiVersion: networking.istio.io/v1
 kind: ServiceEntry
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/db
+    meshwright.io/intents: service/shop/prod/db
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-db-25latrvdywdka6gb
+  name: mw-shop-prod-db-alias-libxrxeck2otripa
+  namespace: shop
+spec:
+  addresses:
+  - 240.241.153.115
+  exportTo:
+  - .
+  hosts:
+  - cart.shop.svc.cluster.local
+  location: MESH_INTERNAL
+  ports:
+  - name: http-80
+    number: 80
+    protocol: HTTP
+  - name: http-9090
+    number: 9090
+    protocol: HTTP
+  resolution: STATIC
+---
+apiVersion: networking.istio.io/v1
+kind: ServiceEntry
+metadata:
+  annotations:
+    meshwright.io/intents: service/shop/prod/db
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-db-ouc57a7hvdn36f2e
   namespace: shop
 spec:
   addresses:
@@ -51,39 +77,13 @@ spec:
   resolution: STATIC
 ---
 apiVersion: networking.istio.io/v1
-kind: ServiceEntry
-metadata:
-  annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/db
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-db-alias-iyyytkxjtv34ekth
-  namespace: shop
-spec:
-  addresses:
-  - 240.241.153.115
-  exportTo:
-  - .
-  hosts:
-  - cart.shop.svc.cluster.local
-  location: MESH_INTERNAL
-  ports:
-  - name: http-80
-    number: 80
-    protocol: HTTP
-  - name: http-9090
-    number: 9090
-    protocol: HTTP
-  resolution: STATIC
----
-apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/db
+    meshwright.io/intents: service/shop/prod/db
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-db-25latrvdywdka6gb
+  name: mw-shop-prod-db-ouc57a7hvdn36f2e
   namespace: shop
 spec:
   exportTo:
@@ -255,10 +255,10 @@ apiVersion: networking.istio.io/v1
 kind: VirtualService
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/db
+    meshwright.io/intents: service/shop/prod/db
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-db-25latrvdywdka6gb
+  name: mw-shop-prod-db-ouc57a7hvdn36f2e
   namespace: shop
 spec:
   exportTo:
@@ -324,10 +324,10 @@ apiVersion: networking.istio.io/v1alpha3
 kind: EnvoyFilter
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/db
+    meshwright.io/intents: service/shop/prod/db
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-db-25latrvdywdka6gb
+  name: mw-shop-prod-db-ouc57a7hvdn36f2e
   namespace: shop
 spec:
   configPatches:

@@ -15,14 +15,14 @@ spec:
   gateways:
     - {name: eastwestgateway, role: eastwest, addresses: [192.0.2.20]}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod
+anchor: /v2/projects/shop/groups/prod
 spec:
   namespace: shop
   placements:
     - {app: cart, clusters: [{clusterProvider: edge, cluster: a}]}
     - {app: front, clusters: [{clusterProvider: edge, cluster: b}]}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~mesh
+anchor: /v2/projects/shop/groups/prod/services/mesh
 spec:
   app: cart
   appLabel: app=cart
@@ -30,7 +30,7 @@ spec:
   port: 80
   protocol: HTTP
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~plain
+anchor: /v2/projects/shop/groups/prod/services/plain
 spec:
   app: cart
   appLabel: app=cart
@@ -39,11 +39,11 @@ spec:
   protocol: HTTP
   externalSupport: true
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~mesh/clients/front
+anchor: /v2/projects/shop/groups/prod/services/mesh/clients/front
 spec: {app: front, appLabel: app=front, namespaces: [], cidrs: []}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~mesh/clients/front
+anchor: /v2/projects/shop/groups/prod/services/mesh/clients/front
 deleted: true
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~mesh
+anchor: /v2/projects/shop/groups/prod/services/mesh
 deleted: true

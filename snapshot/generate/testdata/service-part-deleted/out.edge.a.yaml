@@ -5,7 +5,7 @@ metadata:
     argocd.argoproj.io/sync-options: Delete=false,Prune=false
     helm.sh/resource-policy: keep
     kustomize.toolkit.fluxcd.io/prune: disabled
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod
+    meshwright.io/intents: group/shop/prod
   labels:
     app.kubernetes.io/managed-by: meshwright
   name: shop
@@ -15,10 +15,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/plain
+    meshwright.io/intents: service/shop/prod/plain
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-plain-service-p77unar4ih3i44qt
+  name: mw-shop-prod-plain-service-ed5roffr2rhwjdru
   namespace: shop
 spec:
   host: cart.shop.svc.cluster.local
@@ -30,10 +30,10 @@ apiVersion: networking.istio.io/v1
 kind: Gateway
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/plain
+    meshwright.io/intents: service/shop/prod/plain
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-plain-external-i-ctomgln6xqfs5z6p
+  name: mw-shop-prod-plain-external-i-5esvnpjlohbuzvgu
   namespace: istio-ingress
 spec:
   selector:
@@ -50,16 +50,16 @@ apiVersion: networking.istio.io/v1
 kind: VirtualService
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/plain
+    meshwright.io/intents: service/shop/prod/plain
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-plain-external-i-ctomgln6xqfs5z6p
+  name: mw-shop-prod-plain-external-i-5esvnpjlohbuzvgu
   namespace: istio-ingress
 spec:
   exportTo:
   - .
   gateways:
-  - istio-ingress/mw-shop-prod-plain-external-i-ctomgln6xqfs5z6p
+  - istio-ingress/mw-shop-prod-plain-external-i-5esvnpjlohbuzvgu
   hosts:
   - cart.shop.mesh.internal
   http:
@@ -73,10 +73,10 @@ apiVersion: security.istio.io/v1
 kind: PeerAuthentication
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/plain
+    meshwright.io/intents: service/shop/prod/plain
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-plain-edxlwhbav7lklfvh
+  name: mw-shop-prod-plain-gkvufqoss476f223
   namespace: shop
 spec:
   mtls:
@@ -89,10 +89,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/plain
+    meshwright.io/intents: service/shop/prod/plain
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-plain-allow-xse4o67fgbzcbypt
+  name: mw-shop-prod-plain-allow-sxwokzdcejzuvza7
   namespace: shop
 spec:
   selector:
@@ -103,10 +103,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/plain
+    meshwright.io/intents: service/shop/prod/plain
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-plain-external-3xikxj5ykwogycoe
+  name: mw-shop-prod-plain-external-22sz43qkqofeqnvf
   namespace: shop
 spec:
   rules:

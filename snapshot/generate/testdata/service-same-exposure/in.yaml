@@ -15,7 +15,7 @@ spec:
   gateways:
     - {name: eastwestgateway, role: eastwest, addresses: [192.0.2.20]}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod
+anchor: /v2/projects/shop/groups/prod
 spec:
   namespace: shop
   placements:
@@ -23,7 +23,7 @@ spec:
     - {app: front, clusters: [{clusterProvider: edge, cluster: a}]}
     - {app: back, clusters: [{clusterProvider: edge, cluster: a}]}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~one
+anchor: /v2/projects/shop/groups/prod/services/one
 spec:
   app: cart
   appLabel: app=cart
@@ -32,7 +32,7 @@ spec:
   protocol: HTTP
   externalSupport: true
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~two
+anchor: /v2/projects/shop/groups/prod/services/two
 spec:
   app: cart
   appLabel: app=cart
@@ -42,8 +42,8 @@ spec:
   externalSupport: true
   ports: [{port: 5432, protocol: TCP}]
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~one/clients/front
+anchor: /v2/projects/shop/groups/prod/services/one/clients/front
 spec: {app: front, appLabel: app=front, namespaces: [], cidrs: []}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~two/clients/back
+anchor: /v2/projects/shop/groups/prod/services/two/clients/back
 spec: {app: back, appLabel: app=back, namespaces: [], cidrs: []}

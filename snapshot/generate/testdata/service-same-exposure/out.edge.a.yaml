@@ -5,7 +5,7 @@ metadata:
     argocd.argoproj.io/sync-options: Delete=false,Prune=false
     helm.sh/resource-policy: keep
     kustomize.toolkit.fluxcd.io/prune: disabled
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod
+    meshwright.io/intents: group/shop/prod
   labels:
     app.kubernetes.io/managed-by: meshwright
   name: shop
@@ -15,10 +15,10 @@ apiVersion: networking.istio.io/v1
 kind: ServiceEntry
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/one
+    meshwright.io/intents: service/shop/prod/one
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-one-y7nals5zezyy4nlk
+  name: mw-shop-prod-one-nm2zwwwtcbqeerif
   namespace: shop
 spec:
   addresses:
@@ -45,25 +45,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/one
+    meshwright.io/intents: service/shop/prod/one
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-one-service-kr2h4p3iw6kzzh2w
-  namespace: shop
-spec:
-  host: cart.shop.svc.cluster.local
-  trafficPolicy:
-    tls:
-      mode: ISTIO_MUTUAL
----
-apiVersion: networking.istio.io/v1
-kind: DestinationRule
-metadata:
-  annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/one
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-one-y7nals5zezyy4nlk
+  name: mw-shop-prod-one-nm2zwwwtcbqeerif
   namespace: shop
 spec:
   exportTo:
@@ -74,13 +59,28 @@ spec:
       mode: ISTIO_MUTUAL
 ---
 apiVersion: networking.istio.io/v1
+kind: DestinationRule
+metadata:
+  annotations:
+    meshwright.io/intents: service/shop/prod/one
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-one-service-qjtju6tlr7bepsnb
+  namespace: shop
+spec:
+  host: cart.shop.svc.cluster.local
+  trafficPolicy:
+    tls:
+      mode: ISTIO_MUTUAL
+---
+apiVersion: networking.istio.io/v1
 kind: Gateway
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/one
+    meshwright.io/intents: service/shop/prod/one
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-one-external-istio-ingressgateway-j3fgdz3thtqlc7jb
+  name: mw-shop-prod-one-external-istio-ingressgateway-s5okj4ggsmupsqul
   namespace: istio-ingress
 spec:
   selector:
@@ -97,16 +97,16 @@ apiVersion: networking.istio.io/v1
 kind: VirtualService
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/one
+    meshwright.io/intents: service/shop/prod/one
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-one-external-istio-ingressgateway-j3fgdz3thtqlc7jb
+  name: mw-shop-prod-one-external-istio-ingressgateway-s5okj4ggsmupsqul
   namespace: istio-ingress
 spec:
   exportTo:
   - .
   gateways:
-  - istio-ingress/mw-shop-prod-one-external-istio-ingressgateway-j3fgdz3thtqlc7jb
+  - istio-ingress/mw-shop-prod-one-external-istio-ingressgateway-s5okj4ggsmupsqul
   hosts:
   - cart.shop.mesh.internal
   http:
@@ -120,10 +120,10 @@ apiVersion: networking.istio.io/v1
 kind: VirtualService
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/one
+    meshwright.io/intents: service/shop/prod/one
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-one-y7nals5zezyy4nlk
+  name: mw-shop-prod-one-nm2zwwwtcbqeerif
   namespace: shop
 spec:
   exportTo:
@@ -151,10 +151,10 @@ apiVersion: security.istio.io/v1
 kind: PeerAuthentication
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/one
+    meshwright.io/intents: service/shop/prod/one
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-one-y7nals5zezyy4nlk
+  name: mw-shop-prod-one-nm2zwwwtcbqeerif
   namespace: shop
 spec:
   mtls:
@@ -167,10 +167,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/one
+    meshwright.io/intents: service/shop/prod/one
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-one-external-vu6qakhrryjoyhbe
+  name: mw-shop-prod-one-external-pqgnjndzluna47u5
   namespace: shop
 spec:
   rules:
@@ -190,10 +190,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/one
+    meshwright.io/intents: service/shop/prod/one
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-one-front-allow-bevgrlqvx5b753zk
+  name: mw-shop-prod-one-front-allow-gqnd3namhninx3eg
   namespace: shop
 spec:
   rules:
@@ -213,10 +213,10 @@ apiVersion: networking.istio.io/v1
 kind: Gateway
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/two
+    meshwright.io/intents: service/shop/prod/two
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-two-external-istio-ingressgateway-dkgvgehqmx3w3nv4
+  name: mw-shop-prod-two-external-istio-ingressgateway-ok4cnfok42fn7n7f
   namespace: istio-ingress
 spec:
   selector:
@@ -233,16 +233,16 @@ apiVersion: networking.istio.io/v1
 kind: VirtualService
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/two
+    meshwright.io/intents: service/shop/prod/two
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-two-external-istio-ingressgateway-dkgvgehqmx3w3nv4
+  name: mw-shop-prod-two-external-istio-ingressgateway-ok4cnfok42fn7n7f
   namespace: istio-ingress
 spec:
   exportTo:
   - .
   gateways:
-  - istio-ingress/mw-shop-prod-two-external-istio-ingressgateway-dkgvgehqmx3w3nv4
+  - istio-ingress/mw-shop-prod-two-external-istio-ingressgateway-ok4cnfok42fn7n7f
   hosts:
   - cart.shop.mesh.internal
   tcp:
@@ -258,10 +258,10 @@ apiVersion: security.istio.io/v1
 kind: PeerAuthentication
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/two
+    meshwright.io/intents: service/shop/prod/two
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-two-aq7ql5aabubph6cx
+  name: mw-shop-prod-two-raej343hxwmtukjk
   namespace: shop
 spec:
   mtls:
@@ -274,10 +274,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/two
+    meshwright.io/intents: service/shop/prod/two
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-two-back-allow-qsxf65jhps5ebi3x
+  name: mw-shop-prod-two-back-allow-srus4n2cssiow66c
   namespace: shop
 spec:
   rules:
@@ -298,10 +298,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/two
+    meshwright.io/intents: service/shop/prod/two
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-two-external-qnkarn2g74vduzvw
+  name: mw-shop-prod-two-external-wnpcptd4h47ctlbj
   namespace: shop
 spec:
   rules:

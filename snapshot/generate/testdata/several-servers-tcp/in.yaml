@@ -13,7 +13,7 @@ spec:
 anchor: /v2/cluster-providers/edge/clusters/c
 spec: {region: asia, zone: asia-1}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod
+anchor: /v2/projects/shop/groups/prod
 spec:
   namespace: shop
   placements:
@@ -22,7 +22,7 @@ spec:
     - app: web
       clusters: [{clusterProvider: edge, cluster: c}]
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~reviews
+anchor: /v2/projects/shop/groups/prod/services/reviews
 spec:
   app: reviews
   appLabel: app=reviews
@@ -31,5 +31,5 @@ spec:
   protocol: TCP
   trafficPolicy: {locality: {failover: [{from: asia, to: eu}]}}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~reviews/clients/web
+anchor: /v2/projects/shop/groups/prod/services/reviews/clients/web
 spec: {app: web, appLabel: app=web, namespaces: [], cidrs: []}

@@ -33,7 +33,7 @@ spec:
   region: asia
   zone: asia-1
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod
+anchor: /v2/projects/shop/groups/prod
 spec:
   namespace: shop
   placements:
@@ -46,7 +46,7 @@ spec:
       clusters:
         - {clusterProvider: edge, cluster: d}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~reviews
+anchor: /v2/projects/shop/groups/prod/services/reviews
 spec:
   app: reviews
   appLabel: app=reviews
@@ -58,7 +58,7 @@ spec:
       mode: local-first
       failover: [{from: asia, to: eu}]
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~reviews/clients/web
+anchor: /v2/projects/shop/groups/prod/services/reviews/clients/web
 spec:
   app: web
   appLabel: app=web

@@ -5,7 +5,7 @@ metadata:
     argocd.argoproj.io/sync-options: Delete=false,Prune=false
     helm.sh/resource-policy: keep
     kustomize.toolkit.fluxcd.io/prune: disabled
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod
+    meshwright.io/intents: group/shop/prod
   labels:
     app.kubernetes.io/managed-by: meshwright
   name: shop
@@ -15,10 +15,10 @@ apiVersion: networking.istio.io/v1
 kind: ServiceEntry
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews
+    meshwright.io/intents: service/shop/prod/reviews
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-reviews-alias-4x3cvxvdxyaagvrd
+  name: mw-shop-prod-reviews-alias-eue2qgltd5ukagw6
   namespace: shop
 spec:
   addresses:
@@ -38,10 +38,10 @@ apiVersion: networking.istio.io/v1
 kind: ServiceEntry
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews
+    meshwright.io/intents: service/shop/prod/reviews
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-reviews-vvasrh6vufzwmr5t
+  name: mw-shop-prod-reviews-h4eydzdcwgj3t4nq
   namespace: shop
 spec:
   addresses:
@@ -83,10 +83,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews
+    meshwright.io/intents: service/shop/prod/reviews
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-reviews-vvasrh6vufzwmr5t
+  name: mw-shop-prod-reviews-h4eydzdcwgj3t4nq
   namespace: shop
 spec:
   exportTo:
@@ -147,10 +147,10 @@ apiVersion: networking.istio.io/v1
 kind: VirtualService
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews
+    meshwright.io/intents: service/shop/prod/reviews
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-reviews-alias-4x3cvxvdxyaagvrd
+  name: mw-shop-prod-reviews-alias-eue2qgltd5ukagw6
   namespace: shop
 spec:
   exportTo:
@@ -170,10 +170,10 @@ apiVersion: networking.istio.io/v1alpha3
 kind: EnvoyFilter
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews
+    meshwright.io/intents: service/shop/prod/reviews
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-reviews-vvasrh6vufzwmr5t
+  name: mw-shop-prod-reviews-h4eydzdcwgj3t4nq
   namespace: shop
 spec:
   configPatches:

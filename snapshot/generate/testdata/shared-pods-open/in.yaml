@@ -2,18 +2,18 @@
 anchor: /v2/cluster-providers/edge/clusters/a
 spec: {}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod
+anchor: /v2/projects/shop/groups/prod
 spec:
   namespace: shop
   placements:
     - app: web
       clusters: [{clusterProvider: edge, cluster: a}]
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~web
+anchor: /v2/projects/shop/groups/prod/services/web
 spec: {app: web, appLabel: app=web, serviceName: web, port: 80, protocol: HTTP, authorization: clients}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~web/clients/front
+anchor: /v2/projects/shop/groups/prod/services/web/clients/front
 spec: {app: web, appLabel: app=front, namespaces: [], cidrs: [], serviceAccount: front}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~other
+anchor: /v2/projects/shop/groups/prod/services/other
 spec: {app: web, appLabel: app=web, serviceName: other, port: 81, protocol: HTTP, authorization: open}

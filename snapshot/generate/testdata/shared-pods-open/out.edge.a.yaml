@@ -5,7 +5,7 @@ metadata:
     argocd.argoproj.io/sync-options: Delete=false,Prune=false
     helm.sh/resource-policy: keep
     kustomize.toolkit.fluxcd.io/prune: disabled
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod
+    meshwright.io/intents: group/shop/prod
   labels:
     app.kubernetes.io/managed-by: meshwright
   name: shop
@@ -15,10 +15,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/other
+    meshwright.io/intents: service/shop/prod/other
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-other-service-p7wavizzjmvj5hkx
+  name: mw-shop-prod-other-service-d2kfldb2sznbhhqm
   namespace: shop
 spec:
   host: other.shop.svc.cluster.local
@@ -30,10 +30,10 @@ apiVersion: security.istio.io/v1
 kind: PeerAuthentication
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/other
+    meshwright.io/intents: service/shop/prod/other
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-other-beaicmylnk3gv6rr
+  name: mw-shop-prod-other-463aew5ifqh6bp7m
   namespace: shop
 spec:
   mtls:
@@ -46,10 +46,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/other
+    meshwright.io/intents: service/shop/prod/other
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-other-allow-fp4spdgigwkgujrc
+  name: mw-shop-prod-other-allow-jygips3gvbrf7h2y
   namespace: shop
 spec:
   rules:
@@ -65,10 +65,10 @@ apiVersion: networking.istio.io/v1
 kind: ServiceEntry
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/web
+    meshwright.io/intents: service/shop/prod/web
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-web-mxcji2xanxtqx7fc
+  name: mw-shop-prod-web-pqdo5gtxf5qbckxn
   namespace: shop
 spec:
   addresses:
@@ -92,10 +92,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/web
+    meshwright.io/intents: service/shop/prod/web
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-web-mxcji2xanxtqx7fc
+  name: mw-shop-prod-web-pqdo5gtxf5qbckxn
   namespace: shop
 spec:
   exportTo:
@@ -109,10 +109,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/web
+    meshwright.io/intents: service/shop/prod/web
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-web-service-vew6eb4vdbvgq3bh
+  name: mw-shop-prod-web-service-4rk5u5yinxnh7qs3
   namespace: shop
 spec:
   host: web.shop.svc.cluster.local
@@ -124,10 +124,10 @@ apiVersion: networking.istio.io/v1
 kind: VirtualService
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/web
+    meshwright.io/intents: service/shop/prod/web
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-web-mxcji2xanxtqx7fc
+  name: mw-shop-prod-web-pqdo5gtxf5qbckxn
   namespace: shop
 spec:
   exportTo:
@@ -147,10 +147,10 @@ apiVersion: security.istio.io/v1
 kind: PeerAuthentication
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/web
+    meshwright.io/intents: service/shop/prod/web
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-web-mxcji2xanxtqx7fc
+  name: mw-shop-prod-web-pqdo5gtxf5qbckxn
   namespace: shop
 spec:
   mtls:
@@ -163,10 +163,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/web
+    meshwright.io/intents: service/shop/prod/web
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-web-front-allow-v75wxscmhdn7odd2
+  name: mw-shop-prod-web-front-allow-7ajpdo2o7ps27pj3
   namespace: shop
 spec:
   rules:

@@ -3,17 +3,17 @@
 anchor: /v2/cluster-providers/edge/clusters/a
 spec: {}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod
+anchor: /v2/projects/shop/groups/prod
 spec:
   namespace: shop
   placements:
     - app: web
       clusters: [{clusterProvider: edge, cluster: a}]
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~web
+anchor: /v2/projects/shop/groups/prod/services/web
 spec: {app: web, appLabel: app=web, serviceName: web, port: 80, targetPort: 8080, protocol: HTTP}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~probe
+anchor: /v2/projects/shop/groups/prod/services/probe
 spec:
   app: web
   appLabel: app=web
@@ -23,5 +23,5 @@ spec:
   ports: [{port: 81, protocol: HTTP, targetPort: 8080}]
   management: {tlsType: NONE}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~old
+anchor: /v2/projects/shop/groups/prod/services/old
 spec: {app: web, appLabel: app=web, serviceName: old, port: 7000, protocol: TCP, serviceMesh: none}

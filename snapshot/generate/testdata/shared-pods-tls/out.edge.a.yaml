@@ -5,7 +5,7 @@ metadata:
     argocd.argoproj.io/sync-options: Delete=false,Prune=false
     helm.sh/resource-policy: keep
     kustomize.toolkit.fluxcd.io/prune: disabled
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod
+    meshwright.io/intents: group/shop/prod
   labels:
     app.kubernetes.io/managed-by: meshwright
   name: shop
@@ -15,7 +15,7 @@ apiVersion: v1
 kind: Service
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/old
+    meshwright.io/intents: service/shop/prod/old
   labels:
     app.kubernetes.io/managed-by: meshwright
   name: old
@@ -33,10 +33,10 @@ apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/old
+    meshwright.io/intents: service/shop/prod/old
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-old-3gei3l2xzm2fjr2b
+  name: mw-shop-prod-old-ir74mh6v66sjlb4o
   namespace: shop
 spec:
   ingress:
@@ -57,10 +57,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/probe
+    meshwright.io/intents: service/shop/prod/probe
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-probe-service-ltidfmqmdct5rify
+  name: mw-shop-prod-probe-service-mbb22gcu5gxbs4hs
   namespace: shop
 spec:
   host: probe.shop.svc.cluster.local
@@ -72,10 +72,10 @@ apiVersion: security.istio.io/v1
 kind: PeerAuthentication
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/probe
+    meshwright.io/intents: service/shop/prod/probe
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-probe-v3whyquujzpt4dwk
+  name: mw-shop-prod-probe-xqajh3keng5a5gis
   namespace: shop
 spec:
   mtls:
@@ -91,10 +91,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/probe
+    meshwright.io/intents: service/shop/prod/probe
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-probe-allow-f5tbd7fvaaecnwmw
+  name: mw-shop-prod-probe-allow-chrfopoiipvrt2un
   namespace: shop
 spec:
   selector:
@@ -105,10 +105,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/web
+    meshwright.io/intents: service/shop/prod/web
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-web-service-vew6eb4vdbvgq3bh
+  name: mw-shop-prod-web-service-4rk5u5yinxnh7qs3
   namespace: shop
 spec:
   host: web.shop.svc.cluster.local
@@ -120,10 +120,10 @@ apiVersion: security.istio.io/v1
 kind: PeerAuthentication
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/web
+    meshwright.io/intents: service/shop/prod/web
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-web-mxcji2xanxtqx7fc
+  name: mw-shop-prod-web-pqdo5gtxf5qbckxn
   namespace: shop
 spec:
   mtls:
@@ -139,10 +139,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/web
+    meshwright.io/intents: service/shop/prod/web
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-web-allow-decwo5apmdfq3uld
+  name: mw-shop-prod-web-allow-222gwaqljt6q5eyc
   namespace: shop
 spec:
   selector:

@@ -3,7 +3,7 @@
 anchor: /v2/cluster-providers/edge/clusters/a
 spec: {}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod
+anchor: /v2/projects/shop/groups/prod
 spec:
   namespace: shop
   placements:
@@ -13,7 +13,7 @@ spec:
       clusters: [{clusterProvider: edge, cluster: a}]
   serviceAccounts: {web: web}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~catalog
+anchor: /v2/projects/shop/groups/prod/services/catalog
 spec:
   app: catalog
   appLabel: app=catalog
@@ -22,13 +22,13 @@ spec:
   targetPort: 8080
   protocol: HTTP
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~catalog/clients/web
+anchor: /v2/projects/shop/groups/prod/services/catalog/clients/web
 spec: {app: web, appLabel: app=web, namespaces: [], cidrs: []}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~catalog/clients/web/access-points/read
+anchor: /v2/projects/shop/groups/prod/services/catalog/clients/web/access-points/read
 spec: {action: ALLOW, url: ["/items"], access: [GET]}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~catalog/clients/web/access-points/no-drafts
+anchor: /v2/projects/shop/groups/prod/services/catalog/clients/web/access-points/no-drafts
 spec: {action: DENY, url: ["/drafts/*"], access: ["*"]}
 ---
 anchor: /v2/projects/ops/groups/watch~v1~prod
@@ -41,7 +41,7 @@ spec:
       clusters: [{clusterProvider: edge, cluster: a}]
   serviceAccounts: {scraper: scraper}
 ---
-anchor: /v2/projects/ops/groups/watch~v1~prod/services/main~metrics
+anchor: /v2/projects/ops/groups/watch~v1~prod/services/metrics
 spec:
   app: metrics
   appLabel: app=catalog
@@ -51,8 +51,8 @@ spec:
   authorization: clients
   management: {tlsType: NONE}
 ---
-anchor: /v2/projects/ops/groups/watch~v1~prod/services/main~metrics/clients/scraper
+anchor: /v2/projects/ops/groups/watch~v1~prod/services/metrics/clients/scraper
 spec: {app: scraper, appLabel: app=scraper, namespaces: [], cidrs: []}
 ---
-anchor: /v2/projects/ops/groups/watch~v1~prod/services/main~metrics/clients/scraper/access-points/wrong-port
+anchor: /v2/projects/ops/groups/watch~v1~prod/services/metrics/clients/scraper/access-points/wrong-port
 spec: {action: DENY, url: [], access: ["*"], ports: [8080]}

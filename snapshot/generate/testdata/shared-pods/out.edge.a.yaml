@@ -5,7 +5,7 @@ metadata:
     argocd.argoproj.io/sync-options: Delete=false,Prune=false
     helm.sh/resource-policy: keep
     kustomize.toolkit.fluxcd.io/prune: disabled
-    meshwright.io/intents: /v2/projects/ops/composite-apps/watch/v1/deployment-intent-groups/prod
+    meshwright.io/intents: group/ops/watch~v1~prod
   labels:
     app.kubernetes.io/managed-by: meshwright
   name: shop
@@ -15,10 +15,10 @@ apiVersion: networking.istio.io/v1
 kind: ServiceEntry
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/ops/composite-apps/watch/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/metrics
+    meshwright.io/intents: service/ops/watch~v1~prod/metrics
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-ops-prod-metrics-e22utwo5wltuuxht
+  name: mw-ops-prod-metrics-yvolilfjgs3lnipw
   namespace: shop
 spec:
   addresses:
@@ -40,10 +40,25 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/ops/composite-apps/watch/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/metrics
+    meshwright.io/intents: service/ops/watch~v1~prod/metrics
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-ops-prod-metrics-e22utwo5wltuuxht
+  name: mw-ops-prod-metrics-service-zkaidwznv2ggsotn
+  namespace: shop
+spec:
+  host: catalog-metrics.shop.svc.cluster.local
+  trafficPolicy:
+    tls:
+      mode: DISABLE
+---
+apiVersion: networking.istio.io/v1
+kind: DestinationRule
+metadata:
+  annotations:
+    meshwright.io/intents: service/ops/watch~v1~prod/metrics
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-ops-prod-metrics-yvolilfjgs3lnipw
   namespace: shop
 spec:
   exportTo:
@@ -54,28 +69,13 @@ spec:
       mode: DISABLE
 ---
 apiVersion: networking.istio.io/v1
-kind: DestinationRule
-metadata:
-  annotations:
-    meshwright.io/intents: /v2/projects/ops/composite-apps/watch/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/metrics
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-ops-prod-metrics-service-ovxzv4mllw5uaz2w
-  namespace: shop
-spec:
-  host: catalog-metrics.shop.svc.cluster.local
-  trafficPolicy:
-    tls:
-      mode: DISABLE
----
-apiVersion: networking.istio.io/v1
 kind: VirtualService
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/ops/composite-apps/watch/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/metrics
+    meshwright.io/intents: service/ops/watch~v1~prod/metrics
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-ops-prod-metrics-e22utwo5wltuuxht
+  name: mw-ops-prod-metrics-yvolilfjgs3lnipw
   namespace: shop
 spec:
   exportTo:
@@ -95,10 +95,10 @@ apiVersion: security.istio.io/v1
 kind: PeerAuthentication
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/ops/composite-apps/watch/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/metrics
+    meshwright.io/intents: service/ops/watch~v1~prod/metrics
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-ops-prod-metrics-e22utwo5wltuuxht
+  name: mw-ops-prod-metrics-yvolilfjgs3lnipw
   namespace: shop
 spec:
   mtls:
@@ -114,10 +114,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/ops/composite-apps/watch/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/metrics
+    meshwright.io/intents: service/ops/watch~v1~prod/metrics
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-ops-prod-metrics-scraper-allow-5wolmgd6swqobeow
+  name: mw-ops-prod-metrics-scraper-allow-k2em6srlokvpmzm6
   namespace: shop
 spec:
   rules:
@@ -137,10 +137,10 @@ apiVersion: networking.istio.io/v1
 kind: ServiceEntry
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/catalog
+    meshwright.io/intents: service/shop/prod/catalog
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-catalog-4zu4txpa44mhcfp5
+  name: mw-shop-prod-catalog-l4nd4rgwvfhqmzge
   namespace: shop
 spec:
   addresses:
@@ -164,10 +164,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/catalog
+    meshwright.io/intents: service/shop/prod/catalog
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-catalog-4zu4txpa44mhcfp5
+  name: mw-shop-prod-catalog-l4nd4rgwvfhqmzge
   namespace: shop
 spec:
   exportTo:
@@ -181,10 +181,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/catalog
+    meshwright.io/intents: service/shop/prod/catalog
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-catalog-service-w5cakmjxtk3lybtc
+  name: mw-shop-prod-catalog-service-xsxzisd2tl7n3qn5
   namespace: shop
 spec:
   host: catalog.shop.svc.cluster.local
@@ -196,10 +196,10 @@ apiVersion: networking.istio.io/v1
 kind: VirtualService
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/catalog
+    meshwright.io/intents: service/shop/prod/catalog
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-catalog-4zu4txpa44mhcfp5
+  name: mw-shop-prod-catalog-l4nd4rgwvfhqmzge
   namespace: shop
 spec:
   exportTo:
@@ -219,11 +219,11 @@ apiVersion: networking.istio.io/v1alpha3
 kind: EnvoyFilter
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/catalog
+    meshwright.io/intents: service/shop/prod/catalog
   labels:
     app.kubernetes.io/managed-by: meshwright
     meshwright.io/policy-filter: "true"
-  name: mw-shop-prod-catalog-paths-2wyitdvgruprckt3
+  name: mw-shop-prod-catalog-paths-elwu2t6agvtonwrx
   namespace: shop
 spec:
   configPatches:
@@ -250,10 +250,10 @@ apiVersion: security.istio.io/v1
 kind: PeerAuthentication
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/catalog
+    meshwright.io/intents: service/shop/prod/catalog
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-catalog-4zu4txpa44mhcfp5
+  name: mw-shop-prod-catalog-l4nd4rgwvfhqmzge
   namespace: shop
 spec:
   mtls:
@@ -269,10 +269,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/catalog
+    meshwright.io/intents: service/shop/prod/catalog
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-catalog-web-allow-q6aamdhku4zm55h3
+  name: mw-shop-prod-catalog-web-allow-56zypm3y5ntcq3mh
   namespace: shop
 spec:
   rules:
@@ -296,10 +296,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/catalog
+    meshwright.io/intents: service/shop/prod/catalog
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-catalog-web-deny-7t3wre2v67dybmbw
+  name: mw-shop-prod-catalog-web-deny-deiaxcfrm2aes23m
   namespace: shop
 spec:
   action: DENY

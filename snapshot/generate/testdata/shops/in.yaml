@@ -48,7 +48,7 @@ spec:
   region: west
   authorities: [shop-3.edge.example]
 ---
-anchor: /v2/projects/retail/groups/store~v1~prod
+anchor: /v2/projects/retail/groups/prod
 spec:
   namespace: shop
   placements:
@@ -63,7 +63,7 @@ spec:
     - {app: payments, selector: {matchLabels: {tier: dc}}}
     - {app: reports, selector: {matchLabels: {tier: dc}}}
 ---
-anchor: /v2/projects/retail/groups/store~v1~prod/services/web~stock
+anchor: /v2/projects/retail/groups/prod/services/stock
 spec:
   app: stock
   appLabel: app=stock
@@ -71,7 +71,7 @@ spec:
   port: 8080
   protocol: HTTP
 ---
-anchor: /v2/projects/retail/groups/store~v1~prod/services/web~stock/clients/till
+anchor: /v2/projects/retail/groups/prod/services/stock/clients/till
 spec:
   app: till
   appLabel: app=till
@@ -79,7 +79,7 @@ spec:
   namespaces: []
   cidrs: []
 ---
-anchor: /v2/projects/retail/groups/store~v1~prod/services/web~stock/clients/kiosk
+anchor: /v2/projects/retail/groups/prod/services/stock/clients/kiosk
 spec:
   app: kiosk
   appLabel: app=kiosk
@@ -87,7 +87,7 @@ spec:
   namespaces: []
   cidrs: []
 ---
-anchor: /v2/projects/retail/groups/store~v1~prod/services/web~printer
+anchor: /v2/projects/retail/groups/prod/services/printer
 spec:
   app: printer
   appLabel: app=printer
@@ -95,7 +95,7 @@ spec:
   port: 8080
   protocol: HTTP
 ---
-anchor: /v2/projects/retail/groups/store~v1~prod/services/web~printer/clients/till
+anchor: /v2/projects/retail/groups/prod/services/printer/clients/till
 spec:
   app: till
   appLabel: app=till
@@ -103,7 +103,7 @@ spec:
   namespaces: []
   cidrs: []
 ---
-anchor: /v2/projects/retail/groups/store~v1~prod/services/web~catalog
+anchor: /v2/projects/retail/groups/prod/services/catalog
 spec:
   app: catalog
   appLabel: app=catalog
@@ -111,7 +111,7 @@ spec:
   port: 8080
   protocol: HTTP
 ---
-anchor: /v2/projects/retail/groups/store~v1~prod/services/web~catalog/clients/till
+anchor: /v2/projects/retail/groups/prod/services/catalog/clients/till
 spec:
   app: till
   appLabel: app=till
@@ -119,7 +119,7 @@ spec:
   namespaces: []
   cidrs: []
 ---
-anchor: /v2/projects/retail/groups/store~v1~prod/services/web~catalog/clients/kiosk
+anchor: /v2/projects/retail/groups/prod/services/catalog/clients/kiosk
 spec:
   app: kiosk
   appLabel: app=kiosk
@@ -127,7 +127,7 @@ spec:
   namespaces: []
   cidrs: []
 ---
-anchor: /v2/projects/retail/groups/store~v1~prod/services/web~prices
+anchor: /v2/projects/retail/groups/prod/services/prices
 spec:
   app: prices
   appLabel: app=prices
@@ -135,7 +135,7 @@ spec:
   port: 8080
   protocol: HTTP
 ---
-anchor: /v2/projects/retail/groups/store~v1~prod/services/web~prices/clients/till
+anchor: /v2/projects/retail/groups/prod/services/prices/clients/till
 spec:
   app: till
   appLabel: app=till
@@ -143,7 +143,7 @@ spec:
   namespaces: []
   cidrs: []
 ---
-anchor: /v2/projects/retail/groups/store~v1~prod/services/web~orders
+anchor: /v2/projects/retail/groups/prod/services/orders
 spec:
   app: orders
   appLabel: app=orders
@@ -151,7 +151,7 @@ spec:
   port: 8080
   protocol: HTTP
 ---
-anchor: /v2/projects/retail/groups/store~v1~prod/services/web~orders/clients/till
+anchor: /v2/projects/retail/groups/prod/services/orders/clients/till
 spec:
   app: till
   appLabel: app=till
@@ -159,7 +159,7 @@ spec:
   namespaces: []
   cidrs: []
 ---
-anchor: /v2/projects/retail/groups/store~v1~prod/services/web~orders/clients/reports
+anchor: /v2/projects/retail/groups/prod/services/orders/clients/reports
 spec:
   app: reports
   appLabel: app=reports
@@ -167,7 +167,7 @@ spec:
   namespaces: []
   cidrs: []
 ---
-anchor: /v2/projects/retail/groups/store~v1~prod/services/web~loyalty
+anchor: /v2/projects/retail/groups/prod/services/loyalty
 spec:
   app: loyalty
   appLabel: app=loyalty
@@ -175,7 +175,7 @@ spec:
   port: 8080
   protocol: HTTP
 ---
-anchor: /v2/projects/retail/groups/store~v1~prod/services/web~loyalty/clients/till
+anchor: /v2/projects/retail/groups/prod/services/loyalty/clients/till
 spec:
   app: till
   appLabel: app=till
@@ -183,7 +183,7 @@ spec:
   namespaces: []
   cidrs: []
 ---
-anchor: /v2/projects/retail/groups/store~v1~prod/services/web~payments
+anchor: /v2/projects/retail/groups/prod/services/payments
 spec:
   app: payments
   appLabel: app=payments
@@ -191,7 +191,7 @@ spec:
   port: 8080
   protocol: HTTP
 ---
-anchor: /v2/projects/retail/groups/store~v1~prod/services/web~payments/clients/orders
+anchor: /v2/projects/retail/groups/prod/services/payments/clients/orders
 spec:
   app: orders
   appLabel: app=orders
@@ -199,7 +199,7 @@ spec:
   namespaces: []
   cidrs: []
 ---
-anchor: /v2/projects/retail/groups/store~v1~prod/services/web~reports
+anchor: /v2/projects/retail/groups/prod/services/reports
 spec:
   app: reports
   appLabel: app=reports
@@ -207,7 +207,7 @@ spec:
   port: 8080
   protocol: HTTP
 ---
-anchor: /v2/projects/retail/groups/store~v1~prod/services/web~reports/clients/orders
+anchor: /v2/projects/retail/groups/prod/services/reports/clients/orders
 spec:
   app: orders
   appLabel: app=orders
@@ -215,7 +215,7 @@ spec:
   namespaces: []
   cidrs: []
 ---
-anchor: /v2/projects/retail/groups/store~v1~prod/services/web~catalog/clients/kiosk/access-points/read
+anchor: /v2/projects/retail/groups/prod/services/catalog/clients/kiosk/access-points/read
 spec:
   action: ALLOW
   url: [/items, "/items/*"]

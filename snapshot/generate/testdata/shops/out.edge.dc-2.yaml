@@ -5,7 +5,7 @@ metadata:
     argocd.argoproj.io/sync-options: Delete=false,Prune=false
     helm.sh/resource-policy: keep
     kustomize.toolkit.fluxcd.io/prune: disabled
-    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod
+    meshwright.io/intents: group/retail/prod
   labels:
     app.kubernetes.io/managed-by: meshwright
   name: shop
@@ -15,10 +15,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/catalog
+    meshwright.io/intents: service/retail/prod/catalog
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-catalog-service-z5adnmbturjffj7h
+  name: mw-retail-prod-catalog-service-er2d267cndyqigeb
   namespace: shop
 spec:
   host: catalog.shop.svc.cluster.local
@@ -35,10 +35,10 @@ apiVersion: networking.istio.io/v1
 kind: Gateway
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/catalog
+    meshwright.io/intents: service/retail/prod/catalog
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-catalog-hvpxj45hrqvrslo2
+  name: mw-retail-prod-catalog-f2mmxlp3gsydvghm
   namespace: istio-system
 spec:
   selector:
@@ -57,11 +57,11 @@ apiVersion: networking.istio.io/v1alpha3
 kind: EnvoyFilter
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/catalog
+    meshwright.io/intents: service/retail/prod/catalog
   labels:
     app.kubernetes.io/managed-by: meshwright
     meshwright.io/policy-filter: "true"
-  name: mw-retail-prod-catalog-paths-somafolcqlofnp3o
+  name: mw-retail-prod-catalog-paths-yqyxxcuiponrljm7
   namespace: shop
 spec:
   configPatches:
@@ -88,10 +88,10 @@ apiVersion: security.istio.io/v1
 kind: PeerAuthentication
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/catalog
+    meshwright.io/intents: service/retail/prod/catalog
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-catalog-hvpxj45hrqvrslo2
+  name: mw-retail-prod-catalog-f2mmxlp3gsydvghm
   namespace: shop
 spec:
   mtls:
@@ -104,10 +104,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/catalog
+    meshwright.io/intents: service/retail/prod/catalog
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-catalog-kiosk-allow-gngutgqeci2uzfw3
+  name: mw-retail-prod-catalog-kiosk-allow-k3gj5dw7ji7xpkxj
   namespace: shop
 spec:
   rules:
@@ -130,10 +130,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/catalog
+    meshwright.io/intents: service/retail/prod/catalog
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-catalog-till-allow-bzlfepqd7xivpxme
+  name: mw-retail-prod-catalog-till-allow-3rb37q6llg7gpmsd
   namespace: shop
 spec:
   rules:
@@ -149,10 +149,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/loyalty
+    meshwright.io/intents: service/retail/prod/loyalty
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-loyalty-service-5opzkz6en6cwq7mo
+  name: mw-retail-prod-loyalty-service-bwhpkiclu2r7tufp
   namespace: shop
 spec:
   host: loyalty.shop.svc.cluster.local
@@ -169,10 +169,10 @@ apiVersion: networking.istio.io/v1
 kind: Gateway
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/loyalty
+    meshwright.io/intents: service/retail/prod/loyalty
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-loyalty-yhaof4dj4biunzff
+  name: mw-retail-prod-loyalty-bdoqxyypzifmckow
   namespace: istio-system
 spec:
   selector:
@@ -191,10 +191,10 @@ apiVersion: security.istio.io/v1
 kind: PeerAuthentication
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/loyalty
+    meshwright.io/intents: service/retail/prod/loyalty
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-loyalty-yhaof4dj4biunzff
+  name: mw-retail-prod-loyalty-bdoqxyypzifmckow
   namespace: shop
 spec:
   mtls:
@@ -207,10 +207,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/loyalty
+    meshwright.io/intents: service/retail/prod/loyalty
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-loyalty-till-allow-cstkmzophhpwyepv
+  name: mw-retail-prod-loyalty-till-allow-zhkfgajxo47askzm
   namespace: shop
 spec:
   rules:
@@ -226,10 +226,10 @@ apiVersion: networking.istio.io/v1
 kind: ServiceEntry
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/orders
+    meshwright.io/intents: service/retail/prod/orders
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-orders-grwvtqvsahaxqruz
+  name: mw-retail-prod-orders-d6tvo7qi7xuilmo5
   namespace: shop
 spec:
   addresses:
@@ -253,10 +253,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/orders
+    meshwright.io/intents: service/retail/prod/orders
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-orders-grwvtqvsahaxqruz
+  name: mw-retail-prod-orders-d6tvo7qi7xuilmo5
   namespace: shop
 spec:
   exportTo:
@@ -270,10 +270,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/orders
+    meshwright.io/intents: service/retail/prod/orders
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-orders-service-bbrppn5ms4bo3at2
+  name: mw-retail-prod-orders-service-4ccuiuzdjeh53tgo
   namespace: shop
 spec:
   host: orders.shop.svc.cluster.local
@@ -290,10 +290,10 @@ apiVersion: networking.istio.io/v1
 kind: Gateway
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/orders
+    meshwright.io/intents: service/retail/prod/orders
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-orders-grwvtqvsahaxqruz
+  name: mw-retail-prod-orders-d6tvo7qi7xuilmo5
   namespace: istio-system
 spec:
   selector:
@@ -312,10 +312,10 @@ apiVersion: networking.istio.io/v1
 kind: VirtualService
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/orders
+    meshwright.io/intents: service/retail/prod/orders
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-orders-grwvtqvsahaxqruz
+  name: mw-retail-prod-orders-d6tvo7qi7xuilmo5
   namespace: shop
 spec:
   exportTo:
@@ -335,10 +335,10 @@ apiVersion: security.istio.io/v1
 kind: PeerAuthentication
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/orders
+    meshwright.io/intents: service/retail/prod/orders
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-orders-grwvtqvsahaxqruz
+  name: mw-retail-prod-orders-d6tvo7qi7xuilmo5
   namespace: shop
 spec:
   mtls:
@@ -351,10 +351,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/orders
+    meshwright.io/intents: service/retail/prod/orders
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-orders-reports-allow-jsa36e2mkjy6tdao
+  name: mw-retail-prod-orders-reports-allow-xi2nmsbvtkyzconr
   namespace: shop
 spec:
   rules:
@@ -370,10 +370,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/orders
+    meshwright.io/intents: service/retail/prod/orders
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-orders-till-allow-mxcxzypi2u7tfkya
+  name: mw-retail-prod-orders-till-allow-hcvs47r22du2li62
   namespace: shop
 spec:
   rules:
@@ -389,10 +389,10 @@ apiVersion: networking.istio.io/v1
 kind: ServiceEntry
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/payments
+    meshwright.io/intents: service/retail/prod/payments
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-payments-2bahn6k2e7rvga25
+  name: mw-retail-prod-payments-5ha3kn74rjlblknm
   namespace: shop
 spec:
   addresses:
@@ -416,10 +416,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/payments
+    meshwright.io/intents: service/retail/prod/payments
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-payments-2bahn6k2e7rvga25
+  name: mw-retail-prod-payments-5ha3kn74rjlblknm
   namespace: shop
 spec:
   exportTo:
@@ -433,10 +433,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/payments
+    meshwright.io/intents: service/retail/prod/payments
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-payments-service-u3sovnk656pcp5ck
+  name: mw-retail-prod-payments-service-5kqhexdjzprexezi
   namespace: shop
 spec:
   host: payments.shop.svc.cluster.local
@@ -448,10 +448,10 @@ apiVersion: networking.istio.io/v1
 kind: VirtualService
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/payments
+    meshwright.io/intents: service/retail/prod/payments
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-payments-2bahn6k2e7rvga25
+  name: mw-retail-prod-payments-5ha3kn74rjlblknm
   namespace: shop
 spec:
   exportTo:
@@ -471,10 +471,10 @@ apiVersion: security.istio.io/v1
 kind: PeerAuthentication
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/payments
+    meshwright.io/intents: service/retail/prod/payments
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-payments-2bahn6k2e7rvga25
+  name: mw-retail-prod-payments-5ha3kn74rjlblknm
   namespace: shop
 spec:
   mtls:
@@ -487,10 +487,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/payments
+    meshwright.io/intents: service/retail/prod/payments
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-payments-orders-allow-gah2h2ijj3t7anm2
+  name: mw-retail-prod-payments-orders-allow-2wmtuosuajgmi5nw
   namespace: shop
 spec:
   rules:
@@ -506,10 +506,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/prices
+    meshwright.io/intents: service/retail/prod/prices
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-prices-service-qstdi6muw23zlofr
+  name: mw-retail-prod-prices-service-afell5n4wr5opvyq
   namespace: shop
 spec:
   host: prices.shop.svc.cluster.local
@@ -526,10 +526,10 @@ apiVersion: networking.istio.io/v1
 kind: Gateway
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/prices
+    meshwright.io/intents: service/retail/prod/prices
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-prices-pgaudfbumstoddv3
+  name: mw-retail-prod-prices-twqxnjhagbdsuye7
   namespace: istio-system
 spec:
   selector:
@@ -548,10 +548,10 @@ apiVersion: security.istio.io/v1
 kind: PeerAuthentication
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/prices
+    meshwright.io/intents: service/retail/prod/prices
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-prices-pgaudfbumstoddv3
+  name: mw-retail-prod-prices-twqxnjhagbdsuye7
   namespace: shop
 spec:
   mtls:
@@ -564,10 +564,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/prices
+    meshwright.io/intents: service/retail/prod/prices
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-prices-till-allow-qn6r2ggy2apf4kuf
+  name: mw-retail-prod-prices-till-allow-ya2leei364ry5oti
   namespace: shop
 spec:
   rules:
@@ -583,10 +583,10 @@ apiVersion: networking.istio.io/v1
 kind: ServiceEntry
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/reports
+    meshwright.io/intents: service/retail/prod/reports
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-reports-3zexstt5cr4u3e5w
+  name: mw-retail-prod-reports-gmsniedzrhrtki4g
   namespace: shop
 spec:
   addresses:
@@ -610,10 +610,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/reports
+    meshwright.io/intents: service/retail/prod/reports
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-reports-3zexstt5cr4u3e5w
+  name: mw-retail-prod-reports-gmsniedzrhrtki4g
   namespace: shop
 spec:
   exportTo:
@@ -627,10 +627,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/reports
+    meshwright.io/intents: service/retail/prod/reports
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-reports-service-vnsceydz6y3wlkja
+  name: mw-retail-prod-reports-service-rz7opgvkjlg6h227
   namespace: shop
 spec:
   host: reports.shop.svc.cluster.local
@@ -642,10 +642,10 @@ apiVersion: networking.istio.io/v1
 kind: VirtualService
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/reports
+    meshwright.io/intents: service/retail/prod/reports
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-reports-3zexstt5cr4u3e5w
+  name: mw-retail-prod-reports-gmsniedzrhrtki4g
   namespace: shop
 spec:
   exportTo:
@@ -665,10 +665,10 @@ apiVersion: security.istio.io/v1
 kind: PeerAuthentication
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/reports
+    meshwright.io/intents: service/retail/prod/reports
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-reports-3zexstt5cr4u3e5w
+  name: mw-retail-prod-reports-gmsniedzrhrtki4g
   namespace: shop
 spec:
   mtls:
@@ -681,10 +681,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/reports
+    meshwright.io/intents: service/retail/prod/reports
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-reports-orders-allow-cg5vrzwynjpi7ak3
+  name: mw-retail-prod-reports-orders-allow-w5e367gbxt4ea25u
   namespace: shop
 spec:
   rules:

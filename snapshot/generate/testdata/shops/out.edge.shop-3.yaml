@@ -5,7 +5,7 @@ metadata:
     argocd.argoproj.io/sync-options: Delete=false,Prune=false
     helm.sh/resource-policy: keep
     kustomize.toolkit.fluxcd.io/prune: disabled
-    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod
+    meshwright.io/intents: group/retail/prod
   labels:
     app.kubernetes.io/managed-by: meshwright
   name: shop
@@ -15,10 +15,10 @@ apiVersion: networking.istio.io/v1
 kind: ServiceEntry
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/catalog
+    meshwright.io/intents: service/retail/prod/catalog
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-catalog-alias-7ucyebvlba5phcop
+  name: mw-retail-prod-catalog-alias-tcejho66nwsf3qbt
   namespace: shop
 spec:
   addresses:
@@ -38,10 +38,10 @@ apiVersion: networking.istio.io/v1
 kind: ServiceEntry
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/catalog
+    meshwright.io/intents: service/retail/prod/catalog
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-catalog-hvpxj45hrqvrslo2
+  name: mw-retail-prod-catalog-f2mmxlp3gsydvghm
   namespace: shop
 spec:
   addresses:
@@ -76,10 +76,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/catalog
+    meshwright.io/intents: service/retail/prod/catalog
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-catalog-hvpxj45hrqvrslo2
+  name: mw-retail-prod-catalog-f2mmxlp3gsydvghm
   namespace: shop
 spec:
   exportTo:
@@ -134,10 +134,10 @@ apiVersion: networking.istio.io/v1
 kind: VirtualService
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/catalog
+    meshwright.io/intents: service/retail/prod/catalog
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-catalog-alias-7ucyebvlba5phcop
+  name: mw-retail-prod-catalog-alias-tcejho66nwsf3qbt
   namespace: shop
 spec:
   exportTo:
@@ -157,10 +157,10 @@ apiVersion: networking.istio.io/v1alpha3
 kind: EnvoyFilter
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/catalog
+    meshwright.io/intents: service/retail/prod/catalog
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-catalog-hvpxj45hrqvrslo2
+  name: mw-retail-prod-catalog-f2mmxlp3gsydvghm
   namespace: shop
 spec:
   configPatches:
@@ -183,10 +183,10 @@ apiVersion: networking.istio.io/v1
 kind: ServiceEntry
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/loyalty
+    meshwright.io/intents: service/retail/prod/loyalty
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-loyalty-alias-izozkhrph2ffsrnc
+  name: mw-retail-prod-loyalty-alias-fytsvychxjvd6rox
   namespace: shop
 spec:
   addresses:
@@ -206,10 +206,10 @@ apiVersion: networking.istio.io/v1
 kind: ServiceEntry
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/loyalty
+    meshwright.io/intents: service/retail/prod/loyalty
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-loyalty-yhaof4dj4biunzff
+  name: mw-retail-prod-loyalty-bdoqxyypzifmckow
   namespace: shop
 spec:
   addresses:
@@ -244,10 +244,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/loyalty
+    meshwright.io/intents: service/retail/prod/loyalty
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-loyalty-yhaof4dj4biunzff
+  name: mw-retail-prod-loyalty-bdoqxyypzifmckow
   namespace: shop
 spec:
   exportTo:
@@ -302,10 +302,10 @@ apiVersion: networking.istio.io/v1
 kind: VirtualService
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/loyalty
+    meshwright.io/intents: service/retail/prod/loyalty
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-loyalty-alias-izozkhrph2ffsrnc
+  name: mw-retail-prod-loyalty-alias-fytsvychxjvd6rox
   namespace: shop
 spec:
   exportTo:
@@ -325,10 +325,10 @@ apiVersion: networking.istio.io/v1alpha3
 kind: EnvoyFilter
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/loyalty
+    meshwright.io/intents: service/retail/prod/loyalty
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-loyalty-yhaof4dj4biunzff
+  name: mw-retail-prod-loyalty-bdoqxyypzifmckow
   namespace: shop
 spec:
   configPatches:
@@ -351,10 +351,10 @@ apiVersion: networking.istio.io/v1
 kind: ServiceEntry
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/orders
+    meshwright.io/intents: service/retail/prod/orders
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-orders-alias-uz5f74ah5u7wetoj
+  name: mw-retail-prod-orders-alias-hawbrfgvzjhfheoi
   namespace: shop
 spec:
   addresses:
@@ -374,10 +374,10 @@ apiVersion: networking.istio.io/v1
 kind: ServiceEntry
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/orders
+    meshwright.io/intents: service/retail/prod/orders
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-orders-grwvtqvsahaxqruz
+  name: mw-retail-prod-orders-d6tvo7qi7xuilmo5
   namespace: shop
 spec:
   addresses:
@@ -412,10 +412,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/orders
+    meshwright.io/intents: service/retail/prod/orders
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-orders-grwvtqvsahaxqruz
+  name: mw-retail-prod-orders-d6tvo7qi7xuilmo5
   namespace: shop
 spec:
   exportTo:
@@ -470,10 +470,10 @@ apiVersion: networking.istio.io/v1
 kind: VirtualService
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/orders
+    meshwright.io/intents: service/retail/prod/orders
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-orders-alias-uz5f74ah5u7wetoj
+  name: mw-retail-prod-orders-alias-hawbrfgvzjhfheoi
   namespace: shop
 spec:
   exportTo:
@@ -493,10 +493,10 @@ apiVersion: networking.istio.io/v1alpha3
 kind: EnvoyFilter
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/orders
+    meshwright.io/intents: service/retail/prod/orders
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-orders-grwvtqvsahaxqruz
+  name: mw-retail-prod-orders-d6tvo7qi7xuilmo5
   namespace: shop
 spec:
   configPatches:
@@ -519,10 +519,10 @@ apiVersion: networking.istio.io/v1
 kind: ServiceEntry
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/prices
+    meshwright.io/intents: service/retail/prod/prices
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-prices-alias-4zyejsju4hfqe5vv
+  name: mw-retail-prod-prices-alias-2iq6xyn4vpdtxtnr
   namespace: shop
 spec:
   addresses:
@@ -542,10 +542,10 @@ apiVersion: networking.istio.io/v1
 kind: ServiceEntry
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/prices
+    meshwright.io/intents: service/retail/prod/prices
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-prices-pgaudfbumstoddv3
+  name: mw-retail-prod-prices-twqxnjhagbdsuye7
   namespace: shop
 spec:
   addresses:
@@ -580,10 +580,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/prices
+    meshwright.io/intents: service/retail/prod/prices
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-prices-pgaudfbumstoddv3
+  name: mw-retail-prod-prices-twqxnjhagbdsuye7
   namespace: shop
 spec:
   exportTo:
@@ -638,10 +638,10 @@ apiVersion: networking.istio.io/v1
 kind: VirtualService
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/prices
+    meshwright.io/intents: service/retail/prod/prices
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-prices-alias-4zyejsju4hfqe5vv
+  name: mw-retail-prod-prices-alias-2iq6xyn4vpdtxtnr
   namespace: shop
 spec:
   exportTo:
@@ -661,10 +661,10 @@ apiVersion: networking.istio.io/v1alpha3
 kind: EnvoyFilter
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/prices
+    meshwright.io/intents: service/retail/prod/prices
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-prices-pgaudfbumstoddv3
+  name: mw-retail-prod-prices-twqxnjhagbdsuye7
   namespace: shop
 spec:
   configPatches:
@@ -687,10 +687,10 @@ apiVersion: networking.istio.io/v1
 kind: ServiceEntry
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/printer
+    meshwright.io/intents: service/retail/prod/printer
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-printer-tccpg3o2wzp33wxv
+  name: mw-retail-prod-printer-q473kh3boqw6h44s
   namespace: shop
 spec:
   addresses:
@@ -714,25 +714,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/printer
+    meshwright.io/intents: service/retail/prod/printer
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-printer-service-b4nbc6u4h5j3ekwm
-  namespace: shop
-spec:
-  host: printer.shop.svc.cluster.local
-  trafficPolicy:
-    tls:
-      mode: ISTIO_MUTUAL
----
-apiVersion: networking.istio.io/v1
-kind: DestinationRule
-metadata:
-  annotations:
-    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/printer
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-printer-tccpg3o2wzp33wxv
+  name: mw-retail-prod-printer-q473kh3boqw6h44s
   namespace: shop
 spec:
   exportTo:
@@ -743,13 +728,28 @@ spec:
       mode: ISTIO_MUTUAL
 ---
 apiVersion: networking.istio.io/v1
+kind: DestinationRule
+metadata:
+  annotations:
+    meshwright.io/intents: service/retail/prod/printer
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-retail-prod-printer-service-jhiaisshzrtkaazc
+  namespace: shop
+spec:
+  host: printer.shop.svc.cluster.local
+  trafficPolicy:
+    tls:
+      mode: ISTIO_MUTUAL
+---
+apiVersion: networking.istio.io/v1
 kind: VirtualService
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/printer
+    meshwright.io/intents: service/retail/prod/printer
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-printer-tccpg3o2wzp33wxv
+  name: mw-retail-prod-printer-q473kh3boqw6h44s
   namespace: shop
 spec:
   exportTo:
@@ -769,10 +769,10 @@ apiVersion: security.istio.io/v1
 kind: PeerAuthentication
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/printer
+    meshwright.io/intents: service/retail/prod/printer
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-printer-tccpg3o2wzp33wxv
+  name: mw-retail-prod-printer-q473kh3boqw6h44s
   namespace: shop
 spec:
   mtls:
@@ -785,10 +785,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/printer
+    meshwright.io/intents: service/retail/prod/printer
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-printer-till-allow-vo2si6s2llknmgft
+  name: mw-retail-prod-printer-till-allow-kdikj22rz633b6rv
   namespace: shop
 spec:
   rules:
@@ -804,10 +804,10 @@ apiVersion: networking.istio.io/v1
 kind: ServiceEntry
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/stock
+    meshwright.io/intents: service/retail/prod/stock
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-stock-exudkdkuliibqyd2
+  name: mw-retail-prod-stock-yewvkgcid26mfxn2
   namespace: shop
 spec:
   addresses:
@@ -831,10 +831,25 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/stock
+    meshwright.io/intents: service/retail/prod/stock
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-stock-exudkdkuliibqyd2
+  name: mw-retail-prod-stock-service-ty6qyfmzjzunstja
+  namespace: shop
+spec:
+  host: stock.shop.svc.cluster.local
+  trafficPolicy:
+    tls:
+      mode: ISTIO_MUTUAL
+---
+apiVersion: networking.istio.io/v1
+kind: DestinationRule
+metadata:
+  annotations:
+    meshwright.io/intents: service/retail/prod/stock
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-retail-prod-stock-yewvkgcid26mfxn2
   namespace: shop
 spec:
   exportTo:
@@ -845,28 +860,13 @@ spec:
       mode: ISTIO_MUTUAL
 ---
 apiVersion: networking.istio.io/v1
-kind: DestinationRule
-metadata:
-  annotations:
-    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/stock
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-stock-service-etl5ceg43c534kgd
-  namespace: shop
-spec:
-  host: stock.shop.svc.cluster.local
-  trafficPolicy:
-    tls:
-      mode: ISTIO_MUTUAL
----
-apiVersion: networking.istio.io/v1
 kind: VirtualService
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/stock
+    meshwright.io/intents: service/retail/prod/stock
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-stock-exudkdkuliibqyd2
+  name: mw-retail-prod-stock-yewvkgcid26mfxn2
   namespace: shop
 spec:
   exportTo:
@@ -886,10 +886,10 @@ apiVersion: security.istio.io/v1
 kind: PeerAuthentication
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/stock
+    meshwright.io/intents: service/retail/prod/stock
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-stock-exudkdkuliibqyd2
+  name: mw-retail-prod-stock-yewvkgcid26mfxn2
   namespace: shop
 spec:
   mtls:
@@ -902,10 +902,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/stock
+    meshwright.io/intents: service/retail/prod/stock
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-stock-kiosk-allow-e6du7kozbmnxgieh
+  name: mw-retail-prod-stock-kiosk-allow-iuzka5ub6uhkab2n
   namespace: shop
 spec:
   rules:
@@ -921,10 +921,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/stock
+    meshwright.io/intents: service/retail/prod/stock
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-stock-till-allow-dj24u5fevdl4ah6o
+  name: mw-retail-prod-stock-till-allow-cuqhahnpgihhz5di
   namespace: shop
 spec:
   rules:

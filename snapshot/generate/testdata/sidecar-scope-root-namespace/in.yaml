@@ -8,7 +8,7 @@ spec:
       role: eastwest
       addresses: [192.0.2.10]
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod
+anchor: /v2/projects/shop/groups/prod
 spec:
   namespace: istio-system
   sidecarScope: true
@@ -20,7 +20,7 @@ spec:
       clusters:
         - {clusterProvider: edge, cluster: a}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~catalog
+anchor: /v2/projects/shop/groups/prod/services/catalog
 spec:
   app: catalog
   appLabel: app=catalog
@@ -28,7 +28,7 @@ spec:
   port: 80
   protocol: HTTP
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~catalog/clients/web
+anchor: /v2/projects/shop/groups/prod/services/catalog/clients/web
 spec:
   app: web
   appLabel: app=web

@@ -5,7 +5,7 @@ metadata:
     argocd.argoproj.io/sync-options: Delete=false,Prune=false
     helm.sh/resource-policy: keep
     kustomize.toolkit.fluxcd.io/prune: disabled
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod
+    meshwright.io/intents: group/shop/prod
   labels:
     app.kubernetes.io/managed-by: meshwright
   name: istio-system
@@ -15,10 +15,10 @@ apiVersion: networking.istio.io/v1
 kind: ServiceEntry
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/catalog
+    meshwright.io/intents: service/shop/prod/catalog
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-catalog-4zu4txpa44mhcfp5
+  name: mw-shop-prod-catalog-l4nd4rgwvfhqmzge
   namespace: istio-system
 spec:
   addresses:
@@ -42,10 +42,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/catalog
+    meshwright.io/intents: service/shop/prod/catalog
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-catalog-4zu4txpa44mhcfp5
+  name: mw-shop-prod-catalog-l4nd4rgwvfhqmzge
   namespace: istio-system
 spec:
   exportTo:
@@ -59,10 +59,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/catalog
+    meshwright.io/intents: service/shop/prod/catalog
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-catalog-service-w5cakmjxtk3lybtc
+  name: mw-shop-prod-catalog-service-xsxzisd2tl7n3qn5
   namespace: istio-system
 spec:
   host: catalog.istio-system.svc.cluster.local
@@ -74,10 +74,10 @@ apiVersion: networking.istio.io/v1
 kind: VirtualService
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/catalog
+    meshwright.io/intents: service/shop/prod/catalog
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-catalog-4zu4txpa44mhcfp5
+  name: mw-shop-prod-catalog-l4nd4rgwvfhqmzge
   namespace: istio-system
 spec:
   exportTo:

@@ -8,7 +8,7 @@ spec:
       role: eastwest
       addresses: [192.0.2.10]
 ---
-anchor: /v2/projects/shop/groups/store~v1~batch
+anchor: /v2/projects/shop/groups/batch
 spec:
   namespace: shop
   placements:
@@ -16,7 +16,7 @@ spec:
       clusters:
         - {clusterProvider: edge, cluster: a}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod
+anchor: /v2/projects/shop/groups/prod
 spec:
   namespace: shop
   sidecarScope: true
@@ -28,7 +28,7 @@ spec:
       clusters:
         - {clusterProvider: edge, cluster: a}
 ---
-anchor: /v2/projects/shop/groups/store~v1~tools
+anchor: /v2/projects/shop/groups/tools
 spec:
   namespace: tools
   placements:
@@ -39,7 +39,7 @@ spec:
       clusters:
         - {clusterProvider: edge, cluster: a}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~catalog
+anchor: /v2/projects/shop/groups/prod/services/catalog
 spec:
   app: catalog
   appLabel: app=catalog
@@ -47,25 +47,25 @@ spec:
   port: 80
   protocol: HTTP
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~catalog/clients/job
+anchor: /v2/projects/shop/groups/prod/services/catalog/clients/job
 spec:
   app: job
   appLabel: app=job
   namespaces: []
   cidrs: []
   serviceAccount: job
-  group: {project: shop, group: store~v1~batch}
+  group: {project: shop, group: batch}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~catalog/clients/probe
+anchor: /v2/projects/shop/groups/prod/services/catalog/clients/probe
 spec:
   app: probe
   appLabel: app=probe
   namespaces: []
   cidrs: []
   serviceAccount: probe
-  group: {project: shop, group: store~v1~tools}
+  group: {project: shop, group: tools}
 ---
-anchor: /v2/projects/shop/groups/store~v1~tools/services/main~metrics
+anchor: /v2/projects/shop/groups/tools/services/metrics
 spec:
   app: metrics
   appLabel: app=metrics
@@ -73,7 +73,7 @@ spec:
   port: 80
   protocol: HTTP
 ---
-anchor: /v2/projects/shop/groups/store~v1~tools/services/main~metrics/clients/probe
+anchor: /v2/projects/shop/groups/tools/services/metrics/clients/probe
 spec:
   app: probe
   appLabel: app=probe
@@ -81,7 +81,7 @@ spec:
   cidrs: []
   serviceAccount: probe
 ---
-anchor: /v2/projects/shop/groups/store~v1~tools/istio-resources/main~mail
+anchor: /v2/projects/shop/groups/tools/istio-resources/mail
 spec:
   clusters:
     clusters:

@@ -5,7 +5,7 @@ metadata:
     argocd.argoproj.io/sync-options: Delete=false,Prune=false
     helm.sh/resource-policy: keep
     kustomize.toolkit.fluxcd.io/prune: disabled
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/batch
+    meshwright.io/intents: group/shop/batch
   labels:
     app.kubernetes.io/managed-by: meshwright
   name: shop
@@ -15,10 +15,10 @@ apiVersion: networking.istio.io/v1
 kind: Sidecar
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod
+    meshwright.io/intents: group/shop/prod
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-ggx2nvddst4e7vd4
+  name: mw-shop-prod-a3yjwysozwsbhu5y
   namespace: shop
 spec:
   egress:
@@ -37,7 +37,7 @@ metadata:
     argocd.argoproj.io/sync-options: Delete=false,Prune=false
     helm.sh/resource-policy: keep
     kustomize.toolkit.fluxcd.io/prune: disabled
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/tools
+    meshwright.io/intents: group/shop/tools
   labels:
     app.kubernetes.io/managed-by: meshwright
   name: tools
@@ -47,10 +47,10 @@ apiVersion: networking.istio.io/v1
 kind: ServiceEntry
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/catalog
+    meshwright.io/intents: service/shop/prod/catalog
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-catalog-4zu4txpa44mhcfp5
+  name: mw-shop-prod-catalog-l4nd4rgwvfhqmzge
   namespace: shop
 spec:
   addresses:
@@ -74,10 +74,10 @@ apiVersion: networking.istio.io/v1
 kind: ServiceEntry
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/catalog
+    meshwright.io/intents: service/shop/prod/catalog
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-catalog-4zu4txpa44mhcfp5
+  name: mw-shop-prod-catalog-l4nd4rgwvfhqmzge
   namespace: tools
 spec:
   addresses:
@@ -101,10 +101,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/catalog
+    meshwright.io/intents: service/shop/prod/catalog
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-catalog-4zu4txpa44mhcfp5
+  name: mw-shop-prod-catalog-l4nd4rgwvfhqmzge
   namespace: shop
 spec:
   exportTo:
@@ -118,10 +118,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/catalog
+    meshwright.io/intents: service/shop/prod/catalog
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-catalog-service-w5cakmjxtk3lybtc
+  name: mw-shop-prod-catalog-service-xsxzisd2tl7n3qn5
   namespace: shop
 spec:
   host: catalog.shop.svc.cluster.local
@@ -133,10 +133,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/catalog
+    meshwright.io/intents: service/shop/prod/catalog
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-catalog-4zu4txpa44mhcfp5
+  name: mw-shop-prod-catalog-l4nd4rgwvfhqmzge
   namespace: tools
 spec:
   exportTo:
@@ -150,10 +150,10 @@ apiVersion: networking.istio.io/v1
 kind: VirtualService
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/catalog
+    meshwright.io/intents: service/shop/prod/catalog
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-catalog-4zu4txpa44mhcfp5
+  name: mw-shop-prod-catalog-l4nd4rgwvfhqmzge
   namespace: shop
 spec:
   exportTo:
@@ -173,10 +173,10 @@ apiVersion: networking.istio.io/v1
 kind: VirtualService
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/catalog
+    meshwright.io/intents: service/shop/prod/catalog
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-catalog-4zu4txpa44mhcfp5
+  name: mw-shop-prod-catalog-l4nd4rgwvfhqmzge
   namespace: tools
 spec:
   exportTo:
@@ -196,10 +196,10 @@ apiVersion: security.istio.io/v1
 kind: PeerAuthentication
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/catalog
+    meshwright.io/intents: service/shop/prod/catalog
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-catalog-4zu4txpa44mhcfp5
+  name: mw-shop-prod-catalog-l4nd4rgwvfhqmzge
   namespace: shop
 spec:
   mtls:
@@ -212,10 +212,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/catalog
+    meshwright.io/intents: service/shop/prod/catalog
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-catalog-job-allow-lmnpsrjyk56bedcu
+  name: mw-shop-prod-catalog-job-allow-ttncy3jgf6gihzrx
   namespace: shop
 spec:
   rules:
@@ -231,10 +231,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/catalog
+    meshwright.io/intents: service/shop/prod/catalog
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-catalog-probe-allow-dbxbv4mbyjjvguct
+  name: mw-shop-prod-catalog-probe-allow-ncjg3ispnvslzrht
   namespace: shop
 spec:
   rules:
@@ -250,10 +250,10 @@ apiVersion: networking.istio.io/v1
 kind: ServiceEntry
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/tools/traffic-group-intents/main/inbound-intents/metrics
+    meshwright.io/intents: service/shop/tools/metrics
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-tools-metrics-gvfjyltor6mygnuz
+  name: mw-shop-tools-metrics-jdu6pffcpckgowlg
   namespace: shop
 spec:
   addresses:
@@ -277,10 +277,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/tools/traffic-group-intents/main/inbound-intents/metrics
+    meshwright.io/intents: service/shop/tools/metrics
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-tools-metrics-gvfjyltor6mygnuz
+  name: mw-shop-tools-metrics-jdu6pffcpckgowlg
   namespace: shop
 spec:
   exportTo:
@@ -294,10 +294,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/tools/traffic-group-intents/main/inbound-intents/metrics
+    meshwright.io/intents: service/shop/tools/metrics
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-tools-metrics-service-nclb6l3pdnqkw4g5
+  name: mw-shop-tools-metrics-service-4jkhonpwi6qryp4k
   namespace: tools
 spec:
   host: metrics.tools.svc.cluster.local
@@ -309,10 +309,10 @@ apiVersion: networking.istio.io/v1
 kind: VirtualService
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/tools/traffic-group-intents/main/inbound-intents/metrics
+    meshwright.io/intents: service/shop/tools/metrics
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-tools-metrics-gvfjyltor6mygnuz
+  name: mw-shop-tools-metrics-jdu6pffcpckgowlg
   namespace: shop
 spec:
   exportTo:
@@ -332,10 +332,10 @@ apiVersion: security.istio.io/v1
 kind: PeerAuthentication
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/tools/traffic-group-intents/main/inbound-intents/metrics
+    meshwright.io/intents: service/shop/tools/metrics
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-tools-metrics-gvfjyltor6mygnuz
+  name: mw-shop-tools-metrics-jdu6pffcpckgowlg
   namespace: tools
 spec:
   mtls:
@@ -348,10 +348,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/tools/traffic-group-intents/main/inbound-intents/metrics
+    meshwright.io/intents: service/shop/tools/metrics
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-tools-metrics-probe-allow-pcm6mz2j5sylpep2
+  name: mw-shop-tools-metrics-probe-allow-qcpozwcpynynqbfd
   namespace: tools
 spec:
   rules:
@@ -367,7 +367,7 @@ apiVersion: networking.istio.io/v1
 kind: ServiceEntry
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/tools/traffic-group-intents/main/istio-resources/mail
+    meshwright.io/intents: istioresource/shop/tools/mail
   labels:
     app.kubernetes.io/managed-by: meshwright
   name: mail

@@ -19,7 +19,7 @@ spec:
       addresses: [192.0.2.20]
   istio: {rootNamespace: istio-config}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod
+anchor: /v2/projects/shop/groups/prod
 spec:
   namespace: shop
   sidecarScope: true
@@ -35,7 +35,7 @@ spec:
       clusters:
         - {clusterProvider: edge, cluster: a}
 ---
-anchor: /v2/projects/shop/groups/store~v1~depot
+anchor: /v2/projects/shop/groups/depot
 spec:
   namespace: depot
   placements:
@@ -46,7 +46,7 @@ spec:
       clusters:
         - {clusterProvider: edge, cluster: b}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~catalog
+anchor: /v2/projects/shop/groups/prod/services/catalog
 spec:
   app: catalog
   appLabel: app=catalog
@@ -54,7 +54,7 @@ spec:
   port: 80
   protocol: HTTP
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~catalog/clients/web
+anchor: /v2/projects/shop/groups/prod/services/catalog/clients/web
 spec:
   app: web
   appLabel: app=web
@@ -62,7 +62,7 @@ spec:
   cidrs: []
   serviceAccount: web
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~reviews
+anchor: /v2/projects/shop/groups/prod/services/reviews
 spec:
   app: reviews
   appLabel: app=reviews
@@ -70,7 +70,7 @@ spec:
   port: 80
   protocol: HTTP
 ---
-anchor: /v2/projects/shop/groups/store~v1~depot/services/main~stock
+anchor: /v2/projects/shop/groups/depot/services/stock
 spec:
   app: stock
   appLabel: app=stock
@@ -78,16 +78,16 @@ spec:
   port: 80
   protocol: HTTP
 ---
-anchor: /v2/projects/shop/groups/store~v1~depot/services/main~stock/clients/web
+anchor: /v2/projects/shop/groups/depot/services/stock/clients/web
 spec:
   app: web
   appLabel: app=web
   namespaces: []
   cidrs: []
   serviceAccount: web
-  group: {project: shop, group: store~v1~prod}
+  group: {project: shop, group: prod}
 ---
-anchor: /v2/projects/shop/groups/store~v1~depot/services/main~ledger
+anchor: /v2/projects/shop/groups/depot/services/ledger
 spec:
   app: ledger
   appLabel: app=ledger
@@ -95,11 +95,11 @@ spec:
   port: 5432
   protocol: TCP
 ---
-anchor: /v2/projects/shop/groups/store~v1~depot/services/main~ledger/clients/web
+anchor: /v2/projects/shop/groups/depot/services/ledger/clients/web
 spec:
   app: web
   appLabel: app=web
   namespaces: []
   cidrs: []
   serviceAccount: web
-  group: {project: shop, group: store~v1~prod}
+  group: {project: shop, group: prod}

@@ -5,7 +5,7 @@ metadata:
     argocd.argoproj.io/sync-options: Delete=false,Prune=false
     helm.sh/resource-policy: keep
     kustomize.toolkit.fluxcd.io/prune: disabled
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod
+    meshwright.io/intents: group/shop/prod
   labels:
     app.kubernetes.io/managed-by: meshwright
   name: shop
@@ -15,10 +15,10 @@ apiVersion: networking.istio.io/v1
 kind: Sidecar
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod
+    meshwright.io/intents: group/shop/prod
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-ggx2nvddst4e7vd4
+  name: mw-shop-prod-a3yjwysozwsbhu5y
   namespace: shop
 spec:
   egress:
@@ -36,10 +36,10 @@ apiVersion: networking.istio.io/v1
 kind: ServiceEntry
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/depot/traffic-group-intents/main/inbound-intents/ledger
+    meshwright.io/intents: service/shop/depot/ledger
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-depot-ledger-alias-3c2swkrrtzlhh4zv
+  name: mw-shop-depot-ledger-alias-hfc3uixrlzf65e53
   namespace: shop
 spec:
   addresses:
@@ -59,10 +59,10 @@ apiVersion: networking.istio.io/v1
 kind: ServiceEntry
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/depot/traffic-group-intents/main/inbound-intents/ledger
+    meshwright.io/intents: service/shop/depot/ledger
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-depot-ledger-sj4bwd75a4kk6f7r
+  name: mw-shop-depot-ledger-yigfeaftjno3ynbu
   namespace: shop
 spec:
   addresses:
@@ -90,10 +90,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/depot/traffic-group-intents/main/inbound-intents/ledger
+    meshwright.io/intents: service/shop/depot/ledger
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-depot-ledger-sj4bwd75a4kk6f7r
+  name: mw-shop-depot-ledger-yigfeaftjno3ynbu
   namespace: shop
 spec:
   exportTo:
@@ -141,10 +141,10 @@ apiVersion: networking.istio.io/v1
 kind: VirtualService
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/depot/traffic-group-intents/main/inbound-intents/ledger
+    meshwright.io/intents: service/shop/depot/ledger
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-depot-ledger-alias-3c2swkrrtzlhh4zv
+  name: mw-shop-depot-ledger-alias-hfc3uixrlzf65e53
   namespace: shop
 spec:
   exportTo:
@@ -164,10 +164,10 @@ apiVersion: networking.istio.io/v1alpha3
 kind: EnvoyFilter
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/depot/traffic-group-intents/main/inbound-intents/ledger
+    meshwright.io/intents: service/shop/depot/ledger
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-depot-ledger-sj4bwd75a4kk6f7r
+  name: mw-shop-depot-ledger-yigfeaftjno3ynbu
   namespace: shop
 spec:
   configPatches:
@@ -190,10 +190,10 @@ apiVersion: networking.istio.io/v1
 kind: ServiceEntry
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/depot/traffic-group-intents/main/inbound-intents/stock
+    meshwright.io/intents: service/shop/depot/stock
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-depot-stock-alias-z44k2lpyv7jguurw
+  name: mw-shop-depot-stock-alias-qj32azipmkoikbkq
   namespace: shop
 spec:
   addresses:
@@ -213,10 +213,10 @@ apiVersion: networking.istio.io/v1
 kind: ServiceEntry
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/depot/traffic-group-intents/main/inbound-intents/stock
+    meshwright.io/intents: service/shop/depot/stock
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-depot-stock-s4il3funys3m3mk4
+  name: mw-shop-depot-stock-wncwrnptzuiqtf4k
   namespace: shop
 spec:
   addresses:
@@ -244,10 +244,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/depot/traffic-group-intents/main/inbound-intents/stock
+    meshwright.io/intents: service/shop/depot/stock
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-depot-stock-s4il3funys3m3mk4
+  name: mw-shop-depot-stock-wncwrnptzuiqtf4k
   namespace: shop
 spec:
   exportTo:
@@ -296,10 +296,10 @@ apiVersion: networking.istio.io/v1
 kind: VirtualService
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/depot/traffic-group-intents/main/inbound-intents/stock
+    meshwright.io/intents: service/shop/depot/stock
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-depot-stock-alias-z44k2lpyv7jguurw
+  name: mw-shop-depot-stock-alias-qj32azipmkoikbkq
   namespace: shop
 spec:
   exportTo:
@@ -319,10 +319,10 @@ apiVersion: networking.istio.io/v1alpha3
 kind: EnvoyFilter
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/depot/traffic-group-intents/main/inbound-intents/stock
+    meshwright.io/intents: service/shop/depot/stock
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-depot-stock-s4il3funys3m3mk4
+  name: mw-shop-depot-stock-wncwrnptzuiqtf4k
   namespace: shop
 spec:
   configPatches:
@@ -345,10 +345,10 @@ apiVersion: networking.istio.io/v1
 kind: ServiceEntry
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/catalog
+    meshwright.io/intents: service/shop/prod/catalog
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-catalog-4zu4txpa44mhcfp5
+  name: mw-shop-prod-catalog-l4nd4rgwvfhqmzge
   namespace: shop
 spec:
   addresses:
@@ -372,10 +372,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/catalog
+    meshwright.io/intents: service/shop/prod/catalog
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-catalog-4zu4txpa44mhcfp5
+  name: mw-shop-prod-catalog-l4nd4rgwvfhqmzge
   namespace: shop
 spec:
   exportTo:
@@ -389,10 +389,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/catalog
+    meshwright.io/intents: service/shop/prod/catalog
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-catalog-service-w5cakmjxtk3lybtc
+  name: mw-shop-prod-catalog-service-xsxzisd2tl7n3qn5
   namespace: shop
 spec:
   host: catalog.shop.svc.cluster.local
@@ -409,10 +409,10 @@ apiVersion: networking.istio.io/v1
 kind: Gateway
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/catalog
+    meshwright.io/intents: service/shop/prod/catalog
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-catalog-4zu4txpa44mhcfp5
+  name: mw-shop-prod-catalog-l4nd4rgwvfhqmzge
   namespace: istio-system
 spec:
   selector:
@@ -431,10 +431,10 @@ apiVersion: networking.istio.io/v1
 kind: VirtualService
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/catalog
+    meshwright.io/intents: service/shop/prod/catalog
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-catalog-4zu4txpa44mhcfp5
+  name: mw-shop-prod-catalog-l4nd4rgwvfhqmzge
   namespace: shop
 spec:
   exportTo:
@@ -454,10 +454,10 @@ apiVersion: security.istio.io/v1
 kind: PeerAuthentication
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/catalog
+    meshwright.io/intents: service/shop/prod/catalog
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-catalog-4zu4txpa44mhcfp5
+  name: mw-shop-prod-catalog-l4nd4rgwvfhqmzge
   namespace: shop
 spec:
   mtls:
@@ -470,10 +470,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/catalog
+    meshwright.io/intents: service/shop/prod/catalog
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-catalog-web-allow-q6aamdhku4zm55h3
+  name: mw-shop-prod-catalog-web-allow-56zypm3y5ntcq3mh
   namespace: shop
 spec:
   rules:
@@ -489,10 +489,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews
+    meshwright.io/intents: service/shop/prod/reviews
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-reviews-service-pq5pyyhs65v7rwem
+  name: mw-shop-prod-reviews-service-fftu7he337k6njwz
   namespace: shop
 spec:
   host: reviews.shop.svc.cluster.local
@@ -504,10 +504,10 @@ apiVersion: security.istio.io/v1
 kind: PeerAuthentication
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews
+    meshwright.io/intents: service/shop/prod/reviews
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-reviews-vvasrh6vufzwmr5t
+  name: mw-shop-prod-reviews-h4eydzdcwgj3t4nq
   namespace: shop
 spec:
   mtls:
@@ -520,10 +520,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews
+    meshwright.io/intents: service/shop/prod/reviews
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-reviews-allow-phxoyundd44qql5a
+  name: mw-shop-prod-reviews-allow-galkjl5ixmejow7d
   namespace: shop
 spec:
   selector:

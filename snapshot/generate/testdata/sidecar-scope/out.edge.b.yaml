@@ -5,7 +5,7 @@ metadata:
     argocd.argoproj.io/sync-options: Delete=false,Prune=false
     helm.sh/resource-policy: keep
     kustomize.toolkit.fluxcd.io/prune: disabled
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/depot
+    meshwright.io/intents: group/shop/depot
   labels:
     app.kubernetes.io/managed-by: meshwright
   name: depot
@@ -18,7 +18,7 @@ metadata:
     argocd.argoproj.io/sync-options: Delete=false,Prune=false
     helm.sh/resource-policy: keep
     kustomize.toolkit.fluxcd.io/prune: disabled
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod
+    meshwright.io/intents: group/shop/prod
   labels:
     app.kubernetes.io/managed-by: meshwright
   name: shop
@@ -28,10 +28,10 @@ apiVersion: networking.istio.io/v1
 kind: Sidecar
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod
+    meshwright.io/intents: group/shop/prod
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-ggx2nvddst4e7vd4
+  name: mw-shop-prod-a3yjwysozwsbhu5y
   namespace: shop
 spec:
   egress:
@@ -48,10 +48,10 @@ apiVersion: networking.istio.io/v1
 kind: ServiceEntry
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/depot/traffic-group-intents/main/inbound-intents/ledger
+    meshwright.io/intents: service/shop/depot/ledger
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-depot-ledger-sj4bwd75a4kk6f7r
+  name: mw-shop-depot-ledger-yigfeaftjno3ynbu
   namespace: shop
 spec:
   addresses:
@@ -75,10 +75,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/depot/traffic-group-intents/main/inbound-intents/ledger
+    meshwright.io/intents: service/shop/depot/ledger
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-depot-ledger-service-3ol34d265uctcwxn
+  name: mw-shop-depot-ledger-service-6hb67gcpb2izufvo
   namespace: depot
 spec:
   host: ledger.depot.svc.cluster.local
@@ -95,10 +95,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/depot/traffic-group-intents/main/inbound-intents/ledger
+    meshwright.io/intents: service/shop/depot/ledger
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-depot-ledger-sj4bwd75a4kk6f7r
+  name: mw-shop-depot-ledger-yigfeaftjno3ynbu
   namespace: shop
 spec:
   exportTo:
@@ -112,10 +112,10 @@ apiVersion: networking.istio.io/v1
 kind: Gateway
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/depot/traffic-group-intents/main/inbound-intents/ledger
+    meshwright.io/intents: service/shop/depot/ledger
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-depot-ledger-sj4bwd75a4kk6f7r
+  name: mw-shop-depot-ledger-yigfeaftjno3ynbu
   namespace: istio-system
 spec:
   selector:
@@ -134,10 +134,10 @@ apiVersion: networking.istio.io/v1
 kind: VirtualService
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/depot/traffic-group-intents/main/inbound-intents/ledger
+    meshwright.io/intents: service/shop/depot/ledger
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-depot-ledger-sj4bwd75a4kk6f7r
+  name: mw-shop-depot-ledger-yigfeaftjno3ynbu
   namespace: shop
 spec:
   exportTo:
@@ -157,10 +157,10 @@ apiVersion: security.istio.io/v1
 kind: PeerAuthentication
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/depot/traffic-group-intents/main/inbound-intents/ledger
+    meshwright.io/intents: service/shop/depot/ledger
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-depot-ledger-sj4bwd75a4kk6f7r
+  name: mw-shop-depot-ledger-yigfeaftjno3ynbu
   namespace: depot
 spec:
   mtls:
@@ -173,10 +173,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/depot/traffic-group-intents/main/inbound-intents/ledger
+    meshwright.io/intents: service/shop/depot/ledger
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-depot-ledger-web-allow-w7byov4ffac7a6uo
+  name: mw-shop-depot-ledger-web-allow-bomknpodqvzkzvwi
   namespace: depot
 spec:
   rules:
@@ -192,10 +192,10 @@ apiVersion: networking.istio.io/v1
 kind: ServiceEntry
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/depot/traffic-group-intents/main/inbound-intents/stock
+    meshwright.io/intents: service/shop/depot/stock
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-depot-stock-s4il3funys3m3mk4
+  name: mw-shop-depot-stock-wncwrnptzuiqtf4k
   namespace: shop
 spec:
   addresses:
@@ -219,10 +219,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/depot/traffic-group-intents/main/inbound-intents/stock
+    meshwright.io/intents: service/shop/depot/stock
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-depot-stock-service-6as5nc6tuhyksrst
+  name: mw-shop-depot-stock-service-w6y2hg36yp553hyi
   namespace: depot
 spec:
   host: stock.depot.svc.cluster.local
@@ -239,10 +239,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/depot/traffic-group-intents/main/inbound-intents/stock
+    meshwright.io/intents: service/shop/depot/stock
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-depot-stock-s4il3funys3m3mk4
+  name: mw-shop-depot-stock-wncwrnptzuiqtf4k
   namespace: shop
 spec:
   exportTo:
@@ -256,10 +256,10 @@ apiVersion: networking.istio.io/v1
 kind: Gateway
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/depot/traffic-group-intents/main/inbound-intents/stock
+    meshwright.io/intents: service/shop/depot/stock
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-depot-stock-s4il3funys3m3mk4
+  name: mw-shop-depot-stock-wncwrnptzuiqtf4k
   namespace: istio-system
 spec:
   selector:
@@ -278,10 +278,10 @@ apiVersion: networking.istio.io/v1
 kind: VirtualService
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/depot/traffic-group-intents/main/inbound-intents/stock
+    meshwright.io/intents: service/shop/depot/stock
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-depot-stock-s4il3funys3m3mk4
+  name: mw-shop-depot-stock-wncwrnptzuiqtf4k
   namespace: shop
 spec:
   exportTo:
@@ -301,10 +301,10 @@ apiVersion: security.istio.io/v1
 kind: PeerAuthentication
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/depot/traffic-group-intents/main/inbound-intents/stock
+    meshwright.io/intents: service/shop/depot/stock
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-depot-stock-s4il3funys3m3mk4
+  name: mw-shop-depot-stock-wncwrnptzuiqtf4k
   namespace: depot
 spec:
   mtls:
@@ -317,10 +317,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/depot/traffic-group-intents/main/inbound-intents/stock
+    meshwright.io/intents: service/shop/depot/stock
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-depot-stock-web-allow-yh4jydkhrfqmfdui
+  name: mw-shop-depot-stock-web-allow-3d7fuihavgbgrydi
   namespace: depot
 spec:
   rules:
@@ -336,10 +336,33 @@ apiVersion: networking.istio.io/v1
 kind: ServiceEntry
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/catalog
+    meshwright.io/intents: service/shop/prod/catalog
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-catalog-4zu4txpa44mhcfp5
+  name: mw-shop-prod-catalog-alias-i2r55gen5z433lqi
+  namespace: shop
+spec:
+  addresses:
+  - 240.241.172.185
+  exportTo:
+  - .
+  hosts:
+  - catalog.shop.svc.cluster.local
+  location: MESH_INTERNAL
+  ports:
+  - name: http-80
+    number: 80
+    protocol: HTTP
+  resolution: STATIC
+---
+apiVersion: networking.istio.io/v1
+kind: ServiceEntry
+metadata:
+  annotations:
+    meshwright.io/intents: service/shop/prod/catalog
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-catalog-l4nd4rgwvfhqmzge
   namespace: shop
 spec:
   addresses:
@@ -364,36 +387,13 @@ spec:
   resolution: STATIC
 ---
 apiVersion: networking.istio.io/v1
-kind: ServiceEntry
-metadata:
-  annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/catalog
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-catalog-alias-3ggvxuqoke3wkzl7
-  namespace: shop
-spec:
-  addresses:
-  - 240.241.172.185
-  exportTo:
-  - .
-  hosts:
-  - catalog.shop.svc.cluster.local
-  location: MESH_INTERNAL
-  ports:
-  - name: http-80
-    number: 80
-    protocol: HTTP
-  resolution: STATIC
----
-apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/catalog
+    meshwright.io/intents: service/shop/prod/catalog
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-catalog-4zu4txpa44mhcfp5
+  name: mw-shop-prod-catalog-l4nd4rgwvfhqmzge
   namespace: shop
 spec:
   exportTo:
@@ -442,10 +442,10 @@ apiVersion: networking.istio.io/v1
 kind: VirtualService
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/catalog
+    meshwright.io/intents: service/shop/prod/catalog
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-catalog-alias-3ggvxuqoke3wkzl7
+  name: mw-shop-prod-catalog-alias-i2r55gen5z433lqi
   namespace: shop
 spec:
   exportTo:
@@ -465,10 +465,10 @@ apiVersion: networking.istio.io/v1alpha3
 kind: EnvoyFilter
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/catalog
+    meshwright.io/intents: service/shop/prod/catalog
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-catalog-4zu4txpa44mhcfp5
+  name: mw-shop-prod-catalog-l4nd4rgwvfhqmzge
   namespace: shop
 spec:
   configPatches:

@@ -5,7 +5,7 @@ metadata:
     argocd.argoproj.io/sync-options: Delete=false,Prune=false
     helm.sh/resource-policy: keep
     kustomize.toolkit.fluxcd.io/prune: disabled
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod
+    meshwright.io/intents: group/shop/prod
   labels:
     app.kubernetes.io/managed-by: meshwright
   name: shop
@@ -15,10 +15,10 @@ apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/plain
+    meshwright.io/intents: service/shop/prod/plain
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-plain-edxlwhbav7lklfvh
+  name: mw-shop-prod-plain-gkvufqoss476f223
   namespace: shop
 spec:
   ingress:
@@ -42,10 +42,10 @@ apiVersion: networking.istio.io/v1
 kind: ServiceEntry
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/plain
+    meshwright.io/intents: service/shop/prod/plain
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-plain-edxlwhbav7lklfvh
+  name: mw-shop-prod-plain-gkvufqoss476f223
   namespace: shop
 spec:
   addresses:
@@ -67,10 +67,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/plain
+    meshwright.io/intents: service/shop/prod/plain
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-plain-edxlwhbav7lklfvh
+  name: mw-shop-prod-plain-gkvufqoss476f223
   namespace: shop
 spec:
   exportTo:
@@ -84,10 +84,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/plain
+    meshwright.io/intents: service/shop/prod/plain
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-plain-service-p77unar4ih3i44qt
+  name: mw-shop-prod-plain-service-ed5roffr2rhwjdru
   namespace: shop
 spec:
   host: plain.shop.svc.cluster.local
@@ -99,10 +99,10 @@ apiVersion: networking.istio.io/v1
 kind: VirtualService
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/plain
+    meshwright.io/intents: service/shop/prod/plain
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-plain-edxlwhbav7lklfvh
+  name: mw-shop-prod-plain-gkvufqoss476f223
   namespace: shop
 spec:
   exportTo:
@@ -122,10 +122,10 @@ apiVersion: networking.istio.io/v1
 kind: ServiceEntry
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/several
+    meshwright.io/intents: service/shop/prod/several
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-several-pknaari5nfso3d2e
+  name: mw-shop-prod-several-4lkg247n6wvyanmh
   namespace: shop
 spec:
   addresses:
@@ -155,10 +155,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/several
+    meshwright.io/intents: service/shop/prod/several
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-several-pknaari5nfso3d2e
+  name: mw-shop-prod-several-4lkg247n6wvyanmh
   namespace: shop
 spec:
   exportTo:
@@ -172,10 +172,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/several
+    meshwright.io/intents: service/shop/prod/several
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-several-service-ll7isce3j6sep3go
+  name: mw-shop-prod-several-service-7jbddbp3ouml73aq
   namespace: shop
 spec:
   host: several.shop.svc.cluster.local
@@ -187,10 +187,10 @@ apiVersion: networking.istio.io/v1
 kind: VirtualService
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/several
+    meshwright.io/intents: service/shop/prod/several
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-several-pknaari5nfso3d2e
+  name: mw-shop-prod-several-4lkg247n6wvyanmh
   namespace: shop
 spec:
   exportTo:
@@ -225,11 +225,11 @@ apiVersion: networking.istio.io/v1alpha3
 kind: EnvoyFilter
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/several
+    meshwright.io/intents: service/shop/prod/several
   labels:
     app.kubernetes.io/managed-by: meshwright
     meshwright.io/policy-filter: "true"
-  name: mw-shop-prod-several-paths-4axy25a3zpcelezp
+  name: mw-shop-prod-several-paths-qkk6yrwm5ecno75h
   namespace: shop
 spec:
   configPatches:
@@ -256,10 +256,10 @@ apiVersion: security.istio.io/v1
 kind: PeerAuthentication
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/several
+    meshwright.io/intents: service/shop/prod/several
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-several-pknaari5nfso3d2e
+  name: mw-shop-prod-several-4lkg247n6wvyanmh
   namespace: shop
 spec:
   mtls:
@@ -272,10 +272,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/several
+    meshwright.io/intents: service/shop/prod/several
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-several-web-allow-vhjq65nrgwuri75a
+  name: mw-shop-prod-several-web-allow-b4zew22i4cozrsiu
   namespace: shop
 spec:
   rules:
@@ -295,10 +295,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/several
+    meshwright.io/intents: service/shop/prod/several
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-several-web-deny-vqk4onw63j4su3ej
+  name: mw-shop-prod-several-web-deny-m34h7to6nhmqfdif
   namespace: shop
 spec:
   action: DENY
@@ -326,10 +326,10 @@ apiVersion: networking.istio.io/v1
 kind: ServiceEntry
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/single
+    meshwright.io/intents: service/shop/prod/single
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-single-k6mhwkx3hcoovyrr
+  name: mw-shop-prod-single-aqkw7p4dp7vvgvb6
   namespace: shop
 spec:
   addresses:
@@ -353,10 +353,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/single
+    meshwright.io/intents: service/shop/prod/single
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-single-k6mhwkx3hcoovyrr
+  name: mw-shop-prod-single-aqkw7p4dp7vvgvb6
   namespace: shop
 spec:
   exportTo:
@@ -370,10 +370,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/single
+    meshwright.io/intents: service/shop/prod/single
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-single-service-fs6gnk2rmg3ybtcm
+  name: mw-shop-prod-single-service-fqkgbnhntqraqlcq
   namespace: shop
 spec:
   host: single.shop.svc.cluster.local
@@ -385,10 +385,10 @@ apiVersion: networking.istio.io/v1
 kind: Gateway
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/single
+    meshwright.io/intents: service/shop/prod/single
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-single-external-i-mgktfhclt62raiaz
+  name: mw-shop-prod-single-external-i-t4bmljdjrmjwymel
   namespace: istio-system
 spec:
   selector:
@@ -405,16 +405,16 @@ apiVersion: networking.istio.io/v1
 kind: VirtualService
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/single
+    meshwright.io/intents: service/shop/prod/single
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-single-external-i-mgktfhclt62raiaz
+  name: mw-shop-prod-single-external-i-t4bmljdjrmjwymel
   namespace: istio-system
 spec:
   exportTo:
   - .
   gateways:
-  - istio-system/mw-shop-prod-single-external-i-mgktfhclt62raiaz
+  - istio-system/mw-shop-prod-single-external-i-t4bmljdjrmjwymel
   hosts:
   - single.example.com
   http:
@@ -428,10 +428,10 @@ apiVersion: networking.istio.io/v1
 kind: VirtualService
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/single
+    meshwright.io/intents: service/shop/prod/single
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-single-k6mhwkx3hcoovyrr
+  name: mw-shop-prod-single-aqkw7p4dp7vvgvb6
   namespace: shop
 spec:
   exportTo:
@@ -451,10 +451,10 @@ apiVersion: security.istio.io/v1
 kind: PeerAuthentication
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/single
+    meshwright.io/intents: service/shop/prod/single
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-single-k6mhwkx3hcoovyrr
+  name: mw-shop-prod-single-aqkw7p4dp7vvgvb6
   namespace: shop
 spec:
   mtls:
@@ -467,10 +467,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/single
+    meshwright.io/intents: service/shop/prod/single
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-single-external-cr6wbqurn7bdnjfx
+  name: mw-shop-prod-single-external-w4hf6fa47er6kmbv
   namespace: shop
 spec:
   rules:
@@ -486,10 +486,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/single
+    meshwright.io/intents: service/shop/prod/single
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-single-web-allow-tlkvvt2czgaebfgp
+  name: mw-shop-prod-single-web-allow-gbdieavpaew44ouz
   namespace: shop
 spec:
   rules:
@@ -505,10 +505,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/single
+    meshwright.io/intents: service/shop/prod/single
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-single-web-deny-dqky5vgc65mjqnqu
+  name: mw-shop-prod-single-web-deny-6zoccgpw7lezutpb
   namespace: shop
 spec:
   action: DENY

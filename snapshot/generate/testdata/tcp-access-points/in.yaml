@@ -8,7 +8,7 @@ spec:
       role: eastwest
       addresses: [192.0.2.10]
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod
+anchor: /v2/projects/shop/groups/prod
 spec:
   namespace: shop
   placements:
@@ -33,7 +33,7 @@ spec:
     odd: odd
     ban: ban
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~db
+anchor: /v2/projects/shop/groups/prod/services/db
 spec:
   app: db
   appLabel: app=db
@@ -43,55 +43,55 @@ spec:
   ports:
     - {name: tcp-admin, port: 5433, protocol: TCP, targetPort: 15433}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~db/clients/web
+anchor: /v2/projects/shop/groups/prod/services/db/clients/web
 spec:
   app: web
   appLabel: app=web
   namespaces: []
   cidrs: []
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~db/clients/web/access-points/admin
+anchor: /v2/projects/shop/groups/prod/services/db/clients/web/access-points/admin
 spec:
   action: ALLOW
   url: []
   access: ["*"]
   ports: [5433]
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~db/clients/job
+anchor: /v2/projects/shop/groups/prod/services/db/clients/job
 spec:
   app: job
   appLabel: app=job
   namespaces: []
   cidrs: []
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~db/clients/job/access-points/limited
+anchor: /v2/projects/shop/groups/prod/services/db/clients/job/access-points/limited
 spec:
   action: ALLOW
   url: ["/x"]
   access: ["GET"]
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~db/clients/odd
+anchor: /v2/projects/shop/groups/prod/services/db/clients/odd
 spec:
   app: odd
   appLabel: app=odd
   namespaces: []
   cidrs: []
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~db/clients/odd/access-points/limited
+anchor: /v2/projects/shop/groups/prod/services/db/clients/odd/access-points/limited
 spec:
   action: ALLOW
   url: ["/x"]
   access: ["GET"]
   ports: [5432]
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~db/clients/ban
+anchor: /v2/projects/shop/groups/prod/services/db/clients/ban
 spec:
   app: ban
   appLabel: app=ban
   namespaces: []
   cidrs: []
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~db/clients/ban/access-points/limited
+anchor: /v2/projects/shop/groups/prod/services/db/clients/ban/access-points/limited
 spec:
   action: DENY
   url: ["/x"]

@@ -18,7 +18,7 @@ spec:
       role: eastwest
       addresses: [192.0.2.20]
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod
+anchor: /v2/projects/shop/groups/prod
 spec:
   namespace: shop
   placements:
@@ -29,7 +29,7 @@ spec:
       clusters:
         - {clusterProvider: edge, cluster: b}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~db
+anchor: /v2/projects/shop/groups/prod/services/db
 spec:
   app: db
   appLabel: app=db
@@ -37,14 +37,14 @@ spec:
   port: 5432
   protocol: TCP
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~db/clients/web
+anchor: /v2/projects/shop/groups/prod/services/db/clients/web
 spec:
   app: web
   appLabel: app=web
   namespaces: []
   cidrs: []
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~db/clients/web/access-points/query
+anchor: /v2/projects/shop/groups/prod/services/db/clients/web/access-points/query
 spec:
   action: ALLOW
   url: []

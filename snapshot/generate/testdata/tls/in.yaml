@@ -18,7 +18,7 @@ spec:
       role: eastwest
       addresses: [192.0.2.20]
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod
+anchor: /v2/projects/shop/groups/prod
 spec:
   namespace: shop
   placements:
@@ -29,7 +29,7 @@ spec:
       clusters:
         - {clusterProvider: edge, cluster: b}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~vault
+anchor: /v2/projects/shop/groups/prod/services/vault
 spec:
   app: vault
   appLabel: app=vault
@@ -37,7 +37,7 @@ spec:
   port: 8200
   protocol: TLS
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~vault/clients/web
+anchor: /v2/projects/shop/groups/prod/services/vault/clients/web
 spec:
   app: web
   appLabel: app=web

@@ -5,7 +5,7 @@ metadata:
     argocd.argoproj.io/sync-options: Delete=false,Prune=false
     helm.sh/resource-policy: keep
     kustomize.toolkit.fluxcd.io/prune: disabled
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod
+    meshwright.io/intents: group/shop/prod
   labels:
     app.kubernetes.io/managed-by: meshwright
   name: shop
@@ -15,10 +15,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/vault
+    meshwright.io/intents: service/shop/prod/vault
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-vault-service-qmxfojp4dleeo4sq
+  name: mw-shop-prod-vault-service-khws6hv4ko3yklap
   namespace: shop
 spec:
   host: vault.shop.svc.cluster.local
@@ -35,10 +35,10 @@ apiVersion: networking.istio.io/v1
 kind: Gateway
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/vault
+    meshwright.io/intents: service/shop/prod/vault
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-vault-juysfsi6sylm7jao
+  name: mw-shop-prod-vault-mq3ju2qd7je6g2of
   namespace: istio-system
 spec:
   selector:
@@ -57,10 +57,10 @@ apiVersion: security.istio.io/v1
 kind: PeerAuthentication
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/vault
+    meshwright.io/intents: service/shop/prod/vault
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-vault-juysfsi6sylm7jao
+  name: mw-shop-prod-vault-mq3ju2qd7je6g2of
   namespace: shop
 spec:
   mtls:
@@ -73,10 +73,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/vault
+    meshwright.io/intents: service/shop/prod/vault
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-vault-web-allow-lctiti6ldvlscacr
+  name: mw-shop-prod-vault-web-allow-kuadxdcpfuns5yo2
   namespace: shop
 spec:
   rules:

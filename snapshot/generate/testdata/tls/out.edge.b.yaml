@@ -5,7 +5,7 @@ metadata:
     argocd.argoproj.io/sync-options: Delete=false,Prune=false
     helm.sh/resource-policy: keep
     kustomize.toolkit.fluxcd.io/prune: disabled
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod
+    meshwright.io/intents: group/shop/prod
   labels:
     app.kubernetes.io/managed-by: meshwright
   name: shop
@@ -15,10 +15,10 @@ apiVersion: networking.istio.io/v1
 kind: ServiceEntry
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/vault
+    meshwright.io/intents: service/shop/prod/vault
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-vault-alias-cprts77g23ncf44g
+  name: mw-shop-prod-vault-alias-ew6mdxszjpuh3bie
   namespace: shop
 spec:
   addresses:
@@ -38,10 +38,10 @@ apiVersion: networking.istio.io/v1
 kind: ServiceEntry
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/vault
+    meshwright.io/intents: service/shop/prod/vault
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-vault-juysfsi6sylm7jao
+  name: mw-shop-prod-vault-mq3ju2qd7je6g2of
   namespace: shop
 spec:
   addresses:
@@ -69,10 +69,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/vault
+    meshwright.io/intents: service/shop/prod/vault
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-vault-juysfsi6sylm7jao
+  name: mw-shop-prod-vault-mq3ju2qd7je6g2of
   namespace: shop
 spec:
   exportTo:
@@ -120,10 +120,10 @@ apiVersion: networking.istio.io/v1
 kind: VirtualService
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/vault
+    meshwright.io/intents: service/shop/prod/vault
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-vault-alias-cprts77g23ncf44g
+  name: mw-shop-prod-vault-alias-ew6mdxszjpuh3bie
   namespace: shop
 spec:
   exportTo:
@@ -145,10 +145,10 @@ apiVersion: networking.istio.io/v1alpha3
 kind: EnvoyFilter
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/vault
+    meshwright.io/intents: service/shop/prod/vault
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-vault-juysfsi6sylm7jao
+  name: mw-shop-prod-vault-mq3ju2qd7je6g2of
   namespace: shop
 spec:
   configPatches:

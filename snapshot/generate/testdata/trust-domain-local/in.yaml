@@ -30,7 +30,7 @@ spec:
       role: eastwest
       addresses: [192.0.2.30]
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod
+anchor: /v2/projects/shop/groups/prod
 spec:
   namespace: shop
   placements:
@@ -49,7 +49,7 @@ spec:
     abroad: abroad
     everywhere: everywhere
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~reviews
+anchor: /v2/projects/shop/groups/prod/services/reviews
 spec:
   app: reviews
   appLabel: app=reviews
@@ -57,33 +57,33 @@ spec:
   port: 80
   protocol: HTTP
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~reviews/clients/abroad
+anchor: /v2/projects/shop/groups/prod/services/reviews/clients/abroad
 spec:
   app: abroad
   appLabel: app=abroad
   namespaces: []
   cidrs: []
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~reviews/clients/abroad/access-points/read
+anchor: /v2/projects/shop/groups/prod/services/reviews/clients/abroad/access-points/read
 spec:
   action: ALLOW
   url: []
   access: [GET]
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~reviews/clients/abroad/access-points/never
+anchor: /v2/projects/shop/groups/prod/services/reviews/clients/abroad/access-points/never
 spec:
   action: DENY
   url: [/admin/*]
   access: ["*"]
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~reviews/clients/everywhere
+anchor: /v2/projects/shop/groups/prod/services/reviews/clients/everywhere
 spec:
   app: everywhere
   appLabel: app=everywhere
   namespaces: []
   cidrs: []
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~reviews/clients/everywhere/access-points/read
+anchor: /v2/projects/shop/groups/prod/services/reviews/clients/everywhere/access-points/read
 spec:
   action: ALLOW
   url: []

@@ -5,7 +5,7 @@ metadata:
     argocd.argoproj.io/sync-options: Delete=false,Prune=false
     helm.sh/resource-policy: keep
     kustomize.toolkit.fluxcd.io/prune: disabled
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod
+    meshwright.io/intents: group/shop/prod
   labels:
     app.kubernetes.io/managed-by: meshwright
   name: shop
@@ -15,10 +15,10 @@ apiVersion: networking.istio.io/v1
 kind: ServiceEntry
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews
+    meshwright.io/intents: service/shop/prod/reviews
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-reviews-vvasrh6vufzwmr5t
+  name: mw-shop-prod-reviews-h4eydzdcwgj3t4nq
   namespace: shop
 spec:
   addresses:
@@ -42,10 +42,27 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews
+    meshwright.io/intents: service/shop/prod/reviews
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-reviews-service-pq5pyyhs65v7rwem
+  name: mw-shop-prod-reviews-h4eydzdcwgj3t4nq
+  namespace: shop
+spec:
+  exportTo:
+  - .
+  host: reviews.shop.mesh.internal
+  trafficPolicy:
+    tls:
+      mode: ISTIO_MUTUAL
+---
+apiVersion: networking.istio.io/v1
+kind: DestinationRule
+metadata:
+  annotations:
+    meshwright.io/intents: service/shop/prod/reviews
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-reviews-service-fftu7he337k6njwz
   namespace: shop
 spec:
   host: reviews.shop.svc.cluster.local
@@ -59,30 +76,13 @@ spec:
       mode: ISTIO_MUTUAL
 ---
 apiVersion: networking.istio.io/v1
-kind: DestinationRule
-metadata:
-  annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-reviews-vvasrh6vufzwmr5t
-  namespace: shop
-spec:
-  exportTo:
-  - .
-  host: reviews.shop.mesh.internal
-  trafficPolicy:
-    tls:
-      mode: ISTIO_MUTUAL
----
-apiVersion: networking.istio.io/v1
 kind: Gateway
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews
+    meshwright.io/intents: service/shop/prod/reviews
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-reviews-vvasrh6vufzwmr5t
+  name: mw-shop-prod-reviews-h4eydzdcwgj3t4nq
   namespace: istio-system
 spec:
   selector:
@@ -101,10 +101,10 @@ apiVersion: networking.istio.io/v1
 kind: VirtualService
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews
+    meshwright.io/intents: service/shop/prod/reviews
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-reviews-vvasrh6vufzwmr5t
+  name: mw-shop-prod-reviews-h4eydzdcwgj3t4nq
   namespace: shop
 spec:
   exportTo:
@@ -124,11 +124,11 @@ apiVersion: networking.istio.io/v1alpha3
 kind: EnvoyFilter
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews
+    meshwright.io/intents: service/shop/prod/reviews
   labels:
     app.kubernetes.io/managed-by: meshwright
     meshwright.io/policy-filter: "true"
-  name: mw-shop-prod-reviews-paths-jjypnqtsbrr3jh4g
+  name: mw-shop-prod-reviews-paths-slxkmyd7t6bpkzy7
   namespace: shop
 spec:
   configPatches:
@@ -155,10 +155,10 @@ apiVersion: security.istio.io/v1
 kind: PeerAuthentication
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews
+    meshwright.io/intents: service/shop/prod/reviews
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-reviews-vvasrh6vufzwmr5t
+  name: mw-shop-prod-reviews-h4eydzdcwgj3t4nq
   namespace: shop
 spec:
   mtls:
@@ -171,10 +171,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews
+    meshwright.io/intents: service/shop/prod/reviews
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-reviews-abroad-allow-ayqteufdznzct4lj
+  name: mw-shop-prod-reviews-abroad-allow-n36fpd3cyt3kzd5d
   namespace: shop
 spec:
   rules:
@@ -198,10 +198,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews
+    meshwright.io/intents: service/shop/prod/reviews
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-reviews-abroad-deny-3lmsc4jogucqk7ec
+  name: mw-shop-prod-reviews-abroad-deny-nnjp7evi6vg7txic
   namespace: shop
 spec:
   action: DENY
@@ -227,10 +227,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews
+    meshwright.io/intents: service/shop/prod/reviews
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-reviews-everywhere-allow-otcptklsxz2snvtr
+  name: mw-shop-prod-reviews-everywhere-allow-6xxnsm3bpz22kqzw
   namespace: shop
 spec:
   rules:

@@ -38,7 +38,7 @@ anchor: /v2/cluster-providers/edge/clusters/h
 metadata: {labels: {tier: shop}}
 spec: {trustDomain: shop-8.example, meshCA: hub}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod
+anchor: /v2/projects/shop/groups/prod
 spec:
   namespace: shop
   placements:
@@ -50,14 +50,14 @@ spec:
     - app: kiosk
       selector: {matchLabels: {tier: shop}}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~catalog
+anchor: /v2/projects/shop/groups/prod/services/catalog
 spec: {app: catalog, appLabel: app=catalog, serviceName: catalog, port: 8080, protocol: HTTP}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~catalog/clients/till
+anchor: /v2/projects/shop/groups/prod/services/catalog/clients/till
 spec: {app: till, appLabel: app=till, serviceAccount: till, namespaces: [], cidrs: []}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~catalog/clients/till/access-points/never
+anchor: /v2/projects/shop/groups/prod/services/catalog/clients/till/access-points/never
 spec: {action: DENY, url: [/admin], access: ["*"]}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~catalog/clients/kiosk
+anchor: /v2/projects/shop/groups/prod/services/catalog/clients/kiosk
 spec: {app: kiosk, appLabel: app=kiosk, namespaces: [kiosks], cidrs: []}

@@ -5,7 +5,7 @@ metadata:
     argocd.argoproj.io/sync-options: Delete=false,Prune=false
     helm.sh/resource-policy: keep
     kustomize.toolkit.fluxcd.io/prune: disabled
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod
+    meshwright.io/intents: group/shop/prod
   labels:
     app.kubernetes.io/managed-by: meshwright
   name: shop
@@ -15,10 +15,33 @@ apiVersion: networking.istio.io/v1
 kind: ServiceEntry
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/catalog
+    meshwright.io/intents: service/shop/prod/catalog
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-catalog-4zu4txpa44mhcfp5
+  name: mw-shop-prod-catalog-alias-i2r55gen5z433lqi
+  namespace: kiosks
+spec:
+  addresses:
+  - 240.241.172.185
+  exportTo:
+  - .
+  hosts:
+  - catalog.shop.svc.cluster.local
+  location: MESH_INTERNAL
+  ports:
+  - name: http-8080
+    number: 8080
+    protocol: HTTP
+  resolution: STATIC
+---
+apiVersion: networking.istio.io/v1
+kind: ServiceEntry
+metadata:
+  annotations:
+    meshwright.io/intents: service/shop/prod/catalog
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-catalog-l4nd4rgwvfhqmzge
   namespace: kiosks
 spec:
   addresses:
@@ -45,11 +68,11 @@ apiVersion: networking.istio.io/v1
 kind: ServiceEntry
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/catalog
+    meshwright.io/intents: service/shop/prod/catalog
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-catalog-alias-3ggvxuqoke3wkzl7
-  namespace: kiosks
+  name: mw-shop-prod-catalog-alias-i2r55gen5z433lqi
+  namespace: shop
 spec:
   addresses:
   - 240.241.172.185
@@ -68,10 +91,10 @@ apiVersion: networking.istio.io/v1
 kind: ServiceEntry
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/catalog
+    meshwright.io/intents: service/shop/prod/catalog
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-catalog-4zu4txpa44mhcfp5
+  name: mw-shop-prod-catalog-l4nd4rgwvfhqmzge
   namespace: shop
 spec:
   addresses:
@@ -87,29 +110,6 @@ spec:
   - .
   hosts:
   - catalog.shop.mesh.internal
-  location: MESH_INTERNAL
-  ports:
-  - name: http-8080
-    number: 8080
-    protocol: HTTP
-  resolution: STATIC
----
-apiVersion: networking.istio.io/v1
-kind: ServiceEntry
-metadata:
-  annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/catalog
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-catalog-alias-3ggvxuqoke3wkzl7
-  namespace: shop
-spec:
-  addresses:
-  - 240.241.172.185
-  exportTo:
-  - .
-  hosts:
-  - catalog.shop.svc.cluster.local
   location: MESH_INTERNAL
   ports:
   - name: http-8080
@@ -121,10 +121,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/catalog
+    meshwright.io/intents: service/shop/prod/catalog
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-catalog-4zu4txpa44mhcfp5
+  name: mw-shop-prod-catalog-l4nd4rgwvfhqmzge
   namespace: kiosks
 spec:
   exportTo:
@@ -173,10 +173,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/catalog
+    meshwright.io/intents: service/shop/prod/catalog
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-catalog-4zu4txpa44mhcfp5
+  name: mw-shop-prod-catalog-l4nd4rgwvfhqmzge
   namespace: shop
 spec:
   exportTo:
@@ -225,10 +225,10 @@ apiVersion: networking.istio.io/v1
 kind: VirtualService
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/catalog
+    meshwright.io/intents: service/shop/prod/catalog
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-catalog-alias-3ggvxuqoke3wkzl7
+  name: mw-shop-prod-catalog-alias-i2r55gen5z433lqi
   namespace: kiosks
 spec:
   exportTo:
@@ -248,10 +248,10 @@ apiVersion: networking.istio.io/v1
 kind: VirtualService
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/catalog
+    meshwright.io/intents: service/shop/prod/catalog
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-catalog-alias-3ggvxuqoke3wkzl7
+  name: mw-shop-prod-catalog-alias-i2r55gen5z433lqi
   namespace: shop
 spec:
   exportTo:
@@ -271,10 +271,10 @@ apiVersion: networking.istio.io/v1alpha3
 kind: EnvoyFilter
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/catalog
+    meshwright.io/intents: service/shop/prod/catalog
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-catalog-4zu4txpa44mhcfp5
+  name: mw-shop-prod-catalog-l4nd4rgwvfhqmzge
   namespace: kiosks
 spec:
   configPatches:
@@ -297,10 +297,10 @@ apiVersion: networking.istio.io/v1alpha3
 kind: EnvoyFilter
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/catalog
+    meshwright.io/intents: service/shop/prod/catalog
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-catalog-4zu4txpa44mhcfp5
+  name: mw-shop-prod-catalog-l4nd4rgwvfhqmzge
   namespace: shop
 spec:
   configPatches:

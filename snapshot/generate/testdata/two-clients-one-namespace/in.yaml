@@ -18,7 +18,7 @@ spec:
       role: eastwest
       addresses: [192.0.2.20]
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod
+anchor: /v2/projects/shop/groups/prod
 spec:
   namespace: shop
   placements:
@@ -34,7 +34,7 @@ spec:
   serviceAccounts:
     web: web
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~reviews
+anchor: /v2/projects/shop/groups/prod/services/reviews
 spec:
   app: reviews
   appLabel: app=reviews
@@ -42,34 +42,34 @@ spec:
   port: 9080
   protocol: HTTP
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~reviews/clients/web
+anchor: /v2/projects/shop/groups/prod/services/reviews/clients/web
 spec:
   app: web
   appLabel: app=web
   namespaces: []
   cidrs: []
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~reviews/clients/app
+anchor: /v2/projects/shop/groups/prod/services/reviews/clients/app
 spec:
   app: app
   appLabel: app=app
   namespaces: []
   cidrs: []
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~reviews/clients/both
+anchor: /v2/projects/shop/groups/prod/services/reviews/clients/both
 spec:
   app: web
   appLabel: app=web
   namespaces: [shop, shop-canary]
   cidrs: []
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~reviews/clients/web/access-points/read
+anchor: /v2/projects/shop/groups/prod/services/reviews/clients/web/access-points/read
 spec:
   action: ALLOW
   url: []
   access: ["GET"]
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~reviews/clients/app/access-points/all
+anchor: /v2/projects/shop/groups/prod/services/reviews/clients/app/access-points/all
 spec:
   action: ALLOW
   url: []

@@ -8,7 +8,7 @@ spec:
       role: eastwest
       addresses: [192.0.2.10]
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod
+anchor: /v2/projects/shop/groups/prod
 spec:
   namespace: shop
   placements:
@@ -33,7 +33,7 @@ spec:
     both-ports: both-ports
     tcp-port: tcp-port
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~reviews
+anchor: /v2/projects/shop/groups/prod/services/reviews
 spec:
   app: reviews
   appLabel: app=reviews
@@ -48,14 +48,14 @@ spec:
     - issuer: https://login.example
       jwksUri: https://login.example/keys
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~reviews/clients/everywhere
+anchor: /v2/projects/shop/groups/prod/services/reviews/clients/everywhere
 spec:
   app: everywhere
   appLabel: app=everywhere
   namespaces: []
   cidrs: []
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~reviews/clients/everywhere/access-points/d
+anchor: /v2/projects/shop/groups/prod/services/reviews/clients/everywhere/access-points/d
 spec:
   action: DENY
   url: []
@@ -63,14 +63,14 @@ spec:
   users:
     - {issuer: "https://login.example", subjects: [alice]}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~reviews/clients/http-port
+anchor: /v2/projects/shop/groups/prod/services/reviews/clients/http-port
 spec:
   app: http-port
   appLabel: app=http-port
   namespaces: []
   cidrs: []
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~reviews/clients/http-port/access-points/d
+anchor: /v2/projects/shop/groups/prod/services/reviews/clients/http-port/access-points/d
 spec:
   action: DENY
   url: []
@@ -79,14 +79,14 @@ spec:
   users:
     - {issuer: "https://login.example", subjects: [alice]}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~reviews/clients/both-ports
+anchor: /v2/projects/shop/groups/prod/services/reviews/clients/both-ports
 spec:
   app: both-ports
   appLabel: app=both-ports
   namespaces: []
   cidrs: []
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~reviews/clients/both-ports/access-points/d
+anchor: /v2/projects/shop/groups/prod/services/reviews/clients/both-ports/access-points/d
 spec:
   action: DENY
   url: []
@@ -95,14 +95,14 @@ spec:
   users:
     - {issuer: "https://login.example", subjects: [alice]}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~reviews/clients/tcp-port
+anchor: /v2/projects/shop/groups/prod/services/reviews/clients/tcp-port
 spec:
   app: tcp-port
   appLabel: app=tcp-port
   namespaces: []
   cidrs: []
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~reviews/clients/tcp-port/access-points/d
+anchor: /v2/projects/shop/groups/prod/services/reviews/clients/tcp-port/access-points/d
 spec:
   action: DENY
   url: []

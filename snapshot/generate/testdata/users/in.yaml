@@ -8,7 +8,7 @@ spec:
       role: eastwest
       addresses: [192.0.2.10]
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod
+anchor: /v2/projects/shop/groups/prod
 spec:
   namespace: shop
   placements:
@@ -21,7 +21,7 @@ spec:
   serviceAccounts:
     web: web
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~reviews
+anchor: /v2/projects/shop/groups/prod/services/reviews
 spec:
   app: reviews
   appLabel: app=reviews
@@ -34,14 +34,14 @@ spec:
     - issuer: https://partner.example/
       jwksUri: https://partner.example/keys
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~reviews/clients/web
+anchor: /v2/projects/shop/groups/prod/services/reviews/clients/web
 spec:
   app: web
   appLabel: app=web
   namespaces: []
   cidrs: [10.1.0.0/16]
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~reviews/clients/web/access-points/any-user
+anchor: /v2/projects/shop/groups/prod/services/reviews/clients/web/access-points/any-user
 spec:
   action: ALLOW
   url: [/profile]
@@ -49,13 +49,13 @@ spec:
   users:
     - {issuer: "https://login.example"}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~reviews/clients/web/access-points/plain
+anchor: /v2/projects/shop/groups/prod/services/reviews/clients/web/access-points/plain
 spec:
   action: ALLOW
   url: [/public/*]
   access: [GET]
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~reviews/clients/web/access-points/several
+anchor: /v2/projects/shop/groups/prod/services/reviews/clients/web/access-points/several
 spec:
   action: ALLOW
   url: [/orders/*]

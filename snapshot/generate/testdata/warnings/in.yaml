@@ -6,7 +6,7 @@ spec:
       role: eastwest
       addresses: [192.0.2.10]
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod
+anchor: /v2/projects/shop/groups/prod
 spec:
   namespace: shop
   placements:
@@ -14,7 +14,7 @@ spec:
       clusters:
         - {clusterProvider: edge, cluster: a}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~served-nowhere
+anchor: /v2/projects/shop/groups/prod/services/served-nowhere
 spec:
   app: nowhere
   appLabel: app=nowhere
@@ -22,7 +22,7 @@ spec:
   port: 80
   protocol: HTTP
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~called-from-nowhere
+anchor: /v2/projects/shop/groups/prod/services/called-from-nowhere
 spec:
   app: web
   appLabel: app=web
@@ -30,14 +30,14 @@ spec:
   port: 80
   protocol: HTTP
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~called-from-nowhere/clients/nowhere
+anchor: /v2/projects/shop/groups/prod/services/called-from-nowhere/clients/nowhere
 spec:
   app: nowhere
   appLabel: app=nowhere
   namespaces: []
   cidrs: []
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/istio-resources/main~for-no-cluster
+anchor: /v2/projects/shop/groups/prod/istio-resources/for-no-cluster
 spec:
   clusters:
     selector:
@@ -48,7 +48,7 @@ spec:
     metadata: {name: for-no-cluster}
     spec: {host: web.shop.svc.cluster.local}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/istio-resources/main~doubtful
+anchor: /v2/projects/shop/groups/prod/istio-resources/doubtful
 spec:
   clusters:
     clusters: [{clusterProvider: edge, cluster: a}]

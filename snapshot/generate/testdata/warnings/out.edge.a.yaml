@@ -5,7 +5,7 @@ metadata:
     argocd.argoproj.io/sync-options: Delete=false,Prune=false
     helm.sh/resource-policy: keep
     kustomize.toolkit.fluxcd.io/prune: disabled
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod
+    meshwright.io/intents: group/shop/prod
   labels:
     app.kubernetes.io/managed-by: meshwright
   name: shop
@@ -15,10 +15,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/called-from-nowhere
+    meshwright.io/intents: service/shop/prod/called-from-nowhere
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-called-from-nowhere-service-5vugmwycmu5fuafd
+  name: mw-shop-prod-called-from-nowhere-service-kno6yafmccdkgfsw
   namespace: shop
 spec:
   host: web.shop.svc.cluster.local
@@ -30,10 +30,10 @@ apiVersion: security.istio.io/v1
 kind: PeerAuthentication
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/called-from-nowhere
+    meshwright.io/intents: service/shop/prod/called-from-nowhere
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-called-from-nowhere-ifv7p4qz7agw2kh6
+  name: mw-shop-prod-called-from-nowhere-hlp77z57i6elxhug
   namespace: shop
 spec:
   mtls:
@@ -46,10 +46,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/called-from-nowhere
+    meshwright.io/intents: service/shop/prod/called-from-nowhere
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-called-from-nowhere-allow-jkqi5cl7ucmrjd3u
+  name: mw-shop-prod-called-from-nowhere-allow-gl7avguz25jjbhuq
   namespace: shop
 spec:
   selector:
@@ -60,7 +60,7 @@ apiVersion: networking.istio.io/v1
 kind: VirtualService
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/istio-resources/doubtful
+    meshwright.io/intents: istioresource/shop/prod/doubtful
   labels:
     app.kubernetes.io/managed-by: meshwright
   name: doubtful

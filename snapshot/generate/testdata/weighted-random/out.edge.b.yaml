@@ -5,7 +5,7 @@ metadata:
     argocd.argoproj.io/sync-options: Delete=false,Prune=false
     helm.sh/resource-policy: keep
     kustomize.toolkit.fluxcd.io/prune: disabled
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod
+    meshwright.io/intents: group/shop/prod
   labels:
     app.kubernetes.io/managed-by: meshwright
   name: shop
@@ -15,10 +15,10 @@ apiVersion: networking.istio.io/v1
 kind: ServiceEntry
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews
+    meshwright.io/intents: service/shop/prod/reviews
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-reviews-vvasrh6vufzwmr5t
+  name: mw-shop-prod-reviews-h4eydzdcwgj3t4nq
   namespace: shop
 spec:
   addresses:
@@ -53,39 +53,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews
+    meshwright.io/intents: service/shop/prod/reviews
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-reviews-service-pq5pyyhs65v7rwem
-  namespace: shop
-spec:
-  host: reviews.shop.svc.cluster.local
-  trafficPolicy:
-    connectionPool:
-      tcp:
-        connectTimeout: 2s
-    loadBalancer:
-      localityLbSetting:
-        enabled: false
-      simple: RANDOM
-    outlierDetection:
-      consecutive5xxErrors: 0
-      consecutiveGatewayErrors: 5
-      consecutiveLocalOriginFailures: 2
-      maxEjectionPercent: 100
-      minHealthPercent: 1
-      splitExternalLocalOriginErrors: true
-    tls:
-      mode: ISTIO_MUTUAL
----
-apiVersion: networking.istio.io/v1
-kind: DestinationRule
-metadata:
-  annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-reviews-vvasrh6vufzwmr5t
+  name: mw-shop-prod-reviews-h4eydzdcwgj3t4nq
   namespace: shop
 spec:
   exportTo:
@@ -142,13 +113,72 @@ spec:
       mode: ISTIO_MUTUAL
 ---
 apiVersion: networking.istio.io/v1
+kind: DestinationRule
+metadata:
+  annotations:
+    meshwright.io/intents: service/shop/prod/reviews
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-reviews-service-fftu7he337k6njwz
+  namespace: shop
+spec:
+  host: reviews.shop.svc.cluster.local
+  trafficPolicy:
+    connectionPool:
+      tcp:
+        connectTimeout: 2s
+    loadBalancer:
+      localityLbSetting:
+        enabled: false
+      simple: RANDOM
+    outlierDetection:
+      consecutive5xxErrors: 0
+      consecutiveGatewayErrors: 5
+      consecutiveLocalOriginFailures: 2
+      maxEjectionPercent: 100
+      minHealthPercent: 1
+      splitExternalLocalOriginErrors: true
+    tls:
+      mode: ISTIO_MUTUAL
+---
+apiVersion: networking.istio.io/v1
 kind: VirtualService
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews
+    meshwright.io/intents: service/shop/prod/reviews
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-reviews-service-pq5pyyhs65v7rwem
+  name: mw-shop-prod-reviews-h4eydzdcwgj3t4nq
+  namespace: shop
+spec:
+  exportTo:
+  - .
+  hosts:
+  - reviews.shop.mesh.internal
+  http:
+  - match:
+    - port: 9080
+    route:
+    - destination:
+        host: reviews.shop.mesh.internal
+        port:
+          number: 9080
+      weight: 25
+    - destination:
+        host: reviews.shop.mesh.internal
+        port:
+          number: 9080
+        subset: failback
+      weight: 75
+---
+apiVersion: networking.istio.io/v1
+kind: VirtualService
+metadata:
+  annotations:
+    meshwright.io/intents: service/shop/prod/reviews
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-reviews-service-fftu7he337k6njwz
   namespace: shop
 spec:
   exportTo:
@@ -179,44 +209,14 @@ spec:
         port:
           number: 9080
 ---
-apiVersion: networking.istio.io/v1
-kind: VirtualService
-metadata:
-  annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-reviews-vvasrh6vufzwmr5t
-  namespace: shop
-spec:
-  exportTo:
-  - .
-  hosts:
-  - reviews.shop.mesh.internal
-  http:
-  - match:
-    - port: 9080
-    route:
-    - destination:
-        host: reviews.shop.mesh.internal
-        port:
-          number: 9080
-      weight: 25
-    - destination:
-        host: reviews.shop.mesh.internal
-        port:
-          number: 9080
-        subset: failback
-      weight: 75
----
 apiVersion: networking.istio.io/v1alpha3
 kind: EnvoyFilter
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews
+    meshwright.io/intents: service/shop/prod/reviews
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-reviews-vvasrh6vufzwmr5t
+  name: mw-shop-prod-reviews-h4eydzdcwgj3t4nq
   namespace: shop
 spec:
   configPatches:
@@ -273,10 +273,10 @@ apiVersion: security.istio.io/v1
 kind: PeerAuthentication
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews
+    meshwright.io/intents: service/shop/prod/reviews
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-reviews-vvasrh6vufzwmr5t
+  name: mw-shop-prod-reviews-h4eydzdcwgj3t4nq
   namespace: shop
 spec:
   mtls:
@@ -289,10 +289,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews
+    meshwright.io/intents: service/shop/prod/reviews
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-reviews-web-allow-kwh7n3jk2ucq6jif
+  name: mw-shop-prod-reviews-web-allow-kytrzeyf75tgr7gm
   namespace: shop
 spec:
   rules:

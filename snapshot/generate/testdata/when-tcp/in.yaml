@@ -8,7 +8,7 @@ spec:
       role: eastwest
       addresses: [192.0.2.10]
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod
+anchor: /v2/projects/shop/groups/prod
 spec:
   namespace: shop
   placements:
@@ -29,7 +29,7 @@ spec:
     head: head
     deny-head: deny-head
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~reviews
+anchor: /v2/projects/shop/groups/prod/services/reviews
 spec:
   app: reviews
   appLabel: app=reviews
@@ -37,14 +37,14 @@ spec:
   port: 5432
   protocol: TCP
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~reviews/clients/net
+anchor: /v2/projects/shop/groups/prod/services/reviews/clients/net
 spec:
   app: net
   appLabel: app=net
   namespaces: []
   cidrs: []
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~reviews/clients/net/access-points/a
+anchor: /v2/projects/shop/groups/prod/services/reviews/clients/net/access-points/a
 spec:
   action: ALLOW
   url: []
@@ -53,14 +53,14 @@ spec:
   when:
     - {key: source.ip, values: [10.1.0.0/16]}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~reviews/clients/head
+anchor: /v2/projects/shop/groups/prod/services/reviews/clients/head
 spec:
   app: head
   appLabel: app=head
   namespaces: []
   cidrs: []
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~reviews/clients/head/access-points/a
+anchor: /v2/projects/shop/groups/prod/services/reviews/clients/head/access-points/a
 spec:
   action: ALLOW
   url: []
@@ -69,14 +69,14 @@ spec:
   when:
     - {key: "request.headers[x]", values: [yes-please]}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~reviews/clients/deny-head
+anchor: /v2/projects/shop/groups/prod/services/reviews/clients/deny-head
 spec:
   app: deny-head
   appLabel: app=deny-head
   namespaces: []
   cidrs: []
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~reviews/clients/deny-head/access-points/d
+anchor: /v2/projects/shop/groups/prod/services/reviews/clients/deny-head/access-points/d
 spec:
   action: DENY
   url: []

@@ -8,7 +8,7 @@ spec:
       role: eastwest
       addresses: [192.0.2.10]
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod
+anchor: /v2/projects/shop/groups/prod
 spec:
   namespace: shop
   placements:
@@ -21,7 +21,7 @@ spec:
   serviceAccounts:
     web: web
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~reviews
+anchor: /v2/projects/shop/groups/prod/services/reviews
 spec:
   app: reviews
   appLabel: app=reviews
@@ -29,14 +29,14 @@ spec:
   port: 80
   protocol: HTTP
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~reviews/clients/web
+anchor: /v2/projects/shop/groups/prod/services/reviews/clients/web
 spec:
   app: web
   appLabel: app=web
   namespaces: []
   cidrs: []
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~reviews/clients/web/access-points/beta
+anchor: /v2/projects/shop/groups/prod/services/reviews/clients/web/access-points/beta
 spec:
   action: ALLOW
   url: [/beta/*]
@@ -45,13 +45,13 @@ spec:
     - {key: "request.headers[x-beta]", values: [yes-please]}
     - {key: source.ip, notValues: [10.9.0.0/16]}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~reviews/clients/web/access-points/plain
+anchor: /v2/projects/shop/groups/prod/services/reviews/clients/web/access-points/plain
 spec:
   action: ALLOW
   url: [/public/*]
   access: [GET]
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~reviews/clients/web/access-points/net
+anchor: /v2/projects/shop/groups/prod/services/reviews/clients/web/access-points/net
 spec:
   action: DENY
   url: []
@@ -59,7 +59,7 @@ spec:
   when:
     - {key: remote.ip, values: [203.0.113.0/24]}
 ---
-anchor: /v2/projects/shop/groups/store~v1~prod/services/main~reviews/clients/web/access-points/token
+anchor: /v2/projects/shop/groups/prod/services/reviews/clients/web/access-points/token
 spec:
   action: DENY
   url: [/admin/*]

@@ -6,7 +6,7 @@ metadata:
     argocd.argoproj.io/sync-options: Delete=false,Prune=false
     helm.sh/resource-policy: keep
     kustomize.toolkit.fluxcd.io/prune: disabled
-    meshwright.io/intents: /v2/projects/harbor/composite-apps/tides/v1/deployment-intent-groups/main
+    meshwright.io/intents: group/harbor/tides~v1~main
   labels:
     app.kubernetes.io/managed-by: meshwright
   name: tides
@@ -20,10 +20,10 @@ data:
 kind: Secret
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/harbor/composite-apps/tides/v1/deployment-intent-groups/main/traffic-group-intents/calls/inbound-intents/gauge
+    meshwright.io/intents: service/harbor/tides~v1~main/calls~gauge
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-harbor-main-gauge-external-l72jfd4h7y3yonga
+  name: mw-harbor-main-gauge-external-azgtlkenevrgrdmj
   namespace: istio-system
 type: kubernetes.io/tls
 ---
@@ -31,10 +31,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/harbor/composite-apps/tides/v1/deployment-intent-groups/main/traffic-group-intents/calls/inbound-intents/gauge
+    meshwright.io/intents: service/harbor/tides~v1~main/calls~gauge
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-harbor-main-gauge-service-rtiu2njsdc7ndtmp
+  name: mw-harbor-main-gauge-service-2pphmifutnt4p3is
   namespace: tides
 spec:
   host: gauge.tides.svc.cluster.local
@@ -51,10 +51,33 @@ apiVersion: networking.istio.io/v1
 kind: Gateway
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/harbor/composite-apps/tides/v1/deployment-intent-groups/main/traffic-group-intents/calls/inbound-intents/gauge
+    meshwright.io/intents: service/harbor/tides~v1~main/calls~gauge
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-harbor-main-gauge-doxxhri7wp3iottk
+  name: mw-harbor-main-gauge-external-ingressgateway-xy5jkji6t6vxnknb
+  namespace: istio-system
+spec:
+  selector:
+    istio: ingressgateway
+  servers:
+  - hosts:
+    - ./gauge.example.com
+    port:
+      name: https
+      number: 443
+      protocol: HTTPS
+    tls:
+      credentialName: mw-harbor-main-gauge-external-azgtlkenevrgrdmj
+      mode: MUTUAL
+---
+apiVersion: networking.istio.io/v1
+kind: Gateway
+metadata:
+  annotations:
+    meshwright.io/intents: service/harbor/tides~v1~main/calls~gauge
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-harbor-main-gauge-nnzovbieqczgctqc
   namespace: istio-system
 spec:
   selector:
@@ -81,33 +104,10 @@ apiVersion: networking.istio.io/v1
 kind: Gateway
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/harbor/composite-apps/tides/v1/deployment-intent-groups/main/traffic-group-intents/calls/inbound-intents/gauge
+    meshwright.io/intents: service/harbor/tides~v1~main/calls~gauge-plain
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-harbor-main-gauge-external-ingressgateway-qnvtssuraf4weabi
-  namespace: istio-system
-spec:
-  selector:
-    istio: ingressgateway
-  servers:
-  - hosts:
-    - ./gauge.example.com
-    port:
-      name: https
-      number: 443
-      protocol: HTTPS
-    tls:
-      credentialName: mw-harbor-main-gauge-external-l72jfd4h7y3yonga
-      mode: MUTUAL
----
-apiVersion: networking.istio.io/v1
-kind: Gateway
-metadata:
-  annotations:
-    meshwright.io/intents: /v2/projects/harbor/composite-apps/tides/v1/deployment-intent-groups/main/traffic-group-intents/calls/inbound-intents/gauge-plain
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-harbor-main-gauge-plai-external-i-pxq32jtehzlcta7b
+  name: mw-harbor-main-gauge-plai-external-i-jlojmucmyq6xetnj
   namespace: istio-system
 spec:
   selector:
@@ -124,16 +124,16 @@ apiVersion: networking.istio.io/v1
 kind: VirtualService
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/harbor/composite-apps/tides/v1/deployment-intent-groups/main/traffic-group-intents/calls/inbound-intents/gauge
+    meshwright.io/intents: service/harbor/tides~v1~main/calls~gauge
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-harbor-main-gauge-external-ingressgateway-qnvtssuraf4weabi
+  name: mw-harbor-main-gauge-external-ingressgateway-xy5jkji6t6vxnknb
   namespace: istio-system
 spec:
   exportTo:
   - .
   gateways:
-  - istio-system/mw-harbor-main-gauge-external-ingressgateway-qnvtssuraf4weabi
+  - istio-system/mw-harbor-main-gauge-external-ingressgateway-xy5jkji6t6vxnknb
   hosts:
   - gauge.example.com
   http:
@@ -147,16 +147,16 @@ apiVersion: networking.istio.io/v1
 kind: VirtualService
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/harbor/composite-apps/tides/v1/deployment-intent-groups/main/traffic-group-intents/calls/inbound-intents/gauge-plain
+    meshwright.io/intents: service/harbor/tides~v1~main/calls~gauge-plain
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-harbor-main-gauge-plai-external-i-pxq32jtehzlcta7b
+  name: mw-harbor-main-gauge-plai-external-i-jlojmucmyq6xetnj
   namespace: istio-system
 spec:
   exportTo:
   - .
   gateways:
-  - istio-system/mw-harbor-main-gauge-plai-external-i-pxq32jtehzlcta7b
+  - istio-system/mw-harbor-main-gauge-plai-external-i-jlojmucmyq6xetnj
   hosts:
   - gauge.example.com
   http:
@@ -170,10 +170,10 @@ apiVersion: security.istio.io/v1
 kind: PeerAuthentication
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/harbor/composite-apps/tides/v1/deployment-intent-groups/main/traffic-group-intents/calls/inbound-intents/gauge
+    meshwright.io/intents: service/harbor/tides~v1~main/calls~gauge
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-harbor-main-gauge-doxxhri7wp3iottk
+  name: mw-harbor-main-gauge-nnzovbieqczgctqc
   namespace: tides
 spec:
   mtls:
@@ -186,10 +186,10 @@ apiVersion: security.istio.io/v1
 kind: PeerAuthentication
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/harbor/composite-apps/tides/v1/deployment-intent-groups/main/traffic-group-intents/calls/inbound-intents/gauge-plain
+    meshwright.io/intents: service/harbor/tides~v1~main/calls~gauge-plain
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-harbor-main-gauge-plain-kjot22ywdonn42qx
+  name: mw-harbor-main-gauge-plain-nopdqn3gnecducq4
   namespace: tides
 spec:
   mtls:
@@ -202,10 +202,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/harbor/composite-apps/tides/v1/deployment-intent-groups/main/traffic-group-intents/calls/inbound-intents/gauge
+    meshwright.io/intents: service/harbor/tides~v1~main/calls~gauge
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-harbor-main-gauge-board-allow-75ni6jaehzstefjo
+  name: mw-harbor-main-gauge-board-allow-2jdrei62mdk4lw6y
   namespace: tides
 spec:
   rules:
@@ -225,10 +225,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/harbor/composite-apps/tides/v1/deployment-intent-groups/main/traffic-group-intents/calls/inbound-intents/gauge
+    meshwright.io/intents: service/harbor/tides~v1~main/calls~gauge
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-harbor-main-gauge-external-l72jfd4h7y3yonga
+  name: mw-harbor-main-gauge-external-azgtlkenevrgrdmj
   namespace: tides
 spec:
   rules:
@@ -244,10 +244,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/harbor/composite-apps/tides/v1/deployment-intent-groups/main/traffic-group-intents/calls/inbound-intents/gauge-plain
+    meshwright.io/intents: service/harbor/tides~v1~main/calls~gauge-plain
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-harbor-main-gauge-plain-allow-nezumftfjroipkgm
+  name: mw-harbor-main-gauge-plain-allow-46ex4sbe5rk6nls7
   namespace: tides
 spec:
   selector:
@@ -258,10 +258,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/harbor/composite-apps/tides/v1/deployment-intent-groups/main/traffic-group-intents/calls/inbound-intents/gauge-plain
+    meshwright.io/intents: service/harbor/tides~v1~main/calls~gauge-plain
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-harbor-main-gauge-plain-external-orbowid67i24bizy
+  name: mw-harbor-main-gauge-plain-external-647pinyakqe6agzl
   namespace: tides
 spec:
   rules:

@@ -6,7 +6,7 @@ metadata:
     argocd.argoproj.io/sync-options: Delete=false,Prune=false
     helm.sh/resource-policy: keep
     kustomize.toolkit.fluxcd.io/prune: disabled
-    meshwright.io/intents: /v2/projects/harbor/composite-apps/tides/v1/deployment-intent-groups/main
+    meshwright.io/intents: group/harbor/tides~v1~main
   labels:
     app.kubernetes.io/managed-by: meshwright
   name: tides
@@ -16,10 +16,10 @@ apiVersion: networking.istio.io/v1
 kind: ServiceEntry
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/harbor/composite-apps/tides/v1/deployment-intent-groups/main/traffic-group-intents/calls/inbound-intents/gauge
+    meshwright.io/intents: service/harbor/tides~v1~main/calls~gauge
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-harbor-main-gauge-alias-v567bf6mnyg53xvf
+  name: mw-harbor-main-gauge-alias-fk256k4pmhwoawsa
   namespace: tides
 spec:
   addresses:
@@ -39,10 +39,10 @@ apiVersion: networking.istio.io/v1
 kind: ServiceEntry
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/harbor/composite-apps/tides/v1/deployment-intent-groups/main/traffic-group-intents/calls/inbound-intents/gauge
+    meshwright.io/intents: service/harbor/tides~v1~main/calls~gauge
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-harbor-main-gauge-doxxhri7wp3iottk
+  name: mw-harbor-main-gauge-nnzovbieqczgctqc
   namespace: tides
 spec:
   addresses:
@@ -68,10 +68,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/harbor/composite-apps/tides/v1/deployment-intent-groups/main/traffic-group-intents/calls/inbound-intents/gauge
+    meshwright.io/intents: service/harbor/tides~v1~main/calls~gauge
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-harbor-main-gauge-doxxhri7wp3iottk
+  name: mw-harbor-main-gauge-nnzovbieqczgctqc
   namespace: tides
 spec:
   exportTo:
@@ -120,10 +120,10 @@ apiVersion: networking.istio.io/v1
 kind: VirtualService
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/harbor/composite-apps/tides/v1/deployment-intent-groups/main/traffic-group-intents/calls/inbound-intents/gauge
+    meshwright.io/intents: service/harbor/tides~v1~main/calls~gauge
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-harbor-main-gauge-alias-v567bf6mnyg53xvf
+  name: mw-harbor-main-gauge-alias-fk256k4pmhwoawsa
   namespace: tides
 spec:
   exportTo:
@@ -143,10 +143,10 @@ apiVersion: networking.istio.io/v1alpha3
 kind: EnvoyFilter
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/harbor/composite-apps/tides/v1/deployment-intent-groups/main/traffic-group-intents/calls/inbound-intents/gauge
+    meshwright.io/intents: service/harbor/tides~v1~main/calls~gauge
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-harbor-main-gauge-doxxhri7wp3iottk
+  name: mw-harbor-main-gauge-nnzovbieqczgctqc
   namespace: tides
 spec:
   configPatches:

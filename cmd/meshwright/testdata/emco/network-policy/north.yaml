@@ -6,7 +6,7 @@ metadata:
     argocd.argoproj.io/sync-options: Delete=false,Prune=false
     helm.sh/resource-policy: keep
     kustomize.toolkit.fluxcd.io/prune: disabled
-    meshwright.io/intents: /v2/projects/harbor/composite-apps/tides/v1/deployment-intent-groups/main
+    meshwright.io/intents: group/harbor/tides~v1~main
   labels:
     app.kubernetes.io/managed-by: meshwright
   name: default
@@ -16,7 +16,7 @@ apiVersion: v1
 kind: Service
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/harbor/composite-apps/tides/v1/deployment-intent-groups/main/traffic-group-intents/calls/inbound-intents/gauge
+    meshwright.io/intents: service/harbor/tides~v1~main/calls~gauge
   labels:
     app.kubernetes.io/managed-by: meshwright
   name: gauge
@@ -34,10 +34,10 @@ apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/harbor/composite-apps/tides/v1/deployment-intent-groups/main/traffic-group-intents/calls/inbound-intents/gauge
+    meshwright.io/intents: service/harbor/tides~v1~main/calls~gauge
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-harbor-main-gauge-doxxhri7wp3iottk
+  name: mw-harbor-main-gauge-nnzovbieqczgctqc
   namespace: default
 spec:
   ingress:

@@ -6,7 +6,7 @@ metadata:
     argocd.argoproj.io/sync-options: Delete=false,Prune=false
     helm.sh/resource-policy: keep
     kustomize.toolkit.fluxcd.io/prune: disabled
-    meshwright.io/intents: /v2/projects/harbor/composite-apps/tides/v1/deployment-intent-groups/main
+    meshwright.io/intents: group/harbor/tides~v1~main
   labels:
     app.kubernetes.io/managed-by: meshwright
   name: tides
@@ -16,7 +16,7 @@ apiVersion: v1
 kind: Service
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/harbor/composite-apps/tides/v1/deployment-intent-groups/main/traffic-group-intents/calls/inbound-intents/gauge
+    meshwright.io/intents: service/harbor/tides~v1~main/calls~gauge
   labels:
     app.kubernetes.io/managed-by: meshwright
   name: gauge
@@ -38,12 +38,12 @@ endpoints:
 kind: EndpointSlice
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/harbor/composite-apps/tides/v1/deployment-intent-groups/main/traffic-group-intents/calls/inbound-intents/gauge
+    meshwright.io/intents: service/harbor/tides~v1~main/calls~gauge
   labels:
     app.kubernetes.io/managed-by: meshwright
     endpointslice.kubernetes.io/managed-by: meshwright
     kubernetes.io/service-name: gauge
-  name: mw-harbor-main-gauge-ipv4-nyrd2st6grpgiomb
+  name: mw-harbor-main-gauge-ipv4-sa3fitw6fl5zswen
   namespace: tides
 ports:
 - name: tcp-3333

@@ -6,7 +6,7 @@ metadata:
     argocd.argoproj.io/sync-options: Delete=false,Prune=false
     helm.sh/resource-policy: keep
     kustomize.toolkit.fluxcd.io/prune: disabled
-    meshwright.io/intents: /v2/projects/harbor/composite-apps/tides/v1/deployment-intent-groups/main
+    meshwright.io/intents: group/harbor/tides~v1~main
   labels:
     app.kubernetes.io/managed-by: meshwright
   name: default
@@ -16,10 +16,10 @@ apiVersion: networking.istio.io/v1
 kind: ServiceEntry
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/harbor/composite-apps/tides/v1/deployment-intent-groups/main/traffic-group-intents/calls/inbound-intents/store
+    meshwright.io/intents: service/harbor/tides~v1~main/calls~store
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-harbor-main-store-alias-7ubmqu3fixsql2dg
+  name: mw-harbor-main-store-alias-y7vxngwni62ljcre
   namespace: default
 spec:
   addresses:
@@ -39,10 +39,10 @@ apiVersion: networking.istio.io/v1
 kind: ServiceEntry
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/harbor/composite-apps/tides/v1/deployment-intent-groups/main/traffic-group-intents/calls/inbound-intents/store
+    meshwright.io/intents: service/harbor/tides~v1~main/calls~store
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-harbor-main-store-e5ehukvtluk53cro
+  name: mw-harbor-main-store-anjbmiiie44p6zxm
   namespace: default
 spec:
   addresses:
@@ -68,10 +68,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/harbor/composite-apps/tides/v1/deployment-intent-groups/main/traffic-group-intents/calls/inbound-intents/gauge
+    meshwright.io/intents: service/harbor/tides~v1~main/calls~gauge
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-harbor-main-gauge-service-rtiu2njsdc7ndtmp
+  name: mw-harbor-main-gauge-service-2pphmifutnt4p3is
   namespace: default
 spec:
   host: gauge.default.svc.cluster.local
@@ -88,10 +88,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/harbor/composite-apps/tides/v1/deployment-intent-groups/main/traffic-group-intents/calls/inbound-intents/store
+    meshwright.io/intents: service/harbor/tides~v1~main/calls~store
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-harbor-main-store-e5ehukvtluk53cro
+  name: mw-harbor-main-store-anjbmiiie44p6zxm
   namespace: default
 spec:
   exportTo:
@@ -139,10 +139,10 @@ apiVersion: networking.istio.io/v1
 kind: Gateway
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/harbor/composite-apps/tides/v1/deployment-intent-groups/main/traffic-group-intents/calls/inbound-intents/gauge
+    meshwright.io/intents: service/harbor/tides~v1~main/calls~gauge
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-harbor-main-gauge-doxxhri7wp3iottk
+  name: mw-harbor-main-gauge-nnzovbieqczgctqc
   namespace: istio-system
 spec:
   selector:
@@ -169,10 +169,10 @@ apiVersion: networking.istio.io/v1
 kind: VirtualService
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/harbor/composite-apps/tides/v1/deployment-intent-groups/main/traffic-group-intents/calls/inbound-intents/store
+    meshwright.io/intents: service/harbor/tides~v1~main/calls~store
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-harbor-main-store-alias-7ubmqu3fixsql2dg
+  name: mw-harbor-main-store-alias-y7vxngwni62ljcre
   namespace: default
 spec:
   exportTo:
@@ -192,10 +192,10 @@ apiVersion: networking.istio.io/v1alpha3
 kind: EnvoyFilter
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/harbor/composite-apps/tides/v1/deployment-intent-groups/main/traffic-group-intents/calls/inbound-intents/store
+    meshwright.io/intents: service/harbor/tides~v1~main/calls~store
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-harbor-main-store-e5ehukvtluk53cro
+  name: mw-harbor-main-store-anjbmiiie44p6zxm
   namespace: default
 spec:
   configPatches:
@@ -218,10 +218,10 @@ apiVersion: security.istio.io/v1
 kind: PeerAuthentication
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/harbor/composite-apps/tides/v1/deployment-intent-groups/main/traffic-group-intents/calls/inbound-intents/gauge
+    meshwright.io/intents: service/harbor/tides~v1~main/calls~gauge
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-harbor-main-gauge-doxxhri7wp3iottk
+  name: mw-harbor-main-gauge-nnzovbieqczgctqc
   namespace: default
 spec:
   mtls:
@@ -234,10 +234,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/harbor/composite-apps/tides/v1/deployment-intent-groups/main/traffic-group-intents/calls/inbound-intents/gauge
+    meshwright.io/intents: service/harbor/tides~v1~main/calls~gauge
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-harbor-main-gauge-alarm-allow-mguvmxkeol3aadxh
+  name: mw-harbor-main-gauge-alarm-allow-oy23een6ro4vnt6f
   namespace: default
 spec:
   rules:
@@ -253,10 +253,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/harbor/composite-apps/tides/v1/deployment-intent-groups/main/traffic-group-intents/calls/inbound-intents/gauge
+    meshwright.io/intents: service/harbor/tides~v1~main/calls~gauge
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-harbor-main-gauge-board-allow-75ni6jaehzstefjo
+  name: mw-harbor-main-gauge-board-allow-2jdrei62mdk4lw6y
   namespace: default
 spec:
   rules:

@@ -6,7 +6,7 @@ metadata:
     argocd.argoproj.io/sync-options: Delete=false,Prune=false
     helm.sh/resource-policy: keep
     kustomize.toolkit.fluxcd.io/prune: disabled
-    meshwright.io/intents: /v2/projects/harbor/composite-apps/tides/v1/deployment-intent-groups/main
+    meshwright.io/intents: group/harbor/tides~v1~main
   labels:
     app.kubernetes.io/managed-by: meshwright
   name: default
@@ -16,10 +16,10 @@ apiVersion: networking.istio.io/v1
 kind: ServiceEntry
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/harbor/composite-apps/tides/v1/deployment-intent-groups/main/traffic-group-intents/calls/inbound-intents/gauge
+    meshwright.io/intents: service/harbor/tides~v1~main/calls~gauge
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-harbor-main-gauge-alias-v567bf6mnyg53xvf
+  name: mw-harbor-main-gauge-alias-fk256k4pmhwoawsa
   namespace: default
 spec:
   addresses:
@@ -39,10 +39,10 @@ apiVersion: networking.istio.io/v1
 kind: ServiceEntry
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/harbor/composite-apps/tides/v1/deployment-intent-groups/main/traffic-group-intents/calls/inbound-intents/gauge
+    meshwright.io/intents: service/harbor/tides~v1~main/calls~gauge
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-harbor-main-gauge-doxxhri7wp3iottk
+  name: mw-harbor-main-gauge-nnzovbieqczgctqc
   namespace: default
 spec:
   addresses:
@@ -68,10 +68,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/harbor/composite-apps/tides/v1/deployment-intent-groups/main/traffic-group-intents/calls/inbound-intents/gauge
+    meshwright.io/intents: service/harbor/tides~v1~main/calls~gauge
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-harbor-main-gauge-doxxhri7wp3iottk
+  name: mw-harbor-main-gauge-nnzovbieqczgctqc
   namespace: default
 spec:
   exportTo:
@@ -119,10 +119,10 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/harbor/composite-apps/tides/v1/deployment-intent-groups/main/traffic-group-intents/calls/inbound-intents/store
+    meshwright.io/intents: service/harbor/tides~v1~main/calls~store
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-harbor-main-store-service-wiieor4ahfvglhny
+  name: mw-harbor-main-store-service-n7r3ysbni6u3n2b2
   namespace: default
 spec:
   host: store.default.svc.cluster.local
@@ -139,10 +139,10 @@ apiVersion: networking.istio.io/v1
 kind: Gateway
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/harbor/composite-apps/tides/v1/deployment-intent-groups/main/traffic-group-intents/calls/inbound-intents/store
+    meshwright.io/intents: service/harbor/tides~v1~main/calls~store
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-harbor-main-store-e5ehukvtluk53cro
+  name: mw-harbor-main-store-anjbmiiie44p6zxm
   namespace: istio-system
 spec:
   selector:
@@ -169,10 +169,10 @@ apiVersion: networking.istio.io/v1
 kind: VirtualService
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/harbor/composite-apps/tides/v1/deployment-intent-groups/main/traffic-group-intents/calls/inbound-intents/gauge
+    meshwright.io/intents: service/harbor/tides~v1~main/calls~gauge
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-harbor-main-gauge-alias-v567bf6mnyg53xvf
+  name: mw-harbor-main-gauge-alias-fk256k4pmhwoawsa
   namespace: default
 spec:
   exportTo:
@@ -192,10 +192,10 @@ apiVersion: networking.istio.io/v1alpha3
 kind: EnvoyFilter
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/harbor/composite-apps/tides/v1/deployment-intent-groups/main/traffic-group-intents/calls/inbound-intents/gauge
+    meshwright.io/intents: service/harbor/tides~v1~main/calls~gauge
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-harbor-main-gauge-doxxhri7wp3iottk
+  name: mw-harbor-main-gauge-nnzovbieqczgctqc
   namespace: default
 spec:
   configPatches:
@@ -218,10 +218,10 @@ apiVersion: security.istio.io/v1
 kind: PeerAuthentication
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/harbor/composite-apps/tides/v1/deployment-intent-groups/main/traffic-group-intents/calls/inbound-intents/store
+    meshwright.io/intents: service/harbor/tides~v1~main/calls~store
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-harbor-main-store-e5ehukvtluk53cro
+  name: mw-harbor-main-store-anjbmiiie44p6zxm
   namespace: default
 spec:
   mtls:
@@ -234,10 +234,10 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/harbor/composite-apps/tides/v1/deployment-intent-groups/main/traffic-group-intents/calls/inbound-intents/store
+    meshwright.io/intents: service/harbor/tides~v1~main/calls~store
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-harbor-main-store-gauge-allow-fxfvkqmtb6zomjjy
+  name: mw-harbor-main-store-gauge-allow-eel63ksewydwzckg
   namespace: default
 spec:
   rules:

@@ -1,0 +1,23 @@
+anchor: /v2/cluster-providers/edge/clusters/a
+spec:
+  gateways:
+    - {name: istio-egressgateway, role: egress, namespace: istio-egress}
+---
+anchor: /v2/projects/shop/groups/prod
+spec:
+  namespace: shop
+  placements:
+    - app: cart
+      clusters:
+        - {clusterProvider: edge, cluster: a}
+---
+anchor: /v2/projects/shop/groups/prod/external-services/pay
+spec:
+  app: cart
+  appLabel: app=cart
+  externalServiceName: db.example.com
+  port: 5432
+  protocol: TCP
+  resolution: STATIC
+  endpoints: [192.0.2.1]
+  egressGateway: true

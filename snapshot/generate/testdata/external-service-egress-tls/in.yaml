@@ -1,0 +1,22 @@
+anchor: /v2/cluster-providers/edge/clusters/a
+spec:
+  clusterDomain: k8s.local
+  gateways:
+    - {name: egress, role: egress, selector: {app: egress}, ports: {https: 8443}}
+---
+anchor: /v2/projects/shop/groups/prod
+spec:
+  namespace: shop
+  placements:
+    - app: cart
+      clusters:
+        - {clusterProvider: edge, cluster: a}
+---
+anchor: /v2/projects/shop/groups/prod/external-services/pay
+spec:
+  app: cart
+  appLabel: app=cart
+  externalServiceName: api.example.com
+  port: 443
+  protocol: TLS
+  egressGateway: true

@@ -1,0 +1,17 @@
+anchor: /v2/cluster-providers/edge/clusters/a
+spec: {}
+---
+anchor: /v2/projects/shop/groups/prod
+spec:
+  namespace: shop
+  placements:
+    - app: cart
+      clusters:
+        - {clusterProvider: edge, cluster: a}
+---
+anchor: /v2/projects/shop/groups/prod/external-services/pay
+spec:
+  app: cart
+  externalServiceName: api.example.com
+  port: 80
+  protocol: HTTP

@@ -1,0 +1,19 @@
+anchor: /v2/cluster-providers/edge/clusters/a
+spec: {}
+---
+anchor: /v2/projects/shop/groups/prod
+spec:
+  namespace: shop
+  placements:
+    - app: cart
+      clusters:
+        - {clusterProvider: edge, cluster: a}
+---
+anchor: /v2/projects/shop/groups/prod/external-services/pay
+spec:
+  app: cart
+  externalServiceName: db.example.com
+  port: 3306
+  protocol: MYSQL
+  resolution: STATIC
+  endpoints: [192.0.2.1, "2001:db8::1"]

@@ -1,0 +1,83 @@
+apiVersion: v1
+kind: Namespace
+metadata:
+  annotations:
+    argocd.argoproj.io/sync-options: Delete=false,Prune=false
+    helm.sh/resource-policy: keep
+    kustomize.toolkit.fluxcd.io/prune: disabled
+    meshwright.io/intents: group/shop/prod
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: shop
+spec: {}
+---
+apiVersion: networking.istio.io/v1
+kind: ServiceEntry
+metadata:
+  annotations:
+    meshwright.io/intents: externalservice/shop/prod/pay
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-pay-da6hyijvy7xi3vwm
+  namespace: shop
+spec:
+  exportTo:
+  - .
+  hosts:
+  - api.example.com
+  ports:
+  - name: http-443
+    number: 443
+    protocol: HTTP
+  resolution: DNS
+---
+apiVersion: networking.istio.io/v1
+kind: DestinationRule
+metadata:
+  annotations:
+    meshwright.io/intents: externalservice/shop/prod/pay
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-pay-da6hyijvy7xi3vwm
+  namespace: shop
+spec:
+  exportTo:
+  - shop
+  host: api.example.com
+  trafficPolicy:
+    portLevelSettings:
+    - port:
+        number: 443
+      tls:
+        caCertificates: system
+        mode: SIMPLE
+        sni: api.example.com
+        subjectAltNames:
+        - api.example.com
+---
+apiVersion: networking.istio.io/v1
+kind: DestinationRule
+metadata:
+  annotations:
+    meshwright.io/intents: externalservice/shop/prod/pay
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-pay-selected-457otrqwccil6iuw
+  namespace: shop
+spec:
+  exportTo:
+  - .
+  host: api.example.com
+  trafficPolicy:
+    portLevelSettings:
+    - port:
+        number: 443
+      tls:
+        credentialName: api-client
+        mode: MUTUAL
+        sni: api.example.com
+        subjectAltNames:
+        - api.example.com
+  workloadSelector:
+    matchLabels:
+      app: cart

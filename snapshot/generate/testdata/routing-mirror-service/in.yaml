@@ -1,0 +1,70 @@
+anchor: /v2/cluster-providers/edge/clusters/a
+spec:
+  network: net-a
+  region: eu
+  zone: eu-1
+  gateways:
+    - name: eastwestgateway
+      role: eastwest
+      addresses: [192.0.2.10]
+---
+anchor: /v2/cluster-providers/edge/clusters/b
+spec:
+  network: net-b
+  region: us
+  zone: us-1
+  gateways:
+    - name: eastwestgateway
+      role: eastwest
+      addresses: [192.0.2.20]
+---
+anchor: /v2/projects/shop/groups/prod
+spec:
+  namespace: shop
+  placements:
+    - app: reviews
+      clusters:
+        - {clusterProvider: edge, cluster: a}
+    - app: ratings
+      clusters:
+        - {clusterProvider: edge, cluster: b}
+    - app: web
+      clusters:
+        - {clusterProvider: edge, cluster: a}
+        - {clusterProvider: edge, cluster: b}
+---
+anchor: /v2/projects/shop/groups/prod/services/ratings
+spec:
+  app: ratings
+  appLabel: app=ratings
+  serviceName: ratings
+  port: 9080
+  protocol: HTTP
+  scope: fleet
+---
+anchor: /v2/projects/shop/groups/prod/services/ratings/clients/web
+spec:
+  app: web
+  appLabel: app=web
+  namespaces: [front]
+  cidrs: []
+---
+anchor: /v2/projects/shop/groups/prod/services/reviews
+spec:
+  app: reviews
+  appLabel: app=reviews
+  serviceName: reviews
+  port: 9080
+  protocol: HTTP
+  scope: fleet
+---
+anchor: /v2/projects/shop/groups/prod/services/reviews/clients/web
+spec:
+  app: web
+  appLabel: app=web
+  namespaces: [back, front]
+  cidrs: []
+---
+anchor: /v2/projects/shop/groups/prod/services/reviews/routes/copy
+spec:
+  mirror: {service: ratings, percent: 5}
