@@ -5,6 +5,7 @@ import (
 	"net"
 	"regexp"
 	"strconv"
+	"sync"
 )
 
 // portMap maps the loopback ports used in a page to free ports, so that pages can run in parallel. A nil
@@ -17,6 +18,10 @@ type portMap struct {
 func newPortMap() *portMap {
 	return &portMap{free: map[string]string{}, last: map[int]int{4: 2000 + rand.IntN(7000), 5: 20000 + rand.IntN(10000)}}
 }
+
+// assignedPorts contains the ports that any portMap has considered. A port that another page is about to listen on
+// still looks free.
+var assignedPorts sync.Map
 
 // loopback matches a loopback address with a port.
 var loopback = regexp.MustCompile(`\b(127\.\d+\.\d+\.\d+|localhost):(\d{4,5})\b`)
@@ -32,6 +37,9 @@ func (m *portMap) toReal(text string) string {
 		for m.free[port] == "" {
 			m.last[len(port)]++
 			free := strconv.Itoa(m.last[len(port)])
+			if _, isAssigned := assignedPorts.LoadOrStore(free, true); isAssigned {
+				continue
+			}
 			if l, err := net.Listen("tcp", "127.0.0.1:"+free); err == nil {
 				l.Close()
 				m.free[port] = free
