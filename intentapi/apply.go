@@ -1,6 +1,7 @@
 package intentapi
 
 import (
+	"cmp"
 	"errors"
 	"net/http"
 	"slices"
@@ -133,11 +134,13 @@ func (r *request) deleteObjects(docs documents.Documents, options pipeline.Optio
 		var ops []intent.Op
 		sources = nil
 		for _, e := range slices.Backward(entries) {
-			if !ignoreAbsent || st.Stored(e.Path) != nil || st.OnlyHeld(e.Path) != nil {
+			exists := emco.Get(st, e.Path) != nil && !st.IsInherited(e.Path)
+			if !ignoreAbsent || exists || st.OnlyHeld(e.Path) != nil {
 				ops, sources = append(ops, e.write.Op), append(sources, e.Document)
 			}
 		}
-		return pipeline.Transaction(ops...), r.checkDocumentVersion(st, named)
+		ops, err := emco.ExpandDeletions(st, ops)
+		return pipeline.Transaction(ops...), cmp.Or(err, r.checkDocumentVersion(st, named))
 	}, options)
 	if rejection, ok := errors.AsType[*intent.Error](err); ok && rejection.Kind == intent.NotFound && rejection.Path != "" {
 		rejection.Detail += r.suggestNames(referenceTo(rejection.Path), response.WithoutDeleted)

@@ -157,7 +157,7 @@ func (r *request) checkDocumentVersion(st *state.State, p intent.Path) error {
 	if err != nil || len(ifMatch) == 0 && !ifNoneMatch {
 		return err
 	}
-	switch o := cmp.Or(st.Versioned(p), st.Get(p)); {
+	switch o := st.Versioned(p); {
 	case o != nil && ifNoneMatch:
 		return intent.Errorf(intent.Precondition, "If-None-Match: %s already exists", document.Name(p))
 	case len(ifMatch) == 0:

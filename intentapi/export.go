@@ -145,7 +145,7 @@ func (r *request) writeExport(w io.Writer, q exportQuery) error {
 	return err
 }
 
-// canExport reports whether the caller may export the object at p. A generator result has no REST path of its
+// canExport reports whether the caller may export the object at p. A generator result has no route of its
 // own, so it is authorized like its generator. Only admins export a project's grants, so that the project's
 // editors can apply their own export.
 func (r *request) canExport(p intent.Path) bool {

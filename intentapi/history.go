@@ -128,11 +128,14 @@ func (r *request) describeEntry(q *historyQuery, e *state.HistoryEntry, after *i
 	if e.Path.Kind() == intent.KindRollout {
 		return r.describeRolloutEntry(q, entry, e.Before, after)
 	}
+	if !r.CanRead(e.Path) {
+		return entry, false
+	}
 	// The objects that only the hub writes, such as an agent's record, contain the hashes of tokens.
 	if !q.omitObjects && slices.Contains(intent.Kinds, e.Path.Kind()) {
 		entry.Before, entry.After = versionBody(e.Before), versionBody(after)
 	}
-	return entry, r.CanRead(e.Path)
+	return entry, true
 }
 
 // describeRolloutEntry is like [request.describeEntry] for a change to a rollout. An object's history includes the

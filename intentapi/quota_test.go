@@ -163,6 +163,14 @@ func TestQuotasOfStoredIntents(t *testing.T) {
 		diff(t, "refusal", "project bank would have 10242 bytes of intents, which exceeds its quota.intentBytes of 10000: delete some intents, or ask an admin for a larger quota",
 			c.bank.rejection(422, "PUT", bankResources+"/x", bulkyResource(0, 10000)))
 	})
+	t.Run("text that only a document has", func(t *testing.T) {
+		c, _ := startWithQuota(t, `"intentBytes":10000`)
+		c.bank.must(201, "POST", services, bankService("a", ""))
+		url := "/v2/documents/services/a"
+		c.bank.must(200, "PATCH", url, `{"spec":{"management":{"tlsType":"MUTUAL"},"istio":{"mutualTLS":"x"}}}`, mergePatchHeader)
+		got := fmt.Sprint(c.bank.rejection(422, "PATCH", url, `{"spec":{"istio":{"mutualTLS":"`+strings.Repeat("x", 10_000)+`"}}}`, mergePatchHeader))
+		diff(t, got, true, strings.Contains(got, "exceeds its quota.intentBytes of 10000"))
+	})
 	t.Run("addresses of admins", func(t *testing.T) {
 		c, _ := startWithQuota(t, `"addresses":100`, func(_ *intentapi.Config, c *raftstore.Config) {
 			c.Settings.VIPv4 = netip.MustParsePrefix("240.241.0.0/29")

@@ -23,7 +23,7 @@ import (
 // describeRollout returns the API representation of a rollout. states holds the states of its clusters, and may
 // be nil.
 func describeRollout(st *state.State, o *intent.Object, states map[string]response.RolloutCluster) *response.Rollout {
-	out := outlineRollout(st, o)
+	out := outlineRollout(o)
 	out.Steps, out.Clusters = groupSteps(st, out.Steps, states, &out.ClusterGroups)
 	return out
 }
@@ -80,7 +80,7 @@ func countSteps(steps []waves.Step) []waves.Step {
 }
 
 // outlineRollout returns the API representation of a rollout, with its steps as they are stored.
-func outlineRollout(st *state.State, o *intent.Object) *response.Rollout {
+func outlineRollout(o *intent.Object) *response.Rollout {
 	spec := o.RolloutSpec()
 	out := &response.Rollout{Name: o.Path.Name(), By: spec.By, CreatedAt: o.Metadata.CreatedAt, Strategy: spec.Strategy, Progress: spec.Progress}
 	out.ChangeMessage = spec.Message
@@ -151,7 +151,7 @@ func listRollouts(r *request) (*rest.Response, error) {
 	out := []*response.Rollout{}
 	for _, o := range slices.Backward(r.State.Rollouts()) {
 		if r.canReadRollout(o) {
-			listed := outlineRollout(r.State, o)
+			listed := outlineRollout(o)
 			listed.Steps = countSteps(listed.Steps)
 			out = append(out, listed)
 		}

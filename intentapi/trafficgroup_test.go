@@ -1,6 +1,7 @@
 package intentapi_test
 
 import (
+	"fmt"
 	"testing"
 
 	"github.com/meshwright/meshwright/api/intent"
@@ -125,4 +126,24 @@ func TestDeleteTrafficGroupInTransaction(t *testing.T) {
 	again := s.commitOperations(operations, "Idempotency-Key: k")
 	diff(t, "the repetition", transactionResponse{Revision: first.Revision, Results: want}, transactionResponse{Revision: again.Revision, Results: again.Results})
 	diff(t, "the services", []string{"basket"}, s.names(webTraffic+"/inbound-intents"))
+}
+
+// TestDeleteTrafficGroupByFile deletes a traffic group with a document for emcoctl.
+func TestDeleteTrafficGroupByFile(t *testing.T) {
+	resource := func(collection, name string) string {
+		return fmt.Sprintf("{version: emco/v2, resourceContext: {anchor: %s}, metadata: {name: %s}}\n---\n", collection, name)
+	}
+	for name, hasRecord := range map[string]bool{"with a record": true, "without a record": false} {
+		t.Run(name, func(t *testing.T) {
+			s := startWithTrafficGroups(t)
+			if hasRecord {
+				s.put(201, webTraffic, "", "")
+				s.put(201, trafficGroupsPath+"/web2", "", "")
+			}
+			s.must(409, "POST", "/v2/delete", resource(trafficGroupsPath, "web"))
+			s.must(200, "POST", "/v2/delete?cascade=true&ignoreAbsent=true", resource(trafficGroupsPath, "web"))
+			s.must(200, "POST", "/v2/delete", resource(trafficGroupsPath, "web2")+resource(trafficGroupsPath+"/web2/inbound-intents", "search"))
+			diff(t, "the remaining traffic groups", []string{"default"}, s.names(trafficGroupsPath))
+		})
+	}
 }

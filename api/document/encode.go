@@ -12,8 +12,7 @@ import (
 )
 
 // Encode returns the document of o as a JSON value. state is set only for exports. Encode does not redact private
-// keys, but it takes them from o.Spec, in which the caller can redact them. It returns an error for kinds that have no
-// document form.
+// keys. It returns an error for kinds that have no document form.
 func Encode(o *intent.Object, state *v1.ObjectState) (map[string]any, error) {
 	form := FormOf(o.Kind())
 	if form == nil {
@@ -63,15 +62,10 @@ func SpecOf(o *intent.Object) (any, error) {
 	if o.Kind() != intent.KindService {
 		return shortenSpec(o), nil
 	}
-	written, err := decodeService(o)
-	if err != nil {
-		return nil, err
+	if o.Document == nil { // it has not been stored
+		return shortenService(o.Path, o.ServiceSpec()), nil
 	}
-	spec, _, err := Expand(o)
-	if !intent.IsSameEncoded(spec, o.Spec) { // o has not been stored
-		written.ServiceSpec = shortenService(o.Path, o.ServiceSpec())
-	}
-	return written, err
+	return decodeService(o)
 }
 
 // shortenSpec returns the spec of o's document, without the fields that have their default values.

@@ -197,7 +197,7 @@ type ServiceSpec struct {
 	// fetches the keys instead.
 	JWT []JWTRule `json:"jwt,omitempty" max:"32"`
 
-	// A legacy form of `trafficPolicy` and `management`. It is converted to those fields when the object is written.
+	// A legacy form of `trafficPolicy` and `management`. Meshwright reads it as if you had written those fields.
 	Istio *LegacyIstio `json:"istio,omitempty"`
 }
 

@@ -1,9 +1,10 @@
 package emco
 
 import (
-	"cmp"
+	"iter"
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
@@ -28,10 +29,10 @@ func ParentOf(p intent.Path) intent.Path {
 // Get returns the object at p as EMCO's clients see it, or nil. An entry has the version of its service, and a traffic
 // group without a record has the version of its group.
 func Get(st *state.State, p intent.Path) *intent.Object {
-	if o := cmp.Or(st.Versioned(p), st.Get(p)); o != nil || p.Kind() != intent.KindTrafficGroup {
+	if o := st.Versioned(p); o != nil || p.Kind() != intent.KindTrafficGroup {
 		return o
 	}
-	if len((&view{state: st}).membersOf(p)) == 0 {
+	if !(&view{state: st}).hasMembers(p) {
 		return nil
 	}
 	return intent.PutOp(p, &intent.TrafficGroupSpec{}).Object.WithVersionOf(st.Get(p.Group()))
@@ -77,10 +78,19 @@ func EnforceTrafficGroups(st *state.State, ops []intent.Op) (expanded []intent.O
 	return expanded, sources, nil
 }
 
+// ExpandDeletions is like [EnforceTrafficGroups] for the deletions in a file. It omits the deletion of a traffic group
+// without a record whose last intent has already been deleted by an earlier operation.
+func ExpandDeletions(st *state.State, ops []intent.Op) ([]intent.Op, error) {
+	ops, _, err := EnforceTrafficGroups(st, ops)
+	return slices.DeleteFunc(ops, func(op intent.Op) bool {
+		return op.Path.Kind() == intent.KindTrafficGroup && st.Stored(op.Path) == nil && Get(st, op.Path) != nil
+	}), err
+}
+
 // expand returns the operations that carry out op.
 func (v *view) expand(op intent.Op) (steps []intent.Op, _ *intent.Error) {
 	isNewMember := op.Method != intent.Delete && slices.Contains(memberKinds, op.Path.Kind()) && v.get(op.Path) == nil
-	if parent := ParentOf(op.Path); isNewMember && v.get(op.Path.Group()) != nil && v.get(parent) == nil && len(v.membersOf(parent)) == 0 {
+	if parent := ParentOf(op.Path); isNewMember && v.get(op.Path.Group()) != nil && v.get(parent) == nil && !v.hasMembers(parent) {
 		return nil, intent.Errorf(intent.Conflict, "its parent, %s, does not exist: create it first", document.Mention(parent))
 	}
 	if op.Path.Kind() == intent.KindTrafficGroup && v.matchesWithoutRecord(op) {
@@ -90,7 +100,7 @@ func (v *view) expand(op intent.Op) (steps []intent.Op, _ *intent.Error) {
 		return []intent.Op{op}, nil
 	}
 
-	for _, member := range v.membersOf(op.Path) {
+	for _, member := range slices.Compact(slices.Sorted(v.members(op.Path))) {
 		if !op.Cascade {
 			return nil, intent.Errorf(intent.Conflict, "the object still has children, such as %s: delete them first, or delete everything with ?cascade=true", document.Mention(member))
 		}
@@ -104,22 +114,39 @@ func (v *view) expand(op intent.Op) (steps []intent.Op, _ *intent.Error) {
 
 // matchesWithoutRecord reports whether op's traffic group exists without a record, and satisfies op's If-Match.
 func (v *view) matchesWithoutRecord(op intent.Op) bool {
-	if len(op.IfMatch) == 0 || v.get(op.Path) != nil || len(v.membersOf(op.Path)) == 0 {
+	if len(op.IfMatch) == 0 || v.get(op.Path) != nil || !v.hasMembers(op.Path) {
 		return false
 	}
 	o := Get(v.state, op.Path)
 	return slices.Contains(op.IfMatch, "*") || o != nil && slices.Contains(op.IfMatch, o.Metadata.ResourceVersion)
 }
 
-// membersOf returns the intents in a traffic group, in path order.
-func (v *view) membersOf(trafficGroup intent.Path) []intent.Path {
-	paths := slices.Collect(maps.Keys(v.written))
-	for _, kind := range memberKinds {
-		for o := range v.state.List(kind, trafficGroup.Group()) {
-			paths = append(paths, o.Path)
+func (v *view) hasMembers(trafficGroup intent.Path) bool {
+	for range v.members(trafficGroup) {
+		return true
+	}
+	return false
+}
+
+// members yields the intents in a traffic group, in no particular order and possibly twice.
+func (v *view) members(trafficGroup intent.Path) iter.Seq[intent.Path] {
+	return func(yield func(intent.Path) bool) {
+		for p, o := range v.written {
+			if o != nil && ParentOf(p) == trafficGroup && !yield(p) {
+				return
+			}
+		}
+		for _, kind := range memberKinds {
+			prefix := trafficGroup.Group().Child(kind, kind.JoinName(trafficGroup.Name(), ""))
+			for o := range v.state.ListAfter(kind, trafficGroup.Group(), prefix) {
+				name, hasPrefix := strings.CutPrefix(string(o.Path), string(prefix))
+				if !hasPrefix {
+					break
+				}
+				if !strings.Contains(name, "~") && v.get(o.Path) != nil && !yield(o.Path) {
+					return
+				}
+			}
 		}
 	}
-	paths = slices.DeleteFunc(paths, func(p intent.Path) bool { return ParentOf(p) != trafficGroup || v.get(p) == nil })
-	slices.Sort(paths)
-	return slices.Compact(paths)
 }

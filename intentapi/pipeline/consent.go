@@ -63,7 +63,7 @@ func (w *write) identifyChange() (string, error) {
 			continue
 		}
 		var revision intent.Revision
-		if old := w.state.Stored(op.Path); old != nil {
+		if old := w.state.Versioned(op.Path); old != nil {
 			revision = old.Revision()
 		}
 		text, err := json.Marshal([]any{op.Path, revision, op.Object})

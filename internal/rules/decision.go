@@ -68,9 +68,6 @@ func Decide(st *state.State, c Command) (*Decision, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := tx.updateDocuments(c, d); err != nil {
-		return nil, err
-	}
 
 	tx.putReceipt(c, d.Result)
 	d.Changes, d.Documents, d.Next, d.Outcome = tx.Changes(), tx.DocumentChanges(), tx.Snapshot(), tx.Outcome()
@@ -205,6 +202,9 @@ func (tx *txn) changeObjects(c Command, d *Decision) error {
 		return err
 	}
 	tx.retainRoutes(c, d)
+	if err := tx.updateDocuments(c, d); err != nil {
+		return err
+	}
 	if c.Kind == Transact && c.Confined {
 		return tx.checkQuotas(d.IsRevocation)
 	}

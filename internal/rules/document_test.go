@@ -206,6 +206,15 @@ func TestEntryHasVersionOfService(t *testing.T) {
 	}
 }
 
+func TestConditionsOnServiceAndEntry(t *testing.T) {
+	s := withDocument(t, catalogState(t), "port: 80, clients: [a]")
+	ops := documentOps(t, s, "port: 81")
+	for i := range ops {
+		ops[i].IfMatch = []string{s.Revision().String()}
+	}
+	checkDocument(t, mustApply(t, s, transaction(ops...)), "port: 81")
+}
+
 // TestConcurrentEditsOfOneDocument commits an edit through a node that has missed the revocation of another client.
 func TestConcurrentEditsOfOneDocument(t *testing.T) {
 	seen := withDocument(t, catalogState(t), "port: 80, clients: [revoked, a]")
@@ -219,7 +228,6 @@ func TestConcurrentEditsOfOneDocument(t *testing.T) {
 
 // TestRevokedClientStaysRevoked revokes a client while a rollout holds a version of the service whose document lists it.
 func TestRevokedClientStaysRevoked(t *testing.T) {
-	// The log omits the documents of held versions, but a store without a log keeps them.
 	withoutLog := func(t testingT, s *state.State, c Command) *state.State {
 		next, _, err := Apply(s, c)
 		if err != nil {
@@ -260,7 +268,7 @@ func TestRevokedClientStaysRevoked(t *testing.T) {
 						t.Errorf("%s has the revoked client", name)
 					}
 				}
-				if test.spec == "" && store == "with a log" { // the order of a deleted service's entries is lost
+				if test.spec == "" { // the order of a deleted service's entries is lost
 					test.want = strings.Replace(test.want, "z, a", "a, z", 1)
 				}
 				checkDocument(t, aborted, test.want)

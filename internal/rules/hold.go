@@ -57,7 +57,11 @@ func newHold(stored *state.State, held versions, vips map[string]v1.VIP) (*inten
 
 	hold := &intent.Hold{VIPs: trial.allocatedVIPs, Keys: trial.Outcome().Writes}
 	for _, p := range slices.Sorted(maps.Keys(held)) {
-		hold.Versions = append(hold.Versions, intent.HeldVersion{Path: p, Object: held[p]})
+		o := held[p]
+		if o != nil && o.Document != nil { // its entries are held separately, and may have been revoked since
+			o = &intent.Object{Path: p, Metadata: o.Metadata, Spec: o.Spec}
+		}
+		hold.Versions = append(hold.Versions, intent.HeldVersion{Path: p, Object: o})
 	}
 	return hold, nil
 }

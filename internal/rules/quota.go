@@ -30,7 +30,7 @@ func (tx *txn) checkQuotas(isRevocation bool) error {
 	if isRevocation {
 		factor = 2
 	}
-	growth := state.UsageGrowth(tx.Changes())
+	growth := tx.UsageGrowth()
 	size := int(state.VIPRangeSize(tx.next.Settings()))
 	for _, project := range slices.Sorted(maps.Keys(growth)) {
 		quota, more := cmp.Or(tx.next.Project(project), &v1.ProjectSpec{}).Quota, growth[project]

@@ -43,7 +43,7 @@ func (tx *txn) applyOp(op intent.Op) (*intent.Object, intent.Effect, error) {
 		return nil, "", err
 	}
 	old := tx.next.Stored(op.Path)
-	if err := checkConditions(op, tx.next.Versioned(op.Path)); err != nil {
+	if err := checkConditions(op, tx.versioned(old)); err != nil {
 		return nil, "", err
 	}
 	if err := tx.checkQuarantineHolds(op, old); err != nil {
@@ -114,6 +114,15 @@ func checkShape(op intent.Op) error {
 		return intent.Errorf(intent.Malformed, "a %s operation requires a complete %s object", op.Method, kind.Noun())
 	}
 	return nil
+}
+
+// versioned returns o, which may be nil, with the version that a condition refers to. An entry has the version that its
+// service had before the transaction, so that one transaction can write both conditionally.
+func (tx *txn) versioned(o *intent.Object) *intent.Object {
+	if o == nil || !o.Path.IsEntry() {
+		return o
+	}
+	return o.WithVersionOf(cmp.Or(tx.base.Stored(o.Path.Service()), tx.next.Stored(o.Path.Service())))
 }
 
 // checkConditions evaluates If-Match and If-None-Match (RFC 9110, section

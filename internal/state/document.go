@@ -13,7 +13,7 @@ import (
 // derived from the document, so that the work for a changed client does not depend on the other clients. See
 // docs/design/documents.md.
 
-var entryKinds = []intent.Kind{intent.KindClient, intent.KindAccessPoint, intent.KindRoute}
+var entryKinds = slices.DeleteFunc(slices.Clone(intent.Kinds), func(k intent.Kind) bool { return !k.IsEntry() })
 
 // Entries yields the clients, access points and routes of a service, parents first, without inherited objects.
 func (s *State) Entries(service intent.Path) iter.Seq[*intent.Object] {
@@ -28,13 +28,12 @@ func (s *State) Entries(service intent.Path) iter.Seq[*intent.Object] {
 	}
 }
 
-// Versioned is like [State.Stored], but returns an entry with the version of its service.
+// Versioned is like [State.Get], but returns an entry of a document with the version of its service.
 func (s *State) Versioned(p intent.Path) *intent.Object {
-	o := s.Stored(p)
-	if o == nil || !p.IsEntry() {
-		return o
+	if o := s.Stored(p); o != nil && p.IsEntry() {
+		return o.WithVersionOf(s.Stored(p.Service()))
 	}
-	return o.WithVersionOf(s.Stored(p.Service()))
+	return s.Get(p)
 }
 
 // DocumentChangesTo compares the documents at paths in s and next. It returns the same kinds of changes as

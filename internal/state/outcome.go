@@ -169,7 +169,7 @@ func (tx *Txn) apply(o *Outcome) (Result, error) {
 	}
 
 	result := Result{Changes: tx.Changes(), Documents: tx.DocumentChanges()}
-	tx.recordUsage(tx.allChanges())
+	tx.recordUsage()
 	tx.recordHistory(o, result)
 	if o.Fork != nil {
 		if err := tx.applyFork(o.Fork); err != nil {

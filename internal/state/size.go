@@ -15,7 +15,8 @@ func sizeOfObject(o *intent.Object) int {
 	return sizeOf(reflect.ValueOf(&o.Metadata)) + sizeOf(reflect.ValueOf(o.Spec))
 }
 
-// sizeOfVersion is like sizeOfObject, but includes the entries in a service's document.
+// sizeOfVersion is like sizeOfObject, but includes a service's document, which may contain text that none of its
+// objects has.
 func sizeOfVersion(o *intent.Object) int {
 	if o == nil {
 		return 0

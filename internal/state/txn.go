@@ -118,12 +118,12 @@ func (tx *Txn) allChanges() []Change { return changesAt(tx.base, tx.next, tx.cha
 
 // Outcome ends the Txn, and returns its changes without a precondition.
 func (tx *Txn) Outcome() *Outcome {
-	o, changes := tx.outcome, tx.Changes()
+	o := tx.outcome
 	for _, c := range tx.DocumentChanges() {
 		o.Objects = append(o.Objects, StoredObject{c.Path, withoutKnownHold(c)})
 		track(tx.writes, objectSpace, c.Path)
 	}
-	for _, c := range changes {
+	for _, c := range tx.Changes() {
 		track(tx.writes, objectSpace, c.Path)
 		if invalidatesLists(c) {
 			for key := range listKeys(c.Path.Kind(), string(c.Path)) {
@@ -131,7 +131,7 @@ func (tx *Txn) Outcome() *Outcome {
 			}
 		}
 	}
-	for project, growth := range UsageGrowth(changes) {
+	for project, growth := range tx.UsageGrowth() {
 		if growth != (Usage{}) {
 			track(tx.writes, usageSpace, project)
 		}

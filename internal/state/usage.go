@@ -46,7 +46,7 @@ func visitUsage(p intent.Path, o *intent.Object, visit func(project intent.Path,
 		}
 	}
 	if project := p.Project(); project != "" && project != p {
-		u.Bytes = sizeOfObject(o)
+		u.Bytes = sizeOfVersion(o)
 		visit(project, u)
 	}
 }
@@ -61,18 +61,18 @@ func (s *State) addUsage(project intent.Path, more Usage) {
 	}
 }
 
-// UsageGrowth returns how much changes add to the usage of each project. The numbers can be negative.
-func UsageGrowth(changes []Change) map[intent.Path]Usage {
+// UsageGrowth returns how much the Txn adds to the usage of each project. The numbers can be negative.
+func (tx *Txn) UsageGrowth() map[intent.Path]Usage {
 	growth := map[intent.Path]Usage{}
-	for _, c := range changes {
+	for _, c := range tx.allChanges() {
 		visitUsage(c.Path, c.Old, func(project intent.Path, u Usage) { growth[project] = growth[project].plus(u, -1) })
 		visitUsage(c.Path, c.New, func(project intent.Path, u Usage) { growth[project] = growth[project].plus(u, 1) })
 	}
 	return growth
 }
 
-func (tx *Txn) recordUsage(changes []Change) {
-	for project, more := range UsageGrowth(changes) {
+func (tx *Txn) recordUsage() {
+	for project, more := range tx.UsageGrowth() {
 		if more != (Usage{}) {
 			writable(tx, &tx.next.usage)
 			tx.next.addUsage(project, more)
