@@ -105,9 +105,9 @@ func (k Kind) IsEntry() bool { return k == KindClient || k == KindAccessPoint ||
 var templates = addTemplates(map[Kind]string{}, "/v2", pathTree)
 
 func addTemplates(all map[Kind]string, prefix string, nodes []pathNode) map[Kind]string {
-	for _, node := range nodes {
-		all[node.kind] = prefix + "/" + node.pattern
-		addTemplates(all, all[node.kind], node.children)
+	for _, n := range nodes {
+		all[n.kind] = prefix + n.pattern
+		addTemplates(all, all[n.kind], n.children)
 	}
 	return all
 }

@@ -2,6 +2,7 @@ package intent
 
 import (
 	"cmp"
+	"regexp"
 	"strings"
 
 	"github.com/meshwright/meshwright/api/intent/field"
@@ -15,41 +16,62 @@ type Path string
 // A pathNode describes the paths of one kind.
 type pathNode struct {
 	kind     Kind
-	pattern  string // the segments that follow the path of the enclosing node: a collection, and names in braces
+	pattern  string   // what follows the path of the enclosing node, with names in braces
+	literals []string // the text before, between and after the names in pattern
 	children []pathNode
 }
 
-// pathTree contains the paths of all kinds, below /v2.
+func node(kind Kind, pattern string, children ...pathNode) pathNode {
+	return pathNode{kind, pattern, regexp.MustCompile(`\{\w+\}`).Split(pattern, -1), children}
+}
+
+// pathTree contains the paths of all kinds, below /v2. The most frequent kinds come first.
 var pathTree = []pathNode{
-	{KindProject, "projects/{project}", []pathNode{
-		{KindGroup, "groups/{group}", []pathNode{
-			{KindService, "services/{service}", []pathNode{
-				{KindClient, "clients/{client}", []pathNode{
-					{KindAccessPoint, "access-points/{accessPoint}", nil},
-				}},
-				{KindRoute, "routes/{route}", nil},
-			}},
-			{KindExternalService, "external-services/{externalService}", nil},
-			{KindIstioResource, "istio-resources/{istioResource}", nil},
-			{KindTrafficGroup, "traffic-groups/{trafficGroup}", nil},
-		}},
-		{KindLogicalCloud, "logical-clouds/{logicalCloud}", nil},
-	}},
-	{KindCluster, "cluster-providers/{provider}/clusters/{cluster}", []pathNode{
-		{KindAgent, "agent", nil},
-	}},
-	{KindRoleBinding, "role-bindings/{binding}", nil},
-	{KindGenerator, "generators/{generator}", []pathNode{
-		{KindGeneratorResult, "cluster-providers/{provider}/clusters/{cluster}", nil},
-	}},
-	{KindRollout, "rollouts/{rollout}", nil},
-	{KindDrainingRoute, "draining-routes/{drainingRoute}", nil},
-	{KindKeySet, "key-sets/{keySet}", nil},
-	{KindSharedToken, "shared-tokens/{sharedToken}", nil},
-	{KindJoinRequest, "join-requests/{provider}/{cluster}/{key}", nil},
-	{KindFormerDomain, "former-domains/{formerDomain}", nil},
-	{KindAgentCA, "agent-authority", nil},
-	{KindMeshCA, "mesh-ca", nil},
+	node(KindCluster, "/cluster-providers/{provider}/clusters/{cluster}",
+		node(KindAgent, "/agent"),
+	),
+	node(KindProject, "/projects/{project}",
+		node(KindGroup, "/groups/{group}",
+			node(KindService, "/services/{service}",
+				node(KindClient, "/clients/{client}",
+					node(KindAccessPoint, "/access-points/{accessPoint}"),
+				),
+				node(KindRoute, "/routes/{route}"),
+			),
+			node(KindExternalService, "/external-services/{externalService}"),
+			node(KindIstioResource, "/istio-resources/{istioResource}"),
+			node(KindTrafficGroup, "/traffic-groups/{trafficGroup}"),
+		),
+		node(KindLogicalCloud, "/logical-clouds/{logicalCloud}"),
+	),
+	node(KindRoleBinding, "/role-bindings/{binding}"),
+	node(KindGenerator, "/generators/{generator}",
+		node(KindGeneratorResult, "/cluster-providers/{provider}/clusters/{cluster}"),
+	),
+	node(KindRollout, "/rollouts/{rollout}"),
+	node(KindDrainingRoute, "/draining-routes/{drainingRoute}"),
+	node(KindKeySet, "/key-sets/{keySet}"),
+	node(KindSharedToken, "/shared-tokens/{sharedToken}"),
+	node(KindJoinRequest, "/join-requests/{provider}/{cluster}/{key}"),
+	node(KindFormerDomain, "/former-domains/{formerDomain}"),
+	node(KindAgentCA, "/agent-authority"),
+	node(KindMeshCA, "/mesh-ca"),
+}
+
+// cut returns path without the leading segments that match the node's pattern.
+func (n *pathNode) cut(path string) (after string, isMatch bool) {
+	after, isMatch = strings.CutPrefix(path, n.literals[0])
+	for _, literal := range n.literals[1:] {
+		if !isMatch || after == "" {
+			return "", false
+		}
+		end := strings.IndexByte(after, '/') // of the name
+		if end < 0 {
+			end = len(after)
+		}
+		after, isMatch = strings.CutPrefix(after[end:], literal)
+	}
+	return after, isMatch && (after == "" || after[0] == '/')
 }
 
 // ParsePath parses the path of an object, and validates each name in it. If s is invalid, it returns an [Error] of kind
@@ -81,7 +103,7 @@ func (p Path) Kind() Kind {
 func (p Path) locate() (kind Kind, enclosing Path) {
 	rest, isPath := strings.CutPrefix(string(p), "/v2")
 	for nodes, i := pathTree, 0; isPath && i < len(nodes); i++ {
-		switch after, isMatch := cutPattern(rest, nodes[i].pattern); {
+		switch after, isMatch := nodes[i].cut(rest); {
 		case isMatch && after == "":
 			return nodes[i].kind, enclosing
 		case isMatch:
@@ -90,32 +112,6 @@ func (p Path) locate() (kind Kind, enclosing Path) {
 		}
 	}
 	return "", ""
-}
-
-// cutPattern returns path without the leading segments that match pattern. path starts with a slash.
-func cutPattern(path, pattern string) (after string, isMatch bool) {
-	if len(path) < 2 || path[0] != '/' {
-		return "", false
-	}
-	i := 1
-	for j := 0; j < len(pattern); j++ {
-		switch {
-		case i == len(path):
-			return "", false
-		case pattern[j] == '{':
-			j += strings.IndexByte(pattern[j:], '}')
-			if n := strings.IndexByte(path[i:], '/'); n >= 0 {
-				i += n
-			} else {
-				i = len(path)
-			}
-		case pattern[j] == path[i]:
-			i++
-		default:
-			return "", false
-		}
-	}
-	return path[i:], i == len(path) || path[i] == '/'
 }
 
 // Child returns the path of the object with the given kind and name directly below p. The kind's own part of a path
