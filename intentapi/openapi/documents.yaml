@@ -1375,7 +1375,7 @@ InboundSpec:
         Specify the issuer's public keys inline in `jwks`, or by URL in `jwksUri`. The hub fetches `jwksUri` periodically and delivers the keys with the configuration. If a fetch fails, the status reports a problem and the last good keys stay in use. If the URL's host is a Kubernetes Service name (NAME.NAMESPACE.svc), each cluster's istiod fetches the keys instead.
     istio:
       $ref: '#/components/schemas/LegacyIstio'
-      description: A legacy form of `trafficPolicy` and `management`. It is converted to those fields when the object is written.
+      description: A legacy form of `trafficPolicy` and `management`. Meshwright reads it as if you had written those fields.
   additionalProperties: false
   type: object
   required:
@@ -2439,7 +2439,7 @@ ServiceDocumentSpec:
         Specify the issuer's public keys inline in `jwks`, or by URL in `jwksUri`. The hub fetches `jwksUri` periodically and delivers the keys with the configuration. If a fetch fails, the status reports a problem and the last good keys stay in use. If the URL's host is a Kubernetes Service name (NAME.NAMESPACE.svc), each cluster's istiod fetches the keys instead.
     istio:
       $ref: '#/components/schemas/LegacyIstio'
-      description: A legacy form of `trafficPolicy` and `management`. It is converted to those fields when the object is written.
+      description: A legacy form of `trafficPolicy` and `management`. Meshwright reads it as if you had written those fields.
     clients:
       items:
         $ref: '#/components/schemas/ClientEntry'
