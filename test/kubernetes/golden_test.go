@@ -97,7 +97,7 @@ const istiodCluster = "/v2/cluster-providers/edge/clusters/a"
 
 // refusedIntent is an IstioResource that contains a Deployment, which Meshwright does not deliver. The golden
 // cases include it to test the problem that package generate reports.
-const refusedIntent = "/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/istio-resources/app"
+const refusedIntent = "/v2/projects/shop/composite-apps/default/v1/deployment-intent-groups/prod/traffic-group-intents/default/istio-resources/app"
 
 // store writes the case to a node, which must accept every write except refusedIntent.
 func (c *goldenCase) store(t *testing.T, node *meshwright.Node) {
