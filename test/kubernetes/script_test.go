@@ -75,9 +75,8 @@ func (c *Cluster) completeRollouts(t *testing.T) {
 	}
 }
 
-// runScript runs the join script for the current cluster record. It checks that the script exits with wantCode
-// and prints wantMessage.
-func (c *joiningCluster) runScript(t *testing.T, wantCode int, wantMessage string) {
+// saveScript saves the join script for the current cluster record as join.sh.
+func (c *joiningCluster) saveScript(t *testing.T) {
 	t.Helper()
 	cluster := &intent.Object{Path: intent.ClusterPath("edge", "depot"), Metadata: intent.Metadata{Name: "depot"}, Spec: c.record}
 	cluster.Normalize()
@@ -86,6 +85,13 @@ func (c *joiningCluster) runScript(t *testing.T, wantCode int, wantMessage strin
 		t.Fatal(err)
 	}
 	c.Save(t, "join.sh", script)
+}
+
+// runScript runs the join script for the current cluster record. It checks that the script exits with wantCode
+// and prints wantMessage.
+func (c *joiningCluster) runScript(t *testing.T, wantCode int, wantMessage string) {
+	t.Helper()
+	c.saveScript(t)
 	if output, code := c.Try(t, "sh join.sh"); code != wantCode || !strings.Contains(output, wantMessage) {
 		t.Fatalf("the script exits with %d, want %d and the message %q:\n%s", code, wantCode, wantMessage, output)
 	}
@@ -220,6 +226,31 @@ func TestScriptAddsAmbientMode(t *testing.T) {
 	c.checkOutput(t, "kubectl -n istio-system get configmap istio-cni-config -o 'jsonpath={.data.AMBIENT_ENABLED} {.data.AMBIENT_DNS_CAPTURE}'", "true true")
 	c.checkOutput(t, "helm get values -n istio-system istiod | grep normalization:", "normalization: DECODE_AND_MERGE_SLASHES")
 	c.checkOutput(t, "helm get values -n istio-system agent | grep permissions:", "permissions: ambient")
+}
+
+// TestScriptAddsCNIPlugin follows the page about Pod Security in a cluster that has already joined, and then runs
+// the script again without the option.
+func TestScriptAddsCNIPlugin(t *testing.T) {
+	t.Parallel()
+	const printSettings = `kubectl -n istio-system get configmap istio-sidecar-injector -o jsonpath={.data.values} | tr -d ' \n' |
+		grep -oE '"cni":\{"enabled":[a-z]+|"seccompProfile":\{"type":"[A-Za-z]+"' | tr -d '"{' | xargs`
+	c := startJoiningCluster(t)
+	c.record.Gateways = c.record.Gateways[:1]
+	c.runScript(t, 0, "")
+	c.checkOutput(t, listReleases, "agent:1 cross:1 istio-base:1 istiod:1")
+	c.checkOutput(t, printSettings, "cni:enabled:false")
+
+	for _, block := range doctest.Blocks(t, "docs/tasks/pod-security.md") {
+		c.Run(t, block.Commands...)
+	}
+	c.checkOutput(t, listReleases, "agent:2 cross:2 istio-base:2 istio-cni:1 istiod:2")
+	c.checkOutput(t, printSettings, "seccompProfile:type:RuntimeDefault cni:enabled:true")
+	c.checkOutput(t, "kubectl -n istio-system get configmap istio-cni-config -o jsonpath={.data.AMBIENT_ENABLED}", "false")
+
+	c.Exec(t, "unset ISTIO_CNI ISTIO_OPTIONS")
+	c.runScript(t, 0, "")
+	c.checkOutput(t, listReleases, "agent:3 cross:3 istio-base:3 istio-cni:2 istiod:3")
+	c.checkOutput(t, printSettings, "seccompProfile:type:RuntimeDefault cni:enabled:true")
 }
 
 // TestScriptWarnsAboutFailedCallReports checks the two cases in which the hub's default for reportFailedCalls may be

@@ -8,6 +8,7 @@
 #   CHART          the meshwright-agent Helm chart; default: deploy/helm/meshwright-agent
 #   IMAGE          Meshwright's image, such as registry.example/meshwright:1
 #   ISTIO          the directory of an Istio release
+#   ISTIO_CNI      true to install Istio's CNI plugin, so that pods with sidecars need no privileged init container
 #   ISTIO_OPTIONS  additional Helm options for Istio's charts, such as --set global.hub=registry.example/istio
 #   REPLACE_TRUST_DOMAIN  the trust domain that the cluster uses now, if the script must change it
 set -eu
@@ -104,7 +105,48 @@ case $release in
   *) echo "Warning: reportFailedCalls is not tested with Istio $release. If proxies don't become ready, remove the field from the cluster record." >&2 ;;
 esac
 
-install_release istio-system istiod "$charts/istio-control/istio-discovery" ${ISTIO_OPTIONS:-} \
+# install_daemon NAME SELECTOR installs a chart with a DaemonSet, unless another installation already runs that DaemonSet.
+install_daemon() {
+  own=$(find_release istio-system "$1" $own_label)
+  existing=$(kubectl get daemonsets --all-namespaces --selector "$2" --output name)
+  if [ -z "$own" ] && [ -n "$existing" ]; then
+    echo "Skipping $existing, which this script did not install." >&2
+    return
+  fi
+  install_release istio-system "$1" "$charts/$1" ${ISTIO_OPTIONS:-} \
+    --set-string "global.multiCluster.clusterName=${CLUSTER}" \
+    --set-string "global.network=${CLUSTER}" \
+    --set-string "meshConfig.trustDomain=${CLUSTER}.shops.example" \
+    <<'EOF'
+env:
+  ISTIO_MULTIROOT_MESH: "true"
+  PILOT_SKIP_VALIDATE_TRUST_DOMAIN: "true"
+global:
+  proxy:
+    clusterDomain: cluster.local
+meshConfig:
+  configSources:
+  - address: xds://agent.istio-system.svc:15010
+  - address: k8s://
+  defaultConfig:
+    proxyMetadata:
+      ISTIO_META_DNS_CAPTURE: "true"
+      PROXY_CONFIG_XDS_AGENT: "true"
+  dnsRefreshRate: 2s
+EOF
+}
+
+# Install the CNI plugin before istiod starts to inject sidecars that depend on it.
+cni_option=
+if [ "${ISTIO_CNI:-}" = true ]; then
+  cni_option=--set=pilot.cni.enabled=true
+fi
+own_cni=$(find_release istio-system istio-cni $own_label)
+if [ -n "$cni_option$own_cni" ]; then
+  install_daemon istio-cni k8s-app=istio-cni-node
+fi
+
+install_release istio-system istiod "$charts/istio-control/istio-discovery" $cni_option ${ISTIO_OPTIONS:-} \
   --set-string "global.multiCluster.clusterName=${CLUSTER}" \
   --set-string "global.network=${CLUSTER}" \
   --set-string "meshConfig.trustDomain=${CLUSTER}.shops.example" \
