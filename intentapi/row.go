@@ -185,10 +185,13 @@ func (b *rowBuilder) addClient(o *intent.Object, spec *intent.ClientSpec) {
 		calls[v1.Allow] = []string{"no calls"}
 	}
 	var clusters []string
-	if b.CanRead(intent.ClientGroup(o)) { // don't reveal another tenant's placements
+	app := spec.App
+	if spec.IngressGateway {
+		app, clusters = "(ingress gateway)", b.describeClusters(b.State.ServerClusters(b.State.Get(o.Path.Service())))
+	} else if b.CanRead(intent.ClientGroup(o)) { // don't reveal another tenant's placements
 		clusters = b.describeClusters(b.State.ClientClusters(o))
 	}
-	b.add("App", spec.App)
+	b.add("App", app)
 	b.add("Clusters", clusters...)
 	b.add("Allow", calls[v1.Allow]...)
 	b.add("Deny", calls[v1.Deny]...)

@@ -16,10 +16,12 @@ import (
 func (d *decoder) expandClient(o *Decoded, spec *v1.ClientSpec, at string) *intent.ClientSpec {
 	client := &intent.ClientSpec{
 		App: spec.App, AppLabel: spec.AppLabel, ServiceName: spec.ServiceName, ServiceAccount: spec.ServiceAccount,
-		Namespaces: spec.Namespaces, CIDRs: spec.CIDRs, Plaintext: spec.Plaintext, Access: spec.Access,
+		Namespaces: spec.Namespaces, CIDRs: spec.CIDRs, Plaintext: spec.Plaintext, IngressGateway: spec.IngressGateway, Access: spec.Access,
 		Group: d.expandClientGroup(o.Object.Path, spec, at),
 	}
-	o.defaultToName("app", &client.App)
+	if !client.IngressGateway {
+		o.defaultToName("app", &client.App)
+	}
 
 	if spec.Allow != nil {
 		if spec.Access != "" && spec.Access != v1.AccessListed {
@@ -113,7 +115,7 @@ func (d *decoder) expandClientGroup(client intent.Path, spec *v1.ClientSpec, at 
 func shortenClient(p intent.Path, client *intent.ClientSpec, accessPoints []*intent.Object) v1.ClientSpec {
 	spec := v1.ClientSpec{
 		App: client.App, AppLabel: client.AppLabel, ServiceName: client.ServiceName, ServiceAccount: client.ServiceAccount,
-		Namespaces: client.Namespaces, CIDRs: client.CIDRs, Plaintext: client.Plaintext, Access: client.Access,
+		Namespaces: client.Namespaces, CIDRs: client.CIDRs, Plaintext: client.Plaintext, IngressGateway: client.IngressGateway, Access: client.Access,
 	}
 	if ref := client.Group; ref != nil {
 		spec.Project, spec.Group = ref.Project, ref.Group

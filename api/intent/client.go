@@ -7,12 +7,13 @@ import (
 
 // ClientSpec describes an app that calls a service.
 type ClientSpec struct {
-	App            string    `json:"app"`
+	App            string    `json:"app"`                // "" if IngressGateway is set
 	AppLabel       string    `json:"appLabel,omitempty"` // key=value; overrides the app's labels
 	ServiceName    string    `json:"serviceName,omitempty"`
-	Namespaces     []string  `json:"namespaces" max:"64"` // required, but may be empty
-	CIDRs          []string  `json:"cidrs"`               // required, but may be empty
-	Plaintext      bool      `json:"plaintext,omitempty"` // the client calls the service's pods from its CIDRs, without a sidecar
+	Namespaces     []string  `json:"namespaces" max:"64"`      // required, but may be empty
+	CIDRs          []string  `json:"cidrs"`                    // required, but may be empty
+	Plaintext      bool      `json:"plaintext,omitempty"`      // the client calls the service's pods from its CIDRs, without a sidecar
+	IngressGateway bool      `json:"ingressGateway,omitempty"` // the client stands for the ingress gateways of the service's clusters
 	ServiceAccount string    `json:"serviceAccount,omitempty"`
 	Access         string    `json:"access,omitempty"` // AccessAll or AccessListed; the default depends on the client's access points
 	Group          *GroupRef `json:"group,omitempty"`  // the app's group, if different from the service's group
@@ -40,6 +41,12 @@ func (c *ClientSpec) Normalize() {
 
 // Validate implements [Spec].
 func (c *ClientSpec) Validate(v *field.Violations) {
+	v.In("access").OneOf(c.Access, "", v1.AccessAll, v1.AccessListed)
+	if c.IngressGateway {
+		c.validateGateway(v)
+		return
+	}
+
 	v.In("app").Check(field.CheckName(c.App))
 	if c.AppLabel != "" {
 		v.In("appLabel").Check(field.CheckAppLabel(c.AppLabel))
@@ -59,12 +66,27 @@ func (c *ClientSpec) Validate(v *field.Violations) {
 	if c.ServiceAccount != "" {
 		v.In("serviceAccount").Check(field.CheckDNSName(c.ServiceAccount))
 	}
-	v.In("access").OneOf(c.Access, "", v1.AccessAll, v1.AccessListed)
 	if g := c.Group; g != nil {
 		at := v.In("group")
 		at.In("project").Check(field.CheckName(g.Project))
 		at.In("group").Check(KindGroup.CheckName(g.Group))
 	}
+}
+
+func (c *ClientSpec) validateGateway(v *field.Violations) {
+	refuse := func(name string, isSet bool) {
+		if isSet {
+			v.In(name).Add("can't be combined with ingressGateway, because the cluster record identifies the gateways: remove one of the two fields")
+		}
+	}
+	refuse("app", c.App != "")
+	refuse("appLabel", c.AppLabel != "")
+	refuse("serviceName", c.ServiceName != "")
+	refuse("namespaces", len(c.Namespaces) > 0)
+	refuse("cidrs", len(c.CIDRs) > 0)
+	refuse("plaintext", c.Plaintext)
+	refuse("serviceAccount", c.ServiceAccount != "")
+	refuse("group", c.Group != nil)
 }
 
 // ClientGroup returns the path of the group that the client's app belongs to.

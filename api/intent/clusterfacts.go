@@ -14,7 +14,7 @@ import (
 // Limits on the facts of one cluster.
 const (
 	MaxFactsBytes    = 256 << 10 // size of the JSON encoding
-	MaxFactWorkloads = 1000      // also limits the numbers of namespaces and of other Services
+	MaxFactWorkloads = 1000      // also limits the numbers of namespaces, other Services and routing objects, and the lists in a routing object
 	MaxFactValues    = 64        // entries in any other list
 )
 
@@ -59,6 +59,7 @@ type MeshFacts struct {
 	OtherRoots         []string `json:"otherRoots,omitempty"`        // fingerprints of the certificates in caCertificates
 	RootNamespace      string   `json:"rootNamespace,omitempty"`
 	DNSCapture         bool     `json:"dnsCapture,omitempty"`
+	DisablesAutoMTLS   bool     `json:"disablesAutoMtls,omitempty"`
 	DualStack          bool     `json:"dualStack,omitempty"`
 	PushesRoots        bool     `json:"pushesRoots,omitempty"` // proxies receive a new root immediately instead of with their next certificate
 	DNSRefreshRate     string   `json:"dnsRefreshRate,omitempty"`
@@ -85,6 +86,12 @@ type KubernetesFacts struct {
 	// OmitsServices is true if OtherServices or Unplaced was truncated.
 	OmitsServices bool `json:"omitsServices,omitempty"`
 
+	// Routing lists the objects from other sources that can affect declared calls, and Meshwright's own objects
+	// for the same hosts. Unlike the other lists, it is sorted by age, oldest first.
+	Routing []RoutingFacts `json:"routing,omitempty"`
+	// OmitsRouting is true if Routing was too large to report.
+	OmitsRouting bool `json:"omitsRouting,omitempty"`
+
 	// IsIstiodDown is true if no istiod pod is ready or starting, and no other istiod is in contact with the agent.
 	IsIstiodDown bool `json:"isIstiodDown,omitempty"`
 }
@@ -109,6 +116,10 @@ type NamespaceFacts struct {
 	Name      string `json:"name,omitempty"`
 	Injection string `json:"injection,omitempty"` // value of the istio-injection label
 	Revision  string `json:"revision,omitempty"`  // value of the istio.io/rev label
+
+	// MTLSDisabledBy is the PeerAuthentication from another source that disables mutual TLS for the whole
+	// namespace, as NAMESPACE/NAME, or "".
+	MTLSDisabledBy string `json:"mtlsDisabledBy,omitempty"`
 }
 
 // A Workload identifies the pods of a service, a client or a gateway. The hub tells each agent which workloads
@@ -250,6 +261,9 @@ func DecodeClusterFacts(text []byte) (*ClusterFacts, error) {
 	if k := f.Kubernetes; k != nil {
 		if max(len(k.Workloads), len(k.Namespaces), len(k.OtherServices), len(k.Unplaced)) > MaxFactWorkloads {
 			return nil, fmt.Errorf("the facts contain more than %d workloads, namespaces or Services", MaxFactWorkloads)
+		}
+		if !IsRoutingWithinLimits(k.Routing) {
+			return nil, fmt.Errorf("the facts about routing have a list with more than %d entries", MaxFactWorkloads)
 		}
 		lengths = append(lengths, len(k.Istiods), len(k.Roots), len(k.Localities))
 		for _, w := range k.Workloads {

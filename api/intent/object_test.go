@@ -88,6 +88,7 @@ var nothingRefused = map[string]string{
 	"Cluster /spec/allowUnauthenticated":                                   "a boolean",
 	"Cluster /spec/planned":                                                "a boolean",
 	"Cluster /spec/retired":                                                "a boolean",
+	"Client /spec/ingressGateway":                                          "a boolean",
 	"Group /spec/sidecarScope":                                             "a boolean",
 	"Group /spec/appContexts/*/active":                                     "a boolean",
 	"Group /spec/appContexts/*/replaced":                                   "a boolean",

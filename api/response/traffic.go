@@ -39,6 +39,7 @@ const (
 	NodeAnyApp    NodeKind = "anyApp"    // all apps that are not declared as clients of the service that they call
 	NodePlaintext NodeKind = "plaintext" // workloads without a sidecar, which have no identity
 	NodeOutside   NodeKind = "outside"   // callers outside the mesh
+	NodeGateway   NodeKind = "gateway"   // the ingress gateways, if their routes to the service are not from Meshwright
 	NodeHost      NodeKind = "host"      // a service outside the mesh
 )
 

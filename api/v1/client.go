@@ -60,6 +60,14 @@ type ClientSpec struct {
 	// accept plaintext from these addresses, while all other callers still need mutual TLS. A plaintext client's
 	// `cidrs` don't apply to calls through an ingress gateway.
 	Plaintext bool `json:"plaintext,omitempty"`
+	// Makes the client stand for the ingress gateways of each cluster that runs the service, instead of an app. These
+	// are the gateways with `role: ingress` in the cluster record, and they are identified by their namespace.
+	//
+	// No route is generated, so callers outside the mesh reach only what your own Gateways and VirtualServices route
+	// to the service. To let Meshwright generate the routes instead, use `externalSupport`. A service can't use both.
+	// The client may have `allow` and `accessPoints`, but no field that identifies an app. Its calls need no token
+	// unless its rules require one, and other clients' `cidrs` don't restrict them.
+	IngressGateway bool `json:"ingressGateway,omitempty"`
 	// The client's own Kubernetes Service. It is accepted for compatibility with EMCO, and is not used to identify the
 	// caller.
 	ServiceName string `json:"serviceName,omitempty"`

@@ -108,7 +108,8 @@ type ServiceSpec struct {
 	// Kubernetes name. Using another service's global name or Kubernetes name is rejected.
 	GlobalName string `json:"globalName,omitempty"`
 	// Exposes the service to clients outside the mesh, through every ingress gateway of the clusters that run it.
-	// Ingress gateways are the gateways with `role: ingress` in the cluster record.
+	// Ingress gateways are the gateways with `role: ingress` in the cluster record. All paths become reachable. If
+	// the app has its own gateway routes, declare a client with `ingressGateway` instead.
 	//
 	// The gateway port depends on the protocol:
 	//
@@ -225,6 +226,9 @@ type Management struct {
 	// the calling apps use TLS themselves. The service's certificate must then be valid for its global name or
 	// Kubernetes name, and be signed by a CA that the sidecar image trusts. SIMPLE calls carry no caller identity, and
 	// a sidecar in front of the service refuses them on HTTP ports.
+	//
+	// If this field and `trafficPolicy` are omitted, callers in the service's cluster usually rely on Istio's auto
+	// mTLS, so that the app's own DestinationRule keeps working. Specify MUTUAL to enforce mutual TLS at the callers too.
 	TLSType string `json:"tlsType,omitempty" jsonschema:"enum=MUTUAL,enum=SIMPLE,enum=NONE"`
 }
 

@@ -92,6 +92,8 @@ func newBox(n *response.TrafficNode, groups []response.ClusterGroup) box {
 		b.title, b.subtitle = "Callers", "without a sidecar"
 	case response.NodeOutside:
 		b.title, b.subtitle = "Callers", "outside the mesh"
+	case response.NodeGateway:
+		b.title, b.subtitle = "Ingress gateways", "with your own routes"
 	case response.NodeHost:
 		b.subtitle = "outside the mesh"
 	}

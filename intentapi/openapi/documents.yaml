@@ -351,6 +351,12 @@ ClientEntryFields:
     plaintext:
       type: boolean
       description: Set this if the client has no sidecar and calls the pods directly from its `cidrs`. The service's ports then accept plaintext from these addresses, while all other callers still need mutual TLS. A plaintext client's `cidrs` don't apply to calls through an ingress gateway.
+    ingressGateway:
+      type: boolean
+      description: |-
+        Makes the client stand for the ingress gateways of each cluster that runs the service, instead of an app. These are the gateways with `role: ingress` in the cluster record, and they are identified by their namespace.
+
+        No route is generated, so callers outside the mesh reach only what your own Gateways and VirtualServices route to the service. To let Meshwright generate the routes instead, use `externalSupport`. A service can't use both. The client may have `allow` and `accessPoints`, but no field that identifies an app. Its calls need no token unless its rules require one, and other clients' `cidrs` don't restrict them.
     serviceName:
       type: string
       description: The client's own Kubernetes Service. It is accepted for compatibility with EMCO, and is not used to identify the caller.
@@ -1289,7 +1295,7 @@ InboundSpec:
     externalSupport:
       type: boolean
       description: |-
-        Exposes the service to clients outside the mesh, through every ingress gateway of the clusters that run it. Ingress gateways are the gateways with `role: ingress` in the cluster record.
+        Exposes the service to clients outside the mesh, through every ingress gateway of the clusters that run it. Ingress gateways are the gateways with `role: ingress` in the cluster record. All paths become reachable. If the app has its own gateway routes, declare a client with `ingressGateway` instead.
 
         The gateway port depends on the protocol:
 
@@ -1662,7 +1668,10 @@ Management:
         - MUTUAL
         - SIMPLE
         - NONE
-      description: The kind of TLS that callers use. Defaults to MUTUAL, or to NONE if there is no sidecar to terminate TLS. With SIMPLE, callers' sidecars originate TLS to the service within its cluster, except on TLS and HTTPS ports, where the calling apps use TLS themselves. The service's certificate must then be valid for its global name or Kubernetes name, and be signed by a CA that the sidecar image trusts. SIMPLE calls carry no caller identity, and a sidecar in front of the service refuses them on HTTP ports.
+      description: |-
+        The kind of TLS that callers use. Defaults to MUTUAL, or to NONE if there is no sidecar to terminate TLS. With SIMPLE, callers' sidecars originate TLS to the service within its cluster, except on TLS and HTTPS ports, where the calling apps use TLS themselves. The service's certificate must then be valid for its global name or Kubernetes name, and be signed by a CA that the sidecar image trusts. SIMPLE calls carry no caller identity, and a sidecar in front of the service refuses them on HTTP ports.
+
+        If this field and `trafficPolicy` are omitted, callers in the service's cluster usually rely on Istio's auto mTLS, so that the app's own DestinationRule keeps working. Specify MUTUAL to enforce mutual TLS at the callers too.
   additionalProperties: false
   type: object
 Match:
@@ -2353,7 +2362,7 @@ ServiceDocumentSpec:
     externalSupport:
       type: boolean
       description: |-
-        Exposes the service to clients outside the mesh, through every ingress gateway of the clusters that run it. Ingress gateways are the gateways with `role: ingress` in the cluster record.
+        Exposes the service to clients outside the mesh, through every ingress gateway of the clusters that run it. Ingress gateways are the gateways with `role: ingress` in the cluster record. All paths become reachable. If the app has its own gateway routes, declare a client with `ingressGateway` instead.
 
         The gateway port depends on the protocol:
 

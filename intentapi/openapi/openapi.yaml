@@ -1200,7 +1200,7 @@ components:
           additionalProperties: false
           description: '`application` and `appName` are accepted as aliases for `app`, and `servicename` for `serviceName`.'
           properties:
-            app: { $ref: '#/components/schemas/Name', description: 'The calling app. The app''s placement determines which clusters receive a route to the service.' }
+            app: { type: string, description: 'The name of the calling app, or empty with `ingressGateway`. The app''s placement determines which clusters receive a route to the service.' }
             appLabel: { type: string, description: 'The label of the calling pods, as key=value, such as `app=frontend`. It overrides the labels that the group specifies for the app. Routes and NetworkPolicies identify the client by its labels.' }
             serviceName: { type: string, description: 'The client''s own Kubernetes Service. It is accepted for compatibility with EMCO, and is not used to identify the caller.' }
             namespaces:
@@ -1222,6 +1222,7 @@ components:
                 Set this if the client has no sidecar and calls the pods directly from its `cidrs`. The service's ports
                 then accept plaintext from these addresses, while all other callers still need mutual TLS. A plaintext
                 client's `cidrs` don't apply to calls through an ingress gateway.
+            ingressGateway: { type: boolean, description: 'Makes the client stand for the ingress gateways of each cluster that runs the service. No route is generated, and `app` must be empty.' }
             serviceAccount: { type: string, description: 'The Kubernetes service account that identifies the client. If neither this field nor the group specifies a service account for the app, the client is identified by namespace only, so every workload in that namespace has the same access.' }
             access:
               type: string
@@ -1938,10 +1939,11 @@ components:
         id: { type: string }
         kind:
           type: string
-          enum: [app, anyApp, plaintext, outside, host]
+          enum: [app, anyApp, plaintext, outside, gateway, host]
           description: >-
             The node's type. `app`: an app in a group. `anyApp`: all apps that are not declared as clients. `plaintext`:
-            workloads without a sidecar. `outside`: callers outside the mesh. `host`: an external service.
+            workloads without a sidecar. `outside`: callers outside the mesh. `gateway`: the ingress gateways, as a
+            client with `ingressGateway`. `host`: an external service.
         name: { type: string }
         group: { type: string, description: 'The path of the app''s group.' }
         clusters: { $ref: '#/components/schemas/Strings', description: 'The clusters on which the app makes or serves calls, or the name of an entry in `clusterGroups`.' }
@@ -2091,7 +2093,7 @@ components:
          OutOfScope, SidecarScope, NoGateway, NoGatewayRoute, NoEndpoints, Aborted, Redirected, TLSMode, Identity, BypassesWaypoint, Quarantined, RawPolicy,
          Outdated, DependsOnRequest, NeedsToken, Condition, NotEvaluated, UndeclaredHost, NotAcknowledged, UnknownRevision, Unverified, Disconnected, TooManyClusters,
          NoDNSCapture, NoReadyPod, NoKubernetesService, WrongPort, GatewayDown, NoSidecar, DifferentRoots, TrustDomain, ServiceAccount,
-         ProxyOutOfSync, ForeignPolicy, WrongLabels, CAExpired, ProbeFailed, CallsFailing, Misconfigured]
+         ProxyOutOfSync, ForeignPolicy, ForeignRouting, WrongLabels, CAExpired, ProbeFailed, CallsFailing, Misconfigured]
     Outcome:
       type: object
       required: [verdict, message]

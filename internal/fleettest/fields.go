@@ -367,6 +367,9 @@ var clientFields = []optionalField[*intent.ClientSpec]{
 	{"group", 40, func(b *FleetBuilder, s *intent.ClientSpec) {
 		s.Group = &intent.GroupRef{Project: "p", Group: GroupPath(b.roll("guest of", b.size.Groups)).Name()}
 	}},
+	{"ingressGateway", 12, func(_ *FleetBuilder, s *intent.ClientSpec) {
+		*s = intent.ClientSpec{IngressGateway: true, Access: s.Access}
+	}},
 }
 
 var accessPointFields = []optionalField[*v1.AccessPointSpec]{

@@ -63,6 +63,7 @@ func (tx *txn) checkService(in *intent.Object) error {
 	for other := range tx.next.Lookup(state.ByExternalServiceName, service) {
 		v.In("spec").In("serviceName").Add("service %s is declared as an external service by %s", service, document.Mention(other))
 	}
+	tx.checkGatewayClients(in, v.In("spec"))
 	tx.checkAgreement(in, v.In("spec"))
 	tx.checkKubernetesName(in, v.In("spec"))
 	if err := tx.checkConflicts(in, &v); err != nil {
@@ -72,6 +73,21 @@ func (tx *txn) checkService(in *intent.Object) error {
 		return err
 	}
 	return tx.checkRoutingRules(in)
+}
+
+// checkGatewayClients rejects a port that has both externalSupport and a client with ingressGateway, in the same
+// intent or in two intents for the same service.
+func (tx *txn) checkGatewayClients(in *intent.Object, v *field.Violations) {
+	const remedy = "remove externalSupport to keep your own gateway routes, or remove the client"
+	for _, other := range tx.next.IntentsOfService(in) {
+		switch {
+		case !intent.HaveCommonPort(in, other):
+		case in.ServiceSpec().ExternalSupport && tx.next.GatewayClient(other.Path) != nil:
+			v.In("externalSupport").Add("publishes all paths, whatever %s with ingressGateway allows: "+remedy, document.Mention(tx.next.GatewayClient(other.Path).Path))
+		case other.ServiceSpec().ExternalSupport && tx.next.GatewayClient(in.Path) != nil:
+			v.In("clients").Add("%s publishes all paths of the same port, whatever the client with ingressGateway allows: "+remedy, document.Mention(other.Path))
+		}
+	}
 }
 
 // checkPodLabels checks that a service has pod labels, which its policies use to select the pods.

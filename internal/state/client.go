@@ -15,8 +15,11 @@ func (s *State) ClientClusters(client *intent.Object) []intent.Path {
 }
 
 // ClientNamespaces returns the sorted namespaces from which a client calls: the namespaces in its spec, or else
-// the namespace of its app's group.
+// the namespace of its app's group. It returns nil for ingress gateways, whose namespaces depend on the cluster.
 func (s *State) ClientNamespaces(client *intent.Object) []string {
+	if client.ClientSpec().IngressGateway {
+		return nil
+	}
 	if named := client.ClientSpec().Namespaces; len(named) > 0 {
 		return slices.Compact(slices.Sorted(slices.Values(named)))
 	}
@@ -51,6 +54,16 @@ func (s *State) HasPlaintextClient(service intent.Path) bool {
 		}
 	}
 	return false
+}
+
+// GatewayClient returns the service's first client with ingressGateway, or nil.
+func (s *State) GatewayClient(service intent.Path) *intent.Object {
+	for client := range s.List(intent.KindClient, service) {
+		if client.ClientSpec().IngressGateway {
+			return client
+		}
+	}
+	return nil
 }
 
 // ClientsInNamespace returns the clients, of any group, that call from a

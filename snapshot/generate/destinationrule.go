@@ -38,12 +38,14 @@ const (
 	DefaultIdleTimeout = time.Hour
 )
 
-// addDestinationRules adds the rules that configure how callers connect. There is one rule for the service's
-// Kubernetes name if the service runs on this cluster, and one rule for the global name in each namespace that
-// has an entry for that name.
+// addDestinationRules adds the rules that configure how callers connect. There is one rule for the global
+// name in each namespace that has an entry for that name. The Kubernetes name gets a rule only if the service runs
+// on this cluster and needs a traffic policy or subsets, because even an empty rule would hide a wildcard rule.
 func addDestinationRules(s *plan.Service, out output) {
 	if s.IsLocal {
-		addRule(s, s.Namespace, roleService, serviceRule(s, s.KubernetesHost, s.Subsets), nil, out)
+		if rule := serviceRule(s, s.KubernetesHost, s.Subsets); rule.TrafficPolicy != nil || len(rule.Subsets) > 0 {
+			addRule(s, s.Namespace, roleService, rule, nil, out)
+		}
 	}
 	if s.NeedsGatewayRule() {
 		balanced := *s
@@ -119,9 +121,7 @@ func serviceRule(s *plan.Service, host string, subsets []plan.Subset) *networkin
 	if pool := policy.ConnectionPool; isHTTPBehindGateway && s.IdleTimeout != "" && pool.Tcp.IdleTimeout.AsDuration() < DefaultIdleTimeout {
 		httpSettings(pool).IdleTimeout, pool.Tcp.IdleTimeout = pool.Tcp.IdleTimeout, nil
 	}
-	// Audit mode must not break calls to pods that have no sidecar yet, so let Istio's auto mTLS decide for
-	// each pod.
-	if s.IsAudited && s.TLSMode == v1.TLSMutual {
+	if s.UsesAutoMTLS {
 		policy.Tls = nil
 	}
 
@@ -133,7 +133,7 @@ func serviceRule(s *plan.Service, host string, subsets []plan.Subset) *networkin
 		added := &networking.Subset{Name: subset.Name, Labels: subset.Labels}
 		switch {
 		case subset.IsForGateway:
-			added.TrafficPolicy = resetPolicy(policy)
+			added.TrafficPolicy = gatewayPolicy()
 		case subset.IsMutual:
 			added.TrafficPolicy = mutualTLSPolicy()
 		}
@@ -146,20 +146,14 @@ func mutualTLSPolicy() *networking.TrafficPolicy {
 	return &networking.TrafficPolicy{Tls: &networking.ClientTLSSettings{Mode: networking.ClientTLSSettings_ISTIO_MUTUAL}}
 }
 
-// resetPolicy returns a subset policy that enables mutual TLS and overrides the host's inherited policy with
-// Istio's defaults.
-func resetPolicy(inherited *networking.TrafficPolicy) *networking.TrafficPolicy {
+// gatewayPolicy returns a subset policy that enables mutual TLS, and overrides the host's policy with Istio's
+// defaults. The host's policy is meant for single callers, and may come from the app's own DestinationRule.
+func gatewayPolicy() *networking.TrafficPolicy {
 	policy := mutualTLSPolicy()
-	if inherited.ConnectionPool != nil {
-		tcpSettings(policy).ConnectTimeout = durationpb.New(defaultConnectTimeout)
-	}
-	if inherited.OutlierDetection != nil {
-		policy.OutlierDetection = &networking.OutlierDetection{Consecutive_5XxErrors: wrapperspb.UInt32(0)}
-	}
-	if inherited.LoadBalancer != nil || inherited.OutlierDetection != nil {
-		policy.LoadBalancer = loadBalancerSettings(&v1.LoadBalancing{Type: "LEAST_REQUEST"})
-		setLocality(policy, false)
-	}
+	tcpSettings(policy).ConnectTimeout = durationpb.New(defaultConnectTimeout)
+	policy.OutlierDetection = &networking.OutlierDetection{Consecutive_5XxErrors: wrapperspb.UInt32(0)}
+	policy.LoadBalancer = loadBalancerSettings(&v1.LoadBalancing{Type: "LEAST_REQUEST"})
+	setLocality(policy, false)
 	return policy
 }
 

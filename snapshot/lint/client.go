@@ -15,7 +15,7 @@ func clientPlacementWarnings(st *state.State, service *intent.Object) []plan.Pro
 	var out []plan.Problem
 	for o := range st.List(intent.KindClient, service.Path) {
 		switch app := o.ClientSpec().App; {
-		case len(st.ClientClusters(o)) > 0 || st.IsOutsideClient(o):
+		case len(st.ClientClusters(o)) > 0 || st.IsOutsideClient(o) || o.ClientSpec().IngressGateway:
 		case st.HasPlacement(intent.ClientGroup(o), app):
 			out = append(out, plan.NewProblem(o.Path, "the placement of app %s selects no cluster, so no configuration is generated for this client: check the placement's selector, and whether its clusters are quarantined or retired", app))
 		default:
@@ -50,7 +50,11 @@ func clientLabelWarnings(st *state.State, service *intent.Object) (out []plan.Pr
 			names = append(names, match.Clients...)
 		}
 		for _, name := range sorted.Unique(names) {
-			if client := st.Get(service.Path + "/clients/" + intent.Path(name)); client != nil && st.PodLabels(client) == "" {
+			switch client := st.Get(service.Path + "/clients/" + intent.Path(name)); {
+			case client == nil:
+			case client.ClientSpec().IngressGateway:
+				out = append(out, plan.NewProblem(rule.Path, "this route does not apply to client %s, because the gateways follow your own VirtualService: add the route there", name))
+			case st.PodLabels(client) == "":
 				out = append(out, plan.NewProblem(rule.Path, "this route does not apply to client %s, whose pod labels are unknown: set apps.%s.labels in the client's group", name, client.ClientSpec().App))
 			}
 		}

@@ -187,6 +187,10 @@ func clientPolicies(p *service, out *report) (policies []Policy) {
 // A client whose app is not placed on any cluster has no identity, because a workload with the same name on
 // this cluster would be a different workload. If such a client specifies only CIDRs, it runs outside the mesh.
 func clientCallers(p *service, c *Client, out *report) Callers {
+	if c.Spec.IngressGateway {
+		return gatewayCallers(p, c, out)
+	}
+
 	callers := clientIdentities(p, c)
 	switch {
 	case len(callers.Identities) > 0, p.isOutOfScope(c):

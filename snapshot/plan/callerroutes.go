@@ -180,6 +180,9 @@ func (r *CallerRoutes) NamedServers(caller Caller) (pattern string, servers []in
 // HasServiceInAggregate returns [Service.HasServiceInAggregate] for the callers' cluster.
 func (r *CallerRoutes) HasServiceInAggregate() bool { return r.plan.HasServiceInAggregate() }
 
+// UsesAutoMTLS returns [Service.UsesAutoMTLS] for the callers' cluster.
+func (r *CallerRoutes) UsesAutoMTLS() bool { return r.plan.UsesAutoMTLS }
+
 // ambientRoutes returns the routes of a caller on a cluster where the service is in ambient mode.
 func (r *CallerRoutes) ambientRoutes(caller Caller, isAmbient bool, port v1.ServicePort) []CallRoute {
 	p := r.plan

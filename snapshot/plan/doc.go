@@ -17,7 +17,8 @@
 //	route.go          routes; destination.go splits their traffic, and subset.go selects versions
 //	endpoint.go       this cluster's pods and other clusters' gateways
 //	ingress.go        calls from outside the mesh; dns.go publishes the host name, virtualhost.go divides
-//	                  a host's requests among services, and outsidecaller.go decides who may call
+//	                  a host's requests among services, and outsidecaller.go decides who may call;
+//	                  gatewayclient.go admits the gateways for routes that Meshwright does not generate
 //	waypoint.go       a waypoint's policies and routes; ambient.go covers the rest of ambient mode
 //	access.go         who may call; scope.go decides which calls, and pods.go on which ports
 //	targetport.go     unknown pod ports; openport.go covers the ports that stay open

@@ -64,6 +64,27 @@ func planMutualTLS(p *service, out *report) *MutualTLS {
 	return m
 }
 
+// usesAutoMTLS reports whether callers on the service's cluster leave the choice of mutual TLS to Istio.
+//
+// Istio uses only one traffic policy for a host, so a policy that merely turns on mutual TLS would displace the
+// app's own. Audit mode always uses auto mTLS, because it must not break calls to pods that have no sidecar yet.
+func usesAutoMTLS(p *service) bool {
+	if p.TLSMode != v1.TLSMutual {
+		return false
+	}
+	if !slices.ContainsFunc(p.intents, func(o *intent.Object) bool { return !o.ServiceSpec().IsAudited() }) {
+		return true
+	}
+
+	statesMode := slices.ContainsFunc(p.intents, func(o *intent.Object) bool {
+		m := o.ServiceSpec().Management
+		return m != nil && m.TLSType == v1.TLSMutual
+	})
+	needsPolicy := p.LoadBalancing != nil || p.CircuitBreaking != nil || p.Keepalive != nil || p.IdleTimeout != "" || p.AdmitsAddresses || p.HasServiceInAggregate()
+	// For a headless Service, Istio decides for all pods at once, so one pod without a sidecar would fail all calls.
+	return !statesMode && !needsPolicy && !p.IsHeadless
+}
+
 // AdmitsPlaintextClient reports whether the service's ports accept plaintext for the sake of one of its
 // clients. This requires enforced AuthorizationPolicies, because nothing else would keep other callers out.
 func AdmitsPlaintextClient(st *state.State, svc *intent.Object) bool {

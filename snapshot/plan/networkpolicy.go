@@ -136,6 +136,10 @@ func newNetworkClient(p *service, c *Client, out *report) networkClient {
 		n.denied = append(n.denied, deniedPorts(p, ap, out)...)
 	}
 	switch {
+	case c.Spec.IngressGateway && p.IsLocal:
+		for _, g := range admittedGateways(p, c, out) {
+			n.peers = append(n.peers, Peer{Namespace: g.Namespace, Labels: g.Selector})
+		}
 	case !c.runsHere || p.spec.Authorization == v1.AuthorizeOpen:
 	case c.PodLabels == "":
 		n.unlabeledIn = c.Namespaces

@@ -28,9 +28,9 @@ type Service struct {
 	IsInMesh   bool
 	IsHeadless bool
 	IsHTTP     bool // the service has an HTTP port
-	IsAudited  bool // all intents for the service are audited
 
 	AdmitsAddresses bool // a service that shares its pods on this cluster has a client with cidrs
+	UsesAutoMTLS    bool // callers of the Kubernetes name leave the choice of mutual TLS to Istio
 
 	TLSMode           string // for calls within a cluster, as in [v1.Management]
 	LoadBalancing     *v1.LoadBalancing
@@ -182,7 +182,6 @@ func describeService(st *state.State, svc, cluster *intent.Object) *service {
 		IsLocal: p.runsOn(cluster.Path), IsInMesh: spec.IsInMesh(), IsHeadless: spec.Headless, IsHTTP: spec.IsHTTP(),
 		HasHTTP2Keepalive: p.clusterSpec.Istio.Supports(31),
 	}
-	p.IsAudited = !slices.ContainsFunc(services, func(in *intent.Object) bool { return !in.ServiceSpec().IsAudited() })
 	p.KubernetesHost = p.Name + "." + p.Namespace + ".svc." + p.clusterSpec.ClusterDomain
 	if t := spec.TrafficPolicy; t != nil {
 		p.LoadBalancing, p.CircuitBreaking = t.LoadBalancing, t.CircuitBreaking
@@ -243,6 +242,7 @@ func planRoutes(p *service, out *report) {
 		if p.IsLocal {
 			p.Subsets, p.Routes = serviceSubsets(p), kubernetesHostRoutes(p, out)
 			p.AdmitsAddresses = p.hasAddressClient()
+			p.UsesAutoMTLS = usesAutoMTLS(p)
 		}
 	}
 }

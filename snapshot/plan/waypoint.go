@@ -118,10 +118,10 @@ func waypointIdentity(p *service, svc *intent.Object) Identity {
 }
 
 // ingressUsesWaypoint reports whether ingress gateways send calls through the waypoint. Gateways do their own
-// routing, so they need the waypoint only to check tokens and caller addresses.
+// routing, so they need the waypoint only to check tokens, caller addresses and the rules of their own client.
 func ingressUsesWaypoint(p *service) bool {
 	return p.Ambient.Waypoint.Name != "" &&
-		(p.checksTokens() || slices.ContainsFunc(p.podServices(), func(o *intent.Object) bool { return checksRemoteIP(p.state, o) }))
+		(p.checksTokens() || p.hasGatewayClient() || slices.ContainsFunc(p.podServices(), func(o *intent.Object) bool { return checksRemoteIP(p.state, o) }))
 }
 
 // planWaypoint adds the access rules and routes to the service's waypoint.

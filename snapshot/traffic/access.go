@@ -75,7 +75,8 @@ func (c *serviceCalls) verdictAt(r *plan.CallerRoutes, cluster intent.Path, port
 	}
 	usesZtunnel := id != identity{} // an undeclared caller in the mesh may have either data plane
 	if from.Client != "" && c.state.MayUseAmbient() && c.state.Get(from.Client) != nil {
-		usesZtunnel = usesZtunnel && plan.ClientPlane(c.state, c.state.Get(from.Client), c.state.Get(cluster)).HasZtunnel()
+		client := c.state.Get(from.Client)
+		usesZtunnel = usesZtunnel && (client.ClientSpec().IngressGateway || plan.ClientPlane(c.state, client, c.state.Get(cluster)).HasZtunnel())
 	}
 	key := verdictKey{c.service.Path, cluster, port.Port, id, usesZtunnel}
 	v, isKnown := c.verdicts[key]

@@ -14,8 +14,13 @@ import (
 func (c *comparison) accessNotes() (out []string) {
 	old, next := c.before.state, c.after.state
 	for _, path := range c.units {
+		if !c.after.canSee("", path) {
+			continue
+		}
+		out = append(out, c.exposureNotes(path)...)
+
 		was, is := enforcedService(old, path), enforcedService(next, path)
-		if is == nil || !c.after.canSee("", path) {
+		if is == nil {
 			continue
 		}
 		out = append(out, c.peerNotes(was, is)...)
@@ -36,6 +41,30 @@ func enforcedService(st *state.State, p intent.Path) *intent.Object {
 		return nil
 	}
 	return o
+}
+
+// exposureNotes says what a service's new exposure or gateway client makes reachable from outside the mesh.
+func (c *comparison) exposureNotes(p intent.Path) []string {
+	old, next := c.before.state, c.after.state
+	was, is := old.Get(p), next.Get(p)
+	if is == nil || is.Kind() != intent.KindService || len(next.ServerClusters(is)) == 0 {
+		return nil
+	}
+
+	spec, host := is.ServiceSpec(), next.ExternalHost(is)
+	if host != "" && (was == nil || !was.ServiceSpec().ExternalSupport) {
+		part := "all paths"
+		if !spec.IsHTTP() {
+			part = "the ports"
+		} else if prefix := spec.PathPrefix(); prefix != "" {
+			part = "all paths under " + prefix
+		}
+		return []string{fmt.Sprintf("the ingress gateways publish %s of %s as %s, whatever the app's own gateway routes allow", part, next.Host(is), host)}
+	}
+	if next.GatewayClient(p) != nil && old.GatewayClient(p) == nil {
+		return []string{"no route to " + next.Host(is) + " is generated for the ingress gateways, so callers outside the mesh reach only what your own routes lead to"}
+	}
+	return nil
 }
 
 // peerNotes reports that a service starts or stops admitting its own pods. If the write turns enforcement on,

@@ -281,3 +281,23 @@ func TestGroupClientCalls(t *testing.T) {
 		}
 	}
 }
+
+func TestGatewayClient(t *testing.T) {
+	m, client := storeWithAccounts(t), fleettest.ServicePath(0, 0)+"/clients/gateway"
+	record := fleettest.ClusterSpec(0)
+	record.Gateways = append(record.Gateways, v1.Gateway{Name: "ingress", Role: v1.Ingress, Namespace: "edge"})
+	m.MustApply(t, fleettest.PutOp(t, fleettest.ClusterPath(0), record))
+
+	expectAccessNotes(t, m, []string{"no route to svc0.shop.mesh.internal is generated for the ingress gateways, so callers outside the mesh reach only what your own routes lead to"},
+		fleettest.PutOp(t, client, &intent.ClientSpec{IngressGateway: true, Namespaces: []string{}, CIDRs: []string{}}),
+		fleettest.PutOp(t, client+"/access-points/get", fleettest.AccessPointSpec("GET")))
+	got := []response.Cause{explainGet(t, m.State(), "gateway", "/").Cause, explainGet(t, m.State(), "gateway", "/admin").Cause, explainGet(t, m.State(), "client", "/").Cause}
+	if diff := cmp.Diff([]response.Cause{response.CauseClient, response.CauseNoMatchingRule, response.CauseNotAClient}, got); diff != "" {
+		t.Errorf("causes (-want +got):\n%s", diff)
+	}
+}
+
+func TestExposureNote(t *testing.T) {
+	expectAccessNotes(t, storeWithAccounts(t), []string{"the ingress gateways publish all paths of svc0.shop.mesh.internal as shop.example, whatever the app's own gateway routes allow"},
+		serviceOp(t, func(s *v1.ServiceSpec) { s.ExternalSupport, s.ExternalName = true, "shop.example" }))
+}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"slices"
+	"strconv"
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
@@ -90,7 +91,7 @@ func (in *callQuery) findCandidates(s *subject, states []*state.State, servers [
 			found[w] = &candidate{app: w}
 		}
 		c := found[w]
-		c.clusters, c.isDeclared = state.UniteClusters(c.clusters, st.ClustersOfApp(w.group, w.name)), c.isDeclared || isDeclared
+		c.clusters, c.isDeclared = state.UniteClusters(c.clusters, s.clustersOf(st, &w)), c.isDeclared || isDeclared
 	}
 	namespaces := []string{s.known.Namespace(s.service.Path)}
 	for _, st := range states {
@@ -98,7 +99,7 @@ func (in *callQuery) findCandidates(s *subject, states []*state.State, servers [
 			add(st, workload{group: s.service.Path.Group(), name: spec.App}, true)
 		} else if service := s.serviceIn(st); service != nil {
 			for _, client := range clientsOfService(st, service) {
-				add(st, workload{group: intent.ClientGroup(client), name: client.ClientSpec().App}, true)
+				add(st, workloadOf(client), true)
 				namespaces = append(namespaces, st.ClientNamespaces(client)...)
 			}
 		}
@@ -117,7 +118,7 @@ func (in *callQuery) findCandidates(s *subject, states []*state.State, servers [
 		out = append(out, *c)
 	}
 	slices.SortFunc(out, func(a, b candidate) int {
-		return cmp.Or(cmp.Compare(a.app.group, b.app.group), cmp.Compare(a.app.name, b.app.name))
+		return cmp.Or(cmp.Compare(a.app.group, b.app.group), cmp.Compare(a.app.name, b.app.name), cmp.Compare(strconv.FormatBool(a.app.isGateway), strconv.FormatBool(b.app.isGateway)))
 	})
 	return append(out, candidate{clusters: servers})
 }

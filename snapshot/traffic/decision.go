@@ -39,9 +39,9 @@ func (t *trace) enterPods(d *departure, server intent.Path, tlsMode string, id i
 	if a.service != nil {
 		record := s.state.Get(server)
 		callerPlane := s.state.DataPlane(t.app.group, t.app.name, record)
-		spec, a.pods = a.service.ServiceSpec(), s.podsCalledBy(callerPlane.HasZtunnel() && tlsMode == v1.TLSMutual, a.service, server)
+		spec, a.pods = a.service.ServiceSpec(), s.podsCalledBy((callerPlane.HasZtunnel() || t.app.isGateway) && tlsMode == v1.TLSMutual, a.service, server)
 		mayBeAmbient := s.state.DataPlane(a.service.Path.Group(), spec.App, record).HasZtunnel()
-		if a.pods.isTarget && !a.pods.bypassesWaypoint && mayBeAmbient && callerPlane.HasSidecars() {
+		if a.pods.isTarget && !a.pods.bypassesWaypoint && mayBeAmbient && callerPlane.HasSidecars() && !t.app.isGateway {
 			t.addNote("Sidecars bypass the waypoint, so ambient pods refuse a sidecar's call if any rule needs to inspect the request.")
 		}
 		if a.client = t.app.clientIn(s.state, a.service); a.client != nil { // the service account may be specified only by a revoked client
@@ -288,11 +288,11 @@ func (a *arrival) explainNoAllow(d *decision, q request) response.Outcome {
 	switch {
 	case a.service == nil:
 		return refused(response.CauseUnknownName, "", "", "the pods' policies have no rule for port %d", a.port.Port)
-	case a.client == nil || !contains(st.ClientClusters(a.client), from):
+	case a.client == nil || !contains(a.clustersOf(st, &a.app), from):
 		return a.explainUndeclared(st, a.service)
 	case a.eval.id == identity{}:
 		return refused(response.CauseTLSMode, a.service.Path, a.editFix("Set management.tlsType to MUTUAL", a.service.Path), "the service recognizes clients by their mutual TLS identity, and the call has no identity")
-	case !contains(st.Visibility(a.service).CallersOf(a.client, a.pods.cluster), from):
+	case !a.app.isGateway && !contains(st.Visibility(a.service).CallersOf(a.client, a.pods.cluster), from):
 		return a.outOfScope(a.callsOf(a.server, a.service))
 	}
 	client := plan.NewClient(st, a.client)
@@ -368,7 +368,7 @@ func (a *arrival) passNetworkPolicy() response.Outcome {
 	}
 	// If the client has no labels, the app's labels come from other intents, which may describe other pods.
 	unlessLabelsAreInferred := func(o response.Outcome) response.Outcome {
-		if a.client == nil || st.PodLabels(a.client) != "" {
+		if a.client == nil || a.app.isGateway || st.PodLabels(a.client) != "" {
 			return o
 		}
 		fix := a.editFix("Set apps."+a.app.name+".labels", a.app.group)
@@ -407,7 +407,7 @@ func (a *arrival) passNetworkPolicy() response.Outcome {
 	if from != a.pods.cluster && len(a.client.ClientSpec().CIDRs) == 0 {
 		return refused(response.CauseIdentity, a.client.Path, a.editFix("Add cidrs to the client", a.client.Path), "the NetworkPolicy can recognize callers from other clusters only by IP address")
 	}
-	if st.PodLabels(a.client) == "" {
+	if st.PodLabels(a.client) == "" && !a.app.isGateway {
 		return refused(response.CauseNotAClient, a.client.Path, a.editFix("Set apps."+a.app.name+".labels", a.app.group), "the NetworkPolicy does not admit %s, whose pod labels are unknown", a.name(a.client.Path))
 	}
 	return refused(response.CauseNoMatchingRule, a.client.Path, a.editFix("Change the client's allow or accessPoints", a.client.Path), "the NetworkPolicy does not admit %s to this port", a.name(a.client.Path))

@@ -80,9 +80,6 @@ func (t *trace) depart(s *graphBuilder) (d departure) {
 	record, service := s.state.Get(t.cluster), t.serviceIn(s.state)
 	from := pods{cluster: t.cluster, namespace: t.app.namespace, labels: t.app.labels()}
 	plane := s.state.DataPlane(t.app.group, t.app.name, record)
-	callDirectly := func(tlsMode string) []plan.CallRoute {
-		return []plan.CallRoute{{Shares: []plan.CallShare{{Weight: 100, Clusters: [][]intent.Path{{t.cluster}}, TLSMode: tlsMode}}}}
-	}
 	isAmbient := !plane.HasSidecars()
 	if name, domain := t.kubernetesName, clusterSpec(t.latest, t.cluster).ClusterDomain; name != nil && cmp.Or(name.domain, domain) != domain {
 		fix := fmt.Sprintf("Call %s.%s.svc.%s or %s instead.", name.service, name.namespace, domain, t.known.Host(t.service))
@@ -94,12 +91,15 @@ func (t *trace) depart(s *graphBuilder) (d departure) {
 		d.unevaluated = append(s.unevaluatedForHost(from, hostUse{host: t.host}), s.unevaluatedAtProxy(from, false)...)
 		d.name = t.newHop(response.HopName, t.cluster, refused(response.CauseUnknownName, "", "", "%s has no route for %s:%d", t.cluster.ShortClusterName(), t.host, t.port.Port))
 		if contains(t.known.ServerClusters(t.service), t.cluster) {
-			d.name.Outcome, d.routes = passes("only Kubernetes resolves the Service %s", spec.ServiceName), callDirectly(spec.TLSMode())
+			d.name.Outcome, d.routes = passes("only Kubernetes resolves the Service %s", spec.ServiceName), directRoutes(t.cluster, spec.TLSMode())
 		}
 		return d
 	}
 	c := t.callsOf(s, service)
 	r, isLocal := c.from(t.cluster), contains(c.servers, t.cluster)
+	if t.app.isGateway {
+		return t.departFromGateway(r, isLocal)
+	}
 	port, _ := portOf(service.ServiceSpec(), t.port.Port)
 	who := plan.Caller{Namespace: t.app.namespace, Labels: t.app.labels(), Plane: plane}
 	if client := t.app.clientIn(s.state, service); client != nil && contains(s.state.ClientClusters(client), t.cluster) {
@@ -120,10 +120,10 @@ func (t *trace) depart(s *graphBuilder) (d departure) {
 			host, d.routes = r.OwnHost, r.OfOthers(who.Namespace, port)
 		}
 		if isAmbient && r.Service.HasSidecar() && !plan.ServedPlane(s.state, service, record).HasZtunnel() { // ztunnel has no routing rules
-			host, d.routes = r.OwnHost, callDirectly(v1.TLSMutual)
+			host, d.routes = r.OwnHost, directRoutes(t.cluster, v1.TLSMutual)
 		}
 		if group := hidingGroup(s.state, record, t.app.namespace, s.state.Namespace(service.Path), r.OwnHost); group != "" && !isAmbient {
-			host, d.routes, d.hiddenBy = r.OwnHost, callDirectly(v1.TLSNone), group
+			host, d.routes, d.hiddenBy = r.OwnHost, directRoutes(t.cluster, v1.TLSNone), group
 		}
 	}
 	var way response.Way
@@ -140,6 +140,22 @@ func (t *trace) depart(s *graphBuilder) (d departure) {
 	if d.hiddenBy != "" {
 		d.name.Message = fmt.Sprintf("sidecarScope hides %s from the proxy of %s, which passes the call on unchanged", host, &t.app)
 	}
+	return d
+}
+
+// departFromGateway is like depart for an ingress gateway, whose routes are not known.
+func (t *trace) departFromGateway(r *plan.CallerRoutes, isLocal bool) departure {
+	d, name := departure{table: r, usesKubernetesService: true}, t.cluster.ShortClusterName()
+	o := passes("the ingress gateway calls %s, provided that one of your own routes leads there", r.OwnHost)
+	switch {
+	case !isLocal:
+		o = refused(response.CauseOutOfScope, t.service.Path, "", "the service does not run on %s, and an ingress gateway may call only the pods on its own cluster", name)
+	case t.app.namespace == "":
+		o = refused(response.CauseNoGateway, t.cluster, t.editFix("Add an ingress gateway to the cluster's gateways", t.cluster), "%s has no ingress gateway", name)
+	default:
+		d.routes = directRoutes(t.cluster, r.Service.TLSMode())
+	}
+	d.name = t.newHop(response.HopName, t.cluster, o)
 	return d
 }
 
@@ -216,7 +232,7 @@ func (t *trace) explainUndeclared(st *state.State, service *intent.Object) respo
 	switch record := st.Get(t.cluster); {
 	case record.IsShutOut():
 		return shutOut(record)
-	case t.app.name != "" && (record == nil || !st.IsAppOnCluster(t.app.group, t.app.name, record)):
+	case t.app.name != "" && !t.app.isGateway && (record == nil || !st.IsAppOnCluster(t.app.group, t.app.name, record)):
 		fix := t.editFix("Add the app to the group's placements", t.app.group)
 		return refused(response.CauseClientNotPlaced, t.app.group, fix, "%s is not placed on %s", &t.app, t.cluster.ShortClusterName())
 	}
@@ -375,7 +391,7 @@ func (t *trace) arrive(d *departure, share *plan.CallShare, to response.Destinat
 		seen = append(seen, q)
 	}
 	id := identity{trustDomain: clusterSpec(t.latest, t.cluster).TrustDomain, namespace: t.app.namespace, account: t.app.account}
-	clientMode := s.clientTLSMode(share.TLSMode, t.serviceIn(s.state), t.cluster, server, t.port)
+	clientMode := s.clientTLSMode(d.table, share.TLSMode, t.serviceIn(s.state), t.cluster, server, t.port)
 	to.Hops = append(to.Hops, t.enterPods(d, server, clientMode, id, seen)...)
 	leg.Judge = func(trustDomain, account string) response.Hop {
 		tlsMode, copied := clientMode, *t // its notes would be about another call

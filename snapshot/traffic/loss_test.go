@@ -191,6 +191,11 @@ func TestLosses(t *testing.T) {
 			shops + "the jwt setting of service in0 would no longer validate the tokens of calls to" + pods,
 		}},
 		"an exposure": {nil, exposed, nil},
+		"a gateway client replaces an exposure with cidrs": {
+			slices.Concat(exposed, caller(func(s *intent.ClientSpec) { s.CIDRs = []string{"198.51.100.0/24"} })),
+			slices.Concat(service(func(*v1.ServiceSpec) {}), put(client.Service()+"/clients/gateway", &intent.ClientSpec{IngressGateway: true, Namespaces: []string{}, CIDRs: []string{}})),
+			[]string{shops + "every address outside the mesh could call" + pods + " (set external.clientsOnly to restrict access to the clients' cidrs)"},
+		},
 		"the last cidrs are pruned": {
 			slices.Concat(exposed, caller(func(s *intent.ClientSpec) { s.CIDRs = []string{"198.51.100.0/24"} })), slices.Concat(exposed, put(client, fleettest.ClientSpec())),
 			[]string{shops + "every address outside the mesh could call" + pods + " (set external.clientsOnly to restrict access to the clients' cidrs)"},

@@ -154,7 +154,7 @@ func (c *comparison) lostCall(key callKey, successors []callKey, cluster string,
 		return LostCall{Declaration: service.Path, caller: from.Name, outcome: " to " + key.host + " would fail: no ingress gateway exposes the service"}, true
 	}
 	isPossible := func(k callKey) bool { return c.after.waysOf(k)[cluster].Possible }
-	if from.Kind != response.NodeApp || len(successors) == 0 || slices.ContainsFunc(successors, isPossible) {
+	if from.Kind != response.NodeApp && from.Kind != response.NodeGateway || len(successors) == 0 || slices.ContainsFunc(successors, isPossible) {
 		return LostCall{}, false
 	}
 
@@ -163,6 +163,7 @@ func (c *comparison) lostCall(key callKey, successors []callKey, cluster string,
 	reasons := is.Problems
 	switch {
 	case unit.Kind() != intent.KindService:
+	case from.Kind == response.NodeGateway && len(is.Routes) == 0: // the cluster has lost its gateway
 	case len(is.Routes) == 0: // the problems in the graph may name other tenants' intents
 		routes := plan.RoutesFrom(next, unit, record)
 		reasons = firstProblems(sorted.Unique(append(routes.ProblemsOf(unit.Path, canRead), routes.ProblemsOf(call.caller.Client, canRead)...)))
@@ -181,7 +182,7 @@ func (c *comparison) lostCall(key callKey, successors []callKey, cluster string,
 func (c *comparison) changesRules(service *intent.Object, app *response.TrafficNode) bool {
 	clientsIn := func(st *state.State) (out []plan.Client) {
 		for o := range st.List(intent.KindClient, service.Path) {
-			if o.ClientSpec().App == app.Name {
+			if o.ClientSpec().App == app.Name || o.ClientSpec().IngressGateway && app.Kind == response.NodeGateway {
 				out = append(out, plan.NewClient(st, o))
 			}
 		}

@@ -67,18 +67,17 @@ func portsWithOwnMode(policies []object) (out []int) {
 	return out
 }
 
-// clientTLSMode returns the TLS mode of a planned call, as in [v1.Management]. Local callers of an audited
-// service use Istio's auto mTLS, which sends plain text to pods that refuse mutual TLS.
+// clientTLSMode returns the TLS mode of a planned call, as in [v1.Management]. r holds the caller's routes. Istio's
+// auto mTLS sends plain text to pods that refuse mutual TLS, and to all pods of a namespace that disables it.
 // See https://istio.io/latest/docs/ops/configuration/traffic-management/tls-configuration/#auto-mtls.
-func (s *graphBuilder) clientTLSMode(planned string, service *intent.Object, from, to intent.Path, port v1.ServicePort) string {
-	hasFixedMode := func(o *intent.Object) bool {
-		return !o.ServiceSpec().IsAudited() || o.ServiceSpec().TLSMode() != v1.TLSMutual
-	}
-	if from != to || service == nil || hasFixedMode(service) || slices.ContainsFunc(s.state.IntentsOfService(service), hasFixedMode) {
+func (s *graphBuilder) clientTLSMode(r *plan.CallerRoutes, planned string, service *intent.Object, from, to intent.Path, port v1.ServicePort) string {
+	if from != to || service == nil || r == nil || !r.UsesAutoMTLS() || !s.hasRawObjects() {
 		return planned
 	}
-	policies := ofType(s.policiesOf(s.podsOf(service, to)), resource.PeerAuthentication)
-	if mode, _ := tlsModeAt(policies, plan.RootNamespace(clusterSpec(s.state, to)), port.PodPort()); !acceptsConnection(mode, true) {
+	root, policies := plan.RootNamespace(clusterSpec(s.state, to)), ofType(s.policiesOf(s.podsOf(service, to)), resource.PeerAuthentication)
+	ofPods, _ := tlsModeAt(policies, root, port.PodPort())
+	ofNamespace, _ := tlsModeAt(slices.DeleteFunc(slices.Clone(policies), func(o object) bool { return len(selectorOf(o)) > 0 }), root, port.PodPort())
+	if !acceptsConnection(ofPods, true) || !acceptsConnection(ofNamespace, true) {
 		return v1.TLSNone
 	}
 	return planned

@@ -446,13 +446,18 @@ func (p *protection) outsideLosses(next *protection) (out []loss) {
 type exposure struct{ isExposed, limitsAddresses, needsToken bool }
 
 func (p *protection) exposureAt(port int) (e exposure) {
+	admitsGateway := false
 	for _, service := range p.services {
 		spec := service.ServiceSpec()
 		if slices.ContainsFunc(spec.AllPorts(), func(p v1.ServicePort) bool { return p.PodPort() == port }) {
 			e.isExposed = e.isExposed || spec.ExternalSupport
 			e.limitsAddresses = e.limitsAddresses || p.state.RestrictsAddresses(service)
 			e.needsToken = e.needsToken || spec.NeedsOutsideToken()
+			admitsGateway = admitsGateway || p.state.GatewayClient(service.Path) != nil
 		}
+	}
+	if admitsGateway && !e.isExposed { // cidrs and jwt restrict only the callers that use the generated routes
+		return exposure{isExposed: true}
 	}
 	return e
 }

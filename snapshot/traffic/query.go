@@ -49,6 +49,10 @@ type Leg struct {
 	// UsesKubernetesService means that the app calls the Kubernetes name of a service that runs on its cluster.
 	// The Kubernetes Service then resolves the name, instead of the sidecar.
 	UsesKubernetesService bool
+	// UsesKubernetesName means that the app calls the service's Kubernetes name, wherever the service runs.
+	UsesKubernetesName bool
+	// IsFromGateway means that the caller is an ingress gateway, as a client with ingressGateway.
+	IsFromGateway bool
 	// IsPending is true if the leg describes the call after all clusters have received the pending changes.
 	IsPending bool
 

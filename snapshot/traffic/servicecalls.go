@@ -70,6 +70,11 @@ func (c *serviceCalls) callersOf(o *intent.Object) (out []caller) {
 }
 
 func (c *serviceCalls) addClient(client *intent.Object, ports []v1.ServicePort) {
+	if client.ClientSpec().IngressGateway {
+		c.addGatewayClient(client, ports)
+		return
+	}
+
 	node := c.appNode(intent.ClientGroup(client), client.ClientSpec().App)
 	clusters := c.state.ClientClusters(client)
 	if len(clusters) == 0 && !plan.IsIngressClient(c.state, client) && c.canSee("", c.service.Path, client.Path) {
@@ -84,6 +89,35 @@ func (c *serviceCalls) addClient(client *intent.Object, ports []v1.ServicePort) 
 			}
 		}
 	}
+}
+
+// addGatewayClient adds the calls that the ingress gateways may make as client. Their routes are not known.
+func (c *serviceCalls) addGatewayClient(client *intent.Object, ports []v1.ServicePort) {
+	for _, cluster := range c.among(c.servers) {
+		if c.work > maxWork || !c.canSee(cluster, c.service.Path, client.Path) {
+			continue
+		}
+		r, node := c.from(cluster), c.otherNode(response.NodeGateway, "the ingress gateways")
+		for _, port := range ports {
+			key := callKey{from: node, to: c.to, host: r.OwnHost, port: port.Port}
+			gateways := clusterSpec(c.state, cluster).GatewaysOf(v1.Ingress)
+			if len(gateways) == 0 {
+				c.add(key, c.service.Path, port.Protocol, cluster, response.Way{Problems: []string{"the cluster has no ingress gateway"}})
+			}
+			for _, g := range gateways {
+				from := caller{Caller: plan.Caller{Client: client.Path, Namespace: g.Namespace, Labels: g.Selector}}
+				routes := directRoutes(cluster, r.Service.TLSMode())
+				way := c.newWay(r, routes, port, cluster, from.identityOn(c.state, cluster), from.Caller)
+				c.add(key, c.service.Path, port.Protocol, cluster, way)
+			}
+			c.calls[key].caller.Client = client.Path
+		}
+	}
+}
+
+// directRoutes returns the routes of calls that go straight to the pods on cluster.
+func directRoutes(cluster intent.Path, tlsMode string) []plan.CallRoute {
+	return []plan.CallRoute{{Shares: []plan.CallShare{{Weight: 100, Clusters: [][]intent.Path{{cluster}}, TLSMode: tlsMode}}}}
 }
 
 // addCaller adds the calls that from makes on cluster, both by the global name and by per-cluster names. node
@@ -187,6 +221,7 @@ func (c *serviceCalls) addRawRoutes(way *response.Way, r *plan.CallerRoutes, fro
 		addDestination(r.OwnHost)
 	}
 	for _, use := range uses {
+		use.usesAutoMTLS = use.host == r.OwnHost && r.UsesAutoMTLS()
 		addUnevaluated(way, c.unevaluatedForHost(from, use)...)
 	}
 	if host == r.OwnHost {
@@ -209,8 +244,7 @@ func (c *serviceCalls) wayFromAddresses(client *intent.Object, port v1.ServicePo
 
 // plaintextWay returns the way of calls without a proxy to the pods on a cluster.
 func (c *serviceCalls) plaintextWay(cluster intent.Path, port v1.ServicePort, client intent.Path) response.Way {
-	direct := plan.CallRoute{Shares: []plan.CallShare{{Weight: 100, Clusters: [][]intent.Path{{cluster}}, TLSMode: v1.TLSNone}}}
-	return c.newWay(c.from(cluster), []plan.CallRoute{direct}, port, cluster, identity{}, plan.Caller{Client: client})
+	return c.newWay(c.from(cluster), directRoutes(cluster, v1.TLSNone), port, cluster, identity{}, plan.Caller{Client: client})
 }
 
 // addOthers adds the calls of workloads that are not declared as clients. On clusters that run the service,
@@ -355,7 +389,7 @@ func (c *serviceCalls) newWay(r *plan.CallerRoutes, routes []plan.CallRoute, por
 						answers[server] = &answer{}
 					}
 					if !isEvaluated[server] {
-						v := c.verdictAt(r, server, port, id.over(c.clientTLSMode(share.TLSMode, c.service, cluster, server, port)), from)
+						v := c.verdictAt(r, server, port, id.over(c.clientTLSMode(r, share.TLSMode, c.service, cluster, server, port)), from)
 						if share.TLSMode == v1.TLSSimple && port.Protocol.IsHTTP() && c.hasSidecarOn(r, server) {
 							v = verdict{problem: "the service's sidecar doesn't pass TLS through to the app on an HTTP port", notEvaluated: v.notEvaluated}
 						}

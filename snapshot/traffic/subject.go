@@ -59,6 +59,26 @@ type workload struct {
 	client             intent.Path // the client intent that the user named, or ""
 	namespace, account string      // the account is "" if no intent states it
 	appLabel           string      // see [intent.FormatLabels]; "" if no intent states the labels
+	isGateway          bool        // the workload is an ingress gateway, and name is the name of its client
+}
+
+// workloadOf returns the app or the ingress gateway that a client declares.
+func workloadOf(client *intent.Object) workload {
+	if client.ClientSpec().IngressGateway {
+		return workload{group: client.Path.Group(), name: client.Path.Name(), isGateway: true}
+	}
+	return workload{group: intent.ClientGroup(client), name: client.ClientSpec().App}
+}
+
+// clustersOf returns the clusters from which w calls the subject's service, according to st.
+func (s *subject) clustersOf(st *state.State, w *workload) []intent.Path {
+	if !w.isGateway {
+		return st.ClustersOfApp(w.group, w.name)
+	}
+	if service := s.serviceIn(st); service != nil {
+		return st.ServerClusters(service)
+	}
+	return nil
 }
 
 // String returns the app's name for use in messages.
@@ -79,7 +99,8 @@ func (w *workload) labels() map[string]string {
 }
 
 func (w *workload) isAppOf(client *intent.Object) bool {
-	return client.ClientSpec().App == w.name && intent.ClientGroup(client) == w.group
+	declared := workloadOf(client)
+	return declared.name == w.name && declared.group == w.group && declared.isGateway == w.isGateway
 }
 
 // clientsOfService returns the clients of service, and of any other intents that describe the same Kubernetes
@@ -94,7 +115,7 @@ func clientsOfService(st *state.State, service *intent.Object) (out []*intent.Ob
 // clientIn returns the client that declares the app as a caller of a service, or nil.
 func (w *workload) clientIn(st *state.State, service *intent.Object) (found *intent.Object) {
 	for client := range st.List(intent.KindClient, service.Path) {
-		isInNamespace := w.namespace == "" || slices.Contains(st.ClientNamespaces(client), w.namespace)
+		isInNamespace := w.namespace == "" || w.isGateway || slices.Contains(st.ClientNamespaces(client), w.namespace)
 		if w.isAppOf(client) && isInNamespace && (found == nil || client.Path == w.client) {
 			found = client
 		}
@@ -227,7 +248,7 @@ func (in *callQuery) findApp(s *subject, word string) (workload, error) {
 	}
 	if !s.isExternal() {
 		for _, client := range clientsOfService(s.known, s.service) {
-			w := workload{group: intent.ClientGroup(client), name: client.ClientSpec().App}
+			w := workloadOf(client)
 			if in.isForeign(s) && !in.canRead(w.group) {
 				continue
 			}
@@ -283,7 +304,7 @@ func (s *subject) isAppPlaced() bool {
 
 // onlyCluster returns the cluster that the app is placed on. It returns an error unless there is exactly one.
 func (s *subject) onlyCluster() (intent.Path, error) {
-	clusters := s.known.ClustersOfApp(s.app.group, s.app.name)
+	clusters := s.clustersOf(s.known, &s.app)
 	if len(clusters) == 0 {
 		clusters = shutOutClusters(s.known, s.known.Placement(s.app.group, s.app.name))
 	}
@@ -324,6 +345,14 @@ func shutOutClusters(st *state.State, selector intent.ClusterSelector) (out []in
 func (in *callQuery) describeApp(s *subject) {
 	w := &s.app
 	if w.name == "" {
+		return
+	}
+	if w.isGateway {
+		record := clusterSpec(in.latest, s.cluster)
+		s.host = s.service.ServiceSpec().ServiceName + "." + s.known.Namespace(s.service.Path) + ".svc." + record.ClusterDomain
+		if g := record.Gateway(v1.Ingress); g != nil {
+			w.namespace, w.appLabel = g.Namespace, intent.FormatLabels(g.Selector)
+		}
 		return
 	}
 	learn := func(st *state.State, client *intent.Object) {

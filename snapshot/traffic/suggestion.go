@@ -163,7 +163,7 @@ func (t *trace) missingObjects() []*intent.Object {
 		return nil
 	case client != nil && cause == response.CauseNoMatchingRule && st.RestrictsClient(client):
 		return []*intent.Object{newObject(st, client.Path, intent.KindAccessPoint, pointName, point)}
-	case client != nil || !slices.Contains([]response.Cause{response.CauseNotAClient, response.CauseSidecarScope, response.CauseCondition, response.CauseTLSMode}, cause):
+	case client != nil || t.app.isGateway || !slices.Contains([]response.Cause{response.CauseNotAClient, response.CauseSidecarScope, response.CauseCondition, response.CauseTLSMode}, cause):
 		return nil
 	}
 	declared := t.newClient()

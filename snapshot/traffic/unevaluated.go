@@ -10,6 +10,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 	v1 "github.com/meshwright/meshwright/api/v1"
+	"github.com/meshwright/meshwright/snapshot/plan"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
@@ -63,6 +64,8 @@ type hostUse struct {
 	// ruleNamespace is the namespace of the generated DestinationRule. istiod looks in the proxy's namespace
 	// first, where a wildcard host is enough to match, and then in the service's namespace.
 	ruleNamespace string
+	// usesAutoMTLS is true if the host may have no generated DestinationRule, so that a wildcard rule applies.
+	usesAutoMTLS bool
 	// hasOwnRoutes is true if the proxy's namespace has a private VirtualService, which takes precedence over
 	// VirtualServices in other namespaces and those with wildcard hosts.
 	hasOwnRoutes bool
@@ -84,7 +87,9 @@ func (s *graphBuilder) unevaluatedForHost(from pods, use hostUse) (out []respons
 			competes := o.Namespace == use.ruleNamespace
 			isDuplicate := competes && spec.Host == use.host
 			takesPrecedence := isOwn && !competes && matchesHost(use.host, spec.Host)
-			if isSelected && isVisible(spec.ExportTo) && (isDuplicate || takesPrecedence) {
+			isDefault := competes || o.Namespace == plan.RootNamespace(clusterSpec(s.state, from.cluster))
+			disablesMTLS := use.usesAutoMTLS && isDefault && matchesHost(use.host, spec.Host) && setsOtherTLS(spec.TrafficPolicy)
+			if isSelected && isVisible(spec.ExportTo) && (isDuplicate || takesPrecedence || disablesMTLS) {
 				out = append(out, o.unevaluated("may override the generated DestinationRule for "+use.host))
 			}
 		case *networking.VirtualService:
@@ -103,6 +108,14 @@ func (s *graphBuilder) unevaluatedForHost(from pods, use hostUse) (out []respons
 		}
 	}
 	return out
+}
+
+// setsOtherTLS reports whether a traffic policy uses anything but Istio's mutual TLS for any port.
+func setsOtherTLS(policy *networking.TrafficPolicy) bool {
+	isOther := func(tls *networking.ClientTLSSettings) bool {
+		return tls != nil && tls.Mode != networking.ClientTLSSettings_ISTIO_MUTUAL
+	}
+	return isOther(policy.GetTls()) || slices.ContainsFunc(policy.GetPortLevelSettings(), func(p *networking.TrafficPolicy_PortTrafficPolicy) bool { return isOther(p.Tls) })
 }
 
 // matchesHost reports whether a host matches one of Istio's host names, which may begin with *.

@@ -88,6 +88,8 @@ spec:
         localityLbSetting:
           enabled: false
         simple: LEAST_REQUEST
+      outlierDetection:
+        consecutive5xxErrors: 0
       tls:
         mode: ISTIO_MUTUAL
   trafficPolicy:

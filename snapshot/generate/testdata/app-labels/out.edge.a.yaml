@@ -11,21 +11,6 @@ metadata:
   name: shop
 spec: {}
 ---
-apiVersion: networking.istio.io/v1
-kind: DestinationRule
-metadata:
-  annotations:
-    meshwright.io/intents: service/shop/prod/all
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-all-service-clo33t4ndylnytta
-  namespace: shop
-spec:
-  host: all.shop.svc.cluster.local
-  trafficPolicy:
-    tls:
-      mode: ISTIO_MUTUAL
----
 apiVersion: security.istio.io/v1
 kind: PeerAuthentication
 metadata:
@@ -84,21 +69,6 @@ spec:
   exportTo:
   - .
   host: api.shop.mesh.internal
-  trafficPolicy:
-    tls:
-      mode: ISTIO_MUTUAL
----
-apiVersion: networking.istio.io/v1
-kind: DestinationRule
-metadata:
-  annotations:
-    meshwright.io/intents: service/shop/prod/api
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-api-service-yy3ichwjpzuk7mhr
-  namespace: shop
-spec:
-  host: api.shop.svc.cluster.local
   trafficPolicy:
     tls:
       mode: ISTIO_MUTUAL

@@ -71,18 +71,6 @@ spec:
       mode: ISTIO_MUTUAL
 ---
 apiVersion: networking.istio.io/v1
-kind: DestinationRule
-metadata:
-  annotations:
-    meshwright.io/intents: service/shop/prod/cart
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-cart-service-nucmf52msmgqtjlj
-  namespace: shop
-spec:
-  host: cart.shop.svc.cluster.local
----
-apiVersion: networking.istio.io/v1
 kind: Gateway
 metadata:
   annotations:
@@ -374,18 +362,6 @@ spec:
     matchLabels:
       app: cart
 ---
-apiVersion: networking.istio.io/v1
-kind: DestinationRule
-metadata:
-  annotations:
-    meshwright.io/intents: service/shop/prod/db
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-db-service-bfgpimlgzrv2djqy
-  namespace: shop
-spec:
-  host: db.shop.svc.cluster.local
----
 apiVersion: networking.istio.io/v1alpha3
 kind: EnvoyFilter
 metadata:
@@ -540,21 +516,6 @@ spec:
   selector:
     matchLabels:
       app: db
----
-apiVersion: networking.istio.io/v1
-kind: DestinationRule
-metadata:
-  annotations:
-    meshwright.io/intents: service/shop/prod/db-admin
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-db-admin-service-sbljvj62omuhz7w3
-  namespace: shop
-spec:
-  host: db-admin.shop.svc.cluster.local
-  trafficPolicy:
-    tls:
-      mode: ISTIO_MUTUAL
 ---
 apiVersion: security.istio.io/v1
 kind: PeerAuthentication

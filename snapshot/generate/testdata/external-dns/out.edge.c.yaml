@@ -12,21 +12,6 @@ metadata:
 spec: {}
 ---
 apiVersion: networking.istio.io/v1
-kind: DestinationRule
-metadata:
-  annotations:
-    meshwright.io/intents: service/shop/prod/web
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-web-service-4rk5u5yinxnh7qs3
-  namespace: shop
-spec:
-  host: web.shop.svc.cluster.local
-  trafficPolicy:
-    tls:
-      mode: ISTIO_MUTUAL
----
-apiVersion: networking.istio.io/v1
 kind: Gateway
 metadata:
   annotations:

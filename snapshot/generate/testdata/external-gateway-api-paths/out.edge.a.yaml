@@ -11,21 +11,6 @@ metadata:
   name: shop
 spec: {}
 ---
-apiVersion: networking.istio.io/v1
-kind: DestinationRule
-metadata:
-  annotations:
-    meshwright.io/intents: service/shop/prod/api
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-api-service-yy3ichwjpzuk7mhr
-  namespace: shop
-spec:
-  host: api.shop.svc.cluster.local
-  trafficPolicy:
-    tls:
-      mode: ISTIO_MUTUAL
----
 apiVersion: networking.istio.io/v1alpha3
 kind: EnvoyFilter
 metadata:
@@ -230,21 +215,6 @@ spec:
     - 198.51.100.1
 ---
 apiVersion: networking.istio.io/v1
-kind: DestinationRule
-metadata:
-  annotations:
-    meshwright.io/intents: service/shop/prod/help
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-help-service-ulpa6i73a5hvup35
-  namespace: shop
-spec:
-  host: help.shop.svc.cluster.local
-  trafficPolicy:
-    tls:
-      mode: ISTIO_MUTUAL
----
-apiVersion: networking.istio.io/v1
 kind: Gateway
 metadata:
   annotations:
@@ -355,21 +325,6 @@ spec:
     recordType: A
     targets:
     - 198.51.100.1
----
-apiVersion: networking.istio.io/v1
-kind: DestinationRule
-metadata:
-  annotations:
-    meshwright.io/intents: service/shop/prod/pages
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-pages-service-vj2iwcz4gznqpvn3
-  namespace: shop
-spec:
-  host: pages.shop.svc.cluster.local
-  trafficPolicy:
-    tls:
-      mode: ISTIO_MUTUAL
 ---
 apiVersion: networking.istio.io/v1
 kind: VirtualService
@@ -537,21 +492,6 @@ spec:
     - 198.51.100.1
 ---
 apiVersion: networking.istio.io/v1
-kind: DestinationRule
-metadata:
-  annotations:
-    meshwright.io/intents: service/shop/prod/search
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-search-service-t7dmr7taam2c4rkd
-  namespace: shop
-spec:
-  host: search.shop.svc.cluster.local
-  trafficPolicy:
-    tls:
-      mode: ISTIO_MUTUAL
----
-apiVersion: networking.istio.io/v1
 kind: VirtualService
 metadata:
   annotations:
@@ -710,21 +650,6 @@ spec:
     recordType: A
     targets:
     - 198.51.100.1
----
-apiVersion: networking.istio.io/v1
-kind: DestinationRule
-metadata:
-  annotations:
-    meshwright.io/intents: service/shop/prod/stores
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-stores-service-jtlnbkccob2wc2me
-  namespace: shop
-spec:
-  host: stores.shop.svc.cluster.local
-  trafficPolicy:
-    tls:
-      mode: ISTIO_MUTUAL
 ---
 apiVersion: security.istio.io/v1
 kind: PeerAuthentication

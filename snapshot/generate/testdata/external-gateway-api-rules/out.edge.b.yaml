@@ -11,21 +11,6 @@ metadata:
   name: shop
 spec: {}
 ---
-apiVersion: networking.istio.io/v1
-kind: DestinationRule
-metadata:
-  annotations:
-    meshwright.io/intents: service/shop/prod/copy
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-copy-service-saobs73i6g2naox5
-  namespace: shop
-spec:
-  host: copy.shop.svc.cluster.local
-  trafficPolicy:
-    tls:
-      mode: ISTIO_MUTUAL
----
 apiVersion: security.istio.io/v1
 kind: PeerAuthentication
 metadata:
@@ -41,21 +26,6 @@ spec:
   selector:
     matchLabels:
       app: copy
----
-apiVersion: networking.istio.io/v1
-kind: DestinationRule
-metadata:
-  annotations:
-    meshwright.io/intents: service/shop/prod/web
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-web-service-4rk5u5yinxnh7qs3
-  namespace: shop
-spec:
-  host: web.shop.svc.cluster.local
-  trafficPolicy:
-    tls:
-      mode: ISTIO_MUTUAL
 ---
 apiVersion: networking.istio.io/v1
 kind: Gateway

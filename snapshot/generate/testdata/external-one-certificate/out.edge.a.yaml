@@ -12,21 +12,6 @@ metadata:
 spec: {}
 ---
 apiVersion: networking.istio.io/v1
-kind: DestinationRule
-metadata:
-  annotations:
-    meshwright.io/intents: service/shop/prod/api
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-api-service-yy3ichwjpzuk7mhr
-  namespace: shop
-spec:
-  host: api.shop.svc.cluster.local
-  trafficPolicy:
-    tls:
-      mode: ISTIO_MUTUAL
----
-apiVersion: networking.istio.io/v1
 kind: Gateway
 metadata:
   annotations:
@@ -138,21 +123,6 @@ metadata:
 type: kubernetes.io/tls
 ---
 apiVersion: networking.istio.io/v1
-kind: DestinationRule
-metadata:
-  annotations:
-    meshwright.io/intents: service/shop/prod/blog
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-blog-service-o67hwzuomilyvtxe
-  namespace: shop
-spec:
-  host: blog.shop.svc.cluster.local
-  trafficPolicy:
-    tls:
-      mode: ISTIO_MUTUAL
----
-apiVersion: networking.istio.io/v1
 kind: Gateway
 metadata:
   annotations:
@@ -249,21 +219,6 @@ spec:
       app: blog
 ---
 apiVersion: networking.istio.io/v1
-kind: DestinationRule
-metadata:
-  annotations:
-    meshwright.io/intents: service/shop/prod/news
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-news-service-lajbjhan6tyo36pt
-  namespace: shop
-spec:
-  host: news.shop.svc.cluster.local
-  trafficPolicy:
-    tls:
-      mode: ISTIO_MUTUAL
----
-apiVersion: networking.istio.io/v1
 kind: VirtualService
 metadata:
   annotations:
@@ -334,21 +289,6 @@ spec:
   selector:
     matchLabels:
       app: news
----
-apiVersion: networking.istio.io/v1
-kind: DestinationRule
-metadata:
-  annotations:
-    meshwright.io/intents: service/shop/prod/paris
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-paris-service-npynwbfiogelbspd
-  namespace: shop
-spec:
-  host: paris.shop.svc.cluster.local
-  trafficPolicy:
-    tls:
-      mode: ISTIO_MUTUAL
 ---
 apiVersion: networking.istio.io/v1
 kind: VirtualService
@@ -423,21 +363,6 @@ spec:
       app: paris
 ---
 apiVersion: networking.istio.io/v1
-kind: DestinationRule
-metadata:
-  annotations:
-    meshwright.io/intents: service/shop/prod/stores
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-stores-service-jtlnbkccob2wc2me
-  namespace: shop
-spec:
-  host: stores.shop.svc.cluster.local
-  trafficPolicy:
-    tls:
-      mode: ISTIO_MUTUAL
----
-apiVersion: networking.istio.io/v1
 kind: VirtualService
 metadata:
   annotations:
@@ -508,21 +433,6 @@ spec:
   selector:
     matchLabels:
       app: stores
----
-apiVersion: networking.istio.io/v1
-kind: DestinationRule
-metadata:
-  annotations:
-    meshwright.io/intents: service/shop/prod/www
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-www-service-5js43pfdlewipq5z
-  namespace: shop
-spec:
-  host: www.shop.svc.cluster.local
-  trafficPolicy:
-    tls:
-      mode: ISTIO_MUTUAL
 ---
 apiVersion: networking.istio.io/v1
 kind: VirtualService

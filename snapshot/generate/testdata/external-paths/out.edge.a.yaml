@@ -12,21 +12,6 @@ metadata:
 spec: {}
 ---
 apiVersion: networking.istio.io/v1
-kind: DestinationRule
-metadata:
-  annotations:
-    meshwright.io/intents: service/shop/prod/api
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-api-service-yy3ichwjpzuk7mhr
-  namespace: shop
-spec:
-  host: api.shop.svc.cluster.local
-  trafficPolicy:
-    tls:
-      mode: ISTIO_MUTUAL
----
-apiVersion: networking.istio.io/v1
 kind: Gateway
 metadata:
   annotations:
@@ -196,21 +181,6 @@ spec:
     setIdentifier: edge/a
     targets:
     - 198.51.100.1
----
-apiVersion: networking.istio.io/v1
-kind: DestinationRule
-metadata:
-  annotations:
-    meshwright.io/intents: service/shop/prod/pages
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-pages-service-vj2iwcz4gznqpvn3
-  namespace: shop
-spec:
-  host: pages.shop.svc.cluster.local
-  trafficPolicy:
-    tls:
-      mode: ISTIO_MUTUAL
 ---
 apiVersion: networking.istio.io/v1
 kind: VirtualService

@@ -12,21 +12,6 @@ metadata:
 spec: {}
 ---
 apiVersion: networking.istio.io/v1
-kind: DestinationRule
-metadata:
-  annotations:
-    meshwright.io/intents: service/shop/prod/api
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-api-service-yy3ichwjpzuk7mhr
-  namespace: shop
-spec:
-  host: api.shop.svc.cluster.local
-  trafficPolicy:
-    tls:
-      mode: ISTIO_MUTUAL
----
-apiVersion: networking.istio.io/v1
 kind: Gateway
 metadata:
   annotations:

@@ -45,21 +45,6 @@ metadata:
     meshwright.io/intents: service/shop/prod/dns
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-dns-service-3i6c46tvmhrtmcqu
-  namespace: shop
-spec:
-  host: dns.shop.svc.cluster.local
-  trafficPolicy:
-    tls:
-      mode: ISTIO_MUTUAL
----
-apiVersion: networking.istio.io/v1
-kind: DestinationRule
-metadata:
-  annotations:
-    meshwright.io/intents: service/shop/prod/dns
-  labels:
-    app.kubernetes.io/managed-by: meshwright
   name: mw-shop-prod-dns-yrggtodtnu6s6nfr
   namespace: shop
 spec:

@@ -11,21 +11,6 @@ metadata:
   name: shop
 spec: {}
 ---
-apiVersion: networking.istio.io/v1
-kind: DestinationRule
-metadata:
-  annotations:
-    meshwright.io/intents: service/shop/prod/admin
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-admin-service-g2joqu3qgcamzepk
-  namespace: shop
-spec:
-  host: admin.shop.svc.cluster.local
-  trafficPolicy:
-    tls:
-      mode: ISTIO_MUTUAL
----
 apiVersion: security.istio.io/v1
 kind: PeerAuthentication
 metadata:
@@ -104,21 +89,6 @@ spec:
   exportTo:
   - .
   host: closed.shop.mesh.internal
-  trafficPolicy:
-    tls:
-      mode: ISTIO_MUTUAL
----
-apiVersion: networking.istio.io/v1
-kind: DestinationRule
-metadata:
-  annotations:
-    meshwright.io/intents: service/shop/prod/closed
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-closed-service-na3m3srl75m52brh
-  namespace: shop
-spec:
-  host: closed.shop.svc.cluster.local
   trafficPolicy:
     tls:
       mode: ISTIO_MUTUAL
@@ -256,21 +226,6 @@ spec:
       app: plain
   policyTypes:
   - Ingress
----
-apiVersion: networking.istio.io/v1
-kind: DestinationRule
-metadata:
-  annotations:
-    meshwright.io/intents: service/shop/prod/unrestricted
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-unrestricted-service-64uuogqgpc6eeqan
-  namespace: shop
-spec:
-  host: unrestricted.shop.svc.cluster.local
-  trafficPolicy:
-    tls:
-      mode: ISTIO_MUTUAL
 ---
 apiVersion: security.istio.io/v1
 kind: PeerAuthentication

@@ -745,21 +745,6 @@ spec:
       mode: ISTIO_MUTUAL
 ---
 apiVersion: networking.istio.io/v1
-kind: DestinationRule
-metadata:
-  annotations:
-    meshwright.io/intents: service/shop/prod/public
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-public-service-vfvymepezt7id7sn
-  namespace: shop
-spec:
-  host: public.shop.svc.cluster.local
-  trafficPolicy:
-    tls:
-      mode: ISTIO_MUTUAL
----
-apiVersion: networking.istio.io/v1
 kind: Gateway
 metadata:
   annotations:
@@ -1026,21 +1011,6 @@ metadata:
   namespace: shop
 spec:
   host: remote.shop.mesh.internal
-  trafficPolicy:
-    tls:
-      mode: ISTIO_MUTUAL
----
-apiVersion: networking.istio.io/v1
-kind: DestinationRule
-metadata:
-  annotations:
-    meshwright.io/intents: service/shop/prod/remote
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-remote-service-v4lhkdmppjxghyl4
-  namespace: shop
-spec:
-  host: remote.shop.svc.cluster.local
   trafficPolicy:
     tls:
       mode: ISTIO_MUTUAL

@@ -227,21 +227,6 @@ spec:
     tls:
       mode: ISTIO_MUTUAL
 ---
-apiVersion: networking.istio.io/v1
-kind: DestinationRule
-metadata:
-  annotations:
-    meshwright.io/intents: service/shop/prod/local
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-local-service-kmrmbde6gozch6kq
-  namespace: shop
-spec:
-  host: local.shop.svc.cluster.local
-  trafficPolicy:
-    tls:
-      mode: ISTIO_MUTUAL
----
 apiVersion: security.istio.io/v1
 kind: PeerAuthentication
 metadata:
@@ -423,21 +408,6 @@ spec:
       mode: ISTIO_MUTUAL
 ---
 apiVersion: networking.istio.io/v1
-kind: DestinationRule
-metadata:
-  annotations:
-    meshwright.io/intents: service/shop/prod/public
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-public-service-vfvymepezt7id7sn
-  namespace: shop
-spec:
-  host: public.shop.svc.cluster.local
-  trafficPolicy:
-    tls:
-      mode: ISTIO_MUTUAL
----
-apiVersion: networking.istio.io/v1
 kind: Gateway
 metadata:
   annotations:
@@ -610,21 +580,6 @@ spec:
     tls:
       mode: ISTIO_MUTUAL
 ---
-apiVersion: networking.istio.io/v1
-kind: DestinationRule
-metadata:
-  annotations:
-    meshwright.io/intents: service/shop/prod/remote
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-remote-service-v4lhkdmppjxghyl4
-  namespace: shop
-spec:
-  host: remote.shop.svc.cluster.local
-  trafficPolicy:
-    tls:
-      mode: ISTIO_MUTUAL
----
 apiVersion: security.istio.io/v1
 kind: PeerAuthentication
 metadata:
@@ -727,21 +682,6 @@ metadata:
   namespace: shop
 spec:
   host: spread.shop.mesh.internal
-  trafficPolicy:
-    tls:
-      mode: ISTIO_MUTUAL
----
-apiVersion: networking.istio.io/v1
-kind: DestinationRule
-metadata:
-  annotations:
-    meshwright.io/intents: service/shop/prod/spread
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-spread-service-djzzxe7v42bja3rx
-  namespace: shop
-spec:
-  host: spread.shop.svc.cluster.local
   trafficPolicy:
     tls:
       mode: ISTIO_MUTUAL

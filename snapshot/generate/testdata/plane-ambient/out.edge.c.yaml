@@ -54,21 +54,6 @@ spec:
     tls:
       mode: ISTIO_MUTUAL
 ---
-apiVersion: networking.istio.io/v1
-kind: DestinationRule
-metadata:
-  annotations:
-    meshwright.io/intents: service/shop/prod/spread
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-spread-service-djzzxe7v42bja3rx
-  namespace: shop
-spec:
-  host: spread.shop.svc.cluster.local
-  trafficPolicy:
-    tls:
-      mode: ISTIO_MUTUAL
----
 apiVersion: security.istio.io/v1
 kind: PeerAuthentication
 metadata:

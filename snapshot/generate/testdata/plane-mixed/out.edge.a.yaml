@@ -101,10 +101,15 @@ spec:
   subsets:
   - name: remote
     trafficPolicy:
+      connectionPool:
+        tcp:
+          connectTimeout: 10s
       loadBalancer:
         localityLbSetting:
           enabled: false
         simple: LEAST_REQUEST
+      outlierDetection:
+        consecutive5xxErrors: 0
       tls:
         mode: ISTIO_MUTUAL
   trafficPolicy:
@@ -699,21 +704,6 @@ spec:
       mode: ISTIO_MUTUAL
 ---
 apiVersion: networking.istio.io/v1
-kind: DestinationRule
-metadata:
-  annotations:
-    meshwright.io/intents: service/shop/prod/public
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-public-service-vfvymepezt7id7sn
-  namespace: shop
-spec:
-  host: public.shop.svc.cluster.local
-  trafficPolicy:
-    tls:
-      mode: ISTIO_MUTUAL
----
-apiVersion: networking.istio.io/v1
 kind: Gateway
 metadata:
   annotations:
@@ -1049,11 +1039,17 @@ spec:
   subsets:
   - name: remote
     trafficPolicy:
+      connectionPool:
+        tcp:
+          connectTimeout: 10s
+      loadBalancer:
+        localityLbSetting:
+          enabled: false
+        simple: LEAST_REQUEST
+      outlierDetection:
+        consecutive5xxErrors: 0
       tls:
         mode: ISTIO_MUTUAL
-  trafficPolicy:
-    tls:
-      mode: ISTIO_MUTUAL
 ---
 apiVersion: networking.istio.io/v1
 kind: Gateway
@@ -1347,10 +1343,15 @@ spec:
   subsets:
   - name: remote
     trafficPolicy:
+      connectionPool:
+        tcp:
+          connectTimeout: 10s
       loadBalancer:
         localityLbSetting:
           enabled: false
         simple: LEAST_REQUEST
+      outlierDetection:
+        consecutive5xxErrors: 0
       tls:
         mode: ISTIO_MUTUAL
   trafficPolicy:

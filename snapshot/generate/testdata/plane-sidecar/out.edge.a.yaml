@@ -25,10 +25,15 @@ spec:
   subsets:
   - name: remote
     trafficPolicy:
+      connectionPool:
+        tcp:
+          connectTimeout: 10s
       loadBalancer:
         localityLbSetting:
           enabled: false
         simple: LEAST_REQUEST
+      outlierDetection:
+        consecutive5xxErrors: 0
       tls:
         mode: ISTIO_MUTUAL
   trafficPolicy:
@@ -530,21 +535,6 @@ spec:
       mode: ISTIO_MUTUAL
 ---
 apiVersion: networking.istio.io/v1
-kind: DestinationRule
-metadata:
-  annotations:
-    meshwright.io/intents: service/shop/prod/public
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-public-service-vfvymepezt7id7sn
-  namespace: shop
-spec:
-  host: public.shop.svc.cluster.local
-  trafficPolicy:
-    tls:
-      mode: ISTIO_MUTUAL
----
-apiVersion: networking.istio.io/v1
 kind: Gateway
 metadata:
   annotations:
@@ -740,11 +730,17 @@ spec:
   subsets:
   - name: remote
     trafficPolicy:
+      connectionPool:
+        tcp:
+          connectTimeout: 10s
+      loadBalancer:
+        localityLbSetting:
+          enabled: false
+        simple: LEAST_REQUEST
+      outlierDetection:
+        consecutive5xxErrors: 0
       tls:
         mode: ISTIO_MUTUAL
-  trafficPolicy:
-    tls:
-      mode: ISTIO_MUTUAL
 ---
 apiVersion: networking.istio.io/v1
 kind: Gateway
@@ -901,10 +897,15 @@ spec:
   subsets:
   - name: remote
     trafficPolicy:
+      connectionPool:
+        tcp:
+          connectTimeout: 10s
       loadBalancer:
         localityLbSetting:
           enabled: false
         simple: LEAST_REQUEST
+      outlierDetection:
+        consecutive5xxErrors: 0
       tls:
         mode: ISTIO_MUTUAL
   trafficPolicy:

@@ -11,21 +11,6 @@ metadata:
   name: shop
 spec: {}
 ---
-apiVersion: networking.istio.io/v1
-kind: DestinationRule
-metadata:
-  annotations:
-    meshwright.io/intents: service/shop/prod/pay
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-pay-service-ga7f5hwitp3cbyes
-  namespace: shop
-spec:
-  host: pay.shop.svc.cluster.local
-  trafficPolicy:
-    tls:
-      mode: ISTIO_MUTUAL
----
 apiVersion: security.istio.io/v1
 kind: PeerAuthentication
 metadata:

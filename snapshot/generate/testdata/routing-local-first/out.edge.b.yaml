@@ -25,6 +25,15 @@ spec:
   subsets:
   - name: remote
     trafficPolicy:
+      connectionPool:
+        tcp:
+          connectTimeout: 10s
+      loadBalancer:
+        localityLbSetting:
+          enabled: false
+        simple: LEAST_REQUEST
+      outlierDetection:
+        consecutive5xxErrors: 0
       tls:
         mode: ISTIO_MUTUAL
   - labels:
@@ -34,6 +43,15 @@ spec:
       version: v1
     name: version-v1-on-remote--e3yauiaz
     trafficPolicy:
+      connectionPool:
+        tcp:
+          connectTimeout: 10s
+      loadBalancer:
+        localityLbSetting:
+          enabled: false
+        simple: LEAST_REQUEST
+      outlierDetection:
+        consecutive5xxErrors: 0
       tls:
         mode: ISTIO_MUTUAL
   - labels:
@@ -43,11 +61,17 @@ spec:
       version: v2
     name: version-v2-on-remote--owzjl3sd
     trafficPolicy:
+      connectionPool:
+        tcp:
+          connectTimeout: 10s
+      loadBalancer:
+        localityLbSetting:
+          enabled: false
+        simple: LEAST_REQUEST
+      outlierDetection:
+        consecutive5xxErrors: 0
       tls:
         mode: ISTIO_MUTUAL
-  trafficPolicy:
-    tls:
-      mode: ISTIO_MUTUAL
 ---
 apiVersion: networking.istio.io/v1
 kind: Gateway

@@ -73,9 +73,6 @@ spec:
   - labels:
       version: v2
     name: version-v2
-  trafficPolicy:
-    tls:
-      mode: ISTIO_MUTUAL
 ---
 apiVersion: networking.istio.io/v1
 kind: VirtualService

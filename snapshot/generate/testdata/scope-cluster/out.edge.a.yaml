@@ -73,21 +73,6 @@ spec:
       mode: ISTIO_MUTUAL
 ---
 apiVersion: networking.istio.io/v1
-kind: DestinationRule
-metadata:
-  annotations:
-    meshwright.io/intents: service/retail/prod/printer
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-printer-service-jhiaisshzrtkaazc
-  namespace: shop
-spec:
-  host: printer.shop.svc.cluster.local
-  trafficPolicy:
-    tls:
-      mode: ISTIO_MUTUAL
----
-apiVersion: networking.istio.io/v1
 kind: VirtualService
 metadata:
   annotations:

@@ -45,21 +45,6 @@ metadata:
     meshwright.io/intents: service/retail/prod/stock
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-stock-service-ty6qyfmzjzunstja
-  namespace: shop
-spec:
-  host: stock.shop.svc.cluster.local
-  trafficPolicy:
-    tls:
-      mode: ISTIO_MUTUAL
----
-apiVersion: networking.istio.io/v1
-kind: DestinationRule
-metadata:
-  annotations:
-    meshwright.io/intents: service/retail/prod/stock
-  labels:
-    app.kubernetes.io/managed-by: meshwright
   name: mw-retail-prod-stock-yewvkgcid26mfxn2
   namespace: shop
 spec:

@@ -59,21 +59,6 @@ spec:
       mode: ISTIO_MUTUAL
 ---
 apiVersion: networking.istio.io/v1
-kind: DestinationRule
-metadata:
-  annotations:
-    meshwright.io/intents: service/shop/prod/one
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-one-service-qjtju6tlr7bepsnb
-  namespace: shop
-spec:
-  host: cart.shop.svc.cluster.local
-  trafficPolicy:
-    tls:
-      mode: ISTIO_MUTUAL
----
-apiVersion: networking.istio.io/v1
 kind: Gateway
 metadata:
   annotations:

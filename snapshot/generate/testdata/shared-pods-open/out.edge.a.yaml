@@ -11,21 +11,6 @@ metadata:
   name: shop
 spec: {}
 ---
-apiVersion: networking.istio.io/v1
-kind: DestinationRule
-metadata:
-  annotations:
-    meshwright.io/intents: service/shop/prod/other
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-other-service-d2kfldb2sznbhhqm
-  namespace: shop
-spec:
-  host: other.shop.svc.cluster.local
-  trafficPolicy:
-    tls:
-      mode: ISTIO_MUTUAL
----
 apiVersion: security.istio.io/v1
 kind: PeerAuthentication
 metadata:
@@ -101,21 +86,6 @@ spec:
   exportTo:
   - .
   host: web.shop.mesh.internal
-  trafficPolicy:
-    tls:
-      mode: ISTIO_MUTUAL
----
-apiVersion: networking.istio.io/v1
-kind: DestinationRule
-metadata:
-  annotations:
-    meshwright.io/intents: service/shop/prod/web
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-web-service-4rk5u5yinxnh7qs3
-  namespace: shop
-spec:
-  host: web.shop.svc.cluster.local
   trafficPolicy:
     tls:
       mode: ISTIO_MUTUAL

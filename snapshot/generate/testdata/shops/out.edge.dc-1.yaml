@@ -25,11 +25,17 @@ spec:
   subsets:
   - name: remote
     trafficPolicy:
+      connectionPool:
+        tcp:
+          connectTimeout: 10s
+      loadBalancer:
+        localityLbSetting:
+          enabled: false
+        simple: LEAST_REQUEST
+      outlierDetection:
+        consecutive5xxErrors: 0
       tls:
         mode: ISTIO_MUTUAL
-  trafficPolicy:
-    tls:
-      mode: ISTIO_MUTUAL
 ---
 apiVersion: networking.istio.io/v1
 kind: Gateway
@@ -159,11 +165,17 @@ spec:
   subsets:
   - name: remote
     trafficPolicy:
+      connectionPool:
+        tcp:
+          connectTimeout: 10s
+      loadBalancer:
+        localityLbSetting:
+          enabled: false
+        simple: LEAST_REQUEST
+      outlierDetection:
+        consecutive5xxErrors: 0
       tls:
         mode: ISTIO_MUTUAL
-  trafficPolicy:
-    tls:
-      mode: ISTIO_MUTUAL
 ---
 apiVersion: networking.istio.io/v1
 kind: Gateway
@@ -280,11 +292,17 @@ spec:
   subsets:
   - name: remote
     trafficPolicy:
+      connectionPool:
+        tcp:
+          connectTimeout: 10s
+      loadBalancer:
+        localityLbSetting:
+          enabled: false
+        simple: LEAST_REQUEST
+      outlierDetection:
+        consecutive5xxErrors: 0
       tls:
         mode: ISTIO_MUTUAL
-  trafficPolicy:
-    tls:
-      mode: ISTIO_MUTUAL
 ---
 apiVersion: networking.istio.io/v1
 kind: Gateway
@@ -430,21 +448,6 @@ spec:
       mode: ISTIO_MUTUAL
 ---
 apiVersion: networking.istio.io/v1
-kind: DestinationRule
-metadata:
-  annotations:
-    meshwright.io/intents: service/retail/prod/payments
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-payments-service-5kqhexdjzprexezi
-  namespace: shop
-spec:
-  host: payments.shop.svc.cluster.local
-  trafficPolicy:
-    tls:
-      mode: ISTIO_MUTUAL
----
-apiVersion: networking.istio.io/v1
 kind: VirtualService
 metadata:
   annotations:
@@ -516,11 +519,17 @@ spec:
   subsets:
   - name: remote
     trafficPolicy:
+      connectionPool:
+        tcp:
+          connectTimeout: 10s
+      loadBalancer:
+        localityLbSetting:
+          enabled: false
+        simple: LEAST_REQUEST
+      outlierDetection:
+        consecutive5xxErrors: 0
       tls:
         mode: ISTIO_MUTUAL
-  trafficPolicy:
-    tls:
-      mode: ISTIO_MUTUAL
 ---
 apiVersion: networking.istio.io/v1
 kind: Gateway
@@ -619,21 +628,6 @@ spec:
   exportTo:
   - .
   host: reports.shop.mesh.internal
-  trafficPolicy:
-    tls:
-      mode: ISTIO_MUTUAL
----
-apiVersion: networking.istio.io/v1
-kind: DestinationRule
-metadata:
-  annotations:
-    meshwright.io/intents: service/retail/prod/reports
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-reports-service-rz7opgvkjlg6h227
-  namespace: shop
-spec:
-  host: reports.shop.svc.cluster.local
   trafficPolicy:
     tls:
       mode: ISTIO_MUTUAL

@@ -728,21 +728,6 @@ spec:
       mode: ISTIO_MUTUAL
 ---
 apiVersion: networking.istio.io/v1
-kind: DestinationRule
-metadata:
-  annotations:
-    meshwright.io/intents: service/retail/prod/printer
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-printer-service-jhiaisshzrtkaazc
-  namespace: shop
-spec:
-  host: printer.shop.svc.cluster.local
-  trafficPolicy:
-    tls:
-      mode: ISTIO_MUTUAL
----
-apiVersion: networking.istio.io/v1
 kind: VirtualService
 metadata:
   annotations:
@@ -826,21 +811,6 @@ spec:
     number: 8080
     protocol: HTTP
   resolution: DNS
----
-apiVersion: networking.istio.io/v1
-kind: DestinationRule
-metadata:
-  annotations:
-    meshwright.io/intents: service/retail/prod/stock
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-stock-service-ty6qyfmzjzunstja
-  namespace: shop
-spec:
-  host: stock.shop.svc.cluster.local
-  trafficPolicy:
-    tls:
-      mode: ISTIO_MUTUAL
 ---
 apiVersion: networking.istio.io/v1
 kind: DestinationRule

@@ -121,21 +121,6 @@ metadata:
     meshwright.io/intents: service/shop/prod/catalog
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-catalog-service-xsxzisd2tl7n3qn5
-  namespace: shop
-spec:
-  host: catalog.shop.svc.cluster.local
-  trafficPolicy:
-    tls:
-      mode: ISTIO_MUTUAL
----
-apiVersion: networking.istio.io/v1
-kind: DestinationRule
-metadata:
-  annotations:
-    meshwright.io/intents: service/shop/prod/catalog
-  labels:
-    app.kubernetes.io/managed-by: meshwright
   name: mw-shop-prod-catalog-l4nd4rgwvfhqmzge
   namespace: tools
 spec:
@@ -286,21 +271,6 @@ spec:
   exportTo:
   - .
   host: metrics.tools.mesh.internal
-  trafficPolicy:
-    tls:
-      mode: ISTIO_MUTUAL
----
-apiVersion: networking.istio.io/v1
-kind: DestinationRule
-metadata:
-  annotations:
-    meshwright.io/intents: service/shop/tools/metrics
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-tools-metrics-service-4jkhonpwi6qryp4k
-  namespace: tools
-spec:
-  host: metrics.tools.svc.cluster.local
   trafficPolicy:
     tls:
       mode: ISTIO_MUTUAL

@@ -169,21 +169,6 @@ spec:
       mode: ISTIO_MUTUAL
 ---
 apiVersion: networking.istio.io/v1
-kind: DestinationRule
-metadata:
-  annotations:
-    meshwright.io/intents: service/shop/prod/several
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-several-service-7jbddbp3ouml73aq
-  namespace: shop
-spec:
-  host: several.shop.svc.cluster.local
-  trafficPolicy:
-    tls:
-      mode: ISTIO_MUTUAL
----
-apiVersion: networking.istio.io/v1
 kind: VirtualService
 metadata:
   annotations:
@@ -362,21 +347,6 @@ spec:
   exportTo:
   - .
   host: single.shop.mesh.internal
-  trafficPolicy:
-    tls:
-      mode: ISTIO_MUTUAL
----
-apiVersion: networking.istio.io/v1
-kind: DestinationRule
-metadata:
-  annotations:
-    meshwright.io/intents: service/shop/prod/single
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-single-service-fqkgbnhntqraqlcq
-  namespace: shop
-spec:
-  host: single.shop.svc.cluster.local
   trafficPolicy:
     tls:
       mode: ISTIO_MUTUAL

@@ -11,21 +11,6 @@ metadata:
   name: shop
 spec: {}
 ---
-apiVersion: networking.istio.io/v1
-kind: DestinationRule
-metadata:
-  annotations:
-    meshwright.io/intents: service/shop/prod/called-from-nowhere
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-called-from-nowhere-service-kno6yafmccdkgfsw
-  namespace: shop
-spec:
-  host: web.shop.svc.cluster.local
-  trafficPolicy:
-    tls:
-      mode: ISTIO_MUTUAL
----
 apiVersion: security.istio.io/v1
 kind: PeerAuthentication
 metadata:
