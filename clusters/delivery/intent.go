@@ -69,7 +69,7 @@ func (o *Observer) Intent(ctx context.Context, st *state.State, p intent.Path, o
 
 // ExplainNoEffect returns why the intent with the given status generates no configuration, or "" if it does.
 func ExplainNoEffect(st *state.State, status *response.IntentStatus) string {
-	if client := st.Get(status.Path); status.Path.Kind() == intent.KindClient && len(st.ClientClusters(client)) == 0 {
+	if client := st.Get(status.Path); status.Path.Kind() == intent.KindClient && len(st.ClientClusters(client)) == 0 && !client.ClientSpec().IngressGateway {
 		app := client.ClientSpec().App
 		if st.HasPlacement(intent.ClientGroup(client), app) {
 			return "the placement of the client's app " + app + " selects no cluster, so no configuration is generated for its calls: check the placement's selector, and whether its clusters are quarantined or retired"

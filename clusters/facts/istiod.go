@@ -66,10 +66,10 @@ func (r *Reader) IstiodPods(ctx context.Context, namespace, selector string) ([]
 }
 
 // isIstiodDown reports whether there has been no sign of a working istiod for restartGrace. An istiod that runs
-// outside the cluster has no pod, but responds to the agent or connects to it.
+// outside the cluster has no pod, but responds to the agent or connects to it, unless the agent can't observe either.
 func (r *Reader) isIstiodDown(pods []*pod, seen istiod.Observation, now time.Time) bool {
 	isUp := func(p *pod) bool { return p.isReady || now.Before(p.startingUntil) }
-	if r.istiodSeenAt.IsZero() || seen.IsConnected || len(seen.Meshes) > 0 || slices.ContainsFunc(pods, isUp) {
+	if r.istiodSeenAt.IsZero() || seen.IsConnected || len(seen.Meshes) > 0 || seen.IsBlind && len(pods) == 0 || slices.ContainsFunc(pods, isUp) {
 		r.istiodSeenAt = now
 	}
 	return now.Sub(r.istiodSeenAt) >= restartGrace

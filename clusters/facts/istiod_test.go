@@ -18,13 +18,14 @@ func TestIstiodDown(t *testing.T) {
 		"ready crashing crashing":         "false false true",
 		"none none none":                  "false false true", // the agent is installed first
 		"connected connected connected":   "false false false",
+		"unseen unseen unseen":            "false false false", // a vendor runs it elsewhere
 		"responds responds responds none": "false false false false",
 	} {
 		r, now := &Reader{}, epoch
 		var got []string
 		for step := range strings.FieldsSeq(steps) {
 			pods := map[string][]*pod{"ready": {{}, {isReady: true}}, "starting": {{startingUntil: now.Add(time.Second)}}, "crashing": {{}}}[step]
-			seen := map[string]istiod.Observation{"connected": {IsConnected: true}, "responds": {Meshes: []istiod.MeshConfig{{}}}}[step]
+			seen := map[string]istiod.Observation{"connected": {IsConnected: true}, "unseen": {IsBlind: true}, "responds": {Meshes: []istiod.MeshConfig{{}}}}[step]
 			got = append(got, strconv.FormatBool(r.isIstiodDown(pods, seen, now)))
 			now = now.Add(20 * time.Second)
 		}

@@ -21,7 +21,7 @@ type policyTarget struct {
 // of [intent.WorkloadFacts.HasManagedAllow].
 func (t policyTarget) foreignPolicies(seen istiod.Observation) (out []intent.PolicyFacts, hasManagedAllow bool) {
 	applies := func(p istiod.Policy) bool {
-		return t.isSubjectTo(p, slices.ContainsFunc(seen.Meshes, func(m istiod.MeshConfig) bool { return m.RootNamespace == p.Namespace }))
+		return p.NamespaceMode == "" && t.isSubjectTo(p, isRootNamespace(p.Namespace, seen))
 	}
 	hasAllow := false
 	for _, p := range seen.ForeignPolicies {
@@ -30,6 +30,24 @@ func (t policyTarget) foreignPolicies(seen istiod.Observation) (out []intent.Pol
 		}
 	}
 	return distinct(out), hasAllow && slices.ContainsFunc(seen.ManagedAllows, applies)
+}
+
+func isRootNamespace(namespace string, seen istiod.Observation) bool {
+	return slices.ContainsFunc(seen.Meshes, func(m istiod.MeshConfig) bool { return m.RootNamespace == namespace })
+}
+
+// mtlsDisabledBy returns the value of [intent.NamespaceFacts.MTLSDisabledBy].
+func mtlsDisabledBy(namespace string, seen istiod.Observation) string {
+	var decisive istiod.Policy
+	for _, p := range seen.ForeignPolicies {
+		if p.NamespaceMode != "" && (p.Namespace == namespace || decisive.Namespace == "" && isRootNamespace(p.Namespace, seen)) {
+			decisive = p
+		}
+	}
+	if decisive.NamespaceMode != "DISABLE" {
+		return ""
+	}
+	return decisive.Namespace + "/" + decisive.Name
 }
 
 func (t policyTarget) isSubjectTo(p istiod.Policy, isInRoot bool) bool {

@@ -42,3 +42,21 @@ func TestForeignPolicies(t *testing.T) {
 		}
 	}
 }
+
+func TestMTLSDisabledBy(t *testing.T) {
+	const inRoot, inShop = "{namespace: root, name: a, namespaceMode: ", "{namespace: shop, name: b, namespaceMode: "
+	for policies, want := range map[string]string{
+		inRoot + "DISABLE}":                         "root/a",
+		inRoot + "STRICT}, " + inShop + "DISABLE}":  "shop/b",
+		inShop + "STRICT}, " + inRoot + "DISABLE}":  "",
+		"{namespace: bank, namespaceMode: DISABLE}": "",
+	} {
+		seen := istiod.Observation{Meshes: []istiod.MeshConfig{{RootNamespace: "root"}}}
+		if err := yaml.UnmarshalStrict([]byte("["+policies+"]"), &seen.ForeignPolicies); err != nil {
+			t.Fatal(err)
+		}
+		if got := mtlsDisabledBy("shop", seen); got != want {
+			t.Errorf("%s: got %q, want %q", policies, got, want)
+		}
+	}
+}

@@ -146,13 +146,16 @@ func (r *Reader) addKubernetesFacts(ctx context.Context, out *intent.ClusterFact
 	for _, name := range slices.Sorted(maps.Keys(c.namespaces)) {
 		n := c.namespaces[name]
 		if labels, exists := c.labels[name]; exists {
-			k.Namespaces = append(k.Namespaces, intent.NamespaceFacts{Name: name, Injection: labels.injection, Revision: labels.revision})
+			k.Namespaces = append(k.Namespaces, intent.NamespaceFacts{Name: name, Injection: labels.injection, Revision: labels.revision, MTLSDisabledBy: mtlsDisabledBy(name, seen)})
 		}
 		for _, w := range n.workloads {
 			k.Workloads = append(k.Workloads, r.readWorkload(c, w, seen, now))
 		}
 	}
 	r.proxies.prune(now)
+	if k.Routing = c.routingFacts(seen); !intent.IsRoutingWithinLimits(k.Routing) {
+		k.Routing, k.OmitsRouting = nil, true
+	}
 	addError(out, "the agent can't list the cluster's Services", v.addUnplaced(ctx, k, c, workloads))
 	addError(out, "the agent can't read why a service has no pods", r.stalls.addStalledControllers(ctx, v, k.Workloads, now))
 	out.Kubernetes = k
@@ -191,7 +194,7 @@ func errorText(err error) string {
 }
 
 // Encode returns f as JSON. If the result would exceed the hub's size limit, it truncates the lists of other
-// Services first, then the failed calls, and then the workloads.
+// Services first, then the routing objects, then the failed calls, and then the workloads.
 func Encode(f *intent.ClusterFacts) ([]byte, error) {
 	errs := slices.Clip(f.Errors)
 	for {
@@ -202,6 +205,10 @@ func Encode(f *intent.ClusterFacts) ([]byte, error) {
 		}
 		if err != nil || len(text) <= intent.MaxFactsBytes || f.Kubernetes == nil || len(f.Kubernetes.Workloads) == 0 {
 			return text, err
+		}
+		if k := f.Kubernetes; len(k.Routing) > 0 { // a part of the list would suggest the wrong precedence
+			k.Routing, k.OmitsRouting = nil, true
+			continue
 		}
 		if len(f.FailedCalls) > 0 {
 			f.FailedCalls = f.FailedCalls[:len(f.FailedCalls)/2]
@@ -217,6 +224,7 @@ func newMeshFacts(c istiod.MeshConfig, hasOneRoot bool) intent.MeshFacts {
 		Release: c.Release, TrustDomain: c.TrustDomain, TrustDomainAliases: distinct(c.TrustDomainAliases), RootNamespace: c.RootNamespace,
 		DNSCapture: isTrue(c.DefaultConfig.ProxyMetadata[dnsCaptureVariable]), DNSRefreshRate: c.DNSRefreshRate, PathNormalization: c.PathNormalization.Normalization,
 		DualStack: isTrue(c.DefaultConfig.ProxyMetadata[dualStackVariable]), PushesRoots: isTrue(c.DefaultConfig.ProxyMetadata[pushRootsVariable]),
+		DisablesAutoMTLS: c.EnableAutoMTLS != nil && !*c.EnableAutoMTLS,
 	}
 	// istiod exposes the expiration time of its first root only. If there are several roots, the chain may end
 	// at a different one.

@@ -69,6 +69,7 @@ func (x *CallExaminer) Examine(leg traffic.Leg, d *response.Destination) (notes 
 	if c.server == nil || leg.Service.ServiceSpec().HasSidecar() {
 		c.selectAtClient()
 	}
+	c.selectRouting()
 
 	// Apply the uncertain results first, so that they can't overwrite a definite failure.
 	c.doubtAbsentServer()
@@ -218,7 +219,7 @@ func (c *examinedCall) selectAtServer() {
 		e := effect{finding: f, report: c.server, hops: serverHops, failsAll: f.isTotal}
 		var applies bool
 		switch w := f.workload; {
-		case f.check == checkFailedCalls, f.check == checkProbe && (w == nil || !c.isRemote):
+		case f.check == checkForeignRouting, f.check == checkAutoMTLS, f.check == checkFailedCalls, f.check == checkProbe && (w == nil || !c.isRemote):
 		case f.isAboutApp():
 			applies = w.Service != "" && w.intents[0][0] == c.Service.Path && (f.port == 0 || f.port == c.Port)
 		case w != nil:

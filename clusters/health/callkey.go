@@ -45,7 +45,7 @@ func (r *Report) callKey() string {
 	var key strings.Builder
 	fmt.Fprintln(&key, r.isCurrent, r.facts == nil)
 	for _, f := range r.findings {
-		if f.affectsHealth() || f.check == checkServiceAccount {
+		if f.affectsHealth() || f.check == checkServiceAccount || f.route != nil {
 			fmt.Fprint(&key, f.level, f.isTotal, f.onlyAllows, f.identity())
 		}
 		if f.check == checkServiceAccount || f.check == checkTrustDomain { // the message names the actual identity

@@ -51,6 +51,8 @@ var (
 	checkWaypoint          = &check{name: "Waypoint", summary: "a waypoint has no ready pod", cause: response.CauseGatewayDown}
 	checkZtunnel           = &check{name: "Ztunnel", summary: "a Kubernetes node with ambient pods has no ready ztunnel", cause: response.CauseNoSidecar}
 	checkForeignPolicy     = &check{name: "ForeignPolicy", summary: "a security policy that Meshwright does not manage applies", cause: response.CauseForeignPolicy, mayAllow: true}
+	checkForeignRouting    = &check{name: "ForeignRouting", summary: "a VirtualService, DestinationRule or Sidecar that Meshwright does not manage interferes with declared calls", cause: response.CauseForeignRouting}
+	checkAutoMTLS          = &check{name: "AutoMTLS", summary: "callers don't use mutual TLS, because auto mTLS is off", hop: response.HopTLS, cause: response.CauseMisconfigured}
 	checkInjection         = &check{name: "Injection", summary: "traffic bypasses the proxy", cause: response.CauseNoSidecar, mayAllow: true}
 	checkHBONE             = &check{name: "HBONE", summary: "sidecars don't accept calls from ambient pods", hop: response.HopTLS, cause: response.CauseMisconfigured}
 	checkLabels            = &check{name: "Labels", summary: "an app's labels don't match the pods of its Service", cause: response.CauseWrongLabels, mayAllow: true}
@@ -59,6 +61,7 @@ var (
 	checkService           = &check{name: "Service", summary: "a Kubernetes Service is missing or differs from its intent", hop: response.HopRoute, cause: response.CauseNoKubernetesService}
 	checkTargetPort        = &check{name: "TargetPort", summary: "a Service's target port does not match its intent", hop: response.HopRoute, cause: response.CauseWrongPort, mayAllow: true}
 	checkClosedPort        = &check{name: "ClosedPort", summary: "openPorts lists a Service's port instead of the pods' port"}
+	checkPodAddress        = &check{name: "PodAddress"}
 	checkPortName          = &check{name: "PortName", summary: "a port's protocol does not match its intent", hop: response.HopRoute, cause: response.CauseWrongPort}
 )
 
@@ -111,6 +114,7 @@ func (c *revisionCache) examine(st *state.State, cluster intent.Path, facts *int
 			e.checkWorkload(w, a.dataPlane)
 		}
 	}
+	e.checkRouting(k)
 	e.checkUnplacedApps(k)
 	e.checkLocalProbes()
 	e.matchFailedCalls()

@@ -8,6 +8,8 @@ import (
 	"testing"
 	"time"
 
+	"sigs.k8s.io/yaml"
+
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 	v1 "github.com/meshwright/meshwright/api/v1"
@@ -143,6 +145,28 @@ func TestFindings(t *testing.T) {
 			change(f)
 		}
 	}
+	// routing sets the routing objects of both clusters. They are in the namespace shop unless they name another.
+	routing := func(objects ...string) func(*facts) {
+		return func(f *facts) {
+			for _, text := range objects {
+				o := intent.RoutingFacts{Namespace: "shop", Name: "chart"}
+				if err := yaml.UnmarshalStrict([]byte("{"+text+"}"), &o); err != nil {
+					t.Fatal(err)
+				}
+				f.k.Routing = append(f.k.Routing, o)
+			}
+			f.client.Kubernetes.Routing = f.k.Routing
+		}
+	}
+	const (
+		routes   = "kind: VirtualService, hosts: [svc0.shop.svc.cluster.local], "
+		rule     = "kind: DestinationRule, hosts: [svc0.shop.svc.cluster.local], "
+		wildcard = "kind: DestinationRule, namespace: istio-system, hosts: ['*.local'], "
+		policyOf = "hasPolicy: true, tls: [{}]"
+		ourRule  = rule + "isManaged: true, hasSubsets: true"
+		public   = "kind: VirtualService, gateways: [istio=eastwestgateway], destinations: [svc0.shop.svc.cluster.local]"
+	)
+	ownGateway := func(i *intents) { local(i); i.server.Gateways[0].Role = v1.Ingress }
 	runsUnplaced := func(f *facts) { addUnplacedServer(f.client) }
 	var out, calls strings.Builder
 	for _, c := range []struct {
@@ -344,6 +368,38 @@ func TestFindings(t *testing.T) {
 			all.Ports = nil
 			f.gateway.ForeignPolicies = []intent.PolicyFacts{defaultDeny, all}
 		}},
+		{"a VirtualService that only forwards", nil, routing(routes)},
+		{"a canary with callers in another cluster", nil, routing(routes + "hasPolicy: true")},
+		{"a canary with local callers", local, routing(routes + "hasPolicy: true")},
+		{"a canary without a global name", func(i *intents) { local(i); i.service.GlobalName = "svc0.shop.svc.cluster.local" }, routing(routes + "hasPolicy: true")},
+		{"a VirtualService that replaces the routes of the global name", local, routing(
+			"kind: VirtualService, hosts: [svc0.shop.mesh.internal], exportTo: [.]", "kind: VirtualService, hosts: [svc0.shop.mesh.internal], exportTo: [.], isManaged: true")},
+		{"a DestinationRule that is merged with the gateway's subsets", nil, routing(ourRule, rule+"hasSubsets: true")},
+		{"a DestinationRule that replaces the gateway's subsets", nil, routing(ourRule, rule+"exportTo: ['*']")},
+		{"a DestinationRule whose subsets are replaced", local, routing(rule+"exportTo: [.], hasSubsets: true", ourRule)},
+		{"a DestinationRule that is older than the traffic policy", local, routing(rule+policyOf, ourRule+", "+policyOf)},
+		{"a DestinationRule that is younger than the traffic policy", local, routing(ourRule+", "+policyOf, rule+policyOf)},
+		{"a DestinationRule for other pods", local, routing(rule + "hasSelector: true, tls: [{mode: DISABLE}]")},
+		{"a DestinationRule for the client's pods", local, routing(rule + "hasSelector: true, selects: [app=client], tls: [{mode: DISABLE}]")},
+		{"a DestinationRule that turns off TLS for another port", local, routing(rule + "tls: [{}, {port: 9090, mode: DISABLE}]")},
+		{"a wildcard DestinationRule", local, routing(wildcard + policyOf)},
+		{"a wildcard DestinationRule that turns off TLS", local, routing(wildcard + "tls: [{mode: DISABLE}]")},
+		{"no auto mTLS", local, func(f *facts) { f.mesh.DisablesAutoMTLS = true }},
+		{"no auto mTLS, and a wildcard DestinationRule for mutual TLS", local, func(f *facts) {
+			f.mesh.DisablesAutoMTLS = true
+			routing(wildcard + "tls: [{mode: ISTIO_MUTUAL}]")(f)
+		}},
+		{"a Sidecar that imports its namespace", nil, routing("kind: Sidecar, namespace: istio-system, hosts: [./*]")},
+		{"a Sidecar that hides the global name", nil, routing("kind: Sidecar, hosts: [./*.svc.cluster.local]")},
+		{"a Sidecar that excludes the namespace", local, routing("kind: Sidecar, hosts: ['*/*', ~shop/*]")},
+		{"a mesh-wide Sidecar, and sidecarScope", nil, routing("kind: Sidecar, namespace: istio-system, hosts: [istio-system/*]", "kind: Sidecar, isManaged: true")},
+		{"gateway routes to a service that refuses the gateway", ownGateway, routing(public)},
+		{"gateway routes to a service that admits the gateway", func(i *intents) {
+			ownGateway(i)
+			i.more = []intent.Op{fleettest.PutOp(t, fleettest.ServicePath(0, 0)+"/clients/gateway", &intent.ClientSpec{IngressGateway: true, Namespaces: []string{}, CIDRs: []string{}})}
+		}, routing(public)},
+		{"too many routing objects", nil, func(f *facts) { f.k.OmitsRouting = true }},
+		{"a headless Service with an HTTP port", func(i *intents) { i.service.Headless = true }, func(f *facts) { f.service.Service.IsHeadless = true }},
 		{"a foreign PeerAuthentication", nil, policy("PeerAuthentication", "", false)},
 		{"a CA that is valid for a year", nil, func(f *facts) { f.mesh.CAExpiry = fleettest.Epoch.AddDate(1, 0, 0) }},
 		{"a CA that expires soon", nil, func(f *facts) { f.mesh.CAExpiry = fleettest.Epoch.AddDate(0, 0, 7) }},

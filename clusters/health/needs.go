@@ -207,7 +207,11 @@ func appsOf(st *state.State, group *intent.Object) map[string]*app {
 		}
 		a.workloads = append(a.workloads, serviceWorkload(st, group, in))
 		for client := range st.List(intent.KindClient, in.Path) {
-			a.incoming = addCall(a.incoming, st, in, client)
+			if client.ClientSpec().IngressGateway {
+				a.viaGateway[v1.Ingress] = append(a.viaGateway[v1.Ingress], client.Path)
+			} else {
+				a.incoming = addCall(a.incoming, st, in, client)
+			}
 		}
 	}
 	clients := slices.Collect(st.List(intent.KindClient, group.Path))

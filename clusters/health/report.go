@@ -37,6 +37,7 @@ type finding struct {
 	peer     intent.Path     // another cluster that the message names
 	detail   string          // distinguishes findings of one check about the same workload and port
 	call     *failedCall     // only for checkFailedCalls
+	route    *routeEffect    // only for checkForeignRouting and checkAutoMTLS
 
 	isTotal    bool // all pods of the workload are affected
 	onlyAllows bool // the problem can let a forbidden call through, but can't fail an allowed call

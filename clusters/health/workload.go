@@ -270,6 +270,11 @@ func (e *checks) checkPort(w *workload, service string, want v1.ServicePort, got
 			"Calls to port %d of Service %s bypass the sidecar, so no policy protects that port.", want.Port, service)
 	}
 
+	if w.isHeadless && w.isStrict && got.Protocol.IsHTTP() {
+		e.add(response.LevelInfo, checkPodAddress, w, "If an app calls the pods by IP address, set appProtocol: tcp for the port, and protocol: TCP in the intent.",
+			"Port %d of the headless Service %s is declared as %s, so sidecars use mutual TLS only for calls by name, and calls to a pod's IP address are refused.", want.Port, service, got.Protocol)
+	}
+
 	needsHTTP2 := want.Protocol == "GRPC" || want.Protocol == "HTTP2"
 	isWrong := got.Protocol.IsHTTP() != want.Protocol.IsHTTP() || needsHTTP2 && got.Protocol == "HTTP"
 	if got.Protocol != "" && !isWrong {

@@ -81,6 +81,7 @@ func (i *istiod) readObjects(ctx context.Context, target Target) (hasNew bool, e
 	found, unused, fields := map[*resource.Resource]bool{}, map[*resource.Resource]finding{}, map[*resource.Resource]string{}
 	extraneous := map[response.ObjectRef]string{}
 	var policies []Policy
+	var routing []RoutingObject
 	managed := allowTargets{}
 	var checksum uint64
 	err = i.pages.eachObject(ctx, func(o Object) {
@@ -91,7 +92,11 @@ func (i *istiod) readObjects(ctx context.Context, target Target) (hasNew bool, e
 		}
 		name := o.Metadata.Namespace + "/" + o.Metadata.Name
 		sent, reason := target.Snapshot.XDSResources(t.ID).Get(name), explainExtraneous(target.Snapshot, t, &o)
-		if reason == "" && target.Snapshot.Resources(t.ID).Get(name) == nil {
+		isForeign := reason == "" && target.Snapshot.Resources(t.ID).Get(name) == nil
+		if r, ok := parseRoutingObject(target.Snapshot, t, &o, !isForeign); ok {
+			routing = append(routing, r)
+		}
+		if isForeign {
 			if policy, ok := parsePolicy(t, &o); ok {
 				policies = append(policies, policy)
 			}
@@ -117,7 +122,10 @@ func (i *istiod) readObjects(ctx context.Context, target Target) (hasNew bool, e
 		return false, err
 	}
 	i.fields, i.extraneous, i.policies, i.checksum = fields, extraneous, policies, checksum
-	i.managed = nil
+	i.managed, i.routing = nil, nil
+	if slices.ContainsFunc(routing, func(r RoutingObject) bool { return !r.IsManaged }) {
+		i.routing = routing
+	}
 	if slices.ContainsFunc(policies, func(p Policy) bool { return p.Action == "ALLOW" }) {
 		i.managed = managed
 	}

@@ -22,6 +22,7 @@ type MeshConfig struct {
 		PEM          string
 		TrustDomains []string
 	}
+	EnableAutoMTLS    *bool
 	RootNamespace     string
 	DNSRefreshRate    string
 	DefaultConfig     struct{ ProxyMetadata map[string]string }

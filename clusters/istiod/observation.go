@@ -8,7 +8,7 @@ import (
 	"slices"
 )
 
-// An Observation describes the istiods' settings, their proxies, and the policies that Meshwright does not
+// An Observation describes the istiods' settings, their proxies, and the objects that Meshwright does not
 // manage.
 type Observation struct {
 	// Version changes whenever the objects that the istiods received from Meshwright change. Proxies is read
@@ -20,10 +20,16 @@ type Observation struct {
 	// ManagedAllows are the namespaces, selectors and targets of Meshwright's own ALLOW policies, in no particular
 	// order. They are listed only if there is a foreign ALLOW policy, whose effect depends on them.
 	ManagedAllows []Policy
+	// Routing lists the objects that affect routing, from all sources, in no particular order. It may contain
+	// duplicates, and is empty if all of the objects are from Meshwright.
+	Routing []RoutingObject
 	// Err says why some istiods are missing from the observation.
 	Err error
 	// IsUnreachable is true if no istiod has responded, although the Reader expected one to.
 	IsUnreachable bool
+	// IsBlind is true if a working istiod would leave no trace, because the Reader queries none and the istiods
+	// read their objects from the API server.
+	IsBlind bool
 	// IsConnected is true if an istiod is connected to the agent.
 	IsConnected bool
 }
@@ -48,6 +54,7 @@ func (r *Reader) observe(ctx context.Context, asked []*istiod, proxies map[strin
 	}
 	for _, i := range asked {
 		out.ForeignPolicies = append(out.ForeignPolicies, i.policies...)
+		out.Routing = append(out.Routing, i.routing...)
 		out.ManagedAllows = slices.AppendSeq(out.ManagedAllows, maps.Values(i.managed))
 		if c, err := i.readMeshConfig(ctx); err != nil {
 			out.Err = errors.Join(out.Err, fmt.Errorf("istiod at %s: %w", i.address, err))

@@ -160,6 +160,7 @@ type Object struct {
 	Kind       string
 	Metadata   struct {
 		Namespace, Name, ResourceVersion string
+		CreationTimestamp                time.Time
 		Annotations                      map[string]string
 	}
 	Spec json.RawMessage

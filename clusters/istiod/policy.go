@@ -16,6 +16,9 @@ type Policy struct {
 	intent.PolicyFacts
 	Selector   map[string]string
 	TargetRefs []TargetRef
+	// NamespaceMode is the mutual TLS mode of a PeerAuthentication without a selector, such as STRICT. It is "" for all
+	// other policies.
+	NamespaceMode string
 }
 
 // A TargetRef names an object to which a policy is attached.
@@ -28,13 +31,14 @@ func parsePolicy(t *resource.Type, o *Object) (Policy, bool) {
 		TargetRef  *TargetRef
 		TargetRefs []TargetRef
 		Action     string
+		MTLS       struct{ Mode string }
 		Rules      []rule
 	}
 	if !t.IsSecurityPolicy() {
 		return Policy{}, false
 	}
 	_ = json.Unmarshal(o.Spec, &spec) // a policy without a spec applies to its whole namespace
-	p := Policy{intent.PolicyFacts{Kind: t.Kind, Namespace: o.Metadata.Namespace, Name: o.Metadata.Name}, spec.Selector.MatchLabels, spec.TargetRefs}
+	p := Policy{PolicyFacts: intent.PolicyFacts{Kind: t.Kind, Namespace: o.Metadata.Namespace, Name: o.Metadata.Name}, Selector: spec.Selector.MatchLabels, TargetRefs: spec.TargetRefs}
 	if spec.TargetRef != nil {
 		p.TargetRefs = append(p.TargetRefs, *spec.TargetRef)
 	}
@@ -45,7 +49,11 @@ func parsePolicy(t *resource.Type, o *Object) (Policy, bool) {
 		isDryRun, _ := strconv.ParseBool(o.Metadata.Annotations[resource.DryRunAnnotation])
 		return p, p.Action != "AUDIT" && !isDryRun
 	}
-	return p, t.ID == resource.RequestAuthentication || len(p.Selector) > 0
+	if t.ID == resource.PeerAuthentication && len(p.Selector) == 0 {
+		p.NamespaceMode = spec.MTLS.Mode
+		return p, p.NamespaceMode != ""
+	}
+	return p, true
 }
 
 // A rule is a rule of an AuthorizationPolicy.
@@ -110,6 +118,6 @@ type allowTargets map[string]Policy
 
 func (a allowTargets) add(t *resource.Type, o *Object) {
 	if p, ok := parsePolicy(t, o); ok && p.Action == "ALLOW" {
-		a[fmt.Sprint(p.Namespace, p.Selector, p.TargetRefs)] = Policy{intent.PolicyFacts{Namespace: p.Namespace}, p.Selector, p.TargetRefs}
+		a[fmt.Sprint(p.Namespace, p.Selector, p.TargetRefs)] = Policy{PolicyFacts: intent.PolicyFacts{Namespace: p.Namespace}, Selector: p.Selector, TargetRefs: p.TargetRefs}
 	}
 }

@@ -15,6 +15,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/agentpb"
 	"github.com/meshwright/meshwright/internal/backoff"
 	"github.com/meshwright/meshwright/snapshot/resource"
@@ -85,10 +86,11 @@ type istiod struct {
 	ca            CA
 	metricsReadAt time.Time
 
-	target     Target       // the target that this istiod's objects were last compared with
-	checksum   uint64       // the checksum of its objects from Meshwright
-	policies   []Policy     // the policies that Meshwright does not manage
-	managed    allowTargets // see [Observation.ManagedAllows]
+	target     Target          // the target that this istiod's objects were last compared with
+	checksum   uint64          // the checksum of its objects from Meshwright
+	policies   []Policy        // the policies that Meshwright does not manage
+	managed    allowTargets    // see [Observation.ManagedAllows]
+	routing    []RoutingObject // see [Observation.Routing]
 	readAt     time.Time
 	readTime   time.Duration // how long it took to list its objects
 	failure    error         // why its objects could not be read the last time, or nil
@@ -162,6 +164,7 @@ func (r *Reader) Compare(ctx context.Context, target Target, revisions ...string
 	err = errors.Join(errs...)
 	seen := r.observe(ctx, asked, proxies, err)
 	seen.IsUnreachable, seen.IsConnected = err != nil && len(asked) == 0 && !isDebugDisabled, len(revisions) > 0
+	seen.IsBlind = !r.config.HasIstiods() && target.Snapshot.Delivery == v1.DeliverBundle
 	return Comparison{report, seen, isDebugDisabled}, err
 }
 

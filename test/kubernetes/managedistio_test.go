@@ -86,7 +86,11 @@ func TestManagedIstio(t *testing.T) {
 	expect(response.StateRejected, response.StateUnknown)
 	node.Put(t, shop, `{metadata: {name: shop}, spec: {delivery: bundle}}`)
 
-	// The agent can't distinguish an istiod outside the cluster from an istiod that is down.
+	// An istiod outside the cluster has no pod.
 	c.Kubectl(t, "", "delete", "pod", "istiod", "--namespace=istio-system")
-	expect(response.StateInSync, response.StateDegraded)
+	wait.ForText(t, wait.Limit, "no pod with the label app=istiod", func() string {
+		findings, _ := node.TryRun(t, "", "doctor", "edge/shop") // doctor fails while facts are unknown
+		return findings
+	})
+	expect(response.StateInSync, response.StateUnknown)
 }

@@ -1,0 +1,424 @@
+package health
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/response"
+	v1 "github.com/meshwright/meshwright/api/v1"
+	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/snapshot/plan"
+)
+
+// callKinds is a set of ways in which a service is called.
+type callKinds uint8
+
+const (
+	byGlobalName      callKinds = 1 << iota // from this cluster
+	byKubernetesName                        // from this cluster
+	fromOtherClusters                       // by any name
+	fromGateway
+)
+
+// A routeEffect says which calls a finding about routing applies to.
+type routeEffect struct {
+	callee  intent.Path
+	calls   callKinds
+	verdict response.Verdict // "" if the calls still reach the service
+}
+
+// A routingProblem is a finding about routing, before its callers are named.
+type routingProblem struct {
+	routeEffect
+	level   response.Level
+	check   *check
+	object  string // the foreign object's kind and name
+	message string // it contains callersPlaceholder if it is about callers on this cluster
+	fix     string
+}
+
+const callersPlaceholder = "{callers}"
+
+// routingChecks compares the declared calls with the VirtualServices, DestinationRules and Sidecars that Meshwright
+// does not manage. See docs/design/foreign-routing.md.
+type routingChecks struct {
+	*checks
+	table   routingTable
+	intents *state.State // as the cluster receives them
+}
+
+func (e *checks) checkRouting(k *intent.KubernetesFacts) {
+	if k.OmitsRouting {
+		e.add(response.LevelWarning, checkForeignRouting, nil, "Delete the objects that are not in use.",
+			"The cluster has too many VirtualServices, DestinationRules and Sidecars to report, so they were not compared with the declared calls.")
+		return
+	}
+	mayLackAutoMTLS := slices.ContainsFunc(e.facts.Meshes, func(m intent.MeshFacts) bool { return m.DisablesAutoMTLS }) ||
+		slices.ContainsFunc(k.Namespaces, func(n intent.NamespaceFacts) bool { return n.MTLSDisabledBy != "" })
+	if len(k.Routing) == 0 && !mayLackAutoMTLS {
+		return
+	}
+
+	r := routingChecks{e, routingTable{k.Routing, plan.RootNamespace(e.record)}, e.cache.state.ForCluster(e.cluster)}
+	for _, c := range e.needs.declaredCallees(r.intents) {
+		r.checkCallers(c)
+		if c.server != nil {
+			for _, p := range slices.Concat(r.findBypassed(c), r.findAtEastWestGateway(c), r.findAtIngressGateways(c)) {
+				r.report(c, c.server, p, p.message)
+			}
+		}
+	}
+}
+
+func (r routingChecks) report(c *callee, w *workload, p routingProblem, message string) {
+	p.callee = c.Path
+	f := r.add(p.level, cmp.Or(p.check, checkForeignRouting), w, p.fix, "%s", message)
+	f.route, f.detail = &p.routeEffect, fmt.Sprint(c.Path, p.object, p.calls)
+}
+
+// checkCallers reports the objects that affect the callers on this cluster. Callers of one group that have the same
+// problem get the same message, which names all of them.
+func (r routingChecks) checkCallers(c *callee) {
+	type key struct {
+		routingProblem
+		group intent.Path
+	}
+	var order []key
+	affected := map[key][]caller{}
+	for _, from := range c.callers {
+		for _, p := range r.findAtCaller(c, from.Workload) {
+			k := key{p, from.group}
+			if affected[k] == nil {
+				order = append(order, k)
+			}
+			affected[k] = append(affected[k], from)
+		}
+	}
+
+	for _, k := range order {
+		var names []string
+		for _, from := range affected[k] {
+			names = append(names, from.name)
+		}
+		message := strings.Replace(k.message, callersPlaceholder, listCallers(names), 1)
+		for _, from := range affected[k] {
+			r.report(c, from.workload, k.routingProblem, message)
+		}
+	}
+}
+
+func (r routingChecks) findAtCaller(c *callee, from intent.Workload) (out []routingProblem) {
+	names := c.namesFor(from.Namespace)
+	hidden := filter(names, func(n hostName) bool { return r.table.hides(from, n.namespace, n.host) })
+	for _, name := range names {
+		if slices.Contains(hidden, name) {
+			out = append(out, hiddenName(c, r.table.sidecarOf(from), from, name, len(hidden) == len(names)))
+			continue
+		}
+		out = append(out, r.findVirtualServices(from, name)...)
+
+		// A route leads calls from one name to the other, and only the destination's rules apply.
+		switch {
+		case c.server != nil && c.server.isHeadless: // each name has its own endpoints
+		case c.server != nil && name.host == c.kubernetesName, c.server == nil && name.host == c.globalName:
+			name.calls = byGlobalName | byKubernetesName
+		default:
+			continue
+		}
+		out = append(out, r.findDestinationRules(c, from, name)...)
+	}
+	return out
+}
+
+// hiddenName describes a Sidecar that does not import one of a callee's names. Apps use only one of the names, so
+// it is an error only if no other name works as it did before the service was declared.
+func hiddenName(c *callee, sidecar *intent.RoutingFacts, from intent.Workload, name hostName, hidesAll bool) routingProblem {
+	entry := name.namespace + "/" + name.host
+	if name.namespace == from.Namespace {
+		entry = "./" + name.host
+	}
+	p := newProblem(sidecar, name.calls, response.LevelWarning, fmt.Sprintf("Make the Sidecar's egress hosts include %q.", entry),
+		"hides %s from %s, so their calls to that name", name.host, callersPlaceholder)
+	switch isGlobalName := name.calls&byGlobalName != 0; {
+	case c.isExternal():
+		p.level, p.verdict, p.message = response.LevelUnknown, response.VerdictUnknown, p.message+" bypass the external service's settings, and may fail."
+	case name.calls&byKubernetesName != 0 && !c.requiresMutualTLS():
+		p.message += " don't use mutual TLS."
+	default:
+		p.level, p.verdict, p.message = errorIf(hidesAll || isGlobalName && c.server == nil), response.VerdictRefused, p.message+" fail."
+	}
+	return p
+}
+
+func (r routingChecks) findVirtualServices(from intent.Workload, name hostName) (out []routingProblem) {
+	const keepOne = "Istio uses one VirtualService for a host. Move its rules to the service's routes and delete it, or see docs/tasks/canary.md."
+	found := r.table.virtualServices(from, name.host)
+	for i, o := range found {
+		switch {
+		case o.IsManaged:
+		case i == 0 && slices.ContainsFunc(found, isManaged):
+			p := newProblem(o, name.calls, response.LevelError, keepOne, "replaces Meshwright's routes for the calls from %s to %s.", callersPlaceholder, name.host)
+			p.verdict = response.VerdictUnknown
+			out = append(out, p)
+		case !o.HasPolicy:
+		case i == 0:
+			p := newProblem(o, name.calls, response.LevelInfo, "", "routes the calls from %s to %s.", callersPlaceholder, name.host)
+			if o.Diverts {
+				p.verdict = response.VerdictUnknown
+			}
+			out = append(out, p)
+		case found[0].IsManaged:
+			out = append(out, newProblem(o, name.calls, shadowedLevel(o, name.host), keepOne,
+				"has no effect on the calls from %s to %s, because Meshwright's routes take precedence.", callersPlaceholder, name.host))
+		}
+	}
+	return out
+}
+
+// sameExportTo is the fix for DestinationRules that Istio does not merge.
+const sameExportTo = "Istio merges only rules that are in the same namespace and have the same exportTo and no workloadSelector. Remove these fields, and keep the rule in the service's namespace."
+
+func (r routingChecks) findDestinationRules(c *callee, from intent.Workload, name hostName) (out []routingProblem) {
+	const keepOne = "Istio uses one traffic policy for a host. Move the rule's settings to the service's trafficPolicy, and remove them from the rule."
+	visible, used := r.table.destinationRules(from, name.namespace, name.host)
+	own, policy := first(filter(visible, isManaged)), policyOf(used)
+	usesOwn := slices.ContainsFunc(used, isManaged)
+	add := func(o *intent.RoutingFacts, level response.Level, verdict response.Verdict, fix, format string) {
+		p := newProblem(o, name.calls, level, fix, format, callersPlaceholder, name.host)
+		p.verdict = verdict
+		out = append(out, p)
+	}
+
+	for _, o := range visible {
+		isUsed, plainPorts := slices.Contains(used, o), filter(c.ports, func(p v1.ServicePort) bool { return !isMutual(o.TLSMode(p.Port)) })
+		switch {
+		case o.IsManaged:
+		case o == policy && len(plainPorts) > 0 && c.requiresMutualTLS():
+			verdict := response.VerdictUnknown
+			if len(plainPorts) == len(c.ports) && c.server != nil {
+				verdict = response.VerdictRefused
+			}
+			add(o, response.LevelError, verdict, "Remove the tls settings from the rule.", "turns off Istio's mutual TLS, so the calls from %s to %s fail.")
+		case o == first(used) && own != nil && !usesOwn && own.HasSubsets && r.hasRoutes(c):
+			add(o, response.LevelError, response.VerdictUnknown, sameExportTo, "replaces Meshwright's subsets, so the calls from %s to %s fail if a route refers to one.")
+		case own != nil && own.HasPolicy && (o == policy || policy == nil && o == first(used)):
+			verdict := response.Verdict("")
+			if c.server == nil { // the generated policy has the server name that the gateways route by
+				verdict = response.VerdictUnknown
+			}
+			add(o, response.LevelError, verdict, keepOne, "replaces Meshwright's traffic policy for the calls from %s to %s.")
+		case usesOwn && !isUsed && o.HasSubsets && slices.Contains(o.Hosts, name.host):
+			add(o, response.LevelUnknown, response.VerdictUnknown, sameExportTo, "is replaced by Meshwright's rule, so the calls from %s to %s fail if a route refers to its subsets.")
+		case !o.HasPolicy:
+		case o == policy && slices.Contains(o.Hosts, name.host):
+			add(o, response.LevelInfo, "", "", "sets the traffic policy for the calls from %s to %s.")
+		case usesOwn && !isUsed && slices.Contains(o.Hosts, name.host) && policy == nil:
+			add(o, response.LevelWarning, "", sameExportTo, "has no effect on the calls from %s to %s, because Meshwright's rule takes precedence.")
+		case usesOwn && o != policy && (policy == nil || policy.IsManaged):
+			add(o, shadowedLevel(o, name.host), "", keepOne, "has no effect on the calls from %s to %s, because Meshwright's rule takes precedence.")
+		}
+	}
+
+	leavesChoice := func(p v1.ServicePort) bool { return policy == nil || policy.TLSMode(p.Port) == "" }
+	if c.server != nil && c.server.isStrict && name.host == c.kubernetesName && slices.ContainsFunc(c.ports, leavesChoice) {
+		out = append(out, r.findAutoMTLSObstacle(c, name)...)
+	}
+	return out
+}
+
+// findAutoMTLSObstacle returns the setting that makes callers send plain text to a service that relies on auto mTLS.
+func (r routingChecks) findAutoMTLSObstacle(c *callee, name hostName) []routingProblem {
+	var setting string
+	if slices.ContainsFunc(r.facts.Meshes, func(m intent.MeshFacts) bool { return m.DisablesAutoMTLS }) {
+		setting = "meshConfig.enableAutoMtls is false"
+	}
+	for _, n := range r.facts.Kubernetes.Namespaces {
+		if n.Name == c.namespace && n.MTLSDisabledBy != "" {
+			setting = "PeerAuthentication " + n.MTLSDisabledBy + " has the mode DISABLE"
+		}
+	}
+	if setting == "" || !plan.RoutesFrom(r.intents, c.Object, r.intents.Get(r.cluster)).UsesAutoMTLS() {
+		return nil
+	}
+	return []routingProblem{{
+		routeEffect: routeEffect{calls: name.calls, verdict: response.VerdictRefused}, level: response.LevelError, check: checkAutoMTLS,
+		message: fmt.Sprintf("The calls from %s to %s don't use mutual TLS and are refused, because %s.", callersPlaceholder, name.host, setting),
+		fix:     "Change that setting, or set management.tlsType to MUTUAL in the service's document.",
+	}}
+}
+
+// findBypassed returns the app's own objects for the Kubernetes name that don't apply to some of the service's callers.
+func (r routingChecks) findBypassed(c *callee) (out []routingProblem) {
+	isForService := func(o *intent.RoutingFacts) bool {
+		return !o.IsManaged && o.HasPolicy && !o.HasSelector && slices.Contains(o.Hosts, c.kubernetesName) && o.Namespace == c.namespace
+	}
+	var local []string
+	for _, from := range c.callers {
+		local = append(local, c.describeCaller(from.group, from.name))
+	}
+
+	for _, o := range slices.Concat(r.table.find("VirtualService", isForService), r.table.find("DestinationRule", isForService)) {
+		var calls callKinds
+		var bypassing, remedies []string
+		field, appliesToRoutedCalls := "routes", false
+		if o.Kind == "DestinationRule" {
+			field, appliesToRoutedCalls = "trafficPolicy", !c.server.isHeadless
+		}
+		if len(c.callers) > 0 && !appliesToRoutedCalls && specificity(o, c.globalName) == 0 {
+			calls |= byGlobalName
+			bypassing = append(bypassing, fmt.Sprintf("calls from %s to %s", listCallers(local), c.globalName))
+			remedies = append(remedies, "set globalName to "+c.kubernetesName)
+		}
+		if len(c.remoteCallers) > 0 {
+			calls |= fromOtherClusters
+			bypassing = append(bypassing, fmt.Sprintf("all calls from %s in other clusters", listCallers(c.remoteCallers)))
+			remedies = append(remedies, "run the service in its callers' clusters")
+		}
+		if calls != 0 {
+			fix := fmt.Sprintf("Move its settings to the service's %s, which apply to all callers. To keep the object instead, %s. See docs/tasks/canary.md.", field, strings.Join(remedies, ", and "))
+			out = append(out, newProblem(o, calls, response.LevelWarning, fix, "is bypassed by %s.", strings.Join(bypassing, ", and by ")))
+		}
+	}
+	return out
+}
+
+// findAtEastWestGateway returns the rule that hides the subsets by which the east-west gateway routes.
+func (r routingChecks) findAtEastWestGateway(c *callee) []routingProblem {
+	g := r.record.Gateway(v1.EastWest)
+	if g == nil || len(c.remoteCallers) == 0 || c.kubernetesName != r.intents.GatewayHost(c.Object) {
+		return nil
+	}
+	visible, used := r.table.destinationRules(gatewayWorkload(g), c.namespace, c.kubernetesName)
+	if len(used) == 0 || !slices.ContainsFunc(visible, isManaged) || slices.ContainsFunc(used, isManaged) {
+		return nil
+	}
+	p := newProblem(used[0], fromOtherClusters, response.LevelError, sameExportTo,
+		"replaces Meshwright's rule for %s at the east-west gateway, so all calls from %s in other clusters fail.", c.kubernetesName, listCallers(c.remoteCallers))
+	p.verdict = response.VerdictRefused
+	return []routingProblem{p}
+}
+
+// findAtIngressGateways returns the DestinationRules that affect the ingress gateways' calls. It also returns the
+// app's own gateway routes, if the service refuses their calls or publishes more.
+func (r routingChecks) findAtIngressGateways(c *callee) (out []routingProblem) {
+	const addClient = "`{name: gateway, ingressGateway: true}` to the service's clients."
+	for _, g := range r.record.GatewaysOf(v1.Ingress) {
+		isExposed, isAdmitted := r.admitsGateway(c, g)
+		if isExposed || r.intents.GatewayClient(c.Path) != nil {
+			for _, p := range r.findDestinationRules(c, gatewayWorkload(g), hostName{c.kubernetesName, c.namespace, fromGateway}) {
+				p.message = strings.Replace(p.message, callersPlaceholder, "gateway "+g.Name, 1)
+				out = append(out, p)
+			}
+		}
+
+		isAtGateway := func(selector string) bool { return intent.AreNestedLabels(selector, intent.FormatLabels(g.Selector)) }
+		for _, o := range r.table.find("VirtualService", func(o *intent.RoutingFacts) bool {
+			return slices.Contains(o.Destinations, c.kubernetesName) && slices.ContainsFunc(o.Gateways, isAtGateway)
+		}) {
+			switch {
+			case isExposed:
+				out = append(out, newProblem(o, fromGateway, response.LevelWarning, "To publish only its routes, remove externalSupport, and add "+addClient,
+					"routes calls from outside the mesh to %s, but externalSupport publishes the service regardless of those routes.", c.kubernetesName))
+			case !isAdmitted:
+				out = append(out, newProblem(o, fromGateway, response.LevelWarning, "If the service should be reachable through those routes, add "+addClient,
+					"routes calls from gateway %s to %s, which refuses them.", g.Name, c.kubernetesName))
+			case r.hasRoutes(c):
+				out = append(out, newProblem(o, fromGateway, response.LevelWarning, "Repeat the rules that outside callers need in the VirtualService.",
+					"routes calls from gateway %s to %s, so those calls bypass the service's routes.", g.Name, c.kubernetesName))
+			}
+		}
+	}
+	return out
+}
+
+// admitsGateway reports whether any intent for c's Kubernetes Service exposes it, and whether one admits g's calls.
+func (r routingChecks) admitsGateway(c *callee, g *v1.Gateway) (isExposed, isAdmitted bool) {
+	for _, service := range r.intents.IntentsOfService(c.Object) {
+		isExposed, isAdmitted = isExposed || service.ServiceSpec().ExternalSupport, isAdmitted || !intent.RestrictsCallers(service)
+		for client := range r.intents.List(intent.KindClient, service.Path) {
+			isAdmitted = isAdmitted || client.ClientSpec().IngressGateway || slices.Contains(r.intents.ClientNamespaces(client), g.Namespace)
+		}
+	}
+	return isExposed, isAdmitted
+}
+
+func (r routingChecks) hasRoutes(c *callee) bool {
+	return !c.isExternal() && len(plan.RoutingRules(r.intents, r.intents.IntentsOfService(c.Object))) > 0
+}
+
+// newProblem returns a problem whose message begins with the name of o.
+func newProblem(o *intent.RoutingFacts, calls callKinds, level response.Level, fix, format string, args ...any) routingProblem {
+	object := o.Kind + " " + o.Namespace + "/" + o.Name
+	if kind, name, isConverted := strings.Cut(o.Parent, "/"); isConverted {
+		object = kind + " " + o.Namespace + "/" + name
+	}
+	message := object + ", which Meshwright does not manage, " + fmt.Sprintf(format, args...)
+	return routingProblem{routeEffect: routeEffect{calls: calls}, level: level, object: object, message: message, fix: fix}
+}
+
+// shadowedLevel returns the level of the finding that a generated object takes precedence over o. It is normal
+// for a wildcard to yield to more specific objects.
+func shadowedLevel(o *intent.RoutingFacts, host string) response.Level {
+	if slices.Contains(o.Hosts, host) {
+		return response.LevelWarning
+	}
+	return response.LevelInfo
+}
+
+// isMutual reports whether a DestinationRule's TLS mode lets proxies use Istio's mutual TLS.
+func isMutual(mode string) bool { return mode == "" || mode == "ISTIO_MUTUAL" }
+
+// listCallers joins the first few app names, and counts the rest.
+func listCallers(names []string) string {
+	const most = 5
+	names = slices.Compact(slices.Sorted(slices.Values(names)))
+	if len(names) > most+1 {
+		names = append(names[:most], fmt.Sprintf("%d other apps", len(names)-most))
+	}
+	if len(names) == 1 {
+		return names[0]
+	}
+	return strings.Join(names[:len(names)-1], ", ") + " and " + names[len(names)-1]
+}
+
+// selectRouting selects the findings about routing that apply to the call.
+func (c *examinedCall) selectRouting() {
+	if c.Service == nil {
+		return
+	}
+	add := func(r *Report, calls callKinds) {
+		for _, f := range r.findings {
+			if f.route == nil || f.route.callee != c.Service.Path || f.route.calls&calls == 0 {
+				continue
+			}
+			isAboutService := f.workload.Service != ""
+			if !isAboutService && (f.workload.Namespace != c.Namespace || f.workload.Selector != c.AppLabel) {
+				continue
+			}
+			e := effect{finding: f, report: r, hops: clientHops, failsAll: f.route.verdict == response.VerdictRefused && c.destination.Alike == 0}
+			if calls == fromOtherClusters {
+				e.hops = gatewayHops
+			}
+			if f.route.verdict != "" {
+				c.effects = append(c.effects, e)
+			} else if c.isVisible(e) {
+				c.notes = append(c.notes, r.cluster.ShortClusterName()+": "+f.message)
+			}
+		}
+	}
+
+	switch {
+	case c.IsFromGateway:
+		add(c.client, fromGateway)
+	case c.UsesKubernetesName:
+		add(c.client, byKubernetesName)
+	default:
+		add(c.client, byGlobalName)
+	}
+	if c.server != nil && c.isRemote {
+		add(c.server, fromOtherClusters)
+	}
+}
