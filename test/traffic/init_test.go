@@ -4,12 +4,14 @@ import (
 	"cmp"
 	"fmt"
 	"os/exec"
+	"path/filepath"
 	"strings"
 	"testing"
 
 	appsv1 "k8s.io/api/apps/v1"
 	"sigs.k8s.io/yaml"
 
+	"github.com/meshwright/meshwright/internal/doctest"
 	"github.com/meshwright/meshwright/internal/testing/testfile"
 	"github.com/meshwright/meshwright/test/mesh"
 	"github.com/meshwright/meshwright/test/meshwright"
@@ -46,6 +48,39 @@ func TestInitBookinfo(t *testing.T) {
 		callCase{pods["productpage-v1-0"], "GET http://ratings" + domain, 403},
 		callCase{pods["details-v1-0"], "GET http://reviews" + domain, 403}))
 	checkDoctor()
+}
+
+// TestPatchedChart follows the task page for an app that needs init's patch, up to enforced clients.
+func TestPatchedChart(t *testing.T) {
+	t.Parallel()
+	m := mesh.Shared(t)
+	a, shell := m.Cluster(t, "a"), doctest.NewSession(t, doctest.Config{})
+	shell.Save(t, "manifests.yaml", testfile.Read(t, "testdata/ring.yaml"))
+	documents := runInit(t, "testdata/ring.yaml", "--patch", filepath.Join(shell.Dir, "mesh"))
+	for _, block := range doctest.Blocks(t, "docs/tasks/init.md") {
+		shell.Run(t, block.Commands...)
+	}
+	manifests := filepath.Join(shell.Dir, "patched.yaml")
+	pods := deployManifests(t, a, manifests, 3100, 9095)
+	m.Apply(t, documents)
+
+	byAddress := "GET h2c://" + pods["ring-1"].IP + ":9095"
+	calls := []callCase{
+		{pods["router-0"], byAddress, 200},
+		{pods["router-0"], "GET http://ring.${NS}.svc.cluster.local:3100", 200},
+		{pods["router-0"], "GET h2c://ring.${NS}.svc.cluster.local:9095", 200},
+		{pods["ring-0"], byAddress, 200},
+	}
+	documents = endAudit(awaitClients(t, manifests, pods, 1, func() { expectCases(t, calls) }))
+	m.Apply(t, documents)
+	stranger := a.Pod(t, mesh.PodConfig{App: "stranger", ServiceAccount: "default"})
+	expectCases(t, append(calls,
+		callCase{pods["web-0"], byAddress, anyRejection},
+		callCase{pods["web-0"], "GET http://ring.${NS}.svc.cluster.local:3100", 403},
+		callCase{stranger, byAddress, anyRejection}))
+	if again := runInit(t, manifests, "-f", testfile.Temp(t, documents)); again != "" {
+		t.Errorf("a second run prints:\n%s", again)
+	}
 }
 
 // runInit runs `meshwright init` on a manifest file, for the test's namespace on cluster a, and returns the

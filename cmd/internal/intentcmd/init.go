@@ -1,9 +1,12 @@
 package intentcmd
 
 import (
+	"bytes"
 	"cmp"
 	"context"
+	"fmt"
 	"os"
+	"path/filepath"
 
 	"github.com/spf13/cobra"
 
@@ -22,19 +25,27 @@ determine.
 
 Each service starts with "authorization: audit", so its sidecars record undeclared callers instead of refusing them.
 To add those callers as clients, run the command again with --audited-calls, which asks the hub about all clusters, or
-with --audit-log, which reads the sidecars' logs. The command contacts the hub only with --audited-calls. See
-docs/tasks/init.md.`
+with --audit-log, which reads the sidecars' logs. The command contacts the hub only with --audited-calls.
+
+Apps that share a service account can't be told apart, and calls to a pod's IP address carry no identity on an HTTP
+port. With --patch, the command writes a kustomize component that corrects both, and the documents describe the patched
+manifests.
+
+If the input also contains the namespace's existing documents, the command prints only the documents that are new or
+that must change, and keeps your other fields. It never modifies the input. See docs/tasks/init.md.`
 
 func newInit(conn *cli.Connection) *cobra.Command {
 	var files input.Input
 	var options scaffold.Options
-	var auditLog string
+	var auditLog, patchDir string
 	var asksHub bool
 	cmd := &cobra.Command{
 		Use:   "init -f FILE",
 		Short: "Generate documents from Kubernetes manifests",
 		Long:  initLong,
 		Example: "  helm template orders ./chart | meshwright init -f - -n shop --cluster shop-1 >shop.yaml\n" +
+			"  meshwright init -f manifests.yaml --cluster shop-1 --patch mesh\n" +
+			"  meshwright init -f manifests.yaml -f shop.yaml\n" +
 			"  meshwright init -f manifests.yaml --cluster shop-1 --audited-calls\n" +
 			"  meshwright init -f manifests.yaml --cluster shop-1 --audit-log proxies.log",
 		Args: cobra.NoArgs,
@@ -60,18 +71,25 @@ func newInit(conn *cli.Connection) *cobra.Command {
 
 			var hubErr error // unlike the other errors of Generate, it is not a usage error
 			if asksHub {
-				options.AuditedCalls = func(group string) (calls response.AuditedCalls, _ error) {
-					calls, hubErr = readAuditedCalls(cmd.Context(), conn, options.Project, group)
+				options.AuditedCalls = func(project, group string) (calls response.AuditedCalls, _ error) {
+					calls, hubErr = readAuditedCalls(cmd.Context(), conn, project, group)
 					return calls, hubErr
 				}
 			}
 
-			documents, warnings, err := scaffold.Generate(objects, options)
+			options.WantsPatch = patchDir != ""
+			result, err := scaffold.Generate(objects, options)
 			if err != nil {
 				return cmp.Or(hubErr, cli.Usagef("%w", err))
 			}
-			cli.PrintWarnings(cmd.ErrOrStderr(), warnings)
-			_, err = cmd.OutOrStdout().Write(documents)
+			if err := writePatch(patchDir, result.Patch); err != nil {
+				return err
+			}
+			cli.PrintWarnings(cmd.ErrOrStderr(), result.Warnings)
+			if len(result.Documents) == 0 {
+				fmt.Fprintln(cmd.ErrOrStderr(), "No document needs to be added or replaced.")
+			}
+			_, err = cmd.OutOrStdout().Write(result.Documents)
 			return err
 		},
 	}
@@ -82,8 +100,25 @@ func newInit(conn *cli.Connection) *cobra.Command {
 	flags.StringVarP(&options.Group, "group", "g", "", "The name of the generated `group`. Defaults to the namespace.")
 	flags.StringSliceVar(&options.Clusters, "cluster", nil, "A `cluster` that runs the apps. Can be repeated.")
 	flags.StringVar(&auditLog, "audit-log", "", "A `file` with sidecar logs. The callers in its audit lines are added as clients.")
+	flags.StringVar(&patchDir, "patch", "", "A new `directory` for a kustomize component with the changes that the manifests need.")
 	flags.BoolVar(&asksHub, "audited-calls", false, "Add the callers that the fleet's sidecars have reported to the hub as clients.")
 	return conn.AddTo(cmd)
+}
+
+// writePatch writes files to dir. It replaces no file, because the patch for manifests that are already patched
+// lacks the earlier changes.
+func writePatch(dir string, files map[string][]byte) error {
+	for name, content := range files {
+		if old, err := os.ReadFile(filepath.Join(dir, name)); err == nil && !bytes.Equal(old, content) {
+			return cli.Usagef("%s already exists: choose another directory for --patch, or delete this one and pass the unpatched manifests", filepath.Join(dir, name))
+		}
+	}
+	for name, content := range files {
+		if err := cmp.Or(os.MkdirAll(dir, 0o755), os.WriteFile(filepath.Join(dir, name), content, 0o644)); err != nil {
+			return fmt.Errorf("write the patch: %w", err)
+		}
+	}
+	return nil
 }
 
 func readAuditedCalls(ctx context.Context, conn *cli.Connection, project, group string) (response.AuditedCalls, error) {

@@ -8,14 +8,13 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/labels"
-
-	"github.com/meshwright/meshwright/api/intent/field"
 )
 
 // app is a set of pods that share their policies and their identity.
 type app struct {
 	name, account string
 	labels        labels.Set
+	workloads     []*workload
 	services      []*service
 	statefulPods  int // the total replicas of the app's StatefulSets
 	allowsPeers   bool
@@ -35,7 +34,7 @@ func (a *app) spec() object {
 // addApp adds an app for workloads that have the same service account. It adjusts name to be valid and unique.
 func (g *group) addApp(name string, selector labels.Set, workloads ...*workload) {
 	name = strings.TrimRight(fmt.Sprintf("%.60s", name), "-.")
-	a := &app{name: name, account: workloads[0].account(), labels: selector}
+	a := &app{name: name, account: workloads[0].account(), labels: selector, workloads: workloads}
 	for n := 2; g.apps[a.name] != nil; n++ {
 		a.name = fmt.Sprintf("%s-%d", name, n)
 	}
@@ -52,20 +51,20 @@ func (g *group) addApp(name string, selector labels.Set, workloads ...*workload)
 // addServices adds the Services and their apps. Policies apply to pods, so Services that share pods must share
 // an app. The Service that selects the most workloads is processed first and defines the app.
 func (g *group) addServices(m *manifests) {
-	selected := map[*corev1.Service][]*workload{}
+	selected := map[*kubernetesService][]*workload{}
 	for _, s := range m.services {
 		selected[s] = m.selectedBy(s)
 	}
-	slices.SortFunc(m.services, func(a, b *corev1.Service) int {
+	slices.SortFunc(m.services, func(a, b *kubernetesService) int {
 		return cmp.Or(len(selected[b])-len(selected[a]), len(stableLabels(a.Spec.Selector))-len(stableLabels(b.Spec.Selector)), cmp.Compare(a.Name, b.Name))
 	})
 
-	widest := map[*app]*corev1.Service{}
+	widest := map[*app]*kubernetesService{}
 	for _, source := range m.services {
 		workloads := selected[source]
 		if reason := reasonToSkip(source, workloads); reason != "" {
 			g.todos.add("Service %s was skipped, because %s.", source.Name, reason)
-			g.warnings = append(g.warnings, field.SanitizeText(fmt.Sprintf("Service %s was skipped and stays unprotected, because %s", source.Name, reason)))
+			g.warnings.add("Service %s was skipped and stays unprotected, because %s", source.Name, reason)
 			continue
 		}
 		if workloads[0].app == nil {
@@ -75,7 +74,9 @@ func (g *group) addServices(m *manifests) {
 
 		a, s := workloads[0].app, newService(source, workloads)
 		if len(workloads) < len(selected[widest[a]]) {
-			s.todos.add("This service and Service %s belong to the same app, so clients of this service can reach this service's ports on the pods of both services.", widest[a].Name)
+			s.todos.add("Clients of this service can reach its ports on all pods of Service %s. If the other pods use the same ports, limit each client with access rules.", widest[a].Name)
+			g.warnings.add("%s can't be told apart, because Service %s selects them all and makes them one app. A client of one can call the same port on the others, unless access rules limit its paths",
+				listWorkloads(a.workloads), widest[a].Name)
 		}
 		a.services = append(a.services, s)
 	}
@@ -83,7 +84,7 @@ func (g *group) addServices(m *manifests) {
 
 // reasonToSkip returns the reason why no document can be generated for Service s, or "" if s is supported.
 // The workloads are those that s selects.
-func reasonToSkip(s *corev1.Service, workloads []*workload) string {
+func reasonToSkip(s *kubernetesService, workloads []*workload) string {
 	switch {
 	case s.Spec.Type == corev1.ServiceTypeExternalName:
 		return "it is an alias. An ExternalService can describe " + s.Spec.ExternalName
@@ -106,9 +107,11 @@ func reasonToSkip(s *corev1.Service, workloads []*workload) string {
 // addCallers adds apps for the workloads that have no service.
 func (g *group) addCallers(workloads []*workload) {
 	for _, w := range workloads {
-		isCovered := slices.ContainsFunc(g.appsWithAccount(w.account()), func(a *app) bool { return w.hasLabels(a.labels) })
-		switch {
-		case isCovered:
+		apps := g.appsWithAccount(w.account())
+		switch i := slices.IndexFunc(apps, func(a *app) bool { return w.hasLabels(a.labels) }); {
+		case w.app != nil:
+		case i >= 0:
+			w.app, apps[i].workloads = apps[i], append(apps[i].workloads, w)
 		case w.skipsInjection():
 			g.todos.add("%s %s was skipped, because its pods have no sidecar.", w.kind, w.name)
 		default:
@@ -121,7 +124,7 @@ func (g *group) addCallers(workloads []*workload) {
 }
 
 func (g *group) appsWithAccount(account string) (apps []*app) {
-	for _, a := range g.apps {
+	for _, a := range g.sortedApps() {
 		if a.account == account {
 			apps = append(apps, a)
 		}
@@ -135,6 +138,15 @@ func (g *group) hasOwnAccount(a *app) bool {
 	return a.account != "default" && len(g.appsWithAccount(a.account)) == 1
 }
 
+// siblingsOf returns the other apps that a may replicate data with. Helm charts often give a primary and its
+// replicas the same service account. Sharing the default account implies no such relationship.
+func (g *group) siblingsOf(a *app) []*app {
+	if a.account == "default" || a.statefulPods == 0 {
+		return nil
+	}
+	return slices.DeleteFunc(g.appsWithAccount(a.account), func(other *app) bool { return other == a || other.statefulPods == 0 })
+}
+
 // addPeers sets "peers: allow" to keep replication working for StatefulSets without a dedicated service
 // account. The audit log may not show calls between replicas, because some replicas call each other only after
 // a failover.
@@ -143,11 +155,7 @@ func (g *group) addPeers() {
 		if g.hasOwnAccount(a) || a.statefulPods == 0 || len(a.services) == 0 {
 			continue
 		}
-
-		// Helm charts often give a primary and its replicas the same service account. Sharing the default
-		// account implies no such relationship.
-		hasSibling := a.account != "default" && slices.ContainsFunc(g.appsWithAccount(a.account), func(other *app) bool { return other != a && other.statefulPods > 0 })
-		if a.statefulPods > 1 || hasSibling {
+		if a.statefulPods > 1 || len(g.siblingsOf(a)) > 0 {
 			a.allowsPeers = true
 			a.services[0].todos.add("\"peers: allow\" allows calls from every pod with service account %s. Check that no unrelated app uses that account.", a.account)
 		} else {

@@ -32,6 +32,6 @@ func (g *group) addReportedClients(summary *response.AuditedCalls) {
 
 // warn adds message both as a warning and as a comment.
 func (g *group) warn(message string) {
-	g.warnings = append(g.warnings, message)
+	g.warnings.add("%s", message)
 	g.todos.add("The clients may be incomplete: %s.", message)
 }

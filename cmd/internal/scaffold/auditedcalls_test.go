@@ -17,12 +17,12 @@ func TestReportedClients(t *testing.T) {
 		{App: "catalog", PodPort: 8080, Namespace: "bank", ServiceAccount: "intruder", Clusters: 1},
 		{App: "catalog", PodPort: 8080, Clusters: 1},
 	}}
-	options := Options{Project: "shop", Namespace: "shop", Clusters: []string{"shop-1"}, AuditedCalls: func(group string) (response.AuditedCalls, error) {
+	options := Options{Project: "shop", Namespace: "shop", Clusters: []string{"shop-1"}, AuditedCalls: func(_, group string) (response.AuditedCalls, error) {
 		return map[string]response.AuditedCalls{"shop": summary}[group], nil
 	}}
-	got, warnings, err := Generate(parseManifests(t, testfile.Read(t, "testdata/audit/manifests.yaml")), options)
+	got, err := Generate(parseManifests(t, testfile.Read(t, "testdata/audit/manifests.yaml")), options)
 	if err != nil {
 		t.Fatal(err)
 	}
-	golden.Check(t, "testdata/audit/reported.yaml", string(got)+"# warning: "+strings.Join(warnings, "\n# warning: ")+"\n")
+	golden.Check(t, "testdata/audit/reported.yaml", string(got.Documents)+"# warning: "+strings.Join(got.Warnings, "\n# warning: ")+"\n")
 }

@@ -4,6 +4,7 @@ package scaffold
 import (
 	"bytes"
 	"cmp"
+	"encoding/json"
 	"fmt"
 	"io"
 	"maps"
@@ -21,113 +22,212 @@ import (
 
 // Options contains the settings that can't be derived from the manifests.
 type Options struct {
-	Project   string
+	Project   string    // ignored if the input has a Group document
 	Group     string    // default: the namespace
 	Namespace string    // default: the only namespace in the manifests
-	Clusters  []string  // the clusters on which all apps are placed
+	Clusters  []string  // the clusters on which all apps are placed; ignored if the input has a Group document
 	AuditLog  io.Reader // the logs of sidecars, or nil
 
-	// AuditedCalls asks the hub for the audited calls to a group in Project. It may be nil.
-	AuditedCalls func(group string) (response.AuditedCalls, error)
+	// WantsPatch requests [Result.Patch]. The documents then describe the patched manifests.
+	WantsPatch bool
+
+	// AuditedCalls asks the hub for the audited calls to a group. It may be nil.
+	AuditedCalls func(project, group string) (response.AuditedCalls, error)
+}
+
+// A Result is the output of [Generate].
+type Result struct {
+	// Documents is a YAML stream with one Group, and a Service in audit mode for each supported Kubernetes Service.
+	// If the input has documents, it contains only the documents that are new or that must change.
+	Documents []byte
+	// Patch holds the files of a kustomize component, by name. It gives each app its own service account, and lets
+	// sidecars use mutual TLS for calls to the addresses of a headless Service's pods.
+	Patch map[string][]byte
+	// Warnings name the Services that were skipped, the apps that can't be told apart, and the gaps in the audited calls.
+	Warnings []string
 }
 
 // group collects the apps of one namespace.
 type group struct {
-	namespace string
-	apps      map[string]*app
-	todos     todos
-	warnings  []string
+	project, name, namespace string
+	apps                     map[string]*app
+	todos, warnings          comments
+	findings                 comments // unlike todos, these are also reported for existing documents
 }
 
-// Generate returns a YAML stream with one Group, and a Service in audit mode for each supported Kubernetes
-// Service.
-// It also returns a warning for each Kubernetes Service that it skipped, and for each gap in the audited calls.
-func Generate(objects []unstructured.Unstructured, options Options) (documents []byte, warnings []string, err error) {
+// Generate returns the documents for the manifests in objects. objects may also contain the documents from an earlier run.
+func Generate(objects []unstructured.Unstructured, options Options) (*Result, error) {
 	m, err := decodeManifests(objects, options.Namespace)
 	if err != nil {
-		return nil, nil, err
+		return nil, err
 	}
-	g := &group{namespace: cmp.Or(m.namespace, "default"), apps: map[string]*app{}}
-	if m.namespace == "" {
-		g.todos.add("The manifests specify no namespace. If the apps don't run in the default namespace, use --namespace.")
-	}
-	if len(options.Clusters) == 0 {
-		g.todos.add("The documents have no effect until the apps are placed on clusters. Add placements, or use --cluster.")
+	g := &group{project: options.Project, namespace: cmp.Or(m.namespace, "default"), apps: map[string]*app{}}
+	g.name = cmp.Or(options.Group, g.namespace)
+	known, err := findExisting(m.documents, g.namespace, options.Group)
+	if err != nil {
+		return nil, err
 	}
 
 	g.addServices(m)
 	g.addCallers(m.workloads)
+	if known != nil {
+		g.project, g.name = projectOf(known.group), known.name()
+		known.adoptNames(g)
+	}
+	g.addReferences(m)
+
+	result, needed := &Result{}, g.planPatch(m)
+	if options.WantsPatch {
+		if result.Patch, err = needed.files(g, m); err != nil {
+			return nil, err
+		}
+		if len(needed.accounts)+len(needed.ports) == 0 {
+			g.warnings.add("the manifests need no change, so the patch is empty")
+		}
+		needed.apply(g, m)
+	} else {
+		needed.suggest()
+	}
+	g.warnOfSharedAccounts(needed)
 	g.addPeers()
+	if err := g.addAuditedClients(m, options); err != nil {
+		return nil, err
+	}
+
+	var out stream
+	if known != nil {
+		known.warnOfLeftovers(g, m)
+		g.writeChanges(&out, known)
+	} else {
+		g.writeAll(&out, m, options.Clusters)
+	}
+	result.Documents, result.Warnings = out.Bytes(), g.warnings
+	return result, out.err
+}
+
+func (g *group) addAuditedClients(m *manifests, options Options) error {
 	if options.AuditLog != nil {
-		if err := g.addClients(options.AuditLog); err != nil {
-			return nil, nil, fmt.Errorf("read the audit log: %w", err)
+		if err := g.addClients(options.AuditLog, m); err != nil {
+			return fmt.Errorf("read the audit log: %w", err)
 		}
 	}
 	if options.AuditedCalls != nil {
-		summary, err := options.AuditedCalls(cmp.Or(options.Group, g.namespace))
+		summary, err := options.AuditedCalls(g.project, g.name)
 		if err != nil {
-			return nil, nil, err
+			return err
 		}
 		g.addReportedClients(&summary)
 	}
-	documents, err = g.marshal(options)
-	return documents, g.warnings, err
+	return nil
 }
 
-// object is a YAML mapping for [document.WriteYAML].
+func (g *group) sortedApps() []*app {
+	return slices.SortedFunc(maps.Values(g.apps), func(a, b *app) int { return cmp.Compare(a.name, b.name) })
+}
+
+// object is a YAML mapping.
 type object = map[string]any
 
-func (g *group) marshal(options Options) ([]byte, error) {
-	var out bytes.Buffer
-	name := cmp.Or(options.Group, g.namespace)
-	if err := writeDocument(&out, g.todos, "Group", object{"name": name, "project": options.Project}, g.spec(options.Clusters)); err != nil {
-		return nil, err
+func (g *group) writeAll(out *stream, m *manifests, clusters []string) {
+	if m.namespace == "" {
+		g.todos.add("The manifests specify no namespace. If the apps don't run in the default namespace, use --namespace.")
 	}
-	for _, appName := range slices.Sorted(maps.Keys(g.apps)) {
-		a := g.apps[appName]
-		for _, s := range a.services {
-			out.WriteString("---\n")
-			if err := writeDocument(&out, s.todos, "Service", object{"name": s.name, "project": options.Project, "group": name}, s.spec(a)); err != nil {
-				return nil, err
-			}
-		}
-	}
-	return out.Bytes(), nil
-}
-
-func (g *group) spec(clusters []string) object {
 	apps := object{}
 	for name, a := range g.apps {
 		apps[name] = a.spec()
 	}
 	spec := object{"namespace": g.namespace, "apps": apps}
-	if len(clusters) > 0 && len(apps) > 0 {
-		spec["placements"] = []any{object{"apps": sequence(slices.Sorted(maps.Keys(apps))), "clusters": sequence(clusters)}}
+	if len(clusters) == 0 {
+		g.todos.add("The documents have no effect until the apps are placed on clusters. Add placements, or use --cluster.")
+	} else if len(apps) > 0 {
+		spec["placements"] = []any{object{"apps": slices.Sorted(maps.Keys(apps)), "clusters": clusters}}
 	}
-	return spec
+
+	out.write(newDocument("Group", object{"name": g.name, "project": g.project}, spec), nil, slices.Concat(g.todos, g.findings))
+	for _, a := range g.sortedApps() {
+		for _, s := range a.services {
+			out.write(g.serviceDocument(a, s), nil, slices.Concat(s.todos, s.findings))
+		}
+	}
 }
 
-func sequence(names []string) (items []any) {
-	for _, name := range names {
-		items = append(items, name)
+// writeChanges writes the documents that are new, and the existing documents that must change.
+func (g *group) writeChanges(out *stream, known *existing) {
+	g.warnings = append(g.warnings, g.findings.sorted()...)
+	if changes := known.updateGroup(g); len(changes) > 0 {
+		out.write(known.group, changes, nil)
 	}
-	return items
+	for _, a := range g.sortedApps() {
+		for _, s := range a.services {
+			documents := known.documentsOf(s)
+			if len(documents) == 0 {
+				out.write(g.serviceDocument(a, s), comments{"This service is new."}, s.todos)
+			}
+			for _, d := range documents {
+				if changes := known.updateService(d, s); len(changes) > 0 {
+					out.write(d, changes, nil)
+				}
+			}
+			for _, finding := range s.findings.sorted() {
+				g.warnings.add("Service %s: %s", s.source.Name, finding)
+			}
+		}
+	}
 }
 
-// todos are the comments above a document.
-type todos []string
+func (g *group) serviceDocument(a *app, s *service) object {
+	return newDocument("Service", object{"name": s.source.Name, "project": g.project, "group": g.name}, s.spec(a))
+}
+
+func newDocument(kind string, metadata, spec object) object {
+	return object{"apiVersion": v1.APIVersion, "kind": kind, "metadata": metadata, "spec": spec}
+}
+
+// comments are lines of text for the user, without duplicates.
+type comments []string
 
 // add adds a comment. It sanitizes the text, because args come from manifests and logs and must not be able to
 // break out of the comment.
-func (t *todos) add(format string, args ...any) {
-	*t = append(*t, field.SanitizeText(fmt.Sprintf(format, args...)))
+func (c *comments) add(format string, args ...any) {
+	if text := field.SanitizeText(fmt.Sprintf(format, args...)); !slices.Contains(*c, text) {
+		*c = append(*c, text)
+	}
 }
 
-func writeDocument(out *bytes.Buffer, comments todos, kind string, metadata, spec object) error {
-	for _, comment := range slices.Compact(slices.Sorted(slices.Values(comments))) {
-		fmt.Fprintln(out, "# TODO:", strings.ReplaceAll(wordwrap.WrapString(comment, 112), "\n", "\n#       "))
+func (c comments) sorted() []string { return slices.Sorted(slices.Values(c)) }
+
+// A stream is a YAML stream that remembers its first error.
+type stream struct {
+	bytes.Buffer
+	err error
+}
+
+// write appends a document, with comments that say what has changed and what is left to do.
+func (s *stream) write(o object, changes, todos comments) {
+	if s.Len() > 0 {
+		s.WriteString("---\n")
 	}
-	text, err := document.WriteYAML(object{"apiVersion": v1.APIVersion, "kind": kind, "metadata": metadata, "spec": spec})
-	out.Write(text)
-	return err
+	for _, comment := range changes {
+		fmt.Fprintln(s, "#", strings.ReplaceAll(wordwrap.WrapString(comment, 118), "\n", "\n# "))
+	}
+	for _, comment := range todos.sorted() {
+		fmt.Fprintln(s, "# TODO:", strings.ReplaceAll(wordwrap.WrapString(comment, 112), "\n", "\n#       "))
+	}
+	text, err := marshal(o)
+	s.Write(text)
+	s.err = cmp.Or(s.err, err)
+}
+
+func marshal(o object) ([]byte, error) {
+	text, err := json.Marshal(o)
+	if err != nil {
+		return nil, err
+	}
+	var plain object // with only the types that WriteYAML accepts
+	decoder := json.NewDecoder(bytes.NewReader(text))
+	decoder.UseNumber()
+	if err := decoder.Decode(&plain); err != nil {
+		return nil, err
+	}
+	return document.WriteYAML(plain)
 }

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"iter"
 	"maps"
 	"slices"
 	"strings"
@@ -13,13 +14,29 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/labels"
+
+	v1 "github.com/meshwright/meshwright/api/v1"
 )
 
 // manifests contains the Services and workloads of one namespace.
 type manifests struct {
 	namespace string // "" if it is unknown
-	services  []*corev1.Service
+	services  []*kubernetesService
 	workloads []*workload // controllers before pods
+
+	documents []*unstructured.Unstructured // Meshwright's documents
+	objects   []*unstructured.Unstructured // all Kubernetes objects, including those in other namespaces
+}
+
+// A kubernetesService is a Service in the manifests.
+type kubernetesService struct {
+	corev1.Service
+	object *unstructured.Unstructured
+}
+
+// indexOfPort returns the index of a TCP port in the Service's spec.
+func (s *kubernetesService) indexOfPort(number int) int {
+	return slices.IndexFunc(s.Spec.Ports, func(p corev1.ServicePort) bool { return int(p.Port) == number && isTCP(p) })
 }
 
 // workload is a pod or a controller of pods. Its exported fields are those that the specs of controllers have in common.
@@ -28,31 +45,47 @@ type workload struct {
 	Selector metav1.LabelSelector   `json:"selector"`
 	Template corev1.PodTemplateSpec `json:"template"`
 
-	kind, name string
-	app        *app // nil until the workload is assigned
+	kind, name     string
+	source         *unstructured.Unstructured
+	podSpecPointer string // the JSON pointer of the pod spec in source
+	app            *app   // nil until the workload is assigned
 }
+
+func (w *workload) String() string { return w.kind + " " + w.name }
+
+// isOwned reports whether a controller manages the workload, and would undo any change to it.
+func (w *workload) isOwned() bool { return metav1.GetControllerOf(w.source) != nil }
 
 // decodeManifests decodes the objects of a namespace. If namespace is empty, the objects must agree on one.
 func decodeManifests(objects []unstructured.Unstructured, namespace string) (*manifests, error) {
 	m := &manifests{namespace: namespace}
 	var pods []*workload
 	for _, o := range objects {
+		if o.GetAPIVersion() == v1.APIVersion {
+			m.documents = append(m.documents, &o)
+			continue
+		}
+		if !isHelmTest(&o) {
+			m.objects = append(m.objects, &o)
+		}
 		isElsewhere := o.GetNamespace() != "" && o.GetNamespace() != cmp.Or(m.namespace, o.GetNamespace())
 		if isElsewhere && namespace != "" || isRedundant(&o) || isHelmTest(&o) {
 			continue
 		}
 
 		var err error
-		w := &workload{kind: o.GetKind(), name: o.GetName()}
+		w := &workload{kind: o.GetKind(), name: o.GetName(), source: &o, podSpecPointer: "/spec/template/spec"}
 		switch o.GroupVersionKind().GroupKind().String() {
 		case "Service":
-			s := &corev1.Service{}
-			m.services, err = append(m.services, s), decodeField(&o, s)
+			s := &kubernetesService{object: &o}
+			m.services, err = append(m.services, s), decodeField(&o, &s.Service)
 		case "Pod":
+			w.podSpecPointer = "/spec"
 			pods, err = append(pods, w), decodeField(&o, &w.Template)
 		case "Deployment.apps", "StatefulSet.apps", "DaemonSet.apps", "ReplicaSet.apps", "Job.batch", "Rollout.argoproj.io":
 			m.workloads, err = append(m.workloads, w), decodeField(&o, w, "spec")
 		case "CronJob.batch":
+			w.podSpecPointer = "/spec/jobTemplate/spec/template/spec"
 			m.workloads, err = append(m.workloads, w), decodeField(&o, w, "spec", "jobTemplate", "spec")
 		default:
 			continue
@@ -105,7 +138,7 @@ func decodeField(o *unstructured.Unstructured, into any, path ...string) error {
 
 // selectedBy returns the workloads behind Service s, in any version. It excludes Jobs, which often have the
 // same labels but serve no traffic.
-func (m *manifests) selectedBy(s *corev1.Service) (selected []*workload) {
+func (m *manifests) selectedBy(s *kubernetesService) (selected []*workload) {
 	selector := stableLabels(s.Spec.Selector)
 	for _, w := range m.workloads {
 		isJob := w.kind == "Job" || w.kind == "CronJob"
@@ -114,6 +147,48 @@ func (m *manifests) selectedBy(s *corev1.Service) (selected []*workload) {
 		}
 	}
 	return selected
+}
+
+// isLocal reports whether namespace, which an object or a reference may omit, is the namespace of the workloads.
+func (m *manifests) isLocal(namespace string) bool {
+	return namespace == "" || namespace == cmp.Or(m.namespace, "default")
+}
+
+// findAccount returns a ServiceAccount of the namespace, or nil if it is not in the manifests.
+func (m *manifests) findAccount(name string) *unstructured.Unstructured {
+	for _, o := range m.objects {
+		if o.GetKind() == "ServiceAccount" && o.GetName() == name && m.isLocal(o.GetNamespace()) {
+			return o
+		}
+	}
+	return nil
+}
+
+// bindingsOf yields the RoleBindings and ClusterRoleBindings of a service account, each with a copy of the subject
+// that names the account.
+func (m *manifests) bindingsOf(account string) iter.Seq2[*unstructured.Unstructured, object] {
+	return func(yield func(*unstructured.Unstructured, object) bool) {
+		for _, o := range m.objects {
+			for _, subject := range find(o.Object, "subjects") {
+				isAccount := text(subject, "kind") == "ServiceAccount" && text(subject, "name") == account && m.isLocal(cmp.Or(text(subject, "namespace"), o.GetNamespace()))
+				if isAccount && strings.HasSuffix(o.GetKind(), "RoleBinding") && !yield(o, maps.Clone(subject)) {
+					return
+				}
+			}
+		}
+	}
+}
+
+// podWithSidecar returns the name of the running pod that has an address and a sidecar, or "".
+func (m *manifests) podWithSidecar(address string) string {
+	isProxy := func(container object) bool { return text(container, "name") == "istio-proxy" }
+	for _, o := range m.objects {
+		hasSidecar := slices.ContainsFunc(slices.Concat(find(o.Object, "spec", "containers"), find(o.Object, "spec", "initContainers")), isProxy)
+		if o.GetKind() == "Pod" && address != "" && text(o.Object, "status", "podIP") == address && hasSidecar {
+			return o.GetName()
+		}
+	}
+	return ""
 }
 
 // volatileLabels differ between the versions, replicas or runs of one app.

@@ -2,9 +2,7 @@ package scaffold
 
 import (
 	"cmp"
-	"encoding/json"
 	"slices"
-	"strconv"
 
 	corev1 "k8s.io/api/core/v1"
 
@@ -14,33 +12,49 @@ import (
 
 // service is the content of a Service document.
 type service struct {
-	name       string
+	source     *kubernetesService
 	ports      []v1.ServicePort // an unknown protocol or target port is empty
 	isHeadless bool
-	clients    []string // may contain duplicates
-	todos      todos
+	open       []int // the pod ports that must stay open to every caller
+
+	// These are the callers that the manifests name, and the callers that the audit shows. Both may contain duplicates.
+	declared, audited []client
+	todos, findings   comments
 }
 
-func newService(source *corev1.Service, workloads []*workload) *service {
-	s := &service{name: source.Name, isHeadless: source.Spec.ClusterIP == corev1.ClusterIPNone}
+func newService(source *kubernetesService, workloads []*workload) *service {
+	s := &service{source: source, isHeadless: source.Spec.ClusterIP == corev1.ClusterIPNone}
 	hasNodePorts := source.Spec.Type == corev1.ServiceTypeNodePort || source.Spec.Type == corev1.ServiceTypeLoadBalancer
 	if hasNodePorts || len(source.Spec.ExternalIPs) > 0 {
-		s.todos.add("This Service is exposed outside the cluster. Allow the external callers' addresses with cidrs before you turn off audit mode.")
+		s.todos.add("This Service is exposed outside the cluster. Before you turn off audit mode, allow the external callers' addresses with cidrs and plaintext: true.")
 	}
 
+	var unused []v1.ServicePort
 	for _, p := range source.Spec.Ports {
 		if !isTCP(p) {
 			s.todos.add("Port %d/%s bypasses the sidecars, so only a NetworkPolicy can protect it.", p.Port, p.Protocol)
 			continue
 		}
 		port := v1.ServicePort{Port: int(p.Port), TargetPort: resolveTargetPort(p, workloads), Protocol: declaredProtocol(p)}
-		if port.TargetPort == 0 {
-			s.todos.add("Port %d has no targetPort, because the container port %q is missing or differs between the pods.", p.Port, p.TargetPort.StrVal)
-		}
-		if port.Protocol == "" {
-			s.todos.add("Port %d declares no protocol that Istio recognizes, so it is treated as TCP. Set protocol if it serves HTTP or gRPC.", p.Port)
+		switch {
+		case port.TargetPort != 0:
+		case len(namedPorts(p.TargetPort.StrVal, workloads)) == 0:
+			unused = append(unused, port)
+			continue
+		default:
+			s.todos.add("Port %d has no targetPort, because the container port %q differs between the pods.", p.Port, p.TargetPort.StrVal)
 		}
 		s.ports = append(s.ports, port)
+	}
+
+	// Charts often list the port of an optional container. Such a port has no endpoints, so it would never be healthy.
+	if len(s.ports) == 0 {
+		s.ports = unused
+		s.todos.add("No pod has the container ports that this Service names. Set each targetPort.")
+	} else {
+		for _, port := range unused {
+			s.todos.add("Port %d was left out, because no pod has the container port that it names. If a container is injected for it, add the port.", port.Port)
+		}
 	}
 	return s
 }
@@ -65,24 +79,33 @@ func resolveTargetPort(p corev1.ServicePort, workloads []*workload) int {
 	if p.TargetPort.StrVal == "" {
 		return int(cmp.Or(p.TargetPort.IntVal, p.Port))
 	}
-	var numbers []int
+	if numbers := namedPorts(p.TargetPort.StrVal, workloads); len(numbers) == 1 {
+		return numbers[0]
+	}
+	return 0
+}
+
+// namedPorts returns the distinct numbers of the container ports with a name.
+func namedPorts(name string, workloads []*workload) (numbers []int) {
 	for _, w := range workloads {
 		for _, port := range w.containerPorts() {
-			if port.Name == p.TargetPort.StrVal {
+			if port.Name == name && !slices.Contains(numbers, int(port.ContainerPort)) {
 				numbers = append(numbers, int(port.ContainerPort))
 			}
 		}
 	}
-	if len(slices.Compact(numbers)) != 1 {
-		return 0
-	}
-	return numbers[0]
+	return numbers
 }
 
 func (s *service) spec(a *app) object {
-	spec := portSpec(s.ports[0])
+	ports := slices.DeleteFunc(slices.Clone(s.ports), func(p v1.ServicePort) bool { return slices.Contains(s.open, p.PodPort()) })
+	isOpen := len(ports) == 0 // a document must list a port, and openPorts can't repeat it
+	if isOpen {
+		ports = s.ports
+	}
+	spec := portSpec(ports[0])
 	var more []any
-	for _, port := range s.ports[1:] {
+	for _, port := range ports[1:] {
 		more = append(more, portSpec(port))
 	}
 	if len(more) > 0 {
@@ -90,7 +113,12 @@ func (s *service) spec(a *app) object {
 	}
 
 	spec["authorization"] = v1.AuthorizeAudit
-	if a.name != s.name {
+	if isOpen {
+		spec["authorization"], spec["management"] = v1.AuthorizeOpen, object{"tlsType": v1.TLSNone}
+	} else if len(s.open) > 0 {
+		spec["openPorts"] = slices.Compact(slices.Sorted(slices.Values(s.open)))
+	}
+	if a.name != s.source.Name {
 		spec["app"] = a.name
 	}
 	if s.isHeadless {
@@ -99,16 +127,16 @@ func (s *service) spec(a *app) object {
 	if a.allowsPeers {
 		spec["peers"] = "allow"
 	}
-	if len(s.clients) > 0 {
-		spec["clients"] = sequence(slices.Compact(slices.Sorted(slices.Values(s.clients))))
+	for _, c := range uniqueClients(slices.Concat(s.declared, s.audited)) {
+		spec["clients"] = append(list(spec, "clients"), c.entry())
 	}
 	return spec
 }
 
 func portSpec(port v1.ServicePort) object {
-	spec := object{"port": json.Number(strconv.Itoa(port.Port))}
+	spec := object{"port": int64(port.Port)}
 	if port.TargetPort != 0 {
-		spec["targetPort"] = json.Number(strconv.Itoa(port.TargetPort))
+		spec["targetPort"] = int64(port.TargetPort)
 	}
 	if port.Protocol != "" {
 		spec["protocol"] = string(port.Protocol)

@@ -1,3 +1,7 @@
+# TODO: The app etcd can't be told apart from other pods that run as service account default, so all pods with that
+#       account have the same access.
+# TODO: The apps orders-primary and orders-read can't be told apart, because they all run as service account orders, so
+#       all pods with that account have the same access.
 apiVersion: meshwright.io/v1
 kind: Group
 metadata: {name: prod, project: shop}
@@ -54,8 +58,6 @@ spec:
 ---
 # TODO: "peers: allow" allows calls from every pod with service account default. Check that no unrelated app uses that
 #       account.
-# TODO: Port 2379 declares no protocol that Istio recognizes, so it is treated as TCP. Set protocol if it serves HTTP or
-#       gRPC.
 apiVersion: meshwright.io/v1
 kind: Service
 metadata: {name: etcd, project: shop, group: prod}
@@ -65,10 +67,6 @@ spec:
   peers: allow
   targetPort: 2379
 ---
-# TODO: Port 2379 declares no protocol that Istio recognizes, so it is treated as TCP. Set protocol if it serves HTTP or
-#       gRPC.
-# TODO: Port 2380 declares no protocol that Istio recognizes, so it is treated as TCP. Set protocol if it serves HTTP or
-#       gRPC.
 apiVersion: meshwright.io/v1
 kind: Service
 metadata: {name: etcd-headless, project: shop, group: prod}
@@ -129,3 +127,5 @@ spec:
   headless: true
   peers: allow
   targetPort: 5432
+# warning: app etcd can't be told apart from other pods that run as service account default. Set serviceAccountName to etcd in StatefulSet etcd. With --patch, this command writes these changes for kustomize
+# warning: apps orders-primary and orders-read can't be told apart, because they all run as service account orders. Set serviceAccountName to orders-primary in StatefulSet orders-primary; orders-read in StatefulSet orders-read. With --patch, this command writes these changes for kustomize

@@ -28,8 +28,8 @@ spec:
   headless: true
   targetPort: 5432
 ---
-# TODO: This service and Service db-headless belong to the same app, so clients of this service can reach this service's
-#       ports on the pods of both services.
+# TODO: Clients of this service can reach its ports on all pods of Service db-headless. If the other pods use the same
+#       ports, limit each client with access rules.
 apiVersion: meshwright.io/v1
 kind: Service
 metadata: {name: db-primary, project: shop, group: shop}
@@ -39,3 +39,4 @@ spec:
   protocol: TCP
   authorization: audit
   targetPort: 5432
+# warning: Pod db-1 and Pod db-2 can't be told apart, because Service db-headless selects them all and makes them one app. A client of one can call the same port on the others, unless access rules limit its paths

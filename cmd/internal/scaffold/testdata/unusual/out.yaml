@@ -7,6 +7,8 @@
 # TODO: Service orphan was skipped, because it selects no workload in the manifests. If an operator creates or labels
 #       the Service's pods, add those pods to the manifests.
 # TODO: Service syslog was skipped, because it has no TCP port.
+# TODO: The apps cache, dns-2 and once can't be told apart, because they all run as service account default, so all pods
+#       with that account have the same access.
 apiVersion: meshwright.io/v1
 kind: Group
 metadata: {name: shop, project: shop}
@@ -37,14 +39,11 @@ spec:
   authorization: audit
   targetPort: 6379
 ---
-# TODO: Port 53 declares no protocol that Istio recognizes, so it is treated as TCP. Set protocol if it serves HTTP or
-#       gRPC.
 # TODO: Port 53/UDP bypasses the sidecars, so only a NetworkPolicy can protect it.
-# TODO: Port 84 declares no protocol that Istio recognizes, so it is treated as TCP. Set protocol if it serves HTTP or
-#       gRPC.
-# TODO: Port 84 has no targetPort, because the container port "missing" is missing or differs between the pods.
-# TODO: This Service is exposed outside the cluster. Allow the external callers' addresses with cidrs before you turn
-#       off audit mode.
+# TODO: Port 84 was left out, because no pod has the container port that it names. If a container is injected for it,
+#       add the port.
+# TODO: This Service is exposed outside the cluster. Before you turn off audit mode, allow the external callers'
+#       addresses with cidrs and plaintext: true.
 apiVersion: meshwright.io/v1
 kind: Service
 metadata: {name: dns, project: shop, group: shop}
@@ -55,5 +54,11 @@ spec:
   - {port: 81, protocol: GRPC-WEB, targetPort: 8081}
   - {port: 82, protocol: HTTP2, targetPort: 82}
   - {port: 83, protocol: HTTP, targetPort: 83}
-  - {port: 84}
   targetPort: 53
+# warning: Service metrics was skipped and stays unprotected, because its pods use several service accounts
+# warning: Service legacy was skipped and stays unprotected, because it selects pods without a sidecar
+# warning: Service syslog was skipped and stays unprotected, because it has no TCP port
+# warning: Service alias was skipped and stays unprotected, because it is an alias. An ExternalService can describe db.example; kind: Injected
+# warning: Service manual was skipped and stays unprotected, because it has no selector that identifies an app
+# warning: Service orphan was skipped and stays unprotected, because it selects no workload in the manifests. If an operator creates or labels the Service's pods, add those pods to the manifests
+# warning: apps cache, dns-2 and once can't be told apart, because they all run as service account default. Set serviceAccountName to cache in StatefulSet cache; dns-2 in StatefulSet dns; once in Job once. With --patch, this command writes these changes for kustomize

@@ -1,5 +1,7 @@
 # TODO: No service protects the ports of app cart-b. If this app is a version of another app, merge the two apps and
 #       keep only the labels that they share.
+# TODO: The apps cart and cart-b can't be told apart, because they all run as service account cart, so all pods with
+#       that account have the same access.
 # TODO: The documents have no effect until the apps are placed on clusters. Add placements, or use --cluster.
 # TODO: The manifests specify no namespace. If the apps don't run in the default namespace, use --namespace.
 apiVersion: meshwright.io/v1
@@ -36,7 +38,7 @@ spec:
   authorization: audit
   targetPort: 8080
 ---
-# TODO: Port 80 has no targetPort, because the container port "http" is missing or differs between the pods.
+# TODO: Port 80 has no targetPort, because the container port "http" differs between the pods.
 apiVersion: meshwright.io/v1
 kind: Service
 metadata: {name: catalog, project: shop, group: default}
@@ -62,3 +64,4 @@ spec:
   protocol: HTTP
   authorization: audit
   targetPort: 8080
+# warning: apps cart and cart-b can't be told apart, because they all run as service account cart. Set serviceAccountName to cart-b in Deployment cart-b. With --patch, this command writes these changes for kustomize

@@ -1,0 +1,265 @@
+package scaffold
+
+import (
+	"cmp"
+	"slices"
+	"strconv"
+	"strings"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/labels"
+	"k8s.io/apimachinery/pkg/runtime"
+
+	v1 "github.com/meshwright/meshwright/api/v1"
+)
+
+// addReferences acts on the objects that name a Service's callers, or change its calls. An audit may miss those
+// callers: nothing calls a webhook until someone creates a matching object.
+func (g *group) addReferences(m *manifests) {
+	for _, o := range m.objects {
+		name := o.GetKind() + " " + o.GetName()
+		namespace := cmp.Or(o.GetNamespace(), g.namespace)
+		switch o.GroupVersionKind().GroupKind().String() {
+		case "ValidatingWebhookConfiguration.admissionregistration.k8s.io", "MutatingWebhookConfiguration.admissionregistration.k8s.io":
+			g.openToAPIServer(name, find(o.Object, "webhooks", "clientConfig", "service"))
+		case "CustomResourceDefinition.apiextensions.k8s.io":
+			g.openToAPIServer("the conversion webhook of "+name, find(o.Object, "spec", "conversion", "webhook", "clientConfig", "service"))
+		case "APIService.apiregistration.k8s.io":
+			g.openToAPIServer(name, find(o.Object, "spec", "service"))
+		case "Ingress.networking.k8s.io":
+			g.addIngress(o, name, namespace)
+		case "HTTPRoute.gateway.networking.k8s.io", "GRPCRoute.gateway.networking.k8s.io", "TLSRoute.gateway.networking.k8s.io", "TCPRoute.gateway.networking.k8s.io":
+			g.addRoute(o, name, namespace)
+		case "VirtualService.networking.istio.io":
+			g.addVirtualService(m, o, name, namespace)
+		case "DestinationRule.networking.istio.io":
+			if s := g.serviceOfHost(text(o.Object, "spec", "host"), namespace); s != nil && len(find(o.Object, "spec", "trafficPolicy")) > 0 {
+				s.todos.add("%s applies only to callers in the same cluster, and conflicts with trafficPolicy. For callers in other clusters, move its settings to trafficPolicy.", name)
+			}
+		case "ServiceMonitor.monitoring.coreos.com", "PodMonitor.monitoring.coreos.com":
+			g.addMonitor(o, name, namespace)
+		case "Sidecar.networking.istio.io":
+			if namespace == g.namespace {
+				g.todos.add("%s limits the hosts that its pods can call. To let them call global names, it must import \"./*.mesh.internal\".", name)
+			}
+		case "NetworkPolicy.networking.k8s.io":
+			if namespace == g.namespace {
+				g.addNetworkPolicy(o, name)
+			}
+		}
+	}
+}
+
+// openToAPIServer keeps the ports in a list of service references open. The API server has no sidecar, and its
+// addresses are not known.
+func (g *group) openToAPIServer(caller string, references []object) {
+	for _, ref := range references {
+		s := g.service(text(ref, "name"), cmp.Or(text(ref, "namespace"), g.namespace))
+		if s == nil {
+			continue
+		}
+		number, _ := strconv.Atoi(cmp.Or(text(ref, "port"), "443"))
+		if i := slices.IndexFunc(s.ports, func(p v1.ServicePort) bool { return p.Port == number }); i >= 0 {
+			s.open = append(s.open, s.ports[i].PodPort())
+			s.todos.add("Port %d stays open to every caller, because the API server calls it for %s.", number, caller)
+		}
+	}
+}
+
+func (g *group) addIngress(o *unstructured.Unstructured, name, namespace string) {
+	class := cmp.Or(text(o.Object, "spec", "ingressClassName"), o.GetAnnotations()["kubernetes.io/ingress.class"])
+	for _, ref := range slices.Concat(find(o.Object, "spec", "defaultBackend", "service"), find(o.Object, "spec", "rules", "http", "paths", "backend", "service")) {
+		switch s := g.service(text(ref, "name"), namespace); {
+		case s == nil:
+		case class == "istio":
+			s.admitGateway(name)
+		default:
+			s.todos.add("%s routes calls to this service. Admit its ingress controller before you turn off audit mode: see docs/tasks/infrastructure.md.", name)
+		}
+	}
+}
+
+// addRoute handles a route of the Kubernetes Gateway API.
+func (g *group) addRoute(o *unstructured.Unstructured, name, namespace string) {
+	for _, parent := range find(o.Object, "spec", "parentRefs") {
+		parentName, parentNamespace := text(parent, "name"), cmp.Or(text(parent, "namespace"), namespace)
+		if text(parent, "kind") == "Service" {
+			g.service(parentName, parentNamespace).noteOwnRoutes(name)
+			continue
+		}
+		for _, ref := range find(o.Object, "spec", "rules", "backendRefs") {
+			if s := g.service(text(ref, "name"), cmp.Or(text(ref, "namespace"), namespace)); s != nil {
+				s.todos.add("%s routes calls from Gateway %s/%s to this service. Admit that gateway before you turn off audit mode: see docs/tasks/infrastructure.md.", name, parentNamespace, parentName)
+			}
+		}
+	}
+}
+
+func (g *group) addVirtualService(m *manifests, o *unstructured.Unstructured, name, namespace string) {
+	gateways, _, _ := unstructured.NestedStringSlice(o.Object, "spec", "gateways")
+	if len(gateways) == 0 {
+		gateways = []string{"mesh"}
+	}
+	for _, gateway := range gateways {
+		if gateway == "mesh" {
+			hosts, _, _ := unstructured.NestedStringSlice(o.Object, "spec", "hosts")
+			for _, host := range hosts {
+				g.serviceOfHost(host, namespace).noteOwnRoutes(name)
+			}
+			continue
+		}
+
+		own := g.appOfGateway(m, gateway)
+		for _, protocol := range []string{"http", "tls", "tcp"} {
+			for _, destination := range find(o.Object, "spec", protocol, "route", "destination") {
+				switch s := g.serviceOfHost(text(destination, "host"), namespace); {
+				case s == nil:
+				case own != nil:
+					s.declared = append(s.declared, client{app: own})
+				default:
+					s.admitGateway(name)
+				}
+			}
+		}
+	}
+}
+
+// appOfGateway returns the app whose pods an Istio Gateway selects, or nil if they are not in the manifests.
+func (g *group) appOfGateway(m *manifests, reference string) *app {
+	name := reference[strings.LastIndexByte(reference, '/')+1:]
+	for _, o := range m.objects {
+		if o.GetKind() != "Gateway" || o.GetName() != name {
+			continue
+		}
+		selector, _, _ := unstructured.NestedStringMap(o.Object, "spec", "selector")
+		if i := slices.IndexFunc(m.workloads, func(w *workload) bool { return w.app != nil && w.hasLabels(selector) }); i >= 0 {
+			return m.workloads[i].app
+		}
+	}
+	return nil
+}
+
+func (s *service) admitGateway(route string) {
+	s.declared = append(s.declared, client{})
+	s.todos.add("The ingress gateway is a client, because %s routes its calls to this service. The gateway must be in the cluster record.", route)
+}
+
+// noteOwnRoutes says which callers bypass the manifests' own routes. s may be nil.
+func (s *service) noteOwnRoutes(object string) {
+	if s != nil {
+		s.todos.add("%s routes only the calls to this service's Kubernetes name from within a cluster. Calls to the global name and calls from other clusters bypass it: see docs/tasks/canary.md.", object)
+	}
+}
+
+// addMonitor handles a ServiceMonitor or PodMonitor. It opens no port, because the metrics often share a port with
+// the app's API.
+func (g *group) addMonitor(o *unstructured.Unstructured, name, namespace string) {
+	namespaces, _, _ := unstructured.NestedStringSlice(o.Object, "spec", "namespaceSelector", "matchNames")
+	isAny, _, _ := unstructured.NestedBool(o.Object, "spec", "namespaceSelector", "any")
+	if !isAny && !slices.Contains(namespaces, g.namespace) && (len(namespaces) > 0 || namespace != g.namespace) {
+		return
+	}
+
+	const advice = "Prometheus scrapes pod port %d for %s, and its calls carry no identity. Admit its addresses with cidrs and plaintext: true: see docs/tasks/infrastructure.md."
+	selector := selectorAt(o, "spec", "selector")
+	for _, a := range g.apps {
+		for _, s := range a.services {
+			for _, endpoint := range find(o.Object, "spec", "endpoints") {
+				for _, p := range s.source.Spec.Ports {
+					podPort, target := resolveTargetPort(p, a.workloads), text(endpoint, "targetPort")
+					isScraped := p.Name != "" && p.Name == text(endpoint, "port") ||
+						target != "" && (target == strconv.Itoa(podPort) || slices.Contains(namedPorts(target, a.workloads), podPort))
+					if isScraped && selector.Matches(labels.Set(s.source.Labels)) {
+						s.todos.add(advice, podPort, name)
+					}
+				}
+			}
+		}
+		for _, endpoint := range find(o.Object, "spec", "podMetricsEndpoints") {
+			for _, p := range a.workloads[0].containerPorts() {
+				isScraped := p.Name != "" && p.Name == text(endpoint, "port") || strconv.Itoa(int(p.ContainerPort)) == text(endpoint, "portNumber")
+				if isScraped && len(a.services) > 0 && selector.Matches(labels.Set(a.workloads[0].Template.Labels)) {
+					a.services[0].todos.add(advice, p.ContainerPort, name)
+				}
+			}
+		}
+	}
+}
+
+func (g *group) addNetworkPolicy(o *unstructured.Unstructured, name string) {
+	types, _, _ := unstructured.NestedStringSlice(o.Object, "spec", "policyTypes")
+	rules := find(o.Object, "spec", "ingress")
+	admitsAll := slices.ContainsFunc(rules, func(rule object) bool { return len(find(rule, "from")) == 0 })
+	if admitsAll || len(types) > 0 && !slices.Contains(types, "Ingress") {
+		return
+	}
+	for _, a := range g.apps {
+		if len(a.services) > 0 && selectorAt(o, "spec", "podSelector").Matches(labels.Set(a.workloads[0].Template.Labels)) {
+			a.services[0].todos.add("%s also restricts the callers of these pods. It must admit each client, and the east-west gateway's pods for clients in other clusters.", name)
+		}
+	}
+}
+
+// service returns the service for a Kubernetes Service, or nil.
+func (g *group) service(name, namespace string) *service {
+	for _, a := range g.apps {
+		if i := slices.IndexFunc(a.services, func(s *service) bool { return s.source.Name == name }); i >= 0 && namespace == g.namespace {
+			return a.services[i]
+		}
+	}
+	return nil
+}
+
+// serviceOfHost is like service for the host in an Istio object in the given namespace.
+func (g *group) serviceOfHost(host, namespace string) *service {
+	switch parts := strings.Split(host, "."); {
+	case len(parts) == 1:
+		return g.service(host, namespace)
+	case len(parts) > 3 && parts[2] == "svc":
+		return g.service(parts[0], parts[1])
+	}
+	return nil
+}
+
+// find returns the objects at a path of field names. It descends into each element of a list.
+func find(value any, path ...string) (found []object) {
+	switch value := value.(type) {
+	case []any:
+		for _, element := range value {
+			found = append(found, find(element, path...)...)
+		}
+	case object:
+		if len(path) == 0 {
+			return []object{value}
+		}
+		return find(value[path[0]], path[1:]...)
+	}
+	return found
+}
+
+// text returns the string or number at a path of field names, or "".
+func text(o object, path ...string) string {
+	switch value, _, _ := unstructured.NestedFieldNoCopy(o, path...); value := value.(type) {
+	case string:
+		return value
+	case int64:
+		return strconv.FormatInt(value, 10)
+	}
+	return ""
+}
+
+// selectorAt returns the label selector at a path of field names. An invalid selector matches nothing.
+func selectorAt(o *unstructured.Unstructured, path ...string) labels.Selector {
+	var spec metav1.LabelSelector
+	for _, value := range find(o.Object, path...) {
+		if runtime.DefaultUnstructuredConverter.FromUnstructured(value, &spec) != nil {
+			return labels.Nothing()
+		}
+	}
+	selector, err := metav1.LabelSelectorAsSelector(&spec)
+	if err != nil {
+		return labels.Nothing()
+	}
+	return selector
+}
