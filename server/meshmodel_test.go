@@ -82,11 +82,9 @@ func hasPort(entries []*networking.ServiceEntry, number uint32) bool {
 }
 
 // findMissing returns the part of destination d that is not defined in namespace, or "" if nothing is missing.
-// A host without a ServiceEntry is a Kubernetes service, which must have an exported DestinationRule unless it
-// is outside the mesh.
-func (c *configuration) findMissing(namespace string, d *networking.Destination) string {
+// ofKubernetes is true if the cluster has a Kubernetes Service for the host, which then needs no ServiceEntry.
+func (c *configuration) findMissing(namespace string, d *networking.Destination, ofKubernetes bool) string {
 	entries, rules := c.findEntries(namespace, d.Host), c.findRules(namespace, d.Host)
-	ofKubernetes := strings.Contains(d.Host, ".svc.") && c.hasExportedRule(d.Host) || strings.HasPrefix(d.Host, withoutMesh+".")
 	switch port := d.GetPort().GetNumber(); {
 	case len(entries) == 0 && !ofKubernetes:
 		return "host " + d.Host
@@ -96,16 +94,6 @@ func (c *configuration) findMissing(namespace string, d *networking.Destination)
 		return fmt.Sprintf("subset %s of %s", d.Subset, d.Host)
 	}
 	return ""
-}
-
-// hasExportedRule reports whether a Kubernetes service has an exported DestinationRule.
-func (c *configuration) hasExportedRule(host string) bool {
-	for _, r := range c.rules {
-		if r.Host == host && len(r.ExportTo) == 0 {
-			return true
-		}
-	}
-	return false
 }
 
 // routeTarget is a destination, together with the namespaces whose calls are routed to it.

@@ -155,7 +155,7 @@ func changeAllAndSync(t *testing.T, m *memoryStore, h *testServer, w *randomReso
 // checkIntents checks that each route points to a host, port and subset that are visible to its callers, and
 // references an existing gateway. It also checks that each visible host in the mesh has a DestinationRule,
 // without which callers would use plaintext.
-func checkIntents(c *checkedClient, fail failFunc) {
+func (r *randomIntents) checkIntents(c *checkedClient, fail failFunc) {
 	c.t.Helper()
 	k := c.configuration()
 	for name, v := range k.routes {
@@ -169,7 +169,7 @@ func checkIntents(c *checkedClient, fail failFunc) {
 		}
 		for _, l := range routeTargets(name, v) {
 			for _, ns := range l.namespaces {
-				if what := k.findMissing(ns, l.to); what != "" {
+				if what := k.findMissing(ns, l.to, r.deployed[kubernetesService{c.cluster, l.to.Host}]); what != "" {
 					fail("%s routes calls from namespace %s to %s, which is unknown there", name, ns, what)
 				}
 			}
@@ -227,7 +227,7 @@ func TestMakeBeforeBreakWithIntents(t *testing.T) {
 			h.waitUntilBuilt(t)
 			var clients []*checkedClient
 			for i := range 2 * len(fleetClusters) {
-				clients = append(clients, newCheckedClient(t, h, seed, i, fleetClusters[i/2], i%2 == 1, checkIntents))
+				clients = append(clients, newCheckedClient(t, h, seed, i, fleetClusters[i/2], i%2 == 1, f.checkIntents))
 			}
 			for range 10 {
 				for range 60 {

@@ -14,8 +14,8 @@ import (
 // clients.
 var fleetClusters = []string{"a", "b", "c"}
 
-// withoutMesh is the name used for services outside the mesh. They have no DestinationRule.
-const withoutMesh = "without-mesh"
+// A kubernetesService is a host in a cluster.
+type kubernetesService struct{ cluster, host string }
 
 // randomIntents writes random intents. The store rejects conflicting intents, just as it would if they came
 // from the REST API.
@@ -24,13 +24,14 @@ type randomIntents struct {
 	random *rand.Rand
 	store  *memoryStore
 
+	deployed map[kubernetesService]bool // all that were ever placed, because deleting an intent deletes no Service
 	accepted map[intent.Kind]int
 	writes   []string // all writes, for failure messages
 }
 
 func newRandomIntents(t *testing.T, random *rand.Rand) *randomIntents {
 	t.Helper()
-	f := &randomIntents{t: t, random: random, store: newMemoryStore(), accepted: map[intent.Kind]int{}}
+	f := &randomIntents{t: t, random: random, store: newMemoryStore(), deployed: map[kubernetesService]bool{}, accepted: map[intent.Kind]int{}}
 	for i := range fleetClusters {
 		f.write(f.cluster(i)...)
 	}
@@ -94,6 +95,16 @@ func (r *randomIntents) record(ops []intent.Op) {
 		}
 	}
 	r.writes = append(r.writes, line)
+
+	st := r.store.State()
+	for _, p := range []intent.Path{"g0/services/in0", "g0/services/in1", "g1/services/in0", "g1/services/in1"} {
+		if service := st.Get("/v2/projects/p/groups/" + p); service != nil {
+			host := service.ServiceSpec().ServiceName + "." + st.Namespace(service.Path) + ".svc.cluster.local"
+			for _, cluster := range st.ServerClusters(service) {
+				r.deployed[kubernetesService{cluster.Name(), host}] = true
+			}
+		}
+	}
 }
 
 // put returns the operation that stores a spec, or nil when the spec is invalid.
@@ -221,7 +232,7 @@ func (r *randomIntents) service(group, in intent.Path) *v1.ServiceSpec {
 	spec.Scope = v1.Scope(r.one("", "fleet", "fleet", "region"))
 	switch r.random.IntN(12) {
 	case 0:
-		spec.ServiceMesh, spec.ServiceName = "none", withoutMesh
+		spec.ServiceMesh, spec.ServiceName = "none", "without-mesh"
 	case 1:
 		spec.Headless = true
 	case 2:

@@ -160,7 +160,7 @@ func typeChangeTests(t *testing.T) []typeChangeTest {
 		{"no mesh", fleettest.PutOp(t, fleettest.ServicePath(7, 5), withoutMesh), slices.Concat(
 			on("c7", "AuthorizationPolicy", "DestinationRule", "EnvoyFilter", "Gateway", "NetworkPolicy", "PeerAuthentication", "Service"),
 			on("c8", "DestinationRule", "EndpointSlice", "EnvoyFilter", "Service", "ServiceEntry", "VirtualService"))},
-		{"headless", fleettest.PutOp(t, fleettest.ServicePath(7, 6), headless), on("c7", "AuthorizationPolicy", "EnvoyFilter")},
+		{"headless", fleettest.PutOp(t, fleettest.ServicePath(7, 6), headless), on("c7", "AuthorizationPolicy", "DestinationRule", "EnvoyFilter")},
 		{"an external service", fleettest.PutOp(t, group+"/external-services/o", api), on("c8", "ServiceEntry")},
 		{"an external service through the egress gateway", fleettest.PutOp(t, group+"/external-services/o", &through), on("c8", "AuthorizationPolicy", "DestinationRule", "Gateway", "ServiceEntry", "VirtualService")},
 		{"a deleted external service", fleettest.RemoveOp(group + "/external-services/o"), on("c8", "AuthorizationPolicy", "DestinationRule", "Gateway", "ServiceEntry", "VirtualService")},

@@ -103,8 +103,7 @@ func (f *generatedFleet) hasEndpoint(cluster intent.Path, namespace, host string
 }
 
 // TestExports checks which namespaces the routes for a service's Kubernetes name are exported to. The name's
-// DestinationRule must be exported to all namespaces, because it contains the TLS mode and the subsets that
-// gateways use.
+// DestinationRule must be exported to all namespaces, because it contains the subsets that gateways use.
 func TestExports(t *testing.T) {
 	const host = "catalog.shop.svc.cluster.local"
 	for _, c := range []struct {
@@ -118,7 +117,7 @@ func TestExports(t *testing.T) {
 	} {
 		got := map[string][]string{}
 		for _, config := range generateCatalog(t, "", c.service, map[string]string{
-			"/routes/r":  `"timeout":"1s"`,
+			"/routes/r":  `"split":[{"version":{"labels":{"version":"v1"}},"weight":100}]`,
 			"/clients/d": `"app":"web","appLabel":"app=d","namespaces":["office"],"cidrs":[` + c.cidrs + `]`,
 		}) {
 			if spec, ok := config.Spec.(*networking.VirtualService); ok && spec.Hosts[0] == host {
