@@ -29,6 +29,9 @@ func applyDocuments(r *request) (*rest.Response, error) {
 	if err != nil {
 		return nil, err
 	}
+	if err := docs.CheckNotEmpty(); !prune && err != nil {
+		return nil, err
+	}
 	if options.Confirmations, err = r.readConfirmations(); err != nil {
 		return nil, err
 	}
@@ -46,15 +49,25 @@ func applyDocuments(r *request) (*rest.Response, error) {
 
 	done, err := r.commitDocuments(func(st *state.State) (rules.Command, error) {
 		command, err := change.Operations(st)
-		if err != nil || !prune {
+		if err != nil || set == "" {
 			return command, err
 		}
-		deletions, kept := pruneSet(st, change, func(p intent.Path) bool { return r.IsAdminPlan() || r.canExport(p) })
-		for _, e := range deletions {
-			command.Ops = append(command.Ops, e.write.Op)
+		if prune {
+			deletions, kept := pruneSet(st, change, func(p intent.Path) bool { return r.IsAdminPlan() || r.canExport(p) })
+			if err := r.authorizeEntries(deletions); err != nil {
+				return command, err
+			}
+			for _, e := range deletions {
+				command.Ops = append(command.Ops, e.write.Op)
+			}
+			change.Warnings = append(change.Warnings, kept...)
 		}
-		change.Warnings = append(change.Warnings, kept...)
-		return command, r.authorizeEntries(deletions)
+
+		command.Set = r.describeSetApply(st, set, command.Ops, prune)
+		if prune && len(docs.Objects) == 0 {
+			return command, r.checkEmptying(command)
+		}
+		return command, nil
 	}, options)
 	if _, err := change.Locate(err); err != nil {
 		return nil, err
@@ -81,7 +94,7 @@ func deleteDocuments(r *request) (*rest.Response, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := docs.CheckWellFormed(); err != nil {
+	if err := cmp.Or(docs.CheckNotEmpty(), docs.CheckWellFormed()); err != nil {
 		return nil, err
 	}
 	return r.deleteObjects(docs, options, "")

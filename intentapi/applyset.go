@@ -4,21 +4,18 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
+	"net/http"
 	"slices"
 
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/problem"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/intentapi/documents"
+	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/snapshot/traffic"
 )
-
-// setOf returns the apply set that o belongs to, or "". o may be nil.
-func setOf(o *intent.Object) string {
-	if o == nil {
-		return ""
-	}
-	return o.Metadata.Labels[intent.SetLabel]
-}
 
 // checkSetOwnership rejects a write that would move an object from another apply set into set.
 func checkSetOwnership(st *state.State, written []*documents.Document, set string) error {
@@ -26,7 +23,7 @@ func checkSetOwnership(st *state.State, written []*documents.Document, set strin
 		return nil
 	}
 	for i, d := range written {
-		other := setOf(st.Get(d.Path))
+		other := st.Get(d.Path).ApplySet()
 		if !d.IsPart && other != "" && other != set {
 			return &intent.Error{Kind: intent.Conflict, Op: i, Path: d.Path, Detail: "the object belongs to apply set " + other + "; describe it in only one apply set, or apply it once without an apply set"}
 		}
@@ -50,7 +47,7 @@ func pruneSet(st *state.State, c *ChangeSet, canRead func(intent.Path) bool) (de
 			continue
 		}
 		paths = append(paths, p)
-		if setOf(st.Get(p)) == c.set {
+		if st.Get(p).ApplySet() == c.set {
 			isCandidate[p] = true
 			for child := range st.Children(p) {
 				paths = append(paths, child.Path)
@@ -77,4 +74,58 @@ func pruneSet(st *state.State, c *ChangeSet, canRead func(intent.Path) bool) (de
 		}
 	}
 	return deletions, warnings
+}
+
+// describeSetApply returns what the records of an apply set must note about a write with the given operations.
+func (r *request) describeSetApply(st *state.State, name string, ops []intent.Op, prunes bool) *state.SetApply {
+	a, isWritten := &state.SetApply{Name: name}, map[intent.Path]bool{}
+	for _, op := range ops {
+		a.Projects, isWritten[op.Path] = append(a.Projects, op.Path.Project()), true
+	}
+	for record := range st.ApplySets(name) {
+		coversAll := prunes && r.mayWriteSet(st, record)
+		if coversAll {
+			a.Projects = append(a.Projects, record.Project)
+		}
+		for _, d := range record.Drifted {
+			if coversAll || isWritten[d.Path] {
+				a.Settled = append(a.Settled, d.Path)
+			}
+		}
+	}
+	a.Projects = slices.Compact(slices.Sorted(slices.Values(a.Projects)))
+	return a
+}
+
+func (r *request) mayWriteSet(st *state.State, record *state.ApplySet) bool {
+	if record.Project == "" {
+		return r.Caller.HasRole(st, intent.RoleRequirement{Roles: []v1.Role{v1.Admin}})
+	}
+	return r.Caller.HasRole(st, r.RoleFor(intent.Op{Method: intent.Put, Path: anyGroupOf(record.Project)}))
+}
+
+// checkEmptying rejects a write that would prune an apply set to nothing, unless it confirms each deletion. An empty
+// input is more often the result of a failed command than a decision.
+func (r *request) checkEmptying(command rules.Command) error {
+	if len(command.Set.Projects) == 0 {
+		return problem.New(http.StatusBadRequest, "no document describes an object, and there is no apply set "+command.Set.Name+" to prune")
+	}
+	confirmsAll, confirmed, err := parseConfirm(r.Gin.Query("confirm"))
+	if err != nil || confirmsAll {
+		return err
+	}
+
+	var missing []intent.Path
+	for _, op := range slices.Backward(command.Ops) { // parents first
+		if !slices.ContainsFunc(slices.Concat(confirmed, missing), op.Path.IsWithin) {
+			missing = append(missing, op.Path)
+		}
+	}
+	if len(missing) == 0 {
+		return nil
+	}
+	report := traffic.LossReport{Effects: []string{"no document describes an object, so all documents of apply set " + command.Set.Name + " would be deleted"}, Objects: missing}
+	rejection := problem.Unconfirmed(report.Lines())
+	rejection.Detail = "this change would empty the apply set: correct the change, or confirm it with --confirm or ?confirm=true"
+	return rejection
 }

@@ -17,7 +17,7 @@ func TestPrune(t *testing.T) {
 	s.must(200, "POST", "/v2/apply?set=main", a)
 	s.must(200, "POST", pruneMain+"&dryRun=true", a)
 	s.must(400, "POST", "/v2/apply?prune=true", a)
-	s.must(400, "POST", pruneMain, "[]")
+	s.must(409, "POST", pruneMain, "[]")
 	s.must(400, "POST", pruneMain, multipartBody("a.json", a, "b.json", ""), multipartHeader)
 	s.must(409, "POST", pruneMain, groupDocuments("shop", "c"))
 	diff(t, "revision", revision, s.currentRevision())

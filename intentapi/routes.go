@@ -49,6 +49,8 @@ func routes() []route {
 		{rest.Route{Method: "GET", Template: "/v2/calls"}, atMoment(getAppCalls)},
 		{rest.Route{Method: "GET", Template: "/v2/audited-calls"}, getAuditedCalls},
 		{rest.Route{Method: "POST", Template: "/v2/apply"}, applyDocuments},
+		{rest.Route{Method: "GET", Template: "/v2/apply-sets"}, listApplySets},
+		{rest.Route{Method: "GET", Template: "/v2/apply-sets/{applySet}"}, getApplySet},
 		{rest.Route{Method: "POST", Template: "/v2/delete"}, deleteDocuments},
 		{rest.Route{Method: "GET", Template: "/v2/documents/{kind}"}, atMoment(listDocuments)},
 		{rest.Route{Method: "GET", Template: "/v2/documents" + namedTemplate}, atMoment(getDocument)},

@@ -57,6 +57,14 @@ func (o *Object) ShutOutReason() string {
 	return "quarantined"
 }
 
+// ApplySet returns the apply set that o belongs to, or "". o may be nil.
+func (o *Object) ApplySet() string {
+	if o == nil {
+		return ""
+	}
+	return o.Metadata.Labels[SetLabel]
+}
+
 // Revision returns the revision that last changed the object.
 func (o *Object) Revision() Revision {
 	n, _ := strconv.ParseUint(o.Metadata.ResourceVersion, 10, 64) // written by Apply

@@ -69,6 +69,8 @@ type Request struct {
 	Body    []byte  // JSON; nil for none
 	Upload  *Upload // a body of another media type
 	IfMatch string  // the ETag that a write requires, or ""
+
+	IdempotencyKey string // see [WriteOptions]
 }
 
 // isWrite reports whether the request may change something.
@@ -124,6 +126,9 @@ func (c *Client) Send(ctx context.Context, r Request) (*http.Response, error) {
 	}
 	if r.IfMatch != "" {
 		req.Header.Set("If-Match", r.IfMatch)
+	}
+	if r.IdempotencyKey != "" {
+		req.Header.Set("Idempotency-Key", r.IdempotencyKey)
 	}
 	if r.Body != nil {
 		req.Header.Set("Content-Type", "application/json")

@@ -24,6 +24,9 @@ type WriteOptions struct {
 	Confirm string // confirms the removal of policies or routes: "true" for all objects, or a comma-separated list of objects
 	Rollout string // the rollout strategy in YAML or JSON, to deliver the change in waves
 	Message string // free text for the history, such as a Git commit and its author
+
+	// IdempotencyKey makes the hub apply the write at most once, however often it is sent. It may be empty.
+	IdempotencyKey string
 }
 
 // WriteResult is the outcome of a write.
@@ -120,7 +123,7 @@ func newForm(files []document.File) *Upload {
 func (c *Client) write(ctx context.Context, r Request, o WriteOptions) (result WriteResult, err error) {
 	query := newQuery(map[string]string{"rollout": o.Rollout, "confirm": o.Confirm, "message": o.Message})
 	maps.Copy(query, r.Query)
-	r.Query = query
+	r.Query, r.IdempotencyKey = query, o.IdempotencyKey
 	var answer any = &result
 	if o.DryRun {
 		query.Set("dryRun", "true")

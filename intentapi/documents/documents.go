@@ -29,8 +29,17 @@ type Documents struct {
 	Objects []Document // parents first, and otherwise in the order of the files
 	Skipped []Skipped
 
+	count      int               // all documents, including those that describe nothing
 	emptyFiles []string          // files that contain nothing, not even a comment
 	malformed  []field.Violation // the violations of Objects, except for missing fields
+}
+
+// CheckNotEmpty returns a problem if the files contain no document.
+func (d Documents) CheckNotEmpty() error {
+	if d.count == 0 {
+		return problem.New(http.StatusBadRequest, "the input contains no documents")
+	}
+	return nil
 }
 
 // CheckWellFormed returns a problem if a document has a fault other than a missing field. A document needs no spec to
@@ -52,9 +61,6 @@ func (d Documents) CheckComplete() error {
 		if s.path != "" {
 			return fmt.Errorf("%s was skipped, but describes %s; correct or remove the document", s.Place, document.Name(s.path))
 		}
-	}
-	if len(d.Objects) == 0 {
-		return errors.New("no document describes an object; to delete a whole apply set, use `meshwright delete`")
 	}
 	return nil
 }
@@ -95,7 +101,6 @@ func Parse(files []document.File, limits Limits) (Documents, error) {
 		return Documents{}, err
 	}
 	p := parser{left: maxExpansion * limits.Bytes, described: map[intent.Path]Place{}}
-	count := 0
 	for _, f := range files {
 		if len(bytes.TrimSpace(f.Data)) == 0 {
 			p.emptyFiles = append(p.emptyFiles, f.Name)
@@ -113,16 +118,13 @@ func Parse(files []document.File, limits Limits) (Documents, error) {
 				return Documents{}, limits.Exceeded()
 			}
 		}
-		count += len(nodes)
+		p.count += len(nodes)
 	}
 
 	p.skipBelow()
 	SortParentsFirst(p.Objects)
-	switch {
-	case len(p.violations) > 0:
+	if len(p.violations) > 0 {
 		return p.Documents, problem.New(http.StatusBadRequest, "the documents are invalid", p.violations...)
-	case count == 0:
-		return p.Documents, problem.New(http.StatusBadRequest, "the input contains no documents")
 	}
 	return p.Documents, nil
 }

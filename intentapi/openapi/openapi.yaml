@@ -364,11 +364,18 @@ components:
       description: >-
         Add the objects to this apply set, by labeling them with meshwright.io/set.
       schema: { type: string }
+    applySet:
+      name: applySet
+      in: path
+      required: true
+      description: 'The name of the apply set.'
+      schema: { type: string }
     prune:
       name: prune
       in: query
       description: >-
-        Delete the objects in the apply set that are not in the request.
+        Delete the objects in the apply set that are not in the request. A request without documents empties the set,
+        which `confirm` must confirm.
       schema: { type: boolean, default: false }
     strict:
       name: strict
@@ -2835,6 +2842,89 @@ components:
         deleted: { type: integer, description: 'The number of objects that were deleted, because they were not in the backup.' }
         warnings: { $ref: '#/components/schemas/Strings' }
         needsConfirmation: { $ref: '#/components/schemas/Strings', description: 'In a dry run, the effects that cause the restore to be rejected unless it is sent with confirm=true.' }
+    ApplySetList:
+      type: object
+      required: [items]
+      additionalProperties: false
+      properties:
+        items: { type: array, items: { $ref: '#/components/schemas/ApplySet' } }
+    ApplySet:
+      type: object
+      required: [name, revision, state, documents, drifted, pendingDeletions, clusters, health, attention]
+      additionalProperties: false
+      properties:
+        name: { type: string }
+        revision: { type: integer, description: 'The store''s revision at the time of the response.' }
+        state:
+          type: string
+          enum: [RolledBack, Paused, RollingOut, Drifted, Failed, Degraded, Progressing, Ready]
+          description: |
+            The first of these that applies:
+            - RolledBack: the rollout of the last apply was aborted.
+            - Paused: a rollout of the documents waits for someone to resume or abort it.
+            - RollingOut: a rollout is delivering the documents.
+            - Drifted: documents were changed by other means since the last apply.
+            - Failed: a cluster has rejected objects, or they could not be generated.
+            - Degraded: a connected cluster is degraded.
+            - Progressing: a connected cluster is not ready, or no cluster has the documents yet.
+            - Ready: all connected clusters are ready. Offline clusters don't hold the set back.
+        message: { type: string, description: 'The reason for the state.' }
+        documents: { type: integer, description: 'The number of documents in the set.' }
+        lastApply:
+          type: object
+          description: >-
+            The last apply that changed something or had an Idempotency-Key. Omitted if the documents were restored or
+            labeled by other means.
+          required: [revision, at]
+          additionalProperties: false
+          properties:
+            revision: { type: integer }
+            at: { type: string, format: date-time }
+            by: { type: string }
+            message: { type: string }
+            idempotencyKey: { type: string }
+        rollout:
+          type: object
+          description: 'An active rollout of the documents, or the aborted rollout of the last apply.'
+          required: [name, phase]
+          additionalProperties: false
+          properties:
+            name: { type: string }
+            phase: { type: string }
+        drifted:
+          type: array
+          description: 'The documents that were changed by other means since the last apply, at most 1,000 for each project.'
+          items:
+            type: object
+            required: [path, effect]
+            additionalProperties: false
+            properties:
+              path: { type: string }
+              effect: { type: string, enum: [created, replaced, deleted] }
+        pendingDeletions: { $ref: '#/components/schemas/Strings', description: 'The paths of the pruned documents that are still in effect on some cluster.' }
+        clusters:
+          type: object
+          description: 'The clusters that the set affects, or on which its pruned documents are in effect.'
+          required: [total, inSync, offline]
+          additionalProperties: false
+          properties:
+            total: { type: integer }
+            inSync: { type: integer }
+            offline: { type: integer, description: 'The number of clusters that are neither connected nor in sync.' }
+        health: { type: string, enum: [Degraded, Progressing, Unknown, Healthy], description: 'The worst health among the connected clusters.' }
+        attention:
+          type: array
+          description: 'At most 20 of the clusters that are not ready, connected clusters first.'
+          items:
+            type: object
+            required: [cluster, document, sync, health]
+            additionalProperties: false
+            properties:
+              cluster: { type: string, description: 'The cluster, as PROVIDER/CLUSTER.' }
+              document: { type: string, description: 'The path of a document that is not ready on the cluster.' }
+              sync: { $ref: '#/components/schemas/SyncCondition' }
+              health: { $ref: '#/components/schemas/HealthCondition' }
+              offline: { type: boolean }
     FleetStatus:
       type: object
       required: [member, revision, builtRevision, objects, clusters, needsAttention]

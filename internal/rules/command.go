@@ -41,8 +41,9 @@ type Command struct {
 	Digest string      // identifies the request that the ID stands for; see [Command.WithDigest]
 
 	Ops     []intent.Op
-	Rollout *RolloutPlan  // clusters receive the changes of Ops in waves
-	Lease   *intent.Lease // for a transaction, the lease that it is conditional on
+	Rollout *RolloutPlan    // clusters receive the changes of Ops in waves
+	Set     *state.SetApply // the transaction applies an apply set; Decide fills in the key and the rollout
+	Lease   *intent.Lease   // for a transaction, the lease that it is conditional on
 
 	// HealthProblems returns the hashes of a cluster's current problems, for a rollout that reaches the cluster. It may be nil.
 	HealthProblems func(cluster intent.Path) []uint32

@@ -70,6 +70,11 @@ func Decide(st *state.State, c Command) (*Decision, error) {
 	}
 
 	tx.putReceipt(c, d.Result)
+	if c.Set != nil {
+		applied := *c.Set
+		applied.IdempotencyKey, applied.Rollout = c.ID, d.Rollout
+		tx.PutSetApply(applied)
+	}
 	d.Changes, d.Documents, d.Next, d.Outcome = tx.Changes(), tx.DocumentChanges(), tx.Snapshot(), tx.Outcome()
 	d.Revision, d.Outcome.By = max(st.Revision(), d.Outcome.Revision), c.By
 	d.Outcome.Message = c.Message

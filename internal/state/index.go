@@ -197,7 +197,7 @@ func (s *State) keysOf(o *intent.Object) []string {
 	for _, account := range s.DeclaredAccounts(o) {
 		add(ByAccount, account.indexPrefix()+account.App.Name)
 	}
-	if set := o.Metadata.Labels[intent.SetLabel]; set != "" {
+	if set := o.ApplySet(); set != "" {
 		add(BySet, set)
 	}
 	if hasAmbientFields(o) {

@@ -43,6 +43,7 @@ type Outcome struct {
 	RetiredCAs *[]string        `json:"retiredCas,omitempty"`
 	Lease      *LeaseChange     `json:"lease,omitempty"`
 	Receipt    *Receipt         `json:"receipt,omitempty"`
+	SetApply   *SetApply        `json:"setApply,omitempty"`
 	Settings   *intent.Settings `json:"settings,omitempty"`
 	Fork       *Fork            `json:"fork,omitempty"`
 
@@ -171,6 +172,7 @@ func (tx *Txn) apply(o *Outcome) (Result, error) {
 	result := Result{Changes: tx.Changes(), Documents: tx.DocumentChanges()}
 	tx.recordUsage()
 	tx.recordHistory(o, result)
+	tx.recordApplySets(o, result.Documents)
 	if o.Fork != nil {
 		if err := tx.applyFork(o.Fork); err != nil {
 			return Result{}, err

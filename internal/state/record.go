@@ -22,7 +22,7 @@ import (
 
 // Record is one piece of a State in a Raft snapshot or a backup. The order is: the
 // header, the objects with parents before children, virtual addresses,
-// the status of clusters, leases, receipts, the history with the oldest entry first, and
+// the status of clusters, leases, apply sets, receipts, the history with the oldest entry first, and
 // finally the data for writes in progress.
 //
 // The json tags are part of the store's format. Package raftstore/archive writes the records to files.
@@ -39,6 +39,7 @@ type Record struct {
 	Chunk        *Chunk                     `json:"chunk,omitempty"`
 	Writes       Keys                       `json:"writes,omitempty"` // write set of a recent outcome
 	Lease        *intent.Lease              `json:"lease,omitempty"`
+	ApplySet     *ApplySet                  `json:"applySet,omitempty"`
 }
 
 // Header holds the fields of a State that belong to no object.
@@ -146,6 +147,7 @@ func (s *State) Records() iter.Seq[Record] {
 			yieldTree(s.registrations, yield, func(_ intent.Path, c *intent.RegistrationStatus) Record { return Record{Registration: c} }) &&
 			yieldTree(s.tombstones, yield, func(_ intent.Path, t Tombstone) Record { return Record{Tombstone: &t} }) &&
 			yieldTree(s.leases, yield, func(_ string, l intent.Lease) Record { return Record{Lease: &l} }) &&
+			yieldTree(s.applySets, yield, func(_ string, set *ApplySet) Record { return Record{ApplySet: set} }) &&
 			yieldTree(s.bySeq, yield, s.receiptRecord) &&
 			s.yieldHistory(yield) &&
 			yieldTree(s.recent.bySequence, yield, func(_ uint64, keys Keys) Record { return Record{Writes: keys} }) &&
@@ -262,6 +264,8 @@ func (s *State) add(r Record) error {
 		s.addReceipt(*r.Receipt)
 	case r.Lease != nil:
 		open(s.leases).Set(r.Lease.Name, *r.Lease)
+	case r.ApplySet != nil:
+		open(s.applySets).Set(applySetKey(r.ApplySet.Name, r.ApplySet.Project), r.ApplySet)
 	case r.HistoryEntry != nil:
 		s.loadHistoryEntry(r.HistoryEntry)
 	case r.HistoryGap != nil:

@@ -39,6 +39,7 @@ type State struct {
 	usage         tree[intent.Path, Usage]                // by project
 	gaps          tree[intent.Path, intent.Revision]      // the last change that the history lacks, by cluster; "" for all clusters
 	leases        tree[string, intent.Lease]              // by name
+	applySets     tree[string, *ApplySet]                 // by name and project
 	tombstones    tree[intent.Path, Tombstone]
 	registrations tree[intent.Path, *intent.RegistrationStatus] // by cluster
 
@@ -77,6 +78,7 @@ func New() *State {
 		bySeq:         newTree[string, string](0),
 		usage:         newTree[intent.Path, Usage](treeDegree),
 		history:       history{entries: newTree[uint64, *HistoryEntry](treeDegree)},
+		applySets:     newTree[string, *ApplySet](0),
 		gaps:          newTree[intent.Path, intent.Revision](0),
 		leases:        newTree[string, intent.Lease](0),
 		tombstones:    newTree[intent.Path, Tombstone](0),

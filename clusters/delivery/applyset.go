@@ -1,0 +1,101 @@
+package delivery
+
+import (
+	"cmp"
+	"context"
+	"maps"
+	"slices"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/natural"
+	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/internal/state"
+)
+
+// A SetDelivery is the delivery status of an apply set.
+type SetDelivery struct {
+	Clusters         []response.SetCluster // ordered by name; Document is "" if the cluster is ready
+	PendingDeletions []intent.Path
+}
+
+// ApplySet returns the worst status of documents and of the deletions in pruned, for each cluster that they affect.
+// documents must be in path order. A group's status includes everything in the group.
+func (s *States) ApplySet(ctx context.Context, documents []intent.Path, pruned []state.PrunedDocument) SetDelivery {
+	worst := map[intent.Path]*response.SetCluster{}
+	add := func(p, cluster intent.Path, sync, health response.Condition) {
+		c := worst[cluster]
+		if c == nil {
+			e := s.classOf(cluster).evidence
+			c = &response.SetCluster{Cluster: cluster.ClusterName(), Sync: sync, Health: health, IsOffline: e != nil && !e.isOnline()}
+			worst[cluster] = c
+		}
+		if !response.IsReady(sync, health) && (c.Document == "" || isWorse(sync.State, c.Sync.State)) {
+			c.Document = p
+		}
+		if isWorse(sync.State, c.Sync.State) {
+			c.Sync = sync
+		}
+		if slices.Index(response.HealthStates, health.State) < slices.Index(response.HealthStates, c.Health.State) {
+			c.Health = health
+		}
+	}
+
+	for _, p := range documents {
+		_, isInListedGroup := slices.BinarySearch(documents, p.Group())
+		switch {
+		case p.Kind() == intent.KindCluster && !s.history.current.IsShutOut(p):
+			status := s.Cluster(p)
+			add(p, p, status.Sync, status.Health)
+		case isDelivered(p) && (p == p.Group() || !isInListedGroup):
+			q := s.newQuery(ctx, s.view.Observer, p, 0)
+			q.omitsObjects = true
+			for clusters, d := range q.deliveries(q.withFormerClusters()) {
+				for _, cluster := range clusters {
+					add(p, cluster, d.Sync, d.Health)
+				}
+			}
+		}
+	}
+
+	var out SetDelivery
+	for _, deleted := range pruned {
+		if !s.mayBeInEffect(deleted) {
+			continue
+		}
+		q := s.newQuery(ctx, s.view.Observer, deleted.Path, deleted.Revision)
+		for clusters, d := range q.deliveries(q.withFormerClusters()) {
+			if d.Sync.State == response.StateInSync {
+				d.Sync = response.Condition{State: response.StatePending, Message: "a deleted document is still in effect"}
+			}
+			for _, cluster := range clusters {
+				add(deleted.Path, cluster, d.Sync, d.Health)
+			}
+			out.PendingDeletions = append(out.PendingDeletions, deleted.Path)
+		}
+	}
+
+	out.PendingDeletions = slices.Compact(out.PendingDeletions)
+	for c := range maps.Values(worst) {
+		out.Clusters = append(out.Clusters, *c)
+	}
+	slices.SortFunc(out.Clusters, func(a, b response.SetCluster) int { return natural.Compare(a.Cluster, b.Cluster) })
+	return out
+}
+
+// isDelivered reports whether clusters receive objects for the document at p.
+func isDelivered(p intent.Path) bool {
+	return p.Kind() == intent.KindGenerator || p.Group() != "" && p.Kind() != intent.KindTrafficGroup
+}
+
+// mayBeInEffect reports whether a pruned document needs to be looked for on the clusters. Looking is expensive, so
+// it is skipped once there has been a later write and no cluster is behind the deletion.
+func (s *States) mayBeInEffect(deleted state.PrunedDocument) bool {
+	st := s.history.current
+	if !isDelivered(deleted.Path) || st.Get(deleted.Path) != nil {
+		return false
+	}
+	return deleted.Revision == st.Revision() || len(st.RolloutsHolding(deleted.Path)) > 0 || slices.ContainsFunc(s.behind(), func(cluster intent.Path) bool {
+		acknowledged, installed := st.AcknowledgedSnapshot(cluster).Revision, st.InstallerStatus(cluster).Revision
+		return min(cmp.Or(acknowledged, installed), cmp.Or(installed, acknowledged)) < deleted.Revision
+	})
+}

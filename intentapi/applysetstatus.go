@@ -1,0 +1,212 @@
+package intentapi
+
+import (
+	"cmp"
+	"fmt"
+	"net/http"
+	"slices"
+	"strings"
+
+	"github.com/meshwright/meshwright/api/document"
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/intent/field"
+	"github.com/meshwright/meshwright/api/intent/waves"
+	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/clusters/delivery"
+	"github.com/meshwright/meshwright/intentapi/internal/rest"
+	"github.com/meshwright/meshwright/internal/state"
+)
+
+// maxSetAttention limits the clusters that an apply set's status names.
+const maxSetAttention = 20
+
+// listApplySets returns the status of each apply set that has been applied, and that the caller may read.
+func listApplySets(r *request) (*rest.Response, error) {
+	out, states := response.ApplySetList{Items: []response.ApplySet{}}, r.Delivery.NewStates(r.Context, r.State, r.CanRead)
+	var names []string
+	for _, record := range r.readableApplySets("") {
+		names = append(names, record.Name)
+	}
+	for _, name := range slices.Compact(names) {
+		if err := r.Context.Err(); err != nil {
+			return nil, err
+		}
+		out.Items = append(out.Items, *r.applySetStatus(states, name))
+	}
+	return &rest.Response{Status: http.StatusOK, Body: out}, nil
+}
+
+// getApplySet returns the status of one apply set.
+func getApplySet(r *request) (*rest.Response, error) {
+	name := r.Gin.Param("applySet")
+	if len(r.readableApplySets(name)) == 0 && !slices.ContainsFunc(r.State.ApplySetDocuments(name), r.canExport) {
+		return nil, intent.Errorf(intent.NotFound, "apply set %q not found", field.Clip(name))
+	}
+	return &rest.Response{Status: http.StatusOK, Body: r.applySetStatus(r.Delivery.NewStates(r.Context, r.State, r.CanRead), name)}, nil
+}
+
+// readableApplySets returns the records of [state.State.ApplySets] that the caller may read.
+func (r *request) readableApplySets(name string) (records []*state.ApplySet) {
+	for record := range r.State.ApplySets(name) {
+		if record.Project == "" && r.Caller.HasRole(r.State, intent.ViewAllProjects) || record.Project != "" && r.CanRead(anyGroupOf(record.Project)) {
+			records = append(records, record)
+		}
+	}
+	return records
+}
+
+// anyGroupOf returns a path that requires the same roles as all intents in a project.
+func anyGroupOf(project intent.Path) intent.Path { return intent.GroupPath(project.Name(), "any") }
+
+func (r *request) applySetStatus(states *delivery.States, name string) *response.ApplySet {
+	documents := slices.DeleteFunc(r.State.ApplySetDocuments(name), func(p intent.Path) bool { return !r.canExport(p) })
+	out := &response.ApplySet{Name: name, Revision: r.State.Revision(), Documents: len(documents), Drifted: []response.DriftedDocument{}}
+	var last *state.ApplySet
+	var pruned []state.PrunedDocument
+	for _, record := range r.readableApplySets(name) {
+		if last == nil || record.At.After(last.At) {
+			last = record
+		}
+		pruned = append(pruned, record.Pruned...)
+		for _, d := range record.Drifted {
+			if r.canExport(d.Path) {
+				out.Drifted = append(out.Drifted, response.DriftedDocument{Path: d.Path, Effect: driftOf(r.State, d)})
+			}
+		}
+	}
+	if last != nil {
+		out.LastApply = &response.SetApply{Revision: last.Revision, At: last.At, By: last.By, Message: last.Message, IdempotencyKey: last.IdempotencyKey}
+	}
+
+	delivered := states.ApplySet(r.Context, documents, pruned)
+	out.PendingDeletions = append([]intent.Path{}, delivered.PendingDeletions...)
+	countSetClusters(out, delivered.Clusters)
+	out.State, out.Message = judgeSetClusters(out)
+	if len(out.Drifted) > 0 {
+		out.State, out.Message = response.SetDrifted, describeDrift(out.Drifted)
+	}
+	if o := r.rolloutOfSet(slices.Concat(documents, delivered.PendingDeletions), last); o != nil {
+		progress := &o.RolloutSpec().Progress
+		out.Rollout = &response.SetRollout{Name: o.Path.Name(), Phase: progress.Phase}
+		out.State, out.Message = stateOfRollout(progress.Phase), fmt.Sprintf("rollout %s is %s", o.Path.Name(), progress.Phase)
+		if progress.Reason != "" && r.canReadRollout(o) {
+			out.Message += ": " + progress.Reason
+		}
+	}
+	out.Attention = out.Attention[:min(len(out.Attention), maxSetAttention)]
+	return out
+}
+
+func driftOf(st *state.State, d state.DriftedDocument) intent.Effect {
+	switch {
+	case st.Get(d.Path) == nil:
+		return intent.Deleted
+	case d.Hash == "":
+		return intent.Created
+	}
+	return intent.Replaced
+}
+
+func describeDrift(drifted []response.DriftedDocument) string {
+	const most = 5
+	var names []string
+	for _, d := range drifted[:min(len(drifted), most)] {
+		names = append(names, document.Name(d.Path))
+	}
+	if len(drifted) > most {
+		names = append(names, fmt.Sprintf("and %d more", len(drifted)-most))
+	}
+	return "changed since the last apply: " + strings.Join(names, ", ")
+}
+
+// rolloutOfSet returns the active rollout that holds one of documents, or else the aborted rollout whose reversal has
+// left the apply set drifted. last is the record of the last apply, or nil.
+func (r *request) rolloutOfSet(documents []intent.Path, last *state.ApplySet) *intent.Object {
+	isDrifted := last != nil && len(last.Drifted) > 0
+	for _, p := range documents {
+		for _, o := range r.State.RolloutsHolding(p) {
+			if isDrifted || o.RolloutSpec().Progress.Phase != waves.RollingBack { // otherwise a later apply has accepted the reversal
+				return o
+			}
+		}
+	}
+	if !isDrifted {
+		return nil
+	}
+	if o := r.State.Get(last.Rollout); o != nil && stateOfRollout(o.RolloutSpec().Progress.Phase) == response.SetRolledBack {
+		return o
+	}
+	return nil
+}
+
+func stateOfRollout(phase waves.Phase) response.ApplySetState {
+	switch phase {
+	case waves.RollingBack, waves.RolledBack:
+		return response.SetRolledBack
+	case waves.Paused:
+		return response.SetPaused
+	}
+	return response.SetRollingOut
+}
+
+// countSetClusters sets the counts and the health of out, and lists all clusters that are not ready in Attention.
+func countSetClusters(out *response.ApplySet, clusters []response.SetCluster) {
+	out.Clusters.Total, out.Attention = len(clusters), []response.SetCluster{}
+	var healths []response.State
+	var offline []response.SetCluster
+	for _, c := range clusters {
+		isInSync := c.Sync.State == response.StateInSync
+		if isInSync {
+			out.Clusters.InSync++
+		}
+		switch {
+		case !c.IsOffline:
+			healths = append(healths, c.Health.State)
+			if !response.IsReady(c.Sync, c.Health) {
+				out.Attention = append(out.Attention, c)
+			}
+		case !isInSync:
+			offline = append(offline, c)
+		}
+	}
+
+	out.Clusters.Offline, out.Attention = len(offline), append(out.Attention, offline...)
+	out.Health = response.StateUnknown
+	if len(healths) > 0 {
+		out.Health = slices.MinFunc(healths, func(a, b response.State) int {
+			return cmp.Compare(slices.Index(response.HealthStates, a), slices.Index(response.HealthStates, b))
+		})
+	}
+}
+
+// judgeSetClusters returns the state that results from the clusters alone. As for `meshwright wait --skip-offline`,
+// offline clusters hold nothing back, unless there is no evidence that any cluster has the documents.
+func judgeSetClusters(set *response.ApplySet) (_ response.ApplySetState, message string) {
+	for _, candidate := range []struct {
+		state   response.ApplySetState
+		matches func(response.SetCluster) bool
+	}{
+		{response.SetFailed, func(c response.SetCluster) bool { return response.IntentDelivery{Sync: c.Sync}.HasFailed() }},
+		{response.SetDegraded, func(c response.SetCluster) bool { return !c.IsOffline && c.Health.State == response.StateDegraded }},
+		{response.SetProgressing, func(c response.SetCluster) bool { return !c.IsOffline }},
+	} {
+		if i := slices.IndexFunc(set.Attention, candidate.matches); i >= 0 {
+			c := set.Attention[i]
+			condition := c.Sync
+			if c.Sync.State == response.StateInSync || candidate.state == response.SetDegraded {
+				condition = c.Health
+			}
+			return candidate.state, strings.TrimSuffix(fmt.Sprintf("%s is %s on %s: %s", document.Name(c.Document), condition.State, intent.FormatClusters(c.Cluster), condition.Message), ": ")
+		}
+	}
+
+	switch counts := set.Clusters; {
+	case counts.Total == 0:
+		return response.SetReady, "no cluster is affected"
+	case counts.Offline == counts.Total && set.Documents > 0:
+		return response.SetProgressing, "no cluster is connected"
+	case counts.Offline > 0:
+		return response.SetReady, fmt.Sprintf("%d offline", counts.Offline)
+	}
+	return response.SetReady, ""
+}

@@ -1,0 +1,181 @@
+package state
+
+import (
+	"cmp"
+	"crypto/sha256"
+	"encoding/hex"
+	"iter"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/meshwright/meshwright/api/intent"
+)
+
+// These limits bound an apply set's record, and the number of records that have no documents.
+const (
+	maxDriftedDocuments = 1000
+	maxPrunedDocuments  = 100
+	maxEmptyApplySets   = 100 // for each project
+)
+
+// An ApplySet is the record of an apply set's documents in one project. Each project has its own record, so that
+// tenants who choose the same name don't affect each other. See docs/design/apply-sets.md.
+type ApplySet struct {
+	Name    string      `json:"name"`
+	Project intent.Path `json:"project,omitempty"` // "" for the documents outside projects
+
+	// These fields describe the last apply.
+	Revision       intent.Revision `json:"revision"`
+	At             time.Time       `json:"at"`
+	By             string          `json:"by,omitempty"`
+	Message        string          `json:"message,omitempty"`
+	IdempotencyKey string          `json:"idempotencyKey,omitempty"`
+
+	Rollout intent.Path       `json:"rollout,omitempty"` // started by the last apply that changed a document
+	Drifted []DriftedDocument `json:"drifted,omitempty"` // oldest first
+	Pruned  []PrunedDocument  `json:"pruned,omitempty"`  // the most recent ones, oldest first
+}
+
+// A DriftedDocument differs from the version that its apply set last wrote.
+type DriftedDocument struct {
+	Path intent.Path `json:"path"`
+	Hash string      `json:"hash,omitempty"` // of the applied version; "" if the apply set did not have the document
+}
+
+// A PrunedDocument was deleted by its apply set.
+type PrunedDocument struct {
+	Path     intent.Path     `json:"path"`
+	Revision intent.Revision `json:"revision"`
+}
+
+// A SetApply marks a write as an apply of an apply set.
+type SetApply struct {
+	Name     string        `json:"name"`
+	Projects []intent.Path `json:"projects"`          // the projects whose records the write updates
+	Settled  []intent.Path `json:"settled,omitempty"` // the drifted documents that the write accounts for
+
+	IdempotencyKey string      `json:"idempotencyKey,omitempty"`
+	Rollout        intent.Path `json:"rollout,omitempty"`
+}
+
+func applySetKey(name string, project intent.Path) string { return name + "\x00" + string(project) }
+
+// ApplySets yields the records of the apply set with the given name, or of all apply sets if name is "". They are
+// ordered by name and project. The read is not tracked.
+//
+//go:noinline
+func (s *State) ApplySets(name string) iter.Seq[*ApplySet] {
+	return func(yield func(*ApplySet) bool) {
+		open(s.applySets).Ascend(name, func(key string, set *ApplySet) bool {
+			return (name == "" || strings.HasPrefix(key, applySetKey(name, ""))) && yield(set)
+		})
+	}
+}
+
+// ApplySetDocuments returns the documents that have an apply set's label, in path order.
+func (s *State) ApplySetDocuments(name string) (paths []intent.Path) {
+	for p := range s.Lookup(BySet, name) {
+		paths = append(paths, p.Document())
+	}
+	return slices.Compact(slices.Sorted(slices.Values(paths)))
+}
+
+// PutSetApply adds an apply to the outcome. It omits an apply that has nothing to record, so that a job that
+// applies the same files again and again writes nothing.
+func (tx *Txn) PutSetApply(a SetApply) {
+	isNew := slices.ContainsFunc(a.Projects, func(project intent.Path) bool {
+		_, exists := get(tx.base.applySets, applySetKey(a.Name, project))
+		return !exists
+	})
+	if isNew || len(a.Settled) > 0 || a.IdempotencyKey != "" || len(tx.Changes()) > 0 {
+		track(tx.writes, applySetSpace, a.Name)
+		tx.outcome.SetApply = &a
+	}
+}
+
+// recordApplySets updates the records of the apply sets that an outcome applies, or whose documents it changes.
+func (tx *Txn) recordApplySets(o *Outcome, documents []Change) {
+	a := cmp.Or(o.SetApply, &SetApply{})
+	for _, project := range a.Projects {
+		if _, exists := get(tx.next.applySets, applySetKey(a.Name, project)); !exists {
+			tx.dropEmptyApplySets(project)
+			writable(tx, &tx.next.applySets).Set(applySetKey(a.Name, project), &ApplySet{Name: a.Name, Project: project})
+		}
+		tx.updateApplySet(a.Name, project, func(set *ApplySet) {
+			set.Revision, set.At, set.By, set.Message, set.IdempotencyKey = tx.next.revision, tx.next.at, o.By, o.Message, a.IdempotencyKey
+			set.Drifted = slices.DeleteFunc(set.Drifted, func(d DriftedDocument) bool { return slices.Contains(a.Settled, d.Path) })
+			if len(documents) > 0 {
+				set.Rollout = a.Rollout
+			}
+		})
+	}
+
+	for _, c := range documents {
+		for _, name := range slices.Compact([]string{c.Old.ApplySet(), c.New.ApplySet()}) {
+			switch {
+			case name == "":
+			case name != a.Name:
+				tx.updateApplySet(name, c.Path.Project(), func(set *ApplySet) { set.noteChange(c) })
+			case c.New == nil:
+				tx.updateApplySet(name, c.Path.Project(), func(set *ApplySet) { set.notePruned(c.Path, tx.next.revision) })
+			}
+		}
+	}
+}
+
+// updateApplySet replaces a record with an edited copy. It does nothing if there is no record.
+func (tx *Txn) updateApplySet(name string, project intent.Path, edit func(*ApplySet)) {
+	if old, exists := get(tx.next.applySets, applySetKey(name, project)); exists {
+		set := *old
+		set.Drifted, set.Pruned = slices.Clone(old.Drifted), slices.Clone(old.Pruned)
+		edit(&set)
+		writable(tx, &tx.next.applySets).Set(applySetKey(name, project), &set)
+	}
+}
+
+// noteChange records a change that was made by other means. A document that changes back is no longer drifted.
+func (set *ApplySet) noteChange(c Change) {
+	i := slices.IndexFunc(set.Drifted, func(d DriftedDocument) bool { return d.Path == c.Path })
+	switch before, after := set.hashOf(c.Old), set.hashOf(c.New); {
+	case i >= 0 && set.Drifted[i].Hash == after:
+		set.Drifted = slices.Delete(set.Drifted, i, i+1)
+	case i < 0 && before != after && len(set.Drifted) < maxDriftedDocuments:
+		set.Drifted = append(set.Drifted, DriftedDocument{c.Path, before})
+	}
+}
+
+// hashOf returns a hash of what users write in a document, or "" if o is nil or not in the apply set.
+func (set *ApplySet) hashOf(o *intent.Object) string {
+	if o.ApplySet() != set.Name {
+		return ""
+	}
+	// The object was encoded in the same way for the log.
+	encoded, _ := intent.CBOREncoding.Marshal([]any{o.Metadata.Description, o.Metadata.Labels, o.Metadata.Annotations, o.Spec, []byte(o.Document)})
+	sum := sha256.Sum256(encoded)
+	return hex.EncodeToString(sum[:16])
+}
+
+// notePruned records a deletion. It keeps only the outermost of the documents that were deleted together.
+func (set *ApplySet) notePruned(p intent.Path, revision intent.Revision) {
+	if slices.ContainsFunc(set.Pruned, func(d PrunedDocument) bool { return d.Revision == revision && p.IsWithin(d.Path) }) {
+		return
+	}
+	set.Pruned = slices.DeleteFunc(set.Pruned, func(d PrunedDocument) bool { return d.Path == p || d.Revision == revision && d.Path.IsWithin(p) })
+	set.Pruned = append(set.Pruned, PrunedDocument{p, revision})
+	set.Pruned = set.Pruned[max(0, len(set.Pruned)-maxPrunedDocuments):]
+}
+
+// dropEmptyApplySets makes room for a new record in a project, by dropping its oldest records that have no documents.
+func (tx *Txn) dropEmptyApplySets(project intent.Path) {
+	var empty []*ApplySet
+	for set := range tx.next.ApplySets("") {
+		if set.Project == project && !slices.ContainsFunc(tx.next.ApplySetDocuments(set.Name), func(p intent.Path) bool { return p.Project() == project }) {
+			empty = append(empty, set)
+		}
+	}
+	slices.SortStableFunc(empty, func(a, b *ApplySet) int { return cmp.Compare(a.Revision, b.Revision) })
+	for _, set := range empty[:max(0, len(empty)-maxEmptyApplySets)] {
+		writable(tx, &tx.next.applySets).Delete(applySetKey(set.Name, project))
+	}
+}
