@@ -37,11 +37,12 @@ var folders = map[string][]string{
 
 // soleImporters maps a module to the only package (including its subpackages) that may import it.
 var soleImporters = map[string]string{
-	"github.com/hashicorp/raft":   "raftstore",
-	"go.etcd.io/bbolt":            "raftstore/internal/logstore",
-	"github.com/cenkalti/backoff": "internal/backoff",
-	"github.com/gin-gonic/gin":    "intentapi",
-	"istio.io/istio":              "snapshot/check",
+	"github.com/hashicorp/raft":      "raftstore",
+	"go.etcd.io/bbolt":               "raftstore/internal/logstore",
+	"github.com/cenkalti/backoff":    "internal/backoff",
+	"github.com/gin-gonic/gin":       "intentapi",
+	"sigs.k8s.io/controller-runtime": "cmd/internal/controller",
+	"istio.io/istio":                 "snapshot/check",
 }
 
 // purePackages and their subpackages must compute the same result from the same input on every node, regardless

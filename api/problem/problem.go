@@ -74,6 +74,9 @@ func Unavailable(retryAfter int, detail string, violations ...field.Violation) *
 // UnconfirmedType is the type of the problem that [Unconfirmed] returns.
 const UnconfirmedType = "urn:meshwright:problem:unconfirmed"
 
+// ConfirmationHint begins the line of such a problem that lists the names to confirm, separated by commas.
+const ConfirmationHint = "to confirm by name: --confirm="
+
 // Unconfirmed returns the 409 problem for a write that requires confirmation. Each entry in losses is a
 // sentence that describes one effect of the write.
 func Unconfirmed(losses []string) *Problem {

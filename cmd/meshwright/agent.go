@@ -8,6 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
+	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/clientcmd"
 
 	"github.com/meshwright/meshwright/cmd/internal/cli"
@@ -102,17 +103,15 @@ func (o *agentOptions) flags() *pflag.FlagSet {
 }
 
 // finish completes and validates the configuration.
-func (o *agentOptions) finish(cmd *cobra.Command) error {
-	var level slog.Level
-	if err := level.UnmarshalText([]byte(o.logLevel)); err != nil {
-		return fmt.Errorf("--log-level %q: must be debug, info, warn or error", o.logLevel)
+func (o *agentOptions) finish(cmd *cobra.Command) (err error) {
+	if o.config.Logger, err = newLogger(cmd, o.logLevel, "agent"); err != nil {
+		return err
 	}
-	o.config.Logger = slog.New(logging.NewJSONHandler(cmd.OutOrStdout(), level)).With("component", "agent")
 	o.config.Istiods.AgentVersion = version
 	if err := o.config.Validate(); err != nil {
 		return err
 	}
-	if err := o.readKubeconfig(); err != nil {
+	if o.config.Kubernetes, o.config.Namespace, err = readKubeconfig(o.kubeconfig); err != nil {
 		return err
 	}
 	if o.config.FailedCallsAddr != "" && o.config.Kubernetes == nil {
@@ -121,20 +120,28 @@ func (o *agentOptions) finish(cmd *cobra.Command) error {
 	return o.config.CheckFiles()
 }
 
-// readKubeconfig determines the API server and the agent's namespace. It ignores kubectl's default kubeconfig,
-// which could point to any cluster.
-func (o *agentOptions) readKubeconfig() error {
-	loader := clientcmd.NewNonInteractiveDeferredLoadingClientConfig(&clientcmd.ClientConfigLoadingRules{ExplicitPath: o.kubeconfig}, &clientcmd.ConfigOverrides{})
+// newLogger returns a logger that writes JSON to the command's output.
+func newLogger(cmd *cobra.Command, levelName, component string) (*slog.Logger, error) {
+	var level slog.Level
+	if err := level.UnmarshalText([]byte(levelName)); err != nil {
+		return nil, fmt.Errorf("--log-level %q: must be debug, info, warn or error", levelName)
+	}
+	return slog.New(logging.NewJSONHandler(cmd.OutOrStdout(), level)).With("component", component), nil
+}
+
+// readKubeconfig determines the API server and the process's namespace from a file, or else from the pod. Without
+// either, the result is nil. It ignores kubectl's default kubeconfig, which could point to any cluster.
+func readKubeconfig(file string) (_ *rest.Config, namespace string, _ error) {
+	loader := clientcmd.NewNonInteractiveDeferredLoadingClientConfig(&clientcmd.ClientConfigLoadingRules{ExplicitPath: file}, &clientcmd.ConfigOverrides{})
 	config, err := loader.ClientConfig()
-	if o.kubeconfig == "" && clientcmd.IsEmptyConfig(err) {
-		return nil
+	if file == "" && clientcmd.IsEmptyConfig(err) {
+		return nil, "", nil
 	}
 	if err == nil {
-		o.config.Kubernetes = config
-		o.config.Namespace, _, err = loader.Namespace()
+		namespace, _, err = loader.Namespace()
 	}
 	if err != nil {
-		return fmt.Errorf("--kubeconfig: %w", err)
+		return nil, "", fmt.Errorf("--kubeconfig: %w", err)
 	}
-	return nil
+	return config, namespace, nil
 }

@@ -83,7 +83,7 @@ func newRoot(env cli.Environment, parsed func()) *cobra.Command {
 		title    string
 		commands []*cobra.Command
 	}{
-		{"Intents, clusters and roles:", intentcmd.Commands(conn)},
+		{"Intents, clusters and roles:", append(intentcmd.Commands(conn), newController(env))},
 		{"Cluster configuration:", append(clustercmd.Commands(conn), newAgent(env))},
 		{"Contexts and signing in:", logincmd.Commands(conn)},
 		{"Nodes and their store:", append(nodecmd.Commands(conn), newServer(env), newRecover(env))},

@@ -10,6 +10,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/problem"
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/diff"
@@ -37,7 +38,7 @@ func (r LossReport) Lines() []string {
 	for _, p := range r.Objects {
 		names = append(names, document.QualifiedName(p))
 	}
-	return append(slices.Clip(r.Effects), "to confirm by name: --confirm="+strings.Join(names, ","))
+	return append(slices.Clip(r.Effects), problem.ConfirmationHint+strings.Join(names, ","))
 }
 
 // Losses reports each way in which d removes protection from pods, displaces an intent through a conflict,

@@ -1,6 +1,7 @@
 package intentcmd
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"maps"
@@ -38,6 +39,7 @@ type validator struct {
 // validate checks the documents in files.
 func validate(ctx context.Context, files []document.File) (*validationReport, error) {
 	docs, err := documents.Parse(files, documents.AdminLimits)
+	err = cmp.Or(err, docs.CheckNotEmpty())
 	v := &validator{store: memoryStore{state.New()}, isUnread: err != nil}
 	if v.isUnread {
 		v.addErrors(err)

@@ -1,0 +1,229 @@
+package controller
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"net/http"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/equality"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/client-go/tools/events"
+	kubernetes "sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/log"
+	"sigs.k8s.io/controller-runtime/pkg/reconcile"
+
+	"github.com/meshwright/meshwright/api/document"
+	"github.com/meshwright/meshwright/api/intent/field"
+	"github.com/meshwright/meshwright/api/problem"
+	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/intentapi/client"
+)
+
+// progressInterval is the longest time between two checks of an IntentSet that is still being delivered.
+const progressInterval = 3 * time.Second
+
+// A reconciler applies each generation of an IntentSet once, and then follows its status. It never repairs drift,
+// because that would undo an emergency revocation.
+type reconciler struct {
+	api          kubernetes.Client
+	hub          *client.Client // sends the token in a request's context
+	requestToken func(ctx context.Context, namespace, account string) (string, error)
+	interval     time.Duration
+
+	events events.EventRecorder
+	states *prometheus.GaugeVec
+}
+
+// tokenKey is the context key of the token for the hub.
+type tokenKey struct{}
+
+func tokenOf(ctx context.Context) (string, error) {
+	token, _ := ctx.Value(tokenKey{}).(string)
+	return token, nil
+}
+
+// applySetName returns the name of the apply set in the hub. It is unique, because a namespace's name has no dot.
+func (s *IntentSet) applySetName() string { return s.Namespace + "." + s.Name }
+
+// idempotencyKey identifies the current generation, even among IntentSets that once had the same name.
+func (s *IntentSet) idempotencyKey() string { return fmt.Sprintf("%s-%d", s.UID, s.Generation) }
+
+// Reconcile implements [reconcile.Reconciler]. Deleting an IntentSet leaves its documents in the hub.
+func (r *reconciler) Reconcile(ctx context.Context, request reconcile.Request) (reconcile.Result, error) {
+	labels := prometheus.Labels{"namespace": request.Namespace, "name": request.Name}
+	var set IntentSet
+	if err := r.api.Get(ctx, request.NamespacedName, &set); err != nil || set.DeletionTimestamp != nil {
+		r.states.DeletePartialMatch(labels)
+		return reconcile.Result{}, kubernetes.IgnoreNotFound(err)
+	}
+
+	old := set.DeepCopy()
+	o := r.sync(ctx, &set)
+	if ctx.Err() != nil { // the controller is stopping, which says nothing about the hub
+		return reconcile.Result{}, ctx.Err()
+	}
+	set.setStatus(o)
+	// The patch is unconditional, so that an apply is recorded even if the spec has changed in the meantime.
+	if !equality.Semantic.DeepEqual(old.Status, set.Status) {
+		if err := r.api.Status().Patch(ctx, &set, kubernetes.MergeFrom(old)); err != nil {
+			return reconcile.Result{}, kubernetes.IgnoreNotFound(err)
+		}
+	}
+
+	if old.state() != o.state || old.Status.ObservedGeneration != old.Generation {
+		r.report(ctx, &set, o.state.eventType(), string(o.state), o.message)
+	}
+	r.states.DeletePartialMatch(labels)
+	r.states.MustCurryWith(labels).WithLabelValues(string(o.state)).Set(1)
+	if o.state == progressing || o.state == rollingOut || o.state == unavailable {
+		return reconcile.Result{RequeueAfter: min(r.interval, progressInterval)}, nil
+	}
+	return reconcile.Result{RequeueAfter: r.interval}, nil
+}
+
+// report records an event, and logs it.
+func (r *reconciler) report(ctx context.Context, set *IntentSet, eventType, reason, message string) {
+	const maxNote = 1000 // the API server accepts 1,024 bytes
+	r.events.Eventf(set, nil, eventType, reason, "Apply", "%s", truncate(message, maxNote))
+	log.FromContext(ctx).Info("status changed", "reason", reason, "message", message, "generation", set.Generation)
+}
+
+// sync applies set unless its generation has been applied, and records a successful apply in its status.
+func (r *reconciler) sync(ctx context.Context, set *IntentSet) observation {
+	if message := field.CheckLabelValue(set.applySetName()); message != "" {
+		return observation{state: rejected, message: "the apply set's name, NAMESPACE.NAME, " + message + ": choose a shorter name"}
+	}
+	token, err := r.requestToken(ctx, set.Namespace, set.Spec.ServiceAccountName)
+	if err != nil {
+		return observeTokenError(set, err)
+	}
+	ctx = context.WithValue(ctx, tokenKey{}, token)
+
+	status, err := r.readStatus(ctx, set)
+	if err != nil {
+		return observeHubError(err, unauthorized)
+	}
+	unused := subtract(set.Spec.Confirm, set.Status.Confirmed)
+	set.Status.Confirmed = subtract(set.Spec.Confirm, unused)
+
+	// The hub remembers the last key, in case the controller was stopped before it could update the status.
+	key := set.idempotencyKey()
+	if set.Status.AppliedKey != key && lastKeyOf(status) != key {
+		if err := r.apply(ctx, set, unused); err != nil {
+			o := observeHubError(err, rejected)
+			if o.state == rejected {
+				o.status = status // the previous generation stays in effect
+			}
+			return o
+		}
+		status, err = r.readStatus(ctx, set)
+	}
+	set.Status.AppliedKey, set.Status.Confirmed = key, set.Spec.Confirm
+	if err != nil {
+		return observeHubError(err, unauthorized)
+	}
+	return observeApplySet(status, key)
+}
+
+// readStatus returns the status of the apply set, or nil if the hub has none.
+func (r *reconciler) readStatus(ctx context.Context, set *IntentSet) (*response.ApplySet, error) {
+	status, err := r.hub.ApplySet(ctx, set.applySetName())
+	if client.IsNotFound(err) {
+		return nil, nil
+	}
+	return &status, err
+}
+
+func lastKeyOf(status *response.ApplySet) string {
+	if status == nil || status.LastApply == nil {
+		return ""
+	}
+	return status.LastApply.IdempotencyKey
+}
+
+// apply sends the files to the hub, and confirms the losses of the named documents.
+func (r *reconciler) apply(ctx context.Context, set *IntentSet, confirm []string) error {
+	options := client.ApplyOptions{Set: set.applySetName(), Prune: true}
+	options.IdempotencyKey, options.Confirm = set.idempotencyKey(), strings.Join(confirm, ",")
+	options.Message = strings.TrimSuffix(fmt.Sprintf("IntentSet %s/%s, generation %d: %s", set.Namespace, set.Name, set.Generation, set.Spec.Message), ": ")
+	if set.Spec.Rollout != nil {
+		options.Rollout = string(set.Spec.Rollout.Raw)
+	}
+	for _, name := range confirm {
+		if _, err := document.ParseQualifiedName(name); err != nil { // "true" would confirm every loss
+			return &client.Problem{Problem: *problem.New(http.StatusBadRequest, fmt.Sprintf("spec.confirm: %q must be a full name, such as service/PROJECT/GROUP/NAME", field.Clip(name)))}
+		}
+	}
+	var files []document.File
+	for _, name := range slices.Sorted(maps.Keys(set.Spec.Files)) {
+		files = append(files, document.File{Name: name, Data: []byte(set.Spec.Files[name])})
+	}
+
+	result, err := r.hub.Apply(ctx, files, options)
+	if err != nil {
+		return err
+	}
+	r.report(ctx, set, corev1.EventTypeNormal, "Applied", fmt.Sprintf("generation %d was applied", set.Generation))
+	if len(result.Warnings) > 0 {
+		r.report(ctx, set, corev1.EventTypeWarning, "AppliedWithWarnings", strings.Join(result.Warnings, "; "))
+	}
+	return nil
+}
+
+// subtract removes one entry from names for each entry in used.
+func subtract(names, used []string) []string {
+	names = slices.Clone(names)
+	for _, name := range used {
+		if i := slices.Index(names, name); i >= 0 {
+			names = slices.Delete(names, i, i+1)
+		}
+	}
+	return names
+}
+
+func observeTokenError(set *IntentSet, err error) observation {
+	account := set.Namespace + "/" + set.Spec.ServiceAccountName
+	switch {
+	case apierrors.IsNotFound(err):
+		return observation{state: unauthorized, message: "service account " + account + " does not exist: create it, or correct spec.serviceAccountName"}
+	case apierrors.IsForbidden(err):
+		return observation{state: unauthorized, message: "the controller may not use service account " + account + ": add it to serviceAccounts in the controller's Helm values"}
+	}
+	return observation{state: unavailable, message: fmt.Sprintf("request a token for service account %s: %v", account, err)}
+}
+
+// observeHubError describes a failed request. refusal is the state for a request that the hub has refused.
+func observeHubError(err error, refusal state) observation {
+	p, isProblem := errors.AsType[*client.Problem](err)
+	if !isProblem {
+		return observation{state: unavailable, message: err.Error()}
+	}
+
+	// The message omits the request ID, which would change the status at each attempt.
+	lines := []string{p.Detail}
+	if p.Type == problem.UnconfirmedType {
+		lines[0], _, _ = strings.Cut(p.Detail, ": ")
+	}
+	for _, v := range p.Errors {
+		if names, isHint := strings.CutPrefix(v.Message, problem.ConfirmationHint); isHint {
+			lines = append(lines, "correct the change, or append "+strings.ReplaceAll(names, ",", ", ")+" to spec.confirm (each entry confirms only one apply)")
+		} else if !strings.HasSuffix(p.Detail, v.String()) {
+			lines = append(lines, v.String())
+		}
+	}
+	o := observation{state: refusal, message: strings.Join(lines, "; ")}
+	switch {
+	case p.Status == http.StatusUnauthorized:
+		o.state, o.message = unauthorized, "the hub does not accept the service account's token: "+o.message
+	case p.Status == http.StatusTooManyRequests || p.Status < 400 || p.Status >= 500:
+		o.state, o.message = unavailable, fmt.Sprintf("the hub has answered %d %s: %s", p.Status, p.Title, o.message)
+	}
+	return o
+}

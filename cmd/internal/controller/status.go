@@ -1,0 +1,115 @@
+package controller
+
+import (
+	"cmp"
+	"fmt"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/meshwright/meshwright/api/response"
+)
+
+// A state is the reason of an IntentSet's Ready condition. It is a [response.ApplySetState], or one of the
+// controller's own states.
+type state string
+
+const (
+	rejected     state = "Rejected"     // the hub has refused this generation, and has changed nothing
+	unauthorized state = "Unauthorized" // the service account can't be used
+	unavailable  state = "Unavailable"  // the hub or the API server does not answer
+
+	ready       = state(response.SetReady)
+	progressing = state(response.SetProgressing)
+	rollingOut  = state(response.SetRollingOut)
+	drifted     = state(response.SetDrifted)
+)
+
+// The condition types are those of kstatus, which Flux and Helm use.
+// See https://github.com/kubernetes-sigs/cli-utils/blob/master/pkg/kstatus/README.md.
+const (
+	conditionReady       = "Ready"
+	conditionReconciling = "Reconciling"
+	conditionStalled     = "Stalled"
+)
+
+// isStalled reports whether waiting is useless, because someone has to act.
+func (s state) isStalled() bool {
+	return s == rejected || s == unauthorized || s == drifted || s == state(response.SetFailed) || s == state(response.SetRolledBack)
+}
+
+func (s state) eventType() string {
+	if s == ready || s == progressing || s == rollingOut {
+		return corev1.EventTypeNormal
+	}
+	return corev1.EventTypeWarning
+}
+
+// An observation is the result of checking an IntentSet.
+type observation struct {
+	state   state
+	message string
+	status  *response.ApplySet // nil if it is unknown
+}
+
+// observeApplySet describes an apply set to which the generation with the given key has been applied. status may be nil.
+func observeApplySet(status *response.ApplySet, key string) observation {
+	const remedy = ". To apply the files again, change spec.message"
+	switch {
+	case status == nil || status.LastApply == nil:
+		return observation{drifted, "the hub has no record of this apply, possibly because it was restored from a backup" + remedy, status}
+	case status.LastApply.IdempotencyKey != key:
+		last := status.LastApply
+		return observation{drifted, fmt.Sprintf("the hub has another apply of this set, at revision %d by %s%s", last.Revision, cmp.Or(last.By, "an anonymous user"), remedy), status}
+	case status.State == response.SetDrifted:
+		return observation{drifted, status.Message + ". The next generation overwrites these changes, unless the files follow them", status}
+	}
+	return observation{state(status.State), cmp.Or(status.Message, "all clusters are in sync"), status}
+}
+
+// state returns the state in the status, or "".
+func (s *IntentSet) state() state {
+	if c := meta.FindStatusCondition(s.Status.Conditions, conditionReady); c != nil {
+		return state(c.Reason)
+	}
+	return ""
+}
+
+func (s *IntentSet) setStatus(o observation) {
+	const maxMessage = 4000
+	s.Status.ObservedGeneration, s.Status.Synced, s.Status.Health = s.Generation, "", response.StateUnknown
+	if o.status != nil {
+		s.Status.Synced, s.Status.Health = fmt.Sprintf("%d/%d", o.status.Clusters.InSync, o.status.Clusters.Total), o.status.Health
+	}
+
+	readiness := metav1.ConditionFalse
+	switch o.state {
+	case ready:
+		readiness = metav1.ConditionTrue
+	case unavailable:
+		readiness = metav1.ConditionUnknown
+	}
+	c := metav1.Condition{Type: conditionReady, Status: readiness, ObservedGeneration: s.Generation, Reason: string(o.state), Message: truncate(o.message, maxMessage)}
+	meta.SetStatusCondition(&s.Status.Conditions, c)
+
+	// These conditions are present only while they are true.
+	setWhile := func(kind string, holds bool) {
+		if c.Type, c.Status = kind, metav1.ConditionTrue; holds {
+			meta.SetStatusCondition(&s.Status.Conditions, c)
+		} else {
+			meta.RemoveStatusCondition(&s.Status.Conditions, kind)
+		}
+	}
+	setWhile(conditionStalled, o.state.isStalled())
+	setWhile(conditionReconciling, o.state != ready && !o.state.isStalled())
+}
+
+// truncate shortens text to about limit bytes. It keeps the end, which says what to do.
+func truncate(text string, limit int) string {
+	if len(text) <= limit {
+		return text
+	}
+	return strings.ToValidUTF8(text[:limit/2]+" … "+text[len(text)-limit/2:], "")
+}
