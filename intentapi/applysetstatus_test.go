@@ -2,11 +2,13 @@ package intentapi_test
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/internal/state"
 )
 
 // setDocuments returns a group with a server on edge-1 and a caller on edge-2, and a service for each name.
@@ -128,16 +130,16 @@ func TestApplySetRollout(t *testing.T) {
 	s.fleet()
 	s.must(200, "POST", pruneMain, setDocuments("till", "stock"), yamlHeader)
 	confirm := s.connectAndConfirm("edge-1", "edge-2")
-	state := func() response.ApplySetState { confirm(); return s.applySet("main").State }
+	current := func() response.ApplySetState { confirm(); return s.applySet("main").State }
 
 	rollout := s.must(202, "POST", pruneMain+"&"+serverFirst[1:], setDocuments("till", "stock", "prices"), yamlHeader).header.Get("Location")
-	diff(t, "at the start", response.SetRollingOut, state())
+	diff(t, "at the start", response.SetRollingOut, current())
 	s.must(200, "POST", rollout+"/pause", "")
-	diff(t, "when paused", response.SetPaused, state())
+	diff(t, "when paused", response.SetPaused, current())
 	s.must(200, "POST", rollout+"/abort", "")
-	diff(t, "when aborted", response.SetRolledBack, state())
+	diff(t, "when aborted", response.SetRolledBack, current())
 	s.must(200, "POST", pruneMain, setDocuments("till", "stock"), yamlHeader)
-	diff(t, "when the files are reverted", response.SetReady, state())
+	diff(t, "when the files are reverted", response.SetReady, current())
 }
 
 // TestApplySetsOfTenants checks that tenants who choose the same name neither see nor affect each other's status.
@@ -160,4 +162,25 @@ func TestApplySetsOfTenants(t *testing.T) {
 	after.Revision = before.Revision
 	diff(t, "the shop's status", before, after)
 	diff(t, "the shop's state", "Drifted 0/0, deleted group shop/b", shop.describeSet())
+}
+
+// TestApplySetInSnapshot checks that a node that starts from a snapshot knows the same about an apply set.
+func TestApplySetInSnapshot(t *testing.T) {
+	s := start(t)
+	s.must(200, "POST", pruneMain, groupDocuments("shop", "kept", "pruned", "drifted"))
+	s.must(200, "POST", pruneMain, groupDocuments("shop", "kept", "drifted"))
+	s.must(200, "DELETE", "/v2/documents/group/shop/drifted", "")
+
+	st := s.store.State()
+	loaded, err := state.FromRecords(func(yield func(state.Record, error) bool) {
+		for record := range st.Records() {
+			yield(record, nil)
+		}
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	records := slices.Collect(loaded.ApplySets(""))
+	diff(t, "records", slices.Collect(st.ApplySets("")), records)
+	diff(t, "drifted and pruned documents", [2]int{1, 1}, [2]int{len(records[0].Drifted), len(records[0].Pruned)})
 }
