@@ -64,6 +64,7 @@ func applyDocuments(r *request) (*rest.Response, error) {
 		}
 
 		command.Set = r.describeSetApply(st, set, command.Ops, prune)
+		change.Warnings = append(change.Warnings, warnOfEscaped(st, command)...)
 		if prune && len(docs.Objects) == 0 {
 			return command, r.checkEmptying(command)
 		}

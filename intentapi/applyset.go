@@ -97,6 +97,16 @@ func (r *request) describeSetApply(st *state.State, name string, ops []intent.Op
 	return a
 }
 
+// warnOfEscaped warns of the documents that an apply would have pruned, had they not left the apply set by other means.
+func warnOfEscaped(st *state.State, command rules.Command) (warnings []string) {
+	for _, p := range command.Set.Settled {
+		if o := st.Get(p); o != nil && o.ApplySet() == "" && !slices.ContainsFunc(command.Ops, func(op intent.Op) bool { return op.Path == p }) {
+			warnings = append(warnings, document.Name(p)+" was not pruned, because it was last applied without the apply set: delete it if it is no longer needed")
+		}
+	}
+	return warnings
+}
+
 func (r *request) mayWriteSet(st *state.State, record *state.ApplySet) bool {
 	if record.Project == "" {
 		return r.Caller.HasRole(st, intent.RoleRequirement{Roles: []v1.Role{v1.Admin}})

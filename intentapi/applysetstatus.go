@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
@@ -19,6 +20,9 @@ import (
 
 // maxSetAttention limits the clusters that an apply set's status names.
 const maxSetAttention = 20
+
+// deletionTime is how long after an apply its deletions are looked for even on the clusters that have acknowledged them.
+const deletionTime = 10 * time.Minute
 
 // listApplySets returns the status of each apply set that has been applied, and that the caller may read.
 func listApplySets(r *request) (*rest.Response, error) {
@@ -78,19 +82,29 @@ func (r *request) applySetStatus(states *delivery.States, name string) *response
 		out.LastApply = &response.SetApply{Revision: last.Revision, At: last.At, By: last.By, Message: last.Message, IdempotencyKey: last.IdempotencyKey}
 	}
 
-	delivered := states.ApplySet(r.Context, documents, pruned)
+	var recent intent.Revision
+	if last != nil && time.Since(last.At) < deletionTime {
+		recent = last.Revision
+	}
+	delivered := states.ApplySet(r.Context, documents, pruned, recent)
 	out.PendingDeletions = append([]intent.Path{}, delivered.PendingDeletions...)
 	countSetClusters(out, delivered.Clusters)
 	out.State, out.Message = judgeSetClusters(out)
+	if silent := states.SilentMembers(); len(silent) > 0 && out.Clusters.Offline > 0 {
+		out.Message += fmt.Sprintf(" (the clusters of node %s count as offline, because it does not answer)", strings.Join(silent, ", "))
+	}
 	if len(out.Drifted) > 0 {
 		out.State, out.Message = response.SetDrifted, describeDrift(out.Drifted)
 	}
-	if o := r.rolloutOfSet(slices.Concat(documents, delivered.PendingDeletions), last); o != nil {
+	if o := r.rolloutOfSet(out, documents, last); o != nil {
 		progress := &o.RolloutSpec().Progress
 		out.Rollout = &response.SetRollout{Name: o.Path.Name(), Phase: progress.Phase}
 		out.State, out.Message = stateOfRollout(progress.Phase), fmt.Sprintf("rollout %s is %s", o.Path.Name(), progress.Phase)
 		if progress.Reason != "" && r.canReadRollout(o) {
 			out.Message += ": " + progress.Reason
+		}
+		if len(out.Drifted) > 0 && out.State != response.SetRolledBack {
+			out.Message += "; " + describeDrift(out.Drifted)
 		}
 	}
 	out.Attention = out.Attention[:min(len(out.Attention), maxSetAttention)]
@@ -119,15 +133,18 @@ func describeDrift(drifted []response.DriftedDocument) string {
 	return "changed since the last apply: " + strings.Join(names, ", ")
 }
 
-// rolloutOfSet returns the active rollout that holds one of documents, or else the aborted rollout whose reversal has
-// left the apply set drifted. last is the record of the last apply, or nil.
-func (r *request) rolloutOfSet(documents []intent.Path, last *state.ApplySet) *intent.Object {
-	isDrifted := last != nil && len(last.Drifted) > 0
-	for _, p := range documents {
-		for _, o := range r.State.RolloutsHolding(p) {
-			if isDrifted || o.RolloutSpec().Progress.Phase != waves.RollingBack { // otherwise a later apply has accepted the reversal
-				return o
-			}
+// rolloutOfSet returns the active rollout that holds one of the set's documents or pending deletions, or else the
+// aborted rollout whose reversal has left the set drifted. documents must be in path order. last may be nil.
+func (r *request) rolloutOfSet(set *response.ApplySet, documents []intent.Path, last *state.ApplySet) *intent.Object {
+	isOwn := func(v intent.HeldVersion) bool {
+		_, isListed := slices.BinarySearch(documents, v.Path.Document())
+		return isListed || slices.Contains(set.PendingDeletions, v.Path)
+	}
+	isDrifted := last != nil && len(set.Drifted) > 0
+	for _, o := range r.State.ActiveRollouts() {
+		// After an abort, the set is not drifted if a later apply has accepted the reversal.
+		if spec := o.RolloutSpec(); slices.ContainsFunc(spec.Hold.Versions, isOwn) && (isDrifted || spec.Progress.Phase != waves.RollingBack) {
+			return o
 		}
 	}
 	if !isDrifted {

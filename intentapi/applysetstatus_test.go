@@ -140,6 +140,37 @@ func TestApplySetRollout(t *testing.T) {
 	diff(t, "when aborted", response.SetRolledBack, current())
 	s.must(200, "POST", pruneMain, setDocuments("till", "stock"), yamlHeader)
 	diff(t, "when the files are reverted", response.SetReady, current())
+	s.must(200, "DELETE", "/v2/documents/client/shop/store/stock/till", "")
+	diff(t, "after a later revocation", response.SetDrifted, current())
+}
+
+func TestRolloutOfAnotherSet(t *testing.T) {
+	s := start(t)
+	s.fleet()
+	group, service, _ := strings.Cut(setDocuments("till", "stock"), "\n---\n")
+	s.must(200, "POST", pruneMain, group, yamlHeader)
+	s.must(202, "POST", "/v2/apply?set=team&"+serverFirst[1:], service, yamlHeader)
+	diff(t, "the team's state", response.SetRollingOut, s.applySet("team").State)
+	diff(t, "the rollout of the group's owner", (*response.SetRollout)(nil), s.applySet("main").Rollout)
+}
+
+func TestDocumentThatLeftIsNotPruned(t *testing.T) {
+	s := start(t)
+	s.must(200, "POST", pruneMain, groupDocuments("shop", "a", "b"))
+	s.must(200, "POST", "/v2/apply", groupDocuments("shop", "b"))
+	diff(t, "state", "Drifted 0/0, replaced group shop/b", s.describeSet())
+	diff(t, "warnings", []any{"group shop/b was not pruned, because it was last applied without the apply set: delete it if it is no longer needed"},
+		s.must(200, "POST", pruneMain, groupDocuments("shop", "a")).warnings(t))
+}
+
+func TestApplySetInBackup(t *testing.T) {
+	s := start(t)
+	s.must(200, "POST", pruneMain, groupDocuments("shop", "a", "b"), "Idempotency-Key: one")
+	s.must(200, "DELETE", "/v2/documents/group/shop/b", "")
+	restored := start(t)
+	restored.must(200, "POST", restored.restorePath(), s.backup())
+	diff(t, "state", "Drifted 0/0, deleted group shop/b", restored.describeSet())
+	diff(t, "last apply", s.applySet("main").LastApply, restored.applySet("main").LastApply)
 }
 
 // TestApplySetsOfTenants checks that tenants who choose the same name neither see nor affect each other's status.

@@ -19,8 +19,9 @@ type SetDelivery struct {
 }
 
 // ApplySet returns the worst status of documents and of the deletions in pruned, for each cluster that they affect.
-// documents must be in path order. A group's status includes everything in the group.
-func (s *States) ApplySet(ctx context.Context, documents []intent.Path, pruned []state.PrunedDocument) SetDelivery {
+// documents must be in path order. A group's status includes everything in the group. The deletions of the
+// revision recent are always looked for, and the others only while a cluster is behind them.
+func (s *States) ApplySet(ctx context.Context, documents []intent.Path, pruned []state.PrunedDocument, recent intent.Revision) SetDelivery {
 	worst := map[intent.Path]*response.SetCluster{}
 	add := func(p, cluster intent.Path, sync, health response.Condition) {
 		c := worst[cluster]
@@ -59,7 +60,7 @@ func (s *States) ApplySet(ctx context.Context, documents []intent.Path, pruned [
 
 	var out SetDelivery
 	for _, deleted := range pruned {
-		if !s.mayBeInEffect(deleted) {
+		if !s.mayBeInEffect(deleted, recent) {
 			continue
 		}
 		q := s.newQuery(ctx, s.view.Observer, deleted.Path, deleted.Revision)
@@ -87,14 +88,13 @@ func isDelivered(p intent.Path) bool {
 	return p.Kind() == intent.KindGenerator || p.Group() != "" && p.Kind() != intent.KindTrafficGroup
 }
 
-// mayBeInEffect reports whether a pruned document needs to be looked for on the clusters. Looking is expensive, so
-// it is skipped once there has been a later write and no cluster is behind the deletion.
-func (s *States) mayBeInEffect(deleted state.PrunedDocument) bool {
+// mayBeInEffect reports whether a pruned document needs to be looked for on the clusters, which is expensive.
+func (s *States) mayBeInEffect(deleted state.PrunedDocument, recent intent.Revision) bool {
 	st := s.history.current
 	if !isDelivered(deleted.Path) || st.Get(deleted.Path) != nil {
 		return false
 	}
-	return deleted.Revision == st.Revision() || len(st.RolloutsHolding(deleted.Path)) > 0 || slices.ContainsFunc(s.behind(), func(cluster intent.Path) bool {
+	return deleted.Revision == recent || len(st.RolloutsHolding(deleted.Path)) > 0 || slices.ContainsFunc(s.behind(), func(cluster intent.Path) bool {
 		acknowledged, installed := st.AcknowledgedSnapshot(cluster).Revision, st.InstallerStatus(cluster).Revision
 		return min(cmp.Or(acknowledged, installed), cmp.Or(installed, acknowledged)) < deleted.Revision
 	})

@@ -2893,7 +2893,7 @@ components:
             phase: { type: string }
         drifted:
           type: array
-          description: 'The documents that were changed by other means since the last apply, at most 1,000 for each project.'
+          description: 'The documents that were changed by other means since the last apply, at most 100 for each project.'
           items:
             type: object
             required: [path, effect]

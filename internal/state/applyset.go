@@ -14,7 +14,7 @@ import (
 
 // These limits bound an apply set's record, and the number of records that have no documents.
 const (
-	maxDriftedDocuments = 1000
+	maxDriftedDocuments = 100
 	maxPrunedDocuments  = 100
 	maxEmptyApplySets   = 100 // for each project
 )
@@ -32,7 +32,7 @@ type ApplySet struct {
 	Message        string          `json:"message,omitempty"`
 	IdempotencyKey string          `json:"idempotencyKey,omitempty"`
 
-	Rollout intent.Path       `json:"rollout,omitempty"` // started by the last apply that changed a document
+	Rollout intent.Path       `json:"rollout,omitempty"` // started by the last apply that changed or settled a document
 	Drifted []DriftedDocument `json:"drifted,omitempty"` // oldest first
 	Pruned  []PrunedDocument  `json:"pruned,omitempty"`  // the most recent ones, oldest first
 }
@@ -105,7 +105,7 @@ func (tx *Txn) recordApplySets(o *Outcome, documents []Change) {
 		tx.updateApplySet(a.Name, project, func(set *ApplySet) {
 			set.Revision, set.At, set.By, set.Message, set.IdempotencyKey = tx.next.revision, tx.next.at, o.By, o.Message, a.IdempotencyKey
 			set.Drifted = slices.DeleteFunc(set.Drifted, func(d DriftedDocument) bool { return slices.Contains(a.Settled, d.Path) })
-			if len(documents) > 0 {
+			if len(documents)+len(a.Settled) > 0 {
 				set.Rollout = a.Rollout
 			}
 		})
@@ -150,8 +150,12 @@ func (set *ApplySet) hashOf(o *intent.Object) string {
 	if o.ApplySet() != set.Name {
 		return ""
 	}
+	var content any = o.Spec
+	if o.Document != nil {
+		content = []byte(o.Document)
+	}
 	// The object was encoded in the same way for the log.
-	encoded, _ := intent.CBOREncoding.Marshal([]any{o.Metadata.Description, o.Metadata.Labels, o.Metadata.Annotations, o.Spec, []byte(o.Document)})
+	encoded, _ := intent.CBOREncoding.Marshal([]any{o.Metadata.Description, o.Metadata.Labels, o.Metadata.Annotations, content})
 	sum := sha256.Sum256(encoded)
 	return hex.EncodeToString(sum[:16])
 }
@@ -166,11 +170,20 @@ func (set *ApplySet) notePruned(p intent.Path, revision intent.Revision) {
 	set.Pruned = set.Pruned[max(0, len(set.Pruned)-maxPrunedDocuments):]
 }
 
+func (s *State) hasDocumentsOf(set *ApplySet) bool {
+	for p := range s.Lookup(BySet, set.Name) {
+		if p.Project() == set.Project {
+			return true
+		}
+	}
+	return false
+}
+
 // dropEmptyApplySets makes room for a new record in a project, by dropping its oldest records that have no documents.
 func (tx *Txn) dropEmptyApplySets(project intent.Path) {
 	var empty []*ApplySet
 	for set := range tx.next.ApplySets("") {
-		if set.Project == project && !slices.ContainsFunc(tx.next.ApplySetDocuments(set.Name), func(p intent.Path) bool { return p.Project() == project }) {
+		if set.Project == project && !tx.next.hasDocumentsOf(set) {
 			empty = append(empty, set)
 		}
 	}

@@ -66,7 +66,7 @@ func (tx *Txn) applyFork(f *Fork) error {
 			return err
 		}
 	}
-	tx.next.timeline = f.Timeline
+	tx.next.timeline, tx.next.applySets = f.Timeline, backup.applySets
 	if tx.base.history.isEmpty() {
 		tx.next.history, tx.next.gaps = backup.history, backup.gaps
 	} else {

@@ -118,7 +118,7 @@ func Run(ctx context.Context, c Config) error {
 	}
 
 	r := &reconciler{
-		api: m.GetClient(), hub: hub, requestToken: tokenRequester(core, c.Audience), interval: c.Interval,
+		api: m.GetClient(), uncached: m.GetAPIReader(), hub: hub, requestToken: tokenRequester(core, c.Audience), interval: c.Interval,
 		events: m.GetEventRecorder(name), states: newStateGauge(),
 	}
 	metrics.Registry.MustRegister(r.states)

@@ -46,6 +46,14 @@ type Status struct {
 	// These fields describe the last successful apply.
 	AppliedKey string   `json:"appliedKey,omitempty"` // see [IntentSet.idempotencyKey]
 	Confirmed  []string `json:"confirmed,omitempty"`  // the entries of Spec.Confirm that are used up
+
+	Refusal *Refusal `json:"refusal,omitempty"` // nil once a generation has been applied
+}
+
+// A Refusal is the first reason why a generation was not applied. It is never modified.
+type Refusal struct {
+	Generation int64  `json:"generation"`
+	Message    string `json:"message"`
 }
 
 // IntentSetList is a list of IntentSets.

@@ -14,6 +14,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/client-go/tools/events"
 	kubernetes "sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/log"
@@ -26,13 +27,14 @@ import (
 	"github.com/meshwright/meshwright/intentapi/client"
 )
 
-// progressInterval is the longest time between two checks of an IntentSet that is still being delivered.
-const progressInterval = 3 * time.Second
+// minInterval is the time between the first checks of an IntentSet that is being delivered.
+const minInterval = 2 * time.Second
 
 // A reconciler applies each generation of an IntentSet once, and then follows its status. It never repairs drift,
 // because that would undo an emergency revocation.
 type reconciler struct {
 	api          kubernetes.Client
+	uncached     kubernetes.Reader
 	hub          *client.Client // sends the token in a request's context
 	requestToken func(ctx context.Context, namespace, account string) (string, error)
 	interval     time.Duration
@@ -59,7 +61,7 @@ func (s *IntentSet) idempotencyKey() string { return fmt.Sprintf("%s-%d", s.UID,
 func (r *reconciler) Reconcile(ctx context.Context, request reconcile.Request) (reconcile.Result, error) {
 	labels := prometheus.Labels{"namespace": request.Namespace, "name": request.Name}
 	var set IntentSet
-	if err := r.api.Get(ctx, request.NamespacedName, &set); err != nil || set.DeletionTimestamp != nil {
+	if err := r.get(ctx, request.NamespacedName, &set); err != nil || set.DeletionTimestamp != nil {
 		r.states.DeletePartialMatch(labels)
 		return reconcile.Result{}, kubernetes.IgnoreNotFound(err)
 	}
@@ -70,7 +72,8 @@ func (r *reconciler) Reconcile(ctx context.Context, request reconcile.Request) (
 		return reconcile.Result{}, ctx.Err()
 	}
 	set.setStatus(o)
-	// The patch is unconditional, so that an apply is recorded even if the spec has changed in the meantime.
+	// The patch requires only the same UID, so that an apply is recorded even if the spec has changed in the meantime.
+	old.UID = ""
 	if !equality.Semantic.DeepEqual(old.Status, set.Status) {
 		if err := r.api.Status().Patch(ctx, &set, kubernetes.MergeFrom(old)); err != nil {
 			return reconcile.Result{}, kubernetes.IgnoreNotFound(err)
@@ -82,10 +85,28 @@ func (r *reconciler) Reconcile(ctx context.Context, request reconcile.Request) (
 	}
 	r.states.DeletePartialMatch(labels)
 	r.states.MustCurryWith(labels).WithLabelValues(string(o.state)).Set(1)
-	if o.state == progressing || o.state == rollingOut || o.state == unavailable {
-		return reconcile.Result{RequeueAfter: min(r.interval, progressInterval)}, nil
+	return reconcile.Result{RequeueAfter: r.nextCheck(&set, o)}, nil
+}
+
+// get reads an IntentSet. If it has yet to be applied, the cache may lack the status that the previous apply has left.
+func (r *reconciler) get(ctx context.Context, name kubernetes.ObjectKey, set *IntentSet) error {
+	if err := r.api.Get(ctx, name, set); err != nil || set.Status.AppliedKey == set.idempotencyKey() {
+		return err
 	}
-	return reconcile.Result{RequeueAfter: r.interval}, nil
+	*set = IntentSet{}
+	return r.uncached.Get(ctx, name, set)
+}
+
+// nextCheck returns the time until the next check. It is short while a result is expected, and grows with the wait.
+func (r *reconciler) nextCheck(set *IntentSet, o observation) time.Duration {
+	if o.state != progressing && o.state != rollingOut && o.state != unavailable {
+		return r.interval
+	}
+	waited := time.Since(meta.FindStatusCondition(set.Status.Conditions, conditionReady).LastTransitionTime.Time)
+	if o.status != nil && o.status.LastApply != nil {
+		waited = min(waited, time.Since(o.status.LastApply.At))
+	}
+	return min(r.interval, max(minInterval, waited/10))
 }
 
 // report records an event, and logs it.
@@ -113,9 +134,13 @@ func (r *reconciler) sync(ctx context.Context, set *IntentSet) observation {
 	unused := subtract(set.Spec.Confirm, set.Status.Confirmed)
 	set.Status.Confirmed = subtract(set.Spec.Confirm, unused)
 
-	// The hub remembers the last key, in case the controller was stopped before it could update the status.
 	key := set.idempotencyKey()
-	if set.Status.AppliedKey != key && lastKeyOf(status) != key {
+	if set.Status.AppliedKey != key && !set.isLastApplyOf(status) {
+		// Whatever has stalled the generation may end at any time, and must not take a later revocation with it.
+		if refusal := set.Status.Refusal; refusal != nil && refusal.Generation == set.Generation && status != nil && len(status.Drifted) > 0 {
+			return observation{rejected, refusal.Message + ". This generation is not tried again, because it would overwrite documents that were changed by other means, such as " +
+				document.Name(status.Drifted[0].Path) + ". To try again, change the spec", status}
+		}
 		if err := r.apply(ctx, set, unused); err != nil {
 			o := observeHubError(err, rejected)
 			if o.state == rejected {
@@ -125,7 +150,7 @@ func (r *reconciler) sync(ctx context.Context, set *IntentSet) observation {
 		}
 		status, err = r.readStatus(ctx, set)
 	}
-	set.Status.AppliedKey, set.Status.Confirmed = key, set.Spec.Confirm
+	set.Status.AppliedKey, set.Status.Confirmed, set.Status.Refusal = key, set.Spec.Confirm, nil
 	if err != nil {
 		return observeHubError(err, unauthorized)
 	}
@@ -141,11 +166,11 @@ func (r *reconciler) readStatus(ctx context.Context, set *IntentSet) (*response.
 	return &status, err
 }
 
-func lastKeyOf(status *response.ApplySet) string {
-	if status == nil || status.LastApply == nil {
-		return ""
-	}
-	return status.LastApply.IdempotencyKey
+// isLastApplyOf reports whether the hub has applied this generation, which the status lacks if the controller was
+// stopped in between. It checks the author, because any writer can choose the key.
+func (s *IntentSet) isLastApplyOf(status *response.ApplySet) bool {
+	return status != nil && status.LastApply != nil && status.LastApply.IdempotencyKey == s.idempotencyKey() &&
+		strings.HasSuffix(status.LastApply.By, "#system:serviceaccount:"+s.Namespace+":"+s.Spec.ServiceAccountName)
 }
 
 // apply sends the files to the hub, and confirms the losses of the named documents.

@@ -94,6 +94,11 @@ func (s *IntentSet) setStatus(o observation) {
 	c := metav1.Condition{Type: conditionReady, Status: readiness, ObservedGeneration: s.Generation, Reason: string(o.state), Message: truncate(o.message, maxMessage)}
 	meta.SetStatusCondition(&s.Status.Conditions, c)
 
+	isNewRefusal := s.Status.Refusal == nil || s.Status.Refusal.Generation != s.Generation
+	if o.state.isStalled() && s.Status.AppliedKey != s.idempotencyKey() && isNewRefusal {
+		s.Status.Refusal = &Refusal{s.Generation, c.Message}
+	}
+
 	// These conditions are present only while they are true.
 	setWhile := func(kind string, holds bool) {
 		if c.Type, c.Status = kind, metav1.ConditionTrue; holds {
