@@ -38,6 +38,7 @@ func applyDocuments(r *request) (*rest.Response, error) {
 	if err := docs.CheckComplete(); prune && err != nil {
 		return nil, problem.New(http.StatusBadRequest, "cannot prune, because "+err.Error())
 	}
+	options.EmptiesSet = prune && len(docs.Objects) == 0
 	change, err := NewChangeSet(docs.Objects, set, r.readableIn(r.State))
 	if err != nil {
 		return nil, err
@@ -65,8 +66,8 @@ func applyDocuments(r *request) (*rest.Response, error) {
 
 		command.Set = r.describeSetApply(st, set, command.Ops, prune)
 		change.Warnings = append(change.Warnings, warnOfEscaped(st, command)...)
-		if prune && len(docs.Objects) == 0 {
-			return command, r.checkEmptying(command)
+		if options.EmptiesSet && len(command.Set.Projects) == 0 {
+			return command, problem.New(http.StatusBadRequest, "no document describes an object, and there is no apply set "+set+" to prune")
 		}
 		return command, nil
 	}, options)

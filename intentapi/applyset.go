@@ -4,17 +4,14 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
-	"net/http"
 	"slices"
 
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
-	"github.com/meshwright/meshwright/api/problem"
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/intentapi/documents"
 	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/state"
-	"github.com/meshwright/meshwright/snapshot/traffic"
 )
 
 // checkSetOwnership rejects a write that would move an object from another apply set into set.
@@ -112,30 +109,4 @@ func (r *request) mayWriteSet(st *state.State, record *state.ApplySet) bool {
 		return r.Caller.HasRole(st, intent.RoleRequirement{Roles: []v1.Role{v1.Admin}})
 	}
 	return r.Caller.HasRole(st, r.RoleFor(intent.Op{Method: intent.Put, Path: anyGroupOf(record.Project)}))
-}
-
-// checkEmptying rejects a write that would prune an apply set to nothing, unless it confirms each deletion. An empty
-// input is more often the result of a failed command than a decision.
-func (r *request) checkEmptying(command rules.Command) error {
-	if len(command.Set.Projects) == 0 {
-		return problem.New(http.StatusBadRequest, "no document describes an object, and there is no apply set "+command.Set.Name+" to prune")
-	}
-	confirmsAll, confirmed, err := parseConfirm(r.Gin.Query("confirm"))
-	if err != nil || confirmsAll {
-		return err
-	}
-
-	var missing []intent.Path
-	for _, op := range slices.Backward(command.Ops) { // parents first
-		if !slices.ContainsFunc(slices.Concat(confirmed, missing), op.Path.IsWithin) {
-			missing = append(missing, op.Path)
-		}
-	}
-	if len(missing) == 0 {
-		return nil
-	}
-	report := traffic.LossReport{Effects: []string{"no document describes an object, so all documents of apply set " + command.Set.Name + " would be deleted"}, Objects: missing}
-	rejection := problem.Unconfirmed(report.Lines())
-	rejection.Detail = "this change would empty the apply set: correct the change, or confirm it with --confirm or ?confirm=true"
-	return rejection
 }

@@ -47,6 +47,7 @@ func applyConfirmations(ctx context.Context, w *write) (err error) {
 func (w *write) warnOfConfirmedLosses(ctx context.Context) error {
 	report, err := traffic.Losses(ctx, w.diff, nil, w.caller.CanSee)
 	w.addLiveRetirements(ctx, &report)
+	w.addEmptiedSet(&report)
 	for _, effect := range report.Effects {
 		w.warnings = append(w.warnings, "this change has a confirmation, and "+effect)
 	}

@@ -3,6 +3,7 @@ package pipeline
 import (
 	"context"
 	"slices"
+	"strings"
 
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
@@ -24,7 +25,8 @@ type Consent struct {
 }
 
 // guardLosses rejects a write that removes authorization policies or routes from a cluster, breaks declared calls,
-// or restores a backup over newer objects, unless its author has confirmed that. It never examines a quarantine.
+// empties an apply set, or restores a backup over newer objects, unless its author has confirmed that. It never
+// examines a quarantine.
 func guardLosses(ctx context.Context, w *write) error {
 	isGuarded := w.command.Kind == rules.Transact || w.command.Kind == rules.Restore || slices.ContainsFunc(w.diff.Changes, isRetirement)
 	if !isGuarded || w.Consent.ToAll {
@@ -35,6 +37,7 @@ func guardLosses(ctx context.Context, w *write) error {
 		return err
 	}
 	w.addLiveRetirements(ctx, &report)
+	w.addEmptiedSet(&report)
 	for _, service := range report.Retired {
 		w.warnings = append(w.warnings, document.Name(service)+" is being removed: its callers lose their routes, and any of its pods that still run are left without an authorization policy")
 	}
@@ -53,14 +56,51 @@ func guardLosses(ctx context.Context, w *write) error {
 		p := problem.Unconfirmed(losses)
 		p.Detail = "the restore would undo later changes: confirm it with --confirm or ?confirm=true"
 		return p
-	case w.changeID != "":
-		p := problem.Unconfirmed(losses)
-		p.Detail = "this change would remove protection or routes from a cluster: correct the change, or commit its confirmation"
-		return p
 	default:
-		return problem.Unconfirmed(losses)
+		p := problem.Unconfirmed(losses)
+		effect, remedy, _ := strings.Cut(p.Detail, ": ")
+		if w.EmptiesSet {
+			effect = "this change would empty the apply set"
+		}
+		if w.changeID != "" {
+			remedy = "correct the change, or commit its confirmation"
+		}
+		p.Detail = effect + ": " + remedy
+		return p
 	}
 	return nil
+}
+
+// addEmptiedSet adds a loss to report if the write prunes an apply set to nothing, unless each deletion is confirmed.
+// An input without documents is more often the result of a failed command than a decision.
+func (w *write) addEmptiedSet(report *traffic.LossReport) {
+	if !w.EmptiesSet {
+		return
+	}
+	var unconfirmed []intent.Path
+	for _, op := range w.command.Ops {
+		if op.Method == intent.Delete && !slices.ContainsFunc(w.Consent.ToObjects, op.Path.IsWithin) {
+			unconfirmed = append(unconfirmed, op.Path)
+		}
+	}
+	if len(unconfirmed) == 0 {
+		return
+	}
+
+	if hasHiddenLoss := len(report.Effects) > 0 && report.Objects == nil; !hasHiddenLoss {
+		report.Objects = outermost(append(unconfirmed, report.Objects...))
+	}
+	report.Effects = append(report.Effects, "no document describes an object, so all documents of apply set "+w.command.Set.Name+" would be deleted")
+}
+
+// outermost returns, in order, the paths that are not within another path of the list.
+func outermost(paths []intent.Path) (out []intent.Path) {
+	for _, p := range slices.Sorted(slices.Values(paths)) {
+		if !slices.ContainsFunc(out, p.IsWithin) {
+			out = append(out, p)
+		}
+	}
+	return out
 }
 
 func isRetirement(c state.Change) bool { return c.New.IsRetired() && !c.Old.IsRetired() }

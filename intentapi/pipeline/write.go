@@ -67,6 +67,8 @@ type Options struct {
 	// Confirmations add to Consent. If the list is not nil, a rejection shows the confirmation that the write lacks.
 	Confirmations []Confirmation
 
+	EmptiesSet bool // the write prunes an apply set to nothing, so each deletion needs consent
+
 	Lease *intent.Lease // the write fails unless the lease still has this token
 
 	// RoleFor returns the roles that an operation needs, in addition to [Caller.Required]. It must be set if the paths
