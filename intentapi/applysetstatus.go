@@ -188,7 +188,7 @@ func countSetClusters(out *response.ApplySet, clusters []response.SetCluster) {
 	}
 
 	out.Clusters.Offline, out.Attention = len(offline), append(out.Attention, offline...)
-	out.Health = response.StateUnknown
+	out.Clusters.NeedsAttention, out.Health = len(out.Attention), response.StateUnknown
 	if len(healths) > 0 {
 		out.Health = slices.MinFunc(healths, func(a, b response.State) int {
 			return cmp.Compare(slices.Index(response.HealthStates, a), slices.Index(response.HealthStates, b))

@@ -72,6 +72,8 @@ type SetClusterCounts struct {
 	Total   int `json:"total"`
 	InSync  int `json:"inSync"`
 	Offline int `json:"offline"` // clusters that are not connected and not in sync
+
+	NeedsAttention int `json:"needsAttention"` // clusters that are not ready; [ApplySet.Attention] lists the first
 }
 
 // SetCluster is the worst status that an apply set's documents have on one cluster.

@@ -102,7 +102,7 @@ func TestResolver(t *testing.T) {
 		{"history group shop/tset", 1, "404 Not Found: group shop/tset not found: did you mean group shop/test?\n"},
 		{"graph -g tset", 1, "404 Not Found: group tset not found: did you mean group shop/test?\nRun `meshwright get groups` to list the names\n"},
 
-		{"__complete wait se", 0, "service\n:36\n"},
+		{"__complete wait se", 0, "set\tWait until an apply set is in effect\nservice\n:36\n"},
 		{"__complete wait sh", 0, "shop-2\nshop-10\nshop-100\n:36\n"},
 		{"__complete wait service ", 0, "bank/prod/catalog\nshop/prod/catalog\ntest/catalog\n:36\n"},
 		{"__complete wait -p bank service c", 0, "catalog\n:36\n"},

@@ -122,6 +122,37 @@ func TestWait(t *testing.T) {
 	}
 }
 
+// TestWaitForSet waits for an apply set that an installer applies, fails to apply, and prunes.
+func TestWaitForSet(t *testing.T) {
+	n := mustStart(t)
+	env, c := cli.Environment{"MESHWRIGHT_SERVER": "http://" + n.RESTAddr()}, newClient(t, n)
+	mustRun(t, bundledService, env, "apply", "-f", "-", "--set", "shop")
+	wait := func(timeout string) result { return meshwright("", env, "wait", "set", "shop", "--timeout", timeout) }
+	ready := result{cli.ExitOK, "ready     set shop\n", "health is Unknown on at least one cluster\n"}
+
+	done := make(chan result, 1)
+	go func() { done <- wait("1m") }()
+	reportBundle(t, c, "a", true)
+	if diff := cmp.Diff(ready, <-done); diff != "" {
+		t.Errorf("ready (-want +got):\n%s", diff)
+	}
+	reportBundle(t, c, "a", false)
+	if got := wait("1m"); got.Code != cli.ExitRefused || !strings.Contains(got.Stderr, "meshwright: set shop is Failed: ") {
+		t.Errorf("failed: %+v", got)
+	}
+	reportBundle(t, c, "a", true)
+
+	withoutService := bundledService[:strings.LastIndex(bundledService, "---")]
+	mustRun(t, withoutService, env, "apply", "-f", "-", "--set", "shop", "--prune", "--confirm")
+	if got := wait("10ms"); got.Code != cli.ExitRefused || !strings.Contains(got.Stderr, "\nPENDING DELETION\nservice p/g/web\n") {
+		t.Errorf("before the installer has deleted the service: %+v", got)
+	}
+	reportBundle(t, c, "a", true)
+	if diff := cmp.Diff(ready, wait("1m")); diff != "" {
+		t.Errorf("pruned (-want +got):\n%s", diff)
+	}
+}
+
 // TestWaitForService checks that a service is in sync only when the clusters have all the changes to its
 // document. A deleted client's cluster enforces nothing, so it does not have to acknowledge the deletion.
 func TestWaitForService(t *testing.T) {

@@ -375,7 +375,7 @@ components:
       in: query
       description: >-
         Delete the objects in the apply set that are not in the request. A request without documents empties the set,
-        which `confirm` must confirm.
+        which requires `confirm` or `confirmations`.
       schema: { type: boolean, default: false }
     strict:
       name: strict
@@ -2905,12 +2905,13 @@ components:
         clusters:
           type: object
           description: 'The clusters that the set affects, or on which its pruned documents are in effect.'
-          required: [total, inSync, offline]
+          required: [total, inSync, offline, needsAttention]
           additionalProperties: false
           properties:
             total: { type: integer }
             inSync: { type: integer }
             offline: { type: integer, description: 'The number of clusters that are neither connected nor in sync.' }
+            needsAttention: { type: integer, description: 'The number of clusters that are not ready, including the offline clusters.' }
         health: { type: string, enum: [Degraded, Progressing, Unknown, Healthy], description: 'The worst health among the connected clusters.' }
         attention:
           type: array

@@ -35,7 +35,8 @@ func newStatus(conn *cli.Connection) *cobra.Command {
 		Long:  statusLong,
 		Example: "  meshwright status          # all clusters\n" +
 			"  meshwright status shop-1   # one cluster\n" +
-			"  meshwright status service catalog",
+			"  meshwright status service catalog\n" +
+			"  meshwright status set shop",
 		Args: cobra.MaximumNArgs(2),
 		RunE: conn.Run(func(cmd *cobra.Command, c *client.Client, args []string) error {
 			path, err := resolver.ResolveScope(cmd.Context(), args)
@@ -50,6 +51,7 @@ func newStatus(conn *cli.Connection) *cobra.Command {
 		}),
 	}
 	cli.AddOutputFlag(cmd, &f, "The output format.")
+	cmd.AddCommand(newSetStatus(conn))
 	return resolver.AddTo(cmd)
 }
 

@@ -58,7 +58,8 @@ func newWait(conn *cli.Connection) *cobra.Command {
 		Long:  waitLong,
 		Example: "  meshwright wait service catalog\n" +
 			"  meshwright wait group prod --timeout 2m --skip-offline\n" +
-			"  meshwright wait --for=deleted project shop",
+			"  meshwright wait --for=deleted project shop\n" +
+			"  meshwright wait set shop",
 		Args: cobra.RangeArgs(1, 2),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if condition != "deleted" && !slices.Contains(response.WaitConditions, response.WaitCondition(condition)) {
@@ -105,8 +106,13 @@ func newWait(conn *cli.Connection) *cobra.Command {
 	}
 	cmd.Flags().StringVar(&condition, "for", "ready", "The condition to wait for: `ready|in-sync|healthy|deleted`.")
 	cmd.Flags().BoolVar(&skipOffline, "skip-offline", false, "List offline clusters instead of waiting for them.")
-	cmd.Flags().DurationVar(&limit, "timeout", 30*time.Second, "How long to wait.")
+	addTimeoutFlag(cmd, &limit)
+	cmd.AddCommand(newSetWait(conn))
 	return resolver.AddTo(cmd)
+}
+
+func addTimeoutFlag(cmd *cobra.Command, limit *time.Duration) {
+	cmd.Flags().DurationVar(limit, "timeout", 30*time.Second, "How long to wait.")
 }
 
 // A waiter waits for one intent to meet a condition on its clusters.

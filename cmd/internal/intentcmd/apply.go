@@ -33,7 +33,9 @@ would have. Add -o markdown to format the preview as a pull request comment.
 With --set, the objects join an apply set and are labeled ` + intent.SetLabel + `. With --prune, the objects in the
 apply set that no document describes are deleted in the same transaction. An object leaves the apply set when it is
 written without the label. To prevent accidental deletions, --prune fails if documents might be missed: in a
-subdirectory without -R, in a file with an unsupported extension, or because a file is empty.
+subdirectory without -R, in a file with an unsupported extension, or because a file is empty. To delete all objects
+in the apply set, apply a file that contains only a comment, and add --confirm. To check the result of an apply, run
+` + "`meshwright wait set NAME`" + `.
 
 With --rollout, the documents are stored at once, and clusters receive the change in waves. Applying the same files
 again changes nothing, so a pipeline can use --set, --prune and --rollout for every commit. A commit that only revokes
