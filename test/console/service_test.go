@@ -12,11 +12,11 @@ import (
 	"github.com/meshwright/meshwright/internal/testing/wait"
 )
 
-// seeServices waits until the list has exactly these rows, with the cells of each row separated by "|".
-func (p *page) seeServices(want ...string) {
+// seeRows waits until the table with the given label has exactly these rows, with the cells of each row separated by "|".
+func (p *page) seeRows(label string, want ...string) {
 	p.t.Helper()
-	wait.Until(p.t, "the list of services", func() error {
-		got, err := eval[[]string](p, `[...document.querySelectorAll('[aria-label=Services] tbody tr')].map((row) => [...row.cells].map((cell) => cell.textContent).join('|'))`)
+	wait.Until(p.t, "the rows of "+label, func() error {
+		got, err := eval[[]string](p, `[...document.querySelectorAll('[aria-label=`+js(label)+`] tbody tr')].map((row) => [...row.cells].map((cell) => cell.textContent).join('|'))`)
 		if diff := cmp.Diff(want, got); err == nil && diff != "" {
 			return fmt.Errorf("(-want +got):\n%s", diff)
 		}
@@ -42,12 +42,12 @@ func TestServices(t *testing.T) {
 	)
 	p := newPage(t, browser(t), 1400, 900)
 	p.open(node.URL() + "/ui/services")
-	p.seeServices(catalogRow, till2Row, till100Row)
+	p.seeRows("Services", catalogRow, till2Row, till100Row)
 	p.fill("Filter", "TILL prod")
-	p.seeServices(till2Row, till100Row)
+	p.seeRows("Services", till2Row, till100Row)
 	p.see("2 of 3 services")
 	p.fill("Filter", "frontend")
-	p.seeServices(catalogRow)
+	p.seeRows("Services", catalogRow)
 	p.click("Graph")
 	p.seeCall("frontend → catalog.shop.mesh.internal:8080", "Some requests")
 

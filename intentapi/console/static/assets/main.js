@@ -11,6 +11,7 @@ const pages = [
   { path: 'rollouts', load: () => import('./rollout.js') },
   { path: 'services', name: 'Services', load: () => import('./services.js') },
   { path: 'service', load: () => import('./service.js') },
+  { path: 'sets', name: 'Sets', load: () => import('./applysets.js') },
   { path: 'graph', name: 'Graph', load: () => import('./graph.js') },
   { path: 'why', name: 'Why', load: () => import('./why.js') },
   { path: 'join', name: 'Join', load: () => import('./join.js') },

@@ -46,7 +46,7 @@ function stepItem(step, i, clusters, groups) {
 const stepList = ({ steps, clusters = {}, clusterGroups = [] }) => h('ol.steps', steps.map((step, i) => stepItem(step, i, clusters, clusterGroups)));
 
 const isActive = ({ phase }) => phases[phase].actions.length > 0;
-const rolloutLink = (name) => h('a', { href: `/ui/rollouts/${name}` }, `Rollout ${name}`);
+export const rolloutLink = (name) => h('a', { href: `/ui/rollouts/${name}` }, `Rollout ${name}`);
 
 /** Lists the rollouts in progress, each with its current wave. */
 export const runningRollouts = (all) => all.some(isActive) && h('ul.running', { 'aria-label': 'Rollouts in progress' },
