@@ -43,7 +43,11 @@ func applyDocuments(r *request) (*rest.Response, error) {
 	if err != nil {
 		return nil, err
 	}
-	r.PlanAsAdmin(change.paths())
+	written := change.paths()
+	if options.EmptiesSet {
+		written = r.State.ApplySetDocuments(set)
+	}
+	r.PlanAsAdmin(written)
 	if err := r.authorizeEntries(change.entries); err != nil {
 		return nil, err
 	}

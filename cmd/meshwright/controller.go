@@ -12,8 +12,8 @@ import (
 
 const controllerLong = `Run the controller for IntentSets. The controller runs in a management cluster, next to Argo CD or Flux.
 
-An IntentSet is a Kubernetes object that carries a directory of documents. The controller applies each of its generations
-to the hub once, in one transaction, and shows the result and the delivery in the object's status.
+An IntentSet is a Kubernetes object that carries a directory of documents. The controller applies each generation to
+the hub once, in one transaction, and shows the result and the delivery in the object's status.
 
 The controller has no credential for the hub. It uses a short-lived token of each IntentSet's service account, so the
 hub must trust the cluster as an OpenID Connect issuer. Several replicas elect a leader.

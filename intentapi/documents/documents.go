@@ -62,6 +62,9 @@ func (d Documents) CheckComplete() error {
 			return fmt.Errorf("%s was skipped, but describes %s; correct or remove the document", s.Place, document.Name(s.path))
 		}
 	}
+	if len(d.Objects) == 0 && d.count > 0 {
+		return errors.New("no document describes an object; to empty the apply set, apply a file that contains only a comment")
+	}
 	return nil
 }
 
