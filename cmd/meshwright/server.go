@@ -87,7 +87,7 @@ func serverFlags(c *node.Config) *pflag.FlagSet {
 
 	text(&c.OIDCIssuer, "oidc-issuer", "Comma-separated `URLs` of the OIDC issuers whose tokens are accepted.")
 	text(&c.OIDCAudience, "oidc-audience", "Comma-separated `audiences` that are accepted in tokens.")
-	text(&c.OIDCKeys, "oidc-jwks", "The `URL` or file of the issuer's JWKS. Defaults to the URL in the issuer's discovery document.")
+	text(&c.OIDCKeys, "oidc-jwks", "The `URL` or file of the issuer's JWKS. With several issuers, use a comma-separated list of ISSUER=URL or ISSUER=FILE. Defaults to the URL in the issuer's discovery document.")
 	text(&c.OIDCClientID, "oidc-client-id", "The `ID` of the public OIDC client that users sign in with at the first issuer, from the command line and the console. That issuer's tokens for this client are accepted.")
 	text(&c.OIDCNameClaim, "oidc-name-claim", "The `claim` that contains the caller's name in the first issuer's tokens. Defaults to sub. Choose a claim that users can't edit. An email is accepted only if email_verified is true.")
 	text(&c.OIDCGroupsClaim, "oidc-groups-claim", "The `claim` that contains the caller's groups in the first issuer's tokens. Defaults to groups.")

@@ -36,7 +36,7 @@ var ErrKeysUnavailable = errors.New("the token issuer's keys are currently unava
 type Config struct {
 	Issuers   []string // OIDC issuer URLs; if empty, only certificates are accepted
 	Audiences []string // a token must have one of these audiences
-	JWKS      string   // URL or file of the JWKS, for a single issuer; if "", the URL is read from the issuer's metadata
+	JWKS      string   // see [Config.KeySources]
 	Admins    []string // names of identities that have all permissions
 	Logger    *slog.Logger
 	Now       func() time.Time
@@ -68,8 +68,9 @@ func New(config Config) (*Authenticator, error) {
 		return nil, fmt.Errorf("create the token cache: %w", err)
 	}
 	a := &Authenticator{config: config, issuers: map[string]*issuerKeys{}, tokens: tokens}
+	sources, _ := config.KeySources() // Validate has reported any error
 	for _, issuer := range config.Issuers {
-		a.issuers[issuer] = newIssuerKeys(issuer, config)
+		a.issuers[issuer] = newIssuerKeys(issuer, sources[issuer], config)
 	}
 	return a, nil
 }
@@ -89,12 +90,38 @@ func (c Config) Validate() error {
 		return errors.New("a client ID, name claim or groups claim requires an issuer: configure an issuer")
 	case slices.ContainsFunc(c.Issuers, func(issuer string) bool { return len(c.claimRules(issuer).audiences) == 0 }):
 		return errors.New("an issuer requires an audience: without one, tokens intended for any other service would be accepted")
-	case c.JWKS != "" && len(c.Issuers) != 1:
-		return errors.New("a JWKS requires exactly one issuer")
-	case isURL(c.JWKS):
-		return CheckURL(c.JWKS)
 	}
-	return nil
+	_, err := c.KeySources()
+	return err
+}
+
+// KeySources returns the URL or file of the JWKS for each issuer that does not use the URL in its metadata. c.JWKS is a
+// comma-separated list of ISSUER=SOURCE. If there is only one issuer, "ISSUER=" may be omitted.
+func (c Config) KeySources() (map[string]string, error) {
+	sources := map[string]string{}
+	if c.JWKS == "" {
+		return sources, nil
+	}
+	for entry := range strings.SplitSeq(c.JWKS, ",") {
+		entry = strings.TrimSpace(entry)
+		issuer, source, _ := strings.Cut(entry, "=")
+		if !slices.Contains(c.Issuers, issuer) {
+			if len(c.Issuers) != 1 {
+				return nil, fmt.Errorf("JWKS %q names none of the issuers: write ISSUER=URL or ISSUER=FILE", entry)
+			}
+			issuer, source = c.Issuers[0], entry
+		}
+		if source == "" || sources[issuer] != "" {
+			return nil, fmt.Errorf("specify exactly one JWKS for issuer %s", issuer)
+		}
+		if isURL(source) {
+			if err := CheckURL(source); err != nil {
+				return nil, err
+			}
+		}
+		sources[issuer] = source
+	}
+	return sources, nil
 }
 
 // Authenticate identifies a caller from its TLS connection state, which is nil for plaintext, and the values of

@@ -194,6 +194,19 @@ func TestKeysFromFile(t *testing.T) {
 	if got := authenticateToken(t, v, issuer.Token("alice")); got != issuer.URL+"#alice" || issuer.FetchCount() != 0 {
 		t.Errorf("%s, after %d fetches", got, issuer.FetchCount())
 	}
+
+	// With several issuers, the file applies only to the issuer that it is given for.
+	login := accesstest.NewIssuer(t)
+	v = newAuthenticator(t, func(c *access.Config) { c.Issuers, c.JWKS = []string{login.URL, issuer.URL}, issuer.URL+"="+file })
+	forged := accesstest.Sign(t, jose.SignatureAlgorithm(key.Algorithm), key, login.Claims("alice"))
+	if got := authenticateToken(t, v, forged); got == login.URL+"#alice" {
+		t.Error("one issuer's key can sign the tokens of another issuer")
+	}
+	for _, i := range []*accesstest.Issuer{login, issuer} {
+		if got := authenticateToken(t, v, i.Token("alice")); got != i.URL+"#alice" || issuer.FetchCount() != 0 {
+			t.Errorf("%s, after %d fetches", got, issuer.FetchCount())
+		}
+	}
 }
 
 func connection(pair tls.Certificate) *tls.ConnectionState {
@@ -321,6 +334,12 @@ func TestInvalidConfig(t *testing.T) {
 		"keys of nobody":         func(c *access.Config) { c.JWKS = "keys.json" },
 		"keys by plaintext": func(c *access.Config) {
 			c.Issuers, c.JWKS = []string{"https://login.example"}, "http://login.example/keys"
+		},
+		"two key sets of one issuer": func(c *access.Config) {
+			c.Issuers, c.JWKS = []string{"https://a.example"}, "https://a.example=a.json,https://a.example=b.json"
+		},
+		"keys of an unknown issuer": func(c *access.Config) {
+			c.Issuers, c.JWKS = []string{"https://a.example", "https://b.example"}, "https://c.example=keys.json"
 		},
 		"keys of several issuers": func(c *access.Config) {
 			c.Issuers, c.JWKS = []string{"https://a.example", "https://b.example"}, "keys.json"

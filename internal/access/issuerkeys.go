@@ -40,8 +40,8 @@ type issuerKeys struct {
 	fetchedAt time.Time
 }
 
-func newIssuerKeys(issuer string, c Config) *issuerKeys {
-	return &issuerKeys{issuer: issuer, jwks: c.JWKS, logger: c.Logger, now: c.Now, client: &http.Client{
+func newIssuerKeys(issuer, jwks string, c Config) *issuerKeys {
+	return &issuerKeys{issuer: issuer, jwks: jwks, logger: c.Logger, now: c.Now, client: &http.Client{
 		Timeout:       fetchTimeout,
 		CheckRedirect: func(r *http.Request, _ []*http.Request) error { return CheckURL(r.URL.String()) },
 	}}

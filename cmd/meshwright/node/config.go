@@ -75,8 +75,7 @@ type Config struct {
 	OIDCIssuer string
 	// OIDCAudience lists the audiences that are accepted in tokens.
 	OIDCAudience string
-	// OIDCKeys is the URL or file of the issuer's JWKS. It defaults to the URL in the issuer's discovery
-	// document.
+	// OIDCKeys lists the URLs or files of the issuers' JWKS. See [access.Config.KeySources].
 	OIDCKeys string
 	// OIDCClientID is the public client that users sign in with at the first issuer.
 	OIDCClientID string

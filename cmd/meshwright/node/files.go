@@ -37,8 +37,11 @@ func (c Config) CheckFiles() error {
 	checkFile(&v, "encryption-key-file", c.EncryptionKeyFile, archive.ReadKeyring)
 	checkFile(&v, "signing-key-file", c.SigningKeyFile, readSigningKey)
 	checkFile(&v, "dns-config", c.DNSConfigFile, dnsupdate.ReadSettings)
-	if !strings.Contains(c.OIDCKeys, "://") {
-		checkFile(&v, "oidc-jwks", c.OIDCKeys, os.ReadFile)
+	sources, _ := c.access().KeySources() // Validate reports the error
+	for _, issuer := range splitList(c.OIDCIssuer) {
+		if !strings.Contains(sources[issuer], "://") {
+			checkFile(&v, "oidc-jwks", sources[issuer], os.ReadFile)
+		}
 	}
 	return errors.Join(v...)
 }
