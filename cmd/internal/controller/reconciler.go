@@ -113,7 +113,7 @@ func (r *reconciler) nextCheck(set *IntentSet, o observation) time.Duration {
 func (r *reconciler) report(ctx context.Context, set *IntentSet, eventType, reason, message string) {
 	const maxNote = 1000 // the API server accepts 1,024 bytes
 	r.events.Eventf(set, nil, eventType, reason, "Apply", "%s", truncate(message, maxNote))
-	log.FromContext(ctx).Info("status changed", "reason", reason, "message", message, "generation", set.Generation)
+	log.FromContext(ctx).Info("status changed", "reason", reason, "detail", message, "generation", set.Generation)
 }
 
 // sync applies set unless its generation has been applied, and records a successful apply in its status.
@@ -228,7 +228,8 @@ func observeTokenError(set *IntentSet, err error) observation {
 func observeHubError(err error, refusal state) observation {
 	p, isProblem := errors.AsType[*client.Problem](err)
 	if !isProblem {
-		return observation{state: unavailable, message: err.Error()}
+		message, _, _ := strings.Cut(err.Error(), "\n") // the other lines are advice for the command line
+		return observation{state: unavailable, message: message}
 	}
 
 	// The message omits the request ID, which would change the status at each attempt.
@@ -248,7 +249,7 @@ func observeHubError(err error, refusal state) observation {
 	case p.Status == http.StatusUnauthorized:
 		o.state, o.message = unauthorized, "the hub does not accept the service account's token: "+o.message
 	case p.Status == http.StatusTooManyRequests || p.Status < 400 || p.Status >= 500:
-		o.state, o.message = unavailable, fmt.Sprintf("the hub has answered %d %s: %s", p.Status, p.Title, o.message)
+		o.state, o.message = unavailable, strings.TrimSuffix(fmt.Sprintf("the hub has answered %d %s: %s", p.Status, p.Title, o.message), ": ")
 	}
 	return o
 }
