@@ -29,8 +29,9 @@ import (
 
 // The directories of the Helm charts.
 const (
-	chart      = "../../deploy/helm/meshwright"
-	agentChart = "../../deploy/helm/meshwright-agent"
+	chart           = "../../deploy/helm/meshwright"
+	agentChart      = "../../deploy/helm/meshwright-agent"
+	controllerChart = "../../deploy/helm/meshwright-controller"
 )
 
 // withBackups is the only value that the hub's chart requires.
@@ -49,7 +50,7 @@ func runHelm(t *testing.T, values string, args ...string) (string, error) {
 // release holds the objects of a rendered chart that the server depends on.
 type release struct {
 	statefulSet apps.StatefulSet
-	deployment  apps.Deployment // only in the agent's chart
+	deployment  apps.Deployment // not in the hub's chart
 	configMap   core.ConfigMap
 
 	service       core.Service // the last one, if the chart has several
@@ -282,6 +283,23 @@ func TestAgentChartReceivesFailedCalls(t *testing.T) {
 	}
 }
 
+// TestControllerChartRejections checks that the chart rejects values with which the controller could not work, or
+// could use more service accounts than intended.
+func TestControllerChartRejections(t *testing.T) {
+	const hub = "hub: https://hub.example\n"
+	for values, want := range map[string]string{
+		"{}":                                     "/hub",
+		"hub: http://hub.example":                "/hub",
+		hub + "hubCA: ca.pem":                    "/hubCA",
+		hub + "serviceAccounts: { shop: ['*'] }": "/serviceAccounts/shop",
+		hub + "serviceAccounts: { shop: [''] }":  "/serviceAccounts/shop",
+	} {
+		if out, err := runHelm(t, values, "template", "meshwright", controllerChart); err == nil || !strings.Contains(out, want) {
+			t.Errorf("%s: helm prints %q, want %q", values, out, want)
+		}
+	}
+}
+
 // TestChartRejections checks that the chart rejects values that would prevent a node from starting.
 func TestChartRejections(t *testing.T) {
 	for values, want := range map[string]string{
@@ -317,7 +335,7 @@ podSecurityContext: { runAsUser: null, fsGroup: 1000 }
 securityContext: { readOnlyRootFilesystem: false }
 serviceAccount: { create: false, name: own }
 `
-	for folder, required := range map[string]string{chart: withBackups, agentChart: "hubs: ['hub.example:15012']"} {
+	for folder, required := range map[string]string{chart: withBackups, agentChart: "hubs: ['hub.example:15012']", controllerChart: "hub: https://hub.example"} {
 		r := renderChart(t, folder, common+required)
 		pod := r.deployment.Spec.Template
 		if folder == chart {
@@ -343,8 +361,10 @@ serviceAccount: { create: false, name: own }
 
 // TestChartCopies checks that all charts have the same templates for their common values.
 func TestChartCopies(t *testing.T) {
-	if diff := cmp.Diff(deployFile(t, "helm/meshwright/templates/_pod.tpl"), deployFile(t, "helm/meshwright-agent/templates/_pod.tpl")); diff != "" {
-		t.Errorf("_pod.tpl of the agent's chart differs from that of the server's:\n%s", diff)
+	for _, folder := range []string{agentChart, controllerChart} {
+		if diff := cmp.Diff(testfile.Read(t, chart+"/templates/_pod.tpl"), testfile.Read(t, folder+"/templates/_pod.tpl")); diff != "" {
+			t.Errorf("_pod.tpl of %s differs from that of the hub's chart:\n%s", folder, diff)
+		}
 	}
 }
 
@@ -354,7 +374,7 @@ var settingsSchema = regexp.MustCompile(`(?ms)^    "settings": \{$.*?^    \}`)
 // TestChartSettings checks that each chart's schema lists its command's flags, so that Helm rejects an invalid
 // setting before it replaces a pod. With -update, the test writes the schemas.
 func TestChartSettings(t *testing.T) {
-	for folder, name := range map[string]string{chart: "server", agentChart: "agent"} {
+	for folder, name := range map[string]string{chart: "server", agentChart: "agent", controllerChart: "controller"} {
 		command, _, err := newRoot(nil, func() {}).Find([]string{name})
 		if err != nil {
 			t.Fatal(err)

@@ -112,6 +112,7 @@ func TestRelease(t *testing.T) {
 	for _, file := range []string{
 		name + "-image.tar", name + "-linux-amd64.cdx.json", name + "-linux-amd64.tar.gz", name + "-linux-arm64.cdx.json", name + "-linux-arm64.tar.gz",
 		name + "-windows-amd64.cdx.json", name + "-windows-amd64.zip", name + ".tgz", "meshwright-agent-" + version + ".tgz",
+		"meshwright-controller-" + version + ".tgz",
 	} {
 		sums += fmt.Sprintf("%x  %s\n", sha256.Sum256([]byte(testfile.Read(t, filepath.Join(dir, file)))), file)
 	}
@@ -148,7 +149,7 @@ func TestRelease(t *testing.T) {
 		checkEqual(t, "the components", []string{hash, "github.com/mitchellh/go-wordwrap MIT", "stdlib BSD-3-Clause"}, got)
 	})
 	t.Run("charts", func(t *testing.T) {
-		for _, chart := range []string{"meshwright", "meshwright-agent"} {
+		for _, chart := range []string{"meshwright", "meshwright-agent", "meshwright-controller"} {
 			if values := unpack(t, filepath.Join(dir, chart+"-"+version+".tgz"))[chart+"/values.yaml"]; !strings.Contains(values, "  repository: registry.example/mesh\n") {
 				t.Errorf("the chart %s does not name the release's image:\n%s", chart, values)
 			}

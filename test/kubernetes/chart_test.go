@@ -73,6 +73,21 @@ settings: { log-level: debug }`, `ClusterRole/meshwright-agent-meshwright-agent 
 			Service/meshwright-agent-metrics ServiceAccount/meshwright-agent ServiceMonitor/meshwright-agent`},
 		{"{ hubs: ['hub.example:15012'], permissions: none, istiods: { readBack: false }, networkPolicy: { enabled: false } }", "Deployment/meshwright-agent Role/meshwright-agent-meshwright-agent-secrets RoleBinding/meshwright-agent-meshwright-agent-secrets Service/meshwright-agent ServiceAccount/meshwright-agent"},
 	},
+	"meshwright-controller": {
+		{"hub: https://hub.example", `ClusterRole/meshwright-controller-meshwright-controller ClusterRoleBinding/meshwright-controller-meshwright-controller
+			CustomResourceDefinition/intentsets.meshwright.io Deployment/meshwright-controller NetworkPolicy/meshwright-controller
+			Role/meshwright-controller RoleBinding/meshwright-controller ServiceAccount/meshwright-controller`},
+		{`
+hub: https://hub.example
+hubCA: "-----BEGIN CERTIFICATE-----"
+serviceAccounts: { meshwright-controller: [intents], kube-system: [] }
+networkPolicy: { enabled: false }
+serviceMonitor: { enabled: true, labels: { release: prometheus } }`, `ClusterRole/meshwright-controller-meshwright-controller ClusterRoleBinding/meshwright-controller-meshwright-controller
+			ConfigMap/meshwright-controller CustomResourceDefinition/intentsets.meshwright.io Deployment/meshwright-controller
+			Role/meshwright-controller Role/meshwright-controller-meshwright-controller-tokens
+			RoleBinding/meshwright-controller RoleBinding/meshwright-controller-meshwright-controller-tokens
+			Service/meshwright-controller-metrics ServiceAccount/meshwright-controller ServiceMonitor/meshwright-controller`},
+	},
 }
 
 // TestCharts lints each Helm chart in deploy/helm, installs it, and upgrades it with other values. It then
