@@ -167,6 +167,10 @@ install-kubernetes:
 	  kube-apiserver=kubernetes-server=1.34.3 kubelet=kubernetes-node=1.34.3 kustomize=kustomize=5.8.1
 	@./test/install.sh apt openssl
 
+.PHONY: install-argocd
+install-argocd:
+	@./test/install.sh conda $(BIN)/conda argocd=argocd-cli=3.4.3
+
 .PHONY: install-cosign
 install-cosign:
 	@./test/install.sh conda $(BIN)/conda cosign=cosign=3.0.4
@@ -258,7 +262,7 @@ bench-data-center: build install-mesh ## Measure the load that up to 10,000 shop
 	$(TEST_SYSTEM) $(MANUAL) -count=1 -v -run '^TestPatternFigures$$' ./traffic
 
 .PHONY: test-kubernetes
-test-kubernetes: build build-istiod install-kubernetes ## Test bundles and Helm charts with a Kubernetes API server.
+test-kubernetes: build build-istiod install-kubernetes install-argocd ## Test bundles, IntentSets and Helm charts with a Kubernetes API server.
 	$(TEST_SYSTEM) -count=1 -timeout=60m ./kubernetes
 	$(GOTEST) -count=1 -run Chart ./cmd/meshwright ./intentapi
 
@@ -268,9 +272,9 @@ test-pods: build install-mesh install-containerd $(if $(filter -short,$(TESTFLAG
 	cd test && $(GOTEST_VERBOSE) -count=1 -timeout=60m $(TESTFLAGS) ./pods
 
 .PHONY: test-flux
-test-flux: build install-kubernetes ## Test that Flux can install a bundle from the OCI registry. The first Flux build takes 6 CPU minutes.
+test-flux: build build-istiod install-kubernetes install-argocd ## Test that Flux can install a bundle, and deliver an IntentSet. The first Flux build takes 6 CPU minutes.
 	cd test/kubernetes/flux && go build -ldflags='-s -w' -o $(BIN)/ github.com/fluxcd/kustomize-controller
-	$(TEST_SYSTEM) $(MANUAL) -count=1 -run '^TestFlux$$' ./kubernetes
+	$(TEST_SYSTEM) $(MANUAL) -count=1 -timeout=20m -run '^TestFlux' ./kubernetes
 
 .PHONY: test-emco
 test-emco: install-kubernetes ## Test the integration with EMCO's orchestrator against a real etcd.
