@@ -75,7 +75,7 @@ func TestSchemaAcceptsExamples(t *testing.T) {
 	for _, f := range files {
 		for _, text := range regexp.MustCompile("(?m)^(---|```).*$").Split(f.text, -1) {
 			kind := regexp.MustCompile(`(?m)^apiVersion: meshwright.io/v1\nkind: (\w+)`).FindStringSubmatch(text)
-			if kind == nil {
+			if kind == nil || kind[1] == "IntentSet" { // a Kubernetes object, which TestIntentSets gives to an API server
 				continue
 			}
 			kinds[kind[1]] = true

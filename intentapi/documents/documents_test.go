@@ -135,7 +135,10 @@ func TestInvalidDocuments(t *testing.T) {
 		"all are named":    {"a: a\n---\nb: b\n", "in.yaml:3 (document 2)"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			_, err := parseText(c.text, TenantLimits)
+			docs, err := parseText(c.text, TenantLimits)
+			if err == nil {
+				err = docs.CheckNotEmpty()
+			}
 			if got := describe(err); !strings.Contains(got, c.want) {
 				t.Errorf("got %v, want %q", got, c.want)
 			}

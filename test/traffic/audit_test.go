@@ -79,9 +79,9 @@ func TestAuditWithoutSidecar(t *testing.T) {
 	web := a.Pod(t, mesh.PodConfig{App: "web"})
 
 	m.Apply(t, groupDoc("", "stock a")+serviceDoc("stock", "stock", "port: 8080, protocol: HTTP, authorization: audit"))
-	awaitRarely(t, "the caller to use the service's DestinationRule", func() error {
-		if !strings.Contains(web.Admin(t, "config_dump?resource=dynamic_active_clusters"), mesh.Expand(t, "/namespaces/${NS}/destination-rule/")) {
-			return errors.New("no cluster refers to it")
+	awaitRarely(t, "the caller to receive the service", func() error {
+		if !strings.Contains(web.Admin(t, "config_dump?resource=dynamic_active_clusters"), mesh.Expand(t, "stock.${NS}.mesh.internal")) {
+			return errors.New("it has no cluster for the global name")
 		}
 		return nil
 	})

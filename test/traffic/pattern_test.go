@@ -56,7 +56,8 @@ func chainShopDoc(n int) string {
 // inboundListener returns the listener with the catalog's policies, and the time of its last update.
 func (c *chain) inboundListener(t *testing.T) string {
 	t.Helper()
-	return c.catalog.Admin(t, "config_dump?resource=dynamic_listeners&name_regex=virtualInbound")
+	// The mask omits the previous listener, which disappears when it has drained.
+	return c.catalog.Admin(t, "config_dump?resource=dynamic_listeners&name_regex=virtualInbound&mask=name,active_state")
 }
 
 // awaitPush applies an external service with a new port, and waits until the catalog's proxy listens on that
