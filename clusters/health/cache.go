@@ -17,7 +17,7 @@ type Cache struct {
 // revisionCache holds the results for one revision of the intents.
 type revisionCache struct {
 	state        *state.State // the first State seen at this revision; later States differ only in cluster reports
-	apps         appCache
+	needs        needsCache
 	trustDomains map[listKey][]string
 	requests     map[requestKey]bool
 	clusters     map[intent.Path]*checks
@@ -28,7 +28,10 @@ func (c *Cache) at(st *state.State) *revisionCache {
 	if c.latest != nil && c.latest.state.Revision() == st.Revision() {
 		return c.latest
 	}
-	r := &revisionCache{state: st, apps: appCache{}, trustDomains: map[listKey][]string{}, requests: map[requestKey]bool{}, clusters: map[intent.Path]*checks{}}
+	r := &revisionCache{
+		state: st, needs: needsCache{map[groupKey]map[string]*app{}, map[classKey]*class{}},
+		trustDomains: map[listKey][]string{}, requests: map[requestKey]bool{}, clusters: map[intent.Path]*checks{},
+	}
 	if c.latest == nil || c.latest.state.Revision() < st.Revision() { // a request that began before the last write must not empty the cache
 		c.latest = r
 	}

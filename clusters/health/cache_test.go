@@ -77,6 +77,44 @@ func TestCache(t *testing.T) {
 	}
 }
 
+// TestClasses checks that a cluster has the same watchlist and findings whether or not the cache already holds the
+// results of similar clusters.
+func TestClasses(t *testing.T) {
+	withScope := func(scope v1.Scope) *fleettest.MemoryStore {
+		m, spec := fleettest.Shops(t, fleettest.Chain{Shops: 9, HasGateways: true}), fleettest.ChainServiceSpec("local-0")
+		spec.Scope = scope
+		m.MustApply(t, fleettest.PutOp(t, fleettest.ChainService("local-0"), spec))
+		return m
+	}
+	// The service leaves two shops, and the shops' callers are drained.
+	draining := withScope(v1.ScopeRegion)
+	group := fleettest.CopySpec(fleettest.ChainGroup, draining.State().Get(fleettest.ChainGroup).GroupSpec())
+	group.Placements[0] = intent.Placement{App: "local-0", Clusters: []intent.ClusterRef{{ClusterProvider: "edge", Cluster: "shop-0"}}}
+	draining.MustApply(t, fleettest.PutOp(t, fleettest.ChainGroup, group))
+
+	fleets := map[string]*fleettest.MemoryStore{"local": withScope(v1.ScopeDefault), "region": withScope(v1.ScopeRegion), "fleet": withScope(v1.ScopeFleet), "draining": draining}
+	for _, seed := range fleettest.FleetSeeds() {
+		size := fleettest.FleetSize{Clusters: 20, Groups: 2, PerGroup: 3, Namespaces: 2}
+		fleets[fmt.Sprint("seed ", seed)] = fleettest.RandomFleet(t, fleettest.SeededDice(seed), size, fleettest.NewTally()).Store
+	}
+	for name, m := range fleets {
+		for o := range m.State().List(intent.KindCluster, "") { // each cluster has its own root, so its findings name a peer
+			facts := &intent.ClusterFacts{Kubernetes: &intent.KubernetesFacts{Roots: []string{o.Path.Name()}}}
+			acknowledge(t, m, report(o.Path, facts, fleettest.Epoch)...)
+		}
+		st, shared := m.State(), &health.Cache{}
+		evaluate := func(cache *health.Cache, cluster intent.Path) []any {
+			findings, _ := health.NewEvaluator(st, fleettest.Epoch, cache).Report(cluster, true).Findings("", readAll, readAll)
+			return []any{cache.Watchlist(st, cluster), findings}
+		}
+		for o := range st.List(intent.KindCluster, "") {
+			if diff := cmp.Diff(evaluate(&health.Cache{}, o.Path), evaluate(shared, o.Path)); diff != "" {
+				t.Errorf("%s: %s (-alone +shared):\n%s", name, o.Path, diff)
+			}
+		}
+	}
+}
+
 // BenchmarkReports measures the cost of evaluating facts for one status request in a fleet of 10,000 shops.
 func BenchmarkReports(b *testing.B) {
 	st := newChain(b, 10_000).State()

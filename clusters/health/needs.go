@@ -3,6 +3,8 @@ package health
 import (
 	"cmp"
 	"slices"
+	"strings"
+	"sync"
 
 	"k8s.io/apimachinery/pkg/labels"
 
@@ -13,12 +15,20 @@ import (
 
 // needs describes everything that the intents require of one cluster.
 type needs struct {
+	*class
 	cluster  intent.Path
 	record   *v1.ClusterSpec
-	apps     []placedApp
 	gateways []*workload // the gateways that calls pass through
+}
 
+// A class holds the requirements that are the same for all clusters with the same apps and the same peers.
+type class struct {
+	apps             []placedApp
 	callers, callees peers
+	viaGateway       map[v1.GatewayRole][][]intent.Path // the intents that need each kind of gateway
+
+	workloads     []intent.Workload      // of all apps, sorted and without duplicates
+	calledServers func() []calledGateway // like callees, it may include the cluster itself
 }
 
 // peers lists the other clusters that call this cluster with mutual TLS, or that this cluster calls. Equivalent
@@ -31,13 +41,18 @@ type peers struct {
 // add adds list, the clusters at the other end of call c, unless the call stays within the cluster named by
 // own.
 func (p *peers) add(own intent.Path, c *call, list []intent.Path) {
-	if len(list) == 0 || len(list) == 1 && list[0] == own {
+	if isLocal(own, list) {
 		return
 	}
 	p.intents = append(p.intents, c.clients)
 	if !slices.ContainsFunc(p.clusters, func(other []intent.Path) bool { return keyOf(other) == keyOf(list) }) {
 		p.clusters = append(p.clusters, list)
 	}
+}
+
+// isLocal reports whether list contains no cluster other than own.
+func isLocal(own intent.Path, list []intent.Path) bool {
+	return len(list) == 0 || len(list) == 1 && list[0] == own
 }
 
 type placedApp struct {
@@ -52,6 +67,7 @@ type app struct {
 	incoming, outgoing []*call
 	viaGateway         map[v1.GatewayRole][]intent.Path // the intents that need an ingress or an egress gateway
 	called             map[[2]string]intent.Path        // a client intent for each service that the app calls, by namespace and name
+	scopes             []v1.Scope                       // of all calls, without duplicates
 }
 
 // workload is a service, a client or a gateway.
@@ -90,13 +106,21 @@ type callKey struct {
 	scope                    v1.Scope
 }
 
-// appCache lets clusters share their apps' requirements. It is keyed by State because, during a rollout, some
+// needsCache lets clusters share their requirements. It is keyed by State because, during a rollout, some
 // clusters see a different State.
-type appCache map[groupKey]map[string]*app
+type needsCache struct {
+	apps    map[groupKey]map[string]*app
+	classes map[classKey]*class
+}
 
 type groupKey struct {
 	state *state.State
 	group intent.Path
+}
+
+type classKey struct {
+	state *state.State
+	apps  string // see describeApps
 }
 
 // Watchlist returns what the agent of a cluster should observe, in a fixed order. The
@@ -104,81 +128,127 @@ type groupKey struct {
 func (c *Cache) Watchlist(st *state.State, cluster intent.Path) intent.Watchlist {
 	c.mu.Lock()
 	intents := c.at(st)
-	out, n := []intent.Workload{}, intents.apps.needsOf(intents.state, cluster)
+	n := intents.needs.of(intents.state, cluster)
 	c.mu.Unlock()
 
+	out := append([]intent.Workload{}, n.workloads...)
 	for _, g := range n.gateways {
-		out = append(out, g.Workload)
-	}
-	for _, a := range n.apps {
-		for _, w := range a.workloads {
-			out = append(out, w.Workload)
+		if i, isListed := slices.BinarySearchFunc(out, g.Workload, compareWorkloads); !isListed || out[i] != g.Workload {
+			out = slices.Insert(out, i, g.Workload)
 		}
 	}
-	slices.SortStableFunc(out, func(a, b intent.Workload) int {
-		return cmp.Or(cmp.Compare(a.Namespace, b.Namespace), cmp.Compare(a.Service, b.Service), cmp.Compare(a.Selector, b.Selector))
-	})
-	out = slices.Compact(out)
 	for _, service := range unplacedServices(st, cluster, st.Facts(cluster).Facts) { // last, so that they displace nothing
 		out = append(out, service.Workload)
 	}
 	return intent.Watchlist{Workloads: out[:min(len(out), intent.MaxFactWorkloads)], Gateways: n.probeTargets(intents.state.ForCluster(cluster), st)}
 }
 
+func compareWorkloads(a, b intent.Workload) int {
+	return cmp.Or(cmp.Compare(a.Namespace, b.Namespace), cmp.Compare(a.Service, b.Service), cmp.Compare(a.Selector, b.Selector))
+}
+
 func gatewayWorkload(g *v1.Gateway) intent.Workload {
 	return intent.Workload{Namespace: g.Namespace, Selector: labels.Set(g.Selector).String(), Service: g.Name, IsGateway: true}
 }
 
-// needsOf returns what the intents require of cluster. Its cost does not depend on the size of the fleet.
-func (c appCache) needsOf(st *state.State, cluster intent.Path) *needs {
+// of returns what the intents require of cluster. Its cost does not depend on the size of the fleet.
+func (c *needsCache) of(st *state.State, cluster intent.Path) *needs {
 	st = st.ForCluster(cluster)
-	n, object := &needs{cluster: cluster, record: &v1.ClusterSpec{}}, st.Get(cluster)
+	object := st.Get(cluster)
 	if object == nil {
-		return n
+		return &needs{class: newClass(st, cluster, nil), cluster: cluster, record: &v1.ClusterSpec{}}
 	}
-	n.record = object.ClusterSpec()
-	viaGateway, isSeen := map[v1.GatewayRole][][]intent.Path{}, map[intent.Path]bool{}
-	for o := range st.SelectingCluster(cluster) {
+	apps := c.placedApps(st, object)
+	key := classKey{st, describeApps(st, object, apps)}
+	if c.classes[key] == nil {
+		c.classes[key] = newClass(st, cluster, apps)
+	}
+
+	n := &needs{class: c.classes[key], cluster: cluster, record: object.ClusterSpec()}
+	for i := range n.record.Gateways {
+		g := &n.record.Gateways[i]
+		isSpare := g.Role == v1.Egress && g != n.record.Gateway(v1.Egress)
+		if len(n.viaGateway[g.Role]) > 0 && !isSpare {
+			n.gateways = append(n.gateways, &workload{Workload: gatewayWorkload(g), intents: n.viaGateway[g.Role], gateway: g})
+		}
+	}
+	return n
+}
+
+// placedApps returns the apps that run on a cluster.
+func (c *needsCache) placedApps(st *state.State, cluster *intent.Object) (out []placedApp) {
+	isSeen := map[intent.Path]bool{}
+	for o := range st.SelectingCluster(cluster.Path) {
 		group, isGroup := o.Spec.(*intent.GroupSpec)
 		if !isGroup || isSeen[o.Path] {
 			continue
 		}
 		isSeen[o.Path] = true
-		for _, p := range group.Placements {
-			if !st.Includes(p.ClusterSelector(), object) {
-				continue
-			}
-			key := groupKey{st, o.Path}
-			if c[key] == nil {
-				c[key] = appsOf(st, o)
-			}
-			a := c[key][p.App]
-			plane := st.DataPlane(o.Path, p.App, object)
-			n.apps = append(n.apps, placedApp{a, plane})
-			for role, list := range a.viaGateway {
-				viaGateway[role] = append(viaGateway[role], list)
-			}
-			if !plane.HasSidecars() {
-				continue // ambient calls stay within the cluster
-			}
-			for _, in := range a.incoming {
-				n.callers.add(cluster, in, in.visibility.RemoteCallersOf(in.client, cluster))
-			}
-			for _, out := range a.outgoing {
-				n.callees.add(cluster, out, out.visibility.ServersFor(cluster))
-			}
-		}
-	}
 
-	viaGateway[v1.EastWest] = n.callers.intents
-	for i := range n.record.Gateways {
-		g := &n.record.Gateways[i]
-		isSpare := g.Role == v1.Egress && g != n.record.Gateway(v1.Egress)
-		if len(viaGateway[g.Role]) > 0 && !isSpare {
-			n.gateways = append(n.gateways, &workload{Workload: gatewayWorkload(g), intents: viaGateway[g.Role], gateway: g})
+		key := groupKey{st, o.Path}
+		if c.apps[key] == nil {
+			c.apps[key] = appsOf(st, o)
+		}
+		apps := c.apps[key]
+		for i, p := range group.Placements {
+			if st.Includes(p.ClusterSelector(), cluster) {
+				out = append(out, placedApp{apps[p.App], state.PlacementPlane(group, i, cluster)})
+			}
 		}
 	}
-	return n
+	return out
+}
+
+// describeApps returns a text that is equal for clusters of the same class. The peers of a cluster follow from its
+// apps and from its region, zone or labels, as far as the scopes of the apps' calls refer to them. A server of a
+// draining route has callers of its own, so it shares no class.
+func describeApps(st *state.State, cluster *intent.Object, apps []placedApp) string {
+	for range st.DrainingRoutesWithServer(cluster.Path) {
+		return string(cluster.Path)
+	}
+	var text strings.Builder
+	add := func(field string) { text.WriteString(field); text.WriteByte(0) }
+	for i, a := range apps {
+		if i == 0 || a.name.group != apps[i-1].name.group {
+			add(string(a.name.group))
+		}
+		add(a.name.name)
+		add(string(a.dataPlane))
+		for _, scope := range a.scopes {
+			if value, hasValue := intent.ScopeValue(scope, cluster); hasValue {
+				add(string(scope) + "=" + value)
+			}
+		}
+	}
+	return text.String()
+}
+
+// newClass returns the class of cluster, on which apps run. st is the State that the cluster sees.
+func newClass(st *state.State, cluster intent.Path, apps []placedApp) *class {
+	c := &class{apps: apps, viaGateway: map[v1.GatewayRole][][]intent.Path{}}
+	for _, a := range apps {
+		for _, w := range a.workloads {
+			c.workloads = append(c.workloads, w.Workload)
+		}
+		for role, list := range a.viaGateway {
+			c.viaGateway[role] = append(c.viaGateway[role], list)
+		}
+		if !a.dataPlane.HasSidecars() {
+			continue // ambient calls stay within the cluster
+		}
+		for _, in := range a.incoming {
+			c.callers.add(cluster, in, in.visibility.RemoteCallersOf(in.client, cluster))
+		}
+		for _, out := range a.outgoing {
+			c.callees.add(cluster, out, out.visibility.ServersFor(cluster))
+		}
+	}
+	c.viaGateway[v1.EastWest] = c.callers.intents
+
+	slices.SortFunc(c.workloads, compareWorkloads)
+	c.workloads = slices.Compact(c.workloads)
+	c.calledServers = sync.OnceValue(func() []calledGateway { return findCalledServers(st, cluster, apps) })
+	return c
 }
 
 // listKey identifies a shared list of clusters by its address.
@@ -248,6 +318,11 @@ func appsOf(st *state.State, group *intent.Object) map[string]*app {
 	}
 
 	for name, a := range apps {
+		for _, c := range slices.Concat(a.incoming, a.outgoing) {
+			if !slices.Contains(a.scopes, c.key.scope) {
+				a.scopes = append(a.scopes, c.key.scope)
+			}
+		}
 		if account := group.GroupSpec().ServiceAccounts[name]; len(a.workloads) == 0 && account != "" {
 			pods := intent.Workload{Namespace: st.Namespace(group.Path), Selector: st.AppLabels(group.Path, name)}
 			a.addCaller(group.Path, workload{Workload: pods, group: group.Path, account: account, hasNoCalls: true})

@@ -31,6 +31,7 @@ type calledGateway struct {
 	cluster intent.Path
 	record  *v1.ClusterSpec
 	clients [][]intent.Path
+	ports   []intent.PortRef // the HTTP ports that the clients call
 }
 
 // dialedGateway returns the east-west gateway that other clusters connect to, or nil.
@@ -53,28 +54,38 @@ func probedAddresses(record *v1.ClusterSpec) (out []string) {
 	return out
 }
 
-// calledGateways returns the gateways that the cluster's apps call. st is the State that the cluster sees.
-func (n *needs) calledGateways(st *state.State) (out []calledGateway) {
-	for _, a := range n.apps {
+// findCalledServers returns the clusters that the apps of a cluster call with sidecars, in path order. st is the State
+// that the cluster sees.
+func findCalledServers(st *state.State, cluster intent.Path, apps []placedApp) (out []calledGateway) {
+	for _, a := range apps {
 		for _, c := range a.outgoing {
-			servers := c.visibility.ServersFor(n.cluster)
-			if !a.dataPlane.HasSidecars() || len(servers) > maxPeers {
+			servers := c.visibility.ServersFor(cluster)
+			if !a.dataPlane.HasSidecars() || len(servers) > maxPeers || isLocal(cluster, servers) {
 				continue
 			}
 			for _, server := range servers {
 				record := st.Get(server)
-				if server == n.cluster || !plan.ServedPlane(st, st.Get(c.client.Path.Service()), record).HasSidecars() {
+				if !plan.ServedPlane(st, st.Get(c.client.Path.Service()), record).HasSidecars() {
 					continue
 				}
-				if i := slices.IndexFunc(out, func(g calledGateway) bool { return g.cluster == server }); i >= 0 {
-					out[i].clients = append(out[i].clients, c.clients)
-				} else {
-					out = append(out, calledGateway{server, record.ClusterSpec(), [][]intent.Path{c.clients}})
+				i := slices.IndexFunc(out, func(g calledGateway) bool { return g.cluster == server })
+				if i < 0 {
+					i, out = len(out), append(out, calledGateway{cluster: server, record: record.ClusterSpec()})
+				}
+				out[i].clients = append(out[i].clients, c.clients)
+				for _, client := range c.clients {
+					out[i].ports = append(out[i].ports, httpPorts(st, st.Get(client.Service()))...)
 				}
 			}
 		}
 	}
 	slices.SortFunc(out, func(a, b calledGateway) int { return cmp.Compare(a.cluster, b.cluster) })
+	return out
+}
+
+// calledGateways returns the gateways that the cluster's apps call.
+func (n *needs) calledGateways() []calledGateway {
+	out := slices.DeleteFunc(slices.Clone(n.calledServers()), func(g calledGateway) bool { return g.cluster == n.cluster })
 	return out[:min(len(out), maxPeers)]
 }
 
@@ -84,14 +95,13 @@ func (n *needs) probeTargets(st, reported *state.State) (out []intent.ProbeTarge
 	if !n.record.HasProbes() {
 		return nil
 	}
-	for _, g := range n.calledGateways(st) {
+	for _, g := range n.calledGateways() {
 		// Only the serving cluster's agent knows for which ports a handshake ends in the sidecar.
 		var ports []intent.PortRef
-		for _, client := range slices.Concat(g.clients...) {
-			for _, port := range httpPorts(st, st.Get(client.Service())) {
-				if len(ports) < maxProbedPorts && !slices.Contains(ports, port) && localProbe(reported.Facts(g.cluster).Facts, port) != nil {
-					ports = append(ports, port)
-				}
+		facts := reported.Facts(g.cluster).Facts
+		for _, port := range g.ports {
+			if len(ports) < maxProbedPorts && !slices.Contains(ports, port) && localProbe(facts, port) != nil {
+				ports = append(ports, port)
 			}
 		}
 		for _, address := range probedAddresses(g.record) {
@@ -212,7 +222,7 @@ func (e *checks) checkRemoteProbes(v *Evaluator) {
 	if findProbe(e.facts, func(p *intent.ProbeFacts) bool { return p.Cluster != "" && !p.Result.IsSuccess() }) == nil {
 		return
 	}
-	for _, g := range e.calledGateways(v.state.ForCluster(e.cluster)) {
+	for _, g := range e.calledGateways() {
 		addresses := probedAddresses(g.record)
 		for _, address := range addresses {
 			p := remoteProbe(e.facts, g.cluster, address)
