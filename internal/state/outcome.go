@@ -1,9 +1,13 @@
 package state
 
 import (
+	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
 	"time"
+
+	"github.com/klauspost/compress/s2"
 
 	"github.com/meshwright/meshwright/api/intent"
 )
@@ -47,6 +51,8 @@ type Outcome struct {
 	Settings   *intent.Settings `json:"settings,omitempty"`
 	Fork       *Fork            `json:"fork,omitempty"`
 
+	Reservation *Reservation `json:"reservation,omitempty"`
+
 	// The store proposes these fields itself.
 	StoreID        string        `json:"storeId,omitempty"` // applies only if the store has no ID yet
 	Format         intent.Format `json:"format,omitempty"`  // raises the store's format
@@ -62,7 +68,14 @@ func (o *Outcome) isEmpty() bool {
 	return len(o.Writes) == 0 && len(o.Statuses) == 0 && o.Lease == nil
 }
 
+// compressedMark precedes a compressed outcome. No CBOR value begins with this byte.
+const compressedMark = 0xff
+
+// maxOutcomeBytes limits the size of a compressed outcome after decompression.
+const maxOutcomeBytes = 256 << 20
+
 // Encode returns the outcome as a log entry for a store at a format: one byte for the format, followed by CBOR.
+// The reports of several clusters are compressed together with S2, because similar clusters report nearly the same.
 func (o *Outcome) Encode(f intent.Format) ([]byte, error) {
 	data, err := intent.CBOREncoding.Marshal(o)
 	if err != nil {
@@ -70,7 +83,11 @@ func (o *Outcome) Encode(f intent.Format) ([]byte, error) {
 	}
 	// An upgrade is itself encoded in the new format, so that a member that can't read that format stops at
 	// this entry.
-	return append([]byte{byte(max(f, o.Format))}, data...), nil
+	header := []byte{byte(max(f, o.Format))}
+	if len(o.Statuses) > 1 && len(data) <= maxOutcomeBytes {
+		header, data = append(header, compressedMark), s2.Encode(nil, data)
+	}
+	return append(header, data...), nil
 }
 
 // DecodeOutcome decodes a log entry of any format up to newest. The error is [ErrUnknownFormat] if a newer
@@ -79,11 +96,27 @@ func DecodeOutcome(entry []byte, newest intent.Format) (*Outcome, error) {
 	if len(entry) == 0 || intent.Format(entry[0]) < OldestFormat || intent.Format(entry[0]) > newest {
 		return nil, ErrUnknownFormat
 	}
+	data, err := decompress(entry[1:])
+	if err != nil {
+		return nil, fmt.Errorf("decompress outcome: %w", err)
+	}
 	o := &Outcome{}
-	if err := intent.CBORDecoding.Unmarshal(entry[1:], o); err != nil {
+	if err := intent.CBORDecoding.Unmarshal(data, o); err != nil {
 		return nil, fmt.Errorf("decode outcome: %w", err)
 	}
 	return o, nil
+}
+
+// decompress returns the CBOR of an outcome, whether or not data is compressed.
+func decompress(data []byte) ([]byte, error) {
+	block, isCompressed := bytes.CutPrefix(data, []byte{compressedMark})
+	if !isCompressed {
+		return data, nil
+	}
+	if size, err := s2.DecodedLen(block); err != nil || size > maxOutcomeBytes {
+		return nil, cmp.Or(err, s2.ErrTooLarge)
+	}
+	return s2.Decode(nil, block)
 }
 
 // Result describes an applied outcome.
@@ -108,7 +141,7 @@ func (s *State) Apply(o *Outcome, appendedAt time.Time) (*State, Result, error) 
 	case !s.meets(o.Precondition):
 		return s, unchanged, ErrStale
 	case o.isEmpty():
-		return s.withIdentity(o.StoreID, o.Format), unchanged, nil
+		return s.withIdentity(o.StoreID, o.Format).withReservation(o.Reservation, appendedAt), unchanged, nil
 	}
 
 	at := o.At
@@ -130,6 +163,7 @@ func (s *State) Apply(o *Outcome, appendedAt time.Time) (*State, Result, error) 
 	if len(tx.copied) == 0 { // all reports were outdated
 		return s, unchanged, nil
 	}
+	tx.next.reservations = s.reservations.after(o.Reservation, appendedAt)
 	tx.next.staged = s.staged.after(missedWrite{o, tx.changedPaths})
 	result.Revision, result.Lease = tx.next.revision, lease
 	return tx.next, result, nil

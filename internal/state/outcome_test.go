@@ -31,6 +31,8 @@ func TestDecodeOutcomeRefuses(t *testing.T) {
 	}
 	for _, data := range [][]byte{
 		nil,
+		{compressedMark},
+		{compressedMark, 0xff, 0xff, 0xff, 0xff, 0x07}, // claims to hold 2 GiB
 		slices.Concat(valid, valid),
 		inCBOR(t, `{"priority":1}`),
 		inCBOR(t, `{"objects":[{"path":"/x","force":true}]}`),
@@ -55,6 +57,7 @@ func examples() map[string]*Outcome {
 	return map[string]*Outcome{
 		"service": {Writes: Keys{1}, Objects: []StoredObject{{servicePath, exampleService()}}},
 		"put":     put,
+		"reserve": {At: epoch, Reservation: &Reservation{"write", NormalPriority, Keys{5, 6}, time.Second}},
 		"delete":  {Writes: Keys{1}, Objects: []StoredObject{{Path: a}}, ResetClusters: []intent.Path{a}, Tombstones: []Tombstone{{a, epoch, ClusterIdentity{"a.example", v1.CAFromHub, "retired"}}}},
 		"rollout": {Writes: Keys{1}, Objects: []StoredObject{{rollout, &intent.Object{Path: rollout, Spec: &intent.RolloutSpec{
 			Changes: []intent.RolloutChange{{Method: intent.Put, Path: a}}, Aborted: map[intent.Path]intent.AbortedChange{a: {Added: []uint64{1}, Removed: []uint64{2}}},
@@ -124,6 +127,28 @@ func TestOutcomeGolden(t *testing.T) {
 		if diff := cmp.Diff(want, got, cmpopts.EquateComparable(netip.Prefix{}, netip.Addr{})); diff != "" {
 			t.Errorf("%s is decoded with error %v (-want +got):\n%s", name, err, diff)
 		}
+	}
+}
+
+// TestStatusesAreCompressed checks that the similar facts of many clusters take little more room in the log than the
+// facts of one cluster.
+func TestStatusesAreCompressed(t *testing.T) {
+	want := &Outcome{At: epoch}
+	for shop := range 50 {
+		facts := &intent.KubernetesFacts{Network: fmt.Sprint("shop-", shop)}
+		for app := range 100 {
+			facts.Workloads = append(facts.Workloads, intent.WorkloadFacts{Workload: intent.Workload{Namespace: "shop", Selector: fmt.Sprint("app=", app)}, HasReadyPod: true})
+		}
+		want.Statuses = append(want.Statuses, intent.ClusterStatus{Cluster: clusterPath(facts.Network), Facts: &intent.FactsStatus{At: epoch, Facts: &intent.ClusterFacts{Kubernetes: facts}}})
+	}
+
+	entry, single := mustEncode(t, want), mustEncode(t, &Outcome{At: epoch, Statuses: want.Statuses[:1]})
+	if len(entry) > 2*len(single) {
+		t.Errorf("50 clusters take %d bytes, and one cluster takes %d", len(entry), len(single))
+	}
+	got, err := DecodeOutcome(entry, NewestFormat)
+	if diff := cmp.Diff(want, got); diff != "" {
+		t.Errorf("decoded with error %v (-want +got):\n%s", err, diff)
 	}
 }
 

@@ -51,6 +51,8 @@ type State struct {
 	staged   *stagedStates                // the cache of [State.WithHold]
 	overlays map[intent.Path]*intent.Hold // by rollout; nil unless the State is from [State.WithHold]
 
+	reservations reservations
+
 	recent recentWrites
 	chunks []Chunk // chunks of incomplete outcomes
 	reads  *keySet // nil unless the State is from [State.WithReadSet]

@@ -3,10 +3,12 @@ package state
 import (
 	"cmp"
 	"context"
+	"crypto/rand"
 	"errors"
 	"fmt"
 	"slices"
 	"sync"
+	"time"
 
 	"github.com/meshwright/meshwright/api/intent"
 )
@@ -33,7 +35,7 @@ type Updater interface {
 	Update(context.Context, Priority, DecideFunc) (Result, error)
 }
 
-// Priority orders conflicting writes on one node. A write never waits for a write of lower priority.
+// Priority orders conflicting writes. A write never waits for a write of lower priority.
 type Priority int
 
 // The priorities.
@@ -50,6 +52,12 @@ const (
 	// A write of more than largeWrite objects gives up earlier, because each attempt can add megabytes to the log.
 	largeWrite       = 1000
 	maxLargeAttempts = 10
+
+	// A reservation lasts for two more decisions and a commit, but at most for maxReservation.
+	commitTime     = time.Second
+	maxReservation = 30 * time.Second
+
+	reservationCheckInterval = 10 * time.Millisecond
 )
 
 // A Writer commits the writes of one node with optimistic concurrency control.
@@ -75,8 +83,9 @@ func (w *Writer) Update(ctx context.Context, priority Priority, decide DecideFun
 
 	hasCaughtUp := false
 	for attempt, limit := 0, maxAttempts; attempt < limit; attempt++ {
-		st := w.log.State().WithReadSet()
+		st, start := w.log.State().WithReadSet(), time.Now()
 		outcome, err := decide(st)
+		write.decisionTime = time.Since(start)
 		precondition := Precondition{Sequence: st.recent.sequence, Reads: st.reads.close()}
 
 		switch {
@@ -109,10 +118,14 @@ func (w *Writer) Update(ctx context.Context, priority Priority, decide DecideFun
 
 // commit proposes an outcome. If the outcome is stale, commit returns when it is the write's turn to be decided again.
 func (w *Writer) commit(ctx context.Context, write *queuedWrite, outcome *Outcome) (Result, error) {
+	wasQueued := write.done != nil
 	if err := w.awaitTurn(ctx, write, outcome); err != nil {
 		return Result{}, err
 	}
 	if w.log.State().meets(outcome.Precondition) { // otherwise the log entry would be wasted
+		if write.reservationID != "" {
+			outcome.Reservation = &Reservation{ID: write.reservationID}
+		}
 		switch result, err := w.log.Propose(ctx, outcome); {
 		case errors.Is(err, ErrStale):
 		case err == nil, errors.Is(err, intent.ErrUnavailable), errors.Is(err, intent.ErrUnknownOutcome), errors.As(err, new(*intent.Error)):
@@ -121,8 +134,19 @@ func (w *Writer) commit(ctx context.Context, write *queuedWrite, outcome *Outcom
 			return result, errors.Join(intent.ErrUnknownOutcome, err)
 		}
 	}
+
 	w.enqueue(write, outcome.Reads)
+	if wasQueued { // this node's queue was not enough
+		w.reserve(ctx, write, outcome.Reads)
+	}
 	return Result{}, cmp.Or(w.awaitTurn(ctx, write, outcome), ErrStale)
+}
+
+// reserve extends a write's place in the queue to all nodes. The write can proceed even if that fails.
+func (w *Writer) reserve(ctx context.Context, write *queuedWrite, reads Keys) {
+	write.reservationID = cmp.Or(write.reservationID, rand.Text())
+	duration := min(2*write.decisionTime+commitTime, maxReservation)
+	_, _ = w.log.Propose(ctx, &Outcome{At: NormalizeTime(time.Now()), Reservation: &Reservation{write.reservationID, write.priority, reads, duration}})
 }
 
 // A queuedWrite keeps later writes on its node from changing the keys that it reads.
@@ -130,18 +154,39 @@ type queuedWrite struct {
 	priority Priority
 	reads    Keys
 	done     chan struct{} // nil until the write is in the queue
+
+	decisionTime  time.Duration // of the last attempt
+	reservationID string        // "" until the write has a reservation
+	// lastReservation is the number of the latest reservation when the write joined the queue. The write ignores later
+	// reservations, so two writes never wait for each other.
+	lastReservation uint64
 }
 
-// awaitTurn waits for the queued writes that an outcome would invalidate.
+// awaitTurn waits for the queued writes and the reservations that an outcome would invalidate.
 func (w *Writer) awaitTurn(ctx context.Context, write *queuedWrite, outcome *Outcome) error {
+	// The wait is measured on this node, because a reservation expires only with the next log entry.
+	var reservedFor time.Duration
 	for {
-		blocker := w.findBlocker(write, outcome.Writes)
-		if blocker == nil {
+		reservations := w.log.State().reservations
+		if write.done == nil {
+			write.lastReservation = reservations.count
+		}
+		reservation := reservations.findBlocker(write.lastReservation, write.priority, outcome.Writes)
+
+		var done <-chan struct{}
+		var recheck <-chan time.Time
+		switch blocker := w.findBlocker(write, outcome.Writes); {
+		case blocker != nil:
+			done = blocker.done
+		case reservation != nil && reservedFor < reservation.Duration:
+			recheck, reservedFor = time.After(reservationCheckInterval), reservedFor+reservationCheckInterval
+		default:
 			return nil
 		}
 		w.enqueue(write, outcome.Reads)
 		select {
-		case <-blocker.done:
+		case <-done:
+		case <-recheck:
 		case <-ctx.Done():
 			return errors.Join(intent.ErrUnavailable, ctx.Err())
 		}

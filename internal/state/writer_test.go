@@ -19,7 +19,7 @@ import (
 
 // A timedWrite replaces a cluster record. Its times are in seconds on synctest's fake clock.
 type timedWrite struct {
-	cluster         int
+	cluster, node   int
 	start, duration time.Duration // duration is the time that one evaluation takes
 	timeout         time.Duration
 	priority        state.Priority
@@ -43,12 +43,16 @@ func (w timedWrite) run(ctx context.Context, store state.Updater) string {
 	} else if err != nil {
 		return err.Error()
 	}
-	return fmt.Sprintf("%d until %s", decisions, time.Since(began))
+	return fmt.Sprintf("%d until %s", decisions, time.Since(began).Truncate(time.Second))
 }
 
 // TestWriter checks how many times concurrent writes are evaluated, and when they complete.
 func TestWriter(t *testing.T) {
 	large, small := timedWrite{duration: 10, priority: state.NormalPriority}, timedWrite{start: 5}
+	// The large write fails twice because of writes through another node, and then makes a reservation.
+	reserved := func(first timedWrite, later ...timedWrite) []timedWrite {
+		return append([]timedWrite{first, {start: 5, node: 1}, {start: 15, node: 1}}, later...)
+	}
 	for name, c := range map[string]struct {
 		writes []timedWrite
 		want   string
@@ -60,12 +64,23 @@ func TestWriter(t *testing.T) {
 		"a disjoint write doesn't wait":  {[]timedWrite{large, small, {start: 15, cluster: 1}}, "2 until 20s, 1 until 5s, 1 until 15s"},
 		"a waiting write times out":      {[]timedWrite{large, small, {start: 15, timeout: 1}}, "2 until 20s, 1 until 5s, timeout at 16s"},
 		"a timeout frees the queue":      {[]timedWrite{{duration: 10, timeout: 12}, small, {start: 15}}, "timeout at 20s, 1 until 5s, 1 until 20s"},
+
+		"another node waits":                        {reserved(large, timedWrite{start: 25, node: 1}), "3 until 30s, 1 until 5s, 1 until 15s, 2 until 30s"},
+		"another node's disjoint write doesn't":     {reserved(large, timedWrite{start: 25, node: 1, cluster: 1}), "3 until 30s, 1 until 5s, 1 until 15s, 1 until 25s"},
+		"another node's urgent write doesn't":       {reserved(large, timedWrite{start: 25, node: 1, priority: state.UrgentPriority}), "4 until 40s, 1 until 5s, 1 until 15s, 1 until 25s"},
+		"a commit ends the reservation":             {reserved(large, timedWrite{start: 31, node: 1}), "3 until 30s, 1 until 5s, 1 until 15s, 1 until 31s"},
+		"an abandoned reservation delays one write": {reserved(timedWrite{duration: 10, timeout: 22}, timedWrite{start: 25, node: 1}, timedWrite{start: 50, node: 1}), "timeout at 30s, 1 until 5s, 1 until 15s, 1 until 46s, 1 until 50s"},
+		"two reservations don't wait for each other": {
+			[]timedWrite{large, {start: 1, duration: 10, node: 1, priority: state.NormalPriority}, {start: 5, priority: state.UrgentPriority}, {start: 15, priority: state.UrgentPriority}},
+			"3 until 30s, 4 until 41s, 1 until 5s, 1 until 15s",
+		},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			store, ends := fleettest.NewMemoryStore(), make([]string, len(c.writes))
+			nodes := []*state.Writer{store.Writer, state.NewWriter(store)}
 			var writers sync.WaitGroup
 			for i, w := range c.writes {
-				writers.Go(func() { ends[i] = w.run(t.Context(), store) })
+				writers.Go(func() { ends[i] = w.run(t.Context(), nodes[w.node]) })
 			}
 			writers.Wait()
 			if got := strings.Join(ends, ", "); got != c.want {
