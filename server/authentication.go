@@ -34,7 +34,7 @@ func (s *Server) authenticate(ctx context.Context, connection *tls.ConnectionSta
 		authorization = nil // tokens can't be verified, so ignore them
 	}
 	if connection != nil && len(connection.PeerCertificates) > 0 && len(authorization) == 0 {
-		agent, chains, err := s.verifyCertificate(connection.PeerCertificates)
+		agent, chains, err := s.verifyCertificate(connOf(ctx), connection.PeerCertificates)
 		if agent != nil || err != nil {
 			return agent, err
 		}
@@ -48,13 +48,13 @@ func (s *Server) authenticate(ctx context.Context, connection *tls.ConnectionSta
 // verifyCertificate returns the identity of an agent, or the verified chains of another client's certificate.
 // It returns neither if the server trusts no CA at all, in which case the client is treated as having no
 // certificate.
-func (s *Server) verifyCertificate(certificates []*x509.Certificate) (*access.Identity, [][]*x509.Certificate, error) {
+func (s *Server) verifyCertificate(conn *limitConn, certificates []*x509.Certificate) (*access.Identity, [][]*x509.Certificate, error) {
 	authority, others := s.agentCA(), s.certificateFiles.CurrentConfig().ClientCAs
 	if authority == nil && others == nil {
 		return nil, nil, nil
 	}
 	if authority != nil {
-		agent, err := authority.IdentifyAgent(certificates[0], time.Now())
+		agent, err := conn.identifyAgent(authority, certificates[0])
 		if err == nil || err == access.ErrAgentExpired || others == nil {
 			return agent, nil, err
 		}
@@ -68,6 +68,27 @@ func (s *Server) verifyCertificate(certificates []*x509.Certificate) (*access.Id
 		return nil, nil, errUntrustedCertificate
 	}
 	return nil, chains, nil
+}
+
+// verifiedAgent is the result of verifying a connection's certificate with an agent CA.
+type verifiedAgent struct {
+	authority *access.CA
+	identity  *access.Identity
+}
+
+// identifyAgent verifies the certificate of the connection's client. An agent makes all its calls on one connection,
+// so the result is reused until the certificate expires or the CA changes. It does not cover revocation, which is
+// checked for each call.
+func (c *limitConn) identifyAgent(authority *access.CA, certificate *x509.Certificate) (*access.Identity, error) {
+	now := time.Now()
+	if known := c.agent.Load(); known != nil && known.authority == authority && now.Before(known.identity.ExpiresAt) {
+		return known.identity, nil
+	}
+	identity, err := authority.IdentifyAgent(certificate, now)
+	if err == nil {
+		c.agent.Store(&verifiedAgent{authority, identity})
+	}
+	return identity, err
 }
 
 func (s *Server) agentCA() *access.CA {

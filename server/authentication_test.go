@@ -7,6 +7,7 @@ import (
 	"crypto/x509/pkix"
 	"log/slog"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	core "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
@@ -91,6 +92,28 @@ func TestAgentCertificates(t *testing.T) {
 	check("a certificate for an unknown cluster", unauthenticated, agents.certificate("edge/new", now))
 	g.store.apply(t, newAgentCA(t).op())
 	check("the certificate of the old authority", unauthenticated, agent)
+}
+
+// TestConnectionRemembersAgent checks when a connection's certificate is verified again.
+func TestConnectionRemembersAgent(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		agents, conn := newAgentCA(t), &limitConn{}
+		certificate, err := agents.IssueClusterCertificate("edge/a", accesstest.NewKey(t).Public(), time.Now())
+		if err != nil {
+			t.Fatal(err)
+		}
+		first, err := conn.identifyAgent(agents.CA, certificate)
+		if again, _ := conn.identifyAgent(agents.CA, certificate); err != nil || again != first {
+			t.Errorf("the certificate was verified twice, or refused: %v", err)
+		}
+		if _, err := conn.identifyAgent(newAgentCA(t).CA, certificate); err == nil {
+			t.Error("another CA accepts the certificate")
+		}
+		time.Sleep(time.Until(certificate.NotAfter.Add(time.Second))) // on the fake clock
+		if _, err := conn.identifyAgent(agents.CA, certificate); err != access.ErrAgentExpired {
+			t.Errorf("an expired certificate: got %v, want %v", err, access.ErrAgentExpired)
+		}
+	})
 }
 
 // TestStreamEndsWithRevocation checks that revoked agents' streams are closed without waiting for the next

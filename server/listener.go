@@ -9,6 +9,7 @@ import (
 	"net"
 	"slices"
 	"sync"
+	"sync/atomic"
 
 	"google.golang.org/grpc/peer"
 
@@ -145,6 +146,7 @@ func (l *limitListener) istiodConns() []*limitConn {
 type limitConn struct {
 	net.Conn
 	listener *limitListener
+	agent    atomic.Pointer[verifiedAgent] // nil unless the client has an agent's certificate
 
 	streams  int           // the number of admitted streams
 	idle     *list.Element // the connection's most recent element in listener.idle
