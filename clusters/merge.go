@@ -7,7 +7,7 @@ import (
 	"github.com/meshwright/meshwright/api/response"
 )
 
-// Merge merges another node's status of the same cluster into s.
+// Merge merges another node's status of the same cluster into s, whose types must be sorted by name.
 func Merge(s *response.XDSStatus, other response.XDSStatus) {
 	switch {
 	case s.Connectivity != other.Connectivity && other.Connectivity == response.Connected,
@@ -24,16 +24,8 @@ func Merge(s *response.XDSStatus, other response.XDSStatus) {
 	s.Refusals = mergeRefusals(s.Refusals, other.Refusals...)
 	s.Connections = append(s.Connections, other.Connections...)
 	slices.SortFunc(s.Connections, compareConnections)
-	types := map[string]*response.TypeStatus{}
-	for _, t := range s.Types {
-		types[t.Type] = &t
-	}
 	for _, t := range other.Types {
-		known := types[t.Type]
-		if known == nil {
-			types[t.Type] = &t
-			continue
-		}
+		known := ensureType(s, t.Type)
 		updateSent(known, t.Sent)
 		updateRejected(known, t.Rejected)
 		// The store may lag behind the node that received the acknowledgment.
@@ -41,12 +33,9 @@ func Merge(s *response.XDSStatus, other response.XDSStatus) {
 			known.Acknowledged = t.Acknowledged
 		}
 	}
-	for name, t := range types {
-		if oldest := oldestAcknowledged(s, name); oldest != nil {
-			t.Acknowledged = oldest
-		}
+	for i, t := range s.Types {
+		s.Types[i].Acknowledged = cmp.Or(oldestAcknowledged(s, t.Type), t.Acknowledged)
 	}
-	setTypes(s, types)
 }
 
 // oldestAcknowledged returns the oldest of the connections' most recently acknowledged versions of the named
@@ -70,12 +59,13 @@ func oldestAcknowledged(s *response.XDSStatus, name string) *response.VersionAt 
 	return oldest
 }
 
-func setTypes(s *response.XDSStatus, types map[string]*response.TypeStatus) {
-	s.Types = s.Types[:0]
-	for _, t := range types {
-		s.Types = append(s.Types, *t)
+// ensureType returns the status of the named type in s, and adds it if necessary. It keeps the types sorted.
+func ensureType(s *response.XDSStatus, name string) *response.TypeStatus {
+	i, exists := slices.BinarySearchFunc(s.Types, response.TypeStatus{Type: name}, compareTypes)
+	if !exists {
+		s.Types = slices.Insert(s.Types, i, response.TypeStatus{Type: name})
 	}
-	slices.SortFunc(s.Types, compareTypes)
+	return &s.Types[i]
 }
 
 // updateSent keeps the version that was sent last.

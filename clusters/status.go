@@ -13,17 +13,9 @@ import (
 // nodes have written to the store.
 func (t *Tracker) Status(cluster intent.Path) response.XDSStatus {
 	st := t.store.State()
-	stored := st.ClusterStatus(cluster).Types
+	out := storedStatus(st.ClusterStatus(cluster).Types)
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	out := response.XDSStatus{Connectivity: response.NeverSeen, Connections: []response.ConnectionStatus{}, Types: []response.TypeStatus{}}
-	for name, c := range stored {
-		out.Types = append(out.Types, response.TypeStatus{Type: name, Acknowledged: &response.VersionAt{Version: c.Version, Revision: c.Revision, At: c.At}})
-		out.Connectivity = response.Disconnected
-		if c.At.After(out.Since) { // when the cluster was last seen
-			out.Since = c.At
-		}
-	}
 	if history := t.clusters[cluster]; history != nil {
 		own := history.status(st, t.member, t.now)
 		if own.Connectivity != response.NeverSeen {
@@ -31,7 +23,28 @@ func (t *Tracker) Status(cluster intent.Path) response.XDSStatus {
 		}
 		Merge(&out, own)
 	}
-	slices.SortFunc(out.Types, compareTypes)
+	return out
+}
+
+// storedStatus returns the status of a cluster that has the stored acknowledgments, and is not connected.
+func storedStatus(stored map[string]intent.Acknowledgment) response.XDSStatus {
+	out := response.XDSStatus{Connectivity: response.NeverSeen, Connections: []response.ConnectionStatus{}, Types: acknowledgedTypes(stored)}
+	for _, t := range out.Types {
+		out.Connectivity = response.Disconnected
+		if t.Acknowledged.At.After(out.Since) { // when the cluster was last seen
+			out.Since = t.Acknowledged.At
+		}
+	}
+	return out
+}
+
+// acknowledgedTypes returns a status for each acknowledged type, sorted by name.
+func acknowledgedTypes[V intent.Acknowledgment | response.VersionAt](versions map[string]V) []response.TypeStatus {
+	out := make([]response.TypeStatus, 0, len(versions))
+	for name, version := range versions {
+		out = append(out, response.TypeStatus{Type: name, Acknowledged: new(response.VersionAt(version))})
+	}
+	slices.SortFunc(out, compareTypes)
 	return out
 }
 
@@ -89,27 +102,17 @@ func (h *connectionHistory) awaitsFacts(st *state.State) bool {
 // status returns the cluster's status as this node's connections show it. The
 // caller holds the Tracker's mu.
 func (h *connectionHistory) status(st *state.State, member string, now func() time.Time) response.XDSStatus {
-	out := response.XDSStatus{Connectivity: h.connectivity(), Since: h.since, ViaAgent: h.hasAgent(), Connections: []response.ConnectionStatus{}, Types: []response.TypeStatus{}}
-	types := make(map[string]*response.TypeStatus, len(h.acknowledged))
-	get := func(name string) *response.TypeStatus {
-		if types[name] == nil {
-			types[name] = &response.TypeStatus{Type: name}
-		}
-		return types[name]
-	}
-	for name, version := range h.acknowledged {
-		get(name).Acknowledged = &version
-	}
+	out := response.XDSStatus{Connectivity: h.connectivity(), Since: h.since, ViaAgent: h.hasAgent(), Connections: []response.ConnectionStatus{}, Types: acknowledgedTypes(h.acknowledged)}
 	for c := range h.connections {
 		connection := c.status(member)
 		for _, t := range connection.Types {
-			updateSent(get(t.Type), t.Sent)
-			updateRejected(get(t.Type), t.Rejected)
+			known := ensureType(&out, t.Type)
+			updateSent(known, t.Sent)
+			updateRejected(known, t.Rejected)
 		}
 		out.Connections = append(out.Connections, connection)
 	}
 	slices.SortFunc(out.Connections, compareConnections)
-	setTypes(&out, types)
 	out.Refusals, out.EstablishedAgents, out.AwaitsFacts = h.refusals, h.establishedAgents(now), h.awaitsFacts(st)
 	return out
 }

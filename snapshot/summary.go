@@ -4,6 +4,7 @@ import (
 	"crypto/sha256"
 	"encoding/hex"
 	"slices"
+	"sync"
 
 	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
@@ -31,6 +32,8 @@ type viewSummary struct {
 	types   []typeSummary // the types that have objects, sorted by ID
 
 	withheldSecrets string // in a Mirror, the version of the cluster's Secrets if the snapshot omits them
+
+	versions sync.Map // the results of [Summary.Version], by resource.TypeMask
 }
 
 type typeSummary struct {
@@ -113,16 +116,25 @@ func (s *Summary) NeedsInstaller() bool {
 // Version returns the hash of the objects whose type isIncluded accepts. Equal objects have
 // equal versions, on every node and after every restart.
 func (s *Summary) Version(isIncluded func(*resource.Type) bool) string {
+	var included resource.TypeMask
+	for _, t := range resource.Types {
+		if isIncluded(t) {
+			included |= resource.MaskOf(t.ID)
+		}
+	}
+	if known, ok := s.versions.Load(included); ok {
+		return known.(string)
+	}
+
 	h := sha256.New()
 	for _, t := range resource.Types {
-		if !isIncluded(t) {
-			continue
-		}
-		if version := s.typeVersion(t); version != "" {
+		if version := s.typeVersion(t); version != "" && included.Has(t.ID) {
 			h.Write([]byte(t.APIVersion() + " " + version + "\n"))
 		}
 	}
-	return hex.EncodeToString(h.Sum(nil)[:16])
+	version := hex.EncodeToString(h.Sum(nil)[:16])
+	s.versions.Store(included, version)
+	return version
 }
 
 // typeVersion implements [Snapshot.TypeVersion].

@@ -318,11 +318,12 @@ func sanitizeAllNames(v reflect.Value) {
 			return
 		}
 		for i := range v.NumField() {
-			switch f := v.Type().Field(i); {
-			case f.Name == "Message":
-				sanitizeTexts(v.Field(i).Addr().Interface().(*string))
-			case f.IsExported():
-				sanitizeAllNames(v.Field(i))
+			switch f := v.Field(i); {
+			case f.IsZero() || !f.CanSet():
+			case f.Kind() == reflect.String && v.Type().Field(i).Name == "Message":
+				sanitizeTexts(f.Addr().Interface().(*string))
+			default:
+				sanitizeAllNames(f)
 			}
 		}
 	}

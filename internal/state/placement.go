@@ -113,8 +113,8 @@ func (s *State) SelectingCluster(cluster intent.Path) iter.Seq[*intent.Object] {
 		if c == nil {
 			return
 		}
-		for o := range s.SelectingByLabel(c.Metadata.Labels) {
-			if choosesByLabel(o, c) && !yield(o) {
+		for p := range s.Lookup(BySelecting, "") {
+			if o := s.Get(p); choosesByLabel(o, c) && !yield(o) {
 				return
 			}
 		}

@@ -1,7 +1,6 @@
 package field
 
 import (
-	"regexp"
 	"strings"
 	"unicode"
 )
@@ -10,13 +9,15 @@ import (
 // failure that it describes would then go unnoticed.
 const InvalidName = "(invalid)"
 
-// reportedNameRE matches object names, addresses, versions, label selectors and xDS node IDs.
-var reportedNameRE = regexp.MustCompile(`^[-\w.:/=,*+~%\[\]]*$`)
+// isNameCharacter reports whether r occurs in object names, addresses, versions, label selectors or xDS node IDs.
+func isNameCharacter(r rune) bool {
+	return 'a' <= r && r <= 'z' || 'A' <= r && r <= 'Z' || '0' <= r && r <= '9' || strings.ContainsRune("-_.:/=,*+~%[]", r)
+}
 
 // SanitizeName returns a name that a cluster has reported, or [InvalidName] if it contains spaces, quotes,
 // control characters or other characters that don't occur in names.
 func SanitizeName(name string) string {
-	if !reportedNameRE.MatchString(name) {
+	if strings.TrimLeftFunc(name, isNameCharacter) != "" {
 		return InvalidName
 	}
 	return name
