@@ -3,14 +3,11 @@
 package bench
 
 import (
-	"errors"
 	"slices"
-	"strings"
 	"sync"
 	"testing"
 	"time"
 
-	"github.com/meshwright/meshwright/internal/testing/wait"
 	"github.com/meshwright/meshwright/test/bench/report"
 	"github.com/meshwright/meshwright/test/bench/xdsclients"
 )
@@ -106,26 +103,12 @@ func TestCapacityThreeNodes(t *testing.T) {
 	const shops = 15_000
 	run(t, newPart(t, "15,000 edges at three nodes; CPU and memory are the leader's"), ours, func(r row) {
 		leader := r.startHub(shops)
-		second, third := r.startNode("--join", leader.node.RaftAddr()), r.startNode("--join", leader.node.RaftAddr())
-		wait.Until(r, "three voters", func() error {
-			if members := r.send("GET", leader.node.URL()+"/v2/members", ""); strings.Count(members, `"voter"`) < 3 {
-				return errors.New(members)
-			}
-			return nil
-		})
+		followers := leader.addNodes(2)
 		p := leader.shopPushes(shops)
-		p.fleet.Addrs, p.fleet.Resumes = []string{leader.addr, second.addr, third.addr}, true
+		p.fleet.Addrs, p.fleet.Resumes = []string{leader.addr, followers[0].addr, followers[1].addr}, true
 		p.measureFleet(5, 3*time.Second)
-		third.node.Kill()
+		followers[1].node.Kill()
 		r.add("last edge when a follower dies, ms", slices.Max(p.push(1, 0)[0]))
-	})
-}
-
-func TestCapacityAgents(t *testing.T) {
-	run(t, newPart(t, "10,000 agents, each with its own TLS connection"), ours, func(r row) {
-		p := r.startHub(10_000).shopPushes(10_000)
-		p.fleet = p.hub.agents(p.clients)
-		p.measureFleet(5, 3*time.Second)
 	})
 }
 

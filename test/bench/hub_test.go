@@ -13,6 +13,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"time"
 
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/credentials"
@@ -20,6 +21,7 @@ import (
 	"github.com/meshwright/meshwright/internal/access/accesstest"
 	"github.com/meshwright/meshwright/internal/agentpb"
 	"github.com/meshwright/meshwright/internal/testing/process"
+	"github.com/meshwright/meshwright/internal/testing/wait"
 	"github.com/meshwright/meshwright/server/enrollment"
 	"github.com/meshwright/meshwright/test/bench/xdsclients"
 	"github.com/meshwright/meshwright/test/meshwright"
@@ -44,12 +46,28 @@ type hub struct {
 // write is a PUT of a spec.
 type write struct{ path, spec string }
 
-func (r row) startNode(flags ...string) *hub {
-	h := &hub{row: r, pprof: process.FreeAddr(r), authority: accesstest.NewCA(r)}
+func (r row) startNode(flags ...string) *hub { return r.startNodeWith(accesstest.NewCA(r), flags...) }
+
+func (r row) startNodeWith(authority *accesstest.CA, flags ...string) *hub {
+	h := &hub{row: r, pprof: process.FreeAddr(r), authority: authority}
 	cert, key := h.authority.ServerFiles("localhost")
 	h.node = meshwright.Start(r, append(flags, "--pprof-addr", h.pprof, "--xds-cert", cert, "--xds-key", key)...)
 	h.server = &server{pid: h.node.PID(), addr: h.node.XDSAddr(1), types: allTypes, put: h.putObjects, hub: h}
 	return h
+}
+
+// addNodes starts more nodes, and waits until all nodes are voters.
+func (h *hub) addNodes(count int) (nodes []*hub) {
+	for range count {
+		nodes = append(nodes, h.startNodeWith(h.authority, "--join", h.node.RaftAddr()))
+	}
+	wait.Until(h, "all nodes to be voters", func() error {
+		if members := h.send("GET", h.node.URL()+"/v2/members", ""); strings.Count(members, `"voter"`) <= count {
+			return errors.New(members)
+		}
+		return nil
+	})
+	return nodes
 }
 
 // startHub starts a node with one data center and the given number of shops. Each shop has its own cluster
@@ -135,8 +153,9 @@ func (h *hub) addServices(n int) func(change int) {
 	return func(change int) { h.write(rule(change%n, change)) }
 }
 
-// agents returns a fleet of agents that have joined.
-func (h *hub) agents(shops int) *xdsclients.Fleet {
+// agents returns a fleet of agents that have joined, and that report healthy clusters. name returns the name of an
+// agent's cluster.
+func (h *hub) agents(count int, name func(number int) string) *xdsclients.Fleet {
 	showing := func(own ...tls.Certificate) grpc.DialOption {
 		return grpc.WithTransportCredentials(credentials.NewTLS(&tls.Config{RootCAs: h.authority.Pool, ServerName: "localhost", Certificates: own}))
 	}
@@ -144,16 +163,16 @@ func (h *hub) agents(shops int) *xdsclients.Fleet {
 	h.check(err)
 	defer conn.Close()
 	var options []grpc.DialOption
-	for i := range shops {
+	for i := range count {
 		key := accesstest.NewKey(h)
 		var made struct{ Token string }
-		h.check(json.Unmarshal([]byte(h.send("POST", h.node.URL()+clustersPath+xdsclients.Name(i)+"/join-tokens", "{}")), &made))
+		h.check(json.Unmarshal([]byte(h.send("POST", h.node.URL()+clustersPath+name(i)+"/join-tokens", "{}")), &made))
 		joined, err := agentpb.NewEnrollmentClient(conn).Join(h.Context(), enrollment.NewJoinRequest(made.Token, accesstest.CertificateRequest(h, key)))
 		h.check(err)
 		options = append(options, showing(tls.Certificate{Certificate: [][]byte{joined.Certificate}, PrivateKey: key}))
 	}
 	return &xdsclients.Fleet{
-		Addrs: []string{h.node.TLSAddr()}, Protocol: xdsclients.Agent, Types: allTypes,
+		Addrs: []string{h.node.TLSAddr()}, Protocol: xdsclients.Agent, Facts: h.healthyFacts(name),
 		Credentials: func(i int) grpc.DialOption { return options[i] },
 	}
 }
@@ -185,15 +204,24 @@ func (h *hub) profile(work func()) {
 	if h == nil || !*profiles {
 		return
 	}
-	name := regexp.MustCompile(`\W+`).ReplaceAllString(strings.ToLower(h.part.Name+strings.TrimPrefix(h.name, ours)), "-")
+	h.saveProfiles("", 15*time.Second, func(isDone func() bool) {
+		for !isDone() {
+			work()
+		}
+	})
+}
+
+// saveProfiles starts a CPU profile, calls work, and waits until the CPU profile and a heap profile are written.
+func (h *hub) saveProfiles(suffix string, duration time.Duration, work func(isDone func() bool)) {
+	name := regexp.MustCompile(`\W+`).ReplaceAllString(strings.ToLower(h.part.Name+strings.TrimPrefix(h.name, ours)), "-") + suffix
 	save := func(suffix, page string) error {
 		profile, err := send("GET", "http://"+h.pprof+"/debug/pprof/"+page, "")
 		return errors.Join(err, os.WriteFile(filepath.Join(*outDir, name+suffix), []byte(profile), 0o644))
 	}
 	done := make(chan error, 1)
-	go func() { done <- errors.Join(save(".pprof", "profile?seconds=15"), save("-heap.pprof", "heap?gc=1")) }()
-	for len(done) == 0 {
-		work()
-	}
+	go func() {
+		done <- errors.Join(save(".pprof", fmt.Sprint("profile?seconds=", duration.Seconds())), save("-heap.pprof", "heap?gc=1"))
+	}()
+	work(func() bool { return len(done) > 0 })
 	h.check(<-done)
 }

@@ -29,6 +29,13 @@ func (r row) memory(pid int) float64 {
 	return r.numberAfter("RssAnon:", string(status)) * 1024 / 1e6
 }
 
+// written returns the amount of data that a process has written to disk, in MB.
+func (r row) written(pid int) float64 {
+	counters, err := os.ReadFile(fmt.Sprintf("/proc/%d/io", pid))
+	r.check(err)
+	return r.numberAfter("\nwrite_bytes:", string(counters)) / 1e6
+}
+
 func (r row) numberAfter(label, text string) (number float64) {
 	_, rest, _ := strings.Cut(text, label)
 	_, err := fmt.Sscan(rest, &number)

@@ -196,7 +196,7 @@ func TestB4(t *testing.T) {
 		run(t, part, c.name, func(r row) {
 			p := r.newPushes(c.protocol, 1, 10_000, route)
 			if c.protocol == xdsclients.Agent {
-				p.fleet = p.hub.agents(1)
+				p.fleet = p.hub.agents(1, xdsclients.Name)
 			}
 			p.fleet.Resumes = c.protocol != xdsclients.StateOfTheWorld
 			p.sync("first sync")

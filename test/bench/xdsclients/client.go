@@ -11,13 +11,8 @@ import (
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/encoding"
 	"google.golang.org/grpc/mem"
-	"google.golang.org/grpc/metadata"
 	"google.golang.org/protobuf/encoding/protowire"
 	"google.golang.org/protobuf/types/known/structpb"
-
-	"github.com/meshwright/meshwright/server"
-	"github.com/meshwright/meshwright/snapshot/checkpoint"
-	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
 // client is one simulated xDS client.
@@ -25,59 +20,57 @@ type client struct {
 	fleet      *Fleet
 	number     int
 	disconnect func()
+	agent      *agent // nil unless the protocol is Agent
 
 	next     int                          // the first change that the client has not received
 	seen     int                          // number of marks received but not yet recorded
-	versions map[string]map[string]string // by type and name; an agent's per-type versions are stored under checkpoint.TypeURL
-	listsDue []string                     // the types that the hub has asked an agent to list
+	versions map[string]map[string]string // by type and name
 
 	typeURL, version, nonce string // from the last response
 }
 
-// follow subscribes, and acknowledges responses until the stream ends.
-func (c *client) follow(ctx context.Context, conn *grpc.ClientConn) error {
-	f, service := c.fleet, &discovery.AggregatedDiscoveryService_ServiceDesc
-	method, types := &service.Streams[min(f.Protocol, Delta)], f.Types
-	options := []grpc.CallOption{grpc.ForceCodecV2(codec{encoding.GetCodecV2("proto")}), grpc.MaxCallRecvMsgSize(1 << 30)}
-	if f.Protocol == Agent {
-		ctx = metadata.AppendToOutgoingContext(ctx, checkpoint.VersionKey, checkpoint.Version)
-		options, types = append(options, grpc.UseCompressor(server.Compressor)), []string{checkpoint.TypeURL}
-		if c.versions[checkpoint.TypeURL] == nil {
-			c.versions[checkpoint.TypeURL] = map[string]string{}
-			for _, typeURL := range f.Types {
-				c.versions[checkpoint.TypeURL][typeURL] = ""
-			}
-		}
-	}
+// subscribe opens a stream, and subscribes to types. versions holds the client's resources, by type and name.
+func (c *client) subscribe(ctx context.Context, conn *grpc.ClientConn, versions map[string]map[string]string, types []string, options ...grpc.CallOption) (grpc.ClientStream, error) {
+	service := &discovery.AggregatedDiscoveryService_ServiceDesc
+	method := &service.Streams[min(c.fleet.Protocol, Delta)]
+	options = append(options, grpc.ForceCodecV2(codec{encoding.GetCodecV2("proto")}), grpc.MaxCallRecvMsgSize(1<<30))
 	stream, err := conn.NewStream(ctx, method, "/"+service.ServiceName+"/"+method.StreamName, options...)
 	if err != nil {
-		return err
+		return nil, err
 	}
+
 	node := &core.Node{
 		Id:       "sidecar~127.0.0.1~" + Name(c.number) + ".istio-system~istio-system.svc.cluster.local",
 		Metadata: &structpb.Struct{Fields: map[string]*structpb.Value{"GENERATOR": structpb.NewStringValue("api")}},
 	}
 	for _, typeURL := range types {
 		c.typeURL, c.version, c.nonce = typeURL, "", ""
-		c.request(stream, node, c.versions[typeURL])
+		c.request(stream, node, versions[typeURL])
 		node = nil
+	}
+	return stream, nil
+}
+
+// follow subscribes, and acknowledges responses until the stream ends.
+func (c *client) follow(ctx context.Context, conn *grpc.ClientConn) error {
+	stream, err := c.subscribe(ctx, conn, c.versions, c.fleet.Types)
+	if err != nil {
+		return err
 	}
 	for {
 		if err := stream.RecvMsg(c); err != nil {
 			return err
 		}
-		if f.Protocol == Agent && c.typeURL != checkpoint.TypeURL {
-			for _, c.typeURL = range c.listsDue {
-				c.request(stream, nil, c.versions[c.typeURL])
-			}
-			c.listsDue = nil
-			continue
-		}
-		for ; c.seen > 0; c.seen, c.next = c.seen-1, c.next+1 {
-			f.record(c.number, c.next)
-		}
-		c.request(stream, nil, nil)
+		c.acknowledge(stream)
 	}
+}
+
+// acknowledge records the changes that have arrived, and acknowledges the last response.
+func (c *client) acknowledge(stream grpc.ClientStream) {
+	for ; c.seen > 0; c.seen, c.next = c.seen-1, c.next+1 {
+		c.fleet.record(c.number, c.next)
+	}
+	c.request(stream, nil, nil)
 }
 
 // request sends a subscription or an acknowledgment. A send error is reported by the next RecvMsg.
@@ -96,7 +89,7 @@ type codec struct{ encoding.CodecV2 }
 // Protobuf field numbers in the responses of both protocols, and in the resources of a delta response.
 const (
 	versionField, resourcesField, typeField, nonceField = 1, 2, 4, 5
-	bodyField, nameField                                = 2, 3
+	nameField                                           = 3
 )
 
 func (codec) Unmarshal(data mem.BufferSlice, into any) error {
@@ -108,43 +101,25 @@ func (codec) Unmarshal(data mem.BufferSlice, into any) error {
 	for bytes.Contains(response, []byte(Mark(c.next+c.seen))) {
 		c.seen++
 	}
-	if c.typeURL == checkpoint.ListTypeURL {
-		for number, value := range fields(response) {
-			if number == resourcesField {
-				c.listsDue = append(c.listsDue, string(lastFields(value)[nameField]))
-			}
-		}
-		return nil
+	switch {
+	case c.agent != nil:
+		c.agent.responses = append(c.agent.responses, bytes.Clone(response))
+	case c.fleet.Resumes:
+		c.rememberVersions(response)
 	}
-	if !c.fleet.Resumes || c.typeURL == checkpoint.TypeURL {
-		return nil
-	}
-	if c.fleet.Protocol == Agent {
-		c.versions[checkpoint.TypeURL][c.typeURL] = checkpoint.ShortVersion(c.version)
-	}
-	return c.rememberVersions(response)
+	return nil
 }
 
-func (c *client) rememberVersions(response []byte) error {
+func (c *client) rememberVersions(response []byte) {
 	if c.versions[c.typeURL] == nil {
 		c.versions[c.typeURL] = map[string]string{}
 	}
 	for number, value := range fields(response) {
-		if number != resourcesField {
-			continue
+		if number == resourcesField {
+			r := lastFields(value)
+			c.versions[c.typeURL][unique.Make(string(r[nameField])).Value()] = unique.Make(string(r[versionField])).Value()
 		}
-		r := lastFields(value)
-		version := string(r[versionField])
-		if t, _ := resource.TypeByURL(c.typeURL); c.fleet.Protocol == Agent {
-			o, err := resource.Decode(t, r[bodyField])
-			if err != nil {
-				return err
-			}
-			version = o.Fingerprint()
-		}
-		c.versions[c.typeURL][unique.Make(string(r[nameField])).Value()] = unique.Make(version).Value()
 	}
-	return nil
 }
 
 // fields yields the fields of a protobuf message, which must contain only strings and nested messages.

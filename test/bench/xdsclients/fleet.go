@@ -1,5 +1,5 @@
 // Package xdsclients simulates many xDS clients. The clients speak the real protocols over real connections, but
-// only scan each response for change marks and acknowledge it.
+// only scan each response for change marks and acknowledge it. Simulated agents also report, as real agents do.
 package xdsclients
 
 import (
@@ -13,6 +13,8 @@ import (
 
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/credentials/insecure"
+
+	"github.com/meshwright/meshwright/api/intent"
 )
 
 // Protocol is the protocol that a client speaks.
@@ -38,12 +40,18 @@ type Fleet struct {
 	Addrs    []string // clients are spread across these addresses, and fail over to another address
 	Protocol Protocol
 	Types    []string
-	Resumes  bool // clients remember versions, and send them when they reconnect
+	Resumes  bool // clients remember versions, and send them when they reconnect; agents always do
 
 	Credentials func(number int) grpc.DialOption // nil: no TLS
 
+	// Facts returns what an agent observes in its cluster. Agents call it concurrently, before each report.
+	Facts    func(number int, watchlist intent.Watchlist) *intent.ClusterFacts
+	IsSilent atomic.Bool // agents send no reports
+
 	Received, Sent atomic.Int64 // bytes on all connections
 	Broken         atomic.Int64 // streams that ended without Disconnect
+
+	configurations configurations
 
 	clients   []*client
 	mu        sync.Mutex        // guards the fields below
@@ -62,7 +70,11 @@ type Arrival struct {
 func (f *Fleet) Start(t testing.TB, count, change int) {
 	f.arrivals, f.clients = map[int][]Arrival{}, nil
 	for i := range count {
-		f.clients = append(f.clients, &client{fleet: f, number: i, next: change, versions: map[string]map[string]string{}})
+		c := &client{fleet: f, number: i, next: change, versions: map[string]map[string]string{}}
+		if f.Protocol == Agent {
+			c.agent = newAgent(c)
+		}
+		f.clients = append(f.clients, c)
 	}
 	t.Cleanup(func() { f.Disconnect(0, count) })
 	f.Connect(0, count)
@@ -74,13 +86,13 @@ func (f *Fleet) Connect(from, to int) {
 		ctx, cancel := context.WithCancel(context.Background())
 		var running sync.WaitGroup
 		c.disconnect = func() { cancel(); running.Wait() }
+		if c.agent != nil {
+			running.Go(func() { c.agent.run(ctx) })
+			continue
+		}
 		running.Go(func() {
 			for attempt := 0; ctx.Err() == nil; attempt++ {
-				if err := f.follow(ctx, c, attempt); ctx.Err() == nil {
-					f.Broken.Add(1)
-					f.mu.Lock()
-					f.lastError = err
-					f.mu.Unlock()
+				if f.connect(ctx, c, attempt, c.follow); ctx.Err() == nil {
 					time.Sleep(500 * time.Millisecond) // as istiod does
 				}
 			}
@@ -98,21 +110,43 @@ func (f *Fleet) Disconnect(from, to int) {
 	all.Wait()
 }
 
-// follow runs a client until its stream fails.
-func (f *Fleet) follow(ctx context.Context, c *client, attempt int) error {
-	number := c.number
-	options := []grpc.DialOption{grpc.WithTransportCredentials(insecure.NewCredentials()), grpc.WithAuthority(Name(c.number))}
+// connect opens a connection for a client, and runs follow until the client's stream fails.
+func (f *Fleet) connect(ctx context.Context, c *client, attempt int, follow func(context.Context, *grpc.ClientConn) error, options ...grpc.DialOption) {
 	if f.Credentials != nil {
-		options = []grpc.DialOption{f.Credentials(number)}
+		options = append(options, f.Credentials(c.number))
+	} else {
+		options = append(options, grpc.WithTransportCredentials(insecure.NewCredentials()), grpc.WithAuthority(Name(c.number)))
 	}
-	addr := f.Addrs[(number+attempt*(1+number/len(f.Addrs)%2))%len(f.Addrs)]
+	addr := f.Addrs[(c.number+attempt*(1+c.number/len(f.Addrs)%2))%len(f.Addrs)]
 	conn, err := grpc.NewClient("passthrough:///"+addr, append(options, grpc.WithContextDialer(f.dial),
 		grpc.WithStaticStreamWindowSize(1<<20), grpc.WithStaticConnWindowSize(1<<20), grpc.WithReadBufferSize(4<<10))...)
-	if err != nil {
-		return err
+	if err == nil {
+		defer conn.Close()
+		err = follow(ctx, conn)
 	}
-	defer conn.Close()
-	return c.follow(ctx, conn)
+	if ctx.Err() == nil {
+		f.Broken.Add(1)
+		f.mu.Lock()
+		defer f.mu.Unlock()
+		f.lastError = err
+	}
+}
+
+// Observe makes each agent read its facts again, and report them if they have changed.
+func (f *Fleet) Observe() {
+	for _, c := range f.clients {
+		c.agent.requestReport()
+	}
+}
+
+// Reported returns the number of agents that are connected and have nothing more to report.
+func (f *Fleet) Reported() (count int) {
+	for _, c := range f.clients {
+		if c.agent.isConnected.Load() && c.agent.reported.Load() == c.agent.requested.Load() {
+			count++
+		}
+	}
+	return count
 }
 
 // Wait waits until every client has received change, and returns the arrivals in order. It can be called only
