@@ -6,6 +6,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/diff"
@@ -120,6 +121,9 @@ func (w *writeWarnings) lines() []string {
 			break
 		}
 		name := plan.ShortName(p.Intent, w.about)
+		if w.hasNamesake(p.Intent) {
+			name = document.Name(p.Intent)
+		}
 		if clusters := w.clusters[p]; len(clusters) > 0 {
 			name += " on " + w.fleet.state.DescribeClusters(sorted.Unique(clusters))
 		}
@@ -129,4 +133,23 @@ func (w *writeWarnings) lines() []string {
 		out = append(out, fmt.Sprintf("the change is too large to analyze completely, so Istio's analyzers skipped %d clusters: run meshwright analyze to see their findings", w.unanalyzed))
 	}
 	return out
+}
+
+// hasNamesake reports whether the writer can read an intent in another project that has the same name as p.
+func (w *writeWarnings) hasNamesake(p intent.Path) bool {
+	if p.Group() == "" {
+		return false
+	}
+	name, own := p[len(p.Group()):], p.Project()
+	hidden := own // the last project that the writer may not read
+	for group := range w.fleet.state.List(intent.KindGroup, "") {
+		switch {
+		case group.Path.IsWithin(own) || group.Path.IsWithin(hidden):
+		case w.canRead != nil && !w.canRead(group.Path):
+			hidden = group.Path.Project()
+		case (name != "" || group.Path.Name() == p.Name()) && w.fleet.state.Get(group.Path+name) != nil:
+			return true
+		}
+	}
+	return false
 }

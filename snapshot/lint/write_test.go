@@ -85,3 +85,23 @@ func TestWriteWarnings(t *testing.T) {
 		}
 	}
 }
+
+// TestWriteWarningsOfNamesakes checks that a warning names the project if the writer could confuse two projects' intents.
+func TestWriteWarningsOfNamesakes(t *testing.T) {
+	m := fleettest.Clusters(t, 1)
+	for _, project := range []string{"cafe", "shop"} {
+		group := intent.GroupPath(project, "prod")
+		m.MustApply(t, fleettest.PutOp(t, group, fleettest.GroupSpec(project, 0, 0)), fleettest.PutOp(t, group+"/services/stock", fleettest.ServiceSpec(0)))
+	}
+	const stock intent.Path = "/v2/projects/shop/groups/prod/services/stock"
+	for want, canRead := range map[string]func(intent.Path) bool{
+		"service shop/prod/stock: mind the gap": nil,
+		"service stock: mind the gap":           func(p intent.Path) bool { return p.Project() == stock.Project() },
+	} {
+		w := newWriteWarnings(m.State(), []intent.Path{stock}, canRead)
+		w.add([]plan.Problem{plan.NewProblem(stock, "mind the gap")})
+		if diff := cmp.Diff([]string{want}, w.lines()); diff != "" {
+			t.Errorf("(-want +got):\n%s", diff)
+		}
+	}
+}
