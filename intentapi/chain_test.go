@@ -102,7 +102,7 @@ func TestChainStatus(t *testing.T) {
 func TestChainStatusGroups(t *testing.T) {
 	s := startChain(t, fleettest.Chain{Shops: 6})
 	s.connectInSync(fleettest.ShopPath(2))
-	const others = "5 clusters with tier=shop (not shop-2)"
+	const others = "tier=shop#1"
 	diff(t, "the intent", map[string]string{others: "NeverSeen", "edge/shop-2": "InSync"}, s.states(string(fleettest.ChainService("local-0"))))
 	var fleet response.FleetStatus
 	parseInto(t, s.must(200, "GET", "/v2/status", "").body, &fleet)
@@ -111,7 +111,7 @@ func TestChainStatusGroups(t *testing.T) {
 		listed = append(listed, c.Cluster)
 	}
 	diff(t, "the fleet", []string{"edge/dc-0", "edge/dc-1", others}, listed)
-	diff(t, "members", []response.ClusterGroup{{Name: others, Clusters: []string{"edge/shop-0", "edge/shop-1", "edge/shop-3", "edge/shop-4", "edge/shop-5"}}}, fleet.ClusterGroups)
+	diff(t, "members", []response.ClusterGroup{{Name: others, Description: "5 clusters with tier=shop (not shop-2)", Clusters: []string{"edge/shop-0", "edge/shop-1", "edge/shop-3", "edge/shop-4", "edge/shop-5"}}}, fleet.ClusterGroups)
 
 	// All shops lose their route to the data centers, which is reported as one problem per data center.
 	for i := range fleettest.DataCenters {
@@ -121,7 +121,7 @@ func TestChainStatusGroups(t *testing.T) {
 		}
 	}
 	states := s.states(string(fleettest.ChainService("central-0")))
-	diff(t, "a shared problem", []any{3, "Incomplete"}, []any{len(states), states["6 clusters with tier=shop"]})
+	diff(t, "a shared problem", []any{3, "Incomplete"}, []any{len(states), states["tier=shop"]})
 }
 
 // BenchmarkChain reports the process's CPU time for status requests and rollouts in a chain whose shops are all
@@ -244,6 +244,6 @@ func TestChainFindings(t *testing.T) {
 		t.Fatalf("the analysis is %+v", analysis)
 	}
 	for _, f := range analysis.Findings {
-		diff(t, "clusters", []string{shops}, f.Clusters)
+		diff(t, "clusters", []string{"tier=shop"}, f.Clusters)
 	}
 }

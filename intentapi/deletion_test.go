@@ -131,7 +131,7 @@ func TestIntentLeavesClusters(t *testing.T) {
 	s.visit(names...)
 	place(`"clusters":[{"clusterProvider":"acme","cluster":"edge-2"}]`)
 	s.visit("edge-1", "edge-2")
-	const left = "5 clusters with tier=shop"
+	const left = "tier=shop"
 	want := map[string]string{"acme/edge-1": "InSync", "acme/edge-2": "InSync", left: "Disconnected"}
 	diff(t, "after the move", want, s.states(servicePath))
 	s.must(204, "DELETE", groupPath+"?cascade=true", "")

@@ -33,7 +33,7 @@ func TestPendingCalls(t *testing.T) {
 	root.must(204, "DELETE", accessPath, "")
 	root.must(201, "POST", tgPath+"/istio-resources", logsOfWeb)
 
-	const revoked = "production/web on acme/edge-2 can no longer call basket.shop.mesh.internal:8080: the service allows no calls from this caller"
+	const revoked = "shop/production/web on acme/edge-2 can no longer call basket.shop.mesh.internal:8080: the service allows no calls from this caller"
 	diff(t, "the server", []string{revoked, "basket"}, as("viewer").pendingOn("edge-1"))
 	diff(t, "the caller", []string{"web-logs"}, as("viewer").pendingOn("edge-2"))
 	diff(t, "for another project", []string(nil), as("viewer-elsewhere").pendingOn("edge-1"))

@@ -5,7 +5,6 @@ import (
 	"maps"
 	"net/http"
 	"slices"
-	"strconv"
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/field"
@@ -60,21 +59,11 @@ func groupSteps(st *state.State, steps []waves.Step, states map[string]response.
 	return steps, named
 }
 
-// countSteps returns steps in which each long list of clusters is replaced with its count.
-func countSteps(steps []waves.Step) []waves.Step {
-	count := func(names []string) []string {
-		if len(names) > response.MaxNamedClusters {
-			return []string{strconv.Itoa(len(names)) + " clusters"}
-		}
-		return names
-	}
+// withoutClusters returns a copy of steps that names no clusters.
+func withoutClusters(steps []waves.Step) []waves.Step {
 	steps = slices.Clone(steps)
 	for i := range steps {
-		step := &steps[i]
-		step.Clusters, step.Required = count(step.Clusters), maps.Clone(step.Required)
-		for phase, names := range step.Required {
-			step.Required[phase] = count(names)
-		}
+		steps[i].Clusters, steps[i].Required = nil, nil
 	}
 	return steps
 }
@@ -152,7 +141,7 @@ func listRollouts(r *request) (*rest.Response, error) {
 	for _, o := range slices.Backward(r.State.Rollouts()) {
 		if r.canReadRollout(o) {
 			listed := outlineRollout(o)
-			listed.Steps = countSteps(listed.Steps)
+			listed.Steps = withoutClusters(listed.Steps)
 			out = append(out, listed)
 		}
 	}

@@ -129,27 +129,24 @@ func (b *rowBuilder) addMetadata(o *intent.Object) {
 }
 
 func (b *rowBuilder) addIntentState(p intent.Path) {
-	syncs, healths := b.deliveryStates().Intent(b.Context, p)
-	worst, sync := describeWorst(syncs, delivery.IntentStates)
-	_, health := describeWorst(healths, response.HealthStates)
-	b.row.State = worst
-	b.add("Sync", cmp.Or(sync, "on no cluster"))
-	b.add("Health", health)
+	b.row.Sync, b.row.Health = b.deliveryStates().Intent(b.Context, p)
+	if len(b.row.Sync) == 0 {
+		b.add("Sync", "on no cluster")
+	} else {
+		b.add("Sync", describeTally(b.row.Sync, response.StateInSync, "in sync")...)
+	}
+	b.add("Health", describeTally(b.row.Health, response.StateHealthy, "healthy")...)
 }
 
-// describeWorst returns the first of states that occurs in tally, and a text that says on how many clusters it
-// occurs. states must be ordered from worst to best.
-func describeWorst(tally delivery.Tally, states []response.State) (worst response.State, text string) {
-	total := 0
-	for _, s := range states {
-		if tally[s] > 0 {
-			worst, total = cmp.Or(worst, s), total+tally[s]
-		}
+// describeTally returns the state that all clusters have, or else the tally's summary.
+func describeTally(tally response.Tally, good response.State, words string) (items []string) {
+	if len(tally) > 1 {
+		return tally.Summary(good, words)
 	}
-	if tally[worst] == total {
-		return worst, string(worst)
+	for state := range tally {
+		items = append(items, string(state))
 	}
-	return worst, fmt.Sprintf("%s on %d of %d", worst, tally[worst], total)
+	return items
 }
 
 func (b *rowBuilder) addService(o *intent.Object, spec *v1.ServiceSpec) {
@@ -190,6 +187,9 @@ func (b *rowBuilder) addClient(o *intent.Object, spec *intent.ClientSpec) {
 		app, clusters = "(ingress gateway)", b.describeClusters(b.State.ServerClusters(b.State.Get(o.Path.Service())))
 	} else if b.CanRead(intent.ClientGroup(o)) { // don't reveal another tenant's placements
 		clusters = b.describeClusters(b.State.ClientClusters(o))
+	}
+	if group := intent.ClientGroup(o); !spec.IngressGateway && group.Project() != o.Path.Project() {
+		app = document.FullName(group) + "/" + app
 	}
 	b.add("App", app)
 	b.add("Clusters", clusters...)
@@ -275,7 +275,6 @@ func (b *rowBuilder) addCluster(o *intent.Object, spec *v1.ClusterSpec) {
 	var message string
 	if b.Present == nil { // reports have no history
 		status := b.deliveryStates().Cluster(o.Path)
-		b.row.State = status.Sync.State
 		b.add("Sync", string(status.Sync.State))
 		b.add("Health", string(status.Health.State))
 		message = status.Sync.Message

@@ -58,7 +58,7 @@ func TestStatus(t *testing.T) {
 	s.fleet()
 	diff(t, "before any cluster connects", map[string]string{"acme/edge-1": "NeverSeen", "acme/edge-2": "NeverSeen"}, s.states(servicePath))
 	fleet := s.must(200, "GET", "/v2/status", "").decoded(t).(map[string]any)
-	diff(t, "fleet", parse(t, `{"total":2,"connected":0,"disconnected":0,"neverSeen":2,"behind":2,"withProblems":0,"unknown":0,"health":{"Unknown":2},"needsAttention":2}`), fleet["clusters"])
+	diff(t, "fleet", parse(t, `{"total":2,"connected":0,"disconnected":0,"neverSeen":2,"behind":2,"withProblems":0,"unknown":0,"sync":{"NeverSeen":2},"health":{"Unknown":2},"needsAttention":2}`), fleet["clusters"])
 	diff(t, "objects", parse(t, `{"AccessPoint":1,"Client":1,"Cluster":2,"Group":1,"Generator":0,"Service":1,"IstioResource":0,"LogicalCloud":0,"Project":0,"ExternalService":0,"RoleBinding":0,"Route":0}`), fleet["objects"])
 
 	path := intent.ClusterPath("acme", "edge-1")
@@ -102,7 +102,7 @@ func TestStatus(t *testing.T) {
 	xdsClient.Close()
 	diff(t, "after the connection", "Disconnected", s.must(200, "GET", namedURL("status", edge1), "").member(t, "connectivity"))
 	fleet = s.must(200, "GET", "/v2/status", "").decoded(t).(map[string]any)
-	diff(t, "fleet", parse(t, `{"total":2,"connected":0,"disconnected":1,"neverSeen":1,"behind":1,"withProblems":0,"unknown":0,"health":{"Unknown":2},"needsAttention":2}`), fleet["clusters"])
+	diff(t, "fleet", parse(t, `{"total":2,"connected":0,"disconnected":1,"neverSeen":1,"behind":1,"withProblems":0,"unknown":0,"sync":{"Disconnected":1,"NeverSeen":1},"health":{"Unknown":2},"needsAttention":2}`), fleet["clusters"])
 	if fleet["oldestUnacknowledgedRevision"] == nil || fleet["needsAttention"].([]any)[1].(map[string]any)["cluster"] != "acme/edge-2" {
 		t.Errorf("fleet: %v", fleet)
 	}
@@ -511,8 +511,8 @@ func TestWaitSkipsOffline(t *testing.T) {
 		return rows
 	}
 	connection := s.connect("a", "sotw")
-	diff(t, "before", []string{"4 clusters with tier=shop (not acme/a) NeverSeen offline=true", "acme/a Pending offline=false"}, read("?skipOffline=true"))
+	diff(t, "before", []string{"acme/a Pending offline=false", "tier=shop#1 NeverSeen offline=true"}, read("?skipOffline=true"))
 	s.confirmAll(connection, "a")
-	diff(t, "after", []string{"4 clusters with tier=shop (not acme/a) NeverSeen offline=true", "acme/a InSync offline=false"}, read("?skipOffline=true&wait=ready"))
+	diff(t, "after", []string{"acme/a InSync offline=false", "tier=shop#1 NeverSeen offline=true"}, read("?skipOffline=true&wait=ready"))
 	s.must(400, "GET", namedURL("status", servicePath)+"?wait=soon", "")
 }

@@ -110,19 +110,9 @@ func TestTableStates(t *testing.T) {
 		diff(t, when, []string{wantService}, s.column("services", "Sync"))
 		for _, kind := range []intent.Kind{intent.KindProject, intent.KindGroup, intent.KindService, intent.KindClient, intent.KindAccessPoint} {
 			row := s.tablePages(document.NounOf(kind).Plural)[0].Rows[0]
-			deliveries, inState := s.intentStatus(string(row.Path)).Clusters, 0
-			for _, d := range deliveries {
-				if d.Sync.State == row.State {
-					inState++
-				} else if row.State == response.StateInSync {
-					t.Errorf("%s: the %s is InSync in the table, and %s on %s", when, kind, d.Sync.State, d.Cluster)
-				}
-			}
-			want := string(row.State)
-			if inState < len(deliveries) {
-				want += fmt.Sprintf(" on %d of %d", inState, len(deliveries))
-			}
-			diff(t, when+": "+string(kind), []string{want}, s.column(document.NounOf(kind).Plural, "Sync"))
+			status := s.intentStatus(string(row.Path))
+			sync, health := status.Tally()
+			diff(t, when+": "+string(kind), []response.Tally{sync, health}, []response.Tally{row.Sync, row.Health})
 		}
 	}
 	check("before any cluster has connected", "NeverSeen")
@@ -130,7 +120,7 @@ func TestTableStates(t *testing.T) {
 	diff(t, "health without agents", []string{"Unknown", "Unknown", "Unknown"}, append(s.column("clusters", "Health"), s.column("services", "Health")...))
 	first := s.connect("edge-1", "sotw")
 	s.confirmAll(first, "edge-1")
-	check("when one has acknowledged", "NeverSeen on 1 of 2")
+	check("when one has acknowledged", "1 of 2 in sync,1 NeverSeen")
 	s.visit("edge-2")
 	check("when the other has confirmed and left", "InSync")
 	diff(t, "the clusters then", []string{"InSync", "Disconnected"}, s.column("clusters", "Sync"))
@@ -139,13 +129,13 @@ func TestTableStates(t *testing.T) {
 	s.must(200, "PUT", groupPath+"?confirm=true", `{"metadata":{"name":"production"},"spec":{"namespace":"shop","serviceAccounts":{"web":"web"},"placements":[
 		{"app":"basket","clusters":[{"clusterProvider":"acme","cluster":"edge-1"}]},{"app":"web","clusters":[{"clusterProvider":"acme","cluster":"edge-1"}]}]}}`)
 	s.confirmAll(first, "edge-1")
-	check("while it is still in effect", "Disconnected on 1 of 2")
+	check("while it is still in effect", "1 of 2 in sync,1 Disconnected")
 	s.visit("edge-2")
 	check("when the removal is confirmed", "InSync")
 
 	s.must(200, "PUT", groupPath+"?confirm=true", `{"metadata":{"name":"production"},"spec":{"namespace":"shop"}}`)
 	s.confirmAll(first, "edge-1")
-	diff(t, "without placements", []any{[]string{"on no cluster"}, response.State("")}, []any{s.column("services", "Sync"), s.tablePages("services")[0].Rows[0].State})
+	diff(t, "without placements", []any{[]string{"on no cluster"}, response.Tally(nil)}, []any{s.column("services", "Sync"), s.tablePages("services")[0].Rows[0].Sync})
 }
 
 // TestTableBuildsServiceOnce checks that a client's row costs much less than building its service's

@@ -47,7 +47,7 @@ func TestTraffic(t *testing.T) {
 	s.must(404, "GET", "/v2/traffic?cluster=acme/edge-9", "")
 
 	preview := s.must(200, "DELETE", clientPath+"?dryRun=true&cascade=true", "").decoded(t).(map[string]any)
-	diff(t, "dry run", "production/web on acme/edge-2 can no longer call basket.shop.mesh.internal:8080: the app is no longer declared as a client", texts(preview["traffic"]))
+	diff(t, "dry run", "shop/production/web on acme/edge-2 can no longer call basket.shop.mesh.internal:8080: the app is no longer declared as a client", texts(preview["traffic"]))
 }
 
 // TestTrafficShowsHealth checks that the graphs and the list of callers agree with /v2/why about a call that

@@ -104,14 +104,14 @@ func TestPreviewGroupsEqualClusters(t *testing.T) {
 	for _, shop := range shops {
 		names = append(names, shop.ClusterName())
 	}
-	const five = "5 clusters with tier=shop (not shop-5)"
+	const five = "tier=shop#1"
 	for _, test := range []struct {
 		visible int
 		want    []string
 		groups  []response.ClusterGroup
 	}{
-		{6, []string{"6 clusters with tier=shop"}, []response.ClusterGroup{{Name: "6 clusters with tier=shop", Clusters: names}}},
-		{5, []string{five}, []response.ClusterGroup{{Name: five, Clusters: names[:5]}}},
+		{6, []string{"tier=shop"}, []response.ClusterGroup{{Name: "tier=shop", Description: "6 clusters with tier=shop", Clusters: names}}},
+		{5, []string{five}, []response.ClusterGroup{{Name: five, Description: "5 clusters with tier=shop (not shop-5)", Clusters: names[:5]}}},
 		{3, names[:3], nil},
 		{0, nil, nil},
 	} {

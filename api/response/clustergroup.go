@@ -1,12 +1,19 @@
 package response
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/meshwright/meshwright/api/intent"
+)
 
 // A ClusterGroup stands for several clusters that have identical results in a response. The response uses the
 // group's name in place of a cluster name, and lists the group's clusters only once.
 type ClusterGroup struct {
-	Name     string   `json:"name"`     // such as "300 clusters with tier=shop"; unique within the response
-	Clusters []string `json:"clusters"` // provider/cluster, sorted
+	// Name is unique within the response, and is never a cluster's name. It is a label selector, such as tier=shop, if
+	// the selector matches exactly these clusters. Otherwise it ends with a number, as in tier=shop#1 or group#1.
+	Name        string   `json:"name"`
+	Description string   `json:"description"` // such as "300 clusters with tier=shop"; also unique within the response
+	Clusters    []string `json:"clusters"`    // provider/cluster, sorted
 }
 
 // MaxNamedClusters is the maximum number of clusters with identical results that a response lists individually,
@@ -23,4 +30,15 @@ func ExpandClusters(names []string, groups []ClusterGroup) (clusters []string) {
 		}
 	}
 	return clusters
+}
+
+// DescribeClusters is like [intent.FormatClusters], but prints the description of each name that is in groups.
+func DescribeClusters(groups []ClusterGroup, names ...string) string {
+	words := slices.Clone(names)
+	for i, name := range names {
+		if j := slices.IndexFunc(groups, func(g ClusterGroup) bool { return g.Name == name }); j >= 0 {
+			words[i] = groups[j].Description
+		}
+	}
+	return intent.FormatClusters(words...)
 }

@@ -32,7 +32,8 @@ type FleetTotals struct {
 	Unknown        int `json:"unknown"`        // clusters whose configuration has not been built yet
 	NeedsAttention int `json:"needsAttention"` // clusters that are not InSync, or are Degraded
 
-	Health map[State]int `json:"health"` // number of clusters in each health state
+	Sync   Tally `json:"sync"`
+	Health Tally `json:"health"`
 }
 
 // ListedCluster is a cluster that needs attention, or a group of clusters with identical status. For a group,

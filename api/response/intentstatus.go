@@ -20,6 +20,17 @@ type IntentStatus struct {
 	SameService   []intent.Path    `json:"sameService,omitempty"` // other intents that describe the same service
 }
 
+// Tally counts the intent's clusters by their states.
+func (s *IntentStatus) Tally() (sync, health Tally) {
+	sync, health = Tally{}, Tally{}
+	for _, d := range s.Clusters {
+		n := len(ExpandClusters([]string{d.Cluster}, s.ClusterGroups))
+		sync[d.Sync.State] += n
+		health[d.Health.State] += n
+	}
+	return sync, health
+}
+
 // Deletion is the write that deleted an intent.
 type Deletion struct {
 	Revision intent.Revision `json:"revision"`

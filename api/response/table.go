@@ -18,8 +18,11 @@ type Column struct {
 // Row is one object in a [Table].
 type Row struct {
 	Path  intent.Path `json:"path"`
-	Cells [][]string  `json:"cells"`           // the items in each column, such as a service's ports
-	State State       `json:"state,omitempty"` // the worst state on any cluster; "" if the object has no state
+	Cells [][]string  `json:"cells"` // the items in each column, such as a service's ports
+
+	// Sync and Health count the clusters that an intent affects. They are empty for other objects.
+	Sync   Tally `json:"sync,omitempty"`
+	Health Tally `json:"health,omitempty"`
 
 	// Annotations can be large, so they are set only if the request names this object.
 	Annotations map[string]string `json:"annotations,omitempty"`

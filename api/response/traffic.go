@@ -1,6 +1,8 @@
 package response
 
 import (
+	"slices"
+
 	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
 )
@@ -50,6 +52,18 @@ type TrafficNode struct {
 	Name     string      `json:"name"`
 	Group    intent.Path `json:"group,omitempty"`    // set for an app
 	Clusters []string    `json:"clusters,omitempty"` // clusters from which the app calls or in which it is called
+}
+
+// Title returns the node's name for use in a sentence. An app's title is project/group/app, because the apps and
+// groups of different projects often have the same names.
+func (n *TrafficNode) Title() string {
+	switch n.Kind {
+	case NodeApp:
+		return n.Group.Project().Name() + "/" + n.Group.Name() + "/" + n.Name
+	case NodeOutside:
+		return "callers outside the mesh"
+	}
+	return n.Name
 }
 
 // Call describes the calls from one node to a port of another.
@@ -160,6 +174,17 @@ type CallChange struct {
 	Text     string      `json:"text"`    // a readable description of the change
 
 	NotEvaluated []Unevaluated `json:"notEvaluated,omitempty"` // objects whose effects are not reflected in Now and Before
+}
+
+// These reasons appear in [CallChange.Before].
+const (
+	AppHasLeft     = "the app no longer runs there"
+	ServiceHasLeft = "the service no longer runs there"
+)
+
+// IsDeparture reports whether the calls end because nothing is left to make or serve them on the callers' clusters.
+func (c *CallChange) IsDeparture() bool {
+	return slices.Contains(c.Before, AppHasLeft) || slices.Contains(c.Before, ServiceHasLeft)
 }
 
 // Drain reports that a write causes proxies to close their open connections to a service, or to all services if

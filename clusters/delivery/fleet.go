@@ -49,7 +49,7 @@ func (v *view) briefStatus(cluster intent.Path, isBuilt bool, failures map[inten
 func (o *Observer) Fleet(ctx context.Context, st *state.State, limit int) response.FleetStatus {
 	o.waitForCache(ctx, func() bool { return o.isBuilt(st.Revision()) && o.Snapshots.IsComplete() })
 	out := response.FleetStatus{Revision: st.Revision(), BuiltRevision: o.Snapshots.Revision(), NeedsAttention: []response.ListedCluster{}}
-	out.Clusters.Health = map[response.State]int{}
+	out.Clusters.Sync, out.Clusters.Health = response.Tally{}, response.Tally{}
 	var all []*equalClusters
 	byCondition := map[condition]*equalClusters{}
 	out.SilentMembers = o.VisitFleet(ctx, st, func(cluster *intent.Object, c *response.ClusterStatus, problems int) {
@@ -141,6 +141,7 @@ func addToTotals(t *response.FleetTotals, c *response.ClusterStatus, problems in
 	default:
 		t.NeverSeen++
 	}
+	t.Sync[c.Sync.State]++
 	t.Health[c.Health.State]++
 	if needsAttention(c) {
 		t.NeedsAttention++

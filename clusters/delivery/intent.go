@@ -17,14 +17,14 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// IntentStates lists the states that an intent can have on a cluster, the worst first.
-var IntentStates = []response.State{
+// intentStates lists the states that an intent can have on a cluster, the worst first.
+var intentStates = []response.State{
 	response.StateIncomplete, response.StateRejected, response.StateUnverified, response.StateUnknown, response.StateDisconnected,
 	response.StateNeverSeen, response.StatePending, response.StateSent, response.StateInSync,
 }
 
 func isWorse(a, b response.State) bool {
-	return slices.Index(IntentStates, a) < slices.Index(IntentStates, b)
+	return slices.Index(intentStates, a) < slices.Index(intentStates, b)
 }
 
 // IntentOptions modifies the result of [Observer.Intent].

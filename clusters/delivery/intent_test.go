@@ -94,9 +94,9 @@ func TestClassesKeepDifferences(t *testing.T) {
 		got[d.Cluster] = d.StillInEffect
 	}
 	expect(t, "still in effect", map[string][]response.ObjectRef{
-		"5 clusters with tier=shop (not shop-0)": objectsOf(fleettest.ShopPath(5)),
-		"edge/dc-0":                              objectsOf(fleettest.DataCenterPath(0)),
-		"edge/dc-1":                              objectsOf(fleettest.DataCenterPath(1)),
+		"tier=shop#1": objectsOf(fleettest.ShopPath(5)),
+		"edge/dc-0":   objectsOf(fleettest.DataCenterPath(0)),
+		"edge/dc-1":   objectsOf(fleettest.DataCenterPath(1)),
 	}, got)
 }
 
@@ -108,5 +108,5 @@ func TestEqualClustersAreEvaluatedOnce(t *testing.T) {
 	r.MustApply(t, fleettest.RemoveOp(fleettest.ChainService("local-5")+"/clients/local-6"))
 	states := r.newStates()
 	syncs, healths := states.Intent(t.Context(), fleettest.ChainService("local-0"))
-	expect(t, "sync, health and evaluations", []any{Tally{"InSync": 15, "NeverSeen": 5}, Tally{"Unknown": 20}, 2}, []any{syncs, healths, states.Deliveries})
+	expect(t, "sync, health and evaluations", []any{response.Tally{"InSync": 15, "NeverSeen": 5}, response.Tally{"Unknown": 20}, 2}, []any{syncs, healths, states.Deliveries})
 }

@@ -70,13 +70,10 @@ func (s *States) Cluster(cluster intent.Path) response.ClusterStatus {
 	return status
 }
 
-// A Tally counts the clusters in each state.
-type Tally map[response.State]int
-
 // Intent summarizes the result of [Observer.Intent] for the stored intent p, as the number of clusters in each
 // sync state and each health state.
-func (s *States) Intent(ctx context.Context, p intent.Path) (syncs, healths Tally) {
-	syncs, healths = Tally{}, Tally{}
+func (s *States) Intent(ctx context.Context, p intent.Path) (syncs, healths response.Tally) {
+	syncs, healths = response.Tally{}, response.Tally{}
 	q := s.newQuery(ctx, s.view.Observer, p, 0)
 	q.omitsObjects = true
 	for members, d := range q.deliveries(state.UniteClusters(q.affected, s.behind())) {

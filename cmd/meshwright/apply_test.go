@@ -10,6 +10,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/problem"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/cmd/internal/cli"
@@ -106,19 +107,49 @@ func TestPreviewOfManyCalls(t *testing.T) {
 	}
 	add(response.NodeAnyApp, "any app", "GET is allowed")
 	add(response.NodeApp, "office", "all calls are allowed")
-	body, err := json.Marshal(p)
-	if err != nil {
-		t.Fatal(err)
-	}
-	got := meshwright(shortGroup, nil, "apply", "--dry-run", "-f", "-", "--server", startServer(t, 200, "application/json", string(body)))
-	want := result{cli.ExitOK, fmt.Sprintf(`calls
-  + 20 calls from c1 become possible: GET is allowed
-      such as %s/till0 to stock:80, %[1]s/till1 to stock:80, %[1]s/till2 to stock:80; -o yaml lists all
+	got := meshwright(shortGroup, nil, "apply", "--dry-run", "-f", "-", "--server", serveJSON(t, p))
+	want := result{cli.ExitOK, `calls
+  + 20 calls from c1 become possible: GET is allowed (p/g/till0 to stock:80, p/g/till1 to stock:80, p/g/till2 to stock:80 and 17 more)
   + any app can now call stock:80: GET is allowed
   + office can now call stock:80: all calls are allowed
+This is a summary. To see each call and object, use -o wide.
 No cluster's configuration would change.
-`, filepath.Base(group)), ""}
+`, ""}
 	if diff := cmp.Diff(want, got); diff != "" {
+		t.Error(diff)
+	}
+}
+
+// TestPreviewOfClosedDataCenter checks that a summary counts the calls of a deleted cluster, but names each call that
+// other clusters lose.
+func TestPreviewOfClosedDataCenter(t *testing.T) {
+	p := response.Preview{Objects: []response.ObjectChange{{Path: intent.ClusterPath("edge", "dc"), Effect: intent.Deleted}}}
+	for i := range 5 {
+		for _, c := range [][2]string{{"edge/dc", response.AppHasLeft}, {"edge/shop-1", "no cluster runs the service"}} {
+			p.Traffic = append(p.Traffic, response.CallChange{
+				From: response.TrafficNode{Kind: response.NodeApp, Name: "a", Group: group}, Host: fmt.Sprint("s", i), Port: 80, Clusters: []string{c[0]},
+				Effect: response.BecomesImpossible, Before: []string{c[1]},
+			})
+		}
+	}
+	for i := range 300 {
+		p.Clusters = append(p.Clusters, response.ClusterDiff{Cluster: fmt.Sprint("edge/shop-", i), Removed: []response.ObjectRef{{Name: fmt.Sprint("of-shop-", i)}}})
+	}
+	for i := range 12 {
+		p.Notes = append(p.Notes, fmt.Sprint("note ", i))
+	}
+	p.Clusters[7].Delivery = response.DeliveryChange{From: "xds", To: "bundle"}
+	want := `would delete cluster dc
+calls
+  - 5 calls from dc become impossible: the app no longer runs there (p/g/a to s0:80, p/g/a to s1:80, p/g/a to s2:80 and 2 more)
+  - 5 calls from shop-1 become impossible: no cluster runs the service (p/g/a to s0:80, p/g/a to s1:80, p/g/a to s2:80, p/g/a to s3:80, p/g/a to s4:80)
+  ! ` + strings.Join(p.Notes, "\n  ! ") + `
+each of 299 clusters (shop-0 and others): 1 object removed
+cluster shop-7: 1 object removed, delivery: bundle, was xds
+This is a summary. To see each call and object, use -o wide.
+`
+	got := meshwright(shortGroup, nil, "apply", "--dry-run", "-f", "-", "--server", serveJSON(t, p))
+	if diff := cmp.Diff(result{cli.ExitOK, want, ""}, got); diff != "" {
 		t.Error(diff)
 	}
 }
@@ -171,7 +202,7 @@ func TestLargeFolder(t *testing.T) {
 	}
 
 	widened := strings.Replace(stored, "POST", "PUT", 1)
-	for _, want := range []string{"started   rollout 2\n", "running   rollout 2\n"} {
+	for _, want := range []string{"started   rollout 2\n", "running   rollout 2\nunchanged 2004 objects\n"} {
 		if got := run(filler.String()+widened, rollout); got.Code != 0 || !strings.HasSuffix(got.Stdout, want) {
 			t.Errorf("got %+v, want %q", got, want)
 		}

@@ -3,6 +3,7 @@ package main
 import (
 	"bytes"
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -187,6 +188,16 @@ func startServer(t *testing.T, status int, contentType, body string) string {
 	return srv.URL
 }
 
+// serveJSON starts a server that answers every request with value.
+func serveJSON(t *testing.T, value any) string {
+	t.Helper()
+	body, err := json.Marshal(value)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return startServer(t, http.StatusOK, "application/json", string(body))
+}
+
 // TestExitCodes checks the exit codes that the help documents, and the message for each failure.
 func TestExitCodes(t *testing.T) {
 	const problemJSON = "application/problem+json"
@@ -208,7 +219,7 @@ func TestExitCodes(t *testing.T) {
 		"no such flag":          {[]string{"get", "--x"}, cli.ExitUsage, "unknown flag: --x\nSee `meshwright get --help`."},
 		"no argument":           {[]string{"bundle"}, cli.ExitUsage, "accepts 1 arg(s)"},
 		"too many":              {[]string{"status", "a/b", "c/d"}, cli.ExitUsage, "specify exactly one object"},
-		"bad -o":                {[]string{"status", "-o", "xml"}, cli.ExitUsage, "must be yaml, json or table"},
+		"bad -o":                {[]string{"status", "-o", "xml"}, cli.ExitUsage, "must be yaml, json, table or wide"},
 		"no such path":          {[]string{"get", "/v2/nothing"}, cli.ExitUsage, `"/v2/nothing" is not an object path`},
 		"no cluster":            {[]string{"bundle", "a/b/c"}, cli.ExitUsage, `invalid cluster name "a/b/c"`},
 		"no status":             {[]string{"status", "rolebinding", "a"}, cli.ExitUsage, "rolebinding a has no status, because it is not delivered to clusters"},

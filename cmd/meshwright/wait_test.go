@@ -88,8 +88,11 @@ func TestWait(t *testing.T) {
 		t.Fatalf("delete: %+v", got)
 	}
 	got = meshwright("", env, "wait", "--for=deleted", group, "--timeout", "10ms")
-	if got.Code != cli.ExitRefused || !strings.Contains(got.Stderr, "STILL IN EFFECT ON") || !strings.HasSuffix(got.Stderr, "group p/g is not deleted after 10ms: a: sync is Pending: still in effect: the cluster's installer has not applied the bundle\n") {
+	if got.Code != cli.ExitRefused || !strings.Contains(got.Stderr, "still in effect on these clusters") || !strings.HasSuffix(got.Stderr, "group p/g is not deleted after 10ms: a: sync is Pending: still in effect: the cluster's installer has not applied the bundle\n") {
 		t.Errorf("before the installer has deleted it: %+v", got)
+	}
+	if got := mustRun(t, "", env, "status", group, "-o", "wide"); !strings.Contains(got, "STILL IN EFFECT ON") {
+		t.Errorf("the wide status lacks the objects:\n%s", got)
 	}
 	if got := <-start(group); got.Code != cli.ExitRefused || !strings.HasSuffix(got.Stderr, "group p/g has been deleted; to wait for the deletion, use --for=deleted\n") {
 		t.Errorf("in sync after the deletion: %+v", got)
@@ -192,7 +195,7 @@ func TestWaitSkipOffline(t *testing.T) {
 		t.Errorf("all clusters are offline: %+v", got)
 	}
 	reportBundle(t, newClient(t, n), "shop-2", true)
-	if diff := cmp.Diff(result{cli.ExitOK, "in-sync   service shop/prod/catalog\n", "warning: skipped shop-10" + cause}, wait("1m")); diff != "" {
+	if diff := cmp.Diff(result{cli.ExitOK, "in-sync   service shop/prod/catalog\n", "1 of 2 clusters in sync; 1 NeverSeen\nwarning: skipped shop-10" + cause}, wait("1m")); diff != "" {
 		t.Errorf("one cluster is offline (-want +got):\n%s", diff)
 	}
 }

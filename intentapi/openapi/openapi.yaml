@@ -1666,7 +1666,7 @@ components:
         The other rollouts that are still delivering some of this write's objects.
     RolloutStep:
       type: object
-      required: [wave, clusters]
+      required: [wave]
       additionalProperties: false
       description: >-
         A set of clusters that receive the change together. A wave is split into several steps if some of its clusters
@@ -1676,8 +1676,8 @@ components:
         clusters:
           $ref: '#/components/schemas/Strings'
           description: >-
-            The clusters, each as provider/cluster or as the name of an entry in `clusterGroups`. In the list of all
-            rollouts, more than three clusters are shown only as a count.
+            The clusters, each as provider/cluster or as the name of an entry in `clusterGroups`. The list of all
+            rollouts omits this field and `required`.
         required:
           type: object
           additionalProperties: { $ref: '#/components/schemas/Strings' }
@@ -1779,7 +1779,8 @@ components:
             properties:
               path: { type: string, description: 'The path of the object.' }
               cells: { type: array, description: 'A list of values for each column, such as a service''s ports.', items: { type: array, items: { type: string } } }
-              state: { type: string, description: 'The cluster''s state, or the intent''s worst state on any cluster. Omitted for an intent that affects no cluster.' }
+              sync: { type: object, additionalProperties: { type: integer }, description: 'The number of an intent''s clusters in each sync state. Omitted for other objects, and for an intent that affects no cluster.' }
+              health: { type: object, additionalProperties: { type: integer }, description: 'Like `sync`, for the health states.' }
               annotations: { type: object, additionalProperties: { type: string }, description: 'The object''s annotations. Included only if the parameter `path` names this object.' }
         silentMembers: { $ref: '#/components/schemas/SilentMembers' }
     HistoryEntry:
@@ -1902,10 +1903,16 @@ components:
         instead of listing the clusters.
       items:
         type: object
-        required: [name, clusters]
+        required: [name, description, clusters]
         additionalProperties: false
         properties:
-          name: { type: string, description: 'A descriptive name that is unique within the response, such as "300 clusters with tier=shop".' }
+          name:
+            type: string
+            description: >-
+              The name that other fields use for the group. It is unique within the response, and is never a cluster's
+              name. It is a label selector, such as `tier=shop`, if the selector matches exactly these clusters.
+              Otherwise it ends with a number, as in `tier=shop#1` or `group#1`.
+          description: { type: string, description: 'The text to show for the group, such as "300 clusters with tier=shop".' }
           clusters: { $ref: '#/components/schemas/Strings', description: 'The group''s clusters, each as provider/cluster.' }
     Traffic:
       type: object
@@ -2948,6 +2955,7 @@ components:
             behind: { type: integer, description: 'The number of clusters that lag behind, regardless of their state.' }
             withProblems: { type: integer }
             needsAttention: { type: integer, description: 'The number of clusters that are not InSync, or are Degraded.' }
+            sync: { type: object, additionalProperties: { type: integer }, description: 'The number of clusters in each sync state.' }
             health: { type: object, additionalProperties: { type: integer }, description: 'The number of clusters in each health state.' }
             unknown:
               type: integer

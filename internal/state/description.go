@@ -13,13 +13,14 @@ import (
 )
 
 // DescribeClusters returns a short description of clusters, which must be distinct and in path order. It names
-// up to three clusters, and describes larger sets by their common labels:
+// up to three clusters, and describes larger sets by the labels that the user chose:
 //
 //	shop-1, shop-2
 //	300 clusters with tier=shop
 //	298 clusters with tier=shop (not shop-1, shop-2)
 //	75 clusters with tier=shop in region north
 //	40 of the 300 clusters with tier=shop (shop-1 and others)
+//	center and 300 clusters with tier=shop
 //
 // Disjoint lists always have different descriptions.
 func (s *State) DescribeClusters(clusters []intent.Path) string {
@@ -27,8 +28,17 @@ func (s *State) DescribeClusters(clusters []intent.Path) string {
 		return clusterNames(clusters)
 	}
 	selector, matching := s.narrowestSelector(s.commonLabels(clusters))
+	return s.describeSelection(clusters, selector, matching)
+}
+
+// describeSelection describes many clusters, given the result of [State.narrowestSelector]. It may modify matching.
+func (s *State) describeSelection(clusters []intent.Path, selector string, matching []intent.Path) string {
 	switch others := len(matching) - len(clusters); {
 	case selector == "":
+		most, rest := s.splitByLabel(clusters)
+		if len(most) > response.MaxNamedClusters && (len(rest) <= response.MaxNamedClusters || len(s.commonLabels(rest)) > 0) {
+			return s.DescribeClusters(rest) + " and " + s.DescribeClusters(most)
+		}
 		return fmt.Sprintf("%d clusters (%s and others)", len(clusters), slices.MinFunc(clusters, natural.Compare).ShortClusterName())
 	case others == 0:
 		return fmt.Sprintf("%d clusters with %s", len(clusters), selector)
@@ -53,13 +63,48 @@ func (s *State) NameClusters(groups *[]response.ClusterGroup, clusters []intent.
 	if i := slices.IndexFunc(*groups, func(g response.ClusterGroup) bool { return slices.Equal(g.Clusters, names) }); i >= 0 {
 		return []string{(*groups)[i].Name}
 	}
-	description := s.DescribeClusters(clusters)
-	name := description
-	for n := 2; slices.ContainsFunc(*groups, func(g response.ClusterGroup) bool { return g.Name == name }); n++ {
-		name = fmt.Sprintf("%s, group %d", description, n)
+	isTaken := func(text string) bool {
+		return slices.ContainsFunc(*groups, func(g response.ClusterGroup) bool { return g.Name == text || g.Description == text })
 	}
-	*groups = append(*groups, response.ClusterGroup{Name: name, Clusters: names})
-	return []string{name}
+	selector, matching := s.narrowestSelector(s.commonLabels(clusters))
+	isExact := len(matching) == len(clusters) && strings.Contains(selector, "=") // a key alone could be a cluster's name
+	description := s.describeSelection(clusters, selector, matching)
+	group := response.ClusterGroup{Name: selector, Description: description, Clusters: names}
+	for n := 1; n == 1 && !isExact || isTaken(group.Name); n++ {
+		group.Name = fmt.Sprintf("%s#%d", cmp.Or(selector, "group"), n)
+	}
+	for n := 2; isTaken(group.Description); n++ {
+		group.Description = fmt.Sprintf("%s, group %d", description, n)
+	}
+	*groups = append(*groups, group)
+	return []string{group.Name}
+}
+
+// splitByLabel returns the clusters that have the most frequent of their [ownLabels], and the other clusters.
+func (s *State) splitByLabel(clusters []intent.Path) (most, rest []intent.Path) {
+	having := map[[2]string][]intent.Path{}
+	for _, o := range s.RecordsOf(clusters) {
+		if o == nil {
+			continue
+		}
+		for key, value := range ownLabels(o) {
+			having[[2]string{key, value}] = append(having[[2]string{key, value}], o.Path)
+		}
+	}
+	for members := range maps.Values(having) {
+		if cmp.Or(cmp.Compare(len(members), len(most)), slices.Compare(most, members)) > 0 {
+			most = members
+		}
+	}
+	return most, slices.DeleteFunc(slices.Clone(clusters), func(p intent.Path) bool { return contains(most, p) })
+}
+
+// ownLabels returns a copy of the labels that the user chose for a cluster. The label of its apply set only says how
+// the record was written.
+func ownLabels(cluster *intent.Object) map[string]string {
+	labels := maps.Clone(cluster.Metadata.Labels)
+	delete(labels, intent.SetLabel)
+	return labels
 }
 
 // regionsOf describes clusters by region, if they are exactly the clusters from among that are in a few
@@ -86,7 +131,7 @@ func (s *State) regionsOf(clusters, among []intent.Path) string {
 	return "region " + strings.Join(regions, " or ")
 }
 
-// commonLabels returns the labels that all the clusters have. A cluster that is not in s has no labels.
+// commonLabels returns the [ownLabels] that all the clusters have. A cluster that is not in s has no labels.
 func (s *State) commonLabels(clusters []intent.Path) map[string]string {
 	var common map[string]string
 	for i, o := range s.RecordsOf(clusters) {
@@ -94,7 +139,7 @@ func (s *State) commonLabels(clusters []intent.Path) map[string]string {
 			return nil
 		}
 		if i == 0 {
-			common = maps.Clone(o.Metadata.Labels)
+			common = ownLabels(o)
 		}
 		maps.DeleteFunc(common, func(key, value string) bool {
 			own, has := o.Metadata.Labels[key]

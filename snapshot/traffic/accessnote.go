@@ -5,6 +5,7 @@ import (
 	"reflect"
 	"slices"
 
+	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/plan"
@@ -139,7 +140,7 @@ func (c *comparison) sharedAccountNotes(was, is *intent.Object) (out []string) {
 		var names []string
 		for _, app := range shared.Others {
 			if !slices.Contains(known[shared.AdmittedBy], app) && c.after.canSee("", app.Group) {
-				names = append(names, app.Group.Name()+"/"+app.Name)
+				names = append(names, document.FullName(app.Group)+"/"+app.Name)
 			}
 		}
 		if len(names) > 0 {

@@ -176,7 +176,7 @@ func TestSharedAccountNotes(t *testing.T) {
 		return []string{apps + " can call svc0.shop.mesh.internal with the permissions of app client, through the shared service account shop/client"}
 	}
 	expectAccessNotes(t, m, nil, accountsOp(t, fleettest.GroupPath(0), "shop", map[string]string{"server": "db", "client": "client", "carts": "client"}))
-	expectAccessNotes(t, m, note("g0/carts"), fleettest.PutOp(t, client, fleettest.ClientSpec()))
+	expectAccessNotes(t, m, note("p/g0/carts"), fleettest.PutOp(t, client, fleettest.ClientSpec()))
 	expectAccessNotes(t, m, nil, serviceOp(t, func(s *v1.ServiceSpec) { s.Port = 80 }))
 
 	// An app gains access only when it is placed in the client's trust domain.
@@ -184,9 +184,9 @@ func TestSharedAccountNotes(t *testing.T) {
 	apart.TrustDomain = "apart.example"
 	elsewhere := &intent.GroupSpec{Namespace: "shop", ServiceAccounts: accounts, Placements: []intent.Placement{{App: "job", Clusters: fleettest.ClusterRefs(1)}}}
 	expectAccessNotes(t, m, nil, fleettest.PutOp(t, fleettest.ClusterPath(1), apart), fleettest.PutOp(t, fleettest.GroupPath(1), elsewhere))
-	expectAccessNotes(t, m, note("g1/job"), accountsOp(t, fleettest.GroupPath(1), "shop", accounts))
+	expectAccessNotes(t, m, note("p/g1/job"), accountsOp(t, fleettest.GroupPath(1), "shop", accounts))
 
-	expectAccessNotes(t, m, note("g0/carts and g1/job"), fleettest.PutOp(t, client+"/access-points/ap", fleettest.AccessPointSpec("GET")))
+	expectAccessNotes(t, m, note("p/g0/carts and p/g1/job"), fleettest.PutOp(t, client+"/access-points/ap", fleettest.AccessPointSpec("GET")))
 }
 
 func TestPlaintextClient(t *testing.T) {
@@ -271,7 +271,7 @@ func TestGroupClientCalls(t *testing.T) {
 	group.Clients = []intent.GroupClient{{Name: "client", Allow: []string{"GET /export"}}}
 	old, next, changes := m.MustChange(t, fleettest.PutOp(t, fleettest.GroupPath(0), &group))
 
-	const want = "g0/client on c0 can now call svc0.shop.mesh.internal:8080: GET /export is allowed; goes to its own cluster; uses mutual TLS"
+	const want = "p/g0/client on c0 can now call svc0.shop.mesh.internal:8080: GET /export is allowed; goes to its own cluster; uses mutual TLS"
 	if got := effectsOf(t, old, next, changes).Traffic; len(got) != 1 || got[0].Text != want {
 		t.Errorf("the plan has %+v, want %s", got, want)
 	}

@@ -31,7 +31,7 @@ func (c *comparison) callChanges(ctx context.Context) ([]response.CallChange, er
 	for _, key := range slices.SortedFunc(maps.Keys(all), callKey.compare) {
 		for _, change := range compareCall(key, before, after, c.groups) {
 			change.Clusters = c.groups.ofKinds(change.Clusters)
-			change.Text = describeChange(&change, callerTitle(&change.From, change.Identity, identities[key.withoutIdentity()] > 1))
+			change.Text = describeChange(&change, callerTitle(&change.From, change.Identity, identities[key.withoutIdentity()] > 1), c.groups.groups)
 			if len(change.NotEvaluated) > 0 {
 				change.Effect = response.NotEvaluated
 			}
@@ -155,7 +155,7 @@ func unlistedWay(key callKey, cluster string, before, after *graphBuilder) respo
 	case service == nil:
 		return rejection(gone)
 	case from.Kind == response.NodeApp && hasAppLeft():
-		return rejection("the app no longer runs there")
+		return rejection(response.AppHasLeft)
 	}
 	spec, isService := service.Spec.(*v1.ServiceSpec)
 	if !isService {
@@ -184,7 +184,7 @@ func unlistedWay(key callKey, cluster string, before, after *graphBuilder) respo
 	case key.identity != "" && !intent.RestrictsCallers(service):
 		return rejection("no client on that cluster calls the service by this name any longer")
 	case key.identity == "" && (record == nil || !after.state.IsAppOnCluster(service.Path.Group(), spec.App, record)):
-		return rejection("the service no longer runs there")
+		return rejection(response.ServiceHasLeft)
 	case !isUndeclared(&from) || i < 0 || !intent.RestrictsCallers(service):
 		return rejection("this name and port are no longer offered to these callers")
 	}
@@ -250,10 +250,10 @@ func compareWays(was, is response.Way, v viewpoint) (c response.CallChange, diff
 }
 
 // describeChange returns a sentence that describes c for caller.
-func describeChange(c *response.CallChange, caller string) string {
+func describeChange(c *response.CallChange, caller string, groups []response.ClusterGroup) string {
 	service := c.Host + ":" + strconv.Itoa(c.Port)
 	if len(c.Clusters) > 0 && c.Clusters[0] != "" {
-		caller += " on " + listClusters(c.Clusters)
+		caller += " on " + listClusters(groups, c.Clusters)
 	}
 	text := ""
 	if len(c.NotEvaluated) > 0 {

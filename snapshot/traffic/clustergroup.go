@@ -74,7 +74,9 @@ func (g *clusterGroups) usedIn(answer any) []response.ClusterGroup {
 		return nil
 	}
 	text := string(mustMarshal(answer))
-	used := slices.DeleteFunc(slices.Clone(g.groups[g.known:]), func(group response.ClusterGroup) bool { return !strings.Contains(text, group.Name) })
+	used := slices.DeleteFunc(slices.Clone(g.groups[g.known:]), func(group response.ClusterGroup) bool {
+		return !strings.Contains(text, `"`+group.Name+`"`) && !strings.Contains(text, group.Description)
+	})
 	slices.SortFunc(used, func(a, b response.ClusterGroup) int { return natural.Compare(a.Name, b.Name) })
 	return used
 }
@@ -104,7 +106,7 @@ func (v viewpoint) name(servers []string, earlier ...[]string) (names []string, 
 		if names = natural.Sorted(servers); own >= 0 {
 			names[slices.Index(names, v.caller)] = response.OwnCluster
 		}
-		return names, listClusters(names)
+		return names, listClusters(nil, names)
 	}
 	all := sorted.Unique(slices.Concat(append(slices.Clip(earlier), servers)...))
 	if kind := v.fleet.members[v.caller]; len(kind) > 1 { // the group contains either all equivalent clusters or none
@@ -123,7 +125,7 @@ func (v viewpoint) name(servers []string, earlier ...[]string) (names []string, 
 	if len(all) > count {
 		words += "the rest of "
 	}
-	words += names[0]
+	words += listClusters(v.groups, names)
 	if own >= 0 {
 		names = append([]string{response.OwnCluster}, names...)
 	}

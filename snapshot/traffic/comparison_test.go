@@ -71,7 +71,7 @@ func TestChainEffects(t *testing.T) {
 			fmt.Fprintln(&got, " ", d.Text)
 		}
 		for _, g := range p.ClusterGroups {
-			fmt.Fprintf(&got, "  group %q has %d\n", g.Name, len(g.Clusters))
+			fmt.Fprintf(&got, "  group %q has %d\n", g.Description, len(g.Clusters))
 		}
 	}
 	golden.Check(t, "testdata/chain.txt", got.String())

@@ -81,7 +81,7 @@ func (c *comparison) drains() (out []response.Drain) {
 	before, after, old, next := c.before, c.after, c.before.state, c.after.state
 	for _, all := range ClusterDrains(old, next, c.changes) {
 		d := response.Drain{Clusters: c.groups.shorten(all.names())}
-		d.Text = all.Describe(listClusters(d.Clusters))
+		d.Text = all.Describe(listClusters(c.groups.groups, d.Clusters))
 		out = append(out, d)
 	}
 	for _, path := range c.units {
@@ -110,7 +110,7 @@ func (c *comparison) drains() (out []response.Drain) {
 		}
 		add := func(clusters []string, format string) {
 			d := response.Drain{Intent: path, Host: s.state.Host(service), Clusters: c.groups.ofKinds(clusters)}
-			d.Text = fmt.Sprintf(format, d.Host, listClusters(d.Clusters), drainTime)
+			d.Text = fmt.Sprintf(format, d.Host, listClusters(c.groups.groups, d.Clusters), drainTime)
 			if len(clusters) > 0 && !slices.ContainsFunc(out, func(other response.Drain) bool { return other.Text == d.Text }) {
 				out = append(out, d)
 			}

@@ -16,8 +16,8 @@ import (
 // client's identity.
 func TestUnenforcedClusters(t *testing.T) {
 	const (
-		refused   = "g0/client on c1 can no longer call svc0.shop.mesh.internal:8080: "
-		admitted  = "g0/client on c1 loses its route to svc0.shop.mesh.internal:8080: "
+		refused   = "p/g0/client on c1 can no longer call svc0.shop.mesh.internal:8080: "
+		admitted  = "p/g0/client on c1 loses its route to svc0.shop.mesh.internal:8080: "
 		hasLeft   = "the app no longer runs there"
 		outside   = "the client's calls fail, because the service's scope is region and no cluster that runs the service has the same value for that scope as this cluster: place app server on a cluster with the same value, or widen the scope"
 		onlyRoute = "; " + notEnforced

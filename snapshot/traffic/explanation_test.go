@@ -278,7 +278,7 @@ func TestExplanationInLargeFleet(t *testing.T) {
 		rows = append(rows, fmt.Sprint(row.Client, " ", row.Clusters, " ", row.Cause))
 	}
 	if diff := cmp.Diff([]string{
-		"retail/prod/central-1 [edge/dc-0 edge/dc-1] Client", "retail/prod/local-0 [140 clusters with tier=shop] Client",
+		"retail/prod/central-1 [edge/dc-0 edge/dc-1] Client", "retail/prod/local-0 [tier=shop] Client",
 	}, rows); diff != "" {
 		t.Errorf("callers (-want +got):\n%s", diff)
 	}

@@ -266,7 +266,7 @@ func expandEffects(p *response.Preview) (out []string) {
 	}
 	for _, d := range p.Drains {
 		clusters := response.ExpandClusters(d.Clusters, p.ClusterGroups)
-		out = append(out, strings.Replace(d.Text, listClusters(d.Clusters), fmt.Sprint(clusters), 1))
+		out = append(out, strings.Replace(d.Text, listClusters(p.ClusterGroups, d.Clusters), fmt.Sprint(clusters), 1))
 	}
 	out = append(out, p.Notes...)
 	slices.Sort(out)

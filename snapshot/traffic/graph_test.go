@@ -45,7 +45,7 @@ func sentences(g *response.Traffic) []string {
 		for _, w := range c.Ways {
 			text := callerTitle(&from, c.Identity, false)
 			if len(w.Clusters) > 0 {
-				text += " on " + listClusters(w.Clusters)
+				text += " on " + listClusters(g.ClusterGroups, w.Clusters)
 			}
 			if text += " can call "; !w.Possible {
 				text = strings.Replace(text, " can call ", " can't call ", 1)

@@ -171,6 +171,9 @@ func (c *comparison) lostCall(key callKey, successors []callKey, cluster string,
 		return LostCall{}, false
 	}
 	lost := LostCall{Declaration: cmp.Or(call.caller.Client, unit.Path), caller: from.Name, outcome: " to " + successors[0].host + " would fail"}
+	if from.Kind == response.NodeApp && from.Group.Project() != unit.Path.Project() {
+		lost.caller = from.Title()
+	}
 	if len(reasons) > 0 {
 		lost.outcome += ": " + strings.Join(reasons, "; ")
 	}

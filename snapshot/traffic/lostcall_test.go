@@ -2,6 +2,7 @@ package traffic
 
 import (
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -47,6 +48,8 @@ func TestLostCalls(t *testing.T) {
 	bank := func(edit func(*v1.ExternalServiceSpec)) ops {
 		return put(in.Parent()+"/external-services/bank", edited(&v1.ExternalServiceSpec{App: "client", ExternalServiceName: "bank.example.com", Port: 80, Protocol: "HTTP"}, edit))
 	}
+	otherProject := slices.Concat(put(intent.GroupPath("q", "g0"), tierGroup("other", "dc", "shop")),
+		put(client, edited(fleettest.ClientSpec(), func(s *intent.ClientSpec) { s.Group = &intent.GroupRef{Project: "q", Group: "g0"} })))
 	const (
 		fails       = "calls from client to svc0.shop.mesh.internal would fail: "
 		outOfScope  = fails + "the client's calls fail, because the service's scope is cluster and the service does not run on this cluster: place app server on this cluster, or widen the scope"
@@ -65,6 +68,7 @@ func TestLostCalls(t *testing.T) {
 		"a scope and another port":      {nil, service(func(s *v1.ServiceSpec) { s.Scope, s.Port = v1.ScopeCluster, 80 }), []string{"on c1, c2: " + outOfScope}},
 		"a scope and a renamed intent":  {nil, slices.Concat(remove(in), put(in+"-2", scoped[0].Object.Spec), put(in+"-2/clients/c", fleettest.ClientSpec())), []string{"on c1, c2: " + outOfScope}},
 		"a caller leaves the region":    {service(func(s *v1.ServiceSpec) { s.Scope = v1.ScopeRegion }), cluster(2, "shop", func(s *v1.ClusterSpec) { s.Region = "r2" }), []string{"on c2: " + otherRegion}},
+		"a client in another project":   {otherProject, scoped, []string{"on c1, c2: " + strings.Replace(outOfScope, "from client", "from q/g0/client", 1)}},
 		"a lost gateway":                {nil, cluster(0, "dc", noGateway), []string{"on c1, c2: " + fails + "cluster c0" + unreachable}},
 		"a move behind no gateway":      {cluster(3, "spare", noGateway), place("spare", "shop"), []string{"on c1, c2: " + fails + "cluster c3" + unreachable}},
 		"a placement without clusters":  {nil, place("cd", "shop"), []string{"on c1, c2: " + nowhere}},

@@ -46,14 +46,15 @@ func (c *comparison) notes() (out []string) {
 	labels := map[note][]string{}
 	for _, n := range order {
 		label := n.appLabel
-		n.appLabel, n.predicate = "", "on "+listClusters(c.groups.ofKinds(sorted.Unique(clusters[n])))+" "+n.predicate
+		names := c.groups.ofKinds(sorted.Unique(clusters[n]))
+		n.appLabel, n.predicate = "", "on "+listClusters(c.groups.groups, names)+" "+n.predicate
 		if labels[n] == nil {
 			merged = append(merged, n)
 		}
 		labels[n] = append(labels[n], label)
 	}
 	for _, n := range merged {
-		out = append(out, n.sentences(labels[n])...)
+		out = append(out, n.sentence(slices.Compact(labels[n])))
 	}
 	return slices.Compact(out)
 }
@@ -63,20 +64,17 @@ func (c *comparison) notes() (out []string) {
 // [comparison.notes] adds the names of the affected clusters.
 type note struct{ subject, appLabel, namespace, predicate string }
 
-// sentences formats the note as one sentence for each pod label in labels. If there are many labels, it returns a
-// single sentence that lists the first few. A note without a namespace also produces a single sentence.
-func (n note) sentences(labels []string) (out []string) {
+// sentence formats the note for the pods with any of labels. If there are many labels, it lists the first few.
+func (n note) sentence(labels []string) string {
 	const most = 3
 	if n.namespace == "" {
-		return []string{n.subject + " " + n.predicate}
+		return n.subject + " " + n.predicate
 	}
+	pods := joinOr(labels)
 	if len(labels) > most+1 {
-		labels = []string{fmt.Sprintf("%s and %d more apps", strings.Join(labels[:most], ", "), len(labels)-most)}
+		pods = fmt.Sprintf("%s and %d more apps", strings.Join(labels[:most], ", "), len(labels)-most)
 	}
-	for _, label := range labels {
-		out = append(out, n.subject+" of the pods with "+label+" in "+n.namespace+" "+n.predicate)
-	}
-	return out
+	return n.subject + " of the pods with " + pods + " in " + n.namespace + " " + n.predicate
 }
 
 // isUnverified reports whether other clusters call service without being able to verify its identity. service

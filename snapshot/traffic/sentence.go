@@ -5,7 +5,6 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/snapshot/internal/sorted"
@@ -302,14 +301,15 @@ func shareSuffix(s *response.Share) string {
 	return ""
 }
 
-// listClusters joins the names of a few clusters or groups for use in a sentence. It omits the default provider.
-func listClusters(names []string) string {
+// listClusters joins the names of a few clusters, or the descriptions of groups, for use in a sentence. It omits
+// the default provider.
+func listClusters(groups []response.ClusterGroup, names []string) string {
 	words := make([]string, len(names))
 	for i, name := range names {
 		if name == response.OwnCluster {
 			words[i] = "its own cluster"
 		} else {
-			words[i] = intent.FormatClusters(name)
+			words[i] = response.DescribeClusters(groups, name)
 		}
 	}
 	return joinWith(words, " and ")
@@ -332,20 +332,9 @@ func callerTitle(n *response.TrafficNode, id string, hasSeveral bool) string {
 	switch {
 	case id == "":
 	case account == plan.AnyAccount && (hasSeveral || n.Kind != response.NodeApp):
-		return nodeTitle(n) + " in namespace " + namespace
+		return n.Title() + " in namespace " + namespace
 	case hasSeveral || account != plan.AnyAccount && account != n.Name:
-		return nodeTitle(n) + " as " + id
+		return n.Title() + " as " + id
 	}
-	return nodeTitle(n)
-}
-
-// nodeTitle returns a node's display name, such as shop/frontend.
-func nodeTitle(n *response.TrafficNode) string {
-	switch n.Kind {
-	case response.NodeApp:
-		return n.Group.Name() + "/" + n.Name
-	case response.NodeOutside:
-		return "callers outside the mesh"
-	}
-	return n.Name
+	return n.Title()
 }

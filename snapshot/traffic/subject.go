@@ -10,6 +10,7 @@ import (
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/field"
+	"github.com/meshwright/meshwright/api/natural"
 	"github.com/meshwright/meshwright/api/response"
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
@@ -314,7 +315,7 @@ func (s *subject) onlyCluster() (intent.Path, error) {
 	case 1:
 		return clusters[0], nil
 	}
-	return "", intent.Errorf(intent.Malformed, "%s runs on several clusters: specify %s with --on", s.app.name, listSome(clusterNames(clusters)))
+	return "", intent.Errorf(intent.Malformed, "%s runs on several clusters: specify %s with --on", s.app.name, listSome(natural.Sorted(clusterNames(clusters))))
 }
 
 func clusterNames(clusters []intent.Path) (names []string) {

@@ -27,8 +27,8 @@ func (p Phase) IsFinal() bool { return p == Succeeded || p == RolledBack || p ==
 // Step is a set of clusters that receive the change at the same revision. A wave has several steps if some of
 // its clusters depend on others.
 type Step struct {
-	Wave     int      `json:"wave"`     // counts from 1
-	Clusters []string `json:"clusters"` // provider/cluster, sorted
+	Wave     int      `json:"wave"`              // counts from 1
+	Clusters []string `json:"clusters,omitzero"` // provider/cluster, sorted; nil in a list of rollouts
 
 	// Required lists the step's clusters that serve clients in other steps, keyed by the phase in which those
 	// clients need them. In that phase, the rollout never proceeds without these clusters.

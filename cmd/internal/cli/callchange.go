@@ -15,50 +15,73 @@ var trafficSigns = map[response.CallEffect]string{
 	response.BecomesPossible: "+", response.BecomesImpossible: "-", response.CallsDiffer: "~", response.StaysPossible: "=", response.NotEvaluated: "?",
 }
 
-// maxCallLines is the maximum number of changes that are printed without grouping. maxExamples is the number of
-// example calls listed for a group of changes.
-const maxCallLines, maxExamples = 20, 3
+// PrintCallChanges prints how calls change. Unless f is [FormatWide], it summarizes a long list.
+func PrintCallChanges(out io.Writer, changes []response.CallChange, groups []response.ClusterGroup, f Format) {
+	writeCallChanges(out, &response.Preview{Traffic: changes, ClusterGroups: groups}, f != FormatWide && len(changes) > ScreenLines/2)
+}
 
-// PrintCallChanges prints how calls change. In a long list, calls from declared clients that change in the same
-// way are summarized in one entry. Calls from other callers are always printed individually, because a reviewer
-// must not miss them.
-func PrintCallChanges(out io.Writer, changes []response.CallChange) {
-	effects, byEffect := make([]string, len(changes)), map[string][]*response.CallChange{}
-	for i := range changes {
-		if effects[i] = sharedEffect(&changes[i]); effects[i] != "" && len(changes) > maxCallLines {
-			byEffect[effects[i]] = append(byEffect[effects[i]], &changes[i])
-		}
+// writeCallChanges writes how the calls in p change. If combines is set, calls that change in the same way share a line.
+func writeCallChanges(out io.Writer, p *response.Preview, combines bool) {
+	// If only cluster records change, as when a shop opens or closes, the rules for its calls are not news.
+	isIntent := func(o response.ObjectChange) bool {
+		return o.Path.Project() != "" || o.Path.Kind() == intent.KindGenerator
 	}
-	for i, c := range changes {
-		switch alike := byEffect[effects[i]]; {
-		case len(alike) <= maxExamples:
-			fmt.Fprintf(out, "  %s %s\n", trafficSigns[c.Effect], c.Text)
-		case alike[0] == &changes[i]:
-			var examples []string
-			for _, e := range alike[:maxExamples] {
-				examples = append(examples, fmt.Sprintf("%s/%s to %s:%d", e.From.Group.Name(), e.From.Name, e.Host, e.Port))
-			}
-			fmt.Fprintf(out, "  %s %d calls %s\n      such as %s; -o yaml lists all\n", trafficSigns[c.Effect], len(alike), effects[i], strings.Join(examples, ", "))
+	keepsIntents := len(p.Objects) > 0 && !slices.ContainsFunc(p.Objects, isIntent)
+	effectOf := func(c response.CallChange) string {
+		if !combines {
+			return ""
 		}
+		return sharedEffect(&c, p.ClusterGroups, keepsIntents)
+	}
+	for effect, alike := range GroupBy(p.Traffic, effectOf) {
+		c := alike[0]
+		if len(alike) == 1 {
+			fmt.Fprintf(out, "  %s %s\n", trafficSigns[c.Effect], c.Text)
+			continue
+		}
+
+		var calls []string
+		for _, e := range alike {
+			calls = append(calls, fmt.Sprintf("%s to %s:%d", e.From.Title(), e.Host, e.Port))
+		}
+		list := listSome(calls)
+		if isLoss := len(c.Before) > 0 && (!keepsIntents || c.Effect != response.CallsDiffer && !c.IsDeparture()); isLoss {
+			list = strings.Join(calls, ", ")
+		}
+		fmt.Fprintf(out, "  %s %d calls %s (%s)\n", trafficSigns[c.Effect], len(alike), effect, list)
 	}
 }
 
-// sharedEffect describes a change without naming its caller and service, so that equal changes can be grouped.
-// It returns "" if the change must be printed on its own line.
-func sharedEffect(c *response.CallChange) string {
-	if c.From.Kind != response.NodeApp || len(c.Clusters) == 0 || slices.Contains(c.Clusters, "") {
+// sharedEffect describes a change without naming its app and service, so that equal changes can be combined. It
+// returns "" if the change must be printed on its own line: a reviewer must not miss an intent that admits or refuses
+// callers other than its clients.
+func sharedEffect(c *response.CallChange, groups []response.ClusterGroup, keepsIntents bool) string {
+	isApp := c.From.Kind == response.NodeApp
+	if !isApp && !keepsIntents || len(c.Clusters) == 0 || slices.Contains(c.Clusters, "") {
 		return ""
 	}
-	from, now, before := "from "+intent.FormatClusters(c.Clusters...), strings.Join(c.Now, "; "), strings.Join(c.Before, "; ")
-	switch c.Effect {
-	case response.BecomesPossible:
+	from, now, before := "from ", strings.Join(c.Now, "; "), strings.Join(c.Before, "; ")
+	if !isApp {
+		from += c.From.Title() + " on "
+	}
+	from += response.DescribeClusters(groups, c.Clusters...)
+
+	switch {
+	case c.Effect == response.BecomesPossible && keepsIntents:
+		return from + " become possible"
+	case c.Effect == response.BecomesPossible:
 		return from + " become possible: " + now
-	case response.BecomesImpossible:
-		if strings.Contains(c.Text, " loses its route to ") { // no policy denies these calls
-			return from + " lose their routes: " + before
-		}
+	case c.Effect == response.BecomesImpossible && strings.Contains(c.Text, " loses its route to "): // no policy denies these calls
+		return from + " lose their routes: " + before
+	case c.Effect == response.BecomesImpossible:
 		return from + " become impossible: " + before
-	case response.CallsDiffer:
+	case c.Effect == response.NotEvaluated && keepsIntents && before == "":
+		var reasons []string
+		for _, u := range c.NotEvaluated {
+			reasons = append(reasons, u.Text)
+		}
+		return from + " are not evaluated: " + strings.Join(reasons, "; ")
+	case c.Effect == response.CallsDiffer:
 		if from += " change."; now != "" {
 			from += " Now: " + now + "."
 		}
@@ -68,4 +91,21 @@ func sharedEffect(c *response.CallChange) string {
 		return from
 	}
 	return ""
+}
+
+// writeDrains writes which connections will be closed. If combines is set, services with the same fate share a line.
+func writeDrains(out io.Writer, drains []response.Drain, combines bool) {
+	withoutHost := func(d response.Drain) string {
+		if !combines || d.Host == "" {
+			return ""
+		}
+		return strings.Replace(d.Text, d.Host, "", 1)
+	}
+	for _, alike := range GroupBy(drains, withoutHost) {
+		var hosts []string
+		for _, d := range alike {
+			hosts = append(hosts, d.Host)
+		}
+		fmt.Fprintf(out, "  ! %s\n", strings.Replace(alike[0].Text, hosts[0], listSome(hosts), 1))
+	}
 }

@@ -53,11 +53,22 @@ func PrintResult(cmd *cobra.Command, f Format, result client.WriteResult) error 
 	}
 
 	defer PrintWarnings(cmd.ErrOrStderr(), result.Warnings)
-	return PrintValue(cmd.OutOrStdout(), f, changes, func(w io.Writer) {
-		for _, c := range changes {
-			fmt.Fprintf(w, "%-9s %s\n", c.Effect, document.Name(c.Path))
-		}
-	})
+	return PrintValue(cmd.OutOrStdout(), f, changes, func(w io.Writer) { writeChanges(w, changes, f) })
+}
+
+// writeChanges writes one line for each change. If many objects are unchanged, it only counts them.
+func writeChanges(w io.Writer, changes []Change, f Format) {
+	unchanged := EffectName(intent.Unchanged)
+	listed := slices.DeleteFunc(slices.Clone(changes), func(c Change) bool { return c.Effect == unchanged })
+	if f == FormatWide || len(changes)-len(listed) <= maxListed {
+		listed = changes
+	}
+	for _, c := range listed {
+		fmt.Fprintf(w, "%-9s %s\n", c.Effect, document.Name(c.Path))
+	}
+	if n := len(changes) - len(listed); n > 0 {
+		fmt.Fprintf(w, "%-9s %d objects\n", unchanged, n)
+	}
 }
 
 // PointToDeletionStatus prints the command that waits until the deleted intents are removed from all clusters.

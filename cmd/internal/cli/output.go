@@ -26,7 +26,11 @@ const (
 	FormatYAML  Format = "yaml"
 	FormatJSON  Format = "json"
 	FormatTable Format = "table"
+	FormatWide  Format = "wide" // a table that summarizes nothing
 )
+
+// IsTable reports whether f is meant for people rather than programs.
+func (f Format) IsTable() bool { return f == FormatTable || f == FormatWide }
 
 // formatFlag implements a command's -o flag.
 type formatFlag struct {
@@ -70,7 +74,7 @@ func AddFormatFlag(cmd *cobra.Command, f *Format, usage string, formats ...Forma
 // PrintValue calls writeRows, which should use [WriteRow].
 func PrintValue(w io.Writer, f Format, value any, writeRows func(w io.Writer)) error {
 	switch f {
-	case FormatTable:
+	case FormatTable, FormatWide:
 		return printTable(w, writeRows)
 	case FormatJSON:
 		var out bytes.Buffer
@@ -148,10 +152,28 @@ func FormatTime(t time.Time) string {
 	return t.UTC().Format(time.RFC3339)
 }
 
-// PrintWarnings prints the hub's warnings.
+// PrintWarnings prints the hub's warnings. If many differ only in the subject before the colon, they share a line that
+// names each subject.
 func PrintWarnings(stderr io.Writer, warnings []string) {
+	messageOf := func(warning string) string {
+		_, message, _ := strings.Cut(warning, ": ")
+		return message
+	}
+	counts := map[string]int{}
 	for _, w := range warnings {
-		fmt.Fprintln(stderr, "warning:", w)
+		counts[messageOf(w)]++
+	}
+	frequentMessageOf := func(warning string) string {
+		if counts[messageOf(warning)] <= maxListed {
+			return ""
+		}
+		return messageOf(warning)
+	}
+	for message, alike := range GroupBy(warnings, frequentMessageOf) {
+		for i := range len(alike) - 1 {
+			alike[i] = strings.TrimSuffix(alike[i], ": "+message)
+		}
+		fmt.Fprintln(stderr, "warning:", strings.Join(alike, "; "))
 	}
 }
 

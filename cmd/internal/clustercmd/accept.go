@@ -7,6 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/cmd/internal/cli"
 	"github.com/meshwright/meshwright/intentapi/client"
 )
@@ -53,7 +54,7 @@ func newAccept(conn *cli.Connection) *cobra.Command {
 				fmt.Fprintln(cmd.OutOrStdout(), "No matching clusters found.")
 			}
 			for _, name := range done.Clusters {
-				fmt.Fprintln(cmd.OutOrStdout(), "accepted", intent.FormatClusters(name))
+				fmt.Fprintln(cmd.OutOrStdout(), "accepted", response.DescribeClusters(done.ClusterGroups, name))
 			}
 			return nil
 		}),

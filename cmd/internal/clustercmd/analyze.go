@@ -112,7 +112,7 @@ func writeFindings(w io.Writer, f response.FindingList) {
 		cli.WriteRow(w, "LEVEL", "CODE", "KIND", "NAMESPACE", "NAME", "CLUSTERS", "MESSAGE")
 	}
 	for _, found := range f.Findings {
-		cli.WriteRow(w, found.Level, found.Code, found.Kind, found.Namespace, found.Name, intent.FormatClusters(found.Clusters...), found.Message)
+		cli.WriteRow(w, found.Level, found.Code, found.Kind, found.Namespace, found.Name, response.DescribeClusters(f.ClusterGroups, found.Clusters...), found.Message)
 	}
 	cli.PrintGroupHint(w, f.ClusterGroups)
 	if f.LeftOut > 0 {

@@ -11,7 +11,6 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/cmd/internal/cli"
 	"github.com/meshwright/meshwright/intentapi/client"
@@ -245,7 +244,7 @@ func printMeshCA(cmd *cobra.Command, format cli.Format, ca response.MeshCA) erro
 		}
 		fmt.Fprintf(w, "The next step, `meshwright ca %s`, is waiting for:\n", step)
 		for _, b := range ca.Blockers {
-			fmt.Fprintf(w, "  %s: %s\n", intent.FormatClusters(b.Clusters...), b.Reason)
+			fmt.Fprintf(w, "  %s: %s\n", response.DescribeClusters(ca.ClusterGroups, b.Clusters...), b.Reason)
 		}
 		cli.PrintGroupHint(w, ca.ClusterGroups)
 	})

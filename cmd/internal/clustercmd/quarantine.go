@@ -66,7 +66,7 @@ func newQuarantine(conn *cli.Connection) *cobra.Command {
 func writeQuarantine(w io.Writer, q response.Quarantine) {
 	fmt.Fprintf(w, "%s has been quarantined since %s.\n", intent.FormatClusters(q.Cluster), cli.FormatTime(q.Since))
 	if len(q.Unacknowledged) > 0 {
-		fmt.Fprintf(w, "Not yet acknowledged by %s. Run this command again to check.\n", intent.FormatClusters(q.Unacknowledged...))
+		fmt.Fprintf(w, "Not yet acknowledged by %s. Run this command again to check.\n", response.DescribeClusters(q.ClusterGroups, q.Unacknowledged...))
 		cli.PrintGroupHint(w, q.ClusterGroups)
 	} else {
 		fmt.Fprintln(w, "Every cluster that must enforce the quarantine has acknowledged it.")

@@ -21,9 +21,12 @@ const statusLong = `Show the status of the fleet, of one cluster, or of one inte
 SYNC shows whether a cluster has its configuration. HEALTH shows whether the configuration works there, and is
 Healthy, Progressing, Degraded or Unknown. The health of a cluster without an agent is always Unknown.
 
-If more than three clusters have the same status, they share a row, as in "300 clusters with tier=shop". For a cluster
-that is behind, the status shows the last acknowledged revision and the pending changes. For a deleted intent or
-project, it lists the clusters on which the intent or project is still in effect.
+The status starts with the number of clusters in each state. If more than three clusters have the same status, they
+share a row, as in "300 clusters with tier=shop". A long table shows only its worst rows. Use -o wide to see all rows,
+and the objects that are generated for an intent.
+
+For a cluster that is behind, the status shows the last acknowledged revision and the pending changes. For a deleted
+intent or project, it lists the clusters on which the intent or project is still in effect.
 
 ` + cli.NamesHelp
 
@@ -43,24 +46,24 @@ func newStatus(conn *cli.Connection) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			status, writeRows, err := ReadStatus(cmd.Context(), c, path)
+			status, writeRows, err := ReadStatus(cmd.Context(), c, path, f)
 			if err != nil {
 				return err
 			}
 			return cli.PrintValue(cmd.OutOrStdout(), f, status, writeRows)
 		}),
 	}
-	cli.AddOutputFlag(cmd, &f, "The output format.")
+	cli.AddOutputFlag(cmd, &f, "The output format.", cli.FormatWide)
 	cmd.AddCommand(newSetStatus(conn))
 	return resolver.AddTo(cmd)
 }
 
 // ReadStatus returns the status of the object at path, or of the fleet if path is "", and a function that
-// writes the status as tables.
-func ReadStatus(ctx context.Context, c *client.Client, path intent.Path) (status any, writeRows func(io.Writer), err error) {
+// writes the status as tables in format f.
+func ReadStatus(ctx context.Context, c *client.Client, path intent.Path, f cli.Format) (status any, writeRows func(io.Writer), err error) {
 	if path == "" {
 		s, err := c.FleetStatus(ctx)
-		return s, func(w io.Writer) { writeFleetStatus(w, &s) }, err
+		return s, func(w io.Writer) { writeFleetStatus(w, &s, f) }, err
 	}
 	path, kind, err := intent.ParsePath(string(path))
 	switch {
@@ -68,14 +71,14 @@ func ReadStatus(ctx context.Context, c *client.Client, path intent.Path) (status
 		return nil, nil, cli.Usagef("%w", err)
 	case kind == intent.KindCluster:
 		s, err := c.ClusterStatus(ctx, path)
-		return s, func(w io.Writer) { writeClusterStatus(w, &s) }, err
+		return s, func(w io.Writer) { writeClusterStatus(w, &s, f) }, err
 	case kind == intent.KindRollout:
 		return nil, nil, cli.Usagef("to see the status of a rollout, run `meshwright rollout status %s`", path.Name())
 	case !hasDeliveryStatus(kind):
 		return nil, nil, cli.Usagef("%s has no status, because it is not delivered to clusters", document.Name(path))
 	}
 	s, err := c.IntentStatus(ctx, path, "", false)
-	return s, func(w io.Writer) { writeIntentStatus(w, &s) }, err
+	return s, func(w io.Writer) { writeIntentStatus(w, &s, f) }, err
 }
 
 // hasDeliveryStatus reports whether objects of the given kind have a per-cluster status. A project's status is
@@ -84,44 +87,48 @@ func hasDeliveryStatus(kind intent.Kind) bool {
 	return kind == intent.KindProject || cli.IsDelivered(kind) && slices.Contains(intent.Kinds, kind)
 }
 
-func writeFleetStatus(w io.Writer, s *response.FleetStatus) {
+// maxClusterRows limits a table of clusters, so that the status fits on one screen.
+const maxClusterRows = 12
+
+func writeFleetStatus(w io.Writer, s *response.FleetStatus, f cli.Format) {
 	c := s.Clusters
-	cli.WriteRow(w, "CLUSTERS", "CONNECTED", "DISCONNECTED", "NEVER SEEN", "BEHIND", "WITH PROBLEMS", "REVISION", "BUILT")
-	cli.WriteRow(w, c.Total, c.Connected, c.Disconnected, c.NeverSeen, c.Behind, c.WithProblems, s.Revision, s.BuiltRevision)
-	writeHealthTotals(w, c.Health)
+	writeTotals(w, c.Sync, c.Health)
+	cli.WriteRow(w, "CONNECTED", "DISCONNECTED", "BEHIND", "WITH PROBLEMS", "REVISION", "BUILT")
+	cli.WriteRow(w, c.Connected, c.Disconnected, c.Behind, c.WithProblems, s.Revision, s.BuiltRevision)
 	writeOrchestrators(w, s)
 	if len(s.NeedsAttention) == 0 {
 		return
 	}
+
 	fmt.Fprintln(w)
 	cli.WriteRow(w, "NEEDS ATTENTION", "SYNC", "HEALTH", "BEHIND SINCE REVISION", "MESSAGE")
-	for _, listed := range s.NeedsAttention {
+	rows, more := s.NeedsAttention, c.NeedsAttention
+	if f != cli.FormatWide {
+		rows = rows[:min(len(rows), maxClusterRows)]
+	}
+	for _, listed := range rows {
 		var since any
 		if listed.Lag.Types > 0 {
 			since = listed.Lag.OldestRevision
 		}
-		cli.WriteRow(w, intent.FormatClusters(listed.Cluster), listed.Sync.State, listed.Health.State, since, cli.ConditionMessage(listed.Sync, listed.Health))
+		cli.WriteRow(w, response.DescribeClusters(s.ClusterGroups, listed.Cluster), listed.Sync.State, listed.Health.State, since, cli.ConditionMessage(listed.Sync, listed.Health))
+		more -= len(response.ExpandClusters([]string{listed.Cluster}, s.ClusterGroups))
 	}
-	more := c.NeedsAttention - len(s.NeedsAttention)
-	for _, group := range s.ClusterGroups {
-		more -= len(group.Clusters) - 1
-	}
-	if more > 0 {
+	if len(rows) < len(s.NeedsAttention) {
+		fmt.Fprintf(w, "and %d more; to list them, use -o wide\n", more)
+	} else if more > 0 {
 		fmt.Fprintf(w, "and %d more\n", more)
 	}
 	cli.PrintGroupHint(w, s.ClusterGroups)
 }
 
-func writeHealthTotals(w io.Writer, totals map[response.State]int) {
-	var counts []string
-	for _, state := range response.HealthStates {
-		if totals[state] > 0 {
-			counts = append(counts, fmt.Sprintf("%d %s", totals[state], state))
-		}
+// writeTotals writes the number of clusters in each state, followed by an empty line.
+func writeTotals(w io.Writer, sync, health response.Tally) {
+	fmt.Fprintln(w, cli.DescribeSync(sync))
+	if len(health) > 0 {
+		fmt.Fprintln(w, "Health:", strings.Join(health.Counts(), ", "))
 	}
-	if len(counts) > 0 {
-		fmt.Fprintln(w, "\nHealth:", strings.Join(counts, ", "))
-	}
+	fmt.Fprintln(w)
 }
 
 // writeOrchestrators prints whether each orchestrator has received the latest event from the node that served
@@ -209,7 +216,7 @@ func writeExtraneous(w io.Writer, r *response.AgentStatus) {
 
 // writePending prints the changes that a cluster has not acknowledged. It prints nothing if the cluster has
 // never acknowledged a revision, because the cluster's state already shows that.
-func writePending(w io.Writer, p *response.PendingChanges) {
+func writePending(w io.Writer, p *response.PendingChanges, f cli.Format) {
 	switch {
 	case p == nil || p.AcknowledgedRevision == 0:
 		return
@@ -222,7 +229,7 @@ func writePending(w io.Writer, p *response.PendingChanges) {
 		fmt.Fprintln(w, "The pending changes affect too many calls to list.")
 	} else if len(p.Calls) > 0 {
 		fmt.Fprintln(w, "When the cluster receives the pending changes:")
-		cli.PrintCallChanges(w, p.Calls)
+		cli.PrintCallChanges(w, p.Calls, p.ClusterGroups, f)
 	}
 	if len(p.Intents) > 0 {
 		fmt.Fprintln(w, "Intents with pending changes:")
@@ -232,7 +239,7 @@ func writePending(w io.Writer, p *response.PendingChanges) {
 	}
 }
 
-func writeClusterStatus(w io.Writer, s *response.ClusterStatus) {
+func writeClusterStatus(w io.Writer, s *response.ClusterStatus, f cli.Format) {
 	cli.WriteRow(w, "CLUSTER", "CONNECTIVITY", "SINCE", "DELIVERY", "REVISION", "SYNC", "HEALTH", "MESSAGE")
 	cli.WriteRow(w, intent.FormatClusters(s.Cluster), s.Connectivity, cli.FormatTime(s.Since), s.Delivery, s.Revision, s.Sync.State, s.Health.State, cli.ConditionMessage(s.Sync, s.Health))
 	if len(s.Connections) > 0 {
@@ -273,7 +280,7 @@ func writeClusterStatus(w io.Writer, s *response.ClusterStatus) {
 		fmt.Fprintf(w, "\nIgnored fields from the installer: %s\n", strings.Join(s.IgnoredFields, ", "))
 	}
 	writeExtraneous(w, s.Agent)
-	writePending(w, s.Pending)
+	writePending(w, s.Pending, f)
 	writeDNSNames(w, s.DNSNames)
 	if len(s.Findings) > 0 {
 		fmt.Fprintln(w)
@@ -283,56 +290,85 @@ func writeClusterStatus(w io.Writer, s *response.ClusterStatus) {
 	writeProblems(w, "WARNING", s.Warnings)
 }
 
-func writeIntentStatus(w io.Writer, s *response.IntentStatus) {
+func writeIntentStatus(w io.Writer, s *response.IntentStatus, f cli.Format) {
 	if s.Message != "" {
 		fmt.Fprintln(w, s.Message)
 	}
 	for _, other := range s.SameService {
 		fmt.Fprintln(w, "describes the same service as", document.Name(other))
 	}
-	writeDeliveries(w, s)
+	writeDeliveries(w, s, f)
 	writeDNSNames(w, s.DNSNames)
 	writeProblems(w, "WARNING", s.Warnings)
-	cli.PrintGroupHint(w, s.ClusterGroups)
+	if len(s.ClusterGroups) > 0 { // describe and wait print this status too, but have no -o
+		fmt.Fprintf(w, "To list the clusters in each group, run `meshwright status %s -o yaml`.\n", document.Name(s.Path))
+	}
 }
 
-func writeDeliveries(w io.Writer, s *response.IntentStatus) {
+func writeDeliveries(w io.Writer, s *response.IntentStatus, f cli.Format) {
 	if len(s.Clusters) == 0 {
 		return
 	}
+	if s.Deleted == nil {
+		sync, health := s.Tally()
+		writeTotals(w, sync, health)
+	}
+	rows := s.Clusters
+	if f != cli.FormatWide && len(rows) > maxClusterRows {
+		rows = slices.SortedStableFunc(slices.Values(rows), func(a, b response.IntentDelivery) int { return urgency(b) - urgency(a) })[:maxClusterRows]
+	}
 	cli.WriteRow(w, "CLUSTER", "SYNC", "HEALTH", "OBJECTS", "MESSAGE")
+	for _, c := range rows {
+		cli.WriteRow(w, response.DescribeClusters(s.ClusterGroups, c.Cluster), c.Sync.State, c.Health.State, len(c.Objects)+len(c.StillInEffect), cli.ConditionMessage(c.Sync, c.Health))
+	}
+	if len(rows) < len(s.Clusters) {
+		fmt.Fprintf(w, "and %d more rows; to list them, run `meshwright status %s -o wide`\n", len(s.Clusters)-len(rows), document.Name(s.Path))
+	}
+	for _, c := range rows {
+		if len(c.Findings) > 0 {
+			fmt.Fprintf(w, "\nFindings on %s:\n", intent.FormatClusters(c.Cluster))
+			writeClusterFindings(w, c.Findings)
+		}
+	}
+	if f == cli.FormatWide {
+		writeObjects(w, "CLUSTER", s, func(c response.IntentDelivery) []response.ObjectRef { return c.Objects })
+		writeObjects(w, "STILL IN EFFECT ON", s, func(c response.IntentDelivery) []response.ObjectRef { return c.StillInEffect })
+	}
+
 	var all []response.IntentProblem
 	isListed := map[response.IntentProblem]bool{}
 	for _, c := range s.Clusters {
-		cli.WriteRow(w, intent.FormatClusters(c.Cluster), c.Sync.State, c.Health.State, len(c.Objects)+len(c.StillInEffect), cli.ConditionMessage(c.Sync, c.Health))
 		for _, problem := range c.Problems {
 			if !isListed[problem] {
 				all, isListed[problem] = append(all, problem), true
 			}
 		}
 	}
-	for _, c := range s.Clusters {
-		if len(c.Findings) > 0 {
-			fmt.Fprintf(w, "\nFindings on %s:\n", intent.FormatClusters(c.Cluster))
-			writeClusterFindings(w, c.Findings)
-		}
-	}
-	writeObjects(w, "CLUSTER", s.Clusters, func(c response.IntentDelivery) []response.ObjectRef { return c.Objects })
-	writeObjects(w, "STILL IN EFFECT ON", s.Clusters, func(c response.IntentDelivery) []response.ObjectRef { return c.StillInEffect })
 	writeProblems(w, "PROBLEM", all)
+}
+
+// urgency is higher for a row that needs more attention.
+func urgency(d response.IntentDelivery) int {
+	switch {
+	case d.HasFailed() || d.Health.State == response.StateDegraded:
+		return 2
+	case !response.IsReady(d.Sync, d.Health):
+		return 1
+	}
+	return 0
 }
 
 // writeObjects prints a table of the objects that list returns for each cluster. It prints nothing if all lists
 // are empty.
-func writeObjects(w io.Writer, heading string, clusters []response.IntentDelivery, list func(response.IntentDelivery) []response.ObjectRef) {
-	if !slices.ContainsFunc(clusters, func(c response.IntentDelivery) bool { return len(list(c)) > 0 }) {
+func writeObjects(w io.Writer, heading string, s *response.IntentStatus, list func(response.IntentDelivery) []response.ObjectRef) {
+	if !slices.ContainsFunc(s.Clusters, func(c response.IntentDelivery) bool { return len(list(c)) > 0 }) {
 		return
 	}
 	fmt.Fprintln(w)
 	cli.WriteRow(w, heading, "KIND", "NAMESPACE", "NAME")
-	for _, c := range clusters {
+	for _, c := range s.Clusters {
 		for _, o := range list(c) {
-			cli.WriteRow(w, intent.FormatClusters(c.Cluster), o.Kind, o.Namespace, o.Name)
+			cli.WriteRow(w, response.DescribeClusters(s.ClusterGroups, c.Cluster), o.Kind, o.Namespace, o.Name)
 		}
 	}
 }
@@ -358,8 +394,12 @@ func writeProblems(w io.Writer, heading string, p []response.IntentProblem) {
 	}
 	fmt.Fprintln(w)
 	cli.WriteRow(w, heading, "INTENT")
-	for _, problem := range p {
-		cli.WriteRow(w, problem.Message, problem.Intent)
+	for message, alike := range cli.GroupBy(p, func(problem response.IntentProblem) string { return problem.Message }) {
+		var names []string
+		for _, problem := range alike {
+			names = append(names, document.Name(problem.Intent))
+		}
+		cli.WriteRow(w, message, strings.Join(names, "; "))
 	}
 }
 

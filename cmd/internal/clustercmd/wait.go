@@ -155,8 +155,12 @@ func (w *waiter) wait(ctx context.Context) error {
 
 // printCaveats prints what a successful wait did not verify, such as skipped clusters and unknown health.
 func (w *waiter) printCaveats(status *response.IntentStatus, progress response.WaitProgress) {
+	if len(progress.Skipped) > 0 && !w.forDeletion {
+		sync, _ := status.Tally()
+		fmt.Fprintln(w.stderr, cli.DescribeSync(sync))
+	}
 	for _, d := range progress.Skipped {
-		fmt.Fprintln(w.stderr, "warning: skipped", describeUnmet(d))
+		fmt.Fprintln(w.stderr, "warning: skipped", describeUnmet(d, status.ClusterGroups))
 	}
 	if w.forDeletion {
 		for _, warning := range status.Warnings {
@@ -175,20 +179,21 @@ func (w *waiter) printCaveats(status *response.IntentStatus, progress response.W
 		}
 	}
 	for _, reason := range slices.Sorted(maps.Keys(unknown)) {
-		fmt.Fprintf(w.stderr, "health is Unknown on %s: %s\n", intent.FormatClusters(unknown[reason]...), reason)
+		fmt.Fprintf(w.stderr, "health is Unknown on %s: %s\n", response.DescribeClusters(status.ClusterGroups, unknown[reason]...), reason)
 	}
 }
 
 // describeUnmet names a cluster that doesn't meet the condition, and says why.
-func describeUnmet(d response.IntentDelivery) string {
+func describeUnmet(d response.IntentDelivery, groups []response.ClusterGroup) string {
+	clusters := response.DescribeClusters(groups, d.Cluster)
 	if d.IsOffline {
-		d.Cluster += " (offline)"
+		clusters += " (offline)"
 	}
 	name, c := "sync", d.Sync
 	if c.State == response.StateInSync {
 		name, c = "health", d.Health
 	}
-	return strings.TrimSuffix(fmt.Sprintf("%s: %s is %s: %s", intent.FormatClusters(d.Cluster), name, c.State, cli.Printable(c.Message)), ": ")
+	return strings.TrimSuffix(fmt.Sprintf("%s: %s is %s: %s", clusters, name, c.State, cli.Printable(c.Message)), ": ")
 }
 
 // latestStatusTimeout limits the final status request, which explains why the wait timed out.
@@ -213,11 +218,11 @@ func (w *waiter) explainTimeout(ctx context.Context) string {
 		return ""
 	}
 	degraded := slices.IndexFunc(awaited, func(d response.IntentDelivery) bool { return d.Health.State == response.StateDegraded })
-	return ": " + describeUnmet(awaited[max(degraded, 0)])
+	return ": " + describeUnmet(awaited[max(degraded, 0)], status.ClusterGroups)
 }
 
 func printStatus(w io.Writer, status *response.IntentStatus) {
-	_ = cli.PrintValue(w, cli.FormatTable, nil, func(w io.Writer) { writeIntentStatus(w, status) }) // the error that follows matters more
+	_ = cli.PrintValue(w, cli.FormatTable, nil, func(w io.Writer) { writeIntentStatus(w, status, cli.FormatTable) }) // the error that follows matters more
 }
 
 // waitUntilDeleted waits until the object at path is deleted from the store. It is for objects that are not

@@ -21,6 +21,7 @@ A file can contain any number of documents, such as:
     - {name: frontend, allow: [GET /items/*]}
 
 The hub applies all documents in one transaction, so their order does not matter, and either all or none take effect.
+The command prints the objects that changed, and counts the others.
 Warnings are written to standard error. Run ` + "`meshwright explain`" + ` to list the kinds and their fields.
 
 A document replaces the stored one as a whole, so applying a Service deletes the clients and routes that it no longer
@@ -28,7 +29,8 @@ lists. A change that removes authorization policies or routes from a cluster, or
 rejected unless you specify --confirm.
 
 Use --dry-run to preview the changes, which requires only the viewer role. A dry run has the exit code that the write
-would have. Add -o markdown to format the preview as a pull request comment.
+would have. A preview that is longer than one screen is summarized, but still has every warning and lost call. Add
+-o wide to see all of it, or -o markdown to format it as a pull request comment.
 
 With --set, the objects join an apply set and are labeled ` + intent.SetLabel + `. With --prune, the objects in the
 apply set that no document describes are deleted in the same transaction. An object leaves the apply set when it is

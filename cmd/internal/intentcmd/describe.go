@@ -97,7 +97,7 @@ func readSections(cmd *cobra.Command, c *client.Client, p intent.Path) ([]sectio
 		sections = append(sections, section{"Allowed callers", readCallers(ctx, c, p)})
 	}
 	if p.Kind() != intent.KindRoleBinding && p.Kind() != intent.KindLogicalCloud { // these kinds are not delivered to clusters
-		_, writeStatus, err := clustercmd.ReadStatus(ctx, c, p)
+		_, writeStatus, err := clustercmd.ReadStatus(ctx, c, p, cli.FormatTable)
 		if err != nil {
 			return nil, err
 		}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"io"
+	"math"
 
 	"github.com/aymanbagabas/go-udiff"
 	"github.com/aymanbagabas/go-udiff/myers"
@@ -106,7 +107,8 @@ func (m moments) compare(cmd *cobra.Command, conn *cli.Connection) error {
 		return cli.FailedComparison(err)
 	}
 	cli.PrintWarnings(cmd.ErrOrStderr(), diff.Warnings)
-	err = cli.PrintEffects(cmd.OutOrStdout(), &diff)
+	effects, _, err := cli.FormatEffects(&diff, math.MaxInt)
+	fmt.Fprint(cmd.OutOrStdout(), effects)
 	if err == nil && (len(diff.Documents) > 0 || len(diff.Clusters) > 0) {
 		return cli.ErrDifferent
 	}

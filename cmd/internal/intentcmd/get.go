@@ -20,8 +20,8 @@ import (
 
 const getLong = `List the objects of a kind, or print specific objects by name.
 
-A list covers all projects that you have permission to read. Without arguments, the command lists the kinds. The state
-shown for an intent is its worst state on any cluster. For details, use ` + "`describe`" + `.
+A list covers all projects that you have permission to read. Without arguments, the command lists the kinds. If an
+intent's state differs between clusters, the list counts the clusters in each state. For details, use ` + "`describe`" + `.
 
 With -o yaml or -o json, the command prints documents that can be applied again. Clients and routes have no documents of
 their own: they are part of their service's document.
@@ -31,11 +31,8 @@ With --at MOMENT, the command prints the objects as they were stored at that mom
 
 ` + cli.NamesHelp
 
-// Output formats that only get supports.
-const (
-	formatWide cli.Format = "wide"
-	formatName cli.Format = "name"
-)
+// formatName is an output format that only get supports.
+const formatName cli.Format = "name"
 
 // getFormat is the value of -o.
 type getFormat struct{ cli.Format }
@@ -64,7 +61,7 @@ func newGet(conn *cli.Connection) *cobra.Command {
 			"  meshwright get service catalog -o yaml",
 		RunE: g.run,
 	}
-	cli.AddOutputFlag(cmd, &g.format.Format, "The output format. Defaults to table.", formatWide, formatName)
+	cli.AddOutputFlag(cmd, &g.format.Format, "The output format. Defaults to table.", cli.FormatWide, formatName)
 	cmd.Flags().StringVarP(&g.selector, "selector", "l", "", "List only the objects with these `labels` (key=value,...).")
 	conn.AddAtFlag(cmd)
 	return g.resolver.AddTo(cmd)
@@ -233,7 +230,7 @@ func (g *getter) print(cmd *cobra.Command, table response.Table) error {
 		return nil
 	}
 	size := narrow
-	if g.format.Format == formatWide {
+	if g.format.Format == cli.FormatWide {
 		size = allColumns
 	}
 	return cli.PrintValue(out, cli.FormatTable, nil, func(w io.Writer) { writeTable(w, table, size) })

@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/cmd/internal/cli"
 )
@@ -20,6 +19,10 @@ const formatMarkdown cli.Format = "markdown"
 // maxPlanBytes keeps a plan below GitHub's limit of 65,536 characters per comment, with room for a few lines
 // from the CI job.
 const maxPlanBytes = 60_000
+
+// maxFoldedLines is the length above which the clusters' objects are summarized, so that one long patch doesn't
+// displace the other clusters.
+const maxFoldedLines = 200
 
 // planSection is one section of a plan. Its text is rendered as a code block.
 type planSection struct {
@@ -46,21 +49,30 @@ func printPlan(w io.Writer, p *response.Preview, failure error) error {
 	}
 	addLines(&losses.text, p.NeedsConfirmation)
 	addLines(&warnings.text, p.Warnings)
-	for i, step := range p.Steps {
-		fmt.Fprintf(&waves.text, "wave %d, step %d: %s\n", step.Wave, i+1, intent.FormatClusters(step.Clusters...))
-	}
-	var effects strings.Builder
-	if err := cli.PrintEffects(&effects, &response.Preview{Traffic: p.Traffic, Drains: p.Drains, Notes: p.Notes}); err != nil {
+	cli.PrintSteps(&waves.text, p)
+
+	effects, err := formatEffects(&response.Preview{Objects: p.Objects, Traffic: p.Traffic, Drains: p.Drains, Notes: p.Notes, ClusterGroups: p.ClusterGroups}, cli.ScreenLines)
+	if err != nil {
 		return err
 	}
-	for line := range strings.Lines(strings.TrimPrefix(effects.String(), "calls\n")) {
+	for line := range strings.Lines(strings.TrimPrefix(effects, "calls\n")) {
 		calls.text.WriteString(strings.TrimPrefix(line, "  ")) // diff highlighting requires the sign in the first column
 	}
-	if err := cli.PrintEffects(&clusters.text, &response.Preview{Clusters: p.Clusters, ClusterGroups: p.ClusterGroups}); err != nil {
+	if effects, err = formatEffects(&response.Preview{Clusters: p.Clusters, ClusterGroups: p.ClusterGroups}, maxFoldedLines); err != nil {
 		return err
 	}
-	_, err := io.WriteString(w, formatPlan(summarizePlan(p), losses, warnings, calls, objects, waves, clusters))
+	clusters.text.WriteString(effects)
+	_, err = io.WriteString(w, formatPlan(summarizePlan(p), losses, warnings, calls, objects, waves, clusters))
 	return err
+}
+
+// formatEffects is like [cli.FormatEffects], but a summary says where to find the details.
+func formatEffects(p *response.Preview, maxLines int) (string, error) {
+	text, isSummary, err := cli.FormatEffects(p, maxLines)
+	if isSummary {
+		text += "This is a summary. To see the details, run `meshwright apply --dry-run -o wide`.\n"
+	}
+	return text, err
 }
 
 func addLines(b *strings.Builder, lines []string) {
@@ -144,7 +156,7 @@ func (s *planSection) format(room int) string {
 	}
 	body := fence + s.language + "\n" + code.String() + fence + "\n"
 	if leftOut > 0 {
-		body += fmt.Sprintf("\n**%s omitted.** To see more, run the same command without `-o markdown`.\n", count(leftOut, "line"))
+		body += fmt.Sprintf("\n**%s omitted.** To see more, run `meshwright diff` or `meshwright apply --dry-run -o wide`.\n", count(leftOut, "line"))
 	}
 	if s.isFolded {
 		return "\n<details><summary>" + s.title + "</summary>\n\n" + body + "\n</details>\n"

@@ -143,6 +143,25 @@ func rolloutHeadline(r *response.Rollout) string {
 	return "rollout " + r.Name + ": " + strings.Join(parts, "; ")
 }
 
+// countRolloutClusters counts the states of the clusters that an active rollout has reached, and the other clusters.
+func countRolloutClusters(r *response.Rollout) string {
+	sync, others := response.Tally{}, 0
+	for _, step := range r.Steps {
+		for _, name := range step.Clusters {
+			n := len(response.ExpandClusters([]string{name}, r.ClusterGroups))
+			if c, isReached := r.Clusters[name]; isReached {
+				sync[c.Sync.State] += n
+			} else {
+				others += n
+			}
+		}
+	}
+	if others == 0 {
+		return cli.DescribeSync(sync)
+	}
+	return fmt.Sprintf("%s; %d more in other steps", cli.DescribeSync(sync), others)
+}
+
 func rolloutVerb(m intent.Method) string {
 	if m == intent.Delete {
 		return "deletes"
@@ -152,6 +171,9 @@ func rolloutVerb(m intent.Method) string {
 
 func writeRollout(w io.Writer, r *response.Rollout) {
 	fmt.Fprintln(w, rolloutHeadline(r))
+	if len(r.Clusters) > 0 {
+		fmt.Fprintln(w, " ", countRolloutClusters(r))
+	}
 	if r.ChangeMessage != "" {
 		writeLine(w, "  message: %s", r.ChangeMessage)
 	}
@@ -172,7 +194,7 @@ func writeRollout(w io.Writer, r *response.Rollout) {
 		}
 		for _, name := range step.Clusters {
 			c := r.Clusters[name]
-			cli.WriteRow(w, step.Wave, i+1, intent.FormatClusters(name), gets, c.Sync.State, c.Health.State, c.Evidence, cli.ConditionMessage(c.Sync, c.Health))
+			cli.WriteRow(w, step.Wave, i+1, response.DescribeClusters(r.ClusterGroups, name), gets, c.Sync.State, c.Health.State, c.Evidence, cli.ConditionMessage(c.Sync, c.Health))
 		}
 	}
 	if r.Phase.IsFinal() { // after the rollout, only its events show how the clusters acknowledged the change

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -185,14 +186,18 @@ func writeExplanation(w io.Writer, e *response.Explanation) {
 	}
 
 	fmt.Fprintln(w)
-	writeHops(w, e)
+	destinations, uneventful := splitDestinations(e)
+	writeHops(w, destinations)
 	var notes []string
+	if len(uneventful) > 0 {
+		notes = append(notes, fmt.Sprintf("Nothing refuses the call on its way to %s. To see these hops, use -o yaml.", cli.DescribeClusters(nil, uneventful)))
+	}
 	if e.Omitted > 0 {
 		notes = append(notes, fmt.Sprintf("The call may reach %d more clusters.", e.Omitted))
 	}
 	for _, c := range e.Clusters {
 		isExplainedAbove := isUnverified && c.Revision == 0 && c.Health.State == response.StateUnknown
-		if !isExplainedAbove {
+		if !isExplainedAbove && !slices.Contains(uneventful, c.Cluster) {
 			notes = append(notes, describeEvidence(c))
 		}
 	}
@@ -212,9 +217,37 @@ func writeNotes(w io.Writer, notes []string) {
 	}
 }
 
-func writeHops(w io.Writer, e *response.Explanation) {
-	cli.WriteRow(w, "HOP", "CLUSTER", "VERDICT", "DETAIL")
+// splitDestinations returns the destinations whose hops are worth showing, and the clusters of the others. Among many
+// destinations, it keeps the first, and each one that has a doubtful hop or whose cluster is behind or unhealthy.
+func splitDestinations(e *response.Explanation) (shown []response.Destination, uneventful []string) {
+	if len(e.Destinations) <= response.MaxNamedClusters {
+		return e.Destinations, nil
+	}
+	isFine := map[string]bool{}
+	for _, c := range e.Clusters {
+		isFine[c.Cluster] = c.IsCurrent && (c.Health.State == response.StateHealthy || c.Health.State == response.StateUnknown)
+	}
+	isDoubtful := func(h response.Hop) bool {
+		return !h.IsPassable() || h.Probe != nil && h.Probe.Result != intent.ProbeVerified
+	}
 	for i, d := range e.Destinations {
+		if i == 0 || d.Cluster == e.Cluster || slices.ContainsFunc(d.Hops, isDoubtful) {
+			isFine[d.Cluster] = false
+		}
+	}
+	for _, d := range e.Destinations {
+		if !isFine[d.Cluster] {
+			shown = append(shown, d)
+		} else if !slices.Contains(uneventful, d.Cluster) {
+			uneventful = append(uneventful, d.Cluster)
+		}
+	}
+	return shown, uneventful
+}
+
+func writeHops(w io.Writer, destinations []response.Destination) {
+	cli.WriteRow(w, "HOP", "CLUSTER", "VERDICT", "DETAIL")
+	for i, d := range destinations {
 		for j, hop := range d.Hops {
 			isRepeated := i > 0 && j == 0 && hop.Kind == response.HopName // Every destination starts with the same name hop.
 			if isRepeated {
@@ -270,13 +303,23 @@ func writeOutcome(w io.Writer, o *response.Outcome) {
 
 func writeCallers(w io.Writer, callers *response.Callers) {
 	cli.WriteRow(w, "CLIENT", "IDENTITY", "CLUSTERS", "PORT", "VERDICT", "DETAIL")
-	for _, c := range callers.Callers {
+	// The hub has a row for each cluster that has acknowledged nothing, but these rows look alike.
+	otherCells := func(c response.CallerAccess) string {
+		verdict, detail := describeOutcome(&c.Outcome, c.Pending)
+		return fmt.Sprintln(c.Client, c.Identity, c.Port, verdict, detail)
+	}
+	for _, alike := range cli.GroupBy(callers.Callers, otherCells) {
+		var clusters []string
+		for _, c := range alike {
+			clusters = append(clusters, c.Clusters...)
+		}
+		c := alike[0]
 		name := c.Client
 		if name == response.AnyClient {
 			name = "any other app"
 		}
 		verdict, detail := describeOutcome(&c.Outcome, c.Pending)
-		cli.WriteRow(w, name, c.Identity, intent.FormatClusters(c.Clusters...), c.Port, verdict, detail)
+		cli.WriteRow(w, name, c.Identity, cli.DescribeClusters(callers.ClusterGroups, clusters), c.Port, verdict, detail)
 	}
 	writeNotes(w, callers.Notes)
 }

@@ -173,10 +173,10 @@ func (s *Server) describeDelivery(ctx context.Context, app *appContext, mayMigra
 			if mayMigrate && awaitsMigration(s.Store.State(), p.Intent.Service()) {
 				continue
 			}
-			failures = append(failures, fmt.Sprintf("cluster %s, %s: %s", intent.FormatClusters(c.Cluster), document.Name(p.Intent), p.Message))
+			failures = append(failures, fmt.Sprintf("cluster %s, %s: %s", response.DescribeClusters(report.ClusterGroups, c.Cluster), document.Name(p.Intent), p.Message))
 		}
 		if c.Sync.State == response.StateRejected {
-			failures = append(failures, fmt.Sprintf("cluster %s: %s", intent.FormatClusters(c.Cluster), c.Sync.Message))
+			failures = append(failures, fmt.Sprintf("cluster %s: %s", response.DescribeClusters(report.ClusterGroups, c.Cluster), c.Sync.Message))
 		}
 	}
 	if len(failures) > 0 {
@@ -187,7 +187,7 @@ func (s *Server) describeDelivery(ctx context.Context, app *appContext, mayMigra
 		text += "; " + report.Message
 	}
 	return text + list(report.Clusters, func(c response.IntentDelivery) string {
-		return "cluster " + intent.FormatClusters(c.Cluster) + ": " + string(c.Sync.State)
+		return "cluster " + response.DescribeClusters(report.ClusterGroups, c.Cluster) + ": " + string(c.Sync.State)
 	}), nil
 }
 

@@ -32,7 +32,7 @@ function callerRow(row, { service, clusterGroups = [] }) {
   const cluster = groupOf(row.clusters[0])?.clusters[0] ?? row.clusters[0];
   return h('tr',
     h('th', { scope: 'row' }, client === anyClient ? 'Any other app' : h('a', { href: whyURL({ client, service: nameOf(service), cluster: cluster && shortName(cluster), port }) }, client)),
-    h('td', row.clusters.map((name) => (groupOf(name) ? clusterGroup(groupOf(name), name) : h('div', shortName(name))))),
+    h('td', row.clusters.map((name) => (groupOf(name) ? clusterGroup(groupOf(name)) : h('div', shortName(name))))),
     h('td', port),
     h('td', outcomeBadge(row)),
     h('td.words', describe(message), pending && h('p.faint', 'After the pending changes: ', describe(pending.message))));

@@ -22,10 +22,13 @@ export const clusterURL = (cluster) => `/ui/clusters/${shortName(cluster)}`;
 
 export const clusterLink = (cluster) => h('a', { href: clusterURL(cluster) }, shortName(cluster));
 
+/** Returns the text to display for a cluster, or for one of a response's cluster groups. */
+export const describeCluster = (name, groups = []) => groups.find((group) => group.name === name)?.description ?? shortName(name);
+
 const maxLinks = 100;
 
 /** Returns a collapsed element that expands to links to the first clusters of a cluster group. */
-export function clusterGroup({ clusters }, summary) {
+export function clusterGroup({ clusters, description }, summary = description) {
   return h('details.more', h('summary', summary), h('p.links.members', clusters.slice(0, maxLinks).map(clusterLink)),
     clusters.length > maxLinks && h('p.faint', `and ${count(clusters.length - maxLinks)} more. To list them all, search the Fleet page by label.`));
 }

@@ -11,7 +11,7 @@ import { describePath, nameOf, operationURL, pathOf, titleOf } from './intents.j
 export function deliveryPanel(status) {
   const link = (cluster) => {
     const group = status.clusterGroups?.find(({ name }) => name === cluster);
-    return group ? clusterGroup(group, cluster) : clusterLink(cluster);
+    return group ? clusterGroup(group) : clusterLink(cluster);
   };
   const objects = (list) => h('details.more', h('summary', `${count(list.length, 'object')} still in effect`),
     h('ul', list.map(({ kind, namespace, name }) => h('li', `${kind} ${namespace}/${name}`))));

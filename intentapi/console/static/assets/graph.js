@@ -2,7 +2,7 @@
 
 import { get, toQuery } from './api.js';
 import { describe, outcomeBadge } from './callers.js';
-import { qualifiedName, shortName } from './clusternames.js';
+import { describeCluster, qualifiedName, shortName } from './clusternames.js';
 import { compareNames, count, failure, fill, h, icon, panel, sentence, table } from './dom.js';
 import { fleet } from './fleetstate.js';
 import { describePath, groupSelect, serviceURL } from './intents.js';
@@ -49,20 +49,20 @@ function interactiveDrawing({ drawing, nodes, calls }) {
 }
 
 /** Returns a table with one row for each call, or several rows if the call differs between clusters. */
-function callTable({ nodes, calls }) {
+function callTable({ nodes, calls, clusterGroups }) {
   const names = new Map(nodes.map(({ id, name }) => [id, name]));
   return table('Calls', ['Call', 'From', 'Result', 'Details'], calls.flatMap((call) => call.ways.flatMap((way) => way.outcomes.map((outcome) => h('tr',
     h('th', { scope: 'row' }, `${names.get(call.from)} → `, h('a', { href: serviceURL(call.intent) }, `${call.host}:${call.port}`)),
-    h('td', outcome.clusters.map(shortName).join(', '), call.identity && h('div.hint', `as ${call.identity}`)),
+    h('td', outcome.clusters.map((name) => describeCluster(name, clusterGroups)).join(', '), call.identity && h('div.hint', `as ${call.identity}`)),
     h('td', outcomeBadge(outcome)),
     h('td.words', outcome.verdict !== 'allowed' && outcome.cause !== 'DependsOnRequest' && h('p', describe(outcome.message)),
       h('span.faint', [...way.summary, ...(way.problems ?? [])].join(', '))))))));
 }
 
 /** Returns a cluster group whose members are rendered only when it is expanded, because there may be thousands. */
-function groupItem({ name, clusters }) {
+function groupItem({ description, clusters }) {
   const members = h('p.faint');
-  const item = h('details', h('summary', name), members);
+  const item = h('details', h('summary', description), members);
   item.addEventListener('toggle', () => { members.textContent = clusters.map(shortName).join(', '); }, { once: true });
   return item;
 }

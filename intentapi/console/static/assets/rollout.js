@@ -34,7 +34,8 @@ function stepItem(step, i, clusters, groups) {
     const state = stateNames[rank(name)] ?? 'Unknown';
     const message = clusters[name] && messageOf(clusters[name]);
     const { icon: sign, label } = clusters[name] ? states[state] : { icon: 'dot' };
-    if (groupOf(name)) return h('li', clusterGroup(groupOf(name), h(`span.badge.${state}`, { title: message }, icon(sign), label ? `${name}: ${label.toLowerCase()}` : name)));
+    const group = groupOf(name);
+    if (group) return h('li', clusterGroup(group, h(`span.badge.${state}`, { title: message }, icon(sign), label ? `${group.description}: ${label.toLowerCase()}` : group.description)));
     return h('li', h(`a.badge.${state}`, { href: clusterURL(name), title: message, 'aria-label': label && `${shortName(name)}, ${label.toLowerCase()}` }, icon(sign), shortName(name)));
   };
   return h(`li.${color}`,

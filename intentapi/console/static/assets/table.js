@@ -1,9 +1,9 @@
 // Reads tables from GET /v2/table/KIND. The hub formats their cells.
 
 import { get, nextPage, request, toQuery } from './api.js';
-import { h, icon, panel, sentence } from './dom.js';
+import { count, h, icon, panel, sentence } from './dom.js';
 import { badge } from './fleet.js';
-import { healthKey } from './fleetstate.js';
+import { healthKey, stateNames, states } from './fleetstate.js';
 import { nameOf, operationURL } from './intents.js';
 
 /** Returns the rows, with each row's cells keyed by column name. */
@@ -28,18 +28,21 @@ export async function readRow(kind, path, signal) {
   return { ...row, document: body };
 }
 
-/** Shows a row's sync state, and the number of clusters that are in that state. */
-export function stateOf({ state, cells }) {
-  const [text] = cells.Sync;
-  return state ? [badge(state), h('span.faint', text.slice(state.length))] : h('span.badge.Unknown', icon('question'), sentence(text));
+/** Shows the state that all clusters have. If they differ, it leads with the number in the good state, and counts the others. */
+function tallyOf(tally, good, keyOf) {
+  const counts = Object.entries(tally).map(([state, n]) => [keyOf(state), n]);
+  if (counts.length === 1) return badge(counts[0][0]);
+  const total = counts.reduce((sum, [, n]) => sum + n, 0);
+  const words = (key) => (states[key]?.label ?? key).toLowerCase();
+  return h('span.tally', h('b', `${count(tally[good] ?? 0)} of ${count(total)} ${words(good)}`),
+    counts.filter(([key]) => key !== good).sort(([a], [b]) => stateNames.indexOf(a) - stateNames.indexOf(b)).map(([key, n]) => [' ', badge(key, `${count(n)} ${words(key)}`)]));
 }
 
-/** Shows a row's health, and the number of clusters that have that health. */
-export function healthOf({ cells: { Health: [text] } }) {
-  if (!text) return null;
-  const [state] = text.split(' ');
-  return [badge(healthKey({ state })), h('span.faint', text.slice(state.length))];
-}
+/** Shows the sync states of a row's clusters. */
+export const stateOf = ({ sync, cells }) => (sync ? tallyOf(sync, 'InSync', (state) => state) : h('span.badge.Unknown', icon('question'), sentence(cells.Sync[0])));
+
+/** Shows the health of a row's clusters. */
+export const healthOf = ({ health }) => health && tallyOf(health, 'Healthy', (state) => healthKey({ state }));
 
 /** Shows an object's YAML document. */
 export const documentPanel = (yaml) => panel('Document', h('pre.document', { tabindex: 0 }, yaml),

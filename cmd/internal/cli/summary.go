@@ -1,0 +1,64 @@
+package cli
+
+import (
+	"fmt"
+	"iter"
+	"slices"
+	"strings"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/natural"
+	"github.com/meshwright/meshwright/api/response"
+)
+
+// ScreenLines is the height of a terminal. Longer output is summarized, unless the user asks for [FormatWide].
+const ScreenLines = 24
+
+// maxListed is the number of items that are named before the rest are counted.
+const maxListed = 3
+
+// listSome joins the first few items, and counts the rest.
+func listSome(items []string) string {
+	if more := len(items) - maxListed; more > 1 {
+		return fmt.Sprintf("%s and %d more", strings.Join(items[:maxListed], ", "), more)
+	}
+	return strings.Join(items, ", ")
+}
+
+// GroupBy yields the items that have the same key, in the order of their first appearance. An item whose key is ""
+// is yielded alone.
+func GroupBy[T any](items []T, keyOf func(T) string) iter.Seq2[string, []T] {
+	var keys []string
+	var groups [][]T
+	indexes := map[string]int{}
+	for _, item := range items {
+		key := keyOf(item)
+		if i, isKnown := indexes[key]; isKnown && key != "" {
+			groups[i] = append(groups[i], item)
+			continue
+		}
+		indexes[key], keys, groups = len(groups), append(keys, key), append(groups, []T{item})
+	}
+	return func(yield func(string, []T) bool) {
+		for i, group := range groups {
+			if !yield(keys[i], group) {
+				return
+			}
+		}
+	}
+}
+
+// DescribeSync returns a headline such as "288 of 301 clusters in sync; 10 Pending; 3 NeverSeen".
+func DescribeSync(sync response.Tally) string {
+	return strings.Join(sync.Summary(response.StateInSync, "clusters in sync"), "; ")
+}
+
+// DescribeClusters names a few clusters or groups, and counts more. It is for clusters that share a line although the
+// hub has not grouped them.
+func DescribeClusters(groups []response.ClusterGroup, names []string) string {
+	if len(names) <= maxListed {
+		return response.DescribeClusters(groups, names...)
+	}
+	clusters := response.ExpandClusters(names, groups)
+	return fmt.Sprintf("%d clusters (%s and others)", len(clusters), intent.FormatClusters(slices.MinFunc(clusters, natural.Compare)))
+}
