@@ -86,7 +86,7 @@ func startRetail(t *testing.T) (*meshwright.Node, []view) {
 	cert, key := accesstest.NewCA(t).ServerFiles()
 	node := meshwright.Start(t, "--xds-cert", cert, "--xds-key", key)
 	registerFleet(t, node, shops)
-	node.Run(t, retailDocuments(), "apply", "-f", "-")
+	node.Run(t, retailDocuments(), "apply", "-f", "-", "--set", "retail")
 
 	// The last three shops never connect, and shop-0042 rejects the services' port.
 	connectCluster(t, node.XDSAddr(1), "dc-frankfurt.edge.example")
@@ -133,6 +133,8 @@ func startRetail(t *testing.T) (*meshwright.Node, []view) {
 		{"cluster", "/ui/clusters/shop-0042", []string{"Istiod rejects"}},
 		{"agent", "/ui/clusters/lab", []string{"last reported"}},
 		{"services", "/ui/services", []string{"30 services"}},
+		{"sets", "/ui/sets", []string{"1 apply set"}},
+		{"set", "/ui/sets/retail", []string{"Clusters that need attention", "Drifted documents"}},
 		{"full-graph", "/ui/graph", []string{"till → prices"}},
 		{"graph", "/ui/graph?group=retail/sales", []string{"till → prices"}},
 		{"service", "/ui/service?name=" + prices, []string{"Callers", "Status", "Recent changes"}},
