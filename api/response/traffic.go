@@ -49,7 +49,7 @@ type TrafficNode struct {
 	Kind     NodeKind    `json:"kind"`
 	Name     string      `json:"name"`
 	Group    intent.Path `json:"group,omitempty"`    // set for an app
-	Clusters []string    `json:"clusters,omitempty"` // clusters from which the app calls or in which it is called
+	Clusters []string    `json:"clusters,omitempty"` // where the app calls or is called; in the graph of one cluster, without failover
 }
 
 // Call describes the calls from one node to a port of another.

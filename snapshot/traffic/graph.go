@@ -30,8 +30,9 @@ type callWays struct {
 	ways     map[string]response.Way // keyed by the representative of the caller's cluster, or "" if the caller doesn't run on a cluster
 }
 
-// graph returns all collected calls, omitting the ways for which leaveOut returns true.
-func (s *graphBuilder) graph(leaveOut func(key callKey, cluster string, way *response.Way) bool) *response.Traffic {
+// graph returns all collected calls, omitting the ways for which leaveOut returns true. A called app's clusters are
+// the clusters that serversOf returns.
+func (s *graphBuilder) graph(serversOf func(*response.Way) []string, leaveOut func(key callKey, cluster string, way *response.Way) bool) *response.Traffic {
 	g := &response.Traffic{Nodes: []response.TrafficNode{}, Calls: []response.Call{}}
 	groups := newClusterGroups(s.fleet, nil)
 	kinds := map[string]map[string]bool{} // the representatives of each node's clusters
@@ -48,7 +49,7 @@ func (s *graphBuilder) graph(leaveOut func(key callKey, cluster string, way *res
 					kinds[node] = map[string]bool{}
 				}
 			}
-			for _, server := range firstChoice(&way) {
+			for _, server := range serversOf(&way) {
 				kinds[key.to][cmp.Or(s.representative[server], server)] = true
 			}
 			shown := viewpoint{groups, cluster}.show(way)
@@ -89,6 +90,17 @@ func firstChoice(w *response.Way) []string {
 			if len(s.Clusters) > 0 {
 				out = append(out, s.Clusters[0]...)
 			}
+		}
+	}
+	return out
+}
+
+// allChoices returns the clusters that serve w's calls, or to which the calls fail over.
+func allChoices(w *response.Way) []string {
+	var out []string
+	for _, r := range w.Routes {
+		for _, s := range r.Shares {
+			out = append(out, slices.Concat(s.Clusters...)...)
 		}
 	}
 	return out
@@ -141,7 +153,11 @@ func newGraph(ctx context.Context, f *fleet, q Query) (*response.Traffic, error)
 		}
 	}
 	isWithin := func(id string) bool { return q.Path == "" || isNodeWithin(s.nodes[id], q.Path) }
-	return s.graph(func(key callKey, cluster string, way *response.Way) bool {
+	serversOf := allChoices
+	if q.Cluster != "" {
+		serversOf = firstChoice
+	}
+	return s.graph(serversOf, func(key callKey, cluster string, way *response.Way) bool {
 		isRequested := q.Path == "" || s.calls[key].intent.IsWithin(q.Path) || isWithin(key.from) || isWithin(key.to)
 		isHere := q.Cluster == "" || cluster == q.Cluster.ClusterName() || slices.Contains(firstChoice(way), q.Cluster.ClusterName())
 		return !isRequested || !isHere

@@ -7,6 +7,9 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/internal/testing/golden"
@@ -31,6 +34,29 @@ func TestCalls(t *testing.T) {
 		}
 	}
 	golden.Check(t, "testdata/calls.txt", got.String())
+}
+
+// TestAppClusters checks that an app's clusters include its failover clusters, except in the graph of one cluster.
+func TestAppClusters(t *testing.T) {
+	service := fleettest.ChainService("central-0")
+	store := fleettest.Shops(t, fleettest.Chain{Shops: 1})
+	store.MustApply(t, intent.Op{Method: intent.Delete, Path: service + "/clients/central-1"}) // only the shop calls, and it prefers dc-0
+	for cluster, want := range map[intent.Path]map[string][]string{
+		"":                    {"local-0": {"edge/shop-0"}, "central-0": {"edge/dc-0", "edge/dc-1"}},
+		fleettest.ShopPath(0): {"local-0": {"edge/shop-0"}, "central-0": {"edge/dc-0"}},
+	} {
+		g, err := NewGraph(t.Context(), store.State(), Query{Path: service, Cluster: cluster})
+		if err != nil {
+			t.Fatal(err)
+		}
+		got := map[string][]string{}
+		for _, n := range g.Nodes {
+			got[n.Name] = n.Clusters
+		}
+		if diff := cmp.Diff(want, got); diff != "" {
+			t.Errorf("the graph of cluster %q (-want +got):\n%s", cluster, diff)
+		}
+	}
 }
 
 // sentences returns a description of each Way of each call in g.
