@@ -13,10 +13,18 @@ import (
 	"github.com/meshwright/meshwright/snapshot/traffic"
 )
 
-// diagram holds the boxes and arrows of a call graph, independent of the output format.
+// diagram holds the frames, boxes and arrows of a call graph, independent of the output format.
 type diagram struct {
+	frames []frame
 	boxes  []box
 	arrows []arrow
+}
+
+// frame surrounds the apps of one project that run on the same clusters.
+type frame struct {
+	project  string
+	clusters string // such as "on 300 clusters with tier=shop"
+	boxes    []int  // indexes into diagram.boxes
 }
 
 // box represents an app, a class of callers, or a host outside the mesh.
@@ -54,7 +62,10 @@ func newDiagram(g *response.Traffic) *diagram {
 	indexes := map[string]int{}
 	for _, n := range g.Nodes {
 		indexes[n.ID] = len(d.boxes)
-		d.boxes = append(d.boxes, newBox(&n, g.ClusterGroups))
+		if n.Kind == response.NodeApp {
+			d.addToFrame(&n, len(d.boxes))
+		}
+		d.boxes = append(d.boxes, newBox(&n))
 	}
 	arrows := map[[2]int]int{}
 	for _, c := range g.Calls {
@@ -74,18 +85,32 @@ func newDiagram(g *response.Traffic) *diagram {
 	return d
 }
 
-func newBox(n *response.TrafficNode, groups []response.ClusterGroup) box {
+// addToFrame puts the box of an app into the frame for the app's project and clusters.
+func (d *diagram) addToFrame(app *response.TrafficNode, box int) {
+	project, clusters := app.Group.Project().Name(), "on "+cmp.Or(intent.FormatClusters(app.Clusters...), "no reachable cluster")
+	i := slices.IndexFunc(d.frames, func(f frame) bool { return f.project == project && f.clusters == clusters })
+	if i < 0 {
+		i = len(d.frames)
+		d.frames = append(d.frames, frame{project: project, clusters: clusters})
+	}
+	d.frames[i].boxes = append(d.frames[i].boxes, box)
+}
+
+// removeFrames moves the text of each frame into its boxes.
+func (d *diagram) removeFrames() {
+	for _, f := range d.frames {
+		for _, i := range f.boxes {
+			d.boxes[i].subtitle = f.project + "/" + d.boxes[i].subtitle + " " + f.clusters
+		}
+	}
+	d.frames = nil
+}
+
+func newBox(n *response.TrafficNode) box {
 	b := box{id: n.ID, title: n.Name, kind: n.Kind}
 	switch n.Kind {
 	case response.NodeApp:
 		b.subtitle = n.Group.Name()
-		switch count := len(response.ExpandClusters(n.Clusters, groups)); count {
-		case 0:
-		case 1:
-			b.subtitle += " on " + intent.FormatClusters(n.Clusters[0])
-		default:
-			b.subtitle += fmt.Sprintf(" on %d clusters", count)
-		}
 	case response.NodeAnyApp:
 		b.subtitle = "not declared as a client"
 	case response.NodePlaintext:

@@ -28,11 +28,15 @@ const (
 	arrowSpacing   = 10 // between the arrows on one side of a box
 	stubLength     = 8  // of the straight part at each end of an arrow, which orients the arrowhead
 	margin         = 24
+	headingHeight  = 36 // of the two lines at the top of a frame
+	headingIndent  = 12
+	rankSeparation = 80 // between two columns of boxes, not counting the labels
 )
 
-// geometry holds the positions of a diagram's boxes, labels and arrows.
+// geometry holds the positions of a diagram's frames, boxes, labels and arrows.
 type geometry struct {
 	width, height float64
+	frames        []rect    // indexed like diagram.frames
 	boxes         []rect    // indexed like diagram.boxes
 	labels        []rect    // indexed like diagram.arrows
 	routes        [][]point // indexed like diagram.arrows; see [geometry.route]
@@ -44,7 +48,8 @@ type point = dagro.Point
 type rect = dagro.NodeLayout
 
 // newGeometry lays out a diagram from left to right. Dagro chooses the positions of the boxes and
-// labels, and the height at which each arrow crosses each column.
+// labels, and the height at which each arrow crosses each column. Like dagre, it can't arrange the
+// frames of every graph. In that rare case, newGeometry removes the frames from d.
 func newGeometry(d *diagram) (*geometry, error) {
 	if len(d.boxes) > maxBoxes || len(d.arrows) > maxArrows {
 		return nil, fmt.Errorf("the call graph is too large to draw: it has %d boxes and %d arrows, and the limits are %d and %d",
@@ -56,11 +61,17 @@ func newGeometry(d *diagram) (*geometry, error) {
 
 	in := newLayoutInput(d)
 	var out dagro.LayoutOutput
-	if err := dagro.LayoutTyped(in, &out); err != nil {
+	err := dagro.LayoutTyped(in, &out)
+	if len(d.frames) > 0 && (err != nil || !hasValidFrames(in, &out, len(d.boxes))) {
+		d.removeFrames()
+		return newGeometry(d)
+	}
+	if err != nil {
 		return nil, fmt.Errorf("lay out the call graph: %w", err)
 	}
+	addHeadingSpace(&out, out.Nodes[len(d.boxes):])
 
-	g := &geometry{width: out.Width, height: out.Height, boxes: out.Nodes}
+	g := &geometry{width: out.Width, height: out.Height, boxes: out.Nodes[:len(d.boxes)], frames: out.Nodes[len(d.boxes):]}
 	for i, e := range out.Edges {
 		g.labels = append(g.labels, rect{X: e.X, Y: e.Y, Width: in.Edges[i].Width, Height: in.Edges[i].Height})
 	}
@@ -68,9 +79,67 @@ func newGeometry(d *diagram) (*geometry, error) {
 	return g, nil
 }
 
-// newLayoutInput gives each box and label the size that its text and its arrows need.
+// hasValidFrames reports whether each frame contains its own boxes, and overlaps no other box or frame.
+func hasValidFrames(in *dagro.LayoutInput, out *dagro.LayoutOutput, boxes int) bool {
+	for i := boxes; i < len(out.Nodes); i++ {
+		for j, other := range out.Nodes {
+			isMember := in.Nodes[j].Parent == i
+			if isMember && !contains(out.Nodes[i], other) || !isMember && j != i && overlap(out.Nodes[i], other) {
+				return false
+			}
+		}
+	}
+	return true
+}
+
+// tolerance absorbs rounding errors, in pixels.
+const tolerance = 0.01
+
+func overlap(a, b rect) bool {
+	return math.Abs(a.X-b.X) < (a.Width+b.Width)/2-tolerance && math.Abs(a.Y-b.Y) < (a.Height+b.Height)/2-tolerance
+}
+
+func contains(outer, inner rect) bool {
+	return math.Abs(outer.X-inner.X) < (outer.Width-inner.Width)/2+tolerance && math.Abs(outer.Y-inner.Y) < (outer.Height-inner.Height)/2+tolerance
+}
+
+// addHeadingSpace moves everything below the top of a frame down, because dagro leaves no room for a heading.
+// frames is a part of out.Nodes.
+func addHeadingSpace(out *dagro.LayoutOutput, frames []rect) {
+	tops := map[float64]bool{}
+	for _, f := range frames {
+		tops[f.Y-f.Height/2] = true
+	}
+	moved := func(y float64) float64 {
+		above := 0
+		for top := range tops {
+			if top < y {
+				above++
+			}
+		}
+		return y + float64(above*headingHeight)
+	}
+
+	out.Height = moved(out.Height)
+	for i := range len(out.Nodes) - len(frames) {
+		out.Nodes[i].Y = moved(out.Nodes[i].Y)
+	}
+	for i, f := range frames {
+		top, bottom := moved(f.Y-f.Height/2), moved(f.Y+f.Height/2)
+		frames[i].Y, frames[i].Height = (top+bottom)/2, bottom-top
+	}
+	for i, e := range out.Edges {
+		out.Edges[i].Y = moved(e.Y)
+		for j, p := range e.Points {
+			e.Points[j].Y = moved(p.Y)
+		}
+	}
+}
+
+// newLayoutInput gives each box and label the size that its text and its arrows need. The frames
+// follow the boxes in the list of nodes.
 func newLayoutInput(d *diagram) *dagro.LayoutInput {
-	in := &dagro.LayoutInput{RankDir: "LR", Acyclicer: "greedy", RankSep: 80, NodeSep: 20, EdgeSep: 10, MarginX: margin, MarginY: margin}
+	in := &dagro.LayoutInput{RankDir: "LR", Acyclicer: "greedy", RankSep: rankSeparation, NodeSep: 20, EdgeSep: 10, MarginX: margin, MarginY: margin}
 	outgoing, incoming := make([]int, len(d.boxes)), make([]int, len(d.boxes))
 	loopWidths := make([]float64, len(d.boxes))
 	for _, a := range d.arrows {
@@ -88,6 +157,15 @@ func newLayoutInput(d *diagram) *dagro.LayoutInput {
 		width := max(textWidth(titleCharWidth, b.title), textWidth(smallCharWidth, b.subtitle)) + 24
 		height := float64(arrowSpacing * (max(outgoing[i], incoming[i]) + 1))
 		in.Nodes = append(in.Nodes, dagro.LayoutNode{ID: strconv.Itoa(i), Parent: -1, Width: max(width, loopWidths[i], minBoxWidth), Height: max(height, minBoxHeight)})
+	}
+	for _, f := range d.frames {
+		for _, i := range f.boxes {
+			in.Nodes[i].Parent = len(in.Nodes)
+		}
+		// Dagro fits a frame to its boxes, so one box must be wide enough for the heading.
+		heading := max(textWidth(titleCharWidth, f.project), textWidth(smallCharWidth, f.clusters)) + 2*headingIndent
+		in.Nodes[f.boxes[0]].Width = max(in.Nodes[f.boxes[0]].Width, heading-rankSeparation)
+		in.Nodes = append(in.Nodes, dagro.LayoutNode{ID: strconv.Itoa(len(in.Nodes)), Parent: -1})
 	}
 	return in
 }

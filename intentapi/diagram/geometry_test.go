@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 )
 
@@ -32,8 +33,9 @@ func randomCalls(r *rand.Rand, apps, n int) (calls [][2]int) {
 	return calls
 }
 
-// TestGeometry checks that boxes and labels don't overlap, and that each arrow leads from its
-// caller to its target without passing through a box or another arrow's label.
+// TestGeometry checks that boxes, labels and headings don't overlap, that each frame surrounds only
+// its own boxes, and that each arrow leads from its caller to its target without passing
+// through a box or another arrow's label.
 func TestGeometry(t *testing.T) {
 	graphs := map[string]*response.Traffic{
 		"empty":          newGraph(0, nil),
@@ -47,10 +49,37 @@ func TestGeometry(t *testing.T) {
 	r := rand.New(rand.NewPCG(1, 1))
 	for i := range 300 {
 		apps := 2 + r.IntN(30)
-		graphs[fmt.Sprint("random ", i)] = newGraph(apps, randomCalls(r, apps, r.IntN(3*apps)))
+		g, places := newGraph(apps, randomCalls(r, apps, r.IntN(3*apps))), 1+r.IntN(3)
+		for j := range g.Nodes {
+			n := &g.Nodes[j]
+			n.Group, n.Clusters = intent.Path(fmt.Sprintf("/v2/projects/p%d/groups/prod", r.IntN(2))), []string{strings.Repeat("c", 1+20*r.IntN(places))}
+			if r.IntN(10) == 0 {
+				n.Kind = response.NodeHost
+			}
+		}
+		graphs[fmt.Sprint("random ", i)] = g
 	}
 	for name, graph := range graphs {
-		t.Run(name, func(t *testing.T) { checkGeometry(t, newDiagram(graph)) })
+		t.Run(name, func(t *testing.T) {
+			d := newDiagram(graph)
+			frames := len(d.frames)
+			if checkGeometry(t, d); len(d.frames) != frames {
+				t.Error("the frames were removed")
+			}
+		})
+	}
+}
+
+// TestWithoutFrames draws one of the few graphs whose frames dagro can't arrange.
+func TestWithoutFrames(t *testing.T) {
+	g := newGraph(14, randomCalls(rand.New(rand.NewPCG(3695, 1)), 14, 24))
+	for i := range g.Nodes {
+		g.Nodes[i].Group, g.Nodes[i].Clusters = "/v2/projects/shop/groups/prod", []string{fmt.Sprint("edge/shop-", i%7)}
+	}
+	d := newDiagram(g)
+	checkGeometry(t, d)
+	if got, want := d.boxes[8].subtitle, "shop/prod on shop-1"; len(d.frames) > 0 || got != want {
+		t.Errorf("got %d frames and the subtitle %q, want no frames and %q", len(d.frames), got, want)
 	}
 }
 
@@ -67,6 +96,24 @@ func checkGeometry(t *testing.T, d *diagram) {
 		for _, b := range rects[i+1:] {
 			if overlap(a, b) {
 				t.Errorf("%+v overlaps %+v", a, b)
+			}
+		}
+	}
+
+	for i, f := range d.frames {
+		at := g.frames[i]
+		heading := rect{X: at.X, Y: at.Y - at.Height/2 + headingHeight/2, Width: at.Width, Height: headingHeight}
+		if !contains(rect{X: g.width / 2, Y: g.height / 2, Width: g.width, Height: g.height}, at) || at.Width < textWidth(smallCharWidth, f.clusters)+headingIndent {
+			t.Errorf("the frame %+v is outside the drawing, or too narrow for %q", at, f.clusters)
+		}
+		for j, b := range g.boxes {
+			if isMember := slices.Contains(f.boxes, j); isMember && !contains(at, b) || !isMember && overlap(at, b) {
+				t.Errorf("the box %+v is on the wrong side of the frame %+v", b, at)
+			}
+		}
+		for _, other := range slices.Concat(rects, g.frames[i+1:]) {
+			if overlap(heading, other) {
+				t.Errorf("%+v covers the heading of the frame %+v", other, at)
 			}
 		}
 	}
@@ -98,13 +145,6 @@ func checkGeometry(t *testing.T, d *diagram) {
 			}
 		}
 	}
-}
-
-// tolerance absorbs rounding errors, in pixels.
-const tolerance = 0.01
-
-func overlap(a, b rect) bool {
-	return math.Abs(a.X-b.X) < (a.Width+b.Width)/2-tolerance && math.Abs(a.Y-b.Y) < (a.Height+b.Height)/2-tolerance
 }
 
 func isOnBorder(p point, r rect) bool {

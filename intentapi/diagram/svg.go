@@ -17,7 +17,8 @@ const style = `.graph{background:#fff}text{font-family:system-ui,'Segoe UI','Lib
 .name{font-size:15px;font-weight:600;fill:#1c2733}.node rect{fill:#f3f5f7;stroke:#8795a3;stroke-width:1.5;stroke-dasharray:4 3}
 .node.app rect{fill:#fff;stroke:#3b6ea5;stroke-dasharray:none}.arrow rect{fill:#fff}.arrow path{fill:none;stroke:#3b6ea5;stroke-width:1.4}
 .arrow.refused path{stroke:#c0392b;stroke-dasharray:5 4}#tip{fill:#3b6ea5}#tip-refused{fill:#c0392b}
-.arrow.unknown path{stroke:#b9770e;stroke-dasharray:2 3}#tip-unknown{fill:#b9770e}`
+.arrow.unknown path{stroke:#b9770e;stroke-dasharray:2 3}#tip-unknown{fill:#b9770e}
+.frame rect{fill:#f3f5f7;stroke:#c3ccd5}.heading text{text-anchor:start;stroke:#f3f5f7;stroke-width:6;stroke-linejoin:round;paint-order:stroke}`
 
 // SVG returns the drawing of the call graph as an SVG file. It fails if the graph is too large.
 func SVG(g *response.Traffic) (string, error) {
@@ -57,10 +58,16 @@ func Draw(g *response.Traffic) (*response.SVGElement, error) {
 	}
 
 	children := []response.SVGElement{{Name: "defs", Children: []response.SVGElement{drawTip("tip"), drawTip("tip-refused"), drawTip("tip-unknown")}}}
+	for _, f := range at.frames {
+		children = append(children, response.SVGElement{Name: "g", Attributes: attributes{"class": "frame"}, Children: []response.SVGElement{drawRect(f)}})
+	}
 	for i, a := range d.arrows {
 		arrow := drawArrow(a, at.routes[i], at.labels[i])
 		arrow.Attributes["data-from"], arrow.Attributes["data-to"] = d.boxes[a.from].id, d.boxes[a.to].id
 		children = append(children, arrow)
+	}
+	for i, f := range d.frames { // an arrow may pass behind a heading
+		children = append(children, drawHeading(f, at.frames[i]))
 	}
 	for i, b := range d.boxes {
 		children = append(children, drawBox(b, at.boxes[i]))
@@ -92,6 +99,15 @@ func drawArrow(a arrow, route []point, label rect) response.SVGElement {
 		children = append(children, drawText("small", label.X, label.Y-label.Height/2+float64(lineHeight*(i+1)-2), line))
 	}
 	return response.SVGElement{Name: "g", Attributes: attributes{"class": class}, Children: children}
+}
+
+func drawHeading(f frame, at rect) response.SVGElement {
+	left, top := at.X-at.Width/2+headingIndent, at.Y-at.Height/2
+	return response.SVGElement{
+		Name:       "g",
+		Attributes: attributes{"class": "heading"},
+		Children:   []response.SVGElement{drawText("name", left, top+20, f.project), drawText("small", left, top+20+lineHeight, f.clusters)},
+	}
 }
 
 func drawBox(b box, at rect) response.SVGElement {

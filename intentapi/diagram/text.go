@@ -19,6 +19,9 @@ func DOT(g *response.Traffic) string {
 	for i, b := range d.boxes {
 		fmt.Fprintf(&out, "  n%d [label=%s]\n", i, quote(b.title, b.subtitle))
 	}
+	for i, f := range d.frames {
+		fmt.Fprintf(&out, "  subgraph cluster_%d { label=%s; fontname=\"Helvetica\"; style=rounded; %s }\n", i, quote(f.project, f.clusters), listBoxes(f, "; "))
+	}
 	for _, a := range d.arrows {
 		style := map[response.Verdict]string{response.VerdictRefused: ", style=dashed, color=red", response.VerdictUnknown: ", style=dotted, color=darkorange"}[a.verdict()]
 		fmt.Fprintf(&out, "  n%d -> n%d [label=%s%s]\n", a.from, a.to, quote(a.lines...), style)
@@ -39,6 +42,9 @@ func Mermaid(g *response.Traffic) string {
 	for i, b := range d.boxes {
 		fmt.Fprintf(&out, "  n%d[%s]\n", i, quote(b.title, b.subtitle))
 	}
+	for i, f := range d.frames {
+		fmt.Fprintf(&out, "  subgraph f%d[%s]\n    %s\n  end\n", i, quote(f.project+" "+f.clusters), listBoxes(f, "\n    "))
+	}
 	for _, a := range d.arrows {
 		line := "-->"
 		if a.verdict() != response.VerdictAllowed {
@@ -47,4 +53,13 @@ func Mermaid(g *response.Traffic) string {
 		fmt.Fprintf(&out, "  n%d %s|%s| n%d\n", a.from, line, quote(a.lines...), a.to)
 	}
 	return out.String()
+}
+
+// listBoxes joins the identifiers of a frame's boxes.
+func listBoxes(f frame, separator string) string {
+	var ids []string
+	for _, i := range f.boxes {
+		ids = append(ids, fmt.Sprint("n", i))
+	}
+	return strings.Join(ids, separator)
 }

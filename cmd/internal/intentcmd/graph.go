@@ -12,8 +12,9 @@ import (
 
 const graphLong = `Draw a graph of the allowed calls between apps.
 
-Each box is an app. Each arrow shows the caller's permissions and the gateways that the call passes through. If you
-specify a group or a project, only the calls from and to its apps are drawn.
+Each box is an app, and a frame surrounds the apps of one project that run on the same clusters. Each arrow shows the
+caller's permissions and the gateways that the call passes through. If you specify a group or a project, only the calls
+from and to its apps are drawn.
 
 An arrow also shows the verdict of "meshwright why": it is dashed and red if its calls fail, and dotted and orange if
 only some of them fail or the verdict is unknown.
