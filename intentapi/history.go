@@ -131,11 +131,55 @@ func (r *request) describeEntry(q *historyQuery, e *state.HistoryEntry, after *i
 	if !r.CanRead(e.Path) {
 		return entry, false
 	}
+	if e.Path.Kind() == intent.KindAgent {
+		entry.Agent = listAgentEvents(e.Before, after)
+	}
 	// The objects that only the hub writes, such as an agent's record, contain the hashes of tokens.
-	if !q.omitObjects && slices.Contains(intent.Kinds, e.Path.Kind()) {
+	if !slices.Contains(intent.Kinds, e.Path.Kind()) {
+		return entry, true
+	}
+
+	if e.Before != nil && after != nil {
+		entry.Fields = compareFields(nil, fieldsOf(e.Before), fieldsOf(after))
+	}
+	if q.omitObjects {
+		omitLargeValues(entry.Fields)
+	} else {
 		entry.Before, entry.After = versionBody(e.Before), versionBody(after)
 	}
 	return entry, true
+}
+
+// listAgentEvents returns what a change to an agent record did. before and after may be nil.
+func listAgentEvents(before, after *intent.Object) (events []response.AgentEvent) {
+	if after == nil {
+		return nil
+	}
+	was, now := &intent.AgentSpec{}, after.Spec.(*intent.AgentSpec)
+	if before != nil {
+		was = before.Spec.(*intent.AgentSpec)
+	}
+	var isIssued, isAdmitted bool
+	for _, token := range now.JoinTokens {
+		existed := slices.ContainsFunc(was.JoinTokens, func(old intent.JoinToken) bool { return old.Hash == token.Hash })
+		wasUsed := slices.ContainsFunc(was.JoinTokens, func(old intent.JoinToken) bool { return old.UsedAt.Equal(token.UsedAt) && old.UsedBy == token.UsedBy })
+		isIssued = isIssued || token.UsedAt.IsZero() && !existed
+		isAdmitted = isAdmitted || token.UsedBy != "" && !wasUsed
+	}
+
+	if now.CertificatesValidFrom.After(was.CertificatesValidFrom) {
+		events = append(events, response.AgentRevoked)
+	}
+	if isIssued {
+		events = append(events, response.AgentTokenIssued)
+	}
+	if isAdmitted {
+		events = append(events, response.AgentAdmitted)
+	}
+	if now.Accepted.At.After(was.Accepted.At) {
+		events = append(events, response.AgentAccepted)
+	}
+	return events
 }
 
 // describeRolloutEntry is like [request.describeEntry] for a change to a rollout. An object's history includes the
@@ -168,6 +212,9 @@ func (r *request) describeRolloutEntry(q *historyQuery, entry response.HistoryEn
 // describeUpdate returns what a rollout did at revision, given its progress before and after that revision.
 func describeUpdate(revision intent.Revision, was, now *waves.Progress) *response.RolloutUpdate {
 	update := &response.RolloutUpdate{Phase: now.Phase}
+	if now.Phase != was.Phase {
+		update.PreviousPhase = was.Phase
+	}
 	if now.Reason != was.Reason {
 		update.Reason = now.Reason
 	}

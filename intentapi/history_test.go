@@ -43,13 +43,23 @@ func TestHistory(t *testing.T) {
 	first, second := version("1", "1", "n1"), version("2", "2", "n2")
 	want := []string{
 		edit("3", "deleted", `"before":`+second),
-		edit("2", "replaced", `"before":`+first+`,"after":`+second),
+		edit("2", "replaced", `"before":`+first+`,"after":`+second+`,"fields":[{"field":["spec","network"],"effect":"changed","before":"n1","after":"n2"}]`),
 		edit("1", "created", `"after":`+first),
 	}
 	diff(t, "history of a deleted object", parse(t, "["+strings.Join(want, ",")+"]"), s.must(200, "GET", namedURL("history", edge1), "").decoded(t))
 	diff(t, "pages", parse(t, "[["+want[0]+"],["+want[1]+"],["+want[2]+"]]"), s.pages(namedURL("history", edge1)+"?limit=1"))
 	s.must(400, "GET", namedURL("history", edge1)+"?continue=eA", "")
 	s.must(400, "GET", namedURL("history", edge1)+"?limit=0", "")
+}
+
+// TestHistoryWithoutObjects checks that omitObjects keeps the changed fields, but not their large values.
+func TestHistoryWithoutObjects(t *testing.T) {
+	s := start(t, at("2026-01-02T03:04:05Z"))
+	s.must(201, "POST", clustersPath, clusterBody("n1"))
+	s.must(200, "PUT", edge1, `{"metadata":{"name":"edge-1","description":"`+strings.Repeat("long", 200)+`"},"spec":{"network":"n2"}}`)
+	want := `[{"revision":2,"at":"2026-01-02T03:04:05Z","path":"` + edge1 + `","effect":"replaced","fields":[
+		{"field":["metadata","description"],"effect":"set"},{"field":["spec","network"],"effect":"changed","before":"n1","after":"n2"}]}]`
+	diff(t, "the history", parse(t, want), s.must(200, "GET", "/v2/history?omitObjects=true&sinceRevision=1", "").decoded(t))
 }
 
 // pages fetches all pages by following the Link headers, starting at next.
@@ -167,8 +177,8 @@ func TestHistoryListsSteps(t *testing.T) {
 	root.must(200, "POST", rollout+"/abort", "")
 
 	reached := response.RolloutUpdate{Phase: waves.Progressing, Wave: 1, Clusters: []string{"acme/edge-1"}}
-	paused := response.RolloutUpdate{Phase: waves.Paused}
-	reverted := response.RolloutUpdate{Phase: waves.RollingBack, Reason: issuer.URL + "#root aborted it", Wave: 1, Clusters: reached.Clusters, IsRollback: true}
+	paused := response.RolloutUpdate{Phase: waves.Paused, PreviousPhase: waves.Progressing}
+	reverted := response.RolloutUpdate{Phase: waves.RollingBack, PreviousPhase: waves.Paused, Reason: issuer.URL + "#root aborted it", Wave: 1, Clusters: reached.Clusters, IsRollback: true}
 	diff(t, "the cluster's steps", []response.RolloutUpdate{reached, paused, reverted}, steps(root, namedURL("history", edge1)))
 	diff(t, "the service's steps", []response.RolloutUpdate{reached, paused}, steps(root, namedURL("history", servicePath)))
 	diff(t, "another document's steps", []response.RolloutUpdate(nil), steps(root, namedURL("history", clustersPath+"/edge-2")))

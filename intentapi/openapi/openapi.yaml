@@ -280,7 +280,7 @@ components:
     omitObjects:
       name: omitObjects
       in: query
-      description: 'Omit the objects before and after each change.'
+      description: 'Omit the objects before and after each change, and the values in `fields` that exceed 512 bytes.'
       schema: { type: boolean, default: false }
     historySince:
       name: sinceRevision
@@ -1795,6 +1795,22 @@ components:
         effect: { type: string, enum: [created, replaced, deleted] }
         before: { type: object, description: 'The metadata and the document''s spec before the change, if the object existed. To roll back to this version, specify its resourceVersion.' }
         after: { type: object, description: 'The metadata and the document''s spec after the change, if the object still exists.' }
+        fields:
+          type: array
+          description: 'The differences between `before` and `after`, if the object was replaced. `omitObjects` keeps them.'
+          items:
+            type: object
+            required: [field, effect]
+            additionalProperties: false
+            properties:
+              field: { $ref: '#/components/schemas/Strings', description: 'The path to the field, such as `[spec, clients, frontend, allow]`. Clients, routes and access points are identified by their names, and rules by their text.' }
+              effect: { type: string, enum: [set, changed, unset, added, removed, reordered], description: 'A field is `set`, `changed` or `unset`. A client, a route, an access point or a rule is `added` or `removed`, and their list may be `reordered`.' }
+              before: { description: 'The old value, if any.' }
+              after: { description: 'The new value, if any.' }
+        agent:
+          type: array
+          description: 'What a change to the agent record at `path` did: it revoked the certificates, issued a join token, admitted an agent, or accepted a paused update.'
+          items: { type: string, enum: [revoked, tokenIssued, admitted, accepted] }
         rollout:
           type: object
           required: [phase]
@@ -1802,6 +1818,7 @@ components:
           description: 'What the rollout at `path` did. An object''s history includes the steps of the rollouts that delivered it.'
           properties:
             phase: { type: string, enum: [Progressing, Soaking, Paused, RollingBack, Succeeded, RolledBack, Superseded] }
+            previousPhase: { type: string, enum: [Progressing, Soaking, Paused, RollingBack, Succeeded, RolledBack, Superseded], description: 'Set if this revision has changed the phase of an existing rollout.' }
             reason: { type: string, description: 'Why the rollout was paused, rolled back or superseded at this revision.' }
             wave: { type: integer, description: 'The wave that the rollout reached or reverted, if any.' }
             clusters: { $ref: '#/components/schemas/Strings', description: 'The clusters that the rollout reached or reverted. Omitted if the caller may read only some of the rollout''s objects.' }
@@ -1953,7 +1970,7 @@ components:
             client with `ingressGateway`. `host`: an external service.
         name: { type: string }
         group: { type: string, description: 'The path of the app''s group.' }
-        clusters: { $ref: '#/components/schemas/Strings', description: 'The clusters on which the app makes or serves calls, or the name of an entry in `clusterGroups`.' }
+        clusters: { $ref: '#/components/schemas/Strings', description: 'The clusters on which the app makes or serves calls, or the name of an entry in `clusterGroups`. The graph of one cluster omits the clusters that serve calls only after a failover.' }
     TrafficWay:
       type: object
       required: [clusters, possible, summary]

@@ -5,15 +5,11 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
-	"maps"
-	"reflect"
-	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
 
 	"github.com/meshwright/meshwright/api/intent"
-	"github.com/meshwright/meshwright/api/natural"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/cmd/internal/cli"
 	"github.com/meshwright/meshwright/intentapi/client"
@@ -95,10 +91,11 @@ func describeChange(e *response.HistoryEntry) string {
 	if e.Rollout != nil {
 		return describeRolloutUpdate(e.Rollout)
 	}
-	if e.Before == nil || e.After == nil {
-		return ""
+	var fields []string
+	for _, c := range e.Fields {
+		fields = append(fields, describeField(c))
 	}
-	return strings.Join(listDifferences("", fieldsOf(e.Before), fieldsOf(e.After)), ", ")
+	return strings.Join(fields, ", ")
 }
 
 func describeRolloutUpdate(u *response.RolloutUpdate) string {
@@ -120,92 +117,19 @@ func describeRolloutUpdate(u *response.RolloutUpdate) string {
 	return text
 }
 
-// fieldsOf returns an object as a tree of maps.
-func fieldsOf(o *response.Object) (fields map[string]any) {
-	text, err := json.Marshal(o)
-	if err != nil || json.Unmarshal(text, &fields) != nil {
-		panic("an object that came as JSON can't be converted to JSON and back")
-	}
-	return fields
-}
-
-// serverFields change with every write.
-var serverFields = []string{"metadata.resourceVersion", "metadata.generation", "metadata.updatedAt"}
-
-// listDifferences lists the fields that differ between before and after, with both values. path is the location
-// of before and after in their object.
-func listDifferences(path string, before, after any) []string {
-	if reflect.DeepEqual(before, after) || slices.Contains(serverFields, path) {
-		return nil
-	}
-	if changes, isNamedList := listEntryDifferences(path, before, after); isNamedList {
-		return changes
-	}
-	old, oldIsObject := before.(map[string]any)
-	updated, newIsObject := after.(map[string]any)
-	oldIsLeaf := !oldIsObject && before != nil
-	newIsLeaf := !newIsObject && after != nil
-	if oldIsLeaf || newIsLeaf {
-		return []string{fmt.Sprintf("%s %s → %s", path, summarize(before), summarize(after))}
-	}
-	fields := map[string]any{}
-	maps.Copy(fields, old)
-	maps.Copy(fields, updated)
-	var out []string
-	for _, name := range slices.Sorted(maps.Keys(fields)) {
-		out = append(out, listDifferences(strings.TrimPrefix(path+"."+name, "."), old[name], updated[name])...)
-	}
-	return out
-}
-
-// namedLists are the fields whose entries are identified by their names. The name of a rule in an allow list is its text.
-var namedLists = []string{"clients", "routes", "accessPoints", "allow"}
-
-// listEntryDifferences is like [listDifferences] for one of the namedLists. It reports false for any other field.
-func listEntryDifferences(path string, before, after any) (changes []string, isNamedList bool) {
-	field := path[strings.LastIndexByte(path, '.')+1:]
-	old, oldIsList := before.([]any)
-	updated, newIsList := after.([]any)
-	// A client without an allow list may make any call, so the first rule must not read as an addition.
-	togglesAllowList := field == "allow" && oldIsList != newIsList
-	if !slices.Contains(namedLists, field) || !oldIsList && !newIsList || togglesAllowList {
-		return nil, false
-	}
-
-	oldEntries, newEntries := indexEntries(old), indexEntries(updated)
-	all := maps.Clone(oldEntries)
-	maps.Copy(all, newEntries)
-	for _, name := range slices.SortedFunc(maps.Keys(all), natural.Compare) {
-		label := path + "." + name
-		if field == "allow" {
-			label = fmt.Sprintf("%s %q", path, name)
+func describeField(c response.FieldChange) string {
+	path, last := strings.Join(c.Field, "."), len(c.Field)-1
+	switch c.Effect {
+	case response.EntryAdded, response.EntryRemoved:
+		if c.Field[last-1] == "allow" {
+			path = fmt.Sprintf("%s %q", strings.Join(c.Field[:last], "."), c.Field[last])
 		}
-		switch {
-		case oldEntries[name] == nil:
-			changes = append(changes, label+" added")
-		case newEntries[name] == nil:
-			changes = append(changes, label+" removed")
-		default:
-			changes = append(changes, listDifferences(label, oldEntries[name], newEntries[name])...)
-		}
+		return path + " " + string(c.Effect)
+	case response.ListReordered:
+		return path + " reordered"
+	default:
+		return fmt.Sprintf("%s %s → %s", path, summarize(c.Before), summarize(c.After))
 	}
-	if len(changes) == 0 && len(all) > 0 {
-		changes = []string{path + " reordered"}
-	}
-	return changes, true
-}
-
-// indexEntries returns the entries of a list by name. An entry that is written as a string has only a name.
-func indexEntries(list []any) map[string]map[string]any {
-	entries := map[string]map[string]any{}
-	for _, item := range list {
-		entry, isObject := item.(map[string]any)
-		if !isObject {
-			entry = map[string]any{"name": item}
-		}
-		entries[fmt.Sprint(entry["name"])] = entry
-	}
-	return entries
 }
 
 // summarize shortens a value to fit into a cell.

@@ -3,37 +3,21 @@ package intentcmd
 import (
 	"testing"
 
-	"github.com/google/go-cmp/cmp"
-	"sigs.k8s.io/yaml"
+	"github.com/meshwright/meshwright/api/response"
 )
 
-func TestListDifferences(t *testing.T) {
-	for _, c := range []struct {
-		before, after string
-		want          []string
-	}{
-		{"{port: 80}", "{port: 81}", []string{"spec.port 80 → 81"}},
-		{"{}", "{clients: [till], routes: [{name: slow}]}", []string{"spec.clients.till added", "spec.routes.slow added"}},
-		{"{clients: [web, till]}", "{clients: [web]}", []string{"spec.clients.till removed"}},
-		{"{clients: [till]}", "{}", []string{"spec.clients.till removed"}},
-		{"{clients: [web, till]}", "{clients: [till, web]}", []string{"spec.clients reordered"}},
-		{"{clients: [till]}", "{clients: [{name: till, serviceAccount: cashier}]}", []string{"spec.clients.till.serviceAccount - → cashier"}},
-		{"{routes: [{name: slow, timeout: 1s}]}", "{routes: [{name: slow, timeout: 9s}]}", []string{"spec.routes.slow.timeout 1s → 9s"}},
-		{
-			"{clients: [{name: till, allow: [GET /a, POST /b]}]}", "{clients: [{name: till, allow: [GET /a, PUT /b]}]}",
-			[]string{`spec.clients.till.allow "POST /b" removed`, `spec.clients.till.allow "PUT /b" added`},
-		},
-		{"{clients: [till]}", "{clients: [{name: till, allow: [GET /a]}]}", []string{`spec.clients.till.allow - → ["GET /a"]`}},
-		{"{clients: [{name: till, allow: []}]}", "{clients: [till]}", []string{"spec.clients.till.allow [] → -"}},
-		{"{clients: [till]}", "{clients: [{name: till, accessPoints: [{name: keep}]}]}", []string{"spec.clients.till.accessPoints.keep added"}},
-		{"{allow: {fields: [zone]}}", "{allow: {fields: [region]}}", []string{`spec.allow.fields ["zone"] → ["region"]`}},
+func TestDescribeField(t *testing.T) {
+	till := func(rest ...string) []string { return append([]string{"spec", "clients", "till"}, rest...) }
+	for want, c := range map[string]response.FieldChange{
+		"spec.port 80 → 81":                         {Field: []string{"spec", "port"}, Effect: response.FieldChanged, Before: 80, After: 81},
+		"spec.clients reordered":                    {Field: []string{"spec", "clients"}, Effect: response.ListReordered},
+		"spec.clients.till added":                   {Field: till(), Effect: response.EntryAdded},
+		`spec.clients.till.allow "POST /b" removed`: {Field: till("allow", "POST /b"), Effect: response.EntryRemoved},
+		`spec.clients.till.allow - → ["GET /a"]`:    {Field: till("allow"), Effect: response.FieldSet, After: []any{"GET /a"}},
+		"spec.clients.till.allow [] → -":            {Field: till("allow"), Effect: response.FieldUnset, Before: []any{}},
 	} {
-		var specs []any
-		if err := yaml.Unmarshal([]byte("["+c.before+", "+c.after+"]"), &specs); err != nil {
-			t.Fatal(err)
-		}
-		if diff := cmp.Diff(c.want, listDifferences("spec", specs[0], specs[1])); diff != "" {
-			t.Errorf("%s to %s (-want +got):\n%s", c.before, c.after, diff)
+		if got := describeField(c); got != want {
+			t.Errorf("got %s, want %s", got, want)
 		}
 	}
 }
