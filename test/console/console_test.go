@@ -63,7 +63,7 @@ func TestFixCluster(t *testing.T) {
 	p.seeCall("frontend → catalog.shop.mesh.internal:8080", "Some requests")
 	p.checkAccessibility("graph")
 	p.click("Activity")
-	p.see("Changed the service catalog")
+	p.see("Changed port from 8666 to 8080 on the service catalog and changed targetPort from 8666 to 8080 on it")
 	p.see("The store is healthy")
 	p.checkAccessibility("activity")
 	p.setColors("dark")

@@ -110,8 +110,8 @@ func TestJoinsDoNotBuryChanges(t *testing.T) {
 
 	p := newPage(t, browser(t), 1400, 900)
 	p.open(node.URL() + "/ui/activity")
-	p.expectValue("[...document.querySelectorAll('.changes > li')].slice(0, 2).map((e) => e.querySelector('summary, span').textContent).join('|')",
-		"Agent joins, tokens or revocations for 151 clusters|Changed the service catalog")
-	p.click("Agent joins")
-	p.see("Created the cluster kiosk-149")
+	p.seeNewest("Added 150 clusters, issued a join token for 151 clusters, and admitted an agent for the cluster shop-1",
+		"Removed serviceAccount of the client frontend from the service catalog, changed port from 8080 to 8081 on it, and changed targetPort from 8080 to 8081 on it")
+	p.click("Added 150 clusters")
+	p.see("Added the cluster kiosk-149")
 }

@@ -29,9 +29,7 @@ var retailGroups = map[string]string{
 // retailDocuments returns the data centers, groups and services of the retail chain.
 func retailDocuments() string {
 	var out strings.Builder
-	write := func(kind, metadata, spec string) {
-		fmt.Fprintf(&out, "---\n{apiVersion: meshwright.io/v1, kind: %s, metadata: {%s}, spec: {%s}}\n", kind, metadata, spec)
-	}
+	write := func(kind, metadata, spec string) { out.WriteString(document(kind, metadata, spec)) }
 	for i, name := range []string{"dc-frankfurt", "dc-virginia"} {
 		write("Cluster", "name: "+name+", labels: {tier: dc}", fmt.Sprintf("network: %s, region: %s, authorities: [%[1]s.edge.example], "+
 			"gateways: [{name: eastwestgateway, role: eastwest, addresses: [203.0.113.%[3]d]}]", name, []string{"eu-west", "us-east"}[i], i+1))
@@ -142,7 +140,7 @@ func startRetail(t *testing.T) (*meshwright.Node, []view) {
 		{"join", "/ui/join", []string{"Approve an agent only if"}},
 		{"deletion", "/ui/deletion?name=" + deleted, []string{"Status"}},
 		{"rollout", "/ui/rollouts/" + path.Base(rollout), []string{"4 in sync"}},
-		{"activity", "/ui/activity", []string{"Leader", "Created 300 clusters", "Access logs", "4f2a9c1 Ann <ann@example.com>"}},
+		{"activity", "/ui/activity", []string{"Leader", "Added 300 clusters", "Access logs", "4f2a9c1 Ann <ann@example.com>"}},
 	}
 }
 

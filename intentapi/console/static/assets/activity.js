@@ -1,33 +1,44 @@
 // The Activity page: the history, the rollouts, and the state of the store.
 
+import { actionsOf, describeActions, maxActions, summarize, summarizeEnrollments } from './actions.js';
 import { get, nextPage, request } from './api.js';
-import { deletionURL, isDelivered } from './delivery.js';
-import { ago, authored, count, fill, h, icon, panel, table } from './dom.js';
+import { ago, count, fill, h, icon, panel, table } from './dom.js';
 import { fleet, whenLoaded } from './fleetstate.js';
-import { describePath, intentLink, pluralOf } from './intents.js';
+import { describePath, pluralOf, projectOf } from './intents.js';
 import { rolloutList } from './rollout.js';
 import { keepCurrent } from './table.js';
 
-const effects = { created: 'created', replaced: 'changed', deleted: 'deleted' };
+const maxListed = 3; // the changes of one write, or its projects
 
 /** Quotes the message of a write. Its author can write anything, so it must not look like the console's own text. */
 const quoted = (message) => message && h('p.faint', h('q', message));
 
-const describeUpdate = ({ phase, wave, rollback }) => (wave ? `wave ${wave} ${rollback ? 'rolled back' : 'started'}` : phase.replace(/\B[A-Z]/g, ' $&').toLowerCase());
+/** Returns an element that expands to a list. The list is rendered only then, because it may be long. */
+function expandable(summary, listItems) {
+  const inside = h('ul');
+  const details = h('details', h('summary', summary), inside);
+  details.addEventListener('toggle', () => fill(inside, listItems()), { once: true });
+  return details;
+}
 
-function changeItem({ revision, at, by, message, path, effect, rollout }) {
-  const link = effect === 'deleted' && isDelivered(path) ? intentLink(path, deletionURL(path)) : intentLink(path);
-  return h('li', ago(at), h('div', h('span', `${authored(by, effects[effect])} the `, link), quoted(message), h('small', [describePath(path).place, rollout && describeUpdate(rollout), `revision ${revision}`].filter(Boolean).join(' · '))));
+const footnote = (...parts) => h('small', parts.filter(Boolean).join(' · '));
+
+function changeItem(change) {
+  const { revision, at, by, message, path } = change;
+  const actions = actionsOf(change);
+  return h('li', ago(at), h('div', summarize([change]),
+    actions.length > maxActions && expandable(count(actions.length, 'change'), () => actions.map((action) => h('li', describeActions([action], by)))),
+    quoted(message), footnote(describePath(path).place, `revision ${revision}`)));
 }
 
 /** Returns one item that expands to a list of changes. */
 function collapsedItem(summary, changes) {
   const [newest, oldest] = [changes[0], changes.at(-1)];
-  const inside = h('ul');
-  const details = h('details', h('summary', summary), inside);
-  details.addEventListener('toggle', () => { if (!inside.firstChild) fill(inside, changes.map(changeItem)); });
-  return h('li', ago(newest.at), h('div', details, newest.revision === oldest.revision && quoted(newest.message),
-    h('small', newest.revision === oldest.revision ? `revision ${newest.revision}` : `revisions ${oldest.revision} to ${newest.revision}`)));
+  const isOneWrite = newest.revision === oldest.revision;
+  const projects = [...new Set(changes.map(({ path }) => projectOf(path)).filter(Boolean))];
+  return h('li', ago(newest.at), h('div', expandable(summary.textContent, () => changes.map(changeItem)), isOneWrite && quoted(newest.message),
+    footnote(projects.length > maxListed ? count(projects.length, 'project') : projects.join(', '),
+      isOneWrite ? `revision ${newest.revision}` : `revisions ${oldest.revision} to ${newest.revision}`)));
 }
 
 /**
@@ -51,42 +62,30 @@ function groupChanges(changes) {
   return groups;
 }
 
-/** Summarizes a large write, as in "Created 300 clusters". */
-function summarizeWrite(changes) {
-  const [{ by, effect, path }] = changes;
-  const { kind } = describePath(path);
-  const verb = changes.every((change) => change.effect === effect) ? effects[effect] : 'changed';
-  const plural = changes.every((change) => describePath(change.path).kind === kind) && pluralOf(kind);
-  return `${authored(by, verb)} ${count(changes.length)} ${plural || 'objects'}`;
-}
-
-const maxListedPerWrite = 3;
-
 /** Lists changes. A large write, such as an import, is collapsed into one item, and so are consecutive enrollments. */
 export function changeItems(all) {
   return groupChanges(all).flatMap(({ enrolls, changes }) => {
-    if (enrolls) {
-      const clusters = new Set(changes.map(({ path }) => describePath(path).cluster).filter(Boolean));
-      return collapsedItem(`Agent joins, tokens or revocations for ${clusters.size === 1 ? [...clusters][0] : count(clusters.size, 'cluster')}`, changes);
-    }
-    if (changes.length <= maxListedPerWrite) return changes.map(changeItem);
-    return collapsedItem(summarizeWrite(changes), changes);
+    if (changes.length <= (enrolls ? 1 : maxListed)) return changes.map(changeItem);
+    return collapsedItem(enrolls ? summarizeEnrollments(changes) : summarize(changes), changes);
   });
 }
 
 const minGroups = 20;
 const maxPages = 25;
 
-/** Reads pages of the history until they fill the list. After many joins, a whole page can collapse into one item. */
-async function readChanges(path, signal) {
-  const changes = [];
-  let next = path;
-  for (let pages = 0; next && pages < maxPages && groupChanges(changes).length < minGroups; pages++) {
+/**
+ * Reads pages of the history until they fill the list. After many joins, a whole page can collapse into one item.
+ * The last item may continue on the next page, so its changes are returned as pending, for the next call.
+ */
+async function readChanges({ next, pending = [] }, signal) {
+  const changes = [...pending];
+  for (let pages = 0; next && pages < maxPages && groupChanges(changes).length <= minGroups; pages++) {
     const { body, headers } = await request(next, { signal });
     changes.push(...body);
     next = nextPage(headers);
   }
-  return { changes, next };
+  const groups = groupChanges(changes);
+  return { changes, next, pending: next && groups.length > 1 ? changes.splice(-groups.at(-1).changes.length) : [] };
 }
 
 function memberRow(member) {
@@ -117,24 +116,23 @@ export async function render({ main, query, signal }) {
     panel('Changes', h('div.tools', h('label', { for: 'author' }, 'Author'), author), list, more),
     h('div', panel('Rollouts', rollouts), panel('Store', health, members), panel('Objects', objects))));
 
-  let next = null;
+  let page;
   let showsEarlier = false; // while the user reads earlier changes, a new change must not reset the list
-  const showChanges = async (path, isEarlier) => {
+  const showChanges = async (position, isEarlier) => {
     showsEarlier = isEarlier;
-    const page = await readChanges(path, signal);
-    ({ next } = page);
-    more.hidden = !next;
+    page = await readChanges(position, signal);
+    more.hidden = !page.next;
     const items = changeItems(page.changes);
     if (isEarlier) list.append(...items);
     else fill(list, items.length ? items : h('li.faint', 'No changes.'));
   };
   const reloadChanges = () => {
     const by = author.value.trim();
-    return showChanges(`/v2/history?omitObjects=true&limit=200${by ? `&by=${encodeURIComponent(by)}` : ''}`, false)
+    return showChanges({ next: `/v2/history?omitObjects=true&limit=200${by ? `&by=${encodeURIComponent(by)}` : ''}` }, false)
       .catch((error) => { if (!signal.aborted) fill(list, h('li.faint', error.message)); });
   };
   author.addEventListener('change', reloadChanges);
-  more.addEventListener('click', () => showChanges(next, true));
+  more.addEventListener('click', () => showChanges(page, true));
 
   let revision;
   await whenLoaded(signal);

@@ -5,7 +5,7 @@ import { describe, outcomeBadge } from './callers.js';
 import { qualifiedName, shortName } from './clusternames.js';
 import { compareNames, count, failure, fill, h, icon, panel, sentence, table } from './dom.js';
 import { fleet } from './fleetstate.js';
-import { describePath, groupSelect, serviceURL } from './intents.js';
+import { describePath, groupSelect, projectOf, serviceURL } from './intents.js';
 import { keepCurrent } from './table.js';
 
 const minReadableScale = 0.7; // a drawing that doesn't fit at this scale scrolls sideways
@@ -48,9 +48,30 @@ function interactiveDrawing({ drawing, nodes, calls }) {
   return root;
 }
 
+/** Returns the names of nodes by their IDs. Apps that share their name are prefixed with qualifier(node). */
+function distinctNames(nodes, qualifier) {
+  const byName = Map.groupBy(nodes, ({ name }) => name);
+  return new Map(nodes.map((node) => [node.id, node.group && byName.get(node.name).length > 1 ? `${qualifier(node)}/${node.name}` : node.name]));
+}
+
+/** Lists the apps of each frame in the drawing. Unlike a large drawing, the list fits on a screen. */
+function appList({ nodes, calls }) {
+  const sortedGroups = (items, key) => [...Map.groupBy(items, key)].sort(([a], [b]) => compareNames(a, b));
+  const appLinks = (apps) => {
+    const names = distinctNames(apps, ({ group }) => describePath(group).name);
+    return apps.toSorted((a, b) => compareNames(names.get(a.id), names.get(b.id))).map((app) => {
+      const href = boxURL(app, calls);
+      return [h(href ? 'a' : 'span', { href, title: describePath(app.group).fullName }, names.get(app.id)), ' '];
+    });
+  };
+  const places = sortedGroups(nodes.filter(({ kind }) => kind === 'app'), ({ clusters }) => clusters?.map(shortName).join(', ') ?? 'No reachable cluster');
+  return places.length > 0 && h('ul.places', { 'aria-label': 'Apps by cluster and project' }, places.map(([clusters, apps]) => h('li.panel', h('h2', clusters),
+    h('dl', sortedGroups(apps, ({ group }) => projectOf(group)).map(([project, own]) => [h('dt', project), h('dd', appLinks(own))])))));
+}
+
 /** Returns a table with one row for each call, or several rows if the call differs between clusters. */
 function callTable({ nodes, calls }) {
-  const names = new Map(nodes.map(({ id, name }) => [id, name]));
+  const names = distinctNames(nodes, ({ group }) => describePath(group).fullName);
   return table('Calls', ['Call', 'From', 'Result', 'Details'], calls.flatMap((call) => call.ways.flatMap((way) => way.outcomes.map((outcome) => h('tr',
     h('th', { scope: 'row' }, `${names.get(call.from)} → `, h('a', { href: serviceURL(call.intent) }, `${call.host}:${call.port}`)),
     h('td', outcome.clusters.map(shortName).join(', '), call.identity && h('div.hint', `as ${call.identity}`)),
@@ -104,7 +125,7 @@ export async function render({ main, query, signal }) {
       summary.textContent = graph.calls.length ? `${count(graph.calls.length, 'call')} between ${count(graph.nodes.length, 'app or host', 'apps and hosts')}`
         : 'There are no calls, because no service has a client.';
       fill(content, graph.note && h('p.notice.warned', icon('warning'), h('span', `${sentence(graph.note)}.`)),
-        graph.calls.length > 0 && [drawingPanel(graph), panel('Calls', callTable(graph))],
+        graph.calls.length > 0 && [appList(graph), drawingPanel(graph), panel('Calls', callTable(graph))],
         graph.clusterGroups && panel('Cluster groups', graph.clusterGroups.map(groupItem)));
     } catch (error) {
       if (signal.aborted || requested !== applied) return;

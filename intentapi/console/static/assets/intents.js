@@ -50,6 +50,9 @@ export function describePath(path) {
   return { kind, noun, name: cluster, cluster, fullName };
 }
 
+/** Returns the name of the project that contains the object at a path, or undefined if there is none. */
+export const projectOf = (path) => /^\/v2\/projects\/([^/]+)/.exec(path)?.[1];
+
 /** Returns the qualified name of the object at a path. */
 export function nameOf(path) {
   const { kind, fullName } = describePath(path);

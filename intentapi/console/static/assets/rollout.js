@@ -56,7 +56,7 @@ export const runningRollouts = (all) => all.some(isActive) && h('ul.running', { 
 /** Lists the latest rollouts, and any older ones that are still in progress. */
 export const rolloutList = (all) => h('ul.delivery', all.filter((rollout, i) => i < 8 || isActive(rollout)).map(({ name, phase, strategy, changeMessage, createdAt, by }) => h('li',
   rolloutLink(name), badge(phases[phase].look), h('p.faint', strategy.description && `${strategy.description} · `, changeMessage && [h('q', changeMessage), ' · '], by && `${by} · `, ago(createdAt)))),
-!all.length && h('li.faint', 'There are no rollouts. Start one with ', h('code', 'meshwright apply --rollout'), '.'));
+!all.length && h('li.faint', h('span', 'There are no rollouts. Start one with ', h('code', 'meshwright apply --rollout'), '.')));
 
 export async function render({ main, rest, signal }) {
   const path = `/v2/rollouts/${encodeURIComponent(rest[0])}`;
