@@ -51,7 +51,7 @@ type TrafficNode struct {
 	Kind     NodeKind    `json:"kind"`
 	Name     string      `json:"name"`
 	Group    intent.Path `json:"group,omitempty"`    // set for an app
-	Clusters []string    `json:"clusters,omitempty"` // clusters from which the app calls or in which it is called
+	Clusters []string    `json:"clusters,omitempty"` // where the app calls or is called; in the graph of one cluster, without failover
 }
 
 // Title returns the node's name for use in a sentence. An app's title is project/group/app, because the apps and
