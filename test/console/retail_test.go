@@ -130,7 +130,7 @@ func startRetail(t *testing.T) (*meshwright.Node, []view) {
 		{"fleet", "/ui/", []string{"wave 2 of 4", "11 of 303 clusters need attention", "1 is unverified"}},
 		{"cluster", "/ui/clusters/shop-0042", []string{"Istiod rejects"}},
 		{"agent", "/ui/clusters/lab", []string{"last reported"}},
-		{"services", "/ui/services", []string{"30 services"}},
+		{"services", "/ui/services", []string{"30 services", " of 301 in sync", "3 never seen"}},
 		{"sets", "/ui/sets", []string{"1 apply set"}},
 		{"set", "/ui/sets/retail", []string{"Clusters that need attention", "Drifted documents"}},
 		{"full-graph", "/ui/graph", []string{"till → prices"}},
