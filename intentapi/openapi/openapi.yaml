@@ -280,7 +280,7 @@ components:
     omitObjects:
       name: omitObjects
       in: query
-      description: 'Omit the objects before and after each change.'
+      description: 'Omit the objects before and after each change, and the values in `fields` that exceed 512 bytes.'
       schema: { type: boolean, default: false }
     historySince:
       name: sinceRevision
@@ -1666,7 +1666,7 @@ components:
         The other rollouts that are still delivering some of this write's objects.
     RolloutStep:
       type: object
-      required: [wave, clusters]
+      required: [wave]
       additionalProperties: false
       description: >-
         A set of clusters that receive the change together. A wave is split into several steps if some of its clusters
@@ -1676,8 +1676,8 @@ components:
         clusters:
           $ref: '#/components/schemas/Strings'
           description: >-
-            The clusters, each as provider/cluster or as the name of an entry in `clusterGroups`. In the list of all
-            rollouts, more than three clusters are shown only as a count.
+            The clusters, each as provider/cluster or as the name of an entry in `clusterGroups`. The list of all
+            rollouts omits this field and `required`.
         required:
           type: object
           additionalProperties: { $ref: '#/components/schemas/Strings' }
@@ -1779,7 +1779,8 @@ components:
             properties:
               path: { type: string, description: 'The path of the object.' }
               cells: { type: array, description: 'A list of values for each column, such as a service''s ports.', items: { type: array, items: { type: string } } }
-              state: { type: string, description: 'The cluster''s state, or the intent''s worst state on any cluster. Omitted for an intent that affects no cluster.' }
+              sync: { type: object, additionalProperties: { type: integer }, description: 'The number of an intent''s clusters in each sync state. Omitted for other objects, and for an intent that affects no cluster.' }
+              health: { type: object, additionalProperties: { type: integer }, description: 'Like `sync`, for the health states.' }
               annotations: { type: object, additionalProperties: { type: string }, description: 'The object''s annotations. Included only if the parameter `path` names this object.' }
         silentMembers: { $ref: '#/components/schemas/SilentMembers' }
     HistoryEntry:
@@ -1795,6 +1796,22 @@ components:
         effect: { type: string, enum: [created, replaced, deleted] }
         before: { type: object, description: 'The metadata and the document''s spec before the change, if the object existed. To roll back to this version, specify its resourceVersion.' }
         after: { type: object, description: 'The metadata and the document''s spec after the change, if the object still exists.' }
+        fields:
+          type: array
+          description: 'The differences between `before` and `after`, if the object was replaced. `omitObjects` keeps them.'
+          items:
+            type: object
+            required: [field, effect]
+            additionalProperties: false
+            properties:
+              field: { $ref: '#/components/schemas/Strings', description: 'The path to the field, such as `[spec, clients, frontend, allow]`. Clients, routes and access points are identified by their names, and rules by their text.' }
+              effect: { type: string, enum: [set, changed, unset, added, removed, reordered], description: 'A field is `set`, `changed` or `unset`. A client, a route, an access point or a rule is `added` or `removed`, and their list may be `reordered`.' }
+              before: { description: 'The old value, if any.' }
+              after: { description: 'The new value, if any.' }
+        agent:
+          type: array
+          description: 'What a change to the agent record at `path` did: it revoked the certificates, issued a join token, admitted an agent, or accepted a paused update.'
+          items: { type: string, enum: [revoked, tokenIssued, admitted, accepted] }
         rollout:
           type: object
           required: [phase]
@@ -1802,6 +1819,7 @@ components:
           description: 'What the rollout at `path` did. An object''s history includes the steps of the rollouts that delivered it.'
           properties:
             phase: { type: string, enum: [Progressing, Soaking, Paused, RollingBack, Succeeded, RolledBack, Superseded] }
+            previousPhase: { type: string, enum: [Progressing, Soaking, Paused, RollingBack, Succeeded, RolledBack, Superseded], description: 'Set if this revision has changed the phase of an existing rollout.' }
             reason: { type: string, description: 'Why the rollout was paused, rolled back or superseded at this revision.' }
             wave: { type: integer, description: 'The wave that the rollout reached or reverted, if any.' }
             clusters: { $ref: '#/components/schemas/Strings', description: 'The clusters that the rollout reached or reverted. Omitted if the caller may read only some of the rollout''s objects.' }
@@ -1902,10 +1920,16 @@ components:
         instead of listing the clusters.
       items:
         type: object
-        required: [name, clusters]
+        required: [name, description, clusters]
         additionalProperties: false
         properties:
-          name: { type: string, description: 'A descriptive name that is unique within the response, such as "300 clusters with tier=shop".' }
+          name:
+            type: string
+            description: >-
+              The name that other fields use for the group. It is unique within the response, and is never a cluster's
+              name. It is a label selector, such as `tier=shop`, if the selector matches exactly these clusters.
+              Otherwise it ends with a number, as in `tier=shop#1` or `group#1`.
+          description: { type: string, description: 'The text to show for the group, such as "300 clusters with tier=shop".' }
           clusters: { $ref: '#/components/schemas/Strings', description: 'The group''s clusters, each as provider/cluster.' }
     Traffic:
       type: object
@@ -1953,7 +1977,7 @@ components:
             client with `ingressGateway`. `host`: an external service.
         name: { type: string }
         group: { type: string, description: 'The path of the app''s group.' }
-        clusters: { $ref: '#/components/schemas/Strings', description: 'The clusters on which the app makes or serves calls, or the name of an entry in `clusterGroups`.' }
+        clusters: { $ref: '#/components/schemas/Strings', description: 'The clusters on which the app makes or serves calls, or the name of an entry in `clusterGroups`. The graph of one cluster omits the clusters that serve calls only after a failover.' }
     TrafficWay:
       type: object
       required: [clusters, possible, summary]
@@ -2948,6 +2972,7 @@ components:
             behind: { type: integer, description: 'The number of clusters that lag behind, regardless of their state.' }
             withProblems: { type: integer }
             needsAttention: { type: integer, description: 'The number of clusters that are not InSync, or are Degraded.' }
+            sync: { type: object, additionalProperties: { type: integer }, description: 'The number of clusters in each sync state.' }
             health: { type: object, additionalProperties: { type: integer }, description: 'The number of clusters in each health state.' }
             unknown:
               type: integer
