@@ -22,6 +22,7 @@ import (
 	"github.com/meshwright/meshwright/internal/access"
 	"github.com/meshwright/meshwright/internal/access/accesstest"
 	"github.com/meshwright/meshwright/internal/fleettest"
+	"github.com/meshwright/meshwright/internal/meshca/meshcatest"
 	"github.com/meshwright/meshwright/internal/testing/testfile"
 	"github.com/meshwright/meshwright/internal/testing/wait"
 	"github.com/meshwright/meshwright/internal/testing/xdstest"
@@ -87,7 +88,9 @@ func TestAgentCertificates(t *testing.T) {
 	ctx := metadata.AppendToOutgoingContext(t.Context(), "authorization", "Bearer x")
 	diff(t, "a token that nobody can check", [2]string{"shop/rb", "shop/rb"}, firstRoutes(ctx, t, g.over("b.example")))
 	check("the certificate of another authority", unauthenticated, foreign)
-	check("an expired certificate", unauthenticated, agents.certificate("edge/a", now.Add(-91*24*time.Hour)))
+	check("an expired certificate", unauthenticated, agents.certificate("edge/a", now.Add(-366*24*time.Hour)))
+	meshCA := meshcatest.NewClusterCA(t, meshcatest.NewIssuingCA(t, now), "meshwright", now)
+	check("a certificate from a mesh CA", unauthenticated, meshcatest.Issue(t, meshCA, "URI:"+access.AgentName(clusterPath("a"))))
 	check("a certificate for an unknown cluster", unauthenticated, agents.certificate("edge/new", now))
 	g.store.apply(t, newAgentCA(t).op())
 	check("the certificate of the old authority", unauthenticated, agent)

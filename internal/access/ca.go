@@ -17,12 +17,15 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
+	"github.com/meshwright/meshwright/internal/meshca"
 	"github.com/meshwright/meshwright/internal/state"
 )
 
 const (
-	caLifetime                 = 10 * 365 * 24 * time.Hour
-	clusterCertificateLifetime = 90 * 24 * time.Hour
+	caLifetime = 10 * 365 * 24 * time.Hour
+	// A cluster that has been offline can return without an approval for as long as its mesh CA is valid. A
+	// shorter lifetime would not contain a thief, who can renew the certificate until it is revoked.
+	clusterCertificateLifetime = meshca.Lifetime
 )
 
 // agentTrustDomain is the SPIFFE trust domain of the certificates that a [CA] issues.
@@ -110,7 +113,7 @@ func (c *CACache) CA(st *state.State) (*CA, error) {
 }
 
 // IssueClusterCertificate issues a client certificate that grants the cluster role for cluster, which has the form
-// provider/cluster. The certificate is valid from now for 90 days, or until the CA expires if that is sooner.
+// provider/cluster. The certificate is valid from now for a year, or until the CA expires if that is sooner.
 // publicKey must be an ECDSA P-256 key.
 func (a *CA) IssueClusterCertificate(cluster string, publicKey any, now time.Time) (*x509.Certificate, error) {
 	if key, ok := publicKey.(*ecdsa.PublicKey); !ok || key.Curve != elliptic.P256() {

@@ -64,7 +64,7 @@ func TestClusterCertificate(t *testing.T) {
 	if diff := cmp.Diff([]string{"acme/shop-1"}, id.BoundClusters(state.New())); diff != "" {
 		t.Errorf("clusters of the certificate (-want +got):\n%s", diff)
 	}
-	if got := certificate.NotAfter.Sub(certificate.NotBefore); got != 90*24*time.Hour {
+	if got := certificate.NotAfter.Sub(certificate.NotBefore); got != 365*24*time.Hour {
 		t.Errorf("the certificate is valid for %s", got)
 	}
 }
@@ -233,7 +233,8 @@ func TestIdentifyAgent(t *testing.T) {
 		"valid":                       {a, now, ""},
 		"a hub's clock is behind":     {a, now.Add(-time.Minute), ""},
 		"a hub's clock is wrong":      {a, now.Add(-10 * time.Minute), "has expired"},
-		"expired":                     {a, now.Add(91 * 24 * time.Hour), "has expired: start the agent with a new join token"},
+		"on its last day":             {a, now.Add(364 * 24 * time.Hour), ""},
+		"expired":                     {a, now.Add(366 * 24 * time.Hour), "has expired: start the agent with a new join token"},
 		"of another authority":        {accesstest.NewAgentCA(t, now), now, "not issued by a CA that this hub trusts"},
 		"of an authority that is old": {a, now.Add(11 * 365 * 24 * time.Hour), "has expired"},
 	} {

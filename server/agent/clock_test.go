@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/access/accesstest"
 	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/internal/testing/wait"
@@ -65,15 +66,59 @@ func TestClockSkew(t *testing.T) {
 	}
 }
 
+// newOldFleet returns a fleet whose agent CA is two years old, and a cluster of that age.
+func newOldFleet(t *testing.T) (*fleet, intent.Path) {
+	t.Helper()
+	f, cluster, createdAt := newFleet(t, fleettest.Fleet(t, 2)), fleettest.ClusterPath(2), time.Now().AddDate(-2, 0, 0)
+	f.ca = accesstest.NewAgentCA(t, createdAt)
+	create := fleettest.PutOp(t, cluster, fleettest.ClusterSpec(2))
+	create.State = &v1.ObjectState{CreatedAt: createdAt}
+	f.store.MustApply(t, putCA(t, f.ca), create)
+	return f, cluster
+}
+
+// TestSpareMachine starts agents that have been off for months, during which a rotation of the agent CA may have
+// begun. Each agent must return without an approval, and renew its certificate.
+func TestSpareMachine(t *testing.T) {
+	for name, test := range map[string]struct {
+		age       time.Duration
+		isRotated bool
+	}{
+		"half a year":               {183 * day, false},
+		"on the last day":           {364 * day, false},
+		"half a year, and a new CA": {183 * day, true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			f, cluster := newOldFleet(t)
+			h := f.startHub("")
+			c, current := f.config(cluster, h), f.ca
+			f.backdate(c, test.age)
+			if test.isRotated {
+				current = accesstest.NewAgentCA(t, time.Now())
+				current.Certificates = append(current.Certificates, f.ca.Certificates...)
+				f.store.MustApply(t, putCA(t, current))
+			}
+
+			r := f.startInSync(c, h)
+			wait.True(t, "the agent has a certificate for another year from the current CA", func() bool {
+				certificate := r.identity.current.Load().certificate
+				return time.Until(certificate.NotAfter) > 364*day && certificate.CheckSignatureFrom(current.Certificates[0]) == nil
+			})
+			if n := f.store.State().Len(intent.KindJoinRequest); n > 0 {
+				t.Errorf("the agent has created %d join requests", n)
+			}
+		})
+	}
+}
+
 // TestExpiredCertificate reconnects an agent after its certificate has expired. The agent must wait until its
 // new key is approved.
 func TestExpiredCertificate(t *testing.T) {
-	f := newFleet(t, fleettest.Fleet(t, 2))
-	h, cluster := f.startHub(""), fleettest.ClusterPath(1)
-	f.ca = accesstest.NewAgentCA(t, time.Now().Add(-200*day))
-	f.store.MustApply(t, putCA(t, f.ca))
+	f, cluster := newOldFleet(t)
+	h := f.startHub("")
 	c := f.config(cluster, h)
-	f.backdate(c, 100*day)
+	f.backdate(c, 366*day)
 	r := startAgent(t, c)
 	var key string
 	wait.True(t, "the agent has a join request", func() bool {
@@ -83,6 +128,9 @@ func TestExpiredCertificate(t *testing.T) {
 		}
 		return false
 	})
+	if r.mirror.Snapshot(cluster) != nil {
+		t.Error("the agent has received its configuration with an expired certificate")
+	}
 	f.store.MustApply(t, intent.PutOp(intent.AgentPath(cluster), &intent.AgentSpec{JoinTokens: []intent.JoinToken{{UsedBy: key, ExpiresAt: time.Now().Add(time.Hour)}}}))
 	f.waitInSync(r, h)
 }

@@ -14,13 +14,14 @@ import (
 
 	"github.com/meshwright/meshwright/internal/access"
 	"github.com/meshwright/meshwright/internal/agentpb"
+	"github.com/meshwright/meshwright/internal/meshca"
 )
 
 // renewalInterval is how often the agent checks with the hub whether its certificate is due for renewal.
 const renewalInterval = 10 * time.Minute
 
-// renewer renews the agent's certificate when a third of its lifetime has passed by the hub's clock, when the
-// hub's CAs have changed, or when the hub refuses the certificate.
+// renewer renews the agent's certificate as often as the mesh CA, by the hub's clock. It also renews the
+// certificate when the hub's CAs have changed, or when the hub refuses the certificate.
 type renewer struct {
 	upstream *upstream
 	identity *identityFile
@@ -96,7 +97,8 @@ func (r *renewer) check(ctx context.Context) (isDue bool, err error) {
 	r.clock.set(now)
 	id := r.identity.current.Load()
 	age, lifetime := now.Sub(id.certificate.NotBefore), id.certificate.NotAfter.Sub(id.certificate.NotBefore)
-	return age > lifetime/3 || !slices.Equal(info.Authorities, access.KeyFingerprints(id.cas)), nil
+	maxAge := min(meshca.RenewalInterval, lifetime/3) // the lifetime is short if the agent CA is about to expire
+	return age > maxAge || !slices.Equal(info.Authorities, access.KeyFingerprints(id.cas)), nil
 }
 
 func (r *renewer) tryRenewal(ctx context.Context, isRefused bool) {

@@ -100,7 +100,7 @@ func TestRequestLimits(t *testing.T) {
 // request. This needs a test because X.509 verification checks the expiration time before the signature.
 func TestForgedExpiredCertificate(t *testing.T) {
 	h, stranger := newHub(t), newAgent(t)
-	long := h.now.Add(-200 * 24 * time.Hour)
+	long := h.now.Add(-400 * 24 * time.Hour)
 	certificate, err := accesstest.NewAgentCA(t, long).IssueClusterCertificate(shop.ClusterName(), &stranger.key.PublicKey, long)
 	if err != nil {
 		t.Fatal(err)

@@ -1,6 +1,7 @@
 package enrollment_test
 
 import (
+	"crypto/ecdsa"
 	"net"
 	"regexp"
 	"testing"
@@ -10,6 +11,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
+	"github.com/meshwright/meshwright/internal/access"
 	"github.com/meshwright/meshwright/internal/agentpb"
 	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/internal/meshca/meshcatest"
@@ -39,5 +41,33 @@ func TestIssuedMeshCAs(t *testing.T) {
 	logged := regexp.MustCompile(`msg="mesh CA issued.* peer=\S+`).FindAllString(h.log.String(), -1)
 	if diff := cmp.Diff([]string{line, line}, logged); diff != "" {
 		t.Errorf("log (-want +got):\n%s", diff)
+	}
+}
+
+// TestMeshCAAdmitsNoAgent tries to renew with a cluster's mesh CA, and with a certificate that the mesh CA has issued
+// in the agent's name. Neither may even create a join request, although an admin has made the hub's issuing CA the
+// agent CA, and the cluster has the agents' trust domain.
+func TestMeshCAAdmitsNoAgent(t *testing.T) {
+	h := newHub(t)
+	issuer := meshcatest.NewIssuingCA(t, h.now)
+	encoded := meshcatest.Encode(t, issuer)
+	h.apply(fleettest.PutOp(t, intent.AgentCAPath, &v1.AgentCASpec{Certificate: encoded.Chain, PrivateKey: encoded.PrivateKey}))
+	meshCA := meshcatest.NewClusterCA(t, issuer, "meshwright", h.now)
+	forged := meshcatest.Issue(t, meshCA, "URI:"+access.AgentName(shop))
+
+	before := h.store.State().Revision()
+	var got []string
+	for _, thief := range []*agent{
+		{meshCA.Key.(*ecdsa.PrivateKey), &agentpb.Credentials{Certificate: meshCA.Chain[0].Raw}},
+		{forged.PrivateKey.(*ecdsa.PrivateKey), &agentpb.Credentials{Certificate: forged.Certificate[0]}},
+	} {
+		got = append(got, thief.renew(h, func(*agentpb.RenewRequest) {}))
+	}
+	want := []string{"the client certificate is not an agent certificate", "the client certificate was not issued by a CA that this hub trusts"}
+	if diff := cmp.Diff(want, got); diff != "" {
+		t.Errorf("the rejections (-want +got):\n%s", diff)
+	}
+	if after := h.store.State().Revision(); after != before {
+		t.Errorf("the attempts caused %d writes", after-before)
 	}
 }

@@ -264,8 +264,9 @@ func TestRenew(t *testing.T) {
 		want   string
 	}{
 		"valid":                 {func(*hub) {}, asIs, ""},
-		"valid for another day": {func(h *hub) { h.now = h.now.Add(89 * 24 * time.Hour) }, asIs, ""},
-		"expired":               {func(h *hub) { h.now = h.now.Add(90*24*time.Hour + time.Second) }, asIs, "the agent's certificate expired at "},
+		"valid for another day": {func(h *hub) { h.now = h.now.Add(364 * 24 * time.Hour) }, asIs, ""},
+		"expired":               {func(h *hub) { h.now = h.now.Add(365*24*time.Hour + time.Second) }, asIs, "the agent's certificate expired at "},
+		"revoked while offline": {func(h *hub) { h.now = h.now.Add(time.Hour); h.revoke(); h.now = h.now.AddDate(0, 11, 0) }, asIs, "was revoked"},
 		"revoked at once":       {func(h *hub) { h.now = h.now.Add(time.Second); h.revoke() }, asIs, "was revoked"},
 		"of a deleted cluster":  {(*hub).deleteCluster, asIs, "was revoked"},
 		"of another authority":  {(*hub).replaceCA, asIs, "not issued by a CA that this hub trusts"},
