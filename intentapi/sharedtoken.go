@@ -29,6 +29,8 @@ func createSharedToken(r *request) (*rest.Response, error) {
 	}
 	fields := body["spec"].(map[string]any)
 	spec := &intent.SharedTokenSpec{Provider: fields["provider"].(string)}
+	spec.Region, _ = fields["region"].(string)
+	spec.Zone, _ = fields["zone"].(string)
 	suffix, _ := fields["trustDomainSuffix"].(string)
 	spec.TrustDomainSuffix, spec.MeshCA = cmp.Or(suffix, r.State.Settings().HostSuffix), v1.CAFromCluster
 	if r.State.MeshCA() != nil {
@@ -83,7 +85,9 @@ func listSharedTokens(r *request) (*rest.Response, error) {
 	tokens := []response.SharedToken{}
 	for o := range r.State.List(intent.KindSharedToken, "") {
 		t := o.SharedTokenSpec()
-		tokens = append(tokens, response.SharedToken{ID: o.Path.Name(), Provider: t.Provider, Labels: t.Labels, TrustDomainSuffix: t.TrustDomainSuffix, ExpiresAt: t.ExpiresAt})
+		tokens = append(tokens, response.SharedToken{
+			ID: o.Path.Name(), Provider: t.Provider, Labels: t.Labels, Region: t.Region, Zone: t.Zone, TrustDomainSuffix: t.TrustDomainSuffix, ExpiresAt: t.ExpiresAt,
+		})
 	}
 	return &rest.Response{Status: http.StatusOK, Body: tokens}, nil
 }

@@ -37,6 +37,8 @@ func TestSharedTokenRefuses(t *testing.T) {
 		`{"spec":{"provider":"a/b"}}`: 422,
 		`{"spec":{"provider":"acme","labels":{"a b":"c"}}}`:        422,
 		`{"spec":{"provider":"acme","trustDomainSuffix":"$(id)"}}`: 422,
+		`{"spec":{"provider":"acme","region":"$(id)"}}`:            422,
+		`{"spec":{"provider":"acme","zone":"a b"}}`:                422,
 		`{"spec":{"provider":"acme","validFor":"2161h"}}`:          422,
 	} {
 		s.must(status, "POST", "/v2/shared-tokens", body)

@@ -18,6 +18,8 @@ type SharedToken struct {
 	ID                string            `json:"id"`
 	Provider          string            `json:"provider"`
 	Labels            map[string]string `json:"labels,omitempty"`
+	Region            string            `json:"region,omitempty"`
+	Zone              string            `json:"zone,omitempty"`
 	TrustDomainSuffix string            `json:"trustDomainSuffix,omitempty"`
 	ExpiresAt         time.Time         `json:"expiresAt"`
 }

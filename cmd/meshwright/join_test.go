@@ -120,7 +120,7 @@ func TestPinnedHub(t *testing.T) {
 func TestSharedToken(t *testing.T) {
 	t.Parallel()
 	h := startHub(t)
-	script := h.mustRun("", "cluster", "shared-tokens", "create", "edge", "--label", "tier=shop", "--trust-domain-suffix", "shops.example")
+	script := h.mustRun("", "cluster", "shared-tokens", "create", "edge", "--label", "tier=shop", "--region", "north", "--zone", "north-1", "--trust-domain-suffix", "shops.example")
 	h.checkScript("shared.sh", script)
 	var tokens []response.SharedToken
 	h.mustGet(&tokens, "cluster", "shared-tokens")
@@ -138,7 +138,7 @@ func TestSharedToken(t *testing.T) {
 	shop = h.startWithToken(dir, tokenOf(script, "shop-7"))
 	shop.waitUntilConnected("edge/shop-7")
 	waitForPage(t, h.url()+"/v2/cluster-providers/edge/clusters/shop-7", `"labels":{"tier":"shop"}`, `"network":"shop-7"`, `"trustDomain":"shop-7.shops.example"`,
-		`"reportFailedCalls":true`)
+		`"region":"north","zone":"north-1"`, `"gateways":[{"name":"eastwestgateway","role":"eastwest",`, `"reportFailedCalls":true`)
 
 	denied := h.startWithToken(t.TempDir(), tokenOf(script, "shop-8"))
 	deniedKey := denied.waitForKey()

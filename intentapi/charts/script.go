@@ -44,6 +44,7 @@ type script struct {
 	Locality                        map[string]string
 	AgentValues, IstiodValues       string   // YAML
 	ClusterValues                   []string // istiod values that identify the cluster and override the Helm release's current values
+	GatewayValues                   []string // the same for the gateways
 	Gateways                        []gateway
 
 	ReportingReleases []int // set if the cluster reports failed calls
@@ -56,19 +57,11 @@ func Script(cluster *intent.Object, in Invitation) (string, error) {
 	record := cluster.ClusterSpec()
 	s := script{
 		Name: cluster.Path.ClusterName(), Network: record.Network, TrustDomain: record.TrustDomain, Token: in.Token,
-		Locality: map[string]string{"region": record.Region, "zone": record.Zone},
 		// The mesh CA is valid only for the record's trust domain.
 		ClusterValues: []string{"meshConfig.trustDomain=" + record.TrustDomain},
 	}
 	if record.Istio != nil {
 		s.Revision = record.Istio.Revision
-	}
-	for _, g := range record.Gateways {
-		values, err := GatewayValues(record, g.Name)
-		if err != nil {
-			return "", err
-		}
-		s.Gateways = append(s.Gateways, gateway{g.Name, g.Namespace, values.yaml()})
 	}
 	return s.render(cluster.Metadata.Name, record, in)
 }
@@ -81,6 +74,7 @@ func SharedScript(token *intent.SharedTokenSpec, in Invitation) (string, error) 
 		Name: token.Provider + "/" + clusterPlaceholder, Network: record.Network, TrustDomain: record.TrustDomain,
 		Token: strings.Replace(in.Token, access.AnyCluster, clusterPlaceholder, 1), IsShared: true,
 		ClusterValues: []string{"global.multiCluster.clusterName=" + clusterPlaceholder, "global.network=" + record.Network, "meshConfig.trustDomain=" + record.TrustDomain},
+		GatewayValues: networkOptions(record),
 	}
 	record.Network, record.TrustDomain = "", ""
 	record.ReportFailedCalls = true // the approval sets this field
@@ -92,6 +86,14 @@ func (s script) render(name string, record *v1.ClusterSpec, in Invitation) (stri
 	if err != nil {
 		return "", err
 	}
+	for _, g := range record.Gateways {
+		values, err := GatewayValues(record, g.Name)
+		if err != nil {
+			return "", err
+		}
+		s.Gateways = append(s.Gateways, gateway{g.Name, g.Namespace, values.yaml()})
+	}
+	s.Locality = map[string]string{"region": record.Region, "zone": record.Zone}
 	s.IstiodValues, s.AgentValues, s.ExpiresAt = istiod.yaml(), agentValues(record, in.Hubs).yaml(), in.ExpiresAt.UTC().Format(time.RFC3339)
 	s.MeshRoots, s.IsAmbient = in.MeshRoots, record.DataPlane.HasZtunnel()
 	if record.ReportFailedCalls {

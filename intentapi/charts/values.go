@@ -87,6 +87,24 @@ func (s ConfigSource) entry() Values {
 	return entry
 }
 
+// These labels and this value assign an east-west gateway to its network.
+const (
+	networkLabel     = "topology.istio.io/network"
+	gatewayPortLabel = "networking.istio.io/gatewayPort"
+	networkViewKey   = "env.ISTIO_META_REQUESTED_NETWORK_VIEW"
+)
+
+// networkOptions returns the part of [GatewayValues] that requires a network, as arguments for
+// helm install --set-string. The record must have an east-west gateway without a node port.
+func networkOptions(record *v1.ClusterSpec) []string {
+	label := func(key string) string { return "labels." + strings.ReplaceAll(key, ".", `\.`) }
+	return []string{
+		label(networkLabel) + "=" + record.Network,
+		label(gatewayPortLabel) + "=" + strconv.Itoa(record.Gateway(v1.EastWest).Ports.TLS),
+		networkViewKey + "=" + record.Network,
+	}
+}
+
 // GatewayValues returns the values for the gateway chart.
 func GatewayValues(record *v1.ClusterSpec, name string) (Values, error) {
 	var names []string
@@ -116,9 +134,8 @@ func GatewayValues(record *v1.ClusterSpec, name string) (Values, error) {
 		// The chart's networkGateway value would set the same label and variable, but it also exposes istiod's
 		// ports to other networks, and does not support node ports.
 		if record.Network != "" {
-			labels["topology.istio.io/network"] = record.Network
-			labels["networking.istio.io/gatewayPort"] = strconv.Itoa(tls.Port)
-			values.set("env.ISTIO_META_REQUESTED_NETWORK_VIEW", record.Network)
+			labels[networkLabel], labels[gatewayPortLabel] = record.Network, strconv.Itoa(tls.Port)
+			values.set(networkViewKey, record.Network)
 		}
 	case v1.Ingress:
 		ports = append(ports, newServicePort("http2", g.Ports.HTTP, 80), newServicePort("https", g.Ports.HTTPS, 443))

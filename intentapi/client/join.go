@@ -23,11 +23,18 @@ func (c *Client) AddCluster(ctx context.Context, cluster intent.Path, record *in
 	return c.postForToken(ctx, string(cluster)+"/add", url.Values{"confirm": {confirm}}, body)
 }
 
+// SharedTokenOptions describes the clusters that join with a shared token. All fields are optional.
+type SharedTokenOptions struct {
+	Labels            map[string]string
+	Region, Zone      string
+	TrustDomainSuffix string // each cluster's trust domain is NAME.SUFFIX
+}
+
 // CreateSharedToken creates a join token that many clusters can use, and returns it with the join script.
-func (c *Client) CreateSharedToken(ctx context.Context, provider string, labels map[string]string, trustDomainSuffix string, validFor time.Duration) (response.JoinToken, error) {
-	spec := map[string]any{"provider": provider, "trustDomainSuffix": trustDomainSuffix, "validFor": validFor.String()}
-	if len(labels) > 0 {
-		spec["labels"] = labels
+func (c *Client) CreateSharedToken(ctx context.Context, provider string, o SharedTokenOptions, validFor time.Duration) (response.JoinToken, error) {
+	spec := map[string]any{"provider": provider, "region": o.Region, "zone": o.Zone, "trustDomainSuffix": o.TrustDomainSuffix, "validFor": validFor.String()}
+	if len(o.Labels) > 0 {
+		spec["labels"] = o.Labels
 	}
 	return c.postForToken(ctx, string(intent.SharedTokensPath), nil, map[string]any{"spec": spec})
 }

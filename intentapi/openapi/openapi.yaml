@@ -1548,6 +1548,8 @@ components:
           properties:
             provider: { $ref: '#/components/schemas/Name' }
             labels: { $ref: '#/components/schemas/Labels' }
+            region: { type: string, description: 'The region of each cluster. The script also sets it on Kubernetes nodes that have none.' }
+            zone: { type: string, description: 'The zone of each cluster. The script also sets it on Kubernetes nodes that have none.' }
             trustDomainSuffix: { type: string, description: 'Each cluster''s trust domain is the cluster''s name followed by this suffix. Defaults to the suffix of global names, such as mesh.internal.' }
             validFor: { type: string, description: 'How long the token is valid, from 1s to 2160h. Defaults to 168h.' }
     JoinToken:
@@ -1570,6 +1572,8 @@ components:
         id: { type: string }
         provider: { type: string }
         labels: { $ref: '#/components/schemas/Labels' }
+        region: { type: string }
+        zone: { type: string }
         trustDomainSuffix: { type: string }
         expiresAt: { type: string, format: date-time }
     JoinRequest:

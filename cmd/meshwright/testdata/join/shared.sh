@@ -5,6 +5,7 @@
 # The script contains a join token, so keep it secret until *. It reads these environment variables:
 #
 #   CLUSTER        the name of this cluster, such as shop-17
+#   KEY_LIST       a file to which the script appends the cluster's name and its agent's key, for "meshwright cluster approve -f"
 #   CHART          the meshwright-agent Helm chart; default: deploy/helm/meshwright-agent
 #   IMAGE          Meshwright's image, such as registry.example/meshwright:1
 #   ISTIO          the directory of an Istio release
@@ -76,6 +77,8 @@ EOF
 if [ -z "$other_istio" ]; then
   kubectl label namespaces --overwrite topology.istio.io/network="${CLUSTER}" \
     --selector 'kubernetes.io/metadata.name=istio-system'
+  kubectl label nodes --selector '!topology.kubernetes.io/region' topology.kubernetes.io/region=north
+  kubectl label nodes --selector '!topology.kubernetes.io/zone' topology.kubernetes.io/zone=north-1
   install_release istio-system istio-base "$charts/base" ${ISTIO_OPTIONS:-} </dev/null
 fi
 
@@ -86,8 +89,13 @@ hubs:
 - HUB
 joinToken: join-token
 EOF
+request=
 until kubectl --namespace istio-system wait deployment/agent --for=condition=Available --timeout=15s; do
   kubectl --namespace istio-system logs deployment/agent --tail=1 || sleep 5
+  if [ -n "${KEY_LIST:-}" ] && [ -z "$request" ]; then
+    request=$(kubectl --namespace istio-system logs deployment/agent | sed -n 's/.*meshwright cluster approve \([^ ]* [0-9a-f]*\).*/\1/p' | tail -n 1)
+    [ -z "$request" ] || echo "$request" >>"$KEY_LIST"
+  fi
 done
 
 if [ -n "$other_istio" ]; then
@@ -166,4 +174,22 @@ meshConfig:
       ISTIO_META_DNS_CAPTURE: "true"
       PROXY_CONFIG_XDS_AGENT: "true"
   dnsRefreshRate: 2s
+EOF
+
+install_release istio-system eastwestgateway "$charts/gateway" --create-namespace ${ISTIO_OPTIONS:-} \
+  --set-string "labels.topology\.istio\.io/network=${CLUSTER}" \
+  --set-string "labels.networking\.istio\.io/gatewayPort=15443" \
+  --set-string "env.ISTIO_META_REQUESTED_NETWORK_VIEW=${CLUSTER}" <<'EOF'
+imagePullPolicy: IfNotPresent
+labels:
+  istio: eastwestgateway
+name: eastwestgateway
+service:
+  ports:
+  - name: status-port
+    port: 15021
+    targetPort: 15021
+  - name: tls
+    port: 15443
+    targetPort: 15443
 EOF

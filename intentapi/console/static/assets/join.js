@@ -99,7 +99,7 @@ export async function render({ main, signal }) {
     ], 'Add the cluster', addCluster)),
     panel('Shared tokens', h('p.hint', 'Many clusters can join with one shared token. You approve each of their agents on this page.'), tokens, form('shared', [
       ...hasOtherProviders() ? [['provider', 'Provider', defaultProvider]] : [], ['labels', 'Cluster labels', 'tier=shop'],
-      ['trustDomainSuffix', 'Trust domain suffix', 'none'], ['validFor', 'Valid for', '168h'],
+      ['region', 'Cluster region'], ['zone', 'Cluster zone'], ['trustDomainSuffix', 'Trust domain suffix', 'none'], ['validFor', 'Valid for', '168h'],
     ], 'Create a shared token', createToken))));
   const timer = setInterval(() => load().catch(showProblem), refreshInterval);
   signal.addEventListener('abort', () => clearInterval(timer));
