@@ -33,7 +33,11 @@ func healthyFacts(st *state.State, cluster intent.Path) *intent.ClusterFacts {
 		Roots:   []string{fleetRoot}, Network: record.Network, Localities: []intent.Locality{{Region: record.Region, Zone: record.Zone}},
 		Namespaces: []intent.NamespaceFacts{{Name: "shop", Injection: "enabled"}},
 	}
-	for _, w := range new(health.Cache).Watchlist(st, cluster).Workloads {
+	workloads := new(health.Cache).Watchlist(st, cluster).Workloads
+	for len(workloads) > 0 && workloads[len(workloads)-1].IsGateway { // no call uses these gateways, so no check needs their facts
+		workloads = workloads[:len(workloads)-1]
+	}
+	for _, w := range workloads {
 		f := intent.WorkloadFacts{Workload: w, HasReadyPod: true, Pods: []intent.PodFacts{{ServiceAccount: "client", DataPlane: v1.Sidecar, DNSCapture: true, AcceptsHBONE: true}}}
 		switch {
 		case w.IsGateway:

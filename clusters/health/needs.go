@@ -119,6 +119,11 @@ func (c *Cache) Watchlist(st *state.State, cluster intent.Path) intent.Watchlist
 		return cmp.Or(cmp.Compare(a.Namespace, b.Namespace), cmp.Compare(a.Service, b.Service), cmp.Compare(a.Selector, b.Selector))
 	})
 	out = slices.Compact(out)
+	for _, g := range n.record.Gateways { // an admin needs a gateway's address before the first call can pass through it
+		if w := gatewayWorkload(&g); g.Role != v1.Egress && !slices.Contains(out, w) {
+			out = append(out, w)
+		}
+	}
 	for _, service := range unplacedServices(st, cluster, st.Facts(cluster).Facts) { // last, so that they displace nothing
 		out = append(out, service.Workload)
 	}

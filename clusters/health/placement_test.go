@@ -40,7 +40,8 @@ func TestUnplacedApp(t *testing.T) {
 		m := newStore(t, func(i *intents) {
 			i.more = append(c.ops, fleettest.PutOp(t, cluster, fleettest.ClusterSpec(2), "tier", "shop"))
 		})
-		if got := new(health.Cache).Watchlist(m.State(), cluster).Workloads; len(got) > 0 {
+		gateway := intent.Workload{Namespace: "istio-system", Selector: "istio=eastwestgateway", Service: "eastwestgateway", IsGateway: true} // no call uses it
+		if got := new(health.Cache).Watchlist(m.State(), cluster).Workloads; !slices.Equal(got, []intent.Workload{gateway}) {
 			t.Errorf("%s: before the cluster has reported the Service, it is told about %v", name, got)
 		}
 		facts := healthyFacts(m.State(), cluster)
@@ -48,9 +49,9 @@ func TestUnplacedApp(t *testing.T) {
 		facts.Kubernetes.OtherServices = slices.Repeat(facts.Kubernetes.OtherServices, 2)
 		acknowledge(t, m, report(cluster, facts, fleettest.Epoch)...)
 
-		want := []any{[]intent.Workload{}, ""}
+		want := []any{[]intent.Workload{gateway}, ""}
 		if c.isFound {
-			want = []any{[]intent.Workload{unplacedServer}, "Placement"}
+			want = []any{[]intent.Workload{gateway, unplacedServer}, "Placement"}
 		}
 		got := []any{new(health.Cache).Watchlist(m.State(), cluster).Workloads, reportOf(m.State(), cluster).Condition("").Reason}
 		if diff := cmp.Diff(want, got); diff != "" {

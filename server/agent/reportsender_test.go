@@ -124,7 +124,8 @@ func TestReportDigests(t *testing.T) {
 	workloads, _ := json.Marshal(o.watchlist.Workloads)
 	want := []any{
 		"2 other " + report.PauseReason, &intent.ClusterFacts{Errors: []string{"the hub rejected the agent's facts: decode the facts: unexpected end of JSON input"}},
-		`[{"namespace":"shop","selector":"app=client"},{"namespace":"shop","selector":"app=server0","service":"svc0"}]`,
+		`[{"namespace":"shop","selector":"app=client"},{"namespace":"shop","selector":"app=server0","service":"svc0"},` +
+			`{"namespace":"istio-system","selector":"istio=eastwestgateway","service":"eastwestgateway","isGateway":true}]`,
 	}
 	got := []any{fmt.Sprint(stored.Revision, " ", stored.Version, " ", stored.Report.PauseReason), f.store.State().Facts(cluster).Facts, string(workloads)}
 	if diff := cmp.Diff(want, got); diff != "" {
