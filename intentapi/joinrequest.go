@@ -24,35 +24,38 @@ func approveAgent(r *request) (*rest.Response, error) {
 	if err != nil {
 		return nil, err
 	}
-	return r.decide(func(p intent.Path) ([]intent.Op, error) {
-		request, err := r.joinRequest(p)
-		if err != nil {
-			return nil, err
+	return r.decide(func(p intent.Path) ([]intent.Op, error) { return r.approvalOps(p, canReplace) })
+}
+
+// approvalOps returns the operations that approve the join request at p, or the reason why it can't be approved.
+func (r *request) approvalOps(p intent.Path, canReplace bool) ([]intent.Op, error) {
+	request, err := r.joinRequest(p)
+	if err != nil {
+		return nil, err
+	}
+	cluster, ops := p.RequestedCluster(), []intent.Op{{Method: intent.Delete, Path: p}}
+	agent := r.State.Agent(cluster)
+	if token := r.State.SharedToken(request.SharedToken); token != nil {
+		domain := token.Cluster(cluster.Name()).ClusterSpec().TrustDomain
+		if r.State.FormerDomain(domain) != nil && !r.State.HasTrustDomain(domain) {
+			return nil, intent.Errorf(intent.Conflict, "the shared token's script would install trust domain %s, which is blocked because a previous cluster used it; use `meshwright cluster add %s` instead", domain, cluster.ShortClusterName())
 		}
-		cluster, ops := p.RequestedCluster(), []intent.Op{{Method: intent.Delete, Path: p}}
-		agent := r.State.Agent(cluster)
-		if token := r.State.SharedToken(request.SharedToken); token != nil {
-			domain := token.Cluster(cluster.Name()).ClusterSpec().TrustDomain
-			if r.State.FormerDomain(domain) != nil && !r.State.HasTrustDomain(domain) {
-				return nil, intent.Errorf(intent.Conflict, "the shared token's script would install trust domain %s, which is blocked because a previous cluster used it; use `meshwright cluster add %s` instead", domain, cluster.ShortClusterName())
-			}
-		}
-		switch isRegistered := r.State.Get(cluster) != nil; {
-		case !isRegistered && request.SharedToken == "":
-			return nil, rest.NotFound(cluster)
-		case !isRegistered:
-			record := r.State.SharedToken(request.SharedToken).Cluster(cluster.Name())
-			ops = append(ops, registerCluster(withFailedCallReports(r.State, record)))
-		case request.SharedToken != "" && !canReplace:
-			return nil, intent.Errorf(intent.Conflict, "cluster %s is already registered, and this agent would replace its current agent and receive its configuration and Secrets; if you intend that, approve it with --replace, or replace=true", cluster.ShortClusterName())
-		case !canReplace && r.Delivery.IsAgentConnected(r.Context, r.State, cluster):
-			return nil, intent.Errorf(intent.Conflict, "an agent of cluster %s is connected, and the approved agent would replace it: if you intend that, add --replace, or replace=true", cluster.ShortClusterName())
-		default:
-			agent = r.State.WithRevokedAgents(cluster, r.CommandTime())
-		}
-		agent.JoinTokens = r.withApproval(agent.JoinTokens, p.Name())
-		return append(ops, intent.PutOp(intent.AgentPath(cluster), &agent)), nil
-	})
+	}
+	switch isRegistered := r.State.Get(cluster) != nil; {
+	case !isRegistered && request.SharedToken == "":
+		return nil, rest.NotFound(cluster)
+	case !isRegistered:
+		record := r.State.SharedToken(request.SharedToken).Cluster(cluster.Name())
+		ops = append(ops, registerCluster(withFailedCallReports(r.State, record)))
+	case request.SharedToken != "" && !canReplace:
+		return nil, intent.Errorf(intent.Conflict, "cluster %s is already registered, and this agent would replace its current agent and receive its configuration and Secrets; if you intend that, approve it with --replace, or replace=true", cluster.ShortClusterName())
+	case !canReplace && r.Delivery.IsAgentConnected(r.Context, r.State, cluster):
+		return nil, intent.Errorf(intent.Conflict, "an agent of cluster %s is connected, and the approved agent would replace it: if you intend that, add --replace, or replace=true", cluster.ShortClusterName())
+	default:
+		agent = r.State.WithRevokedAgents(cluster, r.CommandTime())
+	}
+	agent.JoinTokens = r.withApproval(agent.JoinTokens, p.Name())
+	return append(ops, intent.PutOp(intent.AgentPath(cluster), &agent)), nil
 }
 
 // withApproval returns tokens with an approval for key, which replaces any earlier approval.

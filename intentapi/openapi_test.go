@@ -233,6 +233,7 @@ func TestOpenAPIExamples(t *testing.T) {
 		"JoinTokenRequest":     clustersPath + "/edge-1/join-tokens",
 		"AddClusterRequest":    clustersPath + "/edge-8/add",
 		"SharedTokenRequest":   "/v2/shared-tokens",
+		"ApprovalRequest":      "/v2/approve",
 		"ImpliedResource":      "/v2/cluster-providers",
 		"ClusterLabel":         clustersPath + "/edge-1/labels",
 		"AppIntent":            emcoGroupPath + "/generic-placement-intents/placement/app-intents",

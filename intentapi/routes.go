@@ -93,6 +93,8 @@ func routes() []route {
 		{rest.Route{Method: "GET", Template: string(intent.JoinRequestsPath)}, listJoinRequests},
 		{rest.Route{Method: "POST", Template: intent.KindJoinRequest.Template() + "/approve", Kind: intent.KindJoinRequest}, approveAgent},
 		{rest.Route{Method: "POST", Template: intent.KindJoinRequest.Template() + "/deny", Kind: intent.KindJoinRequest}, denyAgent},
+		{rest.Route{Method: "POST", Template: "/v2/approve"}, approveExpectedAgents},
+		{rest.Route{Method: "GET", Template: "/v2/gateway-addresses"}, listGatewayAddresses},
 		{rest.Route{Method: "PUT", Template: clusterTemplate + "/quarantine", Kind: intent.KindCluster}, quarantineCluster},
 		{rest.Route{Method: "DELETE", Template: clusterTemplate + "/quarantine", Kind: intent.KindCluster}, releaseCluster},
 		{rest.Route{Method: "PUT", Template: clusterTemplate + "/retirement", Kind: intent.KindCluster}, retireCluster},

@@ -12,3 +12,9 @@ func (c *Client) Diagnosis(ctx context.Context, cluster intent.Path) (diagnosis 
 	err = c.Get(ctx, string(cluster)+"/diagnosis", nil, &diagnosis)
 	return diagnosis, err
 }
+
+// GatewayAddresses compares the gateway addresses that agents report with the cluster records, ordered by cluster.
+func (c *Client) GatewayAddresses(ctx context.Context) (gateways []response.GatewayAddresses, err error) {
+	err = c.Get(ctx, "/v2/gateway-addresses", nil, &gateways)
+	return gateways, err
+}

@@ -74,6 +74,18 @@ func (c *Client) ApproveAgent(ctx context.Context, cluster intent.Path, key stri
 	return err
 }
 
+// ApproveExpectedAgents approves, in one write, the join requests whose cluster and key match one of agents. The
+// result says which agents were not approved, and why. replace is as in [Client.ApproveAgent].
+func (c *Client) ApproveExpectedAgents(ctx context.Context, agents []response.ExpectedAgent, replace bool, confirm string) (approvals response.Approvals, err error) {
+	body, err := json.Marshal(map[string]any{"agents": agents})
+	if err != nil {
+		return approvals, fmt.Errorf("encode the request: %w", err)
+	}
+	query := url.Values{"replace": {strconv.FormatBool(replace)}, "confirm": {confirm}}
+	err = c.doJSON(ctx, Request{Method: http.MethodPost, Path: "/v2/approve", Query: query, Body: body}, &approvals)
+	return approvals, err
+}
+
 // DenyAgent denies the agent whose key fingerprint is key.
 func (c *Client) DenyAgent(ctx context.Context, cluster intent.Path, key string) error {
 	_, err := c.Do(ctx, Request{Method: http.MethodPost, Path: string(intent.JoinRequestPath(cluster, key)) + "/deny"})

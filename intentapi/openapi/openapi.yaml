@@ -899,7 +899,9 @@ components:
     AddClusterRequest:
       value: { cluster: { metadata: { name: edge-8, labels: { tier: edge } }, spec: { region: eu-west } }, spec: { validFor: 24h } }
     SharedTokenRequest:
-      value: { spec: { provider: acme, labels: { tier: edge }, trustDomainSuffix: shops.example } }
+      value: { spec: { provider: acme, labels: { tier: edge }, region: eu-west, trustDomainSuffix: shops.example } }
+    ApprovalRequest:
+      value: { agents: [{ cluster: acme/edge-9, key: 9b74c9897bac770ffc029102a200c5de }] }
     JoinTokenRequest:
       value: { spec: { validFor: 30m } }
     AgentAuthority:
@@ -1590,6 +1592,58 @@ components:
         sharedToken: { type: string, description: 'The ID of the shared token that the agent used.' }
         nameTaken: { type: boolean, description: 'Whether the agent used a shared token with the name of a cluster that is already registered.' }
         denied: { type: boolean }
+    ExpectedAgent:
+      type: object
+      required: [cluster, key]
+      additionalProperties: false
+      properties:
+        cluster: { type: string, description: 'The cluster, as provider/cluster. A request may omit the default provider.' }
+        key: { type: string, pattern: '^[0-9a-fA-F]{32}$', description: 'The fingerprint of the agent''s key, from the agent''s log.' }
+    ApprovalRequest:
+      type: object
+      required: [agents]
+      additionalProperties: false
+      properties:
+        agents: { type: array, items: { $ref: '#/components/schemas/ExpectedAgent' }, description: 'The expected agents, with one key for each cluster.' }
+    Approvals:
+      type: object
+      additionalProperties: false
+      properties:
+        approved: { type: array, items: { $ref: '#/components/schemas/ExpectedAgent' } }
+        alreadyApproved: { type: array, items: { $ref: '#/components/schemas/ExpectedAgent' } }
+        missing: { type: array, items: { $ref: '#/components/schemas/ExpectedAgent' }, description: 'The expected agents that have no join request.' }
+        refused:
+          type: array
+          description: The expected agents whose requests the hub did not approve.
+          items:
+            type: object
+            required: [cluster, key, message]
+            additionalProperties: false
+            properties:
+              cluster: { type: string }
+              key: { type: string }
+              message: { type: string }
+        mismatches:
+          type: array
+          items: { $ref: '#/components/schemas/JoinRequest' }
+          description: The waiting requests that have an expected name or an expected key, but not the pair. They may come from an attacker.
+        unlisted: { type: integer, description: 'The number of waiting requests that have neither an expected name nor an expected key.' }
+        warnings: { $ref: '#/components/schemas/Warnings' }
+    GatewayAddresses:
+      type: object
+      required: [cluster, gateway, state]
+      additionalProperties: false
+      properties:
+        cluster: { type: string, description: 'The cluster, as provider/cluster.' }
+        gateway: { type: string, description: 'The gateway''s name in the cluster record.' }
+        state:
+          type: string
+          enum: [Matches, New, Differs, HostName, Conflict, Invalid, Unassigned, NotReported]
+          description: 'The result of the comparison. Only with `New` and `Differs` are the reported addresses valid, and claimed by no other cluster.'
+        recorded: { type: array, items: { type: string }, description: 'The addresses in the cluster record.' }
+        reported: { type: array, items: { type: string }, description: 'The load balancer addresses and external IPs in the agent''s last report.' }
+        claimedBy: { type: string, description: 'With `Conflict`, another cluster that reports one of the addresses or has it in its record.' }
+        message: { type: string, description: 'With `Invalid`, what is wrong with the reported addresses.' }
     Invitation:
       type: object
       required: [address]

@@ -24,7 +24,8 @@ func KeyFingerprints(certificates []*x509.Certificate) []string {
 	return out
 }
 
-func isFingerprint(text string) bool {
+// IsFingerprint reports whether text has the form of a result of [KeyFingerprint].
+func IsFingerprint(text string) bool {
 	decoded, err := hex.DecodeString(text)
 	return err == nil && len(decoded) == fingerprintBytes
 }

@@ -40,7 +40,7 @@ func (a *CA) Pin(token string) string {
 
 // PinOf returns the pin of a token, or "" if it has none.
 func PinOf(token string) string {
-	if _, pin, _ := strings.Cut(token, ":"); isFingerprint(pin) {
+	if _, pin, _ := strings.Cut(token, ":"); IsFingerprint(pin) {
 		return pin
 	}
 	return ""

@@ -14,7 +14,7 @@ import (
 const clusterLong = `Manage clusters and their agents.
 
 Use these commands to add a cluster, print its Helm values for Istio, quarantine or retire it, control which agents
-may join, and let agents resume paused updates.`
+may join, see the gateway addresses that agents report, and let agents resume paused updates.`
 
 const tokenLong = `Create and print a join token for a cluster's agent.
 
@@ -34,7 +34,7 @@ func newCluster(conn *cli.Connection) *cobra.Command {
 		Args:    cobra.NoArgs,
 		RunE:    cli.ShowHelp,
 	}
-	cmd.AddCommand(newAdd(conn), newSharedTokens(conn), newRequests(conn), newApprove(conn), newDeny(conn), newValues(conn), newJoinToken(conn),
+	cmd.AddCommand(newAdd(conn), newSharedTokens(conn), newRequests(conn), newApprove(conn), newDeny(conn), newGateways(conn), newValues(conn), newJoinToken(conn),
 		newQuarantine(conn), newRetire(conn), newRelease(conn),
 		newAccept(conn))
 	return cmd

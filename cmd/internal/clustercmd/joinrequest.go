@@ -1,7 +1,6 @@
 package clustercmd
 
 import (
-	"context"
 	"fmt"
 	"io"
 
@@ -18,11 +17,6 @@ const requestsLong = `List the agents that are waiting for approval.
 These are the agents of new clusters that use a shared token, and agents whose certificate or join token is no longer
 valid. KEY is the fingerprint of the agent's key. Before you approve an agent, compare KEY with the fingerprint in
 the agent's log.`
-
-const approveLong = `Approve the waiting agent with the given key fingerprint. The agent receives its certificate within 30 seconds.
-
-A new cluster is registered with the labels of its shared token. If the cluster is already registered, the
-certificates of all its previous agents are revoked.`
 
 const denyLong = `Deny the waiting agent with the given key fingerprint.
 
@@ -70,38 +64,22 @@ func describeDecision(isDenied bool) string {
 	return "Waiting"
 }
 
-func newApprove(conn *cli.Connection) *cobra.Command {
-	var replace bool
-	var confirm string
-	cmd := newDecision(conn, "approve", "approved", "Approve an agent's join request", approveLong, func(c *client.Client, ctx context.Context, cluster intent.Path, key string) error {
-		return c.ApproveAgent(ctx, cluster, key, replace, confirm)
-	})
-	cmd.Flags().BoolVar(&replace, "replace", false, "Replace a connected agent, or let an agent with a shared token use the name of a registered cluster. The cluster record is kept.")
-	cli.AddConfirmFlag(cmd.Flags(), &confirm)
-	return cmd
-}
-
 func newDeny(conn *cli.Connection) *cobra.Command {
-	return newDecision(conn, "deny", "denied", "Deny an agent's join request", denyLong, (*client.Client).DenyAgent)
-}
-
-// newDecision returns a command that approves or denies a join request.
-func newDecision(conn *cli.Connection, name, outcome, short, long string, decide func(*client.Client, context.Context, intent.Path, string) error) *cobra.Command {
 	return cli.TakeCluster(conn, &cobra.Command{
-		Use:     name + " CLUSTER KEY",
-		Short:   short,
-		Long:    long,
-		Example: "  meshwright cluster " + name + " shop-17 9b74c9897bac770ffc029102a200c5de",
+		Use:     "deny CLUSTER KEY",
+		Short:   "Deny an agent's join request",
+		Long:    denyLong,
+		Example: "  meshwright cluster deny shop-17 9b74c9897bac770ffc029102a200c5de",
 		Args:    cobra.ExactArgs(2),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			c, cluster, err := openCluster(conn, args[0])
 			if err != nil {
 				return err
 			}
-			if err := decide(c, cmd.Context(), cluster, args[1]); err != nil {
+			if err := c.DenyAgent(cmd.Context(), cluster, args[1]); err != nil {
 				return err
 			}
-			_, err = fmt.Fprintf(cmd.OutOrStdout(), "%s: %s the agent with key %s\n", cluster.ShortClusterName(), outcome, args[1])
+			_, err = fmt.Fprintf(cmd.OutOrStdout(), "%s: denied the agent with key %s\n", cluster.ShortClusterName(), args[1])
 			return err
 		},
 	})
