@@ -12,13 +12,17 @@ import (
 const istiodConfig = "kubectl -n istio-system exec deployment/istiod -- istiod request GET /debug/configz"
 
 // join joins both empty clusters to the fleet with the scripts that `cluster add` prints. shop-1 is registered
-// with flags, as in the documentation, and shop-2 with a cluster record.
+// with flags and makes its first call, as in the documentation. shop-2 is registered with a cluster record.
 func (f *fleet) join(t *testing.T) {
 	f.hub.follow(t, "ca init --root")
 	f.hub.follow(t, "--gateway-address 192.0.2.10")
 	f.shop1.follow(t, "sh join.sh")
 	f.shop1.AssignAddress(t, "istio-system", "eastwestgateway", "192.0.2.10")
-	f.hub.follow(t, "apply -f deploy/example/fleet.yaml\n$ meshwright status")
+	f.hub.applyExample(t, "catalog.yaml")
+	f.shop1.Await(t, "kubectl label --overwrite namespace shop istio-injection=enabled") // the agent creates the namespace
+	f.shop1.deploy(t, "catalog", "till")
+	f.shop1.awaitRollouts(t, "shop")
+	f.shop1.shell.Retry(t, f.shop1.block(t, "exec deployment/till -- curl").Commands...)
 
 	f.apply(t, f.intents)
 	f.hub.shell.Exec(t, "meshwright cluster add edge/shop-2 >join.sh")
@@ -75,21 +79,4 @@ spec: { hosts: [reviews], http: [{ route: [{ destination: { host: reviews } }] }
 	s.follow(t, "delete virtualservice reviews")
 	s.await(t, "kubectl -n books get virtualservices", "No resources found")
 	s.await(t, istiodConfig, `reviews\.books`)
-}
-
-// joinWithSharedToken removes shop-2's agent, and then joins with a shared token as a new cluster, which an
-// admin approves.
-func (f *fleet) joinWithSharedToken(t *testing.T) {
-	s := f.shop2
-	f.calls.suspend(callsOfShop2...)
-	s.shell.Exec(t, "helm uninstall agent --namespace istio-system --wait && kubectl -n istio-system delete secrets --selector meshwright.io/agent-state")
-	f.hub.follow(t, "shared-tokens create")
-	s.shell.Exec(t, "export REPLACE_TRUST_DOMAIN=shop-2.mesh.internal") // the machine was shop-2, and its pods still run
-	s.shell.Start(t, s.block(t, "sh shops.sh").Commands[0])
-	commands := s.block(t, "cluster approve").Commands
-	f.hub.shell.Retry(t, commands[0])
-	f.hub.shell.Run(t, commands[1])
-	s.shell.Exec(t, "wait $!")
-	f.hub.await(t, "meshwright status edge/shop-17", `\nshop-17 +Connected`)
-	s.await(t, "kubectl -n istio-system get configmap istio -o jsonpath='{.data.mesh}'", `trustDomain: shop-17\.shops\.example`)
 }

@@ -3,7 +3,7 @@
 #
 #   build.sh DIRECTORY [PREVIOUS_ISTIOD]
 #
-# istiod, pilot-agent, envoy and iptables must be on the PATH.
+# istiod, pilot-agent, envoy, iptables and curl must be on the PATH.
 set -euo pipefail
 umask 022
 out=$(realpath -m "$1")
@@ -37,6 +37,7 @@ JSON
 }
 
 go build -ldflags='-s -w' -o "$root/usr/local/bin/app" ./app
+add_program curl
 write_image localhost/app:1 app 0:0
 
 add_program istiod

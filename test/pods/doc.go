@@ -1,6 +1,6 @@
 // Package pods tests the whole product as real pods, using the commands in the documentation. It runs a hub and
-// two clusters with agents, istiod, gateways and injected sidecars. `make test-pods` runs all stages, and `make
-// test-pods TESTFLAGS=-run=Pods/Upgrade` runs the setup and one stage.
+// two clusters with agents, istiod, gateways and injected sidecars, and one stage adds two more clusters. `make
+// test-pods` runs all stages, and `make test-pods TESTFLAGS=-run=Pods/Upgrade` runs the setup and one stage.
 //
 // [Main] re-executes the test process in new namespaces, where it acts as the router of a wide-area network.
 // That network has no route to the outside, nothing on the host changes, and everything stops when the process

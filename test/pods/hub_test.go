@@ -48,6 +48,13 @@ func (h *hub) assignAddresses(t *testing.T) {
 	h.AssignAddress(t, "meshwright", "meshwright-xds", xdsAddress)
 }
 
+// applyExample saves the file that the documentation shows, and applies it with the documented command.
+func (h *hub) applyExample(t *testing.T, file string) {
+	t.Helper()
+	h.shell.Save(t, file, h.block(t, "# "+file).Content())
+	h.follow(t, "apply -f "+file)
+}
+
 // awaitMembers waits until the store has count voters and a leader, and their pods are ready. It returns the
 // leader's pod.
 func (h *hub) awaitMembers(t *testing.T, count int) (leader string) {

@@ -64,11 +64,12 @@ func TestPods(t *testing.T) {
 		{name: "LostVolume", run: f.hub.loseVolume},
 		{name: "LostMajority", run: f.loseMajority},
 		{name: "OneNode", run: f.hub.shrink, isOptional: true}, // the stages above need three members
+
+		{name: "SharedToken", run: f.joinWithSharedToken},
 		{name: "IstioRevisions", run: f.upgradeIstio, isOptional: true, isFinal: true},
 		{name: "Leave", run: f.leave, isOptional: true, isFinal: true},
 		{name: "ScaledBeforeTheFirstNode", run: f.hub.scaleEarly, isOptional: true, isFinal: true},
-
-		{name: "SharedToken", run: f.joinWithSharedToken, isFinal: true},
+		{name: "ReusedMachine", run: f.reuseMachine, isFinal: true},
 	} {
 		canContinue := true
 		t.Run(stage.name, func(t *testing.T) {
