@@ -137,6 +137,11 @@ func (c *Cache) Watchlist(st *state.State, cluster intent.Path) intent.Watchlist
 			out = slices.Insert(out, i, g.Workload)
 		}
 	}
+	for _, g := range n.record.Gateways { // an admin needs a gateway's address before the first call can pass through it
+		if w := gatewayWorkload(&g); g.Role != v1.Egress && !slices.Contains(out, w) {
+			out = append(out, w)
+		}
+	}
 	for _, service := range unplacedServices(st, cluster, st.Facts(cluster).Facts) { // last, so that they displace nothing
 		out = append(out, service.Workload)
 	}

@@ -23,11 +23,18 @@ func (c *Client) AddCluster(ctx context.Context, cluster intent.Path, record *in
 	return c.postForToken(ctx, string(cluster)+"/add", url.Values{"confirm": {confirm}}, body)
 }
 
+// SharedTokenOptions describes the clusters that join with a shared token. All fields are optional.
+type SharedTokenOptions struct {
+	Labels            map[string]string
+	Region, Zone      string
+	TrustDomainSuffix string // each cluster's trust domain is NAME.SUFFIX
+}
+
 // CreateSharedToken creates a join token that many clusters can use, and returns it with the join script.
-func (c *Client) CreateSharedToken(ctx context.Context, provider string, labels map[string]string, trustDomainSuffix string, validFor time.Duration) (response.JoinToken, error) {
-	spec := map[string]any{"provider": provider, "trustDomainSuffix": trustDomainSuffix, "validFor": validFor.String()}
-	if len(labels) > 0 {
-		spec["labels"] = labels
+func (c *Client) CreateSharedToken(ctx context.Context, provider string, o SharedTokenOptions, validFor time.Duration) (response.JoinToken, error) {
+	spec := map[string]any{"provider": provider, "region": o.Region, "zone": o.Zone, "trustDomainSuffix": o.TrustDomainSuffix, "validFor": validFor.String()}
+	if len(o.Labels) > 0 {
+		spec["labels"] = o.Labels
 	}
 	return c.postForToken(ctx, string(intent.SharedTokensPath), nil, map[string]any{"spec": spec})
 }
@@ -65,6 +72,18 @@ func (c *Client) ApproveAgent(ctx context.Context, cluster intent.Path, key stri
 	query := url.Values{"replace": {strconv.FormatBool(replace)}, "confirm": {confirm}}
 	_, err := c.Do(ctx, Request{Method: http.MethodPost, Path: string(intent.JoinRequestPath(cluster, key)) + "/approve", Query: query})
 	return err
+}
+
+// ApproveExpectedAgents approves, in one write, the join requests whose cluster and key match one of agents. The
+// result says which agents were not approved, and why. replace is as in [Client.ApproveAgent].
+func (c *Client) ApproveExpectedAgents(ctx context.Context, agents []response.ExpectedAgent, replace bool, confirm string) (approvals response.Approvals, err error) {
+	body, err := json.Marshal(map[string]any{"agents": agents})
+	if err != nil {
+		return approvals, fmt.Errorf("encode the request: %w", err)
+	}
+	query := url.Values{"replace": {strconv.FormatBool(replace)}, "confirm": {confirm}}
+	err = c.doJSON(ctx, Request{Method: http.MethodPost, Path: "/v2/approve", Query: query, Body: body}, &approvals)
+	return approvals, err
 }
 
 // DenyAgent denies the agent whose key fingerprint is key.
