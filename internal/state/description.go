@@ -36,7 +36,9 @@ func (s *State) describeSelection(clusters []intent.Path, selector string, match
 	switch others := len(matching) - len(clusters); {
 	case selector == "":
 		most, rest := s.splitByLabel(clusters)
-		if len(most) > response.MaxNamedClusters && (len(rest) <= response.MaxNamedClusters || len(s.commonLabels(rest)) > 0) {
+		isRestDescribable := len(rest) <= response.MaxNamedClusters || len(s.commonLabels(rest)) > 0
+		// No selector matches quarantined or retired clusters, even if all of them have the same label.
+		if len(most) > response.MaxNamedClusters && len(rest) > 0 && isRestDescribable {
 			return s.DescribeClusters(rest) + " and " + s.DescribeClusters(most)
 		}
 		return fmt.Sprintf("%d clusters (%s and others)", len(clusters), slices.MinFunc(clusters, natural.Compare).ShortClusterName())

@@ -54,6 +54,22 @@ func TestDescribeClusters(t *testing.T) {
 	}
 }
 
+// TestDescribeShutOutClusters describes clusters that share a label, but that no selector matches.
+func TestDescribeShutOutClusters(t *testing.T) {
+	st, clusters := nineShops(t)
+	tx := st.Begin(fleettest.Epoch)
+	for _, p := range clusters("5678") {
+		o := *st.Get(p)
+		o.Metadata.Labels, o.Metadata.QuarantinedAt = map[string]string{"area": "south"}, fleettest.Epoch
+		tx.Put(&o)
+	}
+	for digits, want := range map[string]string{"5678": "4 clusters (c5 and others)", "56789": "c9 and 4 clusters (c5 and others)"} {
+		if got := tx.Snapshot().DescribeClusters(clusters(digits)); got != want {
+			t.Errorf("%s: got %q, want %q", digits, got, want)
+		}
+	}
+}
+
 // TestNameClusters checks that only a group with all the clusters of a selector is named after that selector alone.
 func TestNameClusters(t *testing.T) {
 	st, clusters := nineShops(t)
