@@ -13,7 +13,7 @@ type Reservation struct {
 	Priority Priority `json:"priority,omitempty"`
 	Reads    Keys     `json:"reads,omitempty"`
 
-	// Duration is how long the reservation lasts if its write doesn't commit. 0 ends the reservation.
+	// Duration is how long the reservation lasts if its node fails to end it. 0 ends the reservation.
 	Duration time.Duration `json:"duration,omitempty"`
 }
 
@@ -47,11 +47,16 @@ func (r reservations) after(change *Reservation, appendedAt time.Time) reservati
 	return next
 }
 
-// findBlocker returns a reservation up to the number last that has at least the given priority and reads one of
+func (r reservations) contains(id string) bool {
+	return slices.ContainsFunc(r.active, func(a activeReservation) bool { return a.ID == id })
+}
+
+// findBlocker returns an earlier reservation of another write that has at least the priority of write and reads one of
 // keys, or nil.
-func (r reservations) findBlocker(last uint64, priority Priority, keys Keys) *activeReservation {
+func (r reservations) findBlocker(write *queuedWrite, keys Keys, now time.Time) *activeReservation {
 	i := slices.IndexFunc(r.active, func(a activeReservation) bool {
-		return a.number <= last && a.Priority >= priority && a.Reads.intersects(keys)
+		isAhead := a.number <= write.lastReservation && a.ID != write.reservationID
+		return isAhead && a.Priority >= write.priority && now.Before(a.expiresAt) && a.Reads.intersects(keys)
 	})
 	if i < 0 {
 		return nil

@@ -80,6 +80,7 @@ func NewWriter(log Log) *Writer { return &Writer{log: log} }
 func (w *Writer) Update(ctx context.Context, priority Priority, decide DecideFunc) (Result, error) {
 	write := &queuedWrite{priority: priority}
 	defer w.dequeue(write)
+	defer w.release(ctx, write)
 
 	hasCaughtUp := false
 	for attempt, limit := 0, maxAttempts; attempt < limit; attempt++ {
@@ -149,6 +150,17 @@ func (w *Writer) reserve(ctx context.Context, write *queuedWrite, reads Keys) {
 	_, _ = w.log.Propose(ctx, &Outcome{At: NormalizeTime(time.Now()), Reservation: &Reservation{write.reservationID, write.priority, reads, duration}})
 }
 
+// release ends the reservation of a write that has not committed. The caller doesn't wait for the result, because the
+// reservation expires anyway.
+func (w *Writer) release(ctx context.Context, write *queuedWrite) {
+	if write.reservationID == "" || !w.log.State().reservations.contains(write.reservationID) {
+		return
+	}
+	go func() {
+		_, _ = w.log.Propose(context.WithoutCancel(ctx), &Outcome{At: NormalizeTime(time.Now()), Reservation: &Reservation{ID: write.reservationID}})
+	}()
+}
+
 // A queuedWrite keeps later writes on its node from changing the keys that it reads.
 type queuedWrite struct {
 	priority Priority
@@ -164,14 +176,13 @@ type queuedWrite struct {
 
 // awaitTurn waits for the queued writes and the reservations that an outcome would invalidate.
 func (w *Writer) awaitTurn(ctx context.Context, write *queuedWrite, outcome *Outcome) error {
-	// The wait is measured on this node, because a reservation expires only with the next log entry.
-	var reservedFor time.Duration
+	var reservedFor time.Duration // limits the wait even if this node's clock is behind the leader's
 	for {
 		reservations := w.log.State().reservations
 		if write.done == nil {
 			write.lastReservation = reservations.count
 		}
-		reservation := reservations.findBlocker(write.lastReservation, write.priority, outcome.Writes)
+		reservation := reservations.findBlocker(write, outcome.Writes, time.Now())
 
 		var done <-chan struct{}
 		var recheck <-chan time.Time

@@ -65,11 +65,11 @@ func TestWriter(t *testing.T) {
 		"a waiting write times out":      {[]timedWrite{large, small, {start: 15, timeout: 1}}, "2 until 20s, 1 until 5s, timeout at 16s"},
 		"a timeout frees the queue":      {[]timedWrite{{duration: 10, timeout: 12}, small, {start: 15}}, "timeout at 20s, 1 until 5s, 1 until 20s"},
 
-		"another node waits":                        {reserved(large, timedWrite{start: 25, node: 1}), "3 until 30s, 1 until 5s, 1 until 15s, 2 until 30s"},
-		"another node's disjoint write doesn't":     {reserved(large, timedWrite{start: 25, node: 1, cluster: 1}), "3 until 30s, 1 until 5s, 1 until 15s, 1 until 25s"},
-		"another node's urgent write doesn't":       {reserved(large, timedWrite{start: 25, node: 1, priority: state.UrgentPriority}), "4 until 40s, 1 until 5s, 1 until 15s, 1 until 25s"},
-		"a commit ends the reservation":             {reserved(large, timedWrite{start: 31, node: 1}), "3 until 30s, 1 until 5s, 1 until 15s, 1 until 31s"},
-		"an abandoned reservation delays one write": {reserved(timedWrite{duration: 10, timeout: 22}, timedWrite{start: 25, node: 1}, timedWrite{start: 50, node: 1}), "timeout at 30s, 1 until 5s, 1 until 15s, 1 until 46s, 1 until 50s"},
+		"another node waits":                    {reserved(large, timedWrite{start: 25, node: 1}), "3 until 30s, 1 until 5s, 1 until 15s, 2 until 30s"},
+		"another node's disjoint write doesn't": {reserved(large, timedWrite{start: 25, node: 1, cluster: 1}), "3 until 30s, 1 until 5s, 1 until 15s, 1 until 25s"},
+		"another node's urgent write doesn't":   {reserved(large, timedWrite{start: 25, node: 1, priority: state.UrgentPriority}), "4 until 40s, 1 until 5s, 1 until 15s, 1 until 25s"},
+		"a commit ends the reservation":         {reserved(large, timedWrite{start: 31, node: 1}), "3 until 30s, 1 until 5s, 1 until 15s, 1 until 31s"},
+		"a timeout ends the reservation":        {reserved(timedWrite{duration: 10, timeout: 22}, timedWrite{start: 25, node: 1}, timedWrite{start: 50, node: 1}), "timeout at 30s, 1 until 5s, 1 until 15s, 1 until 30s, 1 until 50s"},
 		"two reservations don't wait for each other": {
 			[]timedWrite{large, {start: 1, duration: 10, node: 1, priority: state.NormalPriority}, {start: 5, priority: state.UrgentPriority}, {start: 15, priority: state.UrgentPriority}},
 			"3 until 30s, 4 until 41s, 1 until 5s, 1 until 15s",
@@ -85,6 +85,21 @@ func TestWriter(t *testing.T) {
 			writers.Wait()
 			if got := strings.Join(ends, ", "); got != c.want {
 				t.Errorf("%s: got %s, want %s", name, got, c.want)
+			}
+		})
+	}
+}
+
+// TestAbandonedReservation checks that the reservation of a node that has failed delays writes only until it expires.
+func TestAbandonedReservation(t *testing.T) {
+	for start, want := range map[time.Duration]string{5: "1 until 20s", 25: "1 until 25s"} {
+		synctest.Test(t, func(t *testing.T) {
+			store, everything := fleettest.NewMemoryStore(), state.Keys{0}
+			if _, err := store.Propose(t.Context(), &state.Outcome{At: time.Now(), Reservation: &state.Reservation{ID: "lost", Reads: everything, Duration: 20 * time.Second}}); err != nil {
+				t.Fatal(err)
+			}
+			if got := (timedWrite{start: start}).run(t.Context(), store); got != want {
+				t.Errorf("a write at %ds: got %s, want %s", start, got, want)
 			}
 		})
 	}
