@@ -45,7 +45,7 @@ func writeCallChanges(out io.Writer, p *response.Preview, combines bool) {
 			calls = append(calls, fmt.Sprintf("%s to %s:%d", e.From.Title(), e.Host, e.Port))
 		}
 		list := listSome(calls)
-		if isLoss := len(c.Before) > 0 && (!keepsIntents || c.Effect != response.CallsDiffer && !c.IsDeparture()); isLoss {
+		if isLoss := len(c.Before) > 0 && (!keepsIntents || !c.IsDeparture()); isLoss {
 			list = strings.Join(calls, ", ")
 		}
 		fmt.Fprintf(out, "  %s %d calls %s (%s)\n", trafficSigns[c.Effect], len(alike), effect, list)

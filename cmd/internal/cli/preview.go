@@ -81,7 +81,7 @@ const (
 )
 
 // FormatEffects says how the calls and each cluster's objects change, in as much detail as fits into maxLines. Even
-// the shortest summary names each lost call and contains each note, so it may be longer than maxLines.
+// the shortest summary contains each note and names each lost call, unless its app has left the cluster, so it may be longer than maxLines.
 func FormatEffects(p *response.Preview, maxLines int) (text string, isSummary bool, _ error) {
 	var all string
 	for b := complete; b <= combinedCalls; b++ {

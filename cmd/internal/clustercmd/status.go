@@ -324,9 +324,9 @@ func writeDeliveries(w io.Writer, s *response.IntentStatus, f cli.Format) {
 	if len(rows) < len(s.Clusters) {
 		fmt.Fprintf(w, "and %d more rows; to list them, run `meshwright status %s -o wide`\n", len(s.Clusters)-len(rows), document.Name(s.Path))
 	}
-	for _, c := range rows {
+	for _, c := range s.Clusters {
 		if len(c.Findings) > 0 {
-			fmt.Fprintf(w, "\nFindings on %s:\n", intent.FormatClusters(c.Cluster))
+			fmt.Fprintf(w, "\nFindings on %s:\n", response.DescribeClusters(s.ClusterGroups, c.Cluster))
 			writeClusterFindings(w, c.Findings)
 		}
 	}

@@ -29,8 +29,9 @@ lists. A change that removes authorization policies or routes from a cluster, or
 rejected unless you specify --confirm.
 
 Use --dry-run to preview the changes, which requires only the viewer role. A dry run has the exit code that the write
-would have. A preview that is longer than one screen is summarized, but still has every warning and lost call. Add
--o wide to see all of it, or -o markdown to format it as a pull request comment.
+would have. A preview that is longer than one screen is summarized, but still has every warning and lost call. Only
+the calls of a cluster that is closed or relabeled are just counted. Add -o wide to see all of it, or -o markdown to
+format it as a pull request comment.
 
 With --set, the objects join an apply set and are labeled ` + intent.SetLabel + `. With --prune, the objects in the
 apply set that no document describes are deleted in the same transaction. An object leaves the apply set when it is

@@ -218,17 +218,17 @@ func writeNotes(w io.Writer, notes []string) {
 }
 
 // splitDestinations returns the destinations whose hops are worth showing, and the clusters of the others. Among many
-// destinations, it keeps the first, and each one that has a doubtful hop or whose cluster is behind or unhealthy.
+// destinations, it keeps the first, and each one that has a doubtful hop or whose cluster is behind or not known to be healthy.
 func splitDestinations(e *response.Explanation) (shown []response.Destination, uneventful []string) {
 	if len(e.Destinations) <= response.MaxNamedClusters {
 		return e.Destinations, nil
 	}
 	isFine := map[string]bool{}
 	for _, c := range e.Clusters {
-		isFine[c.Cluster] = c.IsCurrent && (c.Health.State == response.StateHealthy || c.Health.State == response.StateUnknown)
+		isFine[c.Cluster] = c.IsCurrent && c.Health.State == response.StateHealthy
 	}
 	isDoubtful := func(h response.Hop) bool {
-		return !h.IsPassable() || h.Probe != nil && h.Probe.Result != intent.ProbeVerified
+		return h.Verdict != response.VerdictAllowed || h.Probe != nil && h.Probe.Result != intent.ProbeVerified
 	}
 	for i, d := range e.Destinations {
 		if i == 0 || d.Cluster == e.Cluster || slices.ContainsFunc(d.Hops, isDoubtful) {
