@@ -194,6 +194,10 @@ func fleet(t *testing.T) []rules.Command {
 			add(rules.Command{Kind: rules.Acknowledge, Acknowledgments: []intent.ClusterStatus{{Cluster: o.Path, Types: map[string]intent.Acknowledgment{"networking.istio.io/v1/Gateway": {Version: "v1", Revision: 3, At: at}}}}})
 		}
 	}
+	facts := &intent.FactsStatus{Digest: "0f1e", At: at, Facts: &intent.ClusterFacts{Meshes: []intent.MeshFacts{{Release: "1.31.0"}}}}
+	add(rules.Command{Kind: rules.Acknowledge, Acknowledgments: []intent.ClusterStatus{ // several statuses are compressed
+		{Cluster: intent.ClusterPath("edge", "a"), Facts: facts}, {Cluster: intent.ClusterPath("edge", "b"), Facts: facts},
+	}})
 	add(rules.Command{Kind: rules.Quarantine, Quarantine: &rules.QuarantineChange{Cluster: intent.ClusterPath("edge", "stolen")}})
 	add(rules.Command{Kind: rules.Acquire, Lease: &intent.Lease{Name: "deploy", Holder: "pipeline", Duration: "1m"}})
 	add(rules.Command{

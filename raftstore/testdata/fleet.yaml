@@ -175,7 +175,7 @@ anchor: /v2/cluster-providers/edge/clusters/a/agent
 spec: {joinTokens: [{hash: 0f1e, expiresAt: "2026-01-03T00:00:00Z", usedAt: "2026-01-02T00:00:00Z", usedBy: 2d3c}]}
 ---
 anchor: /v2/shared-tokens/shops
-spec: {hash: 4b5a, provider: edge, labels: {tier: shop}, expiresAt: "2026-02-01T00:00:00Z"}
+spec: {hash: 4b5a, provider: edge, labels: {tier: shop}, region: north, zone: north-1, expiresAt: "2026-02-01T00:00:00Z"}
 ---
 anchor: /v2/join-requests/edge/c/6978
 spec: {reason: An admin has not approved it., address: 192.0.2.77, sharedToken: shops, expiresAt: "2026-01-03T00:00:00Z"}
