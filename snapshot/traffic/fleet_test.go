@@ -55,6 +55,33 @@ func TestLikeClustersWithoutLocality(t *testing.T) {
 	}
 }
 
+// TestServiceInRootNamespace checks that the graph shows the undeclared callers of a service that receives no policies,
+// because its namespace is Istio's root namespace on one of its clusters.
+func TestServiceInRootNamespace(t *testing.T) {
+	m, group := fleettest.Clusters(t, 3), fleettest.GroupSpec("shop", 0, 2)
+	group.Placements[0].Clusters = fleettest.ClusterRefs(0, 1)
+	m.MustApply(t, append(fleettest.GroupOps(t, 0, group), fleettest.ServiceOps(t, 0, 0)...)...)
+	spec := fleettest.ClusterSpec(1)
+	spec.Istio = &v1.IstioInstall{RootNamespace: "shop"}
+	m.MustApply(t, fleettest.PutOp(t, fleettest.ClusterPath(1), spec))
+
+	for cluster, want := range map[intent.Path][]string{
+		"":                       {"edge/c1", "edge/c2"},
+		fleettest.ClusterPath(1): {"edge/c1", "edge/c2"},
+		fleettest.ClusterPath(2): {"edge/c2"},
+	} {
+		var got []string
+		for call, way := range expandGraph(must(NewGraph(t.Context(), m.State(), Query{Cluster: cluster}))) {
+			if call.From == string(response.NodeAnyApp) && way.Possible {
+				got = append(got, call.Cluster)
+			}
+		}
+		if diff := cmp.Diff(want, slices.Sorted(slices.Values(got))); diff != "" {
+			t.Errorf("the clusters with undeclared callers in the graph of %q (-want +got):\n%s", cluster, diff)
+		}
+	}
+}
+
 func checkLikeClusters(t *testing.T, roll fleettest.Dice) {
 	store, writes := randomFleetWithCopies(t, roll)
 	st := store.State()

@@ -309,7 +309,7 @@ func (c *serviceCalls) addNeighbors(node string, ports []v1.ServicePort) {
 // mayAdmitNeighbors is like mayAdmitOthers, but checks the serving clusters that the evaluated clusters can
 // reach, which may not be evaluated themselves.
 func (c *serviceCalls) mayAdmitNeighbors() bool {
-	if !c.hasRawObjects() { // without raw objects, all serving clusters are equivalent
+	if !c.hasRawObjects() && !c.isInAnyRootNamespace() { // all serving clusters are equivalent
 		return len(c.servers) > 0 && c.mayAdmitOthers(c.servers[0])
 	}
 	var reached clusterLists
@@ -321,6 +321,20 @@ func (c *serviceCalls) mayAdmitNeighbors() bool {
 	return slices.ContainsFunc(c.divide(reached.Union()), func(kind []intent.Path) bool { return c.mayAdmitOthers(kind[0]) })
 }
 
+// isInAnyRootNamespace reports whether the service's namespace is Istio's root namespace on any of its clusters.
+func (c *serviceCalls) isInAnyRootNamespace() bool {
+	type key struct{}
+	servers := c.state.Placement(c.service.Path.Group(), c.service.ServiceSpec().App)
+	isRoot := state.SummarizeClusters(c.state.Untracked(), servers, key{}, func(clusters []*intent.Object) map[string]bool {
+		isRoot := map[string]bool{}
+		for _, o := range clusters {
+			isRoot[plan.RootNamespace(o.ClusterSpec())] = true
+		}
+		return isRoot
+	})
+	return isRoot[c.state.Namespace(c.service.Path)]
+}
+
 // mayAdmitOthers reports whether the pods on cluster may accept calls from workloads other than the declared
 // clients. This check avoids a full evaluation for most services.
 func (c *serviceCalls) mayAdmitOthers(cluster intent.Path) bool {
@@ -329,6 +343,9 @@ func (c *serviceCalls) mayAdmitOthers(cluster intent.Path) bool {
 	}
 	if !c.service.ServiceSpec().HasSidecar() {
 		return false
+	}
+	if plan.RootNamespace(clusterSpec(c.state, cluster)) == c.state.Namespace(c.service.Path) {
+		return true // the service receives no policies there
 	}
 	for client := range c.state.List(intent.KindClient, c.service.Path) {
 		if len(client.ClientSpec().CIDRs) > 0 {
