@@ -54,7 +54,7 @@ func (f *faultyStore) Available() error {
 }
 
 func (f *faultyStore) Update(ctx context.Context, priority state.Priority, decide state.DecideFunc) (state.Result, error) {
-	f.once.Do(func() { f.writer = state.NewWriter(f) })
+	f.once.Do(func() { f.writer = state.NewWriter(f, "node") })
 	return f.writer.Update(ctx, priority, decide)
 }
 

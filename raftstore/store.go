@@ -90,7 +90,7 @@ func Open(c Config) (*Store, error) {
 	s.running, s.stop = context.WithCancelCause(context.Background())
 	s.fsm = newFSM(s.running, c, s.metrics, s.fail)
 	s.fsm.ready = s.ready
-	s.writer = state.NewWriter(s)
+	s.writer = state.NewWriter(s, newID())
 	if err := s.start(); err != nil {
 		s.stop(err)
 		return nil, fmt.Errorf("open store: %w", err)

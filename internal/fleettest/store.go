@@ -37,7 +37,7 @@ func NewMemoryStore() *MemoryStore {
 		panic(err) // can't happen: a new State has no id yet
 	}
 	m := &MemoryStore{state: st, changed: make(chan struct{}), Ready: make(chan struct{})}
-	m.Writer = state.NewWriter(m)
+	m.Writer = state.NewWriter(m, "memory")
 	close(m.Ready)
 	return m
 }

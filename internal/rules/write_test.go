@@ -35,7 +35,7 @@ func (w write) applyLagging(t testingT, seen, latest *state.State) (*state.State
 	t.Helper()
 	var d *Decision
 	log := &encodingLog{t: t, seen: seen, latest: latest}
-	applied, err := state.NewWriter(log).Update(context.Background(), state.NormalPriority, func(s *state.State) (_ *state.Outcome, err error) {
+	applied, err := state.NewWriter(log, "lagging").Update(context.Background(), state.NormalPriority, func(s *state.State) (_ *state.Outcome, err error) {
 		if d, err = w.decide(s); err != nil {
 			return nil, err
 		}

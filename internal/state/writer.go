@@ -3,11 +3,11 @@ package state
 import (
 	"cmp"
 	"context"
-	"crypto/rand"
 	"errors"
 	"fmt"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/meshwright/meshwright/api/intent"
@@ -62,14 +62,17 @@ const (
 
 // A Writer commits the writes of one node with optimistic concurrency control.
 type Writer struct {
-	log Log
+	log          Log
+	id           string
+	reservations atomic.Uint64 // counts the writes that have made a reservation
 
 	mu    sync.Mutex     // guards queue and the reads of its writes
 	queue []*queuedWrite // the writes that have hit a conflict, oldest first
 }
 
-// NewWriter returns a Writer for a log. A node needs exactly one.
-func NewWriter(log Log) *Writer { return &Writer{log: log} }
+// NewWriter returns a Writer for a log. A node needs exactly one. id must differ from the IDs of the log's other
+// Writers, including earlier ones.
+func NewWriter(log Log, id string) *Writer { return &Writer{log: log, id: id} }
 
 // Update calls decide with the current State, and commits the outcome. If another write changes something that
 // decide has read, Update retries, even if decide rejected the write. docs/design/write-path.md lists the
@@ -145,7 +148,9 @@ func (w *Writer) commit(ctx context.Context, write *queuedWrite, outcome *Outcom
 
 // reserve extends a write's place in the queue to all nodes. The write can proceed even if that fails.
 func (w *Writer) reserve(ctx context.Context, write *queuedWrite, reads Keys) {
-	write.reservationID = cmp.Or(write.reservationID, rand.Text())
+	if write.reservationID == "" {
+		write.reservationID = fmt.Sprint(w.id, "/", w.reservations.Add(1))
+	}
 	duration := min(2*write.decisionTime+commitTime, maxReservation)
 	_, _ = w.log.Propose(ctx, &Outcome{At: NormalizeTime(time.Now()), Reservation: &Reservation{write.reservationID, write.priority, reads, duration}})
 }

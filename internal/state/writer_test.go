@@ -77,7 +77,7 @@ func TestWriter(t *testing.T) {
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			store, ends := fleettest.NewMemoryStore(), make([]string, len(c.writes))
-			nodes := []*state.Writer{store.Writer, state.NewWriter(store)}
+			nodes := []*state.Writer{store.Writer, state.NewWriter(store, "other")}
 			var writers sync.WaitGroup
 			for i, w := range c.writes {
 				writers.Go(func() { ends[i] = w.run(t.Context(), nodes[w.node]) })

@@ -36,7 +36,7 @@ type testStore struct{ *fleettest.MemoryStore }
 func (testStore) Barrier(context.Context) error { return nil }
 
 func (s testStore) Update(ctx context.Context, priority state.Priority, decide state.DecideFunc) (state.Result, error) {
-	return state.NewWriter(s).Update(ctx, priority, decide)
+	return state.NewWriter(s, "hub").Update(ctx, priority, decide)
 }
 
 func (s testStore) Propose(ctx context.Context, o *state.Outcome) (state.Result, error) {

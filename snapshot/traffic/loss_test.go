@@ -339,7 +339,7 @@ func TestUnconfirmedWritesOpenNothing(t *testing.T) {
 			old, basis := store.State(), states[max(0, len(states)-rapid.SampledFrom([]int{1, 1, 2, 3}).Draw(rt, "age"))]
 			command := rules.Command{Kind: rules.Transact, At: fleettest.Epoch, Ops: rapid.SliceOfN(rapid.Custom(func(rt *rapid.T) intent.Op { return randomWrite(t, rt) }), 1, 2).Draw(rt, "write")}
 			var losses []string
-			lagging := state.NewWriter(&fleettest.LaggingLog{Log: store, Stale: basis})
+			lagging := state.NewWriter(&fleettest.LaggingLog{Log: store, Stale: basis}, "lagging")
 			_, err := lagging.Update(t.Context(), state.NormalPriority, func(st *state.State) (*state.Outcome, error) {
 				d, err := rules.Decide(st, command)
 				if err != nil {
