@@ -1,5 +1,5 @@
-// Package bench benchmarks Meshwright against other servers, in the same run and with the same clients. Each
-// test corresponds to one part of docs/reference/benchmarks.md. A test fails if a simulated cluster misses a
+// Package bench benchmarks Meshwright against other servers, in the same run and with the same clients. The
+// results are summarized in docs/reference/benchmarks.md. A test fails if a simulated cluster misses a
 // change, but never because of timing.
 //
 // The tests have the build tag manual, because CI does not run them.
