@@ -64,13 +64,14 @@ shop-1    cluster shop-1 is already registered, and this agent would replace its
 func TestApproveUsage(t *testing.T) {
 	t.Parallel()
 	key := strings.Repeat("0", 32)
+	withoutKey, withShortKey := testfile.Temp(t, "\nshop-7\n"), testfile.Temp(t, "shop-7 9b74\n")
 	for args, want := range map[string]string{
-		"shop-7":                               "specify either CLUSTER KEY, or a list",
-		"shop-7 " + key + " -f -":              "specify either CLUSTER KEY, or a list",
-		"shop-7 " + key + " -o json":           "-o requires -f",
-		"-f -":                                 "(stdin) lists no agents",
-		"-f " + testfile.Temp(t, "\nshop-7\n"): ":2: expected a cluster's name and the 32 hexadecimal digits",
-		"-f " + testfile.Temp(t, "shop-7 9b74\n"): ":1: expected a cluster's name and the 32 hexadecimal digits",
+		"shop-7":                     "specify either CLUSTER KEY, or a list",
+		"shop-7 " + key + " -f -":    "specify either CLUSTER KEY, or a list",
+		"shop-7 " + key + " -o json": "-o requires -f",
+		"-f -":                       "(stdin) lists no agents",
+		"-f " + withoutKey:           ":2: expected a cluster's name and the 32 hexadecimal digits",
+		"-f " + withShortKey:         ":1: expected a cluster's name and the 32 hexadecimal digits",
 	} {
 		checkFailure(t, meshwright("", nil, strings.Fields("cluster approve "+args)...), cli.ExitUsage, want)
 	}
