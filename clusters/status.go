@@ -40,9 +40,10 @@ func storedStatus(stored map[string]intent.Acknowledgment) response.XDSStatus {
 
 // acknowledgedTypes returns a status for each acknowledged type, sorted by name.
 func acknowledgedTypes[V intent.Acknowledgment | response.VersionAt](versions map[string]V) []response.TypeStatus {
-	out := make([]response.TypeStatus, 0, len(versions))
+	out, copies := make([]response.TypeStatus, 0, len(versions)), make([]response.VersionAt, 0, len(versions))
 	for name, version := range versions {
-		out = append(out, response.TypeStatus{Type: name, Acknowledged: new(response.VersionAt(version))})
+		copies = append(copies, response.VersionAt(version)) // one allocation, because a fleet's status calls this for each cluster
+		out = append(out, response.TypeStatus{Type: name, Acknowledged: &copies[len(out)]})
 	}
 	slices.SortFunc(out, compareTypes)
 	return out

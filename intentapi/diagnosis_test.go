@@ -28,7 +28,10 @@ const healthyFacts = `{
 // reportFacts stores the facts of a cluster, and a report about its current configuration.
 func (s *server) reportFacts(cluster, text string) {
 	s.t.Helper()
-	facts, err := intent.DecodeClusterFacts([]byte(text))
+	var reported intent.ClusterFacts
+	parseInto(s.t, text, &reported)
+	data, _ := intent.CBOREncoding.Marshal(reported)
+	facts, err := intent.DecodeClusterFacts(data)
 	if err != nil {
 		s.t.Fatal(err)
 	}

@@ -1,11 +1,12 @@
 package intent
 
 import (
-	"encoding/json"
 	"fmt"
 	"reflect"
 	"slices"
 	"time"
+
+	"github.com/fxamacker/cbor/v2"
 
 	"github.com/meshwright/meshwright/api/intent/field"
 	v1 "github.com/meshwright/meshwright/api/v1"
@@ -13,7 +14,7 @@ import (
 
 // Limits on the facts of one cluster.
 const (
-	MaxFactsBytes    = 256 << 10 // size of the JSON encoding
+	MaxFactsBytes    = 256 << 10 // size in [CBOREncoding]
 	MaxFactWorkloads = 1000      // also limits the numbers of namespaces, other Services and routing objects, and the lists in a routing object
 	MaxFactValues    = 64        // entries in any other list
 )
@@ -240,15 +241,19 @@ type PortFacts struct {
 	BypassesProxy bool        `json:"bypassesProxy,omitempty"` // a pod's annotations exclude the target port from its sidecar
 }
 
-// DecodeClusterFacts decodes and sanitizes the JSON facts that an agent has sent. It returns an error if the
-// JSON is invalid or exceeds [MaxFactsBytes], [MaxFactWorkloads], [MaxFailedCalls] or [MaxFactValues].
+// factsDecoding ignores unknown fields, because an agent may run a newer release than the hub. It accepts invalid
+// UTF-8, which is sanitized later.
+var factsDecoding = must(cbor.DecOptions{FieldNameMatching: cbor.FieldNameMatchingCaseSensitive, UTF8: cbor.UTF8DecodeInvalid}.DecMode())
+
+// DecodeClusterFacts decodes and sanitizes the facts that an agent has sent in [CBOREncoding]. It returns an error if
+// they are invalid, or exceed [MaxFactsBytes], [MaxFactWorkloads], [MaxFailedCalls] or [MaxFactValues].
 // Unknown fields are ignored, because the agent may be newer than the hub.
-func DecodeClusterFacts(text []byte) (*ClusterFacts, error) {
-	if len(text) > MaxFactsBytes {
-		return nil, fmt.Errorf("the facts are %d bytes, which exceeds the limit of %d", len(text), MaxFactsBytes)
+func DecodeClusterFacts(data []byte) (*ClusterFacts, error) {
+	if len(data) > MaxFactsBytes {
+		return nil, fmt.Errorf("the facts are %d bytes, which exceeds the limit of %d", len(data), MaxFactsBytes)
 	}
 	f := &ClusterFacts{}
-	if err := json.Unmarshal(text, f); err != nil {
+	if err := factsDecoding.Unmarshal(data, f); err != nil {
 		return nil, fmt.Errorf("decode the facts: %w", err)
 	}
 	if len(f.FailedCalls) > MaxFailedCalls {

@@ -1,7 +1,6 @@
 package facts
 
 import (
-	"encoding/json"
 	"net/netip"
 	"strings"
 	"testing"
@@ -79,9 +78,9 @@ func FuzzCallRecord(f *testing.F) {
 	f.Fuzz(func(t *testing.T, record string) {
 		k, trustDomain := parseRecord(record).key(netip.MustParseAddr("10.0.0.1"), knownAddresses)
 		want := &intent.ClusterFacts{FailedCalls: []intent.FailedCallFacts{{FailedCallKey: k, TrustDomain: trustDomain}}}
-		text, _ := json.Marshal(want)
+		text, _ := intent.CBOREncoding.Marshal(want)
 		if got, err := intent.DecodeClusterFacts(text); err != nil || len(text) > 1500 || !cmp.Equal(want, got) {
-			t.Errorf("%s is stored as %+v: %v", text, got, err)
+			t.Errorf("%+v is stored as %+v: %v", want, got, err)
 		}
 	})
 }

@@ -8,7 +8,6 @@ import (
 	"crypto/sha256"
 	"crypto/x509"
 	"encoding/hex"
-	"encoding/json"
 	"encoding/pem"
 	"fmt"
 	"maps"
@@ -193,18 +192,18 @@ func errorText(err error) string {
 	return fmt.Sprintf("%.400s", sourceAddress.ReplaceAllString(strings.ReplaceAll(err.Error(), "\n", "; "), ""))
 }
 
-// Encode returns f as JSON. If the result would exceed the hub's size limit, it truncates the lists of other
+// Encode returns f as CBOR. If the result would exceed the hub's size limit, it truncates the lists of other
 // Services first, then the routing objects, then the failed calls, and then the workloads.
 func Encode(f *intent.ClusterFacts) ([]byte, error) {
 	errs := slices.Clip(f.Errors)
 	for {
-		text, err := json.Marshal(f)
-		if k := f.Kubernetes; len(text) > intent.MaxFactsBytes && k != nil && len(k.OtherServices)+len(k.Unplaced) > 0 {
+		data, err := intent.CBOREncoding.Marshal(f)
+		if k := f.Kubernetes; len(data) > intent.MaxFactsBytes && k != nil && len(k.OtherServices)+len(k.Unplaced) > 0 {
 			k.OtherServices, k.Unplaced, k.OmitsServices = k.OtherServices[:len(k.OtherServices)/2], k.Unplaced[:len(k.Unplaced)/2], true
 			continue
 		}
-		if err != nil || len(text) <= intent.MaxFactsBytes || f.Kubernetes == nil || len(f.Kubernetes.Workloads) == 0 {
-			return text, err
+		if err != nil || len(data) <= intent.MaxFactsBytes || f.Kubernetes == nil || len(f.Kubernetes.Workloads) == 0 {
+			return data, err
 		}
 		if k := f.Kubernetes; len(k.Routing) > 0 { // a part of the list would suggest the wrong precedence
 			k.Routing, k.OmitsRouting = nil, true

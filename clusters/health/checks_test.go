@@ -1,7 +1,6 @@
 package health_test
 
 import (
-	"encoding/json"
 	"fmt"
 	"slices"
 	"strings"
@@ -460,11 +459,17 @@ func TestFindings(t *testing.T) {
 // FuzzFacts checks that any facts that the hub accepts can be evaluated and fit into a log entry.
 func FuzzFacts(f *testing.F) {
 	cluster := fleettest.ClusterPath(0)
-	healthy, _ := json.Marshal(healthyFacts(newStore(f, nil).State(), cluster))
-	f.Add(healthy)
-	f.Add([]byte(`{"meshes":[{}],"kubernetes":{"istiods":[{}],"roots":[""],"workloads":[{"service":{"ports":[{}]}}]}}`))
-	f.Add([]byte(`{"errors":["` + strings.Repeat("\xff", intent.MaxFactsBytes-20) + `"]}`))
-	f.Add([]byte(`{"meshes":[{}` + strings.Repeat(",{}", intent.MaxFactValues) + `]}`))
+	for _, facts := range []*intent.ClusterFacts{
+		healthyFacts(newStore(f, nil).State(), cluster),
+		{Meshes: []intent.MeshFacts{{}}, Kubernetes: &intent.KubernetesFacts{
+			Istiods: []intent.IstiodFacts{{}}, Roots: []string{""}, Workloads: []intent.WorkloadFacts{{Service: &intent.ServiceFacts{Ports: []intent.PortFacts{{}}}}},
+		}},
+		{Errors: []string{strings.Repeat("\xff", intent.MaxFactsBytes-20)}},
+		{Meshes: make([]intent.MeshFacts, intent.MaxFactValues+1)},
+	} {
+		data, _ := intent.CBOREncoding.Marshal(facts)
+		f.Add(data)
+	}
 	f.Fuzz(func(t *testing.T, text []byte) {
 		facts, err := intent.DecodeClusterFacts(text)
 		if err != nil {

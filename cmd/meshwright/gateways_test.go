@@ -2,7 +2,6 @@ package main
 
 import (
 	"crypto/tls"
-	"encoding/json"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -35,7 +34,7 @@ func (h *testHub) reportGateway(cluster, address string) {
 	conn, err := grpc.NewClient(h.addr, grpc.WithTransportCredentials(credentials.NewTLS(&tls.Config{Certificates: []tls.Certificate{pair}, InsecureSkipVerify: true})))
 	check(err)
 	defer conn.Close()
-	facts, err := json.Marshal(intent.ClusterFacts{Kubernetes: &intent.KubernetesFacts{Workloads: []intent.WorkloadFacts{{
+	facts, err := intent.CBOREncoding.Marshal(intent.ClusterFacts{Kubernetes: &intent.KubernetesFacts{Workloads: []intent.WorkloadFacts{{
 		Workload: intent.Workload{Namespace: "istio-system", Service: "eastwestgateway", IsGateway: true},
 		Service:  &intent.ServiceFacts{Addresses: []string{address}},
 	}}}})

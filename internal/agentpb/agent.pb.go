@@ -945,7 +945,7 @@ type ReportRequest struct {
 	Abridged bool `protobuf:"varint,31,opt,name=abridged,proto3" json:"abridged,omitempty"`
 	// The hash of the cluster's facts, or "" if the agent has no facts.
 	FactsDigest string `protobuf:"bytes,32,opt,name=facts_digest,json=factsDigest,proto3" json:"facts_digest,omitempty"`
-	// The facts, as a JSON-encoded intent.ClusterFacts. Empty if the hub should already have them.
+	// The facts, as a CBOR-encoded intent.ClusterFacts. Empty if the hub should already have them.
 	Facts []byte `protobuf:"bytes,33,opt,name=facts,proto3" json:"facts,omitempty"`
 	// The hash of the last ReportResponse.workloads, or "" if the agent can't observe workloads.
 	WorkloadsDigest string `protobuf:"bytes,34,opt,name=workloads_digest,json=workloadsDigest,proto3" json:"workloads_digest,omitempty"`

@@ -25,7 +25,7 @@ type observer struct {
 	watchlist       intent.Watchlist
 	policiesVersion string // of the authorization policies at the last reading
 	workloadsDigest string // "" without an API server
-	facts           []byte // as JSON; nil before the first reading
+	facts           []byte // as CBOR; nil before the first reading
 	factsDigest     string
 
 	renewMeshCA func(context.Context, *intent.ClusterFacts) *intent.MeshCAFacts // takes the observed facts, and returns the mesh CA facts to add

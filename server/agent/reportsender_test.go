@@ -51,8 +51,11 @@ func TestReportDigests(t *testing.T) {
 	}
 	o := &observer{file: storedFile{directory(c.DataDir), "workloads.json"}, log: c.Logger}
 	o.decodeWorkloads(nil)
-	setFacts := func(text string) { o.facts, o.factsDigest = []byte(text), agentpb.Digest([]byte(text)) }
-	setFacts(`{"errors":["first"]}`)
+	setFacts := func(message string) {
+		o.facts, _ = intent.CBOREncoding.Marshal(intent.ClusterFacts{Errors: []string{message}})
+		o.factsDigest = agentpb.Digest(o.facts)
+	}
+	setFacts("first")
 	var sender *reportSender
 	restart := func() {
 		c.Hubs = []string{h.addr}
@@ -75,7 +78,7 @@ func TestReportDigests(t *testing.T) {
 		{"a new link", reconnect, "digests", ""},
 		{"a new link at a later revision", func() { reconnect(); report.Revision++ }, "digests", "agent"},
 		{"another configuration", func() { report.Version = "other" }, "report", "agent"},
-		{"other facts", func() { setFacts(`{"errors":["second"]}`) }, "report+facts", "facts"},
+		{"other facts", func() { setFacts("second") }, "report+facts", "facts"},
 		{"another hub, and a restart", func() {
 			h = f.startHub("")
 			o.decodeWorkloads([]byte(testfile.Read(t, o.file.String())))
@@ -83,7 +86,7 @@ func TestReportDigests(t *testing.T) {
 		}, "digests", ""},
 		{"a restart with another report", func() { restart(); report.AckError = "no istiod is connected" }, "digests report", "agent"},
 		{"a hub that fails before it has stored the facts", func() {
-			setFacts(`{"errors":["third"]}`)
+			setFacts("third")
 			if err := sender.send(t.Context(), report, linkSince); err != nil {
 				t.Fatal(err)
 			}
@@ -94,7 +97,7 @@ func TestReportDigests(t *testing.T) {
 			f.store.MustApply(t, fleettest.GroupOps(t, 0, fleettest.GroupSpec("shop", 1, 1))...)
 			reconnect()
 		}, "digests<workloads", ""},
-		{"facts that are no JSON", func() { setFacts("[") }, "report+facts", "facts"},
+		{"truncated facts", func() { o.facts, o.factsDigest = o.facts[:1], "truncated" }, "report+facts", "facts"},
 	} {
 		calls = nil
 		step.change()
@@ -123,7 +126,7 @@ func TestReportDigests(t *testing.T) {
 	stored := f.store.State().AgentStatus(cluster)
 	workloads, _ := json.Marshal(o.watchlist.Workloads)
 	want := []any{
-		"2 other " + report.PauseReason, &intent.ClusterFacts{Errors: []string{"the hub rejected the agent's facts: decode the facts: unexpected end of JSON input"}},
+		"2 other " + report.PauseReason, &intent.ClusterFacts{Errors: []string{"the hub rejected the agent's facts: decode the facts: unexpected EOF"}},
 		`[{"namespace":"shop","selector":"app=client"},{"namespace":"shop","selector":"app=server0","service":"svc0"},` +
 			`{"namespace":"istio-system","selector":"istio=eastwestgateway","service":"eastwestgateway","isGateway":true}]`,
 	}

@@ -8,6 +8,8 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
+	"strings"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -229,7 +231,9 @@ func (c *connectedChain) measureReads() {
 		c.settle(c.pid)
 		c.measure("status after a write: CPU, ms", 300, status)
 		c.measure("status: CPU, ms", 300, status)
-		c.measure("a scrape of /metrics: CPU, ms", 300, func() { c.send("GET", c.node.URL()+"/metrics", "") })
+		leader := c.leader()
+		leader.settle(leader.pid)
+		leader.measure("a scrape of /metrics: CPU, ms", 300, func() { leader.scrape() })
 		c.measure("get services: CPU, ms", 0, func() { c.node.Run(c, "", "get", "services") })
 	}
 	c.peakMemory = max(c.peakMemory, c.memory(c.pid))
@@ -242,6 +246,17 @@ func (c *connectedChain) measureReads() {
 	})
 	c.checkHealthy()
 }
+
+// leader returns the node that exports the fleet's metrics.
+func (c *connectedChain) leader() *hub {
+	i := slices.IndexFunc(c.nodes, func(h *hub) bool { return strings.Contains(h.scrape(), "meshwright_fleet_clusters") })
+	if i < 0 {
+		c.Fatal("no node exports the fleet's metrics")
+	}
+	return c.nodes[i]
+}
+
+func (h *hub) scrape() string { return h.send("GET", h.node.URL()+"/metrics", "") }
 
 // profileStep writes a CPU profile of one step. It does nothing unless -profile is set.
 func (c *connectedChain) profileStep(name string, work func()) {

@@ -2,22 +2,20 @@ package node
 
 import (
 	"context"
-	"encoding/json"
 	"slices"
 	"time"
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/rules"
-	"github.com/meshwright/meshwright/raftstore"
 )
 
 // acknowledgmentInterval is the interval at which acknowledgments are written to the Raft log. After a crash, a
 // cluster's status may be stale by this much.
 const acknowledgmentInterval = 5 * time.Second
 
-// maxBatchBytes limits the JSON size of the acknowledgments in one log entry. The log's own encoding is
-// smaller.
-const maxBatchBytes = raftstore.MaxEntryBytes / 2
+// maxBatchClusters limits the number of clusters whose acknowledgments are written together. Larger batches compress
+// better, but delay other writes for longer. The store splits a batch that is too large for one log entry.
+const maxBatchClusters = 200
 
 // recordAcknowledgments periodically writes the clusters' acknowledgments to the Raft log, so that their status
 // survives a restart.
@@ -50,7 +48,7 @@ func (n *Node) writeAcknowledgments(ctx context.Context) {
 	}
 	pending = n.delivery.Verify(n.store.State(), pending...)
 	for len(pending) > 0 {
-		batch := nextBatch(pending)
+		batch := pending[:min(len(pending), maxBatchClusters)]
 		command := rules.Command{Kind: rules.Acknowledge, At: time.Now(), Acknowledgments: batch}
 		if _, err := rules.Commit(ctx, n.store, command); err != nil {
 			n.tracker.ReturnAcknowledgments(pending)
@@ -61,16 +59,4 @@ func (n *Node) writeAcknowledgments(ctx context.Context) {
 		}
 		pending = pending[len(batch):]
 	}
-}
-
-// nextBatch returns the longest prefix of pending that fits in one log entry, and at least one element.
-func nextBatch(pending []intent.ClusterStatus) []intent.ClusterStatus {
-	size := 0
-	for i, a := range pending {
-		text, _ := json.Marshal(a) // can't fail: a contains only strings, numbers and times
-		if size += len(text); size > maxBatchBytes && i > 0 {
-			return pending[:i]
-		}
-	}
-	return pending
 }

@@ -1,6 +1,7 @@
 package node
 
 import (
+	"crypto/rand"
 	"encoding/json"
 	"slices"
 	"strconv"
@@ -71,7 +72,6 @@ func TestInstallerReportSurvivesRestart(t *testing.T) {
 // TestLargeAcknowledgments checks that reports are stored even if together they exceed the size of a log entry.
 func TestLargeAcknowledgments(t *testing.T) {
 	n := start(t, testConfig(t))
-	facts := &intent.ClusterFacts{Errors: []string{strings.Repeat("x", intent.MaxFactsBytes)}}
 	var clusters []intent.Path
 	for _, name := range []string{"a", "b", "c", "d", "e"} {
 		cluster := intent.ClusterPath("edge", name)
@@ -79,6 +79,10 @@ func TestLargeAcknowledgments(t *testing.T) {
 		clusters = append(clusters, cluster)
 	}
 	for _, cluster := range clusters {
+		facts := &intent.ClusterFacts{}
+		for range intent.MaxFactsBytes / len(rand.Text()) { // random, because reports are compressed
+			facts.Errors = append(facts.Errors, rand.Text())
+		}
 		n.tracker.RecordFacts(cluster, "digest", facts)
 	}
 	wait.True(t, "all facts are stored", func() bool {

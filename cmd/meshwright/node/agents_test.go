@@ -331,7 +331,7 @@ func TestLargeCalls(t *testing.T) {
 	long := &agentpb.ReportRequest{Cluster: "edge/a", Facts: make([]byte, 5<<20)}
 	nested := &agentpb.ReportRequest{Cluster: "edge/a", PausedUpdate: &agentpb.PausedUpdate{Resources: slices.Repeat([]*agentpb.PausedResource{{}}, 10_000)}}
 	honest := &agentpb.ReportRequest{
-		Cluster: "edge/a", FactsDigest: "1", Facts: []byte("{}" + strings.Repeat(" ", intent.MaxFactsBytes-2)),
+		Cluster: "edge/a", FactsDigest: "1", Facts: make([]byte, intent.MaxFactsBytes),
 		Istiods: slices.Repeat([]*agentpb.Istiod{{Name: "istiod", Version: "1.29.6", Proxies: 9, SyncedProxies: 9, Sidecars: 8, Ztunnels: 1}}, 1000),
 	}
 	for name, test := range map[string]struct {

@@ -2,7 +2,6 @@ package xdsclients
 
 import (
 	"context"
-	"encoding/json"
 	"math/rand/v2"
 	"sync"
 	"sync/atomic"
@@ -182,7 +181,7 @@ func (a *agent) send(ctx context.Context, conn *grpc.ClientConn) bool {
 	a.mu.Lock()
 	c, described := a.configuration, a.checkpoint
 	a.mu.Unlock()
-	facts, err := json.Marshal(a.fleet.Facts(a.number, *a.watchlist))
+	facts, err := intent.CBOREncoding.Marshal(a.fleet.Facts(a.number, *a.watchlist))
 	if err != nil {
 		panic(err)
 	}
