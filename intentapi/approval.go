@@ -46,19 +46,17 @@ func (r *request) readExpectedAgents() (expected []response.ExpectedAgent, _ err
 	if err != nil {
 		return nil, err
 	}
-	keys := map[string]string{} // by cluster
+	isListed := map[response.ExpectedAgent]bool{}
 	for i, item := range body["agents"].([]any) {
 		fields, at := item.(map[string]any), fmt.Sprint("/agents/", i)
 		agent := response.ExpectedAgent{Cluster: intent.FullClusterName(fields["cluster"].(string)), Key: strings.ToLower(fields["key"].(string))}
-		switch key, isRepeated := keys[agent.Cluster]; {
+		switch {
 		case intent.ParseClusterName(agent.Cluster) == "":
 			return nil, problem.Malformed(field.Violation{Field: at + "/cluster", Message: "must be a cluster such as shop-1"})
 		case !access.IsFingerprint(agent.Key):
 			return nil, problem.Malformed(field.Violation{Field: at + "/key", Message: "must be the 32 hexadecimal digits of a key's fingerprint"})
-		case !isRepeated:
-			expected, keys[agent.Cluster] = append(expected, agent), agent.Key
-		case key != agent.Key: // one approval would revoke the other
-			return nil, problem.Malformed(field.Violation{Field: at + "/key", Message: "cluster " + intent.FormatClusters(agent.Cluster) + " is listed with two keys: keep only the key of its current agent"})
+		case !isListed[agent]:
+			expected, isListed[agent] = append(expected, agent), true
 		}
 	}
 	return expected, nil
@@ -66,22 +64,36 @@ func (r *request) readExpectedAgents() (expected []response.ExpectedAgent, _ err
 
 // matchExpectedAgents decides on each expected agent, and returns the operations for the approvals.
 func (r *request) matchExpectedAgents(expected []response.ExpectedAgent, canReplace bool) (answer response.Approvals, ops []intent.Op) {
+	keyCounts := map[string]int{} // by cluster
+	for _, agent := range expected {
+		keyCounts[agent.Cluster]++
+	}
 	for _, agent := range expected {
 		cluster := intent.ParseClusterName(agent.Cluster)
 		p := intent.JoinRequestPath(cluster, agent.Key)
-		isAdmitted := slices.ContainsFunc(r.State.Agent(cluster).JoinTokens, func(t intent.JoinToken) bool { return t.UsedBy == agent.Key })
+		tokens := r.State.Agent(cluster).JoinTokens
+		admission := slices.IndexFunc(tokens, func(t intent.JoinToken) bool { return t.UsedBy == agent.Key })
+		refuse := func(format string, args ...any) {
+			answer.Refused = append(answer.Refused, response.RefusedAgent{ExpectedAgent: agent, Message: fmt.Sprintf(format, args...)})
+		}
+		const override = "; to approve it anyway, run `meshwright cluster approve %s %s`"
 
 		switch request := r.State.JoinRequest(p, r.Now()); {
-		case request == nil && isAdmitted:
-			answer.AlreadyApproved = append(answer.AlreadyApproved, agent)
-		case request == nil:
+		case keyCounts[agent.Cluster] > 1: // one approval would revoke the other
+			refuse("the list has several keys for the cluster, including %s: keep only the key of its current agent", agent.Key)
+		case request == nil && admission < 0:
 			answer.Missing = append(answer.Missing, agent)
+		case request == nil && r.hasLapsed(cluster, tokens[admission]):
+			refuse("the approval has expired, and the agent has never reported: run the script from `meshwright cluster add %s` in the cluster", cluster.ShortClusterName())
+		case request == nil:
+			answer.AlreadyApproved = append(answer.AlreadyApproved, agent)
 		case request.Denied: // an old list must not overrule an admin's later decision
-			message := fmt.Sprintf("an admin has denied the request; to approve it anyway, run `meshwright cluster approve %s %s`", cluster.ShortClusterName(), agent.Key)
-			answer.Refused = append(answer.Refused, response.RefusedAgent{ExpectedAgent: agent, Message: message})
+			refuse("an admin has denied the request"+override, cluster.ShortClusterName(), agent.Key)
+		case request.Reason == intent.ReasonRevoked: // nor readmit a machine that was replaced or stolen
+			refuse(intent.ReasonRevoked+override, cluster.ShortClusterName(), agent.Key)
 		default:
 			if approval, err := r.approvalOps(p, canReplace); err != nil {
-				answer.Refused = append(answer.Refused, response.RefusedAgent{ExpectedAgent: agent, Message: err.Error()})
+				refuse("%v", err)
 			} else {
 				answer.Approved, ops = append(answer.Approved, agent), append(ops, approval...)
 			}
@@ -90,17 +102,22 @@ func (r *request) matchExpectedAgents(expected []response.ExpectedAgent, canRepl
 	return answer, ops
 }
 
+// hasLapsed reports whether an approval has expired without a report from the agent.
+func (r *request) hasLapsed(cluster intent.Path, approval intent.JoinToken) bool {
+	return !r.Now().Before(approval.ExpiresAt) && r.State.AgentStatus(cluster).At.Before(approval.UsedAt)
+}
+
 // unexpectedRequests returns the waiting requests that match an expected agent only in part, and the number of
 // those that don't match at all.
 func unexpectedRequests(requests []response.JoinRequest, expected []response.ExpectedAgent) (mismatches []response.JoinRequest, unlisted int) {
-	keys, isExpectedKey := map[string]string{}, map[string]bool{}
+	isExpected, isExpectedName, isExpectedKey := map[response.ExpectedAgent]bool{}, map[string]bool{}, map[string]bool{}
 	for _, agent := range expected {
-		keys[agent.Cluster], isExpectedKey[agent.Key] = agent.Key, true
+		isExpected[agent], isExpectedName[agent.Cluster], isExpectedKey[agent.Key] = true, true, true
 	}
 	for _, request := range requests {
-		switch key, isExpectedName := keys[request.Cluster]; {
-		case request.Denied || request.Key == key:
-		case isExpectedName || isExpectedKey[request.Key]:
+		switch {
+		case request.Denied || isExpected[response.ExpectedAgent{Cluster: request.Cluster, Key: request.Key}]:
+		case isExpectedName[request.Cluster] || isExpectedKey[request.Key]:
 			mismatches = append(mismatches, request)
 		default:
 			unlisted++

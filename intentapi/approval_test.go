@@ -25,6 +25,12 @@ func (s *server) requestApprovals(agents ...response.ExpectedAgent) {
 		request := &intent.JoinRequestSpec{SharedToken: token.ID, ExpiresAt: time.Now().Add(time.Hour)}
 		ops = append(ops, intent.PutOp(intent.JoinRequestPath(intent.ParseClusterName(a.Cluster), a.Key), request))
 	}
+	s.commitOps(ops...)
+}
+
+// commitOps commits operations that the REST API does not offer.
+func (s *server) commitOps(ops ...intent.Op) {
+	s.t.Helper()
 	if _, err := rules.Commit(s.t.Context(), s.store, rules.Command{Kind: rules.Transact, At: time.Now(), Ops: ops}); err != nil {
 		s.t.Fatal(err)
 	}
@@ -85,6 +91,37 @@ func TestApproveExpectedAgents(t *testing.T) {
 	diff(t, "the admitted agents and the number of clusters", []any{agents{namesake, plain, copied}, 4}, []any{admitted, s.store.State().Len(intent.KindCluster)})
 }
 
+// TestApproveOldList checks that the lines of a list that no longer hold are refused, and don't affect the others.
+func TestApproveOldList(t *testing.T) {
+	t.Parallel()
+	s := start(t)
+	type agents = []response.ExpectedAgent
+	replaced, shelved, working := expectedAgent("shop-1", 1), expectedAgent("shop-2", 2), expectedAgent("shop-3", 3)
+	s.requestApprovals(replaced, shelved, working)
+	s.approve("", replaced, shelved, working)
+	revoked := &intent.JoinRequestSpec{Reason: intent.ReasonRevoked, ExpiresAt: time.Now().Add(time.Hour)}
+	s.commitOps(intent.PutOp(intent.JoinRequestPath(intent.ParseClusterName(replaced.Cluster), replaced.Key), revoked))
+	for _, a := range (agents{shelved, working}) {
+		expired := intent.JoinToken{UsedBy: a.Key, UsedAt: time.Now().AddDate(0, 0, -8), ExpiresAt: time.Now().AddDate(0, 0, -1)}
+		s.commitOps(intent.PutOp(intent.AgentPath(intent.ParseClusterName(a.Cluster)), &intent.AgentSpec{JoinTokens: []intent.JoinToken{expired}}))
+	}
+	s.reportFacts("shop-3", "{}")
+	s.must(201, "POST", clustersPath, `{"metadata":{"name":"other"},"spec":{"trustDomain":"shop-4.mesh.internal"}}`)
+	colliding, wiped, reinstalled, plain := expectedAgent("shop-4", 4), expectedAgent("shop-5", 5), expectedAgent("shop-5", 55), expectedAgent("shop-6", 6)
+	s.requestApprovals(colliding, wiped, reinstalled, plain)
+
+	const several = "the list has several keys for the cluster, including %s: keep only the key of its current agent"
+	want := response.Approvals{Approved: agents{plain}, AlreadyApproved: agents{working}, Refused: []response.RefusedAgent{
+		{ExpectedAgent: replaced, Message: "the agent's certificate was revoked; to approve it anyway, run `meshwright cluster approve acme/shop-1 " + replaced.Key + "`"},
+		{ExpectedAgent: shelved, Message: "the approval has expired, and the agent has never reported: run the script from `meshwright cluster add acme/shop-2` in the cluster"},
+		{ExpectedAgent: colliding, Message: "the shared token's script would install trust domain shop-4.mesh.internal, which another cluster uses; use `meshwright cluster add acme/shop-4` instead"},
+		{ExpectedAgent: wiped, Message: fmt.Sprintf(several, wiped.Key)},
+		{ExpectedAgent: reinstalled, Message: fmt.Sprintf(several, reinstalled.Key)},
+	}}
+	got, _ := s.approve("?replace=true", replaced, shelved, working, colliding, wiped, reinstalled, plain)
+	diff(t, "the result", want, got)
+}
+
 // TestApproveAllOfAToken approves as many requests as one shared token can have.
 func TestApproveAllOfAToken(t *testing.T) {
 	t.Parallel()
@@ -104,9 +141,8 @@ func TestApproveRejectsList(t *testing.T) {
 	good := expectedAgent("shop-1", 1)
 	s.requestApprovals(good)
 	for want, bad := range map[string]response.ExpectedAgent{
-		"is listed with two keys": expectedAgent("shop-1", 2),
-		"/agents/1/cluster":       expectedAgent("a/b", 2),
-		"/agents/1/key":           {Cluster: "shop-2", Key: "../" + good.Key},
+		"/agents/1/cluster": expectedAgent("a/b", 2),
+		"/agents/1/key":     {Cluster: "shop-2", Key: "../" + good.Key},
 	} {
 		if body := s.must(400, "POST", "/v2/approve", encode(t, map[string]any{"agents": []any{good, bad}})).body; !strings.Contains(body, want) {
 			t.Errorf("got %s, want %q", body, want)

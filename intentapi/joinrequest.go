@@ -37,8 +37,12 @@ func (r *request) approvalOps(p intent.Path, canReplace bool) ([]intent.Op, erro
 	agent := r.State.Agent(cluster)
 	if token := r.State.SharedToken(request.SharedToken); token != nil {
 		domain := token.Cluster(cluster.Name()).ClusterSpec().TrustDomain
-		if r.State.FormerDomain(domain) != nil && !r.State.HasTrustDomain(domain) {
-			return nil, intent.Errorf(intent.Conflict, "the shared token's script would install trust domain %s, which is blocked because a previous cluster used it; use `meshwright cluster add %s` instead", domain, cluster.ShortClusterName())
+		const unavailable = "the shared token's script would install trust domain %s, which %s; use `meshwright cluster add %s` instead"
+		switch isTaken := r.State.HasTrustDomain(domain); {
+		case isTaken && r.State.Get(cluster) == nil:
+			return nil, intent.Errorf(intent.Conflict, unavailable, domain, "another cluster uses", cluster.ShortClusterName())
+		case !isTaken && r.State.FormerDomain(domain) != nil:
+			return nil, intent.Errorf(intent.Conflict, unavailable, domain, "is blocked because a previous cluster used it", cluster.ShortClusterName())
 		}
 	}
 	switch isRegistered := r.State.Get(cluster) != nil; {

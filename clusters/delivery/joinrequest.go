@@ -47,6 +47,8 @@ func (e *evidence) explainRefusal() string {
 		return "the hub refuses the cluster's agent: " + e.agent.Refusal
 	case len(requests) == 0:
 		return ""
+	case isReplaced && requests[0].NameTaken:
+		return "the cluster's agent is not connected, and another agent has requested the cluster's name: see `meshwright cluster requests`"
 	case requests[0].Denied:
 		return "the hub refuses the cluster's agent: " + requests[0].Reason + ", and an admin has denied its join request"
 	}

@@ -33,7 +33,7 @@ func TestApproveList(t *testing.T) {
 		}
 	}
 
-	const others = "No request yet from: shop-100, shop-101, shop-102, shop-103, shop-104 and 295 more\n" +
+	const others = "No matching request yet from: shop-100, shop-101, shop-102 and 297 more\n" +
 		"Waiting, but not in the list: %d (see `meshwright cluster requests`)\n"
 	impostorKey, namesakeKey := impostor.waitForKey(), namesake.waitForKey()
 	check(list, result{

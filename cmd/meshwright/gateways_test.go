@@ -11,6 +11,7 @@ import (
 	"google.golang.org/grpc/credentials"
 
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/cmd/internal/cli"
 	"github.com/meshwright/meshwright/internal/agentpb"
 	"github.com/meshwright/meshwright/internal/testing/testfile"
 )
@@ -94,7 +95,7 @@ shop-4    eastwestgateway   -               192.0.2.10    Conflict with shop-1
 shop-5    eastwestgateway   -               127.0.0.1     Invalid: 127.0.0.1 is not reachable from other clusters
 
 1 New: the record has no address; --documents fills it in
-1 Differs: the record has another address; --documents --replace overwrites it
+1 Differs: the record has another address; to overwrite it, name the cluster and add --documents --replace
 1 Conflict: another cluster claims the address too; find out which one has it, and edit that record
 1 Invalid: the reported address can't be used; check the gateway's Service
 1 NotReported: no agent with access to Kubernetes has reported on the gateway
@@ -102,7 +103,7 @@ shop-5    eastwestgateway   -               127.0.0.1     Invalid: 127.0.0.1 is 
 `, h.mustRun("", "cluster", "gateways"))
 
 	documents := h.run("", "cluster", "gateways", "--documents")
-	check("the warnings", `warning: skipped shop-2: the record has another address; --documents --replace overwrites it
+	check("the warnings", `warning: skipped shop-2: the record has another address; to overwrite it, name the cluster and add --documents --replace
 warning: skipped shop-4: another cluster claims the address too; find out which one has it, and edit that record
 warning: skipped shop-5: the reported address can't be used; check the gateway's Service
 `, documents.Stderr)
@@ -115,7 +116,8 @@ warning: skipped shop-5: the reported address can't be used; check the gateway's
 	check("the records", want, records())
 	check("a second run", result{Stderr: "No cluster record changes.\n"}, h.run("", "cluster", "gateways", "shop-3", "--documents"))
 
-	h.mustRun(h.mustRun("", "cluster", "gateways", "--documents", "--replace"), "apply", "-f", "-")
+	checkFailure(t, h.run("", "cluster", "gateways", "--documents", "--replace"), cli.ExitUsage, "--replace requires the names of the clusters")
+	h.mustRun(h.mustRun("", "cluster", "gateways", "shop-2", "--documents", "--replace"), "apply", "-f", "-")
 	check("the records after --replace", strings.Replace(want, "198.51.100.10", "10.0.0.2", 1), records())
 	h.mustFail("no gateway found for cluster shop-9", "cluster", "gateways", "shop-9")
 }

@@ -125,7 +125,7 @@ func TestSharedToken(t *testing.T) {
 	var tokens []response.SharedToken
 	h.mustGet(&tokens, "cluster", "shared-tokens")
 	id := tokens[0].ID
-	const reason = "the join token is shared by many clusters"
+	const reason = "an agent with a shared token needs approval"
 
 	dir := t.TempDir()
 	shop := h.startWithToken(dir, tokenOf(script, "shop-7"))
@@ -149,6 +149,10 @@ func TestSharedToken(t *testing.T) {
 		response.JoinRequest{Cluster: "edge/shop-7", Key: key, Reason: reason, SharedToken: id, NameTaken: true},
 		response.JoinRequest{Cluster: "edge/shop-8", Key: deniedKey, Reason: reason, SharedToken: id, Denied: true})
 	h.mustFail("cluster shop-7 is already registered", "cluster", "approve", "edge/shop-7", key)
+	shop.stop()
+	waitForPage(t, h.url()+"/v2/status", "another agent has requested the cluster's name")
+	shop = h.startWithToken(dir, tokenOf(script, "shop-7"))
+	shop.waitUntilConnected("edge/shop-7")
 	h.mustRun("", "cluster", "approve", "edge/shop-7", key, "--replace")
 	namesake.waitUntilConnected("edge/shop-7")
 	waitForPage(t, shop.url+"/status", `"connected":false`, "revoked")

@@ -153,7 +153,7 @@ func TestFailedStart(t *testing.T) {
 		{"agent --istiod istiod", 2, `--istiod: "istiod" is not the URL of a monitoring port, such as http://istiod.istio-system:15014`},
 		{"agent --log-level loud", 2, `--log-level "loud": must be debug, info, warn or error`},
 		{"agent --join-token text", 1, "the join token does not end with the fingerprint that identifies the hub: copy the whole token"},
-		{"agent --join-token text:PIN", 1, "the hub rejected the join token: invalid join token: create one with `meshwright cluster token CLUSTER`; in a shared token, replace * with the cluster's name"},
+		{"agent --join-token text:PIN", 1, "the hub rejected the join token: invalid join token: create one with `meshwright cluster token CLUSTER`; in a shared token, replace * or ${CLUSTER} with the cluster's name"},
 		{"agent --join-token edge/shop-1/UNKNOWN:PIN", 1, "the hub rejected the join token: unknown join token: it is old or was revoked, or its cluster was deleted: create a new token"},
 		{"agent --state-secret state", 1, "--state-secret requires access to Kubernetes: run the agent in a pod, or set --kubeconfig"},
 		{"agent --data-dir text", 1, "--data-dir: mkdir text: not a directory"},

@@ -25,7 +25,7 @@ func (s *Server) Join(ctx context.Context, r *agentpb.JoinRequest) (*agentpb.Cre
 	return s.answer(ctx, "join", r.CertificateRequest, func(st *state.State, a *applicant) (admission, error) {
 		hash, isSigned := access.VerifyJoin(r.Cluster, r.TokenKey, r.Signature, r.CertificateRequest)
 		if a.cluster = intent.ParseClusterName(r.Cluster); a.cluster == "" || !isSigned {
-			return admission{}, refusef(codes.InvalidArgument, "invalid join token: create one with `meshwright cluster token CLUSTER`; in a shared token, replace %s with the cluster's name", access.AnyCluster)
+			return admission{}, refusef(codes.InvalidArgument, "invalid join token: create one with `meshwright cluster token CLUSTER`; in a shared token, replace %s or ${CLUSTER} with the cluster's name", access.AnyCluster)
 		}
 		if a.isAdmitted(st) {
 			return admission{}, nil
@@ -76,5 +76,5 @@ func useSharedToken(st *state.State, a *applicant, hash string) (admission, erro
 	if err := token.Cluster(a.cluster.Name()).Validate(); err != nil {
 		return admission{}, refusef(codes.InvalidArgument, "choose another name for the cluster: %v", err)
 	}
-	return requestApproval(st, a, "the join token is shared by many clusters", id)
+	return requestApproval(st, a, "an agent with a shared token needs approval", id)
 }

@@ -25,6 +25,15 @@ func listSome(items []string) string {
 	return strings.Join(items, ", ")
 }
 
+// ListClusters names the first few clusters, and counts the rest. Each name has the form provider/cluster.
+func ListClusters(names []string) string {
+	short := make([]string, len(names))
+	for i, name := range names {
+		short[i] = intent.FormatClusters(name)
+	}
+	return listSome(short)
+}
+
 // GroupBy yields the items that have the same key, in the order of their first appearance. An item whose key is ""
 // is yielded alone.
 func GroupBy[T any](items []T, keyOf func(T) string) iter.Seq2[string, []T] {

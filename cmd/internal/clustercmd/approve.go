@@ -144,7 +144,7 @@ func writeApprovals(w io.Writer, result response.Approvals, expected []response.
 		for _, agent := range result.Missing {
 			names = append(names, agent.Cluster)
 		}
-		fmt.Fprintln(w, "No request yet from:", listClusters(names))
+		fmt.Fprintln(w, "No matching request yet from:", cli.ListClusters(names))
 	}
 	if result.Unlisted > 0 {
 		fmt.Fprintf(w, "Waiting, but not in the list: %d (see `meshwright cluster requests`)\n", result.Unlisted)
@@ -171,14 +171,6 @@ func writeSome[T any](w io.Writer, header []any, items []T, row func(T) []any) {
 	if more := len(items) - maxListedAgents; more > 0 {
 		fmt.Fprintf(w, "and %d more, which -o yaml lists\n", more)
 	}
-}
-
-// listClusters names the first few clusters, and counts the others.
-func listClusters(names []string) string {
-	if more := len(names) - maxListedAgents; more > 0 {
-		return fmt.Sprintf("%s and %d more", intent.FormatClusters(names[:maxListedAgents]...), more)
-	}
-	return intent.FormatClusters(names...)
 }
 
 func describeMismatch(request response.JoinRequest, expected []response.ExpectedAgent) string {

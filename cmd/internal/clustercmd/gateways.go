@@ -39,6 +39,8 @@ func newGateways(conn *cli.Connection) *cobra.Command {
 			switch {
 			case replace && !printsDocuments:
 				return cli.Usagef("--replace requires --documents")
+			case replace && len(args) == 0:
+				return cli.Usagef("--replace requires the names of the clusters, because a gateway behind NAT or a tunnel reports an address that other clusters can't reach")
 			case printsDocuments && cmd.Flags().Changed("output"):
 				return cli.Usagef("-o cannot be used with --documents, which prints YAML")
 			}
@@ -57,7 +59,7 @@ func newGateways(conn *cli.Connection) *cobra.Command {
 	}
 	cli.AddOutputFlag(cmd, &f, "The output format. Only yaml and json list every gateway.")
 	cmd.Flags().BoolVar(&printsDocuments, "documents", false, "Print the changed cluster records as documents.")
-	cmd.Flags().BoolVar(&replace, "replace", false, "With --documents, also replace recorded addresses that differ. This breaks the calls to a gateway that is behind NAT or a tunnel.")
+	cmd.Flags().BoolVar(&replace, "replace", false, "With --documents, also replace the named clusters' recorded addresses if they differ. This breaks the calls to a gateway that is behind NAT or a tunnel.")
 	return cli.TakeCluster(conn, cmd)
 }
 
@@ -84,7 +86,7 @@ var addressStates = []struct {
 	isListed bool // by default; otherwise the gateways are only counted
 }{
 	{response.AddressNew, "the record has no address; --documents fills it in", true},
-	{response.AddressDiffers, "the record has another address; --documents --replace overwrites it", true},
+	{response.AddressDiffers, "the record has another address; to overwrite it, name the cluster and add --documents --replace", true},
 	{response.AddressConflict, "another cluster claims the address too; find out which one has it, and edit that record", true},
 	{response.AddressInvalid, "the reported address can't be used; check the gateway's Service", true},
 	{response.AddressUnassigned, "the gateway has no Service with an external address", false},
@@ -148,7 +150,7 @@ func printChangedRecords(cmd *cobra.Command, c *client.Client, gateways []respon
 			}
 		}
 		if len(omitted) > 0 {
-			cli.PrintWarnings(cmd.ErrOrStderr(), []string{fmt.Sprintf("skipped %s: %s", listClusters(slices.Compact(omitted)), s.meaning)})
+			cli.PrintWarnings(cmd.ErrOrStderr(), []string{fmt.Sprintf("skipped %s: %s", cli.ListClusters(slices.Compact(omitted)), s.meaning)})
 		}
 	}
 	if len(changes) == 0 {

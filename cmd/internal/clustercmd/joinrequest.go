@@ -48,7 +48,7 @@ func newRequests(conn *cli.Connection) *cobra.Command {
 }
 
 func writeJoinRequests(w io.Writer, requests []response.JoinRequest) {
-	cli.WriteRow(w, "REFUSED AGENT", "KEY", "STATE", "SINCE", "ADDRESS", "REASON")
+	cli.WriteRow(w, "JOIN REQUEST", "KEY", "STATE", "SINCE", "ADDRESS", "REASON")
 	for _, r := range requests {
 		if r.NameTaken {
 			r.Reason += ", and the cluster is already registered"

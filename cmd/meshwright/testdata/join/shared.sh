@@ -89,12 +89,13 @@ hubs:
 - HUB
 joinToken: join-token
 EOF
-request=
+key=
 until kubectl --namespace istio-system wait deployment/agent --for=condition=Available --timeout=15s; do
   kubectl --namespace istio-system logs deployment/agent --tail=1 || sleep 5
-  if [ -n "${KEY_LIST:-}" ] && [ -z "$request" ]; then
-    request=$(kubectl --namespace istio-system logs deployment/agent | sed -n 's/.*meshwright cluster approve \([^ ]* [0-9a-f]*\).*/\1/p' | tail -n 1)
-    [ -z "$request" ] || echo "$request" >>"$KEY_LIST"
+  if [ -n "${KEY_LIST:-}" ] && [ -z "$key" ]; then
+    # Only the key is taken from the log, so that a tampered cluster can't put another name on the list.
+    key=$(kubectl --namespace istio-system logs deployment/agent | sed -n 's/.*meshwright cluster approve [^ ]* \([0-9a-f]\{32\}\).*/\1/p' | tail -n 1)
+    [ -z "$key" ] || echo "edge/${CLUSTER} $key" >>"$KEY_LIST"
   fi
 done
 
