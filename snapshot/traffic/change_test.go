@@ -32,12 +32,12 @@ func TestCompare(t *testing.T) {
 		}},
 		{"a comment", []intent.Op{fleettest.PutOp(t, in+"/clients/c", fleettest.ClientSpec(), "why", "because")}, nil},
 		{"another server cluster", []intent.Op{fleettest.PutOp(t, fleettest.GroupPath(0), place([]int{0, 2}, []int{1, 3}))}, []string{
-			"p/g0/client on c1 calls svc0.shop.mesh.internal:8080 differently. Now: goes to c2.",
+			"p/g0/client on c1 calls svc0.shop.mesh.internal:8080 differently. Now: goes to c2 (among others).",
 			"p/g0/client on c3 can now call svc0.shop.mesh.internal:8080: POST / is allowed; goes to c0 and c2; uses mutual TLS; passes through an east-west gateway",
 		}},
 		{"a server next to a client", []intent.Op{fleettest.PutOp(t, fleettest.GroupPath(0), place([]int{0, 1}, []int{1, 3}))}, []string{
 			"p/g0/client on c1 calls svc0.shop.mesh.internal:8080 differently. Now: goes to its own cluster. Before: goes to c0; goes to c2; passes through an east-west gateway.",
-			"p/g0/client on c3 calls svc0.shop.mesh.internal:8080 differently. Now: goes to c1. Before: goes to c2.",
+			"p/g0/client on c3 calls svc0.shop.mesh.internal:8080 differently. Now: goes to c1 (among others). Before: goes to c2 (among others).",
 		}},
 		{"a wider scope", []intent.Op{fleettest.PutOp(t, in, wide)}, []string{
 			"p/g0/client on c1 calls svc0.shop.mesh.internal:8080 differently. Now: fails over to c0; passes through an east-west gateway.",

@@ -24,7 +24,7 @@ func patternNotes(before, after *graphBuilder, service *intent.Object, cluster i
 		if !slices.ContainsFunc(was, func(o principalPattern) bool {
 			return o.principals == p.principals && slices.Equal(o.excluded, p.excluded)
 		}) {
-			out = append(out, note{subject: after.state.Host(service), predicate: "admits " + p.principals + describeExclusions(p.excluded) + ", which includes future clusters: set exactPrincipals to disable the pattern"})
+			out = append(out, note{subject: after.state.Host(service), predicate: "admits " + p.principals + describeExclusions(p.excluded) + "; the pattern includes future clusters: set exactPrincipals to disable it"})
 		}
 	}
 	for _, p := range was {

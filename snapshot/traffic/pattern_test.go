@@ -17,7 +17,7 @@ func TestPatternNotes(t *testing.T) {
 	m, path, center := fleettest.Shops(t, chain), fleettest.ChainService("central-0"), fleettest.DataCenterPath(0)
 	exact := fleettest.ChainServiceSpec("central-0")
 	exact.ExactPrincipals = true
-	const pattern, future = "shop-*/ns/shop/sa/local-0", ", which includes future clusters: set exactPrincipals to disable the pattern"
+	const pattern, future = "shop-*/ns/shop/sa/local-0", "; the pattern includes future clusters: set exactPrincipals to disable it"
 	for _, step := range []struct {
 		write      string
 		op         intent.Op

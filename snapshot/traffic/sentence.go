@@ -169,17 +169,21 @@ func missingFacts(facts, others []routeFact, v viewpoint) (out []fact) {
 	for _, f := range facts {
 		servers, isKnown := known[f.fact]
 		missing := slices.DeleteFunc(slices.Clone(f.servers), func(server string) bool { return contains(servers, server) })
+		rest := ""
+		if len(missing) < len(f.servers) { // without this, a new shop would seem to receive all calls
+			rest = " (among others)"
+		}
 		switch {
 		case len(f.servers) == 0 && !isKnown:
 			add(f.fact, "")
 		case len(missing) <= response.MaxNamedClusters:
 			for _, server := range missing {
-				add(f.fact, v.words([]string{server}))
+				add(f.fact, v.words([]string{server})+rest)
 			}
 		case len(missing) == len(f.servers):
 			add(f.fact, v.words(missing, f.earlier...))
 		default:
-			add(f.fact, v.words(missing))
+			add(f.fact, v.words(missing)+rest)
 		}
 	}
 	return out
