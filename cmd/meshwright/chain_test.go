@@ -58,7 +58,10 @@ func TestChainOutput(t *testing.T) {
 		files.shops = append(files.shops, i+1)
 	}
 	const apply = "apply -f - --set chain --prune"
-	mustRun(t, files.String(), env, strings.Fields(apply)...)
+	created := meshwright(files.String(), env, strings.Fields(apply)...)
+	if !strings.Contains(created.Stdout, "created   301 clusters (center, shop-1, shop-2 and 298 more)\n") || strings.Contains(created.Stdout, "created   cluster") {
+		t.Errorf("the first apply must count the clusters:\n%+v", created)
+	}
 	c := newClient(t, n)
 	reportBundle(t, c, "center", true)
 	for i := range 287 {
@@ -106,8 +109,8 @@ func TestChainOutput(t *testing.T) {
 		t.Errorf("the wide plan lacks calls or patches:\n%.3000s", wide)
 	}
 	showScreens("Open a shop", apply+" --dry-run", apply)
-	if wide := run(apply + " -o wide").Stdout; strings.Count(wide, "unchanged ") != 326 {
-		t.Errorf("the wide result must list all objects:\n%s", wide)
+	if wide := run(apply + " -o wide"); strings.Count(wide.Stdout, "unchanged ") != 326 || strings.Count(wide.Stderr, "/till") != 11 {
+		t.Errorf("the wide result must list all objects, and all subjects of a warning:\n%+v", wide)
 	}
 
 	showScreens("Close a shop", "delete cluster shop-7 --dry-run")

@@ -52,19 +52,31 @@ func PrintResult(cmd *cobra.Command, f Format, result client.WriteResult) error 
 		changes = append(changes, Change{intent.Path("/v2/rollouts/" + name), "running"})
 	}
 
-	defer PrintWarnings(cmd.ErrOrStderr(), result.Warnings)
+	defer printWarnings(cmd.ErrOrStderr(), result.Warnings, f)
 	return PrintValue(cmd.OutOrStdout(), f, changes, func(w io.Writer) { writeChanges(w, changes, f) })
 }
 
-// writeChanges writes one line for each change. If many objects are unchanged, it only counts them.
+// writeChanges writes one line for each change. Unless f is FormatWide, it counts the unchanged objects if there are
+// many, and the clusters with the same effect if they would fill a screen.
 func writeChanges(w io.Writer, changes []Change, f Format) {
 	unchanged := EffectName(intent.Unchanged)
 	listed := slices.DeleteFunc(slices.Clone(changes), func(c Change) bool { return c.Effect == unchanged })
 	if f == FormatWide || len(changes)-len(listed) <= maxListed {
 		listed = changes
 	}
+	clusters := map[string][]string{} // by effect
 	for _, c := range listed {
-		fmt.Fprintf(w, "%-9s %s\n", c.Effect, document.Name(c.Path))
+		if c.Path.Kind() == intent.KindCluster && f != FormatWide {
+			clusters[c.Effect] = append(clusters[c.Effect], c.Path.ClusterName())
+		}
+	}
+	for _, c := range listed {
+		switch alike := clusters[c.Effect]; {
+		case c.Path.Kind() != intent.KindCluster || len(alike) <= ScreenLines:
+			fmt.Fprintf(w, "%-9s %s\n", c.Effect, document.Name(c.Path))
+		case c.Path.ClusterName() == alike[0]:
+			fmt.Fprintf(w, "%-9s %d clusters (%s)\n", c.Effect, len(alike), ListClusters(alike))
+		}
 	}
 	if n := len(changes) - len(listed); n > 0 {
 		fmt.Fprintf(w, "%-9s %d objects\n", unchanged, n)

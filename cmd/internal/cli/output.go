@@ -154,7 +154,10 @@ func FormatTime(t time.Time) string {
 
 // PrintWarnings prints the hub's warnings. If many differ only in the subject before the colon, they share a line that
 // names each subject.
-func PrintWarnings(stderr io.Writer, warnings []string) {
+func PrintWarnings(stderr io.Writer, warnings []string) { printWarnings(stderr, warnings, FormatWide) }
+
+// printWarnings is like [PrintWarnings], but for FormatTable, a line names only the first few subjects.
+func printWarnings(stderr io.Writer, warnings []string, f Format) {
 	messageOf := func(warning string) string {
 		_, message, _ := strings.Cut(warning, ": ")
 		return message
@@ -173,7 +176,11 @@ func PrintWarnings(stderr io.Writer, warnings []string) {
 		for i := range len(alike) - 1 {
 			alike[i] = strings.TrimSuffix(alike[i], ": "+message)
 		}
-		fmt.Fprintln(stderr, "warning:", strings.Join(alike, "; "))
+		text := strings.Join(alike, "; ")
+		if more := len(alike) - maxListed; f == FormatTable && more > 1 {
+			text = fmt.Sprintf("%s and %d more (see -o wide): %s", strings.Join(alike[:maxListed], "; "), more, message)
+		}
+		fmt.Fprintln(stderr, "warning:", text)
 	}
 }
 

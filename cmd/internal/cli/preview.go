@@ -10,7 +10,6 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/yaml"
 
-	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 )
@@ -20,17 +19,19 @@ import (
 func PrintPreview(out, stderr io.Writer, f Format, p *response.Preview) error {
 	var warnings, head, tail strings.Builder
 	PrintRunning(&warnings, p)
-	PrintWarnings(&warnings, p.Warnings)
+	printWarnings(&warnings, p.Warnings, f)
 	fmt.Fprint(stderr, warnings.String())
 	if !f.IsTable() {
 		return PrintValue(out, f, p, nil)
 	}
 
+	var deletions []Change
 	for _, o := range p.Objects {
 		if o.Effect == intent.Deleted {
-			fmt.Fprintf(&head, "would delete %s\n", document.Name(o.Path))
+			deletions = append(deletions, Change{o.Path, "would delete"})
 		}
 	}
+	writeChanges(&head, deletions, f)
 	PrintSteps(&head, p)
 	PrintLosses(&tail, p.NeedsConfirmation)
 	if len(p.Clusters) == 0 {
