@@ -226,13 +226,12 @@ func (c *connectedChain) measureReads() {
 	write := func() {
 		c.write(write{"/v2/projects/other/composite-apps/store/v1/deployment-intent-groups/prod", fmt.Sprintf(`{"namespace":"other-%d"}`, time.Now().UnixMilli())})
 	}
+	leader := c.leader()
 	for range 3 {
 		write()
 		c.settle(c.pid)
 		c.measure("status after a write: CPU, ms", 300, status)
 		c.measure("status: CPU, ms", 300, status)
-		leader := c.leader()
-		leader.settle(leader.pid)
 		leader.measure("a scrape of /metrics: CPU, ms", 300, func() { leader.scrape() })
 		c.measure("get services: CPU, ms", 0, func() { c.node.Run(c, "", "get", "services") })
 	}
