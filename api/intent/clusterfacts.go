@@ -241,8 +241,7 @@ type PortFacts struct {
 	BypassesProxy bool        `json:"bypassesProxy,omitempty"` // a pod's annotations exclude the target port from its sidecar
 }
 
-// factsDecoding ignores unknown fields, because an agent may run a newer release than the hub. It accepts invalid
-// UTF-8, which is sanitized later.
+// factsDecoding accepts invalid UTF-8, which is sanitized later.
 var factsDecoding = must(cbor.DecOptions{FieldNameMatching: cbor.FieldNameMatchingCaseSensitive, UTF8: cbor.UTF8DecodeInvalid}.DecMode())
 
 // DecodeClusterFacts decodes and sanitizes the facts that an agent has sent in [CBOREncoding]. It returns an error if
