@@ -38,7 +38,7 @@ HISTORIES ?= 1000
 KILLS     ?= 500
 
 # The packages with the most state shared between goroutines.
-RACE_PACKAGES := ./raftstore ./server/... ./snapshot ./clusters ./cmd/meshwright/node
+RACE_PACKAGES := ./raftstore ./server ./server/agent ./server/enrollment ./snapshot ./clusters ./cmd/meshwright/node
 
 TEST_SYSTEM = cd test && TEST_MESHWRIGHT=$(BINARY) TEST_ISTIOD=$(ISTIOD) $(GOTEST)
 TEST_BENCH = mkdir -p $(BIN)/bench && $(subst cd test,cd test/bench,$(TEST_SYSTEM)) $(MANUAL) -v -count 1 -timeout 0 . -out $(BIN)/bench $(BENCHFLAGS)

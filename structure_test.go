@@ -35,20 +35,20 @@ var folders = map[string][]string{
 	"deploy":    {},
 }
 
-// soleImporters maps a module to the only package (including its subpackages) that may import it.
-var soleImporters = map[string]string{
-	"github.com/hashicorp/raft":      "raftstore",
-	"go.etcd.io/bbolt":               "raftstore/internal/logstore",
-	"github.com/cenkalti/backoff":    "internal/backoff",
-	"github.com/gin-gonic/gin":       "intentapi",
-	"sigs.k8s.io/controller-runtime": "cmd/internal/controller",
-	"istio.io/istio":                 "snapshot/check",
+// soleImporters maps a module to the only packages (including their subpackages) that may import it.
+var soleImporters = map[string][]string{
+	"github.com/hashicorp/raft":      {"raftstore"},
+	"go.etcd.io/bbolt":               {"raftstore/internal/logstore"},
+	"github.com/cenkalti/backoff":    {"internal/backoff"},
+	"github.com/gin-gonic/gin":       {"intentapi"},
+	"sigs.k8s.io/controller-runtime": {"cmd/internal/controller"},
+	"istio.io/istio":                 {"snapshot/check", "snapshot/review/analysis"},
 }
 
 // purePackages and their subpackages must compute the same result from the same input on every node, regardless
 // of the environment. They must not import impurePackages.
 var (
-	purePackages   = []string{"api/intent", "api/document", "internal/state", "internal/rules", "internal/timeline", "snapshot/plan", "snapshot/generate", "snapshot/affected", "snapshot/diff", "snapshot/admission", "snapshot/lint", "clusters/health"}
+	purePackages   = []string{"api/intent", "api/document", "internal/state", "internal/rules", "internal/timeline", "snapshot/plan", "snapshot/generate", "snapshot/affected", "snapshot/diff", "snapshot/review/admission", "snapshot/review/lint", "clusters/health"}
 	impurePackages = []string{"os", "math/rand", "math/rand/v2", "crypto/rand", "log", "log/slog", "net/http"}
 )
 
@@ -67,13 +67,14 @@ type listedPackage struct {
 	Doc        string
 	GoFiles    []string
 	Imports    []string
+	Deps       []string // also the indirect imports
 	Error      *struct{ Err string }
 }
 
 // listPackages returns the packages of this module, keyed by folder.
 func listPackages(t *testing.T) map[string]listedPackage {
 	t.Helper()
-	cmd := exec.CommandContext(t.Context(), "go", "list", "-e", "-json=ImportPath,Doc,GoFiles,Imports,Error", "./...")
+	cmd := exec.CommandContext(t.Context(), "go", "list", "-e", "-json=ImportPath,Doc,GoFiles,Imports,Deps,Error", "./...")
 	out, err := cmd.Output()
 	if err != nil {
 		t.Fatalf("go list: %v", err)
@@ -95,6 +96,10 @@ func listPackages(t *testing.T) map[string]listedPackage {
 // isWithin reports whether path is folder or is below folder.
 func isWithin(path, folder string) bool { return strings.HasPrefix(path+"/", folder+"/") }
 
+func isWithinAny(path string, folders []string) bool {
+	return slices.ContainsFunc(folders, func(folder string) bool { return isWithin(path, folder) })
+}
+
 // TestImports checks the import rules in folders, soleImporters and purePackages.
 func TestImports(t *testing.T) {
 	for name, p := range listPackages(t) {
@@ -104,23 +109,36 @@ func TestImports(t *testing.T) {
 			t.Errorf("%s is in a new top-level folder: move it into one of %v", name, slices.Sorted(maps.Keys(folders)))
 			continue
 		}
-		isPure := slices.ContainsFunc(purePackages, func(pure string) bool { return isWithin(name, pure) })
+		isPure := isWithinAny(name, purePackages)
 		for _, path := range p.Imports {
 			ours, isOurs := strings.CutPrefix(path, module+"/")
 			if other, _, _ := strings.Cut(ours, "/"); isOurs && other != folder && !slices.Contains(allowed, other) {
 				t.Errorf("%s must not import %s: the packages in %s may import those in %v", name, ours, folder, allowed)
 			}
 			for prefix, sole := range soleImporters {
-				if isWithin(path, prefix) && !isWithin(name, sole) {
+				if isWithin(path, prefix) && !isWithinAny(name, sole) {
 					t.Errorf("%s must not import %s: only %s may", name, path, sole)
 				}
 			}
-			if slices.ContainsFunc(forbiddenImports[name], func(prefix string) bool { return isWithin(path, prefix) }) {
+			if isWithinAny(path, forbiddenImports[name]) {
 				t.Errorf("%s must not import %s: plans are plain data, and renderers read only plans", name, path)
 			}
 			if isPure && slices.Contains(impurePackages, path) {
 				t.Errorf("%s must not import %s: its result must depend only on its input", name, path)
 			}
+		}
+	}
+}
+
+// TestHubDoesNotImportAgent checks that the code that runs at the edge is used only by the commands that run there, or
+// that read a cluster with a kubeconfig.
+func TestHubDoesNotImportAgent(t *testing.T) {
+	for name, p := range listPackages(t) {
+		if name == "cmd/meshwright" || isWithinAny(name, []string{"server/agent", "cmd/internal"}) {
+			continue
+		}
+		if i := slices.IndexFunc(p.Deps, func(path string) bool { return isWithin(path, module+"/server/agent") }); i >= 0 {
+			t.Errorf("%s must not depend on %s: move what the hub and the agent share out of server/agent", name, p.Deps[i])
 		}
 	}
 }

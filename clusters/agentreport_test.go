@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/meshwright/meshwright/api/intent"
-	"github.com/meshwright/meshwright/internal/fleettest"
+	"github.com/meshwright/meshwright/internal/testing/fleettest"
 )
 
 // TestAgentReports checks which agent reports are stored, and when: a changed report immediately, a report in

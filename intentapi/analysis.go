@@ -8,7 +8,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
-	"github.com/meshwright/meshwright/snapshot/lint"
+	"github.com/meshwright/meshwright/snapshot/review/lint"
 )
 
 // maxAnalyzed limits the number of objects that one request analyzes. Analyzing that many takes a second or

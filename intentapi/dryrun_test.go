@@ -10,7 +10,7 @@ import (
 	"testing"
 
 	"github.com/meshwright/meshwright/api/intent"
-	"github.com/meshwright/meshwright/internal/fleettest"
+	"github.com/meshwright/meshwright/internal/testing/fleettest"
 )
 
 // startWithViewer starts a store with the tenants from isolation_test.go. It also returns a viewer of the

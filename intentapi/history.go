@@ -12,7 +12,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent/waves"
 	"github.com/meshwright/meshwright/api/natural"
 	"github.com/meshwright/meshwright/api/response"
-	"github.com/meshwright/meshwright/clusters/rollout"
+	"github.com/meshwright/meshwright/clusters/controllers/rollout"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
 	"github.com/meshwright/meshwright/internal/state"
 )

@@ -14,7 +14,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/waves"
 	"github.com/meshwright/meshwright/api/response"
-	"github.com/meshwright/meshwright/clusters/rollout"
+	"github.com/meshwright/meshwright/clusters/controllers/rollout"
 )
 
 const (

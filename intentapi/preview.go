@@ -11,7 +11,7 @@ import (
 	"github.com/meshwright/meshwright/intentapi/secrets"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/diff"
-	"github.com/meshwright/meshwright/snapshot/traffic"
+	"github.com/meshwright/meshwright/snapshot/review/traffic"
 )
 
 // previewChanges returns the differences between d's two States, filtered by canSee. documents contains the changes to

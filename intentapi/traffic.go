@@ -15,7 +15,7 @@ import (
 	"github.com/meshwright/meshwright/intentapi/diagram"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
 	"github.com/meshwright/meshwright/internal/state"
-	"github.com/meshwright/meshwright/snapshot/traffic"
+	"github.com/meshwright/meshwright/snapshot/review/traffic"
 )
 
 // getTraffic returns the call graph. For the fleet it is based on the stored intents, and for one cluster on

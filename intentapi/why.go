@@ -15,7 +15,7 @@ import (
 	"github.com/meshwright/meshwright/clusters/delivery"
 	"github.com/meshwright/meshwright/clusters/health"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
-	"github.com/meshwright/meshwright/snapshot/traffic"
+	"github.com/meshwright/meshwright/snapshot/review/traffic"
 )
 
 // maxCallPathBytes limits the request path in a query, because the path is matched against every pattern.

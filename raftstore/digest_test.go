@@ -5,9 +5,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/meshwright/meshwright/internal/metricstest"
 	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/testing/memorynetwork"
+	"github.com/meshwright/meshwright/internal/testing/metricstest"
 )
 
 // TestDivergedMembers compares the digests of three identical members, and then modifies one member's state

@@ -5,8 +5,8 @@ import (
 	"testing"
 
 	"github.com/meshwright/meshwright/api/intent"
-	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/internal/rules"
+	"github.com/meshwright/meshwright/internal/testing/fleettest"
 )
 
 // TestWorkloadsFollowFacts checks that an agent is asked for a report, whose response carries the new list of

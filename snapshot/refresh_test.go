@@ -5,7 +5,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/meshwright/meshwright/internal/fleettest"
+	"github.com/meshwright/meshwright/internal/testing/fleettest"
 )
 
 // TestDebounce checks both debounce limits: a single change is built after DebounceAfter, and a continuous

@@ -15,7 +15,7 @@ import (
 	typev1beta1 "istio.io/api/type/v1beta1"
 	"pgregory.net/rapid"
 
-	"github.com/meshwright/meshwright/internal/fleettest"
+	"github.com/meshwright/meshwright/internal/testing/fleettest"
 	"github.com/meshwright/meshwright/snapshot/check"
 	"github.com/meshwright/meshwright/snapshot/generate"
 	"github.com/meshwright/meshwright/snapshot/resource"

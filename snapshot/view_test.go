@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	v1 "github.com/meshwright/meshwright/api/v1"
-	"github.com/meshwright/meshwright/internal/fleettest"
+	"github.com/meshwright/meshwright/internal/testing/fleettest"
 )
 
 // TestViewsAreShared checks that clusters that call the same service share one view, that a change is generated

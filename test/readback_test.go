@@ -20,20 +20,20 @@ import (
 	mcp "istio.io/api/mcp/v1alpha1"
 	security "istio.io/api/security/v1beta1"
 
-	readback "github.com/meshwright/meshwright/clusters/istiod"
-	"github.com/meshwright/meshwright/clusters/istiod/istiodtest"
 	"github.com/meshwright/meshwright/internal/agentpb"
 	"github.com/meshwright/meshwright/internal/testing/process"
 	"github.com/meshwright/meshwright/internal/testing/testfile"
 	"github.com/meshwright/meshwright/internal/testing/wait"
+	readback "github.com/meshwright/meshwright/server/agent/istiod"
+	"github.com/meshwright/meshwright/server/agent/istiod/istiodtest"
 	"github.com/meshwright/meshwright/snapshot"
 	"github.com/meshwright/meshwright/snapshot/resource"
 	"github.com/meshwright/meshwright/test/istiod"
 )
 
-const readbackData = "../clusters/istiod/testdata/"
+const readbackData = "../server/agent/istiod/testdata/"
 
-var record = flag.Bool("record", false, "TestReadBack writes the debug pages of istiod to "+readbackData+", for the tests of package clusters/istiod")
+var record = flag.Bool("record", false, "TestReadBack writes the debug pages of istiod to "+readbackData+", for the tests of package server/agent/istiod")
 
 // TestReadBack sends a real istiod objects that it does not use, and checks that the reader of istiod's debug
 // pages determines why.

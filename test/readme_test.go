@@ -3,7 +3,7 @@ package test
 import (
 	"testing"
 
-	"github.com/meshwright/meshwright/internal/doctest"
+	"github.com/meshwright/meshwright/internal/testing/doctest"
 	"github.com/meshwright/meshwright/internal/testing/repository"
 )
 

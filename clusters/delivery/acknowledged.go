@@ -15,7 +15,7 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot"
 	"github.com/meshwright/meshwright/snapshot/resource"
-	"github.com/meshwright/meshwright/snapshot/traffic"
+	"github.com/meshwright/meshwright/snapshot/review/traffic"
 )
 
 // Acknowledged returns, for each of clusters, the revision up to which the cluster has acknowledged its

@@ -8,8 +8,8 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/natural"
 	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/clusters/controllers/plugin"
 	"github.com/meshwright/meshwright/internal/state"
-	"github.com/meshwright/meshwright/snapshot/plugin"
 )
 
 // VisitFleet calls visit with the status of each cluster in st and its number of generation problems. The

@@ -9,10 +9,10 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/clusters"
+	"github.com/meshwright/meshwright/clusters/controllers/plugin"
 	"github.com/meshwright/meshwright/clusters/health"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot"
-	"github.com/meshwright/meshwright/snapshot/plugin"
 )
 
 // OtherMembers asks the other nodes about the clusters that are connected to them.

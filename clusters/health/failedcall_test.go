@@ -9,7 +9,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/clusters/health"
-	"github.com/meshwright/meshwright/internal/fleettest"
+	"github.com/meshwright/meshwright/internal/testing/fleettest"
 )
 
 var serverPods, clientPods = intent.Pods{Namespace: "shop", Selector: "app=server0"}, intent.Pods{Namespace: "shop", Selector: "app=client"}

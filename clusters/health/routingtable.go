@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"github.com/meshwright/meshwright/api/intent"
-	"github.com/meshwright/meshwright/clusters/facts"
 )
 
 // A routingTable chooses among a cluster's VirtualServices, DestinationRules and Sidecars in the way that istiod
@@ -46,7 +45,7 @@ func (t routingTable) hides(w intent.Workload, namespace, name string) bool {
 	for _, entry := range sidecar.Hosts {
 		entry, isExclusion := strings.CutPrefix(entry, "~")
 		in, pattern, _ := strings.Cut(entry, "/")
-		if (in == "" || in == "*" || in == namespace || in == "." && w.Namespace == namespace) && facts.MatchesHost(name, pattern) {
+		if (in == "" || in == "*" || in == namespace || in == "." && w.Namespace == namespace) && intent.MatchesHost(name, pattern) {
 			if isExclusion {
 				return true
 			}
@@ -141,7 +140,7 @@ func specificity(o *intent.RoutingFacts, name string) (best int) {
 		if pattern == name {
 			return len(name) + 2
 		}
-		if facts.MatchesHost(name, pattern) {
+		if intent.MatchesHost(name, pattern) {
 			best = max(best, len(pattern))
 		}
 	}

@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"github.com/meshwright/meshwright/api/response"
-	"github.com/meshwright/meshwright/snapshot/traffic"
+	"github.com/meshwright/meshwright/snapshot/review/traffic"
 )
 
 // diagram holds the frames, boxes and arrows of a call graph, independent of the output format.

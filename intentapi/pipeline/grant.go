@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"github.com/meshwright/meshwright/api/intent"
-	"github.com/meshwright/meshwright/snapshot/grant"
+	"github.com/meshwright/meshwright/snapshot/review/grant"
 )
 
 // preferMissingGrant returns the error to report when package rules has rejected a command with err. If the

@@ -11,7 +11,7 @@ import (
 	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/diff"
-	"github.com/meshwright/meshwright/snapshot/traffic"
+	"github.com/meshwright/meshwright/snapshot/review/traffic"
 )
 
 // Consent specifies which losses of authorization policies or routes a write's author has confirmed.

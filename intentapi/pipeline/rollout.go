@@ -11,12 +11,12 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/waves"
 	v1 "github.com/meshwright/meshwright/api/v1"
-	"github.com/meshwright/meshwright/clusters/rollout"
+	"github.com/meshwright/meshwright/clusters/controllers/rollout"
 	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/state"
-	"github.com/meshwright/meshwright/snapshot/admission"
 	"github.com/meshwright/meshwright/snapshot/diff"
-	"github.com/meshwright/meshwright/snapshot/grant"
+	"github.com/meshwright/meshwright/snapshot/review/admission"
+	"github.com/meshwright/meshwright/snapshot/review/grant"
 )
 
 // planRollout plans the steps of the rollout that the write requests. The new rollout continues the active rollouts

@@ -13,9 +13,9 @@ import (
 	"github.com/meshwright/meshwright/intentapi/secrets"
 	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/state"
-	"github.com/meshwright/meshwright/snapshot/grant"
-	"github.com/meshwright/meshwright/snapshot/lint"
-	"github.com/meshwright/meshwright/snapshot/traffic"
+	"github.com/meshwright/meshwright/snapshot/review/grant"
+	"github.com/meshwright/meshwright/snapshot/review/lint"
+	"github.com/meshwright/meshwright/snapshot/review/traffic"
 )
 
 // lintIntents warns about valid but risky settings, and about problems on individual clusters. For a write that

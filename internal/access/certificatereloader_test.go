@@ -12,7 +12,7 @@ import (
 
 	"github.com/meshwright/meshwright/internal/access"
 	"github.com/meshwright/meshwright/internal/access/accesstest"
-	"github.com/meshwright/meshwright/internal/metricstest"
+	"github.com/meshwright/meshwright/internal/testing/metricstest"
 )
 
 // TestExpirationMetric renews a certificate. The metric must report the new expiration time even if no client

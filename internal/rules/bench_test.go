@@ -9,8 +9,8 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
-	"github.com/meshwright/meshwright/internal/metricstest"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/testing/metricstest"
 )
 
 // fleet returns a State with about n intents on ten clusters. Each group contains 100 services, and each

@@ -14,7 +14,7 @@ import (
 
 // A draining route keeps routes available at east-west gateways for callers whose clusters have not received a
 // write yet; see [intent.DrainingRouteSpec]. It is created by the command that removes the routes, and deleted
-// by package clusters/draining.
+// by package clusters/controllers/draining.
 
 // PodsOf returns the pods of a service.
 func (s *State) PodsOf(service *intent.Object) intent.AppPods {

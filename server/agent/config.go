@@ -14,9 +14,9 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/client-go/rest"
 
-	"github.com/meshwright/meshwright/clusters/istiod"
 	"github.com/meshwright/meshwright/internal/access"
 	"github.com/meshwright/meshwright/internal/network"
+	"github.com/meshwright/meshwright/server/agent/istiod"
 )
 
 // Config configures an agent. Unless noted otherwise, each field corresponds to a flag of `meshwright agent`.

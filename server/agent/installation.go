@@ -13,9 +13,9 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
-	"github.com/meshwright/meshwright/clusters/installer"
 	"github.com/meshwright/meshwright/internal/agentpb"
 	"github.com/meshwright/meshwright/internal/backoff"
+	"github.com/meshwright/meshwright/server/agent/installer"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/meshwright/meshwright/api/response"
-	"github.com/meshwright/meshwright/internal/fleettest"
+	"github.com/meshwright/meshwright/internal/testing/fleettest"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 

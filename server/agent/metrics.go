@@ -6,7 +6,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"google.golang.org/grpc/stats"
 
-	"github.com/meshwright/meshwright/clusters/installer"
+	"github.com/meshwright/meshwright/server/agent/installer"
 )
 
 type metrics struct {

@@ -3,8 +3,8 @@ package agent
 import (
 	"testing"
 
-	"github.com/meshwright/meshwright/internal/fleettest"
-	"github.com/meshwright/meshwright/internal/metricstest"
+	"github.com/meshwright/meshwright/internal/testing/fleettest"
+	"github.com/meshwright/meshwright/internal/testing/metricstest"
 )
 
 // TestMetrics checks that docs/tasks/agent.md lists all of the agent's metrics, and checks the metrics that the

@@ -10,9 +10,9 @@ import (
 
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/clusters"
-	"github.com/meshwright/meshwright/clusters/facts"
-	"github.com/meshwright/meshwright/clusters/istiod"
 	"github.com/meshwright/meshwright/internal/agentpb"
+	"github.com/meshwright/meshwright/server/agent/facts"
+	"github.com/meshwright/meshwright/server/agent/istiod"
 	"github.com/meshwright/meshwright/snapshot"
 )
 

@@ -8,9 +8,9 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"github.com/meshwright/meshwright/clusters/istiod"
 	"github.com/meshwright/meshwright/internal/agentpb"
 	"github.com/meshwright/meshwright/internal/backoff"
+	"github.com/meshwright/meshwright/server/agent/istiod"
 )
 
 const reportInterval = 3 * time.Second // how often the istiods are checked

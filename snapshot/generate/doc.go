@@ -17,6 +17,6 @@
 //     snapshot/resource/type.go and to snapshot/kubernetes/object.go.
 //  6. If calls fail while an object of the kind is missing, xDS clients must receive it early and have it
 //     removed late. Add the kind to pushOrders (server/order.go) and to retainers (snapshot/retain.go).
-//  7. Add a rule for each new field to snapshot/grant/fields.go. Tenants can't use a field that has no rule.
+//  7. Add a rule for each new field to snapshot/review/grant/fields.go. Tenants can't use a field that has no rule.
 //  8. Run go test ./cmd/meshwright -run TestDocs -update, because the documentation shows generated objects.
 package generate

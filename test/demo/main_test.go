@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/meshwright/meshwright/internal/doctest"
+	"github.com/meshwright/meshwright/internal/testing/doctest"
 	"github.com/meshwright/meshwright/internal/testing/repository"
 )
 

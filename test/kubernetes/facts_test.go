@@ -18,12 +18,12 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
-	"github.com/meshwright/meshwright/clusters/facts"
-	readback "github.com/meshwright/meshwright/clusters/istiod"
-	"github.com/meshwright/meshwright/clusters/istiod/istiodtest"
 	"github.com/meshwright/meshwright/internal/access/accesstest"
 	"github.com/meshwright/meshwright/internal/testing/testfile"
 	"github.com/meshwright/meshwright/internal/testing/wait"
+	"github.com/meshwright/meshwright/server/agent/facts"
+	readback "github.com/meshwright/meshwright/server/agent/istiod"
+	"github.com/meshwright/meshwright/server/agent/istiod/istiodtest"
 	"github.com/meshwright/meshwright/test/istiod"
 )
 
@@ -131,7 +131,7 @@ func TestFacts(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	compared, err := istiodReader.Compare(t.Context(), readback.Target{Snapshot: istiodtest.ReadSnapshot(t, "../../clusters/istiod/testdata/sent.yaml")})
+	compared, err := istiodReader.Compare(t.Context(), readback.Target{Snapshot: istiodtest.ReadSnapshot(t, "../../server/agent/istiod/testdata/sent.yaml")})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -6,9 +6,9 @@ import (
 	"net/http"
 
 	"github.com/meshwright/meshwright/api/response"
-	"github.com/meshwright/meshwright/clusters/installer"
 	"github.com/meshwright/meshwright/cmd/internal/oidc"
 	"github.com/meshwright/meshwright/intentapi/client"
+	"github.com/meshwright/meshwright/server/agent/installer"
 )
 
 // Exit codes. exitHelp describes them.

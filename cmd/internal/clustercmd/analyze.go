@@ -10,8 +10,8 @@ import (
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/cmd/internal/cli"
 	"github.com/meshwright/meshwright/cmd/internal/input"
-	"github.com/meshwright/meshwright/snapshot/check/analysis"
 	"github.com/meshwright/meshwright/snapshot/resource"
+	"github.com/meshwright/meshwright/snapshot/review/analysis"
 )
 
 const analyzeLong = `Run Istio's analyzers on all clusters, on one cluster, or on files, and print the findings.

@@ -21,10 +21,10 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
-	"github.com/meshwright/meshwright/clusters/installer"
 	"github.com/meshwright/meshwright/cmd/internal/cli"
 	"github.com/meshwright/meshwright/intentapi/client"
 	"github.com/meshwright/meshwright/internal/timeline"
+	"github.com/meshwright/meshwright/server/agent/installer"
 )
 
 // bundleSource fetches a cluster's bundles from the hub.

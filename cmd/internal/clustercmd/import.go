@@ -18,8 +18,8 @@ import (
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
-	"github.com/meshwright/meshwright/clusters/importer"
 	"github.com/meshwright/meshwright/cmd/internal/cli"
+	"github.com/meshwright/meshwright/cmd/internal/importer"
 	"github.com/meshwright/meshwright/cmd/internal/input"
 	"github.com/meshwright/meshwright/intentapi/client"
 )

@@ -11,9 +11,9 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/client-go/tools/clientcmd"
 
-	"github.com/meshwright/meshwright/clusters/importer"
-	"github.com/meshwright/meshwright/clusters/installer"
 	"github.com/meshwright/meshwright/cmd/internal/cli"
+	"github.com/meshwright/meshwright/cmd/internal/importer"
+	"github.com/meshwright/meshwright/server/agent/installer"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 

@@ -15,7 +15,7 @@ import (
 	"github.com/meshwright/meshwright/api/natural"
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/intentapi/documents"
-	"github.com/meshwright/meshwright/snapshot/lint"
+	"github.com/meshwright/meshwright/snapshot/review/lint"
 )
 
 // A team's files may refer to clusters and groups that exist only on the hub. Offline validation substitutes

@@ -18,7 +18,7 @@ import (
 	"github.com/meshwright/meshwright/intentapi/documents"
 	"github.com/meshwright/meshwright/intentapi/secrets"
 	"github.com/meshwright/meshwright/internal/state"
-	"github.com/meshwright/meshwright/snapshot/lint"
+	"github.com/meshwright/meshwright/snapshot/review/lint"
 )
 
 // maxRejections limits how many times the documents are applied. Several attempts are needed because the store

@@ -7,7 +7,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	v1 "github.com/meshwright/meshwright/api/v1"
-	"github.com/meshwright/meshwright/clusters/facts"
+	"github.com/meshwright/meshwright/server/agent/facts"
 )
 
 // service is the content of a Service document.

@@ -4,8 +4,8 @@ import (
 	"context"
 	"fmt"
 
-	"github.com/meshwright/meshwright/clusters/draining"
-	"github.com/meshwright/meshwright/clusters/rollout"
+	"github.com/meshwright/meshwright/clusters/controllers/draining"
+	"github.com/meshwright/meshwright/clusters/controllers/rollout"
 	"github.com/meshwright/meshwright/intentapi/emco/contextupdate"
 	"github.com/meshwright/meshwright/internal/lifecycle"
 	"github.com/meshwright/meshwright/raftstore"

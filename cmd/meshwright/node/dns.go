@@ -4,7 +4,7 @@ import (
 	"context"
 	"fmt"
 
-	"github.com/meshwright/meshwright/clusters/dnsupdate"
+	"github.com/meshwright/meshwright/clusters/controllers/dnsupdate"
 	"github.com/meshwright/meshwright/raftstore"
 )
 

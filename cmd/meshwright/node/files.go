@@ -8,7 +8,7 @@ import (
 	"os"
 	"strings"
 
-	"github.com/meshwright/meshwright/clusters/dnsupdate"
+	"github.com/meshwright/meshwright/clusters/controllers/dnsupdate"
 	"github.com/meshwright/meshwright/internal/access"
 	"github.com/meshwright/meshwright/raftstore/archive"
 )

@@ -4,9 +4,9 @@ import (
 	"context"
 	"slices"
 
+	"github.com/meshwright/meshwright/clusters/controllers/plugin"
 	"github.com/meshwright/meshwright/intentapi/secrets"
 	"github.com/meshwright/meshwright/raftstore"
-	"github.com/meshwright/meshwright/snapshot/plugin"
 )
 
 // newGenerators creates the updater that calls the external generators.

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"net/netip"
 
-	"github.com/meshwright/meshwright/snapshot/jwks"
+	"github.com/meshwright/meshwright/clusters/controllers/jwks"
 )
 
 // newJWKSUpdater creates the updater that fetches the keys for verifying end-user tokens.

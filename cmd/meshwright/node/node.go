@@ -31,8 +31,9 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/meshwright/meshwright/clusters"
+	"github.com/meshwright/meshwright/clusters/controllers/dnsupdate"
+	"github.com/meshwright/meshwright/clusters/controllers/plugin"
 	"github.com/meshwright/meshwright/clusters/delivery"
-	"github.com/meshwright/meshwright/clusters/dnsupdate"
 	"github.com/meshwright/meshwright/intentapi"
 	"github.com/meshwright/meshwright/internal/access"
 	"github.com/meshwright/meshwright/internal/leader"
@@ -41,7 +42,6 @@ import (
 	"github.com/meshwright/meshwright/server"
 	"github.com/meshwright/meshwright/server/enrollment"
 	"github.com/meshwright/meshwright/snapshot"
-	"github.com/meshwright/meshwright/snapshot/plugin"
 )
 
 // Node is a running `meshwright server` process.

@@ -8,7 +8,7 @@ import (
 
 	"github.com/meshwright/meshwright/internal/access"
 	"github.com/meshwright/meshwright/raftstore"
-	"github.com/meshwright/meshwright/snapshot/lint"
+	"github.com/meshwright/meshwright/snapshot/review/lint"
 )
 
 func (n *Node) openStore(context.Context) error {

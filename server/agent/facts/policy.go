@@ -1,0 +1,78 @@
+package facts
+
+import (
+	"slices"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/server/agent/istiod"
+)
+
+// gatewayNameLabel is on the pods of a Gateway API gateway, such as a waypoint.
+const gatewayNameLabel = "gateway.networking.k8s.io/gateway-name"
+
+// A policyTarget is a service or a gateway to which security policies may apply.
+type policyTarget struct {
+	intent.Workload
+	pods     []*pod
+	waypoint string // the value of waypointLabel on its Service or namespace
+}
+
+// foreignPolicies returns the policies that apply to the target but are not managed by Meshwright, and the value
+// of [intent.WorkloadFacts.HasManagedAllow].
+func (t policyTarget) foreignPolicies(seen istiod.Observation) (out []intent.PolicyFacts, hasManagedAllow bool) {
+	applies := func(p istiod.Policy) bool {
+		return p.NamespaceMode == "" && t.isSubjectTo(p, isRootNamespace(p.Namespace, seen))
+	}
+	hasAllow := false
+	for _, p := range seen.ForeignPolicies {
+		if applies(p) {
+			out, hasAllow = append(out, p.PolicyFacts), hasAllow || p.Action == "ALLOW"
+		}
+	}
+	return distinct(out), hasAllow && slices.ContainsFunc(seen.ManagedAllows, applies)
+}
+
+func isRootNamespace(namespace string, seen istiod.Observation) bool {
+	return slices.ContainsFunc(seen.Meshes, func(m istiod.MeshConfig) bool { return m.RootNamespace == namespace })
+}
+
+// mtlsDisabledBy returns the value of [intent.NamespaceFacts.MTLSDisabledBy].
+func mtlsDisabledBy(namespace string, seen istiod.Observation) string {
+	var decisive istiod.Policy
+	for _, p := range seen.ForeignPolicies {
+		if p.NamespaceMode != "" && (p.Namespace == namespace || decisive.Namespace == "" && isRootNamespace(p.Namespace, seen)) {
+			decisive = p
+		}
+	}
+	if decisive.NamespaceMode != "DISABLE" {
+		return ""
+	}
+	return decisive.Namespace + "/" + decisive.Name
+}
+
+func (t policyTarget) isSubjectTo(p istiod.Policy, isInRoot bool) bool {
+	isLocal := p.Namespace == t.Namespace
+	if len(p.TargetRefs) == 0 {
+		isMeshWide := isInRoot && p.Kind != "PeerAuthentication" // a PeerAuthentication's selector never applies to other namespaces
+		return (isLocal || isMeshWide) && t.hasLabels(p.Selector)
+	}
+
+	hasWaypoint := t.waypoint != "" && t.waypoint != "none"
+	return slices.ContainsFunc(p.TargetRefs, func(ref istiod.TargetRef) bool {
+		switch ref.Kind {
+		case "Service":
+			return isLocal && hasWaypoint && ref.Name == t.Service
+		case "Gateway":
+			return isLocal && (ref.Name == t.waypoint || t.hasLabels(map[string]string{gatewayNameLabel: ref.Name}))
+		case "GatewayClass":
+			return isInRoot && hasWaypoint && ref.Name == "istio-waypoint"
+		}
+		return false
+	})
+}
+
+// hasLabels reports whether any of the target's pods has labels, or all of its future pods will.
+func (t policyTarget) hasLabels(labels map[string]string) bool {
+	s := newSelector(labels)
+	return slices.ContainsFunc(t.pods, s.selects) || s.matches(selectorOf(t.Workload).labelSet())
+}

@@ -1,0 +1,113 @@
+package istiod_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
+	"github.com/meshwright/meshwright/server/agent/istiod"
+	"github.com/meshwright/meshwright/server/agent/istiod/istiodtest"
+	"github.com/meshwright/meshwright/snapshot"
+)
+
+func compareTarget(t *testing.T, target istiod.Target, istiods ...pages) istiod.Comparison {
+	t.Helper()
+	c := istiod.DefaultConfig()
+	c.SettleTime = time.Millisecond
+	for _, p := range istiods {
+		c.URLs = append(c.URLs, serve(t, p))
+	}
+	r, err := istiod.New(c)
+	if err != nil {
+		t.Fatal(err)
+	}
+	result, _ := r.Compare(t.Context(), target) // the observation includes the error
+	return result
+}
+
+func TestObservation(t *testing.T) {
+	target := istiod.Target{Snapshot: istiodtest.ReadSnapshot(t, "testdata/sent.yaml")}
+	recorded := recordedPages(t, target.Snapshot)
+	recorded["/debug/mesh"], recorded["/metrics"] = "{}", "citadel_server_root_cert_expiry_timestamp 1.8e+09\n"
+	object := func(kind, annotations, spec string) string {
+		return `{"kind":"` + kind + `","apiVersion":"security.istio.io/v1","metadata":{"namespace":"shop","name":"x","annotations":{` + annotations + `}},"spec":{` + spec + `}},`
+	}
+	const authorization = "AuthorizationPolicy"
+	recorded = recorded.with("/debug/configz", "[", "["+object(authorization, `"meshwright.io/intents":"extraneous"`, ""))
+	livedIn := recorded.with("/debug/configz", "[", "["+object(authorization, "", `"rules":[{}]`)+object(authorization, "", `"action":"AUDIT"`)+
+		object(authorization, `"istio.io/dry-run":"true"`, "")+object("PeerAuthentication", "", ""))
+
+	want := istiod.Observation{
+		Version:         compareTarget(t, target, recorded).Observation.Version, // objects that Meshwright does not manage don't affect the version
+		Proxies:         map[string]istiod.ProxyStatus{"web-1.shop": {IsSynced: true}, "web-2.shop": {}},
+		Meshes:          []istiod.MeshConfig{{Release: "unknown", CA: istiod.CA{RootExpiry: time.Unix(1.8e9, 0)}}},
+		ForeignPolicies: []istiod.Policy{{PolicyFacts: intent.PolicyFacts{Kind: authorization, Namespace: "shop", Name: "x", Action: "ALLOW", HasRules: true, IsUnconditional: true}}},
+		ManagedAllows:   []istiod.Policy{{PolicyFacts: intent.PolicyFacts{Namespace: "shop"}}}, // the extraneous policy
+	}
+	if diff := cmp.Diff(want, compareTarget(t, target, livedIn).Observation); diff != "" {
+		t.Errorf("(-want +got):\n%s", diff)
+	}
+}
+
+func TestDebugDisabled(t *testing.T) {
+	target := istiod.Target{Snapshot: istiodtest.ReadSnapshot(t, "testdata/sent.yaml")}
+	disabled := pages{"/version": "1.29.6-0-Clean"}
+	for name, istiods := range map[string][]pages{"all": {disabled, disabled}, "one": {disabled, recordedPages(t, target.Snapshot)}, "not an istiod": {{}}} {
+		if got := compareTarget(t, target, istiods...); got.IsDebugDisabled != (name == "all") || got.Observation.Err == nil {
+			t.Errorf("%s: %+v", name, got)
+		}
+	}
+}
+
+// TestAppliedObjects checks an istiod that has none of the objects of a cluster with delivery: bundle.
+func TestAppliedObjects(t *testing.T) {
+	snap := istiodtest.ReadSnapshot(t, "testdata/sent.yaml")
+	serving := recordedPages(t, snap)
+	serving["/debug/configz"] = "[]"
+	snap = snap.WithDescription(snapshot.Description{Delivery: v1.DeliverBundle})
+	for name, test := range map[string]struct {
+		istiod          pages
+		isApplied       bool
+		istiods, unused int
+	}{
+		"not applied yet":    {serving, false, 1, 0},
+		"applied":            {serving, true, 1, 10},
+		"istiod is starting": {serving.with("/debug/syncz", serving["/debug/syncz"], "[]"), true, 0, 0},
+	} {
+		report := compareTarget(t, istiod.Target{Snapshot: snap, IsApplied: test.isApplied}, test.istiod).Report
+		if len(report.Istiods) != test.istiods || len(report.Unused) != test.unused {
+			t.Errorf("%s: %v", name, report)
+		}
+	}
+}
+
+// TestIstiodCatchesUp checks that the objects that an istiod has not read from the API server yet are not reported
+// as unused.
+func TestIstiodCatchesUp(t *testing.T) {
+	snap := istiodtest.ReadSnapshot(t, "testdata/sent.yaml")
+	synced := recordedPages(t, snap)
+	empty := synced.with("/debug/configz", synced["/debug/configz"], "[]")
+	target := istiod.Target{Snapshot: snap.WithDescription(snapshot.Description{Delivery: v1.DeliverBundle}), IsApplied: true}
+	want := compareTarget(t, target, synced).Report
+
+	c := istiod.DefaultConfig()
+	c.URLs, c.SettleTime = []string{serve(t, empty, empty, empty, synced)}, 0
+	reader, err := istiod.New(c)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got, err := reader.Compare(t.Context(), target); err != nil || got.Report.Accepted != want.Accepted {
+		t.Errorf("an istiod that syncs after its last reading uses %d objects, want %d: %v", got.Report.Accepted, want.Accepted, err)
+	}
+
+	target.MayLag = true
+	const lags = "istiod has not caught up with the API server, which was unavailable a moment ago"
+	if got := compareTarget(t, target, empty); len(got.Report.Unused) > 0 || !strings.Contains(fmt.Sprint(got.Observation.Err), lags) {
+		t.Errorf("after an outage of the API server, the report is %v, and the error is %v", got.Report, got.Observation.Err)
+	}
+}

@@ -1,0 +1,164 @@
+package lint
+
+import (
+	"fmt"
+	"slices"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	v1 "github.com/meshwright/meshwright/api/v1"
+	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/testing/fleettest"
+	"github.com/meshwright/meshwright/snapshot/plan"
+)
+
+// TestAccessPointWarnings checks the warnings about one client's access points. Each test case maps access
+// point names to specs.
+func TestAccessPointWarnings(t *testing.T) {
+	const (
+		group = "/v2/projects/p/groups/g"
+		in    = group + "/services/in"
+		jwt   = `,"jwt":[{"issuer":"i","jwksUri":"https://i.example/keys"}]`
+		http  = `"protocol":"HTTP"` + jwt
+		tcp   = `"protocol":"TCP"`
+		mixed = `"protocol":"HTTP","targetPort":8080,"ports":[{"port":9000,"protocol":"TCP","targetPort":19000}]` + jwt
+		users = `,"users":[{"issuer":"i","subjects":["s"]}]`
+	)
+	ap := func(action, url, access, more string) string {
+		return fmt.Sprintf(`{"action":%q,"url":[%s],"access":[%s]%s}`, action, url, access, more)
+	}
+	for _, test := range []struct {
+		name, service string
+		points        map[string]string
+		want          []string
+	}{
+		{"nothing unwise", http, map[string]string{
+			"read": ap("ALLOW", `"/a/*"`, `"GET"`, ""), "more": ap("ALLOW", `"/b"`, `"GET"`, users), "never": ap("DENY", `"/a/x"`, `"*"`, ""),
+		}, nil},
+		{"HTTP fields on a TCP service", tcp, map[string]string{
+			"a": ap("ALLOW", `"/a"`, `"*"`, ""), "b": ap("ALLOW", `"/a"`, `"*"`, `,"ports":[80]`),
+			"c": ap("ALLOW", "", "", `,"when":[{"key":"request.headers[x]","values":["y"]}]`), "d": ap("DENY", `"/a"`, "", `,"ports":[80]`),
+		}, []string{
+			"a: this rule allows nothing, because a TCP or TLS service has no methods or paths: set the service's protocol to HTTP if it uses HTTP, specify ports, or remove the limits on methods and paths",
+			"b: every call that this rule allows is denied by access point d",
+			"b: methods and paths have no effect on TCP and TLS ports, so every call is allowed on ports 80",
+			"c: this rule allows nothing, because conditions on HTTP requests can't be checked for a TCP or TLS service: remove them from the when field",
+			"d: methods and paths have no effect on TCP and TLS ports, so all of the client's calls to those ports are denied",
+		}},
+		{"users on a TCP port", mixed, map[string]string{
+			"a": ap("ALLOW", "", "", users), "b": ap("ALLOW", `"/b"`, "", `,"ports":[9000]`+users), "c": ap("DENY", "", "", `,"ports":[80]`+users),
+		}, []string{
+			"a: users and request conditions can't be checked on TCP and TLS ports, so this rule allows nothing on ports 19000",
+			"b: users and request conditions can't be checked on TCP and TLS ports, so this rule allows nothing on ports 19000",
+		}},
+		{"open", http + `,"authorization":"open"`, map[string]string{"a": ap("ALLOW", "", "", users), "b": ap("DENY", "", "", "")}, []string{
+			"a: this rule has no effect, because the service's authorization is open and allows all callers",
+			"b: this rule has no effect, because the service's authorization is open and allows all callers",
+		}},
+		{"clients", http + `,"authorization":"clients"`, map[string]string{"b": ap("DENY", "", "", users)}, []string{
+			"b: the denied users can make the same calls by omitting their token: add allow rules with users to the client",
+		}},
+		{"denied after all", mixed, map[string]string{
+			"a": ap("ALLOW", `"/a/b", "/a/c/*"`, `"GET"`, ""), "b": ap("ALLOW", `"/a/b", "/b"`, `"GET"`, ""), "c": ap("ALLOW", "", "", `,"ports":[9000]`),
+			"d": ap("DENY", `"/a/*"`, `"GET","POST"`, ""), "e": ap("DENY", "", "", `,"ports":[19000]`),
+		}, []string{"a: every call that this rule allows is denied by access point d", "c: every call that this rule allows is denied by access point e"}},
+		{"conditions for nothing", http, map[string]string{
+			"a": ap("ALLOW", `"/a/b.png"`, `"GET"`, users), "b": ap("ALLOW", `"*.png"`, "", ""), "c": ap("ALLOW", `"/c"`, "", `,"when":[{"key":"request.auth.claims[g]","notValues":["guest"]},{"key":"source.ip","notValues":["10.0.0.1"]}]`),
+		}, []string{
+			"a: access point b allows the same calls unconditionally, so this rule's users and conditions have no effect",
+			`c: the condition on request.auth.claims[g] has only notValues, so calls that omit the attribute satisfy it: add "*" to values to require the attribute`,
+		}},
+		{"users who escape", http, map[string]string{
+			"a": ap("ALLOW", `"/a/*"`, "", ""), "b": ap("ALLOW", `"/b"`, "", users), "c": ap("DENY", `"/a/x", "/b"`, "", users), "d": ap("DENY", `"/d"`, "", users),
+		}, []string{"c: the denied users can make the calls that access point a allows by omitting their token: add users to that rule too"}},
+		{"other spellings of a denied path", http, map[string]string{
+			"a": ap("DENY", `"*.php"`, "", ""), "b": ap("DENY", `"/{*}/admin"`, "", ""), "c": ap("DENY", `"/{*}/admin/{**}", "/admin/*"`, "", ""),
+			"d": ap("DENY", "", "", `,"when":[{"key":"request.headers[x-user]","values":["bob"]},{"key":"source.ip","values":["10.0.0.1"]}]`),
+			"e": ap("DENY", "", "", `,"when":[{"key":"request.headers[x-debug]","values":["*"]},{"key":"request.headers[x-user]","notValues":["eve"]}]`),
+		}, []string{
+			"a: calls that append a suffix to *.php, such as ;x=1, are not denied: deny a path that ends in * or {**}, or allow only the paths that you want",
+			"b: calls that append a suffix to /{*}/admin, such as ;x=1, are not denied: deny a path that ends in * or {**}, or allow only the paths that you want",
+			"d: calls that omit request.headers[x-user] or use a different value are not denied: to deny everything except certain values, list them in notValues instead of values",
+		}},
+	} {
+		t.Run(test.name, func(t *testing.T) {
+			st := state.New()
+			st = fleettest.PutJSON(t, st, 0, group, []byte(`{"spec":{"namespace":"shop"}}`))
+			st = fleettest.PutJSON(t, st, 2, in, []byte(`{"spec":{"app":"s","appLabel":"app=s","serviceName":"s","port":80,`+test.service+`}}`))
+			st = fleettest.PutJSON(t, st, 3, in+"/clients/c", []byte(`{"spec":{"app":"c","appLabel":"app=c","namespaces":[],"cidrs":[]}}`))
+			for name, spec := range test.points {
+				st = fleettest.PutJSON(t, st, 4, in+"/clients/c/access-points/"+name, []byte(`{"spec":`+spec+`}`))
+			}
+			var got []string
+			for _, p := range accessPointWarnings(st, st.Get(in)) {
+				got = append(got, p.Intent.Name()+": "+p.Message)
+			}
+			if diff := cmp.Diff(test.want, got); diff != "" {
+				t.Errorf("warnings (-want +got):\n%s", diff)
+			}
+		})
+	}
+}
+
+func TestOutsideCallerWarnings(t *testing.T) {
+	const (
+		group   = "/v2/projects/p/groups/g"
+		service = group + "/services/in"
+		exposed = `,"externalSupport":true,"externalName":"api.example.com"`
+	)
+	warning := plan.NewProblem(service, "the clients' allow rules don't restrict callers outside the mesh: "+
+		"add a client with cidrs (0.0.0.0/0 and ::/0 for all addresses), and list the requests that those callers may make in its allow field")
+	for _, test := range []struct {
+		service, cidrs, action string
+		want                   bool
+	}{
+		{exposed, "", "ALLOW", true},
+		{exposed, "", "DENY", false},
+		{exposed, `"0.0.0.0/0"`, "ALLOW", false},
+		{exposed + `,"external":{"clientsOnly":true}`, "", "ALLOW", false},
+		{exposed + `,"authorization":"open"`, "", "ALLOW", false},
+		{"", "", "ALLOW", false},
+	} {
+		st := fleettest.PutJSON(t, state.New(), 0, group, []byte(`{"spec":{"namespace":"shop"}}`))
+		st = fleettest.PutJSON(t, st, 2, service, []byte(`{"spec":{"app":"s","appLabel":"app=s","serviceName":"s","port":80,"protocol":"HTTP"`+test.service+`}}`))
+		st = fleettest.PutJSON(t, st, 3, service+"/clients/c", []byte(`{"spec":{"app":"c","appLabel":"app=c","namespaces":[],"cidrs":[`+test.cidrs+`]}}`))
+		st = fleettest.PutJSON(t, st, 4, service+"/clients/c/access-points/a", []byte(`{"spec":{"action":"`+test.action+`","url":["/status"],"access":["GET"]}}`))
+		if got := UnitWarnings(st, st.Get(service)); slices.Contains(got, warning) != test.want {
+			t.Errorf("%+v: the warnings are %v", test, got)
+		}
+	}
+}
+
+// TestDeniedPaths checks that a DENY access point also denies alternative spellings of a path, as far as
+// Istio's patterns can express them.
+func TestDeniedPaths(t *testing.T) {
+	for _, test := range []struct {
+		path            string
+		denied, allowed []string
+	}{
+		{"/admin", []string{"/admin", "/admin/", "/admin/users", "/admin;x=1", "/admin;x=1/users"}, []string{"/", "/administrator", "/public/admin"}},
+		{"/admin/", []string{"/admin", "/admin/", "/admin/users", "/admin;x=1"}, []string{"/administrator"}},
+		{"/admin/*", []string{"/admin/", "/admin/users", "/admin;x=1/users"}, []string{"/admin", "/administrator"}},
+		{"/admin*", []string{"/admin", "/admin;x=1", "/administrator"}, []string{"/"}},
+		{"*/admin", []string{"/admin", "/public/admin", "/public/admin/"}, []string{"/public"}},
+		{"/", []string{"/", "/admin"}, nil},
+		{"/*", []string{"/", "/admin"}, nil},
+		{"*/", []string{"/", "/admin/"}, []string{"/admin"}},
+	} {
+		_, patterns := plan.HTTPLimits(&v1.AccessPointSpec{Action: v1.Deny, URL: []string{test.path}})
+		isDenied := func(path string) bool {
+			return slices.ContainsFunc(patterns, func(pattern string) bool { return pathWithin(path, pattern) })
+		}
+		for _, path := range test.denied {
+			if !isDenied(path) {
+				t.Errorf("DENY of %s lets %s through: it has the patterns %q", test.path, path, patterns)
+			}
+		}
+		for _, path := range test.allowed {
+			if isDenied(path) {
+				t.Errorf("DENY of %s denies %s, too: it has the patterns %q", test.path, path, patterns)
+			}
+		}
+	}
+}

@@ -1,0 +1,279 @@
+package lint
+
+import (
+	"context"
+	"encoding/binary"
+	"maps"
+	"slices"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/snapshot/diff"
+	"github.com/meshwright/meshwright/snapshot/internal/sorted"
+	"github.com/meshwright/meshwright/snapshot/plan"
+	"github.com/meshwright/meshwright/snapshot/resource"
+	"github.com/meshwright/meshwright/snapshot/review/analysis"
+)
+
+// Findings runs Istio's analyzers on each cluster's complete configuration and returns the findings. The
+// analyzers check the objects that users and external generators wrote, so clusters without such objects have
+// no findings. The parameter most limits the number of analyzed objects; clusters beyond the limit are only
+// counted, in leftOut. Findings fails only if ctx is done.
+func Findings(ctx context.Context, st *state.State, clusters []intent.Path, most int) (found map[intent.Path][]analysis.Finding, leftOut int, err error) {
+	found = map[intent.Path][]analysis.Finding{}
+	if st.Len(intent.KindIstioResource)+st.Len(intent.KindGeneratorResult) == 0 {
+		return found, 0, nil
+	}
+	fleet, d := newFleet(st), diff.New(st, st, nil)
+	known := map[string][]analysis.Finding{} // clusters with the same objects share the work
+	analyzed := 0
+	for _, cluster := range clusters {
+		if err := ctx.Err(); err != nil {
+			return nil, 0, err
+		}
+		c := clusterChange{Diff: d, cluster: cluster, unchanged: fleet.unitsOf(cluster)}
+		if !slices.ContainsFunc(c.unchanged, isWritten) {
+			continue
+		}
+		key := c.key()
+		findings, isKnown := known[key]
+		if !isKnown && analyzed >= most {
+			leftOut++
+			continue
+		}
+		if !isKnown {
+			objects := c.configsOf(st, c.unchanged)
+			findings = analysis.Analyze(objects, false)
+			known[key], analyzed = findings, analyzed+len(objects)
+		}
+		found[cluster] = findings
+	}
+	return found, leftOut, nil
+}
+
+// maxAnalyzed limits the number of objects that are analyzed for one write, to keep writes fast. Once the limit
+// is reached, the remaining clusters are skipped. The first cluster is always analyzed.
+const maxAnalyzed = 5000
+
+// addFindings adds the findings of Istio's analyzers that d introduces. The analyzers check the objects that
+// users and external generators wrote, so only clusters with such objects are analyzed. It returns the number
+// of clusters that were skipped because of [maxAnalyzed], and stops early if ctx is done.
+func (w *writeWarnings) addFindings(ctx context.Context, d *diff.Diff) (skipped int) {
+	old, next := d.Old, d.New
+	if next.Len(intent.KindIstioResource)+next.Len(intent.KindGeneratorResult) == 0 {
+		return 0
+	}
+	analyzed := 0
+	known := map[string][]plan.Problem{} // clusters with the same objects share the work
+	changed := slices.DeleteFunc(d.Units(), func(p intent.Path) bool { return isPolicy(old.Get(p)) && isPolicy(next.Get(p)) })
+	related, areKnown := relatedUnits(old, next, changed)
+	// If an IstioResource is affected on only some clusters, it must still be analyzed as an unchanged object
+	// on the other clusters.
+	areKnown = areKnown && !slices.ContainsFunc(changed, func(p intent.Path) bool { return isWritten(p) && old.Get(p) == next.Get(p) })
+	if areKnown && next.Len(intent.KindGeneratorResult) == 0 && !slices.ContainsFunc(slices.Concat(changed, related), isWritten) {
+		return 0
+	}
+	changes := clusterChanges(d, changed, related)
+	for _, cluster := range slices.Sorted(maps.Keys(changes)) {
+		if ctx.Err() != nil {
+			break
+		}
+		c := changes[cluster]
+		if next.Get(cluster) == nil || !c.findUnchanged(w.fleet, areKnown) {
+			continue
+		}
+		key := c.key()
+		problems, isKnown := known[key]
+		if !isKnown && analyzed >= maxAnalyzed {
+			skipped++
+			continue
+		}
+		if !isKnown {
+			var size int
+			problems, size = c.newProblems(w.canRead)
+			known[key], analyzed = problems, analyzed+size
+		}
+		w.add(problems, cluster)
+	}
+	return skipped
+}
+
+// clusterChange holds the units that must be analyzed to find the effect of a change on one cluster.
+type clusterChange struct {
+	*diff.Diff
+	cluster       intent.Path
+	before, after []intent.Path // the changed units that the cluster has before and after the change
+	unchanged     []intent.Path // other units of the cluster, see findUnchanged
+}
+
+// key returns a cache key that is equal for clusters on which the analyzers would see the same objects.
+func (c *clusterChange) key() string {
+	key := make([]byte, 0, 256)
+	add := func(st *state.State, units []intent.Path) {
+		record := st.Get(c.cluster)
+		for _, unit := range units {
+			key = binary.AppendUvarint(key, uint64(c.Classifier(st, st.Get(unit), plan.AllParts).ClassOf(record).ID))
+		}
+		key = append(key, 0)
+	}
+	add(c.Old, c.before)
+	add(c.New, c.after)
+	add(c.New, c.unchanged)
+	return string(key)
+}
+
+// configsOf returns the cluster's objects for several units.
+func (c *clusterChange) configsOf(st *state.State, units []intent.Path) (out []resource.Config) {
+	for _, unit := range units {
+		out = append(out, c.Classifier(st, st.Get(unit), plan.AllParts).ClassOf(st.Get(c.cluster)).Output().Configs...)
+	}
+	return out
+}
+
+// clusterChanges returns a clusterChange for each cluster that receives objects from the changed units.
+func clusterChanges(d *diff.Diff, changed, related []intent.Path) map[intent.Path]*clusterChange {
+	out := map[intent.Path]*clusterChange{}
+	each := func(st *state.State, add func(c *clusterChange, unit intent.Path)) {
+		for _, unit := range changed {
+			for _, cluster := range d.Clusters(st, st.Get(unit)) {
+				if out[cluster] == nil {
+					out[cluster] = &clusterChange{Diff: d, cluster: cluster}
+				}
+				add(out[cluster], unit)
+			}
+		}
+	}
+	each(d.Old, func(c *clusterChange, unit intent.Path) { c.before = append(c.before, unit) })
+	each(d.New, func(c *clusterChange, unit intent.Path) { c.after = append(c.after, unit) })
+	for _, unit := range related {
+		for _, cluster := range plan.UnitClusters(d.New, d.New.Get(unit)) {
+			if c := out[cluster]; c != nil {
+				c.unchanged = append(c.unchanged, unit)
+			}
+		}
+	}
+	return out
+}
+
+// isWritten reports whether the unit's objects were written by a user or an external generator, and so may
+// contain mistakes.
+func isWritten(unit intent.Path) bool {
+	return unit.Kind() == intent.KindIstioResource || unit.Kind() == intent.KindGeneratorResult
+}
+
+// isPolicy reports whether a unit is missing, or is an Istio resource that no analyzer compares with others.
+func isPolicy(unit *intent.Object) bool {
+	if unit == nil {
+		return true
+	}
+	spec, ok := unit.Spec.(*intent.IstioResourceSpec)
+	return ok && spec.Resource.Group() == resource.Types[resource.AuthorizationPolicy].Group
+}
+
+// maxRelated is the maximum number of related units to look up individually. Beyond that, it is cheaper to list
+// each cluster's units.
+const maxRelated = 200
+
+// relatedUnits returns the unchanged units that the analyzers may compare with the units in changed, which must
+// be sorted by path. areKnown is false if any unit could be related.
+func relatedUnits(old, next *state.State, changed []intent.Path) (related []intent.Path, areKnown bool) {
+	found := map[intent.Path]bool{}
+	for _, st := range []*state.State{old, next} {
+		for _, path := range changed {
+			unit := st.Get(path)
+			if unit == nil {
+				continue
+			}
+			others, ok := st.RelatedByHost(unit, maxRelated)
+			for _, other := range others {
+				if _, isChanged := slices.BinarySearch(changed, other); !isChanged && next.Get(other) != nil {
+					found[other] = true
+				}
+			}
+			if !ok || len(found) > maxRelated {
+				return nil, false
+			}
+		}
+	}
+	return slices.Sorted(maps.Keys(found)), true
+}
+
+// findUnchanged sets c.unchanged to the units that are analyzed together with the changed units. It returns
+// false if the cluster has no written objects (see isWritten).
+//
+// If hasRelated is true, the related units are used. Otherwise, if the change affects a written object, all of
+// the cluster's units are used, because the object may refer to any of them. In the remaining case the written
+// objects are sufficient: their references to other units appear broken both before and after the change, so
+// they produce no new findings.
+func (c *clusterChange) findUnchanged(f *fleet, hasRelated bool) bool {
+	changesWritten := slices.ContainsFunc(c.after, isWritten)
+	switch {
+	case hasRelated:
+	case changesWritten:
+		c.unchanged = f.unitsOf(c.cluster)
+	default:
+		for o := range c.New.SelectingCluster(c.cluster) {
+			if isWritten(o.Path) {
+				c.unchanged = append(c.unchanged, o.Path)
+			}
+		}
+	}
+	for o := range c.New.GeneratorResults(c.cluster) {
+		c.unchanged = append(c.unchanged, o.Path)
+	}
+	c.unchanged = sorted.Unique(c.unchanged)
+	hasWritten := changesWritten || slices.ContainsFunc(c.unchanged, isWritten)
+	c.unchanged = slices.DeleteFunc(c.unchanged, func(unit intent.Path) bool {
+		_, isChanged := slices.BinarySearch(c.after, unit)
+		return isChanged
+	})
+	return hasWritten
+}
+
+// comparedParts returns the parts of configs that analyzers compare with other objects. Most changes affect
+// only policies, which have no such parts.
+func comparedParts(configs []resource.Config) []string {
+	var out []string
+	for i := range configs {
+		if o := &configs[i]; o.Type.IsXDS() && o.Type.Group != resource.Types[resource.AuthorizationPolicy].Group {
+			out = append(out, o.Type.Kind+"\x00"+o.Namespace+"\x00"+o.Name+"\x00"+resource.MustMarshal(o.Spec))
+		}
+	}
+	return out
+}
+
+// newProblems returns the findings that the change introduces, filtered by canRead, and the number of objects
+// analyzed. All objects in a conflict have the same message, so it is returned only once, preferably for an
+// intent that the change affects.
+func (c *clusterChange) newProblems(canRead func(intent.Path) bool) (problems []plan.Problem, analyzed int) {
+	was, is := c.configsOf(c.Old, c.before), c.configsOf(c.New, c.after)
+	if slices.Equal(comparedParts(was), comparedParts(is)) {
+		return nil, 0
+	}
+	unchanged := slices.Clip(c.configsOf(c.New, c.unchanged)) // so that each append makes a copy
+	before := func() []resource.Config { return append(unchanged, was...) }
+	after := append(unchanged, is...)
+	canSee := func(origins ...intent.Path) bool {
+		return canRead == nil || !slices.ContainsFunc(origins, func(p intent.Path) bool { return !canRead(p) })
+	}
+	places := map[string]int{} // each message's index in problems
+	for _, f := range analysis.AnalyzeChange(before, after) {
+		if len(f.Origins) == 0 { // something was not analyzed
+			f.Origins = c.after
+		}
+		if len(f.Origins) == 0 || !canSee(f.Origins[0]) {
+			continue
+		}
+		about := f.Origins[0]
+		message := f.Code + ": " + f.For(canSee).Message
+		i, isListed := places[message]
+		switch {
+		case !isListed:
+			places[message] = len(problems)
+			problems = append(problems, plan.Problem{Intent: about, Message: message})
+		case slices.Contains(c.after, about.Document()) && !slices.Contains(c.after, problems[i].Intent.Document()):
+			problems[i].Intent = about
+		}
+	}
+	return problems, len(after)
+}

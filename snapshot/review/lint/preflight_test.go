@@ -1,0 +1,44 @@
+package lint
+
+import (
+	"testing"
+
+	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
+	"github.com/meshwright/meshwright/internal/testing/fleettest"
+)
+
+func TestPreflightWarning(t *testing.T) {
+	const warning = "browsers can't call this service from other origins, because CORS preflight requests (OPTIONS) carry no token and are refused with 403. " +
+		"To allow cross-origin calls, add a route with cors, so that the ingress gateway answers the preflights"
+	m, path, cluster := fleettest.Clusters(t, 1), fleettest.ServicePath(0, 0), fleettest.ClusterSpec(0)
+	cluster.Gateways = append(cluster.Gateways, v1.Gateway{Name: "ingressgateway", Role: v1.Ingress, Addresses: []string{"192.0.2.1"}})
+	m.MustApply(t, append(fleettest.GroupOps(t, 0, fleettest.GroupSpec("shop", 0, 0)), fleettest.PutOp(t, fleettest.ClusterPath(0), cluster))...)
+	spec := fleettest.ServiceSpec(0)
+	spec.ExternalSupport, spec.ExternalName, spec.Peers = true, "api.example.com", v1.PeersDeny
+	spec.JWT = []v1.JWTRule{{Issuer: "idp", JWKSURI: "https://idp.example.com/keys"}}
+	spec.TargetPort = spec.Port
+	service := fleettest.PutOp(t, path, spec)
+	cors := &v1.CORS{AllowOrigins: []v1.StringMatch{{Exact: "https://shop.example"}}}
+	public := fleettest.PutOp(t, path+"/clients/public", &intent.ClientSpec{App: "public", AppLabel: "app=public", CIDRs: []string{"0.0.0.0/0"}})
+	allow := func(method string) intent.Op {
+		return fleettest.PutOp(t, public.Path+"/access-points/ap", fleettest.AccessPointSpec(method))
+	}
+
+	expectWarnings(t, m.Copy(), []intent.Op{service}, warning)
+	expectWarnings(t, m.Copy(), []intent.Op{service, public, allow("GET")}, warning)
+	expectWarnings(t, m.Copy(), []intent.Op{service, public, allow("OPTIONS")})
+	route := fleettest.PutOp(t, path+"/routes/cors", &v1.RouteSpec{CORS: cors})
+	expectWarnings(t, m.Copy(), []intent.Op{service, route})
+
+	const (
+		ambientWarning = "browsers can't call this service from other origins, because CORS preflight requests (OPTIONS) carry no token and are refused with 403. To allow cross-origin calls, " +
+			`add a client with the browsers' cidrs and allow: ["OPTIONS *"], because in ambient mode the token is checked before a route with cors applies`
+		selectorWarning = "in ambient mode, the global name routes to all ready pods with the app's labels. " +
+			"If the Kubernetes Service selects only some of these pods, as in a blue-green deployment, call the service by its Kubernetes name"
+	)
+	cluster.DataPlane = v1.Mixed
+	m.MustApply(t, fleettest.PutOp(t, fleettest.ClusterPath(0), cluster))
+	expectWarnings(t, m.Copy(), []intent.Op{service, route}, ambientWarning, selectorWarning)
+	expectWarnings(t, m.Copy(), []intent.Op{service, route, public, allow("OPTIONS")}, selectorWarning)
+}

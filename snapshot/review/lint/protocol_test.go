@@ -1,0 +1,30 @@
+package lint
+
+import (
+	"slices"
+	"testing"
+
+	v1 "github.com/meshwright/meshwright/api/v1"
+	"github.com/meshwright/meshwright/internal/testing/fleettest"
+)
+
+func TestProtocolChangeWarnings(t *testing.T) {
+	m := fleettest.Clusters(t, 1)
+	m.MustApply(t, fleettest.GroupOps(t, 0, fleettest.GroupSpec("shop", 0, 0))...)
+	m.MustApply(t, fleettest.ServiceOps(t, 0, 0)[:2]...) // without the access point
+	for _, step := range []struct {
+		protocol v1.Protocol
+		want     []string
+	}{
+		{"TCP", []string{"service in0: port 8080 changes from HTTP to TCP: if that is not intended, set protocol: HTTP"}},
+		{"HTTP", []string{"service in0: port 8080 changes from TCP to HTTP: if that is not intended, set protocol: TCP"}},
+		{"GRPC", nil},
+	} {
+		spec := fleettest.ServiceSpec(0)
+		spec.Protocol = step.protocol
+		got, err := validateWrite(t, m, nil, fleettest.PutOp(t, fleettest.ServicePath(0, 0), spec))
+		if err != nil || !slices.Equal(got, step.want) {
+			t.Errorf("%s: got %q, %v, want %q", step.protocol, got, err, step.want)
+		}
+	}
+}

@@ -1,0 +1,412 @@
+package traffic
+
+import (
+	"fmt"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/meshwright/meshwright/api/document"
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/response"
+	v1 "github.com/meshwright/meshwright/api/v1"
+	"github.com/meshwright/meshwright/internal/manifest"
+	"github.com/meshwright/meshwright/internal/rules"
+	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/testing/fleettest"
+	"github.com/meshwright/meshwright/snapshot/diff"
+	"github.com/meshwright/meshwright/snapshot/plan"
+)
+
+// callQueryOf returns a query context in which every cluster has acknowledged st, unless behind specifies
+// another revision for the cluster.
+func callQueryOf(st *state.State, behind map[intent.Path]intent.Revision) QueryContext {
+	return QueryContext{
+		State: st, CanSee: func(intent.Path, ...intent.Path) bool { return true },
+		ExplainUnknown: func(_ intent.Path, revision intent.Revision) string {
+			if revision == 0 {
+				return "the cluster has acknowledged nothing"
+			}
+			return ""
+		},
+		Confirmed: func(clusters ...intent.Path) map[intent.Path]Confirmation {
+			out := map[intent.Path]Confirmation{}
+			for _, cluster := range clusters {
+				out[cluster] = Confirmation{Revision: st.Revision()}
+				if revision := behind[cluster]; revision != 0 {
+					out[cluster] = Confirmation{Revision: revision}
+				}
+			}
+			return out
+		},
+	}
+}
+
+// exampleFleets returns the fleets from package generate's tests, plus some random fleets. It returns fewer
+// fleets with -short.
+func exampleFleets(t *testing.T) map[string]*state.State {
+	files, err := filepath.Glob("../../generate/testdata/*/in.yaml")
+	if err != nil {
+		t.Fatal(err)
+	}
+	states := map[string]*state.State{}
+	for i, file := range files {
+		if i%4 == 0 || !testing.Short() || strings.Contains(file, "two-clients") {
+			states[file] = fleettest.ReadFleet(t, file)
+		}
+	}
+	const sharedLabelSeed = 12133987222198780730 // two clients of a service without a sidecar have the same label
+	const missingLabelSeed = 9117574477524895971 // an app is a client of such a service twice, once without labels
+	const endedAuditSeed = 2627153221609604304   // a suggested ambient client ends the audit of a service
+	for _, seed := range append(fleettest.FleetSeeds(), sharedLabelSeed, missingLabelSeed, endedAuditSeed) {
+		size := fleettest.FleetSize{Clusters: 4, Groups: 3, PerGroup: 3, Namespaces: 2}
+		states[fmt.Sprint("-fleet-seed ", seed)] = fleettest.RandomFleet(t, fleettest.SeededDice(seed), size, fleettest.NewTally()).Store.State()
+	}
+	return states
+}
+
+// TestExplanationsAgreeWithGraph explains each call in the example fleets' graphs. If the graph marks a call as
+// impossible, the explanation must not allow it. If the graph marks a call as possible, only a route may refuse
+// it, unless the graph also shows an instance that refuses the call, because the call may go to that instance
+// first.
+func TestExplanationsAgreeWithGraph(t *testing.T) {
+	verdicts := map[response.Verdict]int{}
+	for name, st := range exampleFleets(t) {
+		g, err := NewGraph(t.Context(), st, Query{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		for service := range st.List(intent.KindService, "") {
+			if _, err := ListCallers(t.Context(), callQueryOf(st, nil), Question{Service: service.Path}); err != nil {
+				t.Fatalf("%s: the callers of %s: %v", name, service.Path, err)
+			}
+		}
+		if err := AddOutcomes(t.Context(), callQueryOf(st, nil), g, ""); err != nil {
+			t.Fatal(err)
+		}
+		for _, call := range g.Calls {
+			group, app, isApp := strings.Cut(call.From, "/apps/")
+			if !isApp || strings.HasPrefix(call.Host, response.AnyInstance) {
+				continue
+			}
+			for _, way := range call.Ways {
+				for _, cluster := range response.ExpandClusters(way.Clusters, g.ClusterGroups) {
+					q := Question{Client: document.FullName(intent.Path(group)) + "/" + app, Service: call.Intent, Cluster: intent.ParseClusterName(cluster), Port: call.Port}
+					e, err := Explain(t.Context(), callQueryOf(st, nil), q)
+					if err != nil {
+						t.Fatalf("%s: %+v: %v", name, q, err)
+					}
+					if call.Identity != "" && e.Identity != call.Identity {
+						continue
+					}
+					verdicts[e.Verdict]++
+					i := slices.IndexFunc(way.Outcomes, func(o response.ClusterOutcome) bool {
+						return slices.Contains(response.ExpandClusters(o.Clusters, g.ClusterGroups), cluster)
+					})
+					if i < 0 || way.Outcomes[i].Verdict != e.Verdict || way.Outcomes[i].Cause != e.Cause {
+						t.Errorf("%s: %+v is %+v, and the graph has the outcomes %+v", name, q, e.Outcome, way.Outcomes)
+					}
+					isAtRoute := slices.Contains([]response.Cause{response.CauseAborted, response.CauseRedirected, response.CauseNoEndpoints}, e.Cause) && e.DecidedBy.Kind() == intent.KindRoute
+					isAllowedEverywhere := way.Possible && !slices.ContainsFunc(way.Access, func(a response.Access) bool { return !allowsAny(&a) })
+					if e.Verdict == response.VerdictAllowed && (!way.Possible || len(way.NotEvaluated) > 0) || e.Verdict == response.VerdictRefused && isAllowedEverywhere && !isAtRoute {
+						t.Errorf("%s: %+v is %+v, and the graph says %v %v %v", name, q, e.Outcome, way.Summary, way.Problems, way.NotEvaluated)
+					}
+				}
+			}
+		}
+	}
+	if verdicts[response.VerdictAllowed] == 0 || verdicts[response.VerdictUnknown] == 0 {
+		t.Errorf("the verdicts are %v", verdicts)
+	}
+}
+
+// TestSuggestionsRevokeNothing asks whether each app may call the services in its group, and applies each
+// suggestion. Afterward, the app must no longer be refused, and no other call may be lost.
+func TestSuggestionsRevokeNothing(t *testing.T) {
+	count := 0
+	for name, st := range exampleFleets(t) {
+		for _, service := range slices.AppendSeq(slices.Collect(st.List(intent.KindService, "")), st.List(intent.KindExternalService, "")) {
+			group := service.Path.Group()
+			for _, p := range st.Get(group).GroupSpec().Placements {
+				clusters := st.ClustersOfApp(group, p.App)
+				if len(clusters) == 0 {
+					continue
+				}
+				q := Question{Client: document.FullName(group) + "/" + p.App, Service: service.Path, Cluster: clusters[0], Method: "PATCH", Path: "/new"}
+				e, err := Explain(t.Context(), callQueryOf(st, nil), q)
+				if err != nil {
+					t.Fatalf("%s: %+v: %v", name, q, err)
+				}
+				if e.Document == "" {
+					continue
+				}
+				count++
+				ops := suggestedOps(t, st, service, e.Document)
+				next, result, err := rules.Apply(st, rules.Command{Kind: rules.Transact, At: fleettest.Epoch.AddDate(1, 0, 0), Ops: ops})
+				if err != nil {
+					t.Fatalf("%s: %+v: %v", name, q, err)
+				}
+				if e, err := Explain(t.Context(), callQueryOf(next, nil), q); err != nil || e.Verdict == response.VerdictRefused {
+					t.Errorf("%s: with the suggestion, %+v is %+v: %v", name, q, e, err)
+				}
+				changes, err := Compare(t.Context(), st, next, result.Changes, nil)
+				if err != nil {
+					t.Fatal(err)
+				}
+				for _, c := range changes {
+					// An audit refuses nothing, so the end of an audit is not a lost call.
+					lost := slices.DeleteFunc(slices.Clone(c.Before), func(fact string) bool { return strings.HasPrefix(fact, "the audit would refuse") })
+					losesAccess := slices.Contains(c.Aspects, response.AspectAccess) && len(c.Now) == 0 && len(lost) > 0
+					if c.Effect == response.BecomesImpossible || c.Effect == response.CallsDiffer && c.From.Name != p.App && losesAccess {
+						t.Errorf("%s: with the suggestion for %+v, %s", name, q, c.Text)
+					}
+				}
+				if losses := must(Losses(t.Context(), diff.New(st, next, result.Changes), nil, nil)); len(losses.Effects) > 0 {
+					t.Errorf("%s: the suggestion for %+v needs a confirmation: %v", name, q, losses)
+				}
+			}
+		}
+	}
+	if count == 0 {
+		t.Error("no answer has a suggestion")
+	}
+}
+
+// suggestedOps returns the operations that follow a suggestion, as a user would: they apply the document of an external
+// service, or merge the suggested client into the document of service and apply the result.
+func suggestedOps(t *testing.T, st *state.State, service *intent.Object, suggestion string) []intent.Op {
+	t.Helper()
+	suggested := must(manifest.DecodeYAML(must(manifest.SplitYAML([]byte(suggestion)))[0], document.MaxBytes)).(map[string]any)
+	if service.Kind() == intent.KindExternalService {
+		return fleettest.DocumentOps(t, suggested)
+	}
+
+	nameOf := func(client any) any {
+		if fields, ok := client.(map[string]any); ok {
+			return fields["name"]
+		}
+		return client
+	}
+	fields := must(document.Encode(service, nil))
+	spec := fields["spec"].(map[string]any)
+	clients, _ := spec["clients"].([]any)
+	for _, client := range suggested["clients"].([]any) {
+		clients = append(slices.DeleteFunc(clients, func(old any) bool { return nameOf(old) == nameOf(client) }), client)
+	}
+	spec["clients"] = clients
+
+	ops := fleettest.DocumentOps(t, fields)
+	for entry := range st.Entries(service.Path) {
+		if !slices.ContainsFunc(ops, func(op intent.Op) bool { return op.Path == entry.Path }) {
+			t.Errorf("the suggestion removes %s:\n%s", entry.Path, suggestion)
+		}
+	}
+	return ops
+}
+
+// TestExplanationWithInferredLabels declares an app twice as a client of a service without a sidecar, once
+// without pod labels. The NetworkPolicy certainly admits only the client that has labels.
+func TestExplanationWithInferredLabels(t *testing.T) {
+	store, service := fleettest.Clusters(t, 1), fleettest.ServicePath(0, 0)
+	spec, unlabeled := fleettest.ServiceSpec(0), fleettest.ClientSpec()
+	spec.ServiceMesh, spec.Authorization = "none", v1.AuthorizeClients
+	unlabeled.AppLabel, unlabeled.ServiceAccount = "", "batch"
+	store.MustApply(t, fleettest.GroupOps(t, 0, fleettest.GroupSpec("shop", 0, 0))...)
+	store.MustApply(t, fleettest.PutOp(t, service, spec),
+		fleettest.PutOp(t, service+"/clients/labeled", fleettest.ClientSpec()), fleettest.PutOp(t, service+"/clients/unlabeled", unlabeled))
+
+	var got []string
+	for client := range store.State().List(intent.KindClient, service) {
+		e, err := Explain(t.Context(), callQueryOf(store.State(), nil), Question{Client: client.Path.Name(), Service: service, Cluster: fleettest.ClusterPath(0)})
+		if err != nil {
+			t.Fatal(err)
+		}
+		got = append(got, fmt.Sprint(e.Verdict, ": ", e.Message))
+	}
+	want := []string{
+		"allowed: the NetworkPolicy admits client p/g0/in0/labeled",
+		"unknown: the NetworkPolicy admits pods with app=client, but the pod labels of client p/g0/in0/unlabeled are unknown",
+	}
+	if diff := cmp.Diff(want, got); diff != "" {
+		t.Errorf("the answers (-want +got):\n%s", diff)
+	}
+}
+
+// TestExplanationInLargeFleet explains a call from a data center to a service that runs in all shops. The
+// nearest 35 shops are tried first.
+func TestExplanationInLargeFleet(t *testing.T) {
+	store := fleettest.Shops(t, fleettest.Chain{Shops: 140, HasGateways: true, HasTrustDomains: true})
+	service, old := fleettest.ChainService("local-0"), store.State().Revision()
+	spec := &intent.ClientSpec{App: "central-9", AppLabel: "app=central-9", Namespaces: []string{}, CIDRs: []string{}, ServiceAccount: "central-9"}
+	store.MustApply(t, fleettest.PutOp(t, service+"/clients/central-9", spec))
+	describe := func(behind map[intent.Path]intent.Revision) (out []string) {
+		e, err := Explain(t.Context(), callQueryOf(store.State(), behind), Question{Client: "central-9", Service: service, Cluster: fleettest.DataCenterPath(0)})
+		if err != nil {
+			t.Fatal(err)
+		}
+		count := e.Omitted
+		for _, d := range e.Destinations {
+			count += 1 + d.Alike
+		}
+		return []string{fmt.Sprint(e.Verdict, " ", e.Cause), fmt.Sprint(count, " clusters, fewer than 10 destinations: ", len(e.Destinations) < 10)}
+	}
+	const bounded = "140 clusters, fewer than 10 destinations: true"
+	if diff := cmp.Diff([]string{"allowed Client", bounded}, describe(nil)); diff != "" {
+		t.Errorf("all in sync (-want +got):\n%s", diff)
+	}
+	if diff := cmp.Diff([]string{"unknown NoGatewayRoute", bounded}, describe(map[intent.Path]intent.Revision{fleettest.ShopPath(96): old})); diff != "" {
+		t.Errorf("one shop behind (-want +got):\n%s", diff)
+	}
+	scattered := map[intent.Path]intent.Revision{}
+	for i := range 140 {
+		store.MustApply(t, fleettest.PutOp(t, service+"/clients/central-9", spec, "round", fmt.Sprint(i)))
+		scattered[fleettest.ShopPath(i)] = store.State().Revision()
+	}
+	if got := describe(scattered)[0]; got != "unknown TooManyClusters" {
+		t.Errorf("with a revision for each shop, the call is %s", got)
+	}
+
+	callers, err := ListCallers(t.Context(), callQueryOf(store.State(), nil), Question{Service: fleettest.ChainService("central-0")})
+	if err != nil {
+		t.Fatal(err)
+	}
+	var rows []string
+	for _, row := range callers.Callers {
+		rows = append(rows, fmt.Sprint(row.Client, " ", row.Clusters, " ", row.Cause))
+	}
+	if diff := cmp.Diff([]string{
+		"retail/prod/central-1 [edge/dc-0 edge/dc-1] Client", "retail/prod/local-0 [tier=shop] Client",
+	}, rows); diff != "" {
+		t.Errorf("callers (-want +got):\n%s", diff)
+	}
+}
+
+// FuzzRequest checks that request matching handles any input, and that a normalized path contains no dot
+// segments.
+func FuzzRequest(f *testing.F) {
+	f.Add("/a/%2e%2E//b\\..?x=%zz", "/a/{*}/{**}")
+	f.Add("/v1/7", "/v1")
+	f.Fuzz(func(t *testing.T, target, pattern string) {
+		q := newRequest("GET", "/"+target).normalized(v1.DecodeAndMergeSlashes)
+		if strings.Contains(q.path+"/", "/../") || strings.Contains(q.path, "//") || !strings.HasPrefix(q.path, "/") {
+			t.Errorf("%q is normalized to %q", target, q.path)
+		}
+		if result, _ := q.matchPermission(&response.Permission{Paths: []string{pattern}}); result == maybe {
+			t.Errorf("it is unknown whether %q matches %q", pattern, q.path)
+		}
+	})
+}
+
+// TestSuggestedExternalService checks that the suggestion gives an app the settings of the named external
+// service, wherever that external service is in effect, and applies them only to the app's own pods. The stored
+// settings must be copied, because other requests read them.
+func TestSuggestedExternalService(t *testing.T) {
+	store := fleettest.Shops(t, fleettest.Chain{Shops: 1})
+	external := fleettest.ChainService("local-0").Parent() + "/external-services/maps"
+	spec := v1.ExternalServiceSpec{
+		App: "central-0", AppLabel: "app=central-0", ExternalServiceName: "maps.example.com", Port: 80, Protocol: "HTTP", Resolution: "DNS",
+		TLS: &v1.ExternalServiceTLS{Mode: v1.TLSSimple}, EgressGateway: true,
+	}
+	store.MustApply(t, fleettest.PutOp(t, external, new(spec)))
+	in := newCallQuery(callQueryOf(store.State(), nil))
+	s, err := in.newSubject(&Question{Client: "new", Service: external, Cluster: fleettest.ShopPath(0)})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if objects := in.try(s, nil).missingObjects(); objects != nil {
+		t.Errorf("an app without labels gets the suggestion %v", objects)
+	}
+	s.app.appLabel = "app=new"
+	objects := in.try(s, nil).missingObjects()
+	got := objects[len(objects)-1].ExternalServiceSpec()
+	spec.App, spec.AppLabel = "new", "app=new"
+	if diff := cmp.Diff(&spec, got); diff != "" {
+		t.Errorf("the suggestion (-want +got):\n%s", diff)
+	}
+	if got.TLS == store.State().Get(external).ExternalServiceSpec().TLS {
+		t.Error("the suggestion shares its TLS settings with the store")
+	}
+}
+
+// TestSuggestionForAuditedService checks that the suggested client is still limited to the requested call after
+// audit mode is turned off.
+func TestSuggestionForAuditedService(t *testing.T) {
+	store, service := fleettest.Shops(t, fleettest.Chain{Shops: 1, HasGateways: true}), fleettest.ChainService("central-0")
+	spec := *store.State().Get(service).ServiceSpec()
+	spec.Authorization = v1.AuthorizeAudit
+	store.MustApply(t, fleettest.PutOp(t, service, &spec))
+	for client := range store.State().List(intent.KindClient, service) {
+		store.MustApply(t, intent.Op{Method: intent.Delete, Path: client.Path, Cascade: true})
+	}
+	e, err := Explain(t.Context(), callQueryOf(store.State(), nil), Question{Client: "local-1", Service: service, Method: "GET", Path: "/items"})
+	if err != nil || !strings.Contains(e.Document, "GET /items") {
+		t.Errorf("the answer is %+v: %v", e, err)
+	}
+}
+
+// TestExplanationWithFailover covers the case where the nearest data center's gateway lacks the route, so that
+// proxies fail over to the other data center.
+func TestExplanationWithFailover(t *testing.T) {
+	store, service := fleettest.Shops(t, fleettest.Chain{Shops: 1, HasGateways: true}), fleettest.ChainService("central-0")
+	old, spec := store.State().Revision(), *store.State().Get(service).ServiceSpec()
+	spec.Port++
+	store.MustApply(t, fleettest.PutOp(t, service, &spec))
+	behind := map[intent.Path]intent.Revision{fleettest.DataCenterPath(0): old}
+	e, err := Explain(t.Context(), callQueryOf(store.State(), behind), Question{Client: "local-0", Service: service})
+	if err != nil || e.Verdict != response.VerdictUnknown || e.Cause != response.CauseNoGatewayRoute || !e.Destinations[1].IsFailover {
+		t.Errorf("the answer is %+v: %v", e, err)
+	}
+}
+
+// TestQueryIsMatchedAsSent checks that a route matches against a query parameter's first value, without
+// decoding it, as Envoy does.
+func TestQueryIsMatchedAsSent(t *testing.T) {
+	match := []plan.RouteMatch{{QueryParams: map[string]v1.StringMatch{"q": {Exact: "a+b"}}}}
+	for query, want := range map[string]truth{"q=a+b": always, "x=1;2&q=a+b&q=c": always, "q=a%2Bb": never, "q=c&q=a+b": never, "q": never, "": never} {
+		if got := newRequest("GET", "/?"+query).matchRoute(match); got != want {
+			t.Errorf("the match of %q is %d, want %d", query, got, want)
+		}
+	}
+}
+
+// TestExplanationAfterMove moves a service to another group while the caller's cluster is offline.
+func TestExplanationAfterMove(t *testing.T) {
+	store, moved := fleettest.Fleet(t, 2), fleettest.ServicePath(1, 0)
+	behind := map[intent.Path]intent.Revision{fleettest.ClusterPath(1): store.State().Revision()}
+	client := fleettest.ClientSpec()
+	client.Group = &intent.GroupRef{Project: "p", Group: "g0"}
+	store.MustApply(t, fleettest.GroupOps(t, 1, &intent.GroupSpec{Namespace: "shop", Placements: fleettest.GroupSpec("shop", 0, 1).Placements[:1]})...)
+	store.MustApply(t, fleettest.RemoveOp(fleettest.ServicePath(0, 0)), fleettest.PutOp(t, moved, fleettest.ServiceSpec(0)), fleettest.PutOp(t, moved+"/clients/c", client))
+
+	query, question := callQueryOf(store.State(), behind), Question{Client: "client", Service: moved, Method: "GET", Path: "/"}
+	if e, err := Explain(t.Context(), query, question); err != nil || e.Verdict != response.VerdictAllowed {
+		t.Errorf("the answer is %+v: %v", e, err)
+	}
+	query.ExplainUnknown = func(intent.Path, intent.Revision) string { return "the history has ended" }
+	if e, err := Explain(t.Context(), query, question); err != nil || e.Verdict != response.VerdictUnknown || e.Cause != response.CauseUnknownRevision {
+		t.Errorf("without the history, the answer is %+v: %v", e, err)
+	}
+}
+
+// TestCallersBehindAtEachRevision lists the callers of each service while all clusters are at an earlier revision, which
+// may lack the service, its group or its clients.
+func TestCallersBehindAtEachRevision(t *testing.T) {
+	for _, seed := range fleettest.FleetSeeds() {
+		size := fleettest.FleetSize{Clusters: 3, Groups: 2, PerGroup: 2, Namespaces: 2}
+		st := fleettest.RandomFleet(t, fleettest.SeededDice(seed), size, fleettest.NewTally()).Store.State()
+		for revision := intent.Revision(1); revision < st.Revision(); revision += 3 {
+			behind := map[intent.Path]intent.Revision{}
+			for cluster := range st.List(intent.KindCluster, "") {
+				behind[cluster.Path] = revision
+			}
+			for service := range st.List(intent.KindService, "") {
+				if _, err := ListCallers(t.Context(), callQueryOf(st, behind), Question{Service: service.Path}); err != nil {
+					t.Errorf("-fleet-seed %d: the callers of %s at revision %d: %v", seed, service.Path, revision, err)
+				}
+			}
+		}
+	}
+}

@@ -1,0 +1,459 @@
+package traffic
+
+import (
+	"encoding/json"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+	security "istio.io/api/security/v1beta1"
+	"pgregory.net/rapid"
+
+	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
+	"github.com/meshwright/meshwright/internal/rules"
+	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/testing/fleettest"
+	"github.com/meshwright/meshwright/snapshot/diff"
+	"github.com/meshwright/meshwright/snapshot/generate"
+	"github.com/meshwright/meshwright/snapshot/plan"
+	"github.com/meshwright/meshwright/snapshot/resource"
+)
+
+// rawPolicySpec returns an IstioResource that contains a policy, for the clusters with the given tier label.
+func rawPolicySpec(kind, namespace, spec, tier string) *intent.IstioResourceSpec {
+	out := &intent.IstioResourceSpec{Resource: v1.KubernetesObject{
+		APIVersion: "security.istio.io/v1", Kind: kind, Metadata: v1.KubernetesMetadata{Name: "own", Namespace: namespace}, Spec: json.RawMessage(spec),
+	}}
+	if kind == "NetworkPolicy" {
+		out.Resource.APIVersion = "networking.k8s.io/v1"
+	}
+	out.Clusters.Selector = tierSelector(tier)
+	return out
+}
+
+func tierSelector(tier string) *v1.Selector {
+	return &v1.Selector{MatchLabels: map[string]string{"tier": tier}}
+}
+
+func tierGroup(namespace, server, client string) *intent.GroupSpec {
+	return &intent.GroupSpec{Namespace: namespace, Placements: []intent.Placement{{App: "server", Selector: tierSelector(server)}, {App: "client", Selector: tierSelector(client)}}}
+}
+
+func edited[S any](spec *S, edit func(*S)) *S {
+	edit(spec)
+	return spec
+}
+
+// TestLosses makes one change per test case to a service that runs in two shops and is called by a client in a
+// third cluster.
+func TestLosses(t *testing.T) {
+	type ops = []intent.Op
+	in := fleettest.ServicePath(0, 0)
+	client, raw := in+"/clients/c", fleettest.IstioResourcePath(0, 0)
+	point := client + "/access-points/ap"
+	put := func(path intent.Path, spec intent.Spec) ops { return ops{fleettest.PutOp(t, path, spec)} }
+	remove := func(path intent.Path) ops { return ops{fleettest.RemoveOp(path)} }
+	label := func(i int, tier string) ops {
+		spec := fleettest.ClusterSpec(i)
+		spec.Gateways = append(spec.Gateways, v1.Gateway{Name: "ingress", Role: v1.Ingress, Addresses: []string{fmt.Sprint("192.0.2.", i+1)}})
+		return ops{fleettest.PutOp(t, fleettest.ClusterPath(i), spec, "tier", tier)}
+	}
+	group := func(spec *intent.GroupSpec) ops { return put(fleettest.GroupPath(0), spec) }
+	service := func(edit func(*v1.ServiceSpec)) ops { return put(in, edited(fleettest.ServiceSpec(0), edit)) }
+	caller := func(edit func(*intent.ClientSpec)) ops { return put(client, edited(fleettest.ClientSpec(), edit)) }
+	deny := func(paths ...string) ops {
+		return put(client+"/access-points/no", &v1.AccessPointSpec{Action: v1.Deny, URL: paths, Access: []string{"*"}})
+	}
+	policy := func(kind, namespace, spec, tier string) ops {
+		return put(raw, rawPolicySpec(kind, namespace, spec, tier))
+	}
+	place := func(apps ...string) *intent.GroupSpec {
+		spec := tierGroup("shop", "shop", "dc")
+		spec.Placements = spec.Placements[1:]
+		for _, app := range apps {
+			spec.Placements = append(spec.Placements, intent.Placement{App: app, Selector: tierSelector("shop")})
+		}
+		return spec
+	}
+	second := put(fleettest.ServicePath(0, 1), edited(fleettest.ServiceSpec(1), func(s *v1.ServiceSpec) { s.AppLabel, s.Port = "app=server0", 9090 }))
+	labels := func(labels string) ops {
+		return group(edited(tierGroup("shop", "shop", "dc"), func(g *intent.GroupSpec) { g.AppLabels = map[string]map[string]string{"server": plan.Labels(labels)} }))
+	}
+	byApp := func(text string) ops {
+		return slices.Concat(labels(text), service(func(s *v1.ServiceSpec) { s.AppLabel = "" }))
+	}
+	// groupWide adds a client "client" with the rules own to the service, and an entry of that name to the group.
+	groupWide := func(inherited []string, own ...string) ops {
+		out := slices.Concat(
+			group(edited(tierGroup("shop", "shop", "dc"), func(g *intent.GroupSpec) { g.Clients = []intent.GroupClient{{Name: "client", Allow: inherited}} })),
+			put(in+"/clients/client", &intent.ClientSpec{App: "client", Access: v1.AccessListed}))
+		for i, method := range own {
+			out = append(out, put(in+"/clients/client/access-points/allow-"+intent.Path(fmt.Sprint(i+1)), fleettest.AccessPointSpec(method))...)
+		}
+		return out
+	}
+	withoutMesh := service(func(s *v1.ServiceSpec) { s.ServiceMesh = "none" })
+	exposed := service(func(s *v1.ServiceSpec) { s.ExternalSupport, s.ExternalName = true, "shop.example.com" })
+	const (
+		shops, pods = "on c0, c1: ", " the pods with app=server0 in shop"
+		open        = "anyone could call" + pods + ", which would lose authorization and mutual TLS"
+		emptied     = "on c0, c1, c2: no intents would remain"
+		cut         = "on c2: calls from client to svc0.shop.mesh.internal would fail: the service does not run on any cluster: add app server to its group's placements"
+		inherits    = shops + "client client would be inherited from the group, and could make more calls to" + pods + " (to refuse its calls, declare it with allow: [])"
+		strict      = `{"mtls":{"mode":"STRICT"}}`
+		denyAdmin   = `{"selector":{"matchLabels":{"app":"db"}},"action":"DENY","rules":[{"to":[{"operation":{"paths":["/admin"]}}]}]}`
+	)
+	for name, test := range map[string]struct {
+		before, write ops
+		want          []string
+	}{
+		"a mistyped label":       {nil, label(1, "shpo"), []string{"on c1: no intents would remain", "on c1: " + open}},
+		"a mistyped selector":    {nil, group(tierGroup("shop", "shpo", "dc")), []string{shops + "no intents would remain", shops + open, cut}},
+		"a client leaves":        {nil, group(tierGroup("shop", "shop", "shop")), []string{"on c2: no intents would remain"}},
+		"another namespace":      {nil, group(tierGroup("shpo", "shop", "dc")), []string{shops + open}},
+		"a cluster goes":         {nil, remove(fleettest.ClusterPath(0)), []string{"on c0: the cluster is not retired, and would keep its last configuration without receiving updates or revocations: retire a cluster before you delete it"}},
+		"a planned cluster goes": {ops{fleettest.PutOp(t, fleettest.ClusterPath(3), &v1.ClusterSpec{Planned: true}, "tier", "shop")}, remove(fleettest.ClusterPath(3)), nil},
+		"a new shop":             {nil, label(3, "shop"), nil},
+		"a cluster joins":        {label(3, "spare"), label(3, "shop"), nil},
+		"another appLabel":       {nil, service(func(s *v1.ServiceSpec) { s.AppLabel = "app=sever0" }), []string{shops + open}},
+		"the app's labels":       {nil, byApp("app=server0"), nil},
+		"other app labels":       {byApp("app=server0"), labels("app=sever0"), []string{shops + open}},
+		"one more app label":     {byApp("app=server0"), labels("app=server0,release=a"), []string{shops + open}},
+		"one app label less":     {byApp("app=server0,release=a"), labels("app=server0"), nil},
+		"overridden labels":      {labels("app=server0"), labels("app=other"), nil},
+		"another port":           {nil, service(func(s *v1.ServiceSpec) { s.Port, s.OpenPorts = 80, []int{9090} }), nil},
+		"another name":           {nil, slices.Concat(remove(in), put(in+"-2", fleettest.ServiceSpec(0)), put(in+"-2/clients/c", fleettest.ClientSpec())), nil},
+		"authorization open": {
+			nil, service(func(s *v1.ServiceSpec) { s.Authorization = v1.AuthorizeOpen }),
+			[]string{shops + "every workload in the mesh could call" + pods + ", which would lose authorization"},
+		},
+		"no mutual TLS": {
+			nil, service(func(s *v1.ServiceSpec) { s.Management = &v1.Management{TLSType: v1.TLSNone} }),
+			[]string{shops + "callers without mutual TLS could connect to" + pods + ", which would lose mutual TLS"},
+		},
+		"one of two services goes": {second, remove(fleettest.ServicePath(0, 1)), nil},
+		"one of two services opens": {
+			slices.Concat(second, put(fleettest.ServicePath(0, 1)+"/clients/c", fleettest.ClientSpec())), service(func(s *v1.ServiceSpec) { s.Authorization = v1.AuthorizeOpen }),
+			[]string{shops + "every workload in the mesh could call" + pods + ", which would lose authorization on port 8080"},
+		},
+		"a NetworkPolicy goes": {
+			withoutMesh, service(func(s *v1.ServiceSpec) { s.ServiceMesh, s.AppLabel = "none", "app=other" }),
+			[]string{shops + "anyone could call" + pods + ", which would lose their NetworkPolicy"},
+		},
+		"sidecars replace a NetworkPolicy": {withoutMesh, put(in, fleettest.ServiceSpec(0)), nil},
+		"tokens go": {
+			service(func(s *v1.ServiceSpec) {
+				s.JWT = []v1.JWTRule{{Issuer: "i", JWKSURI: "https://i.example/keys"}}
+			}), put(in, fleettest.ServiceSpec(0)),
+			[]string{shops + "the jwt setting of service in0 would no longer validate the tokens of calls to" + pods},
+		},
+
+		"an unrelated app":                 {nil, group(place("server", "new")), nil},
+		"a retired service":                {nil, slices.Concat(remove(in), group(place())), nil},
+		"a deleted service":                {nil, remove(in), []string{emptied, shops + open}},
+		"a mistyped app":                   {nil, group(place("sever")), []string{shops + "no intents would remain", shops + open, cut}},
+		"a deleted group":                  {nil, remove(fleettest.GroupPath(0)), []string{emptied, shops + open}},
+		"an emptied group":                 {nil, slices.Concat(remove(in), group(&intent.GroupSpec{Namespace: "shop"})), []string{emptied, shops + open}},
+		"a rename with a mistyped app":     {nil, slices.Concat(remove(in), put(in+"-2", fleettest.ServiceSpec(0)), group(place("sever"))), []string{emptied, shops + open}},
+		"an app moves without its service": {nil, slices.Concat(remove(in), group(place()), fleettest.GroupOps(t, 1, place("server"))), []string{emptied, shops + open}},
+
+		"another method": {nil, put(point, fleettest.AccessPointSpec("POST")), nil},
+		"a wider grant":  {nil, put(point+"2", &v1.AccessPointSpec{Action: v1.Allow, URL: []string{"*"}, Access: []string{"*"}}), nil},
+		"an emptied list": {
+			nil, put(point, edited(fleettest.AccessPointSpec("GET"), func(s *v1.AccessPointSpec) { s.URL = []string{} })),
+			[]string{shops + "client c could call" + pods + " with no restriction on paths"},
+		},
+		"the last access point is pruned": {
+			nil, slices.Concat(remove(point), put(client, fleettest.ClientSpec())),
+			[]string{shops + "client c could make any call to" + pods + " (set access: listed to restrict it to its allow rules)"},
+		},
+		"the last access point is deleted": {nil, remove(point), nil},
+		"a DENY grows":                     {deny("/admin"), deny("/admin*", "/debug"), nil},
+		"a DENY shrinks":                   {deny("/admin", "/debug"), deny("/admin"), []string{shops + "the deny rules of client c would no longer refuse some calls to" + pods}},
+		"a client goes with its DENY":      {slices.Concat(deny("/admin"), put(client+"2", fleettest.ClientSpec())), remove(client), nil},
+		"the group allows everything":      {groupWide(nil, "GET"), remove(in + "/clients/client"), []string{inherits}},
+		"the group allows another method":  {groupWide([]string{"POST /"}, "GET"), remove(in + "/clients/client"), []string{inherits}},
+		"an exemption from the group goes": {groupWide([]string{"GET /"}), remove(in + "/clients/client"), []string{inherits}},
+		"the group allows less":            {groupWide([]string{"GET /"}, "GET", "POST"), remove(in + "/clients/client"), nil},
+		"a lost account":                   {nil, caller(func(s *intent.ClientSpec) { s.ServiceAccount = "" }), []string{shops + "every workload in namespace shop could impersonate client c and call" + pods}},
+		"a named namespace":                {nil, caller(func(s *intent.ClientSpec) { s.Namespaces = []string{"jobs"} }), nil},
+		"emptied namespaces": {
+			caller(func(s *intent.ClientSpec) { s.Namespaces = []string{"jobs"} }), put(client, fleettest.ClientSpec()),
+			[]string{shops + "workloads in namespace shop could impersonate client c and call" + pods},
+		},
+		"an exposed service loses its tokens": {service(func(s *v1.ServiceSpec) {
+			s.ExternalSupport, s.ExternalName, s.JWT = true, "shop.example.com", []v1.JWTRule{{Issuer: "i", JWKSURI: "https://i.example/keys"}}
+		}), exposed, []string{
+			shops + "callers outside the mesh could call" + pods + " without a token",
+			shops + "the jwt setting of service in0 would no longer validate the tokens of calls to" + pods,
+		}},
+		"an exposure": {nil, exposed, nil},
+		"a gateway client replaces an exposure with cidrs": {
+			slices.Concat(exposed, caller(func(s *intent.ClientSpec) { s.CIDRs = []string{"198.51.100.0/24"} })),
+			slices.Concat(service(func(*v1.ServiceSpec) {}), put(client.Service()+"/clients/gateway", &intent.ClientSpec{IngressGateway: true, Namespaces: []string{}, CIDRs: []string{}})),
+			[]string{shops + "every address outside the mesh could call" + pods + " (set external.clientsOnly to restrict access to the clients' cidrs)"},
+		},
+		"the last cidrs are pruned": {
+			slices.Concat(exposed, caller(func(s *intent.ClientSpec) { s.CIDRs = []string{"198.51.100.0/24"} })), slices.Concat(exposed, put(client, fleettest.ClientSpec())),
+			[]string{shops + "every address outside the mesh could call" + pods + " (set external.clientsOnly to restrict access to the clients' cidrs)"},
+		},
+
+		"a raw DENY leaves": {
+			policy("AuthorizationPolicy", "shop", denyAdmin, "shop"), policy("AuthorizationPolicy", "shop", denyAdmin, "shpo"),
+			[]string{shops + "AuthorizationPolicy shop/own would no longer refuse some calls to the pods with app=db in shop"},
+		},
+		"a raw DENY passes to another intent": {policy("AuthorizationPolicy", "shop", denyAdmin, "shop"), slices.Concat(remove(raw), put(raw+"2", rawPolicySpec("AuthorizationPolicy", "shop", denyAdmin, "shop"))), nil},
+		"a raw policy admits everybody": {
+			nil, policy("AuthorizationPolicy", "shop", `{"rules":[{}]}`, "shop"),
+			[]string{shops + "every workload in the mesh could call" + pods + ", which would lose authorization"},
+		},
+		"a raw policy overrules one of the mesh": {
+			put(raw+"2", rawPolicySpec("AuthorizationPolicy", "istio-system", `{"selector":{"matchLabels":{"app":"db"}}}`, "shop")), policy("AuthorizationPolicy", "bank", `{"rules":[{}]}`, "shop"),
+			[]string{shops + "anyone could call the pods with app=db in bank, which would lose authorization"},
+		},
+		"the mesh loses mutual TLS": {
+			policy("PeerAuthentication", "istio-system", strict, "dc"), remove(raw),
+			[]string{"on c2: anyone could call the pods in all namespaces, which would lose mutual TLS"},
+		},
+		"a service overrules a raw policy": {
+			policy("PeerAuthentication", "shop", strict, "shop"),
+			put(fleettest.ServicePath(0, 1), edited(fleettest.ServiceSpec(1), func(s *v1.ServiceSpec) {
+				s.Management, s.Authorization = &v1.Management{TLSType: v1.TLSNone}, v1.AuthorizeOpen
+			})),
+			[]string{shops + "anyone could call the pods with app=server1 in shop, which would lose mutual TLS"},
+		},
+		"a raw NetworkPolicy goes": {policy("NetworkPolicy", "bank", `{"podSelector":{},"policyTypes":["Ingress","Egress"]}`, "shop"), remove(raw), []string{
+			shops + "NetworkPolicy bank/own would no longer restrict connections from the pods in bank",
+			shops + "anyone could call the pods in bank, which would lose their NetworkPolicy",
+		}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			store := fleettest.NewMemoryStore()
+			store.MustApply(t, slices.Concat(label(0, "shop"), label(1, "shop"), label(2, "dc"), fleettest.GroupOps(t, 0, tierGroup("shop", "shop", "dc")), fleettest.ServiceOps(t, 0, 0))...)
+			store.MustApply(t, test.before...)
+			old, next, changes := store.MustChange(t, test.write...)
+			if diff := cmp.Diff(test.want, must(Losses(t.Context(), diff.New(old, next, changes), nil, nil)).Effects); diff != "" {
+				t.Errorf("-want +got:\n%s", diff)
+			}
+			report := must(Losses(t.Context(), diff.New(old, next, changes), nil, nil))
+			if left := must(Losses(t.Context(), diff.New(old, next, changes), report.Objects, nil)).Lines(); left != nil {
+				t.Errorf("consent to %v leaves %q", report.Objects, left)
+			}
+			hidden := must(Losses(t.Context(), diff.New(old, next, changes), report.Objects, func(intent.Path, ...intent.Path) bool { return false })).Lines()
+			if len(test.want) > 0 && !slices.Equal(hidden, []string{hiddenLoss.opening}) {
+				t.Errorf("a stranger is told %q", hidden)
+			}
+		})
+	}
+}
+
+func TestConsentCoversOnlyNamedObjects(t *testing.T) {
+	store := fleettest.Fleet(t, 2)
+	store.MustApply(t, slices.Concat(fleettest.ServiceOps(t, 0, 1), fleettest.ServiceOps(t, 0, 2))...)
+	first, second := fleettest.ServicePath(0, 0), fleettest.ServicePath(0, 1)
+	old, next, changes := store.MustChange(t, fleettest.RemoveOp(first), fleettest.RemoveOp(second))
+	opens := func(pods string, objects ...intent.Path) LossReport {
+		return LossReport{Effects: []string{"on c0: anyone could call the pods with " + pods + " in shop, which would lose authorization and mutual TLS"}, Objects: objects}
+	}
+	both := opens("app=server0 or app=server1", first, second)
+	for consented, want := range map[intent.Path]LossReport{
+		first:                    opens("app=server1", second),
+		first + "/clients/c":     both,
+		first + "-gone":          both,
+		fleettest.ClusterPath(1): both,
+		fleettest.ClusterPath(0): {},
+		fleettest.GroupPath(0):   {},
+	} {
+		if diff := cmp.Diff(want, must(Losses(t.Context(), diff.New(old, next, changes), []intent.Path{consented}, nil))); diff != "" {
+			t.Errorf("%s (-want +got):\n%s", consented, diff)
+		}
+	}
+}
+
+// chainGroup returns the operation that applies edit to the chain's group.
+func chainGroup(t testing.TB, st *state.State, edit func(*intent.GroupSpec)) intent.Op {
+	return fleettest.PutOp(t, fleettest.ChainGroup, edited(fleettest.CopySpec(fleettest.ChainGroup, st.Get(fleettest.ChainGroup).GroupSpec()), edit))
+}
+
+func TestLossesOfAChainAreShort(t *testing.T) {
+	store := fleettest.Shops(t, fleettest.Chain{Shops: 300, HasTrustDomains: true})
+	old, next, changes := store.MustChange(t, chainGroup(t, store.State(), func(s *intent.GroupSpec) {
+		for i := range fleettest.LocalServices {
+			s.Placements[i].Selector = tierSelector("shpo")
+		}
+	}))
+	want := []string{
+		"on 300 clusters with tier=shop: no intents would remain",
+		"on 300 clusters with tier=shop: anyone could call the pods with app=local-0, app=local-1, app=local-10 or 17 other labels in shop, which would lose authorization and mutual TLS",
+	}
+	if diff := cmp.Diff(want, must(Losses(t.Context(), diff.New(old, next, changes), nil, nil)).Effects); diff != "" {
+		t.Errorf("-want +got:\n%s", diff)
+	}
+}
+
+func BenchmarkLosses(b *testing.B) {
+	chain := fleettest.Chain{Shops: 10_000, HasGateways: true, HasTrustDomains: true}
+	old := fleettest.Shops(b, chain).State()
+	mistyped := chain.ShopOp(b, 7)
+	mistyped.Object.Metadata.Labels["tier"] = "shpo"
+	readdressed := chain.ShopOp(b, 7)
+	readdressed.Object.ClusterSpec().Gateways[0].Addresses = []string{"10.200.0.1"}
+	for name, op := range map[string]intent.Op{
+		"new shop":       chain.ShopOp(b, chain.Shops),
+		"mistyped label": mistyped,
+		"access point":   fleettest.PutOp(b, fleettest.ChainService("local-0")+"/clients/local-1/access-points/read", fleettest.AccessPointSpec("GET")),
+		"scope":          scopeOp(b, "central-0", v1.ScopeCluster, false),
+		"local scope":    scopeOp(b, "local-0", v1.ScopeCluster, false),
+		"lost gateway":   fleettest.Chain{HasTrustDomains: true}.ShopOp(b, 7),
+		"new address":    readdressed,
+		"placement":      chainGroup(b, old, func(s *intent.GroupSpec) { s.Placements[0].Selector = tierSelector("shpo") }),
+		"namespace":      chainGroup(b, old, func(s *intent.GroupSpec) { s.Namespace = "shpo" }),
+	} {
+		b.Run(name, func(b *testing.B) {
+			next, result, err := rules.Apply(old, rules.Command{Kind: rules.Transact, Ops: []intent.Op{op}})
+			if err != nil {
+				b.Fatal(err)
+			}
+			for b.Loop() {
+				Losses(b.Context(), diff.New(old, next, result.Changes), nil, nil)
+			}
+		})
+	}
+}
+
+// TestUnconfirmedWritesOpenNothing commits each random write that causes no losses, as the REST API does
+// without confirmation, and then checks all objects in all clusters. Some writes are evaluated at an earlier
+// revision, as they would be on a lagging node.
+func TestUnconfirmedWritesOpenNothing(t *testing.T) {
+	rapid.Check(t, func(rt *rapid.T) {
+		store := fleettest.NewMemoryStore()
+		for i := range 3 {
+			store.MustApply(t, fleettest.PutOp(t, fleettest.ClusterPath(i), fleettest.ClusterSpec(i), "tier", []string{"a", "a", "b"}[i]))
+		}
+		store.MustApply(t, slices.Concat(fleettest.GroupOps(t, 0, tierGroup("shop", "a", "b")), fleettest.GroupOps(t, 1, tierGroup("shop", "a", "a")), fleettest.ServiceOps(t, 0, 0))...)
+		states := []*state.State{store.State()}
+		for range 12 {
+			old, basis := store.State(), states[max(0, len(states)-rapid.SampledFrom([]int{1, 1, 2, 3}).Draw(rt, "age"))]
+			command := rules.Command{Kind: rules.Transact, At: fleettest.Epoch, Ops: rapid.SliceOfN(rapid.Custom(func(rt *rapid.T) intent.Op { return randomWrite(t, rt) }), 1, 2).Draw(rt, "write")}
+			var losses []string
+			lagging := state.NewWriter(&fleettest.LaggingLog{Log: store, Stale: basis}, "lagging")
+			_, err := lagging.Update(t.Context(), state.NormalPriority, func(st *state.State) (*state.Outcome, error) {
+				d, err := rules.Decide(st, command)
+				if err != nil {
+					return nil, err
+				}
+				losses = must(Losses(t.Context(), diff.New(st, d.Next, d.Changes), nil, nil)).Effects
+				return d.Outcome, nil
+			})
+			if err != nil {
+				continue
+			}
+			states = append(states, store.State())
+			if lost := without(defensesOf(old), defensesOf(store.State())); len(losses) == 0 && len(lost) > 0 {
+				rt.Fatalf("the write needs no confirmation, and takes away %q", lost)
+			}
+		}
+	})
+}
+
+func without(all, others []string) []string {
+	return slices.DeleteFunc(all, func(s string) bool {
+		return slices.Contains(others, s) || strings.HasSuffix(s, "NetworkPolicy") && slices.Contains(others, strings.TrimSuffix(s, "NetworkPolicy")+"authorization")
+	})
+}
+
+func randomWrite(t *testing.T, rt *rapid.T) intent.Op {
+	one := func(label string, of ...string) string { return rapid.SampledFrom(of).Draw(rt, label) }
+	g, i := rapid.IntRange(0, 1).Draw(rt, "group"), rapid.IntRange(0, 2).Draw(rt, "number")
+	in, raw := fleettest.ServicePath(g, i%2), fleettest.IstioResourcePath(g, i%2)
+	switch one("kind", "cluster", "group", "service", "service", "client", "access point", "raw", "deletion") {
+	case "cluster":
+		spec := fleettest.ClusterSpec(i)
+		spec.Istio = &v1.IstioInstall{RootNamespace: one("root namespace", "", "", "", "bank")}
+		return fleettest.PutOp(t, fleettest.ClusterPath(i), spec, "tier", one("tier", "a", "b", "c"))
+	case "group":
+		return fleettest.PutOp(t, fleettest.GroupPath(g), tierGroup(one("namespace", "shop", "shop", "bank"), one("server", "a", "b"), one("client", "a", "b", "c")))
+	case "service":
+		spec := fleettest.ServiceSpec(2*g + i%2)
+		spec.AppLabel = one("appLabel", "app=server0", "app=server1")
+		spec.Authorization = one("authorization", "", v1.AuthorizeOpen, v1.AuthorizeAudit)
+		switch one("mesh", "", "", "plain", "none") {
+		case "plain":
+			spec.Management = &v1.Management{TLSType: v1.TLSNone}
+		case "none":
+			spec.ServiceMesh, spec.Authorization = "none", ""
+		}
+		return fleettest.PutOp(t, in, spec)
+	case "client":
+		return fleettest.PutOp(t, in+"/clients/c", fleettest.ClientSpec())
+	case "access point":
+		return fleettest.PutOp(t, in+"/clients/c/access-points/ap", fleettest.AccessPointSpec("GET"))
+	case "raw":
+		kind, spec, _ := strings.Cut(one("policy",
+			`AuthorizationPolicy {}`, `AuthorizationPolicy {"rules":[{}]}`, `AuthorizationPolicy {"selector":{"matchLabels":{"app":"server1"}}}`,
+			`PeerAuthentication {"mtls":{"mode":"STRICT"}}`, `NetworkPolicy {"podSelector":{}}`), " ")
+		return fleettest.PutOp(t, raw, rawPolicySpec(kind, one("raw namespace", "", "shop", "istio-system"), spec, one("raw tier", "a", "b")))
+	}
+	return fleettest.RemoveOp(rapid.SampledFrom([]intent.Path{in, in + "/clients/c", in + "/clients/c/access-points/ap", raw, fleettest.ClusterPath(i)}).Draw(rt, "deleted"))
+}
+
+// defensesOf lists the protections of a sample of pods in every cluster, and the clusters that have objects. It
+// generates all objects, and understands only the policies that randomWrite can produce.
+func defensesOf(st *state.State) (out []string) {
+	for cluster := range st.List(intent.KindCluster, "") {
+		var objects []object
+		for _, unit := range plan.ClusterUnits(st, cluster.Path) {
+			if unit.Kind() == intent.KindGroup {
+				continue
+			}
+			out = append(out, cluster.Path.Name()+" has intents")
+			configs, _ := generate.Configs(plan.Build(st, st.Get(unit), cluster))
+			for i := range configs {
+				objects = append(objects, object{Config: &configs[i]})
+			}
+		}
+		for _, namespace := range []string{"shop", "bank"} {
+			for _, app := range []string{"server0", "server1", "other"} {
+				for _, defense := range defensesOfPods(objects, rootOf(cluster), namespace, app) {
+					out = append(out, fmt.Sprint(cluster.Path.Name(), " ", namespace, " ", app, " ", defense))
+				}
+			}
+		}
+	}
+	return out
+}
+
+func defensesOfPods(objects []object, root, namespace, app string) (out []string) {
+	var authentications []object
+	isClosed, isOpened := false, false
+	for _, o := range objects {
+		labels := selectorOf(o)
+		if o.Type.ID == resource.NetworkPolicy {
+			labels = networkPolicyOf(o).PodSelector.MatchLabels
+		}
+		if len(labels) > 0 && labels["app"] != app || o.Namespace != namespace && (o.Namespace != root || o.Type.ID == resource.NetworkPolicy) {
+			continue
+		}
+		switch o.Type.ID {
+		case resource.PeerAuthentication:
+			authentications = append(authentications, o)
+		case resource.NetworkPolicy:
+			out = append(out, "NetworkPolicy")
+		case resource.AuthorizationPolicy:
+			if !isDryRun(o) {
+				isClosed = true
+				isOpened = isOpened || slices.ContainsFunc(o.Spec.(*security.AuthorizationPolicy).Rules, func(r *security.Rule) bool { return len(r.From) == 0 })
+			}
+		}
+	}
+	if isClosed && !isOpened {
+		out = append(out, "authorization")
+	}
+	if mode, _ := tlsModeAt(authentications, root, 8080); mode == modeStrict {
+		out = append(out, "mutual TLS")
+	}
+	return out
+}
