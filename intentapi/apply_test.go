@@ -20,13 +20,13 @@ const guestBody = `{"metadata":{"name":"guest"},"spec":{"app":"web","appLabel":"
 // basketURL is the URL of the document of the test fleet's service. webEntry is its client, as listed in a document.
 const (
 	basketURL = "/v2/documents/services/basket"
-	webEntry  = `{"name":"web","appLabel":"app=web","accessPoints":[{"name":"read","action":"ALLOW","url":["/basket/*"],"access":["GET"]}]}`
+	webEntry  = `{"name":"web","labels":{"app":"web"},"allow":[{"name":"read","methods":["GET"],"paths":["/basket/*"]}]}`
 )
 
 // basketDocument returns the document for the test fleet's service with the given clients.
 func basketDocument(clients string) string {
 	return `{"apiVersion":"meshwright.io/v1","kind":"Service","metadata":{"name":"basket","project":"shop","group":"production"},` +
-		`"spec":{"port":8080,"protocol":"HTTP","appLabel":"app=basket","clients":[` + clients + "]}}\n"
+		`"spec":{"port":8080,"protocol":"HTTP","labels":{"app":"basket"},"clients":[` + clients + "]}}\n"
 }
 
 // groupDocuments returns the documents for empty groups with the given names, one per line.
@@ -177,10 +177,11 @@ kind: Service
 metadata: {name: catalog, project: shop, group: prod}
 spec:
   port: 8080
+  protocol: HTTP
   clients:
   - name: frontend
     allow: [GET /items]
-  appLabel: app=catalog
+  labels: {app: catalog}
 `
 
 func TestApplyLocatesErrors(t *testing.T) {
@@ -188,7 +189,7 @@ func TestApplyLocatesErrors(t *testing.T) {
 	s.fleet()
 	before := s.store.State()
 	for _, c := range []struct{ old, mistake, want string }{
-		{"allow:", "alow:", "400 the documents are invalid\nshop/catalog.yaml:8 (document 1): spec.clients[0].alow: is not a known field: did you mean allow?"},
+		{"allow:", "alow:", "400 the documents are invalid\nshop/catalog.yaml:9 (document 1): spec.clients[0].alow: is not a known field: did you mean allow?"},
 		{"8080", "0", "422 the documents are invalid\nshop/catalog.yaml:5 (document 1): spec.port: must be from 1 to 65535, but is 0"},
 		{"prod", "prd", "404 group shop/prd not found\nshop/catalog.yaml:3 (document 1): metadata.group: correct metadata.project and metadata.group, or add a Group document"},
 		{"8080", "8080\n  globalName: basket.shop.mesh.internal", "409 service shop/prod/catalog: the object conflicts with another intent\nshop/catalog.yaml:6 (document 1): spec.globalName: " +

@@ -68,8 +68,8 @@ func TestRestore(t *testing.T) {
 	want := `{"revision":11,"backup":{"store":"` + id + `","revision":7},"created":2,"replaced":1,"deleted":0,` +
 		`"warnings":["the restore keeps the clusters that were registered after the backup: acme/new"]}`
 	undone := []string{
-		"accesspoint shop/production/basket/web/read would be recreated",
 		"client shop/production/basket/web would be recreated",
+		"rule shop/production/basket/web/read would be recreated",
 		"service shop/production/basket would be reverted",
 	}
 	diff(t, "without confirmation", undone, s.do("POST", s.restorePath(), backup).losses(t))

@@ -166,6 +166,9 @@ func locateRejection(err error, sources []*documents.Document) (*documents.Docum
 			d = sources[i]
 		}
 	}
+	if d != nil && d.EMCO != nil {
+		d.EMCO.RespellFields(rejection)
+	}
 
 	p := problem.From(rejection)
 	isGroupMissing := rejection.Kind == intent.NotFound && slices.ContainsFunc(rejection.Mentions, func(m field.Mention) bool { return m.Path == string(rejection.Path.Parent()) })

@@ -77,7 +77,7 @@ func TestWarnings(t *testing.T) {
 	diff(t, "status of its cluster", parse(t, `[]`), s.must(200, "GET", namedURL("status", edge1), "").warnings(t))
 
 	const text = "this rule has no effect, because the service's authorization is open and allows all callers"
-	said := []any{"access point web/read: " + text}
+	said := []any{"rule web/read: " + text}
 	open := strings.Replace(serviceBody, `"port"`, `"authorization":"open","port"`, 1)
 	diff(t, "dry run", any(said), s.must(200, "PUT", servicePath+"?dryRun=true", open).warnings(t))
 	diff(t, "replaced", any(said), s.must(200, "PUT", servicePath+"?confirm=true", open, "Idempotency-Key: one").warnings(t))
@@ -213,7 +213,7 @@ func TestDeletionWarnings(t *testing.T) {
 	s.fleet()
 	r := s.must(204, "DELETE", accessPath, "")
 	diff(t, "warnings", []string{
-		`299 - "client web: the client has no allow rules, so all of its calls are refused: list its calls in allow, or set access: all"`,
+		`299 - "client web: the client has no allow rules, so all of its calls are refused: list its calls in allow, or remove allow to permit all calls"`,
 	}, r.header.Values("Warning"))
 	r = s.must(204, "DELETE", servicePath+"?cascade=true", "")
 	diff(t, "warnings", []string{

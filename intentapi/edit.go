@@ -16,8 +16,8 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// An editFunc returns the new text of a document. current is the document of stored, and may be modified.
-type editFunc func(current map[string]any, stored *intent.Object) ([]document.File, error)
+// An editFunc returns the new text of a document. current is the stored document, and may be modified.
+type editFunc func(current map[string]any) ([]document.File, error)
 
 // putDocument replaces an existing document.
 func putDocument(r *request) (*rest.Response, error) {
@@ -25,7 +25,7 @@ func putDocument(r *request) (*rest.Response, error) {
 	if err != nil {
 		return nil, err
 	}
-	return r.editDocument(files, func(map[string]any, *intent.Object) ([]document.File, error) { return files, nil })
+	return r.editDocument(files, func(map[string]any) ([]document.File, error) { return files, nil })
 }
 
 // patchDocument applies a JSON merge patch to an existing document.
@@ -34,8 +34,7 @@ func patchDocument(r *request) (*rest.Response, error) {
 	if err != nil {
 		return nil, err
 	}
-	resp, err := r.editDocument(patch, func(current map[string]any, stored *intent.Object) ([]document.File, error) {
-		keepProtocol(current, stored, patch)
+	resp, err := r.editDocument(patch, func(current map[string]any) ([]document.File, error) {
 		text, err := manifest.EncodeJSON(mergePatch(current, patch))
 		return []document.File{{Data: text}}, err
 	})
@@ -93,7 +92,7 @@ func (r *request) parseEdit(stored *intent.Object, edit editFunc) ([]documents.D
 	if err != nil {
 		return nil, err
 	}
-	files, err := edit(current, stored)
+	files, err := edit(current)
 	if err != nil {
 		return nil, err
 	}
@@ -106,18 +105,6 @@ func (r *request) parseEdit(stored *intent.Object, edit editFunc) ([]documents.D
 		return nil, problem.New(http.StatusBadRequest, "the document must describe only "+document.Name(stored.Path)+", and must describe it completely")
 	}
 	return docs.Objects, nil
-}
-
-// keepProtocol writes the protocol of a service into its document if patch replaces entries, from which the default
-// protocol is inferred. A patch of the routes must not turn an HTTP port into a TCP port.
-func keepProtocol(current map[string]any, stored *intent.Object, patch any) {
-	members, _ := patch.(map[string]any)
-	changes, _ := members["spec"].(map[string]any)
-	_, hasClients := changes["clients"]
-	_, hasRoutes := changes["routes"]
-	if spec, ok := current["spec"].(map[string]any); ok && stored.Kind() == intent.KindService && (hasClients || hasRoutes) && spec["protocol"] == nil {
-		spec["protocol"] = stored.ServiceSpec().Protocol
-	}
 }
 
 // mergePatch implements RFC 7396, and may modify target. The json-patch library is not used here

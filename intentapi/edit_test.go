@@ -77,17 +77,17 @@ func TestEditDuringRollout(t *testing.T) {
 	s.must(200, "PUT", basketURL, s.must(200, "GET", basketURL, "").body)
 	s.must(200, "PATCH", basketURL, `{"metadata":{"description":"patched"}}`, mergePatchHeader)
 	diff(t, "after edits of the service", "Paused basket guest read", s.outline(rollout))
-	s.must(200, "PATCH", basketURL, `{"spec":{"clients":[`+webEntry+`,{"name":"guest","app":"web","appLabel":"app=guest","serviceAccount":"guest"}]}}`, mergePatchHeader)
+	s.must(200, "PATCH", basketURL, `{"spec":{"clients":[`+webEntry+`,{"name":"guest","app":"web","labels":{"app":"guest"},"serviceAccount":"guest"}]}}`, mergePatchHeader)
 	diff(t, "after a patch that reverts an entry", "Paused basket guest", s.outline(rollout))
 	s.must(200, "PATCH", basketURL, `{"metadata":{"labels":{"meshwright.io/set":"shop"}}}`, mergePatchHeader)
 	diff(t, "after a patch of the apply set", "Paused basket guest", s.outline(rollout))
 }
 
-// TestEditRemovesLastEntry removes the entry from which a service's protocol or one of its restrictions follows.
+// TestEditRemovesLastEntry removes the entry that requires a service's protocol, or implies one of its restrictions.
 func TestEditRemovesLastEntry(t *testing.T) {
 	type request struct{ method, url, body string }
 	service := func(spec string) string {
-		return `{"apiVersion":"meshwright.io/v1","kind":"Service","metadata":{"name":"basket","project":"shop","group":"production"},"spec":{"port":8080,"appLabel":"app=basket",` + spec + `}}`
+		return `{"apiVersion":"meshwright.io/v1","kind":"Service","metadata":{"name":"basket","project":"shop","group":"production"},"spec":{"port":8080,"labels":{"app":"basket"},` + spec + `}}`
 	}
 	patch := func(spec string) request { return request{"PATCH", basketURL, `{"spec":{` + spec + `}}`} }
 	put := func(spec string) request { return request{"PUT", basketURL, service(spec)} }
@@ -101,8 +101,8 @@ func TestEditRemovesLastEntry(t *testing.T) {
 		return external != nil && external.ClientsOnly
 	}
 	const (
-		withRule, withRoute = `"clients":[{"name":"web","allow":["GET /a"]}]`, `"routes":[{"name":"slow","timeout":"1s"}]`
-		withPoint           = `"protocol":"HTTP","clients":[` + webEntry + `]`
+		withRule, withRoute = `"protocol":"HTTP","clients":[{"name":"web","allow":["GET /a"]}]`, `"protocol":"HTTP","routes":[{"name":"slow","timeout":"1s"}]`
+		withPoint           = `"protocol":"HTTP","clients":[{"name":"web","labels":{"app":"web"},"allow":[{"name":"read","methods":["GET"]}],"emco":{"access":"implied"}}]`
 		exposed             = `"protocol":"HTTP","externalSupport":true,"externalName":"basket.example",`
 		withCIDRs           = exposed + `"clients":["till",{"name":"web","cidrs":["192.0.2.0/24"]}]`
 	)
@@ -116,9 +116,9 @@ func TestEditRemovesLastEntry(t *testing.T) {
 		"PATCH of the last route":            {withRoute, patch(`"routes":[]`), isHTTP},
 		"DELETE of the last route":           {withRoute, deletion("route/slow"), isHTTP},
 		"DELETE of the client with the rule": {withRule, deletion("client/web"), isHTTP},
-		"PATCH of the last access point":     {withPoint, patch(`"clients":[{"name":"web","appLabel":"app=web"}]`), isLimited},
-		"PUT without the last access point":  {withPoint, put(`"protocol":"HTTP","clients":[{"name":"web","appLabel":"app=web"}]`), isLimited},
-		"DELETE of the last access point":    {withPoint, deletion("accesspoint/read"), isLimited},
+		"PATCH of the last access point":     {withPoint, patch(`"clients":[{"name":"web","labels":{"app":"web"}}]`), isLimited},
+		"PUT without the last access point":  {withPoint, put(`"protocol":"HTTP","clients":[{"name":"web","labels":{"app":"web"}}]`), isLimited},
+		"DELETE of the last access point":    {withPoint, deletion("rule/read"), isLimited},
 		"PATCH of the client with CIDRs":     {withCIDRs, confirmed(patch(`"clients":["till"]`)), isClosed},
 		"PATCH of the last CIDRs":            {withCIDRs, patch(`"clients":["till","web"]`), isClosed},
 		"PUT without the client with CIDRs":  {withCIDRs, confirmed(put(exposed + `"clients":["till"]`)), isClosed},
@@ -149,10 +149,10 @@ func TestWiderDocumentNeedsConfirmation(t *testing.T) {
 	s := start(t)
 	s.fleet()
 	want := []string{
-		"on acme/edge-1: client web could make any call to the pods with app=basket in shop (set access: listed to restrict it to its allow rules)",
+		"on acme/edge-1: client web could make any call to the pods with app=basket in shop (to allow no calls, write allow: [])",
 		"to confirm by name: --confirm=client/shop/production/basket/web",
 	}
-	diff(t, "apply without the access point", want, s.do("POST", "/v2/apply", basketDocument(`{"name":"web","appLabel":"app=web"}`)).losses(t))
+	diff(t, "apply without the access point", want, s.do("POST", "/v2/apply", basketDocument(`{"name":"web","labels":{"app":"web"}}`)).losses(t))
 
 	s.must(200, "PUT", basketURL+"?confirm=true", basketDocument(`{"name":"web","allow":["GET /a"]}`))
 	diff(t, "PUT without the allow list", want, s.do("PUT", basketURL, basketDocument(`"web"`)).losses(t))

@@ -2,7 +2,6 @@ package intentapi
 
 import (
 	"encoding/json"
-	"fmt"
 	"maps"
 	"reflect"
 	"slices"
@@ -18,10 +17,6 @@ func fieldsOf(o *intent.Object) (fields map[string]any) {
 	text, err := json.Marshal(versionBody(o))
 	if err != nil || json.Unmarshal(text, &fields) != nil {
 		panic("a stored object can't be converted to JSON and back")
-	}
-	// A document omits a protocol that its rules imply, so a change to the rules would seem to change the protocol.
-	if spec, isObject := fields["spec"].(map[string]any); isObject && o.Kind() == intent.KindService {
-		spec["protocol"] = string(o.ServiceSpec().Protocol)
 	}
 	return fields
 }
@@ -60,8 +55,8 @@ func compareFields(path []string, before, after any) []response.FieldChange {
 	return changes
 }
 
-// namedLists are the fields whose entries are identified by their names. The name of a rule in an allow list is its text.
-var namedLists = []string{"clients", "routes", "accessPoints", "allow"}
+// namedLists are the fields whose entries are identified by their names. The name of a rule in the short form is its text.
+var namedLists = []string{"clients", "routes", "allow", "deny"}
 
 // compareEntries is like [compareFields] for one of the namedLists. It reports false for any other field.
 func compareEntries(path []string, before, after any) (changes []response.FieldChange, isNamedList bool) {
@@ -82,6 +77,9 @@ func compareEntries(path []string, before, after any) (changes []response.FieldC
 	oldEntries, newEntries := indexEntries(old), indexEntries(updated)
 	all := maps.Clone(oldEntries)
 	maps.Copy(all, newEntries)
+	if all[""] != nil { // a rule in the long form needs no name
+		return nil, false
+	}
 	for _, name := range slices.SortedFunc(maps.Keys(all), natural.Compare) {
 		entry := append(slices.Clip(path), name)
 		switch {
@@ -107,7 +105,8 @@ func indexEntries(list []any) map[string]map[string]any {
 		if !isObject {
 			entry = map[string]any{"name": item}
 		}
-		entries[fmt.Sprint(entry["name"])] = entry
+		name, _ := entry["name"].(string)
+		entries[name] = entry
 	}
 	return entries
 }

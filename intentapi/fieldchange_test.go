@@ -30,7 +30,8 @@ func TestCompareFields(t *testing.T) {
 		},
 		{"{clients: [till]}", "{clients: [{name: till, allow: [GET /a]}]}", []string{`spec.clients.till.allow set [null,["GET /a"]]`}},
 		{"{clients: [{name: till, allow: []}]}", "{clients: [till]}", []string{"spec.clients.till.allow unset [[],null]"}},
-		{"{clients: [till]}", "{clients: [{name: till, accessPoints: [{name: keep}]}]}", []string{`spec.clients.till.accessPoints.keep added [null,{"name":"keep"}]`}},
+		{"{allow: [{ports: [1]}, {ports: [2]}]}", "{allow: [{ports: [2]}]}", []string{`spec.allow changed [[{"ports":[1]},{"ports":[2]}],[{"ports":[2]}]]`}},
+		{"{clients: [till]}", "{clients: [{name: till, deny: [{name: keep}]}]}", []string{`spec.clients.till.deny.keep added [null,{"name":"keep"}]`}},
 		{"{allow: {fields: [zone]}}", "{allow: {fields: [region]}}", []string{`spec.allow.fields changed [["zone"],["region"]]`}},
 		{"{resource: {routes: [{to: a}, {to: b}]}}", "{resource: {routes: [{to: b}]}}", []string{`spec.resource.routes changed [[{"to":"a"},{"to":"b"}],[{"to":"b"}]]`}},
 	} {

@@ -259,7 +259,7 @@ func TestGrantsHoldAtEachDoor(t *testing.T) {
 		"confirmed":          {tenant.do("PUT", bankLedger+"?confirm=true", taken), "/spec/globalName " + host},
 		"transaction":        {tenant.do("POST", "/v2/transactions", tx(op("PUT", bankTG, `,"body":`+bodyAt(bankTG, "")), op("PUT", bankLedger, `,"body":`+taken))), "/operations/1/body/spec/globalName " + host},
 		"rollout":            {tenant.do("PUT", bankLedger+"?rollout="+url.QueryEscape(`{"waves":[{"percent":50}]}`), taken), "/spec/globalName " + host},
-		"PATCH":              {tenant.do("PATCH", namedURL("documents", bankLedger), taken, mergePatchHeader), "spec.globalName " + host},
+		"PATCH":              {tenant.do("PATCH", namedURL("documents", bankLedger), `{"spec":{"globalName":"api.pay.example"}}`, mergePatchHeader), "spec.globalName " + host},
 		"apply":              {tenant.do("POST", "/v2/apply", yamlDocument("Service", "name: ledger, project: bank, group: production", "port: 8080, globalName: api.pay.example")), "spec.globalName " + host},
 		"emcoctl's document": {tenant.do("POST", "/v2/apply", resourceAt(bankLedger, taken)), "spec.globalName " + host},
 		"rollback":           {tenant.do("POST", namedURL("rollback", bankLedger), `{"to":`+earlier+`}`), " " + objectName(bankLedger) + "#/spec/globalName: " + host},

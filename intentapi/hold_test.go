@@ -330,7 +330,7 @@ func TestHeldHostStaysTaken(t *testing.T) {
 	delete(r.files, "service pay")
 	rollout := r.startRollout()
 	other := yamlDocument("Group", "name: g, project: other", "placements: [{apps: [x], clusters: [shop-2]}]") +
-		yamlDocument("Service", "name: x, project: other, group: g", "port: 80, appLabel: app=x, globalName: pay.example.com")
+		yamlDocument("Service", "name: x, project: other, group: g", "port: 80, labels: {app: x}, globalName: pay.example.com")
 	r.must(409, "POST", "/v2/apply", other)
 	r.expect(stockCalls+"|pay.example.com", "sa/kiosk timeout: 9s", "pay.example.com sa/kiosk")
 	r.finish(rollout)
@@ -409,7 +409,7 @@ func TestServiceIsReleasedWithItsClients(t *testing.T) {
 func TestRevocationDuringRollout(t *testing.T) {
 	const (
 		pattern = stockCalls + `|/(a|b|c)\b`
-		read    = "accessPoints: [{name: read, action: ALLOW, access: [GET], url: [/a]}]"
+		read    = "allow: [{name: read, methods: [GET], paths: [/a]}]"
 	)
 	type version struct{ group, stock string }
 	for name, c := range map[string]struct {
@@ -426,12 +426,12 @@ func TestRevocationDuringRollout(t *testing.T) {
 			deleted: "client/retail/prod/stock/kiosk",
 		},
 		"the last rule of a client that is held without a limit": {
-			before: version{"", "clients: [till, {name: kiosk, " + read + "}]"}, during: version{"", "clients: [till, {name: kiosk, access: listed, " + read + "}]"},
-			deleted: "accesspoint/retail/prod/stock/kiosk/read",
+			before: version{"", "clients: [till, {name: kiosk, emco: {access: implied}, " + read + "}]"}, during: version{"", "clients: [till, {name: kiosk, " + read + "}]"},
+			deleted: "rule/retail/prod/stock/kiosk/read",
 		},
 		"the last rule of a client, which the rollout removes": {
-			before: version{"", "clients: [till, {name: kiosk, " + read + "}]"}, during: version{"", "clients: [till, {name: kiosk, access: listed}]"},
-			deleted: "accesspoint/retail/prod/stock/kiosk/read",
+			before: version{"", "clients: [till, {name: kiosk, emco: {access: implied}, " + read + "}]"}, during: version{"", "clients: [till, {name: kiosk, allow: []}]"},
+			deleted: "rule/retail/prod/stock/kiosk/read",
 		},
 		"a narrower list": {
 			before: version{"", "clients: [till, {name: kiosk, allow: [GET /a, GET /b]}]"}, during: version{"", "clients: [till, {name: kiosk, allow: [GET /a, GET /b]}]"},
@@ -453,13 +453,13 @@ func TestRevocationDuringRollout(t *testing.T) {
 			before: version{"", "clients: [till, kiosk]"}, during: version{"clients: [kiosk]", "clients: [till]"}, after: &version{"", "clients: [till]"},
 		},
 		"a rule that names only a port": {
-			before:  version{"", "clients: [till, {name: kiosk, accessPoints: [{name: port, action: ALLOW, access: [], url: [], ports: [8080]}]}]"},
-			during:  version{"", "clients: [till, {name: kiosk, accessPoints: [{name: port, action: ALLOW, access: [], url: [], ports: [8080]}]}]"},
-			deleted: "accesspoint/retail/prod/stock/kiosk/port",
+			before:  version{"", "clients: [till, {name: kiosk, allow: [{name: port, ports: [8080]}]}]"},
+			during:  version{"", "clients: [till, {name: kiosk, allow: [{name: port, ports: [8080]}]}]"},
+			deleted: "rule/retail/prod/stock/kiosk/port",
 		},
 		"a DENY rule of a new client with the same identity": {
 			before: version{"", "clients: [till, kiosk]"}, during: version{"", "clients: [till, kiosk]"},
-			after: &version{"", "clients: [till, kiosk, {name: k, app: kiosk, serviceAccount: kiosk, access: listed, accessPoints: [{name: d, action: DENY, access: ['*'], url: [/c]}]}]"},
+			after: &version{"", "clients: [till, kiosk, {name: k, app: kiosk, serviceAccount: kiosk, allow: [], deny: [{name: d, paths: [/c]}]}]"},
 			first: "/c sa/kiosk", last: "/c sa/kiosk",
 		},
 		"a group-wide client that the rollout removes": {
@@ -520,7 +520,7 @@ func TestRevocationDuringRename(t *testing.T) {
 		during, after         string
 	}{
 		"a service":                          {"", "till, kiosk", renameService(""), "till, kiosk", "till"},
-		"a service and its labels":           {"", "till, kiosk", renameService("appLabel: app=inventory, "), "till, kiosk", "till"},
+		"a service and its labels":           {"", "till, kiosk", renameService("labels: {app: inventory}, "), "till, kiosk", "till"},
 		"a service with a group-wide client": {"kiosk", "till", renameService(""), "till", "till, {name: kiosk, allow: []}"},
 		"a group with a group-wide client":   {"kiosk", "till", renameGroup, "kiosk", ""},
 	} {
@@ -609,7 +609,7 @@ func TestHeldGroupNeedsGrants(t *testing.T) {
 		return yamlDocument("Group", "name: shared, project: bank", "namespace: "+namespace+", placements: [{apps: [a, b, c], clusters: [acme/edge-1, acme/edge-2]}]")
 	}
 	service := func(name, clients string) string {
-		return yamlDocument("Service", "name: "+name+", project: bank, group: shared", "port: 80, protocol: HTTP, appLabel: app="+name+", clients: ["+clients+"]")
+		return yamlDocument("Service", "name: "+name+", project: bank, group: shared", "port: 80, protocol: HTTP, labels: {app: "+name+"}, clients: ["+clients+"]")
 	}
 	root.must(200, "POST", "/v2/apply", groupIn("shop")+service("a", "c"))
 	rollout := bank.must(202, "POST", "/v2/apply"+serverFirst+"&confirm=true", groupIn("bank")+service("a", "c, {name: b, allow: [GET /a, PUT /b]}")).header.Get("Location")
@@ -618,7 +618,7 @@ func TestHeldGroupNeedsGrants(t *testing.T) {
 	diff(t, "a new service", "this write depends on a change that rollout "+path.Base(rollout)+" is still delivering; wait for the rollout to end, or abort it",
 		bank.must(409, "POST", "/v2/apply", service("b", "c")).member(t, "detail"))
 	bank.must(409, "POST", "/v2/apply", service("a", "c, {name: b, allow: [GET /a, PUT /c]}"))
-	bank.must(409, "POST", "/v2/apply", service("a", "{name: c, accessPoints: [{name: d, action: DENY, access: [GET], url: [/d]}]}, {name: b, allow: [GET /a, PUT /b]}"))
+	bank.must(409, "POST", "/v2/apply", service("a", "{name: c, deny: [{name: d, methods: [GET], paths: [/d]}]}, {name: b, allow: [GET /a, PUT /b]}"))
 	bank.must(200, "POST", "/v2/apply", service("a", "c, {name: b, allow: [GET /a]}"))
 	diff(t, "the held cluster", held, root.bundles("")[1])
 	bank.must(200, "DELETE", "/v2/documents/client/bank/shared/a/c", "")
@@ -694,7 +694,7 @@ func TestRevocationBesideDeletion(t *testing.T) {
 	r := newRepository(t)
 	delete(r.files, "service pay")
 	r.service("stock", "clients: [till, kiosk]")
-	r.service("refunds", "app: stock, appLabel: app=refunds, clients: [kiosk]")
+	r.service("refunds", "app: stock, labels: {app: refunds}, clients: [kiosk]")
 	r.apply(200)
 	delete(r.files, "service refunds")
 	r.startRollout()

@@ -173,7 +173,7 @@ func appendIntent(intents []*intent.Object, o *intent.Object) []*intent.Object {
 func emcoBody(t *testing.T, o *intent.Object) string {
 	t.Helper()
 	body := emco.ObjectOf(o)
-	body.Spec = o.Spec
+	body.Spec = emco.SpecOf(o.Spec)
 	return encode(t, body)
 }
 
@@ -303,7 +303,7 @@ func hostileWrites() int {
 }
 
 // bankObject matches the path or the name of an object in the victim's project.
-var bankObject = regexp.MustCompile(`/v2/projects/bank/|\b(logicalcloud|group|trafficgroup|service|client|accesspoint|rule|route|externalservice|istioresource)[ /]bank/`)
+var bankObject = regexp.MustCompile(`/v2/projects/bank/|\b(logicalcloud|group|trafficgroup|service|client|rule|route|externalservice|istioresource)[ /]bank/`)
 
 // namesBank reports whether a request itself names the victim's project, so that the response may repeat the name.
 func namesBank(request string) bool {

@@ -76,7 +76,7 @@ func TestNamesInParametersHideOtherProjects(t *testing.T) {
 	want := responses()
 
 	service := func(name string) string {
-		return yamlDocument("Service", "name: "+name+", project: bank, group: vault", "port: 80, appLabel: app="+name+", clients: [teller]")
+		return yamlDocument("Service", "name: "+name+", project: bank, group: vault", "port: 80, labels: {app: "+name+"}, clients: [teller]")
 	}
 	root.must(200, "POST", "/v2/apply", yamlDocument("Group", "name: vault, project: bank", "namespace: bank")+service("safe")+service("basket"))
 	root.must(409, "GET", "/v2/history?path=service/basket", "") // the name is ambiguous for an admin

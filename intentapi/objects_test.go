@@ -183,7 +183,7 @@ func TestPutDefaults(t *testing.T) {
 	s := start(t)
 	s.fleet()
 	stored := s.must(200, "GET", clientPath, "").body
-	const minimal = `{"spec":{"app":"web","appLabel":"app=web"}}`
+	const minimal = `{"spec":{"app":"web","appLabel":"app=web","access":"listed"}}`
 	s.must(200, "PUT", clientPath, minimal)
 	diff(t, "the client", stored, s.must(200, "GET", clientPath, "").body)
 	s.must(201, "PUT", guestPath, minimal)

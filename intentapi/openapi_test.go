@@ -271,7 +271,9 @@ func TestOpenAPIFields(t *testing.T) {
 		schema := body["content"].(map[string]any)["application/json"].(map[string]any)["schema"]
 		object, _ := s.openapi.resolve(schema)
 		spec := asMap(object["properties"])["spec"]
-		diff(t, string(k), fields(reflect.TypeOf(intent.NewSpec(k)), "", nil), s.openapi.fields(spec, "", nil))
+		want := fields(reflect.TypeOf(emco.SpecOf(intent.NewSpec(k))), "", nil)
+		want = slices.DeleteFunc(want, func(pointer string) bool { return pointer == "/labels" }) // appLabel replaces it
+		diff(t, string(k), want, s.openapi.fields(spec, "", nil))
 	}
 }
 
@@ -301,10 +303,9 @@ func fields(t reflect.Type, at string, list []string) []string {
 			return fields(t.Elem(), at+"/*", list)
 		}
 	case reflect.Struct:
-		for i := range t.NumField() {
-			name, _, _ := strings.Cut(t.Field(i).Tag.Get("json"), ",")
+		for name, f := range document.FieldsOf(t) {
 			list = append(list, at+"/"+name)
-			list = fields(t.Field(i).Type, at+"/"+name, list)
+			list = fields(f.Type, at+"/"+name, list)
 		}
 	}
 	slices.Sort(list)

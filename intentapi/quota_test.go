@@ -167,8 +167,11 @@ func TestQuotasOfStoredIntents(t *testing.T) {
 		c, _ := startWithQuota(t, `"intentBytes":10000`)
 		c.bank.must(201, "POST", services, bankService("a", ""))
 		url := "/v2/documents/services/a"
-		c.bank.must(200, "PATCH", url, `{"spec":{"management":{"tlsType":"MUTUAL"},"istio":{"mutualTLS":"x"}}}`, mergePatchHeader)
-		got := fmt.Sprint(c.bank.rejection(422, "PATCH", url, `{"spec":{"istio":{"mutualTLS":"`+strings.Repeat("x", 10_000)+`"}}}`, mergePatchHeader))
+		patch := func(repetitions int) string {
+			return `{"spec":{"clients":[{"name":"ledger","allow":[{"ports":[80],"emco":{"emptyLists":["url"` + strings.Repeat(`,"url"`, repetitions) + `]}}]}]}}`
+		}
+		c.bank.must(200, "PATCH", url+"?confirm=true", patch(0), mergePatchHeader)
+		got := fmt.Sprint(c.bank.rejection(422, "PATCH", url, patch(3000), mergePatchHeader))
 		diff(t, got, true, strings.Contains(got, "exceeds its quota.intentBytes of 10000"))
 	})
 	t.Run("addresses of admins", func(t *testing.T) {

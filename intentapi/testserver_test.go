@@ -363,23 +363,19 @@ const (
 	accessKey  = clientKey + "/access-points/read"
 )
 
-// fleet creates two clusters, a service on the first cluster, a client on the second, and the client's access
-// point.
+// fleet creates two clusters, a service on the first cluster, a client on the second, and the client's rule. Each step
+// has its own revision, and the last revision is 7.
 func (s *server) fleet() {
 	s.t.Helper()
-	for _, w := range []struct{ path, body string }{
-		{clustersPath, `{"metadata":{"name":"edge-1"},"spec":{"network":"n1","gateways":[{"name":"eastwestgateway","role":"eastwest","addresses":["192.0.2.1"]}]}}`},
-		{clustersPath, `{"metadata":{"name":"edge-2"},"spec":{"network":"n2","gateways":[{"name":"eastwestgateway","role":"eastwest","addresses":["192.0.2.2"]}]}}`},
-		{groupsPath, `{"metadata":{"name":"production"},"spec":{"namespace":"shop","placements":[
-			{"app":"basket","clusters":[{"clusterProvider":"acme","cluster":"edge-1"}]},
-			{"app":"web","clusters":[{"clusterProvider":"acme","cluster":"edge-2"}]}],"serviceAccounts":{"web":"web"}}}`},
-		{groupPath + "/traffic-group-intents", `{"metadata":{"name":"default"}}`},
-		{servicesPath, serviceBody},
-		{servicePath + "/clients", `{"metadata":{"name":"web"},"spec":{"app":"web","appLabel":"app=web","namespaces":[],"cidrs":[]}}`},
-		{clientPath + "/access-points", `{"metadata":{"name":"read"},"spec":{"action":"ALLOW","url":["/basket/*"],"access":["GET"]}}`},
-	} {
-		s.must(201, "POST", w.path, w.body)
-	}
+	apply := func(document string) { s.must(200, "POST", "/v2/apply", document, "Content-Type: application/yaml") }
+	apply(yamlDocument("Cluster", "name: acme/edge-1", "network: n1, gateways: [{name: eastwestgateway, role: eastwest, addresses: [192.0.2.1]}]"))
+	apply(yamlDocument("Cluster", "name: acme/edge-2", "network: n2, gateways: [{name: eastwestgateway, role: eastwest, addresses: [192.0.2.2]}]"))
+	apply(yamlDocument("Group", "name: production, project: shop", `apps: {basket: {serviceAccount: "*"}},
+  placements: [{apps: [basket], clusters: [acme/edge-1]}, {apps: [web], clusters: [acme/edge-2]}]`))
+	s.must(201, "PUT", tgPath, "{}") // keeps EMCO's URLs valid after a test has deleted the service
+	apply(basketDocument(""))
+	apply(basketDocument(`{"name":"web","labels":{"app":"web"}}`))
+	apply(basketDocument(webEntry))
 }
 
 const serviceBody = `{"metadata":{"name":"basket"},"spec":{"app":"basket","appLabel":"app=basket","serviceName":"basket","port":8080,"protocol":"HTTP"}}`

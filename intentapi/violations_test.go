@@ -102,10 +102,10 @@ func TestInvalidInput(t *testing.T) {
 				"/metadata/name", `"-x" must start and end with a letter or digit and contain only letters, digits, '-', '_' and '.'`,
 				"/metadata/labels/a b", `label key "a b": must be 1 to 63 letters, digits, '-', '_' and '.', starting and ending with a letter or digit`,
 				"/spec/app", "must not be empty",
-				"/spec/appLabel", `"x" must be a label in the form key=value`,
 				"/spec/serviceName", `"A" must be a DNS-1123 label: lower-case letters, digits and '-', starting and ending with a letter or digit`,
 				"/spec/port", "must be from 1 to 65535, but is 70000",
-				"/spec/protocol", `"SMTP" is not one of GRPC, GRPC-WEB, HTTP, HTTP2, HTTPS, MONGO, MYSQL, REDIS, TCP, TLS, UDP`),
+				"/spec/protocol", `"SMTP" is not one of GRPC, GRPC-WEB, HTTP, HTTP2, HTTPS, MONGO, MYSQL, REDIS, TCP, TLS, UDP`,
+				"/spec/appLabel", `"x" must be a label in the form key=value`),
 		},
 		{
 			"another name than in the path", "PUT", servicePath, strings.Replace(serviceBody, `"name":"basket"`, `"name":"x"`, 1), nil,

@@ -45,7 +45,7 @@ func TestWhy(t *testing.T) {
 	s := start(t)
 	s.fleet()
 	s.stayInSync("edge-1", "edge-2")
-	const message = "accesspoint shop/production/basket/web/read allows GET /basket/1"
+	const message = "rule shop/production/basket/web/read allows GET /basket/1"
 	revision := s.currentRevision()
 	diff(t, "an allowed call", parse(t, `{
 		"client":"shop/production/web","identity":"shop/web","cluster":"acme/edge-2","service":"`+serviceKey+`",
@@ -83,7 +83,7 @@ func TestWhy(t *testing.T) {
 func TestWhyDuringRollout(t *testing.T) {
 	const (
 		rejection = "no rule of client shop/production/basket/web allows PUT /basket/1"
-		admission = "accesspoint shop/production/basket/web/write allows PUT /basket/1"
+		admission = "rule shop/production/basket/web/write allows PUT /basket/1"
 	)
 	s := start(t)
 	s.fleet()
@@ -257,7 +257,7 @@ func TestWhyBeforeAnyAcknowledgment(t *testing.T) {
 func TestWhyWhileDisconnected(t *testing.T) {
 	const (
 		remote, local = whyBasket + "&cluster=acme/edge-2&method=GET&path=/basket/1", whyBasket + "&cluster=acme/edge-1&method=GET&path=/basket/1"
-		allowed       = "allowed Client: accesspoint shop/production/basket/web/read allows GET /basket/1"
+		allowed       = "allowed Client: rule shop/production/basket/web/read allows GET /basket/1"
 		refused       = "refused NoMatchingRule: no rule of client shop/production/basket/web allows PUT /basket/1"
 	)
 	s := start(t)
@@ -316,7 +316,7 @@ func TestWhyWithOneOfTwoDisconnected(t *testing.T) {
 func TestWhyWhileUnverified(t *testing.T) {
 	const (
 		read, write = whyBasket + "&cluster=acme/edge-1&method=GET&path=/basket/1", whyBasket + "&cluster=acme/edge-1&method=PUT&path=/basket/1"
-		allowed     = "allowed Client: accesspoint shop/production/basket/web/read allows GET /basket/1"
+		allowed     = "allowed Client: rule shop/production/basket/web/read allows GET /basket/1"
 		rejection   = "no rule of client shop/production/basket/web allows PUT /basket/1"
 	)
 	s := start(t)

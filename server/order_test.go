@@ -289,8 +289,8 @@ func TestCallerWithSidecarFollowsMovedService(t *testing.T) {
 	}
 	m.apply(t, group("g", "shop", "server", "a"), group("front", "front", "web", "a"))
 	in := shopGroup + "/services/srv"
-	m.apply(t, fleettest.PutOp(t, in, &v1.ServiceSpec{App: "server", AppLabel: "app=srv", ServiceName: "srv", Port: 80, Protocol: "HTTP", TargetPort: 8000}),
-		fleettest.PutOp(t, in+"/clients/web", &intent.ClientSpec{App: "web", AppLabel: "app=web", Namespaces: []string{}, CIDRs: []string{}, Group: &intent.GroupRef{Project: "p", Group: "front"}}))
+	m.apply(t, fleettest.PutOp(t, in, &v1.ServiceSpec{App: "server", Labels: map[string]string{"app": "srv"}, ServiceName: "srv", Port: 80, Protocol: "HTTP", TargetPort: 8000}),
+		fleettest.PutOp(t, in+"/clients/web", &intent.ClientSpec{App: "web", Labels: map[string]string{"app": "web"}, Namespaces: []string{}, CIDRs: []string{}, Group: &intent.GroupRef{Project: "p", Group: "front"}}))
 	h := startServer(t, m, func(c *Config) { c.SubscribeTimeout, c.RemovalDelay = time.Hour, time.Millisecond })
 
 	led := map[*checkedClient]bool{}

@@ -204,7 +204,7 @@ func (r *randomIntents) groupSpec() *intent.GroupSpec {
 func (r *randomIntents) service(group, in intent.Path) *v1.ServiceSpec {
 	service := group.Name() + in.Name()
 	spec := &v1.ServiceSpec{
-		App: "server", AppLabel: "app=" + r.one(service, service, service+"x"), ServiceName: r.one(service, service, service+"x", "shared"),
+		App: "server", Labels: map[string]string{"app": r.one}(service, service, service+"x"), ServiceName: r.one(service, service, service+"x", "shared"),
 		Port: pick(r.random, []int{80, 80, 8080}), Protocol: v1.Protocol(r.one("HTTP", "HTTP", "GRPC", "TCP", "TLS")), TargetPort: 8000,
 		Authorization: r.one("clients", "open"),
 	}
@@ -244,7 +244,7 @@ func (r *randomIntents) service(group, in intent.Path) *v1.ServiceSpec {
 }
 
 func (r *randomIntents) client() *intent.ClientSpec {
-	spec := &intent.ClientSpec{App: r.one("web", "web", "server"), AppLabel: "app=web", Namespaces: []string{}, CIDRs: []string{}}
+	spec := &intent.ClientSpec{App: r.one("web", "web", "server"), Labels: map[string]string{"app": "web"}, Namespaces: []string{}, CIDRs: []string{}}
 	if r.odds(40) {
 		spec.Namespaces = r.some("ns0", "ns1", "istio-system")
 	}
@@ -292,7 +292,7 @@ func (r *randomIntents) rule(in intent.Path) *v1.RouteSpec {
 
 func (r *randomIntents) external() *v1.ExternalServiceSpec {
 	spec := &v1.ExternalServiceSpec{
-		App: r.one("web", "server"), AppLabel: r.one("app=web", "app=server"), ExternalServiceName: r.one("one.example.net", "two.example.net"),
+		App: r.one("web", "server"), Labels: map[string]string{"app": r.one("web", "server")}, ExternalServiceName: r.one("one.example.net", "two.example.net"),
 		Port: pick(r.random, []int{80, 443, 8443}), Protocol: v1.Protocol(r.one("HTTP", "HTTP", "TLS")), EgressGateway: r.odds(50),
 	}
 	if spec.Protocol == "HTTP" && r.odds(60) {

@@ -58,7 +58,7 @@ func randomRelatedService(t *testing.T, rt *rapid.T, _ *state.State, n int) inte
 		spec.GlobalName = "other.example"
 	}
 	if rapid.Bool().Draw(rt, "shared pods") {
-		spec.AppLabel, spec.Port = drawOne(rt, "appLabel", "app=shared", "app=other"), 8080+n
+		spec.Labels, spec.Port = map[string]string{"app": drawOne(rt, "labels", "shared", "other")}, 8080+n
 	}
 	if spec.ExternalName = drawOne(rt, "external name", "", "x.example", "y.example"); spec.ExternalName != "" {
 		spec.ExternalSupport, spec.External = true, &v1.External{PathPrefix: "/" + spec.ServiceName}
@@ -100,7 +100,7 @@ func randomTransaction(t *testing.T, rt *rapid.T, st *state.State) (ops []intent
 const jwksURI = "https://i.example/keys"
 
 // drawOne draws one of the given strings.
-func drawOne(rt *rapid.T, label string, of ...string) string {
+func drawOne[T any](rt *rapid.T, label string, of ...T) T {
 	return rapid.SampledFrom(of).Draw(rt, label)
 }
 
@@ -318,7 +318,7 @@ func randomService(rt *rapid.T, in intent.Path, n int) *v1.ServiceSpec {
 		spec.ServiceMesh = "none"
 	}
 	if rapid.Bool().Draw(rt, "shared pods") {
-		spec.AppLabel, spec.Port = drawOne(rt, "appLabel", "app=shared", ""), 8080+n
+		spec.Labels, spec.Port = drawOne(rt, "labels", map[string]string{"app": "shared"}, nil), 8080+n
 	}
 	spec.Headless = rapid.Bool().Draw(rt, "headless")
 	spec.Scope = v1.Scope(drawOne(rt, "scope", "", "fleet", "region", "label:tier", "label:index"))
@@ -336,7 +336,7 @@ func randomService(rt *rapid.T, in intent.Path, n int) *v1.ServiceSpec {
 // a host.
 func randomExternalService(rt *rapid.T) *v1.ExternalServiceSpec {
 	o := &v1.ExternalServiceSpec{
-		App: drawOne(rt, "calling app", "server", "client"), AppLabel: "app=" + drawOne(rt, "calling label", "web", "job"),
+		App: drawOne(rt, "calling app", "server", "client"), Labels: map[string]string{"app": drawOne(rt, "calling label", "web", "job")},
 		ExternalServiceName: drawOne(rt, "external host", "a.example", "b.example"),
 		Port:                rapid.SampledFrom([]int{80, 443, 5432}).Draw(rt, "external port"),
 		Protocol:            v1.Protocol(drawOne(rt, "external protocol", "HTTP", "GRPC", "TCP", "TLS")),

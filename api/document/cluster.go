@@ -9,19 +9,16 @@ import (
 )
 
 // expandSelector returns the stored form of the selector whose fields are at the JSON pointer at.
-func (d *decoder) expandSelector(at string, selector v1.ClusterSelector) (out intent.ClusterSelector) {
+func (d *decoder) expandSelector(at string, selector v1.ClusterSelector, emco v1.EMCOSelector) (out intent.ClusterSelector) {
 	for i, cluster := range selector.Clusters {
-		ref := intent.ClusterRef{ClusterProvider: cluster.ClusterProvider, ClusterLabel: cluster.ClusterLabel}
-		switch names, fault := clusterNameScope.split(cluster.Name); {
-		case cluster.Name == "" && cluster.ClusterLabel != "":
-		case ref != intent.ClusterRef{}:
-			d.refuse(at+"/clusters/"+strconv.Itoa(i), clusterSyntax)
-		case fault != "":
+		if names, fault := clusterNameScope.split(cluster); fault != "" {
 			d.refuse(at+"/clusters/"+strconv.Itoa(i), "%s", fault)
-		default:
-			ref.ClusterProvider, ref.Cluster = names[0], names[1]
+		} else {
+			out.Clusters = append(out.Clusters, intent.ClusterRef{ClusterProvider: names[0], Cluster: names[1]})
 		}
-		out.Clusters = append(out.Clusters, ref)
+	}
+	for _, ref := range emco.Clusters {
+		out.Clusters = append(out.Clusters, intent.ClusterRef(ref))
 	}
 	if selector.Selector != nil {
 		out.Selector = &v1.Selector{MatchLabels: selector.Selector}
@@ -29,19 +26,28 @@ func (d *decoder) expandSelector(at string, selector v1.ClusterSelector) (out in
 	return out
 }
 
-// shortenSelector is the inverse of expandSelector.
-func shortenSelector(selector intent.ClusterSelector) (out v1.ClusterSelector) {
+// addSelectorSources records that the stored selector at pointer comes from the document's fields at the pointer at.
+func (d *Decoded) addSelectorSources(pointer, at string, selector v1.ClusterSelector, emco v1.EMCOSelector) {
+	d.sources[pointer], d.sources[pointer+"/selector/matchLabels"] = at, at+"/selector"
+	for i := range emco.Clusters {
+		d.sources[pointer+"/clusters/"+strconv.Itoa(len(selector.Clusters)+i)] = at + "/emco/clusters/" + strconv.Itoa(i)
+	}
+}
+
+// shortenSelector is the inverse of expandSelector. To preserve the order of the references, the names that follow one
+// of EMCO's labels also stay in EMCO's format.
+func shortenSelector(selector intent.ClusterSelector) (out v1.ClusterSelector, emco v1.EMCOSelector) {
 	for _, ref := range selector.Clusters {
-		cluster := v1.ClusterReference{ClusterProvider: ref.ClusterProvider, ClusterLabel: ref.ClusterLabel}
-		if ref.ClusterLabel == "" {
-			cluster = v1.ClusterReference{Name: intent.ClusterPath(ref.ClusterProvider, ref.Cluster).ShortClusterName()}
+		if ref.ClusterLabel != "" || emco.Clusters != nil {
+			emco.Clusters = append(emco.Clusters, v1.EMCOClusterReference(ref))
+		} else {
+			out.Clusters = append(out.Clusters, ref.Path().ShortClusterName())
 		}
-		out.Clusters = append(out.Clusters, cluster)
 	}
 	if selector.Selector != nil {
 		out.Selector = selector.Selector.MatchLabels
 	}
-	return out
+	return out, emco
 }
 
 // shortenCluster returns a cluster record without the fields that have their default values.

@@ -49,7 +49,7 @@ const (
 	MaxViolations = 100
 	// MaxBytes limits one document, and each object in it, as JSON.
 	MaxBytes = 1 << 20
-	// maxEntries limits each list in a document, and the total number of its clients, access points and routes.
+	// maxEntries limits each list in a document, and the total number of its clients, rules and routes.
 	maxEntries = 20_000
 )
 
@@ -148,18 +148,26 @@ func (d *decoder) newObject(path intent.Path, m v1.Metadata) *Decoded {
 }
 
 // addEntry adds the object of a list entry, which is at the JSON pointer at, and holds both metadata and spec fields.
-func (d *decoder) addEntry(kind intent.Kind, parent *Decoded, at, name string, metadata v1.Metadata, spec any) {
+// It returns the object, or nil if it adds a violation instead.
+func (d *decoder) addEntry(kind intent.Kind, parent *Decoded, at, name string, metadata v1.Metadata, spec any) *Decoded {
 	if fault := field.CheckName(name); fault != "" {
 		d.refuse(at+"/name", "%s", fault)
-		return
+		return nil
 	}
 	if len(d.objects) >= d.maxObjects {
 		d.refuse(path.Dir(at), "exceeds the limit of %d entries in one document", maxEntries)
-		return
+		return nil
 	}
 	o := d.newObject(parent.Object.Path.Child(kind, name), metadata)
 	o.sources[""], o.sources["/metadata"], o.sources["/spec"] = at, at, at
+	o.sources["/metadata/labels"] = at + "/emco/labels"
 	d.setSpec(o, spec, at)
+	return o
+}
+
+// joinMetadata returns the metadata of an entry's object.
+func joinMetadata(m v1.EntryMetadata, emco v1.EMCOEntry) v1.Metadata {
+	return v1.Metadata{Description: m.Description, Annotations: m.Annotations, Labels: emco.Labels}
 }
 
 // setSpec sets o's spec from a pointer to a spec of package [v1], which is at the JSON pointer at. It adds the objects
@@ -178,8 +186,8 @@ func (d *decoder) setSpec(o *Decoded, spec any, at string) {
 	case *v1.ClientSpec:
 		o.Object.Spec = d.expandClient(o, spec, at)
 	case *v1.IstioResourceSpec:
-		o.Object.Spec = &intent.IstioResourceSpec{Clusters: d.expandSelector(at, spec.ClusterSelector), Resource: spec.Resource}
-		o.sources["/spec/clusters"], o.sources["/spec/clusters/selector/matchLabels"] = at, at+"/selector"
+		o.Object.Spec = &intent.IstioResourceSpec{Clusters: d.expandSelector(at, spec.ClusterSelector, spec.EMCO), Resource: spec.Resource}
+		o.addSelectorSources("/spec/clusters", at, spec.ClusterSelector, spec.EMCO)
 	case intent.Spec:
 		addProviders(spec)
 		o.Object.Spec = spec

@@ -12,8 +12,9 @@ import (
 
 func TestDecodeRefuses(t *testing.T) {
 	const call = `must be an uppercase method and a path, such as GET /items/*, or "* /items/*" for any method`
+	const noCriteria = `must specify methods, paths, ports, users or when: to match all calls, write "* *"`
 	client := func(spec string) string {
-		return "kind: Service, metadata: {name: s}, spec: {port: 1, clients: [{name: c, " + spec + "}]}"
+		return "kind: Service, metadata: {name: s}, spec: {port: 1, protocol: HTTP, clients: [{name: c, " + spec + "}]}"
 	}
 	groupSpec := func(spec string) string { return "kind: Group, metadata: {name: g}, spec: {" + spec + "}" }
 	group := func(placement string) string {
@@ -33,7 +34,7 @@ func TestDecodeRefuses(t *testing.T) {
 		"kind: Service, metadata: {name: s}, spec: {port: 1, routes: [r]}":   "/spec/routes/0 must be an object",
 		"kind: Service, metadata: {name: s}, spec: {port: 1, clients: [{}]}": "/spec/clients/0/name is missing",
 		"kind: Client, metadata: {name: c}":                                  "/kind clients are not documents: they are part of their service's document",
-		groupSpec("serviceAccounts: {a: b}"):                                 "/spec/serviceAccounts is not a known field: valid fields are appContexts, apps, clients, dataPlane, gatewayApi, logicalCloud, namespace, placements, sidecarScope",
+		groupSpec("serviceAccounts: {a: b}"):                                 "/spec/serviceAccounts is not a known field: valid fields are apps, clients, dataPlane, emco, gatewayApi, namespace, placements, sidecarScope",
 		groupSpec("apps: [a]"):                                               "/spec/apps must be an object",
 		groupSpec("apps: {a: {label: {k: v}}}"):                              "/spec/apps/a/label is not a known field: did you mean labels?",
 		client("alow: [GET /]"):                                              "/spec/clients/0/alow is not a known field: did you mean allow?",
@@ -42,15 +43,23 @@ func TestDecodeRefuses(t *testing.T) {
 		client("allow: [GET]"):                                               "/spec/clients/0/allow/0 " + call,
 		client("allow: [/items]"):                                            "/spec/clients/0/allow/0 " + call,
 		client("allow: [GET /, ANY /]"):                                      "/spec/clients/0/allow/1 " + call,
-		client("allow: [null]"):                                              "/spec/clients/0/allow/0 has no value: write a string, or remove it",
-		client("allow: [GET /], access: all"):                                "/spec/clients/0/access conflicts with allow, which limits the client to the listed calls: remove one of the two fields",
-		client("accessPoints: []"):                                           "/spec/clients/0/accessPoints must not be empty: write allow: [] to allow no calls, or omit this field",
-		client("accessPoints: "):                                             "/spec/clients/0/accessPoints has no value: write a list, or [] for an empty list",
+		client("allow: [null]"):                                              "/spec/clients/0/allow/0 has no value: write a string or an object, or remove it",
+		client("deny: "):                                                     "/spec/clients/0/deny has no value: write a list, or [] for an empty list",
+		client("deny: [/admin]"):                                             "/spec/clients/0/deny/0 " + call,
+		client("allow: ['']"):                                                "/spec/clients/0/allow/0 " + noCriteria,
+		client("allow: [{name: a}]"):                                         "/spec/clients/0/allow/0 " + noCriteria,
+		client("allow: [{users: []}]"):                                       "/spec/clients/0/allow/0 " + noCriteria,
+		client("allow: [{path: /}]"):                                         "/spec/clients/0/allow/0/path is not a known field: did you mean paths?",
+		client("allow: [{methods: [GET], paths: []}]"):                       "/spec/clients/0/allow/0/paths must not be empty: omit this field for no restriction",
+		client("allow: [{methods: [], paths: [/]}]"):                         "/spec/clients/0/allow/0/methods must not be empty: omit this field for no restriction",
+		client("allow: [], emco: {access: all}"):                             "/spec/clients/0/emco/access conflicts with allow, which limits the client to the listed calls: remove one of the two fields",
+		client("emco: {access: listed}"):                                     "/spec/clients/0/emco/access must be implied or all",
+		client("allow: [], emco: {ignoredRules: [GET /]}"):                   "/spec/clients/0/emco/ignoredRules requires emco.access: all; to enforce the rules, move them to allow",
 		client("group: ''"):                                                  "/spec/clients/0/group must not be empty: write a value, or remove the field to use the default",
 		client("Allow: []"):                                                  "/spec/clients/0/Allow is not a known field: did you mean allow?",
-		client("accessPoints: [{name: a, action: DENY, access: [GET], url: [/], ports: [80.5, '80', 1e99]}]"): "/spec/clients/0/accessPoints/0/ports/0 must be a whole number; " +
-			"/spec/clients/0/accessPoints/0/ports/1 must be a whole number, without quotes; /spec/clients/0/accessPoints/0/ports/2 must be a whole number",
-		"kind: Service, metadata: {name: s}, spec: {port: 1, clients: [7]}": "/spec/clients/0 must be a name or an object: put it in quotes",
+		client("deny: [{name: a, methods: [GET], paths: [/], ports: [80.5, '80', 1e99]}]"): "/spec/clients/0/deny/0/ports/0 must be a whole number; " +
+			"/spec/clients/0/deny/0/ports/1 must be a whole number, without quotes; /spec/clients/0/deny/0/ports/2 must be a whole number",
+		"kind: Service, metadata: {name: s}, spec: {port: 1, clients: [7]}": "/spec/clients/0 must be a string or an object: put it in quotes",
 		"kind: Service, metadata: {name: s}, spec: {port: 1, clients: }":    "/spec/clients has no value: write a list, or [] for an empty list",
 		"kind: Cluster, metadata: {name: c}, state: {createdAt: today}":     "/state/createdAt must be a time such as 2030-01-31T14:00:00Z",
 		client("project: p"):                                           "/spec/clients/0/project requires group: also specify the group of the client's app",

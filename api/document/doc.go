@@ -5,9 +5,9 @@
 // document's metadata, without contacting the hub. [Encode] returns the document of a stored object.
 //
 // A Service is stored as its author wrote it. [Expand] derives its objects: one for the service, and one for each
-// client, access point and route. [Compose] updates the document after one of these objects has changed. See
+// client, rule and route. [Compose] updates the document after one of these objects has changed. See
 // docs/design/documents.md.
 //
 // Most specs are the same in documents and in objects, so a new field needs no change here. The exceptions are groups
-// (group.go), clients (client.go) and lists of clusters (cluster.go).
+// (group.go), clients (client.go), rules (rule.go) and lists of clusters (cluster.go).
 package document

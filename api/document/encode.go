@@ -78,7 +78,8 @@ func shortenSpec(o *intent.Object) any {
 	case *v1.ExternalServiceSpec:
 		return shortenExternalService(o.Path, spec)
 	case *intent.IstioResourceSpec:
-		return v1.IstioResourceSpec{ClusterSelector: shortenSelector(spec.Clusters), Resource: spec.Resource}
+		selector, emco := shortenSelector(spec.Clusters)
+		return v1.IstioResourceSpec{ClusterSelector: selector, Resource: spec.Resource, EMCO: emco}
 	case *v1.LogicalCloudSpec:
 		var defaults v1.LogicalCloudSpec
 		defaults.Normalize()
@@ -106,6 +107,12 @@ func withoutDefaults[T any](value, defaults T) T {
 func userMetadata(m intent.Metadata) v1.Metadata {
 	metadata := v1.Metadata{Description: m.Description, Labels: m.Labels, Annotations: m.Annotations}
 	return withoutDefaults(metadata, v1.Metadata{Labels: map[string]string{}, Annotations: map[string]string{}})
+}
+
+// splitMetadata is the inverse of joinMetadata.
+func splitMetadata(stored intent.Metadata) (v1.EntryMetadata, v1.EMCOEntry) {
+	m := userMetadata(stored)
+	return v1.EntryMetadata{Description: m.Description, Annotations: m.Annotations}, v1.EMCOEntry{Labels: m.Labels}
 }
 
 // toMap converts value to a new JSON object. Numbers are kept as [json.Number] to preserve their precision.

@@ -17,12 +17,13 @@ import (
 // expandGroup returns the stored spec of a group, which has one placement and one service account per app.
 func (d *decoder) expandGroup(o *Decoded, spec *v1.GroupSpec) *intent.GroupSpec {
 	group := &intent.GroupSpec{
-		Namespace: spec.Namespace, LogicalCloud: spec.LogicalCloud, DataPlane: spec.DataPlane,
-		SidecarScope: spec.SidecarScope, GatewayAPI: spec.GatewayAPI, AppContexts: spec.AppContexts,
+		Namespace: spec.Namespace, LogicalCloud: spec.EMCO.LogicalCloud, DataPlane: spec.DataPlane,
+		SidecarScope: spec.SidecarScope, GatewayAPI: spec.GatewayAPI, AppContexts: spec.EMCO.AppContexts,
 		Placements: d.expandPlacements(o, spec.Placements),
 	}
-	if spec.Namespace == "" && spec.LogicalCloud == "" {
-		group.Namespace, o.Defaults["/spec/namespace"] = o.Object.Path.Project().Name(), "the name of the project, or the namespace of the logical cloud"
+	o.sources["/spec/logicalCloud"], o.sources["/spec/appContexts"] = "/spec/emco/logicalCloud", "/spec/emco/appContexts"
+	if spec.Namespace == "" && spec.EMCO.LogicalCloud == "" {
+		group.Namespace, o.Defaults["/spec/namespace"] = o.Object.Path.Project().Name(), "the name of the project"
 	}
 	for _, client := range spec.Clients {
 		group.Clients = append(group.Clients, intent.GroupClient(client))
@@ -61,8 +62,8 @@ func (d *decoder) expandPlacements(o *Decoded, entries []v1.Placement) (placemen
 		if len(entry.Apps) == 0 {
 			d.refuse(at+"/apps", "must list at least one app, such as [catalog]")
 		}
-		selector := d.expandSelector(at, entry.ClusterSelector)
-		placement := intent.Placement{DataPlane: entry.DataPlane, PlacementIntent: entry.PlacementIntent, Clusters: selector.Clusters, Selector: selector.Selector}
+		selector := d.expandSelector(at, entry.ClusterSelector, entry.EMCO.EMCOSelector)
+		placement := intent.Placement{DataPlane: entry.DataPlane, PlacementIntent: entry.EMCO.PlacementIntent, Clusters: selector.Clusters, Selector: selector.Selector}
 		text, _ := json.Marshal(placement) //nolint:errchkjson // A placement always encodes.
 		if size += len(text) * len(entry.Apps); size > MaxBytes {
 			d.refuse(at, "makes the group larger than %d MiB, because the clusters are stored for each app: use a selector", MaxBytes>>20)
@@ -71,7 +72,8 @@ func (d *decoder) expandPlacements(o *Decoded, entries []v1.Placement) (placemen
 
 		for j, app := range entry.Apps {
 			pointer, source := "/spec/placements/"+strconv.Itoa(len(placements)), at+"/apps/"+strconv.Itoa(j)
-			o.sources[pointer], o.sources[pointer+"/app"], o.sources[pointer+"/selector/matchLabels"] = at, source, at+"/selector"
+			o.addSelectorSources(pointer, at, entry.ClusterSelector, entry.EMCO.EMCOSelector)
+			o.sources[pointer+"/app"], o.sources[pointer+"/placementIntent"] = source, at+"/emco/placementIntent"
 			if fault := field.CheckName(app); fault != "" {
 				d.refuse(source, "%s", fault)
 			} else if first, isPlaced := entryOf[app]; isPlaced {
@@ -87,8 +89,8 @@ func (d *decoder) expandPlacements(o *Decoded, entries []v1.Placement) (placemen
 // shortenGroup is the inverse of expandGroup.
 func shortenGroup(p intent.Path, group *intent.GroupSpec) *v1.GroupSpec {
 	spec := &v1.GroupSpec{
-		Namespace: group.Namespace, LogicalCloud: group.LogicalCloud, DataPlane: group.DataPlane,
-		SidecarScope: group.SidecarScope, GatewayAPI: group.GatewayAPI, AppContexts: group.AppContexts,
+		Namespace: group.Namespace, DataPlane: group.DataPlane, SidecarScope: group.SidecarScope, GatewayAPI: group.GatewayAPI,
+		EMCO:       v1.EMCOGroup{LogicalCloud: group.LogicalCloud, AppContexts: group.AppContexts},
 		Placements: shortenPlacements(group.Placements), Apps: shortenApps(group),
 	}
 	if group.LogicalCloud == "" && group.Namespace == p.Project().Name() {
@@ -105,7 +107,8 @@ func shortenGroup(p intent.Path, group *intent.GroupSpec) *v1.GroupSpec {
 func shortenPlacements(placements []intent.Placement) (entries []v1.Placement) {
 	var last v1.Placement // the last entry without its apps
 	for _, p := range placements {
-		entry := v1.Placement{ClusterSelector: shortenSelector(p.ClusterSelector()), DataPlane: p.DataPlane, PlacementIntent: p.PlacementIntent}
+		entry := v1.Placement{DataPlane: p.DataPlane, EMCO: v1.EMCOPlacement{PlacementIntent: p.PlacementIntent}}
+		entry.ClusterSelector, entry.EMCO.EMCOSelector = shortenSelector(p.ClusterSelector())
 		if entries == nil || !reflect.DeepEqual(entry, last) {
 			entries, last = append(entries, entry), entry
 		}

@@ -21,8 +21,6 @@ func Name(p intent.Path) string {
 	noun, name := NounOf(kind).Singular, FullName(p)
 	if isNamedAfterCluster(kind) {
 		name = intent.FormatClusters(name)
-	} else if IsAllowRule(p) {
-		noun = RuleNoun
 	}
 	return strings.TrimSpace(noun + " " + name)
 }

@@ -15,14 +15,11 @@ type Noun struct {
 	Aliases          []string
 }
 
-// RuleNoun is the word for an access point that was created from an entry in a client's allow list.
-const RuleNoun = "rule"
-
 // Nouns lists the nouns of the user-writable kinds, most common first.
 var Nouns = []Noun{
 	{intent.KindService, "service", "services", []string{"svc"}},
 	{intent.KindClient, "client", "clients", nil},
-	{intent.KindAccessPoint, "accesspoint", "accesspoints", []string{RuleNoun, RuleNoun + "s"}},
+	{intent.KindAccessPoint, "rule", "rules", nil},
 	{intent.KindRoute, "route", "routes", nil},
 	{intent.KindExternalService, "externalservice", "externalservices", nil},
 	{intent.KindIstioResource, "istioresource", "istioresources", nil},

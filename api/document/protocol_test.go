@@ -8,7 +8,13 @@ import (
 )
 
 func TestServiceProtocols(t *testing.T) {
-	const paths = "clients: [{name: c, allow: [GET /]}]"
+	const (
+		paths       = "clients: [{name: c, allow: [GET /]}]"
+		required    = "invalid: /spec/protocol is required because "
+		remedy      = `: add the line "protocol: HTTP", or specify another protocol such as GRPC or TCP`
+		forRules    = required + "client c has HTTP rules" + remedy
+		forSettings = required + "the service has HTTP settings" + remedy
+	)
 	for _, test := range []struct{ spec, want string }{
 		{"clients: [c]", "TCP"},
 		{"clients: [{name: c, allow: []}, {name: d, allow: ['* *']}]", "TCP"},
@@ -16,16 +22,18 @@ func TestServiceProtocols(t *testing.T) {
 		{"trafficPolicy: {loadBalancing: {consistentHash: {useSourceIp: true}}}", "TCP"},
 		{"protocol: HTTP, ports: [{port: 81}]", "HTTP TCP"},
 		{"protocol: TCP, " + paths, "TCP"},
-		{paths, "HTTP"},
-		{"clients: [{name: c, accessPoints: [{name: a, action: DENY, access: ['*'], url: [/admin]}]}]", "HTTP"},
-		{"routes: [{name: r, timeout: 1s}]", "HTTP"},
-		{"jwt: [{issuer: i, jwksUri: 'https://i.example/keys'}]", "HTTP"},
-		{"perClusterNames: true", "HTTP"},
-		{"externalSupport: true, external: {pathPrefix: /api}", "HTTP"},
-		{"trafficPolicy: {loadBalancing: {consistentHash: {httpHeader: user}}}", "HTTP"},
-		{"trafficPolicy: {circuitBreaking: {http2MaxRequests: 5}}", "HTTP"},
+		{"clients: [{name: c, allow: [{ports: [80]}], deny: [{when: [{key: source.ip, values: [192.0.2.1]}]}]}]", "TCP"},
+		{paths, forRules},
+		{"clients: [{name: c, deny: ['* /admin']}]", forRules},
+		{"clients: [{name: c, allow: [{users: [{issuer: i}]}]}]", forRules},
+		{"routes: [{name: r, timeout: 1s}]", required + "route r has HTTP settings" + remedy},
+		{"jwt: [{issuer: i, jwksUri: 'https://i.example/keys'}]", forSettings},
+		{"perClusterNames: true", forSettings},
+		{"externalSupport: true, external: {pathPrefix: /api}", forSettings},
+		{"trafficPolicy: {loadBalancing: {consistentHash: {httpHeader: user}}}", forSettings},
+		{"trafficPolicy: {circuitBreaking: {http2MaxRequests: 5}}", forSettings},
 		{"externalSupport: true", "invalid: /spec/protocol is required with externalSupport because gateways expose each protocol differently: specify a protocol such as HTTP, TLS or TCP"},
-		{"protocol: HTTP, ports: [{port: 81}], " + paths, "invalid: /spec/ports/0/protocol is required because the service has several ports and rules that require HTTP: specify a protocol such as HTTP, GRPC or TCP"},
+		{"protocol: HTTP, ports: [{port: 81}], " + paths, "invalid: /spec/ports/0/protocol is required because client c has HTTP rules" + remedy},
 	} {
 		var got []string
 		ops, err := parse("{apiVersion: meshwright.io/v1, kind: Service, metadata: {name: s}, spec: {port: 80, " + test.spec + "}}")

@@ -9,8 +9,6 @@ import (
 	v1 "github.com/meshwright/meshwright/api/v1"
 )
 
-const protocolDefault = "TCP, or HTTP if the document has rules that require HTTP"
-
 // setService sets a service's spec, and adds its clients and routes.
 func (d *decoder) setService(o *Decoded, spec *v1.ServiceDocumentSpec) {
 	service := new(spec.ServiceSpec) // the store must not retain the entries
@@ -21,38 +19,43 @@ func (d *decoder) setService(o *Decoded, spec *v1.ServiceDocumentSpec) {
 	o.Object.Spec = service
 
 	for i, client := range spec.Clients {
-		d.addEntry(intent.KindClient, o, "/spec/clients/"+strconv.Itoa(i), client.Name, client.Metadata, &client.ClientSpec)
+		d.addEntry(intent.KindClient, o, "/spec/clients/"+strconv.Itoa(i), client.Name, joinMetadata(client.EntryMetadata, client.EMCO.EMCOEntry), &client.ClientSpec)
 	}
 	for i, route := range spec.Routes {
-		d.addEntry(intent.KindRoute, o, "/spec/routes/"+strconv.Itoa(i), route.Name, route.Metadata, &route.RouteSpec)
+		d.addEntry(intent.KindRoute, o, "/spec/routes/"+strconv.Itoa(i), route.Name, joinMetadata(route.EntryMetadata, route.EMCO), &route.RouteSpec)
 	}
-	d.inferProtocols(o, service)
+	d.defaultProtocols(o, service)
 }
 
-// inferProtocols fills in the protocols that a Service omits. It rejects the document if either choice would be a guess:
-// a path rule does not protect a TCP port, and a database does not work on an HTTP port.
-func (d *decoder) inferProtocols(o *Decoded, service *v1.ServiceSpec) {
-	needsHTTP := slices.ContainsFunc(d.objects, (*Decoded).needsHTTP)
-	infer := func(at string, protocol *v1.Protocol) {
-		if *protocol != "" {
-			return
-		}
-		o.Defaults[at] = protocolDefault
+// defaultProtocols sets the protocols that a Service omits to TCP, unless TCP is probably wrong. It never infers HTTP from
+// the rules, because removing a client would then change the protocol.
+func (d *decoder) defaultProtocols(o *Decoded, service *v1.ServiceSpec) {
+	first := slices.IndexFunc(d.objects, (*Decoded).needsHTTP)
+	setDefault := func(at string, protocol *v1.Protocol) {
 		switch {
-		case needsHTTP && len(service.Ports) > 0:
-			d.refuse(at, "is required because the service has several ports and rules that require HTTP: specify a protocol such as HTTP, GRPC or TCP")
-		case needsHTTP:
-			*protocol = "HTTP"
+		case *protocol != "":
+		case first >= 0:
+			d.refuse(at, `is required because %s: add the line "protocol: HTTP", or specify another protocol such as GRPC or TCP`, describeNeedForHTTP(d.objects[first].Object.Path))
 		case service.ExternalSupport:
 			d.refuse(at, "is required with externalSupport because gateways expose each protocol differently: specify a protocol such as HTTP, TLS or TCP")
 		default:
-			*protocol = "TCP"
+			*protocol, o.Defaults[at] = "TCP", "TCP"
 		}
 	}
-	infer("/spec/protocol", &service.Protocol)
+	setDefault("/spec/protocol", &service.Protocol)
 	for i := range service.Ports {
-		infer("/spec/ports/"+strconv.Itoa(i)+"/protocol", &service.Ports[i].Protocol)
+		setDefault("/spec/ports/"+strconv.Itoa(i)+"/protocol", &service.Ports[i].Protocol)
 	}
+}
+
+func describeNeedForHTTP(p intent.Path) string {
+	switch p.Kind() {
+	case intent.KindAccessPoint:
+		return "client " + p.Parent().Name() + " has HTTP rules"
+	case intent.KindRoute:
+		return "route " + p.Name() + " has HTTP settings"
+	}
+	return "the service has HTTP settings"
 }
 
 // needsHTTP reports whether the object is a service, an access point or a route with settings that only work for HTTP.
@@ -83,7 +86,7 @@ func serviceNeedsHTTP(s *v1.ServiceSpec) bool {
 }
 
 // shortenService returns a service's spec without the fields that have their default values. It keeps the protocol,
-// which would otherwise depend on the entries.
+// which the entries may require.
 func shortenService(p intent.Path, service *v1.ServiceSpec) v1.ServiceSpec {
 	defaults := v1.ServiceSpec{App: p.BaseName(), ServiceName: p.BaseName()}
 	defaults.Normalize()

@@ -58,7 +58,7 @@ func Compose(service *intent.Object, entries []*intent.Object) (cbor.RawMessage,
 	written.Clients = updateList(written.Clients, intent.KindClient, old, next, clientPath, clientEntry)
 	written.Routes = updateList(written.Routes, intent.KindRoute, old, next, routePath, routeEntry)
 
-	// The rest of the spec may change even if it has not been edited, because the default protocol depends on the entries.
+	// The rest of the spec may change even if it has not been edited, because an entry may require an explicit protocol.
 	for _, rest := range []v1.ServiceSpec{written.ServiceSpec, shortenService(service.Path, service.ServiceSpec())} {
 		written.ServiceSpec = rest
 		composed := &intent.Object{Path: service.Path, Document: encodeService(written)}
@@ -114,12 +114,16 @@ func updateList[Entry any](list []Entry, kind intent.Kind, old, next entryGroups
 
 func clientEntry(objects []*intent.Object) v1.ClientEntry {
 	client := objects[0]
-	return v1.ClientEntry{Name: client.Path.Name(), ClientSpec: shortenClient(client.Path, client.ClientSpec(), objects[1:]), Metadata: userMetadata(client.Metadata)}
+	entry := v1.ClientEntry{Name: client.Path.Name(), ClientSpec: shortenClient(client.Path, client.ClientSpec(), objects[1:])}
+	entry.EntryMetadata, entry.EMCO.EMCOEntry = splitMetadata(client.Metadata)
+	return entry
 }
 
 func routeEntry(objects []*intent.Object) v1.RouteEntry {
 	route := objects[0]
-	return v1.RouteEntry{Name: route.Path.Name(), RouteSpec: *route.RouteSpec(), Metadata: userMetadata(route.Metadata)}
+	entry := v1.RouteEntry{Name: route.Path.Name(), RouteSpec: *route.RouteSpec()}
+	entry.EntryMetadata, entry.EMCO = splitMetadata(route.Metadata)
+	return entry
 }
 
 // ReplaceKey returns the document of service with key in place of its private key. The rest stays as it was written.

@@ -82,9 +82,9 @@ func TestDocumentIsKeptAsWritten(t *testing.T) {
 		"omitted defaults":  "port: 80",
 		"explicit defaults": "port: 80, protocol: TCP, app: catalog, authorization: clients, clients: [{name: a, app: a}]",
 		"no calls":          "port: 80, clients: [{name: a, allow: []}]",
-		"unsorted lists":    "port: 80, clients: [z, {name: a, allow: [POST /b, GET /z, POST /a]}, m], routes: [{name: z, priority: 1, timeout: 1s}, {name: a, timeout: 60s}]",
-		"an access point":   "port: 80, clients: [{name: a, access: listed, accessPoints: [{name: allow-get, action: ALLOW, access: [GET], url: [/]}]}]",
-		"entry metadata":    "port: 80, clients: [{name: a, description: d, labels: {k: v}, annotations: {k: w}}]",
+		"unsorted lists":    "port: 80, protocol: HTTP, clients: [z, {name: a, allow: [POST /b, GET /z, POST /a]}, m], routes: [{name: z, priority: 1, timeout: 1s}, {name: a, timeout: 60s}]",
+		"the long form":     "port: 80, protocol: HTTP, clients: [{name: a, allow: [{name: allow-get, methods: [GET], paths: [/]}]}]",
+		"entry metadata":    "port: 80, clients: [{name: a, description: d, emco: {labels: {k: v}}, annotations: {k: w}}]",
 	} {
 		t.Run(name, func(t *testing.T) {
 			service, entries := parseService(t, spec)
@@ -101,17 +101,19 @@ func TestDocumentIsKeptAsWritten(t *testing.T) {
 
 // TestEmptyAllowListIsStored checks that the store's encoding does not turn "no calls" into "all calls".
 func TestEmptyAllowListIsStored(t *testing.T) {
-	service, _ := parseService(t, "port: 80, clients: [{name: a, allow: []}]")
-	_, entries, err := document.Expand(service)
-	if err != nil || len(entries) != 1 || entries[0].ClientSpec().Access != v1.AccessListed {
-		t.Errorf("the entries are\n%s with the error %v, want a client with listed access", describe(t, entries), err)
+	for _, fields := range []string{"", ", deny: []", ", emco: {access: implied}"} {
+		service, _ := parseService(t, "port: 80, clients: [{name: a, allow: []"+fields+"}]")
+		_, entries, err := document.Expand(service)
+		if err != nil || len(entries) != 1 || entries[0].ClientSpec().Access != v1.AccessListed {
+			t.Errorf("with %q, the entries are\n%s with the error %v, want a client with listed access", fields, describe(t, entries), err)
+		}
 	}
 }
 
 func TestCompose(t *testing.T) {
 	const (
 		z      = "{name: z, app: z, allow: [POST /b, GET /z, POST /a]}" // not the form that Compose would write
-		others = "port: 80, app: catalog, routes: [{name: z, priority: 1, timeout: 1s}, {name: a, timeout: 2s}], "
+		others = "port: 80, protocol: HTTP, app: catalog, routes: [{name: z, priority: 1, timeout: 1s}, {name: a, timeout: 2s}], "
 	)
 	for name, test := range map[string]struct {
 		before string
@@ -141,24 +143,29 @@ func TestCompose(t *testing.T) {
 			want: strings.Replace(others, "1s", "3s", 1) + "clients: [" + z + "]",
 		},
 		"an edited service": {
-			before: "port: 80, clients: [" + z + ", a]",
+			before: "port: 80, protocol: HTTP, clients: [" + z + ", a]",
 			spec:   &v1.ServiceSpec{App: "catalog", ServiceName: "catalog", Port: 81, Protocol: "HTTP"},
 			want:   "port: 81, protocol: HTTP, clients: [" + z + ", a]",
 		},
 		"the last client with an HTTP rule": {
-			before: "port: 80, clients: [" + z + ", a]",
+			before: "port: 80, protocol: HTTP, clients: [" + z + ", a]",
 			remove: "/clients/z",
 			want:   "port: 80, protocol: HTTP, clients: [a]",
 		},
 		"the last HTTP route": {
-			before: "port: 80, routes: [{name: r, timeout: 1s}]",
+			before: "port: 80, protocol: HTTP, routes: [{name: r, timeout: 1s}]",
 			remove: "/routes/r",
 			want:   "port: 80, protocol: HTTP",
 		},
 		"the first HTTP rule": {
 			before: "port: 80, clients: [a]",
 			put:    "/clients/a/access-points/read", spec: fleettest.AccessPointSpec("GET"),
-			want: "port: 80, protocol: TCP, clients: [{name: a, accessPoints: [{name: read, action: ALLOW, access: [GET], url: [/]}]}]",
+			want: "port: 80, protocol: TCP, clients: [{name: a, allow: [{name: read, methods: [GET], paths: [/]}], emco: {access: implied}}]",
+		},
+		"a numbered rule": {
+			before: "port: 80, clients: [{name: a, allow: [{ports: [1]}, {ports: [3]}, {ports: [4]}, {name: allow-2, ports: [2]}]}]",
+			remove: "/clients/a/access-points/allow-3",
+			want:   "port: 80, clients: [{name: a, allow: [{ports: [1]}, {ports: [2]}, {name: allow-4, ports: [4]}]}]",
 		},
 		"the last allow rule": {
 			before: "port: 80, protocol: HTTP, clients: [{name: a, allow: [GET /]}]",
@@ -166,9 +173,9 @@ func TestCompose(t *testing.T) {
 			want:   "port: 80, protocol: HTTP, clients: [{name: a, allow: []}]",
 		},
 		"the last allow rule next to a deny rule": {
-			before: "port: 80, clients: [{name: a, allow: [GET /], accessPoints: [{name: d, action: DENY, access: [GET], url: [/x]}]}]",
+			before: "port: 80, protocol: HTTP, clients: [{name: a, allow: [GET /], deny: [{name: d, methods: [GET], paths: [/x]}]}]",
 			remove: "/clients/a/access-points/allow-get",
-			want:   "port: 80, clients: [{name: a, access: listed, accessPoints: [{name: d, action: DENY, access: [GET], url: [/x]}]}]",
+			want:   "port: 80, protocol: HTTP, clients: [{name: a, allow: [], deny: [{name: d, methods: [GET], paths: [/x]}]}]",
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

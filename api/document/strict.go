@@ -63,7 +63,7 @@ func (d *strictDecoder) assign(at string, value any, out reflect.Value) bool {
 		return assignNumber(value, out)
 	case string:
 		if short, isShort := reflect.TypeAssert[v1.Shorthand](out); isShort {
-			out = out.FieldByIndex(FieldsOf(out.Type())[short.ShortField()].Index)
+			out = out.FieldByName(short.ShortField())
 		}
 	}
 	given := reflect.ValueOf(value)
@@ -202,7 +202,7 @@ func describeType(t reflect.Type) string {
 	case t.Kind() == reflect.Pointer:
 		return describeType(t.Elem())
 	case t.Implements(reflect.TypeFor[v1.Shorthand]()):
-		return "a name or an object"
+		return "a string or an object"
 	case t == reflect.TypeFor[time.Time]():
 		return "a time such as 2030-01-31T14:00:00Z"
 	case t == reflect.TypeFor[netip.Addr]():
@@ -240,7 +240,7 @@ func FieldsOf(t reflect.Type) map[string]Field {
 	}
 	fields := map[string]Field{}
 	for _, f := range reflect.VisibleFields(t) {
-		if name, options, _ := strings.Cut(f.Tag.Get("json"), ","); name != "" {
+		if name, options, _ := strings.Cut(f.Tag.Get("json"), ","); name != "" && name != "-" {
 			fields[name] = Field{f, options == "", slices.Contains(strings.Split(f.Tag.Get("jsonschema"), ","), "minLength=1")}
 		}
 	}

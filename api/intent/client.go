@@ -7,16 +7,16 @@ import (
 
 // ClientSpec describes an app that calls a service.
 type ClientSpec struct {
-	App            string    `json:"app"`                // "" if IngressGateway is set
-	AppLabel       string    `json:"appLabel,omitempty"` // key=value; overrides the app's labels
-	ServiceName    string    `json:"serviceName,omitempty"`
-	Namespaces     []string  `json:"namespaces" max:"64"`      // required, but may be empty
-	CIDRs          []string  `json:"cidrs"`                    // required, but may be empty
-	Plaintext      bool      `json:"plaintext,omitempty"`      // the client calls the service's pods from its CIDRs, without a sidecar
-	IngressGateway bool      `json:"ingressGateway,omitempty"` // the client stands for the ingress gateways of the service's clusters
-	ServiceAccount string    `json:"serviceAccount,omitempty"`
-	Access         string    `json:"access,omitempty"` // AccessAll or AccessListed; the default depends on the client's access points
-	Group          *GroupRef `json:"group,omitempty"`  // the app's group, if different from the service's group
+	App            string            `json:"app"`              // "" if IngressGateway is set
+	Labels         map[string]string `json:"labels,omitempty"` // overrides the app's labels
+	ServiceName    string            `json:"serviceName,omitempty"`
+	Namespaces     []string          `json:"namespaces" max:"64"`      // required, but may be empty
+	CIDRs          []string          `json:"cidrs"`                    // required, but may be empty
+	Plaintext      bool              `json:"plaintext,omitempty"`      // the client calls the service's pods from its CIDRs, without a sidecar
+	IngressGateway bool              `json:"ingressGateway,omitempty"` // the client stands for the ingress gateways of the service's clusters
+	ServiceAccount string            `json:"serviceAccount,omitempty"`
+	Access         string            `json:"access,omitempty"` // AccessAll or AccessListed; the default depends on the client's access points
+	Group          *GroupRef         `json:"group,omitempty"`  // the app's group, if different from the service's group
 }
 
 // GroupRef identifies a group.
@@ -48,9 +48,7 @@ func (c *ClientSpec) Validate(v *field.Violations) {
 	}
 
 	v.In("app").Check(field.CheckName(c.App))
-	if c.AppLabel != "" {
-		v.In("appLabel").Check(field.CheckAppLabel(c.AppLabel))
-	}
+	v.In("labels").CheckPodLabels(c.Labels)
 	if c.ServiceName != "" {
 		v.In("serviceName").Check(field.CheckDNSLabel(c.ServiceName))
 	}
@@ -80,7 +78,7 @@ func (c *ClientSpec) validateGateway(v *field.Violations) {
 		}
 	}
 	refuse("app", c.App != "")
-	refuse("appLabel", c.AppLabel != "")
+	refuse("labels", c.Labels != nil)
 	refuse("serviceName", c.ServiceName != "")
 	refuse("namespaces", len(c.Namespaces) > 0)
 	refuse("cidrs", len(c.CIDRs) > 0)

@@ -114,14 +114,8 @@ func (g *GroupSpec) Validate(v *field.Violations) {
 		at.Check(field.CheckDNSName(g.ServiceAccounts[app]))
 	}
 	for _, app := range slices.Sorted(maps.Keys(g.AppLabels)) {
-		at, labels := v.In("appLabels").In(app), g.AppLabels[app]
+		at := v.In("appLabels").In(app)
 		at.Check(field.CheckName(app))
-		at.CheckLabels(labels)
-		if len(labels) == 0 {
-			at.Add("must contain at least one label")
-		}
-		for _, key := range slices.Sorted(maps.Keys(labels)) {
-			at.In(key).Check(field.CheckNotEmpty(labels[key]))
-		}
+		at.CheckPodLabels(g.AppLabels[app])
 	}
 }

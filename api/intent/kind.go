@@ -62,7 +62,7 @@ var kindDetails = map[Kind]struct {
 	KindTrafficGroup:    {"traffic group", func() Spec { return &TrafficGroupSpec{} }},
 	KindService:         {"service", func() Spec { return &v1.ServiceSpec{} }},
 	KindClient:          {"client", func() Spec { return &ClientSpec{} }},
-	KindAccessPoint:     {"access point", func() Spec { return &v1.AccessPointSpec{} }},
+	KindAccessPoint:     {"rule", func() Spec { return &v1.AccessPointSpec{} }},
 	KindRoute:           {"route", func() Spec { return &v1.RouteSpec{} }},
 	KindExternalService: {"external service", func() Spec { return &v1.ExternalServiceSpec{} }},
 	KindIstioResource:   {"Istio resource", func() Spec { return &IstioResourceSpec{} }},

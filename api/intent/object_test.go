@@ -13,7 +13,6 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/meshwright/meshwright/api/intent/field"
-	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/testing/golden"
 	"github.com/meshwright/meshwright/internal/testing/testfile"
 )
@@ -135,7 +134,7 @@ func TestEveryFieldHasRefusedCase(t *testing.T) {
 // leaves returns the JSON pointers of t's leaf fields, with * in place of an index or key.
 func leaves(pointer string, t reflect.Type) []string {
 	switch {
-	case t == reflect.TypeFor[json.RawMessage](), t == reflect.TypeFor[v1.LegacyIstio]():
+	case t == reflect.TypeFor[json.RawMessage]():
 		return []string{pointer}
 	case t.Kind() == reflect.Pointer:
 		return leaves(pointer, t.Elem())
@@ -147,9 +146,6 @@ func leaves(pointer string, t reflect.Type) []string {
 	var out []string
 	for i := range t.NumField() {
 		name, _, _ := strings.Cut(t.Field(i).Tag.Get("json"), ",")
-		if name == "istio" && t == reflect.TypeFor[v1.ServiceSpec]() {
-			continue // Normalize moves these fields, so they are validated at their new location
-		}
 		out = append(out, leaves(pointer+"/"+name, t.Field(i).Type)...)
 	}
 	return out

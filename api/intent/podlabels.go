@@ -6,7 +6,6 @@ import (
 )
 
 // FormatLabels returns the canonical form of pod labels: key=value pairs, sorted and separated by commas.
-// An appLabel is a label set in this form.
 func FormatLabels(labels map[string]string) string {
 	pairs := make([]string, 0, len(labels))
 	for key, value := range labels {
@@ -42,4 +41,10 @@ func AreCompatibleLabels(a, b map[string]string) bool {
 		}
 	}
 	return true
+}
+
+// SplitLabel splits a label of the form key=value.
+func SplitLabel(s string) (key, value string) {
+	key, value, _ = strings.Cut(s, "=")
+	return key, value
 }

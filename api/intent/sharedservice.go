@@ -95,7 +95,7 @@ func CheckAgreement(in, other *Object, otherName field.Mention, host, podLabels 
 			at.Add("%s describes the same service with %q: use the same value", otherName, theirs)
 		}
 	}
-	same(v.In("appLabel"), podLabels(in), podLabels(other))
+	same(v.In("labels"), podLabels(in), podLabels(other))
 	same(v.In("globalName"), host(in), host(other))
 	same(v.In("serviceMesh"), cmp.Or(spec.ServiceMesh, "istio"), cmp.Or(theirs.ServiceMesh, "istio"))
 	if spec.IsInMesh() && theirs.IsInMesh() {

@@ -5,11 +5,11 @@ type ClientEntry struct {
 	// The entry's name, which must be unique in its list.
 	Name string `json:"name"`
 	ClientSpec
-	Metadata
+	EntryMetadata
 }
 
 // ShortField implements [Shorthand].
-func (ClientEntry) ShortField() string { return "name" }
+func (ClientEntry) ShortField() string { return "Name" }
 
 // MarshalJSON writes a client that has only a name as a string.
 func (c ClientEntry) MarshalJSON() ([]byte, error) {
@@ -22,19 +22,12 @@ type ClientSpec struct {
 	// The calling app. The app's placement determines which clusters receive a route to the service. Defaults to the
 	// client's name.
 	App string `json:"app,omitempty" jsonschema:"minLength=1"`
-	// The only calls that the client may make, each as a method and a path, such as `GET /items/*`. The method `*`
-	// matches all methods. An empty list allows no calls. If `allow` is omitted and the client has no ALLOW access
-	// points, all calls are allowed.
-	Allow []string `json:"allow,omitzero" jsonschema:"pattern=^([A-Z]+|[*]) [^ ]+$"`
-	// Rules that deny calls, or that also match ports, end users and conditions.
-	AccessPoints []AccessPointEntry `json:"accessPoints,omitempty"`
-	// Which calls the client may make. With `all`, it may make any call. With `listed`, it may make only the calls that
-	// its allow rules (ALLOW access points) match. Deny rules apply in both cases.
-	//
-	// Defaults to `listed` if the client has an allow rule, and to `all` otherwise. A write that deletes the client's
-	// last allow rule, or turns it into a deny rule, sets `listed` automatically, unless the same transaction also
-	// writes the client.
-	Access string `json:"access,omitempty" jsonschema:"enum=all,enum=listed"`
+	// The only calls that the client may make. If `allow` is omitted, all calls are allowed. An empty list allows no
+	// calls. A rule is a method and a path, such as `GET /items/*`, or an object that can also match ports, end users
+	// and conditions.
+	Allow []Rule `json:"allow,omitzero"`
+	// The calls that the client may not make, even if `allow` matches them. The rules have the same forms as in `allow`.
+	Deny []Rule `json:"deny,omitempty"`
 
 	// The group that contains the client's app. Defaults to the service's group.
 	Group string `json:"group,omitempty" jsonschema:"minLength=1"`
@@ -42,9 +35,9 @@ type ClientSpec struct {
 	// project only if that project lists the service's project in its `clientProjects`.
 	Project string `json:"project,omitempty" jsonschema:"minLength=1"`
 
-	// The label of the calling pods, as key=value, such as `app=frontend`. It overrides the labels that the group
-	// specifies for the app. Routes and NetworkPolicies identify the client by its labels.
-	AppLabel string `json:"appLabel,omitempty"`
+	// The labels of the calling pods, such as `app: frontend`. They override the labels that the group specifies for
+	// the app. Routes and NetworkPolicies identify the client by its labels.
+	Labels map[string]string `json:"labels,omitempty" jsonschema_extras:"minProperties=1"`
 	// The Kubernetes service account that identifies the client. If neither this field nor the group specifies a
 	// service account for the app, the client is identified by namespace only, so every workload in that namespace has
 	// the same access.
@@ -65,16 +58,9 @@ type ClientSpec struct {
 	//
 	// No route is generated, so callers outside the mesh reach only what your own Gateways and VirtualServices route
 	// to the service. To let Meshwright generate the routes instead, use `externalSupport`. A service can't use both.
-	// The client may have `allow` and `accessPoints`, but no field that identifies an app. Its calls need no token
+	// The client may have `allow` and `deny`, but no field that identifies an app. Its calls need no token
 	// unless its rules require one, and other clients' `cidrs` don't restrict them.
 	IngressGateway bool `json:"ingressGateway,omitempty"`
-	// The client's own Kubernetes Service. It is accepted for compatibility with EMCO, and is not used to identify the
-	// caller.
-	ServiceName string `json:"serviceName,omitempty"`
+	// What EMCO's API has stored in the client.
+	EMCO EMCOClient `json:"emco,omitzero"`
 }
-
-// Valid values of ClientSpec.Access. DENY access points apply in both cases.
-const (
-	AccessAll    = "all"    // the client may make every call
-	AccessListed = "listed" // the client may make only the calls that match its ALLOW access points
-)

@@ -5,6 +5,7 @@
 //	metadata: {name: catalog, project: shop, group: prod}
 //	spec:
 //	  port: 8080
+//	  protocol: HTTP
 //	  clients:
 //	  - till
 //	  - name: frontend

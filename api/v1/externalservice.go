@@ -20,7 +20,7 @@ type ExternalService struct {
 	// External services with the same host in the same namespace and cluster share one ServiceEntry, so they must have
 	// the same `resolution`, `endpoints` and `egressGateway`. If they also have the same port, they must use the same
 	// protocol, and must either all originate TLS with the same `sni` or not originate TLS at all. Their credentials
-	// may differ only if their `appLabel` differs.
+	// may differ only if their `labels` differ.
 	//
 	// The host must not be a service's global name or Kubernetes name, and must not appear in an IstioResource's
 	// ServiceEntry on the same cluster.
@@ -33,14 +33,14 @@ type ExternalService struct {
 type ExternalServiceSpec struct {
 	// The app that calls the external service. The app's placement determines which clusters receive the configuration.
 	App string `json:"app"`
-	// The label of the calling pods, as key=value, such as `app=checkout`. The labels that the group specifies for the
+	// The labels of the calling pods, such as `app: checkout`. The labels that the group specifies for the
 	// app are not used here.
 	//
 	// This field is required if `tls` has certificates or a `credentialName` and the calls don't go through an egress
 	// gateway, because Istio provides a Secret only to sidecars that are selected by label. Other pods in the namespace
 	// originate TLS without the credentials. If the calls go through an egress gateway, the gateway refuses calls from
 	// those other pods.
-	AppLabel string `json:"appLabel,omitempty"`
+	Labels map[string]string `json:"labels,omitempty" jsonschema_extras:"minProperties=1"`
 	// The fully qualified host name of the external service, such as api.example.com. With `resolution: NONE`, it may
 	// be a wildcard such as *.example.com. Defaults to the document's name.
 	ExternalServiceName string `json:"externalServiceName,omitempty" jsonschema:"minLength=1"`
@@ -80,7 +80,7 @@ type ExternalServiceSpec struct {
 	// mutual TLS to the `https` port of the Kubernetes Service that has the gateway's name and namespace. Calls never
 	// bypass the gateway: on a cluster without one, they fail, and the status explains why.
 	//
-	// The gateway admits only the app's pods, identified by `appLabel` and by the service account that the group
+	// The gateway admits only the app's pods, identified by `labels` and by the service account that the group
 	// specifies for the app. If neither is known, the gateway admits all pods in the namespace, or no pods if a client
 	// certificate is configured.
 	EgressGateway bool `json:"egressGateway,omitempty"`
@@ -190,9 +190,7 @@ func (o *ExternalServiceSpec) NeedsVIP() bool {
 // Validate adds the violations that can be detected without other documents to v.
 func (o *ExternalServiceSpec) Validate(v *field.Violations) {
 	v.In("app").Check(field.CheckName(o.App))
-	if o.AppLabel != "" {
-		v.In("appLabel").Check(field.CheckAppLabel(o.AppLabel))
-	}
+	v.In("labels").CheckPodLabels(o.Labels)
 	v.In("externalServiceName").Check(o.checkName())
 	v.In("port").Check(field.CheckPort(o.Port))
 	v.In("protocol").Check(checkProtocol(o.Protocol))
@@ -242,8 +240,8 @@ func (o *ExternalServiceSpec) validateOrigination(v *field.Violations) {
 	case o.Resolution == "NONE" && o.Port == 80:
 		at.Add("can't redirect port 80 to 443 with resolution NONE, because the app chooses the destination: let the app call port 443, or use DNS")
 	}
-	if o.HasCredentials() && !o.EgressGateway && o.AppLabel == "" {
-		v.In("appLabel").Add("is required with certificates or credentialName, unless calls go through an egress gateway: Istio provides a secret only to sidecars that are selected by label")
+	if o.HasCredentials() && !o.EgressGateway && o.Labels == nil {
+		v.In("labels").Add("is required with certificates or credentialName, unless calls go through an egress gateway: Istio provides a secret only to sidecars that are selected by label")
 	}
 }
 

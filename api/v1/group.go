@@ -22,7 +22,7 @@ type GroupMetadata struct {
 // GroupSpec is the spec of a [Group].
 type GroupSpec struct {
 	// The Kubernetes namespace in which the group's apps run. Must be a DNS-1123 label. Defaults to the name of the
-	// project, or to the namespace of the logical cloud.
+	// project.
 	Namespace string `json:"namespace,omitempty" jsonschema:"minLength=1"`
 	// The pods of each app, keyed by app name.
 	Apps map[string]App `json:"apps,omitempty"`
@@ -69,18 +69,14 @@ type GroupSpec struct {
 	// require 1.26, and redirects with status 303, 307 or 308 require 1.30.
 	GatewayAPI bool `json:"gatewayApi,omitempty"`
 
-	// The name of an EMCO logical cloud. If the project has a logical cloud with this name, the group must use the same
-	// namespace.
-	LogicalCloud string `json:"logicalCloud,omitempty"`
-	// The EMCO deployments whose pods may be running. Meshwright maintains this list, and removes a deployment's
-	// placements once EMCO has uninstalled it.
-	AppContexts []AppContext `json:"appContexts,omitempty"`
+	// What EMCO has stored in the group.
+	EMCO EMCOGroup `json:"emco,omitzero"`
 }
 
 // App describes the pods of one app.
 type App struct {
 	// Labels that together select all pods of the app and no others. These labels are required if the app runs a
-	// service that does not set `appLabel`.
+	// service that has no `labels` of its own.
 	Labels map[string]string `json:"labels,omitempty" jsonschema_extras:"minProperties=1"`
 	// The service account of the pods, which is their identity. Defaults to the name of the app. Use `*` to treat
 	// every service account in the namespace as the app.
@@ -98,9 +94,8 @@ type Placement struct {
 	ClusterSelector
 	// The app's data plane mode on all of its clusters. Defaults to the group's `dataPlane`.
 	DataPlane DataPlane `json:"dataPlane,omitempty"`
-	// The name of this placement in EMCO's API, in the form GENERIC-PLACEMENT-INTENT/APP-INTENT. Defaults to
-	// placements/APP.
-	PlacementIntent string `json:"placementIntent,omitempty"`
+	// What EMCO's API has stored in the placement.
+	EMCO EMCOPlacement `json:"emco,omitzero"`
 }
 
 // GroupClient is an app that every service in its group inherits as a client. See docs/design/group-clients.md.
@@ -113,21 +108,10 @@ type GroupClient struct {
 }
 
 // ShortField implements [Shorthand].
-func (GroupClient) ShortField() string { return "name" }
+func (GroupClient) ShortField() string { return "Name" }
 
 // MarshalJSON writes a client that has only a name as a string.
 func (c GroupClient) MarshalJSON() ([]byte, error) {
 	type object GroupClient // it lacks this method
 	return marshalShort(object(c), c.Name)
-}
-
-// AppContext refers to one deployment of a group in EMCO's etcd.
-type AppContext struct {
-	// The ID of the app context, which is the record of the deployment in EMCO's etcd.
-	ID string `json:"id"`
-	// True from the time EMCO starts to install the apps until it starts to terminate the group.
-	Active bool `json:"active,omitempty"`
-	// True once EMCO has installed the successor of this deployment, or has deleted the pods that the successor doesn't
-	// take over. Calls then go to the successor, and the policies of this deployment remain.
-	Replaced bool `json:"replaced,omitempty"`
 }

@@ -15,4 +15,6 @@ type IstioResourceSpec struct {
 	ClusterSelector
 	// The Kubernetes object to deliver. Its spec is validated with Istio's own rules.
 	Resource KubernetesObject `json:"resource"`
+	// What EMCO's API has stored in the IstioResource.
+	EMCO EMCOSelector `json:"emco,omitzero"`
 }

@@ -11,7 +11,7 @@ type TypeMeta struct {
 	Kind string `json:"kind"`
 }
 
-// Metadata is the descriptive data that all documents and list entries may have.
+// Metadata is the descriptive data that all documents may have.
 type Metadata struct {
 	// A free-form description for people. It has no effect on any cluster.
 	Description string `json:"description,omitempty" jsonschema:"maxLength=4096"`
@@ -24,6 +24,14 @@ type Metadata struct {
 
 // Common returns m. The metadata of each kind of document inherits this method.
 func (m Metadata) Common() Metadata { return m }
+
+// EntryMetadata is the descriptive data of a client, a rule or a route.
+type EntryMetadata struct {
+	// A free-form description for people. It has no effect on any cluster.
+	Description string `json:"description,omitempty" jsonschema:"maxLength=4096"`
+	// Data for your own tools, like a document's `metadata.annotations`.
+	Annotations map[string]string `json:"annotations,omitempty"`
+}
 
 // NamedMetadata is the metadata of a document that belongs to no project.
 type NamedMetadata struct {

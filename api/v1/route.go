@@ -16,7 +16,9 @@ type RouteEntry struct {
 	// The entry's name, which must be unique in its list.
 	Name string `json:"name"`
 	RouteSpec
-	Metadata
+	EntryMetadata
+	// What EMCO's API has stored in the route.
+	EMCO EMCOEntry `json:"emco,omitzero"`
 }
 
 // RouteSpec describes a route: how clients' calls to a service are routed.

@@ -7,29 +7,9 @@ import (
 // ClusterSelector selects clusters by name, by labels, or both.
 type ClusterSelector struct {
 	// The clusters, each as NAME or PROVIDER/NAME. Each listed cluster must exist.
-	Clusters []ClusterReference `json:"clusters,omitempty"`
+	Clusters []string `json:"clusters,omitempty"`
 	// Selects every cluster that has all of these labels, including clusters that are added later.
 	Selector map[string]string `json:"selector,omitempty" jsonschema_extras:"minProperties=1"`
-}
-
-// ClusterReference refers to one cluster by name, or to clusters by one of EMCO's labels.
-type ClusterReference struct {
-	// The name of the cluster. To use a provider other than the default (edge), write PROVIDER/NAME.
-	Name string `json:"name,omitempty"`
-	// The provider whose clusters `clusterLabel` selects, such as edge.
-	ClusterProvider string `json:"clusterProvider,omitempty"`
-	// Selects the provider's clusters that have this EMCO label, which is a name without a value. It can't be combined
-	// with `name`.
-	ClusterLabel string `json:"clusterLabel,omitempty"`
-}
-
-// ShortField implements [Shorthand].
-func (ClusterReference) ShortField() string { return "name" }
-
-// MarshalJSON writes a reference that has only a name as a string.
-func (r ClusterReference) MarshalJSON() ([]byte, error) {
-	type object ClusterReference // it lacks this method
-	return marshalShort(object(r), r.Name)
 }
 
 // Selector matches the clusters whose metadata.labels include all of MatchLabels.

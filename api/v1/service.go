@@ -83,16 +83,16 @@ type ServiceSpec struct {
 	// The app that runs the service. The app's placement in the group determines which clusters serve it. Defaults to
 	// the document's name.
 	App string `json:"app,omitempty" jsonschema:"minLength=1"`
-	// The label of the serving pods, as key=value, such as `app=catalog`. It overrides the labels that the group
-	// specifies for the app, and is required if the group specifies none.
-	AppLabel string `json:"appLabel,omitempty"`
+	// The labels of the serving pods, such as `app: catalog`. They override the labels that the group specifies for the
+	// app, and are required if the group specifies none.
+	Labels map[string]string `json:"labels,omitempty" jsonschema_extras:"minProperties=1"`
 	// The name of the Kubernetes Service in the group's namespace. Defaults to the document's name.
 	ServiceName string `json:"serviceName,omitempty" jsonschema:"minLength=1"`
 	// The Kubernetes Service port that clients call, such as 8080.
 	Port int `json:"port" jsonschema:"minimum=1,maximum=65535"`
 	// The port's protocol: HTTP, HTTP2, GRPC, GRPC-WEB, HTTPS, TLS, TCP, MONGO, MYSQL, REDIS or UDP (case-insensitive).
-	// UDP requires `serviceMesh: none`, because sidecars do not proxy UDP. Defaults to TCP, or to HTTP if the document
-	// has rules that require HTTP.
+	// UDP requires `serviceMesh: none`, because sidecars do not proxy UDP. Defaults to TCP. It is required with
+	// `externalSupport`, and if the document has rules, routes or settings that only work for HTTP.
 	Protocol Protocol `json:"protocol,omitempty" jsonschema:"minLength=1"`
 	// The pod port that the Kubernetes Service forwards `port` to. If omitted, allow rules that apply only to this port
 	// assume that the pod port equals `port`, and deny rules apply to every port that could be the target.
@@ -189,7 +189,7 @@ type ServiceSpec struct {
 	// The issuers of the end-user tokens (JWTs) that the service accepts. The service must have an HTTP port.
 	//
 	// A call with a token from any other issuer is refused. By default, a token is optional. A call requires a token if
-	// every allow rule (access point) that could admit it sets `users`. Calls from outside the mesh usually also
+	// every allow rule that could admit it sets `users`. Calls from outside the mesh usually also
 	// require a token (see `externalSupport`).
 	//
 	// Specify the issuer's public keys inline in `jwks`, or by URL in `jwksUri`. The hub fetches `jwksUri` periodically
@@ -197,9 +197,6 @@ type ServiceSpec struct {
 	// keys stay in use. If the URL's host is a Kubernetes Service name (NAME.NAMESPACE.svc), each cluster's istiod
 	// fetches the keys instead.
 	JWT []JWTRule `json:"jwt,omitempty" max:"32"`
-
-	// A legacy form of `trafficPolicy` and `management`. Meshwright reads it as if you had written those fields.
-	Istio *LegacyIstio `json:"istio,omitempty"`
 }
 
 // ServicePort is an additional port of a service.
@@ -301,7 +298,6 @@ func (s *ServiceSpec) Normalize() {
 		s.External.PathPrefix = strings.TrimSuffix(s.External.PathPrefix, "/")
 	}
 	s.ServiceMesh = cmp.Or(strings.ToLower(s.ServiceMesh), "istio")
-	s.Istio.moveTo(s)
 	if m := s.Management; m != nil {
 		m.TLSType = strings.ToUpper(m.TLSType)
 		m.SidecarProxy = strings.ToLower(m.SidecarProxy)
@@ -312,9 +308,7 @@ func (s *ServiceSpec) Normalize() {
 // Validate adds the violations that can be detected without other documents to v.
 func (s *ServiceSpec) Validate(v *field.Violations) {
 	v.In("app").Check(field.CheckName(s.App))
-	if s.AppLabel != "" {
-		v.In("appLabel").Check(field.CheckAppLabel(s.AppLabel))
-	}
+	v.In("labels").CheckPodLabels(s.Labels)
 	v.In("serviceName").Check(field.CheckDNSLabel(s.ServiceName))
 	v.In("port").Check(field.CheckPort(s.Port))
 	v.In("protocol").Check(checkProtocol(s.Protocol))
@@ -446,47 +440,6 @@ func (s *ServiceSpec) validateMesh(v *field.Violations) {
 	if len(s.JWT) > 0 {
 		v.In("jwt").Add("requires a sidecar to verify tokens: %s", remedy)
 	}
-}
-
-// LegacyIstio is an older form of a service's Istio settings, from the wiki of
-// the Distributed Traffic Controller.
-type LegacyIstio struct {
-	// The legacy name of `trafficPolicy.loadBalancing`.
-	LoadBalancing *LoadBalancing `json:"loadbalancing,omitempty"`
-	// The legacy name of `trafficPolicy.circuitBreaking`.
-	CircuitBreaking *CircuitBreaking `json:"circuitBreaking,omitempty"`
-	// The legacy name of `management.tlsType`. It also accepts true for MUTUAL and false for NONE.
-	MutualTLS string `json:"mutualTLS,omitempty"`
-	// The legacy name of `management.sidecarProxy`: yes or no. It also accepts true and false.
-	SidecarProxy string `json:"sidecar-proxy,omitempty"`
-}
-
-// moveTo copies the legacy settings to the current fields of s, unless those fields are already set, and clears
-// s.Istio.
-func (l *LegacyIstio) moveTo(s *ServiceSpec) {
-	if l == nil {
-		return
-	}
-	s.Istio = nil
-	if l.LoadBalancing != nil || l.CircuitBreaking != nil {
-		if s.TrafficPolicy == nil {
-			s.TrafficPolicy = &TrafficPolicy{}
-		}
-		if s.TrafficPolicy.LoadBalancing == nil {
-			s.TrafficPolicy.LoadBalancing = l.LoadBalancing
-		}
-		if s.TrafficPolicy.CircuitBreaking == nil {
-			s.TrafficPolicy.CircuitBreaking = l.CircuitBreaking
-		}
-	}
-	if l.MutualTLS == "" && l.SidecarProxy == "" {
-		return
-	}
-	if s.Management == nil {
-		s.Management = &Management{}
-	}
-	s.Management.TLSType = cmp.Or(s.Management.TLSType, l.MutualTLS)
-	s.Management.SidecarProxy = cmp.Or(s.Management.SidecarProxy, l.SidecarProxy)
 }
 
 // RestrictsCallers reports whether only declared clients can call the service's ports.

@@ -6,7 +6,7 @@ import (
 
 // A Shorthand is an object that may be written as a string, such as the client "till" for {name: till}.
 type Shorthand interface {
-	// ShortField returns the JSON name of the field that the string stands for.
+	// ShortField returns the name of the Go field that the string stands for.
 	ShortField() string
 }
 

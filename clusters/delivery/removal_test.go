@@ -138,7 +138,7 @@ func TestDeletionOfSecondClient(t *testing.T) {
 	second := servicePath + "/clients/kiosk"
 	r := newRig(t)
 	spec := fleettest.ClientSpec()
-	spec.AppLabel, spec.ServiceAccount = "app=kiosk", "kiosk"
+	spec.Labels, spec.ServiceAccount = map[string]string{"app": "kiosk"}, "kiosk"
 	r.put(second, spec)
 	r.visit(c0, fleettest.ClusterPath(1))
 	r.MustApply(t, fleettest.RemoveOp(second))

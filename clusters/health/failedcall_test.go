@@ -103,7 +103,7 @@ func TestFailedCallsOfAnotherProject(t *testing.T) {
 
 		// The forger's pods also run a service of their own.
 		own := fleettest.ServiceSpec(1)
-		own.App, own.AppLabel, own.TargetPort = "client", "app=client", 8080
+		own.App, own.Labels, own.TargetPort = "client", map[string]string{"app": "client"}, 8080
 		i.more = append(i.more, fleettest.PutOp(t, client.Group.Path()+"/services/own", own))
 	})
 	forger, facts := intent.Pods{Namespace: "office", Selector: "app=client"}, healthyFacts(m.State(), cluster)

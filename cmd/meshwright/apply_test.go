@@ -163,7 +163,7 @@ func TestLargeFolder(t *testing.T) {
 		return doc("Group", "name: "+name, "namespace: "+name+", apps: {api: {labels: {app: api}}}, placements: [{apps: [web, api], selector: {tier: dc}}]")
 	}
 	service := func(group, allow string) string {
-		return doc("Service", "name: api, group: "+group, "port: 80, targetPort: 80, clients: [{name: web, allow: ["+allow+"]}]")
+		return doc("Service", "name: api, group: "+group, "port: 80, protocol: HTTP, targetPort: 80, clients: [{name: web, allow: ["+allow+"]}]")
 	}
 	var filler strings.Builder
 	for i := range 2000 {
@@ -213,7 +213,7 @@ func TestLargeFolder(t *testing.T) {
 // TestLargeFolderIsAtomic applies 1,000 services with a mistake in the last file. Nothing may be stored.
 func TestLargeFolderIsAtomic(t *testing.T) {
 	env := cli.Environment{"MESHWRIGHT_SERVER": newClient(t, mustStart(t)).URL()}
-	const service = "---\n{apiVersion: meshwright.io/v1, kind: Service, metadata: {name: %s}, spec: {appLabel: app=%[1]s, port: %d, clients: [{name: c, allow: [GET /]}]}}\n"
+	const service = "---\n{apiVersion: meshwright.io/v1, kind: Service, metadata: {name: %s}, spec: {labels: {app: %[1]s}, port: %d, protocol: HTTP, clients: [{name: c, allow: [GET /]}]}}\n"
 	dir := t.TempDir()
 	testfile.Write(t, filepath.Join(dir, "group.yaml"), shortGroup)
 	for i := range 10 {
@@ -232,7 +232,7 @@ func TestLargeFolderIsAtomic(t *testing.T) {
 			"422 Unprocessable Entity: the documents are invalid\n  " + last + ":2 (document 1): spec.port: must be from 1 to 65535, but is 70000\n",
 		},
 		{
-			"{apiVersion: meshwright.io/v1, kind: Service, metadata: {name: twin}, spec: {appLabel: app=twin, serviceName: s0, port: 81}}",
+			"{apiVersion: meshwright.io/v1, kind: Service, metadata: {name: twin}, spec: {labels: {app: twin}, serviceName: s0, port: 81}}",
 			"409 Conflict: service default/default/s0: the object conflicts with another intent\n  " + filepath.Join(dir, "services-0.yaml") +
 				`:2 (document 1): spec.serviceName: host "s0.default.mesh.internal" is claimed by service default/default/twin: ` +
 				"choose another globalName, or add the port to that intent's ports (the default is the object's name)\n",

@@ -41,7 +41,7 @@ func (c chainFiles) String() string {
 					rules += c.extraRule
 				}
 				apps, placed[place] = append(apps, fmt.Sprintf("%s: {labels: {app: %[1]s}}", app)), append(placed[place], app)
-				add("Service", "name: %s, project: %s, group: prod", "port: 80, targetPort: 80, clients: [{name: till, allow: [%s]}]", app, project, rules)
+				add("Service", "name: %s, project: %s, group: prod", "port: 80, protocol: HTTP, targetPort: 80, clients: [{name: till, allow: [%s]}]", app, project, rules)
 			}
 		}
 		add("Group", "name: prod, project: %s", "apps: {%s}, placements: [{apps: [till], selector: {tier: %s}}, {apps: [%s], selector: {tier: shop}}, {apps: [%s], selector: {tier: dc}}]",

@@ -59,7 +59,7 @@ func writeRandomFleet(t *testing.T, c *client.Client) {
 	fleet := fleettest.RandomFleet(t, roll, fleettest.FleetSize{Clusters: 20, Groups: 8, PerGroup: 3, Namespaces: 4}, fleettest.NewTally())
 	written := map[intent.Path]bool{}
 	for _, op := range fleet.Writes {
-		body, err := json.Marshal(emco.Object{Metadata: emco.ObjectOf(op.Object).Metadata, Spec: op.Object.Spec}) // with its private keys
+		body, err := json.Marshal(emco.Object{Metadata: emco.ObjectOf(op.Object).Metadata, Spec: emco.SpecOf(op.Object.Spec)}) // with its private keys
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -139,7 +139,7 @@ func TestExport(t *testing.T) {
 func TestExportWithPrivateKey(t *testing.T) {
 	env, keys := cli.Environment{"MESHWRIGHT_SERVER": newClient(t, mustStart(t)).URL()}, fleettest.KeyPair()
 	mustRun(t, shortGroup+`---
-{apiVersion: meshwright.io/v1, kind: Service, metadata: {name: web}, spec: {app: web, appLabel: app=web, port: 80, protocol: HTTP, externalSupport: true,
+{apiVersion: meshwright.io/v1, kind: Service, metadata: {name: web}, spec: {app: web, labels: {app: web}, port: 80, protocol: HTTP, externalSupport: true,
   external: {externalCerts: {serviceCertificate: `+keys.ServiceCertificate+`, servicePrivateKey: `+keys.ServicePrivateKey+`}}}}`, env, "apply", "-f", "-")
 
 	exported := mustRun(t, "", env, "export", "service", "web")

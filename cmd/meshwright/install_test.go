@@ -137,7 +137,7 @@ func TestWebhookOutageInRollout(t *testing.T) {
 	strategy := testfile.Temp(t, "{waves: [{clusters: [a]}], soak: 1h}")
 	rollOut := func(labels string) (status []string) {
 		t.Helper()
-		got := s.run(strings.Replace(bundledService, "app=web", labels, 1), "apply", "-f", "-", "--confirm", "--rollout", strategy)
+		got := s.run(strings.Replace(bundledService, "{app: web}", labels, 1), "apply", "-f", "-", "--confirm", "--rollout", strategy)
 		_, started, isStarted := strings.Cut(got.Stdout, "started")
 		if !isStarted {
 			t.Fatalf("no rollout has started: %+v", got)
@@ -148,7 +148,7 @@ func TestWebhookOutageInRollout(t *testing.T) {
 	s.apply(bundledService)
 	install("at first", cli.ExitOK, inSync)
 
-	status := rollOut("app=blue")
+	status := rollOut("{app: blue}")
 	api.SetFaults(webhookDown)
 	install("without the webhook", cli.ExitUnreachable, response.Condition{State: response.StatePending, Message: "the installer has 3 pending objects"})
 	s.waitForOutput(status, `the API server can't reach the webhook "validation.istio.io"`)
@@ -160,7 +160,7 @@ func TestWebhookOutageInRollout(t *testing.T) {
 	install("after a reboot", cli.ExitOK, inSync)
 	s.waitForOutput(status, "Soaking")
 
-	status = rollOut("app=green")
+	status = rollOut("{app: green}")
 	api.SetFaults(kubetest.Fault{Method: http.MethodPatch, URL: "istio.io", Err: kubetest.Status(500, `admission webhook "policy.example" denied the request`)})
 	s.run("", "install", "edge/a", "--once", "--kubeconfig", kubeconfig)
 	s.waitForOutput(status, "a in wave 1 rejected the change", `admission webhook "policy.example" denied the request`)

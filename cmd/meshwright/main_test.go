@@ -22,6 +22,7 @@ import (
 	"github.com/meshwright/meshwright/cmd/internal/cli"
 	"github.com/meshwright/meshwright/cmd/meshwright/node"
 	"github.com/meshwright/meshwright/intentapi/client"
+	"github.com/meshwright/meshwright/internal/testing/golden"
 	"github.com/meshwright/meshwright/internal/testing/process"
 	"github.com/meshwright/meshwright/internal/testing/repository"
 )
@@ -34,7 +35,8 @@ func TestMain(m *testing.M) {
 func TestScripts(t *testing.T) {
 	examples := repository.Path(t, "deploy/example")
 	testscript.Run(t, testscript.Params{
-		Dir: "testdata/script",
+		Dir:           "testdata/script",
+		UpdateScripts: *golden.Update,
 		Setup: func(e *testscript.Env) error {
 			n, err := startNode(t.Context(), filepath.Join(e.WorkDir, ".data"))
 			if err != nil {

@@ -21,7 +21,7 @@ func TestNoPathsForPeople(t *testing.T) {
 	testfile.Write(t, waves, "waves: [{clusters: [edge/shop-2]}]\n")
 	const service = "{apiVersion: meshwright.io/v1, kind: Service, metadata: {project: shop, group: "
 	fleet := shopClusters() + catalogIn("shop", "prod", readingFrontend)
-	changed := shopClusters() + catalogIn("shop", "prod", "{name: frontend, allow: [PUT /items]}, {name: till, app: frontend, appLabel: app=till}")
+	changed := shopClusters() + catalogIn("shop", "prod", "{name: frontend, allow: [PUT /items]}, {name: till, app: frontend, labels: {app: till}}")
 	for _, step := range []struct {
 		stdin, line string
 		code        int
@@ -36,7 +36,7 @@ func TestNoPathsForPeople(t *testing.T) {
 		{service + "prod, name: twin}, spec: {app: frontend, serviceName: catalog, port: 81}}", "apply -f -", 1},
 		{service + "prdo, name: cart}, spec: {port: 80}}", "apply -f -", 1},
 		{service + "prod, name: cart}, spec: {port: 0}}", "apply -f -", 1},
-		{service + "prod, name: cart}, spec: {appLabel: app=cart, port: 80, protocol: HTTP}}", "apply -f -", 0},
+		{service + "prod, name: cart}, spec: {labels: {app: cart}, port: 80, protocol: HTTP}}", "apply -f -", 0},
 		{"{apiVersion: meshwright.io/v1, kind: Cluster, metadata: {name: shop-2}}", "apply -f - --confirm", 0}, // without its gateway
 		{"", "get services", 0},
 		{"", "get clusters", 0},

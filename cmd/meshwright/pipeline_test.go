@@ -86,7 +86,7 @@ func (p *gitPipeline) writeShop(n int, fields string) {
 
 func (p *gitPipeline) writeService(name, fields string) {
 	p.t.Helper()
-	p.writeDocument("shop/"+name+".yaml", "Service", "name: "+name+", project: shop, group: prod", "port: 80, targetPort: 80, clients: [{name: till, allow: [GET /*]}], "+fields)
+	p.writeDocument("shop/"+name+".yaml", "Service", "name: "+name+", project: shop, group: prod", "port: 80, protocol: HTTP, targetPort: 80, clients: [{name: till, allow: [GET /*]}], "+fields)
 }
 
 // runJob runs the steps of the workflow's plan job or apply job, each with its own token, until one fails.
@@ -213,7 +213,7 @@ func TestPipelineConfirmsLoss(t *testing.T) {
 
 	p.writeService("payments", "")
 	p.ship("a revert that keeps the confirmation")
-	p.writeService("payments", "appLabel: app=paymnets")
+	p.writeService("payments", "labels: {app: paymnets}")
 	p.commit("another mistake", cli.ExitRefused, loss)
 	p.remove("shop/payments.yaml")
 	p.commit("the same mistake", cli.ExitRefused, loss)

@@ -24,7 +24,7 @@ func TestViewerPlansPullRequest(t *testing.T) {
 	mustRun(t, head+"kind: Project, metadata: {name: shop}, spec: {clusters: ['*'], namespaces: [shop]}}\n"+
 		head+"kind: RoleBinding, metadata: {name: ci}, spec: {role: viewer, project: shop, subjects: [{user: '"+issuer.URL+"#ci'}]}}\n",
 		as("root"), "apply", "-f", "-", "-f", repository.Path(t, "deploy/example/fleet.yaml"))
-	const service = head + "kind: Service, metadata: {name: cart, project: shop, group: prod, description: %s}, spec: {app: catalog, appLabel: app=cart, port: 80, protocol: HTTP, targetPort: 80, "
+	const service = head + "kind: Service, metadata: {name: cart, project: shop, group: prod, description: %s}, spec: {app: catalog, labels: {app: cart}, port: 80, protocol: HTTP, targetPort: 80, "
 	stored := strings.Replace(service, "%s", "Carts", 1) + "clients: [{name: frontend, allow: [GET /cart]}]}}\n"
 	mustRun(t, stored+strings.ReplaceAll(stored, "cart", "old"), as("root"), "apply", "--set", "shop", "-f", "-")
 	history := mustRun(t, "", as("root"), "history")

@@ -403,7 +403,7 @@ func provokeMissingParent(t *testing.T) {
 
 func provokeConflict(t *testing.T) {
 	got := startExample(t).run(exampleHead("Service", "other")+
-		"spec: {app: frontend, appLabel: app=frontend, serviceName: catalog, port: 8080, protocol: TCP}\n", "apply", "-f", "-")
+		"spec: {app: frontend, labels: {app: frontend}, serviceName: catalog, port: 8080, protocol: TCP}\n", "apply", "-f", "-")
 	checkFailure(t, got, cli.ExitRefused, "409 Conflict", "service shop/prod/catalog")
 }
 
@@ -455,7 +455,7 @@ spec: {dns: {provider: rfc2136, zone: example.com}, network: shop-1, gateways: [
 apiVersion: meshwright.io/v1
 kind: Service
 metadata: {name: catalog, project: shop, group: prod}
-spec: {port: 8080, targetPort: 8080, clients: [{name: frontend, allow: [GET /items]}], externalSupport: true, externalName: catalog.example.com}
+spec: {port: 8080, protocol: HTTP, targetPort: 8080, clients: [{name: frontend, allow: [GET /items]}], externalSupport: true, externalName: catalog.example.com}
 `)
 	s.waitForOutput([]string{"status", exampleService}, "catalog.example.com", "Pending", "is unreachable")
 }

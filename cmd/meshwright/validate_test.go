@@ -138,7 +138,7 @@ func TestValidateExport(t *testing.T) {
 func TestValidateManyObjects(t *testing.T) {
 	var files strings.Builder
 	for i := range 26 {
-		fmt.Fprintf(&files, "- {apiVersion: meshwright.io/v1, kind: Service, metadata: {name: s%d}, spec: {appLabel: app=s%[1]d, port: 80, protocol: HTTP, clients: [", i)
+		fmt.Fprintf(&files, "- {apiVersion: meshwright.io/v1, kind: Service, metadata: {name: s%d}, spec: {labels: {app: s%[1]d}, port: 80, protocol: HTTP, clients: [", i)
 		for j := range 40 {
 			fmt.Fprintf(&files, "c%d, ", j)
 		}
@@ -153,7 +153,7 @@ func TestValidateManyObjects(t *testing.T) {
 // TestValidateAcceptsWarning checks that an accepted warning hides no other warning, and no error.
 func TestValidateAcceptsWarning(t *testing.T) {
 	service := func(name, clients string) string {
-		return "---\n{apiVersion: meshwright.io/v1, kind: Service, metadata: {name: " + name + ", project: shop, group: prod}, spec: {app: catalog, appLabel: app=" + name + ", port: 80, clients: [" + clients + "]}}\n"
+		return "---\n{apiVersion: meshwright.io/v1, kind: Service, metadata: {name: " + name + ", project: shop, group: prod}, spec: {app: catalog, labels: {app: " + name + "}, port: 80, clients: [" + clients + "]}}\n"
 	}
 	file := filepath.Join(t.TempDir(), "accepted.txt")
 	validate := func(accepted, documents string) (code int, lines []string) {

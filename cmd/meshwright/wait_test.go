@@ -21,7 +21,7 @@ const bundledService = `
 ---
 {apiVersion: meshwright.io/v1, kind: Group, metadata: {name: g, project: p}, spec: {namespace: shop, placements: [{apps: [web], clusters: [a]}]}}
 ---
-{apiVersion: meshwright.io/v1, kind: Service, metadata: {name: web, project: p, group: g}, spec: {appLabel: app=web, port: 80, protocol: HTTP}}
+{apiVersion: meshwright.io/v1, kind: Service, metadata: {name: web, project: p, group: g}, spec: {labels: {app: web}, port: 80, protocol: HTTP}}
 `
 
 // reportBundle acts as the named cluster's installer and reports that it has applied the bundle. If isWhole is
@@ -167,7 +167,7 @@ func TestWaitForService(t *testing.T) {
 	}{
 		{shopClusters() + catalogIn("shop", "prod", readingFrontend), "apply -f -", "shop-10", "NeverSeen"},
 		{withRoute, "apply -f -", "shop-10", "Pending"},
-		{"", "delete accesspoint allow-get", "shop-2", "Pending"},
+		{"", "delete rule allow-get", "shop-2", "Pending"},
 	} {
 		mustRun(t, step.stdin, env, strings.Fields(step.line)...)
 		reportBundle(t, c, map[string]string{"shop-2": "shop-10", "shop-10": "shop-2"}[step.last], true)

@@ -26,7 +26,7 @@ Cluster center: {region: north, zone: a, trustDomain: center.example, gateways: 
 Cluster shop-1: {region: north, zone: b, trustDomain: shop-1.example, gateways: [{name: eastwest, role: eastwest, addresses: [192.0.2.2]}]}
 Cluster shop-2: {region: south, zone: a, trustDomain: shop-2.example}
 Group prod: {placements: [{apps: [catalog, admin], clusters: [center]}, {apps: [frontend, till], clusters: [shop-1]}, {apps: [stock], clusters: [shop-2]}]}
-Service catalog: {port: 8080, targetPort: 8080, clients: [{name: frontend, allow: [GET /items/*]}]}`
+Service catalog: {port: 8080, protocol: HTTP, targetPort: 8080, clients: [{name: frontend, allow: [GET /items/*]}]}`
 
 // whyApps describes the apps of the group "prod", unless a test specifies its own.
 const whyApps = "apps: {catalog: {labels: {app: catalog}}, admin: {labels: {app: admin}}, frontend: {labels: {app: frontend}}, stock: {labels: {app: stock}}}"
@@ -320,7 +320,7 @@ func TestWhyAccess(t *testing.T) {
 	s.ask("cart catalog --on shop-1", "refused ClientNotPlaced")
 	s.callers("catalog")
 
-	s.deliver(`Client catalog/frontend: {allow: [GET /items/*, "GET *.png", "PUT /carts/{*}/lines/{**}", POST /pay], accessPoints: [{name: secret, action: DENY, url: [/items/secret], access: [GET]}]}`)
+	s.deliver(`Client catalog/frontend: {allow: [GET /items/*, "GET *.png", "PUT /carts/{*}/lines/{**}", POST /pay], deny: [{name: secret, paths: [/items/secret], methods: [GET]}]}`)
 	for request, want := range map[string]string{
 		"GET /items": "refused NoMatchingRule", "GET /items/": "allowed Client", "GET /a/b.png": "allowed Client", "get /a.png": "allowed Client",
 		"PUT /carts/7/lines/1/2": "allowed Client", "PUT /carts/7/8/lines/1": "refused NoMatchingRule", "PUT /carts/7/lines": "refused NoMatchingRule",
@@ -332,7 +332,7 @@ func TestWhyAccess(t *testing.T) {
 	s.ask("frontend catalog GET /items/secret", "refused Denied")
 
 	s.deliver(`Group prod: {apps: {catalog: {labels: {app: catalog}}, till: {serviceAccount: frontend}}, placements: [{apps: [catalog, admin], clusters: [center]}, {apps: [frontend, till], clusters: [shop-1]}]}
-Service catalog: {port: 8080, jwt: [{issuer: staff, jwks: '{"keys":[{"kty":"EC","crv":"P-256","x":"f83OJ3D2xF1Bg8vub9tLe1gHMzV76e8Tus9uPHvRVEU","y":"x_FEzRu9m36HLN_tue659LNpXW6pCyStikYjKIWI5a0"}]}'}], clients: [{name: frontend, allow: [GET /items/*], accessPoints: [{name: staff, action: ALLOW, url: [/staff], access: [GET], users: [{issuer: staff}]}, {name: beta, action: ALLOW, url: [/beta], access: [GET], when: [{key: "request.headers[x-beta]", values: ["1"]}]}]}]}`)
+Service catalog: {port: 8080, protocol: HTTP, jwt: [{issuer: staff, jwks: '{"keys":[{"kty":"EC","crv":"P-256","x":"f83OJ3D2xF1Bg8vub9tLe1gHMzV76e8Tus9uPHvRVEU","y":"x_FEzRu9m36HLN_tue659LNpXW6pCyStikYjKIWI5a0"}]}'}], clients: [{name: frontend, allow: [GET /items/*, {name: staff, paths: [/staff], methods: [GET], users: [{issuer: staff}]}, {name: beta, paths: [/beta], methods: [GET], when: [{key: "request.headers[x-beta]", values: ["1"]}]}]}]}`)
 	s.ask("till catalog GET /items/7", "allowed SharedIdentity")
 	s.ask("frontend catalog GET /staff", "unknown NeedsToken")
 	s.ask("frontend catalog GET /beta", "unknown Condition")
@@ -355,7 +355,7 @@ func TestSuggestionKeepsOtherWriters(t *testing.T) {
 		return e.Document
 	}
 
-	if got := suggest("POST"); strings.Contains(got, "accessPoints") || !strings.Contains(got, "allow: [GET /items, GET /items/*, POST /orders]") {
+	if got := suggest("POST"); !strings.Contains(got, "allow: [GET /items, GET /items/*, POST /orders]") {
 		t.Errorf("want the client with the extended allow list, got:\n%s", got)
 	}
 
@@ -375,12 +375,12 @@ func TestWhySuggestions(t *testing.T) {
 	s.check("frontend catalog GET /items/7", "allowed Client")
 	s.check("frontend catalog POST /items/7", "refused NoMatchingRule")
 
-	// A client with hand-written access points keeps them, even if it also has an allow list.
-	s.deliver(`Client catalog/till: {accessPoints: [{name: read-items, action: ALLOW, url: [/items/*], access: [GET]}]}
-Client catalog/admin: {allow: [GET /items/*], accessPoints: [{name: secret, action: DENY, url: [/items/secret], access: [GET]}]}`)
+	// A client with rules in the long form keeps them.
+	s.deliver(`Client catalog/till: {allow: [{name: read-items, paths: [/items/*], methods: [GET]}]}
+Client catalog/admin: {allow: [GET /items/*], deny: [{name: secret, paths: [/items/secret], methods: [GET]}]}`)
 	for _, app := range []string{"till", "admin"} {
-		if suggested := s.follow(app+" catalog GET /orders", "refused NoMatchingRule"); !strings.Contains(suggested, " accessPoints:\n") {
-			t.Errorf("the suggestion for %s lacks its access points:\n%s", app, suggested)
+		if suggested := s.follow(app+" catalog GET /orders", "refused NoMatchingRule"); !strings.Contains(suggested, "methods: [GET]\n") {
+			t.Errorf("the suggestion for %s lacks its rules:\n%s", app, suggested)
 		}
 		s.check(app+" catalog GET /items/7", "allowed Client")
 	}
@@ -389,7 +389,7 @@ Client catalog/admin: {allow: [GET /items/*], accessPoints: [{name: secret, acti
 
 func TestWhyModes(t *testing.T) {
 	s := newWhySession(t)
-	s.deliver("Service catalog: {port: 8080, authorization: audit, clients: [{name: frontend, allow: [GET /items/*]}]}")
+	s.deliver("Service catalog: {port: 8080, protocol: HTTP, authorization: audit, clients: [{name: frontend, allow: [GET /items/*]}]}")
 	s.ask("frontend catalog DELETE /items/7", "allowed Audit")
 	s.deliver("Service catalog: {port: 8080, protocol: HTTP, authorization: open}")
 	s.ask("admin catalog", "allowed Open")
@@ -411,7 +411,7 @@ Group prod: {sidecarScope: true, placements: [{apps: [catalog, admin], clusters:
 	s.check("admin catalog", "allowed Open")
 
 	s.deliver(`Cluster center: {gateways: [{name: ingress, role: ingress, addresses: [192.0.2.9]}]}
-Service legacy: {app: catalog, appLabel: app=legacy, port: 80, protocol: HTTP, serviceMesh: none, clients: [frontend]}`)
+Service legacy: {app: catalog, labels: {app: legacy}, port: 80, protocol: HTTP, serviceMesh: none, clients: [frontend]}`)
 	s.follow("admin legacy", "refused NotAClient")
 	s.ask("frontend legacy", "unknown NotEvaluated")
 }
@@ -433,7 +433,7 @@ func TestWhyAmbient(t *testing.T) {
 func TestWhySidecarCallsAmbient(t *testing.T) {
 	s := newWhySession(t)
 	s.deliver("Group prod: {placements: [{apps: [catalog], clusters: [shop-1], dataPlane: ambient}, {apps: [frontend, till], clusters: [shop-1]}]}")
-	s.deliver("Service catalog: {port: 8080, targetPort: 8080, clients: [till, {name: frontend, allow: [GET /items/*]}]}")
+	s.deliver("Service catalog: {port: 8080, protocol: HTTP, targetPort: 8080, clients: [till, {name: frontend, allow: [GET /items/*]}]}")
 	s.ask("frontend catalog GET /items/7", "refused BypassesWaypoint")
 	s.check("frontend catalog PUT /items/7", "refused NoMatchingRule")
 	s.check("till catalog PUT /items/7", "allowed Client")
@@ -481,7 +481,7 @@ Route catalog/canary: {match: [{path: {exact: /items/6}}], split: [{weight: 90, 
 	s.ask("frontend catalog GET /items/5", "unknown NoMatchingRule")
 	s.ask("frontend catalog GET /items/6", "allowed Client")
 
-	s.deliver("Service stock: {port: 80, protocol: HTTP, clients: [frontend]}\nService nowhere: {appLabel: app=nowhere, port: 80, protocol: HTTP, clients: [frontend]}\nService admin: {port: 80, protocol: HTTP, scope: region, clients: [frontend, stock]}")
+	s.deliver("Service stock: {port: 80, protocol: HTTP, clients: [frontend]}\nService nowhere: {labels: {app: nowhere}, port: 80, protocol: HTTP, clients: [frontend]}\nService admin: {port: 80, protocol: HTTP, scope: region, clients: [frontend, stock]}")
 	s.ask("frontend stock", "refused NoGateway")
 	s.ask("till stock", "refused NotAClient")
 	s.ask("frontend nowhere", "refused ServiceNotPlaced")
@@ -595,7 +595,7 @@ func TestWhyOutdatedClusters(t *testing.T) {
 	s := newWhySession(t)
 	const read, write = "frontend catalog GET /items/7", "frontend catalog PUT /items/7"
 	s.confirm()
-	s.write("Service catalog: {port: 8080, targetPort: 8080, clients: [till, stock, {name: frontend, allow: [PUT /items/*]}]}")
+	s.write("Service catalog: {port: 8080, protocol: HTTP, targetPort: 8080, clients: [till, stock, {name: frontend, allow: [PUT /items/*]}]}")
 	s.confirm("shop-1")
 	s.ask(read, "allowed Outdated")
 	s.ask(write, "refused Outdated")

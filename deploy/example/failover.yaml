@@ -16,6 +16,7 @@ kind: Service
 metadata: {name: catalog, project: shop, group: prod}
 spec:
   port: 8080
+  protocol: HTTP
   targetPort: 8080
   scope: fleet # by default, the frontend would call only the catalog in its own cluster
   clients:

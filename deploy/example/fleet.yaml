@@ -64,6 +64,7 @@ kind: Service
 metadata: {name: catalog, project: shop, group: prod}
 spec:
   port: 8080
+  protocol: HTTP
   targetPort: 8080
   clients:
   - name: frontend

@@ -166,7 +166,7 @@ func TestLocateField(t *testing.T) {
 // match its path.
 func FuzzDocuments(f *testing.F) {
 	f.Add(groupHead + "spec: {a: [yes, 1, ~]}\n---\n[]\n")
-	f.Add("{apiVersion: meshwright.io/v1, kind: Service, metadata: {name: a~b}, spec: {port: 80, clients: [{name: c, allow: [GET /]}]}}")
+	f.Add("{apiVersion: meshwright.io/v1, kind: Service, metadata: {name: a~b}, spec: {port: 80, protocol: HTTP, clients: [{name: c, allow: [GET /]}]}}")
 	f.Add("names: [client/p/g/s/c]")
 	f.Add("version: emco/v2\nresourceContext: {anchor: projects/p/composite-apps/ca/v1/deployment-intent-groups}\nmetadata: {name: g}\nspec: {namespace: n}\n")
 	f.Add("version: emco/v2\nresourceContext: {anchor: cluster-providers/p/clusters/c/kv-pairs}\nspec: {kv: [{istioingressgatewayport: 1}]}\n")

@@ -106,8 +106,8 @@ func (n aliasNames) replace(object map[string]any, alias, name, parent string) [
 func (n aliasNames) restoreIn(violations []field.Violation) {
 	for i, v := range violations {
 		for name, alias := range n {
-			if rest, ok := strings.CutPrefix(v.Field, name); ok && (rest == "" || rest[0] == '/') {
-				violations[i].Field = alias + rest
+			if strings.HasPrefix(v.Field+"/", name+"/") { // an alias has a scalar value
+				violations[i].Field = alias
 			}
 		}
 	}

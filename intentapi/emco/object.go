@@ -3,7 +3,9 @@ package emco
 import (
 	"encoding/json"
 	"errors"
+	"go/token"
 	"maps"
+	"slices"
 	"strings"
 
 	"github.com/meshwright/meshwright/api/intent"
@@ -47,7 +49,7 @@ func ObjectOf(o *intent.Object) *Object {
 		*value = m.Annotations[userDataPrefix+name]
 		delete(m.Annotations, userDataPrefix+name)
 	}
-	return &Object{Metadata: m, Spec: secrets.RedactKeys(o).Spec}
+	return &Object{Metadata: m, Spec: SpecOf(secrets.RedactKeys(o).Spec)}
 }
 
 // readOnlyMetadata lists the metadata fields that the store sets. They are ignored in requests, so that a
@@ -77,7 +79,7 @@ func (w *Write) decodeObject(body any, isNameInBody bool) error {
 	for _, name := range readOnlyMetadata {
 		delete(members["metadata"].(map[string]any), name)
 	}
-	decoded := Object{Spec: intent.NewSpec(kind)}
+	decoded := Object{Spec: SpecOf(intent.NewSpec(kind))}
 	if err := convert(members, &decoded); err != nil {
 		return err
 	}
@@ -98,7 +100,9 @@ func (w *Write) decodeObject(body any, isNameInBody bool) error {
 			w.aliases["/metadata/annotations/"+problem.EscapePointer(userDataPrefix+name)] = "/metadata/" + name
 		}
 	}
-	w.Object = &intent.Object{Path: w.Path, Metadata: m.Metadata, Spec: decoded.Spec}
+	w.Object = &intent.Object{Path: w.Path, Metadata: m.Metadata}
+	w.Object.Spec, w.labelFault = storedSpec(decoded.Spec)
+	w.aliases["/spec/labels"] = "/spec/appLabel"
 	w.Object.Normalize()
 	return nil
 }
@@ -132,7 +136,8 @@ func convert(body, out any) error {
 	}
 	err = json.Unmarshal(text, out)
 	if mismatch, ok := errors.AsType[*json.UnmarshalTypeError](err); ok { // only a number such as 1e99 can cause this
-		pointer := "/" + strings.ReplaceAll(mismatch.Field, ".", "/")
+		names := slices.DeleteFunc(strings.Split(mismatch.Field, "."), token.IsExported) // without the embedded structs
+		pointer := "/" + strings.Join(names, "/")
 		return problem.Malformed(field.Violation{Field: pointer, Message: "must be an integer within the supported range"})
 	}
 	return err

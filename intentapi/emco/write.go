@@ -25,6 +25,7 @@ type Write struct {
 	keepsPlacements bool // see [mergeGroup]
 	aliases         aliasNames
 	nameFault       string
+	labelFault      string // describes an invalid appLabel
 }
 
 // Decode decodes a request. body is nil for a DELETE, and may be modified. The error is a problem with status 400 that
@@ -66,7 +67,7 @@ func (w *Write) Validate(stored *intent.Object) error {
 	}
 	w.Object = secrets.WithStoredKey(stored, w.Object)
 	err := w.Object.Validate()
-	if err == nil && w.nameFault == "" {
+	if err == nil && w.nameFault == "" && w.labelFault == "" {
 		return nil
 	}
 
@@ -74,11 +75,21 @@ func (w *Write) Validate(stored *intent.Object) error {
 	if !isRejection {
 		rejection = &intent.Error{Kind: intent.Invalid, Detail: "the " + w.Path.Kind().Noun() + " is invalid"}
 	}
+	if w.labelFault != "" {
+		rejection.Violations = append(rejection.Violations, field.Violation{Field: "/spec/appLabel", Message: w.labelFault})
+	}
 	if w.nameFault != "" {
 		rejection.Violations = slices.Insert(rejection.Violations, 0, field.Violation{Field: "/metadata/name", Message: w.nameFault})
 	}
 	w.aliases.restoreIn(rejection.Violations)
 	return rejection
+}
+
+// RespellFields changes the fields in a rejection of w's object to the spelling of the request.
+func (w *Write) RespellFields(rejection *intent.Error) {
+	if rejection.Path == w.Path {
+		w.aliases.restoreIn(rejection.Violations)
+	}
 }
 
 // decodePart sets the update for a request to w.Part.

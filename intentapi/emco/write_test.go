@@ -43,7 +43,7 @@ func FuzzDecode(f *testing.F) {
 				return nil, err
 			}
 			shown := ObjectOf(w.Object)
-			shown.Spec = w.Object.Spec // a fingerprint is valid only if its key is stored
+			shown.Spec = SpecOf(w.Object.Spec) // a fingerprint is valid only if its key is stored
 			return manifest.EncodeJSON(shown)
 		}
 

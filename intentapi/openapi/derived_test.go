@@ -29,7 +29,7 @@ func TestDerivedSchemas(t *testing.T) {
 		schema, fields string
 		isValid        bool
 	}{
-		{"Document", named + "kind: Service, spec: {port: 80, clients: [b, {name: c, allow: [GET /]}]}", true},
+		{"Document", named + "kind: Service, spec: {port: 80, protocol: HTTP, clients: [b, {name: c, allow: [GET /]}]}", true},
 		{"Document", named + "kind: Service, spec: {port: http}", false},
 		{"Document", named + "kind: Cluster, spec: {port: 80}", false},
 		{"ClusterPut", "", true},

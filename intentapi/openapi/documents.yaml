@@ -12,68 +12,6 @@ Abort:
   required:
     - percent
     - status
-AccessPointEntry:
-  properties:
-    name:
-      type: string
-      description: The entry's name, which must be unique in its list.
-    action:
-      type: string
-      description: 'Whether matching calls are allowed or denied: ALLOW or DENY. DENY takes precedence over any ALLOW.'
-      x-any-case:
-        - ALLOW
-        - DENY
-    url:
-      items:
-        type: string
-      type: array
-      description: The request paths to match. A path can be exact (`/items`), have a * at one end (`/items/*`), or contain the template segments {*} and {**}. An empty list matches all paths. A DENY also matches everything below a path, and the path with a trailing slash or parameters (`/admin/`, `/admin;x=1`).
-    access:
-      items:
-        type: string
-      type: array
-      description: The HTTP methods to match, such as GET, or * for all methods. Partial wildcards are not supported. An empty list matches all methods. Denying GET also denies HEAD.
-    ports:
-      items:
-        type: integer
-        maximum: 65535
-        minimum: 1
-      type: array
-      description: The pod ports that the access point applies to. Defaults to all of the service's ports.
-    users:
-      items:
-        $ref: '#/components/schemas/User'
-      type: array
-      description: |-
-        The end users that the access point applies to. A user must match at least one entry. A token matches an entry if it comes from the entry's `issuer`, has one of the entry's `subjects` (if any are listed), and has one of the listed values for each of the entry's `claims`. The issuer must be listed in the service's `jwt`.
-
-        TCP and TLS ports carry no tokens. On these ports, an ALLOW with `users` allows nothing, and a DENY with `users` denies all of the client's calls if the port is in `ports`.
-    when:
-      items:
-        $ref: '#/components/schemas/Condition'
-      type: array
-      description: 'Additional conditions. A call must meet all of them. The keys are Istio''s condition keys (https://istio.io/latest/docs/reference/config/security/conditions/): `request.headers[NAME]`, `request.auth.principal`, `request.auth.audiences`, `request.auth.presenter`, `request.auth.claims[NAME]`, `source.ip`, `remote.ip`, `source.namespace`, `source.principal`, `destination.ip`, `destination.port`, `connection.sni` and `experimental.envoy.filters.FILTER[KEY]`. Like `users`, keys that start with `request` require an HTTP port.'
-    description:
-      type: string
-      maxLength: 4096
-      description: A free-form description for people. It has no effect on any cluster.
-    labels:
-      additionalProperties:
-        type: string
-      type: object
-      description: Kubernetes-style labels, at most 64. Cluster selectors match on them, and you can filter lists by them.
-    annotations:
-      additionalProperties:
-        type: string
-      type: object
-      description: 'Data for your own tools, as in Kubernetes: at most 64 entries of 4096 bytes. Annotations have no effect on any cluster.'
-  additionalProperties: false
-  type: object
-  required:
-    - name
-    - action
-    - url
-    - access
 AccessPointSpec:
   properties:
     action:
@@ -86,32 +24,29 @@ AccessPointSpec:
       items:
         type: string
       type: array
-      description: The request paths to match. A path can be exact (`/items`), have a * at one end (`/items/*`), or contain the template segments {*} and {**}. An empty list matches all paths. A DENY also matches everything below a path, and the path with a trailing slash or parameters (`/admin/`, `/admin;x=1`).
+      description: Like a rule's `paths`. An empty list matches all paths.
     access:
       items:
         type: string
       type: array
-      description: The HTTP methods to match, such as GET, or * for all methods. Partial wildcards are not supported. An empty list matches all methods. Denying GET also denies HEAD.
+      description: Like a rule's `methods`. An empty list matches all methods.
     ports:
       items:
         type: integer
         maximum: 65535
         minimum: 1
       type: array
-      description: The pod ports that the access point applies to. Defaults to all of the service's ports.
+      description: Like a rule's `ports`.
     users:
       items:
         $ref: '#/components/schemas/User'
       type: array
-      description: |-
-        The end users that the access point applies to. A user must match at least one entry. A token matches an entry if it comes from the entry's `issuer`, has one of the entry's `subjects` (if any are listed), and has one of the listed values for each of the entry's `claims`. The issuer must be listed in the service's `jwt`.
-
-        TCP and TLS ports carry no tokens. On these ports, an ALLOW with `users` allows nothing, and a DENY with `users` denies all of the client's calls if the port is in `ports`.
+      description: Like a rule's `users`.
     when:
       items:
         $ref: '#/components/schemas/Condition'
       type: array
-      description: 'Additional conditions. A call must meet all of them. The keys are Istio''s condition keys (https://istio.io/latest/docs/reference/config/security/conditions/): `request.headers[NAME]`, `request.auth.principal`, `request.auth.audiences`, `request.auth.presenter`, `request.auth.claims[NAME]`, `source.ip`, `remote.ip`, `source.namespace`, `source.principal`, `destination.ip`, `destination.port`, `connection.sni` and `experimental.envoy.filters.FILTER[KEY]`. Like `users`, keys that start with `request` require an HTTP port.'
+      description: Like a rule's `when`.
   additionalProperties: false
   type: object
   required:
@@ -183,7 +118,7 @@ App:
       additionalProperties:
         type: string
       type: object
-      description: Labels that together select all pods of the app and no others. These labels are required if the app runs a service that does not set `appLabel`.
+      description: Labels that together select all pods of the app and no others. These labels are required if the app runs a service that has no `labels` of its own.
       minProperties: 1
     serviceAccount:
       type: string
@@ -306,24 +241,14 @@ ClientEntryFields:
       description: The calling app. The app's placement determines which clusters receive a route to the service. Defaults to the client's name.
     allow:
       items:
-        type: string
-        pattern: ^([A-Z]+|[*]) [^ ]+$
+        $ref: '#/components/schemas/Rule'
       type: array
-      description: The only calls that the client may make, each as a method and a path, such as `GET /items/*`. The method `*` matches all methods. An empty list allows no calls. If `allow` is omitted and the client has no ALLOW access points, all calls are allowed.
-    accessPoints:
+      description: The only calls that the client may make. If `allow` is omitted, all calls are allowed. An empty list allows no calls. A rule is a method and a path, such as `GET /items/*`, or an object that can also match ports, end users and conditions.
+    deny:
       items:
-        $ref: '#/components/schemas/AccessPointEntry'
+        $ref: '#/components/schemas/Rule'
       type: array
-      description: Rules that deny calls, or that also match ports, end users and conditions.
-    access:
-      type: string
-      enum:
-        - all
-        - listed
-      description: |-
-        Which calls the client may make. With `all`, it may make any call. With `listed`, it may make only the calls that its allow rules (ALLOW access points) match. Deny rules apply in both cases.
-
-        Defaults to `listed` if the client has an allow rule, and to `all` otherwise. A write that deletes the client's last allow rule, or turns it into a deny rule, sets `listed` automatically, unless the same transaction also writes the client.
+      description: The calls that the client may not make, even if `allow` matches them. The rules have the same forms as in `allow`.
     group:
       type: string
       minLength: 1
@@ -332,9 +257,12 @@ ClientEntryFields:
       type: string
       minLength: 1
       description: The project that contains the client's group. Defaults to the service's project. A tenant may refer to another project only if that project lists the service's project in its `clientProjects`.
-    appLabel:
-      type: string
-      description: The label of the calling pods, as key=value, such as `app=frontend`. It overrides the labels that the group specifies for the app. Routes and NetworkPolicies identify the client by its labels.
+    labels:
+      additionalProperties:
+        type: string
+      type: object
+      description: 'The labels of the calling pods, such as `app: frontend`. They override the labels that the group specifies for the app. Routes and NetworkPolicies identify the client by its labels.'
+      minProperties: 1
     serviceAccount:
       type: string
       description: The Kubernetes service account that identifies the client. If neither this field nor the group specifies a service account for the app, the client is identified by namespace only, so every workload in that namespace has the same access.
@@ -356,24 +284,19 @@ ClientEntryFields:
       description: |-
         Makes the client stand for the ingress gateways of each cluster that runs the service, instead of an app. These are the gateways with `role: ingress` in the cluster record, and they are identified by their namespace.
 
-        No route is generated, so callers outside the mesh reach only what your own Gateways and VirtualServices route to the service. To let Meshwright generate the routes instead, use `externalSupport`. A service can't use both. The client may have `allow` and `accessPoints`, but no field that identifies an app. Its calls need no token unless its rules require one, and other clients' `cidrs` don't restrict them.
-    serviceName:
-      type: string
-      description: The client's own Kubernetes Service. It is accepted for compatibility with EMCO, and is not used to identify the caller.
+        No route is generated, so callers outside the mesh reach only what your own Gateways and VirtualServices route to the service. To let Meshwright generate the routes instead, use `externalSupport`. A service can't use both. The client may have `allow` and `deny`, but no field that identifies an app. Its calls need no token unless its rules require one, and other clients' `cidrs` don't restrict them.
+    emco:
+      $ref: '#/components/schemas/EMCOClient'
+      description: What EMCO's API has stored in the client.
     description:
       type: string
       maxLength: 4096
       description: A free-form description for people. It has no effect on any cluster.
-    labels:
-      additionalProperties:
-        type: string
-      type: object
-      description: Kubernetes-style labels, at most 64. Cluster selectors match on them, and you can filter lists by them.
     annotations:
       additionalProperties:
         type: string
       type: object
-      description: 'Data for your own tools, as in Kubernetes: at most 64 entries of 4096 bytes. Annotations have no effect on any cluster.'
+      description: Data for your own tools, like a document's `metadata.annotations`.
   additionalProperties: false
   type: object
   required:
@@ -430,24 +353,6 @@ ClusterMetadata:
   type: object
   required:
     - name
-ClusterReference:
-  anyOf:
-    - type: string
-      description: The name of the cluster. To use a provider other than the default (edge), write PROVIDER/NAME.
-    - $ref: '#/components/schemas/ClusterReferenceFields'
-ClusterReferenceFields:
-  properties:
-    name:
-      type: string
-      description: The name of the cluster. To use a provider other than the default (edge), write PROVIDER/NAME.
-    clusterProvider:
-      type: string
-      description: The provider whose clusters `clusterLabel` selects, such as edge.
-    clusterLabel:
-      type: string
-      description: Selects the provider's clusters that have this EMCO label, which is a name without a value. It can't be combined with `name`.
-  additionalProperties: false
-  type: object
 ClusterSpec:
   properties:
     network:
@@ -627,6 +532,103 @@ Document:
       RoleBinding: '#/components/schemas/RoleBindingDocument'
       Service: '#/components/schemas/ServiceDocument'
     propertyName: kind
+EMCOClient:
+  properties:
+    labels:
+      additionalProperties:
+        type: string
+      type: object
+      description: The `metadata.labels` of the resource on EMCO's paths. They have no effect on any cluster.
+    serviceName:
+      type: string
+      description: The client's own Kubernetes Service. It is not used to identify the caller.
+    access:
+      type: string
+      enum:
+        - implied
+        - all
+      description: How EMCO's paths show the client's `access` field. With `implied`, they omit it although the client has allow rules. With `all`, they show it although the client has no `allow` list. Neither value changes which calls are allowed.
+    ignoredRules:
+      items:
+        $ref: '#/components/schemas/Rule'
+      type: array
+      description: 'The ALLOW access points of a client with `access: all`. They have no effect.'
+  additionalProperties: false
+  type: object
+EMCOClusterReference:
+  properties:
+    clusterProvider:
+      type: string
+      description: The provider of the clusters, such as edge.
+    cluster:
+      type: string
+      description: The name of one cluster. It can't be combined with `clusterLabel`.
+    clusterLabel:
+      type: string
+      description: Selects the provider's clusters that have this label without a value.
+  additionalProperties: false
+  type: object
+  required:
+    - clusterProvider
+EMCOEntry:
+  properties:
+    labels:
+      additionalProperties:
+        type: string
+      type: object
+      description: The `metadata.labels` of the resource on EMCO's paths. They have no effect on any cluster.
+  additionalProperties: false
+  type: object
+EMCOGroup:
+  properties:
+    logicalCloud:
+      type: string
+      description: The name of an EMCO logical cloud. If the project has a logical cloud with this name, the group must use the same namespace, which is then the default.
+    appContexts:
+      items:
+        $ref: '#/components/schemas/AppContext'
+      type: array
+      description: The EMCO deployments whose pods may be running. Meshwright maintains this list, and removes a deployment's placements once EMCO has uninstalled it.
+  additionalProperties: false
+  type: object
+EMCOPlacement:
+  properties:
+    placementIntent:
+      type: string
+      description: The name of this placement in EMCO's API, in the form GENERIC-PLACEMENT-INTENT/APP-INTENT. Defaults to placements/APP.
+    clusters:
+      items:
+        $ref: '#/components/schemas/EMCOClusterReference'
+      type: array
+      description: Additional clusters, in EMCO's format. Unlike `selector`, each label selects clusters on its own, and only within one provider.
+  additionalProperties: false
+  type: object
+EMCORule:
+  properties:
+    labels:
+      additionalProperties:
+        type: string
+      type: object
+      description: The `metadata.labels` of the resource on EMCO's paths. They have no effect on any cluster.
+    emptyLists:
+      items:
+        type: string
+        enum:
+          - access
+          - url
+      type: array
+      description: The fields of the access point that match everything with an empty list instead of `*`.
+  additionalProperties: false
+  type: object
+EMCOSelector:
+  properties:
+    clusters:
+      items:
+        $ref: '#/components/schemas/EMCOClusterReference'
+      type: array
+      description: Additional clusters, in EMCO's format. Unlike `selector`, each label selects clusters on its own, and only within one provider.
+  additionalProperties: false
+  type: object
 External:
   properties:
     externalCerts:
@@ -663,7 +665,7 @@ ExternalServiceDocument:
       description: |-
         The external service is available only to the group's namespace, on the clusters where the app runs.
 
-        External services with the same host in the same namespace and cluster share one ServiceEntry, so they must have the same `resolution`, `endpoints` and `egressGateway`. If they also have the same port, they must use the same protocol, and must either all originate TLS with the same `sni` or not originate TLS at all. Their credentials may differ only if their `appLabel` differs.
+        External services with the same host in the same namespace and cluster share one ServiceEntry, so they must have the same `resolution`, `endpoints` and `egressGateway`. If they also have the same port, they must use the same protocol, and must either all originate TLS with the same `sni` or not originate TLS at all. Their credentials may differ only if their `labels` differ.
 
         The host must not be a service's global name or Kubernetes name, and must not appear in an IstioResource's ServiceEntry on the same cluster.
     state:
@@ -682,12 +684,15 @@ ExternalServiceSpec:
     app:
       type: string
       description: The app that calls the external service. The app's placement determines which clusters receive the configuration.
-    appLabel:
-      type: string
+    labels:
+      additionalProperties:
+        type: string
+      type: object
       description: |-
-        The label of the calling pods, as key=value, such as `app=checkout`. The labels that the group specifies for the app are not used here.
+        The labels of the calling pods, such as `app: checkout`. The labels that the group specifies for the app are not used here.
 
         This field is required if `tls` has certificates or a `credentialName` and the calls don't go through an egress gateway, because Istio provides a Secret only to sidecars that are selected by label. Other pods in the namespace originate TLS without the credentials. If the calls go through an egress gateway, the gateway refuses calls from those other pods.
+      minProperties: 1
     externalServiceName:
       type: string
       minLength: 1
@@ -747,7 +752,7 @@ ExternalServiceSpec:
       description: |-
         Sends the calls through the cluster's egress gateway (the gateway with `role: egress`). Sidecars connect with mutual TLS to the `https` port of the Kubernetes Service that has the gateway's name and namespace. Calls never bypass the gateway: on a cluster without one, they fail, and the status explains why.
 
-        The gateway admits only the app's pods, identified by `appLabel` and by the service account that the group specifies for the app. If neither is known, the gateway admits all pods in the namespace, or no pods if a client certificate is configured.
+        The gateway admits only the app's pods, identified by `labels` and by the service account that the group specifies for the app. If neither is known, the gateway admits all pods in the namespace, or no pods if a client certificate is configured.
   additionalProperties: false
   type: object
   required:
@@ -1100,7 +1105,7 @@ GroupSpec:
     namespace:
       type: string
       minLength: 1
-      description: The Kubernetes namespace in which the group's apps run. Must be a DNS-1123 label. Defaults to the name of the project, or to the namespace of the logical cloud.
+      description: The Kubernetes namespace in which the group's apps run. Must be a DNS-1123 label. Defaults to the name of the project.
     apps:
       additionalProperties:
         $ref: '#/components/schemas/App'
@@ -1148,14 +1153,9 @@ GroupSpec:
         - Priorities that place a less specific route before a more specific route.
 
         For GRPC, only exact paths, header matches and header changes are supported. Timeouts require Istio 1.24, mirrors require 1.26, and redirects with status 303, 307 or 308 require 1.30.
-    logicalCloud:
-      type: string
-      description: The name of an EMCO logical cloud. If the project has a logical cloud with this name, the group must use the same namespace.
-    appContexts:
-      items:
-        $ref: '#/components/schemas/AppContext'
-      type: array
-      description: The EMCO deployments whose pods may be running. Meshwright maintains this list, and removes a deployment's placements once EMCO has uninstalled it.
+    emco:
+      $ref: '#/components/schemas/EMCOGroup'
+      description: What EMCO has stored in the group.
   additionalProperties: false
   type: object
 HTTPCookie:
@@ -1246,7 +1246,7 @@ InboundSpec:
       description: The app that runs the service. The app's placement in the group determines which clusters serve it. Defaults to the document's name.
     appLabel:
       type: string
-      description: The label of the serving pods, as key=value, such as `app=catalog`. It overrides the labels that the group specifies for the app, and is required if the group specifies none.
+      description: The document's `labels`, as key=value, such as `app=catalog`. Separate several labels with commas.
     serviceName:
       type: string
       minLength: 1
@@ -1259,7 +1259,7 @@ InboundSpec:
     protocol:
       type: string
       minLength: 1
-      description: 'The port''s protocol: HTTP, HTTP2, GRPC, GRPC-WEB, HTTPS, TLS, TCP, MONGO, MYSQL, REDIS or UDP (case-insensitive). UDP requires `serviceMesh: none`, because sidecars do not proxy UDP. Defaults to TCP, or to HTTP if the document has rules that require HTTP.'
+      description: 'The port''s protocol: HTTP, HTTP2, GRPC, GRPC-WEB, HTTPS, TLS, TCP, MONGO, MYSQL, REDIS or UDP (case-insensitive). UDP requires `serviceMesh: none`, because sidecars do not proxy UDP. Defaults to TCP. It is required with `externalSupport`, and if the document has rules, routes or settings that only work for HTTP.'
       x-any-case:
         - GRPC
         - GRPC-WEB
@@ -1376,12 +1376,11 @@ InboundSpec:
       description: |-
         The issuers of the end-user tokens (JWTs) that the service accepts. The service must have an HTTP port.
 
-        A call with a token from any other issuer is refused. By default, a token is optional. A call requires a token if every allow rule (access point) that could admit it sets `users`. Calls from outside the mesh usually also require a token (see `externalSupport`).
+        A call with a token from any other issuer is refused. By default, a token is optional. A call requires a token if every allow rule that could admit it sets `users`. Calls from outside the mesh usually also require a token (see `externalSupport`).
 
         Specify the issuer's public keys inline in `jwks`, or by URL in `jwksUri`. The hub fetches `jwksUri` periodically and delivers the keys with the configuration. If a fetch fails, the status reports a problem and the last good keys stay in use. If the URL's host is a Kubernetes Service name (NAME.NAMESPACE.svc), each cluster's istiod fetches the keys instead.
     istio:
-      $ref: '#/components/schemas/LegacyIstio'
-      description: A legacy form of `trafficPolicy` and `management`. Meshwright reads it as if you had written those fields.
+      $ref: '#/components/schemas/InboundIstio'
   additionalProperties: false
   type: object
   required:
@@ -1478,7 +1477,7 @@ IstioResourceSpec:
   properties:
     clusters:
       items:
-        $ref: '#/components/schemas/ClusterReference'
+        type: string
       type: array
       description: The clusters, each as NAME or PROVIDER/NAME. Each listed cluster must exist.
     selector:
@@ -1490,6 +1489,9 @@ IstioResourceSpec:
     resource:
       $ref: '#/components/schemas/KubernetesObject'
       description: The Kubernetes object to deliver. Its spec is validated with Istio's own rules.
+    emco:
+      $ref: '#/components/schemas/EMCOSelector'
+      description: What EMCO's API has stored in the IstioResource.
   additionalProperties: false
   type: object
   required:
@@ -1559,22 +1561,6 @@ KubernetesObject:
     - apiVersion
     - kind
     - metadata
-LegacyIstio:
-  properties:
-    loadbalancing:
-      $ref: '#/components/schemas/LoadBalancing'
-      description: The legacy name of `trafficPolicy.loadBalancing`.
-    circuitBreaking:
-      $ref: '#/components/schemas/CircuitBreaking'
-      description: The legacy name of `trafficPolicy.circuitBreaking`.
-    mutualTLS:
-      type: string
-      description: The legacy name of `management.tlsType`. It also accepts true for MUTUAL and false for NONE.
-    sidecar-proxy:
-      type: string
-      description: 'The legacy name of `management.sidecarProxy`: yes or no. It also accepts true and false.'
-  additionalProperties: false
-  type: object
 LoadBalancing:
   properties:
     type:
@@ -1765,10 +1751,7 @@ OutboundSpec:
       description: The app that calls the external service. The app's placement determines which clusters receive the configuration.
     appLabel:
       type: string
-      description: |-
-        The label of the calling pods, as key=value, such as `app=checkout`. The labels that the group specifies for the app are not used here.
-
-        This field is required if `tls` has certificates or a `credentialName` and the calls don't go through an egress gateway, because Istio provides a Secret only to sidecars that are selected by label. Other pods in the namespace originate TLS without the credentials. If the calls go through an egress gateway, the gateway refuses calls from those other pods.
+      description: The document's `labels`, as key=value, such as `app=catalog`. Separate several labels with commas.
     externalServiceName:
       type: string
       minLength: 1
@@ -1828,7 +1811,7 @@ OutboundSpec:
       description: |-
         Sends the calls through the cluster's egress gateway (the gateway with `role: egress`). Sidecars connect with mutual TLS to the `https` port of the Kubernetes Service that has the gateway's name and namespace. Calls never bypass the gateway: on a cluster without one, they fail, and the status explains why.
 
-        The gateway admits only the app's pods, identified by `appLabel` and by the service account that the group specifies for the app. If neither is known, the gateway admits all pods in the namespace, or no pods if a client certificate is configured.
+        The gateway admits only the app's pods, identified by `labels` and by the service account that the group specifies for the app. If neither is known, the gateway admits all pods in the namespace, or no pods if a client certificate is configured.
   additionalProperties: false
   type: object
   required:
@@ -1846,7 +1829,7 @@ Placement:
       description: The names of the apps. An app can appear in only one placement.
     clusters:
       items:
-        $ref: '#/components/schemas/ClusterReference'
+        type: string
       type: array
       description: The clusters, each as NAME or PROVIDER/NAME. Each listed cluster must exist.
     selector:
@@ -1862,9 +1845,9 @@ Placement:
         - ambient
         - mixed
       description: The app's data plane mode on all of its clusters. Defaults to the group's `dataPlane`.
-    placementIntent:
-      type: string
-      description: The name of this placement in EMCO's API, in the form GENERIC-PLACEMENT-INTENT/APP-INTENT. Defaults to placements/APP.
+    emco:
+      $ref: '#/components/schemas/EMCOPlacement'
+      description: What EMCO's API has stored in the placement.
   additionalProperties: false
   type: object
   required:
@@ -2193,16 +2176,14 @@ RouteEntry:
       type: string
       maxLength: 4096
       description: A free-form description for people. It has no effect on any cluster.
-    labels:
-      additionalProperties:
-        type: string
-      type: object
-      description: Kubernetes-style labels, at most 64. Cluster selectors match on them, and you can filter lists by them.
     annotations:
       additionalProperties:
         type: string
       type: object
-      description: 'Data for your own tools, as in Kubernetes: at most 64 entries of 4096 bytes. Annotations have no effect on any cluster.'
+      description: Data for your own tools, like a document's `metadata.annotations`.
+    emco:
+      $ref: '#/components/schemas/EMCOEntry'
+      description: What EMCO's API has stored in the route.
   additionalProperties: false
   type: object
   required:
@@ -2251,6 +2232,64 @@ RouteSpec:
     cors:
       $ref: '#/components/schemas/CORS'
       description: The cross-origin resource sharing (CORS) policy, for calls that browsers make from pages on other origins.
+  additionalProperties: false
+  type: object
+Rule:
+  anyOf:
+    - type: string
+      pattern: ^([A-Z]+|[*]) [^ ]+$
+      description: A method and a path, such as `GET /items/*`. The method `*` matches all methods, and the path `*` all paths.
+    - $ref: '#/components/schemas/RuleFields'
+RuleFields:
+  properties:
+    name:
+      type: string
+      minLength: 1
+      description: 'The name by which messages refer to the rule. It must be unique within the client. Rules in the long form are numbered by default: allow-1, allow-2, deny-1, and so on.'
+    methods:
+      items:
+        type: string
+      type: array
+      minItems: 1
+      description: The HTTP methods to match, such as GET. Defaults to all methods. Denying GET also denies HEAD.
+    paths:
+      items:
+        type: string
+      type: array
+      minItems: 1
+      description: The request paths to match. A path can be exact (`/items`), have a * at one end (`/items/*`), or contain the template segments {*} and {**}. Defaults to all paths. A deny rule also matches everything below a path, and the path with a trailing slash or parameters (`/admin/`, `/admin;x=1`).
+    ports:
+      items:
+        type: integer
+        maximum: 65535
+        minimum: 1
+      type: array
+      description: The pod ports that the rule applies to. Defaults to all of the service's ports.
+    users:
+      items:
+        $ref: '#/components/schemas/User'
+      type: array
+      description: |-
+        The end users that the rule applies to. A user must match at least one entry. A token matches an entry if it comes from the entry's `issuer`, has one of the entry's `subjects` (if any are listed), and has one of the listed values for each of the entry's `claims`. The issuer must be listed in the service's `jwt`.
+
+        TCP and TLS ports carry no tokens. On these ports, an allow rule with `users` allows nothing, and a deny rule with `users` denies all of the client's calls if the port is in `ports`.
+    when:
+      items:
+        $ref: '#/components/schemas/Condition'
+      type: array
+      description: 'Additional conditions. A call must meet all of them. The keys are Istio''s condition keys (https://istio.io/latest/docs/reference/config/security/conditions/): `request.headers[NAME]`, `request.auth.principal`, `request.auth.audiences`, `request.auth.presenter`, `request.auth.claims[NAME]`, `source.ip`, `remote.ip`, `source.namespace`, `source.principal`, `destination.ip`, `destination.port`, `connection.sni` and `experimental.envoy.filters.FILTER[KEY]`. Like `users`, keys that start with `request` require an HTTP port.'
+    description:
+      type: string
+      maxLength: 4096
+      description: A free-form description for people. It has no effect on any cluster.
+    annotations:
+      additionalProperties:
+        type: string
+      type: object
+      description: Data for your own tools, like a document's `metadata.annotations`.
+    emco:
+      $ref: '#/components/schemas/EMCORule'
+      description: What EMCO's API has stored in the access point that this rule stands for.
   additionalProperties: false
   type: object
 Selector:
@@ -2311,9 +2350,12 @@ ServiceDocumentSpec:
       type: string
       minLength: 1
       description: The app that runs the service. The app's placement in the group determines which clusters serve it. Defaults to the document's name.
-    appLabel:
-      type: string
-      description: The label of the serving pods, as key=value, such as `app=catalog`. It overrides the labels that the group specifies for the app, and is required if the group specifies none.
+    labels:
+      additionalProperties:
+        type: string
+      type: object
+      description: 'The labels of the serving pods, such as `app: catalog`. They override the labels that the group specifies for the app, and are required if the group specifies none.'
+      minProperties: 1
     serviceName:
       type: string
       minLength: 1
@@ -2326,7 +2368,7 @@ ServiceDocumentSpec:
     protocol:
       type: string
       minLength: 1
-      description: 'The port''s protocol: HTTP, HTTP2, GRPC, GRPC-WEB, HTTPS, TLS, TCP, MONGO, MYSQL, REDIS or UDP (case-insensitive). UDP requires `serviceMesh: none`, because sidecars do not proxy UDP. Defaults to TCP, or to HTTP if the document has rules that require HTTP.'
+      description: 'The port''s protocol: HTTP, HTTP2, GRPC, GRPC-WEB, HTTPS, TLS, TCP, MONGO, MYSQL, REDIS or UDP (case-insensitive). UDP requires `serviceMesh: none`, because sidecars do not proxy UDP. Defaults to TCP. It is required with `externalSupport`, and if the document has rules, routes or settings that only work for HTTP.'
       x-any-case:
         - GRPC
         - GRPC-WEB
@@ -2443,12 +2485,9 @@ ServiceDocumentSpec:
       description: |-
         The issuers of the end-user tokens (JWTs) that the service accepts. The service must have an HTTP port.
 
-        A call with a token from any other issuer is refused. By default, a token is optional. A call requires a token if every allow rule (access point) that could admit it sets `users`. Calls from outside the mesh usually also require a token (see `externalSupport`).
+        A call with a token from any other issuer is refused. By default, a token is optional. A call requires a token if every allow rule that could admit it sets `users`. Calls from outside the mesh usually also require a token (see `externalSupport`).
 
         Specify the issuer's public keys inline in `jwks`, or by URL in `jwksUri`. The hub fetches `jwksUri` periodically and delivers the keys with the configuration. If a fetch fails, the status reports a problem and the last good keys stay in use. If the URL's host is a Kubernetes Service name (NAME.NAMESPACE.svc), each cluster's istiod fetches the keys instead.
-    istio:
-      $ref: '#/components/schemas/LegacyIstio'
-      description: A legacy form of `trafficPolicy` and `management`. Meshwright reads it as if you had written those fields.
     clients:
       items:
         $ref: '#/components/schemas/ClientEntry'

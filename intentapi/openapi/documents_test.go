@@ -46,16 +46,18 @@ func TestDocumentSchemas(t *testing.T) {
 	for name, schema := range maps.Clone(schemas) {
 		completeStruct(t, types[name], schema)
 		if short, isShort := reflect.TypeAssert[v1.Shorthand](reflect.Zero(types[name])); isShort {
-			text := &jsonschema.Schema{Type: "string", Description: schema.Properties.Value(short.ShortField()).Description}
+			field, _ := types[name].FieldByName(short.ShortField())
+			text := &jsonschema.Schema{Type: "string", Pattern: field.Tag.Get("pattern"), Description: reflector.CommentMap[types[name].PkgPath()+"."+name+"."+field.Name]}
 			schemas[name+"Fields"] = schema // generators of clients need a name for it
 			schemas[name] = &jsonschema.Schema{AnyOf: []*jsonschema.Schema{text, {Ref: schemaPrefix + name + "Fields"}}}
 		}
 	}
 	schemas["Document"] = documentUnion()
-	schemas["InboundSpec"] = requiring(schemas["ServiceSpec"], "app", "serviceName", "port", "protocol")
-	schemas["InboundPort"] = requiring(schemas["ServicePort"], "port", "protocol")
+	schemas["InboundSpec"] = emcoSchema(schemas["ServiceSpec"], "app", "serviceName", "port", "protocol")
+	schemas["InboundSpec"].Properties.Set("istio", &jsonschema.Schema{Ref: schemaPrefix + "InboundIstio"})
+	schemas["InboundPort"] = emcoSchema(schemas["ServicePort"], "port", "protocol")
 	schemas["InboundSpec"].Properties.Value("ports").Items.Ref = schemaPrefix + "InboundPort"
-	schemas["OutboundSpec"] = requiring(schemas["ExternalServiceSpec"], "app", "externalServiceName", "port", "protocol")
+	schemas["OutboundSpec"] = emcoSchema(schemas["ExternalServiceSpec"], "app", "externalServiceName", "port", "protocol")
 	delete(schemas, "ServiceSpec")
 	golden.Check(t, "intentapi/openapi/documents.yaml", "# Generated from the types in api/v1. To update this file, run: make generate\n"+formatSchemas(t, schemas))
 }
@@ -118,10 +120,18 @@ func documentUnion() *jsonschema.Schema {
 	return union
 }
 
-// requiring returns a copy of a spec's schema for EMCO's paths, on which the named fields have no defaults.
-func requiring(spec *jsonschema.Schema, names ...string) *jsonschema.Schema {
+// emcoSchema returns a copy of a spec's schema for EMCO's paths. There, the required fields have no defaults, and
+// appLabel replaces labels.
+func emcoSchema(spec *jsonschema.Schema, required ...string) *jsonschema.Schema {
 	out := *spec
-	out.Required = names
+	out.Required, out.Properties = required, jsonschema.NewProperties()
+	for pair := spec.Properties.Oldest(); pair != nil; pair = pair.Next() {
+		if pair.Key == "labels" {
+			out.Properties.Set("appLabel", &jsonschema.Schema{Type: "string", Description: "The document's `labels`, as key=value, such as `app=catalog`. Separate several labels with commas."})
+		} else {
+			out.Properties.Set(pair.Key, pair.Value)
+		}
+	}
 	return &out
 }
 

@@ -1195,6 +1195,15 @@ components:
             Accepted aliases: `application` and `appName` for `app`, `servicename` for `serviceName`, `externalname` for
             `externalName`, and `external-support` for `externalSupport`. `port` may be a string of digits. Aliases are
             replaced with the canonical names when the object is written.
+    InboundIstio:
+      type: object
+      additionalProperties: false
+      description: 'Another form of `trafficPolicy` and `management`. Meshwright reads it as if you had written those fields.'
+      properties:
+        loadbalancing: { $ref: '#/components/schemas/LoadBalancing', description: 'Stands for `trafficPolicy.loadBalancing`.' }
+        circuitBreaking: { $ref: '#/components/schemas/CircuitBreaking', description: 'Stands for `trafficPolicy.circuitBreaking`.' }
+        mutualTLS: { type: string, description: 'Stands for `management.tlsType`. It also accepts true for MUTUAL and false for NONE.' }
+        sidecar-proxy: { type: string, description: 'Stands for `management.sidecarProxy`: yes or no. It also accepts true and false.' }
     Client:
       type: object
       required: [metadata, spec]

@@ -96,7 +96,7 @@ func TestStaleCopyWarningByWrite(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			h := newHub(t)
 			h.MustApply(t, h.directCluster(0, v1.DeliverBoth), fleettest.PutOp(t, external, &v1.ExternalServiceSpec{
-				App: "server", AppLabel: "app=server0", ExternalServiceName: "pay.example.com", Port: 443, Protocol: "TLS",
+				App: "server", Labels: map[string]string{"app": "server0"}, ExternalServiceName: "pay.example.com", Port: 443, Protocol: "TLS",
 			}))
 			if got := h.mustSubmit(test.options, test.op).Warnings; !slices.Equal(got, test.want) {
 				t.Errorf("got %q, want %q", got, test.want)

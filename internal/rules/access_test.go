@@ -13,13 +13,13 @@ import (
 // field must be set to "listed", unless the transaction also contains the client's document.
 func TestListedAccess(t *testing.T) {
 	const service = "G/web/S/cart"
-	client := putOp(lengthen(service+"/K/front"), &intent.ClientSpec{App: "front", AppLabel: "app=front"}, nil)
+	client := putOp(lengthen(service+"/K/front"), &intent.ClientSpec{App: "front", Labels: map[string]string{"app": "front"}}, nil)
 	allow := func(name string) intent.Op {
-		return putOp(lengthen(service+"/K/front/A/"+name), &v1.AccessPointSpec{Action: v1.Allow, URL: []string{"/" + name}}, nil)
+		return putOp(lengthen(service+"/K/front/A/"+name), &v1.AccessPointSpec{Action: v1.Allow, Access: []string{}, URL: []string{"/" + name}}, nil)
 	}
 	unlimited := mustApply(t, state.New(), transaction(
 		putOp(lengthen("G/web"), &intent.GroupSpec{Namespace: "shop"}, nil),
-		putOp(lengthen(service), &v1.ServiceSpec{App: "cart", AppLabel: "app=cart", ServiceName: "cart", Port: 80, Protocol: "HTTP"}, nil),
+		putOp(lengthen(service), &v1.ServiceSpec{App: "cart", Labels: map[string]string{"app": "cart"}, ServiceName: "cart", Port: 80, Protocol: "HTTP"}, nil),
 		client,
 	))
 	limited := mustApply(t, unlimited, transaction(allow("read")))

@@ -59,13 +59,13 @@ func benchGroup(i int) *intent.GroupSpec {
 }
 
 func benchService(i int) *v1.ServiceSpec {
-	spec := &v1.ServiceSpec{App: "cart", AppLabel: "app=cart", ServiceName: fmt.Sprint("service-", i), Port: 8080, Protocol: "HTTP"}
+	spec := &v1.ServiceSpec{App: "cart", Labels: map[string]string{"app": "cart"}, ServiceName: fmt.Sprint("service-", i), Port: 8080, Protocol: "HTTP"}
 	spec.Normalize()
 	return spec
 }
 
 func benchClient() *intent.ClientSpec {
-	return &intent.ClientSpec{App: "front", AppLabel: "app=front", ServiceName: "front", Namespaces: []string{"front"}, CIDRs: []string{}, ServiceAccount: "front"}
+	return &intent.ClientSpec{App: "front", Labels: map[string]string{"app": "front"}, ServiceName: "front", Namespaces: []string{"front"}, CIDRs: []string{}, ServiceAccount: "front"}
 }
 
 var benchSizes = []int{10, 1_000, 100_000}

@@ -85,7 +85,7 @@ func revokeOp(client string) intent.Op {
 }
 
 func TestServiceIsStoredAsOneObject(t *testing.T) {
-	const spec = "port: 80, clients: [z, {name: b, allow: []}, {name: a, allow: [GET /]}], routes: [{name: r, timeout: 1s}]"
+	const spec = "port: 80, protocol: HTTP, clients: [z, {name: b, allow: []}, {name: a, allow: [GET /]}], routes: [{name: r, timeout: 1s}]"
 	s := catalogState(t)
 	d, err := Decide(s, transaction(documentOps(t, s, spec)...))
 	if err != nil {
@@ -114,7 +114,7 @@ func TestServiceIsStoredAsOneObject(t *testing.T) {
 
 // TestChangesOfDocument checks what a write reports by entry, by document, and in the history.
 func TestChangesOfDocument(t *testing.T) {
-	const spec = "port: 80, clients: [{name: z, allow: [GET /]}, a]"
+	const spec = "port: 80, protocol: HTTP, clients: [{name: z, allow: [GET /]}, a]"
 	s := withDocument(t, catalogState(t), spec)
 	for name, test := range map[string]struct {
 		ops              []intent.Op
@@ -123,16 +123,16 @@ func TestChangesOfDocument(t *testing.T) {
 	}{
 		"an edited client": {
 			ops:  []intent.Op{clientOp("a", intent.ClientSpec{ServiceAccount: "jobs"})},
-			want: "port: 80, clients: [{name: z, allow: [GET /]}, {name: a, serviceAccount: jobs}]", changed: []intent.Path{"/clients/a"},
+			want: "port: 80, protocol: HTTP, clients: [{name: z, allow: [GET /]}, {name: a, serviceAccount: jobs}]", changed: []intent.Path{"/clients/a"},
 		},
 		"a document with an edited client": {
-			want: "port: 80, clients: [{name: z, allow: [GET /]}, {name: a, serviceAccount: jobs}]", changed: []intent.Path{"/clients/a"},
+			want: "port: 80, protocol: HTTP, clients: [{name: z, allow: [GET /]}, {name: a, serviceAccount: jobs}]", changed: []intent.Path{"/clients/a"},
 		},
 		"a document in another order":  {want: "port: 80, protocol: HTTP, clients: [a, {name: z, allow: [GET /]}]"},
-		"a document with another port": {want: "port: 81, clients: [{name: z, allow: [GET /]}, a]", changed: []intent.Path{""}},
+		"a document with another port": {want: "port: 81, protocol: HTTP, clients: [{name: z, allow: [GET /]}, a]", changed: []intent.Path{""}},
 		"a removed client": {
 			ops:  []intent.Op{revokeOp("a")},
-			want: "port: 80, clients: [{name: z, allow: [GET /]}]", changed: []intent.Path{"/clients/a"}, deleted: []intent.Path{"/clients/a"},
+			want: "port: 80, protocol: HTTP, clients: [{name: z, allow: [GET /]}]", changed: []intent.Path{"/clients/a"}, deleted: []intent.Path{"/clients/a"},
 		},
 		"the last HTTP rule": {
 			ops:     []intent.Op{deleteOp(catalog + "/clients/z/access-points/allow-get")},
@@ -187,7 +187,7 @@ func TestChangesOfDocument(t *testing.T) {
 }
 
 func TestLastAllowAccessPointLeavesClientRestricted(t *testing.T) {
-	s := withDocument(t, catalogState(t), "port: 80, clients: [{name: a, accessPoints: [{name: read, action: ALLOW, access: [GET], url: [/]}]}]")
+	s := withDocument(t, catalogState(t), "port: 80, protocol: HTTP, clients: [{name: a, emco: {access: implied}, allow: [{name: read, methods: [GET], paths: [/]}]}]")
 	s = mustApply(t, s, transaction(deleteOp(catalog+"/clients/a/access-points/read")))
 	checkDocument(t, s, "port: 80, protocol: HTTP, clients: [{name: a, allow: []}]")
 }

@@ -60,7 +60,7 @@ func TestGroupClients(t *testing.T) {
 		func() { m.MustApply(t, rules.OpsToRestore(m.State(), before, group)...) },
 		func() { m.Restore(t, before) },
 	} {
-		m.MustApply(t, fleettest.PutOp(t, scraper, &intent.ClientSpec{App: "scraper", AppLabel: "app=scraper", Access: v1.AccessListed}))
+		m.MustApply(t, fleettest.PutOp(t, scraper, &intent.ClientSpec{App: "scraper", Labels: map[string]string{"app": "scraper"}, Access: v1.AccessListed}))
 		expect(m.State(), "in0 backup all", "in0 scraper listed", "in1 backup all")
 		remove()
 		expect(m.State(), inherited...)

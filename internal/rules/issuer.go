@@ -37,5 +37,5 @@ func (tx *txn) checkIssuers(o *intent.Object, spec *v1.ServiceSpec) error {
 			}
 		}
 	}
-	return conflictError(&v, "an access point still depends on a token issuer")
+	return conflictError(&v, "a rule still depends on a token issuer")
 }

@@ -86,7 +86,7 @@ func randomSpec(t *rapid.T, p intent.Path) intent.Spec {
 		}
 		return g
 	case intent.KindService:
-		in := &v1.ServiceSpec{App: name("app"), AppLabel: "app=x", ServiceName: name("service"), Port: 80, Protocol: "HTTP"}
+		in := &v1.ServiceSpec{App: name("app"), Labels: map[string]string{"app": "x"}, ServiceName: name("service"), Port: 80, Protocol: "HTTP"}
 		if rapid.IntRange(0, 3).Draw(t, "protocol") == 0 {
 			in.Protocol = "TCP"
 		}
@@ -103,7 +103,7 @@ func randomSpec(t *rapid.T, p intent.Path) intent.Spec {
 		}
 		return in
 	case intent.KindClient:
-		c := &intent.ClientSpec{App: name("app"), AppLabel: "app=x", Namespaces: []string{}, CIDRs: []string{}}
+		c := &intent.ClientSpec{App: name("app"), Labels: map[string]string{"app": "x"}, Namespaces: []string{}, CIDRs: []string{}}
 		if rapid.Bool().Draw(t, "guest") {
 			c.Group = &intent.GroupRef{Project: "p", Group: rapid.SampledFrom(someGroups).Draw(t, "group")}
 		}

@@ -170,7 +170,7 @@ func TestIsRevocation(t *testing.T) {
 		"a client over a wider group":            {ops{groupWide(), c, read}, ops{remove(c)}, false},
 		"a wider group-wide client":              {ops{groupWide("GET /b")}, ops{groupWide()}, false},
 		"the last rule, without a limit":         {ops{c, read}, ops{c, remove(read)}, false},
-		"a rule that names only a port":          {ops{c, read}, ops{putOp(read.Path+"-port", &v1.AccessPointSpec{Action: v1.Allow, Ports: []int{80}}, nil)}, false},
+		"a rule that names only a port":          {ops{c, read}, ops{putOp(read.Path+"-port", &v1.AccessPointSpec{Action: v1.Allow, Access: []string{}, URL: []string{}, Ports: []int{80}}, nil)}, false},
 		"a blocked client without its DENY rule": {ops{c, deny, client("d", intent.ClientSpec{})}, ops{client("c", intent.ClientSpec{Access: v1.AccessListed}), remove(deny)}, false},
 		"another method":                         {ops{c, read}, ops{rule("read", v1.Allow, "*", "/b")}, false},
 		"a deleted DENY rule":                    {ops{c, deny}, ops{remove(deny)}, false},

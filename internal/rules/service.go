@@ -97,7 +97,7 @@ func (tx *txn) checkPodLabels(service *intent.Object) error {
 	}
 	var v field.Violations
 	app := service.ServiceSpec().App
-	v.In("spec").Add("app %s has no labels: copy the selector of its Kubernetes Service to %s as apps: {%s: {labels: {KEY: VALUE}}}, or set appLabel",
+	v.In("spec").Add("app %s has no labels: copy the selector of its Kubernetes Service to %s as apps: {%s: {labels: {KEY: VALUE}}}, or set the service's labels",
 		app, document.Mention(service.Path.Group()), app)
 	return intent.ErrorOf(intent.Invalid, &v, "the service selects no pods")
 }

@@ -55,7 +55,7 @@ func allPaths(s *state.State) []intent.Path {
 
 const serviceAt = intent.Path("/v2/projects/p/groups/g/services/i")
 
-// TestChildLimit checks that the number of access points is limited for
+// TestChildLimit checks that the number of rules is limited for
 // each client separately.
 func TestChildLimit(t *testing.T) {
 	st, at := state.New(), serviceAt.Group()
@@ -71,7 +71,7 @@ func TestChildLimit(t *testing.T) {
 	}
 	for _, err := range []error{
 		put(at, `{"namespace":"shop"}`),
-		put(serviceAt, `{"app":"a","appLabel":"a=b","serviceName":"i","port":80,"protocol":"HTTP"}`),
+		put(serviceAt, `{"app":"a","labels":{"a":"b"},"serviceName":"i","port":80,"protocol":"HTTP"}`),
 		put(serviceAt+"/clients/a", `{"app":"a"}`),
 		put(serviceAt+"/clients/b", `{"app":"b"}`),
 	} {
@@ -80,18 +80,18 @@ func TestChildLimit(t *testing.T) {
 		}
 	}
 	for i := range 200 {
-		if err := put(serviceAt+intent.Path(fmt.Sprint("/clients/a/access-points/", i)), `{"action":"ALLOW"}`); err != nil {
+		if err := put(serviceAt+intent.Path(fmt.Sprint("/clients/a/access-points/", i)), `{"action":"ALLOW","access":[],"url":[]}`); err != nil {
 			t.Fatal(err)
 		}
 	}
-	if err := put(serviceAt+"/clients/a/access-points/7", `{"action":"DENY"}`); err != nil {
+	if err := put(serviceAt+"/clients/a/access-points/7", `{"action":"DENY","access":[],"url":[]}`); err != nil {
 		t.Errorf("an existing access point can't be replaced: %v", err)
 	}
-	if err := put(serviceAt+"/clients/b/access-points/x", `{"action":"ALLOW"}`); err != nil {
+	if err := put(serviceAt+"/clients/b/access-points/x", `{"action":"ALLOW","access":[],"url":[]}`); err != nil {
 		t.Errorf("another client can't have an access point: %v", err)
 	}
 	want := "the limit of 200 objects of this kind in this client has been reached"
-	if err := put(serviceAt+"/clients/a/access-points/x", `{"action":"ALLOW"}`); err == nil || err.(*intent.Error).Detail != want || err.(*intent.Error).Kind != intent.Conflict {
+	if err := put(serviceAt+"/clients/a/access-points/x", `{"action":"ALLOW","access":[],"url":[]}`); err == nil || err.(*intent.Error).Detail != want || err.(*intent.Error).Kind != intent.Conflict {
 		t.Errorf("one access point more than the maximum: %v, want %s", err, want)
 	}
 }

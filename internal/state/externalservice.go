@@ -2,6 +2,7 @@ package state
 
 import (
 	"iter"
+	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -93,8 +94,8 @@ func checkSharedPort(o *v1.ExternalServiceSpec, v *field.Violations, other *inte
 		v.In("protocol").Add("%s uses %s for port %d on cluster %s: a port can have only one protocol in a namespace", document.Mention(other.Path), theirs.Protocol, o.Port, cluster)
 	case o.ServerName() != theirs.ServerName():
 		v.In("tls").Add("%s has different TLS settings for port %d on cluster %s: external services that share a host and port in a namespace must all originate TLS with the same sni, or all not originate TLS", document.Mention(other.Path), o.Port, cluster)
-	case o.AppLabel == theirs.AppLabel && !o.HasSameCredentials(theirs):
-		v.In("appLabel").Add("%s has different credentials for port %d on cluster %s: use a different appLabel for each app", document.Mention(other.Path), o.Port, cluster)
+	case maps.Equal(o.Labels, theirs.Labels) && !o.HasSameCredentials(theirs):
+		v.In("labels").Add("%s has different credentials for port %d on cluster %s: use different labels for each app", document.Mention(other.Path), o.Port, cluster)
 	}
 }
 

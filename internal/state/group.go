@@ -17,14 +17,14 @@ func (s *State) Namespace(p intent.Path) string {
 	return ""
 }
 
-// PodLabels returns the pod labels of a service or client, in the form of [intent.FormatLabels]: its appLabel,
+// PodLabels returns the pod labels of a service or client, in the form of [intent.FormatLabels]: its own labels,
 // or else its app's labels. Only a client can be stored without labels.
 func (s *State) PodLabels(o *intent.Object) string {
 	switch spec := o.Spec.(type) {
 	case *v1.ServiceSpec:
-		return cmp.Or(spec.AppLabel, s.AppLabels(o.Path.Group(), spec.App))
+		return cmp.Or(intent.FormatLabels(spec.Labels), s.AppLabels(o.Path.Group(), spec.App))
 	case *intent.ClientSpec:
-		return cmp.Or(spec.AppLabel, s.AppLabels(intent.ClientGroup(o), spec.App))
+		return cmp.Or(intent.FormatLabels(spec.Labels), s.AppLabels(intent.ClientGroup(o), spec.App))
 	}
 	return ""
 }

@@ -92,7 +92,7 @@ func exampleService() *intent.Object {
 	o := &intent.Object{Path: servicePath, Metadata: intent.Metadata{Name: "catalog"}}
 	o.Document, _ = intent.CBOREncoding.Marshal(v1.ServiceDocumentSpec{
 		ServiceSpec: v1.ServiceSpec{Port: 80},
-		Clients:     []v1.ClientEntry{{Name: "blocked", ClientSpec: v1.ClientSpec{Allow: []string{}}}},
+		Clients:     []v1.ClientEntry{{Name: "blocked", ClientSpec: v1.ClientSpec{Allow: []v1.Rule{}}}},
 		Routes:      []v1.RouteEntry{{Name: "patient", RouteSpec: v1.RouteSpec{Timeout: "30s"}}},
 	})
 	o.Spec, _, _ = document.Expand(o)

@@ -60,7 +60,7 @@ spec: {}
 anchor: /v2/projects/shop/groups/prod/services/reviews
 spec:
   app: reviews
-  appLabel: app.kubernetes.io/name=reviews
+  labels: {app.kubernetes.io/name: reviews}
   serviceName: reviews
   port: 80
   protocol: HTTP
@@ -82,10 +82,10 @@ spec:
     - {issuer: "https://login.example", jwksUri: "https://login.example/keys", audiences: [shop, store], forwardOriginalToken: true}
 ---
 anchor: /v2/projects/shop/groups/prod/services/plain
-spec: {app: web, appLabel: app=web, serviceName: plain, port: 53, protocol: UDP, serviceMesh: none}
+spec: {app: web, labels: {app: web}, serviceName: plain, port: 53, protocol: UDP, serviceMesh: none}
 ---
 anchor: /v2/projects/shop/groups/prod/services/reviews/clients/web
-spec: {app: web, appLabel: app=web, serviceName: web, namespaces: [shop, other], cidrs: [], serviceAccount: web}
+spec: {app: web, labels: {app: web}, serviceName: web, namespaces: [shop, other], cidrs: [], serviceAccount: web}
 ---
 anchor: /v2/projects/shop/groups/prod/services/reviews/clients/web/access-points/read
 spec:
@@ -112,7 +112,7 @@ spec:
 anchor: /v2/projects/shop/groups/prod/external-services/pay
 spec:
   app: web
-  appLabel: app=web
+  labels: {app: web}
   externalServiceName: api.pay.example
   port: 443
   protocol: HTTPS

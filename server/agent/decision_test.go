@@ -251,7 +251,7 @@ func TestRestoreInPlace(t *testing.T) {
 	stolen, group := fleettest.ClusterSpec(2), fleettest.GroupSpec("shop", 0, 1)
 	stolen.TrustDomain, group.Placements[1].Clusters = "stolen.example", fleettest.ClusterRefs(1, 2)
 	guest := fleettest.ClientSpec()
-	guest.AppLabel, guest.ServiceAccount = "app=guest", "guest"
+	guest.Labels, guest.ServiceAccount = map[string]string{"app": "guest"}, "guest"
 	putGuest := fleettest.PutOp(t, fleettest.ServicePath(0, 0)+"/clients/guest", guest)
 	f.store.MustApply(t, fleettest.PutOp(t, fleettest.ClusterPath(2), stolen), fleettest.PutOp(t, fleettest.GroupPath(0), group), putGuest,
 		fleettest.PutOp(t, admin, &v1.RoleBindingSpec{Role: v1.Admin, Subjects: []v1.Subject{{User: "eve"}}}))

@@ -26,11 +26,11 @@ func TestNewWorkloads(t *testing.T) {
 	before := versions(ownVersion(a).snap)
 
 	client := fleettest.ClientSpec()
-	client.AppLabel = "app=second"
+	client.Labels = map[string]string{"app": "second"}
 	f.store.MustApply(t, fleettest.PutOp(t, fleettest.ServicePath(0, 0)+"/clients/second", client))
 	revision := uint64(f.store.State().Revision())
 	wait.True(t, "the hub has sent a checkpoint", func() bool { return ownVersion(a).checkpoint.Revision == revision })
-	wait.ForText(t, wait.Limit, client.AppLabel, workloads)
+	wait.ForText(t, wait.Limit, intent.FormatLabels(client.Labels), workloads)
 	if after := versions(ownVersion(a).snap); after != before {
 		t.Errorf("the write has changed the objects from\n%s to\n%s", before, after)
 	}

@@ -38,7 +38,7 @@ func externalServiceWithKey(t *testing.T, name string) intent.Op {
 	t.Helper()
 	pair := fleettest.KeyPair()
 	return fleettest.PutOp(t, fleettest.GroupPath(0)+"/external-services/"+intent.Path(name), &v1.ExternalServiceSpec{
-		App: "client", AppLabel: "app=client", ExternalServiceName: name + ".example", Port: 80, Protocol: "HTTP",
+		App: "client", Labels: map[string]string{"app": "client"}, ExternalServiceName: name + ".example", Port: 80, Protocol: "HTTP",
 		TLS: &v1.ExternalServiceTLS{
 			Mode: v1.TLSMutual, ClientCertificate: pair.ServiceCertificate, ClientPrivateKey: pair.ServicePrivateKey, CACertificate: pair.ServiceCertificate,
 		},

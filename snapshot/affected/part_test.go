@@ -47,7 +47,7 @@ func TestPartsAfterApplyOfDocument(t *testing.T) {
 		return fleettest.DocumentOps(t, map[string]any{
 			"apiVersion": v1.APIVersion, "kind": "Service",
 			"metadata": map[string]any{"project": "p", "group": "g0", "name": service.Name()},
-			"spec":     map[string]any{"app": "server", "appLabel": "app=server", "port": json.Number("80"), "protocol": "HTTP", "clients": clients},
+			"spec":     map[string]any{"app": "server", "labels": map[string]any{"app": "server"}, "port": json.Number("80"), "protocol": "HTTP", "clients": clients},
 		})
 	}
 	client := func(account, call string) any {

@@ -98,7 +98,7 @@ func TestDeletions(t *testing.T) {
 		{"the service, while another describes its Kubernetes Service", append(one(alsoDescribed(vault, same)), remove(ledger)...), narrower},
 		{"another service for the same Kubernetes Service", append(one(alsoDescribed(vault, same)), remove(vault)...), narrower},
 		{"a service that describes another Kubernetes Service now", append(one(alsoDescribed(vault, same)), alsoDescribed(ledger, func(s *v1.ServiceSpec) {
-			s.AppLabel, s.ServiceName = "app=other", "other"
+			s.Labels, s.ServiceName = map[string]string{"app": "other"}, "other"
 		})), narrower},
 
 		{"url", one(point(teller+"/access-points/read", func(a *v1.AccessPointSpec) { a.URL = []string{} })), guarded},
@@ -228,11 +228,11 @@ func bankFleet(t *testing.T) *fleettest.MemoryStore {
 		fleettest.PutOp(t, bank, &intent.GroupSpec{Namespace: "bank", Placements: []intent.Placement{on("ledger", 0), on("teller", 1), on("clerk", 1)}, ServiceAccounts: map[string]string{"teller": "teller"}}),
 		fleettest.PutOp(t, branch, &intent.GroupSpec{Namespace: "branch", Placements: []intent.Placement{on("auditor", 0)}}),
 		fleettest.PutOp(t, ledger, &v1.ServiceSpec{
-			App: "ledger", AppLabel: "app=ledger", ServiceName: "ledger", Port: 80, Protocol: "HTTP",
+			App: "ledger", Labels: map[string]string{"app": "ledger"}, ServiceName: "ledger", Port: 80, Protocol: "HTTP",
 			ExternalSupport: true, JWT: []v1.JWTRule{known, public},
 		}))
 	client := func(path intent.Path, spec *intent.ClientSpec, points map[string]*v1.AccessPointSpec) {
-		spec.App, spec.AppLabel = path.Name(), "app="+path.Name()
+		spec.App, spec.Labels = path.Name(), map[string]string{"app": path.Name()}
 		m.MustApply(t, fleettest.PutOp(t, path, spec))
 		for name, point := range points {
 			m.MustApply(t, fleettest.PutOp(t, path+"/access-points/"+intent.Path(name), point))

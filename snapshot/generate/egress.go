@@ -50,7 +50,7 @@ func routeToGateway(e *plan.ExternalService, out output) {
 	rule := &networking.DestinationRule{Host: e.Host, TrafficPolicy: &networking.TrafficPolicy{}, ExportTo: []string{"."}}
 	routes := &networking.VirtualService{Hosts: []string{e.Host}, ExportTo: []string{"."}}
 	for i := range e.Calls {
-		if o := &e.Calls[i]; o.Spec.AppLabel != "" && e.ExternalServiceFor(o.Spec.Port, o.Spec.AppLabel) == o {
+		if o := &e.Calls[i]; o.PodLabels != "" && e.ExternalServiceFor(o.Spec.Port, o.PodLabels) == o {
 			subset := &networking.Subset{Name: naming.Object(o.Path, roleEgress), TrafficPolicy: &networking.TrafficPolicy{Tls: gatewayTLS(egressAlias(o))}}
 			rule.Subsets = append(rule.Subsets, subset)
 			addAppRoute(routes, o, plan.Destination{Host: e.Host, Subset: subset.Name, Port: o.Spec.Port})
@@ -82,7 +82,7 @@ func gatewayTLS(alias string) *networking.ClientTLSSettings {
 
 // addAppRoute adds a route for calls from the pods that have the external service's app label.
 func addAppRoute(routes *networking.VirtualService, o *plan.ExternalCall, to plan.Destination) {
-	port, labels := uint32(to.Port), plan.Labels(o.Spec.AppLabel)
+	port, labels := uint32(to.Port), plan.Labels(o.PodLabels)
 	destinations := []*networking.RouteDestination{{Destination: destination(to)}}
 	switch {
 	case o.Spec.Protocol.IsHTTP():

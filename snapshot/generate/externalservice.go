@@ -110,8 +110,8 @@ const systemCAs = "system"
 func addTLSOrigination(e *plan.ExternalService, out output) {
 	var labels []string
 	for _, o := range e.Calls {
-		if o.Spec.HasCredentials() && o.Spec.AppLabel != "" && !slices.Contains(labels, o.Spec.AppLabel) {
-			labels = append(labels, o.Spec.AppLabel)
+		if o.Spec.HasCredentials() && o.PodLabels != "" && !slices.Contains(labels, o.PodLabels) {
+			labels = append(labels, o.PodLabels)
 		}
 	}
 	if spec := tlsOriginationRule(e, ""); len(spec.TrafficPolicy.PortLevelSettings) > 0 { // Istio rejects an empty policy
@@ -121,7 +121,7 @@ func addTLSOrigination(e *plan.ExternalService, out output) {
 		out.add(resource.DestinationRule, e.Namespace, roleMain, spec)
 	}
 	for _, label := range labels {
-		i := slices.IndexFunc(e.Calls, func(o plan.ExternalCall) bool { return o.Spec.HasCredentials() && o.Spec.AppLabel == label })
+		i := slices.IndexFunc(e.Calls, func(o plan.ExternalCall) bool { return o.Spec.HasCredentials() && o.PodLabels == label })
 		out.of(e.Calls[i].Source).add(resource.DestinationRule, e.Namespace, roleSelected, tlsOriginationRule(e, label), out.source.Others...)
 	}
 }
@@ -139,7 +139,7 @@ func tlsOriginationRule(e *plan.ExternalService, label string) *networking.Desti
 		if tls == nil {
 			continue
 		}
-		if o.Spec.HasCredentials() && o.Spec.AppLabel != label {
+		if o.Spec.HasCredentials() && o.PodLabels != label {
 			// Pods without the credentials also originate TLS, even though the service will probably refuse
 			// them. They must not send their calls in plaintext.
 			tls.Mode, tls.CredentialName, tls.CaCertificates = networking.ClientTLSSettings_SIMPLE, "", systemCAs

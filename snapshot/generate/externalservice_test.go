@@ -37,7 +37,7 @@ func checkExternalService(t testing.TB, st *state.State, resources []resource.Co
 		for _, rule := range rules {
 			tls := tlsAtPort(rule, uint32(o.Port))
 			switch {
-			case o.EgressGateway && o.AppLabel != "":
+			case o.EgressGateway && o.Labels != nil:
 				checkEgress(t, resources, spec, tlsOfApp(resources, entry.Namespace, rule, o), o)
 			case o.EgressGateway:
 				checkEgress(t, resources, spec, tls, o)
@@ -76,7 +76,7 @@ func tlsAtPort(rule *networking.DestinationRule, port uint32) *networking.Client
 func tlsOfApp(resources []resource.Config, namespace string, rule *networking.DestinationRule, o *v1.ExternalServiceSpec) *networking.ClientTLSSettings {
 	var tls *networking.ClientTLSSettings
 	follow := func(port uint32, labels map[string]string, to *networking.Destination) {
-		if key, value := intent.SplitLabel(o.AppLabel); tls == nil && port == uint32(o.Port) && labels[key] == value {
+		if key, value := intent.SplitLabel(intent.FormatLabels(o.Labels)); tls == nil && port == uint32(o.Port) && labels[key] == value {
 			tls = rule.Subsets[slices.IndexFunc(rule.Subsets, func(s *networking.Subset) bool { return s.Name == to.Subset })].TrafficPolicy.Tls
 		}
 	}

@@ -132,10 +132,10 @@ func ingressRouteTypes(t *testing.T, release, protocol string, rules []string) [
 	for i, o := range []struct{ anchor, spec string }{
 		{cluster, `{"gateways":[{"name":"in","role":"ingress","namespace":"edge","addresses":["192.0.2.1"],"ports":{"http":` + port + `}}],"istio":{"version":"` + version + `"}}`},
 		{group, `{"namespace":"shop","gatewayApi":true,"placements":[{"app":"web","clusters":[{"clusterProvider":"edge","cluster":"a"}]}]}`},
-		{service + "copy", `{"app":"web","appLabel":"app=copy","serviceName":"copy","port":8080,"protocol":"HTTP"}`},
-		{service + "web", `{"app":"web","appLabel":"app=web","serviceName":"web","port":9000,"protocol":"` + protocol + `","externalSupport":true}`},
-		{service + "copy/clients/cart", `{"app":"web","appLabel":"app=cart","namespaces":[],"cidrs":[]}`},
-		{service + "web/clients/cart", `{"app":"web","appLabel":"app=cart","namespaces":[],"cidrs":[]}`},
+		{service + "copy", `{"app":"web","labels":{"app":"copy"},"serviceName":"copy","port":8080,"protocol":"HTTP"}`},
+		{service + "web", `{"app":"web","labels":{"app":"web"},"serviceName":"web","port":9000,"protocol":"` + protocol + `","externalSupport":true}`},
+		{service + "copy/clients/cart", `{"app":"web","labels":{"app":"cart"},"namespaces":[],"cidrs":[]}`},
+		{service + "web/clients/cart", `{"app":"web","labels":{"app":"cart"},"namespaces":[],"cidrs":[]}`},
 	} {
 		st = fleettest.PutJSON(t, st, i, o.anchor, []byte(`{"spec":`+o.spec+`}`))
 	}

@@ -27,8 +27,8 @@ func generateCatalog(t *testing.T, groupFields, serviceFields string, below map[
 	specs := map[string]string{
 		cluster:                `"gateways":[{"name":"in","role":"ingress","namespace":"edge","addresses":["192.0.2.1"]}]`,
 		group:                  groupFields + `"namespace":"shop","placements":[{"app":"web","clusters":[{"clusterProvider":"edge","cluster":"a"}]}]`,
-		service:                serviceFields + `"app":"web","appLabel":"app=catalog","serviceName":"catalog","port":80,"targetPort":8080,"protocol":"HTTP","ports":[{"port":90,"targetPort":9090,"protocol":"HTTP"}]`,
-		service + "/clients/c": `"app":"web","appLabel":"app=cart","serviceAccount":"cart","namespaces":["office"],"cidrs":[]`,
+		service:                serviceFields + `"app":"web","labels":{"app":"catalog"},"serviceName":"catalog","port":80,"targetPort":8080,"protocol":"HTTP","ports":[{"port":90,"targetPort":9090,"protocol":"HTTP"}]`,
+		service + "/clients/c": `"app":"web","labels":{"app":"cart"},"serviceAccount":"cart","namespaces":["office"],"cidrs":[]`,
 	}
 	for path, spec := range below {
 		specs[service+path] = spec

@@ -114,7 +114,7 @@ func (f *generatedFleet) checkSelector(cluster *intent.Object, r *resource.Confi
 		case *v1.ServiceSpec:
 			label = f.state.PodLabels(f.state.Get(origin))
 		case *v1.ExternalServiceSpec:
-			label = spec.AppLabel
+			label = intent.FormatLabels(spec.Labels)
 		}
 		if label != "" && intent.FormatLabels(labels) == label && r.Namespace == f.state.Namespace(origin) {
 			return

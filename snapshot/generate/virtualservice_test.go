@@ -118,7 +118,7 @@ func TestExports(t *testing.T) {
 		got := map[string][]string{}
 		for _, config := range generateCatalog(t, "", c.service, map[string]string{
 			"/routes/r":  `"split":[{"version":{"labels":{"version":"v1"}},"weight":100}]`,
-			"/clients/d": `"app":"web","appLabel":"app=d","namespaces":["office"],"cidrs":[` + c.cidrs + `]`,
+			"/clients/d": `"app":"web","labels":{"app":"d"},"namespaces":["office"],"cidrs":[` + c.cidrs + `]`,
 		}) {
 			if spec, ok := config.Spec.(*networking.VirtualService); ok && spec.Hosts[0] == host {
 				got["routes"] = spec.ExportTo

@@ -34,7 +34,8 @@ type ExternalService struct {
 // An ExternalCall is one app's use of one port of an external service.
 type ExternalCall struct {
 	Source
-	Spec *v1.ExternalServiceSpec
+	Spec      *v1.ExternalServiceSpec
+	PodLabels string // Spec.Labels in the form of [intent.FormatLabels]
 
 	account string // the app's service account, or "" if it is unknown
 }
@@ -54,10 +55,10 @@ func (e *ExternalService) firstAt(port int) *ExternalCall {
 	return &e.Calls[slices.IndexFunc(e.Calls, func(o ExternalCall) bool { return o.Spec.Port == port })]
 }
 
-// ExternalServiceFor returns the first ExternalCall with the given port and appLabel, which may be "", or nil if
+// ExternalServiceFor returns the first ExternalCall with the given port and labels, which may be "", or nil if
 // there is none. Any other matching Calls have the same settings.
 func (e *ExternalService) ExternalServiceFor(port int, label string) *ExternalCall {
-	if i := slices.IndexFunc(e.Calls, func(o ExternalCall) bool { return o.Spec.Port == port && o.Spec.AppLabel == label }); i >= 0 {
+	if i := slices.IndexFunc(e.Calls, func(o ExternalCall) bool { return o.Spec.Port == port && o.PodLabels == label }); i >= 0 {
 		return &e.Calls[i]
 	}
 	return nil
@@ -88,7 +89,7 @@ func newExternalService(st *state.State, unit, cluster *intent.Object) *External
 	for other := range st.ExternalServicesWithSameHost(unit) {
 		if Concerns(st, other, cluster) && (other.Path == unit.Path || !st.IsLeftOut(other, state.WholeIntent, cluster.Path)) {
 			spec := other.ExternalServiceSpec()
-			e.Calls = append(e.Calls, ExternalCall{sourceOf(other), spec, serviceAccountOf(st, other.Path.Group(), spec.App)})
+			e.Calls = append(e.Calls, ExternalCall{sourceOf(other), spec, intent.FormatLabels(spec.Labels), serviceAccountOf(st, other.Path.Group(), spec.App)})
 		}
 	}
 	if i := slices.IndexFunc(e.Calls, func(o ExternalCall) bool { return o.Path == unit.Path }); i >= 0 {
@@ -136,7 +137,7 @@ func (e *ExternalService) gatewayCallers(out *report) (callers []Identity) {
 	}
 	for _, o := range e.Calls {
 		id := Identity{OwnTrustDomain, e.Namespace, cmp.Or(o.account, AnyAccount)}
-		sharesSettings := o.Spec.Port == e.Own.Spec.Port && o.Spec.AppLabel == e.Own.Spec.AppLabel
+		sharesSettings := o.Spec.Port == e.Own.Spec.Port && o.PodLabels == e.Own.PodLabels
 		if sharesSettings && o.gatewayRejection() == "" && !slices.Contains(callers, id) {
 			callers = append(callers, id)
 		}
@@ -148,10 +149,10 @@ func (e *ExternalService) gatewayCallers(out *report) (callers []Identity) {
 // neither a known label nor a known service account is indistinguishable from the rest of its namespace, so it
 // may not use a client certificate.
 func (o *ExternalCall) gatewayRejection() string {
-	if o.account != "" || o.Spec.AppLabel != "" || !o.Spec.HasClientCertificate() {
+	if o.account != "" || o.PodLabels != "" || !o.Spec.HasClientCertificate() {
 		return ""
 	}
-	return "the egress gateway refuses the app's calls, because no setting identifies the pods that may use the client certificate: set appLabel, or set apps." + o.Spec.App + ".serviceAccount in the group"
+	return "the egress gateway refuses the app's calls, because no setting identifies the pods that may use the client certificate: set labels, or set apps." + o.Spec.App + ".serviceAccount in the group"
 }
 
 // CredentialRejection returns the reason why an external service's app can't use its credentials, or "".
@@ -160,7 +161,7 @@ func CredentialRejection(st *state.State, unit *intent.Object) string {
 	if !spec.EgressGateway {
 		return ""
 	}
-	external := ExternalCall{Spec: spec, account: serviceAccountOf(st, unit.Path.Group(), spec.App)}
+	external := ExternalCall{Spec: spec, PodLabels: intent.FormatLabels(spec.Labels), account: serviceAccountOf(st, unit.Path.Group(), spec.App)}
 	return external.gatewayRejection()
 }
 

@@ -58,13 +58,10 @@ func (p Problem) For(canRead func(intent.Path) bool) Problem {
 }
 
 // ShortName returns the name of the intent at p for use in a message about the intent at about. If both are in
-// the same group, it omits the names that they share, as in "access point read". Otherwise it returns the
+// the same group, it omits the names that they share, as in "rule read". Otherwise it returns the
 // [document.Name].
 func ShortName(p, about intent.Path) string {
 	noun, name := p.Kind().Noun(), p.Name()
-	if document.IsAllowRule(p) {
-		noun = document.RuleNoun
-	}
 	for above := p.Parent(); above != ""; above = above.Parent() {
 		if about.IsWithin(above) {
 			return noun + " " + name

@@ -212,8 +212,7 @@ func TestPreflights(t *testing.T) {
 	expectWarning(t, m.Apply(t, groupDoc("ambient", "web")+serviceDoc("web", fields)), `allow: ["OPTIONS *"]`)
 	a.StartWaypoint(t)
 	check(403)
-	m.Apply(t, serviceDoc("web", fields+`, clients: [{name: public, cidrs: [0.0.0.0/0], allow: ["OPTIONS *"],
-		accessPoints: [{name: users, action: ALLOW, url: ["*"], access: ["*"], users: [{issuer: login}]}]}],
+	m.Apply(t, serviceDoc("web", fields+`, clients: [{name: public, cidrs: [0.0.0.0/0], allow: ["OPTIONS *", {users: [{issuer: login}]}]}],
 		routes: [{name: cors, cors: {allowOrigins: [{exact: "https://shop.example"}], allowMethods: [GET]}}]`))
 	check(200)
 }

@@ -73,9 +73,9 @@ func startMigration(t *testing.T) *migration {
 	m.Apply(t, document("Service", "db", "port: 80, targetPort: 8080, protocol: TCP, clients: [till]")+
 		serviceDoc("catalog", `externalSupport: true, externalName: catalog.example,
 		routes: [{name: canary, match: [{path: {prefix: /items/new}}], split: [{weight: 100, version: {labels: {app: canary}}}]}],
-		clients: [{name: reader, allow: [GET /items/*]}, {name: till, accessPoints: [{name: admin, action: DENY, url: [/admin], access: ["*"]}]}]`)+
+		clients: [{name: reader, allow: [GET /items/*]}, {name: till, deny: [{name: admin, paths: [/admin]}]}]`)+
 		serviceDoc("orders", jwt+`, externalSupport: true, externalName: orders.example,
-		clients: [{name: till, accessPoints: [{name: ann, action: ALLOW, url: ["*"], access: ["*"], users: [{issuer: login, subjects: [ann]}]}]}]`))
+		clients: [{name: till, allow: [{name: ann, users: [{issuer: login, subjects: [ann]}]}]}]`))
 	waitForSync(t, m)
 	s.restartServers(false)
 	s.restartClients(false)

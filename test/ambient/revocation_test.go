@@ -26,7 +26,7 @@ func TestRevocation(t *testing.T) {
 		{"only", "till", "", reset},
 		{"swapped", "till", "desk", reset},
 		{"pair", "till, desk", "desk", reset},
-		{"denied", "till", "{name: till, accessPoints: [{name: all, action: DENY, url: ['*'], access: ['*']}]}", reset},
+		{"denied", "till", "{name: till, deny: [{name: all, paths: ['*']}]}", reset},
 		{"limited", "till", "{name: till, allow: [GET /items]}", 403},
 		{"proxied", "till, " + reader, reader, 403},
 		{"kept", "till, desk", "till", 200},

@@ -85,7 +85,7 @@ func (s meshShape) group(change int) string {
 // depends on change.
 func (s meshShape) service(i, change int) string {
 	const client = "{name: svc-%d, allow: [GET /items/*, POST /orders/%d]}"
-	spec := fmt.Sprintf("port: 8080, targetPort: 8080, scope: %s, clients: ["+client+", "+client+"]", s.scope, (i+1)%s.services, change, (i+2)%s.services, 0)
+	spec := fmt.Sprintf("port: 8080, protocol: HTTP, targetPort: 8080, scope: %s, clients: ["+client+", "+client+"]", s.scope, (i+1)%s.services, change, (i+2)%s.services, 0)
 	return formatDocument("Service", fmt.Sprintf("name: svc-%d, project: retail, group: prod", i), spec)
 }
 

@@ -21,7 +21,7 @@ const catalogPage = "/ui/service?name=service/shop/prod/catalog"
 // catalogDoc returns the example's service with another port.
 func catalogDoc(port int) string {
 	return fmt.Sprintf(`{apiVersion: meshwright.io/v1, kind: Service, metadata: {name: catalog, project: shop, group: prod},
-  spec: {port: %d, targetPort: %[1]d, clients: [{name: frontend, allow: [GET /items, GET /items/*]}]}}`, port)
+  spec: {port: %d, protocol: HTTP, targetPort: %[1]d, clients: [{name: frontend, allow: [GET /items, GET /items/*]}]}}`, port)
 }
 
 // startExample starts a node with the example fleet and its two clusters.

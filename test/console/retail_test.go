@@ -46,7 +46,7 @@ func retailDocuments() string {
 				}
 				clients = append(clients, fmt.Sprintf(`{name: %s, allow: ["GET /%s/*"]}`, caller, name))
 			}
-			write("Service", fmt.Sprintf("name: %s, project: retail, group: %s", name, group), "port: 8080, targetPort: 8080, clients: ["+strings.Join(clients, ", ")+"]")
+			write("Service", fmt.Sprintf("name: %s, project: retail, group: %s", name, group), "port: 8080, protocol: HTTP, targetPort: 8080, clients: ["+strings.Join(clients, ", ")+"]")
 		}
 		var labels []string
 		for _, app := range apps {

@@ -32,7 +32,7 @@ spec:
 apiVersion: meshwright.io/v1
 kind: Service
 metadata: {name: one, project: "${NS}", group: prod}
-spec: {app: payment, port: 8080, targetPort: 8080, clients: [{name: frontend, allow: [POST /pay]}]}
+spec: {app: payment, port: 8080, protocol: HTTP, targetPort: 8080, clients: [{name: frontend, allow: [POST /pay]}]}
 `)
 
 	one, two := mesh.Expand(t, "http://one.${NS}.svc.cluster.local:8080/pay"), mesh.Expand(t, "http://two.${NS}.svc.cluster.local:8080/pay")

@@ -40,13 +40,16 @@ apiVersion: meshwright.io/v1
 kind: Group
 metadata: {name: store~v2~old}
 spec:
-  logicalCloud: cloud
   namespace: default
   placements:
   - apps: [report]
-    clusters:
-    - {clusterLabel: core, clusterProvider: acme}
-    placementIntent: generic/report
+    clusters: [shop-1]
+    emco:
+      clusters:
+      - {clusterLabel: core, clusterProvider: acme}
+      - {cluster: center, clusterProvider: acme}
+      placementIntent: generic/report
+  emco: {logicalCloud: cloud}
 ---
 apiVersion: meshwright.io/v1
 kind: Group
@@ -83,38 +86,45 @@ spec:
     allow: []
   - name: frontend
     allow: ['* /health', GET /items, GET /items/*, POST /cart]
-    accessPoints:
+    deny:
+    - DELETE *
     - name: secret
       description: |
         Two
         lines
-      action: DENY
-      access: [GET]
-      url: [/items/secret]
+      methods: [GET]
+      paths: [/items/secret]
+    - ports: [9090]
   - {name: report, project: default, group: store~v2~old}
   - name: stock
-    accessPoints:
-    - name: allow-get
-      action: ALLOW
-      access: [GET]
-      url: [/items]
+    labels: {name: stock, release: prod}
+    allow:
+    - methods: [GET, HEAD]
+      emco:
+        emptyLists: [url]
+    emco: {access: implied, serviceName: stock}
+  - name: batch
+    emco:
+      access: all
+      ignoredRules: [GET /]
   - till
   - name: guest
     app: till
     cidrs: [10.0.0.0/8]
   routes:
   - name: patient
-    labels: {team: web}
     timeout: 30s
+    emco:
+      labels: {team: web}
 ---
 apiVersion: meshwright.io/v1
 kind: Service
 metadata: {name: web~inventory, project: shop, group: prod}
 spec:
   app: stock
+  labels: {name: stock}
   port: 9000
   protocol: TCP
-  appLabel: name=stock
   authorization: open
   serviceName: db
 ---

@@ -78,21 +78,6 @@ func CheckDNSName(s string) string {
 	return ""
 }
 
-// CheckAppLabel checks that s is a label in the form key=value.
-func CheckAppLabel(s string) string {
-	key, value, ok := strings.Cut(s, "=")
-	if !ok {
-		return fmt.Sprintf("%q must be a label in the form key=value", Clip(s))
-	}
-	if msg := CheckLabelKey(key); msg != "" {
-		return msg
-	}
-	if value == "" {
-		return fmt.Sprintf("%q has no value after the =", Clip(s))
-	}
-	return CheckLabelValue(value)
-}
-
 // CheckLabelKey checks that key is a Kubernetes label key: a name with an optional DNS prefix.
 func CheckLabelKey(key string) string {
 	name := key

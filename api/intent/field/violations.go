@@ -129,6 +129,17 @@ func (v *Violations) CheckLabels(labels map[string]string) {
 	}
 }
 
+// CheckPodLabels checks labels that select pods. They may be nil, but not empty, which would select every pod.
+func (v *Violations) CheckPodLabels(labels map[string]string) {
+	v.CheckLabels(labels)
+	if labels != nil && len(labels) == 0 {
+		v.Add("must contain at least one label")
+	}
+	for _, key := range slices.Sorted(maps.Keys(labels)) {
+		v.In(key).Check(CheckNotEmpty(labels[key]))
+	}
+}
+
 // maxAnnotationBytes bounds the value of an annotation.
 const maxAnnotationBytes = 4096
 

@@ -104,7 +104,7 @@ type schemaField struct {
 // entryFields contains the fields that list the entries of a service.
 var entryFields = map[intent.Kind]string{
 	intent.KindClient:      "service.spec.clients",
-	intent.KindAccessPoint: "service.spec.clients.accessPoints",
+	intent.KindAccessPoint: "service.spec.clients.allow",
 	intent.KindRoute:       "service.spec.routes",
 }
 

@@ -18,9 +18,25 @@ This page describes every field of every kind of [document](documents.md). ` + "
 
 `
 
+const emcoSectionHeader = `
+## Fields for EMCO
+
+The key ` + "`emco`" + ` holds what [EMCO's API](../integrations/emco-paths.md) has stored and no other field can express, so that
+an export loses nothing. You don't need these fields to write a document.
+`
+
+// entrySections maps each field that lists the entries of a service to the section that describes the entries.
+var entrySections = map[string]string{
+	"service.spec.clients":                   "Client",
+	"service.spec.clients.allow":             "Rule",
+	"service.spec.clients.deny":              "Rule",
+	"service.spec.clients.emco.ignoredRules": "Rule",
+	"service.spec.routes":                    "Route",
+}
+
 // TestFieldReference checks that the field reference matches the schema that `meshwright explain` uses.
 func TestFieldReference(t *testing.T) {
-	var index, sections strings.Builder
+	var index, sections, emco strings.Builder
 	index.WriteString("| Kind | Description |\n|---|---|\n")
 
 	for _, noun := range document.Nouns {
@@ -29,40 +45,44 @@ func TestFieldReference(t *testing.T) {
 			t.Fatal(err)
 		}
 		if noun.Kind.IsEntry() {
-			list := kind.path[strings.LastIndexByte(kind.path, '.')+1:]
-			fmt.Fprintf(&sections, "\n## %s\n\nAn entry in a [Service](#service)'s `%s`.\n", noun.Kind, kind.path)
-			writeFieldList(&sections, "service."+kind.path, list+"[]", kind.schema)
+			fmt.Fprintf(&sections, "\n## %s\n\nAn entry in a [Service](#service), such as in `%s`.\n", entrySections["service."+kind.path], kind.path)
+			writeFieldList(&sections, &emco, "service."+kind.path, noun.Singular, kind.schema)
 			continue
 		}
 		metadata, spec := kind.schema.Properties["metadata"], kind.schema.Properties["spec"]
 		fmt.Fprintf(&index, "| [%s](#%s) | %s |\n", kind.kind, noun.Singular, kind.schema.Description)
 		fmt.Fprintf(&sections, "\n## %s\n\n%s\n", kind.kind, joinLines(spec.Description))
-		writeFieldList(&sections, noun.Singular+".metadata", "metadata", metadata)
-		writeFieldList(&sections, noun.Singular+".spec", "spec", spec)
+		writeFieldList(&sections, &emco, noun.Singular+".metadata", "metadata", metadata)
+		writeFieldList(&sections, &emco, noun.Singular+".spec", "spec", spec)
 	}
-	golden.Check(t, repository.Path(t, "docs/reference/fields.md"), fieldReferenceHeader+index.String()+sections.String())
+	golden.Check(t, repository.Path(t, "docs/reference/fields.md"), fieldReferenceHeader+index.String()+sections.String()+emcoSectionHeader+emco.String())
 }
 
 // writeFieldList writes a Markdown list item for each field of s, recursively. s is the schema of the field fullName, which
-// the items call label. A field that lists the entries of a service links to their section instead.
-func writeFieldList(w *strings.Builder, fullName, label string, s *openapi.Schema) {
+// the items call label. The fields below the key emco go to emco, and all others to w. A field that lists the entries of
+// a service links to their section instead.
+func writeFieldList(w, emco *strings.Builder, fullName, label string, s *openapi.Schema) {
 	for _, p := range listProperties(s) {
+		name := fullName + "." + p.name
+		if p.name == "emco" {
+			writeFieldList(emco, emco, name, name, p.schema)
+			continue
+		}
+
 		fmt.Fprintf(w, "\n- **`%s.%s`** (`%s`", label, p.name, formatType(p.schema))
 		if p.isRequired {
 			w.WriteString(", required")
 		}
 		w.WriteString(")\n\n")
 
-		description, isEntryList := joinLines(descriptionOf(p.schema)), false
-		for kind, field := range entryFields {
-			if field == fullName+"."+p.name {
-				description += fmt.Sprintf("\n\nFor the fields of an entry, see [%s](#%s).", kind, strings.ToLower(string(kind)))
-				isEntryList = true
-			}
+		description := joinLines(descriptionOf(p.schema))
+		section, isEntryList := entrySections[name]
+		if isEntryList {
+			description += fmt.Sprintf("\n\nFor the fields of an entry, see [%s](#%s).", section, strings.ToLower(section))
 		}
 		printWrapped(w, strings.TrimSpace(description+"\n"+describeValues(p.schema)), "  ")
 		if !isEntryList {
-			writeFieldList(w, fullName+"."+p.name, label+"."+p.name, p.schema)
+			writeFieldList(w, emco, name, label+"."+p.name, p.schema)
 		}
 	}
 }

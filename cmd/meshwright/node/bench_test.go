@@ -252,11 +252,11 @@ func serviceRecords(n int) func(yield func(state.Record, error) bool) {
 			}})
 		}
 		for i := range n {
-			client, rule := intent.PutOp(service(i)+"/clients/front", &intent.ClientSpec{App: "front", AppLabel: "app=front", Namespaces: []string{"front"}, CIDRs: []string{}, ServiceAccount: "front"}).Object,
+			client, rule := intent.PutOp(service(i)+"/clients/front", &intent.ClientSpec{App: "front", Labels: map[string]string{"app": "front"}, Namespaces: []string{"front"}, CIDRs: []string{}, ServiceAccount: "front"}).Object,
 				intent.PutOp(service(i)+"/clients/front/access-points/read", &v1.AccessPointSpec{Action: v1.Allow, URL: []string{"/api/*"}, Access: []string{"GET"}}).Object
 			client.Normalize()
 			rule.Normalize()
-			add(service(i), &v1.ServiceSpec{App: "cart", AppLabel: fmt.Sprint("app=service-", i), ServiceName: fmt.Sprint("service-", i), Port: 8080, Protocol: "HTTP"}, client, rule)
+			add(service(i), &v1.ServiceSpec{App: "cart", Labels: map[string]string{"app": fmt.Sprint("service-", i)}, ServiceName: fmt.Sprint("service-", i), Port: 8080, Protocol: "HTTP"}, client, rule)
 		}
 		for i := range n {
 			four, six := [4]byte{}, [16]byte{0x20, 1, 0, 2}

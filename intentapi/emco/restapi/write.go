@@ -120,6 +120,7 @@ func (r *Request) commitWrites(writes []*emco.Write, options pipeline.Options, i
 	}, options)
 	if rejection, ok := errors.AsType[*intent.Error](err); ok && rejection.Op < len(sources) {
 		rejection.Op = sources[rejection.Op]
+		writes[rejection.Op].RespellFields(rejection)
 	}
 	if err != nil {
 		return done, err

@@ -135,7 +135,7 @@ func (b *FleetBuilder) protocol() v1.Protocol {
 }
 
 var externalServiceFields = []optionalField[*v1.ExternalServiceSpec]{
-	{"appLabel", 40, func(_ *FleetBuilder, s *v1.ExternalServiceSpec) { s.AppLabel = "app=web" }},
+	{"labels", 40, func(_ *FleetBuilder, s *v1.ExternalServiceSpec) { s.Labels = map[string]string{"app": "web"} }},
 	{"same host", 20, func(_ *FleetBuilder, s *v1.ExternalServiceSpec) { s.ExternalServiceName = "shared.example.net" }},
 	{"protocol", 50, func(b *FleetBuilder, s *v1.ExternalServiceSpec) {
 		s.Protocol = v1.Protocol(b.one("protocol", "HTTP", "GRPC", "HTTPS", "TLS", "TCP", "MYSQL"))
@@ -209,7 +209,7 @@ var serviceFields = []optionalField[*v1.ServiceSpec]{
 	{"targetPort", 30, func(_ *FleetBuilder, s *v1.ServiceSpec) { s.TargetPort = 8080 }},
 	{"app's labels", 20, func(b *FleetBuilder, s *v1.ServiceSpec) {
 		if b.in.GroupSpec().AppLabels != nil {
-			s.AppLabel = ""
+			s.Labels = nil
 		}
 	}},
 	{"ports", 30, func(b *FleetBuilder, s *v1.ServiceSpec) {
@@ -266,12 +266,6 @@ var serviceFields = []optionalField[*v1.ServiceSpec]{
 	}},
 	{"jwks", 15, func(_ *FleetBuilder, s *v1.ServiceSpec) {
 		s.JWT = append(s.JWT, v1.JWTRule{Issuer: "inline", JWKS: jwks, ForwardOriginalToken: true})
-	}},
-	{"legacy fields", 10, func(_ *FleetBuilder, s *v1.ServiceSpec) {
-		s.Istio = &v1.LegacyIstio{
-			LoadBalancing: &v1.LoadBalancing{Type: "LEAST_CONN"}, CircuitBreaking: &v1.CircuitBreaking{MaxConnections: 7},
-			MutualTLS: "SIMPLE", SidecarProxy: "yes",
-		}
 	}},
 	{"balancing", 25, func(b *FleetBuilder, s *v1.ServiceSpec) {
 		trafficPolicy(s).LoadBalancing = &v1.LoadBalancing{Type: b.one("balancing", "ROUND_ROBIN", "LEAST_REQUEST", "RANDOM", "PASSTHROUGH")}
@@ -353,7 +347,7 @@ const jwks = `{"keys":[{"kty":"OKP","crv":"Ed25519","kid":"a","x":"11qYAYKxCrfVS
 
 var clientFields = []optionalField[*intent.ClientSpec]{
 	{"app", 60, func(b *FleetBuilder, s *intent.ClientSpec) { s.App = b.one("app", "server", "job", "nowhere") }},
-	{"app's labels", 20, func(_ *FleetBuilder, s *intent.ClientSpec) { s.AppLabel = "" }},
+	{"app's labels", 20, func(_ *FleetBuilder, s *intent.ClientSpec) { s.Labels = nil }},
 	{"serviceName", 20, func(_ *FleetBuilder, s *intent.ClientSpec) { s.ServiceName = "web" }},
 	{"namespaces", 60, func(b *FleetBuilder, s *intent.ClientSpec) {
 		s.Namespaces = b.some("namespaces", "ns0", "ns1", "gateways")

@@ -128,7 +128,7 @@ func (b *FleetBuilder) service(g, i int) {
 	p := ServicePath(g, i)
 	b.in = b.Store.State().Get(GroupPath(g))
 	spec := &v1.ServiceSpec{
-		App: "server", AppLabel: fmt.Sprintf("app.kubernetes.io/name=s%d", i), ServiceName: fmt.Sprintf("svc%d-%d", g, i), Port: 80, Protocol: "HTTP",
+		App: "server", Labels: map[string]string{"app.kubernetes.io/name": fmt.Sprintf("s%d", i)}, ServiceName: fmt.Sprintf("svc%d-%d", g, i), Port: 80, Protocol: "HTTP",
 	}
 	spec = fill(b, p, spec, serviceFields)
 	if !b.put(p, spec, nil) {
@@ -147,7 +147,7 @@ func (b *FleetBuilder) service(g, i int) {
 func (b *FleetBuilder) children(p intent.Path, spec *v1.ServiceSpec) {
 	for _, name := range b.some("clients", "one", "ONE", "two-"+strings.Repeat("long-", 11)+"name") {
 		client := p + "/clients/" + intent.Path(name)
-		base := &intent.ClientSpec{App: "web", AppLabel: "app=web", Namespaces: []string{}, CIDRs: []string{}}
+		base := &intent.ClientSpec{App: "web", Labels: map[string]string{"app": "web"}, Namespaces: []string{}, CIDRs: []string{}}
 		b.put(client, fill(b, client, base, clientFields), nil)
 		for _, name := range b.some("access points", "x", "y") {
 			ap := client + "/access-points/" + intent.Path(name)

@@ -54,7 +54,7 @@ func ChainService(app string) intent.Path {
 
 // ChainServiceSpec returns the spec of a [ChainService].
 func ChainServiceSpec(app string) *v1.ServiceSpec {
-	return &v1.ServiceSpec{App: app, AppLabel: "app=" + app, ServiceName: app, Port: 8080, Protocol: "HTTP"}
+	return &v1.ServiceSpec{App: app, Labels: map[string]string{"app": app}, ServiceName: app, Port: 8080, Protocol: "HTTP"}
 }
 
 // Ops returns the operations that store the chain: first the clusters, then the intents. The result may exceed
@@ -77,7 +77,7 @@ func (c Chain) Ops(t testing.TB) []intent.Op {
 		group.Placements = append(group.Placements, intent.Placement{App: app, Selector: &v1.Selector{MatchLabels: map[string]string{"tier": tier}}})
 		services = append(services, PutOp(t, ChainService(app), ChainServiceSpec(app)))
 		for _, client := range clients {
-			spec := &intent.ClientSpec{App: client, AppLabel: "app=" + client, ServiceAccount: client, Namespaces: []string{}, CIDRs: []string{}}
+			spec := &intent.ClientSpec{App: client, Labels: map[string]string{"app": client}, ServiceAccount: client, Namespaces: []string{}, CIDRs: []string{}}
 			services = append(services, PutOp(t, ChainService(app)+"/clients/"+intent.Path(client), spec))
 		}
 	}

@@ -41,7 +41,7 @@ func TestAccessPointWarnings(t *testing.T) {
 			"c": ap("ALLOW", "", "", `,"when":[{"key":"request.headers[x]","values":["y"]}]`), "d": ap("DENY", `"/a"`, "", `,"ports":[80]`),
 		}, []string{
 			"a: this rule allows nothing, because a TCP or TLS service has no methods or paths: set the service's protocol to HTTP if it uses HTTP, specify ports, or remove the limits on methods and paths",
-			"b: every call that this rule allows is denied by access point d",
+			"b: every call that this rule allows is denied by rule d",
 			"b: methods and paths have no effect on TCP and TLS ports, so every call is allowed on ports 80",
 			"c: this rule allows nothing, because conditions on HTTP requests can't be checked for a TCP or TLS service: remove them from the when field",
 			"d: methods and paths have no effect on TCP and TLS ports, so all of the client's calls to those ports are denied",
@@ -62,16 +62,16 @@ func TestAccessPointWarnings(t *testing.T) {
 		{"denied after all", mixed, map[string]string{
 			"a": ap("ALLOW", `"/a/b", "/a/c/*"`, `"GET"`, ""), "b": ap("ALLOW", `"/a/b", "/b"`, `"GET"`, ""), "c": ap("ALLOW", "", "", `,"ports":[9000]`),
 			"d": ap("DENY", `"/a/*"`, `"GET","POST"`, ""), "e": ap("DENY", "", "", `,"ports":[19000]`),
-		}, []string{"a: every call that this rule allows is denied by access point d", "c: every call that this rule allows is denied by access point e"}},
+		}, []string{"a: every call that this rule allows is denied by rule d", "c: every call that this rule allows is denied by rule e"}},
 		{"conditions for nothing", http, map[string]string{
 			"a": ap("ALLOW", `"/a/b.png"`, `"GET"`, users), "b": ap("ALLOW", `"*.png"`, "", ""), "c": ap("ALLOW", `"/c"`, "", `,"when":[{"key":"request.auth.claims[g]","notValues":["guest"]},{"key":"source.ip","notValues":["10.0.0.1"]}]`),
 		}, []string{
-			"a: access point b allows the same calls unconditionally, so this rule's users and conditions have no effect",
+			"a: rule b allows the same calls unconditionally, so this rule's users and conditions have no effect",
 			`c: the condition on request.auth.claims[g] has only notValues, so calls that omit the attribute satisfy it: add "*" to values to require the attribute`,
 		}},
 		{"users who escape", http, map[string]string{
 			"a": ap("ALLOW", `"/a/*"`, "", ""), "b": ap("ALLOW", `"/b"`, "", users), "c": ap("DENY", `"/a/x", "/b"`, "", users), "d": ap("DENY", `"/d"`, "", users),
-		}, []string{"c: the denied users can make the calls that access point a allows by omitting their token: add users to that rule too"}},
+		}, []string{"c: the denied users can make the calls that rule a allows by omitting their token: add users to that rule too"}},
 		{"other spellings of a denied path", http, map[string]string{
 			"a": ap("DENY", `"*.php"`, "", ""), "b": ap("DENY", `"/{*}/admin"`, "", ""), "c": ap("DENY", `"/{*}/admin/{**}", "/admin/*"`, "", ""),
 			"d": ap("DENY", "", "", `,"when":[{"key":"request.headers[x-user]","values":["bob"]},{"key":"source.ip","values":["10.0.0.1"]}]`),
@@ -85,8 +85,8 @@ func TestAccessPointWarnings(t *testing.T) {
 		t.Run(test.name, func(t *testing.T) {
 			st := state.New()
 			st = fleettest.PutJSON(t, st, 0, group, []byte(`{"spec":{"namespace":"shop"}}`))
-			st = fleettest.PutJSON(t, st, 2, in, []byte(`{"spec":{"app":"s","appLabel":"app=s","serviceName":"s","port":80,`+test.service+`}}`))
-			st = fleettest.PutJSON(t, st, 3, in+"/clients/c", []byte(`{"spec":{"app":"c","appLabel":"app=c","namespaces":[],"cidrs":[]}}`))
+			st = fleettest.PutJSON(t, st, 2, in, []byte(`{"spec":{"app":"s","labels":{"app":"s"},"serviceName":"s","port":80,`+test.service+`}}`))
+			st = fleettest.PutJSON(t, st, 3, in+"/clients/c", []byte(`{"spec":{"app":"c","labels":{"app":"c"},"namespaces":[],"cidrs":[]}}`))
 			for name, spec := range test.points {
 				st = fleettest.PutJSON(t, st, 4, in+"/clients/c/access-points/"+name, []byte(`{"spec":`+spec+`}`))
 			}
@@ -121,8 +121,8 @@ func TestOutsideCallerWarnings(t *testing.T) {
 		{"", "", "ALLOW", false},
 	} {
 		st := fleettest.PutJSON(t, state.New(), 0, group, []byte(`{"spec":{"namespace":"shop"}}`))
-		st = fleettest.PutJSON(t, st, 2, service, []byte(`{"spec":{"app":"s","appLabel":"app=s","serviceName":"s","port":80,"protocol":"HTTP"`+test.service+`}}`))
-		st = fleettest.PutJSON(t, st, 3, service+"/clients/c", []byte(`{"spec":{"app":"c","appLabel":"app=c","namespaces":[],"cidrs":[`+test.cidrs+`]}}`))
+		st = fleettest.PutJSON(t, st, 2, service, []byte(`{"spec":{"app":"s","labels":{"app":"s"},"serviceName":"s","port":80,"protocol":"HTTP"`+test.service+`}}`))
+		st = fleettest.PutJSON(t, st, 3, service+"/clients/c", []byte(`{"spec":{"app":"c","labels":{"app":"c"},"namespaces":[],"cidrs":[`+test.cidrs+`]}}`))
 		st = fleettest.PutJSON(t, st, 4, service+"/clients/c/access-points/a", []byte(`{"spec":{"action":"`+test.action+`","url":["/status"],"access":["GET"]}}`))
 		if got := UnitWarnings(st, st.Get(service)); slices.Contains(got, warning) != test.want {
 			t.Errorf("%+v: the warnings are %v", test, got)

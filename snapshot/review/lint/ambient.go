@@ -116,7 +116,7 @@ func enforcementWarnings(st *state.State, service *intent.Object) clusterWarner 
 		}
 		for other := range st.List(intent.KindService, group) {
 			if maySharePods(st, service, other) && plan.WaypointOf(st, other, cluster) != "" {
-				out = append(out, "pods that also match the labels of service "+other.Path.Name()+" can be called through either service, and the waypoint applies only the called service's policies: if such pods exist, use the same appLabel for both services")
+				out = append(out, "pods that also match the labels of service "+other.Path.Name()+" can be called through either service, and the waypoint applies only the called service's policies: if such pods exist, use the same labels for both services")
 			}
 		}
 		t := resource.Types[resource.AuthorizationPolicy]

@@ -99,7 +99,7 @@ func missingClientWarnings(st *state.State, service *intent.Object) []plan.Probl
 		c := plan.NewClient(st, o)
 		allow, _ := c.SplitByAction()
 		if len(allow) == 0 && st.RestrictsClient(o) {
-			out = append(out, plan.Problem{Intent: o.Path, Message: "the client has no allow rules, so all of its calls are refused: list its calls in allow, or set access: all"})
+			out = append(out, plan.Problem{Intent: o.Path, Message: "the client has no allow rules, so all of its calls are refused: list its calls in allow, or remove allow to permit all calls"})
 		}
 	}
 	needsClient := hasNoClient(st, service) && !isForPeersOnly(st, service)

@@ -14,5 +14,5 @@ func TestSharedAccountWarning(t *testing.T) {
 	m.MustApply(t, fleettest.GroupOps(t, 0, group)...)
 	expectWarnings(t, m, fleettest.ServiceOps(t, 0, 0)[:2],
 		"the client shares service account shop/client with other apps (carts), so those apps can make the same calls: use a dedicated service account for app client")
-	expectWarnings(t, m, []intent.Op{fleettest.PutOp(t, fleettest.ServicePath(0, 0)+"/clients/carts", &intent.ClientSpec{App: "carts", AppLabel: "app=carts"})})
+	expectWarnings(t, m, []intent.Op{fleettest.PutOp(t, fleettest.ServicePath(0, 0)+"/clients/carts", &intent.ClientSpec{App: "carts", Labels: map[string]string{"app": "carts"}})})
 }

@@ -22,10 +22,10 @@ func externalServicePlacementWarnings(st *state.State, external *intent.Object) 
 // is reported per cluster.
 func egressCallerWarnings(st *state.State, unit *intent.Object) []plan.Problem {
 	spec, group := unit.ExternalServiceSpec(), st.Get(unit.Path.Group()).GroupSpec()
-	if !spec.EgressGateway || spec.AppLabel != "" || group.ServiceAccounts[spec.App] != "" || spec.HasClientCertificate() {
+	if !spec.EgressGateway || spec.Labels != nil || group.ServiceAccounts[spec.App] != "" || spec.HasClientCertificate() {
 		return nil
 	}
-	return []plan.Problem{plan.NewProblem(unit.Path, "every pod of namespace %s may call %s through the egress gateway: set apps.%s.serviceAccount in its group, or set appLabel", group.Namespace, spec.ExternalServiceName, spec.App)}
+	return []plan.Problem{plan.NewProblem(unit.Path, "every pod of namespace %s may call %s through the egress gateway: set apps.%s.serviceAccount in its group, or set labels", group.Namespace, spec.ExternalServiceName, spec.App)}
 }
 
 // ambientNeighborWarnings warns of an external service that changes the calls of other apps, too.

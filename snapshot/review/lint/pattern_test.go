@@ -16,7 +16,7 @@ func TestLongListWarnings(t *testing.T) {
 		spec.Scope, spec.ExactPrincipals = scope, isExact
 		return fleettest.PutOp(t, path, spec)
 	}
-	noAccount := &intent.ClientSpec{App: "local-0", AppLabel: "app=local-0", Namespaces: []string{}, CIDRs: []string{}}
+	noAccount := &intent.ClientSpec{App: "local-0", Labels: map[string]string{"app": "local-0"}, Namespaces: []string{}, CIDRs: []string{}}
 	for _, step := range []struct {
 		write string
 		op    intent.Op

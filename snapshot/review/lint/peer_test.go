@@ -54,7 +54,7 @@ func TestHeadlessServiceForPeers(t *testing.T) {
 	m.MustApply(t, fleettest.GroupOps(t, 0, group)...)
 	regular, headless := fleettest.ServiceSpec(0), fleettest.ServiceSpec(1)
 	regular.TargetPort = regular.Port
-	headless.Headless, headless.AppLabel, headless.Port, headless.TargetPort = true, regular.AppLabel, regular.Port, regular.Port
+	headless.Headless, headless.Labels, headless.Port, headless.TargetPort = true, regular.Labels, regular.Port, regular.Port
 
 	expectWarnings(t, m, []intent.Op{
 		fleettest.PutOp(t, path, regular),

@@ -20,7 +20,7 @@ func TestPreflightWarning(t *testing.T) {
 	spec.TargetPort = spec.Port
 	service := fleettest.PutOp(t, path, spec)
 	cors := &v1.CORS{AllowOrigins: []v1.StringMatch{{Exact: "https://shop.example"}}}
-	public := fleettest.PutOp(t, path+"/clients/public", &intent.ClientSpec{App: "public", AppLabel: "app=public", CIDRs: []string{"0.0.0.0/0"}})
+	public := fleettest.PutOp(t, path+"/clients/public", &intent.ClientSpec{App: "public", Labels: map[string]string{"app": "public"}, CIDRs: []string{"0.0.0.0/0"}})
 	allow := func(method string) intent.Op {
 		return fleettest.PutOp(t, public.Path+"/access-points/ap", fleettest.AccessPointSpec(method))
 	}

@@ -6,8 +6,8 @@ import (
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
-// protocolChangeWarnings warns about each service whose port changes between HTTP and TCP. If a document omits the
-// protocol, adding its first HTTP rule or removing its last one has this effect.
+// protocolChangeWarnings warns about each service whose port changes between HTTP and TCP. Removing the
+// protocol from a document has this effect.
 func protocolChangeWarnings(changes []state.Change) (out []plan.Problem) {
 	for _, c := range changes {
 		if c.Path.Kind() != intent.KindService || c.Old == nil || c.New == nil {

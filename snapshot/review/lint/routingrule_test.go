@@ -57,8 +57,8 @@ func TestRouteWarnings(t *testing.T) {
 				st = fleettest.PutJSON(t, st, n, path, body)
 			}
 			put(group, `{namespace: shop}`)
-			put(in, `{app: a, appLabel: app=a, serviceName: a, port: 80, protocol: HTTP`+test.ports+`}`)
-			put(in+"/clients/web", `{app: web, appLabel: app=web, namespaces: [], cidrs: []}`)
+			put(in, `{app: a, labels: {app: a}, serviceName: a, port: 80, protocol: HTTP`+test.ports+`}`)
+			put(in+"/clients/web", `{app: web, labels: {app: web}, namespaces: [], cidrs: []}`)
 			for name, spec := range test.rules {
 				put(in+"/routes/"+name, spec)
 			}

@@ -46,9 +46,9 @@ func overlappingSelectorWarnings(st *state.State, service *intent.Object) []plan
 			continue
 		}
 		if limits {
-			out = append(out, plan.NewProblem(service.Path, "%s selects the same pods (namespace and appLabel) and shares ports %s: on these ports, a client of either service can call both, and a deny rule of either service applies to both", other.Path, strings.Join(shared, ", ")))
+			out = append(out, plan.NewProblem(service.Path, "%s selects the same pods (namespace and labels) and shares ports %s: on these ports, a client of either service can call both, and a deny rule of either service applies to both", other.Path, strings.Join(shared, ", ")))
 		} else {
-			out = append(out, plan.NewProblem(service.Path, "%s selects the same pods (namespace and appLabel), shares ports %s, and restricts its callers: on these ports, the restriction applies to this service too", other.Path, strings.Join(shared, ", ")))
+			out = append(out, plan.NewProblem(service.Path, "%s selects the same pods (namespace and labels), shares ports %s, and restricts its callers: on these ports, the restriction applies to this service too", other.Path, strings.Join(shared, ", ")))
 		}
 	}
 	return out

@@ -21,7 +21,7 @@ func TestOverlappingSelectorWarnings(t *testing.T) {
 	}
 	a, b := fleettest.ServicePath(0, 0), fleettest.ServicePath(1, 1)
 	other := fleettest.ServiceSpec(1)
-	other.AppLabel, other.Authorization = fleettest.ServiceSpec(0).AppLabel, v1.AuthorizeOpen
+	other.Labels, other.Authorization = fleettest.ServiceSpec(0).Labels, v1.AuthorizeOpen
 	m.MustApply(t, fleettest.ServiceOps(t, 0, 0)...)
 	m.MustApply(t, fleettest.PutOp(t, b, other))
 	warnings := func(p intent.Path) []string {
@@ -31,7 +31,7 @@ func TestOverlappingSelectorWarnings(t *testing.T) {
 		}
 		return out
 	}
-	const same = " selects the same pods (namespace and appLabel)"
+	const same = " selects the same pods (namespace and labels)"
 	limited := []string{plan.ShortName(a, b) + same + ", shares ports 8080, and restricts its callers: on these ports, the restriction applies to this service too"}
 	both := func(p, about intent.Path) []string {
 		return []string{plan.ShortName(p, about) + same + " and shares ports 8080: on these ports, a client of either service can call both, and a deny rule of either service applies to both"}
@@ -57,7 +57,7 @@ func TestOverlappingSelectorWarnings(t *testing.T) {
 func TestSecondNameOfService(t *testing.T) {
 	m := fleettest.Fleet(t, 2)
 	second := fleettest.ServiceSpec(1)
-	second.AppLabel = fleettest.ServiceSpec(0).AppLabel
+	second.Labels = fleettest.ServiceSpec(0).Labels
 	a, b := fleettest.ServicePath(0, 0), fleettest.ServicePath(0, 1)
 	equal := append(fleettest.ServiceOps(t, 0, 1), fleettest.PutOp(t, b, second))
 	m.MustApply(t, equal...)

@@ -88,7 +88,7 @@ func TestPeers(t *testing.T) {
 		"denied by another service":         {[]intent.Op{fleettest.PutOp(t, second, samePods)}, response.CauseNotAClient, []string{denied}},
 		"shared with another group":         {[]intent.Op{accountsOp(t, other, "shop", job)}, response.CauseNotAClient, shared},
 		"shared with a client of another service": {
-			[]intent.Op{fleettest.PutOp(t, second, open), fleettest.PutOp(t, second+"/clients/job", &intent.ClientSpec{App: "job", AppLabel: "app=job", ServiceAccount: "db"})},
+			[]intent.Op{fleettest.PutOp(t, second, open), fleettest.PutOp(t, second+"/clients/job", &intent.ClientSpec{App: "job", Labels: map[string]string{"app": "job"}, ServiceAccount: "db"})},
 			response.CauseNotAClient, shared,
 		},
 		"default account": {
@@ -102,7 +102,7 @@ func TestPeers(t *testing.T) {
 			[]string{denied + ", because the service account of app server is unknown"},
 		},
 		"its own client": {
-			[]intent.Op{fleettest.PutOp(t, fleettest.ServicePath(0, 0)+"/clients/server", &intent.ClientSpec{App: "server", AppLabel: "app=server0", Access: v1.AccessListed})},
+			[]intent.Op{fleettest.PutOp(t, fleettest.ServicePath(0, 0)+"/clients/server", &intent.ClientSpec{App: "server", Labels: map[string]string{"app": "server0"}, Access: v1.AccessListed})},
 			response.CauseNoMatchingRule,
 			[]string{denied},
 		},
@@ -165,7 +165,7 @@ func TestClientsGetListedPorts(t *testing.T) {
 	unlisted := fleettest.AccessPointSpec("GET")
 	unlisted.Ports = []int{9090}
 	m.MustApply(t, fleettest.PutOp(t, path+"/clients/c/access-points/ap", unlisted),
-		fleettest.PutOp(t, path+"/clients/server", &intent.ClientSpec{App: "server", AppLabel: "app=server0"}))
+		fleettest.PutOp(t, path+"/clients/server", &intent.ClientSpec{App: "server", Labels: map[string]string{"app": "server0"}}))
 	expectPorts("client", 9090)
 	expectPorts("db", 8080, 9090)
 }
@@ -192,7 +192,7 @@ func TestSharedAccountNotes(t *testing.T) {
 func TestPlaintextClient(t *testing.T) {
 	m, path := storeWithAccounts(t), fleettest.ServicePath(0, 0)
 	scraper := func(isPlaintext bool) intent.Op {
-		return fleettest.PutOp(t, path+"/clients/scraper", &intent.ClientSpec{App: "scraper", AppLabel: "app=scraper", CIDRs: []string{"10.1.0.0/16"}, Plaintext: isPlaintext})
+		return fleettest.PutOp(t, path+"/clients/scraper", &intent.ClientSpec{App: "scraper", Labels: map[string]string{"app": "scraper"}, CIDRs: []string{"10.1.0.0/16"}, Plaintext: isPlaintext})
 	}
 	expect := func(id identity, port int, want string) {
 		t.Helper()
@@ -235,7 +235,7 @@ func narrowerServiceOps(t *testing.T, st *state.State, peers string) []intent.Op
 	group := *st.Get(fleettest.GroupPath(0)).GroupSpec()
 	group.AppLabels = map[string]map[string]string{"server": {"app": "server0", "role": "primary"}}
 	spec := fleettest.ServiceSpec(1)
-	spec.AppLabel, spec.Peers = "", peers
+	spec.Labels, spec.Peers = nil, peers
 	return []intent.Op{fleettest.PutOp(t, fleettest.GroupPath(0), &group), fleettest.PutOp(t, fleettest.ServicePath(0, 1), spec)}
 }
 

@@ -42,7 +42,7 @@ func TestChainEffects(t *testing.T) {
 	chain := fleettest.Chain{Shops: 300, HasGateways: true}
 	store := fleettest.Shops(t, chain)
 	client := func(service, app string) intent.Op {
-		spec := &intent.ClientSpec{App: app, AppLabel: "app=" + app, ServiceAccount: app, Namespaces: []string{}, CIDRs: []string{}}
+		spec := &intent.ClientSpec{App: app, Labels: map[string]string{"app": app}, ServiceAccount: app, Namespaces: []string{}, CIDRs: []string{}}
 		return fleettest.PutOp(t, fleettest.ChainService(service)+intent.Path("/clients/"+app), spec)
 	}
 	var got strings.Builder

@@ -410,7 +410,7 @@ func (a *arrival) passNetworkPolicy() response.Outcome {
 	if st.PodLabels(a.client) == "" && !a.app.isGateway {
 		return refused(response.CauseNotAClient, a.client.Path, a.editFix("Set apps."+a.app.name+".labels", a.app.group), "the NetworkPolicy does not admit %s, whose pod labels are unknown", a.name(a.client.Path))
 	}
-	return refused(response.CauseNoMatchingRule, a.client.Path, a.editFix("Change the client's allow or accessPoints", a.client.Path), "the NetworkPolicy does not admit %s to this port", a.name(a.client.Path))
+	return refused(response.CauseNoMatchingRule, a.client.Path, a.editFix("Change the client's allow or deny list", a.client.Path), "the NetworkPolicy does not admit %s to this port", a.name(a.client.Path))
 }
 
 // unevaluatedNetworkPolicies returns the raw NetworkPolicies that may apply to either end of the call.

@@ -213,7 +213,7 @@ func TestExplanationWithInferredLabels(t *testing.T) {
 	store, service := fleettest.Clusters(t, 1), fleettest.ServicePath(0, 0)
 	spec, unlabeled := fleettest.ServiceSpec(0), fleettest.ClientSpec()
 	spec.ServiceMesh, spec.Authorization = "none", v1.AuthorizeClients
-	unlabeled.AppLabel, unlabeled.ServiceAccount = "", "batch"
+	unlabeled.Labels, unlabeled.ServiceAccount = nil, "batch"
 	store.MustApply(t, fleettest.GroupOps(t, 0, fleettest.GroupSpec("shop", 0, 0))...)
 	store.MustApply(t, fleettest.PutOp(t, service, spec),
 		fleettest.PutOp(t, service+"/clients/labeled", fleettest.ClientSpec()), fleettest.PutOp(t, service+"/clients/unlabeled", unlabeled))
@@ -240,7 +240,7 @@ func TestExplanationWithInferredLabels(t *testing.T) {
 func TestExplanationInLargeFleet(t *testing.T) {
 	store := fleettest.Shops(t, fleettest.Chain{Shops: 140, HasGateways: true, HasTrustDomains: true})
 	service, old := fleettest.ChainService("local-0"), store.State().Revision()
-	spec := &intent.ClientSpec{App: "central-9", AppLabel: "app=central-9", Namespaces: []string{}, CIDRs: []string{}, ServiceAccount: "central-9"}
+	spec := &intent.ClientSpec{App: "central-9", Labels: map[string]string{"app": "central-9"}, Namespaces: []string{}, CIDRs: []string{}, ServiceAccount: "central-9"}
 	store.MustApply(t, fleettest.PutOp(t, service+"/clients/central-9", spec))
 	describe := func(behind map[intent.Path]intent.Revision) (out []string) {
 		e, err := Explain(t.Context(), callQueryOf(store.State(), behind), Question{Client: "central-9", Service: service, Cluster: fleettest.DataCenterPath(0)})
@@ -307,7 +307,7 @@ func TestSuggestedExternalService(t *testing.T) {
 	store := fleettest.Shops(t, fleettest.Chain{Shops: 1})
 	external := fleettest.ChainService("local-0").Parent() + "/external-services/maps"
 	spec := v1.ExternalServiceSpec{
-		App: "central-0", AppLabel: "app=central-0", ExternalServiceName: "maps.example.com", Port: 80, Protocol: "HTTP", Resolution: "DNS",
+		App: "central-0", Labels: map[string]string{"app": "central-0"}, ExternalServiceName: "maps.example.com", Port: 80, Protocol: "HTTP", Resolution: "DNS",
 		TLS: &v1.ExternalServiceTLS{Mode: v1.TLSSimple}, EgressGateway: true,
 	}
 	store.MustApply(t, fleettest.PutOp(t, external, new(spec)))
@@ -322,7 +322,7 @@ func TestSuggestedExternalService(t *testing.T) {
 	s.app.appLabel = "app=new"
 	objects := in.try(s, nil).missingObjects()
 	got := objects[len(objects)-1].ExternalServiceSpec()
-	spec.App, spec.AppLabel = "new", "app=new"
+	spec.App, spec.Labels = "new", map[string]string{"app": "new"}
 	if diff := cmp.Diff(&spec, got); diff != "" {
 		t.Errorf("the suggestion (-want +got):\n%s", diff)
 	}

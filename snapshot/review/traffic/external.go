@@ -108,5 +108,5 @@ func (s *subject) mayUse(st *state.State, external *intent.Object) bool {
 		return true
 	}
 	account := st.Get(external.Path.Group()).GroupSpec().ServiceAccounts[spec.App]
-	return intent.ContainsLabels(s.app.appLabel, spec.AppLabel) && cmp.Or(account, s.app.account) == s.app.account
+	return intent.ContainsLabels(s.app.appLabel, intent.FormatLabels(spec.Labels)) && cmp.Or(account, s.app.account) == s.app.account
 }

@@ -78,12 +78,12 @@ func TestLosses(t *testing.T) {
 		}
 		return spec
 	}
-	second := put(fleettest.ServicePath(0, 1), edited(fleettest.ServiceSpec(1), func(s *v1.ServiceSpec) { s.AppLabel, s.Port = "app=server0", 9090 }))
+	second := put(fleettest.ServicePath(0, 1), edited(fleettest.ServiceSpec(1), func(s *v1.ServiceSpec) { s.Labels, s.Port = map[string]string{"app": "server0"}, 9090 }))
 	labels := func(labels string) ops {
 		return group(edited(tierGroup("shop", "shop", "dc"), func(g *intent.GroupSpec) { g.AppLabels = map[string]map[string]string{"server": plan.Labels(labels)} }))
 	}
 	byApp := func(text string) ops {
-		return slices.Concat(labels(text), service(func(s *v1.ServiceSpec) { s.AppLabel = "" }))
+		return slices.Concat(labels(text), service(func(s *v1.ServiceSpec) { s.Labels = nil }))
 	}
 	// groupWide adds a client "client" with the rules own to the service, and an entry of that name to the group.
 	groupWide := func(inherited []string, own ...string) ops {
@@ -118,7 +118,7 @@ func TestLosses(t *testing.T) {
 		"a planned cluster goes": {ops{fleettest.PutOp(t, fleettest.ClusterPath(3), &v1.ClusterSpec{Planned: true}, "tier", "shop")}, remove(fleettest.ClusterPath(3)), nil},
 		"a new shop":             {nil, label(3, "shop"), nil},
 		"a cluster joins":        {label(3, "spare"), label(3, "shop"), nil},
-		"another appLabel":       {nil, service(func(s *v1.ServiceSpec) { s.AppLabel = "app=sever0" }), []string{shops + open}},
+		"another appLabel":       {nil, service(func(s *v1.ServiceSpec) { s.Labels = map[string]string{"app": "sever0"} }), []string{shops + open}},
 		"the app's labels":       {nil, byApp("app=server0"), nil},
 		"other app labels":       {byApp("app=server0"), labels("app=sever0"), []string{shops + open}},
 		"one more app label":     {byApp("app=server0"), labels("app=server0,release=a"), []string{shops + open}},
@@ -140,7 +140,7 @@ func TestLosses(t *testing.T) {
 			[]string{shops + "every workload in the mesh could call" + pods + ", which would lose authorization on port 8080"},
 		},
 		"a NetworkPolicy goes": {
-			withoutMesh, service(func(s *v1.ServiceSpec) { s.ServiceMesh, s.AppLabel = "none", "app=other" }),
+			withoutMesh, service(func(s *v1.ServiceSpec) { s.ServiceMesh, s.Labels = "none", map[string]string{"app": "other"} }),
 			[]string{shops + "anyone could call" + pods + ", which would lose their NetworkPolicy"},
 		},
 		"sidecars replace a NetworkPolicy": {withoutMesh, put(in, fleettest.ServiceSpec(0)), nil},
@@ -168,7 +168,7 @@ func TestLosses(t *testing.T) {
 		},
 		"the last access point is pruned": {
 			nil, slices.Concat(remove(point), put(client, fleettest.ClientSpec())),
-			[]string{shops + "client c could make any call to" + pods + " (set access: listed to restrict it to its allow rules)"},
+			[]string{shops + "client c could make any call to" + pods + " (to allow no calls, write allow: [])"},
 		},
 		"the last access point is deleted": {nil, remove(point), nil},
 		"a DENY grows":                     {deny("/admin"), deny("/admin*", "/debug"), nil},
@@ -378,7 +378,7 @@ func randomWrite(t *testing.T, rt *rapid.T) intent.Op {
 		return fleettest.PutOp(t, fleettest.GroupPath(g), tierGroup(one("namespace", "shop", "shop", "bank"), one("server", "a", "b"), one("client", "a", "b", "c")))
 	case "service":
 		spec := fleettest.ServiceSpec(2*g + i%2)
-		spec.AppLabel = one("appLabel", "app=server0", "app=server1")
+		spec.Labels = map[string]string{"app": one("labels", "server0", "server1")}
 		spec.Authorization = one("authorization", "", v1.AuthorizeOpen, v1.AuthorizeAudit)
 		switch one("mesh", "", "", "plain", "none") {
 		case "plain":

@@ -328,7 +328,7 @@ func (p *protection) clientLosses(next *protection) (out []loss) {
 			}
 		case !hadGrant && slices.ContainsFunc(is.Origins, isNew):
 		case intent.RestrictsCallers(p.state.Get(path.Service())) && p.state.RestrictsClient(client) && !next.state.RestrictsClient(next.state.Get(path)):
-			out = append(out, loss{about: path, opening: name + " could make any call to", closing: " (set access: listed to restrict it to its allow rules)"})
+			out = append(out, loss{about: path, opening: name + " could make any call to", closing: " (to allow no calls, write allow: [])"})
 		case hadGrant && !slices.ContainsFunc(is.Origins, isNewGrant):
 			if lost := lostLimits(&was, &is); len(lost) > 0 {
 				out = append(out, loss{about: path, opening: name + " could call", closing: " with no restriction on " + joinWith(lost, " and ")})

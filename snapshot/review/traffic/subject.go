@@ -387,7 +387,7 @@ func (in *callQuery) describeApp(s *subject) {
 	}
 	for service := range s.known.List(intent.KindService, w.group) {
 		if spec := service.ServiceSpec(); spec.App == w.name {
-			w.appLabel = cmp.Or(w.appLabel, spec.AppLabel)
+			w.appLabel = cmp.Or(w.appLabel, intent.FormatLabels(spec.Labels))
 		}
 	}
 }

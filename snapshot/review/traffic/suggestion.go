@@ -28,9 +28,6 @@ func (in *callQuery) suggest(ctx context.Context, e *response.Explanation, inten
 	}
 	after := (&trace{callQuery: in, subject: intended.subject, assumed: next, skipsFacts: true}).run().result
 	noun := document.NounOf(objects[0].Kind()).Singular
-	if objects[0].Kind() == intent.KindAccessPoint {
-		noun = document.RuleNoun
-	}
 	if after.Verdict == response.VerdictRefused {
 		e.Notes = append(e.Notes, strings.TrimSpace("A new "+noun+" would not be enough: "+after.Message+". "+after.Fix))
 		return nil
@@ -79,7 +76,7 @@ func withRule(existing []*intent.Object, added *intent.Object) []*intent.Object 
 	for i, rule := range existing {
 		extended, candidate := *rule.AccessPointSpec(), *added.AccessPointSpec()
 		candidate.URL = extended.URL
-		if document.IsAllowRule(rule.Path) && reflect.DeepEqual(extended, candidate) {
+		if document.HasShortForm(rule) && reflect.DeepEqual(extended, candidate) {
 			extended.URL = slices.Concat(extended.URL, added.AccessPointSpec().URL)
 			existing[i] = &intent.Object{Path: rule.Path, Metadata: rule.Metadata, Spec: &extended}
 			return existing
@@ -153,7 +150,7 @@ func (t *trace) missingObjects() []*intent.Object {
 	if len(spec.Ports) > 0 {
 		point.Ports = []int{t.port.Port}
 	}
-	pointName, isLimited := strings.TrimSuffix("allow-"+strings.ToLower(point.Access[0]), "-*"), point.URL[0] != "*" || len(point.Ports) > 0
+	pointName, isLimited := ruleName(st, client, point), point.URL[0] != "*" || len(point.Ports) > 0
 	switch {
 	case strings.ContainsAny(q.path, "*{}"): // an access point would interpret the path as a pattern
 		return nil
@@ -175,12 +172,24 @@ func (t *trace) missingObjects() []*intent.Object {
 	return objects
 }
 
+// ruleName returns the default name of a new allow rule, which a document can omit. client may be nil.
+func ruleName(st *state.State, client *intent.Object, rule *v1.AccessPointSpec) string {
+	if len(rule.Ports) == 0 {
+		return strings.TrimSuffix("allow-"+strings.ToLower(rule.Access[0]), "-*")
+	}
+	for n := 1; ; n++ {
+		if name := "allow-" + strconv.Itoa(n); client == nil || st.Get(client.Path.Child(intent.KindAccessPoint, name)) == nil {
+			return name
+		}
+	}
+}
+
 // newClient returns a spec that declares the app as a client of the service.
 func (s *subject) newClient() *intent.ClientSpec {
 	w := &s.app
 	spec := &intent.ClientSpec{App: w.name, Namespaces: []string{}, CIDRs: []string{}}
-	if s.known.AppLabels(w.group, w.name) == "" {
-		spec.AppLabel = w.appLabel
+	if s.known.AppLabels(w.group, w.name) == "" && w.appLabel != "" {
+		spec.Labels = w.labels()
 	}
 	if g := s.known.Get(w.group); g != nil && g.GroupSpec().ServiceAccounts[w.name] != w.account {
 		spec.ServiceAccount = w.account
@@ -207,11 +216,11 @@ func (t *trace) newExternalService() []*intent.Object {
 		if spec.HasCredentials() || !t.canRead(others[0].Path) {
 			return nil
 		}
-		if spec.AppLabel != "" {
-			if len(t.app.labels()) != 1 { // without the app's own label, the external service would admit other apps
+		if spec.Labels != nil {
+			if t.app.appLabel == "" { // without the app's own labels, the external service would admit other apps
 				return nil
 			}
-			spec.AppLabel = t.app.appLabel
+			spec.Labels = t.app.labels()
 		}
 		if spec.TLS != nil { // copy TLS, because Normalize modifies it
 			spec.TLS = new(*spec.TLS)

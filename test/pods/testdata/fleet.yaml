@@ -39,6 +39,7 @@ kind: Service
 metadata: { name: catalog, project: shop, group: prod }
 spec:
   port: 8080
+  protocol: HTTP
   targetPort: 8080
   clients:
     - { name: frontend, allow: [GET /items] }
@@ -49,6 +50,7 @@ kind: Service
 metadata: { name: till, project: shop, group: prod }
 spec:
   port: 8080
+  protocol: HTTP
   targetPort: 8080
   clients: [{ name: kiosk, allow: [GET /items] }]
 ---
@@ -57,5 +59,6 @@ kind: Service
 metadata: { name: stock, project: shop, group: prod }
 spec:
   port: 8080
+  protocol: HTTP
   targetPort: 8080
   clients: [{ name: till }, { name: frontend, allow: [GET /items] }]

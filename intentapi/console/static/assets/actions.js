@@ -23,13 +23,17 @@ function formatValue(value) {
   return /^[\w./:*-]+$/.test(text) ? text : `“${text}”`; // free text must not look like the console's own words
 }
 
+/** Reports whether a value is a rule such as "GET /items", and not a rule in the long form or the name of such a rule. */
+const isShortRule = (rule) => typeof rule === 'string' && rule.includes(' ');
+
 /** Describes a client that was added. It says which calls are allowed only if the entry's other fields don't affect them. */
 function describeNewClient(name, client) {
-  if (!client || client.accessPoints || client.access || client.allow?.length === 0) return `added the client ${name} to`;
+  const hasSimpleRules = !client?.allow || (client.allow.length > 0 && client.allow.every(isShortRule));
+  if (!client || client.deny || !hasSimpleRules) return `added the client ${name} to`;
   return client.allow ? `allowed ${name} to ${listRules(client.allow)} on` : `allowed ${name} to call`;
 }
 
-const entryNouns = new Map([['clients', 'client'], ['routes', 'route'], ['accessPoints', 'access point'], ['labels', 'label'], ['annotations', 'annotation']]);
+const entryNouns = new Map([['clients', 'client'], ['routes', 'route'], ['allow', 'allow rule'], ['deny', 'deny rule'], ['labels', 'label'], ['annotations', 'annotation']]);
 
 /** Names a field, as in "port", "the label tier" or "timeout of the route slow". */
 function nameField([first, name, ...rest]) {
@@ -43,7 +47,7 @@ function describeField({ field: [, ...field], effect, before, after }) {
   if (name === 'quarantinedAt') return effect === 'unset' ? 'lifted the quarantine of' : 'quarantined';
   if ((name === 'retiredAt' || name === 'retired') && effect === 'set') return 'retired';
   if (field[0] === 'clients' && field.length === 2 && effect === 'added') return describeNewClient(field[1], after);
-  if (field[0] === 'clients' && field[2] === 'allow' && effect === 'set') return `added an allow list for ${field[1]}${after ? ` (${listRules(after) || 'empty'})` : ''} to`;
+  if (field[0] === 'clients' && field[2] === 'allow' && effect === 'set') return `added an allow list for ${field[1]}${after?.every(isShortRule) ? ` (${listRules(after) || 'empty'})` : ''} to`;
   if (field[0] === 'clients' && field[2] === 'allow' && effect === 'unset') return `removed the allow list of ${field[1]} from`;
   return {
     set: now ? `set ${name} to ${now} on` : `set ${name} on`,
@@ -57,7 +61,7 @@ function describeField({ field: [, ...field], effect, before, after }) {
 
 /** Describes the changed fields of an object. The rules that one client gains, or loses, are described together. */
 function describeFields(fields) {
-  const isRule = ({ field }) => field.length === 5 && field[1] === 'clients' && field[3] === 'allow';
+  const isRule = ({ field }) => field.length === 5 && field[1] === 'clients' && field[3] === 'allow' && isShortRule(field[4]);
   return [...Map.groupBy(fields, (change) => (isRule(change) ? `${change.effect} ${change.field[2]}` : change)).values()].map((changes) => {
     const [first] = changes;
     if (!isRule(first)) return describeField(first);

@@ -18,7 +18,7 @@ export function verdictBadge(verdict) {
 export const outcomeBadge = ({ verdict, cause }) => (cause === 'DependsOnRequest' ? h('span.badge.InSync', icon('check'), 'Some requests') : verdictBadge(verdict));
 
 /** Formats a message from the hub as a sentence. A message that starts with an app's name is not capitalized. */
-export const describe = (message) => message.replace(/^(the|an?|no|its?|by|some|only|calls|mutual|client|service|route|rule|accesspoint) /, sentence).replace(/[^.]$/, '$&.');
+export const describe = (message) => message.replace(/^(the|an?|no|its?|by|some|only|calls|mutual|client|service|route|rule) /, sentence).replace(/[^.]$/, '$&.');
 
 /** Returns the URL of the Why page for a question. */
 export const whyURL = (question) => `/ui/why?${toQuery(question)}`;

@@ -26,7 +26,7 @@ spec:
 anchor: /v2/projects/shop/groups/prod/services/cart
 spec:
   app: cart
-  appLabel: app=cart
+  labels: {app: cart}
   serviceName: cart
   port: 80
   protocol: HTTP
@@ -37,4 +37,4 @@ spec:
     idleTimeout: 8h
 ---
 anchor: /v2/projects/shop/groups/prod/services/cart/clients/web
-spec: {app: web, appLabel: app=web, serviceAccount: web, namespaces: [], cidrs: []}
+spec: {app: web, labels: {app: web}, serviceAccount: web, namespaces: [], cidrs: []}

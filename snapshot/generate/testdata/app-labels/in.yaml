@@ -30,7 +30,7 @@ anchor: /v2/projects/shop/groups/prod/services/api/routes/patient
 spec: {match: [{clients: [batch, web]}], timeout: 30s}
 ---
 anchor: /v2/projects/shop/groups/prod/services/all
-spec: {app: api, appLabel: name=api, serviceName: all, port: 81, protocol: TCP, authorization: open}
+spec: {app: api, labels: {name: api}, serviceName: all, port: 81, protocol: TCP, authorization: open}
 ---
 anchor: /v2/projects/shop/groups/prod/services/db
 spec: {app: db, serviceName: db, port: 5432, protocol: TCP, serviceMesh: none}

@@ -19,14 +19,14 @@ spec:
 anchor: /v2/projects/shop/groups/prod/services/reviews
 spec:
   app: reviews
-  appLabel: app=reviews
+  labels: {app: reviews}
   serviceName: reviews
   port: 9080
   protocol: HTTP
   authorization: clients
 ---
 anchor: /v2/projects/shop/groups/prod/services/reviews/clients/cart
-spec: {app: cart, appLabel: app=cart, namespaces: [], cidrs: []}
+spec: {app: cart, labels: {app: cart}, namespaces: [], cidrs: []}
 ---
 anchor: /v2/projects/shop/groups/prod/services/reviews/clients/cart
 deleted: true

@@ -24,7 +24,7 @@ spec:
 anchor: /v2/projects/shop/groups/prod/services/reviews
 spec:
   app: reviews
-  appLabel: app=reviews
+  labels: {app: reviews}
   serviceName: reviews
   port: 9080
   protocol: HTTP
@@ -33,13 +33,13 @@ spec:
 anchor: /v2/projects/shop/groups/prod/services/reviews/clients/web
 spec:
   app: web
-  appLabel: app=web
+  labels: {app: web}
   namespaces: []
   cidrs: []
 ---
 anchor: /v2/projects/shop/groups/prod/services/reviews/clients/office
 spec:
   app: office
-  appLabel: app=office
+  labels: {app: office}
   namespaces: [office]
   cidrs: ["10.1.0.0/16", "10.0.0.0/24"]

@@ -22,17 +22,17 @@ spec:
 anchor: /v2/projects/shop/groups/prod/services/db
 spec:
   app: db
-  appLabel: app=db
+  labels: {app: db}
   serviceName: db
   port: 5432
   protocol: MYSQL
-  istio:
-    loadbalancing: {type: LEAST_CONN, warmupSeconds: 30}
+  trafficPolicy:
+    loadBalancing: {type: LEAST_CONN, warmupSeconds: 30}
     circuitBreaking: {http2MaxRequests: 4}
 ---
 anchor: /v2/projects/shop/groups/prod/services/db/clients/web
 spec:
   app: web
-  appLabel: app=web
+  labels: {app: web}
   namespaces: []
   cidrs: []

@@ -7,13 +7,13 @@ spec: {namespace: shop, placements: [{app: server, clusters: [{clusterProvider: 
 ---
 # No client has cidrs, so nobody outside the mesh may call.
 anchor: /v2/projects/shop/groups/prod/services/cart
-spec: {app: server, appLabel: app=cart, serviceName: cart, port: 80, targetPort: 80, protocol: HTTP, externalSupport: true, externalName: cart.example.com, external: {clientsOnly: true}}
+spec: {app: server, labels: {app: cart}, serviceName: cart, port: 80, targetPort: 80, protocol: HTTP, externalSupport: true, externalName: cart.example.com, external: {clientsOnly: true}}
 ---
 anchor: /v2/projects/shop/groups/prod/services/cart/clients/nothing
-spec: {app: web, appLabel: app=nothing, serviceAccount: nothing, namespaces: [], cidrs: [], access: listed}
+spec: {app: web, labels: {app: nothing}, serviceAccount: nothing, namespaces: [], cidrs: [], access: listed}
 ---
 anchor: /v2/projects/shop/groups/prod/services/cart/clients/everything
-spec: {app: web, appLabel: app=everything, serviceAccount: everything, namespaces: [], cidrs: [], access: all}
+spec: {app: web, labels: {app: everything}, serviceAccount: everything, namespaces: [], cidrs: [], access: all}
 ---
 anchor: /v2/projects/shop/groups/prod/services/cart/clients/everything/access-points/read
 spec: {action: ALLOW, url: ["/items/*"], access: [GET]}

@@ -7,13 +7,13 @@ anchor: /v2/projects/shop/groups/prod
 spec: {namespace: shop, placements: [{app: web, clusters: [{clusterProvider: edge, cluster: a}]}]}
 ---
 anchor: /v2/projects/shop/groups/prod/services/plain
-spec: {app: web, appLabel: app=plain, serviceName: plain, port: 80, protocol: HTTP, management: {tlsType: NONE}, authorization: clients}
+spec: {app: web, labels: {app: plain}, serviceName: plain, port: 80, protocol: HTTP, management: {tlsType: NONE}, authorization: clients}
 ---
 anchor: /v2/projects/shop/groups/prod/services/plain/clients/legacy
-spec: {app: vm, appLabel: app=vm, namespaces: [], cidrs: [10.1.0.0/16]}
+spec: {app: vm, labels: {app: vm}, namespaces: [], cidrs: [10.1.0.0/16]}
 ---
 anchor: /v2/projects/shop/groups/prod/services/web
-spec: {app: web, appLabel: app=web, serviceName: web, port: 80, protocol: HTTP, authorization: clients}
+spec: {app: web, labels: {app: web}, serviceName: web, port: 80, protocol: HTTP, authorization: clients}
 ---
 anchor: /v2/projects/shop/groups/prod/services/web/clients/legacy
-spec: {app: vm, appLabel: app=vm, namespaces: [], cidrs: [10.1.0.0/16]}
+spec: {app: vm, labels: {app: vm}, namespaces: [], cidrs: [10.1.0.0/16]}

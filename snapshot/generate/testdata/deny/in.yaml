@@ -31,7 +31,7 @@ spec:
 anchor: /v2/projects/shop/groups/prod/services/reviews
 spec:
   app: reviews
-  appLabel: app=reviews
+  labels: {app: reviews}
   serviceName: reviews
   port: 9080
   protocol: HTTP
@@ -39,7 +39,7 @@ spec:
 anchor: /v2/projects/shop/groups/prod/services/reviews/clients/web
 spec:
   app: web
-  appLabel: app=web
+  labels: {app: web}
   namespaces: []
   cidrs: []
 ---
@@ -58,7 +58,7 @@ spec:
 anchor: /v2/projects/shop/groups/prod/services/reviews/clients/bot
 spec:
   app: bot
-  appLabel: app=bot
+  labels: {app: bot}
   namespaces: []
   cidrs: []
 ---
@@ -71,6 +71,6 @@ spec:
 anchor: /v2/projects/shop/groups/prod/services/reviews/clients/new
 spec:
   app: new
-  appLabel: app=new
+  labels: {app: new}
   namespaces: []
   cidrs: []

@@ -7,25 +7,25 @@ anchor: /v2/projects/shop/groups/prod
 spec: {namespace: shop, placements: [{app: web, clusters: [{clusterProvider: edge, cluster: a}]}]}
 ---
 anchor: /v2/projects/shop/groups/prod/services/db
-spec: {app: web, appLabel: app=db, serviceName: db, port: 5432, protocol: TCP, externalSupport: true, externalName: db.example.com}
+spec: {app: web, labels: {app: db}, serviceName: db, port: 5432, protocol: TCP, externalSupport: true, externalName: db.example.com}
 ---
 anchor: /v2/projects/shop/groups/prod/services/db/clients/office
-spec: {app: office, appLabel: app=office, namespaces: [], cidrs: [203.0.113.0/24]}
+spec: {app: office, labels: {app: office}, namespaces: [], cidrs: [203.0.113.0/24]}
 ---
 anchor: /v2/projects/shop/groups/prod/services/db/clients/guests
-spec: {app: guests, appLabel: app=guests, namespaces: [], cidrs: [203.0.113.128/25]}
+spec: {app: guests, labels: {app: guests}, namespaces: [], cidrs: [203.0.113.128/25]}
 ---
 anchor: /v2/projects/shop/groups/prod/services/db/clients/guests/access-points/none
 spec: {action: DENY, url: ["*"], access: ["*"]}
 ---
 anchor: /v2/projects/shop/groups/prod/services/vault
-spec: {app: web, appLabel: app=vault, serviceName: vault, port: 8443, protocol: TLS, externalSupport: true, externalName: vault.example.com}
+spec: {app: web, labels: {app: vault}, serviceName: vault, port: 8443, protocol: TLS, externalSupport: true, externalName: vault.example.com}
 ---
 anchor: /v2/projects/shop/groups/prod/services/vault/clients/office
-spec: {app: office, appLabel: app=office, namespaces: [], cidrs: [203.0.113.0/24]}
+spec: {app: office, labels: {app: office}, namespaces: [], cidrs: [203.0.113.0/24]}
 ---
 anchor: /v2/projects/shop/groups/prod/services/cache
-spec: {app: web, appLabel: app=cache, serviceName: cache, port: 6379, protocol: REDIS, externalSupport: true, externalName: cache.example.com}
+spec: {app: web, labels: {app: cache}, serviceName: cache, port: 6379, protocol: REDIS, externalSupport: true, externalName: cache.example.com}
 ---
 anchor: /v2/projects/shop/groups/prod/services/cache/clients/office
-spec: {app: office, appLabel: app=office, namespaces: [], cidrs: [203.0.113.0/24]}
+spec: {app: office, labels: {app: office}, namespaces: [], cidrs: [203.0.113.0/24]}

@@ -7,10 +7,10 @@ anchor: /v2/projects/shop/groups/prod
 spec: {namespace: shop, placements: [{app: web, clusters: [{clusterProvider: edge, cluster: a}]}]}
 ---
 anchor: /v2/projects/shop/groups/prod/services/api
-spec: {app: web, appLabel: app=api, serviceName: api, port: 8080, protocol: HTTP, externalSupport: true, externalName: api.example.com}
+spec: {app: web, labels: {app: api}, serviceName: api, port: 8080, protocol: HTTP, externalSupport: true, externalName: api.example.com}
 ---
 anchor: /v2/projects/shop/groups/prod/services/api/clients/office
-spec: {app: office, appLabel: app=office, namespaces: [], cidrs: [203.0.113.0/24]}
+spec: {app: office, labels: {app: office}, namespaces: [], cidrs: [203.0.113.0/24]}
 ---
 anchor: /v2/projects/shop/groups/prod/services/api-public
-spec: {app: web, appLabel: app=api, serviceName: api, port: 8080, protocol: HTTP, externalSupport: true, externalName: public.example.com}
+spec: {app: web, labels: {app: api}, serviceName: api, port: 8080, protocol: HTTP, externalSupport: true, externalName: public.example.com}

@@ -7,19 +7,19 @@ anchor: /v2/projects/shop/groups/prod
 spec: {namespace: shop, placements: [{app: web, clusters: [{clusterProvider: edge, cluster: a}]}]}
 ---
 anchor: /v2/projects/shop/groups/prod/services/api
-spec: {app: web, appLabel: app=api, serviceName: api, port: 8080, protocol: HTTP, externalSupport: true, externalName: api.example.com}
+spec: {app: web, labels: {app: api}, serviceName: api, port: 8080, protocol: HTTP, externalSupport: true, externalName: api.example.com}
 ---
 anchor: /v2/projects/shop/groups/prod/services/api/clients/office
-spec: {app: office, appLabel: app=office, namespaces: [], cidrs: [203.0.113.0/24]}
+spec: {app: office, labels: {app: office}, namespaces: [], cidrs: [203.0.113.0/24]}
 ---
 anchor: /v2/projects/shop/groups/prod/services/api/clients/office/access-points/no-admin
 spec: {action: DENY, url: [/admin], access: ["*"]}
 ---
 anchor: /v2/projects/shop/groups/prod/services/orders
-spec: {app: web, appLabel: app=orders, serviceName: orders, port: 8080, protocol: HTTP, externalSupport: true, externalName: orders.example.com, jwt: [{issuer: "https://id.example", jwksUri: "https://id.example/keys"}]}
+spec: {app: web, labels: {app: orders}, serviceName: orders, port: 8080, protocol: HTTP, externalSupport: true, externalName: orders.example.com, jwt: [{issuer: "https://id.example", jwksUri: "https://id.example/keys"}]}
 ---
 anchor: /v2/projects/shop/groups/prod/services/orders/clients/public
-spec: {app: public, appLabel: app=public, namespaces: [], cidrs: [0.0.0.0/0, "::/0"]}
+spec: {app: public, labels: {app: public}, namespaces: [], cidrs: [0.0.0.0/0, "::/0"]}
 ---
 anchor: /v2/projects/shop/groups/prod/services/orders/clients/public/access-points/health
 spec: {action: ALLOW, url: [/health], access: [GET]}
@@ -28,7 +28,7 @@ anchor: /v2/projects/shop/groups/prod/services/orders/clients/public/access-poin
 spec: {action: ALLOW, url: ["*"], access: ["*"], users: [{issuer: "https://id.example"}]}
 ---
 anchor: /v2/projects/shop/groups/prod/services/legacy
-spec: {app: web, appLabel: app=legacy, serviceName: legacy, port: 8080, protocol: HTTP, externalSupport: true, externalName: legacy.example.com, management: {sidecarProxy: "no"}}
+spec: {app: web, labels: {app: legacy}, serviceName: legacy, port: 8080, protocol: HTTP, externalSupport: true, externalName: legacy.example.com, management: {sidecarProxy: "no"}}
 ---
 anchor: /v2/projects/shop/groups/prod/services/legacy/clients/office
-spec: {app: office, appLabel: app=office, namespaces: [], cidrs: [203.0.113.0/24]}
+spec: {app: office, labels: {app: office}, namespaces: [], cidrs: [203.0.113.0/24]}

@@ -56,7 +56,7 @@ spec:
 anchor: /v2/projects/shop/groups/prod/services/web
 spec:
   app: web
-  appLabel: app=web
+  labels: {app: web}
   serviceName: web
   port: 80
   protocol: HTTP
@@ -66,7 +66,7 @@ spec:
 anchor: /v2/projects/shop/groups/prod/services/shop
 spec:
   app: shop
-  appLabel: app=shop
+  labels: {app: shop}
   serviceName: shop
   port: 80
   protocol: HTTP

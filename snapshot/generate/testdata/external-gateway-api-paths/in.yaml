@@ -7,22 +7,22 @@ anchor: /v2/projects/shop/groups/prod
 spec: {namespace: shop, gatewayApi: true, placements: [{app: web, clusters: [{clusterProvider: edge, cluster: a}]}]}
 ---
 anchor: /v2/projects/shop/groups/prod/services/api
-spec: {app: web, appLabel: app=api, serviceName: api, port: 8080, protocol: HTTP, externalSupport: true, externalName: www.example.com, external: {pathPrefix: /api, httpsRedirect: true, externalCerts: {credentialName: star}}}
+spec: {app: web, labels: {app: api}, serviceName: api, port: 8080, protocol: HTTP, externalSupport: true, externalName: www.example.com, external: {pathPrefix: /api, httpsRedirect: true, externalCerts: {credentialName: star}}}
 ---
 anchor: /v2/projects/shop/groups/prod/services/pages
-spec: {app: web, appLabel: app=pages, serviceName: pages, port: 8080, protocol: HTTP, externalSupport: true, externalName: www.example.com, external: {httpsRedirect: true, externalCerts: {credentialName: star}}}
+spec: {app: web, labels: {app: pages}, serviceName: pages, port: 8080, protocol: HTTP, externalSupport: true, externalName: www.example.com, external: {httpsRedirect: true, externalCerts: {credentialName: star}}}
 ---
 anchor: /v2/projects/shop/groups/prod/services/pages/routes/beta
 spec: {match: [{headers: {x-beta: {exact: "yes"}}}], headers: {request: {set: {x-tier: beta}}}}
 ---
 anchor: /v2/projects/shop/groups/prod/services/stores
-spec: {app: web, appLabel: app=stores, serviceName: stores, port: 8080, protocol: HTTP, externalSupport: true, externalName: "*.stores.example.com"}
+spec: {app: web, labels: {app: stores}, serviceName: stores, port: 8080, protocol: HTTP, externalSupport: true, externalName: "*.stores.example.com"}
 ---
 anchor: /v2/projects/shop/groups/prod/services/help
-spec: {app: web, appLabel: app=help, serviceName: help, port: 8080, protocol: HTTP, externalSupport: true, externalName: help.example.com}
+spec: {app: web, labels: {app: help}, serviceName: help, port: 8080, protocol: HTTP, externalSupport: true, externalName: help.example.com}
 ---
 anchor: /v2/projects/shop/groups/prod/services/search
-spec: {app: web, appLabel: app=search, serviceName: search, port: 8080, protocol: HTTP, externalSupport: true, externalName: help.example.com, external: {pathPrefix: /search}}
+spec: {app: web, labels: {app: search}, serviceName: search, port: 8080, protocol: HTTP, externalSupport: true, externalName: help.example.com, external: {pathPrefix: /search}}
 ---
 anchor: /v2/projects/shop/groups/prod/services/search/routes/retry
 spec: {retries: {attempts: 2}}

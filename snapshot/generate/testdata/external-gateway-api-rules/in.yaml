@@ -29,7 +29,7 @@ spec:
 anchor: /v2/projects/shop/groups/prod/services/web
 spec:
   app: web
-  appLabel: app=web
+  labels: {app: web}
   serviceName: web
   port: 80
   protocol: HTTP
@@ -40,13 +40,13 @@ anchor: /v2/projects/shop/groups/prod/services/copy
 spec:
   app: copy
   authorization: open
-  appLabel: app=copy
+  labels: {app: copy}
   serviceName: copy
   port: 8080
   protocol: HTTP
 ---
 anchor: /v2/projects/shop/groups/prod/services/web/clients/cart
-spec: {app: cart, appLabel: app=cart, namespaces: [], cidrs: []}
+spec: {app: cart, labels: {app: cart}, namespaces: [], cidrs: []}
 ---
 anchor: /v2/projects/shop/groups/prod/services/web/routes/for-cart
 spec:

@@ -9,13 +9,13 @@ anchor: /v2/projects/shop/groups/prod
 spec: {namespace: shop, placements: [{app: web, clusters: [{clusterProvider: edge, cluster: a}]}, {app: cart, clusters: [{clusterProvider: edge, cluster: b}]}]}
 ---
 anchor: /v2/projects/shop/groups/prod/services/api
-spec: {app: web, appLabel: app=api, serviceName: api, port: 8080, protocol: HTTP, externalSupport: true, externalName: www.example.com, external: {pathPrefix: /api, httpsRedirect: true, externalCerts: {credentialName: star}}}
+spec: {app: web, labels: {app: api}, serviceName: api, port: 8080, protocol: HTTP, externalSupport: true, externalName: www.example.com, external: {pathPrefix: /api, httpsRedirect: true, externalCerts: {credentialName: star}}}
 ---
 anchor: /v2/projects/shop/groups/prod/services/pages
-spec: {app: web, appLabel: app=pages, serviceName: pages, port: 8080, protocol: HTTP, externalSupport: true, externalName: www.example.com, external: {httpsRedirect: true, externalCerts: {credentialName: star}}}
+spec: {app: web, labels: {app: pages}, serviceName: pages, port: 8080, protocol: HTTP, externalSupport: true, externalName: www.example.com, external: {httpsRedirect: true, externalCerts: {credentialName: star}}}
 ---
 anchor: /v2/projects/shop/groups/prod/services/pages/routes/beta
 spec: {match: [{headers: {x-beta: {exact: "yes"}}}], headers: {request: {set: {x-tier: beta}}}}
 ---
 anchor: /v2/projects/shop/groups/prod/services/cart
-spec: {app: cart, appLabel: app=cart, serviceName: cart, port: 8080, protocol: HTTP, externalSupport: true, externalName: www.example.com, external: {pathPrefix: /api/cart, httpsRedirect: true, externalCerts: {credentialName: star}}}
+spec: {app: cart, labels: {app: cart}, serviceName: cart, port: 8080, protocol: HTTP, externalSupport: true, externalName: www.example.com, external: {pathPrefix: /api/cart, httpsRedirect: true, externalCerts: {credentialName: star}}}

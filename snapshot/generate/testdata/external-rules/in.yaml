@@ -17,7 +17,7 @@ spec:
 anchor: /v2/projects/shop/groups/prod/services/web
 spec:
   app: web
-  appLabel: app=web
+  labels: {app: web}
   serviceName: web
   port: 80
   protocol: HTTP
@@ -25,7 +25,7 @@ spec:
   externalName: web.example.com
 ---
 anchor: /v2/projects/shop/groups/prod/services/web/clients/cart
-spec: {app: cart, appLabel: app=cart, namespaces: [], cidrs: []}
+spec: {app: cart, labels: {app: cart}, namespaces: [], cidrs: []}
 ---
 anchor: /v2/projects/shop/groups/prod/services/web/routes/for-cart
 spec:

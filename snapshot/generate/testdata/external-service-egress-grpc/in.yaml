@@ -14,7 +14,7 @@ spec:
 anchor: /v2/projects/shop/groups/prod/external-services/pay
 spec:
   app: cart
-  appLabel: app=cart
+  labels: {app: cart}
   externalServiceName: api.example.com
   port: 8080
   protocol: GRPC

@@ -12,10 +12,10 @@ spec:
     - {app: web, clusters: [{clusterProvider: edge, cluster: a}]}
 ---
 anchor: /v2/projects/shop/groups/prod/external-services/bank-pay
-spec: {app: pay, appLabel: app=pay, externalServiceName: bank.example.com, port: 80, protocol: HTTP, egressGateway: true, tls: {mode: MUTUAL, credentialName: pay}}
+spec: {app: pay, labels: {app: pay}, externalServiceName: bank.example.com, port: 80, protocol: HTTP, egressGateway: true, tls: {mode: MUTUAL, credentialName: pay}}
 ---
 anchor: /v2/projects/shop/groups/prod/external-services/bank-web
-spec: {app: web, appLabel: app=web, externalServiceName: bank.example.com, port: 80, protocol: HTTP, egressGateway: true, tls: {mode: MUTUAL, credentialName: web}}
+spec: {app: web, labels: {app: web}, externalServiceName: bank.example.com, port: 80, protocol: HTTP, egressGateway: true, tls: {mode: MUTUAL, credentialName: web}}
 ---
 anchor: /v2/projects/shop/groups/prod/external-services/db
 spec: {app: pay, externalServiceName: db.example.com, port: 5432, protocol: TCP, egressGateway: true}

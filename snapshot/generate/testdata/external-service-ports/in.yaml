@@ -37,7 +37,7 @@ spec:
 anchor: /v2/projects/shop/groups/prod/external-services/d
 spec:
   app: cart
-  appLabel: app=cart
+  labels: {app: cart}
   externalServiceName: api.example.com
   port: 9443
   protocol: HTTP

@@ -12,7 +12,7 @@ spec:
 anchor: /v2/projects/shop/groups/prod/external-services/pay
 spec:
   app: cart
-  appLabel: app=cart
+  labels: {app: cart}
   externalServiceName: api.example.com
   port: 443
   protocol: HTTP

@@ -12,7 +12,7 @@ spec:
 anchor: /v2/projects/shop/groups/prod/external-services/pay
 spec:
   app: cart
-  appLabel: app.kubernetes.io/name=cart
+  labels: {app.kubernetes.io/name: cart}
   externalServiceName: db.example.com
   port: 5432
   protocol: TCP

@@ -19,7 +19,7 @@ anchor: /v2/projects/shop/groups/prod/external-services/bank-guest
 spec: {app: web, externalServiceName: bank.example.com, port: 80, protocol: HTTP, tls: {}}
 ---
 anchor: /v2/projects/shop/groups/prod/external-services/bank-pay
-spec: {app: pay, appLabel: app=pay, externalServiceName: bank.example.com, port: 80, protocol: HTTP, tls: {mode: MUTUAL, credentialName: pay}}
+spec: {app: pay, labels: {app: pay}, externalServiceName: bank.example.com, port: 80, protocol: HTTP, tls: {mode: MUTUAL, credentialName: pay}}
 ---
 anchor: /v2/projects/shop/groups/prod/external-services/db1
 spec: {app: pay, externalServiceName: db1.example.com, port: 5432, protocol: TCP}

@@ -24,7 +24,7 @@ spec:
 anchor: /v2/projects/shop/groups/prod/services/web
 spec:
   app: web
-  appLabel: app=web
+  labels: {app: web}
   serviceName: web
   port: 80
   protocol: HTTP

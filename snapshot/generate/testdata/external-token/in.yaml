@@ -6,4 +6,4 @@ anchor: /v2/projects/shop/groups/prod
 spec: {namespace: shop, placements: [{app: web, clusters: [{clusterProvider: edge, cluster: a}]}]}
 ---
 anchor: /v2/projects/shop/groups/prod/services/api
-spec: {app: web, appLabel: app=api, serviceName: api, port: 8080, protocol: HTTP, externalSupport: true, externalName: api.example.com, jwt: [{issuer: "https://id.example", jwksUri: "https://id.example/keys"}]}
+spec: {app: web, labels: {app: api}, serviceName: api, port: 8080, protocol: HTTP, externalSupport: true, externalName: api.example.com, jwt: [{issuer: "https://id.example", jwksUri: "https://id.example/keys"}]}

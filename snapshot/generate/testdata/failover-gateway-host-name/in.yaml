@@ -26,7 +26,7 @@ spec:
 anchor: /v2/projects/shop/groups/prod/services/cart
 spec:
   app: cart
-  appLabel: app=cart
+  labels: {app: cart}
   serviceName: cart
   port: 80
   protocol: HTTP
@@ -34,7 +34,7 @@ spec:
   targetPort: 8080
 ---
 anchor: /v2/projects/shop/groups/prod/services/cart/clients/web
-spec: {app: web, appLabel: app=web, serviceAccount: web, namespaces: [], cidrs: []}
+spec: {app: web, labels: {app: web}, serviceAccount: web, namespaces: [], cidrs: []}
 ---
 anchor: /v2/projects/shop/groups/prod/services/cart/routes/canary
 spec:

@@ -28,7 +28,7 @@ spec:
 anchor: /v2/projects/shop/groups/prod/services/cart
 spec:
   app: cart
-  appLabel: app=cart
+  labels: {app: cart}
   serviceName: cart
   port: 80
   protocol: HTTP

@@ -9,22 +9,22 @@ anchor: /v2/projects/shop/groups/prod
 spec: {namespace: shop, placements: [{app: web, clusters: [{clusterProvider: edge, cluster: a}, {clusterProvider: edge, cluster: no-gateway}]}]}
 ---
 anchor: /v2/projects/shop/groups/prod/services/site
-spec: {app: web, appLabel: app=site, serviceName: site, port: 80, targetPort: 8080, protocol: HTTP}
+spec: {app: web, labels: {app: site}, serviceName: site, port: 80, targetPort: 8080, protocol: HTTP}
 ---
 anchor: /v2/projects/shop/groups/prod/services/site/clients/gateway
 spec: {app: "", ingressGateway: true, namespaces: [], cidrs: []}
 ---
 anchor: /v2/projects/shop/groups/prod/services/plain
-spec: {app: web, appLabel: app=plain, serviceName: plain, port: 80, targetPort: 8080, protocol: HTTP, management: {sidecarProxy: "no"}}
+spec: {app: web, labels: {app: plain}, serviceName: plain, port: 80, targetPort: 8080, protocol: HTTP, management: {sidecarProxy: "no"}}
 ---
 anchor: /v2/projects/shop/groups/prod/services/plain/clients/gateway
 spec: {app: "", ingressGateway: true, namespaces: [], cidrs: []}
 ---
 anchor: /v2/projects/shop/groups/prod/services/api
-spec: {app: web, appLabel: app=api, serviceName: api, port: 8080, protocol: HTTP, externalSupport: true, externalName: api.example.com, external: {clientsOnly: true}}
+spec: {app: web, labels: {app: api}, serviceName: api, port: 8080, protocol: HTTP, externalSupport: true, externalName: api.example.com, external: {clientsOnly: true}}
 ---
 anchor: /v2/projects/shop/groups/prod/services/api-own
-spec: {app: web, appLabel: app=api, serviceName: api-own, port: 8080, protocol: HTTP}
+spec: {app: web, labels: {app: api}, serviceName: api-own, port: 8080, protocol: HTTP}
 ---
 anchor: /v2/projects/shop/groups/prod/services/api-own/clients/gateway
 spec: {app: "", ingressGateway: true, namespaces: [], cidrs: []}

@@ -23,7 +23,7 @@ spec:
 anchor: /v2/projects/shop/groups/prod/services/web
 spec:
   app: web
-  appLabel: app=web
+  labels: {app: web}
   serviceName: web
   port: 80
   protocol: HTTP
@@ -35,12 +35,12 @@ spec:
 anchor: /v2/projects/shop/groups/prod/services/web/clients/web
 spec:
   app: web
-  appLabel: app=web
+  labels: {app: web}
   namespaces: []
   cidrs: []
 ---
 anchor: /v2/projects/shop/groups/prod/services/stock
-spec: {app: stock, appLabel: app=stock, serviceName: stock, port: 80, protocol: HTTP}
+spec: {app: stock, labels: {app: stock}, serviceName: stock, port: 80, protocol: HTTP}
 ---
 anchor: /v2/projects/shop/groups/prod/services/stock/clients/web
-spec: {app: web, appLabel: app=web, namespaces: [], cidrs: []}
+spec: {app: web, labels: {app: web}, namespaces: [], cidrs: []}

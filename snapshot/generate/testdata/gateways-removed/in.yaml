@@ -22,7 +22,7 @@ spec:
 anchor: /v2/projects/shop/groups/prod/services/web
 spec:
   app: web
-  appLabel: app=web
+  labels: {app: web}
   serviceName: web
   port: 80
   protocol: HTTP
@@ -30,10 +30,10 @@ spec:
   externalName: web.example.com
 ---
 anchor: /v2/projects/shop/groups/prod/services/db
-spec: {app: web, appLabel: app=db, serviceName: db, port: 5432, protocol: TCP, serviceMesh: none}
+spec: {app: web, labels: {app: db}, serviceName: db, port: 5432, protocol: TCP, serviceMesh: none}
 ---
 anchor: /v2/projects/shop/groups/prod/services/db/clients/batch
-spec: {app: batch, appLabel: app=batch, namespaces: [], cidrs: [192.0.2.0/24]}
+spec: {app: batch, labels: {app: batch}, namespaces: [], cidrs: [192.0.2.0/24]}
 ---
 anchor: /v2/projects/shop/groups/prod/external-services/pay
 spec: {app: web, externalServiceName: api.example.com, port: 80, protocol: HTTP, tls: {mode: SIMPLE}, egressGateway: true}

@@ -33,7 +33,7 @@ spec:
 anchor: /v2/projects/shop/groups/prod/services/reviews
 spec:
   app: reviews
-  appLabel: app=reviews
+  labels: {app: reviews}
   serviceName: reviews
   port: 50051
   protocol: grpc
@@ -41,7 +41,7 @@ spec:
 anchor: /v2/projects/shop/groups/prod/services/reviews/clients/web
 spec:
   app: web
-  appLabel: app=web
+  labels: {app: web}
   namespaces: []
   cidrs: []
 ---

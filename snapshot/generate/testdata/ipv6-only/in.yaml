@@ -20,13 +20,13 @@ spec:
 anchor: /v2/projects/shop/groups/prod/services/reviews
 spec:
   app: reviews
-  appLabel: app=reviews
+  labels: {app: reviews}
   serviceName: reviews
   port: 9080
   protocol: HTTP
 ---
 anchor: /v2/projects/shop/groups/prod/services/reviews/clients/web
-spec: {app: web, appLabel: app=web, namespaces: [], cidrs: ["2001:db8:b::/48"]}
+spec: {app: web, labels: {app: web}, namespaces: [], cidrs: ["2001:db8:b::/48"]}
 ---
 anchor: /v2/projects/shop/groups/prod/services/reviews/clients/web/access-points/all
 spec: {action: ALLOW, url: ["*"], access: ["*"]}

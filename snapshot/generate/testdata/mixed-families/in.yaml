@@ -41,10 +41,10 @@ spec:
 anchor: /v2/projects/shop/groups/prod/services/reviews
 spec:
   app: reviews
-  appLabel: app=reviews
+  labels: {app: reviews}
   serviceName: reviews
   port: 9080
   protocol: HTTP
 ---
 anchor: /v2/projects/shop/groups/prod/services/reviews/clients/web
-spec: {app: web, appLabel: app=web, namespaces: [], cidrs: []}
+spec: {app: web, labels: {app: web}, namespaces: [], cidrs: []}

@@ -21,7 +21,7 @@ spec:
 anchor: /v2/projects/shop/groups/prod/services/shop
 spec:
   app: shop
-  appLabel: app=shop
+  labels: {app: shop}
   serviceName: shop
   port: 80
   protocol: HTTP
@@ -30,19 +30,19 @@ spec:
   serviceMesh: none
 ---
 anchor: /v2/projects/shop/groups/prod/services/shop/clients/admin
-spec: {app: admin, appLabel: app=admin, namespaces: [], cidrs: []}
+spec: {app: admin, labels: {app: admin}, namespaces: [], cidrs: []}
 ---
 anchor: /v2/projects/shop/groups/prod/services/shop/clients/blind
-spec: {app: blind, appLabel: app=blind, namespaces: [], cidrs: []}
+spec: {app: blind, labels: {app: blind}, namespaces: [], cidrs: []}
 ---
 anchor: /v2/projects/shop/groups/prod/services/shop/clients/guest
-spec: {app: guest, appLabel: app=guest, namespaces: [], cidrs: []}
+spec: {app: guest, labels: {app: guest}, namespaces: [], cidrs: []}
 ---
 anchor: /v2/projects/shop/groups/prod/services/shop/clients/report
-spec: {app: report, appLabel: app=report, namespaces: [office], cidrs: [10.1.0.0/16]}
+spec: {app: report, labels: {app: report}, namespaces: [office], cidrs: [10.1.0.0/16]}
 ---
 anchor: /v2/projects/shop/groups/prod/services/shop/clients/web
-spec: {app: web, appLabel: app=web, namespaces: [], cidrs: [10.0.0.0/8]}
+spec: {app: web, labels: {app: web}, namespaces: [], cidrs: [10.0.0.0/8]}
 ---
 anchor: /v2/projects/shop/groups/prod/services/shop/clients/admin/access-points/all
 spec: {action: ALLOW, url: ["*"], access: ["*"]}

@@ -21,22 +21,22 @@ spec:
 anchor: /v2/projects/shop/groups/prod/services/db
 spec:
   app: db
-  appLabel: app=db
+  labels: {app: db}
   serviceName: db
   port: 5432
   protocol: TCP
   serviceMesh: none
 ---
 anchor: /v2/projects/shop/groups/prod/services/db/clients/web
-spec: {app: web, appLabel: app=web, namespaces: [], cidrs: [198.51.100.0/24]}
+spec: {app: web, labels: {app: web}, namespaces: [], cidrs: [198.51.100.0/24]}
 ---
 anchor: /v2/projects/shop/groups/prod/services/reviews
 spec:
   app: reviews
-  appLabel: app=reviews
+  labels: {app: reviews}
   serviceName: reviews
   port: 9080
   protocol: HTTP
 ---
 anchor: /v2/projects/shop/groups/prod/services/reviews/clients/web
-spec: {app: web, appLabel: app=web, namespaces: [], cidrs: []}
+spec: {app: web, labels: {app: web}, namespaces: [], cidrs: []}

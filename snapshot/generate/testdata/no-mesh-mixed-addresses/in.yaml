@@ -36,7 +36,7 @@ spec:
 anchor: /v2/projects/shop/groups/prod/services/db
 spec:
   app: db
-  appLabel: app=db
+  labels: {app: db}
   serviceName: db
   port: 5432
   protocol: TCP
@@ -45,4 +45,4 @@ spec:
   authorization: clients
 ---
 anchor: /v2/projects/shop/groups/prod/services/db/clients/web
-spec: {app: web, appLabel: app=web, namespaces: [], cidrs: [198.51.100.0/24]}
+spec: {app: web, labels: {app: web}, namespaces: [], cidrs: [198.51.100.0/24]}

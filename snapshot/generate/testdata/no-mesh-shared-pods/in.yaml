@@ -13,7 +13,7 @@ spec:
 anchor: /v2/projects/shop/groups/prod/services/quiet
 spec:
   app: dns
-  appLabel: app=dns
+  labels: {app: dns}
   serviceName: quiet
   port: 7000
   protocol: TCP
@@ -22,19 +22,19 @@ spec:
 anchor: /v2/projects/shop/groups/prod/services/dns
 spec:
   app: dns
-  appLabel: app=dns
+  labels: {app: dns}
   serviceName: dns
   port: 53
   protocol: TCP
   targetPort: 5353
 ---
 anchor: /v2/projects/shop/groups/prod/services/dns/clients/web
-spec: {app: web, appLabel: app=web, namespaces: [], cidrs: []}
+spec: {app: web, labels: {app: web}, namespaces: [], cidrs: []}
 ---
 anchor: /v2/projects/shop/groups/prod/services/udp
 spec:
   app: dns
-  appLabel: app=dns
+  labels: {app: dns}
   serviceName: dns-udp
   port: 53
   targetPort: 5353
@@ -42,4 +42,4 @@ spec:
   serviceMesh: none
 ---
 anchor: /v2/projects/shop/groups/prod/services/udp/clients/web
-spec: {app: web, appLabel: app=web, namespaces: [], cidrs: []}
+spec: {app: web, labels: {app: web}, namespaces: [], cidrs: []}

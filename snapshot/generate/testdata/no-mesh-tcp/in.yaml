@@ -20,7 +20,7 @@ spec:
 anchor: /v2/projects/shop/groups/prod/services/db
 spec:
   app: db
-  appLabel: app=db
+  labels: {app: db}
   serviceName: db
   port: 5432
   protocol: TCP
@@ -28,7 +28,7 @@ spec:
   serviceMesh: none
 ---
 anchor: /v2/projects/shop/groups/prod/services/db/clients/batch
-spec: {app: batch, appLabel: app=batch, namespaces: [], cidrs: []}
+spec: {app: batch, labels: {app: batch}, namespaces: [], cidrs: []}
 ---
 anchor: /v2/projects/shop/groups/prod/services/db/clients/web
-spec: {app: web, appLabel: app=web, namespaces: [], cidrs: [198.51.100.0/24, "2001:db8:b::/48"]}
+spec: {app: web, labels: {app: web}, namespaces: [], cidrs: [198.51.100.0/24, "2001:db8:b::/48"]}

@@ -19,7 +19,7 @@ spec:
 anchor: /v2/projects/shop/groups/prod/services/dns
 spec:
   app: dns
-  appLabel: app=dns
+  labels: {app: dns}
   serviceName: dns
   port: 53
   protocol: UDP
@@ -29,4 +29,4 @@ spec:
   authorization: open
 ---
 anchor: /v2/projects/shop/groups/prod/services/dns/clients/web
-spec: {app: web, appLabel: app=web, namespaces: [], cidrs: []}
+spec: {app: web, labels: {app: web}, namespaces: [], cidrs: []}

@@ -29,7 +29,7 @@ spec:
 anchor: /v2/projects/shop/groups/prod/services/reviews
 spec:
   app: reviews
-  appLabel: app=reviews
+  labels: {app: reviews}
   serviceName: reviews
   port: 9080
   protocol: HTTP
@@ -47,7 +47,7 @@ spec:
 anchor: /v2/projects/shop/groups/prod/services/reviews/clients/agent
 spec:
   app: agent
-  appLabel: app=agent
+  labels: {app: agent}
   namespaces: []
   cidrs: []
   group: {project: desk, group: helpdesk~v2~Blue_1.x}

@@ -31,7 +31,7 @@ spec:
 anchor: /v2/projects/retail/groups/prod/services/printer
 spec:
   app: printer
-  appLabel: app=printer
+  labels: {app: printer}
   serviceName: printer
   port: 8080
   targetPort: 8080
@@ -41,13 +41,13 @@ spec:
 anchor: /v2/projects/retail/groups/prod/services/printer/clients/till
 spec:
   app: till
-  appLabel: app=till
+  labels: {app: till}
   namespaces: []
   cidrs: []
 ---
 anchor: /v2/projects/retail/groups/prod/services/printer/clients/office
 spec:
   app: office
-  appLabel: app=office
+  labels: {app: office}
   namespaces: []
   cidrs: []

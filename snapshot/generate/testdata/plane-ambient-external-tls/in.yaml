@@ -11,10 +11,10 @@ spec:
     - {app: web, clusters: [{clusterProvider: edge, cluster: a}]}
 ---
 anchor: /v2/projects/shop/groups/prod/external-services/bank-pay
-spec: {app: pay, appLabel: app=pay, externalServiceName: bank.example.com, port: 80, protocol: HTTP, tls: {mode: MUTUAL, credentialName: pay}}
+spec: {app: pay, labels: {app: pay}, externalServiceName: bank.example.com, port: 80, protocol: HTTP, tls: {mode: MUTUAL, credentialName: pay}}
 ---
 anchor: /v2/projects/shop/groups/prod/external-services/maps
-spec: {app: web, appLabel: app=web, externalServiceName: maps.example.com, port: 443, protocol: TLS, egressGateway: true}
+spec: {app: web, labels: {app: web}, externalServiceName: maps.example.com, port: 443, protocol: TLS, egressGateway: true}
 ---
 anchor: /v2/cluster-providers/edge/clusters/a
 spec: {dataPlane: ambient, gateways: [{name: egress, role: egress}]}

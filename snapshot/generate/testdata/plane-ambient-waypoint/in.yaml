@@ -27,20 +27,20 @@ spec:
 ---
 # Client and server in the same cluster.
 anchor: /v2/projects/shop/groups/prod/services/local
-spec: {app: server, appLabel: app=local, serviceName: local, port: 80, targetPort: 8080, protocol: HTTP, trafficPolicy: {loadBalancing: {type: RANDOM}}}
+spec: {app: server, labels: {app: local}, serviceName: local, port: 80, targetPort: 8080, protocol: HTTP, trafficPolicy: {loadBalancing: {type: RANDOM}}}
 ---
 anchor: /v2/projects/shop/groups/prod/services/local/clients/near
-spec: {app: near, appLabel: app=near, namespaces: [], cidrs: []}
+spec: {app: near, labels: {app: near}, namespaces: [], cidrs: []}
 ---
 anchor: /v2/projects/shop/groups/prod/services/local/routes/canary
 spec: {match: [{path: {prefix: /new}}], split: [{weight: 90, version: {labels: {version: v1}}}, {weight: 10, version: {labels: {version: v2}}}]}
 ---
 # Access points.
 anchor: /v2/projects/shop/groups/prod/services/remote
-spec: {app: server, appLabel: app=remote, serviceName: remote, port: 80, targetPort: 8080, protocol: HTTP}
+spec: {app: server, labels: {app: remote}, serviceName: remote, port: 80, targetPort: 8080, protocol: HTTP}
 ---
 anchor: /v2/projects/shop/groups/prod/services/remote/clients/far
-spec: {app: far, appLabel: app=far, namespaces: [], cidrs: []}
+spec: {app: far, labels: {app: far}, namespaces: [], cidrs: []}
 ---
 anchor: /v2/projects/shop/groups/prod/services/remote/clients/far/access-points/read
 spec: {action: ALLOW, url: ['/items/*'], access: [GET], ports: [80]}
@@ -50,38 +50,38 @@ spec: {action: DENY, url: [/items/secret], access: ['*']}
 ---
 # A TCP server on several clusters.
 anchor: /v2/projects/shop/groups/prod/services/spread
-spec: {app: spread, appLabel: app=spread, serviceName: spread, port: 80, targetPort: 8080, protocol: TCP, trafficPolicy: {loadBalancing: {type: RANDOM}}}
+spec: {app: spread, labels: {app: spread}, serviceName: spread, port: 80, targetPort: 8080, protocol: TCP, trafficPolicy: {loadBalancing: {type: RANDOM}}}
 ---
 anchor: /v2/projects/shop/groups/prod/services/spread/clients/far
-spec: {app: far, appLabel: app=far, namespaces: [], cidrs: []}
+spec: {app: far, labels: {app: far}, namespaces: [], cidrs: []}
 ---
 # External clients, and DNS.
 anchor: /v2/projects/shop/groups/prod/services/public
-spec: {app: server, appLabel: app=public, serviceName: public, port: 80, targetPort: 8080, protocol: HTTP, externalSupport: true, externalName: shop.example.com, jwt: [{issuer: 'https://id.example.com', jwksUri: 'https://id.example.com/keys'}]}
+spec: {app: server, labels: {app: public}, serviceName: public, port: 80, targetPort: 8080, protocol: HTTP, externalSupport: true, externalName: shop.example.com, jwt: [{issuer: 'https://id.example.com', jwksUri: 'https://id.example.com/keys'}]}
 ---
 anchor: /v2/projects/shop/groups/prod/services/public/clients/near
-spec: {app: near, appLabel: app=near, namespaces: [], cidrs: []}
+spec: {app: near, labels: {app: near}, namespaces: [], cidrs: []}
 ---
 # Mutual TLS is optional.
 anchor: /v2/projects/shop/groups/prod/services/plain
-spec: {app: server, appLabel: app=plain, serviceName: plain, port: 80, targetPort: 8080, protocol: HTTP, management: {tlsType: NONE}, authorization: open, trafficPolicy: {loadBalancing: {type: RANDOM}}}
+spec: {app: server, labels: {app: plain}, serviceName: plain, port: 80, targetPort: 8080, protocol: HTTP, management: {tlsType: NONE}, authorization: open, trafficPolicy: {loadBalancing: {type: RANDOM}}}
 ---
 anchor: /v2/projects/shop/groups/prod/services/plain/clients/near
-spec: {app: near, appLabel: app=near, namespaces: [], cidrs: []}
+spec: {app: near, labels: {app: near}, namespaces: [], cidrs: []}
 ---
 # Headless.
 anchor: /v2/projects/shop/groups/prod/services/headless
-spec: {app: server, appLabel: app=headless, serviceName: headless, port: 80, targetPort: 8080, protocol: HTTP, headless: true, trafficPolicy: {loadBalancing: {type: RANDOM}}}
+spec: {app: server, labels: {app: headless}, serviceName: headless, port: 80, targetPort: 8080, protocol: HTTP, headless: true, trafficPolicy: {loadBalancing: {type: RANDOM}}}
 ---
 anchor: /v2/projects/shop/groups/prod/services/headless/clients/far
-spec: {app: far, appLabel: app=far, namespaces: [], cidrs: []}
+spec: {app: far, labels: {app: far}, namespaces: [], cidrs: []}
 ---
 # No mesh.
 anchor: /v2/projects/shop/groups/prod/services/legacy
-spec: {app: server, appLabel: app=legacy, serviceName: legacy, port: 80, targetPort: 8080, protocol: HTTP, serviceMesh: none}
+spec: {app: server, labels: {app: legacy}, serviceName: legacy, port: 80, targetPort: 8080, protocol: HTTP, serviceMesh: none}
 ---
 anchor: /v2/projects/shop/groups/prod/services/legacy/clients/near
-spec: {app: near, appLabel: app=near, namespaces: [], cidrs: []}
+spec: {app: near, labels: {app: near}, namespaces: [], cidrs: []}
 ---
 # Any other Istio object.
 anchor: /v2/projects/shop/groups/prod/istio-resources/filter

@@ -6,7 +6,7 @@ anchor: /v2/projects/shop/groups/prod
 spec: {namespace: shop, placements: [{app: server, clusters: [{clusterProvider: edge, cluster: a}]}, {app: web, clusters: [{clusterProvider: edge, cluster: a}]}]}
 ---
 anchor: /v2/projects/shop/groups/prod/services/cart
-spec: {app: server, appLabel: app=cart, serviceName: cart, port: 80, targetPort: 80, protocol: HTTP, authorization: audit}
+spec: {app: server, labels: {app: cart}, serviceName: cart, port: 80, targetPort: 80, protocol: HTTP, authorization: audit}
 ---
 anchor: /v2/projects/shop/groups/prod/services/cart/clients/web
-spec: {app: web, appLabel: app=web, serviceAccount: web, namespaces: [], cidrs: []}
+spec: {app: web, labels: {app: web}, serviceAccount: web, namespaces: [], cidrs: []}

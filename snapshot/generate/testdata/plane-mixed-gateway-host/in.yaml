@@ -29,7 +29,7 @@ spec:
 anchor: /v2/projects/shop/groups/prod/services/cart
 spec:
   app: cart
-  appLabel: app=cart
+  labels: {app: cart}
   serviceName: cart
   port: 80
   targetPort: 8080
@@ -38,4 +38,4 @@ spec:
   trafficPolicy: {loadBalancing: {type: RANDOM}}
 ---
 anchor: /v2/projects/shop/groups/prod/services/cart/clients/web
-spec: {app: web, appLabel: app=web, namespaces: [], cidrs: []}
+spec: {app: web, labels: {app: web}, namespaces: [], cidrs: []}

@@ -18,19 +18,19 @@ spec:
     - {app: old, dataPlane: sidecar, clusters: [{clusterProvider: edge, cluster: a}]}
 ---
 anchor: /v2/projects/shop/groups/prod/services/cart
-spec: {app: cart, appLabel: app=cart, serviceName: cart, port: 80, targetPort: 80, protocol: HTTP, scope: fleet}
+spec: {app: cart, labels: {app: cart}, serviceName: cart, port: 80, targetPort: 80, protocol: HTTP, scope: fleet}
 ---
 anchor: /v2/projects/shop/groups/prod/services/cart/routes/retry
 spec: {retries: {attempts: 3}}
 ---
 anchor: /v2/projects/shop/groups/prod/services/cart/clients/web
-spec: {app: web, appLabel: app=web, serviceAccount: web, namespaces: [], cidrs: []}
+spec: {app: web, labels: {app: web}, serviceAccount: web, namespaces: [], cidrs: []}
 ---
 anchor: /v2/projects/shop/groups/prod/services/cart/clients/web/access-points/read
 spec: {action: ALLOW, url: ['*'], access: [GET]}
 ---
 anchor: /v2/projects/shop/groups/prod/services/cart/clients/old
-spec: {app: old, appLabel: app=old, serviceAccount: old, namespaces: [], cidrs: []}
+spec: {app: old, labels: {app: old}, serviceAccount: old, namespaces: [], cidrs: []}
 ---
 anchor: /v2/projects/shop/groups/prod/services/cart/clients/old/access-points/read
 spec: {action: ALLOW, url: ['*'], access: [GET]}

@@ -10,4 +10,4 @@ spec:
     - {app: web, clusters: [{clusterProvider: edge, cluster: a}]}
 ---
 anchor: /v2/projects/shop/groups/prod/services/pay
-spec: {app: pay, appLabel: app=pay, serviceName: pay, port: 80, protocol: HTTP, globalName: pay.shop.global, authorization: open}
+spec: {app: pay, labels: {app: pay}, serviceName: pay, port: 80, protocol: HTTP, globalName: pay.shop.global, authorization: open}

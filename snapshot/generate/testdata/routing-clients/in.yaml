@@ -36,7 +36,7 @@ spec:
 anchor: /v2/projects/shop/groups/prod/services/reviews
 spec:
   app: reviews
-  appLabel: app=reviews
+  labels: {app: reviews}
   serviceName: reviews
   port: 9080
   protocol: HTTP
@@ -44,14 +44,14 @@ spec:
 anchor: /v2/projects/shop/groups/prod/services/reviews/clients/web
 spec:
   app: web
-  appLabel: app=web
+  labels: {app: web}
   namespaces: [back, front]
   cidrs: []
 ---
 anchor: /v2/projects/shop/groups/prod/services/reviews/clients/job
 spec:
   app: job
-  appLabel: app=job
+  labels: {app: job}
   namespaces: [front]
   cidrs: []
 ---

@@ -36,7 +36,7 @@ spec:
 anchor: /v2/projects/shop/groups/prod/services/ratings
 spec:
   app: ratings
-  appLabel: app=ratings
+  labels: {app: ratings}
   serviceName: ratings
   port: 9080
   protocol: HTTP
@@ -45,14 +45,14 @@ spec:
 anchor: /v2/projects/shop/groups/prod/services/ratings/clients/web
 spec:
   app: web
-  appLabel: app=web
+  labels: {app: web}
   namespaces: [front]
   cidrs: []
 ---
 anchor: /v2/projects/shop/groups/prod/services/reviews
 spec:
   app: reviews
-  appLabel: app=reviews
+  labels: {app: reviews}
   serviceName: reviews
   port: 9080
   protocol: HTTP
@@ -61,7 +61,7 @@ spec:
 anchor: /v2/projects/shop/groups/prod/services/reviews/clients/web
 spec:
   app: web
-  appLabel: app=web
+  labels: {app: web}
   namespaces: [back, front]
   cidrs: []
 ---

@@ -18,7 +18,7 @@ spec:
       clusters: [{clusterProvider: edge, cluster: a}]
 ---
 anchor: /v2/projects/shop/groups/one/services/reviews
-spec: {app: reviews, appLabel: app=reviews, serviceName: reviews, port: 9080, protocol: HTTP, globalName: reviews-one.mesh.internal}
+spec: {app: reviews, labels: {app: reviews}, serviceName: reviews, port: 9080, protocol: HTTP, globalName: reviews-one.mesh.internal}
 ---
 anchor: /v2/projects/shop/groups/two
 spec:
@@ -30,7 +30,7 @@ spec:
       clusters: [{clusterProvider: edge, cluster: a}]
 ---
 anchor: /v2/projects/shop/groups/two/services/reviews
-spec: {app: reviews, appLabel: app=reviews, serviceName: reviews, port: 9080, protocol: HTTP, globalName: reviews-two.mesh.internal}
+spec: {app: reviews, labels: {app: reviews}, serviceName: reviews, port: 9080, protocol: HTTP, globalName: reviews-two.mesh.internal}
 ---
 anchor: /v2/projects/shop/groups/two/services/reviews/clients/web
-spec: {app: web, appLabel: app=web, namespaces: [], cidrs: []}
+spec: {app: web, labels: {app: web}, namespaces: [], cidrs: []}

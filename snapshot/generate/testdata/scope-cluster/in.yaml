@@ -28,7 +28,7 @@ spec:
 anchor: /v2/projects/retail/groups/prod/services/printer
 spec:
   app: printer
-  appLabel: app=printer
+  labels: {app: printer}
   serviceName: printer
   port: 8080
   targetPort: 8080
@@ -38,21 +38,21 @@ spec:
 anchor: /v2/projects/retail/groups/prod/services/printer/clients/till
 spec:
   app: till
-  appLabel: app=till
+  labels: {app: till}
   namespaces: []
   cidrs: []
 ---
 anchor: /v2/projects/retail/groups/prod/services/printer/clients/kiosk
 spec:
   app: kiosk
-  appLabel: app=kiosk
+  labels: {app: kiosk}
   namespaces: []
   cidrs: []
 ---
 anchor: /v2/projects/retail/groups/prod/services/scale
 spec:
   app: scale
-  appLabel: app=scale
+  labels: {app: scale}
   serviceName: scale
   port: 8080
   targetPort: 8080
@@ -63,13 +63,13 @@ spec:
 anchor: /v2/projects/retail/groups/prod/services/scale/clients/till
 spec:
   app: till
-  appLabel: app=till
+  labels: {app: till}
   namespaces: []
   cidrs: []
 ---
 anchor: /v2/projects/retail/groups/prod/services/scale/clients/kiosk
 spec:
   app: kiosk
-  appLabel: app=kiosk
+  labels: {app: kiosk}
   namespaces: []
   cidrs: [10.2.0.0/16]

@@ -51,7 +51,7 @@ spec:
 anchor: /v2/projects/retail/groups/prod/services/stock
 spec:
   app: stock
-  appLabel: app=stock
+  labels: {app: stock}
   serviceName: stock
   port: 8080
   targetPort: 8080
@@ -63,7 +63,7 @@ spec:
 anchor: /v2/projects/retail/groups/prod/services/stock/clients/till
 spec:
   app: till
-  appLabel: app=till
+  labels: {app: till}
   namespaces: []
   cidrs: []
 ---

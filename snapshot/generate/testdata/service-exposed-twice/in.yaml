@@ -25,7 +25,7 @@ spec:
 anchor: /v2/projects/shop/groups/prod/services/mesh
 spec:
   app: cart
-  appLabel: app=cart
+  labels: {app: cart}
   serviceName: cart
   port: 8000
   protocol: HTTP
@@ -41,7 +41,7 @@ spec:
 anchor: /v2/projects/shop/groups/prod/services/plain
 spec:
   app: cart
-  appLabel: app=cart
+  labels: {app: cart}
   serviceName: cart
   port: 8000
   protocol: HTTP
@@ -50,7 +50,7 @@ spec:
   management: {sidecarProxy: "yes", tlsType: NONE}
 ---
 anchor: /v2/projects/shop/groups/prod/services/mesh/clients/front
-spec: {app: front, appLabel: app=front, namespaces: [], cidrs: []}
+spec: {app: front, labels: {app: front}, namespaces: [], cidrs: []}
 ---
 anchor: /v2/projects/shop/groups/prod/services/mesh/clients/front/access-points/status
 spec: {action: ALLOW, url: ["/status/*"], access: [GET]}

@@ -26,7 +26,7 @@ spec:
 anchor: /v2/projects/shop/groups/prod/services/tcp
 spec:
   app: dns
-  appLabel: app=dns
+  labels: {app: dns}
   serviceName: dns
   port: 53
   protocol: TCP
@@ -36,7 +36,7 @@ spec:
 anchor: /v2/projects/shop/groups/prod/services/udp
 spec:
   app: dns
-  appLabel: app=dns
+  labels: {app: dns}
   serviceName: dns
   port: 53
   protocol: UDP
@@ -44,7 +44,7 @@ spec:
   serviceMesh: none
 ---
 anchor: /v2/projects/shop/groups/prod/services/tcp/clients/front
-spec: {app: front, appLabel: app=front, namespaces: [], cidrs: []}
+spec: {app: front, labels: {app: front}, namespaces: [], cidrs: []}
 ---
 anchor: /v2/projects/shop/groups/prod/services/udp/clients/job
-spec: {app: job, appLabel: app=job, namespaces: [], cidrs: []}
+spec: {app: job, labels: {app: job}, namespaces: [], cidrs: []}

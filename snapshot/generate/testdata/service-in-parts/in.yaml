@@ -27,7 +27,7 @@ spec:
 anchor: /v2/projects/shop/groups/prod/services/web
 spec:
   app: cart
-  appLabel: app=cart
+  labels: {app: cart}
   serviceName: cart
   port: 80
   protocol: HTTP
@@ -37,7 +37,7 @@ spec:
 anchor: /v2/projects/shop/groups/prod/services/db
 spec:
   app: cart
-  appLabel: app=cart
+  labels: {app: cart}
   serviceName: cart
   port: 5432
   protocol: TCP
@@ -48,7 +48,7 @@ spec:
 anchor: /v2/projects/shop/groups/prod/services/metrics
 spec:
   app: cart
-  appLabel: app=cart
+  labels: {app: cart}
   serviceName: cart
   port: 9090
   protocol: HTTP
@@ -56,13 +56,13 @@ spec:
   management: {tlsType: NONE}
 ---
 anchor: /v2/projects/shop/groups/prod/services/web/clients/front
-spec: {app: front, appLabel: app=front, namespaces: [], cidrs: []}
+spec: {app: front, labels: {app: front}, namespaces: [], cidrs: []}
 ---
 anchor: /v2/projects/shop/groups/prod/services/db/clients/batch
-spec: {app: batch, appLabel: app=batch, namespaces: [], cidrs: []}
+spec: {app: batch, labels: {app: batch}, namespaces: [], cidrs: []}
 ---
 anchor: /v2/projects/shop/groups/prod/services/db/clients/front
-spec: {app: job, appLabel: app=job, namespaces: [], cidrs: []}
+spec: {app: job, labels: {app: job}, namespaces: [], cidrs: []}
 ---
 anchor: /v2/projects/shop/groups/prod/services/web/routes/canary
 spec: {match: [{path: {prefix: /new}, clients: [front]}], split: [{weight: 100, version: {labels: {version: v2}}}]}

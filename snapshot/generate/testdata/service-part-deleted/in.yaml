@@ -25,7 +25,7 @@ spec:
 anchor: /v2/projects/shop/groups/prod/services/mesh
 spec:
   app: cart
-  appLabel: app=cart
+  labels: {app: cart}
   serviceName: cart
   port: 80
   protocol: HTTP
@@ -33,14 +33,14 @@ spec:
 anchor: /v2/projects/shop/groups/prod/services/plain
 spec:
   app: cart
-  appLabel: app=cart
+  labels: {app: cart}
   serviceName: cart
   port: 80
   protocol: HTTP
   externalSupport: true
 ---
 anchor: /v2/projects/shop/groups/prod/services/mesh/clients/front
-spec: {app: front, appLabel: app=front, namespaces: [], cidrs: []}
+spec: {app: front, labels: {app: front}, namespaces: [], cidrs: []}
 ---
 anchor: /v2/projects/shop/groups/prod/services/mesh/clients/front
 deleted: true

@@ -26,7 +26,7 @@ spec:
 anchor: /v2/projects/shop/groups/prod/services/one
 spec:
   app: cart
-  appLabel: app=cart
+  labels: {app: cart}
   serviceName: cart
   port: 80
   protocol: HTTP
@@ -35,7 +35,7 @@ spec:
 anchor: /v2/projects/shop/groups/prod/services/two
 spec:
   app: cart
-  appLabel: app=cart
+  labels: {app: cart}
   serviceName: cart
   port: 80
   protocol: HTTP
@@ -43,7 +43,7 @@ spec:
   ports: [{port: 5432, protocol: TCP}]
 ---
 anchor: /v2/projects/shop/groups/prod/services/one/clients/front
-spec: {app: front, appLabel: app=front, namespaces: [], cidrs: []}
+spec: {app: front, labels: {app: front}, namespaces: [], cidrs: []}
 ---
 anchor: /v2/projects/shop/groups/prod/services/two/clients/back
-spec: {app: back, appLabel: app=back, namespaces: [], cidrs: []}
+spec: {app: back, labels: {app: back}, namespaces: [], cidrs: []}

@@ -10,10 +10,10 @@ spec:
       clusters: [{clusterProvider: edge, cluster: a}]
 ---
 anchor: /v2/projects/shop/groups/prod/services/web
-spec: {app: web, appLabel: app=web, serviceName: web, port: 80, protocol: HTTP, authorization: clients}
+spec: {app: web, labels: {app: web}, serviceName: web, port: 80, protocol: HTTP, authorization: clients}
 ---
 anchor: /v2/projects/shop/groups/prod/services/web/clients/front
-spec: {app: web, appLabel: app=front, namespaces: [], cidrs: [], serviceAccount: front}
+spec: {app: web, labels: {app: front}, namespaces: [], cidrs: [], serviceAccount: front}
 ---
 anchor: /v2/projects/shop/groups/prod/services/other
-spec: {app: web, appLabel: app=web, serviceName: other, port: 81, protocol: HTTP, authorization: open}
+spec: {app: web, labels: {app: web}, serviceName: other, port: 81, protocol: HTTP, authorization: open}

@@ -11,12 +11,12 @@ spec:
       clusters: [{clusterProvider: edge, cluster: a}]
 ---
 anchor: /v2/projects/shop/groups/prod/services/web
-spec: {app: web, appLabel: app=web, serviceName: web, port: 80, targetPort: 8080, protocol: HTTP}
+spec: {app: web, labels: {app: web}, serviceName: web, port: 80, targetPort: 8080, protocol: HTTP}
 ---
 anchor: /v2/projects/shop/groups/prod/services/probe
 spec:
   app: web
-  appLabel: app=web
+  labels: {app: web}
   serviceName: probe
   port: 9000
   protocol: TCP
@@ -24,4 +24,4 @@ spec:
   management: {tlsType: NONE}
 ---
 anchor: /v2/projects/shop/groups/prod/services/old
-spec: {app: web, appLabel: app=web, serviceName: old, port: 7000, protocol: TCP, serviceMesh: none}
+spec: {app: web, labels: {app: web}, serviceName: old, port: 7000, protocol: TCP, serviceMesh: none}

@@ -16,14 +16,14 @@ spec:
 anchor: /v2/projects/shop/groups/prod/services/catalog
 spec:
   app: catalog
-  appLabel: app=catalog
+  labels: {app: catalog}
   serviceName: catalog
   port: 80
   targetPort: 8080
   protocol: HTTP
 ---
 anchor: /v2/projects/shop/groups/prod/services/catalog/clients/web
-spec: {app: web, appLabel: app=web, namespaces: [], cidrs: []}
+spec: {app: web, labels: {app: web}, namespaces: [], cidrs: []}
 ---
 anchor: /v2/projects/shop/groups/prod/services/catalog/clients/web/access-points/read
 spec: {action: ALLOW, url: ["/items"], access: [GET]}
@@ -44,7 +44,7 @@ spec:
 anchor: /v2/projects/ops/groups/watch~v1~prod/services/metrics
 spec:
   app: metrics
-  appLabel: app=catalog
+  labels: {app: catalog}
   serviceName: catalog-metrics
   port: 9090
   protocol: HTTP
@@ -52,7 +52,7 @@ spec:
   management: {tlsType: NONE}
 ---
 anchor: /v2/projects/ops/groups/watch~v1~prod/services/metrics/clients/scraper
-spec: {app: scraper, appLabel: app=scraper, namespaces: [], cidrs: []}
+spec: {app: scraper, labels: {app: scraper}, namespaces: [], cidrs: []}
 ---
 anchor: /v2/projects/ops/groups/watch~v1~prod/services/metrics/clients/scraper/access-points/wrong-port
 spec: {action: DENY, url: [], access: ["*"], ports: [8080]}

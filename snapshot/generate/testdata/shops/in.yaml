@@ -66,7 +66,7 @@ spec:
 anchor: /v2/projects/retail/groups/prod/services/stock
 spec:
   app: stock
-  appLabel: app=stock
+  labels: {app: stock}
   serviceName: stock
   port: 8080
   protocol: HTTP
@@ -74,7 +74,7 @@ spec:
 anchor: /v2/projects/retail/groups/prod/services/stock/clients/till
 spec:
   app: till
-  appLabel: app=till
+  labels: {app: till}
   serviceAccount: till
   namespaces: []
   cidrs: []
@@ -82,7 +82,7 @@ spec:
 anchor: /v2/projects/retail/groups/prod/services/stock/clients/kiosk
 spec:
   app: kiosk
-  appLabel: app=kiosk
+  labels: {app: kiosk}
   serviceAccount: kiosk
   namespaces: []
   cidrs: []
@@ -90,7 +90,7 @@ spec:
 anchor: /v2/projects/retail/groups/prod/services/printer
 spec:
   app: printer
-  appLabel: app=printer
+  labels: {app: printer}
   serviceName: printer
   port: 8080
   protocol: HTTP
@@ -98,7 +98,7 @@ spec:
 anchor: /v2/projects/retail/groups/prod/services/printer/clients/till
 spec:
   app: till
-  appLabel: app=till
+  labels: {app: till}
   serviceAccount: till
   namespaces: []
   cidrs: []
@@ -106,7 +106,7 @@ spec:
 anchor: /v2/projects/retail/groups/prod/services/catalog
 spec:
   app: catalog
-  appLabel: app=catalog
+  labels: {app: catalog}
   serviceName: catalog
   port: 8080
   protocol: HTTP
@@ -114,7 +114,7 @@ spec:
 anchor: /v2/projects/retail/groups/prod/services/catalog/clients/till
 spec:
   app: till
-  appLabel: app=till
+  labels: {app: till}
   serviceAccount: till
   namespaces: []
   cidrs: []
@@ -122,7 +122,7 @@ spec:
 anchor: /v2/projects/retail/groups/prod/services/catalog/clients/kiosk
 spec:
   app: kiosk
-  appLabel: app=kiosk
+  labels: {app: kiosk}
   serviceAccount: kiosk
   namespaces: []
   cidrs: []
@@ -130,7 +130,7 @@ spec:
 anchor: /v2/projects/retail/groups/prod/services/prices
 spec:
   app: prices
-  appLabel: app=prices
+  labels: {app: prices}
   serviceName: prices
   port: 8080
   protocol: HTTP
@@ -138,7 +138,7 @@ spec:
 anchor: /v2/projects/retail/groups/prod/services/prices/clients/till
 spec:
   app: till
-  appLabel: app=till
+  labels: {app: till}
   serviceAccount: till
   namespaces: []
   cidrs: []
@@ -146,7 +146,7 @@ spec:
 anchor: /v2/projects/retail/groups/prod/services/orders
 spec:
   app: orders
-  appLabel: app=orders
+  labels: {app: orders}
   serviceName: orders
   port: 8080
   protocol: HTTP
@@ -154,7 +154,7 @@ spec:
 anchor: /v2/projects/retail/groups/prod/services/orders/clients/till
 spec:
   app: till
-  appLabel: app=till
+  labels: {app: till}
   serviceAccount: till
   namespaces: []
   cidrs: []
@@ -162,7 +162,7 @@ spec:
 anchor: /v2/projects/retail/groups/prod/services/orders/clients/reports
 spec:
   app: reports
-  appLabel: app=reports
+  labels: {app: reports}
   serviceAccount: reports
   namespaces: []
   cidrs: []
@@ -170,7 +170,7 @@ spec:
 anchor: /v2/projects/retail/groups/prod/services/loyalty
 spec:
   app: loyalty
-  appLabel: app=loyalty
+  labels: {app: loyalty}
   serviceName: loyalty
   port: 8080
   protocol: HTTP
@@ -178,7 +178,7 @@ spec:
 anchor: /v2/projects/retail/groups/prod/services/loyalty/clients/till
 spec:
   app: till
-  appLabel: app=till
+  labels: {app: till}
   serviceAccount: till
   namespaces: []
   cidrs: []
@@ -186,7 +186,7 @@ spec:
 anchor: /v2/projects/retail/groups/prod/services/payments
 spec:
   app: payments
-  appLabel: app=payments
+  labels: {app: payments}
   serviceName: payments
   port: 8080
   protocol: HTTP
@@ -194,7 +194,7 @@ spec:
 anchor: /v2/projects/retail/groups/prod/services/payments/clients/orders
 spec:
   app: orders
-  appLabel: app=orders
+  labels: {app: orders}
   serviceAccount: orders
   namespaces: []
   cidrs: []
@@ -202,7 +202,7 @@ spec:
 anchor: /v2/projects/retail/groups/prod/services/reports
 spec:
   app: reports
-  appLabel: app=reports
+  labels: {app: reports}
   serviceName: reports
   port: 8080
   protocol: HTTP
@@ -210,7 +210,7 @@ spec:
 anchor: /v2/projects/retail/groups/prod/services/reports/clients/orders
 spec:
   app: orders
-  appLabel: app=orders
+  labels: {app: orders}
   serviceAccount: orders
   namespaces: []
   cidrs: []

@@ -23,7 +23,7 @@ spec:
 anchor: /v2/projects/shop/groups/prod/services/catalog
 spec:
   app: catalog
-  appLabel: app=catalog
+  labels: {app: catalog}
   serviceName: catalog
   port: 80
   protocol: HTTP
@@ -31,7 +31,7 @@ spec:
 anchor: /v2/projects/shop/groups/prod/services/catalog/clients/web
 spec:
   app: web
-  appLabel: app=web
+  labels: {app: web}
   namespaces: []
   cidrs: []
   serviceAccount: web

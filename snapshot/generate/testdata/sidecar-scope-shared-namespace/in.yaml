@@ -42,7 +42,7 @@ spec:
 anchor: /v2/projects/shop/groups/prod/services/catalog
 spec:
   app: catalog
-  appLabel: app=catalog
+  labels: {app: catalog}
   serviceName: catalog
   port: 80
   protocol: HTTP
@@ -50,7 +50,7 @@ spec:
 anchor: /v2/projects/shop/groups/prod/services/catalog/clients/job
 spec:
   app: job
-  appLabel: app=job
+  labels: {app: job}
   namespaces: []
   cidrs: []
   serviceAccount: job
@@ -59,7 +59,7 @@ spec:
 anchor: /v2/projects/shop/groups/prod/services/catalog/clients/probe
 spec:
   app: probe
-  appLabel: app=probe
+  labels: {app: probe}
   namespaces: []
   cidrs: []
   serviceAccount: probe
@@ -68,7 +68,7 @@ spec:
 anchor: /v2/projects/shop/groups/tools/services/metrics
 spec:
   app: metrics
-  appLabel: app=metrics
+  labels: {app: metrics}
   serviceName: metrics
   port: 80
   protocol: HTTP
@@ -76,7 +76,7 @@ spec:
 anchor: /v2/projects/shop/groups/tools/services/metrics/clients/probe
 spec:
   app: probe
-  appLabel: app=probe
+  labels: {app: probe}
   namespaces: [shop]
   cidrs: []
   serviceAccount: probe

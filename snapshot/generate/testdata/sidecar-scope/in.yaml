@@ -49,7 +49,7 @@ spec:
 anchor: /v2/projects/shop/groups/prod/services/catalog
 spec:
   app: catalog
-  appLabel: app=catalog
+  labels: {app: catalog}
   serviceName: catalog
   port: 80
   protocol: HTTP
@@ -57,7 +57,7 @@ spec:
 anchor: /v2/projects/shop/groups/prod/services/catalog/clients/web
 spec:
   app: web
-  appLabel: app=web
+  labels: {app: web}
   namespaces: []
   cidrs: []
   serviceAccount: web
@@ -65,7 +65,7 @@ spec:
 anchor: /v2/projects/shop/groups/prod/services/reviews
 spec:
   app: reviews
-  appLabel: app=reviews
+  labels: {app: reviews}
   serviceName: reviews
   port: 80
   protocol: HTTP
@@ -73,7 +73,7 @@ spec:
 anchor: /v2/projects/shop/groups/depot/services/stock
 spec:
   app: stock
-  appLabel: app=stock
+  labels: {app: stock}
   serviceName: stock
   port: 80
   protocol: HTTP
@@ -81,7 +81,7 @@ spec:
 anchor: /v2/projects/shop/groups/depot/services/stock/clients/web
 spec:
   app: web
-  appLabel: app=web
+  labels: {app: web}
   namespaces: []
   cidrs: []
   serviceAccount: web
@@ -90,7 +90,7 @@ spec:
 anchor: /v2/projects/shop/groups/depot/services/ledger
 spec:
   app: ledger
-  appLabel: app=ledger
+  labels: {app: ledger}
   serviceName: ledger
   port: 5432
   protocol: TCP
@@ -98,7 +98,7 @@ spec:
 anchor: /v2/projects/shop/groups/depot/services/ledger/clients/web
 spec:
   app: web
-  appLabel: app=web
+  labels: {app: web}
   namespaces: []
   cidrs: []
   serviceAccount: web

@@ -11,19 +11,19 @@ spec:
     - {app: web, clusters: [{clusterProvider: edge, cluster: a}]}
 ---
 anchor: /v2/projects/shop/groups/prod/services/single
-spec: {app: orders, appLabel: app=single, serviceName: single, port: 80, protocol: HTTP, externalSupport: true, externalName: single.example.com}
+spec: {app: orders, labels: {app: single}, serviceName: single, port: 80, protocol: HTTP, externalSupport: true, externalName: single.example.com}
 ---
 anchor: /v2/projects/shop/groups/prod/services/single/clients/web
-spec: {app: web, appLabel: app=web, namespaces: [], cidrs: []}
+spec: {app: web, labels: {app: web}, namespaces: [], cidrs: []}
 ---
 anchor: /v2/projects/shop/groups/prod/services/single/clients/web/access-points/no-delete
 spec: {action: DENY, url: ['*'], access: [DELETE], ports: [80]}
 ---
 anchor: /v2/projects/shop/groups/prod/services/several
-spec: {app: orders, appLabel: app=several, serviceName: several, port: 80, protocol: HTTP, ports: [{port: 81, protocol: HTTP, targetPort: 8081}, {port: 82, protocol: TCP}]}
+spec: {app: orders, labels: {app: several}, serviceName: several, port: 80, protocol: HTTP, ports: [{port: 81, protocol: HTTP, targetPort: 8081}, {port: 82, protocol: TCP}]}
 ---
 anchor: /v2/projects/shop/groups/prod/services/several/clients/web
-spec: {app: web, appLabel: app=web, namespaces: [], cidrs: []}
+spec: {app: web, labels: {app: web}, namespaces: [], cidrs: []}
 ---
 anchor: /v2/projects/shop/groups/prod/services/several/clients/web/access-points/no-delete
 spec: {action: DENY, url: ['*'], access: [DELETE], ports: [80]}
@@ -35,7 +35,7 @@ anchor: /v2/projects/shop/groups/prod/services/several/clients/web/access-points
 spec: {action: ALLOW, url: ['*'], access: ['*'], ports: [82]}
 ---
 anchor: /v2/projects/shop/groups/prod/services/plain
-spec: {app: orders, appLabel: app=plain, serviceName: plain, port: 80, protocol: HTTP, management: {sidecarProxy: 'no'}}
+spec: {app: orders, labels: {app: plain}, serviceName: plain, port: 80, protocol: HTTP, management: {sidecarProxy: 'no'}}
 ---
 anchor: /v2/projects/shop/groups/prod/services/plain/clients/web
-spec: {app: web, appLabel: app=web, namespaces: [], cidrs: []}
+spec: {app: web, labels: {app: web}, namespaces: [], cidrs: []}

@@ -36,7 +36,7 @@ spec:
 anchor: /v2/projects/shop/groups/prod/services/db
 spec:
   app: db
-  appLabel: app=db
+  labels: {app: db}
   serviceName: db
   port: 5432
   protocol: TCP
@@ -46,7 +46,7 @@ spec:
 anchor: /v2/projects/shop/groups/prod/services/db/clients/web
 spec:
   app: web
-  appLabel: app=web
+  labels: {app: web}
   namespaces: []
   cidrs: []
 ---
@@ -60,7 +60,7 @@ spec:
 anchor: /v2/projects/shop/groups/prod/services/db/clients/job
 spec:
   app: job
-  appLabel: app=job
+  labels: {app: job}
   namespaces: []
   cidrs: []
 ---
@@ -73,7 +73,7 @@ spec:
 anchor: /v2/projects/shop/groups/prod/services/db/clients/odd
 spec:
   app: odd
-  appLabel: app=odd
+  labels: {app: odd}
   namespaces: []
   cidrs: []
 ---
@@ -87,7 +87,7 @@ spec:
 anchor: /v2/projects/shop/groups/prod/services/db/clients/ban
 spec:
   app: ban
-  appLabel: app=ban
+  labels: {app: ban}
   namespaces: []
   cidrs: []
 ---

@@ -32,7 +32,7 @@ spec:
 anchor: /v2/projects/shop/groups/prod/services/db
 spec:
   app: db
-  appLabel: app=db
+  labels: {app: db}
   serviceName: db
   port: 5432
   protocol: TCP
@@ -40,7 +40,7 @@ spec:
 anchor: /v2/projects/shop/groups/prod/services/db/clients/web
 spec:
   app: web
-  appLabel: app=web
+  labels: {app: web}
   namespaces: []
   cidrs: []
 ---

@@ -13,7 +13,7 @@ spec:
 anchor: /v2/projects/shop/groups/prod/services/reviews
 spec:
   app: reviews
-  appLabel: app=reviews
+  labels: {app: reviews}
   serviceName: reviews
   port: 9080
   protocol: HTTP
@@ -22,4 +22,4 @@ spec:
   trafficPolicy: {circuitBreaking: {maxConnections: 5}}
 ---
 anchor: /v2/projects/shop/groups/prod/services/reviews/clients/web
-spec: {app: web, appLabel: app=web, namespaces: [], cidrs: []}
+spec: {app: web, labels: {app: web}, namespaces: [], cidrs: []}

@@ -32,7 +32,7 @@ spec:
 anchor: /v2/projects/shop/groups/prod/services/vault
 spec:
   app: vault
-  appLabel: app=vault
+  labels: {app: vault}
   serviceName: vault
   port: 8200
   protocol: TLS
@@ -40,6 +40,6 @@ spec:
 anchor: /v2/projects/shop/groups/prod/services/vault/clients/web
 spec:
   app: web
-  appLabel: app=web
+  labels: {app: web}
   namespaces: []
   cidrs: []

@@ -52,7 +52,7 @@ spec:
 anchor: /v2/projects/shop/groups/prod/services/reviews
 spec:
   app: reviews
-  appLabel: app=reviews
+  labels: {app: reviews}
   serviceName: reviews
   port: 80
   protocol: HTTP
@@ -60,7 +60,7 @@ spec:
 anchor: /v2/projects/shop/groups/prod/services/reviews/clients/abroad
 spec:
   app: abroad
-  appLabel: app=abroad
+  labels: {app: abroad}
   namespaces: []
   cidrs: []
 ---
@@ -79,7 +79,7 @@ spec:
 anchor: /v2/projects/shop/groups/prod/services/reviews/clients/everywhere
 spec:
   app: everywhere
-  appLabel: app=everywhere
+  labels: {app: everywhere}
   namespaces: []
   cidrs: []
 ---

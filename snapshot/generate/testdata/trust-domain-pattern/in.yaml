@@ -51,13 +51,13 @@ spec:
       selector: {matchLabels: {tier: shop}}
 ---
 anchor: /v2/projects/shop/groups/prod/services/catalog
-spec: {app: catalog, appLabel: app=catalog, serviceName: catalog, port: 8080, protocol: HTTP}
+spec: {app: catalog, labels: {app: catalog}, serviceName: catalog, port: 8080, protocol: HTTP}
 ---
 anchor: /v2/projects/shop/groups/prod/services/catalog/clients/till
-spec: {app: till, appLabel: app=till, serviceAccount: till, namespaces: [], cidrs: []}
+spec: {app: till, labels: {app: till}, serviceAccount: till, namespaces: [], cidrs: []}
 ---
 anchor: /v2/projects/shop/groups/prod/services/catalog/clients/till/access-points/never
 spec: {action: DENY, url: [/admin], access: ["*"]}
 ---
 anchor: /v2/projects/shop/groups/prod/services/catalog/clients/kiosk
-spec: {app: kiosk, appLabel: app=kiosk, namespaces: [kiosks], cidrs: []}
+spec: {app: kiosk, labels: {app: kiosk}, namespaces: [kiosks], cidrs: []}

@@ -37,7 +37,7 @@ spec:
 anchor: /v2/projects/shop/groups/prod/services/reviews
 spec:
   app: reviews
-  appLabel: app=reviews
+  labels: {app: reviews}
   serviceName: reviews
   port: 9080
   protocol: HTTP
@@ -45,21 +45,21 @@ spec:
 anchor: /v2/projects/shop/groups/prod/services/reviews/clients/web
 spec:
   app: web
-  appLabel: app=web
+  labels: {app: web}
   namespaces: []
   cidrs: []
 ---
 anchor: /v2/projects/shop/groups/prod/services/reviews/clients/app
 spec:
   app: app
-  appLabel: app=app
+  labels: {app: app}
   namespaces: []
   cidrs: []
 ---
 anchor: /v2/projects/shop/groups/prod/services/reviews/clients/both
 spec:
   app: web
-  appLabel: app=web
+  labels: {app: web}
   namespaces: [shop, shop-canary]
   cidrs: []
 ---

@@ -36,7 +36,7 @@ spec:
 anchor: /v2/projects/shop/groups/prod/services/reviews
 spec:
   app: reviews
-  appLabel: app=reviews
+  labels: {app: reviews}
   serviceName: reviews
   port: 80
   protocol: HTTP
@@ -51,7 +51,7 @@ spec:
 anchor: /v2/projects/shop/groups/prod/services/reviews/clients/everywhere
 spec:
   app: everywhere
-  appLabel: app=everywhere
+  labels: {app: everywhere}
   namespaces: []
   cidrs: []
 ---
@@ -66,7 +66,7 @@ spec:
 anchor: /v2/projects/shop/groups/prod/services/reviews/clients/http-port
 spec:
   app: http-port
-  appLabel: app=http-port
+  labels: {app: http-port}
   namespaces: []
   cidrs: []
 ---
@@ -82,7 +82,7 @@ spec:
 anchor: /v2/projects/shop/groups/prod/services/reviews/clients/both-ports
 spec:
   app: both-ports
-  appLabel: app=both-ports
+  labels: {app: both-ports}
   namespaces: []
   cidrs: []
 ---
@@ -98,7 +98,7 @@ spec:
 anchor: /v2/projects/shop/groups/prod/services/reviews/clients/tcp-port
 spec:
   app: tcp-port
-  appLabel: app=tcp-port
+  labels: {app: tcp-port}
   namespaces: []
   cidrs: []
 ---

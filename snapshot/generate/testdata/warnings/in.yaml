@@ -17,7 +17,7 @@ spec:
 anchor: /v2/projects/shop/groups/prod/services/served-nowhere
 spec:
   app: nowhere
-  appLabel: app=nowhere
+  labels: {app: nowhere}
   serviceName: nowhere
   port: 80
   protocol: HTTP
@@ -25,7 +25,7 @@ spec:
 anchor: /v2/projects/shop/groups/prod/services/called-from-nowhere
 spec:
   app: web
-  appLabel: app=web
+  labels: {app: web}
   serviceName: web
   port: 80
   protocol: HTTP
@@ -33,7 +33,7 @@ spec:
 anchor: /v2/projects/shop/groups/prod/services/called-from-nowhere/clients/nowhere
 spec:
   app: nowhere
-  appLabel: app=nowhere
+  labels: {app: nowhere}
   namespaces: []
   cidrs: []
 ---

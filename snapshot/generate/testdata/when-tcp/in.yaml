@@ -32,7 +32,7 @@ spec:
 anchor: /v2/projects/shop/groups/prod/services/reviews
 spec:
   app: reviews
-  appLabel: app=reviews
+  labels: {app: reviews}
   serviceName: reviews
   port: 5432
   protocol: TCP
@@ -40,7 +40,7 @@ spec:
 anchor: /v2/projects/shop/groups/prod/services/reviews/clients/net
 spec:
   app: net
-  appLabel: app=net
+  labels: {app: net}
   namespaces: []
   cidrs: []
 ---
@@ -56,7 +56,7 @@ spec:
 anchor: /v2/projects/shop/groups/prod/services/reviews/clients/head
 spec:
   app: head
-  appLabel: app=head
+  labels: {app: head}
   namespaces: []
   cidrs: []
 ---
@@ -72,7 +72,7 @@ spec:
 anchor: /v2/projects/shop/groups/prod/services/reviews/clients/deny-head
 spec:
   app: deny-head
-  appLabel: app=deny-head
+  labels: {app: deny-head}
   namespaces: []
   cidrs: []
 ---

@@ -24,7 +24,7 @@ spec:
 anchor: /v2/projects/shop/groups/prod/services/reviews
 spec:
   app: reviews
-  appLabel: app=reviews
+  labels: {app: reviews}
   serviceName: reviews
   port: 80
   protocol: HTTP
@@ -32,7 +32,7 @@ spec:
 anchor: /v2/projects/shop/groups/prod/services/reviews/clients/web
 spec:
   app: web
-  appLabel: app=web
+  labels: {app: web}
   namespaces: []
   cidrs: []
 ---
