@@ -115,26 +115,7 @@ func (c *ChangeSet) Operations(st *state.State) (command rules.Command, err erro
 	}
 	var ops []intent.Op
 	ops, c.Warnings, err = emco.Resolve(st, writes)
-	return pipeline.Transaction(append(ops, omittedEntries(st, ops)...)...), err
-}
-
-// omittedEntries returns the operations that delete the stored entries that the written documents no longer have.
-func omittedEntries(st *state.State, ops []intent.Op) (deletions []intent.Op) {
-	isWritten := map[intent.Path]bool{}
-	for _, op := range ops {
-		isWritten[op.Path] = true
-	}
-	for _, op := range ops {
-		if op.Object.Document == nil {
-			continue
-		}
-		for _, entry := range slices.Backward(slices.Collect(st.Entries(op.Path))) { // children first
-			if !isWritten[entry.Path] {
-				deletions = append(deletions, intent.Op{Method: intent.Delete, Path: entry.Path})
-			}
-		}
-	}
-	return deletions
+	return pipeline.Transaction(append(ops, st.DeleteOmittedEntries(ops)...)...), err
 }
 
 // paths returns the objects that the documents describe.

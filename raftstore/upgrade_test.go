@@ -1,13 +1,14 @@
 package raftstore
 
 import (
-	"bytes"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"io/fs"
+	"maps"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -20,6 +21,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent/waves"
 	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/testing/fleettest"
 	"github.com/meshwright/meshwright/internal/testing/golden"
 	"github.com/meshwright/meshwright/internal/testing/testfile"
 	"github.com/meshwright/meshwright/internal/testing/wait"
@@ -139,7 +141,7 @@ func writeRelease(t *testing.T, dir string) {
 	}
 	for _, kind := range intent.AllKinds {
 		if s.State().Len(kind) == 0 {
-			t.Fatalf("the store has no %s: add one to testdata/fleet.yaml", kind.Noun())
+			t.Fatalf("the store has no %s: add one to testdata/fleet.yaml or testdata/internal.yaml", kind.Noun())
 		}
 	}
 	text := strings.Join(records(t, s.State()), "\n") + "\n"
@@ -153,11 +155,10 @@ func writeRelease(t *testing.T, dir string) {
 	}
 }
 
-// fleet returns testdata/fleet.yaml as commands that are one second apart, plus one command of each other kind.
+// fleet returns the objects in testdata as commands that are one second apart, plus one command of each other kind.
 // Add new command kinds here if they store anything in the State.
 func fleet(t *testing.T) []rules.Command {
 	t.Helper()
-	text := []byte(testfile.Read(t, "testdata/fleet.yaml"))
 	at := time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC)
 	var out []rules.Command
 	var changed intent.Op // the change that a rollout delivers
@@ -166,25 +167,10 @@ func fleet(t *testing.T) []rules.Command {
 		c.At, c.By = at, "ann"
 		out = append(out, c)
 	}
-	for i, doc := range bytes.Split(text, []byte("\n---\n")) {
-		var body struct {
-			Anchor   intent.Path     `json:"anchor"`
-			Metadata intent.Metadata `json:"metadata"`
-			Spec     json.RawMessage `json:"spec"`
-		}
-		if err := yaml.UnmarshalStrict(doc, &body); err != nil {
-			t.Fatalf("document %d: %v", i, err)
-		}
-		o := &intent.Object{Path: body.Anchor, Metadata: body.Metadata, Spec: intent.NewSpec(body.Anchor.Kind())}
-		if err := yaml.UnmarshalStrict(body.Spec, o.Spec); err != nil {
-			t.Fatalf("%s: %v", body.Anchor, err)
-		}
-		o.Metadata.Name = o.Path.Name()
-		o.Normalize()
-		if err := o.Validate(); err != nil {
-			t.Fatal(err)
-		}
-		add(rules.Command{Kind: rules.Transact, ID: fmt.Sprint("key-", i), Ops: []intent.Op{{Method: intent.Put, Path: o.Path, Object: o}}})
+	for i, fields := range fleettest.ParseDocuments(t, testfile.Read(t, "testdata/fleet.yaml")) {
+		ops := fleettest.DocumentOps(t, fields)
+		add(rules.Command{Kind: rules.Transact, ID: fmt.Sprint("key-", i), Ops: ops})
+		o := ops[0].Object
 		if o.Kind() == intent.KindExternalService {
 			spec := *o.ExternalServiceSpec()
 			spec.Port++
@@ -194,6 +180,7 @@ func fleet(t *testing.T) []rules.Command {
 			add(rules.Command{Kind: rules.Acknowledge, Acknowledgments: []intent.ClusterStatus{{Cluster: o.Path, Types: map[string]intent.Acknowledgment{"networking.istio.io/v1/Gateway": {Version: "v1", Revision: 3, At: at}}}}})
 		}
 	}
+	add(rules.Command{Kind: rules.Transact, Ops: internalObjects(t)})
 	facts := &intent.FactsStatus{Digest: "0f1e", At: at, Facts: &intent.ClusterFacts{Meshes: []intent.MeshFacts{{Release: "1.31.0"}}}}
 	add(rules.Command{Kind: rules.Acknowledge, Acknowledgments: []intent.ClusterStatus{ // several statuses are compressed
 		{Cluster: intent.ClusterPath("edge", "a"), Facts: facts}, {Cluster: intent.ClusterPath("edge", "b"), Facts: facts},
@@ -210,4 +197,21 @@ func fleet(t *testing.T) []rules.Command {
 	})
 	add(rules.Command{Kind: rules.Transact, Ops: []intent.Op{{Method: intent.Delete, Path: intent.ClusterPath("edge", "gone")}}})
 	return out
+}
+
+// internalObjects returns the operations that store the objects in testdata/internal.yaml.
+func internalObjects(t *testing.T) (ops []intent.Op) {
+	t.Helper()
+	var specs map[intent.Path]json.RawMessage
+	if err := yaml.UnmarshalStrict([]byte(testfile.Read(t, "testdata/internal.yaml")), &specs); err != nil {
+		t.Fatal(err)
+	}
+	for _, p := range slices.Sorted(maps.Keys(specs)) {
+		spec := intent.NewSpec(p.Kind())
+		if err := yaml.UnmarshalStrict(specs[p], spec); err != nil {
+			t.Fatalf("%s: %v", p, err)
+		}
+		ops = append(ops, fleettest.PutOp(t, p, spec))
+	}
+	return ops
 }

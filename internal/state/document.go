@@ -28,6 +28,25 @@ func (s *State) Entries(service intent.Path) iter.Seq[*intent.Object] {
 	}
 }
 
+// DeleteOmittedEntries returns the operations that delete the stored entries that the documents in ops no longer have.
+func (s *State) DeleteOmittedEntries(ops []intent.Op) (deletions []intent.Op) {
+	isWritten := map[intent.Path]bool{}
+	for _, op := range ops {
+		isWritten[op.Path] = true
+	}
+	for _, op := range ops {
+		if op.Object.Document == nil {
+			continue
+		}
+		for _, entry := range slices.Backward(slices.Collect(s.Entries(op.Path))) { // children first
+			if !isWritten[entry.Path] {
+				deletions = append(deletions, intent.Op{Method: intent.Delete, Path: entry.Path})
+			}
+		}
+	}
+	return deletions
+}
+
 // Versioned is like [State.Get], but returns an entry of a document with the version of its service.
 func (s *State) Versioned(p intent.Path) *intent.Object {
 	if o := s.Stored(p); o != nil && p.IsEntry() {

@@ -9,10 +9,9 @@ import (
 	"strings"
 	"testing"
 
-	"sigs.k8s.io/yaml"
-
+	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
-	"github.com/meshwright/meshwright/intentapi/emco"
+	"github.com/meshwright/meshwright/internal/testing/fleettest"
 	"github.com/meshwright/meshwright/internal/testing/testfile"
 	"github.com/meshwright/meshwright/test/meshwright"
 )
@@ -20,13 +19,10 @@ import (
 // goldenCase is a fleet from snapshot/generate/testdata. Together, the cases use every kind of intent and
 // generate every kind of object.
 type goldenCase struct {
-	name     string
-	writes   []write  // in order
-	clusters []string // paths of the case's clusters
+	name      string
+	documents []map[string]any // in order
+	clusters  []string         // paths of the case's clusters
 }
-
-// write is a request to one of EMCO's URLs that stores an object, or deletes it if there is no body.
-type write struct{ path, body string }
 
 // goldenCases returns the cases that can be applied to an empty cluster. It omits the ambient-mode cases, which
 // label the apps' existing Services.
@@ -42,53 +38,27 @@ func allGoldenCases(t *testing.T) (cases []goldenCase) {
 	t.Helper()
 	files := testfile.Glob(t, "../../snapshot/generate/testdata/*/in.yaml")
 	for _, file := range files {
-		text := testfile.Read(t, file)
 		c := goldenCase{name: filepath.Base(filepath.Dir(file))}
-		for document := range strings.SplitSeq(text, "\n---\n") {
-			if err := c.addWrite(document); err != nil {
-				t.Fatalf("%s: %v", file, err)
-			}
+		for _, fields := range fleettest.ParseDocuments(t, testfile.Read(t, file)) {
+			c.addDocument(fields)
 		}
 		cases = append(cases, c)
 	}
 	return cases
 }
 
-// addWrite adds the write that a document of a case describes.
-func (c *goldenCase) addWrite(document string) error {
-	var object struct {
-		Anchor   intent.Path    `json:"anchor"`
-		Metadata map[string]any `json:"metadata"`
-		Spec     map[string]any `json:"spec"`
-		Deleted  bool           `json:"deleted"`
+func (c *goldenCase) addDocument(fields map[string]any) {
+	p := document.PathOf(fields)
+	if p.Kind() == intent.KindCluster && !slices.Contains(c.clusters, string(p)) {
+		c.clusters = append(c.clusters, string(p))
 	}
-	if err := yaml.UnmarshalStrict([]byte(document), &object); err != nil {
-		return err
+	if p == istiodCluster { // it outlives the case, and would keep the values that the next case omits
+		spec := map[string]any{"network": "", "trustDomain": intent.IstioTrustDomain, "authorities": []string{"127.0.0.2"}}
+		stated, _ := fields["spec"].(map[string]any)
+		maps.Copy(spec, stated)
+		fields["spec"] = spec
 	}
-	url := emco.URLOf(object.Anchor)
-	if object.Deleted {
-		c.writes = append(c.writes, write{path: url})
-		return nil
-	}
-	if object.Anchor.Kind() == intent.KindCluster && !slices.Contains(c.clusters, url) {
-		c.clusters = append(c.clusters, url)
-	}
-	if parent := emco.ParentOf(object.Anchor); parent.Kind() == intent.KindTrafficGroup { // EMCO's URLs require it
-		if w := (write{emco.URLOf(parent), "{}"}); !slices.Contains(c.writes, w) {
-			c.writes = append(c.writes, w)
-		}
-	}
-
-	metadata := map[string]any{"name": object.Anchor.BaseName()}
-	maps.Copy(metadata, object.Metadata)
-	spec := map[string]any{}
-	maps.Copy(spec, object.Spec)
-	if object.Anchor == istiodCluster {
-		spec["authorities"] = []string{"127.0.0.2"}
-	}
-	body, err := json.Marshal(map[string]any{"metadata": metadata, "spec": spec})
-	c.writes = append(c.writes, write{url, string(body)})
-	return err
+	c.documents = append(c.documents, fields)
 }
 
 // istiodCluster is the cluster of an istiod that connects to XDSAddr(2). Nearly all cases include this cluster,
@@ -97,19 +67,17 @@ const istiodCluster = "/v2/cluster-providers/edge/clusters/a"
 
 // refusedIntent is an IstioResource that contains a Deployment, which Meshwright does not deliver. The golden
 // cases include it to test the problem that package generate reports.
-const refusedIntent = "/v2/projects/shop/composite-apps/default/v1/deployment-intent-groups/prod/traffic-group-intents/default/istio-resources/app"
+const refusedIntent = "/v2/projects/shop/groups/prod/istio-resources/app"
 
-// store writes the case to a node, which must accept every write except refusedIntent.
+// store writes the case to a node, which must accept every document except refusedIntent.
 func (c *goldenCase) store(t *testing.T, node *meshwright.Node) {
 	t.Helper()
-	for _, w := range c.writes {
-		method, query := http.MethodPut, "?confirm=true" // a case replaces the previous case's clusters, and may leave its own pods unprotected
-		if w.body == "" {
-			method, query = http.MethodDelete, ""
-		}
-		status, answer, err := node.Send(method, w.path+query, w.body)
-		if isRefused := status == http.StatusUnprocessableEntity; err != nil || status >= 300 && !(isRefused && w.path == refusedIntent) {
-			t.Fatalf("%s: %s %s: %d %s (%v)", c.name, method, w.path, status, answer, err)
+	for _, fields := range c.documents {
+		// A case replaces the previous case's clusters, and may leave its own pods unprotected.
+		status, answer := sendDocument(t, node, "/v2/apply?confirm=true", fields)
+		isRefused := status == http.StatusUnprocessableEntity && document.PathOf(fields) == refusedIntent
+		if status != http.StatusOK && !isRefused {
+			t.Fatalf("%s: apply %s: %d %s", c.name, document.PathOf(fields), status, answer)
 		}
 	}
 }
@@ -118,13 +86,25 @@ func (c *goldenCase) store(t *testing.T, node *meshwright.Node) {
 // would disconnect the istiod.
 func (c *goldenCase) remove(t *testing.T, node *meshwright.Node) {
 	t.Helper()
-	for _, w := range slices.Backward(c.writes) {
-		if w.path == istiodCluster {
+	for _, fields := range slices.Backward(c.documents) {
+		p := document.PathOf(fields)
+		if p == istiodCluster {
 			continue
 		}
-		status, answer, err := node.Send(http.MethodDelete, w.path, "")
-		if err != nil || status != http.StatusNoContent && status != http.StatusNotFound {
-			t.Fatalf("%s: DELETE %s: %d %s (%v)", c.name, w.path, status, answer, err)
+		if status, answer := sendDocument(t, node, "/v2/delete?confirm=true", fields); status != http.StatusOK && status != http.StatusNotFound {
+			t.Fatalf("%s: delete %s: %d %s", c.name, p, status, answer)
 		}
 	}
+}
+
+func sendDocument(t *testing.T, node *meshwright.Node, url string, fields map[string]any) (status int, answer []byte) {
+	t.Helper()
+	body, err := json.Marshal(fields)
+	if err == nil {
+		status, answer, err = node.Send(http.MethodPost, url, string(body))
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	return status, answer
 }

@@ -1,71 +1,103 @@
-anchor: /v2/cluster-providers/edge/clusters/shop-1
-spec: {region: eu, zone: z1, gateways: [{name: eastwestgateway, role: eastwest, addresses: [192.0.2.10]}, {name: ingressgateway, role: ingress, addresses: [203.0.113.10]}, {name: istio-egressgateway, role: egress}]}
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: shop-1}
+spec:
+  region: eu
+  zone: z1
+  gateways:
+  - {name: eastwestgateway, role: eastwest, addresses: [192.0.2.10]}
+  - {name: ingressgateway, role: ingress, addresses: [203.0.113.10]}
+  - {name: istio-egressgateway, role: egress}
 ---
-anchor: /v2/cluster-providers/edge/clusters/shop-2
-spec: {region: eu, zone: z2, gateways: [{name: eastwestgateway, role: eastwest, addresses: [192.0.2.20]}, {name: ingressgateway, role: ingress, addresses: [203.0.113.20]}, {name: istio-egressgateway, role: egress}]}
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: shop-2}
+spec:
+  region: eu
+  zone: z2
+  gateways:
+  - {name: eastwestgateway, role: eastwest, addresses: [192.0.2.20]}
+  - {name: ingressgateway, role: ingress, addresses: [203.0.113.20]}
+  - {name: istio-egressgateway, role: egress}
 ---
-anchor: /v2/cluster-providers/edge/clusters/shop-3
-spec: {region: eu, zone: z3, gateways: [{name: eastwestgateway, role: eastwest, addresses: [192.0.2.30]}, {name: ingressgateway, role: ingress, addresses: [203.0.113.30]}, {name: istio-egressgateway, role: egress}]}
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: shop-3}
+spec:
+  region: eu
+  zone: z3
+  gateways:
+  - {name: eastwestgateway, role: eastwest, addresses: [192.0.2.30]}
+  - {name: ingressgateway, role: ingress, addresses: [203.0.113.30]}
+  - {name: istio-egressgateway, role: egress}
 ---
-anchor: /v2/projects/shop/groups/prod
-spec: {namespace: shop, placements: [{app: frontend, clusters: [{clusterProvider: edge, cluster: shop-1}, {clusterProvider: edge, cluster: shop-2}, {clusterProvider: edge, cluster: shop-3}]}, {app: catalog, clusters: [{clusterProvider: edge, cluster: shop-1}, {clusterProvider: edge, cluster: shop-2}]}, {app: cart, clusters: [{clusterProvider: edge, cluster: shop-2}]}, {app: orders, clusters: [{clusterProvider: edge, cluster: shop-2}]}, {app: payments, clusters: [{clusterProvider: edge, cluster: shop-3}]}, {app: database, clusters: [{clusterProvider: edge, cluster: shop-2}]}, {app: reports, clusters: [{clusterProvider: edge, cluster: shop-1}]}], serviceAccounts: {frontend: frontend, catalog: catalog, cart: cart, orders: orders, payments: payments, database: database, reports: reports}}
+apiVersion: meshwright.io/v1
+kind: Group
+metadata: {name: prod, project: shop}
+spec:
+  apps:
+    frontend: {labels: {app: frontend}}
+    catalog: {labels: {app: catalog}}
+    cart: {labels: {app: cart}}
+    orders: {labels: {app: orders}}
+    payments: {labels: {app: payments}}
+    database: {labels: {app: database}}
+    reports: {labels: {app: reports}}
+  placements:
+  - {apps: [frontend], clusters: [shop-1, shop-2, shop-3]}
+  - {apps: [catalog], clusters: [shop-1, shop-2]}
+  - {apps: [cart, orders], clusters: [shop-2]}
+  - {apps: [payments], clusters: [shop-3]}
+  - {apps: [database], clusters: [shop-2]}
+  - {apps: [reports], clusters: [shop-1]}
 ---
-anchor: /v2/projects/shop/groups/prod/services/frontend
-spec: {app: frontend, labels: {app: frontend}, serviceName: frontend, port: 80, protocol: HTTP, externalSupport: true, externalName: shop.example.com, authorization: open}
+apiVersion: meshwright.io/v1
+kind: Service
+metadata: {name: frontend, project: shop, group: prod}
+spec: {port: 80, protocol: HTTP, externalSupport: true, externalName: shop.example.com, authorization: open}
 ---
-anchor: /v2/projects/shop/groups/prod/services/catalog
-spec: {app: catalog, labels: {app: catalog}, serviceName: catalog, port: 8080, protocol: HTTP}
+apiVersion: meshwright.io/v1
+kind: Service
+metadata: {name: catalog, project: shop, group: prod}
+spec:
+  port: 8080
+  protocol: HTTP
+  clients: [{name: frontend, allow: [GET /items/*]}]
 ---
-anchor: /v2/projects/shop/groups/prod/services/catalog/clients/frontend
-spec: {app: frontend, labels: {app: frontend}, namespaces: [], cidrs: []}
+apiVersion: meshwright.io/v1
+kind: Service
+metadata: {name: cart, project: shop, group: prod}
+spec:
+  port: 8080
+  protocol: HTTP
+  clients: [{name: frontend, allow: [{methods: [GET, POST], paths: [/cart/*]}]}]
 ---
-anchor: /v2/projects/shop/groups/prod/services/catalog/clients/frontend/access-points/ap0
-spec: {action: ALLOW, url: ["/items/*"], access: [GET]}
+apiVersion: meshwright.io/v1
+kind: Service
+metadata: {name: orders, project: shop, group: prod}
+spec:
+  port: 8080
+  protocol: HTTP
+  clients:
+  - {name: cart, allow: [POST /orders]}
+  - {name: frontend, allow: [GET /orders/*]}
 ---
-anchor: /v2/projects/shop/groups/prod/services/cart
-spec: {app: cart, labels: {app: cart}, serviceName: cart, port: 8080, protocol: HTTP}
+apiVersion: meshwright.io/v1
+kind: Service
+metadata: {name: payments, project: shop, group: prod}
+spec:
+  port: 9090
+  protocol: GRPC
+  clients: [{name: orders, allow: [POST /pay.v1.Payments/Charge]}]
 ---
-anchor: /v2/projects/shop/groups/prod/services/cart/clients/frontend
-spec: {app: frontend, labels: {app: frontend}, namespaces: [], cidrs: []}
+apiVersion: meshwright.io/v1
+kind: Service
+metadata: {name: database, project: shop, group: prod}
+spec:
+  port: 5432
+  clients: [orders, catalog, reports]
 ---
-anchor: /v2/projects/shop/groups/prod/services/cart/clients/frontend/access-points/ap0
-spec: {action: ALLOW, url: ["/cart/*"], access: [GET, POST]}
----
-anchor: /v2/projects/shop/groups/prod/services/orders
-spec: {app: orders, labels: {app: orders}, serviceName: orders, port: 8080, protocol: HTTP}
----
-anchor: /v2/projects/shop/groups/prod/services/orders/clients/cart
-spec: {app: cart, labels: {app: cart}, namespaces: [], cidrs: []}
----
-anchor: /v2/projects/shop/groups/prod/services/orders/clients/cart/access-points/ap0
-spec: {action: ALLOW, url: ["/orders"], access: [POST]}
----
-anchor: /v2/projects/shop/groups/prod/services/orders/clients/frontend
-spec: {app: frontend, labels: {app: frontend}, namespaces: [], cidrs: []}
----
-anchor: /v2/projects/shop/groups/prod/services/orders/clients/frontend/access-points/ap0
-spec: {action: ALLOW, url: ["/orders/*"], access: [GET]}
----
-anchor: /v2/projects/shop/groups/prod/services/payments
-spec: {app: payments, labels: {app: payments}, serviceName: payments, port: 9090, protocol: GRPC}
----
-anchor: /v2/projects/shop/groups/prod/services/payments/clients/orders
-spec: {app: orders, labels: {app: orders}, namespaces: [], cidrs: []}
----
-anchor: /v2/projects/shop/groups/prod/services/payments/clients/orders/access-points/ap0
-spec: {action: ALLOW, url: ["/pay.v1.Payments/Charge"], access: [POST]}
----
-anchor: /v2/projects/shop/groups/prod/services/database
-spec: {app: database, labels: {app: database}, serviceName: database, port: 5432, protocol: TCP}
----
-anchor: /v2/projects/shop/groups/prod/services/database/clients/orders
-spec: {app: orders, labels: {app: orders}, namespaces: [], cidrs: []}
----
-anchor: /v2/projects/shop/groups/prod/services/database/clients/catalog
-spec: {app: catalog, labels: {app: catalog}, namespaces: [], cidrs: []}
----
-anchor: /v2/projects/shop/groups/prod/services/database/clients/reports
-spec: {app: reports, labels: {app: reports}, namespaces: [], cidrs: []}
----
-anchor: /v2/projects/shop/groups/prod/external-services/bank
+apiVersion: meshwright.io/v1
+kind: ExternalService
+metadata: {name: bank, project: shop, group: prod}
 spec: {app: payments, externalServiceName: api.bank.example, port: 443, protocol: TLS, egressGateway: true}

@@ -4,9 +4,12 @@ import (
 	"encoding/json"
 	"fmt"
 	"testing"
+	"time"
 
 	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
+	"github.com/meshwright/meshwright/internal/rules"
+	"github.com/meshwright/meshwright/internal/state"
 )
 
 // Fleet returns a store with n clusters, and a group with one service that runs on cluster
@@ -134,4 +137,34 @@ func IstioResourceSpec(name string, clusters ...int) *intent.IstioResourceSpec {
 	}}
 	spec.Clusters.Clusters = ClusterRefs(clusters...)
 	return spec
+}
+
+// PutJSON stores one object in its stored form. i is the time of the write in seconds. New tests use [ApplyDocuments].
+func PutJSON(t testing.TB, st *state.State, i int, key string, body []byte) *state.State {
+	t.Helper()
+	path, _, err := intent.ParsePath(key)
+	if err != nil {
+		t.Fatal(err)
+	}
+	o, err := intent.DecodeObject(path, body)
+	if err != nil {
+		t.Fatal(err)
+	}
+	o.Metadata.Name = path.Name()
+	o.Normalize()
+	if err := o.Validate(); err != nil {
+		t.Fatal(err)
+	}
+	return MustTransact(t, st, timeOfWrite(i), intent.Op{Method: intent.Put, Path: path, Object: o})
+}
+
+// MustTransact applies a transaction to st and returns the new State. It fails the test if the transaction is
+// rejected.
+func MustTransact(t testing.TB, st *state.State, at time.Time, ops ...intent.Op) *state.State {
+	t.Helper()
+	next, _, err := rules.Apply(st, rules.Command{Kind: rules.Transact, At: at, Ops: ops})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return next
 }

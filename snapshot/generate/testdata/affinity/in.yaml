@@ -1,40 +1,39 @@
 # The hash chooses among the pods on a. The client on b sees only a gateway, and the write says so.
-anchor: /v2/cluster-providers/edge/clusters/a
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: a}
 spec:
   network: net-a
   region: eu
   zone: eu-1
-  gateways:
-    - {name: eastwestgateway, role: eastwest, addresses: [192.0.2.10]}
+  gateways: [{name: eastwestgateway, role: eastwest, addresses: [192.0.2.10]}]
 ---
-anchor: /v2/cluster-providers/edge/clusters/b
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: b}
 spec:
   network: net-b
   region: eu
   zone: eu-2
-  gateways:
-    - {name: eastwestgateway, role: eastwest, addresses: [192.0.2.20]}
+  gateways: [{name: eastwestgateway, role: eastwest, addresses: [192.0.2.20]}]
 ---
-anchor: /v2/projects/shop/groups/prod
+apiVersion: meshwright.io/v1
+kind: Group
+metadata: {name: prod, project: shop}
 spec:
-  namespace: shop
-  serviceAccounts: {cart: cart}
+  apps: {cart: {labels: {app: cart}}, web: {labels: {app: web}}}
   placements:
-    - {app: cart, clusters: [{clusterProvider: edge, cluster: a}]}
-    - {app: web, clusters: [{clusterProvider: edge, cluster: a}, {clusterProvider: edge, cluster: b}]}
+  - {apps: [cart], clusters: [a]}
+  - {apps: [web], clusters: [a, b]}
 ---
-anchor: /v2/projects/shop/groups/prod/services/cart
+apiVersion: meshwright.io/v1
+kind: Service
+metadata: {name: cart, project: shop, group: prod}
 spec:
-  app: cart
-  labels: {app: cart}
-  serviceName: cart
   port: 80
   protocol: HTTP
   trafficPolicy:
-    loadBalancing:
-      consistentHash: {httpHeader: x-user}
+    loadBalancing: {consistentHash: {httpHeader: x-user}}
     tcpKeepalive: {time: 1m, probes: 5}
     idleTimeout: 8h
----
-anchor: /v2/projects/shop/groups/prod/services/cart/clients/web
-spec: {app: web, labels: {app: web}, serviceAccount: web, namespaces: [], cidrs: []}
+  clients: [web]

@@ -1,32 +1,20 @@
-anchor: /v2/cluster-providers/edge/clusters/a
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: a}
 spec:
   network: net-a
   region: eu
   zone: eu-1
-  gateways:
-    - name: eastwestgateway
-      role: eastwest
-      addresses: [192.0.2.10]
+  gateways: [{name: eastwestgateway, role: eastwest, addresses: [192.0.2.10]}]
 ---
-anchor: /v2/projects/shop/groups/prod
+apiVersion: meshwright.io/v1
+kind: Group
+metadata: {name: prod, project: shop}
 spec:
-  namespace: shop
-  placements:
-    - app: reviews
-      clusters:
-        - {clusterProvider: edge, cluster: a}
+  apps: {reviews: {labels: {app: reviews}, serviceAccount: "*"}}
+  placements: [{apps: [reviews], clusters: [a]}]
 ---
-anchor: /v2/projects/shop/groups/prod/services/reviews
-spec:
-  app: reviews
-  labels: {app: reviews}
-  serviceName: reviews
-  port: 9080
-  protocol: HTTP
-  authorization: clients
----
-anchor: /v2/projects/shop/groups/prod/services/reviews/clients/cart
-spec: {app: cart, labels: {app: cart}, namespaces: [], cidrs: []}
----
-anchor: /v2/projects/shop/groups/prod/services/reviews/clients/cart
-deleted: true
+apiVersion: meshwright.io/v1
+kind: Service
+metadata: {name: reviews, project: shop, group: prod}
+spec: {port: 9080, protocol: HTTP}

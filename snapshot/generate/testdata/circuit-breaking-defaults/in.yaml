@@ -1,38 +1,24 @@
-anchor: /v2/cluster-providers/edge/clusters/a
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: a}
 spec:
   network: net-a
   region: eu
   zone: eu-1
-  gateways:
-    - name: eastwestgateway
-      role: eastwest
-      addresses: [192.0.2.10]
+  gateways: [{name: eastwestgateway, role: eastwest, addresses: [192.0.2.10]}]
 ---
-anchor: /v2/projects/shop/groups/prod
+apiVersion: meshwright.io/v1
+kind: Group
+metadata: {name: prod, project: shop}
 spec:
-  namespace: shop
-  placements:
-    - app: db
-      clusters:
-        - {clusterProvider: edge, cluster: a}
-    - app: web
-      clusters:
-        - {clusterProvider: edge, cluster: a}
+  apps: {db: {labels: {app: db}, serviceAccount: "*"}, web: {labels: {app: web}, serviceAccount: "*"}}
+  placements: [{apps: [db, web], clusters: [a]}]
 ---
-anchor: /v2/projects/shop/groups/prod/services/db
+apiVersion: meshwright.io/v1
+kind: Service
+metadata: {name: db, project: shop, group: prod}
 spec:
-  app: db
-  labels: {app: db}
-  serviceName: db
   port: 5432
   protocol: MYSQL
-  trafficPolicy:
-    loadBalancing: {type: LEAST_CONN, warmupSeconds: 30}
-    circuitBreaking: {http2MaxRequests: 4}
----
-anchor: /v2/projects/shop/groups/prod/services/db/clients/web
-spec:
-  app: web
-  labels: {app: web}
-  namespaces: []
-  cidrs: []
+  trafficPolicy: {loadBalancing: {type: LEAST_CONN, warmupSeconds: 30}, circuitBreaking: {http2MaxRequests: 4}}
+  clients: [web]

@@ -1,19 +1,32 @@
 # A client outside the mesh is recognized only by its addresses. Workloads in the
 # namespace of its group are not this client.
-anchor: /v2/cluster-providers/edge/clusters/a
-spec: {}
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: a}
 ---
-anchor: /v2/projects/shop/groups/prod
-spec: {namespace: shop, placements: [{app: web, clusters: [{clusterProvider: edge, cluster: a}]}]}
+apiVersion: meshwright.io/v1
+kind: Group
+metadata: {name: prod, project: shop}
+spec:
+  apps: {web: {serviceAccount: "*"}}
+  placements: [{apps: [web], clusters: [a]}]
 ---
-anchor: /v2/projects/shop/groups/prod/services/plain
-spec: {app: web, labels: {app: plain}, serviceName: plain, port: 80, protocol: HTTP, management: {tlsType: NONE}, authorization: clients}
+apiVersion: meshwright.io/v1
+kind: Service
+metadata: {name: plain, project: shop, group: prod}
+spec:
+  app: web
+  labels: {app: plain}
+  port: 80
+  protocol: HTTP
+  management: {tlsType: NONE}
+  clients: [{name: legacy, app: vm, labels: {app: vm}, cidrs: [10.1.0.0/16]}]
 ---
-anchor: /v2/projects/shop/groups/prod/services/plain/clients/legacy
-spec: {app: vm, labels: {app: vm}, namespaces: [], cidrs: [10.1.0.0/16]}
----
-anchor: /v2/projects/shop/groups/prod/services/web
-spec: {app: web, labels: {app: web}, serviceName: web, port: 80, protocol: HTTP, authorization: clients}
----
-anchor: /v2/projects/shop/groups/prod/services/web/clients/legacy
-spec: {app: vm, labels: {app: vm}, namespaces: [], cidrs: [10.1.0.0/16]}
+apiVersion: meshwright.io/v1
+kind: Service
+metadata: {name: web, project: shop, group: prod}
+spec:
+  labels: {app: web}
+  port: 80
+  protocol: HTTP
+  clients: [{name: legacy, app: vm, labels: {app: vm}, cidrs: [10.1.0.0/16]}]

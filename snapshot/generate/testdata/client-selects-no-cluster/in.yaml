@@ -1,46 +1,31 @@
 # The client's app has a placement that selects no cluster. Unlike in client-not-placed, this is only a warning.
-anchor: /v2/cluster-providers/edge/clusters/a
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: a}
 spec:
   network: net-a
   region: eu
   zone: eu-1
-  gateways:
-    - name: eastwestgateway
-      role: eastwest
-      addresses: [192.0.2.10]
+  gateways: [{name: eastwestgateway, role: eastwest, addresses: [192.0.2.10]}]
 ---
-anchor: /v2/projects/shop/groups/prod
+apiVersion: meshwright.io/v1
+kind: Group
+metadata: {name: prod, project: shop}
 spec:
-  namespace: shop
+  apps: {reviews: {labels: {app: reviews}, serviceAccount: "*"}, web: {labels: {app: web}}}
   placements:
-    - app: reviews
-      clusters:
-        - {clusterProvider: edge, cluster: a}
-    - app: web
-      selector: {matchLabels: {tier: shop}}
-  serviceAccounts:
-    web: web
+  - {apps: [reviews], clusters: [a]}
+  - {apps: [web], selector: {tier: shop}}
 ---
-anchor: /v2/projects/shop/groups/prod/services/reviews
+apiVersion: meshwright.io/v1
+kind: Service
+metadata: {name: reviews, project: shop, group: prod}
 spec:
-  app: reviews
-  labels: {app: reviews}
-  serviceName: reviews
   port: 9080
   protocol: HTTP
+  clients: [{name: web, allow: [GET *]}]
 ---
-anchor: /v2/projects/shop/groups/prod/services/reviews/clients/web
-spec:
-  app: web
-  labels: {app: web}
-  namespaces: []
-  cidrs: []
----
-anchor: /v2/projects/shop/groups/prod/services/reviews/clients/web/access-points/read
-spec:
-  action: ALLOW
-  url: []
-  access: ["GET"]
----
-anchor: /v2/projects/shop/groups/prod/external-services/pay
+apiVersion: meshwright.io/v1
+kind: ExternalService
+metadata: {name: pay, project: shop, group: prod}
 spec: {app: web, externalServiceName: api.example.com, port: 443, protocol: TLS}

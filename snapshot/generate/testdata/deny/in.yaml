@@ -1,76 +1,30 @@
-anchor: /v2/cluster-providers/edge/clusters/a
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: a}
 spec:
   network: net-a
   region: eu
   zone: eu-1
-  gateways:
-    - name: eastwestgateway
-      role: eastwest
-      addresses: [192.0.2.10]
+  gateways: [{name: eastwestgateway, role: eastwest, addresses: [192.0.2.10]}]
 ---
-anchor: /v2/projects/shop/groups/prod
+apiVersion: meshwright.io/v1
+kind: Group
+metadata: {name: prod, project: shop}
 spec:
-  namespace: shop
-  placements:
-    - app: reviews
-      clusters:
-        - {clusterProvider: edge, cluster: a}
-    - app: web
-      clusters:
-        - {clusterProvider: edge, cluster: a}
-    - app: bot
-      clusters:
-        - {clusterProvider: edge, cluster: a}
-    - app: new
-      clusters:
-        - {clusterProvider: edge, cluster: a}
-  serviceAccounts:
-    web: web
-    bot: bot
+  apps:
+    reviews: {labels: {app: reviews}, serviceAccount: "*"}
+    web: {labels: {app: web}}
+    bot: {labels: {app: bot}}
+    new: {labels: {app: new}, serviceAccount: "*"}
+  placements: [{apps: [reviews, web, bot, new], clusters: [a]}]
 ---
-anchor: /v2/projects/shop/groups/prod/services/reviews
+apiVersion: meshwright.io/v1
+kind: Service
+metadata: {name: reviews, project: shop, group: prod}
 spec:
-  app: reviews
-  labels: {app: reviews}
-  serviceName: reviews
   port: 9080
   protocol: HTTP
----
-anchor: /v2/projects/shop/groups/prod/services/reviews/clients/web
-spec:
-  app: web
-  labels: {app: web}
-  namespaces: []
-  cidrs: []
----
-anchor: /v2/projects/shop/groups/prod/services/reviews/clients/web/access-points/read
-spec:
-  action: ALLOW
-  url: []
-  access: ["GET", "POST"]
----
-anchor: /v2/projects/shop/groups/prod/services/reviews/clients/web/access-points/no-admin
-spec:
-  action: DENY
-  url: ["/admin"]
-  access: ["*"]
----
-anchor: /v2/projects/shop/groups/prod/services/reviews/clients/bot
-spec:
-  app: bot
-  labels: {app: bot}
-  namespaces: []
-  cidrs: []
----
-anchor: /v2/projects/shop/groups/prod/services/reviews/clients/bot/access-points/no-write
-spec:
-  action: DENY
-  url: []
-  access: ["POST", "PUT", "DELETE"]
----
-anchor: /v2/projects/shop/groups/prod/services/reviews/clients/new
-spec:
-  app: new
-  labels: {app: new}
-  namespaces: []
-  cidrs: []
+  clients:
+  - {name: web, allow: [{methods: [GET, POST]}], deny: ["* /admin"]}
+  - {name: bot, deny: [{methods: [POST, PUT, DELETE]}]}
+  - new

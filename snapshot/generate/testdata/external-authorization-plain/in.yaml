@@ -1,32 +1,16 @@
-anchor: /v2/cluster-providers/edge/clusters/a
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: a}
+spec: {gateways: [{name: istio-ingressgateway, role: ingress, namespace: istio-ingress, addresses: [203.0.113.10]}]}
+---
+apiVersion: meshwright.io/v1
+kind: Group
+metadata: {name: prod, project: shop}
 spec:
-  gateways:
-    - name: istio-ingressgateway
-      role: ingress
-      namespace: istio-ingress
-      addresses: [203.0.113.10]
+  apps: {web: {labels: {app: web}, serviceAccount: "*"}}
+  placements: [{apps: [web], clusters: [a]}]
 ---
-anchor: /v2/projects/shop/groups/prod
-spec:
-  namespace: shop
-  placements:
-    - app: web
-      clusters: [{clusterProvider: edge, cluster: a}]
----
-anchor: /v2/projects/shop/groups/prod/services/web
-spec:
-  app: web
-  labels: {app: web}
-  serviceName: web
-  port: 80
-  protocol: HTTP
-  authorization: clients
-  management: {tlsType: NONE}
-  externalSupport: true
-  externalName: web.example.com
----
-anchor: /v2/projects/shop/groups/prod/services/web/clients/cart
-spec: {app: cart, labels: {app: cart}, namespaces: [], cidrs: []}
----
-anchor: /v2/projects/shop/groups/prod/services/web/clients/cart
-deleted: true
+apiVersion: meshwright.io/v1
+kind: Service
+metadata: {name: web, project: shop, group: prod}
+spec: {port: 80, protocol: HTTP, management: {tlsType: NONE}, externalSupport: true, externalName: web.example.com}

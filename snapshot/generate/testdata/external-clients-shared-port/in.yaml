@@ -1,16 +1,29 @@
 # Two intents expose the same port of the pods, and one limits its callers. The other one must not
 # be a way around that.
-anchor: /v2/cluster-providers/edge/clusters/a
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: a}
 spec: {gateways: [{name: in, role: ingress, namespace: edge, addresses: [198.51.100.1]}]}
 ---
-anchor: /v2/projects/shop/groups/prod
-spec: {namespace: shop, placements: [{app: web, clusters: [{clusterProvider: edge, cluster: a}]}]}
+apiVersion: meshwright.io/v1
+kind: Group
+metadata: {name: prod, project: shop}
+spec:
+  apps: {web: {labels: {app: api}, serviceAccount: "*"}}
+  placements: [{apps: [web], clusters: [a]}]
 ---
-anchor: /v2/projects/shop/groups/prod/services/api
-spec: {app: web, labels: {app: api}, serviceName: api, port: 8080, protocol: HTTP, externalSupport: true, externalName: api.example.com}
+apiVersion: meshwright.io/v1
+kind: Service
+metadata: {name: api, project: shop, group: prod}
+spec:
+  app: web
+  port: 8080
+  protocol: HTTP
+  externalSupport: true
+  externalName: api.example.com
+  clients: [{name: office, labels: {app: office}, cidrs: [203.0.113.0/24]}]
 ---
-anchor: /v2/projects/shop/groups/prod/services/api/clients/office
-spec: {app: office, labels: {app: office}, namespaces: [], cidrs: [203.0.113.0/24]}
----
-anchor: /v2/projects/shop/groups/prod/services/api-public
-spec: {app: web, labels: {app: api}, serviceName: api, port: 8080, protocol: HTTP, externalSupport: true, externalName: public.example.com}
+apiVersion: meshwright.io/v1
+kind: Service
+metadata: {name: api-public, project: shop, group: prod}
+spec: {app: web, serviceName: api, port: 8080, protocol: HTTP, externalSupport: true, externalName: public.example.com}

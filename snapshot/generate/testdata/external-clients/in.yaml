@@ -1,34 +1,55 @@
 # Callers outside the mesh are clients. Only the office may call api. Everybody needs a token for
 # orders, except on /health. The pods of legacy can't check addresses, so the gateway refuses all.
-anchor: /v2/cluster-providers/edge/clusters/a
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: a}
 spec: {gateways: [{name: in, role: ingress, namespace: edge, addresses: [198.51.100.1]}]}
 ---
-anchor: /v2/projects/shop/groups/prod
-spec: {namespace: shop, placements: [{app: web, clusters: [{clusterProvider: edge, cluster: a}]}]}
+apiVersion: meshwright.io/v1
+kind: Group
+metadata: {name: prod, project: shop}
+spec:
+  apps: {web: {serviceAccount: "*"}}
+  placements: [{apps: [web], clusters: [a]}]
 ---
-anchor: /v2/projects/shop/groups/prod/services/api
-spec: {app: web, labels: {app: api}, serviceName: api, port: 8080, protocol: HTTP, externalSupport: true, externalName: api.example.com}
+apiVersion: meshwright.io/v1
+kind: Service
+metadata: {name: api, project: shop, group: prod}
+spec:
+  app: web
+  labels: {app: api}
+  port: 8080
+  protocol: HTTP
+  externalSupport: true
+  externalName: api.example.com
+  clients: [{name: office, labels: {app: office}, cidrs: [203.0.113.0/24], deny: ["* /admin"]}]
 ---
-anchor: /v2/projects/shop/groups/prod/services/api/clients/office
-spec: {app: office, labels: {app: office}, namespaces: [], cidrs: [203.0.113.0/24]}
+apiVersion: meshwright.io/v1
+kind: Service
+metadata: {name: orders, project: shop, group: prod}
+spec:
+  app: web
+  labels: {app: orders}
+  port: 8080
+  protocol: HTTP
+  externalSupport: true
+  externalName: orders.example.com
+  jwt: [{issuer: "https://id.example", jwksUri: "https://id.example/keys"}]
+  clients:
+  - name: public
+    labels: {app: public}
+    cidrs: [0.0.0.0/0, "::/0"]
+    allow: [GET /health, {users: [{issuer: "https://id.example"}]}]
 ---
-anchor: /v2/projects/shop/groups/prod/services/api/clients/office/access-points/no-admin
-spec: {action: DENY, url: [/admin], access: ["*"]}
----
-anchor: /v2/projects/shop/groups/prod/services/orders
-spec: {app: web, labels: {app: orders}, serviceName: orders, port: 8080, protocol: HTTP, externalSupport: true, externalName: orders.example.com, jwt: [{issuer: "https://id.example", jwksUri: "https://id.example/keys"}]}
----
-anchor: /v2/projects/shop/groups/prod/services/orders/clients/public
-spec: {app: public, labels: {app: public}, namespaces: [], cidrs: [0.0.0.0/0, "::/0"]}
----
-anchor: /v2/projects/shop/groups/prod/services/orders/clients/public/access-points/health
-spec: {action: ALLOW, url: [/health], access: [GET]}
----
-anchor: /v2/projects/shop/groups/prod/services/orders/clients/public/access-points/users
-spec: {action: ALLOW, url: ["*"], access: ["*"], users: [{issuer: "https://id.example"}]}
----
-anchor: /v2/projects/shop/groups/prod/services/legacy
-spec: {app: web, labels: {app: legacy}, serviceName: legacy, port: 8080, protocol: HTTP, externalSupport: true, externalName: legacy.example.com, management: {sidecarProxy: "no"}}
----
-anchor: /v2/projects/shop/groups/prod/services/legacy/clients/office
-spec: {app: office, labels: {app: office}, namespaces: [], cidrs: [203.0.113.0/24]}
+apiVersion: meshwright.io/v1
+kind: Service
+metadata: {name: legacy, project: shop, group: prod}
+spec:
+  app: web
+  labels: {app: legacy}
+  port: 8080
+  protocol: HTTP
+  externalSupport: true
+  externalName: legacy.example.com
+  management: {sidecarProxy: "no"}
+  clients: [{name: office, labels: {app: office}, cidrs: [203.0.113.0/24]}]

@@ -1,74 +1,55 @@
-anchor: /v2/cluster-providers/edge/clusters/a
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: a}
 spec:
   gateways:
-    - name: istio-ingressgateway
-      role: ingress
-      namespace: istio-ingress
-      addresses: ["203.0.113.10", "2001:db8::a"]
+  - {name: istio-ingressgateway, role: ingress, namespace: istio-ingress, addresses: [203.0.113.10, "2001:db8::a"]}
   dns: {provider: RFC2136, zone: example.com}
 ---
-anchor: /v2/cluster-providers/edge/clusters/b
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: b}
 spec:
-  gateways:
-    - name: istio-ingressgateway
-      role: ingress
-      namespace: istio-ingress
-      addresses: ["203.0.113.20"]
+  gateways: [{name: istio-ingressgateway, role: ingress, namespace: istio-ingress, addresses: [203.0.113.20]}]
   dns: {provider: rfc2136}
   delivery: xds
 ---
-anchor: /v2/cluster-providers/edge/clusters/c
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: c}
 spec:
-  gateways:
-    - name: istio-ingressgateway
-      role: ingress
-      namespace: istio-ingress
-      addresses: [lb.cloud.example]
+  gateways: [{name: istio-ingressgateway, role: ingress, namespace: istio-ingress, addresses: [lb.cloud.example]}]
   dns: {provider: rfc2136, zone: example.com}
 ---
-anchor: /v2/cluster-providers/edge/clusters/d
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: d}
 spec:
-  gateways:
-    - name: istio-ingressgateway
-      role: ingress
-      namespace: istio-ingress
-      addresses: []
+  gateways: [{name: istio-ingressgateway, role: ingress, namespace: istio-ingress, addresses: []}]
   dns: {provider: rfc2136, zone: example.com}
 ---
-anchor: /v2/cluster-providers/edge/clusters/e
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: e}
 spec:
-  gateways:
-    - name: istio-ingressgateway
-      role: ingress
-      namespace: istio-ingress
-      addresses: ["203.0.113.50"]
+  gateways: [{name: istio-ingressgateway, role: ingress, namespace: istio-ingress, addresses: [203.0.113.50]}]
   dns: {provider: rfc2136, zone: example.org}
 ---
-anchor: /v2/projects/shop/groups/prod
+apiVersion: meshwright.io/v1
+kind: Group
+metadata: {name: prod, project: shop}
 spec:
-  namespace: shop
+  apps: {web: {labels: {app: web}, serviceAccount: "*"}, shop: {labels: {app: shop}, serviceAccount: "*"}}
   placements:
-    - app: web
-      clusters: [{clusterProvider: edge, cluster: a}, {clusterProvider: edge, cluster: b}, {clusterProvider: edge, cluster: c}, {clusterProvider: edge, cluster: d}, {clusterProvider: edge, cluster: e}]
-    - app: shop
-      clusters: [{clusterProvider: edge, cluster: c}]
+  - {apps: [web], clusters: [a, b, c, d, e]}
+  - {apps: [shop], clusters: [c]}
 ---
-anchor: /v2/projects/shop/groups/prod/services/web
-spec:
-  app: web
-  labels: {app: web}
-  serviceName: web
-  port: 80
-  protocol: HTTP
-  externalSupport: true
-  externalName: web.example.com
+apiVersion: meshwright.io/v1
+kind: Service
+metadata: {name: web, project: shop, group: prod}
+spec: {port: 80, protocol: HTTP, externalSupport: true, externalName: web.example.com}
 ---
-anchor: /v2/projects/shop/groups/prod/services/shop
-spec:
-  app: shop
-  labels: {app: shop}
-  serviceName: shop
-  port: 80
-  protocol: HTTP
-  externalSupport: true
-  externalName: shop.example.com
+apiVersion: meshwright.io/v1
+kind: Service
+metadata: {name: shop, project: shop, group: prod}
+spec: {port: 80, protocol: HTTP, externalSupport: true, externalName: shop.example.com}

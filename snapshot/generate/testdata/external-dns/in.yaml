@@ -1,71 +1,58 @@
-anchor: /v2/cluster-providers/edge/clusters/a
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: a}
 spec:
   gateways:
-    - name: istio-ingressgateway
-      role: ingress
-      namespace: istio-ingress
-      addresses: ["203.0.113.10", "203.0.113.11", "2001:db8::a"]
+  - name: istio-ingressgateway
+    role: ingress
+    namespace: istio-ingress
+    addresses: [203.0.113.10, 203.0.113.11, "2001:db8::a"]
   dns: {provider: aws, zone: example.com}
 ---
-anchor: /v2/cluster-providers/edge/clusters/b
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: b}
 spec:
-  gateways:
-    - name: istio-ingressgateway
-      role: ingress
-      namespace: istio-ingress
-      addresses: [lb.cloud.example]
+  gateways: [{name: istio-ingressgateway, role: ingress, namespace: istio-ingress, addresses: [lb.cloud.example]}]
   dns: {provider: google, zone: example.com}
 ---
-anchor: /v2/cluster-providers/edge/clusters/c
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: c}
 spec:
-  gateways:
-    - name: istio-ingressgateway
-      role: ingress
-      namespace: istio-ingress
-      addresses: [203.0.113.30]
+  gateways: [{name: istio-ingressgateway, role: ingress, namespace: istio-ingress, addresses: [203.0.113.30]}]
   dns: {provider: aws, zone: shop-3.example}
 ---
-anchor: /v2/cluster-providers/edge/clusters/d
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: d}
 spec:
-  gateways:
-    - name: istio-ingressgateway
-      role: ingress
-      namespace: istio-ingress
-      addresses: []
+  gateways: [{name: istio-ingressgateway, role: ingress, namespace: istio-ingress, addresses: []}]
   dns: {provider: aws, zone: example.com}
 ---
-anchor: /v2/cluster-providers/edge/clusters/e
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: e}
 spec:
-  gateways:
-    - name: istio-ingressgateway
-      role: ingress
-      namespace: istio-ingress
-      addresses: [203.0.113.50]
+  gateways: [{name: istio-ingressgateway, role: ingress, namespace: istio-ingress, addresses: [203.0.113.50]}]
   dns: {provider: coredns, zone: web.example.com}
 ---
-anchor: /v2/cluster-providers/edge/clusters/f
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: f}
 spec:
-  gateways:
-    - name: istio-ingressgateway
-      role: ingress
-      namespace: istio-ingress
-      addresses: [203.0.113.60]
+  gateways: [{name: istio-ingressgateway, role: ingress, namespace: istio-ingress, addresses: [203.0.113.60]}]
   dns: {provider: aws, zone: example.com}
   delivery: xds
 ---
-anchor: /v2/projects/shop/groups/prod
+apiVersion: meshwright.io/v1
+kind: Group
+metadata: {name: prod, project: shop}
 spec:
-  namespace: shop
-  placements:
-    - app: web
-      clusters: [{clusterProvider: edge, cluster: a}, {clusterProvider: edge, cluster: b}, {clusterProvider: edge, cluster: c}, {clusterProvider: edge, cluster: d}, {clusterProvider: edge, cluster: e}, {clusterProvider: edge, cluster: f}]
+  apps: {web: {labels: {app: web}, serviceAccount: "*"}}
+  placements: [{apps: [web], clusters: [a, b, c, d, e, f]}]
 ---
-anchor: /v2/projects/shop/groups/prod/services/web
-spec:
-  app: web
-  labels: {app: web}
-  serviceName: web
-  port: 80
-  protocol: HTTP
-  externalSupport: true
-  externalName: web.example.com
+apiVersion: meshwright.io/v1
+kind: Service
+metadata: {name: web, project: shop, group: prod}
+spec: {port: 80, protocol: HTTP, externalSupport: true, externalName: web.example.com}

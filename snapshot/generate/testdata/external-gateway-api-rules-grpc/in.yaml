@@ -1,47 +1,39 @@
-anchor: /v2/cluster-providers/edge/clusters/a
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: a}
 spec:
-  gateways:
-    - name: istio-ingressgateway
-      role: ingress
-      namespace: istio-ingress
-      addresses: [203.0.113.10]
+  gateways: [{name: istio-ingressgateway, role: ingress, namespace: istio-ingress, addresses: [203.0.113.10]}]
   istio: {version: 1.30.2}
 ---
-anchor: /v2/cluster-providers/edge/clusters/b
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: b}
 spec:
-  gateways:
-    - name: istio-ingressgateway
-      role: ingress
-      namespace: istio-ingress
-      addresses: [203.0.113.10]
+  gateways: [{name: istio-ingressgateway, role: ingress, namespace: istio-ingress, addresses: [203.0.113.10]}]
   delivery: xds
 ---
-anchor: /v2/projects/shop/groups/prod
+apiVersion: meshwright.io/v1
+kind: Group
+metadata: {name: prod, project: shop}
 spec:
-  namespace: shop
   gatewayApi: true
-  placements:
-    - app: web
-      clusters: [{clusterProvider: edge, cluster: a}, {clusterProvider: edge, cluster: b}]
+  apps: {web: {labels: {app: web}, serviceAccount: "*"}}
+  placements: [{apps: [web], clusters: [a, b]}]
 ---
-anchor: /v2/projects/shop/groups/prod/services/web
+apiVersion: meshwright.io/v1
+kind: Service
+metadata: {name: web, project: shop, group: prod}
 spec:
-  app: web
-  labels: {app: web}
-  serviceName: web
   port: 9090
   protocol: GRPC
   externalSupport: true
   externalName: web.example.com
----
-anchor: /v2/projects/shop/groups/prod/services/web/routes/checkout
-spec:
-  priority: 20
-  match: [{path: {exact: /shop.v1.Cart/Checkout}}]
-  headers: {request: {set: {x-checked: "yes"}}}
----
-anchor: /v2/projects/shop/groups/prod/services/web/routes/beta
-spec:
-  priority: 10
-  match: [{headers: {x-stage: {exact: beta}}}]
-  headers: {response: {add: {x-served-by: beta}}}
+  routes:
+  - name: checkout
+    priority: 20
+    match: [{path: {exact: /shop.v1.Cart/Checkout}}]
+    headers: {request: {set: {x-checked: "yes"}}}
+  - name: beta
+    priority: 10
+    match: [{headers: {x-stage: {exact: beta}}}]
+    headers: {response: {add: {x-served-by: beta}}}

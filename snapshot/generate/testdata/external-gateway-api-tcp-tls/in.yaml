@@ -1,34 +1,29 @@
-anchor: /v2/cluster-providers/edge/clusters/a
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: a}
 spec:
-  gateways:
-    - name: istio-ingressgateway
-      role: ingress
-      namespace: istio-ingress
-      addresses: [203.0.113.10]
+  gateways: [{name: istio-ingressgateway, role: ingress, namespace: istio-ingress, addresses: [203.0.113.10]}]
   istio: {version: 1.30.0}
 ---
-anchor: /v2/cluster-providers/edge/clusters/b
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: b}
 spec:
-  gateways:
-    - name: istio-ingressgateway
-      role: ingress
-      namespace: istio-ingress
-      addresses: [203.0.113.10]
+  gateways: [{name: istio-ingressgateway, role: ingress, namespace: istio-ingress, addresses: [203.0.113.10]}]
   istio: {version: 1.29.6}
 ---
-anchor: /v2/projects/shop/groups/prod
+apiVersion: meshwright.io/v1
+kind: Group
+metadata: {name: prod, project: shop}
 spec:
-  namespace: shop
   gatewayApi: true
-  placements:
-    - app: web
-      clusters: [{clusterProvider: edge, cluster: a}, {clusterProvider: edge, cluster: b}]
+  apps: {web: {labels: {app: web}, serviceAccount: "*"}}
+  placements: [{apps: [web], clusters: [a, b]}]
 ---
-anchor: /v2/projects/shop/groups/prod/services/web
+apiVersion: meshwright.io/v1
+kind: Service
+metadata: {name: web, project: shop, group: prod}
 spec:
-  app: web
-  labels: {app: web}
-  serviceName: web
   port: 6379
   protocol: REDIS
   externalSupport: true

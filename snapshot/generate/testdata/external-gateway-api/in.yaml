@@ -1,46 +1,36 @@
-anchor: /v2/cluster-providers/edge/clusters/a
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: a}
 spec:
-  gateways:
-    - name: istio-ingressgateway
-      role: ingress
-      namespace: istio-ingress
-      addresses: [203.0.113.10]
+  gateways: [{name: istio-ingressgateway, role: ingress, namespace: istio-ingress, addresses: [203.0.113.10]}]
   istio: {version: 1.31.0}
 ---
-anchor: /v2/cluster-providers/edge/clusters/b
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: b}
 spec:
-  gateways:
-    - name: istio-ingressgateway
-      role: ingress
-      namespace: istio-ingress
-      addresses: [203.0.113.10]
+  gateways: [{name: istio-ingressgateway, role: ingress, namespace: istio-ingress, addresses: [203.0.113.10]}]
   istio: {version: 1.30.2}
 ---
-anchor: /v2/cluster-providers/edge/clusters/c
-spec:
-  gateways:
-    - name: istio-ingressgateway
-      role: ingress
-      namespace: istio-ingress
-      addresses: [203.0.113.10]
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: c}
+spec: {gateways: [{name: istio-ingressgateway, role: ingress, namespace: istio-ingress, addresses: [203.0.113.10]}]}
 ---
-anchor: /v2/projects/shop/groups/prod
+apiVersion: meshwright.io/v1
+kind: Group
+metadata: {name: prod, project: shop}
 spec:
-  namespace: shop
   gatewayApi: true
-  placements:
-    - app: web
-      clusters: [{clusterProvider: edge, cluster: a}, {clusterProvider: edge, cluster: b}, {clusterProvider: edge, cluster: c}]
+  apps: {web: {labels: {app: web}, serviceAccount: "*"}}
+  placements: [{apps: [web], clusters: [a, b, c]}]
 ---
-anchor: /v2/projects/shop/groups/prod/services/web
+apiVersion: meshwright.io/v1
+kind: Service
+metadata: {name: web, project: shop, group: prod}
 spec:
-  app: web
-  labels: {app: web}
-  serviceName: web
   port: 80
   protocol: HTTP
-  ports:
-    - {port: 5432, protocol: TCP}
-    - {port: 8443, protocol: TLS}
+  ports: [{port: 5432, protocol: TCP}, {port: 8443, protocol: TLS}]
   externalSupport: true
   externalName: web.example.com

@@ -1,18 +1,17 @@
-anchor: /v2/cluster-providers/edge/clusters/a
-spec:
-  gateways:
-    - {name: istio-egressgateway, role: egress, namespace: istio-egress}
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: a}
+spec: {gateways: [{name: istio-egressgateway, role: egress, namespace: istio-egress}]}
 ---
-anchor: /v2/projects/shop/groups/prod
+apiVersion: meshwright.io/v1
+kind: Group
+metadata: {name: prod, project: shop}
 spec:
-  namespace: shop
-  serviceAccounts: {cart: cart}
-  placements:
-    - app: cart
-      clusters:
-        - {clusterProvider: edge, cluster: a}
+  placements: [{apps: [cart], clusters: [a]}]
 ---
-anchor: /v2/projects/shop/groups/prod/external-services/pay
+apiVersion: meshwright.io/v1
+kind: ExternalService
+metadata: {name: pay, project: shop, group: prod}
 spec:
   app: cart
   externalServiceName: api.example.com

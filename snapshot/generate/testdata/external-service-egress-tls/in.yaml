@@ -1,18 +1,20 @@
-anchor: /v2/cluster-providers/edge/clusters/a
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: a}
 spec:
   clusterDomain: k8s.local
-  gateways:
-    - {name: egress, role: egress, selector: {app: egress}, ports: {https: 8443}}
+  gateways: [{name: egress, role: egress, selector: {app: egress}, ports: {https: 8443}}]
 ---
-anchor: /v2/projects/shop/groups/prod
+apiVersion: meshwright.io/v1
+kind: Group
+metadata: {name: prod, project: shop}
 spec:
-  namespace: shop
-  placements:
-    - app: cart
-      clusters:
-        - {clusterProvider: edge, cluster: a}
+  apps: {cart: {serviceAccount: "*"}}
+  placements: [{apps: [cart], clusters: [a]}]
 ---
-anchor: /v2/projects/shop/groups/prod/external-services/pay
+apiVersion: meshwright.io/v1
+kind: ExternalService
+metadata: {name: pay, project: shop, group: prod}
 spec:
   app: cart
   labels: {app: cart}

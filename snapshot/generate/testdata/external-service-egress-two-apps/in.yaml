@@ -1,21 +1,41 @@
 # Only the named app passes the gateway: by its label, by its service account, or by both.
-anchor: /v2/cluster-providers/edge/clusters/a
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: a}
+spec: {gateways: [{name: istio-egressgateway, role: egress}]}
+---
+apiVersion: meshwright.io/v1
+kind: Group
+metadata: {name: prod, project: shop}
 spec:
-  gateways: [{name: istio-egressgateway, role: egress}]
+  apps: {web: {serviceAccount: "*"}}
+  placements: [{apps: [pay, web], clusters: [a]}]
 ---
-anchor: /v2/projects/shop/groups/prod
+apiVersion: meshwright.io/v1
+kind: ExternalService
+metadata: {name: bank-pay, project: shop, group: prod}
 spec:
-  namespace: shop
-  serviceAccounts: {pay: pay}
-  placements:
-    - {app: pay, clusters: [{clusterProvider: edge, cluster: a}]}
-    - {app: web, clusters: [{clusterProvider: edge, cluster: a}]}
+  app: pay
+  labels: {app: pay}
+  externalServiceName: bank.example.com
+  port: 80
+  protocol: HTTP
+  egressGateway: true
+  tls: {mode: MUTUAL, credentialName: pay}
 ---
-anchor: /v2/projects/shop/groups/prod/external-services/bank-pay
-spec: {app: pay, labels: {app: pay}, externalServiceName: bank.example.com, port: 80, protocol: HTTP, egressGateway: true, tls: {mode: MUTUAL, credentialName: pay}}
+apiVersion: meshwright.io/v1
+kind: ExternalService
+metadata: {name: bank-web, project: shop, group: prod}
+spec:
+  app: web
+  labels: {app: web}
+  externalServiceName: bank.example.com
+  port: 80
+  protocol: HTTP
+  egressGateway: true
+  tls: {mode: MUTUAL, credentialName: web}
 ---
-anchor: /v2/projects/shop/groups/prod/external-services/bank-web
-spec: {app: web, labels: {app: web}, externalServiceName: bank.example.com, port: 80, protocol: HTTP, egressGateway: true, tls: {mode: MUTUAL, credentialName: web}}
----
-anchor: /v2/projects/shop/groups/prod/external-services/db
-spec: {app: pay, externalServiceName: db.example.com, port: 5432, protocol: TCP, egressGateway: true}
+apiVersion: meshwright.io/v1
+kind: ExternalService
+metadata: {name: db, project: shop, group: prod}
+spec: {app: pay, externalServiceName: db.example.com, port: 5432, egressGateway: true}

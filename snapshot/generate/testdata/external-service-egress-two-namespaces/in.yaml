@@ -1,42 +1,36 @@
-anchor: /v2/cluster-providers/edge/clusters/a
-spec:
-  gateways:
-    - {name: istio-egressgateway, role: egress, namespace: istio-egress}
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: a}
+spec: {gateways: [{name: istio-egressgateway, role: egress, namespace: istio-egress}]}
 ---
-anchor: /v2/projects/shop/groups/prod
+apiVersion: meshwright.io/v1
+kind: Group
+metadata: {name: prod, project: shop}
 spec:
-  namespace: shop
-  placements:
-    - app: cart
-      clusters:
-        - {clusterProvider: edge, cluster: a}
+  apps: {cart: {serviceAccount: "*"}}
+  placements: [{apps: [cart], clusters: [a]}]
 ---
-anchor: /v2/projects/shop/groups/prod/external-services/api
-spec:
-  app: cart
-  externalServiceName: api.example.com
-  port: 80
-  protocol: HTTP
-  egressGateway: true
+apiVersion: meshwright.io/v1
+kind: ExternalService
+metadata: {name: api, project: shop, group: prod}
+spec: {app: cart, externalServiceName: api.example.com, port: 80, protocol: HTTP, egressGateway: true}
 ---
-anchor: /v2/projects/shop/groups/prod/external-services/api-tls
-spec:
-  app: cart
-  externalServiceName: api.example.com
-  port: 443
-  protocol: HTTP
-  tls: {}
-  egressGateway: true
+apiVersion: meshwright.io/v1
+kind: ExternalService
+metadata: {name: api-tls, project: shop, group: prod}
+spec: {app: cart, externalServiceName: api.example.com, port: 443, protocol: HTTP, tls: {}, egressGateway: true}
 ---
-anchor: /v2/projects/shop/groups/other
+apiVersion: meshwright.io/v1
+kind: Group
+metadata: {name: other, project: shop}
 spec:
   namespace: bank
-  placements:
-    - app: cart
-      clusters:
-        - {clusterProvider: edge, cluster: a}
+  apps: {cart: {serviceAccount: "*"}}
+  placements: [{apps: [cart], clusters: [a]}]
 ---
-anchor: /v2/projects/shop/groups/other/external-services/api
+apiVersion: meshwright.io/v1
+kind: ExternalService
+metadata: {name: api, project: shop, group: other}
 spec:
   app: cart
   externalServiceName: api.example.com

@@ -1,19 +1,15 @@
-anchor: /v2/cluster-providers/edge/clusters/a
-spec:
-  istio: {revision: canary}
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: a}
+spec: {istio: {revision: canary}}
 ---
-anchor: /v2/projects/shop/groups/prod
+apiVersion: meshwright.io/v1
+kind: Group
+metadata: {name: prod, project: shop}
 spec:
-  namespace: shop
-  placements:
-    - app: cart
-      clusters:
-        - {clusterProvider: edge, cluster: a}
+  placements: [{apps: [cart], clusters: [a]}]
 ---
-anchor: /v2/projects/shop/groups/prod/external-services/pay
-spec:
-  app: cart
-  externalServiceName: api.example.com
-  port: 9090
-  protocol: GRPC
-  tls: {mode: SIMPLE}
+apiVersion: meshwright.io/v1
+kind: ExternalService
+metadata: {name: pay, project: shop, group: prod}
+spec: {app: cart, externalServiceName: api.example.com, port: 9090, protocol: GRPC, tls: {mode: SIMPLE}}

@@ -1,17 +1,14 @@
-anchor: /v2/cluster-providers/edge/clusters/a
-spec: {}
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: a}
 ---
-anchor: /v2/projects/shop/groups/prod
+apiVersion: meshwright.io/v1
+kind: Group
+metadata: {name: prod, project: shop}
 spec:
-  namespace: shop
-  placements:
-    - app: cart
-      clusters:
-        - {clusterProvider: edge, cluster: a}
+  placements: [{apps: [cart], clusters: [a]}]
 ---
-anchor: /v2/projects/shop/groups/prod/external-services/pay
-spec:
-  app: cart
-  externalServiceName: api.example.com
-  port: 80
-  protocol: HTTP
+apiVersion: meshwright.io/v1
+kind: ExternalService
+metadata: {name: pay, project: shop, group: prod}
+spec: {app: cart, externalServiceName: api.example.com, port: 80, protocol: HTTP}

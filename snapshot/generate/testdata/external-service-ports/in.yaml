@@ -1,40 +1,35 @@
-anchor: /v2/cluster-providers/edge/clusters/a
-spec: {}
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: a}
 ---
-anchor: /v2/cluster-providers/edge/clusters/b
-spec: {}
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: b}
 ---
-anchor: /v2/projects/shop/groups/prod
+apiVersion: meshwright.io/v1
+kind: Group
+metadata: {name: prod, project: shop}
 spec:
-  namespace: shop
-  placements:
-    - app: cart
-      clusters:
-        - {clusterProvider: edge, cluster: a}
+  placements: [{apps: [cart], clusters: [a]}]
 ---
-anchor: /v2/projects/shop/groups/prod/external-services/a
-spec:
-  app: cart
-  externalServiceName: api.example.com
-  port: 80
-  protocol: HTTP
+apiVersion: meshwright.io/v1
+kind: ExternalService
+metadata: {name: a, project: shop, group: prod}
+spec: {app: cart, externalServiceName: api.example.com, port: 80, protocol: HTTP}
 ---
-anchor: /v2/projects/shop/groups/prod/external-services/b
-spec:
-  app: cart
-  externalServiceName: api.example.com
-  port: 443
-  protocol: TLS
+apiVersion: meshwright.io/v1
+kind: ExternalService
+metadata: {name: b, project: shop, group: prod}
+spec: {app: cart, externalServiceName: api.example.com, port: 443, protocol: TLS}
 ---
-anchor: /v2/projects/shop/groups/prod/external-services/c
-spec:
-  app: cart
-  externalServiceName: api.example.com
-  port: 8443
-  protocol: HTTP
-  tls: {}
+apiVersion: meshwright.io/v1
+kind: ExternalService
+metadata: {name: c, project: shop, group: prod}
+spec: {app: cart, externalServiceName: api.example.com, port: 8443, protocol: HTTP, tls: {}}
 ---
-anchor: /v2/projects/shop/groups/prod/external-services/d
+apiVersion: meshwright.io/v1
+kind: ExternalService
+metadata: {name: d, project: shop, group: prod}
 spec:
   app: cart
   labels: {app: cart}
@@ -43,17 +38,13 @@ spec:
   protocol: HTTP
   tls: {mode: MUTUAL, credentialName: api-client}
 ---
-anchor: /v2/projects/shop/groups/more
+apiVersion: meshwright.io/v1
+kind: Group
+metadata: {name: more, project: shop}
 spec:
-  namespace: shop
-  placements:
-    - app: cart
-      clusters:
-        - {clusterProvider: edge, cluster: b}
+  placements: [{apps: [cart], clusters: [b]}]
 ---
-anchor: /v2/projects/shop/groups/more/external-services/a
-spec:
-  app: cart
-  externalServiceName: api.example.com
-  port: 80
-  protocol: HTTP
+apiVersion: meshwright.io/v1
+kind: ExternalService
+metadata: {name: a, project: shop, group: more}
+spec: {app: cart, externalServiceName: api.example.com, port: 80, protocol: HTTP}

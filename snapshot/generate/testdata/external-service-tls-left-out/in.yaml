@@ -1,16 +1,20 @@
 # Two apps call one port in plain text, and only the second says so. There is no DestinationRule.
-anchor: /v2/cluster-providers/edge/clusters/a
-spec: {}
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: a}
 ---
-anchor: /v2/projects/shop/groups/prod
+apiVersion: meshwright.io/v1
+kind: Group
+metadata: {name: prod, project: shop}
 spec:
-  namespace: shop
-  placements:
-    - {app: job, clusters: [{clusterProvider: edge, cluster: a}]}
-    - {app: web, clusters: [{clusterProvider: edge, cluster: a}]}
+  placements: [{apps: [job, web], clusters: [a]}]
 ---
-anchor: /v2/projects/shop/groups/prod/external-services/job
+apiVersion: meshwright.io/v1
+kind: ExternalService
+metadata: {name: job, project: shop, group: prod}
 spec: {app: job, externalServiceName: rates.example.com, port: 80, protocol: HTTP}
 ---
-anchor: /v2/projects/shop/groups/prod/external-services/web
+apiVersion: meshwright.io/v1
+kind: ExternalService
+metadata: {name: web, project: shop, group: prod}
 spec: {app: web, externalServiceName: rates.example.com, port: 80, protocol: HTTP, tls: {mode: NONE}}

@@ -1,28 +1,46 @@
 # Two apps call one host and port, with and without a client certificate. Two databases share a port.
-anchor: /v2/cluster-providers/edge/clusters/a
-spec: {}
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: a}
 ---
-anchor: /v2/projects/shop/groups/prod
+apiVersion: meshwright.io/v1
+kind: Group
+metadata: {name: prod, project: shop}
 spec:
-  namespace: shop
-  placements:
-    - {app: pay, clusters: [{clusterProvider: edge, cluster: a}]}
-    - {app: web, clusters: [{clusterProvider: edge, cluster: a}]}
+  placements: [{apps: [pay, web], clusters: [a]}]
 ---
-anchor: /v2/projects/shop/groups/prod/external-services/maps-pay
+apiVersion: meshwright.io/v1
+kind: ExternalService
+metadata: {name: maps-pay, project: shop, group: prod}
 spec: {app: pay, externalServiceName: maps.example.com, port: 443, protocol: TLS}
 ---
-anchor: /v2/projects/shop/groups/prod/external-services/maps-web
+apiVersion: meshwright.io/v1
+kind: ExternalService
+metadata: {name: maps-web, project: shop, group: prod}
 spec: {app: web, externalServiceName: maps.example.com, port: 443, protocol: TLS}
 ---
-anchor: /v2/projects/shop/groups/prod/external-services/bank-guest
+apiVersion: meshwright.io/v1
+kind: ExternalService
+metadata: {name: bank-guest, project: shop, group: prod}
 spec: {app: web, externalServiceName: bank.example.com, port: 80, protocol: HTTP, tls: {}}
 ---
-anchor: /v2/projects/shop/groups/prod/external-services/bank-pay
-spec: {app: pay, labels: {app: pay}, externalServiceName: bank.example.com, port: 80, protocol: HTTP, tls: {mode: MUTUAL, credentialName: pay}}
+apiVersion: meshwright.io/v1
+kind: ExternalService
+metadata: {name: bank-pay, project: shop, group: prod}
+spec:
+  app: pay
+  labels: {app: pay}
+  externalServiceName: bank.example.com
+  port: 80
+  protocol: HTTP
+  tls: {mode: MUTUAL, credentialName: pay}
 ---
-anchor: /v2/projects/shop/groups/prod/external-services/db1
-spec: {app: pay, externalServiceName: db1.example.com, port: 5432, protocol: TCP}
+apiVersion: meshwright.io/v1
+kind: ExternalService
+metadata: {name: db1, project: shop, group: prod}
+spec: {app: pay, externalServiceName: db1.example.com, port: 5432}
 ---
-anchor: /v2/projects/shop/groups/prod/external-services/db2
-spec: {app: pay, externalServiceName: db2.example.com, port: 5432, protocol: TCP}
+apiVersion: meshwright.io/v1
+kind: ExternalService
+metadata: {name: db2, project: shop, group: prod}
+spec: {app: pay, externalServiceName: db2.example.com, port: 5432}

@@ -1,31 +1,27 @@
-anchor: /v2/cluster-providers/edge/clusters/a
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: a}
 spec:
   gateways:
-    - name: public
-      role: ingress
-      namespace: istio-ingress
-      selector: {istio: public}
-    - name: private
-      role: ingress
-      namespace: istio-ingress
-      selector: {istio: private}
-      ports: {http: 8080, https: 8443}
-    - name: partners
-      role: ingress
-      namespace: partners
+  - {name: public, role: ingress, namespace: istio-ingress, selector: {istio: public}}
+  - name: private
+    role: ingress
+    namespace: istio-ingress
+    selector: {istio: private}
+    ports: {http: 8080, https: 8443}
+  - {name: partners, role: ingress, namespace: partners}
 ---
-anchor: /v2/projects/shop/groups/prod
+apiVersion: meshwright.io/v1
+kind: Group
+metadata: {name: prod, project: shop}
 spec:
-  namespace: shop
-  placements:
-    - app: web
-      clusters: [{clusterProvider: edge, cluster: a}]
+  apps: {web: {labels: {app: web}, serviceAccount: "*"}}
+  placements: [{apps: [web], clusters: [a]}]
 ---
-anchor: /v2/projects/shop/groups/prod/services/web
+apiVersion: meshwright.io/v1
+kind: Service
+metadata: {name: web, project: shop, group: prod}
 spec:
-  app: web
-  labels: {app: web}
-  serviceName: web
   port: 80
   protocol: HTTP
   externalSupport: true

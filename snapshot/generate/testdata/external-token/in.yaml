@@ -1,9 +1,23 @@
 # Callers outside the mesh need a token, although no access point is declared.
-anchor: /v2/cluster-providers/edge/clusters/a
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: a}
 spec: {gateways: [{name: in, role: ingress, namespace: edge, addresses: [198.51.100.1]}]}
 ---
-anchor: /v2/projects/shop/groups/prod
-spec: {namespace: shop, placements: [{app: web, clusters: [{clusterProvider: edge, cluster: a}]}]}
+apiVersion: meshwright.io/v1
+kind: Group
+metadata: {name: prod, project: shop}
+spec:
+  apps: {web: {labels: {app: api}, serviceAccount: "*"}}
+  placements: [{apps: [web], clusters: [a]}]
 ---
-anchor: /v2/projects/shop/groups/prod/services/api
-spec: {app: web, labels: {app: api}, serviceName: api, port: 8080, protocol: HTTP, externalSupport: true, externalName: api.example.com, jwt: [{issuer: "https://id.example", jwksUri: "https://id.example/keys"}]}
+apiVersion: meshwright.io/v1
+kind: Service
+metadata: {name: api, project: shop, group: prod}
+spec:
+  app: web
+  port: 8080
+  protocol: HTTP
+  externalSupport: true
+  externalName: api.example.com
+  jwt: [{issuer: "https://id.example", jwksUri: "https://id.example/keys"}]

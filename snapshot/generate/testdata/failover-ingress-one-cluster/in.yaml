@@ -1,38 +1,41 @@
 # The pods on b, which has no ingress gateway, admit no gateway. So the ingress of a keeps to its own pods.
-anchor: /v2/cluster-providers/edge/clusters/a
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: a}
 spec:
   network: net-a
   region: eu
   zone: eu-1
   gateways:
-    - {name: eastwestgateway, role: eastwest, addresses: [192.0.2.10]}
-    - {name: ingressgateway, role: ingress, addresses: [203.0.113.10]}
+  - {name: eastwestgateway, role: eastwest, addresses: [192.0.2.10]}
+  - {name: ingressgateway, role: ingress, addresses: [203.0.113.10]}
 ---
-anchor: /v2/cluster-providers/edge/clusters/b
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: b}
 spec:
   network: net-b
   region: eu
   zone: eu-2
-  gateways:
-    - {name: eastwestgateway, role: eastwest, addresses: [192.0.2.20]}
+  gateways: [{name: eastwestgateway, role: eastwest, addresses: [192.0.2.20]}]
   trustDomain: b.example
 ---
-anchor: /v2/projects/shop/groups/prod
+apiVersion: meshwright.io/v1
+kind: Group
+metadata: {name: prod, project: shop}
 spec:
-  namespace: shop
-  serviceAccounts: {cart: cart}
+  apps: {cart: {labels: {app: cart}}}
   placements:
-    - {app: cart, clusters: [{clusterProvider: edge, cluster: a}, {clusterProvider: edge, cluster: b}]}
-    - {app: web, clusters: [{clusterProvider: edge, cluster: a}]}
+  - {apps: [cart], clusters: [a, b]}
+  - {apps: [web], clusters: [a]}
 ---
-anchor: /v2/projects/shop/groups/prod/services/cart
+apiVersion: meshwright.io/v1
+kind: Service
+metadata: {name: cart, project: shop, group: prod}
 spec:
-  app: cart
-  labels: {app: cart}
-  serviceName: cart
   port: 80
   protocol: HTTP
   targetPort: 8080
   externalSupport: true
   externalName: cart.example.com
-  jwt: [{issuer: 'https://id.example.com', jwksUri: 'https://id.example.com/keys'}]
+  jwt: [{issuer: "https://id.example.com", jwksUri: "https://id.example.com/keys"}]

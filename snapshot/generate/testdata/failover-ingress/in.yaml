@@ -1,48 +1,47 @@
 # The ingress gateway of a fails over to b, whose pods admit it by its own trust domain, and the reverse.
-anchor: /v2/cluster-providers/edge/clusters/a
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: a}
 spec:
   network: net-a
   region: eu
   zone: eu-1
   gateways:
-    - {name: eastwestgateway, role: eastwest, addresses: [192.0.2.10]}
-    - {name: ingressgateway, role: ingress, addresses: [203.0.113.10]}
+  - {name: eastwestgateway, role: eastwest, addresses: [192.0.2.10]}
+  - {name: ingressgateway, role: ingress, addresses: [203.0.113.10]}
 ---
-anchor: /v2/cluster-providers/edge/clusters/b
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: b}
 spec:
   network: net-b
   region: eu
   zone: eu-2
   gateways:
-    - {name: eastwestgateway, role: eastwest, addresses: [192.0.2.20]}
-    - {name: ingressgateway, role: ingress, addresses: [203.0.113.20]}
+  - {name: eastwestgateway, role: eastwest, addresses: [192.0.2.20]}
+  - {name: ingressgateway, role: ingress, addresses: [203.0.113.20]}
   trustDomain: b.example
 ---
-anchor: /v2/projects/shop/groups/prod
+apiVersion: meshwright.io/v1
+kind: Group
+metadata: {name: prod, project: shop}
 spec:
-  namespace: shop
-  serviceAccounts: {cart: cart}
+  apps: {cart: {labels: {app: cart}}, web: {labels: {app: web}}}
   placements:
-    - {app: cart, clusters: [{clusterProvider: edge, cluster: a}, {clusterProvider: edge, cluster: b}]}
-    - {app: web, clusters: [{clusterProvider: edge, cluster: a}]}
+  - {apps: [cart], clusters: [a, b]}
+  - {apps: [web], clusters: [a]}
 ---
-anchor: /v2/projects/shop/groups/prod/services/cart
+apiVersion: meshwright.io/v1
+kind: Service
+metadata: {name: cart, project: shop, group: prod}
 spec:
-  app: cart
-  labels: {app: cart}
-  serviceName: cart
   port: 80
   protocol: HTTP
   scope: fleet
   targetPort: 8080
   externalSupport: true
   externalName: cart.example.com
----
-anchor: /v2/projects/shop/groups/prod/services/cart/clients/web
-spec: {app: web, labels: {app: web}, serviceAccount: web, namespaces: [], cidrs: []}
----
-anchor: /v2/projects/shop/groups/prod/services/cart/routes/canary
-spec:
-  split:
-    - {weight: 90, version: {labels: {version: v1}}}
-    - {weight: 10, version: {labels: {version: v2}}}
+  clients: [web]
+  routes:
+  - name: canary
+    split: [{weight: 90, version: {labels: {version: v1}}}, {weight: 10, version: {labels: {version: v2}}}]

@@ -1,48 +1,48 @@
 # An Istio resource routes the Kubernetes name, so no generated route does.
-anchor: /v2/cluster-providers/edge/clusters/a
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: a}
 spec:
   network: net-a
   region: eu
   zone: eu-1
-  gateways:
-    - {name: eastwestgateway, role: eastwest, addresses: [192.0.2.10]}
+  gateways: [{name: eastwestgateway, role: eastwest, addresses: [192.0.2.10]}]
 ---
-anchor: /v2/cluster-providers/edge/clusters/b
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: b}
 spec:
   network: net-b
   region: eu
   zone: eu-2
-  gateways:
-    - {name: eastwestgateway, role: eastwest, addresses: [192.0.2.20]}
+  gateways: [{name: eastwestgateway, role: eastwest, addresses: [192.0.2.20]}]
 ---
-anchor: /v2/projects/shop/groups/prod
+apiVersion: meshwright.io/v1
+kind: Group
+metadata: {name: prod, project: shop}
 spec:
-  namespace: shop
-  serviceAccounts: {cart: cart}
+  apps: {cart: {labels: {app: cart}}, web: {labels: {app: web}}}
   placements:
-    - {app: cart, clusters: [{clusterProvider: edge, cluster: a}, {clusterProvider: edge, cluster: b}]}
-    - {app: web, clusters: [{clusterProvider: edge, cluster: a}]}
+  - {apps: [cart], clusters: [a, b]}
+  - {apps: [web], clusters: [a]}
 ---
-anchor: /v2/projects/shop/groups/prod/services/cart
+apiVersion: meshwright.io/v1
+kind: Service
+metadata: {name: cart, project: shop, group: prod}
 spec:
-  app: cart
-  labels: {app: cart}
-  serviceName: cart
   port: 80
   targetPort: 80
   protocol: HTTP
   scope: fleet
+  clients: [web]
 ---
-anchor: /v2/projects/shop/groups/prod/services/cart/clients/web
-spec: {app: web, labels: {app: web}, serviceAccount: web, namespaces: [], cidrs: []}
----
-anchor: /v2/projects/shop/groups/prod/istio-resources/cart
+apiVersion: meshwright.io/v1
+kind: IstioResource
+metadata: {name: cart, project: shop, group: prod}
 spec:
-  clusters: {clusters: [{clusterProvider: edge, cluster: a}]}
+  clusters: [a]
   resource:
     apiVersion: networking.istio.io/v1
     kind: VirtualService
     metadata: {name: cart}
-    spec:
-      hosts: [cart]
-      http: [{timeout: 5s, route: [{destination: {host: cart}}]}]
+    spec: {hosts: [cart], http: [{timeout: 5s, route: [{destination: {host: cart}}]}]}

@@ -1,54 +1,39 @@
-anchor: /v2/cluster-providers/edge/clusters/a
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: a}
 spec:
   network: net-a
   region: eu
   zone: eu-1
-  gateways:
-    - name: eastwestgateway
-      role: eastwest
-      addresses: [192.0.2.10]
+  gateways: [{name: eastwestgateway, role: eastwest, addresses: [192.0.2.10]}]
 ---
-anchor: /v2/cluster-providers/edge/clusters/b
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: b}
 spec:
   network: net-b
   region: us
   zone: us-1
-  gateways:
-    - name: eastwestgateway
-      role: eastwest
-      addresses: [192.0.2.20]
+  gateways: [{name: eastwestgateway, role: eastwest, addresses: [192.0.2.20]}]
 ---
-anchor: /v2/projects/shop/groups/prod
+apiVersion: meshwright.io/v1
+kind: Group
+metadata: {name: prod, project: shop}
 spec:
-  namespace: shop
+  apps: {reviews: {labels: {app: reviews}, serviceAccount: "*"}, web: {labels: {app: web}, serviceAccount: "*"}}
   placements:
-    - app: reviews
-      clusters:
-        - {clusterProvider: edge, cluster: a}
-    - app: web
-      clusters:
-        - {clusterProvider: edge, cluster: b}
+  - {apps: [reviews], clusters: [a]}
+  - {apps: [web], clusters: [b]}
 ---
-anchor: /v2/projects/shop/groups/prod/services/reviews
+apiVersion: meshwright.io/v1
+kind: Service
+metadata: {name: reviews, project: shop, group: prod}
 spec:
-  app: reviews
-  labels: {app: reviews}
-  serviceName: reviews
   port: 9080
   protocol: HTTP
+  clients: [web]
 ---
-anchor: /v2/projects/shop/groups/prod/services/reviews/clients/web
-spec:
-  app: web
-  labels: {app: web}
-  namespaces: []
-  cidrs: []
----
-anchor: /v2/cluster-providers/edge/clusters/a
-spec:
-  network: net-a
-  region: eu
-  zone: eu-1
-  gateways:
-    - name: eastwestgateway
-      role: eastwest
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: a}
+spec: {network: net-a, region: eu, zone: eu-1, gateways: [{name: eastwestgateway, role: eastwest}]}

@@ -1,30 +1,61 @@
 # A client with ingressGateway gets a policy and no route. It must not lift another service's limit on outside callers.
-anchor: /v2/cluster-providers/edge/clusters/a
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: a}
 spec: {gateways: [{name: in, role: ingress, namespace: edge, addresses: [198.51.100.1]}]}
 ---
-anchor: /v2/cluster-providers/edge/clusters/no-gateway
-spec: {}
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: no-gateway}
 ---
-anchor: /v2/projects/shop/groups/prod
-spec: {namespace: shop, placements: [{app: web, clusters: [{clusterProvider: edge, cluster: a}, {clusterProvider: edge, cluster: no-gateway}]}]}
+apiVersion: meshwright.io/v1
+kind: Group
+metadata: {name: prod, project: shop}
+spec:
+  apps: {web: {serviceAccount: "*"}}
+  placements: [{apps: [web], clusters: [a, no-gateway]}]
 ---
-anchor: /v2/projects/shop/groups/prod/services/site
-spec: {app: web, labels: {app: site}, serviceName: site, port: 80, targetPort: 8080, protocol: HTTP}
+apiVersion: meshwright.io/v1
+kind: Service
+metadata: {name: site, project: shop, group: prod}
+spec:
+  app: web
+  labels: {app: site}
+  port: 80
+  targetPort: 8080
+  protocol: HTTP
+  clients: [{name: gateway, ingressGateway: true}]
 ---
-anchor: /v2/projects/shop/groups/prod/services/site/clients/gateway
-spec: {app: "", ingressGateway: true, namespaces: [], cidrs: []}
+apiVersion: meshwright.io/v1
+kind: Service
+metadata: {name: plain, project: shop, group: prod}
+spec:
+  app: web
+  labels: {app: plain}
+  port: 80
+  targetPort: 8080
+  protocol: HTTP
+  management: {sidecarProxy: "no"}
+  clients: [{name: gateway, ingressGateway: true}]
 ---
-anchor: /v2/projects/shop/groups/prod/services/plain
-spec: {app: web, labels: {app: plain}, serviceName: plain, port: 80, targetPort: 8080, protocol: HTTP, management: {sidecarProxy: "no"}}
+apiVersion: meshwright.io/v1
+kind: Service
+metadata: {name: api, project: shop, group: prod}
+spec:
+  app: web
+  labels: {app: api}
+  port: 8080
+  protocol: HTTP
+  externalSupport: true
+  externalName: api.example.com
+  external: {clientsOnly: true}
 ---
-anchor: /v2/projects/shop/groups/prod/services/plain/clients/gateway
-spec: {app: "", ingressGateway: true, namespaces: [], cidrs: []}
----
-anchor: /v2/projects/shop/groups/prod/services/api
-spec: {app: web, labels: {app: api}, serviceName: api, port: 8080, protocol: HTTP, externalSupport: true, externalName: api.example.com, external: {clientsOnly: true}}
----
-anchor: /v2/projects/shop/groups/prod/services/api-own
-spec: {app: web, labels: {app: api}, serviceName: api-own, port: 8080, protocol: HTTP}
----
-anchor: /v2/projects/shop/groups/prod/services/api-own/clients/gateway
-spec: {app: "", ingressGateway: true, namespaces: [], cidrs: []}
+apiVersion: meshwright.io/v1
+kind: Service
+metadata: {name: api-own, project: shop, group: prod}
+spec:
+  app: web
+  labels: {app: api}
+  port: 8080
+  protocol: HTTP
+  clients: [{name: gateway, ingressGateway: true}]

@@ -1,49 +1,41 @@
-anchor: /v2/cluster-providers/edge/clusters/a
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: a}
 spec:
   gateways:
-    - name: eastwestgateway
-      role: eastwest
-      namespace: mesh-gateways
-      addresses: [gw.a.example.com]
-      selector: {app: ew}
-      ports: {tls: 443}
+  - name: eastwestgateway
+    role: eastwest
+    namespace: mesh-gateways
+    addresses: [gw.a.example.com]
+    selector: {app: ew}
+    ports: {tls: 443}
 ---
-anchor: /v2/cluster-providers/edge/clusters/b
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: b}
 spec:
   network: net-b
   region: us
   zone: us-1
-  gateways:
-    - name: eastwestgateway
-      role: eastwest
-      addresses: [192.0.2.20]
+  gateways: [{name: eastwestgateway, role: eastwest, addresses: [192.0.2.20]}]
 ---
-anchor: /v2/cluster-providers/edge/clusters/c
-spec: {}
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: c}
 ---
-anchor: /v2/projects/shop/groups/prod
+apiVersion: meshwright.io/v1
+kind: Group
+metadata: {name: prod, project: shop}
 spec:
-  namespace: shop
+  apps: {reviews: {labels: {app: reviews}, serviceAccount: "*"}, web: {labels: {app: web}, serviceAccount: "*"}}
   placements:
-    - app: reviews
-      clusters:
-        - {clusterProvider: edge, cluster: a}
-        - {clusterProvider: edge, cluster: b}
-    - app: web
-      clusters:
-        - {clusterProvider: edge, cluster: c}
+  - {apps: [reviews], clusters: [a, b]}
+  - {apps: [web], clusters: [c]}
 ---
-anchor: /v2/projects/shop/groups/prod/services/reviews
+apiVersion: meshwright.io/v1
+kind: Service
+metadata: {name: reviews, project: shop, group: prod}
 spec:
-  app: reviews
-  labels: {app: reviews}
-  serviceName: reviews
   port: 9080
   protocol: HTTP
----
-anchor: /v2/projects/shop/groups/prod/services/reviews/clients/web
-spec:
-  app: web
-  labels: {app: web}
-  namespaces: []
-  cidrs: []
+  clients: [web]

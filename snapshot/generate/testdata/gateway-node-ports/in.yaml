@@ -1,46 +1,43 @@
-anchor: /v2/cluster-providers/edge/clusters/a
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: a}
 spec:
   gateways:
-    - {name: eastwestgateway, role: eastwest, addresses: [192.0.2.10], ports: {tls: 32001}}
-    - {name: istio-ingressgateway, role: ingress, addresses: [192.0.2.10], ports: {http: 30080, https: 32443}}
+  - {name: eastwestgateway, role: eastwest, addresses: [192.0.2.10], ports: {tls: 32001}}
+  - {name: istio-ingressgateway, role: ingress, addresses: [192.0.2.10], ports: {http: 30080, https: 32443}}
 ---
-anchor: /v2/cluster-providers/edge/clusters/b
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: b}
 spec:
   istio: {version: 1.30.0}
-  gateways:
-    - {name: istio-ingressgateway, role: ingress, addresses: [192.0.2.20], ports: {http: 30080, https: 32443}}
+  gateways: [{name: istio-ingressgateway, role: ingress, addresses: [192.0.2.20], ports: {http: 30080, https: 32443}}]
 ---
-anchor: /v2/projects/shop/groups/prod
+apiVersion: meshwright.io/v1
+kind: Group
+metadata: {name: prod, project: shop}
 spec:
-  namespace: shop
   gatewayApi: true
+  apps: {stock: {labels: {app: stock}, serviceAccount: "*"}, web: {labels: {app: web}, serviceAccount: "*"}}
   placements:
-    - app: stock
-      clusters: [{clusterProvider: edge, cluster: a}]
-    - app: web
-      clusters: [{clusterProvider: edge, cluster: a}, {clusterProvider: edge, cluster: b}]
+  - {apps: [stock], clusters: [a]}
+  - {apps: [web], clusters: [a, b]}
 ---
-anchor: /v2/projects/shop/groups/prod/services/web
+apiVersion: meshwright.io/v1
+kind: Service
+metadata: {name: web, project: shop, group: prod}
 spec:
-  app: web
-  labels: {app: web}
-  serviceName: web
   port: 80
   protocol: HTTP
-  ports:
-    - {name: tls, port: 8443, protocol: TLS}
+  ports: [{name: tls, port: 8443, protocol: TLS}]
   externalSupport: true
   externalName: web.example.com
+  clients: [web]
 ---
-anchor: /v2/projects/shop/groups/prod/services/web/clients/web
+apiVersion: meshwright.io/v1
+kind: Service
+metadata: {name: stock, project: shop, group: prod}
 spec:
-  app: web
-  labels: {app: web}
-  namespaces: []
-  cidrs: []
----
-anchor: /v2/projects/shop/groups/prod/services/stock
-spec: {app: stock, labels: {app: stock}, serviceName: stock, port: 80, protocol: HTTP}
----
-anchor: /v2/projects/shop/groups/prod/services/stock/clients/web
-spec: {app: web, labels: {app: web}, namespaces: [], cidrs: []}
+  port: 80
+  protocol: HTTP
+  clients: [web]

@@ -1,34 +1,30 @@
-anchor: /v2/cluster-providers/edge/clusters/a
-spec:
-  region: eu
-  zone: eu-1
-  gateways:
-    - {name: eastwest, role: eastwest, addresses: [192.0.2.10]}
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: a}
+spec: {region: eu, zone: eu-1, gateways: [{name: eastwest, role: eastwest, addresses: [192.0.2.10]}]}
 ---
-anchor: /v2/cluster-providers/edge/clusters/b
-spec:
-  region: us
-  zone: us-1
-  gateways:
-    - {name: eastwest, role: eastwest, addresses: [192.0.2.20]}
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: b}
+spec: {region: us, zone: us-1, gateways: [{name: eastwest, role: eastwest, addresses: [192.0.2.20]}]}
 ---
-anchor: /v2/cluster-providers/edge/clusters/c
-spec: {}
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: c}
 ---
-anchor: /v2/projects/shop/groups/prod
+apiVersion: meshwright.io/v1
+kind: Group
+metadata: {name: prod, project: shop}
 spec:
-  namespace: shop
+  apps: {reviews: {labels: {app: reviews}, serviceAccount: "*"}, web: {labels: {app: web}, serviceAccount: "*"}}
   placements:
-    - app: reviews
-      clusters: [{clusterProvider: edge, cluster: a}, {clusterProvider: edge, cluster: b}]
-    - app: web
-      clusters: [{clusterProvider: edge, cluster: a}, {clusterProvider: edge, cluster: c}]
+  - {apps: [reviews], clusters: [a, b]}
+  - {apps: [web], clusters: [a, c]}
 ---
-anchor: /v2/projects/shop/groups/prod/services/reviews
+apiVersion: meshwright.io/v1
+kind: Service
+metadata: {name: reviews, project: shop, group: prod}
 spec:
-  app: reviews
-  labels: {app: reviews}
-  serviceName: reviews
   port: 9080
   protocol: HTTP
   scope: fleet
@@ -36,6 +32,4 @@ spec:
   ports: [{name: peer, port: 7000, protocol: TCP}]
   headless: true
   trafficPolicy: {loadBalancing: {type: LEAST_REQUEST}}
----
-anchor: /v2/projects/shop/groups/prod/services/reviews/clients/web
-spec: {app: web, labels: {app: web}, namespaces: [], cidrs: []}
+  clients: [web]

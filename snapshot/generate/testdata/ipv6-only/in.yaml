@@ -1,32 +1,26 @@
-anchor: /v2/cluster-providers/edge/clusters/a
-spec:
-  gateways:
-    - {name: eastwest, role: eastwest, addresses: [2001:db8::10]}
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: a}
+spec: {gateways: [{name: eastwest, role: eastwest, addresses: ["2001:db8::10"]}]}
 ---
-anchor: /v2/cluster-providers/edge/clusters/b
-spec:
-  gateways:
-    - {name: eastwest, role: eastwest, addresses: [2001:db8::20]}
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: b}
+spec: {gateways: [{name: eastwest, role: eastwest, addresses: ["2001:db8::20"]}]}
 ---
-anchor: /v2/projects/shop/groups/prod
+apiVersion: meshwright.io/v1
+kind: Group
+metadata: {name: prod, project: shop}
 spec:
-  namespace: shop
+  apps: {reviews: {labels: {app: reviews}, serviceAccount: "*"}, web: {labels: {app: web}, serviceAccount: "*"}}
   placements:
-    - app: reviews
-      clusters: [{clusterProvider: edge, cluster: a}]
-    - app: web
-      clusters: [{clusterProvider: edge, cluster: b}]
+  - {apps: [reviews], clusters: [a]}
+  - {apps: [web], clusters: [b]}
 ---
-anchor: /v2/projects/shop/groups/prod/services/reviews
+apiVersion: meshwright.io/v1
+kind: Service
+metadata: {name: reviews, project: shop, group: prod}
 spec:
-  app: reviews
-  labels: {app: reviews}
-  serviceName: reviews
   port: 9080
   protocol: HTTP
----
-anchor: /v2/projects/shop/groups/prod/services/reviews/clients/web
-spec: {app: web, labels: {app: web}, namespaces: [], cidrs: ["2001:db8:b::/48"]}
----
-anchor: /v2/projects/shop/groups/prod/services/reviews/clients/web/access-points/all
-spec: {action: ALLOW, url: ["*"], access: ["*"]}
+  clients: [{name: web, cidrs: ["2001:db8:b::/48"], allow: ["* *"]}]

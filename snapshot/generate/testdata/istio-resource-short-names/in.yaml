@@ -1,24 +1,32 @@
-anchor: /v2/cluster-providers/edge/clusters/a
-spec: {}
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: a}
 ---
-anchor: /v2/cluster-providers/edge/clusters/b
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: b}
 spec: {clusterDomain: k8s.local}
 ---
-anchor: /v2/projects/shop/groups/prod
-spec: {namespace: shop}
+apiVersion: meshwright.io/v1
+kind: Group
+metadata: {name: prod, project: shop}
 ---
-anchor: /v2/projects/shop/groups/prod/istio-resources/rule
+apiVersion: meshwright.io/v1
+kind: IstioResource
+metadata: {name: rule, project: shop, group: prod}
 spec:
-  clusters: {clusters: [{clusterProvider: edge, cluster: a}, {clusterProvider: edge, cluster: b}]}
+  clusters: [a, b]
   resource:
     apiVersion: networking.istio.io/v1
     kind: DestinationRule
     metadata: {name: reviews}
     spec: {host: reviews}
 ---
-anchor: /v2/projects/shop/groups/prod/istio-resources/routes
+apiVersion: meshwright.io/v1
+kind: IstioResource
+metadata: {name: routes, project: shop, group: prod}
 spec:
-  clusters: {clusters: [{clusterProvider: edge, cluster: a}, {clusterProvider: edge, cluster: b}]}
+  clusters: [a, b]
   resource:
     apiVersion: networking.istio.io/v1
     kind: VirtualService
@@ -26,12 +34,7 @@ spec:
     spec:
       hosts: [reviews, ratings.shop, "2001:db8::1"]
       http:
-        - route: [{destination: {host: reviews}}]
-          mirror: {host: copies}
-        - route: [{destination: {host: reviews}}]
-          mirrors: [{destination: {host: copies}, percentage: {value: 1}}]
-      tls:
-        - match: [{sniHosts: [ratings.shop]}]
-          route: [{destination: {host: reviews}}]
-      tcp:
-        - route: [{destination: {host: reviews.shop.svc.cluster.local}}]
+      - {route: [{destination: {host: reviews}}], mirror: {host: copies}}
+      - {route: [{destination: {host: reviews}}], mirrors: [{destination: {host: copies}, percentage: {value: 1}}]}
+      tls: [{match: [{sniHosts: [ratings.shop]}], route: [{destination: {host: reviews}}]}]
+      tcp: [{route: [{destination: {host: reviews.shop.svc.cluster.local}}]}]

@@ -1,18 +1,26 @@
-anchor: /v2/cluster-providers/edge/clusters/a
-spec: {}
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: a}
 ---
-anchor: /v2/cluster-providers/edge/clusters/b
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: b}
 spec: {istio: {version: 1.29.6}}
 ---
-anchor: /v2/cluster-providers/edge/clusters/c
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: c}
 spec: {delivery: bundle}
 ---
-anchor: /v2/projects/shop/groups/prod
-spec: {namespace: shop}
+apiVersion: meshwright.io/v1
+kind: Group
+metadata: {name: prod, project: shop}
 ---
-anchor: /v2/projects/shop/groups/prod/istio-resources/audit
+apiVersion: meshwright.io/v1
+kind: IstioResource
+metadata: {name: audit, project: shop, group: prod}
 spec:
-  clusters: {clusters: [{clusterProvider: edge, cluster: a}, {clusterProvider: edge, cluster: b}, {clusterProvider: edge, cluster: c}]}
+  clusters: [a, b, c]
   resource:
     apiVersion: extensions.istio.io/v1alpha1
     kind: WasmPlugin

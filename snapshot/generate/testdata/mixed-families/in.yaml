@@ -1,50 +1,50 @@
-anchor: /v2/cluster-providers/edge/clusters/a
-spec:
-  gateways:
-    - {name: eastwest, role: eastwest, addresses: [192.0.2.10]}
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: a}
+spec: {gateways: [{name: eastwest, role: eastwest, addresses: [192.0.2.10]}]}
 ---
-anchor: /v2/cluster-providers/edge/clusters/b
-spec:
-  gateways:
-    - {name: eastwest, role: eastwest, addresses: [192.0.2.20, 2001:db8::20]}
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: b}
+spec: {gateways: [{name: eastwest, role: eastwest, addresses: [192.0.2.20, "2001:db8::20"]}]}
 ---
-anchor: /v2/cluster-providers/edge/clusters/c
-spec:
-  gateways:
-    - {name: eastwest, role: eastwest, addresses: [2001:db8::30]}
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: c}
+spec: {gateways: [{name: eastwest, role: eastwest, addresses: ["2001:db8::30"]}]}
 ---
-anchor: /v2/cluster-providers/edge/clusters/four
-spec:
-  ipFamilies: [IPv4]
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: four}
+spec: {ipFamilies: [IPv4]}
 ---
-anchor: /v2/cluster-providers/edge/clusters/six
-spec:
-  ipFamilies: [IPv6]
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: six}
+spec: {ipFamilies: [IPv6]}
 ---
-anchor: /v2/cluster-providers/edge/clusters/shown
-spec:
-  gateways:
-    - {name: eastwest, role: eastwest, addresses: [2001:db8::40]}
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: shown}
+spec: {gateways: [{name: eastwest, role: eastwest, addresses: ["2001:db8::40"]}]}
 ---
-anchor: /v2/cluster-providers/edge/clusters/unknown
-spec: {}
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: unknown}
 ---
-anchor: /v2/projects/shop/groups/prod
+apiVersion: meshwright.io/v1
+kind: Group
+metadata: {name: prod, project: shop}
 spec:
-  namespace: shop
+  apps: {reviews: {labels: {app: reviews}, serviceAccount: "*"}, web: {labels: {app: web}, serviceAccount: "*"}}
   placements:
-    - app: reviews
-      clusters: [{clusterProvider: edge, cluster: a}, {clusterProvider: edge, cluster: b}, {clusterProvider: edge, cluster: c}]
-    - app: web
-      clusters: [{clusterProvider: edge, cluster: four}, {clusterProvider: edge, cluster: six}, {clusterProvider: edge, cluster: shown}, {clusterProvider: edge, cluster: unknown}]
+  - {apps: [reviews], clusters: [a, b, c]}
+  - {apps: [web], clusters: [four, six, shown, unknown]}
 ---
-anchor: /v2/projects/shop/groups/prod/services/reviews
+apiVersion: meshwright.io/v1
+kind: Service
+metadata: {name: reviews, project: shop, group: prod}
 spec:
-  app: reviews
-  labels: {app: reviews}
-  serviceName: reviews
   port: 9080
   protocol: HTTP
----
-anchor: /v2/projects/shop/groups/prod/services/reviews/clients/web
-spec: {app: web, labels: {app: web}, namespaces: [], cidrs: []}
+  clients: [web]

@@ -1,71 +1,37 @@
-anchor: /v2/cluster-providers/edge/clusters/a
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: a}
 spec:
   network: net-a
   region: eu
   zone: eu-1
-  gateways:
-    - name: eastwestgateway
-      role: eastwest
-      addresses: [192.0.2.10]
+  gateways: [{name: eastwestgateway, role: eastwest, addresses: [192.0.2.10]}]
 ---
-anchor: /v2/cluster-providers/edge/clusters/b
+# Istio 1.31 is the first release with http2KeepAlive.
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: b}
 spec:
-  istio: {version: 1.31.0} # the first release with http2KeepAlive
+  istio: {version: 1.31.0}
   network: net-b
   region: us
   zone: us-1
-  gateways:
-    - name: eastwestgateway
-      role: eastwest
-      addresses: [192.0.2.20]
+  gateways: [{name: eastwestgateway, role: eastwest, addresses: [192.0.2.20]}]
 ---
-anchor: /v2/projects/shop/groups/prod
+apiVersion: meshwright.io/v1
+kind: Group
+metadata: {name: prod, project: shop}
 spec:
-  namespace: shop
+  apps: {reviews: {labels: {app: reviews}, serviceAccount: "*"}, web: {labels: {app: web}}}
   placements:
-    - app: reviews
-      clusters:
-        - {clusterProvider: edge, cluster: a}
-    - app: web
-      clusters:
-        - {clusterProvider: edge, cluster: a}
-        - {clusterProvider: edge, cluster: b}
-  serviceAccounts:
-    web: web
+  - {apps: [reviews], clusters: [a]}
+  - {apps: [web], clusters: [a, b]}
 ---
-anchor: /v2/projects/shop/groups/prod/services/reviews
+apiVersion: meshwright.io/v1
+kind: Service
+metadata: {name: reviews, project: shop, group: prod}
 spec:
-  app: reviews
-  labels: {app: reviews}
-  serviceName: reviews
   port: 80
   protocol: HTTP
-  ports:
-    - {name: grpc, port: 9090, protocol: GRPC}
-    - {name: tcp-data, port: 9000, protocol: TCP, targetPort: 19000}
----
-anchor: /v2/projects/shop/groups/prod/services/reviews/clients/web
-spec:
-  app: web
-  labels: {app: web}
-  namespaces: []
-  cidrs: []
----
-anchor: /v2/projects/shop/groups/prod/services/reviews/clients/web/access-points/read
-spec:
-  action: ALLOW
-  url: ["/reviews/*"]
-  access: ["GET"]
----
-anchor: /v2/projects/shop/groups/prod/services/reviews/clients/web/access-points/data
-spec:
-  action: ALLOW
-  url: []
-  access: ["*"]
-  ports: [9000]
----
-anchor: /v2/projects/shop/groups/prod/services/reviews/clients/web/access-points/never
-spec:
-  action: DENY
-  url: ["/admin/*"]
-  access: ["*"]
+  ports: [{name: grpc, port: 9090, protocol: GRPC}, {name: tcp-data, port: 9000, protocol: TCP, targetPort: 19000}]
+  clients: [{name: web, allow: [GET /reviews/*, {ports: [9000]}], deny: ["* /admin/*"]}]

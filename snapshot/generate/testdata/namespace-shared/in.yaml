@@ -1,37 +1,30 @@
-anchor: /v2/cluster-providers/edge/clusters/a
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: a}
 spec:
   network: net-a
   region: eu
   zone: eu-a
-  gateways:
-    - name: eastwestgateway
-      role: eastwest
-      addresses: [192.0.2.10]
+  gateways: [{name: eastwestgateway, role: eastwest, addresses: [192.0.2.10]}]
   istio: {revision: canary}
 ---
-anchor: /v2/cluster-providers/edge/clusters/b
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: b}
 spec:
   network: net-b
   region: eu
   zone: eu-b
-  gateways:
-    - name: eastwestgateway
-      role: eastwest
-      addresses: [192.0.2.20]
+  gateways: [{name: eastwestgateway, role: eastwest, addresses: [192.0.2.20]}]
 ---
-anchor: /v2/projects/shop/groups/first
+apiVersion: meshwright.io/v1
+kind: Group
+metadata: {name: first, project: shop}
 spec:
-  namespace: shop
-  placements:
-    - app: web
-      clusters:
-        - {clusterProvider: edge, cluster: a}
+  placements: [{apps: [web], clusters: [a]}]
 ---
-anchor: /v2/projects/shop/groups/second
+apiVersion: meshwright.io/v1
+kind: Group
+metadata: {name: second, project: shop}
 spec:
-  namespace: shop
-  placements:
-    - app: catalog
-      clusters:
-        - {clusterProvider: edge, cluster: a}
-        - {clusterProvider: edge, cluster: b}
+  placements: [{apps: [catalog], clusters: [a, b]}]

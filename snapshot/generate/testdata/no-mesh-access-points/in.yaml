@@ -1,63 +1,35 @@
-anchor: /v2/cluster-providers/edge/clusters/a
-spec: {}
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: a}
 ---
-anchor: /v2/projects/shop/groups/prod
+apiVersion: meshwright.io/v1
+kind: Group
+metadata: {name: prod, project: shop}
 spec:
-  namespace: shop
-  placements:
-    - app: shop
-      clusters: [{clusterProvider: edge, cluster: a}]
-    - app: web
-      clusters: [{clusterProvider: edge, cluster: a}]
-    - app: admin
-      clusters: [{clusterProvider: edge, cluster: a}]
-    - app: report
-      clusters: [{clusterProvider: edge, cluster: a}]
-    - app: guest
-      clusters: [{clusterProvider: edge, cluster: a}]
-    - app: blind
-      clusters: [{clusterProvider: edge, cluster: a}]
+  apps:
+    shop: {labels: {app: shop}, serviceAccount: "*"}
+    web: {labels: {app: web}}
+    admin: {labels: {app: admin}, serviceAccount: "*"}
+    report: {labels: {app: report}}
+    guest: {labels: {app: guest}, serviceAccount: "*"}
+    blind: {labels: {app: blind}, serviceAccount: "*"}
+  placements: [{apps: [shop, web, admin, report, guest, blind], clusters: [a]}]
 ---
-anchor: /v2/projects/shop/groups/prod/services/shop
+apiVersion: meshwright.io/v1
+kind: Service
+metadata: {name: shop, project: shop, group: prod}
 spec:
-  app: shop
-  labels: {app: shop}
-  serviceName: shop
   port: 80
   protocol: HTTP
   targetPort: 8080
   ports: [{name: admin, port: 81, protocol: HTTP}, {name: metrics, port: 82, protocol: HTTP}]
   serviceMesh: none
----
-anchor: /v2/projects/shop/groups/prod/services/shop/clients/admin
-spec: {app: admin, labels: {app: admin}, namespaces: [], cidrs: []}
----
-anchor: /v2/projects/shop/groups/prod/services/shop/clients/blind
-spec: {app: blind, labels: {app: blind}, namespaces: [], cidrs: []}
----
-anchor: /v2/projects/shop/groups/prod/services/shop/clients/guest
-spec: {app: guest, labels: {app: guest}, namespaces: [], cidrs: []}
----
-anchor: /v2/projects/shop/groups/prod/services/shop/clients/report
-spec: {app: report, labels: {app: report}, namespaces: [office], cidrs: [10.1.0.0/16]}
----
-anchor: /v2/projects/shop/groups/prod/services/shop/clients/web
-spec: {app: web, labels: {app: web}, namespaces: [], cidrs: [10.0.0.0/8]}
----
-anchor: /v2/projects/shop/groups/prod/services/shop/clients/admin/access-points/all
-spec: {action: ALLOW, url: ["*"], access: ["*"]}
----
-anchor: /v2/projects/shop/groups/prod/services/shop/clients/blind/access-points/pages
-spec: {action: ALLOW, url: ["/pages/*"], access: [GET]}
----
-anchor: /v2/projects/shop/groups/prod/services/shop/clients/report/access-points/no-admin
-spec: {action: DENY, url: ["*"], access: ["*"], ports: [81]}
----
-anchor: /v2/projects/shop/groups/prod/services/shop/clients/web/access-points/pages
-spec: {action: ALLOW, url: ["/pages/*"], access: [GET], ports: [80]}
----
-anchor: /v2/projects/shop/groups/prod/services/shop/clients/web/access-points/rest
-spec: {action: ALLOW, url: ["*"], access: ["*"], ports: [81, 82, 9999]}
----
-anchor: /v2/projects/shop/groups/prod/services/shop/clients/web/access-points/no-metrics
-spec: {action: DENY, url: ["/metrics"], access: ["*"], ports: [82]}
+  clients:
+  - {name: admin, allow: ["* *"]}
+  - {name: blind, allow: [{name: pages, methods: [GET], paths: [/pages/*]}]}
+  - guest
+  - {name: report, namespaces: [office], cidrs: [10.1.0.0/16], deny: [{ports: [81]}]}
+  - name: web
+    cidrs: [10.0.0.0/8]
+    allow: [{name: pages, methods: [GET], paths: [/pages/*], ports: [80]}, {name: rest, ports: [81, 82, 9999]}]
+    deny: [{name: no-metrics, paths: [/metrics], ports: [82]}]

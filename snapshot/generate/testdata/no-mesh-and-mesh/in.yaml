@@ -1,42 +1,39 @@
-anchor: /v2/cluster-providers/edge/clusters/a
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: a}
 spec:
   gateways:
-    - {name: eastwest, role: eastwest, addresses: [192.0.2.10]}
-    - {name: ingress, role: ingress, addresses: [192.0.2.11]}
+  - {name: eastwest, role: eastwest, addresses: [192.0.2.10]}
+  - {name: ingress, role: ingress, addresses: [192.0.2.11]}
 ---
-anchor: /v2/cluster-providers/edge/clusters/b
-spec: {}
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: b}
 ---
-anchor: /v2/projects/shop/groups/prod
+apiVersion: meshwright.io/v1
+kind: Group
+metadata: {name: prod, project: shop}
 spec:
-  namespace: shop
+  apps:
+    reviews: {labels: {app: reviews}, serviceAccount: "*"}
+    db: {labels: {app: db}, serviceAccount: "*"}
+    web: {labels: {app: web}, serviceAccount: "*"}
   placements:
-    - app: reviews
-      clusters: [{clusterProvider: edge, cluster: a}]
-    - app: db
-      clusters: [{clusterProvider: edge, cluster: a}]
-    - app: web
-      clusters: [{clusterProvider: edge, cluster: b}]
+  - {apps: [reviews, db], clusters: [a]}
+  - {apps: [web], clusters: [b]}
 ---
-anchor: /v2/projects/shop/groups/prod/services/db
+apiVersion: meshwright.io/v1
+kind: Service
+metadata: {name: db, project: shop, group: prod}
 spec:
-  app: db
-  labels: {app: db}
-  serviceName: db
   port: 5432
-  protocol: TCP
   serviceMesh: none
+  clients: [{name: web, cidrs: [198.51.100.0/24]}]
 ---
-anchor: /v2/projects/shop/groups/prod/services/db/clients/web
-spec: {app: web, labels: {app: web}, namespaces: [], cidrs: [198.51.100.0/24]}
----
-anchor: /v2/projects/shop/groups/prod/services/reviews
+apiVersion: meshwright.io/v1
+kind: Service
+metadata: {name: reviews, project: shop, group: prod}
 spec:
-  app: reviews
-  labels: {app: reviews}
-  serviceName: reviews
   port: 9080
   protocol: HTTP
----
-anchor: /v2/projects/shop/groups/prod/services/reviews/clients/web
-spec: {app: web, labels: {app: web}, namespaces: [], cidrs: []}
+  clients: [web]

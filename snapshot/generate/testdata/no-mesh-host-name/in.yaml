@@ -1,33 +1,30 @@
-anchor: /v2/cluster-providers/edge/clusters/a
-spec:
-  gateways:
-    - {name: ingress, role: ingress, addresses: [gw.a.example.com]}
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: a}
+spec: {gateways: [{name: ingress, role: ingress, addresses: [gw.a.example.com]}]}
 ---
-anchor: /v2/cluster-providers/edge/clusters/b
-spec:
-  gateways:
-    - {name: ingress, role: ingress, addresses: [gw.b.example.com]}
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: b}
+spec: {gateways: [{name: ingress, role: ingress, addresses: [gw.b.example.com]}]}
 ---
-anchor: /v2/cluster-providers/edge/clusters/c
-spec: {}
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: c}
 ---
-anchor: /v2/projects/shop/groups/prod
+apiVersion: meshwright.io/v1
+kind: Group
+metadata: {name: prod, project: shop}
 spec:
-  namespace: shop
+  apps: {db: {labels: {app: db}, serviceAccount: "*"}, web: {labels: {app: web}, serviceAccount: "*"}}
   placements:
-    - app: db
-      clusters: [{clusterProvider: edge, cluster: a}, {clusterProvider: edge, cluster: b}]
-    - app: web
-      clusters: [{clusterProvider: edge, cluster: c}]
+  - {apps: [db], clusters: [a, b]}
+  - {apps: [web], clusters: [c]}
 ---
-anchor: /v2/projects/shop/groups/prod/services/db
+apiVersion: meshwright.io/v1
+kind: Service
+metadata: {name: db, project: shop, group: prod}
 spec:
-  app: db
-  labels: {app: db}
-  serviceName: db
   port: 5432
-  protocol: TCP
   serviceMesh: none
----
-anchor: /v2/projects/shop/groups/prod/services/db/clients/web
-spec: {app: web, labels: {app: web}, namespaces: [], cidrs: []}
+  clients: [web]

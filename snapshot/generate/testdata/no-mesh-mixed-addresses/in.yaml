@@ -1,48 +1,46 @@
-anchor: /v2/cluster-providers/edge/clusters/a
-spec:
-  gateways:
-    - {name: ingress, role: ingress, addresses: [gw.a.example.com]}
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: a}
+spec: {gateways: [{name: ingress, role: ingress, addresses: [gw.a.example.com]}]}
 ---
-anchor: /v2/cluster-providers/edge/clusters/b
-spec:
-  gateways:
-    - {name: ingress, role: ingress, addresses: [192.0.2.21, 2001:db8::21]}
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: b}
+spec: {gateways: [{name: ingress, role: ingress, addresses: [192.0.2.21, "2001:db8::21"]}]}
 ---
-anchor: /v2/cluster-providers/edge/clusters/c
-spec:
-  gateways:
-    - {name: ingress, role: ingress, addresses: [2001:db8::31]}
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: c}
+spec: {gateways: [{name: ingress, role: ingress, addresses: ["2001:db8::31"]}]}
 ---
-anchor: /v2/cluster-providers/edge/clusters/d
-spec:
-  ipFamilies: [IPv4, IPv6]
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: d}
+spec: {ipFamilies: [IPv4, IPv6]}
 ---
-anchor: /v2/cluster-providers/edge/clusters/e
-spec:
-  ipFamilies: [IPv6]
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: e}
+spec: {ipFamilies: [IPv6]}
 ---
-anchor: /v2/cluster-providers/edge/clusters/f
-spec: {}
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: f}
 ---
-anchor: /v2/projects/shop/groups/prod
+apiVersion: meshwright.io/v1
+kind: Group
+metadata: {name: prod, project: shop}
 spec:
-  namespace: shop
+  apps: {db: {labels: {app: db}, serviceAccount: "*"}, web: {labels: {app: web}}}
   placements:
-    - app: db
-      clusters: [{clusterProvider: edge, cluster: a}, {clusterProvider: edge, cluster: b}, {clusterProvider: edge, cluster: c}, {clusterProvider: edge, cluster: f}]
-    - app: web
-      clusters: [{clusterProvider: edge, cluster: d}, {clusterProvider: edge, cluster: e}]
+  - {apps: [db], clusters: [a, b, c, f]}
+  - {apps: [web], clusters: [d, e]}
 ---
-anchor: /v2/projects/shop/groups/prod/services/db
+apiVersion: meshwright.io/v1
+kind: Service
+metadata: {name: db, project: shop, group: prod}
 spec:
-  app: db
-  labels: {app: db}
-  serviceName: db
   port: 5432
-  protocol: TCP
   serviceMesh: none
   headless: true
-  authorization: clients
----
-anchor: /v2/projects/shop/groups/prod/services/db/clients/web
-spec: {app: web, labels: {app: web}, namespaces: [], cidrs: [198.51.100.0/24]}
+  clients: [{name: web, cidrs: [198.51.100.0/24]}]

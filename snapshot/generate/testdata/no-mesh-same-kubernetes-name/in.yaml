@@ -1,42 +1,38 @@
-anchor: /v2/cluster-providers/edge/clusters/a
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: a}
+spec: {gateways: [{name: ingress, role: ingress, addresses: [192.0.2.11]}]}
+---
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: b}
+---
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: c}
+---
+apiVersion: meshwright.io/v1
+kind: Group
+metadata: {name: prod, project: shop}
 spec:
-  gateways:
-    - {name: ingress, role: ingress, addresses: [192.0.2.11]}
----
-anchor: /v2/cluster-providers/edge/clusters/b
-spec: {}
----
-anchor: /v2/cluster-providers/edge/clusters/c
-spec: {}
----
-anchor: /v2/projects/shop/groups/prod
-spec:
-  namespace: shop
+  apps:
+    db: {labels: {app: db}, serviceAccount: "*"}
+    other: {labels: {app: other}, serviceAccount: "*"}
+    web: {labels: {app: web}}
   placements:
-    - app: db
-      clusters: [{clusterProvider: edge, cluster: a}]
-    - app: other
-      clusters: [{clusterProvider: edge, cluster: b}]
-    - app: web
-      clusters: [{clusterProvider: edge, cluster: b}, {clusterProvider: edge, cluster: c}]
+  - {apps: [db], clusters: [a]}
+  - {apps: [other], clusters: [b]}
+  - {apps: [web], clusters: [b, c]}
 ---
-anchor: /v2/projects/shop/groups/prod/services/db
+apiVersion: meshwright.io/v1
+kind: Service
+metadata: {name: db, project: shop, group: prod}
 spec:
-  app: db
-  labels: {app: db}
-  serviceName: db
   port: 5432
-  protocol: TCP
   serviceMesh: none
+  clients: [{name: web, cidrs: [198.51.100.0/24]}]
 ---
-anchor: /v2/projects/shop/groups/prod/services/db/clients/web
-spec: {app: web, labels: {app: web}, namespaces: [], cidrs: [198.51.100.0/24]}
----
-anchor: /v2/projects/shop/groups/prod/services/other
-spec:
-  app: other
-  labels: {app: other}
-  serviceName: db
-  port: 5432
-  protocol: TCP
-  globalName: other.example
+apiVersion: meshwright.io/v1
+kind: Service
+metadata: {name: other, project: shop, group: prod}
+spec: {serviceName: db, port: 5432, globalName: other.example}

@@ -1,45 +1,35 @@
-anchor: /v2/cluster-providers/edge/clusters/a
-spec: {}
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: a}
 ---
-anchor: /v2/projects/shop/groups/prod
+apiVersion: meshwright.io/v1
+kind: Group
+metadata: {name: prod, project: shop}
 spec:
-  namespace: shop
-  placements:
-    - app: dns
-      clusters: [{clusterProvider: edge, cluster: a}]
-    - app: web
-      clusters: [{clusterProvider: edge, cluster: a}]
+  apps: {dns: {labels: {app: dns}, serviceAccount: "*"}, web: {labels: {app: web}, serviceAccount: "*"}}
+  placements: [{apps: [dns, web], clusters: [a]}]
 ---
-anchor: /v2/projects/shop/groups/prod/services/quiet
-spec:
-  app: dns
-  labels: {app: dns}
-  serviceName: quiet
-  port: 7000
-  protocol: TCP
-  serviceMesh: none
+apiVersion: meshwright.io/v1
+kind: Service
+metadata: {name: quiet, project: shop, group: prod}
+spec: {app: dns, port: 7000, serviceMesh: none}
 ---
-anchor: /v2/projects/shop/groups/prod/services/dns
+apiVersion: meshwright.io/v1
+kind: Service
+metadata: {name: dns, project: shop, group: prod}
 spec:
-  app: dns
-  labels: {app: dns}
-  serviceName: dns
   port: 53
-  protocol: TCP
   targetPort: 5353
+  clients: [web]
 ---
-anchor: /v2/projects/shop/groups/prod/services/dns/clients/web
-spec: {app: web, labels: {app: web}, namespaces: [], cidrs: []}
----
-anchor: /v2/projects/shop/groups/prod/services/udp
+apiVersion: meshwright.io/v1
+kind: Service
+metadata: {name: udp, project: shop, group: prod}
 spec:
   app: dns
-  labels: {app: dns}
   serviceName: dns-udp
   port: 53
   targetPort: 5353
   protocol: UDP
   serviceMesh: none
----
-anchor: /v2/projects/shop/groups/prod/services/udp/clients/web
-spec: {app: web, labels: {app: web}, namespaces: [], cidrs: []}
+  clients: [web]

@@ -1,34 +1,32 @@
-anchor: /v2/cluster-providers/edge/clusters/a
-spec:
-  gateways:
-    - {name: ingress, role: ingress, addresses: [192.0.2.11]}
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: a}
+spec: {gateways: [{name: ingress, role: ingress, addresses: [192.0.2.11]}]}
 ---
-anchor: /v2/cluster-providers/edge/clusters/b
-spec: {}
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: b}
 ---
-anchor: /v2/projects/shop/groups/prod
+apiVersion: meshwright.io/v1
+kind: Group
+metadata: {name: prod, project: shop}
 spec:
-  namespace: shop
+  apps:
+    db: {labels: {app: db}, serviceAccount: "*"}
+    web: {labels: {app: web}}
+    batch: {labels: {app: batch}, serviceAccount: "*"}
   placements:
-    - app: db
-      clusters: [{clusterProvider: edge, cluster: a}]
-    - app: web
-      clusters: [{clusterProvider: edge, cluster: b}]
-    - app: batch
-      clusters: [{clusterProvider: edge, cluster: a}]
+  - {apps: [db], clusters: [a]}
+  - {apps: [web], clusters: [b]}
+  - {apps: [batch], clusters: [a]}
 ---
-anchor: /v2/projects/shop/groups/prod/services/db
+apiVersion: meshwright.io/v1
+kind: Service
+metadata: {name: db, project: shop, group: prod}
 spec:
-  app: db
-  labels: {app: db}
-  serviceName: db
   port: 5432
-  protocol: TCP
   targetPort: 15432
   serviceMesh: none
----
-anchor: /v2/projects/shop/groups/prod/services/db/clients/batch
-spec: {app: batch, labels: {app: batch}, namespaces: [], cidrs: []}
----
-anchor: /v2/projects/shop/groups/prod/services/db/clients/web
-spec: {app: web, labels: {app: web}, namespaces: [], cidrs: [198.51.100.0/24, "2001:db8:b::/48"]}
+  clients:
+  - batch
+  - {name: web, cidrs: [198.51.100.0/24, "2001:db8:b::/48"]}

@@ -1,32 +1,29 @@
-anchor: /v2/cluster-providers/edge/clusters/a
-spec:
-  gateways:
-    - {name: planned, role: ingress}
-    - {name: ingress, role: ingress, addresses: [192.0.2.11, 192.0.2.12]}
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: a}
+spec: {gateways: [{name: planned, role: ingress}, {name: ingress, role: ingress, addresses: [192.0.2.11, 192.0.2.12]}]}
 ---
-anchor: /v2/cluster-providers/edge/clusters/b
-spec: {}
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: b}
 ---
-anchor: /v2/projects/shop/groups/prod
+apiVersion: meshwright.io/v1
+kind: Group
+metadata: {name: prod, project: shop}
 spec:
-  namespace: shop
+  apps: {dns: {labels: {app: dns}, serviceAccount: "*"}, web: {labels: {app: web}, serviceAccount: "*"}}
   placements:
-    - app: dns
-      clusters: [{clusterProvider: edge, cluster: a}]
-    - app: web
-      clusters: [{clusterProvider: edge, cluster: a}, {clusterProvider: edge, cluster: b}]
+  - {apps: [dns], clusters: [a]}
+  - {apps: [web], clusters: [a, b]}
 ---
-anchor: /v2/projects/shop/groups/prod/services/dns
+apiVersion: meshwright.io/v1
+kind: Service
+metadata: {name: dns, project: shop, group: prod}
 spec:
-  app: dns
-  labels: {app: dns}
-  serviceName: dns
   port: 53
   protocol: UDP
   targetPort: 5353
   ports: [{port: 53, protocol: TCP, targetPort: 5353}]
   serviceMesh: none
   authorization: open
----
-anchor: /v2/projects/shop/groups/prod/services/dns/clients/web
-spec: {app: web, labels: {app: web}, namespaces: [], cidrs: []}
+  clients: [web]

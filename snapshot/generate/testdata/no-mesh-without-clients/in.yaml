@@ -1,18 +1,15 @@
-anchor: /v2/cluster-providers/edge/clusters/a
-spec: {}
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: a}
 ---
-anchor: /v2/projects/shop/groups/prod
+apiVersion: meshwright.io/v1
+kind: Group
+metadata: {name: prod, project: shop}
 spec:
-  namespace: shop
-  placements:
-    - app: db
-      clusters: [{clusterProvider: edge, cluster: a}]
+  apps: {db: {labels: {app: db}, serviceAccount: "*"}}
+  placements: [{apps: [db], clusters: [a]}]
 ---
-anchor: /v2/projects/shop/groups/prod/services/db
-spec:
-  app: db
-  labels: {app: db}
-  serviceName: db
-  port: 5432
-  protocol: TCP
-  serviceMesh: none
+apiVersion: meshwright.io/v1
+kind: Service
+metadata: {name: db, project: shop, group: prod}
+spec: {port: 5432, serviceMesh: none}

@@ -1,24 +1,19 @@
-anchor: /v2/cluster-providers/edge/clusters/a
-spec: {}
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: a}
 ---
-anchor: /v2/projects/shop/groups/prod
+apiVersion: meshwright.io/v1
+kind: Group
+metadata: {name: prod, project: shop}
 spec:
-  namespace: shop
-  placements:
-    - app: reviews
-      clusters: [{clusterProvider: edge, cluster: a}]
-    - app: web
-      clusters: [{clusterProvider: edge, cluster: a}]
+  apps: {reviews: {labels: {app: reviews}, serviceAccount: "*"}, web: {labels: {app: web}, serviceAccount: "*"}}
+  placements: [{apps: [reviews, web], clusters: [a]}]
 ---
-anchor: /v2/projects/shop/groups/prod/services/reviews
+apiVersion: meshwright.io/v1
+kind: Service
+metadata: {name: reviews, project: shop, group: prod}
 spec:
-  app: reviews
-  labels: {app: reviews}
-  serviceName: reviews
   port: 9080
-  protocol: TCP
   management: {sidecarProxy: "no", tlsType: SIMPLE}
   authorization: open
----
-anchor: /v2/projects/shop/groups/prod/services/reviews/clients/web
-spec: {app: web, labels: {app: web}, namespaces: [], cidrs: []}
+  clients: [web]

@@ -1,28 +1,45 @@
-anchor: /v2/cluster-providers/edge/clusters/a
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: a}
 spec: {network: net-a, gateways: [{name: istio-ingressgateway, role: ingress, addresses: [203.0.113.10]}]}
 ---
-anchor: /v2/projects/shop/groups/prod
+apiVersion: meshwright.io/v1
+kind: Group
+metadata: {name: prod, project: shop}
 spec:
-  namespace: shop
-  serviceAccounts: {web: web}
-  placements:
-    - {app: orders, clusters: [{clusterProvider: edge, cluster: a}]}
-    - {app: web, clusters: [{clusterProvider: edge, cluster: a}]}
+  apps: {orders: {serviceAccount: "*"}, web: {labels: {app: web}}}
+  placements: [{apps: [orders, web], clusters: [a]}]
 ---
-anchor: /v2/projects/shop/groups/prod/services/closed
-spec: {app: orders, labels: {app: closed}, serviceName: closed, port: 80, protocol: HTTP, targetPort: 8080, openPorts: [9090, 9091]}
+apiVersion: meshwright.io/v1
+kind: Service
+metadata: {name: closed, project: shop, group: prod}
+spec:
+  app: orders
+  labels: {app: closed}
+  port: 80
+  protocol: HTTP
+  targetPort: 8080
+  openPorts: [9090, 9091]
+  clients: [web]
 ---
-anchor: /v2/projects/shop/groups/prod/services/closed/clients/web
-spec: {app: web, labels: {app: web}, namespaces: [], cidrs: []}
+apiVersion: meshwright.io/v1
+kind: Service
+metadata: {name: admin, project: shop, group: prod}
+spec: {app: orders, labels: {app: closed}, port: 80, protocol: HTTP, targetPort: 9091, authorization: open}
 ---
-anchor: /v2/projects/shop/groups/prod/services/admin
-spec: {app: orders, labels: {app: closed}, serviceName: admin, port: 80, protocol: HTTP, targetPort: 9091, authorization: open}
+apiVersion: meshwright.io/v1
+kind: Service
+metadata: {name: unrestricted, project: shop, group: prod}
+spec: {app: orders, labels: {app: unrestricted}, port: 80, protocol: HTTP, openPorts: [9090], authorization: open}
 ---
-anchor: /v2/projects/shop/groups/prod/services/unrestricted
-spec: {app: orders, labels: {app: unrestricted}, serviceName: unrestricted, port: 80, protocol: HTTP, openPorts: [9090], authorization: open}
----
-anchor: /v2/projects/shop/groups/prod/services/plain
-spec: {app: orders, labels: {app: plain}, serviceName: plain, port: 80, protocol: HTTP, serviceMesh: none, openPorts: [9090]}
----
-anchor: /v2/projects/shop/groups/prod/services/plain/clients/web
-spec: {app: web, labels: {app: web}, namespaces: [], cidrs: []}
+apiVersion: meshwright.io/v1
+kind: Service
+metadata: {name: plain, project: shop, group: prod}
+spec:
+  app: orders
+  labels: {app: plain}
+  port: 80
+  protocol: HTTP
+  serviceMesh: none
+  openPorts: [9090]
+  clients: [web]

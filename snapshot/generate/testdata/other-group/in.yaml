@@ -1,59 +1,39 @@
-anchor: /v2/cluster-providers/edge/clusters/a
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: a}
 spec:
   network: net-a
   region: eu
   zone: eu-1
-  gateways:
-    - name: eastwestgateway
-      role: eastwest
-      addresses: [192.0.2.10]
+  gateways: [{name: eastwestgateway, role: eastwest, addresses: [192.0.2.10]}]
 ---
-anchor: /v2/cluster-providers/edge/clusters/b
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: b}
 spec:
   network: net-b
   region: us
   zone: us-1
-  gateways:
-    - name: eastwestgateway
-      role: eastwest
-      addresses: [192.0.2.20]
+  gateways: [{name: eastwestgateway, role: eastwest, addresses: [192.0.2.20]}]
 ---
-anchor: /v2/projects/shop/groups/prod
+apiVersion: meshwright.io/v1
+kind: Group
+metadata: {name: prod, project: shop}
 spec:
-  namespace: shop
-  placements:
-    - app: reviews
-      clusters:
-        - {clusterProvider: edge, cluster: a}
+  apps: {reviews: {labels: {app: reviews}, serviceAccount: "*"}}
+  placements: [{apps: [reviews], clusters: [a]}]
 ---
-anchor: /v2/projects/shop/groups/prod/services/reviews
+apiVersion: meshwright.io/v1
+kind: Service
+metadata: {name: reviews, project: shop, group: prod}
 spec:
-  app: reviews
-  labels: {app: reviews}
-  serviceName: reviews
   port: 9080
   protocol: HTTP
+  clients: [{name: agent, project: desk, group: helpdesk~v2~Blue_1.x, allow: ["* *"]}]
 ---
-anchor: /v2/projects/desk/groups/helpdesk~v2~Blue_1.x
+apiVersion: meshwright.io/v1
+kind: Group
+metadata: {name: helpdesk~v2~Blue_1.x, project: desk}
 spec:
-  namespace: desk
-  placements:
-    - app: agent
-      clusters:
-        - {clusterProvider: edge, cluster: b}
-  serviceAccounts:
-    agent: agent
----
-anchor: /v2/projects/shop/groups/prod/services/reviews/clients/agent
-spec:
-  app: agent
-  labels: {app: agent}
-  namespaces: []
-  cidrs: []
-  group: {project: desk, group: helpdesk~v2~Blue_1.x}
----
-anchor: /v2/projects/shop/groups/prod/services/reviews/clients/agent/access-points/all
-spec:
-  action: ALLOW
-  url: []
-  access: ["*"]
+  apps: {agent: {labels: {app: agent}}}
+  placements: [{apps: [agent], clusters: [b]}]

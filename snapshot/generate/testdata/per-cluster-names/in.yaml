@@ -1,53 +1,42 @@
 # The office calls each printer by a name of its own, and tills call only theirs.
-anchor: /v2/cluster-providers/edge/clusters/center
-spec:
-  network: center
-  trustDomain: center.example
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: center}
+spec: {network: center, trustDomain: center.example}
 ---
-anchor: /v2/cluster-providers/edge/clusters/shop-1
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: shop-1}
 spec:
   network: shop-1
   trustDomain: shop-1.example
-  gateways:
-    - {name: eastwestgateway, role: eastwest, addresses: [192.0.2.2]}
+  gateways: [{name: eastwestgateway, role: eastwest, addresses: [192.0.2.2]}]
 ---
-anchor: /v2/cluster-providers/edge/clusters/shop-2
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: shop-2}
 spec:
   network: shop-2
   trustDomain: shop-2.example
-  gateways:
-    - {name: eastwestgateway, role: eastwest, addresses: [192.0.2.3]}
+  gateways: [{name: eastwestgateway, role: eastwest, addresses: [192.0.2.3]}]
 ---
-anchor: /v2/projects/retail/groups/prod
+apiVersion: meshwright.io/v1
+kind: Group
+metadata: {name: prod, project: retail}
 spec:
   namespace: shop
   sidecarScope: true
-  serviceAccounts: {printer: printer, till: till, office: office}
+  apps: {printer: {labels: {app: printer}}, till: {labels: {app: till}}, office: {labels: {app: office}}}
   placements:
-    - {app: printer, clusters: [{clusterProvider: edge, cluster: shop-1}, {clusterProvider: edge, cluster: shop-2}]}
-    - {app: till, clusters: [{clusterProvider: edge, cluster: shop-1}, {clusterProvider: edge, cluster: shop-2}]}
-    - {app: office, clusters: [{clusterProvider: edge, cluster: center}]}
+  - {apps: [printer, till], clusters: [shop-1, shop-2]}
+  - {apps: [office], clusters: [center]}
 ---
-anchor: /v2/projects/retail/groups/prod/services/printer
+apiVersion: meshwright.io/v1
+kind: Service
+metadata: {name: printer, project: retail, group: prod}
 spec:
-  app: printer
-  labels: {app: printer}
-  serviceName: printer
   port: 8080
   targetPort: 8080
   protocol: HTTP
   perClusterNames: true
----
-anchor: /v2/projects/retail/groups/prod/services/printer/clients/till
-spec:
-  app: till
-  labels: {app: till}
-  namespaces: []
-  cidrs: []
----
-anchor: /v2/projects/retail/groups/prod/services/printer/clients/office
-spec:
-  app: office
-  labels: {app: office}
-  namespaces: []
-  cidrs: []
+  clients: [till, office]

@@ -1,20 +1,37 @@
 # A cluster becomes ambient after the intents were written. The hosts get no endpoints, so that no call leaves in plain text.
-anchor: /v2/cluster-providers/edge/clusters/a
-spec: {}
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: a}
 ---
-anchor: /v2/projects/shop/groups/prod
+apiVersion: meshwright.io/v1
+kind: Group
+metadata: {name: prod, project: shop}
 spec:
-  namespace: shop
-  serviceAccounts: {pay: pay, web: web}
-  placements:
-    - {app: pay, clusters: [{clusterProvider: edge, cluster: a}]}
-    - {app: web, clusters: [{clusterProvider: edge, cluster: a}]}
+  placements: [{apps: [pay, web], clusters: [a]}]
 ---
-anchor: /v2/projects/shop/groups/prod/external-services/bank-pay
-spec: {app: pay, labels: {app: pay}, externalServiceName: bank.example.com, port: 80, protocol: HTTP, tls: {mode: MUTUAL, credentialName: pay}}
+apiVersion: meshwright.io/v1
+kind: ExternalService
+metadata: {name: bank-pay, project: shop, group: prod}
+spec:
+  app: pay
+  labels: {app: pay}
+  externalServiceName: bank.example.com
+  port: 80
+  protocol: HTTP
+  tls: {mode: MUTUAL, credentialName: pay}
 ---
-anchor: /v2/projects/shop/groups/prod/external-services/maps
-spec: {app: web, labels: {app: web}, externalServiceName: maps.example.com, port: 443, protocol: TLS, egressGateway: true}
+apiVersion: meshwright.io/v1
+kind: ExternalService
+metadata: {name: maps, project: shop, group: prod}
+spec:
+  app: web
+  labels: {app: web}
+  externalServiceName: maps.example.com
+  port: 443
+  protocol: TLS
+  egressGateway: true
 ---
-anchor: /v2/cluster-providers/edge/clusters/a
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: a}
 spec: {dataPlane: ambient, gateways: [{name: egress, role: egress}]}

@@ -1,86 +1,125 @@
 # One intent of each sort that ztunnel enforces alone: no cluster has a waypoint.
-anchor: /v2/cluster-providers/edge/clusters/a
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: a}
 spec:
   dataPlane: ambient
   region: eu
   zone: a
   dns: {provider: external-dns, zone: example.com}
-  gateways:
-    - {name: ingress, role: ingress, addresses: [203.0.113.1]}
-    - {name: egress, role: egress}
+  gateways: [{name: ingress, role: ingress, addresses: [203.0.113.1]}, {name: egress, role: egress}]
 ---
-anchor: /v2/cluster-providers/edge/clusters/c
-spec:
-  dataPlane: ambient
-  region: eu
-  zone: c
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: c}
+spec: {dataPlane: ambient, region: eu, zone: c}
 ---
-anchor: /v2/projects/shop/groups/prod
+apiVersion: meshwright.io/v1
+kind: Group
+metadata: {name: prod, project: shop}
 spec:
-  namespace: shop
-  serviceAccounts: {server: server, spread: spread, near: near, far: far}
+  apps: {near: {labels: {app: near}}, far: {labels: {app: far}}, spread: {labels: {app: spread}}}
   placements:
-    - {app: server, clusters: [{clusterProvider: edge, cluster: a}]}
-    - {app: near, clusters: [{clusterProvider: edge, cluster: a}]}
-    - {app: far, clusters: [{clusterProvider: edge, cluster: a}]}
-    - {app: spread, clusters: [{clusterProvider: edge, cluster: a}, {clusterProvider: edge, cluster: c}]}
+  - {apps: [server, near, far], clusters: [a]}
+  - {apps: [spread], clusters: [a, c]}
 ---
 # Client and server in the same cluster.
-anchor: /v2/projects/shop/groups/prod/services/local
-spec: {app: server, labels: {app: local}, serviceName: local, port: 80, targetPort: 8080, protocol: HTTP}
----
-anchor: /v2/projects/shop/groups/prod/services/local/clients/near
-spec: {app: near, labels: {app: near}, namespaces: [], cidrs: []}
+apiVersion: meshwright.io/v1
+kind: Service
+metadata: {name: local, project: shop, group: prod}
+spec:
+  app: server
+  labels: {app: local}
+  port: 80
+  targetPort: 8080
+  protocol: HTTP
+  clients: [near]
 ---
 # Access points.
-anchor: /v2/projects/shop/groups/prod/services/remote
-spec: {app: server, labels: {app: remote}, serviceName: remote, port: 80, targetPort: 8080, protocol: HTTP}
----
-anchor: /v2/projects/shop/groups/prod/services/remote/clients/far
-spec: {app: far, labels: {app: far}, namespaces: [], cidrs: []}
----
-anchor: /v2/projects/shop/groups/prod/services/remote/clients/far/access-points/read
-spec: {action: ALLOW, url: ['*'], access: ['*'], ports: [80]}
+apiVersion: meshwright.io/v1
+kind: Service
+metadata: {name: remote, project: shop, group: prod}
+spec:
+  app: server
+  labels: {app: remote}
+  port: 80
+  targetPort: 8080
+  protocol: HTTP
+  clients: [{name: far, allow: [{ports: [80]}]}]
 ---
 # A TCP server on several clusters.
-anchor: /v2/projects/shop/groups/prod/services/spread
-spec: {app: spread, labels: {app: spread}, serviceName: spread, port: 80, targetPort: 8080, protocol: TCP}
----
-anchor: /v2/projects/shop/groups/prod/services/spread/clients/far
-spec: {app: far, labels: {app: far}, namespaces: [], cidrs: []}
+apiVersion: meshwright.io/v1
+kind: Service
+metadata: {name: spread, project: shop, group: prod}
+spec:
+  port: 80
+  targetPort: 8080
+  clients: [far]
 ---
 # External clients, and DNS.
-anchor: /v2/projects/shop/groups/prod/services/public
-spec: {app: server, labels: {app: public}, serviceName: public, port: 80, targetPort: 8080, protocol: HTTP, externalSupport: true, externalName: shop.example.com}
----
-anchor: /v2/projects/shop/groups/prod/services/public/clients/near
-spec: {app: near, labels: {app: near}, namespaces: [], cidrs: []}
+apiVersion: meshwright.io/v1
+kind: Service
+metadata: {name: public, project: shop, group: prod}
+spec:
+  app: server
+  labels: {app: public}
+  port: 80
+  targetPort: 8080
+  protocol: HTTP
+  externalSupport: true
+  externalName: shop.example.com
+  clients: [near]
 ---
 # Mutual TLS is optional.
-anchor: /v2/projects/shop/groups/prod/services/plain
-spec: {app: server, labels: {app: plain}, serviceName: plain, port: 80, targetPort: 8080, protocol: HTTP, management: {tlsType: NONE}, authorization: open}
----
-anchor: /v2/projects/shop/groups/prod/services/plain/clients/near
-spec: {app: near, labels: {app: near}, namespaces: [], cidrs: []}
+apiVersion: meshwright.io/v1
+kind: Service
+metadata: {name: plain, project: shop, group: prod}
+spec:
+  app: server
+  labels: {app: plain}
+  port: 80
+  targetPort: 8080
+  protocol: HTTP
+  management: {tlsType: NONE}
+  authorization: open
+  clients: [near]
 ---
 # Headless.
-anchor: /v2/projects/shop/groups/prod/services/headless
-spec: {app: server, labels: {app: headless}, serviceName: headless, port: 80, targetPort: 8080, protocol: HTTP, headless: true}
----
-anchor: /v2/projects/shop/groups/prod/services/headless/clients/far
-spec: {app: far, labels: {app: far}, namespaces: [], cidrs: []}
+apiVersion: meshwright.io/v1
+kind: Service
+metadata: {name: headless, project: shop, group: prod}
+spec:
+  app: server
+  labels: {app: headless}
+  port: 80
+  targetPort: 8080
+  protocol: HTTP
+  headless: true
+  clients: [far]
 ---
 # No mesh.
-anchor: /v2/projects/shop/groups/prod/services/legacy
-spec: {app: server, labels: {app: legacy}, serviceName: legacy, port: 80, targetPort: 8080, protocol: HTTP, serviceMesh: none}
----
-anchor: /v2/projects/shop/groups/prod/services/legacy/clients/near
-spec: {app: near, labels: {app: near}, namespaces: [], cidrs: []}
+apiVersion: meshwright.io/v1
+kind: Service
+metadata: {name: legacy, project: shop, group: prod}
+spec:
+  app: server
+  labels: {app: legacy}
+  port: 80
+  targetPort: 8080
+  protocol: HTTP
+  serviceMesh: none
+  clients: [near]
 ---
 # Outbound.
-anchor: /v2/projects/shop/groups/prod/external-services/pay
+apiVersion: meshwright.io/v1
+kind: ExternalService
+metadata: {name: pay, project: shop, group: prod}
 spec: {app: near, labels: {app: near}, externalServiceName: pay.example.net, port: 443, protocol: TLS}
 ---
 # Any other Istio object.
-anchor: /v2/projects/shop/groups/prod/istio-resources/filter
-spec: {clusters: {clusters: [{clusterProvider: edge, cluster: a}]}, resource: {apiVersion: networking.istio.io/v1alpha3, kind: EnvoyFilter, metadata: {name: filter}, spec: {priority: 1}}}
+apiVersion: meshwright.io/v1
+kind: IstioResource
+metadata: {name: filter, project: shop, group: prod}
+spec:
+  clusters: [a]
+  resource: {apiVersion: networking.istio.io/v1alpha3, kind: EnvoyFilter, metadata: {name: filter}, spec: {priority: 1}}

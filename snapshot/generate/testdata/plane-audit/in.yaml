@@ -1,12 +1,23 @@
 # Ambient pods get no dry-run policies: older releases of Istio would enforce them.
-anchor: /v2/cluster-providers/edge/clusters/a
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: a}
 spec: {dataPlane: ambient}
 ---
-anchor: /v2/projects/shop/groups/prod
-spec: {namespace: shop, placements: [{app: server, clusters: [{clusterProvider: edge, cluster: a}]}, {app: web, clusters: [{clusterProvider: edge, cluster: a}]}]}
+apiVersion: meshwright.io/v1
+kind: Group
+metadata: {name: prod, project: shop}
+spec:
+  apps: {server: {labels: {app: cart}, serviceAccount: "*"}, web: {labels: {app: web}}}
+  placements: [{apps: [server, web], clusters: [a]}]
 ---
-anchor: /v2/projects/shop/groups/prod/services/cart
-spec: {app: server, labels: {app: cart}, serviceName: cart, port: 80, targetPort: 80, protocol: HTTP, authorization: audit}
----
-anchor: /v2/projects/shop/groups/prod/services/cart/clients/web
-spec: {app: web, labels: {app: web}, serviceAccount: web, namespaces: [], cidrs: []}
+apiVersion: meshwright.io/v1
+kind: Service
+metadata: {name: cart, project: shop, group: prod}
+spec:
+  app: server
+  port: 80
+  targetPort: 80
+  protocol: HTTP
+  authorization: audit
+  clients: [web]

@@ -1,28 +1,43 @@
 # ztunnel applies a ServiceEntry with an address to all namespaces, so plain external services avoid one.
-anchor: /v2/cluster-providers/edge/clusters/a
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: a}
 spec: {dataPlane: ambient}
 ---
-anchor: /v2/projects/shop/groups/prod
+apiVersion: meshwright.io/v1
+kind: Group
+metadata: {name: prod, project: shop}
 spec:
-  namespace: shop
   placements:
-    - {app: web, clusters: [{clusterProvider: edge, cluster: a}]}
-    - {app: moving, dataPlane: mixed, clusters: [{clusterProvider: edge, cluster: a}]}
+  - {apps: [web], clusters: [a]}
+  - {apps: [moving], clusters: [a], dataPlane: mixed}
 ---
-anchor: /v2/projects/shop/groups/prod/external-services/ambient-http
+apiVersion: meshwright.io/v1
+kind: ExternalService
+metadata: {name: ambient-http, project: shop, group: prod}
 spec: {app: web, externalServiceName: api.example.net, port: 80, protocol: HTTP}
 ---
-anchor: /v2/projects/shop/groups/prod/external-services/ambient-tcp
-spec: {app: web, externalServiceName: db.example.net, port: 5432, protocol: TCP}
+apiVersion: meshwright.io/v1
+kind: ExternalService
+metadata: {name: ambient-tcp, project: shop, group: prod}
+spec: {app: web, externalServiceName: db.example.net, port: 5432}
 ---
-anchor: /v2/projects/shop/groups/prod/external-services/endpoints
-spec: {app: web, externalServiceName: fixed.example.net, port: 5432, protocol: TCP, endpoints: [db.example.net]}
+apiVersion: meshwright.io/v1
+kind: ExternalService
+metadata: {name: endpoints, project: shop, group: prod}
+spec: {app: web, externalServiceName: fixed.example.net, port: 5432, endpoints: [db.example.net]}
 ---
-anchor: /v2/projects/shop/groups/prod/external-services/mixed-tcp
-spec: {app: moving, externalServiceName: mail.example.net, port: 25, protocol: TCP}
+apiVersion: meshwright.io/v1
+kind: ExternalService
+metadata: {name: mixed-tcp, project: shop, group: prod}
+spec: {app: moving, externalServiceName: mail.example.net, port: 25}
 ---
-anchor: /v2/projects/shop/groups/prod/external-services/shared-ambient
+apiVersion: meshwright.io/v1
+kind: ExternalService
+metadata: {name: shared-ambient, project: shop, group: prod}
 spec: {app: web, externalServiceName: shared.example.net, port: 80, protocol: HTTP}
 ---
-anchor: /v2/projects/shop/groups/prod/external-services/shared-mixed
-spec: {app: moving, externalServiceName: shared.example.net, port: 443, protocol: HTTPS}
+apiVersion: meshwright.io/v1
+kind: ExternalService
+metadata: {name: shared-mixed, project: shop, group: prod}
+spec: {app: moving, externalServiceName: shared.example.net, port: 443}

@@ -1,41 +1,44 @@
 # Each data plane calls each other one across clusters, and within cluster a.
-anchor: /v2/cluster-providers/edge/clusters/a
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: a}
 spec: {dataPlane: ambient}
 ---
-anchor: /v2/cluster-providers/edge/clusters/c
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: c}
 spec: {dataPlane: sidecar, gateways: [{name: gateway, role: eastwest, addresses: [192.0.2.3]}]}
 ---
-anchor: /v2/cluster-providers/edge/clusters/d
-metadata: {labels: {tier: web}}
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: d, labels: {tier: web}}
 spec: {dataPlane: sidecar, gateways: [{name: gateway, role: eastwest, addresses: [192.0.2.4]}]}
 ---
-anchor: /v2/projects/shop/groups/prod
+apiVersion: meshwright.io/v1
+kind: Group
+metadata: {name: prod, project: shop}
 spec:
-  namespace: shop
+  apps: {cart: {labels: {app: cart}, serviceAccount: "*"}, web: {labels: {app: web}}, old: {labels: {app: old}}}
   placements:
-    - {app: cart, clusters: [{clusterProvider: edge, cluster: a}, {clusterProvider: edge, cluster: c}]}
-    - {app: web, selector: {matchLabels: {tier: web}}}
-    - {app: old, dataPlane: sidecar, clusters: [{clusterProvider: edge, cluster: a}]}
+  - {apps: [cart], clusters: [a, c]}
+  - {apps: [web], selector: {tier: web}}
+  - {apps: [old], clusters: [a], dataPlane: sidecar}
 ---
-anchor: /v2/projects/shop/groups/prod/services/cart
-spec: {app: cart, labels: {app: cart}, serviceName: cart, port: 80, targetPort: 80, protocol: HTTP, scope: fleet}
----
-anchor: /v2/projects/shop/groups/prod/services/cart/routes/retry
-spec: {retries: {attempts: 3}}
----
-anchor: /v2/projects/shop/groups/prod/services/cart/clients/web
-spec: {app: web, labels: {app: web}, serviceAccount: web, namespaces: [], cidrs: []}
----
-anchor: /v2/projects/shop/groups/prod/services/cart/clients/web/access-points/read
-spec: {action: ALLOW, url: ['*'], access: [GET]}
----
-anchor: /v2/projects/shop/groups/prod/services/cart/clients/old
-spec: {app: old, labels: {app: old}, serviceAccount: old, namespaces: [], cidrs: []}
----
-anchor: /v2/projects/shop/groups/prod/services/cart/clients/old/access-points/read
-spec: {action: ALLOW, url: ['*'], access: [GET]}
+apiVersion: meshwright.io/v1
+kind: Service
+metadata: {name: cart, project: shop, group: prod}
+spec:
+  port: 80
+  targetPort: 80
+  protocol: HTTP
+  scope: fleet
+  clients:
+  - {name: web, allow: [GET *]}
+  - {name: old, allow: [GET *]}
+  routes: [{name: retry, retries: {attempts: 3}}]
 ---
 # An ambient cluster is added after the intents were written. Its client gets no objects.
-anchor: /v2/cluster-providers/edge/clusters/b
-metadata: {labels: {tier: web}}
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: b, labels: {tier: web}}
 spec: {dataPlane: ambient}

@@ -1,13 +1,16 @@
 # Anybody can register shop.global.
-anchor: /v2/cluster-providers/edge/clusters/a
-spec: {}
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: a}
 ---
-anchor: /v2/projects/shop/groups/prod
+apiVersion: meshwright.io/v1
+kind: Group
+metadata: {name: prod, project: shop}
 spec:
-  namespace: shop
-  placements:
-    - {app: pay, clusters: [{clusterProvider: edge, cluster: a}]}
-    - {app: web, clusters: [{clusterProvider: edge, cluster: a}]}
+  apps: {pay: {labels: {app: pay}}}
+  placements: [{apps: [pay, web], clusters: [a]}]
 ---
-anchor: /v2/projects/shop/groups/prod/services/pay
-spec: {app: pay, labels: {app: pay}, serviceName: pay, port: 80, protocol: HTTP, globalName: pay.shop.global, authorization: open}
+apiVersion: meshwright.io/v1
+kind: Service
+metadata: {name: pay, project: shop, group: prod}
+spec: {port: 80, protocol: HTTP, globalName: pay.shop.global, authorization: open}

@@ -1,17 +1,19 @@
 # istiod allocates no address for a ServiceEntry of a config source.
-anchor: /v2/cluster-providers/edge/clusters/a
-spec: {}
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: a}
 ---
-anchor: /v2/projects/shop/groups/prod
+apiVersion: meshwright.io/v1
+kind: Group
+metadata: {name: prod, project: shop}
 spec:
-  namespace: shop
-  placements:
-    - {app: pay, clusters: [{clusterProvider: edge, cluster: a}]}
-    - {app: web, clusters: [{clusterProvider: edge, cluster: a}]}
+  placements: [{apps: [pay, web], clusters: [a]}]
 ---
-anchor: /v2/projects/shop/groups/prod/istio-resources/db
+apiVersion: meshwright.io/v1
+kind: IstioResource
+metadata: {name: db, project: shop, group: prod}
 spec:
-  clusters: {clusters: [{clusterProvider: edge, cluster: a}]}
+  clusters: [a]
   resource:
     apiVersion: networking.istio.io/v1
     kind: ServiceEntry

@@ -1,70 +1,49 @@
-anchor: /v2/cluster-providers/edge/clusters/a
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: a}
 spec:
   network: net-a
   region: eu
   zone: eu-1
-  gateways:
-    - name: eastwestgateway
-      role: eastwest
-      addresses: [192.0.2.10]
+  gateways: [{name: eastwestgateway, role: eastwest, addresses: [192.0.2.10]}]
 ---
-anchor: /v2/cluster-providers/edge/clusters/b
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: b}
 spec:
   network: net-b
   region: us
   zone: us-1
-  gateways:
-    - name: eastwestgateway
-      role: eastwest
-      addresses: [192.0.2.20]
+  gateways: [{name: eastwestgateway, role: eastwest, addresses: [192.0.2.20]}]
 ---
-anchor: /v2/projects/shop/groups/prod
+apiVersion: meshwright.io/v1
+kind: Group
+metadata: {name: prod, project: shop}
 spec:
-  namespace: shop
+  apps:
+    reviews: {labels: {app: reviews}, serviceAccount: "*"}
+    ratings: {labels: {app: ratings}, serviceAccount: "*"}
+    web: {labels: {app: web}, serviceAccount: "*"}
   placements:
-    - app: reviews
-      clusters:
-        - {clusterProvider: edge, cluster: a}
-    - app: ratings
-      clusters:
-        - {clusterProvider: edge, cluster: b}
-    - app: web
-      clusters:
-        - {clusterProvider: edge, cluster: a}
-        - {clusterProvider: edge, cluster: b}
+  - {apps: [reviews], clusters: [a]}
+  - {apps: [ratings], clusters: [b]}
+  - {apps: [web], clusters: [a, b]}
 ---
-anchor: /v2/projects/shop/groups/prod/services/ratings
+apiVersion: meshwright.io/v1
+kind: Service
+metadata: {name: ratings, project: shop, group: prod}
 spec:
-  app: ratings
-  labels: {app: ratings}
-  serviceName: ratings
   port: 9080
   protocol: HTTP
   scope: fleet
+  clients: [{name: web, namespaces: [front]}]
 ---
-anchor: /v2/projects/shop/groups/prod/services/ratings/clients/web
+apiVersion: meshwright.io/v1
+kind: Service
+metadata: {name: reviews, project: shop, group: prod}
 spec:
-  app: web
-  labels: {app: web}
-  namespaces: [front]
-  cidrs: []
----
-anchor: /v2/projects/shop/groups/prod/services/reviews
-spec:
-  app: reviews
-  labels: {app: reviews}
-  serviceName: reviews
   port: 9080
   protocol: HTTP
   scope: fleet
----
-anchor: /v2/projects/shop/groups/prod/services/reviews/clients/web
-spec:
-  app: web
-  labels: {app: web}
-  namespaces: [back, front]
-  cidrs: []
----
-anchor: /v2/projects/shop/groups/prod/services/reviews/routes/copy
-spec:
-  mirror: {service: ratings, percent: 5}
+  clients: [{name: web, namespaces: [back, front]}]
+  routes: [{name: copy, mirror: {service: ratings, percent: 5}}]

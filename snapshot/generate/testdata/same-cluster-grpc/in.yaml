@@ -1,42 +1,21 @@
-anchor: /v2/cluster-providers/edge/clusters/a
-spec: {}
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: a}
 ---
-anchor: /v2/projects/shop/groups/prod
+apiVersion: meshwright.io/v1
+kind: Group
+metadata: {name: prod, project: shop}
 spec:
-  namespace: shop
-  placements:
-    - app: reviews
-      clusters:
-        - {clusterProvider: edge, cluster: a}
-    - app: web
-      clusters:
-        - {clusterProvider: edge, cluster: a}
-  serviceAccounts:
-    web: web
+  apps: {reviews: {labels: {app: reviews}, serviceAccount: "*"}, web: {labels: {app: web}}}
+  placements: [{apps: [reviews, web], clusters: [a]}]
 ---
-anchor: /v2/projects/shop/groups/prod/services/reviews
+apiVersion: meshwright.io/v1
+kind: Service
+metadata: {name: reviews, project: shop, group: prod}
 spec:
-  app: reviews
-  labels: {app: reviews}
-  serviceName: reviews
   port: 9080
   protocol: GRPC
----
-anchor: /v2/projects/shop/groups/prod/services/reviews/clients/web
-spec:
-  app: web
-  labels: {app: web}
-  namespaces: []
-  cidrs: []
----
-anchor: /v2/projects/shop/groups/prod/services/reviews/clients/web/access-points/read
-spec:
-  action: ALLOW
-  url: ["/shop.Reviews/List"]
-  access: [POST]
----
-anchor: /v2/projects/shop/groups/prod/services/reviews/routes/canary
-spec:
-  split:
-    - {weight: 90, version: {labels: {version: v1}}}
-    - {weight: 10, version: {labels: {version: v2}}}
+  clients: [{name: web, allow: [POST /shop.Reviews/List]}]
+  routes:
+  - name: canary
+    split: [{weight: 90, version: {labels: {version: v1}}}, {weight: 10, version: {labels: {version: v2}}}]

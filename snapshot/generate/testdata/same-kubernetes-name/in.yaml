@@ -1,36 +1,41 @@
 # Two groups each have a service shop/reviews, on different clusters. Where one runs,
 # calls to shop/reviews must reach it, even if they come from a client of the other.
-anchor: /v2/cluster-providers/edge/clusters/a
-spec:
-  gateways:
-    - {name: eastwestgateway, role: eastwest, addresses: [192.0.2.10]}
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: a}
+spec: {gateways: [{name: eastwestgateway, role: eastwest, addresses: [192.0.2.10]}]}
 ---
-anchor: /v2/cluster-providers/edge/clusters/b
-spec:
-  gateways:
-    - {name: eastwestgateway, role: eastwest, addresses: [192.0.2.20]}
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: b}
+spec: {gateways: [{name: eastwestgateway, role: eastwest, addresses: [192.0.2.20]}]}
 ---
-anchor: /v2/projects/shop/groups/one
+apiVersion: meshwright.io/v1
+kind: Group
+metadata: {name: one, project: shop}
 spec:
-  namespace: shop
+  apps: {reviews: {labels: {app: reviews}, serviceAccount: "*"}}
+  placements: [{apps: [reviews], clusters: [a]}]
+---
+apiVersion: meshwright.io/v1
+kind: Service
+metadata: {name: reviews, project: shop, group: one}
+spec: {port: 9080, protocol: HTTP, globalName: reviews-one.mesh.internal}
+---
+apiVersion: meshwright.io/v1
+kind: Group
+metadata: {name: two, project: shop}
+spec:
+  apps: {reviews: {labels: {app: reviews}, serviceAccount: "*"}, web: {labels: {app: web}, serviceAccount: "*"}}
   placements:
-    - app: reviews
-      clusters: [{clusterProvider: edge, cluster: a}]
+  - {apps: [reviews], clusters: [b]}
+  - {apps: [web], clusters: [a]}
 ---
-anchor: /v2/projects/shop/groups/one/services/reviews
-spec: {app: reviews, labels: {app: reviews}, serviceName: reviews, port: 9080, protocol: HTTP, globalName: reviews-one.mesh.internal}
----
-anchor: /v2/projects/shop/groups/two
+apiVersion: meshwright.io/v1
+kind: Service
+metadata: {name: reviews, project: shop, group: two}
 spec:
-  namespace: shop
-  placements:
-    - app: reviews
-      clusters: [{clusterProvider: edge, cluster: b}]
-    - app: web
-      clusters: [{clusterProvider: edge, cluster: a}]
----
-anchor: /v2/projects/shop/groups/two/services/reviews
-spec: {app: reviews, labels: {app: reviews}, serviceName: reviews, port: 9080, protocol: HTTP, globalName: reviews-two.mesh.internal}
----
-anchor: /v2/projects/shop/groups/two/services/reviews/clients/web
-spec: {app: web, labels: {app: web}, namespaces: [], cidrs: []}
+  port: 9080
+  protocol: HTTP
+  globalName: reviews-two.mesh.internal
+  clients: [web]

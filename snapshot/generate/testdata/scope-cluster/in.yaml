@@ -1,75 +1,54 @@
 # The till on b reaches neither service. The kiosk runs only there, so a admits neither its identity nor its addresses.
-anchor: /v2/cluster-providers/edge/clusters/a
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: a}
 spec:
   network: a
   trustDomain: a.example
   gateways:
-    - {name: eastwestgateway, role: eastwest, addresses: [192.0.2.1]}
-    - {name: ingressgateway, role: ingress, addresses: [198.51.100.1]}
+  - {name: eastwestgateway, role: eastwest, addresses: [192.0.2.1]}
+  - {name: ingressgateway, role: ingress, addresses: [198.51.100.1]}
 ---
-anchor: /v2/cluster-providers/edge/clusters/b
-spec:
-  network: b
-  trustDomain: b.example
-  gateways:
-    - {name: eastwestgateway, role: eastwest, addresses: [192.0.2.2]}
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: b}
+spec: {network: b, trustDomain: b.example, gateways: [{name: eastwestgateway, role: eastwest, addresses: [192.0.2.2]}]}
 ---
-anchor: /v2/projects/retail/groups/prod
+apiVersion: meshwright.io/v1
+kind: Group
+metadata: {name: prod, project: retail}
 spec:
   namespace: shop
   sidecarScope: true
-  serviceAccounts: {printer: printer, scale: scale, till: till, kiosk: kiosk}
+  apps:
+    printer: {labels: {app: printer}}
+    scale: {labels: {app: scale}}
+    till: {labels: {app: till}}
+    kiosk: {labels: {app: kiosk}}
   placements:
-    - {app: printer, clusters: [{clusterProvider: edge, cluster: a}]}
-    - {app: scale, clusters: [{clusterProvider: edge, cluster: a}]}
-    - {app: till, clusters: [{clusterProvider: edge, cluster: a}, {clusterProvider: edge, cluster: b}]}
-    - {app: kiosk, clusters: [{clusterProvider: edge, cluster: b}]}
+  - {apps: [printer, scale], clusters: [a]}
+  - {apps: [till], clusters: [a, b]}
+  - {apps: [kiosk], clusters: [b]}
 ---
-anchor: /v2/projects/retail/groups/prod/services/printer
+apiVersion: meshwright.io/v1
+kind: Service
+metadata: {name: printer, project: retail, group: prod}
 spec:
-  app: printer
-  labels: {app: printer}
-  serviceName: printer
   port: 8080
   targetPort: 8080
   protocol: HTTP
   scope: cluster
+  clients: [till, kiosk]
 ---
-anchor: /v2/projects/retail/groups/prod/services/printer/clients/till
+apiVersion: meshwright.io/v1
+kind: Service
+metadata: {name: scale, project: retail, group: prod}
 spec:
-  app: till
-  labels: {app: till}
-  namespaces: []
-  cidrs: []
----
-anchor: /v2/projects/retail/groups/prod/services/printer/clients/kiosk
-spec:
-  app: kiosk
-  labels: {app: kiosk}
-  namespaces: []
-  cidrs: []
----
-anchor: /v2/projects/retail/groups/prod/services/scale
-spec:
-  app: scale
-  labels: {app: scale}
-  serviceName: scale
   port: 8080
   targetPort: 8080
   protocol: HTTP
   scope: cluster
   serviceMesh: none
----
-anchor: /v2/projects/retail/groups/prod/services/scale/clients/till
-spec:
-  app: till
-  labels: {app: till}
-  namespaces: []
-  cidrs: []
----
-anchor: /v2/projects/retail/groups/prod/services/scale/clients/kiosk
-spec:
-  app: kiosk
-  labels: {app: kiosk}
-  namespaces: []
-  cidrs: [10.2.0.0/16]
+  clients:
+  - till
+  - {name: kiosk, cidrs: [10.2.0.0/16]}

@@ -1,50 +1,55 @@
-anchor: /v2/cluster-providers/edge/clusters/a
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: a}
 spec:
   network: net-a
   region: eu
   zone: eu-1
   gateways:
-    - {name: eastwestgateway, role: eastwest, addresses: [192.0.2.10]}
-    - {name: istio-ingressgateway, role: ingress, namespace: istio-ingress, addresses: [203.0.113.10]}
+  - {name: eastwestgateway, role: eastwest, addresses: [192.0.2.10]}
+  - {name: istio-ingressgateway, role: ingress, namespace: istio-ingress, addresses: [203.0.113.10]}
 ---
-anchor: /v2/cluster-providers/edge/clusters/b
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: b}
 spec:
   network: net-b
   region: us
   zone: us-1
-  gateways:
-    - {name: eastwestgateway, role: eastwest, addresses: [192.0.2.20]}
+  gateways: [{name: eastwestgateway, role: eastwest, addresses: [192.0.2.20]}]
 ---
-anchor: /v2/projects/shop/groups/prod
+apiVersion: meshwright.io/v1
+kind: Group
+metadata: {name: prod, project: shop}
 spec:
-  namespace: shop
+  apps:
+    dns: {labels: {app: dns}, serviceAccount: "*"}
+    front: {labels: {app: front}, serviceAccount: "*"}
+    job: {labels: {app: job}, serviceAccount: "*"}
   placements:
-    - {app: dns, clusters: [{clusterProvider: edge, cluster: a}]}
-    - {app: front, clusters: [{clusterProvider: edge, cluster: b}]}
-    - {app: job, clusters: [{clusterProvider: edge, cluster: a}]}
+  - {apps: [dns], clusters: [a]}
+  - {apps: [front], clusters: [b]}
+  - {apps: [job], clusters: [a]}
 ---
-anchor: /v2/projects/shop/groups/prod/services/tcp
+apiVersion: meshwright.io/v1
+kind: Service
+metadata: {name: tcp, project: shop, group: prod}
 spec:
   app: dns
-  labels: {app: dns}
   serviceName: dns
   port: 53
-  protocol: TCP
   targetPort: 5353
   serviceMesh: none
+  clients: [front]
 ---
-anchor: /v2/projects/shop/groups/prod/services/udp
+apiVersion: meshwright.io/v1
+kind: Service
+metadata: {name: udp, project: shop, group: prod}
 spec:
   app: dns
-  labels: {app: dns}
   serviceName: dns
   port: 53
   protocol: UDP
   targetPort: 5353
   serviceMesh: none
----
-anchor: /v2/projects/shop/groups/prod/services/tcp/clients/front
-spec: {app: front, labels: {app: front}, namespaces: [], cidrs: []}
----
-anchor: /v2/projects/shop/groups/prod/services/udp/clients/job
-spec: {app: job, labels: {app: job}, namespaces: [], cidrs: []}
+  clients: [job]

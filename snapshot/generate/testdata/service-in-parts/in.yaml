@@ -1,71 +1,70 @@
-anchor: /v2/cluster-providers/edge/clusters/a
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: a}
 spec:
   network: net-a
   region: eu
   zone: eu-1
   gateways:
-    - {name: eastwestgateway, role: eastwest, addresses: [192.0.2.10]}
-    - {name: istio-ingressgateway, role: ingress, namespace: istio-ingress, addresses: [203.0.113.10]}
+  - {name: eastwestgateway, role: eastwest, addresses: [192.0.2.10]}
+  - {name: istio-ingressgateway, role: ingress, namespace: istio-ingress, addresses: [203.0.113.10]}
 ---
-anchor: /v2/cluster-providers/edge/clusters/b
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: b}
 spec:
   network: net-b
   region: us
   zone: us-1
-  gateways:
-    - {name: eastwestgateway, role: eastwest, addresses: [192.0.2.20]}
+  gateways: [{name: eastwestgateway, role: eastwest, addresses: [192.0.2.20]}]
 ---
-anchor: /v2/projects/shop/groups/prod
+apiVersion: meshwright.io/v1
+kind: Group
+metadata: {name: prod, project: shop}
 spec:
-  namespace: shop
+  apps:
+    cart: {labels: {app: cart}, serviceAccount: "*"}
+    front: {labels: {app: front}, serviceAccount: "*"}
+    batch: {labels: {app: batch}, serviceAccount: "*"}
+    job: {labels: {app: job}, serviceAccount: "*"}
   placements:
-    - {app: cart, clusters: [{clusterProvider: edge, cluster: a}]}
-    - {app: front, clusters: [{clusterProvider: edge, cluster: b}]}
-    - {app: batch, clusters: [{clusterProvider: edge, cluster: b}]}
-    - {app: job, clusters: [{clusterProvider: edge, cluster: a}]}
+  - {apps: [cart], clusters: [a]}
+  - {apps: [front, batch], clusters: [b]}
+  - {apps: [job], clusters: [a]}
 ---
-anchor: /v2/projects/shop/groups/prod/services/web
+apiVersion: meshwright.io/v1
+kind: Service
+metadata: {name: web, project: shop, group: prod}
 spec:
   app: cart
-  labels: {app: cart}
   serviceName: cart
   port: 80
   protocol: HTTP
   targetPort: 8080
   trafficPolicy: {loadBalancing: {type: LEAST_REQUEST}}
+  clients: [front]
+  routes:
+  - name: canary
+    match: [{path: {prefix: /new}, clients: [front]}]
+    split: [{weight: 100, version: {labels: {version: v2}}}]
 ---
-anchor: /v2/projects/shop/groups/prod/services/db
+apiVersion: meshwright.io/v1
+kind: Service
+metadata: {name: db, project: shop, group: prod}
 spec:
   app: cart
-  labels: {app: cart}
   serviceName: cart
   port: 5432
   protocol: TCP
   ports: [{port: 80, protocol: HTTP, targetPort: 8080}]
   trafficPolicy: {circuitBreaking: {maxConnections: 9}}
   jwt: [{issuer: staff, jwksUri: "https://staff.example/keys"}]
+  clients:
+  - batch
+  - {name: front, app: job}
+  routes: [{name: slow, timeout: 7s}]
 ---
-anchor: /v2/projects/shop/groups/prod/services/metrics
-spec:
-  app: cart
-  labels: {app: cart}
-  serviceName: cart
-  port: 9090
-  protocol: HTTP
-  authorization: open
-  management: {tlsType: NONE}
----
-anchor: /v2/projects/shop/groups/prod/services/web/clients/front
-spec: {app: front, labels: {app: front}, namespaces: [], cidrs: []}
----
-anchor: /v2/projects/shop/groups/prod/services/db/clients/batch
-spec: {app: batch, labels: {app: batch}, namespaces: [], cidrs: []}
----
-anchor: /v2/projects/shop/groups/prod/services/db/clients/front
-spec: {app: job, labels: {app: job}, namespaces: [], cidrs: []}
----
-anchor: /v2/projects/shop/groups/prod/services/web/routes/canary
-spec: {match: [{path: {prefix: /new}, clients: [front]}], split: [{weight: 100, version: {labels: {version: v2}}}]}
----
-anchor: /v2/projects/shop/groups/prod/services/db/routes/slow
-spec: {timeout: 7s}
+apiVersion: meshwright.io/v1
+kind: Service
+metadata: {name: metrics, project: shop, group: prod}
+spec: {app: cart, serviceName: cart, port: 9090, protocol: HTTP, authorization: open, management: {tlsType: NONE}}

@@ -1,49 +1,34 @@
-anchor: /v2/cluster-providers/edge/clusters/a
+# This is what remains of a service with two documents after the document with the clients has been deleted.
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: a}
 spec:
   network: net-a
   region: eu
   zone: eu-1
   gateways:
-    - {name: eastwestgateway, role: eastwest, addresses: [192.0.2.10]}
-    - {name: istio-ingressgateway, role: ingress, namespace: istio-ingress, addresses: [203.0.113.10]}
+  - {name: eastwestgateway, role: eastwest, addresses: [192.0.2.10]}
+  - {name: istio-ingressgateway, role: ingress, namespace: istio-ingress, addresses: [203.0.113.10]}
 ---
-anchor: /v2/cluster-providers/edge/clusters/b
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: b}
 spec:
   network: net-b
   region: us
   zone: us-1
-  gateways:
-    - {name: eastwestgateway, role: eastwest, addresses: [192.0.2.20]}
+  gateways: [{name: eastwestgateway, role: eastwest, addresses: [192.0.2.20]}]
 ---
-anchor: /v2/projects/shop/groups/prod
+apiVersion: meshwright.io/v1
+kind: Group
+metadata: {name: prod, project: shop}
 spec:
-  namespace: shop
+  apps: {cart: {labels: {app: cart}, serviceAccount: "*"}}
   placements:
-    - {app: cart, clusters: [{clusterProvider: edge, cluster: a}]}
-    - {app: front, clusters: [{clusterProvider: edge, cluster: b}]}
+  - {apps: [cart], clusters: [a]}
+  - {apps: [front], clusters: [b]}
 ---
-anchor: /v2/projects/shop/groups/prod/services/mesh
-spec:
-  app: cart
-  labels: {app: cart}
-  serviceName: cart
-  port: 80
-  protocol: HTTP
----
-anchor: /v2/projects/shop/groups/prod/services/plain
-spec:
-  app: cart
-  labels: {app: cart}
-  serviceName: cart
-  port: 80
-  protocol: HTTP
-  externalSupport: true
----
-anchor: /v2/projects/shop/groups/prod/services/mesh/clients/front
-spec: {app: front, labels: {app: front}, namespaces: [], cidrs: []}
----
-anchor: /v2/projects/shop/groups/prod/services/mesh/clients/front
-deleted: true
----
-anchor: /v2/projects/shop/groups/prod/services/mesh
-deleted: true
+apiVersion: meshwright.io/v1
+kind: Service
+metadata: {name: plain, project: shop, group: prod}
+spec: {app: cart, serviceName: cart, port: 80, protocol: HTTP, externalSupport: true}

@@ -1,49 +1,52 @@
-anchor: /v2/cluster-providers/edge/clusters/a
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: a}
 spec:
   network: net-a
   region: eu
   zone: eu-1
   gateways:
-    - {name: eastwestgateway, role: eastwest, addresses: [192.0.2.10]}
-    - {name: istio-ingressgateway, role: ingress, namespace: istio-ingress, addresses: [203.0.113.10]}
+  - {name: eastwestgateway, role: eastwest, addresses: [192.0.2.10]}
+  - {name: istio-ingressgateway, role: ingress, namespace: istio-ingress, addresses: [203.0.113.10]}
 ---
-anchor: /v2/cluster-providers/edge/clusters/b
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: b}
 spec:
   network: net-b
   region: us
   zone: us-1
-  gateways:
-    - {name: eastwestgateway, role: eastwest, addresses: [192.0.2.20]}
+  gateways: [{name: eastwestgateway, role: eastwest, addresses: [192.0.2.20]}]
 ---
-anchor: /v2/projects/shop/groups/prod
+apiVersion: meshwright.io/v1
+kind: Group
+metadata: {name: prod, project: shop}
 spec:
-  namespace: shop
-  placements:
-    - {app: cart, clusters: [{clusterProvider: edge, cluster: a}]}
-    - {app: front, clusters: [{clusterProvider: edge, cluster: a}]}
-    - {app: back, clusters: [{clusterProvider: edge, cluster: a}]}
+  apps:
+    cart: {labels: {app: cart}, serviceAccount: "*"}
+    front: {labels: {app: front}, serviceAccount: "*"}
+    back: {labels: {app: back}, serviceAccount: "*"}
+  placements: [{apps: [cart, front, back], clusters: [a]}]
 ---
-anchor: /v2/projects/shop/groups/prod/services/one
+apiVersion: meshwright.io/v1
+kind: Service
+metadata: {name: one, project: shop, group: prod}
 spec:
   app: cart
-  labels: {app: cart}
   serviceName: cart
   port: 80
   protocol: HTTP
   externalSupport: true
+  clients: [front]
 ---
-anchor: /v2/projects/shop/groups/prod/services/two
+apiVersion: meshwright.io/v1
+kind: Service
+metadata: {name: two, project: shop, group: prod}
 spec:
   app: cart
-  labels: {app: cart}
   serviceName: cart
   port: 80
   protocol: HTTP
   externalSupport: true
   ports: [{port: 5432, protocol: TCP}]
----
-anchor: /v2/projects/shop/groups/prod/services/one/clients/front
-spec: {app: front, labels: {app: front}, namespaces: [], cidrs: []}
----
-anchor: /v2/projects/shop/groups/prod/services/two/clients/back
-spec: {app: back, labels: {app: back}, namespaces: [], cidrs: []}
+  clients: [back]

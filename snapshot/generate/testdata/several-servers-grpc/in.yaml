@@ -1,35 +1,32 @@
-anchor: /v2/cluster-providers/edge/clusters/a
-spec:
-  region: eu
-  zone: eu-1
-  gateways: [{name: eastwestgateway, role: eastwest, addresses: [192.0.2.10]}]
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: a}
+spec: {region: eu, zone: eu-1, gateways: [{name: eastwestgateway, role: eastwest, addresses: [192.0.2.10]}]}
 ---
-anchor: /v2/cluster-providers/edge/clusters/b
-spec:
-  region: us
-  zone: us-1
-  gateways: [{name: eastwestgateway, role: eastwest, addresses: [192.0.2.20]}]
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: b}
+spec: {region: us, zone: us-1, gateways: [{name: eastwestgateway, role: eastwest, addresses: [192.0.2.20]}]}
 ---
-anchor: /v2/cluster-providers/edge/clusters/c
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: c}
 spec: {region: asia, zone: asia-1}
 ---
-anchor: /v2/projects/shop/groups/prod
+apiVersion: meshwright.io/v1
+kind: Group
+metadata: {name: prod, project: shop}
 spec:
-  namespace: shop
+  apps: {reviews: {labels: {app: reviews}, serviceAccount: "*"}, web: {labels: {app: web}, serviceAccount: "*"}}
   placements:
-    - app: reviews
-      clusters: [{clusterProvider: edge, cluster: a}, {clusterProvider: edge, cluster: b}]
-    - app: web
-      clusters: [{clusterProvider: edge, cluster: c}]
+  - {apps: [reviews], clusters: [a, b]}
+  - {apps: [web], clusters: [c]}
 ---
-anchor: /v2/projects/shop/groups/prod/services/reviews
+apiVersion: meshwright.io/v1
+kind: Service
+metadata: {name: reviews, project: shop, group: prod}
 spec:
-  app: reviews
-  labels: {app: reviews}
-  serviceName: reviews
   port: 9080
   protocol: GRPC
   trafficPolicy: {locality: {failover: [{from: asia, to: eu}]}}
----
-anchor: /v2/projects/shop/groups/prod/services/reviews/clients/web
-spec: {app: web, labels: {app: web}, namespaces: [], cidrs: []}
+  clients: [web]

@@ -1,19 +1,25 @@
 # An open service has the same pods as one that limits its callers.
-anchor: /v2/cluster-providers/edge/clusters/a
-spec: {}
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: a}
 ---
-anchor: /v2/projects/shop/groups/prod
+apiVersion: meshwright.io/v1
+kind: Group
+metadata: {name: prod, project: shop}
 spec:
-  namespace: shop
-  placements:
-    - app: web
-      clusters: [{clusterProvider: edge, cluster: a}]
+  apps: {web: {serviceAccount: "*"}}
+  placements: [{apps: [web], clusters: [a]}]
 ---
-anchor: /v2/projects/shop/groups/prod/services/web
-spec: {app: web, labels: {app: web}, serviceName: web, port: 80, protocol: HTTP, authorization: clients}
+apiVersion: meshwright.io/v1
+kind: Service
+metadata: {name: web, project: shop, group: prod}
+spec:
+  labels: {app: web}
+  port: 80
+  protocol: HTTP
+  clients: [{name: front, app: web, labels: {app: front}, serviceAccount: front}]
 ---
-anchor: /v2/projects/shop/groups/prod/services/web/clients/front
-spec: {app: web, labels: {app: front}, namespaces: [], cidrs: [], serviceAccount: front}
----
-anchor: /v2/projects/shop/groups/prod/services/other
-spec: {app: web, labels: {app: web}, serviceName: other, port: 81, protocol: HTTP, authorization: open}
+apiVersion: meshwright.io/v1
+kind: Service
+metadata: {name: other, project: shop, group: prod}
+spec: {app: web, labels: {app: web}, port: 81, protocol: HTTP, authorization: open}

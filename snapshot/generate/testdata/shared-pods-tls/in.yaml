@@ -1,27 +1,32 @@
 # Two services have the same pods and differ in mutual TLS. Each keeps its mode on its
 # own ports.
-anchor: /v2/cluster-providers/edge/clusters/a
-spec: {}
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: a}
 ---
-anchor: /v2/projects/shop/groups/prod
+apiVersion: meshwright.io/v1
+kind: Group
+metadata: {name: prod, project: shop}
 spec:
-  namespace: shop
-  placements:
-    - app: web
-      clusters: [{clusterProvider: edge, cluster: a}]
+  apps: {web: {labels: {app: web}, serviceAccount: "*"}}
+  placements: [{apps: [web], clusters: [a]}]
 ---
-anchor: /v2/projects/shop/groups/prod/services/web
-spec: {app: web, labels: {app: web}, serviceName: web, port: 80, targetPort: 8080, protocol: HTTP}
+apiVersion: meshwright.io/v1
+kind: Service
+metadata: {name: web, project: shop, group: prod}
+spec: {port: 80, targetPort: 8080, protocol: HTTP}
 ---
-anchor: /v2/projects/shop/groups/prod/services/probe
+apiVersion: meshwright.io/v1
+kind: Service
+metadata: {name: probe, project: shop, group: prod}
 spec:
   app: web
-  labels: {app: web}
-  serviceName: probe
   port: 9000
   protocol: TCP
   ports: [{port: 81, protocol: HTTP, targetPort: 8080}]
   management: {tlsType: NONE}
 ---
-anchor: /v2/projects/shop/groups/prod/services/old
-spec: {app: web, labels: {app: web}, serviceName: old, port: 7000, protocol: TCP, serviceMesh: none}
+apiVersion: meshwright.io/v1
+kind: Service
+metadata: {name: old, project: shop, group: prod}
+spec: {app: web, port: 7000, serviceMesh: none}

@@ -1,58 +1,39 @@
 # Two services have the same pods. Clients of one may not call the ports of the other.
 # The ports of the service with mutual TLS accept nothing else.
-anchor: /v2/cluster-providers/edge/clusters/a
-spec: {}
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: a}
 ---
-anchor: /v2/projects/shop/groups/prod
+apiVersion: meshwright.io/v1
+kind: Group
+metadata: {name: prod, project: shop}
 spec:
-  namespace: shop
-  placements:
-    - app: catalog
-      clusters: [{clusterProvider: edge, cluster: a}]
-    - app: web
-      clusters: [{clusterProvider: edge, cluster: a}]
-  serviceAccounts: {web: web}
+  apps: {catalog: {labels: {app: catalog}, serviceAccount: "*"}, web: {labels: {app: web}}}
+  placements: [{apps: [catalog, web], clusters: [a]}]
 ---
-anchor: /v2/projects/shop/groups/prod/services/catalog
+apiVersion: meshwright.io/v1
+kind: Service
+metadata: {name: catalog, project: shop, group: prod}
 spec:
-  app: catalog
-  labels: {app: catalog}
-  serviceName: catalog
   port: 80
   targetPort: 8080
   protocol: HTTP
+  clients: [{name: web, allow: [GET /items], deny: ["* /drafts/*"]}]
 ---
-anchor: /v2/projects/shop/groups/prod/services/catalog/clients/web
-spec: {app: web, labels: {app: web}, namespaces: [], cidrs: []}
----
-anchor: /v2/projects/shop/groups/prod/services/catalog/clients/web/access-points/read
-spec: {action: ALLOW, url: ["/items"], access: [GET]}
----
-anchor: /v2/projects/shop/groups/prod/services/catalog/clients/web/access-points/no-drafts
-spec: {action: DENY, url: ["/drafts/*"], access: ["*"]}
----
-anchor: /v2/projects/ops/groups/watch~v1~prod
+apiVersion: meshwright.io/v1
+kind: Group
+metadata: {name: watch~v1~prod, project: ops}
 spec:
   namespace: shop
-  placements:
-    - app: metrics
-      clusters: [{clusterProvider: edge, cluster: a}]
-    - app: scraper
-      clusters: [{clusterProvider: edge, cluster: a}]
-  serviceAccounts: {scraper: scraper}
+  apps: {metrics: {labels: {app: catalog}, serviceAccount: "*"}, scraper: {labels: {app: scraper}}}
+  placements: [{apps: [metrics, scraper], clusters: [a]}]
 ---
-anchor: /v2/projects/ops/groups/watch~v1~prod/services/metrics
+apiVersion: meshwright.io/v1
+kind: Service
+metadata: {name: metrics, project: ops, group: watch~v1~prod}
 spec:
-  app: metrics
-  labels: {app: catalog}
   serviceName: catalog-metrics
   port: 9090
   protocol: HTTP
-  authorization: clients
   management: {tlsType: NONE}
----
-anchor: /v2/projects/ops/groups/watch~v1~prod/services/metrics/clients/scraper
-spec: {app: scraper, labels: {app: scraper}, namespaces: [], cidrs: []}
----
-anchor: /v2/projects/ops/groups/watch~v1~prod/services/metrics/clients/scraper/access-points/wrong-port
-spec: {action: DENY, url: [], access: ["*"], ports: [8080]}
+  clients: [{name: scraper, deny: [{ports: [8080]}]}]

@@ -1,37 +1,25 @@
-anchor: /v2/cluster-providers/edge/clusters/a
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: a}
 spec:
   network: net-a
   region: eu
   zone: eu-a
-  gateways:
-    - name: eastwestgateway
-      role: eastwest
-      addresses: [192.0.2.10]
+  gateways: [{name: eastwestgateway, role: eastwest, addresses: [192.0.2.10]}]
 ---
-anchor: /v2/projects/shop/groups/prod
+apiVersion: meshwright.io/v1
+kind: Group
+metadata: {name: prod, project: shop}
 spec:
   namespace: istio-system
   sidecarScope: true
-  placements:
-    - app: web
-      clusters:
-        - {clusterProvider: edge, cluster: a}
-    - app: catalog
-      clusters:
-        - {clusterProvider: edge, cluster: a}
+  apps: {web: {labels: {app: web}}, catalog: {labels: {app: catalog}, serviceAccount: "*"}}
+  placements: [{apps: [web, catalog], clusters: [a]}]
 ---
-anchor: /v2/projects/shop/groups/prod/services/catalog
+apiVersion: meshwright.io/v1
+kind: Service
+metadata: {name: catalog, project: shop, group: prod}
 spec:
-  app: catalog
-  labels: {app: catalog}
-  serviceName: catalog
   port: 80
   protocol: HTTP
----
-anchor: /v2/projects/shop/groups/prod/services/catalog/clients/web
-spec:
-  app: web
-  labels: {app: web}
-  namespaces: []
-  cidrs: []
-  serviceAccount: web
+  clients: [web]

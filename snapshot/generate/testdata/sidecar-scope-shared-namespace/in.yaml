@@ -1,91 +1,58 @@
-anchor: /v2/cluster-providers/edge/clusters/a
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: a}
 spec:
   network: net-a
   region: eu
   zone: eu-a
-  gateways:
-    - name: eastwestgateway
-      role: eastwest
-      addresses: [192.0.2.10]
+  gateways: [{name: eastwestgateway, role: eastwest, addresses: [192.0.2.10]}]
 ---
-anchor: /v2/projects/shop/groups/batch
+apiVersion: meshwright.io/v1
+kind: Group
+metadata: {name: batch, project: shop}
 spec:
-  namespace: shop
-  placements:
-    - app: job
-      clusters:
-        - {clusterProvider: edge, cluster: a}
+  apps: {job: {labels: {app: job}}}
+  placements: [{apps: [job], clusters: [a]}]
 ---
-anchor: /v2/projects/shop/groups/prod
+apiVersion: meshwright.io/v1
+kind: Group
+metadata: {name: prod, project: shop}
 spec:
-  namespace: shop
   sidecarScope: true
-  placements:
-    - app: web
-      clusters:
-        - {clusterProvider: edge, cluster: a}
-    - app: catalog
-      clusters:
-        - {clusterProvider: edge, cluster: a}
+  apps: {catalog: {labels: {app: catalog}, serviceAccount: "*"}}
+  placements: [{apps: [web, catalog], clusters: [a]}]
 ---
-anchor: /v2/projects/shop/groups/tools
+apiVersion: meshwright.io/v1
+kind: Group
+metadata: {name: tools, project: shop}
 spec:
   namespace: tools
-  placements:
-    - app: probe
-      clusters:
-        - {clusterProvider: edge, cluster: a}
-    - app: metrics
-      clusters:
-        - {clusterProvider: edge, cluster: a}
+  apps: {probe: {labels: {app: probe}}, metrics: {labels: {app: metrics}, serviceAccount: "*"}}
+  placements: [{apps: [probe, metrics], clusters: [a]}]
 ---
-anchor: /v2/projects/shop/groups/prod/services/catalog
+apiVersion: meshwright.io/v1
+kind: Service
+metadata: {name: catalog, project: shop, group: prod}
 spec:
-  app: catalog
-  labels: {app: catalog}
-  serviceName: catalog
   port: 80
   protocol: HTTP
+  clients:
+  - {name: job, group: batch}
+  - {name: probe, group: tools}
 ---
-anchor: /v2/projects/shop/groups/prod/services/catalog/clients/job
+apiVersion: meshwright.io/v1
+kind: Service
+metadata: {name: metrics, project: shop, group: tools}
 spec:
-  app: job
-  labels: {app: job}
-  namespaces: []
-  cidrs: []
-  serviceAccount: job
-  group: {project: shop, group: batch}
----
-anchor: /v2/projects/shop/groups/prod/services/catalog/clients/probe
-spec:
-  app: probe
-  labels: {app: probe}
-  namespaces: []
-  cidrs: []
-  serviceAccount: probe
-  group: {project: shop, group: tools}
----
-anchor: /v2/projects/shop/groups/tools/services/metrics
-spec:
-  app: metrics
-  labels: {app: metrics}
-  serviceName: metrics
   port: 80
   protocol: HTTP
+  clients: [{name: probe, namespaces: [shop]}]
 ---
-anchor: /v2/projects/shop/groups/tools/services/metrics/clients/probe
+apiVersion: meshwright.io/v1
+kind: IstioResource
+metadata: {name: mail, project: shop, group: tools}
 spec:
-  app: probe
-  labels: {app: probe}
-  namespaces: [shop]
-  cidrs: []
-  serviceAccount: probe
----
-anchor: /v2/projects/shop/groups/tools/istio-resources/mail
-spec:
-  clusters:
-    clusters:
-      - {clusterProvider: edge, cluster: a}
+  clusters: [a]
   resource:
     apiVersion: networking.istio.io/v1
     kind: ServiceEntry

@@ -1,105 +1,67 @@
-anchor: /v2/cluster-providers/edge/clusters/a
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: a}
 spec:
   network: net-a
   region: eu
   zone: eu-a
-  gateways:
-    - name: eastwestgateway
-      role: eastwest
-      addresses: [192.0.2.10]
+  gateways: [{name: eastwestgateway, role: eastwest, addresses: [192.0.2.10]}]
 ---
-anchor: /v2/cluster-providers/edge/clusters/b
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: b}
 spec:
   network: net-b
   region: eu
   zone: eu-b
-  gateways:
-    - name: eastwestgateway
-      role: eastwest
-      addresses: [192.0.2.20]
+  gateways: [{name: eastwestgateway, role: eastwest, addresses: [192.0.2.20]}]
   istio: {rootNamespace: istio-config}
 ---
-anchor: /v2/projects/shop/groups/prod
+apiVersion: meshwright.io/v1
+kind: Group
+metadata: {name: prod, project: shop}
 spec:
-  namespace: shop
   sidecarScope: true
+  apps:
+    web: {labels: {app: web}}
+    catalog: {labels: {app: catalog}, serviceAccount: "*"}
+    reviews: {labels: {app: reviews}, serviceAccount: "*"}
   placements:
-    - app: web
-      clusters:
-        - {clusterProvider: edge, cluster: a}
-        - {clusterProvider: edge, cluster: b}
-    - app: catalog
-      clusters:
-        - {clusterProvider: edge, cluster: a}
-    - app: reviews
-      clusters:
-        - {clusterProvider: edge, cluster: a}
+  - {apps: [web], clusters: [a, b]}
+  - {apps: [catalog, reviews], clusters: [a]}
 ---
-anchor: /v2/projects/shop/groups/depot
+apiVersion: meshwright.io/v1
+kind: Group
+metadata: {name: depot, project: shop}
 spec:
   namespace: depot
-  placements:
-    - app: stock
-      clusters:
-        - {clusterProvider: edge, cluster: b}
-    - app: ledger
-      clusters:
-        - {clusterProvider: edge, cluster: b}
+  apps: {stock: {labels: {app: stock}, serviceAccount: "*"}, ledger: {labels: {app: ledger}, serviceAccount: "*"}}
+  placements: [{apps: [stock, ledger], clusters: [b]}]
 ---
-anchor: /v2/projects/shop/groups/prod/services/catalog
+apiVersion: meshwright.io/v1
+kind: Service
+metadata: {name: catalog, project: shop, group: prod}
 spec:
-  app: catalog
-  labels: {app: catalog}
-  serviceName: catalog
   port: 80
   protocol: HTTP
+  clients: [web]
 ---
-anchor: /v2/projects/shop/groups/prod/services/catalog/clients/web
-spec:
-  app: web
-  labels: {app: web}
-  namespaces: []
-  cidrs: []
-  serviceAccount: web
+apiVersion: meshwright.io/v1
+kind: Service
+metadata: {name: reviews, project: shop, group: prod}
+spec: {port: 80, protocol: HTTP}
 ---
-anchor: /v2/projects/shop/groups/prod/services/reviews
+apiVersion: meshwright.io/v1
+kind: Service
+metadata: {name: stock, project: shop, group: depot}
 spec:
-  app: reviews
-  labels: {app: reviews}
-  serviceName: reviews
   port: 80
   protocol: HTTP
+  clients: [{name: web, group: prod}]
 ---
-anchor: /v2/projects/shop/groups/depot/services/stock
+apiVersion: meshwright.io/v1
+kind: Service
+metadata: {name: ledger, project: shop, group: depot}
 spec:
-  app: stock
-  labels: {app: stock}
-  serviceName: stock
-  port: 80
-  protocol: HTTP
----
-anchor: /v2/projects/shop/groups/depot/services/stock/clients/web
-spec:
-  app: web
-  labels: {app: web}
-  namespaces: []
-  cidrs: []
-  serviceAccount: web
-  group: {project: shop, group: prod}
----
-anchor: /v2/projects/shop/groups/depot/services/ledger
-spec:
-  app: ledger
-  labels: {app: ledger}
-  serviceName: ledger
   port: 5432
-  protocol: TCP
----
-anchor: /v2/projects/shop/groups/depot/services/ledger/clients/web
-spec:
-  app: web
-  labels: {app: web}
-  namespaces: []
-  cidrs: []
-  serviceAccount: web
-  group: {project: shop, group: prod}
+  clients: [{name: web, group: prod}]

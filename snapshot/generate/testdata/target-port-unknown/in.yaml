@@ -1,41 +1,49 @@
 # The Services may map the ports that have no targetPort.
-anchor: /v2/cluster-providers/edge/clusters/a
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: a}
 spec: {network: net-a, gateways: [{name: istio-ingressgateway, role: ingress, addresses: [203.0.113.10]}]}
 ---
-anchor: /v2/projects/shop/groups/prod
+apiVersion: meshwright.io/v1
+kind: Group
+metadata: {name: prod, project: shop}
 spec:
-  namespace: shop
-  serviceAccounts: {web: web}
-  placements:
-    - {app: orders, clusters: [{clusterProvider: edge, cluster: a}]}
-    - {app: web, clusters: [{clusterProvider: edge, cluster: a}]}
+  apps: {orders: {serviceAccount: "*"}, web: {labels: {app: web}}}
+  placements: [{apps: [orders, web], clusters: [a]}]
 ---
-anchor: /v2/projects/shop/groups/prod/services/single
-spec: {app: orders, labels: {app: single}, serviceName: single, port: 80, protocol: HTTP, externalSupport: true, externalName: single.example.com}
+apiVersion: meshwright.io/v1
+kind: Service
+metadata: {name: single, project: shop, group: prod}
+spec:
+  app: orders
+  labels: {app: single}
+  port: 80
+  protocol: HTTP
+  externalSupport: true
+  externalName: single.example.com
+  clients: [{name: web, deny: [{methods: [DELETE], ports: [80]}]}]
 ---
-anchor: /v2/projects/shop/groups/prod/services/single/clients/web
-spec: {app: web, labels: {app: web}, namespaces: [], cidrs: []}
+apiVersion: meshwright.io/v1
+kind: Service
+metadata: {name: several, project: shop, group: prod}
+spec:
+  app: orders
+  labels: {app: several}
+  port: 80
+  protocol: HTTP
+  ports: [{port: 81, protocol: HTTP, targetPort: 8081}, {port: 82, protocol: TCP}]
+  clients:
+  - name: web
+    deny: [{name: no-delete, methods: [DELETE], ports: [80]}, {name: no-admin, paths: [/admin]}]
+    allow: [{name: feed, ports: [82]}]
 ---
-anchor: /v2/projects/shop/groups/prod/services/single/clients/web/access-points/no-delete
-spec: {action: DENY, url: ['*'], access: [DELETE], ports: [80]}
----
-anchor: /v2/projects/shop/groups/prod/services/several
-spec: {app: orders, labels: {app: several}, serviceName: several, port: 80, protocol: HTTP, ports: [{port: 81, protocol: HTTP, targetPort: 8081}, {port: 82, protocol: TCP}]}
----
-anchor: /v2/projects/shop/groups/prod/services/several/clients/web
-spec: {app: web, labels: {app: web}, namespaces: [], cidrs: []}
----
-anchor: /v2/projects/shop/groups/prod/services/several/clients/web/access-points/no-delete
-spec: {action: DENY, url: ['*'], access: [DELETE], ports: [80]}
----
-anchor: /v2/projects/shop/groups/prod/services/several/clients/web/access-points/no-admin
-spec: {action: DENY, url: [/admin], access: ['*']}
----
-anchor: /v2/projects/shop/groups/prod/services/several/clients/web/access-points/feed
-spec: {action: ALLOW, url: ['*'], access: ['*'], ports: [82]}
----
-anchor: /v2/projects/shop/groups/prod/services/plain
-spec: {app: orders, labels: {app: plain}, serviceName: plain, port: 80, protocol: HTTP, management: {sidecarProxy: 'no'}}
----
-anchor: /v2/projects/shop/groups/prod/services/plain/clients/web
-spec: {app: web, labels: {app: web}, namespaces: [], cidrs: []}
+apiVersion: meshwright.io/v1
+kind: Service
+metadata: {name: plain, project: shop, group: prod}
+spec:
+  app: orders
+  labels: {app: plain}
+  port: 80
+  protocol: HTTP
+  management: {sidecarProxy: "no"}
+  clients: [web]

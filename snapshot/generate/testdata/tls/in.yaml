@@ -1,45 +1,34 @@
-anchor: /v2/cluster-providers/edge/clusters/a
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: a}
 spec:
   network: net-a
   region: eu
   zone: eu-1
-  gateways:
-    - name: eastwestgateway
-      role: eastwest
-      addresses: [192.0.2.10]
+  gateways: [{name: eastwestgateway, role: eastwest, addresses: [192.0.2.10]}]
 ---
-anchor: /v2/cluster-providers/edge/clusters/b
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: b}
 spec:
   network: net-b
   region: us
   zone: us-1
-  gateways:
-    - name: eastwestgateway
-      role: eastwest
-      addresses: [192.0.2.20]
+  gateways: [{name: eastwestgateway, role: eastwest, addresses: [192.0.2.20]}]
 ---
-anchor: /v2/projects/shop/groups/prod
+apiVersion: meshwright.io/v1
+kind: Group
+metadata: {name: prod, project: shop}
 spec:
-  namespace: shop
+  apps: {vault: {labels: {app: vault}, serviceAccount: "*"}, web: {labels: {app: web}, serviceAccount: "*"}}
   placements:
-    - app: vault
-      clusters:
-        - {clusterProvider: edge, cluster: a}
-    - app: web
-      clusters:
-        - {clusterProvider: edge, cluster: b}
+  - {apps: [vault], clusters: [a]}
+  - {apps: [web], clusters: [b]}
 ---
-anchor: /v2/projects/shop/groups/prod/services/vault
+apiVersion: meshwright.io/v1
+kind: Service
+metadata: {name: vault, project: shop, group: prod}
 spec:
-  app: vault
-  labels: {app: vault}
-  serviceName: vault
   port: 8200
   protocol: TLS
----
-anchor: /v2/projects/shop/groups/prod/services/vault/clients/web
-spec:
-  app: web
-  labels: {app: web}
-  namespaces: []
-  cidrs: []
+  clients: [web]

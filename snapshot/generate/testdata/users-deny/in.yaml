@@ -1,64 +1,29 @@
-anchor: /v2/cluster-providers/edge/clusters/a
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: a}
 spec:
   network: net-a
   region: eu
   zone: eu-1
-  gateways:
-    - name: eastwestgateway
-      role: eastwest
-      addresses: [192.0.2.10]
+  gateways: [{name: eastwestgateway, role: eastwest, addresses: [192.0.2.10]}]
 ---
-anchor: /v2/projects/shop/groups/prod
+apiVersion: meshwright.io/v1
+kind: Group
+metadata: {name: prod, project: shop}
 spec:
-  namespace: shop
-  placements:
-    - app: reviews
-      clusters:
-        - {clusterProvider: edge, cluster: a}
-    - app: web
-      clusters:
-        - {clusterProvider: edge, cluster: a}
-  serviceAccounts:
-    web: web
+  apps: {reviews: {labels: {app: reviews}, serviceAccount: "*"}, web: {labels: {app: web}}}
+  placements: [{apps: [reviews, web], clusters: [a]}]
 ---
-anchor: /v2/projects/shop/groups/prod/services/reviews
+apiVersion: meshwright.io/v1
+kind: Service
+metadata: {name: reviews, project: shop, group: prod}
 spec:
-  app: reviews
-  labels: {app: reviews}
-  serviceName: reviews
   port: 80
   protocol: HTTP
-  jwt:
-    - issuer: https://login.example
-      jwksUri: https://login.example/keys
----
-anchor: /v2/projects/shop/groups/prod/services/reviews/clients/web
-spec:
-  app: web
-  labels: {app: web}
-  namespaces: []
-  cidrs: []
----
-anchor: /v2/projects/shop/groups/prod/services/reviews/clients/web/access-points/read
-spec:
-  action: ALLOW
-  url: []
-  access: [GET]
-  users:
-    - {issuer: "https://login.example"}
----
-anchor: /v2/projects/shop/groups/prod/services/reviews/clients/web/access-points/not-bob
-spec:
-  action: DENY
-  url: []
-  access: []
-  users:
-    - {issuer: "https://login.example", subjects: [bob]}
----
-anchor: /v2/projects/shop/groups/prod/services/reviews/clients/web/access-points/not-guests
-spec:
-  action: DENY
-  url: [/admin/*]
-  access: ["*"]
-  users:
-    - {issuer: "https://login.example", claims: {groups: [guest]}}
+  jwt: [{issuer: "https://login.example", jwksUri: "https://login.example/keys"}]
+  clients:
+  - name: web
+    allow: [{methods: [GET], users: [{issuer: "https://login.example"}]}]
+    deny:
+    - {users: [{issuer: "https://login.example", subjects: [bob]}]}
+    - {paths: [/admin/*], users: [{issuer: "https://login.example", claims: {groups: [guest]}}]}

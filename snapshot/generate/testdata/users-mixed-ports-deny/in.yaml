@@ -1,112 +1,36 @@
-anchor: /v2/cluster-providers/edge/clusters/a
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: a}
 spec:
   network: net-a
   region: eu
   zone: eu-1
-  gateways:
-    - name: eastwestgateway
-      role: eastwest
-      addresses: [192.0.2.10]
+  gateways: [{name: eastwestgateway, role: eastwest, addresses: [192.0.2.10]}]
 ---
-anchor: /v2/projects/shop/groups/prod
+apiVersion: meshwright.io/v1
+kind: Group
+metadata: {name: prod, project: shop}
 spec:
-  namespace: shop
-  placements:
-    - app: reviews
-      clusters:
-        - {clusterProvider: edge, cluster: a}
-    - app: everywhere
-      clusters:
-        - {clusterProvider: edge, cluster: a}
-    - app: http-port
-      clusters:
-        - {clusterProvider: edge, cluster: a}
-    - app: both-ports
-      clusters:
-        - {clusterProvider: edge, cluster: a}
-    - app: tcp-port
-      clusters:
-        - {clusterProvider: edge, cluster: a}
-  serviceAccounts:
-    everywhere: everywhere
-    http-port: http-port
-    both-ports: both-ports
-    tcp-port: tcp-port
+  apps:
+    reviews: {labels: {app: reviews}, serviceAccount: "*"}
+    everywhere: {labels: {app: everywhere}}
+    http-port: {labels: {app: http-port}}
+    both-ports: {labels: {app: both-ports}}
+    tcp-port: {labels: {app: tcp-port}}
+  placements: [{apps: [reviews, everywhere, http-port, both-ports, tcp-port], clusters: [a]}]
 ---
-anchor: /v2/projects/shop/groups/prod/services/reviews
+apiVersion: meshwright.io/v1
+kind: Service
+metadata: {name: reviews, project: shop, group: prod}
 spec:
-  app: reviews
-  labels: {app: reviews}
-  serviceName: reviews
   port: 80
   protocol: HTTP
   targetPort: 8080
-  ports:
-    - {name: tcp-data, port: 9000, protocol: TCP, targetPort: 19000}
-    - {name: tls-raw, port: 9443, protocol: TLS}
-  jwt:
-    - issuer: https://login.example
-      jwksUri: https://login.example/keys
----
-anchor: /v2/projects/shop/groups/prod/services/reviews/clients/everywhere
-spec:
-  app: everywhere
-  labels: {app: everywhere}
-  namespaces: []
-  cidrs: []
----
-anchor: /v2/projects/shop/groups/prod/services/reviews/clients/everywhere/access-points/d
-spec:
-  action: DENY
-  url: []
-  access: []
-  users:
-    - {issuer: "https://login.example", subjects: [alice]}
----
-anchor: /v2/projects/shop/groups/prod/services/reviews/clients/http-port
-spec:
-  app: http-port
-  labels: {app: http-port}
-  namespaces: []
-  cidrs: []
----
-anchor: /v2/projects/shop/groups/prod/services/reviews/clients/http-port/access-points/d
-spec:
-  action: DENY
-  url: []
-  access: []
-  ports: [80]
-  users:
-    - {issuer: "https://login.example", subjects: [alice]}
----
-anchor: /v2/projects/shop/groups/prod/services/reviews/clients/both-ports
-spec:
-  app: both-ports
-  labels: {app: both-ports}
-  namespaces: []
-  cidrs: []
----
-anchor: /v2/projects/shop/groups/prod/services/reviews/clients/both-ports/access-points/d
-spec:
-  action: DENY
-  url: []
-  access: []
-  ports: [80, 9000]
-  users:
-    - {issuer: "https://login.example", subjects: [alice]}
----
-anchor: /v2/projects/shop/groups/prod/services/reviews/clients/tcp-port
-spec:
-  app: tcp-port
-  labels: {app: tcp-port}
-  namespaces: []
-  cidrs: []
----
-anchor: /v2/projects/shop/groups/prod/services/reviews/clients/tcp-port/access-points/d
-spec:
-  action: DENY
-  url: []
-  access: []
-  ports: [9443]
-  users:
-    - {issuer: "https://login.example", subjects: [alice]}
+  ports: [{name: tcp-data, port: 9000, protocol: TCP, targetPort: 19000}, {name: tls-raw, port: 9443, protocol: TLS}]
+  jwt: [{issuer: "https://login.example", jwksUri: "https://login.example/keys"}]
+  clients:
+  - {name: everywhere, deny: [{name: d, users: [{issuer: "https://login.example", subjects: [alice]}]}]}
+  - {name: http-port, deny: [{name: d, ports: [80], users: [{issuer: "https://login.example", subjects: [alice]}]}]}
+  - name: both-ports
+    deny: [{name: d, ports: [80, 9000], users: [{issuer: "https://login.example", subjects: [alice]}]}]
+  - {name: tcp-port, deny: [{name: d, ports: [9443], users: [{issuer: "https://login.example", subjects: [alice]}]}]}

@@ -1,67 +1,37 @@
-anchor: /v2/cluster-providers/edge/clusters/a
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: a}
 spec:
   network: net-a
   region: eu
   zone: eu-1
-  gateways:
-    - name: eastwestgateway
-      role: eastwest
-      addresses: [192.0.2.10]
+  gateways: [{name: eastwestgateway, role: eastwest, addresses: [192.0.2.10]}]
 ---
-anchor: /v2/projects/shop/groups/prod
+apiVersion: meshwright.io/v1
+kind: Group
+metadata: {name: prod, project: shop}
 spec:
-  namespace: shop
-  placements:
-    - app: reviews
-      clusters:
-        - {clusterProvider: edge, cluster: a}
-    - app: web
-      clusters:
-        - {clusterProvider: edge, cluster: a}
-  serviceAccounts:
-    web: web
+  apps: {reviews: {labels: {app: reviews}, serviceAccount: "*"}, web: {labels: {app: web}}}
+  placements: [{apps: [reviews, web], clusters: [a]}]
 ---
-anchor: /v2/projects/shop/groups/prod/services/reviews
+apiVersion: meshwright.io/v1
+kind: Service
+metadata: {name: reviews, project: shop, group: prod}
 spec:
-  app: reviews
-  labels: {app: reviews}
-  serviceName: reviews
   port: 80
   protocol: HTTP
   jwt:
-    - issuer: https://login.example
-      jwksUri: https://login.example/keys
-    - issuer: https://partner.example/
-      jwksUri: https://partner.example/keys
----
-anchor: /v2/projects/shop/groups/prod/services/reviews/clients/web
-spec:
-  app: web
-  labels: {app: web}
-  namespaces: []
-  cidrs: [10.1.0.0/16]
----
-anchor: /v2/projects/shop/groups/prod/services/reviews/clients/web/access-points/any-user
-spec:
-  action: ALLOW
-  url: [/profile]
-  access: [GET]
-  users:
-    - {issuer: "https://login.example"}
----
-anchor: /v2/projects/shop/groups/prod/services/reviews/clients/web/access-points/plain
-spec:
-  action: ALLOW
-  url: [/public/*]
-  access: [GET]
----
-anchor: /v2/projects/shop/groups/prod/services/reviews/clients/web/access-points/several
-spec:
-  action: ALLOW
-  url: [/orders/*]
-  access: ["*"]
-  users:
-    - {issuer: "https://login.example", subjects: [bob, alice]}
-    - {issuer: "https://partner.example/", subjects: [carol]}
-    - {issuer: "https://login.example", claims: {groups: [staff, admin], "[realm_access][roles]": [shop]}}
-    - {issuer: "https://login.example", subjects: [tenant/dave]}
+  - {issuer: "https://login.example", jwksUri: "https://login.example/keys"}
+  - {issuer: "https://partner.example/", jwksUri: "https://partner.example/keys"}
+  clients:
+  - name: web
+    cidrs: [10.1.0.0/16]
+    allow:
+    - {methods: [GET], paths: [/profile], users: [{issuer: "https://login.example"}]}
+    - GET /public/*
+    - paths: [/orders/*]
+      users:
+      - {issuer: "https://login.example", subjects: [bob, alice]}
+      - {issuer: "https://partner.example/", subjects: [carol]}
+      - {issuer: "https://login.example", claims: {groups: [staff, admin], "[realm_access][roles]": [shop]}}
+      - {issuer: "https://login.example", subjects: [tenant/dave]}

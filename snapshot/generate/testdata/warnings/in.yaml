@@ -1,57 +1,46 @@
-anchor: /v2/cluster-providers/edge/clusters/a
-spec:
-  network: net-a
-  gateways:
-    - name: eastwestgateway
-      role: eastwest
-      addresses: [192.0.2.10]
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: a}
+spec: {network: net-a, gateways: [{name: eastwestgateway, role: eastwest, addresses: [192.0.2.10]}]}
 ---
-anchor: /v2/projects/shop/groups/prod
+apiVersion: meshwright.io/v1
+kind: Group
+metadata: {name: prod, project: shop}
 spec:
-  namespace: shop
-  placements:
-    - app: web
-      clusters:
-        - {clusterProvider: edge, cluster: a}
+  apps: {web: {labels: {app: web}, serviceAccount: "*"}}
+  placements: [{apps: [web], clusters: [a]}]
 ---
-anchor: /v2/projects/shop/groups/prod/services/served-nowhere
-spec:
-  app: nowhere
-  labels: {app: nowhere}
-  serviceName: nowhere
-  port: 80
-  protocol: HTTP
+apiVersion: meshwright.io/v1
+kind: Service
+metadata: {name: served-nowhere, project: shop, group: prod}
+spec: {app: nowhere, labels: {app: nowhere}, serviceName: nowhere, port: 80, protocol: HTTP}
 ---
-anchor: /v2/projects/shop/groups/prod/services/called-from-nowhere
+apiVersion: meshwright.io/v1
+kind: Service
+metadata: {name: called-from-nowhere, project: shop, group: prod}
 spec:
   app: web
-  labels: {app: web}
   serviceName: web
   port: 80
   protocol: HTTP
+  clients: [{name: nowhere, labels: {app: nowhere}}]
 ---
-anchor: /v2/projects/shop/groups/prod/services/called-from-nowhere/clients/nowhere
+apiVersion: meshwright.io/v1
+kind: IstioResource
+metadata: {name: for-no-cluster, project: shop, group: prod}
 spec:
-  app: nowhere
-  labels: {app: nowhere}
-  namespaces: []
-  cidrs: []
----
-anchor: /v2/projects/shop/groups/prod/istio-resources/for-no-cluster
-spec:
-  clusters:
-    selector:
-      matchLabels: {tier: none}
+  selector: {tier: none}
   resource:
     apiVersion: networking.istio.io/v1
     kind: DestinationRule
     metadata: {name: for-no-cluster}
     spec: {host: web.shop.svc.cluster.local}
 ---
-anchor: /v2/projects/shop/groups/prod/istio-resources/doubtful
+apiVersion: meshwright.io/v1
+kind: IstioResource
+metadata: {name: doubtful, project: shop, group: prod}
 spec:
-  clusters:
-    clusters: [{clusterProvider: edge, cluster: a}]
+  clusters: [a]
   resource:
     apiVersion: networking.istio.io/v1
     kind: VirtualService
@@ -59,5 +48,5 @@ spec:
     spec:
       hosts: [web.shop.svc.cluster.local]
       http:
-        - route: [{destination: {host: web.shop.svc.cluster.local}}]
-        - route: [{destination: {host: other.shop.svc.cluster.local}}]
+      - {route: [{destination: {host: web.shop.svc.cluster.local}}]}
+      - {route: [{destination: {host: other.shop.svc.cluster.local}}]}

@@ -1,50 +1,31 @@
-anchor: /v2/cluster-providers/edge/clusters/a
-spec:
-  region: eu
-  zone: eu-1
-  gateways:
-    - name: eastwestgateway
-      role: eastwest
-      addresses: [192.0.2.10, 192.0.2.11]
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: a}
+spec: {region: eu, zone: eu-1, gateways: [{name: eastwestgateway, role: eastwest, addresses: [192.0.2.10, 192.0.2.11]}]}
 ---
-anchor: /v2/cluster-providers/edge/clusters/b
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: b}
 spec:
   network: net-b
   region: us
   zone: us-1
-  gateways:
-    - name: eastwestgateway
-      role: eastwest
-      addresses: [192.0.2.20]
+  gateways: [{name: eastwestgateway, role: eastwest, addresses: [192.0.2.20]}]
 ---
-anchor: /v2/projects/shop/groups/prod
+apiVersion: meshwright.io/v1
+kind: Group
+metadata: {name: prod, project: shop}
 spec:
-  namespace: shop
+  apps: {reviews: {labels: {app: reviews}, serviceAccount: "*"}, web: {labels: {app: web}, serviceAccount: "*"}}
   placements:
-    - app: reviews
-      clusters:
-        - {clusterProvider: edge, cluster: a}
-        - {clusterProvider: edge, cluster: b}
-    - app: web
-      clusters:
-        - {clusterProvider: edge, cluster: b}
+  - {apps: [reviews], clusters: [a, b]}
+  - {apps: [web], clusters: [b]}
 ---
-anchor: /v2/projects/shop/groups/prod/services/reviews
+apiVersion: meshwright.io/v1
+kind: Service
+metadata: {name: reviews, project: shop, group: prod}
 spec:
-  app: reviews
-  labels: {app: reviews}
-  serviceName: reviews
   port: 9080
   protocol: HTTP
-  trafficPolicy:
-    loadBalancing: {type: RANDOM}
-    locality:
-      mode: weighted
-      weights: {edge/a: 75, edge/b: 25}
----
-anchor: /v2/projects/shop/groups/prod/services/reviews/clients/web
-spec:
-  app: web
-  labels: {app: web}
-  namespaces: []
-  cidrs: []
+  trafficPolicy: {loadBalancing: {type: RANDOM}, locality: {mode: weighted, weights: {edge/a: 75, edge/b: 25}}}
+  clients: [web]
