@@ -14,7 +14,7 @@
 //
 //  1. Describe it in openapi/paths.yaml.tmpl, including the roles that may call it (x-roles). Query parameters
 //     are validated against that description. The handler reads the body with r.ReadForm, which validates it
-//     too.
+//     too. The roles that may read and write each kind are in api/intent/kindroles.go.
 //  2. Add it to routes in routes.go. Declare its response body in api/response.
 //  3. If the handler writes, call r.commit or r.Submit. The pipeline then checks the caller's roles, and the
 //     outcome is recorded in the audit log. Any other write, such as a membership change, must call

@@ -3,6 +3,7 @@ package openapi
 import (
 	"bytes"
 	_ "embed"
+	"errors"
 	"fmt"
 	"path"
 	"strings"
@@ -10,6 +11,8 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
+	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/intentapi/emco/paths"
 )
 
@@ -41,6 +44,8 @@ func expandSources() ([]byte, error) {
 		"parameters": formatParameters,
 		"headers":    formatHeaders,
 		"problems":   formatProblems,
+		"rolesOf":    func(kind string) intent.KindRoles { return intent.Kind(kind).Roles() },
+		"roles":      formatRoles,
 		"dir":        path.Dir,
 		"table":      parseTable,
 	}).Parse(pathsTemplate + paths.Template)
@@ -69,6 +74,18 @@ func formatParameters(arguments ...any) string {
 		}
 	}
 	return out
+}
+
+// formatRoles formats the roles that may call an operation.
+func formatRoles(roles []v1.Role) (string, error) {
+	if len(roles) == 0 {
+		return "", errors.New("no role allows the operation: add it to kindRoles in package api/intent")
+	}
+	names := make([]string, len(roles))
+	for i, role := range roles {
+		names[i] = string(role)
+	}
+	return "x-roles: [" + strings.Join(names, ", ") + "]", nil
 }
 
 // formatHeaders writes the headers of a response: the named ones, and the two that every response has.

@@ -3,7 +3,6 @@ package rest
 import (
 	"cmp"
 	"net/http"
-	"path"
 	"slices"
 	"strconv"
 
@@ -12,7 +11,6 @@ import (
 	"github.com/meshwright/meshwright/api/intent/field"
 	"github.com/meshwright/meshwright/api/problem"
 	v1 "github.com/meshwright/meshwright/api/v1"
-	"github.com/meshwright/meshwright/intentapi/emco"
 	"github.com/meshwright/meshwright/internal/state"
 )
 
@@ -50,7 +48,8 @@ func (r *Request) routeRequirement() intent.RoleRequirement {
 	if project, ok := r.ViewedProject(); ok {
 		return intent.RoleRequirement{Roles: []v1.Role{v1.Viewer, v1.Editor, v1.Admin}, Project: project}
 	}
-	needed := intent.RoleRequirement{Roles: r.allowedRoles(r.Route.Method, r.Route.Template), Project: r.params.ByName("project")}
+	operation := r.server.document.Operation(r.Route.Method, r.Route.Template)
+	needed := intent.RoleRequirement{Roles: r.withDryRunViewers(operation.Roles), Project: r.params.ByName("project")}
 	if cluster := r.params.ByName("cluster"); cluster != "" {
 		needed.Cluster = r.params.ByName("provider") + "/" + cluster
 	}
@@ -104,17 +103,9 @@ func (r *Request) checkRoleAge() error {
 	return nil
 }
 
-// roleRequirement returns the roles that allow a request for one object. The OpenAPI document specifies them once for
-// each kind, on the kind's own path.
-func (r *Request) roleRequirement(method string, p intent.Path) intent.RoleRequirement {
-	template := emco.Template(p.Kind())
-	switch {
-	case p.Kind() == intent.KindJoinRequest: // join requests and shared tokens have no GET route of their own, so use the list's
-		template = string(intent.JoinRequestsPath)
-	case p.Kind() == intent.KindSharedToken || method == http.MethodPost:
-		template = path.Dir(template)
-	}
-	return intent.RequireRole(r.allowedRoles(method, template), p)
+// roleToRead returns the roles that allow reading the object at p.
+func roleToRead(p intent.Path) intent.RoleRequirement {
+	return intent.RequireRole(p.Kind().Roles().Get, p)
 }
 
 // RoleFor returns the roles that allow an operation.
@@ -122,10 +113,10 @@ func (r *Request) RoleFor(op intent.Op) intent.RoleRequirement {
 	if r.PlansAsAdmin(op.Path) {
 		return intent.ViewAllProjects
 	}
-	needed := r.roleRequirement(string(op.Method), op.Path)
-	// Both require an admin. Setting the state can make an object appear older than other users' objects.
-	// Editors may call the project routes only for EMCO's format, which stores nothing.
-	if op.State != nil || op.Path.Kind() == intent.KindProject {
+	needed := intent.RequireRole(r.withDryRunViewers(op.Path.Kind().Roles().ForWrite(op.Method)), op.Path)
+	// Only an admin may import exported state, which can make an object appear older than other users' objects. Such an
+	// import is also the only way to write a generator result.
+	if op.State != nil {
 		needed.Roles = []v1.Role{v1.Admin}
 	}
 	return needed
@@ -134,7 +125,7 @@ func (r *Request) RoleFor(op intent.Op) intent.RoleRequirement {
 // AuthorizeObject rejects the request unless the caller may use a method on an object. A write that follows
 // requires the same roles.
 func (r *Request) AuthorizeObject(method string, p intent.Path) error {
-	needed := r.roleRequirement(method, p)
+	needed := roleToRead(p)
 	if method != http.MethodGet {
 		needed = r.RoleFor(intent.Op{Method: intent.Method(method), Path: p})
 	}
@@ -160,14 +151,9 @@ func (r *Request) AuthorizeOps(ops []intent.Op) error {
 }
 
 // CanRead reports whether the caller may read the object at p. No caller may read a rollout in its stored form,
-// because its operations contain private keys; rollouts have their own routes. Key sets, draining routes and
-// former trust domains have no routes, and are reported with the services that they affect.
+// because its operations contain private keys; rollouts have their own routes.
 func (r *Request) CanRead(p intent.Path) bool {
-	switch p.Kind() {
-	case intent.KindRollout, intent.KindKeySet, intent.KindDrainingRoute, intent.KindFormerDomain:
-		return false
-	}
-	return r.Caller.HasRole(r.roleState(), r.roleRequirement(http.MethodGet, p))
+	return p.Kind() != intent.KindRollout && r.Caller.HasRole(r.roleState(), roleToRead(p))
 }
 
 // CanSee reports whether the caller may see the objects that intents generate for cluster. That requires

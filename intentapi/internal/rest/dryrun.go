@@ -41,9 +41,8 @@ func (r *Request) IsDryRun() bool {
 	return r.query.Get("dryRun") == "true" && slices.Contains(r.server.document.Operation(r.Route.Method, r.Route.Template).Query, "dryRun")
 }
 
-// allowedRoles returns the roles that allow an operation of the OpenAPI document in this request.
-func (r *Request) allowedRoles(method, template string) []v1.Role {
-	roles := r.server.document.Operation(method, template).Roles
+// withDryRunViewers adds viewers to the roles for a write if the request is a dry run that an editor may send.
+func (r *Request) withDryRunViewers(roles []v1.Role) []v1.Role {
 	if slices.Contains(roles, v1.Editor) && !slices.Contains(roles, v1.Viewer) && r.IsDryRun() {
 		return append([]v1.Role{v1.Viewer}, roles...)
 	}
