@@ -191,7 +191,15 @@ func TestViewerPlansPlatform(t *testing.T) {
 	}
 
 	viewer.must(403, "POST", apply, changed)
-	s.withToken(issuer.Token("editor-everywhere")).must(403, "POST", apply, changed)
+
+	// Each document is sent alone and without an apply set, so that only the roles for its kind can reject it.
+	editor, editorName := s.withToken(issuer.Token("editor-everywhere")), issuer.URL+"#editor-everywhere"
+	for name, body := range map[string]string{"cluster acme/opened": opened, "project games": project("new"), "rolebinding mine": binding("mine", "someone")} {
+		want := " " + name + ": " + editorName + " is not allowed to do this: the role admin is required"
+		diff(t, "an editor's write", want, editor.must(403, "POST", "/v2/apply", body).violations(t))
+	}
+	editor.must(403, "POST", apply, changed)
+
 	s.withToken(issuer.Token("viewer")).must(403, "POST", plan, changed)
 	viewer.must(403, "POST", plan, list(opened, documentAt("/v2/generators/g", `{"spec":{"host":"127.0.0.1","port":1}}`)))
 	viewer.must(403, "POST", plan, resourceAt(groupsPath+"/other", group("other", "kube-system"))) // a tenant's documents
