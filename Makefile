@@ -124,9 +124,9 @@ check-generated:
 	@cd $(BIN)/_generated && for file in $$(find . -type f); do diff -u $(CURDIR)/$$file $$file || { echo 'run make generate'; exit 1; }; done
 
 .PHONY: generate
-generate: ## Generate Go code from the .proto files, and the schemas and field reference from api/v1. The first run takes minutes.
+generate: ## Generate Go code from the .proto files, and the schemas and field reference from api/v1 and api/response. The first run takes minutes.
 	$(BUF)
-	$(GOTEST) ./intentapi/openapi -run '^TestDocumentSchemas$$' -update
+	$(GOTEST) ./intentapi/openapi -run '^Test(Document|Response)Schemas$$' -update
 	$(GOTEST) ./cmd/internal/intentcmd -run '^TestFieldReference$$' -update
 
 .PHONY: test-race

@@ -15,7 +15,8 @@
 //  1. Describe it in openapi/paths.yaml.tmpl, including the roles that may call it (x-roles). Query parameters
 //     are validated against that description. The handler reads the body with r.ReadForm, which validates it
 //     too. The roles that may read and write each kind are in api/intent/kindroles.go.
-//  2. Add it to routes in routes.go. Declare its response body in api/response.
+//  2. Add it to routes in routes.go. Declare its response body in api/response, whose documentation explains how
+//     to generate the schema.
 //  3. If the handler writes, call r.commit or r.Submit. The pipeline then checks the caller's roles, and the
 //     outcome is recorded in the audit log. Any other write, such as a membership change, must call
 //     r.AuthorizeLatest before the write and r.RecordOutcome after it.

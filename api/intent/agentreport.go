@@ -6,35 +6,45 @@ import (
 
 // AgentReport is the status of a cluster's istiods, as its agent reports it.
 type AgentReport struct {
-	Digest string `json:"digest,omitempty"` // lets the agent repeat the report by reference; omitted from status responses
+	Digest string `json:"digest,omitempty" jsonschema:"-"` // lets the agent repeat the report by reference; omitted from status responses
 
-	Version      string         `json:"version"`                // the agent's version
-	Istiods      []Istiod       `json:"istiods"`                // the istiods that the agent could query
-	Objects      int            `json:"objects"`                // number of objects sent to the istiods
-	Used         int            `json:"used"`                   // number of objects that every istiod uses
-	Unused       []UnusedObject `json:"unused"`                 // the first MaxFailures unused objects
-	PauseReason  string         `json:"pauseReason,omitempty"`  // why the agent keeps an older configuration
-	PausedUpdate *PausedUpdate  `json:"pausedUpdate,omitempty"` // nil unless the update waits for an admin
+	Version string   `json:"version"` // the agent's version
+	Istiods []Istiod `json:"istiods"` // the istiods that the agent could query
+	Objects int      `json:"objects"` // the number of objects that were sent to the istiods
+	// The number of objects that all istiods use unchanged. It is 0 if the agent could not query any istiod.
+	Used int `json:"used"`
+	// The first twenty objects that are not used as sent, limited to those that the caller may see.
+	Unused []UnusedObject `json:"unused"`
+	// Why the agent has paused updates and keeps an older configuration. Omitted if the agent has the current
+	// configuration.
+	PauseReason  string        `json:"pauseReason,omitempty"`
+	PausedUpdate *PausedUpdate `json:"pausedUpdate,omitempty"` // the effect of the update that the agent has paused until an admin accepts it
 
-	Extraneous        int            `json:"extraneous,omitempty"`        // number of extraneous Meshwright objects: in an istiod but not in the configuration
-	ExtraneousObjects []FailedObject `json:"extraneousObjects,omitempty"` // the first MaxFailures extraneous objects
+	// The number of extraneous objects: Meshwright objects that an istiod has, but that are not in the cluster's
+	// configuration.
+	Extraneous        int            `json:"extraneous,omitempty"`
+	ExtraneousObjects []FailedObject `json:"extraneousObjects,omitempty"` // the first twenty extraneous objects, if the caller may read the bundle
 
-	AckError  string `json:"ackError,omitempty"`  // why the istiods have not acknowledged the configuration to the agent
-	ReadError string `json:"readError,omitempty"` // why the agent could not read an istiod's configuration
+	// Why the istiods have not acknowledged the configuration to the agent. Omitted if they have acknowledged it.
+	AckError string `json:"ackError,omitempty"`
+	// Why the agent could not query an istiod for the objects that it uses. Omitted if all queries succeeded, or if
+	// the agent is not configured to query istiod.
+	ReadError string `json:"readError,omitempty"`
 
 	Refusal          string `json:"refusal,omitempty"`          // why the hub refuses the agent's stream despite accepting its certificate
-	ClockSkewSeconds int64  `json:"clockSkewSeconds,omitempty"` // agent clock minus hub clock, in seconds, as a multiple of 60
-	OnlyRelays       bool   `json:"onlyRelays,omitempty"`       // the agent has no permissions on the cluster's API server
+	ClockSkewSeconds int64  `json:"clockSkewSeconds,omitempty"` // the agent's clock minus the hub's clock, in seconds, with a resolution of one minute
+	// Whether the agent only relays xDS, because it has no permissions to apply objects in the cluster's API server.
+	OnlyRelays bool `json:"onlyRelays,omitempty"`
 
-	DataPlane v1.DataPlane `json:"dataPlane,omitempty"` // inferred from the connected proxies; "" if none are connected
+	DataPlane v1.DataPlane `json:"dataPlane,omitempty"` // whether sidecars, ztunnels or both are connected to the istiods
 }
 
 // Istiod is the status of one istiod, as observed by the agent.
 type Istiod struct {
 	Name          string `json:"name"`
-	Version       string `json:"version"` // the Istio release
-	Proxies       int    `json:"proxies"`
-	SyncedProxies int    `json:"syncedProxies"` // number of proxies that have this istiod's latest configuration
+	Version       string `json:"version"`       // the istiod's release
+	Proxies       int    `json:"proxies"`       // the number of proxies that are connected to this istiod
+	SyncedProxies int    `json:"syncedProxies"` // the number of connected proxies that have this istiod's latest configuration
 }
 
 // UnusedObject is an object that an istiod does not use exactly as it was sent. Its message explains why.

@@ -117,7 +117,7 @@ type FailedObject struct {
 	Kind      string `json:"kind"`
 	Namespace string `json:"namespace,omitempty"`
 	Name      string `json:"name"`
-	Message   string `json:"message,omitempty"`
+	Message   string `json:"message,omitempty"` // what happened to the object, and why
 	IsPending bool   `json:"pending,omitempty"` // the object was not refused, but is waiting, for example for a webhook or a waypoint
 }
 
@@ -128,7 +128,7 @@ const AwaitsServiceMessage = "waiting for the app's Service, which will be attac
 // describes the change.
 type Repair struct {
 	FailedObject
-	At time.Time `json:"at"` // according to the cluster's clock
+	At time.Time `json:"at"` // when the object was repaired, according to the cluster's clock
 }
 
 // MaxRepairs is the maximum number of repairs stored per report.

@@ -8,18 +8,24 @@ import (
 
 // PausedUpdate describes an update that an agent has paused until an admin accepts it.
 type PausedUpdate struct {
-	Timeline string         `json:"timeline"` // timeline of the store that sent the update
-	Created  int            `json:"created"`  // the number of objects that the update would create
-	Replaced int            `json:"replaced"`
-	Deleted  int            `json:"deleted"`
-	Objects  []PausedObject `json:"objects"` // the first MaxFailures affected objects
+	Timeline string `json:"timeline"` // timeline of the store that sent the update
+	Created  int    `json:"created"`  // the number of objects that the update would create
+	Replaced int    `json:"replaced"`
+	Deleted  int    `json:"deleted"`
+	// The first twenty affected objects, if the caller may read the whole bundle. Authorization policies are listed
+	// first.
+	Objects []PausedObject `json:"objects"`
 
-	// QuarantinedDomains are the first MaxFailures trust domains whose quarantine the agent knows of, but the store has
-	// lost. The agent stays paused until the quarantines are repeated, or an [Acceptance] names these trust domains.
+	// The first twenty trust domains whose quarantine the agent knows of, but the store has lost. The agent stays
+	// paused until the quarantines are repeated, or an acceptance names these trust domains. Omitted unless the caller
+	// may read the whole bundle.
 	QuarantinedDomains []string `json:"quarantinedDomains,omitempty"`
 
-	Admitted   int      `json:"admitted,omitempty"`   // the number of identities that the update would newly admit
-	Identities []string `json:"identities,omitempty"` // the first MaxFailures of them: principals, CIDRs, or * for any caller
+	// The number of identities that the update would admit, and that the cluster now refuses.
+	Admitted int `json:"admitted,omitempty"`
+	// The first twenty of those identities: principals, CIDRs, or * for any caller. Omitted unless the caller may read
+	// the whole bundle.
+	Identities []string `json:"identities,omitempty"`
 }
 
 // DescribeIdentities returns the admitted identities for use in a message, followed by the number of omitted ones.
@@ -41,7 +47,7 @@ func (h *PausedUpdate) Counts() *PausedUpdate {
 
 // PausedObject is an object that a paused update would create, replace or delete.
 type PausedObject struct {
-	Effect    Effect `json:"effect"`
+	Effect    Effect `json:"effect" jsonschema:"enum=created,enum=replaced,enum=deleted"`
 	Kind      string `json:"kind"`
 	Namespace string `json:"namespace,omitempty"`
 	Name      string `json:"name"`

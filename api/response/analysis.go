@@ -11,19 +11,22 @@ type Analysis struct {
 // FindingList is a list of findings.
 type FindingList struct {
 	Findings []Finding `json:"findings"`
-	LeftOut  int       `json:"leftOut,omitempty"` // number of clusters that were not analyzed
+	// The number of clusters that were skipped because there are too many objects. Analyze these clusters
+	// individually.
+	LeftOut int `json:"leftOut,omitempty"`
 
 	ClusterGroups []ClusterGroup `json:"clusterGroups,omitempty"`
 }
 
 // Finding is an analyzer's message about one object.
 type Finding struct {
-	Level     string      `json:"level"`
-	Code      string      `json:"code"`
+	Level     string      `json:"level" jsonschema:"enum=Error,enum=Warning,enum=Info"`
+	Code      string      `json:"code"` // Istio's message code, such as IST0101
 	Kind      string      `json:"kind"`
 	Namespace string      `json:"namespace"`
 	Name      string      `json:"name"`
 	Message   string      `json:"message"`
-	Intent    intent.Path `json:"intent,omitempty"`
-	Clusters  []string    `json:"clusters,omitempty"` // the clusters that have the finding, or ClusterGroup names
+	Intent    intent.Path `json:"intent,omitempty"` // the path of the intent that the object comes from
+	// The affected clusters, each as provider/cluster or as the name of an entry in `clusterGroups`.
+	Clusters []string `json:"clusters,omitempty" jsonschema:"required"`
 }

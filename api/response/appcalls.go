@@ -4,29 +4,30 @@ import "github.com/meshwright/meshwright/api/intent"
 
 // AppCalls lists the calls of one app on one cluster.
 type AppCalls struct {
-	App     string `json:"app"` // project/group/app
-	Cluster string `json:"cluster"`
-	// Verdict is the worst verdict of the app's declared calls and recently failed calls. A call that the client's
-	// rules limit to some requests counts as allowed. If there are no such calls, the verdict is unknown.
+	App     string `json:"app"`     // the app, as project/group/app
+	Cluster string `json:"cluster"` // the app's cluster
+	// The worst verdict of the app's declared calls and recently failed calls. A call that is limited to some requests
+	// counts as allowed. Unknown if there are no such calls.
 	Verdict Verdict `json:"verdict"`
 
-	Calls []DeclaredCall `json:"calls"` // the worst first
-	// FailedCalls are the calls from and to the app that proxies have reported, the worst first. An empty list
-	// does not prove that no call fails.
+	Calls []DeclaredCall `json:"calls"` // the calls that the intents declare, the worst first
+	// The calls from and to the app that proxies have reported, most severe first. An empty list does not prove that
+	// no call fails.
 	FailedCalls []FailedCall `json:"failedCalls"`
-	Reporting   Reporting    `json:"reporting,omitempty"` // whether Cluster reports failed calls; empty for an earlier revision
+	// Whether the app's cluster reports failed calls. Stale means that its agent is offline.
+	Reporting Reporting `json:"reporting,omitempty"`
 
-	Clusters []ClusterEvidence `json:"clusters"`        // the evaluated clusters, starting with Cluster
-	Notes    []string          `json:"notes,omitempty"` // set for an earlier revision
+	Clusters []ClusterEvidence `json:"clusters"`        // the evaluated clusters, starting with the app's cluster
+	Notes    []string          `json:"notes,omitempty"` // with `at`, what the answer is based on
 }
 
 // A DeclaredCall is the outcome of an [Explanation] without a method or path, for a call that an intent declares.
 type DeclaredCall struct {
-	Service intent.Path `json:"service"` // the service or external service
-	Host    string      `json:"host"`
-	Port    int         `json:"port"`
+	Service intent.Path `json:"service"` // the path of the service or external service
+	Host    string      `json:"host"`    // the global name of the service, or the host outside the mesh
+	Port    int         `json:"port"`    // the called port
 	Outcome
-	Pending *Outcome `json:"pending,omitempty"` // nil if no pending change alters the outcome
+	Pending *Outcome `json:"pending,omitempty"` // the outcome after the pending changes, if it differs
 }
 
 // Reporting says whether a cluster reports the calls that fail.

@@ -19,7 +19,7 @@ const (
 	SetFailed      ApplySetState = "Failed"      // a cluster has rejected objects, or they could not be generated
 	SetDegraded    ApplySetState = "Degraded"    // a connected cluster is degraded
 	SetProgressing ApplySetState = "Progressing" // a connected cluster is not ready, or no cluster has the documents yet
-	SetReady       ApplySetState = "Ready"       // all connected clusters are ready, as defined by [IsReady]
+	SetReady       ApplySetState = "Ready"       // all connected clusters are ready; offline clusters are ignored
 )
 
 // ApplySetList is the response to GET /v2/apply-sets.
@@ -30,20 +30,24 @@ type ApplySetList struct {
 // ApplySet is the status of an apply set. It covers only the documents that the caller may read.
 type ApplySet struct {
 	Name      string          `json:"name"`
-	Revision  intent.Revision `json:"revision"` // the store's revision at the time of the response
-	State     ApplySetState   `json:"state"`
-	Message   string          `json:"message,omitempty"` // explains the state
-	Documents int             `json:"documents"`
+	Revision  intent.Revision `json:"revision"`          // the store's revision at the time of the response
+	State     ApplySetState   `json:"state"`             // the first state that applies
+	Message   string          `json:"message,omitempty"` // the reason for the state
+	Documents int             `json:"documents"`         // the number of documents in the set
 
-	LastApply *SetApply   `json:"lastApply,omitempty"` // nil if the documents were restored or labeled by other means
-	Rollout   *SetRollout `json:"rollout,omitempty"`   // an active rollout of the documents, or the aborted rollout of the last apply
+	// The last apply that changed something or had an Idempotency-Key. Omitted if the documents were restored or
+	// labeled by other means.
+	LastApply *SetApply   `json:"lastApply,omitempty"`
+	Rollout   *SetRollout `json:"rollout,omitempty"` // an active rollout of the documents, or the aborted rollout of the last apply
 
+	// The documents that were changed by other means since the last apply, at most 100 for each project.
 	Drifted          []DriftedDocument `json:"drifted"`
-	PendingDeletions []intent.Path     `json:"pendingDeletions"` // pruned documents that are still in effect on some cluster
+	PendingDeletions []intent.Path     `json:"pendingDeletions"` // the paths of the pruned documents that are still in effect on some cluster
 
-	Clusters  SetClusterCounts `json:"clusters"`
-	Health    State            `json:"health"`    // the worst health among the connected clusters; Unknown if there are none
-	Attention []SetCluster     `json:"attention"` // the first clusters that are not ready, connected clusters first
+	Clusters SetClusterCounts `json:"clusters"` // the clusters that the set affects, or on which its pruned documents are in effect
+	// The worst health among the connected clusters, or Unknown if there are none.
+	Health    State        `json:"health" jsonschema:"enum=Degraded,enum=Progressing,enum=Unknown,enum=Healthy"`
+	Attention []SetCluster `json:"attention"` // at most 20 of the clusters that are not ready, connected clusters first
 }
 
 // SetApply is the last write that applied an apply set.
@@ -64,22 +68,22 @@ type SetRollout struct {
 // DriftedDocument is a document that was changed by other means since its apply set was last applied.
 type DriftedDocument struct {
 	Path   intent.Path   `json:"path"`
-	Effect intent.Effect `json:"effect"` // created, replaced or deleted
+	Effect intent.Effect `json:"effect" jsonschema:"enum=created,enum=replaced,enum=deleted"`
 }
 
 // SetClusterCounts counts the clusters that an apply set affects, or on which its pruned documents are in effect.
 type SetClusterCounts struct {
 	Total   int `json:"total"`
 	InSync  int `json:"inSync"`
-	Offline int `json:"offline"` // clusters that are not connected and not in sync
+	Offline int `json:"offline"` // the number of clusters that are neither connected nor in sync
 
-	NeedsAttention int `json:"needsAttention"` // clusters that are not ready; [ApplySet.Attention] lists the first
+	NeedsAttention int `json:"needsAttention"` // the number of clusters that are not ready, including the offline clusters
 }
 
 // SetCluster is the worst status that an apply set's documents have on one cluster.
 type SetCluster struct {
-	Cluster   string      `json:"cluster"`  // provider/cluster
-	Document  intent.Path `json:"document"` // a document that is not ready on the cluster
+	Cluster   string      `json:"cluster"`  // the cluster, as provider/cluster
+	Document  intent.Path `json:"document"` // the path of a document that is not ready on the cluster
 	Sync      Condition   `json:"sync"`
 	Health    Condition   `json:"health"`
 	IsOffline bool        `json:"offline,omitempty"`

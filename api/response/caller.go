@@ -8,8 +8,9 @@ import (
 
 // Caller describes the identity and roles of a request's sender.
 type Caller struct {
-	Name      string       `json:"name,omitempty"` // "" if the hub does not authenticate callers
-	Groups    []string     `json:"groups,omitempty"`
+	// The caller's name. Omitted if authentication is disabled.
+	Name      string       `json:"name,omitempty"`
+	Groups    []string     `json:"groups,omitempty"` // the caller's groups, in the form that role bindings use
 	Roles     []CallerRole `json:"roles"`
 	ExpiresAt time.Time    `json:"expiresAt,omitzero"` // when the credential expires
 }
@@ -17,6 +18,6 @@ type Caller struct {
 // CallerRole is a role that the caller has, for a project or a cluster.
 type CallerRole struct {
 	Role    v1.Role `json:"role"`
-	Project string  `json:"project,omitempty"`
-	Cluster string  `json:"cluster,omitempty"`
+	Project string  `json:"project,omitempty"` // the project that the role is for, or * for all
+	Cluster string  `json:"cluster,omitempty"` // the cluster that the role is for, as provider/cluster
 }

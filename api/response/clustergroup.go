@@ -9,11 +9,13 @@ import (
 // A ClusterGroup stands for several clusters that have identical results in a response. The response uses the
 // group's name in place of a cluster name, and lists the group's clusters only once.
 type ClusterGroup struct {
-	// Name is unique within the response, and is never a cluster's name. It is a label selector, such as tier=shop, if
-	// the selector matches exactly these clusters. Otherwise it ends with a number, as in tier=shop#1 or group#1.
-	Name        string   `json:"name"`
-	Description string   `json:"description"` // such as "300 clusters with tier=shop"; also unique within the response
-	Clusters    []string `json:"clusters"`    // provider/cluster, sorted
+	// The name that other fields use for the group. It is unique within the response, and is never a cluster's name.
+	// It is a label selector, such as `tier=shop`, if the selector matches exactly these clusters. Otherwise it ends
+	// with a number, as in `tier=shop#1` or `group#1`.
+	Name string `json:"name"`
+	// The text to show, such as "300 clusters with tier=shop". It is also unique within the response.
+	Description string   `json:"description"`
+	Clusters    []string `json:"clusters"` // the group's clusters, each as provider/cluster
 }
 
 // MaxNamedClusters is the maximum number of clusters with identical results that a response lists individually,

@@ -9,57 +9,74 @@ import (
 
 // ClusterStatus compares a cluster's current configuration with what the cluster has reported.
 type ClusterStatus struct {
-	Cluster  string          `json:"cluster"` // provider/cluster
-	Sync     Condition       `json:"sync"`
-	Health   Condition       `json:"health"`
-	Revision intent.Revision `json:"revision"` // when the cluster's configuration last changed
+	Cluster string    `json:"cluster"` // the cluster, as provider/cluster
+	Sync    Condition `json:"sync"`
+	Health  Condition `json:"health"`
+	// The store revision at which the cluster's configuration last changed, or the revision at which the node started,
+	// whichever is later.
+	Revision intent.Revision `json:"revision"`
 	Delivery v1.Delivery     `json:"delivery"`
 	XDSStatus
-	Installer     *InstallerStatus `json:"installer,omitempty"`     // nil if no installer has reported
-	Agent         *AgentStatus     `json:"agent,omitempty"`         // nil if no agent has reported
-	JoinRequests  []JoinRequest    `json:"joinRequests,omitempty"`  // from agents that the hub refuses
-	IgnoredFields []string         `json:"ignoredFields,omitempty"` // fields that the installer sent but was not allowed to change
-	Lag           Lag              `json:"lag"`
-	Pending       *PendingChanges  `json:"pending,omitempty"` // nil if the cluster has acknowledged its current configuration
-	Problems      []IntentProblem  `json:"problems"`
-	Warnings      []IntentProblem  `json:"warnings"`           // about the intents that affect the cluster
-	Findings      []ClusterFinding `json:"findings,omitempty"` // about the cluster's facts, if it has an agent
-	SilentMembers []string         `json:"silentMembers,omitempty"`
-	DNSNames      []DNSName        `json:"dnsNames,omitempty"` // external names that point to the cluster
+	Installer    *InstallerStatus `json:"installer,omitempty"`    // omitted if no installer has reported
+	Agent        *AgentStatus     `json:"agent,omitempty"`        // omitted if no agent has reported
+	JoinRequests []JoinRequest    `json:"joinRequests,omitempty"` // the cluster's agents that the hub has not allowed to join
+	// The fields that were ignored in the installer's last write of the cluster record, and whose stored value still
+	// differs from the installer's.
+	IgnoredFields []string `json:"ignoredFields,omitempty"`
+	Lag           Lag      `json:"lag"`
+	// The changes between the last configuration that the cluster acknowledged and its current configuration. Omitted
+	// if there are none.
+	Pending  *PendingChanges `json:"pending,omitempty"`
+	Problems []IntentProblem `json:"problems"`
+	Warnings []IntentProblem `json:"warnings"` // about the intents that affect the cluster
+	// The findings from the facts that the cluster's agent reports, as in the cluster's diagnosis.
+	Findings      []ClusterFinding `json:"findings,omitempty"`
+	SilentMembers []string         `json:"silentMembers,omitempty"` // members that did not respond, so their clusters' status may be incomplete
+	// The external names that resolve to the cluster, if the hub publishes them itself. Limited to one page.
+	DNSNames []DNSName `json:"dnsNames,omitempty"`
 }
 
 // Lag is how far a cluster is behind its current configuration.
 type Lag struct {
-	Types          int             `json:"types"`                    // number of resource types whose current version is not acknowledged
-	OldestRevision intent.Revision `json:"oldestRevision,omitempty"` // revision of the oldest unacknowledged version
+	// The number of resource types whose current version has not been acknowledged. A bundle that the installer has
+	// not fully applied counts as one type.
+	Types          int             `json:"types"`
+	OldestRevision intent.Revision `json:"oldestRevision,omitempty"` // the store revision of the oldest version that is not acknowledged
 }
 
 // PendingChanges are the differences between a cluster's last acknowledged configuration and its current
 // configuration.
 type PendingChanges struct {
-	AcknowledgedRevision intent.Revision `json:"acknowledgedRevision"` // 0 if the cluster has not acknowledged any revision
-	Message              string          `json:"message,omitempty"`    // why the changes are unknown
+	// The revision of the last configuration that the cluster acknowledged, or 0 if it has acknowledged none.
+	AcknowledgedRevision intent.Revision `json:"acknowledgedRevision"`
+	Message              string          `json:"message,omitempty"` // why the changes are unknown
 
-	Intents         []intent.Path  `json:"intents,omitempty"`      // intents whose objects differ, in path order; a service also stands for its children
-	Calls           []CallChange   `json:"calls,omitempty"`        // changes to calls from and to the cluster
-	HasTooManyCalls bool           `json:"tooManyCalls,omitempty"` // there are too many changes to list, so Calls is empty
+	// The paths of the intents whose objects have changed, limited to those that the caller may see. Changes to
+	// clients and routes are listed under their service.
+	Intents         []intent.Path  `json:"intents,omitempty"`
+	Calls           []CallChange   `json:"calls,omitempty"`        // how the pending changes affect calls from and to the cluster
+	HasTooManyCalls bool           `json:"tooManyCalls,omitempty"` // whether `calls` is omitted because there are too many calls to compare
 	ClusterGroups   []ClusterGroup `json:"clusterGroups,omitempty"`
 }
 
 // InstallerStatus is the last report from a cluster's installer, or from the agent acting as its installer.
 type InstallerStatus struct {
-	State    State                 `json:"state"` // InSync, Rejected, or Pending if the bundle has changed since or objects are pending
-	Revision intent.Revision       `json:"revision"`
-	At       time.Time             `json:"at"`
-	Failed   int                   `json:"failed"`            // number of objects that failed
-	Objects  []intent.FailedObject `json:"objects"`           // the first of the failed objects
-	Repairs  []intent.Repair       `json:"repairs,omitempty"` // repairs in the last day, newest first
-	Error    string                `json:"error,omitempty"`   // why the agent currently can't apply any object
+	// Pending means that the bundle has changed since the report, that objects are pending, or that `error` is set.
+	State    State           `json:"state" jsonschema:"enum=Rejected,enum=Pending,enum=InSync"`
+	Revision intent.Revision `json:"revision"` // the store revision of the bundle
+	// When the report was received. If nothing changes, this time is refreshed once an hour.
+	At      time.Time             `json:"at"`
+	Failed  int                   `json:"failed"`            // the number of objects that could not be applied or deleted
+	Objects []intent.FailedObject `json:"objects"`           // the first of the failed objects, limited to those that the caller may see
+	Repairs []intent.Repair       `json:"repairs,omitempty"` // the repairs in the last day, newest first
+	Error   string                `json:"error,omitempty"`   // why the agent currently can't apply any object
 }
 
 // AgentStatus is the last report of a cluster's agent.
 type AgentStatus struct {
 	intent.AgentReport
 	Revision intent.Revision `json:"revision"` // revision of the configuration that the report describes
-	At       time.Time       `json:"at"`
+	// When the report was received. If nothing changes, this time is refreshed once an hour. Changed proxy counts
+	// refresh it at most once a minute.
+	At time.Time `json:"at"`
 }

@@ -4,8 +4,8 @@ package response
 // whether the cluster has the configuration. The health condition says whether the configuration works.
 type Condition struct {
 	State   State  `json:"state"`
-	Reason  string `json:"reason,omitempty"` // health only: comma-separated names of the checks that caused the state
-	Message string `json:"message,omitempty"`
+	Reason  string `json:"reason,omitempty"`  // the health checks that cause the state, separated by commas
+	Message string `json:"message,omitempty"` // explains the state
 }
 
 // These are the states of the health condition, besides [StateUnknown].

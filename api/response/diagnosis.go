@@ -8,23 +8,29 @@ import (
 
 // Diagnosis compares the facts that a cluster's agent has reported with the cluster record and the intents.
 type Diagnosis struct {
-	Cluster     string               `json:"cluster"` // provider/cluster
-	Sync        Condition            `json:"sync"`
-	Health      Condition            `json:"health"` // also reflects the hidden findings
-	ReportedAt  time.Time            `json:"reportedAt,omitzero"`
-	Findings    []ClusterFinding     `json:"findings"`              // worst first
-	Hidden      int                  `json:"hidden,omitempty"`      // number of findings about intents that the caller may not read
-	FailedCalls []FailedCall         `json:"failedCalls,omitempty"` // worst first; only those that the caller may see
-	Facts       *intent.ClusterFacts `json:"facts,omitempty"`       // nil if there are no facts, or the caller may not read the whole cluster
+	Cluster string    `json:"cluster"` // the cluster, as provider/cluster
+	Sync    Condition `json:"sync"`
+	Health  Condition `json:"health"` // also reflects the hidden findings
+	// When the agent last reported the facts. If nothing changes, this time is refreshed once an hour.
+	ReportedAt time.Time        `json:"reportedAt,omitzero"`
+	Findings   []ClusterFinding `json:"findings"`         // the findings, most severe first
+	Hidden     int              `json:"hidden,omitempty"` // number of findings about intents that the caller may not read
+	// The calls that proxies have reported, most severe first. Includes only the records of apps that the caller may
+	// read.
+	FailedCalls []FailedCall `json:"failedCalls,omitempty"`
+	// The agent's observations: each istiod's release and mesh configuration (`meshes`), the relevant Kubernetes
+	// objects (`kubernetes`), the `probes` of east-west gateways, `failedCalls`, and the `errors` that explain missing
+	// facts. Present only for callers who may read the cluster's bundle.
+	Facts *intent.ClusterFacts `json:"facts,omitempty"`
 }
 
 // ClusterFinding reports a fact about a cluster that is wrong or unknown.
 type ClusterFinding struct {
 	Level   Level       `json:"level"`
-	Check   string      `json:"check"` // such as DNSCapture
+	Check   string      `json:"check"` // the name of the check, such as DNSCapture
 	Message string      `json:"message"`
 	Fix     string      `json:"fix,omitempty"`
-	Intent  intent.Path `json:"intent"` // the intent that depends on the fact, or the cluster record
+	Intent  intent.Path `json:"intent"` // the path of the intent or cluster record that the finding affects
 }
 
 // Level is the severity of a finding.

@@ -5,7 +5,7 @@ import "time"
 // DNSName is the status of an external name that the hub publishes.
 type DNSName struct {
 	Name    string      `json:"name"`
-	Records []DNSRecord `json:"records"` // the desired records
+	Records []DNSRecord `json:"records"` // the records that the name should have
 	State   DNSState    `json:"state"`
 	Message string      `json:"message,omitempty"` // the error and its fix
 	Since   time.Time   `json:"since,omitzero"`
@@ -13,7 +13,7 @@ type DNSName struct {
 
 // DNSRecord holds all of a name's records of one type.
 type DNSRecord struct {
-	Type   string   `json:"type"` // A, AAAA or CNAME
+	Type   string   `json:"type" jsonschema:"enum=A,enum=AAAA,enum=CNAME"`
 	Values []string `json:"values"`
 }
 

@@ -4,15 +4,15 @@ import "github.com/meshwright/meshwright/api/intent"
 
 // DocumentList is a list of documents. It can be sent to POST /v2/apply unchanged.
 type DocumentList struct {
-	Kind     string           `json:"kind"` // always "List"
+	Kind     string           `json:"kind" jsonschema:"enum=List"`
 	Items    []map[string]any `json:"items"`
 	Warnings []string         `json:"warnings,omitempty"`
 }
 
 // DocumentEvent reports that a watched document has changed.
 type DocumentEvent struct {
-	Type     intent.Method  `json:"type"` // PUT or DELETE
-	Name     string         `json:"name"` // the kind and the full name
+	Type     intent.Method  `json:"type" jsonschema:"enum=PUT,enum=DELETE"`
+	Name     string         `json:"name"` // the kind and the full name, such as service shop/prod/catalog
 	Document map[string]any `json:"document,omitempty"`
 }
 

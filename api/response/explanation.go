@@ -8,35 +8,40 @@ import (
 // An Explanation says whether one call succeeds, and why. Each cluster is evaluated using the configuration
 // that it has acknowledged.
 type Explanation struct {
-	Client   string      `json:"client"`             // the app, as project/group/app
-	Identity string      `json:"identity,omitempty"` // as in a [Call]
-	Cluster  string      `json:"cluster"`            // the client's cluster
-	Service  intent.Path `json:"service,omitempty"`  // the service or external service; empty for an undeclared host
-	Host     string      `json:"host"`               // the name that the client calls
-	Port     int         `json:"port"`
-	Protocol v1.Protocol `json:"protocol"`
-	Method   string      `json:"method,omitempty"`
-	Path     string      `json:"path,omitempty"`
+	Client string `json:"client"` // the app, as project/group/app
+	// The app's namespace and service account. The service account is * if no intent specifies it.
+	Identity string `json:"identity,omitempty"`
+	Cluster  string `json:"cluster"` // the client's cluster
+	// The path of the service or external service. Omitted for an undeclared host.
+	Service  intent.Path `json:"service,omitempty"`
+	Host     string      `json:"host"`             // the host name in the query, or else the global name of the service
+	Port     int         `json:"port"`             // the called port
+	Protocol v1.Protocol `json:"protocol"`         // the protocol of the port
+	Method   string      `json:"method,omitempty"` // the HTTP method, if proxies can see it
+	Path     string      `json:"path,omitempty"`   // the request path, if proxies can see it
 
 	Outcome
-	// Document is YAML that would allow the call: a clients list with one entry for the service's document, or the
-	// document of a new external service. It does not revoke any existing access.
+	// YAML that would allow the call: a `clients` list with one entry to add to the service's document or to replace
+	// in it, or the document of a new external service. It never removes access.
 	Document string `json:"document,omitempty"`
 
-	Destinations []Destination     `json:"destinations"`
-	Omitted      int               `json:"omitted,omitempty"` // number of additional clusters that the call may reach
-	Clusters     []ClusterEvidence `json:"clusters"`          // the evaluated clusters, starting with the client's
-	Pending      *PendingCall      `json:"pending,omitempty"` // nil if no pending change alters the call
-	Notes        []string          `json:"notes,omitempty"`
+	Destinations []Destination `json:"destinations"`      // the destinations that the call may reach
+	Omitted      int           `json:"omitted,omitempty"` // the number of additional clusters that the call may reach but that are not listed
+	// The configuration against which each cluster was evaluated, starting with the client's cluster.
+	Clusters []ClusterEvidence `json:"clusters"`
+	// The outcome once all clusters have received the stored intents. Omitted if nothing would change.
+	Pending *PendingCall `json:"pending,omitempty"`
+	Notes   []string     `json:"notes,omitempty"` // assumptions and limitations that apply to this explanation
 }
 
 // An Outcome is the verdict on a call or on one of its hops.
 type Outcome struct {
-	Verdict   Verdict     `json:"verdict"`
-	Cause     Cause       `json:"cause,omitempty"` // empty for a hop that only forwards the call
-	Message   string      `json:"message"`
-	DecidedBy intent.Path `json:"decidedBy,omitempty"` // an intent, Istio resource or cluster; omitted if the caller may not read it
-	Fix       string      `json:"fix,omitempty"`       // complete sentences
+	Verdict Verdict `json:"verdict"`
+	Cause   Cause   `json:"cause,omitempty"` // omitted for a hop that only forwards the call
+	Message string  `json:"message"`         // a human-readable explanation
+	// The path of the intent, IstioResource or cluster that determines the verdict, if the caller may read it.
+	DecidedBy intent.Path `json:"decidedBy,omitempty"`
+	Fix       string      `json:"fix,omitempty"` // a suggested command or edit, in complete sentences
 }
 
 // IsPassable reports whether the call is allowed, or whether nothing but its method and path can refuse it.
@@ -57,19 +62,23 @@ func (o *Outcome) Severity() int {
 
 // A Destination is one path that a call may take.
 type Destination struct {
-	Cluster    string            `json:"cluster,omitempty"` // empty if the call reaches no cluster
-	Alike      int               `json:"alike,omitempty"`   // number of other clusters with an identical configuration
-	Version    map[string]string `json:"version,omitempty"` // pod labels, if a route selects a version
-	IsFailover bool              `json:"failover,omitempty"`
-	Hops       []Hop             `json:"hops"` // in the order that the call traverses them; may stop at a hop that refuses the call
+	// The serving cluster. Omitted if the call reaches no cluster.
+	Cluster    string            `json:"cluster,omitempty"`
+	Alike      int               `json:"alike,omitempty"`    // number of other clusters with an identical configuration
+	Version    map[string]string `json:"version,omitempty"`  // pod labels, if a route selects a version
+	IsFailover bool              `json:"failover,omitempty"` // whether the cluster receives the call only if nearer clusters fail
+	// The hops, in order. The list may stop at a hop that refuses the call.
+	Hops []Hop `json:"hops"`
 }
 
 // A Hop is one step of a call.
 type Hop struct {
-	Kind    HopKind `json:"kind"`
+	Kind    HopKind `json:"kind"`    // the stage of the call that this hop describes
 	Cluster string  `json:"cluster"` // the cluster whose configuration or facts determine the outcome
 	Outcome
-	Probe *Probe `json:"probe,omitempty"` // nil if no agent has tried the hop
+	// An agent's attempt to use the hop. A success proves neither that a policy allows the call nor that the app
+	// responds.
+	Probe *Probe `json:"probe,omitempty"`
 }
 
 // A Probe is an agent's attempt to use a hop. A success proves neither that a policy allows the call nor that
@@ -77,19 +86,21 @@ type Hop struct {
 type Probe struct {
 	Cluster   string             `json:"cluster"` // the agent's cluster
 	Result    intent.ProbeResult `json:"result"`
-	IsCurrent bool               `json:"current"` // the result is no older than [intent.MaxProbeAge]
-	Message   string             `json:"message"`
+	IsCurrent bool               `json:"current"` // whether the result is at most four minutes old
+	Message   string             `json:"message"` // what was tried, when, and with what result
 }
 
 // A ClusterEvidence identifies the acknowledged configuration that was used to evaluate a cluster.
 type ClusterEvidence struct {
-	Cluster  string          `json:"cluster"`
-	Revision intent.Revision `json:"revision"` // 0 if the cluster has not acknowledged any revision
-	// ReceivedRevision is set if the cluster has received changes after Revision that may or may not be in effect.
+	Cluster  string          `json:"cluster"`  // the cluster, as provider/cluster
+	Revision intent.Revision `json:"revision"` // the revision that the cluster has acknowledged, or 0
+	// The latest revision that the cluster has received, if that revision is not verified. The cluster may use any
+	// revision from `revision` to this one.
 	ReceivedRevision intent.Revision `json:"receivedRevision,omitempty"`
-	IsCurrent        bool            `json:"current"`
-	Message          string          `json:"message,omitempty"` // why the cluster's configuration is unknown
-	Health           Condition       `json:"health"`            // health of the whole cluster; the hops show what affects this call
+	IsCurrent        bool            `json:"current"` // whether the cluster has its current configuration
+	// Why the cluster's configuration is unknown. In that case, the cluster is evaluated against the latest intents.
+	Message string    `json:"message,omitempty"`
+	Health  Condition `json:"health"` // health of the whole cluster; the hops show what affects this call
 }
 
 // A PendingCall is the outcome that a call will have once all clusters have received the stored intents and the
@@ -102,21 +113,21 @@ type PendingCall struct {
 // Callers lists who may call a service. Each row holds the outcome of an [Explanation] without a method or
 // path.
 type Callers struct {
-	Service       intent.Path    `json:"service"`
-	Host          string         `json:"host"`
-	Callers       []CallerAccess `json:"callers"`
+	Service       intent.Path    `json:"service"` // the path of the service or external service
+	Host          string         `json:"host"`    // the host name in the query, or else the global name of the service
+	Callers       []CallerAccess `json:"callers"` // a row for each app, port and outcome
 	ClusterGroups []ClusterGroup `json:"clusterGroups,omitempty"`
-	Notes         []string       `json:"notes,omitempty"` // set for an earlier revision
+	Notes         []string       `json:"notes,omitempty"` // with `at`, what the answer is based on
 }
 
 // CallerAccess is the outcome of one app's calls from a set of clusters to one port.
 type CallerAccess struct {
-	Client   string   `json:"client"` // as in an [Explanation], or [AnyClient]
-	Identity string   `json:"identity,omitempty"`
-	Clusters []string `json:"clusters"` // may include [ClusterGroup] names
-	Port     int      `json:"port"`
+	Client   string   `json:"client"`             // the app, as project/group/app, or * for apps in other namespaces
+	Identity string   `json:"identity,omitempty"` // the app's namespace and service account
+	Clusters []string `json:"clusters"`           // the app's clusters, or the name of an entry in `clusterGroups`
+	Port     int      `json:"port"`               // the called port
 	Outcome
-	Pending *Outcome `json:"pending,omitempty"`
+	Pending *Outcome `json:"pending,omitempty"` // the outcome after the pending changes, if it differs
 }
 
 // AnyClient stands for the apps in namespaces that contain no declared client.

@@ -8,47 +8,51 @@ import (
 
 // FleetStatus is the status of all clusters.
 type FleetStatus struct {
-	Member         string               `json:"member"`        // the member that served the request
-	Revision       intent.Revision      `json:"revision"`      // the store's revision
-	BuiltRevision  intent.Revision      `json:"builtRevision"` // the latest revision for which all configuration has been built
-	Objects        map[intent.Kind]int  `json:"objects"`
-	Clusters       FleetTotals          `json:"clusters"`
-	NeedsAttention []ListedCluster      `json:"needsAttention"`          // worst first, at most one page
-	ClusterGroups  []ClusterGroup       `json:"clusterGroups,omitempty"` // the groups named in NeedsAttention
-	SilentMembers  []string             `json:"silentMembers,omitempty"`
-	Orchestrators  []OrchestratorStatus `json:"orchestrators,omitempty"` // whether each orchestrator has been notified about this member
+	Member         string              `json:"member"`        // the address of the responding node, as shown in the list of members
+	Revision       intent.Revision     `json:"revision"`      // the store's revision
+	BuiltRevision  intent.Revision     `json:"builtRevision"` // the latest revision for which all configuration has been built
+	Objects        map[intent.Kind]int `json:"objects"`       // the number of objects of each kind
+	Clusters       FleetTotals         `json:"clusters"`
+	NeedsAttention []ListedCluster     `json:"needsAttention"` // the first clusters that need attention, sorted by severity and then by name
+	ClusterGroups  []ClusterGroup      `json:"clusterGroups,omitempty"`
+	SilentMembers  []string            `json:"silentMembers,omitempty"` // members that did not respond, so their clusters' status may be incomplete
+	// The state of the responding node's readiness notifications to each configured orchestrator.
+	Orchestrators []OrchestratorStatus `json:"orchestrators,omitempty"`
 
 	OldestUnacknowledgedRevision intent.Revision `json:"oldestUnacknowledgedRevision,omitempty"`
 }
 
 // FleetTotals counts clusters.
 type FleetTotals struct {
-	Total          int `json:"total"`
-	Connected      int `json:"connected"`
-	Disconnected   int `json:"disconnected"`
-	NeverSeen      int `json:"neverSeen"`
-	Behind         int `json:"behind"` // clusters with a Lag, in any state
-	WithProblems   int `json:"withProblems"`
-	Unknown        int `json:"unknown"`        // clusters whose configuration has not been built yet
-	NeedsAttention int `json:"needsAttention"` // clusters that are not InSync, or are Degraded
+	Total        int `json:"total"`
+	Connected    int `json:"connected"`
+	Disconnected int `json:"disconnected"`
+	NeverSeen    int `json:"neverSeen"`
+	Behind       int `json:"behind"` // the number of clusters that lag behind, regardless of their state
+	WithProblems int `json:"withProblems"`
+	// The number of clusters whose configuration this node has not built yet, because the node has just started or the
+	// clusters are new. They are not counted in `behind` or `withProblems`.
+	Unknown        int `json:"unknown"`
+	NeedsAttention int `json:"needsAttention"` // the number of clusters that are not InSync, or are Degraded
 
-	Sync   Tally `json:"sync"`
-	Health Tally `json:"health"`
+	Sync   Tally `json:"sync"`   // the number of clusters in each sync state
+	Health Tally `json:"health"` // the number of clusters in each health state
 }
 
 // ListedCluster is a cluster that needs attention, or a group of clusters with identical status. For a group,
 // Lag is the largest lag.
 type ListedCluster struct {
-	Cluster string    `json:"cluster"` // provider/cluster, or the name of a ClusterGroup
+	Cluster string    `json:"cluster"` // the cluster, as provider/cluster, or the name of an entry in `clusterGroups`
 	Sync    Condition `json:"sync"`
 	Health  Condition `json:"health"`
-	Lag     Lag       `json:"lag"`
+	Lag     Lag       `json:"lag"` // for a group of clusters, the largest lag of any cluster in the group
 }
 
 // OrchestratorStatus says whether an orchestrator has received a node's latest event.
 type OrchestratorStatus struct {
-	Name     string    `json:"name"`               // the orchestrator's URL
-	Event    string    `json:"event,omitempty"`    // ready or stopping; "" if the node has not been ready yet
+	Name string `json:"name"` // the URL of the orchestrator, or of the registration at EMCO
+	// The last event that the node reported. Omitted until the node is ready.
+	Event    string    `json:"event,omitempty" jsonschema:"enum=ready,enum=stopping"`
 	Taken    bool      `json:"taken"`              // the orchestrator has received the event
 	Attempts int       `json:"attempts,omitempty"` // number of attempts to send the event
 	At       time.Time `json:"at,omitzero"`        // time of the last attempt
@@ -58,21 +62,22 @@ type OrchestratorStatus struct {
 // FleetEvent is an event in the fleet status stream. The first event lists all clusters, and later events list
 // only changes.
 type FleetEvent struct {
-	Revision      intent.Revision `json:"revision"`
-	All           bool            `json:"all,omitempty"`
-	Clusters      []FleetCluster  `json:"clusters"`
-	Removed       []string        `json:"removed,omitempty"`
-	SilentMembers []string        `json:"silentMembers,omitempty"`
+	Revision intent.Revision `json:"revision"` // the revision of the store
+	// Whether this event lists all clusters. If so, any cluster that is not listed no longer exists.
+	All           bool           `json:"all,omitempty"`
+	Clusters      []FleetCluster `json:"clusters"`                // the clusters whose state has changed
+	Removed       []string       `json:"removed,omitempty"`       // the clusters that no longer exist, as provider/cluster
+	SilentMembers []string       `json:"silentMembers,omitempty"` // members that did not respond, so their clusters' status may be incomplete
 }
 
 // FleetCluster is one cluster in a [FleetEvent].
 type FleetCluster struct {
-	Cluster  string            `json:"cluster"` // provider/cluster
+	Cluster  string            `json:"cluster"` // the cluster, as provider/cluster
 	Sync     Condition         `json:"sync"`
 	Health   Condition         `json:"health"`
 	Since    time.Time         `json:"since,omitzero"` // when the cluster connected or disconnected
 	Region   string            `json:"region,omitempty"`
 	Zone     string            `json:"zone,omitempty"`
 	Labels   map[string]string `json:"labels,omitempty"`
-	Problems int               `json:"problems,omitempty"`
+	Problems int               `json:"problems,omitempty"` // the number of generation problems, including external generators that fail
 }

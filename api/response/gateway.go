@@ -3,14 +3,17 @@ package response
 // GatewayAddresses compares the addresses in a cluster record with those that the cluster's agent last reported, for
 // one east-west or ingress gateway.
 type GatewayAddresses struct {
-	Cluster  string       `json:"cluster"` // provider/cluster
-	Gateway  string       `json:"gateway"` // the gateway's name in the cluster record
+	Cluster string `json:"cluster"` // the cluster, as provider/cluster
+	Gateway string `json:"gateway"` // the gateway's name in the cluster record
+	// The result of the comparison. Only with `New` and `Differs` are the reported addresses valid, and claimed by no
+	// other cluster.
 	State    AddressState `json:"state"`
-	Recorded []string     `json:"recorded,omitempty"`
-	Reported []string     `json:"reported,omitempty"` // the Service's load balancer addresses and external IPs
+	Recorded []string     `json:"recorded,omitempty"` // the addresses in the cluster record
+	Reported []string     `json:"reported,omitempty"` // the load balancer addresses and external IPs in the agent's last report
 
-	ClaimedBy string `json:"claimedBy,omitempty"` // for AddressConflict: one of the other clusters, as provider/cluster
-	Message   string `json:"message,omitempty"`   // for AddressInvalid: what is wrong
+	// With `Conflict`, another cluster that reports one of the addresses or has it in its record.
+	ClaimedBy string `json:"claimedBy,omitempty"`
+	Message   string `json:"message,omitempty"` // with `Invalid`, what is wrong with the reported addresses
 }
 
 // AddressState is the result of comparing a gateway's recorded and reported addresses.

@@ -11,29 +11,37 @@ import (
 type HistoryEntry struct {
 	Revision intent.Revision `json:"revision"`
 	At       time.Time       `json:"at"`
-	By       string          `json:"by,omitempty"`
-	Message  string          `json:"message,omitempty"` // free text from the author, which the hub does not verify
-	Path     intent.Path     `json:"path"`
-	Effect   intent.Effect   `json:"effect"`
-	Before   *Object         `json:"before,omitempty"`
-	After    *Object         `json:"after,omitempty"`
+	// Who made the change. Omitted if authentication was disabled.
+	By string `json:"by,omitempty"`
+	// The `message` parameter of the write. Unlike `by`, it is not verified.
+	Message string        `json:"message,omitempty"`
+	Path    intent.Path   `json:"path"`
+	Effect  intent.Effect `json:"effect" jsonschema:"enum=created,enum=replaced,enum=deleted"`
+	// The metadata and the document's spec before the change, if the object existed. To roll back to this version,
+	// specify its resourceVersion.
+	Before *Object `json:"before,omitempty"`
+	After  *Object `json:"after,omitempty"` // the metadata and the document's spec after the change, if the object still exists
 
-	Fields  []FieldChange  `json:"fields,omitempty"`  // set if an object of a kind that users write was replaced
-	Agent   []AgentEvent   `json:"agent,omitempty"`   // set if Path is an agent record
-	Rollout *RolloutUpdate `json:"rollout,omitempty"` // set if Path is a rollout
+	// The differences between `before` and `after`, if the object was replaced. `omitObjects` keeps them.
+	Fields []FieldChange `json:"fields,omitempty"`
+	Agent  []AgentEvent  `json:"agent,omitempty"` // what a change to the agent record at `path` did
+	// What the rollout at `path` did. An object's history includes the steps of the rollouts that delivered it.
+	Rollout *RolloutUpdate `json:"rollout,omitempty"`
 }
 
 // FieldChange is one difference between two versions of an object.
 type FieldChange struct {
-	// Field is the path to the field, such as [spec clients frontend allow]. Clients, routes and access points are
-	// identified by their names, and the rules of an allow list by their text.
-	Field  []string    `json:"field"`
+	// The path to the field, such as `[spec, clients, frontend, allow]`. Clients, routes and access points are
+	// identified by their names, and rules by their text.
+	Field []string `json:"field"`
+	// A field is `set`, `changed` or `unset`. A client, a route, an access point or a rule is `added` or `removed`,
+	// and their list may be `reordered`.
 	Effect FieldEffect `json:"effect"`
 
-	// Before and After are JSON values. They are nil if the field was not set, if the effect is [ListReordered], or
-	// if the value is large and the request omits objects. An entry of a list is always a map.
+	// The old value. Omitted if the field was not set, if a list was reordered, or if the value is large and the
+	// request omits objects. An entry of a list is always a map.
 	Before any `json:"before,omitempty"`
-	After  any `json:"after,omitempty"`
+	After  any `json:"after,omitempty"` // the new value, in the same form as `before`
 }
 
 // FieldEffect says how a field has changed.
@@ -63,21 +71,21 @@ const (
 // RolloutUpdate describes what a rollout did at one revision.
 type RolloutUpdate struct {
 	Phase  waves.Phase `json:"phase"`
-	Reason string      `json:"reason,omitempty"` // set if the revision has changed the rollout's reason
+	Reason string      `json:"reason,omitempty"` // why the rollout was paused, rolled back or superseded at this revision
 
 	PreviousPhase waves.Phase `json:"previousPhase,omitempty"` // set if the revision has changed an existing rollout's phase
 
-	// Clusters were assigned the change at this revision or, if IsRollback is set, the configuration without it. They
-	// are omitted, like Reason, for a caller who may read only some of the rollout's objects.
+	// The clusters that the rollout reached or reverted. Omitted if the caller may read only some of the rollout's
+	// objects.
 	Clusters   []string `json:"clusters,omitempty"`
-	Wave       int      `json:"wave,omitempty"` // the first wave of these clusters, or 0 if there are none
-	IsRollback bool     `json:"rollback,omitempty"`
+	Wave       int      `json:"wave,omitempty"`     // the first wave of these clusters, or 0 if there are none
+	IsRollback bool     `json:"rollback,omitempty"` // whether the change was reverted on these clusters
 }
 
 // BundleRevision is a revision at which a cluster's bundle changed.
 type BundleRevision struct {
-	Revision intent.Revision `json:"revision"`
+	Revision intent.Revision `json:"revision"` // the revision at which the bundle or another of the cluster's objects changed
 	At       time.Time       `json:"at"`
-	Hash     string          `json:"hash"`    // the ETag of the JSON bundle
+	Hash     string          `json:"hash"`    // the ETag of the bundle's JSON representation from this revision on
 	Objects  int             `json:"objects"` // number of objects in the bundle at that revision
 }

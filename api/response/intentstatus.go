@@ -8,16 +8,22 @@ import (
 
 // IntentStatus is the status of an intent and its descendants.
 type IntentStatus struct {
-	Path          intent.Path      `json:"path"`
-	Revision      intent.Revision  `json:"revision"`          // the store's revision at the time of the response
-	Clusters      []IntentDelivery `json:"clusters"`          // clusters that the intent affects or where it is still in effect, ordered by name
-	Deleted       *Deletion        `json:"deleted,omitempty"` // nil if the intent exists
-	ClusterGroups []ClusterGroup   `json:"clusterGroups,omitempty"`
-	Message       string           `json:"message,omitempty"`
-	Warnings      []IntentProblem  `json:"warnings"` // about intents that are valid but probably a mistake
-	SilentMembers []string         `json:"silentMembers,omitempty"`
-	DNSNames      []DNSName        `json:"dnsNames,omitempty"`    // external names of the services at or below Path
-	SameService   []intent.Path    `json:"sameService,omitempty"` // other intents that describe the same service
+	Path     intent.Path      `json:"path"`
+	Revision intent.Revision  `json:"revision"` // the store's revision at the time of the response
+	Clusters []IntentDelivery `json:"clusters"` // clusters that the intent affects or where it is still in effect, ordered by name
+	// Present if the intent was deleted. The status then lists only the clusters on which the intent is still in
+	// effect.
+	Deleted       *Deletion      `json:"deleted,omitempty"`
+	ClusterGroups []ClusterGroup `json:"clusterGroups,omitempty"`
+	// Why the intent produces no configuration for any cluster, or for any of the callers' clusters.
+	Message       string          `json:"message,omitempty"`
+	Warnings      []IntentProblem `json:"warnings"`                // about intents that are valid but probably a mistake
+	SilentMembers []string        `json:"silentMembers,omitempty"` // members that did not respond, so their clusters' status may be incomplete
+	// The external names of the services at or below the path, if the hub publishes them itself. Limited to one page.
+	DNSNames []DNSName `json:"dnsNames,omitempty"`
+	// The paths of the other services that describe the same Kubernetes Service. Objects that these services share are
+	// generated from all of them.
+	SameService []intent.Path `json:"sameService,omitempty"`
 }
 
 // Tally counts the intent's clusters by their states.
@@ -40,15 +46,17 @@ type Deletion struct {
 
 // IntentDelivery is an intent's status on one cluster, or on a group of clusters with identical status.
 type IntentDelivery struct {
-	Cluster  string           `json:"cluster"` // provider/cluster, or the name of a ClusterGroup
-	Sync     Condition        `json:"sync"`
-	Health   Condition        `json:"health"`
-	Objects  []ObjectRef      `json:"objects"`
-	Problems []IntentProblem  `json:"problems"`
-	Findings []ClusterFinding `json:"findings,omitempty"` // findings that concern the intent; empty for a group of clusters
+	Cluster  string          `json:"cluster"` // the cluster, as provider/cluster, or the name of an entry in `clusterGroups`
+	Sync     Condition       `json:"sync"`
+	Health   Condition       `json:"health"`
+	Objects  []ObjectRef     `json:"objects"`
+	Problems []IntentProblem `json:"problems"`
+	// The findings that affect the intent. Omitted for a group of clusters.
+	Findings []ClusterFinding `json:"findings,omitempty"`
 
-	StillInEffect []ObjectRef `json:"stillInEffect,omitempty"` // the intent's earlier objects whose removal the cluster has not acknowledged
-	IsOffline     bool        `json:"offline,omitempty"`       // set only if the request has skipOffline=true, or the cluster is planned
+	// The intent's former objects that are still in effect, because the cluster has not acknowledged their removal.
+	StillInEffect []ObjectRef `json:"stillInEffect,omitempty"`
+	IsOffline     bool        `json:"offline,omitempty"` // set only if the request has skipOffline=true, or the cluster is planned
 }
 
 // HasFailed reports whether some objects were rejected or could not be generated.

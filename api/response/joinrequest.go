@@ -4,14 +4,15 @@ import "time"
 
 // JoinRequest is a request from an agent that the hub refuses until an admin approves it.
 type JoinRequest struct {
-	Cluster     string    `json:"cluster"` // provider/cluster
+	Cluster     string    `json:"cluster"` // the cluster, as provider/cluster
 	Key         string    `json:"key"`     // fingerprint of the agent's key, which also appears in the agent's log
 	Reason      string    `json:"reason"`  // why the hub refuses the agent
-	Address     string    `json:"address"`
+	Address     string    `json:"address"` // the address from which the request came
 	Since       time.Time `json:"since"`
-	SharedToken string    `json:"sharedToken,omitempty"` // the shared token's ID
-	NameTaken   bool      `json:"nameTaken,omitempty"`   // the request uses a shared token with the name of a registered cluster
-	Denied      bool      `json:"denied,omitempty"`
+	SharedToken string    `json:"sharedToken,omitempty"` // the ID of the shared token that the agent used
+	// Whether the agent used a shared token with the name of a cluster that is already registered.
+	NameTaken bool `json:"nameTaken,omitempty"`
+	Denied    bool `json:"denied,omitempty"`
 }
 
 // JoinRequests is a list of join requests, ordered by cluster.
@@ -22,8 +23,10 @@ type JoinRequests struct {
 
 // ExpectedAgent identifies an agent that an admin expects to request approval.
 type ExpectedAgent struct {
-	Cluster string `json:"cluster"` // provider/cluster
-	Key     string `json:"key"`     // fingerprint of the agent's key
+	// The cluster, as provider/cluster. A request may omit the default provider.
+	Cluster string `json:"cluster"`
+	// The fingerprint of the agent's key, from the agent's log.
+	Key string `json:"key" jsonschema:"pattern=^[0-9a-fA-F]{32}$"`
 }
 
 // Approvals is the result of approving a list of expected agents. Each expected agent is in exactly one of the
@@ -32,13 +35,13 @@ type Approvals struct {
 	Approved        []ExpectedAgent `json:"approved,omitempty"`
 	AlreadyApproved []ExpectedAgent `json:"alreadyApproved,omitempty"`
 	Missing         []ExpectedAgent `json:"missing,omitempty"` // the agents that have no join request
-	Refused         []RefusedAgent  `json:"refused,omitempty"`
+	Refused         []RefusedAgent  `json:"refused,omitempty"` // the expected agents whose requests the hub did not approve
 
-	// Mismatches are the waiting requests that have an expected name or an expected key, but not the pair.
+	// The waiting requests that have an expected name or an expected key, but not the pair. They may come from an
+	// attacker.
 	Mismatches []JoinRequest `json:"mismatches,omitempty"`
-	// Unlisted is the number of waiting requests that have neither an expected name nor an expected key.
-	Unlisted int      `json:"unlisted,omitempty"`
-	Warnings []string `json:"warnings,omitempty"`
+	Unlisted   int           `json:"unlisted,omitempty"` // the number of waiting requests that have neither an expected name nor an expected key
+	Warnings   []string      `json:"warnings,omitempty"`
 }
 
 // RefusedAgent is an expected agent whose join request the hub did not approve.

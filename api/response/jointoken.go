@@ -4,8 +4,9 @@ import "time"
 
 // JoinToken is a newly created join token. This is the only response that reveals the token.
 type JoinToken struct {
-	Cluster    string    `json:"cluster"`      // provider/cluster, or provider/* for a shared token
-	ID         string    `json:"id,omitempty"` // set for a shared token
+	Cluster string `json:"cluster"`      // the cluster, as provider/cluster, or provider/* for a shared token
+	ID      string `json:"id,omitempty"` // the ID of a shared token
+	// The token. It ends with the fingerprint that the agent uses to authenticate the hub.
 	Token      string    `json:"token"`
 	ExpiresAt  time.Time `json:"expiresAt"`
 	Script     string    `json:"script,omitempty"`     // shell commands to run for the cluster; they contain the token

@@ -4,19 +4,20 @@ import "time"
 
 // MeshCA describes the CA that the hub uses to issue the clusters' mesh CAs.
 type MeshCA struct {
-	ExpiresAt     time.Time         `json:"expiresAt"` // when the issuing CA expires
-	Roots         []Root            `json:"roots"`     // oldest first
-	Blockers      []RotationBlocker `json:"blockers,omitempty"`
+	ExpiresAt     time.Time         `json:"expiresAt"`          // when the issuing CA expires
+	Roots         []Root            `json:"roots"`              // the root certificates that clusters trust, oldest first
+	Blockers      []RotationBlocker `json:"blockers,omitempty"` // the clusters that are blocking the next step of a root rotation
 	ClusterGroups []ClusterGroup    `json:"clusterGroups,omitempty"`
 	Warnings      []string          `json:"warnings,omitempty"`
 }
 
 // Root is a root certificate that the fleet trusts.
 type Root struct {
+	// The root's role in a rotation. New CAs are issued under the Current root.
 	Role        RootRole  `json:"role"`
-	Fingerprint string    `json:"fingerprint"` // SHA-256
+	Fingerprint string    `json:"fingerprint"` // the SHA-256 hash of the certificate
 	ExpiresAt   time.Time `json:"expiresAt"`
-	Certificate string    `json:"certificate"` // PEM
+	Certificate string    `json:"certificate"` // the certificate, in PEM format
 }
 
 // RootRole is the role of a root in a rotation.
@@ -31,6 +32,6 @@ const (
 
 // RotationBlocker lists the clusters that delay the next step of a root rotation for the same reason.
 type RotationBlocker struct {
-	Clusters []string `json:"clusters"` // may include ClusterGroup names
+	Clusters []string `json:"clusters"` // cluster names, or the names of entries in `clusterGroups`
 	Reason   string   `json:"reason"`
 }

@@ -18,7 +18,8 @@ type FoundObject struct {
 	Path        intent.Path `json:"path"`
 	Kind        intent.Kind `json:"kind"`
 	Description string      `json:"description,omitempty"`
-	Absence     Absence     `json:"absence,omitempty"`
+	// Why the object is not in the store. Omitted for stored objects.
+	Absence Absence `json:"absence,omitempty"`
 }
 
 // Absence explains why a path found by a search has no stored object.
@@ -34,8 +35,8 @@ const (
 type Event struct {
 	Revision intent.Revision `json:"revision"`
 	Path     intent.Path     `json:"path"`
-	Type     intent.Method   `json:"type"` // PUT or DELETE
-	Object   *Object         `json:"object,omitempty"`
+	Type     intent.Method   `json:"type" jsonschema:"enum=PUT,enum=DELETE"`
+	Object   *Object         `json:"object,omitempty"` // the metadata and the document's spec after the change, if the object still exists
 }
 
 // DeletedObjects specifies whether a name may resolve to a deleted object.

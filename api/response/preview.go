@@ -12,18 +12,23 @@ import (
 
 // Preview is the result of a dry run, or the difference between two revisions.
 type Preview struct {
-	Revision  intent.Revision  `json:"revision"` // the store's revision before the change
-	Clusters  []ClusterDiff    `json:"clusters"` // only the affected clusters, ordered by each entry's first cluster name
-	Warnings  []string         `json:"warnings"`
-	Objects   []ObjectChange   `json:"objects"`
+	Revision intent.Revision `json:"revision"` // the store's revision before the change
+	Clusters []ClusterDiff   `json:"clusters"` // only the affected clusters, ordered by each entry's first cluster name
+	Warnings []string        `json:"warnings"`
+	Objects  []ObjectChange  `json:"objects"` // the objects that the write would change, limited to those that the caller may read
+	// The documents that contain these objects, as YAML. `before` or `after` is empty if the document does not exist
+	// at that point.
 	Documents []DocumentChange `json:"documents,omitempty"`
-	Traffic   []CallChange     `json:"traffic"`
-	Drains    []Drain          `json:"drains,omitempty"`
-	Notes     []string         `json:"notes,omitempty"`   // effects that are not tied to a declared call
-	Steps     []waves.Step     `json:"steps,omitempty"`   // set for a rollout
-	Running   []string         `json:"running,omitempty"` // rollouts that are already delivering some of the operations
+	// The write's effects on calls. Empty if no call changes.
+	Traffic []CallChange `json:"traffic"`
+	Drains  []Drain      `json:"drains,omitempty"` // the open connections that would be closed, because proxies replace their listeners
+	// Effects that are not tied to a declared call: other pod ports that open or close, and services whose identity
+	// other clusters can't verify.
+	Notes   []string     `json:"notes,omitempty"`
+	Steps   []waves.Step `json:"steps,omitempty"`   // the steps of the rollout that the write would start
+	Running []string     `json:"running,omitempty"` // the other rollouts that are still delivering some of this write's objects
 
-	NeedsConfirmation []string `json:"needsConfirmation,omitempty"` // effects that cause the write to be rejected unless confirm=true
+	NeedsConfirmation []string `json:"needsConfirmation,omitempty"` // the effects that cause the write to be rejected unless it is sent with confirm=true
 
 	ClusterGroups []ClusterGroup `json:"clusterGroups,omitempty"`
 }
@@ -39,18 +44,20 @@ func (p *Preview) IsIncomplete() bool {
 // ObjectChange is the effect of a write on a stored object.
 type ObjectChange struct {
 	Path   intent.Path   `json:"path"`
-	Effect intent.Effect `json:"effect"`
+	Effect intent.Effect `json:"effect" jsonschema:"enum=created,enum=replaced,enum=deleted"`
 }
 
 // ClusterDiff is the effect of a change on the generated objects of one cluster, or of each cluster in a
 // [ClusterGroup].
 type ClusterDiff struct {
-	Cluster string           `json:"cluster"` // provider/cluster, or the name of a [ClusterGroup]
-	Added   []map[string]any `json:"added"`   // manifests
+	// The cluster, as provider/cluster. If more than three clusters have identical changes, the name of an entry in
+	// `clusterGroups`.
+	Cluster string           `json:"cluster"`
+	Added   []map[string]any `json:"added"` // manifests
 	Changed []ObjectPatch    `json:"changed"`
 	Removed []ObjectRef      `json:"removed"`
 
-	Delivery DeliveryChange `json:"delivery,omitzero"`
+	Delivery DeliveryChange `json:"delivery,omitzero"` // present if the cluster's delivery channel would change
 }
 
 // DeliveryChange reports that a cluster's delivery channel changes.
@@ -62,5 +69,7 @@ type DeliveryChange struct {
 // ObjectPatch is the change to a generated object, as a JSON merge patch (RFC 7396).
 type ObjectPatch struct {
 	ObjectRef
-	Patch json.RawMessage `json:"patch,omitempty"` // nil for the later clusters of a very large preview
+	// A JSON merge patch (RFC 7396). Once a preview exceeds 512 KiB, patches are omitted, added objects contain only
+	// their names, and the response includes a warning.
+	Patch json.RawMessage `json:"patch,omitempty"`
 }

@@ -4,7 +4,7 @@ package response
 // For the project "*", it lists all objects except Secrets. It is deliberately not a Kubernetes List: a tool that
 // pruned by it would delete all other objects.
 type ProjectObjects struct {
-	Cluster string           `json:"cluster"` // provider/cluster
+	Cluster string           `json:"cluster"` // the cluster, as provider/cluster
 	Project string           `json:"project"`
 	Objects []map[string]any `json:"objects"` // manifests
 }

@@ -8,28 +8,31 @@ import (
 
 // Quarantine describes a quarantined cluster, and the work that remains for its admin.
 type Quarantine struct {
-	Cluster string       `json:"cluster"` // provider/cluster
-	Since   time.Time    `json:"since"`
-	Keys    []ExposedKey `json:"keys"`
-	// HasAllKeys is false if Keys may be incomplete, because the history does not go back to the cluster's
-	// registration.
+	Cluster string    `json:"cluster"` // the cluster, as provider/cluster
+	Since   time.Time `json:"since"`   // when the quarantine began
+	// The private keys in all intents whose apps have run on the cluster, as far back as the history goes.
+	Keys []ExposedKey `json:"keys"`
+	// Whether `keys` is complete, because the history goes back to the cluster's registration.
 	HasAllKeys bool     `json:"hasAllKeys"`
 	Warnings   []string `json:"warnings"` // about the gaps in the quarantine
 
-	Unacknowledged []string       `json:"unacknowledged,omitempty"` // clusters or ClusterGroups that must enforce the quarantine but have not acknowledged it
+	// The clusters that must enforce the quarantine but have not acknowledged it yet. May include the names of entries
+	// in `clusterGroups`.
+	Unacknowledged []string       `json:"unacknowledged,omitempty"`
 	ClusterGroups  []ClusterGroup `json:"clusterGroups,omitempty"`
 }
 
 // ExposedKey is a private key that the cluster was able to download.
 type ExposedKey struct {
-	Fingerprint string        `json:"fingerprint"` // as shown in intents
-	Intent      intent.Path   `json:"intent"`      // the intent that delivered the key to the cluster; it may have been deleted
-	UsedBy      []intent.Path `json:"usedBy"`      // the objects that currently contain the key
+	Fingerprint string `json:"fingerprint"` // the fingerprint that intents show in place of the key
+	// The path of the intent that delivered the key to the cluster. The intent may no longer exist.
+	Intent intent.Path   `json:"intent"`
+	UsedBy []intent.Path `json:"usedBy"` // the paths of the objects that currently contain the key
 }
 
 // LifecycleChange is the outcome of retiring or releasing a cluster.
 type LifecycleChange struct {
-	Cluster        string   `json:"cluster"` // provider/cluster
-	NewTrustDomain string   `json:"newTrustDomain,omitempty"`
+	Cluster        string   `json:"cluster"`                  // the cluster, as provider/cluster
+	NewTrustDomain string   `json:"newTrustDomain,omitempty"` // the new trust domain that was assigned when the cluster was released
 	Warnings       []string `json:"warnings"`
 }

@@ -10,34 +10,36 @@ import (
 // Rollout is a change that is delivered to clusters in waves.
 type Rollout struct {
 	Name      string          `json:"name"`
-	By        string          `json:"by,omitempty"`
+	By        string          `json:"by,omitempty"` // who started the rollout
 	CreatedAt time.Time       `json:"createdAt"`
 	Changes   []RolloutChange `json:"changes"`
 	Strategy  waves.Strategy  `json:"strategy"`
 	waves.Progress
 
-	ChangeMessage string `json:"changeMessage,omitempty"` // the message of the write that started the rollout
+	ChangeMessage string `json:"changeMessage,omitempty"` // the `message` parameter of the write that started the rollout
 
-	ContinuedBy      string `json:"continuedBy,omitempty"`      // the newer rollout that delivers the changes of a Superseded rollout
+	ContinuedBy      string `json:"continuedBy,omitempty"`      // the newer rollout that delivers the changes of a superseded rollout
 	BlocksRepetition bool   `json:"blocksRepetition,omitempty"` // the change was aborted, and a write that repeats it is rejected
 
-	// The following fields are set only in the response for a single active rollout.
-	Message  string                    `json:"message,omitempty"`  // why the rollout is waiting
-	Clusters map[string]RolloutCluster `json:"clusters,omitempty"` // clusters that have received the change, keyed by their names in Steps
+	// What an active rollout is waiting for. Omitted in lists.
+	Message string `json:"message,omitempty"`
+	// The clusters that an active rollout has reached, keyed by the names used in `steps`. Omitted in lists.
+	Clusters map[string]RolloutCluster `json:"clusters,omitempty"`
 
-	ClusterGroups []ClusterGroup `json:"clusterGroups,omitempty"` // the groups named in Steps and Clusters; omitted from list responses
+	ClusterGroups []ClusterGroup `json:"clusterGroups,omitempty"` // the groups named in `steps` and `clusters`; omitted in lists
 
-	// The following fields are set only in the response to a write or an action.
+	// Set only in the response to a write or an action.
 	Warnings []string `json:"warnings,omitempty"`
-	Running  []string `json:"running,omitempty"` // as in a Transaction
+	Running  []string `json:"running,omitempty"` // the other rollouts that are still delivering some of this write's objects
 }
 
 // RolloutChange is one operation of a rollout.
 type RolloutChange struct {
-	Method intent.Method `json:"method"`
+	Method intent.Method `json:"method" jsonschema:"enum=PUT,enum=DELETE"`
 	Path   intent.Path   `json:"path"`
 
-	IsReleased bool `json:"released,omitempty"` // a later write has changed the object on all clusters
+	// Whether a later write has changed the object on all clusters. Omitted once the rollout has ended.
+	IsReleased bool `json:"released,omitempty"`
 }
 
 // RolloutCluster says whether a cluster has a rollout's change or, after a rollback, the configuration without

@@ -14,7 +14,7 @@ const (
 	StateSent         State = "Sent"         // like Pending, but the hub has sent the configuration; used only for intents and resource types
 	StateDisconnected State = "Disconnected" // the cluster is not connected
 	StateNeverSeen    State = "NeverSeen"    // the cluster has never connected
-	StateUnknown      State = "Unknown"      // the node has not built the cluster's configuration yet
+	StateUnknown      State = "Unknown"      // the configuration is not built yet or no longer in the history (sync), or facts are missing, stale or inconclusive (health)
 	StateInSync       State = "InSync"       // the cluster has acknowledged the configuration
 	StatePlanned      State = "Planned"      // the cluster is planned, and is not connected
 	StateRetired      State = "Retired"      // an admin has retired the cluster

@@ -15,11 +15,12 @@ type Traffic struct {
 
 	ClusterGroups []ClusterGroup `json:"clusterGroups,omitempty"`
 
-	// Note says which configuration the graph shows, if a cluster has not acknowledged its current
+	// Explains which configuration the graph shows. Omitted if the clusters have acknowledged the current
 	// configuration.
 	Note string `json:"note,omitempty"`
 
-	// Drawing is set only on request, and only if the graph is small enough to draw.
+	// The root element of the SVG drawing. Each element has a name, and may have attributes, text and children. It is
+	// present only with drawing=true, and only if the graph is small enough to draw.
 	Drawing *SVGElement `json:"drawing,omitempty"`
 }
 
@@ -47,11 +48,13 @@ const (
 
 // TrafficNode is a caller, a service, or both.
 type TrafficNode struct {
-	ID       string      `json:"id"`
-	Kind     NodeKind    `json:"kind"`
-	Name     string      `json:"name"`
-	Group    intent.Path `json:"group,omitempty"`    // set for an app
-	Clusters []string    `json:"clusters,omitempty"` // where the app calls or is called; in the graph of one cluster, without failover
+	ID    string      `json:"id"`
+	Kind  NodeKind    `json:"kind"`
+	Name  string      `json:"name"`
+	Group intent.Path `json:"group,omitempty"` // the path of the app's group
+	// The clusters on which the app makes or serves calls, or the name of an entry in `clusterGroups`. The graph of
+	// one cluster omits the clusters that serve calls only after a failover.
+	Clusters []string `json:"clusters,omitempty"`
 }
 
 // Title returns the node's name for use in a sentence. An app's title is project/group/app, because the apps and
@@ -68,39 +71,51 @@ func (n *TrafficNode) Title() string {
 
 // Call describes the calls from one node to a port of another.
 type Call struct {
-	From     string      `json:"from"`               // a node ID
-	Identity string      `json:"identity,omitempty"` // the callers' identity: namespace/account, or namespace/* for any account
-	To       string      `json:"to"`
-	Host     string      `json:"host"` // the name that callers use; it begins with [AnyInstance] for per-cluster names
+	From string `json:"from"` // the ID of the calling node
+	// The identity of the callers: namespace/account, or namespace/* for any service account.
+	Identity string `json:"identity,omitempty"`
+	To       string `json:"to"` // the ID of the called node
+	// The host name that callers use. For per-cluster names, it starts with {cluster}.{provider}.
+	Host     string      `json:"host"`
 	Port     int         `json:"port"`
 	Protocol v1.Protocol `json:"protocol"`
-	Intent   intent.Path `json:"intent"` // the service or external service that is called
-	Ways     []Way       `json:"ways"`   // access and routing, which may vary by the caller's cluster
+	Intent   intent.Path `json:"intent"` // the path of the intent that describes the service
+	// How the calls are routed, secured and authorized. There are several entries if this differs between the callers'
+	// clusters.
+	Ways []Way `json:"ways"`
 }
 
 // Way describes access and routing for the callers in a set of clusters.
 type Way struct {
-	Clusters []string `json:"clusters"`           // the callers' clusters; empty if the caller is not placed on any cluster
-	Possible bool     `json:"possible"`           // whether the configuration lets any call succeed; see also Outcomes
+	// The callers' clusters, or the name of an entry in `clusterGroups`. Empty if the caller is not placed on any
+	// cluster.
+	Clusters []string `json:"clusters"`
+	// Whether the configuration lets any call succeed. See `outcomes` for whether calls really do.
+	Possible bool     `json:"possible"`
 	Summary  []string `json:"summary"`            // a readable summary of the other fields, such as "GET /items is allowed"
 	Problems []string `json:"problems,omitempty"` // the reasons why calls fail
-	Access   []Access `json:"access,omitempty"`   // has several elements if access varies by serving cluster
-	Routes   []Route  `json:"routes,omitempty"`   // in the order in which proxies try them
-	Gateways []string `json:"gateways,omitempty"` // roles of the gateways that calls may traverse: eastwest, ingress, egress
+	// The callers' permissions. There are several entries if the permissions differ between the serving clusters.
+	Access []Access `json:"access,omitempty"`
+	// Where the calls go. The first matching route applies.
+	Routes []Route `json:"routes,omitempty"`
+	// The gateways that calls may pass through.
+	Gateways []string `json:"gateways,omitempty" jsonschema:"enum=eastwest,enum=ingress,enum=egress"`
 
-	// DecidedBy names the policies from Istio resources or generators that change the resulting access.
-	DecidedBy []string `json:"decidedBy,omitempty"`
-	// NotEvaluated lists the objects with unknown effects, which may make the other fields inaccurate.
+	DecidedBy []string `json:"decidedBy,omitempty"` // the policies from IstioResources and generators that change the callers' access
+	// The objects whose effect on the calls can't be evaluated. The other fields don't take these objects into
+	// account.
 	NotEvaluated []Unevaluated `json:"notEvaluated,omitempty"`
 
-	// Outcomes says whether the calls really succeed, the worst outcome first. Each of Clusters appears in one
-	// outcome.
+	// The outcomes that /v2/why returns without a method and a path, the worst first. Each of the callers' clusters
+	// appears in one outcome. A message may name one of several equivalent clusters. The verdict is unknown for
+	// clusters that were not evaluated, and for possible calls that /v2/why can't explain, such as calls from outside
+	// the mesh.
 	Outcomes []ClusterOutcome `json:"outcomes,omitempty"`
 }
 
 // A ClusterOutcome is the outcome of an [Explanation] without a method or path, for the callers in some clusters.
 type ClusterOutcome struct {
-	Clusters []string `json:"clusters"`
+	Clusters []string `json:"clusters"` // the callers' clusters, or the name of an entry in `clusterGroups`
 	Outcome
 }
 
@@ -112,10 +127,13 @@ type Unevaluated struct {
 
 // Access holds a caller's permissions for a service. Deny takes precedence over Allow.
 type Access struct {
-	Clusters []string     `json:"clusters,omitempty"` // the serving clusters (see [OwnCluster]); empty means all of them
+	// The serving clusters, named as in `routes[].shares[].clusters`. Omitted if the entry applies to all of them.
+	Clusters []string     `json:"clusters,omitempty"`
 	Allow    []Permission `json:"allow"`
 	Deny     []Permission `json:"deny,omitempty"`
-	Audit    *Audit       `json:"audit,omitempty"` // nil unless dry-run policies would refuse some calls
+	// The permissions that dry-run policies, such as those from `authorization: audit`, would grant if they were
+	// enforced. Omitted if they would refuse no call.
+	Audit *Audit `json:"audit,omitempty"`
 }
 
 // Audit holds the permissions that a caller would have if the dry-run policies were enforced.
@@ -126,28 +144,36 @@ type Audit struct {
 
 // Permission matches calls. An empty field matches all calls.
 type Permission struct {
-	Methods []string       `json:"methods,omitempty"`
-	Paths   []string       `json:"paths,omitempty"` // as in an access point
-	Users   []string       `json:"users,omitempty"` // issuer/subject; the call's token must match one of them
-	When    []v1.Condition `json:"when,omitempty"`  // all conditions must hold
+	Methods []string `json:"methods,omitempty"`
+	Paths   []string `json:"paths,omitempty"` // as in an access point
+	// The accepted tokens, by issuer and subject. A call must present one of them.
+	Users []string       `json:"users,omitempty"`
+	When  []v1.Condition `json:"when,omitempty"` // all conditions must hold
 }
 
 // Route is the destination of the calls that match it and no earlier route.
 type Route struct {
-	Rule     intent.Path `json:"rule,omitempty"` // the route intent that this entry comes from
-	When     []string    `json:"when,omitempty"` // a call must match at least one entry
-	Redirect bool        `json:"redirect,omitempty"`
-	ByName   bool        `json:"byName,omitempty"` // the caller chooses a cluster by using a per-cluster name
-	Shares   []Share     `json:"shares,omitempty"`
+	Rule intent.Path `json:"rule,omitempty"` // the route intent that this entry comes from
+	// The route's match conditions. A call must meet at least one.
+	When     []string `json:"when,omitempty"`
+	Redirect bool     `json:"redirect,omitempty"`
+	ByName   bool     `json:"byName,omitempty"` // whether the caller selects one of the clusters by using a per-cluster name
+	Shares   []Share  `json:"shares,omitempty"`
 }
 
 // Share is the portion of a route's calls that goes to one set of instances.
 type Share struct {
-	Weight   int               `json:"weight"`            // percentage
-	Version  map[string]string `json:"version,omitempty"` // labels of the instances
-	Clusters [][]string        `json:"clusters"`          // grouped by failover priority; see [OwnCluster]
-	TLS      string            `json:"tls"`               // MUTUAL, SIMPLE or NONE
-	Refused  bool              `json:"refused,omitempty"` // the service refuses these calls, because they have no identity
+	Weight  int               `json:"weight"`            // the percentage of the calls
+	Version map[string]string `json:"version,omitempty"` // labels of the instances
+	// The destination clusters in failover order. An element is used only when all instances in the earlier elements
+	// have failed. `own` means the caller's own cluster. The name of an entry in `clusterGroups` stands for that
+	// group's clusters, except the caller's cluster and the clusters in earlier elements.
+	Clusters [][]string `json:"clusters"`
+	// The kind of TLS that the mesh originates.
+	TLS string `json:"tls" jsonschema:"enum=MUTUAL,enum=SIMPLE,enum=NONE"`
+	// Whether the service refuses this share of the calls although it accepts others, because calls without mutual TLS
+	// have no identity.
+	Refused bool `json:"refused,omitempty"`
 }
 
 // AnyInstance is a placeholder for the part of a per-cluster name that selects the cluster.
@@ -161,19 +187,22 @@ const OwnCluster = "own"
 // CallChange is the effect of a write on one caller's calls to one port. Callers in several clusters share one
 // CallChange if the effect is the same for all of them.
 type CallChange struct {
-	From     TrafficNode `json:"from"`
-	Identity string      `json:"identity,omitempty"` // as in a [Call]
+	From TrafficNode `json:"from"`
+	// The identity of the callers: namespace/account, or namespace/* for any service account.
+	Identity string      `json:"identity,omitempty"`
 	To       TrafficNode `json:"to"`
 	Host     string      `json:"host"`
 	Port     int         `json:"port"`
-	Clusters []string    `json:"clusters"` // the callers' clusters
+	Clusters []string    `json:"clusters"` // the callers' clusters, or the name of an entry in `clusterGroups`
 	Effect   CallEffect  `json:"effect"`
 	Aspects  []Aspect    `json:"aspects"` // what changes about the calls, if they remain possible
 	Now      []string    `json:"now"`     // statements that are true only after the change, such as "GET /items is allowed"
 	Before   []string    `json:"before"`  // statements that were true only before the change, or why the calls are now impossible
 	Text     string      `json:"text"`    // a readable description of the change
 
-	NotEvaluated []Unevaluated `json:"notEvaluated,omitempty"` // objects whose effects are not reflected in Now and Before
+	// The objects whose effect on the calls can't be evaluated. The other fields don't take these objects into
+	// account.
+	NotEvaluated []Unevaluated `json:"notEvaluated,omitempty"`
 }
 
 // These reasons appear in [CallChange.Before].
@@ -190,10 +219,11 @@ func (c *CallChange) IsDeparture() bool {
 // Drain reports that a write causes proxies to close their open connections to a service, or to all services if
 // Intent is empty.
 type Drain struct {
-	Intent   intent.Path `json:"intent,omitempty"` // the service
+	// The path of the service. Omitted, like `host`, if all proxies in the clusters are affected.
+	Intent   intent.Path `json:"intent,omitempty"`
 	Host     string      `json:"host,omitempty"`
 	Clusters []string    `json:"clusters"` // the clusters that run the service, or whose records change
-	Text     string      `json:"text"`
+	Text     string      `json:"text"`     // a one-sentence summary, including the reason
 }
 
 // CallEffect is the kind of a [CallChange].

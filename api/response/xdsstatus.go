@@ -8,18 +8,22 @@ import (
 
 // XDSStatus describes a cluster's xDS connections and the versions sent over them.
 type XDSStatus struct {
-	Connectivity Connectivity       `json:"connectivity"`
-	Since        time.Time          `json:"since,omitzero"`     // zero if the cluster has never connected
-	ViaAgent     bool               `json:"viaAgent,omitempty"` // an agent is connected, so acknowledgments come from the agent rather than istiod
-	Connections  []ConnectionStatus `json:"connections"`        // oldest first
-	Types        []TypeStatus       `json:"types"`              // sorted by name
-	Refusals     []Refusal          `json:"refusals,omitempty"` // since the last connection; verified clients first, then newest first
+	Connectivity Connectivity `json:"connectivity"`
+	Since        time.Time    `json:"since,omitzero"` // omitted if the cluster has never connected
+	// Whether an agent is connected. If so, the acknowledgments in `types` come from the agent, and `agent` shows the
+	// state of istiod.
+	ViaAgent    bool               `json:"viaAgent,omitempty"`
+	Connections []ConnectionStatus `json:"connections"` // oldest first
+	Types       []TypeStatus       `json:"types"`       // sorted by name
+	// The xDS connections that the hub has refused since the cluster was last connected. The list has the latest
+	// attempt for each reason, with verified clients first. Refused connections never change the cluster's state, and
+	// the list is cleared when the node restarts.
+	Refusals []Refusal `json:"refusals,omitempty"`
 
-	// EstablishedAgents is the number of agent connections that have lasted for at least three minutes. A
-	// cluster runs one agent, so a higher number means that another machine has the agent's credential.
+	// The number of agent connections that have lasted for at least three minutes. A cluster runs one agent, so a
+	// higher number makes the cluster `Degraded`.
 	EstablishedAgents int `json:"establishedAgents,omitempty"`
-	// AwaitsFacts is true if an agent has connected, but the stored facts are from before its connection. The
-	// cluster may have rebooted in between.
+	// Whether an agent has connected, but has not reported its facts since. The health is `Unknown` until it does.
 	AwaitsFacts bool `json:"awaitsFacts,omitempty"`
 }
 
@@ -27,11 +31,10 @@ type XDSStatus struct {
 // contains no client-supplied text.
 type Refusal struct {
 	At      time.Time `json:"at"`
-	Reason  string    `json:"reason"`           // includes what to do
+	Reason  string    `json:"reason"`           // why the connection was refused, and what to do
 	Address string    `json:"address"`          // the client's address
 	Member  string    `json:"member,omitempty"` // the node whose log has the details
-	// Verified is true if the client presented a credential for the cluster. Otherwise, the client could be
-	// anyone.
+	// Whether the client presented one of the cluster's credentials. If not, the client could be anyone.
 	Verified bool `json:"verified"`
 }
 
@@ -48,21 +51,22 @@ const (
 // ConnectionStatus is one live connection.
 type ConnectionStatus struct {
 	Peer
-	Member string       `json:"member,omitempty"` // the member that the client is connected to
+	// The address of the node that the client is connected to, as shown in the list of members.
+	Member string       `json:"member,omitempty"`
 	Since  time.Time    `json:"since"`
 	Types  []TypeStatus `json:"types"`
 
-	AcknowledgedRevision intent.Revision `json:"acknowledgedRevision,omitempty"` // revision of the last snapshot that an istiod matched exactly
+	AcknowledgedRevision intent.Revision `json:"acknowledgedRevision,omitempty"` // the revision of the last configuration that this istiod fully acknowledged
 }
 
 // Peer describes the client of a connection. Only Address and Protocol are trustworthy. The other fields are
 // supplied by the client.
 type Peer struct {
 	Address   string `json:"address"`
-	Protocol  string `json:"protocol"` // sotw, delta or agent
+	Protocol  string `json:"protocol"` // one of sotw, delta and agent
 	SNI       string `json:"sni,omitempty"`
 	Authority string `json:"authority,omitempty"`
-	Node      string `json:"node,omitempty"`          // xDS node id
+	Node      string `json:"node,omitempty"`          // the xDS node ID
 	Revision  string `json:"istioRevision,omitempty"` // ISTIO_REVISION in the node's metadata
 }
 
@@ -70,8 +74,10 @@ type Peer struct {
 // cluster, Sent is the version most recently sent on any connection, and Acknowledged is the version that all
 // connections have acknowledged.
 type TypeStatus struct {
-	Type         string     `json:"type"`             // group/Kind
-	State        State      `json:"state,omitempty"`  // only for a whole cluster
+	Type string `json:"type"` // the resource type, as group/Kind
+	// The state of the current version, with the same meaning as in an intent's status. Omitted in the per-connection
+	// list of types.
+	State        State      `json:"state,omitempty" jsonschema:"enum=Rejected,enum=Unverified,enum=Pending,enum=Sent,enum=InSync"`
 	Wanted       string     `json:"wanted,omitempty"` // the current version; only for a whole cluster
 	Sent         *VersionAt `json:"sent,omitempty"`
 	Acknowledged *VersionAt `json:"acknowledged,omitempty"`

@@ -2,6 +2,7 @@
 // document for each operation's query parameters and roles, and for the schemas of request bodies other than
 // documents. `meshwright explain` and editors use its schemas of documents.
 //
-// The document has three sources: paths.yaml.tmpl generates the paths, documents.yaml contains the schemas that
-// `make generate` derives from package api/v1, and openapi.yaml contains the other components.
+// The document has four sources. paths.yaml.tmpl generates the paths. `make generate` derives the schemas in
+// documents.yaml from package api/v1, and the schemas in responses.yaml from package api/response. openapi.yaml
+// contains the other components.
 package openapi

@@ -137,7 +137,7 @@ func formatSchemas(t *testing.T, schemas jsonschema.Definitions) string {
 	}
 	var useBlockStyle func(*yaml.Node)
 	useBlockStyle = func(node *yaml.Node) {
-		if !slices.Contains([]string{"yes", "no", "on"}, node.Value) { // YAML 1.1 would read booleans
+		if !slices.Contains([]string{"yes", "no", "on", "off"}, strings.ToLower(node.Value)) { // YAML 1.1 would read booleans
 			node.Style = 0
 		}
 		for _, child := range node.Content {

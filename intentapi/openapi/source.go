@@ -24,10 +24,12 @@ var (
 	baseYAML string
 	//go:embed documents.yaml
 	documentsYAML string
+	//go:embed responses.yaml
+	responsesYAML string
 )
 
-// documentsPlaceholder is the line of openapi.yaml that documents.yaml replaces.
-const documentsPlaceholder = "    # The schemas in documents.yaml are inserted here.\n"
+// generatedPlaceholder is the line of openapi.yaml that the generated schemas replace.
+const generatedPlaceholder = "    # The schemas in documents.yaml and responses.yaml are inserted here.\n"
 
 // indentSchemas indents YAML to the level of the entries in components/schemas.
 func indentSchemas(text string) string {
@@ -54,7 +56,8 @@ func expandSources() ([]byte, error) {
 	}
 	_, base, _ := strings.Cut(baseYAML, "\n") // the first line of each file is a comment for editors
 	_, documents, _ := strings.Cut(documentsYAML, "\n")
-	out := bytes.NewBufferString(strings.Replace(base, documentsPlaceholder, indentSchemas(documents), 1))
+	_, responses, _ := strings.Cut(responsesYAML, "\n")
+	out := bytes.NewBufferString(strings.Replace(base, generatedPlaceholder, indentSchemas(documents+responses), 1))
 	err = t.Execute(out, nil)
 	return out.Bytes(), err
 }

@@ -27,15 +27,17 @@ func (p Phase) IsFinal() bool { return p == Succeeded || p == RolledBack || p ==
 // Step is a set of clusters that receive the change at the same revision. A wave has several steps if some of
 // its clusters depend on others.
 type Step struct {
-	Wave     int      `json:"wave"`              // counts from 1
-	Clusters []string `json:"clusters,omitzero"` // provider/cluster, sorted; nil in a list of rollouts
+	Wave int `json:"wave"` // the wave's number, starting at 1
+	// The sorted clusters, each as provider/cluster. A response may instead name an entry in `clusterGroups`. The list
+	// of all rollouts omits this field and `required`.
+	Clusters []string `json:"clusters,omitzero"`
 
-	// Required lists the step's clusters that serve clients in other steps, keyed by the phase in which those
-	// clients need them. In that phase, the rollout never proceeds without these clusters.
+	// The step's clusters that serve clients in other steps, keyed by the phase in which those clients need them. In
+	// that phase, the rollout never proceeds without these clusters.
 	Required map[Phase][]string `json:"required,omitempty"`
 
 	StartRevision    uint64 `json:"startRevision,omitempty"`    // the first revision at which the step's clusters have the change
-	RollbackRevision uint64 `json:"rollbackRevision,omitempty"` // the first revision at which they no longer have it
+	RollbackRevision uint64 `json:"rollbackRevision,omitempty"` // the revision at which the change is rolled back on these clusters
 }
 
 // Has reports whether a cluster is in the step.
@@ -57,7 +59,7 @@ type Progress struct {
 	Reason  string    `json:"reason,omitempty"` // why the rollout was paused, rolled back or superseded
 	Steps   []Step    `json:"steps"`
 	Reached int       `json:"reached"` // number of steps that currently receive the change
-	Events  []Event   `json:"events"`  // the most recent events, oldest first
+	Events  []Event   `json:"events"`  // the latest 100 events, oldest first
 }
 
 // Action moves a rollout to another phase or step.
