@@ -48,7 +48,7 @@ func (tx *txn) retainRoutes(c Command, d *Decision) {
 	}
 
 	for _, r := range all {
-		earlier := slices.Collect(tx.next.Lookup(state.ByRetainedPods, r.Pods.Key()))
+		earlier := slices.Collect(tx.next.Lookup(state.ByDrainingPods, r.Pods.Key()))
 		if p := intent.DrainingRoutePath(tx.revision, r); len(earlier) < maxDrainingRoutesOfPods {
 			tx.put(intent.PutOp(p, r), tx.next.Get(p))
 		}
@@ -139,7 +139,7 @@ func addRemovedServers(r *intent.DrainingRouteSpec, old, next *state.State, rela
 	}
 	if len(r.Callers) > 0 {
 		all := old.SelectClusters(was)
-		for p := range old.Lookup(state.ByRetainedPods, r.Pods.Key()) { // the callers may not have received earlier moves either
+		for p := range old.Lookup(state.ByDrainingPods, r.Pods.Key()) { // the callers may not have received earlier moves either
 			all = state.UniteClusters(all, old.FormerServers(old.Get(p).DrainingRouteSpec()))
 		}
 		if len(all) > 0 && max(len(all), len(r.Callers)) <= maxRetainedClusters {
@@ -158,7 +158,7 @@ func addRemovedServers(r *intent.DrainingRouteSpec, old, next *state.State, rela
 func addRemovedNames(r *intent.DrainingRouteSpec, old, next *state.State, was, is *intent.Object) {
 	spec := intent.MergeServiceSpecs(next.IntentsOfService(is))
 	service := intent.DrainingService{Name: spec.ServiceName}
-	if host := old.GatewayHost(was); next.CanRetainHost(is, host) {
+	if host := old.GatewayHost(was); next.CanDrainHost(is, host) {
 		service.Host = host
 	}
 	known := subsetsOf(next, is)

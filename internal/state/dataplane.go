@@ -31,7 +31,7 @@ func PlacementPlane(group *intent.GroupSpec, i int, cluster *intent.Object) v1.D
 func (s *State) MayUseAmbient() bool {
 	// Callers skip work only if the result is false, so only that result belongs in the read set.
 	found := false
-	s.scanIndex(string(ByDataPlane)+"\x00", func(intent.Path) bool {
+	s.scanIndex(indexKeyPrefix(ByDataPlane, ""), func(intent.Path) bool {
 		found = true
 		return false
 	})

@@ -5,7 +5,6 @@ import (
 	"iter"
 	"maps"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/meshwright/meshwright/api/intent"
@@ -37,26 +36,26 @@ func (s *State) DrainingRoutes(service *intent.Object) []*intent.Object {
 	if s.Len(intent.KindDrainingRoute) == 0 {
 		return nil
 	}
-	return slices.Collect(s.objectsAt(s.Lookup(ByRetainedPods, s.PodsOf(service).Key())))
+	return slices.Collect(s.objectsAt(s.Lookup(ByDrainingPods, s.PodsOf(service).Key())))
 }
 
 // DrainingRoutesWithServer yields the draining routes that list cluster as a server. If cluster is "", it
 // yields all draining routes that have servers.
 func (s *State) DrainingRoutesWithServer(cluster intent.Path) iter.Seq[intent.Path] {
-	return s.Lookup(ByRetainedServer, string(cluster))
+	return s.Lookup(ByDrainingServer, string(cluster))
 }
 
 func addDrainingRouteKeys(r *intent.DrainingRouteSpec, add func(Index, string)) {
-	add(ByRetainedPods, r.Pods.Key())
+	add(ByDrainingPods, r.Pods.Key())
 	if len(r.Servers) > 0 {
-		add(ByRetainedServer, "")
+		add(ByDrainingServer, "")
 	}
 	for _, cluster := range r.Servers {
-		add(ByRetainedServer, string(cluster))
+		add(ByDrainingServer, string(cluster))
 	}
 	for _, service := range r.Services {
 		if service.Host != "" {
-			add(ByRetainedHost, service.Host)
+			add(ByDrainingHost, service.Host)
 		}
 	}
 }
@@ -75,13 +74,13 @@ func (s *State) FormerServers(r *intent.DrainingRouteSpec) []intent.Path {
 // hostIndexes are the indexes in which an intent claims a host.
 var hostIndexes = []Index{ByHost, ByGatewayHost, ByExternalServiceHost, ByEntryHost, ByRuleHost}
 
-// CanRetainHost reports whether host, a former [State.GatewayHost] of the service, is not claimed by anything
+// CanDrainHost reports whether host, a former [State.GatewayHost] of the service, is not claimed by anything
 // else.
-func (s *State) CanRetainHost(service *intent.Object, host string) bool {
+func (s *State) CanDrainHost(service *intent.Object, host string) bool {
 	if slices.ContainsFunc(hostIndexes, func(c Index) bool { return s.has(c, host) }) {
 		return false
 	}
-	for o := range s.objectsAt(s.Lookup(ByRetainedHost, host)) {
+	for o := range s.objectsAt(s.Lookup(ByDrainingHost, host)) {
 		r := o.DrainingRouteSpec()
 		isOther := func(other intent.DrainingService) bool {
 			return other.Host == host && other.Name != service.ServiceSpec().ServiceName
@@ -94,13 +93,13 @@ func (s *State) CanRetainHost(service *intent.Object, host string) bool {
 }
 
 // DrainingRoutesWithHostOf returns the draining routes for which o may affect the result of
-// [State.CanRetainHost].
+// [State.CanDrainHost].
 func (s *State) DrainingRoutesWithHostOf(o *intent.Object) (out []intent.Path) {
-	for _, key := range s.keysOf(o) {
-		if parts := strings.Split(key, "\x00"); Index(parts[0]) == ByRetainedHost || slices.Contains(hostIndexes, Index(parts[0])) {
-			out = slices.AppendSeq(out, s.Lookup(ByRetainedHost, parts[1]))
+	s.addKeys(o, func(index Index, host string) {
+		if index == ByDrainingHost || slices.Contains(hostIndexes, index) {
+			out = slices.AppendSeq(out, s.Lookup(ByDrainingHost, host))
 		}
-	}
+	})
 	return out
 }
 
@@ -122,7 +121,8 @@ func (s *State) DrainingRouteCallers(r *intent.DrainingRouteSpec) []intent.Path 
 			selectors = append(selectors, visibility.servers)
 		}
 		for _, callers := range selectors {
-			if lists = append(lists, visibility.callersOfServers(callers, r)); hasOtherNames {
+			lists = append(lists, visibility.callersOfServers(callers, r))
+			if hasOtherNames {
 				lists = append(lists, visibility.remoteCallers(callers))
 				for _, other := range s.DrainingRoutes(svc) { // their callers also use the old names
 					lists = append(lists, visibility.callersOfServers(callers, other.DrainingRouteSpec()))
@@ -170,15 +170,15 @@ func (r Visibility) callersOfServers(callers intent.ClusterSelector, route *inte
 	return UniteClusters(lists...)
 }
 
-// isRetainedOn reports whether any of the service's draining routes lists server.
-func (r Visibility) isRetainedOn(server intent.Path) bool {
+// isDrainingOn reports whether any of the service's draining routes lists server.
+func (r Visibility) isDrainingOn(server intent.Path) bool {
 	return slices.ContainsFunc(r.state.DrainingRoutes(r.service), func(o *intent.Object) bool { return contains(o.DrainingRouteSpec().Servers, server) })
 }
 
-// retainedCallers returns the client's clusters that now have a local instance but may still be calling the
+// drainingCallers returns the client's clusters that now have a local instance but may still be calling the
 // instance on server. This applies only to the default scope, which depends on where the instances are and is
 // not a boundary. An explicit scope takes effect immediately.
-func (r Visibility) retainedCallers(client *intent.Object, server intent.Path) (out []intent.Path) {
+func (r Visibility) drainingCallers(client *intent.Object, server intent.Path) (out []intent.Path) {
 	if r.scope != v1.ScopeDefault {
 		return nil
 	}

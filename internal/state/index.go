@@ -69,19 +69,32 @@ const (
 	ByAbortedGroup    Index = "abortedgroup"  // group or cluster → rollout whose aborted change is there
 	ByRolloutShare    Index = "rolloutshare"  // see RolloutShares → rollout
 
-	ByRetainedPods   Index = "retainedpods"   // see [intent.AppPods.Key] → draining route
-	ByRetainedHost   Index = "retainedhost"   // former gateway host → draining route
-	ByRetainedServer Index = "retainedserver" // each of its servers, and "" if it has any → draining route
+	ByDrainingPods   Index = "drainingpods"   // see [intent.AppPods.Key] → draining route
+	ByDrainingHost   Index = "draininghost"   // former gateway host → draining route
+	ByDrainingServer Index = "drainingserver" // each of its servers, and "" if it has any → draining route
 )
 
 func indexKey(c Index, value string, p intent.Path) string {
 	return string(c) + "\x00" + value + "\x00" + string(p)
 }
 
+// indexKeyPrefix returns the common prefix of the keys whose values start with prefix.
+func indexKeyPrefix(c Index, prefix string) string { return string(c) + "\x00" + prefix }
+
+// indexKeyAfter returns a key that sorts after all keys of value, and before the keys of any later value.
+func indexKeyAfter(c Index, value string) string { return indexKeyPrefix(c, value+"\x01") }
+
+// parseIndexKey returns the index and the value of an [indexKey].
+func parseIndexKey(key string) (c Index, value string) {
+	index, rest, _ := strings.Cut(key, "\x00")
+	value, _, _ = strings.Cut(rest, "\x00")
+	return Index(index), value
+}
+
 // Lookup yields the paths stored under value in the index c, in path order.
 func (s *State) Lookup(c Index, value string) iter.Seq[intent.Path] {
 	track(s.reads, c, value)
-	return func(yield func(intent.Path) bool) { s.scanIndex(string(c)+"\x00"+value+"\x00", yield) }
+	return func(yield func(intent.Path) bool) { s.scanIndex(indexKey(c, value, ""), yield) }
 }
 
 // lookupPrefix yields the paths stored in the index c under all values that start with prefix.
@@ -89,7 +102,7 @@ func (s *State) lookupPrefix(c Index, prefix string) iter.Seq[intent.Path] {
 	if s.reads != nil {
 		s.reads.add(prefixKey(c, prefix))
 	}
-	return func(yield func(intent.Path) bool) { s.scanIndex(string(c)+"\x00"+prefix, yield) }
+	return func(yield func(intent.Path) bool) { s.scanIndex(indexKeyPrefix(c, prefix), yield) }
 }
 
 //go:noinline
@@ -118,11 +131,15 @@ func (s *State) has(c Index, value string) bool {
 	return false
 }
 
-// keysOf returns an object's index keys. The keys of services, clients, external services and Istio resources
-// also depend on their group; see [changesIndexKeys].
-func (s *State) keysOf(o *intent.Object) []string {
-	var keys []string
-	add := func(c Index, value string) { keys = append(keys, indexKey(c, value, o.Path)) }
+// keysOf returns an object's index keys.
+func (s *State) keysOf(o *intent.Object) (keys []string) {
+	s.addKeys(o, func(c Index, value string) { keys = append(keys, indexKey(c, value, o.Path)) })
+	return keys
+}
+
+// addKeys calls add with each value under which an index lists o. The values of services, clients, external services
+// and Istio resources also depend on their group; see [changesIndexKeys].
+func (s *State) addKeys(o *intent.Object, add func(Index, string)) {
 	switch spec := o.Spec.(type) {
 	case *v1.ClusterSpec:
 		for _, a := range spec.Authorities {
@@ -204,7 +221,6 @@ func (s *State) keysOf(o *intent.Object) []string {
 		add(ByDataPlane, "")
 	}
 	addClusterKeys(o, add)
-	return keys
 }
 
 func (s *State) addServiceKeys(o *intent.Object, spec *v1.ServiceSpec, add func(Index, string)) {
@@ -345,9 +361,8 @@ func (tx *Txn) setIndex(key string, p intent.Path) {
 		writable(tx, &tx.next.index).Set(key, p)
 	}
 	if tx.writes != nil {
-		index, rest, _ := strings.Cut(key, "\x00")
-		value, _, _ := strings.Cut(rest, "\x00")
+		index, value := parseIndexKey(key)
 		track(tx.writes, index, value)
-		tx.writes.add(prefixKey(Index(index), value))
+		tx.writes.add(prefixKey(index, value))
 	}
 }

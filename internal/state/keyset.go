@@ -3,7 +3,6 @@ package state
 import (
 	"iter"
 	"slices"
-	"strings"
 
 	"github.com/meshwright/meshwright/api/intent"
 )
@@ -41,10 +40,9 @@ func (s *State) KeySetURIs() []string {
 //
 //go:noinline
 func (s *State) nextKeySetURI(after string) (uri string) {
-	const prefix = string(ByKeySet) + "\x00"
-	open(s.index).Ascend(prefix+after+"\x01", func(key string, _ intent.Path) bool {
-		if rest, ok := strings.CutPrefix(key, prefix); ok {
-			uri, _, _ = strings.Cut(rest, "\x00")
+	open(s.index).Ascend(indexKeyAfter(ByKeySet, after), func(key string, _ intent.Path) bool {
+		if index, value := parseIndexKey(key); index == ByKeySet {
+			uri = value
 		}
 		return false
 	})

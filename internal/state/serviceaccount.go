@@ -70,13 +70,16 @@ func (s *State) DeclaredAccounts(o *intent.Object) (accounts []AppAccount) {
 //
 //go:noinline
 func (s *State) AppsSharing(account AppAccount) (apps []App) {
-	s.reads.add(prefixKey(ByAccount, account.indexPrefix()))
-	prefix := string(ByAccount) + "\x00" + account.indexPrefix()
-	open(s.index).Ascend(prefix, func(key string, declaredBy intent.Path) bool {
-		rest, isMatch := strings.CutPrefix(key, prefix)
-		name, _, _ := strings.Cut(rest, "\x00")
-		if !isMatch || name == account.App.Name {
-			return isMatch
+	prefix := account.indexPrefix()
+	s.reads.add(prefixKey(ByAccount, prefix))
+	open(s.index).Ascend(indexKeyPrefix(ByAccount, prefix), func(key string, declaredBy intent.Path) bool {
+		index, value := parseIndexKey(key)
+		name, hasPrefix := strings.CutPrefix(value, prefix)
+		if index != ByAccount || !hasPrefix {
+			return false
+		}
+		if name == account.App.Name {
+			return true
 		}
 		app := App{declaredBy, name}
 		if declaredBy.Kind() == intent.KindClient {

@@ -33,8 +33,8 @@ func (r Visibility) CallerDomains(client *intent.Object, server intent.Path, all
 		shared, hasOwn = nil, true
 	}
 	domains := r.state.domainsOf(r.state.clientPlacement(client), shared, allowsPatterns)
-	if retained := r.retainedCallers(client, server); len(retained) > 0 {
-		domains.Listed = distinct(slices.Concat(domains.Listed, r.state.describeDomains(r.state.RecordsOf(retained), false).Listed))
+	if draining := r.drainingCallers(client, server); len(draining) > 0 {
+		domains.Listed = distinct(slices.Concat(domains.Listed, r.state.describeDomains(r.state.RecordsOf(draining), false).Listed))
 	}
 	domains.HasOwn = hasOwn
 	return domains

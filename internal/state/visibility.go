@@ -82,7 +82,7 @@ func (r Visibility) CanReach(caller, server intent.Path) bool {
 // inverse of [Visibility.ServersFor], plus the calls that a draining route keeps possible.
 func (r Visibility) CallersOf(client *intent.Object, server intent.Path) []intent.Path {
 	shared, hasOwn := r.splitCallers(client, server)
-	if shared = UniteClusters(shared, r.retainedCallers(client, server)); hasOwn {
+	if shared = UniteClusters(shared, r.drainingCallers(client, server)); hasOwn {
 		return UniteClusters(shared, []intent.Path{server})
 	}
 	return shared
@@ -92,13 +92,13 @@ func (r Visibility) CallersOf(client *intent.Object, server intent.Path) []inten
 // share one list.
 func (r Visibility) RemoteCallersOf(client *intent.Object, server intent.Path) []intent.Path {
 	shared, _ := r.splitCallers(client, server)
-	return UniteClusters(shared, r.retainedCallers(client, server))
+	return UniteClusters(shared, r.drainingCallers(client, server))
 }
 
-// splitCallers returns [Visibility.CallersOf] without the [Visibility.retainedCallers], in two parts: a list
+// splitCallers returns [Visibility.CallersOf] without the [Visibility.drainingCallers], in two parts: a list
 // that servers share, and whether server itself must be added to that list.
 func (r Visibility) splitCallers(client *intent.Object, server intent.Path) (shared []intent.Path, hasOwn bool) {
-	if !contains(r.state.SelectClusters(r.servers), server) && (!r.isRetainedOn(server) || len(r.ServersFor(server)) == 0) {
+	if !contains(r.state.SelectClusters(r.servers), server) && (!r.isDrainingOn(server) || len(r.ServersFor(server)) == 0) {
 		return nil, false
 	}
 	return r.callersInScope(r.state.clientPlacement(client), server)

@@ -28,7 +28,7 @@ func findRetainedNames(st *state.State, svc *intent.Object, drainingRoutes []*in
 			if s.Name != spec.ServiceName {
 				continue
 			}
-			if s.Host != "" && !slices.Contains(out.hosts, s.Host) && st.CanRetainHost(svc, s.Host) {
+			if s.Host != "" && !slices.Contains(out.hosts, s.Host) && st.CanDrainHost(svc, s.Host) {
 				out.hosts = append(out.hosts, s.Host)
 			}
 			for _, subset := range s.Subsets {
