@@ -254,7 +254,7 @@ func (r *request) documentOptions(body any) (pipeline.Options, error) {
 // would differ or fail, because the first request has already changed the state.
 func (r *request) commitDocuments(operations pipeline.Operations, options pipeline.Options) (rest.Committed, error) {
 	return r.commit(func(st *state.State) (rules.Command, error) {
-		if _, isRepeated := r.Receipt(st, options); isRepeated {
+		if r.IsRepeated(st, options) {
 			return pipeline.Transaction(), nil
 		}
 		return operations(st)

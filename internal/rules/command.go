@@ -39,6 +39,9 @@ type Command struct {
 	ID     string
 	Tenant intent.Path // the project or cluster within which the ID is unique; empty for editors of all projects
 	Digest string      // identifies the request that the ID stands for; see [Command.WithDigest]
+	// ReceiptOps lists the indexes of the operations whose effects the receipt records, or is nil for all operations.
+	// A caller that expands a request into more operations lists one for each operation of the request.
+	ReceiptOps []int
 
 	Ops     []intent.Op
 	Rollout *RolloutPlan    // clusters receive the changes of Ops in waves

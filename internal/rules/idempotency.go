@@ -73,8 +73,16 @@ func (tx *txn) putReceipt(c Command, r Result) {
 	if c.ID == "" || IsRegistration(tx.base, c) && len(tx.Changes()) == 0 {
 		return
 	}
-	letters := make([]byte, len(r.Effects))
-	for i, e := range r.Effects {
+	recorded := r.Effects
+	if c.ReceiptOps != nil {
+		recorded = nil
+		for _, i := range c.ReceiptOps {
+			recorded = append(recorded, r.Effects[i])
+		}
+	}
+
+	letters := make([]byte, len(recorded))
+	for i, e := range recorded {
 		letters[i] = e[0]
 	}
 	tx.PutReceipt(state.Receipt{ID: c.ID, Tenant: c.Tenant, Digest: c.Digest, Effects: string(letters), Rollout: r.Rollout})

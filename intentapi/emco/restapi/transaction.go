@@ -43,10 +43,7 @@ func postTransaction(r *Request) (*rest.Response, error) {
 	if err != nil {
 		return nil, err
 	}
-	ops := make([]intent.Op, len(writes))
-	for i, w := range writes {
-		ops[i] = w.Op
-	}
+	ops := opsOf(writes)
 	options.Consent.IsImplied = !slices.ContainsFunc(ops, func(op intent.Op) bool { return op.Method != intent.Delete })
 	if err := r.AuthorizeOps(ops); err != nil { // before a rejection can reveal the content of an object
 		return nil, err

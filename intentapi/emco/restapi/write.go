@@ -5,7 +5,6 @@ import (
 	"errors"
 	"net/http"
 	"path"
-	"strings"
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/problem"
@@ -104,19 +103,29 @@ func (r *Request) decodeWrite(body any) (*emco.Write, error) {
 // writes. inspect is called with the State of each attempt.
 func (r *Request) commitWrites(writes []*emco.Write, options pipeline.Options, inspect func(*state.State)) (rest.Committed, error) {
 	var warnings []string
-	var sources []int
+	var sources []int // for each operation, the index of its write
 	done, err := r.Commit(func(st *state.State) (_ rules.Command, err error) {
 		inspect(st)
-		var ops []intent.Op
-		if receipt, isRepeated := r.Receipt(st, options); isRepeated {
-			ops, sources = replay(writes, receipt)
-			return pipeline.Transaction(ops...), nil
-		}
 		sources = nil
-		if ops, warnings, err = emco.Resolve(st, writes); err == nil {
-			ops, sources, err = emco.EnforceTrafficGroups(st, ops)
+		if r.IsRepeated(st, options) { // the receipt has one effect for each write, so only the paths matter
+			return pipeline.Transaction(opsOf(writes)...), nil
 		}
-		return pipeline.Transaction(ops...), err
+
+		var ops []intent.Op
+		if ops, warnings, err = emco.Resolve(st, writes); err != nil {
+			return rules.Command{}, err
+		}
+		if ops, sources, err = emco.EnforceTrafficGroups(st, ops); err != nil {
+			return rules.Command{}, err
+		}
+
+		// The deletion of a traffic group becomes several operations. The last one determines the write's result.
+		command := pipeline.Transaction(ops...)
+		command.ReceiptOps = make([]int, len(writes))
+		for i, source := range sources {
+			command.ReceiptOps[source] = i
+		}
+		return command, nil
 	}, options)
 	if rejection, ok := errors.AsType[*intent.Error](err); ok && rejection.Op < len(sources) {
 		rejection.Op = sources[rejection.Op]
@@ -132,21 +141,13 @@ func (r *Request) commitWrites(writes []*emco.Write, options pipeline.Options, i
 	return done, nil
 }
 
-// replay returns the operations for a repeated request, and the index in writes of each. The first request has changed
-// the state, so only their paths matter, and that they line up with the effects in its receipt. The deletion of a
-// traffic group has one effect for each of its intents.
-func replay(writes []*emco.Write, receipt state.Receipt) (ops []intent.Op, sources []int) {
+// opsOf returns the operation of each write, as the request states it.
+func opsOf(writes []*emco.Write) []intent.Op {
+	ops := make([]intent.Op, len(writes))
 	for i, w := range writes {
-		count := 1
-		if isLastDeletion := w.Method == intent.Delete && (i+1 == len(writes) || writes[i+1].Method != intent.Delete); isLastDeletion {
-			effects := receipt.Effects[min(len(ops), len(receipt.Effects)):]
-			count = max(1, len(effects)-len(strings.TrimLeft(effects, string(intent.Deleted[:1]))))
-		}
-		for range count {
-			ops, sources = append(ops, w.Op), append(sources, i)
-		}
+		ops[i] = w.Op
 	}
-	return ops, sources
+	return ops
 }
 
 // ObjectResponse returns the response to a write of one object.

@@ -51,13 +51,13 @@ func (r *Request) RecordOutcome(revision intent.Revision, err error) error {
 // CommandTime returns the current time, truncated to the store's precision.
 func (r *Request) CommandTime() time.Time { return r.server.Now().UTC().Truncate(time.Millisecond) }
 
-// Receipt returns the receipt of the earlier write with the same idempotency key, if there is one and this write is not
-// a dry run.
-func (r *Request) Receipt(st *state.State, options pipeline.Options) (state.Receipt, bool) {
+// IsRepeated reports whether an earlier write had the same idempotency key. A dry run is never a repetition.
+func (r *Request) IsRepeated(st *state.State, options pipeline.Options) bool {
 	if options.IdempotencyKey == "" || r.IsDryRun() {
-		return state.Receipt{}, false
+		return false
 	}
-	return st.Receipt(r.tenant, options.IdempotencyKey)
+	_, hasReceipt := st.Receipt(r.tenant, options.IdempotencyKey)
+	return hasReceipt
 }
 
 // UpdateOptions returns the options for a write whose operations depend on the stored objects. The
