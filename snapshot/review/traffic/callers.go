@@ -38,9 +38,9 @@ func ListCallers(ctx context.Context, sources QueryContext, q Question) (*respon
 		}
 	}
 	states := []*state.State{in.latest} // a cluster that is behind may still admit a revoked client
-	serverKinds, _ := in.divideByAcknowledged(servers)
-	for _, kind := range serverKinds {
-		if st := in.acknowledgedState(kind[0]); !slices.Contains(states, st) {
+	serverClasses, _ := in.divideByAcknowledged(servers)
+	for _, class := range serverClasses {
+		if st := in.acknowledgedState(class[0]); !slices.Contains(states, st) {
 			states = append(states, st)
 		}
 	}
@@ -53,22 +53,22 @@ func ListCallers(ctx context.Context, sources QueryContext, q Question) (*respon
 		if q.Cluster != "" {
 			c.clusters = state.CommonClusters(c.clusters, []intent.Path{q.Cluster})
 		}
-		kinds, rest := in.divideByAcknowledged(c.clusters)
+		classes, rest := in.divideByAcknowledged(c.clusters)
 		for _, st := range states {
-			kinds = in.refine(kinds, st)
+			classes = in.refine(classes, st)
 		}
-		traces += len(kinds) * len(ports)
+		traces += len(classes) * len(ports)
 		if traces > maxCallerTraces {
 			return nil, ErrTooLarge
 		}
-		kinds, tooMany := in.divideByFacts(kinds, max(len(kinds), minTracesPerWay, maxCallerTraces/(len(candidates)*len(ports))))
+		classes, tooMany := in.divideByFacts(classes, max(len(classes), minTracesPerWay, maxCallerTraces/(len(candidates)*len(ports))))
 		rest = append(rest, tooMany...)
 		for _, q.Port = range ports {
 			s, err := in.findService(&q)
 			if err != nil {
 				return nil, err
 			}
-			in.addCallerRows(out, s, &c, kinds, rest)
+			in.addCallerRows(out, s, &c, classes, rest)
 		}
 	}
 	return out, nil
@@ -125,7 +125,7 @@ func (in *callQuery) findCandidates(s *subject, states []*state.State, servers [
 
 // addCallerRows adds a row for each distinct outcome of c's calls. rest lists the clusters that are not
 // evaluated.
-func (in *callQuery) addCallerRows(out *response.Callers, service *subject, c *candidate, kinds [][]intent.Path, rest []intent.Path) {
+func (in *callQuery) addCallerRows(out *response.Callers, service *subject, c *candidate, classes [][]intent.Path, rest []intent.Path) {
 	type rowKey struct {
 		identity        string
 		actual, pending response.Outcome
@@ -138,9 +138,9 @@ func (in *callQuery) addCallerRows(out *response.Callers, service *subject, c *c
 		}
 		clusters[key] = append(clusters[key], members...)
 	}
-	for _, kind := range kinds {
+	for _, class := range classes {
 		s := *service
-		s.app, s.cluster = c.app, kind[0]
+		s.app, s.cluster = c.app, class[0]
 		in.describeApp(&s)
 		e, intended := in.explain(&s)
 		key := rowKey{identity: e.Identity, actual: e.Outcome}
@@ -152,7 +152,7 @@ func (in *callQuery) addCallerRows(out *response.Callers, service *subject, c *c
 			isRefused = (&trace{callQuery: in, subject: &s, assumed: in.latest, skipsFacts: true}).run().result.Verdict == response.VerdictRefused
 		}
 		if c.isDeclared || !isRefused {
-			add(key, kind)
+			add(key, class)
 		}
 	}
 	if len(rest) > 0 {

@@ -30,7 +30,7 @@ func (c *comparison) callChanges(ctx context.Context) ([]response.CallChange, er
 	}
 	for _, key := range slices.SortedFunc(maps.Keys(all), callKey.compare) {
 		for _, change := range compareCall(key, before, after, c.groups) {
-			change.Clusters = c.groups.ofKinds(change.Clusters)
+			change.Clusters = c.groups.ofClasses(change.Clusters)
 			change.Text = describeChange(&change, callerTitle(&change.From, change.Identity, identities[key.withoutIdentity()] > 1), c.groups.groups)
 			if len(change.NotEvaluated) > 0 {
 				change.Effect = response.NotEvaluated

@@ -16,7 +16,7 @@ import (
 )
 
 // A callClassifier groups the clusters that no intent in its States treats differently. Clusters of one such
-// group (a kind) are interchangeable: swapping two of them turns each call from or to one into a call from or
+// group (a class) are interchangeable: swapping two of them turns each call from or to one into a call from or
 // to the other.
 //
 // It refines [plan.ClusterClasses]. A unit's cluster classes are not suitable: shops in two regions receive the
@@ -32,7 +32,7 @@ type callClassifier struct {
 
 	hasSameKeys bool // both States have the same clusters, and the same intents that select clusters
 
-	ids       map[kindKey]int
+	ids       map[classKey]int
 	known     map[intent.Path]int
 	scopeKeys map[string]bool // whether a label is the scope of some service
 
@@ -42,8 +42,8 @@ type callClassifier struct {
 	domainPatterns []string
 }
 
-// A kindKey is equal for equivalent clusters.
-type kindKey struct {
+// A classKey is equal for equivalent clusters.
+type classKey struct {
 	clusterKeys             [2]clusterKey // in each State
 	isVisible, isAllVisible bool          // to the reader
 	keepsDomain             bool
@@ -68,7 +68,7 @@ func (o owners) add(value string, cluster intent.Path) {
 }
 
 func newCallClassifier(canSee func(intent.Path, ...intent.Path) bool, states []*state.State) *callClassifier {
-	l := &callClassifier{states: states, canSee: canSee, ids: map[kindKey]int{}, known: map[intent.Path]int{}, scopeKeys: map[string]bool{}}
+	l := &callClassifier{states: states, canSee: canSee, ids: map[classKey]int{}, known: map[intent.Path]int{}, scopeKeys: map[string]bool{}}
 	for _, st := range states {
 		l.classes = append(l.classes, plan.ClusterClasses(st.Untracked()))
 	}
@@ -79,12 +79,12 @@ func newCallClassifier(canSee func(intent.Path, ...intent.Path) bool, states []*
 // of every intent.
 const unreadable intent.Path = "/v2/rollouts/any"
 
-// kindOf returns an ID that is equal for equivalent clusters.
-func (l *callClassifier) kindOf(cluster intent.Path) int {
+// classOf returns an ID that is equal for equivalent clusters.
+func (l *callClassifier) classOf(cluster intent.Path) int {
 	if id, isKnown := l.known[cluster]; isKnown {
 		return id
 	}
-	key := kindKey{isVisible: l.canSee(cluster), isAllVisible: l.canSee(cluster, unreadable)}
+	key := classKey{isVisible: l.canSee(cluster), isAllVisible: l.canSee(cluster, unreadable)}
 	var domains [2]string
 	for i, st := range l.states {
 		if record := st.Get(cluster); record != nil && (i == 0 || !l.hasSameKeys) {

@@ -17,12 +17,12 @@ type clusterGroups struct {
 	groups    []response.ClusterGroup
 	known     int // the number of groups that the response already had
 	byMembers map[string][]string
-	byKinds   map[string][]string
+	byClasses map[string][]string
 }
 
 // newClusterGroups returns a clusterGroups for a response that already contains the groups in known.
 func newClusterGroups(f *fleet, known []response.ClusterGroup) *clusterGroups {
-	return &clusterGroups{fleet: f, groups: slices.Clone(known), known: len(known), byMembers: map[string][]string{}, byKinds: map[string][]string{}}
+	return &clusterGroups{fleet: f, groups: slices.Clone(known), known: len(known), byMembers: map[string][]string{}, byClasses: map[string][]string{}}
 }
 
 // shorten returns clusters, which must be sorted, in natural order if the list is short. Otherwise it returns
@@ -48,10 +48,10 @@ func (g *clusterGroups) shorten(clusters []string) []string {
 	return g.byMembers[key]
 }
 
-// ofKinds is like shorten, but first expands each representative to all the clusters that it represents.
-func (g *clusterGroups) ofKinds(representatives []string) []string {
+// ofClasses is like shorten, but first expands each representative to all the clusters that it represents.
+func (g *clusterGroups) ofClasses(representatives []string) []string {
 	key := strings.Join(representatives, " ")
-	if g.byKinds[key] == nil {
+	if g.byClasses[key] == nil {
 		clusters := []string{}
 		for _, name := range representatives {
 			if g.fleet.members[name] == nil {
@@ -62,9 +62,9 @@ func (g *clusterGroups) ofKinds(representatives []string) []string {
 			}
 		}
 		slices.Sort(clusters)
-		g.byKinds[key] = g.shorten(clusters)
+		g.byClasses[key] = g.shorten(clusters)
 	}
-	return g.byKinds[key]
+	return g.byClasses[key]
 }
 
 // usedIn returns the new groups that answer mentions, sorted by name. The unused groups were created for
@@ -109,9 +109,9 @@ func (v viewpoint) name(servers []string, earlier ...[]string) (names []string, 
 		return names, listClusters(nil, names)
 	}
 	all := sorted.Unique(slices.Concat(append(slices.Clip(earlier), servers)...))
-	if kind := v.fleet.members[v.caller]; len(kind) > 1 { // the group contains either all equivalent clusters or none
+	if class := v.fleet.members[v.caller]; len(class) > 1 { // the group contains either all equivalent clusters or none
 		i, hasCaller := slices.BinarySearch(all, v.caller)
-		switch hasPeers := contains(all, kind[1].ClusterName()); {
+		switch hasPeers := contains(all, class[1].ClusterName()); {
 		case hasPeers && !hasCaller:
 			all = slices.Insert(all, i, v.caller)
 		case hasCaller && !hasPeers:

@@ -149,8 +149,8 @@ func (c *comparison) findUnits(changes []state.Change, records []intent.Path) {
 			}
 		}
 	}
-	for _, kind := range c.fleet.divide(records) { // other Istio resources may select them now
-		add(plan.ClusterUnits(old, kind[0]), plan.ClusterUnits(next, kind[0]))
+	for _, class := range c.fleet.divide(records) { // other Istio resources may select them now
+		add(plan.ClusterUnits(old, class[0]), plan.ClusterUnits(next, class[0]))
 	}
 	c.units = slices.Sorted(maps.Keys(found))
 }
@@ -169,8 +169,8 @@ func (c *comparison) unitsConcernedBy(st *state.State, o *intent.Object) (out []
 	if !isForHosts && (!isKnown || !slices.Contains(slices.Concat(policyTypes, proxyTypes, gatewayRouteTypes), t.ID)) {
 		return nil
 	}
-	for _, kind := range c.fleet.divide(plan.UnitClusters(st, o)) {
-		cluster := kind[0]
+	for _, class := range c.fleet.divide(plan.UnitClusters(st, o)) {
+		cluster := class[0]
 		record := clusterSpec(st, cluster)
 		if isForHosts || namespace == plan.RootNamespace(record) || slices.ContainsFunc(record.Gateways, func(g v1.Gateway) bool { return g.Namespace == namespace }) {
 			out = append(out, plan.ClusterUnits(st, cluster)...)

@@ -158,13 +158,13 @@ func (c *serviceCalls) addEntrances(out entrances, from caller, cluster intent.P
 					need = min(need, OnFailover)
 				}
 				for _, server := range servers {
-					kind := c.representative[server.ClusterName()]
-					if server == cluster || isAdded[kind] {
+					representative := c.representative[server.ClusterName()]
+					if server == cluster || isAdded[representative] {
 						continue
 					}
-					isAdded[kind] = true
+					isAdded[representative] = true
 					add := func(e entrance) {
-						e.server, e.host, e.port = kind, r.Host, port.Port
+						e.server, e.host, e.port = representative, r.Host, port.Port
 						out.add(e, cluster.ClusterName(), need)
 					}
 					add(entrance{gatewayPort: gatewayPorts[server]})

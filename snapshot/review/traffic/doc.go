@@ -6,10 +6,13 @@
 // object is an Istio object that comes from an IstioResource or an external generator. Raw objects whose effect
 // the package can't determine are listed in [response.Way.NotEvaluated].
 //
-// Equivalent clusters are evaluated once, and are reported as a [response.ClusterGroup].
+// Equivalent clusters form a class, which is evaluated once, and is reported as a [response.ClusterGroup]. A way
+// ([response.Way]) describes how the calls from some clusters are routed, secured and authorized. A call has several
+// ways if these properties differ between its callers' clusters.
 //
 //	class.go          groups equivalent clusters; fleet.go picks a representative of each class
 //	graphbuilder.go   collects calls; servicecalls.go collects the calls to one service
+//	graph.go          selects the requested calls, and merges their equal ways
 //	rawobject.go      finds raw objects and the pods that they select
 //	access.go         computes the verdict of a service's pods; evaluation.go evaluates AuthorizationPolicies,
 //	                  audit.go dry-run policies, and peerauthentication.go the TLS mode

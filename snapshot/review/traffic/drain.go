@@ -109,7 +109,7 @@ func (c *comparison) drains() (out []response.Drain) {
 			}
 		}
 		add := func(clusters []string, format string) {
-			d := response.Drain{Intent: path, Host: s.state.Host(service), Clusters: c.groups.ofKinds(clusters)}
+			d := response.Drain{Intent: path, Host: s.state.Host(service), Clusters: c.groups.ofClasses(clusters)}
 			d.Text = fmt.Sprintf(format, d.Host, listClusters(c.groups.groups, d.Clusters), drainTime)
 			if len(clusters) > 0 && !slices.ContainsFunc(out, func(other response.Drain) bool { return other.Text == d.Text }) {
 				out = append(out, d)

@@ -29,7 +29,7 @@ func (c *serviceCalls) admitsIdentity(id identity, cluster intent.Path, port v1.
 	return contains(c.servers, cluster) && admits(cluster) || slices.ContainsFunc(c.exposedServers(), admits)
 }
 
-// exposedServers returns one representative of each kind of serving cluster whose east-west gateway routes to
+// exposedServers returns one representative of each class of serving cluster whose east-west gateway routes to
 // the service.
 func (c *serviceCalls) exposedServers() []intent.Path {
 	out, isKnown := c.exposed[c.service.Path]
@@ -38,9 +38,9 @@ func (c *serviceCalls) exposedServers() []intent.Path {
 	}
 	// Unless the scope is shared, all servers have the same callers, apart from themselves.
 	if c.visibility.Scope().IsShared() || slices.ContainsFunc(c.servers[:min(2, len(c.servers))], c.hasRemoteCallers) {
-		for _, kind := range c.divide(c.servers) {
-			if plan.HasEastWestGateway(c.state.Get(kind[0])) && c.hasRemoteCallers(kind[0]) {
-				out = append(out, kind[0])
+		for _, class := range c.divide(c.servers) {
+			if plan.HasEastWestGateway(c.state.Get(class[0])) && c.hasRemoteCallers(class[0]) {
+				out = append(out, class[0])
 			}
 		}
 	}

@@ -10,21 +10,21 @@ import (
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
-// minKind is the minimum size that a group of equivalent clusters must have for one cluster to be evaluated on
-// behalf of the whole group. In a group of this size, the other members are always too many for a response to list
-// by name, so the calls within the group have the same description for every member.
-const minKind = response.MaxNamedClusters + 2
+// minClassSize is the minimum size that a class of equivalent clusters must have for one cluster to be evaluated on
+// behalf of the whole class. In a class of this size, the other members are always too many for a response to list
+// by name, so the calls within the class have the same description for every member.
+const minClassSize = response.MaxNamedClusters + 2
 
-// A fleet holds the clusters whose calls are evaluated. To save work, it divides them into groups of equivalent
-// clusters, called kinds (see [callClassifier]). Only the first cluster of each group is evaluated, and the result
-// applies to the whole group. That cluster is called the group's representative. A cluster that is not grouped
+// A fleet holds the clusters whose calls are evaluated. To save work, it divides them into classes of equivalent
+// clusters (see [callClassifier]). Only the first cluster of each class is evaluated, and the result
+// applies to the whole class. That cluster is called the class's representative. A cluster that is not grouped
 // with others is its own representative.
 type fleet struct {
 	*callClassifier
-	minKind int // tests raise it to evaluate each cluster separately
+	minClassSize int // tests raise it to evaluate each cluster separately
 
 	apart           map[intent.Path]bool // clusters that are never grouped, because a route or query names them
-	representatives []intent.Path        // the first cluster of each group, sorted by path
+	representatives []intent.Path        // the first cluster of each class, sorted by path
 	members         map[string][]intent.Path
 	representative  map[string]string // maps a cluster's name to its representative's name, the key in members
 	standIns        map[int][]intent.Path
@@ -36,12 +36,12 @@ func newFleet(canSee func(intent.Path, ...intent.Path) bool, states ...*state.St
 		canSee = func(intent.Path, ...intent.Path) bool { return true }
 	}
 	return &fleet{
-		callClassifier: newCallClassifier(canSee, states), minKind: minKind, apart: map[intent.Path]bool{},
+		callClassifier: newCallClassifier(canSee, states), minClassSize: minClassSize, apart: map[intent.Path]bool{},
 		members: map[string][]intent.Path{}, representative: map[string]string{}, standIns: map[int][]intent.Path{},
 	}
 }
 
-// choose divides the given clusters into groups, and selects the representative of each group. The calls of the
+// choose divides the given clusters into classes, and selects the representative of each class. The calls of the
 // given units are later evaluated from these representatives. The clusters argument must be sorted by path.
 func (f *fleet) choose(units, clusters []intent.Path) {
 	for _, st := range f.states {
@@ -51,10 +51,10 @@ func (f *fleet) choose(units, clusters []intent.Path) {
 			}
 		}
 	}
-	for _, kind := range f.divide(clusters) {
-		first := kind[0].ClusterName()
-		f.representatives, f.members[first] = append(f.representatives, kind[0]), kind
-		for _, cluster := range kind {
+	for _, class := range f.divide(clusters) {
+		first := class[0].ClusterName()
+		f.representatives, f.members[first] = append(f.representatives, class[0]), class
+		for _, cluster := range class {
 			f.representative[cluster.ClusterName()] = first
 		}
 	}
@@ -78,30 +78,30 @@ func routedClusters(st *state.State, service *intent.Object) (out []intent.Path)
 	return out
 }
 
-// divide groups equivalent clusters, preserving their order within each group. A cluster forms a group of its own
-// if it is in f.apart, or if its group would have fewer than f.minKind members.
-func (f *fleet) divide(clusters []intent.Path) (kinds [][]intent.Path) {
-	byKind := map[int][]intent.Path{}
+// divide groups equivalent clusters, preserving their order within each class. A cluster forms a class of its own
+// if it is in f.apart, or if its class would have fewer than f.minClassSize members.
+func (f *fleet) divide(clusters []intent.Path) (classes [][]intent.Path) {
+	byClass := map[int][]intent.Path{}
 	for _, cluster := range clusters {
-		if len(clusters) < f.minKind || f.apart[cluster] {
-			kinds = append(kinds, []intent.Path{cluster})
+		if len(clusters) < f.minClassSize || f.apart[cluster] {
+			classes = append(classes, []intent.Path{cluster})
 		} else {
-			id := f.kindOf(cluster)
-			byKind[id] = append(byKind[id], cluster)
+			id := f.classOf(cluster)
+			byClass[id] = append(byClass[id], cluster)
 		}
 	}
-	for _, kind := range byKind {
-		if len(kind) < f.minKind {
-			kinds = slices.AppendSeq(kinds, slices.Chunk(kind, 1))
+	for _, class := range byClass {
+		if len(class) < f.minClassSize {
+			classes = slices.AppendSeq(classes, slices.Chunk(class, 1))
 		} else {
-			kinds = append(kinds, slices.Clip(kind))
+			classes = append(classes, slices.Clip(class))
 		}
 	}
-	return kinds
+	return classes
 }
 
 // among filters the given list of clusters, and returns only the representatives: the clusters that are evaluated
-// on behalf of their groups. The list must be sorted by path.
+// on behalf of their classes. The list must be sorted by path.
 func (f *fleet) among(clusters []intent.Path) []intent.Path {
 	return slices.Clone(state.CommonClusters(f.representatives, clusters))
 }
@@ -113,7 +113,7 @@ func (f *fleet) standIn(caller, server intent.Path) intent.Path {
 	if server == caller || f.apart[server] {
 		return server
 	}
-	id := f.kindOf(server)
+	id := f.classOf(server)
 	for _, cluster := range f.standIns[id] {
 		if cluster != caller {
 			return cluster

@@ -34,8 +34,8 @@ func TestLikeClusters(t *testing.T) {
 
 // TestLikeClustersWithoutLocality checks equivalent clusters that spread their calls evenly across each other.
 func TestLikeClustersWithoutLocality(t *testing.T) {
-	m, group := fleettest.Clusters(t, minKind+1), fleettest.GroupSpec("shop", 0, 0)
-	for i := range minKind {
+	m, group := fleettest.Clusters(t, minClassSize+1), fleettest.GroupSpec("shop", 0, 0)
+	for i := range minClassSize {
 		group.Placements[0].Clusters = append(group.Placements[0].Clusters, fleettest.ClusterRefs(i+1)...)
 	}
 	group.Placements[1].Clusters = group.Placements[0].Clusters
@@ -45,7 +45,7 @@ func TestLikeClustersWithoutLocality(t *testing.T) {
 	}))
 
 	alone, grouped := newFleet(nil, m.State()), newFleet(nil, m.State())
-	alone.minKind = math.MaxInt
+	alone.minClassSize = math.MaxInt
 	want, got := expandGraph(must(newGraph(t.Context(), alone, Query{}))), expandGraph(must(newGraph(t.Context(), grouped, Query{})))
 	if diff := cmp.Diff(want, got, cmpopts.EquateEmpty()); diff != "" {
 		t.Errorf("the graph (-alone +grouped):\n%s", diff)
@@ -87,7 +87,7 @@ func checkLikeClusters(t *testing.T, roll fleettest.Dice) {
 	st := store.State()
 	check := func(subject string, answer func(f *fleet) any, states ...*state.State) {
 		alone := newFleet(nil, states...)
-		alone.minKind = math.MaxInt
+		alone.minClassSize = math.MaxInt
 		if diff := cmp.Diff(answer(alone), answer(newFleet(nil, states...)), cmpopts.EquateEmpty()); diff != "" {
 			t.Fatalf("%s (-alone +grouped):\n%s", subject, diff)
 		}
@@ -122,7 +122,7 @@ func checkLikeClusters(t *testing.T, roll fleettest.Dice) {
 			changes := states[0].ChangesTo(states[1], paths)
 			check("the effects of "+string(path), func(f *fleet) any {
 				c := newComparison(f, changes, nil)
-				if f.minKind == math.MaxInt { // the reference result must not rely on the selection of clusters either
+				if f.minClassSize == math.MaxInt { // the reference result must not rely on the selection of clusters either
 					var all clusterLists
 					all.addUnits(states[0], c.units)
 					all.addUnits(states[1], c.units)
@@ -156,7 +156,7 @@ func randomFleetWithCopies(t *testing.T, roll fleettest.Dice) (store *fleettest.
 			writes = append(writes, op)
 		}
 	}
-	counts := map[string]int{"c0": minKind + 1, "c1": []int{0, minKind - 1, 2 * minKind}[roll("copies", 3)]}
+	counts := map[string]int{"c0": minClassSize + 1, "c1": []int{0, minClassSize - 1, 2 * minClassSize}[roll("copies", 3)]}
 	withCopies := func(refs []intent.ClusterRef) []intent.ClusterRef {
 		for _, ref := range refs {
 			for i := range counts[ref.Cluster] {
@@ -204,7 +204,7 @@ func copiesOf(t *testing.T, roll fleettest.Dice, original *intent.Object, n int)
 	zones, domains, isDivided := roll("zones", 3), roll("trust domains", 3), roll("divided", 2) == 0
 	for i := range n {
 		name, spec := fmt.Sprint(original.Path.Name(), "-", i), fleettest.CopySpec(original.Path, original.ClusterSpec())
-		half := fmt.Sprint(i / minKind)
+		half := fmt.Sprint(i / minClassSize)
 		spec.Network, spec.Authorities = name, nil
 		spec.Zone = []string{spec.Zone, name, "half" + half}[zones]
 		spec.TrustDomain = []string{spec.TrustDomain, name + ".example", "half" + half + ".example"}[domains]

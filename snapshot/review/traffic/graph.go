@@ -5,6 +5,9 @@ import (
 	"context"
 	"maps"
 	"slices"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/api/equality"
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
@@ -22,7 +25,7 @@ type callKey struct {
 	paths    string // the path prefix of a service that shares its host with other services
 }
 
-// callWays holds a call's [response.Way] for each calling cluster.
+// callWays holds a call's ways: for each calling cluster, how the call is routed, secured and authorized.
 type callWays struct {
 	intent   intent.Path
 	protocol v1.Protocol
@@ -30,56 +33,88 @@ type callWays struct {
 	ways     map[string]response.Way // keyed by the representative of the caller's cluster, or "" if the caller doesn't run on a cluster
 }
 
-// graph returns all collected calls, omitting the ways for which leaveOut returns true. A called app's clusters are
-// the clusters that serversOf returns.
-func (s *graphBuilder) graph(serversOf func(*response.Way) []string, leaveOut func(key callKey, cluster string, way *response.Way) bool) *response.Traffic {
+// graph returns the collected calls that q selects.
+func (s *graphBuilder) graph(q *Query) *response.Traffic {
 	g := &response.Traffic{Nodes: []response.TrafficNode{}, Calls: []response.Call{}}
 	groups := newClusterGroups(s.fleet, nil)
-	kinds := map[string]map[string]bool{} // the representatives of each node's clusters
+	clustersOf := map[string]map[string]bool{} // the representatives of each node's clusters, by node ID
 	for _, key := range slices.SortedFunc(maps.Keys(s.calls), callKey.compare) {
-		call, byText := s.calls[key], map[string]*response.Way{}
-		var ways []*response.Way
-		for _, cluster := range sortedKeys(call.ways) {
-			way := call.ways[cluster]
-			if from := s.nodes[key.from]; isUndeclared(&from) && !mayBePossible(&way) || leaveOut(key, cluster, &way) {
-				continue
-			}
-			for _, node := range []string{key.from, key.to} {
-				if kinds[node] == nil {
-					kinds[node] = map[string]bool{}
-				}
-			}
-			for _, server := range serversOf(&way) {
-				kinds[key.to][cmp.Or(s.representative[server], server)] = true
-			}
-			shown := viewpoint{groups, cluster}.show(way)
-			text := string(mustMarshal(shown))
-			if byText[text] == nil {
-				byText[text], ways = shown, append(ways, shown)
-			}
-			if cluster != "" {
-				byText[text].Clusters, kinds[key.from][cluster] = append(byText[text].Clusters, cluster), true
-			}
-		}
-		if len(ways) == 0 {
+		call, callers := s.calls[key], s.selectCallers(q, key)
+		if len(callers) == 0 {
 			continue
 		}
-		out := response.Call{From: key.from, Identity: key.identity, To: key.to, Host: key.host, Port: key.port, Protocol: call.protocol, Intent: call.intent}
-		for _, way := range ways {
-			way.Clusters = groups.ofKinds(way.Clusters)
-			out.Ways = append(out.Ways, *way)
+		g.Calls = append(g.Calls, response.Call{
+			From: key.from, Identity: key.identity, To: key.to, Host: key.host, Port: key.port,
+			Protocol: call.protocol, Intent: call.intent, Ways: call.mergeWays(callers, groups),
+		})
+
+		for _, id := range []string{key.from, key.to} {
+			if clustersOf[id] == nil {
+				clustersOf[id] = map[string]bool{}
+			}
 		}
-		g.Calls = append(g.Calls, out)
+		for _, cluster := range callers {
+			if cluster != "" {
+				clustersOf[key.from][cluster] = true
+			}
+			for _, server := range q.serversOf(new(call.ways[cluster])) {
+				clustersOf[key.to][cmp.Or(s.representative[server], server)] = true
+			}
+		}
 	}
-	for _, id := range sortedKeys(kinds) {
+
+	for _, id := range sortedKeys(clustersOf) {
 		node := s.nodes[id]
-		if node.Kind == response.NodeApp && len(kinds[id]) > 0 {
-			node.Clusters = groups.ofKinds(sortedKeys(kinds[id]))
+		if node.Kind == response.NodeApp && len(clustersOf[id]) > 0 {
+			node.Clusters = groups.ofClasses(sortedKeys(clustersOf[id]))
 		}
 		g.Nodes = append(g.Nodes, node)
 	}
 	g.ClusterGroups = groups.usedIn(g)
 	return g
+}
+
+// selectCallers returns the sorted calling clusters whose ways belong in the graph.
+func (s *graphBuilder) selectCallers(q *Query, key callKey) []string {
+	call, from := s.calls[key], s.nodes[key.from]
+	isWithinPath := call.intent.IsWithin(q.Path) || isNodeWithin(from, q.Path) || isNodeWithin(s.nodes[key.to], q.Path)
+	if q.Path != "" && !isWithinPath {
+		return nil
+	}
+	return slices.DeleteFunc(sortedKeys(call.ways), func(cluster string) bool {
+		way := call.ways[cluster]
+		isRefusedAsExpected := isUndeclared(&from) && !mayBePossible(&way)
+		return isRefusedAsExpected || !q.matchesCluster(cluster, &way)
+	})
+}
+
+// mergeWays returns the ways of the calling clusters as a response shows them. Clusters with equal ways share an entry.
+func (c *callWays) mergeWays(callers []string, groups *clusterGroups) (ways []response.Way) {
+	clusters := map[int][]string{}  // by index in ways
+	bySummary := map[string][]int{} // indexes in ways, so that a large fleet's ways aren't compared pair by pair
+	for _, cluster := range callers {
+		way := viewpoint{groups, cluster}.show(c.ways[cluster])
+		summary := strings.Join(way.Summary, "\n")
+
+		index := len(ways)
+		for _, i := range bySummary[summary] {
+			if equality.Semantic.DeepEqual(&ways[i], way) { // unlike reflect.DeepEqual, it equates nil and empty lists
+				index = i
+				break
+			}
+		}
+		if index == len(ways) {
+			ways, bySummary[summary] = append(ways, *way), append(bySummary[summary], index)
+		}
+		if cluster != "" {
+			clusters[index] = append(clusters[index], cluster)
+		}
+	}
+
+	for i := range ways {
+		ways[i].Clusters = groups.ofClasses(clusters[i])
+	}
+	return ways
 }
 
 // firstChoice returns the clusters that serve w's calls when no instance has failed.
@@ -121,6 +156,23 @@ type Query struct {
 	CanSee func(cluster intent.Path, intents ...intent.Path) bool
 }
 
+// matchesCluster reports whether q.Cluster selects the way of the calls from the cluster caller.
+func (q *Query) matchesCluster(caller string, way *response.Way) bool {
+	if q.Cluster == "" {
+		return true
+	}
+	name := q.Cluster.ClusterName()
+	return caller == name || slices.Contains(firstChoice(way), name)
+}
+
+// serversOf returns the clusters that the graph shows for the called app. The graph of one cluster omits failover.
+func (q *Query) serversOf(way *response.Way) []string {
+	if q.Cluster != "" {
+		return firstChoice(way)
+	}
+	return allChoices(way)
+}
+
 // NewGraph returns who may call whom.
 func NewGraph(ctx context.Context, st *state.State, q Query) (*response.Traffic, error) {
 	q.Alternatives = slices.DeleteFunc(slices.Compact(slices.Clone(q.Alternatives)), func(other *state.State) bool { return other == st })
@@ -152,16 +204,7 @@ func newGraph(ctx context.Context, f *fleet, q Query) (*response.Traffic, error)
 			return nil, err
 		}
 	}
-	isWithin := func(id string) bool { return q.Path == "" || isNodeWithin(s.nodes[id], q.Path) }
-	serversOf := allChoices
-	if q.Cluster != "" {
-		serversOf = firstChoice
-	}
-	return s.graph(serversOf, func(key callKey, cluster string, way *response.Way) bool {
-		isRequested := q.Path == "" || s.calls[key].intent.IsWithin(q.Path) || isWithin(key.from) || isWithin(key.to)
-		isHere := q.Cluster == "" || cluster == q.Cluster.ClusterName() || slices.Contains(firstChoice(way), q.Cluster.ClusterName())
-		return !isRequested || !isHere
-	}), nil
+	return s.graph(&q), nil
 }
 
 func isNodeWithin(n response.TrafficNode, p intent.Path) bool {
@@ -176,7 +219,8 @@ func unitsWithin(st *state.State, p intent.Path) []intent.Path {
 			out = append(out, o.Path)
 		}
 	}
-	if unit := p.Document(); unit != p || st.Get(p) != nil && (p.Kind() == intent.KindService || p.Kind() == intent.KindExternalService) {
+	isService := p.Kind() == intent.KindService || p.Kind() == intent.KindExternalService
+	if unit := p.Document(); unit != p || st.Get(p) != nil && isService {
 		return append(out, unit)
 	}
 	groups := slices.Collect(st.List(intent.KindGroup, p))

@@ -19,7 +19,7 @@ import (
 // ErrTooLarge indicates that a query covers more calls than fit in one response.
 var ErrTooLarge = errors.New("too many cross-cluster calls to evaluate: specify a single group or cluster")
 
-// maxWork limits the work for one response, measured in pairs of a caller kind and a serving cluster.
+// maxWork limits the work for one response, measured in pairs of a class of calling clusters and a serving cluster.
 const maxWork = 1_000_000
 
 // graphBuilder collects calls.

@@ -55,9 +55,9 @@ type graphExplainer struct {
 // divided only once.
 type callerList struct {
 	clusters []intent.Path
-	kinds    [][]intent.Path
+	classes  [][]intent.Path
 	rest     []intent.Path       // the clusters that are not evaluated
-	names    map[string][]string // the names of a selection of kinds, keyed by their first clusters
+	names    map[string][]string // the names of a selection of classes, keyed by their first clusters
 }
 
 func listKeyOf(way *response.Way) string { return strings.Join(way.Clusters, "\n") }
@@ -91,12 +91,12 @@ func (x *graphExplainer) divideAll() {
 	x.loadFactKeys(all.Union())
 	for _, list := range x.lists {
 		others := slices.DeleteFunc(slices.Clone(list.clusters), func(cluster intent.Path) bool { return cluster == x.own })
-		kinds, tooOld := x.divideByAcknowledged(others)
-		kinds, tooMany := x.divideByFacts(kinds, max(minTracesPerWay, maxCallerTraces/ways))
+		classes, tooOld := x.divideByAcknowledged(others)
+		classes, tooMany := x.divideByFacts(classes, max(minTracesPerWay, maxCallerTraces/ways))
 		if len(others) < len(list.clusters) {
-			kinds = slices.Insert(kinds, 0, []intent.Path{x.own})
+			classes = slices.Insert(classes, 0, []intent.Path{x.own})
 		}
-		list.kinds, list.rest = kinds, slices.Concat(list.rest, tooOld, tooMany)
+		list.classes, list.rest = classes, slices.Concat(list.rest, tooOld, tooMany)
 	}
 }
 
@@ -143,16 +143,16 @@ func untracedOutcome(way *response.Way) response.Outcome {
 func (x *graphExplainer) explainWay(call *subject, way *response.Way) (out []response.ClusterOutcome) {
 	list := x.lists[listKeyOf(way)]
 	var order []response.Outcome
-	kinds := map[response.Outcome][][]intent.Path{}
-	add := func(o response.Outcome, kind []intent.Path) {
-		if kinds[o] == nil {
+	classes := map[response.Outcome][][]intent.Path{}
+	add := func(o response.Outcome, class []intent.Path) {
+		if classes[o] == nil {
 			order = append(order, o)
 		}
-		kinds[o] = append(kinds[o], kind)
+		classes[o] = append(classes[o], class)
 	}
-	for _, kind := range list.kinds {
+	for _, class := range list.classes {
 		s := *call
-		s.cluster = kind[0]
+		s.cluster = class[0]
 		x.describeApp(&s)
 		if s.isExternal() {
 			x.findExternalService(&s)
@@ -161,7 +161,7 @@ func (x *graphExplainer) explainWay(call *subject, way *response.Way) (out []res
 		if x.isForeign(&s) {
 			e.Outcome = redactOutcome(e.Outcome)
 		}
-		add(e.Outcome, kind)
+		add(e.Outcome, class)
 	}
 	if len(list.rest) > 0 {
 		add(tooManyClusters, list.rest)
@@ -172,19 +172,19 @@ func (x *graphExplainer) explainWay(call *subject, way *response.Way) (out []res
 	}
 	slices.SortStableFunc(order, func(a, b response.Outcome) int { return cmp.Compare(b.Severity(), a.Severity()) })
 	for _, o := range order {
-		out = append(out, response.ClusterOutcome{Clusters: x.nameKinds(list, kinds[o]), Outcome: o})
+		out = append(out, response.ClusterOutcome{Clusters: x.nameClasses(list, classes[o]), Outcome: o})
 	}
 	return out
 }
 
-// nameKinds returns the names of the clusters in kinds, which belong to list.
-func (x *graphExplainer) nameKinds(list *callerList, kinds [][]intent.Path) []string {
+// nameClasses returns the names of the clusters in classes, which belong to list.
+func (x *graphExplainer) nameClasses(list *callerList, classes [][]intent.Path) []string {
 	var key strings.Builder
-	for _, kind := range kinds {
-		key.WriteString(string(kind[0]))
+	for _, class := range classes {
+		key.WriteString(string(class[0]))
 	}
 	if list.names[key.String()] == nil {
-		clusters := sorted.Unique(slices.Concat(kinds...))
+		clusters := sorted.Unique(slices.Concat(classes...))
 		list.names[key.String()] = x.latest.NameClusters(&x.graph.ClusterGroups, clusters)
 	}
 	return list.names[key.String()]

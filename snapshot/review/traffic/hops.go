@@ -323,14 +323,14 @@ func (t *trace) followShare(d *departure, share *plan.CallShare, requests []requ
 	for priority, clusters := range share.Clusters {
 		// A gateway without the route closes connections, so calls fail only until the proxy has ejected it.
 		isNeeded := !slices.ContainsFunc(up, func(h response.Hop) bool { return h.Cause != response.CauseNoGatewayRoute })
-		kinds, rest := t.divideServers(clusters, isNeeded)
-		for _, kind := range kinds {
+		classes, rest := t.divideServers(clusters, isNeeded)
+		for _, class := range classes {
 			if len(t.destinations) >= maxDestinations {
-				rest += len(kind)
+				rest += len(class)
 				continue
 			}
-			to := response.Destination{Cluster: kind[0].ClusterName(), Alike: len(kind) - 1, Version: share.Version, IsFailover: priority > 0}
-			to.Hops = []response.Hop{d.name, routeTo(kind[0], priority > 0)}
+			to := response.Destination{Cluster: class[0].ClusterName(), Alike: len(class) - 1, Version: share.Version, IsFailover: priority > 0}
+			to.Hops = []response.Hop{d.name, routeTo(class[0], priority > 0)}
 			result := t.arrive(d, share, to, requests)
 			switch isDown := result.Verdict == response.VerdictRefused && (result.Cause == response.CauseNoReadyPod || result.Cause == response.CauseGatewayDown); {
 			case isDown:
@@ -353,20 +353,20 @@ func (t *trace) followShare(d *departure, share *plan.CallShare, requests []requ
 // divideServers groups the clusters that need to be evaluated only once, and returns the number of clusters
 // that it skips. If isNeeded is false, the clusters don't affect the verdict, and it returns only a few of
 // them.
-func (t *trace) divideServers(clusters []intent.Path, isNeeded bool) (kinds [][]intent.Path, rest int) {
+func (t *trace) divideServers(clusters []intent.Path, isNeeded bool) (classes [][]intent.Path, rest int) {
 	if !isNeeded {
 		shown := min(len(clusters), max(0, maxShown-len(t.destinations)))
 		return slices.Collect(slices.Chunk(clusters[:shown], 1)), len(clusters) - shown
 	}
 	others := slices.DeleteFunc(slices.Clone(clusters), func(cluster intent.Path) bool { return cluster == t.cluster })
 	if len(others) < len(clusters) {
-		kinds = [][]intent.Path{{t.cluster}}
+		classes = [][]intent.Path{{t.cluster}}
 	}
 	if t.assumed != nil {
-		return append(kinds, t.refine([][]intent.Path{others}, t.assumed)...), 0
+		return append(classes, t.refine([][]intent.Path{others}, t.assumed)...), 0
 	}
 	divided, left := t.divideByAcknowledged(others)
-	return append(kinds, divided...), len(left)
+	return append(classes, divided...), len(left)
 }
 
 // arrive adds the hops on the destination cluster to the destination, and returns the deciding hop.

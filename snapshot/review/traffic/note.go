@@ -46,7 +46,7 @@ func (c *comparison) notes() (out []string) {
 	labels := map[note][]string{}
 	for _, n := range order {
 		label := n.appLabel
-		names := c.groups.ofKinds(sorted.Unique(clusters[n]))
+		names := c.groups.ofClasses(sorted.Unique(clusters[n]))
 		n.appLabel, n.predicate = "", "on "+listClusters(c.groups.groups, names)+" "+n.predicate
 		if labels[n] == nil {
 			merged = append(merged, n)

@@ -166,7 +166,7 @@ func (in *callQuery) callsOf(s *graphBuilder, service *intent.Object) *serviceCa
 
 // divideByAcknowledged groups equivalent clusters that have acknowledged the same intents. rest lists the clusters
 // that are skipped because of maxRevisions.
-func (in *callQuery) divideByAcknowledged(clusters []intent.Path) (kinds [][]intent.Path, rest []intent.Path) {
+func (in *callQuery) divideByAcknowledged(clusters []intent.Path) (classes [][]intent.Path, rest []intent.Path) {
 	type key struct {
 		Confirmation
 		state *state.State
@@ -190,9 +190,9 @@ func (in *callQuery) divideByAcknowledged(clusters []intent.Path) (kinds [][]int
 		members[k] = append(members[k], cluster)
 	}
 	for _, k := range order {
-		kinds = append(kinds, in.graphBuilderOf(k.state).divide(members[k])...)
+		classes = append(classes, in.graphBuilderOf(k.state).divide(members[k])...)
 	}
-	return in.refine(kinds, in.latest), rest
+	return in.refine(classes, in.latest), rest
 }
 
 // loadFactKeys looks up the keys of clusters' facts.
@@ -205,36 +205,36 @@ func (in *callQuery) loadFactKeys(clusters []intent.Path) {
 
 // divideByFacts splits groups of calling clusters into clusters whose facts are also equivalent. If that results in
 // more than limit groups, it returns the largest groups, and the other clusters in rest.
-func (in *callQuery) divideByFacts(groups [][]intent.Path, limit int) (kinds [][]intent.Path, rest []intent.Path) {
+func (in *callQuery) divideByFacts(groups [][]intent.Path, limit int) (classes [][]intent.Path, rest []intent.Path) {
 	in.loadFactKeys(slices.Concat(groups...))
 	for _, group := range groups {
 		indexes := map[string]int{}
 		for _, cluster := range group {
 			i, isKnown := indexes[in.factKeys[cluster]]
 			if !isKnown {
-				i, kinds = len(kinds), append(kinds, nil)
+				i, classes = len(classes), append(classes, nil)
 				indexes[in.factKeys[cluster]] = i
 			}
-			kinds[i] = append(kinds[i], cluster)
+			classes[i] = append(classes[i], cluster)
 		}
 	}
-	if len(kinds) <= limit {
-		return kinds, nil
+	if len(classes) <= limit {
+		return classes, nil
 	}
-	slices.SortStableFunc(kinds, func(a, b []intent.Path) int { return len(b) - len(a) })
-	return kinds[:limit], slices.Concat(kinds[limit:]...)
+	slices.SortStableFunc(classes, func(a, b []intent.Path) int { return len(b) - len(a) })
+	return classes[:limit], slices.Concat(classes[limit:]...)
 }
 
 // tooManyClusters is the outcome of the calls from clusters that a list or a graph does not evaluate.
 var tooManyClusters = unknown(response.CauseTooManyClusters, "", "Specify a single cluster.", "these clusters were not evaluated, because too many clusters differ in their revisions or their health")
 
 // refine splits groups into clusters that are also equivalent in st. The result is sorted by path.
-func (in *callQuery) refine(groups [][]intent.Path, st *state.State) (kinds [][]intent.Path) {
+func (in *callQuery) refine(groups [][]intent.Path, st *state.State) (classes [][]intent.Path) {
 	for _, group := range groups {
-		kinds = append(kinds, in.graphBuilderOf(st).divide(group)...)
+		classes = append(classes, in.graphBuilderOf(st).divide(group)...)
 	}
-	slices.SortFunc(kinds, func(a, b []intent.Path) int { return slices.Compare(a[:1], b[:1]) })
-	return kinds
+	slices.SortFunc(classes, func(a, b []intent.Path) int { return slices.Compare(a[:1], b[:1]) })
+	return classes
 }
 
 func (in *callQuery) canRead(p intent.Path) bool { return in.CanSee("", p) }

@@ -318,7 +318,7 @@ func (c *serviceCalls) mayAdmitNeighbors() bool {
 			reached.Add(c.visibility.ServersFor(cluster))
 		}
 	}
-	return slices.ContainsFunc(c.divide(reached.Union()), func(kind []intent.Path) bool { return c.mayAdmitOthers(kind[0]) })
+	return slices.ContainsFunc(c.divide(reached.Union()), func(class []intent.Path) bool { return c.mayAdmitOthers(class[0]) })
 }
 
 // isInAnyRootNamespace reports whether the service's namespace is Istio's root namespace on any of its clusters.
@@ -445,7 +445,7 @@ func (c *serviceCalls) hasSidecarOn(r *plan.CallerRoutes, server intent.Path) bo
 
 // representativeOf returns the cluster whose policies are evaluated for calls from one cluster to a server.
 func (c *serviceCalls) representativeOf(caller, server intent.Path) intent.Path {
-	if len(c.servers) < c.minKind {
+	if len(c.servers) < c.minClassSize {
 		return server
 	}
 	return c.standIn(caller, server)
