@@ -38,7 +38,7 @@ func (o *Observer) Confirmations(ctx context.Context, st *state.State, clusters 
 		return out
 	}
 	isBuilt := o.WaitForBuild(ctx, st.Revision())
-	v, h := o.newView(ctx, st, clusters...), o.newHistory(st)
+	v, h := o.observe(ctx, st, clusters...), o.newHistory(st)
 	for _, cluster := range clusters {
 		summary := o.Snapshots.Summary(cluster)
 		if summary == nil || !isBuilt {
@@ -152,7 +152,7 @@ func (e *evidence) bundleRevision() intent.Revision {
 // acknowledgedRevision implements [Observer.Acknowledged] for one cluster.
 func (e *evidence) acknowledgedRevision(h *history) intent.Revision {
 	revision := e.state.Revision()
-	hasCurrentXDS := e.xds.Connectivity != response.NeverSeen && len(e.sync(scope{isWhole: true, overXDS: resource.XDSTypes})) == 0
+	hasCurrentXDS := e.xds.Connectivity != response.NeverSeen && len(e.sync(requirement{isWhole: true, overXDS: resource.XDSTypes})) == 0
 	if e.usesXDS() && !hasCurrentXDS {
 		revision = min(revision, e.xdsRevision())
 	}

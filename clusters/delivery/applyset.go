@@ -48,7 +48,7 @@ func (s *States) ApplySet(ctx context.Context, documents []intent.Path, pruned [
 			status := s.Cluster(p)
 			add(p, p, status.Sync, status.Health)
 		case isDelivered(p) && (p == p.Group() || !isInListedGroup):
-			q := s.newQuery(ctx, s.view.Observer, p, 0)
+			q := s.newIntentQuery(ctx, s.observation.Observer, p, 0)
 			q.omitsObjects = true
 			for clusters, d := range q.deliveries(q.withFormerClusters()) {
 				for _, cluster := range clusters {
@@ -63,7 +63,7 @@ func (s *States) ApplySet(ctx context.Context, documents []intent.Path, pruned [
 		if !s.mayBeInEffect(deleted, recent) {
 			continue
 		}
-		q := s.newQuery(ctx, s.view.Observer, deleted.Path, deleted.Revision)
+		q := s.newIntentQuery(ctx, s.observation.Observer, deleted.Path, deleted.Revision)
 		for clusters, d := range q.deliveries(q.withFormerClusters()) {
 			if d.Sync.State == response.StateInSync {
 				d.Sync = response.Condition{State: response.StatePending, Message: "a deleted document is still in effect"}

@@ -36,7 +36,7 @@ func (o *Observer) Cluster(ctx context.Context, st *state.State, cluster intent.
 	for _, f := range o.generatorReport(ctx, st, plugin.Query{Cluster: cluster}).Failures {
 		problems = append(problems, describeFailure(f))
 	}
-	v := o.newView(ctx, st, cluster)
+	v := o.observe(ctx, st, cluster)
 	e := v.evidence(summary)
 	out := e.status(len(problems))
 	out.Health = v.healthOf(cluster, &e.xds).Condition("")
@@ -163,7 +163,7 @@ func (e *evidence) dataPlaneWarnings() (out []plan.Problem) {
 func (e *evidence) clusterSync(problems int) response.Condition {
 	var found obstacles
 	if e.isOnline() {
-		found = e.sync(e.wholeScope())
+		found = e.sync(e.requireAll())
 	}
 	found.add(response.StateInSync, cmp.Or(e.explainRefusal(), e.explainRefusedConnection()))
 	if problems == 1 {
@@ -191,9 +191,9 @@ func (e *evidence) clusterSync(problems int) response.Condition {
 	return response.Condition{State: worst, Message: strings.Join(reasons, "; ")}
 }
 
-// wholeScope returns the scope that requires the cluster to have exactly the current configuration.
-func (e *evidence) wholeScope() scope {
-	s := scope{isWhole: true}
+// requireAll returns the requirement that the cluster has exactly the current configuration.
+func (e *evidence) requireAll() requirement {
+	s := requirement{isWhole: true}
 	if e.usesXDS() {
 		s.overXDS = resource.XDSTypes
 	}
@@ -208,7 +208,7 @@ func (e *evidence) typeState(t response.TypeStatus) response.State {
 	if t.Rejected != nil {
 		return response.StateRejected
 	}
-	s := scope{overXDS: slices.DeleteFunc(slices.Clone(resource.XDSTypes), func(other *resource.Type) bool { return other.GroupKind() != t.Type })}
+	s := requirement{overXDS: slices.DeleteFunc(slices.Clone(resource.XDSTypes), func(other *resource.Type) bool { return other.GroupKind() != t.Type })}
 	if t.Acknowledged != nil && !isLagging(t) {
 		s.since = t.Acknowledged.Revision
 	}

@@ -17,7 +17,7 @@ import (
 // whose snapshots are not built yet are Unknown. It returns the nodes that did not respond.
 func (o *Observer) VisitFleet(ctx context.Context, st *state.State, visit func(cluster *intent.Object, status *response.ClusterStatus, problems int)) (silent []string) {
 	isBuilt := o.isBuilt(st.Revision())
-	v, failures := o.newView(ctx, st), o.generatorReport(ctx, st, plugin.Query{}).FailureCounts
+	v, failures := o.observe(ctx, st), o.generatorReport(ctx, st, plugin.Query{}).FailureCounts
 	var status response.ClusterStatus // reused for every cluster, so visit must not retain it
 	for cluster := range st.List(intent.KindCluster, "") {
 		var problems int
@@ -29,7 +29,7 @@ func (o *Observer) VisitFleet(ctx context.Context, st *state.State, visit func(c
 
 // briefStatus returns a cluster's status, without connections, problems and warnings, and its number of
 // generation problems. failures holds the number of external generator failures per cluster.
-func (v *view) briefStatus(cluster intent.Path, isBuilt bool, failures map[intent.Path]int) (status response.ClusterStatus, problems int) {
+func (v *observation) briefStatus(cluster intent.Path, isBuilt bool, failures map[intent.Path]int) (status response.ClusterStatus, problems int) {
 	if summary := v.Snapshots.Summary(cluster); summary != nil && isBuilt {
 		problems = summary.Problems + failures[cluster]
 		status = v.evidence(summary).status(problems)

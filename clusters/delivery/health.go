@@ -13,14 +13,14 @@ import (
 )
 
 // healthOf evaluates the cluster's facts, given its xDS status.
-func (v *view) healthOf(cluster intent.Path, xds *response.XDSStatus) *health.Report {
+func (v *observation) healthOf(cluster intent.Path, xds *response.XDSStatus) *health.Report {
 	report := v.evaluator.Report(cluster, xds.Connectivity == response.Connected && xds.ViaAgent && !xds.AwaitsFacts)
 	return report.WithAgents(xds.EstablishedAgents).WithConnection(v.disconnectedAt(cluster, xds), xds.AwaitsFacts)
 }
 
 // disconnectedAt returns when a disconnected cluster was last seen. It is zero for other clusters, including
 // those that are not expected to connect.
-func (v *view) disconnectedAt(cluster intent.Path, xds *response.XDSStatus) time.Time {
+func (v *observation) disconnectedAt(cluster intent.Path, xds *response.XDSStatus) time.Time {
 	record := v.state.Get(cluster)
 	if xds.Connectivity != response.Disconnected || record == nil || record.IsShutOut() {
 		return time.Time{}
@@ -36,7 +36,7 @@ func (v *view) disconnectedAt(cluster intent.Path, xds *response.XDSStatus) time
 
 // Health returns the health report for cluster.
 func (o *Observer) Health(ctx context.Context, st *state.State, cluster intent.Path) *health.Report {
-	v := o.newView(ctx, st, cluster)
+	v := o.observe(ctx, st, cluster)
 	return v.healthOf(cluster, new(v.xdsStatus(cluster)))
 }
 
@@ -48,7 +48,7 @@ func (o *Observer) NewCallExaminer(ctx context.Context, st *state.State, canSee 
 		if len(missing) == 0 {
 			return
 		}
-		v := o.newView(ctx, st, missing...)
+		v := o.observe(ctx, st, missing...)
 		for _, cluster := range missing {
 			reports[cluster] = v.healthOf(cluster, new(v.xdsStatus(cluster)))
 		}

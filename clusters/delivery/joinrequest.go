@@ -57,11 +57,11 @@ func (e *evidence) explainRefusal() string {
 
 // IsConnected reports whether an agent or an istiod of a cluster is connected to any node.
 func (o *Observer) IsConnected(ctx context.Context, st *state.State, cluster intent.Path) bool {
-	return o.newView(ctx, st, cluster).xdsStatus(cluster).Connectivity == response.Connected
+	return o.observe(ctx, st, cluster).xdsStatus(cluster).Connectivity == response.Connected
 }
 
 // IsAgentConnected reports whether an agent of a cluster is connected to any node.
 func (o *Observer) IsAgentConnected(ctx context.Context, st *state.State, cluster intent.Path) bool {
-	xds := o.newView(ctx, st, cluster).xdsStatus(cluster)
+	xds := o.observe(ctx, st, cluster).xdsStatus(cluster)
 	return xds.Connectivity == response.Connected && xds.ViaAgent
 }

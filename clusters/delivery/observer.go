@@ -82,8 +82,8 @@ func (o *Observer) Snapshot(st *state.State, cluster intent.Path) *snapshot.Snap
 	return o.Snapshots.Build(st, cluster)
 }
 
-// view holds the reports of all nodes at one moment.
-type view struct {
+// An observation holds the reports of all nodes at one moment.
+type observation struct {
 	*Observer
 	state   *state.State
 	now     time.Time
@@ -100,10 +100,10 @@ type view struct {
 // acknowledgments. The same acknowledgments reach the store a few seconds later.
 const maxDetailedReports = 200
 
-// newView queries the other nodes about the clusters listed in only. If only is empty or longer than
+// observe queries the other nodes about the clusters listed in only. If only is empty or longer than
 // maxDetailedReports, it queries all clusters, in less detail.
-func (o *Observer) newView(ctx context.Context, st *state.State, only ...intent.Path) *view {
-	v := &view{Observer: o, state: st, now: o.Now(), wanted: map[wantedKey][]wantedVersion{}}
+func (o *Observer) observe(ctx context.Context, st *state.State, only ...intent.Path) *observation {
+	v := &observation{Observer: o, state: st, now: o.Now(), wanted: map[wantedKey][]wantedVersion{}}
 	v.evaluator = health.NewEvaluator(st, v.now, &o.findings)
 	if len(only) > maxDetailedReports {
 		only = nil
@@ -122,8 +122,8 @@ func (o *Observer) newView(ctx context.Context, st *state.State, only ...intent.
 }
 
 // connectedSince reports whether a cluster is connected to any node, and since when. The cluster need not be among
-// those that the view was created for.
-func (v *view) connectedSince(cluster intent.Path) (since time.Time, isConnected bool) {
+// those that the observation was created for.
+func (v *observation) connectedSince(cluster intent.Path) (since time.Time, isConnected bool) {
 	status := v.xdsStatus(cluster)
 	if status.Connectivity != response.Connected {
 		for _, report := range v.fleetReports() {
@@ -136,7 +136,7 @@ func (v *view) connectedSince(cluster intent.Path) (since time.Time, isConnected
 }
 
 // xdsStatus returns the status of a cluster, whichever node it is connected to.
-func (v *view) xdsStatus(cluster intent.Path) response.XDSStatus {
+func (v *observation) xdsStatus(cluster intent.Path) response.XDSStatus {
 	out := v.Tracker.Status(cluster)
 	for _, report := range v.reports {
 		if other, ok := report[cluster]; ok {
@@ -167,7 +167,7 @@ type evidence struct {
 	istiodRevision  intent.Revision // the oldest configuration that an istiod may have; 0 if unknown
 }
 
-func (v *view) evidence(summary *snapshot.Summary) *evidence {
+func (v *observation) evidence(summary *snapshot.Summary) *evidence {
 	xds := v.xdsStatus(summary.Cluster)
 	wanted := v.wantedVersions(summary)
 	xds.Types = withWantedVersions(xds.Types, wanted)

@@ -22,7 +22,7 @@ func (o *Observer) UnacknowledgedQuarantine(ctx context.Context, st *state.State
 	if len(clusters) == 0 {
 		return nil
 	}
-	confirmed, v := o.Acknowledged(ctx, st, clusters...), o.newView(ctx, st, clusters...)
+	confirmed, v := o.Acknowledged(ctx, st, clusters...), o.observe(ctx, st, clusters...)
 	return slices.DeleteFunc(clusters, func(cluster intent.Path) bool {
 		if confirmed[cluster] < revision {
 			return false
@@ -32,7 +32,7 @@ func (o *Observer) UnacknowledgedQuarantine(ctx context.Context, st *state.State
 	})
 }
 
-// scopeOfQuarantine returns the revision at which the quarantine began, and the clusters whose configuration it
+// requireObjectsQuarantine returns the revision at which the quarantine began, and the clusters whose configuration it
 // changed. If that write is no longer in the history, it returns the cluster record's revision and all
 // clusters.
 func scopeOfQuarantine(ctx context.Context, st *state.State, record *intent.Object) (revision intent.Revision, clusters []intent.Path) {

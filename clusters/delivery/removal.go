@@ -15,7 +15,7 @@ import (
 
 // withFormerClusters returns the affected clusters plus the clusters on which the intent may still be in
 // effect, in path order.
-func (q *query) withFormerClusters() []intent.Path {
+func (q *intentQuery) withFormerClusters() []intent.Path {
 	known := q.affected
 	if q.deletedAt > 0 {
 		known = slices.DeleteFunc(plan.ClustersOf(q.history.stateAt(q.deletedAt-1), q.path), func(cluster intent.Path) bool {
@@ -39,7 +39,7 @@ func (q *query) withFormerClusters() []intent.Path {
 }
 
 // knownSince returns the earliest revision for which the history can reproduce the intent's objects.
-func (q *query) knownSince() intent.Revision {
+func (q *intentQuery) knownSince() intent.Revision {
 	if q.path.Kind() == intent.KindGenerator { // a generator's objects have no history
 		return q.state.Revision()
 	}
@@ -48,7 +48,7 @@ func (q *query) knownSince() intent.Revision {
 
 // isBeyondHistory reports whether cluster may have objects of the deleted intent from a revision that is no
 // longer in the history.
-func (q *query) isBeyondHistory(cluster intent.Path) bool {
+func (q *intentQuery) isBeyondHistory(cluster intent.Path) bool {
 	if q.deletedAt == 0 || !q.state.HasAcknowledgments(cluster) || q.stored.isSettled(cluster) {
 		return false
 	}
@@ -63,54 +63,48 @@ func (q *query) isBeyondHistory(cluster intent.Path) bool {
 	return !isComplete
 }
 
-// past lists the earlier revisions from which a set of clusters may still have an intent's objects.
-type past struct {
-	revisions  []intent.Revision // the newest first
-	knownSince intent.Revision   // revisions older than this may be missing from the list
-}
-
 // maxRewrites limits the number of intermediate configurations that are built for one intent and cluster class.
 const maxRewrites = 16
 
-// pastOf returns the earlier revisions for members, which are clusters of class c. Because an acknowledgment
-// can be lost, the result includes the revision just before the deletion, and any changes to the intent that a
-// later write may have reverted.
-func (q *query) pastOf(c *class, members []intent.Path) past {
-	out := past{knownSince: q.state.Revision()}
+// earlierRevisions returns the revisions from which members, which are clusters of class c, may still have the
+// intent's objects. Because an acknowledgment can be lost, the result includes the revision just before the deletion,
+// and any changes to the intent that a later write may have reverted. Revisions before knownSince may be missing.
+func (q *intentQuery) earlierRevisions(c *clusterClass, members []intent.Path) (revisions []intent.Revision, knownSince intent.Revision) {
+	knownSince = q.state.Revision()
 	if c.evidence == nil || c.isInSync && q.deletedAt == 0 {
-		return out
+		return nil, knownSince
 	}
-	out.revisions = slices.DeleteFunc(slices.Clone(c.revisions), func(revision intent.Revision) bool { return revision == 0 })
-	if len(out.revisions) > 0 {
-		out.knownSince = q.knownSince()
-		if slices.Max(out.revisions) > max(q.state.Revision(), c.summary.Revision) { // the cluster has a configuration that this node has not seen yet
-			out.knownSince = q.state.Revision() + 1
+	revisions = slices.DeleteFunc(slices.Clone(c.revisions), func(revision intent.Revision) bool { return revision == 0 })
+	if len(revisions) > 0 {
+		knownSince = q.knownSince()
+		if slices.Max(revisions) > max(q.state.Revision(), c.summary.Revision) { // the cluster has a configuration that this node has not seen yet
+			knownSince = q.state.Revision() + 1
 		}
-		rewrites := q.history.rewritesOf(q.unit.path, members, slices.Min(out.revisions))
+		rewrites := q.history.rewritesOf(q.unit.path, members, slices.Min(revisions))
 		if len(rewrites) > maxRewrites {
-			out.knownSince, rewrites = max(out.knownSince, rewrites[maxRewrites]), rewrites[:maxRewrites]
+			knownSince, rewrites = max(knownSince, rewrites[maxRewrites]), rewrites[:maxRewrites]
 		}
-		out.revisions = append(out.revisions, rewrites...)
+		revisions = append(revisions, rewrites...)
 	}
 	if q.deletedAt > 0 {
-		out.revisions = append(out.revisions, q.deletedAt-1)
+		revisions = append(revisions, q.deletedAt-1)
 	}
-	slices.Sort(out.revisions)
-	out.revisions = slices.DeleteFunc(slices.Compact(out.revisions), func(revision intent.Revision) bool {
+	slices.Sort(revisions)
+	revisions = slices.DeleteFunc(slices.Compact(revisions), func(revision intent.Revision) bool {
 		// A rollout may have held a deleted intent at later revisions.
 		return revision >= q.state.Revision() || q.deletedAt > 0 && revision >= q.deletedAt && len(q.history.stateAt(revision).RolloutsHolding(q.path)) == 0
 	})
-	slices.Reverse(out.revisions)
-	return out
+	slices.Reverse(revisions)
+	return revisions, knownSince
 }
 
 // addFormerObjects adds to d the objects that are still in effect even though the intent no longer generates
 // them, because the intent was deleted or because all or part of it no longer applies to the cluster.
-func (q *query) addFormerObjects(d *response.IntentDelivery, b batch, cluster intent.Path, past past) {
-	if d.Sync.State != response.StateInSync && b.xds.Connectivity == response.Connected {
+func (q *intentQuery) addFormerObjects(d *response.IntentDelivery, class *intentClass, cluster intent.Path) {
+	if d.Sync.State != response.StateInSync && class.xds.Connectivity == response.Connected {
 		return // the change is still being delivered
 	}
-	enforcement := b.health.Enforcement(q.path)
+	enforcement := class.health.Enforcement(q.path)
 	areProxiesBehind := q.deletedAt > 0 && !response.IsReady(d.Sync, enforcement)
 	isListed := map[response.ObjectRef]bool{}
 	for _, ref := range d.Objects {
@@ -118,7 +112,7 @@ func (q *query) addFormerObjects(d *response.IntentDelivery, b batch, cluster in
 	}
 
 	var found obstacles
-	for _, revision := range past.revisions {
+	for _, revision := range class.earlierRevisions {
 		then := q.unit.snapshotAt(revision, cluster)
 		if then == nil {
 			continue
@@ -127,7 +121,7 @@ func (q *query) addFormerObjects(d *response.IntentDelivery, b batch, cluster in
 			if isListed[refOf(o)] || o.Type.ID == resource.Namespace { // namespaces are never deleted
 				continue
 			}
-			c := b.sync(b.removalScope(o, then)).worst()
+			c := class.sync(class.requireRemoval(o, then)).worst()
 			isGone := c.State == response.StateInSync && !areProxiesBehind
 			if isGone || q.isLeftoverRoute(o, then) || q.isStillWanted(o, cluster) {
 				continue
@@ -136,7 +130,7 @@ func (q *query) addFormerObjects(d *response.IntentDelivery, b batch, cluster in
 			found.add(c.State, "still in effect: "+cmp.Or(c.Message, "istiod has received the removal, but some proxies may not have"))
 		}
 	}
-	if b.isBeyondHistory {
+	if class.isBeyondHistory {
 		found.add(response.StateUnknown, "the intent may still be in effect: the last configuration that the cluster acknowledged is no longer in the history")
 	}
 	if len(found) > 0 && d.Sync.State == response.StateInSync {
@@ -147,10 +141,10 @@ func (q *query) addFormerObjects(d *response.IntentDelivery, b batch, cluster in
 	}
 }
 
-// removalScope returns the scope that requires o, an object from the earlier snapshot then, to be absent. The
-// scope covers each delivery channel that has not acknowledged a later snapshot.
-func (e *evidence) removalScope(o *resource.Resource, then *snapshot.Snapshot) scope {
-	s := scope{
+// requireRemoval returns the requirement that o, an object from the earlier snapshot then, is absent. The
+// requirement covers each delivery channel that has not acknowledged a later snapshot.
+func (e *evidence) requireRemoval(o *resource.Resource, then *snapshot.Snapshot) requirement {
+	s := requirement{
 		isRemoval: true, explainsDelay: true, failures: objectList{o},
 		isUnchanged: func(_ *resource.Type, since intent.Revision) bool { return since > then.Revision },
 	}
@@ -172,7 +166,7 @@ func (e *evidence) removalScope(o *resource.Resource, then *snapshot.Snapshot) s
 
 // isLeftoverRoute reports whether o only routes revoked clients to a service on other clusters. Those clusters
 // enforce the revocation, so the object grants no access.
-func (q *query) isLeftoverRoute(o *resource.Resource, then *snapshot.Snapshot) bool {
+func (q *intentQuery) isLeftoverRoute(o *resource.Resource, then *snapshot.Snapshot) bool {
 	st := q.history.stateAt(then.Revision).ForCluster(then.Cluster)
 	service, record := st.Get(o.Origins[0].Service()), st.Get(then.Cluster)
 	if service == nil || o.Type.ID == resource.AuthorizationPolicy { // a cluster that used to run the service keeps its policies while routes drain
@@ -199,7 +193,7 @@ func (q *query) isLeftoverRoute(o *resource.Resource, then *snapshot.Snapshot) b
 
 // isStillWanted reports whether other intents generate exactly the same object for cluster, in which case there
 // is nothing to remove.
-func (q *query) isStillWanted(o *resource.Resource, cluster intent.Path) bool {
+func (q *intentQuery) isStillWanted(o *resource.Resource, cluster intent.Path) bool {
 	owner, h := resource.OwnerOf(o.Annotations), q.unit
 	if !owner.IsWithin(h.path) {
 		h = h.of(owner)

@@ -23,7 +23,7 @@ func (o *Observer) Rollout(ctx context.Context, st *state.State, rollout *intent
 	spec, isBuilt := rollout.RolloutSpec(), o.isBuilt(rollout.Revision())
 	watched := watchedClusters(st, spec)
 	changed := sync.OnceValue(func() map[intent.Path]map[response.ObjectRef]bool { return o.changedObjects.of(st, rollout) })
-	v, out := o.newView(ctx, st, watched...), make(map[string]response.RolloutCluster, len(watched))
+	v, out := o.observe(ctx, st, watched...), make(map[string]response.RolloutCluster, len(watched))
 	snapshots := map[snapshot.ViewID]*snapshot.Snapshot{}
 	for _, cluster := range watched {
 		summary := o.Snapshots.Summary(cluster)
@@ -81,7 +81,7 @@ func (e *evidence) rolloutSync(a *attribution) response.Condition {
 	steps := a.spec().Progress.Steps
 	step := steps[slices.IndexFunc(steps, func(s waves.Step) bool { return s.Has(e.summary.Cluster.ClusterName()) })]
 	isRollback := step.RollbackRevision > 0
-	s := scope{
+	s := requirement{
 		since: intent.Revision(cmp.Or(step.RollbackRevision, step.StartRevision)), failures: a, explainsDelay: true,
 		isUnchanged: func(t *resource.Type, _ intent.Revision) bool { return !a.changesKind(t.Kind) },
 		// A missing istiod may be the reason for the rollback, and the agent no longer serves the change to any istiod.

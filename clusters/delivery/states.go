@@ -16,16 +16,16 @@ import (
 // States computes the conditions of many clusters and intents for a single request. It queries the other nodes
 // once, and evaluates each intent once per cluster class.
 type States struct {
-	view       *view
-	stored     *storedProgress
-	history    *history
-	failures   map[intent.Path]int // the number of external generator failures, by cluster
-	canRead    func(intent.Path) bool
-	behind     func() []intent.Path   // clusters that may have objects that no intent generates anymore
-	exactSince func() intent.Revision // the earliest revision for which the history has all intents
+	observation *observation
+	stored      *storedProgress
+	history     *history
+	failures    map[intent.Path]int // the number of external generator failures, by cluster
+	canRead     func(intent.Path) bool
+	behind      func() []intent.Path   // clusters that may have objects that no intent generates anymore
+	exactSince  func() intent.Revision // the earliest revision for which the history has all intents
 
-	byCluster map[intent.Path]*class
-	byKey     map[classKey]*class
+	byCluster map[intent.Path]*clusterClass
+	byKey     map[classKey]*clusterClass
 
 	// Consecutive parts of one service, such as its clients, share the snapshots of that service.
 	unit *history
@@ -44,16 +44,16 @@ func (o *Observer) NewStates(ctx context.Context, st *state.State, canRead func(
 			only = append(only, cluster.Path)
 		}
 	}
-	s := o.newStatesWithoutView(st, canRead)
-	s.view, s.failures = o.newView(ctx, st, only...), o.generatorReport(ctx, st, plugin.Query{}).FailureCounts
+	s := o.newStatesWithoutObservation(st, canRead)
+	s.observation, s.failures = o.observe(ctx, st, only...), o.generatorReport(ctx, st, plugin.Query{}).FailureCounts
 	return s
 }
 
-func (o *Observer) newStatesWithoutView(st *state.State, canRead func(intent.Path) bool) *States {
+func (o *Observer) newStatesWithoutObservation(st *state.State, canRead func(intent.Path) bool) *States {
 	stored := o.newStoredProgress(st, o.isBuilt(st.Revision()))
 	return &States{
 		stored: stored, history: o.newHistory(st), canRead: canRead, behind: sync.OnceValue(stored.behind),
-		byCluster: map[intent.Path]*class{}, byKey: map[classKey]*class{},
+		byCluster: map[intent.Path]*clusterClass{}, byKey: map[classKey]*clusterClass{},
 		exactSince: sync.OnceValue(func() intent.Revision {
 			since, _ := st.ExactSince("")
 			return since
@@ -62,11 +62,11 @@ func (o *Observer) newStatesWithoutView(st *state.State, canRead func(intent.Pat
 }
 
 // SilentMembers returns the nodes that did not respond.
-func (s *States) SilentMembers() []string { return s.view.silent }
+func (s *States) SilentMembers() []string { return s.observation.silent }
 
 // Cluster returns the status of a cluster, without its connections, problems and warnings.
 func (s *States) Cluster(cluster intent.Path) response.ClusterStatus {
-	status, _ := s.view.briefStatus(cluster, s.stored.isBuilt, s.failures)
+	status, _ := s.observation.briefStatus(cluster, s.stored.isBuilt, s.failures)
 	return status
 }
 
@@ -74,7 +74,7 @@ func (s *States) Cluster(cluster intent.Path) response.ClusterStatus {
 // sync state and each health state.
 func (s *States) Intent(ctx context.Context, p intent.Path) (syncs, healths response.Tally) {
 	syncs, healths = response.Tally{}, response.Tally{}
-	q := s.newQuery(ctx, s.view.Observer, p, 0)
+	q := s.newIntentQuery(ctx, s.observation.Observer, p, 0)
 	q.omitsObjects = true
 	for members, d := range q.deliveries(state.UniteClusters(q.affected, s.behind())) {
 		syncs[d.Sync.State] += len(members)
@@ -83,8 +83,8 @@ func (s *States) Intent(ctx context.Context, p intent.Path) (syncs, healths resp
 	return syncs, healths
 }
 
-// A class represents the clusters that have the same configuration and have sent equivalent reports about it.
-type class struct {
+// A clusterClass represents the clusters that have the same configuration and have sent equivalent reports about it.
+type clusterClass struct {
 	*evidence // from any cluster in the class; nil if the cluster's snapshot is not built yet
 	health    *health.Report
 	isInSync  bool              // the whole cluster is in sync, even if it is offline
@@ -96,16 +96,16 @@ type classKey struct {
 	health, reports string
 }
 
-func (s *States) classOf(cluster intent.Path) *class {
+func (s *States) classOf(cluster intent.Path) *clusterClass {
 	if c := s.byCluster[cluster]; c != nil {
 		return c
 	}
-	summary := s.view.Snapshots.Summary(cluster)
+	summary := s.observation.Snapshots.Summary(cluster)
 	if summary == nil || !s.stored.isBuilt {
-		return &class{health: s.view.healthOf(cluster, new(s.view.xdsStatus(cluster)))}
+		return &clusterClass{health: s.observation.healthOf(cluster, new(s.observation.xdsStatus(cluster)))}
 	}
-	e := s.view.evidence(summary)
-	c := &class{evidence: e, health: s.view.healthOf(cluster, &e.xds)}
+	e := s.observation.evidence(summary)
+	c := &clusterClass{evidence: e, health: s.observation.healthOf(cluster, &e.xds)}
 	isSettled := s.stored.isSettled(cluster)
 	acknowledged, sent := e.latestRevisions()
 	c.revisions = []intent.Revision{e.xdsRevision(), e.istiodRevision, acknowledged, sent}
@@ -134,7 +134,7 @@ func (s *States) classOf(cluster intent.Path) *class {
 
 	key := classKey{wantedKey{summary.View(), summary.Delivery}, c.health.Key(), string(reports)}
 	if s.byKey[key] == nil {
-		c.isInSync = (isSettled || e.xds.Connectivity == response.Connected) && len(e.sync(e.wholeScope())) == 0
+		c.isInSync = (isSettled || e.xds.Connectivity == response.Connected) && len(e.sync(e.requireAll())) == 0
 		s.byKey[key] = c
 	}
 	s.byCluster[cluster] = s.byKey[key]

@@ -12,42 +12,6 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// A scope selects the objects that [evidence.sync] evaluates. A report about the current configuration always
-// counts as evidence. Because a busy or offline cluster lags behind, the scope also specifies which earlier
-// reports count.
-type scope struct {
-	overXDS, inBundle []*resource.Type // the types that istiod and the installer, respectively, must acknowledge
-
-	since intent.Revision // reports about this revision or a later one count; 0 means none
-	// isUnchanged reports whether the selected objects of the given type are unchanged since the given
-	// revision. It may be nil.
-	isUnchanged func(*resource.Type, intent.Revision) bool
-	failures    failureFilter // nil means that no failed object counts
-
-	isWhole       bool // all objects are selected, so every reported failure counts
-	isRemoval     bool // the objects must be absent
-	ignoresIstiod bool // an agent's acknowledgment is enough
-	explainsDelay bool // include a message even for an ordinary delay
-}
-
-// A failureFilter decides which failed objects of a report belong to a scope.
-type failureFilter interface {
-	includes(intent.FailedObject) bool
-	canName(intent.FailedObject) bool
-	// mayBeOmitted reports whether a truncated report, which names only some of its count failures, may omit a
-	// failure that belongs to the scope.
-	mayBeOmitted(count int, named []intent.FailedObject) bool
-}
-
-// counts reports whether a report about the earlier revision is valid evidence for the selected objects of
-// types.
-func (s *scope) counts(revision intent.Revision, types []*resource.Type) bool {
-	hasChanged := func(t *resource.Type) bool { return s.isUnchanged == nil || !s.isUnchanged(t, revision) }
-	return s.isRecent(revision) || revision > 0 && !slices.ContainsFunc(types, hasChanged)
-}
-
-func (s *scope) isRecent(revision intent.Revision) bool { return s.since > 0 && revision >= s.since }
-
 // obstacles lists the reasons why a cluster is not in sync.
 type obstacles []response.Condition
 
@@ -67,10 +31,10 @@ func (o obstacles) worst() response.Condition {
 	return worst
 }
 
-// sync returns the reasons why the cluster may not have the objects in scope s. [States.classOf] must put
+// sync returns the reasons why the cluster may not have the objects that s requires. [States.classOf] must put
 // clusters in different classes whenever this result can differ between them.
-func (e *evidence) sync(s scope) obstacles {
-	c := syncCheck{evidence: e, scope: s}
+func (e *evidence) sync(s requirement) obstacles {
+	c := syncCheck{evidence: e, requirement: s}
 	acknowledged := 0
 	for _, t := range s.overXDS {
 		if c.checkAcknowledgment(t) {
@@ -96,7 +60,7 @@ func (e *evidence) sync(s scope) obstacles {
 // A syncCheck holds the state of one call to [evidence.sync].
 type syncCheck struct {
 	*evidence
-	scope
+	requirement
 	obstacles
 }
 
@@ -148,12 +112,12 @@ func (c *syncCheck) checkAcknowledgment(typ *resource.Type) bool {
 	return false
 }
 
-// isReported reports whether the agent's report, and the facts that came with it, cover the objects in scope.
+// isReported reports whether the agent's report, and the facts that came with it, cover the required objects.
 func (c *syncCheck) isReported() bool {
 	return c.isReportCurrent || c.agent != nil && c.counts(c.agent.Revision, c.overXDS)
 }
 
-// checkAgentComplaints checks whether the agent reports any object in scope as unused by istiod or as
+// checkAgentComplaints checks whether the agent reports any required object as unused by istiod or as
 // extraneous.
 func (c *syncCheck) checkAgentComplaints() {
 	switch a := c.agent; {
@@ -236,7 +200,7 @@ func (c *syncCheck) checkInstaller() {
 	}
 }
 
-// checkFailures looks for objects in scope among the failures in a report. The report has count failures, of
+// checkFailures looks for required objects among the failures in a report. The report has count failures, of
 // which named may be a subset.
 func (c *syncCheck) checkFailures(complaint string, count int, named []intent.FailedObject, ifOmitted response.State) {
 	if c.failures == nil {

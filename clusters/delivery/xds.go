@@ -25,7 +25,7 @@ type wantedKey struct {
 }
 
 // wantedVersions returns the current version of each type. Equivalent clusters share the result.
-func (v *view) wantedVersions(summary *snapshot.Summary) []wantedVersion {
+func (v *observation) wantedVersions(summary *snapshot.Summary) []wantedVersion {
 	key := wantedKey{summary.View(), summary.Delivery}
 	if v.wanted[key] == nil {
 		for _, t := range resource.XDSTypes {
