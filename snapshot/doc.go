@@ -4,7 +4,8 @@
 //
 // A store revision becomes a cluster's snapshot in these steps:
 //
-//  1. [Cache.Run] is notified that the store has a new [state.State].
+//  1. [Cache.Run] is notified that the store has a new [state.State], which contains the stored form of the
+//     users' documents.
 //  2. The cache waits briefly for more changes; see [Config].
 //  3. Package affected determines which intents and clusters the changes affect.
 //  4. Packages plan and generate produce the objects of those intents, once per cluster class. The cluster
@@ -18,5 +19,8 @@
 //
 // For a cluster that is not watched, the cache keeps only a [Summary] of versions and sizes.
 //
-// [Preview] returns the effect that a change would have on each cluster, without storing the change.
+// An agent generates nothing. Its [Mirror] serves the snapshots that it receives from the hub.
+//
+// Package diff computes the effect that a write would have on each cluster, without storing the write. The packages
+// under review check intents and generated objects, and never change a snapshot.
 package snapshot
