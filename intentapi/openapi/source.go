@@ -3,6 +3,7 @@ package openapi
 import (
 	"bytes"
 	_ "embed"
+	"errors"
 	"fmt"
 	"path"
 	"strings"
@@ -10,6 +11,8 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
+	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/intentapi/emco/paths"
 )
 
@@ -21,10 +24,12 @@ var (
 	baseYAML string
 	//go:embed documents.yaml
 	documentsYAML string
+	//go:embed responses.yaml
+	responsesYAML string
 )
 
-// documentsPlaceholder is the line of openapi.yaml that documents.yaml replaces.
-const documentsPlaceholder = "    # The schemas in documents.yaml are inserted here.\n"
+// generatedPlaceholder is the line of openapi.yaml that the generated schemas replace.
+const generatedPlaceholder = "    # The schemas in documents.yaml and responses.yaml are inserted here.\n"
 
 // indentSchemas indents YAML to the level of the entries in components/schemas.
 func indentSchemas(text string) string {
@@ -41,6 +46,8 @@ func expandSources() ([]byte, error) {
 		"parameters": formatParameters,
 		"headers":    formatHeaders,
 		"problems":   formatProblems,
+		"rolesOf":    func(kind string) intent.KindRoles { return intent.Kind(kind).Roles() },
+		"roles":      formatRoles,
 		"dir":        path.Dir,
 		"table":      parseTable,
 	}).Parse(pathsTemplate + paths.Template)
@@ -49,7 +56,8 @@ func expandSources() ([]byte, error) {
 	}
 	_, base, _ := strings.Cut(baseYAML, "\n") // the first line of each file is a comment for editors
 	_, documents, _ := strings.Cut(documentsYAML, "\n")
-	out := bytes.NewBufferString(strings.Replace(base, documentsPlaceholder, indentSchemas(documents), 1))
+	_, responses, _ := strings.Cut(responsesYAML, "\n")
+	out := bytes.NewBufferString(strings.Replace(base, generatedPlaceholder, indentSchemas(documents+responses), 1))
 	err = t.Execute(out, nil)
 	return out.Bytes(), err
 }
@@ -69,6 +77,18 @@ func formatParameters(arguments ...any) string {
 		}
 	}
 	return out
+}
+
+// formatRoles formats the roles that may call an operation.
+func formatRoles(roles []v1.Role) (string, error) {
+	if len(roles) == 0 {
+		return "", errors.New("no role allows the operation: add it to kindRoles in package api/intent")
+	}
+	names := make([]string, len(roles))
+	for i, role := range roles {
+		names[i] = string(role)
+	}
+	return "x-roles: [" + strings.Join(names, ", ") + "]", nil
 }
 
 // formatHeaders writes the headers of a response: the named ones, and the two that every response has.
