@@ -80,6 +80,7 @@ func TestApproveExpectedAgents(t *testing.T) {
 	want.Approved, want.AlreadyApproved = nil, want.Approved
 	check("the second run", "", 0)
 	want.Approved, want.Refused = agents{namesake}, want.Refused[:1]
+	want.Warnings = []string{"open TCP connections of all sidecars and gateways on acme/edge-1 will be closed within 45 s, because reportFailedCalls is turned on"}
 	check("with replace", "?replace=true", 1)
 
 	var admitted agents

@@ -115,7 +115,7 @@ func TestChainStatusGroups(t *testing.T) {
 
 	// All shops lose their route to the data centers, which is reported as one problem per data center.
 	for i := range fleettest.DataCenters {
-		op := fleettest.PutOp(t, fleettest.DataCenterPath(i), &v1.ClusterSpec{Network: fmt.Sprint("dc-", i)}, "tier", "dc")
+		op := fleettest.PutOp(t, fleettest.DataCenterPath(i), &v1.ClusterSpec{Network: new(fmt.Sprint("dc-", i))}, "tier", "dc")
 		if _, err := rules.Commit(t.Context(), s.store, rules.Command{Kind: rules.Transact, At: time.Now(), Ops: []intent.Op{op}}); err != nil {
 			t.Fatal(err)
 		}

@@ -35,7 +35,7 @@ func TestHistory(t *testing.T) {
 	s.must(204, "DELETE", edge1, "")
 	version := func(revision, generation, network string) string {
 		return `{"metadata":{"name":"edge-1","resourceVersion":"` + revision + `","generation":` + generation + `,"createdAt":"2026-01-02T03:04:05Z","updatedAt":"2026-01-02T03:04:05Z"},
-			"spec":{"network":"` + network + `","trustDomain":"cluster.local"}}`
+			"spec":{"network":"` + network + `","trustDomain":"cluster.local","reportFailedCalls":false}}`
 	}
 	edit := func(revision, effect, rest string) string {
 		return `{"revision":` + revision + `,"at":"2026-01-02T03:04:05Z","path":"` + edge1 + `","effect":"` + effect + `",` + rest + `}`

@@ -1,6 +1,7 @@
 package intentapi
 
 import (
+	"cmp"
 	"net/http"
 	"slices"
 
@@ -35,7 +36,8 @@ func (r *request) approvalOps(p intent.Path, canReplace bool) ([]intent.Op, erro
 	}
 	cluster, ops := p.RequestedCluster(), []intent.Op{{Method: intent.Delete, Path: p}}
 	agent := r.State.Agent(cluster)
-	if token := r.State.SharedToken(request.SharedToken); token != nil {
+	token := r.State.SharedToken(request.SharedToken)
+	if token != nil {
 		domain := token.Cluster(cluster.Name()).ClusterSpec().TrustDomain
 		const unavailable = "the shared token's script would install trust domain %s, which %s; use `meshwright cluster add %s` instead"
 		switch isTaken := r.State.HasTrustDomain(domain); {
@@ -49,14 +51,21 @@ func (r *request) approvalOps(p intent.Path, canReplace bool) ([]intent.Op, erro
 	case !isRegistered && request.SharedToken == "":
 		return nil, rest.NotFound(cluster)
 	case !isRegistered:
-		record := r.State.SharedToken(request.SharedToken).Cluster(cluster.Name())
-		ops = append(ops, registerCluster(withFailedCallReports(r.State, record)))
 	case request.SharedToken != "" && !canReplace:
 		return nil, intent.Errorf(intent.Conflict, "cluster %s is already registered, and this agent would replace its current agent and receive its configuration and Secrets; if you intend that, approve it with --replace, or replace=true", cluster.ShortClusterName())
 	case !canReplace && r.Delivery.IsAgentConnected(r.Context, r.State, cluster):
 		return nil, intent.Errorf(intent.Conflict, "an agent of cluster %s is connected, and the approved agent would replace it: if you intend that, add --replace, or replace=true", cluster.ShortClusterName())
 	default:
 		agent = r.State.WithRevokedAgents(cluster, r.CommandTime())
+	}
+	if token != nil {
+		installed := token.Cluster(cluster.Name()) // by the token's script
+		record := cmp.Or(r.State.Get(cluster), installed)
+		_, recordOps, err := completeRecord(r.State, record, installed.ClusterSpec().WithOmittedFrom(joinDefaults(r.State, record, false)))
+		if err != nil {
+			return nil, err
+		}
+		ops = append(ops, recordOps...)
 	}
 	agent.JoinTokens = r.withApproval(agent.JoinTokens, p.Name())
 	return append(ops, intent.PutOp(intent.AgentPath(cluster), &agent)), nil

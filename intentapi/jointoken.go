@@ -58,7 +58,7 @@ func createJoinToken(r *request) (*rest.Response, error) {
 	})
 }
 
-// addCluster registers a cluster unless it already exists, and returns its join script with a new join token.
+// addCluster registers a cluster or completes its record, and returns its join script with a new join token.
 func addCluster(r *request) (*rest.Response, error) {
 	body, err := r.ReadForm("AddClusterRequest")
 	if err != nil {
@@ -78,6 +78,9 @@ func addCluster(r *request) (*rest.Response, error) {
 	if err := r.checkReplacement(record.Path, body); err != nil && body["cluster"] == nil { // if the body has a record, the name conflict is reported below instead
 		return nil, err
 	}
+	options, _ := body["spec"].(map[string]any)
+	hasIstio := options["existingIstio"] == true
+
 	return r.respondWithToken(func(ca *access.CA) (*response.JoinToken, []intent.Op, error) {
 		stored := r.State.Get(record.Path)
 		if stored != nil && body["cluster"] != nil {
@@ -87,54 +90,28 @@ func addCluster(r *request) (*rest.Response, error) {
 		if err != nil {
 			return nil, nil, err
 		}
-		answer.Registered = stored == nil
-		if answer.Registered {
-			stored = withOwnTrustDomain(r.State, record)
-			if !statesReportFailedCalls(body["cluster"]) {
-				stored = withFailedCallReports(r.State, stored)
-			}
-			ops = slices.Insert(ops, 0, registerCluster(stored))
+		written := cmp.Or(stored, record)
+		completed, recordOps, err := completeRecord(r.State, written, joinDefaults(r.State, written, hasIstio))
+		if err != nil {
+			return nil, nil, err
 		}
-		spec := stored.ClusterSpec()
+		spec := completed.ClusterSpec()
+		answer.Registered, answer.Defaults = stored == nil, describeDefaults(written.ClusterSpec(), spec)
 		if spec.MeshCA == v1.CAFromHub && r.State.MeshCA() == nil {
 			return nil, nil, intent.Errorf(intent.Conflict, "cluster %s expects its mesh CA from the hub, which has no issuing CA: run `meshwright ca init` first", intent.FormatClusters(answer.Cluster))
 		}
-		script, err := charts.Script(stored, r.invitation(answer, spec.MeshCA))
-		answer.Script = script
+
+		invitation := r.invitation(answer, spec.MeshCA)
+		if !hasIstio {
+			invitation.Defaults = answer.Defaults
+		}
+		answer.Script, err = charts.Script(completed, invitation)
 		if spec.MeshCA == "" && !spec.DataPlane.HasZtunnel() {
 			answer.Warnings = append(answer.Warnings, "the hub does not issue this cluster's mesh CA, so calls between clusters work only if you provide a CA that is signed by a common root. "+
 				"To let the hub issue it, run `meshwright ca init` if you haven't, set `meshCA: hub` in the cluster's record, and run this command again")
 		}
-		return answer, ops, err
+		return answer, append(recordOps, ops...), err
 	})
-}
-
-// withOwnTrustDomain fills in the defaults of a new cluster whose Istio the join script installs. Such a cluster
-// gets its own trust domain even if the hub issues no CAs, unless it regains its identity from before a deletion.
-func withOwnTrustDomain(st *state.State, record *intent.Object) *intent.Object {
-	named, spec := *record, *record.ClusterSpec()
-	if _, hasIdentity := rules.PreviousIdentity(st, record.Path); spec.TrustDomain == "" && !hasIdentity {
-		spec.TrustDomain = rules.NewTrustDomain(st, record.Path)
-	}
-	named.Spec = &spec
-	return rules.WithClusterDefaults(st, record.Path, &named)
-}
-
-// withFailedCallReports turns on reports of failed calls for a new cluster whose Istio the join script installs. It
-// leaves them off for a cluster that was deleted and may still be running, because its connections would be closed.
-func withFailedCallReports(st *state.State, record *intent.Object) *intent.Object {
-	reporting, spec := *record, *record.ClusterSpec()
-	_, mayBeRunning := rules.PreviousIdentity(st, record.Path)
-	spec.ReportFailedCalls = !mayBeRunning && spec.CanReportFailedCalls()
-	reporting.Spec = &spec
-	return &reporting
-}
-
-// statesReportFailedCalls reports whether the body of a cluster record has the field, even with the value false.
-func statesReportFailedCalls(body any) bool {
-	record, _ := body.(map[string]any)
-	spec, _ := record["spec"].(map[string]any)
-	return spec["reportFailedCalls"] != nil
 }
 
 // checkReplacement requires spec.replace for a token whose use would disconnect a working agent.
@@ -161,17 +138,7 @@ func (r *request) readNewCluster(body any) (*intent.Object, error) {
 	if body == nil {
 		body = map[string]any{"metadata": map[string]any{"name": p.Name()}}
 	}
-	o, err := decodeRecord(p, body)
-	if err != nil {
-		return nil, err
-	}
-	spec := o.ClusterSpec()
-	spec.Network = cmp.Or(spec.Network, p.Name())
-	return o, nil
-}
-
-func registerCluster(record *intent.Object) intent.Op {
-	return intent.Op{Method: intent.Put, Path: record.Path, Object: record, IfNoneMatch: true}
+	return decodeRecord(p, body)
 }
 
 func (r *request) invitation(token *response.JoinToken, source v1.CASource) charts.Invitation {

@@ -84,6 +84,6 @@ func TestLostLeaseRefusesWrites(t *testing.T) {
 	s.must(412, "DELETE", edge1+"?dryRun=true", "", first)
 	s.must(412, "POST", namedURL("rollback", edge1), `{"to":"1"}`, first)
 	s.must(412, "PUT", deployLease, asksFor("first", "1s"), `If-Match: "`+strings.TrimPrefix(first, "Meshwright-Lease: deploy=")+`"`)
-	diff(t, "stored network", "n2", s.store.State().Get(edge1).ClusterSpec().Network)
+	diff(t, "stored network", "n2", s.store.State().Get(edge1).ClusterSpec().NetworkName())
 	s.must(200, "PUT", edge1, clusterBody("n3"), second)
 }

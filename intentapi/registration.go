@@ -43,7 +43,11 @@ func postBundle(r *request) (*rest.Response, error) {
 		if !r.Caller.HasRole(st, intent.RoleRequirement{Roles: []v1.Role{v1.Admin}}) {
 			old = st.Stored(p) // otherwise a rollout's changes to the record would count as the installer's changes
 		}
-		return r.patchRecord(p, old, patch)
+		record, err := r.patchRecord(p, old, patch)
+		if err != nil {
+			return nil, err
+		}
+		return emco.WithStatedValues(st, old, record), nil
 	})
 	if err != nil || done.Preview != nil { // if the write only repeats a running rollout, the installer still needs its bundle
 		return done.PendingResponse(), err

@@ -12,7 +12,7 @@ func TestRollback(t *testing.T) {
 	s.must(201, "POST", clustersPath, clusterBody("n1"))
 	s.must(200, "PUT", edge1, clusterBody("n2"))
 	rollback, first := namedURL("rollback", edge1), `{"to":"1"}`
-	network := func() string { return s.store.State().Get(edge1).ClusterSpec().Network }
+	network := func() string { return s.store.State().Get(edge1).ClusterSpec().NetworkName() }
 
 	s.must(200, "POST", rollback+"?dryRun=true", first)
 	s.must(412, "POST", rollback, first, `If-Match: "1"`)

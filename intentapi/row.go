@@ -282,7 +282,7 @@ func (b *rowBuilder) addCluster(o *intent.Object, spec *v1.ClusterSpec) {
 	b.add("Region", spec.Region)
 	b.add("Labels", describeLabels(o.Metadata.Labels)...)
 	b.addWide("Zone", spec.Zone)
-	b.addWide("Network", spec.Network)
+	b.addWide("Network", spec.NetworkName())
 	b.addWide("Gateways", gateways...)
 	b.addWide("Authorities", spec.Authorities...)
 	if b.Present == nil {

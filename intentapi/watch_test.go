@@ -81,7 +81,7 @@ func TestWatch(t *testing.T) {
 	events := s.events(t.Context(), "?sinceRevision=0")
 	cluster := func(name, revision string) string {
 		return `{"metadata":{"name":"` + name + `","resourceVersion":"` + revision + `","generation":1,"createdAt":"2026-01-02T03:04:05Z","updatedAt":"2026-01-02T03:04:05Z"},` +
-			`"spec":{"trustDomain":"cluster.local"}}`
+			`"spec":{"network":"","trustDomain":"cluster.local","reportFailedCalls":false}}`
 	}
 	put := func(revision, name string) string {
 		return `{"revision":` + revision + `,"path":"` + clustersPath + "/" + name + `","type":"PUT","object":` + cluster(name, revision) + `}`

@@ -39,7 +39,7 @@ func pairCommand(network string) rules.Command {
 	c := cluster("one", "two")
 	for i := range c.Ops {
 		c.Ops[i].Method = intent.Put
-		c.Ops[i].Object.ClusterSpec().Network = network
+		c.Ops[i].Object.ClusterSpec().Network = &network
 	}
 	return c
 }
@@ -64,7 +64,7 @@ func TestBackupUnderLoad(t *testing.T) {
 	}
 	network := func(st *state.State, name string) string {
 		if o := st.Get(clusterPath(name)); o != nil {
-			return o.ClusterSpec().Network
+			return o.ClusterSpec().NetworkName()
 		}
 		return ""
 	}
@@ -88,7 +88,7 @@ func TestBackupUnderLoad(t *testing.T) {
 			}
 			if tx.Revision == r.Revision && len(r.Changes) > 0 {
 				one, two := tx.Changes[0].New, tx.Changes[len(tx.Changes)-1].New
-				if one.ClusterSpec().Network != network(backup, "one") || two.ClusterSpec().Network != network(backup, "two") {
+				if one.ClusterSpec().NetworkName() != network(backup, "one") || two.ClusterSpec().NetworkName() != network(backup, "two") {
 					t.Errorf("restore %d brought other clusters than the backup's", i)
 				}
 			}

@@ -103,7 +103,7 @@ func clusterPath(name string) intent.Path { return intent.ClusterPath("acme", na
 func cluster(names ...string) rules.Command {
 	c := rules.Command{Kind: rules.Transact, At: time.Now().UTC()}
 	for _, name := range names {
-		o := &intent.Object{Metadata: intent.Metadata{Name: name}, Spec: &v1.ClusterSpec{Network: "net-" + name}}
+		o := &intent.Object{Metadata: intent.Metadata{Name: name}, Spec: &v1.ClusterSpec{Network: new("net-" + name)}}
 		o.Normalize()
 		c.Ops = append(c.Ops, intent.Op{Method: intent.Create, Path: clusterPath(name), Object: o})
 	}

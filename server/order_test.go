@@ -277,7 +277,7 @@ func TestCallerWithSidecarFollowsMovedService(t *testing.T) {
 	m := newMemoryStore()
 	for i, cluster := range []string{"a", "b"} {
 		m.apply(t, fleettest.PutOp(t, clusterPath(cluster), &v1.ClusterSpec{
-			Network: cluster, Authorities: []string{cluster + ".example"},
+			Network: &cluster, Authorities: []string{cluster + ".example"},
 			Gateways: []v1.Gateway{{Name: "eastwestgateway", Role: v1.EastWest, Addresses: []string{fmt.Sprintf("198.51.100.%d", i)}}},
 		}))
 	}

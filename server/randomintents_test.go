@@ -159,7 +159,7 @@ func (r *randomIntents) group() intent.Path {
 func (r *randomIntents) cluster(i int) []intent.Op {
 	name := fleetClusters[i]
 	spec := &v1.ClusterSpec{
-		Network: name, Region: r.one("eu", "us"), Zone: name, Authorities: []string{name + ".example"},
+		Network: &name, Region: r.one("eu", "us"), Zone: name, Authorities: []string{name + ".example"},
 		Delivery: v1.Delivery(r.one("both", "both", "both", "xds", "bundle")),
 	}
 	east := v1.Gateway{

@@ -22,11 +22,11 @@ func TestFailedCallFilter(t *testing.T) {
 		changes bool
 	}{
 		{"no probes", v1.ClusterSpec{Probes: v1.ProbesDisabled}, nil, false},
-		{"turned on", v1.ClusterSpec{ReportFailedCalls: true}, []string{"istio-system/mw-failed-calls"}, true},
-		{"another field", v1.ClusterSpec{ReportFailedCalls: true, Region: "north"}, []string{"istio-system/mw-failed-calls"}, false},
-		{"another address", v1.ClusterSpec{ReportFailedCalls: true, FailedCallsAddress: "192.0.2.1:80"}, []string{"istio-system/mw-failed-calls"}, true},
-		{"another root namespace", v1.ClusterSpec{ReportFailedCalls: true, Istio: &v1.IstioInstall{RootNamespace: "mesh"}}, []string{"mesh/mw-failed-calls"}, true},
-		{"turned off", v1.ClusterSpec{FailedCallsAddress: "192.0.2.1:80"}, nil, true},
+		{"turned on", v1.ClusterSpec{ReportFailedCalls: new(true)}, []string{"istio-system/mw-failed-calls"}, true},
+		{"another field", v1.ClusterSpec{ReportFailedCalls: new(true), Region: "north"}, []string{"istio-system/mw-failed-calls"}, false},
+		{"another address", v1.ClusterSpec{ReportFailedCalls: new(true), FailedCallsAddress: "192.0.2.1:80"}, []string{"istio-system/mw-failed-calls"}, true},
+		{"another root namespace", v1.ClusterSpec{ReportFailedCalls: new(true), Istio: &v1.IstioInstall{RootNamespace: "mesh"}}, []string{"mesh/mw-failed-calls"}, true},
+		{"turned off", v1.ClusterSpec{ReportFailedCalls: new(false), FailedCallsAddress: "192.0.2.1:80"}, nil, true},
 	} {
 		before := cache.Snapshot(first)
 		old, next, changes := m.MustChange(t, fleettest.PutOp(t, first, new(step.spec)), fleettest.PutOp(t, second, new(step.spec)))

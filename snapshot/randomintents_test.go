@@ -215,7 +215,7 @@ func randomCluster(t *testing.T, rt *rapid.T, i int) intent.Op {
 	case "both":
 		spec.IPFamilies = []v1.IPFamily{v1.IPv4, v1.IPv6}
 	}
-	spec.ReportFailedCalls = rapid.Bool().Draw(rt, "reports failed calls")
+	spec.ReportFailedCalls = new(rapid.Bool().Draw(rt, "reports failed calls"))
 	spec.FailedCallsAddress = drawOne(rt, "agent address", "", "10.244.0.1:15019")
 	setIngress(rt, i, spec)
 	if rapid.Bool().Draw(rt, "revision") {

@@ -56,6 +56,9 @@ func shortenCluster(record *v1.ClusterSpec, isRetired bool) v1.ClusterSpec {
 	for _, g := range record.Gateways {
 		defaults.Gateways = append(defaults.Gateways, v1.Gateway{Name: g.Name})
 	}
+	if record.IsTrustDomainAssumed {
+		defaults.TrustDomain = record.TrustDomain
+	}
 	defaults.Normalize()
 
 	spec := withoutDefaults(*record, defaults)

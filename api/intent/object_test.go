@@ -146,7 +146,9 @@ func leaves(pointer string, t reflect.Type) []string {
 	var out []string
 	for i := range t.NumField() {
 		name, _, _ := strings.Cut(t.Field(i).Tag.Get("json"), ",")
-		out = append(out, leaves(pointer+"/"+name, t.Field(i).Type)...)
+		if name != "-" {
+			out = append(out, leaves(pointer+"/"+name, t.Field(i).Type)...)
+		}
 	}
 	return out
 }

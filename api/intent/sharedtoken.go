@@ -41,7 +41,7 @@ func (t *SharedTokenSpec) Validate(v *field.Violations) {
 // also used as the cluster's network. The east-west gateway has no address yet. The record is not validated.
 func (t *SharedTokenSpec) Cluster(name string) *Object {
 	spec := &v1.ClusterSpec{
-		Network: name, Region: t.Region, Zone: t.Zone, TrustDomain: name + "." + t.TrustDomainSuffix, MeshCA: t.MeshCA,
+		Network: &name, Region: t.Region, Zone: t.Zone, TrustDomain: name + "." + t.TrustDomainSuffix, MeshCA: t.MeshCA,
 		Gateways: []v1.Gateway{{Name: "eastwestgateway", Role: v1.EastWest}},
 	}
 	spec.Normalize()

@@ -11,6 +11,7 @@ type JoinToken struct {
 	ExpiresAt  time.Time `json:"expiresAt"`
 	Script     string    `json:"script,omitempty"`     // shell commands to run for the cluster; they contain the token
 	Registered bool      `json:"registered,omitempty"` // the request also registered the cluster
+	Defaults   []string  `json:"defaults,omitempty"`   // the omitted fields of the cluster record that the request filled in, as lines of YAML
 	Warnings   []string  `json:"warnings,omitempty"`
 }
 

@@ -46,7 +46,9 @@ const (
 // stored: the store sets retiredAt in the metadata instead, so that no earlier version can undo the retirement.
 type ClusterSpec struct {
 	// The cluster's Istio network name. It corresponds to `global.network` in the cluster's Istio installation.
-	Network string `json:"network,omitempty"`
+	// `meshwright cluster add` fills in the cluster's name. An update that omits this field keeps the current value, so
+	// write "" for no network.
+	Network *string `json:"network,omitempty"`
 	// The cluster's region, as in Istio's locality, such as eu-west. It is used to fail over to the nearest instance,
 	// and by services with `scope: region`.
 	Region string `json:"region,omitempty"`
@@ -54,10 +56,12 @@ type ClusterSpec struct {
 	// `scope: zone`.
 	Zone string `json:"zone,omitempty"`
 	// The trust domain in the certificates of the cluster's pods. Policies can distinguish callers from two clusters
-	// only if the clusters have different trust domains. If the hub issues the cluster's CA, or you register the
-	// cluster with `meshwright cluster add`, the default is a unique trust domain such as shop-7.mesh.internal.
+	// only if the clusters have different trust domains. If the hub issues the cluster's CA, or the script from
+	// `meshwright cluster add` installs Istio, the default is a unique trust domain such as shop-7.mesh.internal.
 	// Otherwise the default is cluster.local. An update that omits this field keeps the current value.
 	TrustDomain string `json:"trustDomain,omitempty"`
+	// IsTrustDomainAssumed is set by the store if TrustDomain is cluster.local only because no write has stated it.
+	IsTrustDomainAssumed bool `json:"-" cbor:"isTrustDomainAssumed,omitempty"`
 	// Who provides the CA that istiod uses to sign pod certificates: the hub, or the cluster itself. If the hub has an
 	// issuing CA, new clusters default to `hub`, unless they have ambient pods, set `allowUnauthenticated`, use the
 	// trust domain cluster.local, or are registered through EMCO's API. An update that omits this field keeps the
@@ -114,12 +118,54 @@ type ClusterSpec struct {
 
 	// Makes the cluster's sidecars and gateways report failed and refused calls to its agent, which includes a summary
 	// in the cluster's health. Changing this field closes the open TCP connections of all proxies in the cluster. If
-	// `istio.version` is set, it must be a release of Istio 1.30 or 1.31.
-	ReportFailedCalls bool `json:"reportFailedCalls,omitempty"`
+	// `istio.version` is set, it must be a release of Istio 1.30 or 1.31. `meshwright cluster add` fills in true. An
+	// update that omits this field keeps the current value.
+	ReportFailedCalls *bool `json:"reportFailedCalls,omitempty"`
 	// The host and port at which proxies reach the agent if `reportFailedCalls` is set. Defaults to port 15019 of the
 	// Service `agent` in istio-system, which the join script installs. Changing the address closes the open TCP
 	// connections of all proxies that report failed calls.
 	FailedCallsAddress string `json:"failedCallsAddress,omitempty"`
+}
+
+// NetworkName returns the cluster's Istio network, or "" if it has none.
+func (c *ClusterSpec) NetworkName() string {
+	if c.Network == nil {
+		return ""
+	}
+	return *c.Network
+}
+
+// ReportsFailedCalls reports whether the cluster's proxies report failed calls.
+func (c *ClusterSpec) ReportsFailedCalls() bool {
+	return c.ReportFailedCalls != nil && *c.ReportFailedCalls
+}
+
+// OmitsTrustDomain reports whether the cluster's trust domain has not been chosen yet.
+func (c *ClusterSpec) OmitsTrustDomain() bool { return c.TrustDomain == "" || c.IsTrustDomainAssumed }
+
+// WithOmittedFrom returns a copy of c that takes its network, trust domain and reportFailedCalls from other if it omits
+// them. The source of the mesh CA comes with the trust domain.
+func (c *ClusterSpec) WithOmittedFrom(other *ClusterSpec) *ClusterSpec {
+	out := *c
+	out.Network, out.ReportFailedCalls = cmp.Or(c.Network, other.Network), cmp.Or(c.ReportFailedCalls, other.ReportFailedCalls)
+	if c.OmitsTrustDomain() {
+		out.TrustDomain, out.IsTrustDomainAssumed, out.MeshCA = other.TrustDomain, other.IsTrustDomainAssumed, cmp.Or(c.MeshCA, other.MeshCA)
+	}
+	return &out
+}
+
+// Replacing returns a copy of c that clears the values that it omits when it is written over current, instead of
+// keeping them. An empty trust domain is still kept.
+func (c *ClusterSpec) Replacing(current *ClusterSpec) *ClusterSpec {
+	out := *c
+	if c.Network == nil && current.Network != nil {
+		out.Network = new("")
+	}
+	if c.ReportFailedCalls == nil && current.ReportFailedCalls != nil {
+		out.ReportFailedCalls = new(false)
+	}
+	out.IsTrustDomainAssumed = c.IsTrustDomainAssumed && current.IsTrustDomainAssumed
+	return &out
 }
 
 // ProbeMode specifies whether an agent sends probes.
@@ -238,7 +284,7 @@ func (c *ClusterSpec) Validate(v *field.Violations) {
 		v.In("meshCA").OneOf(string(c.MeshCA), string(CAFromHub), string(CAFromCluster))
 	}
 	v.In("clusterDomain").Check(field.CheckHost(c.ClusterDomain))
-	v.In("network").Check(field.CheckLabelValue(c.Network))
+	v.In("network").Check(field.CheckLabelValue(c.NetworkName()))
 	v.In("region").Check(field.CheckLabelValue(c.Region))
 	v.In("zone").Check(field.CheckLabelValue(c.Zone))
 	switch c.Delivery {
@@ -384,8 +430,8 @@ func (c *ClusterSpec) CanReportFailedCalls() bool {
 }
 
 func (c *ClusterSpec) validateFailedCalls(v *field.Violations) {
-	if c.ReportFailedCalls && !c.CanReportFailedCalls() {
-		v.In("reportFailedCalls").Add("is tested only with Istio 1.%d to 1.%d, and the proxies of Istio %s might reject their configuration: remove this field",
+	if c.ReportsFailedCalls() && !c.CanReportFailedCalls() {
+		v.In("reportFailedCalls").Add("is tested only with Istio 1.%d to 1.%d, and the proxies of Istio %s might reject their configuration: set this field to false",
 			slices.Min(ReportingReleases), slices.Max(ReportingReleases), field.Clip(c.Istio.Version))
 	}
 	if c.FailedCallsAddress == "" {

@@ -106,6 +106,7 @@ func fieldsOf(c *ClusterSpec) map[string]reflect.Value {
 		}
 	}
 	delete(out, "istio")
+	delete(out, "-")
 	delete(out, "retired") // it is not stored, and only an admin may retire a cluster
 	return out
 }
@@ -118,6 +119,7 @@ func (c *ClusterSpec) WithFields(other *ClusterSpec, names []string) *ClusterSpe
 	for _, name := range names {
 		to[name].Set(from[name])
 	}
+	out.IsTrustDomainAssumed = c.IsTrustDomainAssumed && out.TrustDomain == c.TrustDomain
 	if *out.Istio == (IstioInstall{}) {
 		out.Istio = nil
 	}

@@ -29,7 +29,7 @@ func healthyFacts(st *state.State, cluster intent.Path) *intent.ClusterFacts {
 	record := st.Get(cluster).ClusterSpec()
 	k := &intent.KubernetesFacts{
 		Istiods: []intent.IstiodFacts{{Namespace: "istio-system", Revision: "default", ClusterDomain: "cluster.local", AcceptsAnyTrustDomain: true}},
-		Roots:   []string{fleetRoot}, Network: record.Network, Localities: []intent.Locality{{Region: record.Region, Zone: record.Zone}},
+		Roots:   []string{fleetRoot}, Network: record.NetworkName(), Localities: []intent.Locality{{Region: record.Region, Zone: record.Zone}},
 		Namespaces: []intent.NamespaceFacts{{Name: "shop", Injection: "enabled"}},
 	}
 	workloads := new(health.Cache).Watchlist(st, cluster).Workloads

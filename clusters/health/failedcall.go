@@ -72,7 +72,7 @@ func isWorkloadOf(pods intent.Pods) func(*workload) bool {
 
 // matchFailedCalls matches the reported calls with the intents.
 func (e *checks) matchFailedCalls() {
-	if e.record.ReportFailedCalls && !e.facts.ReceivesFailedCalls {
+	if e.record.ReportsFailedCalls() && !e.facts.ReceivesFailedCalls {
 		e.add(response.LevelWarning, checkFailedCalls, nil, "Upgrade the agent's chart, or start the agent with --failed-calls-addr.",
 			"The cluster record sets reportFailedCalls, but the agent does not listen for the reports.")
 	}

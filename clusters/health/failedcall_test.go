@@ -88,7 +88,7 @@ func TestFailedCalls(t *testing.T) {
 		{"a gateway", nil, func(e *evidence) {
 			e.server.FailedCalls = persistent(intent.FailedCallKey{Reporter: intent.Pods{Namespace: "istio-system", Selector: "istio=eastwestgateway"}, Reason: "NoEndpoint", Host: "svc0.shop.svc.cluster.local", Port: 8080})
 		}},
-		{"an agent that does not listen", func(i *intents) { i.client.ReportFailedCalls = true }, func(*evidence) {}},
+		{"an agent that does not listen", func(i *intents) { i.client.ReportFailedCalls = new(true) }, func(*evidence) {}},
 	})
 }
 

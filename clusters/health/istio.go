@@ -108,10 +108,10 @@ func (e *checks) checkIstiods(k *intent.KubernetesFacts) {
 				"Sidecars refuse TLS connections from a calling cluster's trust domain, because PILOT_SKIP_VALIDATE_TRUST_DOMAIN is not set.").intents = e.callers.intents
 		}
 	}
-	if len(k.Roots) > 0 && k.Network != e.record.Network { // the agent reads the roots and the network label together
+	if len(k.Roots) > 0 && k.Network != e.record.NetworkName() { // the agent reads the roots and the network label together
 		namespace := k.Istiods[0].Namespace
 		e.add(response.LevelWarning, checkNetwork, nil, "Correct the cluster record, or set the label topology.istio.io/network on namespace "+namespace+".",
-			"Namespace %s is labeled with the network %q, but the cluster record specifies %q, so istiod may treat local pods as remote.", namespace, k.Network, e.record.Network)
+			"Namespace %s is labeled with the network %q, but the cluster record specifies %q, so istiod may treat local pods as remote.", namespace, k.Network, e.record.NetworkName())
 	}
 }
 

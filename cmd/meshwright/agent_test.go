@@ -1,6 +1,7 @@
 package main
 
 import (
+	"encoding/base64"
 	"encoding/json"
 	"path/filepath"
 	"strings"
@@ -23,6 +24,7 @@ type testHub struct {
 	dataDir   string
 	addr      string // the address that agents connect to
 	authority *accesstest.CA
+	keyFile   string // encrypts the store, or ""
 }
 
 func startHub(t *testing.T) *testHub {
@@ -34,11 +36,21 @@ func startHub(t *testing.T) *testHub {
 	return h
 }
 
+// initMeshCA restarts the hub with an encrypted store, and gives it an issuing CA.
+func (h *testHub) initMeshCA() {
+	h.t.Helper()
+	h.stop()
+	h.keyFile = filepath.Join(h.t.TempDir(), "keys")
+	testfile.Write(h.t, h.keyFile, base64.StdEncoding.EncodeToString(make([]byte, 32)))
+	h.start()
+	h.mustRun("", "ca", "init", "--root", filepath.Join(h.t.TempDir(), "root.pem"))
+}
+
 // start starts the node at its previous address, with a new certificate.
 func (h *testHub) start() {
 	h.t.Helper()
 	n, err := startNode(h.t.Context(), h.dataDir, func(c *node.Config) {
-		c.XDSTLSAddr = h.addr
+		c.XDSTLSAddr, c.EncryptionKeyFile = h.addr, h.keyFile
 		c.XDSCert, c.XDSKey = h.authority.ServerFiles()
 	})
 	if err != nil {

@@ -79,31 +79,84 @@ func TestAddCluster(t *testing.T) {
 	waitForPage(t, h.url()+"/v2/cluster-providers/edge/clusters/depot", `"labels":{"tier":"depot"}`)
 
 	h.mustFail("cluster depot is already registered", "cluster", "add", "edge/depot", "--region", "south")
-	h.checkScript("depot.sh", h.mustRun("", "cluster", "add", "depot", "--replace"))
+	// Only the first script has filled in values, which it checks against a running Istio.
+	check := regexp.MustCompile(`(?s)if \[ -z "\$own_istiod" \] && .*?\nfi\n`).FindString(script)
+	const next = "\n# Running pods keep"
+	h.checkScript("depot.sh", strings.Replace(h.mustRun("", "cluster", "add", "depot", "--replace"), next, check+next, 1))
 	h.mustFail("/spec/trustDomain", "cluster", "add", "edge/other", "--trust-domain", "$(id)")
 	h.mustFail("cluster other not found", "status", "edge/other")
 }
 
-// TestAddClusterReportsFailedCalls checks that reports are turned on only if the script is expected to install Istio.
-func TestAddClusterReportsFailedCalls(t *testing.T) {
+// TestAddClusterFillsOmittedValues checks that a cluster's record is the same whether it starts as a document or with
+// flags, and that applying the document again keeps the values.
+func TestAddClusterFillsOmittedValues(t *testing.T) {
 	t.Parallel()
 	h := startHub(t)
-	check := func(want bool, name string, flags ...string) {
-		t.Helper()
-		script := h.mustRun("", append([]string{"cluster", "add", name}, flags...)...)
-		reports := strings.Contains(h.mustRun("", "get", "cluster", name, "-o", "yaml"), "reportFailedCalls: true")
-		hasFilter := strings.Contains(h.mustRun("", "bundle", name), "name: mw-failed-calls")
-		if warns := strings.Contains(script, "reportFailedCalls"); reports != want || hasFilter != want || warns != want {
-			t.Errorf("%s: the record reports: %t, the bundle has the filter: %t, the script has warnings: %t; want %t", name, reports, hasFilter, warns, want)
-		}
-	}
-	check(true, "new")
-	check(true, "labeled", "--label", "tier=depot")
-	check(false, "running", "--report-failed-calls=false")
-	check(false, "running") // the record exists
+	for name, test := range map[string]struct{ spec, flags, mode, want string }{
+		"new":     {want: "network: NAME, reportFailedCalls: true, trustDomain: NAME.mesh.internal"},
+		"running": {mode: "--existing-istio", want: `network: "", reportFailedCalls: false, trustDomain: cluster.local`},
+		"stated": {
+			spec: `network: "", trustDomain: cluster.local, reportFailedCalls: false`, flags: "--network= --trust-domain=cluster.local --report-failed-calls=false",
+			want: `network: "", reportFailedCalls: false, trustDomain: cluster.local`,
+		},
+		"partial": {
+			spec: "trustDomain: cluster.local", flags: "--trust-domain=cluster.local",
+			want: "network: NAME, reportFailedCalls: true, trustDomain: cluster.local",
+		},
+		"asked": {
+			spec: "network: lan, reportFailedCalls: true", flags: "--network=lan --report-failed-calls", mode: "--existing-istio",
+			want: "network: lan, reportFailedCalls: true, trustDomain: cluster.local",
+		},
+	} {
+		h.mustRun("", strings.Fields("cluster add "+name+" "+test.flags+" "+test.mode)...)
+		h.checkRecord(name, test.want)
 
-	h.mustRun("", "delete", "cluster", "new")
-	check(false, "new") // its pods may still be running
+		name += "-git"
+		h.mustRun(clusterDocument(name, test.spec), "apply", "-f", "-", "--set", name)
+		h.mustRun("", strings.Fields("cluster add "+name+" "+test.mode)...)
+		h.checkRecord(name, test.want)
+		if got := h.mustRun(clusterDocument(name, test.spec), "apply", "-f", "-", "--set", name); got != "unchanged cluster "+name+"\n" {
+			t.Errorf("applying the document again printed %q", got)
+		}
+		h.mustRun("", "cluster", "add", name)
+		h.checkRecord(name, test.want)
+	}
+
+	// The pods of a deleted cluster may still be running.
+	h.mustRun("", "delete", "cluster", "new", "new-git")
+	h.mustRun(clusterDocument("new-git", ""), "apply", "-f", "-")
+	h.mustRun("", "cluster", "add", "new")
+	h.mustRun("", "cluster", "add", "new-git")
+	h.checkRecord("new", "network: NAME, reportFailedCalls: false, trustDomain: NAME.mesh.internal")
+	h.checkRecord("new-git", "network: NAME, trustDomain: NAME.mesh.internal")
+
+	// One record is older than the hub's CA.
+	h.mustRun(clusterDocument("early", ""), "apply", "-f", "-")
+	h.initMeshCA()
+	h.mustRun(clusterDocument("late", ""), "apply", "-f", "-")
+	for _, name := range []string{"early", "late", "direct"} {
+		h.mustRun("", "cluster", "add", name)
+		h.checkRecord(name, "meshCA: hub, network: NAME, reportFailedCalls: true, trustDomain: NAME.mesh.internal")
+	}
+	h.mustRun("", "cluster", "add", "vendor", "--existing-istio")
+	h.checkRecord("vendor", `network: "", reportFailedCalls: false, trustDomain: cluster.local`)
+}
+
+func clusterDocument(name, spec string) string {
+	return "{apiVersion: meshwright.io/v1, kind: Cluster, metadata: {name: " + name + "}, spec: {" + spec + "}}"
+}
+
+// checkRecord compares the fields of a cluster's spec with want, in which NAME stands for the cluster's name. It also
+// checks that the bundle has the reporting filter only if the record asks for it.
+func (h *testHub) checkRecord(name, want string) {
+	h.t.Helper()
+	_, spec, _ := strings.Cut(h.mustRun("", "get", "cluster", name, "-o", "yaml"), "spec:")
+	if got, want := strings.ReplaceAll(strings.TrimSpace(spec), "\n ", ","), strings.ReplaceAll(want, "NAME", name); got != want {
+		h.t.Errorf("cluster %s has %s, want %s", name, got, want)
+	}
+	if hasFilter := strings.Contains(h.mustRun("", "bundle", name), "name: mw-failed-calls"); hasFilter != strings.Contains(want, "reportFailedCalls: true") {
+		h.t.Errorf("the bundle of cluster %s has the reporting filter: %t", name, hasFilter)
+	}
 }
 
 // TestPinnedHub checks that an agent sends its token only to the hub that issued it.
@@ -286,4 +339,15 @@ func TestReplacedAgent(t *testing.T) {
 	// While the new machine is offline, the status must not present the old machine as the cluster's agent.
 	replacement.stop()
 	waitForPage(t, h.url()+"/v2/status", "a replaced agent is still trying to connect")
+}
+
+// TestImportKeepsAssumedTrustDomain moves a cluster that may be running to a hub that gives new clusters their own
+// trust domains.
+func TestImportKeepsAssumedTrustDomain(t *testing.T) {
+	t.Parallel()
+	old, next := startHub(t), startHub(t)
+	old.mustRun(clusterDocument("depot", ""), "apply", "-f", "-")
+	next.initMeshCA()
+	next.mustRun(old.mustRun("", "export"), "apply", "-f", "-")
+	waitForPage(t, next.url()+"/v2/cluster-providers/edge/clusters/depot", `"spec":{"trustDomain":"cluster.local","clusterDomain"`)
 }

@@ -7,8 +7,7 @@
 #   meshwright bundle shop-2                       # the objects for the frontend's cluster
 #
 # The gateway addresses are reserved for documentation (RFC 5737). Replace them
-# with the addresses of your east-west gateways. If you registered a cluster with
-# `meshwright cluster add`, also add `reportFailedCalls: true` to its spec.
+# with the addresses of your east-west gateways.
 ---
 # The catalog's cluster. An istiod that connects directly to the hub is identified by
 # the host that it dials, which must be one of the authorities. A host name is not a

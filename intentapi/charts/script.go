@@ -32,6 +32,9 @@ type Invitation struct {
 	Hubs      []string
 	// MeshRoots contains the fleet's root certificates as PEM. It is set only if the hub issues the cluster's mesh CA.
 	MeshRoots string
+	// Defaults lists the record's values that the hub has just chosen for a new Istio installation, as lines of YAML. If
+	// there are any, the script refuses a cluster that already runs Istio.
+	Defaults []string
 }
 
 // script holds the template's data. The fields that the template does not quote are validated names.
@@ -47,7 +50,8 @@ type script struct {
 	GatewayValues                   []string // the same for the gateways
 	Gateways                        []gateway
 
-	ReportingReleases []int // set if the cluster reports failed calls
+	Defaults          []string // see [Invitation]
+	ReportingReleases []int    // set if the cluster reports failed calls
 }
 
 type gateway struct{ Name, Namespace, Values string }
@@ -56,7 +60,7 @@ type gateway struct{ Name, Namespace, Values string }
 func Script(cluster *intent.Object, in Invitation) (string, error) {
 	record := cluster.ClusterSpec()
 	s := script{
-		Name: cluster.Path.ClusterName(), Network: record.Network, TrustDomain: record.TrustDomain, Token: in.Token,
+		Name: cluster.Path.ClusterName(), Network: record.NetworkName(), TrustDomain: record.TrustDomain, Token: in.Token,
 		// The mesh CA is valid only for the record's trust domain.
 		ClusterValues: []string{"meshConfig.trustDomain=" + record.TrustDomain},
 	}
@@ -71,13 +75,13 @@ func Script(cluster *intent.Object, in Invitation) (string, error) {
 func SharedScript(token *intent.SharedTokenSpec, in Invitation) (string, error) {
 	record := token.Cluster(clusterPlaceholder).ClusterSpec()
 	s := script{
-		Name: token.Provider + "/" + clusterPlaceholder, Network: record.Network, TrustDomain: record.TrustDomain,
+		Name: token.Provider + "/" + clusterPlaceholder, Network: record.NetworkName(), TrustDomain: record.TrustDomain,
 		Token: strings.Replace(in.Token, access.AnyCluster, clusterPlaceholder, 1), IsShared: true,
-		ClusterValues: []string{"global.multiCluster.clusterName=" + clusterPlaceholder, "global.network=" + record.Network, "meshConfig.trustDomain=" + record.TrustDomain},
+		ClusterValues: []string{"global.multiCluster.clusterName=" + clusterPlaceholder, "global.network=" + record.NetworkName(), "meshConfig.trustDomain=" + record.TrustDomain},
 		GatewayValues: networkOptions(record),
 	}
-	record.Network, record.TrustDomain = "", ""
-	record.ReportFailedCalls = true // the approval sets this field
+	record.Network, record.TrustDomain = nil, ""
+	record.ReportFailedCalls = new(true) // the approval sets this field
 	return s.render("", record, in)
 }
 
@@ -95,8 +99,8 @@ func (s script) render(name string, record *v1.ClusterSpec, in Invitation) (stri
 	}
 	s.Locality = map[string]string{"region": record.Region, "zone": record.Zone}
 	s.IstiodValues, s.AgentValues, s.ExpiresAt = istiod.yaml(), agentValues(record, in.Hubs).yaml(), in.ExpiresAt.UTC().Format(time.RFC3339)
-	s.MeshRoots, s.IsAmbient = in.MeshRoots, record.DataPlane.HasZtunnel()
-	if record.ReportFailedCalls {
+	s.MeshRoots, s.Defaults, s.IsAmbient = in.MeshRoots, in.Defaults, record.DataPlane.HasZtunnel()
+	if record.ReportsFailedCalls() {
 		s.ReportingReleases = v1.ReportingReleases
 	}
 	var text strings.Builder

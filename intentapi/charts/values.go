@@ -47,7 +47,7 @@ func IstiodValues(name string, record *v1.ClusterSpec, source ConfigSource) (Val
 		values.set("meshConfig.configSources", []any{source.entry(), Values{"address": "k8s://"}})
 	}
 	values.set("global.multiCluster.clusterName", name)
-	values.set("global.network", record.Network)
+	values.set("global.network", record.NetworkName())
 	values.set("global.proxy.clusterDomain", record.ClusterDomain)
 	values.set("meshConfig.trustDomain", record.TrustDomain)
 	values.set("meshConfig.pathNormalization.normalization", record.PathNormalization())
@@ -99,9 +99,9 @@ const (
 func networkOptions(record *v1.ClusterSpec) []string {
 	label := func(key string) string { return "labels." + strings.ReplaceAll(key, ".", `\.`) }
 	return []string{
-		label(networkLabel) + "=" + record.Network,
+		label(networkLabel) + "=" + record.NetworkName(),
 		label(gatewayPortLabel) + "=" + strconv.Itoa(record.Gateway(v1.EastWest).Ports.TLS),
-		networkViewKey + "=" + record.Network,
+		networkViewKey + "=" + record.NetworkName(),
 	}
 }
 
@@ -133,9 +133,9 @@ func GatewayValues(record *v1.ClusterSpec, name string) (Values, error) {
 		ports = append(ports, tls)
 		// The chart's networkGateway value would set the same label and variable, but it also exposes istiod's
 		// ports to other networks, and does not support node ports.
-		if record.Network != "" {
-			labels[networkLabel], labels[gatewayPortLabel] = record.Network, strconv.Itoa(tls.Port)
-			values.set(networkViewKey, record.Network)
+		if record.NetworkName() != "" {
+			labels[networkLabel], labels[gatewayPortLabel] = record.NetworkName(), strconv.Itoa(tls.Port)
+			values.set(networkViewKey, record.NetworkName())
 		}
 	case v1.Ingress:
 		ports = append(ports, newServicePort("http2", g.Ports.HTTP, 80), newServicePort("https", g.Ports.HTTPS, 443))

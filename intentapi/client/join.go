@@ -13,14 +13,22 @@ import (
 	"github.com/meshwright/meshwright/api/response"
 )
 
+// AddClusterOptions are the options of [Client.AddCluster].
+type AddClusterOptions struct {
+	ValidFor      time.Duration // the lifetime of the join token
+	Replace       bool          // the token may replace a connected agent
+	ExistingIstio bool          // the cluster already runs Istio, so omitted fields get Istio's defaults
+	Confirm       string        // the value of the confirm parameter
+}
+
 // AddCluster returns a cluster's join script, with a new join token. If record is not nil, it registers the
 // cluster with that record. Otherwise it keeps the existing record, or registers a default record.
-func (c *Client) AddCluster(ctx context.Context, cluster intent.Path, record *intent.Object, validFor time.Duration, replace bool, confirm string) (response.JoinToken, error) {
-	body := map[string]any{"spec": map[string]any{"validFor": validFor.String(), "replace": replace}}
+func (c *Client) AddCluster(ctx context.Context, cluster intent.Path, record *intent.Object, o AddClusterOptions) (response.JoinToken, error) {
+	body := map[string]any{"spec": map[string]any{"validFor": o.ValidFor.String(), "replace": o.Replace, "existingIstio": o.ExistingIstio}}
 	if record != nil {
 		body["cluster"] = record
 	}
-	return c.postForToken(ctx, string(cluster)+"/add", url.Values{"confirm": {confirm}}, body)
+	return c.postForToken(ctx, string(cluster)+"/add", url.Values{"confirm": {o.Confirm}}, body)
 }
 
 // SharedTokenOptions describes the clusters that join with a shared token. All fields are optional.

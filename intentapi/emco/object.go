@@ -103,6 +103,7 @@ func (w *Write) decodeObject(body any, isNameInBody bool) error {
 	w.Object = &intent.Object{Path: w.Path, Metadata: m.Metadata}
 	w.Object.Spec, w.labelFault = storedSpec(decoded.Spec)
 	w.aliases["/spec/labels"] = "/spec/appLabel"
+	w.isClusterRecord = kind == intent.KindCluster
 	w.Object.Normalize()
 	return nil
 }

@@ -8,6 +8,8 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/field"
 	v1 "github.com/meshwright/meshwright/api/v1"
+	"github.com/meshwright/meshwright/internal/rules"
+	"github.com/meshwright/meshwright/internal/state"
 )
 
 // These are the specs whose fields differ on EMCO's paths. The labels of each embedded spec are nil.
@@ -42,6 +44,15 @@ func SpecOf(stored intent.Spec) intent.Spec {
 		spec := &outboundSpec{ExternalServiceSpec: *stored, AppLabel: intent.FormatLabels(stored.Labels)}
 		spec.Labels = nil
 		return spec
+	case *v1.ClusterSpec: // see WithStatedValues
+		spec := *stored
+		if spec.NetworkName() == "" {
+			spec.Network = nil
+		}
+		if !spec.ReportsFailedCalls() {
+			spec.ReportFailedCalls = nil
+		}
+		return &spec
 	}
 	return stored
 }
@@ -61,6 +72,26 @@ func storedSpec(spec intent.Spec) (_ intent.Spec, labelFault string) {
 		return &spec.ExternalServiceSpec, labelFault
 	}
 	return spec, ""
+}
+
+// WithStatedValues returns a cluster record in which the omitted fields are empty. On EMCO's paths, a write replaces the
+// whole record, and the cluster has its own Istio, so a join script must find nothing to fill in. old may be nil.
+func WithStatedValues(st *state.State, old, record *intent.Object) *intent.Object {
+	stated := *record
+	if old != nil {
+		spec := record.ClusterSpec().Replacing(old.ClusterSpec())
+		// A client may send back the assumed trust domain that it has read.
+		spec.IsTrustDomainAssumed = old.ClusterSpec().IsTrustDomainAssumed && spec.TrustDomain == intent.IstioTrustDomain
+		stated.Spec = spec
+		return &stated
+	}
+
+	empty := &v1.ClusterSpec{Network: new(""), ReportFailedCalls: new(false)}
+	if rules.WithClusterDefaults(st, record.Path, record).ClusterSpec().IsTrustDomainAssumed {
+		empty.TrustDomain = intent.IstioTrustDomain
+	}
+	stated.Spec = record.ClusterSpec().WithOmittedFrom(empty)
+	return &stated
 }
 
 // parseAppLabel parses key=value pairs that are separated by commas. EMCO's clients write only one pair, but they may

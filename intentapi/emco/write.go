@@ -23,6 +23,7 @@ type Write struct {
 
 	update          func(old *intent.Object, clusters Clusters) (next *intent.Object, warnings []string, err error)
 	keepsPlacements bool // see [mergeGroup]
+	isClusterRecord bool // the object is a cluster record in EMCO's format
 	aliases         aliasNames
 	nameFault       string
 	labelFault      string // describes an invalid appLabel
@@ -186,6 +187,9 @@ func Resolve(st *state.State, writes []*Write) (ops []intent.Op, warnings []stri
 		op := w.Op
 		if w.keepsPlacements {
 			op.Object = mergeGroup(v.get(op.Path), op.Object)
+		}
+		if w.isClusterRecord {
+			op.Object = WithStatedValues(st, v.get(op.Path), op.Object)
 		}
 		if w.update != nil {
 			next, more, err := w.update(v.get(op.Path), v)

@@ -357,7 +357,7 @@ ClusterSpec:
   properties:
     network:
       type: string
-      description: The cluster's Istio network name. It corresponds to `global.network` in the cluster's Istio installation.
+      description: The cluster's Istio network name. It corresponds to `global.network` in the cluster's Istio installation. `meshwright cluster add` fills in the cluster's name. An update that omits this field keeps the current value, so write "" for no network.
     region:
       type: string
       description: 'The cluster''s region, as in Istio''s locality, such as eu-west. It is used to fail over to the nearest instance, and by services with `scope: region`.'
@@ -366,7 +366,7 @@ ClusterSpec:
       description: 'The cluster''s zone within its region. It is used to fail over to the nearest instance, and by services with `scope: zone`.'
     trustDomain:
       type: string
-      description: The trust domain in the certificates of the cluster's pods. Policies can distinguish callers from two clusters only if the clusters have different trust domains. If the hub issues the cluster's CA, or you register the cluster with `meshwright cluster add`, the default is a unique trust domain such as shop-7.mesh.internal. Otherwise the default is cluster.local. An update that omits this field keeps the current value.
+      description: The trust domain in the certificates of the cluster's pods. Policies can distinguish callers from two clusters only if the clusters have different trust domains. If the hub issues the cluster's CA, or the script from `meshwright cluster add` installs Istio, the default is a unique trust domain such as shop-7.mesh.internal. Otherwise the default is cluster.local. An update that omits this field keeps the current value.
     meshCA:
       type: string
       enum:
@@ -436,7 +436,7 @@ ClusterSpec:
       description: Whether the cluster's agent tests the paths of calls with TLS handshakes, through the cluster's own east-west gateway and to the gateways of the clusters that its apps call. Defaults to `enabled`. Use `disabled` if a firewall or a NetworkPolicy blocks the agent's connections, but not those of your apps.
     reportFailedCalls:
       type: boolean
-      description: Makes the cluster's sidecars and gateways report failed and refused calls to its agent, which includes a summary in the cluster's health. Changing this field closes the open TCP connections of all proxies in the cluster. If `istio.version` is set, it must be a release of Istio 1.30 or 1.31.
+      description: Makes the cluster's sidecars and gateways report failed and refused calls to its agent, which includes a summary in the cluster's health. Changing this field closes the open TCP connections of all proxies in the cluster. If `istio.version` is set, it must be a release of Istio 1.30 or 1.31. `meshwright cluster add` fills in true. An update that omits this field keeps the current value.
     failedCallsAddress:
       type: string
       description: The host and port at which proxies reach the agent if `reportFailedCalls` is set. Defaults to port 15019 of the Service `agent` in istio-system, which the join script installs. Changing the address closes the open TCP connections of all proxies that report failed calls.

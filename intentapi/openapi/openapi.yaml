@@ -1454,13 +1454,14 @@ components:
       type: object
       additionalProperties: false
       properties:
-        cluster: { $ref: '#/components/schemas/Cluster', description: 'The cluster record. Its `network` defaults to the cluster''s name. `reportFailedCalls` defaults to true, because the script installs Istio: set it to false if the cluster already runs Istio.' }
+        cluster: { $ref: '#/components/schemas/Cluster', description: 'The cluster record. The hub fills in an omitted `network`, `trustDomain` and `reportFailedCalls`, here or in a stored record that has never been served.' }
         spec:
           type: object
           additionalProperties: false
           properties:
             validFor: { type: string, description: 'How long the token is valid, from 1s to 168h. Defaults to 1h.' }
             replace: { type: boolean, description: 'Issues the token even if an agent is already connected for the cluster. That agent is revoked when the token is used.' }
+            existingIstio: { type: boolean, description: 'The cluster already runs Istio. The omitted fields then get Istio''s defaults: no network, the trust domain cluster.local, and no reports of failed calls.' }
     SharedTokenRequest:
       type: object
       required: [spec]

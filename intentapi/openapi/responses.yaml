@@ -2352,6 +2352,11 @@ JoinToken:
     registered:
       type: boolean
       description: The request also registered the cluster.
+    defaults:
+      items:
+        type: string
+      type: array
+      description: The omitted fields of the cluster record that the request filled in, as lines of YAML.
     warnings:
       items:
         type: string

@@ -55,7 +55,7 @@ func warnOfPausedClusters(ctx context.Context, w *write) ([]string, error) {
 }
 
 // warnOfClusterDrains warns if the write closes the open connections of whole clusters. A preview lists this among
-// its drains, but a user who omits a field from a cluster record by accident may not ask for a preview.
+// its drains, but a user who edits a cluster record may not ask for a preview.
 func warnOfClusterDrains(_ context.Context, w *write) (out []string, _ error) {
 	if w.DryRun {
 		return nil, nil

@@ -22,7 +22,7 @@ func TestClusterDrainWarning(t *testing.T) {
 		{"omitted", false, false, []string{closed + "off"}},
 	} {
 		spec := fleettest.ClusterSpec(0)
-		spec.ReportFailedCalls = step.reports
+		spec.ReportFailedCalls = new(step.reports)
 		got := h.mustSubmit(Options{DryRun: step.dryRun}, fleettest.PutOp(t, fleettest.ClusterPath(0), spec, "index", "0")).Warnings
 		if !slices.Equal(got, step.want) {
 			t.Errorf("%s: got %q, want %q", step.name, got, step.want)

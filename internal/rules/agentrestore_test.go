@@ -82,7 +82,7 @@ func TestRestoreRevocations(t *testing.T) {
 	}
 	old, other := newStore("old"), newStore("other")
 	old = register(old, 1)
-	changed := mustApply(t, register(old, 5), Command{Kind: Transact, Ops: []intent.Op{putOp(cluster, &v1.ClusterSpec{Network: "n"}, nil)}})
+	changed := mustApply(t, register(old, 5), Command{Kind: Transact, Ops: []intent.Op{putOp(cluster, &v1.ClusterSpec{Network: new("n")}, nil)}})
 	for name, test := range map[string]struct {
 		store, backup *state.State
 		want          int

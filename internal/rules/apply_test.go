@@ -384,5 +384,5 @@ func versionOf(o *intent.Object) string {
 	if o == nil {
 		return "nothing"
 	}
-	return "r" + o.Metadata.ResourceVersion + " " + o.ClusterSpec().Network
+	return "r" + o.Metadata.ResourceVersion + " " + o.ClusterSpec().NetworkName()
 }

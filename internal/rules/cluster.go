@@ -18,8 +18,20 @@ func (tx *txn) putCluster(op intent.Op, old *intent.Object) (*intent.Object, err
 		tombstone, _ := tx.next.Tombstone(op.Path)
 		retires = retires || tombstone.Identity.ShutOutReason == "retired"
 	}
+
+	written := op.Object.ClusterSpec()
 	op.Object = WithClusterDefaults(tx.next, op.Path, op.Object)
-	op.Object.ClusterSpec().Retired = false
+	spec := op.Object.ClusterSpec()
+	spec.Retired = false
+	// An export omits an assumed trust domain. The cluster must keep it, even if this hub issues CAs.
+	if isImport := old == nil && op.State != nil; isImport && written.TrustDomain == "" && written.MeshCA != v1.CAFromHub {
+		spec.TrustDomain, spec.IsTrustDomainAssumed, spec.MeshCA = intent.IstioTrustDomain, true, written.MeshCA
+	}
+	if written.ReportFailedCalls == nil && spec.ReportsFailedCalls() { // the kept value may not suit a new Istio version
+		if err := op.Object.Validate(); err != nil {
+			return nil, err
+		}
+	}
 
 	if o := tx.put(op, old); !retires {
 		return o, nil

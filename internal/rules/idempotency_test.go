@@ -16,7 +16,7 @@ func TestIdempotencyKeysAreLimited(t *testing.T) {
 	p := intent.ClusterPath("acme", "a")
 	put := func(i int) Result {
 		t.Helper()
-		next, r, err := Apply(s, Command{Kind: Transact, ID: fmt.Sprint("key-", i), Ops: []intent.Op{putOp(p, &v1.ClusterSpec{Network: fmt.Sprint("n", i)}, nil)}})
+		next, r, err := Apply(s, Command{Kind: Transact, ID: fmt.Sprint("key-", i), Ops: []intent.Op{putOp(p, &v1.ClusterSpec{Network: new(fmt.Sprint("n", i))}, nil)}})
 		if err != nil {
 			t.Fatal(err)
 		}

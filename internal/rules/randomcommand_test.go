@@ -64,7 +64,7 @@ func randomSpec(t *rapid.T, p intent.Path) intent.Spec {
 	name := func(label string) string { return rapid.SampledFrom(someNames).Draw(t, label) }
 	switch p.Kind() {
 	case intent.KindCluster:
-		c := &v1.ClusterSpec{Network: name("network"), Authorities: []string{name("authority") + ".example"}}
+		c := &v1.ClusterSpec{Network: new(name("network")), Authorities: []string{name("authority") + ".example"}}
 		if rapid.Bool().Draw(t, "gateway") {
 			c.Gateways = []v1.Gateway{{Name: "ew", Role: v1.EastWest, Addresses: []string{"192.0.2.1"}}}
 		}

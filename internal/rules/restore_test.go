@@ -18,7 +18,7 @@ import (
 func TestRestoreIntoNewStore(t *testing.T) {
 	old, p := newStore("old"), intent.ClusterPath("acme", "a")
 	for _, network := range []string{"n1", "n2"} {
-		old = mustApply(t, old, Command{Kind: Transact, By: "ann", Ops: []intent.Op{putOp(p, &v1.ClusterSpec{Network: network}, nil)}})
+		old = mustApply(t, old, Command{Kind: Transact, By: "ann", Ops: []intent.Op{putOp(p, &v1.ClusterSpec{Network: &network}, nil)}})
 	}
 	s, r, err := Apply(state.New(), restoreOf(t, old))
 	if err != nil {
@@ -30,12 +30,12 @@ func TestRestoreIntoNewStore(t *testing.T) {
 	}
 	var networks []string
 	for e, after := range s.HistoryOf(p) {
-		networks = append(networks, e.By+" "+after.ClusterSpec().Network)
+		networks = append(networks, e.By+" "+after.ClusterSpec().NetworkName())
 	}
 	if len(networks) != 2 || networks[0] != "ann n2" || networks[1] != "ann n1" {
 		t.Errorf("history %v", networks)
 	}
-	if was := s.Version(p, "1"); was == nil || was.ClusterSpec().Network != "n1" {
+	if was := s.Version(p, "1"); was == nil || was.ClusterSpec().NetworkName() != "n1" {
 		t.Errorf("version 1 is %v", was)
 	}
 }

@@ -16,8 +16,10 @@ import (
 
 // WithClusterDefaults returns a copy of a cluster record with defaults for its trust domain and mesh CA source.
 //
-// An update that omits these fields keeps their current values, and a deleted cluster that is created again regains
-// its [PreviousIdentity]. If the hub has an issuing CA, a new cluster defaults to a CA from the hub and a unique
+// An update that omits these fields, the network or reportFailedCalls keeps their current values, and a deleted cluster
+// that is created again regains its [PreviousIdentity].
+//
+// If the hub has an issuing CA, a new cluster defaults to a CA from the hub and a unique
 // trust domain. Otherwise Istio is set up by someone else, so the record assumes Istio's default trust domain.
 func WithClusterDefaults(st *state.State, cluster intent.Path, record *intent.Object) *intent.Object {
 	spec := *record.ClusterSpec()
@@ -27,11 +29,12 @@ func WithClusterDefaults(st *state.State, cluster intent.Path, record *intent.Ob
 		defaults = *old.ClusterSpec()
 		isRunning = spec.MeshCA == v1.CAFromHub && (st.HasJoinedAgent(cluster) || st.HasAcknowledgments(cluster))
 	} else if previous, ok := PreviousIdentity(st, cluster); ok {
-		defaults.TrustDomain, defaults.MeshCA = previous.TrustDomain, previous.MeshCA
-	} else if st.MeshCA() != nil && !spec.DataPlane.HasZtunnel() && !spec.AllowUnauthenticated {
-		defaults.MeshCA = v1.CAFromHub
+		defaults.TrustDomain, defaults.MeshCA, defaults.Network = previous.TrustDomain, previous.MeshCA, previous.Network
+	} else {
+		defaults.MeshCA = DefaultMeshCA(st, &spec)
 	}
 
+	spec.Network, spec.ReportFailedCalls = cmp.Or(spec.Network, defaults.Network), cmp.Or(spec.ReportFailedCalls, defaults.ReportFailedCalls)
 	if spec.TrustDomain != intent.IstioTrustDomain {
 		spec.MeshCA = cmp.Or(spec.MeshCA, defaults.MeshCA)
 	}
@@ -41,8 +44,17 @@ func WithClusterDefaults(st *state.State, cluster intent.Path, record *intent.Ob
 		if spec.TrustDomain == intent.IstioTrustDomain && spec.MeshCA == v1.CAFromHub && !isRunning {
 			spec.TrustDomain = NewTrustDomain(st, cluster)
 		}
+		spec.IsTrustDomainAssumed = spec.TrustDomain == intent.IstioTrustDomain && defaults.OmitsTrustDomain()
 	}
 	return &intent.Object{Path: cluster, Metadata: record.Metadata, Spec: &spec}
+}
+
+// DefaultMeshCA returns the source of a new cluster's mesh CA, or "" if the hub can't issue it.
+func DefaultMeshCA(st *state.State, spec *v1.ClusterSpec) v1.CASource {
+	if st.MeshCA() == nil || spec.DataPlane.HasZtunnel() || spec.AllowUnauthenticated {
+		return ""
+	}
+	return v1.CAFromHub
 }
 
 // PreviousIdentity returns the identity that a deleted cluster had, and whether the cluster regains that identity

@@ -140,9 +140,18 @@ func (set *ApplySet) noteChange(c Change) {
 	switch before, after := set.hashOf(c.Old), set.hashOf(c.New); {
 	case i >= 0 && set.Drifted[i].Hash == after:
 		set.Drifted = slices.Delete(set.Drifted, i, i+1)
-	case i < 0 && before != after && len(set.Drifted) < maxDriftedDocuments:
+	case i < 0 && before != after && !fillsOmittedValues(c) && len(set.Drifted) < maxDriftedDocuments:
 		set.Drifted = append(set.Drifted, DriftedDocument{c.Path, before})
 	}
+}
+
+// fillsOmittedValues reports whether c only sets fields that a cluster record had omitted. The next apply keeps them.
+func fillsOmittedValues(c Change) bool {
+	if c.Path.Kind() != intent.KindCluster || c.Old == nil || c.New == nil {
+		return false
+	}
+	filled := c.Old.ClusterSpec().WithOmittedFrom(c.New.ClusterSpec())
+	return c.Old.Metadata.HasSameText(&c.New.Metadata) && intent.IsSameEncoded(filled, c.New.Spec)
 }
 
 // hashOf returns a hash of what users write in a document, or "" if o is nil or not in the apply set.

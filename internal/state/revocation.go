@@ -39,13 +39,15 @@ type Tombstone struct {
 type ClusterIdentity struct {
 	TrustDomain   string      `json:"trustDomain"`
 	MeshCA        v1.CASource `json:"meshCA,omitempty"`
+	Network       *string     `json:"network,omitempty"`
 	ShutOutReason string      `json:"shutOutReason,omitempty"` // see [intent.Object.ShutOutReason]
 }
 
 // NewTombstone returns the tombstone for deleting a cluster that exists in s.
 func (s *State) NewTombstone(cluster intent.Path) Tombstone {
 	record := s.Get(cluster)
-	identity := ClusterIdentity{TrustDomain: record.ClusterSpec().TrustDomain, MeshCA: record.ClusterSpec().MeshCA}
+	spec := record.ClusterSpec()
+	identity := ClusterIdentity{TrustDomain: spec.TrustDomain, MeshCA: spec.MeshCA, Network: spec.Network}
 	if record.IsShutOut() {
 		identity.ShutOutReason = record.ShutOutReason()
 	}

@@ -32,7 +32,7 @@ func newState(t testing.TB, n int) *state.State {
 		c := rules.Command{Kind: rules.Transact, At: time.Now().UTC()}
 		for i := start; i < min(n, start+intent.MaxOps); i++ {
 			name := fmt.Sprintf("c%06d", i)
-			o := &intent.Object{Metadata: intent.Metadata{Name: name}, Spec: &v1.ClusterSpec{Network: "net-" + name}}
+			o := &intent.Object{Metadata: intent.Metadata{Name: name}, Spec: &v1.ClusterSpec{Network: new("net-" + name)}}
 			o.Normalize()
 			c.Ops = append(c.Ops, intent.Op{Method: intent.Create, Path: intent.ClusterPath("acme", name), Object: o})
 		}

@@ -518,7 +518,7 @@ func TestPredecessorReturns(t *testing.T) {
 // that the cluster record generates.
 func TestEmptiedExceptForFailedCallFilter(t *testing.T) {
 	cluster, spec := fleettest.ClusterPath(1), fleettest.ClusterSpec(1)
-	spec.ReportFailedCalls = true
+	spec.ReportFailedCalls = new(true)
 	full, empty := fleettest.Fleet(t, 2), fleettest.Clusters(t, 2)
 	full.MustApply(t, fleettest.PutOp(t, cluster, spec))
 	empty.MustApply(t, fleettest.PutOp(t, cluster, spec))

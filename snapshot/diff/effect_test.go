@@ -15,7 +15,7 @@ func TestEffects(t *testing.T) {
 	service, shop := fleettest.ServicePath(0, 0), fleettest.ClusterSpec(1)
 	shop.Delivery = v1.DeliverBundle
 	reporting := fleettest.ClusterSpec(1)
-	reporting.ReportFailedCalls = true
+	reporting.ReportFailedCalls = new(true)
 	withApp := fleettest.GroupSpec("shop", 0, 1)
 	withApp.Placements = append(withApp.Placements, intent.Placement{App: "unrelated", Clusters: fleettest.ClusterRefs(1)})
 

@@ -96,7 +96,7 @@ const twinSuffix = "-twin"
 func withTwins(t testing.TB, st *state.State) *state.State {
 	for i, cluster := range slices.Collect(st.List(intent.KindCluster, "")) {
 		spec := fleettest.CopySpec(cluster.Path, cluster.ClusterSpec())
-		spec.Network, spec.Authorities = fmt.Sprint("twin-", i), nil
+		spec.Network, spec.Authorities = new(fmt.Sprint("twin-", i)), nil
 		if spec.TrustDomain != intent.IstioTrustDomain {
 			spec.TrustDomain = "twin-" + spec.TrustDomain
 		}

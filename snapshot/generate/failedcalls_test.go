@@ -20,7 +20,7 @@ import (
 // failedCallFilter returns the filter for a cluster record, after checking that Istio accepts it.
 func failedCallFilter(t *testing.T, spec *v1.ClusterSpec) string {
 	t.Helper()
-	spec.ReportFailedCalls = true
+	spec.ReportFailedCalls = new(true)
 	cluster := &intent.Object{Path: intent.ClusterPath("edge", "shop-1"), Spec: spec}
 	cluster.Normalize()
 	filter := generate.FailedCallFilter(plan.FailedCallReportsOf(cluster))

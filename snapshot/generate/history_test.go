@@ -98,6 +98,12 @@ func documentsOf(t *testing.T, st *state.State) (ops []intent.Op) {
 func applyWithPrune(t *testing.T, store *fleettest.MemoryStore, documents []intent.Op) {
 	t.Helper()
 	ops := slices.Clone(documents)
+	for i, op := range ops { // a cluster would keep its network and trust domain, which are those of its Istio
+		if op.Path.Kind() == intent.KindCluster {
+			stated := op.Object.ClusterSpec().WithOmittedFrom(state.New().RecordOrDefault(op.Path).ClusterSpec())
+			ops[i].Object = &intent.Object{Path: op.Path, Metadata: op.Object.Metadata, Spec: stated}
+		}
+	}
 	for _, o := range slices.Backward(objectsOf(store.State())) {
 		if !slices.ContainsFunc(documents, func(op intent.Op) bool { return op.Path == o.Path }) {
 			ops = append(ops, fleettest.RemoveOp(o.Path))

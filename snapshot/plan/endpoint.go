@@ -100,7 +100,7 @@ func remoteEndpoint(p *service, cluster *intent.Object, out *report) (Endpoint, 
 		return Endpoint{}, false
 	}
 	path, record := cluster.Path, cluster.ClusterSpec()
-	s := Endpoint{Cluster: path, Gateway: g, Port: TLSPort(g), Network: record.Network, Weight: 1}
+	s := Endpoint{Cluster: path, Gateway: g, Port: TLSPort(g), Network: record.NetworkName(), Weight: 1}
 	s.Addresses = dialableAddresses(p, path, g, out)
 	if len(s.Addresses) == 0 {
 		return Endpoint{}, false

@@ -14,7 +14,7 @@ type FailedCallReports struct {
 // FailedCallReportsOf returns the plan for a cluster record, which may be nil. A cluster that is shut out has no
 // objects at all.
 func FailedCallReportsOf(cluster *intent.Object) FailedCallReports {
-	if cluster == nil || cluster.IsShutOut() || !cluster.ClusterSpec().ReportFailedCalls {
+	if cluster == nil || cluster.IsShutOut() || !cluster.ClusterSpec().ReportsFailedCalls() {
 		return FailedCallReports{}
 	}
 	host, port := cluster.ClusterSpec().FailedCallsReceiver()

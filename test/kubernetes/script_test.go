@@ -51,7 +51,7 @@ func startJoiningCluster(t *testing.T) *joiningCluster {
 	return &joiningCluster{
 		Session: doctest.NewSession(t, doctest.Config{Env: append(c.environment(), "ISTIO="+moduleDir(t, "istio.io/istio"), "IMAGE=registry.example/meshwright:1")}),
 		record: &v1.ClusterSpec{
-			Network: "depot", Region: "north", TrustDomain: "depot.example",
+			Network: new("depot"), Region: "north", TrustDomain: "depot.example",
 			Gateways: []v1.Gateway{{Name: "cross", Role: v1.EastWest}, {Name: "entry", Role: v1.Ingress}, {Name: "exit", Role: v1.Egress}},
 		},
 		invitation: charts.Invitation{Token: "first", Hubs: []string{"hub.example:15012"}},
@@ -258,9 +258,23 @@ func TestScriptAddsCNIPlugin(t *testing.T) {
 func TestScriptWarnsAboutFailedCallReports(t *testing.T) {
 	t.Parallel()
 	c := startJoiningCluster(t)
-	c.record.Gateways, c.record.ReportFailedCalls = nil, true
+	c.record.Gateways, c.record.ReportFailedCalls = nil, new(true)
 	c.runScript(t, 0, "reportFailedCalls is not tested with Istio 1.0.0") // the version of the charts in Istio's source tree
 
 	c.record.Istio = &v1.IstioInstall{Revision: "canary"}
 	c.runScript(t, 0, "all open TCP connections close when that Istio first connects")
+}
+
+// TestScriptRefusesDefaultsForRunningIstio runs the script of a user who has forgotten --existing-istio.
+func TestScriptRefusesDefaultsForRunningIstio(t *testing.T) {
+	t.Parallel()
+	c := startJoiningCluster(t)
+	c.Exec(t, "helm install istio-base"+baseChart)
+	c.Exec(t, "helm install istiod"+istiodChart)
+	c.invitation.Defaults = []string{`network: "depot"`}
+	c.runScript(t, 1, "this cluster already runs Istio, but its record has received these values")
+	c.checkOutput(t, listReleases, "istio-base:1 istiod:1")
+
+	c.invitation.Defaults = nil
+	c.runScript(t, 0, "The agent is running. Istio is unchanged")
 }

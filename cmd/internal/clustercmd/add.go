@@ -3,6 +3,7 @@ package clustercmd
 import (
 	"fmt"
 	"reflect"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -11,16 +12,18 @@ import (
 	"github.com/meshwright/meshwright/api/response"
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/cmd/internal/cli"
+	"github.com/meshwright/meshwright/intentapi/client"
 )
 
 const addLong = `Register a cluster and print a shell script that joins it to the fleet.
 
-The script installs the agent with a new join token, istiod and the gateways. If the cluster already runs Istio, the
-script installs only the agent. The first lines of the script list its prerequisites. The script is written to
-standard output, and all other messages to standard error.
+The script installs the agent with a new join token, istiod and the gateways. If the cluster already runs Istio, specify
+--existing-istio: the script then installs only the agent. The first lines of the script list its prerequisites. The
+script is written to standard output, and all other messages to standard error.
 
 The flags set the labels and the main fields of the cluster record. To set other fields, apply the cluster record
-first and then run this command without those flags. The existing record is kept and used to generate the script.
+first and then run this command without those flags. In both cases, the command fills in and prints the network, the
+trust domain and reportFailedCalls if the record omits them. It never changes a cluster that the hub has served.
 
 A name such as shop-3 uses the default provider, edge. To use another provider, write the name as acme/shop-3.`
 
@@ -29,14 +32,6 @@ type recordFlags struct {
 	labels  map[string]string
 	spec    v1.ClusterSpec
 	gateway []string // the addresses of the east-west gateway
-
-	omitsReports bool // the cluster does not report failed calls, contrary to the hub's default
-}
-
-// specWithoutReports is encoded with "reportFailedCalls": false, which a ClusterSpec would omit.
-type specWithoutReports struct {
-	*v1.ClusterSpec
-	ReportFailedCalls bool `json:"reportFailedCalls"`
 }
 
 // record returns the cluster record that the flags describe, or nil if no flag was specified.
@@ -47,18 +42,14 @@ func (f recordFlags) record(name string) *intent.Object {
 	if len(f.gateway) > 0 {
 		f.spec.Gateways = []v1.Gateway{{Name: "eastwestgateway", Role: v1.EastWest, Addresses: f.gateway}}
 	}
-	record := &intent.Object{Metadata: intent.Metadata{Name: name, Labels: f.labels}, Spec: &f.spec}
-	if f.omitsReports {
-		record.Spec = specWithoutReports{ClusterSpec: &f.spec}
-	}
-	return record
+	return &intent.Object{Metadata: intent.Metadata{Name: name, Labels: f.labels}, Spec: &f.spec}
 }
 
 func newAdd(conn *cli.Connection) *cobra.Command {
 	var f recordFlags
-	var validFor time.Duration
-	var confirm string
-	var replace, reportsFailedCalls bool
+	var options client.AddClusterOptions
+	var network string
+	var reportsFailedCalls bool
 	cmd := &cobra.Command{
 		Use:   "add CLUSTER",
 		Short: "Register a cluster and print the script that joins it to the fleet",
@@ -71,32 +62,50 @@ func newAdd(conn *cli.Connection) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			f.omitsReports = !reportsFailedCalls
-			token, err := c.AddCluster(cmd.Context(), cluster, f.record(cluster.Name()), validFor, replace, confirm)
+			if cmd.Flags().Changed("network") {
+				f.spec.Network = &network
+			}
+			if cmd.Flags().Changed("report-failed-calls") {
+				f.spec.ReportFailedCalls = &reportsFailedCalls
+			}
+			token, err := c.AddCluster(cmd.Context(), cluster, f.record(cluster.Name()), options)
 			if err != nil {
 				return err
 			}
-			outcome := "was already registered; its record is unchanged"
-			if token.Registered {
-				outcome = "is registered"
-			}
-			return printScript(cmd, token, fmt.Sprintf("Cluster %s %s. Run the script against the cluster before %s.", intent.FormatClusters(token.Cluster), outcome, cli.FormatTime(token.ExpiresAt)))
+			return printScript(cmd, token, describeAddition(token))
 		},
 	}
 	flags := cmd.Flags()
 	flags.StringToStringVar(&f.labels, "label", nil, "The cluster's `KEY=VALUE` labels, which placements use to select clusters.")
-	flags.StringVar(&f.spec.Network, "network", "", "The Istio `network`. Defaults to the cluster's name.")
+	flags.StringVar(&network, "network", "", "The Istio `network`. Defaults to the cluster's name.")
 	flags.StringVar(&f.spec.Region, "region", "", "The `region` of the cluster's Kubernetes nodes.")
 	flags.StringVar(&f.spec.Zone, "zone", "", "The `zone` of the cluster's Kubernetes nodes.")
 	flags.StringVar(&f.spec.TrustDomain, "trust-domain", "", "The trust `domain` of the cluster's pods. Defaults to a domain unique to the cluster, such as shop-1.mesh.internal.")
 	flags.StringVar((*string)(&f.spec.MeshCA), "mesh-ca", "", "The `source` of istiod's CA: hub or cluster. Defaults to hub if the hub has an issuing CA.")
 	flags.StringSliceVar(&f.gateway, "gateway-address", nil, "The `addresses` at which other clusters reach the east-west gateway. By default, the cluster has no gateway.")
 	flags.BoolVar(&f.spec.Planned, "planned", false, "Mark the cluster as planned. It receives no calls from other clusters until you remove the planned field from its record.")
-	flags.BoolVar(&reportsFailedCalls, "report-failed-calls", true, "Make the proxies of a new cluster report failed calls to the agent. Specify --report-failed-calls=false if the cluster already runs Istio.")
-	flags.DurationVar(&validFor, "valid-for", time.Hour, "How long the join token is valid, at most 168h.")
-	flags.BoolVar(&replace, "replace", false, replaceUsage)
-	cli.AddConfirmFlag(flags, &confirm)
+	flags.BoolVar(&reportsFailedCalls, "report-failed-calls", true, "Make the proxies of a new cluster report failed calls to the agent.")
+	flags.BoolVar(&options.ExistingIstio, "existing-istio", false, "The cluster already runs Istio. Change the defaults to no network, the trust domain cluster.local, and no reports of failed calls.")
+	flags.DurationVar(&options.ValidFor, "valid-for", time.Hour, "How long the join token is valid, at most 168h.")
+	flags.BoolVar(&options.Replace, "replace", false, replaceUsage)
+	cli.AddConfirmFlag(flags, &options.Confirm)
 	return conn.AddTo(cli.AllowKind(cmd, intent.KindCluster))
+}
+
+// describeAddition says what the command has done to the cluster record, and what to do next.
+func describeAddition(token response.JoinToken) string {
+	outcome := "was already registered"
+	if token.Registered {
+		outcome = "is registered"
+	}
+	if len(token.Defaults) > 0 {
+		outcome += ". These omitted values were filled in:\n  " + strings.Join(token.Defaults, "\n  ") + "\n"
+	} else if token.Registered {
+		outcome += ". "
+	} else {
+		outcome += "; its record is unchanged. "
+	}
+	return fmt.Sprintf("Cluster %s %sRun the script against the cluster before %s.", intent.FormatClusters(token.Cluster), outcome, cli.FormatTime(token.ExpiresAt))
 }
 
 // printScript prints token's script to standard output, and note to standard error.

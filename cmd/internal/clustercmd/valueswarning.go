@@ -31,7 +31,7 @@ func istiodWarnings(record *v1.ClusterSpec, source configSource, hasAgent bool) 
 
 	host, _, _ := net.SplitHostPort(source.address) // istiodValues has validated the address
 	host = field.NormalizeAuthority(host)
-	if record.ReportFailedCalls && record.FailedCallsAddress == "" && !isDefaultAgent(record, host) {
+	if record.ReportsFailedCalls() && record.FailedCallsAddress == "" && !isDefaultAgent(record, host) {
 		warnings = append(warnings, "proxies will report failed calls to the Service agent in istio-system, which is not the configuration source; "+
 			"if the agent has another address, set failedCallsAddress in the cluster record")
 	}

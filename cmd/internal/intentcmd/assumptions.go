@@ -219,7 +219,7 @@ func (a *assumptions) addStandIn(p intent.Path) {
 func (a *assumptions) addCluster(p intent.Path, labels map[string]any) {
 	a.clusters[p] = true
 	n := len(a.clusters)
-	spec := v1.ClusterSpec{Network: fmt.Sprint(unknown, n), TrustDomain: fmt.Sprint(unknown, n, ".invalid")}
+	spec := v1.ClusterSpec{Network: new(fmt.Sprint(unknown, n)), TrustDomain: fmt.Sprint(unknown, n, ".invalid")}
 	address := netip.AddrFrom4([4]byte{198, 18, byte(n >> 8), byte(n)}) // RFC 2544 reserves the range for tests
 	for _, role := range []v1.GatewayRole{"eastwest", "ingress", "egress"} {
 		spec.Gateways = append(spec.Gateways, v1.Gateway{Name: unknown + string(role), Role: role, Addresses: []string{address.String()}})

@@ -16,7 +16,7 @@ import (
 )
 
 var clusterFields = []optionalField[*v1.ClusterSpec]{
-	{"network", 70, func(b *FleetBuilder, s *v1.ClusterSpec) { s.Network = b.one("network", "n1", "n2") }},
+	{"network", 70, func(b *FleetBuilder, s *v1.ClusterSpec) { s.Network = new(b.one("network", "n1", "n2")) }},
 	{"region", 80, func(b *FleetBuilder, s *v1.ClusterSpec) { s.Region = b.one("region", "eu", "us") }},
 	{"zone", 60, func(b *FleetBuilder, s *v1.ClusterSpec) {
 		s.Region, s.Zone = b.one("zone's", "eu", "us"), b.one("zone", "z1", "z2")
@@ -57,7 +57,7 @@ var clusterFields = []optionalField[*v1.ClusterSpec]{
 	}},
 	{"dataPlane", 30, func(b *FleetBuilder, s *v1.ClusterSpec) { s.DataPlane = b.dataPlane() }},
 	{"probes", 10, func(_ *FleetBuilder, s *v1.ClusterSpec) { s.Probes = v1.ProbesDisabled }},
-	{"reportFailedCalls", 40, func(_ *FleetBuilder, s *v1.ClusterSpec) { s.ReportFailedCalls = true }},
+	{"reportFailedCalls", 40, func(_ *FleetBuilder, s *v1.ClusterSpec) { s.ReportFailedCalls = new(true) }},
 	{"failedCallsAddress", 30, func(_ *FleetBuilder, s *v1.ClusterSpec) { s.FailedCallsAddress = "10.244.0.1:15019" }},
 }
 

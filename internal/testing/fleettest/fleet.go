@@ -71,7 +71,7 @@ func ClusterRefs(clusters ...int) (refs []intent.ClusterRef) {
 // ClusterSpec returns a cluster with an east-west gateway.
 func ClusterSpec(i int) *v1.ClusterSpec {
 	return &v1.ClusterSpec{
-		Network: fmt.Sprint("net-", i), Region: "r1", Zone: fmt.Sprint("z", i),
+		Network: new(fmt.Sprint("net-", i)), Region: "r1", Zone: fmt.Sprint("z", i),
 		Gateways: []v1.Gateway{{Name: "eastwestgateway", Role: v1.EastWest, Addresses: []string{fmt.Sprintf("10.%d.%d.1", i/250, i%250)}}},
 	}
 }

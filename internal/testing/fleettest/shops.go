@@ -103,7 +103,7 @@ func (c Chain) ShopOp(t testing.TB, i int) intent.Op {
 
 func (c Chain) clusterSpec(path intent.Path, i int, domain, gatewayAddress string) *v1.ClusterSpec {
 	regions := []string{"north", "south", "east", "west"}
-	spec := &v1.ClusterSpec{Network: path.Name(), Region: regions[i%len(regions)], Authorities: []string{path.Name() + ".edge.example"}}
+	spec := &v1.ClusterSpec{Network: new(path.Name()), Region: regions[i%len(regions)], Authorities: []string{path.Name() + ".edge.example"}}
 	if c.HasTrustDomains {
 		spec.TrustDomain, spec.MeshCA = path.Name()+"."+domain, v1.CAFromHub
 	}

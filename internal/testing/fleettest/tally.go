@@ -67,6 +67,9 @@ func (t *Tally) checkSet(tb testing.TB, typ reflect.Type) {
 	tb.Helper()
 	for i := range typ.NumField() {
 		f := typ.Field(i)
+		if f.Tag.Get("json") == "-" { // only the store sets it
+			continue
+		}
 		if !t.proposed[typ.Name()+"."+f.Name] {
 			tb.Errorf("no random fleet ever sets %s.%s: add it to a table in fields.go", typ.Name(), f.Name)
 		} else if inner := structIn(f.Type); inner != nil {

@@ -52,11 +52,11 @@ func listenerChange(was, is *v1.ClusterSpec) string {
 	oldHost, oldPort := was.FailedCallsReceiver()
 	newHost, newPort := is.FailedCallsReceiver()
 	switch {
-	case !was.ReportFailedCalls && is.ReportFailedCalls:
+	case !was.ReportsFailedCalls() && is.ReportsFailedCalls():
 		return "reportFailedCalls is turned on"
-	case was.ReportFailedCalls && !is.ReportFailedCalls:
+	case was.ReportsFailedCalls() && !is.ReportsFailedCalls():
 		return "reportFailedCalls is turned off"
-	case is.ReportFailedCalls && (oldHost != newHost || oldPort != newPort):
+	case is.ReportsFailedCalls() && (oldHost != newHost || oldPort != newPort):
 		return "the address for reports of failed calls changes"
 	}
 	return ""

@@ -57,7 +57,7 @@ func TestClusterDrains(t *testing.T) {
 	store := fleettest.Fleet(t, 2)
 	put := func(i int, reports bool, edit func(*v1.ClusterSpec)) intent.Op {
 		spec := fleettest.ClusterSpec(i)
-		spec.ReportFailedCalls = reports
+		spec.ReportFailedCalls = new(reports)
 		edit(spec)
 		return fleettest.PutOp(t, fleettest.ClusterPath(i), spec)
 	}

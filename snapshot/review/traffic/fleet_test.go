@@ -205,7 +205,7 @@ func copiesOf(t *testing.T, roll fleettest.Dice, original *intent.Object, n int)
 	for i := range n {
 		name, spec := fmt.Sprint(original.Path.Name(), "-", i), fleettest.CopySpec(original.Path, original.ClusterSpec())
 		half := fmt.Sprint(i / minClassSize)
-		spec.Network, spec.Authorities = name, nil
+		spec.Network, spec.Authorities = &name, nil
 		spec.Zone = []string{spec.Zone, name, "half" + half}[zones]
 		spec.TrustDomain = []string{spec.TrustDomain, name + ".example", "half" + half + ".example"}[domains]
 		if isDivided && half == "1" {

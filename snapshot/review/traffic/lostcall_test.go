@@ -132,7 +132,7 @@ func TestLostCalls(t *testing.T) {
 func TestConsentToLostCalls(t *testing.T) {
 	service, record := fleettest.ServicePath(0, 0), fleettest.ClusterPath(0)
 	scope := fleettest.PutOp(t, service, edited(fleettest.ServiceSpec(0), func(s *v1.ServiceSpec) { s.Scope = v1.ScopeCluster }))
-	noGateway := fleettest.PutOp(t, record, &v1.ClusterSpec{Network: "net-0"})
+	noGateway := fleettest.PutOp(t, record, &v1.ClusterSpec{Network: new("net-0")})
 	for name, test := range map[string]struct {
 		write     intent.Op
 		consented intent.Path

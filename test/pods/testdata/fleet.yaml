@@ -3,8 +3,6 @@ apiVersion: meshwright.io/v1
 kind: Cluster
 metadata: { name: shop-1, labels: { tier: shop } }
 spec:
-  reportFailedCalls: true
-  network: shop-1
   region: eu-north
   zone: eu-north-1
   gateways: [{ name: eastwestgateway, role: eastwest, addresses: [192.0.2.10] }]
@@ -13,8 +11,6 @@ apiVersion: meshwright.io/v1
 kind: Cluster
 metadata: { name: shop-2, labels: { tier: shop } }
 spec:
-  reportFailedCalls: true
-  network: shop-2
   region: eu-north
   zone: eu-north-2
   gateways: [{ name: eastwestgateway, role: eastwest, addresses: [198.51.100.10] }]

@@ -44,6 +44,17 @@ if [ -n "$own_istiod" ]; then
 else
   other_istio=$(kubectl get deployments,mutatingwebhookconfigurations --all-namespaces --selector 'app in (istiod,sidecar-injector)' --output name)
 fi
+if [ -z "$own_istiod" ] && [ -n "$other_istio" ]; then
+  cat >&2 <<'EOF'
+Nothing was changed: this cluster already runs Istio, but its record has received these values for a new installation:
+  network: "depot"
+  reportFailedCalls: true
+State the values that your Istio uses in the Cluster document, apply it, and generate this script again. Istio's
+defaults are network: "", trustDomain: cluster.local and reportFailedCalls: false. To keep the values above, only
+generate the script again. For other clusters that run Istio, use "meshwright cluster add --existing-istio".
+EOF
+  exit 1
+fi
 
 # Running pods keep their identities, so changing istiod's trust domain breaks all their calls.
 if [ -n "$own_istiod" ] && [ -z "$other_istio" ]; then
@@ -95,7 +106,7 @@ if [ -n "$other_istio" ]; then
   echo "The agent is running. Istio is unchanged, because this script does not manage" $other_istio >&2
   echo "If that Istio has not joined the fleet yet, continue with docs/tasks/join-running-istio.md." >&2
   echo "Warning: the cluster record sets reportFailedCalls, so all open TCP connections close when that Istio first connects to the agent." >&2
-  echo "To keep the connections, remove the field from the record before you continue." >&2
+  echo "To keep the connections, set the field to false before you continue." >&2
   exit
 fi
 
@@ -103,7 +114,7 @@ release=$(helm show chart "$charts/base" | sed -n 's/^appVersion: *//p')
 case $release in
   1.30.*) ;;
   1.31.*) ;;
-  *) echo "Warning: reportFailedCalls is not tested with Istio $release. If proxies don't become ready, remove the field from the cluster record." >&2 ;;
+  *) echo "Warning: reportFailedCalls is not tested with Istio $release. If proxies don't become ready, set the field to false in the cluster record." >&2 ;;
 esac
 
 # install_daemon NAME SELECTOR installs a chart with a DaemonSet, unless another installation already runs that DaemonSet.

@@ -103,7 +103,7 @@ if [ -n "$other_istio" ]; then
   echo "The agent is running. Istio is unchanged, because this script does not manage" $other_istio >&2
   echo "If that Istio has not joined the fleet yet, continue with docs/tasks/join-running-istio.md." >&2
   echo "Warning: the cluster record sets reportFailedCalls, so all open TCP connections close when that Istio first connects to the agent." >&2
-  echo "To keep the connections, remove the field from the record before you continue." >&2
+  echo "To keep the connections, set the field to false before you continue." >&2
   exit
 fi
 
@@ -111,7 +111,7 @@ release=$(helm show chart "$charts/base" | sed -n 's/^appVersion: *//p')
 case $release in
   1.30.*) ;;
   1.31.*) ;;
-  *) echo "Warning: reportFailedCalls is not tested with Istio $release. If proxies don't become ready, remove the field from the cluster record." >&2 ;;
+  *) echo "Warning: reportFailedCalls is not tested with Istio $release. If proxies don't become ready, set the field to false in the cluster record." >&2 ;;
 esac
 
 # install_daemon NAME SELECTOR installs a chart with a DaemonSet, unless another installation already runs that DaemonSet.

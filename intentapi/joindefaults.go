@@ -1,0 +1,76 @@
+package intentapi
+
+import (
+	"cmp"
+	"fmt"
+
+	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
+	"github.com/meshwright/meshwright/internal/rules"
+	"github.com/meshwright/meshwright/internal/state"
+)
+
+// The right network, trust domain and reportFailedCalls depend on whether the join script installs Istio. A record may
+// therefore omit them until its first script is issued. See docs/design/documents.md.
+
+// joinDefaults returns the values for the fields that a joining cluster's record omits.
+func joinDefaults(st *state.State, record *intent.Object, hasIstio bool) *v1.ClusterSpec {
+	spec := record.ClusterSpec()
+	defaults := &v1.ClusterSpec{Network: new(""), TrustDomain: intent.IstioTrustDomain, ReportFailedCalls: new(false)}
+	if !hasIstio {
+		defaults.Network = new(record.Path.Name())
+	}
+
+	// The pods of a deleted cluster may still be running, and turning on the reports would close their connections.
+	if previous, isReadded := rules.PreviousIdentity(st, record.Path); isReadded && st.Get(record.Path) == nil {
+		defaults.TrustDomain, defaults.MeshCA = previous.TrustDomain, previous.MeshCA
+		defaults.Network = cmp.Or(previous.Network, defaults.Network)
+		return defaults
+	}
+
+	if !hasIstio || spec.MeshCA == v1.CAFromHub {
+		defaults.TrustDomain, defaults.MeshCA = rules.NewTrustDomain(st, record.Path), rules.DefaultMeshCA(st, spec)
+	}
+	defaults.ReportFailedCalls = new(!hasIstio && spec.CanReportFailedCalls())
+	return defaults
+}
+
+// completeRecord returns the record with which a cluster joins, and the operations that store it, if any. record is
+// either new, or the stored record. It never changes the record of a cluster that may be running.
+func completeRecord(st *state.State, record *intent.Object, defaults *v1.ClusterSpec) (*intent.Object, []intent.Op, error) {
+	completed := rules.WithClusterDefaults(st, record.Path, &intent.Object{Metadata: record.Metadata, Spec: record.ClusterSpec().WithOmittedFrom(defaults)})
+	isNew := st.Get(record.Path) == nil
+	switch {
+	case isNew:
+	case mayBeRunning(st, record) || intent.IsSameEncoded(completed.Spec, record.Spec):
+		return record, nil, nil
+	case len(st.RolloutsAt(record.Path)) > 0: // a write would deliver the rollout's version of the record to all clusters
+		return nil, nil, intent.Errorf(intent.Conflict, "a rollout is changing the record of cluster %s: try again after the rollout has ended", record.Path.ShortClusterName())
+	}
+	return completed, []intent.Op{{Method: intent.Put, Path: record.Path, Object: completed, IfNoneMatch: isNew}}, nil
+}
+
+// mayBeRunning reports whether the hub has served a stored cluster, or may have served it before a deletion.
+func mayBeRunning(st *state.State, record *intent.Object) bool {
+	tombstone, _ := st.Tombstone(record.Path)
+	isReadded := tombstone.Identity.ShutOutReason == "" && tombstone.Identity.TrustDomain == record.ClusterSpec().TrustDomain
+	isServed := st.HasAcknowledgments(record.Path) || st.HasJoinedAgent(record.Path) || st.Registration(record.Path) != nil
+	return isReadded || isServed || record.IsShutOut()
+}
+
+// describeDefaults returns the fields that completed has and that written omits, as lines of YAML.
+func describeDefaults(written, completed *v1.ClusterSpec) (lines []string) {
+	if written.Network == nil && completed.Network != nil {
+		lines = append(lines, fmt.Sprintf("network: %q", *completed.Network))
+	}
+	if written.OmitsTrustDomain() && !completed.OmitsTrustDomain() {
+		lines = append(lines, "trustDomain: "+completed.TrustDomain)
+	}
+	if written.MeshCA != completed.MeshCA {
+		lines = append(lines, "meshCA: "+string(completed.MeshCA))
+	}
+	if written.ReportFailedCalls == nil && completed.ReportFailedCalls != nil {
+		lines = append(lines, fmt.Sprint("reportFailedCalls: ", *completed.ReportFailedCalls))
+	}
+	return lines
+}

@@ -1,0 +1,93 @@
+package intentapi_test
+
+import "testing"
+
+// TestAddClusterWithUntestedIstio checks that the default for reportFailedCalls never makes a record invalid.
+func TestAddClusterWithUntestedIstio(t *testing.T) {
+	s := start(t)
+	for name, test := range map[string]struct {
+		version string
+		want    any
+	}{"old": {"1.29.6", nil}, "tested": {"1.31.0", true}} {
+		s.must(201, "POST", clustersPath+"/"+name+"/add", `{"cluster":{"metadata":{"name":"`+name+`"},"spec":{"istio":{"version":"`+test.version+`"}}}}`)
+		spec := s.must(200, "GET", clustersPath+"/"+name, "").member(t, "spec").(map[string]any)
+		diff(t, "reportFailedCalls with Istio "+test.version, test.want, spec["reportFailedCalls"])
+	}
+}
+
+// applyDepot applies the document of the cluster acme/depot.
+func (s *server) applyDepot(status int, query, spec string) reply {
+	s.t.Helper()
+	return s.must(status, "POST", "/v2/apply"+query, yamlDocument("Cluster", "name: acme/depot", spec), "Content-Type: application/yaml")
+}
+
+const (
+	depotPath = clustersPath + "/depot"
+	depotURL  = "/v2/documents/clusters/acme/depot"
+)
+
+func TestJoinDefaults(t *testing.T) {
+	all := []any{`network: "depot"`, "trustDomain: depot.mesh.internal", "reportFailedCalls: true"}
+	for name, test := range map[string]struct {
+		register func(*server)
+		want     any
+	}{
+		"a document": {func(s *server) { s.applyDepot(200, "", "") }, all},
+		"a patched document": {func(s *server) {
+			s.applyDepot(200, "", "")
+			s.must(200, "PATCH", depotURL, `{"spec":{"region":"north"}}`, mergePatchHeader)
+		}, all},
+		"a default that is stated later": {func(s *server) {
+			s.applyDepot(200, "", "")
+			s.applyDepot(200, "", "trustDomain: cluster.local")
+			s.applyDepot(200, "", "")
+		}, []any{all[0], all[2]}},
+		"a served cluster": {func(s *server) {
+			s.applyDepot(200, "", "")
+			s.reportFailedCalls("depot")
+		}, nil},
+		"EMCO's POST": {func(s *server) { s.must(201, "POST", clustersPath, `{"metadata":{"name":"depot"}}`) }, nil},
+		"EMCO's PUT":  {func(s *server) { s.must(201, "PUT", depotPath, `{}`) }, nil},
+		"emcoctl's file": {func(s *server) {
+			s.must(200, "POST", "/v2/apply", resourceAt(clustersPath, `{"metadata":{"name":"depot"}}`))
+		}, nil},
+		"an installer": {func(s *server) { s.must(201, "POST", depotPath+"/bundle", `{"metadata":{"name":"depot"}}`) }, nil},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := start(t)
+			test.register(s)
+			before := s.must(200, "GET", depotURL, "").body
+			diff(t, "the defaults", test.want, s.must(201, "POST", depotPath+"/add", "{}").member(t, "defaults"))
+			diff(t, "whether the record is unchanged", test.want == nil, before == s.must(200, "GET", depotURL, "").body)
+		})
+	}
+}
+
+func TestFilledValuesAreKept(t *testing.T) {
+	s := start(t)
+	checkSpec := func(what, want string) {
+		t.Helper()
+		diff(t, what, parse(t, want), s.must(200, "GET", depotURL, "").member(t, "spec"))
+	}
+	s.applyDepot(200, "?set=fleet", "")
+	s.must(201, "POST", depotPath+"/add", "{}")
+	diff(t, "the drifted documents", 0, len(s.applySet("fleet").Drifted))
+
+	s.applyDepot(200, "?set=fleet", "region: north")
+	checkSpec("after an edit", `{"network":"depot","region":"north","trustDomain":"depot.mesh.internal","reportFailedCalls":true}`)
+	diff(t, "an untested release", "spec.reportFailedCalls is tested only with Istio 1.30 to 1.31, and the proxies of Istio 1.29.6 might reject their configuration: set this field to false",
+		s.applyDepot(422, "?set=fleet", "istio: {version: 1.29.6}").violations(t))
+
+	s.must(200, "POST", "/v2/rollback/clusters/acme/depot", `{"to":"1"}`)
+	checkSpec("after a rollback", `{"network":"","trustDomain":"cluster.local","reportFailedCalls":false}`)
+	diff(t, "the drifted documents", 1, len(s.applySet("fleet").Drifted))
+}
+
+// TestSharedTokenCompletesRecord approves an agent for a cluster whose record has come from Git.
+func TestSharedTokenCompletesRecord(t *testing.T) {
+	s, agent := start(t), expectedAgent("depot", 1)
+	s.applyDepot(200, "", "")
+	s.requestApprovals(agent)
+	s.approve("?replace=true", agent)
+	diff(t, "the record", parse(t, `{"meshCA":"cluster","network":"depot","trustDomain":"depot.mesh.internal","reportFailedCalls":true}`), s.must(200, "GET", depotURL, "").member(t, "spec"))
+}
