@@ -13,6 +13,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent/field"
 	"github.com/meshwright/meshwright/api/problem"
 	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
 	"github.com/meshwright/meshwright/internal/state"
 )
@@ -50,7 +51,7 @@ func acceptTimeline(r *request) (*rest.Response, error) {
 		if err != nil {
 			return nil, err
 		}
-		answer.Revision, warnings = done.Revision, done.Warnings
+		answer.Revision, warnings = done.Revision, warning.Strings(done.Warnings)
 	}
 	answer.Clusters = r.State.NameClusters(&answer.ClusterGroups, clusters)
 	return &rest.Response{Status: http.StatusOK, Body: answer, Revision: answer.Revision, Warnings: warnings}, nil

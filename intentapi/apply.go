@@ -11,6 +11,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent/field"
 	"github.com/meshwright/meshwright/api/problem"
 	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/intentapi/documents"
 	"github.com/meshwright/meshwright/intentapi/emco"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
@@ -78,7 +79,7 @@ func applyDocuments(r *request) (*rest.Response, error) {
 	if _, err := change.Locate(err); err != nil {
 		return nil, err
 	}
-	done.Warnings = slices.Concat(skipWarnings(docs), done.Warnings, change.Warnings)
+	done.Warnings = slices.Concat(docs.SkipWarnings(), done.Warnings, change.Warnings)
 	return documentResponse(&done, change.existing...), nil
 }
 
@@ -167,7 +168,7 @@ func (r *request) deleteObjects(docs documents.Documents, options pipeline.Optio
 	if _, err := locateRejection(err, sources); err != nil {
 		return nil, err
 	}
-	done.Warnings = append(skipWarnings(docs), done.Warnings...)
+	done.Warnings = append(docs.SkipWarnings(), done.Warnings...)
 	return documentResponse(&done), nil
 }
 
@@ -202,13 +203,6 @@ func (r *request) readDocuments() (docs documents.Documents, options pipeline.Op
 	}
 	options, err = r.documentOptions(files)
 	return docs, options, err
-}
-
-func skipWarnings(docs documents.Documents) (warnings []string) {
-	for _, s := range docs.Skipped {
-		warnings = append(warnings, "skipped "+s.Violation().String())
-	}
-	return warnings
 }
 
 // readableIn returns a function that looks up an object in st, and returns nil unless the caller may read it.
@@ -270,7 +264,7 @@ func documentResponse(c *rest.Committed, existing ...intent.Path) *rest.Response
 	}
 	out := response.Transaction{Revision: c.Revision, Results: []response.OperationResult{}, Running: c.Running, Warnings: c.Warnings}
 	if c.Repeated {
-		out.Warnings = append(out.Warnings, "a request with this Idempotency-Key was already applied at revision "+c.Revision.String())
+		out.Warnings = append(out.Warnings, warning.New(warning.AlreadyApplied, "", "a request with this Idempotency-Key was already applied at revision "+c.Revision.String()))
 		return &rest.Response{Status: http.StatusOK, Body: out, Revision: c.Revision}
 	}
 

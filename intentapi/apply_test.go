@@ -104,7 +104,7 @@ func TestUnlistedChildrenAreDeleted(t *testing.T) {
 
 	s.must(201, "PUT", clientPath, `{"metadata":{"name":"web"},"spec":{"app":"web","appLabel":"app=web","namespaces":[],"cidrs":[]}}`)
 	first := (before + 1).String()
-	diff(t, "a repeated request", parse(t, `{"revision":`+first+`,"results":[],"warnings":["a request with this Idempotency-Key was already applied at revision `+first+`"]}`),
+	diff(t, "a repeated request", parse(t, `{"revision":`+first+`,"results":[],"warnings":[{"name":"AlreadyApplied","message":"a request with this Idempotency-Key was already applied at revision `+first+`"}]}`),
 		s.must(200, "POST", "/v2/apply?confirm=true", replace, "Idempotency-Key: k").decoded(t))
 	s.must(200, "GET", clientPath, "")
 	s.must(409, "POST", "/v2/apply?confirm=true", keep, "Idempotency-Key: k")

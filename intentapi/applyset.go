@@ -9,6 +9,7 @@ import (
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
+	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/intentapi/documents"
 	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/state"
@@ -30,7 +31,7 @@ func checkSetOwnership(st *state.State, written []*documents.Document, set strin
 
 // pruneSet returns entries that delete the objects in c's apply set that c does not describe. An object
 // is kept, with a warning, if it contains an object that is kept.
-func pruneSet(st *state.State, c *ChangeSet, canRead func(intent.Path) bool) (deletions []changeEntry, warnings []string) {
+func pruneSet(st *state.State, c *ChangeSet, canRead func(intent.Path) bool) (deletions []changeEntry, warnings []warning.Warning) {
 	isDescribed, isReplaced := map[intent.Path]bool{}, map[intent.Path]bool{}
 	for _, e := range c.entries {
 		isDescribed[e.Path], isReplaced[e.Path] = true, e.Object != nil && e.Object.Document != nil
@@ -64,7 +65,7 @@ func pruneSet(st *state.State, c *ChangeSet, canRead func(intent.Path) bool) (de
 			deletions = append(deletions, newDeletion(&documents.Document{Path: p}, false))
 			continue
 		case isCandidate[p]:
-			warnings = append(warnings, fmt.Sprintf("%s was not pruned, because it still contains %s", document.Name(p), document.Name(keptFor[p])))
+			warnings = append(warnings, warning.New(warning.NotPruned, p, fmt.Sprintf("%s was not pruned, because it still contains %s", document.Name(p), document.Name(keptFor[p]))))
 		}
 		for above := p.Parent(); above != ""; above = above.Parent() {
 			keptFor[above] = cmp.Or(keptFor[above], p.Document())
@@ -95,10 +96,10 @@ func (r *request) describeSetApply(st *state.State, name string, ops []intent.Op
 }
 
 // warnOfEscaped warns of the documents that an apply would have pruned, had they not left the apply set by other means.
-func warnOfEscaped(st *state.State, command rules.Command) (warnings []string) {
+func warnOfEscaped(st *state.State, command rules.Command) (warnings []warning.Warning) {
 	for _, p := range command.Set.Settled {
 		if o := st.Get(p); o != nil && o.ApplySet() == "" && !slices.ContainsFunc(command.Ops, func(op intent.Op) bool { return op.Path == p }) {
-			warnings = append(warnings, document.Name(p)+" was not pruned, because it was last applied without the apply set: delete it if it is no longer needed")
+			warnings = append(warnings, warning.New(warning.NotPruned, p, document.Name(p)+" was not pruned, because it was last applied without the apply set: delete it if it is no longer needed"))
 		}
 	}
 	return warnings

@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/intentapi"
 	"github.com/meshwright/meshwright/raftstore"
 )
@@ -66,7 +67,7 @@ func TestRestore(t *testing.T) {
 	changed := s.content()
 
 	want := `{"revision":11,"backup":{"store":"` + id + `","revision":7},"created":2,"replaced":1,"deleted":0,` +
-		`"warnings":["the restore keeps the clusters that were registered after the backup: acme/new"]}`
+		`"warnings":[{"name":"RestoreKeepsClusters","message":"the restore keeps the clusters that were registered after the backup: acme/new"}]}`
 	undone := []string{
 		"accesspoint shop/production/basket/web/read would be recreated",
 		"client shop/production/basket/web would be recreated",
@@ -98,18 +99,18 @@ func TestRestore(t *testing.T) {
 
 	again := s.must(200, "POST", s.restorePath()+"&confirm=true", backup)
 	diff(t, "once more", parse(t, `{"revision":11,"backup":{"store":"`+id+`","revision":7},"created":0,"replaced":0,"deleted":0,`+
-		`"warnings":["the restore keeps the clusters that were registered after the backup: acme/new"]}`), again.decoded(t))
+		`"warnings":[{"name":"RestoreKeepsClusters","message":"the restore keeps the clusters that were registered after the backup: acme/new"}]}`), again.decoded(t))
 	s.must(204, "DELETE", clustersPath+"/new", "")
 	diff(t, "after a restore", content, s.content())
 
 	empty := start(t)
 	r = empty.must(200, "POST", empty.restorePath()+"&confirm=true", backup)
-	diff(t, "into another store", parse(t, `{"revision":1000000008,"backup":{"store":"`+id+`","revision":7},"created":7,"replaced":0,"deleted":0,"warnings":`+encode(t, []string{
-		"the backup's last write was at " + lastWrite + ", and later decisions are lost: quarantines, retirements, revoked agents and tokens, removed role bindings, removed clients, and CA rotations. " +
-			"Repeat them now, starting with the quarantines: until then, a stolen cluster can connect and obtain a mesh CA",
-		"a cluster whose trust domain changed after the backup has its earlier trust domain again, and other clusters will refuse its calls: " +
-			"repeat that change, for example by quarantining the cluster and releasing it with --new-trust-domain",
-		"an agent that received changes after the backup was taken keeps those changes and pauses updates, until you write the changes again or run `meshwright cluster accept`",
+	diff(t, "into another store", parse(t, `{"revision":1000000008,"backup":{"store":"`+id+`","revision":7},"created":7,"replaced":0,"deleted":0,"warnings":`+encode(t, []warning.Warning{
+		warning.New(warning.RestoreLosesWrites, "", "the backup's last write was at "+lastWrite+", and later decisions are lost: quarantines, retirements, revoked agents and tokens, removed role bindings, removed clients, and CA rotations. "+
+			"Repeat them now, starting with the quarantines: until then, a stolen cluster can connect and obtain a mesh CA"),
+		warning.New(warning.TrustDomainChanged, "", "a cluster whose trust domain changed after the backup has its earlier trust domain again, and other clusters will refuse its calls: "+
+			"repeat that change, for example by quarantining the cluster and releasing it with --new-trust-domain"),
+		warning.New(warning.UpdatesPaused, "", "an agent that received changes after the backup was taken keeps those changes and pauses updates, until you write the changes again or run `meshwright cluster accept`"),
 	})+"}"), r.decoded(t))
 	diff(t, "another store's objects", content, empty.content())
 }
@@ -128,7 +129,7 @@ func TestTrustDomainWarnings(t *testing.T) {
 	diff(t, "a restore without confirmation", []string{"cluster acme/shop would be reverted, and its trust domain would change from two.example to one.example"},
 		s.do("POST", s.restorePath(), backup).losses(t))
 	diff(t, "the restore", []any{"the restore changes the trust domain of acme/shop, so other clusters refuse pods that were started with the newer trust domain: if there are any, set trustDomain in the cluster record again"},
-		s.must(200, "POST", s.restorePath()+"&confirm=true", backup).member(t, "warnings"))
+		s.must(200, "POST", s.restorePath()+"&confirm=true", backup).warnings(t))
 
 	s.must(204, "DELETE", shop, "")
 	diff(t, "a reverted deletion", []any{"cluster acme/shop: the cluster regains trust domain one.example, so its previous mesh CA is admitted again: " +

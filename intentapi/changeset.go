@@ -10,6 +10,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/field"
 	"github.com/meshwright/meshwright/api/problem"
+	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/intentapi/documents"
 	"github.com/meshwright/meshwright/intentapi/emco"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
@@ -26,7 +27,7 @@ type ChangeSet struct {
 	// Each call of Operations sets these fields.
 	written  []*documents.Document // the source of each operation
 	existing []intent.Path         // objects that are to be created only if absent, and already exist
-	Warnings []string
+	Warnings []warning.Warning
 }
 
 // A changeEntry is a valid write, and the document that it comes from.

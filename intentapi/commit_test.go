@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/intentapi"
 	"github.com/meshwright/meshwright/raftstore"
 )
@@ -65,8 +66,24 @@ func TestStoreErrors(t *testing.T) {
 	}
 }
 
-// warnings returns the response's warnings, or nil if there are none.
-func (r reply) warnings(t testing.TB) any { return r.member(t, "warnings") }
+// warnings returns the texts of the response's warnings, or nil if there are none.
+func (r reply) warnings(t testing.TB) any {
+	list, ok := r.member(t, "warnings").([]any)
+	if !ok {
+		return nil
+	}
+	for i, w := range list {
+		if _, isText := w.(string); !isText { // EMCO's paths return only the text
+			list[i] = r.namedWarnings(t)[i].String()
+		}
+	}
+	return list
+}
+
+func (r reply) namedWarnings(t testing.TB) (warnings []warning.Warning) {
+	parseInto(t, encode(t, r.member(t, "warnings")), &warnings)
+	return warnings
+}
 
 // TestWarnings checks that every kind of write returns warnings, and that the status includes them until the
 // cause is removed.
@@ -80,14 +97,14 @@ func TestWarnings(t *testing.T) {
 	said := []any{"access point web/read: " + text}
 	open := strings.Replace(serviceBody, `"port"`, `"authorization":"open","port"`, 1)
 	diff(t, "dry run", any(said), s.must(200, "PUT", servicePath+"?dryRun=true", open).warnings(t))
-	diff(t, "replaced", any(said), s.must(200, "PUT", servicePath+"?confirm=true", open, "Idempotency-Key: one").warnings(t))
-	diff(t, "sent again", any(said), s.must(200, "PUT", servicePath, open, "Idempotency-Key: one").warnings(t))
+	diff(t, "replaced", any(said), s.must(200, "PUT", servicePath+"?confirm=true", open, "Idempotency-Key: one").member(t, "warnings"))
+	diff(t, "sent again", any(said), s.must(200, "PUT", servicePath, open, "Idempotency-Key: one").member(t, "warnings"))
 	diff(t, "unchanged", any(said), s.must(200, "PUT", servicePath, open).warnings(t))
 	diff(t, "dry run of the stored object", any(said), s.must(200, "PUT", servicePath+"?dryRun=true", open).warnings(t))
-	diff(t, "transaction", any(said), s.must(200, "POST", "/v2/transactions", tx(op("PUT", servicePath, `,"body":`+open))).warnings(t))
-	want := []any{map[string]any{"intent": accessKey, "message": text}}
+	diff(t, "transaction", any(said), s.must(200, "POST", "/v2/transactions", tx(op("PUT", servicePath, `,"body":`+open))).member(t, "warnings"))
+	want := []any{map[string]any{"name": "RuleIgnored", "object": "accesspoint/shop/production/basket/web/read", "subject": "accesspoint shop/production/basket/web/read", "message": text}}
 	for _, path := range []string{servicePath, accessPath, groupPath, edge1} {
-		diff(t, "status of "+path, any(want), s.must(200, "GET", namedURL("status", path), "").warnings(t))
+		diff(t, "status of "+path, any(want), s.must(200, "GET", namedURL("status", path), "").member(t, "warnings"))
 	}
 
 	mended := s.must(200, "PUT", servicePath, serviceBody)
@@ -131,6 +148,7 @@ func TestEachWarning(t *testing.T) {
 		collection, body string
 		intent, message  string    // the expected warning
 		other            [2]string // the intent and message of a second warning, if any
+		names            []warning.Name
 	}{
 		{
 			name:       "a service with no placement",
@@ -138,6 +156,7 @@ func TestEachWarning(t *testing.T) {
 			body:       `{"metadata":{"name":"lone"},"spec":{"app":"lone","peers":"deny","appLabel":"app=lone","serviceName":"lone","port":80,"protocol":"HTTP"}}`,
 			intent:     servicesPath + "/lone",
 			message:    "the service does not run on any cluster: add app lone to its group's placements",
+			names:      []warning.Name{warning.AppNotPlaced},
 		},
 		{
 			name:       "a client of a service with no placement",
@@ -146,6 +165,7 @@ func TestEachWarning(t *testing.T) {
 			body:       `{"metadata":{"name":"web"},"spec":{"app":"web","appLabel":"app=web","namespaces":[],"cidrs":[]}}`,
 			intent:     servicesPath + "/lone",
 			message:    "the service does not run on any cluster: add app lone to its group's placements",
+			names:      []warning.Name{warning.AppNotPlaced},
 		},
 		{
 			name: "ALLOW on a TCP service with HTTP fields",
@@ -157,6 +177,7 @@ func TestEachWarning(t *testing.T) {
 			body:       `{"metadata":{"name":"read"},"spec":{"action":"ALLOW","url":["/rows/*"],"access":["GET"]}}`,
 			intent:     tcpPath + "/clients/web/access-points/read",
 			message:    "this rule allows nothing, because a TCP or TLS service has no methods or paths: set the service's protocol to HTTP if it uses HTTP, specify ports, or remove the limits on methods and paths",
+			names:      []warning.Name{warning.AllowRuleEmpty},
 		},
 		{
 			name:       "ALLOW on a TCP port with HTTP fields",
@@ -165,6 +186,7 @@ func TestEachWarning(t *testing.T) {
 			body:       `{"metadata":{"name":"read"},"spec":{"action":"ALLOW","url":["/rows/*"],"access":["GET"],"ports":[5432]}}`,
 			intent:     tcpPath + "/clients/web/access-points/read",
 			message:    "methods and paths have no effect on TCP and TLS ports, so every call is allowed on ports 5432",
+			names:      []warning.Name{warning.AllowRuleWidened},
 		},
 		{
 			name:       "a route that shadows another",
@@ -174,6 +196,7 @@ func TestEachWarning(t *testing.T) {
 			intent:     servicePath + "/routing-rules/narrow",
 			other:      [2]string{servicePath + "/routing-rules/wide", "route narrow is unreachable, because this route comes first and matches all of its calls"},
 			message:    "this route is unreachable: route wide comes first and matches all of the same calls. Raise this route's priority, or make the other route more specific",
+			names:      []warning.Name{warning.RouteUnreachable, warning.RouteShadowsOther},
 		},
 	} {
 		t.Run(test.name, func(t *testing.T) {
@@ -198,9 +221,9 @@ func TestEachWarning(t *testing.T) {
 			diff(t, "POST", any(said), s.must(201, "POST", test.collection, test.body).warnings(t))
 			s.must(204, "DELETE", path, "")
 			diff(t, "PUT", any(said), s.must(201, "PUT", path, test.body).warnings(t))
-			for _, w := range warnings {
-				want := any([]any{map[string]any{"intent": string(keyOf(w[0])), "message": w[1]}})
-				diff(t, "status of "+w[0], want, s.must(200, "GET", namedURL("status", w[0]), "").warnings(t))
+			for i, w := range warnings {
+				want := []warning.Warning{warning.About(test.names[i], keyOf(w[0]), w[1])}
+				diff(t, "status of "+w[0], want, s.must(200, "GET", namedURL("status", w[0]), "").namedWarnings(t))
 			}
 		})
 	}

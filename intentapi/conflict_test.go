@@ -11,6 +11,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/problem"
 	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/intentapi"
 	"github.com/meshwright/meshwright/raftstore"
 )
@@ -196,9 +197,9 @@ func TestDeleteNamedCluster(t *testing.T) {
 	n.root.must(204, "DELETE", mall, "")
 	var status response.IntentStatus
 	parseInto(t, n.games.must(200, "GET", namedURL("status", group), "").body, &status)
-	diff(t, "the first warning", response.IntentProblem{
-		Intent: keyOf(group), Message: "cluster acme/mall does not exist: remove the reference, or it will apply to any new cluster with that name",
-	}, status.Warnings[0])
+	diff(t, "the first warning", warning.About(warning.ClusterNotFound, keyOf(group),
+		"cluster acme/mall does not exist: remove the reference, or it will apply to any new cluster with that name",
+	), status.Warnings[0])
 
 	// Existing intents may keep referring to the cluster, but no new references are allowed.
 	n.games.put(200, group, "?dryRun=true", placements+`,"sidecarScope":true`)

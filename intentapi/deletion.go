@@ -8,6 +8,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/problem"
 	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/clusters/delivery"
 	"github.com/meshwright/meshwright/internal/state"
 )
@@ -40,7 +41,7 @@ func (r *request) deletionStatus(p intent.Path, marksOffline bool) (*response.In
 		out.Message = fmt.Sprintf("deleted at revision %s, but still in effect on these clusters", last.Revision)
 	}
 	if gone := delivery.DeletedClusters(r.State, p, last.Revision); len(gone) > 0 {
-		out.Warnings = append(out.Warnings, response.IntentProblem{Intent: p, Message: "the deleted intent may remain in effect on " + nameSome(gone) + ", because a deleted cluster keeps its configuration"})
+		out.Warnings = append(out.Warnings, warning.About(warning.DeletionNotDelivered, p, "the deleted intent may remain in effect on "+nameSome(gone)+", because a deleted cluster keeps its configuration"))
 	}
 	return out, nil
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/clusters"
 	"github.com/meshwright/meshwright/internal/rules"
 )
@@ -107,7 +108,7 @@ func TestDeletionStatus(t *testing.T) {
 			s.must(200, "PUT", edge1, `{"metadata":{"name":"edge-1"},"spec":{"network":"n9","gateways":[{"name":"eastwestgateway","role":"eastwest","addresses":["192.0.2.9"]}]}}`)
 			got := s.intentStatus(test.asked)
 			diff(t, "when they have confirmed it, left and fallen behind again", response.IntentStatus{
-				Path: keyOf(test.asked), Revision: deletedAt + 1, Clusters: []response.IntentDelivery{}, Warnings: []response.IntentProblem{},
+				Path: keyOf(test.asked), Revision: deletedAt + 1, Clusters: []response.IntentDelivery{}, Warnings: []warning.Warning{},
 				Deleted: &response.Deletion{Revision: deletedAt, At: got.Deleted.At},
 				Message: fmt.Sprintf("deleted at revision %s, and no longer in effect on any registered cluster", deletedAt),
 			}, got)
@@ -141,7 +142,7 @@ func TestIntentLeavesClusters(t *testing.T) {
 	diff(t, "when most have returned", map[string]string{"acme/shop-1": "Disconnected"}, s.states(servicePath))
 
 	s.must(204, "DELETE", clustersPath+"/edge-1", "")
-	diff(t, "a deleted cluster", []response.IntentProblem{{Intent: serviceKey, Message: "the deleted intent may remain in effect on acme/edge-1, because a deleted cluster keeps its configuration"}}, s.intentStatus(servicePath).Warnings)
+	diff(t, "a deleted cluster", []warning.Warning{warning.About(warning.DeletionNotDelivered, serviceKey, "the deleted intent may remain in effect on acme/edge-1, because a deleted cluster keeps its configuration")}, s.intentStatus(servicePath).Warnings)
 }
 
 // TestUnknownDeletion checks that nothing is reported as deleted on all clusters without evidence.

@@ -183,7 +183,7 @@ func TestWriteWarnsOfFacts(t *testing.T) {
 	s, issuer := startWithAccess(t)
 	s.reportFacts("edge-1", healthyFacts)
 	warnings := func(caller string, ops ...string) []string {
-		var done response.Transaction
+		var done struct{ Warnings []string }
 		parseInto(t, s.withToken(issuer.Token(caller)).must(200, "POST", "/v2/transactions?confirm=true", tx(ops...)).body, &done)
 		return slices.DeleteFunc(append([]string{}, done.Warnings...), func(w string) bool { return !strings.Contains(w, " reports: ") })
 	}

@@ -4,6 +4,7 @@ import (
 	"net/http"
 
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
 	"github.com/meshwright/meshwright/snapshot/diff"
 )
@@ -34,7 +35,7 @@ func getDiff(r *request) (*rest.Response, error) {
 		return (cluster == "" || c == cluster) && r.CanSee(c, intents...)
 	})
 	if err == nil && cluster == "" && r.State.Len(intent.KindGeneratorResult) > 0 {
-		out.Warnings = append(out.Warnings, "objects from external generators are not compared, because they have no history")
+		out.Warnings = append(out.Warnings, warning.New(warning.GeneratorsNotCompared, "", "objects from external generators are not compared, because they have no history"))
 	}
 	return &rest.Response{Status: http.StatusOK, Body: out}, err
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/problem"
 	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
 	"github.com/meshwright/meshwright/intentapi/secrets"
 	"github.com/meshwright/meshwright/internal/manifest"
@@ -74,7 +75,7 @@ func listDocuments(r *request) (*rest.Response, error) {
 		}
 		last = o.Path
 		if o.Spec == nil {
-			list.Warnings = append(list.Warnings, describeUngranted(o.Path))
+			list.Warnings = append(list.Warnings, warning.New(warning.GrantsMissing, o.Path, describeUngranted(o.Path)))
 			continue
 		}
 		doc, err := encodeDocument(o)

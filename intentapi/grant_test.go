@@ -240,7 +240,7 @@ func TestClientOfAnotherProjectNeedsConsent(t *testing.T) {
 		{"a host of that project", bankLedger, ledgerSpec + `,"globalName":"api.shop.example"`, "/spec/globalName " + needs("host", "api.shop.example", "hostSuffixes")},
 	})
 	diff(t, "warnings", []any{"project shop: " + objectName(client) + " refers to one of the project's groups without consent, but remains in effect until it is changed or deleted"},
-		root.putSpec(200, "/v2/projects/shop", `"clusters":["*"],"namespaces":["shop"]`).member(t, "warnings"))
+		root.putSpec(200, "/v2/projects/shop", `"clusters":["*"],"namespaces":["shop"]`).warnings(t))
 }
 
 // TestGrantsHoldAtEachDoor tries to exceed the grants through every endpoint that a tenant can write to.
@@ -289,7 +289,7 @@ func TestNarrowedProject(t *testing.T) {
 	root.putSpec(200, bankProject, bankGrants+`,"clientProjects":["shop"]`)
 	missing := needs("host", "api.bank.example", "hostSuffixes")
 	diff(t, "warnings", []any{"project bank: " + objectName(bankLedger) + " exceeds the grants, but remains in effect until it is changed or deleted: /spec/globalName " + missing},
-		root.putSpec(200, bankProject, `"clusters":["*"],"namespaces":["bank"]`).member(t, "warnings"))
+		root.putSpec(200, bankProject, `"clusters":["*"],"namespaces":["bank"]`).warnings(t))
 
 	diff(t, "more of it", " "+objectName(bankLedger)+"#/spec/globalName: "+missing, tenant.putSpec(403, client+"2", tellerSpec+`,"namespaces":[]`).violations(t))
 	tenant.putSpec(200, bankLedger, named)                       // changes nothing
@@ -365,7 +365,7 @@ func TestOverlappingGrantsWarn(t *testing.T) {
 		"project games: shares namespace bank, hosts in bank.example, hosts in eu.bank.example, ingress port 5432, Secret bank-tls with project bank, so the editors of either project can disrupt the other",
 		"project games: shares hosts in shop.mesh.internal with project shop, so the editors of either project can disrupt the other",
 	}, root.putSpec(201, "/v2/projects/games", `"clusters":["*"],"namespaces":["bank","istio-system"],"hostSuffixes":["eu.bank.example"],
-		"externalHosts":["shop.mesh.internal"],"ingressPorts":[5432],"credentialNames":["bank-tls"]`).member(t, "warnings"))
+		"externalHosts":["shop.mesh.internal"],"ingressPorts":[5432],"credentialNames":["bank-tls"]`).warnings(t))
 }
 
 // TestEditorCreatesEMCOProject checks that an orchestrator with the editor role can create and delete projects

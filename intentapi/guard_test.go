@@ -9,7 +9,6 @@ import (
 
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/problem"
-	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/clusters/controllers/rollout"
 	"github.com/meshwright/meshwright/intentapi"
 	"github.com/meshwright/meshwright/internal/testing/background"
@@ -139,7 +138,7 @@ func TestExemptWrites(t *testing.T) {
 	s.must(200, "PUT", groupPath, groupSelecting(`"shop":""`))
 	diff(t, "EMCO's label", []string{`299 - "` + shopEmpty + `"`, `299 - "` + basketOpen + `"`, `299 - "` + webCut + `"`}, lastOf(s.must(204, "DELETE", shopPath+"/labels/shop", "").header.Values("Warning"), 3))
 	s.must(201, "POST", shopPath+"/labels", `{"clusterLabel":"shop"}`)
-	var done response.Transaction
+	var done struct{ Warnings []string }
 	parseInto(t, s.must(200, "POST", "/v2/transactions", `{"operations":[{"method":"DELETE","path":"`+servicePath+`","cascade":true}]}`).body, &done)
 	diff(t, "a transaction of deletions", []string{basketOpen}, lastOf(done.Warnings, 1))
 }

@@ -191,7 +191,7 @@ func TestCommitsDuringRollout(t *testing.T) {
 	diff(t, "the revision", revision, r.currentRevision())
 
 	r.service("stock", "clients: [till], "+slowRoute)
-	diff(t, "a revocation", []any{"this change takes effect on all clusters at once, because it only revokes access"}, r.commit(200).member(t, "warnings"))
+	diff(t, "a revocation", []any{"this change takes effect on all clusters at once, because it only revokes access"}, r.commit(200).warnings(t))
 	r.expect(stockCalls, "timeout: 9s", "")
 
 	r.service("stock", "clients: [till, web], "+slowRoute)
@@ -584,7 +584,7 @@ func TestRevocationBeforeEnforcement(t *testing.T) {
 	r.service("stock", "clients: [till, kiosk]")
 	rollout := r.startRollout()
 	diff(t, "the warnings", []any{"anyone can still call service retail/prod/stock on the clusters for which rollout " + path.Base(rollout) + " holds a version that does not enforce its clients"},
-		r.must(200, "DELETE", "/v2/documents/client/retail/prod/stock/kiosk", "").member(t, "warnings"))
+		r.must(200, "DELETE", "/v2/documents/client/retail/prod/stock/kiosk", "").warnings(t))
 }
 
 // TestHeldClientIsNotDeletedYet checks that nothing reports a removal that has not reached all clusters.
@@ -592,7 +592,7 @@ func TestHeldClientIsNotDeletedYet(t *testing.T) {
 	r := newRepository(t)
 	r.service("stock", "clients: [till], "+slowRoute)
 	started := r.commit(202)
-	diff(t, "the warnings", []any{"this change revokes access in waves, because it also contains other changes; to remove a client from all clusters at once, run `meshwright delete client`"}, started.member(t, "warnings"))
+	diff(t, "the warnings", []any{"this change revokes access in waves, because it also contains other changes; to remove a client from all clusters at once, run `meshwright delete client`"}, started.warnings(t))
 	r.expectUndelivered("client/retail/prod/stock/kiosk")
 	r.expectUndelivered("route/retail/prod/stock/slow")
 	r.must(200, "DELETE", "/v2/documents/client/kiosk", "")
@@ -672,7 +672,7 @@ func TestAbortNamesRestoredAccess(t *testing.T) {
 	r := newRepository(t)
 	r.service("stock", "clients: [till, web], "+slowRoute)
 	diff(t, "the warnings", []any{"the abort restores the access of client retail/prod/stock/kiosk, which the rollout had revoked; to revoke it again, commit that revocation on its own"},
-		r.must(200, "POST", r.startRollout()+"/abort", "").member(t, "warnings"))
+		r.must(200, "POST", r.startRollout()+"/abort", "").warnings(t))
 }
 
 // TestRetirementWithDirectIstiod retires a cluster that has no agent while its istiod is connected.

@@ -6,6 +6,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/clusters/delivery"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
 )
@@ -98,5 +99,5 @@ func (r *request) decide(decision func(intent.Path) ([]intent.Op, error)) (*rest
 	if err != nil {
 		return nil, err
 	}
-	return &rest.Response{Status: http.StatusNoContent, Warnings: done.Warnings, Revision: done.Revision}, nil
+	return &rest.Response{Status: http.StatusNoContent, Warnings: warning.Strings(done.Warnings), Revision: done.Revision}, nil
 }

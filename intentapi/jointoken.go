@@ -11,6 +11,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent/field"
 	"github.com/meshwright/meshwright/api/response"
 	v1 "github.com/meshwright/meshwright/api/v1"
+	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/intentapi/charts"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
 	"github.com/meshwright/meshwright/intentapi/pipeline"
@@ -102,8 +103,8 @@ func addCluster(r *request) (*rest.Response, error) {
 		script, err := charts.Script(stored, r.invitation(answer, spec.MeshCA))
 		answer.Script = script
 		if spec.MeshCA == "" && !spec.DataPlane.HasZtunnel() {
-			answer.Warnings = append(answer.Warnings, "the hub does not issue this cluster's mesh CA, so calls between clusters work only if you provide a CA that is signed by a common root. "+
-				"To let the hub issue it, run `meshwright ca init` if you haven't, set `meshCA: hub` in the cluster's record, and run this command again")
+			answer.Warnings = append(answer.Warnings, warning.New(warning.MeshCANotIssued, intent.ParseClusterName(answer.Cluster), "the hub does not issue this cluster's mesh CA, so calls between clusters work only if you provide a CA that is signed by a common root. "+
+				"To let the hub issue it, run `meshwright ca init` if you haven't, set `meshCA: hub` in the cluster's record, and run this command again"))
 		}
 		return answer, ops, err
 	})
@@ -208,7 +209,7 @@ func (r *request) newJoinToken(ca *access.CA, cluster intent.Path, expiresAt tim
 	agent.JoinTokens = append(agent.JoinTokens, intent.JoinToken{Hash: hash, ExpiresAt: expiresAt})
 	answer := &response.JoinToken{Cluster: cluster.ClusterName(), Token: ca.Pin(token), ExpiresAt: expiresAt}
 	if slices.ContainsFunc(agent.JoinTokens, func(t intent.JoinToken) bool { return t.UsedBy != "" }) {
-		answer.Warnings = []string{oldKeyWarning(r.State.Get(cluster).ClusterSpec().TrustDomain)}
+		answer.Warnings = []warning.Warning{oldKeyWarning(cluster, r.State.Get(cluster).ClusterSpec().TrustDomain)}
 	}
 	return answer, []intent.Op{intent.PutOp(intent.AgentPath(cluster), &agent)}, nil
 }

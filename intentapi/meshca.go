@@ -10,6 +10,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/field"
 	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
 	"github.com/meshwright/meshwright/internal/access"
 	"github.com/meshwright/meshwright/internal/meshca"
@@ -158,7 +159,7 @@ func describeMeshCA(st *state.State, now time.Time) response.MeshCA {
 	}
 
 	if out.ExpiresAt.Sub(now) < meshca.Lifetime {
-		out.Warnings = append(out.Warnings, "the issuing CA expires within a year, and all clusters' mesh CAs expire with it; replace it with `meshwright ca rotate`")
+		out.Warnings = append(out.Warnings, warning.New(warning.IssuingCAExpiring, "", "the issuing CA expires within a year, and all clusters' mesh CAs expire with it; replace it with `meshwright ca rotate`"))
 	}
 	var undecided []intent.Path
 	for o := range st.List(intent.KindCluster, "") {
@@ -167,7 +168,7 @@ func describeMeshCA(st *state.State, now time.Time) response.MeshCA {
 		}
 	}
 	if len(undecided) > 0 {
-		out.Warnings = append(out.Warnings, "the hub does not issue the mesh CA for "+listClusters(st, undecided)+"; set `meshCA: hub` in the cluster record to change that, or `meshCA: cluster` to silence this warning")
+		out.Warnings = append(out.Warnings, warning.New(warning.MeshCANotIssued, "", "the hub does not issue the mesh CA for "+listClusters(st, undecided)+"; set `meshCA: hub` in the cluster record to change that, or `meshCA: cluster` to silence this warning"))
 	}
 	return out
 }

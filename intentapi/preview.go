@@ -7,6 +7,7 @@ import (
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/intentapi/pipeline"
 	"github.com/meshwright/meshwright/intentapi/secrets"
 	"github.com/meshwright/meshwright/internal/state"
@@ -24,7 +25,7 @@ func (r *request) previewChanges(d *diff.Diff, documents []state.Change, canSee 
 	out.Objects = []response.ObjectChange{}
 	err = traffic.AddEffects(r.Context, out, d, canSee)
 	if errors.Is(err, traffic.ErrTooLarge) {
-		out.Warnings = append(out.Warnings, response.PreviewLacks+"the effects on calls: "+err.Error())
+		out.Warnings = append(out.Warnings, warning.New(warning.PreviewOmitsCalls, "", "the preview omits the effects on calls: "+err.Error()))
 	} else if err != nil {
 		return nil, err
 	}

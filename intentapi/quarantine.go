@@ -10,6 +10,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 	v1 "github.com/meshwright/meshwright/api/v1"
+	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
 	"github.com/meshwright/meshwright/intentapi/pipeline"
 	"github.com/meshwright/meshwright/internal/rules"
@@ -44,7 +45,7 @@ func quarantineCluster(r *request) (*rest.Response, error) {
 	since, isRegistration := st.ExactSince(cluster)
 	answer.HasAllKeys = isRegistration && !isImported(st, record, since)
 	if !answer.HasAllKeys {
-		answer.Warnings = append(answer.Warnings, fmt.Sprintf("the list of TLS private keys may be incomplete, because the history contains the cluster's configuration only from revision %s onward; also replace the keys of services that ran there earlier", since))
+		answer.Warnings = append(answer.Warnings, warning.New(warning.ExposedKeysIncomplete, cluster, fmt.Sprintf("the list of TLS private keys may be incomplete, because the history contains the cluster's configuration only from revision %s onward; also replace the keys of services that ran there earlier", since)))
 	}
 	answer.Unacknowledged = st.NameClusters(&answer.ClusterGroups, r.Delivery.UnacknowledgedQuarantine(r.Context, st, record))
 	answer.Warnings = append(answer.Warnings, done.Warnings...)
@@ -73,7 +74,7 @@ func retireCluster(r *request) (*rest.Response, error) {
 	if err != nil {
 		return nil, err
 	}
-	answer := response.LifecycleChange{Cluster: cluster.ClusterName(), Warnings: append([]string{}, done.Warnings...)}
+	answer := response.LifecycleChange{Cluster: cluster.ClusterName(), Warnings: append([]warning.Warning{}, done.Warnings...)}
 	if st := r.Store.State(); st.Get(cluster) != nil {
 		answer.Warnings = append(answer.Warnings, sharedDomainWarnings(st, st.Get(cluster))...)
 	}
@@ -93,15 +94,15 @@ func (a *API) isClusterInUse(ctx context.Context, cluster intent.Path) bool {
 }
 
 // retirementWarnings returns the [sharedDomainWarnings] of the clusters that d retires, once for each trust domain.
-func retirementWarnings(d *diff.Diff) (out []string) {
+func retirementWarnings(d *diff.Diff) (out []warning.Warning) {
 	isChecked := map[string]bool{}
 	for _, c := range d.Changes {
 		if c.Old == nil || c.Old.IsRetired() || !c.New.IsRetired() || isChecked[c.New.ClusterSpec().TrustDomain] {
 			continue
 		}
 		isChecked[c.New.ClusterSpec().TrustDomain] = true
-		for _, warning := range sharedDomainWarnings(d.New, c.New) {
-			out = append(out, document.Name(c.Path)+": "+warning)
+		for _, w := range sharedDomainWarnings(d.New, c.New) {
+			out = append(out, w.WithSubject(document.Name(c.Path)))
 		}
 	}
 	return out
@@ -127,29 +128,30 @@ func releaseCluster(r *request) (*rest.Response, error) {
 	if err != nil {
 		return nil, err
 	}
-	answer := response.LifecycleChange{Cluster: cluster.ClusterName(), Warnings: append([]string{}, done.Warnings...)}
+	answer := response.LifecycleChange{Cluster: cluster.ClusterName(), Warnings: append([]warning.Warning{}, done.Warnings...)}
 	if domain := done.Diff.New.Get(cluster).ClusterSpec().TrustDomain; needsNewDomain {
 		answer.NewTrustDomain = domain
-		for _, warning := range sharedDomainWarnings(done.Diff.Old, done.Diff.Old.Get(cluster)) {
-			answer.Warnings = append(answer.Warnings, "calls from the old machine may still be allowed: "+warning)
+		for _, w := range sharedDomainWarnings(done.Diff.Old, done.Diff.Old.Get(cluster)) {
+			w.Message = "calls from the old machine may still be allowed: " + w.Message
+			answer.Warnings = append(answer.Warnings, w)
 		}
 	} else {
-		answer.Warnings = append(answer.Warnings, oldKeyWarning(domain))
+		answer.Warnings = append(answer.Warnings, oldKeyWarning(cluster, domain))
 	}
 	for _, o := range bindingsOfCluster(done.Diff.New, cluster) {
-		answer.Warnings = append(answer.Warnings, fmt.Sprintf("role binding %s is in effect again; delete it if its subjects' credentials were stolen", o.Path.Name()))
+		answer.Warnings = append(answer.Warnings, warning.New(warning.RoleBindingReactivated, o.Path, fmt.Sprintf("role binding %s is in effect again; delete it if its subjects' credentials were stolen", o.Path.Name())))
 	}
 	return &rest.Response{Status: http.StatusOK, Body: answer, Revision: done.Revision}, nil
 }
 
 // oldKeyWarning returns a warning that the private key of a cluster's previous mesh CA remains valid. It applies
 // to a cluster that keeps its trust domain when it is released or moved to a new machine.
-func oldKeyWarning(trustDomain string) string {
-	return "the cluster keeps trust domain " + trustDomain + ", so the key of its previous mesh CA remains valid; if that key may be compromised, quarantine the cluster and release it with --new-trust-domain"
+func oldKeyWarning(cluster intent.Path, trustDomain string) warning.Warning {
+	return warning.New(warning.TrustDomainReused, cluster, "the cluster keeps trust domain "+trustDomain+", so the key of its previous mesh CA remains valid; if that key may be compromised, quarantine the cluster and release it with --new-trust-domain")
 }
 
 // sharedDomainWarnings returns a warning if authorization policies can't block the cluster by its trust domain.
-func sharedDomainWarnings(st *state.State, record *intent.Object) []string {
+func sharedDomainWarnings(st *state.State, record *intent.Object) []warning.Warning {
 	domain := record.ClusterSpec().TrustDomain
 	var twins []intent.Path
 	for o := range st.List(intent.KindCluster, "") {
@@ -159,16 +161,16 @@ func sharedDomainWarnings(st *state.State, record *intent.Object) []string {
 	}
 	switch {
 	case len(twins) > 0:
-		return []string{fmt.Sprintf("the cluster shares trust domain %s with %s, so services can't distinguish its workloads from theirs, and continue to allow its calls", domain, listClusters(st, twins))}
+		return []warning.Warning{warning.New(warning.TrustDomainShared, record.Path, fmt.Sprintf("the cluster shares trust domain %s with %s, so services can't distinguish its workloads from theirs, and continue to allow its calls", domain, listClusters(st, twins)))}
 	case domain == intent.IstioTrustDomain:
-		return []string{"the cluster uses trust domain cluster.local, which services with `authorization: open` always allow"}
+		return []warning.Warning{warning.New(warning.TrustDomainShared, record.Path, "the cluster uses trust domain cluster.local, which services with `authorization: open` always allow")}
 	}
-	return []string{}
+	return []warning.Warning{}
 }
 
 // quarantineGaps returns a warning for each way in which a cluster may still affect the fleet despite its
 // quarantine.
-func quarantineGaps(st *state.State, record *intent.Object) []string {
+func quarantineGaps(st *state.State, record *intent.Object) []warning.Warning {
 	gaps, spec := sharedDomainWarnings(st, record), record.ClusterSpec()
 	var holding []intent.Path
 	for o := range st.List(intent.KindCluster, "") {
@@ -179,16 +181,16 @@ func quarantineGaps(st *state.State, record *intent.Object) []string {
 		}
 	}
 	if len(holding) > 0 {
-		gaps = append(gaps, fmt.Sprintf("the quarantine does not reach %s, where updates are paused; see `meshwright cluster accept --help`", listClusters(st, holding)))
+		gaps = append(gaps, warning.New(warning.UpdatesPaused, "", fmt.Sprintf("the quarantine does not reach %s, where updates are paused; see `meshwright cluster accept --help`", listClusters(st, holding))))
 	}
 	if spec.DNS != nil && !spec.DNS.IsRFC2136() {
-		gaps = append(gaps, "the cluster publishes its DNS names with its own external-dns; revoke its credential and delete its records at the DNS provider")
+		gaps = append(gaps, warning.New(warning.DNSRecordsRemain, record.Path, "the cluster publishes its DNS names with its own external-dns; revoke its credential and delete its records at the DNS provider"))
 	}
 	for _, name := range otherBindingsOfSubjects(st, record.Path) {
-		gaps = append(gaps, fmt.Sprintf("a subject of the cluster's role bindings is also in role binding %s, which is still in effect; replace that subject's credential", name))
+		gaps = append(gaps, warning.New(warning.CredentialStillValid, record.Path, fmt.Sprintf("a subject of the cluster's role bindings is also in role binding %s, which is still in effect; replace that subject's credential", name)))
 	}
 	if spec.MeshCA != v1.CAFromHub {
-		gaps = append(gaps, "the cluster's mesh CA was not issued by the hub, and may be able to forge other clusters' identities; see docs/tasks/lifecycle.md")
+		gaps = append(gaps, warning.New(warning.MeshCAUnconstrained, record.Path, "the cluster's mesh CA was not issued by the hub, and may be able to forge other clusters' identities; see docs/tasks/lifecycle.md"))
 	}
 	return gaps
 }

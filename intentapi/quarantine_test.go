@@ -12,6 +12,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/internal/meshca/meshcatest"
 )
 
@@ -70,8 +71,10 @@ func TestQuarantineEndsRoles(t *testing.T) {
 	go func() { held <- installer.raw("GET", edge1+"/bundle?watch=true", "", "If-None-Match: "+before[0]) }()
 	root.waitForHeldRequest()
 
-	want := response.Quarantine{Cluster: "acme/edge-1", Keys: []response.ExposedKey{}, HasAllKeys: true, Unacknowledged: []string{"acme/edge-2"}, Warnings: []string{
-		sharedDomainWarning, "a subject of the cluster's role bindings is also in role binding also, which is still in effect; replace that subject's credential", meshCAWarning,
+	want := response.Quarantine{Cluster: "acme/edge-1", Keys: []response.ExposedKey{}, HasAllKeys: true, Unacknowledged: []string{"acme/edge-2"}, Warnings: []warning.Warning{
+		{Name: warning.TrustDomainShared, Object: "cluster/acme/edge-1", Message: sharedDomainWarning},
+		{Name: warning.CredentialStillValid, Object: "cluster/acme/edge-1", Message: "a subject of the cluster's role bindings is also in role binding also, which is still in effect; replace that subject's credential"},
+		{Name: warning.MeshCAUnconstrained, Object: "cluster/acme/edge-1", Message: meshCAWarning},
 	}}
 	last := s.store.State().Revision()
 	diff(t, "the answer", want, root.quarantine())
@@ -93,7 +96,7 @@ func TestQuarantineEndsRoles(t *testing.T) {
 	diff(t, "the last warnings of the release", []string{
 		"role binding cluster is in effect again; delete it if its subjects' credentials were stolen",
 		"role binding installer is in effect again; delete it if its subjects' credentials were stolen",
-	}, release.Warnings[len(release.Warnings)-2:])
+	}, warning.Strings(release.Warnings[len(release.Warnings)-2:]))
 	diff(t, "after the release", open, doors())
 	diff(t, "the bundles", before, root.bundles(""))
 }
@@ -179,10 +182,10 @@ func TestQuarantineListsKeys(t *testing.T) {
 	diff(t, "the keys after a replacement", byFingerprint(replaced, left, staged), byFingerprint(s.quarantine().Keys...))
 
 	s.must(200, "POST", s.restorePath()+"&confirm=true", backup)
-	diff(t, "the warnings after a restore in place", []string{sharedDomainWarning, meshCAWarning}, s.quarantine().Warnings)
+	diff(t, "the warnings after a restore in place", []string{sharedDomainWarning, meshCAWarning}, warning.Strings(s.quarantine().Warnings))
 	s = startWithHistoryGap(t, backup)
 	diff(t, "the warnings in another store", []string{sharedDomainWarning, meshCAWarning, "the list of TLS private keys may be incomplete, because the history contains the " +
-		"cluster's configuration only from revision " + s.currentRevision() + " onward; also replace the keys of services that ran there earlier"}, s.quarantine().Warnings)
+		"cluster's configuration only from revision " + s.currentRevision() + " onward; also replace the keys of services that ran there earlier"}, warning.Strings(s.quarantine().Warnings))
 }
 
 // TestFormerKeysAreGone requests a key from earlier bundles and from the registry: while the cluster has the
@@ -249,7 +252,7 @@ func TestTenantCannotBlockRelease(t *testing.T) {
 	editor.must(201, "POST", tgPath+"/istio-resources", strings.Replace(policy, `"x"`, `"y"`, 1))
 	diff(t, "the first warning", "istioresource shop/production/y on acme/edge-1: the policy uses a generated name on this cluster, "+
 		"because spec.resource.metadata.name conflicts with Istio resource x, which is older: rename one of them",
-		root.must(200, "DELETE", quarantineOfEdge1, "").member(t, "warnings").([]any)[0])
+		root.must(200, "DELETE", quarantineOfEdge1, "").warnings(t).([]any)[0])
 	root.must(200, "GET", edge1+"/bundle", "")
 }
 
@@ -318,7 +321,7 @@ func TestRetiredField(t *testing.T) {
 	diff(t, "the credentials are revoked", false, st.RevokedBefore(edge1).IsZero())
 	s.withToken(issuer.Token("installer")).must(403, "GET", edge1+"/bundle", "")
 	diff(t, "the document", true, strings.Contains(root.must(200, "GET", namedURL("documents", edge1), "").body, `"retired":true`))
-	diff(t, "the same file again", nil, root.must(200, "POST", apply, documentAt(edge1, retired)).member(t, "warnings"))
+	diff(t, "the same file again", nil, root.must(200, "POST", apply, documentAt(edge1, retired)).warnings(t))
 	diff(t, "the revision after the same file", st.Revision(), s.store.State().Revision())
 
 	revert := func() reply { return root.must(200, "POST", apply, documentAt(edge1, active)) }
@@ -328,7 +331,7 @@ func TestRetiredField(t *testing.T) {
 			if isDeleted {
 				root.must(204, "DELETE", edge1, "")
 			}
-			diff(t, fmt.Sprint(name, ", deleted: ", isDeleted), true, slices.Contains(undo().member(t, "warnings").([]any), any(keptRetirement("acme/edge-1"))))
+			diff(t, fmt.Sprint(name, ", deleted: ", isDeleted), true, slices.Contains(undo().warnings(t).([]any), any(keptRetirement("acme/edge-1"))))
 			diff(t, "retired after the "+name, true, record().IsRetired())
 		}
 	}
@@ -341,7 +344,7 @@ func TestRetiredField(t *testing.T) {
 	root.must(204, "DELETE", edge1, "")
 	root.must(201, "POST", clustersPath, `{"metadata":{"name":"edge-1"},"spec":{}}`)
 	diff(t, "a new cluster with the same name is retired", false, record().IsRetired())
-	diff(t, "a shared trust domain", true, slices.Contains(root.must(200, "POST", apply, documentAt(edge1, `{"spec":{"retired":true}}`)).member(t, "warnings").([]any),
+	diff(t, "a shared trust domain", true, slices.Contains(root.must(200, "POST", apply, documentAt(edge1, `{"spec":{"retired":true}}`)).warnings(t).([]any),
 		"cluster acme/edge-1: "+sharedDomainWarning))
 }
 

@@ -10,6 +10,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent/field"
 	"github.com/meshwright/meshwright/api/problem"
 	v1 "github.com/meshwright/meshwright/api/v1"
+	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/intentapi/emco"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
 	"github.com/meshwright/meshwright/intentapi/pipeline"
@@ -56,7 +57,7 @@ func postBundle(r *request) (*rest.Response, error) {
 	if err != nil {
 		return nil, err
 	}
-	resp.Warnings = slices.Concat(resp.Warnings, done.Warnings) // the bundle's warning comes first, because the number of headers is limited
+	resp.Warnings = slices.Concat(resp.Warnings, warning.Strings(done.Warnings)) // the bundle's warning comes first, because the number of headers is limited
 	if done.IsComplete() && done.Effects[0] == intent.Created {
 		resp.Status, resp.Location = http.StatusCreated, string(p)
 	}

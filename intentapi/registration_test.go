@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/intentapi"
 	"github.com/meshwright/meshwright/internal/access/accesstest"
 	"github.com/meshwright/meshwright/raftstore"
@@ -328,7 +329,7 @@ func TestRegistrationReturnsWarnings(t *testing.T) {
 	if len(preview.Warnings) == 0 {
 		t.Fatal("removing the gateway causes no warning")
 	}
-	diff(t, "warnings", append([]string{duplicateWarning}, preview.Warnings...), headerWarnings(t, c.root.must(200, "POST", edge1+"/bundle?confirm=true", body)))
+	diff(t, "warnings", append([]string{duplicateWarning}, warning.Strings(preview.Warnings)...), headerWarnings(t, c.root.must(200, "POST", edge1+"/bundle?confirm=true", body)))
 }
 
 // TestUnchangedRegistrationDuringRollout restarts an installer while a rollout changes a field that the installer

@@ -105,7 +105,7 @@ func TestRolloutOutlivesGrants(t *testing.T) {
 	service := objectName(groupOf("bank", "api") + "/traffic-group-intents/default/inbound-intents/in")
 	diff(t, "the warnings", []any{"project bank: " + service + " exceeds the grants, but remains in effect until it is changed or deleted: /spec/globalName " +
 		needs("host", "api.bank.example", "hostSuffixes") + " (in a version that a rollout holds)"},
-		root.must(200, "PUT", "/v2/projects/bank", `{"metadata":{"name":"bank"},"spec":{"clusters":["*"],"namespaces":["bank"]}}`).member(t, "warnings"))
+		root.must(200, "PUT", "/v2/projects/bank", `{"metadata":{"name":"bank"},"spec":{"clusters":["*"],"namespaces":["bank"]}}`).warnings(t))
 	root.must(204, "DELETE", "/v2/role-bindings/editor-elsewhere", "")
 	diff(t, "the phase", "Succeeded", root.must(200, "POST", rollout+"/promote", "").member(t, "phase"))
 }

@@ -73,7 +73,7 @@ func TestRolloutConflicts(t *testing.T) {
 	rollout := s.must(202, "PUT", canaryPath+serverFirst, canary).header.Get("Location")
 	name := path.Base(rollout)
 	diff(t, "a plain write", []any{"rollout " + name + " no longer holds back " + objectName(canaryPath) + ", so all clusters receive the stored version at once; the rollout has nothing left to deliver"},
-		s.must(200, "PUT", canaryPath, otherCanary).member(t, "warnings"))
+		s.must(200, "PUT", canaryPath, otherCanary).warnings(t))
 	diff(t, "reason", "a later write has replaced its changes", s.must(200, "GET", rollout, "").member(t, "reason"))
 }
 

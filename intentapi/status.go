@@ -7,6 +7,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/clusters/delivery"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
 	"github.com/meshwright/meshwright/snapshot/plan"
@@ -142,10 +143,10 @@ func (r *request) intentStatus(p intent.Path, marksOffline bool) (*response.Inte
 		return nil, err
 	}
 	out := r.Delivery.Intent(r.Context, r.State, p, delivery.IntentOptions{MarksOffline: marksOffline, CanRead: r.CanRead})
-	out.Warnings = delivery.ReadableProblems(warnings, r.CanRead)
-	out.Warnings = append(out.Warnings, delivery.ReadableProblems(r.Delivery.DrainingRouteWarnings(r.Context, r.State, p), r.CanRead)...)
+	out.Warnings = delivery.ReadableWarnings(warnings, r.CanRead)
+	out.Warnings = append(out.Warnings, delivery.ReadableWarnings(r.Delivery.DrainingRouteWarnings(r.Context, r.State, p), r.CanRead)...)
 	for _, o := range r.State.RolloutsHolding(p) {
-		out.Warnings = append(out.Warnings, response.IntentProblem{Intent: p, Message: "rollout " + o.Path.Name() + " is changing this object, so some clusters' configuration differs from the stored version"})
+		out.Warnings = append(out.Warnings, warning.About(warning.RolloutInProgress, p, "rollout "+o.Path.Name()+" is changing this object, so some clusters' configuration differs from the stored version"))
 	}
 	out.DNSNames = r.dnsNames(r.servicesAt(p))
 	if p.Kind() == intent.KindService {

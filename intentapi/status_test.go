@@ -456,7 +456,7 @@ func TestStatusWithoutMesh(t *testing.T) {
 		 "objects":[{"kind":"Service","namespace":"shop","name":"clock"},{"kind":"NetworkPolicy","namespace":"shop","name":"mw-shop-production-clock-NAME"}]},
 		{"cluster":"acme/edge-2","sync":{"state":"Incomplete","message":"some of the intent's objects could not be generated: see problems"},
 		 "health":{"state":"Unknown","reason":"Facts","message":"no agent is reporting for the cluster"},
-		 "problems":[{"intent":"`+string(keyOf(path))+`","message":"the service is not in a mesh, so the route into cluster acme/edge-1 is not generated: forward the traffic that arrives there at 192.0.2.11 on 123/UDP to service shop/clock"}],
+		 "problems":[{"name":"ManualForwardingRequired","intent":"`+string(keyOf(path))+`","message":"the service is not in a mesh, so the route into cluster acme/edge-1 is not generated: forward the traffic that arrives there at 192.0.2.11 on 123/UDP to service shop/clock"}],
 		 "objects":[{"kind":"Service","namespace":"shop","name":"clock"},{"kind":"EndpointSlice","namespace":"shop","name":"mw-shop-production-clock-ipv4-NAME"}]}]}`),
 		withoutHashes(report))
 	s.must(422, "POST", servicesPath, `{"metadata":{"name":"clock2"},"spec":{"app":"basket","appLabel":"app=clock","serviceName":"clock2","port":123,"protocol":"UDP"}}`)

@@ -8,6 +8,7 @@ import (
 	"sync/atomic"
 
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/diff"
 	"github.com/meshwright/meshwright/snapshot/plan"
@@ -183,7 +184,7 @@ func (b *builder) encodePart(st *state.State, unit, cluster *intent.Object, part
 	for i := range out.Configs {
 		o, err := resource.NewResource(&out.Configs[i])
 		if err != nil {
-			made.problems = append(made.problems, plan.Problem{Intent: unit.Path, Message: err.Error()})
+			made.problems = append(made.problems, plan.Problem{Name: warning.GenerationFailed, Intent: unit.Path, Message: err.Error()})
 			continue
 		}
 		if usePool {

@@ -17,6 +17,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/waves"
 	v1 "github.com/meshwright/meshwright/api/v1"
+	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/internal/testing/fleettest"
@@ -162,7 +163,8 @@ func validateWrite(old, next *state.State, changes []state.Change) ([]string, er
 	if err := admission.Validate(context.Background(), d, nil); err != nil {
 		return nil, err
 	}
-	return lint.WriteWarnings(context.Background(), d, nil)
+	warnings, err := lint.WriteWarnings(context.Background(), d, nil)
+	return warning.Strings(warnings), err
 }
 
 // drainingRouteWarnings returns the last write's warnings about draining or lost routes.

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/snapshot/plan"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
@@ -46,7 +47,7 @@ func (u unitOutput) problems() (all []plan.Problem) {
 func (u unitOutput) afterPanic(unit intent.Path, parts plan.Parts) unitOutput {
 	i := slices.IndexFunc(outputParts[:], parts.Has)
 	failed := &generated{objects: u[i].orNothing().objects, isUnknown: u[i].orNothing().isUnknown}
-	failed.problems = []plan.Problem{{Intent: unit, Message: "an internal error prevented this intent from being generated; see the hub's log"}}
+	failed.problems = []plan.Problem{{Name: warning.GenerationFailed, Intent: unit, Message: "an internal error prevented this intent from being generated; see the hub's log"}}
 	u[i] = failed.seal(unit, outputParts[i])
 	return u
 }

@@ -5,6 +5,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
+	"github.com/meshwright/meshwright/api/warning"
 )
 
 // ClusterStatus compares a cluster's current configuration with what the cluster has reported.
@@ -26,9 +27,9 @@ type ClusterStatus struct {
 	Lag           Lag      `json:"lag"`
 	// The changes between the last configuration that the cluster acknowledged and its current configuration. Omitted
 	// if there are none.
-	Pending  *PendingChanges `json:"pending,omitempty"`
-	Problems []IntentProblem `json:"problems"`
-	Warnings []IntentProblem `json:"warnings"` // about the intents that affect the cluster
+	Pending  *PendingChanges   `json:"pending,omitempty"`
+	Problems []IntentProblem   `json:"problems"`
+	Warnings []warning.Warning `json:"warnings"` // about the intents that affect the cluster
 	// The findings from the facts that the cluster's agent reports, as in the cluster's diagnosis.
 	Findings      []ClusterFinding `json:"findings,omitempty"`
 	SilentMembers []string         `json:"silentMembers,omitempty"` // members that did not respond, so their clusters' status may be incomplete

@@ -1,12 +1,15 @@
 package response
 
-import "github.com/meshwright/meshwright/api/intent"
+import (
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/warning"
+)
 
 // DocumentList is a list of documents. It can be sent to POST /v2/apply unchanged.
 type DocumentList struct {
-	Kind     string           `json:"kind" jsonschema:"enum=List"`
-	Items    []map[string]any `json:"items"`
-	Warnings []string         `json:"warnings,omitempty"`
+	Kind     string            `json:"kind" jsonschema:"enum=List"`
+	Items    []map[string]any  `json:"items"`
+	Warnings []warning.Warning `json:"warnings,omitempty"`
 }
 
 // DocumentEvent reports that a watched document has changed.

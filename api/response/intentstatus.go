@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/warning"
 )
 
 // IntentStatus is the status of an intent and its descendants.
@@ -16,9 +17,9 @@ type IntentStatus struct {
 	Deleted       *Deletion      `json:"deleted,omitempty"`
 	ClusterGroups []ClusterGroup `json:"clusterGroups,omitempty"`
 	// Why the intent produces no configuration for any cluster, or for any of the callers' clusters.
-	Message       string          `json:"message,omitempty"`
-	Warnings      []IntentProblem `json:"warnings"`                // about intents that are valid but probably a mistake
-	SilentMembers []string        `json:"silentMembers,omitempty"` // members that did not respond, so their clusters' status may be incomplete
+	Message       string            `json:"message,omitempty"`
+	Warnings      []warning.Warning `json:"warnings"`                // about intents that are valid but probably a mistake
+	SilentMembers []string          `json:"silentMembers,omitempty"` // members that did not respond, so their clusters' status may be incomplete
 	// The external names of the services at or below the path, if the hub publishes them itself. Limited to one page.
 	DNSNames []DNSName `json:"dnsNames,omitempty"`
 	// The paths of the other services that describe the same Kubernetes Service. Objects that these services share are
@@ -71,8 +72,10 @@ type ObjectRef struct {
 	Name      string `json:"name"`
 }
 
-// IntentProblem is a generation error or a warning about an intent.
+// IntentProblem explains why an intent could not be fully generated for a cluster.
 type IntentProblem struct {
-	Intent  intent.Path `json:"intent"`
-	Message string      `json:"message"`
+	// The kind of problem. The write that causes the problem returns a warning with the same name.
+	Name    warning.Name `json:"name"`
+	Intent  intent.Path  `json:"intent"`
+	Message string       `json:"message"`
 }

@@ -1,6 +1,10 @@
 package response
 
-import "time"
+import (
+	"time"
+
+	"github.com/meshwright/meshwright/api/warning"
+)
 
 // JoinRequest is a request from an agent that the hub refuses until an admin approves it.
 type JoinRequest struct {
@@ -39,9 +43,9 @@ type Approvals struct {
 
 	// The waiting requests that have an expected name or an expected key, but not the pair. They may come from an
 	// attacker.
-	Mismatches []JoinRequest `json:"mismatches,omitempty"`
-	Unlisted   int           `json:"unlisted,omitempty"` // the number of waiting requests that have neither an expected name nor an expected key
-	Warnings   []string      `json:"warnings,omitempty"`
+	Mismatches []JoinRequest     `json:"mismatches,omitempty"`
+	Unlisted   int               `json:"unlisted,omitempty"` // the number of waiting requests that have neither an expected name nor an expected key
+	Warnings   []warning.Warning `json:"warnings,omitempty"`
 }
 
 // RefusedAgent is an expected agent whose join request the hub did not approve.

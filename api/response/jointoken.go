@@ -1,17 +1,21 @@
 package response
 
-import "time"
+import (
+	"time"
+
+	"github.com/meshwright/meshwright/api/warning"
+)
 
 // JoinToken is a newly created join token. This is the only response that reveals the token.
 type JoinToken struct {
 	Cluster string `json:"cluster"`      // the cluster, as provider/cluster, or provider/* for a shared token
 	ID      string `json:"id,omitempty"` // the ID of a shared token
 	// The token. It ends with the fingerprint that the agent uses to authenticate the hub.
-	Token      string    `json:"token"`
-	ExpiresAt  time.Time `json:"expiresAt"`
-	Script     string    `json:"script,omitempty"`     // shell commands to run for the cluster; they contain the token
-	Registered bool      `json:"registered,omitempty"` // the request also registered the cluster
-	Warnings   []string  `json:"warnings,omitempty"`
+	Token      string            `json:"token"`
+	ExpiresAt  time.Time         `json:"expiresAt"`
+	Script     string            `json:"script,omitempty"`     // shell commands to run for the cluster; they contain the token
+	Registered bool              `json:"registered,omitempty"` // the request also registered the cluster
+	Warnings   []warning.Warning `json:"warnings,omitempty"`
 }
 
 // SharedToken describes a join token that many clusters can use.

@@ -1,6 +1,10 @@
 package response
 
-import "time"
+import (
+	"time"
+
+	"github.com/meshwright/meshwright/api/warning"
+)
 
 // MeshCA describes the CA that the hub uses to issue the clusters' mesh CAs.
 type MeshCA struct {
@@ -8,7 +12,7 @@ type MeshCA struct {
 	Roots         []Root            `json:"roots"`              // the root certificates that clusters trust, oldest first
 	Blockers      []RotationBlocker `json:"blockers,omitempty"` // the clusters that are blocking the next step of a root rotation
 	ClusterGroups []ClusterGroup    `json:"clusterGroups,omitempty"`
-	Warnings      []string          `json:"warnings,omitempty"`
+	Warnings      []warning.Warning `json:"warnings,omitempty"`
 }
 
 // Root is a root certificate that the fleet trusts.

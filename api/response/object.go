@@ -9,8 +9,6 @@ type Object struct {
 	// Spec is an [intent.Spec]. To decode into a typed spec, set Spec before decoding. Otherwise it is decoded
 	// as a map.
 	Spec any `json:"spec"`
-
-	Warnings []string `json:"warnings,omitempty"` // only in the response to a write
 }
 
 // FoundObject is a search result.

@@ -3,19 +3,19 @@ package response
 import (
 	"encoding/json"
 	"slices"
-	"strings"
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/waves"
 	v1 "github.com/meshwright/meshwright/api/v1"
+	"github.com/meshwright/meshwright/api/warning"
 )
 
 // Preview is the result of a dry run, or the difference between two revisions.
 type Preview struct {
-	Revision intent.Revision `json:"revision"` // the store's revision before the change
-	Clusters []ClusterDiff   `json:"clusters"` // only the affected clusters, ordered by each entry's first cluster name
-	Warnings []string        `json:"warnings"`
-	Objects  []ObjectChange  `json:"objects"` // the objects that the write would change, limited to those that the caller may read
+	Revision intent.Revision   `json:"revision"` // the store's revision before the change
+	Clusters []ClusterDiff     `json:"clusters"` // only the affected clusters, ordered by each entry's first cluster name
+	Warnings []warning.Warning `json:"warnings"`
+	Objects  []ObjectChange    `json:"objects"` // the objects that the write would change, limited to those that the caller may read
 	// The documents that contain these objects, as YAML. `before` or `after` is empty if the document does not exist
 	// at that point.
 	Documents []DocumentChange `json:"documents,omitempty"`
@@ -33,12 +33,9 @@ type Preview struct {
 	ClusterGroups []ClusterGroup `json:"clusterGroups,omitempty"`
 }
 
-// PreviewLacks is the prefix of each warning that reports a part missing from a preview.
-const PreviewLacks = "the preview omits "
-
 // IsIncomplete reports whether the change may affect calls or clusters that the preview does not list.
 func (p *Preview) IsIncomplete() bool {
-	return slices.ContainsFunc(p.Warnings, func(w string) bool { return strings.HasPrefix(w, PreviewLacks) })
+	return slices.ContainsFunc(p.Warnings, func(w warning.Warning) bool { return w.Name == warning.PreviewOmitsCalls })
 }
 
 // ObjectChange is the effect of a write on a stored object.

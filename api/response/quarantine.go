@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/warning"
 )
 
 // Quarantine describes a quarantined cluster, and the work that remains for its admin.
@@ -13,8 +14,8 @@ type Quarantine struct {
 	// The private keys in all intents whose apps have run on the cluster, as far back as the history goes.
 	Keys []ExposedKey `json:"keys"`
 	// Whether `keys` is complete, because the history goes back to the cluster's registration.
-	HasAllKeys bool     `json:"hasAllKeys"`
-	Warnings   []string `json:"warnings"` // about the gaps in the quarantine
+	HasAllKeys bool              `json:"hasAllKeys"`
+	Warnings   []warning.Warning `json:"warnings"` // about the gaps in the quarantine
 
 	// The clusters that must enforce the quarantine but have not acknowledged it yet. May include the names of entries
 	// in `clusterGroups`.
@@ -32,7 +33,7 @@ type ExposedKey struct {
 
 // LifecycleChange is the outcome of retiring or releasing a cluster.
 type LifecycleChange struct {
-	Cluster        string   `json:"cluster"`                  // the cluster, as provider/cluster
-	NewTrustDomain string   `json:"newTrustDomain,omitempty"` // the new trust domain that was assigned when the cluster was released
-	Warnings       []string `json:"warnings"`
+	Cluster        string            `json:"cluster"`                  // the cluster, as provider/cluster
+	NewTrustDomain string            `json:"newTrustDomain,omitempty"` // the new trust domain that was assigned when the cluster was released
+	Warnings       []warning.Warning `json:"warnings"`
 }

@@ -1,6 +1,9 @@
 package response
 
-import "github.com/meshwright/meshwright/api/intent"
+import (
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/warning"
+)
 
 // Restore is the result of restoring a backup.
 type Restore struct {
@@ -10,7 +13,7 @@ type Restore struct {
 	Replaced int             `json:"replaced"` // the number of objects that were replaced, because they differed from the backup
 	Deleted  int             `json:"deleted"`  // the number of objects that were deleted, because they were not in the backup
 
-	Warnings []string `json:"warnings,omitempty"`
+	Warnings []warning.Warning `json:"warnings,omitempty"`
 	// In a dry run, the effects that cause the restore to be rejected unless it is sent with confirm=true.
 	NeedsConfirmation []string `json:"needsConfirmation,omitempty"`
 }

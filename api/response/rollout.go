@@ -5,6 +5,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/waves"
+	"github.com/meshwright/meshwright/api/warning"
 )
 
 // Rollout is a change that is delivered to clusters in waves.
@@ -29,8 +30,8 @@ type Rollout struct {
 	ClusterGroups []ClusterGroup `json:"clusterGroups,omitempty"` // the groups named in `steps` and `clusters`; omitted in lists
 
 	// Set only in the response to a write or an action.
-	Warnings []string `json:"warnings,omitempty"`
-	Running  []string `json:"running,omitempty"` // the other rollouts that are still delivering some of this write's objects
+	Warnings []warning.Warning `json:"warnings,omitempty"`
+	Running  []string          `json:"running,omitempty"` // the other rollouts that are still delivering some of this write's objects
 }
 
 // RolloutChange is one operation of a rollout.

@@ -1,6 +1,9 @@
 package response
 
-import "github.com/meshwright/meshwright/api/intent"
+import (
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/warning"
+)
 
 // Transaction is the result of a write of documents.
 //
@@ -12,7 +15,7 @@ type Transaction struct {
 	Revision intent.Revision   `json:"revision"`
 	Results  []OperationResult `json:"results"`           // the result for each document, in order
 	Running  []string          `json:"running,omitempty"` // rollouts that were already delivering some of the operations
-	Warnings []string          `json:"warnings,omitempty"`
+	Warnings []warning.Warning `json:"warnings,omitempty"`
 }
 
 // OperationResult is the effect of a write on one document.

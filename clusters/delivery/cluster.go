@@ -11,6 +11,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 	v1 "github.com/meshwright/meshwright/api/v1"
+	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/clusters/controllers/plugin"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot"
@@ -65,8 +66,8 @@ func (o *Observer) Cluster(ctx context.Context, st *state.State, cluster intent.
 		out.Pending = e.pendingChanges(o.newHistory(st), snap, canRead)
 	}
 	canReadOne := func(p intent.Path) bool { return canRead(p) }
-	out.Problems = ReadableProblems(problems, canReadOne)
-	out.Warnings = ReadableProblems(slices.Concat(e.dataPlaneWarnings(), snap.Warnings(st), o.describeDrainingRoutes(ctx, st, "", cluster)), canReadOne)
+	out.Problems = readableProblems(problems, canReadOne)
+	out.Warnings = ReadableWarnings(slices.Concat(e.dataPlaneWarnings(), snap.Warnings(st), o.describeDrainingRoutes(ctx, st, "", cluster)), canReadOne)
 	return out
 }
 
@@ -128,14 +129,23 @@ func objectOf(snap *snapshot.Snapshot, f intent.FailedObject) (found *resource.R
 	return found
 }
 
-// ReadableProblems returns the problems whose intents canRead allows. Their messages do not name any intent
+// readableProblems returns the problems whose intents canRead allows. Their messages do not name any intent
 // that canRead denies.
-func ReadableProblems(all []plan.Problem, canRead func(intent.Path) bool) []response.IntentProblem {
+func readableProblems(all []plan.Problem, canRead func(intent.Path) bool) []response.IntentProblem {
 	out := []response.IntentProblem{}
 	for _, p := range all {
 		if canRead(p.Intent) {
-			out = append(out, response.IntentProblem{Intent: p.Intent, Message: p.For(canRead).Message})
+			out = append(out, response.IntentProblem{Name: p.Name, Intent: p.Intent, Message: p.For(canRead).Message})
 		}
+	}
+	return out
+}
+
+// ReadableWarnings converts problems to warnings. It omits the intents that canRead denies, and their names.
+func ReadableWarnings(all []plan.Problem, canRead func(intent.Path) bool) []warning.Warning {
+	out := []warning.Warning{}
+	for _, p := range readableProblems(all, canRead) {
+		out = append(out, warning.About(p.Name, p.Intent, p.Message))
 	}
 	return out
 }
@@ -143,17 +153,19 @@ func ReadableProblems(all []plan.Problem, canRead func(intent.Path) bool) []resp
 // dataPlaneWarnings returns warnings about mismatches between the data plane mode that the intents declare and
 // the mode that the cluster reports.
 func (e *evidence) dataPlaneWarnings() (out []plan.Problem) {
-	warn := func(message string) { out = append(out, plan.Problem{Intent: e.summary.Cluster, Message: message}) }
+	warn := func(name warning.Name, message string) {
+		out = append(out, plan.Problem{Name: name, Intent: e.summary.Cluster, Message: message})
+	}
 	isAmbient := e.summary.HasAmbientPods()
 	if isAmbient && e.installer == nil {
-		warn("the cluster has ambient pods, but no installer has reported: ztunnel enforces no policies until the bundle is applied to the API server")
+		warn(warning.InstallerMissing, "the cluster has ambient pods, but no installer has reported: ztunnel enforces no policies until the bundle is applied to the API server")
 	}
 	switch {
 	case e.agent == nil:
 	case e.agent.DataPlane == v1.Sidecar && isAmbient:
-		warn("the intents declare ambient pods on the cluster, but no ztunnel is connected to its istiods: install ambient mode, or correct dataPlane")
+		warn(warning.ZtunnelMissing, "the intents declare ambient pods on the cluster, but no ztunnel is connected to its istiods: install ambient mode, or correct dataPlane")
 	case e.agent.DataPlane.HasZtunnel() && !isAmbient:
-		warn("the cluster runs ztunnel, but the intents declare that all apps have sidecars: set dataPlane for apps without sidecars, or they are unprotected")
+		warn(warning.ZtunnelUndeclared, "the cluster runs ztunnel, but the intents declare that all apps have sidecars: set dataPlane for apps without sidecars, or they are unprotected")
 	}
 	return out
 }

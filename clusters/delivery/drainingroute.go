@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
@@ -67,7 +68,7 @@ func (o *Observer) describeDrainingRoutes(ctx context.Context, st *state.State, 
 		}
 		for _, service := range services {
 			if routes := plan.DescribeDrainingRoute(st, route, service); len(routes) > 0 {
-				out = append(out, plan.NewProblem(service.Path, "gateways keep the routes to %s until revision %s is acknowledged by %s, %s",
+				out = append(out, plan.NewProblem(warning.GatewayRoutesDraining, service.Path, "gateways keep the routes to %s until revision %s is acknowledged by %s, %s",
 					strings.Join(routes, " and "), route.Revision(), st.DescribeClusters(callers), limit))
 			}
 		}

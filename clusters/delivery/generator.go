@@ -7,6 +7,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/clusters/controllers/plugin"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/plan"
@@ -41,7 +42,7 @@ func (o *Observer) generatorStates(ctx context.Context, st *state.State, generat
 		add(cluster, response.StatePending, "the generator has not responded yet")
 	}
 	for _, f := range report.Failures {
-		problem := response.IntentProblem{Intent: f.Generator, Message: describeFailure(f).Message}
+		problem := response.IntentProblem{Name: warning.GeneratorFailed, Intent: f.Generator, Message: describeFailure(f).Message}
 		add(f.Cluster, response.StateIncomplete, "the generator has not produced current objects for the cluster: see problems", problem)
 	}
 	return out
@@ -49,5 +50,5 @@ func (o *Observer) generatorStates(ctx context.Context, st *state.State, generat
 
 // describeFailure converts an external generator's failure to a problem of the affected cluster.
 func describeFailure(f plugin.Failure) plan.Problem {
-	return plan.Problem{Intent: f.Generator, Message: fmt.Sprintf("%s (since %s). The cluster keeps the objects that the generator last returned.", f.Message, f.Since.Format(time.RFC3339))}
+	return plan.Problem{Name: warning.GeneratorFailed, Intent: f.Generator, Message: fmt.Sprintf("%s (since %s). The cluster keeps the objects that the generator last returned.", f.Message, f.Since.Format(time.RFC3339))}
 }

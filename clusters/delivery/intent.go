@@ -8,6 +8,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/natural"
 	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/internal/state"
 )
 
@@ -21,7 +22,7 @@ type IntentOptions struct {
 // Intent returns the delivery status of the intent p for each cluster, or group of equivalent clusters, that the intent
 // affects or on which it is still in effect. The result has no warnings and no message.
 func (o *Observer) Intent(ctx context.Context, st *state.State, p intent.Path, options IntentOptions) *response.IntentStatus {
-	out := &response.IntentStatus{Path: p, Revision: st.Revision(), Clusters: []response.IntentDelivery{}, Warnings: []response.IntentProblem{}}
+	out := &response.IntentStatus{Path: p, Revision: st.Revision(), Clusters: []response.IntentDelivery{}, Warnings: []warning.Warning{}}
 	building, cancel := context.WithTimeout(ctx, o.BuildTimeout)
 	defer cancel()
 	o.WaitForBuild(building, st.Revision())

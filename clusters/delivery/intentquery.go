@@ -147,7 +147,7 @@ func (q *intentQuery) delivery(class *intentClass, cluster intent.Path) response
 		if snap == nil || class.evidence == nil || snap.Summary().View() != class.summary.View() {
 			snap = q.unit.snapshotAt(q.state.Revision(), cluster)
 		}
-		objects, d.Problems = snap.ObjectsOf(q.path), ReadableProblems(snap.Problems(q.path), q.canRead)
+		objects, d.Problems = snap.ObjectsOf(q.path), readableProblems(snap.Problems(q.path), q.canRead)
 		for _, o := range objects {
 			d.Objects = append(d.Objects, refOf(o))
 		}

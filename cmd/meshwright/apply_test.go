@@ -49,8 +49,8 @@ func TestApplyEqualsPost(t *testing.T) {
 		for _, r := range body.Results {
 			want.Stdout += fmt.Sprintf("%-9s %s\n", cli.EffectName(r.Effect), r.Name)
 		}
-		for _, warning := range body.Warnings {
-			want.Stderr += "warning: " + warning + "\n"
+		for _, w := range body.Warnings {
+			want.Stderr += "warning: " + w.String() + "\n"
 		}
 		if answer.Status != http.StatusOK {
 			want.Stderr = fmt.Sprintf("meshwright: %d %s: %s\n", answer.Status, body.Title, body.Detail)
@@ -77,7 +77,7 @@ func TestPreview(t *testing.T) {
 	url := startServer(t, 200, "application/json", `{"revision":1,"clusters":[{"cluster":"edge/c1",
 		"added":[{"apiVersion":"v1","kind":"Gateway","metadata":{"namespace":"ns","name":"a"},"spec":{}}],
 		"changed":[{"kind":"VirtualService","namespace":"ns","name":"b","patch":{"spec":{"http":[{"timeout":"1s"}]}}}],
-		"removed":[{"kind":"DestinationRule","namespace":"ns","name":"c"}]}],"warnings":["mind the gap"]}`)
+		"removed":[{"kind":"DestinationRule","namespace":"ns","name":"c"}]}],"warnings":[{"name":"NoClients","message":"mind the gap"}]}`)
 	got := meshwright(shortGroup, nil, "apply", "--dry-run", "-f", "-", "--server", url)
 	want := result{cli.ExitOK, `cluster c1
   + Gateway ns/a

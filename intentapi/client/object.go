@@ -10,6 +10,7 @@ import (
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/api/warning"
 )
 
 // GetObject returns an object that is outside groups, such as a cluster, with its defaults.
@@ -41,7 +42,7 @@ func (c *Client) Document(ctx context.Context, p intent.Path) (doc map[string]an
 }
 
 // Documents returns the documents that have scope's kind, project and group, and match the label selector.
-func (c *Client) Documents(ctx context.Context, scope document.Reference, selector string) (_ []map[string]any, warnings []string, err error) {
+func (c *Client) Documents(ctx context.Context, scope document.Reference, selector string) (_ []map[string]any, warnings []warning.Warning, err error) {
 	all, query := []map[string]any{}, newQuery(map[string]string{"project": scope.Project, "group": scope.Group, "labelSelector": selector})
 	for hasNext := true; hasNext && err == nil; {
 		var page response.DocumentList

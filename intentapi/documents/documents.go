@@ -20,6 +20,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent/field"
 	"github.com/meshwright/meshwright/api/problem"
 	v1 "github.com/meshwright/meshwright/api/v1"
+	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/intentapi/emco"
 	"github.com/meshwright/meshwright/internal/manifest"
 )
@@ -91,11 +92,20 @@ type Skipped struct {
 	Subject string // its anchor and name
 	Reason  string
 
-	path intent.Path // the skipped object's path if it can have children, or ""
+	qualifiedName string      // see [emco.Resource.QualifiedName]
+	path          intent.Path // the skipped object's path if it can have children, or ""
 }
 
 // Violation returns a violation that names the skipped document and the reason.
 func (s Skipped) Violation() field.Violation { return s.Place.Violation("", s.Subject+": "+s.Reason) }
+
+// SkipWarnings returns a warning for each skipped document.
+func (d Documents) SkipWarnings() (warnings []warning.Warning) {
+	for _, s := range d.Skipped {
+		warnings = append(warnings, warning.Warning{Name: warning.DocumentSkipped, Object: s.qualifiedName, Message: "skipped " + s.Violation().String()})
+	}
+	return warnings
+}
 
 // Parse parses files, subject to limits. The error is a [problem.Problem] with status 400 or 413. With status
 // 400, it lists the violations with their positions, and Parse also returns the valid documents.

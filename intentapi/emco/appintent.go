@@ -7,6 +7,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/field"
+	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/internal/state"
 )
 
@@ -45,9 +46,9 @@ type Clusters interface {
 
 // placement converts the app intent to a placement. From AnyOf, it selects the first cluster, as EMCO does
 // unless one of its controllers prefers another cluster. A warning names the selected cluster.
-func (a *AppIntent) placement(clusters Clusters) (intent.Placement, []string, error) {
+func (a *AppIntent) placement(group intent.Path, clusters Clusters) (intent.Placement, []warning.Warning, error) {
 	out := intent.Placement{App: a.Spec.App}
-	var warnings []string
+	var warnings []warning.Warning
 	var v field.Violations
 	at := v.In("spec").In("intent")
 	add := func(refs ...intent.ClusterRef) {
@@ -67,7 +68,8 @@ func (a *AppIntent) placement(clusters Clusters) (intent.Placement, []string, er
 				r = intent.ClusterRef{ClusterProvider: r.ClusterProvider, Cluster: labeled[0].Name()}
 			}
 			add(r)
-			warnings = append(warnings, fmt.Sprintf("app %s: anyOf lets EMCO choose a cluster, and Meshwright assumes the first one, %s; if the app runs on another cluster, list that cluster in allOf", a.Spec.App, intent.FormatClusters(r.ClusterProvider+"/"+r.Cluster)))
+			message := fmt.Sprintf("anyOf lets EMCO choose a cluster, and Meshwright assumes the first one, %s; if the app runs on another cluster, list that cluster in allOf", intent.FormatClusters(r.ClusterProvider+"/"+r.Cluster))
+			warnings = append(warnings, warning.New(warning.AnyOfClusterAssumed, group, message).WithSubject("app "+a.Spec.App))
 			return
 		}
 		at.Add("no cluster has any of these labels yet; label a cluster first, or specify a cluster by name")
@@ -94,8 +96,8 @@ func (a *AppIntent) placement(clusters Clusters) (intent.Placement, []string, er
 // withAppIntent returns a copy of group with the placement for app intent a, and any warnings. An app has only
 // one placement, so it is a conflict if another app intent already places the app. An existing placement
 // without an EMCO name takes the app intent's name.
-func withAppIntent(group *intent.Object, part Part, a *AppIntent, clusters Clusters) (*intent.Object, []string, error) {
-	placement, warnings, err := a.placement(clusters)
+func withAppIntent(group *intent.Object, part Part, a *AppIntent, clusters Clusters) (*intent.Object, []warning.Warning, error) {
+	placement, warnings, err := a.placement(group.Path, clusters)
 	if err != nil {
 		return nil, nil, err
 	}

@@ -20,6 +20,8 @@ type Resource struct {
 
 	// Subject and SkipReason are set if Meshwright does not support the document.
 	Subject, SkipReason string
+	// QualifiedName is a skipped resource's anchor and name as one word, for the object of its warning.
+	QualifiedName string
 }
 
 // IsResource reports whether the fields of a document are meant for emcoctl: they are a resource, or emcoctl's
@@ -77,7 +79,8 @@ func ParseResource(fields map[string]any) (Resource, error) {
 }
 
 func (r Resource) skipped(name, reason string) Resource {
-	return Resource{Subject: strings.TrimSpace(strings.TrimPrefix(r.URL, "/v2/") + " " + name), SkipReason: reason}
+	anchor := strings.TrimPrefix(r.URL, "/v2/")
+	return Resource{Subject: strings.TrimSpace(anchor + " " + name), QualifiedName: strings.TrimSuffix(anchor+"/"+name, "/"), SkipReason: reason}
 }
 
 func (r Resource) asObject(name string, spec any) (_ Resource, err error) {

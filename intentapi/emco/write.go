@@ -8,6 +8,7 @@ import (
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/field"
+	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/intentapi/secrets"
 	"github.com/meshwright/meshwright/internal/state"
 )
@@ -21,7 +22,7 @@ type Write struct {
 	Part      Part       // the zero value unless the URL is that of a part
 	AppIntent *AppIntent // the body, if the part is an app intent
 
-	update          func(old *intent.Object, clusters Clusters) (next *intent.Object, warnings []string, err error)
+	update          func(old *intent.Object, clusters Clusters) (next *intent.Object, warnings []warning.Warning, err error)
 	keepsPlacements bool // see [mergeGroup]
 	aliases         aliasNames
 	nameFault       string
@@ -83,10 +84,10 @@ func (w *Write) Validate(stored *intent.Object) error {
 
 // decodePart sets the update for a request to w.Part.
 func (w *Write) decodePart(method intent.Method, body any) (err error) {
-	var add func(old *intent.Object, clusters Clusters) (*intent.Object, []string, error)
+	var add func(old *intent.Object, clusters Clusters) (*intent.Object, []warning.Warning, error)
 	switch {
 	case method == intent.Delete:
-		w.update = func(old *intent.Object, _ Clusters) (*intent.Object, []string, error) {
+		w.update = func(old *intent.Object, _ Clusters) (*intent.Object, []warning.Warning, error) {
 			if !w.Part.IsIn(old) {
 				return nil, nil, w.Part.NotFound()
 			}
@@ -95,7 +96,7 @@ func (w *Write) decodePart(method intent.Method, body any) (err error) {
 		return nil
 	case w.Part.Collection == KeyValues:
 		pairs, fields, err := decodeKeyValues(body)
-		w.update = func(old *intent.Object, _ Clusters) (*intent.Object, []string, error) {
+		w.update = func(old *intent.Object, _ Clusters) (*intent.Object, []warning.Warning, error) {
 			next, err := setKeyValues(w.Path, old, pairs, fields)
 			return next, nil, err
 		}
@@ -105,7 +106,7 @@ func (w *Write) decodePart(method intent.Method, body any) (err error) {
 		if err = decodeAs("ClusterLabel", body, &label); err == nil {
 			err = w.setPartName("/clusterLabel", label.ClusterLabel, field.CheckLabelKey(label.ClusterLabel))
 		}
-		add = func(old *intent.Object, _ Clusters) (*intent.Object, []string, error) { //nolint:unparam // A label has no warnings.
+		add = func(old *intent.Object, _ Clusters) (*intent.Object, []warning.Warning, error) { //nolint:unparam // A label has no warnings.
 			next, err := withLabel(old, w.Part.Name)
 			return next, nil, err
 		}
@@ -117,12 +118,12 @@ func (w *Write) decodePart(method intent.Method, body any) (err error) {
 		if err = decodeAs("AppIntent", body, w.AppIntent); err == nil {
 			err = w.setPartName("/metadata/name", w.AppIntent.Metadata.Name, field.CheckName(w.AppIntent.Metadata.Name))
 		}
-		add = func(old *intent.Object, clusters Clusters) (*intent.Object, []string, error) {
+		add = func(old *intent.Object, clusters Clusters) (*intent.Object, []warning.Warning, error) {
 			return withAppIntent(old, w.Part, w.AppIntent, clusters)
 		}
 	}
 
-	w.update = func(old *intent.Object, clusters Clusters) (*intent.Object, []string, error) {
+	w.update = func(old *intent.Object, clusters Clusters) (*intent.Object, []warning.Warning, error) {
 		if old == nil {
 			return nil, nil, notFound(w.Path)
 		}
@@ -169,7 +170,7 @@ func notFound(p intent.Path) error {
 
 // Resolve returns one operation for each write. An update becomes a PUT of the whole object, and sees the preceding
 // writes.
-func Resolve(st *state.State, writes []*Write) (ops []intent.Op, warnings []string, err error) {
+func Resolve(st *state.State, writes []*Write) (ops []intent.Op, warnings []warning.Warning, err error) {
 	v := &view{state: st, written: map[intent.Path]*intent.Object{}}
 	for i, w := range writes {
 		op := w.Op

@@ -372,7 +372,7 @@ Approvals:
       description: The number of waiting requests that have neither an expected name nor an expected key.
     warnings:
       items:
-        type: string
+        $ref: '#/components/schemas/Warning'
       type: array
   additionalProperties: false
   type: object
@@ -1083,7 +1083,7 @@ ClusterStatus:
       type: array
     warnings:
       items:
-        $ref: '#/components/schemas/IntentProblem'
+        $ref: '#/components/schemas/Warning'
       type: array
       description: About the intents that affect the cluster.
     findings:
@@ -1411,7 +1411,7 @@ DocumentList:
       type: array
     warnings:
       items:
-        type: string
+        $ref: '#/components/schemas/Warning'
       type: array
       readOnly: true
   additionalProperties: false
@@ -2202,6 +2202,9 @@ IntentDelivery:
   description: IntentDelivery is an intent's status on one cluster, or on a group of clusters with identical status.
 IntentProblem:
   properties:
+    name:
+      type: string
+      description: The kind of problem. The write that causes the problem returns a warning with the same name.
     intent:
       type: string
     message:
@@ -2209,9 +2212,10 @@ IntentProblem:
   additionalProperties: false
   type: object
   required:
+    - name
     - intent
     - message
-  description: IntentProblem is a generation error or a warning about an intent.
+  description: IntentProblem explains why an intent could not be fully generated for a cluster.
 IntentStatus:
   properties:
     path:
@@ -2236,7 +2240,7 @@ IntentStatus:
       description: Why the intent produces no configuration for any cluster, or for any of the callers' clusters.
     warnings:
       items:
-        $ref: '#/components/schemas/IntentProblem'
+        $ref: '#/components/schemas/Warning'
       type: array
       description: About intents that are valid but probably a mistake.
     silentMembers:
@@ -2354,7 +2358,7 @@ JoinToken:
       description: The request also registered the cluster.
     warnings:
       items:
-        type: string
+        $ref: '#/components/schemas/Warning'
       type: array
   additionalProperties: false
   type: object
@@ -2406,7 +2410,7 @@ LifecycleChange:
       description: The new trust domain that was assigned when the cluster was released.
     warnings:
       items:
-        type: string
+        $ref: '#/components/schemas/Warning'
       type: array
   additionalProperties: false
   type: object
@@ -2476,7 +2480,7 @@ MeshCA:
       type: array
     warnings:
       items:
-        type: string
+        $ref: '#/components/schemas/Warning'
       type: array
   additionalProperties: false
   type: object
@@ -2798,7 +2802,7 @@ Preview:
       description: Only the affected clusters, ordered by each entry's first cluster name.
     warnings:
       items:
-        type: string
+        $ref: '#/components/schemas/Warning'
       type: array
     objects:
       items:
@@ -2930,7 +2934,7 @@ Quarantine:
       description: Whether `keys` is complete, because the history goes back to the cluster's registration.
     warnings:
       items:
-        type: string
+        $ref: '#/components/schemas/Warning'
       type: array
       description: About the gaps in the quarantine.
     unacknowledged:
@@ -3092,7 +3096,7 @@ RestoreResult:
       description: The number of objects that were deleted, because they were not in the backup.
     warnings:
       items:
-        type: string
+        $ref: '#/components/schemas/Warning'
       type: array
     needsConfirmation:
       items:
@@ -3189,7 +3193,7 @@ Rollout:
       description: The groups named in `steps` and `clusters`; omitted in lists.
     warnings:
       items:
-        type: string
+        $ref: '#/components/schemas/Warning'
       type: array
       description: Set only in the response to a write or an action.
     running:
@@ -3762,7 +3766,7 @@ TransactionResult:
       description: Rollouts that were already delivering some of the operations.
     warnings:
       items:
-        type: string
+        $ref: '#/components/schemas/Warning'
       type: array
   additionalProperties: false
   type: object
@@ -3876,6 +3880,26 @@ VersionAt:
     - revision
     - at
   description: VersionAt is a resource type's version at a point in time.
+Warning:
+  properties:
+    name:
+      type: string
+      description: The kind of warning, such as TargetPortUnknown. Names don't change, but a release may add names.
+    object:
+      type: string
+      description: The qualified name of the object that the warning is about, such as service/shop/prod/catalog. It is omitted if the warning is not about a single object.
+    subject:
+      type: string
+      description: What the message refers to, such as "service catalog on shop-1". Show it before the message, followed by a colon. It is omitted if the message is complete without it.
+    message:
+      type: string
+      description: An explanation for people. Its wording may change in any release.
+  additionalProperties: false
+  type: object
+  required:
+    - name
+    - message
+  description: Warning reports something that is valid, but may be a mistake or need attention.
 Way:
   properties:
     clusters:

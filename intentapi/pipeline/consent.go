@@ -10,6 +10,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/snapshot/review/traffic"
 )
 
@@ -49,7 +50,7 @@ func (w *write) warnOfConfirmedLosses(ctx context.Context) error {
 	w.addLiveRetirements(ctx, &report)
 	w.addEmptiedSet(&report)
 	for _, effect := range report.Effects {
-		w.warnings = append(w.warnings, "this change has a confirmation, and "+effect)
+		w.warnings = append(w.warnings, warning.New(warning.LossConfirmed, "", "this change has a confirmation, and "+effect))
 	}
 	return err
 }

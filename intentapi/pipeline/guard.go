@@ -8,6 +8,7 @@ import (
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/problem"
+	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/diff"
@@ -39,7 +40,8 @@ func guardLosses(ctx context.Context, w *write) error {
 	w.addLiveRetirements(ctx, &report)
 	w.addEmptiedSet(&report)
 	for _, service := range report.Retired {
-		w.warnings = append(w.warnings, document.Name(service)+" is being removed: its callers lose their routes, and any of its pods that still run are left without an authorization policy")
+		removal := warning.New(warning.ServiceRemoved, service, "its callers lose their routes, and any of its pods that still run are left without an authorization policy")
+		w.warnings = append(w.warnings, removal.WithSubject(document.Name(service)+" is being removed"))
 	}
 	losses := w.describeLosses(report)
 	if w.command.Kind == rules.Restore {
@@ -49,7 +51,9 @@ func guardLosses(ctx context.Context, w *write) error {
 	switch {
 	case len(losses) == 0:
 	case w.Consent.IsImplied:
-		w.warnings = append(w.warnings, report.Effects...)
+		for _, effect := range report.Effects {
+			w.warnings = append(w.warnings, warning.New(warning.LossConfirmed, "", effect))
+		}
 	case w.DryRun:
 		w.losses = losses
 	case w.command.Kind == rules.Restore:

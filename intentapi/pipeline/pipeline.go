@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/internal/state"
 )
 
@@ -32,7 +33,7 @@ var stages = []func(context.Context, *write) error{
 
 // warners produce warnings after the write is committed, or at the end of a dry run. They can't reject the
 // write.
-var warners = []func(context.Context, *write) ([]string, error){
+var warners = []func(context.Context, *write) ([]warning.Warning, error){
 	warnOfIgnoredFields,
 	lintIntents,
 	warnOfSuccessor,
@@ -84,7 +85,7 @@ func (p *Pipeline) Submit(ctx context.Context, caller Caller, operations Operati
 	for _, warn := range warners {
 		warnings, err := warn(ctx, w)
 		if err != nil { // the write stays committed
-			warnings = []string{"some warnings may be missing: " + err.Error()}
+			warnings = []warning.Warning{warning.New(warning.WarningsOmitted, "", "some warnings may be missing: "+err.Error())}
 		}
 		result.Warnings = append(result.Warnings, warnings...)
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/waves"
+	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/internal/access"
 	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/state"
@@ -148,7 +149,7 @@ func TestPausedClusterWarning(t *testing.T) {
 		if err := h.Run(rules.Command{Kind: rules.Acknowledge, Acknowledgments: []intent.ClusterStatus{report}}); err != nil {
 			t.Fatal(err)
 		}
-		if got := h.mustSubmit(Options{}, h.allow("PUT")).Warnings; !slices.Equal(got, want) {
+		if got := warning.Strings(h.mustSubmit(Options{}, h.allow("PUT")).Warnings); !slices.Equal(got, want) {
 			t.Errorf("while cluster %d is held: got %q, want %q", cluster, got, want)
 		}
 	}
@@ -157,7 +158,7 @@ func TestPausedClusterWarning(t *testing.T) {
 func TestRetiredServiceWarning(t *testing.T) {
 	group := fleettest.GroupSpec("shop", 0, 1)
 	group.Placements = group.Placements[1:]
-	got := newHub(t).mustSubmit(Options{}, fleettest.RemoveOp(service), fleettest.PutOp(t, fleettest.GroupPath(0), group)).Warnings
+	got := warning.Strings(newHub(t).mustSubmit(Options{}, fleettest.RemoveOp(service), fleettest.PutOp(t, fleettest.GroupPath(0), group)).Warnings)
 	if want := []string{document.Name(service) + " is being removed: its callers lose their routes, and any of its pods that still run are left without an authorization policy"}; !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
 	}

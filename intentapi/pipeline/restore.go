@@ -8,6 +8,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/diff"
@@ -15,23 +16,23 @@ import (
 
 // warnOfNewTimeline explains what follows from restoring the backup of another store. This store can't know which
 // writes followed the backup, so the warnings list the kinds of write that matter for security.
-func warnOfNewTimeline(_ context.Context, w *write) ([]string, error) {
+func warnOfNewTimeline(_ context.Context, w *write) ([]warning.Warning, error) {
 	if w.decision.Outcome.Fork == nil {
 		return nil, nil
 	}
-	return []string{
-		"the backup's last write was at " + w.command.Backup.Time().UTC().Format(time.RFC3339) + ", and later decisions are lost: " +
-			"quarantines, retirements, revoked agents and tokens, removed role bindings, removed clients, and CA rotations. " +
-			"Repeat them now, starting with the quarantines: until then, a stolen cluster can connect and obtain a mesh CA",
-		"a cluster whose trust domain changed after the backup has its earlier trust domain again, and other clusters will refuse its calls: " +
-			"repeat that change, for example by quarantining the cluster and releasing it with --new-trust-domain",
-		"an agent that received changes after the backup was taken keeps those changes and pauses updates, until you write the changes again or run `meshwright cluster accept`",
+	return []warning.Warning{
+		warning.New(warning.RestoreLosesWrites, "", "the backup's last write was at "+w.command.Backup.Time().UTC().Format(time.RFC3339)+", and later decisions are lost: "+
+			"quarantines, retirements, revoked agents and tokens, removed role bindings, removed clients, and CA rotations. "+
+			"Repeat them now, starting with the quarantines: until then, a stolen cluster can connect and obtain a mesh CA"),
+		warning.New(warning.TrustDomainChanged, "", "a cluster whose trust domain changed after the backup has its earlier trust domain again, and other clusters will refuse its calls: "+
+			"repeat that change, for example by quarantining the cluster and releasing it with --new-trust-domain"),
+		warning.New(warning.UpdatesPaused, "", "an agent that received changes after the backup was taken keeps those changes and pauses updates, until you write the changes again or run `meshwright cluster accept`"),
 	}, nil
 }
 
 // warnOfRestoredClusters names the clusters whose trust domain a restore changes, and the clusters that it keeps
 // although they are not in the backup.
-func warnOfRestoredClusters(_ context.Context, w *write) (out []string, _ error) {
+func warnOfRestoredClusters(_ context.Context, w *write) (out []warning.Warning, _ error) {
 	if w.command.Kind != rules.Restore {
 		return nil, nil
 	}
@@ -47,11 +48,11 @@ func warnOfRestoredClusters(_ context.Context, w *write) (out []string, _ error)
 		}
 	}
 	if len(changed) > 0 {
-		out = append(out, "the restore changes the trust domain of "+w.diff.New.DescribeClusters(changed)+
-			", so other clusters refuse pods that were started with the newer trust domain: if there are any, set trustDomain in the cluster record again")
+		out = append(out, warning.New(warning.TrustDomainChanged, "", "the restore changes the trust domain of "+w.diff.New.DescribeClusters(changed)+
+			", so other clusters refuse pods that were started with the newer trust domain: if there are any, set trustDomain in the cluster record again"))
 	}
 	if len(kept) > 0 {
-		out = append(out, "the restore keeps the clusters that were registered after the backup: "+w.diff.New.DescribeClusters(kept))
+		out = append(out, warning.New(warning.RestoreKeepsClusters, "", "the restore keeps the clusters that were registered after the backup: "+w.diff.New.DescribeClusters(kept)))
 	}
 	return out, nil
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/snapshot/review/traffic"
 )
 
@@ -26,7 +27,7 @@ func (w *write) addLiveRetirements(ctx context.Context, report *traffic.LossRepo
 }
 
 // warnOfKeptRetirements warns about cluster records that don't mention their cluster's retirement, as after a revert.
-func warnOfKeptRetirements(_ context.Context, w *write) ([]string, error) {
+func warnOfKeptRetirements(_ context.Context, w *write) ([]warning.Warning, error) {
 	var clusters []intent.Path
 	for _, op := range w.command.Ops {
 		if op.Object != nil && op.Path.Kind() == intent.KindCluster && !op.Retires() && w.diff.New.Get(op.Path).IsRetired() {
@@ -37,6 +38,6 @@ func warnOfKeptRetirements(_ context.Context, w *write) ([]string, error) {
 		return nil, nil
 	}
 	slices.Sort(clusters)
-	return []string{"the retirement of " + w.describeClusters(clusters) + " stays in effect: to return a cluster to service, run `meshwright cluster release`; " +
-		"otherwise add `retired: true` to its record, or delete the record"}, nil
+	return []warning.Warning{warning.New(warning.RetirementKept, "", "the retirement of "+w.describeClusters(clusters)+" stays in effect: to return a cluster to service, run `meshwright cluster release`; "+
+		"otherwise add `retired: true` to its record, or delete the record")}, nil
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/waves"
 	v1 "github.com/meshwright/meshwright/api/v1"
+	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/clusters/controllers/rollout"
 	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/state"
@@ -27,7 +28,7 @@ func planRollout(ctx context.Context, w *write) (err error) {
 		return nil
 	}
 	if w.decision.IsRevocation {
-		w.warnings = append(w.warnings, "this change takes effect on all clusters at once, because it only revokes access")
+		w.warnings = append(w.warnings, warning.New(warning.RevocationImmediate, "", "this change takes effect on all clusters at once, because it only revokes access"))
 		return nil
 	}
 
@@ -49,16 +50,16 @@ func planRollout(ctx context.Context, w *write) (err error) {
 
 	immediate := slices.DeleteFunc(slices.Clone(changes), rules.CanHold)
 	if len(immediate) > 0 {
-		w.warnings = append(w.warnings, "the change to "+nameObjects(state.ChangedPaths(immediate))+" cannot be delivered in waves, and takes effect immediately")
+		w.warnings = append(w.warnings, warning.New(warning.RolloutBypassed, "", "the change to "+nameObjects(state.ChangedPaths(immediate))+" cannot be delivered in waves, and takes effect immediately"))
 	}
 	if len(steps) == 0 {
 		if len(immediate) == 0 && len(w.endedRollouts()) == 0 {
-			w.warnings = append(w.warnings, "no rollout is needed, because no cluster's objects change")
+			w.warnings = append(w.warnings, warning.New(warning.RolloutNotNeeded, "", "no rollout is needed, because no cluster's objects change"))
 		}
 		return nil
 	}
 	if len(rules.RevokedClients(w.diff.Old, w.diff.New, changes)) > 0 {
-		w.warnings = append(w.warnings, "this change revokes access in waves, because it also contains other changes; to remove a client from all clusters at once, run `meshwright delete client`")
+		w.warnings = append(w.warnings, warning.New(warning.RevocationInWaves, "", "this change revokes access in waves, because it also contains other changes; to remove a client from all clusters at once, run `meshwright delete client`"))
 	}
 	w.warnings, plan.Steps = append(w.warnings, warnings...), steps
 	if plan.ConfirmedLosses, err = confirmedLosses(ctx, w.diff); err != nil {
@@ -161,7 +162,7 @@ func nameObjects(paths []intent.Path) string {
 }
 
 // warnOfAmendedRollouts returns a warning for each rollout that the write takes over, or from which it releases objects.
-func warnOfAmendedRollouts(_ context.Context, w *write) (out []string, _ error) {
+func warnOfAmendedRollouts(_ context.Context, w *write) (out []warning.Warning, _ error) {
 	if w.command.Kind != rules.Transact && w.command.Kind != rules.Quarantine {
 		return nil, nil
 	}
@@ -176,22 +177,22 @@ func warnOfAmendedRollouts(_ context.Context, w *write) (out []string, _ error) 
 		})
 		switch {
 		case is.ContinuedBy != "":
-			out = append(out, "this rollout continues rollout "+name+", and starts again at the first wave; clusters in later waves revert the earlier change until it reaches them")
+			out = append(out, warning.New(warning.RolloutContinued, c.Path, "this rollout continues rollout "+name+", and starts again at the first wave; clusters in later waves revert the earlier change until it reaches them"))
 		case is.Progress.Phase == waves.RolledBack:
-			out = append(out, "this change completes the rollback of rollout "+name+" on all clusters at once")
+			out = append(out, warning.New(warning.RollbackCompleted, c.Path, "this change completes the rollback of rollout "+name+" on all clusters at once"))
 		case len(released) > 0:
 			outcome := "the rest of the rollout continues"
 			if is.Hold == nil {
 				outcome = "the rollout has nothing left to deliver"
 			}
-			out = append(out, fmt.Sprintf("rollout %s no longer holds back %s, so all clusters receive the stored version at once; %s", name, nameObjects(released), outcome))
+			out = append(out, warning.New(warning.RolloutBypassed, c.Path, fmt.Sprintf("rollout %s no longer holds back %s, so all clusters receive the stored version at once; %s", name, nameObjects(released), outcome)))
 		}
 	}
 	return out, nil
 }
 
 // warnOfRestoredAccess returns a warning if an abort reverts a change that has also revoked access.
-func warnOfRestoredAccess(_ context.Context, w *write) ([]string, error) {
+func warnOfRestoredAccess(_ context.Context, w *write) ([]warning.Warning, error) {
 	if w.command.Kind != rules.ControlRollout {
 		return nil, nil
 	}
@@ -200,12 +201,12 @@ func warnOfRestoredAccess(_ context.Context, w *write) ([]string, error) {
 	if len(clients) == 0 {
 		return nil, nil
 	}
-	return []string{"the abort restores the access of " + nameObjects(clients) + ", which the rollout had revoked; to revoke it again, commit that revocation on its own"}, nil
+	return []warning.Warning{warning.New(warning.RevocationReverted, "", "the abort restores the access of "+nameObjects(clients)+", which the rollout had revoked; to revoke it again, commit that revocation on its own")}, nil
 }
 
 // warnOfHeldRevocations returns a warning if a revocation has no effect on some clusters, because a rollout has not yet
 // restricted the service to its clients there.
-func warnOfHeldRevocations(_ context.Context, w *write) (out []string, _ error) {
+func warnOfHeldRevocations(_ context.Context, w *write) (out []warning.Warning, _ error) {
 	if !w.decision.IsRevocation {
 		return nil, nil
 	}
@@ -214,7 +215,7 @@ func warnOfHeldRevocations(_ context.Context, w *write) (out []string, _ error) 
 		for _, o := range w.decision.Next.RolloutsAt(service) {
 			held, _ := o.RolloutSpec().Hold.Version(service)
 			if held != nil && held.Kind() == intent.KindService && !intent.RestrictsCallers(held) && w.diff.Old.Stored(op.Path) != w.diff.New.Stored(op.Path) {
-				out = append(out, "anyone can still call "+document.Name(service)+" on the clusters for which rollout "+o.Path.Name()+" holds a version that does not enforce its clients")
+				out = append(out, warning.New(warning.RevocationHeld, service, "anyone can still call "+document.Name(service)+" on the clusters for which rollout "+o.Path.Name()+" holds a version that does not enforce its clients"))
 			}
 		}
 	}

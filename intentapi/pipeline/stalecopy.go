@@ -6,6 +6,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
+	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
@@ -17,7 +18,7 @@ import (
 const pruningGuide = "see docs/integrations/istiod.md#remove-copies-from-the-api-server"
 
 // warnOfStaleCopies warns if the write revokes access on clusters where a copy from a bundle would undo that.
-func warnOfStaleCopies(ctx context.Context, w *write) ([]string, error) {
+func warnOfStaleCopies(ctx context.Context, w *write) ([]warning.Warning, error) {
 	if !slices.ContainsFunc(w.clustersOfUnits(), func(list []intent.Path) bool { return slices.ContainsFunc(list, w.mayHaveStaleCopies) }) {
 		return nil, nil // this check is much cheaper than comparing the clusters' objects
 	}
@@ -32,8 +33,8 @@ func warnOfStaleCopies(ctx context.Context, w *write) ([]string, error) {
 	if len(clusters) == 0 {
 		return nil, err
 	}
-	return []string{"on " + w.describeClusters(clusters) + ": if a bundle was applied, its copies keep allowing the access that this change revokes, " +
-		"and the status may not show that: set delivery: xds in the cluster record, and delete the copies; " + pruningGuide}, nil
+	return []warning.Warning{warning.New(warning.RevocationUndoneByCopies, "", "on "+w.describeClusters(clusters)+": if a bundle was applied, its copies keep allowing the access that this change revokes, "+
+		"and the status may not show that: set delivery: xds in the cluster record, and delete the copies; "+pruningGuide)}, nil
 }
 
 // mayHaveStaleCopies reports whether the cluster's istiod connects directly to the hub, and its bundle contains
@@ -62,7 +63,7 @@ func isUndoneByCopy(c resource.Change) bool {
 
 // warnOfLeftoverCopies warns if the write removes the Istio objects from the bundle of a cluster that has no
 // agent to delete them. Later revocations on that cluster produce no warning.
-func warnOfLeftoverCopies(_ context.Context, w *write) ([]string, error) {
+func warnOfLeftoverCopies(_ context.Context, w *write) ([]warning.Warning, error) {
 	var clusters []intent.Path
 	for _, c := range w.diff.Changes {
 		if c.Path.Kind() != intent.KindCluster || c.Old == nil || c.New == nil || w.diff.New.HasJoinedAgent(c.Path) {
@@ -76,6 +77,6 @@ func warnOfLeftoverCopies(_ context.Context, w *write) ([]string, error) {
 		return nil, nil
 	}
 	slices.Sort(clusters)
-	return []string{"on " + w.describeClusters(clusters) + ": if an earlier bundle was applied, delete its Istio objects from the API server, " +
-		"because they would keep allowing access that you revoke later; " + pruningGuide}, nil
+	return []warning.Warning{warning.New(warning.LeftoverBundleCopies, "", "on "+w.describeClusters(clusters)+": if an earlier bundle was applied, delete its Istio objects from the API server, "+
+		"because they would keep allowing access that you revoke later; "+pruningGuide)}, nil
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
+	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/testing/fleettest"
 )
@@ -61,7 +62,7 @@ func TestStaleCopyWarningByCluster(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			h := newHub(t)
 			test.prepare(h)
-			if got := h.mustSubmit(confirmed, fleettest.RemoveOp(service+"/clients/c/access-points/ap")).Warnings; !slices.Equal(got, test.want) {
+			if got := warning.Strings(h.mustSubmit(confirmed, fleettest.RemoveOp(service+"/clients/c/access-points/ap")).Warnings); !slices.Equal(got, test.want) {
 				t.Errorf("got %q, want %q", got, test.want)
 			}
 		})
@@ -72,7 +73,7 @@ func TestStaleCopyWarningByCluster(t *testing.T) {
 func TestFirstClientRevokesNothing(t *testing.T) {
 	h := newHub(t)
 	h.MustApply(t, h.directCluster(0, v1.DeliverBoth), intent.Op{Method: intent.Delete, Path: service + "/clients/c", Cascade: true})
-	if got := h.mustSubmit(confirmed, fleettest.PutOp(t, service+"/clients/c", fleettest.ClientSpec())).Warnings; len(got) > 0 {
+	if got := warning.Strings(h.mustSubmit(confirmed, fleettest.PutOp(t, service+"/clients/c", fleettest.ClientSpec())).Warnings); len(got) > 0 {
 		t.Errorf("got the warnings %q, want none", got)
 	}
 }
@@ -98,7 +99,7 @@ func TestStaleCopyWarningByWrite(t *testing.T) {
 			h.MustApply(t, h.directCluster(0, v1.DeliverBoth), fleettest.PutOp(t, external, &v1.ExternalServiceSpec{
 				App: "server", AppLabel: "app=server0", ExternalServiceName: "pay.example.com", Port: 443, Protocol: "TLS",
 			}))
-			if got := h.mustSubmit(test.options, test.op).Warnings; !slices.Equal(got, test.want) {
+			if got := warning.Strings(h.mustSubmit(test.options, test.op).Warnings); !slices.Equal(got, test.want) {
 				t.Errorf("got %q, want %q", got, test.want)
 			}
 		})
@@ -107,7 +108,7 @@ func TestStaleCopyWarningByWrite(t *testing.T) {
 
 // TestLeftoverCopyWarning checks the warning for a change of delivery, and that it stays short for many clusters.
 func TestLeftoverCopyWarning(t *testing.T) {
-	warning := func(clusters string) []string {
+	leftoversOn := func(clusters string) []string {
 		return []string{"on " + clusters + ": if an earlier bundle was applied, delete its Istio objects from the API server, because they would keep " +
 			"allowing access that you revoke later; see docs/integrations/istiod.md#remove-copies-from-the-api-server"}
 	}
@@ -118,16 +119,16 @@ func TestLeftoverCopyWarning(t *testing.T) {
 		for i := range count {
 			ops = append(ops, h.directCluster(first+i, delivery))
 		}
-		if got := h.mustSubmit(confirmed, ops...).Warnings; !slices.Equal(got, want) {
+		if got := warning.Strings(h.mustSubmit(confirmed, ops...).Warnings); !slices.Equal(got, want) {
 			t.Errorf("%s: got %q, want %q", what, got, want)
 		}
 	}
-	check("from both", warning("c0"), 0, 1, v1.DeliverXDS)
+	check("from both", leftoversOn("c0"), 0, 1, v1.DeliverXDS)
 	check("again", nil, 0, 1, v1.DeliverXDS)
 	check("to bundle", nil, 0, 1, v1.DeliverBundle)
 	h.acknowledge(fromAgent)
 	check("with an agent", nil, 0, 1, v1.DeliverXDS)
 	check("new clusters", nil, 10, 50, v1.DeliverXDS)
 	check("many to bundle", nil, 10, 50, v1.DeliverBundle)
-	check("many from bundle", warning("50 clusters (c10 and others)"), 10, 50, v1.DeliverXDS)
+	check("many from bundle", leftoversOn("50 clusters (c10 and others)"), 10, 50, v1.DeliverXDS)
 }

@@ -7,8 +7,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/clusters/health"
 	"github.com/meshwright/meshwright/intentapi/secrets"
 	"github.com/meshwright/meshwright/internal/rules"
@@ -20,7 +20,7 @@ import (
 
 // lintIntents warns about valid but risky settings, and about problems on individual clusters. For a write that
 // changes nothing, it computes the current warnings, because the original write's warnings are not stored.
-func lintIntents(ctx context.Context, w *write) ([]string, error) {
+func lintIntents(ctx context.Context, w *write) ([]warning.Warning, error) {
 	switch {
 	case w.SkipLint || !w.isValidated():
 		return nil, nil
@@ -32,17 +32,17 @@ func lintIntents(ctx context.Context, w *write) ([]string, error) {
 
 // warnOfSuccessor warns while the store may have been replaced. It does not name the agent's cluster, because
 // tenants receive the warning too.
-func warnOfSuccessor(_ context.Context, w *write) ([]string, error) {
+func warnOfSuccessor(_ context.Context, w *write) ([]warning.Warning, error) {
 	if w.HasSuccessor == nil || !w.HasSuccessor() {
 		return nil, nil
 	}
-	return []string{"an agent reports that a restored or recovered store has replaced this store, so this write may not reach all clusters: " +
-		"see docs/tasks/troubleshooting.md#the-store-may-have-been-replaced"}, nil
+	return []warning.Warning{warning.New(warning.StoreReplaced, "", "an agent reports that a restored or recovered store has replaced this store, so this write may not reach all clusters: "+
+		"see docs/tasks/troubleshooting.md#the-store-may-have-been-replaced")}, nil
 }
 
 // warnOfPausedClusters warns about the clusters whose objects the write changes, but whose agents have paused
 // updates.
-func warnOfPausedClusters(ctx context.Context, w *write) ([]string, error) {
+func warnOfPausedClusters(ctx context.Context, w *write) ([]warning.Warning, error) {
 	if w.command.Kind == rules.Quarantine || !w.mayAffectPausedCluster() { // the response to a quarantine already lists them
 		return nil, nil
 	}
@@ -51,17 +51,17 @@ func warnOfPausedClusters(ctx context.Context, w *write) ([]string, error) {
 	if err != nil || len(held) == 0 {
 		return nil, err
 	}
-	return []string{"this change may not reach " + w.describeClusters(held) + ", where updates are paused until the changes that the store lost are written again; see `meshwright cluster accept --help`"}, nil
+	return []warning.Warning{warning.New(warning.UpdatesPaused, "", "this change may not reach "+w.describeClusters(held)+", where updates are paused until the changes that the store lost are written again; see `meshwright cluster accept --help`")}, nil
 }
 
 // warnOfClusterDrains warns if the write closes the open connections of whole clusters. A preview lists this among
 // its drains, but a user who omits a field from a cluster record by accident may not ask for a preview.
-func warnOfClusterDrains(_ context.Context, w *write) (out []string, _ error) {
+func warnOfClusterDrains(_ context.Context, w *write) (out []warning.Warning, _ error) {
 	if w.DryRun {
 		return nil, nil
 	}
 	for _, drain := range traffic.ClusterDrains(w.diff.Old, w.diff.New, w.diff.Changes) {
-		out = append(out, drain.Describe(w.describeClusters(drain.Clusters)))
+		out = append(out, warning.New(warning.ConnectionsClosed, "", drain.Describe(w.describeClusters(drain.Clusters))))
 	}
 	return out, nil
 }
@@ -95,7 +95,7 @@ func (w *write) clustersOfUnits() (lists [][]intent.Path) {
 const maxCheckedClusters, maxFactWarnings = 100, 10
 
 // warnOfFacts warns if the facts that agents have reported contradict the written objects.
-func warnOfFacts(_ context.Context, w *write) (out []string, _ error) {
+func warnOfFacts(_ context.Context, w *write) (out []warning.Warning, _ error) {
 	if w.SkipLint || !w.isValidated() || !w.state.HasAcknowledgments("") {
 		return nil, nil
 	}
@@ -114,7 +114,8 @@ func warnOfFacts(_ context.Context, w *write) (out []string, _ error) {
 			isChecked[cluster] = true
 			for _, message := range evaluator.Errors(cluster, written, canSee) {
 				if !isListed[message] && len(out) < maxFactWarnings {
-					out, isListed[message] = append(out, cluster.ShortClusterName()+" reports: "+message), true
+					isListed[message] = true
+					out = append(out, warning.New(warning.ClusterReportsError, cluster, message).WithSubject(cluster.ShortClusterName()+" reports"))
 				}
 			}
 		}
@@ -122,7 +123,7 @@ func warnOfFacts(_ context.Context, w *write) (out []string, _ error) {
 	return out, nil
 }
 
-func warnOfGrants(_ context.Context, w *write) ([]string, error) {
+func warnOfGrants(_ context.Context, w *write) ([]warning.Warning, error) {
 	changes := w.diff.Changes
 	if w.command.Kind == rules.Restore { // restored intents may exceed the current grants of any project
 		changes = nil
@@ -134,26 +135,27 @@ func warnOfGrants(_ context.Context, w *write) ([]string, error) {
 	if !slices.ContainsFunc(changes, func(c state.Change) bool { return c.Path.Kind() == intent.KindProject }) {
 		return warnings, nil
 	}
-	for _, warning := range grant.Warnings(w.diff.New.BeforeRollouts(), changes) {
-		if !slices.Contains(warnings, warning) {
-			warnings = append(warnings, warning+" (in a version that a rollout holds)")
+	for _, held := range grant.Warnings(w.diff.New.BeforeRollouts(), changes) {
+		if !slices.Contains(warnings, held) {
+			held.Message += " (in a version that a rollout holds)"
+			warnings = append(warnings, held)
 		}
 	}
 	return warnings, nil
 }
 
 // warnOfUnencryptedKeys returns a warning for each private key that the write stores without encryption.
-func warnOfUnencryptedKeys(_ context.Context, w *write) (out []string, _ error) {
+func warnOfUnencryptedKeys(_ context.Context, w *write) (out []warning.Warning, _ error) {
 	for _, op := range w.command.Ops {
 		if w.WarnUnencryptedKeys != nil && w.WarnUnencryptedKeys() && secrets.HasPrivateKey(op.Object) {
-			out = append(out, document.Name(op.Path)+": its private key is stored unencrypted in the data directory and in backups; start the nodes with --encryption-key-file")
+			out = append(out, warning.About(warning.PrivateKeyUnencrypted, op.Path, "its private key is stored unencrypted in the data directory and in backups; start the nodes with --encryption-key-file"))
 		}
 	}
 	return out, nil
 }
 
 // warnOfIgnoredFields lists the fields that were ignored in a cluster's registration.
-func warnOfIgnoredFields(_ context.Context, w *write) ([]string, error) {
+func warnOfIgnoredFields(_ context.Context, w *write) ([]warning.Warning, error) {
 	if !rules.IsRegistration(w.state, w.command) {
 		return nil, nil
 	}
@@ -166,5 +168,5 @@ func warnOfIgnoredFields(_ context.Context, w *write) ([]string, error) {
 	if len(st.RolloutsAt(cluster)) > 0 {
 		remedy = "a rollout is changing the cluster record; try again when it has finished"
 	}
-	return []string{"ignored the installer's change to " + strings.Join(fields, ", ") + ": " + remedy}, nil
+	return []warning.Warning{warning.New(warning.InstallerChangeIgnored, cluster, "ignored the installer's change to "+strings.Join(fields, ", ")+": "+remedy)}, nil
 }

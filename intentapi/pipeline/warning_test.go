@@ -4,6 +4,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/internal/testing/fleettest"
 )
 
@@ -23,7 +24,7 @@ func TestClusterDrainWarning(t *testing.T) {
 	} {
 		spec := fleettest.ClusterSpec(0)
 		spec.ReportFailedCalls = step.reports
-		got := h.mustSubmit(Options{DryRun: step.dryRun}, fleettest.PutOp(t, fleettest.ClusterPath(0), spec, "index", "0")).Warnings
+		got := warning.Strings(h.mustSubmit(Options{DryRun: step.dryRun}, fleettest.PutOp(t, fleettest.ClusterPath(0), spec, "index", "0")).Warnings)
 		if !slices.Equal(got, step.want) {
 			t.Errorf("%s: got %q, want %q", step.name, got, step.want)
 		}

@@ -11,6 +11,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent/field"
 	"github.com/meshwright/meshwright/api/intent/waves"
 	v1 "github.com/meshwright/meshwright/api/v1"
+	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/clusters/health"
 	"github.com/meshwright/meshwright/internal/access"
 	"github.com/meshwright/meshwright/internal/rules"
@@ -88,7 +89,7 @@ type Result struct {
 	Diff     *diff.Diff    // the effect of the write once all clusters have received it
 	Losses   []string      // the losses that would require confirmation, for a dry run
 	Running  []string      // the other rollouts that are still delivering objects of the write
-	Warnings []string
+	Warnings []warning.Warning
 }
 
 // A write is one attempt to admit a command. The stages fill its fields from top to bottom.
@@ -103,7 +104,7 @@ type write struct {
 	diff     *diff.Diff
 	changeID string // set if the write has Confirmations
 	losses   []string
-	warnings []string
+	warnings []warning.Warning
 }
 
 // newCommand gets the command from operations, and adds the author and the options.

@@ -23,14 +23,14 @@ func (tx *txn) checkRule(o *intent.Object) error {
 	at := v.In("spec")
 	for i, m := range spec.Match {
 		for j, name := range m.Clients {
-			if tx.next.Stored(o.Path.Service().Child(intent.KindClient, name)) == nil {
-				at.In("match").At(i).In("clients").At(j).Add("client %s not found in %s: create it first", name, document.Mention(o.Path.Service()))
+			if client := o.Path.Service().Child(intent.KindClient, name); tx.next.Stored(client) == nil {
+				at.In("match").At(i).In("clients").At(j).AddMissing(string(client), "client %s not found in %s: create it first", name, document.Mention(o.Path.Service()))
 			}
 		}
 	}
 	for i, s := range spec.Split {
-		if s.Cluster != "" && tx.isUnknownCluster(intent.ParseClusterName(s.Cluster), state.ByRoutedCluster, o.Path) {
-			at.In("split").At(i).In("cluster").Add("cluster %s not found: register it first", intent.FormatClusters(s.Cluster))
+		if cluster := intent.ParseClusterName(s.Cluster); s.Cluster != "" && tx.isUnknownCluster(cluster, state.ByRoutedCluster, o.Path) {
+			at.In("split").At(i).In("cluster").AddMissing(string(cluster), "cluster %s not found: register it first", intent.FormatClusters(s.Cluster))
 		}
 	}
 	if other := intent.MirrorTarget(spec, o.Path); other != "" {
@@ -46,7 +46,7 @@ func (tx *txn) checkRule(o *intent.Object) error {
 func (tx *txn) checkMirror(v *field.Violations, other intent.Path) {
 	switch in := tx.next.Get(other); {
 	case in == nil:
-		v.Add("%s not found: create it first", document.Mention(other))
+		v.AddMissing(string(other), "%s not found: create it first", document.Mention(other))
 	case !in.ServiceSpec().IsHTTP():
 		v.Add("%s has no HTTP port, and only HTTP calls are mirrored", document.Mention(other))
 	case !in.ServiceSpec().IsInMesh():

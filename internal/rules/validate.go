@@ -111,7 +111,7 @@ func (tx *txn) validateChange(c state.Change, services, resources affectedObject
 	case *intent.ClientSpec:
 		if spec.Group != nil && spec.Group.Path().Project() == c.Path.Project() && tx.next.Get(spec.Group.Path()) == nil {
 			var v field.Violations
-			v.In("spec").In("group").Add("%s not found", document.Mention(spec.Group.Path()))
+			v.In("spec").In("group").AddMissing(string(spec.Group.Path()), "%s not found", document.Mention(spec.Group.Path()))
 			return conflictError(&v, "the client's group does not exist: create it first")
 		}
 		services.add(c.Path.Service(), c.Path)
@@ -162,7 +162,7 @@ func (tx *txn) addAffected(o *intent.Object, cause intent.Path, services, resour
 func (tx *txn) checkClusters(p intent.Path, v *field.Violations, refs []intent.ClusterRef) {
 	for i, r := range refs {
 		if r.ClusterLabel == "" && tx.isUnknownCluster(r.Path(), state.ByCluster, p) {
-			v.At(i).Add("cluster %s not found", r.Path().ShortClusterName())
+			v.At(i).AddMissing(string(r.Path()), "cluster %s not found", r.Path().ShortClusterName())
 		}
 	}
 }

@@ -17,6 +17,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/natural"
 	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
@@ -78,9 +79,9 @@ func (d *Diff) Preview(ctx context.Context, canShow func(cluster intent.Path, ma
 			byFirstCluster[cluster] = &entry{e.diff, e.clusters[i : i+1]}
 		}
 	}
-	p := &response.Preview{Revision: d.Old.Revision(), Clusters: []response.ClusterDiff{}, Warnings: []string{}}
+	p := &response.Preview{Revision: d.Old.Revision(), Clusters: []response.ClusterDiff{}, Warnings: []warning.Warning{}}
 	if abridged > 0 {
-		p.Warnings = append(p.Warnings, fmt.Sprintf("the change is too large to show in full; the objects of %d clusters are listed without their content", abridged))
+		p.Warnings = append(p.Warnings, warning.New(warning.PreviewOmitsContent, "", fmt.Sprintf("the change is too large to show in full; the objects of %d clusters are listed without their content", abridged)))
 	}
 	for _, first := range slices.SortedFunc(maps.Keys(byFirstCluster), natural.Compare) {
 		e, st := byFirstCluster[first], d.New

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/snapshot/check"
 	"github.com/meshwright/meshwright/snapshot/plan"
 	"github.com/meshwright/meshwright/snapshot/resource"
@@ -17,10 +18,10 @@ func Configs(u *plan.Unit) ([]resource.Config, []plan.Problem) {
 	for i := range out.configs {
 		r := &out.configs[i]
 		if err := check.ValidateRelease(r.Type, r.Spec, u.Cluster.Record); err != nil {
-			out.problem(u.Path, "%s, so the setting has no effect on this cluster", err)
+			out.problem(warning.IstioReleaseUnsupported, u.Path, "%s, so the setting has no effect on this cluster", err)
 		}
 		if err := check.ValidateSize(r); err != nil {
-			out.problem(u.Path, "this cluster may reject the generated %s, because the intent %s", r.Type.Kind, err)
+			out.problem(warning.ObjectTooLarge, u.Path, "this cluster may reject the generated %s, because the intent %s", r.Type.Kind, err)
 		}
 	}
 	slices.SortFunc(out.configs, func(a, b resource.Config) int {

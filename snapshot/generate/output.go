@@ -9,6 +9,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/snapshot/internal/naming"
 	"github.com/meshwright/meshwright/snapshot/plan"
 	"github.com/meshwright/meshwright/snapshot/resource"
@@ -71,8 +72,8 @@ func (o output) addConfig(c resource.Config) *resource.Config {
 	return &o.configs[len(o.configs)-1]
 }
 
-func (o output) problem(p intent.Path, format string, args ...any) {
-	o.problems = append(o.problems, plan.NewProblem(p, format, args...))
+func (o output) problem(name warning.Name, p intent.Path, format string, args ...any) {
+	o.problems = append(o.problems, plan.NewProblem(name, p, format, args...))
 }
 
 // labelsFor returns a copy of labels with Meshwright's managed-by label added.

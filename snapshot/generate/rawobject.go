@@ -12,6 +12,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/field"
+	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/snapshot/internal/naming"
 	"github.com/meshwright/meshwright/snapshot/plan"
 	"github.com/meshwright/meshwright/snapshot/resource"
@@ -25,11 +26,11 @@ func addRawObject(raw plan.RawObject, out output) {
 	// the object.
 	switch {
 	case violation != nil && raw.Author.Kind() == intent.KindIstioResource:
-		out.problem(raw.Author, "%s %s", violation.Field, violation.Message)
+		out.problem(warning.GenerationFailed, raw.Author, "%s %s", violation.Field, violation.Message)
 	case violation != nil:
-		out.problem(raw.Author, "%s", violation.Message)
+		out.problem(warning.GenerationFailed, raw.Author, "%s", violation.Message)
 	case raw.Owner != "":
-		out.problem(raw.Author, "%s %s/%s is omitted because an object with that name already belongs to %s", r.Type.Kind, r.Namespace, r.Name, raw.Owner)
+		out.problem(warning.ObjectNameConflict, raw.Author, "%s %s/%s is omitted because an object with that name already belongs to %s", r.Type.Kind, r.Namespace, r.Name, raw.Owner)
 	default:
 		resource.CompleteHosts(r.Spec, r.Namespace, out.cluster.ClusterDomain)
 		r.Labels = labelsFor(r.Labels)

@@ -6,6 +6,7 @@ import (
 
 	networking "istio.io/api/networking/v1alpha3"
 
+	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/snapshot/internal/sorted"
 	"github.com/meshwright/meshwright/snapshot/plan"
 	"github.com/meshwright/meshwright/snapshot/resource"
@@ -23,7 +24,7 @@ func addSidecar(g *plan.Group, out output) {
 		}
 		for _, host := range entry.Spec.(*networking.ServiceEntry).Hosts {
 			if !strings.Contains(host, ".") { // a Sidecar does not accept a short name
-				out.problem(raw.Author, "sidecarScope prevents proxies in namespace %s from seeing host %q; use a fully qualified name such as %s.example", g.Namespace, host, host)
+				out.problem(warning.SidecarScopeHidesHost, raw.Author, "sidecarScope prevents proxies in namespace %s from seeing host %q; use a fully qualified name such as %s.example", g.Namespace, host, host)
 				continue
 			}
 			hosts = append(hosts, "./"+strings.ToLower(host))

@@ -5,6 +5,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
+	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/internal/sorted"
 )
@@ -144,7 +145,7 @@ func (p *service) restrictsCallers() bool { return intent.RestrictsCallers(p.int
 // an ALLOW policy without rules refuses every call. Without any ALLOW policy, Istio would allow all callers.
 func clientPolicies(p *service, out *report) (policies []Policy) {
 	if p.spec.TLSMode() == v1.TLSNone && len(p.clients) > 0 && p.Ambient.Plane.HasSidecars() {
-		out.problem(p.intent.Path, "calls from clients in the same cluster are refused: clients are identified by mutual TLS, which management.tlsType NONE disables")
+		out.problem(warning.MutualTLSRequired, p.intent.Path, "calls from clients in the same cluster are refused: clients are identified by mutual TLS, which management.tlsType NONE disables")
 	}
 	hasAllow, hasPlaintextClient := false, p.state.HasPlaintextClient(p.intent.Path)
 	for _, c := range p.clients {
@@ -196,13 +197,13 @@ func clientCallers(p *service, c *Client, out *report) Callers {
 	case len(callers.Identities) > 0, p.isOutOfScope(c):
 	case p.callsOnlyThroughIngress(c):
 		if len(outsidePorts(p.state, p.intent)) == 0 {
-			out.problem(c.Path, "the client's app is not placed on any cluster, and with management.tlsType %s the service refuses calls from outside the mesh, even from the client's cidrs: set plaintext: true if the client has no sidecar, place app %s on a cluster, or have the client call through an ingress gateway (externalSupport)", v1.TLSMutual, c.Spec.App)
+			out.problem(warning.AppNotPlaced, c.Path, "the client's app is not placed on any cluster, and with management.tlsType %s the service refuses calls from outside the mesh, even from the client's cidrs: set plaintext: true if the client has no sidecar, place app %s on a cluster, or have the client call through an ingress gateway (externalSupport)", v1.TLSMutual, c.Spec.App)
 		}
 		return Callers{}
 	case p.state.IsOutsideClient(p.state.Get(c.Path)):
 	case p.state.HasPlacement(intent.ClientGroup(p.state.Get(c.Path)), c.Spec.App): // its clusters may be quarantined, which is not a fault of the service
 	case c.ServiceAccount != "": // Clients without a service account only get a warning, because EMCO's orchestrator may omit their apps.
-		out.problem(c.Path, "the client's calls are refused because its app is not placed on any cluster, so its identity has no trust domain: place app %s on a cluster", c.Spec.App)
+		out.problem(warning.AppNotPlaced, c.Path, "the client's calls are refused because its app is not placed on any cluster, so its identity has no trust domain: place app %s on a cluster", c.Spec.App)
 	}
 	if len(c.Spec.CIDRs) > 0 {
 		callers.Addresses = clientAddresses(p, c, out)
@@ -220,7 +221,7 @@ func clientAddresses(p *service, c *Client, out *report) *Addresses {
 		if p.Ambient.Plane == v1.Ambient || !p.hasRemoteClients && len(services) == 1 {
 			return a
 		}
-		out.problem(c.Path, "the service's ambient pods don't accept this client by its cidrs while sidecars in other clusters may also call the service: set dataPlane to ambient to enable the cidrs")
+		out.problem(warning.AmbientCIDRsIgnored, c.Path, "the service's ambient pods don't accept this client by its cidrs while sidecars in other clusters may also call the service: set dataPlane to ambient to enable the cidrs")
 	}
 	for _, in := range services {
 		a.ExceptHosts = slices.Concat(a.ExceptHosts, []string{p.state.GatewayHost(in)}, retainedHosts(p.state, in))

@@ -7,6 +7,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
+	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/internal/sorted"
 )
@@ -56,7 +57,7 @@ func planDNSRecords(p *service, x *Ingress, out *report) []DNSRecord {
 		return nil
 	}
 	if !zone.Contains(x.Host) {
-		out.problem(p.intent.Path, "%s is not published, because it is not in this cluster's DNS zone %s: choose an externalName in that zone", x.Host, zone.Zone)
+		out.problem(warning.DNSNameNotPublished, p.intent.Path, "%s is not published, because it is not in this cluster's DNS zone %s: choose an externalName in that zone", x.Host, zone.Zone)
 		return nil
 	}
 	if zone.IsRFC2136() {
@@ -71,9 +72,9 @@ func dnsRecords(p *service, x *Ingress, out *report) []DNSRecord {
 	records, omitted := newDNSRecords(x.Host, publishedAddresses(x))
 	switch {
 	case len(records) == 0:
-		out.problem(p.intent.Path, "%s is not published, because this cluster's ingress gateways have no address: add an address to the cluster record", x.Host)
+		out.problem(warning.DNSNameNotPublished, p.intent.Path, "%s is not published, because this cluster's ingress gateways have no address: add an address to the cluster record", x.Host)
 	case len(omitted) > 0:
-		out.problem(p.intent.Path, "%s is not published for the gateways at %s, because a DNS name can have either address records or a single CNAME", x.Host, strings.Join(omitted, ", "))
+		out.problem(warning.DNSAddressOmitted, p.intent.Path, "%s is not published for the gateways at %s, because a DNS name can have either address records or a single CNAME", x.Host, strings.Join(omitted, ", "))
 	}
 	return records
 }

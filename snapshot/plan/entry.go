@@ -5,6 +5,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
+	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/snapshot/internal/naming"
 )
 
@@ -197,7 +198,7 @@ func planEntry(p *service, e *Entry, out *report) {
 	e.TLSMode = p.TLSMode
 	if e.CrossesClusters() {
 		if p.needsSimpleTLS() {
-			out.problem(p.intent.Path, "management.tlsType SIMPLE applies only inside a cluster: calls between clusters use mutual TLS")
+			out.problem(warning.TLSModeOverridden, p.intent.Path, "management.tlsType SIMPLE applies only inside a cluster: calls between clusters use mutual TLS")
 		}
 		e.TLSMode = v1.TLSMutual
 	}
@@ -212,10 +213,10 @@ func entryLoadBalancing(p *service, e *Entry, out *report) *v1.LoadBalancing {
 	switch lb := p.LoadBalancing; {
 	case lb == nil:
 	case lb.Type == "PASSTHROUGH":
-		out.problem(p.intent.Path, "trafficPolicy.loadBalancing PASSTHROUGH is not supported for %s, which has a virtual address: the default is used instead", p.Host)
+		out.problem(warning.LoadBalancingIgnored, p.intent.Path, "trafficPolicy.loadBalancing PASSTHROUGH is not supported for %s, which has a virtual address: the default is used instead", p.Host)
 		return nil
 	case lb.Type == "RANDOM" && p.Locality.Mode == "weighted" && slices.Max(e.AddressWeights()) > 0:
-		out.problem(p.intent.Path, "trafficPolicy.loadBalancing RANDOM ignores weights, so calls don't follow trafficPolicy.locality.weights: use ROUND_ROBIN or LEAST_REQUEST")
+		out.problem(warning.LocalityWeightsIgnored, p.intent.Path, "trafficPolicy.loadBalancing RANDOM ignores weights, so calls don't follow trafficPolicy.locality.weights: use ROUND_ROBIN or LEAST_REQUEST")
 	}
 	return p.LoadBalancing
 }

@@ -6,6 +6,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
+	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/internal/naming"
 )
@@ -105,7 +106,7 @@ func planExternalService(st *state.State, unit, cluster *intent.Object, out *rep
 	e.Addresses = e.addresses(st, cluster)
 	e.HasOnlyAmbientApps = !slices.ContainsFunc(e.Calls, func(o ExternalCall) bool { return st.DataPlane(o.Path.Group(), o.Spec.App, cluster).HasSidecars() })
 	if reason := ExternalCallRejection(st, unit, cluster); reason != "" {
-		out.problem(unit.Path, "%s", reason)
+		out.problem(warning.AmbientEgressUnsupported, unit.Path, "%s", reason)
 		e.hasAmbientRejection = true
 		return e
 	}
@@ -132,7 +133,7 @@ func (e *ExternalService) addresses(st *state.State, cluster *intent.Object) (ou
 // are the apps with the same port and label.
 func (e *ExternalService) gatewayCallers(out *report) (callers []Identity) {
 	if reason := e.Own.gatewayRejection(); reason != "" {
-		out.problem(e.Own.Path, "%s", reason)
+		out.problem(warning.EgressCallerUnknown, e.Own.Path, "%s", reason)
 	}
 	for _, o := range e.Calls {
 		id := Identity{OwnTrustDomain, e.Namespace, cmp.Or(o.account, AnyAccount)}
@@ -198,9 +199,9 @@ func findEgressGateway(o, cluster *intent.Object, out *report) *v1.Gateway {
 	g := cluster.ClusterSpec().Gateway(v1.Egress)
 	switch {
 	case g == nil:
-		out.problem(o.Path, "calls can't leave this cluster, because it has no egress gateway: add an egress gateway to the cluster record")
+		out.problem(warning.EgressGatewayMissing, o.Path, "calls can't leave this cluster, because it has no egress gateway: add an egress gateway to the cluster record")
 	case naming.DNSLabel(g.Name) != g.Name:
-		out.problem(o.Path, "calls can't leave this cluster, because its egress gateway's name %q is not a valid Kubernetes Service name: rename the gateway to match its Service", g.Name)
+		out.problem(warning.EgressGatewayMissing, o.Path, "calls can't leave this cluster, because its egress gateway's name %q is not a valid Kubernetes Service name: rename the gateway to match its Service", g.Name)
 	default:
 		return g
 	}

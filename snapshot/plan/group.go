@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/internal/naming"
 )
@@ -33,7 +34,7 @@ func planGroup(st *state.State, group, cluster *intent.Object, out *report) *Gro
 		}
 	}
 	if err := ValidateAmbient(st, group, cluster); err != nil { // possible if the cluster record changed after the group was written
-		out.problem(group.Path, "%s", err)
+		out.problem(warning.AmbientClusterUnsupported, group.Path, "%s", err)
 	}
 	return g
 }

@@ -5,6 +5,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
+	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/internal/naming"
 	"github.com/meshwright/meshwright/snapshot/internal/sorted"
@@ -111,15 +112,15 @@ func newIngress(p *service, out *report) *Ingress {
 	}
 	x := &Ingress{Source: sourceOf(p.intent), Host: host, Gateways: p.clusterSpec.GatewaysOf(v1.Ingress)}
 	if len(x.Gateways) == 0 {
-		out.problem(p.intent.Path, "this cluster has no ingress gateway, so clients outside the mesh can't reach the service here: add an ingress gateway to the cluster record")
+		out.problem(warning.IngressGatewayMissing, p.intent.Path, "this cluster has no ingress gateway, so clients outside the mesh can't reach the service here: add an ingress gateway to the cluster record")
 		return nil
 	}
 	exposures, left := p.spec.Exposures()
 	for _, port := range left {
 		if port.Protocol == "UDP" {
-			out.problem(p.intent.Path, "clients outside the mesh can't reach port %d, because ingress gateways don't support UDP", port.Port)
+			out.problem(warning.PortNotExposed, p.intent.Path, "clients outside the mesh can't reach port %d, because ingress gateways don't support UDP", port.Port)
 		} else {
-			out.problem(p.intent.Path, "clients outside the mesh can't reach port %d, because %s routes only to the service's first HTTP or TLS port", port.Port, host)
+			out.problem(warning.PortNotExposed, p.intent.Path, "clients outside the mesh can't reach port %d, because %s routes only to the service's first HTTP or TLS port", port.Port, host)
 		}
 	}
 	exposures = leaveToOthers(p, x, exposures)
@@ -171,7 +172,7 @@ func chooseCertificates(p *service, x *Ingress, exposures []v1.Exposure, out *re
 	}
 	switch {
 	case len(ended) == 0:
-		out.problem(p.intent.Path, "external.externalCerts has no effect, because the service terminates TLS itself")
+		out.problem(warning.ExternalCertsIgnored, p.intent.Path, "external.externalCerts has no effect, because the service terminates TLS itself")
 		return others
 	case certs.CredentialName != "":
 		x.Credential = certs.CredentialName

@@ -4,6 +4,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/field"
 	v1 "github.com/meshwright/meshwright/api/v1"
+	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/snapshot/internal/naming"
 )
 
@@ -30,7 +31,7 @@ func planInstances(p *service, out *report) (instances []Instance) {
 	for _, endpoint := range p.reachable {
 		host := naming.InstanceHost(endpoint.Cluster.ClusterName(), p.Host)
 		if msg := field.CheckHost(host); msg != "" {
-			out.clusterProblem(p.intent.Path, "the instance on cluster %s has no valid per-cluster name (%s): choose a shorter globalName", endpoint.Cluster.ShortClusterName(), msg)
+			out.clusterProblem(warning.InstanceNotAddressable, p.intent.Path, endpoint.Cluster, "the instance on cluster %s has no valid per-cluster name (%s): choose a shorter globalName", endpoint.Cluster.ShortClusterName(), msg)
 			continue
 		}
 		instance := Instance{Cluster: endpoint.Cluster, Addresses: virtualAddresses(p.state.InstanceVIP(p.Host), p.IPFamilies)}

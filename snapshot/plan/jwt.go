@@ -6,6 +6,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent/field"
 	v1 "github.com/meshwright/meshwright/api/v1"
+	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/internal/state"
 )
 
@@ -21,12 +22,14 @@ func planJWT(p *service, out *report) []v1.JWTRule {
 		if !rule.HasKeySet() {
 			continue
 		}
-		keys, consequence := p.state.KeySet(rule.JWKSURI), "istiod must fetch the keys itself, and all tokens are refused if it can't"
+		keys := p.state.KeySet(rule.JWKSURI)
+		name, consequence := warning.JWKSUnavailable, "istiod must fetch the keys itself, and all tokens are refused if it can't"
 		if keys.JWKS != "" {
-			rules[i].JWKSURI, rules[i].JWKS, consequence = "", keys.JWKS, "The last successfully fetched keys remain in use"
+			rules[i].JWKSURI, rules[i].JWKS = "", keys.JWKS
+			name, consequence = warning.JWKSStale, "The last successfully fetched keys remain in use"
 		}
 		if keys.Failure != "" {
-			out.problem(p.intent.Path, "the keys of issuer %q can't be fetched from its jwksUri: %s. %s", field.Clip(rule.Issuer), keys.Failure, consequence)
+			out.problem(name, p.intent.Path, "the keys of issuer %q can't be fetched from its jwksUri: %s. %s", field.Clip(rule.Issuer), keys.Failure, consequence)
 		}
 	}
 	return rules

@@ -6,6 +6,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
+	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/snapshot/internal/sorted"
 )
 
@@ -22,7 +23,7 @@ func openPorts(p *service, svc *intent.Object, out *report) []string {
 	}
 	for _, other := range p.podServices() {
 		if theirs := CommonPorts(ports, other); len(theirs) > 0 {
-			out.problem(svc.Path, "openPorts has no effect on pod ports %s, which belong to %s", strings.Join(theirs, ", "), other.Path)
+			out.problem(warning.OpenPortIgnored, svc.Path, "openPorts has no effect on pod ports %s, which belong to %s", strings.Join(theirs, ", "), other.Path)
 			ports = without(ports, theirs)
 		}
 	}

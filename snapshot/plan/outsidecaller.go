@@ -6,6 +6,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
+	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/internal/sorted"
 )
@@ -81,20 +82,20 @@ func guardListener(p *service, x *Ingress, l *Listener, out *report) bool {
 		isLimited := p.spec.NeedsOutsideToken() || len(limitingServices(p.state, p.podServices(), &l.Exposure)) > 0
 		l.IsClosed = isLimited && (p.spec.TLSMode() != v1.TLSMutual || p.inRootNamespace())
 		if l.IsClosed {
-			out.problem(p.intent.Path, "all requests from outside the mesh are refused: to check cidrs and tokens, the pods must have a sidecar, use management.tlsType %s, and run outside Istio's root namespace", v1.TLSMutual)
+			out.problem(warning.OutsideCallersRefused, p.intent.Path, "all requests from outside the mesh are refused: to check cidrs and tokens, the pods must have a sidecar, use management.tlsType %s, and run outside Istio's root namespace", v1.TLSMutual)
 		}
 		return true
 	}
 	limiting := limitingServices(p.state, p.state.IntentsOfService(p.intent), &l.Exposure)
 	if len(limiting) == 0 {
 		if p.spec.NeedsOutsideToken() {
-			out.problem(p.intent.Path, "calls from outside the mesh to port %d are refused, because they require a token (jwt) and only HTTP can carry tokens", l.Port.Port)
+			out.problem(warning.TokenNeedsHTTP, p.intent.Path, "calls from outside the mesh to port %d are refused, because they require a token (jwt) and only HTTP can carry tokens", l.Port.Port)
 		}
 		return !p.spec.NeedsOutsideToken()
 	}
 	for _, g := range x.Gateways {
 		if l.IngressPort == v1.IngressServicePort && g.TargetPort(l.Port.Port) == 0 {
-			out.problem(p.intent.Path, "port %d is not exposed, because checking cidrs requires the port's targetPort in the Service of gateway %s: add the port to the gateway's tcpPorts in the cluster record", l.Port.Port, g.Name)
+			out.problem(warning.PortNotExposed, p.intent.Path, "port %d is not exposed, because checking cidrs requires the port's targetPort in the Service of gateway %s: add the port to the gateway's tcpPorts in the cluster record", l.Port.Port, g.Name)
 			return false
 		}
 	}
@@ -211,7 +212,7 @@ func ingressPolicies(p *service, x *Ingress, out *report) []Policy {
 		return nil
 	}
 	if p.spec.TLSMode() != v1.TLSMutual {
-		out.problem(p.intent.Path, "calls from outside the mesh are refused: ingress gateways are identified by mutual TLS, which management.tlsType %s does not use. Use MUTUAL, or set authorization to open", p.spec.TLSMode())
+		out.problem(warning.OutsideCallersRefused, p.intent.Path, "calls from outside the mesh are refused: ingress gateways are identified by mutual TLS, which management.tlsType %s does not use. Use MUTUAL, or set authorization to open", p.spec.TLSMode())
 	}
 	var scopes []Scope
 	var ports []string // the ports that require no token
@@ -226,7 +227,7 @@ func ingressPolicies(p *service, x *Ingress, out *report) []Policy {
 		case len(limiting) > 0:
 			for _, other := range limiting {
 				if other.Path != p.intent.Path && (!intent.IsSameService(other, p.intent) || other.ServiceSpec().ExternalSupport) {
-					out.problem(p.intent.Path, "%s exposes port %s of the same pods, and the pods can't distinguish the two services: only clients with cidrs may call from outside the mesh, and a client of either service may call both. Use allow to limit their calls", other.Path, port)
+					out.problem(warning.ExposedPortShared, p.intent.Path, "%s exposes port %s of the same pods, and the pods can't distinguish the two services: only clients with cidrs may call from outside the mesh, and a client of either service may call both. Use allow to limit their calls", other.Path, port)
 				}
 			}
 		case len(users) > 0:

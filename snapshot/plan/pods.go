@@ -6,6 +6,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
+	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/internal/sorted"
 )
@@ -122,7 +123,7 @@ func restrictToOwnPorts(p *service, action v1.Action, c *Client, scopes []Scope,
 			}
 			for _, other := range p.overlapping {
 				if theirs := CommonPorts(op.Ports, other); len(theirs) > 0 {
-					out.problem(c.Path, "the client's rules have no effect on pod ports %s, which belong to %s", strings.Join(theirs, ", "), other.Path)
+					out.problem(warning.RulePortIgnored, c.Path, "the client's rules have no effect on pod ports %s, which belong to %s", strings.Join(theirs, ", "), other.Path)
 				}
 			}
 		}

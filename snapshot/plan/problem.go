@@ -7,25 +7,30 @@ import (
 
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/internal/state"
 )
 
 // Problem explains why an intent could not be fully applied to a cluster, or warns about a setting that is
 // valid but inadvisable.
 type Problem struct {
-	Intent  intent.Path `json:"intent"`
-	Message string      `json:"message"`
+	Name    warning.Name `json:"name"`
+	Intent  intent.Path  `json:"intent"`
+	Message string       `json:"message"`
 
 	// Other is another intent that Message mentions, or "". It may belong to a tenant whose intents the reader
 	// may not see, so Redacted is the same message without that intent's name. See [Problem.For].
 	Other    intent.Path `json:"-"`
 	Redacted string      `json:"-"`
+
+	// Cluster is the first cluster that Message names as the cause of the problem, or "".
+	Cluster intent.Path `json:"-"`
 }
 
 // NewProblem formats a message about an intent. An argument of type [intent.Path] is formatted with
 // [ShortName]. There may be at most one such argument.
-func NewProblem(about intent.Path, format string, args ...any) Problem {
-	p := Problem{Intent: about}
+func NewProblem(name warning.Name, about intent.Path, format string, args ...any) Problem {
+	p := Problem{Name: name, Intent: about}
 	for i, arg := range args {
 		if other, ok := arg.(intent.Path); ok {
 			args[i] = "an intent that you may not read"
@@ -37,22 +42,39 @@ func NewProblem(about intent.Path, format string, args ...any) Problem {
 	return p
 }
 
+// CausedBy returns a copy of the problem with [Problem.Cluster] set.
+func (p Problem) CausedBy(cluster intent.Path) Problem {
+	p.Cluster = cluster
+	return p
+}
+
+var conflictNames = map[state.Part]warning.Name{
+	state.WholeIntent:      warning.IntentConflict,
+	state.ServicePart:      warning.IntentConflict,
+	state.ExposurePart:     warning.ExposureConflict,
+	state.RoutingPart:      warning.RoutingConflict,
+	state.JWTPart:          warning.JWTConflict,
+	state.SidecarScopePart: warning.SidecarScopeConflict,
+	state.PolicyNamePart:   warning.PolicyRenamed,
+}
+
 // ConflictProblem describes a conflict that causes part of an intent to be omitted on a cluster.
 func ConflictProblem(unit intent.Path, c *state.Conflict) Problem {
+	name := conflictNames[c.Part]
 	if c.Part == state.PolicyNamePart {
-		return NewProblem(unit, "the policy uses a generated name on this cluster, because %s conflicts with %s, which is older: rename one of them", c.Field(), c.Other)
+		return NewProblem(name, unit, "the policy uses a generated name on this cluster, because %s conflicts with %s, which is older: rename one of them", c.Field(), c.Other)
 	}
 	if c.Other == "" {
-		return NewProblem(unit, "%s is omitted on this cluster, because %s conflicts with a port of the ingress gateway: change one of them", c.Part, c.Field())
+		return NewProblem(name, unit, "%s is omitted on this cluster, because %s conflicts with a port of the ingress gateway: change one of them", c.Part, c.Field())
 	}
-	return NewProblem(unit, "%s is omitted on this cluster, because %s conflicts with %s, which is older: change one of them, or place them on different clusters", c.Part, c.Field(), c.Other)
+	return NewProblem(name, unit, "%s is omitted on this cluster, because %s conflicts with %s, which is older: change one of them, or place them on different clusters", c.Part, c.Field(), c.Other)
 }
 
 // For returns a copy of the problem for a reader with limited access. The message does not mention an intent
 // for which canRead returns false.
 func (p Problem) For(canRead func(intent.Path) bool) Problem {
 	if p.Other != "" && !canRead(p.Other) {
-		return Problem{Intent: p.Intent, Message: p.Redacted}
+		p.Message, p.Other, p.Redacted = p.Redacted, "", ""
 	}
 	return p
 }
@@ -94,20 +116,26 @@ type series struct {
 	message  string // that problem's original message
 }
 
-func (r *report) problem(p intent.Path, format string, args ...any) {
+func (r *report) add(p Problem) {
 	if r != nil {
-		r.problems = append(r.problems, NewProblem(p, format, args...))
+		r.problems = append(r.problems, p)
+	}
+}
+
+func (r *report) problem(name warning.Name, p intent.Path, format string, args ...any) {
+	if r != nil {
+		r.add(NewProblem(name, p, format, args...))
 	}
 }
 
 // clusterProblem adds a problem that concerns another cluster. It lists only the first few problems with the
 // same format and counts the rest. Otherwise every cluster in a fleet could have a problem for every other
 // cluster.
-func (r *report) clusterProblem(p intent.Path, format string, args ...any) {
+func (r *report) clusterProblem(name warning.Name, p, cluster intent.Path, format string, args ...any) {
 	if r == nil {
 		return
 	}
-	key, found := Problem{Intent: p, Message: format}, NewProblem(p, format, args...)
+	key, found := Problem{Intent: p, Message: format}, NewProblem(name, p, format, args...).CausedBy(cluster)
 	s := r.series[key]
 	if s == nil {
 		if r.series == nil {

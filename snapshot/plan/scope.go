@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	v1 "github.com/meshwright/meshwright/api/v1"
+	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/snapshot/internal/sorted"
 )
 
@@ -97,15 +98,15 @@ func allowScopes(service *v1.ServiceSpec, ap *AccessPoint, out *report) []Scope 
 	everyPort := len(ap.Spec.Ports) == 0
 	switch {
 	case limited && !needsHTTP && len(ports.TCP) > 0:
-		out.problem(ap.Path, "methods and paths have no effect on TCP and TLS ports, so every call is allowed on ports %s", strings.Join(ports.TCP, ", "))
+		out.problem(warning.AllowRuleWidened, ap.Path, "methods and paths have no effect on TCP and TLS ports, so every call is allowed on ports %s", strings.Join(ports.TCP, ", "))
 	case limited && !needsHTTP && !service.IsHTTP():
-		out.problem(ap.Path, "this rule allows nothing, because a TCP or TLS service has no methods or paths: set the service's protocol to HTTP if it uses HTTP, specify ports, or remove the limits on methods and paths")
+		out.problem(warning.AllowRuleEmpty, ap.Path, "this rule allows nothing, because a TCP or TLS service has no methods or paths: set the service's protocol to HTTP if it uses HTTP, specify ports, or remove the limits on methods and paths")
 	case needsHTTP && !service.IsHTTP():
-		out.problem(ap.Path, "this rule allows nothing, because conditions on HTTP requests can't be checked for a TCP or TLS service: remove them from the when field")
+		out.problem(warning.AllowRuleEmpty, ap.Path, "this rule allows nothing, because conditions on HTTP requests can't be checked for a TCP or TLS service: remove them from the when field")
 	case needsHTTP && len(ports.TCP) > 0:
-		out.problem(ap.Path, "users and request conditions can't be checked on TCP and TLS ports, so this rule allows nothing on ports %s", strings.Join(ports.TCP, ", "))
+		out.problem(warning.AllowRuleNarrowed, ap.Path, "users and request conditions can't be checked on TCP and TLS ports, so this rule allows nothing on ports %s", strings.Join(ports.TCP, ", "))
 	case needsHTTP && everyPort && len(tcpPorts(service)) > 0:
-		out.problem(ap.Path, "users and request conditions can't be checked on TCP and TLS ports, so this rule allows nothing on ports %s", strings.Join(tcpPorts(service), ", "))
+		out.problem(warning.AllowRuleNarrowed, ap.Path, "users and request conditions can't be checked on TCP and TLS ports, so this rule allows nothing on ports %s", strings.Join(tcpPorts(service), ", "))
 	}
 	if !limited && !needsHTTP {
 		return []Scope{{Conditions: conditions(ap.Spec, true), Operations: operations(nil, nil, append(ports.HTTP, ports.TCP...), nil)}}
@@ -133,11 +134,11 @@ func denyScopes(service *v1.ServiceSpec, ap *AccessPoint, out *report) []Scope {
 	}
 	switch onTCP := len(ports.TCP) > 0 || !service.IsHTTP(); {
 	case onTCP && needsHTTP:
-		out.problem(ap.Path, "users and request conditions can't be checked on TCP and TLS ports, so all of the client's calls to those ports are denied")
+		out.problem(warning.DenyRuleWidened, ap.Path, "users and request conditions can't be checked on TCP and TLS ports, so all of the client's calls to those ports are denied")
 	case onTCP:
-		out.problem(ap.Path, "methods and paths have no effect on TCP and TLS ports, so all of the client's calls to those ports are denied")
+		out.problem(warning.DenyRuleWidened, ap.Path, "methods and paths have no effect on TCP and TLS ports, so all of the client's calls to those ports are denied")
 	case needsHTTP && everyPort && len(sparedTCPPorts(service)) > 0:
-		out.problem(ap.Path, "users and request conditions can't be checked on TCP and TLS ports, so nothing is denied on ports %s: list them in the ports field to deny all of the client's calls to them", strings.Join(sparedTCPPorts(service), ", "))
+		out.problem(warning.DenyRuleNarrowed, ap.Path, "users and request conditions can't be checked on TCP and TLS ports, so nothing is denied on ports %s: list them in the ports field to deny all of the client's calls to them", strings.Join(sparedTCPPorts(service), ", "))
 	}
 	if everyPort && !service.IsHTTP() {
 		return []Scope{{Conditions: conditions(ap.Spec, false)}}

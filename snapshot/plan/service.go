@@ -6,6 +6,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
+	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/internal/state"
 )
 
@@ -123,7 +124,7 @@ func newService(st *state.State, svc, cluster *intent.Object, out *report) *serv
 	p := newServiceWithoutEndpoints(st, svc, cluster, out)
 	switch {
 	case len(st.ServerClusters(svc)) == 0:
-		out.problem(svc.Path, "the service does not run on any cluster: add app %s to its group's placements", p.spec.App)
+		out.problem(warning.AppNotPlaced, svc.Path, "the service does not run on any cluster: add app %s to its group's placements", p.spec.App)
 	case len(p.servers) == 0:
 		reportEmptyScope(p, out)
 	case !p.IsInMesh:
@@ -277,16 +278,16 @@ func findEastWestGateway(p *service, out *report) {
 	}
 	if !p.spec.HasSidecar() {
 		p.hasRemoteClients = false
-		out.problem(p.intent.Path, "clients on other clusters can't reach the service: they use mutual TLS, but management.sidecarProxy is no, so there is no sidecar to terminate it")
+		out.problem(warning.RemoteCallsNeedSidecar, p.intent.Path, "clients on other clusters can't reach the service: they use mutual TLS, but management.sidecarProxy is no, so there is no sidecar to terminate it")
 		return
 	}
 	p.EastWestGateway = p.clusterSpec.Gateway(v1.EastWest)
 	if p.EastWestGateway == nil {
-		out.problem(p.intent.Path, "this cluster has no east-west gateway, so clients on other clusters can't reach the service here: add an east-west gateway to the cluster record")
+		out.problem(warning.EastWestGatewayMissing, p.intent.Path, "this cluster has no east-west gateway, so clients on other clusters can't reach the service here: add an east-west gateway to the cluster record")
 		return
 	}
 	if p.isPassthrough() && p.EastWestGateway.Namespace == p.Namespace {
-		out.problem(p.intent.Path, "clients on other clusters can't reach the service, because PASSTHROUGH load balancing also applies to the east-west gateway in namespace %s: move the service to another namespace", p.Namespace)
+		out.problem(warning.PassthroughAtGateway, p.intent.Path, "clients on other clusters can't reach the service, because PASSTHROUGH load balancing also applies to the east-west gateway in namespace %s: move the service to another namespace", p.Namespace)
 	}
 	p.retained = findRetainedNames(p.state, p.intent, p.state.DrainingRoutes(p.intent))
 }
@@ -335,9 +336,9 @@ func findNameConflict(p *service, out *report) {
 	switch {
 	case p.NameConflict == "":
 	case !p.spec.IsInMesh():
-		out.problem(p.intent.Path, "clients on this cluster can't reach the service, because %s also uses the name %s/%s on this cluster", p.NameConflict, p.Namespace, p.spec.ServiceName)
+		out.problem(warning.ServiceNameConflict, p.intent.Path, "clients on this cluster can't reach the service, because %s also uses the name %s/%s on this cluster", p.NameConflict, p.Namespace, p.spec.ServiceName)
 	default:
-		out.problem(p.intent.Path, "clients on this cluster can reach the service only as %s, because %s also uses the name %s/%s on this cluster", p.Host, p.NameConflict, p.Namespace, p.spec.ServiceName)
+		out.problem(warning.KubernetesNameTaken, p.intent.Path, "clients on this cluster can reach the service only as %s, because %s also uses the name %s/%s on this cluster", p.Host, p.NameConflict, p.Namespace, p.spec.ServiceName)
 	}
 }
 
@@ -367,6 +368,6 @@ func namesake(st *state.State, svc, cluster *intent.Object) intent.Path {
 // checkHeadless reports the limitations of a headless service for callers on this cluster.
 func checkHeadless(p *service, out *report) {
 	if p.IsHeadless && hasRemoteEndpoint(p.Endpoints) {
-		out.problem(p.intent.Path, "clients can't call a specific instance on another cluster, because %s may route to any instance", p.Host)
+		out.problem(warning.InstanceNotAddressable, p.intent.Path, "clients can't call a specific instance on another cluster, because %s may route to any instance", p.Host)
 	}
 }

@@ -5,6 +5,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
+	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/internal/state"
 )
 
@@ -19,7 +20,7 @@ type SidecarScope struct {
 func planSidecarScope(st *state.State, group, cluster *intent.Object, out *report) *SidecarScope {
 	namespace, root := group.GroupSpec().Namespace, RootNamespace(cluster.ClusterSpec())
 	if namespace == root {
-		out.problem(group.Path, "sidecarScope has no effect, because %s is Istio's root namespace on this cluster, where a Sidecar would apply to the whole mesh: use a different namespace for the group", root)
+		out.problem(warning.SidecarScopeIgnored, group.Path, "sidecarScope has no effect, because %s is Istio's root namespace on this cluster, where a Sidecar would apply to the whole mesh: use a different namespace for the group", root)
 		return nil
 	}
 	var origins []intent.Path

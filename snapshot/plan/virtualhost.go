@@ -6,6 +6,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
+	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/internal/naming"
 	"github.com/meshwright/meshwright/snapshot/internal/sorted"
@@ -47,7 +48,7 @@ func planVirtualHost(p *service, x *Ingress, e *v1.Exposure, out *report) {
 	}
 	for _, other := range all {
 		if prefix := pathPrefixOf(other); !isServed[prefix] {
-			out.problem(p.intent.Path, "requests for %s%s/ return 404 on this cluster, because they belong to %s, which does not run here: place all apps that share a host on the same clusters", x.Host, prefix, other.Path)
+			out.problem(warning.SharedHostIncomplete, p.intent.Path, "requests for %s%s/ return 404 on this cluster, because they belong to %s, which does not run here: place all apps that share a host on the same clusters", x.Host, prefix, other.Path)
 		}
 	}
 	h.ExceptPrefixes = longerPrefixes(p)

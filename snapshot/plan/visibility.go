@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/warning"
 )
 
 // callersOf returns the clusters from which client c may reach the service on this cluster. It is computed on
@@ -43,7 +44,7 @@ func reportEmptyScope(p *service, out *report) {
 	}
 	for _, c := range p.clients {
 		if c.runsHere {
-			out.problem(c.Path, "the client's calls fail, because the service's scope is %s and %s: %s, or widen the scope", scope, reason, remedy)
+			out.problem(warning.ClientOutOfScope, c.Path, "the client's calls fail, because the service's scope is %s and %s: %s, or widen the scope", scope, reason, remedy)
 		}
 	}
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
+	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/internal/naming"
 )
@@ -285,7 +286,7 @@ func directPolicies(p *service, policies []Policy, out *report) []Policy {
 		callsByAddress := len(c.Spec.CIDRs) > 0 && !p.callsOnlyThroughIngress(&c)
 		isDirect := callsByAddress || c.runsHere && p.planeOf(&c).HasSidecars()
 		if isDirect && needsWaypointFor(p, &c) {
-			out.problem(c.Path, "the client's calls from sidecars and from outside the mesh are refused, because they don't go through the waypoint that checks requests: move app %s to ambient first, and keep app %s on sidecars until then", c.Spec.App, p.spec.App)
+			out.problem(warning.WaypointRequired, c.Path, "the client's calls from sidecars and from outside the mesh are refused, because they don't go through the waypoint that checks requests: move app %s to ambient first, and keep app %s on sidecars until then", c.Spec.App, p.spec.App)
 		}
 		usesWaypoint[c.Path] = needsWaypointFor(p, &c)
 	}

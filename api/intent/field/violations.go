@@ -20,6 +20,7 @@ type Violation struct {
 	Position
 
 	Mentions []Mention `json:"-"` // the objects that Message names
+	Missing  string    `json:"-"` // the path of the object that the field refers to, if that object does not exist
 }
 
 // Mention is a message argument that names an object. Violations and errors record their mentions, so that a
@@ -81,12 +82,15 @@ func (v *Violations) In(member string) *Violations { return &Violations{above: v
 func (v *Violations) At(i int) *Violations { return v.In(strconv.Itoa(i)) }
 
 // Add adds a violation at v.
-func (v *Violations) Add(format string, args ...any) {
+func (v *Violations) Add(format string, args ...any) { v.AddMissing("", format, args...) }
+
+// AddMissing adds a violation for a reference to the object at path, which does not exist.
+func (v *Violations) AddMissing(path, format string, args ...any) {
 	pointer, root := "", v
 	for ; root.above != nil; root = root.above {
 		pointer = "/" + pointerEscape.Replace(root.member) + pointer
 	}
-	root.found = append(root.found, Violation{Field: pointer, Message: fmt.Sprintf(format, args...), Mentions: MentionsIn(args)})
+	root.found = append(root.found, Violation{Field: pointer, Message: fmt.Sprintf(format, args...), Mentions: MentionsIn(args), Missing: path})
 }
 
 // Check adds a violation unless the message is empty.

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
 	"gonum.org/v1/gonum/graph/simple"
 	"gonum.org/v1/gonum/graph/topo"
@@ -11,6 +12,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/waves"
 	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/diff"
 	"github.com/meshwright/meshwright/snapshot/review/lint"
@@ -221,7 +223,7 @@ func (o *order) steps() []waves.Step {
 
 // warnings returns warnings about clusters that were moved from their chosen wave, and about clusters that have
 // no safe order.
-func (o *order) warnings(st *state.State) (out []string) {
+func (o *order) warnings(st *state.State) (out []warning.Warning) {
 	moved := map[int][]string{} // by their new wave
 	var circles [][]string
 	for _, c := range o.components {
@@ -234,16 +236,16 @@ func (o *order) warnings(st *state.State) (out []string) {
 	}
 	const risk = " and receive the change together: calls between them may fail until all of them have it"
 	if len(circles) > response.MaxNamedClusters {
-		out = append(out, fmt.Sprintf("%s depend on each other in %d groups,%s", listClusters(st, slices.Concat(circles...)), len(circles), risk))
+		out = append(out, warning.New(warning.NoSafeOrder, "", fmt.Sprintf("%s depend on each other in %d groups,%s", listClusters(st, slices.Concat(circles...)), len(circles), risk)))
 	} else {
 		for _, names := range circles {
-			out = append(out, listClusters(st, names)+" depend on each other"+risk)
+			out = append(out, warning.New(warning.NoSafeOrder, "", listClusters(st, names)+" depend on each other"+risk))
 		}
 	}
 	for wave, names := range moved {
 		slices.Sort(names)
-		out = append(out, fmt.Sprintf("wave %d also includes %s, so that clients and the services that they call change in a safe order", wave, listClusters(st, names)))
+		out = append(out, warning.New(warning.WaveExtended, "", fmt.Sprintf("wave %d also includes %s, so that clients and the services that they call change in a safe order", wave, listClusters(st, names))))
 	}
-	slices.Sort(out)
+	slices.SortFunc(out, func(a, b warning.Warning) int { return strings.Compare(a.Message, b.Message) })
 	return out
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent/waves"
 	"github.com/meshwright/meshwright/api/response"
 	v1 "github.com/meshwright/meshwright/api/v1"
+	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/diff"
 	"github.com/meshwright/meshwright/snapshot/review/admission"
@@ -105,7 +106,7 @@ func hasPath(sorted []intent.Path, p intent.Path) bool {
 // Plan returns the steps in which clusters receive the changes in d, and warnings about where the steps deviate
 // from the strategy s, which must be valid. It returns no steps if no cluster's objects change. A rejection is
 // an [intent.Error].
-func Plan(ctx context.Context, d *diff.Diff, s *waves.Strategy) (steps []waves.Step, warnings []string, err error) {
+func Plan(ctx context.Context, d *diff.Diff, s *waves.Strategy) (steps []waves.Step, warnings []warning.Warning, err error) {
 	old := d.Old
 	change, err := newImpact(ctx, d, d.Units(), drainingServers(old, d.Units()))
 	if err != nil || len(change.clusters) == 0 {
@@ -127,18 +128,18 @@ func Plan(ctx context.Context, d *diff.Diff, s *waves.Strategy) (steps []waves.S
 	if err == nil && steps[0].Wave > 1 {
 		return nil, nil, intent.Errorf(intent.Invalid, "no cluster in the first wave can safely receive the change first: choose from %s", listClusters(old, steps[0].Clusters))
 	}
-	return steps, append(warnings, "no cluster in the first wave can safely receive the change first, so the rollout starts with "+intent.FormatClusters(canary)+" instead"), err
+	return steps, append(warnings, warning.New(warning.CanaryReplaced, "", "no cluster in the first wave can safely receive the change first, so the rollout starts with "+intent.FormatClusters(canary)+" instead")), err
 }
 
 // order returns the steps for the chosen waves, and warnings about where they differ from these waves.
-func (i *impact) order(st *state.State, chosen map[intent.Path]int) (steps []waves.Step, warnings []string, err error) {
+func (i *impact) order(st *state.State, chosen map[intent.Path]int) (steps []waves.Step, warnings []warning.Warning, err error) {
 	o, err := newOrder(st, i.clusters, chosen, i.dependencies)
 	if err != nil && i.renameError == nil { // a withdrawn call may as well fail early
 		o, err = newOrder(st, i.clusters, chosen, i.neededAtLeast(traffic.OnFailover))
 	}
 	if err != nil && i.renameError == nil { // clusters that fail over to each other can't all come first
 		o, err = newOrder(st, i.clusters, chosen, i.neededAtLeast(traffic.Always))
-		warnings = append(warnings, "clusters in different waves fail over to each other: until all of them have the change, a call that fails over may be refused")
+		warnings = append(warnings, warning.New(warning.FailoverAcrossWaves, "", "clusters in different waves fail over to each other: until all of them have the change, a call that fails over may be refused"))
 	}
 	if err != nil {
 		return nil, nil, cmp.Or(i.renameError, err)

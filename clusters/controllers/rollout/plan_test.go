@@ -13,6 +13,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/waves"
 	v1 "github.com/meshwright/meshwright/api/v1"
+	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/internal/testing/fleettest"
@@ -47,7 +48,7 @@ func firstWave(cluster string) waves.Strategy {
 }
 
 // startCommand plans a rollout of ops and returns the command that starts it.
-func startCommand(st *state.State, s waves.Strategy, ops ...intent.Op) (c rules.Command, warnings []string, err error) {
+func startCommand(st *state.State, s waves.Strategy, ops ...intent.Op) (c rules.Command, warnings []warning.Warning, err error) {
 	s.Normalize()
 	c = rules.Command{Kind: rules.Transact, At: fleettest.Epoch, Ops: ops}
 	c.Rollout = &rules.RolloutPlan{Strategy: s}
@@ -117,7 +118,7 @@ func TestPlan(t *testing.T) {
 			for _, step := range c.Rollout.Steps {
 				got = append(got, fmt.Sprintf("%d: %s", step.Wave, strings.Join(step.Clusters, " ")))
 			}
-			if got = append(got, warnings...); err != nil {
+			if got = append(got, warning.Strings(warnings)...); err != nil {
 				got = append(got, err.Error())
 			}
 			if diff := cmp.Diff(strings.Join(tc.want, "\n"), strings.ReplaceAll(strings.Join(got, "\n"), "edge/", "")); diff != "" {

@@ -81,7 +81,7 @@ func (d Directory) Replace(written map[string][]byte, files []File, stdout, stde
 		}
 		fmt.Fprintf(stdout, "%-9s %s\n", effect, filepath.Join(d.Path, f.Name))
 		if f.Warning != "" {
-			PrintWarnings(stderr, []string{filepath.Join(d.Path, f.Name) + " " + f.Warning})
+			Warn(stderr, filepath.Join(d.Path, f.Name)+" "+f.Warning)
 		}
 	}
 	for _, name := range slices.Sorted(maps.Keys(left)) {

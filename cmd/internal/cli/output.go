@@ -152,38 +152,6 @@ func FormatTime(t time.Time) string {
 	return t.UTC().Format(time.RFC3339)
 }
 
-// PrintWarnings prints the hub's warnings. If many differ only in the subject before the colon, they share a line that
-// names each subject.
-func PrintWarnings(stderr io.Writer, warnings []string) { printWarnings(stderr, warnings, FormatWide) }
-
-// printWarnings is like [PrintWarnings], but for FormatTable, a line names only the first few subjects.
-func printWarnings(stderr io.Writer, warnings []string, f Format) {
-	messageOf := func(warning string) string {
-		_, message, _ := strings.Cut(warning, ": ")
-		return message
-	}
-	counts := map[string]int{}
-	for _, w := range warnings {
-		counts[messageOf(w)]++
-	}
-	frequentMessageOf := func(warning string) string {
-		if counts[messageOf(warning)] <= maxListed {
-			return ""
-		}
-		return messageOf(warning)
-	}
-	for message, alike := range GroupBy(warnings, frequentMessageOf) {
-		for i := range len(alike) - 1 {
-			alike[i] = strings.TrimSuffix(alike[i], ": "+message)
-		}
-		text := strings.Join(alike, "; ")
-		if more := len(alike) - maxListed; f == FormatTable && more > 1 {
-			text = fmt.Sprintf("%s and %d more (see -o wide): %s", strings.Join(alike[:maxListed], "; "), more, message)
-		}
-		fmt.Fprintln(stderr, "warning:", text)
-	}
-}
-
 // Indent prefixes each line of text with by.
 func Indent(text, by string) string {
 	return by + strings.ReplaceAll(strings.TrimSuffix(text, "\n"), "\n", "\n"+by)

@@ -124,7 +124,7 @@ func readSigned(ctx context.Context, c *client.Client, r client.Request, keyFile
 	if body, err = io.ReadAll(resp.Body); err != nil {
 		return nil, nil, err
 	}
-	cli.PrintWarnings(stderr, warningsOf(resp))
+	cli.Warn(stderr, warningsOf(resp)...)
 	signature = bundleSignature(resp)
 	if keyFile != "" {
 		err = verifyBundle(keyFile, body, signature)

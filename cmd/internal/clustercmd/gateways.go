@@ -150,7 +150,7 @@ func printChangedRecords(cmd *cobra.Command, c *client.Client, gateways []respon
 			}
 		}
 		if len(omitted) > 0 {
-			cli.PrintWarnings(cmd.ErrOrStderr(), []string{fmt.Sprintf("skipped %s: %s", cli.ListClusters(slices.Compact(omitted)), s.meaning)})
+			cli.Warn(cmd.ErrOrStderr(), fmt.Sprintf("skipped %s: %s", cli.ListClusters(slices.Compact(omitted)), s.meaning))
 		}
 	}
 	if len(changes) == 0 {

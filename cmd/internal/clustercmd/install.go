@@ -79,7 +79,7 @@ func newInstall(conn *cli.Connection) *cobra.Command {
 			}
 			config.Source = source
 			if o.once || o.dryRun {
-				source.warn = func(text string) { cli.PrintWarnings(cmd.ErrOrStderr(), []string{text}) }
+				source.warn = func(text string) { cli.Warn(cmd.ErrOrStderr(), text) }
 				return o.installOnce(cmd, config)
 			}
 			config.Logger = slog.New(logging.NewJSONHandler(cmd.OutOrStdout(), slog.LevelInfo)).With("component", "installer", "cluster", config.Cluster)

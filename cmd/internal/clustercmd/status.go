@@ -12,6 +12,7 @@ import (
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/cmd/internal/cli"
 	"github.com/meshwright/meshwright/intentapi/client"
 )
@@ -286,8 +287,8 @@ func writeClusterStatus(w io.Writer, s *response.ClusterStatus, f cli.Format) {
 		fmt.Fprintln(w)
 		writeClusterFindings(w, s.Findings)
 	}
-	writeProblems(w, "PROBLEM", s.Problems)
-	writeProblems(w, "WARNING", s.Warnings)
+	writeProblems(w, s.Problems)
+	writeWarnings(w, "WARNING", s.Warnings)
 }
 
 func writeIntentStatus(w io.Writer, s *response.IntentStatus, f cli.Format) {
@@ -299,7 +300,7 @@ func writeIntentStatus(w io.Writer, s *response.IntentStatus, f cli.Format) {
 	}
 	writeDeliveries(w, s, f)
 	writeDNSNames(w, s.DNSNames)
-	writeProblems(w, "WARNING", s.Warnings)
+	writeWarnings(w, "WARNING", s.Warnings)
 	if len(s.ClusterGroups) > 0 { // describe and wait print this status too, but have no -o
 		fmt.Fprintf(w, "To list the clusters in each group, run `meshwright status %s -o yaml`.\n", document.Name(s.Path))
 	}
@@ -344,7 +345,7 @@ func writeDeliveries(w io.Writer, s *response.IntentStatus, f cli.Format) {
 			}
 		}
 	}
-	writeProblems(w, "PROBLEM", all)
+	writeProblems(w, all)
 }
 
 // urgency is higher for a row that needs more attention.
@@ -388,18 +389,26 @@ func writeDNSNames(w io.Writer, n []response.DNSName) {
 	}
 }
 
-func writeProblems(w io.Writer, heading string, p []response.IntentProblem) {
-	if len(p) == 0 {
+func writeProblems(w io.Writer, problems []response.IntentProblem) {
+	var rows []warning.Warning
+	for _, p := range problems {
+		rows = append(rows, warning.About(p.Name, p.Intent, p.Message))
+	}
+	writeWarnings(w, "PROBLEM", rows)
+}
+
+func writeWarnings(w io.Writer, heading string, rows []warning.Warning) {
+	if len(rows) == 0 {
 		return
 	}
 	fmt.Fprintln(w)
 	cli.WriteRow(w, heading, "INTENT")
-	for message, alike := range cli.GroupBy(p, func(problem response.IntentProblem) string { return problem.Message }) {
-		var names []string
-		for _, problem := range alike {
-			names = append(names, document.Name(problem.Intent))
+	for message, alike := range cli.GroupBy(rows, func(row warning.Warning) string { return row.Message }) {
+		var subjects []string
+		for _, row := range alike {
+			subjects = append(subjects, row.Subject)
 		}
-		cli.WriteRow(w, message, strings.Join(names, "; "))
+		cli.WriteRow(w, message, strings.Join(subjects, "; "))
 	}
 }
 

@@ -67,7 +67,7 @@ func newValues(conn *cli.Connection) *cobra.Command {
 				if err != nil {
 					return err
 				}
-				cli.PrintWarnings(cmd.ErrOrStderr(), istiodWarnings(record, source, status.Agent != nil))
+				cli.Warn(cmd.ErrOrStderr(), istiodWarnings(record, source, status.Agent != nil)...)
 			}
 			return cli.PrintValue(cmd.OutOrStdout(), cli.FormatYAML, values, nil)
 		},

@@ -163,8 +163,8 @@ func (w *waiter) printCaveats(status *response.IntentStatus, progress response.W
 		fmt.Fprintln(w.stderr, "warning: skipped", describeUnmet(d, status.ClusterGroups))
 	}
 	if w.forDeletion {
-		for _, warning := range status.Warnings {
-			cli.PrintWarnings(w.stderr, []string{warning.Message})
+		for _, found := range status.Warnings {
+			cli.Warn(w.stderr, found.Message)
 		}
 		return
 	}

@@ -24,6 +24,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent/field"
 	"github.com/meshwright/meshwright/api/problem"
 	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/intentapi/client"
 )
 
@@ -197,7 +198,7 @@ func (r *reconciler) apply(ctx context.Context, set *IntentSet, confirm []string
 	}
 	r.report(ctx, set, corev1.EventTypeNormal, "Applied", fmt.Sprintf("generation %d was applied", set.Generation))
 	if len(result.Warnings) > 0 {
-		r.report(ctx, set, corev1.EventTypeWarning, "AppliedWithWarnings", strings.Join(result.Warnings, "; "))
+		r.report(ctx, set, corev1.EventTypeWarning, "AppliedWithWarnings", strings.Join(warning.Strings(result.Warnings), "; "))
 	}
 	return nil
 }

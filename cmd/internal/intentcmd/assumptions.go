@@ -2,11 +2,9 @@ package intentcmd
 
 import (
 	"cmp"
-	"encoding/json"
 	"fmt"
 	"maps"
 	"net/netip"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -14,7 +12,9 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/natural"
 	v1 "github.com/meshwright/meshwright/api/v1"
+	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/intentapi/documents"
+	"github.com/meshwright/meshwright/intentapi/emco"
 	"github.com/meshwright/meshwright/snapshot/review/lint"
 )
 
@@ -52,20 +52,20 @@ func assume(docs, refused []documents.Document, isUnread bool) *assumptions {
 		present: map[intent.Path]bool{}, refused: map[intent.Path]bool{}, isComplete: map[intent.Kind]bool{}, assumed: map[intent.Path]bool{},
 		apps: map[intent.Path][]string{}, namespaces: map[intent.Path]string{}, selectors: map[string]bool{}, clusters: map[intent.Path]bool{},
 	}
-	for i, d := range slices.Concat(docs, refused) {
-		if d.IsPart {
-			continue
-		}
-		if kind := d.Path.Kind(); !isUnread {
-			a.isComplete[kind] = true
-		}
-		if i < len(docs) {
-			a.present[d.Path] = true
-		} else {
-			a.refused[d.Path], a.lacksFleet = true, a.lacksFleet || d.Path.Kind() == intent.KindCluster
+	for _, d := range docs {
+		if !d.IsPart {
+			a.present[d.Path], a.isComplete[d.Path.Kind()] = true, !isUnread
 		}
 	}
-	a.lacksFleet = a.lacksFleet || !a.isComplete[intent.KindCluster]
+	hasInvalidCluster := false
+	for _, d := range refused {
+		if !d.IsPart {
+			a.refused[d.Path], a.isComplete[d.Path.Kind()] = true, !isUnread
+			hasInvalidCluster = hasInvalidCluster || d.Path.Kind() == intent.KindCluster
+		}
+	}
+	a.lacksFleet = hasInvalidCluster || !a.isComplete[intent.KindCluster]
+
 	for _, d := range docs {
 		if a.needOwners(d) {
 			a.applicable = append(a.applicable, d)
@@ -81,7 +81,8 @@ func assume(docs, refused []documents.Document, isUnread bool) *assumptions {
 // need records a reference to p, and reports whether the object is assumed to exist. The store rejects a
 // reference to an object that is neither assumed nor present.
 func (a *assumptions) need(p intent.Path) bool {
-	if p != "" && !a.present[p] && (a.refused[p] || !a.isComplete[p.Kind()]) {
+	mayExist := a.refused[p] || !a.isComplete[p.Kind()]
+	if p != "" && !a.present[p] && mayExist {
 		a.assumed[p] = true
 	}
 	return a.assumed[p]
@@ -118,77 +119,100 @@ func (a *assumptions) missingAbove(p intent.Path) (missing intent.Path) {
 
 // needReferences records the clusters, groups, logical clouds and apps that d refers to.
 func (a *assumptions) needReferences(d documents.Document) {
-	var body struct {
-		Spec struct {
-			App                     string
-			Namespace, LogicalCloud string
-			Group                   *intent.GroupRef
-			Split                   []struct{ Cluster string }
-			Placements, Clusters    any
-			Intent                  any // a placement in EMCO's format
-		}
-	}
-	text, _ := json.Marshal(d.Object) //nolint:errchkjson // The object was decoded from JSON.
 	if d.EMCO != nil && d.EMCO.AppIntent != nil {
-		text, _ = json.Marshal(d.EMCO.AppIntent) //nolint:errchkjson // So was the app intent.
+		a.needAppIntent(d.EMCO.AppIntent.Spec.Intent)
 	}
-	_ = json.Unmarshal(text, &body) // another kind may use one of these names for a different type
-	spec, group := body.Spec, d.Path.Group()
-	switch d.Path.Kind() {
-	case intent.KindGroup:
-		a.needClusters([]any{spec.Placements, spec.Intent})
-		if cloud := d.Path.Project() + "/logical-clouds/" + intent.Path(spec.LogicalCloud); spec.LogicalCloud != "" && spec.Namespace == "" {
-			a.need(cloud)
-		} else if spec.LogicalCloud != "" {
-			a.namespaces[cloud] = spec.Namespace
-		}
+	if d.Object == nil {
 		return
-	case intent.KindIstioResource:
-		a.needClusters(spec.Clusters)
-	case intent.KindGeneratorResult:
+	}
+
+	switch spec := d.Object.Spec.(type) {
+	case *intent.GroupSpec:
+		for _, p := range spec.Placements {
+			a.needClusters(p.Clusters...)
+			a.needSelector(p.Selector)
+		}
+		a.needLogicalCloud(d.Path.Project(), spec)
+	case *intent.IstioResourceSpec:
+		a.needClusters(spec.Clusters.Clusters...)
+		a.needSelector(spec.Clusters.Selector)
+	case *v1.GeneratorResultSpec:
 		a.need(d.Path.ResultCluster())
-	case intent.KindRoute:
+	case *v1.RouteSpec:
 		for _, entry := range spec.Split {
 			a.need(intent.ParseClusterName(entry.Cluster))
 		}
-	case intent.KindClient:
-		if spec.Group != nil {
-			group = spec.Group.Path()
-			if !a.need(group) && !a.present[group] && group.Project() != d.Path.Project() { // the hub does not require this group to exist either
-				a.assumed[group] = true
-			}
-		}
+	case *v1.ServiceSpec:
+		a.needApp(d.Path.Group(), spec.App)
+	case *v1.ExternalServiceSpec:
+		a.needApp(d.Path.Group(), spec.App)
+	case *intent.ClientSpec:
+		a.needClient(d.Path, spec)
 	}
-	if app := spec.App; app != "" && a.assumed[group] && !slices.Contains(a.apps[group], app) {
+}
+
+func (a *assumptions) needClient(client intent.Path, spec *intent.ClientSpec) {
+	group := client.Group()
+	if spec.Group != nil {
+		group = spec.Group.Path()
+	}
+	a.need(group)
+	if group.Project() != client.Project() && !a.present[group] { // the hub does not require this group to exist either
+		a.assumed[group] = true
+	}
+	a.needApp(group, spec.App)
+}
+
+// needApp records that the group's stand-in, if there is one, must place the app.
+func (a *assumptions) needApp(group intent.Path, app string) {
+	if app != "" && a.assumed[group] && !slices.Contains(a.apps[group], app) {
 		a.apps[group] = append(a.apps[group], app)
 	}
 }
 
-// needClusters records the clusters that a JSON value selects, by name or by labels, at any depth.
-func (a *assumptions) needClusters(value any) {
-	switch value := value.(type) {
-	case []any:
-		for _, item := range value {
-			a.needClusters(item)
+// needLogicalCloud records a group's logical cloud, which must exist only if it supplies the group's namespace.
+func (a *assumptions) needLogicalCloud(project intent.Path, group *intent.GroupSpec) {
+	if group.LogicalCloud == "" {
+		return
+	}
+	cloud := project + "/logical-clouds/" + intent.Path(group.LogicalCloud)
+	if group.Namespace == "" {
+		a.need(cloud)
+	} else {
+		a.namespaces[cloud] = group.Namespace
+	}
+}
+
+func (a *assumptions) needAppIntent(clusters emco.ClusterIntent) {
+	for _, entry := range clusters.AllOf {
+		a.needClusters(entry.ClusterRef)
+		a.needClusters(entry.AnyOf...)
+	}
+	a.needClusters(clusters.AnyOf...)
+}
+
+func (a *assumptions) needClusters(refs ...intent.ClusterRef) {
+	for _, ref := range refs {
+		switch {
+		case ref.ClusterLabel != "":
+			a.needLabels(cmp.Or(ref.ClusterProvider, intent.DefaultProvider), map[string]string{ref.ClusterLabel: ""})
+		case ref.ClusterProvider != "" && ref.Cluster != "":
+			a.need(ref.Path())
 		}
-	case map[string]any:
-		provider, _ := value["clusterProvider"].(string)
-		name, _ := value["cluster"].(string)
-		label, _ := value["clusterLabel"].(string)
-		labels, _ := value["matchLabels"].(map[string]any)
-		if label != "" {
-			labels = map[string]any{label: ""}
-		}
-		if key := fmt.Sprint(provider, labels); len(labels) > 0 && a.lacksFleet && !a.selectors[key] {
-			a.selectors[key] = true
-			a.addCluster(a.newClusterPath(cmp.Or(provider, intent.DefaultProvider)), labels)
-		}
-		if provider != "" && name != "" {
-			a.need(intent.ClusterPath(provider, name))
-		}
-		for _, key := range slices.Sorted(maps.Keys(value)) {
-			a.needClusters(value[key])
-		}
+	}
+}
+
+func (a *assumptions) needSelector(selector *v1.Selector) {
+	if selector != nil && len(selector.MatchLabels) > 0 {
+		a.needLabels(intent.DefaultProvider, selector.MatchLabels)
+	}
+}
+
+// needLabels adds a stand-in cluster with the labels, unless the files describe the whole fleet.
+func (a *assumptions) needLabels(provider string, labels map[string]string) {
+	if key := fmt.Sprint(provider, labels); a.lacksFleet && !a.selectors[key] {
+		a.selectors[key] = true
+		a.addCluster(a.newClusterPath(provider), labels)
 	}
 }
 
@@ -209,14 +233,15 @@ func (a *assumptions) addStandIn(p intent.Path) {
 			cluster := a.newClusterPath(intent.DefaultProvider)
 			a.addCluster(cluster, nil)
 			ref := intent.ClusterRef{ClusterProvider: intent.DefaultProvider, Cluster: cluster.Name()}
-			spec.Placements, spec.ServiceAccounts[app] = append(spec.Placements, intent.Placement{App: app, Clusters: []intent.ClusterRef{ref}}), fmt.Sprint(unknown, i)
+			spec.Placements = append(spec.Placements, intent.Placement{App: app, Clusters: []intent.ClusterRef{ref}})
+			spec.ServiceAccounts[app] = fmt.Sprint(unknown, i)
 			spec.AppLabels[app] = map[string]string{unknown + "app": app}
 		}
 		a.add(p, nil, &spec)
 	}
 }
 
-func (a *assumptions) addCluster(p intent.Path, labels map[string]any) {
+func (a *assumptions) addCluster(p intent.Path, labels map[string]string) {
 	a.clusters[p] = true
 	n := len(a.clusters)
 	spec := v1.ClusterSpec{Network: fmt.Sprint(unknown, n), TrustDomain: fmt.Sprint(unknown, n, ".invalid")}
@@ -227,46 +252,36 @@ func (a *assumptions) addCluster(p intent.Path, labels map[string]any) {
 	a.add(p, labels, &spec)
 }
 
-func (a *assumptions) add(p intent.Path, labels map[string]any, spec intent.Spec) {
+func (a *assumptions) add(p intent.Path, labels map[string]string, spec intent.Spec) {
 	o := intent.PutOp(p, spec).Object
 	for key, value := range labels {
-		o.Metadata.AddLabel(key, fmt.Sprint(value))
+		o.Metadata.AddLabel(key, value)
 	}
 	o.Normalize()
 	a.standIns = append(a.standIns, documents.Document{Path: p, Object: o})
 }
 
-// mayCause reports whether w might be an artifact of a stand-in. It also removes the stand-in clusters from
-// w.Clusters.
-func (a *assumptions) mayCause(w *lint.Warning) bool {
-	dependsOnClusters := len(w.Clusters) > 0 || a.lacksFleet && strings.HasPrefix(w.Message, "on ")
-	w.Clusters = slices.DeleteFunc(w.Clusters, func(p intent.Path) bool { return a.clusters[p] })
-	affectsOnlyStandIns := dependsOnClusters && len(w.Clusters) == 0
-	return affectsOnlyStandIns || a.isMentionedIn(w.Message)
+// realClusters returns clusters without the stand-ins.
+func (a *assumptions) realClusters(clusters []intent.Path) []intent.Path {
+	return slices.DeleteFunc(slices.Clone(clusters), func(p intent.Path) bool { return a.clusters[p] })
 }
 
-// isMentionedIn reports whether message mentions a stand-in cluster or a name that was generated for a
-// stand-in.
-func (a *assumptions) isMentionedIn(message string) bool {
-	if len(a.standIns) == 0 {
-		return false
-	}
-	if strings.Contains(message, unknown) {
-		return true
-	}
-	for _, match := range clusterMention.FindAllStringSubmatch(message, -1) {
-		for name := range strings.SplitSeq(match[1], ", ") {
-			if a.clusters[intent.ParseClusterName(intent.FullClusterName(strings.TrimSuffix(name, ".")))] {
-				return true
-			}
-		}
+// mayCauseProblem reports whether an intent's problem might be an artifact of a stand-in cluster.
+func (a *assumptions) mayCauseProblem(w lint.Warning) bool {
+	affectsOnlyStandIns := len(w.Clusters) > 0 && len(a.realClusters(w.Clusters)) == 0
+	return affectsOnlyStandIns || a.clusters[w.Cluster]
+}
+
+// mayCauseWarning reports whether a warning from the write pipeline might be an artifact of a stand-in.
+func (a *assumptions) mayCauseWarning(w warning.Warning) bool {
+	switch w.Name {
+	case warning.GrantExceeded: // no project has grants for the stand-ins' names
+		return len(a.standIns) > 0
+	case warning.AnyOfClusterAssumed:
+		return a.lacksFleet
 	}
 	return false
 }
-
-// clusterMention matches the places in a warning where it lists clusters. A cluster may be named like an ordinary word,
-// so its name alone is not enough.
-var clusterMention = regexp.MustCompile(`\b(?:(?:on|from|by|of)(?: cluster)?|cluster) ([\w./-]+(?:, [\w./-]+)*)`)
 
 // uncheckedByKind lists, for each kind, the properties that can't be checked without the real object.
 var uncheckedByKind = map[intent.Kind]string{
@@ -281,7 +296,10 @@ func (a *assumptions) describe() (lines []string) {
 	names := map[intent.Kind][]string{}
 	for p := range a.assumed {
 		if !a.refused[p] {
-			_, name, _ := strings.Cut(document.Name(p), " ")
+			name := document.FullName(p)
+			if p.Kind() == intent.KindCluster {
+				name = p.ShortClusterName()
+			}
 			names[p.Kind()] = append(names[p.Kind()], name)
 		}
 	}

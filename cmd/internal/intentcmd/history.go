@@ -67,7 +67,7 @@ func newHistory(conn *cli.Connection) *cobra.Command {
 				return entries, err
 			}
 			err = cli.PrintChanges(cmd, conn, limit, f, list, writeHistory)
-			cli.PrintWarnings(cmd.ErrOrStderr(), warnings)
+			cli.Warn(cmd.ErrOrStderr(), warnings...)
 			return err
 		},
 	}

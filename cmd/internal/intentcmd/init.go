@@ -85,7 +85,7 @@ func newInit(conn *cli.Connection) *cobra.Command {
 			if err := writePatch(patchDir, result.Patch); err != nil {
 				return err
 			}
-			cli.PrintWarnings(cmd.ErrOrStderr(), result.Warnings)
+			cli.Warn(cmd.ErrOrStderr(), result.Warnings...)
 			if len(result.Documents) == 0 {
 				fmt.Fprintln(cmd.ErrOrStderr(), "No document needs to be added or replaced.")
 			}

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/cmd/internal/cli"
 )
 
@@ -48,7 +49,7 @@ func printPlan(w io.Writer, p *response.Preview, failure error) error {
 		return err
 	}
 	addLines(&losses.text, p.NeedsConfirmation)
-	addLines(&warnings.text, p.Warnings)
+	addLines(&warnings.text, warning.Strings(p.Warnings))
 	cli.PrintSteps(&waves.text, p)
 
 	effects, err := formatEffects(&response.Preview{Objects: p.Objects, Traffic: p.Traffic, Drains: p.Drains, Notes: p.Notes, ClusterGroups: p.ClusterGroups}, cli.ScreenLines)

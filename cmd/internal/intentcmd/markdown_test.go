@@ -9,6 +9,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/api/warning"
 )
 
 // These match code fences and line endings, as CommonMark defines them.
@@ -44,7 +45,7 @@ func outsideCode(t *testing.T, plan string) string {
 // whose message contains text.
 func planWith(t *testing.T, text string, clusters int) (plan, failed string) {
 	t.Helper()
-	p := &response.Preview{Warnings: []string{"w" + text}, NeedsConfirmation: []string{text}}
+	p := &response.Preview{Warnings: []warning.Warning{{Message: "w" + text}}, NeedsConfirmation: []string{text}}
 	for i := range clusters {
 		p.Documents = append(p.Documents, response.DocumentChange{Name: "cluster edge/a", After: text + "\n"})
 		p.Traffic = append(p.Traffic, response.CallChange{Effect: response.BecomesPossible, Text: text})

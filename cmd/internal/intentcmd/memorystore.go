@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/intentapi"
 	"github.com/meshwright/meshwright/intentapi/pipeline"
 	"github.com/meshwright/meshwright/internal/access"
@@ -25,7 +26,7 @@ func (m *memoryStore) Update(_ context.Context, _ state.Priority, decide state.D
 }
 
 // submit sends a change through the write pipeline as an admin.
-func (m *memoryStore) submit(ctx context.Context, change *intentapi.ChangeSet) (warnings []string, err error) {
+func (m *memoryStore) submit(ctx context.Context, change *intentapi.ChangeSet) (warnings []warning.Warning, err error) {
 	writes := pipeline.Pipeline{Store: m, Now: time.Now}
 	options := pipeline.Options{Consent: pipeline.Consent{ToAll: true}, SkipLint: true} // the validator lints separately, to report file positions
 	result, err := writes.Submit(ctx, pipeline.Caller{Identity: access.Unrestricted}, change.Operations, options)

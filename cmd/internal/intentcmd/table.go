@@ -30,7 +30,7 @@ func readTable(cmd *cobra.Command, c *client.Client, kind intent.Kind, options c
 	}
 	slices.SortFunc(table.Rows, func(a, b response.Row) int { return natural.Compare(keys[a.Path], keys[b.Path]) })
 	for _, member := range table.SilentMembers {
-		cli.PrintWarnings(cmd.ErrOrStderr(), []string{"node " + member + " is not responding, so clusters that are connected to it may appear disconnected"})
+		cli.Warn(cmd.ErrOrStderr(), "node "+member+" is not responding, so clusters that are connected to it may appear disconnected")
 	}
 	return table, nil
 }

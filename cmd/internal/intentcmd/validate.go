@@ -3,13 +3,13 @@ package intentcmd
 import (
 	"fmt"
 	"io"
-	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
 
 	"github.com/meshwright/meshwright/api/natural"
+	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/cmd/internal/cli"
 )
 
@@ -27,14 +27,15 @@ Only the hub can check conflicts with stored objects, your role, a project's gra
 whether the change needs confirmation. For these checks, run ` + "`meshwright apply --dry-run`" + `, which requires only the
 viewer role.
 
-To accept a known warning, copy its line into a file, and specify the file with --accept-file. The line accepts only
-the warning with the same file name and text, wherever in that file the warning occurs.
+Each warning ends with its name and object in brackets. To accept a known warning, copy these two words into a file,
+as in "NoClients service/shop/prod/cart", and specify the file with --accept-file. A # starts a comment. The names are
+listed in docs/reference/warnings.md.
 
 The exit code is 0 if the files have no errors, and 2 otherwise.`
 
 func newValidate() *cobra.Command {
 	var files fileFlags
-	var accepted []string
+	var acceptFiles []string
 	cmd := &cobra.Command{
 		Use:   "validate -f FILE",
 		Short: "Validate files without contacting the hub",
@@ -43,6 +44,10 @@ func newValidate() *cobra.Command {
 			"  meshwright validate -f intents -R --strict   # in CI, where a misspelled app must fail",
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
+			accepted, err := readAcceptFiles(acceptFiles)
+			if err != nil {
+				return cli.Usagef("%w", err)
+			}
 			read, _, err := files.read(cmd)
 			if err != nil {
 				return err
@@ -51,12 +56,11 @@ func newValidate() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			report.accept(accepted)
-			return report.print(cmd.OutOrStdout(), files.isStrict)
+			return report.print(cmd.OutOrStdout(), accepted, files.isStrict)
 		},
 	}
 	files.addTo(cmd)
-	addListFileFlag(cmd, &accepted, "accept-file", "A `file` with one warning per line. These warnings are not errors, even with --strict.")
+	cmd.Flags().StringArrayVar(&acceptFiles, "accept-file", nil, "A `file` with the NAME and OBJECT of one warning per line. These warnings are not errors, even with --strict.")
 	cmd.Flags().Lookup("strict").Usage = "Treat warnings, such as a misspelled app name, as errors, and reject EMCO documents that would be skipped."
 	return cmd
 }
@@ -64,29 +68,9 @@ func newValidate() *cobra.Command {
 // validationReport is the result of validate. Each error and warning begins with its file position, if it has
 // one.
 type validationReport struct {
-	objects                               int
-	errors, warnings, accepted, unchecked []string
-}
-
-// incidental matches the parts of a printed warning that can change while the warning stays the same: its label, and
-// its position within the file.
-var incidental = regexp.MustCompile(`^(error|warning|accepted): |:\d+ \(document \d+\)`)
-
-// accept moves the warnings that equal one of lines to r.accepted.
-func (r *validationReport) accept(lines []string) {
-	isAccepted := map[string]bool{}
-	for _, line := range lines {
-		isAccepted[incidental.ReplaceAllString(line, "")] = true
-	}
-	all := r.warnings
-	r.warnings = nil
-	for _, warning := range all {
-		if isAccepted[incidental.ReplaceAllString(oneLine(warning), "")] {
-			r.accepted = append(r.accepted, warning)
-		} else {
-			r.warnings = append(r.warnings, warning)
-		}
-	}
+	objects           int
+	errors, unchecked []string
+	warnings          []warning.Warning
 }
 
 func oneLine(message string) string { return cleanLine(strings.ReplaceAll(message, "\n", " ")) }
@@ -94,10 +78,21 @@ func oneLine(message string) string { return cleanLine(strings.ReplaceAll(messag
 const onlyServer = "Only the hub can check conflicts with stored objects, roles, grants, quotas and whether the change needs confirmation. Run `meshwright apply --dry-run` for these checks."
 
 // print writes the report, and returns an error if the files must be corrected.
-func (r *validationReport) print(w io.Writer, isStrict bool) error {
-	if isStrict {
-		r.errors, r.warnings = append(r.errors, r.warnings...), nil
+func (r *validationReport) print(w io.Writer, accepted map[warningID]bool, isStrict bool) error {
+	errorLines := slices.Clone(r.errors)
+	var warningLines, acceptedLines []string
+	for _, found := range r.warnings {
+		line := fmt.Sprintf("%s [%s]", found, idOf(found))
+		switch {
+		case accepted[idOf(found)]:
+			acceptedLines = append(acceptedLines, line)
+		case isStrict:
+			errorLines = append(errorLines, line)
+		default:
+			warningLines = append(warningLines, line)
+		}
 	}
+
 	printSorted := func(label string, lines []string) int {
 		slices.SortFunc(lines, natural.Compare)
 		lines = slices.Compact(lines)
@@ -106,8 +101,8 @@ func (r *validationReport) print(w io.Writer, isStrict bool) error {
 		}
 		return len(lines)
 	}
-	errors, warnings := printSorted("error", r.errors), printSorted("warning", r.warnings)
-	printSorted("accepted", r.accepted)
+	errors, warnings := printSorted("error", errorLines), printSorted("warning", warningLines)
+	printSorted("accepted", acceptedLines)
 	unchecked := printSorted("not checked", r.unchecked)
 	if errors > 0 {
 		return cli.Usagef("the files have %s", count(errors, "error"))

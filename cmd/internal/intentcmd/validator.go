@@ -3,17 +3,17 @@ package intentcmd
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"net/http"
 	"slices"
-	"strings"
 
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
-	"github.com/meshwright/meshwright/api/intent/field"
 	"github.com/meshwright/meshwright/api/problem"
 	v1 "github.com/meshwright/meshwright/api/v1"
+	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/intentapi"
 	"github.com/meshwright/meshwright/intentapi/documents"
 	"github.com/meshwright/meshwright/intentapi/secrets"
@@ -44,6 +44,7 @@ func validate(ctx context.Context, files []document.File) (*validationReport, er
 	if v.isUnread {
 		v.addErrors(err)
 	}
+
 	paths := map[intent.Path]bool{}
 	for _, d := range docs.Objects {
 		if d.EMCO != nil || !d.Path.IsEntry() {
@@ -52,9 +53,8 @@ func validate(ctx context.Context, files []document.File) (*validationReport, er
 		v.addDocument(d)
 	}
 	v.objects = len(paths)
-	for _, s := range docs.Skipped {
-		v.warnings = append(v.warnings, "skipped "+s.Violation().String())
-	}
+	v.warnings = docs.SkipWarnings()
+
 	for range maxRejections {
 		assumed := assume(v.docs, v.refused, v.isUnread)
 		isAccepted, err := v.apply(ctx, assumed)
@@ -94,38 +94,64 @@ func (v *validator) addDocument(d documents.Document) {
 func (v *validator) apply(ctx context.Context, assumed *assumptions) (isAccepted bool, err error) {
 	objects := slices.Concat(assumed.standIns, assumed.applicable)
 	documents.SortParentsFirst(objects)
-	var rejected *documents.Document
-	var warnings []string
 	change, err := intentapi.NewChangeSet(objects, "", v.store.state.Get)
-	if err == nil {
-		warnings, err = v.store.submit(ctx, change)
-		rejected, err = change.Locate(err)
-	}
-	if err == nil {
-		v.warnings = append(v.warnings, slices.DeleteFunc(warnings, assumed.isMentionedIn)...)
-		return true, nil
-	} else if problem.From(err).Status >= http.StatusInternalServerError {
-		return false, err
+	if err != nil {
+		v.refuseAll(err)
+		return false, nil
 	}
 
-	i := slices.IndexFunc(v.docs, func(d documents.Document) bool {
-		return rejected != nil && d.Path == rejected.Path && d.Object == rejected.Object && d.EMCO == rejected.EMCO
-	})
-	if i < 0 { // the rejection applies to all documents
-		v.addErrors(err)
-		v.refused, v.docs = append(v.refused, v.docs...), nil
-		return false, nil
+	warnings, err := v.store.submit(ctx, change)
+	if err == nil {
+		v.warnings = append(v.warnings, slices.DeleteFunc(warnings, assumed.mayCauseWarning)...)
+		return true, nil
+	}
+	if problem.From(err).Status >= http.StatusInternalServerError {
+		return false, err
+	}
+	v.refuse(change, err, assumed)
+	return false, nil
+}
+
+// refuse removes the documents that caused a rejection from v.docs, and records their errors.
+func (v *validator) refuse(change *intentapi.ChangeSet, err error, assumed *assumptions) {
+	isConsequence := false
+	if rejection, ok := errors.AsType[*intent.Error](err); ok {
+		isConsequence = v.mayFollowFromErrors(rejection)
+		qualifyMissing(rejection)
+	}
+
+	rejected, err := change.Locate(err)
+	i := v.indexOf(rejected)
+	if i < 0 {
+		v.refuseAll(err)
+		return
 	}
 	v.docs = slices.Delete(v.docs, i, i+1)
+
 	if missing := assumed.missingAbove(rejected.Path); missing != "" {
 		v.refuseOrphans(*rejected, missing)
-		return false, nil
+		return
 	}
-	if !v.mayFollowFromErrors(*rejected, problem.From(err).Errors) {
+	if !isConsequence {
 		v.addErrors(err)
 	}
 	v.refused = append(v.refused, *rejected)
-	return false, nil
+}
+
+// indexOf returns the index of d in v.docs, or -1 if d is nil or a stand-in.
+func (v *validator) indexOf(d *documents.Document) int {
+	if d == nil {
+		return -1
+	}
+	return slices.IndexFunc(v.docs, func(other documents.Document) bool {
+		return other.Path == d.Path && other.Object == d.Object && other.EMCO == d.EMCO
+	})
+}
+
+// refuseAll records a rejection that concerns no particular document.
+func (v *validator) refuseAll(err error) {
+	v.addErrors(err)
+	v.refused, v.docs = append(v.refused, v.docs...), nil
 }
 
 // addErrors records the violations of a rejection.
@@ -135,10 +161,17 @@ func (v *validator) addErrors(rejection error) {
 		v.errors = append(v.errors, p.Detail)
 	}
 	for _, violation := range p.Errors {
-		if strings.HasSuffix(violation.Message, " not found") { // the object may exist on the hub
-			violation.Message += " in the files"
-		}
 		v.errors = append(v.errors, violation.String())
+	}
+}
+
+// qualifyMissing says where the missing objects were not found, because they may exist on the hub. A route's violations
+// end with a remedy instead.
+func qualifyMissing(rejection *intent.Error) {
+	for i, violation := range rejection.Violations {
+		if violation.Missing != "" && rejection.Path.Kind() != intent.KindRoute {
+			rejection.Violations[i].Message += " in the files"
+		}
 	}
 }
 
@@ -161,20 +194,23 @@ func (v *validator) refuseOrphans(first documents.Document, missing intent.Path)
 	v.docs = slices.DeleteFunc(v.docs, isBelow)
 }
 
-// mayFollowFromErrors reports whether d is a route that may have been rejected only because a client or mirror
-// that it refers to is invalid.
-func (v *validator) mayFollowFromErrors(d documents.Document, violations []field.Violation) bool {
-	if d.Path.Kind() != intent.KindRoute {
+// mayFollowFromErrors reports whether a route may have been rejected only because a client or mirror that it refers to
+// is invalid.
+func (v *validator) mayFollowFromErrors(rejection *intent.Error) bool {
+	if rejection.Path.Kind() != intent.KindRoute || len(rejection.Violations) == 0 {
 		return false
 	}
-	return !slices.ContainsFunc(violations, func(violation field.Violation) bool {
-		isRefused := func(other documents.Document) bool {
-			return strings.Contains(violation.Message, other.Path.Name()+" not found")
+	for _, violation := range rejection.Violations {
+		if violation.Missing == "" || !v.mayBeInvalid(intent.Path(violation.Missing)) {
+			return false
 		}
-		isMissing := strings.Contains(violation.Message, " not found")
-		mayBeInvalid := v.isUnread || slices.ContainsFunc(v.refused, isRefused)
-		return !isMissing || !mayBeInvalid
-	})
+	}
+	return true
+}
+
+// mayBeInvalid reports whether the files may contain an invalid document for p.
+func (v *validator) mayBeInvalid(p intent.Path) bool {
+	return v.isUnread || slices.ContainsFunc(v.refused, func(d documents.Document) bool { return d.Path == p })
 }
 
 // addWarnings adds the warnings about the stored objects, except for warnings that may be caused by an error or
@@ -186,6 +222,7 @@ func (v *validator) addWarnings(ctx context.Context, assumed *assumptions) error
 	if v.isUnread {
 		return nil
 	}
+
 	byPath := map[intent.Path]documents.Document{}
 	for _, d := range slices.Backward(assumed.applicable) {
 		if _, isKnown := byPath[d.Path]; !isKnown || !d.IsPart {
@@ -198,6 +235,7 @@ func (v *validator) addWarnings(ctx context.Context, assumed *assumptions) error
 			v.checkApps(d, o.GroupSpec())
 		}
 	}
+
 	warnings, unanalyzed, err := lint.FirstWriteWarnings(ctx, st, slices.Sorted(maps.Keys(byPath)))
 	if err != nil {
 		return err
@@ -205,25 +243,35 @@ func (v *validator) addWarnings(ctx context.Context, assumed *assumptions) error
 	if unanalyzed > 0 {
 		v.unchecked = append(v.unchecked, fmt.Sprintf("the findings of Istio's analyzers on %s; validate fewer files at a time", count(unanalyzed, "cluster")))
 	}
+
 	for _, w := range warnings {
 		d, isDescribed := byPath[w.Intent]
 		isAffected := func(refused documents.Document) bool { return w.Intent.IsWithin(refused.Path.Document()) }
-		if !isDescribed || slices.ContainsFunc(v.refused, isAffected) || assumed.mayCause(&w) {
+		if !isDescribed || slices.ContainsFunc(v.refused, isAffected) {
 			continue
 		}
-		name, pointer, advice := document.Name(w.Intent), "", ""
-		if len(w.Clusters) > 0 {
-			name += " on " + st.DescribeClusters(w.Clusters)
+		if !assumed.mayCauseProblem(w) {
+			w.Clusters = assumed.realClusters(w.Clusters)
+			v.warnings = append(v.warnings, locateWarning(st, d, w))
 		}
-		if app, group := appOf(st.Get(w.Intent)); app != "" && strings.Contains(w.Message, "app "+app+" ") && st.Get(group) != nil {
-			if placed := placedApps(st.Get(group).GroupSpec()); !slices.Contains(placed, app) {
-				pointer, advice = "/spec/app", suggest(app, placed, "")
-			}
-		}
-		place := d.Place.Violation(pointer, "").Position.String()
-		v.warnings = append(v.warnings, place+": "+name+": "+w.Message+advice)
 	}
 	return nil
+}
+
+// locateWarning returns w with its position in d. For an app that may be misspelled, it suggests a placed app.
+func locateWarning(st *state.State, d documents.Document, w lint.Warning) warning.Warning {
+	pointer, advice := "", ""
+	if app, group := appOf(st.Get(w.Intent)); w.Name == warning.AppNotPlaced && st.Get(group) != nil {
+		if placed := placedApps(st.Get(group).GroupSpec()); !slices.Contains(placed, app) {
+			pointer, advice = "/spec/app", suggest(app, placed, "")
+		}
+	}
+
+	subject := d.Place.Violation(pointer, "").Position.String() + ": " + document.Name(w.Intent)
+	if len(w.Clusters) > 0 {
+		subject += " on " + st.DescribeClusters(w.Clusters)
+	}
+	return warning.New(w.Name, w.Intent, w.Message+advice).WithSubject(subject)
 }
 
 // checkApps warns about apps that a group describes but does not place. If such a name is misspelled, the real
@@ -238,9 +286,15 @@ func (v *validator) checkApps(d documents.Document, group *intent.GroupSpec) {
 	}
 	placed := placedApps(group)
 	for app, pointer := range pointers {
-		if !slices.Contains(placed, app) {
-			v.warnings = append(v.warnings, d.Place.Violation(pointer, "this app is not in any placement"+suggest(app, placed, "")).String())
+		if slices.Contains(placed, app) {
+			continue
 		}
+		name, advice := warning.AppUnused, suggest(app, placed, "")
+		if advice != "" {
+			name = warning.AppMisspelled
+		}
+		violation := d.Place.Violation(pointer, "this app is not in any placement"+advice)
+		v.warnings = append(v.warnings, warning.New(name, d.Path, violation.String()))
 	}
 }
 

@@ -100,7 +100,7 @@ func newContextUse(conn *cli.Connection) *cobra.Command {
 				return err
 			}
 			fmt.Fprintf(cmd.OutOrStdout(), "Switched to context %s (%s)\n", name, c.Server)
-			cli.PrintWarnings(cmd.ErrOrStderr(), findOverrides(conn, name, c))
+			cli.Warn(cmd.ErrOrStderr(), findOverrides(conn, name, c)...)
 			return nil
 		},
 	}

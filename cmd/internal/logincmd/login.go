@@ -100,7 +100,7 @@ func login(cmd *cobra.Command, conn *cli.Connection, args []string, useDevice bo
 	if len(caller.Roles) == 0 {
 		warnings = append(warnings, "you have no roles yet; send the output of `meshwright whoami` to an admin")
 	}
-	cli.PrintWarnings(cmd.ErrOrStderr(), append(warnings, findOverrides(conn, name, target)...))
+	cli.Warn(cmd.ErrOrStderr(), append(warnings, findOverrides(conn, name, target)...)...)
 	return nil
 }
 

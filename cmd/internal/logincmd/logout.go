@@ -59,6 +59,6 @@ func revoke(cmd *cobra.Command, c contexts.Context, timeout time.Duration) {
 		err = c.Session.Revoke(cmd.Context(), client)
 	}
 	if err != nil {
-		cli.PrintWarnings(cmd.ErrOrStderr(), []string{fmt.Sprintf("the refresh token was deleted locally, but could not be revoked: %v", err)})
+		cli.Warn(cmd.ErrOrStderr(), fmt.Sprintf("the refresh token was deleted locally, but could not be revoked: %v", err))
 	}
 }

@@ -126,9 +126,7 @@ func printRestored(w io.Writer, body []byte, dryRun bool) error {
 	}
 	_, err := fmt.Fprintf(w, "%s revision %d of store %s as revision %d (objects: %d created, %d replaced, %d deleted)\n",
 		verb, result.Backup.Revision, result.Backup.Store, result.Revision, result.Created, result.Replaced, result.Deleted)
-	for _, warning := range result.Warnings {
-		fmt.Fprintln(w, "warning: "+warning)
-	}
+	cli.PrintWarnings(w, result.Warnings)
 	cli.PrintLosses(w, result.NeedsConfirmation)
 	return err
 }

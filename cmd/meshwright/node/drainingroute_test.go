@@ -15,6 +15,7 @@ import (
 	"google.golang.org/grpc"
 
 	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/internal/testing/wait"
 	"github.com/meshwright/meshwright/internal/testing/xdstest"
 	"github.com/meshwright/meshwright/snapshot/resource"
@@ -85,8 +86,16 @@ func TestRoutesStayForOfflineCaller(t *testing.T) {
 		t.Helper()
 		path, query, _ := strings.Cut(path, "?")
 		op := fmt.Sprintf(`{"method":"PUT","path":%q,"body":{"metadata":{"name":%q},"spec":{%s}}}`, path, path[strings.LastIndex(path, "/")+1:], spec)
+		body := []byte(mustCall(t, n, 200, "POST", "/v2/transactions?confirm=true&"+query, `{"operations":[`+op+`]}`))
+		if query == "dryRun=true" {
+			var preview response.Preview
+			if err := json.Unmarshal(body, &preview); err != nil {
+				t.Fatal(err)
+			}
+			return append([]string{}, warning.Strings(preview.Warnings)...)
+		}
 		var result struct{ Warnings []string }
-		if err := json.Unmarshal([]byte(mustCall(t, n, 200, "POST", "/v2/transactions?confirm=true&"+query, `{"operations":[`+op+`]}`)), &result); err != nil {
+		if err := json.Unmarshal(body, &result); err != nil {
 			t.Fatal(err)
 		}
 		return result.Warnings
@@ -118,7 +127,7 @@ func TestRoutesStayForOfflineCaller(t *testing.T) {
 		})
 	}
 	warningsOf := func(path string) (messages []string) {
-		var status struct{ Warnings []response.IntentProblem }
+		var status struct{ Warnings []warning.Warning }
 		mustGet(t, n, statusURL(path), &status)
 		for _, w := range status.Warnings {
 			messages = append(messages, regexp.MustCompile(`\d{4}-\S+Z`).ReplaceAllString(w.Message, "TIME"))

@@ -9,11 +9,11 @@ import (
 	"net/url"
 	"regexp"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/meshwright/meshwright/api/problem"
 	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/cmd/meshwright/node"
 )
 
@@ -343,8 +343,6 @@ func (w *world) restore() bool {
 	return exists
 }
 
-const newTimelineWarning = "an agent that received changes after the backup was taken keeps those changes"
-
 func (w *world) restoreBackup(b backup) {
 	h := w.hub()
 	w.notef("restore the backup of %s to %s", w.age(b.at), h.name)
@@ -354,7 +352,7 @@ func (w *world) restoreBackup(b backup) {
 
 	// The model has no revisions, so it can't determine whether a backup taken after a fork contains a lost
 	// write.
-	isInPlace := !slices.ContainsFunc(done.Warnings, func(warning string) bool { return strings.HasPrefix(warning, newTimelineWarning) })
+	isInPlace := !slices.ContainsFunc(done.Warnings, func(w warning.Warning) bool { return w.Name == warning.RestoreLosesWrites })
 	switch {
 	case isInPlace && !h.origin.follows(b.origin):
 		failf("the backup of another store starts no timeline")

@@ -10,6 +10,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/field"
 	"github.com/meshwright/meshwright/api/problem"
+	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/intentapi/emco"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
 	"github.com/meshwright/meshwright/internal/state"
@@ -53,7 +54,7 @@ func postTransaction(r *Request) (*rest.Response, error) {
 	if err != nil || !done.IsComplete() {
 		return done.PendingResponse(), rest.LocateOperation(err, ops)
 	}
-	out := transactionResult{Revision: done.Revision, Running: done.Running, Warnings: done.Warnings}
+	out := transactionResult{Revision: done.Revision, Running: done.Running, Warnings: warning.Strings(done.Warnings)}
 	for i, op := range ops {
 		result := operationResult{Path: emco.URLOf(op.Path), Effect: done.Effects[i]}
 		if op.Method != intent.Delete { // when a request is repeated, the object may have been created again

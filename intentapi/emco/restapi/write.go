@@ -9,6 +9,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/problem"
 	v1 "github.com/meshwright/meshwright/api/v1"
+	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/intentapi/emco"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
 	"github.com/meshwright/meshwright/intentapi/pipeline"
@@ -46,7 +47,7 @@ func (r *Request) writeBody(body any) (*rest.Response, error) {
 	case err != nil || !done.IsComplete():
 		return done.PendingResponse(), rest.LocateViolations(err, w.Path)
 	case r.Route.Method == http.MethodDelete:
-		return &rest.Response{Status: http.StatusNoContent, Warnings: done.Warnings, Revision: done.Revision}, nil
+		return &rest.Response{Status: http.StatusNoContent, Warnings: warning.Strings(done.Warnings), Revision: done.Revision}, nil
 	}
 	resp, err := ObjectResponse(done)
 	if err != nil || w.Part.Collection == "" {
@@ -54,7 +55,7 @@ func (r *Request) writeBody(body any) (*rest.Response, error) {
 	}
 
 	if w.Part.Collection != emco.KeyValues {
-		resp.Body = w.Part.Find(r.Latest(), done.Objects[0], done.Warnings)
+		resp.Body = w.Part.Find(r.Latest(), done.Objects[0], warning.Strings(done.Warnings))
 	}
 	if !hadPart {
 		resp.Status = http.StatusCreated
@@ -102,7 +103,7 @@ func (r *Request) decodeWrite(body any) (*emco.Write, error) {
 // commitWrites commits writes in one transaction. The result's Objects and Effects, and the Op of a rejection, refer to
 // writes. inspect is called with the State of each attempt.
 func (r *Request) commitWrites(writes []*emco.Write, options pipeline.Options, inspect func(*state.State)) (rest.Committed, error) {
-	var warnings []string
+	var warnings []warning.Warning
 	var sources []int // for each operation, the index of its write
 	done, err := r.Commit(func(st *state.State) (_ rules.Command, err error) {
 		inspect(st)
@@ -157,7 +158,7 @@ func ObjectResponse(done rest.Committed) (*rest.Response, error) {
 		return nil, problem.New(http.StatusGone, "this write was already applied at revision "+done.Revision.String()+", and the object has since been deleted")
 	}
 	body := emco.ObjectOf(o)
-	body.Warnings = done.Warnings
+	body.Warnings = warning.Strings(done.Warnings)
 	// If the write was retried after someone else changed the object, the original ETag keeps the client from
 	// overwriting that change.
 	resp := &rest.Response{Status: http.StatusOK, Body: body, ETag: min(o.Revision(), done.Revision).String(), Revision: done.Revision}

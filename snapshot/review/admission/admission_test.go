@@ -10,6 +10,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
+	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/internal/testing/fleettest"
 	"github.com/meshwright/meshwright/snapshot/diff"
 	"github.com/meshwright/meshwright/snapshot/resource"
@@ -23,7 +24,8 @@ func validateWrite(t testing.TB, m *fleettest.MemoryStore, canRead func(intent.P
 	if err := Validate(t.Context(), d, canRead); err != nil {
 		return nil, err
 	}
-	return lint.WriteWarnings(t.Context(), d, canRead)
+	warnings, err := lint.WriteWarnings(t.Context(), d, canRead)
+	return warning.Strings(warnings), err
 }
 
 // TestLargeObjectsAreRefused checks that a small intent that would generate a very large object is rejected

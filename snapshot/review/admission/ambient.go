@@ -27,7 +27,7 @@ func validateAmbientCalls(old, next *state.State, written, affectedUnits []inten
 			rejections := plan.AddedAmbientRejections(old, next, caller)
 			if len(rejections) > 0 {
 				cluster := slices.Min(slices.Collect(maps.Keys(rejections)))
-				rejection := plan.NewProblem("", "%s on cluster %s: %s", caller, cluster.ShortClusterName(), rejections[cluster])
+				rejection := plan.NewProblem("", "", "%s on cluster %s: %s", caller, cluster.ShortClusterName(), rejections[cluster])
 				if canRead != nil {
 					rejection = rejection.For(canRead)
 				}
@@ -71,7 +71,7 @@ func validateAmbientPorts(d *diff.Diff, written []intent.Path, canRead func(inte
 			continue
 		}
 		if cluster := findGuessedPort(d.New, service); cluster != "" && findGuessedPort(d.Old, service) == "" {
-			rejection := plan.NewProblem("", "%s on cluster %s: %s", service, cluster.ShortClusterName(), plan.AmbientNeedsTargetPort)
+			rejection := plan.NewProblem("", "", "%s on cluster %s: %s", service, cluster.ShortClusterName(), plan.AmbientNeedsTargetPort)
 			if canRead != nil {
 				rejection = rejection.For(canRead)
 			}

@@ -9,6 +9,7 @@ import (
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
+	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/internal/sorted"
 	"github.com/meshwright/meshwright/snapshot/plan"
@@ -16,28 +17,28 @@ import (
 
 // Warnings returns warnings for an admin who changes projects. They report intents that exceed the new grants
 // but remain in effect, and grants that let one project affect others.
-func Warnings(next *state.State, changes []state.Change) (out []string) {
+func Warnings(next *state.State, changes []state.Change) (out []warning.Warning) {
 	for _, c := range changes {
 		if c.Path.Kind() != intent.KindProject {
 			continue
 		}
-		lines := withdrawnConsentWarnings(next, c.Path)
+		found := withdrawnConsentWarnings(next, c.Path)
 		if p := newProject(next, c.Path); p != nil {
-			lines = slices.Concat(p.istioWarnings(), p.overlapWarnings(), p.excessWarnings(), lines)
+			found = slices.Concat(p.istioWarnings(), p.overlapWarnings(), p.excessWarnings(), found)
 		} else if len(plan.UnitsAt(next, c.Path)) > 0 {
-			lines = append(lines, "the project's intents remain in effect, but its editors can now only delete them")
+			found = append(found, warning.New(warning.GrantsMissing, c.Path, "the project's intents remain in effect, but its editors can now only delete them"))
 		}
-		if more := len(lines) - maxViolations; more > 0 {
-			lines = append(lines[:maxViolations], fmt.Sprintf("and %d more", more))
+		if more := len(found) - maxViolations; more > 0 {
+			found = append(found[:maxViolations], warning.New(warning.WarningsOmitted, c.Path, fmt.Sprintf("and %d more", more)))
 		}
-		for _, line := range lines {
-			out = append(out, "project "+c.Path.Name()+": "+line)
+		for _, w := range found {
+			out = append(out, w.WithSubject("project "+c.Path.Name()))
 		}
 	}
 	return out
 }
 
-func (p *project) excessWarnings() (out []string) {
+func (p *project) excessWarnings() (out []warning.Warning) {
 	checked := map[intent.Path]bool{}
 	for _, unit := range plan.UnitsAt(p.state, p.path) {
 		for _, path := range partsOf(p.state, unit) {
@@ -48,39 +49,43 @@ func (p *project) excessWarnings() (out []string) {
 			checked[path] = true
 			if err := p.checkIntent(o, p.state.Get); err != nil {
 				v := err.Violations[0]
-				out = append(out, fmt.Sprintf("%s exceeds the grants, but remains in effect until it is changed or deleted: %s %s", document.Name(path), v.Field, v.Message))
+				out = append(out, warning.New(warning.GrantExceeded, path, fmt.Sprintf("%s exceeds the grants, but remains in effect until it is changed or deleted: %s %s", document.Name(path), v.Field, v.Message)))
 			}
 		}
 	}
 	return out
 }
 
-func withdrawnConsentWarnings(st *state.State, project intent.Path) (out []string) {
+func withdrawnConsentWarnings(st *state.State, project intent.Path) (out []warning.Warning) {
 	spec := st.Project(project)
 	for group := range st.List(intent.KindGroup, project) {
 		for client := range st.CrossGroupClients(group.Path) {
 			if client.Project() != project && (spec == nil || !slices.Contains(spec.ClientProjects, client.Project().Name())) {
-				out = append(out, fmt.Sprintf("%s refers to one of the project's groups without consent, but remains in effect until it is changed or deleted", document.Name(client)))
+				out = append(out, warning.New(warning.ClientConsentMissing, client, fmt.Sprintf("%s refers to one of the project's groups without consent, but remains in effect until it is changed or deleted", document.Name(client))))
 			}
 		}
 	}
 	return out
 }
 
-func (p *project) istioWarnings() (out []string) {
+func (p *project) istioWarnings() (out []warning.Warning) {
+	var namespaces []string
 	for cluster := range p.state.List(intent.KindCluster, "") {
 		spec := cluster.ClusterSpec()
 		for _, namespace := range p.Namespaces {
 			hasGateway := slices.ContainsFunc(spec.Gateways, func(g v1.Gateway) bool { return g.Namespace == namespace })
 			if (hasGateway || namespace == plan.RootNamespace(spec)) && p.hasCluster(cluster) {
-				out = append(out, fmt.Sprintf("Istio or a gateway runs in namespace %s, so the project's editors can affect the traffic of all projects", namespace))
+				namespaces = append(namespaces, namespace)
 			}
 		}
 	}
-	return sorted.Unique(out)
+	for _, namespace := range sorted.Unique(namespaces) {
+		out = append(out, warning.New(warning.IstioNamespaceGranted, p.path, fmt.Sprintf("Istio or a gateway runs in namespace %s, so the project's editors can affect the traffic of all projects", namespace)))
+	}
+	return out
 }
 
-func (p *project) overlapWarnings() (out []string) {
+func (p *project) overlapWarnings() (out []warning.Warning) {
 	for o := range p.state.List(intent.KindProject, "") {
 		if o.Path == p.path {
 			continue
@@ -100,7 +105,7 @@ func (p *project) overlapWarnings() (out []string) {
 			shared = append(shared, "Secret "+name)
 		}
 		if len(shared) > 0 {
-			out = append(out, fmt.Sprintf("shares %s with project %s, so the editors of either project can disrupt the other", strings.Join(shared, ", "), o.Path.Name()))
+			out = append(out, warning.New(warning.GrantsOverlap, p.path, fmt.Sprintf("shares %s with project %s, so the editors of either project can disrupt the other", strings.Join(shared, ", "), o.Path.Name())))
 		}
 	}
 	return out

@@ -6,6 +6,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
+	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
@@ -23,11 +24,11 @@ func accessPointWarnings(st *state.State, service *intent.Object) []plan.Problem
 		}
 		for _, ap := range c.AccessPoints {
 			if w.spec.Authorization == v1.AuthorizeOpen {
-				w.warn(ap.Path, "this rule has no effect, because the service's authorization is open and allows all callers")
+				w.warn(warning.RuleIgnored, ap.Path, "this rule has no effect, because the service's authorization is open and allows all callers")
 				continue
 			}
 			if c.Spec.Access == v1.AccessAll && ap.Spec.Action == v1.Allow {
-				w.warn(ap.Path, "this rule has no effect, because the client has access: all; set access: listed")
+				w.warn(warning.RuleIgnored, ap.Path, "this rule has no effect, because the client has access: all; set access: listed")
 				continue
 			}
 			w.warnings = append(w.warnings, plan.AccessPointProblems(w.spec, ap)...)
@@ -54,7 +55,7 @@ func outsideCallerWarnings(st *state.State, service *intent.Object) []plan.Probl
 	}
 	for client := range st.List(intent.KindClient, service.Path) {
 		if st.RestrictsClient(client) && st.HasAllowAccessPoint(client.Path) {
-			return []plan.Problem{plan.NewProblem(service.Path, "the clients' allow rules don't restrict callers outside the mesh: "+
+			return []plan.Problem{plan.NewProblem(warning.OutsideCallersUnrestricted, service.Path, "the clients' allow rules don't restrict callers outside the mesh: "+
 				"add a client with cidrs (0.0.0.0/0 and ::/0 for all addresses), and list the requests that those callers may make in its allow field")}
 		}
 	}
@@ -69,15 +70,15 @@ type accessPointWarner struct {
 	warnings []plan.Problem
 }
 
-func (w *accessPointWarner) warn(p intent.Path, format string, args ...any) {
-	w.warnings = append(w.warnings, plan.NewProblem(p, format, args...))
+func (w *accessPointWarner) warn(name warning.Name, p intent.Path, format string, args ...any) {
+	w.warnings = append(w.warnings, plan.NewProblem(name, p, format, args...))
 }
 
 // warnOfMissingValues warns about conditions that a call can satisfy by omitting the attribute.
 func (w *accessPointWarner) warnOfMissingValues(ap *plan.AccessPoint) {
 	for _, c := range ap.Spec.When {
 		if c.NeedsHTTP() && len(c.Values) == 0 {
-			w.warn(ap.Path, "the condition on %s has only notValues, so calls that omit the attribute satisfy it: add \"*\" to values to require the attribute", c.Key)
+			w.warn(warning.AllowConditionOptional, ap.Path, "the condition on %s has only notValues, so calls that omit the attribute satisfy it: add \"*\" to values to require the attribute", c.Key)
 		}
 	}
 }
@@ -87,7 +88,7 @@ func (w *accessPointWarner) warnOfMissingValues(ap *plan.AccessPoint) {
 func (w *accessPointWarner) warnOfOtherAccessPoints(ap *plan.AccessPoint, allow, deny []plan.AccessPoint) {
 	for _, d := range deny {
 		if w.coversAccess(d.Spec, ap.Spec) {
-			w.warn(ap.Path, "every call that this rule allows is denied by %s", d.Path)
+			w.warn(warning.AllowRuleDenied, ap.Path, "every call that this rule allows is denied by %s", d.Path)
 		}
 	}
 	if len(ap.Spec.Users)+len(ap.Spec.When) == 0 {
@@ -95,7 +96,7 @@ func (w *accessPointWarner) warnOfOtherAccessPoints(ap *plan.AccessPoint, allow,
 	}
 	for _, a := range allow {
 		if a.Path != ap.Path && w.coversAccess(a.Spec, ap.Spec) {
-			w.warn(ap.Path, "%s allows the same calls unconditionally, so this rule's users and conditions have no effect", a.Path)
+			w.warn(warning.AllowConditionShadowed, ap.Path, "%s allows the same calls unconditionally, so this rule's users and conditions have no effect", a.Path)
 		}
 	}
 }
@@ -107,12 +108,12 @@ func (w *accessPointWarner) warnOfMissingToken(ap *plan.AccessPoint, allow []pla
 		return
 	}
 	if len(allow) == 0 {
-		w.warn(ap.Path, "the denied users can make the same calls by omitting their token: add allow rules with users to the client")
+		w.warn(warning.DenyBypassWithoutToken, ap.Path, "the denied users can make the same calls by omitting their token: add allow rules with users to the client")
 		return
 	}
 	for _, a := range allow {
 		if len(a.Spec.Users) == 0 && w.overlapsAccess(a.Spec, ap.Spec) {
-			w.warn(ap.Path, "the denied users can make the calls that %s allows by omitting their token: add users to that rule too", a.Path)
+			w.warn(warning.DenyBypassWithoutToken, ap.Path, "the denied users can make the calls that %s allows by omitting their token: add users to that rule too", a.Path)
 		}
 	}
 }
@@ -126,7 +127,7 @@ func (w *accessPointWarner) warnOfOtherSpellings(ap *plan.AccessPoint) {
 	for _, c := range ap.Spec.When {
 		// "*" matches any value, so a different spelling can't bypass it.
 		if c.NeedsHTTP() && len(c.Values) > 0 && !slices.Contains(c.Values, "*") {
-			w.warn(ap.Path, "calls that omit %s or use a different value are not denied: to deny everything except certain values, list them in notValues instead of values", c.Key)
+			w.warn(warning.DenyBypassByValue, ap.Path, "calls that omit %s or use a different value are not denied: to deny everything except certain values, list them in notValues instead of values", c.Key)
 		}
 	}
 	if slices.Contains(ap.Spec.URL, "*") {
@@ -134,7 +135,7 @@ func (w *accessPointWarner) warnOfOtherSpellings(ap *plan.AccessPoint) {
 	}
 	for _, path := range ap.Spec.URL {
 		if isOpenEnded(path) {
-			w.warn(ap.Path, "calls that append a suffix to %s, such as ;x=1, are not denied: deny a path that ends in * or {**}, or allow only the paths that you want", path)
+			w.warn(warning.DenyBypassByPathSuffix, ap.Path, "calls that append a suffix to %s, such as ;x=1, are not denied: deny a path that ends in * or {**}, or allow only the paths that you want", path)
 		}
 	}
 }

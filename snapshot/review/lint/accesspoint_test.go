@@ -8,6 +8,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	v1 "github.com/meshwright/meshwright/api/v1"
+	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/internal/testing/fleettest"
 	"github.com/meshwright/meshwright/snapshot/plan"
@@ -107,7 +108,7 @@ func TestOutsideCallerWarnings(t *testing.T) {
 		service = group + "/services/in"
 		exposed = `,"externalSupport":true,"externalName":"api.example.com"`
 	)
-	warning := plan.NewProblem(service, "the clients' allow rules don't restrict callers outside the mesh: "+
+	unrestricted := plan.NewProblem(warning.OutsideCallersUnrestricted, service, "the clients' allow rules don't restrict callers outside the mesh: "+
 		"add a client with cidrs (0.0.0.0/0 and ::/0 for all addresses), and list the requests that those callers may make in its allow field")
 	for _, test := range []struct {
 		service, cidrs, action string
@@ -124,7 +125,7 @@ func TestOutsideCallerWarnings(t *testing.T) {
 		st = fleettest.PutJSON(t, st, 2, service, []byte(`{"spec":{"app":"s","appLabel":"app=s","serviceName":"s","port":80,"protocol":"HTTP"`+test.service+`}}`))
 		st = fleettest.PutJSON(t, st, 3, service+"/clients/c", []byte(`{"spec":{"app":"c","appLabel":"app=c","namespaces":[],"cidrs":[`+test.cidrs+`]}}`))
 		st = fleettest.PutJSON(t, st, 4, service+"/clients/c/access-points/a", []byte(`{"spec":{"action":"`+test.action+`","url":["/status"],"access":["GET"]}}`))
-		if got := UnitWarnings(st, st.Get(service)); slices.Contains(got, warning) != test.want {
+		if got := UnitWarnings(st, st.Get(service)); slices.Contains(got, unrestricted) != test.want {
 			t.Errorf("%+v: the warnings are %v", test, got)
 		}
 	}

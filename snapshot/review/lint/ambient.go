@@ -8,6 +8,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
+	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/diff"
 	"github.com/meshwright/meshwright/snapshot/generate"
@@ -36,7 +37,7 @@ func ambientFailoverWarnings(st *state.State, service *intent.Object) []plan.Pro
 	if len(called) == 0 {
 		return nil
 	}
-	return []plan.Problem{plan.NewProblem(service.Path, "on %s, clients reach only the instances in their own cluster, because of ambient mode: use sidecars for the service and its clients if calls must fail over", st.DescribeClusters(called))}
+	return []plan.Problem{plan.NewProblem(warning.AmbientFailoverUnsupported, service.Path, "on %s, clients reach only the instances in their own cluster, because of ambient mode: use sidecars for the service and its clients if calls must fail over", st.DescribeClusters(called)).CausedBy(called[0])}
 }
 
 // waypointRouteWarnings warns about routes that a waypoint can apply only through an alpha feature of Istio.
@@ -48,7 +49,7 @@ func waypointRouteWarnings(st *state.State, service *intent.Object) clusterWarne
 	const message = "an HTTPRoute can't express the service's routes, so its waypoint is configured with a VirtualService with subsets, which is alpha in Istio: " +
 		"avoid retries, faults, CORS, prefix rewrites and TCP splits, and assign a higher priority to more specific matches. " +
 		"Redirects with status 303, 307 or 308 require an istio.version of 1.30 or later in the cluster record"
-	return warnWhere(message, func(cluster *intent.Object) bool {
+	return warnWhere(warning.WaypointAlphaRoutes, message, func(cluster *intent.Object) bool {
 		return st.IsAppOnCluster(service.Path.Group(), service.ServiceSpec().App, cluster) &&
 			plan.ServedPlane(st, service, cluster) == v1.Ambient && !generate.HasHTTPRoutes(diff.Generate(st, services[0], cluster).Plan)
 	})
@@ -62,7 +63,7 @@ func remoteCallerWarnings(st *state.State, service *intent.Object) clusterWarner
 	group, app := service.Path.Group(), service.ServiceSpec().App
 	message := "clients or ingress gateways in other clusters can call only the pods that have sidecars, so their calls fail as the pods move to ambient mode: " +
 		"set dataPlane to sidecar for app " + app + ", or run the service in its callers' clusters"
-	return warnWhere(message, func(cluster *intent.Object) bool {
+	return warnWhere(warning.AmbientRemoteCallsUnsupported, message, func(cluster *intent.Object) bool {
 		if !st.IsAppOnCluster(group, app, cluster) || st.DataPlane(group, app, cluster) != v1.Mixed {
 			return false
 		}
@@ -83,7 +84,7 @@ func selectorWarnings(st *state.State, service *intent.Object) []plan.Problem {
 	if !isServedByZtunnel(st, service) {
 		return nil
 	}
-	return []plan.Problem{plan.NewProblem(service.Path, "in ambient mode, the global name routes to all ready pods with the app's labels. "+
+	return []plan.Problem{plan.NewProblem(warning.AmbientSelectorBypassed, service.Path, "in ambient mode, the global name routes to all ready pods with the app's labels. "+
 		"If the Kubernetes Service selects only some of these pods, as in a blue-green deployment, call the service by its Kubernetes name")}
 }
 
@@ -94,36 +95,36 @@ func enforcementWarnings(st *state.State, service *intent.Object) clusterWarner 
 		return nil
 	}
 	spec, group := service.ServiceSpec(), service.Path.Group()
-	return func(cluster *intent.Object) (out []string) {
+	return func(cluster *intent.Object) (out []clusterWarning) {
 		if !st.IsAppOnCluster(group, spec.App, cluster) {
 			return nil
 		}
 		if !plan.HasKnownPodPorts(spec) && plan.ServedPlane(st, service, cluster).HasZtunnel() { // caused by a change to the cluster record
-			out = append(out, plan.AmbientNeedsTargetPort)
+			out = append(out, clusterWarning{warning.TargetPortUnknown, plan.AmbientNeedsTargetPort})
 		}
 		plane := st.DataPlane(group, spec.App, cluster)
 		switch {
 		case !spec.IsInMesh() && plane.HasZtunnel():
-			return []string{"the service's NetworkPolicy blocks ztunnel's tunnels: label the pods istio.io/dataplane-mode=none, and set dataPlane: sidecar for app " + spec.App}
+			return []clusterWarning{{warning.ZtunnelBlocked, "the service's NetworkPolicy blocks ztunnel's tunnels: label the pods istio.io/dataplane-mode=none, and set dataPlane: sidecar for app " + spec.App}}
 		case !spec.HasSidecar() && plan.NeedsL7(st, service) && plan.HasAmbientClient(st, service, cluster):
-			return []string{"routes and the traffic policy have no effect on ambient clients, because a service with management.sidecarProxy: no has no waypoint: remove that setting"}
+			return []clusterWarning{{warning.WaypointMissing, "routes and the traffic policy have no effect on ambient clients, because a service with management.sidecarProxy: no has no waypoint: remove that setting"}}
 		case plan.WaypointOf(st, service, cluster) == "":
 			return out
 		case len(spec.JWT) > 0 && !intent.RestrictsCallers(service) && plane == v1.Ambient:
-			out = append(out, "callers with sidecars or outside the mesh are refused, because only the waypoint checks tokens: move them to ambient mode")
+			out = append(out, clusterWarning{warning.WaypointRequired, "callers with sidecars or outside the mesh are refused, because only the waypoint checks tokens: move them to ambient mode"})
 		case len(spec.JWT) > 0 && !intent.RestrictsCallers(service) && plane == v1.Mixed:
-			out = append(out, "tokens are not validated for calls that reach an ambient pod without passing the waypoint: set authorization to clients, or finish the migration soon")
+			out = append(out, clusterWarning{warning.WaypointTokenBypass, "tokens are not validated for calls that reach an ambient pod without passing the waypoint: set authorization to clients, or finish the migration soon"})
 		}
 		for other := range st.List(intent.KindService, group) {
 			if maySharePods(st, service, other) && plan.WaypointOf(st, other, cluster) != "" {
-				out = append(out, "pods that also match the labels of service "+other.Path.Name()+" can be called through either service, and the waypoint applies only the called service's policies: if such pods exist, use the same appLabel for both services")
+				out = append(out, clusterWarning{warning.WaypointPodsShared, "pods that also match the labels of service " + other.Path.Name() + " can be called through either service, and the waypoint applies only the called service's policies: if such pods exist, use the same appLabel for both services"})
 			}
 		}
 		t := resource.Types[resource.AuthorizationPolicy]
 		for _, namespace := range []string{st.Namespace(group), plan.RootNamespace(cluster.ClusterSpec())} {
 			for o := range st.ResourcesIn(t.Group, t.Kind, namespace) {
 				if r, violation := generate.Decode(plan.IstioResource(st, o)); violation == nil && o.IstioResourceSpec().Clusters.Includes(cluster) && appliesToPods(r, st.PodLabels(service)) {
-					out = append(out, "an IstioResource with an AuthorizationPolicy in namespace "+namespace+" "+seesWaypoint)
+					out = append(out, clusterWarning{warning.WaypointHidesCaller, "an IstioResource with an AuthorizationPolicy in namespace " + namespace + " " + seesWaypoint})
 				}
 			}
 		}
@@ -159,7 +160,7 @@ func ownPolicyWarnings(st *state.State, unit *intent.Object) clusterWarner {
 	targets := func(name string) bool {
 		return slices.ContainsFunc(ambient.Targets(r.Spec), func(t *apitype.PolicyTargetReference) bool { return t.Name == name })
 	}
-	return func(cluster *intent.Object) (out []string) {
+	return func(cluster *intent.Object) (out []clusterWarning) {
 		for _, path := range plan.ClusterUnits(st, cluster.Path) {
 			spec, isService := st.Get(path).Spec.(*v1.ServiceSpec)
 			if !isService || r.Namespace != st.Namespace(path) && r.Namespace != plan.RootNamespace(cluster.ClusterSpec()) {
@@ -167,12 +168,12 @@ func ownPolicyWarnings(st *state.State, unit *intent.Object) clusterWarner {
 			}
 			switch hasWaypoint := plan.WaypointOf(st, st.Get(path), cluster) != ""; {
 			case hasWaypoint && appliesToPods(r, st.PodLabels(st.Get(path))):
-				out = append(out, "on the pods of a service with a waypoint, this policy "+seesWaypoint)
+				out = append(out, clusterWarning{warning.WaypointHidesCaller, "on the pods of a service with a waypoint, this policy " + seesWaypoint})
 			case !targets(spec.ServiceName):
 			case !hasWaypoint:
-				out = append(out, "this policy is not enforced, because service "+spec.ServiceName+" has no waypoint: add a route, or a client with allow rules, to the service")
+				out = append(out, clusterWarning{warning.WaypointMissing, "this policy is not enforced, because service " + spec.ServiceName + " has no waypoint: add a route, or a client with allow rules, to the service"})
 			case !targets(naming.Object(st.IntentsOfService(st.Get(path))[0].Path, naming.Main)):
-				out = append(out, "this policy does not apply to calls that use the global name of service "+spec.ServiceName+": add the global name's ServiceEntry to targetRefs")
+				out = append(out, clusterWarning{warning.WaypointNameBypass, "this policy does not apply to calls that use the global name of service " + spec.ServiceName + ": add the global name's ServiceEntry to targetRefs"})
 			}
 		}
 		return out
@@ -192,7 +193,7 @@ func limitationWarnings(st *state.State, unit *intent.Object) clusterWarner {
 	if limitation == "" {
 		return nil
 	}
-	return warnWhere(limitation, func(cluster *intent.Object) bool {
+	return warnWhere(warning.AmbientResourceUnsupported, limitation, func(cluster *intent.Object) bool {
 		record, groups := cluster.ClusterSpec(), st.GroupsInNamespace(r.Namespace, cluster.Path)
 		isDefault := len(groups) == 0 && record.DataPlane.HasZtunnel()
 		if r.Namespace == plan.RootNamespace(record) { // it applies to all namespaces
@@ -208,7 +209,7 @@ func sidecarScopeWarnings(st *state.State, group *intent.Object) clusterWarner {
 	if !st.MayUseAmbient() || !group.GroupSpec().SidecarScope {
 		return nil
 	}
-	return warnWhere("sidecarScope has no effect on ambient pods: turn it off when the last sidecar is gone", func(cluster *intent.Object) bool {
+	return warnWhere(warning.SidecarScopeIgnored, "sidecarScope has no effect on ambient pods: turn it off when the last sidecar is gone", func(cluster *intent.Object) bool {
 		return plan.UsesAmbient(st, group, cluster)
 	})
 }

@@ -38,14 +38,14 @@ func TestRemoteCallerWarning(t *testing.T) {
 		m, service := fleettest.Fleet(t, 2), fleettest.ServiceSpec(0)
 		service.TargetPort = service.Port
 		m.MustApply(t, fleettest.PutOp(t, fleettest.ServicePath(0, 0), service))
-		lines, err := WriteWarnings(t.Context(), diff.New(m.MustChange(t, test.write)), nil)
+		warnings, err := WriteWarnings(t.Context(), diff.New(m.MustChange(t, test.write)), nil)
 		if err != nil {
 			t.Fatal(err)
 		}
 		var got []string
-		for _, line := range lines {
-			if _, message, _ := strings.Cut(line, ": "); strings.Contains(message, "in other clusters") {
-				got = append(got, message)
+		for _, w := range warnings {
+			if strings.Contains(w.Message, "in other clusters") {
+				got = append(got, w.Message)
 			}
 		}
 		if diff := cmp.Diff(test.want, got); diff != "" {

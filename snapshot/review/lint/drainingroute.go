@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/diff"
 	"github.com/meshwright/meshwright/snapshot/internal/sorted"
@@ -23,7 +24,7 @@ func drainingRouteWarnings(next *state.State, changes []state.Change) (out []pla
 		callers := next.DescribeClusters(withAcknowledgments(next, next.DrainingRouteCallers(r)))
 		for _, service := range next.ServicesOfPods(r.Pods) {
 			if routes := plan.DescribeDrainingRoute(next, c.New, service); len(routes) > 0 && next.IntentsOfService(service)[0] == service {
-				out = append(out, plan.NewProblem(service.Path, "gateways keep the routes to %s until the change is acknowledged by %s, for at most %.0f hours",
+				out = append(out, plan.NewProblem(warning.GatewayRoutesDraining, service.Path, "gateways keep the routes to %s until the change is acknowledged by %s, for at most %.0f hours",
 					strings.Join(routes, " and "), callers, intent.DrainingRouteLimit.Hours()))
 			}
 		}
@@ -67,7 +68,7 @@ func lostRouteWarnings(ctx context.Context, d *diff.Diff) (out []plan.Problem) {
 		for reason, l := range findLostRoutes(old, next, was, is, d.Clusters(old, was)) {
 			if callers := withAcknowledgments(next, slices.Sorted(maps.Keys(l.callers))); len(callers) > 0 {
 				slices.Sort(l.servers)
-				out = append(out, plan.NewProblem(is.Path, "calls from %s may fail until the change reaches the callers, because the gateway of %s can't keep %s",
+				out = append(out, plan.NewProblem(warning.GatewayRoutesLost, is.Path, "calls from %s may fail until the change reaches the callers, because the gateway of %s can't keep %s",
 					next.DescribeClusters(callers), next.DescribeClusters(l.servers), reason))
 			}
 		}

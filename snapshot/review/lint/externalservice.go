@@ -2,6 +2,7 @@ package lint
 
 import (
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
@@ -12,9 +13,9 @@ func externalServicePlacementWarnings(st *state.State, external *intent.Object) 
 	}
 	app := external.ExternalServiceSpec().App
 	if st.HasPlacement(external.Path.Group(), app) {
-		return []plan.Problem{plan.NewProblem(external.Path, "the placement of app %s selects no cluster, so no configuration is generated: check the placement's selector, and whether its clusters are quarantined or retired", app)}
+		return []plan.Problem{plan.NewProblem(warning.NoClusterSelected, external.Path, "the placement of app %s selects no cluster, so no configuration is generated: check the placement's selector, and whether its clusters are quarantined or retired", app)}
 	}
-	return []plan.Problem{plan.NewProblem(external.Path, "app %s is not placed on any registered cluster, so no configuration is generated: add the app to its group's placements", app)}
+	return []plan.Problem{plan.NewProblem(warning.AppNotPlaced, external.Path, "app %s is not placed on any registered cluster, so no configuration is generated: add the app to its group's placements", app)}
 }
 
 // egressCallerWarnings warns if the egress gateway can't distinguish an external service's app from the other
@@ -25,7 +26,7 @@ func egressCallerWarnings(st *state.State, unit *intent.Object) []plan.Problem {
 	if !spec.EgressGateway || spec.AppLabel != "" || group.ServiceAccounts[spec.App] != "" || spec.HasClientCertificate() {
 		return nil
 	}
-	return []plan.Problem{plan.NewProblem(unit.Path, "every pod of namespace %s may call %s through the egress gateway: set apps.%s.serviceAccount in its group, or set appLabel", group.Namespace, spec.ExternalServiceName, spec.App)}
+	return []plan.Problem{plan.NewProblem(warning.EgressOpenToNamespace, unit.Path, "every pod of namespace %s may call %s through the egress gateway: set apps.%s.serviceAccount in its group, or set appLabel", group.Namespace, spec.ExternalServiceName, spec.App)}
 }
 
 // ambientNeighborWarnings warns of an external service that changes the calls of other apps, too.
@@ -34,20 +35,22 @@ func ambientNeighborWarnings(st *state.State, unit *intent.Object) clusterWarner
 	if !st.MayUseAmbient() || spec.IsPlain() && !spec.NeedsVIP() {
 		return nil
 	}
-	return func(cluster *intent.Object) []string {
+	return func(cluster *intent.Object) []clusterWarning {
 		plane := st.DataPlane(unit.Path.Group(), spec.App, cluster)
+		name := warning.AmbientCallsRedirected
 		message := "ztunnel applies this external service to all ambient pods that call " + spec.ExternalServiceName + ", so their calls may be redirected, refused, or sent without TLS: use sidecars for the apps that call this host"
 		if spec.IsPlain() {
 			if !plane.HasSidecars() {
 				return nil
 			}
+			name = warning.AmbientPortsUnreachable
 			message = "ambient pods in any namespace can't reach the other ports of " + spec.ExternalServiceName + ", because sidecars need a virtual address for TCP: " +
 				"set the protocol if it is HTTP or TLS, or move app " + spec.App + " to ambient mode"
 		}
 		for group := range st.SelectingCluster(cluster.Path) {
 			isAffected := group.Path != unit.Path.Group() || !plane.HasZtunnel() || spec.IsPlain()
 			if group.Kind() == intent.KindGroup && plan.UsesAmbient(st, group, cluster) && isAffected {
-				return []string{message}
+				return []clusterWarning{{name, message}}
 			}
 		}
 		return nil

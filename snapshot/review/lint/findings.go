@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/diff"
 	"github.com/meshwright/meshwright/snapshot/internal/sorted"
@@ -270,10 +271,17 @@ func (c *clusterChange) newProblems(canRead func(intent.Path) bool) (problems []
 		switch {
 		case !isListed:
 			places[message] = len(problems)
-			problems = append(problems, plan.Problem{Intent: about, Message: message})
+			problems = append(problems, plan.Problem{Name: nameOfFinding(&f), Intent: about, Message: message})
 		case slices.Contains(c.after, about.Document()) && !slices.Contains(c.after, problems[i].Intent.Document()):
 			problems[i].Intent = about
 		}
 	}
 	return problems, len(after)
+}
+
+func nameOfFinding(f *analysis.Finding) warning.Name {
+	if f.Level == "Error" {
+		return warning.IstioAnalysisError
+	}
+	return warning.IstioAnalysisWarning
 }

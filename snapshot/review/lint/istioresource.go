@@ -9,6 +9,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
+	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/check"
 	"github.com/meshwright/meshwright/snapshot/generate"
@@ -21,11 +22,11 @@ import (
 func istioResourceWarnings(st *state.State, unit *intent.Object) []plan.Problem {
 	var out []plan.Problem
 	if len(plan.UnitClusters(st, unit)) == 0 {
-		out = append(out, plan.Problem{Intent: unit.Path, Message: "the selector matches no registered cluster, so this resource is not delivered anywhere"})
+		out = append(out, plan.Problem{Name: warning.NoClusterSelected, Intent: unit.Path, Message: "the selector matches no registered cluster, so this resource is not delivered anywhere"})
 	}
 	if r, violation := generate.Decode(plan.IstioResource(st, unit)); violation == nil {
-		if warning, err := check.ValidateWithWarning(r); err == nil && warning != "" {
-			out = append(out, plan.Problem{Intent: unit.Path, Message: "Istio warns: " + warning})
+		if text, err := check.ValidateWithWarning(r); err == nil && text != "" {
+			out = append(out, plan.Problem{Name: warning.IstioValidationWarning, Intent: unit.Path, Message: "Istio warns: " + text})
 		}
 	}
 	return out
@@ -43,7 +44,7 @@ func sharedAddressWarnings(st *state.State, unit *intent.Object) (out []plan.Pro
 				continue
 			}
 			if state.HaveCommonCluster(plan.UnitClusters(st, unit), plan.UnitClusters(st, other)) {
-				out = append(out, plan.NewProblem(unit.Path, "the ServiceEntry has the same address %s and port %d as the ServiceEntry in %s, "+
+				out = append(out, plan.NewProblem(warning.AddressConflict, unit.Path, "the ServiceEntry has the same address %s and port %d as the ServiceEntry in %s, "+
 					"so proxies send all of these connections to the same destination: use a different address for each", address, port, other.Path))
 			}
 		}
@@ -91,11 +92,11 @@ func xdsWarnings(st *state.State, unit *intent.Object) clusterWarner {
 	if violation != nil || resource.XDSLimitation(r, math.MaxInt) == "" {
 		return nil
 	}
-	return func(cluster *intent.Object) []string {
+	return func(cluster *intent.Object) []clusterWarning {
 		limitation := resource.XDSLimitation(r, plan.ReleaseOf(cluster))
 		if limitation == "" || cluster.ClusterSpec().Delivery == v1.DeliverBundle {
 			return nil
 		}
-		return []string{limitation}
+		return []clusterWarning{{warning.XDSUnsupported, limitation}}
 	}
 }

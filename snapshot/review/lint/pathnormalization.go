@@ -6,6 +6,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
+	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
@@ -31,8 +32,9 @@ func (w *accessPointWarner) warnOfEncodedPaths(ap *plan.AccessPoint) {
 		}
 	}
 	if len(clusters) > 0 {
-		w.warn(ap.Path, "%s, because Istio does not decode slashes on %s: for ambient pods, set istio.pathNormalization to %s in the cluster record, and upgrade istiod with the cluster's new Helm values",
+		problem := plan.NewProblem(warning.EncodedSlashBypass, ap.Path, "%s, because Istio does not decode slashes on %s: for ambient pods, set istio.pathNormalization to %s in the cluster record, and upgrade istiod with the cluster's new Helm values",
 			consequence, w.state.DescribeClusters(clusters), v1.DecodeAndMergeSlashes)
+		w.warnings = append(w.warnings, problem.CausedBy(clusters[0]))
 	}
 }
 

@@ -2,6 +2,7 @@ package lint
 
 import (
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
@@ -24,7 +25,7 @@ func longListWarnings(st *state.State, service *intent.Object) (out []plan.Probl
 		if plan.NewClient(st, client).ServiceAccount == "" {
 			fix = "set a serviceAccount, so that a pattern can replace the list"
 		}
-		out = append(out, plan.NewProblem(client.Path, "the client's policy lists more than %d trust domains, which slows down every call, and adding a trust domain closes the service's open connections: %s", maxQuietList, fix))
+		out = append(out, plan.NewProblem(warning.TrustDomainListLong, client.Path, "the client's policy lists more than %d trust domains, which slows down every call, and adding a trust domain closes the service's open connections: %s", maxQuietList, fix))
 	}
 	return out
 }

@@ -3,6 +3,7 @@ package lint
 import (
 	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
+	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
@@ -23,5 +24,5 @@ func peerWarnings(st *state.State, service *intent.Object) []plan.Problem {
 	case spec.Peers == v1.PeersAllow:
 		obstacle += ", and peers: allow requires it"
 	}
-	return []plan.Problem{plan.NewProblem(service.Path, "the service's pods can't call each other, because %s. If they need to, %s. Otherwise set peers: deny", obstacle, fix)}
+	return []plan.Problem{plan.NewProblem(warning.PeersRefused, service.Path, "the service's pods can't call each other, because %s. If they need to, %s. Otherwise set peers: deny", obstacle, fix)}
 }

@@ -5,6 +5,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
+	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
@@ -20,7 +21,7 @@ func preflightWarnings(st *state.State, service *intent.Object) []plan.Problem {
 	} else if hasCORSRoute(st, service) {
 		return nil
 	}
-	return []plan.Problem{plan.NewProblem(service.Path, "browsers can't call this service from other origins, because CORS preflight requests (OPTIONS) carry no token and are refused with 403. To allow cross-origin calls, %s", remedy)}
+	return []plan.Problem{plan.NewProblem(warning.PreflightRefused, service.Path, "browsers can't call this service from other origins, because CORS preflight requests (OPTIONS) carry no token and are refused with 403. To allow cross-origin calls, %s", remedy)}
 }
 
 func hasCORSRoute(st *state.State, service *intent.Object) bool {

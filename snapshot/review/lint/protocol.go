@@ -2,6 +2,7 @@ package lint
 
 import (
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
@@ -17,7 +18,7 @@ func protocolChangeWarnings(changes []state.Change) (out []plan.Problem) {
 		becomesTCP := was.Protocol == "HTTP" && is.Protocol == "TCP"
 		becomesHTTP := was.Protocol == "TCP" && is.Protocol == "HTTP"
 		if was.Port == is.Port && (becomesTCP || becomesHTTP) {
-			out = append(out, plan.NewProblem(c.Path, "port %d changes from %s to %s: if that is not intended, set protocol: %s", is.Port, was.Protocol, is.Protocol, was.Protocol))
+			out = append(out, plan.NewProblem(warning.ProtocolChanged, c.Path, "port %d changes from %s to %s: if that is not intended, set protocol: %s", is.Port, was.Protocol, is.Protocol, was.Protocol))
 		}
 	}
 	return out

@@ -7,6 +7,7 @@ import (
 	"golang.org/x/net/publicsuffix"
 
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
@@ -33,6 +34,6 @@ func publicNameWarnings(st *state.State, service *intent.Object) []plan.Problem 
 	if suffix == "" || !service.ServiceSpec().IsInMesh() {
 		return nil
 	}
-	return []plan.Problem{plan.NewProblem(service.Path, "global name %s is under the public suffix %s. A pod whose proxy can't resolve the name, such as a revoked client, "+
+	return []plan.Problem{plan.NewProblem(warning.GlobalNamePublic, service.Path, "global name %s is under the public suffix %s. A pod whose proxy can't resolve the name, such as a revoked client, "+
 		"falls back to public DNS and sends its calls and tokens in plaintext to the domain's owner: set a globalName that ends in .internal, which nobody can register", host, suffix)}
 }

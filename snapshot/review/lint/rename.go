@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
@@ -17,7 +18,7 @@ type Rename struct {
 
 func renameWarnings(old, next *state.State, changes []state.Change) (out []plan.Problem) {
 	for _, r := range Renames(old, next, changes) {
-		out = append(out, plan.NewProblem(r.Service, "calls from %s to the old host %s will fail: keep the old service until its callers use %s",
+		out = append(out, plan.NewProblem(warning.HostChanged, r.Service, "calls from %s to the old host %s will fail: keep the old service until its callers use %s",
 			old.DescribeClusters(r.Callers), r.From, r.To))
 	}
 	return out

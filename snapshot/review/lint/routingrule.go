@@ -6,6 +6,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
+	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
@@ -24,8 +25,8 @@ func routeWarnings(st *state.State, service *intent.Object) []plan.Problem {
 			divides := len(r.Spec.Match) == 0 && len(r.Spec.Split) > 0 && len(before.Spec.Split) == 0
 			if coversRule(before.Spec, r.Spec) && !(connections && divides) {
 				out = append(out,
-					plan.NewProblem(r.Path, "this route is unreachable: %s comes first and matches all of the same calls. Raise this route's priority, or make the other route more specific", before.Path),
-					plan.NewProblem(before.Path, "%s is unreachable, because this route comes first and matches all of its calls", r.Path))
+					plan.NewProblem(warning.RouteUnreachable, r.Path, "this route is unreachable: %s comes first and matches all of the same calls. Raise this route's priority, or make the other route more specific", before.Path),
+					plan.NewProblem(warning.RouteShadowsOther, before.Path, "%s is unreachable, because this route comes first and matches all of its calls", r.Path))
 				break
 			}
 		}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
+	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
@@ -18,7 +19,7 @@ func unplacedServiceWarnings(st *state.State, service *intent.Object) []plan.Pro
 		return nil
 	}
 	app := service.ServiceSpec().App
-	return []plan.Problem{plan.NewProblem(service.Path, "the service does not run on any cluster: add app %s to its group's placements", app)}
+	return []plan.Problem{plan.NewProblem(warning.AppNotPlaced, service.Path, "the service does not run on any cluster: add app %s to its group's placements", app)}
 }
 
 // overlappingSelectorWarnings finds services whose policies affect each other, because they
@@ -35,7 +36,7 @@ func overlappingSelectorWarnings(st *state.State, service *intent.Object) []plan
 		shared := plan.CommonPorts(plan.TargetPorts(spec.AllPorts()), other)
 		if intent.IsSameService(service, other) {
 			if spec.TLSMode() == v1.TLSNone && !spec.ExternalSupport && theirs.TLSMode() == v1.TLSMutual && len(shared) > 0 {
-				out = append(out, plan.NewProblem(service.Path, "management.tlsType %s has no effect on ports %s: %s describes the same service and requires mutual TLS there", v1.TLSNone, strings.Join(shared, ", "), other.Path))
+				out = append(out, plan.NewProblem(warning.TLSModeOverridden, service.Path, "management.tlsType %s has no effect on ports %s: %s describes the same service and requires mutual TLS there", v1.TLSNone, strings.Join(shared, ", "), other.Path))
 			}
 			continue
 		}
@@ -46,9 +47,9 @@ func overlappingSelectorWarnings(st *state.State, service *intent.Object) []plan
 			continue
 		}
 		if limits {
-			out = append(out, plan.NewProblem(service.Path, "%s selects the same pods (namespace and appLabel) and shares ports %s: on these ports, a client of either service can call both, and a deny rule of either service applies to both", other.Path, strings.Join(shared, ", ")))
+			out = append(out, plan.NewProblem(warning.PodPortShared, service.Path, "%s selects the same pods (namespace and appLabel) and shares ports %s: on these ports, a client of either service can call both, and a deny rule of either service applies to both", other.Path, strings.Join(shared, ", ")))
 		} else {
-			out = append(out, plan.NewProblem(service.Path, "%s selects the same pods (namespace and appLabel), shares ports %s, and restricts its callers: on these ports, the restriction applies to this service too", other.Path, strings.Join(shared, ", ")))
+			out = append(out, plan.NewProblem(warning.PodPortRestricted, service.Path, "%s selects the same pods (namespace and appLabel), shares ports %s, and restricts its callers: on these ports, the restriction applies to this service too", other.Path, strings.Join(shared, ", ")))
 		}
 	}
 	return out
@@ -81,7 +82,7 @@ func nestedSelectorWarnings(st *state.State, service *intent.Object) (out []plan
 	labels := st.PodLabels(service)
 	for other := range st.ServicesSelecting(st.Namespace(service.Path), labels) {
 		if st.PodLabels(other) != labels && runTogether(st, service, other) {
-			out = append(out, plan.NewProblem(service.Path, "the labels of %s also select this service's pods, so its clients, deny rules and TLS mode apply to these pods too: use the same labels for both services, or add a label that distinguishes the pods", other.Path))
+			out = append(out, plan.NewProblem(warning.PodLabelsOverlap, service.Path, "the labels of %s also select this service's pods, so its clients, deny rules and TLS mode apply to these pods too: use the same labels for both services, or add a label that distinguishes the pods", other.Path))
 		}
 	}
 	return out
@@ -100,24 +101,24 @@ func sidecarlessWarnings(st *state.State, service *intent.Object) []plan.Problem
 		return nil
 	}
 	var out []plan.Problem
-	warn := func(p intent.Path, format string, args ...any) {
-		out = append(out, plan.NewProblem(p, format, args...))
+	warn := func(name warning.Name, p intent.Path, format string, args ...any) {
+		out = append(out, plan.NewProblem(name, p, format, args...))
 	}
 	if !spec.IsInMesh() {
 		if spec.TrafficPolicy != nil {
-			warn(service.Path, "trafficPolicy has no effect without the mesh's proxies")
+			warn(warning.SettingNeedsMesh, service.Path, "trafficPolicy has no effect without the mesh's proxies")
 		}
 		if spec.GlobalName != "" {
-			warn(service.Path, "globalName has no effect without a mesh: clients call the service as %s.%s", spec.ServiceName, st.Namespace(service.Path))
+			warn(warning.SettingNeedsMesh, service.Path, "globalName has no effect without a mesh: clients call the service as %s.%s", spec.ServiceName, st.Namespace(service.Path))
 		}
 		if spec.Management != nil && spec.Management.SidecarProxy == "yes" {
-			warn(service.Path, "management.sidecarProxy has no effect without a mesh")
+			warn(warning.SettingNeedsMesh, service.Path, "management.sidecarProxy has no effect without a mesh")
 		}
 	}
 	for client := range st.List(intent.KindClient, service.Path) {
 		for _, cidr := range client.ClientSpec().CIDRs {
 			if prefix, err := netip.ParsePrefix(cidr); err == nil && prefix.Bits() == 0 {
-				warn(client.Path, "%s accepts every address, and without a sidecar nothing authenticates callers", cidr)
+				warn(warning.AllAddressesAllowed, client.Path, "%s accepts every address, and without a sidecar nothing authenticates callers", cidr)
 			}
 		}
 	}
@@ -125,7 +126,7 @@ func sidecarlessWarnings(st *state.State, service *intent.Object) []plan.Problem
 		ap := o.AccessPointSpec()
 		methods, paths := plan.HTTPLimits(ap)
 		if len(methods)+len(paths)+len(ap.Users)+len(ap.When) > 0 {
-			warn(o.Path, "methods, paths, users and when can't be enforced without a sidecar: only ports are checked")
+			warn(warning.RuleNeedsSidecar, o.Path, "methods, paths, users and when can't be enforced without a sidecar: only ports are checked")
 		}
 	}
 	return out

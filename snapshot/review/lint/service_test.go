@@ -7,6 +7,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
+	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/testing/fleettest"
 	"github.com/meshwright/meshwright/snapshot/plan"
@@ -101,20 +102,20 @@ func TestSidecarlessWarnings(t *testing.T) {
 			s.Management = &v1.Management{SidecarProxy: "no"}
 			s.TrafficPolicy, s.GlobalName = &v1.TrafficPolicy{}, "svc.example"
 		}, []plan.Problem{
-			{Intent: in + "/clients/c", Message: "0.0.0.0/0 accepts every address, and without a sidecar nothing authenticates callers"},
-			{Intent: in + "/clients/c", Message: "::/0 accepts every address, and without a sidecar nothing authenticates callers"},
-			{Intent: in + "/clients/c/access-points/ap", Message: onlyPorts},
+			{Name: warning.AllAddressesAllowed, Intent: in + "/clients/c", Message: "0.0.0.0/0 accepts every address, and without a sidecar nothing authenticates callers"},
+			{Name: warning.AllAddressesAllowed, Intent: in + "/clients/c", Message: "::/0 accepts every address, and without a sidecar nothing authenticates callers"},
+			{Name: warning.RuleNeedsSidecar, Intent: in + "/clients/c/access-points/ap", Message: onlyPorts},
 		}},
 		{"without a mesh", func(s *v1.ServiceSpec) {
 			s.ServiceMesh, s.Management = "none", &v1.Management{SidecarProxy: "yes"}
 			s.TrafficPolicy, s.GlobalName = &v1.TrafficPolicy{}, "svc.example"
 		}, []plan.Problem{
-			{Intent: in, Message: "trafficPolicy has no effect without the mesh's proxies"},
-			{Intent: in, Message: "globalName has no effect without a mesh: clients call the service as svc0.shop"},
-			{Intent: in, Message: "management.sidecarProxy has no effect without a mesh"},
-			{Intent: in + "/clients/c", Message: "0.0.0.0/0 accepts every address, and without a sidecar nothing authenticates callers"},
-			{Intent: in + "/clients/c", Message: "::/0 accepts every address, and without a sidecar nothing authenticates callers"},
-			{Intent: in + "/clients/c/access-points/ap", Message: onlyPorts},
+			{Name: warning.SettingNeedsMesh, Intent: in, Message: "trafficPolicy has no effect without the mesh's proxies"},
+			{Name: warning.SettingNeedsMesh, Intent: in, Message: "globalName has no effect without a mesh: clients call the service as svc0.shop"},
+			{Name: warning.SettingNeedsMesh, Intent: in, Message: "management.sidecarProxy has no effect without a mesh"},
+			{Name: warning.AllAddressesAllowed, Intent: in + "/clients/c", Message: "0.0.0.0/0 accepts every address, and without a sidecar nothing authenticates callers"},
+			{Name: warning.AllAddressesAllowed, Intent: in + "/clients/c", Message: "::/0 accepts every address, and without a sidecar nothing authenticates callers"},
+			{Name: warning.RuleNeedsSidecar, Intent: in + "/clients/c/access-points/ap", Message: onlyPorts},
 		}},
 	} {
 		t.Run(test.name, func(t *testing.T) {

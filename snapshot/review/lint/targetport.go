@@ -7,6 +7,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
+	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
@@ -20,7 +21,7 @@ func targetPortWarnings(st *state.State, service *intent.Object) (out []plan.Pro
 		return nil
 	}
 	warnOfAssumption := func(p intent.Path, ports []string) {
-		out = append(out, plan.NewProblem(p, "calls to ports %s are refused if the Kubernetes Service maps them to different pod ports: specify targetPort for each port", strings.Join(ports, ", ")))
+		out = append(out, plan.NewProblem(warning.TargetPortUnknown, p, "calls to ports %s are refused if the Kubernetes Service maps them to different pod ports: specify targetPort for each port", strings.Join(ports, ", ")))
 	}
 	if admitsByPort(st, service) {
 		warnOfAssumption(service.Path, unknown)
@@ -32,7 +33,7 @@ func targetPortWarnings(st *state.State, service *intent.Object) (out []plan.Pro
 		ap := o.AccessPointSpec()
 		if ap.Action == v1.Deny {
 			if ports := plan.OverdeniedPorts(spec, ap); len(ports) > 0 {
-				out = append(out, plan.NewProblem(o.Path, "this deny rule also applies to ports %s, because the Kubernetes Service's target ports are unknown: specify targetPort for each port", strings.Join(ports, ", ")))
+				out = append(out, plan.NewProblem(warning.DenyRuleWidened, o.Path, "this deny rule also applies to ports %s, because the Kubernetes Service's target ports are unknown: specify targetPort for each port", strings.Join(ports, ", ")))
 			}
 			continue
 		}

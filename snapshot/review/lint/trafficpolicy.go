@@ -6,6 +6,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
+	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/generate"
 	"github.com/meshwright/meshwright/snapshot/plan"
@@ -64,9 +65,9 @@ func podSettingWarnings(st *state.State, service *intent.Object) []plan.Problem 
 	if len(clusters) == 0 {
 		return nil
 	}
-	return []plan.Problem{plan.NewProblem(service.Path,
+	return []plan.Problem{plan.NewProblem(warning.LoadBalancingIgnored, service.Path,
 		"trafficPolicy.loadBalancing.%s has no effect on pod selection for calls from %s that go to another cluster, whose gateway forwards each connection to an arbitrary pod: run app %s on the same clusters as its clients, with locality mode local-first",
-		setting, st.DescribeClusters(clusters), spec.App)}
+		setting, st.DescribeClusters(clusters), spec.App).CausedBy(clusters[0])}
 }
 
 // idleTimeoutWarnings warns of an idle timeout that the service's own sidecars cut short.
@@ -78,6 +79,6 @@ func idleTimeoutWarnings(_ *state.State, service *intent.Object) []plan.Problem 
 	if d, err := time.ParseDuration(spec.TrafficPolicy.IdleTimeout); err != nil || d <= generate.DefaultIdleTimeout {
 		return nil
 	}
-	return []plan.Problem{plan.NewProblem(service.Path,
+	return []plan.Problem{plan.NewProblem(warning.IdleTimeoutCapped, service.Path,
 		"trafficPolicy.idleTimeout is %s, but the sidecars of the service's pods close idle connections after an hour: set ISTIO_META_IDLE_TIMEOUT in their proxyMetadata, too", spec.TrafficPolicy.IdleTimeout)}
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
@@ -21,7 +22,7 @@ func trustDomainWarnings(old *state.State, changes []state.Change) (out []plan.P
 		}
 		tombstone, _ := old.Tombstone(c.Path)
 		if was := tombstone.Identity; c.Old == nil && was.TrustDomain != "" && was.TrustDomain != domain {
-			out = append(out, plan.NewProblem(c.Path, "the cluster had trust domain %s before it was %s, and now has %s: other clusters refuse pods that still have the old identity; see docs/reference/clusters.md#changing-a-trust-domain",
+			out = append(out, plan.NewProblem(warning.TrustDomainChanged, c.Path, "the cluster had trust domain %s before it was %s, and now has %s: other clusters refuse pods that still have the old identity; see docs/reference/clusters.md#changing-a-trust-domain",
 				was.TrustDomain, cmp.Or(was.ShutOutReason, "deleted"), domain))
 		}
 	}
@@ -30,7 +31,7 @@ func trustDomainWarnings(old *state.State, changes []state.Change) (out []plan.P
 
 func reusedDomainWarning(cluster intent.Path, former *intent.FormerDomainSpec) plan.Problem {
 	if former.Cluster == cluster && !former.IsRetired {
-		return plan.NewProblem(cluster, "the cluster regains trust domain %s, so its previous mesh CA is admitted again: if that CA's key may be compromised, quarantine the cluster and release it with --new-trust-domain", former.TrustDomain)
+		return plan.NewProblem(warning.TrustDomainReused, cluster, "the cluster regains trust domain %s, so its previous mesh CA is admitted again: if that CA's key may be compromised, quarantine the cluster and release it with --new-trust-domain", former.TrustDomain)
 	}
-	return plan.NewProblem(cluster, "trust domain %s was previously used by %s: anyone who holds the key of that cluster's mesh CA is admitted again", former.TrustDomain, former.Cluster.ShortClusterName())
+	return plan.NewProblem(warning.TrustDomainReused, cluster, "trust domain %s was previously used by %s: anyone who holds the key of that cluster's mesh CA is admitted again", former.TrustDomain, former.Cluster.ShortClusterName())
 }

@@ -6,6 +6,7 @@ import (
 	"sync"
 
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/affected"
 	"github.com/meshwright/meshwright/snapshot/internal/sorted"
@@ -67,7 +68,12 @@ func oneTimeWarnings(old, next *state.State, unit *intent.Object) (out []plan.Pr
 
 // A clusterWarner returns the warnings about a unit on one cluster. The result must depend only on the
 // cluster's class in [plan.ClusterClasses], because the function is called once per class.
-type clusterWarner func(cluster *intent.Object) []string
+type clusterWarner func(cluster *intent.Object) []clusterWarning
+
+type clusterWarning struct {
+	name    warning.Name
+	message string
+}
 
 // clusterWarners is like warners, for checks that depend on the cluster. A function returns nil if its check
 // doesn't apply to the unit on any cluster.
@@ -91,20 +97,21 @@ func (f *fleet) warnings(unit *intent.Object, clustersOf affected.ClusterLister)
 		out = append(out, warn(st, unit)...)
 	}
 	parts := sync.OnceValue(func() [][]intent.Path { return f.classOf.Partition(st, clustersOf(st, unit)) })
-	byMessage := map[string][]intent.Path{}
+	clustersWith := map[clusterWarning][]intent.Path{}
 	for _, newWarner := range clusterWarners[unit.Kind()] {
 		warn := newWarner(st, unit)
 		if warn == nil {
 			continue
 		}
 		for _, clusters := range parts() {
-			for _, message := range warn(st.Get(clusters[0])) {
-				byMessage[message] = append(byMessage[message], clusters...)
+			for _, w := range warn(st.Get(clusters[0])) {
+				clustersWith[w] = append(clustersWith[w], clusters...)
 			}
 		}
 	}
-	for message, clusters := range byMessage {
-		out = append(out, plan.NewProblem(unit.Path, "on %s, %s", st.DescribeClusters(sorted.Unique(clusters)), message))
+	for w, clusters := range clustersWith {
+		clusters = sorted.Unique(clusters)
+		out = append(out, plan.NewProblem(w.name, unit.Path, "on %s, %s", st.DescribeClusters(clusters), w.message).CausedBy(clusters[0]))
 	}
 	plan.SortProblems(out)
 	return slices.Compact(out)
@@ -136,12 +143,12 @@ func Warnings(ctx context.Context, st *state.State, paths ...intent.Path) ([]pla
 }
 
 // warnWhere returns a warner with one message, for the clusters to which it applies.
-func warnWhere(message string, appliesTo func(cluster *intent.Object) bool) clusterWarner {
-	return func(cluster *intent.Object) []string {
+func warnWhere(name warning.Name, message string, appliesTo func(cluster *intent.Object) bool) clusterWarner {
+	return func(cluster *intent.Object) []clusterWarning {
 		if !appliesTo(cluster) {
 			return nil
 		}
-		return []string{message}
+		return []clusterWarning{{name, message}}
 	}
 }
 
@@ -149,7 +156,7 @@ func warnWhere(message string, appliesTo func(cluster *intent.Object) bool) clus
 func deletedClusterWarnings(st *state.State, unit *intent.Object) (out []plan.Problem) {
 	for _, o := range slices.AppendSeq([]*intent.Object{unit}, st.RoutingRules(unit.Path)) {
 		for _, cluster := range st.MissingClusters(o) {
-			out = append(out, plan.NewProblem(o.Path, "cluster %s does not exist: remove the reference, or it will apply to any new cluster with that name", cluster.ShortClusterName()))
+			out = append(out, plan.NewProblem(warning.ClusterNotFound, o.Path, "cluster %s does not exist: remove the reference, or it will apply to any new cluster with that name", cluster.ShortClusterName()))
 		}
 	}
 	return out

@@ -8,6 +8,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/diff"
 	"github.com/meshwright/meshwright/snapshot/internal/sorted"
@@ -17,12 +18,12 @@ import (
 // WriteWarnings returns the warnings for the response to a write, including lost routes and new findings of
 // Istio's analyzers. It omits intents for which canRead returns false; a nil canRead allows all. It fails only
 // if ctx is done.
-func WriteWarnings(ctx context.Context, d *diff.Diff, canRead func(intent.Path) bool) ([]string, error) {
+func WriteWarnings(ctx context.Context, d *diff.Diff, canRead func(intent.Path) bool) ([]warning.Warning, error) {
 	w, err := collectWarnings(ctx, d, canRead)
 	if err != nil {
 		return nil, err
 	}
-	return w.lines(), nil
+	return w.list(), nil
 }
 
 func collectWarnings(ctx context.Context, d *diff.Diff, canRead func(intent.Path) bool) (*writeWarnings, error) {
@@ -58,14 +59,14 @@ func (w *writeWarnings) addUnit(d *diff.Diff, unit *intent.Object) {
 // those about the written intents and everything below them. It leaves out warnings about
 // intents that the writer can't read; a nil canRead means that the writer can read
 // everything.
-func CurrentWarnings(ctx context.Context, st *state.State, canRead func(intent.Path) bool, paths ...intent.Path) ([]string, error) {
+func CurrentWarnings(ctx context.Context, st *state.State, canRead func(intent.Path) bool, paths ...intent.Path) ([]warning.Warning, error) {
 	found, err := Warnings(ctx, st, paths...)
 	if err != nil {
 		return nil, err
 	}
 	w := newWriteWarnings(st, paths, canRead)
 	w.add(found)
-	return w.lines(), nil
+	return w.list(), nil
 }
 
 // maxWriteWarnings is the largest number of warnings in the response to one write.
@@ -110,14 +111,14 @@ func (w *writeWarnings) add(list []plan.Problem, clusters ...intent.Path) {
 	}
 }
 
-// lines returns the formatted warnings, sorted by intent.
-func (w *writeWarnings) lines() []string {
+// list returns the warnings, sorted by intent.
+func (w *writeWarnings) list() []warning.Warning {
 	problems := slices.Collect(maps.Keys(w.clusters))
 	plan.SortProblems(problems)
-	out := []string{}
+	out := []warning.Warning{}
 	for i, p := range problems {
 		if i == maxWriteWarnings {
-			out = append(out, fmt.Sprintf("and %d more: see the status of each intent", len(problems)-i))
+			out = append(out, warning.New(warning.WarningsOmitted, "", fmt.Sprintf("and %d more: see the status of each intent", len(problems)-i)))
 			break
 		}
 		name := plan.ShortName(p.Intent, w.about)
@@ -127,10 +128,10 @@ func (w *writeWarnings) lines() []string {
 		if clusters := w.clusters[p]; len(clusters) > 0 {
 			name += " on " + w.fleet.state.DescribeClusters(sorted.Unique(clusters))
 		}
-		out = append(out, name+": "+p.Message)
+		out = append(out, warning.New(p.Name, p.Intent, p.Message).WithSubject(name))
 	}
 	if w.unanalyzed > 0 {
-		out = append(out, fmt.Sprintf("the change is too large to analyze completely, so Istio's analyzers skipped %d clusters: run meshwright analyze to see their findings", w.unanalyzed))
+		out = append(out, warning.New(warning.WarningsOmitted, "", fmt.Sprintf("the change is too large to analyze completely, so Istio's analyzers skipped %d clusters: run meshwright analyze to see their findings", w.unanalyzed)))
 	}
 	return out
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
+	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/internal/testing/fleettest"
 	"github.com/meshwright/meshwright/snapshot/diff"
@@ -24,7 +25,8 @@ func validateWrite(t testing.TB, m *fleettest.MemoryStore, canRead func(intent.P
 	if err := admission.Validate(t.Context(), d, canRead); err != nil {
 		return nil, err
 	}
-	return WriteWarnings(t.Context(), d, canRead)
+	warnings, err := WriteWarnings(t.Context(), d, canRead)
+	return warning.Strings(warnings), err
 }
 
 // TestOlderReleaseWarnings checks that a cluster record may specify an Istio release that does not support
@@ -59,28 +61,28 @@ func TestOlderReleaseWarnings(t *testing.T) {
 func TestWriteWarnings(t *testing.T) {
 	reviews, metrics := intent.Path("/v2/projects/shop/groups/prod/services/reviews"), intent.Path("/v2/projects/ops/groups/prod/services/metrics")
 	problems := []plan.Problem{
-		plan.NewProblem(reviews, "this cluster has no region"),
-		plan.NewProblem(reviews, "%s has the same pods", metrics),
-		plan.NewProblem(metrics, "%s has the same pods", reviews),
+		plan.NewProblem(warning.PodPortShared, reviews, "this cluster has no region"),
+		plan.NewProblem(warning.PodPortShared, reviews, "%s has the same pods", metrics),
+		plan.NewProblem(warning.PodPortShared, metrics, "%s has the same pods", reviews),
 	}
 	for name, test := range map[string]struct {
 		canRead func(intent.Path) bool
-		want    []string
+		want    []warning.Warning
 	}{
-		"an admin": {nil, []string{
-			"service ops/prod/metrics on a, b: service shop/prod/reviews has the same pods",
-			"service reviews on a, b: service ops/prod/metrics has the same pods",
-			"service reviews on a, b: this cluster has no region",
+		"an admin": {nil, []warning.Warning{
+			{Name: warning.PodPortShared, Object: "service/ops/prod/metrics", Subject: "service ops/prod/metrics on a, b", Message: "service shop/prod/reviews has the same pods"},
+			{Name: warning.PodPortShared, Object: "service/shop/prod/reviews", Subject: "service reviews on a, b", Message: "service ops/prod/metrics has the same pods"},
+			{Name: warning.PodPortShared, Object: "service/shop/prod/reviews", Subject: "service reviews on a, b", Message: "this cluster has no region"},
 		}},
-		"a tenant": {func(p intent.Path) bool { return strings.HasPrefix(string(p), "/v2/projects/shop/") }, []string{
-			"service reviews on a, b: an intent that you may not read has the same pods",
-			"service reviews on a, b: this cluster has no region",
+		"a tenant": {func(p intent.Path) bool { return strings.HasPrefix(string(p), "/v2/projects/shop/") }, []warning.Warning{
+			{Name: warning.PodPortShared, Object: "service/shop/prod/reviews", Subject: "service reviews on a, b", Message: "an intent that you may not read has the same pods"},
+			{Name: warning.PodPortShared, Object: "service/shop/prod/reviews", Subject: "service reviews on a, b", Message: "this cluster has no region"},
 		}},
 	} {
 		w := newWriteWarnings(state.New(), []intent.Path{reviews, reviews + "/clients/web"}, test.canRead)
 		w.add(problems, intent.ClusterPath("edge", "b"))
 		w.add(problems, intent.ClusterPath("edge", "a"))
-		if diff := cmp.Diff(test.want, w.lines()); diff != "" {
+		if diff := cmp.Diff(test.want, w.list()); diff != "" {
 			t.Errorf("warnings for %s (-want +got):\n%s", name, diff)
 		}
 	}
@@ -99,8 +101,8 @@ func TestWriteWarningsOfNamesakes(t *testing.T) {
 		"service stock: mind the gap":           func(p intent.Path) bool { return p.Project() == stock.Project() },
 	} {
 		w := newWriteWarnings(m.State(), []intent.Path{stock}, canRead)
-		w.add([]plan.Problem{plan.NewProblem(stock, "mind the gap")})
-		if diff := cmp.Diff([]string{want}, w.lines()); diff != "" {
+		w.add([]plan.Problem{plan.NewProblem(warning.PodPortShared, stock, "mind the gap")})
+		if diff := cmp.Diff([]string{want}, warning.Strings(w.list())); diff != "" {
 			t.Errorf("(-want +got):\n%s", diff)
 		}
 	}

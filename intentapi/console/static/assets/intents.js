@@ -2,7 +2,7 @@
 // qualified name, such as service/shop/prod/catalog, as the command line does: see package api/document.
 
 import { get, toQuery } from './api.js';
-import { clusterURL, shortName } from './clusternames.js';
+import { clusterURL, providerOf, shortName } from './clusternames.js';
 import { h } from './dom.js';
 
 const groupTemplate = 'projects/*/groups/*';
@@ -59,10 +59,11 @@ export function nameOf(path) {
   return `${kind.toLowerCase()}/${fullName}`;
 }
 
-/** The inverse of nameOf. It returns undefined if the name is malformed. */
+/** The inverse of nameOf, which also accepts the hub's short forms for rules and clusters. It returns undefined if the name is malformed. */
 export function pathOf(qualifiedName) {
   const [word, ...names] = qualifiedName.split('/');
-  const { template } = kinds.find(({ kind }) => kind.toLowerCase() === word) ?? {};
+  if (word === 'cluster' && names.length === 1) names.unshift(providerOf(names[0]));
+  const { template } = kinds.find(({ kind }) => kind.toLowerCase() === (word === 'rule' ? 'accesspoint' : word)) ?? {};
   const isWellFormed = template?.split('*').length === names.length + 1 && names.every((name) => /^\w[\w.~-]*$/.test(name));
   return isWellFormed ? `/v2/${template.replaceAll('*', () => names.shift())}` : undefined;
 }

@@ -21,7 +21,7 @@ const problem = (error) => [failure(error), error.errors?.map(({ field, message 
 function script(token, note) {
   return [
     h('p.notice.done', { role: 'status' }, icon('check'), h('span', `${note} Run this script against the cluster before ${new Date(token.expiresAt).toLocaleString()}. The script is shown only once.`)),
-    token.warnings?.map((warning) => h('p.notice.warned', icon('warning'), h('span', sentence(warning)))),
+    token.warnings?.map(({ subject, message }) => h('p.notice.warned', icon('warning'), h('span', sentence(subject ? `${subject}: ${message}` : message)))),
     h('pre', { tabindex: 0 }, token.script),
     h('a', { download: 'join.sh', href: `data:text/plain;charset=utf-8,${encodeURIComponent(token.script)}` }, 'Download join.sh'),
   ];
