@@ -260,3 +260,21 @@ func TestRolloutFailsForUnconfirmedLoss(t *testing.T) {
 	want := "a later write conflicts with the rollout: the rollout's author has not confirmed this loss: " + strings.Replace(webFails, "web", "kiosk", 1) + outOfScope
 	diff(t, "the reason", want, s.rollout(started).Reason)
 }
+
+// TestRejectionListsLosses checks the part of a rejection from which the controller for IntentSets builds its advice.
+func TestRejectionListsLosses(t *testing.T) {
+	s := start(t)
+	s.labeledFleet()
+	const mistyped = `
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: acme/edge-1, labels: {tier: shpo}}
+spec: {network: n1, gateways: [{name: eastwestgateway, role: eastwest, addresses: [192.0.2.1]}]}`
+	var p problem.Problem
+	parseInto(t, s.must(409, "POST", "/v2/apply", mistyped).body, &p)
+	diff(t, "the losses", &problem.Losses{
+		Summary: "this change would remove protection or routes from a cluster",
+		Effects: []string{shopEmpty, basketOpen, webCut},
+		Objects: []string{"cluster/acme/edge-1"},
+	}, p.Losses)
+}

@@ -17,6 +17,7 @@ type Problem struct {
 	Detail    string            `json:"detail"`
 	Errors    []field.Violation `json:"errors,omitempty"`
 	Outcome   string            `json:"outcome,omitempty"` // "unknown" if the write may or may not have been applied
+	Losses    *Losses           `json:"losses,omitempty"`  // set if a change to documents was rejected because it lacks confirmation
 	RequestID string            `json:"requestId"`
 
 	RetryAfter int `json:"-"` // value of the Retry-After header in seconds; 0 to omit it
@@ -74,16 +75,23 @@ func Unavailable(retryAfter int, detail string, violations ...field.Violation) *
 // UnconfirmedType is the type of the problem that [Unconfirmed] returns.
 const UnconfirmedType = "urn:meshwright:problem:unconfirmed"
 
-// ConfirmationHint begins the line of such a problem that lists the names to confirm, separated by commas.
-const ConfirmationHint = "to confirm by name: --confirm="
+// Losses describes the effects of a write that lacks confirmation, for clients that give their own advice.
+type Losses struct {
+	// Summary says in one phrase why the write needs confirmation.
+	Summary string `json:"summary"`
+	// Effects contains one sentence for each loss.
+	Effects []string `json:"effects"`
+	// Objects contains the qualified names that confirm all of the losses. It is omitted if they can't be confirmed by name.
+	Objects []string `json:"objects,omitempty"`
+}
 
-// Unconfirmed returns the 409 problem for a write that requires confirmation. Each entry in losses is a
-// sentence that describes one effect of the write.
-func Unconfirmed(losses []string) *Problem {
-	p := New(http.StatusConflict, "this change would remove protection or routes from a cluster: correct the change, or confirm it with --confirm or ?confirm=true")
+// Unconfirmed returns the 409 problem for a write that requires confirmation. Each line describes one effect of the
+// write, or how to confirm the effects.
+func Unconfirmed(detail string, lines []string) *Problem {
+	p := New(http.StatusConflict, detail)
 	p.Type = UnconfirmedType
-	for _, loss := range losses {
-		p.Errors = append(p.Errors, field.Violation{Message: loss})
+	for _, line := range lines {
+		p.Errors = append(p.Errors, field.Violation{Message: line})
 	}
 	return p
 }

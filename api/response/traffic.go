@@ -1,8 +1,6 @@
 package response
 
 import (
-	"slices"
-
 	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
 )
@@ -203,17 +201,11 @@ type CallChange struct {
 	// The objects whose effect on the calls can't be evaluated. The other fields don't take these objects into
 	// account.
 	NotEvaluated []Unevaluated `json:"notEvaluated,omitempty"`
-}
 
-// These reasons appear in [CallChange.Before].
-const (
-	AppHasLeft     = "the app no longer runs there"
-	ServiceHasLeft = "the service no longer runs there"
-)
-
-// IsDeparture reports whether the calls end because nothing is left to make or serve them on the callers' clusters.
-func (c *CallChange) IsDeparture() bool {
-	return slices.Contains(c.Before, AppHasLeft) || slices.Contains(c.Before, ServiceHasLeft)
+	// Whether the calls end because nothing is left to make or serve them on the callers' clusters.
+	IsDeparture bool `json:"departure,omitempty"`
+	// Whether the calls end only because they lose their route. No policy refuses the caller.
+	IsStillAdmitted bool `json:"stillAdmitted,omitempty"`
 }
 
 // Drain reports that a write causes proxies to close their open connections to a service, or to all services if
@@ -224,7 +216,18 @@ type Drain struct {
 	Host     string      `json:"host,omitempty"`
 	Clusters []string    `json:"clusters"` // the clusters that run the service, or whose records change
 	Text     string      `json:"text"`     // a one-sentence summary, including the reason
+	Cause    DrainCause  `json:"cause"`
 }
+
+// DrainCause is the kind of change that causes a [Drain].
+type DrainCause string
+
+// Valid values of [DrainCause].
+const (
+	DrainByCluster  DrainCause = "cluster"  // a cluster record changes
+	DrainByPolicies DrainCause = "policies" // the policies of the service's pods change
+	DrainByRoutes   DrainCause = "routes"   // the service's TCP routes change
+)
 
 // CallEffect is the kind of a [CallChange].
 type CallEffect string

@@ -139,7 +139,8 @@ func (e *checks) factsOf(w *workload) *intent.WorkloadFacts {
 
 // add adds a finding about a workload, or about the whole cluster if w is nil.
 func (e *checks) add(level response.Level, c *check, w *workload, fix, format string, args ...any) *finding {
-	f := &finding{level: level, check: c, message: fmt.Sprintf(format, args...), fix: fix, workload: w}
+	f := &finding{level: level, check: c, fix: fix, workload: w}
+	f.setMessage(format, args...)
 	if w != nil {
 		f.intents = w.intents
 	}

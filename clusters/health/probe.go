@@ -238,8 +238,8 @@ func (e *checks) checkRemoteProbes(v *Evaluator) {
 			if level == response.LevelInfo {
 				fix = "One of the two clusters is not connected to the hub, so it may be offline."
 			}
-			f := e.add(level, checkProbe, nil, fix, "The agent %s when it tries the gateway of cluster %s at %s: %s.", problem, g.cluster.ShortClusterName(), address, p.Message)
-			f.intents, f.peer, f.detail = g.clients, g.cluster, address
+			f := e.add(level, checkProbe, nil, fix, "The agent %s when it tries the gateway of %s at %s: %s.", problem, peerCluster(g.cluster), address, p.Message)
+			f.intents, f.detail = g.clients, address
 		}
 	}
 }

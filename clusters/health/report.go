@@ -35,6 +35,7 @@ type finding struct {
 	intents  [][]intent.Path // the affected intents; nil means all
 	port     int             // the affected service port; 0 means all
 	peer     intent.Path     // another cluster that the message names
+	redacted string          // the message without the peer's name
 	detail   string          // distinguishes findings of one check about the same workload and port
 	call     *failedCall     // only for checkFailedCalls
 	route    *routeEffect    // only for checkForeignRouting and checkAutoMTLS
@@ -185,11 +186,27 @@ func (r *Report) Findings(p intent.Path, canSee, canRead func(intent.Path) bool)
 
 		message := f.message
 		if f.peer != "" && !canRead(f.peer) {
-			message = strings.Replace(message, " of cluster "+f.peer.ShortClusterName(), " of another cluster", 1)
+			message = f.redacted
 		}
 		out = append(out, response.ClusterFinding{Level: f.level, Check: f.check.name, Message: message, Fix: f.fix, Intent: subject})
 	}
 	return out, hidden
+}
+
+// peerCluster is a message argument for another cluster, whose name some readers may not see.
+type peerCluster intent.Path
+
+// setMessage formats the finding's message. An argument of type [peerCluster] sets f.peer and f.redacted.
+// There may be at most one such argument.
+func (f *finding) setMessage(format string, args ...any) {
+	for i, arg := range args {
+		if peer, ok := arg.(peerCluster); ok {
+			args[i] = "another cluster"
+			f.peer, f.redacted = intent.Path(peer), fmt.Sprintf(format, args...)
+			args[i] = "cluster " + f.peer.ShortClusterName()
+		}
+	}
+	f.message = fmt.Sprintf(format, args...)
 }
 
 // visibleSubject returns the cluster or intent that the finding is about, or "" if the reader is not allowed to

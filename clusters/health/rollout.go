@@ -48,5 +48,5 @@ func (r *Report) RolloutCondition(st *state.State, rollout *intent.RolloutSpec) 
 
 // HasRejection reports whether the reasons for c include a proxy that rejects its configuration.
 func HasRejection(c response.Condition) bool {
-	return strings.Contains(c.Reason, checkProxyRejection.name)
+	return slices.Contains(strings.Split(c.Reason, ","), checkProxyRejection.name)
 }

@@ -2,7 +2,6 @@ package health
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -97,16 +96,17 @@ func (e *checks) compareRoots(v *Evaluator) {
 	}
 	if unknown != "" && unknown != e.cluster { // one offline shop must not hide the health of a data center
 		e.add(response.LevelInfo, checkRootCA, nil, "Run `meshwright doctor` for that cluster.",
-			"The root CA of cluster %s is unknown or out of date, so it was not compared with this cluster's root CA.", unknown.ShortClusterName()).peer = unknown
+			"The root CA of %s is unknown or out of date, so it was not compared with this cluster's root CA.", peerCluster(unknown))
 	}
 }
 
 func differentRoots(own trust, peer intent.Path) *finding {
-	return &finding{
-		level: response.LevelError, check: checkRootCA, peer: peer,
-		message: fmt.Sprintf("This cluster's root CA (fingerprint %.16s) differs from the root CA of cluster %s, so calls between them fail with 503.", own.roots[0], peer.ShortClusterName()),
-		fix:     "In the cluster that differs, put a CA signed by the fleet's root into the cacerts Secret. Then restart that cluster's istiod and pods.",
+	f := &finding{
+		level: response.LevelError, check: checkRootCA,
+		fix: "In the cluster that differs, put a CA signed by the fleet's root into the cacerts Secret. Then restart that cluster's istiod and pods.",
 	}
+	f.setMessage("This cluster's root CA (fingerprint %.16s) differs from the root CA of %s, so calls between them fail with 503.", own.roots[0], peerCluster(peer))
+	return f
 }
 
 // caRenewalPeriod is how long before its expiry a mesh CA causes a warning.

@@ -125,10 +125,10 @@ No cluster's configuration would change.
 func TestPreviewOfClosedDataCenter(t *testing.T) {
 	p := response.Preview{Objects: []response.ObjectChange{{Path: intent.ClusterPath("edge", "dc"), Effect: intent.Deleted}}}
 	for i := range 5 {
-		for _, c := range [][2]string{{"edge/dc", response.AppHasLeft}, {"edge/shop-1", "no cluster runs the service"}} {
+		for _, c := range [][2]string{{"edge/dc", "the app no longer runs there"}, {"edge/shop-1", "no cluster runs the service"}} {
 			p.Traffic = append(p.Traffic, response.CallChange{
 				From: response.TrafficNode{Kind: response.NodeApp, Name: "a", Group: group}, Host: fmt.Sprint("s", i), Port: 80, Clusters: []string{c[0]},
-				Effect: response.BecomesImpossible, Before: []string{c[1]},
+				Effect: response.BecomesImpossible, Before: []string{c[1]}, IsDeparture: c[0] == "edge/dc",
 			})
 		}
 	}

@@ -181,9 +181,12 @@ func newQuery(parameters map[string]string) url.Values {
 }
 
 // UnreachableError indicates that the hub did not respond.
-type UnreachableError struct{ err error }
+type UnreachableError struct {
+	err  error
+	hint string // advice for the command line, on a line of its own
+}
 
-func (e *UnreachableError) Error() string { return e.err.Error() }
+func (e *UnreachableError) Error() string { return e.err.Error() + e.hint }
 func (e *UnreachableError) Unwrap() error { return e.err }
 
 // unreachable returns the error for a request that received no response, with a hint for common causes.
@@ -204,5 +207,5 @@ func (c *Client) unreachable(ctx context.Context, err error) error {
 	case errors.As(err, &untrusted):
 		hint = "\nSpecify the CA that issued the hub's certificate with --ca-file or MESHWRIGHT_CA_FILE."
 	}
-	return &UnreachableError{fmt.Errorf("no response from %s: %w%s", c.base, err, hint)}
+	return &UnreachableError{err: fmt.Errorf("no response from %s: %w", c.base, err), hint: hint}
 }

@@ -55,11 +55,8 @@ func (p *Problem) Error() string {
 	if p.Detail != "" && p.Detail != p.Title {
 		fmt.Fprintf(&b, ": %s", p.Detail)
 	}
-	for _, v := range p.Errors {
-		line := v.String()
-		if !strings.HasSuffix(" "+p.Detail, " "+line) {
-			b.WriteString("\n  " + line)
-		}
+	for _, line := range p.Violations() {
+		b.WriteString("\n  " + line)
 	}
 	if p.Outcome == "unknown" {
 		b.WriteString("\nThe hub cannot determine whether the write took effect. It is safe to run the same command again.")
@@ -68,6 +65,16 @@ func (p *Problem) Error() string {
 		fmt.Fprintf(&b, "\n(request id %s)", p.RequestID)
 	}
 	return b.String()
+}
+
+// Violations returns one line for each violation that the detail does not already state.
+func (p *Problem) Violations() (lines []string) {
+	for _, v := range p.Errors {
+		if line := v.String(); !strings.HasSuffix(" "+p.Detail, " "+line) {
+			lines = append(lines, line)
+		}
+	}
+	return lines
 }
 
 // truncate shortens a response that a message quotes.

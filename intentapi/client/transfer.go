@@ -59,7 +59,7 @@ func (r *transferReader) Read(p []byte) (int, error) {
 	case errors.Is(cause, context.Canceled):
 		err = fmt.Errorf("interrupted: %w", cause)
 	default:
-		err = &UnreachableError{fmt.Errorf("the transfer was interrupted: %w", cmp.Or(cause, err))}
+		err = &UnreachableError{err: fmt.Errorf("the transfer was interrupted: %w", cmp.Or(cause, err))}
 	}
 	return n, err
 }

@@ -1594,5 +1594,14 @@ components:
               line: { type: integer, description: 'The line number in the document stream, starting at 1.' }
               document: { type: integer, description: 'The document''s position in its stream, starting at 1.' }
               message: { type: string }
+        losses:
+          type: object
+          required: [summary, effects]
+          additionalProperties: false
+          description: 'Present if a change to documents was rejected because it lacks confirmation.'
+          properties:
+            summary: { type: string, description: 'Why the write needs confirmation.' }
+            effects: { type: array, items: { type: string }, description: 'One sentence for each loss.' }
+            objects: { type: array, items: { type: string }, description: 'The qualified names that confirm all of the losses. Omitted if they can''t be confirmed by name.' }
         outcome: { const: unknown, description: 'Present if the write may or may not have been applied.' }
         requestId: { type: string }

@@ -592,6 +592,12 @@ CallChange:
         $ref: '#/components/schemas/Unevaluated'
       type: array
       description: The objects whose effect on the calls can't be evaluated. The other fields don't take these objects into account.
+    departure:
+      type: boolean
+      description: Whether the calls end because nothing is left to make or serve them on the callers' clusters.
+    stillAdmitted:
+      type: boolean
+      description: Whether the calls end only because they lose their route. No policy refuses the caller.
   additionalProperties: false
   type: object
   required:
@@ -1435,12 +1441,29 @@ Drain:
     text:
       type: string
       description: A one-sentence summary, including the reason.
+    cause:
+      $ref: '#/components/schemas/DrainCause'
   additionalProperties: false
   type: object
   required:
     - clusters
     - text
+    - cause
   description: Drain reports that a write causes proxies to close their open connections to a service, or to all services if Intent is empty.
+DrainCause:
+  type: string
+  enum:
+    - cluster
+    - policies
+    - routes
+  description: |-
+    DrainCause is the kind of change that causes a Drain.
+
+    - `cluster`: a cluster record changes.
+
+    - `policies`: the policies of the service's pods change.
+
+    - `routes`: the service's TCP routes change.
 DriftedDocument:
   properties:
     path:

@@ -8,7 +8,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/snapshot/review/traffic"
@@ -84,10 +83,7 @@ func (w *write) describeLosses(report traffic.LossReport) []string {
 	if w.changeID == "" || len(report.Effects) == 0 {
 		return report.Lines()
 	}
-	var names []string
-	for _, p := range report.Objects {
-		names = append(names, document.QualifiedName(p))
-	}
+	names := report.ObjectNames()
 	if len(names) == 0 { // a hidden loss has no name
 		names = []string{"true"}
 	}

@@ -3,7 +3,6 @@ package pipeline
 import (
 	"context"
 	"slices"
-	"strings"
 
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
@@ -57,22 +56,27 @@ func guardLosses(ctx context.Context, w *write) error {
 	case w.DryRun:
 		w.losses = losses
 	case w.command.Kind == rules.Restore:
-		p := problem.Unconfirmed(losses)
-		p.Detail = "the restore would undo later changes: confirm it with --confirm or ?confirm=true"
-		return p
+		return problem.Unconfirmed("the restore would undo later changes: confirm it with --confirm or ?confirm=true", losses)
 	default:
-		p := problem.Unconfirmed(losses)
-		effect, remedy, _ := strings.Cut(p.Detail, ": ")
-		if w.EmptiesSet {
-			effect = "this change would empty the apply set"
-		}
-		if w.changeID != "" {
-			remedy = "correct the change, or commit its confirmation"
-		}
-		p.Detail = effect + ": " + remedy
-		return p
+		return w.rejectLosses(report)
 	}
 	return nil
+}
+
+// rejectLosses returns the error for a write whose losses are not confirmed.
+func (w *write) rejectLosses(report traffic.LossReport) error {
+	summary := "this change would remove protection or routes from a cluster"
+	if w.EmptiesSet {
+		summary = "this change would empty the apply set"
+	}
+	remedy := "correct the change, or confirm it with --confirm or ?confirm=true"
+	if w.changeID != "" {
+		remedy = "correct the change, or commit its confirmation"
+	}
+
+	p := problem.Unconfirmed(summary+": "+remedy, w.describeLosses(report))
+	p.Losses = &problem.Losses{Summary: summary, Effects: report.Effects, Objects: report.ObjectNames()}
+	return p
 }
 
 // addEmptiedSet adds a loss to report if the write prunes an apply set to nothing, unless each deletion is confirmed.

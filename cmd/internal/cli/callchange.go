@@ -45,7 +45,7 @@ func writeCallChanges(out io.Writer, p *response.Preview, combines bool) {
 			calls = append(calls, fmt.Sprintf("%s to %s:%d", e.From.Title(), e.Host, e.Port))
 		}
 		list := listSome(calls)
-		if isLoss := len(c.Before) > 0 && (!keepsIntents || !c.IsDeparture()); isLoss {
+		if isLoss := len(c.Before) > 0 && (!keepsIntents || !c.IsDeparture); isLoss {
 			list = strings.Join(calls, ", ")
 		}
 		fmt.Fprintf(out, "  %s %d calls %s (%s)\n", trafficSigns[c.Effect], len(alike), effect, list)
@@ -71,7 +71,7 @@ func sharedEffect(c *response.CallChange, groups []response.ClusterGroup, keepsI
 		return from + " become possible"
 	case c.Effect == response.BecomesPossible:
 		return from + " become possible: " + now
-	case c.Effect == response.BecomesImpossible && strings.Contains(c.Text, " loses its route to "): // no policy denies these calls
+	case c.Effect == response.BecomesImpossible && c.IsStillAdmitted:
 		return from + " lose their routes: " + before
 	case c.Effect == response.BecomesImpossible:
 		return from + " become impossible: " + before
@@ -95,13 +95,13 @@ func sharedEffect(c *response.CallChange, groups []response.ClusterGroup, keepsI
 
 // writeDrains writes which connections will be closed. If combines is set, services with the same fate share a line.
 func writeDrains(out io.Writer, drains []response.Drain, combines bool) {
-	withoutHost := func(d response.Drain) string {
+	fateOf := func(d response.Drain) string {
 		if !combines || d.Host == "" {
 			return ""
 		}
-		return strings.Replace(d.Text, d.Host, "", 1)
+		return fmt.Sprint(d.Cause, d.Clusters)
 	}
-	for _, alike := range GroupBy(drains, withoutHost) {
+	for _, alike := range GroupBy(drains, fateOf) {
 		var hosts []string
 		for _, d := range alike {
 			hosts = append(hosts, d.Host)

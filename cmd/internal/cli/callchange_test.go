@@ -19,7 +19,8 @@ func TestCombinedCallChanges(t *testing.T) {
 	for _, c := range []response.CallChange{
 		{Effect: response.CallsDiffer, Now: []string{"fails over to dc"}},
 		{Effect: response.CallsDiffer, Before: []string{"fails over to dc"}},
-		{Effect: response.BecomesImpossible, Before: []string{response.AppHasLeft}},
+		{Effect: response.BecomesImpossible, Before: []string{"the app no longer runs there"}, IsDeparture: true},
+		{Effect: response.BecomesImpossible, Before: []string{"out of scope"}, IsStillAdmitted: true},
 	} {
 		for port := range 5 {
 			c.From, c.Clusters, c.Host, c.Port = response.TrafficNode{Kind: response.NodeApp, Group: fleettest.GroupPath(0), Name: "till"}, []string{"edge/shop-1"}, "db", port
@@ -32,6 +33,7 @@ func TestCombinedCallChanges(t *testing.T) {
 	want := fmt.Sprintf(`  ~ 5 calls from shop-1 change. Now: fails over to dc. (%[1]s and 2 more)
   ~ 5 calls from shop-1 change. Before: fails over to dc. (%[1]s, p/g0/till to db:3, p/g0/till to db:4)
   - 5 calls from shop-1 become impossible: the app no longer runs there (%[1]s and 2 more)
+  - 5 calls from shop-1 lose their routes: out of scope (%[1]s, p/g0/till to db:3, p/g0/till to db:4)
 `, "p/g0/till to db:0, p/g0/till to db:1, p/g0/till to db:2")
 	if diff := cmp.Diff(want, got.String()); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)

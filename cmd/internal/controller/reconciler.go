@@ -227,25 +227,15 @@ func observeTokenError(set *IntentSet, err error) observation {
 
 // observeHubError describes a failed request. refusal is the state for a request that the hub has refused.
 func observeHubError(err error, refusal state) observation {
+	if unreachable, ok := errors.AsType[*client.UnreachableError](err); ok {
+		err = unreachable.Unwrap() // without the advice for the command line
+	}
 	p, isProblem := errors.AsType[*client.Problem](err)
 	if !isProblem {
-		message, _, _ := strings.Cut(err.Error(), "\n") // the other lines are advice for the command line
-		return observation{state: unavailable, message: message}
+		return observation{state: unavailable, message: err.Error()}
 	}
 
-	// The message omits the request ID, which would change the status at each attempt.
-	lines := []string{p.Detail}
-	if p.Type == problem.UnconfirmedType {
-		lines[0], _, _ = strings.Cut(p.Detail, ": ")
-	}
-	for _, v := range p.Errors {
-		if names, isHint := strings.CutPrefix(v.Message, problem.ConfirmationHint); isHint {
-			lines = append(lines, "correct the change, or append "+strings.ReplaceAll(names, ",", ", ")+" to spec.confirm (each entry confirms only one apply)")
-		} else if !strings.HasSuffix(p.Detail, v.String()) {
-			lines = append(lines, v.String())
-		}
-	}
-	o := observation{state: refusal, message: strings.Join(lines, "; ")}
+	o := observation{state: refusal, message: strings.Join(describeProblem(p), "; ")}
 	switch {
 	case p.Status == http.StatusUnauthorized:
 		o.state, o.message = unauthorized, "the hub does not accept the service account's token: "+o.message
@@ -253,4 +243,17 @@ func observeHubError(err error, refusal state) observation {
 		o.state, o.message = unavailable, strings.TrimSuffix(fmt.Sprintf("the hub has answered %d %s: %s", p.Status, p.Title, o.message), ": ")
 	}
 	return o
+}
+
+// describeProblem returns the parts of a status message. They omit the request ID, which would change the status at
+// each attempt.
+func describeProblem(p *client.Problem) []string {
+	if p.Losses == nil {
+		return append([]string{p.Detail}, p.Violations()...)
+	}
+	parts := append([]string{p.Losses.Summary}, p.Losses.Effects...)
+	if names := p.Losses.Objects; len(names) > 0 {
+		parts = append(parts, "correct the change, or append "+strings.Join(names, ", ")+" to spec.confirm (each entry confirms only one apply)")
+	}
+	return parts
 }

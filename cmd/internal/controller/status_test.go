@@ -72,7 +72,11 @@ func TestHubErrors(t *testing.T) {
 			"Rejected: the documents are invalid; a.yaml:3 (document 1): /spec/prot: is not a known field",
 		},
 		{
-			answer(problem.Unconfirmed([]string{"pods lose their policy", problem.ConfirmationHint + "service/p/g/a,service/p/g/b"})),
+			answer(&problem.Problem{Status: 409, Detail: "use --confirm", Losses: &problem.Losses{
+				Summary: "this change would remove protection or routes from a cluster",
+				Effects: []string{"pods lose their policy"},
+				Objects: []string{"service/p/g/a", "service/p/g/b"},
+			}}),
 			"Rejected: this change would remove protection or routes from a cluster; pods lose their policy; " +
 				"correct the change, or append service/p/g/a, service/p/g/b to spec.confirm (each entry confirms only one apply)",
 		},

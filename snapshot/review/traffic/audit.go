@@ -49,7 +49,7 @@ func auditWords(a *response.Audit, suffix string) (out []string) {
 	describe := func(all []response.Permission) string {
 		var words []string
 		for _, p := range all {
-			words = append(words, cmp.Or(describeCalls(&p), "calls")+strings.Replace(describeConditions(p.When), " if ", " where ", 1))
+			words = append(words, cmp.Or(describeCalls(&p), "calls")+describeConditions(" where ", p.When))
 		}
 		return strings.Join(words, " and ")
 	}

@@ -133,7 +133,12 @@ func compareCall(key callKey, before, after *graphBuilder, groups *clusterGroups
 	return out
 }
 
-const onlyClients = "only declared clients may call the service"
+// Reasons why a call is no longer possible.
+const (
+	onlyClients    = "only declared clients may call the service"
+	appHasLeft     = "the app no longer runs there"
+	serviceHasLeft = "the service no longer runs there"
+)
 
 // unlistedWay returns the way of a call from cluster that is in the graph before the change but not after it.
 // Proxies check identities, not intents, so a former client may still be admitted.
@@ -155,7 +160,7 @@ func unlistedWay(key callKey, cluster string, before, after *graphBuilder) respo
 	case service == nil:
 		return rejection(gone)
 	case from.Kind == response.NodeApp && hasAppLeft():
-		return rejection(response.AppHasLeft)
+		return rejection(appHasLeft)
 	}
 	spec, isService := service.Spec.(*v1.ServiceSpec)
 	if !isService {
@@ -184,7 +189,7 @@ func unlistedWay(key callKey, cluster string, before, after *graphBuilder) respo
 	case key.identity != "" && !intent.RestrictsCallers(service):
 		return rejection("no client on that cluster calls the service by this name any longer")
 	case key.identity == "" && (record == nil || !after.state.IsAppOnCluster(service.Path.Group(), spec.App, record)):
-		return rejection(response.ServiceHasLeft)
+		return rejection(serviceHasLeft)
 	case !isUndeclared(&from) || i < 0 || !intent.RestrictsCallers(service):
 		return rejection("this name and port are no longer offered to these callers")
 	}
@@ -217,6 +222,8 @@ func compareWays(was, is response.Way, v viewpoint) (c response.CallChange, diff
 		return c, false
 	case !is.Possible:
 		c.Effect, c.Before = response.BecomesImpossible, slices.Concat(is.Problems, decisionWords(&is))
+		c.IsDeparture = slices.Contains(is.Problems, appHasLeft) || slices.Contains(is.Problems, serviceHasLeft)
+		c.IsStillAdmitted = slices.Contains(is.Problems, notEnforced)
 		return c, true
 	case !was.Possible:
 		c.Effect, c.Now = response.BecomesPossible, summarize(&is, v)
@@ -274,7 +281,7 @@ func describeChange(c *response.CallChange, caller string, groups []response.Clu
 	case response.StaysPossible:
 		return text + " can still call " + service + ": " + strings.Join(c.Now, "; ")
 	case response.BecomesImpossible:
-		if slices.Contains(c.Before, notEnforced) {
+		if c.IsStillAdmitted {
 			return text + " loses its route to " + service + ": " + strings.Join(c.Before, "; ")
 		}
 		return text + " can no longer call " + service + ": " + strings.Join(c.Before, "; ")

@@ -80,7 +80,7 @@ func (d ClusterDrain) names() (names []string) {
 func (c *comparison) drains() (out []response.Drain) {
 	before, after, old, next := c.before, c.after, c.before.state, c.after.state
 	for _, all := range ClusterDrains(old, next, c.changes) {
-		d := response.Drain{Clusters: c.groups.shorten(all.names())}
+		d := response.Drain{Clusters: c.groups.shorten(all.names()), Cause: response.DrainByCluster}
 		d.Text = all.Describe(listClusters(c.groups.groups, d.Clusters))
 		out = append(out, d)
 	}
@@ -108,16 +108,16 @@ func (c *comparison) drains() (out []response.Drain) {
 				drained = append(drained, cluster.ClusterName())
 			}
 		}
-		add := func(clusters []string, format string) {
-			d := response.Drain{Intent: path, Host: s.state.Host(service), Clusters: c.groups.ofClasses(clusters)}
+		add := func(clusters []string, cause response.DrainCause, format string) {
+			d := response.Drain{Intent: path, Host: s.state.Host(service), Clusters: c.groups.ofClasses(clusters), Cause: cause}
 			d.Text = fmt.Sprintf(format, d.Host, listClusters(c.groups.groups, d.Clusters), drainTime)
 			if len(clusters) > 0 && !slices.ContainsFunc(out, func(other response.Drain) bool { return other.Text == d.Text }) {
 				out = append(out, d)
 			}
 		}
-		add(drained, "open connections to %s on %s will be closed within %s, because the pods' policies change")
+		add(drained, response.DrainByPolicies, "open connections to %s on %s will be closed within %s, because the pods' policies change")
 		if was != nil && is != nil && !reflect.DeepEqual(plan.ConnectionSplit(old, was), plan.ConnectionSplit(next, is)) {
-			add(servers, "open TCP connections to %s on %s will be closed within %s, because their routes change")
+			add(servers, response.DrainByRoutes, "open TCP connections to %s on %s will be closed within %s, because their routes change")
 		}
 	}
 	return out

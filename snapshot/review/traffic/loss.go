@@ -10,7 +10,6 @@ import (
 
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
-	"github.com/meshwright/meshwright/api/problem"
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/diff"
@@ -34,11 +33,15 @@ func (r LossReport) Lines() []string {
 	if len(r.Objects) == 0 {
 		return r.Effects
 	}
-	var names []string
+	return append(slices.Clip(r.Effects), "to confirm by name: --confirm="+strings.Join(r.ObjectNames(), ","))
+}
+
+// ObjectNames returns the qualified names of r.Objects.
+func (r LossReport) ObjectNames() (names []string) {
 	for _, p := range r.Objects {
 		names = append(names, document.QualifiedName(p))
 	}
-	return append(slices.Clip(r.Effects), problem.ConfirmationHint+strings.Join(names, ","))
+	return names
 }
 
 // Losses reports each way in which d removes protection from pods, displaces an intent through a conflict,

@@ -61,7 +61,7 @@ func describeString(m v1.StringMatch) string {
 
 // DescribePermission describes the calls, such as "GET /items, /items/*". It returns "" for all calls.
 func DescribePermission(p *response.Permission) string {
-	return strings.TrimSpace(describeCalls(p) + describeConditions(p.When))
+	return strings.TrimSpace(describeCalls(p) + describeConditions(" if ", p.When))
 }
 
 // describeVerdict says that calls are "allowed" or "denied", such as "DELETE is denied".
@@ -77,7 +77,7 @@ func describeVerdict(p *response.Permission, verdict string) string {
 	default:
 		subject = strings.TrimSpace("calls "+subject) + " are"
 	}
-	return subject + " " + verdict + describeConditions(p.When)
+	return subject + " " + verdict + describeConditions(" if ", p.When)
 }
 
 // describeCalls lists the methods, paths and users of a permission.
@@ -97,8 +97,8 @@ func describeCalls(p *response.Permission) string {
 	return strings.Join(words, " ")
 }
 
-func describeConditions(when []v1.Condition) string {
-	text, conjunction := "", " if "
+func describeConditions(conjunction string, when []v1.Condition) string {
+	text := ""
 	for _, c := range when {
 		text, conjunction = text+conjunction+describeCondition(c), " and "
 	}
