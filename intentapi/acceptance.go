@@ -13,6 +13,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent/field"
 	"github.com/meshwright/meshwright/api/problem"
 	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
 	"github.com/meshwright/meshwright/internal/state"
 )
@@ -50,7 +51,7 @@ func acceptTimeline(r *request) (*rest.Response, error) {
 		if err != nil {
 			return nil, err
 		}
-		answer.Revision, warnings = done.Revision, done.Warnings
+		answer.Revision, warnings = done.Revision, warning.Strings(done.Warnings)
 	}
 	answer.Clusters = r.State.NameClusters(&answer.ClusterGroups, clusters)
 	return &rest.Response{Status: http.StatusOK, Body: answer, Revision: answer.Revision, Warnings: warnings}, nil
@@ -147,8 +148,7 @@ func unconfirmedAdmissions(st *state.State, clusters []intent.Path, isConfirmed 
 	if more := len(lines) - maxListedAdmissions; more > 0 {
 		lines = append(lines[:maxListedAdmissions], fmt.Sprintf("and %d more: see the status of each cluster", more))
 	}
-	p := problem.Unconfirmed(lines)
-	p.Detail = "the updates would admit callers that these clusters now refuse: revoke the callers again, or confirm with --confirm or ?confirm=true"
+	p := problem.Unconfirmed("the updates would admit callers that these clusters now refuse: revoke the callers again, or confirm with --confirm or ?confirm=true", lines)
 	if len(quarantined) > 0 {
 		p.Detail = "the updates would admit a cluster that was quarantined: run `meshwright cluster quarantine` for it again, or, if it is safe, name its trust domain with `meshwright cluster accept --confirm --readmit`, or ?confirm=true&readmit"
 	}

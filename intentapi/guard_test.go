@@ -9,7 +9,6 @@ import (
 
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/problem"
-	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/clusters/controllers/rollout"
 	"github.com/meshwright/meshwright/intentapi"
 	"github.com/meshwright/meshwright/internal/testing/background"
@@ -139,7 +138,7 @@ func TestExemptWrites(t *testing.T) {
 	s.must(200, "PUT", groupPath, groupSelecting(`"shop":""`))
 	diff(t, "EMCO's label", []string{`299 - "` + shopEmpty + `"`, `299 - "` + basketOpen + `"`, `299 - "` + webCut + `"`}, lastOf(s.must(204, "DELETE", shopPath+"/labels/shop", "").header.Values("Warning"), 3))
 	s.must(201, "POST", shopPath+"/labels", `{"clusterLabel":"shop"}`)
-	var done response.Transaction
+	var done struct{ Warnings []string }
 	parseInto(t, s.must(200, "POST", "/v2/transactions", `{"operations":[{"method":"DELETE","path":"`+servicePath+`","cascade":true}]}`).body, &done)
 	diff(t, "a transaction of deletions", []string{basketOpen}, lastOf(done.Warnings, 1))
 }
@@ -260,4 +259,22 @@ func TestRolloutFailsForUnconfirmedLoss(t *testing.T) {
 	wait.True(t, "the failure of the rollout", func() bool { return strings.Contains(s.rollout(started).Reason, "kiosk") })
 	want := "a later write conflicts with the rollout: the rollout's author has not confirmed this loss: " + strings.Replace(webFails, "web", "kiosk", 1) + outOfScope
 	diff(t, "the reason", want, s.rollout(started).Reason)
+}
+
+// TestRejectionListsLosses checks the part of a rejection from which the controller for IntentSets builds its advice.
+func TestRejectionListsLosses(t *testing.T) {
+	s := start(t)
+	s.labeledFleet()
+	const mistyped = `
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: acme/edge-1, labels: {tier: shpo}}
+spec: {network: n1, gateways: [{name: eastwestgateway, role: eastwest, addresses: [192.0.2.1]}]}`
+	var p problem.Problem
+	parseInto(t, s.must(409, "POST", "/v2/apply", mistyped).body, &p)
+	diff(t, "the losses", &problem.Losses{
+		Summary: "this change would remove protection or routes from a cluster",
+		Effects: []string{shopEmpty, basketOpen, webCut},
+		Objects: []string{"cluster/acme/edge-1"},
+	}, p.Losses)
 }

@@ -372,7 +372,7 @@ Approvals:
       description: The number of waiting requests that have neither an expected name nor an expected key.
     warnings:
       items:
-        type: string
+        $ref: '#/components/schemas/Warning'
       type: array
   additionalProperties: false
   type: object
@@ -592,6 +592,12 @@ CallChange:
         $ref: '#/components/schemas/Unevaluated'
       type: array
       description: The objects whose effect on the calls can't be evaluated. The other fields don't take these objects into account.
+    departure:
+      type: boolean
+      description: Whether the calls end because nothing is left to make or serve them on the callers' clusters.
+    stillAdmitted:
+      type: boolean
+      description: Whether the calls end only because they lose their route. No policy refuses the caller.
   additionalProperties: false
   type: object
   required:
@@ -1083,7 +1089,7 @@ ClusterStatus:
       type: array
     warnings:
       items:
-        $ref: '#/components/schemas/IntentProblem'
+        $ref: '#/components/schemas/Warning'
       type: array
       description: About the intents that affect the cluster.
     findings:
@@ -1411,7 +1417,7 @@ DocumentList:
       type: array
     warnings:
       items:
-        type: string
+        $ref: '#/components/schemas/Warning'
       type: array
       readOnly: true
   additionalProperties: false
@@ -1435,12 +1441,29 @@ Drain:
     text:
       type: string
       description: A one-sentence summary, including the reason.
+    cause:
+      $ref: '#/components/schemas/DrainCause'
   additionalProperties: false
   type: object
   required:
     - clusters
     - text
+    - cause
   description: Drain reports that a write causes proxies to close their open connections to a service, or to all services if Intent is empty.
+DrainCause:
+  type: string
+  enum:
+    - cluster
+    - policies
+    - routes
+  description: |-
+    DrainCause is the kind of change that causes a Drain.
+
+    - `cluster`: a cluster record changes.
+
+    - `policies`: the policies of the service's pods change.
+
+    - `routes`: the service's TCP routes change.
 DriftedDocument:
   properties:
     path:
@@ -2202,6 +2225,9 @@ IntentDelivery:
   description: IntentDelivery is an intent's status on one cluster, or on a group of clusters with identical status.
 IntentProblem:
   properties:
+    name:
+      type: string
+      description: The kind of problem. The write that causes the problem returns a warning with the same name.
     intent:
       type: string
     message:
@@ -2209,9 +2235,10 @@ IntentProblem:
   additionalProperties: false
   type: object
   required:
+    - name
     - intent
     - message
-  description: IntentProblem is a generation error or a warning about an intent.
+  description: IntentProblem explains why an intent could not be fully generated for a cluster.
 IntentStatus:
   properties:
     path:
@@ -2236,7 +2263,7 @@ IntentStatus:
       description: Why the intent produces no configuration for any cluster, or for any of the callers' clusters.
     warnings:
       items:
-        $ref: '#/components/schemas/IntentProblem'
+        $ref: '#/components/schemas/Warning'
       type: array
       description: About intents that are valid but probably a mistake.
     silentMembers:
@@ -2359,7 +2386,7 @@ JoinToken:
       description: The omitted fields of the cluster record that the request filled in, as lines of YAML.
     warnings:
       items:
-        type: string
+        $ref: '#/components/schemas/Warning'
       type: array
   additionalProperties: false
   type: object
@@ -2411,7 +2438,7 @@ LifecycleChange:
       description: The new trust domain that was assigned when the cluster was released.
     warnings:
       items:
-        type: string
+        $ref: '#/components/schemas/Warning'
       type: array
   additionalProperties: false
   type: object
@@ -2481,7 +2508,7 @@ MeshCA:
       type: array
     warnings:
       items:
-        type: string
+        $ref: '#/components/schemas/Warning'
       type: array
   additionalProperties: false
   type: object
@@ -2803,7 +2830,7 @@ Preview:
       description: Only the affected clusters, ordered by each entry's first cluster name.
     warnings:
       items:
-        type: string
+        $ref: '#/components/schemas/Warning'
       type: array
     objects:
       items:
@@ -2935,7 +2962,7 @@ Quarantine:
       description: Whether `keys` is complete, because the history goes back to the cluster's registration.
     warnings:
       items:
-        type: string
+        $ref: '#/components/schemas/Warning'
       type: array
       description: About the gaps in the quarantine.
     unacknowledged:
@@ -3097,7 +3124,7 @@ RestoreResult:
       description: The number of objects that were deleted, because they were not in the backup.
     warnings:
       items:
-        type: string
+        $ref: '#/components/schemas/Warning'
       type: array
     needsConfirmation:
       items:
@@ -3194,7 +3221,7 @@ Rollout:
       description: The groups named in `steps` and `clusters`; omitted in lists.
     warnings:
       items:
-        type: string
+        $ref: '#/components/schemas/Warning'
       type: array
       description: Set only in the response to a write or an action.
     running:
@@ -3767,7 +3794,7 @@ TransactionResult:
       description: Rollouts that were already delivering some of the operations.
     warnings:
       items:
-        type: string
+        $ref: '#/components/schemas/Warning'
       type: array
   additionalProperties: false
   type: object
@@ -3881,6 +3908,26 @@ VersionAt:
     - revision
     - at
   description: VersionAt is a resource type's version at a point in time.
+Warning:
+  properties:
+    name:
+      type: string
+      description: The kind of warning, such as TargetPortUnknown. Names don't change, but a release may add names.
+    object:
+      type: string
+      description: The qualified name of the object that the warning is about, such as service/shop/prod/catalog. It is omitted if the warning is not about a single object.
+    subject:
+      type: string
+      description: What the message refers to, such as "service catalog on shop-1". Show it before the message, followed by a colon. It is omitted if the message is complete without it.
+    message:
+      type: string
+      description: An explanation for people. Its wording may change in any release.
+  additionalProperties: false
+  type: object
+  required:
+    - name
+    - message
+  description: Warning reports something that is valid, but may be a mistake or need attention.
 Way:
   properties:
     clusters:
