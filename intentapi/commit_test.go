@@ -102,7 +102,7 @@ func TestWarnings(t *testing.T) {
 	diff(t, "unchanged", any(said), s.must(200, "PUT", servicePath, open).warnings(t))
 	diff(t, "dry run of the stored object", any(said), s.must(200, "PUT", servicePath+"?dryRun=true", open).warnings(t))
 	diff(t, "transaction", any(said), s.must(200, "POST", "/v2/transactions", tx(op("PUT", servicePath, `,"body":`+open))).member(t, "warnings"))
-	want := []any{map[string]any{"name": "RuleIgnored", "object": "accesspoint/shop/production/basket/web/read", "subject": "accesspoint shop/production/basket/web/read", "message": text}}
+	want := []any{map[string]any{"name": "RuleIgnored", "object": "rule/shop/production/basket/web/read", "subject": "rule shop/production/basket/web/read", "message": text}}
 	for _, path := range []string{servicePath, accessPath, groupPath, edge1} {
 		diff(t, "status of "+path, any(want), s.must(200, "GET", namedURL("status", path), "").member(t, "warnings"))
 	}

@@ -168,3 +168,28 @@ func TestWiderDocumentNeedsConfirmation(t *testing.T) {
 		"to confirm by name: --confirm=service/shop/production/basket",
 	}, s.do("POST", "/v2/apply", exposedTo(`"web"`)).losses(t))
 }
+
+// TestRemovingClientKeepsProtocol removes the last client with HTTP rules in each of the four ways. The group lets web
+// call every HTTP service, which it could no longer do if the port turned into TCP.
+func TestRemovingClientKeepsProtocol(t *testing.T) {
+	const url = "/v2/documents/services/stock"
+	for name, edit := range map[string]func(r *repository){
+		"apply":  func(r *repository) { r.commit(200) }, // a revocation starts no rollout
+		"PUT":    func(r *repository) { r.must(200, "PUT", url, r.files["service stock"]) },
+		"PATCH":  func(r *repository) { r.must(200, "PATCH", url, `{"spec":{"clients":["till"]}}`, mergePatchHeader) },
+		"delete": func(r *repository) { r.must(200, "DELETE", "/v2/documents/client/stock/kiosk", "") },
+	} {
+		t.Run(name, func(t *testing.T) {
+			r := newRepository(t)
+			r.group("prod", "clients: [{name: web, allow: [GET /metrics]}]")
+			r.service("stock", "clients: [till, {name: kiosk, allow: [GET /items]}]")
+			r.apply(200)
+			r.expect(stockCalls, "sa/kiosk sa/web", "sa/kiosk sa/web")
+
+			r.service("stock", "clients: [till]")
+			edit(r)
+			r.expect(stockCalls, "sa/web", "sa/web")
+			diff(t, "the spec", parse(t, `{"port":8080,"targetPort":8080,"protocol":"HTTP","clients":["till"]}`), r.must(200, "GET", url, "").member(t, "spec"))
+		})
+	}
+}

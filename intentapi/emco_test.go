@@ -106,3 +106,31 @@ func TestConcurrentEMCOClients(t *testing.T) {
 	}
 	diff(t, "the clients", want, got)
 }
+
+// TestEMCOSpelling writes the same service as a document and on EMCO's paths. Each side must see only its own fields.
+func TestEMCOSpelling(t *testing.T) {
+	s := start(t)
+	s.fleet()
+	s.must(200, "PATCH", basketURL+"?confirm=true", `{"spec":{"labels":{"release":"a"}}}`, mergePatchHeader)
+	read := s.must(200, "GET", servicePath, "")
+	diff(t, "appLabel", "app=basket,release=a", asMap(read.member(t, "spec"))["appLabel"])
+	diff(t, "the version after sending it back", read.header.Get("ETag"), s.must(200, "PUT", servicePath, read.body).header.Get("ETag"))
+
+	s.must(200, "PUT", clientPath, `{"metadata":{"labels":{"team":"web"}},"spec":{"app":"web","appLabel":"app=web","serviceName":"web"}}`)
+	s.must(201, "PUT", clientPath+"/access-points/keep", `{"spec":{"action":"DENY","access":["DELETE"],"url":[]}}`)
+	document := s.must(200, "GET", basketURL, "")
+	diff(t, "the clients", parse(t, `[{"name":"web","labels":{"app":"web"},
+		"allow":[{"name":"read","methods":["GET"],"paths":["/basket/*"]}],
+		"deny":[{"name":"keep","methods":["DELETE"],"emco":{"emptyLists":["url"]}}],
+		"emco":{"labels":{"team":"web"},"serviceName":"web","access":"implied"}}]`), asMap(document.member(t, "spec"))["clients"])
+	diff(t, "applying the document", []string{"unchanged " + serviceKey}, s.must(200, "POST", "/v2/apply", document.body).effects(t))
+
+	for label, want := range map[string]string{
+		"a=b,a=c":    `/spec/appLabel "a" is specified more than once`,
+		"app=a b":    `/spec/appLabel value "a b" must be at most 63 letters, digits, '-', '_' and '.', starting and ending with a letter or digit`,
+		"app=basket": `/spec/appLabel service shop/production/basket describes the same service with "app=basket,release=a": use the same value`,
+	} {
+		body := `{"spec":{"app":"basket","appLabel":"` + label + `","serviceName":"basket","port":81,"protocol":"TCP"}}`
+		diff(t, label, want, s.do("PUT", servicesPath+"/second", body).violations(t))
+	}
+}

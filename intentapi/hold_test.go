@@ -702,3 +702,27 @@ func TestRevocationBesideDeletion(t *testing.T) {
 	r.commit(200)
 	r.expect("sa/kiosk", "", "sa/kiosk")
 }
+
+// TestRevokingLastHTTPRuleIsNotHeld commits documents that no longer have an HTTP rule. If their protocol followed from
+// their rules, they would also change the port, and the last wave would keep the access.
+func TestRevokingLastHTTPRuleIsNotHeld(t *testing.T) {
+	for name, c := range map[string]struct{ before, after string }{
+		"a removed client":    {"{name: kiosk, allow: [GET /items, POST /orders]}", ""},
+		"an empty allow list": {"{name: kiosk, allow: [GET /items]}", "{name: kiosk, allow: []}"},
+		"the long form":       {"{name: kiosk, allow: [{methods: [GET, PUT]}]}", "{name: kiosk, allow: []}"},
+		"a deny list":         {"{name: kiosk, deny: [DELETE *]}", ""},
+	} {
+		t.Run(name, func(t *testing.T) {
+			r := newRepository(t)
+			r.service("stock", "clients: [till, "+c.before+"]")
+			diff(t, "without a protocol", `spec.protocol is required because client kiosk has HTTP rules: add the line "protocol: HTTP", or specify another protocol such as GRPC or TCP`,
+				r.must(400, "POST", "/v2/apply", strings.Replace(r.files["service stock"], "protocol: HTTP,", "", 1)).violations(t))
+			r.apply(200)
+			r.expect(stockCalls, "sa/kiosk", "sa/kiosk")
+
+			r.service("stock", "clients: [till, "+c.after+"]")
+			r.commit(200)
+			r.expect(stockCalls, "", "")
+		})
+	}
+}

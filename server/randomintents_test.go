@@ -204,7 +204,7 @@ func (r *randomIntents) groupSpec() *intent.GroupSpec {
 func (r *randomIntents) service(group, in intent.Path) *v1.ServiceSpec {
 	service := group.Name() + in.Name()
 	spec := &v1.ServiceSpec{
-		App: "server", Labels: map[string]string{"app": r.one}(service, service, service+"x"), ServiceName: r.one(service, service, service+"x", "shared"),
+		App: "server", Labels: map[string]string{"app": r.one(service, service, service+"x")}, ServiceName: r.one(service, service, service+"x", "shared"),
 		Port: pick(r.random, []int{80, 80, 8080}), Protocol: v1.Protocol(r.one("HTTP", "HTTP", "GRPC", "TCP", "TLS")), TargetPort: 8000,
 		Authorization: r.one("clients", "open"),
 	}

@@ -50,10 +50,10 @@ func TestProxylessRouting(t *testing.T) {
 	h.Put(t, prices+"/routing-rules/testers", `
 metadata: {name: testers}
 spec: {priority: 1, match: [{headers: {x-tester: {exact: "yes"}}}], split: [{weight: 100, version: {labels: {version: v2}}}]}`)
-	i := istiod.Start(t, istiod.Config{ConfigSource: h.XDSAddr(2), ClusterID: "shop-1", Network: new("shop-1")})
+	i := istiod.Start(t, istiod.Config{ConfigSource: h.XDSAddr(2), ClusterID: "shop-1", Network: "shop-1"})
 	waitForBundle(t, h, i, "edge/shop-1")
 
-	node := proxy.Node{Namespace: "front", ClusterID: "shop-1", Network: new("shop-1")}
+	node := proxy.Node{Namespace: "front", ClusterID: "shop-1", Network: "shop-1"}
 	clients := map[string]*grpcecho.Client{}
 	for _, host := range []string{"prices.shop.svc.cluster.local", "prices.shop.mesh.internal"} {
 		clients[host] = grpcecho.DialAs(t, i.XDSAddr(), host+":9090", node)

@@ -126,6 +126,15 @@ func routeEntry(objects []*intent.Object) v1.RouteEntry {
 	return entry
 }
 
+// OmitsProtocol reports whether service has a document that leaves the protocol of any port to the default.
+func OmitsProtocol(service *intent.Object) bool {
+	written, err := decodeService(service)
+	if err != nil || service.Document == nil { // the store holds only documents that it has decoded
+		return false
+	}
+	return slices.ContainsFunc(written.AllPorts(), func(p v1.ServicePort) bool { return p.Protocol == "" })
+}
+
 // ReplaceKey returns the document of service with key in place of its private key. The rest stays as it was written.
 func ReplaceKey(service *intent.Object, key string) cbor.RawMessage {
 	written, err := decodeService(service)

@@ -170,8 +170,8 @@ const (
 // The causes of refused calls.
 const (
 	CauseNotAClient       Cause = "NotAClient"       // no intent declares the app as a client
-	CauseNoMatchingRule   Cause = "NoMatchingRule"   // none of the client's access points allows the call
-	CauseDenied           Cause = "Denied"           // a DENY access point matches
+	CauseNoMatchingRule   Cause = "NoMatchingRule"   // none of the client's rules allows the call
+	CauseDenied           Cause = "Denied"           // a deny rule matches
 	CauseClientNotPlaced  Cause = "ClientNotPlaced"  // the app has no placement on the calling cluster
 	CauseServiceNotPlaced Cause = "ServiceNotPlaced" // the service is not placed on any cluster
 	CauseUnknownName      Cause = "UnknownName"      // the client's cluster lacks the service or its port

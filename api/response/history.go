@@ -31,10 +31,10 @@ type HistoryEntry struct {
 
 // FieldChange is one difference between two versions of an object.
 type FieldChange struct {
-	// The path to the field, such as `[spec, clients, frontend, allow]`. Clients, routes and access points are
-	// identified by their names, and rules by their text.
+	// The path to the field, such as `[spec, clients, frontend, allow]`. Clients, routes and long-form rules are
+	// identified by their names, and other rules by their text.
 	Field []string `json:"field"`
-	// A field is `set`, `changed` or `unset`. A client, a route, an access point or a rule is `added` or `removed`,
+	// A field is `set`, `changed` or `unset`. A client, a route or a rule is `added` or `removed`,
 	// and their list may be `reordered`.
 	Effect FieldEffect `json:"effect"`
 
@@ -52,7 +52,7 @@ const (
 	FieldSet      FieldEffect = "set"
 	FieldChanged  FieldEffect = "changed"
 	FieldUnset    FieldEffect = "unset"
-	EntryAdded    FieldEffect = "added" // a client, a route, an access point or a rule
+	EntryAdded    FieldEffect = "added" // a client, a route or a rule
 	EntryRemoved  FieldEffect = "removed"
 	ListReordered FieldEffect = "reordered"
 )

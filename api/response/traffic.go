@@ -143,7 +143,7 @@ type Audit struct {
 // Permission matches calls. An empty field matches all calls.
 type Permission struct {
 	Methods []string `json:"methods,omitempty"`
-	Paths   []string `json:"paths,omitempty"` // as in an access point
+	Paths   []string `json:"paths,omitempty"` // as in a rule
 	// The accepted tokens, by issuer and subject. A call must present one of them.
 	Users []string       `json:"users,omitempty"`
 	When  []v1.Condition `json:"when,omitempty"` // all conditions must hold

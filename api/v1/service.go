@@ -224,8 +224,8 @@ type Management struct {
 	// Kubernetes name, and be signed by a CA that the sidecar image trusts. SIMPLE calls carry no caller identity, and
 	// a sidecar in front of the service refuses them on HTTP ports.
 	//
-	// If this field and `trafficPolicy` are omitted, callers in the service's cluster usually rely on Istio's auto
-	// mTLS, so that the app's own DestinationRule keeps working. Specify MUTUAL to enforce mutual TLS at the callers too.
+	// If this field is omitted, callers in the service's cluster usually rely on Istio's auto mTLS, which sends plain text
+	// to an endpoint without a sidecar. Specify MUTUAL to make the callers' sidecars insist on mutual TLS.
 	TLSType string `json:"tlsType,omitempty" jsonschema:"enum=MUTUAL,enum=SIMPLE,enum=NONE"`
 }
 

@@ -104,6 +104,8 @@ const (
 	// GatewayClientRefused means that an ingress gateway's calls are refused, because another service restricts the same pod
 	// port.
 	GatewayClientRefused Name = "GatewayClientRefused"
+	// GroupClientSkipped means that a group-wide client with an allow list can't call a service that omits its protocol.
+	GroupClientSkipped Name = "GroupClientSkipped"
 	// JWKSStale means that an issuer's keys can't be fetched, so the last fetched keys remain in use.
 	JWKSStale Name = "JWKSStale"
 	// JWKSUnavailable means that the hub has never been able to fetch an issuer's keys.
@@ -316,6 +318,8 @@ const (
 const (
 	// AlreadyApplied means that a request with the same idempotency key has already been applied.
 	AlreadyApplied Name = "AlreadyApplied"
+	// CallersUseAutoMTLS means that a service's callers stop insisting on mutual TLS.
+	CallersUseAutoMTLS Name = "CallersUseAutoMTLS"
 	// ClusterReportsError means that the facts that a cluster's agent has reported contradict the written objects.
 	ClusterReportsError Name = "ClusterReportsError"
 	// ConnectionsClosed means that a write closes the open TCP connections of whole clusters.
@@ -470,7 +474,7 @@ var Names = []Name{
 	RuleIgnored, RuleNeedsSidecar, RulePortIgnored, ServiceAccountShared,
 
 	AllowRuleDenied, AllowRuleEmpty, AllowRuleNarrowed, ClientAddressesUnknown, ClientLabelsUnknown, DenyRuleWidened, EgressCallerUnknown,
-	GatewayClientRefused, JWKSStale, JWKSUnavailable, MutualTLSRequired, NoAllowRules, NoClients, NoOutsideClients,
+	GatewayClientRefused, GroupClientSkipped, JWKSStale, JWKSUnavailable, MutualTLSRequired, NoAllowRules, NoClients, NoOutsideClients,
 	OpenPortIgnored, OutsideCallersRefused, PeersRefused, PlaintextClientsRefused, PodPortRestricted, PreflightRefused,
 	SimpleTLSOnHTTPPort, TargetPortUnknown, TLSModeOverridden, TokenNeedsHTTP,
 
@@ -495,7 +499,7 @@ var Names = []Name{
 	ObjectNameConflict, ObjectTooLarge, PolicyRenamed, RoutingConflict, ServiceNameConflict, SidecarScopeConflict,
 	XDSUnsupported,
 
-	AlreadyApplied, ClusterReportsError, ConnectionsClosed, DeletionNotDelivered, GatewayRoutesDraining,
+	AlreadyApplied, CallersUseAutoMTLS, ClusterReportsError, ConnectionsClosed, DeletionNotDelivered, GatewayRoutesDraining,
 	GatewayRoutesLost, HostChanged, LeftoverBundleCopies, LossConfirmed, NotPruned, PrivateKeyUnencrypted,
 	ProtocolChanged, RevocationUndoneByCopies, ServiceRemoved, UpdatesPaused,
 

@@ -1657,7 +1657,7 @@ Management:
       description: |-
         The kind of TLS that callers use. Defaults to MUTUAL, or to NONE if there is no sidecar to terminate TLS. With SIMPLE, callers' sidecars originate TLS to the service within its cluster, except on TLS and HTTPS ports, where the calling apps use TLS themselves. The service's certificate must then be valid for its global name or Kubernetes name, and be signed by a CA that the sidecar image trusts. SIMPLE calls carry no caller identity, and a sidecar in front of the service refuses them on HTTP ports.
 
-        If this field and `trafficPolicy` are omitted, callers in the service's cluster usually rely on Istio's auto mTLS, so that the app's own DestinationRule keeps working. Specify MUTUAL to enforce mutual TLS at the callers too.
+        If this field is omitted, callers in the service's cluster usually rely on Istio's auto mTLS, which sends plain text to an endpoint without a sidecar. Specify MUTUAL to make the callers' sidecars insist on mutual TLS.
   additionalProperties: false
   type: object
 Match:

@@ -349,7 +349,7 @@ components:
         Service document, so they can't be read, edited or rolled back as documents.
       schema:
         type: string
-        enum: [services, clients, accesspoints, routes, externalservices, istioresources, clusters, projects, groups, logicalclouds, rolebindings, generators]
+        enum: [services, clients, rules, routes, externalservices, istioresources, clusters, projects, groups, logicalclouds, rolebindings, generators]
     objectName:
       name: objectName
       in: path

@@ -802,9 +802,9 @@ Cause:
 
     - `NotAClient`: no intent declares the app as a client.
 
-    - `NoMatchingRule`: none of the client's access points allows the call.
+    - `NoMatchingRule`: none of the client's rules allows the call.
 
-    - `Denied`: a DENY access point matches.
+    - `Denied`: a deny rule matches.
 
     - `ClientNotPlaced`: the app has no placement on the calling cluster.
 
@@ -1759,10 +1759,10 @@ FieldChange:
       items:
         type: string
       type: array
-      description: The path to the field, such as `[spec, clients, frontend, allow]`. Clients, routes and access points are identified by their names, and rules by their text.
+      description: The path to the field, such as `[spec, clients, frontend, allow]`. Clients, routes and long-form rules are identified by their names, and other rules by their text.
     effect:
       $ref: '#/components/schemas/FieldEffect'
-      description: A field is `set`, `changed` or `unset`. A client, a route, an access point or a rule is `added` or `removed`, and their list may be `reordered`.
+      description: A field is `set`, `changed` or `unset`. A client, a route or a rule is `added` or `removed`, and their list may be `reordered`.
     before:
       description: The old value. Omitted if the field was not set, if a list was reordered, or if the value is large and the request omits objects. An entry of a list is always a map.
     after:
@@ -1785,7 +1785,7 @@ FieldEffect:
   description: |-
     FieldEffect says how a field has changed.
 
-    - `added`: a client, a route, an access point or a rule.
+    - `added`: a client, a route or a rule.
 Finding:
   properties:
     level:
@@ -2784,7 +2784,7 @@ Permission:
       items:
         type: string
       type: array
-      description: As in an access point.
+      description: As in a rule.
     users:
       items:
         type: string

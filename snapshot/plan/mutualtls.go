@@ -1,6 +1,7 @@
 package plan
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
 
@@ -81,9 +82,11 @@ func usesAutoMTLS(p *service) bool {
 		m := o.ServiceSpec().Management
 		return m != nil && m.TLSType == v1.TLSMutual
 	})
-	needsPolicy := p.LoadBalancing != nil || p.CircuitBreaking != nil || p.Keepalive != nil || p.IdleTimeout != "" || p.AdmitsAddresses || p.HasServiceInAggregate()
-	// For a headless Service, Istio decides for all pods at once, so one pod without a sidecar would fail all calls.
-	return !statesMode && !needsPolicy && !p.IsHeadless
+	// If callers choose the pod's address, Istio decides for all pods at once, so one pod without a sidecar would fail
+	// all calls.
+	dialsPods := p.IsHeadless || p.LoadBalancing != nil && p.LoadBalancing.Type == "PASSTHROUGH"
+	insists := cmp.Or(statesMode, dialsPods, p.AdmitsAddresses, p.HasServiceInAggregate())
+	return !insists
 }
 
 // AdmitsPlaintextClient reports whether the service's ports accept plaintext for the sake of one of its

@@ -87,7 +87,7 @@ func TestFacts(t *testing.T) {
 		}},
 		Kubernetes: &intent.KubernetesFacts{
 			Istiods: []intent.IstiodFacts{{Namespace: "istio-system", Revision: "canary", ClusterDomain: "shop.internal", DualStack: true, AcceptsAnyTrustDomain: true}},
-			Roots:   roots, Network: new("north"), Localities: []intent.Locality{{}, {Region: "eu", Zone: "eu-1"}},
+			Roots:   roots, Network: "north", Localities: []intent.Locality{{}, {Region: "eu", Zone: "eu-1"}},
 			Namespaces:    []intent.NamespaceFacts{{Name: "istio-system"}, {Name: "shop", Injection: "enabled"}},
 			OtherServices: []string{"default/kubernetes"},
 			Workloads: []intent.WorkloadFacts{

@@ -1,7 +1,9 @@
 package lint
 
 import (
+	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/plan"
@@ -19,6 +21,23 @@ func protocolChangeWarnings(changes []state.Change) (out []plan.Problem) {
 		becomesHTTP := was.Protocol == "TCP" && is.Protocol == "HTTP"
 		if was.Port == is.Port && (becomesTCP || becomesHTTP) {
 			out = append(out, plan.NewProblem(warning.ProtocolChanged, c.Path, "port %d changes from %s to %s: if that is not intended, set protocol: %s", is.Port, was.Protocol, is.Protocol, was.Protocol))
+		}
+	}
+	return out
+}
+
+// skippedClientWarnings warns about the group-wide clients that a service would inherit if it used HTTP, unless its
+// document states its protocol.
+func skippedClientWarnings(st *state.State, service *intent.Object) (out []plan.Problem) {
+	spec := service.ServiceSpec()
+	if spec.IsHTTP() || !spec.HasSidecar() || spec.Authorization == v1.AuthorizeOpen {
+		return nil
+	}
+	for _, client := range st.Get(service.Path.Group()).GroupSpec().Clients {
+		isSkipped := client.Name != spec.App && st.Get(service.Path.Child(intent.KindClient, client.Name)) == nil
+		if isSkipped && document.OmitsProtocol(service) {
+			out = append(out, plan.NewProblem(warning.GroupClientSkipped, service.Path, "the group's client %s can't call this service, because its allow list "+
+				"requires HTTP, and the protocol defaults to TCP: set protocol to HTTP, or to TCP if this is intended", client.Name))
 		}
 	}
 	return out

@@ -28,3 +28,26 @@ func TestProtocolChangeWarnings(t *testing.T) {
 		}
 	}
 }
+
+func TestSkippedClientWarnings(t *testing.T) {
+	const limited = "clients: [{name: scraper, allow: [GET /metrics]}]"
+	skipped := []string{"service catalog: the group's client scraper can't call this service, because its allow list requires HTTP, " +
+		"and the protocol defaults to TCP: set protocol to HTTP, or to TCP if this is intended"}
+	for _, test := range []struct {
+		group, service string
+		want           []string
+	}{
+		{limited, "clients: [till]", skipped},
+		{limited, "clients: [till], protocol: TCP, ports: [{port: 81, targetPort: 81}]", skipped},
+		{limited, "clients: [till], protocol: TCP", nil},
+		{limited, "clients: [till], protocol: HTTP", nil},
+		{limited, "clients: [scraper]", nil},
+		{limited, "authorization: open", nil},
+		{"clients: [scraper]", "clients: [till]", nil},
+		{"clients: [{name: catalog, allow: [GET /]}]", "clients: [till]", nil},
+	} {
+		if got := warningsOfEdit(t, shopDocuments("", test.service), shopDocuments(test.group, test.service)); !slices.Equal(got, test.want) {
+			t.Errorf("%s with %s: got %q, want %q", test.service, test.group, got, test.want)
+		}
+	}
+}

@@ -28,6 +28,7 @@ var warners = map[intent.Kind][]func(st *state.State, unit *intent.Object) []pla
 		plaintextClientWarnings,
 		longListWarnings,
 		missingClientWarnings,
+		skippedClientWarnings,
 		accessPointWarnings,
 		outsideCallerWarnings,
 		overlappingSelectorWarnings,

@@ -50,7 +50,11 @@ func (w *writeWarnings) addUnit(d *diff.Diff, unit *intent.Object) {
 	w.add(general)
 	w.add(oneTimeWarnings(d.Old, d.New, unit))
 	for class, clusters := range d.Classifier(d.New, unit, d.Parts(unit.Path)).Partition(d.Clusters(d.New, unit)) {
-		problems := slices.Clone(class.Output().Problems)
+		output := class.Output()
+		if s := output.Plan.Service; s != nil && s.UsesAutoMTLS {
+			w.addAutoMTLSWarning(d, unit, clusters)
+		}
+		problems := slices.Clone(output.Problems)
 		w.add(slices.DeleteFunc(problems, func(p plan.Problem) bool { return slices.Contains(general, p) }), clusters...)
 	}
 }

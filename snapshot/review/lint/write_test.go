@@ -107,3 +107,29 @@ func TestWriteWarningsOfNamesakes(t *testing.T) {
 		}
 	}
 }
+
+// shopDocuments returns two shops that run a catalog and its callers, with additional fields for the Group and the
+// Service.
+func shopDocuments(group, service string) string {
+	return `
+- {apiVersion: meshwright.io/v1, kind: Cluster, metadata: {name: a}, spec: {network: a, gateways: [{name: gw, role: eastwest, addresses: [192.0.2.1]}]}}
+- {apiVersion: meshwright.io/v1, kind: Cluster, metadata: {name: b}, spec: {network: b, gateways: [{name: gw, role: eastwest, addresses: [192.0.2.2]}]}}
+- apiVersion: meshwright.io/v1
+  kind: Group
+  metadata: {name: default}
+  spec: {apps: {catalog: {labels: {app: catalog}}}, placements: [{apps: [catalog, till, scraper], clusters: [a, b]}], ` + group + `}
+- {apiVersion: meshwright.io/v1, kind: Service, metadata: {name: catalog}, spec: {port: 80, targetPort: 80, ` + service + `}}`
+}
+
+// warningsOfEdit applies the documents before and then after, and returns the warnings of the second write.
+func warningsOfEdit(t *testing.T, before, after string) []string {
+	t.Helper()
+	m := fleettest.NewMemoryStore()
+	m.MustApply(t, fleettest.ParseWrites(t, before)[0]...)
+	ops := fleettest.ParseWrites(t, after)[0]
+	warnings, err := validateWrite(t, m, nil, append(ops, m.State().DeleteOmittedEntries(ops)...)...)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return warnings
+}

@@ -81,6 +81,16 @@ func (t *trace) enterPods(d *departure, server intent.Path, tlsMode string, id i
 	return []response.Hop{t.newHop(response.HopTLS, server, connection), combine(results)}
 }
 
+// isMutualTLSOptional reports whether the caller's proxy decides for each endpoint whether to use mutual TLS. ztunnel
+// always does, because it ignores DestinationRules.
+func (a *arrival) isMutualTLSOptional(d *departure) bool {
+	if a.pods.cluster != a.cluster {
+		return false
+	}
+	st := a.server.state
+	return d.table == nil || d.table.UsesAutoMTLS() || st.DataPlane(a.app.group, a.app.name, st.Get(a.cluster)).HasZtunnel()
+}
+
 // acceptConnection compares the TLS mode of the client's proxy with that of the pods.
 func (a *arrival) acceptConnection(d *departure, clientMode string) response.Outcome {
 	service, isMutual, root := a.trace.service.Path, clientMode == v1.TLSMutual, plan.RootNamespace(a.eval.cluster)
@@ -95,6 +105,8 @@ func (a *arrival) acceptConnection(d *departure, clientMode string) response.Out
 	}
 	var o response.Outcome
 	switch {
+	case isAccepted && isMutual && a.isMutualTLSOptional(d):
+		o = passes("mutual TLS, as %s, but plain text to any endpoint that is not in the mesh", a.eval.id.describe())
 	case isAccepted && isMutual:
 		o = passes("mutual TLS, as %s", a.eval.id.describe())
 	case isAccepted:

@@ -30,7 +30,7 @@ type bareRaft struct {
 
 func startBareRaft(dir string, nodes int) (_ store, err error) {
 	b := &bareRaft{}
-	o := &intent.Object{Metadata: intent.Metadata{Name: "edge-1000000"}, Spec: &v1.ClusterSpec{Network: "n1000000"}}
+	o := &intent.Object{Metadata: intent.Metadata{Name: "edge-1000000"}, Spec: &v1.ClusterSpec{Network: new("n1000000")}}
 	o.Normalize()
 	decided, err := rules.Decide(state.New(), rules.Command{Kind: rules.Transact, At: time.Now().UTC(), Ops: []intent.Op{
 		{Method: intent.Create, Path: intent.ClusterPath("acme", "edge-1000000"), Object: o},

@@ -16,7 +16,7 @@ const kinds = [
   { kind: 'Group', noun: 'group', template: groupTemplate, isCounted: true },
   { kind: 'Service', noun: 'service', template: serviceTemplate, isCounted: true },
   { kind: 'Client', noun: 'client', template: `${serviceTemplate}/clients/*` },
-  { kind: 'AccessPoint', noun: 'access point', template: `${serviceTemplate}/clients/*/access-points/*` },
+  { kind: 'AccessPoint', noun: 'rule', template: `${serviceTemplate}/clients/*/access-points/*` },
   { kind: 'Route', noun: 'route', template: `${serviceTemplate}/routes/*` },
   { kind: 'ExternalService', noun: 'external service', template: `${groupTemplate}/external-services/*`, isCounted: true },
   { kind: 'IstioResource', noun: 'Istio resource', template: `${groupTemplate}/istio-resources/*`, isCounted: true },

@@ -103,8 +103,6 @@ spec:
     loadBalancer:
       consistentHash:
         httpHeaderName: x-user
-    tls:
-      mode: ISTIO_MUTUAL
 ---
 apiVersion: networking.istio.io/v1
 kind: Gateway

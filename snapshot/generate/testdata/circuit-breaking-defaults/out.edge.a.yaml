@@ -79,8 +79,6 @@ spec:
     outlierDetection:
       consecutive5xxErrors: 5
       minHealthPercent: 1
-    tls:
-      mode: ISTIO_MUTUAL
 ---
 apiVersion: networking.istio.io/v1
 kind: VirtualService

@@ -395,8 +395,6 @@ spec:
   trafficPolicy:
     loadBalancer:
       simple: RANDOM
-    tls:
-      mode: ISTIO_MUTUAL
 ---
 apiVersion: networking.istio.io/v1
 kind: DestinationRule
@@ -1234,8 +1232,6 @@ spec:
   trafficPolicy:
     loadBalancer:
       simple: RANDOM
-    tls:
-      mode: ISTIO_MUTUAL
 ---
 apiVersion: security.istio.io/v1
 kind: PeerAuthentication

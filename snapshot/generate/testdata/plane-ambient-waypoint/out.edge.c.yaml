@@ -101,8 +101,6 @@ spec:
   trafficPolicy:
     loadBalancer:
       simple: RANDOM
-    tls:
-      mode: ISTIO_MUTUAL
 ---
 apiVersion: security.istio.io/v1
 kind: PeerAuthentication

@@ -98,8 +98,6 @@ spec:
   trafficPolicy:
     loadBalancer:
       simple: RANDOM
-    tls:
-      mode: ISTIO_MUTUAL
 ---
 apiVersion: networking.istio.io/v1
 kind: DestinationRule
@@ -115,8 +113,6 @@ spec:
   trafficPolicy:
     loadBalancer:
       simple: RANDOM
-    tls:
-      mode: ISTIO_MUTUAL
 ---
 apiVersion: networking.istio.io/v1
 kind: Gateway

@@ -117,8 +117,6 @@ spec:
   trafficPolicy:
     loadBalancer:
       simple: RANDOM
-    tls:
-      mode: ISTIO_MUTUAL
 ---
 apiVersion: networking.istio.io/v1
 kind: DestinationRule
@@ -134,8 +132,6 @@ spec:
   trafficPolicy:
     loadBalancer:
       simple: RANDOM
-    tls:
-      mode: ISTIO_MUTUAL
 ---
 apiVersion: networking.istio.io/v1
 kind: Gateway

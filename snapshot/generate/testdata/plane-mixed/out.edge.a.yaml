@@ -391,8 +391,6 @@ spec:
   trafficPolicy:
     loadBalancer:
       simple: RANDOM
-    tls:
-      mode: ISTIO_MUTUAL
 ---
 apiVersion: networking.istio.io/v1
 kind: VirtualService
@@ -1357,8 +1355,6 @@ spec:
   trafficPolicy:
     loadBalancer:
       simple: RANDOM
-    tls:
-      mode: ISTIO_MUTUAL
 ---
 apiVersion: networking.istio.io/v1
 kind: Gateway

@@ -120,8 +120,6 @@ spec:
       simple: LEAST_REQUEST
     outlierDetection:
       consecutive5xxErrors: 5
-    tls:
-      mode: ISTIO_MUTUAL
 ---
 apiVersion: networking.istio.io/v1
 kind: Gateway

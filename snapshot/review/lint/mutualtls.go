@@ -1,0 +1,33 @@
+package lint
+
+import (
+	"slices"
+
+	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
+	"github.com/meshwright/meshwright/api/warning"
+	"github.com/meshwright/meshwright/snapshot/diff"
+	"github.com/meshwright/meshwright/snapshot/plan"
+)
+
+// addAutoMTLSWarning warns about those of clusters on which a service's callers insisted on mutual TLS before the write.
+// On all of clusters, the callers use Istio's auto mTLS after the write.
+func (w *writeWarnings) addAutoMTLSWarning(d *diff.Diff, service *intent.Object, clusters []intent.Path) {
+	was := d.Old.Get(service.Path)
+	if was == nil {
+		return
+	}
+	was = d.Old.IntentsOfService(was)[0] // only the first document's plan has the routes
+	servers := d.Old.ServerClusters(was)
+	clusters = slices.DeleteFunc(slices.Clone(clusters), func(cluster intent.Path) bool {
+		_, wasServer := slices.BinarySearch(servers, cluster)
+		return !wasServer
+	})
+
+	for class, members := range d.Classifier(d.Old, was, d.Parts(service.Path)).Partition(clusters) {
+		if s := class.Output().Plan.Service; s != nil && s.TLSMode == v1.TLSMutual && !s.UsesAutoMTLS {
+			w.add([]plan.Problem{plan.NewProblem(warning.CallersUseAutoMTLS, service.Path, "callers in the same cluster no longer insist on mutual TLS, "+
+				"and would send plain text to an endpoint without a sidecar: to prevent that, set management.tlsType to MUTUAL")}, members...)
+		}
+	}
+}
