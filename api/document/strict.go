@@ -18,6 +18,15 @@ import (
 	v1 "github.com/meshwright/meshwright/api/v1"
 )
 
+// DecodeAsWritten reads a document into T, its type in package [v1]. Unlike [Decode], it checks only the names and
+// types of the fields, and fills in no defaults. Use it to edit a user's document.
+func DecodeAsWritten[T any](document map[string]any) (*T, []field.Violation) {
+	var d strictDecoder
+	typed := new(T)
+	d.decode("", document, reflect.ValueOf(typed).Elem())
+	return typed, d.violations
+}
+
 // strictDecoder reads JSON values into Go values. Unlike encoding/json, it reports all violations, matches names
 // case-sensitively, and rejects null: in YAML, "allow:" is null, and ignoring it would allow all calls.
 type strictDecoder struct {

@@ -8,6 +8,8 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/labels"
+
+	v1 "github.com/meshwright/meshwright/api/v1"
 )
 
 // app is a set of pods that share their policies and their identity.
@@ -20,16 +22,7 @@ type app struct {
 	allowsPeers   bool
 }
 
-func (a *app) spec() object {
-	if len(a.labels) == 0 {
-		return object{"serviceAccount": a.account}
-	}
-	selector := object{}
-	for key, value := range a.labels {
-		selector[key] = value
-	}
-	return object{"labels": selector, "serviceAccount": a.account}
-}
+func (a *app) spec() v1.App { return v1.App{Labels: a.labels, ServiceAccount: a.account} }
 
 // addApp adds an app for workloads that have the same service account. It adjusts name to be valid and unique.
 func (g *group) addApp(name string, selector labels.Set, workloads ...*workload) {

@@ -3,6 +3,8 @@ package scaffold
 import (
 	"cmp"
 	"slices"
+
+	v1 "github.com/meshwright/meshwright/api/v1"
 )
 
 // A client is an entry in a service's clients. The zero value is the ingress gateway.
@@ -23,15 +25,28 @@ func (c client) name() string {
 }
 
 // entry returns the client as it appears in a document.
-func (c client) entry() any {
+func (c client) entry() v1.ClientEntry {
+	entry := v1.ClientEntry{Name: c.name()}
 	switch {
 	case c.app == nil:
-		return object{"name": c.name(), "ingressGateway": true}
+		entry.IngressGateway = true
 	case c.isAccount:
-		return object{"name": c.name(), "app": c.app.name, "serviceAccount": c.app.account}
+		entry.App, entry.ServiceAccount = c.app.name, c.app.account
 	}
-	return c.name()
+	return entry
 }
+
+// isIn reports whether one of a document's entries stands for the client.
+func (c client) isIn(entries []v1.ClientEntry) bool {
+	return slices.ContainsFunc(entries, func(entry v1.ClientEntry) bool {
+		if c.app == nil {
+			return entry.IngressGateway
+		}
+		return appOf(entry) == c.app.name
+	})
+}
+
+func appOf(entry v1.ClientEntry) string { return cmp.Or(entry.App, entry.Name) }
 
 // uniqueClients returns the clients in name order, without duplicates.
 func uniqueClients(clients []client) []client {

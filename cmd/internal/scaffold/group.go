@@ -4,7 +4,6 @@ package scaffold
 import (
 	"bytes"
 	"cmp"
-	"encoding/json"
 	"fmt"
 	"io"
 	"maps"
@@ -14,7 +13,6 @@ import (
 	"github.com/mitchellh/go-wordwrap"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
-	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent/field"
 	"github.com/meshwright/meshwright/api/response"
 	v1 "github.com/meshwright/meshwright/api/v1"
@@ -71,7 +69,7 @@ func Generate(objects []unstructured.Unstructured, options Options) (*Result, er
 	g.addServices(m)
 	g.addCallers(m.workloads)
 	if known != nil {
-		g.project, g.name = projectOf(known.group), known.name()
+		g.project, g.name = known.project(), known.name()
 		known.adoptNames(g)
 	}
 	g.addReferences(m)
@@ -125,25 +123,22 @@ func (g *group) sortedApps() []*app {
 	return slices.SortedFunc(maps.Values(g.apps), func(a, b *app) int { return cmp.Compare(a.name, b.name) })
 }
 
-// object is a YAML mapping.
-type object = map[string]any
-
 func (g *group) writeAll(out *stream, m *manifests, clusters []string) {
 	if m.namespace == "" {
 		g.todos.add("The manifests specify no namespace. If the apps don't run in the default namespace, use --namespace.")
 	}
-	apps := object{}
+	apps := map[string]v1.App{}
 	for name, a := range g.apps {
 		apps[name] = a.spec()
 	}
-	spec := object{"namespace": g.namespace, "apps": apps}
+	spec := v1.GroupSpec{Namespace: g.namespace, Apps: apps}
 	if len(clusters) == 0 {
 		g.todos.add("The documents have no effect until the apps are placed on clusters. Add placements, or use --cluster.")
 	} else if len(apps) > 0 {
-		spec["placements"] = []any{object{"apps": slices.Sorted(maps.Keys(apps)), "clusters": clusters}}
+		spec.Placements = []v1.Placement{{Apps: slices.Sorted(maps.Keys(apps)), ClusterSelector: v1.ClusterSelector{Clusters: clusters}}}
 	}
 
-	out.write(newDocument("Group", object{"name": g.name, "project": g.project}, spec), nil, slices.Concat(g.todos, g.findings))
+	out.write(g.groupDocument(spec), nil, slices.Concat(g.todos, g.findings))
 	for _, a := range g.sortedApps() {
 		for _, s := range a.services {
 			out.write(g.serviceDocument(a, s), nil, slices.Concat(s.todos, s.findings))
@@ -175,12 +170,20 @@ func (g *group) writeChanges(out *stream, known *existing) {
 	}
 }
 
-func (g *group) serviceDocument(a *app, s *service) object {
-	return newDocument("Service", object{"name": s.source.Name, "project": g.project, "group": g.name}, s.spec(a))
+func (g *group) groupDocument(spec v1.GroupSpec) *v1.Group {
+	return &v1.Group{
+		TypeMeta: v1.TypeMeta{APIVersion: v1.APIVersion, Kind: "Group"},
+		Metadata: v1.GroupMetadata{Name: g.name, Project: g.project},
+		Spec:     spec,
+	}
 }
 
-func newDocument(kind string, metadata, spec object) object {
-	return object{"apiVersion": v1.APIVersion, "kind": kind, "metadata": metadata, "spec": spec}
+func (g *group) serviceDocument(a *app, s *service) *v1.Service {
+	return &v1.Service{
+		TypeMeta: v1.TypeMeta{APIVersion: v1.APIVersion, Kind: "Service"},
+		Metadata: v1.IntentMetadata{Name: s.source.Name, Project: g.project, Group: g.name},
+		Spec:     s.spec(a),
+	}
 }
 
 // comments are lines of text for the user, without duplicates.
@@ -203,7 +206,7 @@ type stream struct {
 }
 
 // write appends a document, with comments that say what has changed and what is left to do.
-func (s *stream) write(o object, changes, todos comments) {
+func (s *stream) write(doc any, changes, todos comments) {
 	if s.Len() > 0 {
 		s.WriteString("---\n")
 	}
@@ -213,21 +216,7 @@ func (s *stream) write(o object, changes, todos comments) {
 	for _, comment := range todos.sorted() {
 		fmt.Fprintln(s, "# TODO:", strings.ReplaceAll(wordwrap.WrapString(comment, 112), "\n", "\n#       "))
 	}
-	text, err := marshal(o)
+	text, err := marshal(doc)
 	s.Write(text)
 	s.err = cmp.Or(s.err, err)
-}
-
-func marshal(o object) ([]byte, error) {
-	text, err := json.Marshal(o)
-	if err != nil {
-		return nil, err
-	}
-	var plain object // with only the types that WriteYAML accepts
-	decoder := json.NewDecoder(bytes.NewReader(text))
-	decoder.UseNumber()
-	if err := decoder.Decode(&plain); err != nil {
-		return nil, err
-	}
-	return document.WriteYAML(plain)
 }

@@ -222,6 +222,9 @@ func (g *group) serviceOfHost(host, namespace string) *service {
 	return nil
 }
 
+// object is a mapping in a Kubernetes manifest.
+type object = map[string]any
+
 // find returns the objects at a path of field names. It descends into each element of a list.
 func find(value any, path ...string) (found []object) {
 	switch value := value.(type) {

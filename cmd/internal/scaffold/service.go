@@ -97,49 +97,36 @@ func namedPorts(name string, workloads []*workload) (numbers []int) {
 	return numbers
 }
 
-func (s *service) spec(a *app) object {
+func (s *service) spec(a *app) (spec v1.ServiceDocumentSpec) {
 	ports := slices.DeleteFunc(slices.Clone(s.ports), func(p v1.ServicePort) bool { return slices.Contains(s.open, p.PodPort()) })
 	isOpen := len(ports) == 0 // a document must list a port, and openPorts can't repeat it
 	if isOpen {
 		ports = s.ports
 	}
-	spec := portSpec(ports[0])
-	var more []any
-	for _, port := range ports[1:] {
-		more = append(more, portSpec(port))
-	}
-	if len(more) > 0 {
-		spec["ports"] = more
-	}
+	setPorts(&spec, ports)
 
-	spec["authorization"] = v1.AuthorizeAudit
+	spec.Authorization, spec.Headless = v1.AuthorizeAudit, s.isHeadless
 	if isOpen {
-		spec["authorization"], spec["management"] = v1.AuthorizeOpen, object{"tlsType": v1.TLSNone}
-	} else if len(s.open) > 0 {
-		spec["openPorts"] = slices.Compact(slices.Sorted(slices.Values(s.open)))
+		spec.Authorization, spec.Management = v1.AuthorizeOpen, &v1.Management{TLSType: v1.TLSNone}
+	} else {
+		spec.OpenPorts = slices.Compact(slices.Sorted(slices.Values(s.open)))
 	}
 	if a.name != s.source.Name {
-		spec["app"] = a.name
-	}
-	if s.isHeadless {
-		spec["headless"] = true
+		spec.App = a.name
 	}
 	if a.allowsPeers {
-		spec["peers"] = "allow"
+		spec.Peers = v1.PeersAllow
 	}
 	for _, c := range uniqueClients(slices.Concat(s.declared, s.audited)) {
-		spec["clients"] = append(list(spec, "clients"), c.entry())
+		spec.Clients = append(spec.Clients, c.entry())
 	}
 	return spec
 }
 
-func portSpec(port v1.ServicePort) object {
-	spec := object{"port": int64(port.Port)}
-	if port.TargetPort != 0 {
-		spec["targetPort"] = int64(port.TargetPort)
+// findPort returns the port of s with the given number, or nil.
+func (s *service) findPort(number int) *v1.ServicePort {
+	if i := slices.IndexFunc(s.ports, func(p v1.ServicePort) bool { return p.Port == number }); i >= 0 {
+		return &s.ports[i]
 	}
-	if port.Protocol != "" {
-		spec["protocol"] = string(port.Protocol)
-	}
-	return spec
+	return nil
 }

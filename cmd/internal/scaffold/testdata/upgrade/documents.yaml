@@ -9,12 +9,12 @@ spec:
     db: {labels: {app: db}}
   placements:
   - {apps: [till], clusters: [shop-2]}
-  - {apps: [storefront, catalog, db], selector: {matchLabels: {tier: shop}}}
+  - {apps: [storefront, catalog, db], selector: {tier: shop}}
 ---
 apiVersion: meshwright.io/v1
 kind: Service
 metadata: {name: storefront, project: retail, group: prod}
-spec: {serviceName: web, port: 80, targetPort: 8080, openPorts: [9090], clients: [{name: till, allow: [GET /*]}]}
+spec: {serviceName: web, port: 80, protocol: HTTP, targetPort: 8080, openPorts: [9090], clients: [{name: till, allow: [GET /*]}]}
 ---
 apiVersion: meshwright.io/v1
 kind: Service

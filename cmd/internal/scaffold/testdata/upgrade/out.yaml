@@ -22,8 +22,7 @@ spec:
   - apps: [till]
     clusters: [shop-2]
   - apps: [storefront, catalog, db, search]
-    selector:
-      matchLabels: {tier: shop}
+    selector: {tier: shop}
 ---
 # Port 8000 is new. The service's clients may call it.
 # Port 80 was removed.
