@@ -12,9 +12,9 @@ import (
 	"github.com/meshwright/meshwright/api/problem"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/api/warning"
-	"github.com/meshwright/meshwright/intentapi/documents"
 	"github.com/meshwright/meshwright/intentapi/emco"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
+	"github.com/meshwright/meshwright/intentapi/parse"
 	"github.com/meshwright/meshwright/intentapi/pipeline"
 	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/state"
@@ -39,8 +39,8 @@ func applyDocuments(r *request) (*rest.Response, error) {
 	if err := docs.CheckComplete(); prune && err != nil {
 		return nil, problem.New(http.StatusBadRequest, "cannot prune, because "+err.Error())
 	}
-	options.EmptiesSet = prune && len(docs.Objects) == 0
-	change, err := NewChangeSet(docs.Objects, set, r.readableIn(r.State))
+	options.EmptiesSet = prune && len(docs.Items) == 0
+	change, err := NewChangeSet(docs.Items, set, r.readableIn(r.State))
 	if err != nil {
 		return nil, err
 	}
@@ -53,8 +53,10 @@ func applyDocuments(r *request) (*rest.Response, error) {
 		return nil, err
 	}
 
-	done, err := r.commitDocuments(func(st *state.State) (rules.Command, error) {
-		command, err := change.Operations(st)
+	var resolved ResolvedChange // from the last attempt
+	done, err := r.commitDocuments(func(st *state.State) (_ rules.Command, err error) {
+		resolved, err = change.Resolve(st)
+		command := resolved.Command
 		if err != nil || set == "" {
 			return command, err
 		}
@@ -66,21 +68,21 @@ func applyDocuments(r *request) (*rest.Response, error) {
 			for _, e := range deletions {
 				command.Ops = append(command.Ops, e.write.Op)
 			}
-			change.Warnings = append(change.Warnings, kept...)
+			resolved.Warnings = append(resolved.Warnings, kept...)
 		}
 
 		command.Set = r.describeSetApply(st, set, command.Ops, prune)
-		change.Warnings = append(change.Warnings, warnOfEscaped(st, command)...)
+		resolved.Warnings = append(resolved.Warnings, warnOfEscaped(st, command)...)
 		if options.EmptiesSet && len(command.Set.Projects) == 0 {
 			return command, problem.New(http.StatusBadRequest, "no document describes an object, and there is no apply set "+set+" to prune")
 		}
 		return command, nil
 	}, options)
-	if _, err := change.Locate(err); err != nil {
+	if _, err := LocateRejection(err, resolved.Sources); err != nil {
 		return nil, err
 	}
-	done.Warnings = slices.Concat(docs.SkipWarnings(), done.Warnings, change.Warnings)
-	return documentResponse(&done, change.existing...), nil
+	done.Warnings = slices.Concat(docs.SkipWarnings(), done.Warnings, resolved.Warnings)
+	return documentResponse(&done, resolved.Existing...), nil
 }
 
 func (r *request) setParameters() (set string, prune bool, err error) {
@@ -118,12 +120,12 @@ func deleteDocument(r *request) (*rest.Response, error) {
 	if err != nil {
 		return nil, err
 	}
-	return r.deleteObjects(documents.Documents{Objects: []documents.Document{{Path: p}}}, options, p)
+	return r.deleteObjects(parse.Result{Items: []parse.Item{{Path: p}}}, options, p)
 }
 
 // deleteObjects deletes the objects in docs, children first. The If-Match header is checked against the
 // document at the path named.
-func (r *request) deleteObjects(docs documents.Documents, options pipeline.Options, named intent.Path) (*rest.Response, error) {
+func (r *request) deleteObjects(docs parse.Result, options pipeline.Options, named intent.Path) (*rest.Response, error) {
 	cascade, err := r.BoolParameter("cascade")
 	if err != nil {
 		return nil, err
@@ -134,7 +136,7 @@ func (r *request) deleteObjects(docs documents.Documents, options pipeline.Optio
 	}
 	var entries []changeEntry
 	isListed := map[intent.Path]bool{}
-	for _, d := range docs.Objects {
+	for _, d := range docs.Items {
 		if !slices.Contains(intent.Kinds, d.Path.Kind()) {
 			return nil, problem.New(http.StatusBadRequest, "the documents are invalid", d.Place.Violation("", document.Name(d.Path)+" can't be deleted"))
 		}
@@ -148,7 +150,7 @@ func (r *request) deleteObjects(docs documents.Documents, options pipeline.Optio
 		return nil, err
 	}
 
-	var sources []*documents.Document
+	var sources []*parse.Item
 	options.Consent = rest.ImpliedConsent
 	done, err := r.commitDocuments(func(st *state.State) (rules.Command, error) {
 		var ops []intent.Op
@@ -156,7 +158,7 @@ func (r *request) deleteObjects(docs documents.Documents, options pipeline.Optio
 		for _, e := range slices.Backward(entries) {
 			exists := emco.Get(st, e.Path) != nil && !st.IsInherited(e.Path)
 			if !ignoreAbsent || exists || st.OnlyHeld(e.Path) != nil {
-				ops, sources = append(ops, e.write.Op), append(sources, e.Document)
+				ops, sources = append(ops, e.write.Op), append(sources, e.Item)
 			}
 		}
 		ops, err := emco.ExpandDeletions(st, ops)
@@ -165,7 +167,7 @@ func (r *request) deleteObjects(docs documents.Documents, options pipeline.Optio
 	if rejection, ok := errors.AsType[*intent.Error](err); ok && rejection.Kind == intent.NotFound && rejection.Path != "" {
 		rejection.Detail += r.suggestNames(referenceTo(rejection.Path), response.WithoutDeleted)
 	}
-	if _, err := locateRejection(err, sources); err != nil {
+	if _, err := LocateRejection(err, sources); err != nil {
 		return nil, err
 	}
 	done.Warnings = append(docs.SkipWarnings(), done.Warnings...)
@@ -174,12 +176,12 @@ func (r *request) deleteObjects(docs documents.Documents, options pipeline.Optio
 
 // newDeletion returns the entry that deletes the object of d. A service is always deleted with its entries, and a
 // client with its access points.
-func newDeletion(d *documents.Document, cascade bool) changeEntry {
+func newDeletion(d *parse.Item, cascade bool) changeEntry {
 	return changeEntry{d, &emco.Write{Op: intent.Op{Method: intent.Delete, Path: d.Path, Cascade: cascade || d.Path.Service() != ""}}}
 }
 
 // readDocuments parses the documents in the body, and returns the options for writing them.
-func (r *request) readDocuments() (docs documents.Documents, options pipeline.Options, err error) {
+func (r *request) readDocuments() (docs parse.Result, options pipeline.Options, err error) {
 	if r.Gin.GetHeader("If-Match")+r.Gin.GetHeader("If-None-Match") != "" {
 		return docs, options, problem.New(http.StatusBadRequest, "this path does not support conditional requests; send If-Match to /v2/documents/KIND/NAME")
 	}
@@ -191,7 +193,7 @@ func (r *request) readDocuments() (docs documents.Documents, options pipeline.Op
 	if err != nil {
 		return docs, options, err
 	}
-	if docs, err = documents.Parse(files, r.DocumentLimits()); err != nil {
+	if docs, err = parse.Files(files, r.DocumentLimits()); err != nil {
 		return docs, options, err
 	}
 	if isStrict && len(docs.Skipped) > 0 {

@@ -10,13 +10,13 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/api/warning"
-	"github.com/meshwright/meshwright/intentapi/documents"
+	"github.com/meshwright/meshwright/intentapi/parse"
 	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/state"
 )
 
 // checkSetOwnership rejects a write that would move an object from another apply set into set.
-func checkSetOwnership(st *state.State, written []*documents.Document, set string) error {
+func checkSetOwnership(st *state.State, written []*parse.Item, set string) error {
 	if set == "" {
 		return nil
 	}
@@ -62,7 +62,7 @@ func pruneSet(st *state.State, c *ChangeSet, canRead func(intent.Path) bool) (de
 		case !isCandidate[p] && p.Kind() == intent.KindGeneratorResult:
 			continue // it is deleted with its generator
 		case isCandidate[p] && keptFor[p] == "":
-			deletions = append(deletions, newDeletion(&documents.Document{Path: p}, false))
+			deletions = append(deletions, newDeletion(&parse.Item{Path: p}, false))
 			continue
 		case isCandidate[p]:
 			warnings = append(warnings, warning.New(warning.NotPruned, p, fmt.Sprintf("%s was not pruned, because it still contains %s", document.Name(p), document.Name(keptFor[p]))))

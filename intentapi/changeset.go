@@ -11,9 +11,9 @@ import (
 	"github.com/meshwright/meshwright/api/intent/field"
 	"github.com/meshwright/meshwright/api/problem"
 	"github.com/meshwright/meshwright/api/warning"
-	"github.com/meshwright/meshwright/intentapi/documents"
 	"github.com/meshwright/meshwright/intentapi/emco"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
+	"github.com/meshwright/meshwright/intentapi/parse"
 	"github.com/meshwright/meshwright/intentapi/pipeline"
 	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/state"
@@ -23,32 +23,35 @@ import (
 type ChangeSet struct {
 	entries []changeEntry
 	set     string // the apply set that the objects join, or ""
+}
 
-	// Each call of Operations sets these fields.
-	written  []*documents.Document // the source of each operation
-	existing []intent.Path         // objects that are to be created only if absent, and already exist
+// A ResolvedChange is the result of [ChangeSet.Resolve] for one state.
+type ResolvedChange struct {
+	Command  rules.Command
+	Sources  []*parse.Item // the source of each of the command's first operations
+	Existing []intent.Path // objects that are to be created only if absent, and already exist
 	Warnings []warning.Warning
 }
 
-// A changeEntry is a valid write, and the document that it comes from.
+// A changeEntry is a valid write, and the item that it comes from.
 type changeEntry struct {
-	*documents.Document
+	*parse.Item
 	write *emco.Write // only emcoctl's documents need more than its operation
 }
 
 // NewChangeSet validates each object in isolation. The error is a [problem.Problem] that lists all violations with
 // their file positions. stored returns an object's current version if the caller may read it, and nil otherwise.
-func NewChangeSet(objects []documents.Document, set string, stored func(intent.Path) *intent.Object) (*ChangeSet, error) {
+func NewChangeSet(items []parse.Item, set string, stored func(intent.Path) *intent.Object) (*ChangeSet, error) {
 	isDescribed := map[intent.Path]bool{}
-	for _, d := range objects {
+	for _, d := range items {
 		isDescribed[d.Path] = isDescribed[d.Path] || !d.IsPart && !d.IfAbsent
 	}
 
 	c := &ChangeSet{set: set}
 	status := http.StatusUnprocessableEntity
 	var violations []field.Violation
-	for i := 0; i < len(objects) && len(violations) < document.MaxViolations; i++ {
-		d := &objects[i]
+	for i := 0; i < len(items) && len(violations) < document.MaxViolations; i++ {
+		d := &items[i]
 		if d.IfAbsent && isDescribed[d.Path] {
 			continue
 		}
@@ -72,7 +75,7 @@ func NewChangeSet(objects []documents.Document, set string, stored func(intent.P
 }
 
 // newWrite validates d, and returns its write. It does not modify d.
-func newWrite(d *documents.Document, set string, stored *intent.Object) (*emco.Write, error) {
+func newWrite(d *parse.Item, set string, stored *intent.Object) (*emco.Write, error) {
 	w, isResult := emco.Write{Op: intent.Op{Method: intent.Put, Path: d.Path}}, d.Path.Kind() == intent.KindGeneratorResult
 	switch {
 	case d.EMCO != nil:
@@ -100,23 +103,26 @@ func newWrite(d *documents.Document, set string, stored *intent.Object) (*emco.W
 	return &w, nil
 }
 
-// Operations implements [pipeline.Operations].
-func (c *ChangeSet) Operations(st *state.State) (command rules.Command, err error) {
+// Resolve returns the command that applies the change set to st. Even with an error, the result contains the
+// Sources, which [LocateRejection] requires.
+func (c *ChangeSet) Resolve(st *state.State) (ResolvedChange, error) {
+	var resolved ResolvedChange
 	var writes []*emco.Write
-	c.written, c.existing = nil, nil
 	for _, e := range c.entries {
 		if e.IfAbsent && st.Get(e.Path) != nil {
-			c.existing = append(c.existing, e.Path)
+			resolved.Existing = append(resolved.Existing, e.Path)
 		} else {
-			writes, c.written = append(writes, e.write), append(c.written, e.Document)
+			writes, resolved.Sources = append(writes, e.write), append(resolved.Sources, e.Item)
 		}
 	}
-	if err := checkSetOwnership(st, c.written, c.set); err != nil {
-		return command, err
+	if err := checkSetOwnership(st, resolved.Sources, c.set); err != nil {
+		return resolved, err
 	}
-	var ops []intent.Op
-	ops, c.Warnings, err = emco.Resolve(st, writes)
-	return pipeline.Transaction(append(ops, st.DeleteOmittedEntries(ops)...)...), err
+
+	ops, warnings, err := emco.Resolve(st, writes)
+	resolved.Command = pipeline.Transaction(append(ops, st.DeleteOmittedEntries(ops)...)...)
+	resolved.Warnings = warnings
+	return resolved, err
 }
 
 // paths returns the objects that the documents describe.
@@ -127,24 +133,19 @@ func (c *ChangeSet) paths() (paths []intent.Path) {
 	return paths
 }
 
-// Locate adds the rejected object's line and field to a pipeline error. It also returns that object's document,
-// or nil if the error does not concern any of the documents.
-func (c *ChangeSet) Locate(err error) (*documents.Document, error) {
-	return locateRejection(err, c.written)
-}
-
-// locateRejection implements [ChangeSet.Locate]. sources contains the documents of the write's first operations.
-func locateRejection(err error, sources []*documents.Document) (*documents.Document, error) {
+// LocateRejection adds the rejected object's line and field to a pipeline error. sources contains the items of the
+// write's first operations. It also returns the rejected item, or nil if the error concerns none of the sources.
+func LocateRejection(err error, sources []*parse.Item) (*parse.Item, error) {
 	rejection, ok := errors.AsType[*intent.Error](err)
 	if !ok || rejection.Path == "" {
 		return nil, err
 	}
-	var d *documents.Document
+	var d *parse.Item
 	if rejection.Op < len(sources) {
 		d = sources[rejection.Op]
 	}
 	if d == nil || d.Path != rejection.Path { // Istio's validation reports only the path
-		if i := slices.IndexFunc(sources, func(other *documents.Document) bool { return other.Path == rejection.Path }); i >= 0 {
+		if i := slices.IndexFunc(sources, func(other *parse.Item) bool { return other.Path == rejection.Path }); i >= 0 {
 			d = sources[i]
 		}
 	}

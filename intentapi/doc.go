@@ -3,7 +3,7 @@
 //
 // Every request passes through package rest, which authenticates the caller, checks the caller's roles,
 // validates the query, and calls the route's handler. A handler is a function that takes a request and returns
-// a response, and is in the file named after its subject. Package documents parses the documents in
+// a response, and is in the file named after its subject. Package parse reads the documents in
 // request bodies, and package response declares the response bodies.
 //
 // commit.go converts a request's query and headers into write options.

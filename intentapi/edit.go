@@ -9,8 +9,8 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/problem"
 	"github.com/meshwright/meshwright/api/response"
-	"github.com/meshwright/meshwright/intentapi/documents"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
+	"github.com/meshwright/meshwright/intentapi/parse"
 	"github.com/meshwright/meshwright/internal/manifest"
 	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/state"
@@ -55,7 +55,7 @@ func (r *request) editDocument(body any, edit editFunc) (*rest.Response, error) 
 		return nil, err
 	}
 
-	var sources []*documents.Document
+	var sources []*parse.Item
 	done, err := r.commitDocuments(func(st *state.State) (command rules.Command, err error) {
 		if st.Stored(p) == nil {
 			return command, rest.NotFound(p)
@@ -72,22 +72,22 @@ func (r *request) editDocument(body any, edit editFunc) (*rest.Response, error) 
 			return command, err
 		}
 
-		command, err = change.Operations(st)
-		sources = change.written
+		resolved, err := change.Resolve(st)
+		command, sources = resolved.Command, resolved.Sources
 		for i, op := range command.Ops {
 			old := st.Stored(op.Path)
 			command.Ops[i].IsIncidental = old != nil && op.Object != nil && document.HaveSameContent(old, op.Object)
 		}
 		return command, err
 	}, options)
-	if _, err := locateRejection(err, sources); err != nil {
+	if _, err := LocateRejection(err, sources); err != nil {
 		return nil, err
 	}
 	return documentResponse(&done), nil
 }
 
 // parseEdit returns the objects of the stored object's document after an edit.
-func (r *request) parseEdit(stored *intent.Object, edit editFunc) ([]documents.Document, error) {
+func (r *request) parseEdit(stored *intent.Object, edit editFunc) ([]parse.Item, error) {
 	current, err := encodeDocument(stored)
 	if err != nil {
 		return nil, err
@@ -96,15 +96,15 @@ func (r *request) parseEdit(stored *intent.Object, edit editFunc) ([]documents.D
 	if err != nil {
 		return nil, err
 	}
-	docs, err := documents.Parse(files, r.DocumentLimits())
+	docs, err := parse.Files(files, r.DocumentLimits())
 	if err != nil {
 		return nil, err
 	}
-	isForeign := func(d documents.Document) bool { return d.EMCO != nil || d.Path.Document() != stored.Path }
-	if len(docs.Objects) == 0 || len(docs.Skipped) > 0 || slices.ContainsFunc(docs.Objects, isForeign) {
+	isForeign := func(d parse.Item) bool { return d.EMCO != nil || d.Path.Document() != stored.Path }
+	if len(docs.Items) == 0 || len(docs.Skipped) > 0 || slices.ContainsFunc(docs.Items, isForeign) {
 		return nil, problem.New(http.StatusBadRequest, "the document must describe only "+document.Name(stored.Path)+", and must describe it completely")
 	}
-	return docs.Objects, nil
+	return docs.Items, nil
 }
 
 // mergePatch implements RFC 7396, and may modify target. The json-patch library is not used here

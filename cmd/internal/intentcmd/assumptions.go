@@ -13,8 +13,8 @@ import (
 	"github.com/meshwright/meshwright/api/natural"
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/api/warning"
-	"github.com/meshwright/meshwright/intentapi/documents"
 	"github.com/meshwright/meshwright/intentapi/emco"
+	"github.com/meshwright/meshwright/intentapi/parse"
 	"github.com/meshwright/meshwright/snapshot/review/lint"
 )
 
@@ -32,8 +32,8 @@ const unknown = "unknown-"
 
 // assumptions holds the stand-ins needed to apply documents that refer to objects outside the files.
 type assumptions struct {
-	applicable []documents.Document // excludes the documents that belong to a missing service
-	standIns   []documents.Document
+	applicable []parse.Item // excludes the documents that belong to a missing service
+	standIns   []parse.Item
 
 	present, refused map[intent.Path]bool
 	isComplete       map[intent.Kind]bool // kinds for which the files must describe every referenced object
@@ -47,7 +47,7 @@ type assumptions struct {
 
 // assume returns the assumptions for docs. refused holds the invalid documents. isUnread means that other
 // documents could not be parsed, and so might describe any object.
-func assume(docs, refused []documents.Document, isUnread bool) *assumptions {
+func assume(docs, refused []parse.Item, isUnread bool) *assumptions {
 	a := &assumptions{
 		present: map[intent.Path]bool{}, refused: map[intent.Path]bool{}, isComplete: map[intent.Kind]bool{}, assumed: map[intent.Path]bool{},
 		apps: map[intent.Path][]string{}, namespaces: map[intent.Path]string{}, selectors: map[string]bool{}, clusters: map[intent.Path]bool{},
@@ -90,7 +90,7 @@ func (a *assumptions) need(p intent.Path) bool {
 
 // needOwners records references to d's ancestors, and reports whether d can be applied. A service can't have a
 // stand-in, because its ports and issuers determine whether its child objects are valid.
-func (a *assumptions) needOwners(d documents.Document) bool {
+func (a *assumptions) needOwners(d parse.Item) bool {
 	p, isApplicable := d.Path.Parent(), true
 	if d.IsPart {
 		p = d.Path
@@ -118,7 +118,7 @@ func (a *assumptions) missingAbove(p intent.Path) (missing intent.Path) {
 }
 
 // needReferences records the clusters, groups, logical clouds and apps that d refers to.
-func (a *assumptions) needReferences(d documents.Document) {
+func (a *assumptions) needReferences(d parse.Item) {
 	if d.EMCO != nil && d.EMCO.AppIntent != nil {
 		a.needAppIntent(d.EMCO.AppIntent.Spec.Intent)
 	}
@@ -258,7 +258,7 @@ func (a *assumptions) add(p intent.Path, labels map[string]string, spec intent.S
 		o.Metadata.AddLabel(key, value)
 	}
 	o.Normalize()
-	a.standIns = append(a.standIns, documents.Document{Path: p, Object: o})
+	a.standIns = append(a.standIns, parse.Item{Path: p, Object: o})
 }
 
 // realClusters returns clusters without the stand-ins.

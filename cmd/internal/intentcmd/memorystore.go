@@ -6,8 +6,10 @@ import (
 
 	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/intentapi"
+	"github.com/meshwright/meshwright/intentapi/parse"
 	"github.com/meshwright/meshwright/intentapi/pipeline"
 	"github.com/meshwright/meshwright/internal/access"
+	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/state"
 )
 
@@ -25,10 +27,17 @@ func (m *memoryStore) Update(_ context.Context, _ state.Priority, decide state.D
 	return result, err
 }
 
-// submit sends a change through the write pipeline as an admin.
-func (m *memoryStore) submit(ctx context.Context, change *intentapi.ChangeSet) (warnings []warning.Warning, err error) {
+// submit sends a change through the write pipeline as an admin. It also returns the sources for
+// [intentapi.LocateRejection].
+func (m *memoryStore) submit(ctx context.Context, change *intentapi.ChangeSet) (warnings []warning.Warning, sources []*parse.Item, err error) {
+	var resolved intentapi.ResolvedChange
+	operations := func(st *state.State) (_ rules.Command, err error) {
+		resolved, err = change.Resolve(st)
+		return resolved.Command, err
+	}
+
 	writes := pipeline.Pipeline{Store: m, Now: time.Now}
 	options := pipeline.Options{Consent: pipeline.Consent{ToAll: true}, SkipLint: true} // the validator lints separately, to report file positions
-	result, err := writes.Submit(ctx, pipeline.Caller{Identity: access.Unrestricted}, change.Operations, options)
-	return append(result.Warnings, change.Warnings...), err
+	result, err := writes.Submit(ctx, pipeline.Caller{Identity: access.Unrestricted}, operations, options)
+	return append(result.Warnings, resolved.Warnings...), resolved.Sources, err
 }

@@ -15,7 +15,7 @@ import (
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/intentapi"
-	"github.com/meshwright/meshwright/intentapi/documents"
+	"github.com/meshwright/meshwright/intentapi/parse"
 	"github.com/meshwright/meshwright/intentapi/secrets"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/review/lint"
@@ -31,14 +31,14 @@ type validator struct {
 	validationReport
 	store memoryStore
 
-	docs     []documents.Document // excludes the rejected documents
-	refused  []documents.Document
+	docs     []parse.Item // excludes the rejected documents
+	refused  []parse.Item
 	isUnread bool // some documents could not be parsed, and may describe anything
 }
 
 // validate checks the documents in files.
 func validate(ctx context.Context, files []document.File) (*validationReport, error) {
-	docs, err := documents.Parse(files, documents.AdminLimits)
+	docs, err := parse.Files(files, parse.AdminLimits)
 	err = cmp.Or(err, docs.CheckNotEmpty())
 	v := &validator{store: memoryStore{state.New()}, isUnread: err != nil}
 	if v.isUnread {
@@ -46,7 +46,7 @@ func validate(ctx context.Context, files []document.File) (*validationReport, er
 	}
 
 	paths := map[intent.Path]bool{}
-	for _, d := range docs.Objects {
+	for _, d := range docs.Items {
 		if d.EMCO != nil || !d.Path.IsEntry() {
 			paths[d.Path] = true
 		}
@@ -74,14 +74,14 @@ func validate(ctx context.Context, files []document.File) (*validationReport, er
 }
 
 // addDocument validates d's fields in isolation, so that its errors are found even if its parent is rejected.
-func (v *validator) addDocument(d documents.Document) {
+func (v *validator) addDocument(d parse.Item) {
 	if d.Object != nil && secrets.HasFingerprint(d.Object) {
 		v.unchecked = append(v.unchecked, fmt.Sprintf("%s: the certificates, because the private key is given as a fingerprint and only the hub has the key", d.Place))
 		if d.Object = secrets.WithoutCertificates(d.Object, unknown+"secret"); d.Object == nil {
 			return
 		}
 	}
-	if _, err := intentapi.NewChangeSet([]documents.Document{d}, "", v.store.state.Get); err != nil {
+	if _, err := intentapi.NewChangeSet([]parse.Item{d}, "", v.store.state.Get); err != nil {
 		v.refused = append(v.refused, d)
 		v.addErrors(err)
 		return
@@ -93,14 +93,14 @@ func (v *validator) addDocument(d documents.Document) {
 // from v.docs.
 func (v *validator) apply(ctx context.Context, assumed *assumptions) (isAccepted bool, err error) {
 	objects := slices.Concat(assumed.standIns, assumed.applicable)
-	documents.SortParentsFirst(objects)
+	parse.SortParentsFirst(objects)
 	change, err := intentapi.NewChangeSet(objects, "", v.store.state.Get)
 	if err != nil {
 		v.refuseAll(err)
 		return false, nil
 	}
 
-	warnings, err := v.store.submit(ctx, change)
+	warnings, sources, err := v.store.submit(ctx, change)
 	if err == nil {
 		v.warnings = append(v.warnings, slices.DeleteFunc(warnings, assumed.mayCauseWarning)...)
 		return true, nil
@@ -108,19 +108,19 @@ func (v *validator) apply(ctx context.Context, assumed *assumptions) (isAccepted
 	if problem.From(err).Status >= http.StatusInternalServerError {
 		return false, err
 	}
-	v.refuse(change, err, assumed)
+	v.refuse(sources, err, assumed)
 	return false, nil
 }
 
 // refuse removes the documents that caused a rejection from v.docs, and records their errors.
-func (v *validator) refuse(change *intentapi.ChangeSet, err error, assumed *assumptions) {
+func (v *validator) refuse(sources []*parse.Item, err error, assumed *assumptions) {
 	isConsequence := false
 	if rejection, ok := errors.AsType[*intent.Error](err); ok {
 		isConsequence = v.mayFollowFromErrors(rejection)
 		qualifyMissing(rejection)
 	}
 
-	rejected, err := change.Locate(err)
+	rejected, err := intentapi.LocateRejection(err, sources)
 	i := v.indexOf(rejected)
 	if i < 0 {
 		v.refuseAll(err)
@@ -139,11 +139,11 @@ func (v *validator) refuse(change *intentapi.ChangeSet, err error, assumed *assu
 }
 
 // indexOf returns the index of d in v.docs, or -1 if d is nil or a stand-in.
-func (v *validator) indexOf(d *documents.Document) int {
+func (v *validator) indexOf(d *parse.Item) int {
 	if d == nil {
 		return -1
 	}
-	return slices.IndexFunc(v.docs, func(other documents.Document) bool {
+	return slices.IndexFunc(v.docs, func(other parse.Item) bool {
 		return other.Path == d.Path && other.Object == d.Object && other.EMCO == d.EMCO
 	})
 }
@@ -177,7 +177,7 @@ func qualifyMissing(rejection *intent.Error) {
 
 // refuseOrphans reports an error for first and for every other document whose ancestor is missing, and removes
 // those documents from v.docs.
-func (v *validator) refuseOrphans(first documents.Document, missing intent.Path) {
+func (v *validator) refuseOrphans(first parse.Item, missing intent.Path) {
 	var names []string
 	for _, d := range slices.Concat(v.docs, v.refused) {
 		if d.Path.Kind() == missing.Kind() {
@@ -185,8 +185,8 @@ func (v *validator) refuseOrphans(first documents.Document, missing intent.Path)
 		}
 	}
 	message := document.Name(missing) + " is not described in any file" + suggest(document.FullName(missing), names, "; correct the name or add its file")
-	isBelow := func(d documents.Document) bool { return d.Path.IsWithin(missing) }
-	for _, d := range append([]documents.Document{first}, v.docs...) {
+	isBelow := func(d parse.Item) bool { return d.Path.IsWithin(missing) }
+	for _, d := range append([]parse.Item{first}, v.docs...) {
 		if isBelow(d) {
 			v.refused, v.errors = append(v.refused, d), append(v.errors, d.Place.DocumentStart().String()+": "+message)
 		}
@@ -210,7 +210,7 @@ func (v *validator) mayFollowFromErrors(rejection *intent.Error) bool {
 
 // mayBeInvalid reports whether the files may contain an invalid document for p.
 func (v *validator) mayBeInvalid(p intent.Path) bool {
-	return v.isUnread || slices.ContainsFunc(v.refused, func(d documents.Document) bool { return d.Path == p })
+	return v.isUnread || slices.ContainsFunc(v.refused, func(d parse.Item) bool { return d.Path == p })
 }
 
 // addWarnings adds the warnings about the stored objects, except for warnings that may be caused by an error or
@@ -223,7 +223,7 @@ func (v *validator) addWarnings(ctx context.Context, assumed *assumptions) error
 		return nil
 	}
 
-	byPath := map[intent.Path]documents.Document{}
+	byPath := map[intent.Path]parse.Item{}
 	for _, d := range slices.Backward(assumed.applicable) {
 		if _, isKnown := byPath[d.Path]; !isKnown || !d.IsPart {
 			byPath[d.Path] = d
@@ -246,7 +246,7 @@ func (v *validator) addWarnings(ctx context.Context, assumed *assumptions) error
 
 	for _, w := range warnings {
 		d, isDescribed := byPath[w.Intent]
-		isAffected := func(refused documents.Document) bool { return w.Intent.IsWithin(refused.Path.Document()) }
+		isAffected := func(refused parse.Item) bool { return w.Intent.IsWithin(refused.Path.Document()) }
 		if !isDescribed || slices.ContainsFunc(v.refused, isAffected) {
 			continue
 		}
@@ -259,7 +259,7 @@ func (v *validator) addWarnings(ctx context.Context, assumed *assumptions) error
 }
 
 // locateWarning returns w with its position in d. For an app that may be misspelled, it suggests a placed app.
-func locateWarning(st *state.State, d documents.Document, w lint.Warning) warning.Warning {
+func locateWarning(st *state.State, d parse.Item, w lint.Warning) warning.Warning {
 	pointer, advice := "", ""
 	if app, group := appOf(st.Get(w.Intent)); w.Name == warning.AppNotPlaced && st.Get(group) != nil {
 		if placed := placedApps(st.Get(group).GroupSpec()); !slices.Contains(placed, app) {
@@ -276,7 +276,7 @@ func locateWarning(st *state.State, d documents.Document, w lint.Warning) warnin
 
 // checkApps warns about apps that a group describes but does not place. If such a name is misspelled, the real
 // app has a different identity than the author intended.
-func (v *validator) checkApps(d documents.Document, group *intent.GroupSpec) {
+func (v *validator) checkApps(d parse.Item, group *intent.GroupSpec) {
 	pointers := map[string]string{}
 	for app := range group.ServiceAccounts {
 		pointers[app] = "/spec/serviceAccounts/" + app

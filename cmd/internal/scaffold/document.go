@@ -13,7 +13,7 @@ import (
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent/field"
 	"github.com/meshwright/meshwright/api/problem"
-	"github.com/meshwright/meshwright/intentapi/documents"
+	"github.com/meshwright/meshwright/intentapi/parse"
 	"github.com/meshwright/meshwright/intentapi/secrets"
 	"github.com/meshwright/meshwright/internal/manifest"
 )
@@ -53,12 +53,12 @@ func validate(doc any) error {
 	if err != nil {
 		return err
 	}
-	parsed, err := documents.Parse([]document.File{{Data: data}}, documents.AdminLimits)
+	parsed, err := parse.Files([]document.File{{Data: data}}, parse.AdminLimits)
 	if err != nil {
 		return cmp.Or(joinViolations(problem.From(err).Errors), err)
 	}
 
-	for _, o := range parsed.Objects {
+	for _, o := range parsed.Items {
 		if len(o.Violations) > 0 {
 			return joinViolations(o.Violations)
 		}

@@ -10,7 +10,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/problem"
-	"github.com/meshwright/meshwright/intentapi/documents"
+	"github.com/meshwright/meshwright/intentapi/parse"
 )
 
 const (
@@ -19,11 +19,11 @@ const (
 )
 
 // DocumentLimits returns the limits for the caller's documents.
-func (r *Request) DocumentLimits() documents.Limits {
+func (r *Request) DocumentLimits() parse.Limits {
 	if r.isTenant {
-		return documents.TenantLimits
+		return parse.TenantLimits
 	}
-	return documents.AdminLimits
+	return parse.AdminLimits
 }
 
 // ReadFiles reads a body of documents. Each part of multipart/form-data is a file. A body of any other media type is

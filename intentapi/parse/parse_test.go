@@ -1,4 +1,4 @@
-package documents
+package parse
 
 import (
 	"encoding/json"
@@ -21,8 +21,8 @@ const (
 	groupHead = groupKind + "metadata: {name: g, project: p}\n"
 )
 
-func parseText(text string, limits Limits) (Documents, error) {
-	return Parse([]document.File{{Name: "in.yaml", Data: []byte(text)}}, limits)
+func parseText(text string, limits Limits) (Result, error) {
+	return Files([]document.File{{Name: "in.yaml", Data: []byte(text)}}, limits)
 }
 
 // describe returns an error with its violations, or "" for nil.
@@ -34,7 +34,7 @@ func describe(err error) string {
 }
 
 // parse parses one file.
-func parse(t *testing.T, text string) Documents {
+func parse(t *testing.T, text string) Result {
 	t.Helper()
 	docs, err := parseText(text, TenantLimits)
 	if err != nil {
@@ -50,7 +50,7 @@ type plainDocument struct {
 	Place  string
 }
 
-func withoutYAML(t *testing.T, docs []Document) (out []plainDocument) {
+func withoutYAML(t *testing.T, docs []Item) (out []plainDocument) {
 	t.Helper()
 	for _, d := range docs {
 		text, err := json.Marshal(d.Object)
@@ -105,7 +105,7 @@ func TestDocuments(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			if diff := cmp.Diff(c.want, withoutYAML(t, parse(t, c.text).Objects)); diff != "" {
+			if diff := cmp.Diff(c.want, withoutYAML(t, parse(t, c.text).Items)); diff != "" {
 				t.Error(diff)
 			}
 		})
@@ -147,7 +147,7 @@ func TestInvalidDocuments(t *testing.T) {
 }
 
 func TestLocateField(t *testing.T) {
-	d := parse(t, "{apiVersion: meshwright.io/v1, kind: Service,\nmetadata: {\n  name: s},\nspec: {\n  ports: [\n    {port: 1},\n    {port: 2,\n      a/b: 3}]}}\n").Objects[0]
+	d := parse(t, "{apiVersion: meshwright.io/v1, kind: Service,\nmetadata: {\n  name: s},\nspec: {\n  ports: [\n    {port: 1},\n    {port: 2,\n      a/b: 3}]}}\n").Items[0]
 	for pointer, want := range map[string]string{
 		"/spec/ports/1/port":   "in.yaml:7 (document 1): spec.ports[1].port",
 		"/spec/ports/1/a~1b":   "in.yaml:8 (document 1): spec.ports[1].a/b",
@@ -177,7 +177,7 @@ func FuzzDocuments(f *testing.F) {
 		if err != nil {
 			return
 		}
-		for _, d := range docs.Objects {
+		for _, d := range docs.Items {
 			path, _, err := intent.ParsePath(string(d.Path))
 			if err != nil || path != d.Path {
 				t.Errorf("path %q: %v", d.Path, err)

@@ -1,4 +1,4 @@
-package documents
+package parse
 
 import (
 	"fmt"
@@ -36,7 +36,7 @@ func TestEMCODocuments(t *testing.T) {
 	}
 	var got []write
 	var writes []*emco.Write
-	for _, d := range docs.Objects {
+	for _, d := range docs.Items {
 		if d.Violations != nil || d.IsPart != (d.EMCO.Part != emco.Part{}) {
 			t.Fatalf("%s: violations %v, is a part: %t", d.Place, d.Violations, d.IsPart)
 		}
@@ -78,8 +78,8 @@ func TestSkippedEMCODocuments(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			docs := parse(t, "version: emco/v2\nresourceContext:\n  anchor: "+c.anchor+"\n"+c.rest+"\n")
-			if len(docs.Objects) != 0 || len(docs.Skipped) != 1 {
-				t.Fatalf("%d objects, %d skipped", len(docs.Objects), len(docs.Skipped))
+			if len(docs.Items) != 0 || len(docs.Skipped) != 1 {
+				t.Fatalf("%d objects, %d skipped", len(docs.Items), len(docs.Skipped))
 			}
 			got := docs.Skipped[0]
 			if diff := cmp.Diff([]string{"in.yaml:1 (document 1)", c.subject, c.reason}, []string{got.Place.String(), got.Subject, got.Reason}); diff != "" {

@@ -1,4 +1,4 @@
-package documents
+package parse
 
 import (
 	"slices"
@@ -25,14 +25,14 @@ func (d *parser) addEMCO(place Place, fields map[string]any) error {
 		return err
 	}
 
-	doc := Document{Path: resource.Path, Place: place, IsPart: resource.IsPart, IfAbsent: resource.IfAbsent}
+	item := Item{Path: resource.Path, Place: place, IsPart: resource.IsPart, IfAbsent: resource.IfAbsent}
 	if write, err := emco.Decode(resource.Method, resource.URL, resource.Body); err != nil {
 		rejection := problem.From(err)
-		doc.Violations = place.Locate(rejection.Detail, rejection.Errors)
+		item.Violations = place.Locate(rejection.Detail, rejection.Errors)
 	} else {
-		doc.EMCO, doc.Object = write, write.Object
+		item.EMCO, item.Object = write, write.Object
 	}
-	d.addObject(doc)
+	d.addItem(item)
 	return nil
 }
 
@@ -42,7 +42,7 @@ func (d *parser) skipBelow() {
 	for _, s := range d.Skipped {
 		isSkipped[s.path] = s.path != ""
 	}
-	d.Objects = slices.DeleteFunc(d.Objects, func(o Document) bool {
+	d.Items = slices.DeleteFunc(d.Items, func(o Item) bool {
 		service := o.Path.Service()
 		if isSkipped[service] {
 			d.Skipped = append(d.Skipped, Skipped{Place: o.Place, Subject: document.Name(o.Path), Reason: service.Name() + " is also skipped", qualifiedName: document.QualifiedName(o.Path)})

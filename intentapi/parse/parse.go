@@ -1,8 +1,8 @@
-// Package documents parses streams of documents, in Meshwright's format and in that of EMCO's emcoctl.
+// Package parse reads streams of documents, in Meshwright's format and in that of EMCO's emcoctl.
 //
 // Each document is converted into the objects that it describes. Each object keeps its position in the stream, so that
 // an error can name the line and the field. See docs/design/documents.md.
-package documents
+package parse
 
 import (
 	"bytes"
@@ -25,19 +25,19 @@ import (
 	"github.com/meshwright/meshwright/internal/manifest"
 )
 
-// Documents is the content of the files of one request.
-type Documents struct {
-	Objects []Document // parents first, and otherwise in the order of the files
+// Result is the content of the files of one request.
+type Result struct {
+	Items   []Item // parents first, and otherwise in the order of the files
 	Skipped []Skipped
 
 	count      int               // all documents, including those that describe nothing
 	emptyFiles []string          // files that contain nothing, not even a comment
-	malformed  []field.Violation // the violations of Objects, except for missing fields
+	malformed  []field.Violation // the violations of Items, except for missing fields
 }
 
 // CheckNotEmpty returns a problem if the files contain no document.
-func (d Documents) CheckNotEmpty() error {
-	if d.count == 0 {
+func (r Result) CheckNotEmpty() error {
+	if r.count == 0 {
 		return problem.New(http.StatusBadRequest, "the input contains no documents")
 	}
 	return nil
@@ -45,32 +45,32 @@ func (d Documents) CheckNotEmpty() error {
 
 // CheckWellFormed returns a problem if a document has a fault other than a missing field. A document needs no spec to
 // name an object, but an unknown field in its spec may be a misplaced part of that name.
-func (d Documents) CheckWellFormed() error {
-	if len(d.malformed) > 0 {
-		return problem.New(http.StatusBadRequest, "the documents are invalid", d.malformed...)
+func (r Result) CheckWellFormed() error {
+	if len(r.malformed) > 0 {
+		return problem.New(http.StatusBadRequest, "the documents are invalid", r.malformed...)
 	}
 	return nil
 }
 
-// CheckComplete returns an error if the input may be meant to describe objects that are missing from Objects.
+// CheckComplete returns an error if the input may be meant to describe objects that are missing from Items.
 // Pruning would delete those objects.
-func (d Documents) CheckComplete() error {
-	if len(d.emptyFiles) > 0 {
-		return fmt.Errorf("%s is empty, possibly because of a failed command; remove the file or add a comment to it", d.emptyFiles[0])
+func (r Result) CheckComplete() error {
+	if len(r.emptyFiles) > 0 {
+		return fmt.Errorf("%s is empty, possibly because of a failed command; remove the file or add a comment to it", r.emptyFiles[0])
 	}
-	for _, s := range d.Skipped {
+	for _, s := range r.Skipped {
 		if s.path != "" {
 			return fmt.Errorf("%s was skipped, but describes %s; correct or remove the document", s.Place, document.Name(s.path))
 		}
 	}
-	if len(d.Objects) == 0 && d.count > 0 {
+	if len(r.Items) == 0 && r.count > 0 {
 		return errors.New("no document describes an object; to empty the apply set, apply a file that contains only a comment")
 	}
 	return nil
 }
 
-// Document describes one object, or one entry of a service.
-type Document struct {
+// An Item is one object, or one entry of a service, with its position. A document may yield several items.
+type Item struct {
 	Path  intent.Path
 	Place Place
 
@@ -100,18 +100,18 @@ type Skipped struct {
 func (s Skipped) Violation() field.Violation { return s.Place.Violation("", s.Subject+": "+s.Reason) }
 
 // SkipWarnings returns a warning for each skipped document.
-func (d Documents) SkipWarnings() (warnings []warning.Warning) {
-	for _, s := range d.Skipped {
+func (r Result) SkipWarnings() (warnings []warning.Warning) {
+	for _, s := range r.Skipped {
 		warnings = append(warnings, warning.Warning{Name: warning.DocumentSkipped, Object: s.qualifiedName, Message: "skipped " + s.Violation().String()})
 	}
 	return warnings
 }
 
-// Parse parses files, subject to limits. The error is a [problem.Problem] with status 400 or 413. With status
-// 400, it lists the violations with their positions, and Parse also returns the valid documents.
-func Parse(files []document.File, limits Limits) (Documents, error) {
+// Files parses files, subject to limits. The error is a [problem.Problem] with status 400 or 413. With status
+// 400, it lists the violations with their positions, and Files also returns the valid documents.
+func Files(files []document.File, limits Limits) (Result, error) {
 	if err := limits.checkSyntax(files); err != nil {
-		return Documents{}, err
+		return Result{}, err
 	}
 	p := parser{left: maxExpansion * limits.Bytes, described: map[intent.Path]Place{}}
 	for _, f := range files {
@@ -125,32 +125,32 @@ func Parse(files []document.File, limits Limits) (Documents, error) {
 		for i := 0; i < len(nodes) && len(p.violations) < document.MaxViolations; i++ {
 			p.add(Place{file: f.Name, index: i + 1, node: nodes[i]})
 			if len(p.malformed) >= document.MaxViolations { // suggestions and positions are too expensive to find for all
-				return Documents{}, p.CheckWellFormed()
+				return Result{}, p.CheckWellFormed()
 			}
-			if p.left < 0 || len(p.Objects)+len(p.Skipped) > limits.Objects {
-				return Documents{}, limits.Exceeded()
+			if p.left < 0 || len(p.Items)+len(p.Skipped) > limits.Objects {
+				return Result{}, limits.Exceeded()
 			}
 		}
 		p.count += len(nodes)
 	}
 
 	p.skipBelow()
-	SortParentsFirst(p.Objects)
+	SortParentsFirst(p.Items)
 	if len(p.violations) > 0 {
-		return p.Documents, problem.New(http.StatusBadRequest, "the documents are invalid", p.violations...)
+		return p.Result, problem.New(http.StatusBadRequest, "the documents are invalid", p.violations...)
 	}
-	return p.Documents, nil
+	return p.Result, nil
 }
 
-// SortParentsFirst sorts objects into the order in which they can be created. Parts follow all whole objects.
-func SortParentsFirst(objects []Document) {
-	rank := func(d Document) int {
+// SortParentsFirst sorts items into the order in which they can be created. Parts follow all whole objects.
+func SortParentsFirst(items []Item) {
+	rank := func(d Item) int {
 		if d.IsPart {
 			return len(creationOrder)
 		}
 		return slices.Index(creationOrder, d.Path.Kind())
 	}
-	slices.SortStableFunc(objects, func(a, b Document) int { return rank(a) - rank(b) })
+	slices.SortStableFunc(items, func(a, b Item) int { return rank(a) - rank(b) })
 }
 
 // creationOrder lists the kinds that have documents, so that an object follows the objects that it refers to.
@@ -160,9 +160,9 @@ var creationOrder = []intent.Kind{
 	intent.KindIstioResource, intent.KindClient, intent.KindRoute, intent.KindAccessPoint,
 }
 
-// parser collects the results of [Parse].
+// parser collects the results of [Files].
 type parser struct {
-	Documents
+	Result
 	violations []field.Violation
 	described  map[intent.Path]Place
 	left       int64 // see [parser.spend]
@@ -203,18 +203,18 @@ func (d *parser) addDocument(place Place, fields map[string]any) error {
 		d.reject(place, v.Field, v.Message)
 	}
 	for _, o := range objects {
-		doc := Document{Path: o.Object.Path, Object: o.Object, State: o.State, Place: place}
-		doc.Place.source, doc.Place.defaults = o.Source, o.Defaults
+		item := Item{Path: o.Object.Path, Object: o.Object, State: o.State, Place: place}
+		item.Place.source, item.Place.defaults = o.Source, o.Defaults
 		for _, v := range o.Violations {
 			located := place.Violation(v.Field, v.Message)
-			if doc.Violations = append(doc.Violations, located); !document.IsMissing(v) {
+			if item.Violations = append(item.Violations, located); !document.IsMissing(v) {
 				d.malformed = append(d.malformed, located)
 			}
 		}
 		if err := d.checkSize(o.Object); err != nil {
 			return err
 		}
-		d.addObject(doc)
+		d.addItem(item)
 	}
 	return nil
 }
@@ -231,7 +231,7 @@ func (d *parser) addNames(place Place, names any) error {
 			d.reject(place, at, err.Error())
 		} else {
 			place.source = func(string) string { return at }
-			d.addObject(Document{Path: p, Place: place})
+			d.addItem(Item{Path: p, Place: place})
 			place.source = nil
 		}
 	}
@@ -250,16 +250,16 @@ func (d *parser) checkSize(object any) error {
 	return nil
 }
 
-// addObject adds doc, unless another document describes the same object.
-func (d *parser) addObject(doc Document) {
-	if !doc.IsPart && !doc.IfAbsent {
-		if first, isRepeated := d.described[doc.Path]; isRepeated {
-			d.reject(doc.Place, "", fmt.Sprintf("%s is already described at %s", document.Name(doc.Path), first))
+// addItem adds item, unless another document describes the same object.
+func (d *parser) addItem(item Item) {
+	if !item.IsPart && !item.IfAbsent {
+		if first, isRepeated := d.described[item.Path]; isRepeated {
+			d.reject(item.Place, "", fmt.Sprintf("%s is already described at %s", document.Name(item.Path), first))
 			return
 		}
-		d.described[doc.Path] = doc.Place
+		d.described[item.Path] = item.Place
 	}
-	d.Objects = append(d.Objects, doc)
+	d.Items = append(d.Items, item)
 }
 
 // decodeFields returns the fields of a document, without those that a Kubernetes

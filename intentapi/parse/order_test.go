@@ -1,4 +1,4 @@
-package documents
+package parse
 
 import (
 	"testing"
@@ -10,9 +10,9 @@ import (
 
 func TestSortParentsFirst(t *testing.T) {
 	const clusters = "/v2/cluster-providers/edge/clusters"
-	var docs []Document
+	var docs []Item
 	for _, p := range []intent.Path{group + "/services/b", group, clusters + "/z", group + "/services/a", clusters + "/y"} {
-		docs = append(docs, Document{Path: p})
+		docs = append(docs, Item{Path: p})
 	}
 	SortParentsFirst(docs)
 	var got []intent.Path
