@@ -89,8 +89,8 @@ func (r *request) matchExpectedAgents(expected []response.ExpectedAgent, canRepl
 			answer.AlreadyApproved = append(answer.AlreadyApproved, agent)
 		case request.Denied: // an old list must not overrule an admin's later decision
 			refuse("an admin has denied the request"+override, cluster.ShortClusterName(), agent.Key)
-		case request.Reason == intent.ReasonRevoked: // nor readmit a machine that was replaced or stolen
-			refuse(intent.ReasonRevoked+override, cluster.ShortClusterName(), agent.Key)
+		case request.Revoked: // nor readmit a machine that was replaced or stolen
+			refuse("the agent's certificate was revoked"+override, cluster.ShortClusterName(), agent.Key)
 		default:
 			if approval, err := r.approvalOps(p, canReplace); err != nil {
 				refuse("%v", err)

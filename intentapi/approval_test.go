@@ -99,7 +99,7 @@ func TestApproveOldList(t *testing.T) {
 	replaced, shelved, working := expectedAgent("shop-1", 1), expectedAgent("shop-2", 2), expectedAgent("shop-3", 3)
 	s.requestApprovals(replaced, shelved, working)
 	s.approve("", replaced, shelved, working)
-	revoked := &intent.JoinRequestSpec{Reason: intent.ReasonRevoked, ExpiresAt: time.Now().Add(time.Hour)}
+	revoked := &intent.JoinRequestSpec{Revoked: true, ExpiresAt: time.Now().Add(time.Hour)}
 	s.commitOps(intent.PutOp(intent.JoinRequestPath(intent.ParseClusterName(replaced.Cluster), replaced.Key), revoked))
 	for _, a := range (agents{shelved, working}) {
 		expired := intent.JoinToken{UsedBy: a.Key, UsedAt: time.Now().AddDate(0, 0, -8), ExpiresAt: time.Now().AddDate(0, 0, -1)}

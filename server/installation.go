@@ -34,7 +34,7 @@ func newInstallation(in *agentpb.Installation) intent.InstallerStatus {
 	}
 	for _, o := range in.Failures {
 		failure := object(o)
-		failure.IsPending = o.Pending
+		failure.IsPending, failure.AwaitsService = o.Pending, o.AwaitsService
 		out.Failures = append(out.Failures, failure)
 	}
 	for _, o := range in.Repairs {

@@ -34,8 +34,12 @@ type strictDecoder struct {
 }
 
 func (d *strictDecoder) add(at, message string) {
+	d.addViolation(field.Violation{Field: at, Message: message})
+}
+
+func (d *strictDecoder) addViolation(v field.Violation) {
 	if len(d.violations) < MaxViolations {
-		d.violations = append(d.violations, field.Violation{Field: at, Message: message})
+		d.violations = append(d.violations, v)
 	}
 }
 
@@ -162,14 +166,9 @@ func (d *strictDecoder) assignFields(at string, members map[string]any, out refl
 	}
 	slices.Sort(names)
 	for _, name := range names {
-		d.add(pointerTo(at, name), missing)
+		d.addViolation(field.Violation{Field: pointerTo(at, name), Message: "is missing", IsOmitted: true})
 	}
 }
-
-const missing = "is missing"
-
-// IsMissing reports whether v, a violation of a [Decoded] object, says that a required field is absent.
-func IsMissing(v field.Violation) bool { return v.Message == missing }
 
 // pointerTo returns the JSON pointer of a member of the object at the pointer at.
 func pointerTo(at, name string) string { return at + "/" + problem.EscapePointer(field.Clip(name)) }

@@ -119,10 +119,10 @@ type FailedObject struct {
 	Name      string `json:"name"`
 	Message   string `json:"message,omitempty"` // what happened to the object, and why
 	IsPending bool   `json:"pending,omitempty"` // the object was not refused, but is waiting, for example for a webhook or a waypoint
+	// Whether the object is pending only because it labels an app's own Service, which does not exist yet. Rollouts
+	// don't wait for such an object.
+	AwaitsService bool `json:"awaitsService,omitempty"`
 }
-
-// AwaitsServiceMessage is the message of a pending object that only labels an app's own Service, which does not exist.
-const AwaitsServiceMessage = "waiting for the app's Service, which will be attached to its waypoint when the app is deployed"
 
 // Repair is a bundle object that was restored after someone changed or deleted it in the cluster. Its message
 // describes the change.

@@ -17,10 +17,8 @@ type JoinRequestSpec struct {
 	SharedToken string    `json:"sharedToken,omitempty"` // the shared token's ID; "" if the agent presented an old credential for the cluster
 	ExpiresAt   time.Time `json:"expiresAt"`
 	Denied      bool      `json:"denied,omitempty"`
+	Revoked     bool      `json:"revoked,omitempty"` // the agent's certificate was revoked
 }
-
-// ReasonRevoked is the reason in the join request of an agent whose certificate was revoked.
-const ReasonRevoked = "the agent's certificate was revoked"
 
 // Normalize implements [Spec].
 func (*JoinRequestSpec) Normalize() {}

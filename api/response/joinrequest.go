@@ -17,6 +17,8 @@ type JoinRequest struct {
 	// Whether the agent used a shared token with the name of a cluster that is already registered.
 	NameTaken bool `json:"nameTaken,omitempty"`
 	Denied    bool `json:"denied,omitempty"`
+	// Whether the agent's certificate was revoked, for example because its machine was replaced.
+	Revoked bool `json:"revoked,omitempty"`
 }
 
 // JoinRequests is a list of join requests, ordered by cluster.

@@ -41,7 +41,7 @@ func (a *attribution) changesKind(kind string) bool {
 // includes reports whether the failed object f counts against the rollout. It does if the object comes only
 // from the rollout's projects, or if the rollout changes the object and no other project is responsible for it.
 func (a *attribution) includes(f intent.FailedObject) bool {
-	awaitsApp := f.IsPending && f.Message == intent.AwaitsServiceMessage // pipelines deploy an app after its intents
+	awaitsApp := f.IsPending && f.AwaitsService // pipelines deploy an app after its intents
 	if awaitsApp || !f.IsPending && slices.Contains(a.known.Objects, f) {
 		return false
 	}

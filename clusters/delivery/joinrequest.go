@@ -17,7 +17,7 @@ func JoinRequests(st *state.State, collection intent.Path, now time.Time) []resp
 		cluster := o.Path.RequestedCluster()
 		request := response.JoinRequest{
 			Cluster: cluster.ClusterName(), Key: o.Path.Name(), Reason: spec.Reason, Address: spec.Address, Since: o.Metadata.CreatedAt,
-			SharedToken: spec.SharedToken, NameTaken: spec.SharedToken != "" && st.Get(cluster) != nil, Denied: spec.Denied,
+			SharedToken: spec.SharedToken, NameTaken: spec.SharedToken != "" && st.Get(cluster) != nil, Denied: spec.Denied, Revoked: spec.Revoked,
 		}
 		if request.Denied {
 			denied = append(denied, request)
@@ -37,7 +37,7 @@ func (e *evidence) explainRefusal() string {
 	// Revoking agents also forgets who used each token, so a used token belongs to an agent that joined later.
 	isReplaced := slices.ContainsFunc(e.state.Agent(e.summary.Cluster).JoinTokens, func(t intent.JoinToken) bool { return t.UsedBy != "" })
 	if isReplaced && len(requests) > 0 {
-		requests = slices.DeleteFunc(requests, func(r response.JoinRequest) bool { return r.Reason == intent.ReasonRevoked })
+		requests = slices.DeleteFunc(requests, func(r response.JoinRequest) bool { return r.Revoked })
 		if len(requests) == 0 {
 			return "a replaced agent is still trying to connect: stop that agent, and don't approve its join request"
 		}

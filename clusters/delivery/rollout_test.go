@@ -120,6 +120,8 @@ func TestPendingObjectsInRollout(t *testing.T) {
 	const changed, unchanged = resource.AuthorizationPolicy, resource.PeerAuthentication
 	pending := func(id resource.TypeID) intent.FailedObject { return object(id, true, "no webhook") }
 	refused := func(id resource.TypeID) intent.FailedObject { return object(id, false, "denied") }
+	undeployed := pending(changed)
+	undeployed.AwaitsService = true
 	type list = []intent.FailedObject
 	const waits, rejects = "Pending the installer is waiting to apply ", "Rejected the installer could not apply "
 	for name, tc := range map[string]struct {
@@ -131,7 +133,7 @@ func TestPendingObjectsInRollout(t *testing.T) {
 		"refused with the change":       {list{pending(changed)}, list{refused(changed)}, rejects + describeFailedObject(refused(changed))},
 		"refused without a change":      {list{pending(unchanged)}, list{refused(unchanged)}, "InSync "},
 		"refused after a pending one":   {nil, list{pending(unchanged), refused(changed)}, rejects + describeFailedObject(refused(changed))},
-		"an app that is not deployed":   {nil, list{object(changed, true, intent.AwaitsServiceMessage)}, "InSync "},
+		"an app that is not deployed":   {nil, list{undeployed}, "InSync "},
 	} {
 		r := newRig(t)
 		report := func(objects list) {

@@ -255,7 +255,7 @@ func TestRefusedAgent(t *testing.T) {
 	h.mustRun("", "cluster", "release", "edge/shop-1")
 	key = shop.waitForKey()
 	waitForPage(t, status(), "the hub refuses the cluster's agent: the agent's certificate was revoked")
-	h.checkRequests(response.JoinRequest{Cluster: "edge/shop-1", Key: key, Reason: "the agent's certificate was revoked"})
+	h.checkRequests(response.JoinRequest{Cluster: "edge/shop-1", Key: key, Reason: "the agent's certificate was revoked", Revoked: true})
 	h.mustRun("", "cluster", "approve", "edge/shop-1", key)
 	shop.waitUntilConnected("edge/shop-1")
 	h.checkRequests()
@@ -333,7 +333,7 @@ func TestReplacedAgent(t *testing.T) {
 	replacement := h.startWithToken(t.TempDir(), token)
 	replacement.waitUntilConnected("edge/shop-1")
 	key := old.waitForKey()
-	h.checkRequests(response.JoinRequest{Cluster: "edge/shop-1", Key: key, Reason: "the agent's certificate was revoked"})
+	h.checkRequests(response.JoinRequest{Cluster: "edge/shop-1", Key: key, Reason: "the agent's certificate was revoked", Revoked: true})
 	h.mustFail("an agent of cluster shop-1 is connected", "cluster", "approve", "edge/shop-1", key)
 
 	// While the new machine is offline, the status must not present the old machine as the cluster's agent.

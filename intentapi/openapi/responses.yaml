@@ -1721,6 +1721,9 @@ FailedObject:
     pending:
       type: boolean
       description: The object was not refused, but is waiting, for example for a webhook or a waypoint.
+    awaitsService:
+      type: boolean
+      description: Whether the object is pending only because it labels an app's own Service, which does not exist yet. Rollouts don't wait for such an object.
   additionalProperties: false
   type: object
   required:
@@ -2335,6 +2338,9 @@ JoinRequest:
       description: Whether the agent used a shared token with the name of a cluster that is already registered.
     denied:
       type: boolean
+    revoked:
+      type: boolean
+      description: Whether the agent's certificate was revoked, for example because its machine was replaced.
   additionalProperties: false
   type: object
   required:
@@ -3056,6 +3062,9 @@ Repair:
     pending:
       type: boolean
       description: The object was not refused, but is waiting, for example for a webhook or a waypoint.
+    awaitsService:
+      type: boolean
+      description: Whether the object is pending only because it labels an app's own Service, which does not exist yet. Rollouts don't wait for such an object.
     at:
       type: string
       format: date-time
@@ -3081,6 +3090,9 @@ ReportedObject:
     pending:
       type: boolean
       description: The object was not refused, but is waiting, for example for a webhook or a waypoint.
+    awaitsService:
+      type: boolean
+      description: Whether the object is pending only because it labels an app's own Service, which does not exist yet. Rollouts don't wait for such an object.
     state:
       type: string
       enum:
@@ -3861,6 +3873,9 @@ UnusedObject:
     pending:
       type: boolean
       description: The object was not refused, but is waiting, for example for a webhook or a waypoint.
+    awaitsService:
+      type: boolean
+      description: Whether the object is pending only because it labels an app's own Service, which does not exist yet. Rollouts don't wait for such an object.
     state:
       $ref: '#/components/schemas/UnusedState'
   additionalProperties: false

@@ -207,7 +207,7 @@ func (d *parser) addDocument(place Place, fields map[string]any) error {
 		item.Place.source, item.Place.defaults = o.Source, o.Defaults
 		for _, v := range o.Violations {
 			located := place.Violation(v.Field, v.Message)
-			if item.Violations = append(item.Violations, located); !document.IsMissing(v) {
+			if item.Violations = append(item.Violations, located); !v.IsOmitted {
 				d.malformed = append(d.malformed, located)
 			}
 		}

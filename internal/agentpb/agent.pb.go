@@ -29,12 +29,13 @@
 package agentpb
 
 import (
-	protoreflect "google.golang.org/protobuf/reflect/protoreflect"
-	protoimpl "google.golang.org/protobuf/runtime/protoimpl"
-	timestamppb "google.golang.org/protobuf/types/known/timestamppb"
 	reflect "reflect"
 	sync "sync"
 	unsafe "unsafe"
+
+	protoreflect "google.golang.org/protobuf/reflect/protoreflect"
+	protoimpl "google.golang.org/protobuf/runtime/protoimpl"
+	timestamppb "google.golang.org/protobuf/types/known/timestamppb"
 )
 
 const (
@@ -1296,8 +1297,9 @@ type ObjectResult struct {
 	Namespace     string                 `protobuf:"bytes,2,opt,name=namespace,proto3" json:"namespace,omitempty"`
 	Name          string                 `protobuf:"bytes,3,opt,name=name,proto3" json:"name,omitempty"`
 	Message       string                 `protobuf:"bytes,4,opt,name=message,proto3" json:"message,omitempty"`
-	RepairedAt    *timestamppb.Timestamp `protobuf:"bytes,5,opt,name=repaired_at,json=repairedAt,proto3" json:"repaired_at,omitempty"` // set only for repairs
-	Pending       bool                   `protobuf:"varint,6,opt,name=pending,proto3" json:"pending,omitempty"`                        // for failures: the object was not refused, but is waiting
+	RepairedAt    *timestamppb.Timestamp `protobuf:"bytes,5,opt,name=repaired_at,json=repairedAt,proto3" json:"repaired_at,omitempty"`           // set only for repairs
+	Pending       bool                   `protobuf:"varint,6,opt,name=pending,proto3" json:"pending,omitempty"`                                  // for failures: the object was not refused, but is waiting
+	AwaitsService bool                   `protobuf:"varint,7,opt,name=awaits_service,json=awaitsService,proto3" json:"awaits_service,omitempty"` // for pending objects: the object only labels an app's Service, which does not exist yet
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1370,6 +1372,13 @@ func (x *ObjectResult) GetRepairedAt() *timestamppb.Timestamp {
 func (x *ObjectResult) GetPending() bool {
 	if x != nil {
 		return x.Pending
+	}
+	return false
+}
+
+func (x *ObjectResult) GetAwaitsService() bool {
+	if x != nil {
+		return x.AwaitsService
 	}
 	return false
 }
@@ -1999,7 +2008,7 @@ const file_internal_agentpb_agent_proto_rawDesc = "" +
 	"\x06failed\x18\x03 \x01(\rR\x06failed\x12=\n" +
 	"\bfailures\x18\x04 \x03(\v2!.meshwright.agent.v1.ObjectResultR\bfailures\x12;\n" +
 	"\arepairs\x18\x05 \x03(\v2!.meshwright.agent.v1.ObjectResultR\arepairs\x12\x14\n" +
-	"\x05error\x18\x06 \x01(\tR\x05error\"\xc5\x01\n" +
+	"\x05error\x18\x06 \x01(\tR\x05error\"\xec\x01\n" +
 	"\fObjectResult\x12\x12\n" +
 	"\x04kind\x18\x01 \x01(\tR\x04kind\x12\x1c\n" +
 	"\tnamespace\x18\x02 \x01(\tR\tnamespace\x12\x12\n" +
@@ -2007,7 +2016,8 @@ const file_internal_agentpb_agent_proto_rawDesc = "" +
 	"\amessage\x18\x04 \x01(\tR\amessage\x12;\n" +
 	"\vrepaired_at\x18\x05 \x01(\v2\x1a.google.protobuf.TimestampR\n" +
 	"repairedAt\x12\x18\n" +
-	"\apending\x18\x06 \x01(\bR\apending\"\xaa\x02\n" +
+	"\apending\x18\x06 \x01(\bR\apending\x12%\n" +
+	"\x0eawaits_service\x18\a \x01(\bR\rawaitsService\"\xaa\x02\n" +
 	"\fPausedUpdate\x12\x1a\n" +
 	"\btimeline\x18\x01 \x01(\tR\btimeline\x12\x18\n" +
 	"\acreated\x18\x02 \x01(\rR\acreated\x12\x1a\n" +
@@ -2079,35 +2089,38 @@ func file_internal_agentpb_agent_proto_rawDescGZIP() []byte {
 	return file_internal_agentpb_agent_proto_rawDescData
 }
 
-var file_internal_agentpb_agent_proto_enumTypes = make([]protoimpl.EnumInfo, 2)
-var file_internal_agentpb_agent_proto_msgTypes = make([]protoimpl.MessageInfo, 22)
-var file_internal_agentpb_agent_proto_goTypes = []any{
-	(PausedResource_Effect)(0),    // 0: meshwright.agent.v1.PausedResource.Effect
-	(UnusedResource_State)(0),     // 1: meshwright.agent.v1.UnusedResource.State
-	(*MeshCARequest)(nil),         // 2: meshwright.agent.v1.MeshCARequest
-	(*MeshCAResponse)(nil),        // 3: meshwright.agent.v1.MeshCAResponse
-	(*JoinRequest)(nil),           // 4: meshwright.agent.v1.JoinRequest
-	(*RenewRequest)(nil),          // 5: meshwright.agent.v1.RenewRequest
-	(*HubInfoRequest)(nil),        // 6: meshwright.agent.v1.HubInfoRequest
-	(*HubInfo)(nil),               // 7: meshwright.agent.v1.HubInfo
-	(*Credentials)(nil),           // 8: meshwright.agent.v1.Credentials
-	(*Checkpoint)(nil),            // 9: meshwright.agent.v1.Checkpoint
-	(*Timeline)(nil),              // 10: meshwright.agent.v1.Timeline
-	(*SignedCheckpoint)(nil),      // 11: meshwright.agent.v1.SignedCheckpoint
-	(*LastKnownGood)(nil),         // 12: meshwright.agent.v1.LastKnownGood
-	(*StoredType)(nil),            // 13: meshwright.agent.v1.StoredType
-	(*ReportRequest)(nil),         // 14: meshwright.agent.v1.ReportRequest
-	(*Installation)(nil),          // 15: meshwright.agent.v1.Installation
-	(*ObjectResult)(nil),          // 16: meshwright.agent.v1.ObjectResult
-	(*PausedUpdate)(nil),          // 17: meshwright.agent.v1.PausedUpdate
-	(*PausedResource)(nil),        // 18: meshwright.agent.v1.PausedResource
-	(*Istiod)(nil),                // 19: meshwright.agent.v1.Istiod
-	(*ExtraneousResource)(nil),    // 20: meshwright.agent.v1.ExtraneousResource
-	(*UnusedResource)(nil),        // 21: meshwright.agent.v1.UnusedResource
-	(*ReportResponse)(nil),        // 22: meshwright.agent.v1.ReportResponse
-	(*Timeline_Ancestor)(nil),     // 23: meshwright.agent.v1.Timeline.Ancestor
-	(*timestamppb.Timestamp)(nil), // 24: google.protobuf.Timestamp
-}
+var (
+	file_internal_agentpb_agent_proto_enumTypes = make([]protoimpl.EnumInfo, 2)
+	file_internal_agentpb_agent_proto_msgTypes  = make([]protoimpl.MessageInfo, 22)
+	file_internal_agentpb_agent_proto_goTypes   = []any{
+		PausedResource_Effect(0),      // 0: meshwright.agent.v1.PausedResource.Effect
+		UnusedResource_State(0),       // 1: meshwright.agent.v1.UnusedResource.State
+		(*MeshCARequest)(nil),         // 2: meshwright.agent.v1.MeshCARequest
+		(*MeshCAResponse)(nil),        // 3: meshwright.agent.v1.MeshCAResponse
+		(*JoinRequest)(nil),           // 4: meshwright.agent.v1.JoinRequest
+		(*RenewRequest)(nil),          // 5: meshwright.agent.v1.RenewRequest
+		(*HubInfoRequest)(nil),        // 6: meshwright.agent.v1.HubInfoRequest
+		(*HubInfo)(nil),               // 7: meshwright.agent.v1.HubInfo
+		(*Credentials)(nil),           // 8: meshwright.agent.v1.Credentials
+		(*Checkpoint)(nil),            // 9: meshwright.agent.v1.Checkpoint
+		(*Timeline)(nil),              // 10: meshwright.agent.v1.Timeline
+		(*SignedCheckpoint)(nil),      // 11: meshwright.agent.v1.SignedCheckpoint
+		(*LastKnownGood)(nil),         // 12: meshwright.agent.v1.LastKnownGood
+		(*StoredType)(nil),            // 13: meshwright.agent.v1.StoredType
+		(*ReportRequest)(nil),         // 14: meshwright.agent.v1.ReportRequest
+		(*Installation)(nil),          // 15: meshwright.agent.v1.Installation
+		(*ObjectResult)(nil),          // 16: meshwright.agent.v1.ObjectResult
+		(*PausedUpdate)(nil),          // 17: meshwright.agent.v1.PausedUpdate
+		(*PausedResource)(nil),        // 18: meshwright.agent.v1.PausedResource
+		(*Istiod)(nil),                // 19: meshwright.agent.v1.Istiod
+		(*ExtraneousResource)(nil),    // 20: meshwright.agent.v1.ExtraneousResource
+		(*UnusedResource)(nil),        // 21: meshwright.agent.v1.UnusedResource
+		(*ReportResponse)(nil),        // 22: meshwright.agent.v1.ReportResponse
+		(*Timeline_Ancestor)(nil),     // 23: meshwright.agent.v1.Timeline.Ancestor
+		(*timestamppb.Timestamp)(nil), // 24: google.protobuf.Timestamp
+	}
+)
+
 var file_internal_agentpb_agent_proto_depIdxs = []int32{
 	24, // 0: meshwright.agent.v1.MeshCAResponse.changed_at:type_name -> google.protobuf.Timestamp
 	24, // 1: meshwright.agent.v1.Checkpoint.issued_at:type_name -> google.protobuf.Timestamp

@@ -160,7 +160,7 @@ func (in *installation) Report(_ context.Context, b *installer.Bundle, results [
 }
 
 func newObjectResult(o intent.FailedObject) *agentpb.ObjectResult {
-	return &agentpb.ObjectResult{Kind: o.Kind, Namespace: o.Namespace, Name: o.Name, Message: o.Message, Pending: o.IsPending}
+	return &agentpb.ObjectResult{Kind: o.Kind, Namespace: o.Namespace, Name: o.Name, Message: o.Message, Pending: o.IsPending, AwaitsService: o.AwaitsService}
 }
 
 // RoundFailed implements [installer.Agent].

@@ -21,19 +21,19 @@ const (
 )
 
 // requestApproval makes an agent wait for approval, and stores a join request for it unless one exists.
-// sharedToken is the ID of the agent's shared token, or "".
-func requestApproval(st *state.State, a *applicant, reason, sharedToken string) (admission, error) {
+// It sets the request's Address and ExpiresAt.
+func requestApproval(st *state.State, a *applicant, request intent.JoinRequestSpec) (admission, error) {
 	if err := checkNotShutOut(st, a.cluster); err != nil {
 		return admission{}, err
 	}
-	request := &intent.JoinRequestSpec{Reason: reason, Address: a.address, SharedToken: sharedToken, ExpiresAt: a.now.Add(requestLifetime)}
+	request.Address, request.ExpiresAt = a.address, a.now.Add(requestLifetime)
 	switch known := st.JoinRequest(a.requestPath(), a.now); {
 	case known == nil:
-		return createRequest(st, a, request)
+		return createRequest(st, a, &request)
 	case known.Denied:
-		return admission{}, refusef(codes.PermissionDenied, "%s, and an admin has denied the agent's key %s", reason, a.fingerprint)
+		return admission{}, refusef(codes.PermissionDenied, "%s, and an admin has denied the agent's key %s", request.Reason, a.fingerprint)
 	}
-	return admission{request: request}, nil
+	return admission{request: &request}, nil
 }
 
 func createRequest(st *state.State, a *applicant, request *intent.JoinRequestSpec) (admission, error) {

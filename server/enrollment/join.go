@@ -36,9 +36,9 @@ func (s *Server) Join(ctx context.Context, r *agentpb.JoinRequest) (*agentpb.Cre
 		case i < 0:
 			return useSharedToken(st, a, hash)
 		case !tokens[i].UsedAt.IsZero() && tokens[i].UsedBy != a.fingerprint:
-			return requestApproval(st, a, "the join token was already used at "+tokens[i].UsedAt.Format(time.RFC3339)+", and is valid for only one agent", "")
+			return requestApproval(st, a, intent.JoinRequestSpec{Reason: "the join token was already used at " + tokens[i].UsedAt.Format(time.RFC3339) + ", and is valid for only one agent"})
 		case !a.now.Before(tokens[i].ExpiresAt):
-			return requestApproval(st, a, "the join token expired at "+tokens[i].ExpiresAt.Format(time.RFC3339), "")
+			return requestApproval(st, a, intent.JoinRequestSpec{Reason: "the join token expired at " + tokens[i].ExpiresAt.Format(time.RFC3339)})
 		}
 		return useToken(st, a, i), nil
 	})
@@ -76,5 +76,5 @@ func useSharedToken(st *state.State, a *applicant, hash string) (admission, erro
 	if err := token.Cluster(a.cluster.Name()).Validate(); err != nil {
 		return admission{}, refusef(codes.InvalidArgument, "choose another name for the cluster: %v", err)
 	}
-	return requestApproval(st, a, "an agent with a shared token needs approval", id)
+	return requestApproval(st, a, intent.JoinRequestSpec{Reason: "an agent with a shared token needs approval", SharedToken: id})
 }

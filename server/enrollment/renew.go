@@ -35,9 +35,9 @@ func (s *Server) Renew(ctx context.Context, r *agentpb.RenewRequest) (*agentpb.C
 		case agent.IsRevoked(st, ca) && st.IsFromStolenMachine(a.cluster, a.validSince): // an admin could mistake the stolen agent for its replacement
 			return admission{}, refusef(codes.PermissionDenied, "the cluster's trust domain has changed since this agent was quarantined: the agent needs a new join token")
 		case agent.IsRevoked(st, ca):
-			return requestApproval(st, a, intent.ReasonRevoked, "")
+			return requestApproval(st, a, intent.JoinRequestSpec{Reason: "the agent's certificate was revoked", Revoked: true})
 		case !a.now.Before(agent.ExpiresAt):
-			return requestApproval(st, a, "the agent's certificate expired at "+agent.ExpiresAt.UTC().Format(time.RFC3339), "")
+			return requestApproval(st, a, intent.JoinRequestSpec{Reason: "the agent's certificate expired at " + agent.ExpiresAt.UTC().Format(time.RFC3339)})
 		}
 		return admission{}, nil
 	})

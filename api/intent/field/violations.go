@@ -19,8 +19,9 @@ type Violation struct {
 	Message string `json:"message"`
 	Position
 
-	Mentions []Mention `json:"-"` // the objects that Message names
-	Missing  string    `json:"-"` // the path of the object that the field refers to, if that object does not exist
+	Mentions  []Mention `json:"-"` // the objects that Message names
+	Missing   string    `json:"-"` // the path of the object that the field refers to, if that object does not exist
+	IsOmitted bool      `json:"-"` // the document omits the field, which its type requires
 }
 
 // Mention is a message argument that names an object. Violations and errors record their mentions, so that a

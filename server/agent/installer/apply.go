@@ -250,7 +250,7 @@ func (a *application) resultOf(o *unstructured.Unstructured, err error) Result {
 	case r.outage != nil:
 		r.Message = r.outage.reason
 	case errors.Is(err, errWaypointNotReady), errors.Is(err, errNoService):
-		r.Message = err.Error()
+		r.Message, r.awaitsService = err.Error(), errors.Is(err, errNoService)
 	default:
 		r.Effect, r.Message = Failed, describeFailure(o, err)
 	}

@@ -39,7 +39,8 @@ type Result struct {
 	Message   string // why it failed or is pending, or why it needed a repair
 	Patch     []byte // for a dry run, the JSON merge patch against the live object
 
-	outage *UnavailableError // set if the object is pending because the API server has not decided on it
+	outage        *UnavailableError // set if the object is pending because the API server has not decided on it
+	awaitsService bool              // see [intent.FailedObject.AwaitsService]
 }
 
 // isUnapplied reports whether the cluster may still have an older version of the object, or lack it.
@@ -64,7 +65,7 @@ func (r Result) String() string {
 
 // Object converts the result to the form used in a report.
 func (r Result) Object() intent.FailedObject {
-	o := intent.FailedObject{Kind: r.Kind, Namespace: r.Namespace, Name: r.Name, Message: r.Message, IsPending: r.Effect == Pending}
+	o := intent.FailedObject{Kind: r.Kind, Namespace: r.Namespace, Name: r.Name, Message: r.Message, IsPending: r.Effect == Pending, AwaitsService: r.awaitsService}
 	o.Sanitize()
 	return o
 }

@@ -12,7 +12,6 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
-	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/backoff"
 )
@@ -31,7 +30,7 @@ var (
 	endpointSliceKind = schema.GroupVersionKind{Group: "discovery.k8s.io", Version: "v1", Kind: "EndpointSlice"}
 
 	errWaypointNotReady = errors.New("waiting for waypoint")
-	errNoService        = errors.New(intent.AwaitsServiceMessage)
+	errNoService        = errors.New("waiting for the app's Service, which will be attached to its waypoint when the app is deployed")
 )
 
 // waypointOf returns the name of the generated waypoint that an object is attached to, or "".

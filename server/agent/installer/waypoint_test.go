@@ -21,12 +21,17 @@ func (r *rig) startWaypoint() {
 // TestAppIsDeployedLater checks a Service that needs a waypoint, from before its app is deployed until after the
 // app is uninstalled.
 func TestAppIsDeployedLater(t *testing.T) {
-	const pending = "pending Service shop/web: " + intent.AwaitsServiceMessage
+	const message = "waiting for the app's Service, which will be attached to its waypoint when the app is deployed"
+	const pending = "pending Service shop/web: " + message
 	r := newRig(t, shopNamespace, service("unrelated", 80))
 	r.setBundle(shopNamespace, serviceLabels)
 	r.expect("without the app and its waypoint", pending, "deleted Service shop/unrelated")
 	r.startWaypoint()
 	r.expect("without the app", pending)
+	want := intent.FailedObject{Kind: "Service", Namespace: "shop", Name: "web", Message: message, IsPending: true, AwaitsService: true}
+	if got := r.reported[0].Object(); got != want {
+		t.Errorf("the report contains %+v, want %+v", got, want)
+	}
 	r.expectWrites("without the app", "configmaps/"+RecordName, "services/unrelated")
 
 	r.Set("services/web", r.parse(service("web", 80)))
