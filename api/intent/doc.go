@@ -1,22 +1,20 @@
-// Package intent defines the objects that the store keeps: their kinds, paths and metadata. Package internal/state
-// stores them.
+// Package intent defines the stored form: the objects that package internal/state keeps, and that the planner reads.
+// Users write the documents of package api/v1, and package api/document converts between the two forms.
 //
-// An [Object] is a document, such as a service or a cluster, an entry that is derived from a service's document, such as
-// a client, or a record that the hub writes. It has [Metadata], which is the same for all kinds, and a [Spec], which
-// depends on its [Kind]. Its [Path] identifies the object everywhere and determines its kind. Most specs that users write
-// are defined in package api/v1. Each other kind is defined in a file named after it.
+// An [Object] has a [Path], which identifies the object and determines its [Kind], [Metadata], and a [Spec]. It is one
+// of the following:
+//
+//   - The object of a document, such as a cluster or a service. Most kinds reuse the spec of package api/v1.
+//   - An entry, which each node derives from a service's [Object.Document]: a client, a route, or an access point,
+//     which is the stored form of a client's allow and deny rules.
+//   - A record that the hub writes, such as a join request.
 //
 // # Validation
 //
-// A write is validated in three layers. The first two run once, on the node that receives the request:
+// A write is validated before it enters the replicated log:
 //
-//   - Package api/document checks a document for unknown fields and wrong types, and the OpenAPI document checks
-//     the bodies on EMCO's paths. A failure returns 400.
-//   - [Object.Normalize] fills in defaults, then [Object.Validate] checks the object in isolation. A failure
-//     returns 422 with all violations.
-//   - Package internal/state checks the object against the other objects: references, unique names, roles and
-//     preconditions. A failure returns 404, 409, 412 or 403.
-//
-// Before a write is proposed, its Istio objects are also generated and checked against Istio's own validation
-// rules.
+//  1. Package api/document, or the EMCO adapter, rejects unknown fields and wrong types.
+//  2. [Object.Validate] checks each object in isolation.
+//  3. Package internal/rules checks the objects against each other, for example their references and unique names.
+//  4. Package intentapi/pipeline checks the generated Istio objects.
 package intent

@@ -1,4 +1,4 @@
-// Package v1 defines the documents that users write: their fields, defaults and validation. Start reading here.
+// Package v1 defines the documents that users write. Start reading here.
 //
 //	apiVersion: meshwright.io/v1
 //	kind: Service
@@ -14,8 +14,13 @@
 //	  - {name: patient, timeout: 30s}
 //
 // Each kind is a struct in the file with its name. A [Cluster] describes a cluster, a [Group] places apps on
-// clusters, and a [Service] says who may call an app, and how. Package api/document decodes these types, and derives
-// the objects that the planner reads.
+// clusters, and a [Service] says who may call an app, and how. Its clients, their allow and deny rules ([Rule]) and its
+// routes are entries of the Service, not documents. Each setting has one spelling. Data that only EMCO's API needs is
+// under the key emco (emco.go).
+//
+// Package api/document decodes documents, applies their defaults, and converts them to the stored form, which is
+// package api/intent. The Validate methods check one spec in isolation. Package internal/rules checks everything that
+// involves several objects.
 //
 // # Comments and tags
 //
