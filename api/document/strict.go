@@ -18,6 +18,15 @@ import (
 	v1 "github.com/meshwright/meshwright/api/v1"
 )
 
+// DecodeAsWritten reads a document into T, its type in package [v1]. Unlike [Decode], it checks only the names and
+// types of the fields, and fills in no defaults. Use it to edit a user's document.
+func DecodeAsWritten[T any](document map[string]any) (*T, []field.Violation) {
+	var d strictDecoder
+	typed := new(T)
+	d.decode("", document, reflect.ValueOf(typed).Elem())
+	return typed, d.violations
+}
+
 // strictDecoder reads JSON values into Go values. Unlike encoding/json, it reports all violations, matches names
 // case-sensitively, and rejects null: in YAML, "allow:" is null, and ignoring it would allow all calls.
 type strictDecoder struct {
@@ -25,8 +34,12 @@ type strictDecoder struct {
 }
 
 func (d *strictDecoder) add(at, message string) {
+	d.addViolation(field.Violation{Field: at, Message: message})
+}
+
+func (d *strictDecoder) addViolation(v field.Violation) {
 	if len(d.violations) < MaxViolations {
-		d.violations = append(d.violations, field.Violation{Field: at, Message: message})
+		d.violations = append(d.violations, v)
 	}
 }
 
@@ -153,14 +166,9 @@ func (d *strictDecoder) assignFields(at string, members map[string]any, out refl
 	}
 	slices.Sort(names)
 	for _, name := range names {
-		d.add(pointerTo(at, name), missing)
+		d.addViolation(field.Violation{Field: pointerTo(at, name), Message: "is missing", IsOmitted: true})
 	}
 }
-
-const missing = "is missing"
-
-// IsMissing reports whether v, a violation of a [Decoded] object, says that a required field is absent.
-func IsMissing(v field.Violation) bool { return v.Message == missing }
 
 // pointerTo returns the JSON pointer of a member of the object at the pointer at.
 func pointerTo(at, name string) string { return at + "/" + problem.EscapePointer(field.Clip(name)) }
