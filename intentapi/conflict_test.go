@@ -320,3 +320,15 @@ func TestOldestSidecarScopeStays(t *testing.T) {
 	diff(t, "the Sidecar", before, specsOf(t, objects(), "z", "Sidecar"))
 	diff(t, "the number of Sidecars", 1, s.countKinds("mall")["Sidecar"])
 }
+
+// TestNestedLabelsShareCredentials declares two credentials for one host. A pod must not match the labels of both.
+func TestNestedLabelsShareCredentials(t *testing.T) {
+	r := newRepository(t)
+	bank := func(name, labels string) string {
+		return yamlDocument("ExternalService", "name: "+name+", project: retail, group: prod",
+			"app: till, labels: {"+labels+"}, externalServiceName: bank.example, port: 80, protocol: HTTP, tls: {mode: MUTUAL, credentialName: "+name+"}")
+	}
+	r.must(200, "POST", "/v2/apply", bank("first", "app: till, tier: a"))
+	r.must(409, "POST", "/v2/apply", bank("second", "app: till"))
+	r.must(200, "POST", "/v2/apply", bank("second", "app: till, tier: b"))
+}

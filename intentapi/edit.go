@@ -35,6 +35,9 @@ func patchDocument(r *request) (*rest.Response, error) {
 		return nil, err
 	}
 	resp, err := r.editDocument(patch, func(current map[string]any) ([]document.File, error) {
+		if current["kind"] == document.FormOf(intent.KindCluster).Name {
+			clearWithEmptyValues(patch)
+		}
 		text, err := manifest.EncodeJSON(mergePatch(current, patch))
 		return []document.File{{Data: text}}, err
 	})
@@ -105,6 +108,18 @@ func (r *request) parseEdit(stored *intent.Object, edit editFunc) ([]parse.Item,
 		return nil, problem.New(http.StatusBadRequest, "the document must describe only "+document.Name(stored.Path)+", and must describe it completely")
 	}
 	return docs.Items, nil
+}
+
+// clearWithEmptyValues replaces the nulls in a patch of a cluster record for the fields that would keep their values if
+// the document only omitted them.
+func clearWithEmptyValues(patch any) {
+	members, _ := patch.(map[string]any)
+	spec, _ := members["spec"].(map[string]any)
+	for name, empty := range map[string]any{"network": "", "reportFailedCalls": false} {
+		if value, isPresent := spec[name]; isPresent && value == nil {
+			spec[name] = empty
+		}
+	}
 }
 
 // mergePatch implements RFC 7396, and may modify target. The json-patch library is not used here

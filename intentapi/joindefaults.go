@@ -3,9 +3,12 @@ package intentapi
 import (
 	"cmp"
 	"fmt"
+	"slices"
+	"strings"
 
 	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
+	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/state"
 )
@@ -16,10 +19,7 @@ import (
 // joinDefaults returns the values for the fields that a joining cluster's record omits.
 func joinDefaults(st *state.State, record *intent.Object, hasIstio bool) *v1.ClusterSpec {
 	spec := record.ClusterSpec()
-	defaults := &v1.ClusterSpec{Network: new(""), TrustDomain: intent.IstioTrustDomain, ReportFailedCalls: new(false)}
-	if !hasIstio {
-		defaults.Network = new(record.Path.Name())
-	}
+	defaults := intent.IstioDefaults()
 
 	// The pods of a deleted cluster may still be running, and turning on the reports would close their connections.
 	if previous, isReadded := rules.PreviousIdentity(st, record.Path); isReadded && st.Get(record.Path) == nil {
@@ -31,7 +31,9 @@ func joinDefaults(st *state.State, record *intent.Object, hasIstio bool) *v1.Clu
 	if !hasIstio || spec.MeshCA == v1.CAFromHub {
 		defaults.TrustDomain, defaults.MeshCA = rules.NewTrustDomain(st, record.Path), rules.DefaultMeshCA(st, spec)
 	}
-	defaults.ReportFailedCalls = new(!hasIstio && spec.CanReportFailedCalls())
+	if !hasIstio {
+		defaults.Network, defaults.ReportFailedCalls = new(record.Path.Name()), new(spec.CanReportFailedCalls())
+	}
 	return defaults
 }
 
@@ -44,6 +46,9 @@ func completeRecord(st *state.State, record *intent.Object, defaults *v1.Cluster
 	case isNew:
 	case mayBeRunning(st, record) || intent.IsSameEncoded(completed.Spec, record.Spec):
 		return record, nil, nil
+	case record.ClusterSpec().Delivery == v1.DeliverBundle && completed.ClusterSpec().TrustDomain != record.ClusterSpec().TrustDomain:
+		return nil, nil, intent.Errorf(intent.Conflict, "cluster %s may already run with a bundle, and a new trust domain would break its calls: if it runs Istio, add --existing-istio; otherwise set trustDomain: %s in its record",
+			record.Path.ShortClusterName(), completed.ClusterSpec().TrustDomain)
 	case len(st.RolloutsAt(record.Path)) > 0: // a write would deliver the rollout's version of the record to all clusters
 		return nil, nil, intent.Errorf(intent.Conflict, "a rollout is changing the record of cluster %s: try again after the rollout has ended", record.Path.ShortClusterName())
 	}
@@ -54,8 +59,7 @@ func completeRecord(st *state.State, record *intent.Object, defaults *v1.Cluster
 func mayBeRunning(st *state.State, record *intent.Object) bool {
 	tombstone, _ := st.Tombstone(record.Path)
 	isReadded := tombstone.Identity.ShutOutReason == "" && tombstone.Identity.TrustDomain == record.ClusterSpec().TrustDomain
-	isServed := st.HasAcknowledgments(record.Path) || st.HasJoinedAgent(record.Path) || st.Registration(record.Path) != nil
-	return isReadded || isServed || record.IsShutOut()
+	return isReadded || st.HasServed(record.Path) || record.IsShutOut()
 }
 
 // describeDefaults returns the fields that completed has and that written omits, as lines of YAML.
@@ -73,4 +77,18 @@ func describeDefaults(written, completed *v1.ClusterSpec) (lines []string) {
 		lines = append(lines, fmt.Sprint("reportFailedCalls: ", *completed.ReportFailedCalls))
 	}
 	return lines
+}
+
+// warnOfKeptValues names the values in the stored record of a cluster with its own Istio that are not Istio's defaults.
+// The hub may have chosen them for a new installation, before the user said otherwise.
+func warnOfKeptValues(record *intent.Object) []warning.Warning {
+	usual := describeDefaults(&v1.ClusterSpec{}, intent.IstioDefaults())
+	kept := slices.DeleteFunc(describeDefaults(&v1.ClusterSpec{MeshCA: record.ClusterSpec().MeshCA}, record.ClusterSpec()), func(line string) bool {
+		return slices.Contains(usual, line)
+	})
+	if len(kept) == 0 {
+		return nil
+	}
+	return []warning.Warning{warning.About(warning.RecordValuesKept, record.Path, "the record keeps "+strings.Join(kept, ", ")+
+		"; if the cluster's Istio is to have other values, state them in its Cluster document")}
 }

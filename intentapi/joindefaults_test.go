@@ -1,6 +1,10 @@
 package intentapi_test
 
-import "testing"
+import (
+	"testing"
+
+	"github.com/meshwright/meshwright/api/response"
+)
 
 // TestAddClusterWithUntestedIstio checks that the default for reportFailedCalls never makes a record invalid.
 func TestAddClusterWithUntestedIstio(t *testing.T) {
@@ -46,6 +50,16 @@ func TestJoinDefaults(t *testing.T) {
 			s.applyDepot(200, "", "")
 			s.reportFailedCalls("depot")
 		}, nil},
+		"a served cluster of another hub": {func(s *server) {
+			other := start(s.t)
+			other.applyDepot(200, "", "")
+			other.reportFailedCalls("depot")
+			s.must(200, "POST", "/v2/apply", other.must(200, "GET", "/v2/export", "").body)
+		}, nil},
+		"a document that EMCO has replaced": {func(s *server) {
+			s.applyDepot(200, "", "")
+			s.must(200, "PUT", depotPath, `{"spec":{"trustDomain":"cluster.local"}}`)
+		}, nil},
 		"EMCO's POST": {func(s *server) { s.must(201, "POST", clustersPath, `{"metadata":{"name":"depot"}}`) }, nil},
 		"EMCO's PUT":  {func(s *server) { s.must(201, "PUT", depotPath, `{}`) }, nil},
 		"emcoctl's file": {func(s *server) {
@@ -79,7 +93,9 @@ func TestFilledValuesAreKept(t *testing.T) {
 		s.applyDepot(422, "?set=fleet", "istio: {version: 1.29.6}").violations(t))
 
 	s.must(200, "POST", "/v2/rollback/clusters/acme/depot", `{"to":"1"}`)
-	checkSpec("after a rollback", `{"network":"","trustDomain":"cluster.local","reportFailedCalls":false}`)
+	checkSpec("after a rollback", `{"network":"depot","trustDomain":"depot.mesh.internal","reportFailedCalls":true}`)
+	s.must(200, "PATCH", depotURL, `{"spec":{"network":null,"reportFailedCalls":null,"trustDomain":"cluster.local"}}`, mergePatchHeader)
+	checkSpec("after a patch", `{"network":"","trustDomain":"cluster.local","reportFailedCalls":false}`)
 	diff(t, "the drifted documents", 1, len(s.applySet("fleet").Drifted))
 }
 
@@ -90,4 +106,26 @@ func TestSharedTokenCompletesRecord(t *testing.T) {
 	s.requestApprovals(agent)
 	s.approve("?replace=true", agent)
 	diff(t, "the record", parse(t, `{"meshCA":"cluster","network":"depot","trustDomain":"depot.mesh.internal","reportFailedCalls":true}`), s.must(200, "GET", depotURL, "").member(t, "spec"))
+}
+
+// TestAddClusterThatMayBeRunning adds clusters whose Istio the hub has never heard from.
+func TestAddClusterThatMayBeRunning(t *testing.T) {
+	const hasIstio = `{"spec":{"existingIstio":true}}`
+	istioDefaults := []any{`network: ""`, "trustDomain: cluster.local", "reportFailedCalls: false"}
+	s := start(t)
+	s.applyDepot(200, "", "")
+	s.must(200, "DELETE", depotURL, "")
+	diff(t, "after a deletion", istioDefaults, s.must(201, "POST", depotPath+"/add", "{}").member(t, "defaults"))
+
+	s = start(t)
+	s.applyDepot(200, "", "delivery: bundle")
+	diff(t, "with bundles", "cluster acme/depot may already run with a bundle, and a new trust domain would break its calls: "+
+		"if it runs Istio, add --existing-istio; otherwise set trustDomain: depot.mesh.internal in its record", s.must(409, "POST", depotPath+"/add", "{}").member(t, "detail"))
+	diff(t, "with bundles and Istio", istioDefaults, s.must(201, "POST", depotPath+"/add", hasIstio).member(t, "defaults"))
+
+	s.must(201, "POST", clustersPath+"/late/add", "{}")
+	var token response.JoinToken
+	parseInto(t, s.must(201, "POST", clustersPath+"/late/add", hasIstio).body, &token)
+	diff(t, "with the option on the second try", `cluster acme/late: the record keeps network: "late", trustDomain: late.mesh.internal, reportFailedCalls: true; `+
+		"if the cluster's Istio is to have other values, state them in its Cluster document", token.Warnings[0].String())
 }

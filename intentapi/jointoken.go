@@ -105,6 +105,8 @@ func addCluster(r *request) (*rest.Response, error) {
 		invitation := r.invitation(answer, spec.MeshCA)
 		if !hasIstio {
 			invitation.Defaults = answer.Defaults
+		} else if stored != nil {
+			answer.Warnings = append(answer.Warnings, warnOfKeptValues(stored)...)
 		}
 		answer.Script, err = charts.Script(completed, invitation)
 		if spec.MeshCA == "" && !spec.DataPlane.HasZtunnel() {

@@ -3,6 +3,7 @@ package intentapi
 import (
 	"fmt"
 	"net/http"
+	"reflect"
 	"slices"
 
 	"github.com/meshwright/meshwright/api/document"
@@ -48,7 +49,11 @@ func postBundle(r *request) (*rest.Response, error) {
 		if err != nil {
 			return nil, err
 		}
-		return emco.WithStatedValues(st, old, record), nil
+		record = emco.WithStatedValues(st, record)
+		if old != nil && reflect.DeepEqual(record.Spec, emco.WithStatedValues(st, old).Spec) {
+			record.Spec = old.Spec // stating the values that are in effect is no reason for a write
+		}
+		return record, nil
 	})
 	if err != nil || done.Preview != nil { // if the write only repeats a running rollout, the installer still needs its bundle
 		return done.PendingResponse(), err

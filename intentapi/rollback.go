@@ -74,13 +74,7 @@ func (r *request) findRollback(p intent.Path, moment string, withChildren bool) 
 			}, nil
 		}
 	}
-	return func(st *state.State) (rules.Command, error) {
-		restored := *old
-		if p.Kind() == intent.KindCluster {
-			restored.Spec = old.ClusterSpec().Replacing(st.RecordOrDefault(p).ClusterSpec())
-		}
-		return pipeline.Transaction(intent.Op{Method: intent.Put, Path: p, Object: &restored}), nil
-	}, old.Validate() // the rules may have changed since
+	return pipeline.Fixed(pipeline.Transaction(intent.Op{Method: intent.Put, Path: p, Object: old})), old.Validate() // the rules may have changed since
 }
 
 // restoreOperations returns the operations that restore the intent at top and its descendants to their versions

@@ -33,7 +33,7 @@ func TestServiceProtocols(t *testing.T) {
 		{"trafficPolicy: {loadBalancing: {consistentHash: {httpHeader: user}}}", forSettings},
 		{"trafficPolicy: {circuitBreaking: {http2MaxRequests: 5}}", forSettings},
 		{"externalSupport: true", "invalid: /spec/protocol is required with externalSupport because gateways expose each protocol differently: specify a protocol such as HTTP, TLS or TCP"},
-		{"protocol: HTTP, ports: [{port: 81}], " + paths, "invalid: /spec/ports/0/protocol is required because client c has HTTP rules" + remedy},
+		{"protocol: HTTP, ports: [{port: 81}], " + paths, `invalid: /spec/ports/0/protocol is required for each port because client c has HTTP rules: add the line "protocol: HTTP" if this port serves HTTP, and otherwise "protocol: TCP"`},
 	} {
 		var got []string
 		ops, err := parse("{apiVersion: meshwright.io/v1, kind: Service, metadata: {name: s}, spec: {port: 80, " + test.spec + "}}")

@@ -34,6 +34,8 @@ func (d *decoder) defaultProtocols(o *Decoded, service *v1.ServiceSpec) {
 	setDefault := func(at string, protocol *v1.Protocol) {
 		switch {
 		case *protocol != "":
+		case first >= 0 && len(service.Ports) > 0:
+			d.refuse(at, `is required for each port because %s: add the line "protocol: HTTP" if this port serves HTTP, and otherwise "protocol: TCP"`, describeNeedForHTTP(d.objects[first].Object.Path))
 		case first >= 0:
 			d.refuse(at, `is required because %s: add the line "protocol: HTTP", or specify another protocol such as GRPC or TCP`, describeNeedForHTTP(d.objects[first].Object.Path))
 		case service.ExternalSupport:

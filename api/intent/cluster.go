@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"github.com/meshwright/meshwright/api/intent/field"
+	v1 "github.com/meshwright/meshwright/api/v1"
 )
 
 // ClusterProvidersPath is the path below which all cluster records are stored.
@@ -55,4 +56,9 @@ func ParseClusterName(s string) Path {
 		return ""
 	}
 	return ClusterPath(provider, cluster)
+}
+
+// IstioDefaults returns the values of a cluster record that describe an Istio installation with Istio's own defaults.
+func IstioDefaults() *v1.ClusterSpec {
+	return &v1.ClusterSpec{Network: new(""), TrustDomain: IstioTrustDomain, ReportFailedCalls: new(false)}
 }

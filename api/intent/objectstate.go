@@ -17,6 +17,9 @@ func ValidateState(s *v1.ObjectState, p Path) error {
 	if !s.RetiredAt.IsZero() && p.Kind() != KindCluster {
 		v.In("retiredAt").Add("is valid only for a cluster")
 	}
+	if s.Served && p.Kind() != KindCluster {
+		v.In("served").Add("is valid only for a cluster")
+	}
 	if vip, at := s.VirtualAddresses, v.In("virtualAddresses"); vip != nil {
 		isService := p.Kind() == KindService || p.Kind() == KindExternalService
 		isValidV4 := vip.V4.Is4() && vip.V4.IsGlobalUnicast()

@@ -154,20 +154,6 @@ func (c *ClusterSpec) WithOmittedFrom(other *ClusterSpec) *ClusterSpec {
 	return &out
 }
 
-// Replacing returns a copy of c that clears the values that it omits when it is written over current, instead of
-// keeping them. An empty trust domain is still kept.
-func (c *ClusterSpec) Replacing(current *ClusterSpec) *ClusterSpec {
-	out := *c
-	if c.Network == nil && current.Network != nil {
-		out.Network = new("")
-	}
-	if c.ReportFailedCalls == nil && current.ReportFailedCalls != nil {
-		out.ReportFailedCalls = new(false)
-	}
-	out.IsTrustDomainAssumed = c.IsTrustDomainAssumed && current.IsTrustDomainAssumed
-	return &out
-}
-
 // ProbeMode specifies whether an agent sends probes.
 type ProbeMode string
 

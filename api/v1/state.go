@@ -25,6 +25,9 @@ type ObjectState struct {
 	// When the cluster was retired.
 	RetiredAt time.Time `json:"retiredAt,omitzero"`
 
+	// Whether the hub has served the cluster. A join script then fills in none of the values that the record omits.
+	Served bool `json:"served,omitempty"`
+
 	// The virtual addresses of a service's global name or of an external service's host. If they are already in use,
 	// different addresses are assigned. Addresses in 240.240.0.0/16 and 2001:2::/48 are rejected, because istiod
 	// allocates from these ranges.

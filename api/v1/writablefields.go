@@ -139,6 +139,8 @@ func (c *ClusterSpec) withOwnIstio() *ClusterSpec {
 // FieldDigest returns the hex-encoded SHA-256 hash of the named field's value. name must be one of
 // [ClusterFields].
 func (c *ClusterSpec) FieldDigest(name string) string {
-	text, _ := json.Marshal(new(ClusterSpec).WithFields(c, []string{name})) //nolint:errchkjson // A cluster record always encodes.
+	stated := *c // an omitted value equals an empty one
+	stated.Network, stated.ReportFailedCalls = new(c.NetworkName()), new(c.ReportsFailedCalls())
+	text, _ := json.Marshal(new(ClusterSpec).WithFields(&stated, []string{name})) //nolint:errchkjson // A cluster record always encodes.
 	return fmt.Sprintf("%x", sha256.Sum256(text))
 }

@@ -415,6 +415,8 @@ const (
 	MeshCANotIssued Name = "MeshCANotIssued"
 	// MeshCAUnconstrained means that a quarantined cluster's mesh CA may be able to forge other clusters' identities.
 	MeshCAUnconstrained Name = "MeshCAUnconstrained"
+	// RecordValuesKept means that a cluster already runs Istio, and its record has values other than Istio's defaults.
+	RecordValuesKept Name = "RecordValuesKept"
 	// RetirementKept means that a cluster stays retired, although its written record does not say so.
 	RetirementKept Name = "RetirementKept"
 	// RoleBindingReactivated means that a released cluster's role binding is in effect again.
@@ -510,7 +512,7 @@ var Names = []Name{
 	ClientConsentMissing, GrantExceeded, GrantsMissing, GrantsOverlap, IstioNamespaceGranted,
 
 	CredentialStillValid, DNSRecordsRemain, ExposedKeysIncomplete, InstallerChangeIgnored, IssuingCAExpiring,
-	MeshCANotIssued, MeshCAUnconstrained, RetirementKept, RoleBindingReactivated, TrustDomainChanged, TrustDomainReused,
+	MeshCANotIssued, MeshCAUnconstrained, RecordValuesKept, RetirementKept, RoleBindingReactivated, TrustDomainChanged, TrustDomainReused,
 	TrustDomainShared,
 
 	FormerTrustDomainsNotExported, HostSuffixNotExported, PrivateKeyNotExported, RestoreKeepsClusters, RestoreLosesWrites,

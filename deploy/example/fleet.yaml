@@ -57,7 +57,7 @@ spec:
   - {apps: [frontend], clusters: [shop-2]}
 ---
 # Clients call the catalog as catalog.shop.mesh.internal. The frontend may read items, and
-# all other calls are refused. Because the rules name paths, the port is treated as HTTP.
+# all other calls are refused.
 apiVersion: meshwright.io/v1
 kind: Service
 metadata: {name: catalog, project: shop, group: prod}

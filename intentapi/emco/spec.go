@@ -75,20 +75,11 @@ func storedSpec(spec intent.Spec) (_ intent.Spec, labelFault string) {
 }
 
 // WithStatedValues returns a cluster record in which the omitted fields are empty. On EMCO's paths, a write replaces the
-// whole record, and the cluster has its own Istio, so a join script must find nothing to fill in. old may be nil.
-func WithStatedValues(st *state.State, old, record *intent.Object) *intent.Object {
-	stated := *record
-	if old != nil {
-		spec := record.ClusterSpec().Replacing(old.ClusterSpec())
-		// A client may send back the assumed trust domain that it has read.
-		spec.IsTrustDomainAssumed = old.ClusterSpec().IsTrustDomainAssumed && spec.TrustDomain == intent.IstioTrustDomain
-		stated.Spec = spec
-		return &stated
-	}
-
-	empty := &v1.ClusterSpec{Network: new(""), ReportFailedCalls: new(false)}
-	if rules.WithClusterDefaults(st, record.Path, record).ClusterSpec().IsTrustDomainAssumed {
-		empty.TrustDomain = intent.IstioTrustDomain
+// whole record, and the cluster has its own Istio, so a join script must find nothing to fill in.
+func WithStatedValues(st *state.State, record *intent.Object) *intent.Object {
+	stated, empty := *record, intent.IstioDefaults()
+	if !rules.WithClusterDefaults(st, record.Path, record).ClusterSpec().IsTrustDomainAssumed {
+		empty.TrustDomain = "" // the store keeps or chooses it
 	}
 	stated.Spec = record.ClusterSpec().WithOmittedFrom(empty)
 	return &stated

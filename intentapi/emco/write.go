@@ -190,7 +190,7 @@ func Resolve(st *state.State, writes []*Write) (ops []intent.Op, warnings []warn
 			op.Object = mergeGroup(v.get(op.Path), op.Object)
 		}
 		if w.isClusterRecord {
-			op.Object = WithStatedValues(st, v.get(op.Path), op.Object)
+			op.Object = WithStatedValues(st, op.Object)
 		}
 		if w.update != nil {
 			next, more, err := w.update(v.get(op.Path), v)

@@ -1739,6 +1739,9 @@ ObjectState:
     retiredAt:
       type: string
       description: When the cluster was retired.
+    served:
+      type: boolean
+      description: Whether the hub has served the cluster. A join script then fills in none of the values that the record omits.
     virtualAddresses:
       $ref: '#/components/schemas/VIP'
       description: The virtual addresses of a service's global name or of an external service's host. If they are already in use, different addresses are assigned. Addresses in 240.240.0.0/16 and 2001:2::/48 are rejected, because istiod allocates from these ranges.

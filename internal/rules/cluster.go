@@ -24,8 +24,12 @@ func (tx *txn) putCluster(op intent.Op, old *intent.Object) (*intent.Object, err
 	spec := op.Object.ClusterSpec()
 	spec.Retired = false
 	// An export omits an assumed trust domain. The cluster must keep it, even if this hub issues CAs.
-	if isImport := old == nil && op.State != nil; isImport && written.TrustDomain == "" && written.MeshCA != v1.CAFromHub {
+	isImport := old == nil && op.State != nil
+	if isImport && written.OmitsTrustDomain() && written.MeshCA != v1.CAFromHub {
 		spec.TrustDomain, spec.IsTrustDomainAssumed, spec.MeshCA = intent.IstioTrustDomain, true, written.MeshCA
+	}
+	if isImport && op.State.Served {
+		*spec = *spec.WithOmittedFrom(intent.IstioDefaults())
 	}
 	if written.ReportFailedCalls == nil && spec.ReportsFailedCalls() { // the kept value may not suit a new Istio version
 		if err := op.Object.Validate(); err != nil {

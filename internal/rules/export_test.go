@@ -51,7 +51,18 @@ func TestObjectsWithStateInAnotherStore(t *testing.T) {
 			}
 		}
 		to = mustApply(rt, to, transaction(ops...))
-		if diff := cmp.Diff(states(from), states(to), cmpopts.EquateComparable(netip.Addr{})); diff != "" {
+		want := states(from)
+		for p, saved := range want {
+			if saved == nil || !saved.Served {
+				continue
+			}
+			// The import states the values with which the cluster runs, so the new store needs no mark.
+			saved.Served = false
+			if spec := to.Get(p).ClusterSpec(); spec.Network == nil || spec.ReportFailedCalls == nil || spec.OmitsTrustDomain() {
+				rt.Fatalf("a join script could still change the served cluster %s: %+v", p, spec)
+			}
+		}
+		if diff := cmp.Diff(want, states(to), cmpopts.EquateComparable(netip.Addr{})); diff != "" {
 			rt.Fatalf("(-from +to):\n%s", diff)
 		}
 	})

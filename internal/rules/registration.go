@@ -89,7 +89,6 @@ func splitRegistration(s *state.State, c Command) (*intent.Object, map[string]st
 	old := s.RecordOrDefault(cluster)
 	record, registration := old.ClusterSpec(), new(*claimed.ClusterSpec())
 	registration.TrustDomain, registration.MeshCA = cmp.Or(registration.TrustDomain, record.TrustDomain), cmp.Or(registration.MeshCA, record.MeshCA)
-	registration = registration.WithOmittedFrom(record)
 	isRollingOut := len(s.RolloutsAt(cluster)) > 0
 	var allowed []string
 	ignored := map[string]string{}

@@ -36,6 +36,12 @@ func (s *State) HasJoinedAgent(cluster intent.Path) bool {
 		slices.ContainsFunc(s.Agent(cluster).JoinTokens, func(t intent.JoinToken) bool { return t.UsedBy != "" })
 }
 
+// HasServed reports whether an istiod, an agent or an installer of the cluster has ever contacted the hub. The download
+// of a bundle leaves no record.
+func (s *State) HasServed(cluster intent.Path) bool {
+	return s.HasAcknowledgments(cluster) || s.HasJoinedAgent(cluster) || s.Registration(cluster) != nil
+}
+
 // AgentCertificatesValidFrom returns the earliest issue time of a valid agent certificate for the cluster. It
 // is never earlier than the cluster's creation, so that a deleted cluster's agents are not valid for a new
 // cluster with the same name.

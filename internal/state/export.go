@@ -11,6 +11,10 @@ import (
 // StateOf returns the store-assigned state of o, for an export.
 func (s *State) StateOf(o *intent.Object) *v1.ObjectState {
 	state := v1.ObjectState{CreatedAt: o.Metadata.CreatedAt, QuarantinedAt: o.Metadata.QuarantinedAt, RetiredAt: o.Metadata.RetiredAt}
+	if spec, isCluster := o.Spec.(*v1.ClusterSpec); isCluster {
+		omitsValues := spec.Network == nil || spec.ReportFailedCalls == nil || spec.OmitsTrustDomain()
+		state.Served = omitsValues && s.HasServed(o.Path)
+	}
 	if vip := s.VIP(s.HostWithVIP(o)); vip.V4.IsValid() {
 		state.VirtualAddresses = &vip
 	}

@@ -2,7 +2,6 @@ package state
 
 import (
 	"iter"
-	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -89,12 +88,14 @@ func checkSharedEntry(o *v1.ExternalServiceSpec, v *field.Violations, other *int
 // Proxies can distinguish the two apps only by their labels.
 func checkSharedPort(o *v1.ExternalServiceSpec, v *field.Violations, other *intent.Object, cluster string) {
 	theirs := other.ExternalServiceSpec()
+	// An external service without labels applies only to the pods that no other one selects.
+	selectSamePods := (o.Labels == nil) == (theirs.Labels == nil) && intent.AreNestedLabels(intent.FormatLabels(o.Labels), intent.FormatLabels(theirs.Labels))
 	switch {
 	case o.Protocol != theirs.Protocol:
 		v.In("protocol").Add("%s uses %s for port %d on cluster %s: a port can have only one protocol in a namespace", document.Mention(other.Path), theirs.Protocol, o.Port, cluster)
 	case o.ServerName() != theirs.ServerName():
 		v.In("tls").Add("%s has different TLS settings for port %d on cluster %s: external services that share a host and port in a namespace must all originate TLS with the same sni, or all not originate TLS", document.Mention(other.Path), o.Port, cluster)
-	case maps.Equal(o.Labels, theirs.Labels) && !o.HasSameCredentials(theirs):
+	case selectSamePods && !o.HasSameCredentials(theirs):
 		v.In("labels").Add("%s has different credentials for port %d on cluster %s: use different labels for each app", document.Mention(other.Path), o.Port, cluster)
 	}
 }

@@ -9,7 +9,7 @@ import (
 func (s *State) RecordOrDefault(cluster intent.Path) *intent.Object {
 	o := s.Get(cluster)
 	if o == nil {
-		o = &intent.Object{Path: cluster, Spec: &v1.ClusterSpec{Network: new(""), TrustDomain: intent.IstioTrustDomain, ReportFailedCalls: new(false)}}
+		o = &intent.Object{Path: cluster, Spec: intent.IstioDefaults()}
 		o.Normalize()
 	}
 	return o

@@ -100,7 +100,7 @@ func applyWithPrune(t *testing.T, store *fleettest.MemoryStore, documents []inte
 	ops := slices.Clone(documents)
 	for i, op := range ops { // a cluster would keep its network and trust domain, which are those of its Istio
 		if op.Path.Kind() == intent.KindCluster {
-			stated := op.Object.ClusterSpec().WithOmittedFrom(state.New().RecordOrDefault(op.Path).ClusterSpec())
+			stated := op.Object.ClusterSpec().WithOmittedFrom(intent.IstioDefaults())
 			ops[i].Object = &intent.Object{Path: op.Path, Metadata: op.Object.Metadata, Spec: stated}
 		}
 	}

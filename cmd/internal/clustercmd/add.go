@@ -23,7 +23,7 @@ script is written to standard output, and all other messages to standard error.
 
 The flags set the labels and the main fields of the cluster record. To set other fields, apply the cluster record
 first and then run this command without those flags. In both cases, the command fills in and prints the network, the
-trust domain and reportFailedCalls if the record omits them. It never changes a cluster that the hub has served.
+trust domain and reportFailedCalls if the record omits them. It never changes a cluster that has connected.
 
 A name such as shop-3 uses the default provider, edge. To use another provider, write the name as acme/shop-3.`
 

@@ -35,7 +35,7 @@ Select the condition with --for:
   deleted   The intent is deleted, and the clusters have acknowledged the deletion. The command fails if the object
             does not exist and the history has no record of its deletion.
 
-The condition applies to everything that the object contains: a service's clients, access points and routes, or the
+The condition applies to everything that the object contains: a service's clients, rules and routes, or the
 intents in a group or project.
 
 The command fails as soon as a cluster rejects an object. It keeps waiting while a cluster is Degraded, because pods

@@ -28,7 +28,7 @@ func accessPointWarnings(st *state.State, service *intent.Object) []plan.Problem
 				continue
 			}
 			if c.Spec.Access == v1.AccessAll && ap.Spec.Action == v1.Allow {
-				w.warn(warning.RuleIgnored, ap.Path, "this rule has no effect, because the client has access: all; set access: listed")
+				w.warn(warning.RuleIgnored, ap.Path, "this rule has no effect, because the client has access: all; set access: listed on EMCO's paths, or move the rule to allow in the document")
 				continue
 			}
 			w.warnings = append(w.warnings, plan.AccessPointProblems(w.spec, ap)...)
