@@ -129,3 +129,13 @@ func TestAddClusterThatMayBeRunning(t *testing.T) {
 	diff(t, "with the option on the second try", `cluster acme/late: the record keeps network: "late", trustDomain: late.mesh.internal, reportFailedCalls: true; `+
 		"if the cluster's Istio is to have other values, state them in its Cluster document", token.Warnings[0].String())
 }
+
+// TestNewTrustDomainIsStated checks that an export keeps the trust domain that has replaced an assumed one.
+func TestNewTrustDomainIsStated(t *testing.T) {
+	s, other := start(t), start(t)
+	s.applyDepot(200, "", "")
+	s.must(200, "PUT", depotPath+"/quarantine", "")
+	s.must(200, "DELETE", depotPath+"/quarantine?newTrustDomain=true", "")
+	other.must(200, "POST", "/v2/apply", s.must(200, "GET", "/v2/export", "").body)
+	diff(t, "the trust domain", any("depot.mesh.internal"), other.must(200, "GET", depotPath, "").member(t, "spec").(map[string]any)["trustDomain"])
+}

@@ -47,7 +47,7 @@ func (tx *txn) changeQuarantine(q *QuarantineChange) error {
 	m.ResourceVersion, m.UpdatedAt = tx.revision.String(), tx.at
 	if q.NeedsNewTrustDomain {
 		spec := *old.ClusterSpec()
-		spec.TrustDomain = NewTrustDomain(tx.base, q.Cluster)
+		spec.TrustDomain, spec.IsTrustDomainAssumed = NewTrustDomain(tx.base, q.Cluster), false
 		record.Spec = &spec
 		m.Generation++
 	}

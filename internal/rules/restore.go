@@ -167,6 +167,7 @@ func (r restorer) keepExclusions(restored, own *intent.Object) {
 	switch former := r.base.FormerDomain(spec.TrustDomain); {
 	case own != nil && (isStolen || own.IsQuarantined()):
 		spec.TrustDomain, spec.MeshCA = own.ClusterSpec().TrustDomain, own.ClusterSpec().MeshCA
+		spec.IsTrustDomainAssumed = own.ClusterSpec().IsTrustDomainAssumed
 		restored.Spec = &spec
 	case isStolen:
 		restored.Metadata.QuarantinedAt = r.at

@@ -23,9 +23,10 @@ import (
 // trust domain. Otherwise Istio is set up by someone else, so the record assumes Istio's default trust domain.
 func WithClusterDefaults(st *state.State, cluster intent.Path, record *intent.Object) *intent.Object {
 	spec := *record.ClusterSpec()
-	if spec.IsTrustDomainAssumed { // record is a stored version, whose document omits the field
-		spec.TrustDomain, spec.IsTrustDomainAssumed = "", false
+	if spec.IsTrustDomainAssumed && spec.TrustDomain == intent.IstioTrustDomain { // a stored version, whose document omits the field
+		spec.TrustDomain = ""
 	}
+	spec.IsTrustDomainAssumed = false
 	var defaults v1.ClusterSpec
 	isRunning := false
 	if old := st.Get(cluster); old != nil {

@@ -30,7 +30,7 @@ spec:
   - name: till
     allow: [GET /*]
 --- # HTTP rules, and a new port without a protocol
-# warning: Service web: Port 81 is new. The service's clients may call it. Edit the ports yourself, because the document would become invalid: spec.ports[0].protocol: is required because client till has HTTP rules: add the line "protocol: HTTP", or specify another protocol such as GRPC or TCP
+# warning: Service web: Port 81 is new. The service's clients may call it. Edit the ports yourself, because the document would become invalid: spec.ports[0].protocol: is required for each port because client till has HTTP rules: add the line "protocol: HTTP" if this port serves HTTP, and otherwise "protocol: TCP"
 --- # HTTP rules, and a promoted port with a protocol
 # Port 80 was removed.
 apiVersion: meshwright.io/v1
@@ -61,4 +61,4 @@ spec:
   clients:
   - name: till
     allow: [GET /*]
-# warning: Service web: Port 81 is new. The service's clients may call it. Edit the ports yourself, because the document would become invalid: spec.ports[0].protocol: is required because client till has HTTP rules: add the line "protocol: HTTP", or specify another protocol such as GRPC or TCP
+# warning: Service web: Port 81 is new. The service's clients may call it. Edit the ports yourself, because the document would become invalid: spec.ports[0].protocol: is required for each port because client till has HTTP rules: add the line "protocol: HTTP" if this port serves HTTP, and otherwise "protocol: TCP"
