@@ -163,6 +163,14 @@ func newObjectResult(o intent.FailedObject) *agentpb.ObjectResult {
 	return &agentpb.ObjectResult{Kind: o.Kind, Namespace: o.Namespace, Name: o.Name, Message: o.Message, Pending: o.IsPending, AwaitsService: o.AwaitsService}
 }
 
+// IsInFullBundle implements [installer.Agent].
+func (in *installation) IsInFullBundle(t *resource.Type, namespace, name string) bool {
+	in.mu.Lock()
+	defer in.mu.Unlock()
+	snap := in.desired.snap
+	return snap.Summary().IsInBundle(t) && snap.Resources(t.ID).Get(namespace+"/"+name) != nil
+}
+
 // RoundFailed implements [installer.Agent].
 func (in *installation) RoundFailed(err error) {
 	in.mu.Lock()

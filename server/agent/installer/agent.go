@@ -8,6 +8,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
 // Agent is the agent that an installer runs in. The agent has already decided to accept each bundle, so the
@@ -18,6 +19,9 @@ type Agent interface {
 	SecretsApplied(*Bundle)
 	// AwaitIstiods is called before a round deletes Secrets, and returns when istiod no longer needs them.
 	AwaitIstiods(context.Context)
+	// IsInFullBundle reports whether the bundle that the hub offers to other tools contains an object. The agent applies
+	// only a part of that bundle, and an istiod that is not connected to the agent yet depends on the rest.
+	IsInFullBundle(t *resource.Type, namespace, name string) bool
 	// RoundFailed is called when a round is aborted by an error.
 	RoundFailed(error)
 }
@@ -43,9 +47,9 @@ func (i *Installer) checkAgent(o metav1.Object) error {
 		"if the agent was removed or only relays xDS, run the installer with --once --take-over", intent.FormatClusters(i.Cluster))
 }
 
-// checkOwner returns an error if the live object belongs to another tool. isOurs reports whether the object was
-// created by this installer or by an installer that it takes over from.
-func (a *application) checkOwner(live metav1.Object) (isOurs bool, err error) {
+// checkOwner returns an error if the live object belongs to another tool. isOurs reports whether the object is
+// owned by this installer or by an installer that it takes over from, or is a generated object without an owner.
+func (a *application) checkOwner(kind string, live metav1.Object) (isOurs bool, err error) {
 	appliedBy, partOf := live.GetLabels()[appliedByLabel], live.GetLabels()[partOfLabel]
 	if appliedBy != "" && appliedBy != a.record.id() {
 		if !a.canTakeOver() || live.GetAnnotations()[agentAnnotation] != "" && !a.isOfAgent(live) {
@@ -58,5 +62,5 @@ func (a *application) checkOwner(live metav1.Object) (isOurs bool, err error) {
 	if partOf != "" && partOf != a.record.id() {
 		return false, errors.New("the object belongs to another ApplySet: remove it from that ApplySet first")
 	}
-	return partOf != "", nil
+	return partOf != "" || appliedBy == "" && isGenerated(kind, live), nil
 }

@@ -58,8 +58,9 @@ type application struct {
 
 	isStarting bool // the API server was not ready when the round began
 
-	listed     map[objectKey]fingerprint // the live objects from earlier rounds that are still in the bundle
-	unreadable map[scope]error           // why the objects of a kind can't be listed
+	wanted     map[objectKey]*unstructured.Unstructured // the bundle's objects
+	listed     map[objectKey]fingerprint                // the live objects from earlier rounds that are still in the bundle
+	unreadable map[scope]error                          // why the objects of a kind can't be listed
 
 	waypointLabels map[objectKey]string         // the values of useWaypointLabel in the listed objects
 	detaching      []*unstructured.Unstructured // the live objects to detach from their waypoint
@@ -107,6 +108,11 @@ func (i *Installer) apply(ctx context.Context, b *Bundle, dryRun bool) ([]Result
 			return nil, err
 		}
 	}
+	leftovers, err := a.listLeftovers(ctx)
+	if err != nil {
+		return nil, err
+	}
+	extraneous = append(extraneous, leftovers...)
 	i.forgetObjects(b)
 	a.total = len(b.Objects) + len(extraneous)
 	defer func() { i.recordRepairs(a.results) }()
@@ -118,6 +124,9 @@ func (i *Installer) apply(ctx context.Context, b *Bundle, dryRun bool) ([]Result
 		return nil, err
 	}
 	if err := a.deleteObjects(ctx, extraneous); err != nil {
+		return nil, err
+	}
+	if err := a.reportStalePolicies(ctx); err != nil {
 		return nil, err
 	}
 	if dryRun {
@@ -173,6 +182,7 @@ func (a *application) listApplied(ctx context.Context) (extraneous []*unstructur
 		kind := o.GroupVersionKind()
 		versions[kind.GroupKind()], wanted[keyOf(o)] = kind.Version, o
 	}
+	a.wanted = wanted
 	var rejection error
 	visit := func(kind schema.GroupVersionKind, live metav1.Object) {
 		key := objectKey{kind.GroupKind(), live.GetNamespace(), live.GetName()}
@@ -383,7 +393,7 @@ func (a *application) reconcileObject(ctx context.Context, o *unstructured.Unstr
 	}
 	isOurs, isEqual := live == nil, false
 	if live != nil {
-		if isOurs, err = a.checkOwner(live); err != nil {
+		if isOurs, err = a.checkOwner(key.Kind, live); err != nil {
 			return Result{}, err
 		}
 		isEqual = a.stateOf(o, live, isOurs) == cmp.Or(last.state, a.record.stateOf(key))
@@ -397,6 +407,12 @@ func (a *application) reconcileObject(ctx context.Context, o *unstructured.Unstr
 	if a.dryRun {
 		return previewResult(live, after, effect)
 	}
+	isAdopted := isOurs && live != nil && live.GetLabels()[appliedByLabel] == ""
+	if isAdopted {
+		if after, err = a.dropOtherManagers(ctx, after); err != nil {
+			return Result{}, err
+		}
+	}
 	a.mu.Lock()
 	a.applied[key] = appliedObject{manifest, fingerprintOf(after), a.stateOf(o, after, isOurs)}
 	a.mu.Unlock()
@@ -404,7 +420,7 @@ func (a *application) reconcileObject(ctx context.Context, o *unstructured.Unstr
 	switch {
 	case live == nil && wasApplied:
 		return Result{Effect: Repaired, Message: "the object was deleted"}, nil
-	case live == nil:
+	case live == nil, isAdopted && !wasApplied:
 		return Result{Effect: effect}, nil
 	case isUnchanged(live, after):
 		return Result{Effect: Unchanged}, nil
@@ -453,7 +469,7 @@ func previewResult(live, after *unstructured.Unstructured, effect Effect) (Resul
 }
 
 // applyObject applies the manifest o over the live object, which may be nil. It returns the resulting object,
-// and Created, Updated or Replaced. If the installer created the object, it overrides all other field managers.
+// and Created, Updated or Replaced. If the installer owns the object, it overrides all other field managers.
 func (a *application) applyObject(ctx context.Context, o, live *unstructured.Unstructured, isOurs bool) (*unstructured.Unstructured, Effect, error) {
 	options := applyOptions{force: a.ForceConflicts || isOurs && live != nil, dryRun: a.dryRun}
 	after, isNew, err := a.api.apply(ctx, a.withLabels(o, live, isOurs), options)
@@ -504,7 +520,7 @@ func (a *application) replaceObject(ctx context.Context, o, live *unstructured.U
 const sampleName = "meshwright-installer-check"
 
 // withLabels returns a copy of the bundle object o with the installer's ownership labels. Only objects that the
-// installer created are labeled for later deletion. A Namespace never is, because it contains other owners'
+// installer owns are labeled for later deletion. A Namespace never is, because it contains other owners'
 // apps.
 func (a *application) withLabels(o, live *unstructured.Unstructured, isOurs bool) *unstructured.Unstructured {
 	o = o.DeepCopy()

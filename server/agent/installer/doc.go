@@ -9,8 +9,9 @@
 // # Ownership
 //
 // The installer labels its objects according to the ApplySet specification (KEP-3659): a ConfigMap is the
-// parent, and the objects that the installer created have the label applyset.kubernetes.io/part-of. Only these
-// objects are ever deleted. Preexisting objects and all Namespaces have only the label
+// parent, and the objects that the installer owns have the label applyset.kubernetes.io/part-of. It owns the objects
+// that it created, and the generated objects that another tool has applied from a bundle (adoption.go). Only these
+// objects are ever deleted. Other preexisting objects and all Namespaces have only the label
 // meshwright.io/applied-by. When such an object leaves the bundle, the installer releases its own fields and
 // keeps the object. Because controllers copy labels to other objects, the labels are trusted only if the
 // annotation meshwright.io/applied-to names the object itself.
@@ -31,7 +32,7 @@
 // # Repairs
 //
 // Between rounds, the installer watches the metadata of its objects (watch.go), and any change starts the next
-// round. In an object that it created, the installer restores its own fields and removes content fields that
+// round. In an object that it owns, the installer restores its own fields and removes content fields that
 // others have added (repair.go). In any other object, it does not override other field managers, and reports
 // the conflict instead. An annotation pauses repairs until the bundle changes (pause.go).
 //

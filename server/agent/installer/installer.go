@@ -74,10 +74,11 @@ type Installer struct {
 	isHolding  atomic.Bool // Run has refused the last bundle
 
 	// Each round updates these.
-	applied  map[objectKey]appliedObject
-	listings []listing
-	isPaused bool
-	repairs  []intent.Repair // the newest first
+	applied        map[objectKey]appliedObject
+	listings       []listing
+	isPaused       bool
+	hasNoLeftovers bool            // see [application.listLeftovers]
+	repairs        []intent.Repair // the newest first
 }
 
 // New returns an Installer. It makes no requests.

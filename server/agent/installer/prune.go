@@ -44,7 +44,7 @@ func (a *application) deleteObjects(ctx context.Context, extraneous []*unstructu
 	return nil
 }
 
-// deleteObject deletes o if the installer created it. Otherwise it only removes the installer's fields from o.
+// deleteObject deletes o if the installer owns it. Otherwise it only removes the installer's fields from o.
 func (a *application) deleteObject(ctx context.Context, o *unstructured.Unstructured) (Effect, error) {
 	isOurs := o.GetLabels()[partOfLabel] == o.GetLabels()[appliedByLabel]
 	switch {
