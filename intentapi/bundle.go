@@ -111,7 +111,7 @@ func (r *request) waitForNewBundle(p intent.Path, q bundle.Query, known []string
 		case <-advanced:
 		case <-limit.C:
 			unchanged.Revision = r.Snapshots.Revision()
-			return unchanged, nil
+			return unchanged, r.checkNotCutOff()
 		case <-r.Context.Done():
 			return nil, r.Context.Err()
 		}
@@ -124,10 +124,9 @@ func (r *request) waitForNewBundle(p intent.Path, q bundle.Query, known []string
 func (r *request) buildBundle(p intent.Path, q bundle.Query, known []string) (*rest.Response, error) {
 	revision := r.Snapshots.Revision()
 	snap, err := r.deliverableSnapshot(p)
-	if err != nil {
+	if err := cmp.Or(r.checkNotCutOff(), err); err != nil {
 		return nil, err
 	}
-	q.WarnOfDuplicates(snap, snap.Delivery)
 	return r.bundleResponse(snap, q, known, revision)
 }
 
@@ -147,6 +146,15 @@ func (r *request) deliverableSnapshot(p intent.Path) (*snapshot.Snapshot, error)
 		return nil, rest.NotFound(p)
 	}
 	return snap, cmp.Or(st.CheckNotShutOut(p), r.Store.State().CheckNotShutOut(p)) // the snapshot may be newer than st
+}
+
+// checkNotCutOff returns a problem if this node may have missed writes. Its bundles could then undo a revocation, because
+// tools such as kubectl and Helm don't compare revisions.
+func (r *request) checkNotCutOff() error {
+	if err := r.Store.CutOff(); err != nil {
+		return problem.Unavailable(1, "this node's bundles may be outdated: "+err.Error()+"; use another node")
+	}
+	return nil
 }
 
 // bundleResponse returns the requested objects of a snapshot, or a 304.
@@ -177,7 +185,7 @@ func (r *request) bundleResponse(snap *snapshot.Snapshot, q bundle.Query, known 
 	if err != nil {
 		return nil, err
 	}
-	raw, err := bundle.Encode(q.Format, snap.Cluster, objects, q.Warnings...)
+	raw, err := bundle.Encode(q.Format, snap.Cluster, objects)
 	if err != nil {
 		return nil, fmt.Errorf("write the bundle of cluster %s: %w", snap.Cluster.ShortClusterName(), err)
 	}
@@ -188,5 +196,5 @@ func (r *request) bundleResponse(snap *snapshot.Snapshot, q bundle.Query, known 
 		r.Gin.Header("Meshwright-Signature", signature)
 		r.Gin.Header("Meshwright-Delivery-Signature", sign(access.DeliveryText(snap.Cluster.ClusterName(), position.String(), shown.String(), signature)))
 	}
-	return &rest.Response{Status: http.StatusOK, Raw: raw, ContentType: q.Format, ETag: etag, Revision: revision, Warnings: q.Warnings}, nil
+	return &rest.Response{Status: http.StatusOK, Raw: raw, ContentType: q.Format, ETag: etag, Revision: revision}, nil
 }

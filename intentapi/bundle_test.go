@@ -142,10 +142,6 @@ func TestBundleKinds(t *testing.T) {
 	diff(t, "no objects", "# no objects\n", s.must(200, "GET", edge1+"/bundle?kinds=Sidecar", "", "Accept: application/yaml").body)
 }
 
-const duplicateWarning = "this bundle contains Istio objects that the cluster also receives over xDS. If you apply it, istiod keeps using " +
-	"those copies after the hub deletes the objects, so a revoked client can keep its access: set delivery in the cluster record to xds, " +
-	"or to bundle if istiod does not connect to Meshwright; see docs/integrations/gitops.md#choose-what-the-bundle-contains"
-
 // headerWarnings returns the texts of a response's Warning headers.
 func headerWarnings(t testing.TB, r reply) (texts []string) {
 	t.Helper()
@@ -173,12 +169,12 @@ func TestRecordDecidesBundle(t *testing.T) {
 	repo := s.repository("acme/edge-1", auth.EmptyCredential)
 	chartTags := map[string]bool{}
 	for _, test := range []struct {
-		delivery        string
-		kinds, warnings []string
+		delivery string
+		kinds    []string
 	}{
-		{"both", all, []string{duplicateWarning}},
-		{"bundle", all, nil},
-		{"xds", []string{"Namespace"}, nil},
+		{"both", all},
+		{"bundle", all},
+		{"xds", []string{"Namespace"}},
 	} {
 		s.patchSpec(edge1, `"delivery":"`+test.delivery+`"`)
 		list := s.must(200, "GET", edge1+"/bundle", "")
@@ -194,34 +190,38 @@ func TestRecordDecidesBundle(t *testing.T) {
 		_, _, layer = pull(t, repo, "latest")
 		files := unpack(t, chart.body)
 		diff(t, test.delivery+": the registry's chart", files, unpack(t, layer))
-		diff(t, test.delivery+": the chart's files", 1+len(test.kinds)+len(test.warnings), len(files))
-		diff(t, test.delivery+": the chart's notes", strings.Join(test.warnings, ""), strings.TrimSpace(strings.TrimPrefix(files["edge-1/templates/NOTES.txt"], "WARNING: ")))
+		diff(t, test.delivery+": the chart's files", 1+len(test.kinds), len(files))
 		chartTags[chart.header.Get("ETag")] = true
 
 		manifest := s.must(200, "GET", "/v2/bundles/acme/edge-1/manifests/manifests", "")
 		for name, r := range map[string]reply{"JSON": list, "POST": posted, "YAML": documents, "chart": chart, "registry": manifest} {
-			diff(t, test.delivery+": the warnings for "+name, test.warnings, headerWarnings(t, r))
+			diff(t, test.delivery+": the warnings for "+name, []string(nil), headerWarnings(t, r))
 		}
 	}
-	diff(t, "the charts' different ETags", 3, len(chartTags))
+	diff(t, "the charts' different ETags", 2, len(chartTags))
 	s.must(400, "GET", edge1+"/bundle?channel=xds", "")
 }
 
-// TestPartialBundleWarnings checks that the warning depends on the objects in the response, and on the channels
-// that the cluster uses now.
-func TestPartialBundleWarnings(t *testing.T) {
-	s := start(t)
+// TestCutOffNodeRefusesBundles checks that a node that may have missed a revocation serves no installable bundle.
+func TestCutOffNodeRefusesBundles(t *testing.T) {
+	store := &faultyStore{}
+	s := start(t, func(c *intentapi.Config, _ *raftstore.Config) {
+		c.Store = store
+	})
 	s.fleet()
-	warnings := func(query string) []string { return headerWarnings(t, s.must(200, "GET", edge1+"/bundle?"+query, "")) }
-	diff(t, "only Namespaces", []string(nil), warnings("kinds=Namespace"))
-	diff(t, "only policies", []string{duplicateWarning}, warnings("kinds=AuthorizationPolicy"))
-	diff(t, "a project's objects", []string(nil), warnings("project=shop"))
+	paths := []string{edge1 + "/bundle", edge1 + "/bundle?watch=true&etag=old", "/v2/bundles/acme/edge-1/manifests/latest"}
 
-	s.patchSpec(edge1, `"delivery":"bundle"`)
-	earlier := "revision=" + s.store.State().Revision().String()
-	diff(t, "an earlier bundle", []string(nil), warnings(earlier))
-	s.patchSpec(edge1, `"delivery":"xds"`)
-	diff(t, "an earlier bundle after the move to xDS", []string{duplicateWarning}, warnings(earlier))
+	store.cutOff.Store(true)
+	for _, path := range paths {
+		s.must(503, "GET", path, "")
+	}
+	diff(t, "the problem", "503 this node's bundles may be outdated: no contact with a leader; use another node", s.do("GET", paths[0], "").report(t))
+	s.must(200, "GET", edge1+"/bundle?project=*", "")
+
+	store.cutOff.Store(false)
+	for _, path := range paths {
+		s.must(200, "GET", path, "")
+	}
 }
 
 func TestPostBundle(t *testing.T) {
@@ -459,8 +459,8 @@ func TestBundleWithoutMesh(t *testing.T) {
 func TestTenantRevokesBesideBundle(t *testing.T) {
 	s, issuer := startWithAccess(t)
 	s.withToken(issuer.Token("root")).patchSpec(edge1, `"authorities":["edge-1.example"],"allowUnauthenticated":true`)
-	warnings := headerWarnings(t, s.withToken(issuer.Token("editor")).must(204, "DELETE", clientPath+"?cascade=true", ""))
-	diff(t, "warnings", []string{"on some clusters: if a bundle was applied, its copies keep allowing the access that this change revokes, and the status may not show that: " +
-		"set delivery: xds in the cluster record, and delete the copies; see docs/integrations/istiod.md#remove-copies-from-the-api-server"},
+	warnings := headerWarnings(t, s.withToken(issuer.Token("editor")).must(204, "DELETE", servicePath+"?cascade=true", ""))
+	diff(t, "warnings", []string{"on some clusters: this change deletes objects that control access, and they stay in effect wherever a bundle was applied: " +
+		"apply the new bundle with pruning; see docs/integrations/gitops.md#changes-that-need-pruning"},
 		slices.DeleteFunc(warnings, func(w string) bool { return !strings.Contains(w, "bundle") }))
 }

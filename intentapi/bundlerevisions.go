@@ -1,7 +1,6 @@
 package intentapi
 
 import (
-	"cmp"
 	"net/http"
 	"strconv"
 
@@ -102,7 +101,6 @@ func (r *request) buildEarlierBundle(p intent.Path, q bundle.Query, known []stri
 	}
 	current := r.Snapshots.Build(r.Store.State(), p)
 	q.WithholdOldSecrets(snap, current)
-	q.WarnOfDuplicates(snap, cmp.Or(current, snap).Delivery)
 	r.State = st
 	resp, err := r.bundleResponse(snap, q, known, revision)
 	if err == nil && len(q.Withheld) > 0 {

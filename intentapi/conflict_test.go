@@ -54,11 +54,14 @@ func labelCluster(cluster string, labels ...string) string {
 	return op("PUT", cluster, `,"body":{"metadata":{"name":"`+path.Base(cluster)+`","labels":{`+members+`}},"spec":{`+mallGateway+`}}`)
 }
 
-// lostKinds lists the kinds of the project's objects that are in before but not in after.
+// lostKinds lists the kinds of the project's objects that are in before but not in after. A policy also counts if it no
+// longer admits the ingress gateway.
 func lostKinds(project string, before, after fleetObjects) string {
+	admitsGateway := func(o *fleetObject) bool { return strings.Contains(fmt.Sprint(o.Spec), "/ns/istio-") }
 	var kinds []string
 	for key, o := range before {
-		if o.Kind != "Namespace" && o.isOf(project) && (after[key] == nil || !after[key].isOf(project)) {
+		isLost := after[key] == nil || !after[key].isOf(project) || admitsGateway(o) && !admitsGateway(after[key])
+		if o.Kind != "Namespace" && o.isOf(project) && isLost {
 			kinds = append(kinds, o.Kind)
 		}
 	}
@@ -285,7 +288,7 @@ func TestLoserTrustsNoForeignKeys(t *testing.T) {
 	s := startWithRivals(t, side, side)
 	s.transact(200, "", labelCluster(mall, "a", "b"))
 	objects := s.watchObjects(mall)()
-	diff(t, "the loser's policies", []string{`{"selector":{"matchLabels":{"app":"web"}}}`}, specsOf(t, objects, "b", "AuthorizationPolicy"))
+	diff(t, "the loser's policies", []string{`{"rules":[{"from":[{"source":{"principals":["nobody.invalid/ns/none/sa/none"]}}]}],"selector":{"matchLabels":{"app":"web"}}}`}, specsOf(t, objects, "b", "AuthorizationPolicy"))
 	diff(t, "the winner admits its user", true, strings.Contains(fmt.Sprint(specsOf(t, objects, "a", "AuthorizationPolicy")), "i/admin"))
 }
 

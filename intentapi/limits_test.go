@@ -154,9 +154,61 @@ func TestRevocationInLargeRegions(t *testing.T) {
 	service := putChainService(chainService, `,"scope":"region"`)
 	s.transact(200, "", chainClusters("shop", 0, 340), placeChainApps("shop", "shop"), service, chainClients(chainService, 3, 0))
 	want := s.countKinds("shop-7")
-	want["AuthorizationPolicy"]--
+	policy := func() string {
+		return s.must(200, "GET", clustersPath+"/shop-7/bundle?kinds=AuthorizationPolicy", "").body
+	}
+	rules := strings.Count(policy(), `"from"`)
 	s.transact(200, "", service, op("DELETE", chainService+"/clients/c2"))
 	diff(t, "the objects of a shop", want, s.countKinds("shop-7"))
+	diff(t, "the rules of two clients", rules/3*2, strings.Count(policy(), `"from"`))
+}
+
+// TestPolicyLimit grows a service's policy to the number of rules that the API server accepts, and beyond.
+func TestPolicyLimit(t *testing.T) {
+	const advice = " rules, and the limit is 512; give clients the same allow list, so that they share a rule, or split the service"
+	s := start(t)
+	s.fleet()
+	apply := func(distinct int) reply { // the other clients share a rule, and the service's own pods have one
+		return s.do("POST", "/v2/apply", setDocuments(repeat(600, func(i int) string {
+			allow := "GET /*"
+			if i < distinct {
+				allow = fmt.Sprint("GET /", i)
+			}
+			return fmt.Sprintf("{name: c%d, app: till, serviceAccount: c%[1]d, allow: [%s]}", i, allow)
+		}), "stock"), yamlHeader)
+	}
+	expect := func(r reply, status int, text string) {
+		t.Helper()
+		if r.status != status || !strings.Contains(r.body, text) {
+			t.Errorf("got %d %.2000s, want %d and %q", r.status, r.body, status, text)
+		}
+	}
+
+	expect(apply(511), 422, "would generate a policy with 513"+advice)
+	expect(apply(510), 200, "the generated AuthorizationPolicy has 512"+advice)
+	diff(t, "the admitted clients", 600, strings.Count(s.must(200, "GET", edge1+"/bundle?kinds=AuthorizationPolicy", "").body, "/ns/store/sa/c"))
+	expect(apply(511), 200, "this cluster may reject the generated AuthorizationPolicy") // it narrows a client
+	s.connectAndConfirm("edge-1", "edge-2")
+	expect(s.do("GET", "/v2/status/service/shop/store/stock", ""), 200, `"state":"Incomplete"`)
+	expect(s.do("GET", "/v2/status/clusters/acme/edge-1", ""), 200, `"state":"Incomplete"`)
+	s.must(200, "DELETE", "/v2/documents/client/shop/store/stock/c599", "")
+}
+
+// TestNewShopsExceedPolicyLimit opens shops in a group's document, which makes each client's list of principals longer.
+func TestNewShopsExceedPolicyLimit(t *testing.T) {
+	s := start(t)
+	s.fleet()
+	s.transact(200, "", chainClusters("shop", 0, 30))
+	clients := repeat(20, func(i int) string {
+		return fmt.Sprintf("{name: c%d, app: till, namespaces: [%s]}", i, repeat(25, func(n int) string { return fmt.Sprintf("n%060d", n) }))
+	})
+	documents := strings.Replace(setDocuments(clients, "stock"), "protocol:", "exactPrincipals: true, protocol:", 1)
+	s.must(200, "POST", "/v2/apply", documents, yamlHeader)
+	s.must(200, "POST", "/v2/apply?confirm=true", strings.Replace(documents, "clusters: [acme/edge-2]", "selector: {tier: shop}", 1), yamlHeader)
+	if status := s.must(200, "GET", "/v2/status/clusters/acme/edge-1", "").body; !strings.Contains(status, "bytes, and the limit is 1048576") {
+		t.Errorf("the status does not show the oversized policy: %s", status)
+	}
+	s.must(200, "PUT", clustersPath+"/shop-7/quarantine", "")
 }
 
 // TestFolderOfRegionalServices applies twenty regional services and their 50 clusters in one transaction.

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"net/http"
 	"reflect"
-	"slices"
 
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
@@ -66,7 +65,7 @@ func postBundle(r *request) (*rest.Response, error) {
 	if err != nil {
 		return nil, err
 	}
-	resp.Warnings = slices.Concat(resp.Warnings, warning.Strings(done.Warnings)) // the bundle's warning comes first, because the number of headers is limited
+	resp.Warnings = warning.Strings(done.Warnings)
 	if done.IsComplete() && done.Effects[0] == intent.Created {
 		resp.Status, resp.Location = http.StatusCreated, string(p)
 	}

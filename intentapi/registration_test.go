@@ -94,7 +94,7 @@ func TestDisallowedFieldsAreIgnored(t *testing.T) {
 		diff(t, "the ignored fields for "+fields, want, c.send(fields))
 	}
 	answer := c.installer.must(200, "POST", edge1+"/bundle", c.registration(`"region":"north","zone":"n-1"`))
-	diff(t, "warning", []string{duplicateWarning, "ignored the installer's change to region, zone" + registrationRemedy}, headerWarnings(t, answer))
+	diff(t, "warning", []string{"ignored the installer's change to region, zone" + registrationRemedy}, headerWarnings(t, answer))
 	diff(t, "the installer's bundle", c.installer.must(200, "GET", edge1+"/bundle", "").body, answer.body)
 	pairs := c.installer.must(201, "POST", edge1+"/kv-pairs", `{"istioIngressGatewayAddress":"203.0.113.66"}`)
 	diff(t, "warnings", []any{"ignored the installer's change to gateways" + registrationRemedy}, pairs.member(t, "warnings"))
@@ -329,7 +329,7 @@ func TestRegistrationReturnsWarnings(t *testing.T) {
 	if len(preview.Warnings) == 0 {
 		t.Fatal("removing the gateway causes no warning")
 	}
-	diff(t, "warnings", append([]string{duplicateWarning}, warning.Strings(preview.Warnings)...), headerWarnings(t, c.root.must(200, "POST", edge1+"/bundle?confirm=true", body)))
+	diff(t, "warnings", warning.Strings(preview.Warnings), headerWarnings(t, c.root.must(200, "POST", edge1+"/bundle?confirm=true", body)))
 }
 
 // TestUnchangedRegistrationDuringRollout restarts an installer while a rollout changes a field that the installer

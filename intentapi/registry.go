@@ -1,6 +1,7 @@
 package intentapi
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"net/http"
@@ -78,7 +79,7 @@ func (r *request) blobResponse(reference string, find func(*bundle.Repository, s
 	}
 	r.AuditKeys(cluster, b.PrivateKeys)
 	r.Gin.Header("Docker-Content-Digest", b.Digest.String())
-	return &rest.Response{Status: http.StatusOK, Raw: b.Content, ContentType: b.MediaType, Warnings: repo.Warnings}, nil
+	return &rest.Response{Status: http.StatusOK, Raw: b.Content, ContentType: b.MediaType}, nil
 }
 
 // listReferrers lists the signature of a manifest, if there is one.
@@ -109,14 +110,13 @@ func (r *request) repository() (intent.Path, *bundle.Repository, error) {
 		return "", nil, err
 	}
 	snap, err := r.deliverableSnapshot(p)
-	if err != nil {
+	if err := cmp.Or(r.checkNotCutOff(), err); err != nil {
 		return "", nil, err
 	}
 	var q bundle.Query
-	q.WarnOfDuplicates(snap, snap.Delivery)
 	version := q.Version(snap)
 	old, isKept := r.repositories.Get(p)
-	if isKept && old.Version == version && slices.Equal(old.Warnings, q.Warnings) {
+	if isKept && old.Version == version {
 		return p, old, nil
 	}
 	keys, err := q.PrivateKeys(snap)
@@ -127,7 +127,7 @@ func (r *request) repository() (intent.Path, *bundle.Repository, error) {
 	if err != nil {
 		return "", nil, err
 	}
-	repo, err := bundle.NewRepository(p, objects, q.Warnings, keys, r.SigningKey)
+	repo, err := bundle.NewRepository(p, objects, keys, r.SigningKey)
 	if err != nil {
 		return "", nil, fmt.Errorf("pack the bundle of cluster %s: %w", p.ShortClusterName(), err)
 	}

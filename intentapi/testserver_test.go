@@ -53,6 +53,13 @@ func (f *faultyStore) Available() error {
 	return f.Store.Available()
 }
 
+func (f *faultyStore) CutOff() error {
+	if f.cutOff.Load() {
+		return errors.New("no contact with a leader")
+	}
+	return f.Store.CutOff()
+}
+
 func (f *faultyStore) Update(ctx context.Context, priority state.Priority, decide state.DecideFunc) (state.Result, error) {
 	f.once.Do(func() { f.writer = state.NewWriter(f, "node") })
 	return f.writer.Update(ctx, priority, decide)

@@ -137,8 +137,9 @@ func admittedDomains(snap *Snapshot) (domains []string) {
 			domains = append([]string{}, domains...)
 			for _, rule := range spec.Rules {
 				for _, principal := range rule.From[0].Source.Principals {
-					domain, _, _ := strings.Cut(principal, ".")
-					domains = append(domains, domain)
+					if domain, _, _ := strings.Cut(principal, "."); domain != "nobody" {
+						domains = append(domains, domain)
+					}
 				}
 			}
 		}

@@ -302,6 +302,8 @@ const (
 	ObjectNameConflict Name = "ObjectNameConflict"
 	// ObjectTooLarge means that a cluster may reject a generated object because of its size.
 	ObjectTooLarge Name = "ObjectTooLarge"
+	// PolicyNearLimit means that a service's AuthorizationPolicy has more than half of the rules or bytes that it may have.
+	PolicyNearLimit Name = "PolicyNearLimit"
 	// PolicyRenamed means that a policy is delivered under a generated name, because its own name is taken.
 	PolicyRenamed Name = "PolicyRenamed"
 	// RoutingConflict means that a service's routes are omitted on a cluster, because of a conflict.
@@ -318,6 +320,8 @@ const (
 const (
 	// AlreadyApplied means that a request with the same idempotency key has already been applied.
 	AlreadyApplied Name = "AlreadyApplied"
+	// BundleRequired means that a write changes policies that reach ambient pods only when the bundle is applied again.
+	BundleRequired Name = "BundleRequired"
 	// CallersUseAutoMTLS means that a service's callers stop insisting on mutual TLS.
 	CallersUseAutoMTLS Name = "CallersUseAutoMTLS"
 	// ClusterReportsError means that the facts that a cluster's agent has reported contradict the written objects.
@@ -343,8 +347,8 @@ const (
 	PrivateKeyUnencrypted Name = "PrivateKeyUnencrypted"
 	// ProtocolChanged means that a service's port changes between HTTP and TCP.
 	ProtocolChanged Name = "ProtocolChanged"
-	// RevocationUndoneByCopies means that objects from a bundle may keep allowing the access that a write revokes.
-	RevocationUndoneByCopies Name = "RevocationUndoneByCopies"
+	// PruningRequired means that a write deletes objects that stay in effect unless the tool that applies the bundle prunes them.
+	PruningRequired Name = "PruningRequired"
 	// ServiceRemoved means that a service is deleted together with its app, so any remaining pods are unprotected.
 	ServiceRemoved Name = "ServiceRemoved"
 	// UpdatesPaused means that a change does not reach the clusters whose agents have paused updates.
@@ -498,12 +502,12 @@ var Names = []Name{
 
 	AddressConflict, ExposureConflict, GenerationFailed, GeneratorFailed, IntentConflict, IstioAnalysisError,
 	IstioAnalysisWarning, IstioReleaseUnsupported, IstioValidationWarning, JWTConflict, KubernetesNameTaken,
-	ObjectNameConflict, ObjectTooLarge, PolicyRenamed, RoutingConflict, ServiceNameConflict, SidecarScopeConflict,
+	ObjectNameConflict, ObjectTooLarge, PolicyNearLimit, PolicyRenamed, RoutingConflict, ServiceNameConflict, SidecarScopeConflict,
 	XDSUnsupported,
 
-	AlreadyApplied, CallersUseAutoMTLS, ClusterReportsError, ConnectionsClosed, DeletionNotDelivered, GatewayRoutesDraining,
+	AlreadyApplied, BundleRequired, CallersUseAutoMTLS, ClusterReportsError, ConnectionsClosed, DeletionNotDelivered, GatewayRoutesDraining,
 	GatewayRoutesLost, HostChanged, LeftoverBundleCopies, LossConfirmed, NotPruned, PrivateKeyUnencrypted,
-	ProtocolChanged, RevocationUndoneByCopies, ServiceRemoved, UpdatesPaused,
+	ProtocolChanged, PruningRequired, ServiceRemoved, UpdatesPaused,
 
 	CanaryReplaced, FailoverAcrossWaves, NoSafeOrder, RevocationHeld, RevocationImmediate, RevocationInWaves,
 	RevocationReverted, RollbackCompleted, RolloutBypassed, RolloutContinued, RolloutInProgress, RolloutNotNeeded,

@@ -150,7 +150,7 @@ func TestWebhookOutageInRollout(t *testing.T) {
 
 	status := rollOut("{app: blue}")
 	api.SetFaults(webhookDown)
-	install("without the webhook", cli.ExitUnreachable, response.Condition{State: response.StatePending, Message: "the installer has 3 pending objects"})
+	install("without the webhook", cli.ExitUnreachable, response.Condition{State: response.StatePending, Message: "the installer has 2 pending objects"})
 	s.waitForOutput(status, `the API server can't reach the webhook "validation.istio.io"`)
 	api.SetFaults()
 	install("with the webhook", cli.ExitOK, inSync)

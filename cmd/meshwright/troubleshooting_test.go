@@ -393,7 +393,7 @@ func provokePausedUpdate(t *testing.T) {
 	waitForLine(t, func() string { return h.mustRun("", shopStatus...) }, "created", "Gateway")
 	checkFailure(t, h.run("", "cluster", "accept", "--paused"), cli.ExitRefused, "shop-1 would admit cluster.local/ns/shop/sa/frontend", "--confirm")
 	h.mustRun("", "cluster", "accept", "--paused", "--confirm")
-	waitForPage(t, r.url+"/status", `"resources":7`)
+	waitForPage(t, r.url+"/status", `"resources":6`)
 }
 
 func provokeMissingParent(t *testing.T) {

@@ -7,66 +7,94 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/api/warning"
-	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/snapshot/plan"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// When an object disappears from xDS, istiod falls back to the object's copy in the API server. An agent deletes
-// its own copies and reports any others. Without an agent, the hub can't know whether someone has applied a
-// bundle, so it warns based on the cluster record. See docs/design/channels.md.
+// An object in a cluster's API server stays in effect until someone deletes it. An agent or an installer does that, and
+// reports it. For other clusters, the hub can't know how the bundle is applied, so it warns based on the cluster
+// record. See docs/design/channels.md.
 
-const pruningGuide = "see docs/integrations/istiod.md#remove-copies-from-the-api-server"
-
-// warnOfStaleCopies warns if the write revokes access on clusters where a copy from a bundle would undo that.
+// warnOfStaleCopies warns if the write changes access in a way that an earlier bundle's objects would undo.
 func warnOfStaleCopies(ctx context.Context, w *write) ([]warning.Warning, error) {
 	if !slices.ContainsFunc(w.clustersOfUnits(), func(list []intent.Path) bool { return slices.ContainsFunc(list, w.mayHaveStaleCopies) }) {
 		return nil, nil // this check is much cheaper than comparing the clusters' objects
 	}
 	effects, err := w.diff.Effects(ctx)
-	var lists [][]intent.Path
+	var unpruned, ambient []intent.Path
 	for _, e := range effects {
-		if slices.ContainsFunc(e.Objects, isUndoneByCopy) {
-			lists = append(lists, slices.DeleteFunc(e.Clusters, func(cluster intent.Path) bool { return !w.mayHaveStaleCopies(cluster) }))
+		clusters := slices.DeleteFunc(e.Clusters, func(cluster intent.Path) bool { return !w.mayHaveStaleCopies(cluster) })
+		if slices.ContainsFunc(e.Objects, needsPruning) {
+			unpruned = append(unpruned, clusters...)
+			continue
+		}
+		for _, cluster := range clusters {
+			if slices.ContainsFunc(e.Objects, func(c resource.Change) bool { return w.bypassesXDS(c, cluster) }) {
+				ambient = append(ambient, cluster)
+			}
 		}
 	}
-	clusters := state.UniteClusters(lists...)
-	if len(clusters) == 0 {
-		return nil, err
+
+	var warnings []warning.Warning
+	warn := func(name warning.Name, clusters []intent.Path, text string) {
+		if slices.Sort(clusters); len(clusters) > 0 {
+			warnings = append(warnings, warning.New(name, "", "on "+w.describeClusters(clusters)+": "+text))
+		}
 	}
-	return []warning.Warning{warning.New(warning.RevocationUndoneByCopies, "", "on "+w.describeClusters(clusters)+": if a bundle was applied, its copies keep allowing the access that this change revokes, "+
-		"and the status may not show that: set delivery: xds in the cluster record, and delete the copies; "+pruningGuide)}, nil
+	warn(warning.PruningRequired, unpruned, "this change deletes objects that control access, and they stay in effect wherever a bundle was applied: "+
+		"apply the new bundle with pruning; see docs/integrations/gitops.md#changes-that-need-pruning")
+	warn(warning.BundleRequired, ambient, "ztunnel reads policies only from the API server, so ambient pods keep the old policies until you apply the new bundle")
+	return warnings, err
 }
 
-// mayHaveStaleCopies reports whether the cluster's istiod connects directly to the hub, and its bundle contains
-// the same objects.
+// mayHaveStaleCopies reports whether a cluster is in use, and may get its Istio objects from a tool that doesn't report
+// to the hub.
 func (w *write) mayHaveStaleCopies(cluster intent.Path) bool {
 	st := w.diff.New
 	record := st.Get(cluster)
-	if record == nil || record.IsShutOut() || record.ClusterSpec().Delivery != v1.DeliverBoth {
+	if record == nil || record.IsShutOut() || w.isPruned(cluster) {
 		return false
 	}
+	spec := record.ClusterSpec()
 	// An istiod that has a credential, or that connects to a hub on loopback, doesn't need allowUnauthenticated.
-	isExpected := len(record.ClusterSpec().Authorities) > 0 && record.ClusterSpec().AllowUnauthenticated
-	return (isExpected || st.AcknowledgedSnapshot(cluster).Version != "") && !st.HasJoinedAgent(cluster)
+	hasDirectIstiod := len(spec.Authorities) > 0 && spec.AllowUnauthenticated || st.AcknowledgedSnapshot(cluster).Version != ""
+	return spec.Delivery == v1.DeliverBundle || spec.Delivery == v1.DeliverBoth && hasDirectIstiod
 }
 
-// isUndoneByCopy reports whether c deletes a security policy, or the ServiceEntry that gives access to an
-// external service. A copy can't undo an update, because istiod prefers the object from xDS, and a copy of a
-// policy without rules allows nothing.
-func isUndoneByCopy(c resource.Change) bool {
-	if c.New != nil || c.Old.IsEmptyPolicy() {
+// isPruned reports whether a cluster has an agent or an installer. Its status then shows stale objects.
+func (w *write) isPruned(cluster intent.Path) bool {
+	return w.diff.New.HasJoinedAgent(cluster) || w.diff.New.InstallerStatus(cluster).Revision > 0
+}
+
+// needsPruning reports whether c deletes an enforced security policy, or the ServiceEntry that gives access to an
+// external service. An update needs no pruning, and istiod prefers the object from xDS to its copy.
+func needsPruning(c resource.Change) bool {
+	if c.New != nil || c.Old.Annotations[resource.DryRunAnnotation] == "true" {
 		return false
 	}
 	isExternal := func(origin intent.Path) bool { return origin.Kind() == intent.KindExternalService }
-	return c.Old.ControlsAccess() || c.Old.Type.ID == resource.ServiceEntry && slices.ContainsFunc(c.Old.Origins, isExternal)
+	return c.Old.Type.IsSecurityPolicy() || c.Old.Type.ID == resource.ServiceEntry && slices.ContainsFunc(c.Old.Origins, isExternal)
+}
+
+// bypassesXDS reports whether c changes a policy for ztunnel, on a cluster whose other proxies receive changes over xDS.
+func (w *write) bypassesXDS(c resource.Change, cluster intent.Path) bool {
+	st, record := w.diff.New, w.diff.New.Get(cluster)
+	if c.New == nil || !c.New.Type.IsSecurityPolicy() || record.ClusterSpec().Delivery != v1.DeliverBoth {
+		return false
+	}
+	owner := st.Get(resource.OwnerOf(c.New.Annotations))
+	if owner != nil && owner.Kind() == intent.KindService {
+		return plan.ServedPlane(st, owner, record).HasZtunnel()
+	}
+	return owner != nil && plan.UsesAmbient(st, owner, record)
 }
 
 // warnOfLeftoverCopies warns if the write removes the Istio objects from the bundle of a cluster that has no
-// agent to delete them. Later revocations on that cluster produce no warning.
+// agent or installer to delete them. Later deletions on that cluster produce no warning.
 func warnOfLeftoverCopies(_ context.Context, w *write) ([]warning.Warning, error) {
 	var clusters []intent.Path
 	for _, c := range w.diff.Changes {
-		if c.Path.Kind() != intent.KindCluster || c.Old == nil || c.New == nil || w.diff.New.HasJoinedAgent(c.Path) {
+		if c.Path.Kind() != intent.KindCluster || c.Old == nil || c.New == nil || w.isPruned(c.Path) {
 			continue
 		}
 		if c.Old.ClusterSpec().Delivery != v1.DeliverXDS && c.New.ClusterSpec().Delivery == v1.DeliverXDS {
@@ -78,5 +106,5 @@ func warnOfLeftoverCopies(_ context.Context, w *write) ([]warning.Warning, error
 	}
 	slices.Sort(clusters)
 	return []warning.Warning{warning.New(warning.LeftoverBundleCopies, "", "on "+w.describeClusters(clusters)+": if an earlier bundle was applied, delete its Istio objects from the API server, "+
-		"because they would keep allowing access that you revoke later; "+pruningGuide)}, nil
+		"because they would stay in effect after you delete their intents; see docs/integrations/istiod.md#remove-copies-from-the-api-server")}, nil
 }

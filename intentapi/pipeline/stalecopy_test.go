@@ -3,6 +3,7 @@ package pipeline
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/meshwright/meshwright/api/intent"
@@ -13,8 +14,8 @@ import (
 )
 
 func staleCopyWarning(clusters string) []string {
-	return []string{"on " + clusters + ": if a bundle was applied, its copies keep allowing the access that this change revokes, and the status may not show that: " +
-		"set delivery: xds in the cluster record, and delete the copies; see docs/integrations/istiod.md#remove-copies-from-the-api-server"}
+	return []string{"on " + clusters + ": this change deletes objects that control access, and they stay in effect wherever a bundle was applied: " +
+		"apply the new bundle with pruning; see docs/integrations/gitops.md#changes-that-need-pruning"}
 }
 
 // directCluster returns the operation that prepares cluster i for an istiod that connects directly to the hub.
@@ -39,7 +40,7 @@ var (
 	confirmed  = Options{Consent: Consent{ToAll: true}}
 )
 
-// TestStaleCopyWarningByCluster revokes a rule of the service on c0.
+// TestStaleCopyWarningByCluster deletes the service on c0.
 func TestStaleCopyWarningByCluster(t *testing.T) {
 	direct := func(i int, delivery v1.Delivery) func(hub) {
 		return func(h hub) { h.MustApply(h.t, h.directCluster(i, delivery)) }
@@ -50,10 +51,14 @@ func TestStaleCopyWarningByCluster(t *testing.T) {
 	}{
 		"delivery both":        {direct(0, v1.DeliverBoth), staleCopyWarning("c0")},
 		"delivery xds":         {direct(0, v1.DeliverXDS), nil},
-		"delivery bundle":      {direct(0, v1.DeliverBundle), nil},
+		"delivery bundle":      {direct(0, v1.DeliverBundle), staleCopyWarning("c0")},
 		"the client's cluster": {direct(1, v1.DeliverBoth), nil},
 		"no direct istiod":     {func(hub) {}, nil},
 		"an istiod that needs no allowUnauthenticated": {func(h hub) { h.acknowledge(fromIstiod) }, staleCopyWarning("c0")},
+		"an installer": {func(h hub) {
+			direct(0, v1.DeliverBundle)(h)
+			h.acknowledge(intent.ClusterStatus{Installer: &intent.InstallerStatus{Acknowledgment: *fromIstiod.Snapshot}})
+		}, nil},
 		"an agent": {func(h hub) {
 			direct(0, v1.DeliverBoth)(h)
 			h.acknowledge(fromAgent)
@@ -62,19 +67,52 @@ func TestStaleCopyWarningByCluster(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			h := newHub(t)
 			test.prepare(h)
-			if got := warning.Strings(h.mustSubmit(confirmed, fleettest.RemoveOp(service+"/clients/c/access-points/ap")).Warnings); !slices.Equal(got, test.want) {
+			if got := warning.Strings(h.mustSubmit(confirmed, intent.Op{Method: intent.Delete, Path: service, Cascade: true}).Warnings); !slices.Equal(got, test.want) {
 				t.Errorf("got %q, want %q", got, test.want)
 			}
 		})
 	}
 }
 
-// TestFirstClientRevokesNothing adds a client to a service that has none. That deletes the policy that denied all calls.
-func TestFirstClientRevokesNothing(t *testing.T) {
-	h := newHub(t)
-	h.MustApply(t, h.directCluster(0, v1.DeliverBoth), intent.Op{Method: intent.Delete, Path: service + "/clients/c", Cascade: true})
-	if got := warning.Strings(h.mustSubmit(confirmed, fleettest.PutOp(t, service+"/clients/c", fleettest.ClientSpec())).Warnings); len(got) > 0 {
-		t.Errorf("got the warnings %q, want none", got)
+// TestChangesThatNeedPruning edits the documents of a cluster whose istiod connects directly to the hub.
+func TestChangesThatNeedPruning(t *testing.T) {
+	const documents = `{apiVersion: meshwright.io/v1, kind: Cluster, metadata: {name: mill}, spec: {authorities: [mill.example], allowUnauthenticated: true, dataPlane: PLANE}}
+---
+{apiVersion: meshwright.io/v1, kind: Group, metadata: {name: default},
+  spec: {apps: {ledger: {labels: {app: ledger}}}, placements: [{apps: [ledger, till, intern], clusters: [mill]}]}}
+---
+{apiVersion: meshwright.io/v1, kind: Service, metadata: {name: ledger}, spec: {port: 80, targetPort: 80, protocol: HTTP, FIELDS}}`
+	pruning := []warning.Name{warning.PruningRequired}
+	for name, test := range map[string]struct {
+		plane, before, after string
+		want                 []warning.Name
+	}{
+		"the first client":  {"sidecar", "clients: []", "clients: [till]", nil},
+		"the last client":   {"sidecar", "clients: [{name: till, allow: [GET /a]}]", "clients: []", nil},
+		"peers and ports":   {"sidecar", "openPorts: [90]", "peers: deny", nil},
+		"an audited client": {"sidecar", "authorization: audit, clients: [till, intern]", "authorization: audit, clients: [till]", nil},
+		"a deny rule":       {"sidecar", "clients: [{name: till, deny: [DELETE /*]}]", "clients: [till]", pruning},
+		"open":              {"sidecar", "clients: [till]", "authorization: open", pruning},
+		"audit":             {"sidecar", "clients: [till]", "authorization: audit, clients: [till]", pruning},
+		"ambient pods":      {"ambient", "clients: [till, intern]", "clients: [till]", []warning.Name{warning.BundleRequired}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			h := newHub(t)
+			var got []warning.Name
+			for _, fields := range []string{test.before, test.after} {
+				var ops []intent.Op
+				for _, d := range fleettest.ParseDocuments(t, strings.NewReplacer("PLANE", test.plane, "FIELDS", fields).Replace(documents)) {
+					ops = append(ops, fleettest.DocumentOps(t, d)...)
+				}
+				got = nil
+				for _, w := range h.mustSubmit(confirmed, append(ops, h.State().DeleteOmittedEntries(ops)...)...).Warnings {
+					got = append(got, w.Name)
+				}
+			}
+			if !slices.Equal(got, test.want) {
+				t.Errorf("got %q, want %q", got, test.want)
+			}
+		})
 	}
 }
 
@@ -87,8 +125,8 @@ func TestStaleCopyWarningByWrite(t *testing.T) {
 		options Options
 		want    []string
 	}{
-		"a deleted client":             {client, confirmed, staleCopyWarning("c0")},
-		"a dry run":                    {client, Options{DryRun: true}, staleCopyWarning("c0")},
+		"a deleted client":             {client, confirmed, nil},
+		"a dry run":                    {fleettest.RemoveOp(external), Options{DryRun: true}, staleCopyWarning("c0")},
 		"a rollout":                    {fleettest.RemoveOp(external), Options{Consent: confirmed.Consent, Strategy: inWaves.Strategy}, staleCopyWarning("c0")},
 		"a deleted external service":   {fleettest.RemoveOp(external), confirmed, staleCopyWarning("c0")},
 		"a new rule":                   {fleettest.PutOp(t, rule+"2", fleettest.AccessPointSpec("PUT")), confirmed, nil},
@@ -109,8 +147,8 @@ func TestStaleCopyWarningByWrite(t *testing.T) {
 // TestLeftoverCopyWarning checks the warning for a change of delivery, and that it stays short for many clusters.
 func TestLeftoverCopyWarning(t *testing.T) {
 	leftoversOn := func(clusters string) []string {
-		return []string{"on " + clusters + ": if an earlier bundle was applied, delete its Istio objects from the API server, because they would keep " +
-			"allowing access that you revoke later; see docs/integrations/istiod.md#remove-copies-from-the-api-server"}
+		return []string{"on " + clusters + ": if an earlier bundle was applied, delete its Istio objects from the API server, because they would stay " +
+			"in effect after you delete their intents; see docs/integrations/istiod.md#remove-copies-from-the-api-server"}
 	}
 	h := newHub(t)
 	check := func(what string, want []string, first, count int, delivery v1.Delivery) {

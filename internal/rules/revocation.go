@@ -46,6 +46,17 @@ func RevokedClients(old, next *state.State, changes []state.Change) (clients []i
 	})
 }
 
+// WidensClients reports whether a client of service may make calls in next that it may not make in old. It compares the
+// clients and their rules, and not the clusters on which they run.
+func WidensClients(old, next *state.State, service intent.Path) bool {
+	for client := range next.List(intent.KindClient, service) {
+		if !allowsNoMore(old, client.Path, next, client.Path) {
+			return true
+		}
+	}
+	return false
+}
+
 // isMoreThanAccess reports whether deleting o can have another effect than to remove access.
 func isMoreThanAccess(o *intent.Object) bool {
 	return clientOf(o.Path) == "" || o.Kind() == intent.KindAccessPoint && o.AccessPointSpec().Action == v1.Deny

@@ -19,7 +19,7 @@ import (
 // chartMediaType is the media type of a packaged Helm chart.
 const chartMediaType = "application/vnd.cncf.helm.chart.content.v1.tar+gzip"
 
-// chart is a Helm chart that contains a cluster's objects. The same objects and warnings always produce the same
+// chart is a Helm chart that contains a cluster's objects. The same objects always produce the same
 // bytes, on any node.
 type chart struct {
 	metadata chartMetadata
@@ -37,8 +37,8 @@ type chartMetadata struct {
 }
 
 // newChart packages objects as a chart named after the cluster. Each object has its own template, because some
-// Helm versions limit the size of a file. Helm prints the warnings after an installation or upgrade.
-func newChart(cluster intent.Path, objects []map[string]any, warnings []string) (*chart, error) {
+// Helm versions limit the size of a file.
+func newChart(cluster intent.Path, objects []map[string]any) (*chart, error) {
 	files := make([]packedFile, 1, len(objects)+1) // files[0] is reserved for Chart.yaml
 	sum := sha256.New()
 	for _, object := range objects {
@@ -48,11 +48,6 @@ func newChart(cluster intent.Path, objects []map[string]any, warnings []string) 
 		}
 		sum.Write(text)
 		files = append(files, packedFile{cluster.Name() + "/templates/" + manifest.FileName(object), escapeTemplate(text)})
-	}
-	if len(warnings) > 0 {
-		notes := []byte("WARNING: " + strings.Join(warnings, "\nWARNING: ") + "\n")
-		sum.Write(notes)
-		files = append(files, packedFile{cluster.Name() + "/templates/NOTES.txt", escapeTemplate(notes)})
 	}
 	c := &chart{metadata: chartMetadata{
 		APIVersion: "v2", Name: cluster.Name(), Type: "application",

@@ -7,15 +7,15 @@ import (
 	"github.com/meshwright/meshwright/internal/manifest"
 )
 
-// Encode encodes objects in format, which must be one of the Formats. Only a chart can contain the warnings.
-func Encode(format string, cluster intent.Path, objects []map[string]any, warnings ...string) ([]byte, error) {
+// Encode encodes objects in format, which must be one of the Formats.
+func Encode(format string, cluster intent.Path, objects []map[string]any) ([]byte, error) {
 	switch format {
 	case "application/json":
 		return manifest.EncodeJSON(map[string]any{"apiVersion": "v1", "kind": "List", "items": objects})
 	case "application/yaml":
 		return encodeYAML(objects)
 	}
-	c, err := newChart(cluster, objects, warnings)
+	c, err := newChart(cluster, objects)
 	if err != nil {
 		return nil, err
 	}

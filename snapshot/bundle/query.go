@@ -9,7 +9,6 @@ import (
 	"strings"
 
 	"github.com/meshwright/meshwright/api/intent"
-	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/snapshot"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
@@ -27,7 +26,6 @@ type Query struct {
 	Kinds  []string // kinds to include; a leading minus sign excludes the kind
 
 	Withheld []*resource.Resource // objects that [Query.Objects] omits
-	Warnings []string             // a chart shows them in its notes, because Helm ignores Warning headers
 }
 
 // ETag returns the entity tag of a bundle in the requested format.
@@ -40,11 +38,7 @@ func (q *Query) ETag(snap *snapshot.Snapshot) string {
 		}
 		version += fmt.Sprintf("-%.8x", sum.Sum(nil))
 	}
-	suffix := etagSuffixes[q.Format]
-	if suffix == ".tgz" && len(q.Warnings) > 0 {
-		suffix = ".notes.tgz"
-	}
-	return version + suffix
+	return version + etagSuffixes[q.Format]
 }
 
 // WithholdOldSecrets adds to q.Withheld each requested Secret in earlier that is missing from current or has
@@ -84,24 +78,6 @@ func (q *Query) Count(snap *snapshot.Snapshot) int {
 		}
 	}
 	return n
-}
-
-// duplicateWarning is the warning for a bundle that contains copies of objects that xDS delivers.
-const duplicateWarning = "this bundle contains Istio objects that the cluster also receives over xDS. If you apply it, istiod keeps using " +
-	"those copies after the hub deletes the objects, so a revoked client can keep its access: set delivery in the cluster record to xds, " +
-	"or to bundle if istiod does not connect to Meshwright; see docs/integrations/gitops.md#choose-what-the-bundle-contains"
-
-// WarnOfDuplicates adds a warning to q if xDS also delivers some of the requested objects. current is the
-// cluster's current delivery mode, which may differ from the mode in an earlier snapshot.
-func (q *Query) WarnOfDuplicates(snap *snapshot.Snapshot, current v1.Delivery) {
-	summary := snap.Summary()
-	isDuplicated := func(t *resource.Type) bool {
-		_, objects := summary.XDSVersion(t.ID)
-		return objects > 0 && q.Includes(summary, t)
-	}
-	if current != v1.DeliverBundle && slices.ContainsFunc(resource.XDSTypes, isDuplicated) {
-		q.Warnings = append(q.Warnings, duplicateWarning)
-	}
 }
 
 // IncludesKind reports whether q.Kinds selects type t, even if the bundle doesn't contain that type. If q.Kinds

@@ -40,7 +40,6 @@ const (
 type Repository struct {
 	Version        string                   // changes whenever the objects change
 	SecretsVersion string                   // changes whenever the Secrets change
-	Warnings       []string                 // for the clients that pull the bundle
 	tags           map[string]digest.Digest // maps each tag to a manifest digest
 	blobs          map[digest.Digest]Blob   // includes the manifests
 	signatures     map[digest.Digest]oci.Descriptor
@@ -107,9 +106,9 @@ func (repo *Repository) versions() []*Repository {
 
 // NewRepository packages a cluster's objects as OCI artifacts. privateKeys identifies the private keys that the
 // objects contain. If key is not nil, the artifacts are signed with it.
-func NewRepository(cluster intent.Path, objects []map[string]any, warnings []string, privateKeys []intent.KeyRef, key ed25519.PrivateKey) (*Repository, error) {
-	repo := &Repository{Warnings: warnings, tags: map[string]digest.Digest{}, blobs: map[digest.Digest]Blob{}, signatures: map[digest.Digest]oci.Descriptor{}}
-	c, err := newChart(cluster, objects, warnings)
+func NewRepository(cluster intent.Path, objects []map[string]any, privateKeys []intent.KeyRef, key ed25519.PrivateKey) (*Repository, error) {
+	repo := &Repository{tags: map[string]digest.Digest{}, blobs: map[digest.Digest]Blob{}, signatures: map[digest.Digest]oci.Descriptor{}}
+	c, err := newChart(cluster, objects)
 	if err != nil {
 		return nil, err
 	}

@@ -1,10 +1,12 @@
 package check
 
 import (
+	"errors"
 	"fmt"
 
 	"google.golang.org/protobuf/proto"
 	networking "istio.io/api/networking/v1alpha3"
+	security "istio.io/api/security/v1beta1"
 
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
@@ -13,6 +15,10 @@ const (
 	// maxObject is the maximum size of an object, in bytes. Kubernetes rejects larger objects, and every proxy
 	// receives the whole object. Even a small intent can generate a large object.
 	maxObject = 1 << 20
+
+	// MaxPolicyRules is the maximum number of rules in an AuthorizationPolicy, according to Istio's
+	// CustomResourceDefinition. istiod itself has no such limit.
+	MaxPolicyRules = 512
 
 	// maxMatches is the maximum number of matches in a VirtualService. Istio's validation compares each match
 	// with every other match.
@@ -30,6 +36,12 @@ const (
 
 // ValidateSize returns an error if an object is too large for Kubernetes or would be too slow to validate.
 func ValidateSize(r *resource.Config) error {
+	if spec, ok := r.Spec.(*security.AuthorizationPolicy); ok {
+		if excess := describePolicyAbove(spec, MaxPolicyRules, maxObject); excess != "" {
+			return errors.New("would generate a policy with " + excess)
+		}
+		return nil
+	}
 	if size := proto.Size(r.Spec); size > maxObject {
 		return fmt.Errorf("would generate an object of %d bytes, but the limit is %d; split it into several services", size, maxObject)
 	}
@@ -48,6 +60,32 @@ func ValidateSize(r *resource.Config) error {
 		}
 	}
 	return nil
+}
+
+// DescribeLargePolicy describes the size of an AuthorizationPolicy that has used up more than half of a limit, and how
+// to reduce it. It returns "" for any other object.
+func DescribeLargePolicy(r *resource.Config) string {
+	if spec, ok := r.Spec.(*security.AuthorizationPolicy); ok {
+		return describePolicyAbove(spec, MaxPolicyRules/2, maxObject/2)
+	}
+	return ""
+}
+
+// describePolicyAbove returns "" unless a policy has more than the given number of rules, or of bytes as JSON, which is
+// how the API server stores it.
+func describePolicyAbove(spec *security.AuthorizationPolicy, rules, bytes int) string {
+	if len(spec.Rules) > rules {
+		return fmt.Sprintf("%d rules, and the limit is %d; give clients the same allow list, so that they share a rule, or split the service", len(spec.Rules), MaxPolicyRules)
+	}
+	const maxGrowth = 8 // from protobuf to JSON, which is much slower to encode
+	if proto.Size(spec)*maxGrowth <= bytes {
+		return ""
+	}
+	text, _ := spec.MarshalJSON() // NewResource reports a spec that can't be encoded
+	if len(text) <= bytes {
+		return ""
+	}
+	return fmt.Sprintf("%d bytes, and the limit is %d; use a trust domain pattern for the clients' clusters, list fewer paths, or split the service", len(text), maxObject)
 }
 
 // validateServerName returns an error if a DestinationRule results in server names that are too long for Envoy.

@@ -7,6 +7,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
+	"github.com/meshwright/meshwright/snapshot/check"
 	"github.com/meshwright/meshwright/snapshot/internal/ambient"
 	"github.com/meshwright/meshwright/snapshot/internal/naming"
 	"github.com/meshwright/meshwright/snapshot/plan"
@@ -14,51 +15,102 @@ import (
 )
 
 // SidecarPolicies returns the authentication and authorization policies for u, which is a result of
-// [plan.SidecarAccess].
+// [plan.SidecarAccess]. They have the same effect as the delivered policies, but the ALLOW policies are not merged, so
+// that a rule can be traced to its client.
 func SidecarPolicies(u *plan.Unit) []resource.Config {
-	out := newOutput(u)
-	addServerConfig(u.ServerConfig, out)
+	out, rest := newOutput(u), *u.ServerConfig
+	rest.Access.Policies = nil
+	addServerConfig(&rest, out)
+	for _, p := range u.ServerConfig.Access.Policies {
+		addPodPolicy(rest.Pods, renderPolicy(&p, out.cluster.TrustDomain), out)
+	}
 	return out.configs
 }
 
 // addAuthorizationPolicies adds the policies that control who may call the pods.
+//
+// For ztunnel, the DENY policies are merged too, into a policy that always exists. ztunnel rechecks an open connection
+// only against the policies that existed when the connection was opened, and allows it if none of those policies remain.
 func addAuthorizationPolicies(in *plan.ServerConfig, out output) {
-	if in.HasZtunnel {
-		addZtunnelPolicies(in, out)
-		return
+	access, merged := in.Access, []v1.Action{v1.Allow}
+	if in.HasZtunnel && len(access.Policies) > 0 {
+		merged = append(merged, v1.Deny)
+		access.Policies = append(slices.Clip(access.Policies), plan.Policy{Kind: plan.DefaultPolicy, Owner: access.Service, Action: v1.Deny})
 	}
-	for _, policy := range in.Access.Policies {
-		spec := authorizationPolicy(&policy, out.cluster.TrustDomain)
-		spec.Selector = workloadSelector(in.Pods.Labels)
-		config := out.addNamed(resource.AuthorizationPolicy, in.Pods.Namespace, policyName(&policy), spec, append(slices.Clip(policy.Origins), policy.Owner)...)
-		if policy.IsDryRun {
-			config.Annotations[resource.DryRunAnnotation] = "true"
-		}
+	for _, p := range renderPolicies(access, out.cluster.TrustDomain, merged...) {
+		addPodPolicy(in.Pods, p, out)
 	}
 }
 
-// addZtunnelPolicies merges the pods' policies into one ALLOW and one DENY policy with stable names. ztunnel
-// rechecks an open connection only against the policies that existed when the connection was opened, and allows
-// it if none of those policies remain.
-func addZtunnelPolicies(in *plan.ServerConfig, out output) {
-	if len(in.Access.Policies) == 0 {
-		return
+func addPodPolicy(pods plan.Pods, p *renderedPolicy, out output) {
+	p.spec.Selector = workloadSelector(pods.Labels)
+	config := out.addNamed(resource.AuthorizationPolicy, pods.Namespace, p.name, p.spec, p.origins...)
+	if p.isDryRun {
+		config.Annotations[resource.DryRunAnnotation] = "true"
 	}
-	rules, origins := map[v1.Action][]*security.Rule{}, map[v1.Action][]intent.Path{}
-	for _, policy := range in.Access.Policies {
-		rules[policy.Action] = append(rules[policy.Action], authorizationPolicy(&policy, out.cluster.TrustDomain).Rules...)
-		origins[policy.Action] = append(append(origins[policy.Action], policy.Owner), policy.Origins...)
+}
+
+// A renderedPolicy is an AuthorizationPolicy that has no selector or targets yet.
+type renderedPolicy struct {
+	name     string
+	spec     *security.AuthorizationPolicy
+	origins  []intent.Path
+	isDryRun bool
+}
+
+func renderPolicy(p *plan.Policy, trustDomain string) *renderedPolicy {
+	return &renderedPolicy{policyName(p), authorizationPolicy(p, trustDomain), append(slices.Clip(p.Origins), p.Owner), p.IsDryRun}
+}
+
+// renderPolicies renders a service's policies. For each action in merged, the enforced policies become one policy that
+// is named after the service. Revoking a client therefore updates an object, and no tool has to delete one. See
+// docs/design/channels.md.
+func renderPolicies(access plan.Access, trustDomain string, merged ...v1.Action) (all []*renderedPolicy) {
+	byAction := map[v1.Action]*renderedPolicy{}
+	for _, p := range access.Policies {
+		if p.IsDryRun || !slices.Contains(merged, p.Action) {
+			all = append(all, renderPolicy(&p, trustDomain))
+			continue
+		}
+		into := byAction[p.Action]
+		if into == nil {
+			into = renderPolicy(&plan.Policy{Kind: plan.DefaultPolicy, Owner: access.Service, Action: p.Action}, trustDomain)
+			all, byAction[p.Action] = append(all, into), into
+		}
+		into.spec.Rules = append(into.spec.Rules, authorizationPolicy(&p, trustDomain).Rules...)
+		into.origins = append(append(into.origins, p.Owner), p.Origins...)
 	}
 
-	selector := workloadSelector(in.Pods.Labels)
-	if allowed, isRestricted := rules[v1.Allow]; isRestricted {
-		out.add(resource.AuthorizationPolicy, in.Pods.Namespace, roleAllow, &security.AuthorizationPolicy{Selector: selector, Rules: allowed}, origins[v1.Allow]...)
+	for _, p := range byAction {
+		switch rules := len(p.spec.Rules); {
+		case rules == 0: // server-side apply would keep another tool's rules, and Istio rejects a DENY policy without rules
+			p.spec.Rules = []*security.Rule{ambient.RuleForNobody()}
+		case rules > check.MaxPolicyRules/2:
+			p.spec.Rules = combineRules(p.spec.Rules)
+		}
 	}
-	deny := &security.AuthorizationPolicy{Selector: selector, Action: security.AuthorizationPolicy_DENY, Rules: rules[v1.Deny]}
-	if len(deny.Rules) == 0 { // Istio rejects a DENY policy without rules
-		deny.Rules = []*security.Rule{ambient.RuleForNobody()}
+	return all
+}
+
+// combineRules combines the rules that differ only in their principals, so that a service can have more clients than a
+// policy can have rules. It modifies rules, each of which has at most one source.
+func combineRules(rules []*security.Rule) (combined []*security.Rule) {
+	sources := map[string]*security.Source{} // by the rest of their rule
+	for _, rule := range rules {
+		if len(rule.From) == 0 || len(rule.From[0].Source.Principals) == 0 {
+			combined = append(combined, rule)
+			continue
+		}
+		source := rule.From[0].Source
+		principals := source.Principals
+		source.Principals = nil
+		rest := resource.MustMarshal(rule)
+		if sources[rest] == nil {
+			combined, sources[rest] = append(combined, rule), source
+		}
+		sources[rest].Principals = append(sources[rest].Principals, principals...)
 	}
-	out.add(resource.AuthorizationPolicy, in.Pods.Namespace, roleDeny, deny, origins[v1.Deny]...)
+	return combined
 }
 
 func policyName(policy *plan.Policy) string {

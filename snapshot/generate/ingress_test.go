@@ -133,7 +133,7 @@ func TestExternalTokens(t *testing.T) {
 	resources, problems := clusterObjects(st, st.Get("/v2/cluster-providers/edge/clusters/a"))
 	var got *security.AuthorizationPolicy
 	for _, r := range resources {
-		if r.Type.ID == resource.AuthorizationPolicy && r.Name == naming.Object(service.Path, naming.External) {
+		if r.Type.ID == resource.AuthorizationPolicy && r.Name == naming.Object(service.Path, "allow") {
 			got = r.Spec.(*security.AuthorizationPolicy)
 		}
 	}

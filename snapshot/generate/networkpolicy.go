@@ -1,6 +1,7 @@
 package generate
 
 import (
+	"google.golang.org/protobuf/types/known/structpb"
 	corev1 "k8s.io/api/core/v1"
 	networkingv1 "k8s.io/api/networking/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -30,6 +31,9 @@ func addNetworkPolicy(in *plan.ServerConfig, out output) {
 		spec.Ingress = append(spec.Ingress, rule)
 	}
 	policy := kubernetes.NewSpec(&networkingv1.NetworkPolicy{Spec: spec})
+	if len(spec.Ingress) == 0 { // server-side apply would keep another tool's rules if the field were omitted
+		policy.Fields["spec"].GetStructValue().Fields["ingress"] = structpb.NewListValue(&structpb.ListValue{})
+	}
 	out.add(resource.NetworkPolicy, in.Pods.Namespace, roleMain, policy, in.NetworkPolicy.Origins...)
 }
 

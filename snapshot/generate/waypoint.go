@@ -2,7 +2,6 @@ package generate
 
 import (
 	"maps"
-	"slices"
 	"strconv"
 
 	"google.golang.org/protobuf/proto"
@@ -43,11 +42,9 @@ func addWaypointPolicies(s *plan.Service, out output) {
 			spec := &security.RequestAuthentication{TargetRefs: waypointTargets(s), JwtRules: jwtRules(access.JWT)}
 			out.addNamed(resource.RequestAuthentication, s.Namespace, naming.Copy(naming.Object(access.Service, roleMain), s.Path), spec, access.Service)
 		}
-		for _, policy := range access.Policies {
-			spec := authorizationPolicy(&policy, out.cluster.TrustDomain)
-			spec.TargetRefs = waypointTargets(s)
-			origins := append(slices.Clip(policy.Origins), policy.Owner, access.Service)
-			out.addNamed(resource.AuthorizationPolicy, s.Namespace, naming.Copy(policyName(&policy), s.Path), spec, origins...)
+		for _, p := range renderPolicies(access, out.cluster.TrustDomain, v1.Allow) {
+			p.spec.TargetRefs = waypointTargets(s)
+			out.addNamed(resource.AuthorizationPolicy, s.Namespace, naming.Copy(p.name, s.Path), p.spec, append(p.origins, access.Service)...)
 		}
 	}
 }

@@ -143,6 +143,7 @@ func (p *service) restrictsCallers() bool { return intent.RestrictsCallers(p.int
 //
 // Each client has its own ALLOW policy, and a DENY policy if it has DENY access points. If no client may call,
 // an ALLOW policy without rules refuses every call. Without any ALLOW policy, Istio would allow all callers.
+// Package generate merges the ALLOW policies into one object.
 func clientPolicies(p *service, out *report) (policies []Policy) {
 	if p.spec.TLSMode() == v1.TLSNone && len(p.clients) > 0 && p.Ambient.Plane.HasSidecars() {
 		out.problem(warning.MutualTLSRequired, p.intent.Path, "calls from clients in the same cluster are refused: clients are identified by mutual TLS, which management.tlsType NONE disables")

@@ -206,15 +206,6 @@ func VisibleNamespaces(namespace string, exportTo []string) []string {
 	return slices.Compact(slices.Sorted(slices.Values(out)))
 }
 
-// IsEmptyPolicy reports whether the object is an AuthorizationPolicy without rules, which matches no request.
-func (o *Resource) IsEmptyPolicy() bool {
-	if o.Type.ID != AuthorizationPolicy {
-		return false
-	}
-	spec, err := o.Spec()
-	return err == nil && len(spec.(*security.AuthorizationPolicy).Rules) == 0
-}
-
 // ControlsAccess reports whether the object is a security policy, or a filter that such a policy depends on.
 func (o *Resource) ControlsAccess() bool {
 	return o.Type.IsSecurityPolicy() || o.Type.ID == EnvoyFilter && o.Labels[PolicyFilterLabel] != ""

@@ -100,6 +100,19 @@ func (c *Cluster) RestartIstiod(t testing.TB, extraEnv ...string) {
 	c.startIstiod(c.mesh.asOwner(t), extraEnv...)
 }
 
+// SetConfigSource restarts istiod with another xDS server. If address is "", istiod reads only from the API server.
+func (c *Cluster) SetConfigSource(t testing.TB, address string) {
+	t.Helper()
+	config := fromYAML[map[string]any](t, c.Run(t, "cat mesh"))
+	delete(config, "configSources")
+	if address != "" {
+		config["configSources"] = []map[string]string{{"address": address}, {"address": "k8s://"}}
+	}
+	c.writeFile(t, "mesh", toJSON(t, config))
+	c.RestartIstiod(t)
+	c.WaitForIstiod(t)
+}
+
 // WaitForIstiod waits until istiod has its whole configuration and serves proxies.
 func (c *Cluster) WaitForIstiod(t testing.TB) {
 	t.Helper()

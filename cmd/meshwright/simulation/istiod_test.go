@@ -131,7 +131,9 @@ func addRules(to rules, encoded []byte) error {
 		}
 		for _, from := range r.From {
 			for _, principal := range from.GetSource().GetPrincipals() {
-				to[rule{service, path.Base(principal)}] = true
+				if !strings.HasPrefix(principal, "nobody.invalid/") {
+					to[rule{service, path.Base(principal)}] = true
+				}
 			}
 		}
 	}

@@ -39,6 +39,8 @@ type Store interface {
 	// Available returns nil if callers should use this node. It returns an error if the node is not ready or
 	// can't accept writes.
 	Available() error
+	// CutOff returns an error if this node can't reach the leader, and may therefore miss writes.
+	CutOff() error
 }
 
 // Server serves the routes of the API.

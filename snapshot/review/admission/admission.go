@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/check"
 	"github.com/meshwright/meshwright/snapshot/diff"
@@ -108,8 +109,15 @@ func validateConfig(d *diff.Diff, config *resource.Config, unit, cluster *intent
 		return nil
 	}
 	err := check.ValidateForCluster(config, unit, cluster.Path)
-	isTooLarge := err != nil && isOversized(*config)
-	if isTooLarge && (!isWritten || wasOversized(d, unit, cluster)) {
+	if err == nil || !isOversized(*config) {
+		return err
+	}
+	isCause := isWritten
+	if config.Type.ID == resource.AuthorizationPolicy && unit.Kind() == intent.KindService {
+		// A policy also grows when a client is narrowed, or placed on another cluster.
+		isCause = isWritten && rules.WidensClients(d.Old, d.New, unit.Path)
+	}
+	if !isCause || wasOversized(d, unit, cluster) {
 		return nil // the cluster's status reports it
 	}
 	return err

@@ -56,7 +56,7 @@ func TestLargeObjectsAreRefused(t *testing.T) {
 		spec intent.Spec
 		want string
 	}{
-		fleettest.ServicePath(0, 0) + "/clients/c/access-points/much": {ap, "would generate an object of "},
+		fleettest.ServicePath(0, 0) + "/clients/c/access-points/much": {ap, "would generate a policy with 2268684 bytes, and the limit is 1048576"},
 		fleettest.ServicePath(0, 0) + "/routes/much":                  {rule, "would generate a VirtualService with 1056 matches, but the limit is 1000"},
 		fleettest.ServicePath(0, 0):                                   {named, "would generate a TLS server name (SNI) of 262 bytes, but the limit is 255"},
 		fleettest.IstioResourcePath(0, 0):                             {raw, "would generate a VirtualService with 1001 matches, but the limit is 1000"},

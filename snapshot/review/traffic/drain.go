@@ -5,6 +5,8 @@ import (
 	"reflect"
 	"slices"
 
+	security "istio.io/api/security/v1beta1"
+
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 	v1 "github.com/meshwright/meshwright/api/v1"
@@ -132,15 +134,22 @@ func (c *comparison) hasOtherListener(p pods) bool {
 // listenerConfig returns a fingerprint of the objects that make up p's inbound listener. It changes whenever
 // the listener does.
 func (s *graphBuilder) listenerConfig(p pods) (out []string) {
-	policies := s.policiesOf(p)
+	policies, allowed := s.policiesOf(p), map[string][]byte{} // the rules of each service's merged ALLOW policy
 	for _, o := range slices.Concat(policies, s.rawObjectsOf(p, resource.EnvoyFilter, resource.WasmPlugin, resource.TrafficExtension)) {
 		switch {
 		case hasTargets(o), o.Type.ID == resource.PeerAuthentication:
+		case o.Type.ID == resource.AuthorizationPolicy && !o.isRaw() && actionOf(o) == security.AuthorizationPolicy_ALLOW:
+			service := o.Annotations[resource.IntentsAnnotation]
+			rules := &security.AuthorizationPolicy{Rules: o.Spec.(*security.AuthorizationPolicy).Rules}
+			allowed[service] = append(allowed[service], resource.MustMarshal(rules)...)
 		case o.Type.ID == resource.AuthorizationPolicy: // the policy's name is part of Envoy's configuration
 			out = append(out, fmt.Sprint(o.Namespace, "/", o.Name, isDryRun(o), resource.MustMarshal(o.Spec)))
 		default:
 			out = append(out, resource.MustMarshal(o.Spec))
 		}
+	}
+	for service, rules := range allowed {
+		out = append(out, service+string(rules))
 	}
 	root, authentications := plan.RootNamespace(clusterSpec(s.state, p.cluster)), ofType(policies, resource.PeerAuthentication)
 	general, _ := tlsModeAt(authentications, root, 0)

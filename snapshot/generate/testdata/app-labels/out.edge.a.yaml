@@ -168,7 +168,7 @@ metadata:
     meshwright.io/intents: service/shop/prod/api
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-api-batch-allow-j3omdpqb2lb73ezw
+  name: mw-shop-prod-api-allow-qheylunpzver5hln
   namespace: shop
 spec:
   rules:
@@ -176,46 +176,14 @@ spec:
     - source:
         principals:
         - cluster.local/ns/shop/sa/batch
-  selector:
-    matchLabels:
-      name: api
-      release: a
----
-apiVersion: security.istio.io/v1
-kind: AuthorizationPolicy
-metadata:
-  annotations:
-    meshwright.io/intents: service/shop/prod/api
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-api-peers-7nwrncjc4rlz2qtv
-  namespace: shop
-spec:
-  rules:
-  - from:
-    - source:
-        principals:
-        - cluster.local/ns/shop/sa/api
-  selector:
-    matchLabels:
-      name: api
-      release: a
----
-apiVersion: security.istio.io/v1
-kind: AuthorizationPolicy
-metadata:
-  annotations:
-    meshwright.io/intents: service/shop/prod/api
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-api-web-allow-owwiclze6wifmcic
-  namespace: shop
-spec:
-  rules:
   - from:
     - source:
         principals:
         - cluster.local/ns/shop/sa/web
+  - from:
+    - source:
+        principals:
+        - cluster.local/ns/shop/sa/api
   selector:
     matchLabels:
       name: api

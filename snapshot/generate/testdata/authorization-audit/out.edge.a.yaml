@@ -546,6 +546,11 @@ metadata:
   name: mw-shop-prod-db-admin-allow-zpuk2b7bp6naeyco
   namespace: shop
 spec:
+  rules:
+  - from:
+    - source:
+        principals:
+        - nobody.invalid/ns/none/sa/none
   selector:
     matchLabels:
       app: db

@@ -117,7 +117,7 @@ metadata:
     meshwright.io/intents: service/shop/prod/reviews
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-reviews-office-allow-5vol2zmtzb4sshtz
+  name: mw-shop-prod-reviews-allow-galkjl5ixmejow7d
   namespace: shop
 spec:
   rules:
@@ -130,21 +130,6 @@ spec:
     - key: connection.sni
       notValues:
       - '*_.reviews.shop.svc.cluster.local'
-  selector:
-    matchLabels:
-      app: reviews
----
-apiVersion: security.istio.io/v1
-kind: AuthorizationPolicy
-metadata:
-  annotations:
-    meshwright.io/intents: service/shop/prod/reviews
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-reviews-web-allow-kytrzeyf75tgr7gm
-  namespace: shop
-spec:
-  rules:
   - from:
     - source:
         principals:

@@ -144,7 +144,7 @@ metadata:
     meshwright.io/intents: service/shop/prod/cart
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-cart-everything-allow-rxk46tvgglnl6nc2
+  name: mw-shop-prod-cart-allow-t7jdsitp2zalpvlp
   namespace: shop
 spec:
   rules:

@@ -49,7 +49,7 @@ metadata:
     meshwright.io/intents: service/shop/prod/plain
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-plain-legacy-allow-ornnudhqtwgykxfw
+  name: mw-shop-prod-plain-allow-sxwokzdcejzuvza7
   namespace: shop
 spec:
   rules:
@@ -103,6 +103,11 @@ metadata:
   name: mw-shop-prod-web-allow-222gwaqljt6q5eyc
   namespace: shop
 spec:
+  rules:
+  - from:
+    - source:
+        principals:
+        - nobody.invalid/ns/none/sa/none
   selector:
     matchLabels:
       app: web

@@ -37,6 +37,11 @@ metadata:
   name: mw-shop-prod-reviews-allow-galkjl5ixmejow7d
   namespace: shop
 spec:
+  rules:
+  - from:
+    - source:
+        principals:
+        - nobody.invalid/ns/none/sa/none
   selector:
     matchLabels:
       app: reviews

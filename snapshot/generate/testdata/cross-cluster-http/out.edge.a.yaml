@@ -113,26 +113,7 @@ metadata:
     meshwright.io/intents: service/shop/prod/reviews
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-reviews-peers-3brz3z3iy3db3y5g
-  namespace: shop
-spec:
-  rules:
-  - from:
-    - source:
-        principals:
-        - cluster.local/ns/shop/sa/reviews
-  selector:
-    matchLabels:
-      app: reviews
----
-apiVersion: security.istio.io/v1
-kind: AuthorizationPolicy
-metadata:
-  annotations:
-    meshwright.io/intents: service/shop/prod/reviews
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-reviews-web-allow-kytrzeyf75tgr7gm
+  name: mw-shop-prod-reviews-allow-galkjl5ixmejow7d
   namespace: shop
 spec:
   rules:
@@ -146,6 +127,10 @@ spec:
         - GET
         paths:
         - /reviews/*
+  - from:
+    - source:
+        principals:
+        - cluster.local/ns/shop/sa/reviews
   selector:
     matchLabels:
       app: reviews

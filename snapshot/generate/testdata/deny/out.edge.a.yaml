@@ -132,7 +132,7 @@ metadata:
     meshwright.io/intents: service/shop/prod/reviews
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-reviews-bot-allow-xwpsqiam6ymkwjin
+  name: mw-shop-prod-reviews-allow-galkjl5ixmejow7d
   namespace: shop
 spec:
   rules:
@@ -140,6 +140,19 @@ spec:
     - source:
         principals:
         - cluster.local/ns/shop/sa/bot
+  - from:
+    - source:
+        principals:
+        - cluster.local/ns/shop/sa/*
+  - from:
+    - source:
+        principals:
+        - cluster.local/ns/shop/sa/web
+    to:
+    - operation:
+        methods:
+        - GET
+        - POST
   selector:
     matchLabels:
       app: reviews
@@ -166,49 +179,6 @@ spec:
         - DELETE
         - POST
         - PUT
-  selector:
-    matchLabels:
-      app: reviews
----
-apiVersion: security.istio.io/v1
-kind: AuthorizationPolicy
-metadata:
-  annotations:
-    meshwright.io/intents: service/shop/prod/reviews
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-reviews-new-allow-vnkwo5x57nsa2mv3
-  namespace: shop
-spec:
-  rules:
-  - from:
-    - source:
-        principals:
-        - cluster.local/ns/shop/sa/*
-  selector:
-    matchLabels:
-      app: reviews
----
-apiVersion: security.istio.io/v1
-kind: AuthorizationPolicy
-metadata:
-  annotations:
-    meshwright.io/intents: service/shop/prod/reviews
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-reviews-web-allow-kytrzeyf75tgr7gm
-  namespace: shop
-spec:
-  rules:
-  - from:
-    - source:
-        principals:
-        - cluster.local/ns/shop/sa/web
-    to:
-    - operation:
-        methods:
-        - GET
-        - POST
   selector:
     matchLabels:
       app: reviews

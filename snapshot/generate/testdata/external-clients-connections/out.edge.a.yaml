@@ -53,6 +53,11 @@ metadata:
   name: mw-shop-prod-cache-allow-gazz43dbfayria65
   namespace: shop
 spec:
+  rules:
+  - from:
+    - source:
+        principals:
+        - nobody.invalid/ns/none/sa/none
   selector:
     matchLabels:
       app: cache
@@ -170,20 +175,6 @@ metadata:
   labels:
     app.kubernetes.io/managed-by: meshwright
   name: mw-shop-prod-db-allow-45gvbvqpjwdxry75
-  namespace: shop
-spec:
-  selector:
-    matchLabels:
-      app: db
----
-apiVersion: security.istio.io/v1
-kind: AuthorizationPolicy
-metadata:
-  annotations:
-    meshwright.io/intents: service/shop/prod/db
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-db-external-3a722lmxxovpyc2x
   namespace: shop
 spec:
   rules:
@@ -308,20 +299,6 @@ metadata:
   labels:
     app.kubernetes.io/managed-by: meshwright
   name: mw-shop-prod-vault-allow-2u4a7b4uxhlxazv2
-  namespace: shop
-spec:
-  selector:
-    matchLabels:
-      app: vault
----
-apiVersion: security.istio.io/v1
-kind: AuthorizationPolicy
-metadata:
-  annotations:
-    meshwright.io/intents: service/shop/prod/vault
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-vault-external-t3wcjp5yuhqo3ad6
   namespace: shop
 spec:
   rules:

@@ -93,7 +93,7 @@ metadata:
     meshwright.io/intents: service/shop/prod/api
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-api-office-allow-zmtx5vmujezt4zx4
+  name: mw-shop-prod-api-allow-qheylunpzver5hln
   namespace: shop
 spec:
   rules:
@@ -178,6 +178,11 @@ metadata:
   name: mw-shop-prod-api-public-allow-iyutkffsi4n67joh
   namespace: shop
 spec:
+  rules:
+  - from:
+    - source:
+        principals:
+        - nobody.invalid/ns/none/sa/none
   selector:
     matchLabels:
       app: api

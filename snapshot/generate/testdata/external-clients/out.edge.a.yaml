@@ -124,7 +124,7 @@ metadata:
     meshwright.io/intents: service/shop/prod/api
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-api-office-allow-zmtx5vmujezt4zx4
+  name: mw-shop-prod-api-allow-qheylunpzver5hln
   namespace: shop
 spec:
   rules:
@@ -388,7 +388,7 @@ metadata:
     meshwright.io/intents: service/shop/prod/orders
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-orders-public-allow-mf3wmzknuz3tknjh
+  name: mw-shop-prod-orders-allow-adowc3bi6epir652
   namespace: shop
 spec:
   rules:

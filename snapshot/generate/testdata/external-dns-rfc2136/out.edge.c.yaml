@@ -80,20 +80,6 @@ metadata:
   name: mw-shop-prod-shop-allow-sor5dbwu24kfbxbr
   namespace: shop
 spec:
-  selector:
-    matchLabels:
-      app: shop
----
-apiVersion: security.istio.io/v1
-kind: AuthorizationPolicy
-metadata:
-  annotations:
-    meshwright.io/intents: service/shop/prod/shop
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-shop-external-763ozmpnc6qsybwh
-  namespace: shop
-spec:
   rules:
   - from:
     - source:
@@ -170,20 +156,6 @@ metadata:
   labels:
     app.kubernetes.io/managed-by: meshwright
   name: mw-shop-prod-web-allow-222gwaqljt6q5eyc
-  namespace: shop
-spec:
-  selector:
-    matchLabels:
-      app: web
----
-apiVersion: security.istio.io/v1
-kind: AuthorizationPolicy
-metadata:
-  annotations:
-    meshwright.io/intents: service/shop/prod/web
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-web-external-5qviczkrjoj4hu5u
   namespace: shop
 spec:
   rules:

@@ -68,20 +68,6 @@ metadata:
   name: mw-shop-prod-api-allow-qheylunpzver5hln
   namespace: shop
 spec:
-  selector:
-    matchLabels:
-      app: api
----
-apiVersion: security.istio.io/v1
-kind: AuthorizationPolicy
-metadata:
-  annotations:
-    meshwright.io/intents: service/shop/prod/api
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-api-external-drj37ygwfmkaebcs
-  namespace: shop
-spec:
   rules:
   - from:
     - source:
@@ -287,20 +273,6 @@ metadata:
   name: mw-shop-prod-help-allow-shvhmmpfvglkhm4o
   namespace: shop
 spec:
-  selector:
-    matchLabels:
-      app: help
----
-apiVersion: security.istio.io/v1
-kind: AuthorizationPolicy
-metadata:
-  annotations:
-    meshwright.io/intents: service/shop/prod/help
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-help-external-lrtm53pofxz3h3yb
-  namespace: shop
-spec:
   rules:
   - from:
     - source:
@@ -388,20 +360,6 @@ metadata:
   labels:
     app.kubernetes.io/managed-by: meshwright
   name: mw-shop-prod-pages-allow-qw52kb5khrrthjj3
-  namespace: shop
-spec:
-  selector:
-    matchLabels:
-      app: pages
----
-apiVersion: security.istio.io/v1
-kind: AuthorizationPolicy
-metadata:
-  annotations:
-    meshwright.io/intents: service/shop/prod/pages
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-pages-external-wkxdlpdwc6ay5n6j
   namespace: shop
 spec:
   rules:
@@ -612,20 +570,6 @@ metadata:
   name: mw-shop-prod-search-allow-uukxwnlfkhqrwm67
   namespace: shop
 spec:
-  selector:
-    matchLabels:
-      app: search
----
-apiVersion: security.istio.io/v1
-kind: AuthorizationPolicy
-metadata:
-  annotations:
-    meshwright.io/intents: service/shop/prod/search
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-search-external-mjdorieb5x4eor45
-  namespace: shop
-spec:
   rules:
   - from:
     - source:
@@ -675,20 +619,6 @@ metadata:
   labels:
     app.kubernetes.io/managed-by: meshwright
   name: mw-shop-prod-stores-allow-hwcxteuhmspkttri
-  namespace: shop
-spec:
-  selector:
-    matchLabels:
-      app: stores
----
-apiVersion: security.istio.io/v1
-kind: AuthorizationPolicy
-metadata:
-  annotations:
-    meshwright.io/intents: service/shop/prod/stores
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-stores-external-5j5gu3ipywd2ltvr
   namespace: shop
 spec:
   rules:

@@ -37,6 +37,11 @@ metadata:
   name: mw-shop-prod-web-allow-222gwaqljt6q5eyc
   namespace: shop
 spec:
+  rules:
+  - from:
+    - source:
+        principals:
+        - nobody.invalid/ns/none/sa/none
   selector:
     matchLabels:
       app: web

@@ -85,20 +85,6 @@ metadata:
   name: mw-shop-prod-api-allow-qheylunpzver5hln
   namespace: shop
 spec:
-  selector:
-    matchLabels:
-      app: api
----
-apiVersion: security.istio.io/v1
-kind: AuthorizationPolicy
-metadata:
-  annotations:
-    meshwright.io/intents: service/shop/prod/api
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-api-external-drj37ygwfmkaebcs
-  namespace: shop
-spec:
   rules:
   - from:
     - source:
@@ -195,20 +181,6 @@ metadata:
   name: mw-shop-prod-blog-allow-rgz336fcztwcfz4v
   namespace: shop
 spec:
-  selector:
-    matchLabels:
-      app: blog
----
-apiVersion: security.istio.io/v1
-kind: AuthorizationPolicy
-metadata:
-  annotations:
-    meshwright.io/intents: service/shop/prod/blog
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-blog-external-zj3ga3wyvgvacjgu
-  namespace: shop
-spec:
   rules:
   - from:
     - source:
@@ -265,20 +237,6 @@ metadata:
   labels:
     app.kubernetes.io/managed-by: meshwright
   name: mw-shop-prod-news-allow-lymy2dvztbuwkwd2
-  namespace: shop
-spec:
-  selector:
-    matchLabels:
-      app: news
----
-apiVersion: security.istio.io/v1
-kind: AuthorizationPolicy
-metadata:
-  annotations:
-    meshwright.io/intents: service/shop/prod/news
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-news-external-ofhspdwsbbhdwr45
   namespace: shop
 spec:
   rules:
@@ -339,20 +297,6 @@ metadata:
   name: mw-shop-prod-paris-allow-muc4lutt6ypgnvaj
   namespace: shop
 spec:
-  selector:
-    matchLabels:
-      app: paris
----
-apiVersion: security.istio.io/v1
-kind: AuthorizationPolicy
-metadata:
-  annotations:
-    meshwright.io/intents: service/shop/prod/paris
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-paris-external-vogjnjql3tsyj4d4
-  namespace: shop
-spec:
   rules:
   - from:
     - source:
@@ -411,20 +355,6 @@ metadata:
   name: mw-shop-prod-stores-allow-hwcxteuhmspkttri
   namespace: shop
 spec:
-  selector:
-    matchLabels:
-      app: stores
----
-apiVersion: security.istio.io/v1
-kind: AuthorizationPolicy
-metadata:
-  annotations:
-    meshwright.io/intents: service/shop/prod/stores
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-stores-external-5j5gu3ipywd2ltvr
-  namespace: shop
-spec:
   rules:
   - from:
     - source:
@@ -481,20 +411,6 @@ metadata:
   labels:
     app.kubernetes.io/managed-by: meshwright
   name: mw-shop-prod-www-allow-ti7rtcdcyktlotpp
-  namespace: shop
-spec:
-  selector:
-    matchLabels:
-      app: www
----
-apiVersion: security.istio.io/v1
-kind: AuthorizationPolicy
-metadata:
-  annotations:
-    meshwright.io/intents: service/shop/prod/www
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-www-external-7xlbatztwuo4dl3n
   namespace: shop
 spec:
   rules:

@@ -142,20 +142,6 @@ metadata:
   name: mw-shop-prod-api-allow-qheylunpzver5hln
   namespace: shop
 spec:
-  selector:
-    matchLabels:
-      app: api
----
-apiVersion: security.istio.io/v1
-kind: AuthorizationPolicy
-metadata:
-  annotations:
-    meshwright.io/intents: service/shop/prod/api
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-api-external-drj37ygwfmkaebcs
-  namespace: shop
-spec:
   rules:
   - from:
     - source:
@@ -288,20 +274,6 @@ metadata:
   labels:
     app.kubernetes.io/managed-by: meshwright
   name: mw-shop-prod-pages-allow-qw52kb5khrrthjj3
-  namespace: shop
-spec:
-  selector:
-    matchLabels:
-      app: pages
----
-apiVersion: security.istio.io/v1
-kind: AuthorizationPolicy
-metadata:
-  annotations:
-    meshwright.io/intents: service/shop/prod/pages
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-pages-external-wkxdlpdwc6ay5n6j
   namespace: shop
 spec:
   rules:

@@ -161,20 +161,6 @@ metadata:
   name: mw-shop-prod-web-allow-222gwaqljt6q5eyc
   namespace: shop
 spec:
-  selector:
-    matchLabels:
-      app: web
----
-apiVersion: security.istio.io/v1
-kind: AuthorizationPolicy
-metadata:
-  annotations:
-    meshwright.io/intents: service/shop/prod/web
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-web-external-5qviczkrjoj4hu5u
-  namespace: shop
-spec:
   rules:
   - from:
     - source:

@@ -97,20 +97,6 @@ metadata:
   name: mw-shop-prod-api-allow-qheylunpzver5hln
   namespace: shop
 spec:
-  selector:
-    matchLabels:
-      app: api
----
-apiVersion: security.istio.io/v1
-kind: AuthorizationPolicy
-metadata:
-  annotations:
-    meshwright.io/intents: service/shop/prod/api
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-api-external-drj37ygwfmkaebcs
-  namespace: shop
-spec:
   rules:
   - from:
     - source:

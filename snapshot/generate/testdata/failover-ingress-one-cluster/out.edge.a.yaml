@@ -97,21 +97,11 @@ metadata:
   name: mw-shop-prod-cart-allow-t7jdsitp2zalpvlp
   namespace: shop
 spec:
-  selector:
-    matchLabels:
-      app: cart
----
-apiVersion: security.istio.io/v1
-kind: AuthorizationPolicy
-metadata:
-  annotations:
-    meshwright.io/intents: service/shop/prod/cart
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-cart-external-etjt4g2dwoickked
-  namespace: shop
-spec:
   rules:
+  - from:
+    - source:
+        principals:
+        - cluster.local/ns/shop/sa/cart
   - from:
     - source:
         principals:
@@ -122,25 +112,6 @@ spec:
     - operation:
         ports:
         - "8080"
-  selector:
-    matchLabels:
-      app: cart
----
-apiVersion: security.istio.io/v1
-kind: AuthorizationPolicy
-metadata:
-  annotations:
-    meshwright.io/intents: service/shop/prod/cart
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-cart-peers-axw3bfj3wwvhbome
-  namespace: shop
-spec:
-  rules:
-  - from:
-    - source:
-        principals:
-        - cluster.local/ns/shop/sa/cart
   selector:
     matchLabels:
       app: cart

@@ -817,50 +817,7 @@ metadata:
     meshwright.io/intents: service/shop/prod/cart
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-cart-external-etjt4g2dwoickked
-  namespace: shop
-spec:
-  rules:
-  - from:
-    - source:
-        principals:
-        - cluster.local/ns/istio-system/sa/*
-        - b.example/ns/istio-system/sa/*
-    to:
-    - operation:
-        ports:
-        - "8080"
-  selector:
-    matchLabels:
-      app: cart
----
-apiVersion: security.istio.io/v1
-kind: AuthorizationPolicy
-metadata:
-  annotations:
-    meshwright.io/intents: service/shop/prod/cart
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-cart-peers-axw3bfj3wwvhbome
-  namespace: shop
-spec:
-  rules:
-  - from:
-    - source:
-        principals:
-        - cluster.local/ns/shop/sa/cart
-  selector:
-    matchLabels:
-      app: cart
----
-apiVersion: security.istio.io/v1
-kind: AuthorizationPolicy
-metadata:
-  annotations:
-    meshwright.io/intents: service/shop/prod/cart
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-cart-web-allow-hnvb3ef7uloxmfkm
+  name: mw-shop-prod-cart-allow-t7jdsitp2zalpvlp
   namespace: shop
 spec:
   rules:
@@ -868,6 +825,19 @@ spec:
     - source:
         principals:
         - cluster.local/ns/shop/sa/web
+    to:
+    - operation:
+        ports:
+        - "8080"
+  - from:
+    - source:
+        principals:
+        - cluster.local/ns/shop/sa/cart
+  - from:
+    - source:
+        principals:
+        - cluster.local/ns/istio-system/sa/*
+        - b.example/ns/istio-system/sa/*
     to:
     - operation:
         ports:

@@ -493,10 +493,26 @@ metadata:
     meshwright.io/intents: service/shop/prod/cart
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-cart-external-etjt4g2dwoickked
+  name: mw-shop-prod-cart-allow-t7jdsitp2zalpvlp
   namespace: shop
 spec:
   rules:
+  - from:
+    - source:
+        principals:
+        - '*/ns/shop/sa/web'
+    to:
+    - operation:
+        ports:
+        - "8080"
+    when:
+    - key: source.principal
+      values:
+      - cluster.local/*
+  - from:
+    - source:
+        principals:
+        - cluster.local/ns/shop/sa/cart
   - from:
     - source:
         principals:
@@ -509,52 +525,6 @@ spec:
     - source:
         namespaces:
         - istio-system
-    to:
-    - operation:
-        ports:
-        - "8080"
-    when:
-    - key: source.principal
-      values:
-      - cluster.local/*
-  selector:
-    matchLabels:
-      app: cart
----
-apiVersion: security.istio.io/v1
-kind: AuthorizationPolicy
-metadata:
-  annotations:
-    meshwright.io/intents: service/shop/prod/cart
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-cart-peers-axw3bfj3wwvhbome
-  namespace: shop
-spec:
-  rules:
-  - from:
-    - source:
-        principals:
-        - cluster.local/ns/shop/sa/cart
-  selector:
-    matchLabels:
-      app: cart
----
-apiVersion: security.istio.io/v1
-kind: AuthorizationPolicy
-metadata:
-  annotations:
-    meshwright.io/intents: service/shop/prod/cart
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-cart-web-allow-hnvb3ef7uloxmfkm
-  namespace: shop
-spec:
-  rules:
-  - from:
-    - source:
-        principals:
-        - '*/ns/shop/sa/web'
     to:
     - operation:
         ports:

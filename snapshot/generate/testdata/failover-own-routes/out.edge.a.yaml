@@ -198,26 +198,7 @@ metadata:
     meshwright.io/intents: service/shop/prod/cart
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-cart-peers-axw3bfj3wwvhbome
-  namespace: shop
-spec:
-  rules:
-  - from:
-    - source:
-        principals:
-        - cluster.local/ns/shop/sa/cart
-  selector:
-    matchLabels:
-      app: cart
----
-apiVersion: security.istio.io/v1
-kind: AuthorizationPolicy
-metadata:
-  annotations:
-    meshwright.io/intents: service/shop/prod/cart
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-cart-web-allow-hnvb3ef7uloxmfkm
+  name: mw-shop-prod-cart-allow-t7jdsitp2zalpvlp
   namespace: shop
 spec:
   rules:
@@ -229,6 +210,10 @@ spec:
     - operation:
         ports:
         - "80"
+  - from:
+    - source:
+        principals:
+        - cluster.local/ns/shop/sa/cart
   selector:
     matchLabels:
       app: cart

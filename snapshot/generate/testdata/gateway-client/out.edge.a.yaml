@@ -80,6 +80,11 @@ metadata:
   name: mw-shop-prod-api-allow-qheylunpzver5hln
   namespace: shop
 spec:
+  rules:
+  - from:
+    - source:
+        principals:
+        - nobody.invalid/ns/none/sa/none
   selector:
     matchLabels:
       app: api
@@ -110,6 +115,11 @@ metadata:
   name: mw-shop-prod-api-own-allow-rqtmbu6ovuooqu7c
   namespace: shop
 spec:
+  rules:
+  - from:
+    - source:
+        principals:
+        - nobody.invalid/ns/none/sa/none
   selector:
     matchLabels:
       app: api
@@ -179,7 +189,7 @@ metadata:
     meshwright.io/intents: service/shop/prod/site
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-site-gateway-allow-3bfb7kfwnd3hva7d
+  name: mw-shop-prod-site-allow-wcfgevvtmyq2bayf
   namespace: shop
 spec:
   rules:

@@ -37,6 +37,11 @@ metadata:
   name: mw-shop-prod-api-allow-qheylunpzver5hln
   namespace: shop
 spec:
+  rules:
+  - from:
+    - source:
+        principals:
+        - nobody.invalid/ns/none/sa/none
   selector:
     matchLabels:
       app: api
@@ -67,6 +72,11 @@ metadata:
   name: mw-shop-prod-api-own-allow-rqtmbu6ovuooqu7c
   namespace: shop
 spec:
+  rules:
+  - from:
+    - source:
+        principals:
+        - nobody.invalid/ns/none/sa/none
   selector:
     matchLabels:
       app: api
@@ -81,6 +91,7 @@ metadata:
   name: mw-shop-prod-plain-gkvufqoss476f223
   namespace: shop
 spec:
+  ingress: []
   podSelector:
     matchLabels:
       app: plain
@@ -128,6 +139,11 @@ metadata:
   name: mw-shop-prod-site-allow-wcfgevvtmyq2bayf
   namespace: shop
 spec:
+  rules:
+  - from:
+    - source:
+        principals:
+        - nobody.invalid/ns/none/sa/none
   selector:
     matchLabels:
       app: site

@@ -157,7 +157,7 @@ metadata:
     meshwright.io/intents: service/shop/prod/stock
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-stock-web-allow-alyquscbrf2ackuo
+  name: mw-shop-prod-stock-allow-svrp76uckfuxobpi
   namespace: shop
 spec:
   rules:
@@ -340,26 +340,7 @@ metadata:
     meshwright.io/intents: service/shop/prod/web
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-web-external-5qviczkrjoj4hu5u
-  namespace: shop
-spec:
-  rules:
-  - from:
-    - source:
-        principals:
-        - cluster.local/ns/istio-system/sa/*
-  selector:
-    matchLabels:
-      app: web
----
-apiVersion: security.istio.io/v1
-kind: AuthorizationPolicy
-metadata:
-  annotations:
-    meshwright.io/intents: service/shop/prod/web
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-web-web-allow-2mywsn2xezija532
+  name: mw-shop-prod-web-allow-222gwaqljt6q5eyc
   namespace: shop
 spec:
   rules:
@@ -367,6 +348,10 @@ spec:
     - source:
         principals:
         - cluster.local/ns/shop/sa/*
+  - from:
+    - source:
+        principals:
+        - cluster.local/ns/istio-system/sa/*
   selector:
     matchLabels:
       app: web

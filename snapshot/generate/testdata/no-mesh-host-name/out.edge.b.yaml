@@ -39,6 +39,7 @@ metadata:
   name: mw-shop-prod-db-ouc57a7hvdn36f2e
   namespace: shop
 spec:
+  ingress: []
   podSelector:
     matchLabels:
       app: db

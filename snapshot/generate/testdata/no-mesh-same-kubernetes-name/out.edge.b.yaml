@@ -37,6 +37,11 @@ metadata:
   name: mw-shop-prod-other-allow-jygips3gvbrf7h2y
   namespace: shop
 spec:
+  rules:
+  - from:
+    - source:
+        principals:
+        - nobody.invalid/ns/none/sa/none
   selector:
     matchLabels:
       app: other

@@ -101,7 +101,7 @@ metadata:
     meshwright.io/intents: service/shop/prod/dns
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-dns-web-allow-ijbkbieezxk7lqfq
+  name: mw-shop-prod-dns-allow-gaibyod7wrxa7uew
   namespace: shop
 spec:
   rules:

@@ -142,26 +142,7 @@ metadata:
     meshwright.io/intents: service/shop/prod/closed
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-closed-open-knn7nrbeb7p3ij6j
-  namespace: shop
-spec:
-  rules:
-  - to:
-    - operation:
-        ports:
-        - "9090"
-  selector:
-    matchLabels:
-      app: closed
----
-apiVersion: security.istio.io/v1
-kind: AuthorizationPolicy
-metadata:
-  annotations:
-    meshwright.io/intents: service/shop/prod/closed
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-closed-web-allow-pindg3zi626poslv
+  name: mw-shop-prod-closed-allow-xp37ypo2jazs77jt
   namespace: shop
 spec:
   rules:
@@ -173,6 +154,10 @@ spec:
     - operation:
         ports:
         - "8080"
+  - to:
+    - operation:
+        ports:
+        - "9090"
   selector:
     matchLabels:
       app: closed

@@ -189,27 +189,7 @@ metadata:
     meshwright.io/intents: service/shop/prod/api
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-api-deny-eifiy5k6qfzkih4w
-  namespace: shop
-spec:
-  action: DENY
-  rules:
-  - from:
-    - source:
-        principals:
-        - nobody.invalid/ns/none/sa/none
-  selector:
-    matchLabels:
-      app: api
----
-apiVersion: security.istio.io/v1
-kind: AuthorizationPolicy
-metadata:
-  annotations:
-    meshwright.io/intents: service/shop/prod/api
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-api-office-allow-3zyyyrd6dydjqhbn
+  name: mw-shop-prod-api-allow-zyndwhfjvk3nbhak
   namespace: shop
 spec:
   rules:
@@ -231,3 +211,23 @@ spec:
   - group: networking.istio.io
     kind: ServiceEntry
     name: mw-shop-prod-api-o35ng3v4rmupqzxw
+---
+apiVersion: security.istio.io/v1
+kind: AuthorizationPolicy
+metadata:
+  annotations:
+    meshwright.io/intents: service/shop/prod/api
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-api-deny-eifiy5k6qfzkih4w
+  namespace: shop
+spec:
+  action: DENY
+  rules:
+  - from:
+    - source:
+        principals:
+        - nobody.invalid/ns/none/sa/none
+  selector:
+    matchLabels:
+      app: api

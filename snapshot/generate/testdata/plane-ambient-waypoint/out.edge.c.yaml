@@ -128,6 +128,11 @@ metadata:
   name: mw-shop-prod-spread-allow-kdeq5kffg3qfdzx2
   namespace: shop
 spec:
+  rules:
+  - from:
+    - source:
+        principals:
+        - cluster.local/ns/shop/sa/spread
   targetRefs:
   - kind: Service
     name: spread
@@ -181,25 +186,3 @@ spec:
   selector:
     matchLabels:
       app: spread
----
-apiVersion: security.istio.io/v1
-kind: AuthorizationPolicy
-metadata:
-  annotations:
-    meshwright.io/intents: service/shop/prod/spread
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-spread-peers-mzyz45yevrgj4rt7
-  namespace: shop
-spec:
-  rules:
-  - from:
-    - source:
-        principals:
-        - cluster.local/ns/shop/sa/spread
-  targetRefs:
-  - kind: Service
-    name: spread
-  - group: networking.istio.io
-    kind: ServiceEntry
-    name: mw-shop-prod-spread-kzgowgbmh3fhrjtw

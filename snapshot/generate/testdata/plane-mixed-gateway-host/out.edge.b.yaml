@@ -178,6 +178,36 @@ metadata:
     meshwright.io/intents: service/shop/prod/cart
   labels:
     app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-cart-allow-3wljki4ejkcbuadl
+  namespace: shop
+spec:
+  rules:
+  - from:
+    - source:
+        principals:
+        - cluster.local/ns/shop/sa/web
+    to:
+    - operation:
+        ports:
+        - "80"
+  - from:
+    - source:
+        principals:
+        - cluster.local/ns/shop/sa/cart
+  targetRefs:
+  - kind: Service
+    name: cart
+  - group: networking.istio.io
+    kind: ServiceEntry
+    name: mw-shop-prod-cart-bblvyfnmzp2oximd
+---
+apiVersion: security.istio.io/v1
+kind: AuthorizationPolicy
+metadata:
+  annotations:
+    meshwright.io/intents: service/shop/prod/cart
+  labels:
+    app.kubernetes.io/managed-by: meshwright
   name: mw-shop-prod-cart-allow-t7jdsitp2zalpvlp
   namespace: shop
 spec:
@@ -225,51 +255,3 @@ spec:
   selector:
     matchLabels:
       app: cart
----
-apiVersion: security.istio.io/v1
-kind: AuthorizationPolicy
-metadata:
-  annotations:
-    meshwright.io/intents: service/shop/prod/cart
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-cart-peers-jsbgz2a2w4f5vaqd
-  namespace: shop
-spec:
-  rules:
-  - from:
-    - source:
-        principals:
-        - cluster.local/ns/shop/sa/cart
-  targetRefs:
-  - kind: Service
-    name: cart
-  - group: networking.istio.io
-    kind: ServiceEntry
-    name: mw-shop-prod-cart-bblvyfnmzp2oximd
----
-apiVersion: security.istio.io/v1
-kind: AuthorizationPolicy
-metadata:
-  annotations:
-    meshwright.io/intents: service/shop/prod/cart
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-cart-web-allow-duapga7jfe47igi3
-  namespace: shop
-spec:
-  rules:
-  - from:
-    - source:
-        principals:
-        - cluster.local/ns/shop/sa/web
-    to:
-    - operation:
-        ports:
-        - "80"
-  targetRefs:
-  - kind: Service
-    name: cart
-  - group: networking.istio.io
-    kind: ServiceEntry
-    name: mw-shop-prod-cart-bblvyfnmzp2oximd

@@ -163,6 +163,36 @@ metadata:
     meshwright.io/intents: service/shop/prod/headless
   labels:
     app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-headless-allow-ahbmr3vogp5tfcld
+  namespace: shop
+spec:
+  rules:
+  - from:
+    - source:
+        principals:
+        - cluster.local/ns/shop/sa/far
+    to:
+    - operation:
+        ports:
+        - "80"
+  - from:
+    - source:
+        principals:
+        - cluster.local/ns/shop/sa/server
+  targetRefs:
+  - kind: Service
+    name: headless
+  - group: networking.istio.io
+    kind: ServiceEntry
+    name: mw-shop-prod-headless-4fbxwrvrrzutb2os
+---
+apiVersion: security.istio.io/v1
+kind: AuthorizationPolicy
+metadata:
+  annotations:
+    meshwright.io/intents: service/shop/prod/headless
+  labels:
+    app.kubernetes.io/managed-by: meshwright
   name: mw-shop-prod-headless-allow-wc7ikoalo3ag3u57
   namespace: shop
 spec:
@@ -210,54 +240,6 @@ spec:
   selector:
     matchLabels:
       app: headless
----
-apiVersion: security.istio.io/v1
-kind: AuthorizationPolicy
-metadata:
-  annotations:
-    meshwright.io/intents: service/shop/prod/headless
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-headless-far-allow-tuuajydx557dxmwa
-  namespace: shop
-spec:
-  rules:
-  - from:
-    - source:
-        principals:
-        - cluster.local/ns/shop/sa/far
-    to:
-    - operation:
-        ports:
-        - "80"
-  targetRefs:
-  - kind: Service
-    name: headless
-  - group: networking.istio.io
-    kind: ServiceEntry
-    name: mw-shop-prod-headless-4fbxwrvrrzutb2os
----
-apiVersion: security.istio.io/v1
-kind: AuthorizationPolicy
-metadata:
-  annotations:
-    meshwright.io/intents: service/shop/prod/headless
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-headless-peers-kroije25q53nxxda
-  namespace: shop
-spec:
-  rules:
-  - from:
-    - source:
-        principals:
-        - cluster.local/ns/shop/sa/server
-  targetRefs:
-  - kind: Service
-    name: headless
-  - group: networking.istio.io
-    kind: ServiceEntry
-    name: mw-shop-prod-headless-4fbxwrvrrzutb2os
 ---
 apiVersion: v1
 kind: Service
@@ -490,6 +472,36 @@ metadata:
     meshwright.io/intents: service/shop/prod/local
   labels:
     app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-local-allow-pnwjel5hvsxxekpv
+  namespace: shop
+spec:
+  rules:
+  - from:
+    - source:
+        principals:
+        - cluster.local/ns/shop/sa/near
+    to:
+    - operation:
+        ports:
+        - "80"
+  - from:
+    - source:
+        principals:
+        - cluster.local/ns/shop/sa/server
+  targetRefs:
+  - kind: Service
+    name: local
+  - group: networking.istio.io
+    kind: ServiceEntry
+    name: mw-shop-prod-local-chj6ki5aqxdvacxs
+---
+apiVersion: security.istio.io/v1
+kind: AuthorizationPolicy
+metadata:
+  annotations:
+    meshwright.io/intents: service/shop/prod/local
+  labels:
+    app.kubernetes.io/managed-by: meshwright
   name: mw-shop-prod-local-deny-mitwkckzk5sfkvwl
   namespace: shop
 spec:
@@ -502,54 +514,6 @@ spec:
   selector:
     matchLabels:
       app: local
----
-apiVersion: security.istio.io/v1
-kind: AuthorizationPolicy
-metadata:
-  annotations:
-    meshwright.io/intents: service/shop/prod/local
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-local-near-allow-3cuy2y5f4tl5zigc
-  namespace: shop
-spec:
-  rules:
-  - from:
-    - source:
-        principals:
-        - cluster.local/ns/shop/sa/near
-    to:
-    - operation:
-        ports:
-        - "80"
-  targetRefs:
-  - kind: Service
-    name: local
-  - group: networking.istio.io
-    kind: ServiceEntry
-    name: mw-shop-prod-local-chj6ki5aqxdvacxs
----
-apiVersion: security.istio.io/v1
-kind: AuthorizationPolicy
-metadata:
-  annotations:
-    meshwright.io/intents: service/shop/prod/local
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-local-peers-w37xepjwlbv42qmp
-  namespace: shop
-spec:
-  rules:
-  - from:
-    - source:
-        principals:
-        - cluster.local/ns/shop/sa/server
-  targetRefs:
-  - kind: Service
-    name: local
-  - group: networking.istio.io
-    kind: ServiceEntry
-    name: mw-shop-prod-local-chj6ki5aqxdvacxs
 ---
 apiVersion: v1
 kind: Service
@@ -804,6 +768,46 @@ metadata:
     meshwright.io/intents: service/shop/prod/public
   labels:
     app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-public-allow-qz72hhhjccfyslhk
+  namespace: shop
+spec:
+  rules:
+  - from:
+    - source:
+        principals:
+        - cluster.local/ns/shop/sa/near
+    to:
+    - operation:
+        ports:
+        - "80"
+  - from:
+    - source:
+        principals:
+        - cluster.local/ns/shop/sa/server
+  - from:
+    - source:
+        principals:
+        - cluster.local/ns/istio-system/sa/*
+        requestPrincipals:
+        - https://id.example.com/*
+    to:
+    - operation:
+        ports:
+        - "80"
+  targetRefs:
+  - kind: Service
+    name: public
+  - group: networking.istio.io
+    kind: ServiceEntry
+    name: mw-shop-prod-public-qokb26evdc7qwkxn
+---
+apiVersion: security.istio.io/v1
+kind: AuthorizationPolicy
+metadata:
+  annotations:
+    meshwright.io/intents: service/shop/prod/public
+  labels:
+    app.kubernetes.io/managed-by: meshwright
   name: mw-shop-prod-public-allow-tkijru6ro2wishet
   namespace: shop
 spec:
@@ -873,82 +877,6 @@ spec:
   selector:
     matchLabels:
       app: public
----
-apiVersion: security.istio.io/v1
-kind: AuthorizationPolicy
-metadata:
-  annotations:
-    meshwright.io/intents: service/shop/prod/public
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-public-external-pj3jnvgheodpk6us
-  namespace: shop
-spec:
-  rules:
-  - from:
-    - source:
-        principals:
-        - cluster.local/ns/istio-system/sa/*
-        requestPrincipals:
-        - https://id.example.com/*
-    to:
-    - operation:
-        ports:
-        - "80"
-  targetRefs:
-  - kind: Service
-    name: public
-  - group: networking.istio.io
-    kind: ServiceEntry
-    name: mw-shop-prod-public-qokb26evdc7qwkxn
----
-apiVersion: security.istio.io/v1
-kind: AuthorizationPolicy
-metadata:
-  annotations:
-    meshwright.io/intents: service/shop/prod/public
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-public-near-allow-pbuer66hgra3z3wi
-  namespace: shop
-spec:
-  rules:
-  - from:
-    - source:
-        principals:
-        - cluster.local/ns/shop/sa/near
-    to:
-    - operation:
-        ports:
-        - "80"
-  targetRefs:
-  - kind: Service
-    name: public
-  - group: networking.istio.io
-    kind: ServiceEntry
-    name: mw-shop-prod-public-qokb26evdc7qwkxn
----
-apiVersion: security.istio.io/v1
-kind: AuthorizationPolicy
-metadata:
-  annotations:
-    meshwright.io/intents: service/shop/prod/public
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-public-peers-twcjdggzzcyiuukq
-  namespace: shop
-spec:
-  rules:
-  - from:
-    - source:
-        principals:
-        - cluster.local/ns/shop/sa/server
-  targetRefs:
-  - kind: Service
-    name: public
-  - group: networking.istio.io
-    kind: ServiceEntry
-    name: mw-shop-prod-public-qokb26evdc7qwkxn
 ---
 apiVersion: externaldns.k8s.io/v1alpha1
 kind: DNSEndpoint
@@ -1125,6 +1053,40 @@ metadata:
     meshwright.io/intents: service/shop/prod/remote
   labels:
     app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-remote-allow-ej47rp6xezafgkx7
+  namespace: shop
+spec:
+  rules:
+  - from:
+    - source:
+        principals:
+        - cluster.local/ns/shop/sa/far
+    to:
+    - operation:
+        methods:
+        - GET
+        paths:
+        - /items/*
+        ports:
+        - "80"
+  - from:
+    - source:
+        principals:
+        - cluster.local/ns/shop/sa/server
+  targetRefs:
+  - kind: Service
+    name: remote
+  - group: networking.istio.io
+    kind: ServiceEntry
+    name: mw-shop-prod-remote-e7wcyhqlwklwzuh2
+---
+apiVersion: security.istio.io/v1
+kind: AuthorizationPolicy
+metadata:
+  annotations:
+    meshwright.io/intents: service/shop/prod/remote
+  labels:
+    app.kubernetes.io/managed-by: meshwright
   name: mw-shop-prod-remote-allow-faxbqyhd3bwhuzqg
   namespace: shop
 spec:
@@ -1194,36 +1156,6 @@ metadata:
     meshwright.io/intents: service/shop/prod/remote
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-remote-far-allow-bhlrqdpiwggzn324
-  namespace: shop
-spec:
-  rules:
-  - from:
-    - source:
-        principals:
-        - cluster.local/ns/shop/sa/far
-    to:
-    - operation:
-        methods:
-        - GET
-        paths:
-        - /items/*
-        ports:
-        - "80"
-  targetRefs:
-  - kind: Service
-    name: remote
-  - group: networking.istio.io
-    kind: ServiceEntry
-    name: mw-shop-prod-remote-e7wcyhqlwklwzuh2
----
-apiVersion: security.istio.io/v1
-kind: AuthorizationPolicy
-metadata:
-  annotations:
-    meshwright.io/intents: service/shop/prod/remote
-  labels:
-    app.kubernetes.io/managed-by: meshwright
   name: mw-shop-prod-remote-far-deny-3dsakjivkgbw74ts
   namespace: shop
 spec:
@@ -1239,28 +1171,6 @@ spec:
         - /items/secret
         - /items/secret/*
         - /items/secret;*
-  targetRefs:
-  - kind: Service
-    name: remote
-  - group: networking.istio.io
-    kind: ServiceEntry
-    name: mw-shop-prod-remote-e7wcyhqlwklwzuh2
----
-apiVersion: security.istio.io/v1
-kind: AuthorizationPolicy
-metadata:
-  annotations:
-    meshwright.io/intents: service/shop/prod/remote
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-remote-peers-gqvd6iysgnq4lclz
-  namespace: shop
-spec:
-  rules:
-  - from:
-    - source:
-        principals:
-        - cluster.local/ns/shop/sa/server
   targetRefs:
   - kind: Service
     name: remote
@@ -1401,6 +1311,36 @@ metadata:
     meshwright.io/intents: service/shop/prod/spread
   labels:
     app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-spread-allow-kdeq5kffg3qfdzx2
+  namespace: shop
+spec:
+  rules:
+  - from:
+    - source:
+        principals:
+        - cluster.local/ns/shop/sa/far
+    to:
+    - operation:
+        ports:
+        - "80"
+  - from:
+    - source:
+        principals:
+        - cluster.local/ns/shop/sa/spread
+  targetRefs:
+  - kind: Service
+    name: spread
+  - group: networking.istio.io
+    kind: ServiceEntry
+    name: mw-shop-prod-spread-kzgowgbmh3fhrjtw
+---
+apiVersion: security.istio.io/v1
+kind: AuthorizationPolicy
+metadata:
+  annotations:
+    meshwright.io/intents: service/shop/prod/spread
+  labels:
+    app.kubernetes.io/managed-by: meshwright
   name: mw-shop-prod-spread-allow-opnk32qlyeq67iky
   namespace: shop
 spec:
@@ -1448,54 +1388,6 @@ spec:
   selector:
     matchLabels:
       app: spread
----
-apiVersion: security.istio.io/v1
-kind: AuthorizationPolicy
-metadata:
-  annotations:
-    meshwright.io/intents: service/shop/prod/spread
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-spread-far-allow-dhyvs4t2jbyq6tej
-  namespace: shop
-spec:
-  rules:
-  - from:
-    - source:
-        principals:
-        - cluster.local/ns/shop/sa/far
-    to:
-    - operation:
-        ports:
-        - "80"
-  targetRefs:
-  - kind: Service
-    name: spread
-  - group: networking.istio.io
-    kind: ServiceEntry
-    name: mw-shop-prod-spread-kzgowgbmh3fhrjtw
----
-apiVersion: security.istio.io/v1
-kind: AuthorizationPolicy
-metadata:
-  annotations:
-    meshwright.io/intents: service/shop/prod/spread
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-spread-peers-mzyz45yevrgj4rt7
-  namespace: shop
-spec:
-  rules:
-  - from:
-    - source:
-        principals:
-        - cluster.local/ns/shop/sa/spread
-  targetRefs:
-  - kind: Service
-    name: spread
-  - group: networking.istio.io
-    kind: ServiceEntry
-    name: mw-shop-prod-spread-kzgowgbmh3fhrjtw
 ---
 apiVersion: networking.istio.io/v1alpha3
 kind: EnvoyFilter

@@ -108,7 +108,7 @@ metadata:
     meshwright.io/intents: service/shop/prod/cart
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-cart-old-allow-cavk6exh2yusbwp4
+  name: mw-shop-prod-cart-allow-t7jdsitp2zalpvlp
   namespace: shop
 spec:
   rules:
@@ -122,21 +122,6 @@ spec:
         - GET
         ports:
         - "80"
-  selector:
-    matchLabels:
-      app: cart
----
-apiVersion: security.istio.io/v1
-kind: AuthorizationPolicy
-metadata:
-  annotations:
-    meshwright.io/intents: service/shop/prod/cart
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-cart-web-allow-hnvb3ef7uloxmfkm
-  namespace: shop
-spec:
-  rules:
   - from:
     - source:
         principals:

@@ -87,7 +87,7 @@ metadata:
     meshwright.io/intents: service/shop/prod/headless
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-headless-far-allow-d5xv76oz3xkyucdq
+  name: mw-shop-prod-headless-allow-wc7ikoalo3ag3u57
   namespace: shop
 spec:
   rules:
@@ -99,21 +99,6 @@ spec:
     - operation:
         ports:
         - "8080"
-  selector:
-    matchLabels:
-      app: headless
----
-apiVersion: security.istio.io/v1
-kind: AuthorizationPolicy
-metadata:
-  annotations:
-    meshwright.io/intents: service/shop/prod/headless
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-headless-peers-sdq73qth2c5d45pf
-  namespace: shop
-spec:
-  rules:
   - from:
     - source:
         principals:
@@ -349,7 +334,7 @@ metadata:
     meshwright.io/intents: service/shop/prod/local
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-local-near-allow-p7skns7mvudq63fx
+  name: mw-shop-prod-local-allow-hi2xqnzx7cgeomtr
   namespace: shop
 spec:
   rules:
@@ -361,21 +346,6 @@ spec:
     - operation:
         ports:
         - "8080"
-  selector:
-    matchLabels:
-      app: local
----
-apiVersion: security.istio.io/v1
-kind: AuthorizationPolicy
-metadata:
-  annotations:
-    meshwright.io/intents: service/shop/prod/local
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-local-peers-5zwho5abthe2f3uo
-  namespace: shop
-spec:
-  rules:
   - from:
     - source:
         principals:
@@ -638,32 +608,7 @@ metadata:
     meshwright.io/intents: service/shop/prod/public
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-public-external-2mjizmn2btc5agdv
-  namespace: shop
-spec:
-  rules:
-  - from:
-    - source:
-        principals:
-        - cluster.local/ns/istio-system/sa/*
-        requestPrincipals:
-        - https://id.example.com/*
-    to:
-    - operation:
-        ports:
-        - "8080"
-  selector:
-    matchLabels:
-      app: public
----
-apiVersion: security.istio.io/v1
-kind: AuthorizationPolicy
-metadata:
-  annotations:
-    meshwright.io/intents: service/shop/prod/public
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-public-near-allow-md5sgt5xyaso32gt
+  name: mw-shop-prod-public-allow-tkijru6ro2wishet
   namespace: shop
 spec:
   rules:
@@ -675,25 +620,20 @@ spec:
     - operation:
         ports:
         - "8080"
-  selector:
-    matchLabels:
-      app: public
----
-apiVersion: security.istio.io/v1
-kind: AuthorizationPolicy
-metadata:
-  annotations:
-    meshwright.io/intents: service/shop/prod/public
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-public-peers-khcje34bomb5oekm
-  namespace: shop
-spec:
-  rules:
   - from:
     - source:
         principals:
         - cluster.local/ns/shop/sa/server
+  - from:
+    - source:
+        principals:
+        - cluster.local/ns/istio-system/sa/*
+        requestPrincipals:
+        - https://id.example.com/*
+    to:
+    - operation:
+        ports:
+        - "8080"
   selector:
     matchLabels:
       app: public
@@ -816,7 +756,7 @@ metadata:
     meshwright.io/intents: service/shop/prod/remote
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-remote-far-allow-wzzfjly77i4fars4
+  name: mw-shop-prod-remote-allow-faxbqyhd3bwhuzqg
   namespace: shop
 spec:
   rules:
@@ -832,6 +772,10 @@ spec:
         - /items/*
         ports:
         - "8080"
+  - from:
+    - source:
+        principals:
+        - cluster.local/ns/shop/sa/server
   selector:
     matchLabels:
       app: remote
@@ -858,25 +802,6 @@ spec:
         - /items/secret
         - /items/secret/*
         - /items/secret;*
-  selector:
-    matchLabels:
-      app: remote
----
-apiVersion: security.istio.io/v1
-kind: AuthorizationPolicy
-metadata:
-  annotations:
-    meshwright.io/intents: service/shop/prod/remote
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-remote-peers-3f2l7ev6or4wenzv
-  namespace: shop
-spec:
-  rules:
-  - from:
-    - source:
-        principals:
-        - cluster.local/ns/shop/sa/server
   selector:
     matchLabels:
       app: remote
@@ -955,7 +880,7 @@ metadata:
     meshwright.io/intents: service/shop/prod/spread
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-spread-far-allow-3tagm2qjplgnc7jw
+  name: mw-shop-prod-spread-allow-opnk32qlyeq67iky
   namespace: shop
 spec:
   rules:
@@ -967,21 +892,6 @@ spec:
     - operation:
         ports:
         - "8080"
-  selector:
-    matchLabels:
-      app: spread
----
-apiVersion: security.istio.io/v1
-kind: AuthorizationPolicy
-metadata:
-  annotations:
-    meshwright.io/intents: service/shop/prod/spread
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-spread-peers-2erls772txdg2s3y
-  namespace: shop
-spec:
-  rules:
   - from:
     - source:
         principals:

@@ -85,7 +85,7 @@ metadata:
     meshwright.io/intents: service/shop/prod/spread
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-spread-far-allow-3tagm2qjplgnc7jw
+  name: mw-shop-prod-spread-allow-opnk32qlyeq67iky
   namespace: shop
 spec:
   rules:
@@ -97,21 +97,6 @@ spec:
     - operation:
         ports:
         - "8080"
-  selector:
-    matchLabels:
-      app: spread
----
-apiVersion: security.istio.io/v1
-kind: AuthorizationPolicy
-metadata:
-  annotations:
-    meshwright.io/intents: service/shop/prod/spread
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-spread-peers-2erls772txdg2s3y
-  namespace: shop
-spec:
-  rules:
   - from:
     - source:
         principals:

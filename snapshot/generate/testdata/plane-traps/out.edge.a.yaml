@@ -228,6 +228,32 @@ metadata:
     meshwright.io/intents: service/shop/prod/api
   labels:
     app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-api-allow-zyndwhfjvk3nbhak
+  namespace: shop
+spec:
+  rules:
+  - from:
+    - source:
+        principals:
+        - cluster.local/ns/shop/sa/web
+    to:
+    - operation:
+        ports:
+        - "81"
+  targetRefs:
+  - kind: Service
+    name: api
+  - group: networking.istio.io
+    kind: ServiceEntry
+    name: mw-shop-prod-api-o35ng3v4rmupqzxw
+---
+apiVersion: security.istio.io/v1
+kind: AuthorizationPolicy
+metadata:
+  annotations:
+    meshwright.io/intents: service/shop/prod/api
+  labels:
+    app.kubernetes.io/managed-by: meshwright
   name: mw-shop-prod-api-deny-eifiy5k6qfzkih4w
   namespace: shop
 spec:
@@ -254,32 +280,6 @@ spec:
   selector:
     matchLabels:
       app: api
----
-apiVersion: security.istio.io/v1
-kind: AuthorizationPolicy
-metadata:
-  annotations:
-    meshwright.io/intents: service/shop/prod/api
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-api-web-allow-bkpinhna6vhzz3cp
-  namespace: shop
-spec:
-  rules:
-  - from:
-    - source:
-        principals:
-        - cluster.local/ns/shop/sa/web
-    to:
-    - operation:
-        ports:
-        - "81"
-  targetRefs:
-  - kind: Service
-    name: api
-  - group: networking.istio.io
-    kind: ServiceEntry
-    name: mw-shop-prod-api-o35ng3v4rmupqzxw
 ---
 apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
@@ -551,6 +551,11 @@ metadata:
   name: mw-shop-prod-canary-allow-3e7p7yrdjywkjbma
   namespace: shop
 spec:
+  rules:
+  - from:
+    - source:
+        principals:
+        - nobody.invalid/ns/none/sa/none
   targetRefs:
   - kind: Service
     name: canary

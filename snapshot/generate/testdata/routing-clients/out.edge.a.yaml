@@ -291,7 +291,7 @@ metadata:
     meshwright.io/intents: service/shop/prod/reviews
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-reviews-job-allow-zlqm47jnxhe6hv3n
+  name: mw-shop-prod-reviews-allow-galkjl5ixmejow7d
   namespace: shop
 spec:
   rules:
@@ -299,21 +299,6 @@ spec:
     - source:
         principals:
         - cluster.local/ns/front/sa/*
-  selector:
-    matchLabels:
-      app: reviews
----
-apiVersion: security.istio.io/v1
-kind: AuthorizationPolicy
-metadata:
-  annotations:
-    meshwright.io/intents: service/shop/prod/reviews
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-reviews-web-allow-kytrzeyf75tgr7gm
-  namespace: shop
-spec:
-  rules:
   - from:
     - source:
         principals:

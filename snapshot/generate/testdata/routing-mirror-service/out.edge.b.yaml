@@ -149,7 +149,7 @@ metadata:
     meshwright.io/intents: service/shop/prod/ratings
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-ratings-web-allow-dl46xijrs72rhnsj
+  name: mw-shop-prod-ratings-allow-pvaiukyy6h4bqs2y
   namespace: shop
 spec:
   rules:

@@ -167,7 +167,7 @@ metadata:
     meshwright.io/intents: service/shop/prod/reviews
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-reviews-web-allow-kytrzeyf75tgr7gm
+  name: mw-shop-prod-reviews-allow-galkjl5ixmejow7d
   namespace: shop
 spec:
   rules:

@@ -37,6 +37,11 @@ metadata:
   name: mw-shop-one-reviews-allow-qyhqp63nmrfzwfbc
   namespace: shop
 spec:
+  rules:
+  - from:
+    - source:
+        principals:
+        - nobody.invalid/ns/none/sa/none
   selector:
     matchLabels:
       app: reviews

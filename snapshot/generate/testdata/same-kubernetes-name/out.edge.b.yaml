@@ -82,7 +82,7 @@ metadata:
     meshwright.io/intents: service/shop/two/reviews
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-two-reviews-web-allow-67e2azzf73oljfrq
+  name: mw-shop-two-reviews-allow-wyhb26asodhlnigj
   namespace: shop
 spec:
   rules:

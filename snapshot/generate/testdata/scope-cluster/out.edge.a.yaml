@@ -118,26 +118,7 @@ metadata:
     meshwright.io/intents: service/retail/prod/printer
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-printer-peers-zs6h6kbnri2h5nnj
-  namespace: shop
-spec:
-  rules:
-  - from:
-    - source:
-        principals:
-        - cluster.local/ns/shop/sa/printer
-  selector:
-    matchLabels:
-      app: printer
----
-apiVersion: security.istio.io/v1
-kind: AuthorizationPolicy
-metadata:
-  annotations:
-    meshwright.io/intents: service/retail/prod/printer
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-printer-till-allow-kdikj22rz633b6rv
+  name: mw-retail-prod-printer-allow-74jnpdjjll2f3ulw
   namespace: shop
 spec:
   rules:
@@ -149,6 +130,10 @@ spec:
     - operation:
         ports:
         - "8080"
+  - from:
+    - source:
+        principals:
+        - cluster.local/ns/shop/sa/printer
   selector:
     matchLabels:
       app: printer

@@ -82,26 +82,7 @@ metadata:
     meshwright.io/intents: service/retail/prod/stock
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-stock-peers-qxh6mbpkazoth3xt
-  namespace: shop
-spec:
-  rules:
-  - from:
-    - source:
-        principals:
-        - cluster.local/ns/shop/sa/stock
-  selector:
-    matchLabels:
-      app: stock
----
-apiVersion: security.istio.io/v1
-kind: AuthorizationPolicy
-metadata:
-  annotations:
-    meshwright.io/intents: service/retail/prod/stock
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-stock-till-allow-cuqhahnpgihhz5di
+  name: mw-retail-prod-stock-allow-4sqjrvyf2ybwfl6a
   namespace: shop
 spec:
   rules:
@@ -113,6 +94,10 @@ spec:
     - operation:
         ports:
         - "8080"
+  - from:
+    - source:
+        principals:
+        - cluster.local/ns/shop/sa/stock
   selector:
     matchLabels:
       app: stock

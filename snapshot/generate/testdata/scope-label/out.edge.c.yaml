@@ -37,20 +37,6 @@ metadata:
   name: mw-retail-prod-stock-allow-4sqjrvyf2ybwfl6a
   namespace: shop
 spec:
-  selector:
-    matchLabels:
-      app: stock
----
-apiVersion: security.istio.io/v1
-kind: AuthorizationPolicy
-metadata:
-  annotations:
-    meshwright.io/intents: service/retail/prod/stock
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-stock-peers-qxh6mbpkazoth3xt
-  namespace: shop
-spec:
   rules:
   - from:
     - source:

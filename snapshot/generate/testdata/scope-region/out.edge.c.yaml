@@ -196,49 +196,7 @@ metadata:
     meshwright.io/intents: service/retail/prod/stock
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-stock-external-5ghbozpovfbblspb
-  namespace: shop
-spec:
-  rules:
-  - from:
-    - source:
-        principals:
-        - cluster.local/ns/istio-system/sa/*
-    to:
-    - operation:
-        ports:
-        - "8080"
-  selector:
-    matchLabels:
-      app: stock
----
-apiVersion: security.istio.io/v1
-kind: AuthorizationPolicy
-metadata:
-  annotations:
-    meshwright.io/intents: service/retail/prod/stock
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-stock-peers-qxh6mbpkazoth3xt
-  namespace: shop
-spec:
-  rules:
-  - from:
-    - source:
-        principals:
-        - cluster.local/ns/shop/sa/stock
-  selector:
-    matchLabels:
-      app: stock
----
-apiVersion: security.istio.io/v1
-kind: AuthorizationPolicy
-metadata:
-  annotations:
-    meshwright.io/intents: service/retail/prod/stock
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-stock-till-allow-cuqhahnpgihhz5di
+  name: mw-retail-prod-stock-allow-4sqjrvyf2ybwfl6a
   namespace: shop
 spec:
   rules:
@@ -246,6 +204,18 @@ spec:
     - source:
         principals:
         - cluster.local/ns/shop/sa/till
+    to:
+    - operation:
+        ports:
+        - "8080"
+  - from:
+    - source:
+        principals:
+        - cluster.local/ns/shop/sa/stock
+  - from:
+    - source:
+        principals:
+        - cluster.local/ns/istio-system/sa/*
     to:
     - operation:
         ports:

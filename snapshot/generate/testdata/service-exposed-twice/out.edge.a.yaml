@@ -194,26 +194,7 @@ metadata:
     meshwright.io/intents: service/shop/prod/mesh
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-mesh-external-rau2sahf3eunacyi
-  namespace: shop
-spec:
-  rules:
-  - from:
-    - source:
-        principals:
-        - cluster.local/ns/istio-ingress/sa/*
-  selector:
-    matchLabels:
-      app: cart
----
-apiVersion: security.istio.io/v1
-kind: AuthorizationPolicy
-metadata:
-  annotations:
-    meshwright.io/intents: service/shop/prod/mesh
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-mesh-front-allow-bahzzmyogaqukg4t
+  name: mw-shop-prod-mesh-allow-zukszs5o7chqip2u
   namespace: shop
 spec:
   rules:
@@ -229,6 +210,10 @@ spec:
         - /status/*
         ports:
         - "8000"
+  - from:
+    - source:
+        principals:
+        - cluster.local/ns/istio-ingress/sa/*
   selector:
     matchLabels:
       app: cart
@@ -300,20 +285,6 @@ metadata:
   labels:
     app.kubernetes.io/managed-by: meshwright
   name: mw-shop-prod-plain-allow-sxwokzdcejzuvza7
-  namespace: shop
-spec:
-  selector:
-    matchLabels:
-      app: cart
----
-apiVersion: security.istio.io/v1
-kind: AuthorizationPolicy
-metadata:
-  annotations:
-    meshwright.io/intents: service/shop/prod/plain
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-plain-external-22sz43qkqofeqnvf
   namespace: shop
 spec:
   rules:

@@ -43,6 +43,7 @@ metadata:
   name: mw-shop-prod-tcp-t63xjo2426x4y53i
   namespace: shop
 spec:
+  ingress: []
   podSelector:
     matchLabels:
       app: dns

@@ -268,7 +268,7 @@ metadata:
     meshwright.io/intents: service/shop/prod/db
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-db-batch-allow-vozlxqo3o7jaufc4
+  name: mw-shop-prod-db-allow-45gvbvqpjwdxry75
   namespace: shop
 spec:
   rules:
@@ -281,21 +281,6 @@ spec:
         ports:
         - "5432"
         - "8080"
-  selector:
-    matchLabels:
-      app: cart
----
-apiVersion: security.istio.io/v1
-kind: AuthorizationPolicy
-metadata:
-  annotations:
-    meshwright.io/intents: service/shop/prod/db
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-db-front-allow-7vtjqgbswljijhhq
-  namespace: shop
-spec:
-  rules:
   - from:
     - source:
         principals:
@@ -373,7 +358,7 @@ metadata:
     meshwright.io/intents: service/shop/prod/web
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-web-front-allow-7ajpdo2o7ps27pj3
+  name: mw-shop-prod-web-allow-222gwaqljt6q5eyc
   namespace: shop
 spec:
   rules:

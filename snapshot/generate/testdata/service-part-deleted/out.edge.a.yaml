@@ -80,20 +80,6 @@ metadata:
   name: mw-shop-prod-plain-allow-sxwokzdcejzuvza7
   namespace: shop
 spec:
-  selector:
-    matchLabels:
-      app: cart
----
-apiVersion: security.istio.io/v1
-kind: AuthorizationPolicy
-metadata:
-  annotations:
-    meshwright.io/intents: service/shop/prod/plain
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-plain-external-22sz43qkqofeqnvf
-  namespace: shop
-spec:
   rules:
   - from:
     - source:

@@ -155,30 +155,7 @@ metadata:
     meshwright.io/intents: service/shop/prod/one
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-one-external-pqgnjndzluna47u5
-  namespace: shop
-spec:
-  rules:
-  - from:
-    - source:
-        principals:
-        - cluster.local/ns/istio-ingress/sa/*
-    to:
-    - operation:
-        ports:
-        - "80"
-  selector:
-    matchLabels:
-      app: cart
----
-apiVersion: security.istio.io/v1
-kind: AuthorizationPolicy
-metadata:
-  annotations:
-    meshwright.io/intents: service/shop/prod/one
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-one-front-allow-gqnd3namhninx3eg
+  name: mw-shop-prod-one-allow-niqjwsc3435df6lm
   namespace: shop
 spec:
   rules:
@@ -186,6 +163,14 @@ spec:
     - source:
         principals:
         - cluster.local/ns/shop/sa/*
+    to:
+    - operation:
+        ports:
+        - "80"
+  - from:
+    - source:
+        principals:
+        - cluster.local/ns/istio-ingress/sa/*
     to:
     - operation:
         ports:
@@ -262,7 +247,7 @@ metadata:
     meshwright.io/intents: service/shop/prod/two
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-two-back-allow-srus4n2cssiow66c
+  name: mw-shop-prod-two-allow-5waqfrcqfo77hhws
   namespace: shop
 spec:
   rules:
@@ -275,21 +260,6 @@ spec:
         ports:
         - "5432"
         - "80"
-  selector:
-    matchLabels:
-      app: cart
----
-apiVersion: security.istio.io/v1
-kind: AuthorizationPolicy
-metadata:
-  annotations:
-    meshwright.io/intents: service/shop/prod/two
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-two-external-wnpcptd4h47ctlbj
-  namespace: shop
-spec:
-  rules:
   - from:
     - source:
         principals:

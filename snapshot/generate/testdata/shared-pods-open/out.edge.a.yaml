@@ -136,7 +136,7 @@ metadata:
     meshwright.io/intents: service/shop/prod/web
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-web-front-allow-7ajpdo2o7ps27pj3
+  name: mw-shop-prod-web-allow-222gwaqljt6q5eyc
   namespace: shop
 spec:
   rules:

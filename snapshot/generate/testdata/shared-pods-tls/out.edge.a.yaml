@@ -97,6 +97,11 @@ metadata:
   name: mw-shop-prod-probe-allow-chrfopoiipvrt2un
   namespace: shop
 spec:
+  rules:
+  - from:
+    - source:
+        principals:
+        - nobody.invalid/ns/none/sa/none
   selector:
     matchLabels:
       app: web
@@ -130,6 +135,11 @@ metadata:
   name: mw-shop-prod-web-allow-222gwaqljt6q5eyc
   namespace: shop
 spec:
+  rules:
+  - from:
+    - source:
+        principals:
+        - nobody.invalid/ns/none/sa/none
   selector:
     matchLabels:
       app: web

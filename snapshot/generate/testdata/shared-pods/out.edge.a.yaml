@@ -117,7 +117,7 @@ metadata:
     meshwright.io/intents: service/ops/watch~v1~prod/metrics
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-ops-prod-metrics-scraper-allow-k2em6srlokvpmzm6
+  name: mw-ops-prod-metrics-allow-7k2zvohol5piax6d
   namespace: shop
 spec:
   rules:
@@ -257,7 +257,7 @@ metadata:
     meshwright.io/intents: service/shop/prod/catalog
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-catalog-web-allow-56zypm3y5ntcq3mh
+  name: mw-shop-prod-catalog-allow-4zbpfbgv3oreoxim
   namespace: shop
 spec:
   rules:

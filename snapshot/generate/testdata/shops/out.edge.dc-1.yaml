@@ -113,7 +113,7 @@ metadata:
     meshwright.io/intents: service/retail/prod/catalog
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-catalog-kiosk-allow-k3gj5dw7ji7xpkxj
+  name: mw-retail-prod-catalog-allow-ffifohzb2lyffyf4
   namespace: shop
 spec:
   rules:
@@ -128,21 +128,6 @@ spec:
         paths:
         - /items
         - /items/*
-  selector:
-    matchLabels:
-      app: catalog
----
-apiVersion: security.istio.io/v1
-kind: AuthorizationPolicy
-metadata:
-  annotations:
-    meshwright.io/intents: service/retail/prod/catalog
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-catalog-till-allow-3rb37q6llg7gpmsd
-  namespace: shop
-spec:
-  rules:
   - from:
     - source:
         principals:
@@ -222,7 +207,7 @@ metadata:
     meshwright.io/intents: service/retail/prod/loyalty
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-loyalty-till-allow-zhkfgajxo47askzm
+  name: mw-retail-prod-loyalty-allow-sfvpr2qdguxesfwx
   namespace: shop
 spec:
   rules:
@@ -372,7 +357,7 @@ metadata:
     meshwright.io/intents: service/retail/prod/orders
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-orders-reports-allow-xi2nmsbvtkyzconr
+  name: mw-retail-prod-orders-allow-ay3qbolkmoulcjs4
   namespace: shop
 spec:
   rules:
@@ -380,21 +365,6 @@ spec:
     - source:
         principals:
         - cluster.local/ns/shop/sa/reports
-  selector:
-    matchLabels:
-      app: orders
----
-apiVersion: security.istio.io/v1
-kind: AuthorizationPolicy
-metadata:
-  annotations:
-    meshwright.io/intents: service/retail/prod/orders
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-orders-till-allow-hcvs47r22du2li62
-  namespace: shop
-spec:
-  rules:
   - from:
     - source:
         principals:
@@ -493,7 +463,7 @@ metadata:
     meshwright.io/intents: service/retail/prod/payments
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-payments-orders-allow-2wmtuosuajgmi5nw
+  name: mw-retail-prod-payments-allow-nomz3wnzyn6sjmfm
   namespace: shop
 spec:
   rules:
@@ -576,7 +546,7 @@ metadata:
     meshwright.io/intents: service/retail/prod/prices
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-prices-till-allow-ya2leei364ry5oti
+  name: mw-retail-prod-prices-allow-umamaxs5h7qtbk6h
   namespace: shop
 spec:
   rules:
@@ -678,7 +648,7 @@ metadata:
     meshwright.io/intents: service/retail/prod/reports
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-reports-orders-allow-w5e367gbxt4ea25u
+  name: mw-retail-prod-reports-allow-gmb54yrupxhy2xry
   namespace: shop
 spec:
   rules:

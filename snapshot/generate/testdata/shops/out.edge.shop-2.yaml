@@ -773,7 +773,7 @@ metadata:
     meshwright.io/intents: service/retail/prod/printer
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-printer-till-allow-kdikj22rz633b6rv
+  name: mw-retail-prod-printer-allow-74jnpdjjll2f3ulw
   namespace: shop
 spec:
   rules:
@@ -875,7 +875,7 @@ metadata:
     meshwright.io/intents: service/retail/prod/stock
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-stock-kiosk-allow-iuzka5ub6uhkab2n
+  name: mw-retail-prod-stock-allow-4sqjrvyf2ybwfl6a
   namespace: shop
 spec:
   rules:
@@ -883,21 +883,6 @@ spec:
     - source:
         principals:
         - cluster.local/ns/shop/sa/kiosk
-  selector:
-    matchLabels:
-      app: stock
----
-apiVersion: security.istio.io/v1
-kind: AuthorizationPolicy
-metadata:
-  annotations:
-    meshwright.io/intents: service/retail/prod/stock
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-stock-till-allow-cuqhahnpgihhz5di
-  namespace: shop
-spec:
-  rules:
   - from:
     - source:
         principals:

@@ -200,7 +200,7 @@ metadata:
     meshwright.io/intents: service/shop/prod/catalog
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-catalog-job-allow-ttncy3jgf6gihzrx
+  name: mw-shop-prod-catalog-allow-4zbpfbgv3oreoxim
   namespace: shop
 spec:
   rules:
@@ -208,21 +208,6 @@ spec:
     - source:
         principals:
         - cluster.local/ns/shop/sa/job
-  selector:
-    matchLabels:
-      app: catalog
----
-apiVersion: security.istio.io/v1
-kind: AuthorizationPolicy
-metadata:
-  annotations:
-    meshwright.io/intents: service/shop/prod/catalog
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-catalog-probe-allow-ncjg3ispnvslzrht
-  namespace: shop
-spec:
-  rules:
   - from:
     - source:
         principals:
@@ -321,7 +306,7 @@ metadata:
     meshwright.io/intents: service/shop/tools/metrics
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-tools-metrics-probe-allow-qcpozwcpynynqbfd
+  name: mw-shop-tools-metrics-allow-xtxdh3txx7zpvm45
   namespace: tools
 spec:
   rules:

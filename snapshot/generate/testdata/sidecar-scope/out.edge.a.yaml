@@ -479,7 +479,7 @@ metadata:
     meshwright.io/intents: service/shop/prod/catalog
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-catalog-web-allow-56zypm3y5ntcq3mh
+  name: mw-shop-prod-catalog-allow-4zbpfbgv3oreoxim
   namespace: shop
 spec:
   rules:
@@ -517,6 +517,11 @@ metadata:
   name: mw-shop-prod-reviews-allow-galkjl5ixmejow7d
   namespace: shop
 spec:
+  rules:
+  - from:
+    - source:
+        principals:
+        - nobody.invalid/ns/none/sa/none
   selector:
     matchLabels:
       app: reviews

@@ -182,7 +182,7 @@ metadata:
     meshwright.io/intents: service/shop/depot/ledger
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-depot-ledger-web-allow-bomknpodqvzkzvwi
+  name: mw-shop-depot-ledger-allow-bcgu7fpambnwymaw
   namespace: depot
 spec:
   rules:
@@ -332,7 +332,7 @@ metadata:
     meshwright.io/intents: service/shop/depot/stock
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-depot-stock-web-allow-3d7fuihavgbgrydi
+  name: mw-shop-depot-stock-allow-p3u5w67cmvqs4kd4
   namespace: depot
 spec:
   rules:

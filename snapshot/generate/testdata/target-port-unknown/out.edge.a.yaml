@@ -260,7 +260,7 @@ metadata:
     meshwright.io/intents: service/shop/prod/several
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-several-web-allow-b4zew22i4cozrsiu
+  name: mw-shop-prod-several-allow-cs3mjfrorlnxfbt3
   namespace: shop
 spec:
   rules:
@@ -440,26 +440,7 @@ metadata:
     meshwright.io/intents: service/shop/prod/single
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-single-external-w4hf6fa47er6kmbv
-  namespace: shop
-spec:
-  rules:
-  - from:
-    - source:
-        principals:
-        - cluster.local/ns/istio-system/sa/*
-  selector:
-    matchLabels:
-      app: single
----
-apiVersion: security.istio.io/v1
-kind: AuthorizationPolicy
-metadata:
-  annotations:
-    meshwright.io/intents: service/shop/prod/single
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-single-web-allow-gbdieavpaew44ouz
+  name: mw-shop-prod-single-allow-lzyqunoesqx7munl
   namespace: shop
 spec:
   rules:
@@ -467,6 +448,10 @@ spec:
     - source:
         principals:
         - cluster.local/ns/shop/sa/web
+  - from:
+    - source:
+        principals:
+        - cluster.local/ns/istio-system/sa/*
   selector:
     matchLabels:
       app: single

@@ -111,7 +111,7 @@ metadata:
     meshwright.io/intents: service/shop/prod/db
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-db-ban-allow-v2np7hgwjl3ocalz
+  name: mw-shop-prod-db-allow-45gvbvqpjwdxry75
   namespace: shop
 spec:
   rules:
@@ -119,6 +119,22 @@ spec:
     - source:
         principals:
         - cluster.local/ns/shop/sa/ban
+  - from:
+    - source:
+        principals:
+        - cluster.local/ns/shop/sa/odd
+    to:
+    - operation:
+        ports:
+        - "5432"
+  - from:
+    - source:
+        principals:
+        - cluster.local/ns/shop/sa/web
+    to:
+    - operation:
+        ports:
+        - "15433"
   selector:
     matchLabels:
       app: db
@@ -139,52 +155,6 @@ spec:
     - source:
         principals:
         - cluster.local/ns/shop/sa/ban
-  selector:
-    matchLabels:
-      app: db
----
-apiVersion: security.istio.io/v1
-kind: AuthorizationPolicy
-metadata:
-  annotations:
-    meshwright.io/intents: service/shop/prod/db
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-db-odd-allow-njiadwhnlggdi2s4
-  namespace: shop
-spec:
-  rules:
-  - from:
-    - source:
-        principals:
-        - cluster.local/ns/shop/sa/odd
-    to:
-    - operation:
-        ports:
-        - "5432"
-  selector:
-    matchLabels:
-      app: db
----
-apiVersion: security.istio.io/v1
-kind: AuthorizationPolicy
-metadata:
-  annotations:
-    meshwright.io/intents: service/shop/prod/db
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-db-web-allow-xoeppw43qyrmxvmt
-  namespace: shop
-spec:
-  rules:
-  - from:
-    - source:
-        principals:
-        - cluster.local/ns/shop/sa/web
-    to:
-    - operation:
-        ports:
-        - "15433"
   selector:
     matchLabels:
       app: db

@@ -82,7 +82,7 @@ metadata:
     meshwright.io/intents: service/shop/prod/db
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-db-web-allow-xoeppw43qyrmxvmt
+  name: mw-shop-prod-db-allow-45gvbvqpjwdxry75
   namespace: shop
 spec:
   rules:

@@ -82,7 +82,7 @@ metadata:
     meshwright.io/intents: service/shop/prod/vault
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-vault-web-allow-kuadxdcpfuns5yo2
+  name: mw-shop-prod-vault-allow-2u4a7b4uxhlxazv2
   namespace: shop
 spec:
   rules:

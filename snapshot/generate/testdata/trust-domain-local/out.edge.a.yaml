@@ -180,33 +180,6 @@ metadata:
     meshwright.io/intents: service/shop/prod/reviews
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-reviews-abroad-allow-n36fpd3cyt3kzd5d
-  namespace: shop
-spec:
-  rules:
-  - from:
-    - source:
-        principals:
-        - '*/ns/shop/sa/abroad'
-    to:
-    - operation:
-        methods:
-        - GET
-    when:
-    - key: source.principal
-      values:
-      - cluster.local/*
-  selector:
-    matchLabels:
-      app: reviews
----
-apiVersion: security.istio.io/v1
-kind: AuthorizationPolicy
-metadata:
-  annotations:
-    meshwright.io/intents: service/shop/prod/reviews
-  labels:
-    app.kubernetes.io/managed-by: meshwright
   name: mw-shop-prod-reviews-abroad-deny-nnjp7evi6vg7txic
   namespace: shop
 spec:
@@ -236,10 +209,22 @@ metadata:
     meshwright.io/intents: service/shop/prod/reviews
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-reviews-everywhere-allow-6xxnsm3bpz22kqzw
+  name: mw-shop-prod-reviews-allow-galkjl5ixmejow7d
   namespace: shop
 spec:
   rules:
+  - from:
+    - source:
+        principals:
+        - '*/ns/shop/sa/abroad'
+    to:
+    - operation:
+        methods:
+        - GET
+    when:
+    - key: source.principal
+      values:
+      - cluster.local/*
   - from:
     - source:
         principals:

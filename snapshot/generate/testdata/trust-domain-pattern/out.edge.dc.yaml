@@ -180,7 +180,7 @@ metadata:
     meshwright.io/intents: service/shop/prod/catalog
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-catalog-kiosk-allow-pb6amvhogrevndqy
+  name: mw-shop-prod-catalog-allow-4zbpfbgv3oreoxim
   namespace: shop
 spec:
   rules:
@@ -195,21 +195,6 @@ spec:
         - shop-6.example/ns/kiosks/sa/*
         - shop-7.example/ns/kiosks/sa/*
         - shop-8.example/ns/kiosks/sa/*
-  selector:
-    matchLabels:
-      app: catalog
----
-apiVersion: security.istio.io/v1
-kind: AuthorizationPolicy
-metadata:
-  annotations:
-    meshwright.io/intents: service/shop/prod/catalog
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-catalog-till-allow-fey76kmvmndisqcc
-  namespace: shop
-spec:
-  rules:
   - from:
     - source:
         principals:

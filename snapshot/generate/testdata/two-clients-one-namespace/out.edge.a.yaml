@@ -82,7 +82,7 @@ metadata:
     meshwright.io/intents: service/shop/prod/reviews
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-reviews-app-allow-ujdyprs5qhmthel2
+  name: mw-shop-prod-reviews-allow-galkjl5ixmejow7d
   namespace: shop
 spec:
   rules:
@@ -90,41 +90,11 @@ spec:
     - source:
         principals:
         - cluster.local/ns/shop/sa/*
-  selector:
-    matchLabels:
-      app: reviews
----
-apiVersion: security.istio.io/v1
-kind: AuthorizationPolicy
-metadata:
-  annotations:
-    meshwright.io/intents: service/shop/prod/reviews
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-reviews-both-allow-e4faarq7pjxzq4ly
-  namespace: shop
-spec:
-  rules:
   - from:
     - source:
         principals:
         - cluster.local/ns/shop/sa/web
         - cluster.local/ns/shop-canary/sa/web
-  selector:
-    matchLabels:
-      app: reviews
----
-apiVersion: security.istio.io/v1
-kind: AuthorizationPolicy
-metadata:
-  annotations:
-    meshwright.io/intents: service/shop/prod/reviews
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-reviews-web-allow-kytrzeyf75tgr7gm
-  namespace: shop
-spec:
-  rules:
   - from:
     - source:
         principals:

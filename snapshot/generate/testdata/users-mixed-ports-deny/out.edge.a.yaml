@@ -132,7 +132,7 @@ metadata:
     meshwright.io/intents: service/shop/prod/reviews
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-reviews-both-ports-allow-un2a7s7t2fdkhnwv
+  name: mw-shop-prod-reviews-allow-galkjl5ixmejow7d
   namespace: shop
 spec:
   rules:
@@ -140,6 +140,18 @@ spec:
     - source:
         principals:
         - cluster.local/ns/shop/sa/both-ports
+  - from:
+    - source:
+        principals:
+        - cluster.local/ns/shop/sa/everywhere
+  - from:
+    - source:
+        principals:
+        - cluster.local/ns/shop/sa/http-port
+  - from:
+    - source:
+        principals:
+        - cluster.local/ns/shop/sa/tcp-port
   selector:
     matchLabels:
       app: reviews
@@ -185,25 +197,6 @@ metadata:
     meshwright.io/intents: service/shop/prod/reviews
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-reviews-everywhere-allow-6xxnsm3bpz22kqzw
-  namespace: shop
-spec:
-  rules:
-  - from:
-    - source:
-        principals:
-        - cluster.local/ns/shop/sa/everywhere
-  selector:
-    matchLabels:
-      app: reviews
----
-apiVersion: security.istio.io/v1
-kind: AuthorizationPolicy
-metadata:
-  annotations:
-    meshwright.io/intents: service/shop/prod/reviews
-  labels:
-    app.kubernetes.io/managed-by: meshwright
   name: mw-shop-prod-reviews-everywhere-deny-bjc7wl2g2h4uizfl
   namespace: shop
 spec:
@@ -231,25 +224,6 @@ metadata:
     meshwright.io/intents: service/shop/prod/reviews
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-reviews-http-port-allow-udvmd4nf7shqbfrn
-  namespace: shop
-spec:
-  rules:
-  - from:
-    - source:
-        principals:
-        - cluster.local/ns/shop/sa/http-port
-  selector:
-    matchLabels:
-      app: reviews
----
-apiVersion: security.istio.io/v1
-kind: AuthorizationPolicy
-metadata:
-  annotations:
-    meshwright.io/intents: service/shop/prod/reviews
-  labels:
-    app.kubernetes.io/managed-by: meshwright
   name: mw-shop-prod-reviews-http-port-deny-sud7ifeazo75i3gc
   namespace: shop
 spec:
@@ -265,25 +239,6 @@ spec:
     - operation:
         ports:
         - "8080"
-  selector:
-    matchLabels:
-      app: reviews
----
-apiVersion: security.istio.io/v1
-kind: AuthorizationPolicy
-metadata:
-  annotations:
-    meshwright.io/intents: service/shop/prod/reviews
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-reviews-tcp-port-allow-pluelnoix3a4cou7
-  namespace: shop
-spec:
-  rules:
-  - from:
-    - source:
-        principals:
-        - cluster.local/ns/shop/sa/tcp-port
   selector:
     matchLabels:
       app: reviews

@@ -132,7 +132,7 @@ metadata:
     meshwright.io/intents: service/shop/prod/reviews
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-reviews-both-ports-allow-un2a7s7t2fdkhnwv
+  name: mw-shop-prod-reviews-allow-galkjl5ixmejow7d
   namespace: shop
 spec:
   rules:
@@ -146,42 +146,12 @@ spec:
     - operation:
         ports:
         - "8080"
-  selector:
-    matchLabels:
-      app: reviews
----
-apiVersion: security.istio.io/v1
-kind: AuthorizationPolicy
-metadata:
-  annotations:
-    meshwright.io/intents: service/shop/prod/reviews
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-reviews-everywhere-allow-6xxnsm3bpz22kqzw
-  namespace: shop
-spec:
-  rules:
   - from:
     - source:
         principals:
         - cluster.local/ns/shop/sa/everywhere
         requestPrincipals:
         - https://login.example/alice
-  selector:
-    matchLabels:
-      app: reviews
----
-apiVersion: security.istio.io/v1
-kind: AuthorizationPolicy
-metadata:
-  annotations:
-    meshwright.io/intents: service/shop/prod/reviews
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-reviews-http-port-allow-udvmd4nf7shqbfrn
-  namespace: shop
-spec:
-  rules:
   - from:
     - source:
         principals:

@@ -37,6 +37,11 @@ metadata:
   name: mw-shop-prod-called-from-nowhere-allow-gl7avguz25jjbhuq
   namespace: shop
 spec:
+  rules:
+  - from:
+    - source:
+        principals:
+        - nobody.invalid/ns/none/sa/none
   selector:
     matchLabels:
       app: web

@@ -101,7 +101,7 @@ metadata:
     meshwright.io/intents: service/shop/prod/reviews
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-reviews-deny-head-allow-vvqqann6pwv3rvvf
+  name: mw-shop-prod-reviews-allow-galkjl5ixmejow7d
   namespace: shop
 spec:
   rules:
@@ -109,6 +109,18 @@ spec:
     - source:
         principals:
         - cluster.local/ns/shop/sa/deny-head
+  - from:
+    - source:
+        principals:
+        - cluster.local/ns/shop/sa/net
+    to:
+    - operation:
+        ports:
+        - "5432"
+    when:
+    - key: source.ip
+      values:
+      - 10.1.0.0/16
   selector:
     matchLabels:
       app: reviews
@@ -133,33 +145,6 @@ spec:
     - key: connection.sni
       values:
       - a.example
-  selector:
-    matchLabels:
-      app: reviews
----
-apiVersion: security.istio.io/v1
-kind: AuthorizationPolicy
-metadata:
-  annotations:
-    meshwright.io/intents: service/shop/prod/reviews
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-reviews-net-allow-7l56b32lxnjgnybu
-  namespace: shop
-spec:
-  rules:
-  - from:
-    - source:
-        principals:
-        - cluster.local/ns/shop/sa/net
-    to:
-    - operation:
-        ports:
-        - "5432"
-    when:
-    - key: source.ip
-      values:
-      - 10.1.0.0/16
   selector:
     matchLabels:
       app: reviews

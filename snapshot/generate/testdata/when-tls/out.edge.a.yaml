@@ -78,7 +78,7 @@ metadata:
     meshwright.io/intents: service/shop/prod/reviews
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-reviews-deny-head-allow-vvqqann6pwv3rvvf
+  name: mw-shop-prod-reviews-allow-galkjl5ixmejow7d
   namespace: shop
 spec:
   rules:
@@ -86,6 +86,18 @@ spec:
     - source:
         principals:
         - cluster.local/ns/shop/sa/deny-head
+  - from:
+    - source:
+        principals:
+        - cluster.local/ns/shop/sa/net
+    to:
+    - operation:
+        ports:
+        - "8443"
+    when:
+    - key: source.ip
+      values:
+      - 10.1.0.0/16
   selector:
     matchLabels:
       app: reviews
@@ -110,33 +122,6 @@ spec:
     - key: connection.sni
       values:
       - a.example
-  selector:
-    matchLabels:
-      app: reviews
----
-apiVersion: security.istio.io/v1
-kind: AuthorizationPolicy
-metadata:
-  annotations:
-    meshwright.io/intents: service/shop/prod/reviews
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-reviews-net-allow-7l56b32lxnjgnybu
-  namespace: shop
-spec:
-  rules:
-  - from:
-    - source:
-        principals:
-        - cluster.local/ns/shop/sa/net
-    to:
-    - operation:
-        ports:
-        - "8443"
-    when:
-    - key: source.ip
-      values:
-      - 10.1.0.0/16
   selector:
     matchLabels:
       app: reviews

@@ -214,7 +214,7 @@ metadata:
     meshwright.io/intents: service/harbor/tides~v1~main/calls~gauge
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-harbor-main-gauge-board-allow-2jdrei62mdk4lw6y
+  name: mw-harbor-main-gauge-allow-wk7fa6sqmfucyqho
   namespace: tides
 spec:
   rules:
@@ -226,21 +226,6 @@ spec:
     - operation:
         ports:
         - "8000"
-  selector:
-    matchLabels:
-      app: gauge
----
-apiVersion: security.istio.io/v1
-kind: AuthorizationPolicy
-metadata:
-  annotations:
-    meshwright.io/intents: service/harbor/tides~v1~main/calls~gauge
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-harbor-main-gauge-external-azgtlkenevrgrdmj
-  namespace: tides
-spec:
-  rules:
   - from:
     - source:
         principals:
@@ -257,20 +242,6 @@ metadata:
   labels:
     app.kubernetes.io/managed-by: meshwright
   name: mw-harbor-main-gauge-plain-allow-46ex4sbe5rk6nls7
-  namespace: tides
-spec:
-  selector:
-    matchLabels:
-      app: gauge
----
-apiVersion: security.istio.io/v1
-kind: AuthorizationPolicy
-metadata:
-  annotations:
-    meshwright.io/intents: service/harbor/tides~v1~main/calls~gauge-plain
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-harbor-main-gauge-plain-external-647pinyakqe6agzl
   namespace: tides
 spec:
   rules:

@@ -91,7 +91,7 @@ metadata:
     meshwright.io/intents: service/harbor/tides~v1~main/calls~gauge
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-harbor-main-gauge-board-allow-2jdrei62mdk4lw6y
+  name: mw-harbor-main-gauge-allow-wk7fa6sqmfucyqho
   namespace: default
 spec:
   rules:

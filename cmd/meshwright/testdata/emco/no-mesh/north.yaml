@@ -40,6 +40,7 @@ metadata:
   name: mw-harbor-main-gauge-nnzovbieqczgctqc
   namespace: tides
 spec:
+  ingress: []
   podSelector:
     matchLabels:
       app: gauge

@@ -243,7 +243,7 @@ metadata:
     meshwright.io/intents: service/harbor/tides~v1~main/calls~gauge
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-harbor-main-gauge-alarm-allow-oy23een6ro4vnt6f
+  name: mw-harbor-main-gauge-allow-wk7fa6sqmfucyqho
   namespace: default
 spec:
   rules:
@@ -251,21 +251,6 @@ spec:
     - source:
         principals:
         - cluster.local/ns/default/sa/*
-  selector:
-    matchLabels:
-      app: gauge
----
-apiVersion: security.istio.io/v1
-kind: AuthorizationPolicy
-metadata:
-  annotations:
-    meshwright.io/intents: service/harbor/tides~v1~main/calls~gauge
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-harbor-main-gauge-board-allow-2jdrei62mdk4lw6y
-  namespace: default
-spec:
-  rules:
   - from:
     - source:
         principals:

@@ -243,7 +243,7 @@ metadata:
     meshwright.io/intents: service/harbor/tides~v1~main/calls~store
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-harbor-main-store-gauge-allow-eel63ksewydwzckg
+  name: mw-harbor-main-store-allow-oy6c7vfvztneraua
   namespace: default
 spec:
   rules:
