@@ -276,6 +276,13 @@ test-flux: build build-istiod install-kubernetes install-argocd ## Test that Flu
 	cd test/kubernetes/flux && go build -ldflags='-s -w' -o $(BIN)/ github.com/fluxcd/kustomize-controller
 	$(TEST_SYSTEM) $(MANUAL) -count=1 -timeout=20m -run '^TestFlux' ./kubernetes
 
+# Argo CD's controller serves its metrics on all interfaces, so the test has its own network namespace.
+.PHONY: test-argocd
+test-argocd: build build-istiod install-kubernetes install-argocd ## Deliver IntentSets with Argo CD's application controller. Requires root.
+	@./test/install.sh conda $(BIN)/redis redis-server=redis-server=7.2.4
+	export PATH="$$PATH:$(BIN)/redis/bin"; $(TEST_SYSTEM) $(MANUAL) -count=1 -timeout=20m -run '^TestArgoCD$$' \
+	  -exec 'unshare --net sh -c "ip link set lo up && exec $$0 $$@"' ./kubernetes
+
 .PHONY: test-emco
 test-emco: install-kubernetes ## Test the integration with EMCO's orchestrator against a real etcd.
 	TEST_ETCD=etcd $(GOTEST) -count=1 ./intentapi/emco/contextupdate

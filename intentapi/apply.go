@@ -39,6 +39,15 @@ func applyDocuments(r *request) (*rest.Response, error) {
 	if err := docs.CheckComplete(); prune && err != nil {
 		return nil, problem.New(http.StatusBadRequest, "cannot prune, because "+err.Error())
 	}
+	resp, err := r.applyItems(docs, set, prune, options)
+	if err != nil && set != "" {
+		err = r.nameHeldRevocations(err, docs.Items)
+	}
+	return resp, err
+}
+
+// applyItems applies parsed documents. set may be "".
+func (r *request) applyItems(docs parse.Result, set string, prune bool, options pipeline.Options) (*rest.Response, error) {
 	options.EmptiesSet = prune && len(docs.Items) == 0
 	change, err := NewChangeSet(docs.Items, set, r.readableIn(r.State))
 	if err != nil {
@@ -58,6 +67,9 @@ func applyDocuments(r *request) (*rest.Response, error) {
 		resolved, err = change.Resolve(st)
 		command := resolved.Command
 		if err != nil || set == "" {
+			return command, err
+		}
+		if err := r.checkSetOwner(st, set, change.paths()); err != nil {
 			return command, err
 		}
 		if prune {

@@ -1,13 +1,19 @@
 package intentapi
 
 import (
+	"bytes"
 	"cmp"
 	"fmt"
 	"maps"
+	"net/http"
 	"slices"
+
+	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/intent/field"
+	"github.com/meshwright/meshwright/api/problem"
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/intentapi/parse"
@@ -15,18 +21,48 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// checkSetOwnership rejects a write that would move an object from another apply set into set.
-func checkSetOwnership(st *state.State, written []*parse.Item, set string) error {
-	if set == "" {
-		return nil
-	}
-	for i, d := range written {
-		other := st.Get(d.Path).ApplySet()
-		if !d.IsPart && other != "" && other != set {
-			return &intent.Error{Kind: intent.Conflict, Op: i, Path: d.Path, Detail: "the object belongs to apply set " + other + "; describe it in only one apply set, or apply it once without an apply set"}
+// checkSetOwner rejects an apply that uses the name of someone else's apply set. The hub can't go by the author alone,
+// because several people and pipelines may apply the same directory. See docs/design/apply-sets.md.
+func (r *request) checkSetOwner(st *state.State, name string, described []intent.Path) error {
+	labeled := st.ApplySetDocuments(name)
+	var last *state.ApplySet
+	owned, areas := sets.New[intent.Path](), sets.New[intent.Path]()
+	for record := range st.ApplySets(name) {
+		if last == nil || record.At.After(last.At) {
+			last = record
+		}
+		// Anyone can put the label on a document, so it counts only where the set was applied.
+		owned.Insert(slices.DeleteFunc(slices.Clone(labeled), func(p intent.Path) bool { return p.Project() != record.Project })...)
+		for _, revocation := range record.Revoked {
+			owned.Insert(revocation.Path.Document())
 		}
 	}
+
+	refusal := problem.New(http.StatusConflict, "apply set "+name+" belongs to another team or directory: choose another name")
+	for p := range owned {
+		if !r.mayWriteIn(st, areaOf(p)) {
+			return refusal
+		}
+		areas.Insert(areaOf(p))
+	}
+	// Emptying a set needs confirmation, and is how an admin frees a name.
+	if len(owned) == 0 || len(described) == 0 || owned.HasAny(described...) || last.By == r.Caller.Name {
+		return nil
+	}
+	isTenant := !r.Caller.HasRole(st, intent.EditAllProjects)
+	isOtherTeam := isTenant != last.IsByTenant && !r.IsDryRun() // a viewer plans for any team
+	if isOtherTeam || slices.ContainsFunc(described, func(p intent.Path) bool { return !areas.Has(areaOf(p)) }) {
+		return refusal
+	}
 	return nil
+}
+
+// areaOf returns the project whose editors may write the document at p, or "" if only admins may.
+func areaOf(p intent.Path) intent.Path {
+	if slices.Contains(p.Kind().Roles().ForWrite(intent.Put), v1.Editor) {
+		return p.Project()
+	}
+	return ""
 }
 
 // pruneSet returns entries that delete the objects in c's apply set that c does not describe. An object
@@ -80,17 +116,23 @@ func (r *request) describeSetApply(st *state.State, name string, ops []intent.Op
 	for _, op := range ops {
 		a.Projects, isWritten[op.Path] = append(a.Projects, op.Path.Project()), true
 	}
-	for record := range st.ApplySets(name) {
-		coversAll := prunes && r.mayWriteSet(st, record)
+	for record := range st.ApplySets("") {
+		coversAll := record.Name == name && prunes && r.mayWriteIn(st, record.Project)
 		if coversAll {
 			a.Projects = append(a.Projects, record.Project)
 		}
 		for _, d := range record.Drifted {
-			if coversAll || isWritten[d.Path] {
+			if coversAll || record.Name == name && isWritten[d.Path] {
 				a.Settled = append(a.Settled, d.Path)
 			}
 		}
+		for _, revocation := range record.Revoked {
+			if p := revocation.Path.Document(); coversAll || isWritten[p] {
+				a.Settled = append(a.Settled, p)
+			}
+		}
 	}
+	a.Settled = slices.Compact(slices.Sorted(slices.Values(a.Settled)))
 	a.Projects = slices.Compact(slices.Sorted(slices.Values(a.Projects)))
 	return a
 }
@@ -105,9 +147,67 @@ func warnOfEscaped(st *state.State, command rules.Command) (warnings []warning.W
 	return warnings
 }
 
-func (r *request) mayWriteSet(st *state.State, record *state.ApplySet) bool {
-	if record.Project == "" {
-		return r.Caller.HasRole(st, intent.RoleRequirement{Roles: []v1.Role{v1.Admin}})
+// mayWriteIn reports whether the caller may write the intents of a project, or for "", the platform's documents.
+func (r *request) mayWriteIn(st *state.State, project intent.Path) bool {
+	if project == "" {
+		return r.IsAdminPlan() || r.Caller.HasRole(st, intent.RoleRequirement{Roles: []v1.Role{v1.Admin}})
 	}
-	return r.Caller.HasRole(st, r.RoleFor(intent.Op{Method: intent.Put, Path: anyGroupOf(record.Project)}))
+	return r.Caller.HasRole(st, r.RoleFor(intent.Op{Method: intent.Put, Path: anyGroupOf(project)}))
+}
+
+// maxHeldRevocations limits the clients that a refusal names.
+const maxHeldRevocations = 20
+
+// nameHeldRevocations adds to the refusal of an apply the clients that items would have revoked. It tries each changed
+// document on its own, because the apply as a whole may be invalid.
+func (r *request) nameHeldRevocations(refusal error, items []parse.Item) error {
+	p, st := problem.From(refusal), r.Store.State()
+	if p.Status >= http.StatusTooManyRequests {
+		return refusal
+	}
+	byDocument := map[intent.Path][]parse.Item{}
+	for _, item := range items {
+		byDocument[item.Path.Document()] = append(byDocument[item.Path.Document()], item)
+	}
+
+	var clients []intent.Path
+	for _, item := range items {
+		stored := r.readableIn(st)(item.Path)
+		hasClients := item.Path.Kind() == intent.KindService || item.Path.Kind() == intent.KindGroup
+		if !hasClients || stored == nil || item.Object == nil || r.Context.Err() != nil {
+			continue
+		}
+		if stored.Document == nil || !bytes.Equal(stored.Document, item.Object.Document) {
+			clients = append(clients, r.clientsRevokedBy(st, byDocument[item.Path])...)
+		}
+	}
+	if len(clients) == 0 {
+		return refusal
+	}
+
+	names := joinNames(slices.Compact(slices.Sorted(slices.Values(clients))), maxHeldRevocations)
+	text := "this refusal also holds back the revocation of " + names + ": to revoke a client now, run `meshwright delete client`"
+	p.Errors = append(p.Errors, field.Violation{Message: text})
+	if p.Losses != nil {
+		p.Losses.Effects = append(p.Losses.Effects, text)
+	}
+	return p
+}
+
+// clientsRevokedBy returns the clients that the items of one document remove or narrow, or nil if they are invalid.
+func (r *request) clientsRevokedBy(st *state.State, items []parse.Item) []intent.Path {
+	change, err := NewChangeSet(items, "", r.readableIn(st))
+	if err != nil {
+		return nil
+	}
+	resolved, err := change.Resolve(st)
+	if err != nil {
+		return nil
+	}
+	resolved.Command.At = st.Time()
+	d, err := rules.Decide(st.WithReadSet(), resolved.Command)
+	if err != nil {
+		return nil
+	}
+	return rules.RevokedClients(st, d.Next, d.Changes)
 }

@@ -1,8 +1,12 @@
 package intentapi_test
 
 import (
+	"fmt"
+	"slices"
 	"strings"
 	"testing"
+
+	"github.com/meshwright/meshwright/api/problem"
 )
 
 const pruneMain = "/v2/apply?set=main&prune=true"
@@ -48,14 +52,17 @@ func TestPruneSparesOtherTenants(t *testing.T) {
 	s, issuer := startWithAccess(t)
 	shop, bank := s.withToken(issuer.Token("editor")), s.withToken(issuer.Token("editor-elsewhere"))
 	shop.must(200, "POST", pruneMain, groupDocuments("shop", "a"))
-	diff(t, "the bank", "created group bank/a", bank.do("POST", pruneMain, groupDocuments("bank", "a")).report(t))
+	diff(t, "the bank", "created group bank/a", bank.do("POST", "/v2/apply", groupDocuments("bank", "a")).report(t))
+	bank.must(200, "PATCH", "/v2/documents/group/bank/a", mainLabel, mergePatchHeader)
 	diff(t, "the shop", "created group shop/b\ndeleted group shop/a", shop.do("POST", pruneMain, groupDocuments("shop", "b")).report(t))
 }
 
 // TestPruneRequiresRoles prunes an apply set that contains an object that the caller may read, but not delete.
 func TestPruneRequiresRoles(t *testing.T) {
 	s, issuer := startWithAccess(t)
-	s.withToken(issuer.Token("root")).must(200, "POST", pruneMain, documentAt(clustersPath+"/new", `{"spec":{}}`))
+	root := s.withToken(issuer.Token("root"))
+	root.must(200, "POST", "/v2/apply", documentAt(clustersPath+"/new", `{"spec":{}}`))
+	root.must(200, "PATCH", "/v2/documents/cluster/acme/new", mainLabel, mergePatchHeader)
 	before, name := s.store.State().Revision(), issuer.URL+"#editor"
 	diff(t, "rejection", "403 "+name+" is not allowed to write all of these objects, so nothing was changed\ncluster acme/new: "+name+" is not allowed to do this: the role admin is required",
 		s.withToken(issuer.Token("editor")).do("POST", pruneMain, groupDocuments("shop", "a")).report(t))
@@ -79,4 +86,211 @@ func TestPruneDuringRollout(t *testing.T) {
 	rollout := s.must(202, "POST", pruneMain+"&"+serverFirst[1:], resourceAt(canaryPath, canary)+resourceAt(guestPath, guest)).header.Get("Location")
 	diff(t, "effects", []string{"unchanged " + canaryKey, "deleted " + guestKey}, s.must(200, "POST", pruneMain, resourceAt(canaryPath, canary)).effects(t))
 	diff(t, "rollout", "Progressing basket canary", s.outline(rollout))
+}
+
+// emergencyFiles are the files of an apply set from which an emergency can take access in many ways.
+const emergencyFiles = `{apiVersion: meshwright.io/v1, kind: Group, metadata: {name: store, project: shop}, spec: {namespace: store,
+  apps: {stock: {labels: {app: stock}}, till: {labels: {app: till}}}, clients: [monitor],
+  placements: [{apps: [stock, till, audit, monitor, kiosk], clusters: [acme/edge-1]}]}}
+---
+{apiVersion: meshwright.io/v1, kind: Service, metadata: {name: stock, project: shop, group: store},
+  spec: {port: 80, targetPort: 80, protocol: HTTP, openPorts: [9090], clients: [till, {name: audit, allow: [GET /a, GET /b]}]}}
+---
+{apiVersion: meshwright.io/v1, kind: ExternalService, metadata: {name: tax, project: shop, group: store}, spec: {app: till, externalServiceName: tax.example, port: 443}}
+---
+{apiVersion: meshwright.io/v1, kind: RoleBinding, metadata: {name: auditors}, spec: {role: viewer, project: shop, subjects: [{user: ann}, {user: mallory}]}}`
+
+const (
+	stockDocument = "/v2/documents/service/shop/store/stock"
+	tillDocument  = "/v2/documents/client/shop/store/stock/till"
+	mainLabel     = `{"metadata": {"labels": {"meshwright.io/set": "main"}}}`
+	overwrite     = "this change would overwrite what was written outside the apply set"
+)
+
+func startWithSet(t *testing.T) *server {
+	s := start(t)
+	s.fleet()
+	s.must(200, "POST", pruneMain, emergencyFiles, yamlHeader)
+	return s
+}
+
+// refusal applies files, which must be refused for a lack of confirmation.
+func (s *server) refusal(path, files string) *problem.Losses {
+	s.t.Helper()
+	var p problem.Problem
+	parseInto(s.t, s.must(409, "POST", path, files, yamlHeader).body, &p)
+	return p.Losses
+}
+
+func editFiles(pairs ...string) string { return strings.NewReplacer(pairs...).Replace(emergencyFiles) }
+
+func TestApplyKeepsEmergencyChange(t *testing.T) {
+	for name, test := range map[string]struct{ method, path, body, object string }{
+		"a deleted client":         {"DELETE", tillDocument, "", "client/shop/store/stock/till"},
+		"a narrowed client":        {"PATCH", stockDocument, `{"spec": {"clients": ["till", {"name": "audit", "allow": ["GET /a"]}]}}`, "client/shop/store/stock/audit"},
+		"a closed port":            {"PATCH", stockDocument, `{"spec": {"openPorts": null}}`, "service/shop/store/stock"},
+		"a deleted service":        {"DELETE", stockDocument, "", "service/shop/store/stock"},
+		"a group-wide client":      {"PATCH", "/v2/documents/group/shop/store", `{"spec": {"clients": null}}`, "group/shop/store"},
+		"an external service":      {"DELETE", "/v2/documents/externalservice/shop/store/tax", "", "externalservice/shop/store/tax"},
+		"a role":                   {"PATCH", "/v2/documents/rolebinding/auditors", `{"spec": {"subjects": [{"user": "ann"}]}}`, "rolebinding/auditors"},
+		"an apply without the set": {"POST", "/v2/apply", editFiles("clients: [till, ", "clients: ["), "client/shop/store/stock/till"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s, header := startWithSet(t), yamlHeader
+			if test.method == "PATCH" {
+				header = mergePatchHeader
+			}
+			subject, verb := strings.Replace(test.object, "/", " ", 1), "may give"
+			if strings.HasPrefix(subject, "client") {
+				verb = "would get"
+			}
+
+			used := ""
+			for range 2 { // the first confirmation stays in the files
+				warnings := s.must(200, test.method, test.path, test.body, header).warnings(t)
+				if want := "apply set main still describes the earlier version of " + subject + ": make the same change in its files, or its next apply will be refused"; !slices.Contains(warnings.([]any), any(want)) {
+					t.Errorf("the warnings are %q, want %q among them", warnings, want)
+				}
+				want := &problem.Losses{Summary: overwrite, Objects: []string{test.object}, Effects: []string{
+					fmt.Sprintf("%s %s back access that was revoked outside the apply set at revision %s", subject, verb, s.currentRevision()),
+				}}
+				for _, path := range []string{pruneMain, pruneMain + "&confirm=true", "/v2/apply?set=main", pruneMain + "&" + serverFirst[1:]} {
+					diff(t, path, want, s.refusal(path, emergencyFiles+"\n# a comment"))
+				}
+				used += "+" + s.refusal(pruneMain+"&confirmations="+used, emergencyFiles).Confirmation
+				s.must(200, "POST", pruneMain+"&confirmations="+used, emergencyFiles, yamlHeader)
+			}
+		})
+	}
+}
+
+func TestApplyNeedsNoConfirmation(t *testing.T) {
+	withKiosk := editFiles("clients: [till, ", "clients: [kiosk, till, ")
+	for name, prepare := range map[string]func(*server) (files string){
+		"the files follow, and add another client": func(s *server) string {
+			s.must(200, "DELETE", tillDocument, "")
+			return editFiles("clients: [till, ", "clients: [kiosk, ")
+		},
+		"the client returns after the files have followed": func(s *server) string {
+			s.must(200, "DELETE", tillDocument, "")
+			s.must(200, "POST", pruneMain, editFiles("clients: [till, ", "clients: ["), yamlHeader)
+			return emergencyFiles
+		},
+		"a timeout was changed by hand": func(s *server) string {
+			s.must(200, "PATCH", stockDocument, `{"spec": {"routes": [{"name": "all", "timeout": "9s"}], "trafficPolicy": {"idleTimeout": "9s"}}}`, mergePatchHeader)
+			return withKiosk
+		},
+		"a client was added by hand": func(s *server) string {
+			s.must(200, "POST", "/v2/apply", withKiosk, yamlHeader)
+			return emergencyFiles
+		},
+		"an abort has taken the client back": func(s *server) string {
+			s.must(200, "POST", s.must(202, "POST", pruneMain+"&"+serverFirst[1:], withKiosk, yamlHeader).header.Get("Location")+"/abort", "")
+			return strings.Replace(withKiosk, "[kiosk, till,", "[{name: kiosk, serviceAccount: corrected}, till,", 1)
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := startWithSet(t)
+			s.must(200, "POST", pruneMain, prepare(s), yamlHeader)
+		})
+	}
+}
+
+func TestEmergencyDuringRollout(t *testing.T) {
+	s, files := startWithSet(t), editFiles("clients: [till, ", "clients: [kiosk, till, ")
+	s.must(202, "POST", pruneMain+"&"+serverFirst[1:], files, yamlHeader)
+	s.must(200, "DELETE", tillDocument, "")
+	diff(t, "objects", []string{"client/shop/store/stock/till"}, s.refusal(pruneMain+"&"+serverFirst[1:], files).Objects)
+}
+
+// TestManyRevocations revokes more than the record of a set can list.
+func TestManyRevocations(t *testing.T) {
+	s, clients := start(t), ""
+	s.fleet()
+	for i := range 501 {
+		clients += fmt.Sprintf("{name: c%03d, app: till}, ", i)
+	}
+	s.must(200, "POST", pruneMain, setDocuments(clients, "a", "b"), yamlHeader)
+	s.must(200, "POST", "/v2/apply", setDocuments("", "a", "b"), yamlHeader)
+	want := []string{"client/shop/store/a/c500", "client/shop/store/b/c500"}
+	diff(t, "objects", want, s.refusal(pruneMain, setDocuments("{name: c500, app: till}", "a", "b")).Objects)
+}
+
+func TestRefusalNamesHeldRevocations(t *testing.T) {
+	const held = "this refusal also holds back the revocation of client shop/store/stock/audit, client shop/store/stock/monitor: to revoke a client now, run `meshwright delete client`"
+	s := startWithSet(t)
+	s.must(200, "DELETE", tillDocument, "")
+	for cause, edit := range map[string][]string{
+		"a readmission":       nil,
+		"an invalid document": {"port: 443", "prot: 443"},
+		"a missing group":     {"name: tax, project: shop, group: store", "name: tax, project: shop, group: stor"},
+	} {
+		var p problem.Problem
+		parseInto(t, s.do("POST", pruneMain, editFiles(append(edit, ", GET /b", "", " clients: [monitor],", "")...), yamlHeader).body, &p)
+		diff(t, cause, held, p.Errors[len(p.Errors)-1].Message)
+	}
+}
+
+func TestMoveAndRename(t *testing.T) {
+	const pruneTeam, pruneRenamed = "/v2/apply?prune=true&set=team", "/v2/apply?prune=true&set=renamed"
+	s, service := startWithSet(t), strings.Split(emergencyFiles, "\n---\n")[1]
+	rest := editFiles(service+"\n---\n", "")
+	bundle := func() string { return s.must(200, "GET", "/v2/cluster-providers/acme/clusters/edge-1/bundle", "").body }
+	before := bundle()
+
+	effects := s.refusal(pruneMain, rest).Effects
+	diff(t, "the advice for the old set", "if a document has moved to another apply set, don't confirm this: apply that set first", effects[len(effects)-1])
+	diff(t, "the new set", &problem.Losses{
+		Summary: overwrite, Effects: []string{"service shop/store/stock would be taken over from apply set main"}, Objects: []string{"service/shop/store/stock"},
+	}, s.refusal(pruneTeam+"&confirm=true", service))
+	s.must(200, "POST", pruneTeam+"&confirm=service/shop/store/stock", service, yamlHeader)
+	diff(t, "the bundle after the takeover", before, bundle())
+	s.refusal(pruneMain, emergencyFiles)
+	s.must(200, "POST", pruneMain, rest, yamlHeader)
+	diff(t, "the bundle after the move", before, bundle())
+
+	s.must(200, "DELETE", tillDocument, "")
+	diff(t, "a rename after an emergency", []string{
+		"client shop/store/stock/till would get back access that was revoked outside the apply set at revision " + s.currentRevision(),
+		"service shop/store/stock would be taken over from apply set team",
+	}, s.refusal(pruneRenamed, service).Effects)
+	s.must(200, "POST", pruneRenamed+"&confirm=service/shop/store/stock", strings.Replace(service, "[till, ", "[", 1), yamlHeader)
+	diff(t, "the old name", "Ready: no cluster is affected", fmt.Sprint(s.applySet("team").State, ": ", s.applySet("team").Message))
+	s.must(200, "POST", pruneRenamed, service, yamlHeader)
+}
+
+func TestSetNameHasOneOwner(t *testing.T) {
+	const refused = "409 apply set main belongs to another team or directory: choose another name"
+	const binding = `[{"apiVersion": "meshwright.io/v1", "kind": "RoleBinding", "metadata": {"name": "b"}, "spec": {"role": "viewer", "project": "*", "subjects": [{"user": "ann"}]}}]`
+	shopA, shopB := groupDocuments("shop", "a"), groupDocuments("shop", "b")
+	for name, test := range map[string]struct{ first, firstFiles, second, secondFiles, want string }{
+		"a tenant after the platform":          {"admin", binding, "editor", shopA, refused},
+		"the platform after a tenant":          {"editor", shopA, "admin", binding, refused},
+		"the platform in the tenant's project": {"editor", shopA, "admin", shopB, refused},
+		"a tenant in the platform's documents": {"admin", shopA, "editor", shopB, refused},
+		"two tenants":                          {"editor", shopA, "editor-elsewhere", groupDocuments("bank", "a"), refused},
+		"an admin with the tenant's files":     {"editor", shopA, "admin", groupDocuments("shop", "a", "b"), "unchanged group shop/a\ncreated group shop/b"},
+		"the owner with other files":           {"editor", shopA, "editor", shopB, "created group shop/b\ndeleted group shop/a"},
+		"an admin frees the name":              {"editor", shopA, "admin", "[]", "deleted group shop/a"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s, issuer := startWithAccess(t)
+			s.withToken(issuer.Token(test.first)).must(200, "POST", pruneMain, test.firstFiles)
+			diff(t, "the second apply", test.want, s.withToken(issuer.Token(test.second)).do("POST", pruneMain+"&confirm=true", test.secondFiles).report(t))
+		})
+	}
+}
+
+// TestLabelDoesNotTakeSetName checks that a tenant who once used a name can't lock out its next owner.
+func TestLabelDoesNotTakeSetName(t *testing.T) {
+	s, issuer := startWithAccess(t)
+	shop, bank := s.withToken(issuer.Token("editor")), s.withToken(issuer.Token("editor-elsewhere"))
+	bank.must(200, "POST", pruneMain, groupDocuments("bank", "a"))
+	bank.must(200, "POST", pruneMain+"&confirm=true", "[]")
+	shop.must(200, "POST", pruneMain, groupDocuments("shop", "a"))
+
+	bank.must(200, "POST", "/v2/apply", groupDocuments("bank", "a"))
+	bank.must(200, "PATCH", "/v2/documents/group/bank/a", mainLabel, mergePatchHeader)
+	shop.must(200, "POST", pruneMain, groupDocuments("shop", "a", "b"))
+	bank.must(403, "POST", "/v2/apply?set=other&confirm=group/shop/a", groupDocuments("shop", "a"))
 }

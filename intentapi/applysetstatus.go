@@ -123,14 +123,23 @@ func driftOf(st *state.State, d state.DriftedDocument) intent.Effect {
 
 func describeDrift(drifted []response.DriftedDocument) string {
 	const most = 5
+	var paths []intent.Path
+	for _, d := range drifted {
+		paths = append(paths, d.Path)
+	}
+	return "changed since the last apply: " + joinNames(paths, most)
+}
+
+// joinNames names the first objects of paths, and counts the others.
+func joinNames(paths []intent.Path, most int) string {
 	var names []string
-	for _, d := range drifted[:min(len(drifted), most)] {
-		names = append(names, document.Name(d.Path))
+	for _, p := range paths[:min(len(paths), most)] {
+		names = append(names, document.Name(p))
 	}
-	if len(drifted) > most {
-		names = append(names, fmt.Sprintf("and %d more", len(drifted)-most))
+	if len(paths) > most {
+		names = append(names, fmt.Sprintf("and %d more", len(paths)-most))
 	}
-	return "changed since the last apply: " + strings.Join(names, ", ")
+	return strings.Join(names, ", ")
 }
 
 // rolloutOfSet returns the active rollout that holds one of the set's documents or pending deletions, or else the
@@ -197,20 +206,24 @@ func countSetClusters(out *response.ApplySet, clusters []response.SetCluster) {
 }
 
 // judgeSetClusters returns the state that results from the clusters alone. As for `meshwright wait --skip-offline`,
-// offline clusters hold nothing back, unless there is no evidence that any cluster has the documents.
+// offline clusters hold nothing back, unless there is no evidence that any cluster has the documents. Neither
+// does a degraded cluster that has the documents, because a large fleet always has one.
 func judgeSetClusters(set *response.ApplySet) (_ response.ApplySetState, message string) {
+	isOnlyDegraded := func(c response.SetCluster) bool {
+		return c.Sync.State == response.StateInSync && c.Health.State == response.StateDegraded
+	}
 	for _, candidate := range []struct {
 		state   response.ApplySetState
 		matches func(response.SetCluster) bool
 	}{
 		{response.SetFailed, func(c response.SetCluster) bool { return response.IntentDelivery{Sync: c.Sync}.HasFailed() }},
-		{response.SetDegraded, func(c response.SetCluster) bool { return !c.IsOffline && c.Health.State == response.StateDegraded }},
-		{response.SetProgressing, func(c response.SetCluster) bool { return !c.IsOffline }},
+		{response.SetProgressing, func(c response.SetCluster) bool { return !c.IsOffline && !isOnlyDegraded(c) }},
+		{response.SetReady, func(c response.SetCluster) bool { return !c.IsOffline }},
 	} {
 		if i := slices.IndexFunc(set.Attention, candidate.matches); i >= 0 {
 			c := set.Attention[i]
 			condition := c.Sync
-			if c.Sync.State == response.StateInSync || candidate.state == response.SetDegraded {
+			if c.Sync.State == response.StateInSync {
 				condition = c.Health
 			}
 			return candidate.state, strings.TrimSuffix(fmt.Sprintf("%s is %s on %s: %s", document.Name(c.Document), condition.State, intent.FormatClusters(c.Cluster), condition.Message), ": ")

@@ -8,6 +8,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/clusters"
 	"github.com/meshwright/meshwright/internal/state"
 )
 
@@ -173,7 +174,7 @@ func TestApplySetInBackup(t *testing.T) {
 	diff(t, "last apply", s.applySet("main").LastApply, restored.applySet("main").LastApply)
 }
 
-// TestApplySetsOfTenants checks that tenants who choose the same name neither see nor affect each other's status.
+// TestApplySetsOfTenants checks that a tenant who tries the name of another tenant's set neither sees nor affects its status.
 func TestApplySetsOfTenants(t *testing.T) {
 	s, issuer := startWithAccess(t)
 	shop, bank := s.withToken(issuer.Token("editor")), s.withToken(issuer.Token("editor-elsewhere"))
@@ -181,11 +182,10 @@ func TestApplySetsOfTenants(t *testing.T) {
 	shop.must(200, "DELETE", "/v2/documents/group/shop/b", "")
 	bank.must(404, "GET", "/v2/apply-sets/main", "")
 	diff(t, "the bank's list", parse(t, `{"items":[]}`), bank.must(200, "GET", "/v2/apply-sets", "").decoded(t))
-	bank.must(400, "POST", pruneMain+"&confirm=true", "[]")
+	bank.must(409, "POST", pruneMain+"&confirm=true", "[]")
 
 	before := shop.applySet("main")
-	bank.must(200, "POST", pruneMain, groupDocuments("bank", "c"))
-	bank.must(200, "POST", pruneMain+"&confirm=true", "[]")
+	bank.must(409, "POST", pruneMain, groupDocuments("bank", "c"))
 	if body := bank.must(200, "GET", "/v2/apply-sets", "").body; strings.Contains(body, "shop") || strings.Contains(body, "secret") {
 		t.Errorf("the bank sees %s", body)
 	}
@@ -214,4 +214,21 @@ func TestApplySetInSnapshot(t *testing.T) {
 	records := slices.Collect(loaded.ApplySets(""))
 	diff(t, "records", slices.Collect(st.ApplySets("")), records)
 	diff(t, "drifted and pruned documents", [2]int{1, 1}, [2]int{len(records[0].Drifted), len(records[0].Pruned)})
+}
+
+// TestDegradedClusterInSet checks that a degraded cluster holds a set back only if its proxies lack the configuration.
+func TestDegradedClusterInSet(t *testing.T) {
+	s := start(t)
+	s.fleet()
+	s.must(200, "POST", "/v2/apply?set=main", s.must(200, "GET", namedURL("documents", servicePath), "").body)
+	s.acknowledgeAll(s.connect("edge-1", clusters.AgentProtocol), "edge-1")
+	for want, edit := range map[string][]string{
+		"Ready Healthy":        nil,
+		"Ready Degraded":       {`"port":8080`, `"port":80`},
+		"Progressing Degraded": {`"pods":[`, `"proxies":[{"state":"Rejecting","type":"LDS"}],"pods":[`},
+	} {
+		s.reportFacts("edge-1", strings.NewReplacer(edit...).Replace(healthyFacts))
+		set := s.applySet("main")
+		diff(t, set.Message, want, fmt.Sprint(set.State, " ", set.Health))
+	}
 }

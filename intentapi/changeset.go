@@ -115,9 +115,6 @@ func (c *ChangeSet) Resolve(st *state.State) (ResolvedChange, error) {
 			writes, resolved.Sources = append(writes, e.write), append(resolved.Sources, e.Item)
 		}
 	}
-	if err := checkSetOwnership(st, resolved.Sources, c.set); err != nil {
-		return resolved, err
-	}
 
 	ops, warnings, err := emco.Resolve(st, writes)
 	resolved.Command = pipeline.Transaction(append(ops, st.DeleteOmittedEntries(ops)...)...)

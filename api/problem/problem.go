@@ -83,6 +83,8 @@ type Losses struct {
 	Effects []string `json:"effects"`
 	// Objects contains the qualified names that confirm all of the losses. It is omitted if they can't be confirmed by name.
 	Objects []string `json:"objects,omitempty"`
+	// Confirmation is the entry for the confirmations parameter, as NAMES@CHANGE. It is omitted if the request lacks that parameter.
+	Confirmation string `json:"confirmation,omitempty"`
 }
 
 // Unconfirmed returns the 409 problem for a write that requires confirmation. Each line describes one effect of the

@@ -17,9 +17,8 @@ const (
 	SetRollingOut  ApplySetState = "RollingOut"  // a rollout is delivering the documents
 	SetDrifted     ApplySetState = "Drifted"     // documents were changed by other means
 	SetFailed      ApplySetState = "Failed"      // a cluster has rejected objects, or they could not be generated
-	SetDegraded    ApplySetState = "Degraded"    // a connected cluster is degraded
 	SetProgressing ApplySetState = "Progressing" // a connected cluster is not ready, or no cluster has the documents yet
-	SetReady       ApplySetState = "Ready"       // all connected clusters are ready; offline clusters are ignored
+	SetReady       ApplySetState = "Ready"       // all connected clusters have the documents, although some may be degraded
 )
 
 // ApplySetList is the response to GET /v2/apply-sets.

@@ -351,6 +351,8 @@ const (
 	PruningRequired Name = "PruningRequired"
 	// ServiceRemoved means that a service is deleted together with its app, so any remaining pods are unprotected.
 	ServiceRemoved Name = "ServiceRemoved"
+	// SetMustFollow means that a write revokes access that the files of an apply set still grant.
+	SetMustFollow Name = "SetMustFollow"
 	// UpdatesPaused means that a change does not reach the clusters whose agents have paused updates.
 	UpdatesPaused Name = "UpdatesPaused"
 )
@@ -507,7 +509,7 @@ var Names = []Name{
 
 	AlreadyApplied, BundleRequired, CallersUseAutoMTLS, ClusterReportsError, ConnectionsClosed, DeletionNotDelivered, GatewayRoutesDraining,
 	GatewayRoutesLost, HostChanged, LeftoverBundleCopies, LossConfirmed, NotPruned, PrivateKeyUnencrypted,
-	ProtocolChanged, PruningRequired, ServiceRemoved, UpdatesPaused,
+	ProtocolChanged, PruningRequired, ServiceRemoved, SetMustFollow, UpdatesPaused,
 
 	CanaryReplaced, FailoverAcrossWaves, NoSafeOrder, RevocationHeld, RevocationImmediate, RevocationInWaves,
 	RevocationReverted, RollbackCompleted, RolloutBypassed, RolloutContinued, RolloutInProgress, RolloutNotNeeded,

@@ -24,6 +24,12 @@ type SetDelivery struct {
 func (s *States) ApplySet(ctx context.Context, documents []intent.Path, pruned []state.PrunedDocument, recent intent.Revision) SetDelivery {
 	worst := map[intent.Path]*response.SetCluster{}
 	add := func(p, cluster intent.Path, sync, health response.Condition) {
+		if sync.State == response.StateInSync && health.State == response.StateDegraded {
+			// A set doesn't wait for a degraded cluster, unless its proxies lack the configuration.
+			if enforcement := s.classOf(cluster).health.Enforcement(p); !response.IsReady(sync, enforcement) {
+				sync = response.Condition{State: response.StatePending, Message: enforcement.Message}
+			}
+		}
 		c := worst[cluster]
 		if c == nil {
 			e := s.classOf(cluster).evidence

@@ -1613,5 +1613,6 @@ components:
             summary: { type: string, description: 'Why the write needs confirmation.' }
             effects: { type: array, items: { type: string }, description: 'One sentence for each loss.' }
             objects: { type: array, items: { type: string }, description: 'The qualified names that confirm all of the losses. Omitted if they can''t be confirmed by name.' }
+            confirmation: { type: string, description: 'The entry for the `confirmations` parameter, as NAMES@CHANGE. Omitted if the request lacks that parameter.' }
         outcome: { const: unknown, description: 'Present if the write may or may not have been applied.' }
         requestId: { type: string }

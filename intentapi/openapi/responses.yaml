@@ -321,7 +321,6 @@ ApplySetState:
     - RollingOut
     - Drifted
     - Failed
-    - Degraded
     - Progressing
     - Ready
   description: |-
@@ -337,11 +336,9 @@ ApplySetState:
 
     - `Failed`: a cluster has rejected objects, or they could not be generated.
 
-    - `Degraded`: a connected cluster is degraded.
-
     - `Progressing`: a connected cluster is not ready, or no cluster has the documents yet.
 
-    - `Ready`: all connected clusters are ready; offline clusters are ignored.
+    - `Ready`: all connected clusters have the documents, although some may be degraded.
 Approvals:
   properties:
     approved:

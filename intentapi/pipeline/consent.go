@@ -45,9 +45,7 @@ func applyConfirmations(ctx context.Context, w *write) (err error) {
 
 // warnOfConfirmedLosses keeps the losses in the plan, because a reviewer can't tell them from the confirmation.
 func (w *write) warnOfConfirmedLosses(ctx context.Context) error {
-	report, err := traffic.Losses(ctx, w.diff, nil, w.caller.CanSee)
-	w.addLiveRetirements(ctx, &report)
-	w.addEmptiedSet(&report)
+	report, err := w.unconfirmedLosses(ctx, Consent{})
 	for _, effect := range report.Effects {
 		w.warnings = append(w.warnings, warning.New(warning.LossConfirmed, "", "this change has a confirmation, and "+effect))
 	}
@@ -73,6 +71,9 @@ func (w *write) identifyChange() (string, error) {
 		}
 		changes = append(changes, string(text))
 	}
+	for _, r := range w.readmissions() { // a deleted object has no revision of its own
+		changes = append(changes, fmt.Sprint(r))
+	}
 	slices.Sort(changes)
 	sum := sha256.Sum256([]byte(strings.Join(changes, "\n")))
 	return fmt.Sprintf("%x", sum[:8]), nil
@@ -83,9 +84,17 @@ func (w *write) describeLosses(report traffic.LossReport) []string {
 	if w.changeID == "" || len(report.Effects) == 0 {
 		return report.Lines()
 	}
+	return append(slices.Clip(report.Effects), "to confirm, add this line to the --confirm-file: "+w.confirmationOf(report))
+}
+
+// confirmationOf returns the entry NAMES@CHANGE that confirms the report's losses, or "" if the write accepts none.
+func (w *write) confirmationOf(report traffic.LossReport) string {
+	if w.changeID == "" {
+		return ""
+	}
 	names := report.ObjectNames()
 	if len(names) == 0 { // a hidden loss has no name
 		names = []string{"true"}
 	}
-	return append(slices.Clip(report.Effects), "to confirm, add this line to the --confirm-file: "+strings.Join(names, ",")+"@"+w.changeID)
+	return strings.Join(names, ",") + "@" + w.changeID
 }

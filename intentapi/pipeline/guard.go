@@ -25,19 +25,17 @@ type Consent struct {
 }
 
 // guardLosses rejects a write that removes authorization policies or routes from a cluster, breaks declared calls,
-// empties an apply set, or restores a backup over newer objects, unless its author has confirmed that. It never
-// examines a quarantine.
+// empties an apply set, overrules a change from outside its apply set, or restores a backup over newer objects, unless
+// its author has confirmed that. It never examines a quarantine.
 func guardLosses(ctx context.Context, w *write) error {
 	isGuarded := w.command.Kind == rules.Transact || w.command.Kind == rules.Restore || slices.ContainsFunc(w.diff.Changes, isRetirement)
-	if !isGuarded || w.Consent.ToAll {
+	if !isGuarded || w.Consent.ToAll && w.command.Set == nil {
 		return nil
 	}
-	report, err := traffic.Losses(ctx, w.diff, w.Consent.ToObjects, w.caller.CanSee)
+	report, err := w.unconfirmedLosses(ctx, w.Consent)
 	if err != nil {
 		return err
 	}
-	w.addLiveRetirements(ctx, &report)
-	w.addEmptiedSet(&report)
 	for _, service := range report.Retired {
 		removal := warning.New(warning.ServiceRemoved, service, "its callers lose their routes, and any of its pods that still run are left without an authorization policy")
 		w.warnings = append(w.warnings, removal.WithSubject(document.Name(service)+" is being removed"))
@@ -63,42 +61,45 @@ func guardLosses(ctx context.Context, w *write) error {
 	return nil
 }
 
-// rejectLosses returns the error for a write whose losses are not confirmed.
-func (w *write) rejectLosses(report traffic.LossReport) error {
-	summary := "this change would remove protection or routes from a cluster"
-	if w.EmptiesSet {
-		summary = "this change would empty the apply set"
+// unconfirmedLosses returns the write's losses that consent does not cover.
+func (w *write) unconfirmedLosses(ctx context.Context, consent Consent) (report traffic.LossReport, err error) {
+	if !consent.ToAll {
+		if report, err = traffic.Losses(ctx, w.diff, consent.ToObjects, w.caller.CanSee); err != nil {
+			return report, err
+		}
+		w.addLiveRetirements(ctx, &report)
+		addLosses(&report, w.emptiedSet(consent.ToObjects))
 	}
-	remedy := "correct the change, or confirm it with --confirm or ?confirm=true"
-	if w.changeID != "" {
-		remedy = "correct the change, or commit its confirmation"
-	}
-
-	p := problem.Unconfirmed(summary+": "+remedy, w.describeLosses(report))
-	p.Losses = &problem.Losses{Summary: summary, Effects: report.Effects, Objects: report.ObjectNames()}
-	return p
+	addLosses(&report, w.overwrites(consent.ToObjects))
+	return report, nil
 }
 
-// addEmptiedSet adds a loss to report if the write prunes an apply set to nothing, unless each deletion is confirmed.
-// An input without documents is more often the result of a failed command than a decision.
-func (w *write) addEmptiedSet(report *traffic.LossReport) {
-	if !w.EmptiesSet {
-		return
+func addLosses(report *traffic.LossReport, more traffic.LossReport) {
+	if hasHiddenLoss := len(report.Effects) > 0 && report.Objects == nil; !hasHiddenLoss && len(more.Objects) > 0 {
+		report.Objects = outermost(append(more.Objects, report.Objects...))
 	}
-	var unconfirmed []intent.Path
-	for _, op := range w.command.Ops {
-		if op.Method == intent.Delete && !slices.ContainsFunc(w.Consent.ToObjects, op.Path.IsWithin) {
-			unconfirmed = append(unconfirmed, op.Path)
-		}
+	report.Effects = append(report.Effects, more.Effects...)
+}
+
+// rejectLosses returns the error for a write whose losses are not confirmed.
+func (w *write) rejectLosses(report traffic.LossReport) error {
+	summary, remedy := "this change would remove protection or routes from a cluster", "confirm it with --confirm or ?confirm=true"
+	switch {
+	case w.EmptiesSet:
+		summary = "this change would empty the apply set"
+	case len(w.overwrites(w.Consent.ToObjects).Effects) > 0:
+		summary, remedy = "this change would overwrite what was written outside the apply set", "confirm it by name"
 	}
-	if len(unconfirmed) == 0 {
-		return
+	if w.changeID != "" {
+		remedy = "commit its confirmation"
+	}
+	if w.prunesAny(report.Objects) {
+		report.Effects = append(report.Effects, "if a document has moved to another apply set, don't confirm this: apply that set first")
 	}
 
-	if hasHiddenLoss := len(report.Effects) > 0 && report.Objects == nil; !hasHiddenLoss {
-		report.Objects = outermost(append(unconfirmed, report.Objects...))
-	}
-	report.Effects = append(report.Effects, "no document describes an object, so all documents of apply set "+w.command.Set.Name+" would be deleted")
+	p := problem.Unconfirmed(summary+": correct the change, or "+remedy, w.describeLosses(report))
+	p.Losses = &problem.Losses{Summary: summary, Effects: report.Effects, Objects: report.ObjectNames(), Confirmation: w.confirmationOf(report)}
+	return p
 }
 
 // outermost returns, in order, the paths that are not within another path of the list.

@@ -50,6 +50,7 @@ var warners = []func(context.Context, *write) ([]warning.Warning, error){
 	warnOfAmendedRollouts,
 	warnOfHeldRevocations,
 	warnOfRestoredAccess,
+	warnOfRevokedSets,
 }
 
 // Submit runs a write through the stages and commits it, unless it is a dry run.

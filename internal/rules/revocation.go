@@ -79,9 +79,7 @@ func isRevoking(old, next *state.State, c state.Change) bool {
 	case *intent.GroupSpec:
 		rest := *is
 		rest.Clients = c.Old.GroupSpec().Clients
-		return intent.IsSameEncoded(&rest, c.Old.Spec) && !slices.ContainsFunc(is.Clients, func(client intent.GroupClient) bool {
-			return !isNarrowerGroupClient(groupClient(c.Old, client.Name), &client)
-		})
+		return intent.IsSameEncoded(&rest, c.Old.Spec) && !widensGroupClients(c.Old, c.New)
 	case *v1.ServiceSpec: // it only keeps the restriction that its last client with CIDRs implied
 		limited, external := *c.Old.ServiceSpec(), v1.External{}
 		if limited.External != nil {
@@ -206,6 +204,13 @@ func coversPath(patterns []string, inner string) bool {
 	return slices.ContainsFunc(patterns, func(pattern string) bool {
 		prefix, isPrefix := strings.CutSuffix(pattern, "*")
 		return pattern == inner || pattern == anyRequest || isPrefix && inner != anyRequest && strings.HasPrefix(inner, prefix)
+	})
+}
+
+// widensGroupClients reports whether a group-wide client of is may make a call that it may not make according to was.
+func widensGroupClients(was, is *intent.Object) bool {
+	return slices.ContainsFunc(is.GroupSpec().Clients, func(client intent.GroupClient) bool {
+		return !isNarrowerGroupClient(groupClient(was, client.Name), &client)
 	})
 }
 

@@ -16,11 +16,12 @@ import (
 const (
 	maxDriftedDocuments = 100
 	maxPrunedDocuments  = 100
+	maxRevocations      = 1000
 	maxEmptyApplySets   = 100 // for each project
 )
 
 // An ApplySet is the record of an apply set's documents in one project. Each project has its own record, so that
-// tenants who choose the same name don't affect each other. See docs/design/apply-sets.md.
+// a tenant sees only its own part of the platform team's set. See docs/design/apply-sets.md.
 type ApplySet struct {
 	Name    string      `json:"name"`
 	Project intent.Path `json:"project,omitempty"` // "" for the documents outside projects
@@ -31,10 +32,34 @@ type ApplySet struct {
 	By             string          `json:"by,omitempty"`
 	Message        string          `json:"message,omitempty"`
 	IdempotencyKey string          `json:"idempotencyKey,omitempty"`
+	IsByTenant     bool            `json:"byTenant,omitempty"` // the author could not write all projects
 
 	Rollout intent.Path       `json:"rollout,omitempty"` // started by the last apply that changed or settled a document
 	Drifted []DriftedDocument `json:"drifted,omitempty"` // oldest first
 	Pruned  []PrunedDocument  `json:"pruned,omitempty"`  // the most recent ones, oldest first
+
+	Revoked []Revocation `json:"revoked,omitempty"` // oldest first
+	// OverflowedAt is the revision of the last revocation that did not fit into Revoked, or 0.
+	OverflowedAt intent.Revision `json:"overflowedAt,omitempty"`
+}
+
+// A Revocation is a write by other means that took access away from a client or a document of an apply set. It is kept
+// until a set applies the document again.
+type Revocation struct {
+	Path     intent.Path     `json:"path"`
+	Revision intent.Revision `json:"revision"`
+}
+
+// RevocationOf returns the last revocation of the client or document at p. If the record has overflowed, everything in
+// its project counts as revoked.
+func (set *ApplySet) RevocationOf(p intent.Path) (_ Revocation, ok bool) {
+	if p.Project() != set.Project {
+		return Revocation{}, false
+	}
+	if i := slices.IndexFunc(set.Revoked, func(r Revocation) bool { return r.Path == p }); i >= 0 {
+		return set.Revoked[i], true
+	}
+	return Revocation{p, set.OverflowedAt}, set.OverflowedAt > 0
 }
 
 // A DriftedDocument differs from the version that its apply set last wrote.
@@ -53,10 +78,11 @@ type PrunedDocument struct {
 type SetApply struct {
 	Name     string        `json:"name"`
 	Projects []intent.Path `json:"projects"`          // the projects whose records the write updates
-	Settled  []intent.Path `json:"settled,omitempty"` // the drifted documents that the write accounts for
+	Settled  []intent.Path `json:"settled,omitempty"` // the drifted or revoked documents that the write accounts for
 
 	IdempotencyKey string      `json:"idempotencyKey,omitempty"`
 	Rollout        intent.Path `json:"rollout,omitempty"`
+	IsByTenant     bool        `json:"byTenant,omitempty"`
 }
 
 func applySetKey(name string, project intent.Path) string { return name + "\x00" + string(project) }
@@ -94,6 +120,9 @@ func (tx *Txn) PutSetApply(a SetApply) {
 	}
 }
 
+// PutRevocations sets [Outcome.Revoked].
+func (tx *Txn) PutRevocations(revoked map[string][]intent.Path) { tx.outcome.Revoked = revoked }
+
 // recordApplySets updates the records of the apply sets that an outcome applies, or whose documents it changes.
 func (tx *Txn) recordApplySets(o *Outcome, documents []Change) {
 	a := cmp.Or(o.SetApply, &SetApply{})
@@ -104,6 +133,7 @@ func (tx *Txn) recordApplySets(o *Outcome, documents []Change) {
 		}
 		tx.updateApplySet(a.Name, project, func(set *ApplySet) {
 			set.Revision, set.At, set.By, set.Message, set.IdempotencyKey = tx.next.revision, tx.next.at, o.By, o.Message, a.IdempotencyKey
+			set.IsByTenant = a.IsByTenant
 			set.Drifted = slices.DeleteFunc(set.Drifted, func(d DriftedDocument) bool { return slices.Contains(a.Settled, d.Path) })
 			if len(documents)+len(a.Settled) > 0 {
 				set.Rollout = a.Rollout
@@ -122,13 +152,53 @@ func (tx *Txn) recordApplySets(o *Outcome, documents []Change) {
 			}
 		}
 	}
+
+	for name, paths := range o.Revoked {
+		for _, p := range paths {
+			tx.updateApplySet(name, p.Project(), func(set *ApplySet) { set.noteRevocation(Revocation{p, tx.next.revision}) })
+		}
+	}
+	if o.SetApply != nil {
+		tx.settleApplySets(a)
+	}
+}
+
+// settleApplySets updates the other records that an apply affects.
+func (tx *Txn) settleApplySets(a *SetApply) {
+	isSettled := func(r Revocation) bool { return slices.Contains(a.Settled, r.Path.Document()) }
+	isTaken := func(d DriftedDocument) bool { return tx.next.Stored(d.Path).ApplySet() == a.Name }
+	for _, old := range slices.Collect(tx.next.ApplySets("")) {
+		if !slices.Contains(a.Projects, old.Project) {
+			if old.Name == a.Name && len(old.Revoked) == 0 && !tx.next.hasDocumentsOf(old) { // the name may have had another owner
+				writable(tx, &tx.next.applySets).Delete(applySetKey(old.Name, old.Project))
+			}
+			continue
+		}
+		tx.updateApplySet(old.Name, old.Project, func(set *ApplySet) {
+			if set.Revoked = slices.DeleteFunc(set.Revoked, isSettled); len(set.Revoked) == 0 {
+				set.Revoked, set.OverflowedAt = nil, 0
+			}
+			if len(set.Drifted) > 0 && !tx.next.hasDocumentsOf(set) { // the set was renamed, so no apply would end its drift
+				set.Drifted = slices.DeleteFunc(set.Drifted, isTaken)
+			}
+		})
+	}
+}
+
+func (set *ApplySet) noteRevocation(r Revocation) {
+	set.Revoked = slices.DeleteFunc(set.Revoked, func(old Revocation) bool { return old.Path == r.Path })
+	if len(set.Revoked) < maxRevocations {
+		set.Revoked = append(set.Revoked, r)
+	} else {
+		set.OverflowedAt = r.Revision
+	}
 }
 
 // updateApplySet replaces a record with an edited copy. It does nothing if there is no record.
 func (tx *Txn) updateApplySet(name string, project intent.Path, edit func(*ApplySet)) {
 	if old, exists := get(tx.next.applySets, applySetKey(name, project)); exists {
 		set := *old
-		set.Drifted, set.Pruned = slices.Clone(old.Drifted), slices.Clone(old.Pruned)
+		set.Drifted, set.Pruned, set.Revoked = slices.Clone(old.Drifted), slices.Clone(old.Pruned), slices.Clone(old.Revoked)
 		edit(&set)
 		writable(tx, &tx.next.applySets).Set(applySetKey(name, project), &set)
 	}

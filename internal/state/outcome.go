@@ -51,6 +51,9 @@ type Outcome struct {
 	Settings   *intent.Settings `json:"settings,omitempty"`
 	Fork       *Fork            `json:"fork,omitempty"`
 
+	// Revoked lists, by apply set, the clients and documents from which a write outside the set takes access away.
+	Revoked map[string][]intent.Path `json:"revoked,omitempty"`
+
 	Reservation *Reservation `json:"reservation,omitempty"`
 
 	// The store proposes these fields itself.

@@ -144,7 +144,7 @@ func (m *managementCluster) refuseInvalidSpecs(t *testing.T) {
 		{setSpec{Message: "no account"}, "spec.serviceAccountName: Required value"},
 		{setSpec{ServiceAccountName: "../../bank/serviceaccounts/intents"}, "spec.serviceAccountName: Invalid value"},
 		{setSpec{ServiceAccountName: "intents", Confirm: []string{"true"}}, "spec.confirm[0]: Invalid value"},
-		{setSpec{ServiceAccountName: "intents", Confirm: []string{catalogName + ",true"}}, "spec.confirm[0]: Invalid value"},
+		{setSpec{ServiceAccountName: "intents", Confirm: []string{catalogName}}, "spec.confirm[0]: Invalid value"},
 	} {
 		if err := m.trySpec(t, "shop/invalid", test.spec); err == nil || !strings.Contains(err.Error(), test.want) {
 			t.Errorf("%+v: the error is %v, want %q", test.spec, err, test.want)
@@ -202,6 +202,8 @@ func (m *managementCluster) surviveKillAfterApply(t *testing.T) {
 	m.checkClients(t, "frontend")
 
 	spec.Message = "the till is safe again"
+	m.putSpec(t, prodSet, spec)
+	spec.Confirm = []string{m.waitForStatus(t, prodSet, readmittedTill)}
 	again := m.putSpec(t, prodSet, spec)
 	m.waitForStatus(t, prodSet, readyEverywhere)
 	m.checkWrites(t, before, write, "emergency", again)
@@ -239,7 +241,9 @@ func (m *managementCluster) pauseRollout(t *testing.T) {
 func (m *managementCluster) confirmOnlyOnce(t *testing.T) {
 	with, without := m.specWith(m.catalog), m.specWith("")
 	delete(without.Files, "catalog.yaml")
-	with.Confirm, without.Confirm = []string{catalogName}, []string{catalogName}
+	m.putSpec(t, prodSet, without)
+	with.Confirm = []string{m.waitForStatus(t, prodSet, removedCatalog)}
+	without.Confirm = with.Confirm
 	m.putSpec(t, prodSet, without)
 	m.waitForStatus(t, prodSet, readyEverywhere)
 	m.checkClients(t)
@@ -247,10 +251,10 @@ func (m *managementCluster) confirmOnlyOnce(t *testing.T) {
 	m.waitForStatus(t, prodSet, readyEverywhere)
 
 	m.putSpec(t, prodSet, without)
-	m.waitForStatus(t, prodSet, removedCatalog)
+	second := m.waitForStatus(t, prodSet, removedCatalog)
 	m.checkClients(t, "frontend", "till")
 
-	without.Confirm = []string{catalogName, catalogName}
+	without.Confirm = append(without.Confirm, second)
 	m.putSpec(t, prodSet, without)
 	m.waitForStatus(t, prodSet, readyEverywhere)
 	m.checkClients(t)
@@ -307,11 +311,11 @@ func (m *managementCluster) confineToListedAccounts(t *testing.T) {
 func (m *managementCluster) pruneToNothing(t *testing.T) {
 	spec := setSpec{ServiceAccountName: "intents"}
 	m.putSpec(t, prodSet, spec)
-	m.waitForStatus(t, prodSet, setStatus{"Rejected", "2/2", "this change would empty the apply set; " + lossOfAllIntents + lossOfCatalog +
+	confirmation := m.waitForStatus(t, prodSet, setStatus{"Rejected", "2/2", "this change would empty the apply set; " + lossOfAllIntents + lossOfCatalog +
 		"no document describes an object, so all documents of apply set shop.prod would be deleted; " +
-		"correct the change, or append group/shop/prod to spec.confirm (each entry confirms only one apply)"})
+		unlessMoved + "correct the change, or add group/shop/prod@CHANGE to spec.confirm"})
 
-	spec.Confirm = []string{"group/shop/prod"}
+	spec.Confirm = []string{confirmation}
 	m.putSpec(t, prodSet, spec)
 	m.waitForStatus(t, prodSet, setStatus{"Ready", "0/0", "no cluster is affected"})
 	m.checkClients(t)
@@ -346,7 +350,7 @@ func (m *managementCluster) checkTokens(t *testing.T) {
 func (m *managementCluster) checkEvents(t *testing.T) {
 	want := []string{
 		"Normal Applied", "Normal Progressing", "Normal Ready", "Normal RollingOut",
-		"Warning Drifted", "Warning Paused", "Warning Rejected", "Warning RolledBack", "Warning Unauthorized", "Warning Unavailable",
+		"Warning AppliedWithWarnings", "Warning Drifted", "Warning Paused", "Warning Rejected", "Warning RolledBack", "Warning Unauthorized", "Warning Unavailable",
 	}
 	wait.Until(t, "the events", func() error {
 		var events eventsv1.EventList

@@ -160,7 +160,7 @@ func (r *fluxRepository) confirmRemoval(t *testing.T) {
 	r.waitForVerdict(t, removedCatalog, fluxFailed)
 	r.checkClients(t, "frontend", "till")
 
-	r.commit(t, r.group, "", "confirm: ["+catalogName+"]")
+	r.commit(t, r.group, "", "confirm: ["+r.waitForStatus(t, prodSet, removedCatalog)+"]")
 	r.waitForVerdict(t, readyEverywhere, fluxReady)
 	r.checkClients(t)
 

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -240,15 +241,20 @@ const (
 	lossOfProtection = "this change would remove protection or routes from a cluster; "
 	lossOfAllIntents = "on shop-1, shop-2: no intents that you can read would remain; "
 	lossOfCatalog    = "on shop-1, shop-2: anyone could call the pods with app=catalog in shop, which would lose authorization and mutual TLS; "
-	confirmCatalog   = "correct the change, or append " + catalogName + " to spec.confirm (each entry confirms only one apply)"
+	confirmCatalog   = "correct the change, or add " + catalogName + "@CHANGE to spec.confirm"
+	unlessMoved      = "if a document has moved to another apply set, don't confirm this: apply that set first; "
+	overwrite        = "this change would overwrite what was written outside the apply set; "
 )
 
 // These statuses occur in several tests.
 var (
 	readyEverywhere = setStatus{"Ready", "2/2", "all clusters are in sync"}
 	badField        = setStatus{"Rejected", "2/2", "the documents are invalid; catalog.yaml:5 (document 1): spec.prot: is not a known field: did you mean port?"}
-	removedCatalog  = setStatus{"Rejected", "2/2", lossOfProtection + lossOfAllIntents + lossOfCatalog + confirmCatalog}
-	driftedCatalog  = setStatus{"Drifted", "2/2", "changed since the last apply: service shop/prod/catalog. The next generation overwrites these changes, unless the files follow them"}
+	removedCatalog  = setStatus{"Rejected", "2/2", lossOfProtection + lossOfAllIntents + lossOfCatalog + unlessMoved + confirmCatalog}
+	readmittedTill  = setStatus{"Rejected", "2/2", overwrite + "client shop/prod/catalog/till would get back access that was revoked outside the apply set at revision N; " +
+		"correct the change, or add client/shop/prod/catalog/till@CHANGE to spec.confirm"}
+	driftedCatalog = setStatus{"Drifted", "2/2", "changed since the last apply: service shop/prod/catalog. Make the same changes in the files: " +
+		"otherwise the next generation overwrites them, or is refused if it would give back access"}
 )
 
 func rollingOut(rollout string) setStatus {
@@ -272,10 +278,17 @@ var stateMeanings = map[string]struct{ conditions, health string }{
 	"Drifted":      {"Ready=False Stalled=True", "Degraded"},
 }
 
+var (
+	confirmationPattern = regexp.MustCompile(`(\S+)@[0-9a-f]{16}`)
+	revisionPattern     = regexp.MustCompile(`revision \d+`)
+)
+
 // waitForStatus waits until the IntentSet NAMESPACE/NAME has a status. The first time that a state occurs, it also
-// runs Argo CD's health check.
-func (m *managementCluster) waitForStatus(t *testing.T, name string, want setStatus) {
+// runs Argo CD's health check. In want, CHANGE stands for a change's digest, and N for a revision. It returns the
+// confirmation that the status asks for, if any.
+func (m *managementCluster) waitForStatus(t *testing.T, name string, want setStatus) (confirmation string) {
 	t.Helper()
+	var message string
 	var object json.RawMessage
 	var conditions []string
 	wait.Every(t, time.Second/5, slowLimit, name+" to be "+want.State, func() error {
@@ -287,7 +300,8 @@ func (m *managementCluster) waitForStatus(t *testing.T, name string, want setSta
 		got := setStatus{Synced: set.Status.Synced}
 		conditions = nil
 		for _, c := range set.Status.Conditions {
-			got.State, got.Message = c.Reason, c.Message
+			got.State, message = c.Reason, c.Message
+			got.Message = revisionPattern.ReplaceAllString(confirmationPattern.ReplaceAllString(message, "$1@CHANGE"), "revision N")
 			conditions = append(conditions, c.Type+"="+string(c.Status))
 		}
 		if diff := cmp.Diff(want, got); diff != "" {
@@ -305,8 +319,9 @@ func (m *managementCluster) waitForStatus(t *testing.T, name string, want setSta
 	}
 	if !m.seenByArgoCD[want.State] {
 		m.seenByArgoCD[want.State] = true
-		m.checkArgoCD(t, string(object), meaning.health, want.State+": "+want.Message)
+		m.checkArgoCD(t, string(object), meaning.health, want.State+": "+message)
 	}
+	return confirmationPattern.FindString(message)
 }
 
 // checkArgoCD evaluates the shipped health check with Argo CD's own program.

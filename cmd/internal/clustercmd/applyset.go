@@ -22,11 +22,12 @@ first of these that applies:
   RolledBack    The rollout of the last apply was aborted.
   Paused        A rollout of the documents is waiting for someone to resume or abort it.
   RollingOut    A rollout is delivering the documents.
-  Drifted       Documents were changed by other means since the last apply. The next apply undoes these changes.
+  Drifted       Documents were changed by other means since the last apply. The next apply undoes these changes,
+                but gives back access only if you confirm that.
   Failed        A cluster has rejected objects, or they could not be generated.
-  Degraded      A connected cluster is degraded.
   Progressing   A connected cluster is not ready, or no cluster is connected.
-  Ready         All connected clusters are ready, and the pruned documents are no longer in effect on them.
+  Ready         All connected clusters have the documents, and the pruned documents are no longer in effect on them.
+                A degraded cluster shows in the set's health and message.
 
 The tables show only the first documents and clusters that need attention. Use -o yaml to see more.`
 
@@ -59,13 +60,12 @@ func newSetStatus(conn *cli.Connection) *cobra.Command {
 	return conn.AddTo(cmd)
 }
 
-const setWaitLong = `Wait until an apply set is Ready: all connected clusters are in sync and neither Degraded nor Progressing, the
+const setWaitLong = `Wait until an apply set is Ready: all connected clusters are in sync and not Progressing, the
 pruned documents are no longer in effect on them, and any rollout has finished. Offline clusters are not waited for,
 but at least one of the set's clusters must be ready.
 
-The command fails as soon as the set is Failed, Drifted, Paused or RolledBack. It keeps waiting while a cluster is
-Degraded, because pods may still be starting. If the timeout expires, it prints the set's status and fails with the
-cause.`
+The command fails as soon as the set is Failed, Drifted, Paused or RolledBack. A Degraded cluster that has the
+documents only causes a warning. If the timeout expires, the command prints the set's status and fails with the cause.`
 
 func newSetWait(conn *cli.Connection) *cobra.Command {
 	var limit time.Duration
@@ -118,7 +118,7 @@ func pollSet(ctx context.Context, c *client.Client, name string, limit time.Dura
 
 // mayBecomeReady reports whether an apply set is on its way to Ready without anyone's intervention.
 func mayBecomeReady(state response.ApplySetState) bool {
-	return state == response.SetProgressing || state == response.SetRollingOut || state == response.SetDegraded
+	return state == response.SetProgressing || state == response.SetRollingOut
 }
 
 // printSetCaveats prints what a successful wait did not verify.
@@ -128,6 +128,9 @@ func printSetCaveats(stderr io.Writer, set response.ApplySet) {
 		fmt.Fprintln(stderr, set.Message)
 	case counts.Offline > 0:
 		fmt.Fprintf(stderr, "warning: skipped offline clusters (%d of %d); run `meshwright status set %s` for details\n", counts.Offline, counts.Total, set.Name)
+	}
+	if set.Health == response.StateDegraded {
+		fmt.Fprintln(stderr, "warning: "+cli.Printable(set.Message))
 	}
 	if set.Clusters.InSync > 0 && set.Health == response.StateUnknown {
 		fmt.Fprintln(stderr, "health is Unknown on at least one cluster")

@@ -30,7 +30,7 @@ type IntentSet struct {
 type Spec struct {
 	ServiceAccountName string                `json:"serviceAccountName"` // in the IntentSet's namespace
 	Files              map[string]string     `json:"files,omitempty"`    // by name
-	Confirm            []string              `json:"confirm,omitempty"`  // full names of documents; each entry confirms one apply
+	Confirm            []string              `json:"confirm,omitempty"`  // entries of the form NAMES@CHANGE, which the hub checks
 	Rollout            *runtime.RawExtension `json:"rollout,omitempty"`  // a rollout strategy, which the hub validates
 	Message            string                `json:"message,omitempty"`  // for the history
 }
@@ -43,17 +43,7 @@ type Status struct {
 	Synced string         `json:"synced,omitempty"` // the clusters that are in sync, as in "288/301"
 	Health response.State `json:"health,omitempty"`
 
-	// These fields describe the last successful apply.
-	AppliedKey string   `json:"appliedKey,omitempty"` // see [IntentSet.idempotencyKey]
-	Confirmed  []string `json:"confirmed,omitempty"`  // the entries of Spec.Confirm that are used up
-
-	Refusal *Refusal `json:"refusal,omitempty"` // nil once a generation has been applied
-}
-
-// A Refusal is the first reason why a generation was not applied. It is never modified.
-type Refusal struct {
-	Generation int64  `json:"generation"`
-	Message    string `json:"message"`
+	AppliedKey string `json:"appliedKey,omitempty"` // of the last successful apply; see [IntentSet.idempotencyKey]
 }
 
 // IntentSetList is a list of IntentSets.
@@ -76,7 +66,7 @@ func (s *IntentSet) DeepCopy() *IntentSet {
 	out := *s
 	s.DeepCopyInto(&out.ObjectMeta)
 	out.Spec.Files, out.Spec.Confirm, out.Spec.Rollout = maps.Clone(s.Spec.Files), slices.Clone(s.Spec.Confirm), s.Spec.Rollout.DeepCopy()
-	out.Status.Conditions, out.Status.Confirmed = slices.Clone(s.Status.Conditions), slices.Clone(s.Status.Confirmed)
+	out.Status.Conditions = slices.Clone(s.Status.Conditions)
 	return &out
 }
 

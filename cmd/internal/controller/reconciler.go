@@ -22,7 +22,6 @@ import (
 
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent/field"
-	"github.com/meshwright/meshwright/api/problem"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/intentapi/client"
@@ -132,17 +131,10 @@ func (r *reconciler) sync(ctx context.Context, set *IntentSet) observation {
 	if err != nil {
 		return observeHubError(err, unauthorized)
 	}
-	unused := subtract(set.Spec.Confirm, set.Status.Confirmed)
-	set.Status.Confirmed = subtract(set.Spec.Confirm, unused)
 
 	key := set.idempotencyKey()
 	if set.Status.AppliedKey != key && !set.isLastApplyOf(status) {
-		// Whatever has stalled the generation may end at any time, and must not take a later revocation with it.
-		if refusal := set.Status.Refusal; refusal != nil && refusal.Generation == set.Generation && status != nil && len(status.Drifted) > 0 {
-			return observation{rejected, refusal.Message + ". This generation is not tried again, because it would overwrite documents that were changed by other means, such as " +
-				document.Name(status.Drifted[0].Path) + ". To try again, change the spec", status}
-		}
-		if err := r.apply(ctx, set, unused); err != nil {
+		if err := r.apply(ctx, set); err != nil {
 			o := observeHubError(err, rejected)
 			if o.state == rejected {
 				o.status = status // the previous generation stays in effect
@@ -151,7 +143,7 @@ func (r *reconciler) sync(ctx context.Context, set *IntentSet) observation {
 		}
 		status, err = r.readStatus(ctx, set)
 	}
-	set.Status.AppliedKey, set.Status.Confirmed, set.Status.Refusal = key, set.Spec.Confirm, nil
+	set.Status.AppliedKey = key
 	if err != nil {
 		return observeHubError(err, unauthorized)
 	}
@@ -174,18 +166,14 @@ func (s *IntentSet) isLastApplyOf(status *response.ApplySet) bool {
 		strings.HasSuffix(status.LastApply.By, "#system:serviceaccount:"+s.Namespace+":"+s.Spec.ServiceAccountName)
 }
 
-// apply sends the files to the hub, and confirms the losses of the named documents.
-func (r *reconciler) apply(ctx context.Context, set *IntentSet, confirm []string) error {
+// apply sends the files to the hub.
+func (r *reconciler) apply(ctx context.Context, set *IntentSet) error {
 	options := client.ApplyOptions{Set: set.applySetName(), Prune: true}
-	options.IdempotencyKey, options.Confirm = set.idempotencyKey(), strings.Join(confirm, ",")
+	options.IdempotencyKey = set.idempotencyKey()
+	options.Confirmations = append([]string{}, set.Spec.Confirm...) // not nil, so that a refusal contains the entry to add
 	options.Message = strings.TrimSuffix(fmt.Sprintf("IntentSet %s/%s, generation %d: %s", set.Namespace, set.Name, set.Generation, set.Spec.Message), ": ")
 	if set.Spec.Rollout != nil {
 		options.Rollout = string(set.Spec.Rollout.Raw)
-	}
-	for _, name := range confirm {
-		if _, err := document.ParseQualifiedName(name); err != nil { // "true" would confirm every loss
-			return &client.Problem{Problem: *problem.New(http.StatusBadRequest, fmt.Sprintf("spec.confirm: %q must be a full name, such as service/PROJECT/GROUP/NAME", field.Clip(name)))}
-		}
 	}
 	var files []document.File
 	for _, name := range slices.Sorted(maps.Keys(set.Spec.Files)) {
@@ -201,17 +189,6 @@ func (r *reconciler) apply(ctx context.Context, set *IntentSet, confirm []string
 		r.report(ctx, set, corev1.EventTypeWarning, "AppliedWithWarnings", strings.Join(warning.Strings(result.Warnings), "; "))
 	}
 	return nil
-}
-
-// subtract removes one entry from names for each entry in used.
-func subtract(names, used []string) []string {
-	names = slices.Clone(names)
-	for _, name := range used {
-		if i := slices.Index(names, name); i >= 0 {
-			names = slices.Delete(names, i, i+1)
-		}
-	}
-	return names
 }
 
 func observeTokenError(set *IntentSet, err error) observation {
@@ -252,8 +229,5 @@ func describeProblem(p *client.Problem) []string {
 		return append([]string{p.Detail}, p.Violations()...)
 	}
 	parts := append([]string{p.Losses.Summary}, p.Losses.Effects...)
-	if names := p.Losses.Objects; len(names) > 0 {
-		parts = append(parts, "correct the change, or append "+strings.Join(names, ", ")+" to spec.confirm (each entry confirms only one apply)")
-	}
-	return parts
+	return append(parts, "correct the change, or add "+p.Losses.Confirmation+" to spec.confirm")
 }

@@ -64,7 +64,7 @@ func observeApplySet(status *response.ApplySet, key string) observation {
 		last := status.LastApply
 		return observation{drifted, fmt.Sprintf("the hub has another apply of this set, at revision %d by %s%s", last.Revision, cmp.Or(last.By, "an anonymous user"), remedy), status}
 	case status.State == response.SetDrifted:
-		return observation{drifted, status.Message + ". The next generation overwrites these changes, unless the files follow them", status}
+		return observation{drifted, status.Message + ". Make the same changes in the files: otherwise the next generation overwrites them, or is refused if it would give back access", status}
 	}
 	return observation{state(status.State), cmp.Or(status.Message, "all clusters are in sync"), status}
 }
@@ -93,11 +93,6 @@ func (s *IntentSet) setStatus(o observation) {
 	}
 	c := metav1.Condition{Type: conditionReady, Status: readiness, ObservedGeneration: s.Generation, Reason: string(o.state), Message: truncate(o.message, maxMessage)}
 	meta.SetStatusCondition(&s.Status.Conditions, c)
-
-	isNewRefusal := s.Status.Refusal == nil || s.Status.Refusal.Generation != s.Generation
-	if o.state.isStalled() && s.Status.AppliedKey != s.idempotencyKey() && isNewRefusal {
-		s.Status.Refusal = &Refusal{s.Generation, c.Message}
-	}
 
 	// These conditions are present only while they are true.
 	setWhile := func(kind string, holds bool) {

@@ -73,12 +73,12 @@ func TestHubErrors(t *testing.T) {
 		},
 		{
 			answer(&problem.Problem{Status: 409, Detail: "use --confirm", Losses: &problem.Losses{
-				Summary: "this change would remove protection or routes from a cluster",
-				Effects: []string{"pods lose their policy"},
-				Objects: []string{"service/p/g/a", "service/p/g/b"},
+				Summary:      "this change would remove protection or routes from a cluster",
+				Effects:      []string{"pods lose their policy"},
+				Confirmation: "service/p/g/a,service/p/g/b@0123456789abcdef",
 			}}),
 			"Rejected: this change would remove protection or routes from a cluster; pods lose their policy; " +
-				"correct the change, or append service/p/g/a, service/p/g/b to spec.confirm (each entry confirms only one apply)",
+				"correct the change, or add service/p/g/a,service/p/g/b@0123456789abcdef to spec.confirm",
 		},
 		{answer(problem.New(401, "wrong audience")), "Unauthorized: the hub does not accept the service account's token: wrong audience"},
 		{answer(problem.New(429, "slow down")), "Unavailable: the hub has answered 429 Too Many Requests: slow down"},

@@ -54,11 +54,10 @@ spec:
                   x-kubernetes-map-type: atomic
                 confirm:
                   description: >-
-                    The full names of the documents that may lose protection or be deleted, such as
-                    service/shop/prod/catalog. The next successful apply uses up each entry. To confirm the same document
-                    again, append its name again.
+                    Confirmations of the form NAMES@CHANGE. Copy an entry from the status of a refused generation, or
+                    from a dry run. Each entry confirms only one change, so it can stay in the list.
                   type: array
-                  items: { type: string, pattern: '^[^,/ ]+/[^, ]+$' }
+                  items: { type: string, pattern: '^[^@ ]+@[0-9a-f]{16}$' }
                 rollout:
                   description: >-
                     A rollout strategy, in the format of the file for `meshwright apply --rollout`. Without a strategy,
@@ -105,15 +104,3 @@ spec:
                 appliedKey:
                   description: The idempotency key of the last successful apply, which consists of the UID and the generation.
                   type: string
-                confirmed:
-                  description: The entries of spec.confirm that are used up.
-                  type: array
-                  items: { type: string }
-                refusal:
-                  description: >-
-                    The first reason why a generation was not applied. The controller stops retrying that generation
-                    while documents are drifted. The next successful apply removes this field.
-                  type: object
-                  properties:
-                    generation: { type: integer, format: int64, description: The generation that was not applied. }
-                    message: { type: string, description: The reason. }

@@ -16,7 +16,6 @@ const looks = {
   RollingOut: ['Pending', 'Rolling out'],
   Drifted: ['Incomplete', 'Drifted'],
   Failed: ['Rejected', 'Failed'],
-  Degraded: ['Degraded', 'Degraded'],
   Progressing: ['Pending', 'Progressing'],
   Ready: ['InSync', 'Ready'],
 };
