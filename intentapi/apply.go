@@ -69,7 +69,8 @@ func (r *request) applyItems(docs parse.Result, set string, prune bool, options 
 		if err != nil || set == "" {
 			return command, err
 		}
-		if err := r.checkSetOwner(st, set, change.paths()); err != nil {
+		owner, err := r.claimSet(st, set, change.paths())
+		if err != nil {
 			return command, err
 		}
 		if prune {
@@ -84,6 +85,7 @@ func (r *request) applyItems(docs parse.Result, set string, prune bool, options 
 		}
 
 		command.Set = r.describeSetApply(st, set, command.Ops, prune)
+		command.Set.Owner = owner
 		resolved.Warnings = append(resolved.Warnings, warnOfEscaped(st, command)...)
 		if options.EmptiesSet && len(command.Set.Projects) == 0 {
 			return command, problem.New(http.StatusBadRequest, "no document describes an object, and there is no apply set "+set+" to prune")

@@ -21,40 +21,50 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// checkSetOwner rejects an apply that uses the name of someone else's apply set. The hub can't go by the author alone,
-// because several people and pipelines may apply the same directory. See docs/design/apply-sets.md.
-func (r *request) checkSetOwner(st *state.State, name string, described []intent.Path) error {
-	labeled := st.ApplySetDocuments(name)
-	var last *state.ApplySet
-	owned, areas := sets.New[intent.Path](), sets.New[intent.Path]()
-	for record := range st.ApplySets(name) {
-		if last == nil || record.At.After(last.At) {
-			last = record
-		}
-		// Anyone can put the label on a document, so it counts only where the set was applied.
-		owned.Insert(slices.DeleteFunc(slices.Clone(labeled), func(p intent.Path) bool { return p.Project() != record.Project })...)
-		for _, revocation := range record.Revoked {
-			owned.Insert(revocation.Path.Document())
-		}
+// claimSet returns the owner of an apply set, which is the caller if the set has no documents. It rejects an apply that
+// uses the name of someone else's set. The author alone doesn't tell, because several people and pipelines may apply the
+// same directory. See docs/design/apply-sets.md.
+func (r *request) claimSet(st *state.State, name string, described []intent.Path) (state.SetOwner, error) {
+	caller := state.SetOwner{Name: r.Caller.Name, IsTenant: !r.Caller.HasRole(st, intent.EditAllProjects)}
+	owner, documents := ownerOfSet(st, name)
+	if len(documents) == 0 {
+		return caller, nil
 	}
 
-	refusal := problem.New(http.StatusConflict, "apply set "+name+" belongs to another team or directory: choose another name")
-	for p := range owned {
-		if !r.mayWriteIn(st, areaOf(p)) {
-			return refusal
-		}
+	areas := sets.New[intent.Path]()
+	for _, p := range documents {
 		areas.Insert(areaOf(p))
 	}
-	// Emptying a set needs confirmation, and is how an admin frees a name.
-	if len(owned) == 0 || len(described) == 0 || owned.HasAny(described...) || last.By == r.Caller.Name {
-		return nil
+	mayWriteAll := !slices.ContainsFunc(areas.UnsortedList(), func(area intent.Path) bool { return !r.mayWriteIn(st, area) })
+	isOtherTeam := caller.IsTenant != owner.IsTenant && !r.IsDryRun() // a viewer plans for any team
+	hasOtherArea := slices.ContainsFunc(described, func(p intent.Path) bool { return !areas.Has(areaOf(p)) })
+
+	isOtherDirectory := isOtherTeam || hasOtherArea
+	switch {
+	case caller.Name == owner.Name, len(described) == 0: // emptying a set needs confirmation, and frees its name
+		isOtherDirectory = false
+	case sets.New(documents...).HasAny(described...):
+		isOtherDirectory = isOtherTeam && hasOtherArea
 	}
-	isTenant := !r.Caller.HasRole(st, intent.EditAllProjects)
-	isOtherTeam := isTenant != last.IsByTenant && !r.IsDryRun() // a viewer plans for any team
-	if isOtherTeam || slices.ContainsFunc(described, func(p intent.Path) bool { return !areas.Has(areaOf(p)) }) {
-		return refusal
+	switch {
+	case mayWriteAll && !isOtherDirectory:
+		return owner, nil
+	case caller.IsTenant:
+		return owner, problem.New(http.StatusConflict, "apply set "+name+" belongs to another team: choose another name, or ask an admin")
 	}
-	return nil
+	return owner, problem.New(http.StatusConflict, "apply set "+name+" belongs to "+owner.Name+": choose another name, or free the name by moving or pruning the set's documents")
+}
+
+// ownerOfSet returns the owner of an apply set, and its documents. Anyone can put a set's label on a document, so the
+// label counts only in the projects in which the set was applied for this owner.
+func ownerOfSet(st *state.State, name string) (owner state.SetOwner, documents []intent.Path) {
+	records := slices.Collect(st.ApplySets(name))
+	if len(records) > 0 {
+		owner = slices.MaxFunc(records, func(a, b *state.ApplySet) int { return cmp.Compare(a.Revision, b.Revision) }).Owner
+	}
+	return owner, slices.DeleteFunc(st.ApplySetDocuments(name), func(p intent.Path) bool {
+		return !slices.ContainsFunc(records, func(record *state.ApplySet) bool { return record.Owner == owner && record.Project == p.Project() })
+	})
 }
 
 // areaOf returns the project whose editors may write the document at p, or "" if only admins may.
@@ -127,7 +137,7 @@ func (r *request) describeSetApply(st *state.State, name string, ops []intent.Op
 			}
 		}
 		for _, revocation := range record.Revoked {
-			if p := revocation.Path.Document(); coversAll || isWritten[p] {
+			if p := revocation.Path.Document(); isWritten[p] || coversAll && !revocation.IsPruned {
 				a.Settled = append(a.Settled, p)
 			}
 		}

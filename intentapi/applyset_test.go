@@ -152,7 +152,7 @@ func TestApplyKeepsEmergencyChange(t *testing.T) {
 					t.Errorf("the warnings are %q, want %q among them", warnings, want)
 				}
 				want := &problem.Losses{Summary: overwrite, Objects: []string{test.object}, Effects: []string{
-					fmt.Sprintf("%s %s back access that was revoked outside the apply set at revision %s", subject, verb, s.currentRevision()),
+					fmt.Sprintf("%s %s back access that was revoked outside the apply set at revision %s: make the same revocation in the files", subject, verb, s.currentRevision()),
 				}}
 				for _, path := range []string{pruneMain, pruneMain + "&confirm=true", "/v2/apply?set=main", pruneMain + "&" + serverFirst[1:]} {
 					diff(t, path, want, s.refusal(path, emergencyFiles+"\n# a comment"))
@@ -180,6 +180,10 @@ func TestApplyNeedsNoConfirmation(t *testing.T) {
 			s.must(200, "PATCH", stockDocument, `{"spec": {"routes": [{"name": "all", "timeout": "9s"}], "trafficPolicy": {"idleTimeout": "9s"}}}`, mergePatchHeader)
 			return withKiosk
 		},
+		"a port and a role were granted by hand": func(s *server) string {
+			s.must(200, "POST", "/v2/apply?confirm=true", editFiles("[9090]", "[22, 9090], authorization: open", "{user: ann}", "{user: ann}, {user: eve}"), yamlHeader)
+			return emergencyFiles
+		},
 		"a client was added by hand": func(s *server) string {
 			s.must(200, "POST", "/v2/apply", withKiosk, yamlHeader)
 			return emergencyFiles
@@ -194,6 +198,65 @@ func TestApplyNeedsNoConfirmation(t *testing.T) {
 			s.must(200, "POST", pruneMain, prepare(s), yamlHeader)
 		})
 	}
+}
+
+// TestIndirectReadmission gives revoked access back in other ways than by repeating the files.
+func TestIndirectReadmission(t *testing.T) {
+	documents, withoutTill := strings.Split(emergencyFiles, "\n---\n"), editFiles("clients: [till, ", "clients: [")
+	apply := func(query, files string) func(*server) {
+		return func(s *server) { s.must(200, "POST", "/v2/apply"+query, files, yamlHeader) }
+	}
+	remove := func(name string) func(*server) {
+		return func(s *server) { s.must(200, "DELETE", "/v2/documents/"+name, "") }
+	}
+	const till, tax = "client/shop/store/stock/till", "externalservice/shop/store/tax"
+	type steps = []func(*server)
+	for name, test := range map[string]struct {
+		steps            steps
+		set, files, want string
+	}{
+		"a renamed client":           {steps{remove(till)}, "main", editFiles("clients: [till, ", "clients: [{name: pos, app: till}, "), "client/shop/store/stock/pos"},
+		"a renamed service":          {steps{remove(till)}, "main", editFiles("name: stock,", "name: new,", "port: 80,", "app: stock, serviceName: stock, port: 80,"), "client/shop/store/new/till"},
+		"a renamed external service": {steps{remove(tax)}, "main", editFiles("name: tax,", "name: vat,"), "externalservice/shop/store/vat"},
+		"a move to the group":        {steps{remove(till)}, "main", strings.Replace(withoutTill, "[monitor]", "[monitor, till]", 1), till},
+		"a move from the group":      {steps{apply("", editFiles("[monitor]", "[]"))}, "main", editFiles("[monitor]", "[]", "clients: [till, ", "clients: [monitor, till, "), "client/shop/store/stock/monitor"},
+		"a move to another set":      {steps{remove(tax), apply("?set=main&prune=true", editFiles(documents[2], ""))}, "other", documents[2], tax},
+		"a recreated service":        {steps{remove("service/shop/store/stock"), apply("", withoutTill)}, "main", emergencyFiles, till},
+		"a removed denial":           {steps{apply("", editFiles("clients: [till, ", "clients: [{name: block, app: till, deny: [POST /*]}, till, "))}, "main", emergencyFiles, "client/shop/store/stock/block"},
+		"a hotfix in another set": {
+			steps{apply("?set=hotfix&confirm=service/shop/store/stock", strings.Split(withoutTill, "\n---\n")[1])}, "main", emergencyFiles, "service/shop/store/stock " + till,
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := startWithSet(t)
+			for _, step := range test.steps {
+				step(s)
+			}
+			diff(t, "objects", strings.Fields(test.want), s.refusal("/v2/apply?prune=true&confirm=true&set="+test.set, test.files).Objects)
+		})
+	}
+}
+
+// TestRevocationAfterMuchDrift revokes a client of a document that the set's record can't list as drifted.
+func TestRevocationAfterMuchDrift(t *testing.T) {
+	s, files := start(t), emergencyFiles
+	for i := range 101 {
+		files += fmt.Sprintf("\n---\n{apiVersion: meshwright.io/v1, kind: Group, metadata: {name: g%d, project: shop}, spec: {}}", i)
+	}
+	s.fleet()
+	s.must(200, "POST", pruneMain, files, yamlHeader)
+	s.must(200, "POST", "/v2/apply", files, yamlHeader)
+	s.must(200, "DELETE", tillDocument, "")
+	diff(t, "objects", []string{"client/shop/store/stock/till"}, s.refusal(pruneMain, files).Objects)
+}
+
+// TestHelperDoesNotBecomeOwner has an admin apply a tenant's files once.
+func TestHelperDoesNotBecomeOwner(t *testing.T) {
+	s, issuer := startWithAccess(t)
+	admin := s.withToken(issuer.Token("admin"))
+	s.withToken(issuer.Token("editor")).must(200, "POST", pruneMain, groupDocuments("shop", "a"))
+	admin.must(200, "POST", pruneMain, groupDocuments("shop", "a", "b"))
+	admin.must(409, "POST", pruneMain, groupDocuments("bank", "c"))
 }
 
 func TestEmergencyDuringRollout(t *testing.T) {
@@ -251,22 +314,24 @@ func TestMoveAndRename(t *testing.T) {
 
 	s.must(200, "DELETE", tillDocument, "")
 	diff(t, "a rename after an emergency", []string{
-		"client shop/store/stock/till would get back access that was revoked outside the apply set at revision " + s.currentRevision(),
+		"client shop/store/stock/till would get back access that was revoked outside the apply set at revision " + s.currentRevision() + ": make the same revocation in the files",
 		"service shop/store/stock would be taken over from apply set team",
 	}, s.refusal(pruneRenamed, service).Effects)
+	s.refusal(pruneRenamed+"&confirm=service/shop/store/stock", service)
 	s.must(200, "POST", pruneRenamed+"&confirm=service/shop/store/stock", strings.Replace(service, "[till, ", "[", 1), yamlHeader)
 	diff(t, "the old name", "Ready: no cluster is affected", fmt.Sprint(s.applySet("team").State, ": ", s.applySet("team").Message))
 	s.must(200, "POST", pruneRenamed, service, yamlHeader)
 }
 
 func TestSetNameHasOneOwner(t *testing.T) {
-	const refused = "409 apply set main belongs to another team or directory: choose another name"
+	const refused = "409 apply set main belongs to another team: choose another name, or ask an admin"
+	const owned = "409 apply set main belongs to #editor: choose another name, or free the name by moving or pruning the set's documents"
 	const binding = `[{"apiVersion": "meshwright.io/v1", "kind": "RoleBinding", "metadata": {"name": "b"}, "spec": {"role": "viewer", "project": "*", "subjects": [{"user": "ann"}]}}]`
 	shopA, shopB := groupDocuments("shop", "a"), groupDocuments("shop", "b")
 	for name, test := range map[string]struct{ first, firstFiles, second, secondFiles, want string }{
 		"a tenant after the platform":          {"admin", binding, "editor", shopA, refused},
-		"the platform after a tenant":          {"editor", shopA, "admin", binding, refused},
-		"the platform in the tenant's project": {"editor", shopA, "admin", shopB, refused},
+		"the platform after a tenant":          {"editor", shopA, "admin", binding, owned},
+		"the platform in the tenant's project": {"editor", shopA, "admin", shopB, owned},
 		"a tenant in the platform's documents": {"admin", shopA, "editor", shopB, refused},
 		"two tenants":                          {"editor", shopA, "editor-elsewhere", groupDocuments("bank", "a"), refused},
 		"an admin with the tenant's files":     {"editor", shopA, "admin", groupDocuments("shop", "a", "b"), "unchanged group shop/a\ncreated group shop/b"},
@@ -276,7 +341,7 @@ func TestSetNameHasOneOwner(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			s, issuer := startWithAccess(t)
 			s.withToken(issuer.Token(test.first)).must(200, "POST", pruneMain, test.firstFiles)
-			diff(t, "the second apply", test.want, s.withToken(issuer.Token(test.second)).do("POST", pruneMain+"&confirm=true", test.secondFiles).report(t))
+			diff(t, "the second apply", strings.Replace(test.want, "#", issuer.URL+"#", 1), s.withToken(issuer.Token(test.second)).do("POST", pruneMain+"&confirm=true", test.secondFiles).report(t))
 		})
 	}
 }

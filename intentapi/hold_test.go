@@ -583,7 +583,10 @@ func TestRevocationBeforeEnforcement(t *testing.T) {
 	r.apply(200)
 	r.service("stock", "clients: [till, kiosk]")
 	rollout := r.startRollout()
-	diff(t, "the warnings", []any{"anyone can still call service retail/prod/stock on the clusters for which rollout " + path.Base(rollout) + " holds a version that does not enforce its clients"},
+	diff(t, "the warnings", []any{
+		"anyone can still call service retail/prod/stock on the clusters for which rollout " + path.Base(rollout) + " holds a version that does not enforce its clients",
+		"apply set retail still describes the earlier version of client retail/prod/stock/kiosk: make the same change in its files, or its next apply will be refused",
+	},
 		r.must(200, "DELETE", "/v2/documents/client/retail/prod/stock/kiosk", "").warnings(t))
 }
 

@@ -188,6 +188,7 @@ func TestPolicyLimit(t *testing.T) {
 	expect(apply(510), 200, "the generated AuthorizationPolicy has 512"+advice)
 	diff(t, "the admitted clients", 600, strings.Count(s.must(200, "GET", edge1+"/bundle?kinds=AuthorizationPolicy", "").body, "/ns/store/sa/c"))
 	expect(apply(511), 200, "this cluster may reject the generated AuthorizationPolicy") // it narrows a client
+	expect(s.do("PATCH", "/v2/documents/group/shop/store", `{"spec": {"clients": ["audit"]}}`, mergePatchHeader), 422, "would generate a policy with 513"+advice)
 	s.connectAndConfirm("edge-1", "edge-2")
 	expect(s.do("GET", "/v2/status/service/shop/store/stock", ""), 200, `"state":"Incomplete"`)
 	expect(s.do("GET", "/v2/status/clusters/acme/edge-1", ""), 200, `"state":"Incomplete"`)

@@ -28,34 +28,38 @@ func (w *write) readmissions() []state.Revocation {
 // overwrites reports the decisions from outside an apply set that the write would overrule, except for the objects in
 // consented. [Consent.ToAll] does not cover them, because a pipeline may set it for every commit.
 func (w *write) overwrites(consented []intent.Path) (report traffic.LossReport) {
-	add := func(p intent.Path, effect string) {
-		if !slices.ContainsFunc(consented, p.IsWithin) {
-			report.Effects, report.Objects = append(report.Effects, document.Name(p)+effect), append(report.Objects, p)
-		}
-	}
 	for _, r := range w.readmissions() {
-		effect := " may give back access that was revoked outside the apply set at revision "
+		if slices.Contains(consented, r.Path) { // the name of its group may have been given for another reason
+			continue
+		}
+		verb := "may give"
 		if r.Path.Kind() == intent.KindClient {
-			effect = " would get back access that was revoked outside the apply set at revision "
+			verb = "would get"
 		}
-		add(r.Path, effect+r.Revision.String())
+		report.Objects = append(report.Objects, r.Path)
+		report.Effects = append(report.Effects, fmt.Sprintf("%s %s back access that was revoked outside the apply set at revision %s: make the same revocation in the files", document.Name(r.Path), verb, r.Revision))
 	}
+
+	var taken []intent.Path
 	for _, c := range w.diff.Changes {
-		if set, other := w.command.Set, c.Old.ApplySet(); set != nil && c.New.ApplySet() == set.Name && other != "" && other != set.Name {
-			add(c.Path, " would be taken over from apply set "+other)
+		from, to := c.Old.ApplySet(), c.New.ApplySet()
+		if isMove := from != "" && to != "" && from != to; isMove && w.command.Set != nil && !slices.ContainsFunc(consented, c.Path.IsWithin) {
+			taken, report.Effects = append(taken, c.Path), append(report.Effects, document.Name(c.Path)+" would be taken over from apply set "+from)
 		}
 	}
+	report.Objects = append(report.Objects, outermost(taken)...)
+
 	if more := len(report.Effects) - maxOverwrites; more > 0 {
 		report.Effects = append(report.Effects[:maxOverwrites], fmt.Sprintf("and %d more", more))
 	}
 	return report
 }
 
-// emptiedSet reports a loss if the write prunes an apply set to nothing, unless each deletion is in consented. An input
+// emptiedSet reports a loss for a write that prunes an apply set to nothing, unless each deletion is in consented. An input
 // without documents is more often the result of a failed command than a decision.
 func (w *write) emptiedSet(consented []intent.Path) (report traffic.LossReport) {
 	for _, op := range w.command.Ops {
-		if w.EmptiesSet && op.Method == intent.Delete && !slices.ContainsFunc(consented, op.Path.IsWithin) {
+		if op.Method == intent.Delete && !slices.ContainsFunc(consented, op.Path.IsWithin) {
 			report.Objects = append(report.Objects, op.Path)
 		}
 	}
@@ -74,7 +78,11 @@ func (w *write) prunesAny(documents []intent.Path) bool {
 func warnOfRevokedSets(_ context.Context, w *write) (out []warning.Warning, _ error) {
 	revoked := w.decision.Outcome.Revoked
 	for _, set := range slices.Sorted(maps.Keys(revoked)) {
-		out = append(out, warning.New(warning.SetMustFollow, revoked[set][0], "apply set "+set+" still describes the earlier version of "+nameObjects(revoked[set])+
+		var paths []intent.Path
+		for _, r := range revoked[set] {
+			paths = append(paths, r.Path)
+		}
+		out = append(out, warning.New(warning.SetMustFollow, paths[0], "apply set "+set+" still describes the earlier version of "+nameObjects(outermost(paths))+
 			": make the same change in its files, or its next apply will be refused"))
 	}
 	return out, nil

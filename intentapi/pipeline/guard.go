@@ -68,7 +68,10 @@ func (w *write) unconfirmedLosses(ctx context.Context, consent Consent) (report 
 			return report, err
 		}
 		w.addLiveRetirements(ctx, &report)
-		addLosses(&report, w.emptiedSet(consent.ToObjects))
+		if w.EmptiesSet {
+			addLosses(&report, w.emptiedSet(consent.ToObjects))
+			report.Objects = outermost(report.Objects)
+		}
 	}
 	addLosses(&report, w.overwrites(consent.ToObjects))
 	return report, nil
@@ -76,7 +79,7 @@ func (w *write) unconfirmedLosses(ctx context.Context, consent Consent) (report 
 
 func addLosses(report *traffic.LossReport, more traffic.LossReport) {
 	if hasHiddenLoss := len(report.Effects) > 0 && report.Objects == nil; !hasHiddenLoss && len(more.Objects) > 0 {
-		report.Objects = outermost(append(more.Objects, report.Objects...))
+		report.Objects = slices.Compact(slices.Sorted(slices.Values(append(more.Objects, report.Objects...))))
 	}
 	report.Effects = append(report.Effects, more.Effects...)
 }

@@ -159,7 +159,7 @@ func TestRetiredServiceWarning(t *testing.T) {
 	group := fleettest.GroupSpec("shop", 0, 1)
 	group.Placements = group.Placements[1:]
 	got := warning.Strings(newHub(t).mustSubmit(Options{}, fleettest.RemoveOp(service), fleettest.PutOp(t, fleettest.GroupPath(0), group)).Warnings)
-	if want := []string{document.Name(service) + " is being removed: its callers lose their routes, and any of its pods that still run are left without an authorization policy"}; !slices.Equal(got, want) {
+	if want := []string{staleCopyWarning("c0")[0], document.Name(service) + " is being removed: its callers lose their routes, and any of its pods that still run are left without an authorization policy"}; !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }

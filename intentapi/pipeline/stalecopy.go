@@ -29,7 +29,7 @@ func warnOfStaleCopies(ctx context.Context, w *write) ([]warning.Warning, error)
 			continue
 		}
 		for _, cluster := range clusters {
-			if slices.ContainsFunc(e.Objects, func(c resource.Change) bool { return w.bypassesXDS(c, cluster) }) {
+			if w.diff.New.MayUseAmbient() && w.hasDirectIstiod(cluster) && slices.ContainsFunc(e.Objects, func(c resource.Change) bool { return w.bypassesXDS(c, cluster) }) {
 				ambient = append(ambient, cluster)
 			}
 		}
@@ -50,15 +50,18 @@ func warnOfStaleCopies(ctx context.Context, w *write) ([]warning.Warning, error)
 // mayHaveStaleCopies reports whether a cluster is in use, and may get its Istio objects from a tool that doesn't report
 // to the hub.
 func (w *write) mayHaveStaleCopies(cluster intent.Path) bool {
-	st := w.diff.New
-	record := st.Get(cluster)
+	record := w.diff.New.Get(cluster)
 	if record == nil || record.IsShutOut() || w.isPruned(cluster) {
 		return false
 	}
-	spec := record.ClusterSpec()
+	return !record.ClusterSpec().Planned && record.ClusterSpec().Delivery != v1.DeliverXDS
+}
+
+// hasDirectIstiod reports whether the istiod of a cluster without an agent receives changes over xDS.
+func (w *write) hasDirectIstiod(cluster intent.Path) bool {
+	spec := w.diff.New.Get(cluster).ClusterSpec()
 	// An istiod that has a credential, or that connects to a hub on loopback, doesn't need allowUnauthenticated.
-	hasDirectIstiod := len(spec.Authorities) > 0 && spec.AllowUnauthenticated || st.AcknowledgedSnapshot(cluster).Version != ""
-	return spec.Delivery == v1.DeliverBundle || spec.Delivery == v1.DeliverBoth && hasDirectIstiod
+	return len(spec.Authorities) > 0 && spec.AllowUnauthenticated || w.diff.New.AcknowledgedSnapshot(cluster).Version != ""
 }
 
 // isPruned reports whether a cluster has an agent or an installer. Its status then shows stale objects.
@@ -76,10 +79,10 @@ func needsPruning(c resource.Change) bool {
 	return c.Old.Type.IsSecurityPolicy() || c.Old.Type.ID == resource.ServiceEntry && slices.ContainsFunc(c.Old.Origins, isExternal)
 }
 
-// bypassesXDS reports whether c changes a policy for ztunnel, on a cluster whose other proxies receive changes over xDS.
+// bypassesXDS reports whether c changes a policy for ztunnel.
 func (w *write) bypassesXDS(c resource.Change, cluster intent.Path) bool {
 	st, record := w.diff.New, w.diff.New.Get(cluster)
-	if c.New == nil || !c.New.Type.IsSecurityPolicy() || record.ClusterSpec().Delivery != v1.DeliverBoth {
+	if c.New == nil || !c.New.Type.IsSecurityPolicy() {
 		return false
 	}
 	owner := st.Get(resource.OwnerOf(c.New.Annotations))

@@ -52,8 +52,8 @@ func TestStaleCopyWarningByCluster(t *testing.T) {
 		"delivery both":        {direct(0, v1.DeliverBoth), staleCopyWarning("c0")},
 		"delivery xds":         {direct(0, v1.DeliverXDS), nil},
 		"delivery bundle":      {direct(0, v1.DeliverBundle), staleCopyWarning("c0")},
-		"the client's cluster": {direct(1, v1.DeliverBoth), nil},
-		"no direct istiod":     {func(hub) {}, nil},
+		"the client's cluster": {func(h hub) { h.MustApply(h.t, h.directCluster(0, v1.DeliverXDS), h.directCluster(1, v1.DeliverBoth)) }, nil},
+		"no direct istiod":     {func(hub) {}, staleCopyWarning("c0")},
 		"an istiod that needs no allowUnauthenticated": {func(h hub) { h.acknowledge(fromIstiod) }, staleCopyWarning("c0")},
 		"an installer": {func(h hub) {
 			direct(0, v1.DeliverBundle)(h)

@@ -72,10 +72,11 @@ func Decide(st *state.State, c Command) (*Decision, error) {
 	tx.putReceipt(c, d.Result)
 	if c.Set != nil {
 		applied := *c.Set
-		applied.IdempotencyKey, applied.Rollout, applied.IsByTenant = c.ID, d.Rollout, c.Confined
+		applied.IdempotencyKey, applied.Rollout = c.ID, d.Rollout
 		tx.PutSetApply(applied)
-	} else if c.Kind == Transact {
-		tx.PutRevocations(revocationsBySet(st, tx.next, tx.Changes()))
+	}
+	if c.Kind == Transact {
+		tx.PutRevocations(revocationsBySet(st, tx.next, tx.Changes(), c.Set))
 	}
 	d.Changes, d.Documents, d.Next, d.Outcome = tx.Changes(), tx.DocumentChanges(), tx.Snapshot(), tx.Outcome()
 	d.Revision, d.Outcome.By = max(st.Revision(), d.Outcome.Revision), c.By

@@ -2,6 +2,7 @@ package rules
 
 import (
 	"cmp"
+	"fmt"
 	"maps"
 	"slices"
 
@@ -13,86 +14,151 @@ import (
 // Readmissions returns the revocations from outside an apply set that the changes from old to next may undo, in path
 // order. It considers the records of all sets, because a document may have moved. See docs/design/apply-sets.md.
 func Readmissions(old, next *state.State, changes []state.Change) (undone []state.Revocation) {
-	var sets []*state.ApplySet
-	for set := range old.ApplySets("") {
-		if len(set.Revoked) > 0 {
-			sets = append(sets, set)
-		}
+	sets := slices.DeleteFunc(applySetsNear(old, changes), func(set *state.ApplySet) bool { return len(set.Revoked) == 0 })
+	if len(sets) == 0 {
+		return nil
 	}
-	for _, p := range grantsOf(changes) {
+	for _, p := range changedGrants(old, next, changes) {
+		r := state.Revocation{Path: p, Call: callOf(next, p)}
 		for _, set := range sets {
-			if revocation, ok := set.RevocationOf(p); ok && mayGrantAccess(old, next, p) {
-				undone = append(undone, revocation)
-				break
-			}
+			r.Revision = max(r.Revision, set.RevokedAt(r))
+		}
+		implies := func(outer state.Revocation) bool {
+			return p.IsWithin(outer.Path) && (old.Get(outer.Path) == nil || outer.Path == p.Group() && next.IsInherited(p))
+		}
+		if r.Revision > 0 && mayGrantAccess(old, next, p) && !slices.ContainsFunc(undone, implies) {
+			undone = append(undone, r)
 		}
 	}
 	return undone
 }
 
 // revocationsBySet returns the access that the changes from old to next take away from the documents of each apply
-// set.
-func revocationsBySet(old, next *state.State, changes []state.Change) map[string][]intent.Path {
-	formerSets := map[intent.Path]string{} // a document loses its label if it is applied without its set
-	for set := range old.ApplySets("") {
-		for _, d := range set.Drifted {
-			formerSets[d.Path] = set.Name
-		}
-	}
-
-	revoked := map[string][]intent.Path{}
-	for _, p := range grantsOf(changes) {
-		set := cmp.Or(old.Stored(p.Document()).ApplySet(), formerSets[p.Document()])
-		isDeletedWithService := p.IsEntry() && next.Stored(p.Document()) == nil
-		if set != "" && !isDeletedWithService && mayGrantAccess(next, old, p) {
-			revoked[set] = append(revoked[set], p)
-		}
-	}
-	if len(revoked) == 0 {
+// set, other than the one that is being applied, which may be nil.
+func revocationsBySet(old, next *state.State, changes []state.Change, applied *state.SetApply) (revoked map[string][]state.Revocation) {
+	sets := applySetsNear(old, changes)
+	if len(sets) == 0 {
 		return nil
+	}
+	for _, p := range changedGrants(old, next, changes) {
+		source := p.Document()
+		if old.IsInherited(p) && next.Stored(p) == nil && next.Stored(source) != nil {
+			source = p.Group()
+		}
+		name := old.Stored(source).ApplySet()
+		if name == "" && applied == nil { // a document loses its label if it is applied without its set
+			if i := slices.IndexFunc(sets, func(set *state.ApplySet) bool { return set.MayHaveLost(source) }); i >= 0 {
+				name = sets[i].Name
+			}
+		}
+		if isOwn := applied != nil && applied.Name == name; name == "" || isOwn || !mayGrantAccess(next, old, p) {
+			continue
+		}
+		if revoked == nil {
+			revoked = map[string][]state.Revocation{}
+		}
+		revoked[name] = append(revoked[name], state.Revocation{Path: p, Call: callOf(old, p)})
 	}
 	return revoked
 }
 
-// grantsOf returns the changed clients and documents, in path order.
-func grantsOf(changes []state.Change) (paths []intent.Path) {
+// applySetsNear returns the records of the apply sets in the projects of changes.
+func applySetsNear(st *state.State, changes []state.Change) (sets []*state.ApplySet) {
+	isChanged := map[intent.Path]bool{}
+	for _, c := range changes {
+		isChanged[c.Path.Project()] = true
+	}
+	for set := range st.ApplySets("") {
+		if isChanged[set.Project] {
+			sets = append(sets, set)
+		}
+	}
+	return sets
+}
+
+// changedGrants returns the changed documents and clients, including inherited clients, in path order.
+func changedGrants(old, next *state.State, changes []state.Change) (paths []intent.Path) {
 	for _, c := range changes {
 		if p := cmp.Or(clientOf(c.Path), c.Path); slices.Contains(intent.Kinds, p.Kind()) && p.Kind() != intent.KindRoute {
 			paths = append(paths, p)
+		}
+		isUpdate := c.Old != nil && c.New != nil
+		changesGroupClients := c.Path.Kind() == intent.KindGroup && isUpdate && !intent.IsSameEncoded(c.Old.GroupSpec().Clients, c.New.GroupSpec().Clients)
+		if changesGroupClients || c.Path.Kind() == intent.KindService && !isUpdate {
+			for _, st := range []*state.State{old, next} {
+				for client := range st.List(intent.KindClient, c.Path) {
+					paths = append(paths, client.Path)
+				}
+			}
 		}
 	}
 	slices.Sort(paths)
 	return slices.Compact(paths)
 }
 
+// callOf returns [state.Revocation.Call] for the object at p.
+func callOf(st *state.State, p intent.Path) string {
+	o := st.Get(p)
+	switch {
+	case o == nil:
+	case o.Kind() == intent.KindClient:
+		return fmt.Sprintln(intent.ClientGroup(o), o.ClientSpec().App, p.Group(), st.Get(p.Service()).ServiceSpec().App)
+	case o.Kind() == intent.KindExternalService:
+		return fmt.Sprintln(p.Group(), o.ExternalServiceSpec().App, o.ExternalServiceSpec().ExternalServiceName)
+	}
+	return ""
+}
+
 // mayGrantAccess reports whether the client or document at p may allow something in next that it doesn't allow in old.
-// It compares what clients may call. For other fields that control access, any difference counts.
 func mayGrantAccess(old, next *state.State, p intent.Path) bool {
 	if p.Kind() == intent.KindClient {
-		return !allowsNoMore(old, p, next, p)
+		return !isNarrower(old, p, next, p)
 	}
 	was, is := old.Get(p), next.Get(p)
 	if was == nil || is == nil {
 		return is != nil
 	}
-	if p.Kind() == intent.KindGroup && widensGroupClients(was, is) {
-		return true
-	}
-	return !intent.IsSameEncoded(accessFields(was), accessFields(is))
+	return p.Kind() == intent.KindGroup && widensGroupClients(was, is) || !isSubset(grantsOf(is), grantsOf(was))
 }
 
-// accessFields returns the fields of a document that control access, other than its clients.
-func accessFields(o *intent.Object) any {
+// grantsOf returns a key for each setting of a document that may give access, other than its clients.
+func grantsOf(o *intent.Object) (keys []string) {
+	add := func(values ...any) {
+		key, _ := intent.CBOREncoding.Marshal(values) // the object was encoded in the same way for the log
+		keys = append(keys, string(key))
+	}
 	switch s := o.Spec.(type) {
 	case *v1.ServiceSpec:
-		return []any{s.AllPorts(), s.OpenPorts, s.ExternalSupport, s.External, s.Scope, s.Authorization, s.Peers, s.JWT, s.TLSMode()}
+		add(s.Scope, s.Peers, s.JWT)
+		for _, port := range s.AllPorts() {
+			add("port", port.PodPort())
+		}
+		for _, port := range s.OpenPorts {
+			add("open", port)
+		}
+		if s.ExternalSupport {
+			add("external", s.External)
+		}
+		if !intent.RestrictsCallers(o) {
+			add("anyone", s.TLSMode())
+		}
 	case *intent.GroupSpec:
-		return []any{s.Placements, s.ServiceAccounts}
+		for _, placement := range s.Placements {
+			add(placement, s.ServiceAccounts[placement.App])
+		}
+	case *v1.RoleBindingSpec:
+		role := *s
+		role.Subjects = nil
+		for _, subject := range s.Subjects {
+			add(role, subject)
+		}
 	case *v1.ClusterSpec:
-		labels := map[string]string{} // placements select them
+		labels := map[string]string{} // placements select clusters by the presence or absence of labels
 		maps.Copy(labels, o.Metadata.Labels)
 		delete(labels, intent.SetLabel)
-		return []any{labels, s.AllowUnauthenticated}
+		add(labels, s.AllowUnauthenticated)
+	default:
+		add(s)
 	}
-	return o.Spec
+	return keys
 }

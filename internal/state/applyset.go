@@ -25,6 +25,7 @@ const (
 type ApplySet struct {
 	Name    string      `json:"name"`
 	Project intent.Path `json:"project,omitempty"` // "" for the documents outside projects
+	Owner   SetOwner    `json:"owner,omitzero"`
 
 	// These fields describe the last apply.
 	Revision       intent.Revision `json:"revision"`
@@ -32,7 +33,6 @@ type ApplySet struct {
 	By             string          `json:"by,omitempty"`
 	Message        string          `json:"message,omitempty"`
 	IdempotencyKey string          `json:"idempotencyKey,omitempty"`
-	IsByTenant     bool            `json:"byTenant,omitempty"` // the author could not write all projects
 
 	Rollout intent.Path       `json:"rollout,omitempty"` // started by the last apply that changed or settled a document
 	Drifted []DriftedDocument `json:"drifted,omitempty"` // oldest first
@@ -47,19 +47,39 @@ type ApplySet struct {
 // until a set applies the document again.
 type Revocation struct {
 	Path     intent.Path     `json:"path"`
-	Revision intent.Revision `json:"revision"`
+	Revision intent.Revision `json:"revision,omitempty"` // 0 in an Outcome
+
+	// Call identifies who may call whom according to a client or an external service, whatever its name. It is "" for
+	// other kinds.
+	Call string `json:"call,omitempty"`
+	// IsPruned is true if the document has left the set's files. It may have moved to another set's files.
+	IsPruned bool `json:"pruned,omitempty"`
 }
 
-// RevocationOf returns the last revocation of the client or document at p. If the record has overflowed, everything in
-// its project counts as revoked.
-func (set *ApplySet) RevocationOf(p intent.Path) (_ Revocation, ok bool) {
-	if p.Project() != set.Project {
-		return Revocation{}, false
+// A SetOwner is the author who first applied a set.
+type SetOwner struct {
+	Name     string `json:"name,omitempty"`
+	IsTenant bool   `json:"tenant,omitempty"` // the author could not write all projects
+}
+
+// RevokedAt returns the revision of the last revocation with the path or the call of r, or 0. If the record has
+// overflowed, everything in its project counts as revoked.
+func (set *ApplySet) RevokedAt(r Revocation) intent.Revision {
+	if r.Path.Project() != set.Project {
+		return 0
 	}
-	if i := slices.IndexFunc(set.Revoked, func(r Revocation) bool { return r.Path == p }); i >= 0 {
-		return set.Revoked[i], true
+	for _, known := range slices.Backward(set.Revoked) {
+		if known.Path == r.Path || r.Call != "" && known.Call == r.Call {
+			return max(known.Revision, set.OverflowedAt)
+		}
 	}
-	return Revocation{p, set.OverflowedAt}, set.OverflowedAt > 0
+	return set.OverflowedAt
+}
+
+// MayHaveLost reports whether the set's files may describe the document at p, although it lacks the set's label.
+func (set *ApplySet) MayHaveLost(p intent.Path) bool {
+	isListed := func(d DriftedDocument) bool { return d.Path == p }
+	return p.Project() == set.Project && (len(set.Drifted) == maxDriftedDocuments || slices.ContainsFunc(set.Drifted, isListed))
 }
 
 // A DriftedDocument differs from the version that its apply set last wrote.
@@ -77,12 +97,12 @@ type PrunedDocument struct {
 // A SetApply marks a write as an apply of an apply set.
 type SetApply struct {
 	Name     string        `json:"name"`
+	Owner    SetOwner      `json:"owner,omitzero"`
 	Projects []intent.Path `json:"projects"`          // the projects whose records the write updates
 	Settled  []intent.Path `json:"settled,omitempty"` // the drifted or revoked documents that the write accounts for
 
 	IdempotencyKey string      `json:"idempotencyKey,omitempty"`
 	Rollout        intent.Path `json:"rollout,omitempty"`
-	IsByTenant     bool        `json:"byTenant,omitempty"`
 }
 
 func applySetKey(name string, project intent.Path) string { return name + "\x00" + string(project) }
@@ -121,7 +141,7 @@ func (tx *Txn) PutSetApply(a SetApply) {
 }
 
 // PutRevocations sets [Outcome.Revoked].
-func (tx *Txn) PutRevocations(revoked map[string][]intent.Path) { tx.outcome.Revoked = revoked }
+func (tx *Txn) PutRevocations(revoked map[string][]Revocation) { tx.outcome.Revoked = revoked }
 
 // recordApplySets updates the records of the apply sets that an outcome applies, or whose documents it changes.
 func (tx *Txn) recordApplySets(o *Outcome, documents []Change) {
@@ -133,7 +153,7 @@ func (tx *Txn) recordApplySets(o *Outcome, documents []Change) {
 		}
 		tx.updateApplySet(a.Name, project, func(set *ApplySet) {
 			set.Revision, set.At, set.By, set.Message, set.IdempotencyKey = tx.next.revision, tx.next.at, o.By, o.Message, a.IdempotencyKey
-			set.IsByTenant = a.IsByTenant
+			set.Owner = a.Owner
 			set.Drifted = slices.DeleteFunc(set.Drifted, func(d DriftedDocument) bool { return slices.Contains(a.Settled, d.Path) })
 			if len(documents)+len(a.Settled) > 0 {
 				set.Rollout = a.Rollout
@@ -153,40 +173,43 @@ func (tx *Txn) recordApplySets(o *Outcome, documents []Change) {
 		}
 	}
 
-	for name, paths := range o.Revoked {
-		for _, p := range paths {
-			tx.updateApplySet(name, p.Project(), func(set *ApplySet) { set.noteRevocation(Revocation{p, tx.next.revision}) })
-		}
-	}
 	if o.SetApply != nil {
 		tx.settleApplySets(a)
 	}
+	for name, revocations := range o.Revoked {
+		for _, r := range revocations {
+			r.Revision = tx.next.revision
+			tx.updateApplySet(name, r.Path.Project(), func(set *ApplySet) { set.noteRevocation(r) })
+		}
+	}
 }
 
-// settleApplySets updates the other records that an apply affects.
+// settleApplySets updates the revocations that an apply accounts for, and the sets from which it takes documents.
 func (tx *Txn) settleApplySets(a *SetApply) {
 	isSettled := func(r Revocation) bool { return slices.Contains(a.Settled, r.Path.Document()) }
-	isTaken := func(d DriftedDocument) bool { return tx.next.Stored(d.Path).ApplySet() == a.Name }
+	isApplied := func(p intent.Path) bool { return tx.next.Stored(p).ApplySet() == a.Name }
 	for _, old := range slices.Collect(tx.next.ApplySets("")) {
 		if !slices.Contains(a.Projects, old.Project) {
-			if old.Name == a.Name && len(old.Revoked) == 0 && !tx.next.hasDocumentsOf(old) { // the name may have had another owner
-				writable(tx, &tx.next.applySets).Delete(applySetKey(old.Name, old.Project))
-			}
 			continue
 		}
 		tx.updateApplySet(old.Name, old.Project, func(set *ApplySet) {
-			if set.Revoked = slices.DeleteFunc(set.Revoked, isSettled); len(set.Revoked) == 0 {
-				set.Revoked, set.OverflowedAt = nil, 0
+			set.Revoked = slices.DeleteFunc(set.Revoked, func(r Revocation) bool { return isSettled(r) && isApplied(r.Path.Document()) })
+			for i, r := range set.Revoked {
+				set.Revoked[i].IsPruned = r.IsPruned || isSettled(r)
+			}
+			if !slices.ContainsFunc(set.Revoked, func(r Revocation) bool { return !r.IsPruned }) {
+				set.OverflowedAt = 0
 			}
 			if len(set.Drifted) > 0 && !tx.next.hasDocumentsOf(set) { // the set was renamed, so no apply would end its drift
-				set.Drifted = slices.DeleteFunc(set.Drifted, isTaken)
+				set.Drifted = slices.DeleteFunc(set.Drifted, func(d DriftedDocument) bool { return isApplied(d.Path) })
 			}
 		})
 	}
 }
 
 func (set *ApplySet) noteRevocation(r Revocation) {
-	set.Revoked = slices.DeleteFunc(set.Revoked, func(old Revocation) bool { return old.Path == r.Path })
+	isFull := len(set.Revoked) == maxRevocations
+	set.Revoked = slices.DeleteFunc(set.Revoked, func(old Revocation) bool { return old.Path == r.Path || isFull && old.IsPruned })
 	if len(set.Revoked) < maxRevocations {
 		set.Revoked = append(set.Revoked, r)
 	} else {

@@ -52,7 +52,7 @@ type Outcome struct {
 	Fork       *Fork            `json:"fork,omitempty"`
 
 	// Revoked lists, by apply set, the clients and documents from which a write outside the set takes access away.
-	Revoked map[string][]intent.Path `json:"revoked,omitempty"`
+	Revoked map[string][]Revocation `json:"revoked,omitempty"`
 
 	Reservation *Reservation `json:"reservation,omitempty"`
 

@@ -91,7 +91,7 @@ func (c *goldenCase) remove(t *testing.T, node *meshwright.Node) {
 		if p == istiodCluster {
 			continue
 		}
-		if status, answer := sendDocument(t, node, "/v2/delete?confirm=true", fields); status != http.StatusOK && status != http.StatusNotFound {
+		if status, answer := sendDocument(t, node, "/v2/delete", fields); status != http.StatusOK && status != http.StatusNotFound {
 			t.Fatalf("%s: delete %s: %d %s", c.name, p, status, answer)
 		}
 	}

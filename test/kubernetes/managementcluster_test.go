@@ -251,7 +251,7 @@ var (
 	readyEverywhere = setStatus{"Ready", "2/2", "all clusters are in sync"}
 	badField        = setStatus{"Rejected", "2/2", "the documents are invalid; catalog.yaml:5 (document 1): spec.prot: is not a known field: did you mean port?"}
 	removedCatalog  = setStatus{"Rejected", "2/2", lossOfProtection + lossOfAllIntents + lossOfCatalog + unlessMoved + confirmCatalog}
-	readmittedTill  = setStatus{"Rejected", "2/2", overwrite + "client shop/prod/catalog/till would get back access that was revoked outside the apply set at revision N; " +
+	readmittedTill  = setStatus{"Rejected", "2/2", overwrite + "client shop/prod/catalog/till would get back access that was revoked outside the apply set at revision N: make the same revocation in the files; " +
 		"correct the change, or add client/shop/prod/catalog/till@CHANGE to spec.confirm"}
 	driftedCatalog = setStatus{"Drifted", "2/2", "changed since the last apply: service shop/prod/catalog. Make the same changes in the files: " +
 		"otherwise the next generation overwrites them, or is refused if it would give back access"}

@@ -164,6 +164,11 @@ func common(want, got any) any {
 	case map[string]any:
 		if got, ok := got.(map[string]any); ok {
 			out := map[string]any{}
+			for k, w := range want {
+				if list, isList := w.([]any); isList && len(list) == 0 { // the API server omits an empty list
+					out[k] = w
+				}
+			}
 			for k, v := range got {
 				if w, isWanted := want[k]; isWanted {
 					out[k] = common(w, v)

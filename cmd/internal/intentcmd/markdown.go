@@ -110,7 +110,7 @@ func summarizePlan(p *response.Preview) string {
 		summary += " It has " + count(warnings, "warning") + "."
 	}
 	if losses > 0 {
-		summary += " **It removes authorization policies or routes from a cluster, so it requires confirmation.**"
+		summary += " **It has effects that require confirmation.**"
 	}
 	return summary
 }

@@ -88,7 +88,7 @@ func TestMarkdownPlanOfLargeFleet(t *testing.T) {
 	plan, _ := planWith(t, strings.Repeat("ä`", 20), 2000)
 	const cut = "\n\n**N lines omitted.** To see more, run `meshwright diff` or `meshwright apply --dry-run -o wide`.\n"
 	want := "### Meshwright plan\n\nThis changes 2000 objects, 2000 calls and 2000 clusters. It has 1 warning. " +
-		"**It removes authorization policies or routes from a cluster, so it requires confirmation.**\n\n#### Needs confirmation\n\n\n#### Warnings\n\n\n#### Calls\n" + cut +
+		"**It has effects that require confirmation.**\n\n#### Needs confirmation\n\n\n#### Warnings\n\n\n#### Calls\n" + cut +
 		"\n<details><summary>Documents</summary>\n" + cut + "\n</details>\n\n<details><summary>Clusters</summary>\n\n\n</details>\n"
 	if got := regexp.MustCompile(`\d+ lines`).ReplaceAllString(outsideCode(t, plan), "N lines"); got != want {
 		t.Errorf("the Markdown is\n%s\nwant\n%s", got, want)

@@ -14,6 +14,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
@@ -26,15 +27,14 @@ func isFromBundle(live metav1.Object) bool {
 	return slices.Contains(bundleManagers, live.GetLabels()[resource.ManagedByLabel]) && live.GetAnnotations()[resource.IntentsAnnotation] != ""
 }
 
-var hashSuffix = regexp.MustCompile(`-[a-z2-7]{16}$`)
+var generatedName = regexp.MustCompile(`^` + v1.GeneratedPrefix + `.*-[a-z2-7]{16}$`)
 
 // isGenerated reports whether a live object exists only because of a bundle, whichever tool has applied it. An object
 // with another name may have existed before, such as an app's Service or an imported policy. An object with an owner
 // reference has received its metadata from a controller.
 func isGenerated(kind string, live metav1.Object) bool {
-	name := live.GetName()
-	mayBeUserName := kind == "Namespace" || kind == "Service" && !hashSuffix.MatchString(name) // the prefix is not reserved for these
-	return isFromBundle(live) && strings.HasPrefix(name, v1.GeneratedPrefix) && !mayBeUserName && len(live.GetOwnerReferences()) == 0
+	hasGeneratedName := generatedName.MatchString(live.GetName()) || kind == "EnvoyFilter" && live.GetName() == resource.FailedCallFilterName
+	return isFromBundle(live) && hasGeneratedName && kind != "Namespace" && len(live.GetOwnerReferences()) == 0
 }
 
 // foreignSelector selects the objects that another tool may have applied from a bundle.
@@ -59,14 +59,9 @@ func groupKindOf(t *resource.Type) schema.GroupKind {
 // listLeftovers returns the generated objects that other tools have left behind. It searches all kinds until a round
 // finds nothing, and from then on only the policies.
 func (a *application) listLeftovers(ctx context.Context) (leftovers []*unstructured.Unstructured, err error) {
-	hasIntent := func(o *unstructured.Unstructured) bool { return resource.ProjectOf(o.GetAnnotations()) != "" }
-	if !slices.ContainsFunc(a.bundle.Objects, hasIntent) {
-		return nil, nil // the hub may have lost its intents, and pods without a policy admit everyone
-	}
-
 	isComplete := !a.isStarting
 	for _, t := range resource.Types {
-		if a.hasNoLeftovers && t.ID != resource.AuthorizationPolicy {
+		if a.hasNoLeftovers && !t.IsSecurityPolicy() {
 			continue
 		}
 		for s := range a.scopesOf(map[schema.GroupKind]bool{groupKindOf(t): true}) {
@@ -83,39 +78,46 @@ func (a *application) listLeftovers(ctx context.Context) (leftovers []*unstructu
 		}
 	}
 	a.hasNoLeftovers = isComplete && len(leftovers) == 0
-	return leftovers, nil
+
+	// A project that the bundle lacks altogether may be missing from a rebuilt hub, and pods without a policy admit everyone.
+	isKnown := map[intent.Path]bool{"": true}
+	for _, o := range a.bundle.Objects {
+		isKnown[resource.ProjectOf(o.GetAnnotations())] = true
+	}
+	return slices.DeleteFunc(leftovers, func(o *unstructured.Unstructured) bool { return !isKnown[resource.ProjectOf(o.GetAnnotations())] }), nil
 }
 
-var errStalePolicy = errors.New("the policy is no longer in the bundle, but still admits callers, and may belong to another tool: " +
+var errStalePolicy = errors.New("the policy is no longer in the bundle, but is still in effect, and may belong to another tool: " +
 	"delete it, or remove its annotation " + resource.IntentsAnnotation + " to keep it")
 
-// reportStalePolicies adds a failure for each leftover ALLOW policy that the installer may not delete.
+// reportStalePolicies adds a failure for each leftover security policy that the installer may not delete.
 func (a *application) reportStalePolicies(ctx context.Context) error {
-	t := resource.Types[resource.AuthorizationPolicy]
-	kind := groupKindOf(t).WithVersion(t.Version)
-	policies, err := a.api.listSelected(ctx, kind, metav1.NamespaceAll, a.foreignSelector())
-	if err != nil && a.unreadable[scope{GroupKind: kind.GroupKind()}] == nil {
-		return a.add(newObject(kind, "", "*"), Result{}, fmt.Errorf("objects from earlier bundles may remain: %w", err))
-	}
-	for _, o := range policies {
-		if !a.isLeftover(t, &o) || !admitsCallers(&o) {
+	for _, t := range resource.Types {
+		kind := groupKindOf(t).WithVersion(t.Version)
+		if !t.IsSecurityPolicy() || a.unreadable[scope{GroupKind: kind.GroupKind()}] != nil {
 			continue
 		}
-		stale := a.resultOf(&o, errStalePolicy)
-		if i := slices.IndexFunc(a.results, func(r Result) bool { return r.String() == stale.String() }); i < 0 {
-			a.results = append(a.results, stale)
-		} else if a.results[i].Effect == Released {
-			a.results[i] = stale
+		_, err := a.api.list(ctx, kind, metav1.NamespaceAll, a.foreignSelector(), func(_ schema.GroupVersionKind, live metav1.Object) {
+			if a.isLeftover(t, live) {
+				a.addStalePolicy(a.resultOf(referenceTo(kind, live), errStalePolicy))
+			}
+		})
+		if isFatal(err) {
+			return err
+		} else if err != nil && !errors.Is(err, errNoKind) {
+			a.results = append(a.results, a.resultOf(newObject(kind, "", "*"), fmt.Errorf("objects from earlier bundles may remain: %w", err)))
 		}
 	}
 	return nil
 }
 
-// admitsCallers reports whether an AuthorizationPolicy is an enforced ALLOW policy with rules.
-func admitsCallers(policy *unstructured.Unstructured) bool {
-	action, _, _ := unstructured.NestedString(policy.Object, "spec", "action")
-	rules, _, _ := unstructured.NestedSlice(policy.Object, "spec", "rules")
-	return (action == "" || action == "ALLOW") && len(rules) > 0 && policy.GetAnnotations()[resource.DryRunAnnotation] != "true"
+// addStalePolicy adds a result, unless this round has already tried to delete the policy.
+func (a *application) addStalePolicy(stale Result) {
+	if i := slices.IndexFunc(a.results, func(r Result) bool { return r.String() == stale.String() }); i < 0 {
+		a.results = append(a.results, stale)
+	} else if a.results[i].Effect == Released {
+		a.results[i] = stale
+	}
 }
 
 // dropOtherManagers makes the installer the only field manager of an object that it has adopted. Otherwise, a field that

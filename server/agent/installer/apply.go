@@ -226,6 +226,7 @@ func referenceTo(kind schema.GroupVersionKind, live metav1.Object) *unstructured
 	o.SetUID(live.GetUID())
 	o.SetResourceVersion(live.GetResourceVersion())
 	o.SetLabels(live.GetLabels())
+	o.SetAnnotations(live.GetAnnotations())
 	return o
 }
 

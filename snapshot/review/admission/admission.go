@@ -112,12 +112,12 @@ func validateConfig(d *diff.Diff, config *resource.Config, unit, cluster *intent
 	if err == nil || !isOversized(*config) {
 		return err
 	}
-	isCause := isWritten
+	isCause := isWritten && !wasOversized(d, unit, cluster)
 	if config.Type.ID == resource.AuthorizationPolicy && unit.Kind() == intent.KindService {
 		// A policy also grows when a client is narrowed, or placed on another cluster.
 		isCause = isWritten && rules.WidensClients(d.Old, d.New, unit.Path)
 	}
-	if !isCause || wasOversized(d, unit, cluster) {
+	if !isCause {
 		return nil // the cluster's status reports it
 	}
 	return err
