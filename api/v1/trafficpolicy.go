@@ -87,7 +87,8 @@ type HTTPCookie struct {
 type CircuitBreaking struct {
 	// The maximum number of HTTP/1.1 or TCP connections from one caller to the service.
 	MaxConnections int `json:"maxConnections,omitempty" jsonschema:"minimum=0"`
-	// The timeout for establishing a connection. Defaults to 10s, or to 2s for calls that can go to another cluster.
+	// The timeout for establishing a connection. Defaults to the mesh's timeout, normally 10s, or to 2s for calls that
+	// can fail over to another cluster or gateway address.
 	ConnectTimeout string `json:"connectTimeout,omitempty"`
 	// The maximum number of requests per caller that may wait for a connection. Additional requests fail with status
 	// 503.
@@ -96,10 +97,10 @@ type CircuitBreaking struct {
 	HTTP2MaxRequests int `json:"http2MaxRequests,omitempty" jsonschema:"minimum=0"`
 	// The number of requests after which a caller closes a connection. By default, there is no limit.
 	MaxRequestsPerConnection int `json:"maxRequestsPerConnection,omitempty" jsonschema:"minimum=0"`
-	// The number of consecutive 5xx responses after which an endpoint is ejected. Defaults to 5 if all endpoints are
-	// pods. Otherwise an endpoint may represent a whole cluster, so by default an endpoint is ejected only after 5
-	// gateway errors (502, 503 or 504). Callers that can reach other clusters also eject an endpoint after 2
-	// consecutive connection failures.
+	// The number of consecutive 5xx responses after which an endpoint is ejected. Defaults to 5 if calls stay among
+	// the pods of one cluster. If calls can go to other clusters, by default no response ejects a pod, and a cluster's
+	// gateway is ejected only after 5 gateway errors (502, 503 or 504). Such callers also eject an endpoint after
+	// repeated connection failures or timeouts.
 	Consecutive5xxErrors *int `json:"consecutive5xxErrors,omitempty" jsonschema:"minimum=0"`
 	// How often the proxy checks for endpoints to eject or restore, such as 10s.
 	Interval string `json:"interval,omitempty"`

@@ -195,7 +195,7 @@ CircuitBreaking:
       description: The maximum number of HTTP/1.1 or TCP connections from one caller to the service.
     connectTimeout:
       type: string
-      description: The timeout for establishing a connection. Defaults to 10s, or to 2s for calls that can go to another cluster.
+      description: The timeout for establishing a connection. Defaults to the mesh's timeout, normally 10s, or to 2s for calls that can fail over to another cluster or gateway address.
     http1MaxPendingRequests:
       type: integer
       minimum: 0
@@ -211,7 +211,7 @@ CircuitBreaking:
     consecutive5xxErrors:
       type: integer
       minimum: 0
-      description: The number of consecutive 5xx responses after which an endpoint is ejected. Defaults to 5 if all endpoints are pods. Otherwise an endpoint may represent a whole cluster, so by default an endpoint is ejected only after 5 gateway errors (502, 503 or 504). Callers that can reach other clusters also eject an endpoint after 2 consecutive connection failures.
+      description: The number of consecutive 5xx responses after which an endpoint is ejected. Defaults to 5 if calls stay among the pods of one cluster. If calls can go to other clusters, by default no response ejects a pod, and a cluster's gateway is ejected only after 5 gateway errors (502, 503 or 504). Such callers also eject an endpoint after repeated connection failures or timeouts.
     interval:
       type: string
       description: How often the proxy checks for endpoints to eject or restore, such as 10s.

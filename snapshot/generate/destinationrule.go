@@ -26,6 +26,11 @@ const (
 	// ejected. Istio attempts a call three times, so the call that discovers the dead endpoint still succeeds.
 	failoverConnectFailures = 2
 
+	// podTimeoutFailures replaces failoverConnectFailures for pods if a route has a timeout, because Envoy counts a
+	// timeout as a connection failure. Each call that starts resets the count, so a hung pod is ejected only if this
+	// many calls overlap. A higher number would leave callers with little traffic on a hung pod.
+	podTimeoutFailures = 3
+
 	// failoverConnectTimeout is long enough for an intercontinental TLS handshake after one lost SYN.
 	failoverConnectTimeout = 2 * time.Second
 
@@ -72,7 +77,7 @@ func addDestinationRules(s *plan.Service, out output) {
 // addEntryRules adds a DestinationRule for each entry's host.
 func addEntryRules(s *plan.Service, entries []plan.Entry, out output) {
 	for _, e := range entries {
-		spec := &networking.DestinationRule{Host: e.Host, TrafficPolicy: entryTrafficPolicy(s, &e, intent.OtherClusters), Subsets: entrySubsets(s, &e), ExportTo: []string{"."}}
+		spec := &networking.DestinationRule{Host: e.Host, TrafficPolicy: entryTrafficPolicy(s, &e, plan.Subset{GatewaySubset: intent.OtherClusters}), Subsets: entrySubsets(s, &e), ExportTo: []string{"."}}
 		addRule(s, e.VisibleTo, entryRole(&e), spec, e.Clients, out)
 	}
 }
@@ -90,8 +95,9 @@ func addRule(s *plan.Service, namespace string, role naming.Role, spec *networki
 func entrySubsets(s *plan.Service, e *plan.Entry) (out []*networking.Subset) {
 	for _, subset := range e.Subsets {
 		var policy *networking.TrafficPolicy
-		if e.CrossesClusters() && subset.GatewaySubset != intent.OtherClusters {
-			policy = &networking.TrafficPolicy{PortLevelSettings: entryTrafficPolicy(s, e, subset.GatewaySubset).PortLevelSettings}
+		differsFromHost := subset.GatewaySubset != intent.OtherClusters || e.HasSeveralAddresses(subset.Cluster) != e.HasSeveralAddresses("")
+		if e.CrossesClusters() && differsFromHost {
+			policy = &networking.TrafficPolicy{PortLevelSettings: entryTrafficPolicy(s, e, subset).PortLevelSettings}
 		}
 		out = append(out, &networking.Subset{Name: subset.Name, Labels: subsetLabels(subset), TrafficPolicy: policy})
 	}
@@ -177,7 +183,7 @@ func podPolicy(s *plan.Service, failsOver bool) *networking.TrafficPolicy {
 		policy.OutlierDetection.MinHealthPercent = 1
 	}
 	if failsOver {
-		detectFailures(policy)
+		detectPodFailures(s, policy)
 		setLocality(policy, false) // with outlier detection, Istio would otherwise prefer pods in the caller's zone
 	}
 	passThroughTLS(s, policy)
@@ -195,9 +201,8 @@ func clientTLSMode(mode string) networking.ClientTLSSettings_TLSmode {
 	return networking.ClientTLSSettings_ISTIO_MUTUAL
 }
 
-// entryTrafficPolicy returns the traffic policy for an entry's host. gatewaySubset is the subset that callers
-// request from remote gateways in the SNI.
-func entryTrafficPolicy(s *plan.Service, e *plan.Entry, gatewaySubset string) *networking.TrafficPolicy {
+// entryTrafficPolicy returns the traffic policy for a subset of an entry's host, which may be the whole host.
+func entryTrafficPolicy(s *plan.Service, e *plan.Entry, subset plan.Subset) *networking.TrafficPolicy {
 	if e.IsMember {
 		own := *s
 		own.LoadBalancing, own.TLSMode = e.LoadBalancing, e.TLSMode
@@ -223,11 +228,14 @@ func entryTrafficPolicy(s *plan.Service, e *plan.Entry, gatewaySubset string) *n
 	}
 
 	detectFailures(policy)
+	if e.HasSeveralAddresses(subset.Cluster) {
+		shortenConnectTimeout(policy)
+	}
 	if e.CanFailOver() {
 		setLocality(policy, s.Locality.Mode == "local-first", s.Locality.Failover...)
 	}
 	for _, port := range s.Ports {
-		settings := setPortTLS(policy, port, &networking.ClientTLSSettings{Mode: mode, Sni: plan.ServerName(s.GatewayHost, port.Port, gatewaySubset)})
+		settings := setPortTLS(policy, port, &networking.ClientTLSSettings{Mode: mode, Sni: plan.ServerName(s.GatewayHost, port.Port, subset.GatewaySubset)})
 		if !port.Protocol.IsHTTP() { // a maximum age would cut off TCP connections that are in use
 			continue
 		}
@@ -277,15 +285,36 @@ func passThroughTLS(s *plan.Service, policy *networking.TrafficPolicy) {
 // All of a cluster's gateways may be ejected, because Envoy's default limit of 10% would never eject a sole
 // gateway. If all endpoints are ejected, proxies use all of them, so an ejection never causes an outage.
 func detectFailures(policy *networking.TrafficPolicy) {
-	if tcp := tcpSettings(policy); tcp.ConnectTimeout == nil {
-		tcp.ConnectTimeout = durationpb.New(failoverConnectTimeout)
-	}
 	if policy.OutlierDetection == nil {
 		policy.OutlierDetection = outlierDetection(&v1.CircuitBreaking{}, false)
 	}
 	d := policy.OutlierDetection
 	d.MaxEjectionPercent, d.MinHealthPercent = cmp.Or(d.MaxEjectionPercent, 100), 1
 	d.SplitExternalLocalOriginErrors, d.ConsecutiveLocalOriginFailures = true, wrapperspb.UInt32(failoverConnectFailures)
+}
+
+// detectPodFailures is like [detectFailures] for the pods on the caller's own cluster. The app's responses eject a pod
+// only if the intent says so: errors on one path would otherwise send all calls to other clusters, which may be
+// unreachable.
+func detectPodFailures(s *plan.Service, policy *networking.TrafficPolicy) {
+	detectFailures(policy)
+	shortenConnectTimeout(policy)
+
+	d := policy.OutlierDetection
+	if s.CircuitBreaking == nil || s.CircuitBreaking.Consecutive5xxErrors == nil {
+		d.Consecutive_5XxErrors, d.ConsecutiveGatewayErrors = wrapperspb.UInt32(0), nil
+	}
+	if s.HasRouteTimeout {
+		d.ConsecutiveLocalOriginFailures = wrapperspb.UInt32(podTimeoutFailures)
+	}
+}
+
+// shortenConnectTimeout makes proxies try another endpoint sooner, unless the intent sets a timeout. Without another
+// endpoint, a short timeout would only fail the calls over a slow link.
+func shortenConnectTimeout(policy *networking.TrafficPolicy) {
+	if tcp := tcpSettings(policy); tcp.ConnectTimeout == nil {
+		tcp.ConnectTimeout = durationpb.New(failoverConnectTimeout)
+	}
 }
 
 // setLocality sets whether proxies prefer the nearest endpoints.

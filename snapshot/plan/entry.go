@@ -227,6 +227,18 @@ func (e *Entry) CrossesClusters() bool { return hasRemoteEndpoint(e.Endpoints) }
 // CanFailOver reports whether calls to the entry's host can fail over to another cluster.
 func (e *Entry) CanFailOver() bool { return len(e.Endpoints) > 1 }
 
+// HasSeveralAddresses reports whether a proxy that fails to connect has another address to try. If cluster
+// (provider/cluster) is not empty, only that cluster's addresses count. A host name counts as one address.
+func (e *Entry) HasSeveralAddresses(cluster string) bool {
+	if cluster == "" && e.CanFailOver() {
+		return true
+	}
+	return slices.ContainsFunc(e.Endpoints, func(endpoint Endpoint) bool {
+		isSelected := cluster == "" || cluster == endpoint.Cluster.ClusterName()
+		return isSelected && len(endpoint.Addresses) > 1
+	})
+}
+
 // HasPodsAndGateways reports whether the entry has endpoints both on this cluster and on other clusters.
 func (e *Entry) HasPodsAndGateways() bool { return hasLocalEndpoint(e.Endpoints) && e.CanFailOver() }
 

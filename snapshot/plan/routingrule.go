@@ -89,6 +89,10 @@ func connectionRule(rules []RoutingRule) RoutingRule {
 	return defaultRule
 }
 
+func hasTimeout(r RoutingRule) bool {
+	return r.Spec.Timeout != "" || r.Spec.Retries != nil && r.Spec.Retries.PerTryTimeout != ""
+}
+
 func rulePaths(rules []RoutingRule) []intent.Path {
 	var out []intent.Path
 	for _, r := range rules {

@@ -50,9 +50,10 @@ type Service struct {
 	Instances       []Instance        // the instances that callers reach by per-cluster names
 	EastWestGateway *v1.Gateway       // the gateway through which sidecars on other clusters call the service here, or nil
 
-	RoutingRules []intent.Path
-	Subsets      []Subset    // for the Kubernetes name
-	Routes       *RouteTable // sidecar routes for the Kubernetes name, on clusters that run the service; may be nil
+	RoutingRules    []intent.Path
+	HasRouteTimeout bool        // a routing rule limits the duration of calls or of their attempts
+	Subsets         []Subset    // for the Kubernetes name
+	Routes          *RouteTable // sidecar routes for the Kubernetes name, on clusters that run the service; may be nil
 
 	Ambient Ambient
 }
@@ -231,6 +232,7 @@ func (p *service) isLeftOut(part state.Part) bool {
 func planRoutes(p *service, out *report) {
 	if p.IsInMesh {
 		p.Addresses, p.RoutingRules = virtualAddresses(p.state.VIP(p.Host), p.IPFamilies), rulePaths(p.rules)
+		p.HasRouteTimeout = slices.ContainsFunc(p.rules, hasTimeout)
 		p.Entries = findEntries(p)
 		for i := range p.Entries {
 			planEntry(p, &p.Entries[i], out)

@@ -83,7 +83,6 @@ spec:
   trafficPolicy:
     connectionPool:
       tcp:
-        connectTimeout: 2s
         idleTimeout: 28800s
         tcpKeepalive:
           interval: 5s
@@ -102,7 +101,6 @@ spec:
     portLevelSettings:
     - connectionPool:
         tcp:
-          connectTimeout: 2s
           idleTimeout: 28800s
           maxConnectionDuration: 30s
           tcpKeepalive:

@@ -83,7 +83,6 @@ spec:
   trafficPolicy:
     connectionPool:
       tcp:
-        connectTimeout: 2s
         tcpKeepalive:
           interval: 5s
           probes: 3
@@ -98,7 +97,6 @@ spec:
     portLevelSettings:
     - connectionPool:
         tcp:
-          connectTimeout: 2s
           maxConnectionDuration: 30s
           tcpKeepalive:
             interval: 5s

@@ -183,7 +183,6 @@ spec:
       simple: LEAST_REQUEST
     outlierDetection:
       consecutive5xxErrors: 0
-      consecutiveGatewayErrors: 5
       consecutiveLocalOriginFailures: 2
       maxEjectionPercent: 100
       minHealthPercent: 1

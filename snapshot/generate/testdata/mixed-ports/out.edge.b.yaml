@@ -92,7 +92,6 @@ spec:
   trafficPolicy:
     connectionPool:
       tcp:
-        connectTimeout: 2s
         tcpKeepalive:
           interval: 5s
           probes: 3
@@ -107,7 +106,6 @@ spec:
     portLevelSettings:
     - connectionPool:
         tcp:
-          connectTimeout: 2s
           maxConnectionDuration: 30s
           tcpKeepalive:
             interval: 5s
@@ -131,7 +129,6 @@ spec:
             interval: 15s
             timeout: 15s
         tcp:
-          connectTimeout: 2s
           maxConnectionDuration: 30s
           tcpKeepalive:
             interval: 5s
@@ -151,7 +148,6 @@ spec:
         sni: outbound_.9090_.remote_.reviews.shop.svc.cluster.local
     - connectionPool:
         tcp:
-          connectTimeout: 2s
           tcpKeepalive:
             interval: 5s
             probes: 3

@@ -117,7 +117,6 @@ spec:
   trafficPolicy:
     connectionPool:
       tcp:
-        connectTimeout: 2s
         tcpKeepalive:
           interval: 5s
           probes: 3
@@ -132,7 +131,6 @@ spec:
     portLevelSettings:
     - connectionPool:
         tcp:
-          connectTimeout: 2s
           maxConnectionDuration: 30s
           tcpKeepalive:
             interval: 5s

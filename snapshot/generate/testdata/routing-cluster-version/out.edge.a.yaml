@@ -65,7 +65,6 @@ spec:
       portLevelSettings:
       - connectionPool:
           tcp:
-            connectTimeout: 2s
             maxConnectionDuration: 30s
             tcpKeepalive:
               interval: 5s
@@ -183,7 +182,6 @@ spec:
         enabled: false
     outlierDetection:
       consecutive5xxErrors: 0
-      consecutiveGatewayErrors: 5
       consecutiveLocalOriginFailures: 2
       maxEjectionPercent: 100
       minHealthPercent: 1

@@ -64,7 +64,6 @@ spec:
       portLevelSettings:
       - connectionPool:
           tcp:
-            connectTimeout: 2s
             maxConnectionDuration: 30s
             tcpKeepalive:
               interval: 5s
@@ -87,7 +86,6 @@ spec:
       portLevelSettings:
       - connectionPool:
           tcp:
-            connectTimeout: 2s
             maxConnectionDuration: 30s
             tcpKeepalive:
               interval: 5s
@@ -110,7 +108,6 @@ spec:
       portLevelSettings:
       - connectionPool:
           tcp:
-            connectTimeout: 2s
             maxConnectionDuration: 30s
             tcpKeepalive:
               interval: 5s
@@ -131,7 +128,6 @@ spec:
   trafficPolicy:
     connectionPool:
       tcp:
-        connectTimeout: 2s
         tcpKeepalive:
           interval: 5s
           probes: 3
@@ -146,7 +142,6 @@ spec:
     portLevelSettings:
     - connectionPool:
         tcp:
-          connectTimeout: 2s
           maxConnectionDuration: 30s
           tcpKeepalive:
             interval: 5s

@@ -84,7 +84,6 @@ spec:
       portLevelSettings:
       - connectionPool:
           tcp:
-            connectTimeout: 2s
             maxConnectionDuration: 30s
             tcpKeepalive:
               interval: 5s
@@ -105,7 +104,6 @@ spec:
   trafficPolicy:
     connectionPool:
       tcp:
-        connectTimeout: 2s
         tcpKeepalive:
           interval: 5s
           probes: 3
@@ -120,7 +118,6 @@ spec:
     portLevelSettings:
     - connectionPool:
         tcp:
-          connectTimeout: 2s
           maxConnectionDuration: 30s
           tcpKeepalive:
             interval: 5s

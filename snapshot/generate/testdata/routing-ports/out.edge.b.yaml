@@ -99,7 +99,6 @@ spec:
       portLevelSettings:
       - connectionPool:
           tcp:
-            connectTimeout: 2s
             maxConnectionDuration: 30s
             tcpKeepalive:
               interval: 5s
@@ -119,7 +118,6 @@ spec:
           sni: outbound_.9080_.version-v1-on-remote--e3yauiaz_.reviews.shop.svc.cluster.local
       - connectionPool:
           tcp:
-            connectTimeout: 2s
             maxConnectionDuration: 30s
             tcpKeepalive:
               interval: 5s
@@ -139,7 +137,6 @@ spec:
           sni: outbound_.9090_.version-v1-on-remote--e3yauiaz_.reviews.shop.svc.cluster.local
       - connectionPool:
           tcp:
-            connectTimeout: 2s
             tcpKeepalive:
               interval: 5s
               probes: 3
@@ -158,7 +155,6 @@ spec:
           sni: outbound_.5432_.version-v1-on-remote--e3yauiaz_.reviews.shop.svc.cluster.local
       - connectionPool:
           tcp:
-            connectTimeout: 2s
             tcpKeepalive:
               interval: 5s
               probes: 3
@@ -180,7 +176,6 @@ spec:
       portLevelSettings:
       - connectionPool:
           tcp:
-            connectTimeout: 2s
             maxConnectionDuration: 30s
             tcpKeepalive:
               interval: 5s
@@ -200,7 +195,6 @@ spec:
           sni: outbound_.9080_.version-v2-on-remote--owzjl3sd_.reviews.shop.svc.cluster.local
       - connectionPool:
           tcp:
-            connectTimeout: 2s
             maxConnectionDuration: 30s
             tcpKeepalive:
               interval: 5s
@@ -220,7 +214,6 @@ spec:
           sni: outbound_.9090_.version-v2-on-remote--owzjl3sd_.reviews.shop.svc.cluster.local
       - connectionPool:
           tcp:
-            connectTimeout: 2s
             tcpKeepalive:
               interval: 5s
               probes: 3
@@ -239,7 +232,6 @@ spec:
           sni: outbound_.5432_.version-v2-on-remote--owzjl3sd_.reviews.shop.svc.cluster.local
       - connectionPool:
           tcp:
-            connectTimeout: 2s
             tcpKeepalive:
               interval: 5s
               probes: 3
@@ -259,7 +251,6 @@ spec:
   trafficPolicy:
     connectionPool:
       tcp:
-        connectTimeout: 2s
         tcpKeepalive:
           interval: 5s
           probes: 3
@@ -274,7 +265,6 @@ spec:
     portLevelSettings:
     - connectionPool:
         tcp:
-          connectTimeout: 2s
           maxConnectionDuration: 30s
           tcpKeepalive:
             interval: 5s
@@ -294,7 +284,6 @@ spec:
         sni: outbound_.9080_.remote_.reviews.shop.svc.cluster.local
     - connectionPool:
         tcp:
-          connectTimeout: 2s
           maxConnectionDuration: 30s
           tcpKeepalive:
             interval: 5s
@@ -314,7 +303,6 @@ spec:
         sni: outbound_.9090_.remote_.reviews.shop.svc.cluster.local
     - connectionPool:
         tcp:
-          connectTimeout: 2s
           tcpKeepalive:
             interval: 5s
             probes: 3
@@ -333,7 +321,6 @@ spec:
         sni: outbound_.5432_.remote_.reviews.shop.svc.cluster.local
     - connectionPool:
         tcp:
-          connectTimeout: 2s
           tcpKeepalive:
             interval: 5s
             probes: 3

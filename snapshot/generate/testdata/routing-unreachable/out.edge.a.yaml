@@ -60,6 +60,30 @@ spec:
   - labels:
       meshwright.io/cluster: edge.b
     name: on-edge-b--z3pribfu
+    trafficPolicy:
+      portLevelSettings:
+      - connectionPool:
+          tcp:
+            maxConnectionDuration: 30s
+            tcpKeepalive:
+              interval: 5s
+              probes: 3
+              time: 15s
+        loadBalancer:
+          localityLbSetting:
+            enabled: true
+        outlierDetection:
+          consecutive5xxErrors: 0
+          consecutiveGatewayErrors: 5
+          consecutiveLocalOriginFailures: 2
+          maxEjectionPercent: 100
+          minHealthPercent: 1
+          splitExternalLocalOriginErrors: true
+        port:
+          number: 9080
+        tls:
+          mode: ISTIO_MUTUAL
+          sni: outbound_.9080_.remote_.reviews.shop.svc.cluster.local
   - name: remote
   trafficPolicy:
     connectionPool:
@@ -126,7 +150,6 @@ spec:
         enabled: false
     outlierDetection:
       consecutive5xxErrors: 0
-      consecutiveGatewayErrors: 5
       consecutiveLocalOriginFailures: 2
       maxEjectionPercent: 100
       minHealthPercent: 1

@@ -84,7 +84,6 @@ spec:
       portLevelSettings:
       - connectionPool:
           tcp:
-            connectTimeout: 2s
             maxConnectionDuration: 30s
             tcpKeepalive:
               interval: 5s
@@ -107,7 +106,6 @@ spec:
       portLevelSettings:
       - connectionPool:
           tcp:
-            connectTimeout: 2s
             maxConnectionDuration: 30s
             tcpKeepalive:
               interval: 5s
@@ -128,7 +126,6 @@ spec:
   trafficPolicy:
     connectionPool:
       tcp:
-        connectTimeout: 2s
         tcpKeepalive:
           interval: 5s
           probes: 3
@@ -143,7 +140,6 @@ spec:
     portLevelSettings:
     - connectionPool:
         tcp:
-          connectTimeout: 2s
           maxConnectionDuration: 30s
           tcpKeepalive:
             interval: 5s

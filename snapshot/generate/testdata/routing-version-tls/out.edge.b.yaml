@@ -84,7 +84,6 @@ spec:
       portLevelSettings:
       - connectionPool:
           tcp:
-            connectTimeout: 2s
             tcpKeepalive:
               interval: 5s
               probes: 3
@@ -106,7 +105,6 @@ spec:
       portLevelSettings:
       - connectionPool:
           tcp:
-            connectTimeout: 2s
             tcpKeepalive:
               interval: 5s
               probes: 3
@@ -126,7 +124,6 @@ spec:
   trafficPolicy:
     connectionPool:
       tcp:
-        connectTimeout: 2s
         tcpKeepalive:
           interval: 5s
           probes: 3
@@ -141,7 +138,6 @@ spec:
     portLevelSettings:
     - connectionPool:
         tcp:
-          connectTimeout: 2s
           tcpKeepalive:
             interval: 5s
             probes: 3

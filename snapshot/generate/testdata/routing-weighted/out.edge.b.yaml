@@ -330,7 +330,6 @@ spec:
         enabled: false
     outlierDetection:
       consecutive5xxErrors: 0
-      consecutiveGatewayErrors: 5
       consecutiveLocalOriginFailures: 2
       maxEjectionPercent: 100
       minHealthPercent: 1

@@ -86,7 +86,6 @@ spec:
   trafficPolicy:
     connectionPool:
       tcp:
-        connectTimeout: 2s
         tcpKeepalive:
           interval: 5s
           probes: 3
@@ -101,7 +100,6 @@ spec:
     portLevelSettings:
     - connectionPool:
         tcp:
-          connectTimeout: 2s
           maxConnectionDuration: 30s
           tcpKeepalive:
             interval: 5s

@@ -95,7 +95,6 @@ spec:
       portLevelSettings:
       - connectionPool:
           tcp:
-            connectTimeout: 2s
             maxConnections: 9
             tcpKeepalive:
               interval: 5s
@@ -117,7 +116,6 @@ spec:
           sni: outbound_.5432_.version-v2-on-remote--owzjl3sd_.cart.shop.svc.cluster.local
       - connectionPool:
           tcp:
-            connectTimeout: 2s
             maxConnectionDuration: 30s
             maxConnections: 9
             tcpKeepalive:
@@ -140,7 +138,6 @@ spec:
           sni: outbound_.80_.version-v2-on-remote--owzjl3sd_.cart.shop.svc.cluster.local
       - connectionPool:
           tcp:
-            connectTimeout: 2s
             maxConnectionDuration: 30s
             maxConnections: 9
             tcpKeepalive:
@@ -164,7 +161,6 @@ spec:
   trafficPolicy:
     connectionPool:
       tcp:
-        connectTimeout: 2s
         maxConnections: 9
         tcpKeepalive:
           interval: 5s
@@ -182,7 +178,6 @@ spec:
     portLevelSettings:
     - connectionPool:
         tcp:
-          connectTimeout: 2s
           maxConnections: 9
           tcpKeepalive:
             interval: 5s
@@ -204,7 +199,6 @@ spec:
         sni: outbound_.5432_.remote_.cart.shop.svc.cluster.local
     - connectionPool:
         tcp:
-          connectTimeout: 2s
           maxConnectionDuration: 30s
           maxConnections: 9
           tcpKeepalive:
@@ -227,7 +221,6 @@ spec:
         sni: outbound_.80_.remote_.cart.shop.svc.cluster.local
     - connectionPool:
         tcp:
-          connectTimeout: 2s
           maxConnectionDuration: 30s
           maxConnections: 9
           tcpKeepalive:

@@ -102,7 +102,6 @@ spec:
   trafficPolicy:
     connectionPool:
       tcp:
-        connectTimeout: 2s
         tcpKeepalive:
           interval: 5s
           probes: 3
@@ -117,7 +116,6 @@ spec:
     portLevelSettings:
     - connectionPool:
         tcp:
-          connectTimeout: 2s
           tcpKeepalive:
             interval: 5s
             probes: 3
@@ -256,7 +254,6 @@ spec:
   trafficPolicy:
     connectionPool:
       tcp:
-        connectTimeout: 2s
         tcpKeepalive:
           interval: 5s
           probes: 3
@@ -271,7 +268,6 @@ spec:
     portLevelSettings:
     - connectionPool:
         tcp:
-          connectTimeout: 2s
           maxConnectionDuration: 30s
           tcpKeepalive:
             interval: 5s

@@ -133,7 +133,6 @@ spec:
       simple: RANDOM
     outlierDetection:
       consecutive5xxErrors: 0
-      consecutiveGatewayErrors: 5
       consecutiveLocalOriginFailures: 2
       maxEjectionPercent: 100
       minHealthPercent: 1
