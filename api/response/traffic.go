@@ -224,9 +224,11 @@ type DrainCause string
 
 // Valid values of [DrainCause].
 const (
-	DrainByCluster  DrainCause = "cluster"  // a cluster record changes
-	DrainByPolicies DrainCause = "policies" // the policies of the service's pods change
-	DrainByRoutes   DrainCause = "routes"   // the service's TCP routes change
+	DrainByCluster       DrainCause = "cluster"       // a cluster record changes
+	DrainByPolicies      DrainCause = "policies"      // the policies of the service's pods change
+	DrainByRoutes        DrainCause = "routes"        // the service's TCP routes change
+	DrainByTrafficPolicy DrainCause = "trafficPolicy" // the idle timeout or the affinity of TCP connections changes
+	DrainByIngress       DrainCause = "ingress"       // the hosts or the Secret of an ingress gateway's HTTPS server change
 )
 
 // CallEffect is the kind of a [CallChange].

@@ -1456,6 +1456,8 @@ DrainCause:
     - cluster
     - policies
     - routes
+    - trafficPolicy
+    - ingress
   description: |-
     DrainCause is the kind of change that causes a Drain.
 
@@ -1464,6 +1466,10 @@ DrainCause:
     - `policies`: the policies of the service's pods change.
 
     - `routes`: the service's TCP routes change.
+
+    - `trafficPolicy`: the idle timeout or the affinity of TCP connections changes.
+
+    - `ingress`: the hosts or the Secret of an ingress gateway's HTTPS server change.
 DriftedDocument:
   properties:
     path:

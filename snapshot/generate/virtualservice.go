@@ -10,24 +10,25 @@ import (
 	networking "istio.io/api/networking/v1alpha3"
 
 	v1 "github.com/meshwright/meshwright/api/v1"
+	"github.com/meshwright/meshwright/snapshot/internal/naming"
 	"github.com/meshwright/meshwright/snapshot/plan"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// addVirtualServices adds the routes for sidecars. Each caller namespace gets a VirtualService for the global
+// addVirtualServices adds the routes for sidecars. Each caller namespace gets VirtualServices for the global
 // name and the alias, visible only in that namespace. On clusters that run the service, the service's namespace
 // gets a VirtualService for the Kubernetes name, visible to all namespaces that may call the service.
 func addVirtualServices(s *plan.Service, out output) {
-	role := roleMain
-	if len(s.RoutingRules) == 0 && !s.IsLocal {
-		role = roleKubernetesAlias
-	}
 	for _, e := range s.Entries {
-		if e.Routes != nil {
-			spec := virtualService(e.Routes)
-			spec.ExportTo = []string{"."}
-			out.add(resource.VirtualService, e.VisibleTo, role, spec, slices.Concat(s.RoutingRules, e.Clients)...)
+		add := func(role naming.Role, routes *plan.RouteTable) {
+			if routes != nil {
+				spec := virtualService(routes)
+				spec.ExportTo = []string{"."}
+				out.add(resource.VirtualService, e.VisibleTo, role, spec, slices.Concat(s.RoutingRules, e.Clients)...)
+			}
 		}
+		add(roleMain, e.Routes)
+		add(roleKubernetesAlias, e.AliasRoutes)
 	}
 	if s.Routes != nil {
 		out.add(resource.VirtualService, s.Namespace, roleService, virtualService(s.Routes), s.RoutingRules...)

@@ -376,15 +376,6 @@ func (r *HTTPRoute) matchesOf(caller Caller, port int) (match []RouteMatch, canM
 	return match, len(r.Matches) == 0 || len(match) > 0
 }
 
-// ConnectionSplit returns the traffic split that routing rules apply to the service's non-HTTP ports, or nil if
-// there is none.
-func ConnectionSplit(st *state.State, svc *intent.Object) []v1.Split {
-	if !slices.ContainsFunc(svc.ServiceSpec().AllPorts(), func(port v1.ServicePort) bool { return !port.Protocol.IsHTTP() }) {
-		return nil
-	}
-	return connectionRule(RoutingRules(st, st.IntentsOfService(svc))).Spec.Split
-}
-
 // callShares divides the calls to a route destination among the clusters in servers. The result has a single
 // share, unless the service's locality setting assigns weights to clusters.
 func callShares(p *service, to Destination, servers []Endpoint) []CallShare {

@@ -36,7 +36,8 @@ type Entry struct {
 	Keepalive     *Keepalive // may be nil
 	Subsets       []Subset
 	Aggregates    []Aggregate
-	Routes        *RouteTable // routes for the global name and the alias; may be nil
+	Routes        *RouteTable // routes for the global name and possibly the alias; may be nil
+	AliasRoutes   *RouteTable // routes for the alias, if Routes doesn't cover it; may be nil
 }
 
 // An Aggregate makes a subset of an entry's host fail over between other destinations.
@@ -205,7 +206,7 @@ func planEntry(p *service, e *Entry, out *report) {
 	e.LoadBalancing, e.Keepalive = entryLoadBalancing(p, e, out), newKeepalive(p.statedKeepalive, e.Endpoints)
 	planSubsets(p, e)
 	if !e.IsForIngress {
-		e.Routes = entryRoutes(p, e, out)
+		e.Routes, e.AliasRoutes = entryRoutes(p, e, out)
 	}
 }
 

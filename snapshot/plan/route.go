@@ -52,17 +52,32 @@ type ConnectionRoute struct {
 //
 // Calls to the alias are routed to the global name, so that proxies track each endpoint's load and ejections
 // only once.
-func entryRoutes(p *service, e *Entry, out *report) *RouteTable {
+//
+// The two names share a table, unless that would change the routes of connections: sidecars close a connection when
+// its route appears or moves to another VirtualService, even if the destination is the same.
+func entryRoutes(p *service, e *Entry, out *report) (global, alias *RouteTable) {
 	var hosts []string
 	caller := entryLocation(p, e)
 	needsRoutes := caller.host != p.Host || e.HasPodsAndGateways() && p.Locality.Mode != "local-first"
 	if (len(p.rules) > 0 || needsRoutes) && !p.hasOwnVirtualService() {
 		hosts = append(hosts, p.Host)
 	}
-	if alias := p.Alias(); alias != "" {
-		hosts = append(hosts, alias)
+
+	from := []callerLocation{caller}
+	hasUnsplitConnections := hasConnectionPort(p.Ports) && connectionRule(p.rules) == defaultRule
+	switch {
+	case p.Alias() == "":
+	case len(p.rules) == 0 || hasUnsplitConnections:
+		alias = routeTable(p, []string{p.Alias()}, from, out)
+	default:
+		hosts = append(hosts, p.Alias())
 	}
-	return routeTable(p, hosts, []callerLocation{caller}, out)
+	return routeTable(p, hosts, from, out), alias
+}
+
+// hasConnectionPort reports whether proxies route the connections to one of ports, rather than its requests.
+func hasConnectionPort(ports []v1.ServicePort) bool {
+	return slices.ContainsFunc(ports, func(port v1.ServicePort) bool { return !port.Protocol.IsHTTP() && port.Protocol != "UDP" })
 }
 
 // kubernetesHostRoutes returns the sidecars' routes for the Kubernetes name on a cluster that runs the service.
@@ -127,13 +142,24 @@ func routeTable(p *service, hosts []string, from []callerLocation, out *report) 
 				}
 			}
 		default:
-			t.Connections = append(t.Connections, connectionRoutes(p, from, port, out)...)
+			for _, route := range connectionRoutes(p, from, port, out) {
+				if !repeatsDefault(p, hosts[0], &route) {
+					t.Connections = append(t.Connections, route)
+				}
+			}
 		}
 	}
 	if len(t.HTTP)+len(t.Connections) == 0 {
 		return nil
 	}
 	return t
+}
+
+// repeatsDefault reports whether no routing rule asks for route, and connections to host would go to the same
+// destination without it. Adding such a route would only make sidecars close their open connections.
+func repeatsDefault(p *service, host string, route *ConnectionRoute) bool {
+	toHost := []Destination{{Host: host, Port: route.Port, Weight: 100}}
+	return connectionRule(p.rules) == defaultRule && slices.Equal(route.Destinations, toHost)
 }
 
 // tlsHosts returns the hosts that need a TLS route. Without a routing rule for connections, the Kubernetes name

@@ -37,6 +37,19 @@ type Server struct {
 	Services []intent.Path
 }
 
+// HTTPSServer returns the server for the service svc on cluster's ingress gateways, and the name of the server's
+// Secret. The server is empty if the gateways don't serve HTTPS for the service.
+func HTTPSServer(st *state.State, svc, cluster *intent.Object) (server Server, credential string) {
+	if e := svc.ServiceSpec().HTTPExposure(); e == nil || !e.IsTerminated() {
+		return Server{}, ""
+	}
+	x := planIngressRoutes(newService(st, svc, cluster, nil).ofIntent(), nil)
+	if x == nil || x.VirtualHost == nil {
+		return Server{}, ""
+	}
+	return x.VirtualHost.Server, x.Credential
+}
+
 // planVirtualHost sets x.VirtualHost for the HTTP exposure e.
 func planVirtualHost(p *service, x *Ingress, e *v1.Exposure, out *report) {
 	all := p.state.ServicesOfHost(p.intent)

@@ -116,8 +116,82 @@ func (c *comparison) drains() (out []response.Drain) {
 			}
 		}
 		add(drained, response.DrainByPolicies, "open connections to %s on %s will be closed within %s, because the pods' policies change")
-		if was != nil && is != nil && !reflect.DeepEqual(plan.ConnectionSplit(old, was), plan.ConnectionSplit(next, is)) {
-			add(servers, response.DrainByRoutes, "open TCP connections to %s on %s will be closed within %s, because their routes change")
+		if was == nil || is == nil {
+			continue
+		}
+
+		const atCallers = "open TCP connections to %s on %s will be closed within %s, because "
+		switch a, b := plan.ConnectionSettingsOf(old, was), plan.ConnectionSettingsOf(next, is); {
+		case a == nil || b == nil:
+		case !reflect.DeepEqual(a.Split, b.Split):
+			add(servers, response.DrainByRoutes, atCallers+"their routes change")
+		case !reflect.DeepEqual(a, b):
+			add(servers, response.DrainByTrafficPolicy, atCallers+"their traffic policy changes")
+		default:
+			add(c.reroutedClusters(was, is), response.DrainByRoutes, atCallers+"their routes change")
+		}
+	}
+	return append(out, c.ingressDrains()...)
+}
+
+// reroutedClusters returns the clusters that run a service, and whose own callers' connections get other routes, for
+// example because they can now fail over.
+func (c *comparison) reroutedClusters(was, is *intent.Object) (names []string) {
+	old, next := c.before.state, c.after.state
+	for _, cluster := range c.fleet.among(next.ServerClusters(is)) {
+		if old.Get(cluster) == nil || !c.fleet.canSee(cluster, is.Path) {
+			continue
+		}
+		before := plan.RoutesFrom(old, was, old.Get(cluster)).ConnectionRoutes()
+		for port, routes := range plan.RoutesFrom(next, is, next.Get(cluster)).ConnectionRoutes() {
+			if previous, wasCalled := before[port]; wasCalled && !reflect.DeepEqual(previous, routes) {
+				names = append(names, cluster.ClusterName())
+				break
+			}
+		}
+	}
+	return names
+}
+
+// ingressDrains returns the connections that ingress gateways will close. All hosts with the same certificate share
+// one filter chain, which lists the hosts.
+func (c *comparison) ingressDrains() (out []response.Drain) {
+	before := c.before.httpsServers(c.units)
+	clusters := map[intent.Path][]string{} // by service
+	for at, server := range c.after.httpsServers(c.units) {
+		isReplaced := before[at] != "" && before[at] != server
+		if isReplaced && c.fleet.canSee(at.cluster, at.service) {
+			clusters[at.service] = append(clusters[at.service], at.cluster.ClusterName())
+		}
+	}
+
+	old, isListed := c.before.state, map[string]bool{} // several services may share a host
+	for _, path := range sortedKeys(clusters) {
+		d := response.Drain{Intent: path, Host: old.ExternalHost(old.Get(path)), Clusters: c.groups.ofClasses(sorted.Unique(clusters[path])), Cause: response.DrainByIngress}
+		d.Text = fmt.Sprintf("open connections to %s on %s will be closed within %s, because the ingress gateway's server for its certificate changes",
+			d.Host, listClusters(c.groups.groups, d.Clusters), drainTime)
+		if !isListed[d.Text] {
+			out, isListed[d.Text] = append(out, d), true
+		}
+	}
+	return out
+}
+
+type serviceOnCluster struct{ service, cluster intent.Path }
+
+// httpsServers returns a fingerprint of each HTTPS server that one of units generates, for each of the server's services.
+func (s *graphBuilder) httpsServers(units []intent.Path) map[serviceOnCluster]string {
+	out := map[serviceOnCluster]string{}
+	for _, owner := range servicesOf(s.state, units) {
+		if s.state.ExternalHost(owner) == "" {
+			continue
+		}
+		for _, cluster := range s.among(s.state.ServerClusters(owner)) {
+			server, credential := plan.HTTPSServer(s.state, owner, s.state.Get(cluster))
+			fingerprint := fmt.Sprint(credential, server.Hosts)
+			for _, service := range server.Services {
+				out[serviceOnCluster{service, cluster}] = fingerprint
+			}
 		}
 	}
 	return out

@@ -1,11 +1,13 @@
 package traffic
 
 import (
+	"fmt"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/response"
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/testing/fleettest"
 	"github.com/meshwright/meshwright/snapshot/resource"
@@ -48,6 +50,89 @@ func TestDrains(t *testing.T) {
 		if diff := cmp.Diff(step.want, got); diff != "" {
 			t.Errorf("%s (-want +got):\n%s", step.name, diff)
 		}
+	}
+}
+
+// TestCallerAndGatewayDrains checks the writes that close connections at callers and at ingress gateways.
+func TestCallerAndGatewayDrains(t *testing.T) {
+	const fleet = `
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: a}
+spec: {gateways: [{name: eastwest, role: eastwest, addresses: [192.0.2.1]}, {name: ingress, role: ingress, addresses: [192.0.2.3]}]}
+---
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: b}
+spec: {gateways: [{name: eastwest, role: eastwest, addresses: [192.0.2.2]}]}
+`
+	group := func(chatClusters string) string {
+		return `---
+apiVersion: meshwright.io/v1
+kind: Group
+metadata: {name: prod, project: shop}
+spec:
+  apps: {chat: {labels: {app: chat}}, news: {labels: {app: news}}, blog: {labels: {app: blog}}}
+  placements: [{apps: [chat], clusters: [` + chatClusters + `]}, {apps: [news, blog, web], clusters: [a]}]
+`
+	}
+	service := func(name, fields string) string {
+		return fmt.Sprintf(`---
+apiVersion: meshwright.io/v1
+kind: Service
+metadata: {name: %s, project: shop, group: prod}
+spec: {port: 80, targetPort: 80, protocol: HTTP, clients: [web], %s}
+`, name, fields)
+	}
+	chat := func(fields string) string {
+		return service("chat", "ports: [{port: 1883, targetPort: 1883, protocol: TCP}], "+fields)
+	}
+	exposed := func(name, secret string) string {
+		return service(name, fmt.Sprintf("externalSupport: true, externalName: %s.example.com, external: {externalCerts: {credentialName: %s}}", name, secret))
+	}
+	atCallers := func(clusters string) []string {
+		return []string{"open TCP connections to chat.shop.mesh.internal on " + clusters + " will be closed within 45 s, because their routes change"}
+	}
+	byPolicy := []string{"open TCP connections to chat.shop.mesh.internal on a and b will be closed within 45 s, because their traffic policy changes"}
+	atGateway := []string{"open connections to chat.example.com on a will be closed within 45 s, because the ingress gateway's server for its certificate changes"}
+	const route, idle = "routes: [{name: all, timeout: 3s}]", "trafficPolicy: {idleTimeout: 2h}"
+	for _, test := range []struct {
+		name, before, after string
+		want                []string
+	}{
+		{"a first route", chat(""), chat(route), nil},
+		{"a first route with failover", chat("scope: fleet"), chat("scope: fleet, " + route), nil},
+		{"a limit", chat(""), chat("trafficPolicy: {circuitBreaking: {maxConnections: 9}}"), nil},
+		{"an idle timeout", chat(""), chat(idle), byPolicy},
+		{"the same idle timeout", chat(idle), chat("trafficPolicy: {idleTimeout: 120m}"), nil},
+		{"an idle timeout for HTTP", service("chat", ""), service("chat", idle), nil},
+		{"affinity by address", chat(""), chat("trafficPolicy: {loadBalancing: {consistentHash: {useSourceIp: true}}}"), byPolicy},
+		{"failover", chat(""), chat("scope: fleet"), atCallers("a")},
+		{"weights", chat("scope: fleet"), chat("trafficPolicy: {locality: {mode: none}}"), atCallers("a")},
+		{"a placement next to the caller", chat("") + group("b"), group("a, b"), atCallers("a")},
+		{"a placement elsewhere", chat("") + group("a"), group("a, b"), nil},
+		{"a host joins a certificate", exposed("chat", "one"), exposed("news", "one"), atGateway},
+		{"a host leaves a certificate", exposed("chat", "one") + exposed("news", "one"), service("news", ""), atGateway},
+		{"the first host leaves a certificate", exposed("blog", "one") + exposed("chat", "one"), service("blog", ""), atGateway},
+		{"another Secret", exposed("chat", "one"), exposed("chat", "two"), atGateway},
+		{"a host with its own certificate", exposed("chat", "one"), exposed("news", "two"), nil},
+	} {
+		t.Run(test.name, func(t *testing.T) {
+			store := fleettest.NewMemoryStore()
+			for _, ops := range fleettest.ParseWrites(t, fleet+group("a, b")+test.before) {
+				store.MustApply(t, ops...)
+			}
+			old, next, changes := store.MustChange(t, fleettest.DocumentOps(t, fleettest.ParseDocuments(t, test.after)[0])...)
+			var got []string
+			for _, d := range effectsOf(t, old, next, changes).Drains {
+				if d.Cause != response.DrainByPolicies { // see TestDrains
+					got = append(got, d.Text)
+				}
+			}
+			if diff := cmp.Diff(test.want, got); diff != "" {
+				t.Errorf("drains (-want +got):\n%s", diff)
+			}
+		})
 	}
 }
 

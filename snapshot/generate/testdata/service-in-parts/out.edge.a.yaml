@@ -216,14 +216,6 @@ spec:
         port:
           number: 9090
     timeout: 7s
-  tcp:
-  - match:
-    - port: 5432
-    route:
-    - destination:
-        host: cart.shop.svc.cluster.local
-        port:
-          number: 5432
 ---
 apiVersion: security.istio.io/v1
 kind: PeerAuthentication

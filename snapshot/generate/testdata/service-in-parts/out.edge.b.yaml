@@ -251,13 +251,12 @@ metadata:
     meshwright.io/intents: service/shop/prod/db
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-db-ouc57a7hvdn36f2e
+  name: mw-shop-prod-db-alias-libxrxeck2otripa
   namespace: shop
 spec:
   exportTo:
   - .
   hosts:
-  - cart.shop.mesh.internal
   - cart.shop.svc.cluster.local
   http:
   - match:
@@ -312,6 +311,66 @@ spec:
         host: cart.shop.mesh.internal
         port:
           number: 5432
+---
+apiVersion: networking.istio.io/v1
+kind: VirtualService
+metadata:
+  annotations:
+    meshwright.io/intents: service/shop/prod/db
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-db-ouc57a7hvdn36f2e
+  namespace: shop
+spec:
+  exportTo:
+  - .
+  hosts:
+  - cart.shop.mesh.internal
+  http:
+  - match:
+    - port: 80
+      sourceLabels:
+        app: front
+      uri:
+        prefix: /new
+    name: canary
+    route:
+    - destination:
+        host: cart.shop.mesh.internal
+        port:
+          number: 80
+        subset: version-v2
+  - match:
+    - port: 80
+    name: slow
+    route:
+    - destination:
+        host: cart.shop.mesh.internal
+        port:
+          number: 80
+    timeout: 7s
+  - match:
+    - port: 9090
+      sourceLabels:
+        app: front
+      uri:
+        prefix: /new
+    name: canary
+    route:
+    - destination:
+        host: cart.shop.mesh.internal
+        port:
+          number: 9090
+        subset: version-v2
+  - match:
+    - port: 9090
+    name: slow
+    route:
+    - destination:
+        host: cart.shop.mesh.internal
+        port:
+          number: 9090
+    timeout: 7s
 ---
 apiVersion: networking.istio.io/v1alpha3
 kind: EnvoyFilter
