@@ -77,12 +77,15 @@ type ExternalServiceSpec struct {
 	// service account may list Secrets in its namespace.
 	TLS *ExternalServiceTLS `json:"tls,omitempty"`
 	// Sends the calls through the cluster's egress gateway (the gateway with `role: egress`). Sidecars connect with
-	// mutual TLS to the `https` port of the Kubernetes Service that has the gateway's name and namespace. Calls never
-	// bypass the gateway: on a cluster without one, they fail, and the status explains why.
+	// mutual TLS to the `https` port of the Kubernetes Service that has the gateway's name and namespace. On a cluster
+	// without an egress gateway, the calls fail, and the status explains why.
 	//
 	// The gateway admits only the app's pods, identified by `labels` and by the service account that the group
 	// specifies for the app. If neither is known, the gateway admits all pods in the namespace, or no pods if a client
 	// certificate is configured.
+	//
+	// This field doesn't restrict who can reach the host. Calls from other namespaces, to an IP address, or with another
+	// port or protocol can bypass the gateway, unless a NetworkPolicy or a firewall blocks them.
 	EgressGateway bool `json:"egressGateway,omitempty"`
 }
 

@@ -22,7 +22,8 @@ type Rule struct {
 	Methods []string `json:"methods,omitempty" jsonschema:"minItems=1"`
 	// The request paths to match. A path can be exact (`/items`), have a * at one end (`/items/*`), or contain the
 	// template segments {*} and {**}. Defaults to all paths. A deny rule also matches everything below a path, and the
-	// path with a trailing slash or parameters (`/admin/`, `/admin;x=1`).
+	// path with a trailing slash or parameters (`/admin/`, `/admin;x=1`). It misses other spellings that an app may
+	// accept, such as `/Admin`, so prefer allow rules for paths.
 	Paths []string `json:"paths,omitempty" jsonschema:"minItems=1"`
 	// The pod ports that the rule applies to. Defaults to all of the service's ports.
 	Ports []int `json:"ports,omitempty" jsonschema:"minimum=1,maximum=65535"`

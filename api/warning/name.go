@@ -44,8 +44,8 @@ const (
 	ClientIdentifiedByNamespace Name = "ClientIdentifiedByNamespace"
 	// ClientInherited means that a deleted client can still call the service, because the group also declares the client.
 	ClientInherited Name = "ClientInherited"
-	// DenyBypassByPathSuffix means that a caller can bypass a deny rule by appending a suffix to the path.
-	DenyBypassByPathSuffix Name = "DenyBypassByPathSuffix"
+	// DenyBypassByPath means that a caller may bypass a deny rule by spelling the path differently.
+	DenyBypassByPath Name = "DenyBypassByPath"
 	// DenyBypassByValue means that a caller can bypass a deny rule by omitting an attribute or changing its value.
 	DenyBypassByValue Name = "DenyBypassByValue"
 	// DenyBypassWithoutToken means that denied users can make the same calls by omitting their token.
@@ -55,7 +55,7 @@ const (
 	// EgressOpenToNamespace means that every pod in an app's namespace can call an external service through the egress
 	// gateway.
 	EgressOpenToNamespace Name = "EgressOpenToNamespace"
-	// EncodedSlashBypass means that a caller can bypass a rule's paths with an encoded slash.
+	// EncodedSlashBypass means that a caller can bypass an allow rule's paths with an encoded slash.
 	EncodedSlashBypass Name = "EncodedSlashBypass"
 	// ExposedPortShared means that clients outside the mesh can call two services that expose the same pod port.
 	ExposedPortShared Name = "ExposedPortShared"
@@ -110,6 +110,8 @@ const (
 	JWKSStale Name = "JWKSStale"
 	// JWKSUnavailable means that the hub has never been able to fetch an issuer's keys.
 	JWKSUnavailable Name = "JWKSUnavailable"
+	// MethodUnknown means that a rule or route lists an HTTP method that is probably misspelled.
+	MethodUnknown Name = "MethodUnknown"
 	// MutualTLSRequired means that clients are refused, because the service's TLS mode can't identify them.
 	MutualTLSRequired Name = "MutualTLSRequired"
 	// NoAllowRules means that all of a client's calls are refused, because the client has no allow rules.
@@ -123,6 +125,8 @@ const (
 	// OutsideCallersRefused means that all calls from outside the mesh are refused, because the service's pods can't check
 	// them.
 	OutsideCallersRefused Name = "OutsideCallersRefused"
+	// PathPatternUnsupported means that a path in a rule or route looks like a pattern, but is matched literally.
+	PathPatternUnsupported Name = "PathPatternUnsupported"
 	// PeersRefused means that a service's pods can't call each other.
 	PeersRefused Name = "PeersRefused"
 	// PlaintextClientsRefused means that an open service refuses its plaintext clients.
@@ -470,14 +474,14 @@ var Names = []Name{
 	AppMisspelled, AppNotPlaced, AppUnused, ClusterNotFound, NoClusterSelected, OnlyPlannedClusters, ClientOutOfScope,
 
 	AllAddressesAllowed, AllowConditionOptional, AllowConditionShadowed, AllowRuleWidened, AuditIncomplete,
-	AuditUnsupported, ClientIdentifiedByNamespace, ClientInherited, DenyBypassByPathSuffix, DenyBypassByValue,
+	AuditUnsupported, ClientIdentifiedByNamespace, ClientInherited, DenyBypassByPath, DenyBypassByValue,
 	DenyBypassWithoutToken, DenyRuleNarrowed, EgressOpenToNamespace, EncodedSlashBypass, ExposedPortShared,
 	GlobalNamePublic, IdentityNotEnforced, OutsideCallersUnrestricted, PodLabelsOverlap, PodPortShared, PoliciesOmitted,
 	RuleIgnored, RuleNeedsSidecar, RulePortIgnored, ServiceAccountShared,
 
 	AllowRuleDenied, AllowRuleEmpty, AllowRuleNarrowed, ClientAddressesUnknown, ClientLabelsUnknown, DenyRuleWidened, EgressCallerUnknown,
-	GatewayClientRefused, GroupClientSkipped, JWKSStale, JWKSUnavailable, MutualTLSRequired, NoAllowRules, NoClients, NoOutsideClients,
-	OpenPortIgnored, OutsideCallersRefused, PeersRefused, PlaintextClientsRefused, PodPortRestricted, PreflightRefused,
+	GatewayClientRefused, GroupClientSkipped, JWKSStale, JWKSUnavailable, MethodUnknown, MutualTLSRequired, NoAllowRules, NoClients, NoOutsideClients,
+	OpenPortIgnored, OutsideCallersRefused, PathPatternUnsupported, PeersRefused, PlaintextClientsRefused, PodPortRestricted, PreflightRefused,
 	SimpleTLSOnHTTPPort, TargetPortUnknown, TLSModeOverridden, TokenNeedsHTTP,
 
 	EastWestGatewayMissing, GatewayAddressMissing, GatewayAddressUnusable, InstanceNotAddressable, IPFamilyMismatch,

@@ -584,10 +584,11 @@ func TestWhyExternalServices(t *testing.T) {
 	s.ask("till pay.example.com", "allowed SharedIdentity")
 	s.deliver("ExternalService maps: {app: frontend, externalServiceName: maps.example.com, port: 80, protocol: HTTP, egressGateway: true}")
 	s.ask("frontend maps", "refused NoGateway")
+	s.check("till maps", "unknown UndeclaredHost")
 	s.deliver("Cluster shop-1: {gateways: [{name: egress, role: egress}]}")
 	s.ask("frontend maps GET /", "allowed Client")
 	s.callers("maps")
-	s.follow("till maps", "refused NotAClient")
+	s.follow("till maps", "unknown UndeclaredHost")
 }
 
 // TestWhyOutdatedClusters covers calls where one of the two clusters has not received a change yet.

@@ -750,9 +750,11 @@ ExternalServiceSpec:
     egressGateway:
       type: boolean
       description: |-
-        Sends the calls through the cluster's egress gateway (the gateway with `role: egress`). Sidecars connect with mutual TLS to the `https` port of the Kubernetes Service that has the gateway's name and namespace. Calls never bypass the gateway: on a cluster without one, they fail, and the status explains why.
+        Sends the calls through the cluster's egress gateway (the gateway with `role: egress`). Sidecars connect with mutual TLS to the `https` port of the Kubernetes Service that has the gateway's name and namespace. On a cluster without an egress gateway, the calls fail, and the status explains why.
 
         The gateway admits only the app's pods, identified by `labels` and by the service account that the group specifies for the app. If neither is known, the gateway admits all pods in the namespace, or no pods if a client certificate is configured.
+
+        This field doesn't restrict who can reach the host. Calls from other namespaces, to an IP address, or with another port or protocol can bypass the gateway, unless a NetworkPolicy or a firewall blocks them.
   additionalProperties: false
   type: object
   required:
@@ -1812,9 +1814,11 @@ OutboundSpec:
     egressGateway:
       type: boolean
       description: |-
-        Sends the calls through the cluster's egress gateway (the gateway with `role: egress`). Sidecars connect with mutual TLS to the `https` port of the Kubernetes Service that has the gateway's name and namespace. Calls never bypass the gateway: on a cluster without one, they fail, and the status explains why.
+        Sends the calls through the cluster's egress gateway (the gateway with `role: egress`). Sidecars connect with mutual TLS to the `https` port of the Kubernetes Service that has the gateway's name and namespace. On a cluster without an egress gateway, the calls fail, and the status explains why.
 
         The gateway admits only the app's pods, identified by `labels` and by the service account that the group specifies for the app. If neither is known, the gateway admits all pods in the namespace, or no pods if a client certificate is configured.
+
+        This field doesn't restrict who can reach the host. Calls from other namespaces, to an IP address, or with another port or protocol can bypass the gateway, unless a NetworkPolicy or a firewall blocks them.
   additionalProperties: false
   type: object
   required:
@@ -2260,7 +2264,7 @@ RuleFields:
         type: string
       type: array
       minItems: 1
-      description: The request paths to match. A path can be exact (`/items`), have a * at one end (`/items/*`), or contain the template segments {*} and {**}. Defaults to all paths. A deny rule also matches everything below a path, and the path with a trailing slash or parameters (`/admin/`, `/admin;x=1`).
+      description: The request paths to match. A path can be exact (`/items`), have a * at one end (`/items/*`), or contain the template segments {*} and {**}. Defaults to all paths. A deny rule also matches everything below a path, and the path with a trailing slash or parameters (`/admin/`, `/admin;x=1`). It misses other spellings that an app may accept, such as `/Admin`, so prefer allow rules for paths.
     ports:
       items:
         type: integer

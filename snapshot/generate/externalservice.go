@@ -40,7 +40,7 @@ func addExternalService(e *plan.ExternalService, out output) {
 }
 
 // addExternalEntry adds the ServiceEntry for the host. With an egress gateway, the gateway is the only
-// endpoint, so that no call can bypass it, regardless of which other objects a proxy has received so far. If
+// endpoint, so that the calls that match the entry use it, whichever other objects a proxy has received so far. If
 // calls are blocked, the entry has no endpoints. It is still needed, because otherwise most meshes would let
 // the calls out as the app sends them, in plaintext where the mesh should have originated TLS.
 func addExternalEntry(e *plan.ExternalService, out output) {

@@ -118,7 +118,7 @@ func TestExternal(t *testing.T) {
 	m := mesh.Shared(t)
 	a := m.Cluster(t, "a")
 	gateway, bank := a.Gateway(t, "egress"), startBank(t, m, "pay", "web", "neighbor")
-	for _, name := range []string{"maps.bank", "direct.bank", "tcp.bank", "untrusted.bank", "wrong.name", "renamed.name", "any.wild", "gateway.bank", "unclaimed.bank", "plain.bank", "passed.bank", "db.bank", "labeled.bank"} {
+	for _, name := range []string{"maps.bank", "direct.bank", "tcp.bank", "untrusted.bank", "wrong.name", "renamed.name", "any.wild", "gateway.bank", "unclaimed.bank", "plain.bank", "passed.bank", "db.bank", "labeled.bank", "bypassed.bank"} {
 		m.AddName(t, name+".example", bank.IP)
 	}
 	databases := map[string]string{}
@@ -154,6 +154,7 @@ func TestExternal(t *testing.T) {
 		"unclaimed: app: job, externalServiceName: unclaimed.bank.example, egressGateway: true"+http80+bank.mutualTLS(t, "pay"),
 		"plain: app: job, externalServiceName: plain.bank.example, egressGateway: true, port: 8080, protocol: HTTP",
 		"passed: "+ofWeb+"externalServiceName: passed.bank.example, egressGateway: true, port: 443, protocol: TLS",
+		"bypassed: "+ofWeb+"externalServiceName: bypassed.bank.example, egressGateway: true, port: 443, protocol: HTTP, tls: {"+trust+"}",
 		"account: app: pay, externalServiceName: db.bank.example, egressGateway: true, port: 5432, protocol: TCP",
 		"labeled: "+ofWeb+"externalServiceName: labeled.bank.example, egressGateway: true, port: 5432, protocol: TCP",
 	)+serviceDoc("web", "web", "port: 5432, protocol: TCP")+clientDoc("web", "pay"))
@@ -227,6 +228,11 @@ func TestExternal(t *testing.T) {
 		"the gateway passes TLS of one app": func(t *testing.T) {
 			expectUseOfCluster(t, gateway, "external-prod-passed", func() { bank.expectHTTPS(t, web, http.StatusOK, "https://passed.bank.example") })
 			bank.expectHTTPS(t, pay, mesh.NoAnswer, "https://passed.bank.example")
+		},
+		"other apps can bypass the gateway": func(t *testing.T) {
+			pay.Expect(t, http.StatusForbidden, "GET", "http://bypassed.bank.example:443")
+			bank.expectHTTPS(t, pay, http.StatusOK, "https://bypassed.bank.example")
+			bank.expectHTTPS(t, neighbor, http.StatusOK, "https://passed.bank.example")
 		},
 		"the gateway passes TCP of one app": func(t *testing.T) {
 			expectUseOfCluster(t, gateway, "external-prod-account", func() { expectAnswerFrom(t, pay, "http://db.bank.example:5432", bank.IP) })

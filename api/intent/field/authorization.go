@@ -106,6 +106,10 @@ func CheckIdentity(s string) string {
 	return ""
 }
 
+// PathWildcardAdvice says how to match a path that contains an ID. Without the quotes, braces are invalid in a YAML list
+// such as allow: [...].
+const PathWildcardAdvice = `use * at the end, or {*} for one segment in a quoted rule, such as "GET /items/{*}"`
+
 // CheckAuthorizationPath checks that p is a valid path for Istio's AuthorizationPolicy: an exact path, a path
 // with a * at one end, or a template with {*} and {**}.
 func CheckAuthorizationPath(p string) string {
@@ -125,7 +129,7 @@ func CheckAuthorizationPath(p string) string {
 	middle := strings.TrimSuffix(strings.TrimPrefix(p, "*"), "*")
 	switch {
 	case strings.Contains(middle, "*"):
-		return fmt.Sprintf("%q: * is allowed only at the start or the end; use {*} to match one segment", Clip(p))
+		return fmt.Sprintf("%q: * is allowed only at the start or the end; %s", Clip(p), PathWildcardAdvice)
 	case strings.HasPrefix(p, "*") && strings.HasSuffix(p, "*"):
 		return fmt.Sprintf("%q: * is allowed at the start or the end, but not both", Clip(p))
 	}
@@ -152,7 +156,7 @@ func checkPathTemplate(p string) string {
 			}
 			rest = segment == "{**}"
 		case strings.ContainsAny(segment, "{}*"):
-			return fmt.Sprintf("%q: {*} and {**} must be whole segments", Clip(p))
+			return fmt.Sprintf("%q: {*} and {**} must be whole segments; %s", Clip(p), PathWildcardAdvice)
 		}
 	}
 	return ""

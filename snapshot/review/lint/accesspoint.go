@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/intent/field"
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/internal/state"
@@ -32,11 +33,13 @@ func accessPointWarnings(st *state.State, service *intent.Object) []plan.Problem
 				continue
 			}
 			w.warnings = append(w.warnings, plan.AccessPointProblems(w.spec, ap)...)
-			w.warnOfEncodedPaths(&ap)
+			w.warnings = append(w.warnings, methodWarnings(ap.Path, ap.Spec.Access)...)
+			w.warnings = append(w.warnings, pathPatternWarnings(ap.Path, field.PathWildcardAdvice, ap.Spec.URL...)...)
 			if ap.Spec.Action == v1.Deny {
 				w.warnOfMissingToken(&ap, allow)
 				w.warnOfOtherSpellings(&ap)
 			} else {
+				w.warnOfEncodedPaths(&ap)
 				w.warnOfMissingValues(&ap)
 				w.warnOfOtherAccessPoints(&ap, allow, deny)
 			}
@@ -130,24 +133,13 @@ func (w *accessPointWarner) warnOfOtherSpellings(ap *plan.AccessPoint) {
 			w.warn(warning.DenyBypassByValue, ap.Path, "calls that omit %s or use a different value are not denied: to deny everything except certain values, list them in notValues instead of values", c.Key)
 		}
 	}
-	if slices.Contains(ap.Spec.URL, "*") {
-		return
-	}
-	for _, path := range ap.Spec.URL {
-		if isOpenEnded(path) {
-			w.warn(warning.DenyBypassByPathSuffix, ap.Path, "calls that append a suffix to %s, such as ;x=1, are not denied: deny a path that ends in * or {**}, or allow only the paths that you want", path)
-		}
-	}
-}
 
-// isOpenEnded reports whether a call can bypass the denied path by appending a suffix, despite the patterns
-// that deny the path's other spellings.
-func isOpenEnded(path string) bool {
-	if strings.HasPrefix(path, "*") {
-		return true
+	deniesAllPaths := len(ap.Spec.URL) == 0 || slices.ContainsFunc(ap.Spec.URL, func(path string) bool {
+		return slices.Contains([]string{"*", "/", "/*", "/{**}"}, path)
+	})
+	if !deniesAllPaths && !w.isGRPCOnly() {
+		w.warn(warning.DenyBypassByPath, ap.Path, "the app may serve a denied path under a spelling that is not denied, as Express does for /Admin and Tomcat for /;/admin: list the permitted paths in allow instead")
 	}
-	path = strings.TrimRight(path, "/")
-	return strings.Contains(path, "{") && !strings.HasSuffix(path, "}")
 }
 
 // isGRPCOnly reports whether every HTTP port uses gRPC. gRPC servers accept only one spelling of a path.

@@ -35,7 +35,7 @@ func TestAccessPointWarnings(t *testing.T) {
 		want          []string
 	}{
 		{"nothing unwise", http, map[string]string{
-			"read": ap("ALLOW", `"/a/*"`, `"GET"`, ""), "more": ap("ALLOW", `"/b"`, `"GET"`, users), "never": ap("DENY", `"/a/x"`, `"*"`, ""),
+			"read": ap("ALLOW", `"/a/*"`, `"GET"`, ""), "more": ap("ALLOW", `"/b"`, `"GET"`, users), "never": ap("DENY", `"*"`, `"DELETE"`, ""),
 		}, nil},
 		{"HTTP fields on a TCP service", tcp, map[string]string{
 			"a": ap("ALLOW", `"/a"`, `"*"`, ""), "b": ap("ALLOW", `"/a"`, `"*"`, `,"ports":[80]`),
@@ -63,7 +63,7 @@ func TestAccessPointWarnings(t *testing.T) {
 		{"denied after all", mixed, map[string]string{
 			"a": ap("ALLOW", `"/a/b", "/a/c/*"`, `"GET"`, ""), "b": ap("ALLOW", `"/a/b", "/b"`, `"GET"`, ""), "c": ap("ALLOW", "", "", `,"ports":[9000]`),
 			"d": ap("DENY", `"/a/*"`, `"GET","POST"`, ""), "e": ap("DENY", "", "", `,"ports":[19000]`),
-		}, []string{"a: every call that this rule allows is denied by rule d", "c: every call that this rule allows is denied by rule e"}},
+		}, []string{"a: every call that this rule allows is denied by rule d", "c: every call that this rule allows is denied by rule e", "d: " + deniedPathMessage}},
 		{"conditions for nothing", http, map[string]string{
 			"a": ap("ALLOW", `"/a/b.png"`, `"GET"`, users), "b": ap("ALLOW", `"*.png"`, "", ""), "c": ap("ALLOW", `"/c"`, "", `,"when":[{"key":"request.auth.claims[g]","notValues":["guest"]},{"key":"source.ip","notValues":["10.0.0.1"]}]`),
 		}, []string{
@@ -72,14 +72,17 @@ func TestAccessPointWarnings(t *testing.T) {
 		}},
 		{"users who escape", http, map[string]string{
 			"a": ap("ALLOW", `"/a/*"`, "", ""), "b": ap("ALLOW", `"/b"`, "", users), "c": ap("DENY", `"/a/x", "/b"`, "", users), "d": ap("DENY", `"/d"`, "", users),
-		}, []string{"c: the denied users can make the calls that rule a allows by omitting their token: add users to that rule too"}},
+		}, []string{
+			"c: " + deniedPathMessage,
+			"c: the denied users can make the calls that rule a allows by omitting their token: add users to that rule too",
+			"d: " + deniedPathMessage,
+		}},
 		{"other spellings of a denied path", http, map[string]string{
 			"a": ap("DENY", `"*.php"`, "", ""), "b": ap("DENY", `"/{*}/admin"`, "", ""), "c": ap("DENY", `"/{*}/admin/{**}", "/admin/*"`, "", ""),
 			"d": ap("DENY", "", "", `,"when":[{"key":"request.headers[x-user]","values":["bob"]},{"key":"source.ip","values":["10.0.0.1"]}]`),
 			"e": ap("DENY", "", "", `,"when":[{"key":"request.headers[x-debug]","values":["*"]},{"key":"request.headers[x-user]","notValues":["eve"]}]`),
 		}, []string{
-			"a: calls that append a suffix to *.php, such as ;x=1, are not denied: deny a path that ends in * or {**}, or allow only the paths that you want",
-			"b: calls that append a suffix to /{*}/admin, such as ;x=1, are not denied: deny a path that ends in * or {**}, or allow only the paths that you want",
+			"a: " + deniedPathMessage, "b: " + deniedPathMessage, "c: " + deniedPathMessage,
 			"d: calls that omit request.headers[x-user] or use a different value are not denied: to deny everything except certain values, list them in notValues instead of values",
 		}},
 	} {

@@ -10,15 +10,15 @@ import (
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
-// warnOfEncodedPaths warns if a call can bypass the paths of ap on clusters whose waypoints don't decode
-// slashes. The app receives the path as the caller sent it, and may decode it.
+// warnOfEncodedPaths warns if a call can bypass the paths of the ALLOW access point ap on clusters whose waypoints
+// don't decode slashes. The app receives the path as the caller sent it, and may decode it.
 func (w *accessPointWarner) warnOfEncodedPaths(ap *plan.AccessPoint) {
 	if !w.spec.HasSidecar() || !w.spec.IsHTTP() || w.isGRPCOnly() || slices.Contains(ap.Spec.URL, "*") {
 		return
 	}
 	consequence := ""
 	for _, path := range ap.Spec.URL {
-		if consequence = describeBypass(ap.Spec.Action, path); consequence != "" {
+		if consequence = describeBypass(path); consequence != "" {
 			break
 		}
 	}
@@ -40,15 +40,10 @@ func (w *accessPointWarner) warnOfEncodedPaths(ap *plan.AccessPoint) {
 
 // describeBypass describes a call that uses an encoded slash to bypass an access point's path. It returns "" if
 // no such call exists.
-func describeBypass(action v1.Action, path string) string {
+func describeBypass(path string) string {
 	prefix, _, hasWildcard := strings.Cut(strings.ReplaceAll(path, "{*", "*"), "*")
-	switch {
-	case strings.Trim(path, "/*") == "":
+	if !hasWildcard || prefix == "" || strings.Trim(path, "/*") == "" {
 		return ""
-	case action == v1.Deny:
-		return "calls to /%2F" + strings.Trim(path, "/*") + " are not denied"
-	case hasWildcard && prefix != "":
-		return "calls such as " + prefix + "..%2Fadmin are allowed"
 	}
-	return ""
+	return "calls such as " + prefix + "..%2Fadmin are allowed"
 }

@@ -20,8 +20,8 @@ func TestEncodedPaths(t *testing.T) {
 		{v1.Ambient, "", v1.Deny, "/admin", ""},
 		{v1.Ambient, "", v1.Allow, "/items/*", ""},
 		{v1.Ambient, "DECODE_AND_MERGE_SLASHES", v1.Deny, "/admin", ""},
-		{v1.Ambient, "DEFAULT", v1.Deny, "/admin", "calls to /%2Fadmin are not denied"},
-		{v1.Ambient, "MERGE_SLASHES", v1.Deny, "/items/private/*", "calls to /%2Fitems/private are not denied"},
+		{v1.Ambient, "DEFAULT", v1.Deny, "/admin", deniedPathMessage},
+		{v1.Ambient, "MERGE_SLASHES", v1.Deny, "/items/private/*", deniedPathMessage},
 		{v1.Ambient, "MERGE_SLASHES", v1.Allow, "/items/*", "calls such as /items/..%2Fadmin are allowed"},
 		{v1.Ambient, "BASE", v1.Allow, "/items/{*}", "calls such as /items/..%2Fadmin are allowed"},
 		{v1.Ambient, "BASE", v1.Allow, "/items", ""},
@@ -37,7 +37,7 @@ func TestEncodedPaths(t *testing.T) {
 			t.Fatal(err)
 		}
 		got := strings.Join(warnings, "\n")
-		if strings.Contains(got, "does not decode slashes on c0") != (c.want != "") || !strings.Contains(got, c.want) {
+		if strings.Contains(got, "does not decode slashes on c0") != (c.want != "" && c.action == v1.Allow) || !strings.Contains(got, c.want) {
 			t.Errorf("%s %s with pathNormalization %q: the warnings are %q, want %q", c.action, c.path, c.normalization, got, c.want)
 		}
 	}

@@ -12,7 +12,7 @@ import (
 )
 
 // routeWarnings finds routing rules that no call can reach, because an earlier rule
-// matches every call that they match. It warns of both rules.
+// matches every call that they match. It warns of both rules. It also returns each rule's [matchWarnings].
 func routeWarnings(st *state.State, service *intent.Object) []plan.Problem {
 	services := st.IntentsOfService(service)
 	rules := plan.RoutingRules(st, services)
@@ -21,6 +21,7 @@ func routeWarnings(st *state.State, service *intent.Object) []plan.Problem {
 	connections := slices.ContainsFunc(intent.MergeServiceSpecs(services).AllPorts(), func(p v1.ServicePort) bool { return !p.Protocol.IsHTTP() })
 	var out []plan.Problem
 	for i, r := range rules {
+		out = append(out, matchWarnings(r)...)
 		for _, before := range rules[:i] {
 			divides := len(r.Spec.Match) == 0 && len(r.Spec.Split) > 0 && len(before.Spec.Split) == 0
 			if coversRule(before.Spec, r.Spec) && !(connections && divides) {
@@ -32,6 +33,17 @@ func routeWarnings(st *state.State, service *intent.Object) []plan.Problem {
 		}
 	}
 	return slices.DeleteFunc(out, func(p plan.Problem) bool { return !p.Intent.IsWithin(service.Path) })
+}
+
+// matchWarnings warns of methods and paths in r that match fewer calls than they seem to.
+func matchWarnings(r plan.RoutingRule) (out []plan.Problem) {
+	for _, m := range r.Spec.Match {
+		out = append(out, methodWarnings(r.Path, m.Methods)...)
+		if m.Path != nil {
+			out = append(out, pathPatternWarnings(r.Path, "use regex", m.Path.Exact, m.Path.Prefix)...)
+		}
+	}
+	return out
 }
 
 // coversRule reports whether wide is certain to match every call that narrow matches, that is, whether each

@@ -67,6 +67,13 @@ func (t *trace) leaveMesh(s *graphBuilder) (hops []response.Hop) {
 	external := externals[max(0, slices.IndexFunc(externals, func(o *intent.Object) bool { return t.mayUse(s.state, o) }))]
 	spec, name := external.ExternalServiceSpec(), t.name(external.Path)
 	add(response.HopName, unlessUnevaluated(passes("%s resolves the host %s", &t.app, t.host), unevaluated))
+	if spec.EgressGateway {
+		t.addNote("Calls with a protocol other than %s, or to the host's IP address, may bypass the egress gateway.", spec.Protocol)
+		if !t.mayUse(s.state, external) {
+			return add(response.HopPolicy, unknown(response.CauseUndeclaredHost, external.Path, "",
+				"%s is declared for a different app, so %s can't use the egress gateway, but may reach the host directly", name, &t.app))
+		}
+	}
 	if reason := plan.ExternalCallRejection(s.state, external, record); reason != "" {
 		return add(response.HopRoute, refused(response.CauseNoEndpoints, external.Path, "", "%s", reason))
 	}
@@ -84,8 +91,6 @@ func (t *trace) leaveMesh(s *graphBuilder) (hops []response.Hop) {
 	}
 	t.addNote("The host is outside the mesh, and may refuse the call itself.")
 	switch rejection := plan.CredentialRejection(s.state, external); {
-	case !t.mayUse(s.state, external) && gateway != nil:
-		return add(response.HopPolicy, refused(response.CauseNotAClient, external.Path, "", "%s is declared for a different app, not for %s", name, &t.app))
 	case !t.mayUse(s.state, external):
 		return add(response.HopPolicy, unknown(response.CauseUndeclaredHost, external.Path, "", "%s is declared for a different app, so its settings may not apply to %s", name, &t.app))
 	case rejection != "":

@@ -132,7 +132,7 @@ func (t *trace) missingObjects() []*intent.Object {
 		return nil
 	}
 	if t.isExternal() {
-		if cause != response.CauseUndeclaredHost && cause != response.CauseNotAClient {
+		if cause != response.CauseUndeclaredHost {
 			return nil
 		}
 		return t.newExternalService()
