@@ -195,7 +195,7 @@ CircuitBreaking:
       description: The maximum number of HTTP/1.1 or TCP connections from one caller to the service.
     connectTimeout:
       type: string
-      description: The timeout for establishing a connection. Defaults to 10s, or to 2s for calls that can go to another cluster.
+      description: The timeout for establishing a connection. Defaults to the mesh's timeout, normally 10s, or to 2s for calls that can fail over to another cluster or gateway address.
     http1MaxPendingRequests:
       type: integer
       minimum: 0
@@ -211,7 +211,7 @@ CircuitBreaking:
     consecutive5xxErrors:
       type: integer
       minimum: 0
-      description: The number of consecutive 5xx responses after which an endpoint is ejected. Defaults to 5 if all endpoints are pods. Otherwise an endpoint may represent a whole cluster, so by default an endpoint is ejected only after 5 gateway errors (502, 503 or 504). Callers that can reach other clusters also eject an endpoint after 2 consecutive connection failures.
+      description: The number of consecutive 5xx responses after which an endpoint is ejected. Defaults to 5 if calls stay among the pods of one cluster. If calls can go to other clusters, by default no response ejects a pod, and a cluster's gateway is ejected only after 5 gateway errors (502, 503 or 504). Such callers also eject an endpoint after repeated connection failures or timeouts.
     interval:
       type: string
       description: How often the proxy checks for endpoints to eject or restore, such as 10s.
@@ -750,9 +750,11 @@ ExternalServiceSpec:
     egressGateway:
       type: boolean
       description: |-
-        Sends the calls through the cluster's egress gateway (the gateway with `role: egress`). Sidecars connect with mutual TLS to the `https` port of the Kubernetes Service that has the gateway's name and namespace. Calls never bypass the gateway: on a cluster without one, they fail, and the status explains why.
+        Sends the calls through the cluster's egress gateway (the gateway with `role: egress`). Sidecars connect with mutual TLS to the `https` port of the Kubernetes Service that has the gateway's name and namespace. On a cluster without an egress gateway, the calls fail, and the status explains why.
 
         The gateway admits only the app's pods, identified by `labels` and by the service account that the group specifies for the app. If neither is known, the gateway admits all pods in the namespace, or no pods if a client certificate is configured.
+
+        This field doesn't restrict who can reach the host. Calls from other namespaces, to an IP address, or with another port or protocol can bypass the gateway, unless a NetworkPolicy or a firewall blocks them.
   additionalProperties: false
   type: object
   required:
@@ -1812,9 +1814,11 @@ OutboundSpec:
     egressGateway:
       type: boolean
       description: |-
-        Sends the calls through the cluster's egress gateway (the gateway with `role: egress`). Sidecars connect with mutual TLS to the `https` port of the Kubernetes Service that has the gateway's name and namespace. Calls never bypass the gateway: on a cluster without one, they fail, and the status explains why.
+        Sends the calls through the cluster's egress gateway (the gateway with `role: egress`). Sidecars connect with mutual TLS to the `https` port of the Kubernetes Service that has the gateway's name and namespace. On a cluster without an egress gateway, the calls fail, and the status explains why.
 
         The gateway admits only the app's pods, identified by `labels` and by the service account that the group specifies for the app. If neither is known, the gateway admits all pods in the namespace, or no pods if a client certificate is configured.
+
+        This field doesn't restrict who can reach the host. Calls from other namespaces, to an IP address, or with another port or protocol can bypass the gateway, unless a NetworkPolicy or a firewall blocks them.
   additionalProperties: false
   type: object
   required:
@@ -2260,7 +2264,7 @@ RuleFields:
         type: string
       type: array
       minItems: 1
-      description: The request paths to match. A path can be exact (`/items`), have a * at one end (`/items/*`), or contain the template segments {*} and {**}. Defaults to all paths. A deny rule also matches everything below a path, and the path with a trailing slash or parameters (`/admin/`, `/admin;x=1`).
+      description: The request paths to match. A path can be exact (`/items`), have a * at one end (`/items/*`), or contain the template segments {*} and {**}. Defaults to all paths. A deny rule also matches everything below a path, and the path with a trailing slash or parameters (`/admin/`, `/admin;x=1`). It misses other spellings that an app may accept, such as `/Admin`, so prefer allow rules for paths.
     ports:
       items:
         type: integer

@@ -36,7 +36,8 @@ type Entry struct {
 	Keepalive     *Keepalive // may be nil
 	Subsets       []Subset
 	Aggregates    []Aggregate
-	Routes        *RouteTable // routes for the global name and the alias; may be nil
+	Routes        *RouteTable // routes for the global name and possibly the alias; may be nil
+	AliasRoutes   *RouteTable // routes for the alias, if Routes doesn't cover it; may be nil
 }
 
 // An Aggregate makes a subset of an entry's host fail over between other destinations.
@@ -205,7 +206,7 @@ func planEntry(p *service, e *Entry, out *report) {
 	e.LoadBalancing, e.Keepalive = entryLoadBalancing(p, e, out), newKeepalive(p.statedKeepalive, e.Endpoints)
 	planSubsets(p, e)
 	if !e.IsForIngress {
-		e.Routes = entryRoutes(p, e, out)
+		e.Routes, e.AliasRoutes = entryRoutes(p, e, out)
 	}
 }
 
@@ -226,6 +227,18 @@ func (e *Entry) CrossesClusters() bool { return hasRemoteEndpoint(e.Endpoints) }
 
 // CanFailOver reports whether calls to the entry's host can fail over to another cluster.
 func (e *Entry) CanFailOver() bool { return len(e.Endpoints) > 1 }
+
+// HasSeveralAddresses reports whether a proxy that fails to connect has another address to try. If cluster
+// (provider/cluster) is not empty, only that cluster's addresses count. A host name counts as one address.
+func (e *Entry) HasSeveralAddresses(cluster string) bool {
+	if cluster == "" && e.CanFailOver() {
+		return true
+	}
+	return slices.ContainsFunc(e.Endpoints, func(endpoint Endpoint) bool {
+		isSelected := cluster == "" || cluster == endpoint.Cluster.ClusterName()
+		return isSelected && len(endpoint.Addresses) > 1
+	})
+}
 
 // HasPodsAndGateways reports whether the entry has endpoints both on this cluster and on other clusters.
 func (e *Entry) HasPodsAndGateways() bool { return hasLocalEndpoint(e.Endpoints) && e.CanFailOver() }

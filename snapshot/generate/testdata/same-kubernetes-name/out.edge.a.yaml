@@ -91,7 +91,6 @@ spec:
   trafficPolicy:
     connectionPool:
       tcp:
-        connectTimeout: 2s
         tcpKeepalive:
           interval: 5s
           probes: 3
@@ -106,7 +105,6 @@ spec:
     portLevelSettings:
     - connectionPool:
         tcp:
-          connectTimeout: 2s
           maxConnectionDuration: 30s
           tcpKeepalive:
             interval: 5s
