@@ -455,12 +455,14 @@ func TestBundleWithoutMesh(t *testing.T) {
 	}
 }
 
+const pruningWarning = "this change deletes objects that control access, and they stay in effect wherever a bundle was applied: " +
+	"apply the new bundle with pruning; see docs/integrations/gitops.md#changes-that-need-pruning"
+
 // TestTenantRevokesBesideBundle checks that a tenant is warned about stale copies, without the cluster's name.
 func TestTenantRevokesBesideBundle(t *testing.T) {
 	s, issuer := startWithAccess(t)
 	s.withToken(issuer.Token("root")).patchSpec(edge1, `"authorities":["edge-1.example"],"allowUnauthenticated":true`)
 	warnings := headerWarnings(t, s.withToken(issuer.Token("editor")).must(204, "DELETE", servicePath+"?cascade=true", ""))
-	diff(t, "warnings", []string{"on some clusters: this change deletes objects that control access, and they stay in effect wherever a bundle was applied: " +
-		"apply the new bundle with pruning; see docs/integrations/gitops.md#changes-that-need-pruning"},
+	diff(t, "warnings", []string{"on some clusters: " + pruningWarning},
 		slices.DeleteFunc(warnings, func(w string) bool { return !strings.Contains(w, "bundle") }))
 }

@@ -96,8 +96,9 @@ func TestWarnings(t *testing.T) {
 	const text = "this rule has no effect, because the service's authorization is open and allows all callers"
 	said := []any{"rule web/read: " + text}
 	open := strings.Replace(serviceBody, `"port"`, `"authorization":"open","port"`, 1)
-	diff(t, "dry run", any(said), s.must(200, "PUT", servicePath+"?dryRun=true", open).warnings(t))
-	diff(t, "replaced", any(said), s.must(200, "PUT", servicePath+"?confirm=true", open, "Idempotency-Key: one").member(t, "warnings"))
+	withDeletion := []any{said[0], "on acme/edge-1: " + pruningWarning}
+	diff(t, "dry run", any(withDeletion), s.must(200, "PUT", servicePath+"?dryRun=true", open).warnings(t))
+	diff(t, "replaced", any(withDeletion), s.must(200, "PUT", servicePath+"?confirm=true", open, "Idempotency-Key: one").member(t, "warnings"))
 	diff(t, "sent again", any(said), s.must(200, "PUT", servicePath, open, "Idempotency-Key: one").member(t, "warnings"))
 	diff(t, "unchanged", any(said), s.must(200, "PUT", servicePath, open).warnings(t))
 	diff(t, "dry run of the stored object", any(said), s.must(200, "PUT", servicePath+"?dryRun=true", open).warnings(t))
@@ -240,6 +241,7 @@ func TestDeletionWarnings(t *testing.T) {
 	}, r.header.Values("Warning"))
 	r = s.must(204, "DELETE", servicePath+"?cascade=true", "")
 	diff(t, "warnings", []string{
+		`299 - "on acme/edge-1: ` + pruningWarning + `"`,
 		`299 - "on acme/edge-1, acme/edge-2: no intents would remain"`,
 		`299 - "` + basketOpen + `"`,
 	}, r.header.Values("Warning"))

@@ -98,7 +98,7 @@ func TestGuardedWrites(t *testing.T) {
 		"prune": {func(s *server) write {
 			s.must(200, "POST", "/v2/apply?set=shop", s.must(200, "GET", namedURL("documents", servicePath), "").body)
 			return write{"POST", "/v2/apply?set=shop&prune=true", groupDocuments("shop", "other"), asJSON}
-		}, []string{"on acme/edge-1, acme/edge-2: no intents would remain", basketOpen, confirmBasket}},
+		}, []string{"on acme/edge-1, acme/edge-2: no intents would remain", basketOpen, "if a document has moved to another apply set, don't confirm this: apply that set first", confirmBasket}},
 		"rollback": {func(s *server) write {
 			return write{"POST", namedURL("rollback", servicePath), `{"to":"` + earlier(s) + `"}`, asJSON}
 		}, []string{basketOpen, confirmBasket}},

@@ -40,6 +40,9 @@ func guardLosses(ctx context.Context, w *write) error {
 		removal := warning.New(warning.ServiceRemoved, service, "its callers lose their routes, and any of its pods that still run are left without an authorization policy")
 		w.warnings = append(w.warnings, removal.WithSubject(document.Name(service)+" is being removed"))
 	}
+	if w.prunesAny(report.Objects) {
+		report.Effects = append(report.Effects, "if a document has moved to another apply set, don't confirm this: apply that set first")
+	}
 	losses := w.describeLosses(report)
 	if w.command.Kind == rules.Restore {
 		losses = append(undoneWrites(w.diff, w.command.Backup), report.Effects...)
@@ -95,9 +98,6 @@ func (w *write) rejectLosses(report traffic.LossReport) error {
 	}
 	if w.changeID != "" {
 		remedy = "commit its confirmation"
-	}
-	if w.prunesAny(report.Objects) {
-		report.Effects = append(report.Effects, "if a document has moved to another apply set, don't confirm this: apply that set first")
 	}
 
 	p := problem.Unconfirmed(summary+": correct the change, or "+remedy, w.describeLosses(report))

@@ -18,7 +18,7 @@ clients and routes. To delete any other object that contains objects, specify --
 does not exist, unless you specify --ignore-absent.
 
 Deleting a client, a rule or a route removes it from its service's document on the hub. Remove it from your files too,
-or the next apply restores it. An apply with --set that would give back access is refused instead.
+or the next apply restores it. An apply of a set that would give back access is refused instead.
 
 A deleted intent remains in effect on a cluster until the cluster receives the deletion. To list those clusters, run
 ` + "`meshwright status KIND NAME`" + `. To wait for them, run ` + "`meshwright wait --for=deleted KIND NAME`" + `.
