@@ -43,7 +43,7 @@ spec:
 		},
 		{"group", groups + "staging", "{metadata: {name: staging}, spec: {namespace: stage, sidecarScope: true, placements: [{app: a, clusters: [" + shop1 + "]}]}}", map[string]int{"edge/shop-1": 1}},
 		{"service", shopIntents + "/inbound-intents/stock", "{metadata: {name: stock}, spec: {app: catalog, appLabel: app=stock, serviceName: stock, port: 5432, protocol: TCP, authorization: open, externalSupport: true, externalName: stock.example.com}}", map[string]int{"edge/shop-1": 3}},
-		{"client", catalog + "/clients/batch", "{metadata: {name: batch}, spec: {app: frontend, appLabel: app=batch, namespaces: [batch], cidrs: []}}", map[string]int{"edge/shop-1": 1, "edge/shop-2": 5}},
+		{"client", catalog + "/clients/batch", "{metadata: {name: batch}, spec: {app: frontend, appLabel: app=batch, namespaces: [batch], cidrs: []}}", map[string]int{"edge/shop-1": 0, "edge/shop-2": 5}},
 		{"access point", catalog + "/clients/frontend/access-points/never", `{metadata: {name: never}, spec: {action: DENY, url: ["/never"], access: ["*"]}}`, map[string]int{"edge/shop-1": 1}},
 		{"route", catalog + "/routing-rules/canary", "{metadata: {name: canary}, spec: {split: [{weight: 50, version: {labels: {version: v1}}}, {weight: 50, version: {labels: {version: v2}}}]}}", map[string]int{"edge/shop-1": 1, "edge/shop-2": 0}},
 		{"external service", shopIntents + "/outbound-intents/api", "{metadata: {name: api}, spec: {app: frontend, externalServiceName: api.example.com, port: 80, protocol: HTTP, egressGateway: true, tls: {}}}", map[string]int{"edge/shop-2": 8}},
