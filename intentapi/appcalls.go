@@ -47,7 +47,7 @@ func getAppCalls(r *request) (*rest.Response, error) {
 	slices.SortStableFunc(out.FailedCalls, func(a, b response.FailedCall) int {
 		return slices.Index(response.Levels, a.Level) - slices.Index(response.Levels, b.Level)
 	})
-	out.Reporting, out.Verdict = examiner.Reporting(intent.ParseClusterName(out.Cluster)), r.verdictOfApp(out)
+	out.Reporting, out.Verdict = examiner.Report(intent.ParseClusterName(out.Cluster)).Reporting(r.State), r.verdictOfApp(out)
 	return &rest.Response{Status: http.StatusOK, Body: out}, nil
 }
 
@@ -74,9 +74,10 @@ func (r *request) verdictOfApp(app *response.AppCalls) response.Verdict {
 		project, _, _ := strings.Cut(app.App, "/")
 		isSameProject := strings.HasPrefix(call.Reporter, project+"/") // another project's pod could forge the record
 		switch isLocal := call.Cluster == app.Cluster; {
-		case call.Level != response.LevelInfo:
-			isUncertain = isUncertain || isOwn || isLocal
-		case !isOwn || !isRecent || call.Reason == intent.FailureAudited:
+		case call.Reason == intent.FailureAudited:
+		case call.IsDeclared: // as in the explanation of one call
+			isUncertain = isUncertain || call.IsPersistent && (isOwn || isLocal)
+		case !isOwn || !isRecent:
 		case call.Reason == intent.FailureDenied && isLocal && isSameProject: // other clusters may share the trust domain
 			isRefused = true
 		default:

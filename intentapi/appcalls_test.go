@@ -116,3 +116,31 @@ func TestAppCalls(t *testing.T) {
 		t.Errorf("an offline cluster has the answer %q", got)
 	}
 }
+
+// TestAllAnswersShowFailures checks that an app's calls, one call, the callers and the graph judge a timeout alike.
+func TestAllAnswersShowFailures(t *testing.T) {
+	t.Parallel()
+	s := start(t)
+	s.fleet()
+	for _, name := range []string{"edge-1", "edge-2"} {
+		s.turnOnReports(name)
+		istiod := s.connect(name, "sotw")
+		s.confirmAll(istiod, name)
+		istiod.Close()
+		s.acknowledgeAll(s.connect(name, clusters.AgentProtocol), name)
+		s.reportFailedCalls(name)
+	}
+	at := time.Now().UTC().Truncate(time.Second)
+	key := intent.FailedCallKey{Reporter: webPods, Reason: intent.FailureTimeout, Host: "basket.shop.svc.cluster.local", Port: 8080}
+	for isPersistent, verdict := range map[bool]string{false: "allowed", true: "unknown"} {
+		s.reportFailedCalls("edge-2", intent.FailedCallFacts{FailedCallKey: key, Count: 163, FirstSeen: at, LastSeen: at, IsPersistent: isPersistent})
+		for i, url := range []string{"/v2/calls?app=web", "/v2/why?client=web&service=service/basket&method=GET&path=/basket/1", "/v2/callers?service=service/basket", "/v2/traffic"} {
+			got := s.must(200, "GET", url, "")
+			isShown := strings.Contains(got.body, "time out (records: 163, the last at "+at.Format(time.RFC3339)+")")
+			diff(t, url, [2]bool{true, isPersistent}, [2]bool{isShown, strings.Contains(got.body, string(response.CauseCallsFailing))})
+			if i < 2 {
+				diff(t, url, verdict, got.member(t, "verdict"))
+			}
+		}
+	}
+}

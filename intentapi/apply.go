@@ -5,6 +5,7 @@ import (
 	"errors"
 	"net/http"
 	"slices"
+	"time"
 
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
@@ -62,6 +63,11 @@ func (r *request) applyItems(docs parse.Result, set string, prune bool, options 
 		return nil, err
 	}
 
+	submittedAt, hasWaited, err := r.readSubmissionTime()
+	if err != nil {
+		return nil, err
+	}
+
 	var resolved ResolvedChange // from the last attempt
 	done, err := r.commitDocuments(func(st *state.State) (_ rules.Command, err error) {
 		resolved, err = change.Resolve(st)
@@ -85,7 +91,7 @@ func (r *request) applyItems(docs parse.Result, set string, prune bool, options 
 		}
 
 		command.Set = r.describeSetApply(st, set, command.Ops, prune)
-		command.Set.Owner = owner
+		command.Set.Owner, command.Set.SubmittedAt, command.Set.HasWaited = owner, submittedAt, hasWaited
 		resolved.Warnings = append(resolved.Warnings, warnOfEscaped(st, command)...)
 		if options.EmptiesSet && len(command.Set.Projects) == 0 {
 			return command, problem.New(http.StatusBadRequest, "no document describes an object, and there is no apply set "+set+" to prune")
@@ -97,6 +103,18 @@ func (r *request) applyItems(docs parse.Result, set string, prune bool, options 
 	}
 	done.Warnings = slices.Concat(docs.SkipWarnings(), done.Warnings, resolved.Warnings)
 	return documentResponse(&done, resolved.Existing...), nil
+}
+
+// readSubmissionTime returns when the hub first received an apply, which is now unless it has waited for a rollout.
+func (r *request) readSubmissionTime() (at time.Time, hasWaited bool, err error) {
+	text, hasWaited := r.Gin.GetQuery("submittedAt")
+	if !hasWaited {
+		return r.CommandTime(), false, nil
+	}
+	if at, err = time.Parse(time.RFC3339, text); err != nil {
+		return at, true, rest.InvalidParameter("submittedAt", "must be the time in the rejection of the previous attempt")
+	}
+	return slices.MinFunc([]time.Time{state.NormalizeTime(at), r.CommandTime()}, time.Time.Compare), true, nil
 }
 
 func (r *request) setParameters() (set string, prune bool, err error) {

@@ -172,7 +172,7 @@ const maxHeldRevocations = 20
 // document on its own, because the apply as a whole may be invalid.
 func (r *request) nameHeldRevocations(refusal error, items []parse.Item) error {
 	p, st := problem.From(refusal), r.Store.State()
-	if p.Status >= http.StatusTooManyRequests {
+	if p.Status >= http.StatusTooManyRequests || p.Status == http.StatusPreconditionFailed || p.Rollout != nil {
 		return refusal
 	}
 	byDocument := map[intent.Path][]parse.Item{}
@@ -214,10 +214,5 @@ func (r *request) clientsRevokedBy(st *state.State, items []parse.Item) []intent
 	if err != nil {
 		return nil
 	}
-	resolved.Command.At = st.Time()
-	d, err := rules.Decide(st.WithReadSet(), resolved.Command)
-	if err != nil {
-		return nil
-	}
-	return rules.RevokedClients(st, d.Next, d.Changes)
+	return slices.DeleteFunc(rules.RevokedBy(st, resolved.Command.Ops), func(p intent.Path) bool { return p.Kind() != intent.KindClient })
 }

@@ -189,7 +189,9 @@ func TestApplyNeedsNoConfirmation(t *testing.T) {
 			return emergencyFiles
 		},
 		"an abort has taken the client back": func(s *server) string {
-			s.must(200, "POST", s.must(202, "POST", pruneMain+"&"+serverFirst[1:], withKiosk, yamlHeader).header.Get("Location")+"/abort", "")
+			rollout := s.must(202, "POST", pruneMain+"&"+serverFirst[1:], withKiosk, yamlHeader).header.Get("Location")
+			s.must(200, "POST", rollout+"/abort", "")
+			s.must(200, "POST", rollout+"/complete", "")
 			return strings.Replace(withKiosk, "[kiosk, till,", "[{name: kiosk, serviceAccount: corrected}, till,", 1)
 		},
 	} {
@@ -261,8 +263,10 @@ func TestHelperDoesNotBecomeOwner(t *testing.T) {
 
 func TestEmergencyDuringRollout(t *testing.T) {
 	s, files := startWithSet(t), editFiles("clients: [till, ", "clients: [kiosk, till, ")
-	s.must(202, "POST", pruneMain+"&"+serverFirst[1:], files, yamlHeader)
+	rollout := s.must(202, "POST", pruneMain+"&"+serverFirst[1:], files, yamlHeader).header.Get("Location")
 	s.must(200, "DELETE", tillDocument, "")
+	s.must(409, "POST", pruneMain+"&"+serverFirst[1:], files, yamlHeader)
+	s.must(200, "POST", rollout+"/complete", "")
 	diff(t, "objects", []string{"client/shop/store/stock/till"}, s.refusal(pruneMain+"&"+serverFirst[1:], files).Objects)
 }
 

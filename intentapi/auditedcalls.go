@@ -38,7 +38,7 @@ func getAuditedCalls(r *request) (*rest.Response, error) {
 		if err := r.Context.Err(); err != nil {
 			return nil, err
 		}
-		switch reporting := examiner.Reporting(cluster); {
+		switch reporting := examiner.Report(cluster).Reporting(r.State); {
 		case reporting == response.ReportingOff || withoutSidecars.Has(cluster):
 			out.Off++
 		case reporting == response.ReportingStale:

@@ -53,7 +53,7 @@ func TestReportAcknowledgesOnlyASentBundle(t *testing.T) {
 	installer.reportBundle(204, edge1, sentBundle{sent.revision, old.hash}, "")
 	diff(t, "the state before the honest report", response.StateDisconnected, state())
 	// The truthful report arrives after a newer write, as is usual for a busy cluster.
-	root.must(200, "PUT", accessPath, `{"metadata":{"name":"read"},"spec":{"action":"ALLOW","url":["/other/*"],"access":["GET"]}}`)
+	root.must(200, "PUT", accessPath, `{"metadata":{"name":"read"},"spec":{"action":"ALLOW","url":["/basket/7"],"access":["GET"]}}`)
 	if installer.fetchBundle(edge1).hash == sent.hash {
 		t.Fatal("the bundle has not changed")
 	}

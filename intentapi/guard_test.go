@@ -241,10 +241,9 @@ func TestRolloutFailsForUnconfirmedLoss(t *testing.T) {
 	s.fleet()
 	s.must(200, "PUT", groupPath, `{"metadata":{"name":"production"},"spec":{"namespace":"shop","serviceAccounts":{"web":"web"},"placements":[
 		{"app":"basket","clusters":[{"clusterProvider":"acme","cluster":"edge-1"}]},{"app":"web","clusters":[{"clusterProvider":"acme","cluster":"edge-2"}]},
-		{"app":"kiosk","clusters":[{"clusterProvider":"acme","cluster":"edge-2"}]}]}}`)
-	s.must(202, "PUT", servicePath+serverFirst+"&confirm=true", scopedServiceBody)
-	// A second commit continues the rollout, and needs no confirmation.
-	started := s.must(202, "PUT", servicePath+serverFirst, strings.Replace(scopedServiceBody, `"port":8080`, `"port":8080,"targetPort":8081`, 1)).header.Get("Location")
+		{"app":"kiosk","selector":{"matchLabels":{"kiosk":"yes"}}}]}}`)
+	s.must(201, "PUT", servicePath+"/clients/kiosk", `{"metadata":{"name":"kiosk"},"spec":{"app":"kiosk","namespaces":[],"cidrs":[]}}`)
+	started := s.must(202, "PUT", servicePath+serverFirst+"&confirm=true", scopedServiceBody).header.Get("Location")
 	st := s.store.State()
 	if err := rollout.Verify(t.Context(), st, st.ActiveRollouts()[0]); err != nil {
 		t.Fatalf("the confirmed loss fails the rollout: %v", err)
@@ -255,7 +254,7 @@ func TestRolloutFailsForUnconfirmedLoss(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer background.Run(t, controller.Run)()
-	s.must(201, "POST", servicePath+"/clients", `{"metadata":{"name":"kiosk"},"spec":{"app":"kiosk","namespaces":[],"cidrs":[]}}`)
+	s.must(200, "PATCH", "/v2/documents/cluster/acme/edge-2", `{"metadata":{"labels":{"kiosk":"yes"}}}`, mergePatchHeader)
 	wait.True(t, "the failure of the rollout", func() bool { return strings.Contains(s.rollout(started).Reason, "kiosk") })
 	want := "a later write conflicts with the rollout: the rollout's author has not confirmed this loss: " + strings.Replace(webFails, "web", "kiosk", 1) + outOfScope
 	diff(t, "the reason", want, s.rollout(started).Reason)

@@ -169,22 +169,19 @@ func TestHistoryListsSteps(t *testing.T) {
 		}
 		return out
 	}
-	relabeled := strings.Replace(root.must(200, "GET", edge1, "").body, `"network":"n1"`, `"network":"n1","region":"north"`, 1)
-	documents := resourceAt(canaryPath, canary) + resourceAt(edge1, relabeled) + resourceAt(bankGroups+"/production", group("production", "bank"))
+	documents := resourceAt(canaryPath, canary) + resourceAt(bankGroups+"/production", group("production", "bank"))
 	rollout := root.must(202, "POST", "/v2/apply"+serverFirst, documents).header.Get("Location")
 	root.must(200, "POST", rollout+"/pause", "")
-	root.must(200, "PUT", canaryPath, otherCanary) // the rollout no longer delivers the route
 	root.must(200, "POST", rollout+"/abort", "")
 
 	reached := response.RolloutUpdate{Phase: waves.Progressing, Wave: 1, Clusters: []string{"acme/edge-1"}}
 	paused := response.RolloutUpdate{Phase: waves.Paused, PreviousPhase: waves.Progressing}
 	reverted := response.RolloutUpdate{Phase: waves.RollingBack, PreviousPhase: waves.Paused, Reason: issuer.URL + "#root aborted it", Wave: 1, Clusters: reached.Clusters, IsRollback: true}
-	diff(t, "the cluster's steps", []response.RolloutUpdate{reached, paused, reverted}, steps(root, namedURL("history", edge1)))
-	diff(t, "the service's steps", []response.RolloutUpdate{reached, paused}, steps(root, namedURL("history", servicePath)))
+	diff(t, "the service's steps", []response.RolloutUpdate{reached, paused, reverted}, steps(root, namedURL("history", servicePath)))
 	diff(t, "another document's steps", []response.RolloutUpdate(nil), steps(root, namedURL("history", clustersPath+"/edge-2")))
 
 	// A tenant may not read the other project's group, and therefore not the rollout.
-	reached.Clusters = nil
-	diff(t, "the steps for a tenant", []response.RolloutUpdate{reached, paused}, steps(viewer, "/v2/history/projects/shop"))
+	reached.Clusters, reverted.Clusters, reverted.Reason = nil, nil, ""
+	diff(t, "the steps for a tenant", []response.RolloutUpdate{reached, paused, reverted}, steps(viewer, "/v2/history/projects/shop"))
 	diff(t, "the steps for another tenant", []response.RolloutUpdate(nil), steps(s.withToken(issuer.Token("viewer-elsewhere")), "/v2/history?path=/v2/projects/shop"))
 }

@@ -36,7 +36,7 @@ func (s *server) pausedRollout(ops ...string) string {
 	return rollout
 }
 
-// outline returns the phase of a rollout, the names of the documents that it has not released, and the names of their
+// outline returns the phase of a rollout, the names of its documents, and the names of their
 // entries that it holds.
 func (s *server) outline(rollout string) string {
 	s.t.Helper()
@@ -44,9 +44,7 @@ func (s *server) outline(rollout string) string {
 	parseInto(s.t, s.must(200, "GET", rollout, "").body, &r)
 	words := []string{string(r.Phase)}
 	for _, c := range r.Changes {
-		if !c.IsReleased {
-			words = append(words, c.Path.Name())
-		}
+		words = append(words, c.Path.Name())
 	}
 	for _, p := range s.store.State().Get(intent.Path(rollout)).RolloutSpec().Hold.Paths() {
 		if p.IsEntry() {
@@ -194,39 +192,222 @@ func TestCommitsDuringRollout(t *testing.T) {
 	diff(t, "a revocation", []any{"this change takes effect on all clusters at once, because it only revokes access"}, r.commit(200).warnings(t))
 	r.expect(stockCalls, "timeout: 9s", "")
 
-	r.service("stock", "clients: [till, web], "+slowRoute)
-	second := r.startRollout()
-	r.expect(stockCalls, "sa/web timeout: 9s", "")
-	diff(t, "the rollouts", []string{"Superseded stock", path.Base(second), "Progressing stock web slow"}, []string{r.outline(first), r.rollout(first).ContinuedBy, r.outline(second)})
+	r.service("stock", "clients: [web], "+slowRoute)
+	for _, refusal := range []reply{r.commit(409), r.apply(409)} {
+		diff(t, "the refusal", stillChanging(first, "group retail/prod"), refusal.member(t, "detail"))
+		diff(t, "its revocation", " any revocation in the change to client retail/prod/stock/till waits too: to revoke all of a client's access now, run `meshwright delete client`", refusal.violations(t))
+	}
+	r.expect(stockCalls, "timeout: 9s", "")
 
+	r.must(200, "POST", first+"/pause", "")
+	diff(t, "behind a pause", fmt.Sprintf("rollout %s is changing group retail/prod, and is paused: run `meshwright rollout resume %[1]s` or `meshwright rollout abort %[1]s`, or revert its change", path.Base(first)),
+		r.commit(409).member(t, "detail"))
+
+	diff(t, "the phase", "Succeeded", r.must(200, "POST", first+"/complete", "").member(t, "phase"))
+	second := r.startRollout()
+	r.expect(stockCalls, "sa/web timeout: 9s", "timeout: 9s")
 	r.abort(second)
-	r.expect(stockCalls, "", "")
-	diff(t, "the history", []string{"till", "till web slow", "till slow", "kiosk till slow", "kiosk till"}, r.history("stock"))
+	r.expect(stockCalls, "timeout: 9s", "timeout: 9s")
+	diff(t, "the history", []string{"till slow", "web slow", "till slow", "kiosk till slow", "kiosk till"}, r.history("stock"))
 }
 
-func TestAbortedChangeStaysOut(t *testing.T) {
+func stillChanging(rollout, subject string) string {
+	return fmt.Sprintf("rollout %s is still changing %s: wait for it to end, undo it with `meshwright rollout abort %[1]s`, or, if all of its change is good, hurry it with `meshwright rollout promote %[1]s --full`", path.Base(rollout), subject)
+}
+
+// wait commits the folder behind a rollout, and returns a function that sends the same commit again.
+func (r *repository) wait() (retry func(status int)) {
+	r.t.Helper()
+	folder, submittedAt := r.folder(), r.commit(409).member(r.t, "rollout").(map[string]any)["submittedAt"].(string)
+	return func(status int) {
+		r.t.Helper()
+		r.must(status, "POST", applyAll+"&"+withStrategy(firstShop)[1:]+"&submittedAt="+submittedAt, folder)
+	}
+}
+
+func TestWaitingCommitsKeepTheirOrder(t *testing.T) {
+	const a, b, c = "clients: [till, kiosk], " + slowRoute, "clients: [till, kiosk, web], " + slowRoute, "clients: [till, kiosk, web], routes: [{name: slow, timeout: 7s}]"
+	begin := func(t *testing.T) (r *repository, first string, retryB func(int)) {
+		r = newRepository(t)
+		r.service("stock", a)
+		first = r.startRollout()
+		r.service("stock", b)
+		return r, first, r.wait()
+	}
+	t.Run("the newer commit comes first", func(t *testing.T) {
+		r, first, retryB := begin(t)
+		r.service("stock", c)
+		retryC := r.wait()
+		r.finish(first)
+		retryC(202)
+		retryB(412)
+	})
+	t.Run("the older commit comes first", func(t *testing.T) {
+		r, first, retryB := begin(t)
+		r.service("stock", c)
+		retryC := r.wait()
+		r.finish(first)
+		retryB(202)
+		retryC(409)
+		r.finish(string(r.store.State().ActiveRollouts()[0].Path))
+		retryC(202)
+	})
+	t.Run("the waiting commit is reverted", func(t *testing.T) {
+		r, first, retryB := begin(t)
+		r.service("stock", a)
+		r.finish(first)
+		r.apply(200)
+		retryB(412)
+	})
+	t.Run("the running commit is reverted", func(t *testing.T) {
+		r, first, retryB := begin(t)
+		r.service("stock", "clients: [till, kiosk, web]")
+		diff(t, "the plan", []any{"this change reverts rollout " + path.Base(first) + ", which rolls back first; the plan shows the changes that follow"}, r.plan().warnings(t))
+		r.expect(stockCalls, "sa/kiosk timeout: 9s", "sa/kiosk")
+		retryRevert := r.wait()
+		r.expect(stockCalls, "sa/kiosk", "sa/kiosk")
+		r.finish(first)
+		retryB(412)
+		retryRevert(202)
+		r.expect(stockCalls, "sa/kiosk sa/web", "sa/kiosk")
+		diff(t, "the block", false, r.rollout(first).BlocksRepetition)
+	})
+}
+
+func (r *repository) plan() reply {
+	r.t.Helper()
+	return r.must(200, "POST", applyAll+"&dryRun=true&"+withStrategy(firstShop)[1:], r.folder())
+}
+
+func TestPlanDuringRollout(t *testing.T) {
+	r := newRepository(t)
+	r.service("stock", "clients: [till, kiosk], "+slowRoute)
+	first := r.startRollout()
+	r.service("stock", "clients: [till, kiosk, web], "+slowRoute)
+	during := r.plan()
+	diff(t, "the warnings", []any{"this change must wait, because " + stillChanging(first, "group retail/prod")}, during.warnings(t))
+	r.finish(first)
+	for _, part := range []string{"steps", "traffic", "clusters", "documents"} {
+		diff(t, part, r.plan().member(t, part), during.member(t, part))
+	}
+}
+
+// TestRevertRollsBack reverts paused rollouts without any confirmation, and then commits their changes again.
+func TestRevertRollsBack(t *testing.T) {
+	for name, change := range map[string]func(*repository){
+		"a route":           func(r *repository) { r.service("stock", "clients: [till, kiosk], "+slowRoute) },
+		"a new client":      func(r *repository) { r.service("stock", "clients: [till, kiosk, web]") },
+		"a replaced client": func(r *repository) { r.service("pay", "globalName: pay.example.com, clients: [web]") },
+		"a deny rule": func(r *repository) {
+			r.service("stock", "clients: [till, {name: kiosk, deny: [DELETE *]}], "+slowRoute)
+		},
+		"a new service":       func(r *repository) { r.service("a", "clients: [till]") },
+		"a deleted service":   func(r *repository) { delete(r.files, "service pay") },
+		"a group-wide client": func(r *repository) { r.group("prod", "clients: [web]") },
+	} {
+		t.Run(name, func(t *testing.T) {
+			r := newRepository(t)
+			folder, bundle := r.folder(), r.bundle("shop-1").header.Get("ETag")
+			change(r)
+			rollout := r.startRollout()
+			r.must(200, "POST", rollout+"/pause", "")
+			r.must(200, "POST", "/v2/apply?set=retail&prune=true&"+withStrategy(firstShop)[1:], folder)
+			r.finish(rollout)
+			diff(t, "the result", []any{waves.RolledBack, bundle}, []any{r.rollout(rollout).Phase, r.bundle("shop-1").header.Get("ETag")})
+			r.startRollout()
+		})
+	}
+}
+
+func TestRevertAfterRevocation(t *testing.T) {
+	r := newRepository(t)
+	allow := func(calls, routes string) {
+		r.service("stock", "clients: [{name: kiosk, allow: ["+calls+"]}], "+routes)
+	}
+	allow("GET /a, GET /b", "")
+	r.apply(200)
+	allow("GET /a, GET /b, GET /c", slowRoute)
+	rollout := r.startRollout()
+	allow("GET /a, GET /c", slowRoute)
+	r.commit(200)
+	allow("GET /a", "")
+	r.commit(200)
+	diff(t, "the phase", waves.RollingBack, r.rollout(rollout).Phase)
+}
+
+func TestRevertBesideAnotherField(t *testing.T) {
+	r := newRepository(t)
+	route := func(fields string) { r.service("stock", "clients: [till], routes: [{name: r, "+fields+"}]") }
+	route("timeout: 5s")
+	r.apply(200)
+	route("timeout: 1s")
+	r.startRollout()
+	route("timeout: 2s, retries: {attempts: 2}")
+	r.commit(409)
+	r.expect(stockCalls, "timeout: 1s", "timeout: 5s")
+	route("timeout: 5s, retries: {attempts: 2}")
+	r.commit(409)
+	r.expect(stockCalls, "timeout: 5s", "timeout: 5s")
+}
+
+// TestUnconfirmedRevertCancelsNothing sends commits that lack a rollout's change, and that need a confirmation.
+func TestUnconfirmedRevertCancelsNothing(t *testing.T) {
 	r := newRepository(t)
 	r.service("stock", "clients: [till, kiosk], "+slowRoute)
 	rollout := r.startRollout()
-	r.must(200, "POST", rollout+"/abort", "")
-	want := fmt.Sprintf("this write repeats the change that rollout %s has rolled back, including route retail/prod/stock/slow: see why with `meshwright rollout status %[1]s`, "+
-		"and revert or correct the change; if it was not at fault, run `meshwright rollout forget %[1]s`", path.Base(rollout))
-	diff(t, "the same commit during the rollback", want, r.commit(409).member(t, "detail"))
+	for _, folder := range []string{"# nothing\n", r.files["group prod"] + r.files["service pay"]} {
+		r.must(409, "POST", "/v2/apply?set=retail&prune=true", folder)
+	}
+	diff(t, "after lost files", waves.Progressing, r.rollout(rollout).Phase)
 	r.finish(rollout)
 
-	r.service("pay", "globalName: pay.example.com, clients: [till, web]")
-	diff(t, "a colleague's commit", want, r.commit(409).member(t, "detail"))
-	diff(t, "the same without a strategy", want, r.apply(409).member(t, "detail"))
-	r.must(200, "DELETE", "/v2/documents/client/retail/prod/stock/kiosk", "")
-	r.expect(stockCalls, "", "")
+	emergency := strings.Replace(r.files["service stock"], "kiosk", "web", 1)
+	rollout = r.must(202, "POST", "/v2/apply"+withStrategy(firstShop), emergency).header.Get("Location")
+	r.commit(409)
+	r.service("a", "clients: [till]")
+	r.commit(409)
+	diff(t, "after commits that would admit kiosk again", waves.Progressing, r.rollout(rollout).Phase)
+}
 
+func TestRevocationBeforeHTTP(t *testing.T) {
+	r := newRepository(t)
+	r.must(200, "POST", applyAll, strings.ReplaceAll(r.folder(), "HTTP", "TCP"))
+	rollout := r.startRollout()
+	r.service("stock", "clients: [till, {name: kiosk, allow: [GET /a]}]")
+	diff(t, "the warnings", []any{"rollout " + path.Base(rollout) + " holds a version of service retail/prod/stock without HTTP, so a rule about requests refuses all of the client's calls on the clusters that it has not reached"},
+		r.apply(200).warnings(t))
+}
+
+func TestAbortedChangeStaysOut(t *testing.T) {
+	const pay = "globalName: pay.example.com, "
+	r := newRepository(t)
+	r.service("pay", pay+"clients: [till], routes: [{name: r, timeout: 5s, priority: 1}]")
+	r.apply(200)
+	r.service("stock", "clients: [till], "+slowRoute)
+	r.service("pay", pay+"clients: [till], routes: [{name: r, timeout: 1ms, priority: 2}]")
+	rollout := r.startRollout()
+	r.must(200, "POST", rollout+"/abort", "")
+	blocked := func(documents string) string {
+		return fmt.Sprintf("this write repeats changes that rollout %s has rolled back, in %s: see why with `meshwright rollout status %[1]s`, and revert or correct them; "+
+			"if they were not at fault, run `meshwright rollout forget %[1]s`; to revoke a client in the meantime, run `meshwright delete client`", path.Base(rollout), documents)
+	}
+	diff(t, "the same commit during the rollback", blocked("service retail/prod/pay, service retail/prod/stock"), r.commit(409).member(t, "detail"))
+	r.finish(rollout)
+
+	r.service("stock", "clients: [till], routes: [{name: renamed, timeout: 9s, priority: 2}]")
+	diff(t, "another name and field of the new route", blocked("service retail/prod/pay, service retail/prod/stock"), r.commit(409).member(t, "detail"))
 	r.service("stock", "clients: [till], routes: [{name: slow, timeout: 8s}]")
+	diff(t, "an edit of the other document", blocked("service retail/prod/pay"), r.commit(409).member(t, "detail"))
+	r.service("pay", pay+"clients: [till], routes: [{name: r, timeout: 1ms, priority: 3}]")
+	diff(t, "an edit of another field, without a strategy", blocked("service retail/prod/pay"), r.apply(409).member(t, "detail"))
+
+	r.service("pay", pay+"clients: [till], routes: [{name: r, timeout: 4s, priority: 3}]") // the revocation of kiosk stays
 	corrected := r.startRollout()
-	r.must(200, "POST", corrected+"/abort", "")
+	r.abort(corrected)
+	r.must(200, "DELETE", "/v2/documents/client/retail/prod/stock/kiosk", "")
 	r.must(200, "POST", corrected+"/forget", "")
-	r.finish(r.startRollout()) // it doesn't wait for the rollback
-	diff(t, "the rollback", "RolledBack pay stock", r.outline(corrected))
-	r.expect("timeout: [1-9]s", "timeout: 8s", "timeout: 8s")
+	r.finish(r.startRollout())
+	r.expect(stockCalls, "timeout: 4s timeout: 8s", "timeout: 4s timeout: 8s")
 }
 
 // TestAbortedGroupStaysOut lets a colleague edit another part of the group that an aborted commit has changed.
@@ -240,6 +421,17 @@ func TestAbortedGroupStaysOut(t *testing.T) {
 	r.startRollout()
 }
 
+func TestAbortedRemovalOfDenyRuleStaysOut(t *testing.T) {
+	r := newRepository(t)
+	r.service("stock", "clients: [{name: till, deny: [{name: d, methods: [PUT]}]}]")
+	r.apply(200)
+	r.service("stock", "clients: [till]")
+	rollout := r.startRollout()
+	r.must(409, "DELETE", "/v2/documents/rule/retail/prod/stock/till/d", "")
+	r.abort(rollout)
+	r.commit(409)
+}
+
 func TestAbortedDeletionAllowsDeletingParent(t *testing.T) {
 	r := newRepository(t)
 	r.service("stock", "clients: [till], "+slowRoute)
@@ -250,31 +442,16 @@ func TestAbortedDeletionAllowsDeletingParent(t *testing.T) {
 	r.must(200, "DELETE", "/v2/documents/service/retail/prod/stock", "")
 }
 
-func TestNewServiceDuringRollout(t *testing.T) {
+func TestEachGroupHasItsOwnRollout(t *testing.T) {
 	r := newRepository(t)
 	r.group("new", "")
 	r.apply(200)
 	r.serviceIn("new", "a", "clients: [till]")
+	first := r.startRollout()
+	r.service("stock", "clients: [till, kiosk], "+slowRoute)
 	r.startRollout()
 	r.serviceIn("new", "b", "clients: [till]")
-	r.apply(200)
-
-	// The held group affects the new service, so their rollouts can't be ordered separately.
-	r.group("prod", "clients: [web]")
-	first := r.startRollout()
-	r.service("c", "app: a, clients: [till]")
-	diff(t, "the rollout that continues the group's", path.Base(r.startRollout()), r.rollout(first).ContinuedBy)
-}
-
-func TestAbortedRelabelingStaysOut(t *testing.T) {
-	r := newRepository(t)
-	relabel := func(tier string) string {
-		return yamlDocument("Cluster", "name: shop-1, labels: {tier: "+tier+"}", "network: shop-1")
-	}
-	const apply = "/v2/apply?confirm=true&"
-	r.abort(r.must(202, "POST", apply+withStrategy(firstShop)[1:], relabel("closed")).header.Get("Location"))
-	r.must(409, "POST", apply, relabel("closed"))
-	r.must(200, "POST", apply, relabel("other"))
+	diff(t, "another service of the first group", stillChanging(first, "group retail/new"), r.commit(409).member(t, "detail"))
 }
 
 func TestAbortRestoresIdenticalBundles(t *testing.T) {
@@ -311,19 +488,6 @@ func TestAbortRestoresIdenticalBundles(t *testing.T) {
 	}
 }
 
-func TestWriteThatDependsOnRollout(t *testing.T) {
-	r := newRepository(t)
-	r.service("stock", "clients: [till, kiosk], "+slowRoute)
-	r.group("new", "")
-	r.serviceIn("new", "a", "clients: [till]")
-	first := r.startRollout()
-	r.serviceIn("new", "b", "clients: [till]")
-	diff(t, "without a strategy", "this write depends on a change that rollout "+path.Base(first)+" is still delivering; apply this write with --rollout, or wait for the rollout to end", r.apply(409).member(t, "detail"))
-	r.expect(stockCalls, "sa/kiosk timeout: 9s", "sa/kiosk")
-	diff(t, "with a strategy", path.Base(r.startRollout()), r.rollout(first).ContinuedBy)
-	r.expect(stockCalls, "sa/kiosk timeout: 9s", "sa/kiosk")
-}
-
 func TestHeldHostStaysTaken(t *testing.T) {
 	r := newRepository(t)
 	r.service("stock", "clients: [till, kiosk], "+slowRoute)
@@ -355,53 +519,111 @@ func TestClustersDuringRollout(t *testing.T) {
 	diff(t, "the new cluster at the end", "sa/kiosk timeout: 9s", r.matches("shop-9", stockCalls))
 }
 
-func TestHeldClusterRecord(t *testing.T) {
-	const addresses = `203\.0\.113\.[0-9]`
+func TestClusterRecordsApplyAtOnce(t *testing.T) {
 	r := newRepository(t)
-	move := func(address string) string {
-		return r.must(202, "POST", "/v2/apply"+withStrategy(firstShop), dataCenter(address)).header.Get("Location")
-	}
-	rollout := move("203.0.113.2")
-	r.expect(addresses, "203.0.113.2", "203.0.113.1")
-	r.abort(rollout)
-	r.expect(addresses, "203.0.113.1", "203.0.113.1")
+	diff(t, "the warnings", []any{"the change to cluster dc-1 cannot be delivered in waves, and takes effect immediately"},
+		r.must(200, "POST", "/v2/apply"+withStrategy(firstShop), dataCenter("203.0.113.2")).warnings(t))
+	r.expect(`203\.0\.113\.[0-9]`, "203.0.113.2", "203.0.113.2")
 
-	rollout = move("203.0.113.3")
-	r.must(200, "PUT", "/v2/cluster-providers/edge/clusters/dc-1/quarantine", "")
-	r.expect(addresses, "", "")
-	r.must(409, "POST", rollout+"/abort", "") // the rollout holds nothing that could undo the quarantine
+	shops := func(count int, labels, spec string) (text string) {
+		for i := range count {
+			text += yamlDocument("Cluster", fmt.Sprintf("name: s%d, labels: {tier: shop, %s}", i, labels), fmt.Sprintf("network: s%d, %s", i, spec))
+		}
+		return text
+	}
+	r.must(200, "POST", "/v2/apply", shops(11, "", ""))
+	r.must(200, "POST", "/v2/apply", shops(11, "owner: retail", ""))
+	diff(t, "a large batch", " on 11 clusters with owner=retail: the edited records would take effect at once, without waves: edit at most 10 records at a time",
+		r.must(409, "POST", "/v2/apply", shops(11, "owner: retail", "reportFailedCalls: true")).violations(t))
+	r.must(200, "POST", "/v2/apply", shops(10, "", "reportFailedCalls: true"))
+	r.must(200, "POST", "/v2/apply", shops(11, "", "reportFailedCalls: true"))
+	r.must(200, "POST", "/v2/apply?confirm=true", shops(11, "", "reportFailedCalls: false"))
 }
 
-func TestWriteReleasesOnlyWhatItChanges(t *testing.T) {
-	const pattern = stockCalls + "|/(a|b)\\b"
-	for name, c := range map[string]struct{ spec, first, last string }{
-		"a route":       {"clients: [till, kiosk, {name: web, allow: [GET /a]}], routes: [{name: slow, timeout: 9s, priority: 5}]", "/a sa/kiosk sa/web timeout: 9s", "sa/kiosk timeout: 9s"},
-		"a rule":        {"clients: [till, kiosk, {name: web, allow: [GET /a, PUT /b]}], " + slowRoute, "/a /b sa/kiosk sa/web timeout: 9s", "/a /b sa/kiosk sa/web"},
-		"a description": {"clients: [till, kiosk, {name: web, allow: [GET /a]}], routes: [{name: slow, timeout: 9s, description: new}]", "/a sa/kiosk sa/web timeout: 9s", "sa/kiosk"},
-		"a revert":      {"clients: [till, kiosk, {name: web, allow: [GET /a]}]", "/a sa/kiosk sa/web", "sa/kiosk"},
-	} {
-		t.Run(name, func(t *testing.T) {
-			r := newRepository(t)
-			r.service("stock", "clients: [till, kiosk, {name: web, allow: [GET /a]}], "+slowRoute)
-			rollout := r.startRollout()
-			r.service("stock", c.spec)
-			r.apply(200)
-			r.expect(pattern, c.first, c.last)
-			diff(t, "the phase", waves.Progressing, r.rollout(rollout).Phase)
-		})
-	}
-}
-
-// TestServiceIsReleasedWithItsClients changes a service while a rollout starts to enforce its clients.
-func TestServiceIsReleasedWithItsClients(t *testing.T) {
+// TestShopsCancelNoRollout opens and closes shops at each step of a switch to v2 that also revokes a client.
+func TestShopsCancelNoRollout(t *testing.T) {
+	const v1, v2 = "version: {labels: {version: v1}}", "version: {labels: {version: v2}}"
 	r := newRepository(t)
-	r.service("stock", "authorization: open")
+	r.service("pay", "clients: [till, kiosk], routes: [{name: r, split: [{weight: 50, "+v1+"}, {weight: 50, "+v2+"}]}]")
 	r.apply(200)
-	r.service("stock", "clients: [kiosk], "+slowRoute)
+	r.service("pay", "clients: [till], routes: [{name: r, split: [{weight: 100, "+v2+"}]}]")
+	started := r.startRollout()
+	for i, closing := range []string{"shop-2/quarantine", "shop-3/retirement", "new-0/retirement"} {
+		r.must(200, "POST", "/v2/apply", shopCluster(fmt.Sprint("new-", i)))
+		r.must(200, "PUT", "/v2/cluster-providers/edge/clusters/"+closing, "")
+		st := r.store.State()
+		diff(t, "the controller's check", nil, rollout.Verify(t.Context(), st, st.ActiveRollouts()[0]))
+		r.must(200, "POST", started+"/promote", "")
+	}
+}
+
+func (r *repository) addServingShop(n int) {
+	r.must(200, "POST", "/v2/apply", yamlDocument("Cluster", fmt.Sprintf("name: shop-%d, labels: {tier: shop}", n),
+		fmt.Sprintf("network: shop-%d, gateways: [{name: eastwestgateway, role: eastwest, addresses: [192.0.2.%[1]d]}]", n)))
+}
+
+func TestServingShopCancelsNoRollout(t *testing.T) {
+	r := newRepository(t)
+	r.addServingShop(1)
+	r.service("stock", "clients: [till, kiosk, pay]")
 	r.startRollout()
-	r.service("stock", "openPorts: [9090], clients: [kiosk], "+slowRoute)
+	r.addServingShop(4)
+	st := r.store.State()
+	diff(t, "the controller's check", nil, rollout.Verify(t.Context(), st, st.ActiveRollouts()[0]))
+}
+
+// TestShopCalledByNameIsNotRequired lets the data center call each shop's instance by its own name.
+func TestShopCalledByNameIsNotRequired(t *testing.T) {
+	r := newRepository(t)
+	for i := range 3 {
+		r.addServingShop(i + 1)
+	}
+	r.service("stock", "perClusterNames: true, clients: [till, kiosk, pay]")
+	var got []string
+	for _, step := range r.rollout(r.startRollout()).Steps {
+		got = append(got, fmt.Sprint(step.Clusters, step.Required))
+	}
+	diff(t, "the steps", []string{"[edge/shop-1] map[]", "[edge/shop-2 edge/shop-3] map[]", "[edge/dc-1] map[]"}, got)
+}
+
+func TestNarrowerRuleIsNotHeld(t *testing.T) {
+	const issuer = "issuer: 'https://id.example'"
+	for removed, rules := range map[string][2]string{
+		`/items/\{\*\}`:   {"'GET /items/{*}'", "GET /items/public"},
+		`/items/\{\*\*\}`: {"'GET /items/{**}'", "'GET /items/{*}/price'"},
+		`\*\.json`:        {"'GET *.json'", "GET /public.json"},
+		"mallory":         {"{users: [{" + issuer + ", subjects: [alice, mallory]}]}", "{users: [{" + issuer + ", subjects: [alice]}]}"},
+		"interns":         {"{users: [{" + issuer + ", claims: {groups: [staff, interns]}}]}", "{users: [{" + issuer + ", claims: {groups: [staff]}}]}"},
+	} {
+		r := newRepository(t)
+		write := func(rule string) {
+			r.service("stock", "jwt: [{"+issuer+", jwksUri: 'https://id.example/keys'}], clients: [{name: till, allow: ["+rule+"]}]")
+		}
+		write(rules[0])
+		r.apply(200)
+		text := strings.ReplaceAll(removed, `\`, "")
+		r.expect(removed, text, text)
+		write(rules[1])
+		r.commit(200)
+		r.expect(removed, "", "")
+	}
+}
+
+func TestNoWriteReleasesPartOfRollout(t *testing.T) {
+	r := newRepository(t)
+	r.service("stock", "clients: [till, kiosk, web], "+slowRoute)
+	delete(r.files, "service pay")
+	r.startRollout()
+	r.must(409, "DELETE", "/v2/documents/service/retail/prod/pay", "")
+	r.must(409, "DELETE", "/v2/documents/route/retail/prod/stock/slow", "")
+	r.service("stock", "clients: [till, kiosk, web], routes: [{name: slow, timeout: 9s, description: new}]")
 	r.apply(200)
-	r.expect(stockCalls, "sa/kiosk timeout: 9s", "sa/kiosk")
+	r.expect(stockCalls, "sa/kiosk sa/web timeout: 9s", "sa/kiosk")
+
+	r.files["shop"] = shopCluster("shop-4")
+	r.service("stock", "clients: [till, web], "+slowRoute)
+	r.commit(200)
+	r.expect(stockCalls, "sa/web timeout: 9s", "")
 }
 
 // TestRevocationDuringRollout revokes access while a rollout holds versions that would keep or widen that access. The
@@ -436,6 +658,34 @@ func TestRevocationDuringRollout(t *testing.T) {
 		"a narrower list": {
 			before: version{"", "clients: [till, {name: kiosk, allow: [GET /a, GET /b]}]"}, during: version{"", "clients: [till, {name: kiosk, allow: [GET /a, GET /b]}]"},
 			after: &version{"", "clients: [till, {name: kiosk, allow: [GET /b]}]"}, first: "/b sa/kiosk", last: "/b sa/kiosk",
+		},
+		"a narrower list that the rollout extends": {
+			before: version{"", "clients: [till, {name: kiosk, allow: [GET /a, GET /b]}]"}, during: version{"", "clients: [till, {name: kiosk, allow: [GET /a, GET /b, GET /c]}]"},
+			after: &version{"", "clients: [till, {name: kiosk, allow: [GET /b, GET /c]}]"}, first: "/b /c sa/kiosk", last: "/b sa/kiosk",
+		},
+		"a narrower group-wide list that the rollout extends": {
+			before: version{"clients: [{name: kiosk, allow: [GET /a, GET /b]}]", "clients: [till]"}, during: version{"clients: [{name: kiosk, allow: [GET /a, GET /b, GET /c]}]", "clients: [till]"},
+			after: &version{"clients: [{name: kiosk, allow: [GET /b, GET /c]}]", "clients: [till]"}, first: "/b /c sa/kiosk", last: "/b sa/kiosk",
+		},
+		"a namespace of a client that the rollout extends": {
+			before: version{"", "clients: [till, {name: kiosk, namespaces: [a, b]}]"}, during: version{"", "clients: [till, {name: kiosk, namespaces: [a, b, c]}]"},
+			after: &version{"", "clients: [till, {name: kiosk, namespaces: [b, c]}]"}, first: "/b /c sa/kiosk", last: "/b sa/kiosk",
+		},
+		"a DENY rule for a client that the rollout extends": {
+			before: version{"", "clients: [till, {name: kiosk, allow: [GET *]}]"}, during: version{"", "clients: [till, {name: kiosk, allow: [GET *, PUT /b]}]"},
+			after: &version{"", "clients: [till, {name: kiosk, allow: [GET *, PUT /b], deny: [GET /c]}]"}, first: "/b /c sa/kiosk", last: "/c sa/kiosk",
+		},
+		"the only held namespace": {
+			before: version{"", "clients: [till, {name: kiosk, namespaces: [a]}]"}, during: version{"", "clients: [till, {name: kiosk, namespaces: [a, b]}]"},
+			after: &version{"", "clients: [till, {name: kiosk, namespaces: [b]}]"}, first: "/b sa/kiosk",
+		},
+		"the only held call of a group-wide client": {
+			before: version{"clients: [{name: kiosk, allow: [GET /a]}]", "clients: [till]"}, during: version{"clients: [{name: kiosk, allow: [GET /a, GET /b]}]", "clients: [till]"},
+			after: &version{"clients: [{name: kiosk, allow: [GET /b]}]", "clients: [till]"}, first: "/b sa/kiosk",
+		},
+		"one of two clients of an app": {
+			before: version{"", "clients: [kiosk, {name: k, app: kiosk, allow: [GET /a]}]"}, during: version{"", "clients: [kiosk, {name: k, app: kiosk, allow: [GET /a]}]"},
+			deleted: "client/retail/prod/stock/kiosk", first: "/a sa/kiosk", last: "/a sa/kiosk",
 		},
 		"a narrower list of a client that the rollout adds": {
 			before: version{"", "clients: [till]"}, during: version{"", "clients: [till, {name: kiosk, allow: [GET /a, GET /b]}]"},
@@ -595,7 +845,7 @@ func TestHeldClientIsNotDeletedYet(t *testing.T) {
 	r := newRepository(t)
 	r.service("stock", "clients: [till], "+slowRoute)
 	started := r.commit(202)
-	diff(t, "the warnings", []any{"this change revokes access in waves, because it also contains other changes; to remove a client from all clusters at once, run `meshwright delete client`"}, started.warnings(t))
+	diff(t, "the warnings", []any{"the change to client retail/prod/stock/kiosk may remove access, which each cluster keeps until its wave; to remove a client from all clusters at once, run `meshwright delete client`"}, started.warnings(t))
 	r.expectUndelivered("client/retail/prod/stock/kiosk")
 	r.expectUndelivered("route/retail/prod/stock/slow")
 	r.must(200, "DELETE", "/v2/documents/client/kiosk", "")
@@ -618,7 +868,7 @@ func TestHeldGroupNeedsGrants(t *testing.T) {
 	rollout := bank.must(202, "POST", "/v2/apply"+serverFirst+"&confirm=true", groupIn("bank")+service("a", "c, {name: b, allow: [GET /a, PUT /b]}")).header.Get("Location")
 	held := root.bundles("")[1]
 
-	diff(t, "a new service", "this write depends on a change that rollout "+path.Base(rollout)+" is still delivering; wait for the rollout to end, or abort it",
+	diff(t, "a new service", stillChanging(rollout, "group bank/shared"),
 		bank.must(409, "POST", "/v2/apply", service("b", "c")).member(t, "detail"))
 	bank.must(409, "POST", "/v2/apply", service("a", "c, {name: b, allow: [GET /a, PUT /c]}"))
 	bank.must(409, "POST", "/v2/apply", service("a", "{name: c, deny: [{name: d, methods: [GET], paths: [/d]}]}, {name: b, allow: [GET /a, PUT /b]}"))
@@ -631,15 +881,11 @@ func TestTenantCannotTakeOverRollout(t *testing.T) {
 	s, issuer := startWithAccess(t)
 	root, shop, bank := s.withToken(issuer.Token("root")), s.withToken(issuer.Token("editor")), s.withToken(issuer.Token("editor-elsewhere"))
 	rollout := root.rollOut(append(putService("bank", "api", ""), putOp(canaryPath, canary))...)
-	diff(t, "a second rollout", "this write depends on a change that rollout "+path.Base(rollout)+" is still delivering; that rollout also changes objects that you may not write, so wait for it to end",
-		shop.must(409, "PUT", canaryPath+serverFirst, otherCanary).member(t, "detail"))
-
-	// The rollout stays hidden when it no longer holds any of the other project's objects.
-	shop.must(204, "DELETE", canaryPath, "")
-	bank.must(404, "GET", rollout, "")
-	bank.must(204, "DELETE", groupOf("bank", "api")+"?cascade=true", "")
-	bank.must(404, "GET", rollout, "")
-	diff(t, "the phase", waves.Superseded, root.rollout(rollout).Phase)
+	shop.must(409, "PUT", canaryPath+serverFirst, otherCanary)
+	shop.must(409, "DELETE", canaryPath, "")
+	bank.must(409, "DELETE", groupOf("bank", "api")+"?cascade=true", "")
+	bank.must(404, "POST", rollout+"/complete", "")
+	diff(t, "the phase", waves.Progressing, root.rollout(rollout).Phase)
 }
 
 func TestQuotaDoesNotStopRevocation(t *testing.T) {
@@ -655,26 +901,10 @@ func TestQuotaDoesNotStopRevocation(t *testing.T) {
 	shop.must(204, "DELETE", accessPath+serverFirst, "")
 }
 
-// TestAdditionAfterRemoval commits a new client while a rollout removes another. The first change needs the shops
-// before the data center, and the second needs the reverse.
-func TestAdditionAfterRemoval(t *testing.T) {
-	const pay = "globalName: pay.example.com, "
-	r := newRepository(t)
-	r.service("pay", pay+"clients: [till, kiosk]")
-	r.apply(200)
-	r.service("pay", pay+"clients: [till], "+slowRoute)
-	r.startRollout()
-	r.service("pay", pay+"clients: [till, web], "+slowRoute)
-	second := r.startRollout()
-	diff(t, "the first step", []string{"edge/dc-1"}, r.rollout(second).Steps[0].Clusters)
-	st := r.store.State()
-	diff(t, "the controller's check", nil, rollout.Verify(t.Context(), st, st.ActiveRollouts()[0]))
-}
-
 func TestAbortNamesRestoredAccess(t *testing.T) {
 	r := newRepository(t)
 	r.service("stock", "clients: [till, web], "+slowRoute)
-	diff(t, "the warnings", []any{"the abort restores the access of client retail/prod/stock/kiosk, which the rollout had revoked; to revoke it again, commit that revocation on its own"},
+	diff(t, "the warnings", []any{"the abort may restore access that the rollout had removed from client retail/prod/stock/kiosk; to revoke it again, commit that revocation on its own"},
 		r.must(200, "POST", r.startRollout()+"/abort", "").warnings(t))
 }
 

@@ -205,7 +205,7 @@ type victimView struct {
 
 var (
 	allocatedRE = regexp.MustCompile(`240\.(0|241)\.\d+\.\d+|(fd6d:6573:6877|100)::[0-9a-f:]+`)
-	momentRE    = regexp.MustCompile(`"(name|continuedBy|resourceVersion|\w*[rR]evision)":"?\d+"?|"\d{4}-\d\d-\d\dT[^"]*"|"by":"[^"]*"|(revision|rollout) \d+`)
+	momentRE    = regexp.MustCompile(`"(name|resourceVersion|\w*[rR]evision)":"?\d+"?|"\d{4}-\d\d-\d\dT[^"]*"|"by":"[^"]*"|(revision|rollout) \d+`)
 )
 
 // withoutAllocations returns the view without the values that differ between any two stores: addresses,

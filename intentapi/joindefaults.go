@@ -49,8 +49,6 @@ func completeRecord(st *state.State, record *intent.Object, defaults *v1.Cluster
 	case record.ClusterSpec().Delivery == v1.DeliverBundle && completed.ClusterSpec().TrustDomain != record.ClusterSpec().TrustDomain:
 		return nil, nil, intent.Errorf(intent.Conflict, "cluster %s may already run with a bundle, and a new trust domain would break its calls: if it runs Istio, add --existing-istio; otherwise set trustDomain: %s in its record",
 			record.Path.ShortClusterName(), completed.ClusterSpec().TrustDomain)
-	case len(st.RolloutsAt(record.Path)) > 0: // a write would deliver the rollout's version of the record to all clusters
-		return nil, nil, intent.Errorf(intent.Conflict, "a rollout is changing the record of cluster %s: try again after the rollout has ended", record.Path.ShortClusterName())
 	}
 	return completed, []intent.Op{{Method: intent.Put, Path: record.Path, Object: completed, IfNoneMatch: isNew}}, nil
 }

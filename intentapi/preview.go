@@ -47,6 +47,7 @@ func (r *request) previewWrite(result *pipeline.Result) (*response.Preview, erro
 	if err != nil {
 		return nil, err
 	}
+	preview.Revision = min(preview.Revision, r.Store.State().Revision()) // the plan may assume that rollouts have ended
 	preview.NeedsConfirmation = result.Losses
 	if plan := result.Command.Rollout; plan != nil && len(plan.Steps) > 0 {
 		preview.Steps, _ = groupSteps(d.Old, plan.Steps, nil, &preview.ClusterGroups)

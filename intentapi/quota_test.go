@@ -145,7 +145,8 @@ func TestQuotasOfStoredIntents(t *testing.T) {
 			c, _ := startWithQuota(t, test.quota, smallRange)
 			want := "project bank would have " + test.want + ": delete some intents, or ask an admin for a larger quota"
 			c.bank.must(201, "POST", services, bankService("a", test.members))
-			c.bank.must(202, "POST", services+withStrategy(`{"waves":[{"percent":100}]}`), bankService("b", test.members))
+			rollout := c.bank.must(202, "POST", services+withStrategy(`{"waves":[{"percent":100}]}`), bankService("b", test.members)).header.Get("Location")
+			c.bank.must(200, "POST", rollout+"/complete", "")
 			for _, query := range []string{"", "?dryRun=true", withStrategy(`{"waves":[{"percent":100}]}`)} {
 				diff(t, query, want, c.alias.rejection(422, "POST", services+query, bankService("c", test.members)))
 			}

@@ -9,7 +9,6 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/field"
 	"github.com/meshwright/meshwright/api/problem"
-	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/intentapi/emco"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
@@ -41,9 +40,6 @@ func postBundle(r *request) (*rest.Response, error) {
 			return nil, problem.New(http.StatusConflict, fmt.Sprintf(
 				"cluster %s was deleted and cannot register itself again; stop its installer, or ask an admin to recreate the cluster with its labels", p.ShortClusterName()))
 		}
-		if !r.Caller.HasRole(st, intent.RoleRequirement{Roles: []v1.Role{v1.Admin}}) {
-			old = st.Stored(p) // otherwise a rollout's changes to the record would count as the installer's changes
-		}
 		record, err := r.patchRecord(p, old, patch)
 		if err != nil {
 			return nil, err
@@ -54,7 +50,7 @@ func postBundle(r *request) (*rest.Response, error) {
 		}
 		return record, nil
 	})
-	if err != nil || done.Preview != nil { // if the write only repeats a running rollout, the installer still needs its bundle
+	if err != nil || done.Preview != nil {
 		return done.PendingResponse(), err
 	}
 

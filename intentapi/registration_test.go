@@ -249,15 +249,6 @@ func TestRegistrationsCantFloodTheStore(t *testing.T) {
 	diff(t, "after an interval", []int{200, 409}, []int{send(10), send(11)})
 }
 
-// TestRegistrationLeavesRolloutAlone has an installer send a cluster-local field while an admin rolls out a
-// change to the same cluster record.
-func TestRegistrationLeavesRolloutAlone(t *testing.T) {
-	c := startRegistrations(t)
-	rollout := c.root.must(202, "PUT", edge1+withStrategy(`{"waves":[{"clusters":["acme/edge-2"]}]}`), `{"metadata":{"name":"edge-1"},`+c.registration(withAddresses(`"192.0.2.7"`))[1:]).header.Get("Location")
-	diff(t, "ignored", []string{"gateways", "istio.revision"}, c.send(`"istio":{"revision":"canary"}`))
-	diff(t, "phase", "Progressing", c.root.must(200, "GET", rollout, "").member(t, "phase"))
-}
-
 // TestRegistrationKeepsOmittedFields sends part of a record in each form, as an admin and as an installer that may
 // write all of the fields involved.
 func TestRegistrationKeepsOmittedFields(t *testing.T) {
@@ -330,18 +321,4 @@ func TestRegistrationReturnsWarnings(t *testing.T) {
 		t.Fatal("removing the gateway causes no warning")
 	}
 	diff(t, "warnings", warning.Strings(preview.Warnings), headerWarnings(t, c.root.must(200, "POST", edge1+"/bundle?confirm=true", body)))
-}
-
-// TestUnchangedRegistrationDuringRollout restarts an installer while a rollout changes a field that the installer
-// doesn't send.
-func TestUnchangedRegistrationDuringRollout(t *testing.T) {
-	c := startRegistrations(t)
-	rollout := c.root.must(202, "PUT", edge1+withStrategy(`{"waves":[{"clusters":["acme/edge-2"]}]}`),
-		`{"metadata":{"name":"edge-1","labels":{"tier":"new"}},`+c.registration(withAddresses(`"192.0.2.7"`))[1:]).header.Get("Location")
-	for role, s := range map[string]*server{"admin": c.root, "installer": c.installer} {
-		answer := s.must(200, "POST", edge1+"/bundle", `{"spec":{"network":"n1"}}`)
-		diff(t, role+": bundle", s.must(200, "GET", edge1+"/bundle", "").body, answer.body)
-		diff(t, role+": ignored", []string(nil), c.ignored())
-		diff(t, role+": phase", "Progressing", c.root.must(200, "GET", rollout, "").member(t, "phase"))
-	}
 }

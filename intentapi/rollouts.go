@@ -12,6 +12,7 @@ import (
 	"github.com/meshwright/meshwright/api/natural"
 	"github.com/meshwright/meshwright/api/problem"
 	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/clusters/controllers/rollout"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
 	"github.com/meshwright/meshwright/intentapi/pipeline"
@@ -73,16 +74,13 @@ func outlineRollout(o *intent.Object) *response.Rollout {
 	spec := o.RolloutSpec()
 	out := &response.Rollout{Name: o.Path.Name(), By: spec.By, CreatedAt: o.Metadata.CreatedAt, Strategy: spec.Strategy, Progress: spec.Progress}
 	out.ChangeMessage = spec.Message
-	out.ContinuedBy, out.BlocksRepetition = spec.ContinuedBy.Name(), spec.Aborted != nil
-	isHeld, indexOf := map[intent.Path]bool{}, map[intent.Path]int{}
-	for _, p := range spec.Hold.Paths() {
-		isHeld[p.Document()] = true
-	}
+	out.BlocksRepetition = spec.Aborted != nil
+	indexOf := map[intent.Path]int{}
 	for _, c := range spec.Changes {
 		p := c.Path.Document()
 		if _, isListed := indexOf[p]; !isListed {
 			indexOf[p] = len(out.Changes)
-			out.Changes = append(out.Changes, response.RolloutChange{Method: intent.Put, Path: p, IsReleased: spec.Hold != nil && !isHeld[p]})
+			out.Changes = append(out.Changes, response.RolloutChange{Method: intent.Put, Path: p})
 		}
 		if c.Path == p {
 			out.Changes[indexOf[p]].Method = c.Method
@@ -169,16 +167,26 @@ func getRollout(r *request) (*rest.Response, error) {
 	if err != nil {
 		return nil, err
 	}
-	var states map[string]response.RolloutCluster
-	message := ""
-	if spec := o.RolloutSpec(); !spec.Progress.Phase.IsFinal() {
-		r.Delivery.WaitForBuild(r.Context, o.Revision()) // if this times out, the clusters are reported as Pending
-		states = r.Delivery.Rollout(r.Context, r.State, o)
-		message = rollout.Explain(r.State, spec, states, r.Now())
+	return &rest.Response{Status: http.StatusOK, Body: r.observeRollout(o), ETag: o.Metadata.ResourceVersion}, nil
+}
+
+// maxRolloutCalls limits [response.Rollout.FailedCalls].
+const maxRolloutCalls = 50
+
+// observeRollout is like [describeRollout], and adds what the clusters of an active rollout report.
+func (r *request) observeRollout(o *intent.Object) *response.Rollout {
+	if !state.IsActiveRollout(o) {
+		return describeRollout(r.State, o, nil)
 	}
-	out := describeRollout(r.State, o, states)
-	out.Message = message
-	return &rest.Response{Status: http.StatusOK, Body: out, ETag: o.Metadata.ResourceVersion}, nil
+	r.Delivery.WaitForBuild(r.Context, o.Revision()) // if this times out, the clusters are reported as Pending
+	states, calls := r.Delivery.Rollout(r.Context, r.State, o), r.Delivery.RolloutCalls(r.Context, r.State, o)
+	out := describeRollout(r.State, o, rollout.WithFailedCalls(states, calls))
+	out.Message = rollout.Explain(r.State, o.RolloutSpec(), states, calls, r.Now())
+	for _, c := range calls[:min(len(calls), maxRolloutCalls)] {
+		c.Clusters = r.State.NameClusters(&out.ClusterGroups, rollout.ClusterPaths(c.Clusters))
+		out.FailedCalls = append(out.FailedCalls, c)
+	}
+	return out
 }
 
 // controlRollout returns the handler for a rollout action. The action requires the same roles as the rollout's
@@ -200,6 +208,15 @@ func controlRollout(action waves.Action) handler {
 		if command.Control.IfMatch, _, err = r.ReadConditions(); err != nil {
 			return nil, err
 		}
+		var accepted []warning.Warning
+		if action == waves.Resume && state.IsActiveRollout(o) {
+			for _, c := range r.Delivery.RolloutCalls(r.Context, r.State, o) {
+				if c.Effect == response.CallPauses {
+					command.Control.Accepted = append(command.Control.Accepted, c.ID)
+					accepted = append(accepted, warning.New(warning.FailureAccepted, o.Path, "the rollout now ignores this failure: "+c.Message))
+				}
+			}
+		}
 		key, err := r.IdempotencyKey()
 		if err != nil {
 			return nil, err
@@ -213,7 +230,7 @@ func controlRollout(action waves.Action) handler {
 		if err != nil {
 			return nil, err
 		}
-		resp.Body.(*response.Rollout).Warnings = done.Warnings
+		resp.Body.(*response.Rollout).Warnings = append(done.Warnings, accepted...)
 		return resp, nil
 	}
 }

@@ -1,9 +1,12 @@
 package intentapi_test
 
 import (
+	"fmt"
 	"net/url"
-	"path"
 	"testing"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/response"
 )
 
 const (
@@ -71,10 +74,7 @@ func TestRolloutConflicts(t *testing.T) {
 		s.do("PUT", canaryPath+withStrategy(`{"waves":[{"percent":50},{"percent":10}],"metric":{"query":"up","min":1}}`), canary).problem(t))
 
 	rollout := s.must(202, "PUT", canaryPath+serverFirst, canary).header.Get("Location")
-	name := path.Base(rollout)
-	diff(t, "a plain write", []any{"rollout " + name + " no longer holds back " + objectName(canaryPath) + ", so all clusters receive the stored version at once; the rollout has nothing left to deliver"},
-		s.must(200, "PUT", canaryPath, otherCanary).warnings(t))
-	diff(t, "reason", "a later write has replaced its changes", s.must(200, "GET", rollout, "").member(t, "reason"))
+	diff(t, "a plain write", stillChanging(rollout, "group shop/production"), s.must(409, "PUT", canaryPath, otherCanary).member(t, "detail"))
 }
 
 // TestRolloutReverted checks that a write that restores the pre-rollout content is not lost.
@@ -85,7 +85,7 @@ func TestRolloutReverted(t *testing.T) {
 	rollout := s.must(202, "PUT", canaryPath+serverFirst, canary).header.Get("Location")
 	s.must(200, "POST", namedURL("rollback", groupPath)+"?cascade=true", `{"to":`+before+`}`)
 	diff(t, "bundles", old, s.bundles(""))
-	diff(t, "rollout", "Superseded basket", s.outline(rollout))
+	diff(t, "rollout", "RollingBack basket canary", s.outline(rollout))
 }
 
 func TestRolloutAccess(t *testing.T) {
@@ -101,4 +101,64 @@ func TestRolloutAccess(t *testing.T) {
 	elsewhere.must(404, "POST", rollout+"/abort", "")
 	s.withToken(issuer.Token("viewer")).must(403, "POST", rollout+"/abort", "")
 	diff(t, "phase", "RollingBack", editor.must(200, "POST", rollout+"/abort", "").member(t, "phase"))
+}
+
+// TestOfflineShops disconnects two shops at different revisions, and then changes their configuration twice.
+func TestOfflineShops(t *testing.T) {
+	s := start(t)
+	s.fleet()
+	s.must(200, "POST", "/v2/apply", yamlDocument("Cluster", "name: acme/edge-3", "network: n3"))
+	s.must(200, "PATCH", "/v2/documents/group/shop/production", `{"spec":{"placements":[{"apps":["basket"],"clusters":["acme/edge-1"]},{"apps":["web"],"clusters":["acme/edge-2","acme/edge-3"]}]}}`, mergePatchHeader)
+	s.confirmAll(s.connect("edge-1", "sotw"), "edge-1")
+	route := func(timeout string) string { return `{"spec":{"routes":[{"name":"r","timeout":"` + timeout + `"}]}}` }
+	const basket = "/v2/documents/service/shop/production/basket"
+	want, got := map[string]intent.Revision{}, map[string]intent.Revision{}
+	for i, name := range []string{"edge-2", "edge-3"} {
+		istiod := s.connect(name, "sotw")
+		s.confirmAll(istiod, name)
+		istiod.Close()
+		want["acme/"+name] = s.store.State().Revision()
+		s.must(200, "PATCH", basket, route(fmt.Sprint(i+1, "s")), mergePatchHeader)
+	}
+
+	var fleet response.FleetStatus
+	parseInto(t, s.must(200, "GET", "/v2/status", "").body, &fleet)
+	for _, c := range fleet.NeedsAttention {
+		if c.Sync.State == response.StateDisconnected {
+			got[c.Cluster] = c.Lag.AcknowledgedRevision
+		}
+	}
+	diff(t, "the revisions that the shops have", want, got)
+
+	var callers response.Callers
+	parseInto(t, s.must(200, "GET", "/v2/callers?service=service/basket", "").body, &callers)
+	diff(t, "the first row of callers", "[acme/edge-2 acme/edge-3] Disconnected", fmt.Sprintf("%v %s", callers.Callers[0].Clusters, callers.Callers[0].Cause))
+
+	for absentAfter, isAbsent := range map[string]bool{"1ms": true, "1h": false} {
+		rollout := s.must(202, "PATCH", basket+withStrategy(`{"waves":[{"percent":100}],"absentAfter":"`+absentAfter+`"}`), route(absentAfter), mergePatchHeader).header.Get("Location")
+		diff(t, "absent after "+absentAfter, isAbsent, s.rollout(rollout).Clusters["acme/edge-2"].IsAbsent)
+		s.must(200, "POST", rollout+"/complete", "")
+	}
+}
+
+func TestCallersThatMissedRevocation(t *testing.T) {
+	s := start(t)
+	s.fleet()
+	const basket = "/v2/documents/service/shop/production/basket"
+	s.must(200, "PATCH", "/v2/documents/group/shop/production", `{"spec":{"placements":[{"apps":["basket","web"],"clusters":["acme/edge-1","acme/edge-2"]}]}}`, mergePatchHeader)
+	for i, name := range []string{"edge-1", "edge-2"} {
+		s.must(200, "PATCH", basket+"?confirm=true", fmt.Sprintf(`{"spec":{"clients":["web"],"routes":[{"name":"r","timeout":"%ds"}]}}`, i+1), mergePatchHeader)
+		istiod := s.connect(name, "sotw")
+		s.confirmAll(istiod, name)
+		istiod.Close()
+	}
+	s.must(200, "PATCH", basket, `{"spec":{"clients":[]}}`, mergePatchHeader)
+
+	var callers response.Callers
+	parseInto(t, s.must(200, "GET", "/v2/callers?service=service/basket", "").body, &callers)
+	var rows []string
+	for _, c := range callers.Callers {
+		rows = append(rows, fmt.Sprintf("%s %v %s %s", c.Client, c.Clusters, c.Verdict, c.Cause))
+	}
+	diff(t, "the rows", []string{"shop/production/web [acme/edge-1 acme/edge-2] allowed Outdated"}, rows)
 }

@@ -104,7 +104,7 @@ func routes() []route {
 		{rest.Route{Method: "GET", Template: registryTemplate + "/blobs/{digest}", Kind: intent.KindCluster, BasicAuth: true}, getBlob},
 		{rest.Route{Method: "GET", Template: registryTemplate + "/referrers/{digest}", Kind: intent.KindCluster, BasicAuth: true}, listReferrers},
 	}
-	for _, action := range []waves.Action{waves.Pause, waves.Resume, waves.Promote, waves.Abort, waves.Forget} {
+	for _, action := range []waves.Action{waves.Pause, waves.Resume, waves.Promote, waves.Complete, waves.Abort, waves.Forget} {
 		all = append(all, route{rest.Route{Method: "POST", Template: intent.KindRollout.Template() + "/" + string(action), Kind: intent.KindRollout}, controlRollout(action)})
 	}
 	for _, adapted := range restapi.Routes() {

@@ -103,7 +103,7 @@ func TestStatus(t *testing.T) {
 	diff(t, "after the connection", "Disconnected", s.must(200, "GET", namedURL("status", edge1), "").member(t, "connectivity"))
 	fleet = s.must(200, "GET", "/v2/status", "").decoded(t).(map[string]any)
 	diff(t, "fleet", parse(t, `{"total":2,"connected":0,"disconnected":1,"neverSeen":1,"behind":1,"withProblems":0,"unknown":0,"sync":{"Disconnected":1,"NeverSeen":1},"health":{"Unknown":2},"needsAttention":2}`), fleet["clusters"])
-	if fleet["oldestUnacknowledgedRevision"] == nil || fleet["needsAttention"].([]any)[1].(map[string]any)["cluster"] != "acme/edge-2" {
+	if fleet["needsAttention"].([]any)[1].(map[string]any)["cluster"] != "acme/edge-2" {
 		t.Errorf("fleet: %v", fleet)
 	}
 }

@@ -97,16 +97,16 @@ func (p *pipeline) join(cluster string) {
 	p.agents[cluster] = agent
 }
 
-// settle waits until all rollouts have ended. None of them may have been rolled back.
+// settle waits until all rollouts have ended. None of them may have been rolled back, except by a revert.
 func (p *pipeline) settle() {
 	p.t.Helper()
 	wait.Within(p.t, 2*wait.Limit, "the rollouts to end", func() error {
 		var all []struct{ Name, Phase, Reason string }
 		p.hub.Get(p.t, "/v2/rollouts", &all)
 		for _, r := range all {
-			if strings.HasPrefix(r.Phase, "Roll") {
+			if strings.HasPrefix(r.Phase, "Roll") && r.Reason != "a later write has reverted its change" {
 				p.t.Fatalf("rollout %s is %s: %s", r.Name, r.Phase, r.Reason)
-			} else if r.Phase != "Succeeded" && r.Phase != "Superseded" {
+			} else if r.Phase != "Succeeded" && r.Phase != "RolledBack" {
 				return fmt.Errorf("%s", p.hub.Run(p.t, "", "rollout", "status", r.Name))
 			}
 		}
@@ -177,7 +177,7 @@ func TestPipeline(t *testing.T) {
 		}},
 		{"no record of the closed shop", "platform", func() { p.remove("platform/shop-6.yaml") }},
 		{"a second gateway", "platform", func() { p.dataCenter("203.0.113.1, 203.0.113.2") }},
-		{"a client during the platform's rollout", "shop", func() { p.service("tariffs", "app: prices, clients: [till, kiosk, web]"+timeout(7)) }},
+		{"a client after the second gateway", "shop", func() { p.service("tariffs", "app: prices, clients: [till, kiosk, web]"+timeout(7)) }},
 		{"a revocation beside a route", "shop", func() { p.service("scale", "clients: [till]"+timeout(5)) }},
 		{"an intended loss", "shop", func() {
 			p.service("scale", "authorization: audit, clients: [till]"+timeout(5))

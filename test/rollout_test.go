@@ -173,7 +173,7 @@ func TestRolloutLeaderKilled(t *testing.T) {
 	f.node.Run(t, "", "rollout", "status", "--wait", rollout)
 }
 
-// TestRolloutAmongOthers makes a plain write and starts other rollouts during a rollout, while one cluster is
+// TestRolloutAmongOthers makes a plain write and starts a rollout in another group during a rollout, while one cluster is
 // disconnected and misses all of them.
 func TestRolloutAmongOthers(t *testing.T) {
 	t.Parallel()
@@ -190,8 +190,11 @@ func TestRolloutAmongOthers(t *testing.T) {
 	if status != http.StatusConflict || !strings.Contains(string(answer), "rollout "+path.Base(slow)) {
 		t.Errorf("a write that depends on the rollout: %d %s %v", status, answer, err)
 	}
-	f.node.Put(t, shopIntents+"/outbound-intents/payments", "{metadata: {name: payments}, spec: {app: frontend, externalServiceName: pay.example.com, port: 443, protocol: TLS}}")
-	f.node.WaitForRollout(t, f.rollOutServices(t, strategy, 80, "ratings"), "Succeeded", "")
+	const otherGroup = `{apiVersion: meshwright.io/v1, kind: Group, metadata: {name: other, project: shop}, spec: {placements: [{apps: [ratings], selector: {simulated: 'yes'}}]}}
+---
+{apiVersion: meshwright.io/v1, kind: Service, metadata: {name: %s, project: shop, group: other}, spec: {app: ratings, labels: {app: %[1]s}, port: 80}}`
+	f.node.Run(t, fmt.Sprintf(otherGroup, "payments"), "apply", "-f", "-")
+	f.node.WaitForRollout(t, f.node.StartRollout(t, http.MethodPost, "/v2/apply", fmt.Sprintf(otherGroup, "ratings"), "{"+strategy+"}"), "Succeeded", "")
 	for cluster, want := range map[string][3]bool{"sim-04": {true, true, true}, "sim-19": {false, true, true}} {
 		if got := [3]bool{f.gets(t, cluster, "reviews"), f.gets(t, cluster, "payments"), f.gets(t, cluster, "ratings")}; got != want {
 			t.Errorf("%s gets reviews, payments and ratings: %v, want %v", cluster, got, want)

@@ -9,6 +9,9 @@ const MaxFailedCalls = 200
 // reported.
 const FailedCallRefresh = 15 * time.Minute
 
+// FailedCallDelay is how long it can take for a call that always fails to be reported as persistent.
+const FailedCallDelay = 4 * time.Minute
+
 // RecentFailedCallAge is how long after its last known failure a call may still be failing.
 const RecentFailedCallAge = FailedCallRefresh + 5*time.Minute
 
@@ -45,10 +48,13 @@ type FailedCallKey struct {
 	Peer       Pods `json:"peer,omitzero"`
 	IsPeerNode bool `json:"isPeerNode,omitempty"` // the other end is a Kubernetes node
 
-	Host   string `json:"host,omitempty"` // the destination of an outgoing call, if the proxy knows the name
-	Port   int    `json:"port,omitempty"` // the Service's port if Host is set, and otherwise the port on the wire
-	Method string `json:"method,omitempty"`
-	Path   string `json:"path,omitempty"` // at most two segments; * replaces an ID, and any further segments
+	Host string `json:"host,omitempty"` // the destination of an outgoing call, if the proxy knows the name
+	// Address is the destination of an outgoing call that matched no route or service, unless it is a pod or a node. Host
+	// is then set only if the address belongs to a Kubernetes Service.
+	Address string `json:"address,omitempty"`
+	Port    int    `json:"port,omitempty"` // the Service's port if Host is set, and otherwise the port on the wire
+	Method  string `json:"method,omitempty"`
+	Path    string `json:"path,omitempty"` // at most two segments; * replaces an ID, and any further segments
 }
 
 // Pods identifies the pods of a [Workload].

@@ -23,7 +23,7 @@ type RolloutSpec struct {
 	Confined bool           `json:"confined,omitempty"` // the author may write only to certain projects
 
 	// Changes lists the objects that the rollout started with, in path order. It determines who may read and control
-	// the rollout, so it stays the same when objects are released, and when the rollout ends.
+	// the rollout, so it stays the same after a revocation, and when the rollout ends.
 	Changes []RolloutChange `json:"changes"`
 	// Projects is the result of [ProjectsOf] for Changes.
 	Projects []Path `json:"projects"`
@@ -31,26 +31,22 @@ type RolloutSpec struct {
 	// Hold is what the clusters receive for which [waves.Progress.Holds] is true. It is nil once the rollout has ended.
 	Hold *Hold `json:"hold,omitempty"`
 
-	// Aborted describes the change that an abort has reverted. A write that repeats all of it is rejected.
-	Aborted map[Path]AbortedChange `json:"aborted,omitempty"`
-	// ContinuedBy is the newer rollout that has taken over this rollout's changes, or "".
-	ContinuedBy Path `json:"continuedBy,omitempty"`
+	// Aborted describes the change that an abort has reverted. A write that repeats any of it is rejected.
+	Aborted map[Path]Edits `json:"aborted,omitempty"`
 
 	// KnownFailures holds the objects that were already failing before the rollout started, keyed by
 	// provider/cluster.
 	KnownFailures map[string]Failures `json:"knownFailures,omitempty"`
-	// KnownProblems has the sorted hashes of the health problems that clusters had before their step.
+	// KnownProblems has the sorted hashes of the health problems that clusters had before their step, and of the
+	// failed calls that someone has accepted by resuming the rollout.
 	KnownProblems []uint32 `json:"knownProblems,omitempty"`
-	// Exposed lists the clusters that received part of the change from a rollout that this rollout continues, as
-	// sorted provider/cluster names. Their known failures and problems date from before that rollout.
-	Exposed []string `json:"exposed,omitempty"`
-	// ConfirmedLosses lists the clients, services and external services whose calls the authors of the change have
+	// ConfirmedLosses lists the clients, services and external services whose calls the author of the change has
 	// agreed to break. The rollout fails if its change would break any other call.
 	ConfirmedLosses []Path `json:"confirmedLosses,omitempty"`
 }
 
-// AbortedChange identifies a change to one object by the hashes of the parts that it has added and removed.
-type AbortedChange struct {
+// Edits identify a change to one object by the hashes of the values that it has added and removed.
+type Edits struct {
 	Added   []uint64 `json:"added,omitempty"`
 	Removed []uint64 `json:"removed,omitempty"`
 }
@@ -171,8 +167,7 @@ func ProjectsOf(paths []Path) []Path {
 	return slices.Clone(slices.Compact(projects))
 }
 
-// HasProject reports whether the rollout writes to project. If project is "", it reports whether the rollout
-// writes clusters.
+// HasProject reports whether the rollout writes to project.
 func (r *RolloutSpec) HasProject(project Path) bool { return slices.Contains(r.Projects, project) }
 
 // Paths returns the paths of the rollout's Changes.

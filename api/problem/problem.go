@@ -4,9 +4,11 @@ import (
 	"context"
 	"errors"
 	"net/http"
+	"time"
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/field"
+	"github.com/meshwright/meshwright/api/intent/waves"
 )
 
 // Problem is the body of an error response.
@@ -18,9 +20,18 @@ type Problem struct {
 	Errors    []field.Violation `json:"errors,omitempty"`
 	Outcome   string            `json:"outcome,omitempty"` // "unknown" if the write may or may not have been applied
 	Losses    *Losses           `json:"losses,omitempty"`  // set if a change to documents was rejected because it lacks confirmation
+	Rollout   *Rollout          `json:"rollout,omitempty"` // set if the write can be sent again when a rollout has ended
 	RequestID string            `json:"requestId"`
 
 	RetryAfter int `json:"-"` // value of the Retry-After header in seconds; 0 to omit it
+}
+
+// Rollout identifies the rollout that a rejected write must wait for.
+type Rollout struct {
+	Name  string      `json:"name"`
+	Phase waves.Phase `json:"phase"`
+	// SubmittedAt is the value for the submittedAt parameter of the next attempt.
+	SubmittedAt time.Time `json:"submittedAt"`
 }
 
 // Error returns the problem's detail.

@@ -41,8 +41,9 @@ type ClusterStatus struct {
 type Lag struct {
 	// The number of resource types whose current version has not been acknowledged. A bundle that the installer has
 	// not fully applied counts as one type.
-	Types          int             `json:"types"`
-	OldestRevision intent.Revision `json:"oldestRevision,omitempty"` // the store revision of the oldest version that is not acknowledged
+	Types int `json:"types"`
+	// The revision of the configuration that a cluster that is behind has. Omitted if it has acknowledged none.
+	AcknowledgedRevision intent.Revision `json:"acknowledgedRevision,omitempty"`
 }
 
 // PendingChanges are the differences between a cluster's last acknowledged configuration and its current

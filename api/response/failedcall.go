@@ -19,7 +19,7 @@ type FailedCall struct {
 	Source   string `json:"source,omitempty"`   // describes the origin of an incoming call that has no identity
 
 	Service intent.Path `json:"service,omitempty"` // the path of the called service, if it is known
-	Host    string      `json:"host,omitempty"`    // the destination of an outgoing call, if the proxy knows the name
+	Host    string      `json:"host,omitempty"`    // the name or the address that an outgoing call has dialed, if it is known
 	Port    int         `json:"port,omitempty"`
 	PodPort int         `json:"podPort,omitempty"` // the port at which an incoming call arrived
 	Method  string      `json:"method,omitempty"`
@@ -30,6 +30,9 @@ type FailedCall struct {
 	Level   Level                `json:"level"` // Info unless the intents allow the call and it has failed recently
 	Message string               `json:"message"`
 	Fix     string               `json:"fix,omitempty"`
+
+	IsDeclared   bool `json:"declared,omitempty"`   // the intents allow the call
+	IsPersistent bool `json:"persistent,omitempty"` // the call has failed in three of five minutes, and has not recovered
 
 	// The number of records. A proxy may send several for one call. Refreshed every 15 minutes.
 	Count     int       `json:"count"`

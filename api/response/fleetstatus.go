@@ -18,8 +18,6 @@ type FleetStatus struct {
 	SilentMembers  []string            `json:"silentMembers,omitempty"` // members that did not respond, so their clusters' status may be incomplete
 	// The state of the responding node's readiness notifications to each configured orchestrator.
 	Orchestrators []OrchestratorStatus `json:"orchestrators,omitempty"`
-
-	OldestUnacknowledgedRevision intent.Revision `json:"oldestUnacknowledgedRevision,omitempty"`
 }
 
 // FleetTotals counts clusters.

@@ -19,15 +19,17 @@ type Rollout struct {
 
 	ChangeMessage string `json:"changeMessage,omitempty"` // the `message` parameter of the write that started the rollout
 
-	ContinuedBy      string `json:"continuedBy,omitempty"`      // the newer rollout that delivers the changes of a superseded rollout
-	BlocksRepetition bool   `json:"blocksRepetition,omitempty"` // the change was aborted, and a write that repeats it is rejected
+	BlocksRepetition bool `json:"blocksRepetition,omitempty"` // the change was aborted, and a write that repeats it is rejected
 
 	// What an active rollout is waiting for. Omitted in lists.
 	Message string `json:"message,omitempty"`
 	// The clusters that an active rollout has reached, keyed by the names used in `steps`. Omitted in lists.
 	Clusters map[string]RolloutCluster `json:"clusters,omitempty"`
 
-	ClusterGroups []ClusterGroup `json:"clusterGroups,omitempty"` // the groups named in `steps` and `clusters`; omitted in lists
+	// The changed calls that have begun to fail since an active rollout reached them, at most 50. Omitted in lists.
+	FailedCalls []RolloutCall `json:"failedCalls,omitempty"`
+
+	ClusterGroups []ClusterGroup `json:"clusterGroups,omitempty"` // the groups named in the other fields; omitted in lists
 
 	// Set only in the response to a write or an action.
 	Warnings []warning.Warning `json:"warnings,omitempty"`
@@ -38,9 +40,6 @@ type Rollout struct {
 type RolloutChange struct {
 	Method intent.Method `json:"method" jsonschema:"enum=PUT,enum=DELETE"`
 	Path   intent.Path   `json:"path"`
-
-	// Whether a later write has changed the object on all clusters. Omitted once the rollout has ended.
-	IsReleased bool `json:"released,omitempty"`
 }
 
 // RolloutCluster says whether a cluster has a rollout's change or, after a rollback, the configuration without
@@ -49,7 +48,34 @@ type RolloutCluster struct {
 	Sync     Condition `json:"sync"`
 	Health   Condition `json:"health"`             // ignores problems that predate the rollout or belong to other projects
 	Evidence Evidence  `json:"evidence,omitempty"` // set once the cluster is in sync
+	IsAbsent bool      `json:"absent,omitempty"`   // the cluster was last seen longer ago than the strategy's `absentAfter`
+
+	ReportsFailedCalls bool `json:"reportsFailedCalls,omitempty"` // the cluster is online, and its proxies report the calls that fail
 }
+
+// A RolloutCall is a kind of call that a rollout changes, and that keeps failing.
+type RolloutCall struct {
+	ID uint32 `json:"-"` // for [intent.RolloutSpec.KnownProblems]
+
+	Message string               `json:"message"`
+	Reason  intent.FailureReason `json:"reason"`
+	Effect  FailureEffect        `json:"effect"`
+	// The clusters on which the call fails. Omitted for a call between two projects.
+	Clusters []string  `json:"clusters,omitempty"`
+	Count    int       `json:"count"` // the number of records, including any from before the rollout
+	LastSeen time.Time `json:"lastSeen"`
+}
+
+// A FailureEffect says what a failing call does to a rollout.
+type FailureEffect string
+
+// Valid values of [FailureEffect].
+const (
+	CallDegrades FailureEffect = "degrades" // its clusters count as Degraded, so the rollout waits, and fails after its timeout
+	CallPauses   FailureEffect = "pauses"   // the call is refused, or involves another project, so someone must decide
+	CallDelays   FailureEffect = "delays"   // its clusters have just reconnected, so the rollout waits for newer reports
+	CallIgnored  FailureEffect = "ignored"  // the call fails on too few clusters
+)
 
 // Evidence is the strongest kind of report showing that a cluster has a change.
 type Evidence string

@@ -368,28 +368,32 @@ const (
 	CanaryReplaced Name = "CanaryReplaced"
 	// FailoverAcrossWaves means that a call that fails over to a cluster in another wave may be refused.
 	FailoverAcrossWaves Name = "FailoverAcrossWaves"
+	// FailureAccepted means that a resumed rollout no longer pauses for a call that keeps failing.
+	FailureAccepted Name = "FailureAccepted"
 	// NoSafeOrder means that calls may fail while clusters that depend on each other receive a change.
 	NoSafeOrder Name = "NoSafeOrder"
-	// RevocationHeld means that a revocation has no effect on the clusters for which a rollout holds an open version of the
-	// service.
+	// RevocationHeld means that a revocation has no effect, or a wider effect, on the clusters for which a rollout holds
+	// another version of the service.
 	RevocationHeld Name = "RevocationHeld"
 	// RevocationImmediate means that a change reaches all clusters at once, because it only revokes access.
 	RevocationImmediate Name = "RevocationImmediate"
-	// RevocationInWaves means that access is revoked in waves, because the write also contains other changes.
+	// RevocationInWaves means that a change that may remove access is delivered in waves, because it may also do more.
 	RevocationInWaves Name = "RevocationInWaves"
 	// RevocationReverted means that aborting a rollout restores access that the rollout had revoked.
 	RevocationReverted Name = "RevocationReverted"
-	// RollbackCompleted means that a write completes a rollback on all clusters at once.
-	RollbackCompleted Name = "RollbackCompleted"
+	// RolloutAwaited means that a planned change can be applied only after an active rollout has ended.
+	RolloutAwaited Name = "RolloutAwaited"
 	// RolloutBypassed means that a change to some objects reaches all clusters at once, instead of in waves.
 	RolloutBypassed Name = "RolloutBypassed"
-	// RolloutContinued means that a new rollout takes over an earlier rollout, and starts again at the first wave.
-	RolloutContinued Name = "RolloutContinued"
 	// RolloutInProgress means that some clusters don't have the stored version of an object, because a rollout is changing
 	// the object.
 	RolloutInProgress Name = "RolloutInProgress"
 	// RolloutNotNeeded means that no rollout was started, because no cluster's objects change.
 	RolloutNotNeeded Name = "RolloutNotNeeded"
+	// RolloutReverted means that a write undoes the change of an active rollout, which therefore rolls back.
+	RolloutReverted Name = "RolloutReverted"
+	// SoakTooShort means that a wave may pass before the hub can know that its calls keep failing.
+	SoakTooShort Name = "SoakTooShort"
 	// WaveExtended means that a wave includes additional clusters, so that clients and services change in a safe order.
 	WaveExtended Name = "WaveExtended"
 )
@@ -515,8 +519,8 @@ var Names = []Name{
 	GatewayRoutesLost, HostChanged, LeftoverBundleCopies, LossConfirmed, NotPruned, PrivateKeyUnencrypted,
 	ProtocolChanged, PruningRequired, ServiceRemoved, SetMustFollow, UpdatesPaused,
 
-	CanaryReplaced, FailoverAcrossWaves, NoSafeOrder, RevocationHeld, RevocationImmediate, RevocationInWaves,
-	RevocationReverted, RollbackCompleted, RolloutBypassed, RolloutContinued, RolloutInProgress, RolloutNotNeeded,
+	CanaryReplaced, FailoverAcrossWaves, FailureAccepted, NoSafeOrder, RevocationHeld, RevocationImmediate, RevocationInWaves,
+	RevocationReverted, RolloutAwaited, RolloutBypassed, RolloutInProgress, RolloutNotNeeded, RolloutReverted, SoakTooShort,
 	WaveExtended,
 
 	ClientConsentMissing, GrantExceeded, GrantsMissing, GrantsOverlap, IstioNamespaceGranted,

@@ -65,15 +65,8 @@ func (a *attribution) includes(f intent.FailedObject) bool {
 	if hasOwn && len(others) == 0 && !wasPending {
 		return true
 	}
-	// A change to a cluster record affects the objects of all projects.
-	isResponsible := hasOwn || len(others) == 0 || a.spec().HasProject("") && !slices.ContainsFunc(others, a.isNewOfTenant)
+	isResponsible := hasOwn || len(others) == 0
 	return isResponsible && a.changed()[response.ObjectRef{Kind: f.Kind, Namespace: f.Namespace, Name: f.Name}]
-}
-
-// isNewOfTenant reports whether a tenant may have changed the intent at origin since the rollout started.
-func (a *attribution) isNewOfTenant(origin intent.Path) bool {
-	o := a.state.Get(origin.Document())
-	return a.state.Project(origin) != nil && (o == nil || o.Revision() > intent.RolloutStart(a.rollout.Path) || len(a.state.RolloutsAt(origin)) > 0)
 }
 
 // mayBeOmitted reports whether a truncated report, which names only some of its total failures, may omit a
@@ -96,8 +89,7 @@ func (a *attribution) mayBeOmitted(total int, named []intent.FailedObject) bool 
 		if count < turns-1 {
 			continue
 		}
-		isOwn := project == "" || a.spec().HasProject(project)
-		if isOwn || a.spec().HasProject("") && a.state.Project(project) == nil {
+		if project == "" || a.spec().HasProject(project) {
 			return true
 		}
 	}

@@ -263,23 +263,26 @@ func (e *evidence) explainRefusedConnection() string {
 
 // lag counts the types whose current version the cluster has not acknowledged. The bundle counts as one type.
 func (e *evidence) lag() (lag response.Lag) {
-	add := func(since intent.Revision) {
-		lag.Types++
-		lag.OldestRevision = min(cmp.Or(lag.OldestRevision, since), since)
-	}
+	var revisions []intent.Revision // of the channels that are behind
 	for _, t := range e.xds.Types {
-		switch {
-		case !isLagging(t) || !e.expectsXDS():
-		case t.Sent != nil && t.Sent.Version == t.Wanted:
-			add(t.Sent.Revision)
-		default:
-			add(e.summary.Revision)
+		if isLagging(t) && e.expectsXDS() {
+			lag.Types++
 		}
+	}
+	if lag.Types > 0 {
+		revision := e.xdsRevision()
+		if revision == 0 && e.isViaAgent() { // the agent keeps the configuration for its first istiod
+			revision, _ = e.latestRevisions()
+		}
+		revisions = append(revisions, revision)
 	}
 	isBundleBehind := e.installer != nil && e.installer.State != response.StateInSync
 	lacksInstaller := e.installer == nil && e.summary.HasAmbientPods()
 	if isBundleBehind || lacksInstaller {
-		add(cmp.Or(lag.OldestRevision, e.summary.Revision))
+		lag.Types, revisions = lag.Types+1, append(revisions, e.bundleRevision())
+	}
+	if lag.Types > 0 {
+		lag.AcknowledgedRevision = slices.Min(revisions)
 	}
 	return lag
 }

@@ -54,9 +54,6 @@ func (o *Observer) Fleet(ctx context.Context, st *state.State, limit int) respon
 	byCondition := map[condition]*equalClusters{}
 	out.SilentMembers = o.VisitFleet(ctx, st, func(cluster *intent.Object, c *response.ClusterStatus, problems int) {
 		addToTotals(&out.Clusters, c, problems)
-		if oldest := c.Lag.OldestRevision; c.Lag.Types > 0 {
-			out.OldestUnacknowledgedRevision = min(cmp.Or(out.OldestUnacknowledgedRevision, oldest), oldest)
-		}
 		if !needsAttention(c) {
 			return
 		}
@@ -124,7 +121,7 @@ func listWorst(st *state.State, all []*equalClusters, limit int, groups *[]respo
 	for _, e := range entries[:min(len(entries), limit)] {
 		largest := e.lags[0]
 		for _, lag := range e.lags {
-			largest = response.Lag{Types: max(largest.Types, lag.Types), OldestRevision: min(largest.OldestRevision, lag.OldestRevision)}
+			largest = response.Lag{Types: max(largest.Types, lag.Types), AcknowledgedRevision: min(largest.AcknowledgedRevision, lag.AcknowledgedRevision)}
 		}
 		out = append(out, response.ListedCluster{Cluster: st.NameClusters(groups, e.clusters)[0], Sync: e.sync, Health: e.health, Lag: largest})
 	}

@@ -53,7 +53,7 @@ func TestDuplicateAgent(t *testing.T) {
 			canRead := func(intent.Path) bool { return true }
 			healthOfChanges := func() []response.Condition {
 				report := r.observer.Health(t.Context(), r.State(), c0)
-				return []response.Condition{report.Condition(servicePath), report.Enforcement(""), report.RolloutCondition(r.State(), r.State().Get(rollout).RolloutSpec())}
+				return []response.Condition{report.Condition(servicePath), report.Enforcement(""), report.RolloutCondition(r.State().Get(rollout).RolloutSpec())}
 			}
 			wantHealth, wantChanges := r.status().Health, healthOfChanges()
 			wantFindings, _ := r.observer.Health(t.Context(), r.State(), c0).Findings("", canRead, canRead)

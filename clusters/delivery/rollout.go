@@ -5,6 +5,7 @@ import (
 	"context"
 	"slices"
 	"sync"
+	"time"
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/waves"
@@ -43,13 +44,40 @@ func (o *Observer) Rollout(ctx context.Context, st *state.State, rollout *intent
 			},
 		})}
 		report := v.healthOf(cluster, &e.xds)
-		c.Health = report.RolloutCondition(st, spec)
+		c.Health, c.ReportsFailedCalls = report.RolloutCondition(spec), report.Reporting(st) == response.ReportingCurrent
 		if c.Sync.State == response.StateInSync {
 			c.Evidence = e.strongest(report)
+		}
+		if since := v.absentSince(cluster, e); !since.IsZero() && c.Sync.State != response.StateInSync {
+			c.IsAbsent = v.now.Sub(since) >= waves.Duration(spec.Strategy.AbsentAfter)
 		}
 		out[cluster.ClusterName()] = c
 	}
 	return out
+}
+
+// absentSince returns when a cluster went offline, or when it was registered if it has never reported. The result is zero
+// if the cluster is online, or if the hub can't tell.
+func (v *observation) absentSince(cluster intent.Path, e *evidence) time.Time {
+	switch {
+	case len(v.silent) > 0:
+		return time.Time{}
+	case e.xds.Connectivity == response.NeverSeen && e.installer == nil:
+		return v.state.Get(cluster).Metadata.CreatedAt
+	}
+	return v.disconnectedAt(cluster, &e.xds)
+}
+
+// RolloutCalls returns the calls that an active rollout seems to have broken, or nil during a rollback. See
+// [health.Evaluator.RolloutCalls].
+func (o *Observer) RolloutCalls(ctx context.Context, st *state.State, rollout *intent.Object) []response.RolloutCall {
+	if rollout.RolloutSpec().Progress.Phase == waves.RollingBack {
+		return nil
+	}
+	fleet := sync.OnceValue(func() *observation { return o.observe(ctx, st) }) // the other nodes are queried only if a call fails
+	evaluator := health.NewEvaluator(st, o.Now(), &o.findings)
+	evaluator.ConnectedSince = func(cluster intent.Path) (time.Time, bool) { return fleet().connectedSince(cluster) }
+	return evaluator.RolloutCalls(rollout)
 }
 
 // strongest returns the strongest kind of evidence that is available for the cluster.

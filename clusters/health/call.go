@@ -35,6 +35,7 @@ type examinedCall struct {
 	client, server *Report // server is nil if the call reaches no cluster
 	isRemote       bool
 	effects        []effect
+	failedCalls    []effect
 	notes          []string
 }
 
@@ -80,6 +81,7 @@ func (x *CallExaminer) Examine(leg traffic.Leg, d *response.Destination) (notes 
 	for _, e := range c.effects {
 		c.failHop(e)
 	}
+	c.applyFailedCalls()
 	if d.IsFailover {
 		return nil
 	}
@@ -104,12 +106,16 @@ func (c *examinedCall) doubtAbsentServer() {
 // doubtDisconnectedClient makes a call to another cluster unknown if the client's cluster can't reach the hub,
 // because both usually depend on the same link.
 func (c *examinedCall) doubtDisconnectedClient() {
-	if !c.client.disconnectedAt.IsZero() {
+	switch {
+	case c.client.disconnectedAt.IsZero():
+	case c.IsListed:
+		c.doubtGateway(nil, "the calling cluster is disconnected from the hub, so it may not reach other clusters either")
+	default:
 		c.doubtGateway(c.client, c.client.describeDisconnection()+", so it may not reach other clusters either")
 	}
 }
 
-// doubtGateway makes the hop between two clusters unknown, because of the cluster in r. A refusal at any hop
+// doubtGateway makes the hop between two clusters unknown, because of the cluster in r, which may be nil. A refusal at any hop
 // still decides the call, which then fails in either case. Pending changes presume that the cluster is back.
 func (c *examinedCall) doubtGateway(r *Report, message string) {
 	if c.server == nil || !c.isRemote || c.IsPending {
@@ -118,6 +124,10 @@ func (c *examinedCall) doubtGateway(r *Report, message string) {
 	if all(c.destination.Hops, func(h response.Hop) bool { return h.Verdict == response.VerdictAllowed }) {
 		message += "; the configuration allows the call"
 	}
+	command := "meshwright status"
+	if r != nil {
+		command += " " + r.cluster.ShortClusterName()
+	}
 	for i, hop := range c.destination.Hops {
 		if hop.Kind == response.HopGateway && hop.Cause == response.CauseNotAcknowledged && r == c.server {
 			c.notes = append(c.notes, message+".")
@@ -125,7 +135,7 @@ func (c *examinedCall) doubtGateway(r *Report, message string) {
 		if hop.Kind == response.HopGateway && hop.Verdict == response.VerdictAllowed {
 			c.destination.Hops[i].Outcome = response.Outcome{
 				Verdict: response.VerdictUnknown, Cause: response.CauseDisconnected, Message: message,
-				Fix: "Check that the cluster is running and can reach the hub: `meshwright status " + r.cluster.ShortClusterName() + "`.",
+				Fix: "Check that the cluster is running and can reach the hub: `" + command + "`.",
 			}
 		}
 	}

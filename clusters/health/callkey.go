@@ -2,6 +2,7 @@ package health
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/meshwright/meshwright/api/intent"
@@ -43,7 +44,14 @@ func (x *CallExaminer) failingTrustDomains() map[string]bool {
 // data planes can affect a call without affecting the cluster's health.
 func (r *Report) callKey() string {
 	var key strings.Builder
-	fmt.Fprintln(&key, r.isCurrent, r.facts == nil)
+	fmt.Fprintln(&key, r.isCurrent, r.facts == nil, r.disconnectedAt.IsZero())
+	var failing []string
+	for _, c := range r.calls {
+		if c.isUnexpected() {
+			failing = append(failing, fmt.Sprint(c.allowedBy, c.port, c.IsPersistent))
+		}
+	}
+	fmt.Fprintln(&key, slices.Compact(slices.Sorted(slices.Values(failing))))
 	for _, f := range r.findings {
 		if f.affectsHealth() || f.check == checkServiceAccount || f.route != nil {
 			fmt.Fprint(&key, f.level, f.isTotal, f.onlyAllows, f.identity())

@@ -59,9 +59,7 @@ func (v *Evaluator) Report(cluster intent.Path, isAgentConnected bool) *Report {
 	e.checkCAExpiry(v.now)
 	e.checkCARenewal(meshca.Version(v.state, cluster), v.now)
 	e.compareClocks(agent.Report)
-	if agent.Report != nil {
-		r.clockSkew = time.Duration(agent.Report.ClockSkewSeconds) * time.Second
-	}
+	r.clockSkew = v.clockSkew(cluster)
 	e.checkRemoteProbes(v)
 	e.checkReachability(v)
 	e.checkFailedCalls(v, r.clockSkew)
@@ -69,6 +67,14 @@ func (v *Evaluator) Report(cluster intent.Path, isAgentConnected bool) *Report {
 	r.findings, r.calls = e.findings, e.calls
 	slices.SortStableFunc(r.findings, func(a, b *finding) int { return compareLevels(a.level, b.level) })
 	return r
+}
+
+// clockSkew returns the clock of a cluster's agent minus the hub's.
+func (v *Evaluator) clockSkew(cluster intent.Path) time.Duration {
+	if report := v.state.AgentStatus(cluster).Report; report != nil {
+		return time.Duration(report.ClockSkewSeconds) * time.Second
+	}
+	return 0
 }
 
 // failureLevel returns the level of a lasting failure on a path between clusters. It is Info if one of the

@@ -3,7 +3,9 @@ package health
 import (
 	"cmp"
 	"fmt"
+	"net"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -34,7 +36,10 @@ type failedCall struct {
 	servers   []intent.Path // the other clusters that an outgoing call may go to
 	byAddress bool          // a sidecar sent the call in plaintext, as it does for a call to a pod's address
 
-	level response.Level // set only in a Report
+	// These fields are set only in a Report.
+	level    response.Level
+	lastSeen time.Time // by the hub's clock
+	isRecent bool
 }
 
 // An appName identifies an app.
@@ -98,24 +103,43 @@ func (e *checks) matchOutgoing(st *state.State, c *failedCall, a *app) {
 	for _, out := range a.outgoing {
 		for _, client := range out.clients {
 			service := st.Get(client.Service())
-			instance, isNamed := namesService(st, service, c.Host, c.Reporter.Namespace)
+			instance, isNamed := namesService(st, service, c.hostIn(st), c.Reporter.Namespace)
 			if !isNamed {
 				continue
 			}
 			c.service = service.Path
-			if !slices.ContainsFunc(service.ServiceSpec().AllPorts(), func(p v1.ServicePort) bool { return p.Port == c.Port }) {
+			if !hasPort(service, c.Port) {
 				continue
 			}
-			c.port, c.allowedBy, c.servers = c.Port, client, out.visibility.ServersFor(e.cluster)
-			if instance != "" {
-				c.servers = state.CommonClusters(c.servers, []intent.Path{instance})
-			}
+			c.port, c.allowedBy, c.servers = c.Port, client, withInstance(out.visibility.ServersFor(e.cluster), instance)
 			if len(c.servers) == 0 { // the scope or the placements rule the call out
 				c.allowedBy = ""
 			}
 			return
 		}
 	}
+}
+
+func hasPort(service *intent.Object, port int) bool {
+	return slices.ContainsFunc(service.ServiceSpec().AllPorts(), func(p v1.ServicePort) bool { return p.Port == port })
+}
+
+// withInstance returns the servers that a per-cluster name selects, or all of them if instance is "".
+func withInstance(servers []intent.Path, instance intent.Path) []intent.Path {
+	if instance == "" {
+		return servers
+	}
+	return state.CommonClusters(servers, []intent.Path{instance})
+}
+
+// hostIn returns the host that an outgoing call has dialed, by name or by its virtual address, or "".
+func (c *failedCall) hostIn(st *state.State) string {
+	for host := range st.Lookup(state.ByVIP, c.Address) {
+		if host.Kind() != intent.KindRollout {
+			return string(host)
+		}
+	}
+	return c.Host
 }
 
 // namesService reports whether host is a name of service for a caller in namespace. For a per-cluster name, it
@@ -164,12 +188,12 @@ func (e *checks) matchIncoming(st *state.State, c *failedCall, a *app) {
 // findClient sets the intent of service that allows an incoming call, and the client if it was unknown.
 func (e *checks) findClient(st *state.State, c *failedCall, service *intent.Object) {
 	for client := range st.List(intent.KindClient, service.Path) {
-		from := e.clusterOfCaller(st, c, service, client)
+		from := c.clusterOfCaller(st, e.cluster, service, client)
 		if from == "" {
 			continue
 		}
 		c.client = appOfClient(client)
-		if c.Reason != intent.FailureDenied || e.allows(st, c, from) {
+		if c.Reason != intent.FailureDenied || e.allows(st, c, client.Path, from) {
 			c.allowedBy = client.Path
 			return
 		}
@@ -179,12 +203,12 @@ func (e *checks) findClient(st *state.State, c *failedCall, service *intent.Obje
 	}
 }
 
-// clusterOfCaller returns a cluster from which client may have made the incoming call c, or "" if the call is
+// clusterOfCaller returns a cluster from which client may have made the call that server has received, or "" if the call is
 // not from that client.
-func (e *checks) clusterOfCaller(st *state.State, c *failedCall, service, client *intent.Object) intent.Path {
+func (c *failedCall) clusterOfCaller(st *state.State, server intent.Path, service, client *intent.Object) intent.Path {
 	if c.Caller.Name == "" {
 		if c.client == appOfClient(client) {
-			return e.cluster
+			return server
 		}
 		return ""
 	}
@@ -193,8 +217,8 @@ func (e *checks) clusterOfCaller(st *state.State, c *failedCall, service, client
 	if !slices.Contains(declared.Namespaces, c.Caller.Namespace) || declared.ServiceAccount != "" && declared.ServiceAccount != c.Caller.Name {
 		return ""
 	}
-	callers := st.Visibility(service).CallersOf(client, e.cluster)
-	candidates := slices.Concat([]intent.Path{e.cluster}, callers[:min(len(callers), maxPeers)]) // they may share Istio's default trust domain
+	callers := st.Visibility(service).CallersOf(client, server)
+	candidates := slices.Concat([]intent.Path{server}, callers[:min(len(callers), maxPeers)]) // they may share Istio's default trust domain
 	for cluster := range st.Lookup(state.ByTrustDomain, c.TrustDomain) {
 		candidates = append(candidates, cluster)
 		break
@@ -217,11 +241,12 @@ type requestKey struct {
 }
 
 // allows reports whether the intents certainly allow the request in c from a cluster. If the path is incomplete,
-// they must allow every request.
-func (e *checks) allows(st *state.State, c *failedCall, from intent.Path) bool {
+// they must allow every request that it may stand for.
+func (e *checks) allows(st *state.State, c *failedCall, client, from intent.Path) bool {
 	q := traffic.Question{Client: c.client.String(), Service: c.service, Port: c.port}
-	if !strings.Contains(c.Path, "*") {
-		q.Method, q.Path = c.Method, c.Path
+	isUniform := len(st.RulesOfClient(client, v1.Deny)) == 0 && intent.Covers(st.CallsOf(c.service, st.RulesOfClient(client, v1.Allow)...), c.requests())
+	if isUniform || !strings.Contains(c.Path, "*") {
+		q.Method, q.Path = c.Method, strings.ReplaceAll(c.Path, "*", "0")
 	}
 	key := requestKey{st, q}
 	if _, isKnown := e.cache.requests[key]; !isKnown {
@@ -239,12 +264,14 @@ func (e *checks) checkFailedCalls(v *Evaluator, clockSkew time.Duration) {
 	e.calls = slices.Clone(e.calls)
 	for i := range e.calls {
 		c := &e.calls[i]
-		if c.level = c.judge(v, e.cluster, clockSkew); c.level == response.LevelInfo {
+		c.lastSeen = state.NormalizeTime(c.LastSeen.Add(-clockSkew))
+		c.isRecent = c.IsPersistent || v.now.Sub(c.lastSeen) < intent.RecentFailedCallAge
+		if c.level = c.judge(v, e.cluster); c.level == response.LevelInfo {
 			continue
 		}
 		message, fix := c.describe()
 		if !c.IsPersistent {
-			message += " The last known failure was at " + c.LastSeen.Add(-clockSkew).Format(time.RFC3339) + "."
+			message += " The last known failure was at " + c.lastSeen.Format(time.RFC3339) + "."
 		}
 		f := e.add(c.level, checkFailedCalls, c.reporter, fix, "%s", message)
 		f.intents, f.call = [][]intent.Path{{c.allowedBy}}, c
@@ -252,13 +279,12 @@ func (e *checks) checkFailedCalls(v *Evaluator, clockSkew time.Duration) {
 	}
 }
 
-func (c *failedCall) judge(v *Evaluator, cluster intent.Path, clockSkew time.Duration) response.Level {
+func (c *failedCall) judge(v *Evaluator, cluster intent.Path) response.Level {
 	// Resets, timeouts and overflows depend on the app and its load, and there are no successful calls to compare with.
 	counts := []intent.FailureReason{
 		intent.FailureDenied, intent.FailurePlaintext, intent.FailureHandshake, intent.FailureNoEndpoint, intent.FailureNoConnection, intent.FailureNoRoute,
 	}
-	isRecent := c.IsPersistent || v.now.Sub(c.LastSeen.Add(-clockSkew)) < intent.RecentFailedCallAge
-	if c.allowedBy == "" || !slices.Contains(counts, c.Reason) || !isRecent {
+	if !c.isUnexpected() || c.mayPredateRules() || !slices.Contains(counts, c.Reason) {
 		return response.LevelInfo
 	}
 
@@ -268,6 +294,9 @@ func (c *failedCall) judge(v *Evaluator, cluster intent.Path, clockSkew time.Dur
 		return response.LevelInfo
 	case isRemote:
 		level = v.failureLevel(callGrace, append([]intent.Path{cluster}, c.servers...)...)
+		if level != response.LevelInfo && all(c.servers, func(server intent.Path) bool { return v.hasKnownFault(server, c.service) }) {
+			return response.LevelWarning
+		}
 	}
 
 	// A client in another project must not be able to degrade a service by calling it incorrectly.
@@ -278,6 +307,27 @@ func (c *failedCall) judge(v *Evaluator, cluster intent.Path, clockSkew time.Dur
 	return level
 }
 
+// isUnexpected reports whether the intents allow the call, and it has failed recently.
+func (c *failedCall) isUnexpected() bool {
+	return c.allowedBy != "" && c.isRecent && c.Reason != intent.FailureAudited
+}
+
+// mayPredateRules reports whether a call may have been denied before its cluster received the current rules. Only a
+// persistent denial is certain to be newer, because the agent starts over whenever the policies change.
+func (c *failedCall) mayPredateRules() bool {
+	return c.Reason == intent.FailureDenied && !c.IsPersistent
+}
+
+// hasKnownFault reports whether a cluster's own facts show why calls to its instance of a service fail.
+func (v *Evaluator) hasKnownFault(server, service intent.Path) bool {
+	facts := v.state.Facts(server).Facts
+	return facts != nil && slices.ContainsFunc(v.checksOf(server, facts).findings, func(f *finding) bool {
+		failsCalls := f.level == response.LevelError && f.check.cause != "" && !f.onlyAllows
+		isAboutCaller := f.isAboutApp() && f.workload.Service == ""
+		return failsCalls && !isAboutCaller && !f.isGuess && f.concerns(service)
+	})
+}
+
 // describe returns a sentence about the calls, and what to do.
 func (c *failedCall) describe() (message, fix string) {
 	subject := "Calls"
@@ -286,6 +336,9 @@ func (c *failedCall) describe() (message, fix string) {
 	}
 	problem, fix := c.describeProblem()
 	message = fmt.Sprintf("%s from %s to %s %s.", subject, c.describeCaller(), c.describeCallee(), problem)
+	if c.Address != "" && c.Method != "" && c.allowedBy != "" {
+		fix = "The requests' Host header does not name the service, so the sidecar can't route them or use mutual TLS. If the caller is a reverse proxy, let it send the service's name as the Host."
+	}
 	if c.IsIncoming && c.port == 0 && c.service != "" && fix != "" {
 		fix = fmt.Sprintf("No intent declares pod port %d. If these calls are legitimate, add the port to the service's ports or openPorts.", c.Port)
 	}
@@ -316,6 +369,8 @@ func (c *failedCall) describeCallee() string {
 		return fmt.Sprintf("port %d of %s", c.Port, c.describeReporter())
 	case c.Host != "":
 		return fmt.Sprintf("%s:%d", c.Host, c.Port)
+	case c.Address != "":
+		return net.JoinHostPort(c.Address, strconv.Itoa(c.Port))
 	case c.Peer.Namespace != "": // the pod may belong to another tenant
 		return fmt.Sprintf("port %d of a pod's address", c.Port)
 	case c.IsPeerNode:
@@ -348,6 +403,9 @@ func (c *failedCall) describeProblem() (problem, fix string) {
 	const declare = "If the calls are legitimate, allow them in the service's clients."
 	switch c.Reason {
 	case intent.FailureDenied:
+		if c.allowedBy != "" && c.mayPredateRules() {
+			return "were denied, possibly before the intents allowed them", ""
+		}
 		if c.allowedBy != "" {
 			return "are denied, although the intents allow them", "Look for a policy that Meshwright does not manage, and for a proxy with an old configuration."
 		}
@@ -397,9 +455,10 @@ func (r *Report) FailedCalls(canSee func(intent.Path) bool) []response.FailedCal
 		out = append(out, response.FailedCall{
 			Cluster: r.cluster.ClusterName(), Reporter: c.reporterApp.String(), IsIncoming: c.IsIncoming,
 			Client: c.client.String(), Identity: c.identity(), Source: c.source(),
-			Service: c.service, Host: c.Host, Port: cmp.Or(c.port, c.Port), PodPort: podPort, Method: c.Method, Path: c.Path,
+			Service: c.service, Host: cmp.Or(c.Host, c.Address), Port: cmp.Or(c.port, c.Port), PodPort: podPort, Method: c.Method, Path: c.Path,
 			Reason: c.Reason, Level: c.level, Message: message, Fix: fix,
-			Count: c.Count, FirstSeen: state.NormalizeTime(c.FirstSeen.Add(-r.clockSkew)), LastSeen: state.NormalizeTime(c.LastSeen.Add(-r.clockSkew)),
+			Count: c.Count, FirstSeen: state.NormalizeTime(c.FirstSeen.Add(-r.clockSkew)), LastSeen: c.lastSeen,
+			IsDeclared: c.allowedBy != "", IsPersistent: c.IsPersistent,
 		})
 	}
 	slices.SortStableFunc(out, func(a, b response.FailedCall) int {
@@ -408,23 +467,49 @@ func (r *Report) FailedCalls(canSee func(intent.Path) bool) []response.FailedCal
 	return out
 }
 
-// selectFailedCalls selects the findings about real calls like this one, from either end.
+// selectFailedCalls selects the recent failures of real calls like this one, from either end. A persistent failure makes
+// the verdict unknown, whether or not it affects a cluster's health. Any other failure is only mentioned.
 func (c *examinedCall) selectFailedCalls() {
-	isAbout := func(f *finding) bool {
-		return f.call != nil && f.call.service == c.Service.Path && f.call.port == c.Port && f.call.client == appName{c.Group, c.App}
+	isAbout := func(call *failedCall) bool {
+		isSameCall := call.service == c.Service.Path && call.port == c.Port && call.client == appName{c.Group, c.App}
+		return isSameCall && call.isUnexpected()
 	}
-	for _, f := range c.server.findings {
-		if !isAbout(f) || !f.call.IsIncoming {
-			continue
-		}
-		isFromHere := f.call.HasOtherTrustDomains || f.call.TrustDomain == c.State.Get(c.From).ClusterSpec().TrustDomain
-		if isFromHere || f.call.Caller.Name == "" && !c.isRemote || f.call.Reason == intent.FailureNoConnection {
-			c.add(effect{finding: f, report: c.server, hops: serverHops})
+	for _, call := range c.server.calls {
+		isFromHere := call.HasOtherTrustDomains || call.TrustDomain == c.State.Get(c.From).ClusterSpec().TrustDomain
+		isLocalPlaintext := call.Caller.Name == "" && !c.isRemote
+		mayBeOwn := isFromHere || isLocalPlaintext || call.Reason == intent.FailureNoConnection
+		if call.IsIncoming && isAbout(&call) && mayBeOwn {
+			c.addFailedCall(&call, c.server, serverHops)
 		}
 	}
-	for _, f := range c.client.findings {
-		if isAbout(f) && !f.call.IsIncoming {
-			c.add(effect{finding: f, report: c.client, hops: clientHops})
+	for _, call := range c.client.calls {
+		if !call.IsIncoming && isAbout(&call) {
+			c.addFailedCall(&call, c.client, clientHops)
 		}
+	}
+}
+
+func (c *examinedCall) addFailedCall(call *failedCall, r *Report, hops []response.HopKind) {
+	f := &finding{level: response.LevelError, check: checkFailedCalls, workload: call.reporter, intents: [][]intent.Path{{call.allowedBy}}, call: call}
+	f.message, f.fix = call.describe()
+	f.message = fmt.Sprintf("%s (records: %d, the last at %s)", strings.TrimSuffix(f.message, "."), call.Count, call.lastSeen.Format(time.RFC3339))
+	c.failedCalls = append(c.failedCalls, effect{finding: f, report: r, hops: hops})
+}
+
+// applyFailedCalls adds the worst failure to the outcome. It runs last, because any known cause says more than its symptom.
+func (c *examinedCall) applyFailedCalls() {
+	if len(c.failedCalls) == 0 || c.IsPending { // the records say nothing about changes that have not arrived
+		return
+	}
+	e := c.failedCalls[max(0, slices.IndexFunc(c.failedCalls, func(e effect) bool { return e.call.IsPersistent }))]
+	hops := c.destination.Hops
+	switch isPassable := all(hops, func(h response.Hop) bool { return h.IsPassable() }); {
+	case isPassable && e.call.IsPersistent:
+		c.failHop(e)
+	case !c.isVisible(e):
+	case isPassable:
+		hops[len(hops)-1].Message += "; " + c.outcomeOf(e).Message
+	default:
+		c.notes = append(c.notes, c.outcomeOf(e).Message+".")
 	}
 }

@@ -8,7 +8,6 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
-	"github.com/meshwright/meshwright/clusters/health"
 	"github.com/meshwright/meshwright/internal/testing/fleettest"
 )
 
@@ -61,6 +60,12 @@ func TestFailedCalls(t *testing.T) {
 		},
 		{"an undeclared port", nil, sent("NoRoute", global, 9090)},
 		{"a host outside the mesh", nil, sent("NoConnection", "svc0.shop.example", 8080)},
+		{"the server's gateway has no ready pod", nil, with(noEndpoint, func(e *evidence) { e.server.Kubernetes.Workloads[0].HasReadyPod = false })},
+		{"a reverse proxy keeps the Host", nil, func(e *evidence) {
+			e.client.FailedCalls = persistent(intent.FailedCallKey{Reporter: clientPods, Reason: "Reset", Host: "svc0.shop.svc", Address: "10.96.0.9", Port: 8080, Method: "GET", Path: "/"})
+		}},
+		{"an unknown address", nil, with(sent("NoConnection", "", 443), func(e *evidence) { e.client.FailedCalls[0].Address = "192.0.2.9" })},
+		{"a request was refused before the last change", onlyGET, with(request("Denied", "client", "GET", "/"), func(e *evidence) { e.server.FailedCalls[0].IsPersistent = false })},
 		{"a timeout", nil, sent("Timeout", global, 8080)},
 
 		{"a stranger is refused", nil, request("Denied", "stranger", "GET", "/")},
@@ -121,22 +126,5 @@ func TestFailedCallsOfAnotherProject(t *testing.T) {
 	}
 	if got, want := strings.Join(got, ", "), "Healthy, Degraded, p sees Warning Plaintext, q sees Error NoEndpoint"; got != want {
 		t.Errorf("got %q, want %q", got, want)
-	}
-}
-
-// TestFailedCallsInRollout checks that a rollout ignores calls that were failing before it reached the cluster.
-func TestFailedCallsInRollout(t *testing.T) {
-	cluster := fleettest.ClusterPath(1)
-	problems := func(host string, isPersistent bool) string {
-		m := newStore(t, func(i *intents) { i.more = fleettest.ServiceOps(t, 0, 1) })
-		facts := healthyFacts(m.State(), cluster)
-		facts.FailedCalls = persistent(intent.FailedCallKey{Reporter: clientPods, Reason: "NoEndpoint", Host: host, Port: 8080})
-		facts.FailedCalls[0].IsPersistent = isPersistent
-		acknowledge(t, m, report(cluster, facts, fleettest.Epoch)...)
-		return fmt.Sprint(health.NewEvaluator(m.State(), fleettest.Epoch, nil).Problems(cluster))
-	}
-	before, same, other := problems("svc0.shop", false), problems("svc0.shop", true), problems("svc1.shop", true)
-	if before == "[]" || same != before || other == before {
-		t.Errorf("the known problems are %s, then %s for the same service, and %s for another service", before, same, other)
 	}
 }

@@ -90,7 +90,7 @@ func TestMigration(t *testing.T) {
 	rollout := &intent.RolloutSpec{Changes: []intent.RolloutChange{{Method: intent.Put, Path: fleettest.GroupPath(0)}}}
 	for i := range 2 {
 		r := reportOf(m.State(), fleettest.ClusterPath(i))
-		got := fmt.Sprintln(r.Condition("").State, r.Condition(service).State, r.RolloutCondition(m.State(), rollout).State)
+		got := fmt.Sprintln(r.Condition("").State, r.Condition(service).State, r.RolloutCondition(rollout).State)
 		if want := "Degraded Unknown Healthy\n"; got != want {
 			t.Errorf("on cluster %d, the cluster, the service and the rollout are %q, want %q", i, got, want)
 		}

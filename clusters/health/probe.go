@@ -231,7 +231,8 @@ func (e *checks) checkRemoteProbes(v *Evaluator) {
 			}
 			level := v.failureLevel(probeGrace, e.cluster, g.cluster)
 			isBehindGateway := p.Result != intent.ProbeNoConnection && !passesLocalProbes(v.state.Facts(g.cluster).Facts) // that cluster reports it
-			if level != response.LevelInfo && (isBehindGateway || reaches(e.facts, g.cluster, addresses)) {
+			isKnownThere := isBehindGateway || v.hasGatewayFault(g.cluster)
+			if level != response.LevelInfo && (isKnownThere || reaches(e.facts, g.cluster, addresses)) {
 				level = response.LevelWarning
 			}
 			problem, fix := describeProbeFailure(p)
@@ -242,6 +243,19 @@ func (e *checks) checkRemoteProbes(v *Evaluator) {
 			f.intents, f.detail = g.clients, address
 		}
 	}
+}
+
+// hasGatewayFault reports whether a cluster's own facts show that the gateway that other clusters dial is not available.
+func (v *Evaluator) hasGatewayFault(server intent.Path) bool {
+	facts := v.state.Facts(server).Facts
+	if facts == nil {
+		return false
+	}
+	e := v.checksOf(server, facts)
+	return slices.ContainsFunc(e.findings, func(f *finding) bool {
+		isDialed := f.workload != nil && f.workload.gateway == dialedGateway(e.record)
+		return isDialed && f.check == checkGateway && f.level == response.LevelError
+	})
 }
 
 // reaches reports whether a cluster's probe of any of the addresses of server's gateway succeeds.

@@ -3,15 +3,22 @@ package health
 import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/internal/state"
 )
 
-// Reporting says whether cluster reports the calls that fail.
-func (x *CallExaminer) Reporting(cluster intent.Path) response.Reporting {
-	switch r := x.Report(cluster); {
-	case r.facts == nil || !r.facts.ReceivesFailedCalls || !x.State.ForCluster(cluster).Get(cluster).ClusterSpec().ReportsFailedCalls():
+// Reporting says whether the cluster reports the calls that fail.
+func (r *Report) Reporting(st *state.State) response.Reporting {
+	switch {
+	case !isSetUpToReport(st, r.cluster):
 		return response.ReportingOff
 	case !r.isCurrent:
 		return response.ReportingStale
 	}
 	return response.ReportingCurrent
+}
+
+// isSetUpToReport reports whether a cluster's proxies send their failed calls to its agent, and the agent listens.
+func isSetUpToReport(st *state.State, cluster intent.Path) bool {
+	record, facts := st.Get(cluster), st.Facts(cluster).Facts
+	return record != nil && facts != nil && facts.ReceivesFailedCalls && record.ClusterSpec().ReportsFailedCalls()
 }

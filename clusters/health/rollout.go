@@ -7,16 +7,33 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
-	"github.com/meshwright/meshwright/internal/state"
 )
 
-// Problems returns a hash of each of the cluster's current errors. A rollout stores the hashes when it reaches
-// the cluster, so that it can ignore preexisting problems.
-func (v *Evaluator) Problems(cluster intent.Path) (hashes []uint32) {
+// KnownProblems returns the hashes of the problems that a rollout must ignore, because they predate the step that it has
+// just started: the errors of the step's clusters, and the calls that already keep failing wherever it has not been before.
+func (v *Evaluator) KnownProblems(r *intent.RolloutSpec) (hashes []uint32) {
+	step := r.Progress.CurrentStep()
+	for _, name := range step.Clusters {
+		hashes = append(hashes, v.problems(intent.ParseClusterName(name))...)
+	}
+	isUntouched := func(cluster intent.Path) bool {
+		return step.Has(cluster.ClusterName()) || !r.Progress.HasReached(cluster.ClusterName())
+	}
+	for cluster, c := range v.persistentCalls(isUntouched) {
+		isNearby := r.HasProject(c.reporterApp.group.Project()) || r.HasProject(c.service.Project()) || r.HasProject(c.client.group.Project())
+		if isNearby {
+			hashes = append(hashes, c.hash(cluster, false), c.hash(cluster, c.HasOtherTrustDomains))
+		}
+	}
+	return hashes
+}
+
+// problems returns a hash of each of the cluster's current errors.
+func (v *Evaluator) problems(cluster intent.Path) (hashes []uint32) {
 	r := v.Report(cluster, true)
 	for _, f := range r.findings {
 		isStarting := f.level == response.LevelProgressing && slices.Contains([]*check{checkPods, checkGateway, checkWaypoint, checkZtunnel}, f.check)
-		if f.level == response.LevelError || isStarting || f.call != nil { // a warning about failed calls may become an error
+		if f.level == response.LevelError || isStarting {
 			hashes = append(hashes, r.hash(f))
 		}
 	}
@@ -28,18 +45,18 @@ func (r *Report) hash(f *finding) uint32 {
 }
 
 // RolloutCondition returns the health of a rollout's change on this cluster. It ignores problems that existed
-// before the change, problems with other projects' pods, and apps that have yet to be deployed or deleted.
-func (r *Report) RolloutCondition(st *state.State, rollout *intent.RolloutSpec) response.Condition {
-	changesCluster := rollout.HasProject("")
+// before the change, problems with other projects' pods, and apps that have yet to be deployed or deleted. Failed
+// calls are left to [Evaluator.RolloutCalls].
+func (r *Report) RolloutCondition(rollout *intent.RolloutSpec) response.Condition {
 	return r.condition(func(f *finding) bool {
-		if rollout.IsKnownProblem(r.hash(f)) || f.check == checkDuplicateAgent || f.check == checkPlacement {
+		if rollout.IsKnownProblem(r.hash(f)) || slices.Contains([]*check{checkDuplicateAgent, checkPlacement, checkFailedCalls}, f.check) {
 			return false
 		}
 		if f.isAboutApp() && !rollout.HasProject(f.workload.group.Project()) {
-			return changesCluster && st.Project(f.workload.group.Project()) == nil // a tenant must not be able to fail an admin's rollout
+			return false
 		}
 		// A proxy rejects a whole route table or listener, whichever intent has broken it.
-		if changesCluster || f.check == checkProxyRejection {
+		if f.check == checkProxyRejection {
 			return true
 		}
 		return slices.ContainsFunc(rollout.Changes, func(c intent.RolloutChange) bool { return f.concerns(c.Path) })

@@ -160,6 +160,7 @@ func TestWebhookOutageInRollout(t *testing.T) {
 	install("after a reboot", cli.ExitOK, inSync)
 	s.waitForOutput(status, "Soaking")
 
+	s.run("", "rollout", "promote", "2", "--full")
 	status = rollOut("{app: green}")
 	api.SetFaults(kubetest.Fault{Method: http.MethodPatch, URL: "istio.io", Err: kubetest.Status(500, `admission webhook "policy.example" denied the request`)})
 	s.run("", "install", "edge/a", "--once", "--kubeconfig", kubeconfig)

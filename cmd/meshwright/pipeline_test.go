@@ -242,8 +242,18 @@ func TestPipelinePredictsRejections(t *testing.T) {
 	p.ship("a smaller quota")
 	p.writeService("prices", "")
 	p.commit("the first rollout", cli.ExitOK)
-	p.writeService("payments", route("v1"))
+	p.writeDocument("shop/test.yaml", "Group", "name: test, project: shop", "placements: [{apps: [probe], clusters: [dc]}]")
+	p.writeDocument("shop/probe.yaml", "Service", "name: probe, project: shop, group: test", "port: 80, targetPort: 80, labels: {app: probe}, authorization: open")
 	p.commit("too many rollouts", cli.ExitRefused, "quota.rollouts")
+}
+
+func TestPipelineRevokesLastClient(t *testing.T) {
+	t.Parallel()
+	p := startPipeline(t)
+	for service, clients := range map[string]string{"prices": "", "payments": "{name: till, allow: []}"} {
+		p.writeDocument("shop/"+service+".yaml", "Service", "name: "+service+", project: shop, group: prod", "port: 80, protocol: HTTP, targetPort: 80, clients: ["+clients+"]")
+		p.commit(service, cli.ExitOK, "takes effect on all clusters at once")
+	}
 }
 
 // TestPipelineClosesCluster retires a cluster with a commit, and reverts that commit and the record's deletion.
@@ -261,9 +271,9 @@ func TestPipelineClosesCluster(t *testing.T) {
 	const active, retired, stays = "NeverSeen, may call: true", "Retired, may call: false", "the retirement of shop-3 stays in effect"
 	check("at first", active)
 
-	// The commit also changes another cluster, so it starts a rollout.
+	// The commit also changes a service, so it starts a rollout.
 	p.writeShop(3, "retired: true")
-	p.writeShop(2, "reportFailedCalls: true")
+	p.writeService("prices", "routes: [{name: slow, timeout: 9s}]")
 	if code, plan := p.runJob(true); code != cli.ExitOK {
 		p.confirm("platform", plan)
 	}
@@ -275,7 +285,7 @@ func TestPipelineClosesCluster(t *testing.T) {
 	p.asAdmin("rollout", "abort", startedRollout.FindStringSubmatch(merge)[1])
 	check("after an abort", retired)
 
-	p.writeShop(2, "")
+	p.writeService("prices", "")
 	p.writeShop(3, "")
 	p.commit("a revert", cli.ExitOK, stays)
 	check("after a revert", retired)
@@ -288,19 +298,6 @@ func TestPipelineClosesCluster(t *testing.T) {
 	p.asAdmin("cluster", "release", "shop-3")
 	p.commit("after a release", cli.ExitOK)
 	check("after a release", active)
-
-	// An active rollout holds a version of the record from before the retirement.
-	p.writeShop(3, "reportFailedCalls: true")
-	_, merge = p.commit("a change to the record", cli.ExitOK)
-	p.writeShop(3, "reportFailedCalls: true, retired: true")
-	if code, plan := p.runJob(true); code != cli.ExitOK {
-		p.confirm("platform", plan)
-	}
-	p.commit("a retirement during the record's rollout", cli.ExitOK)
-	check("during the record's rollout", retired)
-	if status := p.asAdmin("rollout", "status", startedRollout.FindStringSubmatch(merge)[1]); !strings.Contains(status, "Superseded") {
-		t.Errorf("the rollout still holds the record from before the retirement:\n%s", status)
-	}
 }
 
 // TestRetiredFieldWithConnectedAgent checks that retiring a cluster that is in use needs confirmation.

@@ -9,6 +9,7 @@ data:
     local healthOfState = {
       Ready = "Healthy",
       Progressing = "Progressing",
+      Waiting = "Progressing",
       RollingOut = "Progressing",
       Unavailable = "Progressing",
       Paused = "Suspended",

@@ -2,10 +2,12 @@ package client
 
 import (
 	"context"
+	"errors"
 	"net/http"
 	"path"
 
 	"github.com/meshwright/meshwright/api/intent/waves"
+	"github.com/meshwright/meshwright/api/problem"
 	"github.com/meshwright/meshwright/api/response"
 )
 
@@ -29,4 +31,13 @@ func (c *Client) ControlRollout(ctx context.Context, name string, action waves.A
 	query := newQuery(map[string]string{"message": message})
 	err = c.doJSON(ctx, Request{Method: http.MethodPost, Path: path.Join(rolloutsPath, name, string(action)), Query: query}, &r)
 	return r, err
+}
+
+// AwaitedRollout returns the rollout that has caused err, if a write can succeed simply by waiting for it. It returns nil
+// for any other error, and for a paused rollout, which does not end until someone acts.
+func AwaitedRollout(err error) *problem.Rollout {
+	if p, ok := errors.AsType[*Problem](err); ok && p.Rollout != nil && p.Rollout.Phase != waves.Paused {
+		return p.Rollout
+	}
+	return nil
 }

@@ -12,6 +12,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
@@ -46,11 +47,18 @@ type ApplyOptions struct {
 	// Confirmations each confirm one change, and have the form NAMES@CHANGE. If the list is not nil, a rejection or a
 	// dry run shows the entry that the change needs.
 	Confirmations []string
+
+	// SubmittedAt is from the [problem.Rollout] of an earlier attempt, or zero. The apply then fails with status 412 if a
+	// newer apply of the set has overtaken it.
+	SubmittedAt time.Time
 }
 
 // Apply creates or replaces the objects that files describe, in one transaction.
 func (c *Client) Apply(ctx context.Context, files []document.File, o ApplyOptions) (WriteResult, error) {
 	query := newQuery(map[string]string{"set": o.Set, "prune": strconv.FormatBool(o.Prune), "strict": strconv.FormatBool(o.Strict)})
+	if !o.SubmittedAt.IsZero() {
+		query.Set("submittedAt", o.SubmittedAt.Format(time.RFC3339Nano))
+	}
 	if o.Confirmations != nil {
 		query.Set("confirmations", strings.Join(o.Confirmations, " "))
 	}

@@ -186,11 +186,18 @@ components:
         Deliver the change to the clusters in waves. The value is a RolloutStrategy, as YAML or JSON. The objects are
         stored at once, and each cluster keeps the previous versions until the rollout reaches it.
 
-        No rollout starts for a write that only revokes access, or that changes no cluster's configuration. New and
-        deleted clusters, projects and role bindings always take effect at once. If an active rollout changes the same
-        objects or services, the new rollout continues it from the first wave.
+        No rollout starts for a write that only revokes access, or that changes no cluster's configuration. Cluster
+        records, projects and role bindings always take effect at once. While a rollout is active, a write to its groups is
+        rejected with 409, unless it only revokes access or reverts the rollout.
       schema: { type: string }
       example: '{"waves":[{"percent":10}]}'
+    submittedAt:
+      name: submittedAt
+      in: query
+      description: >-
+        For an apply that has waited for a rollout, the `rollout.submittedAt` of its rejection. If the hub has since
+        accepted an apply of the same set that was submitted later, the status is 412.
+      schema: { type: string, format: date-time }
     rolloutName:
       name: rollout
       in: path
@@ -1614,5 +1621,14 @@ components:
             effects: { type: array, items: { type: string }, description: 'One sentence for each loss.' }
             objects: { type: array, items: { type: string }, description: 'The qualified names that confirm all of the losses. Omitted if they can''t be confirmed by name.' }
             confirmation: { type: string, description: 'The entry for the `confirmations` parameter, as NAMES@CHANGE. Omitted if the request lacks that parameter.' }
+        rollout:
+          type: object
+          required: [name, phase, submittedAt]
+          additionalProperties: false
+          description: 'Present if the write can be sent again when this rollout has ended.'
+          properties:
+            name: { type: string }
+            phase: { type: string, description: 'The rollout''s phase. A paused rollout does not end until someone acts.' }
+            submittedAt: { type: string, format: date-time, description: 'The value for the `submittedAt` parameter of the next attempt.' }
         outcome: { const: unknown, description: 'Present if the write may or may not have been applied.' }
         requestId: { type: string }

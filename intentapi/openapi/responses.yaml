@@ -1669,7 +1669,7 @@ FailedCall:
       description: The path of the called service, if it is known.
     host:
       type: string
-      description: The destination of an outgoing call, if the proxy knows the name.
+      description: The name or the address that an outgoing call has dialed, if it is known.
     port:
       type: integer
     podPort:
@@ -1689,6 +1689,12 @@ FailedCall:
       type: string
     fix:
       type: string
+    declared:
+      type: boolean
+      description: The intents allow the call.
+    persistent:
+      type: boolean
+      description: The call has failed in three of five minutes, and has not recovered.
     count:
       type: integer
       description: The number of records. A proxy may send several for one call. Refreshed every 15 minutes.
@@ -1733,6 +1739,23 @@ FailedObject:
     - kind
     - name
   description: FailedObject is an object in a bundle that could not be applied.
+FailureEffect:
+  type: string
+  enum:
+    - degrades
+    - pauses
+    - delays
+    - ignored
+  description: |-
+    A FailureEffect says what a failing call does to a rollout.
+
+    - `degrades`: its clusters count as Degraded, so the rollout waits, and fails after its timeout.
+
+    - `pauses`: the call is refused, or involves another project, so someone must decide.
+
+    - `delays`: its clusters have just reconnected, so the rollout waits for newer reports.
+
+    - `ignored`: the call fails on too few clusters.
 FailureReason:
   type: string
   description: |-
@@ -1927,8 +1950,6 @@ FleetStatus:
         $ref: '#/components/schemas/OrchestratorStatus'
       type: array
       description: The state of the responding node's readiness notifications to each configured orchestrator.
-    oldestUnacknowledgedRevision:
-      type: integer
   additionalProperties: false
   type: object
   required:
@@ -2409,9 +2430,9 @@ Lag:
     types:
       type: integer
       description: The number of resource types whose current version has not been acknowledged. A bundle that the installer has not fully applied counts as one type.
-    oldestRevision:
+    acknowledgedRevision:
       type: integer
-      description: The store revision of the oldest version that is not acknowledged.
+      description: The revision of the configuration that a cluster that is behind has. Omitted if it has acknowledged none.
   additionalProperties: false
   type: object
   required:
@@ -3215,9 +3236,6 @@ Rollout:
     changeMessage:
       type: string
       description: The `message` parameter of the write that started the rollout.
-    continuedBy:
-      type: string
-      description: The newer rollout that delivers the changes of a superseded rollout.
     blocksRepetition:
       type: boolean
       description: The change was aborted, and a write that repeats it is rejected.
@@ -3229,11 +3247,16 @@ Rollout:
         $ref: '#/components/schemas/RolloutCluster'
       type: object
       description: The clusters that an active rollout has reached, keyed by the names used in `steps`. Omitted in lists.
+    failedCalls:
+      items:
+        $ref: '#/components/schemas/RolloutCall'
+      type: array
+      description: The changed calls that have begun to fail since an active rollout reached them, at most 50. Omitted in lists.
     clusterGroups:
       items:
         $ref: '#/components/schemas/ClusterGroup'
       type: array
-      description: The groups named in `steps` and `clusters`; omitted in lists.
+      description: The groups named in the other fields; omitted in lists.
     warnings:
       items:
         $ref: '#/components/schemas/Warning'
@@ -3262,23 +3285,51 @@ RolloutAction:
   enum:
     - start
     - promote
+    - complete
     - pause
     - resume
     - abort
     - cancel
     - forget
     - supersede
-    - amend
   description: |-
     RolloutAction moves a rollout to another phase or step.
 
     - `promote`: ends the wait for the current step, or the soak.
 
+    - `complete`: takes all remaining steps at once, of the rollout or of its rollback.
+
     - `cancel`: like Abort, but the change is not at fault, so it may be written again.
 
     - `forget`: allows an aborted change to be written again.
-
-    - `amend`: a write has released objects from the rollout; any soak restarts.
+RolloutCall:
+  properties:
+    message:
+      type: string
+    reason:
+      $ref: '#/components/schemas/FailureReason'
+    effect:
+      $ref: '#/components/schemas/FailureEffect'
+    clusters:
+      items:
+        type: string
+      type: array
+      description: The clusters on which the call fails. Omitted for a call between two projects.
+    count:
+      type: integer
+      description: The number of records, including any from before the rollout.
+    lastSeen:
+      type: string
+      format: date-time
+  additionalProperties: false
+  type: object
+  required:
+    - message
+    - reason
+    - effect
+    - count
+    - lastSeen
+  description: A RolloutCall is a kind of call that a rollout changes, and that keeps failing.
 RolloutChange:
   properties:
     method:
@@ -3288,9 +3339,6 @@ RolloutChange:
         - DELETE
     path:
       type: string
-    released:
-      type: boolean
-      description: Whether a later write has changed the object on all clusters. Omitted once the rollout has ended.
   additionalProperties: false
   type: object
   required:
@@ -3307,6 +3355,12 @@ RolloutCluster:
     evidence:
       $ref: '#/components/schemas/Evidence'
       description: Set once the cluster is in sync.
+    absent:
+      type: boolean
+      description: The cluster was last seen longer ago than the strategy's `absentAfter`.
+    reportsFailedCalls:
+      type: boolean
+      description: The cluster is online, and its proxies report the calls that fail.
   additionalProperties: false
   type: object
   required:
@@ -3358,7 +3412,7 @@ RolloutPhase:
 
     - `RolledBack`: the change was withdrawn from all clusters.
 
-    - `Superseded`: later writes have taken over all of the change.
+    - `Superseded`: the restore of a backup has replaced the change.
 RolloutStep:
   properties:
     wave:

@@ -25,7 +25,7 @@ type Consent struct {
 }
 
 // guardLosses rejects a write that removes authorization policies or routes from a cluster, breaks declared calls,
-// empties an apply set, overrules a change from outside its apply set, or restores a backup over newer objects, unless
+// edits many cluster records, empties an apply set, overrules a change from outside its apply set, or restores a backup over newer objects, unless
 // its author has confirmed that. It never examines a quarantine.
 func guardLosses(ctx context.Context, w *write) error {
 	isGuarded := w.command.Kind == rules.Transact || w.command.Kind == rules.Restore || slices.ContainsFunc(w.diff.Changes, isRetirement)
@@ -66,7 +66,8 @@ func guardLosses(ctx context.Context, w *write) error {
 
 // unconfirmedLosses returns the write's losses that consent does not cover.
 func (w *write) unconfirmedLosses(ctx context.Context, consent Consent) (report traffic.LossReport, err error) {
-	if !consent.ToAll {
+	isOnlyRevert := w.decision.Reverted != "" && !slices.ContainsFunc(w.userChanges(), func(c state.Change) bool { return !rules.CanHold(c) })
+	if !consent.ToAll && (!isOnlyRevert || w.EmptiesSet) { // an abort needs no confirmation either
 		if report, err = traffic.Losses(ctx, w.diff, consent.ToObjects, w.caller.CanSee); err != nil {
 			return report, err
 		}
@@ -74,6 +75,9 @@ func (w *write) unconfirmedLosses(ctx context.Context, consent Consent) (report 
 		if w.EmptiesSet {
 			addLosses(&report, w.emptiedSet(consent.ToObjects))
 			report.Objects = outermost(report.Objects)
+		}
+		if err := w.addLargeBatch(ctx, &report, consent.ToObjects); err != nil {
+			return report, err
 		}
 	}
 	addLosses(&report, w.overwrites(consent.ToObjects))
@@ -91,6 +95,8 @@ func addLosses(report *traffic.LossReport, more traffic.LossReport) {
 func (w *write) rejectLosses(report traffic.LossReport) error {
 	summary, remedy := "this change would remove protection or routes from a cluster", "confirm it with --confirm or ?confirm=true"
 	switch {
+	case len(report.Effects) == 1 && w.isLargeBatch:
+		summary = "this change would reconfigure many clusters at once"
 	case w.EmptiesSet:
 		summary = "this change would empty the apply set"
 	case len(w.overwrites(w.Consent.ToObjects).Effects) > 0:

@@ -9,6 +9,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/warning"
+	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/state"
 )
 
@@ -47,7 +48,7 @@ var warners = []func(context.Context, *write) ([]warning.Warning, error){
 	warnOfFacts,
 	warnOfGrants,
 	warnOfUnencryptedKeys,
-	warnOfAmendedRollouts,
+	warnOfRevert,
 	warnOfHeldRevocations,
 	warnOfRestoredAccess,
 	warnOfRevokedSets,
@@ -60,21 +61,19 @@ var warners = []func(context.Context, *write) ([]warning.Warning, error){
 // Command is set, to whatever the stages had built so far.
 func (p *Pipeline) Submit(ctx context.Context, caller Caller, operations Operations, options Options) (*Result, error) {
 	w := &write{}
-	applied, err := p.Store.Update(ctx, caller.priority(p.Store.State(), options), func(st *state.State) (*state.Outcome, error) {
-		w = &write{Pipeline: p, Options: options, caller: caller, state: st}
-		if err := w.newCommand(operations); err != nil {
+	applied, err := p.Store.Update(ctx, caller.priority(p.Store.State(), options), func(st *state.State) (_ *state.Outcome, err error) {
+		if options.DryRun {
+			w, err = p.plan(ctx, st, caller, operations, options)
 			return nil, err
 		}
-		for _, stage := range stages {
-			if err := stage(ctx, w); err != nil {
-				return nil, w.hideOtherProjects(err)
-			}
-		}
-		if options.DryRun {
-			return nil, nil
+		if w, err = p.admit(ctx, st, caller, operations, options); err != nil {
+			return nil, err
 		}
 		return w.decision.Outcome, nil
 	})
+	if busy, mustWait := errors.AsType[*rules.BusyError](err); mustWait {
+		err = w.postpone(ctx, busy, operations)
+	}
 	if ctx.Err() != nil && errors.Is(err, intent.ErrUnavailable) {
 		err = ctx.Err() // the store is not at fault
 	}
@@ -92,6 +91,20 @@ func (p *Pipeline) Submit(ctx context.Context, caller Caller, operations Operati
 	}
 	result.Warnings = append(result.Warnings, w.warnings...)
 	return result, nil
+}
+
+// admit runs the stages against st. The write is never nil.
+func (p *Pipeline) admit(ctx context.Context, st *state.State, caller Caller, operations Operations, options Options) (*write, error) {
+	w := &write{Pipeline: p, Options: options, caller: caller, state: st}
+	if err := w.newCommand(operations); err != nil {
+		return w, err
+	}
+	for _, stage := range stages {
+		if err := stage(ctx, w); err != nil {
+			return w, w.hideOtherProjects(err)
+		}
+	}
+	return w, nil
 }
 
 // A Pipeline submits writes to a store.

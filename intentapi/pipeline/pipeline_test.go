@@ -106,22 +106,17 @@ func TestWriteDuringRollout(t *testing.T) {
 		want string // the phases of all rollouts, and the objects that the write has changed
 	}{
 		"the same change": {func(h hub) []intent.Op { return []intent.Op{h.allow("PUT")} }, "Progressing"},
-		"a revert":        {func(h hub) []intent.Op { return []intent.Op{h.allow("GET")} }, "Superseded ap"},
-		"a correction":    {func(h hub) []intent.Op { return []intent.Op{h.allow("POST")} }, "Superseded Progressing ap"},
+		"a revert":        {func(h hub) []intent.Op { return []intent.Op{h.allow("GET")} }, "RollingBack ap"},
 		"a revocation":    {func(h hub) []intent.Op { return []intent.Op{h.allow("PUT"), fleettest.RemoveOp(second.Path)} }, "Progressing d"},
-		"another service": {func(h hub) []intent.Op { return append(fleettest.ServiceOps(t, 0, 1), h.allow("PUT")) }, "Progressing Progressing in1 c ap"},
-		"a deletion that allows more": {func(hub) []intent.Op {
-			return []intent.Op{fleettest.PutOp(t, service+"/clients/c", fleettest.ClientSpec()), fleettest.RemoveOp(service + "/clients/c/access-points/ap")}
-		}, "Superseded Progressing ap"},
 		"a new cluster": {func(h hub) []intent.Op {
-			return append(fleettest.ServiceOps(t, 0, 1), h.allow("PUT"), fleettest.PutOp(t, fleettest.ClusterPath(7), fleettest.ClusterSpec(7)))
-		}, "Progressing Progressing in1 c ap c7"},
+			return []intent.Op{h.allow("PUT"), fleettest.PutOp(t, fleettest.ClusterPath(7), fleettest.ClusterSpec(7))}
+		}, "Progressing c7"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			h := newHub(t)
 			h.mustSubmit(Options{}, second)
 			h.mustSubmit(inWaves, h.allow("PUT"))
-			result := h.mustSubmit(Options{Strategy: inWaves.Strategy, Consent: Consent{ToAll: name == "a deletion that allows more"}}, test.ops(h)...)
+			result := h.mustSubmit(inWaves, test.ops(h)...)
 
 			var got []string
 			for _, o := range h.State().Rollouts() {

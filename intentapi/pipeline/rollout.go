@@ -20,48 +20,45 @@ import (
 	"github.com/meshwright/meshwright/snapshot/review/grant"
 )
 
-// planRollout plans the steps of the rollout that the write requests. The new rollout continues the active rollouts
-// that change the same objects or services, just as updating a Deployment replaces its rollout in progress.
+// planRollout plans the steps of the rollout that the write requests.
 func planRollout(ctx context.Context, w *write) (err error) {
-	changes := slices.DeleteFunc(slices.Clone(w.diff.Changes), func(c state.Change) bool { return !slices.Contains(intent.Kinds, c.Path.Kind()) })
 	if w.Strategy == nil || w.decision.Repeated || len(w.diff.Changes) == 0 {
 		return nil
 	}
-	if w.decision.IsRevocation {
-		w.warnings = append(w.warnings, warning.New(warning.RevocationImmediate, "", "this change takes effect on all clusters at once, because it only revokes access"))
+	warn := func(name warning.Name, message string) {
+		w.warnings = append(w.warnings, warning.New(name, "", message))
+	}
+	immediate := slices.DeleteFunc(w.userChanges(), rules.CanHold)
+	if len(immediate) > 0 {
+		warn(warning.RolloutBypassed, "the change to "+nameObjects(state.ChangedPaths(immediate))+" cannot be delivered in waves, and takes effect immediately")
+	}
+	if w.decision.RevokesInGroups {
+		warn(warning.RevocationImmediate, "this change takes effect on all clusters at once, because it only revokes access")
+	}
+	if w.decision.Unreached == nil {
 		return nil
 	}
 
 	plan, inWaves := w.command.Rollout, w.diffInWaves()
 	projects := intent.ProjectsOf(state.ChangedPaths(inWaves.Changes))
-	for _, o := range rollout.FindOverlapping(w.decision.Next, inWaves.Units(), projects, w.decision.Next.ActiveRollouts()) {
-		plan.Continues = append(plan.Continues, o.Path)
-	}
-	if len(plan.Continues) > 0 {
-		if w.decision, err = rules.Decide(w.state, w.command); err != nil {
-			return err
-		}
-		inWaves = w.diffInWaves()
+	if overlapping := rollout.FindOverlapping(w.decision.Next, inWaves.Units(), projects, w.decision.Next.ActiveRollouts()); len(overlapping) > 0 {
+		return rules.HeldConflict(w.command, overlapping[0])
 	}
 	steps, warnings, err := rollout.Plan(ctx, inWaves, w.Strategy)
 	if err != nil {
 		return err
 	}
-
-	immediate := slices.DeleteFunc(slices.Clone(changes), rules.CanHold)
-	if len(immediate) > 0 {
-		w.warnings = append(w.warnings, warning.New(warning.RolloutBypassed, "", "the change to "+nameObjects(state.ChangedPaths(immediate))+" cannot be delivered in waves, and takes effect immediately"))
-	}
 	if len(steps) == 0 {
-		if len(immediate) == 0 && len(w.endedRollouts()) == 0 {
-			w.warnings = append(w.warnings, warning.New(warning.RolloutNotNeeded, "", "no rollout is needed, because no cluster's objects change"))
+		if len(immediate) == 0 {
+			warn(warning.RolloutNotNeeded, "no rollout is needed, because no cluster's objects change")
 		}
 		return nil
 	}
-	if len(rules.RevokedClients(w.diff.Old, w.diff.New, changes)) > 0 {
-		w.warnings = append(w.warnings, warning.New(warning.RevocationInWaves, "", "this change revokes access in waves, because it also contains other changes; to remove a client from all clusters at once, run `meshwright delete client`"))
+
+	if revoked := outermost(rules.RevokedAccess(inWaves.Old, inWaves.New, inWaves.Changes)); len(revoked) > 0 {
+		warn(warning.RevocationInWaves, "the change to "+nameObjects(revoked)+" may remove access, which each cluster keeps until its wave; to remove a client from all clusters at once, run `meshwright delete client`")
 	}
-	w.warnings, plan.Steps = append(w.warnings, warnings...), steps
+	w.warnings, plan.Steps = slices.Concat(w.warnings, warnings, rollout.CheckSoak(w.state, w.Strategy, steps)), steps
 	if plan.ConfirmedLosses, err = confirmedLosses(ctx, w.diff); err != nil {
 		return err
 	}
@@ -69,21 +66,16 @@ func planRollout(ctx context.Context, w *write) (err error) {
 	return err
 }
 
-// diffInWaves compares the clusters that the write's rollout has not reached with the clusters that it has reached.
-func (w *write) diffInWaves() *diff.Diff {
-	paths := state.ChangedPaths(w.decision.Changes)
-	for _, c := range w.endedRollouts() {
-		paths = append(paths, c.Old.RolloutSpec().Hold.Paths()...)
-	}
-	unreached, reached := w.decision.Unreached, w.decision.Next
-	return diff.New(unreached, reached, slices.DeleteFunc(unreached.ChangesTo(reached, paths), func(c state.Change) bool { return !rules.CanHold(c) }))
+// userChanges returns the write's changes, except for those to objects that the hub maintains.
+func (w *write) userChanges() []state.Change {
+	return slices.DeleteFunc(slices.Clone(w.diff.Changes), func(c state.Change) bool { return !slices.Contains(intent.Kinds, c.Path.Kind()) })
 }
 
-// endedRollouts returns the changes with which the write ends rollouts.
-func (w *write) endedRollouts() []state.Change {
-	return slices.DeleteFunc(slices.Clone(w.decision.Changes), func(c state.Change) bool {
-		return c.Path.Kind() != intent.KindRollout || !state.IsActiveRollout(c.Old) || state.IsActiveRollout(c.New)
-	})
+// diffInWaves compares the clusters that the write's rollout has not reached with the clusters that it has reached.
+func (w *write) diffInWaves() *diff.Diff {
+	unreached, reached := w.decision.Unreached, w.decision.Next
+	changes := unreached.ChangesTo(reached, state.ChangedPaths(w.decision.Changes))
+	return diff.New(unreached, reached, slices.DeleteFunc(changes, func(c state.Change) bool { return !rules.CanHold(c) }))
 }
 
 // checkHeldStates repeats the checks of grants and generated objects for the clusters that other rollouts hold,
@@ -97,7 +89,8 @@ func checkHeldStates(ctx context.Context, w *write) error {
 	nearby := w.state.RolloutsAt(state.ChangedPaths(w.decision.Changes)...)
 	var related []*intent.Object // selected first, because the checks add to the read set
 	for _, o := range w.state.ActiveRollouts() {
-		if state.IsActiveRollout(next.Untracked().Get(o.Path)) && (slices.Contains(nearby, o) || w.state.MayDependOn(o)) {
+		keepsHolding := state.IsActiveRollout(next.Untracked().Get(o.Path)) && o.Path != w.decision.Reverted
+		if keepsHolding && (slices.Contains(nearby, o) || w.state.MayDependOn(o)) {
 			related = append(related, o)
 		}
 	}
@@ -105,12 +98,12 @@ func checkHeldStates(ctx context.Context, w *write) error {
 	for _, o := range related {
 		d := diff.New(w.state, next, w.decision.Changes).WithHold(o.Path)
 		changes := slices.DeleteFunc(slices.Clone(d.Changes), func(c state.Change) bool { return !rules.CanHold(c) })
-		if len(changes) == 0 || rules.IsRevocation(d.Old, d.New, changes) && !slices.ContainsFunc(changes, addsDenial) {
+		if len(changes) == 0 || w.decision.RevokesInGroups && !slices.ContainsFunc(w.decision.Changes, addsDenial) {
 			continue
 		}
 		err := w.checkHeldState(ctx, d, changes)
 		if _, isRejection := errors.AsType[*intent.Error](err); isRejection { // its message may name another project's objects
-			return rules.HeldConflict(w.command, o, "wait for the rollout to end, or abort it")
+			return rules.HeldConflict(w.command, o)
 		} else if err != nil {
 			return err
 		}
@@ -161,34 +154,12 @@ func nameObjects(paths []intent.Path) string {
 	return name
 }
 
-// warnOfAmendedRollouts returns a warning for each rollout that the write takes over, or from which it releases objects.
-func warnOfAmendedRollouts(_ context.Context, w *write) (out []warning.Warning, _ error) {
-	if w.command.Kind != rules.Transact && w.command.Kind != rules.Quarantine {
+// warnOfRevert returns a warning if the write rolls back a rollout.
+func warnOfRevert(_ context.Context, w *write) ([]warning.Warning, error) {
+	if w.decision.Reverted == "" {
 		return nil, nil
 	}
-	for _, c := range w.decision.Changes {
-		if c.Path.Kind() != intent.KindRollout || !state.IsActiveRollout(c.Old) {
-			continue
-		}
-		name, was, is := c.Path.Name(), c.Old.RolloutSpec(), c.New.RolloutSpec()
-		released := slices.DeleteFunc(was.Hold.Paths(), func(p intent.Path) bool {
-			_, isHeld := is.Hold.Version(p)
-			return isHeld || w.caller.CanRead != nil && !w.caller.CanRead(p)
-		})
-		switch {
-		case is.ContinuedBy != "":
-			out = append(out, warning.New(warning.RolloutContinued, c.Path, "this rollout continues rollout "+name+", and starts again at the first wave; clusters in later waves revert the earlier change until it reaches them"))
-		case is.Progress.Phase == waves.RolledBack:
-			out = append(out, warning.New(warning.RollbackCompleted, c.Path, "this change completes the rollback of rollout "+name+" on all clusters at once"))
-		case len(released) > 0:
-			outcome := "the rest of the rollout continues"
-			if is.Hold == nil {
-				outcome = "the rollout has nothing left to deliver"
-			}
-			out = append(out, warning.New(warning.RolloutBypassed, c.Path, fmt.Sprintf("rollout %s no longer holds back %s, so all clusters receive the stored version at once; %s", name, nameObjects(released), outcome)))
-		}
-	}
-	return out, nil
+	return []warning.Warning{warning.New(warning.RolloutReverted, w.decision.Reverted, "this change reverts rollout "+w.decision.Reverted.Name()+", which rolls back on the clusters that it has reached")}, nil
 }
 
 // warnOfRestoredAccess returns a warning if an abort reverts a change that has also revoked access.
@@ -197,24 +168,30 @@ func warnOfRestoredAccess(_ context.Context, w *write) ([]warning.Warning, error
 		return nil, nil
 	}
 	aborted, restored := w.diff.Old, w.diff.New
-	clients := rules.RevokedClients(restored, aborted, restored.ChangesTo(aborted, state.ChangedPaths(w.diff.Changes)))
-	if len(clients) == 0 {
+	revoked := outermost(rules.RevokedAccess(restored, aborted, restored.ChangesTo(aborted, state.ChangedPaths(w.diff.Changes))))
+	if len(revoked) == 0 {
 		return nil, nil
 	}
-	return []warning.Warning{warning.New(warning.RevocationReverted, "", "the abort restores the access of "+nameObjects(clients)+", which the rollout had revoked; to revoke it again, commit that revocation on its own")}, nil
+	return []warning.Warning{warning.New(warning.RevocationReverted, "", "the abort may restore access that the rollout had removed from "+nameObjects(revoked)+"; to revoke it again, commit that revocation on its own")}, nil
 }
 
 // warnOfHeldRevocations returns a warning if a revocation has no effect on some clusters, because a rollout has not yet
-// restricted the service to its clients there.
+// restricted the service to its clients there, or if it may have a wider effect.
 func warnOfHeldRevocations(_ context.Context, w *write) (out []warning.Warning, _ error) {
-	if !w.decision.IsRevocation {
+	if !w.decision.RevokesInGroups {
 		return nil, nil
 	}
 	for _, op := range w.command.Ops {
 		service := cmp.Or(op.Path.Service(), op.Path)
 		for _, o := range w.decision.Next.RolloutsAt(service) {
 			held, _ := o.RolloutSpec().Hold.Version(service)
-			if held != nil && held.Kind() == intent.KindService && !intent.RestrictsCallers(held) && w.diff.Old.Stored(op.Path) != w.diff.New.Stored(op.Path) {
+			switch written := w.diff.New.Stored(op.Path); {
+			case held == nil, held.Kind() != intent.KindService, written == w.diff.Old.Stored(op.Path):
+			case intent.RestrictsCallers(held):
+				if isRule := written != nil && written.Kind() == intent.KindAccessPoint; isRule && !held.ServiceSpec().IsHTTP() {
+					out = append(out, warning.New(warning.RevocationHeld, service, "rollout "+o.Path.Name()+" holds a version of "+document.Name(service)+" without HTTP, so a rule about requests refuses all of the client's calls on the clusters that it has not reached"))
+				}
+			default:
 				out = append(out, warning.New(warning.RevocationHeld, service, "anyone can still call "+document.Name(service)+" on the clusters for which rollout "+o.Path.Name()+" holds a version that does not enforce its clients"))
 			}
 		}

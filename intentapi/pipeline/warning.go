@@ -164,9 +164,6 @@ func warnOfIgnoredFields(_ context.Context, w *write) ([]warning.Warning, error)
 	if len(fields) == 0 {
 		return nil, nil
 	}
-	remedy := "an admin can update the cluster record, or make the fields writable in the installer's role binding"
-	if len(st.RolloutsAt(cluster)) > 0 {
-		remedy = "a rollout is changing the cluster record; try again when it has finished"
-	}
+	const remedy = "an admin can update the cluster record, or make the fields writable in the installer's role binding"
 	return []warning.Warning{warning.New(warning.InstallerChangeIgnored, cluster, "ignored the installer's change to "+strings.Join(fields, ", ")+": "+remedy)}, nil
 }

@@ -99,12 +99,13 @@ type write struct {
 	caller Caller
 	state  *state.State
 
-	command  rules.Command
-	decision *rules.Decision
-	diff     *diff.Diff
-	changeID string // set if the write has Confirmations
-	losses   []string
-	warnings []warning.Warning
+	command      rules.Command
+	decision     *rules.Decision
+	diff         *diff.Diff
+	changeID     string // set if the write has Confirmations
+	isLargeBatch bool   // see [write.addLargeBatch]
+	losses       []string
+	warnings     []warning.Warning
 }
 
 // newCommand gets the command from operations, and adds the author and the options.
@@ -129,7 +130,7 @@ func (w *write) newCommand(operations Operations) error {
 		c.Authorization = w.caller.Authorization(required...)
 	}
 	c.Confined = !w.caller.HasRole(w.state, intent.EditAllProjects)
-	if c.IsDryRun = w.DryRun; !w.DryRun {
+	if !w.DryRun {
 		c.ID, c.Digest = w.IdempotencyKey, w.Digest
 	}
 	c.Ops = slices.Clone(c.Ops) // the stages modify them
@@ -142,7 +143,7 @@ func applyRules(_ context.Context, w *write) (err error) {
 	if w.Strategy != nil || w.command.Kind == rules.ControlRollout {
 		// Don't read from w.state here. If we did, any write to an app on the same clusters would conflict with
 		// this write.
-		w.command.HealthProblems = health.NewEvaluator(w.Store.State(), w.Now(), nil).Problems
+		w.command.HealthProblems = health.NewEvaluator(w.Store.State(), w.Now(), nil).KnownProblems
 	}
 	if w.Strategy != nil {
 		w.command.Rollout = &rules.RolloutPlan{Strategy: *w.Strategy} // planRollout adds the steps
@@ -182,7 +183,7 @@ func (w *write) result(applied state.Result) *Result {
 // read.
 func (w *write) hideOtherProjects(err error) error {
 	rejection, ok := errors.AsType[*intent.Error](err)
-	if !ok || rejection.Kind != intent.Conflict {
+	if _, mustWait := err.(*rules.BusyError); mustWait || !ok || rejection.Kind != intent.Conflict {
 		return err
 	}
 	isUnreadable := func(m field.Mention) bool {

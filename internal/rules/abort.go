@@ -1,20 +1,19 @@
 package rules
 
 import (
-	"maps"
-	"reflect"
+	"fmt"
 	"slices"
-
-	"github.com/cespare/xxhash/v2"
+	"strings"
 
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/intent/waves"
 	"github.com/meshwright/meshwright/internal/state"
 )
 
 // revertChange stores a rollout's held versions again, and holds the reverted versions for the clusters that have
 // received them. It validates nothing, so that an abort can't fail.
-func (tx *txn) revertChange(r *intent.RolloutSpec, blocksRepetition bool) (err error) {
+func (tx *txn) revertChange(r *intent.RolloutSpec) (err error) {
 	previous, reverted := versionsOf(r.Hold), versions{}
 	for p, o := range previous {
 		reverted[p] = tx.base.Stored(p)
@@ -27,96 +26,89 @@ func (tx *txn) revertChange(r *intent.RolloutSpec, blocksRepetition bool) (err e
 	if err := tx.putVersions(previous, r.Hold.VIPs); err != nil {
 		return err
 	}
-	if blocksRepetition {
-		r.Aborted = abortedChanges(r.Hold, tx.base)
-	}
 	r.Hold, err = newHold(tx.Snapshot(), reverted, tx.previousVIPs())
 	return err
 }
 
-// abortedChanges returns the differences between the held versions and the stored versions.
-func abortedChanges(hold *intent.Hold, stored *state.State) map[intent.Path]intent.AbortedChange {
-	changes := map[intent.Path]intent.AbortedChange{}
-	for _, v := range hold.Versions {
-		was, is := hashParts(v.Object), hashParts(stored.Stored(v.Path))
-		changes[v.Path] = intent.AbortedChange{Added: withoutHashes(is, was), Removed: withoutHashes(was, is)}
+// RevertReason is the reason of a rollout that rolls back because of a write.
+const RevertReason = "a later write has reverted its change"
+
+// rollBack cancels the rollout o, whose held versions the transaction has stored again.
+func (tx *txn) rollBack(c Command, o *intent.Object) (err error) {
+	r, reverted := *o.RolloutSpec(), versions{}
+	for _, p := range r.Hold.Paths() {
+		reverted[p] = tx.base.Stored(p)
 	}
-	return changes
+	for held := range r.Hold.Objects {
+		if reverted[held.Path] == nil { // the age of an object decides conflicts
+			recreated := *tx.next.Stored(held.Path)
+			recreated.Metadata.CreatedAt = held.Metadata.CreatedAt
+			tx.Put(&recreated)
+		}
+	}
+	if r.Hold, err = newHold(tx.Snapshot(), reverted, tx.previousVIPs()); err != nil {
+		return err
+	}
+	return tx.moveRollout(o.Path, r, waves.Event{Action: waves.Cancel, By: c.By, Reason: RevertReason})
 }
 
-// hashParts returns the sorted hashes of the parts of o's content, or nil if o is nil. One part is o's existence.
-//
-// Groups and cluster records are edited for unrelated reasons, so each of their fields, list elements and map entries
-// is a part. Any other object is one part, so that every edit of it counts as a correction.
-func hashParts(o *intent.Object) (hashes []uint64) {
-	if o == nil {
+// abortedEdits returns the edits from held to stored of the objects at paths, except for revocations. It returns nil if
+// there are none.
+func abortedEdits(held, stored *state.State, paths []intent.Path) map[intent.Path]intent.Edits {
+	edits := map[intent.Path]intent.Edits{}
+	for _, c := range withoutRevocations(held, stored, held.ChangesTo(stored, paths)) {
+		switch {
+		case c.New == nil && onlyGrantsAccess(c.Old):
+			continue
+		case c.Path.Kind() == intent.KindGroup && c.Effect() == intent.Replaced && !widensGroupClients(c.Old, c.New):
+			c.Old = withNarrowedClients(c.Old, c)
+		}
+		edits[c.Path] = describeEdits(c.Old, c.New)
+	}
+	if len(edits) == 0 {
 		return nil
 	}
-	add := func(part ...any) {
-		encoded, _ := intent.CBOREncoding.Marshal(part) // an object that can't be encoded can't be committed either
-		hashes = append(hashes, xxhash.Sum64(encoded))
-	}
-	add()
-	if o.Kind() != intent.KindGroup && o.Kind() != intent.KindCluster {
-		add(o.Spec)
-		return slices.Sorted(slices.Values(hashes))
-	}
+	return edits
+}
 
-	for key, value := range contentLabels(o) {
-		add("labels", key, value)
-	}
-	for field, value := range reflect.ValueOf(o.Spec).Elem().Fields() {
-		if kind := value.Kind(); kind != reflect.Slice && kind != reflect.Map {
-			add(field.Name, value.Interface())
-			continue
-		}
-		for key, element := range value.Seq2() {
-			if value.Kind() == reflect.Map {
-				add(field.Name, key.Interface(), element.Interface())
-			} else {
-				add(field.Name, element.Interface())
+// editsFor returns the aborted edits that c could repeat. A new route may be an aborted route under another name.
+func editsFor(aborted map[intent.Path]intent.Edits, c state.Change) intent.Edits {
+	edits := aborted[c.Path]
+	if c.Old == nil && c.Path.Kind() == intent.KindRoute {
+		for p, others := range aborted {
+			if p.Kind() == intent.KindRoute && p.Service() == c.Path.Service() {
+				edits.Added = slices.Concat(edits.Added, others.Added)
 			}
 		}
 	}
-	return slices.Sorted(slices.Values(hashes))
+	return edits
 }
 
-// withoutHashes returns the elements of hashes that are not in the sorted list others.
-func withoutHashes(hashes, others []uint64) (out []uint64) {
-	for _, hash := range hashes {
-		if _, isFound := slices.BinarySearch(others, hash); !isFound {
-			out = append(out, hash)
-		}
-	}
-	return out
-}
+// maxAbortedNames limits the documents that the rejection of an aborted change lists.
+const maxAbortedNames = 20
 
-// checkNotAborted rejects a transaction that completes a repetition of an aborted change. A pipeline applies all of
-// its documents for each commit, so the next commit would otherwise deliver the change again.
+// checkNotAborted rejects a transaction that repeats any edit of an aborted change. A pipeline applies all of its
+// documents for each commit, so the next commit would otherwise deliver the change again.
 func (tx *txn) checkNotAborted() error {
-	changed := state.ChangedPaths(tx.Changes())
-	for _, o := range tx.base.AbortedAt(changed...) {
+	changes := tx.changesInGroups()
+	for _, o := range tx.base.AbortedAt(state.ChangedPaths(changes)...) {
+		var names []string
 		aborted := o.RolloutSpec().Aborted
-		i := slices.IndexFunc(changed, func(p intent.Path) bool {
-			_, isAborted := aborted[p]
-			return isAborted
-		})
-		if i >= 0 && containsChange(tx.next, aborted) && !containsChange(tx.base, aborted) {
-			return intent.Errorf(intent.Conflict, "this write repeats the change that rollout %s has rolled back, including %s: see why with `meshwright rollout status %[1]s`, "+
-				"and revert or correct the change; if it was not at fault, run `meshwright rollout forget %[1]s`", o.Path.Name(), document.Mention(changed[i]))
+		for _, c := range changes {
+			edits := editsFor(aborted, c)
+			losesParent := c.Path.Parent() != "" && tx.next.Stored(c.Path.Parent()) == nil // that is another change
+			if !losesParent && len(without(editsIn(c.New, edits), editsIn(c.Old, edits))) > 0 {
+				names = append(names, document.Mention(c.Path.Document()).Name) // the author may read what the write changes
+			}
+		}
+		if names = slices.Compact(slices.Sorted(slices.Values(names))); len(names) > maxAbortedNames {
+			names = append(names[:maxAbortedNames], fmt.Sprintf("and %d more", len(names)-maxAbortedNames))
+		}
+		if len(names) > 0 {
+			return intent.Errorf(intent.Conflict, "this write repeats changes that rollout %s has rolled back, in %s: see why with `meshwright rollout status %[1]s`, "+
+				"and revert or correct them; if they were not at fault, run `meshwright rollout forget %[1]s`; to revoke a client in the meantime, run `meshwright delete client`",
+				o.Path.Name(), strings.Join(names, ", "))
 		}
 	}
 	return nil
-}
-
-// containsChange reports whether st has all parts that a change has added, and none that it has removed.
-func containsChange(st *state.State, change map[intent.Path]intent.AbortedChange) bool {
-	return !slices.ContainsFunc(slices.Sorted(maps.Keys(change)), func(p intent.Path) bool {
-		_, hasParent := change[p.Parent()]
-		if p.Parent() != "" && !hasParent && st.Stored(p.Parent()) == nil { // deleting the parent is another change
-			return true
-		}
-		parts, c := hashParts(st.Stored(p)), change[p]
-		return len(withoutHashes(c.Added, parts)) > 0 || len(withoutHashes(c.Removed, parts)) < len(c.Removed)
-	})
 }

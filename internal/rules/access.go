@@ -1,6 +1,7 @@
 package rules
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/meshwright/meshwright/api/intent"
@@ -30,15 +31,18 @@ func (tx *txn) writeLimits(ops []intent.Op) (written []intent.Path) {
 			write(client, &spec)
 		}
 		for _, service := range tx.servicesWithoutLimit(c) {
-			spec, external := *service.ServiceSpec(), v1.External{}
-			if spec.External != nil {
-				external = *spec.External
-			}
-			external.ClientsOnly, spec.External = true, &external
-			write(service, &spec)
+			write(service, withAddressLimit(service))
 		}
 	}
 	return written
+}
+
+// withAddressLimit returns the spec of a service with external.clientsOnly.
+func withAddressLimit(service *intent.Object) *v1.ServiceSpec {
+	spec := *service.ServiceSpec()
+	spec.External = new(*cmp.Or(spec.External, &v1.External{}))
+	spec.External.ClientsOnly = true
+	return &spec
 }
 
 // clientWithoutLimit returns the client whose last ALLOW access point was removed by c, if the client's access

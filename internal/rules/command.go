@@ -29,7 +29,6 @@ type Command struct {
 	By       string // the author; empty if the hub does not authenticate callers
 	Message  string // free text from the author, such as a Git commit; a single printable line
 	Confined bool   // the author may write only to certain projects
-	IsDryRun bool   // the command will not be committed, so a viewer counts as a writer
 
 	// Authorization lists the roles that the author needs. It is nil if the command requires no role binding,
 	// as for the hub's own commands and for admins named in the node's configuration.
@@ -48,8 +47,8 @@ type Command struct {
 	Set     *state.SetApply // the transaction applies an apply set; Decide fills in the key and the rollout
 	Lease   *intent.Lease   // for a transaction, the lease that it is conditional on
 
-	// HealthProblems returns the hashes of a cluster's current problems, for a rollout that reaches the cluster. It may be nil.
-	HealthProblems func(cluster intent.Path) []uint32
+	// HealthProblems returns the hashes of the current problems, for a rollout that has just started a step. It may be nil.
+	HealthProblems func(*intent.RolloutSpec) []uint32
 
 	Control         *RolloutControl
 	Quarantine      *QuarantineChange

@@ -32,8 +32,13 @@ type Decision struct {
 	Next    *state.State // contains the objects and addresses after the command
 
 	// IsRevocation is true if the command only removes or narrows clients and their rules, and allows nothing new.
-	// Such a command is never held, and starts no rollout.
+	// Nothing but an error in the command itself can reject it.
 	IsRevocation bool
+	// RevokesInGroups is like IsRevocation, but ignores the changes outside groups, which are never held. Such a command
+	// starts no rollout, and waits for none.
+	RevokesInGroups bool
+	// Reverted is the rollout that is rolling back because the command has stored exactly its held versions, or "".
+	Reverted intent.Path
 	// Unreached is set for any other command with a [RolloutPlan]. It is the State that clusters keep until the
 	// rollout reaches them.
 	Unreached *state.State
@@ -50,6 +55,10 @@ func Decide(st *state.State, c Command) (*Decision, error) {
 		return d, err
 	}
 	if err := Authorize(st, c); err != nil {
+		return nil, err
+	}
+
+	if err := checkNotOvertaken(st, c.Set); err != nil {
 		return nil, err
 	}
 
@@ -73,7 +82,7 @@ func Decide(st *state.State, c Command) (*Decision, error) {
 	if c.Set != nil {
 		applied := *c.Set
 		applied.IdempotencyKey, applied.Rollout = c.ID, d.Rollout
-		tx.PutSetApply(applied)
+		tx.PutSetApply(applied, c.Rollout != nil || len(st.RolloutsAt(intent.PathsOf(c.Ops)...)) > 0)
 	}
 	if c.Kind == Transact {
 		tx.PutRevocations(revocationsBySet(st, tx.next, tx.Changes(), c.Set))
@@ -167,9 +176,9 @@ type txn struct {
 	revision intent.Revision
 	at       time.Time
 
-	heldDeletions  []*intent.Object            // deleted objects that were not stored, but only held
-	healthProblems func(intent.Path) []uint32  // Command.HealthProblems
-	knownMatchKeys map[*intent.Object][]string // cached per route, because each route is compared with all others
+	heldDeletions  []*intent.Object                   // deleted objects that were not stored, but only held
+	healthProblems func(*intent.RolloutSpec) []uint32 // Command.HealthProblems
+	knownMatchKeys map[*intent.Object][]string        // cached per route, because each route is compared with all others
 
 	wantedVIPs    map[intent.Path]v1.VIP // addresses that new intents had in an export or a backup
 	reservedVIPs  map[string]v1.VIP      // addresses of the hosts whose held versions are being put back
@@ -201,13 +210,15 @@ func (tx *txn) changeObjects(c Command, d *Decision) error {
 		return err
 	}
 
-	if c.Rollout != nil && !d.IsRevocation {
-		err = tx.startRollout(c, d)
-	} else if c.Kind != Restore {
-		err = tx.releaseFromHolds(c, c.Kind == Transact && !d.IsRevocation)
+	if c.Kind != Restore {
+		if err := tx.updateHolds(c, d); err != nil {
+			return err
+		}
 	}
-	if err != nil {
-		return err
+	if c.Rollout != nil && !d.RevokesInGroups && d.Reverted == "" {
+		if err := tx.startRollout(c, d); err != nil {
+			return err
+		}
 	}
 	tx.retainRoutes(c, d)
 	if err := tx.updateDocuments(c, d); err != nil {
@@ -227,15 +238,23 @@ func (tx *txn) applyTransaction(c Command, d *Decision) error {
 	if err := tx.transact(c.Ops, &d.Result); err != nil {
 		return err
 	}
+	isMoreThanAccess := func(o *intent.Object) bool { return !onlyGrantsAccess(o) }
 	if c.Rollout != nil { // the running rollout continues to deliver the other deletions in waves
 		tx.heldDeletions = slices.DeleteFunc(tx.heldDeletions, isMoreThanAccess)
 	}
 
-	changes := tx.Changes()
-	revokes := IsRevocation(tx.base, tx.next, changes) || len(changes) == 0 && len(tx.heldDeletions) > 0
-	d.IsRevocation = revokes && !slices.ContainsFunc(tx.heldDeletions, isMoreThanAccess)
-	if d.IsRevocation {
+	changes := tx.changesInGroups()
+	doesMore := len(withoutRevocations(tx.base, tx.next, changes)) > 0 || slices.ContainsFunc(tx.heldDeletions, isMoreThanAccess)
+	if !doesMore {
+		d.RevokesInGroups = len(changes)+len(tx.heldDeletions) > 0
+		d.IsRevocation = d.RevokesInGroups && !slices.ContainsFunc(tx.Changes(), func(c state.Change) bool { return !CanHold(c) })
 		return nil
 	}
-	return tx.checkNotAborted()
+
+	reverted, busy := tx.checkGroupsAreFree()
+	if reverted == nil {
+		return cmp.Or(tx.checkNotAborted(), busy)
+	}
+	d.Reverted = reverted.Path
+	return tx.rollBack(c, reverted)
 }

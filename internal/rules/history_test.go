@@ -173,7 +173,9 @@ func TestHistoryOutlastsRollouts(t *testing.T) {
 	first := intent.RolloutPath(s.Revision() + 1)
 	var want waves.Progress
 	for i := range 100 {
-		start := transaction(putOp(lengthen("C/acme/a"), &v1.ClusterSpec{Region: fmt.Sprint("r", i)}, nil))
+		service := serviceOp("x")
+		service.Object.ServiceSpec().Port = 1000 + i
+		start := transaction(service)
 		start.Rollout = &RolloutPlan{Strategy: waves.Strategy{Soak: "1m"}, Steps: steps}
 		s = mustApply(t, s, start)
 		rollout := intent.RolloutPath(s.Revision())

@@ -112,7 +112,7 @@ func callOf(st *state.State, p intent.Path) string {
 // mayGrantAccess reports whether the client or document at p may allow something in next that it doesn't allow in old.
 func mayGrantAccess(old, next *state.State, p intent.Path) bool {
 	if p.Kind() == intent.KindClient {
-		return !isNarrower(old, p, next, p)
+		return !clientVersion{next, p}.isWithin(clientVersion{old, p})
 	}
 	was, is := old.Get(p), next.Get(p)
 	if was == nil || is == nil {
@@ -144,7 +144,10 @@ func grantsOf(o *intent.Object) (keys []string) {
 		}
 	case *intent.GroupSpec:
 		for _, placement := range s.Placements {
-			add(placement, s.ServiceAccounts[placement.App])
+			add(placement.App, s.ServiceAccounts[placement.App], placement.Selector)
+			for _, cluster := range placement.Clusters {
+				add(placement.App, cluster)
+			}
 		}
 	case *v1.RoleBindingSpec:
 		role := *s

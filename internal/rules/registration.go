@@ -45,9 +45,6 @@ func (tx *txn) writeRegistration(c Command, d *Decision) error {
 		return err
 	}
 	changes := tx.Changes()
-	if slices.ContainsFunc(changes, func(c state.Change) bool { return c.Path.Kind() == intent.KindRollout }) {
-		return withOp(intent.Errorf(intent.Conflict, "the cluster record conflicts with an active rollout: try again after the rollout has ended"), 0, op.Path)
-	}
 
 	last := cmp.Or(tx.base.Registration(op.Path), &intent.RegistrationStatus{})
 	if maps.Equal(ignored, last.Ignored) && len(changes) == 0 {
@@ -81,30 +78,25 @@ func checkRegistration(s *state.State, c Command) error {
 	return nil
 }
 
-// splitRegistration returns the cluster record that results from a registration, and the ignored fields. While
-// a rollout is changing the record, all fields are ignored, because a write would release the record to all
-// clusters.
+// splitRegistration returns the cluster record that results from a registration, and the ignored fields.
 func splitRegistration(s *state.State, c Command) (*intent.Object, map[string]string) {
 	cluster, claimed := c.Ops[0].Path, c.Ops[0].Object
 	old := s.RecordOrDefault(cluster)
 	record, registration := old.ClusterSpec(), new(*claimed.ClusterSpec())
 	registration.TrustDomain, registration.MeshCA = cmp.Or(registration.TrustDomain, record.TrustDomain), cmp.Or(registration.MeshCA, record.MeshCA)
-	isRollingOut := len(s.RolloutsAt(cluster)) > 0
 	var allowed []string
 	ignored := map[string]string{}
 	for _, name := range v1.ClusterFields {
 		switch digest := registration.FieldDigest(name); {
 		case digest == record.FieldDigest(name):
-		case !isRollingOut && canWriteField(s, c, name, record, registration):
+		case canWriteField(s, c, name, record, registration):
 			allowed = append(allowed, name)
 		default:
 			ignored[name] = digest
 		}
 	}
 	next := *old
-	if !isRollingOut {
-		next.Metadata = claimed.Metadata
-	}
+	next.Metadata = claimed.Metadata
 	if len(allowed) > 0 {
 		next.Spec = record.WithFields(registration, allowed)
 	}

@@ -1,6 +1,7 @@
 package rules
 
 import (
+	"cmp"
 	"maps"
 	"reflect"
 	"slices"
@@ -32,13 +33,14 @@ func (tx *txn) retainRoutes(c Command, d *Decision) {
 		for _, r := range all {
 			r.Rollout = d.Rollout
 		}
-		// A continued rollout's change leaves its clusters until the new rollout reaches them.
+		// The changes to cluster records are not held.
 		all = append(all, findRemovedRoutes(tx.base, d.Unreached, tx.base.ChangesTo(d.Unreached, paths))...)
-	case c.Kind == ControlRollout:
+	case c.Kind == ControlRollout, d.Reverted != "":
+		rollout := cmp.Or(c.Control, &RolloutControl{Rollout: d.Reverted}).Rollout
 		all = findRemovedRoutes(tx.base, tx.next, changes)
-		progress := tx.base.Get(c.Control.Rollout).RolloutSpec().Progress
+		progress := tx.base.Get(rollout).RolloutSpec().Progress
 		for _, r := range all {
-			r.Rollout = c.Control.Rollout
+			r.Rollout = rollout
 			r.Servers = slices.DeleteFunc(r.Servers, func(cluster intent.Path) bool { // these clusters never ran the app
 				return !progress.HasReached(cluster.ClusterName()) && !slices.Contains(tx.next.ClustersOfApp(r.Pods.Group, r.Pods.App), cluster)
 			})

@@ -55,7 +55,8 @@ func (tx *txn) restore(c Command) error {
 
 	if !r.isInPlace {
 		r.adoptVIPs()
-		return r.pauseRollouts()
+		r.pauseRollouts()
+		return nil
 	}
 	if err := r.endRollouts(c); err != nil {
 		return err
@@ -245,18 +246,12 @@ func (r restorer) adoptVIPs() {
 
 // pauseRollouts pauses the rollouts that the restore brings back. Someone may have aborted them since the
 // backup, and the clusters' earlier acknowledgments are no longer valid.
-func (r restorer) pauseRollouts() error {
+func (r restorer) pauseRollouts() {
 	for _, o := range r.next.ActiveRollouts() {
-		// The store's quarantines and trust domains take precedence over the held versions too.
-		spec := *o.RolloutSpec()
-		hold, err := newHold(r.Snapshot(), versionsOf(spec.Hold), spec.Hold.VIPs)
-		if err != nil {
-			return err
-		}
-		if o == r.base.Get(o.Path) && intent.IsSameEncoded(hold.Versions, spec.Hold.Versions) {
+		if o == r.base.Get(o.Path) {
 			continue
 		}
-		spec.Hold = hold
+		spec := *o.RolloutSpec()
 		pause := waves.Event{Action: waves.Pause, Revision: uint64(r.revision), At: r.at, Reason: "it was restored from a backup"}
 		spec.Progress, _ = spec.Progress.After(pause, &spec.Strategy) // a rollout that is paused or rolling back keeps its phase
 		spec.Progress.Steps = slices.Clone(spec.Progress.Steps)
@@ -265,7 +260,6 @@ func (r restorer) pauseRollouts() error {
 		}
 		r.putRollout(o.Path, spec)
 	}
-	return nil
 }
 
 // endRollouts supersedes all active rollouts.

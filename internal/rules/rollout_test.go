@@ -1,10 +1,10 @@
 package rules
 
 import (
+	"slices"
 	"testing"
 	"time"
 
-	"github.com/google/go-cmp/cmp"
 	"pgregory.net/rapid"
 
 	"github.com/meshwright/meshwright/api/intent"
@@ -101,26 +101,24 @@ func TestRevocationKeepsHeldServiceLimited(t *testing.T) {
 	}
 }
 
-// TestContinuedRolloutKeepsKnownProblems checks that a problem that the first change has caused is not taken for an old
-// problem by the rollout that continues it.
-func TestContinuedRolloutKeepsKnownProblems(t *testing.T) {
-	withProblems := func(c Command, hashes ...uint32) Command {
-		c.HealthProblems = func(intent.Path) []uint32 { return hashes }
-		return c
-	}
+func TestRevocationOfHeldCIDR(t *testing.T) {
 	service := serviceOp("x")
-	s := mustApply(t, seededState(t), withProblems(inWaves(service), 1))
-	s = mustApply(t, s, withProblems(inWaves(putOp(service.Path+"/clients/c", &intent.ClientSpec{App: "c"}, nil)), 1, 2))
-	s = mustApply(t, s, withProblems(act(s, waves.Promote), 3))
-	if diff := cmp.Diff([]uint32{1, 3}, s.ActiveRollouts()[0].RolloutSpec().KnownProblems); diff != "" {
-		t.Errorf("the known problems (-want +got):\n%s", diff)
+	client := func(cidrs ...string) intent.Op {
+		return putOp(service.Path+"/clients/c", &intent.ClientSpec{App: "c", CIDRs: cidrs}, nil)
+	}
+	const kept, revoked, added = "10.1.0.0/16", "10.2.0.0/16", "10.3.0.0/16"
+	s := mustApply(t, seededState(t), transaction(service, client(kept, revoked)))
+	s = mustApply(t, s, inWaves(client(kept, revoked, added)))
+	s = mustApply(t, s, transaction(client(kept, added)))
+	if got := s.BeforeRollouts().Get(client().Path).ClientSpec().CIDRs; !slices.Equal(got, []string{kept}) {
+		t.Errorf("the held client has the CIDRs %v", got)
 	}
 }
 
 func TestCanceledChangeMayBeRepeated(t *testing.T) {
 	started := mustApply(t, seededState(t), inWaves(serviceOp("x")))
 	for action, isRejected := range map[waves.Action]bool{waves.Abort: true, waves.Cancel: false} {
-		if _, err := Decide(mustApply(t, started, act(started, action)), inWaves(serviceOp("x"))); (err != nil) != isRejected {
+		if _, err := Decide(mustApply(t, mustApply(t, started, act(started, action)), act(started, waves.Complete)), inWaves(serviceOp("x"))); (err != nil) != isRejected {
 			t.Errorf("after %s, the same write returns %v", action, err)
 		}
 	}
@@ -154,6 +152,21 @@ func TestIsRevocation(t *testing.T) {
 	}
 	remove := func(op intent.Op) intent.Op { return intent.Op{Method: intent.Delete, Path: op.Path, Cascade: true} }
 	c, read, deny := client("c", intent.ClientSpec{}), rule("read", v1.Allow, "GET", "/a/*", "/b"), rule("deny", v1.Deny, "*", "/admin")
+	limited := func(edit func(*v1.AccessPointSpec)) intent.Op {
+		op := rule("read", v1.Allow, "GET", "/a")
+		edit(op.Object.AccessPointSpec())
+		return op
+	}
+	team := func(values ...string) intent.Op {
+		return limited(func(r *v1.AccessPointSpec) { r.When = []v1.Condition{{Key: "request.headers[x-team]", Values: values}} })
+	}
+	inNamespaces := func(names ...string) intent.Op { return client("c", intent.ClientSpec{Namespaces: names}) }
+	fromCIDRs := func(cidrs ...string) intent.Op { return client("c", intent.ClientSpec{CIDRs: cidrs}) }
+	as := func(name, account string) intent.Op { return client(name, intent.ClientSpec{ServiceAccount: account}) }
+	open, exposed, moved := serviceOp("x"), serviceOp("x"), groupWide("GET /b")
+	open.Object.ServiceSpec().Authorization = v1.AuthorizeOpen
+	exposed.Object.ServiceSpec().ExternalSupport, exposed.Object.ServiceSpec().ExternalName = true, "x.example.com"
+	moved.Object.GroupSpec().Namespace = "moved"
 	type ops = []intent.Op
 	for name, test := range map[string]struct {
 		before, write ops
@@ -163,6 +176,27 @@ func TestIsRevocation(t *testing.T) {
 		"the last rule":                          {ops{c, read}, ops{remove(read)}, true},
 		"the first rule":                         {ops{c}, ops{read}, true},
 		"a narrower path":                        {ops{c, read}, ops{rule("read", v1.Allow, "GET", "/a/1")}, true},
+		"a path in a template":                   {ops{c, rule("read", v1.Allow, "GET", "/a/{*}")}, ops{rule("read", v1.Allow, "GET", "/a/1")}, true},
+		"a path with a suffix":                   {ops{c, rule("read", v1.Allow, "GET", "*.json")}, ops{rule("read", v1.Allow, "GET", "/a.json")}, true},
+		"a path outside the prefix":              {ops{c, read}, ops{rule("read", v1.Allow, "GET", "/a/*", "/c")}, false},
+		"fewer values of a condition":            {ops{c, team("a", "b")}, ops{team("a")}, true},
+		"another value of a condition":           {ops{c, team("a")}, ops{team("b")}, false},
+		"no condition":                           {ops{c, team("a")}, ops{limited(func(*v1.AccessPointSpec) {})}, false},
+		"a shorter denied path":                  {ops{c, rule("deny", v1.Deny, "*", "/admin/users")}, ops{deny}, true},
+		"a denied suffix instead of a path":      {ops{c, deny}, ops{rule("deny", v1.Deny, "*", "*admin")}, false},
+		"another namespace":                      {ops{inNamespaces("a", "b")}, ops{inNamespaces("a", "c")}, false},
+		"fewer CIDRs":                            {ops{fromCIDRs("10.1.0.0/16", "10.2.0.0/16")}, ops{fromCIDRs("10.1.0.0/16")}, true},
+		"another CIDR":                           {ops{fromCIDRs("10.1.0.0/16")}, ops{fromCIDRs("10.2.0.0/16")}, false},
+		"the last CIDR":                          {ops{exposed, fromCIDRs("10.1.0.0/16")}, ops{remove(c)}, true},
+		"the last CIDR, without a limit":         {ops{exposed, fromCIDRs("10.1.0.0/16")}, ops{exposed, remove(c)}, false},
+		"a DENY rule for a shared account":       {ops{as("c", "a"), deny, as("d", "a")}, ops{remove(c)}, false},
+		"a DENY rule for another account":        {ops{as("c", "a"), deny, as("d", "b")}, ops{remove(c)}, true},
+		"a client of an open service":            {ops{open, c}, ops{remove(c)}, false},
+		"a narrower group that moves":            {ops{groupWide()}, ops{moved}, false},
+		"no namespace":                           {ops{inNamespaces("a")}, ops{inNamespaces()}, false},
+		"fewer namespaces under a DENY rule":     {ops{inNamespaces("a", "b"), deny}, ops{inNamespaces("a")}, false},
+		"a new group-wide client":                {ops{c}, ops{groupWide("GET /b")}, false},
+		"another group-wide call":                {ops{groupWide("GET /b")}, ops{groupWide("PUT /b")}, false},
 		"a DENY rule":                            {ops{c, read}, ops{deny}, true},
 		"fewer namespaces":                       {ops{client("c", intent.ClientSpec{Namespaces: []string{"a", "b"}})}, ops{client("c", intent.ClientSpec{Namespaces: []string{"a"}})}, true},
 		"a narrower group-wide client":           {ops{groupWide()}, ops{groupWide("GET /b")}, true},

@@ -1,6 +1,8 @@
 package state
 
 import (
+	"slices"
+
 	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
 )
@@ -25,6 +27,29 @@ func (s *State) RestrictsClient(client *intent.Object) bool {
 		return access == v1.AccessListed
 	}
 	return s.HasAllowAccessPoint(client.Path)
+}
+
+// RulesOfClient returns the rules with the given action that are in effect for the client at p, which need not exist. A
+// client that may make all calls has one ALLOW rule without limits.
+func (s *State) RulesOfClient(p intent.Path, action v1.Action) (rules []*v1.AccessPointSpec) {
+	if client := s.Get(p); action == v1.Allow && client != nil && !s.RestrictsClient(client) {
+		return []*v1.AccessPointSpec{{Action: v1.Allow, URL: []string{}, Access: []string{}}}
+	}
+	for o := range s.List(intent.KindAccessPoint, p) {
+		if rule := o.AccessPointSpec(); rule.Action == action {
+			rules = append(rules, rule)
+		}
+	}
+	return rules
+}
+
+// CallsOf returns the calls that rules match at a service, which must exist if there are any rules.
+func (s *State) CallsOf(service intent.Path, rules ...*v1.AccessPointSpec) []intent.CallSet {
+	var spec *v1.ServiceSpec
+	if slices.ContainsFunc(rules, func(rule *v1.AccessPointSpec) bool { return len(rule.Ports) > 0 }) {
+		spec = intent.MergeServiceSpecs(s.IntentsOfService(s.Get(service)))
+	}
+	return intent.CallsOf(spec, rules...)
 }
 
 // HasAllowAccessPoint reports whether a client has an access point with the action ALLOW.

@@ -34,6 +34,9 @@ type ApplySet struct {
 	Message        string          `json:"message,omitempty"`
 	IdempotencyKey string          `json:"idempotencyKey,omitempty"`
 
+	// SubmittedAt is the latest [SetApply.SubmittedAt], even of an apply that has changed nothing.
+	SubmittedAt time.Time `json:"submittedAt,omitzero"`
+
 	Rollout intent.Path       `json:"rollout,omitempty"` // started by the last apply that changed or settled a document
 	Drifted []DriftedDocument `json:"drifted,omitempty"` // oldest first
 	Pruned  []PrunedDocument  `json:"pruned,omitempty"`  // the most recent ones, oldest first
@@ -103,6 +106,11 @@ type SetApply struct {
 
 	IdempotencyKey string      `json:"idempotencyKey,omitempty"`
 	Rollout        intent.Path `json:"rollout,omitempty"`
+
+	// SubmittedAt is when the hub first received the apply. It orders the applies that wait for a rollout.
+	SubmittedAt time.Time `json:"submittedAt,omitzero"`
+	HasWaited   bool      `json:"-"`                   // SubmittedAt is from an earlier attempt
+	IsUnchanged bool      `json:"unchanged,omitempty"` // only SubmittedAt is recorded
 }
 
 func applySetKey(name string, project intent.Path) string { return name + "\x00" + string(project) }
@@ -119,6 +127,17 @@ func (s *State) ApplySets(name string) iter.Seq[*ApplySet] {
 	}
 }
 
+// LastSubmission returns the latest [ApplySet.SubmittedAt] of an apply set in any of projects.
+func (s *State) LastSubmission(name string, projects []intent.Path) (at time.Time) {
+	track(s.reads, applySetSpace, name)
+	for set := range s.ApplySets(name) {
+		if slices.Contains(projects, set.Project) && set.SubmittedAt.After(at) {
+			at = set.SubmittedAt
+		}
+	}
+	return at
+}
+
 // ApplySetDocuments returns the documents that have an apply set's label, in path order.
 func (s *State) ApplySetDocuments(name string) (paths []intent.Path) {
 	for p := range s.Lookup(BySet, name) {
@@ -128,13 +147,18 @@ func (s *State) ApplySetDocuments(name string) (paths []intent.Path) {
 }
 
 // PutSetApply adds an apply to the outcome. It omits an apply that has nothing to record, so that a job that
-// applies the same files again and again writes nothing.
-func (tx *Txn) PutSetApply(a SetApply) {
+// applies the same files again and again writes nothing, unless an older apply may be waiting for a rollout.
+func (tx *Txn) PutSetApply(a SetApply, mayOvertake bool) {
 	isNew := slices.ContainsFunc(a.Projects, func(project intent.Path) bool {
 		_, exists := get(tx.base.applySets, applySetKey(a.Name, project))
 		return !exists
 	})
-	if isNew || len(a.Settled) > 0 || a.IdempotencyKey != "" || len(tx.Changes()) > 0 {
+	hasNews := isNew || a.IdempotencyKey != "" || len(a.Settled)+len(tx.Changes()) > 0
+	for set := range tx.base.ApplySets(a.Name) {
+		mayOvertake = mayOvertake || set.Rollout != "" // it may have ended a moment ago
+	}
+	if hasNews || mayOvertake {
+		a.IsUnchanged = a.IsUnchanged || !hasNews
 		track(tx.writes, applySetSpace, a.Name)
 		tx.outcome.SetApply = &a
 	}
@@ -146,6 +170,10 @@ func (tx *Txn) PutRevocations(revoked map[string][]Revocation) { tx.outcome.Revo
 // recordApplySets updates the records of the apply sets that an outcome applies, or whose documents it changes.
 func (tx *Txn) recordApplySets(o *Outcome, documents []Change) {
 	a := cmp.Or(o.SetApply, &SetApply{})
+	defer tx.recordSubmission(a)
+	if a.IsUnchanged {
+		a = &SetApply{}
+	}
 	for _, project := range a.Projects {
 		if _, exists := get(tx.next.applySets, applySetKey(a.Name, project)); !exists {
 			tx.dropEmptyApplySets(project)
@@ -181,6 +209,16 @@ func (tx *Txn) recordApplySets(o *Outcome, documents []Change) {
 			r.Revision = tx.next.revision
 			tx.updateApplySet(name, r.Path.Project(), func(set *ApplySet) { set.noteRevocation(r) })
 		}
+	}
+}
+
+func (tx *Txn) recordSubmission(a *SetApply) {
+	for _, project := range a.Projects {
+		tx.updateApplySet(a.Name, project, func(set *ApplySet) {
+			if a.SubmittedAt.After(set.SubmittedAt) {
+				set.SubmittedAt = a.SubmittedAt
+			}
+		})
 	}
 }
 

@@ -121,7 +121,7 @@ func compactVersion(c Change) *intent.Object {
 		return c.Old
 	}
 	o, r := *c.Old, *c.Old.RolloutSpec()
-	o.Spec, r.KnownFailures, r.KnownProblems, r.Exposed = &r, nil, nil, nil
+	o.Spec, r.KnownFailures, r.KnownProblems = &r, nil, nil
 	if c.New != nil && slices.EqualFunc(r.Progress.Steps, c.New.RolloutSpec().Progress.Steps, haveSameClusters) {
 		r.Progress.Steps = slices.Clone(r.Progress.Steps)
 		for i := range r.Progress.Steps {

@@ -65,8 +65,8 @@ const (
 	ByScopeLabel      Index = "scopelabel"    // label key → service with that label scope
 	ByKeySet          Index = "keyset"        // jwksUri → service
 	ByActiveRollout   Index = "rollout"       // "" → rollout that has not ended
-	ByRolloutGroup    Index = "rolloutgroup"  // group or cluster → active rollout that writes there
-	ByAbortedGroup    Index = "abortedgroup"  // group or cluster → rollout whose aborted change is there
+	ByRolloutGroup    Index = "rolloutgroup"  // group → active rollout that writes there
+	ByAbortedGroup    Index = "abortedgroup"  // group → rollout whose aborted change is there
 	ByRolloutShare    Index = "rolloutshare"  // see RolloutShares → rollout
 
 	ByDrainingPods   Index = "drainingpods"   // see [intent.AppPods.Key] → draining route

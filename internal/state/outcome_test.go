@@ -60,7 +60,7 @@ func examples() map[string]*Outcome {
 		"reserve": {At: epoch, Reservation: &Reservation{"write", NormalPriority, Keys{5, 6}, time.Second}},
 		"delete":  {Writes: Keys{1}, Objects: []StoredObject{{Path: a}}, ResetClusters: []intent.Path{a}, Tombstones: []Tombstone{{a, epoch, ClusterIdentity{"a.example", v1.CAFromHub, nil, "retired"}}}},
 		"rollout": {Writes: Keys{1}, Objects: []StoredObject{{rollout, &intent.Object{Path: rollout, Spec: &intent.RolloutSpec{
-			Changes: []intent.RolloutChange{{Method: intent.Put, Path: a}}, Aborted: map[intent.Path]intent.AbortedChange{a: {Added: []uint64{1}, Removed: []uint64{2}}},
+			Changes: []intent.RolloutChange{{Method: intent.Put, Path: a}}, Aborted: map[intent.Path]intent.Edits{a: {Added: []uint64{1}, Removed: []uint64{2}}},
 			Hold:     &intent.Hold{Versions: []intent.HeldVersion{{Path: a, Object: put.Objects[0].Body}}, Keys: put.Writes},
 			Strategy: waves.Strategy{Waves: []waves.Wave{{Percent: 10}}, Soak: "1m", AbsentAfter: "2m", Metric: &waves.Metric{Query: "up", Min: new(0.0)}},
 			Progress: waves.Progress{Steps: []waves.Step{{Wave: 1, Clusters: []string{"acme/a"}, Required: map[waves.Phase][]string{waves.Progressing: {"acme/a"}}}}},

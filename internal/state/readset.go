@@ -55,7 +55,7 @@ const (
 	tombstoneSpace    = "/tombstone"
 	registrationSpace = "/registration"
 	leaseSpace        = "/lease"
-	applySetSpace     = "/applyset" // never read, because State.Apply updates the records
+	applySetSpace     = "/applyset"
 	receiptSpace      = "/receipt"
 	settingsSpace     = "/settings" // written only through the wildcard key
 	usageSpace        = "/usage"

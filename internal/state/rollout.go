@@ -32,7 +32,7 @@ func (s *State) rolloutsBy(index Index, value string) []*intent.Object {
 // ActiveRollouts returns the rollouts that have not ended, oldest first.
 func (s *State) ActiveRollouts() []*intent.Object { return s.rolloutsBy(ByActiveRollout, "") }
 
-// RolloutsAt returns the active rollouts that write to the same group or cluster as any of paths, oldest first.
+// RolloutsAt returns the active rollouts that write to the same group as any of paths, oldest first.
 func (s *State) RolloutsAt(paths ...intent.Path) []*intent.Object {
 	return s.rolloutsByGroup(ByRolloutGroup, paths)
 }
@@ -45,7 +45,7 @@ func (s *State) AbortedAt(paths ...intent.Path) []*intent.Object {
 func (s *State) rolloutsByGroup(index Index, paths []intent.Path) (out []*intent.Object) {
 	isSeen := map[string]bool{}
 	for _, p := range paths {
-		if key := rolloutKey(p); !isSeen[key] {
+		if key := rolloutKey(p); key != "" && !isSeen[key] {
 			isSeen[key], out = true, append(out, s.rolloutsBy(index, key)...)
 		}
 	}
@@ -53,7 +53,7 @@ func (s *State) rolloutsByGroup(index Index, paths []intent.Path) (out []*intent
 	return slices.Compact(out)
 }
 
-func rolloutKey(p intent.Path) string { return string(cmp.Or(p.Group(), p)) }
+func rolloutKey(p intent.Path) string { return string(p.Group()) }
 
 // RolloutsHolding returns the active rollouts that hold a version of the object at p, of an object below it, or of the
 // group or service that contains it. p may be a project.

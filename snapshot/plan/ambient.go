@@ -246,7 +246,7 @@ func checkAmbientAccessPoint(p *service, ap AccessPoint, out *report) {
 			out.problem(warning.WaypointConditionUnsupported, ap.Path, "the condition on %s behaves differently at a waypoint, which sees the service's address and no server name: remove the condition", c.Key)
 		}
 	}
-	ports := WorkloadPorts(p.spec, ap.Spec)
+	ports := intent.WorkloadPorts(p.spec, ap.Spec)
 	for _, port := range slices.Concat(ports.HTTP, ports.TCP) {
 		if p.Ambient.Waypoint.Name != "" && ap.Spec.Action == v1.Allow && !slices.Contains(p.Pods.Ports, port) {
 			out.problem(warning.WaypointPortUnreachable, ap.Path, "port %s can't be called, because the waypoint handles only the service's ports: add the port to the service", port)
@@ -258,7 +258,7 @@ func checkAmbientAccessPoint(p *service, ap AccessPoint, out *report) {
 // before the service's policies see the call, but a waypoint applies them afterward, so a rewrite could reach a
 // denied path.
 func dropRewrites(p *service, out *report) {
-	checksPaths := p.hasAccessPoint(func(ap *v1.AccessPointSpec) bool { _, paths := HTTPLimits(ap); return len(paths) > 0 })
+	checksPaths := p.hasAccessPoint(func(ap *v1.AccessPointSpec) bool { _, paths := intent.HTTPLimits(ap); return len(paths) > 0 })
 	checksHeader := func(name string) bool {
 		return p.hasAccessPoint(func(ap *v1.AccessPointSpec) bool {
 			return slices.ContainsFunc(ap.When, func(c v1.Condition) bool { return strings.EqualFold(c.Key, "request.headers["+name+"]") })

@@ -165,7 +165,7 @@ func newNetworkClient(p *service, c *Client, out *report) networkClient {
 // explicitly, and an access point with users or conditions opens no ports.
 func allowedPorts(p *service, ap AccessPoint, out *report) []v1.ServicePort {
 	ports := namedPorts(p, ap, out)
-	methods, paths := HTTPLimits(ap.Spec)
+	methods, paths := intent.HTTPLimits(ap.Spec)
 	switch {
 	case len(ap.Spec.Users)+len(ap.Spec.When) > 0:
 		out.problem(warning.AllowRuleEmpty, ap.Path, "this rule allows nothing, because its users and when fields can't be checked without a sidecar")
@@ -189,7 +189,7 @@ func deniedPorts(p *service, ap AccessPoint, out *report) []v1.ServicePort {
 	if len(ap.Spec.Ports) == 0 {
 		ports = p.Ports
 	}
-	methods, paths := HTTPLimits(ap.Spec)
+	methods, paths := intent.HTTPLimits(ap.Spec)
 	if len(methods)+len(paths)+len(ap.Spec.Users)+len(ap.Spec.When) > 0 {
 		out.problem(warning.DenyRuleWidened, ap.Path, "methods, paths, users and when conditions can't be checked without a sidecar, so every call is denied on ports %s", describePorts(ports))
 	}

@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/snapshot/internal/sorted"
@@ -92,8 +93,8 @@ func mergeScopes(scopes []Scope) []Scope {
 // requests, so if the access point lists a TCP port, methods and paths are ignored on that port. End users and
 // request conditions are never ignored, so an access point that has them allows nothing on TCP ports.
 func allowScopes(service *v1.ServiceSpec, ap *AccessPoint, out *report) []Scope {
-	ports := WorkloadPorts(service, ap.Spec)
-	methods, paths := HTTPLimits(ap.Spec)
+	ports := intent.WorkloadPorts(service, ap.Spec)
+	methods, paths := intent.HTTPLimits(ap.Spec)
 	limited, needsHTTP := len(methods)+len(paths) > 0, ap.Spec.NeedsHTTP()
 	everyPort := len(ap.Spec.Ports) == 0
 	switch {
@@ -125,8 +126,8 @@ func allowScopes(service *v1.ServiceSpec, ap *AccessPoint, out *report) []Scope 
 // conditions and therefore denies every call. The scopes behave that way on TCP ports that the access point
 // lists, and for a service that has only TCP ports. They have no effect on other TCP ports.
 func denyScopes(service *v1.ServiceSpec, ap *AccessPoint, out *report) []Scope {
-	ports := WorkloadPorts(service, ap.Spec)
-	methods, paths := HTTPLimits(ap.Spec)
+	ports := intent.WorkloadPorts(service, ap.Spec)
+	methods, paths := intent.HTTPLimits(ap.Spec)
 	limited, needsHTTP := len(methods)+len(paths) > 0, ap.Spec.NeedsHTTP()
 	everyPort := len(ap.Spec.Ports) == 0
 	if !limited && !needsHTTP {
@@ -215,89 +216,6 @@ func conditions(ap *v1.AccessPointSpec, http bool) []v1.Condition {
 	for _, c := range ap.When {
 		if http || !c.NeedsHTTP() {
 			out = append(out, c)
-		}
-	}
-	return out
-}
-
-// HTTPLimits returns the methods and paths that an access point is limited to. Each list
-// is empty if there is no limit. ALLOW applies to them exactly as they are written. DENY
-// also applies to requests that servers usually treat as the same: HEAD with GET, and the other
-// spellings of a path (see [deniedPatterns]).
-func HTTPLimits(ap *v1.AccessPointSpec) (methods, paths []string) {
-	if !slices.Contains(ap.Access, "*") {
-		methods = ap.Access
-		if ap.Action == v1.Deny && slices.Contains(methods, "GET") {
-			methods = append(slices.Clone(methods), "HEAD")
-		}
-	}
-	if !slices.Contains(ap.URL, "*") {
-		for _, path := range ap.URL {
-			if ap.Action == v1.Deny {
-				paths = append(paths, deniedPatterns(path)...)
-			} else {
-				paths = append(paths, path)
-			}
-		}
-	}
-	return sorted.Unique(methods), sorted.Unique(paths)
-}
-
-// deniedPatterns returns the Istio patterns for a path in a DENY access point. They also cover the path with a
-// trailing slash, the path with parameters as in /admin;x=1, and everything below the path, because servers
-// often treat these as the same page. Package lint warns about spellings that no pattern can express.
-func deniedPatterns(path string) []string {
-	base := strings.TrimRight(path, "/")
-	switch {
-	case base == "":
-		return []string{"/*"}
-	case base == "*":
-		return []string{path}
-	case strings.HasPrefix(path, "*"):
-		return []string{base, base + "/"}
-	case strings.HasSuffix(path, "/*"):
-		if below := strings.TrimSuffix(path, "/*"); below != "" {
-			return []string{path, below + ";*"}
-		}
-		return []string{path}
-	case strings.HasSuffix(path, "*"):
-		return []string{path}
-	case strings.Contains(path, "{**}"): // Istio allows no further wildcard after {**}
-		return []string{base}
-	case strings.Contains(path, "{"):
-		return []string{base, base + "/{**}"}
-	}
-	return []string{base, base + "/*", base + ";*"}
-}
-
-// AccessPointPorts holds the workload ports that an access point lists, split into HTTP and non-HTTP ports.
-type AccessPointPorts struct{ HTTP, TCP []string }
-
-// WorkloadPorts maps an access point's ports to workload ports. A service port maps to its target port, and any
-// other port maps to itself. A port that the service does not declare counts as HTTP if the service has any
-// HTTP port.
-func WorkloadPorts(service *v1.ServiceSpec, ap *v1.AccessPointSpec) AccessPointPorts {
-	var out AccessPointPorts
-	if len(ap.Ports) == 0 {
-		return out
-	}
-	ports, isHTTP := service.AllPorts(), service.IsHTTP()
-	for _, number := range ap.Ports {
-		target, http := number, isHTTP
-		for _, port := range ports {
-			if port.TargetPort == number {
-				http = port.Protocol.IsHTTP()
-			}
-		}
-		for _, port := range ports {
-			if port.Port == number {
-				target, http = port.PodPort(), port.Protocol.IsHTTP()
-			}
-		}
-		if http {
-			out.HTTP = append(out.HTTP, strconv.Itoa(target))
-		} else {
-			out.TCP = append(out.TCP, strconv.Itoa(target))
 		}
 	}
 	return out

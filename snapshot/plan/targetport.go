@@ -87,10 +87,10 @@ func nonWaypointOperations(p *service) []Operation {
 // OverdeniedPorts returns the service ports on which a DENY access point refuses calls only because a
 // targetPort is missing.
 func OverdeniedPorts(service *v1.ServiceSpec, ap *v1.AccessPointSpec) []string {
-	named := WorkloadPorts(service, ap)
+	named := intent.WorkloadPorts(service, ap)
 	meant := append(named.HTTP, named.TCP...)
 	if len(meant) == 0 {
-		if methods, paths := HTTPLimits(ap); len(methods)+len(paths) == 0 && !ap.NeedsHTTP() {
+		if methods, paths := intent.HTTPLimits(ap); len(methods)+len(paths) == 0 && !ap.NeedsHTTP() {
 			return nil
 		}
 		meant = without(TargetPorts(service.AllPorts()), tcpPorts(service))

@@ -103,7 +103,7 @@ func NeedsL7(st *state.State, svc *intent.Object) bool {
 
 // isL7 reports whether enforcing ap requires more than ztunnel can do.
 func isL7(ap *v1.AccessPointSpec, service *v1.ServiceSpec) bool {
-	methods, paths := HTTPLimits(ap)
+	methods, paths := intent.HTTPLimits(ap)
 	return service.IsHTTP() && len(methods)+len(paths)+len(ap.Users) > 0 ||
 		slices.ContainsFunc(ap.When, func(c v1.Condition) bool { return !IsL4Condition(c.Key) })
 }

@@ -35,6 +35,7 @@ func TestIntentSets(t *testing.T) {
 	m.surviveKillAfterApply(t)
 	m.ignoreRedirect(t)
 	m.pauseRollout(t)
+	m.waitForRollout(t)
 	m.confirmOnlyOnce(t)
 	m.confineToProject(t)
 	m.confineToListedAccounts(t)
@@ -234,6 +235,24 @@ func (m *managementCluster) pauseRollout(t *testing.T) {
 	m.waitForStatus(t, prodSet, setStatus{"Paused", "1/2", "rollout " + rollout + " is Paused"})
 	m.shell.Exec(t, "meshwright rollout abort "+rollout)
 	m.waitForStatus(t, prodSet, m.rolledBack(rollout))
+	m.restoreDocuments(t)
+}
+
+// waitForRollout commits twice during a rollout. Only the newer commit is applied when the rollout has ended.
+func (m *managementCluster) waitForRollout(t *testing.T) {
+	spec := m.specWith(withTimeout(m.catalog, "14s"))
+	spec.Rollout = json.RawMessage(`{"waves": [{"clusters": ["shop-1"]}], "soak": "1h"}`)
+	m.putSpec(t, prodSet, spec)
+	rollout := m.activeRollout(t)
+	m.waitForStatus(t, prodSet, rollingOut(rollout))
+
+	for _, timeout := range []string{"15s", "16s"} {
+		m.putSpec(t, prodSet, m.specWith(withTimeout(m.catalog, timeout)))
+		m.waitForStatus(t, prodSet, setStatus{"Waiting", "1/2", fmt.Sprintf("rollout %s is still changing group shop/prod: wait for it to end, "+
+			"undo it with `meshwright rollout abort %[1]s`, or, if all of its change is good, hurry it with `meshwright rollout promote %[1]s --full`", rollout)})
+	}
+	m.shell.Exec(t, "meshwright rollout promote --full "+rollout)
+	m.waitForStatus(t, prodSet, readyEverywhere)
 	m.restoreDocuments(t)
 }
 

@@ -270,6 +270,7 @@ var stateMeanings = map[string]struct{ conditions, health string }{
 	"Ready":        {"Ready=True", "Healthy"},
 	"Progressing":  {"Ready=False Reconciling=True", "Progressing"},
 	"RollingOut":   {"Ready=False Reconciling=True", "Progressing"},
+	"Waiting":      {"Ready=False Reconciling=True", "Progressing"},
 	"Paused":       {"Ready=False Reconciling=True", "Suspended"},
 	"Unavailable":  {"Ready=Unknown Reconciling=True", "Progressing"},
 	"Rejected":     {"Ready=False Stalled=True", "Degraded"},

@@ -55,6 +55,7 @@ func (c *Cluster) startLocalAgent(t testing.TB) {
 	}
 	agent := c.Host.start(t, fmt.Sprintf(`%s agent --hub %s:15012 --join-token-file join-token --xds-addr %s --http-addr 127.0.0.1:15020
 		--kubeconfig kubeconfig --istiod http://127.0.0.1:15014%s`, meshwright.Binary(t), c.mesh.HubIP, localAgentAddr, flags))
+	c.killAgent = agent.Kill
 	poll(t, "the agent to be ready", func() error {
 		if agent.HasExited() {
 			t.Fatalf("the agent has exited:\n%s", agent.Logs())
@@ -62,6 +63,20 @@ func (c *Cluster) startLocalAgent(t testing.TB) {
 		_, err := c.get(15020, "readyz")
 		return err
 	})
+}
+
+// Reboot restarts the agent and istiod, and replaces pods. The cluster must belong to a mesh from [NewWithFacts].
+func (c *Cluster) Reboot(t testing.TB, pods ...*Pod) {
+	t.Helper()
+	c.killAgent()
+	for _, p := range pods {
+		p.Delete(t)
+	}
+	c.startLocalAgent(t)
+	c.RestartIstiod(t)
+	for _, p := range pods {
+		c.Pod(t, p.PodConfig)
+	}
 }
 
 // RenewJoinToken writes a new join token, with which the agent can join again. The cluster must belong to a

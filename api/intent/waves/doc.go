@@ -9,7 +9,8 @@
 //	           Paused ◀────────┘
 //
 //	abort or cancel, in any of these three ─▶ RollingBack, last step first ─▶ RolledBack
-//	a write that takes over the change, in any of these three ─▶ Superseded
+//	complete ─▶ Succeeded, or RolledBack during a rollback
+//	the restore of a backup, in any of these three ─▶ Superseded
 //
 // Package rules stores the change and the versions that are held, and package rollout plans the steps and
 // decides when to take the next one.

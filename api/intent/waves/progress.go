@@ -18,7 +18,7 @@ const (
 	RollingBack Phase = "RollingBack" // waiting for the current step's clusters to acknowledge the rollback
 	Succeeded   Phase = "Succeeded"   // all clusters receive the change
 	RolledBack  Phase = "RolledBack"  // the change was withdrawn from all clusters
-	Superseded  Phase = "Superseded"  // later writes have taken over all of the change
+	Superseded  Phase = "Superseded"  // the restore of a backup has replaced the change
 )
 
 // IsFinal reports whether the rollout has ended.
@@ -68,14 +68,14 @@ type Action string
 // Valid values of [Action].
 const (
 	Start     Action = "start"
-	Promote   Action = "promote" // ends the wait for the current step, or the soak
+	Promote   Action = "promote"  // ends the wait for the current step, or the soak
+	Complete  Action = "complete" // takes all remaining steps at once, of the rollout or of its rollback
 	Pause     Action = "pause"
 	Resume    Action = "resume"
 	Abort     Action = "abort"
 	Cancel    Action = "cancel" // like Abort, but the change is not at fault, so it may be written again
 	Forget    Action = "forget" // allows an aborted change to be written again
 	Supersede Action = "supersede"
-	Amend     Action = "amend" // a write has released objects from the rollout; any soak restarts
 )
 
 // Event is an action that was taken.
@@ -99,7 +99,7 @@ var legalPhases = map[Action][]Phase{
 	Cancel:    {Progressing, Soaking, Paused},
 	Forget:    {RollingBack, RolledBack},
 	Supersede: {Progressing, Soaking, Paused, RollingBack},
-	Amend:     {Progressing, Soaking, Paused, RollingBack},
+	Complete:  {Progressing, Soaking, Paused, RollingBack},
 }
 
 // After returns the progress after the event e under the strategy s. It returns an error if e's action is not
@@ -123,21 +123,29 @@ func (p Progress) After(e Event, s *Strategy) (Progress, error) {
 		p.rollBackStep(e.Revision)
 		p.Reason = cmp.Or(e.Reason, cmp.Or(e.By, "a user")+" aborted it")
 	case Supersede:
-		p.supersede(e)
+		if p.Phase == RollingBack {
+			p.complete(e.Revision)
+		} else {
+			p.Phase, p.Reason = Superseded, e.Reason
+		}
+	case Complete:
+		p.complete(e.Revision)
 	}
 	return p, nil
 }
 
-// supersede ends a rollout early. A rollback is then complete, and keeps its reason.
-func (p *Progress) supersede(e Event) {
-	if p.Phase != RollingBack {
-		p.Phase, p.Reason = Superseded, e.Reason
+func (p *Progress) complete(revision uint64) {
+	if p.Phase == RollingBack {
+		for p.Reached > 0 {
+			p.rollBackStep(revision)
+		}
+		p.Phase = RolledBack
 		return
 	}
-	for p.Reached > 0 {
-		p.rollBackStep(e.Revision)
+	for p.Reached < len(p.Steps) {
+		p.startStep(revision)
 	}
-	p.Phase = RolledBack
+	p.Phase, p.Reason = Succeeded, ""
 }
 
 // Committed returns a copy of p in which the provisional revision is replaced with the commit's revision.

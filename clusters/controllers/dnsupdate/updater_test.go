@@ -20,16 +20,16 @@ func (leaderStore) IsLeader() bool { return true }
 // TestRecordsWaitForRollout rolls out a new address of an ingress gateway.
 func TestRecordsWaitForRollout(t *testing.T) {
 	const name = "shop.example.com"
-	cluster := func(address string) intent.Op {
-		spec := fleettest.ClusterSpec(0)
+	cluster := func(i int, address string) intent.Op {
+		spec := fleettest.ClusterSpec(i)
 		spec.DNS = &v1.DNSZone{Provider: "rfc2136", Zone: "example.com"}
 		spec.Gateways = []v1.Gateway{{Name: "ingress", Role: "ingress", Addresses: []string{address}}}
-		return fleettest.PutOp(t, fleettest.ClusterPath(0), spec)
+		return fleettest.PutOp(t, fleettest.ClusterPath(i), spec)
 	}
 	store := fleettest.Fleet(t, 2)
 	service := *store.State().Get(fleettest.ServicePath(0, 0)).ServiceSpec()
 	service.ExternalSupport, service.ExternalName = true, name
-	store.MustApply(t, cluster("203.0.113.1"), fleettest.PutOp(t, fleettest.ServicePath(0, 0), &service))
+	store.MustApply(t, cluster(0, "203.0.113.1"), cluster(1, "203.0.113.2"), fleettest.PutOp(t, fleettest.ServicePath(0, 0), &service))
 
 	z := newTestZone(t)
 	u := &Updater{config: Config{Store: leaderStore{store}}, zones: []*zone{z}}
@@ -46,7 +46,7 @@ func TestRecordsWaitForRollout(t *testing.T) {
 		}
 	}
 	plan := &rules.RolloutPlan{Steps: []waves.Step{{Wave: 1, Clusters: []string{"edge/c0"}}}}
-	expect(rules.Command{Kind: rules.Transact, Ops: []intent.Op{cluster("203.0.113.2")}, Rollout: plan}, "203.0.113.1")
+	expect(rules.Command{Kind: rules.Transact, Ops: fleettest.GroupOps(t, 0, fleettest.GroupSpec("shop", 1, 1)), Rollout: plan}, "203.0.113.1")
 	promotion := &rules.RolloutControl{Rollout: store.State().ActiveRollouts()[0].Path, Action: waves.Promote}
 	expect(rules.Command{Kind: rules.ControlRollout, Control: promotion}, "203.0.113.2")
 }

@@ -1,8 +1,10 @@
 package rollout
 
 import (
+	"fmt"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/meshwright/meshwright/api/intent/waves"
@@ -17,6 +19,7 @@ type ClusterState struct {
 	Message  string
 	For      time.Duration // how long the controller has seen the state
 	Evidence response.Evidence
+	IsAbsent bool // the cluster had been offline before the controller began to wait for it
 }
 
 // failure explains why a cluster that is receiving the change has failed, or returns "".
@@ -34,13 +37,33 @@ func (c ClusterState) failure(s *waves.Strategy) string {
 
 func (c ClusterState) isAbsent(s *waves.Strategy) bool {
 	isOffline := c.State == response.StateDisconnected || c.State == response.StateNeverSeen
-	return isOffline && c.For >= waves.Duration(s.AbsentAfter)
+	return isOffline && (c.IsAbsent || c.For >= waves.Duration(s.AbsentAfter))
+}
+
+// WithFailedCalls returns a copy of states in which the clusters of the calls that count as failures are Degraded. A
+// cluster that the rollout has not reached is added without a sync condition.
+func WithFailedCalls(states map[string]response.RolloutCluster, calls []response.RolloutCall) map[string]response.RolloutCluster {
+	states = maps.Clone(states)
+	for _, call := range calls {
+		for _, name := range call.Clusters {
+			if c := states[name]; call.Effect == response.CallDegrades && c.Health.State != response.StateDegraded {
+				c.Health = response.Condition{State: response.StateDegraded, Reason: "FailedCalls", Message: describeCall(call)}
+				states[name] = c
+			}
+		}
+	}
+	return states
+}
+
+func describeCall(c response.RolloutCall) string {
+	return fmt.Sprintf("%s (records: %d)", strings.TrimSuffix(c.Message, "."), c.Count)
 }
 
 // decisiveCondition returns the cluster's health condition if that blocks the rollout, and its sync condition
 // otherwise. A rollback ignores health, because rolling back may not fix the problem that triggered it.
 func decisiveCondition(phase waves.Phase, c response.RolloutCluster) response.Condition {
 	switch {
+	case c.Sync.State == "": // a caller that the rollout has not reached
 	case c.Sync.State != response.StateInSync, phase == waves.RollingBack, response.IsReady(c.Sync, c.Health):
 		return c.Sync
 	case c.Health.State == response.StateProgressing:
@@ -59,6 +82,8 @@ type watch struct {
 	seenAt   time.Time
 	phase    waves.Phase
 
+	isNewLeader bool // the clusters may not have had time to reconnect after the hub was down
+
 	acknowledgedAt time.Time // when the current step began to wait only for proxies
 
 	queriedAt time.Time
@@ -76,6 +101,9 @@ func (w *watch) observe(phase waves.Phase, states map[string]response.RolloutClu
 	if w.lasted == nil || phase == waves.RollingBack && w.phase != phase {
 		w.lasted, w.offline = map[string]map[response.State]time.Duration{}, map[string]time.Time{}
 	}
+	maps.DeleteFunc(w.lasted, func(name string, _ map[response.State]time.Duration) bool {
+		return states[name] == response.RolloutCluster{}
+	})
 	out := make(map[string]ClusterState, len(states))
 	for name, conditions := range states {
 		c := decisiveCondition(phase, conditions)
@@ -99,7 +127,7 @@ func (w *watch) observe(phase waves.Phase, states map[string]response.RolloutClu
 		case now.Sub(since) >= rebootTime && phase != waves.RollingBack:
 			maps.DeleteFunc(w.lasted[name], func(s response.State, _ time.Duration) bool { return s != timer })
 		}
-		out[name] = ClusterState{c.State, c.Message, w.lasted[name][timer], conditions.Evidence}
+		out[name] = ClusterState{c.State, c.Message, w.lasted[name][timer], conditions.Evidence, conditions.IsAbsent && !w.isNewLeader}
 	}
 	if w.seenAt, w.phase = now, phase; phase != waves.Soaking {
 		w.failingAt = time.Time{}
@@ -112,7 +140,8 @@ func (w *watch) observe(phase waves.Phase, states map[string]response.RolloutClu
 // the change first.
 func (w *watch) awaitProxies(p *waves.Progress, d Decision, now time.Time) Decision {
 	hasNextStep := p.Phase == waves.Progressing && p.Reached < len(p.Steps) || p.Phase == waves.RollingBack && p.Reached > 1
-	if d.Action == waves.Promote && hasNextStep && slices.ContainsFunc(p.Steps, func(s waves.Step) bool { return len(s.Required) > 0 }) {
+	isOrdered := len(p.Steps) > p.Steps[len(p.Steps)-1].Wave || slices.ContainsFunc(p.Steps, func(s waves.Step) bool { return len(s.Required) > 0 })
+	if d.Action == waves.Promote && hasNextStep && isOrdered {
 		if w.acknowledgedAt.IsZero() {
 			w.acknowledgedAt = now
 		}

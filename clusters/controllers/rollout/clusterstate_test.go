@@ -15,7 +15,7 @@ import (
 func TestSilentClusters(t *testing.T) {
 	store := fleettest.Fleet(t, 2)
 	rollout := start(t, store, firstWave("c0"), split(t, "v1"))
-	if d := Decide(store.State(), specOf(store.State(), rollout), nil, fleettest.Epoch); d.Action != waves.Cancel {
+	if d := Decide(store.State(), specOf(store.State(), rollout), nil, fleettest.Epoch); d.Action != waves.Pause {
 		t.Errorf("without its first wave: %v", d)
 	}
 	var w watch
@@ -83,7 +83,7 @@ func TestAwaitProxies(t *testing.T) {
 		"before the clients":      {waves.Progress{Phase: waves.Progressing, Reached: 1, Steps: []waves.Step{server, {}}}, waves.Promote, true},
 		"in a rollback":           {waves.Progress{Phase: waves.RollingBack, Reached: 2, Steps: []waves.Step{server, {}}}, waves.Promote, true},
 		"after the last step":     {waves.Progress{Phase: waves.Progressing, Reached: 2, Steps: []waves.Step{server, {}}}, waves.Promote, false},
-		"without dependencies":    {waves.Progress{Phase: waves.Progressing, Reached: 1, Steps: []waves.Step{{}, {}}}, waves.Promote, false},
+		"without dependencies":    {waves.Progress{Phase: waves.Progressing, Reached: 1, Steps: []waves.Step{{Wave: 1}, {Wave: 2}}}, waves.Promote, false},
 		"when a cluster rejected": {waves.Progress{Phase: waves.Progressing, Reached: 1, Steps: []waves.Step{server, {}}}, waves.Abort, false},
 	} {
 		w, now, d := new(watch), time.Unix(1, 0), Decision{Action: tc.action}

@@ -57,6 +57,7 @@ type Controller struct {
 	prometheus promapi.API
 	failures   prometheus.Counter
 	watches    map[intent.Path]*watch
+	startedAt  time.Time // when this node became the leader
 }
 
 // NewController returns a Controller. It does nothing until Run is called.
@@ -65,7 +66,7 @@ func NewController(config Config) (*Controller, error) {
 	metrics := promauto.With(config.Registerer)
 	metrics.NewGaugeFunc(prometheus.GaugeOpts{Name: "meshwright_rollouts_active", Help: "Rollouts that have not ended."},
 		func() float64 { return float64(len(config.Store.State().ActiveRollouts())) })
-	c.failures = metrics.NewCounter(prometheus.CounterOpts{Name: "meshwright_rollout_failures_total", Help: "Rollouts that this node has aborted because they failed."})
+	c.failures = metrics.NewCounter(prometheus.CounterOpts{Name: "meshwright_rollout_failures_total", Help: "Rollouts that this node has aborted or paused because they failed."})
 	var err error
 	c.prometheus, err = newPrometheus(config.PrometheusURL)
 	return c, err
@@ -73,7 +74,7 @@ func NewController(config Config) (*Controller, error) {
 
 // Run checks the rollouts until ctx is done. It must run only on the leader.
 func (c *Controller) Run(ctx context.Context) error {
-	c.watches = nil // a new leader restarts the timers
+	c.watches, c.startedAt = nil, time.Now() // a new leader restarts the timers
 	for {
 		start := time.Now()
 		c.check(ctx)
@@ -112,9 +113,9 @@ func (c *Controller) decide(ctx context.Context, st *state.State, o *intent.Obje
 		}
 	}
 	w.verified = st
-	states := w.observe(r.Progress.Phase, c.config.Delivery.Rollout(ctx, st, o), time.Now())
-	d := Decide(st, r, states, time.Now())
-	if r.Progress.Phase == waves.Soaking && r.Strategy.Metric != nil && d.Action != waves.Abort {
+	w.isNewLeader = time.Since(c.startedAt) < waves.Duration(r.Strategy.AbsentAfter)
+	d := w.decide(st, r, c.config.Delivery.Rollout(ctx, st, o), c.config.Delivery.RolloutCalls(ctx, st, o), time.Now())
+	if isStopped := d.Action == waves.Abort || d.Action == waves.Pause; !isStopped && r.Progress.Phase == waves.Soaking && r.Strategy.Metric != nil {
 		return c.applyMetric(ctx, r, w, d)
 	}
 	return w.awaitProxies(&r.Progress, d, time.Now())
@@ -128,7 +129,7 @@ func (c *Controller) isAffected(old, st *state.State, o *intent.Object) bool {
 		return old == nil
 	}
 	if old.Get(o.Path).RolloutSpec().Hold != r.Hold {
-		return true // a write has amended the rollout
+		return true // a revocation has changed the held versions
 	}
 	transactions, isKnown := c.config.Store.Since(old.Revision())
 	if !isKnown {
@@ -179,7 +180,7 @@ func (c *Controller) act(ctx context.Context, o *intent.Object, d Decision) {
 		control := &rules.RolloutControl{Rollout: o.Path, Action: d.Action, Reason: d.Reason}
 		decided, err := rules.Decide(st, rules.Command{
 			Kind: rules.ControlRollout, At: time.Now().Truncate(time.Millisecond), By: Author, Control: control,
-			HealthProblems: health.NewEvaluator(c.config.Store.State(), time.Now(), nil).Problems,
+			HealthProblems: health.NewEvaluator(c.config.Store.State(), time.Now(), nil).KnownProblems,
 		})
 		if err != nil {
 			return nil, err
@@ -196,6 +197,9 @@ func (c *Controller) act(ctx context.Context, o *intent.Object, d Decision) {
 	case d.Action == waves.Abort, d.Action == waves.Cancel:
 		c.failures.Inc()
 		log.Warn("rollout failed, rolling back")
+	case d.Action == waves.Pause:
+		c.failures.Inc()
+		log.Warn("rollout paused")
 	default:
 		log.Info("rollout advanced")
 	}

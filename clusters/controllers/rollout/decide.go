@@ -50,9 +50,26 @@ func Decide(st *state.State, r *intent.RolloutSpec, states map[string]ClusterSta
 	return Decision{waves.Promote, fmt.Sprintf("wave %d has finished soaking", p.CurrentStep().Wave)}
 }
 
+// decide is like [Decide], but records the states of the clusters first, and also considers the calls that fail.
+func (w *watch) decide(st *state.State, r *intent.RolloutSpec, states map[string]response.RolloutCluster, calls []response.RolloutCall, now time.Time) Decision {
+	d := Decide(st, r, w.observe(r.Progress.Phase, WithFailedCalls(states, calls), now), now)
+	if d.Action == waves.Abort || r.Progress.Phase == waves.Paused {
+		return d
+	}
+	for _, c := range calls {
+		switch c.Effect {
+		case response.CallPauses:
+			return Decision{waves.Pause, fmt.Sprintf("in wave %d, %s", r.Progress.CurrentStep().Wave, describeCall(c))}
+		case response.CallDelays:
+			d = wait("waiting for calls to recover after a reconnection: %s", describeCall(c))
+		}
+	}
+	return d
+}
+
 // Explain returns the reason why an active rollout is waiting or advancing, given the states of its clusters.
-func Explain(st *state.State, r *intent.RolloutSpec, states map[string]response.RolloutCluster, now time.Time) string {
-	d := Decide(st, r, new(watch).observe(r.Progress.Phase, states, now), now)
+func Explain(st *state.State, r *intent.RolloutSpec, states map[string]response.RolloutCluster, calls []response.RolloutCall, now time.Time) string {
+	d := new(watch).decide(st, r, states, calls, now)
 	if d.Action == waves.Promote && r.Progress.Phase == waves.Soaking && r.Strategy.Metric != nil {
 		return "waiting for a metric value"
 	}
@@ -74,10 +91,17 @@ func findFailure(r *intent.RolloutSpec, states map[string]ClusterState) string {
 			}
 		}
 	}
+	for _, name := range slices.Sorted(maps.Keys(states)) {
+		if c := states[name]; c.State == response.StateDegraded && c.failure(&r.Strategy) != "" && !r.Progress.HasReached(name) {
+			if failures++; failures > r.Strategy.MaxFailures {
+				return fmt.Sprintf("%s, which exchanges calls with wave %d, %s", intent.FormatClusters(name), r.Progress.CurrentStep().Wave, c.failure(&r.Strategy))
+			}
+		}
+	}
 	return ""
 }
 
-// degraded returns the clusters of all reached steps that are degraded, and still have time to recover.
+// degraded returns the clusters that are degraded, and still have time to recover.
 func degraded(r *intent.RolloutSpec, states map[string]ClusterState) (names []string) {
 	for name, c := range states {
 		if c.State == response.StateDegraded && c.failure(&r.Strategy) == "" {
@@ -105,8 +129,10 @@ func decideStep(st *state.State, r *intent.RolloutSpec, states map[string]Cluste
 	switch {
 	case len(awaited) > 0:
 		return wait("waiting for %s", listClusters(st, awaited))
+	case !isTested && len(missing) == 0 && p.Events[len(p.Events)-1].Action == waves.Resume:
+		return Decision{waves.Promote, fmt.Sprintf("wave %d has no clusters left", step.Wave)}
 	case !isTested && len(missing) == 0:
-		return Decision{waves.Cancel, "the clusters that were to test the change were deleted or quarantined"}
+		return Decision{waves.Pause, "the clusters that were to test the change were closed or quarantined, so the next wave would be the first to receive it"}
 	case !isTested:
 		return Decision{waves.Abort, "no cluster has acknowledged the change, and " + intent.FormatClusters(missing[0]) + " " + states[missing[0]].failure(s)}
 	case len(missing) > 0:

@@ -32,6 +32,7 @@ func TestDecide(t *testing.T) {
 		{`{"maxFailures":1}`, acknowledged, refused, "{promote wave 1 continues without b (evidence: proxies on a)}"},
 		{`{"maxFailures":2}`, refused, refused, "{abort no cluster has acknowledged the change, and a rejected the change: no}"},
 		{`{}`, acknowledged, absent, "{promote wave 1 continues without b (evidence: proxies on a)}"},
+		{`{}`, acknowledged, ClusterState{State: response.StateDisconnected, IsAbsent: true}, "{promote wave 1 continues without b (evidence: proxies on a)}"},
 		{`{}`, acknowledged, reconnecting, "{ waiting for b}"},
 		{`{}`, gone, gone, "{ waiting for a, b}"},
 
@@ -48,6 +49,43 @@ func TestDecide(t *testing.T) {
 		r.Strategy.Normalize()
 		if got := fmt.Sprint(Decide(nil, r, map[string]ClusterState{"a": tc.a, "b": tc.b}, time.Time{})); got != tc.want {
 			t.Errorf("%s with %v and %v: got %s, want %s", tc.strategy, tc.a, tc.b, got, tc.want)
+		}
+	}
+}
+
+// TestDecideWithFailedCalls lets a call fail at the end of the soak of cluster a, and decides again after the timeout.
+func TestDecideWithFailedCalls(t *testing.T) {
+	const failing, soaked = "Calls fail (records: 7)}", "{promote wave 1 has finished soaking}"
+	for _, tc := range []struct {
+		effect      response.FailureEffect
+		cluster     string
+		maxFailures int
+		want        [2]string
+	}{
+		{response.CallDegrades, "a", 0, [2]string{"{ waiting for a to recover: " + failing, "{abort a in wave 1 has been degraded for 10m since the change: " + failing}},
+		{response.CallDegrades, "b", 0, [2]string{"{ waiting for b to recover: " + failing, "{abort b, which exchanges calls with wave 1, has been degraded for 10m since the change: " + failing}},
+		{response.CallDegrades, "b", 1, [2]string{"{ waiting for b to recover: " + failing, soaked}},
+		{response.CallPauses, "a", 1, [2]string{"{pause in wave 1, " + failing, "{pause in wave 1, " + failing}},
+		{response.CallDelays, "a", 0, [2]string{"{ waiting for calls to recover after a reconnection: " + failing, "{ waiting for calls to recover after a reconnection: " + failing}},
+		{response.CallIgnored, "a", 0, [2]string{soaked, soaked}},
+	} {
+		r := &intent.RolloutSpec{Strategy: waves.Strategy{MaxFailures: tc.maxFailures}, Progress: waves.Progress{Phase: waves.Soaking, Reached: 1, Steps: []waves.Step{{Wave: 1, Clusters: []string{"a"}}}}}
+		r.Strategy.Normalize()
+		states := map[string]response.RolloutCluster{"a": {Sync: response.Condition{State: response.StateInSync}}}
+		calls, w := []response.RolloutCall{{Message: "Calls fail.", Effect: tc.effect, Clusters: []string{tc.cluster}, Count: 7}}, &watch{}
+		for i, want := range tc.want {
+			if got := fmt.Sprint(w.decide(nil, r, states, calls, time.Unix(int64(i)*600, 0))); got != want {
+				t.Errorf("%s on %s: got %s, want %s", tc.effect, tc.cluster, got, want)
+			}
+		}
+	}
+}
+
+func TestClosedCanaryPauses(t *testing.T) {
+	for last, want := range map[waves.Action]waves.Action{waves.Start: waves.Pause, waves.Resume: waves.Promote} {
+		progress := waves.Progress{Phase: waves.Progressing, Reached: 1, Steps: []waves.Step{{Wave: 1, Clusters: []string{"a"}}}, Events: []waves.Event{{Action: last}}}
+		if got := Decide(nil, &intent.RolloutSpec{Progress: progress}, nil, time.Time{}); got.Action != want {
+			t.Errorf("after %s: got %v, want %s", last, got, want)
 		}
 	}
 }

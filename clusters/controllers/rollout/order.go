@@ -200,6 +200,9 @@ func (o *order) steps() []waves.Step {
 	}
 	required := map[*part][]waves.Phase{}
 	for _, e := range o.links {
+		if e.Need == traffic.ByName { // these calls fail anyway while their server is offline
+			continue
+		}
 		phase := waves.RollingBack
 		if e.IsAdded {
 			phase = waves.Progressing

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"hash/crc32"
 	"slices"
+	"sync"
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/waves"
@@ -131,6 +132,18 @@ func Plan(ctx context.Context, d *diff.Diff, s *waves.Strategy) (steps []waves.S
 	return steps, append(warnings, warning.New(warning.CanaryReplaced, "", "no cluster in the first wave can safely receive the change first, so the rollout starts with "+intent.FormatClusters(canary)+" instead")), err
 }
 
+// CheckSoak returns a warning if clusters in steps report failed calls, but a wave may pass before they can.
+func CheckSoak(st *state.State, s *waves.Strategy, steps []waves.Step) []warning.Warning {
+	reports := func(name string) bool {
+		return st.RecordOrDefault(intent.ParseClusterName(name)).ClusterSpec().ReportsFailedCalls()
+	}
+	if waves.Duration(s.Soak) >= intent.FailedCallDelay || !slices.ContainsFunc(steps, func(step waves.Step) bool { return slices.ContainsFunc(step.Clusters, reports) }) {
+		return nil
+	}
+	return []warning.Warning{warning.New(warning.SoakTooShort, "",
+		fmt.Sprintf("the soak is too short to notice the calls that this change may break: set soak to at least %.0fm", intent.FailedCallDelay.Minutes()))}
+}
+
 // order returns the steps for the chosen waves, and warnings about where they differ from these waves.
 func (i *impact) order(st *state.State, chosen map[intent.Path]int) (steps []waves.Step, warnings []warning.Warning, err error) {
 	o, err := newOrder(st, i.clusters, chosen, i.dependencies)
@@ -138,7 +151,7 @@ func (i *impact) order(st *state.State, chosen map[intent.Path]int) (steps []wav
 		o, err = newOrder(st, i.clusters, chosen, i.neededAtLeast(traffic.OnFailover))
 	}
 	if err != nil && i.renameError == nil { // clusters that fail over to each other can't all come first
-		o, err = newOrder(st, i.clusters, chosen, i.neededAtLeast(traffic.Always))
+		o, err = newOrder(st, i.clusters, chosen, i.neededAtLeast(traffic.ByName))
 		warnings = append(warnings, warning.New(warning.FailoverAcrossWaves, "", "clusters in different waves fail over to each other: until all of them have the change, a call that fails over may be refused"))
 	}
 	if err != nil {
@@ -269,17 +282,21 @@ func Verify(ctx context.Context, st *state.State, rollout *intent.Object) error 
 		}
 		return len(steps)
 	}
-	spans := map[intent.Path][2]intent.Path{} // the earliest and the latest cluster of each group
-	spanOf := func(group []intent.Path) [2]intent.Path {
-		if _, isKnown := spans[group[0]]; !isKnown {
-			byStep := func(a, b intent.Path) int { return stepOf(a) - stepOf(b) }
-			spans[group[0]] = [2]intent.Path{slices.MinFunc(group, byStep), slices.MaxFunc(group, byStep)}
-		}
-		return spans[group[0]]
+	byStep := func(a, b intent.Path) int { return stepOf(a) - stepOf(b) }
+	atStart := sync.OnceValue(func() *state.State {
+		past, _ := st.AsOf(intent.RolloutStart(rollout.Path))
+		return past
+	})
+	// A cluster that has opened since the start has no working calls to lose.
+	isNew := func(cluster intent.Path) bool {
+		return stepOf(cluster) == len(steps) && (atStart().Get(cluster) == nil || isPlanned(atStart().Get(cluster)))
 	}
 	for _, d := range change.neededAtLeast(traffic.Always) {
 		firsts, seconds := inOrder(&d, d.Clients, d.Servers)
-		if first, second := spanOf(firsts)[1], spanOf(seconds)[0]; stepOf(first) > stepOf(second) {
+		if firsts = slices.DeleteFunc(slices.Clone(firsts), isNew); len(firsts) == 0 {
+			continue
+		}
+		if first, second := slices.MaxFunc(firsts, byStep), slices.MinFunc(seconds, byStep); stepOf(first) > stepOf(second) {
 			return fmt.Errorf("%s must now receive the change before %s, because of calls to %s", first.ShortClusterName(), second.ShortClusterName(), d.Host)
 		}
 	}

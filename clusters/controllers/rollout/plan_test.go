@@ -53,13 +53,10 @@ func startCommand(st *state.State, s waves.Strategy, ops ...intent.Op) (c rules.
 	c = rules.Command{Kind: rules.Transact, At: fleettest.Epoch, Ops: ops}
 	c.Rollout = &rules.RolloutPlan{Strategy: s}
 	d, err := rules.Decide(st, c)
-	if err != nil || d.IsRevocation {
+	if err != nil || d.Unreached == nil {
 		return c, nil, err
 	}
 	paths := state.ChangedPaths(d.Changes)
-	for _, o := range st.ActiveRollouts() {
-		paths = append(paths, o.RolloutSpec().Hold.Paths()...)
-	}
 	c.Rollout.Steps, warnings, err = Plan(context.Background(), diff.New(d.Unreached, d.Next, d.Unreached.ChangesTo(d.Next, paths)), &s)
 	return c, warnings, err
 }
@@ -132,13 +129,21 @@ func TestPlan(t *testing.T) {
 // added that the rollout's first clients would depend on.
 func TestVerify(t *testing.T) {
 	store := fleettest.Fleet(t, 4)
+	group := place(t, []int{0}, []int{1})
+	for i, p := range group.Object.GroupSpec().Placements {
+		group.Object.GroupSpec().Placements[i].Selector = &v1.Selector{MatchLabels: map[string]string{"runs": p.App}}
+	}
+	store.MustApply(t, group)
 	rollout := start(t, store, firstWave("c1"), split(t, "v1", "v2"))
+	label := func(cluster int, app string) intent.Op {
+		return fleettest.PutOp(t, fleettest.ClusterPath(cluster), fleettest.ClusterSpec(cluster), "runs", app)
+	}
 	for _, tc := range []struct {
 		write intent.Op
 		want  string
 	}{
-		{place(t, []int{0}, []int{1, 2}), "<nil>"},
-		{place(t, []int{0, 3}, []int{1, 2}), "c3 must now receive the change before c1, because of calls to svc0.shop.mesh.internal"},
+		{label(2, "client"), "<nil>"},
+		{label(3, "server"), "c3 must now receive the change before c1, because of calls to svc0.shop.mesh.internal"},
 	} {
 		store.MustApply(t, tc.write)
 		if got := fmt.Sprint(Verify(t.Context(), store.State(), store.State().Get(rollout))); got != tc.want {

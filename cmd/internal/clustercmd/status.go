@@ -102,17 +102,17 @@ func writeFleetStatus(w io.Writer, s *response.FleetStatus, f cli.Format) {
 	}
 
 	fmt.Fprintln(w)
-	cli.WriteRow(w, "NEEDS ATTENTION", "SYNC", "HEALTH", "BEHIND SINCE REVISION", "MESSAGE")
+	cli.WriteRow(w, "NEEDS ATTENTION", "SYNC", "HEALTH", "HAS REVISION", "MESSAGE")
 	rows, more := s.NeedsAttention, c.NeedsAttention
 	if f != cli.FormatWide {
 		rows = rows[:min(len(rows), maxClusterRows)]
 	}
 	for _, listed := range rows {
-		var since any
-		if listed.Lag.Types > 0 {
-			since = listed.Lag.OldestRevision
+		var revision any
+		if listed.Lag.AcknowledgedRevision > 0 {
+			revision = listed.Lag.AcknowledgedRevision
 		}
-		cli.WriteRow(w, response.DescribeClusters(s.ClusterGroups, listed.Cluster), listed.Sync.State, listed.Health.State, since, cli.ConditionMessage(listed.Sync, listed.Health))
+		cli.WriteRow(w, response.DescribeClusters(s.ClusterGroups, listed.Cluster), listed.Sync.State, listed.Health.State, revision, cli.ConditionMessage(listed.Sync, listed.Health))
 		more -= len(response.ExpandClusters([]string{listed.Cluster}, s.ClusterGroups))
 	}
 	if len(rows) < len(s.NeedsAttention) {

@@ -43,6 +43,8 @@ type Status struct {
 	Synced string         `json:"synced,omitempty"` // the clusters that are in sync, as in "288/301"
 	Health response.State `json:"health,omitempty"`
 
+	WaitingSince metav1.Time `json:"waitingSince,omitzero"` // when this generation began to wait for a rollout
+
 	AppliedKey string `json:"appliedKey,omitempty"` // of the last successful apply; see [IntentSet.idempotencyKey]
 }
 

@@ -67,7 +67,7 @@ func (r *reconciler) Reconcile(ctx context.Context, request reconcile.Request) (
 	}
 
 	old := set.DeepCopy()
-	o := r.sync(ctx, &set)
+	o := set.limitWait(r.sync(ctx, &set), time.Now())
 	if ctx.Err() != nil { // the controller is stopping, which says nothing about the hub
 		return reconcile.Result{}, ctx.Err()
 	}
@@ -99,7 +99,7 @@ func (r *reconciler) get(ctx context.Context, name kubernetes.ObjectKey, set *In
 
 // nextCheck returns the time until the next check. It is short while a result is expected, and grows with the wait.
 func (r *reconciler) nextCheck(set *IntentSet, o observation) time.Duration {
-	if o.state != progressing && o.state != rollingOut && o.state != unavailable {
+	if !o.state.isChanging() && o.state != unavailable {
 		return r.interval
 	}
 	waited := time.Since(meta.FindStatusCondition(set.Status.Conditions, conditionReady).LastTransitionTime.Time)
@@ -136,7 +136,7 @@ func (r *reconciler) sync(ctx context.Context, set *IntentSet) observation {
 	if set.Status.AppliedKey != key && !set.isLastApplyOf(status) {
 		if err := r.apply(ctx, set); err != nil {
 			o := observeHubError(err, rejected)
-			if o.state == rejected {
+			if o.state == rejected || o.state == waiting {
 				o.status = status // the previous generation stays in effect
 			}
 			return o
@@ -214,6 +214,8 @@ func observeHubError(err error, refusal state) observation {
 
 	o := observation{state: refusal, message: strings.Join(describeProblem(p), "; ")}
 	switch {
+	case client.AwaitedRollout(err) != nil:
+		o.state = waiting
 	case p.Status == http.StatusUnauthorized:
 		o.state, o.message = unauthorized, "the hub does not accept the service account's token: "+o.message
 	case p.Status == http.StatusTooManyRequests || p.Status < 400 || p.Status >= 500:

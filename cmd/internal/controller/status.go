@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"strings"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
@@ -18,6 +19,7 @@ type state string
 
 const (
 	rejected     state = "Rejected"     // the hub has refused this generation, and has changed nothing
+	waiting      state = "Waiting"      // this generation is applied when an earlier rollout has ended
 	unauthorized state = "Unauthorized" // the service account can't be used
 	unavailable  state = "Unavailable"  // the hub or the API server does not answer
 
@@ -40,8 +42,11 @@ func (s state) isStalled() bool {
 	return s == rejected || s == unauthorized || s == drifted || s == state(response.SetFailed) || s == state(response.SetRolledBack)
 }
 
+// isChanging reports whether the state is expected to end by itself.
+func (s state) isChanging() bool { return s == waiting || s == progressing || s == rollingOut }
+
 func (s state) eventType() string {
-	if s == ready || s == progressing || s == rollingOut {
+	if s == ready || s.isChanging() {
 		return corev1.EventTypeNormal
 	}
 	return corev1.EventTypeWarning
@@ -75,6 +80,25 @@ func (s *IntentSet) state() state {
 		return state(c.Reason)
 	}
 	return ""
+}
+
+// maxWait is how long a generation waits for a rollout before it counts as rejected. It is still retried after that.
+const maxWait = 2 * time.Hour
+
+// limitWait records since when the generation has been waiting, and turns o into a rejection after maxWait.
+func (s *IntentSet) limitWait(o observation, now time.Time) observation {
+	hasStopped := o.state != waiting && o.state != unavailable
+	if hasStopped || s.Status.ObservedGeneration != s.Generation {
+		s.Status.WaitingSince = metav1.Time{}
+	}
+	switch {
+	case o.state != waiting:
+	case s.Status.WaitingSince.IsZero():
+		s.Status.WaitingSince = metav1.NewTime(now)
+	case now.Sub(s.Status.WaitingSince.Time) >= maxWait:
+		o.state, o.message = rejected, fmt.Sprintf("this generation has waited for %.0f hours, and %s", maxWait.Hours(), o.message)
+	}
+	return o
 }
 
 func (s *IntentSet) setStatus(o observation) {

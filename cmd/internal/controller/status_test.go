@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/google/go-cmp/cmp"
 
@@ -94,5 +95,18 @@ func TestHubErrors(t *testing.T) {
 func TestLongMessageKeepsAdvice(t *testing.T) {
 	if got, want := truncate(strings.Repeat("ä", 50)+" do this", 18), "ääää …  do this"; got != want {
 		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+func TestWaitHasDeadline(t *testing.T) {
+	set := &IntentSet{}
+	for i, step := range []struct {
+		generation     int64
+		observed, want state
+	}{{1, waiting, waiting}, {1, unavailable, unavailable}, {1, waiting, rejected}, {1, waiting, rejected}, {2, waiting, waiting}, {2, rollingOut, rollingOut}} {
+		set.Generation = step.generation
+		if set.setStatus(set.limitWait(observation{state: step.observed}, time.Unix(int64(i)*3600, 0))); set.state() != step.want {
+			t.Errorf("after %d hours, the state is %s, want %s", i, set.state(), step.want)
+		}
 	}
 }

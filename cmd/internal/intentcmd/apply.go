@@ -1,11 +1,17 @@
 package intentcmd
 
 import (
+	"errors"
+	"fmt"
+	"time"
+
 	"github.com/spf13/cobra"
 
+	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/cmd/internal/cli"
 	"github.com/meshwright/meshwright/intentapi/client"
+	"github.com/meshwright/meshwright/internal/backoff"
 )
 
 const applyLong = `Create or replace the objects that are described in files.
@@ -43,8 +49,9 @@ in the apply set, apply a file that contains only a comment, and add --confirm. 
 
 With --rollout, the documents are stored at once, and clusters receive the change in waves. Applying the same files
 again changes nothing, so a pipeline can use --set, --prune and --rollout for every commit. A commit that only revokes
-access takes effect on all clusters at once. A commit that affects the services of an active rollout continues that
-rollout from the first wave.
+access takes effect on all clusters at once. A commit that reverts an active rollout rolls it back. Any other change to
+the rollout's groups is rejected until the rollout has ended. With --max-wait, the command waits instead, unless the
+rollout is paused. It fails if a newer commit is applied to the apply set in the meantime.
 
 Files for EMCO's emcoctl (version: emco/v2) can be applied unchanged. Use --values to fill in their {{ .Name }}
 placeholders. Documents that Meshwright does not support are listed and skipped, or rejected with --strict.`
@@ -80,6 +87,7 @@ func newApply(conn *cli.Connection) *cobra.Command {
 	}
 	a.addTo(cmd)
 	addWriteFlags(cmd, &a.WriteOptions, &format, formatMarkdown)
+	cmd.Flags().DurationVar(&a.maxWait, "max-wait", 0, "How long to wait if a rollout is changing the same groups. Requires --set.")
 	cli.AddConfirmFlag(cmd.Flags(), &a.Confirm)
 	addListFileFlag(cmd, &a.Confirmations, "confirm-file", "A `file` in which each line confirms one change, for use in a pipeline. A dry run prints the line to add.")
 	return conn.AddTo(cmd)
@@ -89,6 +97,7 @@ func newApply(conn *cli.Connection) *cobra.Command {
 type applier struct {
 	client.ApplyOptions
 	files    fileFlags
+	maxWait  time.Duration
 	identity string // age identity file that decrypts private keys
 }
 
@@ -105,6 +114,9 @@ func (a *applier) send(cmd *cobra.Command, conn *cli.Connection) (result client.
 	if a.Prune && a.Set == "" {
 		return result, cli.Usagef("--prune requires --set, which names the apply set whose obsolete objects are deleted")
 	}
+	if a.maxWait > 0 && a.Set == "" {
+		return result, cli.Usagef("--max-wait requires --set, so that the hub can tell whether a newer commit was applied in the meantime")
+	}
 	files, omissions, err := a.files.read(cmd)
 	if err != nil {
 		return result, err
@@ -120,5 +132,32 @@ func (a *applier) send(cmd *cobra.Command, conn *cli.Connection) (result client.
 		return result, err
 	}
 	a.Strict = a.files.isStrict
-	return c.Apply(cmd.Context(), files, a.ApplyOptions)
+	return a.applyWhenFree(cmd, c, files)
+}
+
+// applyWhenFree applies files, and tries again for up to maxWait while a rollout is in the way.
+func (a *applier) applyWhenFree(cmd *cobra.Command, c *client.Client, files []document.File) (client.WriteResult, error) {
+	start, announced := time.Now(), ""
+	for {
+		result, err := c.Apply(cmd.Context(), files, a.ApplyOptions)
+		awaited := client.AwaitedRollout(err)
+		isInterrupted := announced != "" && err != nil && cli.ExitCode(err) == cli.ExitUnreachable
+		waited := time.Since(start)
+		switch {
+		case a.maxWait <= 0, awaited == nil && !isInterrupted:
+			return result, err
+		case waited >= a.maxWait:
+			fmt.Fprintf(cmd.ErrOrStderr(), "gave up waiting after %s\n", a.maxWait)
+			return result, err
+		case awaited != nil && awaited.Name != announced:
+			a.SubmittedAt, announced = awaited.SubmittedAt, awaited.Name
+			p, _ := errors.AsType[*client.Problem](err)
+			for _, line := range append([]string{fmt.Sprintf("waiting for up to %s, because %s", (a.maxWait - waited).Round(time.Second), p.Detail)}, p.Violations()...) {
+				writeLine(cmd.ErrOrStderr(), "%s", line)
+			}
+		}
+		if !backoff.Sleep(cmd.Context(), min(time.Second+waited/20, 15*time.Second, a.maxWait-waited)) {
+			return result, cmd.Context().Err()
+		}
+	}
 }

@@ -23,7 +23,7 @@ or the next apply restores it. An apply of a set that would give back access is 
 A deleted intent remains in effect on a cluster until the cluster receives the deletion. To list those clusters, run
 ` + "`meshwright status KIND NAME`" + `. To wait for them, run ` + "`meshwright wait --for=deleted KIND NAME`" + `.
 
-You can also delete an object that a rollout is already deleting in waves. It is then removed from all clusters at once.
+You can also delete a client that a rollout is already deleting in waves. It is then removed from all clusters at once.
 
 ` + cli.NamesHelp
 

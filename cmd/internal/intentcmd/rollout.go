@@ -3,6 +3,7 @@ package intentcmd
 import (
 	"fmt"
 	"io"
+	"maps"
 	"path"
 	"slices"
 	"strings"
@@ -13,6 +14,7 @@ import (
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/waves"
+	"github.com/meshwright/meshwright/api/natural"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/cmd/internal/cli"
 	"github.com/meshwright/meshwright/intentapi/client"
@@ -28,8 +30,9 @@ To start a rollout, pass --rollout FILE to ` + "`apply`, `delete` or `rollback`"
   soak: 10m
 
 The change is stored at once, but each cluster keeps the previous version until its wave. Waves skip offline
-clusters, unless other clusters depend on them. If a cluster rejects the change or stays Degraded, the rollout is
-aborted: the previous version is stored again, and a write that repeats the change is rejected.`
+clusters, unless other clusters depend on them. If a cluster rejects the change or stays Degraded, or if the changed
+calls keep failing, the rollout is aborted: the previous version is stored again, and a write that repeats the change is
+rejected. If the changed calls are denied, the rollout pauses. A group has at most one rollout at a time.`
 
 func newRollout(conn *cli.Connection) *cobra.Command {
 	cmd := &cobra.Command{
@@ -38,7 +41,7 @@ func newRollout(conn *cli.Connection) *cobra.Command {
 	}
 	cmd.AddCommand(newRolloutList(conn), newRolloutStatus(conn),
 		newRolloutAction(conn, waves.Pause, "Pause a rollout at its current step"),
-		newRolloutAction(conn, waves.Resume, "Resume a paused rollout"),
+		newRolloutAction(conn, waves.Resume, "Resume a paused rollout, and accept the denials that it shows"),
 		newRolloutAction(conn, waves.Promote, "Skip a rollout's current wait and its checks"),
 		newRolloutAction(conn, waves.Abort, "Abort a rollout and revert its change on all clusters"),
 		newRolloutAction(conn, waves.Forget, "Allow the change of an aborted rollout to be applied again"))
@@ -71,37 +74,44 @@ func writeRollouts(w io.Writer, all []response.Rollout) {
 
 func newRolloutStatus(conn *cli.Connection) *cobra.Command {
 	format, wait := cli.FormatTable, false
+	var limit time.Duration
 	cmd := &cobra.Command{
 		Use: "status NAME", Short: "Show a rollout's progress", Example: "  meshwright rollout status 42 --wait", Args: cobra.ExactArgs(1),
-		Long: "Show a rollout's progress: its changes, what it is waiting for, which clusters receive the new configuration, and\nthe evidence that each cluster has applied it.",
+		Long: "Show a rollout's progress: its changes, what it is waiting for, which clusters receive the new configuration,\nthe evidence that each cluster has applied it, and the changed calls that keep failing.",
 		RunE: conn.Run(func(cmd *cobra.Command, c *client.Client, args []string) error {
-			r, err := followRollout(cmd, c, path.Base(args[0]), wait)
+			var deadline time.Time
+			if wait {
+				deadline = time.Now().Add(limit)
+			}
+			r, err := followRollout(cmd, c, path.Base(args[0]), deadline)
 			if err == nil {
 				err = cli.PrintValue(cmd.OutOrStdout(), format, r, func(w io.Writer) { writeRollout(w, &r) })
 			}
-			if err == nil && wait && r.Phase != waves.Succeeded {
+			switch {
+			case err != nil, !wait, r.Phase == waves.Succeeded:
+				return err
+			case r.Phase == waves.Paused:
+				return fmt.Errorf("rollout %s is paused: run `meshwright rollout resume %[1]s` or `meshwright rollout abort %[1]s`", r.Name)
+			case r.Phase.IsFinal():
 				return fmt.Errorf("rollout %s did not succeed", r.Name)
 			}
-			return err
+			return fmt.Errorf("rollout %s has not ended within %s, and continues", r.Name, limit)
 		}),
 	}
-	cmd.Flags().BoolVar(&wait, "wait", false, "Wait until the rollout finishes, and fail unless it succeeded. If a newer rollout continues it, wait for that rollout.")
+	cmd.Flags().BoolVar(&wait, "wait", false, "Wait until the rollout has ended or is paused, and fail unless it has succeeded.")
+	cmd.Flags().DurationVar(&limit, "timeout", 2*time.Hour, "How long --wait waits.")
 	cli.AddOutputFlag(cmd, &format, "The output format.")
 	return conn.AddTo(cli.AllowKind(cmd, intent.KindRollout))
 }
 
-// followRollout fetches a rollout. If wait is set, it polls until the rollout finishes, tolerates periods in
+// followRollout fetches a rollout. Until deadline, it polls while the rollout runs, tolerates periods in
 // which the hub is unreachable, and writes progress to standard error.
-func followRollout(cmd *cobra.Command, c *client.Client, name string, wait bool) (response.Rollout, error) {
+func followRollout(cmd *cobra.Command, c *client.Client, name string, deadline time.Time) (response.Rollout, error) {
 	for last := ""; ; {
 		r, err := c.Rollout(cmd.Context(), name)
-		if wait && r.ContinuedBy != "" {
-			fmt.Fprintln(cmd.ErrOrStderr(), rolloutHeadline(&r))
-			name = r.ContinuedBy
-			continue
-		}
 		isFatal := err != nil && (last == "" || cli.ExitCode(err) != cli.ExitUnreachable)
-		if !wait || r.Phase.IsFinal() || isFatal {
+		hasStopped := r.Phase.IsFinal() || r.Phase == waves.Paused
+		if hasStopped || isFatal || time.Now().After(deadline) {
 			return r, err
 		}
 		line := rolloutHeadline(&r)
@@ -122,10 +132,14 @@ func followRollout(cmd *cobra.Command, c *client.Client, name string, wait bool)
 
 func newRolloutAction(conn *cli.Connection, action waves.Action, short string) *cobra.Command {
 	var message string
+	var isFull bool
 	cmd := &cobra.Command{
 		Use: string(action) + " NAME", Short: short, Example: "  meshwright rollout " + string(action) + " 42", Args: cobra.ExactArgs(1),
 		Long: short + ".\n\nThis requires the same roles as making the rollout's change.",
 		RunE: conn.Run(func(cmd *cobra.Command, c *client.Client, args []string) error {
+			if isFull {
+				action = waves.Complete
+			}
 			r, err := c.ControlRollout(cmd.Context(), path.Base(args[0]), action, message)
 			if err == nil {
 				fmt.Fprintln(cmd.OutOrStdout(), rolloutHeadline(&r))
@@ -135,6 +149,9 @@ func newRolloutAction(conn *cli.Connection, action waves.Action, short string) *
 		}),
 	}
 	addMessageFlag(cmd, &message)
+	if action == waves.Promote {
+		cmd.Flags().BoolVar(&isFull, "full", false, "Skip all remaining waits, so that all clusters receive the change, or its rollback, at once.")
+	}
 	return conn.AddTo(cli.AllowKind(cmd, intent.KindRollout))
 }
 
@@ -178,12 +195,10 @@ func writeRollout(w io.Writer, r *response.Rollout) {
 		writeLine(w, "  message: %s", r.ChangeMessage)
 	}
 	for _, c := range r.Changes {
-		if !c.IsReleased {
-			fmt.Fprintf(w, "  %s %s\n", rolloutVerb(c.Method), document.Name(c.Path))
-		}
+		fmt.Fprintf(w, "  %s %s\n", rolloutVerb(c.Method), document.Name(c.Path))
 	}
 	if r.BlocksRepetition {
-		fmt.Fprintf(w, "A write that repeats this change is rejected. To allow it, run: meshwright rollout forget %s\n", r.Name)
+		fmt.Fprintf(w, "A write that repeats any of this change is rejected. To allow it, run: meshwright rollout forget %s\n", r.Name)
 	}
 	fmt.Fprintln(w)
 	cli.WriteRow(w, "WAVE", "STEP", "CLUSTER", "CONFIGURATION", "SYNC", "HEALTH", "EVIDENCE", "MESSAGE")
@@ -197,6 +212,7 @@ func writeRollout(w io.Writer, r *response.Rollout) {
 			cli.WriteRow(w, step.Wave, i+1, response.DescribeClusters(r.ClusterGroups, name), gets, c.Sync.State, c.Health.State, c.Evidence, cli.ConditionMessage(c.Sync, c.Health))
 		}
 	}
+	writeRolloutCalls(w, r)
 	if r.Phase.IsFinal() { // after the rollout, only its events show how the clusters acknowledged the change
 		fmt.Fprintln(w)
 		cli.WriteRow(w, "EVENT", "REASON")
@@ -205,4 +221,18 @@ func writeRollout(w io.Writer, r *response.Rollout) {
 		}
 	}
 	cli.PrintGroupHint(w, r.ClusterGroups)
+}
+
+func writeRolloutCalls(w io.Writer, r *response.Rollout) {
+	if len(r.FailedCalls) > 0 {
+		fmt.Fprintln(w)
+		cli.WriteRow(w, "EFFECT", "RECORDS", "LAST SEEN", "CLUSTERS", "FAILED CALL")
+	}
+	for _, c := range r.FailedCalls {
+		cli.WriteRow(w, c.Effect, c.Count, cli.FormatTime(c.LastSeen), response.DescribeClusters(r.ClusterGroups, c.Clusters...), c.Message)
+	}
+	silent := slices.DeleteFunc(slices.SortedFunc(maps.Keys(r.Clusters), natural.Compare), func(name string) bool { return r.Clusters[name].ReportsFailedCalls })
+	if len(silent) > 0 {
+		writeNotes(w, []string{"Failed calls are unknown without reportFailedCalls and a connected agent: " + cli.DescribeClusters(r.ClusterGroups, silent)})
+	}
 }

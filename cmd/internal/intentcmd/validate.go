@@ -61,7 +61,7 @@ func newValidate() *cobra.Command {
 	}
 	files.addTo(cmd)
 	cmd.Flags().StringArrayVar(&acceptFiles, "accept-file", nil, "A `file` with the NAME and OBJECT of one warning per line. These warnings are not errors, even with --strict.")
-	cmd.Flags().Lookup("strict").Usage = "Treat warnings, such as a misspelled app name, as errors, and reject EMCO documents that would be skipped."
+	cmd.Flags().Lookup("strict").Usage = "Treat warnings, such as a misspelled app name, as errors, unless they only say that access is revoked. Reject EMCO documents that would be skipped."
 	return cmd
 }
 
@@ -77,6 +77,10 @@ func oneLine(message string) string { return cleanLine(strings.ReplaceAll(messag
 
 const onlyServer = "Only the hub can check conflicts with stored objects, roles, grants, quotas and whether the change needs confirmation. Run `meshwright apply --dry-run` for these checks."
 
+// revocationWarnings follow from revoking the last client or rule. They are never errors, so that a pipeline doesn't
+// hold up a revocation.
+var revocationWarnings = []warning.Name{warning.NoClients, warning.NoOutsideClients, warning.NoAllowRules, warning.AllowRuleDenied}
+
 // print writes the report, and returns an error if the files must be corrected.
 func (r *validationReport) print(w io.Writer, accepted map[warningID]bool, isStrict bool) error {
 	errorLines := slices.Clone(r.errors)
@@ -86,7 +90,7 @@ func (r *validationReport) print(w io.Writer, accepted map[warningID]bool, isStr
 		switch {
 		case accepted[idOf(found)]:
 			acceptedLines = append(acceptedLines, line)
-		case isStrict:
+		case isStrict && !slices.Contains(revocationWarnings, found.Name):
 			errorLines = append(errorLines, line)
 		default:
 			warningLines = append(warningLines, line)

@@ -111,7 +111,7 @@ func (w *world) edit(title string, change func(*intents)) bool {
 var forgetAdvice = regexp.MustCompile(`meshwright rollout forget (\d+)`)
 
 // submit sends the write that changes the hub's intents to next, and confirms it if the hub requires
-// confirmation. It returns false if the hub finds no safe order for the rollout strategy.
+// confirmation. It returns false if the hub finds no safe order for the rollout strategy, or if a rollout is in the way.
 func (w *world) submit(title string, next intents, strategy string) bool {
 	h := w.hub()
 	wr, query := writeBetween(h.intents, next), url.Values{}
@@ -129,6 +129,10 @@ func (w *world) submit(title string, next intents, strategy string) bool {
 		w.count("outcome: the guard asks for a confirmation")
 		query.Set("confirm", "true")
 		a = h.send("POST", "/v2/transactions?"+query.Encode(), h.transaction(wr))
+	}
+	if rejection.Rollout != nil {
+		w.count("outcome: a write must wait for a rollout")
+		return false
 	}
 	if strategy != "" && (a.status == http.StatusConflict || a.status == http.StatusUnprocessableEntity) {
 		return false

@@ -17,21 +17,27 @@ type callRecord map[string]string
 
 // An endpoint is the owner of an address in the cluster.
 type endpoint struct {
-	pods      intent.Pods // zero for a Kubernetes node
+	pods      intent.Pods // zero for a Kubernetes node or Service
 	isGateway bool
+	service   string // NAME.NAMESPACE.svc, for the address of a Service
 }
 
 // endpoints maps addresses to their owners. It must not be modified.
 type endpoints map[netip.Addr]endpoint
 
-// endpoints returns the addresses of the nodes and of the workloads' pods.
+// endpoints returns the addresses of the nodes, and of the workloads' pods and Services.
 func (c *cluster) endpoints(workloads []intent.Workload) endpoints {
 	out := endpoints{}
 	for _, w := range slices.Backward(workloads) { // the first workload that selects a pod wins
 		if n := c.namespaces[w.Namespace]; n != nil && !w.IsUnplaced {
+			if s := n.services[w.Service]; s != nil {
+				if address, err := netip.ParseAddr(s.Spec.ClusterIP); err == nil {
+					out[address] = endpoint{service: w.Service + "." + w.Namespace + ".svc"}
+				}
+			}
 			for _, p := range n.podsOf(w) {
 				for _, address := range p.addresses {
-					out[address] = endpoint{intent.Pods{Namespace: w.Namespace, Selector: w.Selector}, w.IsGateway}
+					out[address] = endpoint{pods: intent.Pods{Namespace: w.Namespace, Selector: w.Selector}, isGateway: w.IsGateway}
 				}
 			}
 		}
@@ -79,8 +85,12 @@ func (r callRecord) key(from netip.Addr, known endpoints) (k intent.FailedCallKe
 		k.Host, k.Port = host, port
 		return k, ""
 	}
-	if e, isKnown := known[peer]; isKnown && (k.IsIncoming || !reporter.isGateway) {
+	switch e, isKnown := known[peer]; {
+	case reporter.isGateway:
+	case isKnown && e.service == "":
 		k.Peer, k.IsPeerNode = e.pods, e == endpoint{}
+	case !k.IsIncoming && peer.IsValid():
+		k.Host, k.Address = e.service, peer.WithZone("").String()
 	}
 	return k, ""
 }

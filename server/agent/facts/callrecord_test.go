@@ -45,7 +45,7 @@ func TestCallKey(t *testing.T) {
 		toDB + "flags=UF failure=TLS_error:|268435581:SSL_routines:CERTIFICATE_VERIFY_FAILED":   {Reason: "Handshake", Host: db, Port: 80},
 		"dst=10.96.0.9:80 flags=NR details=route_not_found host=DB.shop:80":                     {Reason: "NoRoute", Host: "db.shop", Port: 80},
 		"dst=10.0.0.5:9095 flags=UC cluster=PassthroughCluster host=10.0.0.5:9095":              {Reason: "Reset", Peer: webPods, Port: 9095},
-		"dst=192.0.2.1:80 cluster=BlackHoleCluster details=direct_response host=secret.example": {Reason: "Other", Port: 80},
+		"dst=192.0.2.1:80 cluster=BlackHoleCluster details=direct_response host=secret.example": {Reason: "Other", Address: "192.0.2.1", Port: 80},
 	} {
 		want.Reporter = webPods
 		got, _ := parseRecord(record).key(netip.MustParseAddr("10.0.0.1"), knownAddresses)

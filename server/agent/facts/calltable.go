@@ -12,7 +12,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 )
 
-// A workload that has maxDetailedCalls entries receives further entries only without a method and path, so
+// A workload that has maxDetailedCalls entries receives further entries only without a method, a path and an address, so
 // that a scanner can't displace the calls that really fail.
 const (
 	maxDetailedCalls    = 20
@@ -82,7 +82,7 @@ func (t *callTable) entryFor(k intent.FailedCallKey, now time.Time) *callEntry {
 		t.expire(k.Reporter, now.Add(-staleCallAge))
 	}
 	if len(t.workloads[k.Reporter]) >= maxDetailedCalls || t.size >= intent.MaxFailedCalls/2 {
-		k.Method, k.Path = "", ""
+		k.Method, k.Path, k.Address = "", "", ""
 	}
 
 	own := t.workloads[k.Reporter]

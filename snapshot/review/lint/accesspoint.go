@@ -2,7 +2,6 @@ package lint
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/field"
@@ -98,7 +97,7 @@ func (w *accessPointWarner) warnOfOtherAccessPoints(ap *plan.AccessPoint, allow,
 		return
 	}
 	for _, a := range allow {
-		if a.Path != ap.Path && w.coversAccess(a.Spec, ap.Spec) {
+		if len(a.Spec.Users)+len(a.Spec.When) == 0 && w.coversAccess(a.Spec, ap.Spec) {
 			w.warn(warning.AllowConditionShadowed, ap.Path, "%s allows the same calls unconditionally, so this rule's users and conditions have no effect", a.Path)
 		}
 	}
@@ -147,29 +146,24 @@ func (w *accessPointWarner) isGRPCOnly() bool {
 	return !slices.ContainsFunc(w.spec.AllPorts(), func(port v1.ServicePort) bool { return port.Protocol.IsHTTP() && port.Protocol != "GRPC" })
 }
 
-// coversAccess reports whether access point a matches every call that b matches. It may return a false negative
-// for path templates.
+// coversAccess reports whether rule a is certain to match every call that b matches.
 func (w *accessPointWarner) coversAccess(a, b *v1.AccessPointSpec) bool {
-	if len(a.Users)+len(a.When) > 0 {
-		return false
-	}
-	aMethods, aPaths := plan.HTTPLimits(a)
-	bMethods, bPaths := plan.HTTPLimits(b)
-	return allWithin(w.allPorts(b), w.allPorts(a), equal) && allWithin(bMethods, aMethods, equal) && allWithin(bPaths, aPaths, pathWithin)
+	calls := intent.CallsOf(w.spec, b)
+	return len(calls) > 0 && intent.Covers(intent.CallsOf(w.spec, a), calls...)
 }
 
 // overlapsAccess reports whether some call may match both access points, apart from users and
 // conditions.
 func (w *accessPointWarner) overlapsAccess(a, b *v1.AccessPointSpec) bool {
-	aMethods, aPaths := plan.HTTPLimits(a)
-	bMethods, bPaths := plan.HTTPLimits(b)
+	aMethods, aPaths := intent.HTTPLimits(a)
+	bMethods, bPaths := intent.HTTPLimits(b)
 	return anyWithin(w.allPorts(a), w.allPorts(b), equal) && anyWithin(aMethods, bMethods, equal) &&
 		(anyWithin(aPaths, bPaths, pathWithin) || anyWithin(bPaths, aPaths, pathWithin))
 }
 
 // allPorts returns the workload ports that ap lists. An empty result means all ports.
 func (w *accessPointWarner) allPorts(ap *v1.AccessPointSpec) []string {
-	ports := plan.WorkloadPorts(w.spec, ap)
+	ports := intent.WorkloadPorts(w.spec, ap)
 	return append(ports.HTTP, ports.TCP...)
 }
 
@@ -196,16 +190,4 @@ func anyWithin(a, b []string, in func(a, b string) bool) bool {
 
 func equal(a, b string) bool { return a == b }
 
-// pathWithin reports whether pattern matches path. If path is itself a pattern, it reports whether pattern
-// matches everything that path matches.
-func pathWithin(path, pattern string) bool {
-	switch {
-	case path == pattern:
-		return true
-	case strings.HasSuffix(pattern, "*"):
-		return strings.HasPrefix(path, strings.TrimSuffix(pattern, "*"))
-	case strings.HasPrefix(pattern, "*"):
-		return strings.HasSuffix(path, strings.TrimPrefix(pattern, "*"))
-	}
-	return false
-}
+func pathWithin(path, pattern string) bool { return intent.CoversPath(pattern, path) }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/internal/state"
@@ -73,6 +74,7 @@ func TestAccessPointWarnings(t *testing.T) {
 		{"users who escape", http, map[string]string{
 			"a": ap("ALLOW", `"/a/*"`, "", ""), "b": ap("ALLOW", `"/b"`, "", users), "c": ap("DENY", `"/a/x", "/b"`, "", users), "d": ap("DENY", `"/d"`, "", users),
 		}, []string{
+			"b: every call that this rule allows is denied by rule c",
 			"c: " + deniedPathMessage,
 			"c: the denied users can make the calls that rule a allows by omitting their token: add users to that rule too",
 			"d: " + deniedPathMessage,
@@ -150,7 +152,7 @@ func TestDeniedPaths(t *testing.T) {
 		{"/*", []string{"/", "/admin"}, nil},
 		{"*/", []string{"/", "/admin/"}, []string{"/admin"}},
 	} {
-		_, patterns := plan.HTTPLimits(&v1.AccessPointSpec{Action: v1.Deny, URL: []string{test.path}})
+		_, patterns := intent.HTTPLimits(&v1.AccessPointSpec{Action: v1.Deny, URL: []string{test.path}})
 		isDenied := func(path string) bool {
 			return slices.ContainsFunc(patterns, func(pattern string) bool { return pathWithin(path, pattern) })
 		}

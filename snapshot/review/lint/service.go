@@ -124,7 +124,7 @@ func sidecarlessWarnings(st *state.State, service *intent.Object) []plan.Problem
 	}
 	for o := range st.List(intent.KindAccessPoint, service.Path) {
 		ap := o.AccessPointSpec()
-		methods, paths := plan.HTTPLimits(ap)
+		methods, paths := intent.HTTPLimits(ap)
 		if len(methods)+len(paths)+len(ap.Users)+len(ap.When) > 0 {
 			warn(warning.RuleNeedsSidecar, o.Path, "methods, paths, users and when can't be enforced without a sidecar: only ports are checked")
 		}

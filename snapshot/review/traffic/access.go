@@ -259,16 +259,12 @@ func simplify(all []response.Permission) []response.Permission {
 }
 
 // includes reports whether p is certain to match every call that other matches.
-func includes(p *response.Permission, other *response.Permission) bool {
-	isWithin := func(wide, narrow []string) bool {
-		return len(wide) == 0 || len(narrow) > 0 && !slices.ContainsFunc(narrow, func(s string) bool { return !slices.Contains(wide, s) })
-	}
-	for _, c := range p.When {
-		if !slices.ContainsFunc(other.When, func(o v1.Condition) bool { return reflect.DeepEqual(c, o) }) {
-			return false
-		}
-	}
-	return isWithin(p.Methods, other.Methods) && isWithin(p.Paths, other.Paths) && isWithin(p.Users, other.Users)
+func includes(p, other *response.Permission) bool {
+	return intent.Covers([]intent.CallSet{callSetOf(p)}, callSetOf(other))
+}
+
+func callSetOf(p *response.Permission) intent.CallSet {
+	return intent.CallSet{Methods: p.Methods, Paths: p.Paths, Users: p.Users, When: p.When}
 }
 
 // An answer is the service's verdict on a class of equivalent clusters.

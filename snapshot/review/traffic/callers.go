@@ -21,6 +21,7 @@ const maxCallerTraces = 5000
 // returns the same errors as [Explain], and [ErrTooLarge].
 func ListCallers(ctx context.Context, sources QueryContext, q Question) (*response.Callers, error) {
 	in := newCallQuery(sources)
+	in.isList = true
 	service, err := in.findService(&q)
 	if err != nil {
 		return nil, err

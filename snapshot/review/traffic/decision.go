@@ -332,10 +332,10 @@ func (a *arrival) ownerOf(m *match, q request) (owner intent.Path, name string) 
 			continue
 		}
 		spec := a.server.state.Get(p).AccessPointSpec()
-		ports := plan.WorkloadPorts(a.server.state.Get(p.Service()).ServiceSpec(), spec)
+		ports := intent.WorkloadPorts(a.server.state.Get(p.Service()).ServiceSpec(), spec)
 		own := response.Permission{When: spec.When}
 		if a.eval.isHTTP {
-			own.Methods, own.Paths = plan.HTTPLimits(spec)
+			own.Methods, own.Paths = intent.HTTPLimits(spec)
 		}
 		result, _ := q.matchPermission(&own)
 		if len(spec.Users) > 0 {

@@ -38,6 +38,7 @@ type Need int
 const (
 	UntilWithdrawn Need = iota + 1 // the call is no longer declared, so it will fail in any order
 	OnFailover                     // the call reaches the server clusters only when nearer instances of the service fail
+	ByName                         // the service runs on several clusters, and its callers select one by its per-cluster name
 	Always
 )
 
@@ -150,6 +151,9 @@ func (c *serviceCalls) addEntrances(out entrances, from caller, cluster intent.P
 	gatewayPorts := r.GatewayPorts()
 	id := from.identityOn(c.state, cluster)
 	_, byName := routesByName(r, from, cluster)
+	if len(byName) > 0 && len(c.state.ServerClusters(c.service)) > 1 {
+		need = min(need, ByName)
+	}
 	for _, route := range append(r.OfCaller(from.Caller, port), byName...) {
 		for _, share := range route.Shares {
 			for priority, servers := range share.Clusters {

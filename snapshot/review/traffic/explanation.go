@@ -111,7 +111,7 @@ func (in *callQuery) explain(s *subject) (e *response.Explanation, intended *tra
 		if i >= 0 {
 			culprit = candidates[i]
 		}
-		e.Outcome = in.outdated(e.Outcome, intent.ParseClusterName(culprit))
+		e.Outcome = in.outdated(s, e.Outcome, intent.ParseClusterName(culprit))
 	}
 	return e, intended
 }
@@ -132,11 +132,14 @@ func changedHops(before, after []response.Destination) []response.Hop {
 }
 
 // outdated rewrites o to say that it applies only because cluster has not received a change.
-func (in *callQuery) outdated(o response.Outcome, cluster intent.Path) response.Outcome {
+func (in *callQuery) outdated(s *subject, o response.Outcome, cluster intent.Path) response.Outcome {
 	c := in.evidenceOf(cluster)
 	name := cluster.ShortClusterName()
 	reason := fmt.Sprintf("%s is still at revision %s", name, c.Revision)
 	o.Cause, o.Fix = response.CauseOutdated, connectFix(name)
+	if in.isList && cluster == s.cluster {
+		name, reason, o.Fix = "the calling cluster", "the calling cluster is still at an earlier revision", connectFix("CLUSTER")
+	}
 	switch {
 	case in.latest.IsShutOut(cluster):
 		o.Cause, o.Fix = response.CauseQuarantined, "A quarantine blocks calls only if the cluster has its own trustDomain."

@@ -23,6 +23,7 @@ func AddOutcomes(ctx context.Context, sources QueryContext, g *response.Traffic,
 	for i := range g.Nodes {
 		x.nodes[g.Nodes[i].ID] = &g.Nodes[i]
 	}
+	x.isList = true
 	x.divideAll()
 
 	for i := range g.Calls {

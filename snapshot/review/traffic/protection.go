@@ -264,24 +264,11 @@ func limitsEgress(o object) bool {
 // matchesAll reports whether policy o matches all requests that policy other matches. Callers are
 // ignored, because they change with the client's placement.
 func (p *protection) matchesAll(o, other object, ports []int) bool {
-	for _, port := range ports {
-		now := p.requestsOf(o, port)
-		for _, was := range p.requestsOf(other, port) {
-			if !slices.ContainsFunc(now, func(is response.Permission) bool {
-				if len(is.Paths) > 0 && len(was.Paths) > 0 && matchesPattern(is.Paths[0], was.Paths[0]) {
-					is.Paths = nil
-				}
-				return includes(&is, &was)
-			}) {
-				return false
-			}
-		}
-	}
-	return true
+	return !slices.ContainsFunc(ports, func(port int) bool { return !intent.Covers(p.requestsOf(o, port), p.requestsOf(other, port)...) })
 }
 
-// requestsOf returns the requests to a port that an AuthorizationPolicy matches for any caller, each with at most one path.
-func (p *protection) requestsOf(o object, port int) (out []response.Permission) {
+// requestsOf returns the requests to a port that an AuthorizationPolicy matches for any caller.
+func (p *protection) requestsOf(o object, port int) (out []intent.CallSet) {
 	e := evaluation{port: port}
 	for _, rule := range o.Spec.(*security.AuthorizationPolicy).GetRules() {
 		rule = proto.CloneOf(rule)
@@ -290,13 +277,7 @@ func (p *protection) requestsOf(o object, port int) (out []response.Permission) 
 		}
 		rule.When = slices.DeleteFunc(rule.When, func(c *security.Condition) bool { return isAboutCaller(c.GetKey()) })
 		for _, requests := range e.rule(o, rule) {
-			if len(requests.Paths) == 0 {
-				out = append(out, requests)
-			}
-			for path := range slices.Chunk(requests.Paths, 1) {
-				requests.Paths = path
-				out = append(out, requests)
-			}
+			out = append(out, callSetOf(&requests))
 		}
 	}
 	return out

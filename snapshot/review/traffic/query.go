@@ -55,6 +55,8 @@ type Leg struct {
 	IsFromGateway bool
 	// IsPending is true if the leg describes the call after all clusters have received the pending changes.
 	IsPending bool
+	// IsListed is true for a row of a list that groups the calling clusters by their outcome, which should not name them.
+	IsListed bool
 
 	// These fields describe the calling app. AppLabel and Account are "" if no intent specifies them.
 	Group                             intent.Path
@@ -75,6 +77,7 @@ const maxRevisions = 32
 // A callQuery caches the clusters' configurations for one response.
 type callQuery struct {
 	QueryContext
+	isList bool         // see [Leg.IsListed]
 	latest *state.State // includes the changes of all rollouts that are not rolling back
 
 	confirmations map[intent.Path]Confirmation

@@ -9,6 +9,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/intent/waves"
 	"github.com/meshwright/meshwright/api/response"
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/rules"
@@ -104,7 +105,11 @@ func (in *callQuery) createInCopy(objects []*intent.Object) (*state.State, []sta
 	if ops[len(ops)-1].Path.Kind() == intent.KindExternalService && !in.CanSee("", unreadable) && grant.CheckOperations(in.State, ops) != nil {
 		return nil, nil
 	}
-	next, result, err := rules.Apply(in.State, rules.Command{Kind: rules.Transact, Ops: ops})
+	st := in.State
+	for _, o := range st.RolloutsAt(intent.PathsOf(ops)...) { // the write would wait for them
+		st, _, _ = rules.Apply(st, rules.Command{Kind: rules.ControlRollout, Control: &rules.RolloutControl{Rollout: o.Path, Action: waves.Complete}})
+	}
+	next, result, err := rules.Apply(st, rules.Command{Kind: rules.Transact, Ops: ops})
 	if err != nil {
 		return nil, nil
 	}

@@ -141,7 +141,7 @@ func (t *trace) addDestination(leg Leg, d response.Destination) (result response
 	if t.Examine != nil && !t.skipsFacts {
 		leg.From, leg.Service, leg.Port, leg.IsPending = t.cluster, t.service, t.port.Port, t.assumed != nil
 		leg.Group, leg.App, leg.Namespace, leg.AppLabel, leg.Account = t.app.group, t.app.name, t.app.namespace, t.app.appLabel, t.app.account
-		leg.UsesKubernetesName, leg.IsFromGateway = t.kubernetesName != nil, t.app.isGateway
+		leg.UsesKubernetesName, leg.IsFromGateway, leg.IsListed = t.kubernetesName != nil, t.app.isGateway, t.isList
 		for _, note := range t.Examine(leg, &d) {
 			t.addNote("%s", note)
 		}

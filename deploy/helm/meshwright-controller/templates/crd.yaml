@@ -101,6 +101,10 @@ spec:
                 health:
                   description: The worst health of the documents on any connected cluster.
                   type: string
+                waitingSince:
+                  type: string
+                  format: date-time
+                  description: When this generation began to wait for an earlier rollout.
                 appliedKey:
                   description: The idempotency key of the last successful apply, which consists of the UID and the generation.
                   type: string

@@ -16,7 +16,7 @@ const phases = {
   Superseded: { look: ['Disconnected', 'away', 'Superseded'], actions: [] },
 };
 const buttons = { pause: 'Pause', resume: 'Resume', promote: 'Skip this wait', abort: 'Abort and roll back' };
-const verbs = { start: 'started', pause: 'paused', resume: 'resumed', promote: 'promoted', abort: 'aborted', cancel: 'canceled', forget: 'allowed the change of', supersede: 'superseded', amend: 'amended' };
+const verbs = { start: 'started', pause: 'paused', resume: 'resumed', promote: 'promoted', abort: 'aborted', cancel: 'canceled', forget: 'allowed the change of', supersede: 'superseded', complete: 'completed' };
 
 const badge = ([color, sign, text]) => h(`span.badge.${color}`, icon(sign), text);
 const maxListed = 24; // clusters per step, worst first
@@ -45,6 +45,19 @@ function stepItem(step, i, clusters, groups) {
 }
 
 const stepList = ({ steps, clusters = {}, clusterGroups = [] }) => h('ol.steps', steps.map((step, i) => stepItem(step, i, clusters, clusterGroups)));
+
+const callEffects = { degrades: 'fails the rollout unless it recovers', pauses: 'pauses the rollout until someone resumes it', delays: 'delays the rollout', ignored: 'fails on too few clusters to count' };
+
+/** Lists the changed calls that keep failing, and the clusters that can't report any. */
+function failedCallList({ failedCalls = [], clusters = {}, clusterGroups = [] }) {
+  const notReporting = Object.keys(clusters).filter((name) => !clusters[name].reportsFailedCalls).toSorted(compareNames);
+  const describe = (names = []) => names.map((name) => clusterGroups.find((group) => group.name === name)?.description ?? shortName(name)).join(', ');
+  return [
+    ...failedCalls.map((call) => h('p.notice.refused', icon('warning'),
+      h('span', `${call.message} `, [describe(call.clusters), count(call.count, 'record'), callEffects[call.effect]].filter(Boolean).join(' · '), ' · ', ago(call.lastSeen)))),
+    notReporting.length > 0 && h('p.hint', `Failed calls are unknown without reportFailedCalls and a connected agent: ${describe(notReporting)}`),
+  ];
+}
 
 const isActive = ({ phase }) => phases[phase].actions.length > 0;
 export const rolloutLink = (name) => h('a', { href: `/ui/rollouts/${name}` }, `Rollout ${name}`);
@@ -86,9 +99,9 @@ export async function render({ main, rest, signal }) {
       h('p.summary', [r.strategy.description, r.message].filter(Boolean).join(' · ')), r.changeMessage && h('p.faint', h('q', r.changeMessage)),
       r.reason && h('p.notice.refused', icon('warning'), h('span', r.reason))));
     update(actions, possible, () => possible.map((action) => h(action === 'abort' ? 'button.quiet.danger' : 'button', { type: 'button', onclick: () => act(action) }, buttons[action])));
-    update(steps, [r.steps, r.clusters], () => stepList(r));
+    update(steps, [r.steps, r.clusters, r.failedCalls], () => [stepList(r), ...failedCallList(r)]);
     update(events, r.events, () => r.events.toReversed().map(({ at, by, action, reason, revision }) => h('li', ago(at), h('div', reason ?? `${authored(by, verbs[action])} the rollout`, h('small', `revision ${revision}`)))));
-    update(change, r.changes, () => r.changes.filter((c) => !c.released).map(({ method, path: changed }) => h('li', h('p', method === 'DELETE' ? 'Deletes the ' : 'Writes the ', intentLink(changed)))));
+    update(change, r.changes, () => r.changes.map(({ method, path: changed }) => h('li', h('p', method === 'DELETE' ? 'Deletes the ' : 'Writes the ', intentLink(changed)))));
     return possible.length > 0;
   };
   const follow = async () => {

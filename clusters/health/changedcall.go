@@ -1,0 +1,202 @@
+package health
+
+import (
+	"cmp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
+	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/snapshot/diff"
+	"github.com/meshwright/meshwright/snapshot/plan"
+)
+
+// changedCalls recognizes the records of the calls that a rollout changes. It consults the intents before and after the
+// change, because a wrong port, identity or rule makes a call undeclared in the new version.
+type changedCalls struct {
+	*diff.Diff
+	services []intent.Path // the services and external services that the change may affect
+}
+
+// A changedCall is a record that belongs to a call that a rollout changes.
+type changedCall struct {
+	failedCall
+	origin           intent.Path   // the calling cluster, if the record is known to be from only one
+	callers, servers []intent.Path // the clusters that make and serve such calls
+	otherEnd         []intent.Path // the clusters that may be at the other end from the reporter
+}
+
+func newChangedCalls(d *diff.Diff) *changedCalls {
+	services := d.Units()
+	for _, c := range d.Changes {
+		if c.Path.Kind() == intent.KindIstioResource { // it may select any pods
+			for o := range d.New.List(intent.KindService, c.Path.Group()) {
+				services = append(services, o.Path)
+			}
+		}
+	}
+	return &changedCalls{d, slices.DeleteFunc(services, func(p intent.Path) bool {
+		return p.Kind() != intent.KindService && p.Kind() != intent.KindExternalService
+	})}
+}
+
+// match returns the changed call that a record from cluster belongs to, or nil. Either version must allow the call.
+func (x *changedCalls) match(cluster intent.Path, record failedCall) *changedCall {
+	for _, st := range []*state.State{x.New, x.Old} {
+		for _, p := range x.services {
+			var c *changedCall
+			switch service := st.Get(p); {
+			case service == nil:
+			case service.Kind() == intent.KindExternalService:
+				c = matchExternalCall(st, service, record)
+			case record.IsIncoming:
+				c = matchReceivedCall(st, service, cluster, record)
+			default:
+				c = matchSentCall(st, service, cluster, record)
+			}
+			if c != nil && x.changes(c) && !x.removes(c) {
+				return c
+			}
+		}
+	}
+	return nil
+}
+
+// changes reports whether the rollout changes more than the other clients of c's service.
+func (x *changedCalls) changes(c *changedCall) bool {
+	return slices.ContainsFunc(x.Changes, func(change state.Change) bool {
+		client := change.Path
+		switch change.Path.Kind() {
+		case intent.KindRoute:
+			return change.Path.Service() == c.service
+		case intent.KindAccessPoint:
+			client = change.Path.Parent()
+		case intent.KindClient:
+		default:
+			return true
+		}
+		return client.Service() == c.service && appOfClient(cmp.Or(x.Old.Get(client), x.New.Get(client))) == c.client
+	})
+}
+
+// removes reports whether the rollout takes all access away from the client of c, or deletes its service.
+func (x *changedCalls) removes(c *changedCall) bool {
+	was, is := x.Old.Get(c.service), x.New.Get(c.service)
+	if was == nil || was.Kind() == intent.KindExternalService {
+		return is == nil
+	}
+	if is = cmp.Or(is, x.New.Successor(x.Old, was)); is == nil {
+		return true
+	}
+	return intent.RestrictsCallers(is) && findAdmittedClient(x.Old, was, c.client) != nil && findAdmittedClient(x.New, is, c.client) == nil
+}
+
+// findAdmittedClient returns a client through which an app may make any call to service, or nil.
+func findAdmittedClient(st *state.State, service *intent.Object, app appName) *intent.Object {
+	for client := range st.List(intent.KindClient, service.Path) {
+		if appOfClient(client) == app && len(st.RulesOfClient(client.Path, v1.Allow)) > 0 {
+			return client
+		}
+	}
+	return nil
+}
+
+// admitsUndeclared reports whether a placed app may call service without being its client.
+func admitsUndeclared(st *state.State, service *intent.Object, app appName) bool {
+	isPeer := app == appOfService(service) && plan.PeerAccessOf(st, service).IsAllowed
+	return isPeer || app.name != "" && !intent.RestrictsCallers(service)
+}
+
+func appOfService(service *intent.Object) appName {
+	return appName{service.Path.Group(), service.ServiceSpec().App}
+}
+
+func matchExternalCall(st *state.State, service *intent.Object, c failedCall) *changedCall {
+	spec := service.ExternalServiceSpec()
+	if c.Host != spec.ExternalServiceName || c.reporterApp != (appName{service.Path.Group(), spec.App}) {
+		return nil
+	}
+	c.service = service.Path
+	return &changedCall{failedCall: c, callers: st.ClustersOfApp(c.client.group, c.client.name)}
+}
+
+func matchSentCall(st *state.State, service *intent.Object, cluster intent.Path, c failedCall) *changedCall {
+	instance, isNamed := namesService(st, service, c.hostIn(st), c.Reporter.Namespace)
+	if !isNamed || !hasPort(service, c.Port) {
+		return nil
+	}
+	if findAdmittedClient(st, service, c.client) == nil && !admitsUndeclared(st, service, c.client) {
+		return nil
+	}
+	c.service, c.port = service.Path, c.Port
+	return &changedCall{
+		failedCall: c, otherEnd: withInstance(st.Visibility(service).ServersFor(cluster), instance),
+		callers: st.ClustersOfApp(c.client.group, c.client.name),
+	}
+}
+
+func matchReceivedCall(st *state.State, service *intent.Object, cluster intent.Path, c failedCall) *changedCall {
+	ports := service.ServiceSpec().AllPorts()
+	i := slices.IndexFunc(ports, func(p v1.ServicePort) bool { return p.PodPort() == c.Port })
+	if i < 0 || c.reporterApp != appOfService(service) {
+		return nil
+	}
+	c.service, c.port = service.Path, ports[i].Port
+
+	for client := range st.List(intent.KindClient, service.Path) {
+		from := c.clusterOfCaller(st, cluster, service, client)
+		if from == "" || c.Reason == intent.FailureDenied && !c.mayBeAllowedBy(st, client.Path) {
+			continue
+		}
+		c.client = appOfClient(client)
+		out := &changedCall{failedCall: c, callers: st.ClientClusters(client), servers: st.ServerClusters(service), otherEnd: []intent.Path{from}}
+		if c.HasOtherTrustDomains || c.TrustDomain == intent.IstioTrustDomain {
+			out.otherEnd = st.Visibility(service).CallersOf(client, cluster)
+		} else {
+			out.origin = from
+		}
+		return out
+	}
+	if admitsUndeclared(st, service, c.client) {
+		return &changedCall{failedCall: c, servers: st.ServerClusters(service)}
+	}
+	return nil
+}
+
+// requests returns the calls that an incoming record may stand for.
+func (c *failedCall) requests() intent.CallSet {
+	set := intent.CallSet{Ports: []string{strconv.Itoa(c.Port)}}
+	if c.Method != "" {
+		set.Methods, set.Paths = []string{c.Method}, []string{c.Path}
+		if known, _, isPartial := strings.Cut(c.Path, "*"); isPartial {
+			set.Paths[0] = known + "*"
+		}
+	}
+	return set
+}
+
+// mayBeAllowedBy reports whether a client's rules may allow any of the calls in an incoming record, which lacks the
+// request's token, its headers and the end of its path.
+func (c *failedCall) mayBeAllowedBy(st *state.State, client intent.Path) bool {
+	requests := c.requests()
+	if intent.Covers(st.CallsOf(c.service, st.RulesOfClient(client, v1.Deny)...), requests) {
+		return false
+	}
+	return slices.ContainsFunc(st.CallsOf(c.service, st.RulesOfClient(client, v1.Allow)...), func(rule intent.CallSet) bool {
+		rule.Users, rule.When = nil, nil
+		if c.Method == "" {
+			rule.Methods, rule.Paths = nil, nil
+		} else if known, _, isPartial := strings.Cut(c.Path, "*"); isPartial && slices.ContainsFunc(rule.Paths, func(pattern string) bool { return mayStartWith(pattern, known) }) {
+			rule.Paths = nil
+		}
+		return intent.Covers([]intent.CallSet{rule}, requests)
+	})
+}
+
+// mayStartWith reports whether a path pattern may match a path with the given prefix.
+func mayStartWith(pattern, prefix string) bool {
+	wildcard := strings.IndexAny(pattern, "*{")
+	return strings.HasPrefix(pattern, prefix) || wildcard >= 0 && strings.HasPrefix(prefix, pattern[:wildcard])
+}

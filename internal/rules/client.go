@@ -1,0 +1,195 @@
+package rules
+
+import (
+	"fmt"
+	"reflect"
+	"slices"
+
+	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
+	"github.com/meshwright/meshwright/internal/state"
+)
+
+// A clientVersion is a client with its rules in one State. The client may be inherited from its group, or may not exist.
+type clientVersion struct {
+	state *state.State
+	path  intent.Path
+}
+
+// clientOf returns the client that is at p or that contains the rule at p, or "" for any other kind.
+func clientOf(p intent.Path) intent.Path {
+	switch p.Kind() {
+	case intent.KindClient:
+		return p
+	case intent.KindAccessPoint:
+		return p.Parent()
+	}
+	return ""
+}
+
+func (c clientVersion) object() *intent.Object { return c.state.Get(c.path) }
+
+func (c clientVersion) exists() bool { return c.object() != nil }
+
+// rules returns the rules that are in effect. A client that may make all calls has one ALLOW rule without limits.
+func (c clientVersion) rules(action v1.Action) []*v1.AccessPointSpec {
+	return c.state.RulesOfClient(c.path, action)
+}
+
+// calls returns the calls to the client's service that rules match.
+func (c clientVersion) calls(rules ...*v1.AccessPointSpec) []intent.CallSet {
+	return c.state.CallsOf(c.path.Service(), rules...)
+}
+
+// covers reports whether c's rules with the given action match each call that the same rules of other match.
+func (c clientVersion) covers(other clientVersion, action v1.Action) bool {
+	outer := c.rules(action)
+	inner := slices.DeleteFunc(other.rules(action), func(rule *v1.AccessPointSpec) bool { return containsRule(outer, rule) })
+	return len(inner) == 0 || intent.Covers(c.calls(outer...), other.calls(inner...)...)
+}
+
+func containsRule(rules []*v1.AccessPointSpec, rule *v1.AccessPointSpec) bool {
+	return slices.Contains(rules, rule) || slices.ContainsFunc(rules, func(other *v1.AccessPointSpec) bool { return reflect.DeepEqual(other, rule) })
+}
+
+// allowsNothing reports whether the client admits no caller. CIDRs admit callers to an ingress gateway even without rules.
+func (c clientVersion) allowsNothing() bool {
+	return !c.exists() || len(c.rules(v1.Allow))+len(c.object().ClientSpec().CIDRs) == 0
+}
+
+// isWithin reports whether replacing other with c is certain to allow no additional call to the service.
+func (c clientVersion) isWithin(other clientVersion) bool {
+	// A client's DENY rules also restrict the other clients with the same identity.
+	freesOthers := !c.covers(other, v1.Deny) && c.hasSiblingLike(other)
+	return !freesOthers && c.allowsNoMoreThan(other)
+}
+
+// allowsNoMoreThan is like [clientVersion.isWithin], but ignores the service's other clients.
+func (c clientVersion) allowsNoMoreThan(other clientVersion) bool {
+	switch {
+	case c.allowsNothing():
+		return true
+	case !other.exists(), !c.hasOnlyCallersOf(other):
+		return false
+	}
+	return other.covers(c, v1.Allow) && c.covers(other, v1.Deny)
+}
+
+// hasSiblingLike reports whether another client of c's service may have the identity of other, which must exist.
+func (c clientVersion) hasSiblingLike(other clientVersion) bool {
+	wanted := other.state.ClientAccounts(other.object())
+	for sibling := range c.state.List(intent.KindClient, c.path.Service()) {
+		accounts := c.state.ClientAccounts(sibling)
+		hasAnyAccount := len(wanted) == 0 || len(accounts) == 0
+		if sibling.Path != c.path && (hasAnyAccount || wanted[0].Name == accounts[0].Name) {
+			return true
+		}
+	}
+	return false
+}
+
+// hasOnlyCallersOf reports whether c identifies the same callers as other, or some of them. Both must exist.
+func (c clientVersion) hasOnlyCallersOf(other clientVersion) bool {
+	own, all := *c.object().ClientSpec(), other.object().ClientSpec()
+	own.Access = all.Access
+
+	// The omitted callers would escape the DENY rules. An empty list has another meaning.
+	if len(other.rules(v1.Deny)) == 0 {
+		if len(own.Namespaces) > 0 && isSubset(own.Namespaces, all.Namespaces) {
+			own.Namespaces = all.Namespaces
+		}
+		if len(own.CIDRs) > 0 && isSubset(own.CIDRs, all.CIDRs) {
+			own.CIDRs = all.CIDRs
+		}
+	}
+	return intent.IsSameEncoded(&own, all)
+}
+
+func isSubset(some, all []string) bool { return len(without(some, all)) == 0 }
+
+// without returns the elements of all that are not in removed.
+func without[T comparable](all, removed []T) []T {
+	return slices.DeleteFunc(slices.Clone(all), func(element T) bool { return slices.Contains(removed, element) })
+}
+
+// commonRules returns ALLOW rules for the calls that both lists of rules allow. It omits the calls that no
+// rule can describe, such as the paths that have both a prefix and a suffix.
+func (c clientVersion) commonRules(own, others []*v1.AccessPointSpec) (common []*v1.AccessPointSpec) {
+	ownCalls, otherCalls := c.calls(own...), c.calls(others...)
+	add := func(rule *v1.AccessPointSpec) (isCommon bool) {
+		calls := c.calls(rule)
+		isCommon = intent.Covers(ownCalls, calls...) && intent.Covers(otherCalls, calls...)
+		if isCommon && !intent.Covers(c.calls(common...), calls...) {
+			common = append(common, rule)
+		}
+		return isCommon
+	}
+
+	own, others = slices.DeleteFunc(slices.Clone(own), add), slices.DeleteFunc(slices.Clone(others), add)
+	for _, a := range own {
+		for _, b := range others {
+			methods, paths := commonPatterns(a.Access, b.Access), commonPatterns(a.URL, b.URL)
+			if len(methods) == 0 || len(paths) == 0 {
+				continue
+			}
+			for _, rule := range []v1.AccessPointSpec{*a, *b} { // either may have the narrower ports, users and conditions
+				rule.Access, rule.URL = methods, paths
+				add(&rule)
+			}
+		}
+	}
+	return common[:min(len(common), maxChildren[intent.KindAccessPoint])]
+}
+
+// commonPatterns returns the methods or paths of each list that the other list covers. An empty list covers everything.
+func commonPatterns(a, b []string) (common []string) {
+	for _, pattern := range slices.Concat(a, b, []string{"*"}) {
+		isIn := func(list []string) bool {
+			return len(list) == 0 || slices.ContainsFunc(list, func(outer string) bool { return intent.CoversPath(outer, pattern) })
+		}
+		if isIn(a) && isIn(b) && !slices.Contains(common, pattern) {
+			common = append(common, pattern)
+		}
+	}
+	return common
+}
+
+// copyClient replaces the client at p with the stored objects of source, or deletes it if source has none. A client
+// and its rules are always replaced together, because a client without rules may make all calls.
+func (tx *txn) copyClient(p intent.Path, source clientVersion) {
+	tx.deleteTree(p)
+	client := source.state.Stored(source.path)
+	if client == nil {
+		return
+	}
+	for _, o := range slices.AppendSeq([]*intent.Object{client}, source.state.ListStored(intent.KindAccessPoint, source.path)) {
+		if p != source.path {
+			o = new(*o)
+			o.Path = p + o.Path[len(source.path):]
+			o.Metadata.Name = o.Path.Name()
+		}
+		tx.Put(o)
+	}
+}
+
+// putClient replaces the client original with a client that has the given rules, and may make only the calls that they
+// allow. A rule keeps the name of the original rule that it narrows, so that a later revert matches it.
+func (tx *txn) putClient(original clientVersion, spec intent.ClientSpec, rules []*v1.AccessPointSpec) {
+	tx.deleteTree(original.path)
+	spec.Access = v1.AccessListed
+	op := intent.PutOp(original.path, &spec)
+	op.Object.Metadata.Description = "Narrowed by a revocation during a rollout."
+	tx.put(op, nil)
+
+	unused := slices.Collect(original.state.List(intent.KindAccessPoint, original.path))
+	for n, rule := range rules {
+		p := original.path + intent.Path(fmt.Sprintf("/access-points/narrowed-%d-%d", tx.revision, n))
+		if i := slices.IndexFunc(unused, func(o *intent.Object) bool {
+			return o.AccessPointSpec().Action == rule.Action && intent.Covers(original.calls(o.AccessPointSpec()), original.calls(rule)...)
+		}); i >= 0 {
+			p = unused[i].Path
+			unused = slices.Delete(unused, i, i+1)
+		}
+		tx.put(intent.PutOp(p, rule), nil)
+	}
+}
