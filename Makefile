@@ -263,7 +263,7 @@ bench-data-center: build install-mesh ## Measure the load that up to 10,000 shop
 
 .PHONY: test-kubernetes
 test-kubernetes: build build-istiod install-kubernetes install-argocd ## Test bundles, IntentSets and Helm charts with a Kubernetes API server.
-	$(TEST_SYSTEM) -count=1 -timeout=60m ./kubernetes
+	$(TEST_SYSTEM) -count=1 -timeout=60m $(TESTFLAGS) ./kubernetes
 	$(GOTEST) -count=1 -run Chart ./cmd/meshwright ./intentapi
 
 .PHONY: test-pods

@@ -368,7 +368,7 @@ func (m *managementCluster) checkTokens(t *testing.T) {
 
 func (m *managementCluster) checkEvents(t *testing.T) {
 	want := []string{
-		"Normal Applied", "Normal Progressing", "Normal Ready", "Normal RollingOut",
+		"Normal Applied", "Normal Progressing", "Normal Ready", "Normal RollingOut", "Normal Waiting",
 		"Warning AppliedWithWarnings", "Warning Drifted", "Warning Paused", "Warning Rejected", "Warning RolledBack", "Warning Unauthorized", "Warning Unavailable",
 	}
 	wait.Until(t, "the events", func() error {

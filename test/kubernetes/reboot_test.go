@@ -120,6 +120,7 @@ func TestRebootInRollout(t *testing.T) {
 		t.Fatalf("the rollout has not waited for the cluster:\n%s", got)
 	}
 
+	node.Run(t, "", "rollout", "promote", "--full", strings.TrimSuffix(strings.Fields(got)[1], ":"))
 	c.Kubectl(t, refusingPolicy, "create", "-f", "-")
 	c.waitForAdmission(t, "policies are frozen")
 	wait.ForText(t, wait.Limit, "shop in wave 1 rejected the change", rollOut("shop, till, desk"))
