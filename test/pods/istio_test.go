@@ -12,7 +12,7 @@ import (
 )
 
 // shop1Spec is the line in shop-1's cluster record after which stages insert fields.
-const shop1Spec = "  network: shop-1\n"
+const shop1Spec = "  zone: eu-north-1\n"
 
 // policyKinds are the Istio kinds that the API server contains by default.
 const policyKinds = "AuthorizationPolicy EnvoyFilter PeerAuthentication"

@@ -31,7 +31,8 @@ def reviews(port):
         metadata=models.IntentMetadata(name="reviews", project="shop", group="prod"),
         spec=models.ServiceDocumentSpec(
             app="catalog",
-            app_label="app=reviews",
+            labels=models.ServiceDocumentSpecLabels.from_dict({"app": "reviews"}),
+            protocol="HTTP",
             port=port,
             clients=[models.ClientEntryFields(name="frontend", allow=["GET /reviews/*"])],
         ),
