@@ -201,18 +201,16 @@ func TestChainWithFleetScope(t *testing.T) {
 	}
 	const small, large = 80, 160
 	service := fleettest.ChainService("local-0")
-	spec := fleettest.ChainServiceSpec("local-0")
-	spec.Scope = v1.ScopeFleet
-	body := encode(t, map[string]any{"metadata": map[string]any{"name": service.Name()}, "spec": spec})
+	const body = `{"spec":{"scope":"fleet"}}`
 	for _, hasGateways := range []bool{true, false} {
 		sizes := map[int][]int{}
 		for _, shops := range []int{small, large} {
 			s := startChain(t, fleettest.Chain{Shops: shops, HasGateways: hasGateways})
-			preview := s.must(200, "PUT", emco.URLOf(service)+"?dryRun=true", body).body
+			preview := s.must(200, "PATCH", namedURL("documents", emco.URLOf(service))+"?dryRun=true", body, mergePatchHeader).body
 			if strings.Contains(preview, "are listed without their content") != hasGateways {
 				t.Errorf("with gateways: %t, the preview of %d shops has %d bytes, and the wrong warnings", hasGateways, shops, len(preview))
 			}
-			written := s.must(200, "PUT", emco.URLOf(service), body).body
+			written := s.must(200, "PATCH", namedURL("documents", emco.URLOf(service)), body, mergePatchHeader).body
 			if want := fmt.Sprintf("add an address to its gateways (and %d more like this)", shops-4); !hasGateways && !strings.Contains(written, want) {
 				t.Errorf("the warnings lack %q:\n%.2000s", want, written)
 			}

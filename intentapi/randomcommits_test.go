@@ -59,7 +59,12 @@ func (d draft) writeTo(r *repository) {
 	r.service("pay", clients("pay"))
 }
 
-type callStatus struct{ isDeclared, works bool }
+type callStatus struct {
+	isDeclared, works bool
+	// isEarly is true if the rollout that adds the client has not reached the caller's cluster. The call may still work through
+	// the route of another client in its namespace, until that client is revoked.
+	isEarly bool
+}
 
 // evaluateCalls judges sample calls from the objects that are generated for the clusters on their way.
 func evaluateCalls(t *testing.T, st *state.State) map[traffic.Question]callStatus {
@@ -83,7 +88,7 @@ func evaluateCalls(t *testing.T, st *state.State) map[traffic.Question]callStatu
 					if err != nil {
 						t.Fatal(err)
 					}
-					calls[q] = callStatus{traffic.Allows(st, q), e.Verdict == response.VerdictAllowed}
+					calls[q] = callStatus{traffic.Allows(st, q), e.Verdict == response.VerdictAllowed, st.ForCluster(q.Cluster).Get(service.Path+"/clients/"+intent.Path(app)) == nil}
 				}
 			}
 		}
@@ -141,8 +146,9 @@ func compareCalls(t *testing.T, before, after map[traffic.Question]callStatus, i
 	for q, is := range after {
 		was := before[q]
 		isWithdrawn := was.isDeclared && !is.isDeclared
+		mustKeepWorking := was.works && is.isDeclared && (!isRevocation || !was.isEarly)
 		switch {
-		case was.works && is.isDeclared && !is.works:
+		case mustKeepWorking && !is.works:
 			t.Fatalf("a declared call has stopped working: %+v", q)
 		case isRevocation && is.works && (!was.works || isWithdrawn):
 			t.Fatalf("a call that was %+v works after a revocation: %+v", was, q)
