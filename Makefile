@@ -10,6 +10,9 @@ VERSION ?= $(shell git describe --always --dirty 2>/dev/null || echo unknown)
 export CGO_ENABLED := 0
 export GOFLAGS     := -trimpath -buildvcs=false -tags=nomsgpack
 
+# The compiler and the linker collect less garbage, which shortens the first build.
+build: export GOGC := 400
+
 # The tests look up programs on the PATH. The pinned versions in bin take precedence.
 export PATH := $(BIN)/conda/bin:$(BIN):$(PATH)
 
@@ -29,8 +32,11 @@ GOTEST_VERBOSE = $(if $(TEST_RESULTS),$(GOTESTSUM) --format=standard-verbose --,
 # Tests that test-all does not run have the "manual" build tag.
 MANUAL := -tags=nomsgpack,manual
 
+# The controller's Kubernetes libraries take minutes to compile, so `make build` and `make test` leave it out.
+CONTROLLER := ./cmd/meshwright-controller
+
 PLATFORMS ?= linux/amd64 linux/arm64 darwin/amd64 darwin/arm64 windows/amd64
-PACKAGES  ?= ./...
+PACKAGES  ?= $$(go list ./... | grep -v $(CONTROLLER))
 FUZZTIME  ?= 10s
 BENCHTIME ?= 1s
 DURATION  ?= 30m
@@ -56,10 +62,14 @@ help:
 build: ## Build bin/meshwright.
 	$(GOBUILD) -o $(BINARY) ./cmd/meshwright
 
+.PHONY: build-controller
+build-controller:
+	$(GOBUILD) -o $(BIN)/ $(CONTROLLER)
+
 .PHONY: image
 image: ## Build the container image IMAGE into bin/image.tar. Set GOARCH to build for another architecture.
-	GOOS=linux $(GOBUILD) -o $(BIN)/linux/meshwright ./cmd/meshwright
-	$(PACK) image -name $(IMAGE) -o bin/image.tar $(BIN)/linux/meshwright
+	GOOS=linux $(GOBUILD) -o $(BIN)/linux/ ./cmd/meshwright $(CONTROLLER)
+	$(PACK) image -name $(IMAGE) -o bin/image.tar $(BIN)/linux/meshwright $(BIN)/linux/meshwright-controller
 
 # GOAMD64 and GOARM64 are set to Go's defaults, so that the caller's environment can't change the binaries.
 .PHONY: release
@@ -68,7 +78,8 @@ release: ## Build the binaries for PLATFORMS, the image IMAGE, the charts, SBOMs
 	@test -z "$$(git status --porcelain)" || { echo 'the release would not be reproducible: commit or discard the changes that git status lists'; exit 1; }
 	rm -rf $(BIN)/platforms $(BIN)/release
 	for platform in $(PLATFORMS); do \
-	  GOOS=$${platform%/*} GOARCH=$${platform#*/} GOAMD64=v1 GOARM64=v8.0 $(GOBUILD) -o $(BIN)/platforms/$$platform/ ./cmd/meshwright || exit 1; \
+	  case $$platform in linux/*) controller=$(CONTROLLER) ;; *) controller= ;; esac; \
+	  GOOS=$${platform%/*} GOARCH=$${platform#*/} GOAMD64=v1 GOARM64=v8.0 $(GOBUILD) -o $(BIN)/platforms/$$platform/ ./cmd/meshwright $$controller || exit 1; \
 	done
 	$(PACK) release -name $(IMAGE) -o bin/release $(BIN)/platforms/*/*/*
 
@@ -77,12 +88,18 @@ run: build ## Start a hub with an example fleet, and an agent for each of its cl
 	@./deploy/example/run.sh
 
 .PHONY: run-istiod
-run-istiod: build-example-istiod ## Attach a real istiod to each agent of `make run`. The first build takes minutes.
-	@$(BIN)/exampleistiod
+run-istiod: build-example-istiod ## Attach a real istiod to each agent of `make run`, or with CLUSTER=NAME to its hub. The first build takes minutes.
+	@$(BIN)/exampleistiod $(CLUSTER)
 
 .PHONY: build-example-istiod
 build-example-istiod: build-istiod
 	cd test && go build -ldflags='-s -w' -o $(BIN)/exampleistiod ./exampleistiod
+
+.PHONY: docs
+docs: ## Build the documentation as a site with search into bin/site. Requires Python 3.11 or later.
+	@./test/install.sh venv $(BIN)/mkdocs tools/site/requirements.txt
+	$(BIN)/mkdocs/bin/mkdocs build --strict --config-file tools/site/mkdocs.yml --site-dir $(BIN)/site
+	@echo 'To read it at http://127.0.0.1:8000/, run: python3 -m http.server --bind 127.0.0.1 --directory bin/site'
 
 .PHONY: env
 env: ## Print the environment variables that let your own go commands share the build cache with these targets.
@@ -100,8 +117,12 @@ demo: build-demo ## Start the example's two clusters with real proxies, and open
 
 # Many tests wait for timers, so this target tests more packages in parallel than there are CPUs.
 .PHONY: test
-test: ## Run the short tests in PACKAGES (default: all) with fixed seeds, and test the commands in the documentation.
+test: ## Run the short tests in PACKAGES (default: all but the controller) with fixed seeds, and test the commands in the documentation.
 	RAPID_SEED=1 GOGC=400 $(GOTEST) -short -p=$$(($$(getconf _NPROCESSORS_ONLN) + 1)) -timeout=30m $(TESTFLAGS) $(PACKAGES)
+
+.PHONY: test-controller
+test-controller: ## Run the tests of the controller for IntentSets.
+	$(GOTEST) $(CONTROLLER)/...
 
 .PHONY: lint
 lint: ## Check formatting, go.mod and the workflows, and run golangci-lint. The first run takes minutes.
@@ -116,7 +137,7 @@ lint-system-tests:
 
 .PHONY: vulncheck
 vulncheck: ## Check the code that the binary calls for known vulnerabilities. Requires internet access.
-	go tool -modfile=tools/ci.mod govulncheck ./cmd/meshwright
+	go tool -modfile=tools/ci.mod govulncheck ./cmd/meshwright $(CONTROLLER)
 
 .PHONY: check-generated
 check-generated:
@@ -140,7 +161,7 @@ diagrams: ## Regenerate the diagrams in the documentation. Requires Graphviz.
 
 ##@ Test the whole system
 
-ALL_TESTS := lint lint-system-tests check-generated test test-long test-linearizability test-simulation test-alerts \
+ALL_TESTS := lint lint-system-tests check-generated docs test test-controller test-long test-linearizability test-simulation test-alerts \
   test-istiod test-traffic test-previous-istio test-demo test-kubernetes test-pods test-emco test-console test-contract test-integrations test-faults
 
 .PHONY: test-all
@@ -177,7 +198,7 @@ install-cosign:
 
 .PHONY: install-containerd
 install-containerd:
-	@./test/install.sh apt containerd runc /usr/lib/cni/bridge=containernetworking-plugins iptables ip=iproute2 openssl
+	@./test/install.sh apt containerd runc busybox /usr/lib/cni/bridge=containernetworking-plugins iptables ip=iproute2 openssl
 
 # Debian and conda-forge don't package Envoy, so the tests use upstream Envoy from a third-party wheel. It is never shipped.
 # If envoy is already on the PATH, for example Istio's own build, that binary is used instead.
@@ -262,7 +283,7 @@ bench-data-center: build install-mesh ## Measure the load that up to 10,000 shop
 	$(TEST_SYSTEM) $(MANUAL) -count=1 -v -run '^TestPatternFigures$$' ./traffic
 
 .PHONY: test-kubernetes
-test-kubernetes: build build-istiod install-kubernetes install-argocd ## Test bundles, IntentSets and Helm charts with a Kubernetes API server.
+test-kubernetes: build build-controller build-istiod install-kubernetes install-argocd ## Test bundles, IntentSets and Helm charts with a Kubernetes API server.
 	$(TEST_SYSTEM) -count=1 -timeout=60m $(TESTFLAGS) ./kubernetes
 	$(GOTEST) -count=1 -run Chart ./cmd/meshwright ./intentapi
 
@@ -272,13 +293,13 @@ test-pods: build install-mesh install-containerd $(if $(filter -short,$(TESTFLAG
 	cd test && $(GOTEST_VERBOSE) -count=1 -timeout=60m $(TESTFLAGS) ./pods
 
 .PHONY: test-flux
-test-flux: build build-istiod install-kubernetes install-argocd ## Test that Flux can install a bundle, and deliver an IntentSet. The first Flux build takes 6 CPU minutes.
+test-flux: build build-controller build-istiod install-kubernetes install-argocd ## Test that Flux can install a bundle, and deliver an IntentSet. The first Flux build takes 6 CPU minutes.
 	cd test/kubernetes/flux && go build -ldflags='-s -w' -o $(BIN)/ github.com/fluxcd/kustomize-controller
 	$(TEST_SYSTEM) $(MANUAL) -count=1 -timeout=20m -run '^TestFlux' ./kubernetes
 
 # Argo CD's controller serves its metrics on all interfaces, so the test has its own network namespace.
 .PHONY: test-argocd
-test-argocd: build build-istiod install-kubernetes install-argocd ## Deliver IntentSets with Argo CD's application controller. Requires root.
+test-argocd: build build-controller build-istiod install-kubernetes install-argocd ## Deliver IntentSets with Argo CD's application controller. Requires root.
 	@./test/install.sh conda $(BIN)/redis redis-server=redis-server=7.2.4
 	export PATH="$$PATH:$(BIN)/redis/bin"; $(TEST_SYSTEM) $(MANUAL) -count=1 -timeout=20m -run '^TestArgoCD$$' \
 	  -exec 'unshare --net sh -c "ip link set lo up && exec $$0 $$@"' ./kubernetes

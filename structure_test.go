@@ -24,7 +24,7 @@ const module = "github.com/meshwright/meshwright"
 // folders maps each top-level folder to the folders that its packages may import. Imports point downward, from
 // the command to the API.
 var folders = map[string][]string{
-	"cmd":       {"intentapi", "server", "raftstore", "clusters", "snapshot", "internal", "api", "deploy"},
+	"cmd":       {"intentapi", "server", "raftstore", "clusters", "snapshot", "internal", "api", "deploy", "docs"},
 	"intentapi": {"clusters", "snapshot", "internal", "api", "deploy"},
 	"server":    {"clusters", "snapshot", "internal", "api"},
 	"clusters":  {"snapshot", "internal", "api"},
@@ -33,6 +33,7 @@ var folders = map[string][]string{
 	"internal":  {"api"},
 	"api":       {},
 	"deploy":    {},
+	"docs":      {},
 }
 
 // soleImporters maps a module to the only packages (including their subpackages) that may import it.
@@ -41,7 +42,7 @@ var soleImporters = map[string][]string{
 	"go.etcd.io/bbolt":               {"raftstore/internal/logstore"},
 	"github.com/cenkalti/backoff":    {"internal/backoff"},
 	"github.com/gin-gonic/gin":       {"intentapi"},
-	"sigs.k8s.io/controller-runtime": {"cmd/internal/controller"},
+	"sigs.k8s.io/controller-runtime": {"cmd/meshwright-controller"},
 	"istio.io/istio":                 {"snapshot/check", "snapshot/review/analysis"},
 }
 
@@ -150,7 +151,7 @@ func TestStoreKnowsNoRules(t *testing.T) {
 		t.Fatalf("go list: %v", err)
 	}
 	if slices.Contains(strings.Fields(string(out)), module+"/internal/rules") {
-		t.Error("raftstore must not depend on internal/rules: see docs/design/write-path.md")
+		t.Error("raftstore must not depend on internal/rules: see `meshwright help design/write-path`")
 	}
 }
 
@@ -199,9 +200,9 @@ func TestPagesThatTheCodeNames(t *testing.T) {
 	}
 }
 
-// TestDocsIndex checks that docs/README.md links to every page.
+// TestDocsIndex checks that docs/README.md links to every page, and the index of the design notes to every note.
 func TestDocsIndex(t *testing.T) {
-	index := testfile.Read(t, "docs/README.md")
+	index := testfile.Read(t, "docs/README.md") + strings.ReplaceAll(testfile.Read(t, "docs/design/README.md"), "](", "](design/")
 	for _, file := range listFiles(t, ".md") {
 		if page, ok := strings.CutPrefix(filepath.ToSlash(file), "docs/"); ok && page != "README.md" && !strings.Contains(index, "]("+page+")") {
 			t.Errorf("docs/README.md has no link to %s", page)
@@ -231,7 +232,7 @@ func TestPagesHaveNoRESTPaths(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	apiPages := []string{"docs/reference/rest.md", "docs/design/documents.md", "docs/integrations/emco.md", "docs/integrations/emco-paths.md"}
+	apiPages := []string{"docs/reference/rest.md", "docs/design/documents.md", "docs/integrations/emco.md"}
 	restPath := regexp.MustCompile(`.*(/v2/|anchor:|composite-apps/).*`)
 	for _, page := range pages {
 		if line := restPath.FindString(testfile.Read(t, page)); line != "" && !slices.Contains(apiPages, page) {

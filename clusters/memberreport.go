@@ -19,7 +19,7 @@ func (t *Tracker) Report(only []intent.Path) MemberReport {
 	st := t.store.State()
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	report := MemberReport{}
+	report := t.newReport()
 	for _, cluster := range only {
 		if history := t.clusters[cluster]; history != nil {
 			report[cluster] = history.status(st, t.member, t.now)
@@ -28,10 +28,19 @@ func (t *Tracker) Report(only []intent.Path) MemberReport {
 	return report
 }
 
+// newReport returns a report that has no clusters yet. The caller must hold mu.
+func (t *Tracker) newReport() MemberReport {
+	if len(t.unknown) == 0 {
+		return MemberReport{}
+	}
+	return MemberReport{UnknownCluster: {Refusals: t.unknown}}
+}
+
 func (t *Tracker) reportAll() MemberReport {
-	st, report := t.store.State(), MemberReport{}
+	st := t.store.State()
 	var istiods []*Connection
 	t.mu.Lock()
+	report := t.newReport()
 	for cluster, history := range t.clusters {
 		report[cluster] = response.XDSStatus{
 			Connectivity: history.connectivity(), Since: history.since, ViaAgent: history.hasAgent(), Types: history.rejectedTypes(), Refusals: history.refusals,

@@ -23,6 +23,7 @@ type Tracker struct {
 	mu       sync.Mutex // guards the fields below, and all histories and connections
 	clusters map[intent.Path]*connectionHistory
 	pending  map[intent.Path]intent.ClusterStatus // not in the store yet
+	unknown  []response.Refusal                   // of clients that belong to no cluster
 }
 
 // TrackerConfig configures a Tracker.

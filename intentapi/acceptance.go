@@ -150,7 +150,7 @@ func unconfirmedAdmissions(st *state.State, clusters []intent.Path, isConfirmed 
 	}
 	p := problem.Unconfirmed("the updates would admit callers that these clusters now refuse: revoke the callers again, or confirm with --confirm or ?confirm=true", lines)
 	if len(quarantined) > 0 {
-		p.Detail = "the updates would admit a cluster that was quarantined: run `meshwright cluster quarantine` for it again, or, if it is safe, name its trust domain with `meshwright cluster accept --confirm --readmit`, or ?confirm=true&readmit"
+		p.Detail = "the updates would admit a cluster that was quarantined: run `meshwright cluster quarantine` for it again, or, if it is safe, name its trust domain with `meshwright cluster resume --confirm --readmit`, or ?confirm=true&readmit"
 	}
 	return p
 }

@@ -31,7 +31,7 @@ func TestAccept(t *testing.T) {
 	if _, err := rules.Commit(t.Context(), s.store, rules.Command{Kind: rules.Acknowledge, Acknowledgments: reports}); err != nil {
 		t.Fatal(err)
 	}
-	agent := s.must(200, "GET", namedURL("status", clustersPath+"/shop-0"), "").decoded(t).(map[string]any)["agent"].(map[string]any)
+	agent := s.must(200, "GET", urlOf(clustersPath+"/shop-0")+"/status", "").decoded(t).(map[string]any)["agent"].(map[string]any)
 	diff(t, "the paused update", parse(t, `{"timeline":"`+line+`","created":0,"replaced":0,"deleted":1,"objects":[{"effect":"deleted","kind":"Gateway","namespace":"shop","name":"web"}]}`), agent["pausedUpdate"])
 
 	for query, want := range map[string]string{
@@ -42,7 +42,7 @@ func TestAccept(t *testing.T) {
 		"labelSelector=half%3D2":             "[]",
 	} {
 		before := s.store.State()
-		s.must(200, "POST", "/v2/accept?"+query, "")
+		s.must(200, "POST", "/v2/resume?"+query, "")
 		var accepted []string
 		for o := range s.store.State().List(intent.KindCluster, "") {
 			if !s.store.State().Acceptance(o.Path).At.Equal(before.Acceptance(o.Path).At) {
@@ -51,19 +51,19 @@ func TestAccept(t *testing.T) {
 		}
 		diff(t, query, want, fmt.Sprint(accepted))
 	}
-	got := s.must(200, "POST", "/v2/accept?cluster=acme/shop-0", "").decoded(t)
+	got := s.must(200, "POST", "/v2/resume?cluster=acme/shop-0", "").decoded(t)
 	diff(t, "the answer", parse(t, fmt.Sprintf(`{"timeline":%q,"revision":%d,"clusters":["acme/shop-0"]}`, line, s.store.State().Revision())), got)
-	record := s.must(200, "GET", clustersPath+"/shop-0/agent", "").decoded(t).(map[string]any)
+	record := s.must(200, "GET", "/v2/clusters/acme~shop-0/agent", "").decoded(t).(map[string]any)
 	at := s.store.State().Acceptance(intent.ClusterPath("acme", "shop-0")).At.Format(time.RFC3339Nano)
 	diff(t, "the record", parse(t, fmt.Sprintf(`{"accepted":{"timeline":%q,"at":%q}}`, line, at)), record["spec"])
 	for _, query := range []string{"", "paused=false", "cluster=a/b/c", "cluster=acme/shop-0&paused=true", "labelSelector=%3D"} {
-		s.must(400, "POST", "/v2/accept?"+query, "")
+		s.must(400, "POST", "/v2/resume?"+query, "")
 	}
-	s.must(404, "POST", "/v2/accept?cluster=acme/shop-0,acme/none", "")
+	s.must(404, "POST", "/v2/resume?cluster=acme/shop-0,acme/none", "")
 
-	s.must(404, "POST", "/v2/accept?cluster=shop-0", "") // shop-0 belongs to acme, not to the default provider
+	s.must(404, "POST", "/v2/resume?cluster=shop-0", "") // shop-0 belongs to acme, not to the default provider
 	s.must(201, "POST", "/v2/cluster-providers/edge/clusters", `{"metadata":{"name":"shop-1"}}`)
-	diff(t, "a cluster without its provider", parse(t, `["edge/shop-1"]`), s.must(200, "POST", "/v2/accept?cluster=shop-1", "").member(t, "clusters"))
+	diff(t, "a cluster without its provider", parse(t, `["edge/shop-1"]`), s.must(200, "POST", "/v2/resume?cluster=shop-1", "").member(t, "clusters"))
 }
 
 // TestAcceptAsksAboutIdentities accepts updates that would admit a revoked client and a quarantined cluster.
@@ -81,7 +81,7 @@ func TestAcceptAsksAboutIdentities(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	accept := func(query string) reply { return s.do("POST", "/v2/accept?"+query, "") }
+	accept := func(query string) reply { return s.do("POST", "/v2/resume?"+query, "") }
 	all := []string{
 		"acme/core would admit the trust domain stolen.example, whose quarantine this store has lost",
 		"acme/core would admit 1 unlisted identities",
@@ -99,10 +99,10 @@ func TestAcceptAsksAboutIdentities(t *testing.T) {
 	diff(t, "a confirmed client", 200, accept("cluster=acme/shop&confirm=true").status)
 	diff(t, "a named trust domain", 200, accept("cluster=acme/core&confirm=true&readmit=stolen.example").status)
 	diff(t, "the readmitted trust domains", []string{"stolen.example"}, s.store.State().Acceptance(intent.ClusterPath("acme", "core")).ReadmittedDomains)
-	s.must(200, "GET", clustersPath+"/core/agent", "")
-	s.must(200, "GET", namedURL("status", clustersPath+"/core"), "")
+	s.must(200, "GET", "/v2/clusters/acme~core/agent", "")
+	s.must(200, "GET", urlOf(clustersPath+"/core")+"/status", "")
 
-	s.must(200, "PUT", clustersPath+"/stolen/quarantine", "")
+	s.must(200, "PUT", "/v2/clusters/acme~stolen/quarantine", "")
 	diff(t, "after the quarantine was repeated", 200, accept("paused=true&confirm=true").status)
 }
 
@@ -110,7 +110,7 @@ func TestAcceptAsksAboutIdentities(t *testing.T) {
 func TestBundlePosition(t *testing.T) {
 	s := start(t)
 	s.fleet()
-	const path = clustersPath + "/edge-1/bundle"
+	const path = "/v2/clusters/acme~edge-1/bundle"
 	backup, first := s.backup(), s.store.State().Timeline().ID
 	known := "?etag=" + strings.Trim(s.must(200, "GET", path, "").header.Get("ETag"), `"`) + "&timeline="
 	s.must(201, "POST", clustersPath, `{"metadata":{"name":"new"}}`)

@@ -12,7 +12,7 @@ import (
 	"github.com/meshwright/meshwright/internal/access/accesstest"
 )
 
-const agentPath = clustersPath + "/edge-1/agent"
+const agentPath = "/v2/clusters/acme~edge-1/agent"
 
 // cluster creates a cluster.
 func (s *server) cluster(name string) {
@@ -28,7 +28,7 @@ func TestJoinToken(t *testing.T) {
 	events := s.events(t.Context(), "?sinceRevision=1")
 	s.must(404, "GET", "/v2/agent-authority", "")
 	before := time.Now().Truncate(time.Millisecond)
-	created := s.must(201, "POST", clustersPath+"/edge-1/join-tokens", `{}`)
+	created := s.must(201, "POST", "/v2/clusters/acme~edge-1/join-tokens", `{}`)
 	if created.header.Get("Cache-Control") != "no-store" {
 		t.Error("the response may be stored")
 	}
@@ -44,7 +44,7 @@ func TestJoinToken(t *testing.T) {
 	diff(t, "the cluster in the token", intent.ClusterPath("acme", "edge-1"), cluster)
 	diff(t, "the token in the store", []intent.JoinToken{{Hash: hash, ExpiresAt: token.ExpiresAt}}, s.store.State().Agent(cluster).JoinTokens)
 	authority := s.store.State().Get(intent.AgentCAPath)
-	s.must(201, "POST", clustersPath+"/edge-1/join-tokens", `{"spec":{"validFor":"168h"}}`)
+	s.must(201, "POST", "/v2/clusters/acme~edge-1/join-tokens", `{"spec":{"validFor":"168h"}}`)
 	if s.store.State().Get(intent.AgentCAPath) != authority {
 		t.Error("the second token has replaced the agent authority")
 	}
@@ -73,12 +73,12 @@ func TestJoinToken(t *testing.T) {
 func TestJoinTokenRefuses(t *testing.T) {
 	s := start(t)
 	s.cluster("edge-1")
-	s.must(404, "POST", clustersPath+"/none/join-tokens", `{}`)
-	s.must(400, "POST", clustersPath+"/edge-1/join-tokens", `{"validFor":"1h"}`)
+	s.must(404, "POST", "/v2/clusters/acme~none/join-tokens", `{}`)
+	s.must(400, "POST", "/v2/clusters/acme~edge-1/join-tokens", `{"validFor":"1h"}`)
 	for _, validFor := range []string{"", "1", "-1h", "169h"} {
-		s.must(422, "POST", clustersPath+"/edge-1/join-tokens", `{"spec":{"validFor":"`+validFor+`"}}`)
+		s.must(422, "POST", "/v2/clusters/acme~edge-1/join-tokens", `{"spec":{"validFor":"`+validFor+`"}}`)
 	}
-	s.must(404, "PUT", clustersPath+"/none/quarantine", "")
+	s.must(404, "PUT", "/v2/clusters/acme~none/quarantine", "")
 	s.must(400, "POST", "/v2/transactions", tx(op("PUT", agentPath, `,"body":{"metadata":{"name":"agent"},"spec":{}}`)))
 }
 
@@ -91,7 +91,7 @@ func TestConcurrentJoinTokens(t *testing.T) {
 	var requests sync.WaitGroup
 	for range n {
 		requests.Go(func() {
-			if r := s.raw("POST", clustersPath+"/edge-1/join-tokens", `{}`); r.status != 201 {
+			if r := s.raw("POST", "/v2/clusters/acme~edge-1/join-tokens", `{}`); r.status != 201 {
 				t.Errorf("status %d: %s", r.status, r.body)
 			}
 		})
@@ -105,18 +105,18 @@ func TestConcurrentJoinTokens(t *testing.T) {
 func TestAgentDecisions(t *testing.T) {
 	s := start(t)
 	s.cluster("edge-1")
-	s.must(201, "POST", clustersPath+"/edge-1/join-tokens", `{}`)
+	s.must(201, "POST", "/v2/clusters/acme~edge-1/join-tokens", `{}`)
 	agent := func() intent.AgentSpec { return s.store.State().Agent(intent.ClusterPath("acme", "edge-1")) }
 	var last time.Time
 	for _, method := range []string{"PUT", "DELETE"} {
 		now := time.Now().Truncate(time.Second)
-		s.must(200, method, clustersPath+"/edge-1/quarantine", "")
+		s.must(200, method, "/v2/clusters/acme~edge-1/quarantine", "")
 		if from := agent().CertificatesValidFrom; from.Before(now) || !from.After(last) || len(agent().JoinTokens) > 0 {
 			t.Errorf("revoked at %s, after %s: %+v", now, last, agent())
 		}
 		last = agent().CertificatesValidFrom
 	}
-	s.must(200, "POST", "/v2/accept?cluster=acme/edge-1", "")
+	s.must(200, "POST", "/v2/resume?cluster=acme/edge-1", "")
 	diff(t, "revoked before", last, agent().CertificatesValidFrom)
 }
 

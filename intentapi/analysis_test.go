@@ -27,8 +27,8 @@ func TestAnalysis(t *testing.T) {
 	diff(t, "created", said, s.must(201, "POST", collection, route("pay", "shop.example", "pay.example")).warnings(t))
 	diff(t, "another one", nil, s.must(201, "POST", collection, route("cart", "cart.example", "cart")).warnings(t))
 	diff(t, "the fleet", found(`"acme/edge-1","acme/edge-2"`), findings("/v2/analysis"))
-	diff(t, "a cluster", found(`"acme/edge-1"`), findings(edge1+"/analysis"))
-	s.must(404, "GET", clustersPath+"/none/analysis", "")
+	diff(t, "a cluster", found(`"acme/edge-1"`), findings(edge1URL+"/analysis"))
+	s.must(404, "GET", "/v2/clusters/acme~none/analysis", "")
 
 	diff(t, "mended", nil, s.must(200, "PUT", collection+"/pay", route("pay", "shop.example", "pay")).warnings(t))
 	diff(t, "the fleet then", parse(t, `[]`), findings("/v2/analysis"))

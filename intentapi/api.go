@@ -6,6 +6,7 @@ import (
 	"log/slog"
 	"net/http"
 	"net/url"
+	"slices"
 	"sync/atomic"
 	"time"
 
@@ -87,6 +88,7 @@ type API struct {
 	server       *rest.Server
 	writes       *pipeline.Pipeline
 	engine       *gin.Engine
+	templates    []string                                    // of all routes, sorted
 	repositories *lru.Cache[intent.Path, *bundle.Repository] // by cluster
 	restoring    atomic.Bool                                 // a restore is running
 	fleet        fleetFeed
@@ -104,7 +106,10 @@ func New(config Config) (*API, error) {
 	}
 	a := &API{Config: config, contract: doc, server: rest.New(config.Config, doc), repositories: repositories}
 	warnUnencrypted := func() bool { return config.WarnUnencryptedKeys && !config.IsStoreEncrypted() }
-	a.writes = &pipeline.Pipeline{Store: config.Store, Now: config.Now, HasSuccessor: config.HasSuccessor, IsInUse: a.isClusterInUse, WarnUnencryptedKeys: warnUnencrypted}
+	a.writes = &pipeline.Pipeline{
+		Store: config.Store, Now: config.Now, HasSuccessor: config.HasSuccessor, WarnUnencryptedKeys: warnUnencrypted,
+		IsInUse: a.isClusterInUse, Connections: config.Delivery.Connections,
+	}
 	a.engine = a.newEngine()
 	return a, nil
 }
@@ -130,11 +135,14 @@ func (a *API) newEngine() *gin.Engine {
 	e.RedirectTrailingSlash = false
 	e.HandleMethodNotAllowed = true
 	for _, r := range routes() {
+		a.templates = append(a.templates, r.Template)
 		e.Handle(r.Method, ginPath(r.Template), a.serve(r))
 		if r.Method == http.MethodGet && !r.Stream {
 			e.HEAD(ginPath(r.Template), a.serve(r))
 		}
 	}
+	a.templates = slices.Compact(slices.Sorted(slices.Values(a.templates)))
+
 	unknown := rest.Route{Template: "unknown", BeforeReady: true, Public: true}
 	e.NoRoute(a.serve(route{unknown, rejectPath}))
 	e.NoMethod(a.serve(route{unknown, rejectMethod}))

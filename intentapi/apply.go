@@ -144,7 +144,7 @@ func deleteDocuments(r *request) (*rest.Response, error) {
 // deleteDocument deletes the document that the URL names. The URL may also name an entry, which is then removed from
 // its service's document.
 func deleteDocument(r *request) (*rest.Response, error) {
-	p, err := r.namedObject(http.MethodDelete, response.WithoutDeleted)
+	p, err := r.namedObject(http.MethodDelete)
 	if err != nil {
 		return nil, err
 	}
@@ -215,7 +215,7 @@ func newDeletion(d *parse.Item, cascade bool) changeEntry {
 // readDocuments parses the documents in the body, and returns the options for writing them.
 func (r *request) readDocuments() (docs parse.Result, options pipeline.Options, err error) {
 	if r.Gin.GetHeader("If-Match")+r.Gin.GetHeader("If-None-Match") != "" {
-		return docs, options, problem.New(http.StatusBadRequest, "this path does not support conditional requests; send If-Match to /v2/documents/KIND/NAME")
+		return docs, options, problem.New(http.StatusBadRequest, "this path does not support conditional requests; send If-Match to the object's own URL")
 	}
 	isStrict, err := r.BoolParameter("strict")
 	if err != nil {
@@ -311,7 +311,7 @@ func documentResponse(c *rest.Committed, existing ...intent.Path) *rest.Response
 		p, effect := op.Path, c.Effects[i]
 		if p.IsEntry() && isWhole[p.Service()] {
 			if p = p.Service(); effect != intent.Unchanged {
-				effect = intent.Replaced
+				effect = intent.Updated
 			}
 		}
 		if j, isListed := indexOf[p]; !isListed {

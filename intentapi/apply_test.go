@@ -19,7 +19,7 @@ const guestBody = `{"metadata":{"name":"guest"},"spec":{"app":"web","appLabel":"
 
 // basketURL is the URL of the document of the test fleet's service. webEntry is its client, as listed in a document.
 const (
-	basketURL = "/v2/documents/services/basket"
+	basketURL = "/v2/projects/shop/groups/production/services/basket"
 	webEntry  = `{"name":"web","labels":{"app":"web"},"allow":[{"name":"read","methods":["GET"],"paths":["/basket/*"]}]}`
 )
 
@@ -97,7 +97,7 @@ func TestUnlistedChildrenAreDeleted(t *testing.T) {
 
 	before := s.store.State().Revision()
 	replace := basketDocument(`"guest"`)
-	diff(t, "another one is listed", []string{"replaced " + serviceKey},
+	diff(t, "another one is listed", []string{"updated " + serviceKey},
 		s.must(200, "POST", "/v2/apply?confirm=true", replace, "Idempotency-Key: k").effects(t))
 	diff(t, "revision", before+1, s.store.State().Revision())
 	diff(t, "entries", []string{"guest"}, s.entries(serviceKey))
@@ -119,7 +119,7 @@ func TestReplacementMissesNoChild(t *testing.T) {
 	behind := s.store.State()
 	s.must(201, "PUT", servicePath+"/clients/guest", guestBody)
 	store.paused.Store(behind)
-	diff(t, "effects", []string{"replaced " + serviceKey},
+	diff(t, "effects", []string{"updated " + serviceKey},
 		s.must(200, "POST", "/v2/apply?confirm=true", basketDocument(webEntry)).effects(t))
 	diff(t, "entries", []string{"web", "read"}, s.entries(serviceKey))
 }
@@ -148,7 +148,7 @@ func TestLargeApplyIsAtomic(t *testing.T) {
 	}
 	s.must(409, "POST", "/v2/apply?confirm=true", documents+resourceAt(servicesPath+"/absent/clients/guest", guestBody))
 	diff(t, "revision after the rejection", before, s.store.State().Revision())
-	diff(t, "the last results", []string{"replaced " + serviceKey},
+	diff(t, "the last results", []string{"updated " + serviceKey},
 		s.must(200, "POST", "/v2/apply?confirm=true", documents).effects(t)[intent.MaxOps:])
 	diff(t, "revision", before+1, s.store.State().Revision())
 }
@@ -216,7 +216,7 @@ func TestApplyHidesOtherProjects(t *testing.T) {
 	whilePresent := responses()
 	root.must(204, "DELETE", groupPath+"?cascade=true", "")
 	diff(t, "responses", whilePresent, responses())
-	bank.must(404, "GET", "/v2/documents/groups/own", "")
+	bank.must(404, "GET", "/v2/projects/bank/groups/own", "")
 }
 
 func TestDocumentsOfServerObjects(t *testing.T) {
@@ -224,7 +224,7 @@ func TestDocumentsOfServerObjects(t *testing.T) {
 	s.fleet()
 	for path, want := range map[string]string{"/v2/apply": " can be written only by the hub", "/v2/delete": " can't be deleted"} {
 		diff(t, path, "400 the documents are invalid\nline 1 (document 1): "+objectName(agentPath)+want,
-			s.do("POST", path, resourceAt(agentPath, `{"spec":{}}`)).report(t))
+			s.do("POST", path, resourceAt(string(keyOf(agentPath)), `{"spec":{}}`)).report(t))
 	}
 }
 

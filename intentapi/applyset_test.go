@@ -53,7 +53,7 @@ func TestPruneSparesOtherTenants(t *testing.T) {
 	shop, bank := s.withToken(issuer.Token("editor")), s.withToken(issuer.Token("editor-elsewhere"))
 	shop.must(200, "POST", pruneMain, groupDocuments("shop", "a"))
 	diff(t, "the bank", "created group bank/a", bank.do("POST", "/v2/apply", groupDocuments("bank", "a")).report(t))
-	bank.must(200, "PATCH", "/v2/documents/group/bank/a", mainLabel, mergePatchHeader)
+	bank.must(200, "PATCH", "/v2/projects/bank/groups/a", mainLabel, mergePatchHeader)
 	diff(t, "the shop", "created group shop/b\ndeleted group shop/a", shop.do("POST", pruneMain, groupDocuments("shop", "b")).report(t))
 }
 
@@ -62,7 +62,7 @@ func TestPruneRequiresRoles(t *testing.T) {
 	s, issuer := startWithAccess(t)
 	root := s.withToken(issuer.Token("root"))
 	root.must(200, "POST", "/v2/apply", documentAt(clustersPath+"/new", `{"spec":{}}`))
-	root.must(200, "PATCH", "/v2/documents/cluster/acme/new", mainLabel, mergePatchHeader)
+	root.must(200, "PATCH", "/v2/clusters/acme~new", mainLabel, mergePatchHeader)
 	before, name := s.store.State().Revision(), issuer.URL+"#editor"
 	diff(t, "rejection", "403 "+name+" is not allowed to write all of these objects, so nothing was changed\ncluster acme/new: "+name+" is not allowed to do this: the role admin is required",
 		s.withToken(issuer.Token("editor")).do("POST", pruneMain, groupDocuments("shop", "a")).report(t))
@@ -76,7 +76,7 @@ func TestPruneKeepsLimits(t *testing.T) {
 	s.fleet()
 	s.must(200, "POST", pruneMain, resourceAt(accessPath, storedRead))
 	s.must(200, "POST", pruneMain+"&confirm=true", groupDocuments("shop", "a"))
-	diff(t, "whether the client has access", false, strings.Contains(s.must(200, "GET", edge1+"/bundle", "").body, "/sa/web"))
+	diff(t, "whether the client has access", false, strings.Contains(s.must(200, "GET", edge1URL+"/bundle", "").body, "/sa/web"))
 }
 
 // TestPruneDuringRollout prunes an object that a rollout is creating.
@@ -101,8 +101,8 @@ const emergencyFiles = `{apiVersion: meshwright.io/v1, kind: Group, metadata: {n
 {apiVersion: meshwright.io/v1, kind: RoleBinding, metadata: {name: auditors}, spec: {role: viewer, project: shop, subjects: [{user: ann}, {user: mallory}]}}`
 
 const (
-	stockDocument = "/v2/documents/service/shop/store/stock"
-	tillDocument  = "/v2/documents/client/shop/store/stock/till"
+	stockDocument = "/v2/projects/shop/groups/store/services/stock"
+	tillDocument  = "/v2/projects/shop/groups/store/services/stock/clients/till"
 	mainLabel     = `{"metadata": {"labels": {"meshwright.io/set": "main"}}}`
 	overwrite     = "this change would overwrite what was written outside the apply set"
 )
@@ -130,9 +130,9 @@ func TestApplyKeepsEmergencyChange(t *testing.T) {
 		"a narrowed client":        {"PATCH", stockDocument, `{"spec": {"clients": ["till", {"name": "audit", "allow": ["GET /a"]}]}}`, "client/shop/store/stock/audit"},
 		"a closed port":            {"PATCH", stockDocument, `{"spec": {"openPorts": null}}`, "service/shop/store/stock"},
 		"a deleted service":        {"DELETE", stockDocument, "", "service/shop/store/stock"},
-		"a group-wide client":      {"PATCH", "/v2/documents/group/shop/store", `{"spec": {"clients": null}}`, "group/shop/store"},
-		"an external service":      {"DELETE", "/v2/documents/externalservice/shop/store/tax", "", "externalservice/shop/store/tax"},
-		"a role":                   {"PATCH", "/v2/documents/rolebinding/auditors", `{"spec": {"subjects": [{"user": "ann"}]}}`, "rolebinding/auditors"},
+		"a group-wide client":      {"PATCH", "/v2/projects/shop/groups/store", `{"spec": {"clients": null}}`, "group/shop/store"},
+		"an external service":      {"DELETE", "/v2/projects/shop/groups/store/external-services/tax", "", "externalservice/shop/store/tax"},
+		"a role":                   {"PATCH", "/v2/role-bindings/auditors", `{"spec": {"subjects": [{"user": "ann"}]}}`, "rolebinding/auditors"},
 		"an apply without the set": {"POST", "/v2/apply", editFiles("clients: [till, ", "clients: ["), "client/shop/store/stock/till"},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -209,7 +209,7 @@ func TestIndirectReadmission(t *testing.T) {
 		return func(s *server) { s.must(200, "POST", "/v2/apply"+query, files, yamlHeader) }
 	}
 	remove := func(name string) func(*server) {
-		return func(s *server) { s.must(200, "DELETE", "/v2/documents/"+name, "") }
+		return func(s *server) { s.must(200, "DELETE", urlOf(name), "") }
 	}
 	const till, tax = "client/shop/store/stock/till", "externalservice/shop/store/tax"
 	type steps = []func(*server)
@@ -302,7 +302,7 @@ func TestMoveAndRename(t *testing.T) {
 	const pruneTeam, pruneRenamed = "/v2/apply?prune=true&set=team", "/v2/apply?prune=true&set=renamed"
 	s, service := startWithSet(t), strings.Split(emergencyFiles, "\n---\n")[1]
 	rest := editFiles(service+"\n---\n", "")
-	bundle := func() string { return s.must(200, "GET", "/v2/cluster-providers/acme/clusters/edge-1/bundle", "").body }
+	bundle := func() string { return s.must(200, "GET", "/v2/clusters/acme~edge-1/bundle", "").body }
 	before := bundle()
 
 	effects := s.refusal(pruneMain, rest).Effects
@@ -359,7 +359,7 @@ func TestLabelDoesNotTakeSetName(t *testing.T) {
 	shop.must(200, "POST", pruneMain, groupDocuments("shop", "a"))
 
 	bank.must(200, "POST", "/v2/apply", groupDocuments("bank", "a"))
-	bank.must(200, "PATCH", "/v2/documents/group/bank/a", mainLabel, mergePatchHeader)
+	bank.must(200, "PATCH", "/v2/projects/bank/groups/a", mainLabel, mergePatchHeader)
 	shop.must(200, "POST", pruneMain, groupDocuments("shop", "a", "b"))
 	bank.must(403, "POST", "/v2/apply?set=other&confirm=group/shop/a", groupDocuments("shop", "a"))
 }

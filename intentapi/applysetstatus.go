@@ -118,7 +118,7 @@ func driftOf(st *state.State, d state.DriftedDocument) intent.Effect {
 	case d.Hash == "":
 		return intent.Created
 	}
-	return intent.Replaced
+	return intent.Updated
 }
 
 func describeDrift(drifted []response.DriftedDocument) string {

@@ -113,11 +113,11 @@ func TestApplySetDrift(t *testing.T) {
 	s.must(200, "POST", pruneMain, documents, yamlHeader)
 	diff(t, "revision after the same apply", revision, s.currentRevision())
 
-	s.must(200, "DELETE", "/v2/documents/client/shop/store/stock/audit", "")
-	s.must(200, "DELETE", "/v2/documents/service/shop/store/prices", "")
+	s.must(200, "DELETE", "/v2/projects/shop/groups/store/services/stock/clients/audit", "")
+	s.must(200, "DELETE", "/v2/projects/shop/groups/store/services/prices", "")
 	confirm()
-	diff(t, "after changes by hand", "Drifted 2/2, replaced service shop/store/stock, deleted service shop/store/prices", s.describeSet())
-	s.must(200, "POST", "/v2/rollback/service/shop/store/stock", `{"to":`+revision+`}`)
+	diff(t, "after changes by hand", "Drifted 2/2, updated service shop/store/stock, deleted service shop/store/prices", s.describeSet())
+	s.must(200, "POST", "/v2/projects/shop/groups/store/services/stock/rollback", `{"to":`+revision+`}`)
 	confirm()
 	diff(t, "after one has changed back", "Drifted 2/2, deleted service shop/store/prices", s.describeSet())
 
@@ -141,7 +141,7 @@ func TestApplySetRollout(t *testing.T) {
 	diff(t, "when aborted", response.SetRolledBack, current())
 	s.must(200, "POST", pruneMain, setDocuments("till", "stock"), yamlHeader)
 	diff(t, "when the files are reverted", response.SetReady, current())
-	s.must(200, "DELETE", "/v2/documents/client/shop/store/stock/till", "")
+	s.must(200, "DELETE", "/v2/projects/shop/groups/store/services/stock/clients/till", "")
 	diff(t, "after a later revocation", response.SetDrifted, current())
 }
 
@@ -159,7 +159,7 @@ func TestDocumentThatLeftIsNotPruned(t *testing.T) {
 	s := start(t)
 	s.must(200, "POST", pruneMain, groupDocuments("shop", "a", "b"))
 	s.must(200, "POST", "/v2/apply", groupDocuments("shop", "b"))
-	diff(t, "state", "Drifted 0/0, replaced group shop/b", s.describeSet())
+	diff(t, "state", "Drifted 0/0, updated group shop/b", s.describeSet())
 	diff(t, "warnings", []any{"group shop/b was not pruned, because it was last applied without the apply set: delete it if it is no longer needed"},
 		s.must(200, "POST", pruneMain, groupDocuments("shop", "a")).warnings(t))
 }
@@ -167,7 +167,7 @@ func TestDocumentThatLeftIsNotPruned(t *testing.T) {
 func TestApplySetInBackup(t *testing.T) {
 	s := start(t)
 	s.must(200, "POST", pruneMain, groupDocuments("shop", "a", "b"), "Idempotency-Key: one")
-	s.must(200, "DELETE", "/v2/documents/group/shop/b", "")
+	s.must(200, "DELETE", "/v2/projects/shop/groups/b", "")
 	restored := start(t)
 	restored.must(200, "POST", restored.restorePath(), s.backup())
 	diff(t, "state", "Drifted 0/0, deleted group shop/b", restored.describeSet())
@@ -179,7 +179,7 @@ func TestApplySetsOfTenants(t *testing.T) {
 	s, issuer := startWithAccess(t)
 	shop, bank := s.withToken(issuer.Token("editor")), s.withToken(issuer.Token("editor-elsewhere"))
 	shop.must(200, "POST", pruneMain+"&message=secret", groupDocuments("shop", "a", "b"))
-	shop.must(200, "DELETE", "/v2/documents/group/shop/b", "")
+	shop.must(200, "DELETE", "/v2/projects/shop/groups/b", "")
 	bank.must(404, "GET", "/v2/apply-sets/main", "")
 	diff(t, "the bank's list", parse(t, `{"items":[]}`), bank.must(200, "GET", "/v2/apply-sets", "").decoded(t))
 	bank.must(409, "POST", pruneMain+"&confirm=true", "[]")
@@ -200,7 +200,7 @@ func TestApplySetInSnapshot(t *testing.T) {
 	s := start(t)
 	s.must(200, "POST", pruneMain, groupDocuments("shop", "kept", "pruned", "drifted"))
 	s.must(200, "POST", pruneMain, groupDocuments("shop", "kept", "drifted"))
-	s.must(200, "DELETE", "/v2/documents/group/shop/drifted", "")
+	s.must(200, "DELETE", "/v2/projects/shop/groups/drifted", "")
 
 	st := s.store.State()
 	loaded, err := state.FromRecords(func(yield func(state.Record, error) bool) {
@@ -220,7 +220,7 @@ func TestApplySetInSnapshot(t *testing.T) {
 func TestDegradedClusterInSet(t *testing.T) {
 	s := start(t)
 	s.fleet()
-	s.must(200, "POST", "/v2/apply?set=main", s.must(200, "GET", namedURL("documents", servicePath), "").body)
+	s.must(200, "POST", "/v2/apply?set=main", s.must(200, "GET", urlOf(servicePath), "").body)
 	s.acknowledgeAll(s.connect("edge-1", clusters.AgentProtocol), "edge-1")
 	for want, edit := range map[string][]string{
 		"Ready Healthy":        nil,

@@ -31,25 +31,25 @@ func TestMoments(t *testing.T) {
 		"2026-03-02 12:00": "2", "2026-03-02T11:59:59": "1", "2026-03-02T12:30+01:00": "1", "1w": "2", "7d1s": "1", "144h": "3", "0s": "3",
 	} {
 		query := url.QueryEscape(moment)
-		doc := s.must(200, "GET", namedURL("documents", edge1)+"?at="+query, "")
+		doc := s.must(200, "GET", edge1URL+"?at="+query, "")
 		diff(t, "the document and revision at "+moment, []any{"n" + want, want}, []any{doc.member(t, "spec").(map[string]any)["network"], doc.header.Get("Meshwright-Revision")})
 		diff(t, "the changes since "+moment, nil, s.must(200, "GET", "/v2/diff?to="+want+"&from="+query, "").member(t, "documents"))
 	}
 	for _, moment := range []string{"", "tuesday", "-1h", "1.5", "2026-02-30", "03/02/2026"} {
 		s.must(400, "GET", edge1+"?at="+url.QueryEscape(moment), "")
 	}
-	s.must(400, "GET", "/v2/documents/clusters?watch=true&at=1", "")
+	s.must(400, "GET", "/v2/clusters?watch=true&at=1", "")
 	s.must(400, "PUT", edge1+"?at=1", clusterBody("n4"))
-	diff(t, "a missing object", "at revision 1, service basket not found", s.rejection(404, "GET", "/v2/documents/services/basket?at=1", ""))
+	diff(t, "a missing object", "at revision 1, service basket not found", s.rejection(404, "GET", "/v2/resolve?kind=service&name=basket&at=1", ""))
 	diff(t, "a future revision", "revision 4 does not exist yet; the latest revision is 3", s.rejection(404, "GET", edge1+"?at=4", ""))
 
 	for _, path := range []string{
-		edge1 + "?", "/v2/table/clusters?", "/v2/documents/clusters?", "/v2/objects/clusters/acme/edge-1?", "/v2/traffic?",
+		edge1 + "?", "/v2/table/clusters?", "/v2/clusters?", "/v2/resolve?kind=clusters&name=acme/edge-1&", "/v2/traffic?",
 		"/v2/why?client=a&service=b&", "/v2/callers?service=b&", "/v2/calls?app=a&",
 	} {
 		diff(t, path, "the history does not go back to 2026-02-23T12:00:00Z: the oldest available revision is 1 (2026-03-01T12:00:00Z)", s.rejection(410, "GET", path+"at=2w", ""))
 	}
-	s.must(200, "POST", namedURL("rollback", edge1), `{"to":"2026-03-02"}`)
+	s.must(200, "POST", edge1URL+"/rollback", `{"to":"2026-03-02"}`)
 	diff(t, "the network after a rollback", "n1", s.must(200, "GET", edge1, "").member(t, "spec").(map[string]any)["network"])
 }
 
@@ -62,7 +62,7 @@ func TestPastCalls(t *testing.T) {
 	paths := []string{
 		readBasket, strings.Replace(readBasket, "GET", "PUT", 1),
 		"/v2/callers?service=" + serviceKey, "/v2/calls?app=web", "/v2/traffic?", "/v2/traffic?cluster=acme/edge-1",
-		"/v2/table/clusters?", "/v2/table/services?", "/v2/documents/services?", "/v2/objects/clients/web?", clientPath + "?",
+		"/v2/table/clusters?", "/v2/table/services?", "/v2/services?", "/v2/resolve?kind=clients&name=web&", clientPath + "?",
 	}
 	read := func() (answers []any) {
 		for _, path := range paths {
@@ -100,10 +100,10 @@ func TestPastUsesCurrentRoles(t *testing.T) {
 	root, viewer := s.withToken(issuer.Token("root")), s.withToken(issuer.Token("viewer"))
 	whileViewer := root.currentRevision()
 	statuses := func(revision string) (out []int) {
-		for _, path := range []string{readBasket, "/v2/callers?service=" + serviceKey, namedURL("documents", servicePath) + "?", "/v2/documents/services/basket?"} {
+		for _, path := range []string{readBasket, "/v2/callers?service=" + serviceKey, urlOf(servicePath) + "?", "/v2/resolve?kind=service&name=basket"} {
 			out = append(out, viewer.do("GET", path+"&at="+revision, "").status)
 		}
-		for _, path := range []string{"/v2/traffic", "/v2/table/services", "/v2/documents/services"} {
+		for _, path := range []string{"/v2/traffic", "/v2/table/services", "/v2/services"} {
 			out = append(out, min(1, strings.Count(viewer.must(200, "GET", path+"?at="+revision, "").body, "basket")))
 		}
 		return out

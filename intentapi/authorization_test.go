@@ -78,7 +78,7 @@ func TestWatchHidesOtherProjects(t *testing.T) {
 	root.must(204, "DELETE", accessPath, "")
 	root.must(200, "POST", "/v2/transactions", tx(
 		op("DELETE", bankGroups+"/production"), op("DELETE", clientPath), op("DELETE", "/v2/role-bindings/cluster")))
-	root.must(204, "DELETE", "/v2/role-bindings/viewer-elsewhere", "")
+	root.must(200, "DELETE", "/v2/role-bindings/viewer-elsewhere", "")
 	root.must(201, "POST", bankGroups, group("production", "bank"))
 	var got []string
 	for range 5 {
@@ -207,11 +207,11 @@ func TestRateLimit(t *testing.T) {
 func TestBundleWatchAfterRoleRemoval(t *testing.T) {
 	s, issuer := startWithAccess(t)
 	root, installer := s.withToken(issuer.Token("root")), s.withToken(issuer.Token("installer"))
-	etag := installer.must(200, "GET", edge1+"/bundle", "").header.Get("ETag")
+	etag := installer.must(200, "GET", edge1URL+"/bundle", "").header.Get("ETag")
 	held := make(chan reply, 1)
-	go func() { held <- installer.do("GET", edge1+"/bundle?watch=true", "", "If-None-Match: "+etag) }()
+	go func() { held <- installer.do("GET", edge1URL+"/bundle?watch=true", "", "If-None-Match: "+etag) }()
 	root.waitForHeldRequest()
-	root.must(204, "DELETE", "/v2/role-bindings/installer", "")
+	root.must(200, "DELETE", "/v2/role-bindings/installer", "")
 	root.must(200, "PUT", servicePath, changedServiceBody)
 	diff(t, "status", 403, (<-held).status)
 }
@@ -246,7 +246,7 @@ func startWithAccess(t testing.TB, configure ...func(*intentapi.Config, *raftsto
 		"cluster": `"cluster","cluster":"acme/edge-1"`, "cluster-elsewhere": `"cluster","cluster":"acme/edge-2"`,
 		"admin": `"admin"`,
 	} {
-		root.must(201, "POST", "/v2/role-bindings", `{"metadata":{"name":"`+name+`"},"spec":{"role":`+role+`,"subjects":[{"user":"`+issuer.URL+"#"+name+`"}]}}`)
+		root.must(201, "PUT", "/v2/role-bindings/"+name, `{"spec":{"role":`+role+`,"subjects":[{"user":"`+issuer.URL+"#"+name+`"}]}}`)
 	}
 	root.grant("shop", `"namespaces":["shop"],"hostSuffixes":["shop.example"],"externalHosts":["payments.example.com"],"resourceKinds":["VirtualService"]`)
 	root.grant("bank", `"namespaces":["bank"],"hostSuffixes":["bank.example"]`)
@@ -330,18 +330,20 @@ func TestNamedURLRoles(t *testing.T) {
 			mayRead, mayWrite := isAllowed("GET", path, ""), isAllowed("PUT", path+"?dryRun=true", "[]")
 			isOfCluster := strings.HasPrefix(name, "installer") || strings.HasPrefix(name, "cluster")
 			requests := map[[3]string]bool{
-				{"GET", namedURL("status", path)}:                                                      mayRead,
-				{"GET", namedURL("history", path)}:                                                     mayRead,
-				{"GET", namedURL("objects", path)}:                                                     mayRead && !isOfCluster,
-				{"DELETE", namedURL("documents", path) + "?dryRun=true"}:                               mayWrite,
-				{"POST", "/v2/delete?dryRun=true", namesDocument(document.QualifiedName(keyOf(path)))}: mayWrite,
+				{"GET", urlOf(path) + "/history"}: mayRead,
+				{"GET", "/v2/resolve?kind=" + string(kind) + "&name=" + document.FullName(keyOf(path))}: mayRead && !isOfCluster,
+				{"DELETE", urlOf(path) + "?dryRun=true"}:                                                mayWrite,
+				{"POST", "/v2/delete?dryRun=true", namesDocument(document.QualifiedName(keyOf(path)))}:  mayWrite,
+			}
+			if kind.IsDelivered() {
+				requests[[3]string{"GET", urlOf(path) + "/status"}] = mayRead
 			}
 			if document.FormOf(kind) != nil {
 				maps.Copy(requests, map[[3]string]bool{
-					{"GET", namedURL("documents", path)}:                                     mayRead && !isOfCluster,
-					{"PUT", namedURL("documents", path) + "?dryRun=true", "{}"}:              mayWrite,
-					{"PATCH", namedURL("documents", path) + "?dryRun=true", `{"kind":null}`}: mayWrite,
-					{"POST", namedURL("rollback", path) + "?dryRun=true", "{}"}:              mayWrite,
+					{"GET", urlOf(path)}: mayRead,
+					{"PUT", urlOf(path) + "?dryRun=true", `{"apiVersion":"meshwright.io/v1","spec":[]}`}: mayWrite,
+					{"PATCH", urlOf(path) + "?dryRun=true", `{"kind":null}`}:                             mayWrite,
+					{"POST", urlOf(path) + "/rollback?dryRun=true", "{}"}:                                mayWrite,
 				})
 			}
 			for request, want := range requests {
@@ -395,9 +397,9 @@ func (s *server) status(method, path, body string) int {
 // example builds a request for an operation from the examples in the OpenAPI document, using the standard test
 // fleet. The request is a dry run if the operation supports that.
 func (c *openapiChecker) example(operation map[string]any, template, method string) (path, body string) {
-	path = strings.NewReplacer("{provider}", "acme", "{cluster}", "edge-1", "{project}", "shop", "{compositeApp}", "default", "{version}", "v1",
+	path = strings.NewReplacer("/v2/clusters/{cluster}", edge1URL, "{provider}", "acme", "{cluster}", "edge-1", "{project}", "shop", "{compositeApp}", "default", "{version}", "v1",
 		"{group}", "production", "{tg}", "default", "{inbound}", "basket", "{client}", "web", "{ap}", "read", "{binding}", "viewer",
-		"{kind}", "services", "{objectName}", document.FullName(serviceKey), "{", "", "}", "").Replace(template)
+		"{kind}", "services", "{service}", "basket", "{accessPoint}", "read", "{", "", "}", "").Replace(template)
 	name := path[strings.LastIndexByte(path, '/')+1:]
 	parameters, _ := operation["parameters"].([]any)
 	for _, p := range parameters {
@@ -408,12 +410,15 @@ func (c *openapiChecker) example(operation map[string]any, template, method stri
 	if operation["requestBody"] == nil {
 		return path, ""
 	}
-	switch operation["operationId"] {
-	case "applyDocuments", "deleteDocuments", "putDocument":
+	id := operation["operationId"].(string)
+	switch {
+	case id == "applyDocuments", id == "deleteDocuments", id == "putServiceDocument":
 		return path, basketDocument(webEntry)
-	case "patchDocument":
+	case method == "put" && strings.HasSuffix(id, "Document"):
+		return path, `{"spec":{}}`
+	case method == "patch":
 		return path, `{"metadata":{"description":"patched"}}`
-	case "rollBack":
+	case strings.HasPrefix(id, "rollBack"):
 		return path, `{"to":"7"}` // the revision at which the fleet is complete
 	}
 	request, _ := c.resolve(operation["requestBody"])
@@ -421,7 +426,11 @@ func (c *openapiChecker) example(operation map[string]any, template, method stri
 	if !ok {
 		return path, ""
 	}
-	_, schema := c.resolve(media["schema"])
+	form := media["schema"].(map[string]any)
+	if forms, _ := form["anyOf"].([]any); forms != nil {
+		form = forms[0].(map[string]any)
+	}
+	_, schema := c.resolve(form)
 	examples, _ := media["examples"].(map[string]any)
 	if method == "put" {
 		examples = c.tree["components"].(map[string]any)["examples"].(map[string]any)

@@ -110,7 +110,7 @@ func TestRestore(t *testing.T) {
 			"Repeat them now, starting with the quarantines: until then, a stolen cluster can connect and obtain a mesh CA"),
 		warning.New(warning.TrustDomainChanged, "", "a cluster whose trust domain changed after the backup has its earlier trust domain again, and other clusters will refuse its calls: "+
 			"repeat that change, for example by quarantining the cluster and releasing it with --new-trust-domain"),
-		warning.New(warning.UpdatesPaused, "", "an agent that received changes after the backup was taken keeps those changes and pauses updates, until you write the changes again or run `meshwright cluster accept`"),
+		warning.New(warning.UpdatesPaused, "", "an agent that received changes after the backup was taken keeps those changes and pauses updates, until you write the changes again or run `meshwright cluster resume`"),
 	})+"}"), r.decoded(t))
 	diff(t, "another store's objects", content, empty.content())
 }
@@ -135,10 +135,10 @@ func TestTrustDomainWarnings(t *testing.T) {
 	diff(t, "a reverted deletion", []any{"cluster acme/shop: the cluster regains trust domain one.example, so its previous mesh CA is admitted again: " +
 		"if that CA's key may be compromised, quarantine the cluster and release it with --new-trust-domain"}, put(201, ""))
 
-	s.must(200, "PUT", shop+"/retirement", "")
+	s.must(200, "PUT", urlOf(shop)+"/retirement", "")
 	s.must(204, "DELETE", shop, "")
 	diff(t, "a retired cluster's name", []any{"cluster acme/shop: the cluster had trust domain one.example before it was retired, and now has cluster.local: " +
-		"other clusters refuse pods that still have the old identity; see docs/reference/clusters.md#changing-a-trust-domain", keptRetirement("acme/shop")}, put(201, ""))
+		"other clusters refuse pods that still have the old identity; see `meshwright help tasks/cluster#changing-a-trust-domain`", keptRetirement("acme/shop")}, put(201, ""))
 }
 
 // TestRestoreRefuses checks that a damaged backup, or a restore addressed to another store, changes nothing.

@@ -111,19 +111,19 @@ func (s *server) walkReadRoutes() map[string]int {
 func (s *server) checkNotBuilt(rollout string) {
 	t := s.t
 	t.Helper()
-	const unknown = "Unknown the cluster's configuration has not been built yet"
+	const unknown = "Building the cluster's configuration has not been built yet"
 	want := map[string]string{"acme/edge-1": unknown, "acme/edge-2": unknown}
 	diff(t, "the fleet", want, s.attention())
 	(&fleetWatcher{t: t.(*testing.T), events: s.stream(t.Context(), "/v2/status/watch")}).until(want)
 	for _, path := range []string{groupPath, servicePath, clientPath, accessPath} {
-		for _, c := range s.must(200, "GET", namedURL("status", path), "").member(t, "clusters").([]any) {
+		for _, c := range s.must(200, "GET", urlOf(path)+"/status", "").member(t, "clusters").([]any) {
 			on := c.(map[string]any)
-			diff(t, "the status of "+path, []any{"Pending", "the cluster's configuration has not been built yet"}, []any{syncOf(on)["state"], syncOf(on)["message"]})
+			diff(t, "the status of "+path, []any{"Building", "the cluster's configuration has not been built yet"}, []any{syncWordOf(on), syncOf(on)["message"]})
 		}
 	}
-	diff(t, "the rollout", parse(t, `{"acme/edge-1":{"sync":{"state":"Pending","message":"the cluster's configuration has not been built yet"},"health":{"state":"Unknown"}}}`), s.must(200, "GET", rollout, "").member(t, "clusters"))
+	diff(t, "the rollout", parse(t, `{"acme/edge-1":{"sync":{"state":"Pending","reason":"Building","message":"the cluster's configuration has not been built yet"},"health":{"state":"Unknown"}}}`), s.must(200, "GET", rollout, "").member(t, "clusters"))
 	metrics := s.must(200, "GET", "/metrics", "").body
-	for _, line := range []string{`cluster_states{state="Unknown"} 2`, `cluster_states{state="InSync"} 0`, "behind_clusters 1"} {
+	for _, line := range []string{`cluster_states{reason="Building",state="Pending"} 2`, `cluster_states{reason="",state="InSync"} 0`, "behind_clusters 1"} {
 		if !strings.Contains(metrics, "\nmeshwright_fleet_"+line+"\n") {
 			t.Errorf("the metrics lack %s", line)
 		}
@@ -165,9 +165,9 @@ func TestRevisionNotBuilt(t *testing.T) {
 			t.Errorf("GET %s: %d", path, status)
 		}
 	}
-	s.must(504, "GET", edge1+"/bundle", "") // the old bundle must never be served
+	s.must(504, "GET", edge1URL+"/bundle", "") // the old bundle must never be served
 	s.checkNotBuilt(rollout)
-	diff(t, "the cluster", "Pending", syncOf(s.must(200, "GET", namedURL("status", edge1), "").decoded(t))["state"])
+	diff(t, "the cluster", "Pending", syncWordOf(s.must(200, "GET", edge1URL+"/status", "").decoded(t)))
 }
 
 // startCanary starts a rollout whose first wave is edge-1, and returns its path.

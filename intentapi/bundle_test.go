@@ -39,11 +39,11 @@ func kinds(t testing.TB, r reply) (out []string) {
 func TestBundleFormats(t *testing.T) {
 	s := start(t)
 	s.fleet()
-	list := s.must(200, "GET", edge1+"/bundle", "")
+	list := s.must(200, "GET", edge1URL+"/bundle", "")
 	if len(kinds(t, list)) == 0 {
 		t.Fatal("the server cluster's bundle is empty")
 	}
-	documents := s.must(200, "GET", edge1+"/bundle", "", "Accept: text/html;q=0.9, application/yaml")
+	documents := s.must(200, "GET", edge1URL+"/bundle", "", "Accept: text/html;q=0.9, application/yaml")
 	diff(t, "Content-Type", "application/yaml", documents.header.Get("Content-Type"))
 	var items []any
 	for decoder := kubeyaml.NewYAMLOrJSONDecoder(strings.NewReader(documents.body), 4096); ; {
@@ -61,7 +61,7 @@ func TestBundleFormats(t *testing.T) {
 	if list.header.Get("ETag") == documents.header.Get("ETag") {
 		t.Error("JSON and YAML have the same ETag")
 	}
-	refused := s.must(406, "GET", edge1+"/bundle", "", "Accept: image/png")
+	refused := s.must(406, "GET", edge1URL+"/bundle", "", "Accept: image/png")
 	diff(t, "refusal", parse(t, `{"type":"urn:meshwright:problem:not-acceptable","title":"Not Acceptable","status":406,
 		"detail":"a bundle is available only as application/json, application/yaml, application/vnd.cncf.helm.chart.content.v1.tar+gzip, application/gzip"}`), refused.problem(t))
 	diff(t, "Vary", "Accept", list.header.Get("Vary"))
@@ -70,15 +70,15 @@ func TestBundleFormats(t *testing.T) {
 func TestBundleConditions(t *testing.T) {
 	s := start(t)
 	s.fleet()
-	first := s.must(200, "GET", edge1+"/bundle", "")
+	first := s.must(200, "GET", edge1URL+"/bundle", "")
 	etag := first.header.Get("ETag")
-	s.must(304, "GET", edge1+"/bundle", "", "If-None-Match: "+etag)
-	s.must(304, "GET", edge1+"/bundle?etag="+strings.Trim(etag, `"`), "")
+	s.must(304, "GET", edge1URL+"/bundle", "", "If-None-Match: "+etag)
+	s.must(304, "GET", edge1URL+"/bundle?etag="+strings.Trim(etag, `"`), "")
 	// A change that does not affect the cluster does not change the ETag.
 	s.must(201, "POST", clustersPath, `{"metadata":{"name":"edge-3"}}`)
-	s.must(304, "GET", edge1+"/bundle", "", "If-None-Match: "+etag)
+	s.must(304, "GET", edge1URL+"/bundle", "", "If-None-Match: "+etag)
 	s.must(200, "PUT", servicePath, changedServiceBody)
-	after := s.must(200, "GET", edge1+"/bundle", "", "If-None-Match: "+etag)
+	after := s.must(200, "GET", edge1URL+"/bundle", "", "If-None-Match: "+etag)
 	if bytes.Equal([]byte(after.body), []byte(first.body)) {
 		t.Error("the bundle did not change with its intent")
 	}
@@ -87,10 +87,10 @@ func TestBundleConditions(t *testing.T) {
 func TestBundleWatch(t *testing.T) {
 	s := start(t)
 	s.fleet()
-	etag := strings.Trim(s.must(200, "GET", edge1+"/bundle", "").header.Get("ETag"), `"`)
-	s.must(200, "GET", edge1+"/bundle?watch=true", "") // without a known ETag, the response is immediate
+	etag := strings.Trim(s.must(200, "GET", edge1URL+"/bundle", "").header.Get("ETag"), `"`)
+	s.must(200, "GET", edge1URL+"/bundle?watch=true", "") // without a known ETag, the response is immediate
 	held := make(chan reply, 1)
-	go func() { held <- s.do("GET", edge1+"/bundle?watch=true&etag="+etag, "") }()
+	go func() { held <- s.do("GET", edge1URL+"/bundle?watch=true&etag="+etag, "") }()
 	s.waitForHeldRequest()
 	s.must(201, "POST", clustersPath, `{"metadata":{"name":"edge-3"}}`) // does not affect edge-1
 	select {
@@ -108,17 +108,17 @@ func TestBundleWatch(t *testing.T) {
 func TestBundleWatchTimeout(t *testing.T) {
 	s := start(t, func(c *intentapi.Config, _ *raftstore.Config) { c.HoldTimeout = time.Millisecond })
 	s.fleet()
-	etag := s.must(200, "GET", edge1+"/bundle", "").header.Get("ETag")
-	r := s.must(304, "GET", edge1+"/bundle?watch=true", "", "If-None-Match: "+etag)
+	etag := s.must(200, "GET", edge1URL+"/bundle", "").header.Get("ETag")
+	r := s.must(304, "GET", edge1URL+"/bundle?watch=true", "", "If-None-Match: "+etag)
 	diff(t, "ETag", etag, r.header.Get("ETag"))
 }
 
 func TestBundleWatchOfDeletedCluster(t *testing.T) {
 	s := start(t)
 	s.must(201, "POST", clustersPath, `{"metadata":{"name":"edge-1"}}`)
-	etag := s.must(200, "GET", edge1+"/bundle", "").header.Get("ETag")
+	etag := s.must(200, "GET", edge1URL+"/bundle", "").header.Get("ETag")
 	held := make(chan reply, 1)
-	go func() { held <- s.do("GET", edge1+"/bundle?watch=true", "", "If-None-Match: "+etag) }()
+	go func() { held <- s.do("GET", edge1URL+"/bundle?watch=true", "", "If-None-Match: "+etag) }()
 	s.waitForHeldRequest()
 	s.must(204, "DELETE", edge1, "")
 	diff(t, "status", 404, (<-held).status)
@@ -127,19 +127,19 @@ func TestBundleWatchOfDeletedCluster(t *testing.T) {
 func TestBundleKinds(t *testing.T) {
 	s := start(t)
 	s.fleet()
-	all := kinds(t, s.must(200, "GET", edge1+"/bundle", ""))
-	one := kinds(t, s.must(200, "GET", edge1+"/bundle?kinds=Gateway", ""))
+	all := kinds(t, s.must(200, "GET", edge1URL+"/bundle", ""))
+	one := kinds(t, s.must(200, "GET", edge1URL+"/bundle?kinds=Gateway", ""))
 	for _, k := range one {
 		diff(t, "kind", "Gateway", k)
 	}
 	if len(one) == 0 || len(one) == len(all) {
 		t.Errorf("kinds=Gateway gives %v of %v", one, all)
 	}
-	diff(t, "without Namespaces", all[1:], kinds(t, s.must(200, "GET", edge1+"/bundle?kinds=-Namespace", "")))
-	diff(t, "both", one, kinds(t, s.must(200, "GET", edge1+"/bundle?kinds=-Namespace,Gateway", "")))
-	s.must(400, "GET", edge1+"/bundle?kinds=Gatewaay", "")
-	s.must(400, "GET", edge1+"/bundle?kinds=-Gatewaay", "")
-	diff(t, "no objects", "# no objects\n", s.must(200, "GET", edge1+"/bundle?kinds=Sidecar", "", "Accept: application/yaml").body)
+	diff(t, "without Namespaces", all[1:], kinds(t, s.must(200, "GET", edge1URL+"/bundle?kinds=-Namespace", "")))
+	diff(t, "both", one, kinds(t, s.must(200, "GET", edge1URL+"/bundle?kinds=-Namespace,Gateway", "")))
+	s.must(400, "GET", edge1URL+"/bundle?kinds=Gatewaay", "")
+	s.must(400, "GET", edge1URL+"/bundle?kinds=-Gatewaay", "")
+	diff(t, "no objects", "# no objects\n", s.must(200, "GET", edge1URL+"/bundle?kinds=Sidecar", "", "Accept: application/yaml").body)
 }
 
 // headerWarnings returns the texts of a response's Warning headers.
@@ -158,14 +158,14 @@ func headerWarnings(t testing.TB, r reply) (texts []string) {
 // patchSpec changes fields of a cluster record, and confirms the change.
 func (s *server) patchSpec(cluster, fields string) reply {
 	s.t.Helper()
-	return s.must(200, "PATCH", namedURL("documents", cluster)+"?confirm=true", `{"spec":{`+fields+`}}`, mergePatchHeader)
+	return s.must(200, "PATCH", urlOf(cluster)+"?confirm=true", `{"spec":{`+fields+`}}`, mergePatchHeader)
 }
 
 // TestRecordDecidesBundle downloads a bundle in every way, for each value of delivery.
 func TestRecordDecidesBundle(t *testing.T) {
 	s := start(t)
 	s.fleet()
-	all := kinds(t, s.must(200, "GET", edge1+"/bundle", ""))
+	all := kinds(t, s.must(200, "GET", edge1URL+"/bundle", ""))
 	repo := s.repository("acme/edge-1", auth.EmptyCredential)
 	chartTags := map[string]bool{}
 	for _, test := range []struct {
@@ -177,16 +177,16 @@ func TestRecordDecidesBundle(t *testing.T) {
 		{"xds", []string{"Namespace"}},
 	} {
 		s.patchSpec(edge1, `"delivery":"`+test.delivery+`"`)
-		list := s.must(200, "GET", edge1+"/bundle", "")
+		list := s.must(200, "GET", edge1URL+"/bundle", "")
 		diff(t, test.delivery+": kinds", test.kinds, kinds(t, list))
-		posted := s.must(200, "POST", edge1+"/bundle", `{}`)
+		posted := s.must(200, "POST", edge1URL+"/bundle", `{}`)
 		diff(t, test.delivery+": the response to a POST", list.body, posted.body)
 
-		documents := s.must(200, "GET", edge1+"/bundle", "", "Accept: application/yaml")
+		documents := s.must(200, "GET", edge1URL+"/bundle", "", "Accept: application/yaml")
 		_, _, layer := pull(t, repo, "manifests")
 		diff(t, test.delivery+": the registry's manifests", documents.body, unpack(t, layer)["bundle.yaml"])
 
-		chart := s.must(200, "GET", edge1+"/bundle", "", "Accept: application/gzip")
+		chart := s.must(200, "GET", edge1URL+"/bundle", "", "Accept: application/gzip")
 		_, _, layer = pull(t, repo, "latest")
 		files := unpack(t, chart.body)
 		diff(t, test.delivery+": the registry's chart", files, unpack(t, layer))
@@ -199,7 +199,7 @@ func TestRecordDecidesBundle(t *testing.T) {
 		}
 	}
 	diff(t, "the charts' different ETags", 2, len(chartTags))
-	s.must(400, "GET", edge1+"/bundle?channel=xds", "")
+	s.must(400, "GET", edge1URL+"/bundle?channel=xds", "")
 }
 
 // TestCutOffNodeRefusesBundles checks that a node that may have missed a revocation serves no installable bundle.
@@ -209,14 +209,14 @@ func TestCutOffNodeRefusesBundles(t *testing.T) {
 		c.Store = store
 	})
 	s.fleet()
-	paths := []string{edge1 + "/bundle", edge1 + "/bundle?watch=true&etag=old", "/v2/bundles/acme/edge-1/manifests/latest"}
+	paths := []string{edge1URL + "/bundle", edge1URL + "/bundle?watch=true&etag=old", "/v2/bundles/acme/edge-1/manifests/latest"}
 
 	store.cutOff.Store(true)
 	for _, path := range paths {
 		s.must(503, "GET", path, "")
 	}
 	diff(t, "the problem", "503 this node's bundles may be outdated: no contact with a leader; use another node", s.do("GET", paths[0], "").report(t))
-	s.must(200, "GET", edge1+"/bundle?project=*", "")
+	s.must(200, "GET", edge1URL+"/bundle?project=*", "")
 
 	store.cutOff.Store(false)
 	for _, path := range paths {
@@ -229,28 +229,28 @@ func TestPostBundle(t *testing.T) {
 	s.must(201, "POST", groupsPath, `{"metadata":{"name":"production"},"spec":{"namespace":"shop","placements":[{"app":"basket","selector":{"matchLabels":{"tier":"edge"}}}]}}`)
 	s.must(201, "POST", groupPath+"/traffic-group-intents", `{"metadata":{"name":"default"}}`)
 	s.must(201, "POST", servicesPath, serviceBody)
-	created := s.must(201, "POST", edge1+"/bundle", `{"metadata":{"labels":{"tier":"edge"}},"spec":{"network":"n1"}}`)
-	diff(t, "Location", edge1, created.header.Get("Location"))
+	created := s.must(201, "POST", edge1URL+"/bundle", `{"metadata":{"labels":{"tier":"edge"}},"spec":{"network":"n1"}}`)
+	diff(t, "Location", edge1URL, created.header.Get("Location"))
 	if len(kinds(t, created)) == 0 {
 		t.Error("the new cluster's bundle is empty")
 	}
 	// A body without metadata keeps the labels.
-	again := s.must(200, "POST", edge1+"/bundle", `{"spec":{"network":"n2"}}`)
+	again := s.must(200, "POST", edge1URL+"/bundle", `{"spec":{"network":"n2"}}`)
 	diff(t, "bundle", created.body, again.body)
 	got := s.must(200, "GET", edge1, "").decoded(t).(map[string]any)
 	diff(t, "labels", parse(t, `{"tier":"edge"}`), got["metadata"].(map[string]any)["labels"])
 	diff(t, "network", "n2", got["spec"].(map[string]any)["network"])
-	s.must(400, "POST", edge1+"/bundle", `{"metadata":null}`)
-	s.must(422, "POST", edge1+"/bundle", `{"metadata":{"name":"other"},"spec":{}}`)
-	s.must(406, "POST", edge1+"/bundle", `{"spec":{}}`, "Accept: image/png")
-	s.must(412, "POST", edge1+"/bundle", `{"spec":{}}`, `If-Match: "1"`)
-	s.must(400, "POST", edge1+"/bundle", `{"spec":null}`) // would remove the cluster's gateways
-	s.must(400, "POST", edge1+"/bundle", `[]`)
+	s.must(400, "POST", edge1URL+"/bundle", `{"metadata":null}`)
+	s.must(422, "POST", edge1URL+"/bundle", `{"metadata":{"name":"other"},"spec":{}}`)
+	s.must(406, "POST", edge1URL+"/bundle", `{"spec":{}}`, "Accept: image/png")
+	s.must(412, "POST", edge1URL+"/bundle", `{"spec":{}}`, `If-Match: "1"`)
+	s.must(400, "POST", edge1URL+"/bundle", `{"spec":null}`) // would remove the cluster's gateways
+	s.must(400, "POST", edge1URL+"/bundle", `[]`)
 }
 
 func TestPostBundleSanitizesMetadata(t *testing.T) {
 	s := start(t)
-	s.must(201, "POST", edge1+"/bundle", `{"metadata":{"description":"a\nb","userData1":"\u001b[2J","userData2":"\u009b2J"},"spec":{}}`)
+	s.must(201, "POST", edge1URL+"/bundle", `{"metadata":{"description":"a\nb","userData1":"\u001b[2J","userData2":"\u009b2J"},"spec":{}}`)
 	got := s.must(200, "GET", edge1, "").decoded(t).(map[string]any)["metadata"].(map[string]any)
 	diff(t, "metadata", []any{"a; b", "?[2J", "?2J"}, []any{got["description"], got["userData1"], got["userData2"]})
 }
@@ -269,7 +269,7 @@ func TestPostBundleKeepsMetadata(t *testing.T) {
 			send.CloseWithError(err) // a nil error signals EOF
 		}()
 	}}
-	req, err := http.NewRequestWithContext(httptrace.WithClientTrace(t.Context(), trace), "POST", s.url+edge1+"/bundle", body)
+	req, err := http.NewRequestWithContext(httptrace.WithClientTrace(t.Context(), trace), "POST", s.url+edge1URL+"/bundle", body)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -290,8 +290,8 @@ func TestPostBundleKeepsMetadata(t *testing.T) {
 	diff(t, "network", "n2", cluster["spec"].(map[string]any)["network"])
 
 	s.must(200, "PUT", edge1, `{"metadata":{"name":"edge-1","labels":{"tier":"newest"}}}`)
-	s.must(200, "POST", edge1+"/bundle", bare, "Idempotency-Key: k1") // the same request, although the cluster has changed
-	s.must(409, "POST", edge1+"/bundle", `{"spec":{"network":"n3"}}`, "Idempotency-Key: k1")
+	s.must(200, "POST", edge1URL+"/bundle", bare, "Idempotency-Key: k1") // the same request, although the cluster has changed
+	s.must(409, "POST", edge1URL+"/bundle", `{"spec":{"network":"n3"}}`, "Idempotency-Key: k1")
 }
 
 // templateResource is an Istio resource for edge-1 whose text looks like a template.
@@ -327,7 +327,7 @@ func unpack(t testing.TB, archive string) map[string]string {
 func bundleItems(t testing.TB, s *server) map[string]any {
 	t.Helper()
 	items := map[string]any{}
-	for _, item := range s.must(200, "GET", edge1+"/bundle", "").member(t, "items").([]any) {
+	for _, item := range s.must(200, "GET", edge1URL+"/bundle", "").member(t, "items").([]any) {
 		items[objectKey(item)] = item
 	}
 	return items
@@ -355,9 +355,9 @@ func TestChart(t *testing.T) {
 	s := start(t)
 	s.fleet()
 	s.must(201, "POST", tgPath+"/istio-resources", templateResource)
-	r := s.must(200, "GET", edge1+"/bundle", "", "Accept: application/vnd.cncf.helm.chart.content.v1.tar+gzip")
-	diff(t, "as Helm asks for it", r.body, s.must(200, "GET", edge1+"/bundle", "", "Accept: application/gzip,application/octet-stream").body)
-	s.must(304, "GET", edge1+"/bundle", "", "Accept: application/gzip", "If-None-Match: "+r.header.Get("ETag"))
+	r := s.must(200, "GET", edge1URL+"/bundle", "", "Accept: application/vnd.cncf.helm.chart.content.v1.tar+gzip")
+	diff(t, "as Helm asks for it", r.body, s.must(200, "GET", edge1URL+"/bundle", "", "Accept: application/gzip,application/octet-stream").body)
+	s.must(304, "GET", edge1URL+"/bundle", "", "Accept: application/gzip", "If-None-Match: "+r.header.Get("ETag"))
 	files := unpack(t, r.body)
 	var metadata struct{ Version, AppVersion string }
 	if err := yaml.Unmarshal([]byte(files["edge-1/Chart.yaml"]), &metadata); err != nil {
@@ -390,7 +390,7 @@ func TestChart(t *testing.T) {
 	other.must(201, "POST", clustersPath, `{"metadata":{"name":"edge-3"}}`)
 	other.fleet()
 	other.must(201, "POST", tgPath+"/istio-resources", templateResource)
-	if other.must(200, "GET", edge1+"/bundle", "", "Accept: application/gzip").body != r.body {
+	if other.must(200, "GET", edge1URL+"/bundle", "", "Accept: application/gzip").body != r.body {
 		t.Error("the same objects make another chart on another node")
 	}
 }
@@ -406,7 +406,7 @@ func TestChartWithHelm(t *testing.T) {
 	s.must(201, "POST", tgPath+"/istio-resources", templateResource)
 	want, dir := bundleItems(t, s), t.TempDir()
 	for name, args := range map[string][]string{
-		"URL":      {"template", "edge", s.url + edge1 + "/bundle"},
+		"URL":      {"template", "edge", s.url + edge1URL + "/bundle"},
 		"registry": {"template", "edge", "oci://" + strings.TrimPrefix(s.url, "http://") + "/bundles/acme/edge-1", "--plain-http"},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -448,7 +448,7 @@ func TestBundleWithoutMesh(t *testing.T) {
 	for _, delivery := range []string{"both", "xds", "bundle"} {
 		s.must(200, "PUT", edge2+"?confirm=true", `{"metadata":{"name":"edge-2"},"spec":{"network":"n2","delivery":"`+delivery+`"}}`)
 		share := func(cluster string) []string {
-			return slices.DeleteFunc(kinds(t, s.must(200, "GET", cluster+"/bundle", "")), func(k string) bool { return !slices.Contains(bare, k) })
+			return slices.DeleteFunc(kinds(t, s.must(200, "GET", urlOf(cluster)+"/bundle", "")), func(k string) bool { return !slices.Contains(bare, k) })
 		}
 		diff(t, "serving", []string{"Service", "NetworkPolicy"}, share(edge1))
 		diff(t, "calling, delivery "+delivery, []string{"Service", "EndpointSlice"}, share(edge2))
@@ -456,7 +456,7 @@ func TestBundleWithoutMesh(t *testing.T) {
 }
 
 const pruningWarning = "this change deletes objects that control access, and they stay in effect wherever a bundle was applied: " +
-	"apply the new bundle with pruning; see docs/integrations/gitops.md#changes-that-need-pruning"
+	"apply the new bundle with pruning; see `meshwright help integrations/bundles#changes-that-need-pruning`"
 
 // TestTenantRevokesBesideBundle checks that a tenant is warned about stale copies, without the cluster's name.
 func TestTenantRevokesBesideBundle(t *testing.T) {

@@ -13,13 +13,13 @@ import (
 type sentBundle struct{ revision, hash string }
 
 func (s *server) fetchBundle(cluster string) sentBundle {
-	r := s.must(200, "GET", cluster+"/bundle", "")
+	r := s.must(200, "GET", urlOf(cluster)+"/bundle", "")
 	return sentBundle{r.header.Get("Meshwright-Revision"), r.header.Get("ETag")}
 }
 
 func (s *server) reportBundle(status int, cluster string, b sentBundle, objects string) {
 	s.t.Helper()
-	s.must(status, "POST", cluster+"/reports", `{"revision":`+b.revision+`,"hash":`+b.hash+`,"objects":[`+objects+`]}`)
+	s.must(status, "POST", urlOf(cluster)+"/reports", `{"revision":`+b.revision+`,"hash":`+b.hash+`,"objects":[`+objects+`]}`)
 }
 
 // TestReportAcknowledgesOnlyASentBundle has an installer report bundles that it never received, during a rollout.
@@ -44,14 +44,14 @@ func TestReportAcknowledgesOnlyASentBundle(t *testing.T) {
 	} {
 		for _, objects := range []string{"", failure} {
 			installer.reportBundle(204, edge1, b, objects)
-			diff(t, "the state after a report of "+what, response.StateDisconnected, state())
+			diff(t, "the state after a report of "+what, response.StateOffline, state())
 		}
 	}
 	installer.reportBundle(204, edge1, sent, failure)
 	diff(t, "the state after the failure of an object that was never sent", response.StateInSync, state())
 
 	installer.reportBundle(204, edge1, sentBundle{sent.revision, old.hash}, "")
-	diff(t, "the state before the honest report", response.StateDisconnected, state())
+	diff(t, "the state before the honest report", response.StateOffline, state())
 	// The truthful report arrives after a newer write, as is usual for a busy cluster.
 	root.must(200, "PUT", accessPath, `{"metadata":{"name":"read"},"spec":{"action":"ALLOW","url":["/basket/7"],"access":["GET"]}}`)
 	if installer.fetchBundle(edge1).hash == sent.hash {
@@ -73,7 +73,7 @@ func TestReportEndsNoDrainingRouteAndCompletesNoDeletion(t *testing.T) {
 	root.must(204, "DELETE", canaryPath, "")
 	progress := func() []bool {
 		return []bool{
-			strings.Contains(fmt.Sprint(root.must(200, "GET", namedURL("status", servicePath), "").member(t, "warnings")), "gateways keep the routes"),
+			strings.Contains(fmt.Sprint(root.must(200, "GET", urlOf(servicePath)+"/status", "").member(t, "warnings")), "gateways keep the routes"),
 			strings.Contains(root.inEffect(canaryPath)["acme/edge-2"], "VirtualService"),
 		}
 	}

@@ -14,7 +14,7 @@ func TestBundleRevisions(t *testing.T) {
 	changed := []string{}
 	remember := func() {
 		revision := s.store.State().Revision().String()
-		r := s.must(200, "GET", edge1+"/bundle", "")
+		r := s.must(200, "GET", edge1URL+"/bundle", "")
 		if last := bundles[""]; last.header == nil || last.header.Get("ETag") != r.header.Get("ETag") {
 			changed = append([]string{revision}, changed...)
 		}
@@ -41,14 +41,14 @@ func TestBundleRevisions(t *testing.T) {
 	}
 	delete(bundles, "")
 	for revision, want := range bundles {
-		got := s.must(200, "GET", edge1+"/bundle?revision="+revision, "")
+		got := s.must(200, "GET", edge1URL+"/bundle?revision="+revision, "")
 		diff(t, "bundle of revision "+revision, want.body, got.body)
 		diff(t, "ETag", want.header.Get("ETag"), got.header.Get("ETag"))
 		diff(t, "revision", revision, got.header.Get("Meshwright-Revision"))
-		s.must(304, "GET", edge1+"/bundle?revision="+revision, "", "If-None-Match: "+want.header.Get("ETag"))
+		s.must(304, "GET", edge1URL+"/bundle?revision="+revision, "", "If-None-Match: "+want.header.Get("ETag"))
 	}
 
-	listed := s.must(200, "GET", edge1+"/bundle/revisions", "").decoded(t).([]any)
+	listed := s.must(200, "GET", edge1URL+"/bundle/revisions", "").decoded(t).([]any)
 	revisions := []string{}
 	for _, item := range listed {
 		entry := item.(map[string]any)
@@ -59,17 +59,17 @@ func TestBundleRevisions(t *testing.T) {
 	}
 	diff(t, "revisions", changed, revisions)
 	paged := []any{}
-	for _, page := range s.pages(edge1 + "/bundle/revisions?limit=1").([]any) {
+	for _, page := range s.pages(edge1URL + "/bundle/revisions?limit=1").([]any) {
 		paged = append(paged, page.([]any)...)
 	}
 	diff(t, "pages", listed, paged)
-	diff(t, "only Namespaces", 3, len(s.must(200, "GET", edge1+"/bundle/revisions?kinds=Namespace", "").decoded(t).([]any)))
+	diff(t, "only Namespaces", 3, len(s.must(200, "GET", edge1URL+"/bundle/revisions?kinds=Namespace", "").decoded(t).([]any)))
 
 	diff(t, "before the cluster", parse(t, `{"type":"urn:meshwright:problem:compacted","title":"Gone","status":410,"detail":"the bundle of cluster acme/edge-1 is available only from revision 2 onward",
-		"errors":[{"field":"?revision","message":"must be at least 2"}]}`), s.must(410, "GET", edge1+"/bundle?revision=1", "").problem(t))
-	s.must(404, "GET", edge1+"/bundle?revision=1000", "")
-	s.must(400, "GET", edge1+"/bundle?revision=last", "")
-	s.must(400, "GET", edge1+"/bundle?revision=3&watch=true", "")
-	s.must(400, "GET", edge1+"/bundle/revisions?continue=eA", "")
-	s.must(404, "GET", clustersPath+"/nowhere/bundle/revisions", "")
+		"errors":[{"field":"?revision","message":"must be at least 2"}]}`), s.must(410, "GET", edge1URL+"/bundle?revision=1", "").problem(t))
+	s.must(404, "GET", edge1URL+"/bundle?revision=1000", "")
+	s.must(400, "GET", edge1URL+"/bundle?revision=last", "")
+	s.must(400, "GET", edge1URL+"/bundle?revision=3&watch=true", "")
+	s.must(400, "GET", edge1URL+"/bundle/revisions?continue=eA", "")
+	s.must(404, "GET", "/v2/clusters/acme~nowhere/bundle/revisions", "")
 }

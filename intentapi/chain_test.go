@@ -82,7 +82,7 @@ func TestChainStatus(t *testing.T) {
 			allocations[shops][name] = testing.AllocsPerRun(2, func() { s.raw("GET", path, "") })
 		}
 		measure("the fleet", "/v2/status")
-		measure("the group", namedURL("status", chainGroup))
+		measure("the group", urlOf(chainGroup)+"/status")
 		started := s.must(202, "PUT", chainCanary+inHalves, canary)
 		note("the start", started, shops)
 		s.must(200, "POST", started.header.Get("Location")+"/promote", "")
@@ -157,7 +157,7 @@ func BenchmarkChain(b *testing.B) {
 				s.connectInSync(fleettest.ShopPath(i))
 			}
 			measure("fleet-status", get("/v2/status"))
-			measure("group-status", get(namedURL("status", chainGroup)))
+			measure("group-status", get(urlOf(chainGroup)+"/status"))
 			measure("get-services", list(intent.KindService))
 			measure("get-clients", list(intent.KindClient))
 			measure("get-groups", list(intent.KindGroup))
@@ -206,15 +206,15 @@ func TestChainWithFleetScope(t *testing.T) {
 		sizes := map[int][]int{}
 		for _, shops := range []int{small, large} {
 			s := startChain(t, fleettest.Chain{Shops: shops, HasGateways: hasGateways})
-			preview := s.must(200, "PATCH", namedURL("documents", emco.URLOf(service))+"?dryRun=true", body, mergePatchHeader).body
+			preview := s.must(200, "PATCH", urlOf(emco.URLOf(service))+"?dryRun=true", body, mergePatchHeader).body
 			if strings.Contains(preview, "are listed without their content") != hasGateways {
 				t.Errorf("with gateways: %t, the preview of %d shops has %d bytes, and the wrong warnings", hasGateways, shops, len(preview))
 			}
-			written := s.must(200, "PATCH", namedURL("documents", emco.URLOf(service)), body, mergePatchHeader).body
+			written := s.must(200, "PATCH", urlOf(emco.URLOf(service)), body, mergePatchHeader).body
 			if want := fmt.Sprintf("add an address to its gateways (and %d more like this)", shops-4); !hasGateways && !strings.Contains(written, want) {
 				t.Errorf("the warnings lack %q:\n%.2000s", want, written)
 			}
-			sizes[shops] = []int{len(preview), len(written), len(s.must(200, "GET", namedURL("status", string(service)), "").body)}
+			sizes[shops] = []int{len(preview), len(written), len(s.must(200, "GET", urlOf(string(service))+"/status", "").body)}
 		}
 		for i, name := range []string{"dry run", "write", "status"} {
 			if was, is := sizes[small][i], sizes[large][i]; is > was*22/10 {

@@ -90,27 +90,27 @@ func (r reply) namedWarnings(t testing.TB) (warnings []warning.Warning) {
 func TestWarnings(t *testing.T) {
 	s := start(t)
 	s.fleet()
-	diff(t, "status of a sound fleet", parse(t, `[]`), s.must(200, "GET", namedURL("status", servicePath), "").warnings(t))
-	diff(t, "status of its cluster", parse(t, `[]`), s.must(200, "GET", namedURL("status", edge1), "").warnings(t))
+	diff(t, "status of a sound fleet", parse(t, `[]`), s.must(200, "GET", urlOf(servicePath)+"/status", "").warnings(t))
+	diff(t, "status of its cluster", parse(t, `[]`), s.must(200, "GET", edge1URL+"/status", "").warnings(t))
 
 	const text = "this rule has no effect, because the service's authorization is open and allows all callers"
 	said := []any{"rule web/read: " + text}
 	open := strings.Replace(serviceBody, `"port"`, `"authorization":"open","port"`, 1)
 	withDeletion := []any{said[0], "on acme/edge-1: " + pruningWarning}
 	diff(t, "dry run", any(withDeletion), s.must(200, "PUT", servicePath+"?dryRun=true", open).warnings(t))
-	diff(t, "replaced", any(withDeletion), s.must(200, "PUT", servicePath+"?confirm=true", open, "Idempotency-Key: one").member(t, "warnings"))
+	diff(t, "updated", any(withDeletion), s.must(200, "PUT", servicePath+"?confirm=true", open, "Idempotency-Key: one").member(t, "warnings"))
 	diff(t, "sent again", any(said), s.must(200, "PUT", servicePath, open, "Idempotency-Key: one").member(t, "warnings"))
 	diff(t, "unchanged", any(said), s.must(200, "PUT", servicePath, open).warnings(t))
 	diff(t, "dry run of the stored object", any(said), s.must(200, "PUT", servicePath+"?dryRun=true", open).warnings(t))
 	diff(t, "transaction", any(said), s.must(200, "POST", "/v2/transactions", tx(op("PUT", servicePath, `,"body":`+open))).member(t, "warnings"))
 	want := []any{map[string]any{"name": "RuleIgnored", "object": "rule/shop/production/basket/web/read", "subject": "rule shop/production/basket/web/read", "message": text}}
 	for _, path := range []string{servicePath, accessPath, groupPath, edge1} {
-		diff(t, "status of "+path, any(want), s.must(200, "GET", namedURL("status", path), "").member(t, "warnings"))
+		diff(t, "status of "+path, any(want), s.must(200, "GET", urlOf(path)+"/status", "").member(t, "warnings"))
 	}
 
 	mended := s.must(200, "PUT", servicePath, serviceBody)
 	diff(t, "mended", any([]any{peerWarning}), mended.warnings(t))
-	diff(t, "status of the fixed intent", parse(t, `[]`), s.must(200, "GET", namedURL("status", servicePath), "").warnings(t))
+	diff(t, "status of the fixed intent", parse(t, `[]`), s.must(200, "GET", urlOf(servicePath)+"/status", "").warnings(t))
 	diff(t, "GET", nil, s.must(200, "GET", servicePath, "").warnings(t))
 }
 
@@ -224,7 +224,7 @@ func TestEachWarning(t *testing.T) {
 			diff(t, "PUT", any(said), s.must(201, "PUT", path, test.body).warnings(t))
 			for i, w := range warnings {
 				want := []warning.Warning{warning.About(test.names[i], keyOf(w[0]), w[1])}
-				diff(t, "status of "+w[0], want, s.must(200, "GET", namedURL("status", w[0]), "").namedWarnings(t))
+				diff(t, "status of "+w[0], want, s.must(200, "GET", urlOf(w[0])+"/status", "").namedWarnings(t))
 			}
 		})
 	}

@@ -106,7 +106,7 @@ func checkConflict(t *testing.T, older, newer rival) {
 	onMall, elsewhere := s.watchObjects(mall), s.watchObjects(onlyNew)
 	before, beforeElsewhere := onMall(), elsewhere().of("new")
 	hasProblem := func(project string) bool {
-		return strings.Contains(s.must(200, "GET", namedURL("status", mainGroup(project)), "").body, "is omitted on this cluster")
+		return strings.Contains(s.must(200, "GET", urlOf(mainGroup(project))+"/status", "").body, "is omitted on this cluster")
 	}
 
 	diff(t, "without confirmation", problem.UnconfirmedType, s.transact(409, "", labelCluster(mall, "new", "old")).member(t, "type"))
@@ -199,7 +199,7 @@ func TestDeleteNamedCluster(t *testing.T) {
 
 	n.root.must(204, "DELETE", mall, "")
 	var status response.IntentStatus
-	parseInto(t, n.games.must(200, "GET", namedURL("status", group), "").body, &status)
+	parseInto(t, n.games.must(200, "GET", urlOf(group)+"/status", "").body, &status)
 	diff(t, "the first warning", warning.About(warning.ClusterNotFound, keyOf(group),
 		"cluster acme/mall does not exist: remove the reference, or it will apply to any new cluster with that name",
 	), status.Warnings[0])

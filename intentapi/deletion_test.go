@@ -11,6 +11,7 @@ import (
 	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/clusters"
 	"github.com/meshwright/meshwright/internal/rules"
+	"github.com/meshwright/meshwright/internal/testing/fleettest"
 )
 
 // confirmAll has an istiod acknowledge exactly its cluster's current configuration, and stores the
@@ -38,7 +39,7 @@ func (s *server) visit(names ...string) {
 
 func (s *server) intentStatus(path string) (status response.IntentStatus) {
 	s.t.Helper()
-	parseInto(s.t, s.must(200, "GET", namedURL("status", path), "").body, &status)
+	parseInto(s.t, s.must(200, "GET", urlOf(path)+"/status", "").body, &status)
 	return status
 }
 
@@ -48,7 +49,7 @@ func (s *server) inEffect(path string) map[string]string {
 	s.t.Helper()
 	out := map[string]string{}
 	for _, c := range s.intentStatus(path).Clusters {
-		out[c.Cluster] = string(c.Sync.State)
+		out[c.Cluster] = fleettest.SyncWord(c.Sync)
 		for _, o := range c.StillInEffect {
 			if !strings.Contains(out[c.Cluster], o.Kind) {
 				out[c.Cluster] += " " + o.Kind
@@ -150,7 +151,7 @@ func TestUnknownDeletion(t *testing.T) {
 	s := start(t)
 	s.fleet()
 	for _, path := range []string{servicePath + "/clients/typo", "/v2/projects/typo"} {
-		if detail := s.must(404, "GET", namedURL("status", path), "").member(t, "detail").(string); !strings.Contains(detail, "the history has no record of its deletion") {
+		if detail := s.must(404, "GET", urlOf(path)+"/status", "").member(t, "detail").(string); !strings.Contains(detail, "the history has no record of its deletion") {
 			t.Errorf("%s: %s", path, detail)
 		}
 	}
@@ -169,7 +170,7 @@ func TestUnknownDeletion(t *testing.T) {
 
 	other := startWithHistoryGap(t, backup)
 	other.must(204, "DELETE", clientPath, "")
-	diff(t, "in another store", map[string]string{"acme/edge-1": "Unknown", "acme/edge-2": "Unknown"}, other.states(clientPath))
+	diff(t, "in another store", map[string]string{"acme/edge-1": "HistoryExpired", "acme/edge-2": "HistoryExpired"}, other.states(clientPath))
 }
 
 // TestDeletionDuringRollout deletes an intent that a rollout is creating.
@@ -190,7 +191,7 @@ func TestViewsOfOfflineCluster(t *testing.T) {
 	s.fleet()
 	pending := func() *response.PendingChanges {
 		var status response.ClusterStatus
-		parseInto(t, s.must(200, "GET", namedURL("status", clustersPath+"/edge-2"), "").body, &status)
+		parseInto(t, s.must(200, "GET", urlOf(clustersPath+"/edge-2")+"/status", "").body, &status)
 		return status.Pending
 	}
 	graph := func(query string) (g response.Traffic) {

@@ -15,6 +15,7 @@ import (
 	"github.com/meshwright/meshwright/clusters/health"
 	"github.com/meshwright/meshwright/intentapi"
 	"github.com/meshwright/meshwright/internal/rules"
+	"github.com/meshwright/meshwright/internal/testing/fleettest"
 	"github.com/meshwright/meshwright/raftstore"
 )
 
@@ -47,7 +48,7 @@ func (s *server) reportFacts(cluster, text string) {
 // diagnosis returns edge-1's diagnosis, and a one-line summary of its findings' levels and checks.
 func (s *server) diagnosis() (d response.Diagnosis, summary string) {
 	s.t.Helper()
-	parseInto(s.t, s.must(200, "GET", edge1+"/diagnosis", "").body, &d)
+	parseInto(s.t, s.must(200, "GET", edge1URL+"/diagnosis", "").body, &d)
 	summary = string(d.Health.State) + ":"
 	for _, f := range d.Findings {
 		summary += fmt.Sprintf(" %s/%s", f.Level, f.Check)
@@ -65,7 +66,7 @@ func TestDiagnosis(t *testing.T) {
 	s.fleet()
 	configuration := func() (out []any) {
 		for _, name := range []string{"edge-1", "edge-2"} {
-			out = append(out, s.must(200, "GET", clustersPath+"/"+name+"/bundle", "").body, s.snapshots.Build(s.store.State(), intent.ClusterPath("acme", name)).Summary().XDSHash())
+			out = append(out, s.must(200, "GET", "/v2/clusters/acme~"+name+"/bundle", "").body, s.snapshots.Build(s.store.State(), intent.ClusterPath("acme", name)).Summary().XDSHash())
 		}
 		return append(out, s.store.State().Revision())
 	}
@@ -103,8 +104,8 @@ func TestDiagnosis(t *testing.T) {
 		d, summary := s.diagnosis()
 		diff(t, step.name+": the diagnosis", step.diagnosis, summary)
 		var status response.ClusterStatus
-		parseInto(t, s.must(200, "GET", namedURL("status", edge1), "").body, &status)
-		got := fmt.Sprint(status.Sync.State, " ", status.Sync.Message)
+		parseInto(t, s.must(200, "GET", edge1URL+"/status", "").body, &status)
+		got := fmt.Sprint(fleettest.SyncWord(status.Sync), " ", status.Sync.Message)
 		if !strings.HasPrefix(got, step.state) {
 			t.Errorf("%s: the cluster is %q, want %q", step.name, got, step.state)
 		}
@@ -131,7 +132,7 @@ func TestDiagnosisByRole(t *testing.T) {
 		reader := s.withToken(issuer.Token(caller))
 		d, summary := reader.diagnosis()
 		got[caller] = fmt.Sprintf("%s, hidden %d, facts %t", summary, d.Hidden, d.Facts != nil)
-		answers := encode(t, d) + reader.must(200, "GET", namedURL("status", edge1), "").body
+		answers := encode(t, d) + reader.must(200, "GET", edge1URL+"/status", "").body
 		for _, name := range []string{"shop/basket", "differs from the root CA of cluster acme/edge-2"} {
 			if strings.Contains(answers, name) {
 				got[caller] += ", " + name

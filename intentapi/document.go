@@ -11,7 +11,6 @@ import (
 
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
-	"github.com/meshwright/meshwright/api/problem"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
@@ -20,9 +19,9 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// getDocument returns the document of the object that the URL names.
+// getDocument returns the document that the URL names, or that contains the named entry.
 func getDocument(r *request) (*rest.Response, error) {
-	p, err := r.namedDocument(http.MethodGet, response.WithoutDeleted)
+	p, err := r.namedObject(http.MethodGet)
 	if err != nil {
 		return nil, err
 	}
@@ -31,6 +30,10 @@ func getDocument(r *request) (*rest.Response, error) {
 		return nil, intent.Errorf(intent.NotFound, "%s", describeUngranted(p))
 	} else if o == nil {
 		return nil, r.notFound(referenceTo(p), response.WithoutDeleted)
+	}
+	if p.IsEntry() {
+		o = r.State.Get(p.Document())
+		r.Gin.Header("Content-Location", o.Path.URL())
 	}
 	doc, err := encodeDocument(o)
 	if err != nil {
@@ -52,9 +55,6 @@ func listDocuments(r *request) (*rest.Response, error) {
 	q, err := r.listQuery()
 	if err != nil {
 		return nil, err
-	}
-	if document.FormOf(q.scope.Kind) == nil {
-		return nil, problem.New(http.StatusNotFound, document.NoFormError(q.scope.Kind).Error())
 	}
 	if watch, err := r.BoolParameter("watch"); err != nil {
 		return nil, err
@@ -127,14 +127,6 @@ func (r *request) documentEvents(q *listQuery, transactions []state.Transaction)
 		}
 		yield(fmt.Appendf(nil, "id: %d\n\n", transactions[len(transactions)-1].Revision), nil)
 	}
-}
-
-// namedDocument is like [request.namedObject], but rejects the kinds that are not documents.
-func (r *request) namedDocument(method string, deleted response.DeletedObjects) (intent.Path, error) {
-	if reference, err := r.Reference(); err == nil && document.FormOf(reference.Kind) == nil {
-		return "", problem.New(http.StatusNotFound, document.NoFormError(reference.Kind).Error())
-	}
-	return r.namedObject(method, deleted)
 }
 
 // encodeDocument returns the document of o, without its private keys.

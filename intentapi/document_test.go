@@ -22,7 +22,7 @@ func TestDocumentETag(t *testing.T) {
 	}
 	ifMatch := "If-Match: " + read.header.Get("ETag")
 	s.must(400, "POST", "/v2/apply", read.body, ifMatch)
-	s.must(409, "DELETE", "/v2/documents/groups/production", "") // its document does not contain the service
+	s.must(409, "DELETE", "/v2/projects/shop/groups/production", "") // its document does not contain the service
 	diff(t, "deletion", "deleted "+objectName(servicePath), s.do("DELETE", basketURL, "", ifMatch).report(t))
 	s.must(404, "GET", accessPath, "")
 }
@@ -38,17 +38,17 @@ func TestListDocuments(t *testing.T) {
 		}
 		return map[string]any{"kind": "List", "items": items}
 	}
-	diff(t, "a tenant", []any{page("a", "b"), page("c")}, bank.pages("/v2/documents/groups?limit=2"))
-	diff(t, "one project", []any{page("a", "b", "c")}, root.pages("/v2/documents/groups?project=bank"))
-	for _, query := range []string{"groups?labelSelector=none", "groups?project=shop", "services", "rolebindings"} {
-		diff(t, query, []any{page()}, bank.pages("/v2/documents/"+query))
+	diff(t, "a tenant", []any{page("a", "b"), page("c")}, bank.pages("/v2/groups?limit=2"))
+	diff(t, "one project", []any{page("a", "b", "c")}, root.pages("/v2/groups?project=bank"))
+	for _, query := range []string{"groups?labelSelector=none", "groups?project=shop", "services", "role-bindings"} {
+		diff(t, query, []any{page()}, bank.pages("/v2/"+query))
 	}
 }
 
 func TestWatchDocuments(t *testing.T) {
 	s, issuer := startWithAccess(t)
 	root := s.withToken(issuer.Token("root"))
-	watch := "/v2/documents/services?watch=true&sinceRevision=" + s.store.State().Revision().String()
+	watch := "/v2/services?watch=true&sinceRevision=" + s.store.State().Revision().String()
 	own, foreign := s.withToken(issuer.Token("viewer")).stream(t.Context(), watch), s.withToken(issuer.Token("viewer-elsewhere")).stream(t.Context(), watch)
 	check := func(write reply, want string) {
 		t.Helper()
@@ -71,8 +71,8 @@ func TestServiceIsOneDocument(t *testing.T) {
 		effect        intent.Effect
 	}{
 		{"/v2/apply?confirm=true", basketDocument(webEntry + `,"till"`), intent.Created},
-		{"/v2/apply?confirm=true", basketDocument(`"kiosk",{"name":"till","allow":["GET /a","PUT /b"]}`), intent.Replaced},
-		{"/v2/apply?confirm=true", basketDocument(`{"name":"till","allow":["GET /a","PUT /b"]},"kiosk"`), intent.Replaced}, // no entry changes
+		{"/v2/apply?confirm=true", basketDocument(`"kiosk",{"name":"till","allow":["GET /a","PUT /b"]}`), intent.Updated},
+		{"/v2/apply?confirm=true", basketDocument(`{"name":"till","allow":["GET /a","PUT /b"]},"kiosk"`), intent.Updated}, // no entry changes
 		{"/v2/delete", basketDocument(""), intent.Deleted},
 	} {
 		before, events := s.currentRevision(), s.events(t.Context(), "")
@@ -103,4 +103,58 @@ func TestServiceIsOneDocument(t *testing.T) {
 		diff(t, "the event", change{Path: serviceKey, Object: written}, watched)
 		diff(t, "the ID, which only a transaction's last event has", s.currentRevision(), first.ID)
 	}
+}
+
+// TestOneURL creates an object of each kind with PUT, and finds it at the URL that the response returns, and in its list.
+func TestOneURL(t *testing.T) {
+	s := start(t)
+	const group, asDocument = "/v2/projects/shop/groups/prod", "Accept: application/json;as=Document"
+	const inGroup = ", project: shop, group: prod"
+	for _, c := range []struct{ url, list, text string }{
+		{"/v2/clusters/dc", "/v2/clusters", yamlDocument("Cluster", "name: dc", "region: eu")},
+		{"/v2/clusters/acme~dc", "/v2/clusters", yamlDocument("Cluster", "name: acme/dc", "region: us")},
+		{"/v2/projects/bank", "/v2/projects", yamlDocument("Project", "name: bank", "namespaces: [bank]")},
+		{"/v2/projects/post", "/v2/projects", `{"kind": "Project", "spec": {"namespaces": ["post"]}}`},
+		{"/v2/projects/bank/logical-clouds/a", "/v2/logical-clouds", yamlDocument("LogicalCloud", "name: a, project: bank", "namespace: bank")},
+		{group, "/v2/groups", yamlDocument("Group", "name: prod, project: shop", "placements: [{apps: [a, b], clusters: [dc]}]")},
+		{group + "/services/a", "/v2/services", yamlDocument("Service", "name: a"+inGroup, "port: 80, labels: {app: a}, clients: [b]")},
+		{group + "/services/web~b", group + "/services", "spec: {port: 80, labels: {app: b}}\n"},
+		{"/v2/role-bindings/ann", "/v2/role-bindings", `{"spec": {"role": "admin", "subjects": [{"user": "ann"}]}}`},
+	} {
+		created := s.must(201, "PUT", c.url, c.text, curlDefault)
+		result := created.member(t, "results").([]any)[0].(map[string]any)
+		diff(t, "the returned URLs", []any{c.url, c.url}, []any{result["path"], created.header.Get("Location")})
+
+		stored := s.must(200, "GET", c.url, "", asDocument).body
+		diff(t, "a PUT of the stored document", "unchanged "+result["name"].(string), strings.Split(s.must(200, "PUT", c.url, stored).report(t), "\n")[0])
+		if list := s.must(200, "GET", c.list, "", asDocument).body; !strings.Contains(list, strings.TrimSpace(stored)) {
+			t.Errorf("%s lacks %s: %s", c.list, stored, list)
+		}
+		s.must(412, "PUT", c.url, stored, "If-None-Match: *")
+		s.must(200, "GET", c.url+"/history", "")
+	}
+
+	entry := s.must(200, "GET", group+"/services/a/clients/b", "")
+	diff(t, "the URL of an entry", s.must(200, "GET", entry.header.Get("Content-Location"), "").body, entry.body)
+	diff(t, "EMCO's form of a project", nil, s.must(200, "GET", "/v2/projects/bank", "").member(t, "kind"))
+	s.must(404, "PATCH", "/v2/clusters/new", `{"spec": {}}`, mergePatchHeader)
+	s.must(400, "PUT", "/v2/clusters/new", yamlDocument("Cluster", "name: dc", ""), curlDefault)
+	s.must(400, "GET", "/v2/clusters/a~b~c", "")
+}
+
+const curlDefault = "Content-Type: application/x-www-form-urlencoded"
+
+// TestCurlDefaults sends the bodies that curl sends without a Content-Type option.
+func TestCurlDefaults(t *testing.T) {
+	s := start(t)
+	const file = "apiVersion: meshwright.io/v1\nkind: Cluster\nmetadata:\n  name: dc\nspec:\n  region: eu\n"
+	const hint = "400 the body is a single line of text: to send a YAML file with curl, use --data-binary @FILE, because -d removes the line breaks"
+	for _, request := range [][2]string{{"POST", "/v2/apply?set=a&prune=true&confirm=true"}, {"PUT", "/v2/clusters/dc"}, {"POST", "/v2/clusters/dc/bundle"}} {
+		s.must(200, request[0], request[1], file, curlDefault)
+		for _, body := range []string{file, "# A comment.\n" + file, "---\n" + file, "fleet.yaml"} {
+			diff(t, request[1], hint, s.do(request[0], request[1], strings.ReplaceAll(body, "\n", ""), curlDefault).report(t))
+		}
+	}
+	s.must(200, "PATCH", "/v2/clusters/dc", `{"spec": {"zone": "a"}}`, curlDefault)
+	s.must(200, "PUT", "/v2/log-level", "level: info", curlDefault)
 }

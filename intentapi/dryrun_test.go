@@ -206,8 +206,8 @@ func TestViewerPlansPlatform(t *testing.T) {
 	s.withToken(issuer.Token("viewer")).must(403, "POST", plan, changed)
 	viewer.must(403, "POST", plan, list(opened, documentAt("/v2/generators/g", `{"spec":{"host":"127.0.0.1","port":1}}`)))
 	viewer.must(403, "POST", "/v2/apply?dryRun=true", resourceAt(groupsPath+"/other", group("other", "kube-system"))) // a tenant's documents
-	viewer.must(403, "POST", "/v2/rollback/rolebindings/changed?dryRun=true", `{"to":"1"}`)
-	diff(t, "a patch", 403, viewer.raw("PATCH", "/v2/documents/rolebindings/changed?dryRun=true", `{"metadata":{"description":"x"}}`, mergePatchHeader).status)
+	viewer.must(403, "POST", "/v2/role-bindings/changed/rollback?dryRun=true", `{"to":"1"}`)
+	diff(t, "a patch", 403, viewer.raw("PATCH", "/v2/role-bindings/changed?dryRun=true", `{"metadata":{"description":"x"}}`, mergePatchHeader).status)
 	if s.store.State() != before {
 		t.Error("the store has changed")
 	}

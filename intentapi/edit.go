@@ -16,10 +16,10 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// An editFunc returns the new text of a document. current is the stored document, and may be modified.
+// An editFunc returns the new text of a document. current is the stored document, or nil. It may be modified.
 type editFunc func(current map[string]any) ([]document.File, error)
 
-// putDocument replaces an existing document.
+// putDocument creates or replaces a document.
 func putDocument(r *request) (*rest.Response, error) {
 	files, err := r.ReadFiles()
 	if err != nil {
@@ -49,7 +49,7 @@ func patchDocument(r *request) (*rest.Response, error) {
 
 // editDocument edits the document that the URL names.
 func (r *request) editDocument(body any, edit editFunc) (*rest.Response, error) {
-	p, err := r.namedDocument(http.MethodPut, response.WithoutDeleted)
+	p, err := r.namedObject(http.MethodPut)
 	if err != nil {
 		return nil, err
 	}
@@ -58,15 +58,15 @@ func (r *request) editDocument(body any, edit editFunc) (*rest.Response, error) 
 		return nil, err
 	}
 
-	var sources []*parse.Item
+	var resolved ResolvedChange // from the last attempt
 	done, err := r.commitDocuments(func(st *state.State) (command rules.Command, err error) {
-		if st.Stored(p) == nil {
+		if st.Stored(p) == nil && r.Route.Method == http.MethodPatch {
 			return command, rest.NotFound(p)
 		}
 		if err := r.checkDocumentVersion(st, p); err != nil {
 			return command, err
 		}
-		objects, err := r.parseEdit(st.Get(p), edit)
+		objects, err := r.parseEdit(p, st.Get(p), edit)
 		if err != nil {
 			return command, err
 		}
@@ -75,37 +75,53 @@ func (r *request) editDocument(body any, edit editFunc) (*rest.Response, error) 
 			return command, err
 		}
 
-		resolved, err := change.Resolve(st)
-		command, sources = resolved.Command, resolved.Sources
+		resolved, err = change.Resolve(st)
+		command = resolved.Command
 		for i, op := range command.Ops {
 			old := st.Stored(op.Path)
 			command.Ops[i].IsIncidental = old != nil && op.Object != nil && document.HaveSameContent(old, op.Object)
 		}
 		return command, err
 	}, options)
-	if _, err := LocateRejection(err, sources); err != nil {
+	if _, err := LocateRejection(err, resolved.Sources); err != nil {
 		return nil, err
 	}
-	return documentResponse(&done), nil
+	done.Warnings = append(done.Warnings, resolved.Warnings...)
+	resp := documentResponse(&done)
+	isCreated := func(result response.OperationResult) bool { return result.Path == p && result.Effect == intent.Created }
+	if written, _ := resp.Body.(response.Transaction); slices.ContainsFunc(written.Results, isCreated) {
+		resp.Status, resp.Location = http.StatusCreated, p.URL()
+	}
+	return resp, nil
 }
 
-// parseEdit returns the objects of the stored object's document after an edit.
-func (r *request) parseEdit(stored *intent.Object, edit editFunc) ([]parse.Item, error) {
-	current, err := encodeDocument(stored)
-	if err != nil {
-		return nil, err
+// parseEdit returns the objects of the document at p after an edit. stored may be nil.
+func (r *request) parseEdit(p intent.Path, stored *intent.Object, edit editFunc) (_ []parse.Item, err error) {
+	var current map[string]any
+	if stored != nil {
+		if current, err = encodeDocument(stored); err != nil {
+			return nil, err
+		}
 	}
 	files, err := edit(current)
 	if err != nil {
 		return nil, err
 	}
-	docs, err := parse.Files(files, r.DocumentLimits())
+	implied := p
+	if r.Route.Method == http.MethodPatch {
+		implied = "" // a patch that removes the kind or the name is a mistake
+	}
+	docs, err := parse.FilesAt(implied, files, r.DocumentLimits())
 	if err != nil {
 		return nil, err
 	}
-	isForeign := func(d parse.Item) bool { return d.EMCO != nil || d.Path.Document() != stored.Path }
+	if len(docs.Items) > 0 && !slices.ContainsFunc(docs.Items, func(d parse.Item) bool { return d.Path.Document() == p }) {
+		other := docs.Items[0].Path.Document()
+		return nil, problem.New(http.StatusBadRequest, "the URL names "+document.Name(p)+", but the document describes "+document.Name(other)+": correct its metadata, or send it to POST /v2/apply")
+	}
+	isForeign := func(d parse.Item) bool { return d.EMCO != nil || d.Path.Document() != p }
 	if len(docs.Items) == 0 || len(docs.Skipped) > 0 || slices.ContainsFunc(docs.Items, isForeign) {
-		return nil, problem.New(http.StatusBadRequest, "the document must describe only "+document.Name(stored.Path)+", and must describe it completely")
+		return nil, problem.New(http.StatusBadRequest, "the document must describe only "+document.Name(p)+", and must describe it completely; to write several documents, use POST /v2/apply")
 	}
 	return docs.Items, nil
 }

@@ -17,21 +17,21 @@ const mergePatchHeader = "Content-Type: application/merge-patch+json"
 func TestPatch(t *testing.T) {
 	s := start(t)
 	path := clustersPath + "/shared"
-	s.must(404, "PATCH", namedURL("documents", path), `{}`, mergePatchHeader)
+	s.must(404, "PATCH", urlOf(path), `{}`, mergePatchHeader)
 	first := s.must(201, "PUT", path, bodyAt(path, `"network":"n1","region":"eu","zone":"z1","ipFamilies":["IPv4"]`)).header.Get("ETag")
 
-	s.must(200, "PATCH", namedURL("documents", path), `{"spec":{"zone":null,"ipFamilies":["IPv6"],"istio":{"revision":"canary"}}}`, mergePatchHeader, "If-Match: "+first)
+	s.must(200, "PATCH", urlOf(path), `{"spec":{"zone":null,"ipFamilies":["IPv6"],"istio":{"revision":"canary"}}}`, mergePatchHeader, "If-Match: "+first)
 	diff(t, "spec", parse(t, `{"network":"n1","region":"eu","ipFamilies":["IPv6"],"istio":{"revision":"canary"},
 		"trustDomain":"cluster.local","clusterDomain":"cluster.local","delivery":"both"}`), s.must(200, "GET", path, "").member(t, "spec"))
 
 	revision := s.currentRevision()
-	s.must(200, "PATCH", namedURL("documents", path), `{}`, mergePatchHeader)
-	s.must(412, "PATCH", namedURL("documents", path), `{"spec":{"network":"n2"}}`, mergePatchHeader, "If-Match: "+first)
+	s.must(200, "PATCH", urlOf(path), `{}`, mergePatchHeader)
+	s.must(412, "PATCH", urlOf(path), `{"spec":{"network":"n2"}}`, mergePatchHeader, "If-Match: "+first)
 	for _, malformed := range []string{`{"spec":{"netwerk":"n2"}}`, `{"metadata":null}`, `null`, `[]`} {
-		s.must(400, "PATCH", namedURL("documents", path), malformed, mergePatchHeader)
+		s.must(400, "PATCH", urlOf(path), malformed, mergePatchHeader)
 	}
-	s.must(422, "PATCH", namedURL("documents", path), `{"spec":{"region":"-"}}`, mergePatchHeader)
-	s.must(415, "PATCH", namedURL("documents", path), `{}`)
+	s.must(422, "PATCH", urlOf(path), `{"spec":{"region":"-"}}`, mergePatchHeader)
+	s.must(415, "PATCH", urlOf(path), `{}`)
 	diff(t, "revision", revision, s.currentRevision())
 }
 
@@ -46,7 +46,7 @@ func TestConcurrentPatches(t *testing.T) {
 		label := fmt.Sprint("l", i)
 		want[label] = "a"
 		group.Go(func() {
-			diff(t, label, 200, s.do("PATCH", namedURL("documents", path), `{"metadata":{"labels":{"`+label+`":"a"}}}`, mergePatchHeader).status)
+			diff(t, label, 200, s.do("PATCH", urlOf(path), `{"metadata":{"labels":{"`+label+`":"a"}}}`, mergePatchHeader).status)
 		})
 	}
 	group.Wait()
@@ -59,13 +59,15 @@ func TestPutDocument(t *testing.T) {
 	read := s.must(200, "GET", basketURL, "", "Accept: application/yaml")
 	ifMatch := "If-Match: " + read.header.Get("ETag")
 	diff(t, "the same text", []string{"unchanged " + serviceKey}, s.must(200, "PUT", basketURL, read.body, ifMatch).effects(t))
-	diff(t, "another client", []string{"replaced " + serviceKey},
+	diff(t, "another client", []string{"updated " + serviceKey},
 		s.must(200, "PUT", basketURL+"?confirm=true", basketDocument(`"guest"`), ifMatch).effects(t))
 	diff(t, "entries", []string{"guest"}, s.entries(serviceKey))
 	s.must(412, "PUT", basketURL, read.body, ifMatch)
 
-	for _, other := range []string{strings.ReplaceAll(read.body, "basket", "cart"), read.body + "---\n" + documentAt(edge1, `{"spec":{}}`), resourceAt(servicePath, serviceBody)} {
-		diff(t, other, "400 the document must describe only "+objectName(servicePath)+", and must describe it completely", s.do("PUT", basketURL, other).report(t))
+	diff(t, "another name", "400 the URL names service shop/production/basket, but the document describes service shop/production/cart: correct its metadata, or send it to POST /v2/apply",
+		s.do("PUT", basketURL, strings.ReplaceAll(read.body, "basket", "cart")).report(t))
+	for _, other := range []string{read.body + "---\n" + documentAt(edge1, `{"spec":{}}`), resourceAt(servicePath, serviceBody)} {
+		diff(t, other, "400 the document must describe only "+objectName(servicePath)+", and must describe it completely; to write several documents, use POST /v2/apply", s.do("PUT", basketURL, other).report(t))
 	}
 }
 
@@ -92,7 +94,7 @@ func TestEditRemovesLastEntry(t *testing.T) {
 	patch := func(spec string) request { return request{"PATCH", basketURL, `{"spec":{` + spec + `}}`} }
 	put := func(spec string) request { return request{"PUT", basketURL, service(spec)} }
 	confirmed := func(r request) request { return request{r.method, r.url + "?confirm=true", r.body} }
-	deletion := func(name string) request { return request{"DELETE", "/v2/documents/" + name, ""} }
+	deletion := func(name string) request { return request{"DELETE", basketURL + name, ""} }
 
 	isHTTP := func(st *state.State) bool { return st.Get(serviceKey).ServiceSpec().Protocol == "HTTP" }
 	isLimited := func(st *state.State) bool { return st.Get(clientKey).ClientSpec().Access == v1.AccessListed }
@@ -114,15 +116,15 @@ func TestEditRemovesLastEntry(t *testing.T) {
 		"PATCH of the last rule":             {withRule, confirmed(patch(`"clients":["web"]`)), isHTTP},
 		"PATCH of all clients":               {withRule, confirmed(patch(`"clients":null`)), isHTTP},
 		"PATCH of the last route":            {withRoute, patch(`"routes":[]`), isHTTP},
-		"DELETE of the last route":           {withRoute, deletion("route/slow"), isHTTP},
-		"DELETE of the client with the rule": {withRule, deletion("client/web"), isHTTP},
+		"DELETE of the last route":           {withRoute, deletion("/routes/slow"), isHTTP},
+		"DELETE of the client with the rule": {withRule, deletion("/clients/web"), isHTTP},
 		"PATCH of the last access point":     {withPoint, patch(`"clients":[{"name":"web","labels":{"app":"web"}}]`), isLimited},
 		"PUT without the last access point":  {withPoint, put(`"protocol":"HTTP","clients":[{"name":"web","labels":{"app":"web"}}]`), isLimited},
-		"DELETE of the last access point":    {withPoint, deletion("rule/read"), isLimited},
+		"DELETE of the last access point":    {withPoint, deletion("/clients/web/access-points/read"), isLimited},
 		"PATCH of the client with CIDRs":     {withCIDRs, confirmed(patch(`"clients":["till"]`)), isClosed},
 		"PATCH of the last CIDRs":            {withCIDRs, patch(`"clients":["till","web"]`), isClosed},
 		"PUT without the client with CIDRs":  {withCIDRs, confirmed(put(exposed + `"clients":["till"]`)), isClosed},
-		"DELETE of the client with CIDRs":    {withCIDRs, deletion("client/web"), isClosed},
+		"DELETE of the client with CIDRs":    {withCIDRs, deletion("/clients/web"), isClosed},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := start(t)
@@ -172,12 +174,14 @@ func TestWiderDocumentNeedsConfirmation(t *testing.T) {
 // TestRemovingClientKeepsProtocol removes the last client with HTTP rules in each of the four ways. The group lets web
 // call every HTTP service, which it could no longer do if the port turned into TCP.
 func TestRemovingClientKeepsProtocol(t *testing.T) {
-	const url = "/v2/documents/services/stock"
+	const url = "/v2/projects/retail/groups/prod/services/stock"
 	for name, edit := range map[string]func(r *repository){
-		"apply":  func(r *repository) { r.commit(200) }, // a revocation starts no rollout
-		"PUT":    func(r *repository) { r.must(200, "PUT", url, r.files["service stock"]) },
-		"PATCH":  func(r *repository) { r.must(200, "PATCH", url, `{"spec":{"clients":["till"]}}`, mergePatchHeader) },
-		"delete": func(r *repository) { r.must(200, "DELETE", "/v2/documents/client/stock/kiosk", "") },
+		"apply": func(r *repository) { r.commit(200) }, // a revocation starts no rollout
+		"PUT":   func(r *repository) { r.must(200, "PUT", url, r.files["service stock"]) },
+		"PATCH": func(r *repository) { r.must(200, "PATCH", url, `{"spec":{"clients":["till"]}}`, mergePatchHeader) },
+		"delete": func(r *repository) {
+			r.must(200, "DELETE", "/v2/projects/retail/groups/prod/services/stock/clients/kiosk", "")
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			r := newRepository(t)

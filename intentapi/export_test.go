@@ -93,7 +93,7 @@ func TestExportKeepsWhatWasWritten(t *testing.T) {
 	diff(t, "the export", parse(t, written(`,"admin"`)), exported())
 	diff(t, "the document", parse(t, written(`,"admin"`)), s.must(200, "GET", basketURL, "").decoded(t))
 
-	s.must(200, "DELETE", "/v2/documents/client/admin", "")
+	s.must(200, "DELETE", "/v2/projects/shop/groups/production/services/basket/clients/admin", "")
 	diff(t, "the export without a client", parse(t, written("")), exported())
 }
 

@@ -8,6 +8,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/intentapi"
+	"github.com/meshwright/meshwright/internal/testing/fleettest"
 	"github.com/meshwright/meshwright/internal/testing/wait"
 	"github.com/meshwright/meshwright/raftstore"
 	"github.com/meshwright/meshwright/snapshot/resource"
@@ -34,7 +35,7 @@ func (w *fleetWatcher) until(want map[string]string) {
 			w.states = map[string]string{}
 		}
 		for _, c := range e.Clusters {
-			w.states[c.Cluster] = string(c.Sync.State) + " " + c.Sync.Message
+			w.states[c.Cluster] = fleettest.SyncWord(c.Sync) + " " + c.Sync.Message
 		}
 		for _, name := range e.Removed {
 			delete(w.states, name)
@@ -81,7 +82,7 @@ func TestWatchFleetEnds(t *testing.T) {
 	s, issuer := startWithAccess(t, func(c *intentapi.Config, _ *raftstore.Config) { c.FleetInterval = 5 * time.Millisecond })
 	events := s.withToken(issuer.Token("viewer")).stream(t.Context(), "/v2/status/watch")
 	next(t, events)
-	s.withToken(issuer.Token("root")).must(204, "DELETE", "/v2/role-bindings/viewer", "")
+	s.withToken(issuer.Token("root")).must(200, "DELETE", "/v2/role-bindings/viewer", "")
 	wait.True(t, "the stream to end", func() bool {
 		select {
 		case _, ok := <-events:

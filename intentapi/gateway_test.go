@@ -62,7 +62,7 @@ func TestGatewayAddresses(t *testing.T) {
 		want = append(want, fmt.Sprint("acme/c", i, " gw ", c.want))
 	}
 	add("stolen", "", reporting("192.0.2.3"))
-	s.must(200, "PUT", clustersPath+"/stolen/quarantine", "")
+	s.must(200, "PUT", "/v2/clusters/acme~stolen/quarantine", "")
 	s.must(201, "POST", clustersPath, `{"metadata":{"name":"unseen"},"spec":{"gateways":[{"name":"in","role":"ingress"}]}}`)
 	want = append(want, "acme/unseen in NotReported")
 

@@ -259,11 +259,11 @@ func TestGrantsHoldAtEachDoor(t *testing.T) {
 		"confirmed":          {tenant.do("PUT", bankLedger+"?confirm=true", taken), "/spec/globalName " + host},
 		"transaction":        {tenant.do("POST", "/v2/transactions", tx(op("PUT", bankTG, `,"body":`+bodyAt(bankTG, "")), op("PUT", bankLedger, `,"body":`+taken))), "/operations/1/body/spec/globalName " + host},
 		"rollout":            {tenant.do("PUT", bankLedger+"?rollout="+url.QueryEscape(`{"waves":[{"percent":50}]}`), taken), "/spec/globalName " + host},
-		"PATCH":              {tenant.do("PATCH", namedURL("documents", bankLedger), `{"spec":{"globalName":"api.pay.example"}}`, mergePatchHeader), "spec.globalName " + host},
+		"PATCH":              {tenant.do("PATCH", urlOf(bankLedger), `{"spec":{"globalName":"api.pay.example"}}`, mergePatchHeader), "spec.globalName " + host},
 		"apply":              {tenant.do("POST", "/v2/apply", yamlDocument("Service", "name: ledger, project: bank, group: production", "port: 8080, globalName: api.pay.example")), "spec.globalName " + host},
 		"emcoctl's document": {tenant.do("POST", "/v2/apply", resourceAt(bankLedger, taken)), "spec.globalName " + host},
-		"rollback":           {tenant.do("POST", namedURL("rollback", bankLedger), `{"to":`+earlier+`}`), " " + objectName(bankLedger) + "#/spec/globalName: " + host},
-		"restore":            {tenant.do("POST", namedURL("rollback", bankGroup)+"?cascade=true", `{"to":`+earlier+`}`), " " + objectName(bankLedger) + "#/spec/globalName: " + host},
+		"rollback":           {tenant.do("POST", urlOf(bankLedger)+"/rollback", `{"to":`+earlier+`}`), " " + objectName(bankLedger) + "#/spec/globalName: " + host},
+		"restore":            {tenant.do("POST", urlOf(bankGroup)+"/rollback?cascade=true", `{"to":`+earlier+`}`), " " + objectName(bankLedger) + "#/spec/globalName: " + host},
 		"EMCO's app intent": {
 			tenant.do("POST", bankGroup+"/generic-placement-intents/p/app-intents", `{"metadata":{"name":"a"},"spec":{"app":"a","intent":{"allOf":[{"clusterProvider":"acme","cluster":"edge-2"}]}}}`),
 			"/spec/placements/1/clusters/0 " + cluster,
@@ -317,7 +317,7 @@ func TestTenantLeavesRetainedHost(t *testing.T) {
 		t.Fatal(err)
 	}
 	tenant.must(200, "PUT", servicePath, serviceBody)
-	if bundle := root.must(200, "GET", edge1+"/bundle?minRevision="+root.store.State().Revision().String(), "").body; !strings.Contains(bundle, "cart.shop.svc.cluster.local") {
+	if bundle := root.must(200, "GET", edge1URL+"/bundle?minRevision="+root.store.State().Revision().String(), "").body; !strings.Contains(bundle, "cart.shop.svc.cluster.local") {
 		t.Errorf("the gateway does not retain the host:\n%s", bundle)
 	}
 }
@@ -345,7 +345,7 @@ func TestGrantsChangeDuringWrite(t *testing.T) {
 	unseen(bankProject, grants())
 	diff(t, "narrowed", missing, tenant.putSpec(403, bankLedger+"?confirm=true", named).violations(t))
 
-	root.must(201, "POST", "/v2/role-bindings", strings.NewReplacer(`"editor-elsewhere"`, `"all"`, `"bank"`, `"*"`).Replace(root.must(200, "GET", "/v2/role-bindings/editor-elsewhere", "").body))
+	root.must(201, "PUT", "/v2/role-bindings/all", strings.NewReplacer(`"editor-elsewhere"`, `"all"`, `"bank"`, `"*"`).Replace(root.must(200, "GET", "/v2/role-bindings/editor-elsewhere", "").body))
 	unseen("/v2/role-bindings/all", nil)
 	diff(t, "the author has become a tenant", missing, tenant.putSpec(403, bankLedger, named).violations(t))
 

@@ -9,6 +9,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/problem"
+	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/clusters/controllers/rollout"
 	"github.com/meshwright/meshwright/intentapi"
 	"github.com/meshwright/meshwright/internal/testing/background"
@@ -86,9 +87,9 @@ func TestGuardedWrites(t *testing.T) {
 	}{
 		"PUT": {func(*server) write { return write{"PUT", shopPath, mistyped, asJSON} }, both},
 		"PATCH": {func(*server) write {
-			return write{"PATCH", namedURL("documents", shopPath), `{"metadata":{"labels":{"tier":"shpo"}}}`, mergePatchHeader}
+			return write{"PATCH", urlOf(shopPath), `{"metadata":{"labels":{"tier":"shpo"}}}`, mergePatchHeader}
 		}, both},
-		"registration": {func(*server) write { return write{"POST", shopPath + "/bundle", mistyped, asJSON} }, both},
+		"registration": {func(*server) write { return write{"POST", urlOf(shopPath) + "/bundle", mistyped, asJSON} }, both},
 		"rollout": {func(*server) write {
 			return write{"PUT", groupPath + withStrategy(`{"waves":[{"percent":100}]}`), groupSelecting(`"tier":"shpo"`), asJSON}
 		}, []string{shopEmpty, basketOpen, webCut, confirmBasket}},
@@ -96,14 +97,14 @@ func TestGuardedWrites(t *testing.T) {
 			return write{"POST", "/v2/transactions", `{"operations":[{"method":"DELETE","path":"` + accessPath + `"},{"method":"PUT","path":"` + servicePath + `","body":` + relabeled + `}]}`, asJSON}
 		}, []string{basketOpen, confirmBasket}},
 		"prune": {func(s *server) write {
-			s.must(200, "POST", "/v2/apply?set=shop", s.must(200, "GET", namedURL("documents", servicePath), "").body)
+			s.must(200, "POST", "/v2/apply?set=shop", s.must(200, "GET", urlOf(servicePath), "").body)
 			return write{"POST", "/v2/apply?set=shop&prune=true", groupDocuments("shop", "other"), asJSON}
 		}, []string{"on acme/edge-1, acme/edge-2: no intents would remain", basketOpen, "if a document has moved to another apply set, don't confirm this: apply that set first", confirmBasket}},
 		"rollback": {func(s *server) write {
-			return write{"POST", namedURL("rollback", servicePath), `{"to":"` + earlier(s) + `"}`, asJSON}
+			return write{"POST", urlOf(servicePath) + "/rollback", `{"to":"` + earlier(s) + `"}`, asJSON}
 		}, []string{basketOpen, confirmBasket}},
 		"restore of a group": {func(s *server) write {
-			return write{"POST", namedURL("rollback", groupPath) + "?cascade=true", `{"to":"` + earlier(s) + `"}`, asJSON}
+			return write{"POST", urlOf(groupPath) + "/rollback?cascade=true", `{"to":"` + earlier(s) + `"}`, asJSON}
 		}, []string{basketOpen, confirmBasket}},
 		"restore of a backup": {func(s *server) write {
 			s.must(200, "PUT", shopPath+"?confirm=true", mistyped)
@@ -197,7 +198,7 @@ func TestGuardJudgesCalls(t *testing.T) {
 		"a scope":              {"editor", "PUT", servicePath, scopedServiceBody, webFails + outOfScope, basket},
 		"a scope in a rollout": {"editor", "PUT", servicePath + serverFirst, scopedServiceBody, webFails + outOfScope, basket},
 		"a lost gateway":       {"admin", "PUT", shopPath, noGateway, unreachable, "cluster/acme/edge-1"},
-		"a retirement":         {"admin", "PUT", shopPath + "/retirement", "", webCut, "cluster/acme/edge-1"},
+		"a retirement":         {"admin", "PUT", urlOf(shopPath) + "/retirement", "", webCut, "cluster/acme/edge-1"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s, issuer := startWithAccess(t)
@@ -228,10 +229,10 @@ func TestClosingClusters(t *testing.T) {
 		"to confirm by name: --confirm=cluster/acme/edge-2",
 	}, s.do("POST", "/v2/transactions", deletion(caller)).losses(t))
 
-	s.must(200, "PUT", shopPath+"/quarantine", "") // although it is the service's only cluster
-	s.must(200, "PUT", shopPath+"/retirement", "")
-	s.must(200, "DELETE", shopPath+"/quarantine?newTrustDomain=true", "")
-	s.must(200, "PUT", caller+"/retirement", "")
+	s.must(200, "PUT", urlOf(shopPath)+"/quarantine", "") // although it is the service's only cluster
+	s.must(200, "PUT", urlOf(shopPath)+"/retirement", "")
+	s.must(200, "DELETE", urlOf(shopPath)+"/quarantine?newTrustDomain=true", "")
+	s.must(200, "PUT", urlOf(caller)+"/retirement", "")
 	s.must(200, "POST", "/v2/transactions", deletion(caller))
 }
 
@@ -254,7 +255,7 @@ func TestRolloutFailsForUnconfirmedLoss(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer background.Run(t, controller.Run)()
-	s.must(200, "PATCH", "/v2/documents/cluster/acme/edge-2", `{"metadata":{"labels":{"kiosk":"yes"}}}`, mergePatchHeader)
+	s.must(200, "PATCH", "/v2/clusters/acme~edge-2", `{"metadata":{"labels":{"kiosk":"yes"}}}`, mergePatchHeader)
 	wait.True(t, "the failure of the rollout", func() bool { return strings.Contains(s.rollout(started).Reason, "kiosk") })
 	want := "a later write conflicts with the rollout: the rollout's author has not confirmed this loss: " + strings.Replace(webFails, "web", "kiosk", 1) + outOfScope
 	diff(t, "the reason", want, s.rollout(started).Reason)
@@ -276,4 +277,36 @@ spec: {network: n1, gateways: [{name: eastwestgateway, role: eastwest, addresses
 		Effects: []string{shopEmpty, basketOpen, webCut},
 		Objects: []string{"cluster/acme/edge-1"},
 	}, p.Losses)
+}
+
+// TestCuttingOffIstiod edits the record of a cluster whose istiod is connected to the hub.
+func TestCuttingOffIstiod(t *testing.T) {
+	const cutOff = "on dc: a connected istiod would be cut off, because "
+	direct := response.Peer{Protocol: "sotw", Authority: "dc.example:15010"}
+	for name, test := range map[string]struct {
+		client     response.Peer
+		spec, want string
+	}{
+		"no hosts":        {direct, "allowUnauthenticated: true", "spec.authorities would lack the host that it dials"},
+		"a mistyped host": {direct, "allowUnauthenticated: true, authorities: [dc.exmaple, old.example]", "spec.authorities would lack the host that it dials"},
+		"no permission":   {direct, "authorities: [dc.example, old.example]", "it has no credential, and spec.allowUnauthenticated would be off"},
+		"an unused host":  {direct, "allowUnauthenticated: true, authorities: [dc.example]", ""},
+		"an agent":        {response.Peer{Protocol: "agent", Authority: "dc.example", IsAuthenticated: true}, "", ""},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := start(t)
+			s.must(200, "POST", "/v2/apply", yamlDocument("Cluster", "name: dc", "allowUnauthenticated: true, authorities: [dc.example, old.example]"))
+			connection := s.tracker.Connect(keyOf("cluster/dc"), test.client)
+			deletion := s.must(200, "DELETE", "/v2/clusters/dc?dryRun=true", "")
+			diff(t, "whether a deletion needs confirmation", test.client == direct, strings.Contains(deletion.body, cutOff+"its cluster would be deleted"))
+			edited := yamlDocument("Cluster", "name: dc", test.spec)
+			if test.want != "" {
+				diff(t, "the losses", map[string]any{"summary": "this change would disconnect a cluster", "effects": []any{cutOff + test.want}, "objects": []any{"cluster/dc"}},
+					s.must(409, "PUT", "/v2/clusters/dc", edited).member(t, "losses"))
+				diff(t, "with a confirmation", nil, s.must(200, "POST", "/v2/apply?dryRun=true&confirm=cluster/dc", edited).member(t, "needsConfirmation"))
+				connection.Close()
+			}
+			s.must(200, "POST", "/v2/apply", edited)
+		})
+	}
 }

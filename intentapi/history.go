@@ -20,7 +20,7 @@ import (
 // getHistory returns the changes to the document that the URL names, or that contains the named entry. Deleted documents
 // still have a history.
 func getHistory(r *request) (*rest.Response, error) {
-	p, err := r.namedObject(http.MethodGet, response.WithDeleted)
+	p, err := r.namedObject(http.MethodGet)
 	if err != nil {
 		return nil, err
 	}

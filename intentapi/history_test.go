@@ -29,7 +29,7 @@ func (s *server) as(by string, ops ...intent.Op) {
 
 func TestHistory(t *testing.T) {
 	s := start(t, at("2026-01-02T03:04:05Z"))
-	s.must(404, "GET", namedURL("history", edge1), "")
+	s.must(404, "GET", edge1URL+"/history", "")
 	s.must(201, "POST", clustersPath, clusterBody("n1"))
 	s.must(200, "PUT", edge1, clusterBody("n2"))
 	s.must(204, "DELETE", edge1, "")
@@ -38,18 +38,18 @@ func TestHistory(t *testing.T) {
 			"spec":{"network":"` + network + `","trustDomain":"cluster.local","reportFailedCalls":false}}`
 	}
 	edit := func(revision, effect, rest string) string {
-		return `{"revision":` + revision + `,"at":"2026-01-02T03:04:05Z","path":"` + edge1 + `","effect":"` + effect + `",` + rest + `}`
+		return `{"revision":` + revision + `,"at":"2026-01-02T03:04:05Z","path":"` + edge1URL + `","effect":"` + effect + `",` + rest + `}`
 	}
 	first, second := version("1", "1", "n1"), version("2", "2", "n2")
 	want := []string{
 		edit("3", "deleted", `"before":`+second),
-		edit("2", "replaced", `"before":`+first+`,"after":`+second+`,"fields":[{"field":["spec","network"],"effect":"changed","before":"n1","after":"n2"}]`),
+		edit("2", "updated", `"before":`+first+`,"after":`+second+`,"fields":[{"field":["spec","network"],"effect":"changed","before":"n1","after":"n2"}]`),
 		edit("1", "created", `"after":`+first),
 	}
-	diff(t, "history of a deleted object", parse(t, "["+strings.Join(want, ",")+"]"), s.must(200, "GET", namedURL("history", edge1), "").decoded(t))
-	diff(t, "pages", parse(t, "[["+want[0]+"],["+want[1]+"],["+want[2]+"]]"), s.pages(namedURL("history", edge1)+"?limit=1"))
-	s.must(400, "GET", namedURL("history", edge1)+"?continue=eA", "")
-	s.must(400, "GET", namedURL("history", edge1)+"?limit=0", "")
+	diff(t, "history of a deleted object", parse(t, "["+strings.Join(want, ",")+"]"), s.must(200, "GET", edge1URL+"/history", "").decoded(t))
+	diff(t, "pages", parse(t, "[["+want[0]+"],["+want[1]+"],["+want[2]+"]]"), s.pages(edge1URL+"/history?limit=1"))
+	s.must(400, "GET", edge1URL+"/history?continue=eA", "")
+	s.must(400, "GET", edge1URL+"/history?limit=0", "")
 }
 
 // TestHistoryWithoutObjects checks that omitObjects keeps the changed fields, but not their large values.
@@ -57,7 +57,7 @@ func TestHistoryWithoutObjects(t *testing.T) {
 	s := start(t, at("2026-01-02T03:04:05Z"))
 	s.must(201, "POST", clustersPath, clusterBody("n1"))
 	s.must(200, "PUT", edge1, `{"metadata":{"name":"edge-1","description":"`+strings.Repeat("long", 200)+`"},"spec":{"network":"n2"}}`)
-	want := `[{"revision":2,"at":"2026-01-02T03:04:05Z","path":"` + edge1 + `","effect":"replaced","fields":[
+	want := `[{"revision":2,"at":"2026-01-02T03:04:05Z","path":"` + edge1URL + `","effect":"updated","fields":[
 		{"field":["metadata","description"],"effect":"set"},{"field":["spec","network"],"effect":"changed","before":"n1","after":"n2"}]}]`
 	diff(t, "the history", parse(t, want), s.must(200, "GET", "/v2/history?omitObjects=true&sinceRevision=1", "").decoded(t))
 }
@@ -81,21 +81,22 @@ func TestHistoryOfAllObjects(t *testing.T) {
 	s.as("bob", intent.Op{Method: intent.Delete, Path: serviceKey, Cascade: true}, intent.Op{Method: intent.Delete, Path: keyOf(tgPath)})
 	for query, want := range map[string]string{
 		"?limit=1":                      "deleted default",
-		"?by=ann":                       "replaced basket",
-		"?by=":                          "replaced basket, replaced basket, created basket, created default, created production, created edge-2, created edge-1",
+		"?by=ann":                       "updated basket",
+		"?by=":                          "updated basket, updated basket, created basket, created default, created production, created edge-2, created edge-1",
 		"?by=eve":                       "",
-		"?sinceRevision=7":              "deleted default, deleted basket, replaced basket",
+		"?sinceRevision=7":              "deleted default, deleted basket, updated basket",
 		"?sinceRevision=9":              "",
 		"?path=" + clustersPath:         "created edge-2, created edge-1",
+		"?path=/v2/clusters":            "created edge-2, created edge-1",
 		"?path=" + edge1:                "created edge-1",
 		"?path=" + edge1[:len(edge1)-1]: "",
 		"?path=" + strings.Replace(servicePath, "group-intents", "group-intent", 1) + "/&by=bob": "deleted basket",
-		"?path=" + accessKey + "&by=ann": "replaced basket",
+		"?path=" + accessKey + "&by=ann": "updated basket",
 	} {
 		var got []string
 		for _, e := range s.must(200, "GET", "/v2/history"+query, "").decoded(t).([]any) {
 			edit := e.(map[string]any)
-			got = append(got, edit["effect"].(string)+" "+intent.Path(edit["path"].(string)).Name())
+			got = append(got, edit["effect"].(string)+" "+intent.PathOfURL(edit["path"].(string)).Name())
 		}
 		diff(t, query, want, strings.Join(got, ", "))
 	}
@@ -119,7 +120,7 @@ func TestHistoryNamesCallers(t *testing.T) {
 		edits := s.withToken(issuer.Token(caller)).must(200, "GET", query, "").decoded(t).([]any)
 		diff(t, "edits that "+caller+" sees", want, len(edits))
 	}
-	past := s.withToken(issuer.Token("viewer")).must(200, "GET", namedURL("history", accessPath), "").decoded(t).([]any)
+	past := s.withToken(issuer.Token("viewer")).must(200, "GET", urlOf(accessPath)+"/history", "").decoded(t).([]any)
 	diff(t, "who deleted it", any(issuer.URL+"#editor"), past[0].(map[string]any)["by"])
 }
 
@@ -138,9 +139,9 @@ func TestMessage(t *testing.T) {
 		{"", ""},
 	} {
 		patch := fmt.Sprintf(`{"metadata":{"description":"%d"}}`, i)
-		editor.must(200, "PATCH", namedURL("documents", servicePath)+"?message="+url.QueryEscape(c.given), patch, "Content-Type: application/merge-patch+json")
+		editor.must(200, "PATCH", urlOf(servicePath)+"?message="+url.QueryEscape(c.given), patch, "Content-Type: application/merge-patch+json")
 		var got []entry
-		parseInto(t, viewer.must(200, "GET", namedURL("history", servicePath)+"?limit=1", "").body, &got)
+		parseInto(t, viewer.must(200, "GET", urlOf(servicePath)+"/history?limit=1", "").body, &got)
 		diff(t, "the entry", []entry{{issuer.URL + "#editor", c.want}}, got)
 	}
 	diff(t, "the audit events with the message", 1, strings.Count(s.log.String(), `"change_message":"subject body # heading"`))
@@ -177,11 +178,11 @@ func TestHistoryListsSteps(t *testing.T) {
 	reached := response.RolloutUpdate{Phase: waves.Progressing, Wave: 1, Clusters: []string{"acme/edge-1"}}
 	paused := response.RolloutUpdate{Phase: waves.Paused, PreviousPhase: waves.Progressing}
 	reverted := response.RolloutUpdate{Phase: waves.RollingBack, PreviousPhase: waves.Paused, Reason: issuer.URL + "#root aborted it", Wave: 1, Clusters: reached.Clusters, IsRollback: true}
-	diff(t, "the service's steps", []response.RolloutUpdate{reached, paused, reverted}, steps(root, namedURL("history", servicePath)))
-	diff(t, "another document's steps", []response.RolloutUpdate(nil), steps(root, namedURL("history", clustersPath+"/edge-2")))
+	diff(t, "the service's steps", []response.RolloutUpdate{reached, paused, reverted}, steps(root, urlOf(servicePath)+"/history"))
+	diff(t, "another document's steps", []response.RolloutUpdate(nil), steps(root, urlOf(clustersPath+"/edge-2")+"/history"))
 
 	// A tenant may not read the other project's group, and therefore not the rollout.
 	reached.Clusters, reverted.Clusters, reverted.Reason = nil, nil, ""
-	diff(t, "the steps for a tenant", []response.RolloutUpdate{reached, paused, reverted}, steps(viewer, "/v2/history/projects/shop"))
+	diff(t, "the steps for a tenant", []response.RolloutUpdate{reached, paused, reverted}, steps(viewer, "/v2/projects/shop/history"))
 	diff(t, "the steps for another tenant", []response.RolloutUpdate(nil), steps(s.withToken(issuer.Token("viewer-elsewhere")), "/v2/history?path=/v2/projects/shop"))
 }

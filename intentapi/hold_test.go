@@ -143,7 +143,7 @@ func (r *repository) abort(rollout string) {
 
 func (r *repository) bundle(cluster string) reply {
 	r.t.Helper()
-	return r.must(200, "GET", "/v2/cluster-providers/edge/clusters/"+cluster+"/bundle", "", "Accept: application/yaml")
+	return r.must(200, "GET", "/v2/clusters/"+cluster+"/bundle", "", "Accept: application/yaml")
 }
 
 // matches returns the distinct matches of pattern in a cluster's bundle.
@@ -181,7 +181,7 @@ func TestCommitsDuringRollout(t *testing.T) {
 	r.service("stock", "clients: [till, kiosk], "+slowRoute)
 	first := r.startRollout()
 	r.expect(stockCalls, "sa/kiosk timeout: 9s", "sa/kiosk")
-	r.must(200, "GET", "/v2/objects/route/retail/prod/stock/slow", "")
+	r.must(200, "GET", "/v2/resolve?kind=route&name=retail/prod/stock/slow", "")
 
 	revision := r.currentRevision()
 	diff(t, "the same commit again", []any{path.Base(first)}, r.commit(200).member(t, "running"))
@@ -295,9 +295,9 @@ func TestPlanDuringRollout(t *testing.T) {
 // TestRevertRollsBack reverts paused rollouts without any confirmation, and then commits their changes again.
 func TestRevertRollsBack(t *testing.T) {
 	for name, change := range map[string]func(*repository){
-		"a route":           func(r *repository) { r.service("stock", "clients: [till, kiosk], "+slowRoute) },
-		"a new client":      func(r *repository) { r.service("stock", "clients: [till, kiosk, web]") },
-		"a replaced client": func(r *repository) { r.service("pay", "globalName: pay.example.com, clients: [web]") },
+		"a route":          func(r *repository) { r.service("stock", "clients: [till, kiosk], "+slowRoute) },
+		"a new client":     func(r *repository) { r.service("stock", "clients: [till, kiosk, web]") },
+		"a updated client": func(r *repository) { r.service("pay", "globalName: pay.example.com, clients: [web]") },
 		"a deny rule": func(r *repository) {
 			r.service("stock", "clients: [till, {name: kiosk, deny: [DELETE *]}], "+slowRoute)
 		},
@@ -404,7 +404,7 @@ func TestAbortedChangeStaysOut(t *testing.T) {
 	r.service("pay", pay+"clients: [till], routes: [{name: r, timeout: 4s, priority: 3}]") // the revocation of kiosk stays
 	corrected := r.startRollout()
 	r.abort(corrected)
-	r.must(200, "DELETE", "/v2/documents/client/retail/prod/stock/kiosk", "")
+	r.must(200, "DELETE", "/v2/projects/retail/groups/prod/services/stock/clients/kiosk", "")
 	r.must(200, "POST", corrected+"/forget", "")
 	r.finish(r.startRollout())
 	r.expect(stockCalls, "timeout: 4s timeout: 8s", "timeout: 4s timeout: 8s")
@@ -427,7 +427,7 @@ func TestAbortedRemovalOfDenyRuleStaysOut(t *testing.T) {
 	r.apply(200)
 	r.service("stock", "clients: [till]")
 	rollout := r.startRollout()
-	r.must(409, "DELETE", "/v2/documents/rule/retail/prod/stock/till/d", "")
+	r.must(409, "DELETE", "/v2/projects/retail/groups/prod/services/stock/clients/till/access-points/d", "")
 	r.abort(rollout)
 	r.commit(409)
 }
@@ -439,7 +439,7 @@ func TestAbortedDeletionAllowsDeletingParent(t *testing.T) {
 	r.service("stock", "clients: [till]")
 	r.abort(r.startRollout())
 	r.commit(409)
-	r.must(200, "DELETE", "/v2/documents/service/retail/prod/stock", "")
+	r.must(200, "DELETE", "/v2/projects/retail/groups/prod/services/stock", "")
 }
 
 func TestEachGroupHasItsOwnRollout(t *testing.T) {
@@ -511,7 +511,7 @@ func TestClustersDuringRollout(t *testing.T) {
 	r.service("stock", "clients: [till, kiosk], "+slowRoute)
 	rollout := r.startRollout()
 
-	r.must(200, "DELETE", "/v2/documents/cluster/shop-8", "") // only the held group names it
+	r.must(200, "DELETE", "/v2/clusters/shop-8", "") // only the held group names it
 	r.must(200, "POST", "/v2/apply", shopCluster("shop-9"))
 	r.expect(stockCalls, "sa/kiosk timeout: 9s", "sa/kiosk")
 	diff(t, "a new cluster", "sa/kiosk", r.matches("shop-9", stockCalls))
@@ -550,7 +550,7 @@ func TestShopsCancelNoRollout(t *testing.T) {
 	started := r.startRollout()
 	for i, closing := range []string{"shop-2/quarantine", "shop-3/retirement", "new-0/retirement"} {
 		r.must(200, "POST", "/v2/apply", shopCluster(fmt.Sprint("new-", i)))
-		r.must(200, "PUT", "/v2/cluster-providers/edge/clusters/"+closing, "")
+		r.must(200, "PUT", "/v2/clusters/"+closing, "")
 		st := r.store.State()
 		diff(t, "the controller's check", nil, rollout.Verify(t.Context(), st, st.ActiveRollouts()[0]))
 		r.must(200, "POST", started+"/promote", "")
@@ -614,8 +614,8 @@ func TestNoWriteReleasesPartOfRollout(t *testing.T) {
 	r.service("stock", "clients: [till, kiosk, web], "+slowRoute)
 	delete(r.files, "service pay")
 	r.startRollout()
-	r.must(409, "DELETE", "/v2/documents/service/retail/prod/pay", "")
-	r.must(409, "DELETE", "/v2/documents/route/retail/prod/stock/slow", "")
+	r.must(409, "DELETE", "/v2/projects/retail/groups/prod/services/pay", "")
+	r.must(409, "DELETE", "/v2/projects/retail/groups/prod/services/stock/routes/slow", "")
 	r.service("stock", "clients: [till, kiosk, web], routes: [{name: slow, timeout: 9s, description: new}]")
 	r.apply(200)
 	r.expect(stockCalls, "sa/kiosk sa/web timeout: 9s", "sa/kiosk")
@@ -743,7 +743,7 @@ func TestRevocationDuringRollout(t *testing.T) {
 				write(*c.after, slowRoute)
 				r.commit(200)
 			} else {
-				r.must(200, "DELETE", "/v2/documents/"+c.deleted+"?cascade=true", "")
+				r.must(200, "DELETE", urlOf(c.deleted)+"?cascade=true", "")
 			}
 			r.expect(pattern, strings.TrimSpace(c.first+" timeout: 9s"), c.last)
 			r.abort(rollout)
@@ -799,7 +799,7 @@ func TestHeldExemptionIsNoRevocation(t *testing.T) {
 	r.apply(200)
 	r.service("stock", "clients: [till]")
 	r.startRollout()
-	r.must(409, "DELETE", "/v2/documents/client/retail/prod/stock/kiosk?cascade=true", "")
+	r.must(409, "DELETE", "/v2/projects/retail/groups/prod/services/stock/clients/kiosk?cascade=true", "")
 	r.expect("/limited", "", "/limited")
 }
 
@@ -819,7 +819,7 @@ func (r *repository) expectUndelivered(name string) {
 	r.t.Helper()
 	r.waitForSnapshots()
 	var status response.IntentStatus
-	parseInto(r.t, r.must(200, "GET", "/v2/status/"+name, "").body, &status)
+	parseInto(r.t, r.must(200, "GET", urlOf(name)+"/status", "").body, &status)
 	if !slices.ContainsFunc(status.Clusters, func(d response.IntentDelivery) bool {
 		return strings.HasSuffix(d.Cluster, "shop-3") && d.Sync.State != response.StateInSync
 	}) {
@@ -837,7 +837,7 @@ func TestRevocationBeforeEnforcement(t *testing.T) {
 		"anyone can still call service retail/prod/stock on the clusters for which rollout " + path.Base(rollout) + " holds a version that does not enforce its clients",
 		"apply set retail still describes the earlier version of client retail/prod/stock/kiosk: make the same change in its files, or its next apply will be refused",
 	},
-		r.must(200, "DELETE", "/v2/documents/client/retail/prod/stock/kiosk", "").warnings(t))
+		r.must(200, "DELETE", "/v2/projects/retail/groups/prod/services/stock/clients/kiosk", "").warnings(t))
 }
 
 // TestHeldClientIsNotDeletedYet checks that nothing reports a removal that has not reached all clusters.
@@ -848,9 +848,9 @@ func TestHeldClientIsNotDeletedYet(t *testing.T) {
 	diff(t, "the warnings", []any{"the change to client retail/prod/stock/kiosk may remove access, which each cluster keeps until its wave; to remove a client from all clusters at once, run `meshwright delete client`"}, started.warnings(t))
 	r.expectUndelivered("client/retail/prod/stock/kiosk")
 	r.expectUndelivered("route/retail/prod/stock/slow")
-	r.must(200, "DELETE", "/v2/documents/client/kiosk", "")
+	r.must(200, "DELETE", "/v2/projects/retail/groups/prod/services/stock/clients/kiosk", "")
 	r.expect(stockCalls, "timeout: 9s", "")
-	r.must(404, "DELETE", "/v2/documents/client/kiosk", "")
+	r.must(404, "DELETE", "/v2/projects/retail/groups/prod/services/stock/clients/kiosk", "")
 }
 
 // TestHeldGroupNeedsGrants lets a tenant move a group out of another project's namespace in waves. The clusters that
@@ -874,7 +874,7 @@ func TestHeldGroupNeedsGrants(t *testing.T) {
 	bank.must(409, "POST", "/v2/apply", service("a", "{name: c, deny: [{name: d, methods: [GET], paths: [/d]}]}, {name: b, allow: [GET /a, PUT /b]}"))
 	bank.must(200, "POST", "/v2/apply", service("a", "c, {name: b, allow: [GET /a]}"))
 	diff(t, "the held cluster", held, root.bundles("")[1])
-	bank.must(200, "DELETE", "/v2/documents/client/bank/shared/a/c", "")
+	bank.must(200, "DELETE", "/v2/projects/bank/groups/shared/services/a/clients/c", "")
 }
 
 func TestTenantCannotTakeOverRollout(t *testing.T) {
@@ -917,8 +917,8 @@ func TestRetirementWithDirectIstiod(t *testing.T) {
 	const retired = `{"metadata":{"name":"edge-2"},"spec":{"retired":true}}`
 	diff(t, "the losses", " on acme/edge-2: the cluster that would be retired is connected, so it may still be in use\n to confirm by name: --confirm=cluster/acme/edge-2",
 		s.must(409, "PUT", clustersPath+"/edge-2", retired).violations(t))
-	s.must(409, "PUT", clustersPath+"/edge-2/retirement", "")
-	s.must(200, "PUT", clustersPath+"/edge-2/retirement?force=true", "")
+	s.must(409, "PUT", "/v2/clusters/acme~edge-2/retirement", "")
+	s.must(200, "PUT", "/v2/clusters/acme~edge-2/retirement?force=true", "")
 }
 
 // TestRevocationBesideDeletion revokes a client while a rollout deletes another service of the same app. That service

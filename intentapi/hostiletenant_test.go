@@ -263,14 +263,14 @@ func (h *hostileTenant) nextRequest(s *server) (method, path, body string, isFor
 	case door == 0 && kind != intent.KindGroup && kind != intent.KindTrafficGroup:
 		return "DELETE", path + strings.Replace(query, "confirm", "cascade", 1), "", false
 	case door == 1:
-		return "POST", document.URLPath("rollback", o.Path.Group()) + query + "&cascade=true", fmt.Sprintf(`{"to":"%d"}`, revision), false
+		return "POST", o.Path.Group().URL() + "/rollback" + query + "&cascade=true", fmt.Sprintf(`{"to":"%d"}`, revision), false
 	case door == 2:
 		for e := range s.store.State().History() {
 			if e.Path == top && e.Before != nil {
 				revision = e.Before.Revision()
 			}
 		}
-		return "POST", document.URLPath("rollback", top) + query, fmt.Sprintf(`{"to":"%d"}`, revision), false
+		return "POST", top.URL() + "/rollback" + query, fmt.Sprintf(`{"to":"%d"}`, revision), false
 	case door == 3:
 		return "POST", emco.URLOf(o.Path.Group()) + "/generic-placement-intents/emco/app-intents", fmt.Sprintf(
 			`{"metadata":{"name":"a%d"},"spec":{"app":%q,"intent":{"allOf":[{"clusterProvider":"edge","clusterLabel":"core"}]}}}`, revision, pick(h.roll, []string{"nowhere", h.text()})), false
@@ -282,7 +282,7 @@ func (h *hostileTenant) nextRequest(s *server) (method, path, body string, isFor
 		other := h.forge(pick(h.roll, candidates))
 		return "POST", "/v2/transactions" + query, tx(op("PUT", path, `,"body":`+body), op("PUT", emco.URLOf(other.Path), `,"body":`+emcoBody(h.t, other))), true
 	case door <= 10 && doc != nil:
-		return "PATCH", document.URLPath("documents", top) + query, encode(h.t, map[string]any{"spec": doc["spec"]}), true
+		return "PATCH", top.URL() + query, encode(h.t, map[string]any{"spec": doc["spec"]}), true
 	case door == 11:
 		o.Path += intent.Path(fmt.Sprint("-", revision))
 		return "POST", intent.Path(path).Collection() + query, emcoBody(h.t, o), true

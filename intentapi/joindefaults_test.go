@@ -13,7 +13,7 @@ func TestAddClusterWithUntestedIstio(t *testing.T) {
 		version string
 		want    any
 	}{"old": {"1.29.6", nil}, "tested": {"1.31.0", true}} {
-		s.must(201, "POST", clustersPath+"/"+name+"/add", `{"cluster":{"metadata":{"name":"`+name+`"},"spec":{"istio":{"version":"`+test.version+`"}}}}`)
+		s.must(201, "POST", "/v2/clusters/acme~"+name+"/add", `{"cluster":{"metadata":{"name":"`+name+`"},"spec":{"istio":{"version":"`+test.version+`"}}}}`)
 		spec := s.must(200, "GET", clustersPath+"/"+name, "").member(t, "spec").(map[string]any)
 		diff(t, "reportFailedCalls with Istio "+test.version, test.want, spec["reportFailedCalls"])
 	}
@@ -27,7 +27,7 @@ func (s *server) applyDepot(status int, query, spec string) reply {
 
 const (
 	depotPath = clustersPath + "/depot"
-	depotURL  = "/v2/documents/clusters/acme/depot"
+	depotURL  = "/v2/clusters/acme~depot"
 )
 
 func TestJoinDefaults(t *testing.T) {
@@ -65,13 +65,13 @@ func TestJoinDefaults(t *testing.T) {
 		"emcoctl's file": {func(s *server) {
 			s.must(200, "POST", "/v2/apply", resourceAt(clustersPath, `{"metadata":{"name":"depot"}}`))
 		}, nil},
-		"an installer": {func(s *server) { s.must(201, "POST", depotPath+"/bundle", `{"metadata":{"name":"depot"}}`) }, nil},
+		"an installer": {func(s *server) { s.must(201, "POST", urlOf(depotPath)+"/bundle", `{"metadata":{"name":"depot"}}`) }, nil},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := start(t)
 			test.register(s)
 			before := s.must(200, "GET", depotURL, "").body
-			diff(t, "the defaults", test.want, s.must(201, "POST", depotPath+"/add", "{}").member(t, "defaults"))
+			diff(t, "the defaults", test.want, s.must(201, "POST", urlOf(depotPath)+"/add", "{}").member(t, "defaults"))
 			diff(t, "whether the record is unchanged", test.want == nil, before == s.must(200, "GET", depotURL, "").body)
 		})
 	}
@@ -84,7 +84,7 @@ func TestFilledValuesAreKept(t *testing.T) {
 		diff(t, what, parse(t, want), s.must(200, "GET", depotURL, "").member(t, "spec"))
 	}
 	s.applyDepot(200, "?set=fleet", "")
-	s.must(201, "POST", depotPath+"/add", "{}")
+	s.must(201, "POST", urlOf(depotPath)+"/add", "{}")
 	diff(t, "the drifted documents", 0, len(s.applySet("fleet").Drifted))
 
 	s.applyDepot(200, "?set=fleet", "region: north")
@@ -92,7 +92,7 @@ func TestFilledValuesAreKept(t *testing.T) {
 	diff(t, "an untested release", "spec.reportFailedCalls is tested only with Istio 1.30 to 1.31, and the proxies of Istio 1.29.6 might reject their configuration: set this field to false",
 		s.applyDepot(422, "?set=fleet", "istio: {version: 1.29.6}").violations(t))
 
-	s.must(200, "POST", "/v2/rollback/clusters/acme/depot", `{"to":"1"}`)
+	s.must(200, "POST", "/v2/clusters/acme~depot/rollback", `{"to":"1"}`)
 	checkSpec("after a rollback", `{"network":"depot","trustDomain":"depot.mesh.internal","reportFailedCalls":true}`)
 	s.must(200, "PATCH", depotURL, `{"spec":{"network":null,"reportFailedCalls":null,"trustDomain":"cluster.local"}}`, mergePatchHeader)
 	checkSpec("after a patch", `{"network":"","trustDomain":"cluster.local","reportFailedCalls":false}`)
@@ -115,17 +115,17 @@ func TestAddClusterThatMayBeRunning(t *testing.T) {
 	s := start(t)
 	s.applyDepot(200, "", "")
 	s.must(200, "DELETE", depotURL, "")
-	diff(t, "after a deletion", istioDefaults, s.must(201, "POST", depotPath+"/add", "{}").member(t, "defaults"))
+	diff(t, "after a deletion", istioDefaults, s.must(201, "POST", urlOf(depotPath)+"/add", "{}").member(t, "defaults"))
 
 	s = start(t)
 	s.applyDepot(200, "", "delivery: bundle")
 	diff(t, "with bundles", "cluster acme/depot may already run with a bundle, and a new trust domain would break its calls: "+
-		"if it runs Istio, add --existing-istio; otherwise set trustDomain: depot.mesh.internal in its record", s.must(409, "POST", depotPath+"/add", "{}").member(t, "detail"))
-	diff(t, "with bundles and Istio", istioDefaults, s.must(201, "POST", depotPath+"/add", hasIstio).member(t, "defaults"))
+		"if it runs Istio, add --existing-istio; otherwise set trustDomain: depot.mesh.internal in its record", s.must(409, "POST", urlOf(depotPath)+"/add", "{}").member(t, "detail"))
+	diff(t, "with bundles and Istio", istioDefaults, s.must(201, "POST", urlOf(depotPath)+"/add", hasIstio).member(t, "defaults"))
 
-	s.must(201, "POST", clustersPath+"/late/add", "{}")
+	s.must(201, "POST", "/v2/clusters/acme~late/add", "{}")
 	var token response.JoinToken
-	parseInto(t, s.must(201, "POST", clustersPath+"/late/add", hasIstio).body, &token)
+	parseInto(t, s.must(201, "POST", "/v2/clusters/acme~late/add", hasIstio).body, &token)
 	diff(t, "with the option on the second try", `cluster acme/late: the record keeps network: "late", trustDomain: late.mesh.internal, reportFailedCalls: true; `+
 		"if the cluster's Istio is to have other values, state them in its Cluster document", token.Warnings[0].String())
 }
@@ -134,8 +134,8 @@ func TestAddClusterThatMayBeRunning(t *testing.T) {
 func TestNewTrustDomainIsStated(t *testing.T) {
 	s, other := start(t), start(t)
 	s.applyDepot(200, "", "")
-	s.must(200, "PUT", depotPath+"/quarantine", "")
-	s.must(200, "DELETE", depotPath+"/quarantine?newTrustDomain=true", "")
+	s.must(200, "PUT", urlOf(depotPath)+"/quarantine", "")
+	s.must(200, "DELETE", urlOf(depotPath)+"/quarantine?newTrustDomain=true", "")
 	other.must(200, "POST", "/v2/apply", s.must(200, "GET", "/v2/export", "").body)
 	diff(t, "the trust domain", any("depot.mesh.internal"), other.must(200, "GET", depotPath, "").member(t, "spec").(map[string]any)["trustDomain"])
 }

@@ -99,7 +99,7 @@ func addCluster(r *request) (*rest.Response, error) {
 		spec := completed.ClusterSpec()
 		answer.Registered, answer.Defaults = stored == nil, describeDefaults(written.ClusterSpec(), spec)
 		if spec.MeshCA == v1.CAFromHub && r.State.MeshCA() == nil {
-			return nil, nil, intent.Errorf(intent.Conflict, "cluster %s expects its mesh CA from the hub, which has no issuing CA: run `meshwright ca init` first", intent.FormatClusters(answer.Cluster))
+			return nil, nil, intent.Errorf(intent.Conflict, "cluster %s expects its mesh CA from the hub, which has no issuing CA: run `meshwright admin ca init` first", intent.FormatClusters(answer.Cluster))
 		}
 
 		invitation := r.invitation(answer, spec.MeshCA)
@@ -111,7 +111,7 @@ func addCluster(r *request) (*rest.Response, error) {
 		answer.Script, err = charts.Script(completed, invitation)
 		if spec.MeshCA == "" && !spec.DataPlane.HasZtunnel() {
 			answer.Warnings = append(answer.Warnings, warning.New(warning.MeshCANotIssued, intent.ParseClusterName(answer.Cluster), "the hub does not issue this cluster's mesh CA, so calls between clusters work only if you provide a CA that is signed by a common root. "+
-				"To let the hub issue it, run `meshwright ca init` if you haven't, set `meshCA: hub` in the cluster's record, and run this command again"))
+				"To let the hub issue it, run `meshwright admin ca init` if you haven't, set `meshCA: hub` in the cluster's record, and run this command again"))
 		}
 		return answer, append(recordOps, ops...), err
 	})
@@ -130,7 +130,16 @@ func (r *request) checkReplacement(cluster intent.Path, body map[string]any) err
 }
 
 // errNoAgentHubs rejects a request for a join script when the hub's addresses are unknown.
-var errNoAgentHubs = intent.Errorf(intent.Conflict, "the address at which agents reach the hub is not configured on this node; start the nodes with --xds-cert and --xds-advertise-addr, or apply a Cluster document to register the cluster without a script")
+var errNoAgentHubs = intent.Errorf(intent.Conflict, "the address at which agents reach the hub is not configured on this node; start the nodes with --xds-advertise-addr, or apply a Cluster document to register the cluster without a script")
+
+// warnOfLocalHub warns if a join script tells the agent to connect to its own pod.
+func warnOfLocalHub(hubs []string) []warning.Warning {
+	if host, _ := access.ParseHost(hubs[0]); !access.IsLocalHost(host) {
+		return nil
+	}
+	return []warning.Warning{warning.New(warning.HubNotReachable, "", "the hub serves agents only on this machine, so an agent in a pod can't reach it: "+
+		"start the hub with --xds-tls-addr set to an address that the cluster can reach, or see `meshwright help tutorial/fleet`")}
+}
 
 // readNewCluster returns the record of the cluster in the request's URL. body may be nil.
 func (r *request) readNewCluster(body any) (*intent.Object, error) {
@@ -210,6 +219,9 @@ func (r *request) respondWithToken(create func(*access.CA) (*response.JoinToken,
 	})
 	if err != nil {
 		return nil, err
+	}
+	if answer.Script != "" {
+		answer.Warnings = append(answer.Warnings, warnOfLocalHub(r.AgentHubs)...)
 	}
 	answer.Warnings = append(answer.Warnings, done.Warnings...)
 	r.Gin.Header("Cache-Control", "no-store")

@@ -82,7 +82,7 @@ func TestLostLeaseRefusesWrites(t *testing.T) {
 	change := tx(op("PUT", edge1, `,"body":`+clusterBody("n1")), op("DELETE", edge1))
 	diff(t, "the refusal of a transaction", late, s.must(412, "POST", "/v2/transactions", change, first).problem(t).(map[string]any))
 	s.must(412, "DELETE", edge1+"?dryRun=true", "", first)
-	s.must(412, "POST", namedURL("rollback", edge1), `{"to":"1"}`, first)
+	s.must(412, "POST", edge1URL+"/rollback", `{"to":"1"}`, first)
 	s.must(412, "PUT", deployLease, asksFor("first", "1s"), `If-Match: "`+strings.TrimPrefix(first, "Meshwright-Lease: deploy=")+`"`)
 	diff(t, "stored network", "n2", s.store.State().Get(edge1).ClusterSpec().NetworkName())
 	s.must(200, "PUT", edge1, clusterBody("n3"), second)

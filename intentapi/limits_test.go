@@ -155,7 +155,7 @@ func TestRevocationInLargeRegions(t *testing.T) {
 	s.transact(200, "", chainClusters("shop", 0, 340), placeChainApps("shop", "shop"), service, chainClients(chainService, 3, 0))
 	want := s.countKinds("shop-7")
 	policy := func() string {
-		return s.must(200, "GET", clustersPath+"/shop-7/bundle?kinds=AuthorizationPolicy", "").body
+		return s.must(200, "GET", "/v2/clusters/acme~shop-7/bundle?kinds=AuthorizationPolicy", "").body
 	}
 	rules := strings.Count(policy(), `"from"`)
 	s.transact(200, "", service, op("DELETE", chainService+"/clients/c2"))
@@ -186,13 +186,13 @@ func TestPolicyLimit(t *testing.T) {
 
 	expect(apply(511), 422, "would generate a policy with 513"+advice)
 	expect(apply(510), 200, "the generated AuthorizationPolicy has 512"+advice)
-	diff(t, "the admitted clients", 600, strings.Count(s.must(200, "GET", edge1+"/bundle?kinds=AuthorizationPolicy", "").body, "/ns/store/sa/c"))
+	diff(t, "the admitted clients", 600, strings.Count(s.must(200, "GET", edge1URL+"/bundle?kinds=AuthorizationPolicy", "").body, "/ns/store/sa/c"))
 	expect(apply(511), 200, "this cluster may reject the generated AuthorizationPolicy") // it narrows a client
-	expect(s.do("PATCH", "/v2/documents/group/shop/store", `{"spec": {"clients": ["audit"]}}`, mergePatchHeader), 422, "would generate a policy with 513"+advice)
+	expect(s.do("PATCH", "/v2/projects/shop/groups/store", `{"spec": {"clients": ["audit"]}}`, mergePatchHeader), 422, "would generate a policy with 513"+advice)
 	s.connectAndConfirm("edge-1", "edge-2")
-	expect(s.do("GET", "/v2/status/service/shop/store/stock", ""), 200, `"state":"Incomplete"`)
-	expect(s.do("GET", "/v2/status/clusters/acme/edge-1", ""), 200, `"state":"Incomplete"`)
-	s.must(200, "DELETE", "/v2/documents/client/shop/store/stock/c599", "")
+	expect(s.do("GET", "/v2/projects/shop/groups/store/services/stock/status", ""), 200, `"reason":"Incomplete"`)
+	expect(s.do("GET", "/v2/clusters/acme~edge-1/status", ""), 200, `"reason":"Incomplete"`)
+	s.must(200, "DELETE", "/v2/projects/shop/groups/store/services/stock/clients/c599", "")
 }
 
 // TestNewShopsExceedPolicyLimit opens shops in a group's document, which makes each client's list of principals longer.
@@ -206,10 +206,10 @@ func TestNewShopsExceedPolicyLimit(t *testing.T) {
 	documents := strings.Replace(setDocuments(clients, "stock"), "protocol:", "exactPrincipals: true, protocol:", 1)
 	s.must(200, "POST", "/v2/apply", documents, yamlHeader)
 	s.must(200, "POST", "/v2/apply?confirm=true", strings.Replace(documents, "clusters: [acme/edge-2]", "selector: {tier: shop}", 1), yamlHeader)
-	if status := s.must(200, "GET", "/v2/status/clusters/acme/edge-1", "").body; !strings.Contains(status, "bytes, and the limit is 1048576") {
+	if status := s.must(200, "GET", "/v2/clusters/acme~edge-1/status", "").body; !strings.Contains(status, "bytes, and the limit is 1048576") {
 		t.Errorf("the status does not show the oversized policy: %s", status)
 	}
-	s.must(200, "PUT", clustersPath+"/shop-7/quarantine", "")
+	s.must(200, "PUT", "/v2/clusters/acme~shop-7/quarantine", "")
 }
 
 // TestFolderOfRegionalServices applies twenty regional services and their 50 clusters in one transaction.
@@ -234,7 +234,7 @@ func TestCanceledRequestsEnd(t *testing.T) {
 	for _, request := range [][2]string{
 		{"DELETE", accessPath},
 		{"DELETE", accessPath + "?dryRun=true"},
-		{"GET", namedURL("status", servicePath)},
+		{"GET", urlOf(servicePath) + "/status"},
 		{"GET", "/v2/traffic"},
 		{"GET", "/v2/diff?from=" + (before - 1).String()},
 	} {

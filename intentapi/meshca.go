@@ -17,7 +17,7 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-var errNoMeshCA = intent.Errorf(intent.NotFound, "the hub has no issuing CA: create one with `meshwright ca init`")
+var errNoMeshCA = intent.Errorf(intent.NotFound, "the hub has no issuing CA: create one with `meshwright admin ca init`")
 
 // getMeshCA describes the mesh CA, and the progress of a root rotation.
 func getMeshCA(r *request) (*rest.Response, error) {
@@ -35,7 +35,7 @@ func createMeshCA(r *request) (*rest.Response, error) {
 	}
 	return r.updateMeshCA(func(spec *intent.MeshCASpec) (*intent.MeshCASpec, error) {
 		if spec != nil {
-			return nil, intent.Errorf(intent.Conflict, "the hub already has an issuing CA: use `meshwright ca rotate` to replace it")
+			return nil, intent.Errorf(intent.Conflict, "the hub already has an issuing CA: use `meshwright admin ca rotate` to replace it")
 		}
 		return &intent.MeshCASpec{Current: ca}, nil
 	})
@@ -88,7 +88,7 @@ func (r *request) advanceRotation(otherwise string, isNext func(*intent.MeshCASp
 
 	return r.updateMeshCA(func(spec *intent.MeshCASpec) (*intent.MeshCASpec, error) {
 		if spec == nil || !isNext(spec) {
-			return nil, intent.Errorf(intent.Conflict, "%s: see `meshwright ca status`", otherwise)
+			return nil, intent.Errorf(intent.Conflict, "%s: see `meshwright admin ca status`", otherwise)
 		}
 		var waits []string
 		for reason, clusters := range meshca.Blockers(r.State, settledBefore) {
@@ -159,7 +159,7 @@ func describeMeshCA(st *state.State, now time.Time) response.MeshCA {
 	}
 
 	if out.ExpiresAt.Sub(now) < meshca.Lifetime {
-		out.Warnings = append(out.Warnings, warning.New(warning.IssuingCAExpiring, "", "the issuing CA expires within a year, and all clusters' mesh CAs expire with it; replace it with `meshwright ca rotate`"))
+		out.Warnings = append(out.Warnings, warning.New(warning.IssuingCAExpiring, "", "the issuing CA expires within a year, and all clusters' mesh CAs expire with it; replace it with `meshwright admin ca rotate`"))
 	}
 	var undecided []intent.Path
 	for o := range st.List(intent.KindCluster, "") {

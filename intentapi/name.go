@@ -16,40 +16,27 @@ import (
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
 )
 
-// namedTemplate is the suffix of the routes that identify an object by kind and name. The name may contain
-// slashes.
-const namedTemplate = "/{kind}/{objectName}"
-
 // An error lists at most maxCandidates objects for an ambiguous name, and at most maxSuggestions for a
 // misspelled name.
 const maxCandidates, maxSuggestions = 10, 3
 
 // namedObject returns the path of the object that the URL names, after checking that the caller may use method
-// on it. For a full name, the object need not exist. A partial name must match exactly one of the objects that
-// the caller may read.
-func (r *request) namedObject(method string, deleted response.DeletedObjects) (intent.Path, error) {
-	reference, err := r.Reference()
-	if err != nil {
-		return "", err
-	}
-	p, err := r.resolve(method, reference, deleted)
+// on it. The object need not exist.
+func (r *request) namedObject(method string) (intent.Path, error) {
+	p, err := r.Path()
 	if err != nil {
 		return "", err
 	}
 	return p, r.AuthorizeObject(method, p)
 }
 
-// resolve is like [request.namedObject] for any reference, but does not check the caller's roles for a full name.
-func (r *request) resolve(method string, reference document.Reference, deleted response.DeletedObjects) (intent.Path, error) {
+// resolve returns the path of the object that reference names. For a full name, the object need not exist, and the
+// caller's roles are not checked. A partial name must match exactly one of the objects that the caller may read.
+func (r *request) resolve(reference document.Reference, deleted response.DeletedObjects) (intent.Path, error) {
 	if p, err := reference.Path(); err != nil {
 		return "", problem.New(http.StatusBadRequest, err.Error())
 	} else if p != "" {
 		return p, nil
-	}
-	if method != http.MethodGet { // on a node that is behind, an ambiguous name could appear unique
-		if err := r.catchUp(); err != nil {
-			return "", err
-		}
 	}
 	return r.findUnique(reference, deleted)
 }
@@ -65,31 +52,43 @@ func (r *request) objectParameter(name string) (intent.Path, error) {
 	if p, err := emco.ParseURL(text); err == nil && p.Kind() != intent.KindTrafficGroup {
 		return p, nil
 	}
+	if text == "/v2/clusters" {
+		return intent.ClusterProvidersPath, nil
+	}
 	word, objectName, _ := strings.Cut(text, "/")
 	if word == "" {
 		if isOnlyEMCOs := strings.HasPrefix(text, "/v2/projects/") && !slices.Contains([]string{"", "groups", "logical-clouds"}, intent.Path(text).Segment(3)); isOnlyEMCOs {
 			return "", rest.InvalidParameter(name, "must name a project, a group or an object in a group, such as service/shop/prod/catalog")
 		}
-		return intent.Path(text), nil
+		return intent.PathOfURL(text), nil
 	}
 	noun, err := document.ParseNoun(field.Clip(word))
 	if err != nil {
 		return "", rest.InvalidParameter(name, "must be a kind and a name, such as service/shop/prod/catalog: "+err.Error())
 	}
 	reference := document.Reference{Kind: noun.Kind, Name: objectName, Project: r.Gin.Query("project"), Group: r.Gin.Query("group")}
-	return r.resolve(http.MethodGet, reference, response.DeletedAsLastResort)
+	return r.resolve(reference, response.DeletedAsLastResort)
 }
 
-// resolveName returns the path of the object that the URL names, or a 404 that suggests similar names.
+// resolveName returns the path of the object that the query names, or a 404 that suggests similar names.
 func resolveName(r *request) (*rest.Response, error) {
 	deleted := response.DeletedObjects(r.Gin.DefaultQuery("deleted", string(response.WithoutDeleted)))
 	if !slices.Contains([]response.DeletedObjects{response.WithoutDeleted, response.DeletedAsLastResort, response.WithDeleted}, deleted) {
 		return nil, rest.InvalidParameter("deleted", "must be exclude, fallback or include")
 	}
-	p, err := r.namedObject(http.MethodGet, deleted)
+	reference, err := r.Scope()
 	if err != nil {
 		return nil, err
 	}
+	reference.Name = r.Gin.Query("name")
+	p, err := r.resolve(reference, deleted)
+	if err != nil {
+		return nil, err
+	}
+	if err := r.AuthorizeObject(http.MethodGet, p); err != nil {
+		return nil, err
+	}
+
 	exists := r.State.Get(p) != nil
 	if !exists && p.Kind() == intent.KindProject { // a project can exist without a Project object
 		exists = r.State.HasObjectsIn(p) || deleted != response.WithoutDeleted && r.State.LastDeletion(p) != nil

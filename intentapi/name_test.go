@@ -11,7 +11,7 @@ import (
 func TestNames(t *testing.T) {
 	s, issuer := startWithAccess(t)
 	s.withToken(issuer.Token("root")).must(200, "POST", "/v2/apply", groupDocuments("bank", "test")+groupDocuments("shop", "test"))
-	forbidden := "403 " + issuer.URL + "#editor-elsewhere is not allowed to do this: the role editor of project shop or admin is required"
+	forbidden := "403 " + issuer.URL + "#editor-elsewhere is not allowed to do this: the role viewer of project shop or editor of project shop or admin is required"
 	for _, c := range []struct{ caller, name, want string }{
 		{"root", "groups/test", "409 several objects match group test: specify the project or the group, or use one of these names\ngroup bank/test\ngroup shop/test"},
 		{"editor", "clients/wbe", "404 client wbe not found: did you mean " + objectName(clientPath) + "?"},
@@ -20,10 +20,14 @@ func TestNames(t *testing.T) {
 		{"editor-elsewhere", "clients/web", "404 client web not found"},
 		{"editor-elsewhere", "groups/shop/test", forbidden},
 		{"editor-elsewhere", "groups/shop/absent", forbidden},
-		{"editor-elsewhere", "groups/test", "deleted group bank/test"},
-		{"root", "groups/test?project=shop", "deleted group shop/test"},
+		{"editor-elsewhere", "groups/test", "/v2/projects/bank/groups/test"},
+		{"root", "groups/test&project=shop", "/v2/projects/shop/groups/test"},
 	} {
-		diff(t, c.name+" as "+c.caller, c.want, s.withToken(issuer.Token(c.caller)).do("DELETE", "/v2/documents/"+c.name, "").report(t))
+		if r := s.withToken(issuer.Token(c.caller)).do("GET", "/v2/resolve?kind="+strings.Replace(c.name, "/", "&name=", 1), ""); r.status == http.StatusOK {
+			diff(t, c.name+" as "+c.caller, c.want, r.member(t, "path"))
+		} else {
+			diff(t, c.name+" as "+c.caller, c.want, r.report(t))
+		}
 	}
 }
 
@@ -81,6 +85,6 @@ func TestNamesInParametersHideOtherProjects(t *testing.T) {
 	root.must(200, "POST", "/v2/apply", yamlDocument("Group", "name: vault, project: bank", "namespace: bank")+service("safe")+service("basket"))
 	root.must(409, "GET", "/v2/history?path=service/basket", "") // the name is ambiguous for an admin
 	diff(t, "the responses while the objects exist", want, responses())
-	root.must(200, "DELETE", "/v2/documents/group/bank/vault?cascade=true", "")
+	root.must(200, "DELETE", "/v2/projects/bank/groups/vault?cascade=true", "")
 	diff(t, "the responses after the deletion", want, responses())
 }

@@ -87,8 +87,8 @@ func TestMissingParent(t *testing.T) {
 	s.must(404, "GET", servicesPath, "")
 	diff(t, "no traffic groups", "[]\n", s.must(200, "GET", groupPath+"/traffic-group-intents", "").body)
 	s.must(404, "GET", clustersPath+"/nowhere", "")
-	s.must(404, "GET", clustersPath+"/nowhere/bundle", "")
-	s.must(404, "GET", namedURL("status", clustersPath+"/nowhere"), "")
+	s.must(404, "GET", "/v2/clusters/acme~nowhere/bundle", "")
+	s.must(404, "GET", urlOf(clustersPath+"/nowhere")+"/status", "")
 	s.must(404, "POST", clustersPath+"/nowhere/kv-pairs", `{"istioIngressGatewayAddress":"192.0.2.1"}`)
 }
 
@@ -109,7 +109,7 @@ func egressFleet(t *testing.T) *server {
 // intent must be on exactly one cluster.
 func (s *server) kinds(path string) (kinds []string, on map[string]any) {
 	s.t.Helper()
-	clusters := s.must(200, "GET", namedURL("status", path), "").decoded(s.t).(map[string]any)["clusters"].([]any)
+	clusters := s.must(200, "GET", urlOf(path)+"/status", "").decoded(s.t).(map[string]any)["clusters"].([]any)
 	if len(clusters) != 1 {
 		s.t.Fatalf("%s concerns %v", path, clusters)
 	}
@@ -147,8 +147,8 @@ func TestExternalService(t *testing.T) {
 	}
 	kinds, on := s.kinds(externalServicesPath + "/pay")
 	diff(t, "kinds", all, kinds)
-	diff(t, "state", "NeverSeen", syncOf(on)["state"])
-	bundle := s.must(200, "GET", edge1+"/bundle?kinds=Secret", "", "Accept: application/json").decoded(t).(map[string]any)
+	diff(t, "state", "NeverSeen", syncWordOf(on))
+	bundle := s.must(200, "GET", edge1URL+"/bundle?kinds=Secret", "", "Accept: application/json").decoded(t).(map[string]any)
 	secret := bundle["items"].([]any)[0].(map[string]any)
 	diff(t, "the Secret's data", map[string]any{"tls.crt": certificate, "tls.key": key, "ca.crt": certificate}, secret["data"])
 	diff(t, "the Secret's namespace", "istio-egress", secret["metadata"].(map[string]any)["namespace"])
@@ -167,13 +167,13 @@ func TestExternalService(t *testing.T) {
 	s.must(200, "PUT", edge1+"?confirm=true", `{"metadata":{"name":"edge-1"},"spec":{"network":"n1","gateways":[{"name":"eastwestgateway","role":"eastwest","addresses":["192.0.2.1"]}]}}`)
 	kinds, on = s.kinds(externalServicesPath + "/pay")
 	diff(t, "kinds without the gateway", []string{"ServiceEntry"}, kinds)
-	diff(t, "state without the gateway", "Incomplete", syncOf(on)["state"])
+	diff(t, "state without the gateway", "Incomplete", syncWordOf(on))
 	if problems := on["problems"].([]any); len(problems) != 1 || !strings.Contains(problems[0].(map[string]any)["message"].(string), "has no egress gateway") {
 		t.Errorf("problems: %v", problems)
 	}
 	s.must(204, "DELETE", tgPath+"?cascade=true", "")
 	s.must(404, "GET", externalServicesPath+"/pay", "")
-	if left := s.must(200, "GET", edge1+"/bundle", "", "Accept: application/json").body; strings.Contains(left, "pay") {
+	if left := s.must(200, "GET", edge1URL+"/bundle", "", "Accept: application/json").body; strings.Contains(left, "pay") {
 		t.Errorf("the bundle still holds %s", left)
 	}
 }

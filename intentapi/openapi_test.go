@@ -210,6 +210,9 @@ func TestOpenAPIExamples(t *testing.T) {
 		intent.KindRoute: "RoutingRule", intent.KindExternalService: "OutboundIntent",
 	}
 	for _, k := range intent.Kinds {
+		if k == intent.KindRoleBinding || k == intent.KindGenerator { // only documents describe them
+			continue
+		}
 		template := emco.Template(k)
 		collection := template[:strings.LastIndex(template, "/")]
 		for from, to := range names {
@@ -225,13 +228,13 @@ func TestOpenAPIExamples(t *testing.T) {
 		}
 	}
 	for name, path := range map[string]string{
-		"ClusterConfiguration": clustersPath + "/edge-7/bundle",
-		"BundleReport":         clustersPath + "/edge-1/reports",
+		"ClusterConfiguration": "/v2/clusters/acme~edge-7/bundle",
+		"BundleReport":         "/v2/clusters/acme~edge-1/reports",
 		"KeyValuePairs":        clustersPath + "/edge-1/kv-pairs",
 		"KeyValueMap":          clustersPath + "/edge-1/kv-pairs",
 		"Transaction":          "/v2/transactions",
-		"JoinTokenRequest":     clustersPath + "/edge-1/join-tokens",
-		"AddClusterRequest":    clustersPath + "/edge-8/add",
+		"JoinTokenRequest":     "/v2/clusters/acme~edge-1/join-tokens",
+		"AddClusterRequest":    "/v2/clusters/acme~edge-8/add",
 		"SharedTokenRequest":   "/v2/shared-tokens",
 		"ApprovalRequest":      "/v2/approve",
 		"ImpliedResource":      "/v2/cluster-providers",
@@ -266,9 +269,15 @@ func TestOpenAPIExamples(t *testing.T) {
 func TestOpenAPIFields(t *testing.T) {
 	s := start(t)
 	for _, k := range append(slices.Clone(intent.Kinds), intent.KindAgentCA) {
+		if k == intent.KindRoleBinding || k == intent.KindGenerator { // their schemas are generated from the types
+			continue
+		}
 		item := s.openapi.tree["paths"].(map[string]any)[emco.Template(k)].(map[string]any)
 		body, _ := s.openapi.resolve(item["put"].(map[string]any)["requestBody"])
 		schema := body["content"].(map[string]any)["application/json"].(map[string]any)["schema"]
+		if forms, ok := asMap(schema)["anyOf"].([]any); ok {
+			schema = forms[0]
+		}
 		object, _ := s.openapi.resolve(schema)
 		spec := asMap(object["properties"])["spec"]
 		want := fields(reflect.TypeOf(emco.SpecOf(intent.NewSpec(k))), "", nil)

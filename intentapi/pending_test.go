@@ -13,7 +13,7 @@ const logsOfWeb = `{"metadata":{"name":"web-logs"},"spec":{"clusters":{"clusters
 func (s *server) pendingOn(cluster string) (lines []string) {
 	s.t.Helper()
 	var status response.ClusterStatus
-	parseInto(s.t, s.must(200, "GET", namedURL("status", clustersPath+"/"+cluster), "").body, &status)
+	parseInto(s.t, s.must(200, "GET", urlOf(clustersPath+"/"+cluster)+"/status", "").body, &status)
 	for _, c := range status.Pending.Calls {
 		lines = append(lines, c.Text)
 	}

@@ -25,7 +25,7 @@ func TestDryRun(t *testing.T) {
 		t.Errorf("the preview of a deletion touches %d clusters, want 2: %s", n, removed.body)
 	}
 	s.must(200, "POST", clustersPath+"/edge-1/kv-pairs?dryRun=true", `{"istioIngressGatewayAddress":"192.0.2.99"}`)
-	s.must(200, "POST", clustersPath+"/edge-3/bundle?dryRun=true", `{"spec":{}}`)
+	s.must(200, "POST", "/v2/clusters/acme~edge-3/bundle?dryRun=true", `{"spec":{}}`)
 	s.must(200, "POST", "/v2/transactions?dryRun=true", `{"operations":[{"method":"DELETE","path":"`+accessPath+`"}]}`)
 	s.must(422, "POST", servicesPath+"?dryRun=true", strings.Replace(serviceBody, "8080", "0", 1))
 	s.must(409, "POST", servicesPath+"?dryRun=true", serviceBody)

@@ -39,8 +39,8 @@ func TestPrivateKeyIsNeverShown(t *testing.T) {
 	note("PUT of the same", 200, "PUT", servicePath, exposed(cert1, key1))
 	note("GET", 200, "GET", servicePath, "")
 	note("list", 200, "GET", servicesPath, "")
-	note("documents", 200, "GET", "/v2/documents/services", "")
-	note("document", 200, "GET", "/v2/documents/services/basket", "")
+	note("documents", 200, "GET", "/v2/services", "")
+	note("document", 200, "GET", "/v2/projects/shop/groups/production/services/basket", "")
 	note("export", 200, "GET", "/v2/export", "")
 	note("preview of a document", 200, "POST", "/v2/apply?dryRun=true", exposedDocument(cert2, key2))
 	note("preview of emcoctl's document", 200, "POST", "/v2/apply?dryRun=true", resourceAt(servicePath, exposed(cert2, key2)))
@@ -49,7 +49,7 @@ func TestPrivateKeyIsNeverShown(t *testing.T) {
 	note("preview of another secret", 200, "PUT", servicePath+"?dryRun=true", exposed(cert2, key2))
 	note("preview of a removal", 200, "DELETE", servicePath+"?dryRun=true&cascade=true", "")
 	note("transaction", 200, "POST", "/v2/transactions", tx(op("PUT", servicePath, put+exposed(cert2, key2))))
-	note("status", 200, "GET", namedURL("status", servicePath)+"?minRevision=10", "")
+	note("status", 200, "GET", urlOf(servicePath)+"/status?minRevision=10", "")
 	answers["first event"], answers["second event"] = next(t, events).Data, next(t, events).Data
 
 	note("keys that don't match", 422, "PUT", servicePath, exposed(cert1, key2))
@@ -60,7 +60,7 @@ func TestPrivateKeyIsNeverShown(t *testing.T) {
 	note("a key in an unknown field", 400, "PUT", servicePath, strings.Replace(exposed(cert1, key1), `"servicePrivateKey"`, `"privateKey"`, 1))
 	note("a transaction that is refused", 422, "POST", "/v2/transactions", tx(op("PUT", servicePath, put+exposed(cert1, key2))))
 	note("cluster", 200, "GET", clustersPath+"/edge-1", "")
-	note("the objects of the project", 200, "GET", clustersPath+"/edge-1/bundle?project=shop", "")
+	note("the objects of the project", 200, "GET", "/v2/clusters/acme~edge-1/bundle?project=shop", "")
 	note("fleet", 200, "GET", "/v2/status", "")
 	answers["log"] = s.log.String()
 
@@ -77,7 +77,7 @@ func TestPrivateKeyIsNeverShown(t *testing.T) {
 		}
 	}
 
-	bundle := s.must(200, "GET", clustersPath+"/edge-1/bundle", "", "Accept: application/json").body
+	bundle := s.must(200, "GET", "/v2/clusters/acme~edge-1/bundle", "", "Accept: application/json").body
 	if n := strings.Count(bundle, key2); n != 1 {
 		t.Errorf("the bundle has the key %d times, want once: %s", n, bundle)
 	}
@@ -121,7 +121,7 @@ func TestKeyDownloadsAreAudited(t *testing.T) {
 		return []event{{"audit", "INFO", issuer.URL + "#installer", "acme/edge-1", keys}}
 	}
 	ofStore := func(keys ...intent.KeyRef) []event { return []event{{"audit", "INFO", issuer.URL + "#root", "", keys}} }
-	const bundle, sealed = edge1 + "/bundle", "/v2/export?sealTo=age1ql3z7hjy54pw3hyww5ayyfg7zqgvc7w3j2elw8zmrj2kg5sfn9aqmcac8p"
+	const bundle, sealed = edge1URL + "/bundle", "/v2/export?sealTo=age1ql3z7hjy54pw3hyww5ayyfg7zqgvc7w3j2elw8zmrj2kg5sfn9aqmcac8p"
 	etag := installer.must(200, "GET", bundle, "").header.Get("ETag")
 	for i, test := range []struct {
 		caller                     *server
@@ -186,7 +186,7 @@ func TestFingerprintKeepsKey(t *testing.T) {
 		s.must(200, "PUT", path, edited("8081"))
 		s.must(200, "POST", "/v2/transactions", tx(op("PUT", path, `,"body":`+edited("8082"))))
 		s.must(200, "POST", "/v2/apply", resourceAt(path, edited("8083")))
-		short := namedURL("documents", path)
+		short := urlOf(path)
 		s.must(200, "PUT", short, strings.Replace(s.must(200, "GET", short, "").body, `"port":8083`, `"port":8084`, 1))
 		s.must(200, "PATCH", short, `{"spec":{"port":8082}}`, mergePatchHeader)
 		diff(t, path, strings.Replace(was, `"port":8080`, `"port":8082`, 1), stored())
@@ -269,12 +269,12 @@ func TestStoredDocumentHidesPrivateKey(t *testing.T) {
 	}
 
 	before := s.currentRevision()
-	events, documentEvents := s.events(t.Context(), ""), s.stream(t.Context(), "/v2/documents/services?watch=true")
+	events, documentEvents := s.events(t.Context(), ""), s.stream(t.Context(), "/v2/services?watch=true")
 	search("the write", s.must(200, "POST", "/v2/apply?confirm=true", exposedDocument(cert1, key1)).body, false)
 	written := s.currentRevision()
 	search("the document's event", next(t, documentEvents).Data, true)
 	search("a new client", s.must(201, "PUT", guestPath, guest).body, false)
-	search("the preview of a deletion", s.must(200, "DELETE", "/v2/documents/client/guest?dryRun=true", "").body, true)
+	search("the preview of a deletion", s.must(200, "DELETE", "/v2/projects/shop/groups/production/services/basket/clients/guest?dryRun=true", "").body, true)
 	search("the preview of a patch", s.must(200, "PATCH", basketURL+"?dryRun=true", `{"spec":{"routes":[{"name":"slow","timeout":"1s"}]}}`, mergePatchHeader).body, true)
 	search("a patch", s.must(200, "PATCH", basketURL, `{"spec":{"routes":[{"name":"slow","timeout":"1s"}]}}`, mergePatchHeader).body, false)
 	for range 3 {
@@ -283,7 +283,7 @@ func TestStoredDocumentHidesPrivateKey(t *testing.T) {
 	diff(t, "the stored key", key1, s.store.State().Get(serviceKey).ServiceSpec().External.ExternalCerts.ServicePrivateKey)
 
 	for _, url := range []string{
-		basketURL, "/v2/documents/services", "/v2/export", "/v2/history", namedURL("history", clientPath), "/v2/diff?from=" + before, "/v2/diff?from=" + written,
+		basketURL, "/v2/services", "/v2/export", "/v2/history", urlOf(clientPath) + "/history", "/v2/diff?from=" + before, "/v2/diff?from=" + written,
 		"/v2/export?sealTo=age1ql3z7hjy54pw3hyww5ayyfg7zqgvc7w3j2elw8zmrj2kg5sfn9aqmcac8p", servicePath, servicesPath,
 	} {
 		search(url, s.must(200, "GET", url, "").body, true)
@@ -299,8 +299,8 @@ func TestStoredDocumentHidesPrivateKey(t *testing.T) {
 		search("an event of the rollout", e.Data, false)
 	}
 	search("an earlier document", s.must(200, "GET", basketURL+"?at="+written, "").body, true)
-	search("the preview of a rollback", s.must(200, "POST", namedURL("rollback", servicePath)+"?dryRun=true", `{"to":`+written+`}`).body, true)
-	for _, url := range []string{started.header.Get("Location"), "/v2/rollouts", "/v2/history", "/v2/history?path=/v2/rollouts", "/v2/table/services", whyWrite, namedURL("status", servicePath)} {
+	search("the preview of a rollback", s.must(200, "POST", urlOf(servicePath)+"/rollback?dryRun=true", `{"to":`+written+`}`).body, true)
+	for _, url := range []string{started.header.Get("Location"), "/v2/rollouts", "/v2/history", "/v2/history?path=/v2/rollouts", "/v2/table/services", whyWrite, urlOf(servicePath) + "/status"} {
 		search(url, s.must(200, "GET", url, "").body, false)
 	}
 	search("an abort", s.must(200, "POST", started.header.Get("Location")+"/abort", "").body, false)

@@ -12,11 +12,11 @@ import (
 
 // TestProjectObjects checks who may view a project's generated objects, and that the view is not a bundle.
 func TestProjectObjects(t *testing.T) {
-	const view = edge1 + "/bundle?project=shop"
+	const view = edge1URL + "/bundle?project=shop"
 	key, _, _ := accesstest.NewSigningKey(t)
 	s, issuer := startWithAccess(t, func(c *intentapi.Config, _ *raftstore.Config) { c.SigningKey = key })
 	root, viewer := s.withToken(issuer.Token("root")), s.withToken(issuer.Token("viewer"))
-	want := map[string]any{"cluster": "acme/edge-1", "project": "shop", "objects": root.must(200, "GET", edge1+"/bundle", "").member(t, "items")}
+	want := map[string]any{"cluster": "acme/edge-1", "project": "shop", "objects": root.must(200, "GET", edge1URL+"/bundle", "").member(t, "items")}
 
 	const other = "/v2/projects/shop2/composite-apps/default/v1/deployment-intent-groups/vault"
 	root.must(201, "PUT", other, `{"metadata":{"name":"vault"},"spec":{"namespace":"vault","placements":[{"app":"safe","clusters":[{"clusterProvider":"acme","cluster":"edge-1"}]}]}}`)
@@ -40,26 +40,26 @@ func TestProjectObjects(t *testing.T) {
 		"": 403, "?project=": 400, "?project=*": 403, "?project=shop2": 403, "?project=shop&project=shop2": 400,
 		"?project=shop&revision=1": 400, "?project=shop&watch=true": 400,
 	} {
-		diff(t, query, status, viewer.status("GET", edge1+"/bundle"+query, ""))
+		diff(t, query, status, viewer.status("GET", edge1URL+"/bundle"+query, ""))
 	}
 	viewer.must(406, "GET", view, "", "Accept: application/gzip")
 }
 
 // TestObjectsOfAllProjects reads the objects that a cluster receives over xDS, and that its bundle omits.
 func TestObjectsOfAllProjects(t *testing.T) {
-	const view = edge1 + "/bundle?project=*"
+	const view = edge1URL + "/bundle?project=*"
 	s, issuer := startWithAccess(t)
 	root := s.withToken(issuer.Token("root"))
-	all := root.must(200, "GET", edge1+"/bundle", "").member(t, "items")
+	all := root.must(200, "GET", edge1URL+"/bundle", "").member(t, "items")
 	root.patchSpec(edge1, `"delivery":"xds"`)
 	diff(t, "the view", map[string]any{"cluster": "acme/edge-1", "project": "*", "objects": all}, root.must(200, "GET", view, "").decoded(t))
-	diff(t, "one project's view", all, root.must(200, "GET", edge1+"/bundle?project=shop", "").member(t, "objects"))
+	diff(t, "one project's view", all, root.must(200, "GET", edge1URL+"/bundle?project=shop", "").member(t, "objects"))
 
 	earlier := root.store.State().Revision()
 	root.must(200, "PUT", servicePath, changedServiceBody)
 	diff(t, "an earlier view", all, root.must(200, "GET", view+"&revision="+earlier.String(), "").member(t, "objects"))
 	var revisions []response.BundleRevision
-	parseInto(t, root.must(200, "GET", edge1+"/bundle/revisions?limit=2", "").body, &revisions)
+	parseInto(t, root.must(200, "GET", edge1URL+"/bundle/revisions?limit=2", "").body, &revisions)
 	diff(t, "the latest revisions", []intent.Revision{earlier + 1, earlier}, []intent.Revision{revisions[0].Revision, revisions[1].Revision})
 
 	var allowed []string

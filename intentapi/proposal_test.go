@@ -45,8 +45,8 @@ func TestRepeatedClaimIsNotProposed(t *testing.T) {
 	store := &faultyStore{beforePropose: func() { proposals.Add(1) }}
 	s, issuer := startWithAccess(t, func(c *intentapi.Config, _ *raftstore.Config) { c.Store = store })
 	installer, claim := s.withToken(issuer.Token("installer")), bodyAt(edge1, `"region":"elsewhere"`)
-	installer.must(200, "POST", edge1+"/bundle", claim)
+	installer.must(200, "POST", edge1URL+"/bundle", claim)
 	before := proposals.Load()
-	installer.must(200, "POST", edge1+"/bundle", claim)
+	installer.must(200, "POST", edge1URL+"/bundle", claim)
 	diff(t, "proposals", before, proposals.Load())
 }

@@ -181,7 +181,7 @@ func quarantineGaps(st *state.State, record *intent.Object) []warning.Warning {
 		}
 	}
 	if len(holding) > 0 {
-		gaps = append(gaps, warning.New(warning.UpdatesPaused, "", fmt.Sprintf("the quarantine does not reach %s, where updates are paused; see `meshwright cluster accept --help`", listClusters(st, holding))))
+		gaps = append(gaps, warning.New(warning.UpdatesPaused, "", fmt.Sprintf("the quarantine does not reach %s, where updates are paused; see `meshwright cluster resume --help`", listClusters(st, holding))))
 	}
 	if spec.DNS != nil && !spec.DNS.IsRFC2136() {
 		gaps = append(gaps, warning.New(warning.DNSRecordsRemain, record.Path, "the cluster publishes its DNS names with its own external-dns; revoke its credential and delete its records at the DNS provider"))
@@ -190,7 +190,7 @@ func quarantineGaps(st *state.State, record *intent.Object) []warning.Warning {
 		gaps = append(gaps, warning.New(warning.CredentialStillValid, record.Path, fmt.Sprintf("a subject of the cluster's role bindings is also in role binding %s, which is still in effect; replace that subject's credential", name)))
 	}
 	if spec.MeshCA != v1.CAFromHub {
-		gaps = append(gaps, warning.New(warning.MeshCAUnconstrained, record.Path, "the cluster's mesh CA was not issued by the hub, and may be able to forge other clusters' identities; see docs/tasks/lifecycle.md"))
+		gaps = append(gaps, warning.New(warning.MeshCAUnconstrained, record.Path, "the cluster's mesh CA was not issued by the hub, and may be able to forge other clusters' identities; see `meshwright help tasks/lifecycle`"))
 	}
 	return gaps
 }

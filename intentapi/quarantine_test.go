@@ -17,12 +17,12 @@ import (
 )
 
 const (
-	quarantineOfEdge1 = edge1 + "/quarantine"
+	quarantineOfEdge1 = edge1URL + "/quarantine"
 	edge1WithIngress  = `{"metadata":{"name":"edge-1"},"spec":{"network":"n1","trustDomain":"cluster.local","gateways":[
 		{"name":"eastwestgateway","role":"eastwest","addresses":["192.0.2.1"]},{"name":"ingressgateway","role":"ingress","addresses":["203.0.113.1"]}]}}`
 
 	sharedDomainWarning = "the cluster shares trust domain cluster.local with acme/edge-2, so services can't distinguish its workloads from theirs, and continue to allow its calls"
-	meshCAWarning       = "the cluster's mesh CA was not issued by the hub, and may be able to forge other clusters' identities; see docs/tasks/lifecycle.md"
+	meshCAWarning       = "the cluster's mesh CA was not issued by the hub, and may be able to forge other clusters' identities; see `meshwright help tasks/lifecycle`"
 )
 
 // quarantine quarantines edge-1, and returns the response with its timestamp cleared.
@@ -49,15 +49,15 @@ func TestQuarantineEndsRoles(t *testing.T) {
 	revision := root.currentRevision()
 	doors := func() map[string]int {
 		return map[string]int{
-			"bundle":           installer.do("GET", edge1+"/bundle", "").status,
-			"earlier bundle":   installer.do("GET", edge1+"/bundle?revision="+revision, "").status,
+			"bundle":           installer.do("GET", edge1URL+"/bundle", "").status,
+			"earlier bundle":   installer.do("GET", edge1URL+"/bundle?revision="+revision, "").status,
 			"registry":         installer.do("GET", "/v2/bundles/acme/edge-1/manifests/latest", "").status,
-			"record":           installer.do("POST", edge1+"/bundle?dryRun=true", `{"spec":{"network":"n1"}}`).status,
-			"cluster's status": cluster.do("GET", namedURL("status", edge1), "").status,
-			"cluster's bundle": cluster.do("GET", edge1+"/bundle", "").status,
-			"admin's bundle":   root.do("GET", edge1+"/bundle", "").status,
+			"record":           installer.do("POST", edge1URL+"/bundle?dryRun=true", `{"spec":{"network":"n1"}}`).status,
+			"cluster's status": cluster.do("GET", edge1URL+"/status", "").status,
+			"cluster's bundle": cluster.do("GET", edge1URL+"/bundle", "").status,
+			"admin's bundle":   root.do("GET", edge1URL+"/bundle", "").status,
 			"admin's registry": root.do("GET", "/v2/bundles/acme/edge-1/manifests/latest", "").status,
-			"another cluster":  s.withToken(issuer.Token("installer-elsewhere")).do("GET", clustersPath+"/edge-2/bundle", "").status,
+			"another cluster":  s.withToken(issuer.Token("installer-elsewhere")).do("GET", "/v2/clusters/acme~edge-2/bundle", "").status,
 		}
 	}
 	open := map[string]int{
@@ -65,10 +65,10 @@ func TestQuarantineEndsRoles(t *testing.T) {
 		"admin's bundle": 200, "admin's registry": 200, "another cluster": 200,
 	}
 	diff(t, "before", open, doors())
-	root.must(201, "POST", "/v2/role-bindings", `{"metadata":{"name":"also"},"spec":{"role":"viewer","project":"bank","subjects":[{"user":"`+issuer.URL+`#installer"}]}}`)
+	root.must(201, "PUT", "/v2/role-bindings/also", `{"spec":{"role":"viewer","project":"bank","subjects":[{"user":"`+issuer.URL+`#installer"}]}}`)
 	before := root.bundles("")
 	held := make(chan reply, 1)
-	go func() { held <- installer.raw("GET", edge1+"/bundle?watch=true", "", "If-None-Match: "+before[0]) }()
+	go func() { held <- installer.raw("GET", edge1URL+"/bundle?watch=true", "", "If-None-Match: "+before[0]) }()
 	root.waitForHeldRequest()
 
 	want := response.Quarantine{Cluster: "acme/edge-1", Keys: []response.ExposedKey{}, HasAllKeys: true, Unacknowledged: []string{"acme/edge-2"}, Warnings: []warning.Warning{
@@ -85,9 +85,9 @@ func TestQuarantineEndsRoles(t *testing.T) {
 		"bundle": 403, "earlier bundle": 403, "registry": 403, "record": 403, "cluster's status": 403, "cluster's bundle": 403,
 		"admin's bundle": 409, "admin's registry": 409, "another cluster": 200,
 	}, doors())
-	diff(t, "the state", "Quarantined", syncOf(root.must(200, "GET", namedURL("status", edge1), "").decoded(t))["state"])
-	root.must(409, "POST", edge1+"/join-tokens", `{}`)
-	if bundle := root.must(200, "GET", clustersPath+"/edge-2/bundle", "").body; strings.Contains(bundle, "192.0.2.1") {
+	diff(t, "the state", "Quarantined", syncWordOf(root.must(200, "GET", edge1URL+"/status", "").decoded(t)))
+	root.must(409, "POST", edge1URL+"/join-tokens", `{}`)
+	if bundle := root.must(200, "GET", "/v2/clusters/acme~edge-2/bundle", "").body; strings.Contains(bundle, "192.0.2.1") {
 		t.Errorf("another cluster still has its gateway: %s", bundle)
 	}
 
@@ -122,7 +122,7 @@ func TestOnlyReleaseEndsQuarantine(t *testing.T) {
 	}{
 		{"its file", 200, "PUT", edge1, edge1WithIngress},
 		{"an earlier answer", 200, "PUT", edge1, first.body},
-		{"a rollback", 200, "POST", namedURL("rollback", edge1), `{"to":` + first.header.Get("ETag") + `}`},
+		{"a rollback", 200, "POST", edge1URL + "/rollback", `{"to":` + first.header.Get("ETag") + `}`},
 		{"another trust domain", 409, "PUT", edge1 + "?confirm=true", moved},
 		{"a deletion", 409, "POST", "/v2/transactions?confirm=true", tx(op("DELETE", groupPath, `,"cascade":true`), op("DELETE", edge1))},
 		{"an earlier backup", 200, "POST", s.restorePath() + "&confirm=true", earlier},
@@ -131,18 +131,18 @@ func TestOnlyReleaseEndsQuarantine(t *testing.T) {
 	} {
 		s.must(write.status, write.method, write.path, write.body)
 		domain := s.must(200, "GET", edge1, "").member(t, "spec").(map[string]any)["trustDomain"]
-		diff(t, "after "+write.name, "Quarantined cluster.local", fmt.Sprint(syncOf(s.must(200, "GET", namedURL("status", edge1), "").decoded(t))["state"], " ", domain))
+		diff(t, "after "+write.name, "Quarantined cluster.local", fmt.Sprint(syncWordOf(s.must(200, "GET", edge1URL+"/status", "").decoded(t)), " ", domain))
 	}
 	s.must(200, "DELETE", quarantineOfEdge1, "")
 	s.must(200, "POST", s.restorePath()+"&confirm=true", quarantined)
-	s.must(200, "GET", edge1+"/bundle", "") // an in-place restore doesn't undo a release either
+	s.must(200, "GET", edge1URL+"/bundle", "") // an in-place restore doesn't undo a release either
 	restored := start(t)
 	restored.must(200, "POST", restored.restorePath(), quarantined)
-	restored.must(409, "GET", edge1+"/bundle", "")
+	restored.must(409, "GET", edge1URL+"/bundle", "")
 
 	other := start(t)
 	other.must(200, "POST", "/v2/apply", exported.body)
-	other.must(409, "GET", edge1+"/bundle", "")
+	other.must(409, "GET", edge1URL+"/bundle", "")
 	diff(t, "whether another store knows its keys", false, other.quarantine().HasAllKeys)
 }
 
@@ -205,7 +205,7 @@ func TestFormerKeysAreGone(t *testing.T) {
 	} {
 		certificate, key, _ := keyPair(t)
 		root.must(200, "PUT", servicePath+"?confirm=true", exposed(certificate, key))
-		earlier := edge1 + "/bundle?revision=" + root.currentRevision()
+		earlier := edge1URL + "/bundle?revision=" + root.currentRevision()
 		manifest, _, _ := pull(t, repo, "manifests")
 		layer := "/v2/bundles/acme/edge-1/blobs/" + manifest.Layers[0].Digest.String()
 		describe := func() string {
@@ -228,7 +228,7 @@ func TestQuarantineDuringRollout(t *testing.T) {
 	rollout := s.must(202, "POST", "/v2/transactions"+withStrategy(`{"waves":[{"clusters":["acme/edge-1","acme/edge-3"]}]}`),
 		tx(op("PUT", canaryPath, `,"body":`+canary), op("PUT", edge1, `,"body":`+edge1WithIngress))).header.Get("Location")
 	describe := func() string {
-		r, bundle := s.must(200, "GET", rollout, ""), s.must(200, "GET", clustersPath+"/edge-2/bundle", "").body
+		r, bundle := s.must(200, "GET", rollout, ""), s.must(200, "GET", "/v2/clusters/acme~edge-2/bundle", "").body
 		return fmt.Sprintf("%v: %v; the client calls edge-1 %t, edge-3 %t", r.member(t, "phase"), r.member(t, "message"), strings.Contains(bundle, "192.0.2.1"), strings.Contains(bundle, "192.0.2.3"))
 	}
 	diff(t, "before", "Progressing: waiting for acme/edge-1, acme/edge-3, which clients on other clusters depend on; the client calls edge-1 true, edge-3 true", describe())
@@ -237,7 +237,7 @@ func TestQuarantineDuringRollout(t *testing.T) {
 	s.must(200, "POST", rollout+"/promote", "")
 	diff(t, "in the second wave", "Progressing: waiting for acme/edge-2; the client calls edge-1 false, edge-3 true", describe())
 	diff(t, "the phase", "Succeeded", s.must(200, "POST", rollout+"/promote", "").member(t, "phase"))
-	s.must(409, "GET", edge1+"/bundle", "")
+	s.must(409, "GET", edge1URL+"/bundle", "")
 }
 
 // TestTenantCannotBlockRelease has a tenant place two IstioResources with the same object name on a quarantined
@@ -253,7 +253,7 @@ func TestTenantCannotBlockRelease(t *testing.T) {
 	diff(t, "the first warning", "istioresource shop/production/y on acme/edge-1: the policy uses a generated name on this cluster, "+
 		"because spec.resource.metadata.name conflicts with Istio resource x, which is older: rename one of them",
 		root.must(200, "DELETE", quarantineOfEdge1, "").warnings(t).([]any)[0])
-	root.must(200, "GET", edge1+"/bundle", "")
+	root.must(200, "GET", edge1URL+"/bundle", "")
 }
 
 // TestQuarantineConfirmation checks that only the clusters that a quarantine affects have to acknowledge it.
@@ -279,20 +279,20 @@ func TestClusterLifecycle(t *testing.T) {
 		var fleet response.FleetStatus
 		parseInto(t, s.must(200, "GET", "/v2/status", "").body, &fleet)
 		return fmt.Sprintf("%s, %d need attention, has policies: %t, is called: %t",
-			syncOf(s.must(200, "GET", namedURL("status", edge1), "").decoded(t))["state"], fleet.Clusters.NeedsAttention,
-			strings.Contains(s.do("GET", edge1+"/bundle", "").body, "AuthorizationPolicy"),
-			strings.Contains(s.must(200, "GET", clustersPath+"/edge-2/bundle", "").body, "192.0.2.1"))
+			syncWordOf(s.must(200, "GET", edge1URL+"/status", "").decoded(t)), fleet.Clusters.NeedsAttention,
+			strings.Contains(s.do("GET", edge1URL+"/bundle", "").body, "AuthorizationPolicy"),
+			strings.Contains(s.must(200, "GET", "/v2/clusters/acme~edge-2/bundle", "").body, "192.0.2.1"))
 	}
 	const active, retired = "NeverSeen, 2 need attention, has policies: true, is called: true", "Retired, 1 need attention, has policies: false, is called: false"
 	s.must(200, "PUT", edge1+"?confirm=true", strings.Replace(edge1WithIngress, `"network"`, `"planned":true,"network"`, 1))
 	diff(t, "planned", "Planned, 1 need attention, has policies: true, is called: false", describe())
 	s.must(200, "PUT", edge1, edge1WithIngress)
 	diff(t, "active", active, describe())
-	s.must(200, "PUT", edge1+"/retirement?confirm=true", "")
+	s.must(200, "PUT", edge1URL+"/retirement?confirm=true", "")
 	s.must(200, "PUT", edge1, edge1WithIngress)
 	diff(t, "retired", retired, describe())
-	s.must(409, "GET", edge1+"/bundle", "") // an empty bundle would leave its pods unprotected
-	s.must(409, "POST", edge1+"/join-tokens", `{}`)
+	s.must(409, "GET", edge1URL+"/bundle", "") // an empty bundle would leave its pods unprotected
+	s.must(409, "POST", edge1URL+"/join-tokens", `{}`)
 	s.must(200, "DELETE", quarantineOfEdge1, "")
 	diff(t, "released", active, describe())
 }
@@ -311,7 +311,7 @@ func TestRetiredField(t *testing.T) {
 	before := s.store.State().Revision().String()
 
 	s.withToken(issuer.Token("editor-everywhere")).must(403, "POST", apply, documentAt(edge1, retired))
-	s.withToken(issuer.Token("installer")).must(200, "POST", edge1+"/bundle", retired)
+	s.withToken(issuer.Token("installer")).must(200, "POST", edge1URL+"/bundle", retired)
 	root.must(200, "POST", apply+"&dryRun=true", documentAt(edge1, retired))
 	diff(t, "retired without an admin's write", false, record().IsRetired())
 
@@ -319,13 +319,13 @@ func TestRetiredField(t *testing.T) {
 	st := s.store.State()
 	diff(t, "the revision that calls for a backup", st.Revision(), st.ShutOutRevision())
 	diff(t, "the credentials are revoked", false, st.RevokedBefore(edge1).IsZero())
-	s.withToken(issuer.Token("installer")).must(403, "GET", edge1+"/bundle", "")
-	diff(t, "the document", true, strings.Contains(root.must(200, "GET", namedURL("documents", edge1), "").body, `"retired":true`))
+	s.withToken(issuer.Token("installer")).must(403, "GET", edge1URL+"/bundle", "")
+	diff(t, "the document", true, strings.Contains(root.must(200, "GET", edge1URL, "").body, `"retired":true`))
 	diff(t, "the same file again", nil, root.must(200, "POST", apply, documentAt(edge1, retired)).warnings(t))
 	diff(t, "the revision after the same file", st.Revision(), s.store.State().Revision())
 
 	revert := func() reply { return root.must(200, "POST", apply, documentAt(edge1, active)) }
-	rollBack := func() reply { return root.must(200, "POST", namedURL("rollback", edge1), `{"to":"`+before+`"}`) }
+	rollBack := func() reply { return root.must(200, "POST", edge1URL+"/rollback", `{"to":"`+before+`"}`) }
 	for _, isDeleted := range []bool{false, true} {
 		for name, undo := range map[string]func() reply{"revert": revert, "rollback": rollBack} {
 			if isDeleted {

@@ -32,7 +32,7 @@ func startWithQuota(t *testing.T, quota string, configure ...func(*intentapi.Con
 		bank: s.withToken(issuer.Token("editor-elsewhere")), alias: s.withToken(issuer.Token("alias")),
 	}
 	for name, role := range map[string]string{"alias": `"editor","project":"bank"`, "alias-views": `"viewer","project":"shop"`} {
-		c.root.must(201, "POST", "/v2/role-bindings", `{"metadata":{"name":"`+name+`"},"spec":{"role":`+role+`,"subjects":[{"user":"`+issuer.URL+`#alias"}]}}`)
+		c.root.must(201, "PUT", "/v2/role-bindings/"+name, `{"spec":{"role":`+role+`,"subjects":[{"user":"`+issuer.URL+`#alias"}]}}`)
 	}
 	c.root.grant("bank", `"namespaces":["bank"],"resourceKinds":["AuthorizationPolicy"],"jwksHosts":["login.example"],"quota":{`+quota+`}`)
 	c.bank.must(201, "POST", bankGroups, group("production", "bank"))
@@ -104,10 +104,10 @@ func TestWatchQuota(t *testing.T) {
 	full := "project bank has reached 256 open watches on this node, which is the limit in its quota.watches; close a watch, or use another node"
 	diff(t, "another watch", full, c.bank.rejection(429, "GET", "/v2/watch", ""))
 	c.root.connect("edge-1", "sotw") // this istiod never responds
-	diff(t, "a wait for a project that it only views", full, c.alias.rejection(429, "GET", namedURL("status", servicePath)+"?wait=true", ""))
+	diff(t, "a wait for a project that it only views", full, c.alias.rejection(429, "GET", urlOf(servicePath)+"/status?wait=true", ""))
 
 	installer := c.root.withToken(issuer.Token("installer"))
-	held := edge1 + "/bundle?watch=true&etag=" + strings.Trim(installer.must(200, "GET", edge1+"/bundle", "").header.Get("ETag"), `"`)
+	held := edge1URL + "/bundle?watch=true&etag=" + strings.Trim(installer.must(200, "GET", edge1URL+"/bundle", "").header.Get("ETag"), `"`)
 	for range 16 {
 		go func() {
 			if resp, err := installer.open(t.Context(), "GET", held, ""); err == nil {
@@ -167,7 +167,7 @@ func TestQuotasOfStoredIntents(t *testing.T) {
 	t.Run("text that only a document has", func(t *testing.T) {
 		c, _ := startWithQuota(t, `"intentBytes":10000`)
 		c.bank.must(201, "POST", services, bankService("a", ""))
-		url := "/v2/documents/services/a"
+		url := urlOf(services + "/a")
 		patch := func(repetitions int) string {
 			return `{"spec":{"clients":[{"name":"ledger","allow":[{"ports":[80],"emco":{"emptyLists":["url"` + strings.Repeat(`,"url"`, repetitions) + `]}}]}]}}`
 		}

@@ -46,14 +46,14 @@ func (c registrations) registration(fields string) string {
 func (c registrations) send(fields string) []string {
 	c.root.t.Helper()
 	c.passed.Add(int64(time.Hour))
-	c.installer.must(200, "POST", edge1+"/bundle?confirm=true", c.registration(fields))
+	c.installer.must(200, "POST", edge1URL+"/bundle?confirm=true", c.registration(fields))
 	return c.ignored()
 }
 
 func (c registrations) ignored() []string {
 	c.root.t.Helper()
 	var status response.ClusterStatus
-	parseInto(c.root.t, c.root.must(200, "GET", namedURL("status", edge1), "").body, &status)
+	parseInto(c.root.t, c.root.must(200, "GET", edge1URL+"/status", "").body, &status)
 	return status.IgnoredFields
 }
 
@@ -93,9 +93,9 @@ func TestDisallowedFieldsAreIgnored(t *testing.T) {
 	} {
 		diff(t, "the ignored fields for "+fields, want, c.send(fields))
 	}
-	answer := c.installer.must(200, "POST", edge1+"/bundle", c.registration(`"region":"north","zone":"n-1"`))
+	answer := c.installer.must(200, "POST", edge1URL+"/bundle", c.registration(`"region":"north","zone":"n-1"`))
 	diff(t, "warning", []string{"ignored the installer's change to region, zone" + registrationRemedy}, headerWarnings(t, answer))
-	diff(t, "the installer's bundle", c.installer.must(200, "GET", edge1+"/bundle", "").body, answer.body)
+	diff(t, "the installer's bundle", c.installer.must(200, "GET", edge1URL+"/bundle", "").body, answer.body)
 	pairs := c.installer.must(201, "POST", edge1+"/kv-pairs", `{"istioIngressGatewayAddress":"203.0.113.66"}`)
 	diff(t, "warnings", []any{"ignored the installer's change to gateways" + registrationRemedy}, pairs.member(t, "warnings"))
 	diff(t, "record", record, c.record())
@@ -113,27 +113,27 @@ func TestDisallowedFieldsAreIgnored(t *testing.T) {
 func TestInstallerHasNoOtherWayToItsRecord(t *testing.T) {
 	c := startRegistrations(t)
 	c.send(`"region":"north"`)
-	c.root.must(201, "POST", "/v2/role-bindings", `{"metadata":{"name":"both"},"spec":{"role":"editor","project":"*","subjects":[{"user":"`+c.issuer.URL+`#installer"}]}}`)
+	c.root.must(201, "PUT", "/v2/role-bindings/both", `{"spec":{"role":"editor","project":"*","subjects":[{"user":"`+c.issuer.URL+`#installer"}]}}`)
 	before := c.root.store.State()
 	const cluster = `{"metadata":{"name":"edge-1","labels":{"tier":"core"}},"spec":{"region":"north"}}`
 	const binding = `{"metadata":{"name":"more"},"spec":{"role":"installer","cluster":"acme/edge-1","subjects":[{"user":"x"}],"allow":{"fields":["region"]}}}`
 	for _, r := range [][3]string{
-		{"POST", edge1 + "/bundle", cluster},
+		{"POST", edge1URL + "/bundle", cluster},
 		{"PUT", edge1, cluster},
-		{"PUT", namedURL("documents", edge1), documentAt(edge1, `{"spec":{"region":"north"}}`)},
+		{"PUT", edge1URL, documentAt(edge1, `{"spec":{"region":"north"}}`)},
 		{"POST", clustersPath, cluster},
-		{"POST", namedURL("rollback", edge1), `{"to":"1"}`},
-		{"POST", edge1 + "/add", `{"cluster":` + cluster + `}`},
+		{"POST", edge1URL + "/rollback", `{"to":"1"}`},
+		{"POST", edge1URL + "/add", `{"cluster":` + cluster + `}`},
 		{"POST", edge1 + "/labels", `{"clusterLabel":"core"}`},
 		{"POST", "/v2/transactions", tx(op("PUT", edge1, `,"body":`+cluster))},
 		{"POST", "/v2/apply", documentAt(edge1, `{"spec":{"region":"north"}}`)},
 		{"POST", "/v2/apply", resourceAt(edge1, cluster)},
-		{"POST", "/v2/role-bindings", binding},
+		{"PUT", "/v2/role-bindings/installer", binding},
 	} {
 		c.installer.must(403, r[0], r[1], r[2])
 	}
-	c.installer.must(403, "PATCH", namedURL("documents", edge1), `{"spec":{"region":"north"}}`, mergePatchHeader)
-	c.installer.must(200, "POST", edge1+"/bundle", c.registration(`"region":"north"`)) // an editor of all projects is not an admin
+	c.installer.must(403, "PATCH", edge1URL, `{"spec":{"region":"north"}}`, mergePatchHeader)
+	c.installer.must(200, "POST", edge1URL+"/bundle", c.registration(`"region":"north"`)) // an editor of all projects is not an admin
 	if c.root.store.State() != before {
 		t.Error("the store has changed")
 	}
@@ -144,7 +144,7 @@ func TestInstallerHasNoOtherWayToItsRecord(t *testing.T) {
 func TestIgnoredFieldsInStatus(t *testing.T) {
 	c := startRegistrations(t)
 	c.send(`"region":"north","zone":"n-1"`)
-	c.root.must(200, "PATCH", namedURL("documents", edge1), `{"spec":{"region":"north","zone":"other"}}`, mergePatchHeader)
+	c.root.must(200, "PATCH", edge1URL, `{"spec":{"region":"north","zone":"other"}}`, mergePatchHeader)
 	diff(t, "after an admin's write", []string{"zone"}, c.ignored())
 
 	c.send(`"zone":"z"`)
@@ -165,10 +165,10 @@ func TestIgnoredFieldsSurviveRestore(t *testing.T) {
 // TestRegistrationCantChangeQuarantine checks that an installer can neither start nor end a quarantine.
 func TestRegistrationCantChangeQuarantine(t *testing.T) {
 	c := startRegistrations(t)
-	c.installer.must(200, "POST", edge1+"/bundle", `{"metadata":{"description":"x","quarantinedAt":"2026-01-01T00:00:00Z"},"spec":{}}`)
+	c.installer.must(200, "POST", edge1URL+"/bundle", `{"metadata":{"description":"x","quarantinedAt":"2026-01-01T00:00:00Z"},"spec":{}}`)
 	diff(t, "quarantined by its installer", false, c.root.store.State().IsShutOut(edge1))
-	c.root.must(200, "PUT", edge1+"/quarantine", "")
-	c.installer.must(403, "POST", edge1+"/bundle", c.registration(""))
+	c.root.must(200, "PUT", edge1URL+"/quarantine", "")
+	c.installer.must(403, "POST", edge1URL+"/bundle", c.registration(""))
 }
 
 // TestWritableFields checks which registrations the writable fields allow.
@@ -207,9 +207,9 @@ func TestWritableFields(t *testing.T) {
 // TestClusterRegistersWithDefaults has a new cluster's installer send the first cluster record.
 func TestClusterRegistersWithDefaults(t *testing.T) {
 	c := startRegistrations(t)
-	c.root.must(201, "POST", "/v2/role-bindings", `{"metadata":{"name":"new"},"spec":{"role":"installer","cluster":"acme/new",
+	c.root.must(201, "PUT", "/v2/role-bindings/new", `{"spec":{"role":"installer","cluster":"acme/new",
 		"subjects":[{"user":"`+c.issuer.URL+`#installer"}],"allow":{"fields":["network","region"]}}}`)
-	r := c.installer.must(201, "POST", clustersPath+"/new/bundle", `{"spec":{"network":"n3","trustDomain":"bank.example"}}`)
+	r := c.installer.must(201, "POST", "/v2/clusters/acme~new/bundle", `{"spec":{"network":"n3","trustDomain":"bank.example"}}`)
 	diff(t, "warning", `299 - "ignored the installer's change to trustDomain`+registrationRemedy+`"`, r.header.Get("Warning"))
 	diff(t, "record", parse(t, `{"network":"n3","trustDomain":"cluster.local","clusterDomain":"cluster.local","delivery":"both"}`),
 		c.root.must(200, "GET", clustersPath+"/new", "").member(t, "spec"))
@@ -223,7 +223,7 @@ func TestClaimedReleaseRefusesNoWrite(t *testing.T) {
 	c.allow(200, `"fields":["istio.version"]`)
 	c.send(`"istio":{"version":"1.29.0"}`)
 	c.root.must(201, "POST", tgPath+"/istio-resources", istioResource("AuthorizationPolicy", "shop", `{"action":"DENY","rules":[{"from":[{"source":{"trustDomains":["old.example"]}}]}]}`))
-	if bundle := c.installer.must(200, "GET", edge1+"/bundle", "").body; !strings.Contains(bundle, "old.example") {
+	if bundle := c.installer.must(200, "GET", edge1URL+"/bundle", "").body; !strings.Contains(bundle, "old.example") {
 		t.Errorf("the bundle lacks the DENY: %s", bundle)
 	}
 }
@@ -233,7 +233,7 @@ func TestRegistrationsCantFloodTheStore(t *testing.T) {
 	c := startRegistrations(t)
 	send := func(i int) int {
 		fields := fmt.Sprintf(`"region":"r%d"`, i/2) + fmt.Sprintf(`,"istio":{"revision":"r%d"}`, (i+1)/2) // the two fields change alternately
-		return c.installer.do("POST", edge1+"/bundle?confirm=true", c.registration(fields), fmt.Sprint("Idempotency-Key: ", time.Now().UnixNano())).status
+		return c.installer.do("POST", edge1URL+"/bundle?confirm=true", c.registration(fields), fmt.Sprint("Idempotency-Key: ", time.Now().UnixNano())).status
 	}
 	var got []int
 	for i := range 12 {
@@ -276,7 +276,7 @@ func TestRegistrationKeepsOmittedFields(t *testing.T) {
 			spec["region"], asMap(spec["istio"])["revision"] = "eu", "canary"
 			delete(spec, "zone")
 
-			diff(t, role+": warnings", []string(nil), headerWarnings(t, s.must(200, "POST", edge1+"/bundle", body)))
+			diff(t, role+": warnings", []string(nil), headerWarnings(t, s.must(200, "POST", edge1URL+"/bundle", body)))
 			diff(t, role+" sends "+body, want, content())
 		}
 	}
@@ -286,10 +286,10 @@ func TestRegistrationKeepsOmittedFields(t *testing.T) {
 func TestRegistrationWithDocument(t *testing.T) {
 	const yaml = "Content-Type: application/yaml"
 	c := startRegistrations(t)
-	c.root.must(200, "PATCH", namedURL("documents", edge1), `{"metadata":{"labels":{"tier":"edge"}}}`, mergePatchHeader)
-	printed, record := c.root.must(200, "GET", namedURL("documents", edge1), "", "Accept: application/yaml").body, c.record()
-	c.root.must(200, "POST", edge1+"/bundle", printed, yaml)
-	c.installer.must(200, "POST", edge1+"/bundle", printed, yaml)
+	c.root.must(200, "PATCH", edge1URL, `{"metadata":{"labels":{"tier":"edge"}}}`, mergePatchHeader)
+	printed, record := c.root.must(200, "GET", edge1URL, "", "Accept: application/yaml").body, c.record()
+	c.root.must(200, "POST", edge1URL+"/bundle", printed, yaml)
+	c.installer.must(200, "POST", edge1URL+"/bundle", printed, yaml)
 	diff(t, "ignored", []string(nil), c.ignored())
 
 	for _, test := range []struct {
@@ -305,7 +305,7 @@ func TestRegistrationWithDocument(t *testing.T) {
 		{"network:", "networks:", 400},
 		{"spec:", "state: {a: b}\nspec:", 400},
 	} {
-		c.installer.must(test.status, "POST", edge1+"/bundle", strings.Replace(printed, test.old, test.next, 1), yaml)
+		c.installer.must(test.status, "POST", edge1URL+"/bundle", strings.Replace(printed, test.old, test.next, 1), yaml)
 	}
 	diff(t, "ignored", []string{"network"}, c.ignored())
 	diff(t, "record", record, c.record())
@@ -316,9 +316,9 @@ func TestRegistrationReturnsWarnings(t *testing.T) {
 	c := startRegistrations(t)
 	const body = `{"spec":{"gateways":[]}}`
 	var preview response.Preview
-	parseInto(t, c.root.must(200, "POST", edge1+"/bundle?dryRun=true", body).body, &preview)
+	parseInto(t, c.root.must(200, "POST", edge1URL+"/bundle?dryRun=true", body).body, &preview)
 	if len(preview.Warnings) == 0 {
 		t.Fatal("removing the gateway causes no warning")
 	}
-	diff(t, "warnings", warning.Strings(preview.Warnings), headerWarnings(t, c.root.must(200, "POST", edge1+"/bundle?confirm=true", body)))
+	diff(t, "warnings", warning.Strings(preview.Warnings), headerWarnings(t, c.root.must(200, "POST", edge1URL+"/bundle?confirm=true", body)))
 }

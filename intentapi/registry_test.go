@@ -82,12 +82,12 @@ func TestRegistry(t *testing.T) {
 	for _, tag := range []string{"latest", tags[0]} {
 		m, config, layer := pull(t, repo, tag)
 		diff(t, "media types", []string{"application/vnd.cncf.helm.config.v1+json", "application/vnd.cncf.helm.chart.content.v1.tar+gzip"}, []string{m.Config.MediaType, m.Layers[0].MediaType})
-		diff(t, "chart", s.must(200, "GET", edge1+"/bundle", "", "Accept: application/gzip").body, layer)
+		diff(t, "chart", s.must(200, "GET", edge1URL+"/bundle", "", "Accept: application/gzip").body, layer)
 		diff(t, "configuration", parseYAML(t, unpack(t, layer)["edge-1/Chart.yaml"]), parse(t, config))
 		diff(t, "version", tags[0], parse(t, config).(map[string]any)["version"])
 	}
 	_, _, layer := pull(t, repo, "manifests")
-	diff(t, "manifests", map[string]string{"bundle.yaml": s.must(200, "GET", edge1+"/bundle", "", "Accept: application/yaml").body}, unpack(t, layer))
+	diff(t, "manifests", map[string]string{"bundle.yaml": s.must(200, "GET", edge1URL+"/bundle", "", "Accept: application/yaml").body}, unpack(t, layer))
 
 	s.must(200, "GET", "/v2/", "")
 	s.must(404, "GET", "/v2/bundles/acme/edge-9/tags/list", "")
@@ -147,7 +147,7 @@ func TestRegistryCredentials(t *testing.T) {
 	}
 	// Only the paths that Helm and registry clients read accept passwords.
 	basic := "Authorization: Basic " + base64.StdEncoding.EncodeToString([]byte("any:"+issuer.Token("installer")))
-	s.must(200, "GET", edge1+"/bundle", "", basic)
+	s.must(200, "GET", edge1URL+"/bundle", "", basic)
 	s.must(401, "GET", edge1, "", basic)
 }
 

@@ -6,7 +6,6 @@ import (
 
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
-	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
 	"github.com/meshwright/meshwright/intentapi/pipeline"
 	"github.com/meshwright/meshwright/internal/rules"
@@ -19,7 +18,7 @@ func rollBack(r *request) (*rest.Response, error) {
 	if err := r.catchUp(); err != nil { // the revision may come from another node
 		return nil, err
 	}
-	p, err := r.namedDocument(http.MethodPut, response.WithDeleted)
+	p, err := r.namedObject(http.MethodPut)
 	if err != nil {
 		return nil, err
 	}

@@ -11,7 +11,7 @@ func TestRollback(t *testing.T) {
 	s := start(t)
 	s.must(201, "POST", clustersPath, clusterBody("n1"))
 	s.must(200, "PUT", edge1, clusterBody("n2"))
-	rollback, first := namedURL("rollback", edge1), `{"to":"1"}`
+	rollback, first := edge1URL+"/rollback", `{"to":"1"}`
 	network := func() string { return s.store.State().Get(edge1).ClusterSpec().NetworkName() }
 
 	s.must(200, "POST", rollback+"?dryRun=true", first)
@@ -47,12 +47,12 @@ func TestRollbackValidatesAgain(t *testing.T) {
 	s.must(200, "PUT", servicePath, strings.Replace(serviceBody, `"port"`, `"globalName":"basket.example","port"`, 1))
 	diff(t, "illegal by now", problemJSON(422, `the service is invalid`,
 		"", objectName(servicePath)+"#/spec/port: must be from 1 to 65535, but is 0"),
-		s.must(422, "POST", namedURL("rollback", servicePath), `{"to":"8"}`).problem(t))
+		s.must(422, "POST", urlOf(servicePath)+"/rollback", `{"to":"8"}`).problem(t))
 
 	s.must(201, "POST", servicesPath, `{"metadata":{"name":"cart"},"spec":{"app":"basket","appLabel":"app=cart","serviceName":"cart","globalName":"basket.shop.mesh.internal","port":8080,"protocol":"HTTP"}}`)
 	diff(t, "taken by now", problemJSON(409, `the object conflicts with another intent`,
 		"", objectName(servicePath)+`#/spec/serviceName: host "basket.shop.mesh.internal" is claimed by `+objectName(servicesPath+"/cart")+`: choose another globalName, or add the port to that intent's ports`),
-		s.must(409, "POST", namedURL("rollback", servicePath), `{"to":"5"}`).problem(t))
+		s.must(409, "POST", urlOf(servicePath)+"/rollback", `{"to":"5"}`).problem(t))
 }
 
 // TestRollbackKeepsPrivateKey checks that the history shows no private key, and that a
@@ -66,12 +66,12 @@ func TestRollbackKeepsPrivateKey(t *testing.T) {
 	s.must(200, "PUT", servicePath, exposed(cert1, key1))
 	s.must(200, "PUT", servicePath, exposed(cert2, key2))
 	answers := []string{
-		s.must(200, "GET", namedURL("history", servicePath), "").body,
-		s.must(200, "POST", namedURL("rollback", servicePath)+"?dryRun=true", `{"to":"9"}`).body,
+		s.must(200, "GET", urlOf(servicePath)+"/history", "").body,
+		s.must(200, "POST", urlOf(servicePath)+"/rollback?dryRun=true", `{"to":"9"}`).body,
 	}
-	diff(t, "the results", parse(t, `[{"name":"`+objectName(servicePath)+`","path":"`+serviceKey+`","effect":"replaced"}]`),
-		s.must(200, "POST", namedURL("rollback", servicePath), `{"to":"9"}`).member(t, "results"))
-	answers = append(answers, s.must(200, "GET", namedURL("history", servicePath), "").body)
+	diff(t, "the results", parse(t, `[{"name":"`+objectName(servicePath)+`","path":"`+serviceKey+`","effect":"updated"}]`),
+		s.must(200, "POST", urlOf(servicePath)+"/rollback", `{"to":"9"}`).member(t, "results"))
+	answers = append(answers, s.must(200, "GET", urlOf(servicePath)+"/history", "").body)
 	for _, a := range answers {
 		if strings.Contains(a, secret1) || strings.Contains(a, secret2) || !strings.Contains(a, "sha256:") {
 			t.Errorf("a response has a key, or no fingerprint: %s", a)
@@ -100,12 +100,12 @@ func TestRestoreGroup(t *testing.T) {
 		s.do(write[0], write[1], write[2])
 	}
 	diff(t, "moments", 7, len(moments))
-	s.must(404, "POST", namedURL("rollback", groupPath)+"?cascade=true", `{"to":`+s.currentRevision()+`}`)
+	s.must(404, "POST", urlOf(groupPath)+"/rollback?cascade=true", `{"to":`+s.currentRevision()+`}`)
 	for from := range moments {
 		for to, want := range moments {
-			s.must(200, "POST", namedURL("rollback", groupPath)+"?cascade=true", `{"to":`+from+`}`)
+			s.must(200, "POST", urlOf(groupPath)+"/rollback?cascade=true", `{"to":`+from+`}`)
 			diff(t, "bundles at "+from, bundles[from], s.bundles(""))
-			s.must(200, "POST", namedURL("rollback", groupPath)+"?cascade=true&confirm=true", `{"to":`+to+`}`)
+			s.must(200, "POST", urlOf(groupPath)+"/rollback?cascade=true&confirm=true", `{"to":`+to+`}`)
 			diff(t, "calls from "+from+" to "+to, want, calls())
 			s.must(204, "DELETE", groupPath+"?cascade=true", "")
 		}
@@ -116,9 +116,9 @@ func TestRestoreGroupTwice(t *testing.T) {
 	s := start(t)
 	s.fleet()
 	body := `{"to":` + s.currentRevision() + `}`
-	s.must(200, "POST", namedURL("rollback", groupPath)+"?cascade=true", body, "Idempotency-Key: k")
+	s.must(200, "POST", urlOf(groupPath)+"/rollback?cascade=true", body, "Idempotency-Key: k")
 	s.must(201, "PUT", canaryPath, canary)
-	s.must(200, "POST", namedURL("rollback", groupPath)+"?cascade=true", body, "Idempotency-Key: k")
+	s.must(200, "POST", urlOf(groupPath)+"/rollback?cascade=true", body, "Idempotency-Key: k")
 	s.must(200, "GET", canaryPath, "")
 }
 
@@ -129,9 +129,9 @@ func TestEntriesHaveNoRollback(t *testing.T) {
 	earlier, before := `{"to":`+s.currentRevision()+`}`, s.must(200, "GET", basketURL, "").body
 	s.must(201, "PUT", canaryPath, canary)
 	s.must(204, "DELETE", accessPath, "")
-	s.must(404, "POST", namedURL("rollback", clientPath), earlier)
+	s.must(404, "POST", urlOf(clientPath)+"/rollback", earlier)
 
-	diff(t, "effects", []string{"replaced " + serviceKey}, s.must(200, "POST", namedURL("rollback", servicePath), earlier).effects(t))
+	diff(t, "effects", []string{"updated " + serviceKey}, s.must(200, "POST", urlOf(servicePath)+"/rollback", earlier).effects(t))
 	diff(t, "the document", before, s.must(200, "GET", basketURL, "").body)
 }
 
@@ -142,6 +142,6 @@ func TestEditorRestoresDeletedService(t *testing.T) {
 	editor := s.withToken(issuer.Token("editor"))
 	earlier := editor.must(200, "GET", basketURL, "")
 	editor.must(200, "DELETE", basketURL, "")
-	editor.must(200, "POST", "/v2/rollback/services/basket", `{"to":`+earlier.header.Get("Meshwright-Revision")+`}`)
+	editor.must(200, "POST", "/v2/projects/shop/groups/production/services/basket/rollback", `{"to":`+earlier.header.Get("Meshwright-Revision")+`}`)
 	diff(t, "the document", earlier.body, editor.must(200, "GET", basketURL, "").body)
 }

@@ -106,7 +106,7 @@ func TestRolloutOutlivesGrants(t *testing.T) {
 	diff(t, "the warnings", []any{"project bank: " + service + " exceeds the grants, but remains in effect until it is changed or deleted: /spec/globalName " +
 		needs("host", "api.bank.example", "hostSuffixes") + " (in a version that a rollout holds)"},
 		root.must(200, "PUT", "/v2/projects/bank", `{"metadata":{"name":"bank"},"spec":{"clusters":["*"],"namespaces":["bank"]}}`).warnings(t))
-	root.must(204, "DELETE", "/v2/role-bindings/editor-elsewhere", "")
+	root.must(200, "DELETE", "/v2/role-bindings/editor-elsewhere", "")
 	diff(t, "the phase", "Succeeded", root.must(200, "POST", rollout+"/promote", "").member(t, "phase"))
 }
 
@@ -139,7 +139,7 @@ func TestFailuresCountForTheirOwnProject(t *testing.T) {
 	}
 	ofShop, madeUp := failed(policyOf(groupPath)), failed(response.ObjectRef{Kind: "Service", Namespace: "bank", Name: "unknown"})
 	added := policyOf(groupOf("bank", "api"))
-	const rejection = "Rejected the installer could not apply "
+	const rejection = "Failed the installer could not apply "
 	for _, tc := range []struct{ objects, want string }{
 		{ofShop, "InSync"},
 		{madeUp, "InSync"},
@@ -151,8 +151,8 @@ func TestFailuresCountForTheirOwnProject(t *testing.T) {
 		{failed(policyOf(groupOf("bank", "kept"))), rejection + "an object of another intent: see the cluster's status"},
 		{"", "InSync"},
 	} {
-		bundle := root.must(200, "GET", edge1+"/bundle", "")
-		root.must(204, "POST", edge1+"/reports", `{"revision":`+bundle.header.Get("Meshwright-Revision")+`,"hash":`+bundle.header.Get("ETag")+`,"objects":[`+tc.objects+`]}`)
+		bundle := root.must(200, "GET", edge1URL+"/bundle", "")
+		root.must(204, "POST", edge1URL+"/reports", `{"revision":`+bundle.header.Get("Meshwright-Revision")+`,"hash":`+bundle.header.Get("ETag")+`,"objects":[`+tc.objects+`]}`)
 		diff(t, "the state with "+tc.objects, tc.want, stateOfCluster())
 	}
 
@@ -188,7 +188,7 @@ func startWaitingRollouts(t testing.TB, groups, services int) (write func()) {
 		count++
 		bank.must(200, "POST", "/v2/transactions", tx(putService("bank", "api", fmt.Sprintf(`,"globalName":"v%d.bank.example"`, count))...))
 		s.waitForSnapshots()
-		bank.must(200, "GET", namedURL("status", groupOf("bank", "api")), "")
+		bank.must(200, "GET", urlOf(groupOf("bank", "api"))+"/status", "")
 	}
 	write()
 	return write

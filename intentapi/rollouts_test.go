@@ -24,7 +24,7 @@ var serverFirst = withStrategy(`{"waves":[{"clusters":["acme/edge-1"]}]}`)
 // bundles returns the hashes of the two clusters' bundles.
 func (s *server) bundles(query string) (out [2]string) {
 	for i, cluster := range []string{edge1, clustersPath + "/edge-2"} {
-		out[i] = s.must(200, "GET", cluster+"/bundle"+query, "").header.Get("ETag")
+		out[i] = s.must(200, "GET", urlOf(cluster)+"/bundle"+query, "").header.Get("ETag")
 	}
 	return out
 }
@@ -83,7 +83,7 @@ func TestRolloutReverted(t *testing.T) {
 	s.fleet()
 	old, before := s.bundles(""), s.currentRevision()
 	rollout := s.must(202, "PUT", canaryPath+serverFirst, canary).header.Get("Location")
-	s.must(200, "POST", namedURL("rollback", groupPath)+"?cascade=true", `{"to":`+before+`}`)
+	s.must(200, "POST", urlOf(groupPath)+"/rollback?cascade=true", `{"to":`+before+`}`)
 	diff(t, "bundles", old, s.bundles(""))
 	diff(t, "rollout", "RollingBack basket canary", s.outline(rollout))
 }
@@ -108,10 +108,10 @@ func TestOfflineShops(t *testing.T) {
 	s := start(t)
 	s.fleet()
 	s.must(200, "POST", "/v2/apply", yamlDocument("Cluster", "name: acme/edge-3", "network: n3"))
-	s.must(200, "PATCH", "/v2/documents/group/shop/production", `{"spec":{"placements":[{"apps":["basket"],"clusters":["acme/edge-1"]},{"apps":["web"],"clusters":["acme/edge-2","acme/edge-3"]}]}}`, mergePatchHeader)
+	s.must(200, "PATCH", "/v2/projects/shop/groups/production", `{"spec":{"placements":[{"apps":["basket"],"clusters":["acme/edge-1"]},{"apps":["web"],"clusters":["acme/edge-2","acme/edge-3"]}]}}`, mergePatchHeader)
 	s.confirmAll(s.connect("edge-1", "sotw"), "edge-1")
 	route := func(timeout string) string { return `{"spec":{"routes":[{"name":"r","timeout":"` + timeout + `"}]}}` }
-	const basket = "/v2/documents/service/shop/production/basket"
+	const basket = "/v2/projects/shop/groups/production/services/basket"
 	want, got := map[string]intent.Revision{}, map[string]intent.Revision{}
 	for i, name := range []string{"edge-2", "edge-3"} {
 		istiod := s.connect(name, "sotw")
@@ -124,7 +124,7 @@ func TestOfflineShops(t *testing.T) {
 	var fleet response.FleetStatus
 	parseInto(t, s.must(200, "GET", "/v2/status", "").body, &fleet)
 	for _, c := range fleet.NeedsAttention {
-		if c.Sync.State == response.StateDisconnected {
+		if c.Sync.Reason == response.ReasonDisconnected {
 			got[c.Cluster] = c.Lag.AcknowledgedRevision
 		}
 	}
@@ -144,8 +144,8 @@ func TestOfflineShops(t *testing.T) {
 func TestCallersThatMissedRevocation(t *testing.T) {
 	s := start(t)
 	s.fleet()
-	const basket = "/v2/documents/service/shop/production/basket"
-	s.must(200, "PATCH", "/v2/documents/group/shop/production", `{"spec":{"placements":[{"apps":["basket","web"],"clusters":["acme/edge-1","acme/edge-2"]}]}}`, mergePatchHeader)
+	const basket = "/v2/projects/shop/groups/production/services/basket"
+	s.must(200, "PATCH", "/v2/projects/shop/groups/production", `{"spec":{"placements":[{"apps":["basket","web"],"clusters":["acme/edge-1","acme/edge-2"]}]}}`, mergePatchHeader)
 	for i, name := range []string{"edge-1", "edge-2"} {
 		s.must(200, "PATCH", basket+"?confirm=true", fmt.Sprintf(`{"spec":{"clients":["web"],"routes":[{"name":"r","timeout":"%ds"}]}}`, i+1), mergePatchHeader)
 		istiod := s.connect(name, "sotw")

@@ -1,14 +1,13 @@
 package intentapi
 
 import (
-	"net/http"
+	"path"
 	"slices"
 	"strings"
 
+	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/waves"
-	"github.com/meshwright/meshwright/api/problem"
-	"github.com/meshwright/meshwright/intentapi/emco"
 	"github.com/meshwright/meshwright/intentapi/emco/restapi"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
 )
@@ -19,7 +18,7 @@ type route struct {
 	handler handler
 }
 
-const clusterTemplate = "/v2/cluster-providers/{provider}/clusters/{cluster}"
+const clusterTemplate = "/v2/clusters/{cluster}"
 
 // routes returns the route table.
 func routes() []route {
@@ -42,6 +41,7 @@ func routes() []route {
 		{rest.Route{Method: "GET", Template: "/v2/history"}, listHistory},
 		{rest.Route{Method: "GET", Template: "/v2/export"}, getExport},
 		{rest.Route{Method: "GET", Template: "/v2/objects"}, searchObjects},
+		{rest.Route{Method: "GET", Template: "/v2/resolve"}, atMoment(resolveName)},
 		{rest.Route{Method: "GET", Template: "/v2/table/{kind}"}, atMoment(getTable)},
 		{rest.Route{Method: "GET", Template: "/v2/traffic"}, atMoment(getTraffic)},
 		{rest.Route{Method: "GET", Template: "/v2/why"}, atMoment(getExplanation)},
@@ -52,15 +52,6 @@ func routes() []route {
 		{rest.Route{Method: "GET", Template: "/v2/apply-sets"}, listApplySets},
 		{rest.Route{Method: "GET", Template: "/v2/apply-sets/{applySet}"}, getApplySet},
 		{rest.Route{Method: "POST", Template: "/v2/delete"}, deleteDocuments},
-		{rest.Route{Method: "GET", Template: "/v2/documents/{kind}"}, atMoment(listDocuments)},
-		{rest.Route{Method: "GET", Template: "/v2/documents" + namedTemplate}, atMoment(getDocument)},
-		{rest.Route{Method: "PUT", Template: "/v2/documents" + namedTemplate}, putDocument},
-		{rest.Route{Method: "PATCH", Template: "/v2/documents" + namedTemplate}, patchDocument},
-		{rest.Route{Method: "DELETE", Template: "/v2/documents" + namedTemplate}, deleteDocument},
-		{rest.Route{Method: "GET", Template: "/v2/status" + namedTemplate}, getStatus},
-		{rest.Route{Method: "GET", Template: "/v2/history" + namedTemplate}, getHistory},
-		{rest.Route{Method: "POST", Template: "/v2/rollback" + namedTemplate}, rollBack},
-		{rest.Route{Method: "GET", Template: "/v2/objects" + namedTemplate}, atMoment(resolveName)},
 		{rest.Route{Method: "GET", Template: "/v2/diff"}, getDiff},
 		{rest.Route{Method: "GET", Template: "/v2/rollouts"}, listRollouts},
 		{rest.Route{Method: "GET", Template: intent.KindRollout.Template(), Kind: intent.KindRollout}, getRollout},
@@ -74,7 +65,7 @@ func routes() []route {
 		{rest.Route{Method: "POST", Template: memberTemplate + "/promote"}, promoteMember},
 		{rest.Route{Method: "GET", Template: "/v2/backup"}, getBackup},
 		{rest.Route{Method: "POST", Template: "/v2/backup"}, postBackup},
-		{rest.Route{Method: "POST", Template: "/v2/accept"}, acceptTimeline},
+		{rest.Route{Method: "POST", Template: "/v2/resume"}, acceptTimeline},
 		{rest.Route{Method: "GET", Template: clusterTemplate + "/bundle", Kind: intent.KindCluster, BasicAuth: true, ProjectView: true}, getBundle},
 		{rest.Route{Method: "POST", Template: clusterTemplate + "/bundle", Kind: intent.KindCluster}, postBundle},
 		{rest.Route{Method: "GET", Template: clusterTemplate + "/analysis", Kind: intent.KindCluster}, getClusterAnalysis},
@@ -107,6 +98,8 @@ func routes() []route {
 	for _, action := range []waves.Action{waves.Pause, waves.Resume, waves.Promote, waves.Complete, waves.Abort, waves.Forget} {
 		all = append(all, route{rest.Route{Method: "POST", Template: intent.KindRollout.Template() + "/" + string(action), Kind: intent.KindRollout}, controlRollout(action)})
 	}
+	all = append(all, objectRoutes()...)
+
 	for _, adapted := range restapi.Routes() {
 		serve := func(r *request) (*rest.Response, error) {
 			return adapted.Handler(&restapi.Request{Request: r.Request, Latest: r.Store.State, Commit: r.commit})
@@ -114,25 +107,55 @@ func routes() []route {
 		if adapted.AcceptsAt {
 			serve = atMoment(serve)
 		}
-		all = append(all, route{adapted.Route, serve})
+		if i := slices.IndexFunc(all, func(r route) bool { return r.Route == adapted.Route }); i >= 0 {
+			all[i].handler = shareWithEMCO(all[i].handler, serve)
+		} else {
+			all = append(all, route{adapted.Route, serve})
+		}
 	}
 	return all
 }
 
+// objectRoutes returns the routes of the objects that users write.
+func objectRoutes() (all []route) {
+	for _, noun := range document.Nouns {
+		kind, url := noun.Kind, noun.Kind.URLTemplate()
+		add := func(method, template string, h handler) {
+			all = append(all, route{rest.Route{Method: method, Template: template, Kind: kind}, h})
+		}
+		add("GET", url, atMoment(getDocument))
+		add("DELETE", url, deleteDocument)
+		add("GET", url+"/history", getHistory)
+		if kind.IsDelivered() {
+			add("GET", url+"/status", getStatus)
+		}
+		if kind.IsEntry() {
+			continue
+		}
+
+		add("PUT", url, putDocument)
+		add("PATCH", url, patchDocument)
+		add("POST", url+"/rollback", rollBack)
+		for _, list := range slices.Compact([]string{kind.ListURL(), path.Dir(url)}) {
+			add("GET", list, atMoment(listDocuments))
+		}
+	}
+	return all
+}
+
+// shareWithEMCO returns the handler of a URL that is also one of EMCO's, as for projects and logical clouds. EMCO's
+// clients can't ask for their format, so it is the default.
+func shareWithEMCO(documents, adapter handler) handler {
+	return func(r *request) (*rest.Response, error) {
+		r.Gin.Header("Vary", "Accept")
+		if r.IsForDocuments() {
+			return documents(r)
+		}
+		return adapter(r)
+	}
+}
+
 // ginPath converts a path template to gin's syntax.
 func ginPath(template string) string {
-	return strings.NewReplacer("{objectName}", "*objectName", "{", ":", "}", "").Replace(template)
-}
-
-func rejectPath(r *request) (*rest.Response, error) {
-	if reason, isKnown := emco.ExplainUnsupported(r.Gin.Request.URL.Path); isKnown {
-		return nil, problem.New(http.StatusNotFound, "path not found: "+reason)
-	}
-	return nil, problem.New(http.StatusNotFound, "path not found; see /docs for the available paths")
-}
-
-func rejectMethod(r *request) (*rest.Response, error) {
-	allowed := strings.Split(r.Gin.Writer.Header().Get("Allow"), ", ")
-	slices.Sort(allowed)
-	return nil, problem.New(http.StatusMethodNotAllowed, "method not allowed; this path supports "+strings.Join(slices.Compact(allowed), ", "))
+	return strings.NewReplacer("{", ":", "}", "").Replace(template)
 }

@@ -275,7 +275,7 @@ func (b *rowBuilder) addCluster(o *intent.Object, spec *v1.ClusterSpec) {
 	var message string
 	if b.Present == nil { // reports have no history
 		status := b.deliveryStates().Cluster(o.Path)
-		b.add("Sync", string(status.Sync.State))
+		b.add("Sync", status.Sync.Label())
 		b.add("Health", string(status.Health.State))
 		message = status.Sync.Message
 	}

@@ -12,7 +12,7 @@ func TestSearchObjects(t *testing.T) {
 	}
 	diff(t, "words", parse(t, `[{"path":"`+clientKey+`","kind":"Client"},{"path":"`+accessKey+`","kind":"AccessPoint"}]`), search("viewer", "search=Basket+web"))
 	diff(t, "below a path", parse(t, `[{"path":"`+accessKey+`","kind":"AccessPoint"}]`), search("viewer", "path="+clientKey))
-	diff(t, "limit", parse(t, `[{"path":"`+clustersPath+`/edge-1","kind":"Cluster"}]`), search("viewer", "search=edge&limit=1"))
+	diff(t, "limit", parse(t, `[{"path":"`+edge1URL+`","kind":"Cluster"}]`), search("viewer", "search=edge&limit=1"))
 	diff(t, "of another project", parse(t, `[]`), search("viewer-elsewhere", "search=basket"))
 }
 

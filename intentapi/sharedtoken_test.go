@@ -53,7 +53,7 @@ func TestSharedTokenRefuses(t *testing.T) {
 func TestScriptNeedsAddress(t *testing.T) {
 	s := start(t, func(c *intentapi.Config, _ *raftstore.Config) { c.AgentHubs = nil })
 	before := s.store.State().Revision()
-	s.must(409, "POST", clustersPath+"/edge-1/add", `{}`)
+	s.must(409, "POST", "/v2/clusters/acme~edge-1/add", `{}`)
 	s.must(409, "POST", "/v2/shared-tokens", `{"spec":{"provider":"acme"}}`)
 	diff(t, "the revision", before, s.store.State().Revision())
 }

@@ -29,7 +29,7 @@ func getFleetStatus(r *request) (*rest.Response, error) {
 
 // getStatus returns the status of the object that the URL names.
 func getStatus(r *request) (*rest.Response, error) {
-	p, err := r.namedObject(http.MethodGet, response.DeletedAsLastResort)
+	p, err := r.namedObject(http.MethodGet)
 	if err != nil {
 		return nil, err
 	}
@@ -37,10 +37,6 @@ func getStatus(r *request) (*rest.Response, error) {
 	switch kind := p.Kind(); {
 	case err != nil:
 		return nil, err
-	case kind == intent.KindRoleBinding, kind == intent.KindLogicalCloud:
-		return nil, intent.Errorf(intent.NotFound, "a %s has no status, because it is not delivered to clusters", kind.Noun())
-	case kind == intent.KindCluster && wait != "":
-		return nil, rest.InvalidParameter("wait", "is not supported for clusters")
 	case kind == intent.KindCluster:
 		return getClusterStatus(r, p)
 	}
@@ -66,6 +62,9 @@ func getClusterStatus(r *request, p intent.Path) (*rest.Response, error) {
 		return nil, r.notFound(referenceTo(p), response.WithoutDeleted)
 	}
 	out := r.Delivery.Cluster(r.Context, r.State, p, func(intents ...intent.Path) bool { return r.CanSee(p, intents...) })
+	if anyCluster := intent.ClusterPath(intent.DefaultProvider, "*"); !r.CanRead(anyCluster) { // an istiod that dials an unknown host may belong to any site
+		out.Refusals = slices.DeleteFunc(out.Refusals, func(refusal response.Refusal) bool { return refusal.Host != "" })
+	}
 	if out.Agent != nil {
 		out.Findings, _ = r.Delivery.Health(r.Context, r.State, p).Findings("", func(subject intent.Path) bool { return r.CanSee(p, subject) }, r.CanRead)
 	}

@@ -14,6 +14,7 @@ import (
 	"github.com/meshwright/meshwright/clusters"
 	"github.com/meshwright/meshwright/intentapi"
 	"github.com/meshwright/meshwright/internal/rules"
+	"github.com/meshwright/meshwright/internal/testing/fleettest"
 	"github.com/meshwright/meshwright/raftstore"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
@@ -22,9 +23,9 @@ import (
 func (s *server) states(path string) map[string]string {
 	s.t.Helper()
 	out := map[string]string{}
-	for _, c := range s.must(200, "GET", namedURL("status", path), "").decoded(s.t).(map[string]any)["clusters"].([]any) {
+	for _, c := range s.must(200, "GET", urlOf(path)+"/status", "").decoded(s.t).(map[string]any)["clusters"].([]any) {
 		on := c.(map[string]any)
-		out[on["cluster"].(string)] = syncOf(on)["state"].(string)
+		out[on["cluster"].(string)] = syncWordOf(on).(string)
 	}
 	return out
 }
@@ -34,12 +35,12 @@ func (s *server) states(path string) map[string]string {
 func TestStatusOfSameService(t *testing.T) {
 	s := start(t)
 	s.fleet()
-	alone := s.must(200, "GET", namedURL("status", servicePath), "").decoded(t).(map[string]any)
+	alone := s.must(200, "GET", urlOf(servicePath)+"/status", "").decoded(t).(map[string]any)
 	diff(t, "alone", nil, alone["sameService"])
 	more := servicePath + "-more"
 	s.must(201, "PUT", more, strings.NewReplacer(`"name":"basket"`, `"name":"basket-more"`, "8080", "8081").Replace(serviceBody))
 	for path, other := range map[string]string{servicePath: more, more: servicePath} {
-		status := s.must(200, "GET", namedURL("status", path), "").decoded(t).(map[string]any)
+		status := s.must(200, "GET", urlOf(path)+"/status", "").decoded(t).(map[string]any)
 		diff(t, "same service", []any{string(keyOf(other))}, status["sameService"])
 		var kinds []string
 		for _, c := range status["clusters"].([]any) {
@@ -58,7 +59,7 @@ func TestStatus(t *testing.T) {
 	s.fleet()
 	diff(t, "before any cluster connects", map[string]string{"acme/edge-1": "NeverSeen", "acme/edge-2": "NeverSeen"}, s.states(servicePath))
 	fleet := s.must(200, "GET", "/v2/status", "").decoded(t).(map[string]any)
-	diff(t, "fleet", parse(t, `{"total":2,"connected":0,"disconnected":0,"neverSeen":2,"behind":2,"withProblems":0,"unknown":0,"sync":{"NeverSeen":2},"health":{"Unknown":2},"needsAttention":2}`), fleet["clusters"])
+	diff(t, "fleet", parse(t, `{"total":2,"connected":0,"disconnected":0,"neverSeen":2,"behind":2,"withProblems":0,"unknown":0,"sync":{"Offline":2},"health":{"Unknown":2},"needsAttention":2}`), fleet["clusters"])
 	diff(t, "objects", parse(t, `{"AccessPoint":1,"Client":1,"Cluster":2,"Group":1,"Generator":0,"Service":1,"IstioResource":0,"LogicalCloud":0,"Project":0,"ExternalService":0,"RoleBinding":0,"Route":0}`), fleet["objects"])
 
 	path := intent.ClusterPath("acme", "edge-1")
@@ -72,7 +73,7 @@ func TestStatus(t *testing.T) {
 			xdsClient.Sent(name, snap.Resources(typ.ID).Version(), snap.Revision)
 		}
 	}
-	diff(t, "sent", "Sent", s.states(servicePath)["acme/edge-1"])
+	diff(t, "sent", "Pending", s.states(servicePath)["acme/edge-1"])
 	for i, name := range names {
 		typ := resource.Types[slices.IndexFunc(resource.Types[:], func(t *resource.Type) bool { return t.Group+"/"+t.Kind == name })]
 		if i == 0 {
@@ -82,7 +83,7 @@ func TestStatus(t *testing.T) {
 		xdsClient.Acknowledged(name, snap.Resources(typ.ID).Version())
 	}
 	diff(t, "rejected", "Rejected", s.states(servicePath)["acme/edge-1"])
-	status := s.must(200, "GET", namedURL("status", edge1), "").decoded(t).(map[string]any)
+	status := s.must(200, "GET", edge1URL+"/status", "").decoded(t).(map[string]any)
 	diff(t, "connectivity", "Connected", status["connectivity"])
 	diff(t, "types behind", 1.0, status["lag"].(map[string]any)["types"])
 	for _, name := range names {
@@ -91,7 +92,7 @@ func TestStatus(t *testing.T) {
 	}
 	diff(t, "acknowledged", map[string]string{"acme/edge-1": "InSync", "acme/edge-2": "NeverSeen"}, s.states(servicePath))
 	diff(t, "with the group's namespace", map[string]string{"acme/edge-1": "InSync", "acme/edge-2": "NeverSeen"}, s.states(groupPath))
-	status = s.must(200, "GET", namedURL("status", edge1), "").decoded(t).(map[string]any)
+	status = s.must(200, "GET", edge1URL+"/status", "").decoded(t).(map[string]any)
 	diff(t, "lag", parse(t, `{"types":0}`), status["lag"])
 	for _, typ := range status["types"].([]any) {
 		m := typ.(map[string]any)
@@ -100,9 +101,9 @@ func TestStatus(t *testing.T) {
 		}
 	}
 	xdsClient.Close()
-	diff(t, "after the connection", "Disconnected", s.must(200, "GET", namedURL("status", edge1), "").member(t, "connectivity"))
+	diff(t, "after the connection", "Disconnected", s.must(200, "GET", edge1URL+"/status", "").member(t, "connectivity"))
 	fleet = s.must(200, "GET", "/v2/status", "").decoded(t).(map[string]any)
-	diff(t, "fleet", parse(t, `{"total":2,"connected":0,"disconnected":1,"neverSeen":1,"behind":1,"withProblems":0,"unknown":0,"sync":{"Disconnected":1,"NeverSeen":1},"health":{"Unknown":2},"needsAttention":2}`), fleet["clusters"])
+	diff(t, "fleet", parse(t, `{"total":2,"connected":0,"disconnected":1,"neverSeen":1,"behind":1,"withProblems":0,"unknown":0,"sync":{"Offline":2},"health":{"Unknown":2},"needsAttention":2}`), fleet["clusters"])
 	if fleet["needsAttention"].([]any)[1].(map[string]any)["cluster"] != "acme/edge-2" {
 		t.Errorf("fleet: %v", fleet)
 	}
@@ -111,7 +112,7 @@ func TestStatus(t *testing.T) {
 func TestIntentStatus(t *testing.T) {
 	s := start(t)
 	s.fleet()
-	report := s.must(200, "GET", namedURL("status", accessPath), "").decoded(t).(map[string]any)
+	report := s.must(200, "GET", urlOf(accessPath)+"/status", "").decoded(t).(map[string]any)
 	if len(report["clusters"].([]any)) == 0 {
 		t.Errorf("the access point concerns no cluster: %v", report)
 	}
@@ -122,7 +123,7 @@ func TestIntentStatus(t *testing.T) {
 	// A cluster that receives only bundles never acknowledges anything over xDS.
 	s.must(200, "PUT", edge1, `{"metadata":{"name":"edge-1"},"spec":{"network":"n1","delivery":"bundle","gateways":[{"name":"eastwestgateway","role":"eastwest","addresses":["192.0.2.1"]}]}}`)
 	diff(t, "only the bundle", "NeverSeen", s.states(servicePath)["acme/edge-1"])
-	status := s.must(200, "GET", namedURL("status", edge1), "").decoded(t).(map[string]any)
+	status := s.must(200, "GET", edge1URL+"/status", "").decoded(t).(map[string]any)
 	diff(t, "lag with only bundles", parse(t, `{"types":0}`), status["lag"])
 
 	// A gateway without an address is a problem.
@@ -130,7 +131,7 @@ func TestIntentStatus(t *testing.T) {
 	s.must(200, "PUT", groupPath+"?confirm=true", `{"metadata":{"name":"production"},"spec":{"namespace":"shop","placements":[
 		{"app":"basket","clusters":[{"clusterProvider":"acme","cluster":"edge-3"}]},
 		{"app":"web","clusters":[{"clusterProvider":"acme","cluster":"edge-2"}]}],"serviceAccounts":{"web":"web"}}}`)
-	report = s.must(200, "GET", namedURL("status", servicePath), "").decoded(t).(map[string]any)
+	report = s.must(200, "GET", urlOf(servicePath)+"/status", "").decoded(t).(map[string]any)
 	problems := 0
 	for _, c := range report["clusters"].([]any) {
 		problems += len(c.(map[string]any)["problems"].([]any))
@@ -141,22 +142,22 @@ func TestIntentStatus(t *testing.T) {
 
 	// An app that runs on no cluster.
 	s.must(201, "POST", servicesPath, `{"metadata":{"name":"lone"},"spec":{"app":"lone","appLabel":"a=b","serviceName":"lone","port":1,"protocol":"TCP"}}`)
-	report = s.must(200, "GET", namedURL("status", servicesPath+"/lone"), "").decoded(t).(map[string]any)
+	report = s.must(200, "GET", urlOf(servicesPath+"/lone")+"/status", "").decoded(t).(map[string]any)
 	diff(t, "placed nowhere", parse(t, `[]`), report["clusters"])
 	if report["message"] == nil {
 		t.Error("the status has no message")
 	}
 	s.must(201, "POST", servicePath+"/clients", `{"metadata":{"name":"lone"},"spec":{"app":"lone","appLabel":"a=b","namespaces":[],"cidrs":[]}}`)
-	report = s.must(200, "GET", namedURL("status", servicePath+"/clients/lone"), "").decoded(t).(map[string]any)
+	report = s.must(200, "GET", urlOf(servicePath+"/clients/lone")+"/status", "").decoded(t).(map[string]any)
 	diff(t, "client placed nowhere", "the client's app lone is not placed on any registered cluster, so no configuration is generated for its calls", report["message"])
 	s.must(200, "PUT", groupPath+"?confirm=true", `{"metadata":{"name":"production"},"spec":{"namespace":"shop","placements":[
 		{"app":"basket","clusters":[{"clusterProvider":"acme","cluster":"edge-3"}]},
 		{"app":"web","clusters":[{"clusterProvider":"acme","cluster":"edge-2"}]},
 		{"app":"lone","selector":{"matchLabels":{"tier":"none"}}}],"serviceAccounts":{"web":"web"}}}`)
-	report = s.must(200, "GET", namedURL("status", servicePath+"/clients/lone"), "").decoded(t).(map[string]any)
+	report = s.must(200, "GET", urlOf(servicePath+"/clients/lone")+"/status", "").decoded(t).(map[string]any)
 	diff(t, "client whose placement selects no cluster", "the placement of the client's app lone selects no cluster, so no configuration is generated for its calls: "+
 		"check the placement's selector, and whether its clusters are quarantined or retired", report["message"])
-	s.must(404, "GET", namedURL("status", servicesPath+"/none"), "")
+	s.must(404, "GET", urlOf(servicesPath+"/none")+"/status", "")
 }
 
 // TestInstallerReports checks that the status of clusters and intents shows an installer's report, and that the
@@ -166,12 +167,12 @@ func TestInstallerReports(t *testing.T) {
 	s.fleet()
 	s.must(200, "PUT", edge1, `{"metadata":{"name":"edge-1"},"spec":{"network":"n1","delivery":"bundle","gateways":[{"name":"eastwestgateway","role":"eastwest","addresses":["192.0.2.1"]}]}}`)
 	installer := func() any {
-		return s.must(200, "GET", namedURL("status", edge1), "").member(t, "installer")
+		return s.must(200, "GET", edge1URL+"/status", "").member(t, "installer")
 	}
 	report := func(objects string) {
 		t.Helper()
-		bundle := s.must(200, "GET", edge1+"/bundle", "", "Accept: application/yaml")
-		s.must(204, "POST", edge1+"/reports", `{"revision":`+bundle.header.Get("Meshwright-Revision")+`,"hash":`+strconv.Quote(strings.Trim(bundle.header.Get("ETag"), `"`))+`,"objects":[`+objects+`]}`)
+		bundle := s.must(200, "GET", edge1URL+"/bundle", "", "Accept: application/yaml")
+		s.must(204, "POST", edge1URL+"/reports", `{"revision":`+bundle.header.Get("Meshwright-Revision")+`,"hash":`+strconv.Quote(strings.Trim(bundle.header.Get("ETag"), `"`))+`,"objects":[`+objects+`]}`)
 	}
 	diff(t, "before any report", nil, installer())
 	report("")
@@ -189,15 +190,15 @@ func TestInstallerReports(t *testing.T) {
 	}
 
 	var item map[string]any
-	for _, o := range s.must(200, "GET", edge1+"/bundle?kinds=PeerAuthentication", "").member(t, "items").([]any) {
+	for _, o := range s.must(200, "GET", edge1URL+"/bundle?kinds=PeerAuthentication", "").member(t, "items").([]any) {
 		item = o.(map[string]any)["metadata"].(map[string]any)
 	}
 	failed := `{"kind":"PeerAuthentication","namespace":"` + item["namespace"].(string) + `","name":"` + item["name"].(string) + `","state":"Failed","message":"is owned by kubectl"}`
 	report(failed + `,{"kind":"Service","namespace":"a","name":"b","state":"Deleted"}`)
-	diff(t, "failed", []any{"Rejected", 1.0}, []any{installer().(map[string]any)["state"], installer().(map[string]any)["failed"]})
+	diff(t, "failed", []any{"Failed", 1.0}, []any{installer().(map[string]any)["state"], installer().(map[string]any)["failed"]})
 	diff(t, "intent with a failed object", "Rejected", s.states(servicePath)["acme/edge-1"])
 	diff(t, "revision", revision, s.store.State().Revision())
-	diff(t, "lag", 1.0, s.must(200, "GET", namedURL("status", edge1), "").member(t, "lag").(map[string]any)["types"])
+	diff(t, "lag", 1.0, s.must(200, "GET", edge1URL+"/status", "").member(t, "lag").(map[string]any)["types"])
 
 	report(strings.Repeat(failed+",", 100) + failed)
 	diff(t, "many failures", []any{101.0, intent.MaxFailures}, []any{installer().(map[string]any)["failed"], len(installer().(map[string]any)["objects"].([]any))})
@@ -206,9 +207,9 @@ func TestInstallerReports(t *testing.T) {
 	diff(t, "after a change", "Pending", installer().(map[string]any)["state"])
 	diff(t, "intent after a change", "Pending", s.states(servicePath)["acme/edge-1"])
 
-	s.must(400, "POST", edge1+"/reports", `{"revision":1,"hash":"x","objects":[{"kind":"Service","name":"b","state":"Lost"}]}`)
-	s.must(400, "POST", edge1+"/reports", `{"revision":1e99,"hash":"x"}`)
-	s.must(404, "POST", clustersPath+"/none/reports", `{"revision":1,"hash":"x"}`)
+	s.must(400, "POST", edge1URL+"/reports", `{"revision":1,"hash":"x","objects":[{"kind":"Service","name":"b","state":"Lost"}]}`)
+	s.must(400, "POST", edge1URL+"/reports", `{"revision":1e99,"hash":"x"}`)
+	s.must(404, "POST", "/v2/clusters/acme~none/reports", `{"revision":1,"hash":"x"}`)
 }
 
 // TestAgentReports checks that the status of clusters and intents shows the objects that istiods actually use,
@@ -237,7 +238,7 @@ func TestAgentReports(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	agent := func() any { return s.must(200, "GET", namedURL("status", edge1), "").member(t, "agent") }
+	agent := func() any { return s.must(200, "GET", edge1URL+"/status", "").member(t, "agent") }
 	fleet := func() string { return s.attention()["acme/edge-1"] }
 	diff(t, "before any report", nil, agent())
 	diff(t, "fleet before any report", "", fleet())
@@ -260,8 +261,8 @@ func TestAgentReports(t *testing.T) {
 		{"kind":"Sidecar","namespace":"a","name":"b","message":"unknown field","state":"Dropped"}]`), got["unused"])
 	diff(t, "held back", "the update deletes 30 of 40 objects", got["pauseReason"])
 	diff(t, "fleet", "Rejected the agent has paused updates: the update deletes 30 of 40 objects", fleet())
-	status := s.must(200, "GET", namedURL("status", servicePath), "").member(t, "clusters").([]any)[0].(map[string]any)
-	diff(t, "intent with an unused object", []any{"Rejected", "istiod is not using PeerAuthentication " + first.FullName() + ": istiod has another one"}, []any{syncOf(status)["state"], syncOf(status)["message"]})
+	status := s.must(200, "GET", urlOf(servicePath)+"/status", "").member(t, "clusters").([]any)[0].(map[string]any)
+	diff(t, "intent with an unused object", []any{"Rejected", "istiod is not using PeerAuthentication " + first.FullName() + ": istiod has another one"}, []any{syncWordOf(status), syncOf(status)["message"]})
 	metrics := s.must(200, "GET", "/metrics", "").body
 	for _, line := range []string{"meshwright_fleet_unused_objects 2", "meshwright_fleet_paused_clusters 1"} {
 		if !strings.Contains(metrics, line+"\n") {
@@ -296,7 +297,7 @@ func TestUnusedObjectsOfOthers(t *testing.T) {
 	}
 	got := map[string]int{}
 	for _, name := range []string{"viewer", "viewer-elsewhere", "installer", "cluster"} {
-		status := s.withToken(issuer.Token(name)).must(200, "GET", namedURL("status", edge1), "").decoded(t).(map[string]any)
+		status := s.withToken(issuer.Token(name)).must(200, "GET", edge1URL+"/status", "").decoded(t).(map[string]any)
 		got[name] = len(status["agent"].(map[string]any)["unused"].([]any))
 	}
 	diff(t, "the unused objects that they see", map[string]int{"viewer": 1, "viewer-elsewhere": 0, "installer": 1, "cluster": 0}, got)
@@ -308,7 +309,7 @@ func TestWaitForDelivery(t *testing.T) {
 	s := start(t)
 	s.fleet()
 	held := make(chan reply, 1)
-	go func() { held <- s.do("GET", namedURL("status", servicePath)+"?wait=true", "") }()
+	go func() { held <- s.do("GET", urlOf(servicePath)+"/status?wait=true", "") }()
 	s.waitForHeldRequest()
 	for _, name := range []string{"edge-1", "edge-2"} {
 		if len(held) > 0 {
@@ -325,7 +326,7 @@ func TestWaitForDelivery(t *testing.T) {
 		}
 	}
 	for _, c := range (<-held).member(t, "clusters").([]any) {
-		diff(t, "state", "InSync", syncOf(c)["state"])
+		diff(t, "state", "InSync", syncWordOf(c))
 	}
 }
 
@@ -334,8 +335,8 @@ func TestWaitForDelivery(t *testing.T) {
 func TestWaitForDeliveryTimeout(t *testing.T) {
 	s := start(t, func(c *intentapi.Config, _ *raftstore.Config) { c.HoldTimeout = time.Millisecond })
 	s.fleet()
-	for _, c := range s.must(200, "GET", namedURL("status", servicePath)+"?wait=true", "").member(t, "clusters").([]any) {
-		diff(t, "state", "NeverSeen", syncOf(c)["state"])
+	for _, c := range s.must(200, "GET", urlOf(servicePath)+"/status?wait=true", "").member(t, "clusters").([]any) {
+		diff(t, "state", "NeverSeen", syncWordOf(c))
 	}
 }
 
@@ -346,7 +347,7 @@ func TestAmbientStatus(t *testing.T) {
 	s.fleet()
 	path, at := intent.ClusterPath("acme", "edge-1"), time.Now()
 	warns := func(text string) bool {
-		return strings.Contains(s.must(200, "GET", namedURL("status", edge1), "").body, text)
+		return strings.Contains(s.must(200, "GET", edge1URL+"/status", "").body, text)
 	}
 	agentSees := func(plane v1.DataPlane) {
 		at = at.Add(time.Second)
@@ -369,9 +370,9 @@ func TestAmbientStatus(t *testing.T) {
 	}
 	diff(t, "after xDS alone", []any{"Pending", true, false}, state())
 
-	bundle := s.must(200, "GET", edge1+"/bundle", "", "Accept: application/yaml")
+	bundle := s.must(200, "GET", edge1URL+"/bundle", "", "Accept: application/yaml")
 	diff(t, "the installer gets policies", true, strings.Contains(bundle.body, "kind: PeerAuthentication"))
-	s.must(204, "POST", edge1+"/reports", `{"revision":`+bundle.header.Get("Meshwright-Revision")+`,"hash":`+bundle.header.Get("ETag")+`}`)
+	s.must(204, "POST", edge1URL+"/reports", `{"revision":`+bundle.header.Get("Meshwright-Revision")+`,"hash":`+bundle.header.Get("ETag")+`}`)
 	diff(t, "after the installer", []any{"InSync", false, false}, state())
 
 	agentSees(v1.Sidecar)
@@ -391,7 +392,7 @@ func (s *server) attention() map[string]string {
 
 func describeState(status map[string]any) string {
 	message, _ := syncOf(status)["message"].(string)
-	return fmt.Sprint(syncOf(status)["state"], " ", message)
+	return fmt.Sprint(syncWordOf(status), " ", message)
 }
 
 // connect records a connection from a cluster.
@@ -426,11 +427,11 @@ func TestClusterStateOnAllRoutes(t *testing.T) {
 	s.acknowledgeAll(s.connect("edge-1", clusters.AgentProtocol), "edge-1")
 	s.agentReports(intent.AgentReport{AckError: "no istiod"})
 	want := map[string]string{"acme/edge-1": "Unverified no istiod", "acme/edge-2": "NeverSeen "}
-	diff(t, "the cluster", want["acme/edge-1"], describeState(s.must(200, "GET", namedURL("status", edge1), "").decoded(t).(map[string]any)))
+	diff(t, "the cluster", want["acme/edge-1"], describeState(s.must(200, "GET", edge1URL+"/status", "").decoded(t).(map[string]any)))
 	diff(t, "the intent", "Unverified", s.states(servicePath)["acme/edge-1"])
 	diff(t, "the fleet", want, s.attention())
 	(&fleetWatcher{t: t, events: s.stream(t.Context(), "/v2/status/watch")}).until(want)
-	diff(t, "the metric", true, strings.Contains(s.must(200, "GET", "/metrics", "").body, `meshwright_fleet_cluster_states{state="Unverified"} 1`))
+	diff(t, "the metric", true, strings.Contains(s.must(200, "GET", "/metrics", "").body, `meshwright_fleet_cluster_states{reason="NoEvidence",state="Unverified"} 1`))
 }
 
 // TestWorstClustersFirst checks that clusters that are merely offline do not push other clusters off the page.
@@ -447,14 +448,14 @@ func TestStatusWithoutMesh(t *testing.T) {
 	s := start(t)
 	s.fleet()
 	path := s.fleetWithoutMesh()
-	report := s.must(200, "GET", namedURL("status", path), "").decoded(t).(map[string]any)
+	report := s.must(200, "GET", urlOf(path)+"/status", "").decoded(t).(map[string]any)
 	delete(report, "revision")
 	diff(t, "status", parse(t, `{"path":"`+string(keyOf(path))+`","warnings":[],"clusters":[
 		{"cluster":"acme/edge-1","problems":[],
-		 "sync":{"state":"NeverSeen","message":"Service, NetworkPolicy: delivered in the cluster's bundle, but the installer has not reported"},
+		 "sync":{"state":"Offline","reason":"NeverSeen","message":"Service, NetworkPolicy: delivered in the cluster's bundle, but the installer has not reported"},
 		 "health":{"state":"Unknown","reason":"Facts","message":"no agent is reporting for the cluster"},
 		 "objects":[{"kind":"Service","namespace":"shop","name":"clock"},{"kind":"NetworkPolicy","namespace":"shop","name":"mw-shop-production-clock-NAME"}]},
-		{"cluster":"acme/edge-2","sync":{"state":"Incomplete","message":"some of the intent's objects could not be generated: see problems"},
+		{"cluster":"acme/edge-2","sync":{"state":"Failed","reason":"Incomplete","message":"some of the intent's objects could not be generated: see problems"},
 		 "health":{"state":"Unknown","reason":"Facts","message":"no agent is reporting for the cluster"},
 		 "problems":[{"name":"ManualForwardingRequired","intent":"`+string(keyOf(path))+`","message":"the service is not in a mesh, so the route into cluster acme/edge-1 is not generated: forward the traffic that arrives there at 192.0.2.11 on 123/UDP to service shop/clock"}],
 		 "objects":[{"kind":"Service","namespace":"shop","name":"clock"},{"kind":"EndpointSlice","namespace":"shop","name":"mw-shop-production-clock-ipv4-NAME"}]}]}`),
@@ -485,8 +486,8 @@ func TestSecretBesideXDS(t *testing.T) {
 	s.must(201, "POST", externalServicesPath, `{"metadata":{"name":"pay"},"spec":{"app":"basket","appLabel":"app=basket","externalServiceName":"pay.example.com",
 		"port":443,"protocol":"HTTP","tls":{"caCertificate":"`+certificate+`"}}}`)
 	_, on := s.kinds(externalServicesPath + "/pay")
-	diff(t, "sync", parse(t, `{"state":"NeverSeen","message":"Secret: delivered in the cluster's bundle, but the installer has not reported"}`), on["sync"])
-	diff(t, "bundle", []string{"Namespace", "Secret"}, kinds(t, s.must(200, "GET", edge1+"/bundle", "")))
+	diff(t, "sync", parse(t, `{"state":"Offline","reason":"NeverSeen","message":"Secret: delivered in the cluster's bundle, but the installer has not reported"}`), on["sync"])
+	diff(t, "bundle", []string{"Namespace", "Secret"}, kinds(t, s.must(200, "GET", edge1URL+"/bundle", "")))
 }
 
 // syncOf returns the sync condition of a decoded status.
@@ -503,7 +504,7 @@ func TestWaitSkipsOffline(t *testing.T) {
 	s.must(201, "POST", tgPath+"/istio-resources", strings.Replace(logsOfWeb, `"clusters":[{"clusterProvider":"acme","cluster":"edge-2"}]`, `"selector":{"matchLabels":{"tier":"shop"}}`, 1))
 	read := func(query string) (rows []string) {
 		var status response.IntentStatus
-		parseInto(t, s.must(200, "GET", namedURL("status", tgPath+"/istio-resources/web-logs")+query, "").body, &status)
+		parseInto(t, s.must(200, "GET", urlOf(tgPath+"/istio-resources/web-logs")+"/status"+query, "").body, &status)
 		for _, d := range status.Clusters {
 			rows = append(rows, fmt.Sprintf("%s %s offline=%t", d.Cluster, d.Sync.State, d.IsOffline))
 		}
@@ -511,8 +512,23 @@ func TestWaitSkipsOffline(t *testing.T) {
 		return rows
 	}
 	connection := s.connect("a", "sotw")
-	diff(t, "before", []string{"acme/a Pending offline=false", "tier=shop#1 NeverSeen offline=true"}, read("?skipOffline=true"))
+	diff(t, "before", []string{"acme/a Pending offline=false", "tier=shop#1 Offline offline=true"}, read("?skipOffline=true"))
 	s.confirmAll(connection, "a")
-	diff(t, "after", []string{"acme/a InSync offline=false", "tier=shop#1 NeverSeen offline=true"}, read("?skipOffline=true&wait=ready"))
-	s.must(400, "GET", namedURL("status", servicePath)+"?wait=soon", "")
+	diff(t, "after", []string{"acme/a InSync offline=false", "tier=shop#1 Offline offline=true"}, read("?skipOffline=true&wait=ready"))
+	s.must(400, "GET", urlOf(servicePath)+"/status?wait=soon", "")
+}
+
+// syncWordOf returns the [fleettest.SyncWord] of a decoded status.
+func syncWordOf(status any) any {
+	reason, _ := syncOf(status)["reason"].(string)
+	return fleettest.SyncWord(response.Condition{State: response.State(syncOf(status)["state"].(string)), Reason: reason})
+}
+
+func TestClusterSeesNoOtherSite(t *testing.T) {
+	s, issuer := startWithAccess(t)
+	s.tracker.RecordUnknownIstiod(response.Refusal{Host: "other.example", Address: "192.0.2.1:1", Reason: "unknown", At: time.Now()})
+	for caller, want := range map[string]bool{"admin": true, "cluster": false, "installer": false} {
+		status := s.withToken(issuer.Token(caller)).must(200, "GET", edge1URL+"/status", "")
+		diff(t, caller, want, strings.Contains(status.body, "other.example"))
+	}
 }

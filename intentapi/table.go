@@ -26,13 +26,16 @@ type listQuery struct {
 }
 
 func (r *request) listQuery() (q listQuery, err error) {
-	if q.scope, err = r.Reference(); err != nil {
+	if q.scope, err = r.Scope(); err != nil {
 		return q, err
 	}
 	if q.top, err = r.pathParameter(); err != nil {
 		return q, err
 	} else if q.top == "" && q.scope.Project != "" && strings.Contains(q.scope.Kind.Template(), "{project}") {
 		q.top = intent.ProjectPath(q.scope.Project) // avoids scanning other projects
+	}
+	if group := r.Gin.Param("group"); group != "" {
+		q.top = intent.GroupPath(q.scope.Project, group)
 	}
 	if token := r.Gin.Query("continue"); token != "" {
 		position, ok := rest.DecodePagePosition(token)

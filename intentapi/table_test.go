@@ -115,21 +115,21 @@ func TestTableStates(t *testing.T) {
 			diff(t, when+": "+string(kind), []response.Tally{sync, health}, []response.Tally{row.Sync, row.Health})
 		}
 	}
-	check("before any cluster has connected", "NeverSeen")
-	diff(t, "the clusters", []string{"NeverSeen", "NeverSeen"}, s.column("clusters", "Sync"))
+	check("before any cluster has connected", "Offline")
+	diff(t, "the clusters", []string{"Offline (NeverSeen)", "Offline (NeverSeen)"}, s.column("clusters", "Sync"))
 	diff(t, "health without agents", []string{"Unknown", "Unknown", "Unknown"}, append(s.column("clusters", "Health"), s.column("services", "Health")...))
 	first := s.connect("edge-1", "sotw")
 	s.confirmAll(first, "edge-1")
-	check("when one has acknowledged", "1 of 2 in sync,1 NeverSeen")
+	check("when one has acknowledged", "1 of 2 in sync,1 Offline")
 	s.visit("edge-2")
 	check("when the other has confirmed and left", "InSync")
-	diff(t, "the clusters then", []string{"InSync", "Disconnected"}, s.column("clusters", "Sync"))
+	diff(t, "the clusters then", []string{"InSync", "Offline (Disconnected)"}, s.column("clusters", "Sync"))
 
 	// The offline cluster keeps the objects of an app that has moved away.
 	s.must(200, "PUT", groupPath+"?confirm=true", `{"metadata":{"name":"production"},"spec":{"namespace":"shop","serviceAccounts":{"web":"web"},"placements":[
 		{"app":"basket","clusters":[{"clusterProvider":"acme","cluster":"edge-1"}]},{"app":"web","clusters":[{"clusterProvider":"acme","cluster":"edge-1"}]}]}}`)
 	s.confirmAll(first, "edge-1")
-	check("while it is still in effect", "1 of 2 in sync,1 Disconnected")
+	check("while it is still in effect", "1 of 2 in sync,1 Offline")
 	s.visit("edge-2")
 	check("when the removal is confirmed", "InSync")
 

@@ -314,12 +314,12 @@ func diff(t testing.TB, what string, want, got any) {
 	}
 }
 
-// keyOf returns the path under which the store keeps the object at one of EMCO's URLs. It returns a key unchanged, and
+// keyOf returns the path under which the store keeps the object at one of EMCO's URLs, or with a qualified name. It returns a key unchanged, and
 // panics for any other text, so that no test searches a response for something that can't occur in it.
 func keyOf(url string) intent.Path {
 	p, err := emco.ParseURL(url)
 	if err != nil {
-		p, _, err = intent.ParsePath(url)
+		p, err = document.ParseQualifiedName(url)
 	}
 	if err != nil {
 		panic(err)
@@ -327,8 +327,8 @@ func keyOf(url string) intent.Path {
 	return p
 }
 
-// namedURL returns the URL of an operation, such as "status", on an object. object is an argument of [keyOf].
-func namedURL(operation, object string) string { return document.URLPath(operation, keyOf(object)) }
+// urlOf returns the URL of an object. object is an argument of [keyOf].
+func urlOf(object string) string { return keyOf(object).URL() }
 
 // documentAt returns the document of a cluster, a project or another object outside of projects. body has its spec.
 func documentAt(path, body string) string {
@@ -364,6 +364,7 @@ const (
 
 // The keys of the same objects, which the store and all responses outside of the adapter use.
 const (
+	edge1URL   = "/v2/clusters/acme~edge-1"
 	groupKey   = "/v2/projects/shop/groups/production"
 	serviceKey = groupKey + "/services/basket"
 	clientKey  = serviceKey + "/clients/web"

@@ -54,7 +54,7 @@ func TestInvalidInput(t *testing.T) {
 		{"null", "POST", servicesPath, "null", nil, problemJSON(400, shapeDetail, "", "must be an object, got null")},
 		{
 			"wrong content type", "POST", servicesPath, serviceBody,
-			[]string{"Content-Type: application/x-www-form-urlencoded"},
+			[]string{"Content-Type: application/xml"},
 			problemJSON(415, "the body must be application/json or application/yaml, in UTF-8"),
 		},
 		{

@@ -67,6 +67,7 @@ type sendFunc func(text []byte) (ok bool)
 // release when the stream ends.
 func (r *request) eventStream(release func(), stream func(sendFunc) error) *rest.Response {
 	r.Gin.Header("Cache-Control", "no-store")
+	r.Gin.Header("X-Accel-Buffering", "no") // otherwise nginx holds the events back
 	return &rest.Response{Status: http.StatusOK, ContentType: "text/event-stream", Stream: func(w http.ResponseWriter) error {
 		defer release()
 		defer r.LimitToCredential()()

@@ -84,20 +84,20 @@ func TestWatch(t *testing.T) {
 			`"spec":{"network":"","trustDomain":"cluster.local","reportFailedCalls":false}}`
 	}
 	put := func(revision, name string) string {
-		return `{"revision":` + revision + `,"path":"` + clustersPath + "/" + name + `","type":"PUT","object":` + cluster(name, revision) + `}`
+		return `{"revision":` + revision + `,"path":"/v2/clusters/acme~` + name + `","type":"PUT","object":` + cluster(name, revision) + `}`
 	}
 	diff(t, "the past", event{"1", put("1", "a")}, next(t, events))
 	s.must(200, "POST", "/v2/transactions", tx(
 		op("POST", clustersPath, `,"body":{"metadata":{"name":"b"}}`), op("DELETE", clustersPath+"/a"), op("POST", clustersPath, `,"body":{"metadata":{"name":"c"}}`)))
 	diff(t, "first of a transaction", event{"", put("2", "b")}, next(t, events))
-	diff(t, "deletion", event{"", `{"revision":2,"path":"` + clustersPath + `/a","type":"DELETE"}`}, next(t, events))
+	diff(t, "deletion", event{"", `{"revision":2,"path":"/v2/clusters/acme~a","type":"DELETE"}`}, next(t, events))
 	diff(t, "last of a transaction", event{"2", put("2", "c")}, next(t, events))
 
 	// A watch without a revision starts now. A watch with Last-Event-ID resumes where the client left off.
 	now := s.events(t.Context(), "")
 	again := s.events(t.Context(), "?sinceRevision=0", "Last-Event-ID: 2")
 	s.must(204, "DELETE", clustersPath+"/b", "")
-	want := event{"3", `{"revision":3,"path":"` + clustersPath + `/b","type":"DELETE"}`}
+	want := event{"3", `{"revision":3,"path":"/v2/clusters/acme~b","type":"DELETE"}`}
 	diff(t, "from now", want, next(t, now))
 	diff(t, "from Last-Event-ID", want, next(t, again))
 	s.must(400, "GET", "/v2/watch?sinceRevision=x", "")

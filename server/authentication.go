@@ -20,7 +20,7 @@ const errUntrustedCertificate access.CredentialError = "the client certificate h
 // An agent that names an agent CA in its ALPN protocols is served that CA's hub certificate instead of the
 // listener's certificate.
 func (s *Server) tlsConfigForClient(hello *tls.ClientHelloInfo) (*tls.Config, error) {
-	c := s.certificateFiles.CurrentConfig().Clone()
+	c := s.listenerConfig().Clone()
 	c.ClientAuth, c.ClientCAs = tls.RequestClientCert, nil
 	if certificate := s.agentCA().HubCertificate(hello.SupportedProtos); certificate != nil {
 		c.Certificates, c.MinVersion = []tls.Certificate{*certificate}, tls.VersionTLS13
@@ -49,7 +49,7 @@ func (s *Server) authenticate(ctx context.Context, connection *tls.ConnectionSta
 // It returns neither if the server trusts no CA at all, in which case the client is treated as having no
 // certificate.
 func (s *Server) verifyCertificate(conn *limitConn, certificates []*x509.Certificate) (*access.Identity, [][]*x509.Certificate, error) {
-	authority, others := s.agentCA(), s.certificateFiles.CurrentConfig().ClientCAs
+	authority, others := s.agentCA(), s.listenerConfig().ClientCAs
 	if authority == nil && others == nil {
 		return nil, nil, nil
 	}

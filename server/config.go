@@ -78,7 +78,7 @@ type Config struct {
 
 	Network      *network.Network // nil: TCP
 	XDSAddrs     []string         // plaintext addresses, host:port
-	TLSAddr      string           // TLS address, host:port; needs CertFile and KeyFile
+	TLSAddr      string           // TLS address, host:port; needs CertFile and KeyFile, or an Authenticator
 	CertFile     string           // PEM; read again when it changes
 	KeyFile      string           // PEM; read again when it changes
 	ClientCAFile string           // PEM; the CAs for client certificates
@@ -191,7 +191,9 @@ func (c Config) Validate() error {
 	return nil
 }
 
-// servesTLS reports whether there is a TLS listener.
-func (c Config) servesTLS() bool { return c.TLSAddr != "" && c.CertFile != "" }
+// servesTLS reports whether there is a TLS listener. A hub needs no certificate file to serve agents.
+func (c Config) servesTLS() bool {
+	return c.TLSAddr != "" && (c.CertFile != "" || c.Authenticator != nil)
+}
 
 func (c Config) isDegraded() bool { return c.Degraded != nil && c.Degraded() != nil }

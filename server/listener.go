@@ -10,6 +10,7 @@ import (
 	"slices"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	"google.golang.org/grpc/peer"
 
@@ -25,21 +26,10 @@ func (s *Server) Listen() (err error) {
 		}
 	}()
 	if s.config.servesTLS() {
-		c := s.config
-		// Client certificates are optional here because a token is enough.
-		// resolveCluster refuses clients that have neither.
-		files, err := access.NewCertificateReloader(access.CertificateConfig{
-			Listener: "xds", CertFile: c.CertFile, KeyFile: c.KeyFile, ClientCAFile: c.ClientCAFile,
-			ClientAuth: tls.VerifyClientCertIfGiven, Logger: c.Logger, Registerer: c.Registerer,
-		})
-		if err != nil {
+		if err := s.configureTLS(); err != nil {
 			return err
 		}
-		s.certificateFiles, s.tlsConfig = files, files.ServerConfig()
-		if c.Authenticator != nil {
-			s.tlsConfig.GetConfigForClient = s.tlsConfigForClient
-		}
-		if s.tlsListener, err = s.listen(c.TLSAddr); err != nil {
+		if s.tlsListener, err = s.listen(s.config.TLSAddr); err != nil {
 			return fmt.Errorf("listen for xDS over TLS: %w", err)
 		}
 	}
@@ -49,6 +39,30 @@ func (s *Server) Listen() (err error) {
 			return fmt.Errorf("listen for xDS: %w", err)
 		}
 		s.plaintextListeners = append(s.plaintextListeners, lis)
+	}
+	return nil
+}
+
+func (s *Server) configureTLS() error {
+	c := s.config
+	s.tlsConfig = &tls.Config{MinVersion: tls.VersionTLS12, GetConfigForClient: s.tlsConfigForClient}
+	if c.CertFile == "" {
+		// An agent that asks for an unknown CA must still complete the handshake, so that it can say what is wrong.
+		untrusted, err := access.NewUntrustedConfig(time.Now())
+		s.listenerConfig = func() *tls.Config { return untrusted }
+		return err
+	}
+
+	// Client certificates are optional here because a token is enough. resolveCluster refuses clients that have neither.
+	files, err := access.NewCertificateReloader(access.CertificateConfig{
+		Listener: "xds", CertFile: c.CertFile, KeyFile: c.KeyFile, ClientCAFile: c.ClientCAFile,
+		ClientAuth: tls.VerifyClientCertIfGiven, Logger: c.Logger, Registerer: c.Registerer,
+	})
+	if err != nil {
+		return err
+	}
+	if s.listenerConfig = files.CurrentConfig; c.Authenticator == nil {
+		s.tlsConfig = files.ServerConfig()
 	}
 	return nil
 }

@@ -16,7 +16,7 @@ func NewPausedUpdate(in *agentpb.PausedUpdate) *intent.PausedUpdate {
 		QuarantinedDomains: in.QuarantinedDomains, Admitted: int(in.Admitted), Identities: in.Identities,
 	}
 	for _, r := range in.Resources {
-		o := intent.PausedObject{Effect: intent.Replaced, Kind: r.Kind, Namespace: r.Namespace, Name: r.Name}
+		o := intent.PausedObject{Effect: intent.Updated, Kind: r.Kind, Namespace: r.Namespace, Name: r.Name}
 		switch r.Effect {
 		case agentpb.PausedResource_CREATED:
 			o.Effect = intent.Created

@@ -6,11 +6,17 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
+	"github.com/meshwright/meshwright/api/intent/field"
 	"github.com/meshwright/meshwright/api/response"
 )
 
+const unknownHostReason = "an istiod has dialed this host, which belongs to no cluster: add the host to spec.authorities of its cluster"
+
 // recordRefusal adds a refused stream to the status of the cluster that the client claims to belong to.
 func (s *Server) recordRefusal(c client, err error) {
+	if host := field.NormalizeAuthority(c.dialedName()); err == errUnknownCluster && !c.hasCredential() && field.CheckHostOrIP(host) == "" {
+		s.config.Tracker.RecordUnknownIstiod(response.Refusal{Host: host, Address: c.address, Reason: unknownHostReason})
+	}
 	reason := explainRefusal(err)
 	if reason == "" {
 		return

@@ -94,3 +94,11 @@ func TestWaitingStreamIsRecorded(t *testing.T) {
 	g.store.apply(t, openCluster(t, "a"))
 	wait.True(t, "the refusal is gone", func() bool { return len(g.refusals()) == 0 })
 }
+
+func TestUnknownHostIsRecorded(t *testing.T) {
+	g := startSecureServer(t, func(c *Config) { c.AdmissionTimeout = time.Hour })
+	g.connect(t, "Typo.example:15010")
+	wait.True(t, "the refusal is recorded", func() bool { return len(g.tracker.UnknownIstiods(nil)) > 0 })
+	got := g.tracker.UnknownIstiods(nil)[0]
+	diff(t, "the refusal", []string{"typo.example", unknownHostReason}, []string{got.Host, got.Reason})
+}

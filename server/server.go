@@ -15,7 +15,6 @@ import (
 	"google.golang.org/grpc/keepalive"
 	"google.golang.org/grpc/status"
 
-	"github.com/meshwright/meshwright/internal/access"
 	"github.com/meshwright/meshwright/internal/agentpb"
 	"github.com/meshwright/meshwright/internal/logging"
 	"github.com/meshwright/meshwright/internal/unarystream"
@@ -33,8 +32,8 @@ type Server struct {
 	plaintextListeners []*limitListener // empty before Listen
 	tlsListener        *limitListener   // nil before Listen, and without a certificate
 	tlsConfig          *tls.Config
-	certificateFiles   *access.CertificateReloader
-	stopping           chan struct{} // closed when Run begins to shut down
+	listenerConfig     func() *tls.Config // returns the TLS listener's current certificate and client CAs
+	stopping           chan struct{}      // closed when Run begins to shut down
 	lastPublication    atomic.Pointer[publication]
 	successor          atomic.Pointer[successorNotice] // the latest notice, or nil
 	starts             *startQueue

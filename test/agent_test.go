@@ -97,7 +97,7 @@ func TestAgentFailover(t *testing.T) {
 		var status struct {
 			Connections []struct{ Member, Protocol string }
 		}
-		hubs[0].Get(t, "/v2/status/clusters/edge/shop-1", &status)
+		hubs[0].Get(t, "/v2/clusters/shop-1/status", &status)
 		for _, c := range status.Connections {
 			if first = slices.Index(raft, c.Member); c.Protocol == "agent" && first >= 0 {
 				return nil
@@ -138,7 +138,7 @@ func TestUnusedObjects(t *testing.T) {
 	put := func(manifest string) (statusURL string) {
 		name, body := meshwright.Raw(t, "edge/shop-1", manifest)
 		h.Put(t, shopIntents+"/istio-resources/"+name, body)
-		return "/v2/status/istioresources/shop/prod/" + name
+		return "/v2/projects/shop/groups/prod/istio-resources/" + name + "/status"
 	}
 	gateway := func(revision string) string {
 		return "{apiVersion: networking.istio.io/v1, kind: Gateway, metadata: {name: other, labels: {istio.io/rev: " + revision + "}}, " +
@@ -166,9 +166,9 @@ func TestUnusedObjects(t *testing.T) {
 					Unused        []struct{ Kind, Name, State string }
 				}
 			}
-			h.Get(t, "/v2/status/clusters/edge/shop-1", &cluster)
+			h.Get(t, "/v2/clusters/shop-1/status", &cluster)
 			got := fmt.Sprint(len(cluster.Agent.Istiods), cluster.Agent.Unused, cluster.Agent.Objects-cluster.Agent.Used)
-			for _, url := range []string{dropped, shadowed, "/v2/status/services/shop/prod/catalog"} {
+			for _, url := range []string{dropped, shadowed, "/v2/projects/shop/groups/prod/services/catalog/status"} {
 				var status response.IntentStatus
 				h.Get(t, url, &status)
 				got += " " + string(status.Clusters[0].Sync.State)
@@ -179,10 +179,10 @@ func TestUnusedObjects(t *testing.T) {
 			return nil
 		})
 	}
-	const isDropped = "1 [{Gateway other Dropped} {Sidecar own Shadowed}] 2 Rejected Rejected InSync"
+	const isDropped = "1 [{Gateway other Dropped} {Sidecar own Shadowed}] 2 Failed Failed InSync"
 	waitForStates(isDropped)
 	put(gateway("stable"))
-	waitForStates("1 [{Sidecar own Shadowed}] 1 InSync Rejected InSync")
+	waitForStates("1 [{Sidecar own Shadowed}] 1 InSync Failed InSync")
 	put(gateway("canary"))
 	pushed := time.Now()
 	waitForStates(isDropped)

@@ -81,7 +81,7 @@ spec: {hosts: [route-%[1]d.example], http: [{route: [{destination: {host: one.ex
 	istiod.Start(b, istiod.Config{ConfigSource: r.XDSAddr(), HTTPAddr: debugAddr})
 	wait.Within(b, 5*time.Minute, "the agent to apply the objects", func() error {
 		var status response.ClusterStatus
-		if h.Get(b, "/v2/status/clusters/edge/shop-1", &status); status.Installer == nil || status.Installer.State != response.StateInSync {
+		if h.Get(b, "/v2/clusters/shop-1/status", &status); status.Installer == nil || status.Installer.State != response.StateInSync {
 			return fmt.Errorf("the status is %+v", status.Installer)
 		}
 		return nil

@@ -34,7 +34,7 @@ func TestAgentKeepsConfiguration(t *testing.T) {
 	h.Put(t, group, placement)
 	waitForBundle(t, h, i, "edge/shop-1")
 	backup := filepath.Join(t.TempDir(), "backup")
-	h.Run(t, "", "backup", "--output", backup)
+	h.Run(t, "", "admin", "backup", "--output", backup)
 
 	h.Run(t, "", "apply", "-f", exampleFile)
 	waitForBundle(t, h, i, "edge/shop-1")
@@ -71,8 +71,8 @@ func TestAgentKeepsConfiguration(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	h.Run(t, "", "restore", backup, "--confirm", "--store", header.Get("Meshwright-Store"))
+	h.Run(t, "", "admin", "restore", backup, "--confirm", "--store", header.Get("Meshwright-Store"))
 	waitUntilPaused("the store has lost writes that the cluster has already applied")
-	h.Run(t, "", "cluster", "accept", "edge/shop-1", "--confirm")
+	h.Run(t, "", "cluster", "resume", "edge/shop-1", "--confirm")
 	waitForBundle(t, h, i, "edge/shop-1")
 }

@@ -32,7 +32,7 @@ func TestReplicasBehindAgent(t *testing.T) {
 	istiod.Start(t, istiod.Config{ConfigSource: r.XDSAddr(), HTTPAddr: first, Revision: "stable", Objects: []string{theirs}})
 
 	i := istiod.Start(t, istiod.Config{HTTPAddr: second})
-	waitForShopState(t, h, "Rejected", "the cluster has 2 istiods, but the agent serves only 1")
+	waitForShopState(t, h, "Failed", "the cluster has 2 istiods, but the agent serves only 1")
 	i.Kill()
 
 	i = istiod.Start(t, istiod.Config{ConfigSource: r.XDSAddr(), HTTPAddr: second, Revision: "canary", Objects: []string{theirs, stale}})
@@ -87,13 +87,13 @@ func TestReplicasOnSeveralNodes(t *testing.T) {
 				var fleet response.FleetStatus
 				var deletion response.IntentStatus
 				node.Get(t, "/v2/status?consistency=linearizable", &fleet)
-				node.Get(t, "/v2/status/clients/shop/prod/catalog/frontend", &deletion)
+				node.Get(t, "/v2/projects/shop/groups/prod/services/catalog/clients/frontend/status", &deletion)
 				inFleet, inDeletion := map[string]response.State{}, map[string]response.State{}
 				for _, c := range fleet.NeedsAttention {
 					inFleet[c.Cluster] = c.Sync.State
 				}
 				for _, c := range deletion.Clusters {
-					inDeletion[c.Cluster] = response.State(strings.Replace(string(c.Sync.State), "Sent", "Pending", 1))
+					inDeletion[c.Cluster] = c.Sync.State
 				}
 				if diff := cmp.Diff([]any{want, enforcing}, []any{inFleet, inDeletion}); diff != "" {
 					return fmt.Errorf("(-want +got):\n%s", diff)
@@ -102,7 +102,7 @@ func TestReplicasOnSeveralNodes(t *testing.T) {
 			})
 		}
 	}
-	behind := map[string]response.State{"edge/shop-1": response.StatePending, "edge/shop-2": response.StateDisconnected}
+	behind := map[string]response.State{"edge/shop-1": response.StatePending, "edge/shop-2": response.StateOffline}
 	agree(behind)
 	h.Stop(t) // stopping persists the healthy replica's acknowledgments
 	h.Launch(t)

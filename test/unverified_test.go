@@ -12,7 +12,7 @@ import (
 	"github.com/meshwright/meshwright/test/meshwright"
 )
 
-const noIstiod = "no istiod is connected to the agent"
+const noIstiod = "the agent is waiting for an istiod to connect"
 
 // startShopAgent starts a hub with the example, and an agent for its cluster shop-1.
 func startShopAgent(t *testing.T, flags ...string) (*meshwright.Node, *meshwright.Agent) {
@@ -33,7 +33,7 @@ func waitForShopState(t *testing.T, h *meshwright.Node, state, text string) {
 		var got struct {
 			Sync struct{ State, Message string }
 		}
-		if h.Get(t, "/v2/status/clusters/edge/shop-1", &got); got.Sync.State != state || !strings.Contains(got.Sync.Message, text) {
+		if h.Get(t, "/v2/clusters/shop-1/status", &got); got.Sync.State != state || !strings.Contains(got.Sync.Message, text) {
 			return fmt.Errorf("it is %+v", got)
 		}
 		return nil
@@ -48,26 +48,30 @@ func TestAgentWithoutIstiod(t *testing.T) {
 	h, r := startShopAgent(t, "--istiod", "http://"+debugAddr)
 	path, body := counterResource(t, 1)
 	h.Put(t, path, body)
-	waitForShopState(t, h, "Unverified", noIstiod)
-	if status := h.Run(t, "", "status"); !strings.Contains(status, "\nshop-1            Unverified") || !strings.Contains(status, noIstiod) {
+	waitForShopState(t, h, "Pending", noIstiod)
+	if status := h.Run(t, "", "status"); !strings.Contains(status, "waiting for its first istiod: 1") || strings.Contains(status, "shop-1") {
 		t.Errorf("the status of the fleet is\n%s", status)
 	}
-	if _, err := h.TryRun(t, "", "wait", "--for=in-sync", path, "--timeout", "1s"); err == nil || !strings.Contains(err.Error(), "Unverified") || !strings.Contains(err.Error(), noIstiod) {
+	if _, err := h.TryRun(t, "", "wait", "--for=in-sync", path, "--timeout", "1s"); err == nil || !strings.Contains(err.Error(), "WaitingForIstiod") || !strings.Contains(err.Error(), noIstiod) {
 		t.Errorf("wait: %v", err)
 	}
 	_, body = counterResource(t, 2)
 	rollout := h.StartRollout(t, http.MethodPut, path, body, `{"waves":[{"clusters":["edge/shop-1"]}]}`)
 	wait.Until(t, "the rollout to say why it waits", func() error {
-		if status := h.Run(t, "", "rollout", "status", rollout); !strings.Contains(status, "Progressing") || !strings.Contains(status, "Unverified   Unknown   -          "+noIstiod) {
+		if status := h.Run(t, "", "rollout", "status", rollout); !strings.Contains(status, "Progressing") || !strings.Contains(status, "Pending (WaitingForIstiod)   Unknown   -          "+noIstiod) {
 			return fmt.Errorf("its status is\n%s", status)
 		}
 		return nil
 	})
 
-	istiod.Start(t, istiod.Config{ConfigSource: r.XDSAddr(), HTTPAddr: debugAddr})
+	i := istiod.Start(t, istiod.Config{ConfigSource: r.XDSAddr(), HTTPAddr: debugAddr})
 	h.WaitForRollout(t, rollout, "Succeeded", "")
 	h.Run(t, "", "wait", "--for=in-sync", path, "--timeout", "2m")
 	waitForShopState(t, h, "InSync", "")
+
+	// A cluster that loses its istiod is not merely waiting for one.
+	i.Kill()
+	waitForShopState(t, h, "Unverified", "no istiod is connected to the agent")
 }
 
 // TestAgentWithoutReadBack checks that an agent without --istiod reports to the hub whether its istiod has
@@ -78,14 +82,14 @@ func TestAgentWithoutReadBack(t *testing.T) {
 	h, r := startShopAgent(t)
 	placeApps(t, h, map[string]string{"checkout": shop1}) // Only a cluster with a client has a ServiceEntry to reject.
 	h.Put(t, catalog+"/clients/checkout", "{metadata: {name: checkout}, spec: {app: checkout, appLabel: app=checkout, namespaces: [], cidrs: []}}")
-	waitForShopState(t, h, "Unverified", noIstiod)
+	waitForShopState(t, h, "Pending", noIstiod)
 	xdsClient := &meshwright.XDSClient{Authority: "agent", Addrs: []string{r.XDSAddr()}, ReservedPort: reservedPort}
 	xdsClient.Connect(t)
 	waitForShopState(t, h, "InSync", "")
 	h.Put(t, catalog, fmt.Sprintf("{metadata: {name: catalog}, spec: {app: catalog, appLabel: app=catalog, serviceName: catalog, port: %d, protocol: HTTP}}", reservedPort))
 	waitForShopState(t, h, "Unverified", "has rejected its ServiceEntry objects")
 	xdsClient.Disconnect()
-	waitForShopState(t, h, "Unverified", noIstiod)
+	waitForShopState(t, h, "Unverified", "no istiod is connected to the agent")
 }
 
 // TestAgentWithFailingReadBack uses an istiod that acknowledges everything, but whose monitoring port is

@@ -9,6 +9,9 @@ import (
 	v1 "github.com/meshwright/meshwright/api/v1"
 )
 
+// MediaType asks the REST API for documents as JSON, even on the URLs whose default format is EMCO's.
+const MediaType = "application/json;as=Document"
+
 // Form describes the documents of one kind.
 type Form struct {
 	Name string       // the document kind

@@ -45,12 +45,6 @@ func DescribeError(err error) string {
 // QualifiedName returns the [Name] of an object as one word, such as "service/shop/prod/catalog".
 func QualifiedName(p intent.Path) string { return strings.Replace(Name(p), " ", "/", 1) }
 
-// URLPath returns the REST path of an operation on an object, such as /v2/status/services/shop/prod/catalog
-// for the operation "status".
-func URLPath(operation string, p intent.Path) string {
-	return "/v2/" + operation + "/" + NounOf(p.Kind()).Plural + "/" + FullName(p)
-}
-
 // ParseQualifiedName parses a [QualifiedName] or a path. It returns an error if the kind is unknown or the
 // name is malformed. The object need not exist.
 func ParseQualifiedName(text string) (intent.Path, error) {

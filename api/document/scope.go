@@ -6,6 +6,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/field"
+	v1 "github.com/meshwright/meshwright/api/v1"
 )
 
 // split returns the path segments that value stands for. If value is invalid, fault describes the problem.
@@ -75,5 +76,22 @@ func (f *Form) addScopes(metadata map[string]any, p intent.Path) {
 		if value != s.Default {
 			metadata[s.Field] = value
 		}
+	}
+}
+
+// FillIdentity adds the fields that identify the document at p to doc, unless doc already has them.
+func FillIdentity(doc map[string]any, p intent.Path) {
+	fill := func(into, defaults map[string]any) {
+		for name, value := range defaults {
+			if _, isPresent := into[name]; !isPresent {
+				into[name] = value
+			}
+		}
+	}
+	form, scopes := FormOf(p.Kind()), map[string]any{}
+	form.addScopes(scopes, p)
+	fill(doc, map[string]any{"apiVersion": v1.APIVersion, "kind": form.Name, "metadata": scopes})
+	if metadata, isObject := doc["metadata"].(map[string]any); isObject {
+		fill(metadata, scopes)
 	}
 }

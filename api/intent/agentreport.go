@@ -39,6 +39,9 @@ type AgentReport struct {
 	DataPlane v1.DataPlane `json:"dataPlane,omitempty"` // whether sidecars, ztunnels or both are connected to the istiods
 }
 
+// NoIstiodConnected is the [AgentReport.AckError] of an agent that has no xDS client.
+const NoIstiodConnected = "no istiod is connected to the agent: check that istiod is running, and that the agent is listed in its meshConfig.configSources"
+
 // Istiod is the status of one istiod, as observed by the agent.
 type Istiod struct {
 	Name          string `json:"name"`

@@ -102,6 +102,9 @@ func (k Kind) Parent() Kind { return Path(k.Template()).Parent().Kind() }
 // IsEntry reports whether objects of kind k are entries of a service's document.
 func (k Kind) IsEntry() bool { return k == KindClient || k == KindAccessPoint || k == KindRoute }
 
+// IsDelivered reports whether the objects of a user-writable kind take effect on clusters, and so have a status.
+func (k Kind) IsDelivered() bool { return k != KindRoleBinding && k != KindLogicalCloud }
+
 var templates = addTemplates(map[Kind]string{}, "/v2", pathTree)
 
 func addTemplates(all map[Kind]string, prefix string, nodes []pathNode) map[Kind]string {

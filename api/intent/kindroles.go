@@ -12,7 +12,6 @@ var (
 	admins         = []v1.Role{v1.Admin}
 	editors        = []v1.Role{v1.Editor, v1.Admin}
 	viewers        = []v1.Role{v1.Viewer, v1.Editor, v1.Admin}
-	globalViewers  = []v1.Role{v1.Viewer + onAllProjects, v1.Editor + onAllProjects, v1.Admin}
 	clusterViewers = []v1.Role{v1.Viewer, v1.Editor, v1.Installer, v1.ClusterRole, v1.Admin}
 
 	intentRoles = KindRoles{List: viewers, Get: viewers, Create: editors, Put: editors, Delete: editors}
@@ -33,7 +32,7 @@ var kindRoles = map[Kind]KindRoles{
 	KindTrafficGroup:    intentRoles,
 
 	KindCluster:     {List: viewers, Get: clusterViewers, Create: admins, Put: admins, Delete: admins},
-	KindProject:     {List: globalViewers, Get: viewers, Create: admins, Put: admins, Delete: admins},
+	KindProject:     {List: viewers, Get: viewers, Create: admins, Put: admins, Delete: admins},
 	KindRoleBinding: adminRoles,
 	KindGenerator:   adminRoles,
 	KindAgentCA:     {Get: admins, Put: admins},

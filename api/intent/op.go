@@ -63,7 +63,7 @@ type Effect string
 // Valid values of [Effect].
 const (
 	Created   Effect = "created"
-	Replaced  Effect = "replaced"
+	Updated   Effect = "updated"
 	Unchanged Effect = "unchanged" // a PUT that changed nothing
 	Deleted   Effect = "deleted"
 )

@@ -10,7 +10,7 @@ import (
 
 // Path is the key of an object, for example /v2/projects/shop/groups/prod/services/catalog. It identifies the object in
 // the store, in events and in errors. The path of a parent is a prefix of its children's paths, which lists, roles and
-// cascading deletion rely on. People see the names of package api/document instead, such as service/shop/prod/catalog.
+// cascading deletion rely on. REST clients see its [Path.URL]. Messages use the names of package api/document instead.
 type Path string
 
 // A pathNode describes the paths of one kind.
@@ -74,10 +74,10 @@ func (n *pathNode) cut(path string) (after string, isMatch bool) {
 	return after, isMatch && (after == "" || after[0] == '/')
 }
 
-// ParsePath parses the path of an object, and validates each name in it. If s is invalid, it returns an [Error] of kind
+// ParsePath parses the path or the URL of an object, and validates each name in it. If s is invalid, it returns an [Error] of kind
 // [Malformed].
 func ParsePath(s string) (Path, Kind, error) {
-	p := Path("/" + strings.Trim(s, "/"))
+	p := PathOfURL("/" + strings.Trim(s, "/"))
 	kind := p.Kind()
 	if kind == "" {
 		return "", "", Errorf(Malformed, "%q is not an object path", field.Clip(s))

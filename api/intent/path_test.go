@@ -71,7 +71,7 @@ func TestParsePath(t *testing.T) {
 			Collection: group + "/external-services", Name: "pay",
 		},
 		"/v2/agent-authority": {Path: AgentCAPath, Kind: KindAgentCA, Collection: "/v2", Name: "agent-authority"},
-		"/v2/cluster-providers/acme/clusters/a/agent": {
+		"/v2/clusters/acme~a/agent": {
 			Path: AgentPath(ClusterPath("acme", "a")), Kind: KindAgent, ParentKind: KindCluster, Parent: ClusterPath("acme", "a"),
 			Collection: "/v2/cluster-providers/acme/clusters/a", Name: "agent",
 		},

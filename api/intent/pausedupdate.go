@@ -47,7 +47,7 @@ func (h *PausedUpdate) Counts() *PausedUpdate {
 
 // PausedObject is an object that a paused update would create, replace or delete.
 type PausedObject struct {
-	Effect    Effect `json:"effect" jsonschema:"enum=created,enum=replaced,enum=deleted"`
+	Effect    Effect `json:"effect" jsonschema:"enum=created,enum=updated,enum=deleted"`
 	Kind      string `json:"kind"`
 	Namespace string `json:"namespace,omitempty"`
 	Name      string `json:"name"`

@@ -67,7 +67,7 @@ type SetRollout struct {
 // DriftedDocument is a document that was changed by other means since its apply set was last applied.
 type DriftedDocument struct {
 	Path   intent.Path   `json:"path"`
-	Effect intent.Effect `json:"effect" jsonschema:"enum=created,enum=replaced,enum=deleted"`
+	Effect intent.Effect `json:"effect" jsonschema:"enum=created,enum=updated,enum=deleted"`
 }
 
 // SetClusterCounts counts the clusters that an apply set affects, or on which its pruned documents are in effect.

@@ -64,7 +64,7 @@ type PendingChanges struct {
 // InstallerStatus is the last report from a cluster's installer, or from the agent acting as its installer.
 type InstallerStatus struct {
 	// Pending means that the bundle has changed since the report, that objects are pending, or that `error` is set.
-	State    State           `json:"state" jsonschema:"enum=Rejected,enum=Pending,enum=InSync"`
+	State    State           `json:"state" jsonschema:"enum=Failed,enum=Pending,enum=InSync"`
 	Revision intent.Revision `json:"revision"` // the store revision of the bundle
 	// When the report was received. If nothing changes, this time is refreshed once an hour.
 	At      time.Time             `json:"at"`

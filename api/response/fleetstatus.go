@@ -16,6 +16,9 @@ type FleetStatus struct {
 	NeedsAttention []ListedCluster     `json:"needsAttention"` // the first clusters that need attention, sorted by severity and then by name
 	ClusterGroups  []ClusterGroup      `json:"clusterGroups,omitempty"`
 	SilentMembers  []string            `json:"silentMembers,omitempty"` // members that did not respond, so their clusters' status may be incomplete
+	// The last few istiods that the hub has turned away because they dialed a host that belongs to no cluster. Anyone
+	// who can reach the xDS port can cause an entry, so the entries change no cluster's state.
+	Refusals []Refusal `json:"refusals,omitempty"`
 	// The state of the responding node's readiness notifications to each configured orchestrator.
 	Orchestrators []OrchestratorStatus `json:"orchestrators,omitempty"`
 }
@@ -30,8 +33,11 @@ type FleetTotals struct {
 	WithProblems int `json:"withProblems"`
 	// The number of clusters whose configuration this node has not built yet, because the node has just started or the
 	// clusters are new. They are not counted in `behind` or `withProblems`.
-	Unknown        int `json:"unknown"`
-	NeedsAttention int `json:"needsAttention"` // the number of clusters that are not InSync, or are Degraded
+	Unknown int `json:"unknown"`
+	// The number of clusters that are Degraded or not InSync. Clusters that are planned, retired or only waiting for
+	// their first istiod are not counted.
+	NeedsAttention   int `json:"needsAttention"`
+	WaitingForIstiod int `json:"waitingForIstiod,omitempty"` // the number of clusters whose agent has not had an istiod yet
 
 	Sync   Tally `json:"sync"`   // the number of clusters in each sync state
 	Health Tally `json:"health"` // the number of clusters in each health state

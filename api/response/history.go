@@ -16,7 +16,7 @@ type HistoryEntry struct {
 	// The `message` parameter of the write. Unlike `by`, it is not verified.
 	Message string        `json:"message,omitempty"`
 	Path    intent.Path   `json:"path"`
-	Effect  intent.Effect `json:"effect" jsonschema:"enum=created,enum=replaced,enum=deleted"`
+	Effect  intent.Effect `json:"effect" jsonschema:"enum=created,enum=updated,enum=deleted"`
 	// The metadata and the document's spec before the change, if the object existed. To roll back to this version,
 	// specify its resourceVersion.
 	Before *Object `json:"before,omitempty"`

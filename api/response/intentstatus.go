@@ -62,7 +62,7 @@ type IntentDelivery struct {
 
 // HasFailed reports whether some objects were rejected or could not be generated.
 func (d IntentDelivery) HasFailed() bool {
-	return d.Sync.State == StateRejected || d.Sync.State == StateIncomplete
+	return d.Sync.State == StateFailed
 }
 
 // ObjectRef names a generated object.

@@ -41,7 +41,7 @@ func (p *Preview) IsIncomplete() bool {
 // ObjectChange is the effect of a write on a stored object.
 type ObjectChange struct {
 	Path   intent.Path   `json:"path"`
-	Effect intent.Effect `json:"effect" jsonschema:"enum=created,enum=replaced,enum=deleted"`
+	Effect intent.Effect `json:"effect" jsonschema:"enum=created,enum=updated,enum=deleted"`
 }
 
 // ClusterDiff is the effect of a change on the generated objects of one cluster, or of each cluster in a

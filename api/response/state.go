@@ -1,24 +1,58 @@
 package response
 
-// State describes how far the delivery of configuration to one cluster has progressed. The same states apply to
-// a whole cluster, one of its resource types, its bundle, an intent, and a rollout's change.
+// State says how far the delivery of configuration to one cluster has progressed, or whether the configuration works
+// there. The same states apply to a whole cluster, one of its resource types, its bundle, an intent, and a rollout's change.
 type State string
 
 // The sync states.
 const (
-	StateQuarantined  State = "Quarantined"  // an admin has quarantined the cluster
-	StateRejected     State = "Rejected"     // istiod, the agent or the installer rejects or ignores part of the configuration
-	StateUnverified   State = "Unverified"   // there is no evidence that the configuration reached istiod or the API server
-	StateIncomplete   State = "Incomplete"   // part of the configuration could not be generated
-	StatePending      State = "Pending"      // the cluster has not acknowledged the configuration yet
-	StateSent         State = "Sent"         // like Pending, but the hub has sent the configuration; used only for intents and resource types
-	StateDisconnected State = "Disconnected" // the cluster is not connected
-	StateNeverSeen    State = "NeverSeen"    // the cluster has never connected
-	StateUnknown      State = "Unknown"      // the configuration is not built yet or no longer in the history (sync), or facts are missing, stale or inconclusive (health)
-	StateInSync       State = "InSync"       // the cluster has acknowledged the configuration
-	StatePlanned      State = "Planned"      // the cluster is planned, and is not connected
-	StateRetired      State = "Retired"      // an admin has retired the cluster
+	StateFailed     State = "Failed"     // part of the configuration is rejected, or could not be generated
+	StateUnverified State = "Unverified" // there is no evidence that istiod or the API server has exactly the configuration
+	StatePending    State = "Pending"    // the configuration is on its way
+	StateOffline    State = "Offline"    // the cluster is not connected
+	StateInSync     State = "InSync"     // the cluster has acknowledged the configuration
 )
 
-// ClusterStates lists the states that a whole cluster can have, worst first.
-var ClusterStates = []State{StateQuarantined, StateRejected, StateUnverified, StateIncomplete, StatePending, StateDisconnected, StateNeverSeen, StateUnknown, StateInSync, StatePlanned, StateRetired}
+// SyncStates lists the sync states, worst first.
+var SyncStates = []State{StateFailed, StateUnverified, StatePending, StateOffline, StateInSync}
+
+// The reasons why a cluster is not in sync. Each reason belongs to one state.
+const (
+	ReasonRejected   = "Rejected"   // istiod, the agent or the installer rejects or ignores part of the configuration
+	ReasonIncomplete = "Incomplete" // part of the configuration could not be generated
+
+	ReasonNoEvidence     = "NoEvidence"     // the agent can't confirm what istiod uses, or no installer has reported
+	ReasonHistoryExpired = "HistoryExpired" // the last configuration that the cluster acknowledged is no longer in the history
+
+	ReasonBuilding         = "Building"         // this node has not generated the cluster's configuration yet
+	ReasonBehind           = "Behind"           // the cluster has not acknowledged the configuration yet
+	ReasonWaitingForIstiod = "WaitingForIstiod" // the agent is connected, but the cluster has not had an istiod yet
+
+	ReasonDisconnected = "Disconnected" // the cluster has been connected before
+	ReasonNeverSeen    = "NeverSeen"    // the cluster has never connected
+	ReasonPlanned      = "Planned"      // the cluster is not in service yet
+	ReasonRetired      = "Retired"      // an admin has retired the cluster
+	ReasonQuarantined  = "Quarantined"  // an admin has quarantined the cluster
+)
+
+// ClusterReasons lists the reasons that a whole cluster can have, the most urgent first. A cluster in sync has the reason "".
+var ClusterReasons = []string{
+	ReasonQuarantined, ReasonRejected, ReasonNoEvidence, ReasonIncomplete, ReasonWaitingForIstiod, ReasonBehind,
+	ReasonDisconnected, ReasonNeverSeen, ReasonBuilding, "", ReasonPlanned, ReasonRetired,
+}
+
+// Sync returns the sync condition with the given reason. The reason "" means that the cluster is in sync.
+func Sync(reason, message string) Condition {
+	c := Condition{State: StateUnverified, Reason: reason, Message: message}
+	switch reason {
+	case "":
+		c.State = StateInSync
+	case ReasonRejected, ReasonIncomplete:
+		c.State = StateFailed
+	case ReasonBuilding, ReasonBehind, ReasonWaitingForIstiod:
+		c.State = StatePending
+	case ReasonDisconnected, ReasonNeverSeen, ReasonPlanned, ReasonRetired, ReasonQuarantined:
+		c.State = StateOffline
+	}
+	return c
+}

@@ -9,10 +9,9 @@ import (
 type Tally map[State]int
 
 // talliedStates lists all sync and health states, worst first.
-var talliedStates = slices.Concat([]State{StateDegraded, StateProgressing},
-	slices.Insert(slices.Clone(ClusterStates), slices.Index(ClusterStates, StatePending)+1, StateSent), []State{StateHealthy})
+var talliedStates = slices.Concat(SyncStates, HealthStates)
 
-// Counts returns an item such as "3 NeverSeen" for each state that occurs and is not omitted, worst first.
+// Counts returns an item such as "3 Offline" for each state that occurs and is not omitted, worst first.
 func (t Tally) Counts(omitted ...State) (items []string) {
 	for _, state := range talliedStates {
 		if t[state] > 0 && !slices.Contains(omitted, state) {
@@ -23,7 +22,7 @@ func (t Tally) Counts(omitted ...State) (items []string) {
 }
 
 // Summary returns the share of the clusters that are in the state good, followed by the counts of the other states:
-// "288 of 301 in sync", "10 Pending", "3 NeverSeen". words follows the share.
+// "288 of 301 in sync", "10 Pending", "3 Offline". words follows the share.
 func (t Tally) Summary(good State, words string) []string {
 	total := 0
 	for _, n := range t {

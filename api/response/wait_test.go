@@ -18,10 +18,10 @@ func TestWaitProgress(t *testing.T) {
 		"progressing":            {[]IntentDelivery{on(StateInSync, StateProgressing)}, nil, [3]bool{true, false, false}},
 		"degraded":               {[]IntentDelivery{on(StateInSync, StateDegraded)}, nil, [3]bool{true, false, false}},
 		"pending":                {[]IntentDelivery{on(StatePending, StateHealthy)}, nil, [3]bool{}},
-		"rejected":               {[]IntentDelivery{on(StateRejected, StateHealthy), on(StatePending, StateHealthy)}, nil, [3]bool{true, true, true}},
+		"rejected":               {[]IntentDelivery{on(StateFailed, StateHealthy), on(StatePending, StateHealthy)}, nil, [3]bool{true, true, true}},
 		"one offline":            {[]IntentDelivery{healthy, offline}, nil, [3]bool{true, true, true}},
 		"all offline":            {[]IntentDelivery{offline}, nil, [3]bool{}},
-		"deletion rejected":      {[]IntentDelivery{on(StateRejected, StateHealthy)}, &Deletion{}, [3]bool{}},
+		"deletion rejected":      {[]IntentDelivery{on(StateFailed, StateHealthy)}, &Deletion{}, [3]bool{}},
 		"deleted except offline": {[]IntentDelivery{offline}, &Deletion{}, [3]bool{true, true, true}},
 	} {
 		status := IntentStatus{Clusters: test.clusters, Deleted: test.deleted}

@@ -27,13 +27,14 @@ type XDSStatus struct {
 	AwaitsFacts bool `json:"awaitsFacts,omitempty"`
 }
 
-// Refusal records the last time that the hub refused a cluster's xDS connection for a particular reason. It
-// contains no client-supplied text.
+// Refusal records the last time that the hub refused a cluster's xDS connection for a particular reason.
 type Refusal struct {
 	At      time.Time `json:"at"`
 	Reason  string    `json:"reason"`           // why the connection was refused, and what to do
 	Address string    `json:"address"`          // the client's address
 	Member  string    `json:"member,omitempty"` // the node whose log has the details
+	// The host that the client dialed, if that host belongs to no cluster. It is the only client-supplied text here.
+	Host string `json:"host,omitempty"`
 	// Whether the client presented one of the cluster's credentials. If not, the client could be anyone.
 	Verified bool `json:"verified"`
 }
@@ -59,7 +60,7 @@ type ConnectionStatus struct {
 	AcknowledgedRevision intent.Revision `json:"acknowledgedRevision,omitempty"` // the revision of the last configuration that this istiod fully acknowledged
 }
 
-// Peer describes the client of a connection. Only Address and Protocol are trustworthy. The other fields are
+// Peer describes the client of a connection. Only Address, Protocol and IsAuthenticated are trustworthy. The other fields are
 // supplied by the client.
 type Peer struct {
 	Address   string `json:"address"`
@@ -68,6 +69,8 @@ type Peer struct {
 	Authority string `json:"authority,omitempty"`
 	Node      string `json:"node,omitempty"`          // the xDS node ID
 	Revision  string `json:"istioRevision,omitempty"` // ISTIO_REVISION in the node's metadata
+
+	IsAuthenticated bool `json:"authenticated,omitempty"` // whether a credential identifies the cluster, rather than the dialed host
 }
 
 // TypeStatus reports which versions of a resource type were sent, acknowledged and rejected. For a whole
@@ -77,7 +80,7 @@ type TypeStatus struct {
 	Type string `json:"type"` // the resource type, as group/Kind
 	// The state of the current version, with the same meaning as in an intent's status. Omitted in the per-connection
 	// list of types.
-	State        State      `json:"state,omitempty" jsonschema:"enum=Rejected,enum=Unverified,enum=Pending,enum=Sent,enum=InSync"`
+	State        State      `json:"state,omitempty" jsonschema:"enum=Failed,enum=Unverified,enum=Pending,enum=InSync"`
 	Wanted       string     `json:"wanted,omitempty"` // the current version; only for a whole cluster
 	Sent         *VersionAt `json:"sent,omitempty"`
 	Acknowledged *VersionAt `json:"acknowledged,omitempty"`

@@ -74,7 +74,7 @@ type ClusterSpec struct {
 	// The Istio gateways that run in the cluster. East-west gateways carry calls between clusters, ingress gateways
 	// accept calls from outside the mesh, and egress gateways carry calls to external services.
 	Gateways []Gateway `json:"gateways,omitempty"`
-	// The host names or addresses that this cluster's istiod uses to connect to the hub's xDS port.
+	// The host names or addresses, without ports, that this cluster's istiod uses to connect to the hub's xDS port.
 	Authorities []string `json:"authorities,omitempty"`
 	// Configures DNS records for the cluster's services that are exposed outside the mesh.
 	DNS *DNSZone `json:"dns,omitempty"`
@@ -246,10 +246,17 @@ func (c *ClusterSpec) Gateway(role GatewayRole) *Gateway {
 	return nil
 }
 
+func hasPort(authority string) bool {
+	_, port, err := net.SplitHostPort(authority)
+	return err == nil && strings.Trim(port, "0123456789") == ""
+}
+
 // Normalize converts values to their canonical form, and fills in defaults.
 func (c *ClusterSpec) Normalize() {
 	for i, a := range c.Authorities {
-		c.Authorities[i] = field.NormalizeAuthority(a)
+		if !hasPort(a) { // which validation rejects
+			c.Authorities[i] = field.NormalizeAuthority(a)
+		}
 	}
 	c.ClusterDomain = cmp.Or(c.ClusterDomain, "cluster.local")
 	c.Delivery = cmp.Or(c.Delivery, DeliverBoth)
@@ -296,6 +303,10 @@ func (c *ClusterSpec) Validate(v *field.Violations) {
 	seen := map[string]int{}
 	for i, a := range c.Authorities {
 		at := v.In("authorities").At(i)
+		if hasPort(a) {
+			at.Add("must not contain a port, because only the host identifies the cluster; to make istiod dial another port, use `meshwright cluster values --config-source HOST:PORT`")
+			continue
+		}
 		at.Check(field.CheckHostOrIP(a))
 		if first, ok := seen[a]; ok {
 			at.Add("%q is already at index %d", a, first)

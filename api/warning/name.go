@@ -421,6 +421,8 @@ const (
 	DNSRecordsRemain Name = "DNSRecordsRemain"
 	// ExposedKeysIncomplete means that a quarantined cluster may have received more private keys than the response lists.
 	ExposedKeysIncomplete Name = "ExposedKeysIncomplete"
+	// HubNotReachable means that a join script contains a loopback address of the hub.
+	HubNotReachable Name = "HubNotReachable"
 	// InstallerChangeIgnored means that an installer's change to a cluster record was ignored.
 	InstallerChangeIgnored Name = "InstallerChangeIgnored"
 	// IssuingCAExpiring means that the issuing CA expires within a year.
@@ -525,7 +527,7 @@ var Names = []Name{
 
 	ClientConsentMissing, GrantExceeded, GrantsMissing, GrantsOverlap, IstioNamespaceGranted,
 
-	CredentialStillValid, DNSRecordsRemain, ExposedKeysIncomplete, InstallerChangeIgnored, IssuingCAExpiring,
+	CredentialStillValid, DNSRecordsRemain, ExposedKeysIncomplete, HubNotReachable, InstallerChangeIgnored, IssuingCAExpiring,
 	MeshCANotIssued, MeshCAUnconstrained, RecordValuesKept, RetirementKept, RoleBindingReactivated, TrustDomainChanged, TrustDomainReused,
 	TrustDomainShared,
 

@@ -64,24 +64,33 @@ func (e *evidence) mayHaveChangedSinceReport() bool {
 	})
 }
 
+// awaitsFirstIstiod reports whether the agent sees no istiod, and no istiod has ever acknowledged a configuration.
+// Unlike a cluster that has lost its istiod, such a cluster has no fault.
+func (e *evidence) awaitsFirstIstiod() bool {
+	seesNone := e.agent != nil && e.agent.AckError == intent.NoIstiodConnected && len(e.agent.Istiods) == 0
+	return seesNone && !e.isReportExpired() && e.state.AcknowledgedSnapshot(e.summary.Cluster).Revision == 0
+}
+
 // isReportExpired reports whether a connected agent has stopped reporting.
 func (e *evidence) isReportExpired() bool {
 	return e.agent != nil && e.xds.Connectivity == response.Connected && e.now.Sub(e.agent.At) > clusters.MaxReportAge
 }
 
-// explainMissingReport returns the state and message for objects that the agent has acknowledged but not yet
+const reportDueMessage = "the agent has not reported istiod's status yet"
+
+// explainMissingReport returns the reason and message for objects that the agent has acknowledged but not yet
 // reported on.
-func (e *evidence) explainMissingReport() (response.State, string) {
+func (e *evidence) explainMissingReport() (reason, message string) {
 	isRecent := func(t response.TypeStatus) bool {
 		return t.Acknowledged != nil && e.now.Sub(t.Acknowledged.At) < reportTimeout
 	}
 	switch {
 	case slices.ContainsFunc(e.xds.Types, isRecent), e.xds.Connectivity == response.Connected && e.now.Sub(e.xds.Since) < reportTimeout:
-		return response.StateSent, "the agent has not reported istiod's status yet"
+		return response.ReasonBehind, reportDueMessage
 	case e.agent == nil:
-		return response.StateUnverified, "the cluster's agent has never reported istiod's status: check that the agent is running and can reach the hub"
+		return response.ReasonNoEvidence, "the cluster's agent has never reported istiod's status: check that the agent is running and can reach the hub"
 	}
-	return response.StateUnverified, "the agent's report of istiod's status is overdue: check that the agent is running and can reach the hub"
+	return response.ReasonNoEvidence, "the agent's report of istiod's status is overdue: check that the agent is running and can reach the hub"
 }
 
 func explainExtraneous(count int) string {

@@ -27,7 +27,7 @@ func (s *States) ApplySet(ctx context.Context, documents []intent.Path, pruned [
 		if sync.State == response.StateInSync && health.State == response.StateDegraded {
 			// A set doesn't wait for a degraded cluster, unless its proxies lack the configuration.
 			if enforcement := s.classOf(cluster).health.Enforcement(p); !response.IsReady(sync, enforcement) {
-				sync = response.Condition{State: response.StatePending, Message: enforcement.Message}
+				sync = response.Sync(response.ReasonBehind, enforcement.Message)
 			}
 		}
 		c := worst[cluster]
@@ -36,10 +36,10 @@ func (s *States) ApplySet(ctx context.Context, documents []intent.Path, pruned [
 			c = &response.SetCluster{Cluster: cluster.ClusterName(), Sync: sync, Health: health, IsOffline: e != nil && !e.isOnline()}
 			worst[cluster] = c
 		}
-		if !response.IsReady(sync, health) && (c.Document == "" || isWorse(sync.State, c.Sync.State)) {
+		if !response.IsReady(sync, health) && (c.Document == "" || isWorse(sync.Reason, c.Sync.Reason)) {
 			c.Document = p
 		}
-		if isWorse(sync.State, c.Sync.State) {
+		if isWorse(sync.Reason, c.Sync.Reason) {
 			c.Sync = sync
 		}
 		if slices.Index(response.HealthStates, health.State) < slices.Index(response.HealthStates, c.Health.State) {
@@ -72,7 +72,7 @@ func (s *States) ApplySet(ctx context.Context, documents []intent.Path, pruned [
 		q := s.newIntentQuery(ctx, s.observation.Observer, deleted.Path, deleted.Revision)
 		for clusters, d := range q.deliveries(q.withFormerClusters()) {
 			if d.Sync.State == response.StateInSync {
-				d.Sync = response.Condition{State: response.StatePending, Message: "a deleted document is still in effect"}
+				d.Sync = response.Sync(response.ReasonBehind, "a deleted document is still in effect")
 			}
 			for _, cluster := range clusters {
 				add(deleted.Path, cluster, d.Sync, d.Health)

@@ -42,6 +42,9 @@ func (o *Observer) Cluster(ctx context.Context, st *state.State, cluster intent.
 	out := e.status(len(problems))
 	out.Health = v.healthOf(cluster, &e.xds).Condition("")
 	out.SilentMembers = v.silent
+	if e.xds.Connectivity != response.Connected && e.expectsXDS() && !st.HasAgent(cluster) { // any of them may be its istiod
+		out.Refusals = append(out.Refusals, v.unknownIstiods()...)
+	}
 	out.JoinRequests = JoinRequests(st, intent.JoinRequestsOf(cluster), e.now)
 	out.IgnoredFields = st.IgnoredFields(cluster)
 	for i, t := range out.Types {
@@ -79,9 +82,9 @@ func (e *evidence) status(problems int) response.ClusterStatus {
 	}
 	record := e.state.Get(e.summary.Cluster)
 	if record.IsShutOut() { // the last reports from a quarantined or retired cluster are stale
-		out.Sync.State, out.Sync.Message, out.Lag = response.StateQuarantined, "an admin quarantined the cluster at "+record.Metadata.QuarantinedAt.Format(time.RFC3339), response.Lag{}
+		out.Sync, out.Lag = response.Sync(response.ReasonQuarantined, "an admin quarantined the cluster at "+record.Metadata.QuarantinedAt.Format(time.RFC3339)), response.Lag{}
 		if record.IsRetired() {
-			out.Sync.State, out.Sync.Message = response.StateRetired, "an admin retired the cluster at "+record.Metadata.RetiredAt.Format(time.RFC3339)
+			out.Sync = response.Sync(response.ReasonRetired, "an admin retired the cluster at "+record.Metadata.RetiredAt.Format(time.RFC3339))
 		}
 		if record.IsRetired() && record.IsQuarantined() {
 			out.Sync.Message += ", and it is also quarantined"
@@ -93,7 +96,7 @@ func (e *evidence) status(problems int) response.ClusterStatus {
 	if e.isPlanned() {
 		out.Sync.Message = strings.TrimSuffix("the cluster is planned and receives no calls from other clusters; "+out.Sync.Message, "; ")
 		if !e.isOnline() {
-			out.Sync.State, out.Lag = response.StatePlanned, response.Lag{}
+			out.Sync, out.Lag = response.Sync(response.ReasonPlanned, out.Sync.Message), response.Lag{}
 		}
 	}
 	if e.installer != nil {
@@ -177,31 +180,31 @@ func (e *evidence) clusterSync(problems int) response.Condition {
 	if e.isOnline() {
 		found = e.sync(e.requireAll())
 	}
-	found.add(response.StateInSync, cmp.Or(e.explainRefusal(), e.explainRefusedConnection()))
+	found.add("", cmp.Or(e.explainRefusal(), e.explainRefusedConnection()))
 	if problems == 1 {
-		found.add(response.StateIncomplete, "the cluster has 1 generation problem")
+		found.add(response.ReasonIncomplete, "the cluster has 1 generation problem")
 	} else if problems > 1 {
-		found.add(response.StateIncomplete, fmt.Sprintf("the cluster has %d generation problems", problems))
+		found.add(response.ReasonIncomplete, fmt.Sprintf("the cluster has %d generation problems", problems))
 	}
 
-	worst := response.StateInSync
-	var reasons []string
+	worst := ""
+	var messages []string
 	for _, c := range found {
-		if c.State == response.StateSent {
-			c.State = response.StatePending
+		if c.Message != "" && (c.Reason != response.ReasonRejected || worst != c.Reason) { // one rejection often causes others
+			messages = append(messages, c.Message)
 		}
-		if c.Message != "" && (c.State != response.StateRejected || worst != c.State) { // one rejection often causes others
-			reasons = append(reasons, c.Message)
-		}
-		if slices.Index(response.ClusterStates, c.State) < slices.Index(response.ClusterStates, worst) {
-			worst = c.State
+		if urgencyOf(c.Reason) < urgencyOf(worst) {
+			worst = c.Reason
 		}
 	}
 	if !e.isOnline() {
-		worst = response.State(e.xds.Connectivity)
+		worst = string(e.xds.Connectivity)
 	}
-	return response.Condition{State: worst, Message: strings.Join(reasons, "; ")}
+	return response.Sync(worst, strings.Join(messages, "; "))
 }
+
+// urgencyOf is lower for a more urgent reason.
+func urgencyOf(reason string) int { return slices.Index(response.ClusterReasons, reason) }
 
 // requireAll returns the requirement that the cluster has exactly the current configuration.
 func (e *evidence) requireAll() requirement {
@@ -218,7 +221,7 @@ func (e *evidence) requireAll() requirement {
 // typeState returns the state of one resource type of the cluster.
 func (e *evidence) typeState(t response.TypeStatus) response.State {
 	if t.Rejected != nil {
-		return response.StateRejected
+		return response.StateFailed
 	}
 	s := requirement{overXDS: slices.DeleteFunc(slices.Clone(resource.XDSTypes), func(other *resource.Type) bool { return other.GroupKind() != t.Type })}
 	if t.Acknowledged != nil && !isLagging(t) {
@@ -227,13 +230,13 @@ func (e *evidence) typeState(t response.TypeStatus) response.State {
 	return e.sync(s).worst().State
 }
 
-// withNeverSeen changes the state of a condition that is waiting for the cluster to NeverSeen, if neither an xDS client
+// withNeverSeen changes the reason of a condition that is waiting for the cluster to NeverSeen, if neither an xDS client
 // nor an installer of the cluster has ever contacted the hub. The cluster, its intents and its rollouts then all show
 // the same state.
 func (e *evidence) withNeverSeen(c response.Condition) response.Condition {
-	isWaiting := c.State == response.StatePending || c.State == response.StateDisconnected
+	isWaiting := c.State == response.StatePending || c.State == response.StateOffline
 	if isWaiting && e.xds.Connectivity == response.NeverSeen && e.installer == nil {
-		c.State = response.StateNeverSeen
+		return response.Sync(response.ReasonNeverSeen, c.Message)
 	}
 	return c
 }

@@ -54,9 +54,9 @@ func TestClusterStates(t *testing.T) {
 		"an agent that does not":          {reporting(intent.AgentReport{Objects: 40}), time.Hour, "InSync ", "InSync"},
 		"an agent without an istiod":      {reporting(intent.AgentReport{AckError: noIstiod}), 0, "Unverified " + noIstiod, "Unverified"},
 		"a read-back that fails":          {reporting(intent.AgentReport{ReadError: "no token"}), 0, "Unverified the agent can't read istiod's configuration: no token", "Unverified"},
-		"an agent about to report":        {func(r *rig) { agent(r) }, 0, "Pending " + awaited, "Sent"},
+		"an agent about to report":        {func(r *rig) { agent(r) }, 0, "Pending " + awaited, "Pending"},
 		"an agent that never reports":     {func(r *rig) { agent(r) }, time.Hour, "Unverified the cluster's agent has never reported", "Unverified"},
-		"a change about to be reported":   {changed, 0, "Pending " + awaited, "Sent"},
+		"a change about to be reported":   {changed, 0, "Pending " + awaited, "Pending"},
 		"a change that is not reported":   {changed, time.Hour, "Unverified the agent's report of istiod's status is overdue", "Unverified"},
 		"an agent that stopped reporting": {reporting(used), 3 * time.Hour, "Unverified the agent's report of istiod's status is overdue", "Unverified"},
 		"more unused objects than named":  {reporting(intent.AgentReport{Istiods: used.Istiods, Objects: 40, Used: 1}), 0, "Rejected istiod is not using 39 of 40 objects", "Unverified"},
@@ -75,7 +75,7 @@ func TestClusterStates(t *testing.T) {
 				r.allow(method)
 				r.acknowledgeAll(c, c0)
 			}
-		}, 0, "Pending " + awaited, "Sent"},
+		}, 0, "Pending " + awaited, "Pending"},
 		"a change that is undone before it is answered": {func(r *rig) {
 			c := agent(r)
 			r.agentReports(used)
@@ -136,7 +136,7 @@ func TestClusterStates(t *testing.T) {
 			expect(t, "the intent", test.intent, r.states(servicePath)["edge/c0"])
 			expect(t, "the fleet", got, r.stateInFleet())
 			counts := map[string]float64{}
-			r.observer.VisitFleet(t.Context(), r.State(), func(_ *intent.Object, c *response.ClusterStatus, _ int) { counts[string(c.Sync.State)]++ })
+			r.observer.VisitFleet(t.Context(), r.State(), func(_ *intent.Object, c *response.ClusterStatus, _ int) { counts[c.Sync.Reason+string(c.Sync.State)]++ })
 			expect(t, "the metric", counts, r.stateMetric())
 		})
 	}
@@ -175,7 +175,7 @@ func TestReplicas(t *testing.T) {
 	r.confirmAll(first, c0)
 	second := r.tracker.Connect(c0, response.Peer{Address: "192.0.2.51:1234", Protocol: "sotw"})
 	const behind = "Pending the istiod at 192.0.2.51:1234 is behind the others"
-	expect(t, "a replica that has nothing", []string{behind, "Sent"}, state())
+	expect(t, "a replica that has nothing", []string{behind, "Pending"}, state())
 	r.confirmAll(second, c0)
 	expect(t, "both have everything", []string{"InSync ", "InSync"}, state())
 

@@ -14,12 +14,15 @@ import (
 
 // VisitFleet calls visit with the status of each cluster in st and its number of generation problems. The
 // status omits connections, problems and warnings. VisitFleet does not wait for the snapshot cache, so clusters
-// whose snapshots are not built yet are Unknown. It returns the nodes that did not respond.
+// whose snapshots are not built yet are Pending. It returns the nodes that did not respond.
 func (o *Observer) VisitFleet(ctx context.Context, st *state.State, visit func(cluster *intent.Object, status *response.ClusterStatus, problems int)) (silent []string) {
-	isBuilt := o.isBuilt(st.Revision())
-	v, failures := o.observe(ctx, st), o.generatorReport(ctx, st, plugin.Query{}).FailureCounts
+	return o.observe(ctx, st).visitFleet(ctx, visit)
+}
+
+func (v *observation) visitFleet(ctx context.Context, visit func(*intent.Object, *response.ClusterStatus, int)) (silent []string) {
+	isBuilt, failures := v.isBuilt(v.state.Revision()), v.generatorReport(ctx, v.state, plugin.Query{}).FailureCounts
 	var status response.ClusterStatus // reused for every cluster, so visit must not retain it
-	for cluster := range st.List(intent.KindCluster, "") {
+	for cluster := range v.state.List(intent.KindCluster, "") {
 		var problems int
 		status, problems = v.briefStatus(cluster.Path, isBuilt, failures)
 		visit(cluster, &status, problems)
@@ -34,7 +37,7 @@ func (v *observation) briefStatus(cluster intent.Path, isBuilt bool, failures ma
 		problems = summary.Problems + failures[cluster]
 		status = v.evidence(summary).status(problems)
 	} else {
-		status = response.ClusterStatus{Cluster: cluster.ClusterName(), Sync: response.Condition{State: response.StateUnknown, Message: notBuiltMessage}, XDSStatus: v.xdsStatus(cluster)}
+		status = response.ClusterStatus{Cluster: cluster.ClusterName(), Sync: response.Sync(response.ReasonBuilding, notBuiltMessage), XDSStatus: v.xdsStatus(cluster)}
 		if agent := newAgentReport(v.state, cluster); agent != nil {
 			status.Agent = &agent.AgentStatus
 		}
@@ -52,7 +55,9 @@ func (o *Observer) Fleet(ctx context.Context, st *state.State, limit int) respon
 	out.Clusters.Sync, out.Clusters.Health = response.Tally{}, response.Tally{}
 	var all []*equalClusters
 	byCondition := map[condition]*equalClusters{}
-	out.SilentMembers = o.VisitFleet(ctx, st, func(cluster *intent.Object, c *response.ClusterStatus, problems int) {
+	v := o.observe(ctx, st)
+	out.Refusals = v.unknownIstiods()
+	out.SilentMembers = v.visitFleet(ctx, func(cluster *intent.Object, c *response.ClusterStatus, problems int) {
 		addToTotals(&out.Clusters, c, problems)
 		if !needsAttention(c) {
 			return
@@ -81,18 +86,21 @@ type condition struct {
 
 // rank orders conditions, the worst first. Failing calls are as urgent as a rejected configuration.
 func (c condition) rank() int {
-	rank := slices.Index(response.ClusterStates, c.sync.State)
+	rank := urgencyOf(c.sync.Reason)
 	if c.health.State == response.StateDegraded {
-		return min(rank, slices.Index(response.ClusterStates, response.StateRejected))
+		return min(rank, urgencyOf(response.ReasonRejected))
 	}
 	return rank
 }
 
 func needsAttention(c *response.ClusterStatus) bool {
-	if c.Sync.State == response.StatePlanned || c.Sync.State == response.StateRetired {
+	switch c.Sync.Reason {
+	case response.ReasonPlanned, response.ReasonRetired:
 		return false
+	case "", response.ReasonWaitingForIstiod:
+		return c.Health.State == response.StateDegraded
 	}
-	return c.Sync.State != response.StateInSync || c.Health.State == response.StateDegraded
+	return true
 }
 
 // equalClusters holds the clusters that share a condition, in path order, and their lags.
@@ -143,7 +151,10 @@ func addToTotals(t *response.FleetTotals, c *response.ClusterStatus, problems in
 	if needsAttention(c) {
 		t.NeedsAttention++
 	}
-	if c.Sync.State == response.StateUnknown {
+	if c.Sync.Reason == response.ReasonWaitingForIstiod {
+		t.WaitingForIstiod++
+	}
+	if c.Sync.Reason == response.ReasonBuilding {
 		t.Unknown++
 	}
 	if problems > 0 {

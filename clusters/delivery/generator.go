@@ -27,23 +27,23 @@ func (o *Observer) generatorReport(ctx context.Context, st *state.State, q plugi
 // response. If the leader does not respond, all clusters are Pending.
 func (o *Observer) generatorStates(ctx context.Context, st *state.State, generator intent.Path) map[intent.Path]response.IntentDelivery {
 	out := map[intent.Path]response.IntentDelivery{}
-	add := func(cluster intent.Path, state response.State, message string, problems ...response.IntentProblem) {
+	add := func(cluster intent.Path, reason, message string, problems ...response.IntentProblem) {
 		if st.Get(cluster) != nil { // the leader may be at another revision
-			out[cluster] = response.IntentDelivery{Sync: response.Condition{State: state, Message: message}, Problems: problems}
+			out[cluster] = response.IntentDelivery{Sync: response.Sync(reason, message), Problems: problems}
 		}
 	}
 	report := o.generatorReport(ctx, st, plugin.Query{Generator: generator})
 	if !report.IsLeader {
 		for cluster := range st.List(intent.KindCluster, "") {
-			add(cluster.Path, response.StatePending, "the store's leader is not responding: try again")
+			add(cluster.Path, response.ReasonBuilding, "the store's leader is not responding: try again")
 		}
 	}
 	for _, cluster := range report.Pending {
-		add(cluster, response.StatePending, "the generator has not responded yet")
+		add(cluster, response.ReasonBuilding, "the generator has not responded yet")
 	}
 	for _, f := range report.Failures {
 		problem := response.IntentProblem{Name: warning.GeneratorFailed, Intent: f.Generator, Message: describeFailure(f).Message}
-		add(f.Cluster, response.StateIncomplete, "the generator has not produced current objects for the cluster: see problems", problem)
+		add(f.Cluster, response.ReasonIncomplete, "the generator has not produced current objects for the cluster: see problems", problem)
 	}
 	return out
 }

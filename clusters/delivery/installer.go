@@ -37,7 +37,7 @@ func newInstallerReport(st *state.State, summary *snapshot.Summary) *installerRe
 		out.State, out.isCurrent, out.hasAll = response.StateInSync, true, hasAll
 	}
 	if out.State == response.StateInSync && out.Failed > 0 {
-		out.State = response.StateRejected
+		out.State = response.StateFailed
 		if out.isOnlyWaiting() {
 			out.State = response.StatePending
 		}

@@ -14,14 +14,14 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// intentStates lists the states that an intent can have on a cluster, the worst first.
-var intentStates = []response.State{
-	response.StateIncomplete, response.StateRejected, response.StateUnverified, response.StateUnknown, response.StateDisconnected,
-	response.StateNeverSeen, response.StatePending, response.StateSent, response.StateInSync,
+// intentReasons lists the reasons why an intent can be out of sync on a cluster, the worst first.
+var intentReasons = []string{
+	response.ReasonIncomplete, response.ReasonRejected, response.ReasonNoEvidence, response.ReasonHistoryExpired, response.ReasonDisconnected,
+	response.ReasonNeverSeen, response.ReasonWaitingForIstiod, response.ReasonBuilding, response.ReasonBehind, "",
 }
 
-func isWorse(a, b response.State) bool {
-	return slices.Index(intentStates, a) < slices.Index(intentStates, b)
+func isWorse(reason, other string) bool {
+	return slices.Index(intentReasons, reason) < slices.Index(intentReasons, other)
 }
 
 // An intentQuery computes the delivery status of one intent.
@@ -155,9 +155,9 @@ func (q *intentQuery) delivery(class *intentClass, cluster intent.Path) response
 
 	switch {
 	case len(d.Problems) > 0:
-		d.Sync = response.Condition{State: response.StateIncomplete, Message: "some of the intent's objects could not be generated: see problems"}
+		d.Sync = response.Sync(response.ReasonIncomplete, "some of the intent's objects could not be generated: see problems")
 	case class.evidence == nil:
-		d.Sync = response.Condition{State: response.StatePending, Message: notBuiltMessage}
+		d.Sync = response.Sync(response.ReasonBuilding, notBuiltMessage)
 	case len(objects) == 0:
 		d.Sync.Message = "the intent requires no objects on this cluster"
 	default:
@@ -167,13 +167,14 @@ func (q *intentQuery) delivery(class *intentClass, cluster intent.Path) response
 		q.addFormerObjects(&d, class, cluster)
 	}
 
-	if class.heldBy != "" && isWorse(response.StatePending, d.Sync.State) {
-		d.Sync = response.Condition{State: response.StatePending, Message: "rollout " + class.heldBy.Name() + " has not reached the cluster"}
+	isUnexplained := d.Sync.Reason == response.ReasonBehind && isOnlyDelay(d.Sync)
+	if class.heldBy != "" && (d.Sync.State == response.StateInSync || isUnexplained) {
+		d.Sync = response.Sync(response.ReasonBehind, "rollout "+class.heldBy.Name()+" has not reached the cluster")
 		if class.evidence != nil && !class.isOnline() {
-			d.Sync.State = response.StateDisconnected
+			d.Sync = response.Sync(response.ReasonDisconnected, d.Sync.Message)
 		}
 	}
-	if u, ok := q.unanswered[cluster]; ok && !isWorse(d.Sync.State, u.Sync.State) {
+	if u, ok := q.unanswered[cluster]; ok && !isWorse(d.Sync.Reason, u.Sync.Reason) {
 		d.Sync, d.Problems = u.Sync, append(d.Problems, u.Problems...)
 	}
 	if class.evidence != nil {

@@ -65,3 +65,8 @@ func (o *Observer) IsAgentConnected(ctx context.Context, st *state.State, cluste
 	xds := o.observe(ctx, st, cluster).xdsStatus(cluster)
 	return xds.Connectivity == response.Connected && xds.ViaAgent
 }
+
+// Connections returns a cluster's connections to all nodes.
+func (o *Observer) Connections(ctx context.Context, st *state.State, cluster intent.Path) []response.ConnectionStatus {
+	return o.observe(ctx, st, cluster).xdsStatus(cluster).Connections
+}

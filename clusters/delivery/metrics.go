@@ -52,11 +52,11 @@ func newFleetDesc(name, help string, labels ...string) *prometheus.Desc {
 
 var (
 	fleetClusters     = newFleetDesc("clusters", "Clusters, by connectivity: Connected, Disconnected, NeverSeen. Only the leader exports fleet metrics.", "connectivity")
-	fleetStates       = newFleetDesc("cluster_states", "Clusters, by sync state: Quarantined, Rejected, Unverified, Incomplete, Pending, Disconnected, NeverSeen, Unknown, InSync, Planned, Retired.", "state")
+	fleetStates       = newFleetDesc("cluster_states", "Clusters, by sync state (Failed, Unverified, Pending, Offline, InSync) and its reason.", "state", "reason")
 	fleetHealth       = newFleetDesc("cluster_health", "Clusters, by health: Degraded, Progressing, Unknown, Healthy.", "state")
 	fleetDisconnected = newFleetDesc("disconnected_clusters", "Clusters that have connected before and have been disconnected for longer than 5m, 1h and 1d.", "longer_than")
 	fleetBehind       = newFleetDesc("behind_clusters", "Connected clusters that have not acknowledged their current configuration.")
-	fleetInstallers   = newFleetDesc("installers", "Clusters whose installer has reported, by the state of their bundle: InSync, Pending, Rejected.", "state")
+	fleetInstallers   = newFleetDesc("installers", "Clusters whose installer has reported, by the state of their bundle: InSync, Pending, Failed.", "state")
 	fleetUnused       = newFleetDesc("unused_objects", "Objects that istiod is not using as they were sent, summed over all clusters whose agent has reported.")
 	fleetPaused       = newFleetDesc("paused_clusters", "Clusters whose agent has paused updates, for example because the store has lost writes that the cluster already received.")
 	fleetCAExpiry     = newFleetDesc("mesh_ca_expiration_timestamp_seconds", "Earliest expiration time of any mesh CA reported by an agent, in Unix time, or 0 if none is reported.")
@@ -97,12 +97,12 @@ func (c *fleetCollector) Collect(metrics chan<- prometheus.Metric) {
 	now := c.observer.Now()
 	connectivity, disconnected := map[response.Connectivity]int{}, make([]int, len(disconnectedPeriods))
 	behindClusters, behind := 0, map[clusterType]unacknowledged{}
-	states, healths, installers := map[response.State]int{}, map[response.State]int{}, map[response.State]int{}
+	reasons, healths, installers := map[string]int{}, map[response.State]int{}, map[response.State]int{}
 	unused, pauseReason := 0, 0
 	var caExpiry int64
 	// Queries to the other nodes have their own timeout.
 	c.observer.VisitFleet(context.Background(), st, func(o *intent.Object, status *response.ClusterStatus, _ int) {
-		states[status.Sync.State]++
+		reasons[status.Sync.Reason]++
 		healths[status.Health.State]++
 		if status.Installer != nil {
 			installers[status.Installer.State]++
@@ -129,7 +129,7 @@ func (c *fleetCollector) Collect(metrics chan<- prometheus.Metric) {
 				}
 			}
 		case response.Connected:
-			if status.Lag.Types > 0 || status.Sync.State == response.StateUnknown {
+			if status.Lag.Types > 0 || status.Sync.Reason == response.ReasonBuilding {
 				behindClusters++
 				c.addLaggingTypes(behind, o.Path, status, now)
 			}
@@ -142,13 +142,13 @@ func (c *fleetCollector) Collect(metrics chan<- prometheus.Metric) {
 	for _, state := range response.HealthStates {
 		gauge(fleetHealth, float64(healths[state]), string(state))
 	}
-	for _, state := range response.ClusterStates {
-		gauge(fleetStates, float64(states[state]), string(state))
+	for _, reason := range response.ClusterReasons {
+		gauge(fleetStates, float64(reasons[reason]), string(response.Sync(reason, "").State), reason)
 	}
 	for i, p := range disconnectedPeriods {
 		gauge(fleetDisconnected, float64(disconnected[i]), p.label)
 	}
-	for _, state := range []response.State{response.StateInSync, response.StatePending, response.StateRejected} {
+	for _, state := range []response.State{response.StateInSync, response.StatePending, response.StateFailed} {
 		gauge(fleetInstallers, float64(installers[state]), string(state))
 	}
 	gauge(fleetUnused, float64(unused))

@@ -153,6 +153,17 @@ func (v *observation) xdsStatus(cluster intent.Path) response.XDSStatus {
 	return out
 }
 
+// maxUnknownIstiodAge is how long an istiod that belongs to no cluster is listed after its last attempt. It is longer
+// than the server lets a stream wait for admission.
+const maxUnknownIstiodAge = 5 * time.Minute
+
+// unknownIstiods returns the recent refusals of clients whose host still belongs to no cluster.
+func (v *observation) unknownIstiods() []response.Refusal {
+	return slices.DeleteFunc(v.Tracker.UnknownIstiods(v.reports), func(r response.Refusal) bool {
+		return v.now.Sub(r.At) > maxUnknownIstiodAge || v.state.ClusterByAuthority(r.Host) != ""
+	})
+}
+
 // evidence holds one cluster's current configuration and all of its reports.
 type evidence struct {
 	state     *state.State

@@ -2,6 +2,7 @@ package delivery
 
 import (
 	"context"
+	"fmt"
 	"testing"
 	"time"
 
@@ -34,10 +35,10 @@ func TestRefusalsInStatus(t *testing.T) {
 		now = now.Add(time.Second)
 		return refusal
 	}
-	check := func(what string, state response.State, message string, refusals ...response.Refusal) {
+	check := func(what string, reason, message string, refusals ...response.Refusal) {
 		t.Helper()
 		compare := func(s *response.ClusterStatus) {
-			expect(t, what, []any{state, message, refusals}, []any{s.Sync.State, s.Sync.Message, append([]response.Refusal(nil), s.Refusals...)})
+			expect(t, what, []any{reason, message, refusals}, []any{s.Sync.Reason, s.Sync.Message, append([]response.Refusal(nil), s.Refusals...)})
 		}
 		compare(new(r.observer.Cluster(t.Context(), r.State(), c0, func(...intent.Path) bool { return true })))
 		r.observer.Fleet(t.Context(), r.State(), 1) // waits for all snapshots
@@ -49,18 +50,43 @@ func TestRefusalsInStatus(t *testing.T) {
 	}
 
 	refuse("earlier", true)
-	check("an earlier cluster of this name", response.StateNeverSeen, "")
-	check("an istiod", response.StateNeverSeen, "the hub refused an unverified client that claimed to be this cluster: no credential", refuse("no credential", false))
+	check("an earlier cluster of this name", response.ReasonNeverSeen, "")
+	check("an istiod", response.ReasonNeverSeen, "the hub refused an unverified client that claimed to be this cluster: no credential", refuse("no credential", false))
 	r.install()
-	check("a cluster that needs no connection", response.StateInSync, "")
+	check("a cluster that needs no connection", "", "")
 
 	c := r.connect(c0, "sotw")
 	r.confirmAll(c, c0)
 	refuse("no credential", false)
-	check("a connected cluster", response.StateInSync, "")
+	check("a connected cluster", "", "")
 	c.Close()
-	check("after the connection", response.StateDisconnected, "")
-	check("a stranger after the agent", response.StateDisconnected, "the hub refused the cluster's connection: revoked", refuse("revoked", true), refuse("no credential", false))
+	check("after the connection", response.ReasonDisconnected, "")
+	check("a stranger after the agent", response.ReasonDisconnected, "the hub refused the cluster's connection: revoked", refuse("revoked", true), refuse("no credential", false))
 
 	expect(t, "a node that only refused the cluster", response.Disconnected, other.Status(c0).Connectivity)
+}
+
+// TestUnknownIstiods checks that the refusals that belong to no cluster are bounded, change no state, and expire.
+func TestUnknownIstiods(t *testing.T) {
+	r := newRig(t)
+	now := time.Now()
+	r.observer.Now = func() time.Time { return now }
+	other := clusters.NewTracker(clusters.TrackerConfig{Store: r, Now: r.observer.Now})
+	r.observer.OtherMembers = otherNode{other}
+	want := r.observer.Fleet(t.Context(), r.State(), 10)
+
+	for i := range 100 {
+		now = now.Add(time.Second)
+		refusal := response.Refusal{Host: fmt.Sprint("host-", i), At: now}
+		other.RecordUnknownIstiod(refusal)
+		other.RecordUnknownIstiod(refusal)
+		want.Refusals = append([]response.Refusal{refusal}, want.Refusals...)
+	}
+	want.Refusals = want.Refusals[:5]
+	expect(t, "the fleet", want, r.observer.Fleet(t.Context(), r.State(), 10))
+	cluster := r.observer.Cluster(t.Context(), r.State(), c0, func(...intent.Path) bool { return true })
+	expect(t, "a cluster", []any{response.Sync(response.ReasonNeverSeen, ""), want.Refusals}, []any{cluster.Sync, cluster.Refusals})
+
+	now = now.Add(time.Hour)
+	expect(t, "the refusals an hour later", 0, len(r.observer.Fleet(t.Context(), r.State(), 10).Refusals))
 }

@@ -127,11 +127,11 @@ func (q *intentQuery) addFormerObjects(d *response.IntentDelivery, class *intent
 				continue
 			}
 			d.StillInEffect, isListed[refOf(o)] = append(d.StillInEffect, refOf(o)), true
-			found.add(c.State, "still in effect: "+cmp.Or(c.Message, "istiod has received the removal, but some proxies may not have"))
+			found.add(c.Reason, "still in effect: "+cmp.Or(c.Message, "istiod has received the removal, but some proxies may not have"))
 		}
 	}
 	if class.isBeyondHistory {
-		found.add(response.StateUnknown, "the intent may still be in effect: the last configuration that the cluster acknowledged is no longer in the history")
+		found.add(response.ReasonHistoryExpired, "the intent may still be in effect: the last configuration that the cluster acknowledged is no longer in the history")
 	}
 	if len(found) > 0 && d.Sync.State == response.StateInSync {
 		d.Sync = found.worst()

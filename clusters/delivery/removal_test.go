@@ -33,7 +33,7 @@ func TestDeletionBehindAgent(t *testing.T) {
 	agent.Rejected(typeName, version, "it is held back")
 	expect(t, "while it is held back", "Rejected", state())
 	r.acknowledgeAll(agent, c0)
-	expect(t, "before the report", "Sent", state())
+	expect(t, "before the report", "Pending", state())
 	r.agentReports(intent.AgentReport{AckError: "no istiod"})
 	expect(t, "without an istiod", "Unverified", state())
 	r.agentReports(good)
@@ -76,7 +76,7 @@ func TestUndoneGrant(t *testing.T) {
 			if protocol != clusters.AgentProtocol { // the hub sends an agent no further update until it responds
 				send()
 			}
-			expect(t, "without an answer", "Sent", r.states(path)["edge/c0"])
+			expect(t, "without an answer", "Pending", r.states(path)["edge/c0"])
 			acknowledge()
 			expect(t, "with one", "", r.states(path)["edge/c0"])
 		})
@@ -187,7 +187,7 @@ func TestRevocationAwaitsProxies(t *testing.T) {
 	}
 	conditions := func() (out []string) {
 		for _, d := range r.deliveries(clientPath) {
-			out = append(out, d.Cluster, string(d.Sync.State), string(d.Health.State), d.Health.Reason)
+			out = append(out, d.Cluster, fleettest.SyncWord(d.Sync), string(d.Health.State), d.Health.Reason)
 		}
 		return out
 	}
@@ -195,7 +195,7 @@ func TestRevocationAwaitsProxies(t *testing.T) {
 	report()
 	r.MustApply(t, fleettest.RemoveOp(clientPath))
 	r.acknowledgeAll(agent, c0)
-	expect(t, "the service, with facts from before", map[string]string{"edge/c0": "Sent"}, r.states(servicePath))
+	expect(t, "the service, with facts from before", map[string]string{"edge/c0": "Pending"}, r.states(servicePath))
 	report(intent.ProxyProblem{Pod: "p", State: intent.ProxyPending})
 	expect(t, "with a pending proxy", []string{"edge/c0", "InSync", "Progressing", "ProxySync"}, conditions())
 	report(intent.ProxyProblem{Pod: "p", State: intent.ProxyAbsent})

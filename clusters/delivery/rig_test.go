@@ -145,20 +145,20 @@ func (r *rig) status() response.ClusterStatus {
 // clusterState returns the state and the message in the cluster's status.
 func (r *rig) clusterState() string {
 	status := r.status()
-	return string(status.Sync.State) + " " + status.Sync.Message
+	return fleettest.SyncWord(status.Sync) + " " + status.Sync.Message
 }
 
 // stateInFleet is like clusterState, but reads the fleet's status.
 func (r *rig) stateInFleet() string {
 	for _, c := range r.observer.Fleet(r.t.Context(), r.State(), 10).NeedsAttention {
 		if c.Cluster == c0.ClusterName() {
-			return string(c.Sync.State) + " " + c.Sync.Message
+			return fleettest.SyncWord(c.Sync) + " " + c.Sync.Message
 		}
 	}
 	return "InSync "
 }
 
-// stateMetric returns the number of clusters per state, as reported by the metrics collector. States without
+// stateMetric returns the number of clusters per reason and state, as reported by the metrics collector. States without
 // clusters are omitted.
 func (r *rig) stateMetric() map[string]float64 {
 	registry := prometheus.NewRegistry()
@@ -171,7 +171,7 @@ func (r *rig) stateMetric() map[string]float64 {
 	for _, family := range families {
 		for _, m := range family.Metric {
 			if family.GetName() == "meshwright_fleet_cluster_states" && m.Gauge.GetValue() > 0 {
-				out[m.Label[0].GetValue()] = m.Gauge.GetValue()
+				out[m.Label[0].GetValue()+m.Label[1].GetValue()] = m.Gauge.GetValue()
 			}
 		}
 	}
@@ -193,7 +193,7 @@ func (r *rig) deliveries(p intent.Path) []response.IntentDelivery {
 func (r *rig) states(p intent.Path) map[string]string {
 	out := map[string]string{}
 	for _, d := range r.deliveries(p) {
-		out[d.Cluster] = string(d.Sync.State)
+		out[d.Cluster] = fleettest.SyncWord(d.Sync)
 	}
 	return out
 }

@@ -29,7 +29,7 @@ func (o *Observer) Rollout(ctx context.Context, st *state.State, rollout *intent
 	for _, cluster := range watched {
 		summary := o.Snapshots.Summary(cluster)
 		if summary == nil || !isBuilt {
-			out[cluster.ClusterName()] = response.RolloutCluster{Sync: response.Condition{State: response.StatePending, Message: notBuiltMessage}, Health: response.Condition{State: response.StateUnknown}}
+			out[cluster.ClusterName()] = response.RolloutCluster{Sync: response.Sync(response.ReasonBuilding, notBuiltMessage), Health: response.Condition{State: response.StateUnknown}}
 			continue
 		}
 		e := v.evidence(summary)
@@ -126,16 +126,12 @@ func (e *evidence) rolloutSync(a *attribution) response.Condition {
 	if e.installer != nil {
 		s.inBundle = resource.Types[:]
 	} else if !isRollback && (!isXDSEnough || !hasAnswered) {
-		return e.withNeverSeen(response.Condition{State: response.StateDisconnected, Message: "the cluster's istiod or installer has not reported"})
+		return e.withNeverSeen(response.Sync(response.ReasonDisconnected, "the cluster's istiod or installer has not reported"))
 	}
 
 	c := e.sync(s).worst()
-	switch {
-	case c.State == response.StateInSync, c.State == response.StateRejected:
-	case !isConnected:
-		c.State = response.StateDisconnected
-	case c.State == response.StateSent:
-		c.State = response.StatePending
+	if isSettled := c.State == response.StateInSync || c.State == response.StateFailed; !isSettled && !isConnected {
+		c = response.Sync(response.ReasonDisconnected, c.Message)
 	}
 	return e.withNeverSeen(c)
 }

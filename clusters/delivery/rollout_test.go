@@ -28,7 +28,7 @@ func (r *rig) startRollout() intent.Path {
 func (r *rig) rolloutState(rollout intent.Path) string {
 	r.newStates() // waits for the snapshots
 	c := r.observer.Rollout(r.t.Context(), r.State(), r.State().Get(rollout))["edge/c0"].Sync
-	return string(c.State) + " " + c.Message
+	return fleettest.SyncWord(c) + " " + c.Message
 }
 
 // TestRolloutState checks which agent and installer reports count as acknowledging a change on a busy cluster.

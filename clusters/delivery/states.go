@@ -112,7 +112,7 @@ func (s *States) classOf(cluster intent.Path) *clusterClass {
 
 	// The key omits timestamps, addresses and proxy counts, which differ for every cluster.
 	missingReport, _ := e.explainMissingReport()
-	reports := fmt.Appendln(nil, c.revisions, isSettled, e.isPlanned(), e.xds.Connectivity, e.isViaAgent(), e.expectsXDS(), e.isReportCurrent, e.isReportExpired(), missingReport)
+	reports := fmt.Appendln(nil, c.revisions, isSettled, e.isPlanned(), e.xds.Connectivity, e.isViaAgent(), e.expectsXDS(), e.isReportCurrent, e.isReportExpired(), e.awaitsFirstIstiod(), missingReport)
 	for _, t := range e.xds.Types {
 		reports = append(reports, t.Type...)
 		for _, v := range []*response.VersionAt{t.Sent, t.Acknowledged} {

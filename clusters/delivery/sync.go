@@ -15,21 +15,24 @@ import (
 // obstacles lists the reasons why a cluster is not in sync.
 type obstacles []response.Condition
 
-func (o *obstacles) add(state response.State, message string) {
-	*o = append(*o, response.Condition{State: state, Message: message})
+func (o *obstacles) add(reason, message string) {
+	*o = append(*o, response.Sync(reason, message))
 }
 
-// worst returns the obstacle with the worst state, preferring an obstacle that has a message. It returns InSync
+// worst returns the obstacle with the worst state, preferring an obstacle that names a cause. It returns InSync
 // if there are no obstacles.
 func (o obstacles) worst() response.Condition {
 	worst := response.Condition{State: response.StateInSync}
 	for _, c := range o {
-		if isWorse(c.State, worst.State) || c.State == worst.State && worst.Message == "" {
+		saysMore := c.Message != "" && isOnlyDelay(worst)
+		if isWorse(c.Reason, worst.Reason) || c.Reason == worst.Reason && saysMore {
 			worst = c
 		}
 	}
 	return worst
 }
+
+func isOnlyDelay(c response.Condition) bool { return c.Message == "" || c.Message == reportDueMessage }
 
 // sync returns the reasons why the cluster may not have the objects that s requires. [States.classOf] must put
 // clusters in different classes whenever this result can differ between them.
@@ -64,11 +67,11 @@ type syncCheck struct {
 	obstacles
 }
 
-func (c *syncCheck) addDelay(state response.State, message string) {
+func (c *syncCheck) addDelay(message string) {
 	if !c.explainsDelay {
 		message = ""
 	}
-	c.add(state, message)
+	c.add(response.ReasonBehind, message)
 }
 
 // checkAcknowledgment reports whether the xDS client (istiod or the agent) has acknowledged the objects of typ.
@@ -87,27 +90,25 @@ func (c *syncCheck) checkAcknowledgment(typ *resource.Type) bool {
 
 	switch {
 	case c.isWhole && t.Rejected != nil:
-		c.add(response.StateRejected, cmp.Or(t.Rejected.Message, "the cluster rejected "+t.Type))
+		c.add(response.ReasonRejected, cmp.Or(t.Rejected.Message, "the cluster rejected "+t.Type))
 	case c.isRemoval && c.xds.Connectivity == response.Disconnected: // the cluster may have received the object even though no acknowledgment arrived
-		c.add(response.StateDisconnected, "the cluster is disconnected and has not acknowledged the removal")
+		c.add(response.ReasonDisconnected, "the cluster is disconnected and has not acknowledged the removal")
 	case c.isRemoval && c.xds.Connectivity == response.NeverSeen:
 		if c.summary.Delivery != v1.DeliverXDS {
-			c.add(response.StateNeverSeen, "the cluster has never reported, but may have applied a bundle")
+			c.add(response.ReasonNeverSeen, "the cluster has never reported, but may have applied a bundle")
 		}
 	case c.isRemoval && t.Wanted == "":
-		c.add(response.StatePending, "the cluster has not acknowledged the removal")
+		c.add(response.ReasonBehind, "the cluster has not acknowledged the removal")
 	case isLagging(t) && c.isUnchanged != nil && c.isUnchanged(typ, oldest): // the type lags only because of other objects
 		return true
 	case rejectsRecent, rejectsWanted && c.since == 0:
-		c.add(response.StateRejected, typ.Kind+": "+t.Rejected.Message)
+		c.add(response.ReasonRejected, typ.Kind+": "+t.Rejected.Message)
 	case !isLagging(t), c.isRecent(acknowledged.Revision), rejectsWanted: // this rejection predates c.since
 		return true
 	case c.xds.Connectivity == response.Disconnected:
-		c.add(response.StatePending, "the cluster is disconnected and still has an older configuration")
-	case sent.Version == t.Wanted:
-		c.addDelay(response.StateSent, "the cluster has not acknowledged its "+typ.Kind+" objects")
+		c.add(response.ReasonBehind, "the cluster is disconnected and still has an older configuration")
 	default:
-		c.addDelay(response.StatePending, "the cluster has not acknowledged its "+typ.Kind+" objects")
+		c.addDelay("the cluster has not acknowledged its " + typ.Kind + " objects")
 	}
 	return false
 }
@@ -122,22 +123,22 @@ func (c *syncCheck) isReported() bool {
 func (c *syncCheck) checkAgentComplaints() {
 	switch a := c.agent; {
 	case c.isWhole && a.PauseReason != "":
-		c.add(response.StateRejected, "the agent has paused updates: "+a.PauseReason)
+		c.add(response.ReasonRejected, "the agent has paused updates: "+a.PauseReason)
 	case c.isWhole && a.UnusedCount() > 0:
-		c.add(response.StateRejected, fmt.Sprintf("istiod is not using %d of %d objects", a.UnusedCount(), a.Objects))
+		c.add(response.ReasonRejected, fmt.Sprintf("istiod is not using %d of %d objects", a.UnusedCount(), a.Objects))
 	case c.isRemoval:
 		if i := slices.IndexFunc(a.ExtraneousObjects, c.failures.includes); i >= 0 {
-			c.add(response.StateUnverified, describeFailedObject(a.ExtraneousObjects[i]))
+			c.add(response.ReasonNoEvidence, describeFailedObject(a.ExtraneousObjects[i]))
 		}
 	case c.ignoresBundle() && !c.ignoresIstiod:
-		c.checkFailures("istiod is not using", a.UnusedCount(), a.Failures(), response.StateUnverified)
+		c.checkFailures("istiod is not using", a.UnusedCount(), a.Failures(), response.ReasonNoEvidence)
 	case len(c.overXDS) == 0, c.ignoresIstiod, a.AckError != "": // an istiod that is starting up is missing objects, but has not rejected them
 	case len(a.Unused)+a.UnusedCount() > 0 && c.isReported():
 		count := 0
 		if c.isViaAgent() {
 			count = a.UnusedCount()
 		}
-		c.checkFailures("istiod is not using", count, a.Failures(), response.StateUnverified)
+		c.checkFailures("istiod is not using", count, a.Failures(), response.ReasonNoEvidence)
 	}
 }
 
@@ -146,17 +147,19 @@ func (c *syncCheck) checkAgentComplaints() {
 func (c *syncCheck) checkIstiod(isReportDue bool) {
 	a := cmp.Or(c.agent, &agentReport{})
 	switch {
+	case c.awaitsFirstIstiod():
+		c.add(response.ReasonWaitingForIstiod, "the agent is waiting for an istiod to connect")
 	case a.AckError != "":
-		c.add(response.StateUnverified, a.AckError)
+		c.add(response.ReasonNoEvidence, a.AckError)
 	case a.ReadError != "":
-		c.add(response.StateUnverified, "the agent can't read istiod's configuration: "+a.ReadError)
+		c.add(response.ReasonNoEvidence, "the agent can't read istiod's configuration: "+a.ReadError)
 	case c.isReportExpired(), isReportDue && !c.isReported():
 		c.add(c.explainMissingReport())
 	}
 	hasExtraneous := c.isWhole && c.isReportCurrent && a.Extraneous > 0
 	mayBeExtraneous := c.isRemoval && a.Extraneous > len(a.ExtraneousObjects)
 	if hasExtraneous || mayBeExtraneous {
-		c.add(response.StateUnverified, explainExtraneous(a.Extraneous))
+		c.add(response.ReasonNoEvidence, explainExtraneous(a.Extraneous))
 	}
 }
 
@@ -164,58 +167,58 @@ func (c *syncCheck) checkIstiod(isReportDue bool) {
 // server and therefore sends no acknowledgments.
 func (c *syncCheck) checkBundleReadBack() {
 	if c.agent.ReadError != "" {
-		c.add(response.StateUnverified, "the agent can't read istiod's configuration: "+c.agent.ReadError)
+		c.add(response.ReasonNoEvidence, "the agent can't read istiod's configuration: "+c.agent.ReadError)
 	}
 	if c.isWhole && c.agent.Extraneous > 0 {
-		c.add(response.StateUnverified, explainExtraneous(c.agent.Extraneous))
+		c.add(response.ReasonNoEvidence, explainExtraneous(c.agent.Extraneous))
 	}
 }
 
 func (c *syncCheck) checkInstaller() {
 	switch i := c.installer; {
 	case i == nil && (c.isWhole || c.isRemoval):
-		c.add(response.StateUnverified, c.explainMissingInstaller())
+		c.add(response.ReasonNoEvidence, c.explainMissingInstaller())
 	case i == nil && c.summary.Delivery == v1.DeliverBundle:
-		c.add(response.StatePending, "the cluster receives only bundles, and its installer has not reported")
+		c.add(response.ReasonBehind, "the cluster receives only bundles, and its installer has not reported")
 	case i == nil:
 		var kinds []string
 		for _, t := range c.inBundle {
 			kinds = append(kinds, t.Kind)
 		}
-		c.add(response.StatePending, strings.Join(kinds, ", ")+": delivered in the cluster's bundle, but the installer has not reported")
+		c.add(response.ReasonBehind, strings.Join(kinds, ", ")+": delivered in the cluster's bundle, but the installer has not reported")
 	case i.Error != "":
-		c.add(response.StatePending, "the agent can't apply objects: "+i.Error)
+		c.add(response.ReasonBehind, "the agent can't apply objects: "+i.Error)
 	case !i.isCurrent && !c.counts(i.Revision, c.inBundle):
-		c.addDelay(response.StatePending, "the cluster's installer has not applied the bundle")
+		c.addDelay("the cluster's installer has not applied the bundle")
 	case c.isWhole && i.isOnlyWaiting() && i.Failed == 1:
-		c.add(response.StatePending, "the installer has 1 pending object")
+		c.add(response.ReasonBehind, "the installer has 1 pending object")
 	case c.isWhole && i.isOnlyWaiting():
-		c.add(response.StatePending, fmt.Sprintf("the installer has %d pending objects", i.Failed))
+		c.add(response.ReasonBehind, fmt.Sprintf("the installer has %d pending objects", i.Failed))
 	case c.isWhole && i.Failed == 1:
-		c.add(response.StateRejected, "the installer could not apply 1 object")
+		c.add(response.ReasonRejected, "the installer could not apply 1 object")
 	case c.isWhole && i.Failed > 1:
-		c.add(response.StateRejected, fmt.Sprintf("the installer could not apply %d objects", i.Failed))
+		c.add(response.ReasonRejected, fmt.Sprintf("the installer could not apply %d objects", i.Failed))
 	default:
-		c.checkFailures("the installer could not apply", i.Failed, i.Objects, response.StatePending)
+		c.checkFailures("the installer could not apply", i.Failed, i.Objects, response.ReasonBehind)
 	}
 }
 
 // checkFailures looks for required objects among the failures in a report. The report has count failures, of
 // which named may be a subset.
-func (c *syncCheck) checkFailures(complaint string, count int, named []intent.FailedObject, ifOmitted response.State) {
+func (c *syncCheck) checkFailures(complaint string, count int, named []intent.FailedObject, ifOmitted string) {
 	if c.failures == nil {
 		return
 	}
-	state := response.StateRejected
+	reason := response.ReasonRejected
 	i := slices.IndexFunc(named, func(f intent.FailedObject) bool { return !f.IsPending && c.failures.includes(f) })
 	if pending := slices.IndexFunc(named, c.failures.includes); i < 0 && pending >= 0 {
-		i, state, complaint = pending, response.StatePending, "the installer is waiting to apply"
+		i, reason, complaint = pending, response.ReasonBehind, "the installer is waiting to apply"
 	}
 	switch {
 	case i >= 0 && c.failures.canName(named[i]):
-		c.add(state, complaint+" "+describeFailedObject(named[i]))
+		c.add(reason, complaint+" "+describeFailedObject(named[i]))
 	case i >= 0:
-		c.add(state, complaint+" an object of another intent: see the cluster's status")
+		c.add(reason, complaint+" an object of another intent: see the cluster's status")
 	case count > len(named) && c.failures.mayBeOmitted(count, named):
 		c.add(ifOmitted, complaint+" some objects that the cluster's report does not list")
 	}

@@ -15,7 +15,7 @@ func (e *checks) checkForeignPolicies(w *workload, f *intent.WorkloadFacts) {
 	if len(f.ForeignPolicies) == 0 || w.gateway != nil && w.gateway.Role == v1.EastWest { // Istio applies no policy to AUTO_PASSTHROUGH
 		return
 	}
-	const deleteOrImport = "Delete the policy, or manage it with Meshwright: see `meshwright import --help`."
+	const deleteOrImport = "Delete the policy, or manage it with Meshwright: see `meshwright cluster import --help`."
 	add := func(level response.Level, p intent.PolicyFacts, fix, effect string) *finding {
 		return e.add(level, checkForeignPolicy, w, fix,
 			"%s %s/%s is not managed by Meshwright. It applies to the pods with the label %s, and %s.", p.Kind, p.Namespace, p.Name, describePods(w.Workload), effect)

@@ -63,7 +63,7 @@ type failingCall struct {
 }
 
 // RolloutCalls returns the calls that an active rollout changes, and that have begun to fail persistently since it reached
-// either end of them. See docs/reference/rollouts.md#failed-calls.
+// either end of them. See docs/tasks/rollouts.md#failed-calls.
 func (v *Evaluator) RolloutCalls(rollout *intent.Object) (out []response.RolloutCall) {
 	r := rollout.RolloutSpec()
 	changed := sync.OnceValue(func() *changedCalls { return newChangedCalls(diff.OfRollout(v.state, rollout)) })

@@ -115,7 +115,7 @@ const caRenewalPeriod = 30 * 24 * time.Hour
 func (e *checks) checkCAExpiry(now time.Time) {
 	renew := "Renew the certificate in the cacerts Secret."
 	if e.record.MeshCA == v1.CAFromHub {
-		renew = "The agent renews the mesh CA when it can reach the hub. Check when the issuing CA expires with `meshwright ca status`."
+		renew = "The agent renews the mesh CA when it can reach the hub. Check when the issuing CA expires with `meshwright admin ca status`."
 	}
 	for _, m := range e.facts.Meshes {
 		if m.CAExpiry.IsZero() || m.CAExpiry.Sub(now) > caRenewalPeriod {
@@ -138,9 +138,9 @@ func (e *checks) checkCARenewal(version string, now time.Time) {
 	switch ca := e.facts.MeshCA; {
 	case e.record.MeshCA != v1.CAFromHub:
 	case version == "":
-		e.add(response.LevelWarning, checkMeshCA, nil, "Restore a backup of the hub, or run `meshwright ca init`.", "The hub has no issuing CA, so it can't renew the mesh CA.")
+		e.add(response.LevelWarning, checkMeshCA, nil, "Restore a backup of the hub, or run `meshwright admin ca init`.", "The hub has no issuing CA, so it can't renew the mesh CA.")
 	case ca != nil && ca.Message != "":
-		e.add(response.LevelWarning, checkMeshCA, nil, "See docs/tasks/mesh-ca.md.", "The agent can't install or renew the mesh CA: %s.", ca.Message)
+		e.add(response.LevelWarning, checkMeshCA, nil, "See `meshwright help tasks/mesh-ca`.", "The agent can't install or renew the mesh CA: %s.", ca.Message)
 	case ca == nil || ca.Version != version:
 		e.add(response.LevelProgressing, checkMeshCA, nil, "", "The agent has not installed the latest mesh CA yet.")
 	case e.facts.UsesMeshCA():

@@ -154,7 +154,7 @@ func hiddenName(c *callee, sidecar *intent.RoutingFacts, from intent.Workload, n
 }
 
 func (r routingChecks) findVirtualServices(from intent.Workload, name hostName) (out []routingProblem) {
-	const keepOne = "Istio uses one VirtualService for a host. Move its rules to the service's routes and delete it, or see docs/tasks/canary.md."
+	const keepOne = "Istio uses one VirtualService for a host. Move its rules to the service's routes and delete it, or see `meshwright help tasks/canary`."
 	found := r.table.virtualServices(from, name.host)
 	for i, o := range found {
 		switch {
@@ -278,7 +278,7 @@ func (r routingChecks) findBypassed(c *callee) (out []routingProblem) {
 			remedies = append(remedies, "run the service in its callers' clusters")
 		}
 		if calls != 0 {
-			fix := fmt.Sprintf("Move its settings to the service's %s, which apply to all callers. To keep the object instead, %s. See docs/tasks/canary.md.", field, strings.Join(remedies, ", and "))
+			fix := fmt.Sprintf("Move its settings to the service's %s, which apply to all callers. To keep the object instead, %s. See `meshwright help tasks/canary`.", field, strings.Join(remedies, ", and "))
 			out = append(out, newProblem(o, calls, response.LevelWarning, fix, "is bypassed by %s.", strings.Join(bypassing, ", and by ")))
 		}
 	}

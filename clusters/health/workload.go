@@ -40,7 +40,7 @@ func (e *checks) checkWorkload(w *workload, plane v1.DataPlane) {
 	switch {
 	case hasOtherPods: // the other pods may serve the calls
 	case f.StalledController != "":
-		e.add(unreadyLevel(f), checkPods, w, fmt.Sprintf("Read the events in `kubectl -n %s describe %s`. Pod Security, a quota or a webhook may be refusing the pods. For Pod Security, see docs/tasks/pod-security.md.", w.Namespace, f.StalledController),
+		e.add(unreadyLevel(f), checkPods, w, fmt.Sprintf("Read the events in `kubectl -n %s describe %s`. Pod Security, a quota or a webhook may be refusing the pods. For Pod Security, see `meshwright help tasks/platforms#run-sidecars-under-pod-security`.", w.Namespace, f.StalledController),
 			"No pod has the label %s, because %s has not been able to create one.", describePods(w.Workload), f.StalledController).isTotal = !f.IsStarting
 	case len(f.Pods) == 0: // a CronJob between runs, or a Deployment that is scaled to zero
 		e.add(response.LevelInfo, checkPods, w, "If the app should be running, check its labels and its placement.", "No pod has the label %s.", describePods(w.Workload)).isTotal = true

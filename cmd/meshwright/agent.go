@@ -2,17 +2,12 @@ package main
 
 import (
 	"errors"
-	"fmt"
-	"log/slog"
 	"runtime/debug"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
-	"k8s.io/client-go/rest"
-	"k8s.io/client-go/tools/clientcmd"
 
 	"github.com/meshwright/meshwright/cmd/internal/cli"
-	"github.com/meshwright/meshwright/internal/logging"
 	"github.com/meshwright/meshwright/server/agent"
 )
 
@@ -22,8 +17,8 @@ The agent pulls the cluster's configuration from the hub and serves it to the is
 last configuration while the hub is unreachable, even after a restart. It applies the objects that xDS can't deliver
 to the cluster's API server, and keeps them reconciled.
 
-The agent joins once, with a token from ` + "`meshwright cluster token CLUSTER`" + `. After that, it renews its certificate
-automatically.
+The agent joins once, with a token from ` + "`meshwright cluster add --token-only CLUSTER`" + `. After that, it renews its
+certificate automatically.
 
 Each flag can also be set with the environment variable shown in brackets, or in the YAML file given with --config.`
 
@@ -104,44 +99,18 @@ func (o *agentOptions) flags() *pflag.FlagSet {
 
 // finish completes and validates the configuration.
 func (o *agentOptions) finish(cmd *cobra.Command) (err error) {
-	if o.config.Logger, err = newLogger(cmd, o.logLevel, "agent"); err != nil {
+	if o.config.Logger, err = cli.NewLogger(cmd, o.logLevel, "agent"); err != nil {
 		return err
 	}
 	o.config.Istiods.AgentVersion = version
 	if err := o.config.Validate(); err != nil {
 		return err
 	}
-	if o.config.Kubernetes, o.config.Namespace, err = readKubeconfig(o.kubeconfig); err != nil {
+	if o.config.Kubernetes, o.config.Namespace, err = cli.ReadKubeconfig(o.kubeconfig); err != nil {
 		return err
 	}
 	if o.config.FailedCallsAddr != "" && o.config.Kubernetes == nil {
 		return errors.New("--failed-calls-addr requires --kubeconfig, because the agent must watch the pods that send reports")
 	}
 	return o.config.CheckFiles()
-}
-
-// newLogger returns a logger that writes JSON to the command's output.
-func newLogger(cmd *cobra.Command, levelName, component string) (*slog.Logger, error) {
-	var level slog.Level
-	if err := level.UnmarshalText([]byte(levelName)); err != nil {
-		return nil, fmt.Errorf("--log-level %q: must be debug, info, warn or error", levelName)
-	}
-	return slog.New(logging.NewJSONHandler(cmd.OutOrStdout(), level)).With("component", component), nil
-}
-
-// readKubeconfig determines the API server and the process's namespace from a file, or else from the pod. Without
-// either, the result is nil. It ignores kubectl's default kubeconfig, which could point to any cluster.
-func readKubeconfig(file string) (_ *rest.Config, namespace string, _ error) {
-	loader := clientcmd.NewNonInteractiveDeferredLoadingClientConfig(&clientcmd.ClientConfigLoadingRules{ExplicitPath: file}, &clientcmd.ConfigOverrides{})
-	config, err := loader.ClientConfig()
-	if file == "" && clientcmd.IsEmptyConfig(err) {
-		return nil, "", nil
-	}
-	if err == nil {
-		namespace, _, err = loader.Namespace()
-	}
-	if err != nil {
-		return nil, "", fmt.Errorf("--kubeconfig: %w", err)
-	}
-	return config, namespace, nil
 }

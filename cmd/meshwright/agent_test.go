@@ -43,7 +43,7 @@ func (h *testHub) initMeshCA() {
 	h.keyFile = filepath.Join(h.t.TempDir(), "keys")
 	testfile.Write(h.t, h.keyFile, base64.StdEncoding.EncodeToString(make([]byte, 32)))
 	h.start()
-	h.mustRun("", "ca", "init", "--root", filepath.Join(h.t.TempDir(), "root.pem"))
+	h.mustRun("", "admin", "ca", "init", "--root", filepath.Join(h.t.TempDir(), "root.pem"))
 }
 
 // start starts the node at its previous address, with a new certificate.
@@ -99,13 +99,13 @@ func (h *testHub) rebuild(backup string) string {
 	if err != nil {
 		h.t.Fatal(err)
 	}
-	return h.mustRun("", "restore", "--store", store, backup)
+	return h.mustRun("", "admin", "restore", "--store", store, backup)
 }
 
 // newToken returns a join token as the command prints it, with a newline.
 func (h *testHub) newToken(cluster string) string {
 	h.t.Helper()
-	return h.mustRun("", "cluster", "token", "--replace", cluster)
+	return h.mustRun("", "cluster", "add", "--token-only", "--replace", cluster)
 }
 
 // agentProcess is a running agent.
@@ -162,7 +162,7 @@ func replaceFile(t *testing.T, path, text string) {
 	}
 }
 
-// TestJoinTokenWithNewline passes the output of `cluster token` to an agent in each possible way.
+// TestJoinTokenWithNewline passes the output of `cluster add --token-only` to an agent in each possible way.
 func TestJoinTokenWithNewline(t *testing.T) {
 	t.Parallel()
 	h := startHub(t)
@@ -265,7 +265,7 @@ func TestRestoreAfterQuarantine(t *testing.T) {
 	r := h.startAgent(t.TempDir(), nil, "--join-token", h.newToken("edge/shop-1"))
 	r.waitUntilConnected("edge/shop-1")
 	backup := filepath.Join(t.TempDir(), "backup")
-	h.mustRun("", "backup", "-o", backup)
+	h.mustRun("", "admin", "backup", "-o", backup)
 	h.mustRun("", "cluster", "quarantine", "shop-2")
 	waitForPage(t, r.url+"/status", `"revision":`+h.revision()+",")
 	status := func() string { return h.mustRun("", shopStatus...) }
@@ -276,7 +276,7 @@ func TestRestoreAfterQuarantine(t *testing.T) {
 	waitForLine(t, status, "The store has lost a quarantine", "shop-2.example")
 	waitForLine(t, status, "shop-2.example/ns/shop/sa/frontend")
 	for _, confirm := range []string{"--confirm=false", "--confirm"} {
-		checkFailure(t, h.run("", "cluster", "accept", "--paused", confirm), cli.ExitRefused,
+		checkFailure(t, h.run("", "cluster", "resume", "--paused", confirm), cli.ExitRefused,
 			"shop-1 would admit the trust domain shop-2.example, whose quarantine this store has lost", "meshwright cluster quarantine")
 	}
 

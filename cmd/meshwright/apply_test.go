@@ -47,7 +47,7 @@ func TestApplyEqualsPost(t *testing.T) {
 
 		want := result{Code: step.code}
 		for _, r := range body.Results {
-			want.Stdout += fmt.Sprintf("%-9s %s\n", cli.EffectName(r.Effect), r.Name)
+			want.Stdout += fmt.Sprintf("%-9s %s\n", r.Effect, r.Name)
 		}
 		for _, w := range body.Warnings {
 			want.Stderr += "warning: " + w.String() + "\n"

@@ -16,7 +16,7 @@ import (
 func TestApproveList(t *testing.T) {
 	t.Parallel()
 	h := startHub(t)
-	script := h.mustRun("", "cluster", "shared-tokens", "create", "edge")
+	script := h.mustRun("", "cluster", "add", "--shared")
 	start := func(name string) agentProcess { return h.startWithToken(t.TempDir(), tokenOf(script, name)) }
 	first, second, impostor, namesake, stranger := start("shop-7"), start("shop-8"), start("shop-8"), start("shop-1"), start("shop-99")
 	stranger.waitForKey()

@@ -70,7 +70,7 @@ func TestVerifyBundle(t *testing.T) {
 			if test.err != "" && (got.Code != cli.ExitRefused || got.Stdout != "" || len(written) > 0 || !strings.Contains(got.Stderr, test.err)) {
 				t.Errorf("%+v", got)
 			}
-			got = meshwright("", nil, "install", "edge/a", "--once", "--server", server, "--verify-key", key, "--kubeconfig", kubeconfig)
+			got = meshwright("", nil, "bundle", "install", "edge/a", "--once", "--server", server, "--verify-key", key, "--kubeconfig", kubeconfig)
 			rejection := test.err + test.installErr
 			if rejection == "" && got.Code != cli.ExitUnreachable { // install proceeds to the API server, which does not exist
 				t.Errorf("install: %+v", got)

@@ -31,9 +31,9 @@ func TestMeshCAKeyIsNeverShown(t *testing.T) {
 	}
 	h := &testHub{t: t, node: n}
 	t.Cleanup(h.stop)
-	h.mustRun("", "ca", "init", "--root", filepath.Join(dir, "first.pem"))
-	h.mustRun("", "ca", "rotate", "--root", filepath.Join(dir, "second.pem"))
-	h.mustRun("", "ca", "activate")
+	h.mustRun("", "admin", "ca", "init", "--root", filepath.Join(dir, "first.pem"))
+	h.mustRun("", "admin", "ca", "rotate", "--root", filepath.Join(dir, "second.pem"))
+	h.mustRun("", "admin", "ca", "activate")
 
 	for _, path := range []string{"mesh-ca", "export", "export?path=/v2/mesh-ca", "history", "documents/meshca", "documents/meshca/mesh-ca", "history/meshca/mesh-ca", "backup"} {
 		r, err := process.Send(t.Context(), http.DefaultClient, http.MethodGet, h.url()+"/v2/"+path, "")
@@ -54,16 +54,16 @@ func TestMeshCANeedsKeyOnAllMembers(t *testing.T) {
 	}
 	backup := filepath.Join(dir, "with-ca.backup")
 	other := &testHub{t: t, node: mustStart(t, func(c *node.Config) { c.EncryptionKeyFile = keyFile })}
-	other.mustRun("", "ca", "init", "--root", filepath.Join(dir, "other.pem"))
-	other.mustRun("", "backup", "-o", backup)
+	other.mustRun("", "admin", "ca", "init", "--root", filepath.Join(dir, "other.pem"))
+	other.mustRun("", "admin", "backup", "-o", backup)
 
 	keylessAddr, addr := process.FreeAddr(t), process.FreeAddr(t)
 	mustStart(t, func(c *node.Config) { c.RaftAddr = keylessAddr })
 	h := &testHub{t: t, node: mustStart(t, func(c *node.Config) { c.RaftAddr, c.Join, c.EncryptionKeyFile = addr, keylessAddr, keyFile })}
-	wait.True(t, "both nodes vote", func() bool { return strings.Count(h.mustRun("", "members"), " voter ") == 2 })
+	wait.True(t, "both nodes vote", func() bool { return strings.Count(h.mustRun("", "admin", "members"), " voter ") == 2 })
 
 	shown := map[string]string{}
-	for line := range strings.Lines(h.mustRun("", "members")) {
+	for line := range strings.Lines(h.mustRun("", "admin", "members")) {
 		columns := strings.Fields(line)
 		shown[columns[0]] = columns[len(columns)-1]
 	}
@@ -71,16 +71,16 @@ func TestMeshCANeedsKeyOnAllMembers(t *testing.T) {
 		t.Errorf("the first and last column of the members (-want +got):\n%s", diff)
 	}
 
-	commands := [][]string{{"restore", "--dry-run", backup}, {"ca", "init", "--root", filepath.Join(dir, "refused.pem")}}
+	commands := [][]string{{"admin", "restore", "--dry-run", backup}, {"admin", "ca", "init", "--root", filepath.Join(dir, "refused.pem")}}
 	for _, args := range commands {
 		if got := meshwright("", cli.Environment{"MESHWRIGHT_SERVER": h.url()}, args...); !strings.Contains(got.Stderr, "start all nodes with --encryption-key-file") {
 			t.Errorf("%v: %+v, want the advice to encrypt all nodes", args, got)
 		}
 	}
 
-	h.mustRun("", "members", "remove", keylessAddr)
+	h.mustRun("", "admin", "members", "remove", keylessAddr)
 	wait.True(t, "the backup is accepted", func() bool {
 		return meshwright("", cli.Environment{"MESHWRIGHT_SERVER": h.url()}, commands[0]...).Code == cli.ExitOK
 	})
-	h.mustRun("", "ca", "init", "--root", filepath.Join(dir, "root.pem"))
+	h.mustRun("", "admin", "ca", "init", "--root", filepath.Join(dir, "root.pem"))
 }

@@ -7,13 +7,10 @@ import (
 	"os/exec"
 	"path/filepath"
 	"reflect"
-	"regexp"
-	"slices"
 	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
-	"github.com/spf13/pflag"
 	apps "k8s.io/api/apps/v1"
 	core "k8s.io/api/core/v1"
 	networking "k8s.io/api/networking/v1"
@@ -22,8 +19,8 @@ import (
 
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/cmd/internal/cli"
+	"github.com/meshwright/meshwright/cmd/internal/cli/clitest"
 	"github.com/meshwright/meshwright/cmd/meshwright/node"
-	"github.com/meshwright/meshwright/internal/testing/golden"
 	"github.com/meshwright/meshwright/internal/testing/testfile"
 )
 
@@ -368,54 +365,14 @@ func TestChartCopies(t *testing.T) {
 	}
 }
 
-// settingsSchema matches the "settings" property in a values.schema.json file.
-var settingsSchema = regexp.MustCompile(`(?ms)^    "settings": \{$.*?^    \}`)
-
 // TestChartSettings checks that each chart's schema lists its command's flags, so that Helm rejects an invalid
 // setting before it replaces a pod. With -update, the test writes the schemas.
 func TestChartSettings(t *testing.T) {
-	for folder, name := range map[string]string{chart: "server", agentChart: "agent", controllerChart: "controller"} {
+	for folder, name := range map[string]string{chart: "server", agentChart: "agent"} {
 		command, _, err := newRoot(nil, func() {}).Find([]string{name})
 		if err != nil {
 			t.Fatal(err)
 		}
-		var properties []string
-		command.Flags().VisitAll(func(f *pflag.Flag) {
-			// These flags would make the command read a different settings file, or exit immediately.
-			if !slices.Contains([]string{"config", "help"}, f.Name) {
-				properties = append(properties, fmt.Sprintf("        %q: %s", f.Name, flagSchema(t, f)))
-			}
-		})
-		want := `    "settings": {
-      "$comment": "go test ./cmd/meshwright -run TestChartSettings -update writes this property.",
-      "type": "object",
-      "additionalProperties": false,
-      "properties": {
-` + strings.Join(properties, ",\n") + "\n      }\n    }"
-		file := filepath.Join(folder, "values.schema.json")
-		text := testfile.Read(t, file)
-		if !settingsSchema.MatchString(text) {
-			t.Fatalf("%s has no schema for the settings", file)
-		}
-		golden.Check(t, file, settingsSchema.ReplaceAllLiteralString(text, want))
+		clitest.CheckChartSettings(t, folder, command)
 	}
-}
-
-// flagSchema returns the JSON Schema of a flag's values.
-func flagSchema(t *testing.T, f *pflag.Flag) string {
-	if f.Name == "log-level" {
-		return `{ "enum": ["debug", "info", "warn", "error"] }`
-	}
-	switch f.Value.Type() {
-	case "string", "stringSlice":
-		return `{ "type": ["string", "integer", "array"] }`
-	case "int":
-		return `{ "type": "integer" }`
-	case "bool":
-		return `{ "type": "boolean" }`
-	case "duration":
-		return `{ "type": "string", "pattern": "^([0-9.]+(ns|us|ms|s|m|h))+$" }`
-	}
-	t.Fatalf("--%s has the type %s, for which there is no schema yet", f.Name, f.Value.Type())
-	return ""
 }

@@ -38,9 +38,9 @@ func TestContextCommands(t *testing.T) {
 		commandLine string
 		want        result
 	}{
-		{"context use a", usageResult("context \"a\" not found; create it with `meshwright login` or `meshwright context set`")},
-		{"login", usageResult("no current context is set; specify the hub's URL, as in `meshwright login https://hub.example:9018`")},
-		{"login http://hub.example", usageResult("http://hub.example must use https: http is allowed only for localhost")},
+		{"context use a", usageResult("context \"a\" not found; create it with `meshwright auth login` or `meshwright context set`")},
+		{"auth login", usageResult("no current context is set; specify the hub's URL, as in `meshwright auth login https://hub.example:9018`")},
+		{"auth login http://hub.example", usageResult("http://hub.example must use https: http is allowed only for localhost")},
 		{"context set a", usageResult("--server is required for a new context")},
 		{"context set a --server https://me:secret@a.example", usageResult("the server must be a URL such as https://hub.example:9018, without user information or a query")},
 		{"context set a --server a.example --cert-file /c", usageResult("--cert-file and --key-file must be set together")},
@@ -49,8 +49,8 @@ func TestContextCommands(t *testing.T) {
 		{"context use b", result{Stdout: "Switched to context b (https://b.example)\n"}},
 		{"context list", result{Stdout: "CURRENT   NAME   SERVER              PROJECT   CREDENTIAL\n" +
 			"          a      https://a.example   shop      token file\n*         b      https://b.example   -         certificate\n"}},
-		{"login c.example --context a", usageResult("context a already uses https://a.example; choose another name with --context")},
-		{"whoami --context c", usageResult(`context "c" not found; available contexts: a, b`)},
+		{"auth login c.example --context a", usageResult("context a already uses https://a.example; choose another name with --context")},
+		{"auth whoami --context c", usageResult(`context "c" not found; available contexts: a, b`)},
 		{"context set a --server c.example", result{Stdout: "Saved context a (https://c.example)\n"}},
 		{"context delete b", result{Stdout: "Deleted context b.\n"}},
 		{"context delete b", usageResult(`context "b" not found; available contexts: a`)},
@@ -130,19 +130,19 @@ contexts:
 		{"--cert-file cert", cli.Environment{"MESHWRIGHT_KEY_FILE": "key"}, rejection("MESHWRIGHT_KEY_FILE")},
 		{"", cli.Environment{"MESHWRIGHT_TOKEN": ""}, "a:of-a"},
 		{"--context a", cli.Environment{"MESHWRIGHT_SERVER": b}, "meshwright: context a uses " + a + ", but MESHWRIGHT_SERVER is set to " + b + "; unset the environment variable\n"},
-		{"--context old", nil, "meshwright: your sign-in to " + a + " has expired (the OIDC provider did not issue a refresh token): run `meshwright login --context old`\n"},
+		{"--context old", nil, "meshwright: your sign-in to " + a + " has expired (the OIDC provider did not issue a refresh token): run `meshwright auth login --context old`\n"},
 		{"--contexts-file= --server " + a, nil, "a:"},
 		{"--contexts-file " + damaged + " --server " + a, nil, "a:"},
 	} {
 		env := cli.Environment{"MESHWRIGHT_CONTEXTS_FILE": file}
 		maps.Copy(env, test.env)
 		before := len(received.String())
-		stderr := meshwright("", env, strings.Fields("whoami "+test.flags)...).Stderr
+		stderr := meshwright("", env, strings.Fields("auth whoami "+test.flags)...).Stderr
 		if got := received.String()[before:] + stderr; got != test.want {
 			t.Errorf("%s %v: got %q, want %q", test.flags, test.env, got, test.want)
 		}
 	}
-	if got := meshwright("", nil, "whoami", "--contexts-file", damaged); got.Code != cli.ExitUsage || !strings.Contains(got.Stderr, damaged+" is invalid") || strings.Contains(got.Stderr, "secret") {
+	if got := meshwright("", nil, "auth", "whoami", "--contexts-file", damaged); got.Code != cli.ExitUsage || !strings.Contains(got.Stderr, damaged+" is invalid") || strings.Contains(got.Stderr, "secret") {
 		t.Errorf("a damaged file: %+v", got)
 	}
 }
@@ -168,8 +168,8 @@ func TestWriteNamesServer(t *testing.T) {
 			t.Errorf("%s: %+v, want %q on standard error", step[0], got, step[1])
 		}
 	}
-	expectResult(t, env, "whoami --context dev -o yaml", result{Stdout: "context: dev\nroles:\n- role: admin\nserver: " + server + "\n"})
-	expectResult(t, env, "login --context dev", result{Code: cli.ExitRefused, Stderr: "meshwright: " + server +
+	expectResult(t, env, "auth whoami --context dev -o yaml", result{Stdout: "context: dev\nroles:\n- role: admin\nserver: " + server + "\n"})
+	expectResult(t, env, "auth login --context dev", result{Code: cli.ExitRefused, Stderr: "meshwright: " + server +
 		": this hub does not authenticate callers, so you don't need to sign in\nTo save a hub's URL without signing in, use `meshwright context set`\n"})
 }
 

@@ -1,8 +1,10 @@
 package main
 
 import (
+	"html"
 	"io/fs"
 	"os"
+	"os/exec"
 	"path"
 	"regexp"
 	"slices"
@@ -96,4 +98,21 @@ func TestExampleStopsOnSIGTERM(t *testing.T) {
 	shell.Exec(t, "agent=$(cat data/example/shop-1.pid) && kill -STOP $agent && kill -TERM -- -$!")
 	shell.Exec(t, "until ! meshwright status >/dev/null 2>&1; do :; done; kill -CONT $agent")
 	shell.Exec(t, "wait $!")
+}
+
+// TestAPIPage runs the commands with which the page /docs opens.
+func TestAPIPage(t *testing.T) {
+	t.Parallel()
+	if _, err := exec.LookPath("curl"); err != nil {
+		t.Skip("the commands need curl")
+	}
+	shell := doctest.NewPageSession(t)
+	shell.Exec(t, "meshwright server")
+	page := shell.Exec(t, "hub=$MESHWRIGHT_SERVER; curl -s $hub/docs")
+	commands := regexp.MustCompile(`(?s)<pre tabindex="0">(.*?)</pre>`).FindAllStringSubmatch(page, -1)
+	for i, want := range []string{`/services/catalog","effect":"created"`, `"reason":"NeverSeen"`, "kind: AuthorizationPolicy"} {
+		if got := shell.Exec(t, html.UnescapeString(commands[i][1])); !strings.Contains(got, want) {
+			t.Errorf("%s prints %s, want %s", commands[i][1], got, want)
+		}
+	}
 }

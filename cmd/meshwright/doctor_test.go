@@ -16,11 +16,11 @@ func TestDoctorWithoutFacts(t *testing.T) {
 	h := startHub(t)
 	h.startAgent(t.TempDir(), nil, "--join-token", h.newToken("edge/shop-1"), "--istiod", "http://127.0.0.1:1")
 	env := cli.Environment{"MESHWRIGHT_SERVER": h.url()}
-	waitForLine(t, func() string { return h.mustRun("", "status", "edge/shop-1") }, "Unknown", "Facts", "no permissions")
+	waitForLine(t, func() string { return meshwright("", env, "doctor", "edge/shop-1").Stdout }, "Unknown", "Facts", "no permissions")
 	got := meshwright("", env, "doctor", "edge/shop-1")
 	want := []any{
 		cli.ExitRefused, "meshwright: cluster shop-1 is not known to be in sync and healthy\n",
-		`Sync:   Unverified: no istiod is connected to the agent: check that istiod is running, and that the agent is listed in its meshConfig.configSources
+		`Sync:   Pending (WaitingForIstiod): the agent is waiting for an istiod to connect
 Health: Unknown
 
 LEVEL     CHECK   FINDING

@@ -34,7 +34,7 @@ func bundleHashes(t *testing.T, c *client.Client) map[string]string {
 		t.Fatal(err)
 	}
 	for _, cluster := range clusters.Rows {
-		resp, err := c.Send(t.Context(), client.Request{Method: http.MethodGet, Path: string(cluster.Path) + "/bundle"})
+		resp, err := c.Send(t.Context(), client.Request{Method: http.MethodGet, Path: cluster.Path.URL() + "/bundle"})
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -73,5 +73,6 @@ func TestCommandReference(t *testing.T) {
 		}
 	}
 	add(newRoot(nil, func() {}))
+	fmt.Fprintf(&sections, "\n## Connection flags\n\n```text\n%s```\n", mustRun(t, "", nil, "help", "connection"))
 	golden.Check(t, repository.Path(t, commandReference), commandReferenceHeader+index.String()+sections.String())
 }

@@ -58,7 +58,7 @@ func TestInstallerCredentialsAreReadAgain(t *testing.T) {
 	env := cli.Environment{"MESHWRIGHT_SERVER": strings.Replace(s.url, "http:", "https:", 1)}
 	mustRun(t, bundledService, env, "apply", "-f", "-", "--ca-file", current.CAFile, "--token", issuer.Token("root"))
 	tokenFile := testfile.Temp(t, "expired")
-	p := startProcess(t, t.TempDir(), env, "install", "edge/a", "--kubeconfig", startRestrictedAPIServer(t), "--ca-file", old.CAFile, "--token-file", tokenFile)
+	p := startProcess(t, t.TempDir(), env, "bundle", "install", "edge/a", "--kubeconfig", startRestrictedAPIServer(t), "--ca-file", old.CAFile, "--token-file", tokenFile)
 	p.waitForLog("certificate signed by unknown authority")
 	replaceFile(t, old.CAFile, testfile.Read(t, current.CAFile))
 	p.waitForLog("401 Unauthorized")
@@ -74,7 +74,7 @@ func TestDeletedClusterStaysDeleted(t *testing.T) {
 	t.Parallel()
 	s := startReadyServer(t)
 	const cluster, rejection = "/v2/cluster-providers/edge/clusters/a", "cluster a was deleted and cannot register itself again"
-	install := []string{"install", "edge/a", "--kubeconfig", startRestrictedAPIServer(t), "--cluster-configuration", testfile.Temp(t, "spec: {region: eu}")}
+	install := []string{"bundle", "install", "edge/a", "--kubeconfig", startRestrictedAPIServer(t), "--cluster-configuration", testfile.Temp(t, "spec: {region: eu}")}
 	p := startProcess(t, t.TempDir(), cli.Environment{"MESHWRIGHT_SERVER": s.url}, install...)
 	p.waitForLog("bundle applied")
 	if got := s.run("", "delete", cluster); got.Code != 0 {
@@ -103,7 +103,7 @@ func TestInstallerSendsItsRecord(t *testing.T) {
 	}
 	admin := envOf("root")
 	mustRun(t, `{apiVersion: meshwright.io/v1, kind: RoleBinding, metadata: {name: shop-1}, spec: {role: installer, cluster: edge/shop-1, subjects: [{user: "`+issuer.URL+`#shop-1"}], allow: {fields: [zone]}}}`, admin, "apply", "-f", "-")
-	install := []string{"install", "edge/shop-1", "--once", "--kubeconfig", startRestrictedAPIServer(t), "--cluster-configuration", testfile.Temp(t, "spec: {region: eu-north, zone: a}")}
+	install := []string{"bundle", "install", "edge/shop-1", "--once", "--kubeconfig", startRestrictedAPIServer(t), "--cluster-configuration", testfile.Temp(t, "spec: {region: eu-north, zone: a}")}
 	const warning = "warning: ignored the installer's change to region: an admin can update the cluster record, or make the fields writable in the installer's role binding\n"
 	if got := meshwright("", envOf("shop-1"), install...); got.Code != 0 || got.Stderr != warning {
 		t.Fatalf("the first install: %+v", got)
@@ -125,7 +125,7 @@ func TestWebhookOutageInRollout(t *testing.T) {
 	kubeconfig := testfile.Temp(t, kubeconfigFor(api.URL))
 	install := func(when string, code int, sync response.Condition) {
 		t.Helper()
-		got := s.run("", "install", "edge/a", "--once", "--kubeconfig", kubeconfig)
+		got := s.run("", "bundle", "install", "edge/a", "--once", "--kubeconfig", kubeconfig)
 		var status response.ClusterStatus
 		if err := json.Unmarshal([]byte(s.run("", "status", "edge/a", "-o", "json").Stdout), &status); err != nil {
 			t.Fatal(err)
@@ -150,7 +150,7 @@ func TestWebhookOutageInRollout(t *testing.T) {
 
 	status := rollOut("{app: blue}")
 	api.SetFaults(webhookDown)
-	install("without the webhook", cli.ExitUnreachable, response.Condition{State: response.StatePending, Message: "the installer has 2 pending objects"})
+	install("without the webhook", cli.ExitUnreachable, response.Condition{State: response.StatePending, Reason: response.ReasonBehind, Message: "the installer has 2 pending objects"})
 	s.waitForOutput(status, `the API server can't reach the webhook "validation.istio.io"`)
 	api.SetFaults()
 	install("with the webhook", cli.ExitOK, inSync)
@@ -163,6 +163,6 @@ func TestWebhookOutageInRollout(t *testing.T) {
 	s.run("", "rollout", "promote", "2", "--full")
 	status = rollOut("{app: green}")
 	api.SetFaults(kubetest.Fault{Method: http.MethodPatch, URL: "istio.io", Err: kubetest.Status(500, `admission webhook "policy.example" denied the request`)})
-	s.run("", "install", "edge/a", "--once", "--kubeconfig", kubeconfig)
+	s.run("", "bundle", "install", "edge/a", "--once", "--kubeconfig", kubeconfig)
 	s.waitForOutput(status, "a in wave 1 rejected the change", `admission webhook "policy.example" denied the request`)
 }

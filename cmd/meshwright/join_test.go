@@ -173,10 +173,10 @@ func TestPinnedHub(t *testing.T) {
 func TestSharedToken(t *testing.T) {
 	t.Parallel()
 	h := startHub(t)
-	script := h.mustRun("", "cluster", "shared-tokens", "create", "edge", "--label", "tier=shop", "--region", "north", "--zone", "north-1", "--trust-domain-suffix", "shops.example")
+	script := h.mustRun("", "cluster", "add", "--shared", "--label", "tier=shop", "--region", "north", "--zone", "north-1", "--trust-domain-suffix", "shops.example")
 	h.checkScript("shared.sh", script)
 	var tokens []response.SharedToken
-	h.mustGet(&tokens, "cluster", "shared-tokens")
+	h.mustGet(&tokens, "cluster", "tokens")
 	id := tokens[0].ID
 	const reason = "an agent with a shared token needs approval"
 
@@ -214,13 +214,13 @@ func TestSharedToken(t *testing.T) {
 	backup := filepath.Join(t.TempDir(), "backup")
 	late := h.startWithToken(t.TempDir(), tokenOf(script, "shop-9"))
 	key = late.waitForKey()
-	h.mustRun("", "backup", "-o", backup)
-	h.mustRun("", "cluster", "shared-tokens", "revoke", id)
+	h.mustRun("", "admin", "backup", "-o", backup)
+	h.mustRun("", "cluster", "tokens", "revoke", id)
 	store, err := storeID(h.url())
 	if err != nil {
 		t.Fatal(err)
 	}
-	h.mustRun("", "restore", backup, "--store", store)
+	h.mustRun("", "admin", "restore", backup, "--store", store)
 	h.mustFail("no join request found for cluster shop-9", "cluster", "approve", "edge/shop-9", key)
 	checkFailure(t, late.wait(), cli.ExitRefused, "unknown join token")
 	namesake.waitUntilConnected("edge/shop-7")
@@ -231,7 +231,7 @@ func TestSharedToken(t *testing.T) {
 func TestRefusedAgent(t *testing.T) {
 	t.Parallel()
 	h := startHub(t)
-	token, status := h.newToken("edge/shop-1"), func() string { return h.url() + "/v2/status/clusters/edge/shop-1" }
+	token, status := h.newToken("edge/shop-1"), func() string { return h.url() + "/v2/clusters/shop-1/status" }
 	shop := h.startWithToken(t.TempDir(), token)
 	shop.waitUntilConnected("edge/shop-1")
 	shop.stop()
@@ -302,7 +302,7 @@ func TestRestoredAuthority(t *testing.T) {
 	t.Parallel()
 	h, backup := startHub(t), filepath.Join(t.TempDir(), "backup")
 	old := h.joinAgent()
-	h.mustRun("", "backup", "-o", backup)
+	h.mustRun("", "admin", "backup", "-o", backup)
 	h.stop()
 	h.dataDir = t.TempDir()
 	h.start()
@@ -314,7 +314,7 @@ func TestRestoredAuthority(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	h.mustRun("", "restore", backup, "--store", store, "--confirm")
+	h.mustRun("", "admin", "restore", backup, "--store", store, "--confirm")
 	h.startWithToken(old, "").waitUntilConnected("edge/shop-1")
 	h.startWithToken(fresh, "").waitUntilConnected("edge/shop-2")
 }
@@ -325,8 +325,8 @@ func TestReplacedAgent(t *testing.T) {
 	h := startHub(t)
 	old := h.startWithToken(h.joinAgent(), "")
 	old.waitUntilConnected("edge/shop-1")
-	for _, command := range []string{"token", "add"} {
-		h.mustFail("an agent of cluster shop-1 is connected", "cluster", command, "edge/shop-1")
+	for _, flag := range []string{"--token-only", "--token-only=false"} {
+		h.mustFail("an agent of cluster shop-1 is connected", "cluster", "add", flag, "edge/shop-1")
 	}
 
 	token := tokenOf(h.mustRun("", "cluster", "add", "edge/shop-1", "--replace"), "")

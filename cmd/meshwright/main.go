@@ -1,7 +1,7 @@
 // Command meshwright runs a Meshwright node or agent, and is the command-line client for a hub.
 //
-// This package implements the commands that run a node or an agent. The other commands are in one package per
-// help group: intentcmd, clustercmd, logincmd and nodecmd. They all use package cli for flags, output and
+// This package implements the commands that run a node or an agent. The other commands are in the packages
+// intentcmd, clustercmd, logincmd and admincmd. They all use package cli for flags, output and
 // errors, and package client for HTTP requests.
 package main
 
@@ -13,16 +13,17 @@ import (
 	"net/http"
 	"os"
 	"os/signal"
+	"slices"
 	"syscall"
 
 	"github.com/spf13/cobra"
 	_ "golang.org/x/crypto/x509roots/fallback" // The container image has no file of public CAs.
 
+	"github.com/meshwright/meshwright/cmd/internal/admincmd"
 	"github.com/meshwright/meshwright/cmd/internal/cli"
 	"github.com/meshwright/meshwright/cmd/internal/clustercmd"
 	"github.com/meshwright/meshwright/cmd/internal/intentcmd"
 	"github.com/meshwright/meshwright/cmd/internal/logincmd"
-	"github.com/meshwright/meshwright/cmd/internal/nodecmd"
 	"github.com/meshwright/meshwright/intentapi/client"
 )
 
@@ -52,7 +53,7 @@ func run(args []string, stdin io.Reader, stdout, stderr io.Writer, env cli.Envir
 		fmt.Fprintln(stderr, "meshwright:", err.Error())
 	}
 	if client.HasStatus(err, http.StatusUnauthorized) {
-		fmt.Fprintln(stderr, "Sign in with `meshwright login`, or specify a valid token or client certificate.")
+		fmt.Fprintln(stderr, "Sign in with `meshwright auth login`, or specify a valid token or client certificate.")
 	}
 	return cli.ExitCode(err)
 }
@@ -60,7 +61,8 @@ func run(args []string, stdin io.Reader, stdout, stderr io.Writer, env cli.Envir
 const rootLong = `Meshwright generates the Istio configuration for a fleet of clusters from intents, and delivers it to them.
 An intent declares who may call a service, and how.
 
-Use ` + "`meshwright server`" + ` to run a node of the hub. Most other commands call a running hub's REST API.`
+Most commands call a hub. To begin, read ` + "`meshwright help tutorial/try`" + `. The whole documentation is built in:
+` + "`meshwright help docs`" + ` lists its pages.`
 
 // newRoot builds the command tree. parsed is called once the command line has been parsed successfully, just
 // before the command runs.
@@ -69,7 +71,8 @@ func newRoot(env cli.Environment, parsed func()) *cobra.Command {
 		Use:           "meshwright",
 		Short:         "Generate and deliver the Istio configuration of many clusters from intents",
 		Long:          rootLong,
-		Example:       "  meshwright server                               # in one terminal\n  meshwright apply -f deploy/example/fleet.yaml   # in another\n  meshwright status",
+		Example:       "  meshwright server                # in one terminal\n  meshwright apply -f intents.yaml # in another\n  meshwright status",
+		Version:       describeVersion(),
 		SilenceUsage:  true,
 		SilenceErrors: true,
 		Args:          cobra.NoArgs,
@@ -79,22 +82,20 @@ func newRoot(env cli.Environment, parsed func()) *cobra.Command {
 	root.PersistentFlags().BoolP("help", "h", false, "Print help.")
 	root.PersistentFlags().Lookup("help").Hidden = true
 	conn := cli.NewConnection(env)
-	for _, group := range []struct {
-		title    string
-		commands []*cobra.Command
-	}{
-		{"Intents, clusters and roles:", append(intentcmd.Commands(conn), newController(env))},
-		{"Cluster configuration:", append(clustercmd.Commands(conn), newAgent(env))},
-		{"Contexts and signing in:", logincmd.Commands(conn)},
-		{"Nodes and their store:", append(nodecmd.Commands(conn), newServer(env), newRecover(env))},
-	} {
-		root.AddGroup(&cobra.Group{ID: group.title, Title: group.title})
-		for _, cmd := range group.commands {
-			cmd.GroupID = group.title
-			root.AddCommand(cmd)
-		}
-	}
-	root.AddCommand(newVersion())
+	root.SetHelpCommand(newHelp(conn))
+	root.SetVersionTemplate("{{.Version}}\n")
+	root.Flags().Bool("version", false, "Print the version.")
+
+	admin := admincmd.Command(conn)
+	admin.AddCommand(newRecover(env))
+	root.AddCommand(admin, newServer(env), newAgent(env), newVersion())
+	root.AddCommand(slices.Concat(intentcmd.Commands(conn), clustercmd.Commands(conn, intentcmd.ListClusters(conn)), logincmd.Commands(conn))...)
+	cli.Group(root, "Everyday commands:", "apply", "get", "describe", "status", "why", "doctor")
+	cli.Group(root, "Write intents:", "init", "explain", "validate", "diff", "edit", "delete", "export", "graph")
+	cli.Group(root, "Follow and undo changes:", "wait", "rollout", "history", "rollback")
+	cli.Group(root, "Connect clusters:", "cluster", "bundle", "agent")
+	cli.Group(root, "Run and reach a hub:", "server", "admin", "auth", "context")
+
 	root.PersistentPreRunE = func(cmd *cobra.Command, _ []string) error {
 		parsed()
 		conn.SetStderr(cmd.ErrOrStderr())

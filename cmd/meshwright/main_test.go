@@ -219,7 +219,7 @@ func TestExitCodes(t *testing.T) {
 		"file without -f":       {[]string{"apply", "x.yaml"}, cli.ExitUsage, "apply takes no arguments; to specify a file, use -f x.yaml\n"},
 		"no such shell":         {[]string{"completion", "nosh"}, cli.ExitUsage, `unknown command "nosh"`},
 		"no such flag":          {[]string{"get", "--x"}, cli.ExitUsage, "unknown flag: --x\nSee `meshwright get --help`."},
-		"no argument":           {[]string{"bundle"}, cli.ExitUsage, "accepts 1 arg(s)"},
+		"no argument":           {[]string{"bundle"}, cli.ExitUsage, "specify CLUSTER, as in:"},
 		"too many":              {[]string{"status", "a/b", "c/d"}, cli.ExitUsage, "specify exactly one object"},
 		"bad -o":                {[]string{"status", "-o", "xml"}, cli.ExitUsage, "must be yaml, json, table or wide"},
 		"no such path":          {[]string{"get", "/v2/nothing"}, cli.ExitUsage, `"/v2/nothing" is not an object path`},
@@ -247,8 +247,8 @@ func TestExitCodes(t *testing.T) {
 		"unavailable":           {[]string{"status", "--server", startServer(t, 503, problemJSON, `{"title":"x","outcome":"unknown"}`)}, cli.ExitUnreachable, "It is safe to run the same command again"},
 		"no server":             {[]string{"status", "--server", "http://" + process.FreeAddr(t)}, cli.ExitUnreachable, "Start a hub with `meshwright server`"},
 		"timeout":               {[]string{"status", "--timeout", "1ms", "--server", silent}, cli.ExitUnreachable, "Timeout"},
-		"silent backup":         {[]string{"backup", "-o", "-", "--timeout", "1ms", "--server", silent}, cli.ExitUnreachable, "no data was transferred within --timeout"},
-		"no timeout":            {[]string{"backup", "--timeout", "0s"}, cli.ExitUsage, "--timeout must be greater than 0"},
+		"silent backup":         {[]string{"admin", "backup", "-o", "-", "--timeout", "1ms", "--server", silent}, cli.ExitUnreachable, "no data was transferred within --timeout"},
+		"no timeout":            {[]string{"admin", "backup", "--timeout", "0s"}, cli.ExitUsage, "--timeout must be greater than 0"},
 		"timeout is no value":   {[]string{"status", "--timeout", "soon"}, cli.ExitUsage, "--timeout"},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -262,13 +262,13 @@ func TestPipelineClosesCluster(t *testing.T) {
 	p := startPipeline(t)
 	check := func(when, want string) {
 		t.Helper()
-		state := strings.Fields(strings.Split(p.asAdmin("get", "cluster", "shop-3"), "\n")[1])[1]
+		state := strings.Fields(strings.Split(p.asAdmin("get", "cluster", "shop-3"), "\n")[1])[2]
 		got := fmt.Sprintf("%s, may call: %t", state, strings.Contains(p.asAdmin("bundle", "dc"), "shop-3.example"))
 		if diff := cmp.Diff(want, got); diff != "" {
 			t.Fatalf("%s (-want +got):\n%s", when, diff)
 		}
 	}
-	const active, retired, stays = "NeverSeen, may call: true", "Retired, may call: false", "the retirement of shop-3 stays in effect"
+	const active, retired, stays = "(NeverSeen), may call: true", "(Retired), may call: false", "the retirement of shop-3 stays in effect"
 	check("at first", active)
 
 	// The commit also changes a service, so it starts a rollout.

@@ -17,6 +17,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/meshwright/meshwright/cmd/internal/cli"
+	"github.com/meshwright/meshwright/docs"
 )
 
 // otherPrograms lists external programs. Flags that follow one of these names are not checked.
@@ -26,7 +27,7 @@ var otherPrograms = strings.Fields("apt-get bash cosign ctr curl docker gh git g
 // word that it maps to.
 var otherFlags = map[string]string{
 	"--force-conflicts": "helm", "--reuse-values": "helm", "--set": "helm", "--take-ownership": "helm",
-	"--from-file": "kubectl", "--no-print-directory": "make", "--source": "external-dns", "--wait": "visual",
+	"--data-binary": "curl", "--from-file": "kubectl", "--no-print-directory": "make", "--source": "external-dns", "--wait": "visual",
 }
 
 // TestProse checks the commands, flags and make targets that are named in the documentation, the
@@ -61,16 +62,17 @@ func TestProseChecker(t *testing.T) {
 	for text, want := range map[string][]string{
 		"`meshwright export` writes files.\nIts `--dry-run` shows them.": {"--dry-run is no flag of meshwright export: name its command"},
 		"`meshwright delete --cascade` deletes. Its `--dry-run` shows.":  nil,
-		"Use `export --dry-run`.":                               {"meshwright export has no flag --dry-run"},
-		"start it with --no-such-flag":                          {"no command has the flag --no-such-flag"},
-		"see meshwright cluster tokens --help.":                 {"meshwright cluster has no command tokens"},
-		"$ meshwright status \\\n> -Z | grep --color x":         {"meshwright status has no flag -Z"},
-		"$ kubectl exec --stdin pod -- meshwright status --all": {"meshwright status has no flag --all"},
-		"$ helm install meshwright . --create-namespace":        nil,
-		"Helm needs `--take-ownership`.":                        nil,
-		"It needs `--take-ownership`.":                          {"no command has the flag --take-ownership"},
-		"`make build tset V=1` builds, to make sure.":           {"the Makefile has no target tset"},
-		"build it with make biuld":                              {"the Makefile has no target biuld"},
+		"see `meshwright help tasks/why#nothing`":                        {"the documentation has no page or section tasks/why#nothing"},
+		"Use `export --dry-run`.":                                        {"meshwright export has no flag --dry-run"},
+		"start it with --no-such-flag":                                   {"no command has the flag --no-such-flag"},
+		"see meshwright cluster token --help.":                           {"meshwright cluster has no command token"},
+		"$ meshwright status \\\n> -Z | grep --color x":                  {"meshwright status has no flag -Z"},
+		"$ kubectl exec --stdin pod -- meshwright status --all":          {"meshwright status has no flag --all"},
+		"$ helm install meshwright . --create-namespace":                 nil,
+		"Helm needs `--take-ownership`.":                                 nil,
+		"It needs `--take-ownership`.":                                   {"no command has the flag --take-ownership"},
+		"`make build tset V=1` builds, to make sure.":                    {"the Makefile has no target tset"},
+		"build it with make biuld":                                       {"the Makefile has no target biuld"},
 	} {
 		if diff := cmp.Diff(want, c.check(text)); diff != "" {
 			t.Errorf("%s (-want +got):\n%s", text, diff)
@@ -79,6 +81,9 @@ func TestProseChecker(t *testing.T) {
 }
 
 func hasProse(file string) bool {
+	if strings.HasPrefix(file, "cmd/meshwright-controller/") {
+		return false // That program has its own flags.
+	}
 	if file == commandReference || file == "docs/reference/fields.md" {
 		return false // These pages are generated from texts that are checked at their source.
 	}
@@ -140,6 +145,7 @@ func newProseChecker(t *testing.T) *proseChecker {
 	c := &proseChecker{root: newRoot(nil, func() {})}
 	c.root.SetOut(io.Discard)
 	addCompletion(c.root)
+	c.root.InitDefaultHelpCmd()
 	c.commands = []*cobra.Command{c.root}
 	for i := 0; i < len(c.commands); i++ {
 		c.commands = append(c.commands, c.commands[i].Commands()...)
@@ -217,6 +223,9 @@ func (c *proseChecker) check(text string, commands ...*cobra.Command) []string {
 func (c *proseChecker) checkCall(words []string) (cmd *cobra.Command, problems []string) {
 	for cmd = c.root; len(words) > 0 && findSubcommand(cmd, words[0]) != nil; words = words[1:] {
 		cmd = findSubcommand(cmd, words[0])
+	}
+	if cmd.Name() == "help" && len(words) > 0 && strings.Contains(words[0], "/") && docs.Read(words[0]) == "" {
+		return cmd, []string{"the documentation has no page or section " + words[0]}
 	}
 	if len(words) > 0 && plainWord.MatchString(words[0]) && cmd.HasSubCommands() && cmd.ValidateArgs(words[:1]) != nil {
 		return cmd, []string{fmt.Sprintf("%s has no command %s", cmd.CommandPath(), words[0])}

@@ -34,8 +34,8 @@ func newRecover(env cli.Environment) *cobra.Command {
 		Use:   "recover",
 		Short: "Recover the store from one node after a majority of members are lost",
 		Long:  recoverLong,
-		Example: "  meshwright recover --data-dir ./data\n" +
-			"  meshwright recover --data-dir ./data --yes",
+		Example: "  meshwright admin recover --data-dir ./data\n" +
+			"  meshwright admin recover --data-dir ./data --yes",
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if err := cli.ReadSettings(flags, fileFlag, env, &file); err != nil {

@@ -33,7 +33,7 @@ func TestRecover(t *testing.T) {
 	}
 
 	var codes []int
-	for _, args := range [][]string{{"recover", "--data-dir", "./data"}, {"recover", "--data-dir", "./data", "--yes"}} {
+	for _, args := range [][]string{{"admin", "recover", "--data-dir", "./data"}, {"admin", "recover", "--data-dir", "./data", "--yes"}} {
 		got := meshwright("", nil, args...)
 		codes = append(codes, got.Code)
 		if !strings.Contains(got.Stdout, "./data contains store ") || strings.Count(got.Stdout, "\n  ") != 2 {

@@ -74,9 +74,9 @@ func TestResolver(t *testing.T) {
 			t.Errorf("history %q prints\n%s, want\n%s", args, got, want)
 		}
 	}
-	want = mustRun(t, "", env, "analyze", "/v2/cluster-providers/edge/clusters/shop-2")
+	want = mustRun(t, "", env, "cluster", "analyze", "/v2/cluster-providers/edge/clusters/shop-2")
 	for _, name := range []string{"shop-2", "edge/shop-2", "cluster shop-2", "cluster edge/shop-2", "cluster/edge/shop-2"} {
-		checkLine(t, env, "analyze "+name, cli.ExitOK, want)
+		checkLine(t, env, "cluster analyze "+name, cli.ExitOK, want)
 	}
 
 	const several = "409 Conflict: several objects match %s: specify the project or the group, or use one of these names\n"
@@ -94,7 +94,7 @@ func TestResolver(t *testing.T) {
 		{"delete route canary", 1, "404 Not Found: route canary not found\nRun `meshwright get routes` to list the names\n"},
 		{"delete route canary --ignore-absent", 0, ""},
 		{"doctor shop2", 1, "404 Not Found: cluster shop2 not found: did you mean cluster shop-2?\n"},
-		{"cluster token shop2", 1, "404 Not Found: cluster shop2 not found: did you mean cluster shop-2?\n"},
+		{"cluster add --token-only shop2", 1, "404 Not Found: cluster shop2 not found: did you mean cluster shop-2?\n"},
 		{"delete shop2", 1, "404 Not Found: cluster shop2: the cluster does not exist: did you mean cluster shop-2?\n"},
 		{"status group shop/tset", 1, "404 Not Found: group shop/tset does not exist, and the history has no record of its deletion: did you mean group shop/test?\n"},
 		{"status frontend", 1, "404 Not Found: cluster frontend not found: did you mean client shop/prod/catalog/frontend?\n"},

@@ -24,7 +24,7 @@ import (
 // readSchema returns the output of the schema command, both as a JSON value and as a compiled schema.
 func readSchema(t *testing.T) (map[string]any, *jsonschema.Schema) {
 	t.Helper()
-	tree, err := jsonschema.UnmarshalJSON(strings.NewReader(mustRun(t, "", nil, "schema")))
+	tree, err := jsonschema.UnmarshalJSON(strings.NewReader(mustRun(t, "", nil, "explain", "--schema")))
 	compiler := jsonschema.NewCompiler()
 	if err := errors.Join(err, compiler.AddResource("schema.json", tree)); err != nil {
 		t.Fatal(err)
@@ -52,7 +52,7 @@ func checkBySchema(schema *jsonschema.Schema, text string) error {
 func TestSchemaAcceptsExamples(t *testing.T) {
 	_, schema := readSchema(t)
 	address := mustStart(t).RESTAddr()
-	if served, err := process.Get("http://" + address + "/schema.json"); err != nil || served != mustRun(t, "", nil, "schema") {
+	if served, err := process.Get("http://" + address + "/schema.json"); err != nil || served != mustRun(t, "", nil, "explain", "--schema") {
 		t.Errorf("the node serves another schema: %v", err)
 	}
 	mustRun(t, "", nil, "apply", "--server", "http://"+address, "-f", repository.Path(t, "deploy/example/shops.yaml"))

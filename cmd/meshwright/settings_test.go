@@ -152,14 +152,14 @@ func TestUnknownVariables(t *testing.T) {
 		name, command, want string
 	}{
 		{"MESHWRIGHT_REST_ADR", "server", "did you mean MESHWRIGHT_REST_ADDR?"},
-		{"MESHWRIGHT_REST_ADDRESS", "recover", "did you mean MESHWRIGHT_REST_ADDR?"},
+		{"MESHWRIGHT_REST_ADDRESS", "admin recover", "did you mean MESHWRIGHT_REST_ADDR?"},
 		{"MESHWRIGHT_SERVR", "status", "did you mean MESHWRIGHT_SERVER?"},
 		{"MESHWRIGHT_REST_PORT", "server", "did you mean MESHWRIGHT_REST_CERT?"},
-		{"MESHWRIGHT_NO_SUCH_SETTING", "status", "`meshwright server --help` and `meshwright status --help` list all variables"},
+		{"MESHWRIGHT_NO_SUCH_SETTING", "status", "the help of each command and `meshwright help connection` list the variables"},
 	} {
 		env := maps.Clone(ofKubernetes)
 		env[c.name] = "x"
-		got := meshwright("", env, c.command)
+		got := meshwright("", env, strings.Fields(c.command)...)
 		want := "meshwright: unknown environment variable " + c.name + ": " + c.want + "\n"
 		if diff := cmp.Diff(want, got.Stderr); diff != "" || got.Code != cli.ExitUsage {
 			t.Errorf("%s with %s: code %d (-want +got):\n%s", c.command, c.name, got.Code, diff)
@@ -168,7 +168,7 @@ func TestUnknownVariables(t *testing.T) {
 			t.Errorf("version with %s: code %d, %s", c.name, got.Code, got.Stderr)
 		}
 	}
-	if got := meshwright("", ofKubernetes, "recover"); got.Code != cli.ExitRefused || !strings.Contains(got.Stderr, "no such file") {
+	if got := meshwright("", ofKubernetes, "admin", "recover"); got.Code != cli.ExitRefused || !strings.Contains(got.Stderr, "no such file") {
 		t.Errorf("recover with Kubernetes' variables: code %d, %s", got.Code, got.Stderr)
 	}
 }

@@ -104,8 +104,8 @@ func TestFailedStart(t *testing.T) {
 	slices.Reverse(values)
 	abbreviate := strings.NewReplacer(values...)
 	commands := map[string][]string{
-		"server": serverArgs(), "agent": h.agentArgs(), "recover": {"recover"}, "bare-agent": {"agent"},
-		"install": {"install", "--kubeconfig", "kubeconfig", "--server", "HUB_URL"},
+		"server": serverArgs(), "agent": h.agentArgs(), "recover": {"admin", "recover"}, "bare-agent": {"agent"},
+		"install": {"bundle", "install", "--kubeconfig", "kubeconfig", "--server", "HUB_URL"},
 	}
 
 	for _, c := range []struct {
@@ -139,7 +139,7 @@ func TestFailedStart(t *testing.T) {
 		{"bare-agent --hub hub.example", 2, `--hub: "hub.example" must be host:port`},
 		{"bare-agent --hub hub.example:99999", 2, `--hub: "hub.example:99999" must be host:port`},
 		{"bare-agent --hub https://hub.example:15012", 2, `--hub: "https://hub.example:15012" must be host:port`},
-		{"bare-agent --hub 127.0.0.1:1 --http-addr 127.0.0.1:0", 1, "the agent has no certificate: create a join token with `meshwright cluster token CLUSTER`, and start the agent with it"},
+		{"bare-agent --hub 127.0.0.1:1 --http-addr 127.0.0.1:0", 1, "the agent has no certificate: create a join token with `meshwright cluster add --token-only CLUSTER`, and start the agent with it"},
 		{"agent --join-token a --join-token-file text", 2, "--join-token and --join-token-file are mutually exclusive"},
 		{"agent --http-addr :0", 2, "--http-addr: other machines could reach :0 without authentication: restrict access to the clients that need it, and accept the risk with --insecure unauthenticated-http"},
 		{"agent --insecure plaintext-xds", 2, `--insecure: unknown risk "plaintext-xds": specify one or more of unauthenticated-xds, unauthenticated-http, unauthenticated-failed-calls`},
@@ -153,7 +153,7 @@ func TestFailedStart(t *testing.T) {
 		{"agent --istiod istiod", 2, `--istiod: "istiod" is not the URL of a monitoring port, such as http://istiod.istio-system:15014`},
 		{"agent --log-level loud", 2, `--log-level "loud": must be debug, info, warn or error`},
 		{"agent --join-token text", 1, "the join token does not end with the fingerprint that identifies the hub: copy the whole token"},
-		{"agent --join-token text:PIN", 1, "the hub rejected the join token: invalid join token: create one with `meshwright cluster token CLUSTER`; in a shared token, replace * or ${CLUSTER} with the cluster's name"},
+		{"agent --join-token text:PIN", 1, "the hub rejected the join token: invalid join token: create one with `meshwright cluster add --token-only CLUSTER`; in a shared token, replace * or ${CLUSTER} with the cluster's name"},
 		{"agent --join-token edge/shop-1/UNKNOWN:PIN", 1, "the hub rejected the join token: unknown join token: it is old or was revoked, or its cluster was deleted: create a new token"},
 		{"agent --state-secret state", 1, "--state-secret requires access to Kubernetes: run the agent in a pod, or set --kubeconfig"},
 		{"agent --data-dir text", 1, "--data-dir: mkdir text: not a directory"},
@@ -162,7 +162,7 @@ func TestFailedStart(t *testing.T) {
 		{"agent --data-dir JOINED --xds-addr BUSY", 1, "listen for xDS: listen tcp BUSY: bind: address already in use"},
 		{"agent --data-dir JOINED --xds-tls-addr BUSY --xds-cert cert.pem --xds-key key.pem", 1, "listen for xDS over TLS: listen tcp BUSY: bind: address already in use"},
 
-		{"install", 2, "accepts 1 arg(s), received 0\nSee `meshwright install --help`."},
+		{"install", 2, "specify CLUSTER, as in:\n  meshwright bundle install shop-1\nSee `meshwright bundle install --help`."},
 		{"install a/b/c", 2, `invalid cluster name "a/b/c": specify a name such as shop-1, or acme/shop-1 to include the provider`},
 		{"install edge/shop-1 --interval 0s", 2, "--interval must be greater than 0, got 0s"},
 		{"install edge/shop-1 --kube-context other", 2, `no Kubernetes cluster is configured; check --kubeconfig and --kube-context: context "other" does not exist`},

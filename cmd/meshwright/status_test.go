@@ -13,27 +13,27 @@ import (
 
 // TestAgentStatus prints the objects that istiods do not use, for the fleet and for one cluster.
 func TestAgentStatus(t *testing.T) {
-	fleet := startServer(t, 200, "application/json", `{"revision":7,"builtRevision":7,"clusters":{"total":3,"connected":3,"needsAttention":3,"sync":{"Pending":2,"Rejected":1},"health":{"Unknown":2,"Degraded":1}},"needsAttention":[
-		{"cluster":"edge/a","sync":{"state":"Rejected","message":"istiod is not using 3 of 40 objects"},"health":{"state":"Degraded","message":"DNS capture is disabled"}},{"cluster":"edge/b","sync":{"state":"Pending"},"health":{"state":"Unknown","message":"no agent is reporting for the cluster"},"lag":{"types":1,"acknowledgedRevision":6}}]}`)
-	cluster := startServer(t, 200, "application/json", `{"cluster":"edge/a","sync":{"state":"Rejected","message":"istiod is not using 3 of 40 objects"},"health":{"state":"Degraded","message":"DNS capture is disabled"},"revision":7,"delivery":"xds","connectivity":"Connected","since":"2026-01-02T03:04:05Z","agent":{
+	fleet := startServer(t, 200, "application/json", `{"revision":7,"builtRevision":7,"clusters":{"total":3,"connected":3,"needsAttention":3,"sync":{"Pending":2,"Failed":1},"health":{"Unknown":2,"Degraded":1}},"needsAttention":[
+		{"cluster":"edge/a","sync":{"state":"Failed","reason":"Rejected","message":"istiod is not using 3 of 40 objects"},"health":{"state":"Degraded","message":"DNS capture is disabled"}},{"cluster":"edge/b","sync":{"state":"Pending","reason":"Behind"},"health":{"state":"Unknown","message":"no agent is reporting for the cluster"},"lag":{"types":1,"acknowledgedRevision":6}}]}`)
+	cluster := startServer(t, 200, "application/json", `{"cluster":"edge/a","sync":{"state":"Failed","reason":"Rejected","message":"istiod is not using 3 of 40 objects"},"health":{"state":"Degraded","message":"DNS capture is disabled"},"revision":7,"delivery":"xds","connectivity":"Connected","since":"2026-01-02T03:04:05Z","agent":{
 		"version":"1.4.0","revision":7,"at":"2026-01-02T03:04:06Z","istiods":[{"name":"10.0.0.7:15014","version":"1.29.6","proxies":9,"syncedProxies":8}],"objects":40,"used":37,
 		"unused":[{"kind":"Gateway","namespace":"shop","name":"web","state":"Shadowed","message":"another one is there"}]}}`)
 	for url, want := range map[string]string{
 		fleet: `
-0 of 3 clusters in sync; 1 Rejected; 2 Pending
+0 of 3 clusters in sync; 1 Failed; 2 Pending
 Health: 1 Degraded, 2 Unknown
 
-CONNECTED   DISCONNECTED   BEHIND   WITH PROBLEMS   REVISION   BUILT
-3           0              0        0               7          7
+CONNECTED   BEHIND   NEED ATTENTION   REVISION
+3           0        3                7
 
-NEEDS ATTENTION   SYNC       HEALTH     HAS REVISION   MESSAGE
-a                 Rejected   Degraded   -              istiod is not using 3 of 40 objects; DNS capture is disabled
-b                 Pending    Unknown    6              -
+NEEDS ATTENTION   SYNC                HEALTH     HAS REVISION   MESSAGE
+a                 Failed (Rejected)   Degraded   -              istiod is not using 3 of 40 objects; DNS capture is disabled
+b                 Pending (Behind)    Unknown    6              -
 and 1 more
 `,
 		cluster: `
-CLUSTER   CONNECTIVITY   SINCE                  DELIVERY   REVISION   SYNC       HEALTH     MESSAGE
-a         Connected      2026-01-02T03:04:05Z   xds        7          Rejected   Degraded   istiod is not using 3 of 40 objects; DNS capture is disabled
+CLUSTER   SYNC                HEALTH     HAS REVISION   NEEDS   DELIVERY   MESSAGE
+a         Failed (Rejected)   Degraded   -              7       xds        istiod is not using 3 of 40 objects; DNS capture is disabled
 
 AGENT   REVISION   REPORTED               OBJECTS   USED   UPDATES PAUSED
 1.4.0   7          2026-01-02T03:04:06Z   40        37     -
@@ -65,21 +65,21 @@ func TestStatusOfDistinctClusters(t *testing.T) {
 			Cluster: fmt.Sprint("edge/shop-", i), Sync: response.Condition{State: response.StateInSync}, Health: response.Condition{State: response.StateHealthy},
 		})
 	}
-	status.Clusters[100].Sync = response.Condition{State: response.StatePending}
-	status.Clusters[200].Sync = response.Condition{State: response.StateRejected, Message: "no such kind"}
+	status.Clusters[100].Sync = response.Condition{State: response.StatePending, Reason: response.ReasonBehind}
+	status.Clusters[200].Sync = response.Condition{State: response.StateFailed, Reason: response.ReasonRejected, Message: "no such kind"}
 	status.Clusters[250].Health = response.Condition{State: response.StateDegraded, Message: "no ready pod"}
 	status.Clusters[299].Problems = []response.IntentProblem{{Intent: group, Message: "no gateway"}}
 	url := serveJSON(t, status)
-	want := `298 of 300 clusters in sync; 1 Rejected; 1 Pending
+	want := `298 of 300 clusters in sync; 1 Failed; 1 Pending
 Health: 1 Degraded, 299 Healthy
 
-CLUSTER    SYNC       HEALTH     OBJECTS   MESSAGE
-shop-200   Rejected   Healthy    0         no such kind
-shop-250   InSync     Degraded   0         no ready pod
-shop-100   Pending    Healthy    0         -
+CLUSTER    SYNC                HEALTH     OBJECTS   MESSAGE
+shop-200   Failed (Rejected)   Healthy    0         no such kind
+shop-250   InSync              Degraded   0         no ready pod
+shop-100   Pending (Behind)    Healthy    0         -
 `
 	for i := range 9 {
-		want += fmt.Sprintf("shop-%d     InSync     Healthy    0         -\n", i)
+		want += fmt.Sprintf("shop-%d     InSync              Healthy    0         -\n", i)
 	}
 	want += "and 288 more rows; to list them, run `meshwright status group p/g -o wide`\n\nPROBLEM      INTENT\nno gateway   group p/g\n"
 	if diff := cmp.Diff(result{cli.ExitOK, want, ""}, meshwright("", nil, "status", group, "--server", url)); diff != "" {

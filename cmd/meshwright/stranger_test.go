@@ -87,7 +87,7 @@ func attackXDS(t *testing.T, config node.Config) {
 	get := func(path string) process.Response { return process.MustSend(t, client, "GET", url+path, "") }
 	protocols := func() (out []string) {
 		var status response.ClusterStatus
-		if err := json.Unmarshal([]byte(get("/v2/status/clusters/edge/shop-1").Body), &status); err != nil {
+		if err := json.Unmarshal([]byte(get("/v2/clusters/shop-1/status").Body), &status); err != nil {
 			t.Fatal(err)
 		}
 		for _, c := range status.Connections {
@@ -135,7 +135,7 @@ func attackXDS(t *testing.T, config node.Config) {
 
 	// The agent can still connect, and the unauthenticated streams are then closed.
 	startProcess(t, t.TempDir(), nil, "agent", "--hub", n.XDSTLSAddr(), "--xds-addr", "127.0.0.1:0", "--http-addr", "127.0.0.1:0",
-		"--join-token", run("", "cluster", "token", "edge/shop-1"))
+		"--join-token", run("", "cluster", "add", "--token-only", "edge/shop-1"))
 	for _, stranger := range strangers {
 		if got := stranger.End(); got != codes.Unauthenticated && got != codes.Unavailable { // a slow stream loses its connection
 			t.Fatalf("a stranger's stream ends with %v", got)

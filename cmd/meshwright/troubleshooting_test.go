@@ -31,10 +31,10 @@ type symptom struct {
 var symptoms = []symptom{
 	{section: "istiod does not start, or does not become ready", provokedBy: "test TestUnreachableConfigSource"},
 	{section: "A node is not ready", provoke: provokeUnreadyNode},
-	{section: "A cluster is `NeverSeen` or `Disconnected`", provoke: provokeUnknownAuthority},
+	{section: "A cluster is `Offline`", provoke: provokeUnknownAuthority},
 	{section: "A cluster stays `Pending`", provoke: provokePendingType},
 
-	{section: "A cluster is `Unverified`", row: "no istiod is connected to the agent", provoke: provokeMissingIstiod},
+	{section: "A cluster is `Unverified`", row: "no istiod is connected to the agent", provokedBy: "test TestAgentWithoutIstiod"},
 	{section: "A cluster is `Unverified`", row: "the istiod at … has not acknowledged (or has rejected) its … objects", provokedBy: "test TestAgentWithoutReadBack"},
 	{section: "A cluster is `Unverified`", row: "the agent can't read istiod's configuration", provokedBy: "test TestAgentWithFailingReadBack"},
 	{section: "A cluster is `Unverified`", row: "the cluster has N istiods, but the agent serves only M", provokedBy: "test TestReplicasBehindAgent"},
@@ -235,7 +235,7 @@ func startMembers(t *testing.T) []member {
 		}
 		s := startReadyServer(t, flags...)
 		_, addr, _ := strings.Cut(s.waitForLog("store opened")["addr"].(string), "@")
-		s.waitForOutput([]string{"members"}, addr, " voter ")
+		s.waitForOutput([]string{"admin", "members"}, addr, " voter ")
 		members = append(members, member{s, addr})
 	}
 	return members
@@ -259,7 +259,7 @@ func provokeUnreadyNode(t *testing.T) {
 func provokeMissingMember(t *testing.T) {
 	members := startMembers(t)
 	members[2].stop()
-	members[0].waitForOutput([]string{"members"}, members[2].raftAddr, "unreachable")
+	members[0].waitForOutput([]string{"admin", "members"}, members[2].raftAddr, "unreachable")
 	members[0].apply(bundledService)
 }
 
@@ -270,7 +270,7 @@ func provokeLostMajority(t *testing.T) {
 	waitForPage(t, members[0].url+"/readyz", "no contact with a leader")
 	checkFailure(t, members[0].run(bundledService, "apply", "-f", "-"), cli.ExitUnreachable, "503 Service Unavailable")
 	for _, lost := range members[1:] {
-		members[0].waitForOutput([]string{"members"}, lost.raftAddr, "unreachable")
+		members[0].waitForOutput([]string{"admin", "members"}, lost.raftAddr, "unreachable")
 	}
 }
 
@@ -301,8 +301,8 @@ func provokeUnknownAuthority(t *testing.T) {
 func provokePendingType(t *testing.T) {
 	s := startExample(t)
 	subscribeToGateways(t, s, "shop-1.edge.example")
-	s.waitForOutput(shopStatus, "shop-1", " Connected")
-	s.waitForOutput(shopStatus, "AuthorizationPolicy", "Pending")
+	s.waitForOutput(shopStatus, "shop-1", "Pending (Behind)")
+	s.waitForOutput(shopStatus, "Gateway", "Pending")
 	s.waitForOutput([]string{"status", exampleService}, "shop-1", "Pending")
 }
 
@@ -310,13 +310,7 @@ func provokeRejection(t *testing.T) {
 	s := startExample(t)
 	stream := subscribeToGateways(t, s, "shop-1.edge.example")
 	stream.Send(&discovery.DiscoveryRequest{TypeUrl: gatewayType, ResponseNonce: stream.Next().Nonce, ErrorDetail: &rpcstatus.Status{Message: "unknown field"}})
-	s.waitForOutput(shopStatus, "Gateway", "Rejected: unknown field")
-}
-
-func provokeMissingIstiod(t *testing.T) {
-	h := startHub(t)
-	h.startAgent(t.TempDir(), nil, "--join-token", h.newToken("edge/shop-1"))
-	waitForLine(t, func() string { return h.mustRun("", "status") }, "shop-1", "Unverified", "no istiod is connected to the agent")
+	s.waitForOutput(shopStatus, "Gateway", "Failed: unknown field")
 }
 
 func provokeUnplacedClient(t *testing.T) {
@@ -380,19 +374,19 @@ func provokePausedUpdate(t *testing.T) {
 	r := h.startAgent(h.joinAgent(), nil)
 	waitForPage(t, r.url+"/status", `"connected":true`)
 	backup := filepath.Join(t.TempDir(), "backup")
-	h.mustRun("", "backup", "-o", backup)
+	h.mustRun("", "admin", "backup", "-o", backup)
 	h.mustRun("", "delete", "--cascade", exampleGroup)
 	waitForPage(t, r.url+"/status", `"resources":0`)
 	restored := h.rebuild(backup)
 	if !strings.Contains(restored, "warning: an agent that received changes after the backup was taken keeps those changes") {
 		t.Errorf("restore prints\n%s", restored)
 	}
-	const remedy = "meshwright cluster accept"
+	const remedy = "meshwright cluster resume"
 	waitForPage(t, r.url+"/status", "an update needs approval", remedy, `"resources":0`)
 	waitForLine(t, func() string { return h.mustRun("", shopStatus...) }, "an update needs approval", remedy)
 	waitForLine(t, func() string { return h.mustRun("", shopStatus...) }, "created", "Gateway")
-	checkFailure(t, h.run("", "cluster", "accept", "--paused"), cli.ExitRefused, "shop-1 would admit cluster.local/ns/shop/sa/frontend", "--confirm")
-	h.mustRun("", "cluster", "accept", "--paused", "--confirm")
+	checkFailure(t, h.run("", "cluster", "resume", "--paused"), cli.ExitRefused, "shop-1 would admit cluster.local/ns/shop/sa/frontend", "--confirm")
+	h.mustRun("", "cluster", "resume", "--paused", "--confirm")
 	waitForPage(t, r.url+"/status", `"resources":6`)
 }
 
@@ -409,7 +403,7 @@ func provokeConflict(t *testing.T) {
 
 func provokeStaleWrite(t *testing.T) {
 	s := startExample(t)
-	url := s.url + "/v2/documents/services/shop/prod/catalog"
+	url := s.url + "/v2/projects/shop/groups/prod/services/catalog"
 	read := process.MustSend(t, http.DefaultClient, http.MethodGet, url, "")
 	mustRun(t, "", nil, "delete", "client", "frontend", "--server", s.url)
 	got := process.MustSend(t, http.DefaultClient, http.MethodPut, url, read.Body, "If-Match: "+read.Header.Get("ETag"), "Content-Type: application/json")
@@ -428,7 +422,7 @@ func provokeInstallerFailure(kind, reason string) func(*testing.T) {
 	return func(t *testing.T) {
 		s := startReadyServer(t)
 		s.apply(bundledService)
-		got := s.run("", "install", "edge/a", "--once", "--kubeconfig", startRestrictedAPIServer(t))
+		got := s.run("", "bundle", "install", "edge/a", "--once", "--kubeconfig", startRestrictedAPIServer(t))
 		checkFailure(t, got, cli.ExitRefused, "failed to install")
 		s.waitForOutput([]string{"status", "edge/a"}, kind, reason)
 	}
@@ -477,7 +471,7 @@ func provokeFailingBackup(t *testing.T) {
 		t.Fatalf("apply: %+v", got)
 	}
 	s.waitForLog("backup failed", "not a directory")
-	if got := s.run("", "backup", "--output", filepath.Join(t.TempDir(), "backup")); got.Code != cli.ExitOK {
+	if got := s.run("", "admin", "backup", "--output", filepath.Join(t.TempDir(), "backup")); got.Code != cli.ExitOK {
 		t.Errorf("backup: %+v", got)
 	}
 }

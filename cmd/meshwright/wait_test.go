@@ -11,6 +11,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/cmd/internal/cli"
 	"github.com/meshwright/meshwright/intentapi/client"
 )
@@ -29,7 +30,7 @@ const bundledService = `
 func reportBundle(t *testing.T, c *client.Client, name string, isWhole bool) {
 	t.Helper()
 	cluster := "/v2/cluster-providers/edge/clusters/" + name
-	bundle, err := c.Send(t.Context(), client.Request{Method: http.MethodGet, Path: cluster + "/bundle"})
+	bundle, err := c.Send(t.Context(), client.Request{Method: http.MethodGet, Path: intent.Path(cluster).URL() + "/bundle"})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -44,7 +45,7 @@ func reportBundle(t *testing.T, c *client.Client, name string, isWhole bool) {
 		objects = fmt.Sprintf(`{"kind":%q,"namespace":%q,"name":%q,"state":"Failed","message":"no such kind"}`, last.Kind, last.Namespace, last.Name)
 	}
 	body := fmt.Appendf(nil, `{"revision":%s,"hash":%s,"objects":[%s]}`, bundle.Header.Get("Meshwright-Revision"), bundle.Header.Get("ETag"), objects)
-	if _, err := c.Do(t.Context(), client.Request{Method: http.MethodPost, Path: cluster + "/reports", Body: body}); err != nil {
+	if _, err := c.Do(t.Context(), client.Request{Method: http.MethodPost, Path: intent.Path(cluster).URL() + "/reports", Body: body}); err != nil {
 		t.Fatal(err)
 	}
 }
@@ -64,7 +65,7 @@ func TestWait(t *testing.T) {
 	}
 
 	got := meshwright("", env, "wait", group, "--timeout", "10ms")
-	if got.Code != cli.ExitRefused || !strings.HasSuffix(got.Stderr, "group p/g is not ready after 10ms: a: sync is NeverSeen: the cluster receives only bundles, and its installer has not reported\n") {
+	if got.Code != cli.ExitRefused || !strings.HasSuffix(got.Stderr, "group p/g is not ready after 10ms: a: sync is Offline (NeverSeen): the cluster receives only bundles, and its installer has not reported\n") {
 		t.Errorf("before the report: %+v", got)
 	}
 	inSync := start("--for=in-sync", group)
@@ -88,7 +89,7 @@ func TestWait(t *testing.T) {
 		t.Fatalf("delete: %+v", got)
 	}
 	got = meshwright("", env, "wait", "--for=deleted", group, "--timeout", "10ms")
-	if got.Code != cli.ExitRefused || !strings.Contains(got.Stderr, "still in effect on these clusters") || !strings.HasSuffix(got.Stderr, "group p/g is not deleted after 10ms: a: sync is Pending: still in effect: the cluster's installer has not applied the bundle\n") {
+	if got.Code != cli.ExitRefused || !strings.Contains(got.Stderr, "still in effect on these clusters") || !strings.HasSuffix(got.Stderr, "group p/g is not deleted after 10ms: a: sync is Pending (Behind): still in effect: the cluster's installer has not applied the bundle\n") {
 		t.Errorf("before the installer has deleted it: %+v", got)
 	}
 	if got := mustRun(t, "", env, "status", group, "-o", "wide"); !strings.Contains(got, "STILL IN EFFECT ON") {
@@ -165,7 +166,7 @@ func TestWaitForService(t *testing.T) {
 	for _, step := range []struct {
 		stdin, line, last, state string
 	}{
-		{shopClusters() + catalogIn("shop", "prod", readingFrontend), "apply -f -", "shop-10", "NeverSeen"},
+		{shopClusters() + catalogIn("shop", "prod", readingFrontend), "apply -f -", "shop-10", "Offline"},
 		{withRoute, "apply -f -", "shop-10", "Pending"},
 		{"", "delete rule allow-get", "shop-2", "Pending"},
 	} {
@@ -190,12 +191,12 @@ func TestWaitSkipOffline(t *testing.T) {
 	wait := func(timeout string) result {
 		return meshwright("", env, "wait", "--for=in-sync", "--skip-offline", "service", "catalog", "--timeout", timeout)
 	}
-	const cause = " (offline): sync is NeverSeen: the cluster receives only bundles, and its installer has not reported\n"
+	const cause = ": sync is Offline (NeverSeen): the cluster receives only bundles, and its installer has not reported\n"
 	if got := wait("100ms"); got.Code != cli.ExitRefused || !strings.HasSuffix(got.Stderr, "is not in sync after 100ms: shop-2"+cause) {
 		t.Errorf("all clusters are offline: %+v", got)
 	}
 	reportBundle(t, newClient(t, n), "shop-2", true)
-	if diff := cmp.Diff(result{cli.ExitOK, "in-sync   service shop/prod/catalog\n", "1 of 2 clusters in sync; 1 NeverSeen\nwarning: skipped shop-10" + cause}, wait("1m")); diff != "" {
+	if diff := cmp.Diff(result{cli.ExitOK, "in-sync   service shop/prod/catalog\n", "1 of 2 clusters in sync; 1 Offline\nwarning: skipped shop-10" + cause}, wait("1m")); diff != "" {
 		t.Errorf("one cluster is offline (-want +got):\n%s", diff)
 	}
 }

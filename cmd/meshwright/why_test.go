@@ -12,6 +12,7 @@ import (
 
 	"sigs.k8s.io/yaml"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/cmd/internal/cli"
 	"github.com/meshwright/meshwright/intentapi/client"
@@ -157,9 +158,9 @@ func (s *whySession) confirm(clusters ...string) {
 	s.confirmed, s.revision = append(s.confirmed, clusters...), s.get("/v2/caller").Get("Meshwright-Revision")
 	for _, name := range s.confirmed {
 		path := "/v2/cluster-providers/edge/clusters/" + name
-		bundle := s.get(path + "/bundle")
+		bundle := s.get(intent.Path(path).URL() + "/bundle")
 		report := fmt.Sprintf(`{"revision":%s,"hash":%q,"objects":[]}`, bundle.Get("Meshwright-Revision"), bundle.Get("ETag"))
-		if _, err := s.client.Do(s.t.Context(), client.Request{Method: http.MethodPost, Path: path + "/reports", Body: []byte(report)}); err != nil {
+		if _, err := s.client.Do(s.t.Context(), client.Request{Method: http.MethodPost, Path: intent.Path(path).URL() + "/reports", Body: []byte(report)}); err != nil {
 			s.t.Fatal(err)
 		}
 	}

@@ -16,18 +16,10 @@ fi
 rm -rf $data
 mkdir -p $data
 
-# Agents connect over TLS, so the hub needs a certificate. Go's own generator saves a dependency on OpenSSL.
-generator=$(go env GOROOT)/src/crypto/tls/generate_cert.go
-(cd $data && go run "$generator" --host 127.0.0.1 --ecdsa-curve P256 2>generate_cert.log) || {
-  cat $data/generate_cert.log >&2
-  exit 1
-}
-
-# `meshwright ca init` requires an encrypted store.
+# `meshwright admin ca init` requires an encrypted store.
 (umask 077 && head -c 32 /dev/urandom | base64 >$data/keys)
 
-meshwright server --data-dir $data/hub --encryption-key-file $data/keys --xds-cert $data/cert.pem --xds-key $data/key.pem \
-  >$data/hub.log 2>&1 &
+meshwright server --data-dir $data/hub --encryption-key-file $data/keys >$data/hub.log 2>&1 &
 hub=$!
 
 stop() {
@@ -51,7 +43,7 @@ done
 
 meshwright apply -f "$here/fleet.yaml"
 for cluster in shop-1 shop-2; do
-  meshwright cluster token $cluster >$data/$cluster.token 2>$data/$cluster.log || {
+  meshwright cluster add --token-only $cluster >$data/$cluster.token 2>$data/$cluster.log || {
     cat $data/$cluster.log >&2
     exit 1
   }
@@ -61,7 +53,7 @@ done
 cat <<EOT
 
 The example is running: the frontend in cluster shop-2 may read items from the catalog in cluster shop-1.
-No istiod is attached to the agents yet, so both clusters are Unverified.
+Each cluster's agent has its configuration, and is waiting for an istiod.
 
 In another terminal, in this directory:
 
@@ -70,7 +62,8 @@ In another terminal, in this directory:
   deploy/example/agent.sh stop shop-1  # take a cluster offline; "start" brings it back
   make run-istiod                      # attach a real istiod to each agent
 
-The README continues from here. The web console is at $MESHWRIGHT_SERVER/ui/, and the logs are in $data.
+docs/tutorial/quickstart.md continues from here.
+The web console is at $MESHWRIGHT_SERVER/ui/, and the logs are in $data.
 Press Ctrl-C to stop the example.
 EOT
 wait $hub

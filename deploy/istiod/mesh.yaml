@@ -16,5 +16,5 @@ env:
   ISTIO_MULTIROOT_MESH: "true"
   # Sidecars accept TLS connections from other trust domains under the same root CA. Access is controlled by
   # the authorization policies, which specify each client's trust domain. See "Trust domains" in
-  # docs/reference/clusters.md.
+  # docs/tasks/cluster.md#how-clusters-work.
   PILOT_SKIP_VALIDATE_TRUST_DOMAIN: "true"

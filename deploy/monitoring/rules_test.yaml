@@ -25,11 +25,11 @@ tests:
       - { series: 'meshwright_fleet_cluster_states{job="meshwright", instance="a", state="InSync"}', values: 95x60 }
       - { series: 'meshwright_fleet_cluster_health{job="meshwright", instance="a", state="Unknown"}', values: 95x60 }
       - { series: 'meshwright_fleet_mesh_ca_expiration_timestamp_seconds{job="meshwright", instance="a"}', values: 0x30 31536000x30 }
-      - { series: 'meshwright_fleet_cluster_states{job="meshwright", instance="a", state="Unverified"}', values: 0x10 1x5 0x45 }
+      - { series: 'meshwright_fleet_cluster_states{job="meshwright", instance="a", state="Unverified", reason="NoEvidence"}', values: 0x10 1x5 0x45 }
       - { series: 'meshwright_xds_acks_total{job="meshwright", instance="a", type="networking.istio.io/Gateway", result="nack"}', values: 2x60 }
       - { series: 'meshwright_xds_acks_total{job="meshwright", instance="a", type="networking.istio.io/Gateway", result="ack"}', values: 0+10x60 }
       - { series: 'meshwright_xds_waiting_streams{job="meshwright", instance="a"}', values: 0x60 }
-      - { series: 'meshwright_fleet_installers{job="meshwright", instance="a", state="Rejected"}', values: 0x60 }
+      - { series: 'meshwright_fleet_installers{job="meshwright", instance="a", state="Failed"}', values: 0x60 }
       - { series: 'meshwright_fleet_unused_objects{job="meshwright", instance="a"}', values: 0x60 }
       - { series: 'meshwright_fleet_paused_clusters{job="meshwright", instance="a"}', values: 0x60 }
       - { series: 'meshwright_snapshot_problems{job="meshwright", instance="a"}', values: 0x60 }
@@ -64,12 +64,12 @@ tests:
       - { series: 'meshwright_fleet_disconnected_clusters{job="meshwright", instance="a", longer_than="5m"}', values: 40x60 }
       - { series: 'meshwright_fleet_disconnected_clusters{job="meshwright", instance="a", longer_than="1h"}', values: 3x60 }
       - { series: 'meshwright_fleet_longest_lag_seconds{job="meshwright", instance="a"}', values: 0+60x60 }
-      - { series: 'meshwright_fleet_cluster_states{job="meshwright", instance="a", state="Unverified"}', values: 2x60 }
+      - { series: 'meshwright_fleet_cluster_states{job="meshwright", instance="a", state="Unverified", reason="NoEvidence"}', values: 2x60 }
       - { series: 'meshwright_fleet_cluster_health{job="meshwright", instance="a", state="Degraded"}', values: 2x60 }
       - { series: 'meshwright_fleet_mesh_ca_expiration_timestamp_seconds{job="meshwright", instance="a"}', values: 262800x60 }
       - { series: 'meshwright_xds_acks_total{job="meshwright", instance="a", type="networking.istio.io/Gateway", result="nack"}', values: 0x45 1x15 }
       - { series: 'meshwright_xds_waiting_streams{job="meshwright", instance="a"}', values: 1x60 }
-      - { series: 'meshwright_fleet_installers{job="meshwright", instance="a", state="Rejected"}', values: 2x60 }
+      - { series: 'meshwright_fleet_installers{job="meshwright", instance="a", state="Failed"}', values: 2x60 }
       - { series: 'meshwright_fleet_unused_objects{job="meshwright", instance="a"}', values: 2x60 }
       - { series: 'meshwright_fleet_paused_clusters{job="meshwright", instance="a"}', values: 2x60 }
       - { series: 'meshwright_snapshot_problems{job="meshwright", instance="a"}', values: 1x60 }

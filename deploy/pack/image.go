@@ -6,6 +6,7 @@ import (
 	"compress/gzip"
 	"fmt"
 	"io"
+	"slices"
 
 	v1 "github.com/google/go-containerregistry/pkg/v1"
 	"github.com/google/go-containerregistry/pkg/v1/empty"
@@ -21,22 +22,26 @@ const (
 	dataDir = "/var/lib/meshwright"
 )
 
-// newImage returns an image that contains the program p and documents. The working directory is the data
+// newImage returns an image that contains programs and documents. The working directory is the data
 // directory, so that the default --data-dir is on the volume mounted there.
-func newImage(p *program, documents ...file) (v1.Image, error) {
-	if p.goos != "linux" || !p.isStatic {
-		return nil, fmt.Errorf("%s is not a static Linux program: build it with GOOS=linux and CGO_ENABLED=0", p.path)
+func newImage(programs []*program, documents ...file) (v1.Image, error) {
+	var binaries []file
+	for _, p := range programs {
+		if p.goos != "linux" || !p.isStatic {
+			return nil, fmt.Errorf("%s is not a static Linux program: build it with GOOS=linux and CGO_ENABLED=0", p.path)
+		}
+		binaries = append(binaries, p.in("usr/local/bin"))
 	}
-	layer, err := newLayer(p, documents)
+	layer, err := newLayer(binaries, documents)
 	if err != nil {
 		return nil, err
 	}
 	base := mutate.ConfigMediaType(mutate.MediaType(empty.Image, types.OCIManifestSchema1), types.OCIConfigJSON)
 	base, err = mutate.ConfigFile(base, &v1.ConfigFile{
-		OS: "linux", Architecture: p.goarch, RootFS: v1.RootFS{Type: "layers"},
+		OS: "linux", Architecture: programs[0].goarch, RootFS: v1.RootFS{Type: "layers"},
 		Config: v1.Config{
 			User: fmt.Sprintf("%d:%[1]d", userID), Env: []string{"PATH=/usr/local/bin"},
-			WorkingDir: dataDir, Entrypoint: []string{"/usr/local/bin/" + p.Name},
+			WorkingDir: dataDir, Entrypoint: []string{"/usr/local/bin/" + programs[0].Name},
 		},
 	})
 	if err != nil {
@@ -45,15 +50,14 @@ func newImage(p *program, documents ...file) (v1.Image, error) {
 	return mutate.AppendLayers(base, layer)
 }
 
-// newLayer returns a file system with the program, the data directory and the documents.
-func newLayer(p *program, documents []file) (v1.Layer, error) {
+// newLayer returns a file system with the binaries, the data directory and the documents.
+func newLayer(binaries, documents []file) (v1.Layer, error) {
 	directory := func(name string, owner int) file {
 		return file{Header: tar.Header{Typeflag: tar.TypeDir, Name: name + "/", Mode: 0o755, Uid: owner, Gid: owner}}
 	}
-	files, err := encodeTar(append([]file{
-		directory("usr", 0), directory("usr/local", 0), directory("usr/local/bin", 0), p.in("usr/local/bin"),
-		directory("var", 0), directory("var/lib", 0), directory(dataDir[1:], userID),
-	}, documents...))
+	binDirs := []file{directory("usr", 0), directory("usr/local", 0), directory("usr/local/bin", 0)}
+	dataDirs := []file{directory("var", 0), directory("var/lib", 0), directory(dataDir[1:], userID)}
+	files, err := encodeTar(slices.Concat(binDirs, binaries, dataDirs, documents))
 	if err != nil {
 		return nil, err
 	}

@@ -38,7 +38,7 @@ func TestPack(t *testing.T) {
 	program, dir := buildProgram(t, "0"), t.TempDir()
 	var archives []string
 	for _, file := range []string{"first.tar", "second.tar"} {
-		if _, err := packImage(program, "localhost/program:1", filepath.Join(dir, file)); err != nil {
+		if _, err := packImage([]string{program}, "localhost/program:1", filepath.Join(dir, file)); err != nil {
 			t.Fatal(err)
 		}
 		archives = append(archives, testfile.Read(t, filepath.Join(dir, file)))
@@ -85,7 +85,7 @@ func TestPackRejections(t *testing.T) {
 		"registry.example/meshwright":   "must be REGISTRY/REPOSITORY:TAG",
 		"registry.example/meshwright:1": "is not a static Linux program",
 	} {
-		if _, err := packImage(program, name, filepath.Join(t.TempDir(), "image.tar")); err == nil || !strings.Contains(err.Error(), want) {
+		if _, err := packImage([]string{program}, name, filepath.Join(t.TempDir(), "image.tar")); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: the error is %v, want %q", name, err, want)
 		}
 	}

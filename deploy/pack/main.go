@@ -4,7 +4,8 @@
 //	pack image -name registry.example/meshwright:1 -o bin/image.tar bin/meshwright
 //	pack release -name registry.example/meshwright:0.1.0 -o bin/release bin/*-*/meshwright*
 //
-// An image contains the program and an empty data directory. The tag in -name is the release's version.
+// An image contains the programs and an empty data directory. Its entry point is the first program. In a release, the
+// programs in one directory belong to one platform. The tag in -name is the release's version.
 // The output is reproducible: the same programs always produce the same bytes.
 package main
 
@@ -14,7 +15,7 @@ import (
 	"os"
 )
 
-const usage = `usage: pack image -name REGISTRY/REPOSITORY:TAG -o FILE PROGRAM
+const usage = `usage: pack image -name REGISTRY/REPOSITORY:TAG -o FILE PROGRAM...
        pack release -name REGISTRY/REPOSITORY:VERSION -o DIRECTORY PROGRAM...`
 
 func main() {
@@ -28,8 +29,8 @@ func main() {
 	var digest string
 	var err error
 	switch {
-	case command == "image" && *output != "" && flag.NArg() == 1:
-		digest, err = packImage(flag.Arg(0), *name, *output)
+	case command == "image" && *output != "" && flag.NArg() > 0:
+		digest, err = packImage(flag.Args(), *name, *output)
 	case command == "release" && *output != "" && flag.NArg() > 0:
 		digest, err = packRelease(flag.Args(), *name, *output)
 	default:
@@ -43,17 +44,17 @@ func main() {
 	fmt.Printf("%s has %s@%s\n", *output, *name, digest)
 }
 
-// packImage writes the archive of a program's image, and returns the digest of the image.
-func packImage(path, name, output string) (string, error) {
+// packImage writes the archive of an image with the given programs, and returns the digest of the image.
+func packImage(paths []string, name, output string) (string, error) {
 	ref, err := parseReference(name)
 	if err != nil {
 		return "", err
 	}
-	p, err := readProgram(path)
+	programs, err := readPrograms(paths)
 	if err != nil {
 		return "", err
 	}
-	image, err := newImage(p)
+	image, err := newImage(programs)
 	if err != nil {
 		return "", err
 	}

@@ -18,6 +18,17 @@ type program struct {
 	isStatic     bool
 }
 
+func readPrograms(paths []string) (programs []*program, _ error) {
+	for _, path := range paths {
+		p, err := readProgram(path)
+		if err != nil {
+			return nil, err
+		}
+		programs = append(programs, p)
+	}
+	return programs, nil
+}
+
 func readProgram(path string) (*program, error) {
 	content, err := os.ReadFile(path)
 	if err != nil {

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"crypto/sha256"
 	"fmt"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -32,9 +33,13 @@ func packRelease(paths []string, name, directory string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	var images []v1.Image
+	platforms := map[string][]string{}
 	for _, path := range slices.Sorted(slices.Values(paths)) {
-		packed, image, err := packPlatform(path, ref.tag, changelog)
+		platforms[filepath.Dir(path)] = append(platforms[filepath.Dir(path)], path)
+	}
+	var images []v1.Image
+	for _, dir := range slices.Sorted(maps.Keys(platforms)) {
+		packed, image, err := packPlatform(platforms[dir], ref.tag, changelog)
 		if err != nil {
 			return "", err
 		}
@@ -53,34 +58,40 @@ func packRelease(paths []string, name, directory string) (string, error) {
 	return digest.String(), writeWithChecksums(directory, append(files, newFile(product+"-"+ref.tag+"-image.tar", layout)))
 }
 
-// packPlatform returns the archive and the SBOM of a program, and its image if it is for Linux.
-func packPlatform(path, version string, changelog []byte) (files []file, image v1.Image, err error) {
-	p, err := readProgram(path)
+// packPlatform returns the archive of a platform's first program, and the SBOM of each program. For Linux, it also returns
+// the image, which contains all programs.
+func packPlatform(paths []string, version string, changelog []byte) (files []file, image v1.Image, err error) {
+	programs, err := readPrograms(paths)
 	if err != nil {
 		return nil, nil, err
 	}
-	dependencies, err := listDependencies(p)
-	if err != nil {
-		return nil, nil, err
+	first := programs[0]
+	platform := fmt.Sprintf("-%s-%s-%s", version, first.goos, first.goarch)
+
+	var notices []file
+	for _, p := range programs {
+		dependencies, err := listDependencies(p)
+		if err != nil {
+			return nil, nil, err
+		}
+		sbom, err := encodeSBOM(p, version, dependencies)
+		if err != nil {
+			return nil, nil, err
+		}
+		suffix := strings.TrimPrefix(p.Name, first.Name) // such as -controller
+		files = append(files, newFile(product+suffix+platform+".cdx.json", sbom))
+		notices = append(notices, newFile("THIRD-PARTY-NOTICES"+suffix+".txt", encodeNotices(dependencies)))
 	}
-	name := fmt.Sprintf("%s-%s-%s-%s", product, version, p.goos, p.goarch)
-	notices := newFile("THIRD-PARTY-NOTICES.txt", encodeNotices(dependencies))
-	encode, extension := encodeTarGzip, ".tar.gz"
-	if p.goos == "windows" {
+
+	name, encode, extension := product+platform, encodeTarGzip, ".tar.gz"
+	if first.goos == "windows" {
 		encode, extension = encodeZip, ".zip"
 	}
-	archive, err := encode([]file{p.in(name), newFile("CHANGELOG.md", changelog).in(name), notices.in(name)})
-	if err != nil {
-		return nil, nil, err
+	archive, err := encode([]file{first.in(name), newFile("CHANGELOG.md", changelog).in(name), notices[0].in(name)})
+	if err == nil && first.goos == "linux" {
+		image, err = newImage(programs, notices...)
 	}
-	sbom, err := encodeSBOM(p, version, dependencies)
-	if err != nil {
-		return nil, nil, err
-	}
-	if p.goos == "linux" {
-		image, err = newImage(p, notices)
-	}
-	return []file{newFile(name+extension, archive), newFile(name+".cdx.json", sbom)}, image, err
+	return append(files, newFile(name+extension, archive)), image, err
 }
 
 // writeWithChecksums writes files into a new directory. It writes SHA256SUMS, in sha256sum format, last, so a

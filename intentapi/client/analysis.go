@@ -10,7 +10,7 @@ import (
 
 // Analysis returns the findings of Istio's analyzers on a cluster, or on all clusters for "".
 func (c *Client) Analysis(ctx context.Context, cluster intent.Path) (analysis response.Analysis, err error) {
-	err = c.Get(ctx, string(cmp.Or(cluster, "/v2"))+"/analysis", nil, &analysis)
+	err = c.Get(ctx, cmp.Or(cluster, "/v2").URL()+"/analysis", nil, &analysis)
 	return analysis, err
 }
 

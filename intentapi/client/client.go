@@ -14,6 +14,8 @@ import (
 	"net/url"
 	"strings"
 	"syscall"
+
+	"github.com/meshwright/meshwright/api/document"
 )
 
 // Client is a client for one hub.
@@ -111,7 +113,7 @@ func (c *Client) Send(ctx context.Context, r Request) (*http.Response, error) {
 	if err != nil {
 		return nil, fmt.Errorf("make request: %w", err)
 	}
-	req.Header.Set("Accept", cmp.Or(r.Accept, "application/json"))
+	req.Header.Set("Accept", cmp.Or(r.Accept, document.MediaType))
 	token := c.token
 	if c.tokenSource != nil {
 		if token, err = c.tokenSource(ctx); err != nil {

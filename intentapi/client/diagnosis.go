@@ -9,7 +9,7 @@ import (
 
 // Diagnosis compares the facts of a cluster with its record and the intents.
 func (c *Client) Diagnosis(ctx context.Context, cluster intent.Path) (diagnosis response.Diagnosis, err error) {
-	err = c.Get(ctx, string(cluster)+"/diagnosis", nil, &diagnosis)
+	err = c.Get(ctx, cluster.URL()+"/diagnosis", nil, &diagnosis)
 	return diagnosis, err
 }
 

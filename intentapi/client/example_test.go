@@ -8,7 +8,6 @@ import (
 
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
-	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/intentapi/client"
 )
 
@@ -35,9 +34,9 @@ func Example() {
 		log.Fatal(err)
 	}
 
-	cluster, err := c.GetObject(ctx, path)
+	cluster, err := c.ClusterSpec(ctx, path)
 	if err != nil {
 		log.Fatal(err)
 	}
-	fmt.Println(cluster.Metadata.ResourceVersion, cluster.Spec.(*v1.ClusterSpec).Gateways)
+	fmt.Println(cluster.TrustDomain)
 }

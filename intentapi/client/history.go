@@ -9,7 +9,6 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 )
@@ -27,7 +26,7 @@ type HistoryOptions struct {
 func (c *Client) History(ctx context.Context, o HistoryOptions, limit int) (_ []response.HistoryEntry, warnings []string, err error) {
 	path, query := "/v2/history", newQuery(map[string]string{"sinceRevision": o.Since.String()})
 	if _, kind, _ := intent.ParsePath(string(o.Path)); slices.Contains(intent.Kinds, kind) {
-		path = document.URLPath("history", o.Path)
+		path = o.Path.URL() + "/history"
 	} else if o.Path != "" {
 		query.Set("path", string(o.Path))
 	}
@@ -42,7 +41,7 @@ func (c *Client) History(ctx context.Context, o HistoryOptions, limit int) (_ []
 
 // BundleRevisions returns up to limit changes to a cluster's bundle, newest first.
 func (c *Client) BundleRevisions(ctx context.Context, cluster intent.Path, limit int) ([]response.BundleRevision, error) {
-	revisions, _, err := getPages[response.BundleRevision](ctx, c, string(cluster)+"/bundle/revisions", url.Values{}, limit)
+	revisions, _, err := getPages[response.BundleRevision](ctx, c, cluster.URL()+"/bundle/revisions", url.Values{}, limit)
 	return revisions, err
 }
 

@@ -28,7 +28,7 @@ func (c *Client) AddCluster(ctx context.Context, cluster intent.Path, record *in
 	if record != nil {
 		body["cluster"] = record
 	}
-	return c.postForToken(ctx, string(cluster)+"/add", url.Values{"confirm": {o.Confirm}}, body)
+	return c.postForToken(ctx, cluster.URL()+"/add", url.Values{"confirm": {o.Confirm}}, body)
 }
 
 // SharedTokenOptions describes the clusters that join with a shared token. All fields are optional.

@@ -10,20 +10,26 @@ import (
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/api/warning"
 )
 
-// GetObject returns an object that is outside groups, such as a cluster, with its defaults.
-// Its Spec has the type of its kind, such as *[v1.ServiceSpec].
-func (c *Client) GetObject(ctx context.Context, path intent.Path) (response.Object, error) {
-	object := response.Object{Spec: intent.NewSpec(path.Kind())}
-	err := c.Get(ctx, string(path), nil, &object)
-	return object, err
+// ClusterSpec returns the spec of a cluster's record, with its defaults.
+func (c *Client) ClusterSpec(ctx context.Context, cluster intent.Path) (*v1.ClusterSpec, error) {
+	doc, _, err := c.Document(ctx, cluster)
+	if err != nil {
+		return nil, err
+	}
+	decoded, _ := document.Decode(doc)
+	if len(decoded) == 0 || len(decoded[0].Violations) > 0 {
+		return nil, fmt.Errorf("cannot read the record of %s: use the same release of meshwright as the hub", document.Name(cluster))
+	}
+	return decoded[0].Object.ClusterSpec(), nil
 }
 
 // Exists reports whether there is a document at a path.
 func (c *Client) Exists(ctx context.Context, path intent.Path) (bool, error) {
-	_, err := c.Do(ctx, Request{Method: http.MethodGet, Path: document.URLPath("documents", path)})
+	_, err := c.Do(ctx, Request{Method: http.MethodGet, Path: path.URL()})
 	if IsNotFound(err) {
 		return false, nil
 	}
@@ -32,7 +38,10 @@ func (c *Client) Exists(ctx context.Context, path intent.Path) (bool, error) {
 
 // Document returns the document of an object, and its ETag.
 func (c *Client) Document(ctx context.Context, p intent.Path) (doc map[string]any, etag string, err error) {
-	resp, err := c.Send(ctx, Request{Method: http.MethodGet, Path: document.URLPath("documents", p)})
+	if document.FormOf(p.Kind()) == nil {
+		return nil, "", document.NoFormError(p.Kind())
+	}
+	resp, err := c.Send(ctx, Request{Method: http.MethodGet, Path: p.URL()})
 	if err != nil {
 		return nil, "", err
 	}
@@ -43,10 +52,13 @@ func (c *Client) Document(ctx context.Context, p intent.Path) (doc map[string]an
 
 // Documents returns the documents that have scope's kind, project and group, and match the label selector.
 func (c *Client) Documents(ctx context.Context, scope document.Reference, selector string) (_ []map[string]any, warnings []warning.Warning, err error) {
+	if document.FormOf(scope.Kind) == nil {
+		return nil, nil, document.NoFormError(scope.Kind)
+	}
 	all, query := []map[string]any{}, newQuery(map[string]string{"project": scope.Project, "group": scope.Group, "labelSelector": selector})
 	for hasNext := true; hasNext && err == nil; {
 		var page response.DocumentList
-		hasNext, err = c.getPage(ctx, "/v2/documents/"+document.NounOf(scope.Kind).Plural, query, &page)
+		hasNext, err = c.getPage(ctx, scope.Kind.ListURL(), query, &page)
 		all, warnings = append(all, page.Items...), append(warnings, page.Warnings...)
 	}
 	return all, warnings, err

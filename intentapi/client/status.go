@@ -4,7 +4,6 @@ import (
 	"context"
 	"net/url"
 
-	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 )
@@ -17,7 +16,7 @@ func (c *Client) FleetStatus(ctx context.Context) (status response.FleetStatus, 
 
 // ClusterStatus returns the status of the cluster at a path.
 func (c *Client) ClusterStatus(ctx context.Context, cluster intent.Path) (status response.ClusterStatus, err error) {
-	err = c.Get(ctx, document.URLPath("status", cluster), nil, &status)
+	err = c.Get(ctx, cluster.URL()+"/status", nil, &status)
 	return status, err
 }
 
@@ -31,6 +30,6 @@ func (c *Client) IntentStatus(ctx context.Context, p intent.Path, wait response.
 	if skipOffline {
 		query.Set("skipOffline", "true")
 	}
-	err = c.Get(ctx, document.URLPath("status", p), query, &status)
+	err = c.Get(ctx, p.URL()+"/status", query, &status)
 	return status, err
 }

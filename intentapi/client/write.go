@@ -105,7 +105,7 @@ func (c *Client) DeleteObjects(ctx context.Context, paths []intent.Path, o Delet
 // Replace replaces the document of an object. It fails with status 412 unless the document still has the given ETag.
 func (c *Client) Replace(ctx context.Context, p intent.Path, text []byte, etag string, o WriteOptions) (WriteResult, error) {
 	upload := &Upload{Body: bytes.NewReader(text), Size: int64(len(text)), MediaType: "application/yaml"}
-	return c.write(ctx, Request{Method: http.MethodPut, Path: document.URLPath("documents", p), IfMatch: etag, Upload: upload}, o)
+	return c.write(ctx, Request{Method: http.MethodPut, Path: p.URL(), IfMatch: etag, Upload: upload}, o)
 }
 
 // Rollback restores an object's document to its version at moment, which has the format of [Config.At].
@@ -113,7 +113,7 @@ func (c *Client) Replace(ctx context.Context, p intent.Path, text []byte, etag s
 func (c *Client) Rollback(ctx context.Context, p intent.Path, moment string, cascade bool, o WriteOptions) (WriteResult, error) {
 	body, _ := json.Marshal(map[string]string{"to": moment}) // strings always encode
 	query := url.Values{"cascade": {strconv.FormatBool(cascade)}}
-	return c.write(ctx, Request{Method: http.MethodPost, Path: document.URLPath("rollback", p), Query: query, Body: body}, o)
+	return c.write(ctx, Request{Method: http.MethodPost, Path: p.URL() + "/rollback", Query: query, Body: body}, o)
 }
 
 // newForm encodes files as multipart/form-data. Writes to a buffer can't fail.

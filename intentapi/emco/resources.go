@@ -20,14 +20,15 @@ var ImpliedResources = []struct{ Collection, Item string }{
 // isImplied reports whether the resources of a collection need no object in Meshwright.
 func isImplied(collection string) bool {
 	for _, implied := range ImpliedResources {
-		if matches(implied.Collection, collection) {
+		if MatchesTemplate(implied.Collection, collection) {
 			return true
 		}
 	}
 	return collection == "/v2/projects" // a project without grants needs no object either
 }
 
-func matches(template, url string) bool {
+// MatchesTemplate reports whether url has the form of template, whose names are in braces.
+func MatchesTemplate(template, url string) bool {
 	return slices.EqualFunc(strings.Split(template, "/"), strings.Split(url, "/"), func(want, got string) bool { return strings.HasPrefix(want, "{") || want == got })
 }
 
@@ -46,6 +47,12 @@ var unsupported = map[string]string{
 	"approve": noActions, "instantiate": noActions, "terminate": noActions, "stop": noActions, "update": noActions, "migrate": noActions,
 	"user-permissions": noPermissions, "cluster-quotas": noPermissions,
 	"controllers": noControllers, "clm-controllers": noControllers, "dtc-controllers": noControllers,
+}
+
+// IsOwnURL reports whether url is in a part of the tree that only EMCO has.
+func IsOwnURL(url string) bool {
+	p := intent.Path(url)
+	return p.Segment(3) == "composite-apps" || p.Segment(3) == "logical-clouds" || p.Segment(1) == "cluster-providers" || unsupported[p.Segment(1)] == noControllers
 }
 
 // ExplainUnsupported returns why Meshwright does not support the resource at path. isKnown is false if path is

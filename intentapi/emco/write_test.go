@@ -19,6 +19,9 @@ import (
 // encode and decode round trip.
 func FuzzDecode(f *testing.F) {
 	for i, k := range intent.Kinds {
+		if k == intent.KindRoleBinding || k == intent.KindGenerator { // they have no paths of EMCO's, and so no examples
+			continue
+		}
 		f.Add(i, true, example(f, schemaOf(k)))
 		f.Add(i, false, example(f, schemaOf(k)))
 	}

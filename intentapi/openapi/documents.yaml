@@ -389,7 +389,7 @@ ClusterSpec:
       items:
         type: string
       type: array
-      description: The host names or addresses that this cluster's istiod uses to connect to the hub's xDS port.
+      description: The host names or addresses, without ports, that this cluster's istiod uses to connect to the hub's xDS port.
     dns:
       $ref: '#/components/schemas/DNSZone'
       description: Configures DNS records for the cluster's services that are exposed outside the mesh.

@@ -4,11 +4,10 @@ info:
   title: Meshwright
   version: v2
   summary: Traffic intents for a fleet of Istio clusters.
-  license: { name: Apache-2.0, identifier: Apache-2.0 }
   # /docs shows the first paragraph as its introduction, and the other paragraphs below the operations.
   description: |
     **Documents** are the main interface. `POST /v2/apply` accepts the same files as `meshwright apply`, and
-    `/v2/documents/{kind}/{objectName}` reads, edits or deletes a single document.
+    each object has one URL, which responses return as its `path`.
 
     **Bodies.** Every operation that accepts JSON also accepts YAML as `application/yaml`. The operations do not list
     that media type, because some client generators do not support it. Unknown fields, duplicate fields and unknown
@@ -53,7 +52,7 @@ info:
     **Every response** has the headers `Meshwright-Revision`, which is the store revision that the response reflects,
     and `X-Request-Id`. Every path returns 405 for an unsupported method, and supports `HEAD` if it supports `GET`.
 tags:
-  - { name: documents, description: 'Services, clusters and all other kinds, by kind and name.' }
+  - { name: documents, description: 'Services, clusters and all other kinds.' }
   - { name: status, description: 'Whether changes have reached the clusters, and what needs attention.' }
   - { name: traffic, description: 'Which calls are allowed, and why.' }
   - { name: history, description: 'Past changes, and how to undo them.' }
@@ -81,6 +80,9 @@ tags:
 
       **Aliases.** In a path, `traffic-group-intent` is an alias for `traffic-group-intents`, and `security` for
       `access-points`.
+
+      **Projects and logical clouds** have the same URLs as their documents. A `PUT` accepts either form. To read the
+      documents, send `Accept: application/yaml` or `Accept: application/json;as=Document`.
 
       **Collections** are plain arrays. Listing a collection below an object that does not exist returns 404. A
       collection below a project without groups is empty instead, because the path segments above a group are not
@@ -114,11 +116,16 @@ components:
       description: 'Assign a new trust domain to the cluster. The old trust domain stays excluded until its mesh CA expires.'
       schema: { type: boolean }
     provider: { name: provider, in: path, required: true, description: "The cluster provider.", schema: { $ref: '#/components/schemas/Name' } }
-    cluster: { name: cluster, in: path, required: true, description: "The cluster.", schema: { $ref: '#/components/schemas/Name' } }
+    cluster: { name: cluster, in: path, required: true, description: "The cluster. In a URL without a provider, write acme~depot for the cluster acme/depot.", schema: { $ref: '#/components/schemas/QualifiedName' } }
+    service: { name: service, in: path, required: true, description: "The service.", schema: { $ref: '#/components/schemas/QualifiedName' } }
+    externalService: { name: externalService, in: path, required: true, description: "The external service.", schema: { $ref: '#/components/schemas/QualifiedName' } }
+    istioResource: { name: istioResource, in: path, required: true, description: "The Istio resource.", schema: { $ref: '#/components/schemas/QualifiedName' } }
+    route: { name: route, in: path, required: true, description: "The route.", schema: { $ref: '#/components/schemas/Name' } }
+    accessPoint: { name: accessPoint, in: path, required: true, description: "The rule.", schema: { $ref: '#/components/schemas/Name' } }
     project: { name: project, in: path, required: true, description: "The project.", schema: { $ref: '#/components/schemas/Name' } }
     compositeApp: { name: compositeApp, in: path, required: true, description: "The composite app.", schema: { $ref: '#/components/schemas/Name' } }
     version: { name: version, in: path, required: true, description: "The composite app's version.", schema: { $ref: '#/components/schemas/Name' } }
-    group: { name: group, in: path, required: true, description: "The deployment intent group.", schema: { $ref: '#/components/schemas/Name' } }
+    group: { name: group, in: path, required: true, description: "The group.", schema: { $ref: '#/components/schemas/QualifiedName' } }
     logicalCloud: { name: logicalCloud, in: path, required: true, description: "The logical cloud.", schema: { $ref: '#/components/schemas/Name' } }
     clusterLabel: { name: clusterLabel, in: path, required: true, description: "The label.", schema: { $ref: '#/components/schemas/Name' } }
     placementIntent: { name: placementIntent, in: path, required: true, description: "The generic placement intent.", schema: { $ref: '#/components/schemas/Name' } }
@@ -351,20 +358,10 @@ components:
       name: kind
       in: path
       required: true
-      description: >-
-        The kind of the objects. The singular form is also accepted. Clients, access points and routes are entries of a
-        Service document, so they can't be read, edited or rolled back as documents.
+      description: The kind of the objects. The singular form is also accepted.
       schema:
         type: string
         enum: [services, clients, rules, routes, externalservices, istioresources, clusters, projects, groups, logicalclouds, rolebindings, generators]
-    objectName:
-      name: objectName
-      in: path
-      required: true
-      description: >-
-        The object's full name, such as shop/prod/catalog. Slashes may be escaped. A shorter name, such as catalog, must
-        match exactly one object that the caller may read (409), so programs should use full names.
-      schema: { type: string }
     set:
       name: set
       in: query
@@ -892,17 +889,6 @@ components:
       value:
         metadata: { name: games }
         spec: { clusterSelector: { matchLabels: { tier: edge } }, namespaces: [games], hostSuffixes: [games.example] }
-    RoleBinding:
-      value:
-        metadata: { name: shop-team }
-        spec:
-          role: editor
-          project: shop
-          subjects: [{ group: 'https://login.example#shop-team' }, { user: alice }]
-    Generator:
-      value:
-        metadata: { name: rate-limits }
-        spec: { host: rate-limits.mesh.example, port: 9443, priority: 10 }
     AddClusterRequest:
       value: { cluster: { metadata: { name: edge-8, labels: { tier: edge } }, spec: { region: eu-west } }, spec: { validFor: 24h } }
     SharedTokenRequest:
@@ -939,6 +925,11 @@ components:
       description: Letters, digits, '-', '_' and '.', starting and ending with a letter or digit.
       pattern: '^[A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?$'
       maxLength: 63
+    QualifiedName:
+      type: string
+      description: A Name. The names of objects that were created on EMCO's paths may have prefixes that end with '~'.
+      pattern: '^[A-Za-z0-9]([-A-Za-z0-9_.~]*[A-Za-z0-9])?$'
+      maxLength: 191
     Labels:
       type: object
       description: Kubernetes labels, at most 64.
@@ -1384,7 +1375,7 @@ components:
             additionalProperties: false
             properties:
               path: { type: string }
-              effect: { type: string, enum: [created, replaced, unchanged, deleted] }
+              effect: { type: string, enum: [created, updated, unchanged, deleted] }
               object: { type: object, description: 'The object after the operation, if it still exists.' }
         running: { $ref: '#/components/schemas/Strings', description: 'The other rollouts that are still delivering some of this write''s objects.' }
         warnings: { $ref: '#/components/schemas/Warnings' }

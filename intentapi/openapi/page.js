@@ -14,6 +14,7 @@ function filter() {
   for (const section of document.querySelectorAll("section")) {
     section.hidden = searching && !section.querySelector(".entry:not([hidden])");
   }
+  for (const chapter of document.querySelectorAll(".chapter")) chapter.open = searching;
 
   const count = document.querySelectorAll(".entry:not([hidden])").length;
   matches.textContent = searching ? `Matches: ${count}` : "";
@@ -27,8 +28,19 @@ search.addEventListener("input", () => {
 
 // A link's target may be hidden, so following a link ends the search.
 document.addEventListener("click", (event) => {
-  if (event.target.closest("a")) {
+  const link = event.target.closest("a");
+  if (!link) return;
+  if (search.value) {
     search.value = "";
     filter();
   }
+  reveal(link.hash);
 });
+
+function reveal(hash) {
+  const chapter = document.getElementById(hash.slice(1))?.closest(".chapter");
+  if (chapter) chapter.open = true;
+}
+
+reveal(location.hash);
+document.getElementById("hub").textContent = `hub=${location.origin}`;

@@ -101,10 +101,10 @@ func TestPageOrder(t *testing.T) {
 	}
 
 	paths := findAll(`</b> <code>(/[^<]*)</code>`, beforeEMCO)
-	if want := []string{"/v2/apply", "/v2/delete", "/v2/documents/{kind}"}; !slices.Equal(paths[:len(want)], want) {
+	if want := []string{"/v2/apply", "/v2/clusters", "/v2/clusters/{cluster}"}; !slices.Equal(paths[:len(want)], want) {
 		t.Errorf("the first paths are %q, want %q", paths[:len(want)], want)
 	}
-	if words := findAll(`(composite-apps|logical-clouds|role-bindings|[a-z-]+-intents|kv-pairs|/v2/transactions)`, beforeEMCO); len(words) > 0 {
+	if words := findAll(`(composite-apps|[a-z-]+-intents|kv-pairs|/v2/transactions)`, beforeEMCO); len(words) > 0 {
 		t.Errorf("the page mentions %q before the EMCO section", words)
 	}
 

@@ -1149,6 +1149,9 @@ ConnectionStatus:
     istioRevision:
       type: string
       description: ISTIO_REVISION in the node's metadata.
+    authenticated:
+      type: boolean
+      description: Whether a credential identifies the cluster, rather than the dialed host.
     member:
       type: string
       description: The address of the node that the client is connected to, as shown in the list of members.
@@ -1475,7 +1478,7 @@ DriftedDocument:
       type: string
       enum:
         - created
-        - replaced
+        - updated
         - deleted
   additionalProperties: false
   type: object
@@ -1487,7 +1490,7 @@ Effect:
   type: string
   enum:
     - created
-    - replaced
+    - updated
     - unchanged
     - deleted
   description: |-
@@ -1945,6 +1948,11 @@ FleetStatus:
         type: string
       type: array
       description: Members that did not respond, so their clusters' status may be incomplete.
+    refusals:
+      items:
+        $ref: '#/components/schemas/Refusal'
+      type: array
+      description: The last few istiods that the hub has turned away because they dialed a host that belongs to no cluster. Anyone who can reach the xDS port can cause an entry, so the entries change no cluster's state.
     orchestrators:
       items:
         $ref: '#/components/schemas/OrchestratorStatus'
@@ -1980,7 +1988,10 @@ FleetTotals:
       description: The number of clusters whose configuration this node has not built yet, because the node has just started or the clusters are new. They are not counted in `behind` or `withProblems`.
     needsAttention:
       type: integer
-      description: The number of clusters that are not InSync, or are Degraded.
+      description: The number of clusters that are Degraded or not InSync. Clusters that are planned, retired or only waiting for their first istiod are not counted.
+    waitingForIstiod:
+      type: integer
+      description: The number of clusters whose agent has not had an istiod yet.
     sync:
       $ref: '#/components/schemas/Tally'
       description: The number of clusters in each sync state.
@@ -2059,19 +2070,19 @@ HealthCondition:
       enum:
         - Degraded
         - Progressing
-        - Healthy
         - Unknown
+        - Healthy
       description: |-
         - `Degraded`: calls fail, or bypass a policy.
 
         - `Progressing`: pods are starting, or proxies are receiving a change.
 
-        - `Healthy`: the agent's current facts pass all checks.
+        - `Unknown`: facts are missing, stale or inconclusive.
 
-        - `Unknown`: the configuration is not built yet or no longer in the history (sync), or facts are missing, stale or inconclusive (health).
+        - `Healthy`: the agent's current facts pass all checks.
     reason:
       type: string
-      description: The health checks that cause the state, separated by commas.
+      description: 'For health, the checks that cause the state, separated by commas. For sync, one of these: Rejected or Incomplete if Failed; NoEvidence or HistoryExpired if Unverified; Building, Behind or WaitingForIstiod if Pending; and Disconnected, NeverSeen, Planned, Retired or Quarantined if Offline.'
     message:
       type: string
       description: Explains the state.
@@ -2099,7 +2110,7 @@ HistoryEntry:
       type: string
       enum:
         - created
-        - replaced
+        - updated
         - deleted
     before:
       type: object
@@ -2175,7 +2186,7 @@ InstallerStatus:
     state:
       type: string
       enum:
-        - Rejected
+        - Failed
         - Pending
         - InSync
       description: Pending means that the bundle has changed since the report, that objects are pending, or that `error` is set.
@@ -2577,7 +2588,7 @@ ObjectChange:
       type: string
       enum:
         - created
-        - replaced
+        - updated
         - deleted
   additionalProperties: false
   type: object
@@ -2692,7 +2703,7 @@ PausedObject:
       type: string
       enum:
         - created
-        - replaced
+        - updated
         - deleted
     kind:
       type: string
@@ -3027,6 +3038,9 @@ Refusal:
     member:
       type: string
       description: The node whose log has the details.
+    host:
+      type: string
+      description: The host that the client dialed, if that host belongs to no cluster. It is the only client-supplied text here.
     verified:
       type: boolean
       description: Whether the client presented one of the cluster's credentials. If not, the client could be anyone.
@@ -3037,7 +3051,7 @@ Refusal:
     - reason
     - address
     - verified
-  description: Refusal records the last time that the hub refused a cluster's xDS connection for a particular reason. It contains no client-supplied text.
+  description: Refusal records the last time that the hub refused a cluster's xDS connection for a particular reason.
 RefusedAgent:
   properties:
     cluster:
@@ -3726,42 +3740,24 @@ SyncCondition:
     state:
       type: string
       enum:
-        - Quarantined
-        - Rejected
+        - Failed
         - Unverified
-        - Incomplete
         - Pending
-        - Sent
-        - Disconnected
-        - NeverSeen
-        - Unknown
+        - Offline
         - InSync
-        - Planned
-        - Retired
       description: |-
-        - `Quarantined`: an admin has quarantined the cluster.
+        - `Failed`: part of the configuration is rejected, or could not be generated.
 
-        - `Rejected`: istiod, the agent or the installer rejects or ignores part of the configuration.
+        - `Unverified`: there is no evidence that istiod or the API server has exactly the configuration.
 
-        - `Unverified`: there is no evidence that the configuration reached istiod or the API server.
+        - `Pending`: the configuration is on its way.
 
-        - `Incomplete`: part of the configuration could not be generated.
-
-        - `Pending`: the cluster has not acknowledged the configuration yet.
-
-        - `Sent`: like Pending, but the hub has sent the configuration; used only for intents and resource types.
-
-        - `Disconnected`: the cluster is not connected.
-
-        - `NeverSeen`: the cluster has never connected.
-
-        - `Unknown`: the configuration is not built yet or no longer in the history (sync), or facts are missing, stale or inconclusive (health).
+        - `Offline`: the cluster is not connected.
 
         - `InSync`: the cluster has acknowledged the configuration.
-
-        - `Planned`: the cluster is planned, and is not connected.
-
-        - `Retired`: an admin has retired the cluster.
+    reason:
+      type: string
+      description: 'For health, the checks that cause the state, separated by commas. For sync, one of these: Rejected or Incomplete if Failed; NoEvidence or HistoryExpired if Unverified; Building, Behind or WaitingForIstiod if Pending; and Disconnected, NeverSeen, Planned, Retired or Quarantined if Offline.'
     message:
       type: string
       description: Explains the state.
@@ -3882,10 +3878,9 @@ TypeStatus:
     state:
       type: string
       enum:
-        - Rejected
+        - Failed
         - Unverified
         - Pending
-        - Sent
         - InSync
       description: The state of the current version, with the same meaning as in an intent's status. Omitted in the per-connection list of types.
     wanted:

@@ -155,7 +155,7 @@ func fieldByJSONName(t reflect.Type, name string) reflect.StructField {
 // only their own states.
 func splitCondition(schemas jsonschema.Definitions, states enum) {
 	for name, allowed := range map[string][]response.State{
-		"SyncCondition":   append([]response.State{response.StateSent}, response.ClusterStates...),
+		"SyncCondition":   response.SyncStates,
 		"HealthCondition": response.HealthStates,
 	} {
 		var own enum
@@ -172,7 +172,6 @@ func splitCondition(schemas jsonschema.Definitions, states enum) {
 		condition.Properties.Set("state", own.schema(reflect.TypeFor[response.State]()))
 		schemas[name] = &condition
 	}
-	schemas["SyncCondition"].Properties.Delete("reason")
 	delete(schemas, "Condition")
 	delete(schemas, "State")
 }

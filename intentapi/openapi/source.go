@@ -11,6 +11,7 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
+	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/intentapi/emco/paths"
@@ -47,6 +48,8 @@ func expandSources() ([]byte, error) {
 		"headers":    formatHeaders,
 		"problems":   formatProblems,
 		"rolesOf":    func(kind string) intent.KindRoles { return intent.Kind(kind).Roles() },
+		"kind":       func(name string) intent.Kind { return intent.Kind(name) },
+		"nouns":      func() []document.Noun { return document.Nouns },
 		"roles":      formatRoles,
 		"dir":        path.Dir,
 		"table":      parseTable,

@@ -109,11 +109,15 @@ func (r Result) SkipWarnings() (warnings []warning.Warning) {
 
 // Files parses files, subject to limits. The error is a [problem.Problem] with status 400 or 413. With status
 // 400, it lists the violations with their positions, and Files also returns the valid documents.
-func Files(files []document.File, limits Limits) (Result, error) {
+func Files(files []document.File, limits Limits) (Result, error) { return FilesAt("", files, limits) }
+
+// FilesAt is like [Files], for the body of a request to the URL of the document at path. The document may omit what that
+// URL says: its apiVersion, its kind and its name.
+func FilesAt(path intent.Path, files []document.File, limits Limits) (Result, error) {
 	if err := limits.checkSyntax(files); err != nil {
 		return Result{}, err
 	}
-	p := parser{left: maxExpansion * limits.Bytes, described: map[intent.Path]Place{}}
+	p := parser{target: path, left: maxExpansion * limits.Bytes, described: map[intent.Path]Place{}}
 	for _, f := range files {
 		if len(bytes.TrimSpace(f.Data)) == 0 {
 			p.emptyFiles = append(p.emptyFiles, f.Name)
@@ -163,6 +167,7 @@ var creationOrder = []intent.Kind{
 // parser collects the results of [Files].
 type parser struct {
 	Result
+	target     intent.Path // the document that the request's URL names, or ""
 	violations []field.Violation
 	described  map[intent.Path]Place
 	left       int64 // see [parser.spend]
@@ -177,6 +182,10 @@ func (d *parser) reject(place Place, pointer, message string) {
 // add parses one document.
 func (d *parser) add(place Place) {
 	fields, err := decodeFields(place.node)
+	if d.target != "" && fields["spec"] != nil && fields["resourceContext"] == nil {
+		document.FillIdentity(fields, d.target)
+		d.target = "" // the URL describes only the first document
+	}
 	switch {
 	case err != nil || !d.spend(place.node): // the node includes the aliases in ignored and overridden fields
 	case fields["apiVersion"] != nil || fields["kind"] != nil:

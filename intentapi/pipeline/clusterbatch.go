@@ -19,7 +19,7 @@ const maxClusterBatch = 10
 // not confirmed by name, because the list would be too long.
 func (w *write) addLargeBatch(ctx context.Context, report *traffic.LossReport, consented []intent.Path) error {
 	edits := slices.DeleteFunc(slices.Clone(w.diff.Changes), func(c state.Change) bool {
-		isEdit := c.Path.Kind() == intent.KindCluster && c.Effect() == intent.Replaced
+		isEdit := c.Path.Kind() == intent.KindCluster && c.Effect() == intent.Updated
 		return !isEdit || c.New.IsShutOut() || c.Old.ClusterSpec().Planned || slices.Contains(consented, c.Path)
 	})
 	if len(edits) <= maxClusterBatch || w.command.Kind != rules.Transact {

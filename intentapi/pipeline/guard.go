@@ -1,6 +1,7 @@
 package pipeline
 
 import (
+	"cmp"
 	"context"
 	"slices"
 
@@ -25,7 +26,7 @@ type Consent struct {
 }
 
 // guardLosses rejects a write that removes authorization policies or routes from a cluster, breaks declared calls,
-// edits many cluster records, empties an apply set, overrules a change from outside its apply set, or restores a backup over newer objects, unless
+// cuts off a connected istiod, edits many cluster records, empties an apply set, overrules a change from outside its apply set, or restores a backup over newer objects, unless
 // its author has confirmed that. It never examines a quarantine.
 func guardLosses(ctx context.Context, w *write) error {
 	isGuarded := w.command.Kind == rules.Transact || w.command.Kind == rules.Restore || slices.ContainsFunc(w.diff.Changes, isRetirement)
@@ -72,6 +73,11 @@ func (w *write) unconfirmedLosses(ctx context.Context, consent Consent) (report 
 			return report, err
 		}
 		w.addLiveRetirements(ctx, &report)
+		cutOff := w.cutOffIstiods(ctx, consent.ToObjects)
+		if len(report.Effects) == 0 && len(cutOff.Effects) > 0 {
+			report.Summary = "this change would disconnect a cluster"
+		}
+		addLosses(&report, cutOff)
 		if w.EmptiesSet {
 			addLosses(&report, w.emptiedSet(consent.ToObjects))
 			report.Objects = outermost(report.Objects)
@@ -93,7 +99,7 @@ func addLosses(report *traffic.LossReport, more traffic.LossReport) {
 
 // rejectLosses returns the error for a write whose losses are not confirmed.
 func (w *write) rejectLosses(report traffic.LossReport) error {
-	summary, remedy := "this change would remove protection or routes from a cluster", "confirm it with --confirm or ?confirm=true"
+	summary, remedy := cmp.Or(report.Summary, "this change would remove protection or routes from a cluster"), "confirm it with --confirm or ?confirm=true"
 	switch {
 	case len(report.Effects) == 1 && w.isLargeBatch:
 		summary = "this change would reconfigure many clusters at once"

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/state"
@@ -118,6 +119,9 @@ type Pipeline struct {
 
 	// IsInUse reports whether a cluster is in service, and its agent or istiod is connected. It may be nil.
 	IsInUse func(ctx context.Context, cluster intent.Path) bool
+
+	// Connections returns the xDS connections of a cluster. It may be nil.
+	Connections func(context.Context, *state.State, intent.Path) []response.ConnectionStatus
 
 	// WarnUnencryptedKeys reports whether a member may store private keys unencrypted. It may be nil.
 	WarnUnencryptedKeys func() bool

@@ -136,7 +136,7 @@ func TestWriteDuringRollout(t *testing.T) {
 
 func TestPausedClusterWarning(t *testing.T) {
 	for cluster, want := range [][]string{
-		{"this change may not reach c0, where updates are paused until the changes that the store lost are written again; see `meshwright cluster accept --help`"},
+		{"this change may not reach c0, where updates are paused until the changes that the store lost are written again; see `meshwright cluster resume --help`"},
 		nil, // the client's objects don't change
 	} {
 		h := newHub(t)

@@ -42,7 +42,7 @@ func warnOfStaleCopies(ctx context.Context, w *write) ([]warning.Warning, error)
 		}
 	}
 	warn(warning.PruningRequired, unpruned, "this change deletes objects that control access, and they stay in effect wherever a bundle was applied: "+
-		"apply the new bundle with pruning; see docs/integrations/gitops.md#changes-that-need-pruning")
+		"apply the new bundle with pruning; see `meshwright help integrations/bundles#changes-that-need-pruning`")
 	warn(warning.BundleRequired, ambient, "ztunnel reads policies only from the API server, so ambient pods keep the old policies until you apply the new bundle")
 	return warnings, err
 }
@@ -109,5 +109,5 @@ func warnOfLeftoverCopies(_ context.Context, w *write) ([]warning.Warning, error
 	}
 	slices.Sort(clusters)
 	return []warning.Warning{warning.New(warning.LeftoverBundleCopies, "", "on "+w.describeClusters(clusters)+": if an earlier bundle was applied, delete its Istio objects from the API server, "+
-		"because they would stay in effect after you delete their intents; see docs/integrations/istiod.md#remove-copies-from-the-api-server")}, nil
+		"because they would stay in effect after you delete their intents; see `meshwright help integrations/istiod#remove-copies-from-the-api-server`")}, nil
 }

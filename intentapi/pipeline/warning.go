@@ -37,7 +37,7 @@ func warnOfSuccessor(_ context.Context, w *write) ([]warning.Warning, error) {
 		return nil, nil
 	}
 	return []warning.Warning{warning.New(warning.StoreReplaced, "", "an agent reports that a restored or recovered store has replaced this store, so this write may not reach all clusters: "+
-		"see docs/tasks/troubleshooting.md#the-store-may-have-been-replaced")}, nil
+		"see `meshwright help tasks/troubleshooting#the-store-may-have-been-replaced`")}, nil
 }
 
 // warnOfPausedClusters warns about the clusters whose objects the write changes, but whose agents have paused
@@ -51,7 +51,7 @@ func warnOfPausedClusters(ctx context.Context, w *write) ([]warning.Warning, err
 	if err != nil || len(held) == 0 {
 		return nil, err
 	}
-	return []warning.Warning{warning.New(warning.UpdatesPaused, "", "this change may not reach "+w.describeClusters(held)+", where updates are paused until the changes that the store lost are written again; see `meshwright cluster accept --help`")}, nil
+	return []warning.Warning{warning.New(warning.UpdatesPaused, "", "this change may not reach "+w.describeClusters(held)+", where updates are paused until the changes that the store lost are written again; see `meshwright cluster resume --help`")}, nil
 }
 
 // warnOfClusterDrains warns if the write closes the open connections of whole clusters. A preview lists this among

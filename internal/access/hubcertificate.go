@@ -5,6 +5,7 @@ import (
 	"crypto/tls"
 	"crypto/x509"
 	"slices"
+	"time"
 )
 
 // CAProtocol returns the ALPN protocol that an agent offers to ask the hub to authenticate with the agent CA
@@ -28,4 +29,14 @@ func (a *CA) HubCertificate(protocols []string) *tls.Certificate {
 		}
 	}
 	return nil
+}
+
+// NewUntrustedConfig returns a server's configuration with a certificate that nobody trusts.
+func NewUntrustedConfig(now time.Time) (*tls.Config, error) {
+	ca, err := NewCA(now)
+	if err != nil {
+		return nil, err
+	}
+	certificate := tls.Certificate{Certificate: [][]byte{ca.Certificates[0].Raw}, PrivateKey: ca.key}
+	return &tls.Config{MinVersion: tls.VersionTLS13, NextProtos: []string{"h2"}, Certificates: []tls.Certificate{certificate}}, nil
 }

@@ -52,7 +52,7 @@ func Rotate(spec intent.MeshCASpec, ca intent.IssuingCA) (*intent.MeshCASpec, er
 	case root.Equal(Root(spec.Current.Chain)):
 		spec.Current, spec.Next = ca, intent.IssuingCA{}
 	case spec.PreviousRoot != "", spec.Next.Chain != "" && !root.Equal(Root(spec.Next.Chain)):
-		return nil, intent.Errorf(intent.Conflict, "another root rotation is in progress: `meshwright ca status` shows how to finish it")
+		return nil, intent.Errorf(intent.Conflict, "another root rotation is in progress: `meshwright admin ca status` shows how to finish it")
 	default:
 		spec.Next = ca
 	}

@@ -60,7 +60,7 @@ func abortedEdits(held, stored *state.State, paths []intent.Path) map[intent.Pat
 		switch {
 		case c.New == nil && onlyGrantsAccess(c.Old):
 			continue
-		case c.Path.Kind() == intent.KindGroup && c.Effect() == intent.Replaced && !widensGroupClients(c.Old, c.New):
+		case c.Path.Kind() == intent.KindGroup && c.Effect() == intent.Updated && !widensGroupClients(c.Old, c.New):
 			c.Old = withNarrowedClients(c.Old, c)
 		}
 		edits[c.Path] = describeEdits(c.Old, c.New)

@@ -6,6 +6,8 @@ import (
 	"encoding/base64"
 	"encoding/json"
 	"fmt"
+	"slices"
+	"strings"
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/state"
@@ -14,8 +16,10 @@ import (
 // MaxIdempotencyKeyBytes limits the length of a command's ID.
 const MaxIdempotencyKeyBytes = 200
 
-// effects maps the first letter of each effect to the effect.
-var effects = map[byte]intent.Effect{'c': intent.Created, 'r': intent.Replaced, 'u': intent.Unchanged, 'd': intent.Deleted}
+// A receipt stores each of the effects as the letter at the same index.
+const effectLetters = "crud"
+
+var effects = []intent.Effect{intent.Created, intent.Updated, intent.Unchanged, intent.Deleted}
 
 // digest returns a hash of the command's request, excluding its time and author.
 func (c Command) digest() (string, error) {
@@ -57,7 +61,7 @@ func findRepeated(st *state.State, c Command) (*Decision, error) {
 	d.Revision, d.Rollout, d.Repeated = receipt.Revision, receipt.Rollout, true
 	for i, op := range c.Ops[:min(len(c.Ops), len(receipt.Effects))] { // the number of operations can depend on the State
 		d.Objects = append(d.Objects, st.Versioned(op.Path))
-		d.Effects = append(d.Effects, effects[receipt.Effects[i]])
+		d.Effects = append(d.Effects, effects[strings.IndexByte(effectLetters, receipt.Effects[i])])
 	}
 	if c.Kind == Acquire && c.Lease != nil {
 		if l, ok := st.Lease(c.Lease.Name); ok && l.Token == cmp.Or(c.Lease.Token, receipt.Revision) {
@@ -83,7 +87,7 @@ func (tx *txn) putReceipt(c Command, r Result) {
 
 	letters := make([]byte, len(recorded))
 	for i, e := range recorded {
-		letters[i] = e[0]
+		letters[i] = effectLetters[slices.Index(effects, e)]
 	}
 	tx.PutReceipt(state.Receipt{ID: c.ID, Tenant: c.Tenant, Digest: c.Digest, Effects: string(letters), Rollout: r.Rollout})
 }

@@ -85,7 +85,7 @@ func (tx *txn) applyOp(op intent.Op) (*intent.Object, intent.Effect, error) {
 	case old == o:
 		return o, intent.Unchanged, nil
 	}
-	return o, intent.Replaced, nil
+	return o, intent.Updated, nil
 }
 
 // checkShape rejects operations that could not have come from a decoded request. It does not check fields,

@@ -124,7 +124,7 @@ func (tx *txn) checkTrustDomain(o *intent.Object, spec *v1.ClusterSpec) error {
 		v.In("spec").In("dataPlane").Add(intent.ZtunnelRejectsHubCA)
 	}
 	if hasHubCA && spec.TrustDomain == intent.IstioTrustDomain {
-		domain.Add("a cluster with a CA from the hub needs its own trust domain, such as %s. Other clusters will refuse calls from its running pods until those pods use the new trust domain: see docs/tasks/join-running-istio.md",
+		domain.Add("a cluster with a CA from the hub needs its own trust domain, such as %s. Other clusters will refuse calls from its running pods until those pods use the new trust domain: see `meshwright help tasks/join-running-istio`",
 			NewTrustDomain(tx.next, o.Path))
 	}
 	for other := range tx.next.Lookup(state.ByTrustDomain, spec.TrustDomain) {

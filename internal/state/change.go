@@ -22,7 +22,7 @@ func (c Change) Effect() intent.Effect {
 	case c.New == nil:
 		return intent.Deleted
 	}
-	return intent.Replaced
+	return intent.Updated
 }
 
 // Transaction holds all changes made by one write.

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/snapshot"
 	"github.com/meshwright/meshwright/snapshot/resource"
@@ -18,7 +19,7 @@ import (
 func checkAcknowledgments(status response.XDSStatus, snap *snapshot.Snapshot, readsBack bool) error {
 	istiods := status.Connections
 	if len(istiods) == 0 {
-		return errors.New("no istiod is connected to the agent: check that istiod is running, and that the agent is listed in its meshConfig.configSources")
+		return errors.New(intent.NoIstiodConnected)
 	}
 	for _, c := range istiods {
 		for _, t := range resource.XDSTypes {

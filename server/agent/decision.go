@@ -31,7 +31,7 @@ func (h *pauseError) Error() string {
 	if h.update.Deleted == 1 {
 		objects = "object"
 	}
-	return fmt.Sprintf("an update needs approval because %s. It would delete %d %s, replace %d and create %d: if this is intended, run `meshwright cluster accept` for the cluster",
+	return fmt.Sprintf("an update needs approval because %s. It would delete %d %s, replace %d and create %d: if this is intended, run `meshwright cluster resume` for the cluster",
 		h.reason, h.update.Deleted, objects, h.update.Replaced, h.update.Created)
 }
 

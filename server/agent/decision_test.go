@@ -233,7 +233,7 @@ func TestLostWritesAppliedAgain(t *testing.T) {
 		t.Fatal(err)
 	}
 	want := &intent.PausedUpdate{Timeline: next.store.State().Timeline().ID, Replaced: 1, Objects: []intent.PausedObject{
-		{Effect: intent.Replaced, Kind: "AuthorizationPolicy", Namespace: "shop", Name: "mw-p-g0-in1-allow-3xhvijl55jhb7maq"},
+		{Effect: intent.Updated, Kind: "AuthorizationPolicy", Namespace: "shop", Name: "mw-p-g0-in1-allow-3xhvijl55jhb7maq"},
 	}}
 	if diff := cmp.Diff(want, got.PausedUpdate); diff != "" {
 		t.Errorf("the hold in the agent's status (-want +got):\n%s", diff)
@@ -386,7 +386,7 @@ func TestOlderBackup(t *testing.T) {
 		return got != nil
 	})
 	want := &intent.PausedUpdate{Timeline: f.store.State().Timeline().ID, Created: 3, Replaced: 1, Admitted: 1, Identities: []string{"cluster.local/ns/shop/sa/client"}, Objects: []intent.PausedObject{
-		{Effect: intent.Replaced, Kind: "AuthorizationPolicy", Namespace: "shop", Name: "mw-p-g0-in0-allow-yi5iv3fx4ys7ysyf"},
+		{Effect: intent.Updated, Kind: "AuthorizationPolicy", Namespace: "shop", Name: "mw-p-g0-in0-allow-yi5iv3fx4ys7ysyf"},
 		{Effect: intent.Created, Kind: "DestinationRule", Namespace: "shop", Name: "mw-p-g0-in0-service-p6473liyzliv3owm"},
 		{Effect: intent.Created, Kind: "Gateway", Namespace: "istio-system", Name: "mw-p-g0-in0-ul2m4bwvcudmqg5h"},
 		{Effect: intent.Created, Kind: "EnvoyFilter", Namespace: "shop", Name: "mw-p-g0-in0-paths-tzykbuvlfmppxu46"},

@@ -20,7 +20,7 @@ import (
 // tokenCheckInterval is how often the join token file is read.
 const tokenCheckInterval = time.Second
 
-var errNoCertificate = errors.New("the agent has no certificate: create a join token with `meshwright cluster token CLUSTER`, and start the agent with it")
+var errNoCertificate = errors.New("the agent has no certificate: create a join token with `meshwright cluster add --token-only CLUSTER`, and start the agent with it")
 
 var errNoPin = errors.New("the join token does not end with the fingerprint that identifies the hub: copy the whole token")
 

@@ -4,13 +4,14 @@ import (
 	"crypto/tls"
 	"crypto/x509"
 	"errors"
+	"fmt"
 	"slices"
 
+	"github.com/meshwright/meshwright/api/intent/field"
 	"github.com/meshwright/meshwright/internal/access"
 )
 
-var errUnknownHub = errors.New("the hub does not have the agent CA that the agent's certificate or join token refers to: " +
-	"if the hub's store is new, restore a backup or start the agent with a new join token")
+var errUnknownHub = errors.New("the hub does not have the agent CA that the agent's certificate or join token refers to")
 
 // hubTrust authenticates the hub's nodes. A node proves its identity by holding the key of an agent CA. The
 // proof depends on neither --xds-cert nor a clock.
@@ -46,7 +47,8 @@ func (t *hubTrust) tlsConfig() *tls.Config {
 // verify checks the certificates of a node. TLS checks that the node has the first certificate's key.
 func (t *hubTrust) verify(chain []*x509.Certificate) error {
 	if !slices.Contains(t.fingerprints(), access.KeyFingerprint(chain[0].RawSubjectPublicKeyInfo)) {
-		return errUnknownHub
+		return fmt.Errorf("%w: it presented a certificate from %.100s. If that is a firewall's or a proxy's CA, exempt the hub's address from TLS inspection; "+
+			"if the hub's store is new, restore a backup or start the agent with a new join token", errUnknownHub, field.SanitizeText(chain[0].Issuer.String()))
 	}
 	return nil
 }

@@ -25,7 +25,7 @@ func (s *Server) Join(ctx context.Context, r *agentpb.JoinRequest) (*agentpb.Cre
 	return s.answer(ctx, "join", r.CertificateRequest, func(st *state.State, a *applicant) (admission, error) {
 		hash, isSigned := access.VerifyJoin(r.Cluster, r.TokenKey, r.Signature, r.CertificateRequest)
 		if a.cluster = intent.ParseClusterName(r.Cluster); a.cluster == "" || !isSigned {
-			return admission{}, refusef(codes.InvalidArgument, "invalid join token: create one with `meshwright cluster token CLUSTER`; in a shared token, replace %s or ${CLUSTER} with the cluster's name", access.AnyCluster)
+			return admission{}, refusef(codes.InvalidArgument, "invalid join token: create one with `meshwright cluster add --token-only CLUSTER`; in a shared token, replace %s or ${CLUSTER} with the cluster's name", access.AnyCluster)
 		}
 		if a.isAdmitted(st) {
 			return admission{}, nil

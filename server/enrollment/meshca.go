@@ -47,7 +47,7 @@ func (s *Server) IssueMeshCA(ctx context.Context, r *agentpb.MeshCARequest) (*ag
 		chain, err = issuer.IssueClusterCA(a.key, constraints, s.config.Now())
 	}
 	if err != nil {
-		return nil, status.Errorf(codes.FailedPrecondition, "the hub can't use its issuing CA (%v): replace it with `meshwright ca rotate`", err)
+		return nil, status.Errorf(codes.FailedPrecondition, "the hub can't use its issuing CA (%v): replace it with `meshwright admin ca rotate`", err)
 	}
 	s.meshCAs.Inc()
 	s.config.Logger.InfoContext(ctx, "mesh CA issued to an agent", "cluster", cluster.ClusterName(), "peer", peerAddress(ctx), "trust_domain", constraints.TrustDomain,

@@ -28,7 +28,7 @@ func (f *finder) addServicesSharingCertificate(old, next *state.State, unit inte
 // addWildcardServices adds the services with a wildcard host in a project that is being created or deleted. A
 // wildcard host conflicts with other projects' hosts only while its own project has grants.
 func (f *finder) addWildcardServices(st *state.State, project state.Change) {
-	if project.Effect() == intent.Replaced {
+	if project.Effect() == intent.Updated {
 		return
 	}
 	for in := range st.List(intent.KindService, project.Path) {

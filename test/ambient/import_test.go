@@ -30,7 +30,7 @@ func TestOwnPolicies(t *testing.T) {
 	awaitProbes(t, unchanged)
 	steady := startSteadyCalls(t, unchanged)
 
-	output := m.Hub.Run(t, "", "import", "edge/a", "--kubeconfig", testfile.Temp(t, m.Kubeconfig()), "--kube-context", "a")
+	output := m.Hub.Run(t, "", "cluster", "import", "edge/a", "--kubeconfig", testfile.Temp(t, m.Kubeconfig()), "--kube-context", "a")
 	m.Hub.Run(t, "", "wait", "group", "imported/edge~v1~a")
 	for _, command := range meshwright.DeleteOriginals(output) {
 		a.Kubectl(t, command)

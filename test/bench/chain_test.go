@@ -9,7 +9,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/intentapi/emco"
@@ -53,7 +52,7 @@ func TestB10(t *testing.T) {
 		c.send("DELETE", c.node.URL()+emco.URLOf(fleettest.ChainGroup)+"?cascade=true", "")
 		c.settle(c.pid)
 		for range 3 {
-			c.measure("a deleted group's status: CPU, ms", 500, func() { c.send("GET", c.node.URL()+document.URLPath("status", fleettest.ChainGroup), "") })
+			c.measure("a deleted group's status: CPU, ms", 500, func() { c.send("GET", c.node.URL()+fleettest.ChainGroup.URL()+"/status", "") })
 		}
 	})
 }
@@ -142,7 +141,7 @@ func (c *chainHub) measureReads() {
 	for _, page := range []struct{ name, path string }{
 		{"the graph", "/v2/traffic"},
 		{"the fleet's status", "/v2/status"},
-		{"an intent's status", document.URLPath("status", fleettest.ChainService("local-0"))},
+		{"an intent's status", fleettest.ChainService("local-0").URL() + "/status"},
 	} {
 		for range 3 {
 			c.measure(page.name+": CPU, ms", 1000, func() { c.send("GET", c.node.URL()+page.path, "") })

@@ -62,7 +62,7 @@ func TestActivity(t *testing.T) {
 	p.see("Removed the label wave from the cluster kiosk-0")
 	p.checkAccessibility("an expanded change")
 
-	if status, answer, err := node.Send(http.MethodPost, "/v2/cluster-providers/edge/clusters/shop-301/add", "{}"); err != nil || status >= http.StatusMultipleChoices {
+	if status, answer, err := node.Send(http.MethodPost, "/v2/clusters/shop-301/add", "{}"); err != nil || status >= http.StatusMultipleChoices {
 		t.Fatalf("add a cluster: %d %s %v", status, answer, err)
 	}
 	p.seeNewest("Added the cluster shop-301 and issued a join token for it")

@@ -36,17 +36,17 @@ func TestGenerationProblems(t *testing.T) {
 	p.checkAccessibility("fleet with problems")
 	p.setColors("dark")
 	p.checkAccessibility("fleet with problems in the dark")
-	if status := node.Run(t, "", "status"); !strings.Contains(status, "\nshop-2            Incomplete") {
+	if status := node.Run(t, "", "status"); !strings.Contains(status, "\nshop-2            Failed (Incomplete)") {
 		t.Errorf("the status of the fleet is\n%s", status)
 	}
 	p.click("shop-2")
 	p.see("Configuration could not be generated for an intent")
-	p.see("Incomplete")
+	p.see("Failed")
 }
 
-// TestUnverifiedCluster checks that an agent without an istiod needs attention, and that no page shows
+// TestWaitingCluster checks that an agent without an istiod needs no attention, and that no page shows
 // its objects as in sync.
-func TestUnverifiedCluster(t *testing.T) {
+func TestWaitingCluster(t *testing.T) {
 	authority := accesstest.NewCA(t)
 	cert, key := authority.ServerFiles()
 	node := meshwright.Start(t, "--xds-cert", cert, "--xds-key", key)
@@ -56,16 +56,16 @@ func TestUnverifiedCluster(t *testing.T) {
 
 	p := newPage(t, browser(t), 1400, 900)
 	p.open(node.URL())
-	p.see("1 is unverified")
-	p.see("no istiod is connected to the agent")
-	p.checkAccessibility("fleet with an unverified cluster")
+	p.see("No cluster needs attention")
+	p.see("1 is waiting for an istiod")
+	p.checkAccessibility("fleet with a waiting cluster")
 	p.click("shop-1")
-	p.see("No istiod is connected to the agent")
-	p.do("only unverified kinds", "document.querySelector('td .badge.Unverified') && !document.querySelector('main .badge.InSync') && document.body", "")
+	p.see("The agent is waiting for an istiod")
+	p.do("only pending kinds", "document.querySelector('td .badge.Pending') && !document.querySelector('main .badge.InSync') && document.body", "")
 	p.setColors("dark")
-	p.checkAccessibility("an unverified cluster in the dark")
+	p.checkAccessibility("a waiting cluster in the dark")
 	p.open(node.URL() + catalogPage)
-	p.see("Unverified")
+	p.see("Pending")
 }
 
 // TestDegradedCluster checks that a cluster needs attention if its istiod is in sync but has
@@ -124,7 +124,7 @@ func TestDeletionOnOfflineCluster(t *testing.T) {
 	node.Run(t, "", "wait", "--for=in-sync", "service/catalog")
 	wait.Until(t, "the cluster to acknowledge its whole configuration", func() error {
 		var status response.ClusterStatus
-		if node.Get(t, "/v2/status/clusters/edge/shop-1", &status); status.Pending != nil || status.Lag.Types > 0 {
+		if node.Get(t, "/v2/clusters/shop-1/status", &status); status.Pending != nil || status.Lag.Types > 0 {
 			return fmt.Errorf("it is %s", status.Sync.State)
 		}
 		return nil
@@ -139,7 +139,7 @@ func TestDeletionOnOfflineCluster(t *testing.T) {
 	p.checkAccessibility("a deletion")
 	wait.Until(t, "the store to record the cluster's acknowledgment", func() error {
 		var status response.ClusterStatus
-		if node.Get(t, "/v2/status/clusters/edge/shop-1", &status); status.Pending == nil || status.Pending.AcknowledgedRevision == 0 {
+		if node.Get(t, "/v2/clusters/shop-1/status", &status); status.Pending == nil || status.Pending.AcknowledgedRevision == 0 {
 			return fmt.Errorf("its pending changes are %+v", status.Pending)
 		}
 		return nil
@@ -161,4 +161,18 @@ func TestDeletionOnOfflineCluster(t *testing.T) {
 	p.see("but still in effect on these clusters")
 	connectCluster(t, node.XDSAddr(1), "shop-1.edge.example")
 	p.see("no longer in effect on any registered cluster")
+}
+
+func TestEmptyHub(t *testing.T) {
+	node := meshwright.Start(t)
+	p := newPage(t, browser(t), 390, 900)
+	p.open(node.URL())
+	p.see("Next step")
+	p.checkAccessibility("an empty hub")
+
+	node.Run(t, "", "cluster", "add", "shop-1")
+	p.see("1 has never connected")
+	if text := p.text(); strings.Contains(text, "Next step") {
+		t.Errorf("a hub with a cluster shows %s", text)
+	}
 }

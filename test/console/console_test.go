@@ -81,8 +81,8 @@ func TestClusterGroups(t *testing.T) {
 		`{"waves":[{"percent":100}]}`)
 	p := newPage(t, browser(t), 1400, 900)
 	p.open(node.URL() + "/ui/rollouts/" + path.Base(rollout))
-	p.see("4 never seen")
-	p.click("4 clusters with tier=kiosk: never seen")
+	p.see("4 offline")
+	p.click("4 clusters with tier=kiosk: offline")
 	p.see("kiosk-3")
 	p.checkAccessibility("a group of clusters")
 }

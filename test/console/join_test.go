@@ -99,7 +99,7 @@ func TestJoinsDoNotBuryChanges(t *testing.T) {
 	node.Run(t, "", "apply", "-f", filepath.Join("..", "..", "deploy", "example", "fleet.yaml"))
 	node.Run(t, catalogDoc(8081), "apply", "-f", "-")
 	for i := range 150 {
-		status, answer, err := node.Send(http.MethodPost, fmt.Sprintf("/v2/cluster-providers/edge/clusters/kiosk-%d/add", i), "{}")
+		status, answer, err := node.Send(http.MethodPost, fmt.Sprintf("/v2/clusters/kiosk-%d/add", i), "{}")
 		if err != nil || status >= http.StatusMultipleChoices {
 			t.Fatalf("add a cluster: %d %s %v", status, answer, err)
 		}

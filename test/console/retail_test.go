@@ -127,10 +127,10 @@ func startRetail(t *testing.T) (*meshwright.Node, []view) {
 		`{"description":"Access logs in all shops","absentAfter":"1h","waves":[{"clusters":["edge/shop-0001","edge/shop-0002"]},{"clusters":["edge/shop-0003","edge/shop-0004","edge/shop-0005","edge/shop-0006","edge/shop-0007"]},{"percent":9}]}`)
 
 	return node, []view{
-		{"fleet", "/ui/", []string{"wave 2 of 4", "11 of 303 clusters need attention", "1 is unverified"}},
+		{"fleet", "/ui/", []string{"wave 2 of 4", "10 of 303 clusters need attention", "1 is waiting for an istiod"}},
 		{"cluster", "/ui/clusters/shop-0042", []string{"Istiod rejects"}},
 		{"agent", "/ui/clusters/lab", []string{"last reported"}},
-		{"services", "/ui/services", []string{"30 services", " of 301 in sync", "3 never seen"}},
+		{"services", "/ui/services", []string{"30 services", " of 301 in sync", "3 offline"}},
 		{"sets", "/ui/sets", []string{"1 apply set"}},
 		{"set", "/ui/sets/retail", []string{"Clusters that need attention", "Drifted documents"}},
 		{"full-graph", "/ui/graph", []string{"till → prices"}},
@@ -176,10 +176,10 @@ func TestNothingIsClipped(t *testing.T) {
 	t.Run("fleet summary", func(t *testing.T) {
 		p := newPage(t, b, 1360, 900)
 		p.open(node.URL())
-		p.see("5 are disconnected and 3 have never connected")
+		p.see("5 are disconnected, 3 have never connected")
 		p.see("Access logs in all shops · wave 2 of 4")
-		p.click("Never seen")
-		p.see("3 clusters shown")
+		p.click("Offline")
+		p.see("9 clusters shown")
 		p.see("shop-0300")
 		if text := p.text(); strings.Contains(text, "edge/") || strings.Contains(text, "provider") {
 			t.Errorf("the page mentions the default provider: %s", text)

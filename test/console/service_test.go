@@ -65,6 +65,9 @@ func TestServices(t *testing.T) {
 	p.do("the document that the command line prints", "document.querySelector('.document')?.textContent === "+js(want)+" && document.body", "")
 	p.see("Created the service catalog")
 	p.see("shop-2")
+	p.see("Generated objects")
+	p.click("shop-1: ")
+	p.see("shop/mw-shop-prod-catalog-allow-")
 	p.checkAccessibility("service")
 	if text := p.text(); strings.Contains(text, "/v2/") {
 		t.Errorf("the page shows a REST path: %s", text)
@@ -73,7 +76,7 @@ func TestServices(t *testing.T) {
 	// The page shows a change, and then that a cluster rejects it.
 	node.Run(t, catalogDoc(reservedPort), "apply", "--confirm", "-f", "-")
 	p.see(fmt.Sprint("port: ", reservedPort))
-	p.see("Rejected")
+	p.see("Failed")
 
 	p.open(node.URL() + catalogPage + "-2")
 	p.see(`Service "catalog-2" not found, or you don't have permission to read it`)

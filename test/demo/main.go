@@ -7,7 +7,12 @@ import (
 	"errors"
 	"flag"
 	"fmt"
+	"io"
+	"log"
+	"net"
 	"net/http"
+	"net/http/httputil"
+	"net/url"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -24,7 +29,11 @@ import (
 const catalogURL = "http://catalog.shop.mesh.internal:8080/items"
 
 const welcome = `
-The frontend in shop-2 now calls the catalog in shop-1. Try these in this shell:
+The frontend in shop-2 now calls the catalog in shop-1. Open the console in your browser:
+
+  %s
+
+Try these in this shell:
 
   meshwright status
   kubectl --context shop-1 get pods --all-namespaces
@@ -35,7 +44,42 @@ docs/tutorial/quickstart.md continues with a failover. To remove everything, lea
 
 `
 
-func main() { os.Exit(mesh.Main(demo{})) }
+func main() {
+	var inherited []*os.File
+	if os.Getpid() != 1 { // mesh.Main runs this program again, as the first process of new namespaces
+		socket, err := listenForConsole()
+		if err != nil {
+			log.Fatal(err)
+		}
+		inherited = append(inherited, socket)
+	}
+	os.Exit(mesh.Main(demo{}, inherited...))
+}
+
+// listenForConsole opens a socket on the machine's own loopback interface, which the user's browser can reach.
+func listenForConsole() (*os.File, error) {
+	listener, err := net.ListenTCP("tcp", &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1)})
+	if err != nil {
+		return nil, err
+	}
+	defer listener.Close()
+	return listener.File()
+}
+
+// serveConsole forwards the requests on the inherited socket to the hub, and returns the console's URL.
+func serveConsole(t *testing.T, hub string) string {
+	socket := os.NewFile(3, "console")
+	defer socket.Close()
+	listener, listenErr := net.FileListener(socket)
+	target, parseErr := url.Parse(hub)
+	if err := errors.Join(listenErr, parseErr); err != nil {
+		t.Fatal(err)
+	}
+	proxy := httputil.NewSingleHostReverseProxy(target)
+	proxy.ErrorLog = log.New(io.Discard, "", 0)     // Closing a page cancels its requests.
+	go func() { _ = http.Serve(listener, proxy) }() // Serves until the demo exits.
+	return "http://" + listener.Addr().String() + "/ui/"
+}
 
 type demo struct{}
 
@@ -47,11 +91,11 @@ func (demo) Run() int {
 }
 
 func run(t *testing.T) {
-	m := mesh.New(t)
-	// The istiods connect to the hub directly over the network, without agents.
-	fleet := testfile.Read(t, repository.Path(t, "deploy/example/fleet.yaml"))
-	m.Apply(t, strings.ReplaceAll(fleet, "\n  authorities:", "\n  allowUnauthenticated: true\n  authorities:"))
+	m := mesh.NewWithFacts(t)
+	m.Apply(t, testfile.Read(t, repository.Path(t, "deploy/example/fleet.yaml")))
+	console := serveConsole(t, m.Hub.URL())
 	first, second := startShop(t, m, "shop-1"), startShop(t, m, "shop-2")
+	first.Service(t, "catalog")
 	frontend := second.Pod(t, mesh.PodConfig{App: "frontend"})
 	stranger := second.Pod(t, mesh.PodConfig{App: "stranger"})
 	frontend.Expect(t, http.StatusOK, http.MethodGet, catalogURL)
@@ -62,11 +106,11 @@ func run(t *testing.T) {
 	args := flag.Args()
 	if len(args) == 0 {
 		args = []string{"bash", "--noprofile", "--norc"}
-		fmt.Print(welcome)
+		fmt.Printf(welcome, console)
 	}
 	shell := exec.Command(args[0], args[1:]...)
 	shell.Stdin, shell.Stdout, shell.Stderr = os.Stdin, os.Stdout, os.Stderr
-	shell.Env = append(os.Environ(), "PS1=demo$ ", "HISTFILE=", "MESHWRIGHT_SERVER="+m.Hub.URL(),
+	shell.Env = append(os.Environ(), "PS1=demo$ ", "HISTFILE=", "CONSOLE="+console, "MESHWRIGHT_SERVER="+m.Hub.URL(),
 		"PATH="+filepath.Join(dir, "bin")+":"+filepath.Dir(meshwright.Binary(t))+":"+os.Getenv("PATH"),
 		"KUBECONFIG="+filepath.Join(dir, "contexts"), "KUBECACHEDIR="+filepath.Join(dir, "cache"))
 	// A shell exits with the code of the user's last command, which does not mean that the demo failed.
@@ -80,8 +124,8 @@ func run(t *testing.T) {
 func startShop(t *testing.T, m *mesh.Mesh, name string) *mesh.Cluster {
 	fmt.Printf("Starting the cluster %s.\n", name)
 	c := m.StartCluster(t, name)
-	c.Service(t, "catalog")
 	catalog := c.Pod(t, mesh.PodConfig{App: "catalog", Ports: []int{}})
+	c.Kubectl(t, "label namespace shop istio-injection=enabled")
 	go catalog.FollowDeletion()
 	listener := catalog.Listen(t, 8080)
 	go func() {

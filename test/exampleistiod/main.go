@@ -1,11 +1,14 @@
 // Command exampleistiod attaches a real istiod to each agent of `make run`, and runs until it is interrupted.
 // `make run-istiod` calls it. Each istiod is configured with the output of `meshwright cluster values`. It reads
 // from an empty stub of the Kubernetes API server, so the clusters have no pods.
+//
+// With the name of a cluster as its argument, the command points one istiod at the hub itself instead.
 package main
 
 import (
 	"cmp"
 	"encoding/json"
+	"flag"
 	"fmt"
 	"os"
 	"os/exec"
@@ -16,6 +19,7 @@ import (
 
 	"sigs.k8s.io/yaml"
 
+	"github.com/meshwright/meshwright/internal/testing/process"
 	"github.com/meshwright/meshwright/test/istiod"
 )
 
@@ -33,19 +37,22 @@ func run(t *testing.T) {
 	defer stop()
 
 	// The variables and their defaults are the same as in deploy/example/agent.sh.
-	for n := 1; n <= 2; n++ {
+	for n := 1; n <= 2 && flag.NArg() == 0; n++ {
 		agentAddr := cmp.Or(os.Getenv(fmt.Sprintf("SHOP_%d_XDS_ADDR", n)), fmt.Sprintf("127.0.0.1:1503%d", n))
 		httpAddr := cmp.Or(os.Getenv(fmt.Sprintf("SHOP_%d_ISTIOD_ADDR", n)), fmt.Sprintf("127.0.0.1:1504%d", n))
 		attach(t, fmt.Sprintf("shop-%d", n), agentAddr, httpAddr)
+	}
+	for _, cluster := range flag.Args() {
+		attach(t, cluster, cmp.Or(os.Getenv("MESHWRIGHT_XDS_ADDR"), "127.0.0.1:15010"), process.FreeAddr(t))
 	}
 	fmt.Println("Press Ctrl-C to stop the istiods.")
 	<-ctx.Done()
 }
 
-// attach starts the istiod of a cluster, and waits until it has received its configuration from the agent.
-func attach(t *testing.T, cluster, agentAddr, httpAddr string) {
+// attach starts the istiod of a cluster, and waits until it has received its configuration from source.
+func attach(t *testing.T, cluster, source, httpAddr string) {
 	hub := "http://" + cmp.Or(os.Getenv("MESHWRIGHT_REST_ADDR"), "127.0.0.1:9018")
-	cmd := exec.Command("meshwright", "cluster", "values", cluster, "--config-source", agentAddr, "--server", hub)
+	cmd := exec.Command("meshwright", "cluster", "values", cluster, "--config-source", source, "--server", hub)
 	cmd.Env, cmd.Stderr = append(os.Environ(), "MESHWRIGHT_CONTEXT=", "MESHWRIGHT_CONTEXTS_FILE="), os.Stderr
 	output, err := cmd.Output()
 	if err != nil {
@@ -57,6 +64,6 @@ func attach(t *testing.T, cluster, agentAddr, httpAddr string) {
 	if err := yaml.Unmarshal(output, &values); err != nil {
 		t.Fatal(err)
 	}
-	istiod.Start(t, istiod.Config{ConfigSource: agentAddr, ClusterID: cluster, MeshConfig: string(values.MeshConfig), HTTPAddr: httpAddr})
-	fmt.Printf("The istiod of %s reads from xds://%s. Its objects are at http://%s/debug/configz.\n", cluster, agentAddr, httpAddr)
+	istiod.Start(t, istiod.Config{ConfigSource: source, ClusterID: cluster, MeshConfig: string(values.MeshConfig), HTTPAddr: httpAddr})
+	fmt.Printf("The istiod of %s reads from xds://%s. Its objects are at http://%s/debug/configz.\n", cluster, source, httpAddr)
 }

@@ -108,10 +108,10 @@ func TestReadinessInPartitions(t *testing.T) {
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("clusters without a majority (-want +got):\n%s", diff)
 	}
-	if out := s.Nodes[2].Run(t, "", "members"); strings.Count(out, "unreachable") != 2 || !strings.Contains(out, "no contact with a leader since") {
+	if out := s.Nodes[2].Run(t, "", "admin", "members"); strings.Count(out, "unreachable") != 2 || !strings.Contains(out, "no contact with a leader since") {
 		t.Errorf("members without a majority:\n%s", out)
 	}
-	s.Nodes[2].Run(t, "", "backup", "-o", filepath.Join(t.TempDir(), "backup"))
+	s.Nodes[2].Run(t, "", "admin", "backup", "-o", filepath.Join(t.TempDir(), "backup"))
 
 	s.Unblock()
 	s.waitForProbes(t, readyNode, readyNode, readyNode)

@@ -8,7 +8,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/meshwright/meshwright/api/document"
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/internal/access/accesstest"
 	"github.com/meshwright/meshwright/internal/testing/fleettest"
@@ -116,7 +116,7 @@ func waitForRepairs(t *testing.T, node *meshwright.Node, want map[string]string)
 	t.Helper()
 	wait.Within(t, 2*time.Minute, "the status to list the repairs", func() error {
 		var status response.ClusterStatus
-		node.Get(t, document.URLPath("status", shop), &status)
+		node.Get(t, intent.Path(shop).URL()+"/status", &status)
 		got := map[string]string{}
 		for _, r := range status.Installer.Repairs {
 			got[r.Kind] = r.Message
@@ -205,7 +205,7 @@ func TestAgent(t *testing.T) {
 	wait.ForText(t, 2*time.Minute, "an update needs approval", status)
 	c.Kubectl(t, "", "delete", "networkpolicy", "web", "--namespace=shop") // its repair shows that the agent has reconciled again
 	wait.True(t, "the agent has restored the objects while updates are paused", func() bool { return c.shopObjects(t) == installed })
-	node.Run(t, "", "cluster", "accept", "edge/shop", "--confirm")
+	node.Run(t, "", "cluster", "resume", "edge/shop", "--confirm")
 	waitForInstaller(t, node, "InSync")
 	if left := c.shopObjects(t); left != "" {
 		t.Errorf("after the update was accepted, these objects are left:\n%s", left)

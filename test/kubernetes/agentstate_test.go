@@ -10,7 +10,6 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/internal/testing/wait"
@@ -73,7 +72,7 @@ func TestAgentState(t *testing.T) {
 	awaitResources()
 	wait.ForText(t, wait.Limit, "the agent's configuration can't be stored", func() string {
 		var status response.ClusterStatus
-		node.Get(t, document.URLPath("status", shop), &status)
+		node.Get(t, intent.Path(shop).URL()+"/status", &status)
 		if status.Agent == nil {
 			return ""
 		}
@@ -123,8 +122,8 @@ func waitForFailures(t *testing.T, node *meshwright.Node, want ...intent.FailedO
 	t.Helper()
 	wait.Within(t, 2*time.Minute, "the status to list the failures", func() error {
 		var status response.ClusterStatus
-		node.Get(t, document.URLPath("status", shop), &status)
-		if status.Installer == nil || status.Sync.State != response.StateRejected {
+		node.Get(t, intent.Path(shop).URL()+"/status", &status)
+		if status.Installer == nil || status.Sync.Reason != response.ReasonRejected {
 			return fmt.Errorf("sync is %+v", status.Sync)
 		}
 		if diff := cmp.Diff(want, status.Installer.Objects); diff != "" {

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/test/meshwright"
 )
 
@@ -27,7 +28,7 @@ func TestAmbientBundles(t *testing.T) {
 		}
 		golden.store(t, node)
 		for _, cluster := range golden.clusters {
-			args := []string{"install", "edge/" + path.Base(cluster), "--once", "--accept-new-source", "--kubeconfig", s.Kubeconfig, "--namespace=default"}
+			args := []string{"bundle", "install", "edge/" + path.Base(cluster), "--once", "--accept-new-source", "--kubeconfig", s.Kubeconfig, "--namespace=default"}
 			install := func() ([]byte, error) {
 				return exec.CommandContext(t.Context(), meshwright.Binary(t), append(args, "--server", node.URL())...).CombinedOutput()
 			}
@@ -42,7 +43,7 @@ func TestAmbientBundles(t *testing.T) {
 				t.Fatalf("%s: %v\n%s", golden.name, err, out)
 			}
 		}
-		if services := readYAML(t, node, istiodCluster+"/bundle?kinds=Service"); strings.Contains(services, "istio.io/use-waypoint") { // the bundle labels an app's Service
+		if services := readYAML(t, node, intent.Path(istiodCluster).URL()+"/bundle?kinds=Service"); strings.Contains(services, "istio.io/use-waypoint") { // the bundle labels an app's Service
 			prune := s.Command(t, "kubectl", "apply", "--server-side", "--prune", "--applyset=mesh", "-n", "shop", "-f", "-")
 			prune.Stdin = strings.NewReader(services)
 			if out, err := prune.CombinedOutput(); err == nil || !strings.Contains(string(out), "part-of") {

@@ -12,6 +12,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/testing/doctest"
 	"github.com/meshwright/meshwright/internal/testing/repository"
 	"github.com/meshwright/meshwright/internal/testing/wait"
@@ -40,10 +41,10 @@ func TestKubectl(t *testing.T) {
 		isEmpty := func() bool { return strings.HasPrefix(applied, "#") } // kubectl rejects an empty bundle
 		// If a case removes routes, its bundle changes again after istiod has acknowledged the removal.
 		wait.Every(t, 100*time.Millisecond, 2*time.Minute, "both istiods to have the same configuration: "+golden.name, func() error {
-			if text := readYAML(t, node, cluster+"/bundle?kinds=-Namespace"); text != applied {
+			if text := readYAML(t, node, intent.Path(cluster).URL()+"/bundle?kinds=-Namespace"); text != applied {
 				applied, objects = text, readBundle(t, node, cluster)
 				if c.createNamespaces(t, objects) {
-					c.Kubectl(t, readYAML(t, node, cluster+"/bundle?kinds=Namespace"), "apply", "--server-side", "-f", "-")
+					c.Kubectl(t, readYAML(t, node, intent.Path(cluster).URL()+"/bundle?kinds=Namespace"), "apply", "--server-side", "-f", "-")
 				}
 				if c.deleteServices(t, objects); !isEmpty() {
 					c.Kubectl(t, text, "apply", "--server-side", "--prune", "--applyset=bundles.meshwright.io/mesh", "-f", "-")
@@ -79,7 +80,7 @@ func TestHelm(t *testing.T) {
 		objects := readBundle(t, node, cluster)
 		c.createNamespaces(t, objects)
 		c.deleteServices(t, objects)
-		chart := []string{node.URL() + cluster + "/bundle"}
+		chart := []string{node.URL() + intent.Path(cluster).URL() + "/bundle"}
 		if i%2 == 1 {
 			chart = []string{"oci://" + strings.TrimPrefix(node.URL(), "http://") + "/bundles/edge/" + path.Base(cluster), "--plain-http"}
 		}
@@ -91,7 +92,7 @@ func TestHelm(t *testing.T) {
 	installed.check(t, "after helm uninstall", nil)
 }
 
-// runDocumented runs the test's commands in docs/integrations/gitops.md with the example fleet. The objects
+// runDocumented runs the test's commands in docs/integrations/bundles.md with the example fleet. The objects
 // that they install stay in the cluster, and the fleet is deleted.
 func runDocumented(t *testing.T, node *meshwright.Node, c *Cluster) {
 	t.Helper()
@@ -100,7 +101,7 @@ func runDocumented(t *testing.T, node *meshwright.Node, c *Cluster) {
 		"MESHWRIGHT_SERVER="+node.URL(), "PATH="+filepath.Dir(meshwright.Binary(t))+":"+os.Getenv("PATH"))})
 	s.Exec(t, "set -o pipefail")
 	s.Replace("127.0.0.1:9018", strings.TrimPrefix(node.URL(), "http://"))
-	for _, block := range doctest.Blocks(t, "docs/integrations/gitops.md") {
+	for _, block := range doctest.Blocks(t, "docs/integrations/bundles.md") {
 		s.Run(t, block.Commands...)
 	}
 	node.Run(t, "", "delete", "--cascade", "group", "shop/prod")

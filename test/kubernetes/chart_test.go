@@ -56,7 +56,7 @@ volumeMounts: [{ name: scratch, mountPath: /scratch }]`, `ConfigMap/meshwright N
 	},
 	"meshwright-agent": {
 		{"{ hubs: ['hub.example:15012'], joinToken: token }", `ClusterRole/meshwright-agent-meshwright-agent ClusterRoleBinding/meshwright-agent-meshwright-agent
-			Deployment/meshwright-agent NetworkPolicy/meshwright-agent
+			Deployment/meshwright-agent NetworkPolicy/meshwright-agent PriorityClass/meshwright-meshwright-agent-meshwright-agent
 			Role/meshwright-agent Role/meshwright-agent-meshwright-agent-secrets RoleBinding/meshwright-agent RoleBinding/meshwright-agent-meshwright-agent-secrets
 			Service/meshwright-agent ServiceAccount/meshwright-agent`},
 		{`
@@ -68,7 +68,7 @@ networkPolicy: { xds: [{ ipBlock: { cidr: 192.0.2.0/24 } }], http: [{ namespaceS
 serviceMonitor: { enabled: true, labels: { release: prometheus } }
 prometheusRule: { enabled: true, labels: { release: prometheus } }
 settings: { log-level: debug }`, `ClusterRole/meshwright-agent-meshwright-agent ClusterRoleBinding/meshwright-agent-meshwright-agent
-			Deployment/meshwright-agent NetworkPolicy/meshwright-agent PrometheusRule/meshwright-agent
+			Deployment/meshwright-agent NetworkPolicy/meshwright-agent PriorityClass/meshwright-meshwright-agent-meshwright-agent PrometheusRule/meshwright-agent
 			Role/meshwright-agent Role/meshwright-agent-meshwright-agent-secrets RoleBinding/meshwright-agent RoleBinding/meshwright-agent-meshwright-agent-secrets Service/meshwright-agent
 			Service/meshwright-agent-metrics ServiceAccount/meshwright-agent ServiceMonitor/meshwright-agent`},
 		{"{ hubs: ['hub.example:15012'], permissions: none, istiods: { readBack: false }, networkPolicy: { enabled: false } }", "Deployment/meshwright-agent Role/meshwright-agent-meshwright-agent-secrets RoleBinding/meshwright-agent-meshwright-agent-secrets Service/meshwright-agent ServiceAccount/meshwright-agent"},

@@ -161,14 +161,14 @@ func TestImport(t *testing.T) {
 	}
 	const all, left = 13 + 1 + 4*meshServices, 2 // an EnvoyFilter and a WasmPlugin stay
 
-	plan := node.Run(t, "", "import", cluster, "--kubeconfig", c.Kubeconfig, "--dry-run")
+	plan := node.Run(t, "", "cluster", "import", cluster, "--kubeconfig", c.Kubeconfig, "--dry-run")
 	if n := strings.Count(plan, " take "); n != all-left || strings.Count(plan, " leave ") != left {
 		t.Errorf("the plan takes %d objects, want %d:\n%s", n, all-left, plan)
 	}
 	if !strings.Contains(plan, "it currently has no effect: no pod matches its selector") {
 		t.Errorf("the cluster has no pods, and the plan does not name the consequence:\n%s", plan)
 	}
-	node.Run(t, "", "import", cluster, "--kubeconfig", c.Kubeconfig)
+	node.Run(t, "", "cluster", "import", cluster, "--kubeconfig", c.Kubeconfig)
 	waitForImport(t, c, i, all-left)
 	check("after the import", all)
 

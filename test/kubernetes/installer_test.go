@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/meshwright/meshwright/api/document"
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/internal/access/accesstest"
 	"github.com/meshwright/meshwright/internal/testing/doctest"
@@ -49,7 +49,7 @@ func serviceEntry(t *testing.T, name, host string) (path, body string) {
 
 // installArgs returns the command line that installs the bundle of the shop.
 func (c *Cluster) installArgs(node *meshwright.Node, flags ...string) []string {
-	return append([]string{"install", "edge/shop", "--server", node.URL(), "--kubeconfig", c.Kubeconfig, "--namespace", "default"}, flags...)
+	return append([]string{"bundle", "install", "edge/shop", "--server", node.URL(), "--kubeconfig", c.Kubeconfig, "--namespace", "default"}, flags...)
 }
 
 // install runs an installer once. It returns the output and the exit code.
@@ -74,7 +74,7 @@ func (c *Cluster) startInstaller(t *testing.T, node *meshwright.Node, flags ...s
 func waitForInstaller(t *testing.T, node *meshwright.Node, state string) {
 	t.Helper()
 	wait.Within(t, 5*time.Minute, "the installer to report "+state, func() error {
-		status, answer, err := node.Send("GET", document.URLPath("status", shop), "")
+		status, answer, err := node.Send("GET", intent.Path(shop).URL()+"/status", "")
 		if err != nil {
 			return err
 		}
@@ -108,7 +108,7 @@ func TestInstaller(t *testing.T) {
 		t.Errorf("there are %d PeerAuthentications, want 1", n)
 	}
 	var status response.IntentStatus
-	if node.Get(t, "/v2/status/groups/p/c~v1~g", &status); len(status.Clusters) != 1 || status.Clusters[0].Sync.State != "InSync" {
+	if node.Get(t, "/v2/projects/p/groups/c~v1~g/status", &status); len(status.Clusters) != 1 || status.Clusters[0].Sync.State != "InSync" {
 		t.Errorf("the status of the intents is %+v, want InSync", status)
 	}
 
@@ -131,7 +131,7 @@ func TestInstaller(t *testing.T) {
 	node.Put(t, added, body)
 	taken, body := serviceEntry(t, "taken", "taken.example")
 	node.Put(t, taken, body)
-	waitForInstaller(t, node, "Rejected")
+	waitForInstaller(t, node, "Failed")
 	if text := node.Run(t, "", "status", "edge/shop"); !strings.Contains(text, "conflict with kubectl-client-side-apply on .spec") {
 		t.Errorf("the status does not explain the conflict:\n%s", text)
 	}
@@ -208,7 +208,7 @@ func TestInstallOnce(t *testing.T) {
 
 	// Another cluster's bundle does not replace the installed bundle.
 	node.Put(t, "/v2/cluster-providers/edge/clusters/other", `{metadata: {name: other}}`)
-	out, err := exec.CommandContext(t.Context(), meshwright.Binary(t), "install", "edge/other", "--once", "--server", node.URL(), "--kubeconfig", c.Kubeconfig, "--namespace=default").CombinedOutput()
+	out, err := exec.CommandContext(t.Context(), meshwright.Binary(t), "bundle", "install", "edge/other", "--once", "--server", node.URL(), "--kubeconfig", c.Kubeconfig, "--namespace=default").CombinedOutput()
 	if err == nil || !strings.Contains(string(out), "the installed bundle is for shop,") {
 		t.Errorf("install another cluster: %v\n%s", err, out)
 	}
@@ -216,7 +216,7 @@ func TestInstallOnce(t *testing.T) {
 	// After the store is lost and rebuilt, nothing is deleted, even if the new store has more revisions than
 	// the old store.
 	backup := c.file("backup")
-	node.Run(t, "", "backup", "--output", backup)
+	node.Run(t, "", "admin", "backup", "--output", backup)
 	loseStore := func() {
 		node.Kill()
 		testfile.Remove(t, node.Dir)
@@ -228,7 +228,7 @@ func TestInstallOnce(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		node.Run(t, "", "restore", backup, "--confirm", "--store", header.Get("Meshwright-Store"))
+		node.Run(t, "", "admin", "restore", backup, "--confirm", "--store", header.Get("Meshwright-Store"))
 	}
 	loseStore()
 	for n := range 10 {
@@ -344,11 +344,11 @@ func TestAgentPermissions(t *testing.T) {
 		objects := readBundle(t, node, cluster)
 		c.createNamespaces(t, objects)
 		name := strings.Replace(strings.TrimPrefix(cluster, "/v2/cluster-providers/"), "/clusters/", "/", 1)
-		install("install", name, "--server", node.URL(), "--accept-new-source")
+		install("bundle", "install", name, "--server", node.URL(), "--accept-new-source")
 		installed.check(t, golden.name, objects)
 		// The defaults and addresses that the API server adds to these kinds must not trigger a repair.
 		if slices.ContainsFunc(objects, func(o object) bool { return o["kind"] == "Service" || o["kind"] == "HTTPRoute" }) {
-			if out := install("install", name, "--server", node.URL()); out != fmt.Sprintf("Unchanged objects: %d\n", len(objects)) {
+			if out := install("bundle", "install", name, "--server", node.URL()); out != fmt.Sprintf("Unchanged objects: %d\n", len(objects)) {
 				t.Errorf("%s: the second installation prints:\n%s", golden.name, out)
 			}
 		}

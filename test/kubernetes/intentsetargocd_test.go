@@ -87,7 +87,7 @@ func (r *argoRepository) renameSet(t *testing.T) {
 
 // restoreHub replaces the hub with a backup that lacks the last commit, which is a revocation.
 func (r *argoRepository) restoreHub(t *testing.T) {
-	r.shell.Exec(t, "meshwright backup -o old.backup")
+	r.shell.Exec(t, "meshwright admin backup -o old.backup")
 	revoked := edit(r.catalog, ", till", "")
 	r.writeSet(t, "team", "checkout", "", revoked)
 	r.push(t)
@@ -97,7 +97,7 @@ func (r *argoRepository) restoreHub(t *testing.T) {
 	r.hub.AddFlags("--data-dir", t.TempDir())
 	r.hub.Launch(t)
 	r.hub.WaitReady(t)
-	r.shell.Exec(t, `meshwright restore --store $(meshwright backup -o empty.backup | awk '{print $NF}') old.backup`)
+	r.shell.Exec(t, `meshwright admin restore --store $(meshwright admin backup -o empty.backup | awk '{print $NF}') old.backup`)
 	r.expect(t, "team", "shop/checkout", setStatus{
 		"Drifted", "0/2",
 		"the hub has another apply of this set, at revision N by " + userPrefix + "shop:intents. To apply the files again, change spec.message",
@@ -154,10 +154,10 @@ func startArgoCD(t *testing.T, m *managementCluster) *argoRepository {
 
 // addApplication creates an Application. It prunes in the background, because the cluster has no garbage collector.
 func (r *argoRepository) addApplication(t *testing.T, folder string) {
-	r.Kubectl(t, fmt.Sprintf(`---
-{apiVersion: argoproj.io/v1alpha1, kind: Application, metadata: {name: %s, namespace: argocd}, spec: {project: default,
-  source: {path: %[1]s, repoURL: "file://%s/repository", targetRevision: main}, destination: {server: "https://kubernetes.default.svc", namespace: shop},
-  syncPolicy: {automated: {prune: true, selfHeal: true}, syncOptions: [ServerSideApply=true, PrunePropagationPolicy=background]}}}`, folder, r.shell.Dir), "create", "-f", "-")
+	r.Kubectl(t, strings.NewReplacer(
+		"name: shop", "name: "+folder, "path: shop", "path: "+folder, "https://git.example/intents", "file://"+r.shell.Dir+"/repository",
+		"ServerSideApply=true", "ServerSideApply=true, PrunePropagationPolicy=background",
+	).Replace(doctest.Blocks(t, "docs/tasks/gitops.md")[0].Content()), "create", "-f", "-")
 }
 
 // writeSet writes a folder as the page does. field is added to the spec of its IntentSet.

@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/meshwright/meshwright/api/document"
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/internal/testing/doctest"
 	"github.com/meshwright/meshwright/internal/testing/process"
@@ -40,7 +40,7 @@ func TestManagedIstio(t *testing.T) {
 		t.Helper()
 		wait.Within(t, 2*time.Minute, fmt.Sprint("the cluster to be ", sync, " and ", health), func() error {
 			var status response.ClusterStatus
-			node.Get(t, document.URLPath("status", shop), &status)
+			node.Get(t, intent.Path(shop).URL()+"/status", &status)
 			if status.Sync.State != sync || status.Health.State != health {
 				return fmt.Errorf("it is %+v and %+v", status.Sync, status.Health)
 			}
@@ -72,7 +72,7 @@ func TestManagedIstio(t *testing.T) {
 
 	// The page's command removes the setting from the chart, and the test does the same for its agent.
 	shell := doctest.NewSession(t, doctest.Config{Env: c.environment()})
-	for _, block := range doctest.Blocks(t, "docs/tasks/managed-istio.md") {
+	for _, block := range doctest.Blocks(t, "docs/tasks/delivery.md") {
 		shell.Run(t, block.Commands...)
 	}
 	shell.Exec(t, "helm get manifest agent -n istio-system >agent.yaml && ! grep istiod-namespace agent.yaml")
@@ -83,7 +83,7 @@ func TestManagedIstio(t *testing.T) {
 
 	// Reports of failed calls require an EnvoyFilter.
 	node.Put(t, shop, `{metadata: {name: shop}, spec: {delivery: bundle, reportFailedCalls: true}}`)
-	expect(response.StateRejected, response.StateUnknown)
+	expect(response.StateFailed, response.StateUnknown)
 	node.Put(t, shop, `{metadata: {name: shop}, spec: {delivery: bundle}}`)
 
 	// An istiod outside the cluster has no pod.

@@ -36,11 +36,11 @@ const (
 	blockControllerChart
 	blockGroup
 	blockCatalog
+	blockTemplate
+	blockHelm
 	blockIntentSet
 	blockKustomization
 	blockKubectl
-	blockTemplate
-	blockHelm
 	blockArgoCD
 )
 
@@ -143,13 +143,13 @@ func (m *managementCluster) startController(t *testing.T) {
 
 	account := strings.TrimSpace(m.Kubectl(t, "", "create", "token", pod.ServiceAccountName, "--namespace=meshwright"))
 	kubeconfig := strings.NewReplacer("token: "+token, "token: "+account, "cluster: test,", "cluster: test, namespace: meshwright,").Replace(testfile.Read(t, m.Kubeconfig))
-	m.controller.Exec(t, m.command(meshwright.Binary(t), append(args, "--http-addr="+m.controllerAddr, "--kubeconfig="+testfile.Temp(t, kubeconfig))...))
+	m.controller.Exec(t, m.command(filepath.Join(filepath.Dir(meshwright.Binary(t)), pod.Containers[0].Command[0]), append(args, "--http-addr="+m.controllerAddr, "--kubeconfig="+testfile.Temp(t, kubeconfig))...))
 }
 
 // connectShops starts an agent and an istiod for each cluster.
 func (m *managementCluster) connectShops(t *testing.T) {
 	for _, name := range []string{"shop-1", "shop-2"} {
-		joinToken, debugAddr := m.shell.Exec(t, "meshwright cluster token "+name+" 2>/dev/null"), process.FreeAddr(t)
+		joinToken, debugAddr := m.shell.Exec(t, "meshwright cluster add --token-only "+name+" 2>/dev/null"), process.FreeAddr(t)
 		agent := meshwright.NewAgent(t, "--hub", strings.Replace(m.hub.TLSAddr(), "127.0.0.1", "localhost", 1),
 			"--join-token-file", testfile.Temp(t, joinToken), "--istiod", "http://"+debugAddr)
 		agent.Launch(t)

@@ -12,6 +12,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/testing/process"
 	"github.com/meshwright/meshwright/test/meshwright"
 )
@@ -23,7 +24,7 @@ type object map[string]any
 func readBundle(t *testing.T, node *meshwright.Node, cluster string) []object {
 	t.Helper()
 	var list struct{ Items []object }
-	node.Get(t, cluster+"/bundle", &list)
+	node.Get(t, intent.Path(cluster).URL()+"/bundle", &list)
 	return list.Items
 }
 

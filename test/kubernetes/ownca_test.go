@@ -24,7 +24,7 @@ func TestOwnCA(t *testing.T) {
 	c.saveScript(t)
 	c.Exec(t, "openssl req -x509 -newkey rsa:2048 -noenc -days 900 -subj /CN=company -keyout root-key.pem -out root-cert.pem")
 
-	blocks := doctest.Blocks(t, "docs/tasks/own-ca.md")
+	blocks := doctest.Blocks(t, "docs/tasks/mesh-ca.md")
 	c.Save(t, "extensions.cnf", blocks[0].Content())
 	for _, block := range blocks[1:] {
 		c.Run(t, block.Commands...)

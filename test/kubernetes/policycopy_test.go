@@ -37,7 +37,7 @@ func TestImportedPolicy(t *testing.T) {
 		})
 	}
 
-	node.Run(t, "", "import", "edge/shop", "--kubeconfig", c.Kubeconfig)
+	node.Run(t, "", "cluster", "import", "edge/shop", "--kubeconfig", c.Kubeconfig)
 	awaitPolicy("Helm,edge/shop")
 	c.Kubectl(t, original, "delete", "-f", "-")
 	awaitPolicy("meshwright,edge/shop")

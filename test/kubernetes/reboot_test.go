@@ -9,7 +9,6 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/internal/testing/testfile"
@@ -96,7 +95,7 @@ func TestRebootInRollout(t *testing.T) {
 		}}
 		wait.Until(t, "only the changed object to be pending "+when, func() error {
 			var got response.ClusterStatus
-			node.Get(t, document.URLPath("status", shop), &got)
+			node.Get(t, intent.Path(shop).URL()+"/status", &got)
 			if diff := cmp.Diff([]any{response.StatePending, "", want}, []any{got.Installer.State, got.Installer.Error, got.Installer.Objects}); diff != "" {
 				return fmt.Errorf("(-want +got):\n%s", diff)
 			}

@@ -58,19 +58,23 @@ func startJoiningCluster(t *testing.T) *joiningCluster {
 	}
 }
 
-// completeRollouts marks the Deployments in istio-system as available, because no controller runs here.
+// completeRollouts marks the Deployments and DaemonSets in istio-system as available, because no controller runs here.
 // It ignores errors, so call it repeatedly.
 func (c *Cluster) completeRollouts(t *testing.T) {
-	const path = "/apis/apps/v1/namespaces/istio-system/deployments"
-	var deployments appsv1.DeploymentList
-	if _, answer, err := c.send(t, http.MethodGet, path, ""); err != nil || json.Unmarshal(answer, &deployments) != nil {
-		return
-	}
-	for _, d := range deployments.Items {
-		if d.Status.ObservedGeneration != d.Generation {
-			_ = c.Apply(t, path+"/"+d.Name+"/status", fmt.Sprintf(`{apiVersion: apps/v1, kind: Deployment, status: {
-				observedGeneration: %d, replicas: 1, updatedReplicas: 1, readyReplicas: 1, availableReplicas: 1,
-				conditions: [{type: Available, status: "True"}, {type: Progressing, status: "True", reason: NewReplicaSetAvailable}]}}`, d.Generation))
+	for kind, status := range map[string]string{
+		"Deployment": `replicas: 1, updatedReplicas: 1, readyReplicas: 1, availableReplicas: 1,
+			conditions: [{type: Available, status: "True"}, {type: Progressing, status: "True", reason: NewReplicaSetAvailable}]`,
+		"DaemonSet": "desiredNumberScheduled: 1, updatedNumberScheduled: 1, numberAvailable: 1",
+	} {
+		path := "/apis/apps/v1/namespaces/istio-system/" + strings.ToLower(kind) + "s"
+		var workloads appsv1.DeploymentList // both kinds have the fields that are read
+		if _, answer, err := c.send(t, http.MethodGet, path, ""); err != nil || json.Unmarshal(answer, &workloads) != nil {
+			return
+		}
+		for _, w := range workloads.Items {
+			if w.Status.ObservedGeneration != w.Generation {
+				_ = c.Apply(t, path+"/"+w.Name+"/status", fmt.Sprintf("{apiVersion: apps/v1, kind: %s, status: {observedGeneration: %d, %s}}", kind, w.Generation, status))
+			}
 		}
 	}
 }
@@ -163,17 +167,17 @@ func TestScriptKeepsOtherInstallations(t *testing.T) {
 		"Helm": {
 			install: "helm install istio-base" + baseChart + "&& helm install istiod" + istiodChart,
 			objects: istioObjects, meshRoots: "ROOTS",
-			wantMessage: "join-running-istio.md", wantReleases: "agent:1 istio-base:1 istiod:1",
+			wantMessage: "help tasks/join-running-istio", wantReleases: "agent:1 istio-base:1 istiod:1",
 		},
 		"no release": {
 			install: "helm template istio" + istiodChart + apply,
 			objects: istioObjects, meshRoots: "ROOTS",
-			wantMessage: "join-running-istio.md", wantReleases: "agent:1",
+			wantMessage: "help tasks/join-running-istio", wantReleases: "agent:1",
 		},
 		"external control plane": {
 			install: "helm template istio" + istiodChart + "--set profile=remote,global.remotePilotAddress=192.0.2.1" + apply,
 			objects: istioObjects, meshRoots: "ROOTS",
-			wantMessage: "join-running-istio.md", wantReleases: "agent:1",
+			wantMessage: "help tasks/join-running-istio", wantReleases: "agent:1",
 		},
 		"gateways": {
 			install:     "helm install cross" + gatewayChart + "&& helm template entry" + gatewayChart + apply,
@@ -240,7 +244,7 @@ func TestScriptAddsCNIPlugin(t *testing.T) {
 	c.checkOutput(t, listReleases, "agent:1 cross:1 istio-base:1 istiod:1")
 	c.checkOutput(t, printSettings, "cni:enabled:false")
 
-	for _, block := range doctest.Blocks(t, "docs/tasks/pod-security.md") {
+	for _, block := range doctest.Blocks(t, "docs/tasks/platforms.md") {
 		c.Run(t, block.Commands...)
 	}
 	c.checkOutput(t, listReleases, "agent:2 cross:2 istio-base:2 istio-cni:1 istiod:2")
@@ -277,4 +281,31 @@ func TestScriptRefusesDefaultsForRunningIstio(t *testing.T) {
 
 	c.invitation.Defaults = nil
 	c.runScript(t, 0, "The agent is running. Istio is unchanged")
+}
+
+// TestScriptTakesValues gives two releases their own values, which a later run keeps.
+func TestScriptTakesValues(t *testing.T) {
+	t.Parallel()
+	c, page := startJoiningCluster(t), doctest.Blocks(t, "docs/tasks/platforms.md")
+	c.record.Gateways = c.record.Gateways[:1]
+	c.saveScript(t)
+	c.Save(t, "mistyped/agents.yaml", "{}")
+	for variable, want := range map[string]string{
+		"IMAGE=": "Set IMAGE", "IMAGE=registry.example:5000/meshwright": "Set IMAGE", "ISTIO=.": "Set ISTIO", "TIMEOUT=5m": "Set TIMEOUT",
+		"VALUES=join.sh": "Set VALUES", "VALUES=mistyped": "mistyped/agents.yaml belongs to no Helm release", "KUBE_CONTEXT=absent": "absent",
+	} {
+		if output, code := c.Try(t, variable+" sh join.sh"); code == 0 || !strings.Contains(output, want) {
+			t.Errorf("with %s, the script exits with %d, want the message %q:\n%s", variable, code, want, output)
+		}
+	}
+	c.Exec(t, "! head -n -2 join.sh | sh") // a broken pipe installs nothing
+	c.checkOutput(t, "helm list -n istio-system --short", "")
+
+	c.Save(t, "values/agent.yaml", page[0].Content())
+	c.Save(t, "values/istiod.yaml", page[1].Content())
+	c.Run(t, page[2].Commands...)
+	c.runScript(t, 0, "The cluster has joined")
+	const get = "kubectl -n istio-system get deployment "
+	c.checkOutput(t, get+"agent -o jsonpath='{..imagePullSecrets[*].name} {..env[*].name} {..runAsUser}{..fsGroup}'", "registry HTTPS_PROXY NO_PROXY")
+	c.checkOutput(t, get+"istiod cross -o jsonpath='{..requests.memory}'", "256Mi 128Mi")
 }

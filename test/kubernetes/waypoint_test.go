@@ -12,7 +12,6 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/resourceversion"
 
-	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/internal/testing/wait"
@@ -115,11 +114,11 @@ func TestWaypointAttachment(t *testing.T) {
 		out, code := c.install(t, node, "--once")
 		syncOf := func(path intent.Path) response.State {
 			var status response.IntentStatus
-			node.Get(t, document.URLPath("status", web+path), &status)
+			node.Get(t, (web+path).URL()+"/status", &status)
 			return status.Clusters[0].Sync.State
 		}
 		var cluster response.ClusterStatus
-		node.Get(t, document.URLPath("status", shop), &cluster)
+		node.Get(t, intent.Path(shop).URL()+"/status", &cluster)
 		got := state{
 			code, c.count(t, "services,serviceentries", "shop", "istio.io/use-waypoint,istio.io/use-waypoint!=none"),
 			strings.Contains(c.Kubectl(t, "", "get", "authorizationpolicies", "--namespace=shop", "--output=yaml"), "/sa/guest"),
@@ -129,7 +128,7 @@ func TestWaypointAttachment(t *testing.T) {
 			t.Fatalf("%s (-want +got):\n%s\n%s", when, diff, out)
 		}
 	}
-	const inSync, pending, rejected = response.StateInSync, response.StatePending, response.StateRejected
+	const inSync, pending, rejected = response.StateInSync, response.StatePending, response.StateFailed
 
 	setWebClients(t, node, "till, desk, guest")
 	install("without a waypoint", state{0, 0, true, inSync, inSync, inSync, inSync})

@@ -14,13 +14,13 @@ import (
 	"github.com/meshwright/meshwright/test/provider"
 )
 
-const noRole = "warning: you have no roles yet; send the output of `meshwright whoami` to an admin\n"
+const noRole = "warning: you have no roles yet; send the output of `meshwright auth whoami` to an admin\n"
 
 // TestBrowser signs in with the redirect flow, grants a role to a group, and signs in as a member of that
 // group.
 func TestBrowser(t *testing.T) {
 	r := newRig(t)
-	c := r.start("login", r.node.URL())
+	c := r.start("auth", "login", r.node.URL())
 	page := c.page()
 	wait.ForText(t, wait.Limit, page.String(), func() string {
 		opened, _ := os.ReadFile(filepath.Join(r.home, "opened"))
@@ -33,7 +33,7 @@ func TestBrowser(t *testing.T) {
 	host := strings.TrimPrefix(r.node.URL(), "http://")
 	expect(t, "login", result{0, r.signedIn(provider.Admin, host), "Signing in to " + r.provider.URL + " with OIDC client meshwright.\n" +
 		"If no browser opens, open this page on this machine, or run the command again with --device:\n  " + page.String() + "\n"}, c.wait())
-	expect(t, "whoami", r.whoami(provider.Admin, host, "admin"), r.run("whoami"))
+	expect(t, "whoami", r.whoami(provider.Admin, host, "admin"), r.run("auth", "whoami"))
 
 	binding := testfile.Write(t, filepath.Join(r.home, "binding.yaml"),
 		"apiVersion: meshwright.io/v1\nkind: RoleBinding\nmetadata: {name: staff}\nspec: {role: editor, project: shop, subjects: [{group: '"+r.provider.URL+"#staff'}]}\n")
@@ -41,8 +41,8 @@ func TestBrowser(t *testing.T) {
 	expect(t, "apply", result{0, applied.Stdout, "Writing to " + r.node.URL() + " (context " + host + ")\n"}, applied)
 
 	expect(t, "another login", result{Stdout: r.signedIn(provider.User, "prod")}, r.login(provider.User))
-	expect(t, "whoami", r.whoami(provider.User, "prod", "editor of project shop"), r.run("whoami"))
-	expect(t, "the first context", r.whoami(provider.Admin, host, "admin, editor of project shop"), r.run("whoami", "--context", host))
+	expect(t, "whoami", r.whoami(provider.User, "prod", "editor of project shop"), r.run("auth", "whoami"))
+	expect(t, "the first context", r.whoami(provider.Admin, host, "admin, editor of project shop"), r.run("auth", "whoami", "--context", host))
 	for _, token := range regexp.MustCompile(`Token: (\S+)`).FindAllStringSubmatch(testfile.Read(t, r.contextsFile()), -1) {
 		if strings.Contains(r.node.Logs(), token[1]) {
 			t.Error("the node has logged a token")
@@ -65,7 +65,7 @@ func TestForgedAnswers(t *testing.T) {
 		{name: "address", user: provider.Unverified, want: "you signed in to the OIDC provider, but the hub rejected its token: " +
 			"the token's claim email_verified is not true: verify your address at the provider"},
 	} {
-		c := r.start("login", r.node.URL())
+		c := r.start("auth", "login", r.node.URL())
 		page := c.page()
 		if test.request[0] != "" {
 			page = withParameter(page, test.request[0], test.request[1])
@@ -86,7 +86,7 @@ func TestForgedAnswers(t *testing.T) {
 // TestDevice allows one device flow and denies another.
 func TestDevice(t *testing.T) {
 	r := newRig(t)
-	allowed, denied := r.start("login", r.node.URL(), "--device", "--context", "prod"), r.start("login", r.node.URL(), "--device", "--context", "lab")
+	allowed, denied := r.start("auth", "login", r.node.URL(), "--device", "--context", "prod"), r.start("auth", "login", r.node.URL(), "--device", "--context", "lab")
 	page := allowed.page()
 	r.confirm(page, provider.User, "allowed")
 	r.confirm(denied.page(), provider.User, "denied")
@@ -94,7 +94,7 @@ func TestDevice(t *testing.T) {
 		"Open this page on any device, and confirm the code " + page.Query().Get("user_code") + ":\n  " + page.String() + "\n" + noRole}, allowed.wait())
 	expect(t, "denied", result{1, "", "meshwright: the OIDC provider returned \"access_denied: The authorization request was denied.\"\n"}, denied.outcome())
 	r.expire()
-	expect(t, "whoami", r.whoami(provider.User, "prod", "-"), r.run("whoami"))
+	expect(t, "whoami", r.whoami(provider.User, "prod", "-"), r.run("auth", "whoami"))
 	expect(t, "refreshes", 1, r.provider.Refreshes.Load())
 }
 
@@ -109,7 +109,7 @@ func TestRefresh(t *testing.T) {
 	for round := range int64(2) {
 		var commands []*command
 		for range 5 {
-			commands = append(commands, r.start("whoami"))
+			commands = append(commands, r.start("auth", "whoami"))
 		}
 		for _, c := range commands {
 			expect(t, "whoami", root, c.wait())
@@ -120,9 +120,9 @@ func TestRefresh(t *testing.T) {
 
 	r.provider.IsDown.Store(true)
 	expect(t, "without the provider", result{3, "", "meshwright: your sign-in to " + r.node.URL() +
-		" can't be renewed now: the OIDC provider is unavailable: it returned status 503\n"}, r.run("whoami"))
+		" can't be renewed now: the OIDC provider is unavailable: it returned status 503\n"}, r.run("auth", "whoami"))
 	r.provider.IsDown.Store(false)
-	expect(t, "with the provider again", root, r.run("whoami"))
+	expect(t, "with the provider again", root, r.run("auth", "whoami"))
 }
 
 // TestLogout checks that after a logout, a copy of the contexts file is useless once its ID token has expired.
@@ -130,18 +130,18 @@ func TestLogout(t *testing.T) {
 	r := newRig(t)
 	r.login(provider.Admin)
 	copied := testfile.Read(t, r.contextsFile())
-	expect(t, "logout", result{Stdout: "Signed out of " + r.node.URL() + "\n"}, r.run("logout"))
+	expect(t, "logout", result{Stdout: "Signed out of " + r.node.URL() + "\n"}, r.run("auth", "logout"))
 	expect(t, "the file", "contexts:\n  prod:\n    server: "+r.node.URL()+"\ncurrent: prod\n", testfile.Read(t, r.contextsFile()))
-	expect(t, "logout again", result{Stdout: "You are not signed in to " + r.node.URL() + "\n"}, r.run("logout"))
-	if got := r.run("whoami"); got.Code != 1 || !strings.HasSuffix(got.Stderr, "\nSign in with `meshwright login`, or specify a valid token or client certificate.\n") {
+	expect(t, "logout again", result{Stdout: "You are not signed in to " + r.node.URL() + "\n"}, r.run("auth", "logout"))
+	if got := r.run("auth", "whoami"); got.Code != 1 || !strings.HasSuffix(got.Stderr, "\nSign in with `meshwright auth login`, or specify a valid token or client certificate.\n") {
 		t.Errorf("whoami: %+v", got)
 	}
 
 	testfile.Write(t, r.contextsFile(), copied)
 	r.expire()
 	expect(t, "the copy", result{1, "", "meshwright: your sign-in to " + r.node.URL() +
-		" has expired (the OIDC provider returned \"invalid_grant\"): run `meshwright login --context prod`\n"}, r.run("whoami"))
-	c := r.start("login", "--context", "prod")
+		" has expired (the OIDC provider returned \"invalid_grant\"): run `meshwright auth login --context prod`\n"}, r.run("auth", "whoami"))
+	c := r.start("auth", "login", "--context", "prod")
 	r.visit(http.StatusOK, r.authorize(c.page(), provider.Admin))
 	expect(t, "login again", result{Stdout: r.signedIn(provider.Admin, "prod")}, c.outcome())
 }

@@ -176,7 +176,7 @@ func (r *rig) visit(status int, page *url.URL) {
 // login signs a user in to the context prod.
 func (r *rig) login(user string) result {
 	r.t.Helper()
-	c := r.start("login", r.node.URL(), "--context", "prod")
+	c := r.start("auth", "login", r.node.URL(), "--context", "prod")
 	r.visit(http.StatusOK, r.authorize(c.page(), user))
 	return c.outcome()
 }
@@ -185,7 +185,7 @@ func (r *rig) signedIn(user, context string) string {
 	return "Signed in to " + r.node.URL() + " as " + r.provider.Name(user) + "\nThe current context is " + context + ".\n"
 }
 
-// whoami returns the expected result of `meshwright whoami`.
+// whoami returns the expected result of `meshwright auth whoami`.
 func (r *rig) whoami(user, context, roles string) result {
 	return result{Stdout: "Server:    " + r.node.URL() + "\nContext:   " + context + "\nName:      " + r.provider.Name(user) +
 		"\nGroups:    " + r.provider.URL + "#staff\nRoles:     " + roles + "\nExpires:   TIME\n"}

@@ -7,7 +7,6 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
-	"github.com/meshwright/meshwright/internal/access/accesstest"
 	"github.com/meshwright/meshwright/test/meshwright"
 )
 
@@ -39,9 +38,8 @@ func SharedWithFacts(t testing.TB) *Mesh {
 func startWithFacts(t testing.TB, atEnd func(func())) *Mesh {
 	t.Helper()
 	m := newMesh(t, atEnd)
-	cert, key := accesstest.NewCA(m.asOwner(t)).ServerFiles()
 	m.hasFacts = true
-	m.Hub = meshwright.Start(m.asOwner(t), "--xds-tls-addr", m.HubIP+":15012", "--xds-cert", cert, "--xds-key", key)
+	m.Hub = meshwright.Start(m.asOwner(t), "--xds-tls-addr", m.HubIP+":15012")
 	return m
 }
 

@@ -17,7 +17,8 @@ const insideVariable = "TEST_MESH_INSIDE"
 const runDir = "/run/mesh"
 
 // Main runs the tests of a [testing.M] in new network, mount and PID namespaces, and returns the exit code.
-func Main(m interface{ Run() int }) int {
+// The process in the namespaces receives the inherited files as the descriptors from 3 on.
+func Main(m interface{ Run() int }, inherited ...*os.File) int {
 	if os.Getenv(insideVariable) != "" {
 		if err := setUpMachine(); err != nil {
 			fmt.Println("set up the namespaces:", err)
@@ -32,6 +33,7 @@ func Main(m interface{ Run() int }) int {
 	cmd := exec.Command(os.Args[0], os.Args[1:]...)
 	cmd.Env, cmd.Stdin, cmd.Stdout, cmd.Stderr = append(os.Environ(), insideVariable+"=1"), os.Stdin, os.Stdout, os.Stderr
 	cmd.SysProcAttr = &syscall.SysProcAttr{Cloneflags: syscall.CLONE_NEWNET | syscall.CLONE_NEWNS | syscall.CLONE_NEWPID, Pdeathsig: syscall.SIGKILL}
+	cmd.ExtraFiles = inherited
 	runtime.LockOSThread() // Pdeathsig is sent when the thread ends.
 	if err := cmd.Run(); err != nil {
 		fmt.Println("the tests in their namespaces:", err)

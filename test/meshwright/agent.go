@@ -85,5 +85,5 @@ func (a *Agent) Status(t testing.TB) AgentStatus {
 // JoinToken creates a join token for cluster, which has the form provider/cluster.
 func (node *Node) JoinToken(t testing.TB, cluster string) string {
 	t.Helper()
-	return strings.TrimSpace(node.Run(t, "", "cluster", "token", "--replace", cluster))
+	return strings.TrimSpace(node.Run(t, "", "cluster", "add", "--token-only", "--replace", cluster))
 }

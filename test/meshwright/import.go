@@ -8,7 +8,7 @@ import (
 )
 
 // DeleteOriginals returns the kubectl arguments that delete the originals of the imported objects, one command for each
-// namespace. output is the table that `meshwright import` has printed. The originals that it says to keep are omitted.
+// namespace. output is the table that `meshwright cluster import` has printed. The originals that it says to keep are omitted.
 func DeleteOriginals(output string) (commands []string) {
 	byNamespace := map[string][]string{}
 	for row := range strings.Lines(output) {

@@ -17,6 +17,7 @@ import (
 
 	"sigs.k8s.io/yaml"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/testing/wait"
 )
 
@@ -136,8 +137,7 @@ func (node *Node) Bundle(t testing.TB, cluster string) []Object {
 	var list struct {
 		Objects []Object `json:"objects"`
 	}
-	provider, name, _ := strings.Cut(cluster, "/")
-	node.Get(t, "/v2/cluster-providers/"+provider+"/clusters/"+name+"/bundle?project=*", &list)
+	node.Get(t, intent.ParseClusterName(cluster).URL()+"/bundle?project=*", &list)
 	return slices.DeleteFunc(list.Objects, func(o Object) bool { return !strings.Contains(o.APIVersion, ".istio.io/") })
 }
 

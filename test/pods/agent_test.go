@@ -1,31 +1,41 @@
 package pods
 
 import (
+	"fmt"
 	"net/http"
 	"strings"
 	"testing"
 
+	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/test/why"
 )
 
 // istiodConfig prints the configuration that the istiod pod uses.
 const istiodConfig = "kubectl -n istio-system exec deployment/istiod -- istiod request GET /debug/configz"
 
-// join joins both empty clusters to the fleet with the scripts that `cluster add` prints. shop-1 is registered
-// with flags and makes its first call, as in the documentation. shop-2 is registered with a cluster record.
+// join follows the rest of docs/tutorial/fleet.md. Each command runs on the node of the cluster that it names, because an API
+// server can't be reached from outside. It then replaces the sample with the test's intents, which give shop-2 a gateway.
 func (f *fleet) join(t *testing.T) {
 	f.hub.follow(t, "ca init --root")
-	f.hub.follow(t, "--gateway-address 192.0.2.10")
-	f.shop1.follow(t, "sh join.sh")
+	for i, s := range f.clusters() {
+		s.Run(t, fmt.Sprint("kubectl label node node topology.kubernetes.io/region=eu-north topology.kubernetes.io/zone=eu-north-", i+1))
+		s.shell.Run(t, s.block(t, "KUBE_CONTEXT=shop-1").Commands[i])
+	}
 	f.shop1.AssignAddress(t, "istio-system", "eastwestgateway", "192.0.2.10")
-	f.hub.applyExample(t, "catalog.yaml")
-	f.shop1.Await(t, "kubectl label --overwrite namespace shop istio-injection=enabled") // the agent creates the namespace
-	f.shop1.deploy(t, "catalog", "till")
-	f.shop1.awaitRollouts(t, "shop")
-	f.shop1.shell.Retry(t, f.shop1.block(t, "exec deployment/till -- curl").Commands...)
+	for i, s := range append(f.clusters(), f.hub.cluster) {
+		s.shell.Run(t, s.block(t, "example/sample.yaml").Commands[i])
+	}
+	f.shop2.shell.Retry(t, f.shop2.block(t, "apples").Commands...)
+	for _, s := range f.clusters() {
+		f.awaitHealth(t, s, response.StateHealthy, "")
+	}
 
+	f.hub.shell.Exec(t, "meshwright delete -f deploy/example/sample.yaml")
+	for _, s := range f.clusters() {
+		s.Run(t, "kubectl -n meshwright-sample delete deployments,services --all")
+	}
 	f.apply(t, f.intents)
-	f.hub.shell.Exec(t, "meshwright cluster add edge/shop-2 >join.sh")
+	f.hub.shell.Exec(t, "meshwright cluster add shop-2 --replace >join.sh")
 	f.shop2.follow(t, "sh join.sh")
 	f.shop2.AssignAddress(t, "istio-system", "eastwestgateway", "198.51.100.10")
 
@@ -62,7 +72,7 @@ func (f *fleet) checkInstallation(t *testing.T) {
 	s := f.shop1
 	s.await(t, "meshwright status edge/shop-1", `REPORTED +FAILED\s+InSync`)
 	s.follow(t, "applyset")
-	s.await(t, "! meshwright install edge/shop-1 --once", "the agent for shop-1 manages this cluster's objects")
+	s.await(t, "! meshwright bundle install edge/shop-1 --once", "the agent for shop-1 manages this cluster's objects")
 	s.shell.Exec(t, "kubectl label namespace shop meshwright.io/applied-by-")
 	s.await(t, "meshwright status edge/shop-1", `REPAIRED.*\nNamespace +\S* +shop `)
 }
@@ -74,7 +84,7 @@ apiVersion: networking.istio.io/v1
 kind: VirtualService
 metadata: { name: reviews, namespace: books }
 spec: { hosts: [reviews], http: [{ route: [{ destination: { host: reviews } }] }] }`)
-	s.shell.Exec(t, "kubectl create namespace books && kubectl create -f mesh.yaml && meshwright import edge/shop-1")
+	s.shell.Exec(t, "kubectl create namespace books && kubectl create -f mesh.yaml && meshwright cluster import edge/shop-1")
 	s.shell.Exec(t, "meshwright wait group imported/edge~v1~shop-1 --timeout 3m")
 	s.follow(t, "delete virtualservice reviews")
 	s.await(t, "kubectl -n books get virtualservices", "No resources found")

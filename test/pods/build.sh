@@ -3,7 +3,7 @@
 #
 #   build.sh DIRECTORY [PREVIOUS_ISTIOD]
 #
-# istiod, pilot-agent, envoy, iptables and curl must be on the PATH.
+# istiod, pilot-agent, envoy, iptables, busybox and curl must be on the PATH.
 set -euo pipefail
 umask 022
 out=$(realpath -m "$1")
@@ -39,6 +39,15 @@ JSON
 go build -ldflags='-s -w' -o "$root/usr/local/bin/app" ./app
 add_program curl
 write_image localhost/app:1 app 0:0
+
+# The sample app's public images can't be pulled, so these have the machine's builds of the same programs.
+for image in busybox:1.37.0 curlimages/curl:8.11.1; do
+  add_program busybox
+  [[ $image = busybox:* ]] || add_program curl
+  for name in sh mkdir httpd sleep; do ln -s busybox "$root/usr/local/bin/$name"; done
+  install -d -m 1777 "$root/tmp"
+  write_image $image sh 0:0
+done
 
 add_program istiod
 write_image registry.example/istio/pilot:1.31.0 istiod 1337:1337

@@ -3,6 +3,7 @@ package pods
 import (
 	"fmt"
 	"os"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -30,8 +31,26 @@ func newCluster(t *testing.T, name, dir string, blocks []*doctest.Block) *cluste
 		Dir: dir, Prefix: s.Prefix(dir), Timeout: patience,
 		Env: []string{"PATH=" + bin + ":" + os.Getenv("PATH"), "ISTIO=" + bin + "/pods/istio"},
 	})
-	s.shell.Exec(t, "set -o pipefail")
+	// The terminals of all clusters belong to one user. Istio's public images can't be pulled.
+	s.shell.Exec(t, "set -o pipefail; export MESHWRIGHT_CONTEXTS_FILE=$PWD/contexts.yaml ISTIO_OPTIONS='--set global.hub=registry.example/istio,global.tag=1.31.0'")
+	s.shell.Replace("~/istio-1.31.0", bin+"/pods/istio")
+	s.shell.Replace("~/", dir+"/")
 	return s
+}
+
+func skipIfShort(t *testing.T) {
+	if testing.Short() {
+		t.Skip("only a full run includes this test")
+	}
+}
+
+// startLoneCluster is like newCluster, for a test that has no other cluster.
+func startLoneCluster(t *testing.T, name string, blocks []*doctest.Block) *cluster {
+	dir := t.TempDir()
+	if err := os.Symlink(repository.Path(t, "deploy"), filepath.Join(dir, "deploy")); err != nil {
+		t.Fatal(err)
+	}
+	return newCluster(t, name, dir, blocks)
 }
 
 // deploy creates or restores the Deployments and Services for apps.
@@ -57,6 +76,12 @@ func (s *cluster) block(t *testing.T, text string) *doctest.Block {
 		t.Fatalf("the blocks with %q are %v, want one", text, found)
 	}
 	return found[0]
+}
+
+// save writes the file that the documentation shows under this name.
+func (s *cluster) save(t *testing.T, file string) {
+	t.Helper()
+	s.shell.Save(t, file, s.block(t, "# "+file).Content())
 }
 
 // follow runs the commands of the documentation block that contains text.

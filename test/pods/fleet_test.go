@@ -43,7 +43,8 @@ func newFleet(t *testing.T) *fleet {
 	start, blocks := time.Now(), readBlocks(t)
 	f.shop1, f.shop2 = newCluster(t, "shop-1", f.dir, blocks), newCluster(t, "shop-2", f.dir, blocks)
 	f.shop1.shell.Exec(t, "cd "+repository.Path(t, ""))
-	f.shop1.follow(t, "make --silent image")
+	f.shop1.follow(t, "make image")
+	f.shop2.shell.Run(t, f.shop2.block(t, "make image").Commands[0])
 	f.shop1.shell.Exec(t, "cd "+f.dir)
 	for _, s := range f.clusters() {
 		s.follow(t, "images import")
@@ -98,10 +99,7 @@ func (f *fleet) meshwright(args ...string) (string, error) {
 	var stderr bytes.Buffer
 	cmd := exec.Command("bin/meshwright", args...)
 	cmd.Dir, cmd.Stderr = f.dir, &stderr
-	cmd.Env = []string{
-		"HOME=" + f.dir, "MESHWRIGHT_SERVER=https://meshwright.example:9018",
-		"MESHWRIGHT_CA_FILE=ca.crt", "MESHWRIGHT_CERT_FILE=admin.crt", "MESHWRIGHT_KEY_FILE=admin.key",
-	}
+	cmd.Env = []string{"MESHWRIGHT_CONTEXTS_FILE=contexts.yaml"}
 	output, err := cmd.Output()
 	if err != nil {
 		err = fmt.Errorf("meshwright %s: %w\n%s", strings.Join(args, " "), err, &stderr)

@@ -22,24 +22,20 @@ type hub struct {
 
 func installHub(t *testing.T, s *cluster) *hub {
 	h := &hub{cluster: s}
-	h.follow(t, "create secret tls server")
-	// All pods run on one machine, so they can share a ReadWriteOnce volume.
-	h.Apply(t, `apiVersion: v1
-kind: PersistentVolumeClaim
-metadata: { name: backups, namespace: meshwright }
-spec: { accessModes: [ReadWriteOnce], resources: { requests: { storage: 10Gi } } }`)
-	h.shell.Save(t, "values.yaml", h.block(t, "# values.yaml").Content())
-	h.follow(t, "helm install meshwright ")
+	h.follow(t, "admin init")
+	h.AddVolumes(t, "nfs", 1)
+	h.shell.Start(t, h.block(t, "helm install meshwright ").Commands[0])
+	h.Await(t, "kubectl -n meshwright get services meshwright meshwright-xds")
 	h.assignAddresses(t)
-	h.follow(t, "export MESHWRIGHT_SERVER")
+	h.shell.Exec(t, "wait $!")
 	h.awaitMembers(t, 3)
-	h.writer = newWriter(t, h.shell.Dir)
+	h.writer = newWriter(t, h.shell.Dir+"/hub")
 
 	// A load balancer sends callers to the Service's node port.
 	port := h.Run(t, "kubectl -n meshwright get service meshwright -o jsonpath='{.spec.ports[0].nodePort}'")
-	h.shell.Exec(t, "openssl s_client -verify_return_error -CAfile ca.crt -verify_hostname meshwright.example -connect "+nodeIP+":"+port)
+	h.shell.Exec(t, "openssl s_client -verify_return_error -CAfile hub/ca.crt -verify_hostname meshwright.example -connect "+nodeIP+":"+port)
 	// Backup and restore must work with the read-only root file system.
-	h.shell.Exec(t, "meshwright backup -o first.backup && meshwright restore --dry-run first.backup")
+	h.shell.Exec(t, "meshwright admin backup -o first.backup && meshwright admin restore --dry-run first.backup")
 	return h
 }
 
@@ -51,7 +47,7 @@ func (h *hub) assignAddresses(t *testing.T) {
 // applyExample saves the file that the documentation shows, and applies it with the documented command.
 func (h *hub) applyExample(t *testing.T, file string) {
 	t.Helper()
-	h.shell.Save(t, file, h.block(t, "# "+file).Content())
+	h.save(t, file)
 	h.follow(t, "apply -f "+file)
 }
 
@@ -59,11 +55,23 @@ func (h *hub) applyExample(t *testing.T, file string) {
 // leader's pod.
 func (h *hub) awaitMembers(t *testing.T, count int) (leader string) {
 	t.Helper()
-	h.await(t, "meshwright members", fmt.Sprintf(`^ADDRESS.*\n(\S+ +voter +(leader|ready) .*\n){%d}$`, count))
+	h.await(t, "meshwright admin members", fmt.Sprintf(`^ADDRESS.*\n(\S+ +voter +(leader|ready) .*\n){%d}$`, count))
 	h.await(t, "kubectl -n meshwright get pods --no-headers", fmt.Sprintf(`^(meshwright-\d +1/1 +Running .*\n){%d}$`, count))
 	// During an election, all members are ready and none is the leader.
 	leaderRow := regexp.MustCompile(`(?m)^(meshwright-\d)\S+ +voter +leader`)
-	return leaderRow.FindStringSubmatch(h.await(t, "meshwright members", leaderRow.String()))[1]
+	return leaderRow.FindStringSubmatch(h.await(t, "meshwright admin members", leaderRow.String()))[1]
+}
+
+// renewCertificates checks that each node presents the renewed certificates, while the hub serves writes.
+func (h *hub) renewCertificates(t *testing.T) {
+	h.writer.during(t, func() {
+		h.follow(t, "admin renew")
+		for address := range strings.FieldsSeq(h.Run(t, "kubectl -n meshwright get pods -o jsonpath='{..podIP}'")) {
+			for port, file := range map[int]string{9018: "server", 9019: "members"} {
+				h.await(t, fmt.Sprintf("(openssl s_client -connect %s:%d </dev/null 2>&1 || true) | openssl x509 | cmp - hub/%s.crt", address, port, file), "")
+			}
+		}
+	})
 }
 
 func (h *hub) deleteLeader(t *testing.T) {
@@ -96,7 +104,7 @@ volumeMounts: [{ name: issuer, mountPath: /etc/issuer }]`)
 	})
 	h.shell.Exec(t, `echo '{ apiVersion: meshwright.io/v1, kind: RoleBinding, metadata: { name: registry }, spec: { role: installer, cluster: edge/shop-1,
 		subjects: [{ user: "`+issuer+`#system:serviceaccount:default:default" }] } }' | meshwright apply -f -`)
-	h.shell.Exec(t, "kubectl create token default --audience meshwright >token; export SSL_CERT_FILE=$PWD/ca.crt")
+	h.shell.Exec(t, "kubectl create token default --audience meshwright >token; export SSL_CERT_FILE=$PWD/hub/ca.crt")
 	h.follow(t, "helm registry login")
 	h.shell.Exec(t, "helm pull oci://meshwright.example:9018/bundles/edge/shop-1 && unset SSL_CERT_FILE")
 }
@@ -141,7 +149,7 @@ const controlPlane = "--selector 'app.kubernetes.io/instance in (agent, istiod)'
 // together.
 func (f *fleet) loseMajority(t *testing.T) {
 	h := f.hub
-	h.await(t, "meshwright members", `(?m)^meshwright-0\S+ +voter +\w+ +\d+ +0 `)
+	h.await(t, "meshwright admin members", `(?m)^meshwright-0\S+ +voter +\w+ +\d+ +0 `)
 	h.Run(t, `kubectl -n meshwright delete persistentvolumeclaim data-meshwright-{1,2} --wait=false
 		kubectl -n meshwright delete pod meshwright-{1,2}`)
 	h.await(t, "kubectl -n meshwright get pods --no-headers", `^(meshwright-\d +0/1 +Running .*\n){3}$`)
@@ -173,7 +181,7 @@ kind: PersistentVolumeClaim
 metadata: { name: data-meshwright-0 }
 spec: { storageClassName: late, accessModes: [ReadWriteOnce], resources: { requests: { storage: 10Gi } } }
 EOF`)
-	h.shell.Exec(t, `helm install meshwright deploy/helm/meshwright --namespace meshwright --values values.yaml \
+	h.shell.Exec(t, `helm install meshwright deploy/helm/meshwright --namespace meshwright --values hub/values.yaml \
 		--set image.repository=registry.example/meshwright,image.tag=1,replicas=1,backups.enabled=false`)
 	h.assignAddresses(t)
 	h.Run(t, "kubectl -n meshwright scale statefulset meshwright --replicas=3")
@@ -181,8 +189,8 @@ EOF`)
 		h.await(t, "kubectl -n meshwright logs "+pod, "--join: must include this node's address")
 	}
 	h.AddVolumes(t, "late", 1)
-	h.await(t, "meshwright members", `^ADDRESS.*\nmeshwright-0\S+ +voter +leader .*\n$`)
-	h.writer = newWriter(t, h.shell.Dir)
+	h.await(t, "meshwright admin members", `^ADDRESS.*\nmeshwright-0\S+ +voter +leader .*\n$`)
+	h.writer = newWriter(t, h.shell.Dir+"/hub")
 	h.writer.during(t, func() {
 		h.follow(t, "--set replicas=3")
 		h.awaitMembers(t, 3)

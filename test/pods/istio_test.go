@@ -74,7 +74,7 @@ func (f *fleet) loseConfigSource(t *testing.T) {
 // moveToAPIServer disconnects shop-1's istiod from Meshwright, so that it reads only from the API server. The
 // cluster record must have delivery: bundle.
 func (f *fleet) moveToAPIServer(t *testing.T) {
-	for _, text := range []string{"istiod=$(helm list", "permissions=all", "bundle ... InSync", "configSources=[]"} {
+	for _, text := range []string{"istiod=$(helm list", "permissions=all", "InSync ... bundle", "configSources=[]"} {
 		f.shop1.follow(t, text)
 	}
 	f.shop1.awaitRollouts(t, "istio-system")

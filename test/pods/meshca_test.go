@@ -34,15 +34,15 @@ func (f *fleet) rotateRoot(t *testing.T) {
 	f.forbidAlarms(t)
 	oldRoot := f.shop1.readCA(t, "root-cert.pem")
 	f.hub.follow(t, "ca rotate --root new-root.pem")
-	f.hub.shell.Retry(t, f.hub.block(t, "$ meshwright ca activate").Commands...)
+	f.hub.shell.Retry(t, f.hub.block(t, "$ meshwright admin ca activate").Commands...)
 	f.awaitRecovery(t)
-	f.hub.await(t, "! meshwright ca finish", `shop-1, shop-2 \(pods may still have certificates from the old root`)
+	f.hub.await(t, "! meshwright admin ca finish", `shop-1, shop-2 \(pods may still have certificates from the old root`)
 
 	for _, s := range f.clusters() {
 		s.restartPods(t)
 	}
 	f.hub.follow(t, "ca finish --pods-restarted")
-	want, err := f.meshwright("ca", "roots")
+	want, err := f.meshwright("admin", "ca", "roots")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -80,7 +80,7 @@ func StartNode(t *testing.T, name, images string) *Node {
 		--root-ca-file certificates/apiserver.crt --service-account-private-key-file service-accounts.key`)
 	// The scheduler can miss that a claim was bound, and by default retries the pod only after five minutes.
 	n.start(t, "kube-scheduler --kubeconfig kubeconfig.yaml --leader-elect=false --secure-port 0 --pod-max-in-unschedulable-pods-duration 10s")
-	n.start(t, "kubelet --kubeconfig kubeconfig.yaml --config kubelet.yaml --node-ip "+nodeIP)
+	n.startKubelet(t)
 	n.start(t, `kube-proxy --kubeconfig kubeconfig.yaml --proxy-mode iptables --cluster-cidr `+podRange+` --oom-score-adj 0
 		--conntrack-max-per-core 0 --conntrack-tcp-timeout-established 0 --conntrack-tcp-timeout-close-wait 0`)
 	n.start(t, "coredns -conf Corefile")
@@ -88,6 +88,20 @@ func StartNode(t *testing.T, name, images string) *Node {
 	n.AddVolumes(t, "local", volumeCount)
 	n.Await(t, "kubectl wait --for=condition=Ready node/node && kubectl get serviceaccount default")
 	return n
+}
+
+func (n *Node) startKubelet(t *testing.T) {
+	n.start(t, "kubelet --kubeconfig kubeconfig.yaml --config kubelet.yaml --node-ip "+nodeIP)
+	n.send(t, "echo $! >kubelet.pid")
+}
+
+// PowerOff kills the kubelet and all containers. The control plane keeps running, which is the worst case of a reboot:
+// it has all the time to act on the missing node.
+func (n *Node) PowerOff(t *testing.T) (powerOn func()) {
+	t.Helper()
+	n.Run(t, `kill -KILL $(cat kubelet.pid)
+		for task in $(ctr --namespace k8s.io tasks list --quiet); do ctr --namespace k8s.io tasks kill --signal KILL $task || true; done`)
+	return func() { n.startKubelet(t) }
 }
 
 // machineScript sets up the file system and network in a node's namespaces. It runs in the node's directory.
@@ -184,7 +198,7 @@ func (n *Node) writeConfig(t *testing.T) {
 		t.Fatal(err)
 	}
 	values := map[string]any{
-		"Dir": n.dir, "NodeIP": nodeIP, "PodRange": podRange, "Token": rand.Text(),
+		"Name": n.Name, "Dir": n.dir, "NodeIP": nodeIP, "PodRange": podRange, "Token": rand.Text(),
 		"NetworkPlugins": findNetworkPlugins(), "OpenFiles": openFiles.Max, "Hosts": n.file("../hosts"),
 	}
 	for _, file := range template.Must(template.ParseFS(configFiles, "config/*")).Templates() {
@@ -223,7 +237,7 @@ metadata: { name: %s }
 spec:
   storageClassName: %s
   capacity: { storage: 10Gi }
-  accessModes: [ReadWriteOnce]
+  accessModes: [ReadWriteOnce, ReadWriteMany] # all pods run on one machine
   local: { path: %q }
   nodeAffinity: { required: { nodeSelectorTerms: [{ matchExpressions: [{ key: kubernetes.io/hostname, operator: Exists }] }] } }
 `, name, class, n.file("volumes/"+name))

@@ -1,11 +1,14 @@
 package pods
 
 import (
+	"maps"
 	"net/http"
+	"slices"
 	"testing"
 	"time"
 
 	"github.com/meshwright/meshwright/internal/testing/wait"
+	"github.com/meshwright/meshwright/test/why"
 )
 
 // disconnectFromHub blocks connections from a cluster's pods to the hub. Calls between the clusters still work.
@@ -48,6 +51,28 @@ func (f *fleet) restartOffline(t *testing.T) {
 
 	reconnect()
 	f.allowPath(t, "/reconnected")
+}
+
+// rebootOffline reboots a cluster's only node while the hub is unreachable. The agent's tolerations evict its pod, so a
+// new pod must start before istiod can.
+func (f *fleet) rebootOffline(t *testing.T) {
+	s := f.shop2
+	reconnect := s.disconnectFromHub(t)
+	f.calls.suspend(slices.Collect(maps.Keys(expectedStatus))...)
+	powerOn := s.PowerOff(t)
+
+	// Kubernetes sets no such taint while all nodes are down, but it does for a node that starts with a fault.
+	s.Await(t, "kubectl wait node/node --for=condition=Ready=Unknown")
+	s.await(t, `kubectl taint --overwrite node node node.kubernetes.io/unreachable:NoExecute >/dev/null &&
+		kubectl get pods --all-namespaces --no-headers | grep Terminating`, `^istio-system +agent-.*\n$`)
+
+	start := time.Now()
+	powerOn()
+	for _, call := range []why.Call{frontendReadsStock, frontendDeletesStock} {
+		wait.Every(t, time.Second, patience, "the local calls", func() error { return f.calls.try(call, expectedStatus[call]) })
+	}
+	t.Logf("the local calls work again after %s", since(start))
+	reconnect()
 }
 
 // handleEmergency follows docs/tasks/emergency.md.

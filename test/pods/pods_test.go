@@ -51,6 +51,7 @@ func TestPods(t *testing.T) {
 
 		// A cluster keeps working without the hub.
 		{name: "OfflineRestart", run: f.restartOffline},
+		{name: "OfflineReboot", run: f.rebootOffline, isOptional: true},
 		{name: "Emergency", run: f.handleEmergency, isOptional: true},
 
 		// A cluster keeps its policies, whichever channel istiod reads.
@@ -58,6 +59,7 @@ func TestPods(t *testing.T) {
 		{name: "Delivery", run: f.changeDelivery, isOptional: true},
 
 		// Nothing that happens to the hub affects a call.
+		{name: "CertificateRenewal", run: f.hub.renewCertificates, isOptional: true},
 		{name: "LeaderDeleted", run: f.hub.deleteLeader, isOptional: true},
 		{name: "Upgrade", run: f.hub.upgrade},
 		{name: "MemberCutOff", run: f.hub.cutOffMember},
@@ -96,8 +98,8 @@ func TestPods(t *testing.T) {
 func readBlocks(t *testing.T) (blocks []*doctest.Block) {
 	isPartial := testing.Short() || strings.Contains(flag.Lookup("test.run").Value.String()+flag.Lookup("test.skip").Value.String(), "/")
 	for _, page := range []string{
-		"docs/tasks/deployment.md", "docs/tasks/mesh-ca.md", "docs/tasks/cluster.md", "docs/integrations/installer.md",
-		"docs/tasks/import.md", "docs/integrations/gitops.md", "docs/tasks/troubleshooting.md", "docs/tasks/emergency.md",
+		"docs/tutorial/fleet.md", "docs/tasks/deployment.md", "docs/tasks/mesh-ca.md", "docs/tasks/cluster.md", "docs/integrations/installer.md",
+		"docs/tasks/import.md", "docs/integrations/bundles.md", "docs/tasks/troubleshooting.md", "docs/tasks/emergency.md",
 		"docs/tasks/delivery.md", "docs/tasks/upgrade-istio.md", "docs/tasks/leave.md",
 	} {
 		if isPartial {

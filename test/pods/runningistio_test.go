@@ -4,7 +4,6 @@ import (
 	"encoding/base64"
 	"encoding/pem"
 	"net/http"
-	"os"
 	"path/filepath"
 	"regexp"
 	"strings"
@@ -38,16 +37,11 @@ spec: { port: 8080, targetPort: 8080, clients: [{ name: till }] }`
 // own policy protects the catalog service. Intents protect the stock service, starting while the pods still
 // have their old identities.
 func TestJoinRunningIstio(t *testing.T) {
-	if testing.Short() {
-		t.Skip("only a full run includes this test")
-	}
-	dir := t.TempDir()
-	if err := os.Symlink(repository.Path(t, "deploy"), filepath.Join(dir, "deploy")); err != nil {
-		t.Fatal(err)
-	}
-	s := newCluster(t, "depot", dir, doctest.Blocks(t, "docs/tasks/join-running-istio.md"))
+	skipIfShort(t)
+	s := startLoneCluster(t, "depot", doctest.Blocks(t, "docs/tasks/join-running-istio.md"))
 	s.startHubProcess(t)
 	s.installStockIstio(t)
+	s.deployDepot(t)
 
 	calls := &steadyCalls{clusters: map[string]*cluster{s.Name: s}, domain: "svc.cluster.local"}
 	defer calls.check(t)
@@ -92,19 +86,21 @@ func TestJoinRunningIstio(t *testing.T) {
 // startHubProcess starts a hub on the node, outside Kubernetes, and imports the agent's image.
 func (s *cluster) startHubProcess(t *testing.T) {
 	s.Run(t, "cd "+repository.Path(t, "")+"; make --silent image IMAGE=registry.example/meshwright:1; ctr --namespace k8s.io images import bin/image.tar")
-	s.Run(t, "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -noenc -subj /CN=hub -keyout hub.key -out hub.pem")
 	s.Run(t, "openssl rand -base64 32 >encryption-keys")
-	s.start(t, `meshwright server --data-dir hub --encryption-key-file encryption-keys --xds-cert hub.pem --xds-key hub.key
+	s.start(t, `meshwright server --data-dir hub --encryption-key-file encryption-keys
 		--xds-tls-addr `+nodeIP+`:15012 --xds-advertise-addr `+nodeIP+`:15012`)
-	s.await(t, "meshwright members", "leader")
-	s.shell.Exec(t, "meshwright ca init --root root.pem")
+	s.await(t, "meshwright admin members", "leader")
+	s.shell.Exec(t, "meshwright admin ca init --root root.pem")
 }
 
-// installStockIstio installs Istio with a self-signed root and one custom setting, and deploys three apps.
+// installStockIstio installs Istio with a self-signed root and one custom setting.
 func (s *cluster) installStockIstio(t *testing.T) {
 	s.shell.Exec(t, "helm install istio-base $ISTIO/manifests/charts/base -n istio-system --create-namespace")
 	s.shell.Exec(t, "helm install istiod $ISTIO/manifests/charts/istio-control/istio-discovery -n istio-system --wait "+
 		"--set global.hub=registry.example/istio,global.tag=1.31.0,meshConfig.outboundTrafficPolicy.mode=REGISTRY_ONLY")
+}
+
+func (s *cluster) deployDepot(t *testing.T) {
 	s.Run(t, "kubectl create namespace shop && kubectl label namespace shop istio-injection=enabled")
 	s.Await(t, "kubectl apply -f "+repository.Path(t, "test/pods/testdata/own-policies.yaml"))
 	s.deploy(t, depotApps...)

@@ -23,7 +23,7 @@ func (f *fleet) joinWithSharedToken(t *testing.T) {
 	clusters := []*cluster{server, caller}
 	caller.shell.Replace("CLUSTER=shop-17", "CLUSTER=shop-18")
 
-	f.hub.follow(t, "shared-tokens create")
+	f.hub.follow(t, "add --shared")
 	for _, s := range clusters {
 		s.follow(t, "images import")
 		s.shell.Run(t, s.block(t, "sh join.sh").Commands[0]) // it sets the images
@@ -106,13 +106,13 @@ func (f *fleet) reuseMachine(t *testing.T) {
 	s := f.shop2
 	f.calls.suspend(callsOfShop2...)
 	s.shell.Exec(t, "helm uninstall agent --namespace istio-system --wait && kubectl -n istio-system delete secrets --selector meshwright.io/agent-state")
-	f.hub.follow(t, "shared-tokens create")
+	f.hub.follow(t, "add --shared")
 	s.shell.Exec(t, "export REPLACE_TRUST_DOMAIN=shop-2.mesh.internal") // the machine was shop-2, and its pods still run
 	s.shell.Replace("CLUSTER=shop-17 KEY_LIST=expected.txt", "CLUSTER=shop-40 KEY_LIST=reused.txt")
 	s.shell.Start(t, s.block(t, "sh shops.sh").Commands[0])
 	f.hub.await(t, "meshwright cluster approve $(cat reused.txt)", "shop-40: approved")
 	s.shell.Exec(t, "wait $!")
-	f.hub.await(t, "meshwright status edge/shop-40", `\nshop-40 +Connected`)
+	f.hub.await(t, "meshwright status edge/shop-40", `\nCONNECTION `)
 	s.await(t, "kubectl -n istio-system get configmap istio -o jsonpath='{.data.mesh}'", `trustDomain: shop-40\.shops\.example`)
 	s.await(t, "kubectl -n istio-system get service eastwestgateway --show-labels", "topology.istio.io/network=shop-40")
 }

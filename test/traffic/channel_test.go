@@ -40,7 +40,7 @@ func TestRevocationInEachChannel(t *testing.T) {
 			command:  "meshwright bundle shop-1 --kinds -Namespace | KUBECTL_APPLYSET=true " + apply + "--prune --applyset=bundles.meshwright.io/mesh -f -",
 			handOver: "kubectl label istio-io,networkpolicies,services -A -l applyset.kubernetes.io/part-of applyset.kubernetes.io/part-of-",
 		}
-		installer    = channel{name: "the installer", delivery: "bundle", command: "meshwright install shop-1 --once"}
+		installer    = channel{name: "the installer", delivery: "bundle", command: "meshwright bundle install shop-1 --once"}
 		takeOver     = channel{name: "the installer", delivery: "bundle", command: installer.command + " --take-over"}
 		direct       = channel{name: "xDS", delivery: "xds", source: hubAddr}
 		directAndAll = channel{name: "xDS beside copies", delivery: "both", source: hubAddr}

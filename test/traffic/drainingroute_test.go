@@ -49,7 +49,7 @@ func TestOfflineCaller(t *testing.T) {
 		m.Apply(t, documents)
 		mesh.Await(t, "cluster a to follow after "+name, func() error {
 			var status response.ClusterStatus
-			if m.Hub.Get(t, "/v2/status/clusters/edge/a", &status); status.Sync.State != "InSync" {
+			if m.Hub.Get(t, "/v2/clusters/a/status", &status); status.Sync.State != "InSync" {
 				return fmt.Errorf("it is %s", status.Sync.State)
 			}
 			return checkAnswers(t, online, call, 10, server, 10, 10)

@@ -59,7 +59,7 @@ func keepCalling(t *testing.T, from *mesh.Pod, method, url string) (stop func())
 }
 
 func (s *evidenceSite) diagnose(c *mesh.Cluster) (d response.Diagnosis) {
-	s.mesh.Hub.Get(s.t, "/v2/cluster-providers/edge/clusters/"+c.Name+"/diagnosis", &d)
+	s.mesh.Hub.Get(s.t, "/v2/clusters/"+c.Name+"/diagnosis", &d)
 	return d
 }
 

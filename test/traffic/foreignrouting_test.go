@@ -76,7 +76,7 @@ func (s *chartMesh) expectFindings(c *mesh.Cluster, want ...string) {
 	s.Helper()
 	mesh.Await(s.T, "the findings about routing", func() error {
 		var d response.Diagnosis
-		s.mesh.Hub.Get(s.T, "/v2/cluster-providers/edge/clusters/"+c.Name+"/diagnosis", &d)
+		s.mesh.Hub.Get(s.T, "/v2/clusters/"+c.Name+"/diagnosis", &d)
 		var got []string
 		for _, f := range d.Findings {
 			if f.Check == "ForeignRouting" || f.Check == "AutoMTLS" {

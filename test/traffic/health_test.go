@@ -214,7 +214,7 @@ func (s *healthCluster) restart(old *mesh.Pod) *mesh.Pod {
 }
 
 func (s *healthCluster) status() (status response.ClusterStatus) {
-	s.mesh.Hub.Get(s.t, "/v2/status/clusters/edge/a", &status)
+	s.mesh.Hub.Get(s.t, "/v2/clusters/a/status", &status)
 	return status
 }
 

@@ -58,7 +58,7 @@ spec: {rules: [{to: [{operation: {methods: [GET]}}]}]}`)
 	forward.Start()
 	t.Cleanup(forward.Close)
 	before := readProxyConfig(t, web)
-	plan := a.Run(t, meshwright.Binary(t)+" import edge/a --server http://127.0.0.1:9051 --kubeconfig kubeconfig")
+	plan := a.Run(t, meshwright.Binary(t)+" cluster import edge/a --server http://127.0.0.1:9051 --kubeconfig kubeconfig")
 	if strings.Count(plan, "istiod allocates addresses only for ServiceEntries in the API server") != len(databases) {
 		t.Errorf("the plan does not leave both ServiceEntries:\n%s", plan)
 	}

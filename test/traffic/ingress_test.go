@@ -57,7 +57,7 @@ func (s *ingressApp) applyWithSecrets(t *testing.T, intents string) {
 func installBundle(t *testing.T, m *mesh.Mesh, c *mesh.Cluster, kinds string) {
 	t.Helper()
 	var bundle struct{ Items []json.RawMessage }
-	m.Hub.Get(t, "/v2/cluster-providers/edge/clusters/"+c.Name+"/bundle?consistency=linearizable&kinds="+kinds, &bundle)
+	m.Hub.Get(t, "/v2/clusters/"+c.Name+"/bundle?consistency=linearizable&kinds="+kinds, &bundle)
 	for _, o := range bundle.Items {
 		if strings.Contains(string(o), mesh.Expand(t, ownerText)) && !strings.Contains(string(o), `"apiVersion":"networking.istio.io`) {
 			c.Apply(t, string(o))

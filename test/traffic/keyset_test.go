@@ -26,7 +26,7 @@ func TestIssuerKeys(t *testing.T) {
 		t.Helper()
 		mesh.Await(t, "the problems in the status", func() error {
 			var status response.IntentStatus
-			m.Hub.Get(t, mesh.Expand(t, "/v2/status/services/${NS}/prod/catalog"), &status)
+			m.Hub.Get(t, mesh.Expand(t, "/v2/projects/${NS}/groups/prod/services/catalog/status"), &status)
 			if problems := status.Clusters[0].Problems; (len(problems) > 0) != (want != "") || !strings.Contains(fmt.Sprint(problems), want) {
 				return fmt.Errorf("they are %v, want %q", problems, want)
 			}

@@ -29,7 +29,7 @@ func TestRevocationInPartition(t *testing.T) {
 	expectCases(t, []callCase{{frontend, call, 200}, {batch, call, 200}, {report, call, 403}})
 
 	var status response.ClusterStatus
-	m.Hub.Get(t, "/v2/status/clusters/edge/a", &status)
+	m.Hub.Get(t, "/v2/clusters/a/status", &status)
 	if first := m.Hub.RaftAddr(); len(status.Connections) != 1 || status.Connections[0].Member != first {
 		t.Fatalf("istiod's connections are %+v, want one to the first node, %s", status.Connections, first)
 	}

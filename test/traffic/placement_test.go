@@ -71,7 +71,7 @@ func (s *healthCluster) expectFinding(level response.Level, check, fix string) {
 	s.t.Helper()
 	mesh.Await(s.t, fmt.Sprint("doctor to find ", level, " ", check), func() error {
 		var d response.Diagnosis
-		s.mesh.Hub.Get(s.t, "/v2/cluster-providers/edge/clusters/a/diagnosis", &d)
+		s.mesh.Hub.Get(s.t, "/v2/clusters/a/diagnosis", &d)
 		if !slices.ContainsFunc(d.Findings, func(f response.ClusterFinding) bool {
 			return f.Level == level && f.Check == check && strings.Contains(f.Fix, fix)
 		}) {

@@ -130,7 +130,7 @@ func (w *worker) describeError(err error) error {
 	case codes.DeadlineExceeded:
 		return fmt.Errorf("the generator did not respond within %s", w.timeout)
 	case codes.Unimplemented:
-		return errors.New("the generator does not implement the service meshwright.generator.v1.Generator: see docs/integrations/generators.md")
+		return errors.New("the generator does not implement the service meshwright.generator.v1.Generator: see `meshwright help integrations/generators`")
 	case codes.Unavailable:
 		if _, reason, isHandshake := strings.Cut(s.Message(), "authentication handshake failed: "); isHandshake {
 			return fmt.Errorf("the TLS handshake with the generator failed: %s", shorten(strings.TrimSuffix(reason, `"`)))

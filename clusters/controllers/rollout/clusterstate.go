@@ -25,7 +25,7 @@ type ClusterState struct {
 // failure explains why a cluster that is receiving the change has failed, or returns "".
 func (c ClusterState) failure(s *waves.Strategy) string {
 	switch isLate := c.For >= waves.Duration(s.Timeout); {
-	case c.State == response.StateRejected:
+	case c.State == response.StateFailed:
 		return "rejected the change: " + c.Message
 	case c.State == response.StateDegraded && isLate:
 		return "has been degraded for " + s.Timeout + " since the change: " + c.Message
@@ -36,8 +36,7 @@ func (c ClusterState) failure(s *waves.Strategy) string {
 }
 
 func (c ClusterState) isAbsent(s *waves.Strategy) bool {
-	isOffline := c.State == response.StateDisconnected || c.State == response.StateNeverSeen
-	return isOffline && (c.IsAbsent || c.For >= waves.Duration(s.AbsentAfter))
+	return c.State == response.StateOffline && (c.IsAbsent || c.For >= waves.Duration(s.AbsentAfter))
 }
 
 // WithFailedCalls returns a copy of states in which the clusters of the calls that count as failures are Degraded. A
@@ -69,7 +68,7 @@ func decisiveCondition(phase waves.Phase, c response.RolloutCluster) response.Co
 	case c.Health.State == response.StateProgressing:
 		c.Health.State = response.StatePending
 	case health.HasRejection(c.Health): // unlike other problems, a rejection can't be caused by a restart
-		c.Health.State = response.StateRejected
+		c.Health.State = response.StateFailed
 	}
 	return c.Health
 }
@@ -107,27 +106,23 @@ func (w *watch) observe(phase waves.Phase, states map[string]response.RolloutClu
 	out := make(map[string]ClusterState, len(states))
 	for name, conditions := range states {
 		c := decisiveCondition(phase, conditions)
-		timer := c.State
-		if timer == response.StateNeverSeen { // A brief first connection must not restart the time of absence.
-			timer = response.StateDisconnected
-		}
 		switch lasted := w.lasted[name]; {
 		case c.State == response.StateInSync:
 			delete(w.lasted, name)
 		case lasted == nil:
 			w.lasted[name] = map[response.State]time.Duration{}
 		default:
-			lasted[timer] += now.Sub(w.seenAt)
+			lasted[c.State] += now.Sub(w.seenAt)
 		}
 		switch since, wasOffline := w.offline[name]; {
-		case timer != response.StateDisconnected:
+		case c.State != response.StateOffline:
 			delete(w.offline, name)
 		case !wasOffline:
 			w.offline[name] = now
 		case now.Sub(since) >= rebootTime && phase != waves.RollingBack:
-			maps.DeleteFunc(w.lasted[name], func(s response.State, _ time.Duration) bool { return s != timer })
+			maps.DeleteFunc(w.lasted[name], func(s response.State, _ time.Duration) bool { return s != c.State })
 		}
-		out[name] = ClusterState{c.State, c.Message, w.lasted[name][timer], conditions.Evidence, conditions.IsAbsent && !w.isNewLeader}
+		out[name] = ClusterState{c.State, c.Message, w.lasted[name][c.State], conditions.Evidence, conditions.IsAbsent && !w.isNewLeader}
 	}
 	if w.seenAt, w.phase = now, phase; phase != waves.Soaking {
 		w.failingAt = time.Time{}

@@ -21,7 +21,7 @@ func TestSilentClusters(t *testing.T) {
 	var w watch
 	var states map[string]ClusterState
 	for i := range 30 {
-		flapping := map[string]response.RolloutCluster{"edge/c0": {Sync: response.Condition{State: []response.State{response.StateDisconnected, response.StatePending}[i%2]}}}
+		flapping := map[string]response.RolloutCluster{"edge/c0": {Sync: response.Condition{State: []response.State{response.StateOffline, response.StatePending}[i%2]}}}
 		states = w.observe(waves.Progressing, flapping, fleettest.Epoch.Add(time.Duration(i)*time.Minute))
 	}
 	if d := Decide(store.State(), specOf(store.State(), rollout), states, fleettest.Epoch); d.Action != waves.Abort {
@@ -36,7 +36,7 @@ func TestRebootingCluster(t *testing.T) {
 		state  response.State
 		length time.Duration
 	}
-	const pending, unverified, degraded, off = response.StatePending, response.StateUnverified, response.StateDegraded, response.StateDisconnected
+	const pending, unverified, degraded, off = response.StatePending, response.StateUnverified, response.StateDegraded, response.StateOffline
 	const outcomeOfPending, outcomeOfDegraded = "has not acknowledged the change within 10m: ", "has been degraded for 10m since the change: "
 	for name, tc := range map[string]struct {
 		periods []period

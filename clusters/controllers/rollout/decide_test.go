@@ -12,10 +12,10 @@ import (
 )
 
 func TestDecide(t *testing.T) {
-	acknowledged, refused := ClusterState{State: response.StateInSync, Evidence: response.EvidenceProxies}, ClusterState{State: response.StateRejected, Message: "no"}
-	reconnecting, absent, gone := ClusterState{State: response.StateDisconnected}, ClusterState{State: response.StateDisconnected, For: 3 * time.Minute}, ClusterState{State: response.StateDisconnected, For: time.Hour}
+	acknowledged, refused := ClusterState{State: response.StateInSync, Evidence: response.EvidenceProxies}, ClusterState{State: response.StateFailed, Message: "no"}
+	reconnecting, absent, gone := ClusterState{State: response.StateOffline}, ClusterState{State: response.StateOffline, For: 3 * time.Minute}, ClusterState{State: response.StateOffline, For: time.Hour}
 	neverSeen := func(lasted time.Duration) ClusterState {
-		return ClusterState{State: response.StateNeverSeen, For: lasted}
+		return ClusterState{State: response.StateOffline, For: lasted}
 	}
 	for _, tc := range []struct {
 		strategy string
@@ -32,7 +32,7 @@ func TestDecide(t *testing.T) {
 		{`{"maxFailures":1}`, acknowledged, refused, "{promote wave 1 continues without b (evidence: proxies on a)}"},
 		{`{"maxFailures":2}`, refused, refused, "{abort no cluster has acknowledged the change, and a rejected the change: no}"},
 		{`{}`, acknowledged, absent, "{promote wave 1 continues without b (evidence: proxies on a)}"},
-		{`{}`, acknowledged, ClusterState{State: response.StateDisconnected, IsAbsent: true}, "{promote wave 1 continues without b (evidence: proxies on a)}"},
+		{`{}`, acknowledged, ClusterState{State: response.StateOffline, IsAbsent: true}, "{promote wave 1 continues without b (evidence: proxies on a)}"},
 		{`{}`, acknowledged, reconnecting, "{ waiting for b}"},
 		{`{}`, gone, gone, "{ waiting for a, b}"},
 

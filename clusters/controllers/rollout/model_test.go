@@ -62,9 +62,9 @@ func (m *explorer) decide(w world, lasted time.Duration) waves.Action {
 		case e.hasChange == m.isOffered(w, i):
 			state = response.StateInSync
 		case e.isAway:
-			state = response.StateDisconnected
+			state = response.StateOffline
 		case e.refuses && !e.hasChange:
-			state = response.StateRejected
+			state = response.StateFailed
 		}
 		states[fleettest.ClusterPath(i).ClusterName()] = ClusterState{State: state, For: lasted}
 	}

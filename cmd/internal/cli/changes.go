@@ -20,16 +20,6 @@ type Change struct {
 	Effect string      `json:"effect"`
 }
 
-var effectNames = map[intent.Effect]string{
-	intent.Created:   "created",
-	intent.Replaced:  "updated",
-	intent.Unchanged: "unchanged",
-	intent.Deleted:   "deleted",
-}
-
-// EffectName returns the word that the command line uses for an effect.
-func EffectName(e intent.Effect) string { return effectNames[e] }
-
 // IsDelivered reports whether objects of the kind produce configuration for clusters, and so have a delivery status.
 func IsDelivered(kind intent.Kind) bool {
 	return !slices.Contains([]intent.Kind{intent.KindCluster, intent.KindProject, intent.KindRoleBinding, intent.KindLogicalCloud}, kind)
@@ -46,7 +36,7 @@ func PrintResult(cmd *cobra.Command, f Format, result client.WriteResult) error 
 		changes = append(changes, Change{intent.Path("/v2/rollouts/" + result.Rollout), "started"})
 	}
 	for _, r := range result.Results {
-		changes = append(changes, Change{r.Path, EffectName(r.Effect)})
+		changes = append(changes, Change{r.Path, string(r.Effect)})
 	}
 	for _, name := range result.Running {
 		changes = append(changes, Change{intent.Path("/v2/rollouts/" + name), "running"})
@@ -59,7 +49,7 @@ func PrintResult(cmd *cobra.Command, f Format, result client.WriteResult) error 
 // writeChanges writes one line for each change. Unless f is FormatWide, it counts the unchanged objects if there are
 // many, and the clusters with the same effect if they would fill a screen.
 func writeChanges(w io.Writer, changes []Change, f Format) {
-	unchanged := EffectName(intent.Unchanged)
+	unchanged := string(intent.Unchanged)
 	listed := slices.DeleteFunc(slices.Clone(changes), func(c Change) bool { return c.Effect == unchanged })
 	if f == FormatWide || len(changes)-len(listed) <= maxListed {
 		listed = changes

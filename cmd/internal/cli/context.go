@@ -2,6 +2,7 @@ package cli
 
 import (
 	"cmp"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -97,4 +98,20 @@ func (c *Connection) CompleteContext(*cobra.Command, []string, string) ([]string
 		return nil, cobra.ShellCompDirectiveNoFileComp
 	}
 	return set.Names(), cobra.ShellCompDirectiveNoFileComp
+}
+
+// FindOverrides returns a warning for each environment variable that would override context c in later
+// commands.
+func FindOverrides(conn *Connection, name string, c contexts.Context) []string {
+	var warnings []string
+	for _, flag := range []string{"context", "server", "token", "token-file", "cert-file", "key-file"} {
+		variable := VariableName(flag)
+		value := strings.TrimSpace(conn.Variable(variable))
+		isSameContext := flag == "context" && value == name
+		isSameServer := flag == "server" && c.IsFor(value)
+		if value != "" && !isSameContext && !isSameServer {
+			warnings = append(warnings, "environment variable "+variable+" conflicts with this context; unset it")
+		}
+	}
+	return warnings
 }

@@ -39,7 +39,7 @@ const variableAnnotation = "variable"
 func AddVariables(flags *pflag.FlagSet) {
 	flags.VisitAll(func(f *pflag.Flag) {
 		f.Usage += " [" + VariableName(f.Name) + "]"
-		f.Annotations = map[string][]string{variableAnnotation: {VariableName(f.Name)}}
+		_ = flags.SetAnnotation(f.Name, variableAnnotation, []string{VariableName(f.Name)}) // the flag exists
 		f.Value = trimmedValue{f.Value}
 		if f.DefValue == "[]" || f.DefValue == "0s" { // pflag hides these defaults only for its own types
 			f.DefValue = ""
@@ -70,7 +70,7 @@ func ReadsVariables(cmd *cobra.Command) bool {
 // misspelled variable would silently run with the default.
 func CheckVariables(root *cobra.Command, env Environment) error {
 	known := map[string]bool{}
-	for _, cmd := range root.Commands() {
+	for _, cmd := range withDescendants(root) {
 		cmd.Flags().VisitAll(func(f *pflag.Flag) {
 			for _, name := range f.Annotations[variableAnnotation] {
 				known[name] = true
@@ -81,7 +81,7 @@ func CheckVariables(root *cobra.Command, env Environment) error {
 		if !strings.HasPrefix(name, envPrefix) || known[name] || env.isOfKubernetes(name) {
 			continue
 		}
-		remedy := "`meshwright server --help` and `meshwright status --help` list all variables"
+		remedy := "the help of each command and `meshwright help connection` list the variables"
 		if similar := findSimilar(name, slices.Sorted(maps.Keys(known))); len(similar) > 0 {
 			remedy = "did you mean " + strings.Join(similar, " or ") + "?"
 		}

@@ -8,7 +8,6 @@ import (
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/cmd/internal/oidc"
 	"github.com/meshwright/meshwright/intentapi/client"
-	"github.com/meshwright/meshwright/server/agent/installer"
 )
 
 // Exit codes. exitHelp describes them.
@@ -89,7 +88,7 @@ func ExitCode(err error) int {
 		return ExitUsage
 	case errors.As(err, new(*FindingsError)):
 		return ExitFindings
-	case errors.As(err, new(*client.UnreachableError)), errors.As(err, new(*installer.UnavailableError)):
+	case errors.As(err, new(*client.UnreachableError)), errors.As(err, new(interface{ IsUnavailable() })):
 		return ExitUnreachable
 	case errors.Is(err, oidc.ErrUnavailable):
 		return ExitUnreachable

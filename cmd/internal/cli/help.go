@@ -1,8 +1,10 @@
 package cli
 
 import (
+	"cmp"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -14,6 +16,28 @@ const helpWidth = 110
 
 // ShowHelp prints cmd's help. It is the RunE of commands that only group subcommands.
 func ShowHelp(cmd *cobra.Command, _ []string) error { return cmd.Help() }
+
+// Group lists the named subcommands of parent under a title in its help.
+func Group(parent *cobra.Command, title string, names ...string) {
+	parent.AddGroup(&cobra.Group{ID: title, Title: title})
+	for _, cmd := range parent.Commands() {
+		if slices.Contains(names, cmd.Name()) {
+			cmd.GroupID = title
+		}
+	}
+}
+
+// sectionAnnotation holds the title under which help lists a flag.
+const sectionAnnotation = "section"
+
+// EndSection lists the flags that have been added since the previous call under a title in help.
+func EndSection(flags *pflag.FlagSet, title string) {
+	flags.VisitAll(func(f *pflag.Flag) {
+		if f.Annotations[sectionAnnotation] == nil {
+			_ = flags.SetAnnotation(f.Name, sectionAnnotation, []string{title}) // the flag exists
+		}
+	})
+}
 
 // PrintUsage prints the part of --help that follows the command's description.
 func PrintUsage(cmd *cobra.Command) error {
@@ -32,10 +56,14 @@ func PrintUsage(cmd *cobra.Command) error {
 		printCommands(w, cmd, group.Title, group.ID)
 	}
 	if cmd.HasAvailableSubCommands() {
-		printCommands(w, cmd, "Other commands:", "")
+		title := "Commands:"
+		if len(cmd.Groups()) > 0 {
+			title = "Other commands:"
+		}
+		printCommands(w, cmd, title, "")
 		fmt.Fprintf(w, "\nUse `%s COMMAND --help` for more information about a command.\n", cmd.CommandPath())
 	}
-	if !cmd.HasParent() {
+	if !cmd.HasParent() && cmd.HasSubCommands() {
 		fmt.Fprintf(w, "\n%s\n", exitHelp)
 	}
 	printFlags(w, cmd)
@@ -56,21 +84,34 @@ func printCommands(w io.Writer, cmd *cobra.Command, title, group string) {
 	}
 }
 
-// printFlags prints cmd's own flags and the connection flags in separate sections.
+// printFlags prints cmd's flags by section. It only refers to the connection flags, which most commands have.
 func printFlags(w io.Writer, cmd *cobra.Command) {
-	own, connection := pflag.NewFlagSet("", pflag.ContinueOnError), pflag.NewFlagSet("", pflag.ContinueOnError)
-	own.SortFlags = cmd.Flags().SortFlags
+	var titles []string
+	sections, connects := map[string]*pflag.FlagSet{}, false
 	cmd.LocalFlags().VisitAll(func(f *pflag.Flag) {
-		if _, ok := f.Annotations[connectionAnnotation]; ok {
-			connection.AddFlag(f)
-		} else {
-			own.AddFlag(f)
+		if _, isShared := f.Annotations[connectionAnnotation]; isShared && cmd.Flag("context") != nil {
+			connects = true
+			return
 		}
+		title := cmp.Or(strings.Join(f.Annotations[sectionAnnotation], ""), "Flags")
+		if sections[title] == nil {
+			titles, sections[title] = append(titles, title), pflag.NewFlagSet(title, pflag.ContinueOnError)
+			sections[title].SortFlags = false
+		}
+		sections[title].AddFlag(f)
 	})
-	if own.HasAvailableFlags() {
-		fmt.Fprintf(w, "\nFlags:\n%s\n", strings.TrimRight(own.FlagUsagesWrapped(helpWidth), "\n"))
+
+	for _, title := range titles {
+		if sections[title].HasAvailableFlags() {
+			fmt.Fprintf(w, "\n%s:\n%s", title, sections[title].FlagUsagesWrapped(helpWidth))
+		}
 	}
-	if connection.HasAvailableFlags() {
-		fmt.Fprintf(w, "\nConnection flags:\n%s\n", strings.TrimRight(connection.FlagUsagesWrapped(helpWidth), "\n"))
+	if connects {
+		fmt.Fprintln(w, "\nFor --server, --context and credentials, see `meshwright help connection`.")
 	}
+}
+
+// PrintFlags prints the help of the connection flags.
+func (c *Connection) PrintFlags(w io.Writer) {
+	fmt.Fprintf(w, "Each command that calls a hub has these flags:\n\n%s", c.flags.FlagUsagesWrapped(helpWidth))
 }

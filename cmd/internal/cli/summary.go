@@ -71,3 +71,6 @@ func DescribeClusters(groups []response.ClusterGroup, names []string) string {
 	clusters := response.ExpandClusters(names, groups)
 	return fmt.Sprintf("%d clusters (%s and others)", len(clusters), intent.FormatClusters(slices.MinFunc(clusters, natural.Compare)))
 }
+
+// FirstClusterAdvice is the next step for the user of an empty hub.
+const FirstClusterAdvice = "To add one with an agent, run `meshwright cluster add NAME`. To try Meshwright without one, read `meshwright help tutorial/try`."

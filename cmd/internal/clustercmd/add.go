@@ -25,6 +25,11 @@ The flags set the labels and the main fields of the cluster record. To set other
 first and then run this command without those flags. In both cases, the command fills in and prints the network, the
 trust domain and reportFailedCalls if the record omits them. It never changes a cluster that has connected.
 
+With --shared, many clusters can run the same script, each with its name in the environment variable CLUSTER. A cluster
+is registered when you approve its agent, with the given labels and locality, and with an east-west gateway.
+
+With --token-only, you install the agent yourself. It exchanges the token for a certificate, which it then renews.
+
 A name such as shop-3 uses the default provider, edge. To use another provider, write the name as acme/shop-3.`
 
 // recordFlags are the flags that describe a cluster.
@@ -45,51 +50,120 @@ func (f recordFlags) record(name string) *intent.Object {
 	return &intent.Object{Metadata: intent.Metadata{Name: name, Labels: f.labels}, Spec: &f.spec}
 }
 
+// adder holds the flags of the command add.
+type adder struct {
+	conn *cli.Connection
+	recordFlags
+	options client.AddClusterOptions
+
+	network, trustDomainSuffix                string
+	reportsFailedCalls, isShared, isTokenOnly bool
+}
+
 func newAdd(conn *cli.Connection) *cobra.Command {
-	var f recordFlags
-	var options client.AddClusterOptions
-	var network string
-	var reportsFailedCalls bool
+	f := &adder{conn: conn}
 	cmd := &cobra.Command{
-		Use:   "add CLUSTER",
-		Short: "Register a cluster and print the script that joins it to the fleet",
-		Long:  addLong,
+		Use:        "add (CLUSTER | --shared [PROVIDER])",
+		SuggestFor: []string{"token", "join", "create"},
+		Short:      "Register a cluster and print the script that joins it to the fleet",
+		Long:       addLong,
 		Example: "  meshwright cluster add shop-1 --label tier=shop > join.sh\n" +
-			"  meshwright cluster add depot --region eu-north --zone eu-north-1 --gateway-address 192.0.2.10 > join.sh",
-		Args: cobra.ExactArgs(1),
-		RunE: func(cmd *cobra.Command, args []string) error {
-			c, cluster, err := openCluster(conn, args[0])
-			if err != nil {
-				return err
+			"  meshwright cluster add depot --region eu-north --zone eu-north-1 --gateway-address 192.0.2.10 > join.sh\n" +
+			"  meshwright cluster add --shared --label tier=shop --trust-domain-suffix shops.example > shops.sh\n" +
+			"  meshwright cluster add --token-only shop-1 > token",
+		Args: func(cmd *cobra.Command, args []string) error {
+			if f.isShared {
+				return cobra.MaximumNArgs(1)(cmd, args)
 			}
-			if cmd.Flags().Changed("network") {
-				f.spec.Network = &network
-			}
-			if cmd.Flags().Changed("report-failed-calls") {
-				f.spec.ReportFailedCalls = &reportsFailedCalls
-			}
-			token, err := c.AddCluster(cmd.Context(), cluster, f.record(cluster.Name()), options)
-			if err != nil {
-				return err
-			}
-			return printScript(cmd, token, describeAddition(token))
+			return cobra.ExactArgs(1)(cmd, args)
 		},
+		RunE: f.run,
 	}
 	flags := cmd.Flags()
 	flags.StringToStringVar(&f.labels, "label", nil, "The cluster's `KEY=VALUE` labels, which placements use to select clusters.")
-	flags.StringVar(&network, "network", "", "The Istio `network`. Defaults to the cluster's name.")
+	flags.StringVar(&f.network, "network", "", "The Istio `network`. Defaults to the cluster's name.")
 	flags.StringVar(&f.spec.Region, "region", "", "The `region` of the cluster's Kubernetes nodes.")
 	flags.StringVar(&f.spec.Zone, "zone", "", "The `zone` of the cluster's Kubernetes nodes.")
 	flags.StringVar(&f.spec.TrustDomain, "trust-domain", "", "The trust `domain` of the cluster's pods. Defaults to a domain unique to the cluster, such as shop-1.mesh.internal.")
 	flags.StringVar((*string)(&f.spec.MeshCA), "mesh-ca", "", "The `source` of istiod's CA: hub or cluster. Defaults to hub if the hub has an issuing CA.")
 	flags.StringSliceVar(&f.gateway, "gateway-address", nil, "The `addresses` at which other clusters reach the east-west gateway. By default, the cluster has no gateway.")
 	flags.BoolVar(&f.spec.Planned, "planned", false, "Mark the cluster as planned. It receives no calls from other clusters until you remove the planned field from its record.")
-	flags.BoolVar(&reportsFailedCalls, "report-failed-calls", true, "Make the proxies of a new cluster report failed calls to the agent.")
-	flags.BoolVar(&options.ExistingIstio, "existing-istio", false, "The cluster already runs Istio. Change the defaults to no network, the trust domain cluster.local, and no reports of failed calls.")
-	flags.DurationVar(&options.ValidFor, "valid-for", time.Hour, "How long the join token is valid, at most 168h.")
-	flags.BoolVar(&options.Replace, "replace", false, replaceUsage)
-	cli.AddConfirmFlag(flags, &options.Confirm)
+	flags.BoolVar(&f.reportsFailedCalls, "report-failed-calls", true, "Make the proxies of a new cluster report failed calls to the agent.")
+	flags.BoolVar(&f.options.ExistingIstio, "existing-istio", false, "The cluster already runs Istio. Change the defaults to no network, the trust domain cluster.local, and no reports of failed calls.")
+	flags.DurationVar(&f.options.ValidFor, "valid-for", 0, "How long the join token is valid. Defaults to 1h, and can be up to 168h. With --shared, it defaults to 168h, and can be up to 2160h.")
+	flags.BoolVar(&f.options.Replace, "replace", false, "Issue the token even if the cluster has a connected agent. That agent's certificate is revoked when the token is used.")
+	flags.BoolVar(&f.isTokenOnly, "token-only", false, "Print only a join token for a registered cluster, and leave its record unchanged.")
+	flags.BoolVar(&f.isShared, "shared", false, "Print a script that many clusters can run.")
+	flags.StringVar(&f.trustDomainSuffix, "trust-domain-suffix", "", "With --shared, the parent `domain` of the clusters' trust domains. Defaults to the suffix of global names, such as mesh.internal.")
+	cli.AddConfirmFlag(flags, &f.options.Confirm)
 	return conn.AddTo(cli.AllowKind(cmd, intent.KindCluster))
+}
+
+func (f *adder) run(cmd *cobra.Command, args []string) error {
+	if !cmd.Flags().Changed("valid-for") {
+		if f.options.ValidFor = time.Hour; f.isShared {
+			f.options.ValidFor = 7 * 24 * time.Hour
+		}
+	}
+	switch {
+	case f.isShared:
+		return f.printSharedScript(cmd, append(args, intent.DefaultProvider)[0])
+	case f.isTokenOnly:
+		return f.printToken(cmd, args[0])
+	case f.trustDomainSuffix != "":
+		return cli.Usagef("--trust-domain-suffix requires --shared; for one cluster, use --trust-domain")
+	}
+
+	c, cluster, err := openCluster(f.conn, args[0])
+	if err != nil {
+		return err
+	}
+	if cmd.Flags().Changed("network") {
+		f.spec.Network = &f.network
+	}
+	if cmd.Flags().Changed("report-failed-calls") {
+		f.spec.ReportFailedCalls = &f.reportsFailedCalls
+	}
+	token, err := c.AddCluster(cmd.Context(), cluster, f.record(cluster.Name()), f.options)
+	if err != nil {
+		return err
+	}
+	return printScript(cmd, token, describeAddition(token))
+}
+
+func (f *adder) printSharedScript(cmd *cobra.Command, provider string) error {
+	if err := cli.AllowOnly(cmd, "shared", "label", "region", "zone", "trust-domain-suffix", "valid-for"); err != nil {
+		return err
+	}
+	c, err := f.conn.Open()
+	if err != nil {
+		return err
+	}
+	options := client.SharedTokenOptions{Labels: f.labels, Region: f.spec.Region, Zone: f.spec.Zone, TrustDomainSuffix: f.trustDomainSuffix}
+	token, err := c.CreateSharedToken(cmd.Context(), provider, options, f.options.ValidFor)
+	if err != nil {
+		return err
+	}
+	return printScript(cmd, token, fmt.Sprintf("Clusters can request to join with shared token %s until %s.", token.ID, cli.FormatTime(token.ExpiresAt)))
+}
+
+func (f *adder) printToken(cmd *cobra.Command, name string) error {
+	if err := cli.AllowOnly(cmd, "token-only", "replace", "valid-for"); err != nil {
+		return err
+	}
+	c, cluster, err := openCluster(f.conn, name)
+	if err != nil {
+		return err
+	}
+	token, err := c.CreateJoinToken(cmd.Context(), cluster, f.options.ValidFor, f.options.Replace)
+	if err != nil {
+		return err
+	}
+	cli.PrintWarnings(cmd.ErrOrStderr(), token.Warnings)
+	fmt.Fprintf(cmd.ErrOrStderr(), "This token lets one agent join as cluster %s until %s. Start the agent in the cluster:\n"+
+		"  meshwright agent --hub HOST:PORT --join-token-file FILE\nHOST:PORT is the address at which the cluster reaches the hub's --xds-tls-addr.\n", intent.FormatClusters(token.Cluster), cli.FormatTime(token.ExpiresAt))
+	_, err = fmt.Fprintln(cmd.OutOrStdout(), token.Token)
+	return err
 }
 
 // describeAddition says what the command has done to the cluster record, and what to do next.

@@ -34,9 +34,9 @@ func newAnalyze(conn *cli.Connection) *cobra.Command {
 		Use:   "analyze [CLUSTER | -f FILE]",
 		Short: "Analyze Istio objects for conflicts and broken references",
 		Long:  analyzeLong,
-		Example: "  meshwright analyze                # all clusters\n" +
-			"  meshwright analyze shop-1\n" +
-			"  kubectl get services,virtualservices,destinationrules -A -o yaml | meshwright analyze -f -",
+		Example: "  meshwright cluster analyze                # all clusters\n" +
+			"  meshwright cluster analyze shop-1\n" +
+			"  kubectl get services,virtualservices,destinationrules -A -o yaml | meshwright cluster analyze -f -",
 		Args: cobra.MaximumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			var found response.FindingList

@@ -160,10 +160,10 @@ func writeSetStatus(w io.Writer, s response.ApplySet) {
 	})
 	writeFirstRows(w, []any{"NEEDS ATTENTION", "SYNC", "HEALTH", "DOCUMENT", "MESSAGE"}, s.Clusters.NeedsAttention, s.Attention, func(c response.SetCluster) []any {
 		name := intent.FormatClusters(c.Cluster)
-		if c.IsOffline {
+		if c.IsOffline && c.Sync.State != response.StateOffline {
 			name += " (offline)"
 		}
-		return []any{name, c.Sync.State, c.Health.State, c.Document, cli.ConditionMessage(c.Sync, c.Health)}
+		return []any{name, c.Sync.Label(), c.Health.State, c.Document, cli.ConditionMessage(c.Sync, c.Health)}
 	})
 }
 

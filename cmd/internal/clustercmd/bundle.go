@@ -46,7 +46,7 @@ func newBundle(conn *cli.Connection) *cobra.Command {
 	var revision uint64
 	cmd := &cobra.Command{
 		Use:   "bundle CLUSTER",
-		Short: "Print a cluster's Istio and Kubernetes objects",
+		Short: "Print or install a cluster's Istio and Kubernetes objects",
 		Long:  bundleLong,
 		Example: "  meshwright bundle shop-2 -o table\n" +
 			"  meshwright bundle shop-2 | kubectl apply -f -\n" +
@@ -64,7 +64,7 @@ func newBundle(conn *cli.Connection) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			r := client.Request{Method: http.MethodGet, Path: string(path) + "/bundle", Query: url.Values{}}
+			r := client.Request{Method: http.MethodGet, Path: path.URL() + "/bundle", Query: url.Values{}}
 			if kinds != "" {
 				r.Query.Set("kinds", kinds)
 			}
@@ -109,7 +109,7 @@ func newBundle(conn *cli.Connection) *cobra.Command {
 	cmd.Flags().StringVar(&out, "out", "", "Write the objects to files in this `directory`, with a kustomization.yaml.")
 	cmd.Flags().StringVar(&verifyKey, "verify-key", "", "PEM `file` with the hub's public signing key. A bundle without a valid signature is rejected.")
 	cmd.Flags().StringVar(&signature, "signature", "", "Write the bundle's 64-byte signature to this `file`.")
-	cmd.AddCommand(newBundleRevisions(conn), newBundleVerify())
+	cmd.AddCommand(newInstall(conn), newBundleRevisions(conn), newBundleVerify())
 	return cli.TakeCluster(conn, cmd)
 }
 

@@ -30,7 +30,7 @@ import (
 // bundleSource fetches a cluster's bundles from the hub.
 type bundleSource struct {
 	config        client.Config
-	path          string       // the cluster's REST path
+	cluster       intent.Path
 	configuration string       // the file with the cluster record, or ""
 	verifyKey     string       // the file with the public key that verifies bundles, or ""
 	confirm       bool         // send the record even if it leaves pods without an authorization policy
@@ -53,7 +53,7 @@ func newBundleSource(conn *cli.Connection, cluster string, o installOptions) (*b
 		return nil, err
 	}
 	provider, name, _ := strings.Cut(cluster, "/")
-	s := &bundleSource{config: config, path: string(intent.ClusterPath(provider, name)), verifyKey: o.verifyKey, confirm: o.confirm}
+	s := &bundleSource{config: config, cluster: intent.ClusterPath(provider, name), verifyKey: o.verifyKey, confirm: o.confirm}
 	if s.verifyKey != "" {
 		if _, err := readVerifyKey(s.verifyKey); err != nil {
 			return nil, cli.Usagef("%w", err)
@@ -105,7 +105,7 @@ func (s *bundleSource) Fetch(ctx context.Context, etag string) (*installer.Bundl
 	if err != nil {
 		return nil, err
 	}
-	r := client.Request{Method: http.MethodGet, Path: s.path + "/bundle", Query: url.Values{}}
+	r := client.Request{Method: http.MethodGet, Path: s.cluster.URL() + "/bundle", Query: url.Values{}}
 	switch {
 	case configuration != s.sent:
 		r.Method, r.Body = http.MethodPost, []byte(configuration)
@@ -134,7 +134,7 @@ func (s *bundleSource) Fetch(ctx context.Context, etag string) (*installer.Bundl
 		return nil, err
 	}
 	defer resp.Body.Close()
-	bundle, err := readBundle(resp, s.verifyKey, intent.Path(s.path).ClusterName())
+	bundle, err := readBundle(resp, s.verifyKey, s.cluster.ClusterName())
 	if err != nil {
 		return nil, fmt.Errorf("read the bundle from %s: %w", s.config.Server, err)
 	}
@@ -220,7 +220,7 @@ func (s *bundleSource) Report(ctx context.Context, b *installer.Bundle, results 
 	if err != nil {
 		return err
 	}
-	resp, err := s.send(ctx, client.Request{Method: http.MethodPost, Path: s.path + "/reports", Body: body})
+	resp, err := s.send(ctx, client.Request{Method: http.MethodPost, Path: s.cluster.URL() + "/reports", Body: body})
 	if err == nil {
 		resp.Body.Close()
 	}

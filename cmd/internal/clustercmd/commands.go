@@ -8,7 +8,7 @@ import (
 	"github.com/meshwright/meshwright/cmd/internal/cli"
 )
 
-// Commands returns the commands of this package.
-func Commands(conn *cli.Connection) []*cobra.Command {
-	return []*cobra.Command{newStatus(conn), newDoctor(conn), newWait(conn), newAnalyze(conn), newBundle(conn), newInstall(conn), newImport(conn), newCluster(conn), newCA(conn)}
+// Commands returns the commands of this package. list becomes a subcommand of cluster.
+func Commands(conn *cli.Connection, list *cobra.Command) []*cobra.Command {
+	return []*cobra.Command{newStatus(conn), newDoctor(conn), newWait(conn), newBundle(conn), newCluster(conn, list)}
 }

@@ -21,7 +21,7 @@ Services. The hub compares these facts with the cluster record, the intents, and
 or is called by. The agent also probes the gateways, and lists the calls that proxies have reported as failed or
 refused. Use -o yaml to print the facts too.
 
-The exit code is 0 if the cluster is InSync and Healthy, 79 if it is Degraded, Rejected or Incomplete, and otherwise 1.`
+The exit code is 0 if the cluster is InSync and Healthy, 79 if it is Degraded or Failed, and otherwise 1.`
 
 func newDoctor(conn *cli.Connection) *cobra.Command {
 	f := cli.FormatTable
@@ -46,7 +46,7 @@ func newDoctor(conn *cli.Connection) *cobra.Command {
 			switch {
 			case d.Sync.State == response.StateInSync && d.Health.State == response.StateHealthy:
 				return nil
-			case d.Health.State == response.StateDegraded, d.Sync.State == response.StateRejected, d.Sync.State == response.StateIncomplete:
+			case d.Health.State == response.StateDegraded, d.Sync.State == response.StateFailed:
 				return &cli.FindingsError{Message: "cluster " + intent.FormatClusters(d.Cluster) + " has errors"}
 			}
 			return fmt.Errorf("cluster %s is not known to be in sync and healthy", intent.FormatClusters(d.Cluster))
@@ -57,14 +57,14 @@ func newDoctor(conn *cli.Connection) *cobra.Command {
 }
 
 func writeDiagnosis(w io.Writer, d *response.Diagnosis) {
-	cli.WriteRow(w, strings.TrimSuffix("Sync:   "+string(d.Sync.State)+": "+d.Sync.Message, ": "))
+	cli.WriteRow(w, strings.TrimSuffix("Sync:   "+d.Sync.Label()+": "+d.Sync.Message, ": "))
 	fmt.Fprintln(w, "Health:", d.Health.State)
 	if len(d.Findings) > 0 {
 		fmt.Fprintln(w)
 		writeClusterFindings(w, d.Findings)
 	}
 	writeListedCalls(w, d.FailedCalls)
-	if d.Sync.State == response.StateIncomplete || d.Sync.State == response.StateRejected {
+	if d.Sync.State == response.StateFailed {
 		fmt.Fprintf(w, "\nRun `meshwright status %s` to see the affected objects.\n", intent.FormatClusters(d.Cluster))
 	}
 	if d.Hidden > 0 {

@@ -35,15 +35,15 @@ An object that can't be imported is listed with the reason and remains in the cl
 
 func newImport(conn *cli.Connection) *cobra.Command {
 	var files input.Input
-	var kubernetes kubernetesFlags
+	var kubernetes cli.KubernetesFlags
 	i := importCommand{format: cli.FormatTable}
 	cmd := &cobra.Command{
 		Use:   "import CLUSTER",
 		Short: "Import a cluster's existing Istio objects",
 		Long:  importLong,
-		Example: "  meshwright import shop-1 --dry-run   # show the decision for each object\n" +
-			"  meshwright import shop-1\n" +
-			"  kubectl get virtualservices,destinationrules -A -o yaml | meshwright import shop-1 -f -",
+		Example: "  meshwright cluster import shop-1 --dry-run   # show the decision for each object\n" +
+			"  meshwright cluster import shop-1\n" +
+			"  kubectl get virtualservices,destinationrules -A -o yaml | meshwright cluster import shop-1 -f -",
 		Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if len(files.Names) > 0 {
@@ -51,7 +51,7 @@ func newImport(conn *cli.Connection) *cobra.Command {
 				if i.objects, err = readManifests(cmd, files); err != nil {
 					return err
 				}
-			} else if server, err := kubernetes.open(); err != nil {
+			} else if server, err := openAPIServer(&kubernetes); err != nil {
 				return err
 			} else if err := i.readCluster(cmd.Context(), server); err != nil {
 				return err
@@ -63,7 +63,7 @@ func newImport(conn *cli.Connection) *cobra.Command {
 		},
 	}
 	cli.AddInputFlags(cmd, &files)
-	kubernetes.addTo(cmd)
+	kubernetes.AddTo(cmd)
 	cmd.Flags().BoolVar(&i.dryRun, "dry-run", false, "Show the decision for each object without changing anything.")
 	cli.AddConfirmFlag(cmd.Flags(), &i.confirm)
 	cli.AddOutputFlag(cmd, &i.format, "The output format of the decisions.")
@@ -91,12 +91,12 @@ func (i *importCommand) open(cmd *cobra.Command, conn *cli.Connection, cluster s
 		return err
 	}
 	i.client, i.out, i.stderr = c, cmd.OutOrStdout(), cmd.ErrOrStderr()
-	record, err := i.client.GetObject(cmd.Context(), path)
+	record, err := i.client.ClusterSpec(cmd.Context(), path)
 	if err != nil {
 		return err
 	}
 	var view struct{ Objects []unstructured.Unstructured } // unlike the bundle, it includes the objects that only xDS delivers
-	request := client.Request{Method: http.MethodGet, Path: string(path) + "/bundle", Query: url.Values{"project": {v1.AllProjects}}}
+	request := client.Request{Method: http.MethodGet, Path: path.URL() + "/bundle", Query: url.Values{"project": {v1.AllProjects}}}
 	body, err := i.client.Do(cmd.Context(), request)
 	if err == nil {
 		err = json.Unmarshal(body, &view)
@@ -104,7 +104,7 @@ func (i *importCommand) open(cmd *cobra.Command, conn *cli.Connection, cluster s
 	if err != nil {
 		return err
 	}
-	i.cluster.Path, i.cluster.Spec, i.cluster.Bundle = path, record.Spec.(*v1.ClusterSpec), view.Objects
+	i.cluster.Path, i.cluster.Spec, i.cluster.Bundle = path, record, view.Objects
 	i.plan = importer.NewPlan(i.objects, i.cluster)
 	return nil
 }

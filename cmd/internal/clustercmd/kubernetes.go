@@ -5,11 +5,9 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/spf13/cobra"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
-	"k8s.io/client-go/tools/clientcmd"
 
 	"github.com/meshwright/meshwright/cmd/internal/cli"
 	"github.com/meshwright/meshwright/cmd/internal/importer"
@@ -17,20 +15,10 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// kubernetesFlags holds the flags that select a cluster's API server.
-type kubernetesFlags struct{ kubeconfig, context string }
-
-func (k *kubernetesFlags) addTo(cmd *cobra.Command) {
-	cmd.Flags().StringVar(&k.kubeconfig, "kubeconfig", "", "The kubeconfig `file` for the cluster's API server. Defaults to kubectl's configuration.")
-	cmd.Flags().StringVar(&k.context, "kube-context", "", "The kubeconfig `context` to use.")
-}
-
-func (k *kubernetesFlags) open() (*installer.APIServer, error) {
-	rules := clientcmd.NewDefaultClientConfigLoadingRules()
-	rules.ExplicitPath = k.kubeconfig
-	config, err := clientcmd.NewNonInteractiveDeferredLoadingClientConfig(rules, &clientcmd.ConfigOverrides{CurrentContext: k.context}).ClientConfig()
+func openAPIServer(flags *cli.KubernetesFlags) (*installer.APIServer, error) {
+	config, err := flags.Config()
 	if err != nil {
-		return nil, cli.Usagef("no Kubernetes cluster is configured; check --kubeconfig and --kube-context: %w", err)
+		return nil, err
 	}
 	return installer.NewAPIServer(config)
 }

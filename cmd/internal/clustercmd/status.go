@@ -19,12 +19,13 @@ import (
 
 const statusLong = `Show the status of the fleet, of one cluster, or of one intent on each cluster that it affects.
 
-SYNC shows whether a cluster has its configuration. HEALTH shows whether the configuration works there, and is
-Healthy, Progressing, Degraded or Unknown. The health of a cluster without an agent is always Unknown.
+SYNC shows whether a cluster has its configuration, and is InSync, Pending, Offline, Unverified or Failed, with the
+reason in parentheses. HEALTH shows whether the configuration works there, and is Healthy, Progressing, Degraded or
+Unknown. The health of a cluster without an agent is always Unknown.
 
 The status starts with the number of clusters in each state. If more than three clusters have the same status, they
 share a row, as in "300 clusters with tier=shop". A long table shows only its worst rows. Use -o wide to see all rows,
-and the objects that are generated for an intent.
+the objects that are generated for an intent, and each resource type of a cluster.
 
 For a cluster that is behind, the status shows the last acknowledged revision and the pending changes. For a deleted
 intent or project, it lists the clusters on which the intent or project is still in effect.
@@ -93,9 +94,17 @@ const maxClusterRows = 12
 
 func writeFleetStatus(w io.Writer, s *response.FleetStatus, f cli.Format) {
 	c := s.Clusters
-	writeTotals(w, c.Sync, c.Health)
-	cli.WriteRow(w, "CONNECTED", "DISCONNECTED", "BEHIND", "WITH PROBLEMS", "REVISION", "BUILT")
-	cli.WriteRow(w, c.Connected, c.Disconnected, c.Behind, c.WithProblems, s.Revision, s.BuiltRevision)
+	if c.Total == 0 {
+		fmt.Fprintln(w, "The hub has no clusters.", cli.FirstClusterAdvice)
+	} else {
+		writeTotals(w, c.Sync, c.Health)
+		cli.WriteRow(w, "CONNECTED", "BEHIND", "NEED ATTENTION", "REVISION")
+		cli.WriteRow(w, c.Connected, c.Behind, c.NeedsAttention, s.Revision)
+	}
+	if c.WaitingForIstiod > 0 {
+		fmt.Fprintf(w, "\nClusters whose agent is waiting for its first istiod: %d\n", c.WaitingForIstiod)
+	}
+	writeRefusals(w, s.Refusals)
 	writeOrchestrators(w, s)
 	if len(s.NeedsAttention) == 0 {
 		return
@@ -112,7 +121,7 @@ func writeFleetStatus(w io.Writer, s *response.FleetStatus, f cli.Format) {
 		if listed.Lag.AcknowledgedRevision > 0 {
 			revision = listed.Lag.AcknowledgedRevision
 		}
-		cli.WriteRow(w, response.DescribeClusters(s.ClusterGroups, listed.Cluster), listed.Sync.State, listed.Health.State, revision, cli.ConditionMessage(listed.Sync, listed.Health))
+		cli.WriteRow(w, response.DescribeClusters(s.ClusterGroups, listed.Cluster), listed.Sync.Label(), listed.Health.State, revision, cli.ConditionMessage(listed.Sync, listed.Health))
 		more -= len(response.ExpandClusters([]string{listed.Cluster}, s.ClusterGroups))
 	}
 	if len(rows) < len(s.NeedsAttention) {
@@ -241,8 +250,17 @@ func writePending(w io.Writer, p *response.PendingChanges, f cli.Format) {
 }
 
 func writeClusterStatus(w io.Writer, s *response.ClusterStatus, f cli.Format) {
-	cli.WriteRow(w, "CLUSTER", "CONNECTIVITY", "SINCE", "DELIVERY", "REVISION", "SYNC", "HEALTH", "MESSAGE")
-	cli.WriteRow(w, intent.FormatClusters(s.Cluster), s.Connectivity, cli.FormatTime(s.Since), s.Delivery, s.Revision, s.Sync.State, s.Health.State, cli.ConditionMessage(s.Sync, s.Health))
+	var has any // the revision that the cluster has acknowledged
+	if s.Sync.State == response.StateInSync {
+		has = s.Revision
+	} else if s.Lag.AcknowledgedRevision > 0 {
+		has = s.Lag.AcknowledgedRevision
+	}
+	cli.WriteRow(w, "CLUSTER", "SYNC", "HEALTH", "HAS REVISION", "NEEDS", "DELIVERY", "MESSAGE")
+	cli.WriteRow(w, intent.FormatClusters(s.Cluster), s.Sync.Label(), s.Health.State, has, s.Revision, s.Delivery, cli.ConditionMessage(s.Sync, s.Health))
+	if s.Connectivity == response.Disconnected && !s.Since.IsZero() {
+		fmt.Fprintf(w, "\nThe cluster has been disconnected since %s.\n", cli.FormatTime(s.Since))
+	}
 	if len(s.Connections) > 0 {
 		fmt.Fprintln(w)
 		cli.WriteRow(w, "CONNECTION", "XDS CLIENT", "MEMBER", "SINCE")
@@ -250,24 +268,8 @@ func writeClusterStatus(w io.Writer, s *response.ClusterStatus, f cli.Format) {
 			cli.WriteRow(w, c.Address, c.Node, c.Member, cli.FormatTime(c.Since))
 		}
 	}
-	if len(s.Refusals) > 0 {
-		fmt.Fprintln(w)
-		cli.WriteRow(w, "REFUSED", "VERIFIED", "MEMBER", "LAST ATTEMPT", "REASON")
-		for _, r := range s.Refusals {
-			cli.WriteRow(w, r.Address, r.Verified, r.Member, cli.FormatTime(r.At), r.Reason)
-		}
-	}
-	if len(s.Types) > 0 {
-		fmt.Fprintln(w)
-		cli.WriteRow(w, "TYPE", "STATE", "SENT", "ACKNOWLEDGED")
-	}
-	for _, t := range s.Types {
-		state := string(t.State)
-		if t.Rejected != nil {
-			state += ": " + t.Rejected.Message
-		}
-		cli.WriteRow(w, t.Type, state, formatVersionTime(t.Sent), formatVersionTime(t.Acknowledged))
-	}
+	writeRefusals(w, s.Refusals)
+	writeTypes(w, s.Types, f)
 	writeInstaller(w, s.Installer)
 	writeAgent(w, s.Agent)
 	if s.Agent != nil {
@@ -283,12 +285,46 @@ func writeClusterStatus(w io.Writer, s *response.ClusterStatus, f cli.Format) {
 	writeExtraneous(w, s.Agent)
 	writePending(w, s.Pending, f)
 	writeDNSNames(w, s.DNSNames)
-	if len(s.Findings) > 0 {
+	isOnlyWaiting := s.Sync.Reason == response.ReasonWaitingForIstiod && s.Health.State == response.StateUnknown
+	if len(s.Findings) > 0 && !isOnlyWaiting {
 		fmt.Fprintln(w)
 		writeClusterFindings(w, s.Findings)
 	}
 	writeProblems(w, s.Problems)
 	writeWarnings(w, "WARNING", s.Warnings)
+}
+
+func writeRefusals(w io.Writer, refusals []response.Refusal) {
+	if len(refusals) > 0 {
+		fmt.Fprintln(w)
+		cli.WriteRow(w, "REFUSED", "VERIFIED", "MEMBER", "LAST ATTEMPT", "REASON")
+	}
+	for _, r := range refusals {
+		if r.Host != "" {
+			r.Reason = r.Host + ": " + r.Reason
+		}
+		cli.WriteRow(w, r.Address, r.Verified, r.Member, cli.FormatTime(r.At), r.Reason)
+	}
+}
+
+// writeTypes lists the resource types. Unless f is wide, it lists only those that the cluster has rejected, or has been
+// sent and has not acknowledged.
+func writeTypes(w io.Writer, types []response.TypeStatus, f cli.Format) {
+	types = slices.DeleteFunc(slices.Clone(types), func(t response.TypeStatus) bool {
+		isAnswered := t.Sent == nil || t.Acknowledged != nil && t.Acknowledged.Version == t.Sent.Version
+		return f != cli.FormatWide && t.Rejected == nil && isAnswered
+	})
+	if len(types) > 0 {
+		fmt.Fprintln(w)
+		cli.WriteRow(w, "TYPE", "STATE", "SENT", "ACKNOWLEDGED")
+	}
+	for _, t := range types {
+		state := string(t.State)
+		if t.Rejected != nil {
+			state += ": " + t.Rejected.Message
+		}
+		cli.WriteRow(w, t.Type, state, formatVersionTime(t.Sent), formatVersionTime(t.Acknowledged))
+	}
 }
 
 func writeIntentStatus(w io.Writer, s *response.IntentStatus, f cli.Format) {
@@ -320,7 +356,7 @@ func writeDeliveries(w io.Writer, s *response.IntentStatus, f cli.Format) {
 	}
 	cli.WriteRow(w, "CLUSTER", "SYNC", "HEALTH", "OBJECTS", "MESSAGE")
 	for _, c := range rows {
-		cli.WriteRow(w, response.DescribeClusters(s.ClusterGroups, c.Cluster), c.Sync.State, c.Health.State, len(c.Objects)+len(c.StillInEffect), cli.ConditionMessage(c.Sync, c.Health))
+		cli.WriteRow(w, response.DescribeClusters(s.ClusterGroups, c.Cluster), c.Sync.Label(), c.Health.State, len(c.Objects)+len(c.StillInEffect), cli.ConditionMessage(c.Sync, c.Health))
 	}
 	if len(rows) < len(s.Clusters) {
 		fmt.Fprintf(w, "and %d more rows; to list them, run `meshwright status %s -o wide`\n", len(s.Clusters)-len(rows), document.Name(s.Path))

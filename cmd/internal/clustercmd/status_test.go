@@ -13,7 +13,7 @@ import (
 func TestFindingsOfOmittedClusters(t *testing.T) {
 	var status response.IntentStatus
 	for i := range maxClusterRows {
-		status.Clusters = append(status.Clusters, response.IntentDelivery{Cluster: fmt.Sprint("edge/shop-", i), Sync: response.Condition{State: response.StateRejected}})
+		status.Clusters = append(status.Clusters, response.IntentDelivery{Cluster: fmt.Sprint("edge/shop-", i), Sync: response.Condition{State: response.StateFailed, Reason: response.ReasonRejected}})
 	}
 	status.Clusters = append(status.Clusters, response.IntentDelivery{
 		Cluster: "edge/center", Sync: response.Condition{State: response.StateInSync}, Health: response.Condition{State: response.StateHealthy},

@@ -48,16 +48,15 @@ func newValues(conn *cli.Connection) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			object, err := c.GetObject(cmd.Context(), cluster)
+			record, err := c.ClusterSpec(cmd.Context(), cluster)
 			if err != nil {
 				return err
 			}
-			record := object.Spec.(*v1.ClusterSpec)
 			var values charts.Values
 			if gateway != "" {
 				values, err = charts.GatewayValues(record, gateway)
 			} else {
-				values, err = istiodValues(object.Metadata.Name, record, source)
+				values, err = istiodValues(cluster.Name(), record, source)
 			}
 			if err != nil {
 				return fmt.Errorf("cluster %s: %w", cluster.ShortClusterName(), err)

@@ -186,14 +186,14 @@ func (w *waiter) printCaveats(status *response.IntentStatus, progress response.W
 // describeUnmet names a cluster that doesn't meet the condition, and says why.
 func describeUnmet(d response.IntentDelivery, groups []response.ClusterGroup) string {
 	clusters := response.DescribeClusters(groups, d.Cluster)
-	if d.IsOffline {
+	if d.IsOffline && d.Sync.State != response.StateOffline {
 		clusters += " (offline)"
 	}
-	name, c := "sync", d.Sync
+	state, c := "sync is "+d.Sync.Label(), d.Sync
 	if c.State == response.StateInSync {
-		name, c = "health", d.Health
+		state, c = "health is "+string(d.Health.State), d.Health
 	}
-	return strings.TrimSuffix(fmt.Sprintf("%s: %s is %s: %s", clusters, name, c.State, cli.Printable(c.Message)), ": ")
+	return strings.TrimSuffix(fmt.Sprintf("%s: %s: %s", clusters, state, cli.Printable(c.Message)), ": ")
 }
 
 // latestStatusTimeout limits the final status request, which explains why the wait timed out.
@@ -229,9 +229,9 @@ func printStatus(w io.Writer, status *response.IntentStatus) {
 // delivered to clusters.
 func waitUntilDeleted(ctx context.Context, c *client.Client, path intent.Path) error {
 	for {
-		resp, err := c.Send(ctx, client.Request{Method: http.MethodGet, Path: string(path)})
+		resp, err := c.Send(ctx, client.Request{Method: http.MethodGet, Path: path.URL()})
 		if client.IsNotFound(err) { // a mistyped path has no history
-			_, err = c.Do(ctx, client.Request{Method: http.MethodGet, Path: document.URLPath("history", path), Query: url.Values{"limit": {"1"}}})
+			_, err = c.Do(ctx, client.Request{Method: http.MethodGet, Path: path.URL() + "/history", Query: url.Values{"limit": {"1"}}})
 			return err
 		} else if err != nil {
 			return err

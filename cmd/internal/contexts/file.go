@@ -35,7 +35,7 @@ func (s *Set) Get(name string) (Context, error) {
 	case ok:
 		return c, nil
 	case len(s.Contexts) == 0:
-		return c, fmt.Errorf("context %q not found; create it with `meshwright login` or `meshwright context set`", name)
+		return c, fmt.Errorf("context %q not found; create it with `meshwright auth login` or `meshwright context set`", name)
 	}
 	return c, fmt.Errorf("context %q not found; available contexts: %s", name, strings.Join(s.Names(), ", "))
 }

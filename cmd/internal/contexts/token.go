@@ -44,7 +44,7 @@ func (f File) renew(ctx context.Context, name, server string, timeout time.Durat
 		stored := set.Contexts[name]
 		// The user may have pointed the context at another hub since this command started.
 		if session = stored.Session; session == nil || !stored.IsFor(server) {
-			return fmt.Errorf("you have signed out of %s: run `meshwright login %[1]s`", server)
+			return fmt.Errorf("you have signed out of %s: run `meshwright auth login %[1]s`", server)
 		}
 		if time.Until(session.ExpiresAt) > renewalMargin {
 			return nil
@@ -64,7 +64,7 @@ func (f File) renew(ctx context.Context, name, server string, timeout time.Durat
 	case errors.Is(refreshErr, oidc.ErrUnavailable):
 		return nil, fmt.Errorf("your sign-in to %s can't be renewed now: %w", server, refreshErr)
 	case refreshErr != nil:
-		return nil, fmt.Errorf("your sign-in to %s has expired (%w): run `meshwright login --context %s`", server, refreshErr, name)
+		return nil, fmt.Errorf("your sign-in to %s has expired (%w): run `meshwright auth login --context %s`", server, refreshErr, name)
 	}
 	return session, nil
 }

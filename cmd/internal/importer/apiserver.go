@@ -52,11 +52,11 @@ func (c *Cluster) findReader(o *unstructured.Unstructured, parents map[objectKey
 	t, _ := typeOf(o)
 	switch isDeclared := c.Spec.DataPlane.HasZtunnel(); {
 	case !t.IsXDS() || c.Spec.Delivery == v1.DeliverBundle:
-		return "where `meshwright install` keeps it up to date"
+		return "where `meshwright bundle install` keeps it up to date"
 	case plan.IsForZtunnel(o.GetKind()) && isDeclared:
 		return "because ztunnel is configured only from there"
 	case plan.IsForZtunnel(o.GetKind()) && c.HasZtunnel:
-		return "because ztunnel is configured only from there: set the cluster's dataPlane, so that `meshwright install` keeps the object up to date"
+		return "because ztunnel is configured only from there: set the cluster's dataPlane, so that `meshwright bundle install` keeps the object up to date"
 	case parents[keyOf(o)]:
 		return "where Gateway API routes look up their parent"
 	case slices.ContainsFunc(slices.Collect(maps.Keys(o.GetAnnotations())), isForDNS):

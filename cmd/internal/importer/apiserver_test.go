@@ -42,7 +42,7 @@ func TestObjectsNeededInAPIServer(t *testing.T) {
 		"a route in ambient mode":  {route + "}}", withZtunnel, "take "},
 		"ExternalDNS":              {route + ", annotations: {external-dns.alpha.kubernetes.io/target: a.example}}}", nil, "take keep the original in the API server, where ExternalDNS"},
 		"an unknown release":       {entry + http + "}}", func(c *Cluster) { c.Spec.Istio = nil }, "take keep the original in the API server, until the cluster's istio.version is 1.30"},
-		"delivery by bundle":       {route + "}}", func(c *Cluster) { c.Spec.Delivery = v1.DeliverBundle }, "take keep the original in the API server, where `meshwright install`"},
+		"delivery by bundle":       {route + "}}", func(c *Cluster) { c.Spec.Delivery = v1.DeliverBundle }, "take keep the original in the API server, where `meshwright bundle install`"},
 		"a finalizer":              {route + ", finalizers: [example.com/a]}}", nil, "take keep the original in the API server, where the controller"},
 		"the parent of some route": {entry + http + "}}\n---\n{apiVersion: gateway.networking.k8s.io/v1, kind: HTTPRoute, metadata: {name: a, namespace: shop}, spec: {parentRefs: [{group: networking.istio.io, kind: ServiceEntry, name: a}]}}", nil, "take keep the original in the API server, where Gateway API routes"},
 	} {

@@ -53,7 +53,7 @@ func TestPlan(t *testing.T) {
 		"Argo CD":   {`{apiVersion: security.istio.io/v1, kind: PeerAuthentication, metadata: {name: a, namespace: shop, annotations: {argocd.argoproj.io/tracking-id: "web:x/y:shop/a"}}}`, "take", "remove the original from the Argo CD application web, or it will be recreated", "shop~peerauthentication-a"},
 		"revision":  {`{apiVersion: networking.istio.io/v1, kind: Gateway, metadata: {name: a, namespace: shop, labels: {istio.io/rev: canary}}}`, "take", "only istiods of revision canary use it", "shop~gateway-a"},
 
-		"Gateway API": {`{apiVersion: gateway.networking.k8s.io/v1, kind: Gateway, metadata: {name: a, namespace: shop}}`, "take", "keep the original in the API server, where `meshwright install` keeps it up to date", "shop~kubernetesgateway-a"},
+		"Gateway API": {`{apiVersion: gateway.networking.k8s.io/v1, kind: Gateway, metadata: {name: a, namespace: shop}}`, "take", "keep the original in the API server, where `meshwright bundle install` keeps it up to date", "shop~kubernetesgateway-a"},
 
 		"EnvoyFilter": {`{apiVersion: networking.istio.io/v1alpha3, kind: EnvoyFilter, metadata: {name: a, namespace: shop}}`, "leave", "istiod would apply it twice while there are two copies: to move it, delete it from the cluster and write it as an IstioResource", ""},
 		"owner":       {`{apiVersion: networking.istio.io/v1, kind: WorkloadEntry, metadata: {name: a, namespace: shop, ownerReferences: [{kind: WorkloadGroup, name: vms}]}}`, "leave", "it is owned by WorkloadGroup vms, which would recreate it", ""},

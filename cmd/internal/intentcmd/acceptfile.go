@@ -55,7 +55,7 @@ func parseWarningID(words []string) (warningID, error) {
 	id := warningID{warning.Name(words[0]), words[1]}
 	switch {
 	case !id.name.IsKnown():
-		return id, fmt.Errorf("unknown warning %q: %s, or see docs/reference/warnings.md", id.name, remedy)
+		return id, fmt.Errorf("unknown warning %q: %s, or see `meshwright help reference/warnings`", id.name, remedy)
 	case id.name == warning.WarningsOmitted:
 		return id, fmt.Errorf("%s can't be accepted, because it may stand for any warning: fix some of the listed warnings", id.name)
 	case id.name == warning.DocumentSkipped: // its object is one of EMCO's resources

@@ -14,7 +14,7 @@ func TestAcceptFileErrors(t *testing.T) {
 	for line, want := range map[string]string{
 		"NoClients":                           malformed,
 		"error: cart.yaml:1: the service has": malformed,
-		"NoClient service/shop/prod/cart":     `unknown warning "NoClient": ` + remedy + ", or see docs/reference/warnings.md",
+		"NoClient service/shop/prod/cart":     `unknown warning "NoClient": ` + remedy + ", or see `meshwright help reference/warnings`",
 		"NoClients service/cart":              `"service/cart" is not an object's kind and full name: ` + remedy,
 		"WarningsOmitted project/shop":        "WarningsOmitted can't be accepted, because it may stand for any warning: fix some of the listed warnings",
 	} {

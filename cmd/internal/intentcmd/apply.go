@@ -64,8 +64,8 @@ func newApply(conn *cli.Connection) *cobra.Command {
 		SuggestFor: []string{"create", "replace"},
 		Short:      "Create or replace objects from files",
 		Long:       applyLong,
-		Example: "  meshwright apply -f deploy/example/fleet.yaml\n" +
-			"  meshwright apply -f deploy/example/fleet.yaml --dry-run   # preview the changes on each cluster\n" +
+		Example: "  meshwright apply -f intents.yaml\n" +
+			"  meshwright apply -f intents.yaml --dry-run   # preview the changes on each cluster\n" +
 			"  meshwright apply -f intents --set shop --prune            # also delete objects removed from the files",
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {

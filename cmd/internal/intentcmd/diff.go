@@ -34,7 +34,7 @@ func newDiff(conn *cli.Connection) *cobra.Command {
 		Use:     "diff -f FILE | --from MOMENT",
 		Short:   "Compare files with the store, or two revisions with each other",
 		Long:    diffLong,
-		Example: "  meshwright diff -f deploy/example/fleet.yaml",
+		Example: "  meshwright diff -f intents.yaml",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if m != (moments{}) && format == formatMarkdown {

@@ -22,22 +22,31 @@ const explainLong = `Describe the fields of a document.
 Without an argument, the command lists the kinds of documents. With a kind, it lists that kind's fields. With the path
 of a field, it prints the field's type, full description, allowed values and subfields.
 
+With --schema, the command prints the JSON Schema that editors use to complete and describe fields. If your editor uses
+yaml-language-server, begin each file with the comment "# yaml-language-server: $schema=meshwright.schema.json".
+
 The command does not contact a hub. It describes the release of Meshwright that it was built from.`
 
 func newExplain() *cobra.Command {
-	var isRecursive bool
+	var isRecursive, isSchema bool
 	cmd := &cobra.Command{
 		Use:   "explain [KIND[.FIELD]...]",
 		Short: "Describe the fields of a document",
 		Long:  explainLong,
 		Example: "  meshwright explain service\n" +
 			"  meshwright explain service.spec.clients.allow\n" +
-			"  meshwright explain cluster --recursive",
+			"  meshwright explain cluster --recursive\n" +
+			"  meshwright explain --schema > meshwright.schema.json",
 		Args:              cobra.MaximumNArgs(1),
 		ValidArgsFunction: completeField,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			w := cmd.OutOrStdout()
-			if len(args) == 0 {
+			switch {
+			case isSchema && len(args) > 0:
+				return cli.Usagef("--schema takes no kind, because the schema covers all kinds")
+			case isSchema:
+				return printSchema(w)
+			case len(args) == 0:
 				return printKinds(w)
 			}
 			at, err := findField(args[0])
@@ -49,7 +58,20 @@ func newExplain() *cobra.Command {
 		},
 	}
 	cmd.Flags().BoolVar(&isRecursive, "recursive", false, "Print the whole tree of subfields, without descriptions.")
+	cmd.Flags().BoolVar(&isSchema, "schema", false, "Print the JSON Schema of all documents.")
 	return cmd
+}
+
+func printSchema(w io.Writer) error {
+	api, err := openapi.Load()
+	if err != nil {
+		return err
+	}
+	text, err := api.JSONSchema()
+	if err == nil {
+		_, err = w.Write(text)
+	}
+	return err
 }
 
 // printKinds lists the kinds of documents.

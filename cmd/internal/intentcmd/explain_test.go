@@ -21,7 +21,7 @@ This page describes every field of every kind of [document](documents.md). ` + "
 const emcoSectionHeader = `
 ## Fields for EMCO
 
-The key ` + "`emco`" + ` holds what [EMCO's API](../integrations/emco-paths.md) has stored and no other field can express, so that
+The key ` + "`emco`" + ` holds what [EMCO's API](../integrations/emco.md#use-emcos-rest-paths) has stored and no other field can express, so that
 an export loses nothing. You don't need these fields to write a document.
 `
 

@@ -52,7 +52,7 @@ type getter struct {
 func newGet(conn *cli.Connection) *cobra.Command {
 	g := &getter{conn: conn, resolver: cli.NewResolver(conn, response.WithoutDeleted)}
 	cmd := &cobra.Command{
-		Use:        "get [KIND [NAME...]]",
+		Use:        "get [all | KIND [NAME...]]",
 		SuggestFor: []string{"list", "ls"},
 		Short:      "List services, clusters or other objects, or print their documents",
 		Long:       getLong,
@@ -67,6 +67,17 @@ func newGet(conn *cli.Connection) *cobra.Command {
 	return g.resolver.AddTo(cmd)
 }
 
+// ListClusters returns the command `cluster list`.
+func ListClusters(conn *cli.Connection) *cobra.Command {
+	cmd := newGet(conn)
+	get := cmd.RunE
+	cmd.Use, cmd.Short, cmd.Long, cmd.Example = "list", "List the clusters", "List the clusters, like `meshwright get clusters`.", "  meshwright cluster list -l tier=shop"
+	cmd.Args, cmd.ValidArgsFunction = cobra.NoArgs, cobra.NoFileCompletions
+	cmd.Flag("project").Hidden, cmd.Flag("group").Hidden = true, true
+	cmd.RunE = func(cmd *cobra.Command, _ []string) error { return get(cmd, []string{"clusters"}) }
+	return cmd
+}
+
 func (g *getter) run(cmd *cobra.Command, args []string) error {
 	if args = strings.Fields(strings.Join(args, " ")); len(args) == 0 { // a script may pass a printed name as one argument
 		return cli.PrintValue(cmd.OutOrStdout(), cli.FormatTable, nil, writeNouns)
@@ -78,6 +89,8 @@ func (g *getter) run(cmd *cobra.Command, args []string) error {
 	if len(args) == 1 {
 		noun, err := document.ParseNoun(args[0])
 		switch {
+		case args[0] == "all":
+			return g.listAll(cmd, c)
 		case err == nil && noun.Kind != intent.KindAgentCA:
 			return g.list(cmd, c, noun)
 		case err != nil && !strings.Contains(args[0], "/"): // more likely a misspelled kind than a cluster
@@ -148,6 +161,36 @@ func (g *getter) list(cmd *cobra.Command, c *client.Client, noun document.Noun) 
 	return g.print(cmd, table)
 }
 
+// listAll prints the clusters, the groups and their intents.
+func (g *getter) listAll(cmd *cobra.Command, c *client.Client) error {
+	if g.format.isDocument() {
+		return cli.Usagef("to print all documents, run `meshwright export`")
+	}
+	isEmpty := true
+	for _, kind := range []intent.Kind{intent.KindCluster, intent.KindGroup, intent.KindService, intent.KindExternalService, intent.KindIstioResource} {
+		table, err := readTable(cmd, c, kind, g.tableOptions(""))
+		if err != nil {
+			return err
+		} else if len(table.Rows) == 0 {
+			continue
+		}
+		if g.format.Format != formatName {
+			if !isEmpty {
+				fmt.Fprintln(cmd.OutOrStdout())
+			}
+			fmt.Fprintf(cmd.OutOrStdout(), "%ss:\n", kind)
+		}
+		if err := g.print(cmd, table); err != nil {
+			return err
+		}
+		isEmpty = false
+	}
+	if isEmpty {
+		fmt.Fprintln(cmd.ErrOrStderr(), g.explainEmptyList(document.NounOf(intent.KindCluster)))
+	}
+	return nil
+}
+
 func (g *getter) listDocuments(cmd *cobra.Command, c *client.Client, noun document.Noun) error {
 	docs, warnings, err := c.Documents(cmd.Context(), g.resolver.Reference(noun.Kind, ""), g.selector)
 	if err != nil {
@@ -203,7 +246,7 @@ func (g *getter) explainEmptyList(noun document.Noun) string {
 	if filter != "" {
 		advice = "To list all of them, run `meshwright get " + noun.Plural + " -o wide`."
 	} else if noun.Kind == intent.KindCluster {
-		advice = "To add one, run `meshwright cluster add NAME`."
+		advice = cli.FirstClusterAdvice
 	}
 	return "Found no " + noun.Plural + filter + " that you have permission to read. " + advice
 }
@@ -284,7 +327,7 @@ func (g *getter) printStored(cmd *cobra.Command, c *client.Client, paths []inten
 	}
 	objects := make([]map[string]any, len(paths))
 	for i, p := range paths {
-		if err := c.Get(cmd.Context(), string(p), nil, &objects[i]); err != nil {
+		if err := c.Get(cmd.Context(), p.URL(), nil, &objects[i]); err != nil {
 			return err
 		}
 		if form := document.FormOf(p.Kind()); form != nil {

@@ -82,7 +82,7 @@ func newHistory(conn *cli.Connection) *cobra.Command {
 func writeHistory(w io.Writer, entries []response.HistoryEntry) {
 	cli.WriteRow(w, "REVISION", "AT", "BY", "EFFECT", "OBJECT", "CHANGE", "MESSAGE")
 	for _, e := range entries {
-		cli.WriteRow(w, e.Revision, cli.FormatTime(e.At), e.By, cli.EffectName(e.Effect), e.Path, describeChange(&e), e.Message)
+		cli.WriteRow(w, e.Revision, cli.FormatTime(e.At), e.By, e.Effect, e.Path, describeChange(&e), e.Message)
 	}
 }
 

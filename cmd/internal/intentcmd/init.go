@@ -32,7 +32,7 @@ port. With --patch, the command writes a kustomize component that corrects both,
 manifests.
 
 If the input also contains the namespace's existing documents, the command prints only the documents that are new or
-that must change, and keeps your other fields. It never modifies the input. See docs/tasks/init.md.`
+that must change, and keeps your other fields. It never modifies the input. See ` + "`meshwright help tasks/init`" + `.`
 
 func newInit(conn *cli.Connection) *cobra.Command {
 	var files input.Input

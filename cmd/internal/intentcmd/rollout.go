@@ -209,7 +209,7 @@ func writeRollout(w io.Writer, r *response.Rollout) {
 		}
 		for _, name := range step.Clusters {
 			c := r.Clusters[name]
-			cli.WriteRow(w, step.Wave, i+1, response.DescribeClusters(r.ClusterGroups, name), gets, c.Sync.State, c.Health.State, c.Evidence, cli.ConditionMessage(c.Sync, c.Health))
+			cli.WriteRow(w, step.Wave, i+1, response.DescribeClusters(r.ClusterGroups, name), gets, c.Sync.Label(), c.Health.State, c.Evidence, cli.ConditionMessage(c.Sync, c.Health))
 		}
 	}
 	writeRolloutCalls(w, r)

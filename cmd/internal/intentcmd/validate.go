@@ -29,7 +29,7 @@ viewer role.
 
 Each warning ends with its name and object in brackets. To accept a known warning, copy these two words into a file,
 as in "NoClients service/shop/prod/cart", and specify the file with --accept-file. A # starts a comment. The names are
-listed in docs/reference/warnings.md.
+listed in ` + "`meshwright help reference/warnings`" + `.
 
 The exit code is 0 if the files have no errors, and 2 otherwise.`
 
@@ -40,7 +40,7 @@ func newValidate() *cobra.Command {
 		Use:   "validate -f FILE",
 		Short: "Validate files without contacting the hub",
 		Long:  validateLong,
-		Example: "  meshwright validate -f deploy/example/fleet.yaml\n" +
+		Example: "  meshwright validate -f intents.yaml\n" +
 			"  meshwright validate -f intents -R --strict   # in CI, where a misspelled app must fail",
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {

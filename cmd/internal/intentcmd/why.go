@@ -180,6 +180,9 @@ func writeExplanation(w io.Writer, e *response.Explanation) {
 		writeOutcome(w, &intended)
 		fmt.Fprintln(w)
 		writeLine(w, "The real call may behave differently: %s.", e.Message)
+		if !slices.ContainsFunc(e.Clusters, hasEvidence) { // each hop would only repeat the caveat
+			return
+		}
 		writeLine(w, "%s", e.Fix)
 	} else {
 		writeOutcome(w, &e.Outcome)
@@ -196,7 +199,7 @@ func writeExplanation(w io.Writer, e *response.Explanation) {
 		notes = append(notes, fmt.Sprintf("The call may reach %d more clusters.", e.Omitted))
 	}
 	for _, c := range e.Clusters {
-		isExplainedAbove := isUnverified && c.Revision == 0 && c.Health.State == response.StateUnknown
+		isExplainedAbove := isUnverified && !hasEvidence(c)
 		if !isExplainedAbove && !slices.Contains(uneventful, c.Cluster) {
 			notes = append(notes, describeEvidence(c))
 		}
@@ -206,6 +209,10 @@ func writeExplanation(w io.Writer, e *response.Explanation) {
 	if !isUnverified && e.Pending != nil {
 		writePendingCall(w, e.Pending)
 	}
+}
+
+func hasEvidence(c response.ClusterEvidence) bool {
+	return c.Revision > 0 || c.Health.State != response.StateUnknown
 }
 
 func writeNotes(w io.Writer, notes []string) {
@@ -329,7 +336,7 @@ func describeOutcome(o, pending *response.Outcome) (verdict, detail string) {
 	verdict, detail = string(o.Verdict), o.Message
 	switch {
 	case o.Cause == response.CauseDependsOnRequest:
-		verdict = "some calls"
+		verdict = "listed calls"
 	case o.Cause == response.CauseNotAcknowledged && pending != nil:
 		detail = pending.Message + " (according to the intents; a cluster has not acknowledged them yet)"
 	case pending != nil:

@@ -6,7 +6,6 @@ import (
 	"io"
 	"path/filepath"
 	"regexp"
-	"strings"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
@@ -100,7 +99,7 @@ func newContextUse(conn *cli.Connection) *cobra.Command {
 				return err
 			}
 			fmt.Fprintf(cmd.OutOrStdout(), "Switched to context %s (%s)\n", name, c.Server)
-			cli.Warn(cmd.ErrOrStderr(), findOverrides(conn, name, c)...)
+			cli.Warn(cmd.ErrOrStderr(), cli.FindOverrides(conn, name, c)...)
 			return nil
 		},
 	}
@@ -237,22 +236,6 @@ func updateContext(cmd *cobra.Command, conn *cli.Connection, name string, change
 		revoke(cmd, before, flags.Timeout)
 	}
 	return nil
-}
-
-// findOverrides returns a warning for each environment variable that would override context c in later
-// commands.
-func findOverrides(conn *cli.Connection, name string, c contexts.Context) []string {
-	var warnings []string
-	for _, flag := range []string{"context", "server", "token", "token-file", "cert-file", "key-file"} {
-		variable := cli.VariableName(flag)
-		value := strings.TrimSpace(conn.Variable(variable))
-		isSameContext := flag == "context" && value == name
-		isSameServer := flag == "server" && c.IsFor(value)
-		if value != "" && !isSameContext && !isSameServer {
-			warnings = append(warnings, "environment variable "+variable+" conflicts with this context; unset it")
-		}
-	}
-	return warnings
 }
 
 // contextName matches plain names, and the host and port of a URL.

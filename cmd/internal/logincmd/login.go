@@ -37,8 +37,8 @@ func newLogin(conn *cli.Connection) *cobra.Command {
 		Use:   "login [SERVER]",
 		Short: "Sign in to a hub and make it the current context",
 		Long:  loginLong,
-		Example: "  meshwright login https://hub.example:9018 --context prod\n" +
-			"  meshwright login --device   # sign in again, using a browser on another machine",
+		Example: "  meshwright auth login https://hub.example:9018 --context prod\n" +
+			"  meshwright auth login --device   # sign in again, using a browser on another machine",
 		Args:              cobra.MaximumNArgs(1),
 		ValidArgsFunction: cobra.NoFileCompletions,
 		RunE:              func(cmd *cobra.Command, args []string) error { return login(cmd, conn, args, useDevice) },
@@ -98,9 +98,9 @@ func login(cmd *cobra.Command, conn *cli.Connection, args []string, useDevice bo
 	fmt.Fprintf(cmd.OutOrStdout(), "Signed in to %s as %s\nThe current context is %s.\n", target.Server, printable(caller.Name), name)
 	var warnings []string
 	if len(caller.Roles) == 0 {
-		warnings = append(warnings, "you have no roles yet; send the output of `meshwright whoami` to an admin")
+		warnings = append(warnings, "you have no roles yet; send the output of `meshwright auth whoami` to an admin")
 	}
-	cli.Warn(cmd.ErrOrStderr(), append(warnings, findOverrides(conn, name, target)...)...)
+	cli.Warn(cmd.ErrOrStderr(), append(warnings, cli.FindOverrides(conn, name, target)...)...)
 	return nil
 }
 
@@ -108,7 +108,7 @@ func login(cmd *cobra.Command, conn *cli.Connection, args []string, useDevice bo
 func chooseContext(set *contexts.Set, name, server string) (string, contexts.Context, error) {
 	if server == "" {
 		if name = cmp.Or(name, set.Current); name == "" {
-			return "", contexts.Context{}, errors.New("no current context is set; specify the hub's URL, as in `meshwright login https://hub.example:9018`")
+			return "", contexts.Context{}, errors.New("no current context is set; specify the hub's URL, as in `meshwright auth login https://hub.example:9018`")
 		}
 		c, err := set.Get(name)
 		return name, c, err

@@ -16,14 +16,14 @@ const logoutLong = `Sign out of a hub.
 The command removes the context's tokens from this machine, and asks the OIDC provider to revoke the refresh token.
 Any copy of the ID token remains valid until it expires.
 
-The context is kept, so you can sign in again with ` + "`meshwright login`" + `.`
+The context is kept, so you can sign in again with ` + "`meshwright auth login`" + `.`
 
 func newLogout(conn *cli.Connection) *cobra.Command {
 	return conn.AddTo(&cobra.Command{
 		Use:     "logout",
 		Short:   "Sign out of a hub",
 		Long:    logoutLong,
-		Example: "  meshwright logout\n  meshwright logout --context prod",
+		Example: "  meshwright auth logout\n  meshwright auth logout --context prod",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			name, selected, err := conn.Context()

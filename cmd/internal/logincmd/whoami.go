@@ -16,7 +16,7 @@ import (
 const whoamiLong = `Show the hub's URL, and your name, groups and roles on that hub.
 
 A role binding must spell your name or group exactly as it is shown here. The expiry time is when your token or
-certificate expires. If you signed in with "meshwright login", commands renew the token before then.`
+certificate expires. If you signed in with "meshwright auth login", commands renew the token before then.`
 
 // identity is the output of whoami.
 type identity struct {
@@ -31,7 +31,7 @@ func newWhoami(conn *cli.Connection) *cobra.Command {
 		Use:     "whoami",
 		Short:   "Show your name, groups and roles on a hub",
 		Long:    whoamiLong,
-		Example: "  meshwright whoami\n  meshwright whoami --context prod -o json",
+		Example: "  meshwright auth whoami\n  meshwright auth whoami --context prod -o json",
 		Args:    cobra.NoArgs,
 		RunE: conn.Run(func(cmd *cobra.Command, c *client.Client, _ []string) (err error) {
 			id := identity{Server: c.URL()}

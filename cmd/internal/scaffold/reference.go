@@ -75,7 +75,7 @@ func (g *group) addIngress(o *unstructured.Unstructured, name, namespace string)
 		case class == "istio":
 			s.admitGateway(name)
 		default:
-			s.todos.add("%s routes calls to this service. Admit its ingress controller before you turn off audit mode: see docs/tasks/infrastructure.md.", name)
+			s.todos.add("%s routes calls to this service. Admit its ingress controller before you turn off audit mode: see `meshwright help tasks/infrastructure`.", name)
 		}
 	}
 }
@@ -90,7 +90,7 @@ func (g *group) addRoute(o *unstructured.Unstructured, name, namespace string) {
 		}
 		for _, ref := range find(o.Object, "spec", "rules", "backendRefs") {
 			if s := g.service(text(ref, "name"), cmp.Or(text(ref, "namespace"), namespace)); s != nil {
-				s.todos.add("%s routes calls from Gateway %s/%s to this service. Admit that gateway before you turn off audit mode: see docs/tasks/infrastructure.md.", name, parentNamespace, parentName)
+				s.todos.add("%s routes calls from Gateway %s/%s to this service. Admit that gateway before you turn off audit mode: see `meshwright help tasks/infrastructure`.", name, parentNamespace, parentName)
 			}
 		}
 	}
@@ -148,7 +148,7 @@ func (s *service) admitGateway(route string) {
 // noteOwnRoutes says which callers bypass the manifests' own routes. s may be nil.
 func (s *service) noteOwnRoutes(object string) {
 	if s != nil {
-		s.todos.add("%s routes only the calls to this service's Kubernetes name from within a cluster. Calls to the global name and calls from other clusters bypass it: see docs/tasks/canary.md.", object)
+		s.todos.add("%s routes only the calls to this service's Kubernetes name from within a cluster. Calls to the global name and calls from other clusters bypass it: see `meshwright help tasks/canary`.", object)
 	}
 }
 
@@ -161,7 +161,7 @@ func (g *group) addMonitor(o *unstructured.Unstructured, name, namespace string)
 		return
 	}
 
-	const advice = "Prometheus scrapes pod port %d for %s, and its calls carry no identity. Admit its addresses with cidrs and plaintext: true: see docs/tasks/infrastructure.md."
+	const advice = "Prometheus scrapes pod port %d for %s, and its calls carry no identity. Admit its addresses with cidrs and plaintext: true: see `meshwright help tasks/infrastructure`."
 	selector := selectorAt(o, "spec", "selector")
 	for _, a := range g.apps {
 		for _, s := range a.services {

@@ -45,7 +45,7 @@ func TestAccess(t *testing.T) {
 		call("PUT", clusterURL, cluster, token),
 		call("PUT", clusterURL, cluster, "", root),
 		call("GET", statusURL(clusterURL), "", "", certificate),
-		call("GET", "/v2/status/clusters/edge/b", "", "", certificate),
+		call("GET", "/v2/clusters/b/status", "", "", certificate),
 		call("GET", "/v2/status", "", "", certificate),
 		call("GET", "/metrics", "", token),
 	}
@@ -57,7 +57,7 @@ func TestAccess(t *testing.T) {
 		{Method: "GET", Path: "/v2/status", Status: 401},
 		{By: issuer.URL + "#alice", Method: "PUT", Path: clusterURL, Status: 403},
 		{By: "root", Method: "PUT", Path: clusterURL, Status: 201, Revision: 1, Changes: []string{"PUT " + clusterURL}},
-		{By: "spiffe://mesh.example/cluster/edge/a", Method: "GET", Path: "/v2/status/clusters/edge/b", Status: 403},
+		{By: "spiffe://mesh.example/cluster/edge/a", Method: "GET", Path: "/v2/clusters/b/status", Status: 403},
 		{By: "spiffe://mesh.example/cluster/edge/a", Method: "GET", Path: "/v2/status", Status: 403},
 	}, parseAudit(t, log.String())); diff != "" {
 		t.Errorf("audit events (-want +got):\n%s", diff)

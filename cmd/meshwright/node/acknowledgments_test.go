@@ -59,7 +59,7 @@ func TestInstallerReportSurvivesRestart(t *testing.T) {
 	c := testConfig(t)
 	n := start(t, c)
 	putCluster(t, n)
-	if status, text := call(t, n, "POST", clusterURL+"/reports", `{"revision":1,"hash":"x","objects":[{"kind":"Service","name":"s","state":"Failed","message":"m"}]}`); status != 204 {
+	if status, text := call(t, n, "POST", intent.Path(clusterURL).URL()+"/reports", `{"revision":1,"hash":"x","objects":[{"kind":"Service","name":"s","state":"Failed","message":"m"}]}`); status != 204 {
 		t.Fatalf("%d %s", status, text)
 	}
 	mustStop(t, n)

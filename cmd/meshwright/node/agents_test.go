@@ -94,7 +94,7 @@ func joinToken(t *testing.T, n *Node) string {
 func joinTokenOf(t *testing.T, n *Node, cluster string) string {
 	t.Helper()
 	var answer struct{ Token string }
-	if err := json.Unmarshal([]byte(mustCall(t, n, 201, "POST", cluster+"/join-tokens", `{}`)), &answer); err != nil {
+	if err := json.Unmarshal([]byte(mustCall(t, n, 201, "POST", intent.Path(cluster).URL()+"/join-tokens", `{}`)), &answer); err != nil {
 		t.Fatal(err)
 	}
 	return answer.Token
@@ -121,12 +121,12 @@ func TestAgent(t *testing.T) {
 	note("another one with its token", second.join(n, token))
 	stream := subscribe("is served", first)
 	unused := joinToken(t, n)
-	mustCall(t, n, 200, "PUT", clusterURL+"/quarantine", "")
+	mustCall(t, n, 200, "PUT", intent.Path(clusterURL).URL()+"/quarantine", "")
 	_, err := stream.Recv()
 	note("is quarantined", status.Code(err).String())
 	subscribe("comes back", first)
 	note("another one with an unused token", second.join(n, unused))
-	mustCall(t, n, 200, "DELETE", clusterURL+"/quarantine", "")
+	mustCall(t, n, 200, "DELETE", intent.Path(clusterURL).URL()+"/quarantine", "")
 	subscribe("comes back after the release", first)
 	note("joins again with the revoked certificate", first.join(n, joinToken(t, n)))
 	stream = subscribe("is served again", first)
@@ -191,7 +191,7 @@ func TestRefusedStream(t *testing.T) {
 	putCluster(t, n)
 	const other = "/v2/cluster-providers/edge/clusters/b"
 	var added struct{ Token string }
-	if err := json.Unmarshal([]byte(mustCall(t, n, 201, "POST", other+"/add", `{}`)), &added); err != nil {
+	if err := json.Unmarshal([]byte(mustCall(t, n, 201, "POST", intent.Path(other).URL()+"/add", `{}`)), &added); err != nil {
 		t.Fatal(err)
 	}
 	startAgent := func(token string) *agent.Agent {
@@ -246,7 +246,7 @@ func TestAgentOfSeveralHubs(t *testing.T) {
 	if answer != "OK" {
 		t.Fatalf("the agent got %s", answer)
 	}
-	mustCall(t, nodes[0], 200, "PUT", clusterURL+"/quarantine", "")
+	mustCall(t, nodes[0], 200, "PUT", intent.Path(clusterURL).URL()+"/quarantine", "")
 	if _, err := stream.Recv(); status.Code(err).String() != "Unauthenticated" {
 		t.Errorf("the stream of the revoked agent: %v", err)
 	}

@@ -24,7 +24,7 @@ type Config struct {
 	RESTAddr string
 	// XDSAddr lists the host:port addresses that serve istiods without TLS.
 	XDSAddr string
-	// XDSTLSAddr is the host:port that serves agents and istiods over TLS. It is used only if XDSCert is set.
+	// XDSTLSAddr is the host:port that serves agents and istiods over TLS. istiods also need XDSCert.
 	XDSTLSAddr string
 	// XDSAdvertiseAddr lists the host:port addresses at which agents reach the nodes' XDSTLSAddr.
 	XDSAdvertiseAddr string

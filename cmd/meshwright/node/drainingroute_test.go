@@ -119,7 +119,7 @@ func TestRoutesStayForOfflineCaller(t *testing.T) {
 		t.Helper()
 		wait.Until(t, "the configuration of cluster "+cluster, func() error {
 			var status response.ClusterStatus
-			mustGet(t, n, "/v2/status/clusters/edge/"+cluster, &status)
+			mustGet(t, n, "/v2/clusters/"+cluster+"/status", &status)
 			if diff := cmp.Diff(want, istiods[cluster].describe()); diff != "" || status.Sync.State != response.StateInSync {
 				return errors.New(string(status.Sync.State) + diff)
 			}

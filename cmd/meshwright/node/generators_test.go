@@ -18,7 +18,6 @@ import (
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/credentials"
 
-	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/generatorpb"
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/access/accesstest"
@@ -95,7 +94,7 @@ func (g *testGenerator) register(t *testing.T, n *Node, url string, priority int
 }
 
 // statusURL returns the URL path of the status of the object at path.
-func statusURL(path string) string { return document.URLPath("status", intent.Path(path)) }
+func statusURL(path string) string { return intent.Path(path).URL() + "/status" }
 
 // waitForStatus waits until the status at url contains want.
 func waitForStatus(t *testing.T, n *Node, url, want string) {
@@ -125,7 +124,7 @@ func TestGenerator(t *testing.T) {
 	if want := []string{"Group " + groupKey, "IstioResource " + groupKey + "/istio-resources/own"}; !slices.Equal(paths, want) || q.Generator != "limits" || q.Cluster.Path != clusterURL {
 		t.Errorf("%s is asked about %s with %v", q.Generator, q.Cluster.Path, paths)
 	}
-	bundle := mustCall(t, n, 200, "GET", clusterURL+"/bundle?kinds=ServiceEntry", "")
+	bundle := mustCall(t, n, 200, "GET", intent.Path(clusterURL).URL()+"/bundle?kinds=ServiceEntry", "")
 	if want := `"meshwright.io/intents":"generator/limits"`; !strings.Contains(strings.ReplaceAll(bundle, " ", ""), want) {
 		t.Errorf("the bundle lacks %s: %s", want, bundle)
 	}
@@ -146,7 +145,7 @@ func TestGenerator(t *testing.T) {
 		t.Errorf("two writes of intents took the store from revision %d to %d", before, after)
 	}
 
-	mustCall(t, n, 204, "DELETE", generatorURL, "")
+	mustCall(t, n, 200, "DELETE", generatorURL, "")
 	istiod.waitFor("own", "own")
 }
 
@@ -201,12 +200,12 @@ func TestGeneratorNotAnswered(t *testing.T) {
 		return nil, errors.New("it is broken")
 	})
 	g.register(t, n, generatorURL, 1, `,"timeout":"1m"`)
-	const pending = `"clusters":[{"cluster":"edge/a","sync":{"state":"Pending","message":"the generator has not responded yet"},"health":{"state":"Unknown","reason":"Facts","message":"no agent is reporting for the cluster"},"objects":[],"problems":[]}]`
+	const pending = `"clusters":[{"cluster":"edge/a","sync":{"state":"Pending","reason":"Building","message":"the generator has not responded yet"},"health":{"state":"Unknown","reason":"Facts","message":"no agent is reporting for the cluster"},"objects":[],"problems":[]}]`
 	if got := mustCall(t, n, 200, "GET", statusURL(generatorURL), ""); !strings.Contains(got, pending) {
 		t.Errorf("the status before the first answer is %s", got)
 	}
 	close(fail)
-	waitForStatus(t, n, "/v2/status", `"needsAttention":[{"cluster":"edge/a","sync":{"state":"Incomplete","message":"the cluster has 1 generation problem"},"health":{"state":"Unknown","reason":"Facts","message":"no agent is reporting for the cluster"}`)
+	waitForStatus(t, n, "/v2/status", `"needsAttention":[{"cluster":"edge/a","sync":{"state":"Failed","reason":"Incomplete","message":"the cluster has 1 generation problem"},"health":{"state":"Unknown","reason":"Facts","message":"no agent is reporting for the cluster"}`)
 	empty := entries()
 	g.answer.Store(&empty)
 	waitForStatus(t, n, statusURL(generatorURL), `"clusters":[]`)
@@ -264,7 +263,7 @@ func TestFailingGenerator(t *testing.T) {
 		waitForStatus(t, n, statusURL(generatorURL), test.want)
 		waitForStatus(t, n, statusURL(clusterURL), test.want)
 	}
-	if text := mustCall(t, n, 200, "GET", statusURL(generatorURL), ""); !strings.Contains(text, `"state":"Incomplete"`) || !strings.Contains(text, `"name":"one"`) {
+	if text := mustCall(t, n, 200, "GET", statusURL(generatorURL), ""); !strings.Contains(text, `"reason":"Incomplete"`) || !strings.Contains(text, `"name":"one"`) {
 		t.Errorf("the status does not have the failure and the last object: %s", text)
 	}
 	g.server.Stop()
@@ -288,7 +287,7 @@ func TestOwnershipOfGeneratedObjects(t *testing.T) {
 	startGenerator(t, 0, entries("shared", "two")).register(t, n, second, 6, "")
 	istiod.waitFor("own", "one", "own", "shared", "two")
 	waitForStatus(t, n, statusURL(second), "ServiceEntry shop/shared is omitted because an object with that name already belongs to generator limits")
-	mustCall(t, n, 204, "DELETE", generatorURL, "")
+	mustCall(t, n, 200, "DELETE", generatorURL, "")
 	istiod.waitFor("own", "own", "shared", "two")
 
 	putEntry(t, n, "two") // an intent replaces a generated object

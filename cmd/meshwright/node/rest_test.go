@@ -26,7 +26,7 @@ func TestSignedBundle(t *testing.T) {
 	n := start(t, c)
 	putCluster(t, n)
 	for _, format := range []string{"application/json", "application/yaml", "application/gzip"} {
-		resp := process.MustSend(t, http.DefaultClient, "GET", "http://"+n.RESTAddr()+clusterURL+"/bundle", "", "Accept: "+format)
+		resp := process.MustSend(t, http.DefaultClient, "GET", "http://"+n.RESTAddr()+intent.Path(clusterURL).URL()+"/bundle", "", "Accept: "+format)
 		if resp.Status != http.StatusOK {
 			t.Fatalf("%s: %d %s", format, resp.Status, resp.Body)
 		}

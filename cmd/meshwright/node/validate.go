@@ -172,7 +172,7 @@ func (c Config) listeners() []listener {
 	for _, addr := range splitList(c.XDSAddr) {
 		out = append(out, listener{"xds-addr", addr, "TLS", "use --xds-tls-addr for other machines", plaintextXDS})
 	}
-	if c.XDSCert != "" {
+	if c.XDSTLSAddr != "" || c.XDSCert != "" {
 		out = append(out, listener{flag: "xds-tls-addr", addr: c.XDSTLSAddr})
 	}
 	return out

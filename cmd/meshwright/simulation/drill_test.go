@@ -7,7 +7,7 @@ import (
 )
 
 const successorWarning = "an agent reports that a restored or recovered store has replaced this store, so this write may not reach all clusters: " +
-	"see docs/tasks/troubleshooting.md#the-store-may-have-been-replaced"
+	"see `meshwright help tasks/troubleshooting#the-store-may-have-been-replaced`"
 
 // drill restores a backup on a second hub, and checks it with a spare agent. The spare agent later connects to
 // the production hub, which must keep delivering writes, and must warn only until that agent is gone.

@@ -471,6 +471,6 @@ func (w *world) accept() bool {
 
 func (w *world) acceptOn(e *cluster) {
 	w.notef("the admin accepts the configuration of %s for %s", w.hub().name, e.name)
-	w.hub().send("POST", "/v2/accept?confirm=true&cluster=edge/"+e.name, nil).require()
+	w.hub().send("POST", "/v2/resume?confirm=true&cluster=edge/"+e.name, nil).require()
 	e.accept(&w.hub().store, e.index)
 }

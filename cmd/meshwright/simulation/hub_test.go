@@ -14,6 +14,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/cmd/meshwright/node"
 	"github.com/meshwright/meshwright/internal/testing/memorynetwork"
 )
@@ -186,7 +187,7 @@ func (h *hub) register(clusters ...*cluster) {
 
 func (h *hub) newToken(e *cluster) string {
 	var created struct{ Token string }
-	h.send("POST", e.path()+"/join-tokens", object{"spec": object{"replace": true}}).decode(&created)
+	h.send("POST", intent.Path(e.path()).URL()+"/join-tokens", object{"spec": object{"replace": true}}).decode(&created)
 	if h.authorities == 0 {
 		h.authorities = 1 << len(h.world.hubs)
 	}

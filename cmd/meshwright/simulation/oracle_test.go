@@ -8,6 +8,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/waves"
 	"github.com/meshwright/meshwright/api/response"
 )
@@ -80,11 +81,11 @@ func (w *world) observe() []status {
 		start, statuses = time.Now(), make([]status, len(w.clusters))
 		w.followRollout()
 		for i, e := range w.clusters {
-			h.send("GET", "/v2/status/clusters/edge/"+e.name, nil).decode(&struct{ Sync *status }{&statuses[i]})
+			h.send("GET", "/v2/clusters/"+e.name+"/status", nil).decode(&struct{ Sync *status }{&statuses[i]})
 			if statuses[i].State != response.StateInSync {
 				continue
 			}
-			if a := h.send("GET", e.path()+"/bundle?kinds="+xdsKinds(), nil, "If-None-Match", e.bundle.etag); a.status != http.StatusNotModified {
+			if a := h.send("GET", intent.Path(e.path()).URL()+"/bundle?kinds="+xdsKinds(), nil, "If-None-Match", e.bundle.etag); a.status != http.StatusNotModified {
 				e.bundle = decodeBundle(a)
 			}
 		}
@@ -97,7 +98,7 @@ func (w *world) observe() []status {
 		if status.State == response.StateInSync {
 			w.checkEqual(e)
 		}
-		if isHeld := status.State == response.StateRejected; isHeld != e.isHeld {
+		if isHeld := status.State == response.StateFailed; isHeld != e.isHeld {
 			if e.isHeld = isHeld; isHeld {
 				w.count("outcome: a cluster holds an update")
 				w.notef("  %s is %s: %s", e.name, status.State, status.Message)

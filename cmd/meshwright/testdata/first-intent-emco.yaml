@@ -6,7 +6,7 @@ anchor: /v2/projects/shop/composite-apps/default/v1/deployment-intent-groups/pro
 spec: {app: frontend, appLabel: app=frontend, namespaces: [], cidrs: []}
 ---
 anchor: /v2/projects/shop/composite-apps/default/v1/deployment-intent-groups/prod/traffic-group-intents/default/inbound-intents/catalog/clients/frontend/access-points/allow-get
-spec: {action: ALLOW, access: [GET], url: [/items, /items/*]}
+spec: {action: ALLOW, access: [GET], url: [/items]}
 ---
 anchor: /v2/projects/shop/composite-apps/default/v1/deployment-intent-groups/prod/traffic-group-intents/default/inbound-intents/catalog/clients/frontend/access-points/allow-post
 spec: {action: ALLOW, access: [POST], url: [/orders]}

@@ -92,6 +92,12 @@ securityContext:
 podLabels: {}
 podAnnotations: {}
 nodeSelector: {}
-tolerations: []
 affinity: {}
+
+# istiod can't start without the agent, so the agent leaves a lost node after 10 seconds instead of five minutes.
+# If you set your own tolerations, include these.
+tolerations:
+  - { key: node.kubernetes.io/unreachable, operator: Exists, effect: NoExecute, tolerationSeconds: 10 }
+  - { key: node.kubernetes.io/not-ready, operator: Exists, effect: NoExecute, tolerationSeconds: 10 }
+# By default, the chart creates a class that ranks the agent above apps, unless `permissions` is none.
 priorityClassName: ""

@@ -24,7 +24,7 @@ serviceMonitor:
   enabled: false
   labels: {}
 
-# Additional controller settings, keyed by flag name (see `meshwright controller --help`). They override
+# Additional controller settings, keyed by flag name (see `meshwright-controller --help`). They override
 # the settings that the chart generates.
 settings: {}
 #  interval: 1m

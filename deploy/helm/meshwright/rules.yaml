@@ -88,7 +88,7 @@ groups:
           description: "The cluster's istiod is still using the previous configuration."
           runbook_url: https://github.com/meshwright/meshwright/blob/main/docs/tasks/troubleshooting.md#a-cluster-stays-pending
       - alert: MeshwrightClusterUnverified
-        expr: max without (instance, pod) (meshwright_fleet_cluster_states{state="Unverified"}) > 0
+        expr: max without (instance, pod) (sum without (state, reason) (meshwright_fleet_cluster_states{reason=~"NoEvidence|WaitingForIstiod"})) > 0
         for: 10m
         labels: { severity: warning }
         annotations:
@@ -118,7 +118,7 @@ groups:
         annotations:
           summary: "{{ $value }} clusters have been disconnected for more than an hour."
           description: "Disconnected clusters keep their last configuration. If your clusters are often offline, use longer_than=\"1d\" in this rule."
-          runbook_url: https://github.com/meshwright/meshwright/blob/main/docs/tasks/troubleshooting.md#a-cluster-is-neverseen-or-disconnected
+          runbook_url: https://github.com/meshwright/meshwright/blob/main/docs/tasks/troubleshooting.md#a-cluster-is-offline
       - alert: MeshwrightManyClustersDisconnected
         expr: |
           max without (instance, pod, longer_than) (meshwright_fleet_disconnected_clusters{longer_than="5m"})
@@ -128,7 +128,7 @@ groups:
         annotations:
           summary: "{{ $value | humanizePercentage }} of all clusters are disconnected."
           description: "When this many clusters disconnect at once, the likely cause is the hub's network, DNS name or certificate rather than the clusters."
-          runbook_url: https://github.com/meshwright/meshwright/blob/main/docs/tasks/troubleshooting.md#a-cluster-is-neverseen-or-disconnected
+          runbook_url: https://github.com/meshwright/meshwright/blob/main/docs/tasks/troubleshooting.md#a-cluster-is-offline
       - alert: MeshwrightConfigurationRejected
         expr: sum without (instance, pod) (increase(meshwright_xds_acks_total{result="nack"}[15m])) > 0
         labels: { severity: warning }
@@ -137,7 +137,7 @@ groups:
           description: "The istiod is still using the previous objects."
           runbook_url: https://github.com/meshwright/meshwright/blob/main/docs/tasks/troubleshooting.md#an-istiod-rejects-a-configuration
       - alert: MeshwrightInstallerFails
-        expr: max without (instance, pod) (meshwright_fleet_installers{state="Rejected"}) > 0
+        expr: max without (instance, pod) (meshwright_fleet_installers{state="Failed"}) > 0
         for: 15m
         labels: { severity: warning }
         annotations:
@@ -158,7 +158,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "The agent has paused updates in {{ $value }} clusters."
-          description: "These clusters keep an older configuration and receive no changes, including revocations. After a restore or a recovery, repeat the lost writes or run `meshwright cluster accept`."
+          description: "These clusters keep an older configuration and receive no changes, including revocations. After a restore or a recovery, repeat the lost writes or run `meshwright cluster resume`."
           runbook_url: https://github.com/meshwright/meshwright/blob/main/docs/tasks/troubleshooting.md#an-agent-has-paused-updates
       - alert: MeshwrightIntentNotGenerated
         expr: max without (instance, pod) (meshwright_snapshot_problems) > 0
@@ -191,7 +191,7 @@ groups:
         annotations:
           summary: "{{ $value }} istiod connections are waiting and not receiving any configuration."
           description: "The istiods are dialing a host name that no cluster record lists, or their cluster has reached its connection limit."
-          runbook_url: https://github.com/meshwright/meshwright/blob/main/docs/tasks/troubleshooting.md#a-cluster-is-neverseen-or-disconnected
+          runbook_url: https://github.com/meshwright/meshwright/blob/main/docs/tasks/troubleshooting.md#a-cluster-is-offline
   # Requests, disks, backups and certificates.
   - name: meshwright-operations
     rules:

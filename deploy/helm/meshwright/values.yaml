@@ -36,12 +36,16 @@ tls:
 # The name of a Secret whose `keys` key contains the keys for encryption at rest.
 encryptionKeys: ""
 
-# Scheduled backups. You must either specify a volume or disable them. The settings backup-interval and
-# backup-keep change the schedule. To restore a backup, you also need the keys in encryptionKeys, so keep a
-# copy of them outside the cluster.
+# Scheduled backups. You must specify a storage class or a volume, or disable them. The settings
+# backup-interval and backup-keep change the schedule. To restore a backup, you also need the keys in
+# encryptionKeys, so keep a copy of them outside the cluster.
 backups:
   enabled: true
-  # A volume that all pods can write to at the same time, in the format of a pod's volume without its name.
+  # A storage class that supports ReadWriteMany, and whose volumes outlast the cluster, such as NFS. The chart
+  # claims a volume of storage.size, and keeps it when you uninstall the release.
+  className: ""
+  # Alternatively, a volume that all pods can write to at the same time, in the format of a pod's volume
+  # without its name.
   volume: {}
   #  persistentVolumeClaim: { claimName: backups }
 
@@ -57,6 +61,8 @@ rest:
 xds:
   # Also serve xDS without TLS, on port 15010.
   plaintext: false
+  # The port of the Service for agents. Many HTTP proxies and firewalls allow only 443.
+  port: 15012
   # Set the type to LoadBalancer or NodePort to expose xDS to other clusters. Only the Kubernetes nodes that
   # run a Meshwright pod accept connections.
   service:
@@ -122,7 +128,7 @@ affinity: {}
 priorityClassName: ""
 
 # Recovers the store after a majority of its members is lost; see docs/tasks/deployment.md. If you specify
-# a pod, all nodes are stopped, and `meshwright recover` runs on that pod's volume.
+# a pod, all nodes are stopped, and `meshwright admin recover` runs on that pod's volume.
 recovery:
   pod: ""
   confirm: false # if false, the command changes nothing

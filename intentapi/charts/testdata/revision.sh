@@ -8,12 +8,59 @@
 #   IMAGE          Meshwright's image, such as registry.example/meshwright:1
 #   ISTIO          the directory of an Istio release
 #   ISTIO_CNI      true to install Istio's CNI plugin, so that pods with sidecars need no privileged init container
-#   ISTIO_OPTIONS  additional Helm options for Istio's charts, such as --set global.hub=registry.example/istio
+#   ISTIO_OPTIONS  Helm options for all of Istio's charts, such as --set global.hub=registry.example/istio
+#   KUBE_CONTEXT   the kubeconfig context of the cluster; default: the current context
+#   TIMEOUT        how many seconds to wait for each pod; default: 300
+#   VALUES         a directory with your values for single Helm releases, such as agent.yaml and istiod.yaml
 #   REPLACE_TRUST_DOMAIN  the trust domain that the cluster uses now, if the script must change it
 set -eu
-: "${IMAGE:?}" "${ISTIO:?}"
-charts=$ISTIO/manifests/charts
+{ # The shell reads the whole block before it runs any of it, so the script can come from a pipe.
+
+fail() {
+  echo "$*" >&2
+  exit 1
+}
+
+charts=${ISTIO:-}/manifests/charts
+agent_chart=${CHART:-deploy/helm/meshwright-agent}
+timeout=${TIMEOUT:-300}
+releases='agent istio-base istio-cni istiod ztunnel eastwestgateway'
 own_label=meshwright.io/installed-by=script
+
+echo "${IMAGE:-}" | grep -q ':[^/]*$' || fail "Set IMAGE to Meshwright's image with its tag, such as registry.example/meshwright:1."
+[ -d "$charts" ] || fail "Set ISTIO to the directory of an unpacked Istio release, which contains manifests/charts."
+[ -n "${CHART:-}" ] || [ -d "$agent_chart" ] || fail "Set CHART to the Helm chart meshwright-agent, or run this script in Meshwright's repository."
+[ "$timeout" -gt 0 ] 2>/dev/null || fail "Set TIMEOUT to a number of seconds."
+if [ -n "${VALUES:-}" ]; then
+  [ -d "$VALUES" ] || fail "Set VALUES to a directory with files such as agent.yaml."
+  for file in "$VALUES"/*.yaml "$VALUES"/*.yml; do
+    case " $releases " in
+    *" $(basename "$file" .yaml) "*) ;;
+    *) [ ! -e "$file" ] || fail "$file belongs to no Helm release. Name it RELEASE.yaml, for one of: $releases" ;;
+    esac
+  done
+fi
+
+# Helm and kubectl must reach the same cluster.
+export HELM_KUBECONTEXT="${KUBE_CONTEXT:-}"
+kubectl() { command kubectl --context "$HELM_KUBECONTEXT" "$@"; }
+
+# give_up NAMESPACE NAME MESSAGE [KIND] shows the pods, the warnings and the log of a workload, and ends the script.
+give_up() {
+  {
+    kubectl --namespace "$1" get pods | grep -E "^(NAME |$2-)"
+    kubectl --namespace "$1" events --types=Warning | grep "/$2-" | tail -n 5
+    kubectl --namespace "$1" logs "${4:-deployment}/$2" --tail=5 --pod-running-timeout=1s
+  } >&2 || true
+  fail "$3 Fix the cause that is shown above, and run this script again." \
+    "To change Helm values, put them into RELEASE.yaml in the directory that VALUES names. To wait longer, set TIMEOUT."
+}
+
+# await_pods NAMESPACE NAME [KIND] waits until the pods of a workload, by default a Deployment, are ready.
+await_pods() {
+  kubectl --namespace "$1" rollout status "${3:-deployment}/$2" --timeout="${timeout}s" ||
+    give_up "$1" "$2" "The pod of $2 did not become ready." "${3:-}"
+}
 
 # find_release NAMESPACE NAME [SELECTOR] prints the name of a Helm release if it exists.
 find_release() {
@@ -21,7 +68,7 @@ find_release() {
 }
 
 # install_release NAMESPACE NAME CHART [OPTION...] installs or upgrades a release, with values from standard input.
-# The release's current values override those values, and the options override both.
+# The release's current values override those values. The user's file overrides both, and the options override all.
 install_release() {
   current_values=
   own=$(find_release "$1" "$2" $own_label)
@@ -32,7 +79,11 @@ install_release() {
     echo "Skipping $1/$2, which this script did not install." >&2
     return
   fi
-  helm upgrade --install --labels $own_label --values - --values /dev/fd/3 --namespace "$@" 3<<EOF
+  user_values=/dev/null
+  if [ -n "${VALUES:-}" ] && [ -f "$VALUES/$2.yaml" ]; then
+    user_values=$VALUES/$2.yaml
+  fi
+  helm upgrade --install --labels $own_label --values - --values /dev/fd/3 --values "$user_values" --namespace "$@" 3<<EOF
 $current_values
 EOF
 }
@@ -87,32 +138,29 @@ EOF
 fi
 
 # Install the agent first, because istiod exits at startup if the agent doesn't respond.
-install_release istio-system agent "${CHART:-deploy/helm/meshwright-agent}" \
+install_release istio-system agent "$agent_chart" \
   --set-string image.repository="${IMAGE%:*}",image.tag="${IMAGE##*:}" <<'EOF'
 hubs:
 - hub.example:15012
 joinToken: join-token
 EOF
-until kubectl --namespace istio-system wait deployment/agent --for=condition=Available --timeout=15s; do
-  kubectl --namespace istio-system logs deployment/agent --tail=1 || sleep 5
-done
+await_pods istio-system agent
 
 if [ -n "$other_istio" ]; then
   echo "The agent is running. Istio is unchanged, because this script does not manage" $other_istio >&2
-  echo "If that Istio has not joined the fleet yet, continue with docs/tasks/join-running-istio.md." >&2
+  echo "If that Istio has not joined the fleet yet, continue with 'meshwright help tasks/join-running-istio'." >&2
   exit
 fi
 
 issuer=$(kubectl --namespace istio-system get secret cacerts --ignore-not-found --output 'jsonpath={.metadata.labels.meshwright\.io/mesh-ca}')
 if [ "$issuer" != hub ]; then
   echo "This cluster already has a mesh CA. To keep it, set meshCA: cluster in the cluster record, and generate this script again." >&2
-  echo "To replace it, follow docs/tasks/join-running-istio.md." >&2
+  echo "To replace it, follow 'meshwright help tasks/join-running-istio'." >&2
   exit 1
 fi
 # If istiod starts without a CA, it creates a self-signed one and ignores the Secret.
-until kubectl --namespace istio-system wait secret/cacerts --for='jsonpath={.data.ca-cert\.pem}' --timeout=15s; do
-  kubectl --namespace istio-system logs deployment/agent --tail=1 || sleep 5
-done
+kubectl --namespace istio-system wait secret/cacerts --for='jsonpath={.data.ca-cert\.pem}' --timeout="${timeout}s" ||
+  give_up istio-system agent "The agent did not receive the mesh CA."
 
 # install_daemon NAME SELECTOR installs a chart with a DaemonSet, unless another installation already runs that DaemonSet.
 install_daemon() {
@@ -145,6 +193,9 @@ meshConfig:
   trustDomain: depot.example
 revision: canary
 EOF
+  for daemon in $(kubectl --namespace istio-system get daemonsets --selector "$2" --output 'jsonpath={.items[*].metadata.name}'); do
+    await_pods istio-system "$daemon" daemonset
+  done
 }
 
 # Install the CNI plugin before istiod starts to inject sidecars that depend on it.
@@ -159,7 +210,7 @@ fi
 
 install_release istio-system istiod "$charts/istio-control/istio-discovery" $cni_option ${ISTIO_OPTIONS:-} \
   --set-string "meshConfig.trustDomain=depot.example" \
-  --wait <<'EOF'
+  <<'EOF'
 env:
   ISTIO_MULTIROOT_MESH: "true"
   PILOT_SKIP_VALIDATE_TRUST_DOMAIN: "true"
@@ -180,6 +231,7 @@ meshConfig:
   trustDomain: depot.example
 revision: canary
 EOF
+await_pods istio-system istiod-canary
 
 install_release istio-system eastwestgateway "$charts/gateway" --create-namespace ${ISTIO_OPTIONS:-} <<'EOF'
 imagePullPolicy: IfNotPresent
@@ -196,3 +248,9 @@ service:
     port: 15443
     targetPort: 15443
 EOF
+
+if [ -n "$(find_release istio-system eastwestgateway $own_label)" ]; then
+  await_pods istio-system eastwestgateway
+fi
+echo "The cluster has joined. To check it, run: meshwright status edge/depot"
+} </dev/null

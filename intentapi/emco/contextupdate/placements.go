@@ -175,7 +175,7 @@ func (s *Server) describeDelivery(ctx context.Context, app *appContext, mayMigra
 			}
 			failures = append(failures, fmt.Sprintf("cluster %s, %s: %s", response.DescribeClusters(report.ClusterGroups, c.Cluster), document.Name(p.Intent), p.Message))
 		}
-		if c.Sync.State == response.StateRejected {
+		if c.Sync.Reason == response.ReasonRejected {
 			failures = append(failures, fmt.Sprintf("cluster %s: %s", response.DescribeClusters(report.ClusterGroups, c.Cluster), c.Sync.Message))
 		}
 	}
@@ -187,7 +187,7 @@ func (s *Server) describeDelivery(ctx context.Context, app *appContext, mayMigra
 		text += "; " + report.Message
 	}
 	return text + list(report.Clusters, func(c response.IntentDelivery) string {
-		return "cluster " + response.DescribeClusters(report.ClusterGroups, c.Cluster) + ": " + string(c.Sync.State)
+		return "cluster " + response.DescribeClusters(report.ClusterGroups, c.Cluster) + ": " + c.Sync.Label()
 	}), nil
 }
 

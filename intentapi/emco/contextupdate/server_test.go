@@ -24,7 +24,6 @@ import (
 	"google.golang.org/grpc/status"
 
 	"github.com/meshwright/meshwright/api/contextupdatepb"
-	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/cmd/meshwright/node"
 	"github.com/meshwright/meshwright/intentapi/emco/emcotest"
 	"github.com/meshwright/meshwright/internal/access/accesstest"
@@ -144,7 +143,7 @@ func (f *fleet) placements(group string) string {
 // bundle returns the objects of the given kinds that a cluster receives.
 func (f *fleet) bundle(cluster, kinds string) string {
 	f.t.Helper()
-	code, text := f.call("GET", "/v2/cluster-providers/edge/clusters/"+cluster+"/bundle?kinds="+kinds, "")
+	code, text := f.call("GET", "/v2/clusters/"+cluster+"/bundle?kinds="+kinds, "")
 	if code != http.StatusOK {
 		f.t.Fatalf("bundle of %s: %d %s", cluster, code, text)
 	}
@@ -260,7 +259,7 @@ func TestLifeOfAGroup(t *testing.T) {
 			t.Errorf("%s: in the end shop-2 calls %q, want %q", step.name, got, step.callsAfter)
 		}
 	}
-	if first := emco.Events[0]; !strings.Contains(first, "cluster shop-1: NeverSeen") {
+	if first := emco.Events[0]; !strings.Contains(first, "cluster shop-1: Offline (NeverSeen)") {
 		t.Errorf("after the first installation, the orchestrator hears %q", first)
 	}
 }
@@ -514,7 +513,7 @@ func TestCredentials(t *testing.T) {
 		}
 	}
 	const blue = "/v2/projects/shop/groups/store~v1~blue"
-	if _, history := f.call("GET", document.URLPath("history", blue), ""); !strings.Contains(history, `"emco"`) {
+	if _, history := f.call("GET", blue+"/history", ""); !strings.Contains(history, `"emco"`) {
 		t.Errorf("the history of the group does not name the orchestrator: %s", history)
 	}
 

@@ -13,11 +13,11 @@ import (
 
 // getObject returns one object.
 func getObject(r *Request) (*rest.Response, error) {
-	url, err := r.url()
+	url, err := r.FillPath(emco.Template(r.Route.Kind))
 	if err != nil {
 		return nil, err
 	}
-	p, err := emco.ParseURL(url)
+	p, err := emco.ParseURL(string(url))
 	if err != nil {
 		return nil, err
 	}
@@ -59,7 +59,7 @@ func listObjects(r *Request) (*rest.Response, error) {
 	}
 
 	objects := slices.DeleteFunc(emco.List(r.State, member), func(o *intent.Object) bool {
-		return o.Path.BaseName() <= after || !selector.Matches(labels.Set(o.Metadata.Labels))
+		return o.Path.BaseName() <= after || !r.CanRead(o.Path) || !selector.Matches(labels.Set(o.Metadata.Labels))
 	})
 	resp := &rest.Response{Status: http.StatusOK}
 	if limit > 0 && len(objects) > limit {

@@ -39,6 +39,9 @@ func Routes() (all []Route) {
 	add(http.MethodPost, "/v2/transactions", "", postTransaction)
 
 	for _, kind := range intent.Kinds {
+		if kind == intent.KindRoleBinding || kind == intent.KindGenerator { // EMCO has no such kinds
+			continue
+		}
 		item := emco.Template(kind)
 		create, get, remove := writeResource, getObject, writeResource
 		if kind == intent.KindProject {
@@ -53,7 +56,7 @@ func Routes() (all []Route) {
 	// These objects are not EMCO's, but have the same form.
 	add(http.MethodGet, intent.KindAgentCA.Template(), intent.KindAgentCA, getObject)
 	add(http.MethodPut, intent.KindAgentCA.Template(), intent.KindAgentCA, writeResource)
-	add(http.MethodGet, intent.KindAgent.Template(), intent.KindAgent, getObject)
+	add(http.MethodGet, intent.KindAgent.URLTemplate(), intent.KindAgent, getObject)
 	add(http.MethodDelete, intent.KindSharedToken.Template(), intent.KindSharedToken, writeResource)
 
 	cluster := emco.Template(intent.KindCluster)

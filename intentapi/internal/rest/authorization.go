@@ -53,12 +53,6 @@ func (r *Request) routeRequirement() intent.RoleRequirement {
 	if cluster := r.params.ByName("cluster"); cluster != "" {
 		needed.Cluster = r.params.ByName("provider") + "/" + cluster
 	}
-	if r.params.ByName("objectName") != "" {
-		reference, _ := r.Reference() // the handler reports an invalid name
-		if p, _ := reference.Path(); p != "" {
-			return intent.RequireRole(needed.Roles, p)
-		}
-	}
 	return needed
 }
 
@@ -159,7 +153,7 @@ func (r *Request) CanRead(p intent.Path) bool {
 // CanSee reports whether the caller may see the objects that intents generate for cluster. That requires
 // permission to read either all of the intents or the cluster's whole bundle.
 func (r *Request) CanSee(cluster intent.Path, intents ...intent.Path) bool {
-	bundle := r.server.document.Operation("GET", intent.KindCluster.Template()+"/bundle").Roles
+	bundle := r.server.document.Operation("GET", intent.KindCluster.URLTemplate()+"/bundle").Roles
 	return r.Caller.HasRole(r.roleState(), intent.RequireRole(bundle, cluster)) ||
 		!slices.ContainsFunc(intents, func(p intent.Path) bool { return !r.CanRead(p) })
 }

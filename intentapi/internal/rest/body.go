@@ -1,6 +1,7 @@
 package rest
 
 import (
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -34,8 +35,11 @@ func (r *Request) ReadBody() (any, error) {
 	case err != nil:
 		return nil, problem.New(http.StatusBadRequest, "could not read the complete request body")
 	}
+	if err := r.checkLineBreaks(data); err != nil {
+		return nil, err
+	}
 	decode := manifest.DecodeJSON
-	if isYAML {
+	if isYAML && !json.Valid(data) {
 		decode = r.DecodeYAML
 	}
 	return decodeBody(data, decode, r.server.MaxBody)
@@ -114,11 +118,14 @@ func isYAMLBody(method, contentType string) (bool, error) {
 		return false, nil
 	}
 	media, params, err := mime.ParseMediaType(contentType)
+	if media == curlDefault {
+		return true, nil
+	}
 	if method == http.MethodPatch {
 		if media == mergePatch {
 			return false, nil
 		}
-		return false, problem.New(http.StatusUnsupportedMediaType, "the body must be "+mergePatch)
+		return false, problem.New(http.StatusUnsupportedMediaType, "the body must be a JSON merge patch, with the header Content-Type: "+mergePatch)
 	}
 	if charset := params["charset"]; err == nil && (charset == "" || strings.EqualFold(charset, "utf-8")) {
 		switch media {

@@ -1,12 +1,15 @@
 package rest
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
 	"io"
 	"mime"
 	"mime/multipart"
 	"net/http"
+	"regexp"
+	"strings"
 
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/problem"
@@ -36,9 +39,46 @@ func (r *Request) ReadFiles() ([]document.File, error) {
 		return nil, limits.Exceeded()
 	case err != nil:
 		return nil, problem.New(http.StatusBadRequest, fmt.Sprintf("cannot read the body: %.200s", err))
+	case len(files) == 1:
+		return files, r.checkLineBreaks(files[0].Data)
 	}
 	return files, nil
 }
+
+// curlDefault is the media type that curl sends unless it is told otherwise.
+const curlDefault = "application/x-www-form-urlencoded"
+
+// checkLineBreaks rejects what `curl -d @FILE` makes of a YAML file. Without its line breaks, a file that starts with a
+// comment would be valid, and empty.
+func (r *Request) checkLineBreaks(body []byte) error {
+	body = bytes.TrimSpace(body)
+	if r.Gin.ContentType() == "application/json" || len(body) == 0 || bytes.ContainsAny(body[:1], "{[") || bytes.ContainsRune(body, '\n') {
+		return nil
+	}
+	isFileName := r.Gin.ContentType() == curlDefault && !bytes.ContainsAny(body, ": #")
+	if !isFileName && !joinedLines.Match(body) {
+		return nil
+	}
+	return problem.New(http.StatusBadRequest, "the body is a single line of text: to send a YAML file with curl, use --data-binary @FILE, because -d removes the line breaks")
+}
+
+// joinedLines matches the top-level key of a document, or the indentation of a nested key, in the middle of a line.
+var joinedLines = regexp.MustCompile(`[^\s{](apiVersion|kind|metadata|spec):|:  +\w+:`)
+
+// IsForDocuments reports whether a request sends a document, or asks for one. The answer matters on the URLs that EMCO's
+// clients use too.
+func (r *Request) IsForDocuments() bool {
+	req := r.Gin.Request
+	if r.Route.Method != http.MethodPut {
+		accepted := strings.ReplaceAll(req.Header.Get("Accept"), " ", "")
+		return strings.Contains(accepted, "application/yaml") || strings.Contains(accepted, document.MediaType) || r.query.Has("watch") || r.query.Has("at")
+	}
+	start, _ := io.ReadAll(io.LimitReader(req.Body, r.server.MaxBody)) // the handler reads on, and receives the error again
+	req.Body = io.NopCloser(io.MultiReader(bytes.NewReader(start), req.Body))
+	return typeField.Match(start)
+}
+
+var typeField = regexp.MustCompile(`\b(apiVersion|kind)"?\s*:\s*["']?(meshwright|Project\b|LogicalCloud\b)`)
 
 func readFiles(body io.Reader, contentType string) (files []document.File, _ error) {
 	media, params, _ := mime.ParseMediaType(contentType)

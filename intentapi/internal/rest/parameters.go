@@ -1,12 +1,15 @@
 package rest
 
 import (
+	"cmp"
 	"net/http"
 	"net/url"
 	"slices"
 	"strconv"
 	"strings"
 	"unicode"
+
+	"github.com/gin-gonic/gin"
 
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
@@ -15,20 +18,50 @@ import (
 	"github.com/meshwright/meshwright/internal/rules"
 )
 
-// Path returns the path of the object in the request's URL. The route's kind must be outside groups.
-func (r *Request) Path() (intent.Path, error) { return r.FillPath(r.Route.Kind.Template()) }
+// Path returns the path of the object in the request's URL. The route's template must contain the names of its kind.
+func (r *Request) Path() (intent.Path, error) {
+	segments := strings.Split(r.Route.Kind.Template(), "/")
+	for i, s := range segments {
+		if name, isName := strings.CutPrefix(s, "{"); isName {
+			segments[i] = r.params.ByName(strings.TrimSuffix(name, "}"))
+			if fault := intent.Path(strings.Join(segments[:i], "/") + "/" + s).Kind().CheckName(segments[i]); fault != "" {
+				return "", problem.New(http.StatusBadRequest, "path segment "+s+": "+fault)
+			}
+		}
+	}
+	return intent.Path(strings.Join(segments, "/")), nil
+}
 
-// Reference returns the kind and the name in a short path, with the project and the group in the query.
-func (r *Request) Reference() (document.Reference, error) {
-	noun, err := document.ParseNoun(field.Clip(r.params.ByName("kind")))
+// withProvider returns the names in a URL. If a single segment names a cluster, the result has its provider and its
+// name, as on EMCO's paths.
+func withProvider(params gin.Params) gin.Params {
+	segment := params.ByName("cluster")
+	if _, hasProvider := params.Get("provider"); hasProvider || segment == "" {
+		return params
+	}
+	provider, name, isQualified := strings.Cut(segment, "~")
+	if !isQualified {
+		provider, name = intent.DefaultProvider, segment
+	}
+	return gin.Params{{Key: "provider", Value: provider}, {Key: "cluster", Value: name}}
+}
+
+// Scope returns the kind, the project and the group that the URL of a list names, in its path or in its query.
+func (r *Request) Scope() (document.Reference, error) {
+	named := func(name string) string { return cmp.Or(r.params.ByName(name), r.query.Get(name)) }
+	scope := document.Reference{Kind: r.Route.Kind, Project: named("project"), Group: named("group")}
+	if scope.Kind != "" {
+		return scope, nil
+	}
+	noun, err := document.ParseNoun(field.Clip(named("kind")))
 	switch {
 	case err != nil:
-		return document.Reference{}, problem.New(http.StatusNotFound, err.Error())
+		return scope, problem.New(http.StatusNotFound, err.Error())
 	case !slices.Contains(intent.Kinds, noun.Kind) || noun.Kind == intent.KindTrafficGroup:
-		return document.Reference{}, problem.New(http.StatusNotFound, "this path does not support "+noun.Plural+"; see /docs for their paths")
+		return scope, problem.New(http.StatusNotFound, "this path does not support "+noun.Plural+"; see /docs for their paths")
 	}
-	name := strings.TrimPrefix(r.params.ByName("objectName"), "/")
-	return document.Reference{Kind: noun.Kind, Name: name, Project: r.query.Get("project"), Group: r.query.Get("group")}, nil
+	scope.Kind = noun.Kind
+	return scope, nil
 }
 
 // FillPath substitutes the names from the request's URL into a path template.

@@ -23,7 +23,7 @@
 //     digits, or age recipients. A later command that names an identifier of the page
 //     gets the real one.
 //   - The space between the columns of a table may differ.
-//   - The output of `meshwright status`, `meshwright members` and `grep ... FILE.log` may take
+//   - The output of `meshwright status`, `meshwright admin members` and `grep ... FILE.log` may take
 //     some seconds to match the page.
 //
 // To have -update fill in an output, write a line "?" under the command. A block
@@ -43,14 +43,14 @@
 //	<!-- varies: WORDS -->     in the output of the next block, these words are interchangeable:
 //	                           <!-- varies: leader ready --> for a list of members
 //	<!-- file: NAME -->        save the next block, of whatever language, under this name
-//	<!-- new session -->       start again in an empty directory, without the servers
+//	<!-- new session -->       start again as on a new page
 //
 // # Blocks that need other programs
 //
 // A system test gets the blocks that name it from [Blocks], and runs them in a [Session].
 // The test fails if it leaves out a command.
 //
-//	blocks := doctest.Blocks(t, "docs/integrations/gitops.md")
+//	blocks := doctest.Blocks(t, "docs/integrations/bundles.md")
 //	s := doctest.NewSession(t, doctest.Config{Env: []string{"KUBECONFIG=" + kubeconfig}})
 //	s.Replace("127.0.0.1:9018", restAddr)
 //	s.Run(t, blocks[0].Commands...)

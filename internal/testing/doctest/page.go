@@ -50,15 +50,12 @@ func ReadPage(t *testing.T, file string) *Page {
 // another test or as not run. With update, it writes the outputs that differ into the
 // file instead of failing.
 func (p *Page) Run(t *testing.T, update bool) {
-	s := NewPageSession(t)
-	if !p.startsServer() {
-		s.Exec(t, "meshwright server")
-	}
-	for _, step := range p.steps {
+	s := startSession(t, p.steps)
+	for i, step := range p.steps {
 		switch step.kind {
 		case newShell:
 			s.close(t)
-			s = NewPageSession(t)
+			s = startSession(t, p.steps[i+1:])
 		case saveBlock:
 			s.Save(t, step.text, step.block.content)
 		case runHidden:
@@ -95,10 +92,21 @@ func NewPageSession(t *testing.T) *Session {
 	return s
 }
 
-// startsServer reports whether a page starts the server that its commands need.
-func (p *Page) startsServer() bool {
-	return slices.ContainsFunc(p.steps, func(s step) bool {
-		return s.kind == runHidden && strings.Contains(s.text, "meshwright server") ||
+// startSession starts the shell for steps, up to the next new session. It also starts a server, unless those steps do.
+func startSession(t *testing.T, steps []step) *Session {
+	if end := slices.IndexFunc(steps, func(s step) bool { return s.kind == newShell }); end >= 0 {
+		steps = steps[:end]
+	}
+	s := NewPageSession(t)
+	if len(steps) > 0 && !hasOwnServer(steps) {
+		s.Exec(t, "meshwright server")
+	}
+	return s
+}
+
+func hasOwnServer(steps []step) bool {
+	return slices.ContainsFunc(steps, func(s step) bool {
+		return s.kind == runHidden && (strings.Contains(s.text, "meshwright server") || isServer(s.text)) ||
 			s.kind == runBlock && slices.ContainsFunc(s.block.Commands, func(c *Command) bool { return isServer(c.Text) })
 	})
 }

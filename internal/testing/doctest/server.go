@@ -47,7 +47,8 @@ func (s *Session) startServer(t *testing.T, command string) (output string, code
 			return s.toPage(string(text)), 0
 		}
 		if strings.Contains(string(text), `"node started"`) {
-			s.servers = append(s.servers, &server{log: log})
+			isOutOfReach := s.shell.Args[0] != "bash" // the shell has a network of its own
+			s.servers = append(s.servers, &server{log: log, isReady: isOutOfReach})
 			return s.toPage(string(text)), 0
 		}
 		if _, ended := s.execute(t, "kill -0 $! 2>/dev/null"); ended != 0 {

@@ -220,7 +220,7 @@ func (s *Session) Save(t *testing.T, name, content string) {
 
 // converges matches the commands whose output may take a while to match the
 // page.
-var converges = regexp.MustCompile(`^meshwright (status|members)( +-| +[^ r]| *$| +#)|^grep .*\.log( +#|$)`)
+var converges = regexp.MustCompile(`^meshwright (status|admin members)( +-| +[^ r]| *$| +#)|^grep .*\.log( +#|$)`)
 
 // runCommand runs a page's command. If canRetry is true, it retries until the result matches the page or the
 // timeout expires.

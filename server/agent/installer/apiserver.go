@@ -90,6 +90,9 @@ type UnavailableError struct {
 	reason string
 }
 
+// IsUnavailable marks the error for the command line, whose shared code must not depend on this package.
+func (*UnavailableError) IsUnavailable() {}
+
 func (e *UnavailableError) Error() string { return e.err.Error() }
 
 func (e *UnavailableError) Unwrap() error { return e.err }

@@ -4,7 +4,7 @@
 // An [Installer] reconciles in rounds (apply.go). Each round compares the bundle with the objects from earlier
 // rounds, applies the objects that differ with server-side apply, and deletes the objects that are no longer in
 // the bundle. All persistent state is kept in the cluster itself, so a round can be interrupted at any point
-// and the next round continues the work. The installer runs in `meshwright install` and in the agent.
+// and the next round continues the work. The installer runs in `meshwright bundle install` and in the agent.
 //
 // # Ownership
 //

@@ -36,6 +36,9 @@ func clientIdentityWarnings(st *state.State, service *intent.Object) []plan.Prob
 	var out []plan.Problem
 	for o := range st.List(intent.KindClient, service.Path) {
 		c := plan.NewClient(st, o)
+		if !st.HasPlacement(intent.ClientGroup(o), c.Spec.App) && !st.IsOutsideClient(o) && !c.Spec.IngressGateway {
+			continue // nothing is generated for the client
+		}
 		if c.ServiceAccount == "" && len(c.Spec.Namespaces) == 0 && len(c.Spec.CIDRs) == 0 && len(c.Namespaces) > 0 {
 			out = append(out, plan.NewProblem(warning.ClientIdentifiedByNamespace, c.Path, "the client is identified only by namespace %s, so every workload in that namespace can make the same calls: set a serviceAccount", c.Namespaces[0]))
 		}

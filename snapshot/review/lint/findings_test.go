@@ -108,7 +108,7 @@ func TestNewFindingsAreBounded(t *testing.T) {
 	for i := range clusters {
 		different = append(different, putVirtualService(t, fmt.Sprint("only-", i), fmt.Sprint(i, ".example"), "cart", i))
 	}
-	want := []string{"the change is too large to analyze completely, so Istio's analyzers skipped 10 clusters: run meshwright analyze to see their findings"}
+	want := []string{"the change is too large to analyze completely, so Istio's analyzers skipped 10 clusters: run meshwright cluster analyze to see their findings"}
 	if diff := cmp.Diff(want, write(t, m, nil, different...)); diff != "" {
 		t.Errorf("warnings (-want +got):\n%s", diff)
 	}

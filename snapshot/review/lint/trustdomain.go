@@ -22,7 +22,7 @@ func trustDomainWarnings(old *state.State, changes []state.Change) (out []plan.P
 		}
 		tombstone, _ := old.Tombstone(c.Path)
 		if was := tombstone.Identity; c.Old == nil && was.TrustDomain != "" && was.TrustDomain != domain {
-			out = append(out, plan.NewProblem(warning.TrustDomainChanged, c.Path, "the cluster had trust domain %s before it was %s, and now has %s: other clusters refuse pods that still have the old identity; see docs/reference/clusters.md#changing-a-trust-domain",
+			out = append(out, plan.NewProblem(warning.TrustDomainChanged, c.Path, "the cluster had trust domain %s before it was %s, and now has %s: other clusters refuse pods that still have the old identity; see `meshwright help tasks/cluster#changing-a-trust-domain`",
 				was.TrustDomain, cmp.Or(was.ShutOutReason, "deleted"), domain))
 		}
 	}

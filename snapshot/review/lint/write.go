@@ -141,7 +141,7 @@ func (w *writeWarnings) list() []warning.Warning {
 		out = append(out, warning.New(p.Name, p.Intent, p.Message).WithSubject(name))
 	}
 	if w.unanalyzed > 0 {
-		out = append(out, warning.New(warning.WarningsOmitted, "", fmt.Sprintf("the change is too large to analyze completely, so Istio's analyzers skipped %d clusters: run meshwright analyze to see their findings", w.unanalyzed)))
+		out = append(out, warning.New(warning.WarningsOmitted, "", fmt.Sprintf("the change is too large to analyze completely, so Istio's analyzers skipped %d clusters: run meshwright cluster analyze to see their findings", w.unanalyzed)))
 	}
 	return out
 }

@@ -23,6 +23,7 @@ const maxLosses = 20
 
 // A LossReport describes the destructive effects (losses) of a write.
 type LossReport struct {
+	Summary string        // what the losses amount to; "" if they are losses of protection or routes
 	Effects []string      // one sentence for each loss
 	Objects []intent.Path // confirming these objects covers all losses; nil if a loss is hidden from the user
 	Retired []intent.Path // services that are deleted together with their apps, which needs no confirmation

@@ -38,7 +38,7 @@ func newMeshwright(dir string, nodes int) (*meshwright, error) {
 	for i := range nodes {
 		c := node.DefaultConfig()
 		c.DataDir, c.LogOutput, c.Join = filepath.Join(dir, fmt.Sprint(i)), io.Discard, join
-		c.RESTAddr, c.XDSAddr, c.RaftAddr = "127.0.0.1:0", "127.0.0.1:0", "127.0.0.1:0"
+		c.RESTAddr, c.XDSAddr, c.XDSTLSAddr, c.RaftAddr = "127.0.0.1:0", "127.0.0.1:0", "127.0.0.1:0", "127.0.0.1:0"
 		if i == 0 && nodes > 1 { // the others need the address to join
 			free, err := freeURL()
 			if err != nil {

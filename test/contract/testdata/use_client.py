@@ -7,7 +7,7 @@ import sys
 
 import generated
 from generated import models
-from generated.api.documents import apply_documents, get_document
+from generated.api.documents import apply_documents, get_service_document
 from generated.api.emco import put_cluster
 from generated.api.store import export
 from generated.types import File
@@ -45,7 +45,7 @@ def apply(document, **options):
 
 
 def read():
-    return get_document.sync(models.GetDocumentKind.SERVICES, "shop/prod/reviews", client=client)
+    return get_service_document.sync("shop", "prod", "reviews", client=client)
 
 
 def effects(response):

@@ -1,8 +1,8 @@
 apiVersion: v1
 kind: Config
-current-context: node
+current-context: "{{.Name}}"
 contexts:
-  - name: node
+  - name: "{{.Name}}"
     context: { cluster: node, user: administrator }
 clusters:
   - name: node

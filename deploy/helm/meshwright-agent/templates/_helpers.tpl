@@ -49,3 +49,8 @@
 {{- end }}
 {{- mergeOverwrite $s .Values.settings | toYaml }}
 {{- end }}
+
+{{- /* The name of the PriorityClass that the chart creates, or nothing. */}}
+{{- define "meshwright-agent.priorityClass" -}}
+{{ if not (or .Values.priorityClassName (eq .Values.permissions "none")) }}meshwright-{{ .Release.Namespace }}-{{ include "meshwright-agent.name" . }}{{ end }}
+{{- end }}

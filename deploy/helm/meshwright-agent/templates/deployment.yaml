@@ -24,6 +24,9 @@ spec:
     spec:
       automountServiceAccountToken: true
       {{- include "meshwright.pod" . | nindent 6 }}
+      {{- with include "meshwright-agent.priorityClass" . }}
+      priorityClassName: {{ . }}
+      {{- end }}
       containers:
         - name: agent
           {{- include "meshwright.container" . | nindent 10 }}

@@ -23,8 +23,8 @@ spec:
       containers:
         - name: controller
           {{- include "meshwright.container" . | nindent 10 }}
+          command: [meshwright-controller]
           args:
-            - controller
             {{- include "meshwright.flags" (include "meshwright-controller.settings" . | fromYaml) | indent 12 }}
           {{- if .Values.env }}
           env:

@@ -54,8 +54,8 @@ clients: {{ $tls.clients | quote }}
 {{- if and .Values.tls.certManager (not .Values.tls.clients) }}{{ $_ := set $s "admin" "admin" }}{{ end }}
 {{- if .Values.encryptionKeys }}{{ $_ := set $s "encryption-key-file" "/etc/meshwright/encryption/keys" }}{{ end }}
 {{- if .Values.backups.enabled }}
-{{- if not .Values.backups.volume }}
-{{- fail "the hub needs backups: specify a volume that all pods can write to, for example with --set backups.volume.persistentVolumeClaim.claimName=NAME, or set backups.enabled=false to run without scheduled backups" }}
+{{- if eq (empty .Values.backups.volume) (empty .Values.backups.className) }}
+{{- fail "the hub needs backups: set either backups.className to a storage class that supports ReadWriteMany, or backups.volume to a volume that all pods can write to; or set backups.enabled=false to run without scheduled backups" }}
 {{- end }}
 {{- $_ := set $s "backup-dir" "/var/backups/meshwright" }}
 {{- end }}

@@ -24,6 +24,7 @@ spec:
     - name: recover
       {{- include "meshwright.container" $ | nindent 6 }}
       args:
+        - admin
         - recover
         - --config=/etc/meshwright/settings/server.yaml
         {{- if $.Values.recovery.confirm }}

@@ -36,7 +36,7 @@ spec:
   {{- end }}
   selector: {{- include "meshwright.selector" . | nindent 4 }}
   ports:
-    - { name: xds-tls, port: 15012, targetPort: xds-tls }
+    - { name: xds-tls, port: {{ .Values.xds.port }}, targetPort: xds-tls }
     {{- if .Values.xds.plaintext }}
     - { name: xds, port: 15010, targetPort: xds }
     {{- end }}

@@ -86,14 +86,14 @@ const agentEvents = {
 /** Returns the action that says only whether an object was created, changed or deleted. */
 function plainAction({ path, effect }) {
   const created = { Cluster: 'added', Rollout: 'started' }[describePath(path).kind] ?? 'created';
-  return { text: { created, replaced: 'changed', deleted: 'deleted' }[effect], path, href: effect === 'deleted' && isDelivered(path) ? deletionURL(path) : undefined };
+  return { text: { created, updated: 'changed', deleted: 'deleted' }[effect], path, href: effect === 'deleted' && isDelivered(path) ? deletionURL(path) : undefined };
 }
 
 /** Returns the actions of one entry of the history. */
 export function actionsOf(change) {
   const { path, effect, fields, agent, rollout } = change;
   if (agent) return agent.map((event) => ({ text: agentEvents[event], path: clusterPath(describePath(path).cluster) }));
-  if (rollout && effect === 'replaced') return [{ text: describeRollout(rollout), path }];
+  if (rollout && effect === 'updated') return [{ text: describeRollout(rollout), path }];
   return fields ? [...new Set(describeFields(fields))].map((text) => ({ text, path })) : [plainAction(change)];
 }
 

@@ -11,11 +11,11 @@ import { keepCurrent, whenChanged } from './table.js';
 
 /** For each state of an apply set, the cluster state whose badge it borrows, and its label. */
 const looks = {
-  RolledBack: ['Rejected', 'Rolled back'],
-  Paused: ['Disconnected', 'Paused'],
+  RolledBack: ['Failed', 'Rolled back'],
+  Paused: ['Offline', 'Paused'],
   RollingOut: ['Pending', 'Rolling out'],
-  Drifted: ['Incomplete', 'Drifted'],
-  Failed: ['Rejected', 'Failed'],
+  Drifted: ['Unverified', 'Drifted'],
+  Failed: ['Failed', 'Failed'],
   Progressing: ['Pending', 'Progressing'],
   Ready: ['InSync', 'Ready'],
 };

@@ -6,7 +6,7 @@ import { h, icon, panel, sentence, table } from './dom.js';
 import { nameOf } from './intents.js';
 
 const anyClient = '*';
-const looks = { allowed: ['InSync', 'check'], refused: ['Rejected', 'cross'], unknown: ['Pending', 'question'] };
+const looks = { allowed: ['InSync', 'check'], refused: ['Failed', 'cross'], unknown: ['Pending', 'question'] };
 
 /** Returns a badge that shows a verdict as a word, an icon and a color. */
 export function verdictBadge(verdict) {

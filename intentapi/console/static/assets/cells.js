@@ -31,17 +31,14 @@ function drawCell(context, x, y, size, state, color, style) {
   context.strokeStyle = color;
   context.lineWidth = size / 6;
   context.beginPath();
-  if (state === 'InSync' || state === 'Rejected') {
+  if (state === 'InSync' || state === 'Failed') {
     context.roundRect(x, y, size, size, size / 5);
     context.fill();
-  } else if (state === 'NeverSeen') { // a ring
-    context.arc(x + size / 2, y + size / 2, size / 3, 0, 2 * Math.PI);
-    context.stroke();
   } else {
     context.roundRect(x + size / 12, y + size / 12, size * 5 / 6, size * 5 / 6, size / 5);
     context.stroke();
   }
-  if (state === 'Rejected') { // a cross
+  if (state === 'Failed') { // a cross
     context.strokeStyle = style.getPropertyValue('--surface');
     context.beginPath();
     const inset = size / 4;
@@ -52,17 +49,11 @@ function drawCell(context, x, y, size, state, color, style) {
     context.stroke();
   } else if (state === 'Pending') { // half full
     context.fillRect(x + 1, y + size / 2, size - 2, size / 2 - 1);
-  } else if (state === 'Incomplete') { // a triangle
-    context.beginPath();
-    context.moveTo(x + 1, y + 1);
-    context.lineTo(x + 1, y + size - 1);
-    context.lineTo(x + size - 1, y + size - 1);
-    context.fill();
   } else if (state === 'Degraded') { // a slash
     context.moveTo(x + 1, y + size - 1);
     context.lineTo(x + size - 1, y + 1);
     context.stroke();
-  } else if (state === 'Disconnected') { // a dash
+  } else if (state === 'Offline') { // a dash
     context.fillRect(x + 1, y + size * 0.4, size - 2, size / 5);
   } else if (state === 'Unverified') { // a dot
     context.fillRect(x + size / 3, y + size / 3, size / 3, size / 3);

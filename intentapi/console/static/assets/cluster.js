@@ -5,7 +5,7 @@ import { clusterPath, qualifiedName, shortName } from './clusternames.js';
 import { ago, count, failure, fill, h, icon, panel, sentence, table } from './dom.js';
 import { badge, badges } from './fleet.js';
 import { fleet, messageOf, onFleetChange } from './fleetstate.js';
-import { intentLink, operationURL, pathOf } from './intents.js';
+import { intentLink, pathOf } from './intents.js';
 import { callList, clusterPlan } from './plan.js';
 import { toYAML } from './yaml.js';
 
@@ -39,7 +39,7 @@ function findings(status, items) {
   for (const object of agent?.pausedUpdate?.objects ?? []) add('warned', `${objectName(object)} would be ${object.effect} by the paused update`);
   for (const object of agent?.unused ?? []) add('refused', `Istiod does not use ${objectName(object)}`, object.message, originsOfNamed(items, object, status));
   for (const object of agent?.extraneousObjects ?? []) add('warned', `Istiod has an extraneous object: ${objectName(object)}`, object.message);
-  if (installer?.state === 'Rejected') {
+  if (installer?.state === 'Failed') {
     for (const object of installer.objects) add('refused', `The installer could not apply ${objectName(object)}`, object.message, originsOfNamed(items, object, status));
   }
   if (installer?.error) add('warned', 'The agent can’t apply objects', installer.error);
@@ -63,7 +63,7 @@ function originsOfNamed(items, named, status) {
 /** Shows the delivery state of each kind. A kind without objects is listed only while it is out of sync. */
 function delivery(status, items) {
   const present = new Set(items.map(({ kind }) => kind));
-  const order = ['Rejected', 'Pending', 'Sent', 'Unverified', 'InSync'];
+  const order = ['Failed', 'Pending', 'Unverified', 'InSync'];
   const types = status.types.filter((type) => (type.wanted || type.sent) && (!items.length || present.has(kindOf(type.type)) || type.state !== 'InSync'))
     .sort((a, b) => order.indexOf(a.state) - order.indexOf(b.state));
   const rows = types.map((type) => h('tr',
@@ -72,7 +72,7 @@ function delivery(status, items) {
   if (status.installer) {
     rows.push(h('tr', h('th', { scope: 'row' }, 'Bundle (installer)'), h('td', badge(status.installer.state)), h('td', '–'), h('td', ago(status.installer.at))));
   }
-  const reason = { Quarantined: 'it is quarantined', Retired: 'it is retired' }[status.sync.state] ?? 'no intent applies to it';
+  const reason = { Quarantined: 'it is quarantined', Retired: 'it is retired' }[status.sync.reason] ?? 'no intent applies to it';
   return rows.length ? table('Delivery by kind', ['Kind', 'State', 'Sent', 'Acknowledged'], rows) : h('p.faint', `Nothing is sent to this cluster: ${reason}.`);
 }
 
@@ -124,7 +124,8 @@ function objectsNote({ pending }) {
     : `These are the objects of revision ${pending.acknowledgedRevision}, the last one that the cluster has acknowledged.`));
 }
 
-function objectList(items, status, text) {
+/** Lists objects, which expand to their manifests. Those that the cluster does not use come first. */
+export function objectList(items, status, text) {
   const words = text.toLowerCase().split(/\s+/).filter(Boolean);
   const found = items.map((object) => ({ object, problem: whyUnused(object, status) }))
     .filter(({ object }) => words.every((word) => `${object.kind} ${object.metadata.namespace ?? ''}/${object.metadata.name}`.toLowerCase().includes(word)))
@@ -132,7 +133,7 @@ function objectList(items, status, text) {
   return [
     h('ul.objects', found.slice(0, maxListed).map(({ object, problem }) => {
       const content = h('div');
-      const details = h('details', h('summary', h('b', object.kind), h('span.name', [object.metadata.namespace, object.metadata.name].filter(Boolean).join('/')), problem && badge('Rejected')), content);
+      const details = h('details', h('summary', h('b', object.kind), h('span.name', [object.metadata.namespace, object.metadata.name].filter(Boolean).join('/')), problem && badge('Failed', 'Rejected')), content);
       details.addEventListener('toggle', () => {
         const origins = originsOf(object, status);
         if (details.open && !content.firstChild) fill(content, problem && h('p', problem), origins.length > 0 && listIntents(origins), h('pre', { tabindex: 0 }, toYAML(object)));
@@ -145,7 +146,7 @@ function objectList(items, status, text) {
 }
 
 /** Returns a collapsed section that loads its content when the user expands it. */
-function onDemand(summary, path, signal, show) {
+export function onDemand(summary, path, signal, show) {
   const content = h('div');
   const details = h('details', h('summary', summary), content);
   details.addEventListener('toggle', async () => {
@@ -228,7 +229,7 @@ export async function render({ main, rest, signal }) {
     isLoading = true;
     do {
       isOutdated = false;
-      [status, cluster] = await Promise.all([get(operationURL('status', path), signal), get(operationURL('documents', path), signal)]);
+      [status, cluster] = await Promise.all([get(`${path}/status`, signal), get(path, signal)]);
       await Promise.all([loadBundle(), loadAcknowledged()]);
       fill(head, h('p.links', h('a', { href: '/ui/' }, 'Fleet'), h('a', { href: `/ui/graph?cluster=${name}` }, 'Call graph')), h('h1', name, badges(status)),
         messageOf(status) && h('p.summary', sentence(messageOf(status))), cluster.metadata.description && h('p.summary', cluster.metadata.description), facts(status, cluster));

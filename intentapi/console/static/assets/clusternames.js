@@ -14,8 +14,7 @@ export const providerOf = (cluster) => qualifiedName(cluster).split('/')[0];
 
 /** Returns the path of a cluster, which is also the prefix of the URLs of its bundle and its actions. */
 export function clusterPath(cluster) {
-  const [provider, name] = qualifiedName(cluster).split('/');
-  return `/v2/cluster-providers/${encodeURIComponent(provider)}/clusters/${encodeURIComponent(name)}`;
+  return `/v2/clusters/${encodeURIComponent(shortName(cluster).replace('/', '~'))}`;
 }
 
 export const clusterURL = (cluster) => `/ui/clusters/${shortName(cluster)}`;

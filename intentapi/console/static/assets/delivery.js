@@ -5,7 +5,7 @@ import { clusterGroup, clusterLink } from './clusternames.js';
 import { ago, count, failure, fill, h, panel, sentence } from './dom.js';
 import { badges } from './fleet.js';
 import { messageOf } from './fleetstate.js';
-import { describePath, nameOf, operationURL, pathOf, titleOf } from './intents.js';
+import { describePath, nameOf, pathOf, titleOf } from './intents.js';
 
 /** Shows the status of an intent on each cluster. */
 export function deliveryPanel(status) {
@@ -41,7 +41,7 @@ export async function render({ main, query, signal }) {
   // Poll, because a cluster can acknowledge a deletion without changing its state, and then the fleet stream sends no event.
   const load = async () => {
     try {
-      const status = await get(operationURL('status', path), signal);
+      const status = await get(`${path}/status`, signal);
       const text = JSON.stringify({ ...status, revision: 0 });
       if (text !== shown) {
         fill(content, h('p.summary', status.deleted ? ['Deleted ', ago(status.deleted.at), status.deleted.by && ` by ${status.deleted.by}`, '.'] : 'This object has been created again.'),

@@ -3,8 +3,8 @@
 import { get } from './api.js';
 import { drawCells, watchSizes } from './cells.js';
 import { clusterLink, providerOf } from './clusternames.js';
-import { ago, compareNames, count, failure, fill, h, icon } from './dom.js';
-import { fleet, hasOtherProviders, healthKey, messageOf, onFleetChange, rankOf, stateKeys, stateNames, states } from './fleetstate.js';
+import { ago, compareNames, count, failure, fill, h, icon, panel } from './dom.js';
+import { fleet, hasOtherProviders, healthKey, messageOf, onFleetChange, rankOf, reasonKeys, reasons, stateKeys, stateNames, states, urgencyOf } from './fleetstate.js';
 import { runningRollouts } from './rollout.js';
 import { VirtualTable } from './virtualtable.js';
 
@@ -26,27 +26,28 @@ function groupOf(cluster, by) {
 /** Returns the page's title, which says how many clusters need attention. */
 function headline(clusters) {
   const total = clusters.length;
-  const wrong = clusters.filter((cluster) => stateKeys(cluster).some((key) => states[key].phrase)).length;
+  const wrong = clusters.filter((cluster) => reasonKeys(cluster).some((key) => !reasons[key].isExpected)).length;
   if (!total) return 'No clusters are registered yet';
+  if (!wrong && clusters.some(({ sync }) => sync.reason)) return 'No cluster needs attention';
   if (!wrong) return total === 1 ? 'The only cluster is in sync' : `All ${count(total)} clusters are in sync`;
   return `${count(wrong)} of ${count(total, 'cluster')} ${wrong === 1 ? 'needs' : 'need'} attention`;
 }
 
-function describe(counts) {
-  const parts = stateNames.filter((name) => states[name].phrase && counts[name]).map((name) => `${count(counts[name])} ${states[name].phrase(counts[name])}`);
+function describe(clusters) {
+  const counts = countKeys(clusters, reasonKeys);
+  const parts = Object.keys(reasons).filter((name) => counts[name]).map((name) => `${count(counts[name])} ${reasons[name].phrase(counts[name])}`);
   return parts.length > 1 ? `${parts.slice(0, -1).join(', ')} and ${parts.at(-1)}` : parts.join('');
 }
 
-function countStates(clusters) {
+function countKeys(clusters, keysOf = stateKeys) {
   const counts = {};
-  for (const state of clusters.flatMap(stateKeys)) counts[state] = (counts[state] ?? 0) + 1;
+  for (const state of clusters.flatMap(keysOf)) counts[state] = (counts[state] ?? 0) + 1;
   return counts;
 }
 
-/** Returns the badge of a state: an icon and a word, so that color is not the only cue. Sent is styled like Pending. */
+/** Returns the badge of a state: an icon and a word, so that color is not the only cue. */
 export function badge(state, label = states[state]?.label ?? state) {
-  const look = state === 'Sent' ? 'Pending' : state;
-  return h(`span.badge.${look}`, icon(states[look].icon), label);
+  return h(`span.badge.${state}`, icon(states[state].icon), label);
 }
 
 /** Returns the badges of the sync and health conditions. */
@@ -55,9 +56,9 @@ export const badges = (conditions) => stateKeys(conditions).map((key) => badge(k
 /** Returns the content of a cluster's Details column. */
 function detail(cluster) {
   const message = messageOf(cluster);
-  if (cluster.sync.state === 'Disconnected') return h('span', { title: message }, 'last seen ', ago(cluster.since), message && `; ${message}`);
+  if (cluster.sync.reason === 'Disconnected') return h('span', { title: message }, 'last seen ', ago(cluster.since), message && `; ${message}`);
   if (message) return h('span', { title: message }, message);
-  if (cluster.sync.state === 'NeverSeen') return 'registered, but has never connected';
+  if (cluster.sync.reason === 'NeverSeen') return 'registered, but has never connected';
   return cluster.since && h('span.faint', 'connected ', ago(cluster.since));
 }
 
@@ -65,12 +66,17 @@ function row(cluster) {
   const { region, zone } = cluster;
   return [
     h('span.name', { role: 'cell' }, clusterLink(cluster.cluster)),
-    h('span.sync', { role: 'cell' }, badge(cluster.sync.state)),
+    h('span.sync', { role: 'cell', title: cluster.sync.reason }, badge(cluster.sync.state)),
     h('span.health', { role: 'cell', title: cluster.health.message }, badge(healthKey(cluster.health), cluster.health.state)),
     h('span.where', { role: 'cell' }, [!zone?.startsWith(region) && region, zone].filter(Boolean).join(' · ')),
     h('span.detail', { role: 'cell' }, detail(cluster)),
   ];
 }
+
+/** Returns what to do with a hub that has no clusters. */
+const firstSteps = () => panel('Next step',
+  h('p', h('a', { href: '/ui/join' }, 'Add a cluster'), '. You get a script that installs its agent and Istio.'),
+  h('p', 'To try Meshwright without installing anything in a cluster, ', h('a', { href: '/docs' }, 'submit an intent and fetch its bundle'), '.'));
 
 /** Keeps an element filled with the rollouts in progress. Every step of a rollout creates a revision. */
 function watchRollouts(element, signal) {
@@ -106,10 +112,11 @@ export function render({ main, query, signal }) {
   const groups = h('ul.groups');
   const shown = h('p.shown', { role: 'status' });
   const list = new VirtualTable('Clusters', ['Cluster', 'Sync', 'Health', 'Location', 'Details'], (cluster) => cluster.cluster, row);
-  fill(main, h('div.fleet', h('header', title, summary), tiles, rollouts,
-    h('div.columns',
-      h('section', { 'aria-label': 'Clusters' }, h('div.tools', search, shown), list.element),
-      h('section', { 'aria-label': 'Groups' }, h('div.tools', h('label', { for: 'by' }, 'Group by'), by), groups))));
+  const columns = h('div.columns',
+    h('section', { 'aria-label': 'Clusters' }, h('div.tools', search, shown), list.element),
+    h('section', { 'aria-label': 'Groups' }, h('div.tools', h('label', { for: 'by' }, 'Group by'), by), groups));
+  const welcome = h('div');
+  fill(main, h('div.fleet', h('header', title, summary), welcome, tiles, rollouts, columns));
 
   const choose = (change) => {
     Object.assign(chosen, change);
@@ -157,8 +164,8 @@ export function render({ main, query, signal }) {
         cards.set(name, { item: h('li', button), button, canvas, size, text });
       }
       const card = cards.get(name);
-      const counts = countStates(inside);
-      const wrong = stateNames.filter((state) => states[state].phrase && counts[state]).map((state) => `${count(counts[state])} ${states[state].label.toLowerCase()}`);
+      const counts = countKeys(inside);
+      const wrong = stateNames.slice(0, stateNames.indexOf('Progressing')).filter((state) => counts[state]).map((state) => `${count(counts[state])} ${states[state].label.toLowerCase()}`);
       card.size.textContent = count(inside.length, 'cluster');
       card.text.textContent = wrong.map((text) => text.replaceAll(' ', '\u00a0')).join(', ');
       card.button.setAttribute('aria-pressed', String(chosen.group === name));
@@ -174,9 +181,12 @@ export function render({ main, query, signal }) {
       return;
     }
     const all = [...fleet.clusters.values()];
-    const counts = countStates(all);
+    const counts = countKeys(all);
     title.textContent = headline(all);
-    summary.textContent = describe(counts);
+    summary.textContent = describe(all);
+    if (tiles.hidden !== !all.length) fill(welcome, !all.length && firstSteps());
+    tiles.hidden = !all.length;
+    columns.hidden = !all.length;
     showTiles(counts);
     showGroups(all);
     const words = chosen.text.toLowerCase().split(/\s+/).filter(Boolean);
@@ -184,10 +194,10 @@ export function render({ main, query, signal }) {
       if (chosen.state && !stateKeys(cluster).includes(chosen.state)) return false;
       if (chosen.group !== null && groupOf(cluster, chosen.by) !== chosen.group) return false;
       if (!words.length) return true;
-      const text = [cluster.cluster, cluster.region, cluster.zone, messageOf(cluster), ...Object.entries(cluster.labels ?? {}).map((pair) => pair.join('='))].join(' ').toLowerCase();
+      const text = [cluster.cluster, cluster.region, cluster.zone, cluster.sync.reason, messageOf(cluster), ...Object.entries(cluster.labels ?? {}).map((pair) => pair.join('='))].join(' ').toLowerCase();
       return words.every((word) => text.includes(word));
     });
-    matching.sort((a, b) => rankOf(a) - rankOf(b) || (b.problems ?? 0) - (a.problems ?? 0) || compareNames(a.cluster, b.cluster));
+    matching.sort((a, b) => urgencyOf(a) - urgencyOf(b) || rankOf(a) - rankOf(b) || (b.problems ?? 0) - (a.problems ?? 0) || compareNames(a.cluster, b.cluster));
     shown.textContent = matching.length === all.length ? '' : `${count(matching.length, 'cluster')} shown`;
     list.show(matching);
   };

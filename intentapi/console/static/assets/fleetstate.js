@@ -3,28 +3,49 @@
 import { send, Problem } from './api.js';
 import { shortName } from './clusternames.js';
 
-/** The sync and health states of a cluster, worst first. A state that has a phrase needs attention. */
+const be = (n) => (n === 1 ? 'is' : 'are');
+const have = (n) => (n === 1 ? 'has' : 'have');
+
+/** The sync and health states of a cluster, worst first. */
 export const states = {
-  Quarantined: { label: 'Quarantined', icon: 'cross', phrase: (n) => `${n === 1 ? 'is' : 'are'} quarantined` },
-  Rejected: { label: 'Rejected', icon: 'cross', phrase: (n) => `${n === 1 ? 'rejects' : 'reject'} configuration` },
-  Degraded: { label: 'Degraded', icon: 'cross', phrase: (n) => `${n === 1 ? 'is' : 'are'} degraded` },
-  Unverified: { label: 'Unverified', icon: 'question', phrase: (n) => `${n === 1 ? 'is' : 'are'} unverified` },
-  Incomplete: { label: 'Incomplete', icon: 'warning', phrase: (n) => `${n === 1 ? 'has' : 'have'} generation problems` },
-  Pending: { label: 'Pending', icon: 'clock', phrase: (n) => `${n === 1 ? 'is' : 'are'} pending` },
-  Disconnected: { label: 'Disconnected', icon: 'away', phrase: (n) => `${n === 1 ? 'is' : 'are'} disconnected` },
-  NeverSeen: { label: 'Never seen', icon: 'dot', phrase: (n) => `${n === 1 ? 'has' : 'have'} never connected` },
-  Unknown: { label: 'Unknown', icon: 'question', phrase: (n) => `${n === 1 ? 'has' : 'have'} no snapshot yet` },
-  Planned: { label: 'Planned', icon: 'clock' },
-  Retired: { label: 'Retired', icon: 'away' },
+  Failed: { label: 'Failed', icon: 'cross' },
+  Degraded: { label: 'Degraded', icon: 'cross' },
+  Unverified: { label: 'Unverified', icon: 'question' },
+  Pending: { label: 'Pending', icon: 'clock' },
+  Offline: { label: 'Offline', icon: 'away' },
   Progressing: { label: 'Progressing', icon: 'clock' },
   InSync: { label: 'In sync', icon: 'check' },
   HealthUnknown: { label: 'Health unknown', icon: 'question' },
   Healthy: { label: 'Healthy', icon: 'check' },
 };
 
+/** What there is to say about clusters: the reasons of the sync states, and Degraded. The most urgent come first. */
+export const reasons = {
+  Quarantined: { phrase: (n) => `${be(n)} quarantined` },
+  Rejected: { phrase: (n) => `${n === 1 ? 'rejects' : 'reject'} configuration` },
+  Degraded: { phrase: (n) => `${be(n)} degraded` },
+  NoEvidence: { phrase: (n) => `${be(n)} unverified` },
+  Incomplete: { phrase: (n) => `${have(n)} generation problems` },
+  Behind: { phrase: (n) => `${be(n)} pending` },
+  Disconnected: { phrase: (n) => `${be(n)} disconnected` },
+  NeverSeen: { phrase: (n) => `${have(n)} never connected` },
+  Building: { phrase: (n) => `${have(n)} no configuration yet` },
+  WaitingForIstiod: { phrase: (n) => `${be(n)} waiting for an istiod`, isExpected: true },
+  Planned: { phrase: (n) => `${be(n)} planned`, isExpected: true },
+  Retired: { phrase: (n) => `${be(n)} retired`, isExpected: true },
+};
+
+/** Returns the keys in `reasons` that apply to a cluster. */
+export const reasonKeys = ({ sync, health }) => [sync.reason, health.state].filter((key) => reasons[key]);
+
+const reasonNames = Object.keys(reasons);
+
+/** Returns a number that is lower for a cluster that needs more attention. */
+export const urgencyOf = (cluster) => Math.min(reasonNames.length, ...reasonKeys(cluster).map((key) => reasonNames.indexOf(key)));
+
 export const stateNames = Object.keys(states);
 
-/** Returns the key in `states` for a health condition. Sync and health both have a state named Unknown. */
+/** Returns the key in `states` for a health condition. */
 export const healthKey = ({ state }) => (state === 'Unknown' ? 'HealthUnknown' : state);
 
 /** Returns the keys in `states` for the sync and health conditions. */

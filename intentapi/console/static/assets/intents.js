@@ -1,13 +1,13 @@
-// The names of objects, and links to their pages. Responses identify an object by its path. Requests and links use its
+// The names of objects, and links to their pages. Responses identify an object by the path of its URL. Links use its
 // qualified name, such as service/shop/prod/catalog, as the command line does: see package api/document.
 
 import { get, toQuery } from './api.js';
-import { clusterURL, providerOf, shortName } from './clusternames.js';
+import { clusterURL, qualifiedName, shortName } from './clusternames.js';
 import { h } from './dom.js';
 
 const groupTemplate = 'projects/*/groups/*';
 const serviceTemplate = `${groupTemplate}/services/*`;
-const clusterTemplate = 'cluster-providers/*/clusters/*';
+const clusterTemplate = 'clusters/*';
 
 /** The noun of each kind, and the template of its paths below /v2, with * for each name. See package api/intent. */
 const kinds = [
@@ -28,7 +28,7 @@ const kinds = [
   { kind: 'SharedToken', noun: 'shared token', template: 'shared-tokens/*', isCounted: true },
   { kind: 'Rollout', noun: 'rollout', template: 'rollouts/*', isCounted: true },
   { kind: 'Generator', noun: 'generator', template: 'generators/*', isCounted: true },
-  { kind: 'GeneratorResult', noun: 'generator result for', template: `generators/*/${clusterTemplate}` },
+  { kind: 'GeneratorResult', noun: 'generator result for', template: 'generators/*/cluster-providers/*/clusters/*' },
   { kind: 'AgentAuthority', noun: 'agent CA', template: 'agent-authority' },
   { kind: 'MeshCA', noun: 'mesh CA', template: 'mesh-ca' },
 ].map((entry) => ({ ...entry, pattern: new RegExp(`^/v2/${entry.template.replaceAll('*', '([^/]+)')}$`) }));
@@ -43,7 +43,8 @@ export function pluralOf(kind) {
 export function describePath(path) {
   const { kind, noun, pattern } = kinds.find((entry) => entry.pattern.test(path)) ?? {};
   if (!kind) return { noun: path.split('/').at(-2), name: path.split('/').at(-1) };
-  const names = pattern.exec(path).slice(1);
+  let names = pattern.exec(path).slice(1);
+  if (kind === 'Cluster' || kind === 'Agent') names = qualifiedName(names[0].replace('~', '/')).split('/');
   const fullName = names.join('/');
   if (!['Cluster', 'Agent', 'JoinRequest'].includes(kind)) return { kind, noun, name: names.at(-1) ?? '', place: names.slice(0, -1).join('/'), fullName };
   const cluster = shortName(names.slice(0, 2).join('/'));
@@ -60,9 +61,9 @@ export function nameOf(path) {
 }
 
 /** The inverse of nameOf, which also accepts the hub's short forms for rules and clusters. It returns undefined if the name is malformed. */
-export function pathOf(qualifiedName) {
-  const [word, ...names] = qualifiedName.split('/');
-  if (word === 'cluster' && names.length === 1) names.unshift(providerOf(names[0]));
+export function pathOf(text) {
+  const [word, ...names] = text.split('/');
+  if (word === 'cluster') names.splice(0, 2, shortName(names.slice(0, 2).join('/')).replace('/', '~'));
   const { template } = kinds.find(({ kind }) => kind.toLowerCase() === (word === 'rule' ? 'accesspoint' : word)) ?? {};
   const isWellFormed = template?.split('*').length === names.length + 1 && names.every((name) => /^\w[\w.~-]*$/.test(name));
   return isWellFormed ? `/v2/${template.replaceAll('*', () => names.shift())}` : undefined;
@@ -75,9 +76,6 @@ export function titleOf(path) {
   const { noun, name } = describePath(path);
   return `${noun} ${name}`.trim();
 }
-
-/** Returns the URL of an operation on an object, such as /v2/status/services/shop/prod/catalog for "status". */
-export const operationURL = (operation, path) => `/v2/${operation}/${nameOf(path).replace('/', 's/')}`;
 
 export const serviceURL = (path) => `/ui/service?${toQuery({ name: nameOf(path) })}`;
 

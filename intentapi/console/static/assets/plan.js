@@ -4,7 +4,7 @@ import { shortName } from './clusternames.js';
 import { fill, h, icon } from './dom.js';
 import { toYAML } from './yaml.js';
 
-const looks = { possible: ['InSync', 'check'], impossible: ['Rejected', 'cross'], different: ['Pending', 'dot'] };
+const looks = { possible: ['InSync', 'check'], impossible: ['Failed', 'cross'], different: ['Pending', 'dot'] };
 const lookOf = (effect) => looks[effect] ?? ['Pending', 'warning'];
 
 /** Lists calls that are possible, impossible or different. Any other effect is shown as a warning. */

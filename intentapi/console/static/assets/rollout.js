@@ -9,11 +9,11 @@ import { intentLink } from './intents.js';
 const phases = {
   Progressing: { look: ['Pending', 'clock', 'Progressing'], actions: ['pause', 'promote', 'abort'] },
   Soaking: { look: ['Pending', 'clock', 'Soaking'], actions: ['pause', 'promote', 'abort'] },
-  Paused: { look: ['Disconnected', 'away', 'Paused'], actions: ['resume', 'abort'] },
-  RollingBack: { look: ['Rejected', 'clock', 'Rolling back'], actions: ['promote'] },
+  Paused: { look: ['Offline', 'away', 'Paused'], actions: ['resume', 'abort'] },
+  RollingBack: { look: ['Failed', 'clock', 'Rolling back'], actions: ['promote'] },
   Succeeded: { look: ['InSync', 'check', 'Succeeded'], actions: [] },
-  RolledBack: { look: ['Rejected', 'cross', 'Rolled back'], actions: [] },
-  Superseded: { look: ['Disconnected', 'away', 'Superseded'], actions: [] },
+  RolledBack: { look: ['Failed', 'cross', 'Rolled back'], actions: [] },
+  Superseded: { look: ['Offline', 'away', 'Superseded'], actions: [] },
 };
 const buttons = { pause: 'Pause', resume: 'Resume', promote: 'Skip this wait', abort: 'Abort and roll back' };
 const verbs = { start: 'started', pause: 'paused', resume: 'resumed', promote: 'promoted', abort: 'aborted', cancel: 'canceled', forget: 'allowed the change of', supersede: 'superseded', complete: 'completed' };
@@ -29,7 +29,7 @@ function stepItem(step, i, clusters, groups) {
     .filter(([text]) => text).map(([text, all]) => `${count(size(all))} ${text.toLowerCase()}`);
   const totals = [({ sync }) => states[sync.state].label, ({ health }) => states[healthKey(health)].label, ({ evidence }) => evidence && `with evidence from ${evidence}`].flatMap(tally);
   const names = step.clusters.toSorted((a, b) => rank(a) - rank(b) || compareNames(a, b));
-  const [color, progress] = step.rollbackRevision ? ['Rejected', 'rolled back'] : step.startRevision ? ['InSync', 'started'] : ['Unknown', 'not started'];
+  const [color, progress] = step.rollbackRevision ? ['Failed', 'rolled back'] : step.startRevision ? ['InSync', 'started'] : ['Unknown', 'not started'];
   const link = (name) => {
     const state = stateNames[rank(name)] ?? 'Unknown';
     const message = clusters[name] && messageOf(clusters[name]);

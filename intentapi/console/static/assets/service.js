@@ -3,9 +3,11 @@
 import { changeItems } from './activity.js';
 import { get, toQuery } from './api.js';
 import { callersPanel, readCallers, whyURL } from './callers.js';
+import { objectList, onDemand } from './cluster.js';
+import { clusterPath, shortName } from './clusternames.js';
 import { deliveryPanel } from './delivery.js';
-import { ago, failure, fill, h, panel, sentence } from './dom.js';
-import { describePath, operationURL, pathOf } from './intents.js';
+import { ago, count, failure, fill, h, panel, sentence } from './dom.js';
+import { describePath, pathOf, projectOf } from './intents.js';
 import { warningList } from './plan.js';
 import { documentPanel, healthOf, keepCurrent, readRow, stateOf, whenChanged } from './table.js';
 
@@ -13,6 +15,22 @@ const inHeading = ['Project', 'Group', 'Name', 'Sync', 'Health', 'Description'];
 
 const facts = ({ cells }) => h('dl.facts', Object.entries(cells).filter(([name, items]) => items.length && !inHeading.includes(name))
   .map(([name, items]) => h('div', h('dt', name), h('dd', name === 'Updated' ? ago(items[0]) : items.join(', ')))));
+
+/** Shows what the service generates for each cluster. The first cluster of a group stands for the group. */
+function objectsPanel({ path, clusters, clusterGroups = [] }, signal) {
+  const sections = clusters.filter(({ objects }) => objects.length).map((row) => {
+    const group = clusterGroups.find(({ name }) => name === row.cluster);
+    const cluster = group?.clusters[0] ?? row.cluster;
+    const isOwn = ({ kind, metadata }) => row.objects.some((o) => o.kind === kind && o.name === metadata.name && (o.namespace ?? '') === (metadata.namespace ?? ''));
+    const show = ({ objects }) => {
+      const own = objects.filter(isOwn);
+      return [objectList(own, { cluster }, ''), own.length < row.objects.length && h('p.faint', 'Secrets, and objects that are shared with other projects, are not shown.')];
+    };
+    const title = `${shortName(cluster)}${group ? `, one of ${group.description}` : ''}: ${count(row.objects.length, 'object')}`;
+    return onDemand(title, `${clusterPath(cluster)}/bundle?${toQuery({ project: projectOf(path) })}`, signal, show);
+  });
+  return sections.length > 0 && panel('Generated objects', sections);
+}
 
 export async function render({ main, query, signal }) {
   const service = query.get('name') ?? '';
@@ -39,8 +57,8 @@ export async function render({ main, query, signal }) {
     h('p.links', h('a', { href: whyURL({ service }) }, 'Explain a call'))]);
   const parts = [ // a deleted service has no calls, but may still be in effect
     part(calls, () => readCallers(service, signal), callersPanel),
-    part(delivery, async () => ({ ...await get(operationURL('status', path), signal), revision: 0 }),
-      (status) => [warningList(status.warnings.map(({ message }) => message)), deliveryPanel(status)]),
+    part(delivery, async () => ({ ...await get(`${path}/status`, signal), revision: 0 }),
+      (status) => [warningList(status.warnings.map(({ message }) => message)), deliveryPanel(status), objectsPanel(status, signal)]),
     part(changes, () => get(`/v2/history?${toQuery({ path: service, omitObjects: true, limit: 10 })}`, signal),
       (entries) => entries.length > 0 && panel('Recent changes', h('ol.changes', changeItems(entries)))),
   ];

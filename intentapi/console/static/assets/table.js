@@ -4,7 +4,7 @@ import { get, nextPage, request, toQuery } from './api.js';
 import { count, h, icon, panel, sentence } from './dom.js';
 import { badge } from './fleet.js';
 import { healthKey, stateNames, states } from './fleetstate.js';
-import { nameOf, operationURL } from './intents.js';
+import { nameOf } from './intents.js';
 
 /** Returns the rows, with each row's cells keyed by column name. */
 const nameCells = ({ columns, rows }) => rows.map((row) => ({ ...row, cells: Object.fromEntries(columns.map(({ name }, i) => [name, row.cells[i]])) }));
@@ -24,7 +24,7 @@ export async function readRows(kind, signal) {
 export async function readRow(kind, path, signal) {
   const row = nameCells(await get(`/v2/table/${kind}?${toQuery({ path: nameOf(path) })}`, signal)).find((found) => found.path === path);
   if (!row) return undefined;
-  const { body } = await request(operationURL('documents', path), { signal, headers: { Accept: 'application/yaml' } });
+  const { body } = await request(path, { signal, headers: { Accept: 'application/yaml' } });
   return { ...row, document: body };
 }
 

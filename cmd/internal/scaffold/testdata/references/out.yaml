@@ -41,7 +41,7 @@ spec:
 # TODO: NetworkPolicy catalog also restricts the callers of these pods. It must admit each client, and the east-west
 #       gateway's pods for clients in other clusters.
 # TODO: VirtualService canary routes only the calls to this service's Kubernetes name from within a cluster. Calls to
-#       the global name and calls from other clusters bypass it: see docs/tasks/canary.md.
+#       the global name and calls from other clusters bypass it: see `meshwright help tasks/canary`.
 apiVersion: meshwright.io/v1
 kind: Service
 metadata: {name: catalog, project: shop, group: shop}
@@ -57,9 +57,9 @@ spec:
 # TODO: Port 443 stays open to every caller, because the API server calls it for the conversion webhook of
 #       CustomResourceDefinition tills.example.com.
 # TODO: Prometheus scrapes pod port 8080 for PodMonitor pods, and its calls carry no identity. Admit its addresses with
-#       cidrs and plaintext: true: see docs/tasks/infrastructure.md.
+#       cidrs and plaintext: true: see `meshwright help tasks/infrastructure`.
 # TODO: Prometheus scrapes pod port 8080 for ServiceMonitor operator, and its calls carry no identity. Admit its
-#       addresses with cidrs and plaintext: true: see docs/tasks/infrastructure.md.
+#       addresses with cidrs and plaintext: true: see `meshwright help tasks/infrastructure`.
 apiVersion: meshwright.io/v1
 kind: Service
 metadata: {name: operator, project: shop, group: shop}
@@ -71,9 +71,9 @@ spec:
   targetPort: 8080
 ---
 # TODO: HTTPRoute web routes calls from Gateway gateways/edge to this service. Admit that gateway before you turn off
-#       audit mode: see docs/tasks/infrastructure.md.
+#       audit mode: see `meshwright help tasks/infrastructure`.
 # TODO: Ingress web routes calls to this service. Admit its ingress controller before you turn off audit mode: see
-#       docs/tasks/infrastructure.md.
+#       `meshwright help tasks/infrastructure`.
 # TODO: The ingress gateway is a client, because VirtualService public routes its calls to this service. The gateway
 #       must be in the cluster record.
 apiVersion: meshwright.io/v1

@@ -1,0 +1,54 @@
+// Package docs embeds the documentation, so that `meshwright help` can print the pages that messages refer to.
+package docs
+
+import (
+	"embed"
+	"io/fs"
+	"regexp"
+	"strings"
+)
+
+//go:embed tutorial/*.md tasks/*.md integrations/*.md reference/*.md
+var pages embed.FS
+
+var (
+	testDirective = regexp.MustCompile(`(?ms)^ *<!--.*?-->\n`)
+	heading       = regexp.MustCompile(`(?m)^(##+) (.*)$`)
+	notInAnchor   = regexp.MustCompile(`[^\w -]`)
+)
+
+// Names returns the names of all pages, such as tasks/login.
+func Names() []string {
+	names, _ := fs.Glob(pages, "*/*.md") // the pattern is valid
+	for i := range names {
+		names[i] = strings.TrimSuffix(names[i], ".md")
+	}
+	return names
+}
+
+// Read returns the Markdown text of a page such as tasks/login, or of a section such as tasks/login#sign-in. It returns ""
+// if there is no such page or section.
+func Read(name string) string {
+	name, anchor, _ := strings.Cut(name, "#")
+	page, _ := pages.ReadFile(strings.TrimSuffix(name, ".md") + ".md")
+	text := testDirective.ReplaceAllString(string(page), "")
+	if anchor == "" {
+		return text
+	}
+
+	start, level := len(text), 0
+	for _, match := range heading.FindAllStringSubmatchIndex(text, -1) {
+		depth, title := match[3]-match[2], text[match[4]:match[5]]
+		if depth <= level {
+			return text[start:match[0]]
+		}
+		if level == 0 && anchorOf(title) == anchor {
+			start, level = match[0], depth
+		}
+	}
+	return text[start:]
+}
+
+func anchorOf(title string) string {
+	return strings.ReplaceAll(notInAnchor.ReplaceAllString(strings.ToLower(title), ""), " ", "-")
+}
