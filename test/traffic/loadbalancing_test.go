@@ -27,7 +27,7 @@ func TestLoadBalancing(t *testing.T) {
 		{"cookie", "consistentHash: {httpCookie: {name: pod, path: /cart, ttl: 60s}}"},
 		{"query", "consistentHash: {httpQueryParameter: user}"},
 		{"source", "consistentHash: {useSourceIp: true}"},
-		{"ring", "consistentHash: {httpQueryParameter: user, minimumRingSize: 1}"},
+		{"ring", "consistentHash: {httpQueryParameter: user, minimumRingSize: 64}"},
 	} {
 		addServiceOf(t, a, s[0], "cart", servicePort("http", 80, ports[i]))
 		intents += serviceDoc(s[0], "cart", fmt.Sprintf("port: 80, targetPort: %d, protocol: HTTP, trafficPolicy: {loadBalancing: {%s}}", ports[i], s[1])) + clientDoc(s[0], "web")
