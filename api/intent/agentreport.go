@@ -1,6 +1,10 @@
 package intent
 
 import (
+	"fmt"
+	"slices"
+	"strings"
+
 	v1 "github.com/meshwright/meshwright/api/v1"
 )
 
@@ -91,4 +95,19 @@ func (r *AgentReport) Failures() (out []FailedObject) {
 		}
 	}
 	return out
+}
+
+// UnknownToAgent is the message for an object that an agent can't deliver as the hub generated it. Hubs recognize the text,
+// so it must not change.
+const UnknownToAgent = "the agent's release does not know this kind, or one of its fields: upgrade the agent"
+
+// oldestAgent is the major and minor version of the oldest release of the agent that the hub supports. CONTRIBUTING.md
+// says when it may be raised.
+var oldestAgent = []int{0, 1}
+
+// IsTooOld reports whether the hub no longer supports the agent's release. It is false for a build that is not from a release.
+func (r *AgentReport) IsTooOld() bool {
+	var major, minor int
+	_, err := fmt.Sscanf(strings.TrimPrefix(r.Version, "v"), "%d.%d", &major, &minor)
+	return err == nil && slices.Compare([]int{major, minor}, oldestAgent) < 0
 }

@@ -246,7 +246,7 @@ var factsDecoding = must(cbor.DecOptions{FieldNameMatching: cbor.FieldNameMatchi
 
 // DecodeClusterFacts decodes and sanitizes the facts that an agent has sent in [CBOREncoding]. It returns an error if
 // they are invalid, or exceed [MaxFactsBytes], [MaxFactWorkloads], [MaxFailedCalls] or [MaxFactValues].
-// Unknown fields are ignored, because the agent may be newer than the hub.
+// Unknown fields are ignored, because an older agent may send facts that are no longer used.
 func DecodeClusterFacts(data []byte) (*ClusterFacts, error) {
 	if len(data) > MaxFactsBytes {
 		return nil, fmt.Errorf("the facts are %d bytes, which exceeds the limit of %d", len(data), MaxFactsBytes)

@@ -33,7 +33,7 @@ func TestFactsAreSanitized(t *testing.T) {
 	}
 }
 
-// TestForeignFacts checks that the hub accepts the facts of a newer agent, and that a stolen agent can't report a
+// TestForeignFacts checks that the hub accepts the facts of another release, and that a stolen agent can't report a
 // time that the store would fail to decode.
 func TestForeignFacts(t *testing.T) {
 	type fields = map[string]any

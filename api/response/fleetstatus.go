@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/warning"
 )
 
 // FleetStatus is the status of all clusters.
@@ -19,6 +20,8 @@ type FleetStatus struct {
 	// The last few istiods that the hub has turned away because they dialed a host that belongs to no cluster. Anyone
 	// who can reach the xDS port can cause an entry, so the entries change no cluster's state.
 	Refusals []Refusal `json:"refusals,omitempty"`
+	// What must be done before it causes a failure, such as upgrading agents or renewing certificates.
+	Warnings []warning.Warning `json:"warnings,omitempty"`
 	// The state of the responding node's readiness notifications to each configured orchestrator.
 	Orchestrators []OrchestratorStatus `json:"orchestrators,omitempty"`
 }

@@ -425,6 +425,8 @@ const (
 	HubNotReachable Name = "HubNotReachable"
 	// InstallerChangeIgnored means that an installer's change to a cluster record was ignored.
 	InstallerChangeIgnored Name = "InstallerChangeIgnored"
+	// AgentTooOld means that the hub no longer supports the release of a cluster's agent.
+	AgentTooOld Name = "AgentTooOld"
 	// IssuingCAExpiring means that the issuing CA expires within a year.
 	IssuingCAExpiring Name = "IssuingCAExpiring"
 	// MeshCANotIssued means that the hub does not issue a cluster's mesh CA.
@@ -527,7 +529,7 @@ var Names = []Name{
 
 	ClientConsentMissing, GrantExceeded, GrantsMissing, GrantsOverlap, IstioNamespaceGranted,
 
-	CredentialStillValid, DNSRecordsRemain, ExposedKeysIncomplete, HubNotReachable, InstallerChangeIgnored, IssuingCAExpiring,
+	AgentTooOld, CredentialStillValid, DNSRecordsRemain, ExposedKeysIncomplete, HubNotReachable, InstallerChangeIgnored, IssuingCAExpiring,
 	MeshCANotIssued, MeshCAUnconstrained, RecordValuesKept, RetirementKept, RoleBindingReactivated, TrustDomainChanged, TrustDomainReused,
 	TrustDomainShared,
 

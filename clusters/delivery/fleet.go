@@ -8,6 +8,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/natural"
 	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/clusters/controllers/plugin"
 	"github.com/meshwright/meshwright/internal/state"
 )
@@ -55,10 +56,14 @@ func (o *Observer) Fleet(ctx context.Context, st *state.State, limit int) respon
 	out.Clusters.Sync, out.Clusters.Health = response.Tally{}, response.Tally{}
 	var all []*equalClusters
 	byCondition := map[condition]*equalClusters{}
+	var tooOld []intent.Path
 	v := o.observe(ctx, st)
 	out.Refusals = v.unknownIstiods()
 	out.SilentMembers = v.visitFleet(ctx, func(cluster *intent.Object, c *response.ClusterStatus, problems int) {
 		addToTotals(&out.Clusters, c, problems)
+		if c.Agent != nil && c.Agent.IsTooOld() && !cluster.IsShutOut() {
+			tooOld = append(tooOld, cluster.Path)
+		}
 		if !needsAttention(c) {
 			return
 		}
@@ -73,6 +78,9 @@ func (o *Observer) Fleet(ctx context.Context, st *state.State, limit int) respon
 		equal := byCondition[key]
 		equal.clusters, equal.lags = append(equal.clusters, cluster.Path), append(equal.lags, c.Lag)
 	})
+	if len(tooOld) > 0 {
+		out.Warnings = append(out.Warnings, warning.New(warning.AgentTooOld, "", "this hub no longer supports the agent's release on "+st.DescribeClusters(tooOld)+": upgrade the agent"))
+	}
 	out.NeedsAttention = append(out.NeedsAttention, listWorst(st, all, limit, &out.ClusterGroups)...)
 	return out
 }

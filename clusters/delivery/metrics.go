@@ -3,6 +3,8 @@ package delivery
 import (
 	"cmp"
 	"context"
+	"maps"
+	"slices"
 	"sync"
 	"time"
 
@@ -60,6 +62,7 @@ var (
 	fleetUnused       = newFleetDesc("unused_objects", "Objects that istiod is not using as they were sent, summed over all clusters whose agent has reported.")
 	fleetPaused       = newFleetDesc("paused_clusters", "Clusters whose agent has paused updates, for example because the store has lost writes that the cluster already received.")
 	fleetCAExpiry     = newFleetDesc("mesh_ca_expiration_timestamp_seconds", "Earliest expiration time of any mesh CA reported by an agent, in Unix time, or 0 if none is reported.")
+	fleetAgents       = newFleetDesc("agents", "Agents, by the version that they last reported. Beyond the 20 most common versions, the label is other.", "version")
 	fleetLag          = newFleetDesc("longest_lag_seconds", "Longest time that a connected cluster has been behind without making progress, as observed by scrapes of the leader.")
 )
 
@@ -74,7 +77,7 @@ var disconnectedPeriods = []struct {
 
 // Describe implements prometheus.Collector.
 func (c *fleetCollector) Describe(descs chan<- *prometheus.Desc) {
-	for _, d := range []*prometheus.Desc{fleetClusters, fleetStates, fleetHealth, fleetDisconnected, fleetBehind, fleetInstallers, fleetUnused, fleetPaused, fleetCAExpiry, fleetLag} {
+	for _, d := range []*prometheus.Desc{fleetClusters, fleetStates, fleetHealth, fleetDisconnected, fleetBehind, fleetInstallers, fleetUnused, fleetPaused, fleetCAExpiry, fleetAgents, fleetLag} {
 		descs <- d
 	}
 }
@@ -98,7 +101,7 @@ func (c *fleetCollector) Collect(metrics chan<- prometheus.Metric) {
 	connectivity, disconnected := map[response.Connectivity]int{}, make([]int, len(disconnectedPeriods))
 	behindClusters, behind := 0, map[clusterType]unacknowledged{}
 	reasons, healths, installers := map[string]int{}, map[response.State]int{}, map[response.State]int{}
-	unused, pauseReason := 0, 0
+	unused, pauseReason, versions := 0, 0, map[string]int{}
 	var caExpiry int64
 	// Queries to the other nodes have their own timeout.
 	c.observer.VisitFleet(context.Background(), st, func(o *intent.Object, status *response.ClusterStatus, _ int) {
@@ -108,6 +111,9 @@ func (c *fleetCollector) Collect(metrics chan<- prometheus.Metric) {
 			installers[status.Installer.State]++
 		}
 		if status.Agent != nil {
+			if !o.IsShutOut() {
+				versions[status.Agent.Version]++
+			}
 			unused += status.Agent.UnusedCount()
 			if status.Agent.PauseReason != "" {
 				pauseReason++
@@ -151,6 +157,9 @@ func (c *fleetCollector) Collect(metrics chan<- prometheus.Metric) {
 	for _, state := range []response.State{response.StateInSync, response.StatePending, response.StateFailed} {
 		gauge(fleetInstallers, float64(installers[state]), string(state))
 	}
+	for version, count := range limitVersions(versions) {
+		gauge(fleetAgents, float64(count), version)
+	}
 	gauge(fleetUnused, float64(unused))
 	gauge(fleetPaused, float64(pauseReason))
 	gauge(fleetCAExpiry, float64(caExpiry))
@@ -179,4 +188,18 @@ func (c *fleetCollector) addLaggingTypes(behind map[clusterType]unacknowledged, 
 		}
 		behind[key] = current
 	}
+}
+
+// limitVersions merges the counts of the rarest versions, because an agent can report any text.
+func limitVersions(counts map[string]int) map[string]int {
+	const most = 20
+	limited := map[string]int{"other": 0}
+	for i, version := range slices.SortedFunc(maps.Keys(counts), func(a, b string) int { return cmp.Or(counts[b]-counts[a], cmp.Compare(a, b)) }) {
+		count := counts[version]
+		if i >= most {
+			version = "other"
+		}
+		limited[version] += count
+	}
+	return limited
 }

@@ -38,6 +38,9 @@ func isOnlyDelay(c response.Condition) bool { return c.Message == "" || c.Messag
 // clusters in different classes whenever this result can differ between them.
 func (e *evidence) sync(s requirement) obstacles {
 	c := syncCheck{evidence: e, requirement: s}
+	if s.isWhole && e.agent != nil {
+		c.checkAgentRelease()
+	}
 	acknowledged := 0
 	for _, t := range s.overXDS {
 		if c.checkAcknowledgment(t) {
@@ -116,6 +119,18 @@ func (c *syncCheck) checkAcknowledgment(typ *resource.Type) bool {
 // isReported reports whether the agent's report, and the facts that came with it, cover the required objects.
 func (c *syncCheck) isReported() bool {
 	return c.isReportCurrent || c.agent != nil && c.counts(c.agent.Revision, c.overXDS)
+}
+
+// checkAgentRelease checks that the agent is new enough for the cluster's objects. It accepts a report about any version,
+// because an agent that lacks a kind never computes the hub's hash.
+func (c *syncCheck) checkAgentRelease() {
+	failures := c.agent.Failures()
+	if c.installer != nil {
+		failures = append(failures, c.installer.Objects...)
+	}
+	if i := slices.IndexFunc(failures, func(f intent.FailedObject) bool { return f.Message == intent.UnknownToAgent }); i >= 0 {
+		c.add(response.ReasonRejected, failures[i].Kind+": "+intent.UnknownToAgent)
+	}
 }
 
 // checkAgentComplaints checks whether the agent reports any required object as unused by istiod or as

@@ -26,7 +26,7 @@ func (e *checks) checkProxies(w *workload, f *intent.WorkloadFacts) {
 		case intent.ProxyOldRoot:
 			e.add(response.LevelError, checkProxyRoot, w, "Restart the pods that started before the root CA was replaced.",
 				"Pod %s has a certificate from a previous root CA, so its connections with newer pods fail.", pod)
-		default: // stale, or a state introduced by a newer agent
+		default: // stale, or an unknown state
 			e.add(response.LevelError, checkProxySync, w, readLog, "The proxy in pod %s is not acknowledging istiod's updates, so its configuration may be stale.", pod)
 		}
 	}

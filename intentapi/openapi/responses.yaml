@@ -1953,6 +1953,11 @@ FleetStatus:
         $ref: '#/components/schemas/Refusal'
       type: array
       description: The last few istiods that the hub has turned away because they dialed a host that belongs to no cluster. Anyone who can reach the xDS port can cause an entry, so the entries change no cluster's state.
+    warnings:
+      items:
+        $ref: '#/components/schemas/Warning'
+      type: array
+      description: What must be done before it causes a failure, such as upgrading agents or renewing certificates.
     orchestrators:
       items:
         $ref: '#/components/schemas/OrchestratorStatus'

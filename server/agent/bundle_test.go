@@ -47,7 +47,7 @@ func (f *fleet) waitForBundle(a *Agent, h *hub) []map[string]any {
 		v := ownVersion(a)
 		return v != nil && v.bundleVersion() == bundle.AgentVersion(snap.Summary()) && v.snap.Summary().XDSHash() == snap.Summary().XDSHash()
 	})
-	objects, err := bundle.AgentObjects(snap)
+	objects, _, err := bundle.AgentObjects(snap)
 	if err != nil {
 		f.t.Fatal(err)
 	}
@@ -57,7 +57,7 @@ func (f *fleet) waitForBundle(a *Agent, h *hub) []map[string]any {
 // checkBundle checks that the agent's objects for the API server equal want, and that their kinds match kinds.
 func checkBundle(t *testing.T, a *Agent, want []map[string]any, kinds string) {
 	t.Helper()
-	got, err := ownVersion(a).bundleObjects()
+	got, _, err := bundle.AgentObjects(ownVersion(a).snap)
 	if err != nil {
 		t.Fatal(err)
 	}

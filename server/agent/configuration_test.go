@@ -10,10 +10,12 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/anypb"
 
+	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/access"
 	"github.com/meshwright/meshwright/internal/agentpb"
 	"github.com/meshwright/meshwright/internal/testing/fleettest"
+	"github.com/meshwright/meshwright/internal/testing/wait"
 	"github.com/meshwright/meshwright/snapshot"
 	"github.com/meshwright/meshwright/snapshot/checkpoint"
 	"github.com/meshwright/meshwright/snapshot/resource"
@@ -123,4 +125,27 @@ func TestBundleDelivery(t *testing.T) {
 	f.waitInSync(r, h)
 	f.store.MustApply(t, fleettest.PutOp(t, fleettest.ClusterPath(1), fleettest.ClusterSpec(1), "index", "1"))
 	f.waitInSync(r, h)
+}
+
+// TestUnknownKind checks that a kind from a newer hub holds up no update, and reaches the hub as a failure.
+func TestUnknownKind(t *testing.T) {
+	f := newFleet(t, fleettest.Fleet(t, 2))
+	h, cluster := f.startHub(""), fleettest.ClusterPath(0)
+	c := f.startInSync(f.config(cluster, h), h).link.Load().configuration
+	have := c.latest()
+	withoutPolicies := resource.AllTypes &^ resource.MaskOf(resource.AuthorizationPolicy)
+	if got := checkpoint.New(have.snap, withoutPolicies, have.position.Timeline, 0, checkpoint.Terms{}, time.Now()); !slices.Equal(got.Types, have.checkpoint.Types) {
+		t.Errorf("an older agent is told only of %v", got.Types)
+	}
+
+	described := proto.CloneOf(have.checkpoint)
+	described.Types = append(described.Types, "security.istio.io/Future")
+	if err := c.apply(f.sign(described), nil); err != nil {
+		t.Fatal(err)
+	}
+	wait.True(t, "the report", func() bool {
+		return slices.ContainsFunc(h.tracker.TakeAcknowledgments(), func(s intent.ClusterStatus) bool {
+			return s.Agent != nil && slices.Contains(s.Agent.Report.Failures(), intent.FailedObject{Kind: "Future", Name: "*", Message: intent.UnknownToAgent})
+		})
+	})
 }

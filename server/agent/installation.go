@@ -16,6 +16,7 @@ import (
 	"github.com/meshwright/meshwright/internal/agentpb"
 	"github.com/meshwright/meshwright/internal/backoff"
 	"github.com/meshwright/meshwright/server/agent/installer"
+	"github.com/meshwright/meshwright/snapshot/bundle"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
@@ -123,13 +124,16 @@ func (in *installation) Fetch(ctx context.Context, etag string) (*installer.Bund
 	if !in.await(ctx, isNew) {
 		return nil, ctx.Err()
 	}
-	manifests, err := v.bundleObjects()
+	manifests, altered, err := bundle.AgentObjects(v.snap)
 	if err != nil {
 		return nil, err
 	}
 	b := &installer.Bundle{ETag: v.bundleVersion(), Position: v.position}
 	for _, manifest := range manifests {
 		b.Objects = append(b.Objects, &unstructured.Unstructured{Object: manifest})
+	}
+	for _, o := range altered {
+		b.Altered = append(b.Altered, installer.Result{Kind: o.Type.Kind, Namespace: o.Namespace, Name: o.Name, Effect: installer.Failed, Message: intent.UnknownToAgent})
 	}
 	if err := v.missingSecrets(); err != nil {
 		b.Incomplete = map[schema.GroupKind]error{{Kind: "Secret"}: err}
@@ -140,7 +144,7 @@ func (in *installation) Fetch(ctx context.Context, etag string) (*installer.Bund
 // Report implements [installer.Source]. The results are included in the agent's next report.
 func (in *installation) Report(_ context.Context, b *installer.Bundle, results []installer.Result, repairs []intent.Repair) error {
 	report := &agentpb.Installation{Version: b.ETag, Revision: uint64(b.Position.Revision)}
-	for _, r := range results {
+	for _, r := range slices.Concat(b.Altered, results) {
 		if r.Effect != installer.Failed && r.Effect != installer.Pending {
 			continue
 		}

@@ -1,6 +1,8 @@
 package agent
 
 import (
+	"bytes"
+	"crypto/sha256"
 	"fmt"
 	"testing"
 	"time"
@@ -14,6 +16,7 @@ import (
 	"github.com/meshwright/meshwright/internal/testing/fleettest"
 	"github.com/meshwright/meshwright/internal/testing/xdstest"
 	"github.com/meshwright/meshwright/snapshot/checkpoint"
+	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
 // TestThreeDaysAway checks that an agent that was offline for three days and missed 10,000 changes catches up
@@ -43,7 +46,8 @@ func TestThreeDaysAway(t *testing.T) {
 func TestOlderAgent(t *testing.T) {
 	f := newFleet(t, fleettest.Fleet(t, 2))
 	putRoutes(t, f, "first", 1, 2)
-	c := f.config(fleettest.ClusterPath(1), f.startHub(""))
+	h := f.startHub("")
+	c := f.config(fleettest.ClusterPath(1), h)
 	identity := &identityFile{storage: directory(c.DataDir)}
 	if err := identity.load(); err != nil {
 		t.Fatal(err)
@@ -69,8 +73,9 @@ func TestOlderAgent(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if len(described.Types) != 1 || described.Types[0] != "networking.istio.io/VirtualService" {
-		t.Errorf("the checkpoint has the types %v", described.Types)
+	routes := h.snapshots.Build(f.store.State(), fleettest.ClusterPath(1)).TypeVersion(resource.VirtualService)
+	if want := sha256.Sum256([]byte("networking.istio.io/VirtualService " + routes + "\n")); !bytes.Equal(described.Hash, want[:]) {
+		t.Errorf("the hash of the checkpoint covers more of %v than the routes", described.Types)
 	}
 }
 

@@ -8,9 +8,11 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/agentpb"
 	"github.com/meshwright/meshwright/internal/backoff"
 	"github.com/meshwright/meshwright/server/agent/istiod"
+	"github.com/meshwright/meshwright/snapshot/checkpoint"
 )
 
 const reportInterval = 3 * time.Second // how often the istiods are checked
@@ -57,6 +59,9 @@ func (a *Agent) report(ctx context.Context, observer *observer) error {
 		compared, seen := replicas.compare(ctx, target)
 		if target.IsFromAPIServer() && len(compared.Unused) > 0 && own.latest() != current {
 			continue // the installer may have replaced the objects meanwhile
+		}
+		for _, kind := range checkpoint.UnknownKinds(current.checkpoint) {
+			next.Unused = append(next.Unused, &agentpb.UnusedResource{Kind: kind, Name: "*", Reason: intent.UnknownToAgent})
 		}
 		proto.Merge(next, compared)
 		link := a.clusterStatus(a.link.Load())

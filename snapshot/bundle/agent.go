@@ -6,12 +6,26 @@ import (
 )
 
 // AgentObjects returns the manifests that an agent applies, in the order in which they must be applied. These
-// are the objects that xDS can't deliver on its own, plus the copies of the security policies.
-func AgentObjects(snap *snapshot.Snapshot) ([]map[string]any, error) {
+// are the objects that xDS can't deliver on its own, plus the copies of the security policies. It also returns the objects
+// that this release can't write faithfully; see [resource.Resource.AgentManifest].
+func AgentObjects(snap *snapshot.Snapshot) (manifests []map[string]any, altered []*resource.Resource, _ error) {
 	cluster := snap.Summary()
-	return manifestsOf(snap, func(o *resource.Resource) bool {
-		return cluster.NeedsBundle(o.Type) || cluster.HasPolicyCopies() && o.ControlsAccess()
-	})
+	for o := range snap.Objects() {
+		if isCopy := cluster.HasPolicyCopies() && o.ControlsAccess(); !isCopy && !cluster.NeedsBundle(o.Type) {
+			continue
+		}
+		manifest, isFaithful, err := o.AgentManifest()
+		if err != nil {
+			return nil, nil, err
+		}
+		if manifest != nil {
+			manifests = append(manifests, manifest)
+		}
+		if !isFaithful {
+			altered = append(altered, o)
+		}
+	}
+	return manifests, altered, nil
 }
 
 // AgentVersion returns a version that changes whenever [AgentObjects] does.

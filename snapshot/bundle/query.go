@@ -101,13 +101,9 @@ func (q *Query) IncludesKind(t *resource.Type) bool {
 // they have to be applied.
 func (q *Query) Objects(snap *snapshot.Snapshot) ([]map[string]any, error) {
 	summary := snap.Summary()
-	return manifestsOf(snap, func(o *resource.Resource) bool { return q.Includes(summary, o.Type) && !slices.Contains(q.Withheld, o) })
-}
-
-func manifestsOf(snap *snapshot.Snapshot, isIncluded func(*resource.Resource) bool) ([]map[string]any, error) {
 	objects := []map[string]any{}
 	for o := range snap.Objects() {
-		if isIncluded(o) {
+		if q.Includes(summary, o.Type) && !slices.Contains(q.Withheld, o) {
 			object, err := o.Manifest()
 			if err != nil {
 				return nil, fmt.Errorf("write the bundle of cluster %s: %w", snap.Cluster.ShortClusterName(), err)

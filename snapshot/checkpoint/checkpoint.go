@@ -30,7 +30,7 @@ type Terms struct {
 }
 
 // New returns the checkpoint of snap for an agent that supports the given types. revision is the store revision
-// that snap was built from.
+// that snap was built from. The checkpoint lists the other types too, but its hash omits them.
 func New(snap *snapshot.Snapshot, types resource.TypeMask, line timeline.Timeline, revision intent.Revision, terms Terms, now time.Time) *agentpb.Checkpoint {
 	c := &agentpb.Checkpoint{
 		Cluster: snap.Cluster.ClusterName(), Revision: uint64(revision), IssuedAt: timestamppb.New(now),
@@ -47,11 +47,10 @@ func New(snap *snapshot.Snapshot, types resource.TypeMask, line timeline.Timelin
 		if set.Len() == 0 {
 			continue
 		}
-		if !types.Has(t.ID) && t.ID != resource.Secret {
-			continue
-		}
 		c.Types = append(c.Types, t.GroupKind())
-		hash.Write(hashLine(snap, t))
+		if types.Has(t.ID) || t.ID == resource.Secret {
+			hash.Write(hashLine(snap, t))
+		}
 	}
 	c.Hash = hash.Sum(nil)
 	return c
@@ -79,11 +78,9 @@ func Match(c *agentpb.Checkpoint, snap *snapshot.Snapshot) error {
 	hash := sha256.New()
 	for _, name := range c.Types {
 		group, kind, _ := strings.Cut(name, "/")
-		t, known := resource.TypeByGroupKind(group, kind)
-		if !known {
-			return fmt.Errorf("this agent release does not support type %s; upgrade the agent", name)
+		if t, isKnown := resource.TypeByGroupKind(group, kind); isKnown {
+			hash.Write(hashLine(snap, t))
 		}
-		hash.Write(hashLine(snap, t))
 	}
 	isExtraneous := func(t *resource.Type) bool {
 		return snap.Resources(t.ID).Len() > 0 && !slices.Contains(c.Types, t.GroupKind())
@@ -92,4 +89,15 @@ func Match(c *agentpb.Checkpoint, snap *snapshot.Snapshot) error {
 		return errors.New("the resources do not match the checkpoint")
 	}
 	return nil
+}
+
+// UnknownKinds returns the kinds of which the cluster should have objects, but which this release can't receive.
+func UnknownKinds(c *agentpb.Checkpoint) (kinds []string) {
+	for _, name := range c.Types {
+		group, kind, _ := strings.Cut(name, "/")
+		if _, isKnown := resource.TypeByGroupKind(group, kind); !isKnown {
+			kinds = append(kinds, kind)
+		}
+	}
+	return kinds
 }

@@ -84,7 +84,7 @@ func renderPolicies(access plan.Access, trustDomain string, merged ...v1.Action)
 	for _, p := range byAction {
 		switch rules := len(p.spec.Rules); {
 		case rules == 0: // server-side apply would keep another tool's rules, and Istio rejects a DENY policy without rules
-			p.spec.Rules = []*security.Rule{ambient.RuleForNobody()}
+			p.spec.Rules = []*security.Rule{resource.RuleForNobody()}
 		case rules > check.MaxPolicyRules/2:
 			p.spec.Rules = combineRules(p.spec.Rules)
 		}

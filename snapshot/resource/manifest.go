@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"google.golang.org/protobuf/encoding/protojson"
+	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/reflect/protoreflect"
 )
 
@@ -16,6 +17,23 @@ func (o *Resource) Manifest() (map[string]any, error) {
 	if err != nil {
 		return nil, err
 	}
+	return o.manifestWith(message)
+}
+
+// AgentManifest is like [Resource.Manifest], for an object that may come from a newer release. If the object has parts
+// that this release doesn't know, isFaithful is false, and the manifest is a stricter substitute, or nil.
+func (o *Resource) AgentManifest() (manifest map[string]any, isFaithful bool, err error) {
+	message, err := o.Spec()
+	if err != nil {
+		return nil, false, err
+	}
+	if isFaithful = !hasUnknown(message); isFaithful || restrict(message) {
+		manifest, err = o.manifestWith(message)
+	}
+	return manifest, isFaithful, err
+}
+
+func (o *Resource) manifestWith(message proto.Message) (map[string]any, error) {
 	text, err := protojson.Marshal(message)
 	if err != nil {
 		return nil, fmt.Errorf("write %s %s as JSON: %w", o.Type.Kind, o.FullName(), err)

@@ -106,6 +106,10 @@ func writeFleetStatus(w io.Writer, s *response.FleetStatus, f cli.Format) {
 	}
 	writeRefusals(w, s.Refusals)
 	writeOrchestrators(w, s)
+	if len(s.Warnings) > 0 {
+		fmt.Fprintln(w)
+		cli.PrintWarnings(w, s.Warnings)
+	}
 	if len(s.NeedsAttention) == 0 {
 		return
 	}

@@ -30,6 +30,8 @@ type Bundle struct {
 	// Incomplete maps each kind whose objects are missing from Objects to the reason. No object of these kinds
 	// is deleted.
 	Incomplete map[schema.GroupKind]error
+	// Altered lists the objects for which Objects has only a substitute. They are reported as failed, but hold up no deletion.
+	Altered []Result
 }
 
 // Source provides the cluster's bundles and receives the installer's reports. Its two methods are called

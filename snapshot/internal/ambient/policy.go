@@ -66,8 +66,3 @@ func ForSidecarsOnly(p *security.AuthorizationPolicy) *security.AuthorizationPol
 	}
 	return p
 }
-
-// RuleForNobody returns a rule that matches no call. Its principal is in a reserved domain (RFC 2606).
-func RuleForNobody() *security.Rule {
-	return &security.Rule{From: []*security.Rule_From{{Source: &security.Source{Principals: []string{"nobody.invalid/ns/none/sa/none"}}}}}
-}

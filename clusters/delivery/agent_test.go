@@ -1,0 +1,34 @@
+package delivery
+
+import (
+	"fmt"
+	"testing"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/warning"
+	"github.com/meshwright/meshwright/clusters"
+)
+
+func TestOldAgent(t *testing.T) {
+	r := newRig(t)
+	r.acknowledgeAll(r.connect(c0, clusters.AgentProtocol), c0)
+	unknown := intent.FailedObject{Kind: "Future", Name: "*", Message: intent.UnknownToAgent}
+	r.tracker.RecordReport(c0, "another hash", 0, &intent.AgentReport{Version: "v0.0.9", Unused: []intent.UnusedObject{{FailedObject: unknown, State: intent.Dropped}}})
+	r.store(r.tracker.TakeAcknowledgments()...)
+	expect(t, "the state", "Rejected Future: "+intent.UnknownToAgent+"; "+reportDueMessage, r.clusterState())
+	expect(t, "the warnings", []warning.Warning{warning.New(warning.AgentTooOld, "", "this hub no longer supports the agent's release on c0: upgrade the agent")},
+		r.observer.Fleet(t.Context(), r.State(), 10).Warnings)
+
+	for _, version := range []string{"v0.1.0-3-gabcdef", "0.10.0", "1.0.0", "0123abcd", ""} {
+		expect(t, version, false, (&intent.AgentReport{Version: version}).IsTooOld())
+	}
+}
+
+func TestVersionsAreBounded(t *testing.T) {
+	counts := map[string]int{"v0.1.0": 5}
+	for i := range 100 {
+		counts[fmt.Sprint(i)] = 1
+	}
+	got := limitVersions(counts)
+	expect(t, "the series, and two counts", []int{21, 5, 81}, []int{len(got), got["v0.1.0"], got["other"]})
+}
