@@ -32,7 +32,7 @@ func joinDefaults(st *state.State, record *intent.Object, hasIstio bool) *v1.Clu
 		defaults.TrustDomain, defaults.MeshCA = rules.NewTrustDomain(st, record.Path), rules.DefaultMeshCA(st, spec)
 	}
 	if !hasIstio {
-		defaults.Network, defaults.ReportFailedCalls = new(record.Path.Name()), new(spec.CanReportFailedCalls())
+		defaults.Network, defaults.ReportFailedCalls = new(record.Path.Name()), new(true)
 	}
 	return defaults
 }

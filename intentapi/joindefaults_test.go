@@ -6,19 +6,6 @@ import (
 	"github.com/meshwright/meshwright/api/response"
 )
 
-// TestAddClusterWithUntestedIstio checks that the default for reportFailedCalls never makes a record invalid.
-func TestAddClusterWithUntestedIstio(t *testing.T) {
-	s := start(t)
-	for name, test := range map[string]struct {
-		version string
-		want    any
-	}{"old": {"1.29.6", nil}, "tested": {"1.31.0", true}} {
-		s.must(201, "POST", "/v2/clusters/acme~"+name+"/add", `{"cluster":{"metadata":{"name":"`+name+`"},"spec":{"istio":{"version":"`+test.version+`"}}}}`)
-		spec := s.must(200, "GET", clustersPath+"/"+name, "").member(t, "spec").(map[string]any)
-		diff(t, "reportFailedCalls with Istio "+test.version, test.want, spec["reportFailedCalls"])
-	}
-}
-
 // applyDepot applies the document of the cluster acme/depot.
 func (s *server) applyDepot(status int, query, spec string) reply {
 	s.t.Helper()
@@ -89,8 +76,7 @@ func TestFilledValuesAreKept(t *testing.T) {
 
 	s.applyDepot(200, "?set=fleet", "region: north")
 	checkSpec("after an edit", `{"network":"depot","region":"north","trustDomain":"depot.mesh.internal","reportFailedCalls":true}`)
-	diff(t, "an untested release", "spec.reportFailedCalls is tested only with Istio 1.30 to 1.31, and the proxies of Istio 1.29.6 might reject their configuration: set this field to false",
-		s.applyDepot(422, "?set=fleet", "istio: {version: 1.29.6}").violations(t))
+	s.applyDepot(200, "?set=fleet", "istio: {version: 1.32.0}")
 
 	s.must(200, "POST", "/v2/clusters/acme~depot/rollback", `{"to":"1"}`)
 	checkSpec("after a rollback", `{"network":"depot","trustDomain":"depot.mesh.internal","reportFailedCalls":true}`)

@@ -153,6 +153,8 @@ type WorkloadFacts struct {
 	Ztunnel Outage `json:"ztunnel,omitempty"`
 	// Proxies has at most one entry for each kind of problem.
 	Proxies []ProxyProblem `json:"proxies,omitempty"`
+	// ProxyReleases are the Istio versions of the workload's sidecars or gateways.
+	ProxyReleases []string `json:"proxyReleases,omitempty"`
 	// ForeignPolicies are the policies that apply to a service's or gateway's pods but were not created by
 	// Meshwright.
 	ForeignPolicies []PolicyFacts `json:"foreignPolicies,omitempty"`
@@ -271,7 +273,7 @@ func DecodeClusterFacts(data []byte) (*ClusterFacts, error) {
 		}
 		lengths = append(lengths, len(k.Istiods), len(k.Roots), len(k.Localities))
 		for _, w := range k.Workloads {
-			lengths = append(lengths, len(w.Pods), len(w.Proxies), len(w.ForeignPolicies))
+			lengths = append(lengths, len(w.Pods), len(w.Proxies), len(w.ProxyReleases), len(w.ForeignPolicies))
 			for _, p := range w.ForeignPolicies {
 				lengths = append(lengths, len(p.Ports))
 			}

@@ -97,6 +97,7 @@ var nothingRefused = map[string]string{
 	"Service /spec/headless":                                               "a boolean",
 	"Service /spec/jwt/*/forwardOriginalToken":                             "a boolean",
 	"Service /spec/trafficPolicy/loadBalancing/consistentHash/useSourceIp": "a boolean",
+	"Cluster /spec/reportFailedCalls":                                      "a boolean",
 	"Route /spec/cors/allowCredentials":                                    "a boolean",
 }
 

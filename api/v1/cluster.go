@@ -406,9 +406,9 @@ func (z *DNSZone) Contains(host string) bool {
 // calls.
 const FailedCallsPort = 15019
 
-// ReportingReleases are the consecutive minor releases of Istio with which reports of failed calls are tested. The
-// reports are configured in Envoy's own API, and a proxy rejects its listeners if it doesn't know one of the fields.
-var ReportingReleases = []int{30, 31}
+// ReportingProxies matches the versions of Istio's proxy with which reports of failed calls are tested. Other proxies
+// don't receive that configuration, because a proxy rejects all updates to its listeners if it doesn't know one field.
+var ReportingProxies = regexp.MustCompile(`^1\.(30|31)\b`)
 
 // FailedCallsReceiver returns the host and port at which proxies reach the agent. The default is the Service of the
 // agent that the join script installs. The record must be valid.
@@ -419,18 +419,7 @@ func (c *ClusterSpec) FailedCallsReceiver() (host string, port int) {
 	return splitHostPort(c.FailedCallsAddress)
 }
 
-// CanReportFailedCalls reports whether the record may set ReportFailedCalls, which requires that it states either
-// no Istio release or a tested release.
-func (c *ClusterSpec) CanReportFailedCalls() bool {
-	minor, isStated := c.Istio.MinorRelease()
-	return !isStated || slices.Contains(ReportingReleases, minor)
-}
-
 func (c *ClusterSpec) validateFailedCalls(v *field.Violations) {
-	if c.ReportsFailedCalls() && !c.CanReportFailedCalls() {
-		v.In("reportFailedCalls").Add("is tested only with Istio 1.%d to 1.%d, and the proxies of Istio %s might reject their configuration: set this field to false",
-			slices.Min(ReportingReleases), slices.Max(ReportingReleases), field.Clip(c.Istio.Version))
-	}
 	if c.FailedCallsAddress == "" {
 		return
 	}

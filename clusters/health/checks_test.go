@@ -485,3 +485,18 @@ func FuzzFacts(f *testing.F) {
 		}
 	})
 }
+
+// TestSilentProxies checks that the silence of untested proxies is not mistaken for calls that work.
+func TestSilentProxies(t *testing.T) {
+	for releases, want := range map[string]string{"1.30.2 1.31-dev": "true 0", "1.31.0 1.32.0": "true 1", "1.29.6 1.310.0": "false 1"} {
+		m, cluster := newStore(t, func(i *intents) { i.client.ReportFailedCalls = new(true) }), fleettest.ClusterPath(1)
+		facts := healthyFacts(m.State(), cluster)
+		facts.ReceivesFailedCalls, facts.Kubernetes.Workloads[0].ProxyReleases = true, strings.Fields(releases)
+		acknowledge(t, m, report(cluster, facts, fleettest.Epoch)...)
+		r := reportOf(m.State(), cluster)
+		findings, _ := r.Findings("", readAll, readAll)
+		if got := fmt.Sprint(r.Reporting(m.State()) == response.ReportingCurrent, strings.Count(fmt.Sprint(findings), "don't report failed calls")); got != want {
+			t.Errorf("with %s, whether the cluster reports and its warnings are %s, want %s", releases, got, want)
+		}
+	}
+}

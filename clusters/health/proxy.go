@@ -2,6 +2,7 @@ package health
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
@@ -10,6 +11,10 @@ import (
 
 // checkProxies checks that the proxies of a workload use istiod's configuration.
 func (e *checks) checkProxies(w *workload, f *intent.WorkloadFacts) {
+	if i := slices.IndexFunc(f.ProxyReleases, cannotReport); i >= 0 && e.record.ReportsFailedCalls() {
+		e.add(response.LevelWarning, checkRelease, w, "Use releases of Meshwright and Istio that are tested together: see `meshwright help tasks/upgrade-istio#tested-releases`.",
+			"Proxies of the pods with the label %s run Istio %s, so they don't report failed calls.", describePods(w.Workload), f.ProxyReleases[i])
+	}
 	for _, p := range f.Proxies {
 		pod := w.Namespace + "/" + p.Pod
 		readLog := fmt.Sprintf("Check that the pod can reach port 15012 of istiod, and read `kubectl -n %s logs %s -c istio-proxy`.", w.Namespace, p.Pod)

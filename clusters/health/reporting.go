@@ -1,8 +1,11 @@
 package health
 
 import (
+	"cmp"
+
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
 )
 
@@ -20,5 +23,18 @@ func (r *Report) Reporting(st *state.State) response.Reporting {
 // isSetUpToReport reports whether a cluster's proxies send their failed calls to its agent, and the agent listens.
 func isSetUpToReport(st *state.State, cluster intent.Path) bool {
 	record, facts := st.Get(cluster), st.Facts(cluster).Facts
-	return record != nil && facts != nil && facts.ReceivesFailedCalls && record.ClusterSpec().ReportsFailedCalls()
+	return record != nil && facts != nil && facts.ReceivesFailedCalls && record.ClusterSpec().ReportsFailedCalls() && !hasOnlySilentProxies(facts)
+}
+
+func cannotReport(release string) bool { return !v1.ReportingProxies.MatchString(release) }
+
+func hasOnlySilentProxies(facts *intent.ClusterFacts) (isSilent bool) {
+	for _, w := range cmp.Or(facts.Kubernetes, &intent.KubernetesFacts{}).Workloads {
+		for _, release := range w.ProxyReleases {
+			if isSilent = cannotReport(release); !isSilent {
+				return false
+			}
+		}
+	}
+	return isSilent
 }

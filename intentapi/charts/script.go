@@ -50,8 +50,8 @@ type script struct {
 	GatewayValues                   []string // the same for the gateways
 	Gateways                        []gateway
 
-	Defaults          []string // see [Invitation]
-	ReportingReleases []int    // set if the cluster reports failed calls
+	Defaults           []string // see [Invitation]
+	ReportsFailedCalls bool
 }
 
 type gateway struct{ Name, Namespace, Values string }
@@ -100,9 +100,7 @@ func (s script) render(name string, record *v1.ClusterSpec, in Invitation) (stri
 	s.Locality = map[string]string{"region": record.Region, "zone": record.Zone}
 	s.IstiodValues, s.AgentValues, s.ExpiresAt = istiod.yaml(), agentValues(record, in.Hubs).yaml(), in.ExpiresAt.UTC().Format(time.RFC3339)
 	s.MeshRoots, s.Defaults, s.IsAmbient = in.MeshRoots, in.Defaults, record.DataPlane.HasZtunnel()
-	if record.ReportsFailedCalls() {
-		s.ReportingReleases = v1.ReportingReleases
-	}
+	s.ReportsFailedCalls = record.ReportsFailedCalls()
 	var text strings.Builder
 	if err := scriptTemplate.Execute(&text, s); err != nil {
 		return "", fmt.Errorf("render the join script: %w", err)

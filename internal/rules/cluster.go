@@ -31,11 +31,6 @@ func (tx *txn) putCluster(op intent.Op, old *intent.Object) (*intent.Object, err
 	if isImport && op.State.Served {
 		*spec = *spec.WithOmittedFrom(intent.IstioDefaults())
 	}
-	if written.ReportFailedCalls == nil && spec.ReportsFailedCalls() { // the kept value may not suit a new Istio version
-		if err := op.Object.Validate(); err != nil {
-			return nil, err
-		}
-	}
 
 	if o := tx.put(op, old); !retires {
 		return o, nil

@@ -1,6 +1,7 @@
 package generate
 
 import (
+	"cmp"
 	"net/netip"
 	"slices"
 	"time"
@@ -8,6 +9,7 @@ import (
 	networking "istio.io/api/networking/v1alpha3"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/snapshot/plan"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
@@ -19,18 +21,23 @@ const agentCluster = "meshwright-agent"
 // to the agent for each call that fails, is refused, or would be refused by a dry-run policy. reports must not
 // be empty. istiod does not apply the filter to waypoints, ztunnel or proxyless gRPC workloads.
 //
+// It applies only to [v1.ReportingProxies]. A filter that protects must have no such limit, or it would drop out silently.
+//
 // A Telemetry can't be used for this, because it would compete with the user's own Telemetry.
 //
 // Any change to the filter replaces every listener in the cluster, which closes all open TCP connections. The
 // filter therefore depends on no intent.
 func FailedCallFilter(reports plan.FailedCallReports) *resource.Config {
+	patches := []*networking.EnvoyFilter_EnvoyConfigObjectPatch{agentClusterPatch(reports), failedRequestPatch(), failedConnectionPatch(), failedHandshakePatch()}
+	for _, p := range patches {
+		p.Match = cmp.Or(p.Match, &networking.EnvoyFilter_EnvoyConfigObjectMatch{})
+		p.Match.Proxy = &networking.EnvoyFilter_ProxyMatch{ProxyVersion: v1.ReportingProxies.String()}
+	}
 	return &resource.Config{
 		Type: resource.Types[resource.EnvoyFilter], Namespace: reports.RootNamespace, Name: resource.FailedCallFilterName,
 		Labels: labelsFor(nil), Annotations: annotationsFor(intent.ClusterProvidersPath, nil),
 		CreatedAt: time.Unix(0, 0).UTC(), // istiod applies filters in order of creation, and would replace the zero time with the current time
-		Spec: &networking.EnvoyFilter{ConfigPatches: []*networking.EnvoyFilter_EnvoyConfigObjectPatch{
-			agentClusterPatch(reports), failedRequestPatch(), failedConnectionPatch(), failedHandshakePatch(),
-		}},
+		Spec:      &networking.EnvoyFilter{ConfigPatches: patches},
 	}
 }
 

@@ -257,13 +257,13 @@ func TestScriptAddsCNIPlugin(t *testing.T) {
 	c.checkOutput(t, printSettings, "seccompProfile:type:RuntimeDefault cni:enabled:true")
 }
 
-// TestScriptWarnsAboutFailedCallReports checks the two cases in which the hub's default for reportFailedCalls may be
+// TestScriptWarnsAboutFailedCallReports checks the case in which the hub's default for reportFailedCalls may be
 // wrong, and which only the script can detect.
 func TestScriptWarnsAboutFailedCallReports(t *testing.T) {
 	t.Parallel()
 	c := startJoiningCluster(t)
 	c.record.Gateways, c.record.ReportFailedCalls = nil, new(true)
-	c.runScript(t, 0, "reportFailedCalls is not tested with Istio 1.0.0") // the version of the charts in Istio's source tree
+	c.runScript(t, 0, "")
 
 	c.record.Istio = &v1.IstioInstall{Revision: "canary"}
 	c.runScript(t, 0, "all open TCP connections close when that Istio first connects")

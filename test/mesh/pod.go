@@ -28,9 +28,10 @@ type PodConfig struct {
 	Ports               []int             // echo server ports; default 8080 and 9090
 	Hostname, Subdomain string            // for a pod of a headless Service
 	NoSidecar           bool
-	IsAmbient           bool // ztunnel captures its traffic; implies NoSidecar
-	IgnoresPushedRoots  bool // the proxy ignores root certificates pushed by istiod, as it does by default in Istio
-	MayReject           bool // the proxy may reject configuration without failing the test
+	IsAmbient           bool   // ztunnel captures its traffic; implies NoSidecar
+	IgnoresPushedRoots  bool   // the proxy ignores root certificates pushed by istiod, as it does by default in Istio
+	MayReject           bool   // the proxy may reject configuration without failing the test
+	ProxyRelease        string // the Istio version that the proxy claims; default: its own
 
 	ContainerPorts []corev1.ContainerPort // ports in the Pod object; default: Ports, without names
 }
@@ -185,6 +186,9 @@ func (p *Pod) startProxy(t testing.TB, kind string, env ...string) {
 		env = append(env, "PEER_METADATA_DISCOVERY=false")
 	}
 
+	if p.ProxyRelease != "" {
+		env = append(env, "ISTIO_META_ISTIO_VERSION="+p.ProxyRelease)
+	}
 	env = append(append(env, c.proxyEnv(p.PodConfig)...), "TRUST_DOMAIN="+c.TrustDomain,
 		"ISTIO_META_CLUSTER_ID="+c.Name, "ISTIO_META_NETWORK="+c.Name, "ISTIO_META_NODE_NAME=node",
 		"PROXY_CONFIG="+toJSON(t, merged(c.proxy, map[string]any{"binaryPath": runDir + "/bin/envoy", "concurrency": 1})))

@@ -103,3 +103,13 @@ func (t *proxyTracker) check(p *pod, seen istiod.Observation, now time.Time) (no
 func (t *proxyTracker) prune(now time.Time) {
 	maps.DeleteFunc(t.records, func(_ string, r *proxyRecord) bool { return !r.checkedAt.Equal(now) })
 }
+
+// proxyReleases returns the Istio versions of the connected sidecars and gateways in pods.
+func proxyReleases(pods []*pod, seen istiod.Observation) (releases []string) {
+	for _, p := range pods {
+		if release := seen.Proxies[p.id].Release; release != "" {
+			releases = append(releases, release)
+		}
+	}
+	return distinct(releases)
+}

@@ -165,6 +165,7 @@ func (r *Reader) readWorkload(c *cluster, w intent.Workload, seen istiod.Observa
 	pods := n.podsOf(w)
 	out := n.workloadFacts(w, pods, c.nodeAddresses, now)
 	out.Proxies = r.proxies.problems(c.proxiesOf(pods), seen, r.roots.hasOldRoot, now)
+	out.ProxyReleases = proxyReleases(c.proxiesOf(pods), seen)
 	out.Waypoint, out.Ztunnel = n.waypointOutage(w, now), c.ztunnelOutage(pods, now)
 	if w.Service == "" {
 		return out

@@ -38,12 +38,13 @@ type Observation struct {
 type ProxyStatus struct {
 	IsSynced  bool   // the proxy has acknowledged everything that istiod has sent
 	Rejection string // the proxy's error, if it rejected the last update of any type
+	Release   string // the Istio version of a sidecar or a gateway
 }
 
 // merge combines the statuses of two connections of one proxy. istiod takes a while to notice that the older one is dead.
 func (s ProxyStatus) merge(other ProxyStatus) ProxyStatus {
 	rejection := max(s.Rejection, other.Rejection)
-	return ProxyStatus{IsSynced: (s.IsSynced || other.IsSynced) && rejection == "", Rejection: rejection}
+	return ProxyStatus{IsSynced: (s.IsSynced || other.IsSynced) && rejection == "", Rejection: rejection, Release: max(s.Release, other.Release)}
 }
 
 // observe builds the Observation for the istiods that responded, and reads their mesh configurations.

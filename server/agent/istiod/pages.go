@@ -129,6 +129,7 @@ func (p *pages) readProxies(ctx context.Context, statuses map[string]ProxyStatus
 	type proxy struct {
 		ID        string `json:"proxy"`      // POD.NAMESPACE
 		Type      string `json:"proxy_type"` // sidecar, router, waypoint or ztunnel
+		Release   string `json:"istio_version"`
 		Resources map[string]struct{ Sent, Acked, LastError string }
 	}
 	err = p.read(ctx, "/debug/syncz", func(body io.Reader) error {
@@ -141,6 +142,9 @@ func (p *pages) readProxies(ctx context.Context, statuses map[string]ProxyStatus
 				n.ztunnels++
 			}
 			status := ProxyStatus{IsSynced: len(x.Resources) > 0}
+			if x.Type == "sidecar" || x.Type == "router" {
+				status.Release = fmt.Sprintf("%.40s", x.Release)
+			}
 			for _, t := range x.Resources {
 				status.IsSynced = status.IsSynced && t.Sent == t.Acked
 				status.Rejection = max(status.Rejection, fmt.Sprintf("%.400s", t.LastError)) // max picks the same error on every read

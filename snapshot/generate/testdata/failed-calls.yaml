@@ -10,6 +10,9 @@ metadata:
 spec:
   configPatches:
   - applyTo: CLUSTER
+    match:
+      proxy:
+        proxyVersion: ^1\.(30|31)\b
     patch:
       operation: ADD
       value:
@@ -46,6 +49,8 @@ spec:
         filterChain:
           filter:
             name: envoy.filters.network.http_connection_manager
+      proxy:
+        proxyVersion: ^1\.(30|31)\b
     patch:
       operation: MERGE
       value:
@@ -166,6 +171,8 @@ spec:
         filterChain:
           filter:
             name: envoy.filters.network.tcp_proxy
+      proxy:
+        proxyVersion: ^1\.(30|31)\b
     patch:
       operation: MERGE
       value:
@@ -252,6 +259,9 @@ spec:
           access_log_options:
             access_log_flush_interval: 30s
   - applyTo: LISTENER
+    match:
+      proxy:
+        proxyVersion: ^1\.(30|31)\b
     patch:
       operation: MERGE
       value:

@@ -165,13 +165,6 @@ if [ -n "$other_istio" ]; then
   exit
 fi
 
-release=$(helm show chart "$charts/base" | sed -n 's/^appVersion: *//p')
-case $release in
-  1.30.*) ;;
-  1.31.*) ;;
-  *) echo "Warning: reportFailedCalls is not tested with Istio $release. If proxies don't become ready, set the field to false in the cluster record." >&2 ;;
-esac
-
 # install_daemon NAME SELECTOR installs a chart with a DaemonSet, unless another installation already runs that DaemonSet.
 install_daemon() {
   own=$(find_release istio-system "$1" $own_label)
