@@ -42,6 +42,9 @@ type MeshCAFacts struct {
 	IssuedAt  time.Time `json:"issuedAt,omitzero"`
 	ExpiresAt time.Time `json:"expiresAt,omitzero"`
 	Message   string    `json:"message,omitempty"` // why the agent can't install or renew the CA
+
+	// HasWrongClock is true if the agent keeps this CA because the next one is not valid by the cluster's clock.
+	HasWrongClock bool `json:"hasWrongClock,omitempty"`
 }
 
 // UsesMeshCA reports whether every istiod signs with the CA that the agent has stored. It compares expiry

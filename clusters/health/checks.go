@@ -26,7 +26,7 @@ var (
 	checkDNSRefreshRate    = &check{name: "DNSRefreshRate"}
 	checkNetwork           = &check{name: "Network"}
 	checkLocality          = &check{name: "Locality"}
-	checkClock             = &check{name: "Clock"}
+	checkClock             = &check{name: "Clock", summary: "a wrong clock prevents the renewal of the mesh CA"}
 	checkPlacement         = &check{name: "Placement", summary: "an app is not deployed where it is placed, or runs where it is not placed"}
 	checkConfigSource      = &check{name: "ConfigSource", summary: "Meshwright is not in istiod's config sources"}
 	checkDualStack         = &check{name: "DualStack", summary: "dual-stack support is disabled"}

@@ -139,6 +139,9 @@ func (e *checks) checkCARenewal(version string, now time.Time) {
 	case e.record.MeshCA != v1.CAFromHub:
 	case version == "":
 		e.add(response.LevelWarning, checkMeshCA, nil, "Restore a backup of the hub, or run `meshwright admin ca init`.", "The hub has no issuing CA, so it can't renew the mesh CA.")
+	case ca != nil && ca.HasWrongClock:
+		f := e.add(response.LevelError, checkClock, nil, "Correct the time on the cluster's nodes.", "The agent keeps the old mesh CA, because the new one is not valid by the cluster's clock.")
+		f.intents = [][]intent.Path{} // no change has caused it, so it holds up no rollout
 	case ca != nil && ca.Message != "":
 		e.add(response.LevelWarning, checkMeshCA, nil, "See `meshwright help tasks/mesh-ca`.", "The agent can't install or renew the mesh CA: %s.", ca.Message)
 	case ca == nil || ca.Version != version:

@@ -21,6 +21,7 @@ func TestCARenewal(t *testing.T) {
 		{"", nil, "Warning The hub has no issuing CA, so it can't renew the mesh CA."},
 		{"2", nil, "Progressing The agent has not installed the latest mesh CA yet."},
 		{"2", &intent.MeshCAFacts{Version: "1", ExpiresAt: loaded}, "Progressing The agent has not installed the latest mesh CA yet."},
+		{"2", &intent.MeshCAFacts{HasWrongClock: true}, "Error The agent keeps the old mesh CA, because the new one is not valid by the cluster's clock."},
 		{"2", &intent.MeshCAFacts{Message: "forbidden"}, "Warning The agent can't install or renew the mesh CA: forbidden."},
 		{"2", &intent.MeshCAFacts{Version: "2", IssuedAt: now, ExpiresAt: other}, "Progressing istiod has not loaded the latest mesh CA yet."},
 		{"2", &intent.MeshCAFacts{Version: "2", IssuedAt: now.Add(-time.Hour), ExpiresAt: other}, "Warning istiod is not using the mesh CA in the cacerts Secret."},

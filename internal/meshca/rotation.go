@@ -113,6 +113,8 @@ func (r rotation) obstacle(record *intent.Object) string {
 	}
 
 	switch ca := facts.MeshCA; {
+	case ca != nil && ca.HasWrongClock:
+		return "the latest CA is not valid by the cluster's clock"
 	case ca == nil || ca.Version != Version(r.state, record.Path):
 		return "the agent has not installed the latest CA"
 	case !facts.UsesMeshCA() || !slices.Contains(facts.Kubernetes.Roots, r.newRoot):

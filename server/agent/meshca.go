@@ -19,7 +19,7 @@ const meshCATimeout = 30 * time.Second
 // newMeshCARenewer returns a function that renews the cluster's mesh CA if it is due, and returns the CA's
 // facts. That function returns nil if the hub does not issue the CA.
 func (a *Agent) newMeshCARenewer() (func(context.Context, *intent.ClusterFacts) *intent.MeshCAFacts, error) {
-	renewer := &cacerts.Renewer{Namespace: a.config.Namespace, Issue: a.requestMeshCA, Logger: a.log}
+	renewer := &cacerts.Renewer{Namespace: a.config.Namespace, Issue: a.requestMeshCA, Logger: a.log, LocalTime: a.clock.local}
 	if a.config.Kubernetes != nil {
 		client, err := dynamic.NewForConfig(a.config.Kubernetes)
 		if err != nil {

@@ -32,6 +32,7 @@ type Renewer struct {
 	Namespace string                    // the namespace of istiod and the agent
 	Issue     func(context.Context, *agentpb.MeshCARequest) (*agentpb.MeshCAResponse, error)
 	Logger    *slog.Logger
+	LocalTime func() time.Time // the cluster's clock, by which istiod judges a CA
 
 	failure  error // the error from the last renewal, if any
 	failedAt time.Time
@@ -62,7 +63,7 @@ func (r *Renewer) Reconcile(ctx context.Context, version string, observed *inten
 	}
 	facts := s.facts()
 	if err := cmp.Or(r.failure, err); err != nil {
-		facts.Message = err.Error()
+		facts.Message, facts.HasWrongClock = err.Error(), errors.Is(err, errWrongClock)
 	}
 	return facts
 }
@@ -99,6 +100,9 @@ func (r *Renewer) renew(ctx context.Context, s secret, version string, observed 
 	if err := checkTrustDomain(meshca.Certificates(s.get(certificateKey)), ca.Chain[0], observed); err != nil {
 		return err
 	}
+	if err := checkValidity(s.certificate(), ca.Chain, r.LocalTime()); err != nil {
+		return err
+	}
 	roots, renewAfter, err := nextRoots(s, issued)
 	if err != nil {
 		return err
@@ -110,6 +114,18 @@ func (r *Renewer) renew(ctx context.Context, s secret, version string, observed 
 	s.set(hubRootsKey, roots)
 	s.annotate(version, issuedAt(ca.Chain[0]).Add(renewAfter))
 	return r.write(ctx, s)
+}
+
+var errWrongClock = errors.New("the new CA is not valid by this cluster's clock")
+
+// checkValidity rejects a chain with which istiod could not start at the local time now, unless the current CA is nil or
+// has expired.
+func checkValidity(current *x509.Certificate, chain []*x509.Certificate, now time.Time) error {
+	isInvalid := func(c *x509.Certificate) bool { return now.Before(c.NotBefore) || now.After(c.NotAfter) }
+	if current != nil && now.Before(current.NotAfter) && slices.ContainsFunc(chain, isInvalid) {
+		return errWrongClock
+	}
+	return nil
 }
 
 // checkTrustDomain rejects a CA for a different trust domain until an istiod uses that trust domain. Otherwise

@@ -47,6 +47,7 @@ type rig struct {
 	t        *testing.T
 	store    *fleettest.MemoryStore
 	now      time.Time
+	skew     time.Duration // of the cluster's clock
 	hubError error
 	observed intent.ClusterFacts
 	roots    map[string]string // root names by fingerprint
@@ -59,6 +60,7 @@ func newRig(t *testing.T) *rig {
 		"metadata": map[string]any{"name": "cacerts", "namespace": "istio-system", "labels": map[string]any{ownerLabel: "hub"}},
 	}}
 	r.Renewer = &Renewer{Secrets: &oneSecret{stored: empty}, Namespace: "istio-system", Logger: slog.New(slog.DiscardHandler)}
+	r.LocalTime = func() time.Time { return r.now.Add(r.skew) }
 	r.connect(fleettest.NewMemoryStore())
 	r.setCA(&intent.MeshCASpec{Current: r.newCA("first")})
 	r.setRecord(v1.ClusterSpec{})
@@ -201,5 +203,21 @@ func TestHandOverChecksTrustDomain(t *testing.T) {
 	r.observed.Meshes = []intent.MeshFacts{{TrustDomain: "cluster.local"}}
 	r.expect("kept, trusts first; the cluster record specifies the new trust domain shop-1.mesh.internal, but no istiod uses it")
 	r.observed.Meshes[0].TrustDomain = "shop-1.mesh.internal"
+	r.expect("renewed, trusts first")
+}
+
+func TestSlowClock(t *testing.T) {
+	const month = 30 * 24 * time.Hour
+	r := newRig(t)
+	r.now, r.skew = r.now.Add(2*month), -month
+	r.expect("kept, trusts first; the new CA is not valid by this cluster's clock")
+	if facts := r.Reconcile(t.Context(), "next", &r.observed, r.now); !facts.HasWrongClock {
+		t.Errorf("the hub receives %+v", facts)
+	}
+	r.skew = -time.Hour
+	r.expect("renewed, trusts first")
+
+	// There is nothing to keep once the CA has expired.
+	r.now, r.skew = r.now.Add(15*month), -month
 	r.expect("renewed, trusts first")
 }
