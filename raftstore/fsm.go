@@ -35,6 +35,7 @@ type fsm struct {
 	ready           <-chan struct{} // closed once the store is ready
 	view            atomic.Pointer[view]
 	digestRequest   atomic.Pointer[digestRequest] // the latest unanswered request
+	growth          logGrowth
 }
 
 func newFSM(closing context.Context, c Config, m *metrics, fail func(error)) *fsm {
@@ -42,6 +43,7 @@ func newFSM(closing context.Context, c Config, m *metrics, fail func(error)) *fs
 		closing: closing, newestFormat: c.newestFormat, maxTransactions: c.RecentTransactions,
 		metrics: m, results: newApplyResults(), fail: fail,
 	}
+	f.growth.minStep, f.growth.isDue = c.minLogStep, make(chan struct{}, 1)
 	f.view.Store(&view{state: state.Initial(), changed: make(chan struct{})})
 	return f
 }
@@ -71,6 +73,7 @@ func (f *fsm) ApplyBatch(logs []*raft.Log) []any {
 		if l.Type != raft.LogCommand { // Raft handles membership changes itself
 			continue
 		}
+		f.growth.add(len(l.Data))
 		entry, err := readLogEntry(l)
 		if err != nil {
 			results[i] = f.stop(l, err)
@@ -135,7 +138,7 @@ func (f *fsm) Snapshot() (raft.FSMSnapshot, error) {
 	if f.applyErr != nil {
 		return nil, f.applyErr
 	}
-	return &fsmSnapshot{state: f.view.Load().state, closing: f.closing, metrics: f.metrics}, nil
+	return &fsmSnapshot{size: &f.growth.snapshotSize, state: f.view.Load().state, closing: f.closing, metrics: f.metrics}, nil
 }
 
 // Restore reads and verifies a whole snapshot before it publishes the State. It resets the recent changes,

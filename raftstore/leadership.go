@@ -29,10 +29,17 @@ func (s *Store) setCampaigning(allowed bool) {
 	if allowed {
 		timeout = s.config.ElectionTimeout
 	}
+	s.reconfigure(r, func(c *raft.ReloadableConfig) { c.HeartbeatTimeout, c.ElectionTimeout = timeout, timeout })
+}
+
+// reconfigure changes some of raft's settings.
+func (s *Store) reconfigure(r *raft.Raft, change func(*raft.ReloadableConfig)) {
+	s.reconfiguring.Lock()
+	defer s.reconfiguring.Unlock()
 	config := r.ReloadableConfig()
-	config.HeartbeatTimeout, config.ElectionTimeout = timeout, timeout
+	change(&config)
 	if err := r.ReloadConfig(config); err != nil {
-		s.log.Error("failed to set the Raft election timeout", "timeout", timeout, "error", err)
+		s.log.Error("failed to change Raft's settings", "error", err)
 	}
 }
 

@@ -71,6 +71,10 @@ func (s *Store) registerGauges() {
 	gauge := func(name, help string, value func() float64) {
 		newFactory(s.config.Registerer).NewGaugeFunc(prometheus.GaugeOpts{Name: name, Help: help}, value)
 	}
+	gauge("disk_free_bytes", "Free space on the data directory's disk, or 0 if it is unknown.", func() float64 {
+		free, _ := s.config.disk.freeSpace(s.config.Dir)
+		return float64(free)
+	})
 	gauge("is_leader", "1 while this node is the leader, else 0.", func() float64 {
 		if s.IsLeader() {
 			return 1

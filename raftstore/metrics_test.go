@@ -17,7 +17,7 @@ import (
 func TestMetrics(t *testing.T) {
 	c := testConfig(t.TempDir())
 	reg := prometheus.NewPedanticRegistry()
-	c.Registerer = reg
+	c.Registerer, c.disk.freeSpace = reg, func(string) (uint64, error) { return 1e12, nil }
 	s := mustBeReady(t, c)
 	mustPropose(t, s, cluster("a"))
 	rules.Commit(t.Context(), s, rules.Command{Kind: rules.Release, Lease: &intent.Lease{Name: "none"}})
@@ -31,6 +31,7 @@ func TestMetrics(t *testing.T) {
 		"meshwright_raftstore_proposals_total refused":               1,
 		"meshwright_raftstore_clock_offset_seconds":                  0,
 		"meshwright_raftstore_diverged_members":                      0,
+		"meshwright_raftstore_disk_free_bytes":                       1e12,
 		"meshwright_raftstore_disk_full":                             0,
 		"meshwright_raftstore_forwarded_proposals_total applied":     0,
 		"meshwright_raftstore_forwarded_proposals_total unavailable": 0,

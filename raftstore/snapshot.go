@@ -2,6 +2,7 @@ package raftstore
 
 import (
 	"context"
+	"sync/atomic"
 	"time"
 
 	"github.com/hashicorp/raft"
@@ -15,6 +16,7 @@ type fsmSnapshot struct {
 	state   *state.State
 	closing context.Context
 	metrics *metrics
+	size    *atomic.Int64 // receives the size in bytes
 }
 
 // Persist writes the State. raft closes the sink, or cancels it on an error.
@@ -24,6 +26,7 @@ func (s *fsmSnapshot) Persist(sink raft.SnapshotSink) error {
 	if err != nil {
 		return err
 	}
+	s.size.Store(n)
 	s.metrics.snapshotBytes.Set(float64(n))
 	s.metrics.snapshotSeconds.Observe(time.Since(start).Seconds())
 	return nil

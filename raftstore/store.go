@@ -41,6 +41,8 @@ type Store struct {
 	raft        *raft.Raft
 	groupCommit *groupCommit // wraps raft
 
+	reconfiguring sync.Mutex // held while raft's settings are changed
+
 	transport      *transport.Transport
 	raftTransport  *raft.NetworkTransport // wraps transport
 	commitNotifier *transport.CommitNotifier
@@ -99,7 +101,7 @@ func Open(c Config) (*Store, error) {
 	s.registerGauges()
 	s.background.Go(func() { s.barriers.serve(s.running, s.commitBarrier) })
 	for _, run := range []func(context.Context){
-		s.becomeReady, s.handleFullDisk, s.maintainMembership, s.upgradeFormats, s.watchLeader, s.watchClocks, s.watchOtherStores, s.watchDigests,
+		s.becomeReady, s.limitLog, s.handleFullDisk, s.maintainMembership, s.upgradeFormats, s.watchLeader, s.watchClocks, s.watchOtherStores, s.watchDigests,
 		s.watchEncryption,
 	} {
 		s.background.Go(func() { run(s.running) })

@@ -15,6 +15,8 @@ tests:
       - { series: 'meshwright_raftstore_clock_offset_seconds{job="meshwright", instance="a"}', values: -0.2x60 }
       - { series: 'meshwright_orchestrator_pending_reports{job="meshwright", instance="a"}', values: 1x5 0x55 }
       - { series: 'meshwright_raftstore_disk_full{job="meshwright", instance="a"}', values: 0x60 }
+      - { series: 'meshwright_raftstore_disk_free_bytes{job="meshwright", instance="a"}', values: 2000000000x60 }
+      - { series: 'meshwright_raftstore_snapshot_bytes{job="meshwright", instance="a"}', values: 100000000x60 }
       - { series: 'meshwright_raftstore_backup_timestamp_seconds{job="meshwright", instance="a"}', values: 0x5 300x55 }
       - { series: 'meshwright_raftstore_backup_failures_total{job="meshwright", instance="a"}', values: 3x60 }
       - { series: 'meshwright_fleet_clusters{job="meshwright", instance="a", connectivity="Connected"}', values: 95x60 }
@@ -58,6 +60,8 @@ tests:
       - { series: 'meshwright_raftstore_clock_offset_seconds{job="meshwright", instance="a"}', values: -90x60 }
       - { series: 'meshwright_orchestrator_pending_reports{job="meshwright", instance="a"}', values: 1x60 }
       - { series: 'meshwright_raftstore_disk_full{job="meshwright", instance="a"}', values: 1x60 }
+      - { series: 'meshwright_raftstore_disk_free_bytes{job="meshwright", instance="a"}', values: 700000000x60 }
+      - { series: 'meshwright_raftstore_snapshot_bytes{job="meshwright", instance="a"}', values: 100000000x60 }
       - { series: 'meshwright_raftstore_backup_failures_total{job="meshwright", instance="a"}', values: 0+1x60 }
       - { series: 'meshwright_fleet_clusters{job="meshwright", instance="a", connectivity="Connected"}', values: 60x60 }
       - { series: 'meshwright_fleet_clusters{job="meshwright", instance="a", connectivity="Disconnected"}', values: 40x60 }
@@ -96,6 +100,7 @@ tests:
           - { labels: '{alertname="MeshwrightClusterUnverified"}', value: 1 }
           - { labels: '{alertname="MeshwrightConfigurationRejected"}', value: 1 }
           - { labels: '{alertname="MeshwrightDNSNotPublished"}', value: 1 }
+          - { labels: '{alertname="MeshwrightDiskAlmostFull"}', value: 1 }
           - { labels: '{alertname="MeshwrightDiskFull"}', value: 1 }
           - { labels: '{alertname="MeshwrightDiskSlow"}', value: 1 }
           - { labels: '{alertname="MeshwrightGeneratorFails"}', value: 1 }

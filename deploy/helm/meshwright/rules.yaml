@@ -205,6 +205,14 @@ groups:
           summary: "{{ $value | humanizePercentage }} of REST requests are failing with a 5xx status."
           description: "API clients are receiving errors because Meshwright is unavailable or has an internal error."
           runbook_url: https://github.com/meshwright/meshwright/blob/main/docs/tasks/troubleshooting.md#rest-requests-fail-with-5xx
+      - alert: MeshwrightDiskAlmostFull
+        expr: meshwright_raftstore_disk_free_bytes < 512 * 2^20 + 4 * meshwright_raftstore_snapshot_bytes
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "The disk of {{ $labels.instance }} has only {{ $value | humanize1024 }}B left."
+          description: "The node needs room for its next snapshot, and for a log of three times that size."
+          runbook_url: https://github.com/meshwright/meshwright/blob/main/docs/tasks/troubleshooting.md#a-disk-is-full-or-slow
       - alert: MeshwrightDiskFull
         expr: meshwright_raftstore_disk_full == 1
         for: 1m
