@@ -15,8 +15,12 @@ import (
 // Limits on the facts of one cluster.
 const (
 	MaxFactsBytes    = 256 << 10 // size in [CBOREncoding]
-	MaxFactWorkloads = 1000      // also limits the numbers of namespaces, other Services and routing objects, and the lists in a routing object
+	MaxFactWorkloads = 1000      // also limits the numbers of namespaces, other Services and routing objects
 	MaxFactValues    = 64        // entries in any other list
+
+	maxStoredFactsBytes = MaxFactsBytes + 16<<10 // sanitizing can lengthen a name
+	maxFactNameBytes    = 4096                   // findings repeat names; the longest real ones are label selectors
+	maxRoutingValues    = 10 * MaxFactWorkloads  // in the lists of all routing objects, which are searched for each declared call
 )
 
 // ClusterFacts are an agent's observations of its cluster. No configuration is generated from them.
@@ -272,7 +276,7 @@ func DecodeClusterFacts(data []byte) (*ClusterFacts, error) {
 			return nil, fmt.Errorf("the facts contain more than %d workloads, namespaces or Services", MaxFactWorkloads)
 		}
 		if !IsRoutingWithinLimits(k.Routing) {
-			return nil, fmt.Errorf("the facts about routing have a list with more than %d entries", MaxFactWorkloads)
+			return nil, fmt.Errorf("the facts about routing have more than %d objects or %d values", MaxFactWorkloads, maxRoutingValues)
 		}
 		lengths = append(lengths, len(k.Istiods), len(k.Roots), len(k.Localities))
 		for _, w := range k.Workloads {
@@ -292,6 +296,9 @@ func DecodeClusterFacts(data []byte) (*ClusterFacts, error) {
 		return nil, fmt.Errorf("a list in the facts has more than %d entries", MaxFactValues)
 	}
 	f.sanitize()
+	if stored, err := CBOREncoding.Marshal(f); err != nil || len(stored) > maxStoredFactsBytes {
+		return nil, fmt.Errorf("the facts exceed %d bytes once their invalid names are replaced", maxStoredFactsBytes)
+	}
 	return f, nil
 }
 
@@ -312,6 +319,9 @@ func (f *ClusterFacts) sanitize() {
 func sanitizeAllNames(v reflect.Value) {
 	switch v.Kind() {
 	case reflect.String:
+		if v.Len() > maxFactNameBytes {
+			v.SetString(field.InvalidName)
+		}
 		v.SetString(field.SanitizeName(v.String()))
 	case reflect.Pointer:
 		sanitizeAllNames(v.Elem())

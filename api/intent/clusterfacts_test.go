@@ -1,6 +1,8 @@
 package intent
 
 import (
+	"slices"
+	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -47,5 +49,25 @@ func TestForeignFacts(t *testing.T) {
 		if diff := cmp.Diff(want, got); diff != "" {
 			t.Errorf("%v: %v (-want +got):\n%s", at, err, diff)
 		}
+	}
+}
+
+// TestCostlyFacts sends facts that are within MaxFactsBytes.
+func TestCostlyFacts(t *testing.T) {
+	decode := func(k KubernetesFacts) (*ClusterFacts, error) {
+		data, _ := CBOREncoding.Marshal(ClusterFacts{Kubernetes: &k})
+		return DecodeClusterFacts(data)
+	}
+	blanks := slices.Repeat([]string{" "}, MaxFactValues)
+	for want, k := range map[string]KubernetesFacts{
+		"the facts exceed 278528 bytes once their invalid names are replaced": {Workloads: slices.Repeat([]WorkloadFacts{{ProxyReleases: blanks}}, 1000)},
+		"the facts about routing have more than 1000 objects or 10000 values": {Routing: slices.Repeat([]RoutingFacts{{Hosts: blanks}}, 200)},
+	} {
+		if _, err := decode(k); err == nil || err.Error() != want {
+			t.Errorf("got %v, want %s", err, want)
+		}
+	}
+	if got, err := decode(KubernetesFacts{Network: strings.Repeat("n", 240_000)}); err != nil || got.Kubernetes.Network != field.InvalidName {
+		t.Errorf("a long name was not replaced: %v", err)
 	}
 }

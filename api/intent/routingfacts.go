@@ -53,9 +53,11 @@ func (f *RoutingFacts) TLSMode(port int) string {
 	return ""
 }
 
-// IsRoutingWithinLimits reports whether neither objects nor any list in them has more than [MaxFactWorkloads] entries.
+// IsRoutingWithinLimits reports whether the hub accepts that many objects, and that many values in their lists.
 func IsRoutingWithinLimits(objects []RoutingFacts) bool {
-	return len(objects) <= MaxFactWorkloads && !slices.ContainsFunc(objects, func(f RoutingFacts) bool {
-		return max(len(f.Hosts), len(f.ExportTo), len(f.Selects), len(f.Gateways), len(f.Destinations), len(f.TLS)) > MaxFactWorkloads
-	})
+	values := 0
+	for _, f := range objects {
+		values += len(f.Hosts) + len(f.ExportTo) + len(f.Selects) + len(f.Gateways) + len(f.Destinations) + len(f.TLS)
+	}
+	return len(objects) <= MaxFactWorkloads && values <= maxRoutingValues
 }

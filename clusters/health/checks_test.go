@@ -179,6 +179,9 @@ func TestFindings(t *testing.T) {
 	}{
 		{"all is well", nil, func(*facts) {}},
 		{"no facts", nil, func(f *facts) { f.server = nil }},
+		{"a thousand rules for one host", local, routing(slices.Repeat([]string{wildcard + policyOf}, 1000)...)},
+		{"a thousand routes for one host", local, routing(slices.Repeat([]string{routes + "hasPolicy: true"}, 1000)...)},
+		{"a thousand rules for other hosts", local, routing(slices.Repeat([]string{"kind: DestinationRule, hosts: [a.example], " + policyOf}, 1000)...)},
 		{"facts without content", nil, func(f *facts) { f.server = &intent.ClusterFacts{} }},
 		{"no API server", nil, func(f *facts) { f.server.Kubernetes, f.server.Errors = nil, []string{"the agent has no permissions"} }},
 		{"workloads that are not reported yet", nil, func(f *facts) { f.k.Workloads = nil }},

@@ -46,23 +46,30 @@ const callersPlaceholder = "{callers}"
 // does not manage. See docs/design/foreign-routing.md.
 type routingChecks struct {
 	*checks
-	table   routingTable
+	table   *routingTable
 	intents *state.State // as the cluster receives them
 }
 
 func (e *checks) checkRouting(k *intent.KubernetesFacts) {
-	if k.OmitsRouting {
+	if before := len(e.findings); k.OmitsRouting || !e.compareRouting(k) {
+		e.findings = e.findings[:before]
 		e.add(response.LevelWarning, checkForeignRouting, nil, "Delete the objects that are not in use.",
-			"The cluster has too many VirtualServices, DestinationRules and Sidecars to report, so they were not compared with the declared calls.")
-		return
+			"The cluster has too many VirtualServices, DestinationRules and Sidecars, so they were not compared with the declared calls.")
 	}
+}
+
+// maxRoutingFindings limits the memory and the time that one cluster's report can take.
+const maxRoutingFindings = 10_000
+
+// compareRouting adds the findings about routing. It gives up and returns false if there is too much to compare.
+func (e *checks) compareRouting(k *intent.KubernetesFacts) bool {
 	mayLackAutoMTLS := slices.ContainsFunc(e.facts.Meshes, func(m intent.MeshFacts) bool { return m.DisablesAutoMTLS }) ||
 		slices.ContainsFunc(k.Namespaces, func(n intent.NamespaceFacts) bool { return n.MTLSDisabledBy != "" })
 	if len(k.Routing) == 0 && !mayLackAutoMTLS {
-		return
+		return true
 	}
 
-	r := routingChecks{e, routingTable{k.Routing, plan.RootNamespace(e.record)}, e.cache.state.ForCluster(e.cluster)}
+	r := routingChecks{e, &routingTable{objects: k.Routing, rootNamespace: plan.RootNamespace(e.record)}, e.cache.state.ForCluster(e.cluster)}
 	for _, c := range e.needs.declaredCallees(r.intents) {
 		r.checkCallers(c)
 		if c.server != nil {
@@ -70,7 +77,11 @@ func (e *checks) checkRouting(k *intent.KubernetesFacts) {
 				r.report(c, c.server, p, p.message)
 			}
 		}
+		if r.table.isCrowded || len(e.findings) > maxRoutingFindings {
+			return false
+		}
 	}
+	return true
 }
 
 func (r routingChecks) report(c *callee, w *workload, p routingProblem, message string) {

@@ -13,20 +13,28 @@ import (
 type routingTable struct {
 	objects       []intent.RoutingFacts // oldest first
 	rootNamespace string
+	isCrowded     bool // a search has exceeded maxCompetitors, so all results are void
 }
 
+// maxCompetitors limits the objects of one kind that apply to one call, because they are compared with each other.
+const maxCompetitors = 32
+
 // find returns the objects of a kind for which matches returns true, oldest first.
-func (t routingTable) find(kind string, matches func(*intent.RoutingFacts) bool) (out []*intent.RoutingFacts) {
+func (t *routingTable) find(kind string, matches func(*intent.RoutingFacts) bool) (out []*intent.RoutingFacts) {
 	for i := range t.objects {
 		if o := &t.objects[i]; o.Kind == kind && matches(o) {
 			out = append(out, o)
+		}
+		if len(out) > maxCompetitors {
+			t.isCrowded = true
+			break
 		}
 	}
 	return out
 }
 
 // sidecarOf returns the Sidecar that applies to the pods of a workload, or nil.
-func (t routingTable) sidecarOf(w intent.Workload) *intent.RoutingFacts {
+func (t *routingTable) sidecarOf(w intent.Workload) *intent.RoutingFacts {
 	return first(slices.Concat(
 		t.find("Sidecar", func(o *intent.RoutingFacts) bool { return selects(o, w) }),
 		t.find("Sidecar", func(o *intent.RoutingFacts) bool { return !o.HasSelector && o.Namespace == w.Namespace }),
@@ -36,7 +44,7 @@ func (t routingTable) sidecarOf(w intent.Workload) *intent.RoutingFacts {
 
 // hides reports whether a foreign Sidecar keeps the proxies of a workload from seeing the objects for a host that
 // are in the given namespace.
-func (t routingTable) hides(w intent.Workload, namespace, name string) bool {
+func (t *routingTable) hides(w intent.Workload, namespace, name string) bool {
 	sidecar := t.sidecarOf(w)
 	if sidecar == nil || sidecar.IsManaged {
 		return false
@@ -56,10 +64,11 @@ func (t routingTable) hides(w intent.Workload, namespace, name string) bool {
 }
 
 // virtualServices returns the VirtualServices for a host that the proxies of a workload see. They use only the first.
-func (t routingTable) virtualServices(w intent.Workload, name string) []*intent.RoutingFacts {
+func (t *routingTable) virtualServices(w intent.Workload, name string) []*intent.RoutingFacts {
 	found := t.find("VirtualService", func(o *intent.RoutingFacts) bool {
-		return specificity(o, name) > 0 && isExportedTo(o, w.Namespace) && !t.hides(w, o.Namespace, name)
+		return specificity(o, name) > 0 && isExportedTo(o, w.Namespace)
 	})
+	found = slices.DeleteFunc(found, func(o *intent.RoutingFacts) bool { return t.hides(w, o.Namespace, name) })
 	rank := func(o *intent.RoutingFacts) int {
 		switch {
 		case isPublic(o):
@@ -77,7 +86,7 @@ func (t routingTable) virtualServices(w intent.Workload, name string) []*intent.
 
 // destinationRules returns the DestinationRules for a host in hostNamespace that the proxies of a workload see, and
 // those among them that istiod merges and uses.
-func (t routingTable) destinationRules(w intent.Workload, hostNamespace, name string) (visible, used []*intent.RoutingFacts) {
+func (t *routingTable) destinationRules(w intent.Workload, hostNamespace, name string) (visible, used []*intent.RoutingFacts) {
 	namespaces := []string{w.Namespace, hostNamespace, t.rootNamespace}
 	lookup := func(o *intent.RoutingFacts) int {
 		if w.Namespace == t.rootNamespace && isPublic(o) && o.Namespace != hostNamespace { // a mesh-wide default comes last
