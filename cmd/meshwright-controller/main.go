@@ -17,6 +17,7 @@ import (
 )
 
 func main() {
+	cli.LimitMemory()
 	err := newController(cli.NewEnvironment(os.Environ())).ExecuteContext(signals.SetupSignalHandler())
 	if err != nil {
 		fmt.Fprintln(os.Stderr, "meshwright-controller:", err)

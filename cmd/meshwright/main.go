@@ -28,6 +28,7 @@ import (
 )
 
 func main() {
+	cli.LimitMemory()
 	os.Exit(run(os.Args[1:], os.Stdin, os.Stdout, os.Stderr, cli.NewEnvironment(os.Environ())))
 }
 
