@@ -20,6 +20,7 @@ import (
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
 	"github.com/meshwright/meshwright/intentapi/openapi"
 	"github.com/meshwright/meshwright/intentapi/pipeline"
+	"github.com/meshwright/meshwright/internal/expiry"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot"
 	"github.com/meshwright/meshwright/snapshot/bundle"
@@ -42,6 +43,9 @@ type Config struct {
 	Member    string         // the name of this node
 	Metrics   http.Handler   // serves /metrics
 	LogLevel  *slog.LevelVar // the level of all of this node's loggers; admins may change it
+
+	// Expiry has the deadlines of the certificates that the node holds or trusts. It may be nil.
+	Expiry *expiry.Monitor
 
 	// Orchestrators returns the status of this node's reports to orchestrators. It may be nil.
 	Orchestrators func() []response.OrchestratorStatus

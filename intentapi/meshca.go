@@ -159,7 +159,7 @@ func describeMeshCA(st *state.State, now time.Time) response.MeshCA {
 	}
 
 	if out.ExpiresAt.Sub(now) < meshca.Lifetime {
-		out.Warnings = append(out.Warnings, warning.New(warning.IssuingCAExpiring, "", "the issuing CA expires within a year, and all clusters' mesh CAs expire with it; replace it with `meshwright admin ca rotate`"))
+		out.Warnings = append(out.Warnings, warning.New(warning.CertificateExpiring, "", "the issuing CA expires within a year, and all clusters' mesh CAs expire with it; replace it with `meshwright admin ca rotate`"))
 	}
 	var undecided []intent.Path
 	for o := range st.List(intent.KindCluster, "") {

@@ -21,6 +21,9 @@ func getFleetStatus(r *request) (*rest.Response, error) {
 	for _, k := range searchedKinds {
 		out.Objects[k] = r.State.Len(k)
 	}
+	if r.Expiry != nil {
+		out.Warnings = append(out.Warnings, r.overdueCertificates()...)
+	}
 	if r.Orchestrators != nil {
 		out.Orchestrators = r.Orchestrators()
 	}

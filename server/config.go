@@ -15,6 +15,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/clusters"
 	"github.com/meshwright/meshwright/internal/access"
+	"github.com/meshwright/meshwright/internal/expiry"
 	"github.com/meshwright/meshwright/internal/network"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot"
@@ -75,6 +76,7 @@ type Config struct {
 
 	Logger     *slog.Logger
 	Registerer prometheus.Registerer // nil: metrics are not exported
+	Expiry     *expiry.Monitor       // watches the certificates; may be nil
 
 	Network      *network.Network // nil: TCP
 	XDSAddrs     []string         // plaintext addresses, host:port

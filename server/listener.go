@@ -56,7 +56,7 @@ func (s *Server) configureTLS() error {
 	// Client certificates are optional here because a token is enough. resolveCluster refuses clients that have neither.
 	files, err := access.NewCertificateReloader(access.CertificateConfig{
 		Listener: "xds", CertFile: c.CertFile, KeyFile: c.KeyFile, ClientCAFile: c.ClientCAFile,
-		ClientAuth: tls.VerifyClientCertIfGiven, Logger: c.Logger, Registerer: c.Registerer,
+		ClientAuth: tls.VerifyClientCertIfGiven, Logger: c.Logger, Registerer: c.Registerer, Expiry: c.Expiry,
 	})
 	if err != nil {
 		return err

@@ -427,8 +427,8 @@ const (
 	InstallerChangeIgnored Name = "InstallerChangeIgnored"
 	// AgentTooOld means that the hub no longer supports the release of a cluster's agent.
 	AgentTooOld Name = "AgentTooOld"
-	// IssuingCAExpiring means that the issuing CA expires within a year.
-	IssuingCAExpiring Name = "IssuingCAExpiring"
+	// CertificateExpiring means that a certificate has expired, or that its renewal is overdue.
+	CertificateExpiring Name = "CertificateExpiring"
 	// MeshCANotIssued means that the hub does not issue a cluster's mesh CA.
 	MeshCANotIssued Name = "MeshCANotIssued"
 	// MeshCAUnconstrained means that a quarantined cluster's mesh CA may be able to forge other clusters' identities.
@@ -529,7 +529,7 @@ var Names = []Name{
 
 	ClientConsentMissing, GrantExceeded, GrantsMissing, GrantsOverlap, IstioNamespaceGranted,
 
-	AgentTooOld, CredentialStillValid, DNSRecordsRemain, ExposedKeysIncomplete, HubNotReachable, InstallerChangeIgnored, IssuingCAExpiring,
+	CredentialStillValid, DNSRecordsRemain, ExposedKeysIncomplete, HubNotReachable, InstallerChangeIgnored, AgentTooOld, CertificateExpiring,
 	MeshCANotIssued, MeshCAUnconstrained, RecordValuesKept, RetirementKept, RoleBindingReactivated, TrustDomainChanged, TrustDomainReused,
 	TrustDomainShared,
 

@@ -61,7 +61,6 @@ var (
 	fleetInstallers   = newFleetDesc("installers", "Clusters whose installer has reported, by the state of their bundle: InSync, Pending, Failed.", "state")
 	fleetUnused       = newFleetDesc("unused_objects", "Objects that istiod is not using as they were sent, summed over all clusters whose agent has reported.")
 	fleetPaused       = newFleetDesc("paused_clusters", "Clusters whose agent has paused updates, for example because the store has lost writes that the cluster already received.")
-	fleetCAExpiry     = newFleetDesc("mesh_ca_expiration_timestamp_seconds", "Earliest expiration time of any mesh CA reported by an agent, in Unix time, or 0 if none is reported.")
 	fleetAgents       = newFleetDesc("agents", "Agents, by the version that they last reported. Beyond the 20 most common versions, the label is other.", "version")
 	fleetLag          = newFleetDesc("longest_lag_seconds", "Longest time that a connected cluster has been behind without making progress, as observed by scrapes of the leader.")
 )
@@ -77,7 +76,7 @@ var disconnectedPeriods = []struct {
 
 // Describe implements prometheus.Collector.
 func (c *fleetCollector) Describe(descs chan<- *prometheus.Desc) {
-	for _, d := range []*prometheus.Desc{fleetClusters, fleetStates, fleetHealth, fleetDisconnected, fleetBehind, fleetInstallers, fleetUnused, fleetPaused, fleetCAExpiry, fleetAgents, fleetLag} {
+	for _, d := range []*prometheus.Desc{fleetClusters, fleetStates, fleetHealth, fleetDisconnected, fleetBehind, fleetInstallers, fleetUnused, fleetPaused, fleetAgents, fleetLag} {
 		descs <- d
 	}
 }
@@ -102,7 +101,6 @@ func (c *fleetCollector) Collect(metrics chan<- prometheus.Metric) {
 	behindClusters, behind := 0, map[clusterType]unacknowledged{}
 	reasons, healths, installers := map[string]int{}, map[response.State]int{}, map[response.State]int{}
 	unused, pauseReason, versions := 0, 0, map[string]int{}
-	var caExpiry int64
 	// Queries to the other nodes have their own timeout.
 	c.observer.VisitFleet(context.Background(), st, func(o *intent.Object, status *response.ClusterStatus, _ int) {
 		reasons[status.Sync.Reason]++
@@ -117,13 +115,6 @@ func (c *fleetCollector) Collect(metrics chan<- prometheus.Metric) {
 			unused += status.Agent.UnusedCount()
 			if status.Agent.PauseReason != "" {
 				pauseReason++
-			}
-		}
-		if facts := st.Facts(o.Path).Facts; facts != nil && !o.IsShutOut() {
-			for _, m := range facts.Meshes {
-				if at := m.CAExpiry.Unix(); at > 0 {
-					caExpiry = min(cmp.Or(caExpiry, at), at)
-				}
 			}
 		}
 		connectivity[status.Connectivity]++
@@ -162,7 +153,6 @@ func (c *fleetCollector) Collect(metrics chan<- prometheus.Metric) {
 	}
 	gauge(fleetUnused, float64(unused))
 	gauge(fleetPaused, float64(pauseReason))
-	gauge(fleetCAExpiry, float64(caExpiry))
 	var longest time.Duration
 	for _, u := range behind {
 		longest = max(longest, now.Sub(u.since))

@@ -1,14 +1,18 @@
 package main
 
 import (
+	"encoding/base64"
 	"fmt"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/cmd/internal/cli"
+	"github.com/meshwright/meshwright/internal/access"
+	"github.com/meshwright/meshwright/internal/meshca"
 )
 
 // TestAgentStatus prints the objects that istiods do not use, for the fleet and for one cluster.
@@ -87,5 +91,28 @@ shop-100   Pending (Behind)    Healthy    0         -
 	}
 	if wide := mustRun(t, "", nil, "status", group, "-o", "wide", "--server", url); strings.Count(wide, "\nshop-") != 300 {
 		t.Errorf("the wide status lacks rows:\n%s", wide)
+	}
+}
+
+func TestExpiredCertificateInIntent(t *testing.T) {
+	t.Parallel()
+	h := startHub(t)
+	ca, err := access.NewCA(time.Date(2010, 1, 3, 0, 0, 0, 0, time.UTC))
+	if err != nil {
+		t.Fatal(err)
+	}
+	bank := fmt.Sprintf(`{apiVersion: meshwright.io/v1, kind: ExternalService, metadata: {name: bank, project: shop, group: prod},
+  spec: {app: frontend, labels: {app: frontend}, externalServiceName: bank.example, port: 80, protocol: HTTP, tls: {mode: SIMPLE, caCertificate: %q}}}`, base64.StdEncoding.EncodeToString([]byte(meshca.EncodeCertificates(ca.Certificates...))))
+	if got := meshwright(bank, nil, "apply", "-f", "-", "--server", h.url()); got.Code != cli.ExitOK || !strings.Contains(got.Stderr, "a certificate expired on 2020-01-01") {
+		t.Fatalf("apply: %+v", got)
+	}
+	if status := h.mustRun("", "status"); strings.Count(status, "shop/prod/bank is valid only until 2020-01-01") != 1 {
+		t.Errorf("the status is\n%s", status)
+	}
+	waitForPage(t, h.url()+"/metrics", `meshwright_certificate_overdue_renewals{credential="intent"} 1`)
+
+	h.mustRun("", "delete", "externalservice", "bank")
+	if status := h.mustRun("", "status"); strings.Contains(status, "certificate") {
+		t.Errorf("after the deletion, the status is\n%s", status)
 	}
 }

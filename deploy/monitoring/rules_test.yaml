@@ -26,7 +26,6 @@ tests:
       - { series: 'meshwright_fleet_longest_lag_seconds{job="meshwright", instance="a"}', values: 20x60 }
       - { series: 'meshwright_fleet_cluster_states{job="meshwright", instance="a", state="InSync"}', values: 95x60 }
       - { series: 'meshwright_fleet_cluster_health{job="meshwright", instance="a", state="Unknown"}', values: 95x60 }
-      - { series: 'meshwright_fleet_mesh_ca_expiration_timestamp_seconds{job="meshwright", instance="a"}', values: 0x30 31536000x30 }
       - { series: 'meshwright_fleet_cluster_states{job="meshwright", instance="a", state="Unverified", reason="NoEvidence"}', values: 0x10 1x5 0x45 }
       - { series: 'meshwright_xds_acks_total{job="meshwright", instance="a", type="networking.istio.io/Gateway", result="nack"}', values: 2x60 }
       - { series: 'meshwright_xds_acks_total{job="meshwright", instance="a", type="networking.istio.io/Gateway", result="ack"}', values: 0+10x60 }
@@ -43,7 +42,8 @@ tests:
       - { series: 'meshwright_rest_requests_total{job="meshwright", instance="a", route="/readyz", method="GET", code="503"}', values: 0+60x60 }
       - { series: 'meshwright_raftstore_log_append_seconds_bucket{job="meshwright", instance="a", le="0.0128"}', values: 0+100x60 }
       - { series: 'meshwright_raftstore_log_append_seconds_bucket{job="meshwright", instance="a", le="+Inf"}', values: 0+100x60 }
-      - { series: 'meshwright_certificate_expiration_timestamp_seconds{job="meshwright", instance="a", listener="rest"}', values: 864000x60 }
+      - { series: 'meshwright_certificate_expiration_timestamp_seconds{job="meshwright", instance="a", credential="rest"}', values: 864000x60 }
+      - { series: 'meshwright_certificate_overdue_renewals{job="meshwright", instance="a", credential="rest"}', values: 0x60 }
     promql_expr_test:
       - { expr: 'ALERTS', eval_time: 25m, exp_samples: [] }
       - { expr: 'ALERTS{alertstate="firing"}', eval_time: 50m, exp_samples: [] }
@@ -70,7 +70,6 @@ tests:
       - { series: 'meshwright_fleet_longest_lag_seconds{job="meshwright", instance="a"}', values: 0+60x60 }
       - { series: 'meshwright_fleet_cluster_states{job="meshwright", instance="a", state="Unverified", reason="NoEvidence"}', values: 2x60 }
       - { series: 'meshwright_fleet_cluster_health{job="meshwright", instance="a", state="Degraded"}', values: 2x60 }
-      - { series: 'meshwright_fleet_mesh_ca_expiration_timestamp_seconds{job="meshwright", instance="a"}', values: 262800x60 }
       - { series: 'meshwright_xds_acks_total{job="meshwright", instance="a", type="networking.istio.io/Gateway", result="nack"}', values: 0x45 1x15 }
       - { series: 'meshwright_xds_waiting_streams{job="meshwright", instance="a"}', values: 1x60 }
       - { series: 'meshwright_fleet_installers{job="meshwright", instance="a", state="Failed"}', values: 2x60 }
@@ -85,7 +84,8 @@ tests:
       - { series: 'meshwright_raftstore_log_append_seconds_bucket{job="meshwright", instance="a", le="0.8192"}', values: 0+0x60 }
       - { series: 'meshwright_raftstore_log_append_seconds_bucket{job="meshwright", instance="a", le="1.6384"}', values: 0+100x60 }
       - { series: 'meshwright_raftstore_log_append_seconds_bucket{job="meshwright", instance="a", le="+Inf"}', values: 0+100x60 }
-      - { series: 'meshwright_certificate_expiration_timestamp_seconds{job="meshwright", instance="a", listener="rest"}', values: 262800x60 }
+      - { series: 'meshwright_certificate_expiration_timestamp_seconds{job="meshwright", instance="a", credential="rest"}', values: 262800x60 }
+      - { series: 'meshwright_certificate_overdue_renewals{job="meshwright", instance="a", credential="rest"}', values: 1x60 }
     promql_expr_test:
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 50m
@@ -96,7 +96,6 @@ tests:
           - { labels: '{alertname="MeshwrightClusterBehind"}', value: 1 }
           - { labels: '{alertname="MeshwrightClusterDisconnected"}', value: 1 }
           - { labels: '{alertname="MeshwrightClusterDegraded"}', value: 1 }
-          - { labels: '{alertname="MeshwrightMeshCAExpires"}', value: 1 }
           - { labels: '{alertname="MeshwrightClusterUnverified"}', value: 1 }
           - { labels: '{alertname="MeshwrightConfigurationRejected"}', value: 1 }
           - { labels: '{alertname="MeshwrightDNSNotPublished"}', value: 1 }
@@ -130,10 +129,10 @@ tests:
       - alertname: MeshwrightCertificateExpires
         eval_time: 1h
         exp_alerts:
-          - exp_labels: { severity: warning, job: meshwright, instance: a, listener: rest }
+          - exp_labels: { severity: warning, job: meshwright, credential: rest }
             exp_annotations:
-              summary: The rest certificate of a expires in 3d 0h 0m 0s.
-              description: After the certificate expires, clients will refuse to connect.
+              summary: The first rest certificate expires in 3d 0h 0m 0s.
+              description: Its renewal is overdue. Run `meshwright status` to list such certificates.
               runbook_url: https://github.com/meshwright/meshwright/blob/main/docs/tasks/troubleshooting.md#a-certificate-is-about-to-expire
 
   - name: an agent reports a successor store to one node for ten minutes

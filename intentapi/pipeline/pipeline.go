@@ -47,6 +47,7 @@ var warners = []func(context.Context, *write) ([]warning.Warning, error){
 	warnOfLeftoverCopies,
 	warnOfClusterDrains,
 	warnOfFacts,
+	warnOfExpiredCertificates,
 	warnOfGrants,
 	warnOfUnencryptedKeys,
 	warnOfRevert,

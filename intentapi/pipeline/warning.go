@@ -7,10 +7,12 @@ import (
 	"strings"
 	"time"
 
+	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/clusters/health"
 	"github.com/meshwright/meshwright/intentapi/secrets"
+	"github.com/meshwright/meshwright/internal/expiry"
 	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/review/grant"
@@ -166,4 +168,20 @@ func warnOfIgnoredFields(_ context.Context, w *write) ([]warning.Warning, error)
 	}
 	const remedy = "an admin can update the cluster record, or make the fields writable in the installer's role binding"
 	return []warning.Warning{warning.New(warning.InstallerChangeIgnored, cluster, "ignored the installer's change to "+strings.Join(fields, ", ")+": "+remedy)}, nil
+}
+
+// warnOfExpiredCertificates warns if a written intent has a certificate that has expired.
+func warnOfExpiredCertificates(_ context.Context, w *write) (out []warning.Warning, _ error) {
+	for _, c := range w.diff.Changes {
+		if c.New == nil || w.SkipLint || !w.isValidated() || w.caller.CanRead != nil && !w.caller.CanRead(c.Path) {
+			continue
+		}
+		for _, d := range expiry.OfIntent(c.New) {
+			if d.ExpiresAt.Before(time.Now()) {
+				message := "a certificate expired on " + d.ExpiresAt.Format(time.DateOnly) + ", so connections that depend on it fail: replace it"
+				out = append(out, warning.New(warning.CertificateExpiring, c.Path, message).WithSubject(document.Name(c.Path)))
+			}
+		}
+	}
+	return out, nil
 }

@@ -11,6 +11,9 @@ import (
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/meshwright/meshwright/internal/expiry"
+	"github.com/meshwright/meshwright/internal/meshca"
 )
 
 // minCheckInterval is the minimum time between reads of the certificate files.
@@ -21,8 +24,9 @@ const minCheckInterval = time.Second
 // invalid, the previous ones remain in use.
 type CertificateReloader struct {
 	CertificateConfig
-	reloads *prometheus.CounterVec
-	current atomic.Pointer[tls.Config]
+	reloads   *prometheus.CounterVec
+	current   atomic.Pointer[tls.Config]
+	deadlines atomic.Pointer[[]expiry.Deadline] // of the certificates in current
 
 	mu        sync.Mutex // guards the fields below
 	checkedAt time.Time
@@ -37,6 +41,7 @@ type CertificateConfig struct {
 	ClientAuth        tls.ClientAuthType // whether a client must have a certificate
 	Logger            *slog.Logger
 	Registerer        prometheus.Registerer // if nil, metrics are not exported
+	Expiry            *expiry.Monitor       // may be nil
 }
 
 // NewCertificateReloader loads the files. It returns an error if they are unreadable or invalid.
@@ -56,10 +61,13 @@ func NewCertificateReloader(c CertificateConfig) (*CertificateReloader, error) {
 		return nil, fmt.Errorf("load the certificate files: %w", err)
 	}
 	if c.Registerer != nil {
-		c.Registerer.MustRegister(t.reloads, prometheus.NewGaugeFunc(prometheus.GaugeOpts{
-			Name: "meshwright_certificate_expiration_timestamp_seconds", ConstLabels: listener,
-			Help: "When the serving certificate expires, in Unix time.",
-		}, func() float64 { return float64(t.CurrentConfig().Certificates[0].Leaf.NotAfter.Unix()) }))
+		c.Registerer.MustRegister(t.reloads)
+	}
+	if c.Expiry != nil {
+		c.Expiry.Watch(func() []expiry.Deadline {
+			t.CurrentConfig()
+			return *t.deadlines.Load()
+		})
 	}
 	return t, nil
 }
@@ -125,5 +133,7 @@ func (r *CertificateReloader) readFiles() (changed bool, err error) {
 		}
 	}
 	r.current.Store(c)
+	own, trusted := meshca.Certificates(string(content[0])), meshca.Certificates(string(content[2]))
+	r.deadlines.Store(new(append(expiry.Of(r.Listener, own), expiry.Of(r.Listener+"-ca", trusted)...)))
 	return true, nil
 }

@@ -12,6 +12,7 @@ import (
 
 	"github.com/meshwright/meshwright/internal/access"
 	"github.com/meshwright/meshwright/internal/access/accesstest"
+	"github.com/meshwright/meshwright/internal/expiry"
 	"github.com/meshwright/meshwright/internal/testing/metricstest"
 )
 
@@ -23,9 +24,10 @@ func TestExpirationMetric(t *testing.T) {
 	end := time.Now().AddDate(1, 0, 0).Truncate(time.Second)
 	newCert, newKey := ca.WriteFiles(ca.ClientCertificate(&x509.Certificate{NotAfter: end}))
 	synctest.Test(t, func(t *testing.T) {
-		registry := prometheus.NewRegistry()
+		registry, monitor := prometheus.NewRegistry(), &expiry.Monitor{}
+		registry.MustRegister(monitor)
 		if _, err := access.NewCertificateReloader(access.CertificateConfig{
-			Listener: "rest", CertFile: certFile, KeyFile: keyFile, Logger: slog.New(slog.DiscardHandler), Registerer: registry,
+			Listener: "rest", CertFile: certFile, KeyFile: keyFile, Logger: slog.New(slog.DiscardHandler), Expiry: monitor,
 		}); err != nil {
 			t.Fatal(err)
 		}

@@ -6,6 +6,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/clusters"
+	"github.com/meshwright/meshwright/internal/expiry"
 	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/server"
@@ -32,6 +33,8 @@ func (a *Agent) listenDownstream(own *configuration) (*downstream, error) {
 	c.Snapshots, c.Store, c.Resolver, c.Tracker = a.mirror, store, resolver, d.tracker
 	c.PreviousSnapshot = storedSnapshot(own)
 	c.Logger, c.Registerer, c.Network = a.log, a.registry, a.config.Network
+	c.Expiry = &expiry.Monitor{}
+	a.registry.MustRegister(c.Expiry)
 	c.XDSAddrs, c.TLSAddr, c.CertFile, c.KeyFile = a.config.XDSAddrs, a.config.XDSTLSAddr, a.config.XDSCert, a.config.XDSKey
 	if d.server, err = server.New(c); err != nil {
 		return nil, err

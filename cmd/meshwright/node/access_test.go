@@ -102,8 +102,8 @@ func TestCertificateMetrics(t *testing.T) {
 	client := http.Client{Transport: &http.Transport{TLSClientConfig: &tls.Config{RootCAs: authority.Pool}}}
 	t.Cleanup(client.CloseIdleConnections)
 	text := process.MustSend(t, &client, "GET", "https://"+n.RESTAddr()+"/metrics", "").Body
-	for _, listener := range []string{"rest", "xds", "raft"} {
-		if name := `meshwright_certificate_expiration_timestamp_seconds{listener="` + listener + `"} 1`; !strings.Contains(text, name) {
+	for _, listener := range []string{"rest", "xds", "raft", "raft-ca"} {
+		if name := `meshwright_certificate_expiration_timestamp_seconds{credential="` + listener + `"} 1`; !strings.Contains(text, name) {
 			t.Errorf("metrics lack %s", name)
 		}
 	}

@@ -2,11 +2,13 @@ package node
 
 import (
 	"context"
+	"errors"
 	"time"
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/clusters"
 	"github.com/meshwright/meshwright/clusters/delivery"
+	"github.com/meshwright/meshwright/internal/expiry"
 	"github.com/meshwright/meshwright/raftstore"
 )
 
@@ -20,7 +22,11 @@ func (n *Node) newDelivery(context.Context) error {
 	n.delivery = &delivery.Observer{
 		Snapshots: n.snapshots, Tracker: n.tracker, OtherMembers: n, Generators: n, Now: time.Now, BuildTimeout: 10 * time.Second,
 	}
-	return n.registry.Register(delivery.NewCollector(n.delivery, n.store))
+	n.expiry.Watch(expiry.InStore(n.store.State))
+	n.expiry.Watch(func() []expiry.Deadline {
+		return append(deadlineOfFile("orchestrator", n.config.OrchestratorCert), deadlineOfFile("orchestrator-ca", n.config.OrchestratorCA)...)
+	})
+	return errors.Join(n.registry.Register(&n.expiry), n.registry.Register(delivery.NewCollector(n.delivery, n.store)))
 }
 
 // Reports queries the other members for their reports on the clusters in only, or on all clusters if only is

@@ -10,6 +10,8 @@ import (
 
 	"github.com/meshwright/meshwright/clusters/controllers/dnsupdate"
 	"github.com/meshwright/meshwright/internal/access"
+	"github.com/meshwright/meshwright/internal/expiry"
+	"github.com/meshwright/meshwright/internal/meshca"
 	"github.com/meshwright/meshwright/raftstore/archive"
 )
 
@@ -66,4 +68,10 @@ func readSigningKey(file string) (ed25519.PrivateKey, error) {
 		return nil, fmt.Errorf("%s: %w", file, err)
 	}
 	return key, nil
+}
+
+// deadlineOfFile returns the deadline of the certificates in file, which may be "".
+func deadlineOfFile(credential, file string) []expiry.Deadline {
+	text, _ := os.ReadFile(file) // the component that uses the file reports the error
+	return expiry.Of(credential, meshca.Certificates(string(text)))
 }

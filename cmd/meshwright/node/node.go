@@ -36,6 +36,7 @@ import (
 	"github.com/meshwright/meshwright/clusters/delivery"
 	"github.com/meshwright/meshwright/intentapi"
 	"github.com/meshwright/meshwright/internal/access"
+	"github.com/meshwright/meshwright/internal/expiry"
 	"github.com/meshwright/meshwright/internal/leader"
 	"github.com/meshwright/meshwright/internal/lifecycle"
 	"github.com/meshwright/meshwright/raftstore"
@@ -51,6 +52,7 @@ type Node struct {
 	logLevel *slog.LevelVar
 	log      *slog.Logger // the node's own logger
 	registry *prometheus.Registry
+	expiry   expiry.Monitor
 
 	store         *raftstore.Store
 	snapshots     *snapshot.Cache

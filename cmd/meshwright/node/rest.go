@@ -46,7 +46,7 @@ func (n *Node) listenREST(context.Context) error {
 		files, err := access.NewCertificateReloader(access.CertificateConfig{
 			Listener: "rest", CertFile: c.RESTCert, KeyFile: c.RESTKey, ClientCAFile: c.RESTClientCA,
 			// A client may present a token instead, and probes need no credential.
-			ClientAuth: tls.VerifyClientCertIfGiven, Logger: n.componentLogger("intentapi"), Registerer: n.registry,
+			ClientAuth: tls.VerifyClientCertIfGiven, Logger: n.componentLogger("intentapi"), Registerer: n.registry, Expiry: &n.expiry,
 		})
 		if err != nil {
 			endRequests()
@@ -110,7 +110,7 @@ func (n *Node) newAPI() (*intentapi.API, error) {
 	c.Store, c.Backups, c.Members, c.Snapshots, c.Delivery = n.store, n.store, n.store, n.snapshots, n.delivery
 	c.Member, c.Orchestrators, c.DNSNames = n.store.Address(), n.reporter.Reports, n.dns
 	c.Metrics = promhttp.HandlerFor(n.registry, promhttp.HandlerOpts{})
-	c.Logger, c.LogLevel, c.Registerer = n.componentLogger("intentapi"), n.logLevel, n.registry
+	c.Logger, c.LogLevel, c.Registerer, c.Expiry = n.componentLogger("intentapi"), n.logLevel, n.registry, &n.expiry
 	c.Now = n.store.Now
 	c.AgentHubs, c.HasSuccessor = n.agentHubs(), n.xds.HasSuccessor
 	c.RateLimit, c.HasPrometheus = n.config.RateLimit, n.config.PrometheusURL != ""

@@ -36,7 +36,7 @@ func (n *Node) openStore(context.Context) error {
 	if c.RaftCert != "" {
 		files, err := access.NewCertificateReloader(access.CertificateConfig{
 			Listener: "raft", CertFile: c.RaftCert, KeyFile: c.RaftKey, ClientCAFile: c.RaftCA,
-			ClientAuth: tls.RequireAnyClientCert, Logger: log, Registerer: n.registry,
+			ClientAuth: tls.RequireAnyClientCert, Logger: log, Registerer: n.registry, Expiry: &n.expiry,
 		})
 		if err != nil {
 			return err

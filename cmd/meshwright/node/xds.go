@@ -16,7 +16,7 @@ func (n *Node) listenXDS(context.Context) error {
 	sc := server.DefaultConfig()
 	sc.Snapshots, sc.Store, sc.Resolver, sc.Tracker = n.snapshots, n.store, resolver, n.tracker
 	sc.PreviousSnapshot, sc.CutOff = n.snapshots.AcknowledgedSnapshot, n.store.CutOff
-	sc.Logger, sc.Registerer = n.componentLogger("xds"), n.registry
+	sc.Logger, sc.Registerer, sc.Expiry = n.componentLogger("xds"), n.registry, &n.expiry
 	sc.Network, sc.XDSAddrs, sc.TLSAddr = c.Network, splitList(c.XDSAddr), c.XDSTLSAddr
 	sc.CertFile, sc.KeyFile, sc.ClientCAFile = c.XDSCert, c.XDSKey, c.XDSClientCA
 	sc.Authenticator, sc.RequireCredentials = n.authenticator, c.requiresXDSCredentials()

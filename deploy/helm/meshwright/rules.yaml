@@ -103,14 +103,6 @@ groups:
           summary: "{{ $value }} clusters have calls that fail or bypass a policy, or have a second agent."
           description: "Run `meshwright status` to list the clusters, and `meshwright doctor` to see the causes and how to fix them."
           runbook_url: https://github.com/meshwright/meshwright/blob/main/docs/tasks/troubleshooting.md#a-cluster-is-degraded
-      - alert: MeshwrightMeshCAExpires
-        expr: min without (instance, pod) (meshwright_fleet_mesh_ca_expiration_timestamp_seconds > 0) - time() < 14 * 86400
-        for: 10m
-        labels: { severity: warning }
-        annotations:
-          summary: "A cluster's mesh CA expires in {{ $value | humanizeDuration }}."
-          description: "After the CA expires, new connections between the cluster's pods will fail. Run `meshwright get clusters -o wide` to see when each CA expires."
-          runbook_url: https://github.com/meshwright/meshwright/blob/main/docs/tasks/troubleshooting.md#a-cluster-is-degraded
       - alert: MeshwrightClusterDisconnected
         expr: max without (instance, pod) (meshwright_fleet_disconnected_clusters{longer_than="1h"}) > 0
         for: 5m
@@ -255,10 +247,10 @@ groups:
           description: "Change the threshold of this rule if you take backups less often than once a day."
           runbook_url: https://github.com/meshwright/meshwright/blob/main/docs/tasks/troubleshooting.md#backups-fail
       - alert: MeshwrightCertificateExpires
-        expr: meshwright_certificate_expiration_timestamp_seconds - time() < 7 * 86400
+        expr: min without (instance, pod) (meshwright_certificate_expiration_timestamp_seconds and meshwright_certificate_overdue_renewals > 0) - time()
         for: 10m
         labels: { severity: warning }
         annotations:
-          summary: "The {{ $labels.listener }} certificate of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}."
-          description: "After the certificate expires, clients will refuse to connect."
+          summary: "The first {{ $labels.credential }} certificate expires in {{ $value | humanizeDuration }}."
+          description: "Its renewal is overdue. Run `meshwright status` to list such certificates."
           runbook_url: https://github.com/meshwright/meshwright/blob/main/docs/tasks/troubleshooting.md#a-certificate-is-about-to-expire
