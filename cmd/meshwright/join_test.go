@@ -276,11 +276,15 @@ func TestRotation(t *testing.T) {
 	h.start()
 	blocks := doctest.Blocks(t, "docs/reference/security.md")
 	shell := doctest.NewSession(t, doctest.Config{Env: []string{"MESHWRIGHT_SERVER=" + h.url(), "PATH=" + os.Getenv("PATH")}})
+	h.mustFail("no old agent CA", "admin", "agent-ca", "finish")
 	shell.Run(t, blocks[0].Commands...)
+	h.mustFail("on shop-1, shop-2: the agent has not switched", "admin", "agent-ca", "finish")
+	h.mustFail("on shop-1: the agent has not switched", "admin", "agent-ca", "finish", "--leave-behind", "shop-2")
 
 	shop = h.startWithToken(early, "")
 	shop.waitForLog("renewed the agent's certificate")
 	shop.waitUntilConnected("edge/shop-1")
+	waitForLine(t, func() string { return meshwright("", nil, "admin", "agent-ca", "finish", "--server", h.url()).Stderr }, "on shop-2: the agent has not switched")
 	shop.stop()
 
 	shell.Run(t, blocks[1].Commands...)

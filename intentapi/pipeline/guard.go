@@ -26,7 +26,7 @@ type Consent struct {
 }
 
 // guardLosses rejects a write that removes authorization policies or routes from a cluster, breaks declared calls,
-// cuts off a connected istiod, edits many cluster records, empties an apply set, overrules a change from outside its apply set, or restores a backup over newer objects, unless
+// cuts off a connected istiod or an agent, edits many cluster records, empties an apply set, overrules a change from outside its apply set, or restores a backup over newer objects, unless
 // its author has confirmed that. It never examines a quarantine.
 func guardLosses(ctx context.Context, w *write) error {
 	isGuarded := w.command.Kind == rules.Transact || w.command.Kind == rules.Restore || slices.ContainsFunc(w.diff.Changes, isRetirement)
@@ -74,6 +74,7 @@ func (w *write) unconfirmedLosses(ctx context.Context, consent Consent) (report 
 		}
 		w.addLiveRetirements(ctx, &report)
 		cutOff := w.cutOffIstiods(ctx, consent.ToObjects)
+		addLosses(&cutOff, w.strandedAgents(consent.ToObjects))
 		if len(report.Effects) == 0 && len(cutOff.Effects) > 0 {
 			report.Summary = "this change would disconnect a cluster"
 		}

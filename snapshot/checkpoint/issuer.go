@@ -28,11 +28,15 @@ type Issuer struct {
 func (i *Issuer) Terms(snap *snapshot.Snapshot) Terms {
 	st := i.Store.State()
 	stolen, quarantinedAt := st.StolenDomains()
+	authority, minRevision := st.Get(intent.AgentCAPath), max(st.Timeline().Start, quarantinedAt)
+	if authority != nil { // the agent's report must show that it has accepted this CA
+		minRevision = max(minRevision, authority.Revision())
+	}
 	return Terms{
 		Timeline:      st.Timeline().ID,
-		MinRevision:   max(st.Timeline().Start, quarantinedAt),
+		MinRevision:   minRevision,
 		Accepted:      st.Acceptance(snap.Cluster).At,
-		Authority:     st.Get(intent.AgentCAPath),
+		Authority:     authority,
 		MeshCAVersion: meshca.Version(st, snap.Cluster),
 		StolenDomains: strings.Join(stolen, " "),
 	}
