@@ -73,8 +73,7 @@ func (s *Summary) XDSVersion(id resource.TypeID) (version string, objects int) {
 	return of.hash.version(resource.Types[id]), of.objects
 }
 
-// XDSHash returns the hash of all objects that the cluster's istiod should have. The hub and the agent compute
-// the same hash.
+// XDSHash returns the hash of all objects that the cluster's istiod should have.
 func (s *Summary) XDSHash() string {
 	return s.Version((*resource.Type).IsXDS)
 }

@@ -7,6 +7,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/clusters"
+	"github.com/meshwright/meshwright/internal/testing/fleettest"
 )
 
 func TestOldAgent(t *testing.T) {
@@ -22,6 +23,25 @@ func TestOldAgent(t *testing.T) {
 	for _, version := range []string{"v0.1.0-3-gabcdef", "0.10.0", "1.0.0", "0123abcd", ""} {
 		expect(t, version, false, (&intent.AgentReport{Version: version}).IsTooOld())
 	}
+}
+
+// TestMissingKind checks that a kind that the agent lacks fails the intents that need it, and hides no revocation.
+func TestMissingKind(t *testing.T) {
+	r := newRig(t)
+	policy, connection := r.putNetworkPolicy(), r.connect(c0, clusters.AgentProtocol)
+	report := func() {
+		r.acknowledgeAll(connection, c0)
+		r.install()
+		missing := intent.FailedObject{Kind: "NetworkPolicy", Name: "*", Message: intent.UnknownToAgent}
+		r.agentReports(intent.AgentReport{Unused: []intent.UnusedObject{{FailedObject: missing, State: intent.Dropped}}})
+	}
+	report()
+	r.MustApply(t, fleettest.RemoveOp(clientPath))
+	report()
+
+	name := c0.ClusterName()
+	expect(t, "the policy, the service and the deleted client", []string{"Rejected", "InSync", ""},
+		[]string{r.states(policy)[name], r.states(servicePath)[name], r.inEffect(clientPath)[name]})
 }
 
 func TestVersionsAreBounded(t *testing.T) {

@@ -38,7 +38,7 @@ func isOnlyDelay(c response.Condition) bool { return c.Message == "" || c.Messag
 // clusters in different classes whenever this result can differ between them.
 func (e *evidence) sync(s requirement) obstacles {
 	c := syncCheck{evidence: e, requirement: s}
-	if s.isWhole && e.agent != nil {
+	if e.agent != nil && !s.isRemoval && !s.ignoresIstiod {
 		c.checkAgentRelease()
 	}
 	acknowledged := 0
@@ -121,15 +121,21 @@ func (c *syncCheck) isReported() bool {
 	return c.isReportCurrent || c.agent != nil && c.counts(c.agent.Revision, c.overXDS)
 }
 
-// checkAgentRelease checks that the agent is new enough for the cluster's objects. It accepts a report about any version,
-// because an agent that lacks a kind never computes the hub's hash.
+// checkAgentRelease checks that the agent is new enough for the required objects.
 func (c *syncCheck) checkAgentRelease() {
 	failures := c.agent.Failures()
 	if c.installer != nil {
 		failures = append(failures, c.installer.Objects...)
 	}
-	if i := slices.IndexFunc(failures, func(f intent.FailedObject) bool { return f.Message == intent.UnknownToAgent }); i >= 0 {
-		c.add(response.ReasonRejected, failures[i].Kind+": "+intent.UnknownToAgent)
+	for _, f := range failures {
+		if f.Message != intent.UnknownToAgent {
+			continue
+		}
+		lacksRequiredKind := f.Name == "*" && c.failures != nil && c.failures.includes(f)
+		if c.isWhole || lacksRequiredKind {
+			c.add(response.ReasonRejected, f.Kind+": "+intent.UnknownToAgent)
+			return
+		}
 	}
 }
 

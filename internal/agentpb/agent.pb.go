@@ -586,6 +586,10 @@ type Checkpoint struct {
 	// The version of the Secret type, or "" if there are no Secrets. An agent that doesn't receive the Secrets
 	// needs this version to compute the hash.
 	SecretsVersion string `protobuf:"bytes,23,opt,name=secrets_version,json=secretsVersion,proto3" json:"secrets_version,omitempty"`
+	// The hub's names for this configuration, which the agent repeats in ReportRequest.version and Installation.version.
+	// An older agent could not compute them, because they may cover types that it doesn't know.
+	XdsVersion    string `protobuf:"bytes,24,opt,name=xds_version,json=xdsVersion,proto3" json:"xds_version,omitempty"`
+	BundleVersion string `protobuf:"bytes,25,opt,name=bundle_version,json=bundleVersion,proto3" json:"bundle_version,omitempty"`
 	// A value that changes when the agent must request a new mesh CA. It is "" if the hub does not issue the
 	// cluster's CA.
 	MeshCaVersion string `protobuf:"bytes,30,opt,name=mesh_ca_version,json=meshCaVersion,proto3" json:"mesh_ca_version,omitempty"`
@@ -710,6 +714,20 @@ func (x *Checkpoint) GetHash() []byte {
 func (x *Checkpoint) GetSecretsVersion() string {
 	if x != nil {
 		return x.SecretsVersion
+	}
+	return ""
+}
+
+func (x *Checkpoint) GetXdsVersion() string {
+	if x != nil {
+		return x.XdsVersion
+	}
+	return ""
+}
+
+func (x *Checkpoint) GetBundleVersion() string {
+	if x != nil {
+		return x.BundleVersion
 	}
 	return ""
 }
@@ -964,7 +982,7 @@ type ReportRequest struct {
 	// Why the agent has paused updates and is keeping an older configuration than the hub's, or "" if it has
 	// not.
 	PauseReason string `protobuf:"bytes,8,opt,name=pause_reason,json=pauseReason,proto3" json:"pause_reason,omitempty"`
-	// The hash of the resources that the istiods were compared with.
+	// The Checkpoint.xds_version of the resources that the istiods were compared with.
 	Version string `protobuf:"bytes,9,opt,name=version,proto3" json:"version,omitempty"`
 	// Why the istiods have not acknowledged these resources to the agent, or "" if they have.
 	AckError string `protobuf:"bytes,10,opt,name=ack_error,json=ackError,proto3" json:"ack_error,omitempty"`
@@ -1202,7 +1220,7 @@ func (x *ReportRequest) GetRefusal() string {
 // Installation is the last result of applying a bundle to the cluster's API server.
 type Installation struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// The version of the objects, as bundle.AgentVersion computes it.
+	// The Checkpoint.bundle_version of the objects.
 	Version string `protobuf:"bytes,1,opt,name=version,proto3" json:"version,omitempty"`
 	// The revision of the checkpoint that delivered the objects.
 	Revision uint64 `protobuf:"varint,2,opt,name=revision,proto3" json:"revision,omitempty"`
@@ -1931,7 +1949,7 @@ const file_internal_agentpb_agent_proto_rawDesc = "" +
 	"\vCredentials\x12\x18\n" +
 	"\acluster\x18\x01 \x01(\tR\acluster\x12 \n" +
 	"\vcertificate\x18\x02 \x01(\fR\vcertificate\x12 \n" +
-	"\vauthorities\x18\x03 \x03(\fR\vauthorities\"\xb5\x04\n" +
+	"\vauthorities\x18\x03 \x03(\fR\vauthorities\"\xfd\x04\n" +
 	"\n" +
 	"Checkpoint\x12\x18\n" +
 	"\acluster\x18\x01 \x01(\tR\acluster\x12\x1a\n" +
@@ -1948,7 +1966,10 @@ const file_internal_agentpb_agent_proto_rawDesc = "" +
 	"\bdelivery\x18\x14 \x01(\tR\bdelivery\x12(\n" +
 	"\x10has_ambient_pods\x18\x15 \x01(\bR\x0ehasAmbientPods\x12\x12\n" +
 	"\x04hash\x18\x16 \x01(\fR\x04hash\x12'\n" +
-	"\x0fsecrets_version\x18\x17 \x01(\tR\x0esecretsVersion\x12&\n" +
+	"\x0fsecrets_version\x18\x17 \x01(\tR\x0esecretsVersion\x12\x1f\n" +
+	"\vxds_version\x18\x18 \x01(\tR\n" +
+	"xdsVersion\x12%\n" +
+	"\x0ebundle_version\x18\x19 \x01(\tR\rbundleVersion\x12&\n" +
 	"\x0fmesh_ca_version\x18\x1e \x01(\tR\rmeshCaVersion\"\x98\x01\n" +
 	"\bTimeline\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12D\n" +

@@ -45,7 +45,7 @@ func (f *fleet) waitForBundle(a *Agent, h *hub) []map[string]any {
 	snap := h.snapshots.Build(f.store.State(), a.link.Load().configuration.cluster)
 	wait.True(f.t, "the agent has the version of the bundle", func() bool {
 		v := ownVersion(a)
-		return v != nil && v.bundleVersion() == bundle.AgentVersion(snap.Summary()) && v.snap.Summary().XDSHash() == snap.Summary().XDSHash()
+		return v != nil && v.checkpoint.BundleVersion == bundle.AgentVersion(snap.Summary()) && v.snap.Summary().XDSHash() == snap.Summary().XDSHash()
 	})
 	objects, _, err := bundle.AgentObjects(snap)
 	if err != nil {

@@ -2,6 +2,7 @@ package agent
 
 import (
 	"errors"
+	"fmt"
 	"slices"
 	"testing"
 	"time"
@@ -138,14 +139,18 @@ func TestUnknownKind(t *testing.T) {
 		t.Errorf("an older agent is told only of %v", got.Types)
 	}
 
-	described := proto.CloneOf(have.checkpoint)
-	described.Types = append(described.Types, "security.istio.io/Future")
-	if err := c.apply(f.sign(described), nil); err != nil {
-		t.Fatal(err)
-	}
-	wait.True(t, "the report", func() bool {
-		return slices.ContainsFunc(h.tracker.TakeAcknowledgments(), func(s intent.ClusterStatus) bool {
-			return s.Agent != nil && slices.Contains(s.Agent.Report.Failures(), intent.FailedObject{Kind: "Future", Name: "*", Message: intent.UnknownToAgent})
+	// An agent finds a kind that it knows, such as WasmPlugin, in the checkpoint that it stored before its upgrade.
+	for _, kind := range []string{"Future", "WasmPlugin"} {
+		described := proto.CloneOf(have.checkpoint)
+		described.Types, described.XdsVersion = append(described.Types, "extensions.istio.io/"+kind), fmt.Sprintf("%032x", kind)
+		if err := c.apply(f.sign(described), nil); err != nil {
+			t.Fatal(err)
+		}
+		want := intent.FailedObject{Kind: kind, Name: "*", Message: intent.UnknownToAgent}
+		wait.True(t, "the report", func() bool {
+			return slices.ContainsFunc(h.tracker.TakeAcknowledgments(), func(s intent.ClusterStatus) bool {
+				return s.Agent != nil && s.Agent.Version == described.XdsVersion && slices.Contains(s.Agent.Report.Failures(), want)
+			})
 		})
-	})
+	}
 }

@@ -115,7 +115,7 @@ func (in *installation) await(ctx context.Context, isMet func() bool) bool {
 func (in *installation) Fetch(ctx context.Context, etag string) (*installer.Bundle, error) {
 	var v *version
 	isNew := func() bool {
-		if v = in.desired; v == nil || v.bundleVersion() == etag && hasSameSecrets(in.fetched, v) {
+		if v = in.desired; v == nil || v.checkpoint.BundleVersion == etag && hasSameSecrets(in.fetched, v) {
 			return false
 		}
 		in.fetched = v
@@ -128,7 +128,7 @@ func (in *installation) Fetch(ctx context.Context, etag string) (*installer.Bund
 	if err != nil {
 		return nil, err
 	}
-	b := &installer.Bundle{ETag: v.bundleVersion(), Position: v.position}
+	b := &installer.Bundle{ETag: v.checkpoint.BundleVersion, Position: v.position}
 	for _, manifest := range manifests {
 		b.Objects = append(b.Objects, &unstructured.Unstructured{Object: manifest})
 	}
@@ -194,7 +194,7 @@ func (in *installation) RoundFailed(err error) {
 func (in *installation) SecretsApplied(b *installer.Bundle) {
 	in.mu.Lock()
 	defer in.mu.Unlock()
-	if in.fetched.bundleVersion() == b.ETag {
+	if in.fetched.checkpoint.BundleVersion == b.ETag {
 		in.secrets = in.fetched
 		in.notify()
 	}

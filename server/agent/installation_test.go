@@ -26,7 +26,7 @@ func TestOrderOfChannels(t *testing.T) {
 	withSecret := ownVersion(a)
 
 	applySecrets := func(t *testing.T, in *installation) {
-		b, err := in.Fetch(t.Context(), plain.bundleVersion())
+		b, err := in.Fetch(t.Context(), plain.checkpoint.BundleVersion)
 		if err != nil {
 			t.Fatal(err)
 		}

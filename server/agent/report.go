@@ -60,7 +60,7 @@ func (a *Agent) report(ctx context.Context, observer *observer) error {
 		if target.IsFromAPIServer() && len(compared.Unused) > 0 && own.latest() != current {
 			continue // the installer may have replaced the objects meanwhile
 		}
-		for _, kind := range checkpoint.UnknownKinds(current.checkpoint) {
+		for _, kind := range checkpoint.MissingKinds(current.checkpoint, current.snap) {
 			next.Unused = append(next.Unused, &agentpb.UnusedResource{Kind: kind, Name: "*", Reason: intent.UnknownToAgent})
 		}
 		proto.Merge(next, compared)
@@ -77,7 +77,7 @@ func (a *Agent) report(ctx context.Context, observer *observer) error {
 		next.AckError = cmp.Or(errorText(current.storeError), next.AckError) // the hub must not count an update as acknowledged if a restart would undo it
 		next.Revision, next.PauseReason = current.checkpoint.Revision, own.rejection()
 		next.Timeline, next.PausedUpdate = current.position.Timeline.ID, own.pausedUpdate()
-		next.Version = current.snap.Summary().XDSHash()
+		next.Version = current.checkpoint.XdsVersion
 		next.Refusal, next.ClockSkewSeconds = rejection, a.clock.skewSeconds()
 		if err := sender.send(ctx, next, link.Since); err != nil && ctx.Err() == nil {
 			a.log.Debug("failed to send a report, will retry", "error", reasonOf(err))
@@ -89,7 +89,7 @@ func (a *Agent) report(ctx context.Context, observer *observer) error {
 // newTarget describes what the istiods should have. installed may be nil.
 func newTarget(current *version, installed *agentpb.Installation) istiod.Target {
 	isComplete := installed.GetFailed() == 0 && installed.GetError() == ""
-	return istiod.Target{Snapshot: current.snap, Bundle: installed.GetVersion(), IsApplied: isComplete && installed.GetVersion() == current.bundleVersion()}
+	return istiod.Target{Snapshot: current.snap, Bundle: installed.GetVersion(), IsApplied: isComplete && installed.GetVersion() == current.checkpoint.BundleVersion}
 }
 
 func errorText(err error) string {

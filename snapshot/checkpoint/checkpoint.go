@@ -16,6 +16,7 @@ import (
 	"github.com/meshwright/meshwright/internal/agentpb"
 	"github.com/meshwright/meshwright/internal/timeline"
 	"github.com/meshwright/meshwright/snapshot"
+	"github.com/meshwright/meshwright/snapshot/bundle"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
@@ -35,7 +36,7 @@ func New(snap *snapshot.Snapshot, types resource.TypeMask, line timeline.Timelin
 	c := &agentpb.Checkpoint{
 		Cluster: snap.Cluster.ClusterName(), Revision: uint64(revision), IssuedAt: timestamppb.New(now),
 		Timeline: encodeTimeline(line), ChangedRevision: uint64(snap.Revision), MeshCaVersion: terms.MeshCAVersion,
-		StolenDomains: strings.Fields(terms.StolenDomains),
+		StolenDomains: strings.Fields(terms.StolenDomains), XdsVersion: snap.Summary().XDSHash(), BundleVersion: bundle.AgentVersion(snap.Summary()),
 	}
 	if !terms.Accepted.IsZero() {
 		c.AcceptedAt = timestamppb.New(terms.Accepted)
@@ -77,8 +78,7 @@ func Match(c *agentpb.Checkpoint, snap *snapshot.Snapshot) error {
 	}
 	hash := sha256.New()
 	for _, name := range c.Types {
-		group, kind, _ := strings.Cut(name, "/")
-		if t, isKnown := resource.TypeByGroupKind(group, kind); isKnown {
+		if t := receivedType(snap, name); t != nil {
 			hash.Write(hashLine(snap, t))
 		}
 	}
@@ -91,13 +91,22 @@ func Match(c *agentpb.Checkpoint, snap *snapshot.Snapshot) error {
 	return nil
 }
 
-// UnknownKinds returns the kinds of which the cluster should have objects, but which this release can't receive.
-func UnknownKinds(c *agentpb.Checkpoint) (kinds []string) {
+// MissingKinds returns the kinds of which the cluster should have objects, but which the agent that received snap
+// didn't know. That agent may have been an earlier release than this one.
+func MissingKinds(c *agentpb.Checkpoint, snap *snapshot.Snapshot) (kinds []string) {
 	for _, name := range c.Types {
-		group, kind, _ := strings.Cut(name, "/")
-		if _, isKnown := resource.TypeByGroupKind(group, kind); !isKnown {
+		if _, kind, _ := strings.Cut(name, "/"); receivedType(snap, name) == nil {
 			kinds = append(kinds, kind)
 		}
 	}
 	return kinds
+}
+
+// receivedType returns the type with the name group/Kind, or nil if snap has no version of it.
+func receivedType(snap *snapshot.Snapshot, name string) *resource.Type {
+	group, kind, _ := strings.Cut(name, "/")
+	if t, isKnown := resource.TypeByGroupKind(group, kind); isKnown && snap.TypeVersion(t.ID) != "" {
+		return t
+	}
+	return nil
 }

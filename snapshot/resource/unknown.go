@@ -25,9 +25,6 @@ func hasUnknown[M proto.Message](m M) (found bool) {
 	return found
 }
 
-// keyOfNobody is a JWK set that verifies no token. Its key is a point of P-256 with x = 0, whose private key is not known.
-const keyOfNobody = `{"keys":[{"kty":"EC","crv":"P-256","x":"AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA","y":"ZkhceA4vg9ckM71dhKBrtlQcKvMdrocXKL-FahdPk_Q"}]}`
-
 // restrict changes a spec with unknown parts so that it admits no more calls without them than with them. A manifest
 // can't contain those parts, because only their numbers are known. It returns false if no valid object remains.
 // See docs/design/old-agents.md.
@@ -79,9 +76,4 @@ func hasKnownField(m proto.Message) bool {
 		return true
 	}
 	return false
-}
-
-// RuleForNobody returns a rule that matches no call. Its principal is in a reserved domain (RFC 2606).
-func RuleForNobody() *security.Rule {
-	return &security.Rule{From: []*security.Rule_From{{Source: &security.Source{Principals: []string{"nobody.invalid/ns/none/sa/none"}}}}}
 }
