@@ -17,7 +17,7 @@ type Connection struct {
 	cluster intent.Path
 	peer    response.Peer
 	since   time.Time
-	types   []typeState // a slice, because a connection has few types
+	types   []typeState // sorted by name; a slice, because a connection has few types
 
 	confirmed response.VersionAt // the last snapshot that the istiod acknowledged in full; zero for an agent
 	hasFacts  bool               // the agent has reported the stored facts, or earlier stored facts, on this connection
@@ -66,7 +66,8 @@ func (c *Connection) Sent(typeName, version string, revision intent.Revision) {
 	state := c.typeState(typeName)
 	if state == nil {
 		c.types = append(c.types, typeState{name: typeName})
-		state = &c.types[len(c.types)-1]
+		slices.SortFunc(c.types, func(a, b typeState) int { return strings.Compare(a.name, b.name) })
+		state = c.typeState(typeName)
 	}
 	state.sent = response.VersionAt{Version: version, Revision: revision, At: t.now()}
 }

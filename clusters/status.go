@@ -1,6 +1,7 @@
 package clusters
 
 import (
+	"maps"
 	"slices"
 	"time"
 
@@ -38,14 +39,16 @@ func storedStatus(stored map[string]intent.Acknowledgment) response.XDSStatus {
 	return out
 }
 
-// acknowledgedTypes returns a status for each acknowledged type, sorted by name.
+// acknowledgedTypes returns a status for each acknowledged type, sorted by name. It allocates little, because a fleet's
+// status calls it for each cluster.
 func acknowledgedTypes[V intent.Acknowledgment | response.VersionAt](versions map[string]V) []response.TypeStatus {
-	out, copies := make([]response.TypeStatus, 0, len(versions)), make([]response.VersionAt, 0, len(versions))
-	for name, version := range versions {
-		copies = append(copies, response.VersionAt(version)) // one allocation, because a fleet's status calls this for each cluster
-		out = append(out, response.TypeStatus{Type: name, Acknowledged: &copies[len(out)]})
+	names := slices.AppendSeq(make([]string, 0, 32), maps.Keys(versions))
+	slices.Sort(names)
+	out, copies := make([]response.TypeStatus, len(names)), make([]response.VersionAt, len(names))
+	for i, name := range names {
+		copies[i] = response.VersionAt(versions[name])
+		out[i] = response.TypeStatus{Type: name, Acknowledged: &copies[i]}
 	}
-	slices.SortFunc(out, compareTypes)
 	return out
 }
 
@@ -124,7 +127,6 @@ func (c *Connection) status(member string) response.ConnectionStatus {
 	for _, t := range c.types {
 		out.Types = append(out.Types, t.status())
 	}
-	slices.SortFunc(out.Types, compareTypes)
 	return out
 }
 

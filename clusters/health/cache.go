@@ -1,6 +1,7 @@
 package health
 
 import (
+	"maps"
 	"sync"
 
 	"github.com/meshwright/meshwright/api/intent"
@@ -8,7 +9,8 @@ import (
 )
 
 // A Cache stores the results that depend only on the intents and on a cluster's own facts, until either
-// changes. The zero value is ready to use. A Cache is safe for concurrent use.
+// changes. The results about pods, which cost the most, also outlast the writes that don't affect them.
+// The zero value is ready to use. A Cache is safe for concurrent use.
 type Cache struct {
 	mu     sync.Mutex // guards the rest, and the contents of each revisionCache
 	latest *revisionCache
@@ -21,6 +23,9 @@ type revisionCache struct {
 	trustDomains map[listKey][]string
 	requests     map[requestKey]bool
 	clusters     map[intent.Path]*checks
+	comparisons  map[[2]*podNeeds]bool
+
+	apps map[intent.Path]appResults // by cluster; shared by all revisions
 }
 
 // at returns the results for st's revision. The caller must hold mu.
@@ -29,8 +34,15 @@ func (c *Cache) at(st *state.State) *revisionCache {
 		return c.latest
 	}
 	r := &revisionCache{
-		state: st, needs: needsCache{map[groupKey]map[string]*app{}, map[classKey]*class{}},
+		state: st, needs: needsCache{apps: map[groupKey]map[string]*app{}, classes: map[classKey]*class{}},
 		trustDomains: map[listKey][]string{}, requests: map[requestKey]bool{}, clusters: map[intent.Path]*checks{},
+		comparisons: map[[2]*podNeeds]bool{}, apps: map[intent.Path]appResults{},
+	}
+	if c.latest != nil {
+		r.apps = c.latest.apps
+	}
+	if len(r.apps) > st.Len(intent.KindCluster) {
+		maps.DeleteFunc(r.apps, func(cluster intent.Path, _ appResults) bool { return st.Get(cluster) == nil })
 	}
 	if c.latest == nil || c.latest.state.Revision() < st.Revision() { // a request that began before the last write must not empty the cache
 		c.latest = r

@@ -115,6 +115,49 @@ func TestClasses(t *testing.T) {
 	}
 }
 
+// TestCacheAcrossWrites checks that no write leaves a stale finding behind, although the facts stay the same.
+func TestCacheAcrossWrites(t *testing.T) {
+	m, shared := newChain(t, 2), &health.Cache{}
+	center, service := fleettest.ClusterPath(0), fleettest.ServicePath(0, 3)
+	facts := healthyFacts(m.State(), center)
+	facts.Kubernetes.Namespaces[0].Injection = ""
+	for _, w := range facts.Kubernetes.Workloads {
+		w.Pods[0].ServiceAccount, w.Pods[0].AcceptsHBONE = "default", false
+	}
+	acknowledge(t, m, report(center, facts, fleettest.Epoch.Add(time.Second))...)
+
+	record, spec := fleettest.ClusterSpec(0), fleettest.CopySpec(service, m.State().Get(service).ServiceSpec())
+	record.Istio, spec.TargetPort = &v1.IstioInstall{Revision: "canary"}, 9090
+	group := fleettest.CopySpec(service.Group(), m.State().Get(service.Group()).GroupSpec())
+	group.ServiceAccounts = map[string]string{"server": "server"}
+	evaluate := func(cache *health.Cache) []response.ClusterFinding {
+		findings, _ := health.NewEvaluator(m.State(), fleettest.Epoch, cache).Report(center, true).Findings("", readAll, readAll)
+		return findings
+	}
+	for _, step := range []struct {
+		name      string
+		ops       []intent.Op
+		hasEffect bool
+	}{
+		{"a rule", []intent.Op{fleettest.PutOp(t, service+"/clients/c/access-points/ap", fleettest.AccessPointSpec("PUT"))}, false},
+		{"a port", []intent.Op{fleettest.PutOp(t, service, spec)}, true},
+		{"the cluster record", []intent.Op{fleettest.PutOp(t, center, record)}, true},
+		{"a deleted service", []intent.Op{fleettest.RemoveOp(service)}, true},
+		{"a service account", []intent.Op{fleettest.PutOp(t, service.Group(), group)}, true},
+		{"no remote callers", []intent.Op{fleettest.RemoveOp(fleettest.ClusterPath(1)), fleettest.RemoveOp(fleettest.ClusterPath(2))}, true},
+	} {
+		before := evaluate(shared)
+		m.MustApply(t, step.ops...)
+		want := evaluate(nil)
+		if diff := cmp.Diff(want, evaluate(shared)); diff != "" {
+			t.Errorf("%s (-uncached +cached):\n%s", step.name, diff)
+		}
+		if cmp.Equal(before, want) == step.hasEffect {
+			t.Errorf("%s: want an effect: %t, got the findings %v", step.name, step.hasEffect, want)
+		}
+	}
+}
+
 // BenchmarkReports measures the cost of evaluating facts for one status request in a fleet of 10,000 shops.
 func BenchmarkReports(b *testing.B) {
 	st := newChain(b, 10_000).State()

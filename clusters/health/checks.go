@@ -75,15 +75,14 @@ type checks struct {
 	undeployed []*workload // the services that have neither pods nor a Kubernetes Service
 
 	// These are set only while examine runs.
-	state     *state.State
-	cache     *revisionCache
-	workloads map[intent.Workload]*intent.WorkloadFacts
+	state *state.State
+	cache *revisionCache
 }
 
 // examine runs the checks that don't depend on any other cluster's facts.
 func (c *revisionCache) examine(st *state.State, cluster intent.Path, facts *intent.ClusterFacts) *checks {
 	e := &checks{needs: c.needs.of(c.state, cluster), state: st, cache: c, facts: facts}
-	defer func() { e.state, e.cache, e.workloads = nil, nil, nil }() // a Cache must not keep them alive
+	defer func() { e.state, e.cache = nil, nil }() // a Cache must not keep them alive
 	level := response.LevelUnknown
 	if facts.IsRetrying { // a restart of the API server must not let a degraded cluster pass as ready
 		level = response.LevelProgressing
@@ -104,16 +103,8 @@ func (c *revisionCache) examine(st *state.State, cluster intent.Path, facts *int
 	e.checkIstiods(k)
 	e.checkLocalities(k.Localities)
 
-	e.workloads = make(map[intent.Workload]*intent.WorkloadFacts, len(k.Workloads))
-	for i, w := range k.Workloads {
-		e.workloads[w.Workload] = &k.Workloads[i]
-	}
 	e.checkGateways()
-	for _, a := range e.apps {
-		for _, w := range a.workloads {
-			e.checkWorkload(w, a.dataPlane)
-		}
-	}
+	e.checkApps()
 	e.checkRouting(k)
 	e.checkUnplacedApps(k)
 	e.checkLocalProbes()
@@ -121,20 +112,16 @@ func (c *revisionCache) examine(st *state.State, cluster intent.Path, facts *int
 	return e
 }
 
-// factsOf returns the facts of a workload. If there are none, it adds a finding and returns nil.
-func (e *checks) factsOf(w *workload) *intent.WorkloadFacts {
-	if f := e.workloads[w.Workload]; f != nil {
-		return f
-	}
+// addUnreported adds the finding about a workload that is missing from the facts.
+func (e *checks) addUnreported(w *workload) {
 	// Report Progressing, so that callers wait for the pods that enforce policies, unless the agent is unable
 	// to report on those pods.
 	level := response.LevelUnknown
-	if w.Service != "" && len(e.facts.Errors) == 0 && len(e.workloads) < intent.MaxFactWorkloads {
+	if w.Service != "" && len(e.facts.Errors) == 0 && len(e.facts.Kubernetes.Workloads) < intent.MaxFactWorkloads {
 		level = response.LevelProgressing
 	}
 	e.add(level, checkFacts, w, fmt.Sprintf("Try again in a minute. An agent reports at most %d workloads.", intent.MaxFactWorkloads),
 		"The agent has not reported on some services, clients or gateways yet.")
-	return nil
 }
 
 // add adds a finding about a workload, or about the whole cluster if w is nil.

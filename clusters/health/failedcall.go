@@ -164,7 +164,7 @@ func (e *checks) matchIncoming(st *state.State, c *failedCall, a *app) {
 	if peer != nil {
 		c.client = peer.name
 		hasSidecar := func(p intent.PodFacts) bool { return p.DataPlane == v1.Sidecar }
-		c.byAddress = c.Reason == intent.FailurePlaintext && all(cmp.Or(e.workloads[w.Workload], &intent.WorkloadFacts{}).Pods, hasSidecar)
+		c.byAddress = c.Reason == intent.FailurePlaintext && all(podsOf(e.facts, w.Workload), hasSidecar)
 	}
 
 	for _, served := range a.workloads {

@@ -17,7 +17,9 @@ func (e *checks) checkGateways() {
 		e.add(response.LevelError, checkGateway, nil, "Add an east-west gateway to the cluster record, and install it.", "Other clusters call this cluster, but its cluster record has no east-west gateway.").intents = e.callers.intents
 	}
 	for _, g := range e.gateways {
-		if f := e.factsOf(g); f != nil {
+		if f := workloadFacts(e.facts, g.Workload); f == nil {
+			e.addUnreported(g)
+		} else {
 			e.checkGateway(g, f)
 			e.checkProxies(g, f)
 			e.checkForeignPolicies(g, f)

@@ -27,6 +27,7 @@ type class struct {
 	callers, callees peers
 	viaGateway       map[v1.GatewayRole][][]intent.Path // the intents that need each kind of gateway
 
+	pods          *podNeeds
 	workloads     []intent.Workload      // of all apps, sorted and without duplicates
 	calledServers func() []calledGateway // like callees, it may include the cluster itself
 }
@@ -111,6 +112,7 @@ type callKey struct {
 type needsCache struct {
 	apps    map[groupKey]map[string]*app
 	classes map[classKey]*class
+	scratch []placedApp // reused for each cluster
 }
 
 type groupKey struct {
@@ -163,10 +165,10 @@ func (c *needsCache) of(st *state.State, cluster intent.Path) *needs {
 	if object == nil {
 		return &needs{class: newClass(st, cluster, nil), cluster: cluster, record: &v1.ClusterSpec{}}
 	}
-	apps := c.placedApps(st, object)
-	key := classKey{st, describeApps(st, object, apps)}
+	c.scratch = c.appendPlacedApps(c.scratch[:0], st, object)
+	key := classKey{st, describeApps(st, object, c.scratch)}
 	if c.classes[key] == nil {
-		c.classes[key] = newClass(st, cluster, apps)
+		c.classes[key] = newClass(st, cluster, slices.Clone(c.scratch))
 	}
 
 	n := &needs{class: c.classes[key], cluster: cluster, record: object.ClusterSpec()}
@@ -180,8 +182,8 @@ func (c *needsCache) of(st *state.State, cluster intent.Path) *needs {
 	return n
 }
 
-// placedApps returns the apps that run on a cluster.
-func (c *needsCache) placedApps(st *state.State, cluster *intent.Object) (out []placedApp) {
+// appendPlacedApps appends the apps that run on a cluster to out.
+func (c *needsCache) appendPlacedApps(out []placedApp, st *state.State, cluster *intent.Object) []placedApp {
 	isSeen := map[intent.Path]bool{}
 	for o := range st.SelectingCluster(cluster.Path) {
 		group, isGroup := o.Spec.(*intent.GroupSpec)
@@ -212,6 +214,7 @@ func describeApps(st *state.State, cluster *intent.Object, apps []placedApp) str
 		return string(cluster.Path)
 	}
 	var text strings.Builder
+	text.Grow(32 * len(apps))
 	add := func(field string) { text.WriteString(field); text.WriteByte(0) }
 	for i, a := range apps {
 		if i == 0 || a.name.group != apps[i-1].name.group {
@@ -248,7 +251,7 @@ func newClass(st *state.State, cluster intent.Path, apps []placedApp) *class {
 			c.callees.add(cluster, out, out.visibility.ServersFor(cluster))
 		}
 	}
-	c.viaGateway[v1.EastWest] = c.callers.intents
+	c.viaGateway[v1.EastWest], c.pods = c.callers.intents, newPodNeeds(c)
 
 	slices.SortFunc(c.workloads, compareWorkloads)
 	c.workloads = slices.Compact(c.workloads)

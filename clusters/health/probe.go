@@ -199,7 +199,7 @@ func (e *checks) checkLocalProbes() {
 				return isLocalFailure(p) && p.Port.Namespace == w.Namespace && p.Port.Service == w.Service
 			})
 			isCause := func(f *finding) bool {
-				isOnPath := f.workload == nil || f.workload == w || f.workload.IsGateway && f.workload.gateway.Role == v1.EastWest
+				isOnPath := f.workload == nil || f.workload.Workload == w.Workload || f.workload.IsGateway && f.workload.gateway.Role == v1.EastWest
 				return f.affectsHealth() && f.check.hop != "" && f.check != checkDNSCapture && !f.isGuess && isOnPath
 			}
 			if p == nil || w.Service == "" || slices.ContainsFunc(known, isCause) {

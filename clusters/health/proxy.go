@@ -39,6 +39,9 @@ func (e *checks) checkProxies(w *workload, f *intent.WorkloadFacts) {
 
 // checkAmbientProxies checks that the proxies that run outside a workload's pods are ready.
 func (e *checks) checkAmbientProxies(w *workload, f *intent.WorkloadFacts, plane v1.DataPlane) {
+	if f.Ztunnel == "" && f.Waypoint == "" {
+		return
+	}
 	add := func(outage intent.Outage, c *check, fix, format string, args ...any) {
 		switch outage {
 		case "":

@@ -229,10 +229,15 @@ func (f *finding) visibleSubject(cluster intent.Path, canSee func(intent.Path) b
 func (r *Report) podsOf(w intent.Workload) []intent.PodFacts { return podsOf(r.facts, w) }
 
 func podsOf(facts *intent.ClusterFacts, w intent.Workload) []intent.PodFacts {
+	return cmp.Or(workloadFacts(facts, w), &intent.WorkloadFacts{}).Pods
+}
+
+// workloadFacts returns the report on a workload, or nil.
+func workloadFacts(facts *intent.ClusterFacts, w intent.Workload) *intent.WorkloadFacts {
 	if facts != nil && facts.Kubernetes != nil {
-		for _, f := range facts.Kubernetes.Workloads {
-			if f.Workload == w {
-				return f.Pods
+		for i := range facts.Kubernetes.Workloads {
+			if f := &facts.Kubernetes.Workloads[i]; f.Workload == w {
+				return f
 			}
 		}
 	}

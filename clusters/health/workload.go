@@ -27,13 +27,14 @@ func unreadyLevel(f *intent.WorkloadFacts) response.Level {
 }
 
 // checkWorkload checks the pods of a service or a client. For a service, it also checks the Kubernetes Service.
-func (e *checks) checkWorkload(w *workload, plane v1.DataPlane) {
+// f is nil if the agent has not reported on the workload.
+func (e *checks) checkWorkload(w *workload, f *intent.WorkloadFacts, plane v1.DataPlane) {
 	if w.hasNoCalls {
-		e.checkAccounts(w, cmp.Or(e.workloads[w.Workload], &intent.WorkloadFacts{}).Pods)
+		e.checkAccounts(w, cmp.Or(f, &intent.WorkloadFacts{}).Pods)
 		return
 	}
-	f := e.factsOf(w)
 	if f == nil {
+		e.addUnreported(w)
 		return
 	}
 	isService, hasOtherPods := w.Service != "", f.Service != nil && f.Service.HasOtherPods
@@ -129,7 +130,7 @@ func (e *checks) checkAccounts(w *workload, pods []intent.PodFacts) {
 	}
 	level, source, effect := response.LevelError, "the client's serviceAccount", "their calls fail with 403"
 	if w.Service != "" {
-		level, source, effect = errorIf(len(e.callers.clusters) > 0), "the app's serviceAccount in its group", "callers in other clusters refuse to connect to them"
+		level, source, effect = errorIf(e.pods.hasRemoteCallers), "the app's serviceAccount in its group", "callers in other clusters refuse to connect to them"
 	}
 	if w.hasNoCalls {
 		level, source, effect = response.LevelWarning, "the app's serviceAccount in its group", "they have the permissions of the wrong service account"

@@ -233,6 +233,9 @@ func (c *connectedChain) measureReads() {
 		c.measure("status after a write: CPU, ms", 300, status)
 		c.measure("status: CPU, ms", 300, status)
 		leader.measure("a scrape of /metrics: CPU, ms", 300, func() { leader.scrape() })
+		write()
+		c.settle(c.pid)
+		c.measure("get services after a write: CPU, ms", 300, func() { c.node.Run(c, "", "get", "services") })
 		c.measure("get services: CPU, ms", 0, func() { c.node.Run(c, "", "get", "services") })
 	}
 	c.peakMemory = max(c.peakMemory, c.memory(c.pid))
