@@ -13,6 +13,7 @@ import (
 	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
 	"github.com/meshwright/meshwright/internal/access"
+	"github.com/meshwright/meshwright/internal/expiry"
 	"github.com/meshwright/meshwright/internal/meshca"
 	"github.com/meshwright/meshwright/internal/state"
 )
@@ -158,8 +159,8 @@ func describeMeshCA(st *state.State, now time.Time) response.MeshCA {
 		out.Blockers = append(out.Blockers, response.RotationBlocker{Clusters: st.NameClusters(&out.ClusterGroups, blockers[reason]), Reason: reason})
 	}
 
-	if out.ExpiresAt.Sub(now) < meshca.Lifetime {
-		out.Warnings = append(out.Warnings, warning.New(warning.CertificateExpiring, "", "the issuing CA expires within a year, and all clusters' mesh CAs expire with it; replace it with `meshwright admin ca rotate`"))
+	if now.After(expiry.HubCAOverdueAt(out.ExpiresAt)) {
+		out.Warnings = append(out.Warnings, warning.New(warning.CertificateExpiring, "", "the issuing CA expires within 13 months, and all clusters' mesh CAs expire with it; replace it with `meshwright admin ca rotate`"))
 	}
 	var undecided []intent.Path
 	for o := range st.List(intent.KindCluster, "") {

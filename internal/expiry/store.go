@@ -37,12 +37,15 @@ func InStore(latest func() *state.State) func() []Deadline {
 	}
 }
 
-// ofHubCAs returns the deadlines of the CAs that sign. They are overdue 13 months ahead, because from a month later on, they
-// shorten the year for which a cluster can be offline.
+// HubCAOverdueAt returns when one of the hub's CAs must be replaced. From a month later on, it shortens the year for which
+// a cluster can be offline.
+func HubCAOverdueAt(expiresAt time.Time) time.Time { return expiresAt.AddDate(0, -13, 0) }
+
+// ofHubCAs returns the deadlines of the CAs that sign.
 func ofHubCAs(st *state.State) (all []Deadline) {
 	add := func(credential string, certificates ...*x509.Certificate) {
 		for _, d := range Of(credential, certificates) {
-			d.OverdueAt = d.ExpiresAt.AddDate(0, -13, 0)
+			d.OverdueAt = HubCAOverdueAt(d.ExpiresAt)
 			all = append(all, d)
 		}
 	}
