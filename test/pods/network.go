@@ -14,6 +14,10 @@ echo 127.0.0.1 localhost >hosts
 mount --bind hosts /etc/hosts
 ip link set lo up
 echo 1 >/proc/sys/net/ipv4/ip_forward
+
+# A sidecar that has no route for a global name yet dials its virtual address. Unless a reset answers, the pod keeps
+# a conntrack entry for two minutes, and a later call from the same source port bypasses the sidecar.
+ip route add local 240.241.0.0/16 dev lo
 `
 
 // runOnRouter runs a script in the namespaces of the test process.
