@@ -261,6 +261,16 @@ test-traffic: build install-mesh ## Make real calls through Envoy on unmodified 
 test-previous-istio: build-previous-istiod ## Run the shared mesh's traffic tests with the previous istiod release (10 extra CPU minutes the first time).
 	$(MAKE) test-traffic ISTIOD=$(BIN)/previous/istiod TESTFLAGS='-short $(TESTFLAGS)'
 
+.PHONY: build-earlier
+build-earlier:
+	@test -n '$(FROM)' && git cat-file -e '$(FROM):raftstore/testdata/objects' || { echo 'set FROM to a release, or to another commit that has raftstore/testdata/objects'; exit 1; }
+	dir=$$(mktemp -d) && trap 'rm -rf "$$dir"' EXIT && git archive '$(FROM)' | tar -x -C "$$dir" && \
+	  $(MAKE) -C "$$dir" build BINARY=$(BIN)/earlier/meshwright VERSION=$$(git describe --always '$(FROM)')
+
+.PHONY: test-upgrade
+test-upgrade: build-earlier build install-mesh ## Upgrade three nodes and an agent from the commit FROM, during writes and real calls. Requires root.
+	cd test && TEST_MESHWRIGHT=$(BIN)/earlier/meshwright TEST_ISTIOD=$(ISTIOD) $(GOTEST_VERBOSE) $(MANUAL) -count=1 -timeout=20m -run '^TestUpgrade$$' ./traffic
+
 .PHONY: check-ztunnel
 check-ztunnel:
 	@command -v ztunnel >/dev/null || { echo "ztunnel is not on the PATH: these tests need the ztunnel program of Istio 1.31, which this project does not build or install"; exit 1; }

@@ -85,3 +85,15 @@ func (c *Cluster) startAgent(t testing.TB) {
 	c.Agent.WaitReady(t)
 	c.ConfigSource = "xds://" + m.HubIP + ":15020"
 }
+
+// DisconnectAgent resets all connections between the agent and the nodes of a mesh from [NewReplicated], until reconnect is called.
+func (m *Mesh) DisconnectAgent(t testing.TB) (reconnect func()) {
+	t.Helper()
+	var rules string
+	for _, node := range m.nodes {
+		_, port, _ := strings.Cut(node.TLSAddr(), ":")
+		rules += "iptables $action OUTPUT -p tcp -m multiport --ports " + port + " ! --tcp-flags RST RST -j REJECT --reject-with tcp-reset\n"
+	}
+	runInRoot(t, "action=--insert\n"+rules)
+	return func() { runInRoot(t, "action=--delete\n"+rules) }
+}

@@ -1,6 +1,7 @@
 package meshwright
 
 import (
+	"cmp"
 	"strconv"
 	"strings"
 	"testing"
@@ -11,6 +12,8 @@ import (
 
 // Agent is an agent process with fixed addresses. It can be stopped and restarted.
 type Agent struct {
+	Program string // the binary for the next launch; default: [Binary]
+
 	program
 	dir, xds, http string
 	flags          []string
@@ -31,7 +34,7 @@ func (a *Agent) AddFlags(flags ...string) { a.flags = append(a.flags, flags...) 
 // wait until the agent is ready.
 func (a *Agent) Launch(t testing.TB) {
 	t.Helper()
-	a.start(t, append([]string{Binary(t), "agent", "--data-dir", a.dir, "--xds-addr", a.xds, "--http-addr", a.http}, a.flags...))
+	a.start(t, append([]string{cmp.Or(a.Program, Binary(t)), "agent", "--data-dir", a.dir, "--xds-addr", a.xds, "--http-addr", a.http}, a.flags...))
 }
 
 // WaitReady waits until the agent has a configuration.

@@ -1,6 +1,7 @@
 package meshwright
 
 import (
+	"cmp"
 	"fmt"
 	"net"
 	"os"
@@ -16,7 +17,8 @@ import (
 
 // Node is a node process with fixed addresses. It can be stopped and restarted.
 type Node struct {
-	Dir string // data directory
+	Dir     string // data directory
+	Program string // the binary for the next launch; default: [Binary]
 
 	program
 	rest, xds, tls, raft string
@@ -64,7 +66,7 @@ func (node *Node) Launch(t testing.TB) {
 	for n := 1; n < 10; n++ {
 		xds = append(xds, fmt.Sprintf("127.0.0.%d:%s", n, port))
 	}
-	args := append(append([]string{}, node.wrap...), Binary(t), "server", "--data-dir", node.Dir, "--rest-addr", node.rest,
+	args := append(append([]string{}, node.wrap...), cmp.Or(node.Program, Binary(t)), "server", "--data-dir", node.Dir, "--rest-addr", node.rest,
 		"--xds-addr", strings.Join(xds, ","), "--xds-tls-addr", node.tls, "--raft-addr", node.raft)
 	args = append(args, node.flags...)
 	node.start(t, args)
