@@ -319,7 +319,7 @@ test-emco: install-kubernetes ## Test the integration with EMCO's orchestrator a
 	TEST_ETCD=etcd $(GOTEST) -count=1 ./intentapi/emco/contextupdate
 
 .PHONY: test-faults
-test-faults: build ## Kill, stop and disconnect real nodes, and break their disks (4 minutes).
+test-faults: build ## Kill, stop, disconnect and flood real nodes, and break their disks (8 minutes).
 	$(TEST_FAULTS)
 	$(GOTEST) -count=1 -run '^TestKill$$' ./server/agent -kills $(KILLS)
 

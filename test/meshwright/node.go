@@ -24,6 +24,7 @@ type Node struct {
 	rest, xds, tls, raft string
 	wrap                 []string // a command that runs the node, such as strace
 	flags                []string
+	token                string
 }
 
 // Binary returns the path of the meshwright binary: $TEST_MESHWRIGHT if it is set, or the repository's

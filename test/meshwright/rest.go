@@ -24,6 +24,9 @@ import (
 // client has a timeout, because a killed node may never answer.
 var client = &http.Client{Timeout: 30 * time.Second}
 
+// SetToken sets the bearer token for client commands, and for requests that have no Authorization header.
+func (node *Node) SetToken(token string) { node.token = token }
+
 // Send sends a request with a YAML body, or without one if body is "", and returns
 // the response.
 func (node *Node) Send(method, path, body string) (status int, answer []byte, err error) {
@@ -39,6 +42,9 @@ func (node *Node) Do(ctx context.Context, method, path, body string, header http
 	}
 	if header != nil {
 		req.Header = header
+	}
+	if node.token != "" && req.Header.Get("Authorization") == "" {
+		req.Header.Set("Authorization", "Bearer "+node.token)
 	}
 	if body != "" {
 		req.Header.Set("Content-Type", "application/yaml")
@@ -103,6 +109,9 @@ func (node *Node) Run(t testing.TB, stdin string, args ...string) string {
 func (node *Node) TryRun(t testing.TB, stdin string, args ...string) (string, error) {
 	t.Helper()
 	cmd := exec.CommandContext(t.Context(), Binary(t), append(args, "--server", node.URL())...)
+	if node.token != "" {
+		cmd.Env = append(cmd.Environ(), "MESHWRIGHT_SERVER="+node.URL(), "MESHWRIGHT_TOKEN="+node.token)
+	}
 	cmd.Stdin = strings.NewReader(stdin)
 	var stderr bytes.Buffer
 	cmd.Stderr = &stderr
