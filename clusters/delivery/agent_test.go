@@ -44,6 +44,22 @@ func TestMissingKind(t *testing.T) {
 		[]string{r.states(policy)[name], r.states(servicePath)[name], r.inEffect(clientPath)[name]})
 }
 
+// TestRolloutOfMissingKind has the agent lack a kind before and after a rollout, which changes an AuthorizationPolicy.
+func TestRolloutOfMissingKind(t *testing.T) {
+	for kind, want := range map[string]string{"AuthorizationPolicy": "Rejected AuthorizationPolicy: " + intent.UnknownToAgent, "NetworkPolicy": "InSync "} {
+		r := newRig(t)
+		missing := intent.FailedObject{Kind: kind, Name: "*", Message: intent.UnknownToAgent}
+		report := intent.AgentReport{Unused: []intent.UnusedObject{{FailedObject: missing, State: intent.Dropped}}}
+		connection := r.connect(c0, clusters.AgentProtocol)
+		r.agentReports(report)
+		rollout := r.startRollout()
+		r.acknowledgeAll(connection, c0)
+		expect(t, kind+" before the report", "Pending "+reportDueMessage, r.rolloutState(rollout))
+		r.agentReports(report)
+		expect(t, kind, want, r.rolloutState(rollout))
+	}
+}
+
 func TestVersionsAreBounded(t *testing.T) {
 	counts := map[string]int{"v0.1.0": 5}
 	for i := range 100 {

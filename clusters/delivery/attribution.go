@@ -42,7 +42,8 @@ func (a *attribution) changesKind(kind string) bool {
 // from the rollout's projects, or if the rollout changes the object and no other project is responsible for it.
 func (a *attribution) includes(f intent.FailedObject) bool {
 	awaitsApp := f.IsPending && f.AwaitsService // pipelines deploy an app after its intents
-	if awaitsApp || !f.IsPending && slices.Contains(a.known.Objects, f) {
+	isOld := !f.IsPending && slices.Contains(a.known.Objects, f)
+	if awaitsApp || isOld && !isMissingKind(f) {
 		return false
 	}
 	if f.Name == "*" { // the failure applies to a whole kind or to the whole bundle

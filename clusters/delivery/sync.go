@@ -131,12 +131,17 @@ func (c *syncCheck) checkAgentRelease() {
 		if f.Message != intent.UnknownToAgent {
 			continue
 		}
-		lacksRequiredKind := f.Name == "*" && c.failures != nil && c.failures.includes(f)
-		if c.isWhole || lacksRequiredKind {
+		lacksRequiredKind := isMissingKind(f) && c.failures != nil && c.failures.includes(f)
+		predatesRollout := c.agent.Revision < c.since && !c.isReportCurrent // the rollout may remove the kind
+		if c.isWhole || lacksRequiredKind && !predatesRollout {
 			c.add(response.ReasonRejected, f.Kind+": "+intent.UnknownToAgent)
 			return
 		}
 	}
+}
+
+func isMissingKind(f intent.FailedObject) bool {
+	return f.Name == "*" && f.Message == intent.UnknownToAgent
 }
 
 // checkAgentComplaints checks whether the agent reports any required object as unused by istiod or as

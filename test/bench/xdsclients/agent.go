@@ -188,14 +188,14 @@ func (a *agent) send(ctx context.Context, conn *grpc.ClientConn) bool {
 
 	abridged := &agentpb.ReportRequest{
 		Cluster: described.Cluster, Revision: described.Revision, Timeline: described.Timeline.GetId(),
-		Digest: agentpb.Digest([]byte(c.xdsHash)), InstallationDigest: agentpb.Digest([]byte(c.bundleVersion)),
+		Digest: agentpb.Digest([]byte(described.XdsVersion)), InstallationDigest: agentpb.Digest([]byte(described.BundleVersion)),
 		FactsDigest: agentpb.Digest(facts), WorkloadsDigest: a.watchlistDigest,
 	}
 	proxies := uint32(len(a.watchlist.Workloads))
 	full := &agentpb.ReportRequest{
-		AgentVersion: "0.1.0", Version: c.xdsHash, Resources: uint32(c.snap.Len()), Accepted: uint32(c.snap.Len()),
+		AgentVersion: "0.1.0", Version: described.XdsVersion, Resources: uint32(c.snap.Len()), Accepted: uint32(c.snap.Len()),
 		Istiods:      []*agentpb.Istiod{{Name: "istiod-" + Name(a.number), Version: "1.31.0", Proxies: proxies, SyncedProxies: proxies, Sidecars: proxies}},
-		Installation: &agentpb.Installation{Version: c.bundleVersion, Revision: described.Revision},
+		Installation: &agentpb.Installation{Version: described.BundleVersion, Revision: described.Revision},
 	}
 	proto.Merge(full, abridged)
 	abridged.Abridged = true

@@ -10,15 +10,13 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/agentpb"
 	"github.com/meshwright/meshwright/snapshot"
-	"github.com/meshwright/meshwright/snapshot/bundle"
 	"github.com/meshwright/meshwright/snapshot/checkpoint"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
 // A configuration holds the resources of all agents whose checkpoints have the same hash.
 type configuration struct {
-	snap                   *snapshot.Snapshot
-	xdsHash, bundleVersion string
+	snap *snapshot.Snapshot
 }
 
 // typeVersions returns the versions with which an agent subscribes. c is nil before the first update.
@@ -68,7 +66,7 @@ func (c *configurations) next(old *configuration, described *agentpb.Checkpoint,
 	if err := checkpoint.Match(described, snap); err != nil {
 		return nil, err
 	}
-	next := &configuration{snap, snap.Summary().XDSHash(), bundle.AgentVersion(snap.Summary())}
+	next := &configuration{snap}
 	c.byHash[string(described.Hash)] = next
 	return next, nil
 }
