@@ -11,7 +11,7 @@ import (
 func AgentObjects(snap *snapshot.Snapshot) (manifests []map[string]any, altered []*resource.Resource, _ error) {
 	cluster := snap.Summary()
 	for o := range snap.Objects() {
-		if isCopy := cluster.HasPolicyCopies() && o.ControlsAccess(); !isCopy && !cluster.NeedsBundle(o.Type) {
+		if !AgentApplies(cluster, o) {
 			continue
 		}
 		manifest, isFaithful, err := o.AgentManifest()
@@ -26,6 +26,11 @@ func AgentObjects(snap *snapshot.Snapshot) (manifests []map[string]any, altered 
 		}
 	}
 	return manifests, altered, nil
+}
+
+// AgentApplies reports whether the cluster's agent writes o to the API server.
+func AgentApplies(cluster *snapshot.Summary, o *resource.Resource) bool {
+	return cluster.NeedsBundle(o.Type) || cluster.HasPolicyCopies() && o.ControlsAccess()
 }
 
 // AgentVersion returns a version that changes whenever [AgentObjects] does.

@@ -18,16 +18,19 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/raftstore/archive"
 	"github.com/meshwright/meshwright/snapshot"
+	"github.com/meshwright/meshwright/snapshot/bundle"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-const renderLong = `Print the objects that this program generates from a backup, for all clusters.
+const renderLong = `Print the objects that this program generates from a backup, for all active clusters.
 
 To preview an upgrade, run the command with the old and the new program, and compare the outputs. The command only
 reads files. It doesn't connect to the hub or to anything else.
 
-Each object is printed once, below a comment with its name, its clusters and a checksum. The data of Secrets is omitted,
-but the checksum covers it. To install a cluster's objects, use ` + "`meshwright bundle`" + ` instead.`
+Each object is printed once, below a comment with its name, its clusters and a checksum. The checksum also covers
+what is not printed: the data of a Secret, the object's age, and whether agents write it to the API server.
+
+To install a cluster's objects, use ` + "`meshwright bundle`" + ` instead.`
 
 func newRender() *cobra.Command {
 	var keyFile string
@@ -69,7 +72,8 @@ func readBackup(path, keyFile string) (*state.State, error) {
 // A sharedObject is a generated object with the clusters that receive exactly this version of it.
 type sharedObject struct {
 	*resource.Resource
-	clusters []intent.Path
+	clusters []string
+	applied  int // how many of the clusters also need it in their API server
 }
 
 // render prints the objects of all clusters. Users compare the output of different releases, so its format must not change.
@@ -88,14 +92,20 @@ func render(st *state.State, stdout, stderr io.Writer) error {
 		if !snap.IsComplete() {
 			return fmt.Errorf("this program can't generate the objects of cluster %s: report the error, and don't upgrade to it", cluster.Path.ShortClusterName())
 		}
+		name, summary := cluster.Path.ShortClusterName(), snap.Summary()
 		for o := range snap.Objects() {
 			k := key{o.Type.ID, o.Hash}
-			objects[k] = sharedObject{o, append(objects[k].clusters, cluster.Path)}
+			shared := objects[k]
+			shared.Resource, shared.clusters = o, append(shared.clusters, name)
+			if bundle.AgentApplies(summary, o) {
+				shared.applied++
+			}
+			objects[k] = shared
 		}
 	}
 
 	for _, o := range slices.SortedFunc(maps.Values(objects), compareObjects) {
-		if err := o.print(stdout, st); err != nil {
+		if err := o.print(stdout); err != nil {
 			return err
 		}
 	}
@@ -107,12 +117,12 @@ func compareObjects(a, b sharedObject) int {
 }
 
 // print writes a YAML document whose first line changes with the object, so that a diff names each changed object.
-func (o sharedObject) print(w io.Writer, st *state.State) error {
+func (o sharedObject) print(w io.Writer) error {
 	manifest, err := o.Manifest()
 	if err != nil {
 		return err
 	}
-	checksum := sha256.Sum256(fmt.Appendln(nil, manifest, o.CreatedAt.Unix(), o.clusters)) // Istio prefers the older of two objects
+	checksum := sha256.Sum256(fmt.Appendln(nil, manifest, o.CreatedAt.Unix(), o.clusters, o.applied)) // Istio prefers the older of two objects
 	if o.Type.ID == resource.Secret {
 		delete(manifest, "data")
 	}
@@ -120,6 +130,11 @@ func (o sharedObject) print(w io.Writer, st *state.State) error {
 	if err != nil {
 		return err
 	}
-	_, err = fmt.Fprintf(w, "---\n# %s %s on %s (%.4x)\n%s", o.Type.Kind, strings.TrimPrefix(o.FullName(), "/"), st.DescribeClusters(o.clusters), checksum, text)
+	const maxNamed = 5
+	clusters := strings.Join(o.clusters[:min(len(o.clusters), maxNamed)], ", ")
+	if len(o.clusters) > maxNamed {
+		clusters += fmt.Sprintf(" and %d more", len(o.clusters)-maxNamed)
+	}
+	_, err = fmt.Fprintf(w, "---\n# %s %s on %s (%.4x)\n%s", o.Type.Kind, strings.TrimPrefix(o.FullName(), "/"), clusters, checksum, text)
 	return err
 }
