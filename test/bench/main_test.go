@@ -45,6 +45,9 @@ func TestMain(m *testing.M) {
 	default:
 		debug.SetGCPercent(400) // leave as much CPU as possible to the server
 		debug.SetMemoryLimit(8 << 30)
+		if commit, err := exec.Command("git", "describe", "--always", "--dirty").Output(); err == nil {
+			results.Commit = strings.TrimSpace(string(commit))
+		}
 		if m.Run(); *outDir != "" {
 			err = results.Write(*outDir, *outName)
 		}

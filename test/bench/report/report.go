@@ -20,6 +20,7 @@ import (
 // Report holds the results of one run.
 type Report struct {
 	Date    string  `json:"date"`
+	Commit  string  `json:"commit"`
 	Machine string  `json:"machine"`
 	Parts   []*Part `json:"parts"`
 }
@@ -113,7 +114,7 @@ func (p *Part) Table() string {
 // Write writes NAME.txt, NAME.json and the plots of the parts into a directory.
 func (r *Report) Write(dir, name string) error {
 	text, err := json.Marshal(r)
-	tables := r.Date + ", " + r.Machine + "\n"
+	tables := r.Date + ", commit " + r.Commit + ", " + r.Machine + "\n"
 	for _, p := range r.Parts {
 		tables += p.Table()
 		err = errors.Join(err, p.plot(filepath.Join(dir, strings.ToLower(p.Name)+".svg")))
