@@ -36,6 +36,7 @@ type Renewer struct {
 
 	failure  error // the error from the last renewal, if any
 	failedAt time.Time
+	newRoot  *x509.Certificate // the root that the renewal waits for, if failure is errNewRoot
 }
 
 // Reconcile renews the CA if it is missing, is due for renewal, does not match version, or does not permit the
@@ -49,6 +50,8 @@ func (r *Renewer) Reconcile(ctx context.Context, version string, observed *inten
 
 	if !s.isDue(version, runningRevisions(observed), now) {
 		r.failure = nil
+	} else if r.awaitsRoot(s, observed) {
+		r.failedAt = now // After istiod has loaded the root, the proxies have retryInterval to receive it.
 	} else if r.failure == nil || now.Sub(r.failedAt).Abs() >= retryInterval {
 		renewed := secret{s.DeepCopy()}
 		if r.failure = r.renew(ctx, renewed, version, observed); r.failure == nil {
@@ -108,12 +111,39 @@ func (r *Renewer) renew(ctx context.Context, s secret, version string, observed 
 		return err
 	}
 
+	if root := meshca.Root(issued.Chain); r.mustPushFirst(s, root, observed) {
+		r.newRoot = root
+		s.set(hubRootsKey, joinRoots(s.get(hubRootsKey), issued.Roots))
+		return cmp.Or(r.write(ctx, s), errNewRoot)
+	}
+
 	s.set(certificateKey, meshca.EncodeCertificates(ca.Chain[0]))
 	s.set(privateKeyKey, keyText)
 	s.set(chainKey, issued.Chain)
 	s.set(hubRootsKey, roots)
 	s.annotate(version, issuedAt(ca.Chain[0]).Add(renewAfter))
 	return r.write(ctx, s)
+}
+
+var errNewRoot = errors.New("it is waiting for istiod to push the new root to the proxies")
+
+// mustPushFirst reports whether a CA below root would break calls that work now. A proxy renews its certificate as soon as
+// istiod pushes a root, so the proxies that receive the push later would reject that certificate.
+func (r *Renewer) mustPushFirst(s secret, root *x509.Certificate, observed *intent.ClusterFacts) bool {
+	current := s.certificate()
+	if current == nil || r.LocalTime().After(current.NotAfter) {
+		return false
+	}
+	loaded := cmp.Or(observed.Kubernetes, &intent.KubernetesFacts{}).Roots
+	isLoaded := func(c *x509.Certificate) bool { return slices.Contains(loaded, meshca.Fingerprint(c)) }
+	pushesRoots := slices.ContainsFunc(observed.Meshes, func(m intent.MeshFacts) bool { return m.PushesRoots })
+	return pushesRoots && isLoaded(meshca.Root(s.get(chainKey))) && !isLoaded(root)
+}
+
+// awaitsRoot reports whether the last renewal has stored a root that istiod has yet to load.
+func (r *Renewer) awaitsRoot(s secret, observed *intent.ClusterFacts) bool {
+	isStored := errors.Is(r.failure, errNewRoot) && slices.ContainsFunc(meshca.Certificates(s.get(hubRootsKey)), r.newRoot.Equal)
+	return isStored && r.mustPushFirst(s, r.newRoot, observed)
 }
 
 var errWrongClock = errors.New("the new CA is not valid by this cluster's clock")

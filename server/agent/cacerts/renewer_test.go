@@ -176,6 +176,32 @@ func TestRotation(t *testing.T) {
 	r.expect("renewed, trusts third")
 }
 
+func TestMissedRotation(t *testing.T) {
+	const waiting = "; it is waiting for istiod to push the new root to the proxies"
+	r := newRig(t)
+	r.observed.Meshes = []intent.MeshFacts{{PushesRoots: true}}
+	loadRoots := func() {
+		r.observed.Kubernetes = &intent.KubernetesFacts{}
+		for _, root := range meshca.Certificates(r.secret().get(rootsKey)) {
+			r.observed.Kubernetes.Roots = append(r.observed.Kubernetes.Roots, meshca.Fingerprint(root))
+		}
+	}
+	loadRoots()
+	r.setCA(&intent.MeshCASpec{Current: r.newCA("second")})
+	r.expect("kept, trusts first second" + waiting)
+	r.expect("kept, trusts first second" + waiting)
+	loadRoots()
+	r.now = r.now.Add(time.Second - time.Minute) // The next check comes a second later.
+	r.expect("kept, trusts first second" + waiting)
+	r.expect("renewed, trusts first second")
+
+	// The cluster returns before the old root is removed. There are no calls to protect once its CA has expired.
+	r.setCA(meshca.Advance(&intent.MeshCASpec{Current: r.store.State().MeshCA().Current, Next: r.newCA("third")}))
+	r.expect("kept, trusts first second third" + waiting)
+	r.now = r.now.Add(meshca.Lifetime)
+	r.expect("renewed, trusts second third")
+}
+
 func TestRecordChanges(t *testing.T) {
 	r := newRig(t)
 	r.setRecord(v1.ClusterSpec{Region: "north"})
