@@ -252,7 +252,7 @@ test-integrations: build build-istiod build-telemetry install-cosign install-kub
 
 .PHONY: test-traffic
 test-traffic: build install-mesh ## Make real calls through Envoy on unmodified Istio. Requires root. TESTFLAGS=-short uses only the shared mesh.
-	@./test/install.sh apt ipset /usr/sbin/named=bind9 dig=bind9-dnsutils
+	@./test/install.sh apt cc=gcc /usr/include/time.h=libc6-dev ipset /usr/sbin/named=bind9 dig=bind9-dnsutils
 	@./test/install.sh conda $(BIN)/postgresql postgres=postgresql=17.6
 	cd test && go build -ldflags='-s -w' -o $(BIN)/firewall ./mesh/firewall
 	$(TEST_SYSTEM) -count=1 -parallel=8 -timeout=60m $(TESTFLAGS) ./traffic

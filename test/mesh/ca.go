@@ -8,6 +8,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/meshca"
 	"github.com/meshwright/meshwright/internal/meshca/meshcatest"
 )
@@ -60,11 +61,23 @@ func (c *Cluster) ReplaceRoot(t testing.TB, running ...*Pod) {
 	}
 }
 
+// hasCAFromHub reports whether an agent installs the CA. Without an agent, the test issues a CA with the same constraints.
+func (c *Cluster) hasCAFromHub() bool { return c.mesh.hasFacts && c.record.MeshCA == v1.CAFromHub }
+
+// requestCA creates the Secret in which the agent stores the CA from the hub, and makes its namespace the agent's.
+func (c *Cluster) requestCA(t testing.TB) {
+	t.Helper()
+	c.Apply(t, "{apiVersion: v1, kind: Secret, metadata: {name: cacerts, namespace: istio-system, labels: {meshwright.io/mesh-ca: hub}}}")
+	c.Kubectl(t, "config set-context --current --namespace istio-system")
+}
+
 // installCA installs a CA that chains to the mesh's root, unless the cluster has its own CA.
 func (c *Cluster) installCA(t testing.TB) {
 	t.Helper()
 	switch {
 	case c.HasOwnCA:
+	case c.hasCAFromHub():
+		mount[[]byte](t, c, "/api/v1/namespaces/istio-system/secrets/cacerts", c.Dir+"/etc/cacerts")
 	case c.record.DataPlane.HasZtunnel(): // ztunnel rejects name constraints.
 		c.writeCA(t, c.mesh.IssuingCA(t))
 	case c.record.Istio != nil && c.record.Istio.Revision != "":

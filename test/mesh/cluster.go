@@ -7,6 +7,7 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 
@@ -38,6 +39,9 @@ type ClusterConfig struct {
 	// ReportsFailedCalls makes the proxies report failed calls to the agent on the node. It requires a mesh from
 	// [NewWithFacts].
 	ReportsFailedCalls bool
+
+	// ClockOffset moves the clocks of istiod, the proxies and the agent on the node. Kubernetes keeps the real time.
+	ClockOffset time.Duration
 
 	Fields string // additional fields for the cluster record's spec, in YAML flow style
 
@@ -158,8 +162,12 @@ func (c *Cluster) start(t testing.TB) {
 	}
 	c.startKubernetes(t)
 	c.Apply(t, ownObjects)
+	if c.hasCAFromHub() {
+		c.requestCA(t)
+	}
 	if c.mesh.hasFacts {
 		c.Kubectl(t, "delete authorizationpolicy quarantine --namespace istio-system") // This policy would make every verdict unknown.
+		c.RenewJoinToken(t)
 		c.startLocalAgent(t)
 	}
 	c.installIstio(t)

@@ -40,19 +40,37 @@ func startWithFacts(t testing.TB, atEnd func(func())) *Mesh {
 	m := newMesh(t, atEnd)
 	m.hasFacts = true
 	m.Hub = meshwright.Start(m.asOwner(t), "--xds-tls-addr", m.HubIP+":15012")
+	m.agentFlags = []string{"--hub", m.HubIP + ":15012"}
 	return m
+}
+
+// NewSecure is like [NewWithFacts], but the hub has three nodes from [meshwright.NewSecure], which the test must launch.
+func NewSecure(t testing.TB, adminDir string) (m *Mesh, nodes []meshwright.SecureNode) {
+	t.Helper()
+	skipIfShort(t)
+	m = newMesh(t, t.Cleanup)
+	var raftAddrs, tlsAddrs []string
+	for i := range 3 {
+		node := meshwright.NewSecure(t, fmt.Sprintf("172.31.%d.%d", m.number, 251+i), adminDir)
+		runInRoot(t, fmt.Sprintf("ip address add %s/24 dev %s", node.IP, m.bridge()))
+		nodes, raftAddrs, tlsAddrs = append(nodes, node), append(raftAddrs, node.RaftAddr()), append(tlsAddrs, node.TLSAddr())
+	}
+	for _, node := range nodes {
+		node.AddFlags("--join", strings.Join(raftAddrs, ","), "--bootstrap-expect", "3")
+	}
+	m.Hub, m.hasFacts, m.agentFlags = nodes[0].Node, true, []string{"--hub", strings.Join(tlsAddrs, ",")}
+	return m, nodes
 }
 
 // startLocalAgent starts the agent on the cluster's node, and waits until it has a configuration.
 func (c *Cluster) startLocalAgent(t testing.TB) {
 	t.Helper()
-	c.RenewJoinToken(t)
 	flags := ""
 	if c.ReportsFailedCalls {
 		flags = " --failed-calls-addr " + failedCallsAddr + " --insecure unauthenticated-failed-calls"
 	}
-	agent := c.Host.start(t, fmt.Sprintf(`%s agent --hub %s:15012 --join-token-file join-token --xds-addr %s --http-addr 127.0.0.1:15020
-		--kubeconfig kubeconfig --istiod http://127.0.0.1:15014%s`, meshwright.Binary(t), c.mesh.HubIP, localAgentAddr, flags))
+	agent := c.Host.start(t, fmt.Sprintf(`%s agent %s --join-token-file join-token --xds-addr %s --http-addr 127.0.0.1:15020
+		--kubeconfig kubeconfig --istiod http://127.0.0.1:15014%s`, c.withClock(t, meshwright.Binary(t)), strings.Join(c.mesh.agentFlags, " "), localAgentAddr, flags))
 	c.killAgent = agent.Kill
 	poll(t, "the agent to be ready", func() error {
 		if agent.HasExited() {
@@ -63,6 +81,13 @@ func (c *Cluster) startLocalAgent(t testing.TB) {
 	})
 }
 
+// RestartAgent restarts the agent on the cluster's node, without a new join token.
+func (c *Cluster) RestartAgent(t testing.TB) {
+	t.Helper()
+	c.killAgent()
+	c.startLocalAgent(t)
+}
+
 // Reboot restarts the agent and istiod, and replaces pods. The cluster must belong to a mesh from [NewWithFacts].
 func (c *Cluster) Reboot(t testing.TB, pods ...*Pod) {
 	t.Helper()
@@ -70,6 +95,7 @@ func (c *Cluster) Reboot(t testing.TB, pods ...*Pod) {
 	for _, p := range pods {
 		p.Delete(t)
 	}
+	c.RenewJoinToken(t)
 	c.startLocalAgent(t)
 	c.RestartIstiod(t)
 	for _, p := range pods {

@@ -89,7 +89,7 @@ func (c *Cluster) startIstiod(t testing.TB, extraEnv ...string) {
 	t.Helper()
 	// Nothing injects sidecars, so istiod has no webhooks to patch.
 	env := append(literalEnv(c.discovery), "POD_NAME=istiod", "VALIDATION_WEBHOOK_CONFIG_NAME=", "INJECTION_WEBHOOK_CONFIG_NAME=")
-	command := repository.Binary(t, "istiod", "TEST_ISTIOD", "build-istiod") + " " + strings.Join(c.discovery.Args, " ")
+	command := c.withClock(t, repository.Binary(t, "istiod", "TEST_ISTIOD", "build-istiod")) + " " + strings.Join(c.discovery.Args, " ")
 	c.istiod = c.Host.start(t, command+" --kubeconfig kubeconfig --meshConfig mesh", append(env, extraEnv...)...)
 }
 

@@ -5,6 +5,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -25,8 +26,8 @@ type Mesh struct {
 
 	nodeIPs    []string           // addresses at which the hub's nodes serve xDS
 	nodes      []*meshwright.Node // set only for a replicated hub
-	agentFlags []string           // flags that connect an agent to a replicated hub
-	hasFacts   bool               // The mesh was created by [NewWithFacts].
+	agentFlags []string           // flags that connect an agent to the hub
+	hasFacts   bool               // The mesh was created by [NewWithFacts] or [NewSecure].
 
 	caMu sync.Mutex // guards ca
 	ca   *meshca.CA
@@ -144,7 +145,7 @@ func (m *Mesh) Apply(t testing.TB, documents string, flags ...string) string {
 // --confirm.
 func (m *Mesh) TryApply(t testing.TB, documents string, flags ...string) (string, error) {
 	t.Helper()
-	cmd := exec.Command(meshwright.Binary(t), append([]string{"apply", "-f", "-", "--server", m.Hub.URL()}, flags...)...)
+	cmd := exec.Command(meshwright.Binary(t), slices.Concat([]string{"apply", "-f", "-"}, m.Hub.ClientFlags(), flags)...)
 	cmd.Stdin = strings.NewReader(Expand(t, documents))
 	out, err := cmd.CombinedOutput()
 	return string(out), err

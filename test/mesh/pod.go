@@ -154,7 +154,11 @@ func (p *Pod) mountIdentity(t testing.TB) (env []string) {
 		t.Fatal(err)
 	}
 	p.writeFile(t, "var/run/secrets/tokens/istio-token", request.Status.Token)
-	p.writeFile(t, "var/run/secrets/istio/root-cert.pem", c.root(t))
+	if c.hasCAFromHub() {
+		mount[string](t, c, "/api/v1/namespaces/"+p.Namespace+"/configmaps/istio-ca-root-cert", p.Dir+"/var/run/secrets/istio")
+	} else {
+		p.writeFile(t, "var/run/secrets/istio/root-cert.pem", c.root(t))
+	}
 	return []string{"POD_NAME=" + p.Name, "POD_NAMESPACE=" + p.Namespace, "INSTANCE_IP=" + p.IP, "SERVICE_ACCOUNT=" + p.ServiceAccount}
 }
 
@@ -194,7 +198,7 @@ func (p *Pod) startProxy(t testing.TB, kind string, env ...string) {
 		"PROXY_CONFIG="+toJSON(t, merged(c.proxy, map[string]any{"binaryPath": runDir + "/bin/envoy", "concurrency": 1})))
 	// Envoy opens /dev/stdout for its access log, which only the pipe's owner may do.
 	p.writeFile(t, "proxy.sh", "chown 1337 /proc/$$/fd/1\nexec "+
-		"setpriv --reuid 1337 --regid 1337 --clear-groups pilot-agent proxy "+kind+" --domain "+p.Namespace+".svc."+c.record.ClusterDomain+"\n")
+		"setpriv --reuid 1337 --regid 1337 --clear-groups "+p.pilotAgent(t)+" proxy "+kind+" --domain "+p.Namespace+".svc."+c.record.ClusterDomain+"\n")
 	var restarts int
 	start := func() { p.agent, p.proxyStartedAt = p.start(owner{t, t.Cleanup}, "bash proxy.sh", env...), time.Now() }
 	start()

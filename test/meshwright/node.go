@@ -25,6 +25,7 @@ type Node struct {
 	wrap                 []string // a command that runs the node, such as strace
 	flags                []string
 	token                string
+	adminDir             string // set only for a [SecureNode]
 }
 
 // Binary returns the path of the meshwright binary: $TEST_MESHWRIGHT if it is set, or the repository's
@@ -104,7 +105,12 @@ func (node *Node) WaitReady(t testing.TB) {
 }
 
 // URL returns the base URL of the REST API.
-func (node *Node) URL() string { return "http://" + node.rest }
+func (node *Node) URL() string {
+	if node.adminDir != "" {
+		return "https://" + node.rest
+	}
+	return "http://" + node.rest
+}
 
 // XDSAddr returns the xDS address for the istiod of cluster number n. The host, 127.0.0.n, is the :authority
 // that identifies the cluster.

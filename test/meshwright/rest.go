@@ -50,7 +50,7 @@ func (node *Node) Do(ctx context.Context, method, path, body string, header http
 		req.Header.Set("Content-Type", "application/yaml")
 	}
 	req.Header.Set("Accept", "application/json")
-	resp, err := client.Do(req)
+	resp, err := node.roundTrip(req)
 	if err != nil {
 		return 0, nil, nil, err
 	}
@@ -108,7 +108,7 @@ func (node *Node) Run(t testing.TB, stdin string, args ...string) string {
 // TryRun is like Run, but returns an error if the command fails. The error includes the command's stderr.
 func (node *Node) TryRun(t testing.TB, stdin string, args ...string) (string, error) {
 	t.Helper()
-	cmd := exec.CommandContext(t.Context(), Binary(t), append(args, "--server", node.URL())...)
+	cmd := exec.CommandContext(t.Context(), Binary(t), append(args, node.ClientFlags()...)...)
 	if node.token != "" {
 		cmd.Env = append(cmd.Environ(), "MESHWRIGHT_SERVER="+node.URL(), "MESHWRIGHT_TOKEN="+node.token)
 	}
