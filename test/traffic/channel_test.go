@@ -32,7 +32,7 @@ func TestRevocationInEachChannel(t *testing.T) {
 	const apply = "kubectl apply --server-side --force-conflicts "
 	hubAddr, agentAddr := c.ConfigSource, "xds://"+c.mesh.HubIP+":15020"
 	var (
-		readme    = channel{name: "the README", delivery: "both", command: readmePipeline(t)}
+		pipe      = channel{name: "a pipe", delivery: "both", command: documentedPipe(t)}
 		directory = channel{name: "a directory", delivery: "bundle", command: "meshwright bundle shop-1 --out git && " + apply + "-k git"}
 		helm      = channel{name: "Helm", delivery: "bundle", command: "helm upgrade --install mesh --take-ownership --force-conflicts --plain-http oci://127.0.0.1:9018/bundles/edge/shop-1"}
 		applySet  = channel{
@@ -50,23 +50,23 @@ func TestRevocationInEachChannel(t *testing.T) {
 
 	for _, test := range [][2]channel{
 		{direct, direct},
-		{direct, readme},
-		{readme, readme},
+		{direct, pipe},
+		{pipe, pipe},
 		{directory, directory},
 		{helm, helm},
-		{readme, applySet},
-		{readme, helm},
-		{helm, readme},
-		{readme, installer},
+		{pipe, applySet},
+		{pipe, helm},
+		{helm, pipe},
+		{pipe, installer},
 		{helm, installer},
 		{applySet, installer},
 		{installer, installer},
-		{readme, directAndAll},
+		{pipe, directAndAll},
 		{helm, direct},
 		{installer, agent},
 		{agent, agent},
 		{agent, agentBundle},
-		{readme, agentBundle},
+		{pipe, agentBundle},
 		{agentBundle, agent},
 		{agent, takeOver},
 		{helm, agent},
@@ -95,13 +95,13 @@ func TestRevocationInEachChannel(t *testing.T) {
 	}
 }
 
-// readmePipeline returns the README's download of a bundle, piped into the README's kubectl command.
-func readmePipeline(t *testing.T) string {
-	parts := regexp.MustCompile("(curl .*/bundle \\| )(?s:.*)`(kubectl apply [^`]*)`").FindStringSubmatch(testfile.Read(t, repository.Path(t, "README.md")))
-	if parts == nil {
-		t.Fatal("the README does not show how to apply a bundle")
+// documentedPipe returns the command with which the documentation pipes a bundle into kubectl.
+func documentedPipe(t *testing.T) string {
+	command := regexp.MustCompile(`meshwright bundle shop-1 \| kubectl apply .*`).FindString(testfile.Read(t, repository.Path(t, "docs/integrations/bundles.md")))
+	if command == "" {
+		t.Fatal("the page does not show how to apply a bundle")
 	}
-	return parts[1] + parts[2]
+	return command
 }
 
 // A channelCluster is a cluster whose channel can be changed.
