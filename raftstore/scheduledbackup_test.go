@@ -139,6 +139,7 @@ func TestBackupsOfLeader(t *testing.T) {
 	checkNoBackup("the leader of an empty store", a)
 	mustPropose(t, b, cluster("a"))
 	checkNoBackup("a follower", b)
+	mustPropose(t, a, cluster("b")) // the leader may apply the first write later than the follower
 	if _, err := a.backupIfDue(t.Context(), plan); err != nil {
 		t.Error(err)
 	}
