@@ -308,9 +308,11 @@ test-flux: build build-controller build-istiod install-kubernetes install-argocd
 	$(TEST_SYSTEM) $(MANUAL) -count=1 -timeout=20m -run '^TestFlux' ./kubernetes
 
 # Argo CD's controller serves its metrics on all interfaces, so the test has its own network namespace.
+# It can't download the module with external-dns's CRD there.
 .PHONY: test-argocd
 test-argocd: build build-controller build-istiod install-kubernetes install-argocd ## Deliver IntentSets with Argo CD's application controller. Requires root.
 	@./test/install.sh conda $(BIN)/redis redis-server=redis-server=7.2.4
+	go mod download $$(grep -o 'sigs.k8s.io/external-dns@v[0-9.]*' test/kubernetes/crds.go)
 	export PATH="$$PATH:$(BIN)/redis/bin"; $(TEST_SYSTEM) $(MANUAL) -count=1 -timeout=20m -run '^TestArgoCD$$' \
 	  -exec 'unshare --net sh -c "ip link set lo up && exec $$0 $$@"' ./kubernetes
 

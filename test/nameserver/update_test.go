@@ -108,7 +108,7 @@ func waitForState(t testing.TB, node *meshwright.Node, app, state, message strin
 		var status struct {
 			DNSNames []struct{ Name, State, Message string }
 		}
-		node.Get(t, "/v2/projects/shop/groups/store~v1~prod/services/main/status~"+app, &status)
+		node.Get(t, "/v2/projects/shop/groups/store~v1~prod/services/main~"+app+"/status", &status)
 		if len(status.DNSNames) != 1 || status.DNSNames[0].State != state || !strings.Contains(status.DNSNames[0].Message, message) {
 			return fmt.Errorf("its status has %+v", status.DNSNames)
 		}
