@@ -127,7 +127,7 @@ func TestChainOutput(t *testing.T) {
 	showScreens("Mistype a placement, and lose calls", apply+" --dry-run")
 	files.tillsOn, files.extraRule = "shop", ", POST /orders, POST /refunds"
 
-	inWaves := apply + " --rollout " + testfile.Write(t, filepath.Join(dir, "waves.yaml"), "waves: [{percent: 50}]\nsoak: 1h")
+	inWaves := apply + " --rollout " + testfile.Write(t, filepath.Join(dir, "waves.yaml"), "waves: [{percent: 50}]\nsoak: 1h\nabsentAfter: 1h")
 	checkJSON(inWaves + " --dry-run")
 	showScreens("Change a rule in waves", inWaves+" --dry-run", inWaves)
 	rollout := strings.Fields(run("rollout list").Stdout)[7] // after the headings
