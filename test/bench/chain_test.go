@@ -68,7 +68,7 @@ func (c *chainHub) body(op intent.Op) string {
 	if labels := op.Object.Metadata.Labels; labels != nil {
 		metadata["labels"] = labels
 	}
-	body, err := json.Marshal(map[string]any{"metadata": metadata, "spec": op.Object.Spec})
+	body, err := json.Marshal(map[string]any{"metadata": metadata, "spec": emco.SpecOf(op.Object.Spec)})
 	c.check(err)
 	return string(body)
 }

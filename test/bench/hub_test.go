@@ -166,7 +166,7 @@ func (h *hub) agents(count int, name func(number int) string) *xdsclients.Fleet 
 	for i := range count {
 		key := accesstest.NewKey(h)
 		var made struct{ Token string }
-		h.check(json.Unmarshal([]byte(h.send("POST", h.node.URL()+clustersPath+name(i)+"/join-tokens", "{}")), &made))
+		h.check(json.Unmarshal([]byte(h.send("POST", h.node.URL()+"/v2/clusters/"+name(i)+"/join-tokens", "{}")), &made))
 		joined, err := agentpb.NewEnrollmentClient(conn).Join(h.Context(), enrollment.NewJoinRequest(made.Token, accesstest.CertificateRequest(h, key)))
 		h.check(err)
 		options = append(options, showing(tls.Certificate{Certificate: [][]byte{joined.Certificate}, PrivateKey: key}))
