@@ -149,6 +149,16 @@ func (l *limitListener) add(c *limitConn) (extraneous *limitConn) {
 	return l.idle.Front().Value.(*limitConn)
 }
 
+// idleConns returns the connections that have no admitted stream.
+func (l *limitListener) idleConns() (conns []*limitConn) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	for e := l.idle.Front(); e != nil; e = e.Next() {
+		conns = append(conns, e.Value.(*limitConn))
+	}
+	return conns
+}
+
 // istiodConns returns the connections of clients other than agents, whether or not their streams were admitted.
 func (l *limitListener) istiodConns() []*limitConn {
 	l.mu.Lock()

@@ -7,12 +7,15 @@ import (
 	"net"
 	"path/filepath"
 	"testing"
+	"testing/synctest"
+	"time"
 
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/credentials"
 
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/internal/access/accesstest"
+	"github.com/meshwright/meshwright/internal/testing/memorynetwork"
 	"github.com/meshwright/meshwright/internal/testing/metricstest"
 	"github.com/meshwright/meshwright/internal/testing/testfile"
 	"github.com/meshwright/meshwright/internal/testing/wait"
@@ -147,4 +150,44 @@ func TestConnectionLimit(t *testing.T) {
 	if h.metric(t, "refused_total", "connections") == 0 {
 		t.Error("the refusal is not counted")
 	}
+}
+
+// dialInMemory starts a TLS server for a test with a fake clock, and opens a connection that has sent nothing yet.
+func dialInMemory(t *testing.T) (*testServer, *tls.Conn) {
+	t.Helper()
+	dir, network := t.TempDir(), memorynetwork.New(0, 1)
+	t.Cleanup(network.Wait)
+	roots := writeCertificate(t, dir, "hub")
+	h := startServer(t, newStore(t), overTLS(dir), func(c *Config) { c.Network, c.TLSAddr = new(network.Of("localhost")), "localhost:15012" })
+	conn, err := network.Of("shop").Dial(t.Context(), "localhost:15012")
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = conn.Close() })
+	synctest.Wait()
+	return h, tls.Client(conn, &tls.Config{RootCAs: roots, ServerName: "a.example", NextProtos: []string{"h2"}})
+}
+
+// TestSlowHandshake checks that the server waits for a handshake as long as an agent does, but not forever.
+func TestSlowHandshake(t *testing.T) {
+	for delay, wantSuccess := range map[time.Duration]bool{39 * time.Second: true, 41 * time.Second: false} {
+		synctest.Test(t, func(t *testing.T) {
+			_, conn := dialInMemory(t)
+			time.Sleep(delay)
+			if err := conn.HandshakeContext(t.Context()); (err == nil) != wantSuccess {
+				t.Errorf("a handshake after %v returned %v, want success: %t", delay, err, wantSuccess)
+			}
+		})
+	}
+}
+
+func TestShutdownDoesNotWaitForHandshakes(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		h, _ := dialInMemory(t)
+		start := time.Now()
+		h.stop()
+		if got, want := time.Since(start), DefaultConfig().ShutdownTimeout; got != want {
+			t.Errorf("the shutdown advanced the fake clock by %v, want %v", got, want)
+		}
+	})
 }

@@ -77,7 +77,7 @@ func (s *Server) Run(ctx context.Context) error {
 	}
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	var servers []*grpc.Server
+	servers := map[*limitListener]*grpc.Server{}
 	failed := make(chan error, len(s.plaintextListeners)+1)
 	var serving sync.WaitGroup
 	start := func(lis *limitListener, options ...grpc.ServerOption) {
@@ -86,7 +86,7 @@ func (s *Server) Run(ctx context.Context) error {
 		if lis == s.tlsListener && s.config.RegisterServices != nil {
 			s.config.RegisterServices(unarystream.Registrar{Server: srv})
 		}
-		servers = append(servers, srv)
+		servers[lis] = srv
 		serving.Go(func() {
 			if err := srv.Serve(lis); err != nil {
 				failed <- fmt.Errorf("serve xDS on %s: %w", lis.Addr(), err)
@@ -140,7 +140,8 @@ func (s *Server) grpcOptions() []grpc.ServerOption {
 		// that ping more often than every five minutes.
 		grpc.KeepaliveEnforcementPolicy(keepalive.EnforcementPolicy{MinTime: 10 * time.Second, PermitWithoutStream: true}),
 		grpc.KeepaliveParams(keepalive.ServerParameters{Time: 30 * time.Second, Timeout: 10 * time.Second}),
-		grpc.ConnectionTimeout(10 * time.Second),
+		// An agent waits up to this long for a handshake. A busy node that gave up sooner would have to repeat the work.
+		grpc.ConnectionTimeout(40 * time.Second),
 		grpc.MaxRecvMsgSize(s.config.MaxRequestBytes),
 		grpc.MaxConcurrentStreams(256), // a proxy may carry many clients on one connection
 		grpc.MaxHeaderListSize(16 << 10),
@@ -154,7 +155,7 @@ func (s *Server) grpcOptions() []grpc.ServerOption {
 
 // shutdown ends all streams, waits at most Config.ShutdownTimeout for responses that
 // are being sent, and closes the connections. Clients never end streams themselves.
-func (s *Server) shutdown(servers []*grpc.Server) {
+func (s *Server) shutdown(servers map[*limitListener]*grpc.Server) {
 	close(s.stopping)
 	s.mu.Lock()
 	s.stopped = true
@@ -174,7 +175,10 @@ func (s *Server) shutdown(servers []*grpc.Server) {
 	select {
 	case <-done:
 	case <-time.After(s.config.ShutdownTimeout):
-		for _, srv := range servers {
+		for lis, srv := range servers {
+			for _, conn := range lis.idleConns() { // Stop would wait for their handshakes
+				conn.abort()
+			}
 			srv.Stop()
 		}
 		<-done

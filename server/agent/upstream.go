@@ -21,7 +21,7 @@ import (
 
 const (
 	// maxDoublings limits how many times failures double the timeouts. A connection takes three round trips,
-	// for TCP, TLS and HTTP/2. Its timeout grows from 5 to 40 seconds.
+	// for TCP, TLS and HTTP/2. Its timeout grows from 5 to 40 seconds, which is how long the hub waits.
 	maxDoublings = 3
 
 	// maxMessageSize limits the total size of the resources of one type.
