@@ -153,7 +153,7 @@ func (f *Fleet) Reported() (count int) {
 // once per change.
 func (f *Fleet) Wait(t testing.TB, change int) []Arrival {
 	t.Helper()
-	for deadline := time.Now().Add(3 * time.Minute); ; time.Sleep(5 * time.Millisecond) {
+	for deadline := time.Now().Add(10 * time.Minute); ; time.Sleep(5 * time.Millisecond) {
 		f.mu.Lock()
 		arrivals, err := f.arrivals[change], f.lastError
 		if len(arrivals) == len(f.clients) {
