@@ -8,6 +8,7 @@ import (
 	"net/netip"
 	"path/filepath"
 	"runtime"
+	"slices"
 	"testing"
 	"time"
 
@@ -191,11 +192,13 @@ func fillStore(b *testing.B, c Config, n int) {
 	}
 	rc := raftstore.DefaultConfig()
 	rc.SnapshotThreshold, rc.SnapshotInterval = 1, time.Hour // so that the store takes a snapshot only after it has applied everything
+	snapshots := func() []string {
+		found, _ := filepath.Glob(filepath.Join(c.DataDir, "snapshots", "*[0-9]", "meta.json")) // the pattern is valid
+		return found
+	}
+	partial := snapshots() // taken during the restore, as the log grew
 	store = openReadyStore(b, c, rc)
-	for {
-		if found, _ := filepath.Glob(filepath.Join(c.DataDir, "snapshots", "*[0-9]", "meta.json")); len(found) > 0 {
-			break
-		}
+	for slices.Equal(snapshots(), partial) {
 		time.Sleep(100 * time.Millisecond)
 	}
 	if err := store.Close(); err != nil {
