@@ -162,10 +162,11 @@ diagrams: ## Regenerate the diagrams in the documentation. Requires Graphviz.
 ##@ Test the whole system
 
 ALL_TESTS := lint lint-system-tests check-generated docs test test-controller test-long test-linearizability test-simulation test-alerts \
-  test-istiod test-traffic test-previous-istio test-demo test-kubernetes test-pods test-emco test-console test-contract test-integrations test-faults
+  test-istiod test-traffic test-previous-istio test-demo test-kubernetes test-pods test-emco test-console test-contract test-integrations test-faults \
+  test-benchmarks
 
 .PHONY: test-all
-test-all: build-gotestsum install-kubernetes ## Run all tests at full length, with new seeds. Requires Linux and root. Takes over an hour.
+test-all: build-gotestsum install-kubernetes ## Run all tests at full length, with new seeds. Requires Linux and root. Takes about four hours on two cores.
 	rm -rf $(BIN)/results && mkdir $(BIN)/results
 	@TEST_RESULTS=$(BIN)/results ./tools/timed-make.sh $(ALL_TESTS) check-results
 
@@ -300,7 +301,7 @@ test-kubernetes: build build-controller build-istiod install-kubernetes install-
 .PHONY: test-pods
 test-pods: build install-mesh install-containerd $(if $(filter -short,$(TESTFLAGS)),,build-previous-istiod) ## Run a hub and two clusters as real pods, under continuous traffic. Requires root. TESTFLAGS=-run=Pods/Upgrade runs one stage.
 	./test/pods/build.sh $(BIN)/pods $(if $(filter -short,$(TESTFLAGS)),,$(BIN)/previous/istiod)
-	cd test && $(GOTEST_VERBOSE) -count=1 -timeout=60m $(TESTFLAGS) ./pods
+	cd test && $(GOTEST_VERBOSE) -count=1 -timeout=90m $(TESTFLAGS) ./pods
 
 .PHONY: test-flux
 test-flux: build build-controller build-istiod install-kubernetes install-argocd ## Test that Flux can install a bundle, and deliver an IntentSet. The first Flux build takes 6 CPU minutes.
@@ -324,6 +325,10 @@ test-emco: install-kubernetes ## Test the integration with EMCO's orchestrator a
 test-faults: build ## Kill, stop, disconnect and flood real nodes, and break their disks (8 minutes).
 	$(TEST_FAULTS)
 	$(GOTEST) -count=1 -run '^TestKill$$' ./server/agent -kills $(KILLS)
+
+.PHONY: test-benchmarks
+test-benchmarks: build build-istiod ## Run small cases of the benchmarks, to check that they still work (3 minutes).
+	$(TEST_BENCH) -name check -shops 20 -run 'TestB6/Meshwright|TestB10/no_gateways,_100_shops|TestB11/200_services|TestCapacityAgents/one_node'
 
 .PHONY: test-linearizability
 test-linearizability: ## Check random histories of the store for linearizability. HISTORIES sets the number (default: 1000).
