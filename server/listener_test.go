@@ -181,7 +181,7 @@ func TestSlowHandshake(t *testing.T) {
 	}
 }
 
-func TestShutdownDoesNotWaitForHandshakes(t *testing.T) {
+func TestShutdownTimeoutEndsHandshakes(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h, _ := dialInMemory(t)
 		start := time.Now()
