@@ -6,9 +6,11 @@ ISTIOD  := $(BIN)/istiod
 VERSION ?= $(shell git describe --always --dirty 2>/dev/null || echo unknown)
 
 # All targets compile with the same flags, because changing the flags recompiles every dependency.
-# The build tag excludes gin's MessagePack support, which is unused and adds 6 MB to the binary.
+# The tags exclude unused code: gin's MessagePack support, and the generated validators of Envoy's API, which Istio's own build
+# omits too. The compiler writes no debug information, which the linker would strip. CONTRIBUTING.md explains how to debug.
+TAGS := nomsgpack,disable_pgv
 export CGO_ENABLED := 0
-export GOFLAGS     := -trimpath -buildvcs=false -tags=nomsgpack
+export GOFLAGS     := -trimpath -buildvcs=false -tags=$(TAGS) -gcflags=all=-dwarf=false
 
 # The compiler and the linker collect less garbage, which shortens the first build.
 build: export GOGC := 400
@@ -30,7 +32,7 @@ GOTEST         = $(if $(TEST_RESULTS),$(GOTESTSUM) --format=standard-quiet --,go
 GOTEST_VERBOSE = $(if $(TEST_RESULTS),$(GOTESTSUM) --format=standard-verbose --,go test -v) -vet=off
 
 # Tests that test-all does not run have the "manual" build tag.
-MANUAL := -tags=nomsgpack,manual
+MANUAL := -tags=$(TAGS),manual
 
 # The controller's Kubernetes libraries take minutes to compile, so `make build` and `make test` leave it out.
 CONTROLLER := ./cmd/meshwright-controller
