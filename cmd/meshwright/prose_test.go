@@ -66,7 +66,7 @@ func TestProseChecker(t *testing.T) {
 		"Use `export --dry-run`.":                                        {"meshwright export has no flag --dry-run"},
 		"start it with --no-such-flag":                                   {"no command has the flag --no-such-flag"},
 		"see meshwright cluster token --help.":                           {"meshwright cluster has no command token"},
-		"$ meshwright status \\\n> -Z | grep --color x":                  {"meshwright status has no flag -Z"},
+		"$ meshwright status \\\n  -Z | grep --color x":                  {"meshwright status has no flag -Z"},
 		"$ kubectl exec --stdin pod -- meshwright status --all":          {"meshwright status has no flag --all"},
 		"$ helm install meshwright . --create-namespace":                 nil,
 		"Helm needs `--take-ownership`.":                                 nil,
@@ -157,7 +157,7 @@ func newProseChecker(t *testing.T) *proseChecker {
 
 var (
 	// continuation matches a line continuation in a shell command.
-	continuation = regexp.MustCompile(`\\\n[\s>#]*`)
+	continuation = regexp.MustCompile(`\\\n[\s#]*`)
 	// phraseEnd matches the end of a command, in a shell and in a sentence.
 	phraseEnd = regexp.MustCompile("`|\n|</?code>|[|;]|&&|\\$\\(| -- | # |\\b[.,:)]( |$)")
 	longFlag  = regexp.MustCompile(`^["'(\[]*(--[a-z][a-z0-9]*(?:-[a-z0-9]+)*)(?:[^\w-]|$)`)

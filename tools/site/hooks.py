@@ -1,14 +1,27 @@
 """Adapts the pages, which are written for GitHub, to MkDocs. See https://www.mkdocs.org/user-guide/configuration/#hooks."""
 
+import html
 import pathlib
 import posixpath
 import re
 
 SOURCE = "https://github.com/meshwright/meshwright/blob/main/"
 
+# A command continues after a backslash, and to the end of a here-document, as in internal/testing/doctest.
+COMMAND = re.compile(r"^\$ ((?:<<'?EOF(?s:.*?)\nEOF$|\\\n|.)*)", re.MULTILINE)
+
+
+def format_console(source, language, _class_name, options, md, **kwargs):
+    """Renders a console block, whose copy button omits the prompts and the output."""
+    commands = "\n".join(COMMAND.findall(source))
+    block = md.preprocessors["fenced_code_block"].highlight(source, language, options, md, **kwargs)
+    return f'<div data-copy="{html.escape(commands)}">{block}</div>'
+
 
 def on_config(config):
-    """Takes the navigation from the headings and lists of the index page."""
+    """Registers format_console, and takes the navigation from the headings and lists of the index page."""
+    config.mdx_configs["pymdownx.superfences"] = {"custom_fences": [{"name": "console", "class": "", "format": format_console}]}
+
     index = pathlib.Path(config.docs_dir, "README.md").read_text()
     config.nav = [{"Overview": "README.md"}]
     for section in index.split("\n## ")[1:]:

@@ -10,7 +10,7 @@ hooks: [hooks.py]
 theme:
   name: material
   font: false # the site loads nothing from other hosts
-  features: [navigation.sections, navigation.footer, search.highlight]
+  features: [content.code.copy, navigation.sections, navigation.footer, search.highlight]
   palette:
     - { media: "(prefers-color-scheme: light)", scheme: default }
     - { media: "(prefers-color-scheme: dark)", scheme: slate }

@@ -7,7 +7,7 @@ import (
 
 const markedPage = "<!-- run by: TestMarkedBlocks -->\n```yaml\nhost: hub.example\n```\n" +
 	"<!-- run by: TestMarkedBlocks -->\n```console\n$ grep -c real.test settings.yaml\n1\n" +
-	"$ echo $GREETING $PREFIXED \\\n> hub.example\nhello yes hub.example\n```\n"
+	"$ echo $GREETING $PREFIXED \\\nhub.example\nhello yes hub.example\n```\n"
 
 // TestMarkedBlocks runs a page's marked code blocks in the same way as a system test.
 func TestMarkedBlocks(t *testing.T) {

@@ -8,8 +8,9 @@
 // # How to write a page
 //
 // Put commands into a fenced code block that is tagged "console". A line that starts
-// with "$ " is a command for bash, a line below it that starts with "> " continues
-// the command, and the other lines are its output, standard error included:
+// with "$ " is a command for bash. The command continues on the next line after a backslash,
+// and up to the line EOF after <<EOF or <<'EOF'. These lines have no prompt, so that readers can
+// paste them. The other lines are the command's output, standard error included:
 //
 //	```console
 //	$ meshwright apply -f deploy/example/fleet.yaml

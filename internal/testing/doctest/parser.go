@@ -88,23 +88,40 @@ func (p *Page) parseBlock(first int, marks map[string]string) (last int, err err
 // parseCommands splits the content of a console block into commands and their outputs.
 func (b *Block) parseCommands(indent string, varies []string) error {
 	number := b.line
+	var c *Command
 	for line := range strings.Lines(b.content) {
-		line, number = strings.TrimSuffix(line, "\n"), number+1
-		if text, ok := strings.CutPrefix(line, "$ "); ok {
-			b.Commands = append(b.Commands, &Command{Text: text, block: b, varies: varies, line: number, first: number, last: number, indent: indent})
-			continue
-		}
-		if len(b.Commands) == 0 {
-			return fmt.Errorf("%d: the first line of a console block must be a command that starts with \"$ \"", number)
-		}
-		c := b.Commands[len(b.Commands)-1]
-		if text, ok := strings.CutPrefix(line, "> "); ok && len(c.Output) == 0 {
-			c.Text += "\n" + text
+		line = strings.TrimSuffix(line, "\n")
+		number++
+		text, hasPrompt := strings.CutPrefix(line, "$ ")
+		switch {
+		case c != nil && len(c.Output) == 0 && strings.HasPrefix(line, "> "):
+			return fmt.Errorf("%d: a pasted \"> \" prompt redirects the output: remove it, and continue the command with a backslash or <<EOF", number)
+		case c != nil && isUnfinished(c.Text):
+			c.Text += "\n" + line
 			c.first = number
-		} else {
+		case hasPrompt:
+			c = &Command{Text: text, block: b, varies: varies, line: number, first: number, indent: indent}
+			b.Commands = append(b.Commands, c)
+		case c == nil:
+			return fmt.Errorf("%d: the first line of a console block must be a command that starts with \"$ \"", number)
+		case strings.HasSuffix(c.Text, "|") || strings.HasSuffix(c.Text, "&&"):
+			return fmt.Errorf("%d: end the line with a backslash to continue the command", c.first)
+		default:
 			c.Output = append(c.Output, line)
 		}
 		c.last = number
 	}
+	if c != nil && isUnfinished(c.Text) {
+		return fmt.Errorf("%d: the block ends within the command: remove the last backslash, or add the line EOF", c.line)
+	}
 	return nil
+}
+
+// isUnfinished reports whether command continues on the next line. The site's copy button follows the same rule: see
+// tools/site/hooks.py.
+func isUnfinished(command string) bool {
+	if strings.Contains(command, "<<EOF") || strings.Contains(command, "<<'EOF'") {
+		return !strings.HasSuffix(command, "\nEOF")
+	}
+	return strings.HasSuffix(command, `\`)
 }
