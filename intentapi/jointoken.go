@@ -1,10 +1,13 @@
 package intentapi
 
 import (
+	"bytes"
 	"cmp"
+	"encoding/json"
 	"fmt"
 	"net/http"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/meshwright/meshwright/api/intent"
@@ -48,8 +51,8 @@ func createJoinToken(r *request) (*rest.Response, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := r.checkReplacement(cluster, body); err != nil {
-		return nil, err
+	if r.keepsAgent(cluster, body) {
+		return nil, intent.Errorf(intent.Conflict, "an agent of cluster %s is connected, and the agent that uses a new token will replace it: if you intend that, add --replace, or set spec.replace", cluster.ShortClusterName())
 	}
 	return r.respondWithToken(func(ca *access.CA) (*response.JoinToken, []intent.Op, error) {
 		if r.State.Get(cluster) == nil {
@@ -59,7 +62,8 @@ func createJoinToken(r *request) (*rest.Response, error) {
 	})
 }
 
-// addCluster registers a cluster or completes its record, and returns its join script with a new join token.
+// addCluster registers a cluster or completes its record, and returns its join script. The script has a new join token,
+// unless the cluster keeps its agent.
 func addCluster(r *request) (*rest.Response, error) {
 	body, err := r.ReadForm("AddClusterRequest")
 	if err != nil {
@@ -76,21 +80,23 @@ func addCluster(r *request) (*rest.Response, error) {
 	if len(r.AgentHubs) == 0 {
 		return nil, errNoAgentHubs
 	}
-	if err := r.checkReplacement(record.Path, body); err != nil && body["cluster"] == nil { // if the body has a record, the name conflict is reported below instead
-		return nil, err
-	}
+	keepsAgent := r.keepsAgent(record.Path, body)
 	options, _ := body["spec"].(map[string]any)
 	hasIstio := options["existingIstio"] == true
 
 	return r.respondWithToken(func(ca *access.CA) (*response.JoinToken, []intent.Op, error) {
 		stored := r.State.Get(record.Path)
-		if stored != nil && body["cluster"] != nil {
-			return nil, nil, intent.Errorf(intent.Conflict, "cluster %s is already registered; choose another name, or omit the labels and fields to generate the script for the existing record", record.Path.ShortClusterName())
-		}
-		answer, ops, err := r.newJoinToken(ca, record.Path, expiresAt)
-		if err != nil {
+		if err := checkSameRecord(stored, record, body["cluster"]); err != nil {
 			return nil, nil, err
 		}
+		answer := &response.JoinToken{Cluster: record.Path.ClusterName()}
+		var ops []intent.Op
+		if !keepsAgent {
+			if answer, ops, err = r.newJoinToken(ca, record.Path, expiresAt); err != nil {
+				return nil, nil, err
+			}
+		}
+
 		written := cmp.Or(stored, record)
 		completed, recordOps, err := completeRecord(r.State, written, joinDefaults(r.State, written, hasIstio))
 		if err != nil {
@@ -102,7 +108,7 @@ func addCluster(r *request) (*rest.Response, error) {
 			return nil, nil, intent.Errorf(intent.Conflict, "cluster %s expects its mesh CA from the hub, which has no issuing CA: run `meshwright admin ca init` first", intent.FormatClusters(answer.Cluster))
 		}
 
-		invitation := r.invitation(answer, spec.MeshCA)
+		invitation := r.invitation(ca, answer, spec.MeshCA)
 		if !hasIstio {
 			invitation.Defaults = answer.Defaults
 		} else if stored != nil {
@@ -117,16 +123,50 @@ func addCluster(r *request) (*rest.Response, error) {
 	})
 }
 
-// checkReplacement requires spec.replace for a token whose use would disconnect a working agent.
-func (r *request) checkReplacement(cluster intent.Path, body map[string]any) error {
+// keepsAgent reports whether the use of a new token would disconnect a working agent, and body does not permit that.
+func (r *request) keepsAgent(cluster intent.Path, body map[string]any) bool {
 	spec, _ := body["spec"].(map[string]any)
-	if replace, _ := spec["replace"].(bool); replace || !r.State.HasJoinedAgent(cluster) || r.State.IsShutOut(cluster) {
+	if spec["replace"] == true || !r.State.HasJoinedAgent(cluster) || r.State.IsShutOut(cluster) {
+		return false
+	}
+	return r.Delivery.IsAgentConnected(r.Context, r.State, cluster)
+}
+
+// checkSameRecord returns an error if a request to add a cluster states a label or a field that differs in the stored
+// record, which may be nil. requested is the decoded form of body, and includes defaults.
+func checkSameRecord(stored, requested *intent.Object, body any) error {
+	if stored == nil {
 		return nil
 	}
-	if r.Delivery.IsAgentConnected(r.Context, r.State, cluster) {
-		return intent.Errorf(intent.Conflict, "an agent of cluster %s is connected, and the agent that uses a new token will replace it: if you intend that, add --replace, or set spec.replace", cluster.ShortClusterName())
+	var differences []string
+	for key, value := range requested.Metadata.Labels {
+		if storedValue, exists := stored.Metadata.Labels[key]; !exists || storedValue != value {
+			differences = append(differences, "metadata.labels."+key)
+		}
 	}
-	return nil
+
+	record, _ := body.(map[string]any)
+	stated, _ := record["spec"].(map[string]any)
+	before, after := encodeFields(stored.ClusterSpec()), encodeFields(requested.ClusterSpec())
+	for name := range stated {
+		if !bytes.Equal(before[name], after[name]) {
+			differences = append(differences, "spec."+name)
+		}
+	}
+	if len(differences) == 0 {
+		return nil
+	}
+
+	slices.Sort(differences)
+	return intent.Errorf(intent.Conflict, "cluster %s is already registered with other values for %s, so nothing was changed: to change them, run `meshwright edit cluster %[1]s`, and then add the cluster again",
+		stored.Path.ShortClusterName(), strings.Join(differences, ", "))
+}
+
+// encodeFields returns the JSON of each field of spec.
+func encodeFields(spec *v1.ClusterSpec) (fields map[string]json.RawMessage) {
+	text, _ := json.Marshal(spec) // a valid record can be encoded
+	_ = json.Unmarshal(text, &fields)
+	return fields
 }
 
 // errNoAgentHubs rejects a request for a join script when the hub's addresses are unknown.
@@ -153,8 +193,8 @@ func (r *request) readNewCluster(body any) (*intent.Object, error) {
 	return decodeRecord(p, body)
 }
 
-func (r *request) invitation(token *response.JoinToken, source v1.CASource) charts.Invitation {
-	in := charts.Invitation{Token: token.Token, ExpiresAt: token.ExpiresAt, Hubs: r.AgentHubs}
+func (r *request) invitation(ca *access.CA, token *response.JoinToken, source v1.CASource) charts.Invitation {
+	in := charts.Invitation{Token: token.Token, ExpiresAt: token.ExpiresAt, Hubs: r.AgentHubs, Authorities: access.KeyFingerprints(ca.Certificates)}
 	if source == v1.CAFromHub {
 		in.MeshRoots = meshca.Roots(r.State.MeshCA())
 	}

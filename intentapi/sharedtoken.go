@@ -61,7 +61,7 @@ func createSharedToken(r *request) (*rest.Response, error) {
 			return nil, nil, intent.Errorf(intent.Conflict, "the store has reached the limit of %d shared tokens; revoke one first", maxJoinTokens)
 		}
 		answer := &response.JoinToken{Cluster: spec.Provider + "/" + access.AnyCluster, ID: id, Token: ca.Pin(token), ExpiresAt: spec.ExpiresAt}
-		answer.Script, err = charts.SharedScript(spec, r.invitation(answer, spec.MeshCA))
+		answer.Script, err = charts.SharedScript(spec, r.invitation(ca, answer, spec.MeshCA))
 		return answer, ops, err
 	})
 }

@@ -10,9 +10,10 @@ import (
 type JoinToken struct {
 	Cluster string `json:"cluster"`      // the cluster, as provider/cluster, or provider/* for a shared token
 	ID      string `json:"id,omitempty"` // the ID of a shared token
-	// The token. It ends with the fingerprint that the agent uses to authenticate the hub.
-	Token      string            `json:"token"`
-	ExpiresAt  time.Time         `json:"expiresAt"`
+	// The token. It ends with the fingerprint that the agent uses to authenticate the hub. It is omitted if the script is
+	// for a cluster that keeps its connected agent.
+	Token      string            `json:"token,omitempty"`
+	ExpiresAt  time.Time         `json:"expiresAt,omitzero"`
 	Script     string            `json:"script,omitempty"`     // shell commands to run for the cluster; they contain the token
 	Registered bool              `json:"registered,omitempty"` // the request also registered the cluster
 	Defaults   []string          `json:"defaults,omitempty"`   // the omitted fields of the cluster record that the request filled in, as lines of YAML

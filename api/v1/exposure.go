@@ -78,11 +78,14 @@ func ListenerPorts(port, usual int) []int {
 	if port == 0 {
 		return []int{usual}
 	}
-	if 30000 <= port && port <= 32767 {
+	if IsNodePort(port) {
 		return []int{port, usual}
 	}
 	return []int{port}
 }
+
+// IsNodePort reports whether port is in Kubernetes' default range of node ports.
+func IsNodePort(port int) bool { return 30000 <= port && port <= 32767 }
 
 // Exposures returns how clients outside the mesh reach each of the service's ports, and the ports that they
 // can't reach. Both results are empty unless externalSupport is set.

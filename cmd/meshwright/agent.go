@@ -2,7 +2,11 @@ package main
 
 import (
 	"errors"
+	"fmt"
+	"io"
+	"net/http"
 	"runtime/debug"
+	"time"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
@@ -59,6 +63,33 @@ func newAgent(env cli.Environment) *cobra.Command {
 	cmd.Flags().SortFlags = false
 	cmd.Flags().AddFlagSet(fileFlag)
 	cmd.Flags().AddFlagSet(flags)
+	cmd.AddCommand(newAgentStatus())
+	return cmd
+}
+
+func newAgentStatus() *cobra.Command {
+	address := agent.DefaultConfig().HTTPAddr
+	cmd := &cobra.Command{
+		Use:   "status",
+		Short: "Ask the local agent whether it is connected to the hub",
+		Long: "Print the status of the agent on this machine or in this pod, as JSON: its cluster, whether it is connected to the\n" +
+			"hub, and the revision that it serves. The command does not call the hub.",
+		Example: "  meshwright agent status",
+		Args:    cobra.NoArgs,
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			resp, err := (&http.Client{Timeout: 10 * time.Second}).Get("http://" + address + "/status")
+			if err != nil {
+				return fmt.Errorf("no agent responds: run this command where the agent runs: %w", err)
+			}
+			defer resp.Body.Close()
+			if resp.StatusCode != http.StatusOK {
+				return fmt.Errorf("%s responds with %s: check --http-addr", address, resp.Status)
+			}
+			_, err = io.Copy(cmd.OutOrStdout(), resp.Body)
+			return err
+		},
+	}
+	cmd.Flags().StringVar(&address, "http-addr", address, "The `address` on which the agent serves /status.")
 	return cmd
 }
 

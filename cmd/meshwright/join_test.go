@@ -87,6 +87,43 @@ func TestAddCluster(t *testing.T) {
 	h.mustFail("cluster other not found", "status", "edge/other")
 }
 
+// TestAddClusterAgain repeats a command line before and after its agent has connected.
+func TestAddClusterAgain(t *testing.T) {
+	t.Parallel()
+	h := startHub(t)
+	line := strings.Fields("cluster add depot --label tier=depot --region north --gateway-address 192.0.2.99:30443 --report-failed-calls=false")
+	h.mustRun("", line...)
+	record := h.mustRun("", "get", "cluster", "depot", "-o", "yaml")
+	for flag, field := range map[string]string{
+		"--label=tier=shop": "metadata.labels.tier", "--label=new=": "metadata.labels.new", "--region=south": "spec.region",
+		"--gateway-address=192.0.2.99": "spec.gateways", "--network=": "spec.network", "--planned": "spec.planned",
+		"--report-failed-calls": "spec.reportFailedCalls", "--trust-domain=cluster.local": "spec.trustDomain",
+	} {
+		h.mustFail("other values for "+field+", so nothing was changed: to change them, run `meshwright edit cluster depot`",
+			"cluster", "add", "depot", flag, "--replace")
+	}
+	token := tokenOf(h.mustRun("", line...), "")
+	if diff := cmp.Diff(record, h.mustRun("", "get", "cluster", "depot", "-o", "yaml")); diff != "" {
+		t.Errorf("the record (-before +after):\n%s", diff)
+	}
+
+	agent := h.startWithToken(t.TempDir(), token)
+	agent.waitUntilConnected("edge/depot")
+	status := mustRun(t, "", nil, "agent", "status", "--http-addr", strings.TrimPrefix(agent.url, "http://"))
+	for _, args := range [][]string{line, line[:3]} {
+		script := h.mustRun("", args...)
+		if strings.Contains(script, `token: "`) {
+			t.Errorf("%v prints a token that would replace the connected agent", args)
+		}
+		awaited := regexp.MustCompile(`'("connected".*)'`).FindStringSubmatch(script)[1]
+		if !regexp.MustCompile(awaited).MatchString(status) {
+			t.Errorf("the script waits for %s, but the agent's status is %s", awaited, status)
+		}
+	}
+	h.mustFail("add --replace", "cluster", "add", "depot", "--token-only")
+	h.startWithToken(t.TempDir(), tokenOf(h.mustRun("", append(line, "--replace")...), "")).waitUntilConnected("edge/depot")
+}
+
 // TestAddClusterFillsOmittedValues checks that a cluster's record is the same whether it starts as a document or with
 // flags, and that applying the document again keeps the values.
 func TestAddClusterFillsOmittedValues(t *testing.T) {
@@ -329,9 +366,6 @@ func TestReplacedAgent(t *testing.T) {
 	h := startHub(t)
 	old := h.startWithToken(h.joinAgent(), "")
 	old.waitUntilConnected("edge/shop-1")
-	for _, flag := range []string{"--token-only", "--token-only=false"} {
-		h.mustFail("an agent of cluster shop-1 is connected", "cluster", "add", flag, "edge/shop-1")
-	}
 
 	token := tokenOf(h.mustRun("", "cluster", "add", "edge/shop-1", "--replace"), "")
 	replacement := h.startWithToken(t.TempDir(), token)

@@ -27,9 +27,11 @@ const agentService = "agent.istio-system.svc:15010"
 
 // Invitation is a join token, with the addresses at which an agent can use it.
 type Invitation struct {
-	Token     string
+	Token     string // empty if the cluster keeps its agent
 	ExpiresAt time.Time
 	Hubs      []string
+	// Authorities contains the key fingerprints of the hub's agent CAs. They tell the script which hub an agent has joined.
+	Authorities []string
 	// MeshRoots contains the fleet's root certificates as PEM. It is set only if the hub issues the cluster's mesh CA.
 	MeshRoots string
 	// Defaults lists the record's values that the hub has just chosen for a new Istio installation, as lines of YAML. If
@@ -40,6 +42,9 @@ type Invitation struct {
 // script holds the template's data. The fields that the template does not quote are validated names.
 type script struct {
 	Name, Network, Token, ExpiresAt string
+	FullName                        string // provider/cluster
+	Hubs                            string // separated by commas
+	Authorities                     string // alternatives in a regular expression
 	TrustDomain                     string
 	Revision                        string // Istio's revision
 	MeshRoots                       string
@@ -60,7 +65,7 @@ type gateway struct{ Name, Namespace, Values string }
 func Script(cluster *intent.Object, in Invitation) (string, error) {
 	record := cluster.ClusterSpec()
 	s := script{
-		Name: cluster.Path.ClusterName(), Network: record.NetworkName(), TrustDomain: record.TrustDomain, Token: in.Token,
+		FullName: cluster.Path.ClusterName(), Network: record.NetworkName(), TrustDomain: record.TrustDomain, Token: in.Token,
 		// The mesh CA is valid only for the record's trust domain.
 		ClusterValues: []string{"meshConfig.trustDomain=" + record.TrustDomain},
 	}
@@ -75,7 +80,7 @@ func Script(cluster *intent.Object, in Invitation) (string, error) {
 func SharedScript(token *intent.SharedTokenSpec, in Invitation) (string, error) {
 	record := token.Cluster(clusterPlaceholder).ClusterSpec()
 	s := script{
-		Name: token.Provider + "/" + clusterPlaceholder, Network: record.NetworkName(), TrustDomain: record.TrustDomain,
+		FullName: token.Provider + "/" + clusterPlaceholder, Network: record.NetworkName(), TrustDomain: record.TrustDomain,
 		Token: strings.Replace(in.Token, access.AnyCluster, clusterPlaceholder, 1), IsShared: true,
 		ClusterValues: []string{"global.multiCluster.clusterName=" + clusterPlaceholder, "global.network=" + record.NetworkName(), "meshConfig.trustDomain=" + record.TrustDomain},
 		GatewayValues: networkOptions(record),
@@ -97,6 +102,9 @@ func (s script) render(name string, record *v1.ClusterSpec, in Invitation) (stri
 		}
 		s.Gateways = append(s.Gateways, gateway{g.Name, g.Namespace, values.yaml()})
 	}
+	s.Name = strings.TrimPrefix(s.FullName, intent.DefaultProvider+"/")
+	s.Hubs = strings.Join(in.Hubs, ",")
+	s.Authorities = strings.Join(in.Authorities, "|")
 	s.Locality = map[string]string{"region": record.Region, "zone": record.Zone}
 	s.IstiodValues, s.AgentValues, s.ExpiresAt = istiod.yaml(), agentValues(record, in.Hubs).yaml(), in.ExpiresAt.UTC().Format(time.RFC3339)
 	s.MeshRoots, s.Defaults, s.IsAmbient = in.MeshRoots, in.Defaults, record.DataPlane.HasZtunnel()

@@ -2415,7 +2415,7 @@ JoinToken:
       description: The ID of a shared token.
     token:
       type: string
-      description: The token. It ends with the fingerprint that the agent uses to authenticate the hub.
+      description: The token. It ends with the fingerprint that the agent uses to authenticate the hub. It is omitted if the script is for a cluster that keeps its connected agent.
     expiresAt:
       type: string
       format: date-time
@@ -2438,8 +2438,6 @@ JoinToken:
   type: object
   required:
     - cluster
-    - token
-    - expiresAt
   description: JoinToken is a newly created join token. This is the only response that reveals the token.
 Lag:
   properties:

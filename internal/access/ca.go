@@ -154,11 +154,13 @@ func createCertificate(template, issuer *x509.Certificate, publicKey any, key *e
 // can't be reused for another purpose.
 type Purpose string
 
+const purposePrefix = "meshwright agent "
+
 // Valid values of [Purpose].
 const (
-	CheckpointSignature Purpose = "meshwright agent checkpoint" // signed by the agent CA
-	RenewalSignature    Purpose = "meshwright agent renewal"    // signed by an agent that requests its next certificate
-	joinSignature       Purpose = "meshwright agent join"       // signed with a join token's key
+	CheckpointSignature Purpose = purposePrefix + "checkpoint" // signed by the agent CA
+	RenewalSignature    Purpose = purposePrefix + "renewal"    // signed by an agent that requests its next certificate
+	joinSignature       Purpose = purposePrefix + "join"       // signed with a join token's key
 )
 
 // digest returns the bytes that are signed for a message.

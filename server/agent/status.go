@@ -15,6 +15,7 @@ import (
 	"google.golang.org/grpc/status"
 
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/access"
 	"github.com/meshwright/meshwright/server"
 )
 
@@ -75,13 +76,20 @@ type clusterStatus struct {
 	PauseReason string    `json:"pauseReason,omitempty"`        // why the last update was not applied
 	Certificate time.Time `json:"certificateNotAfter,omitzero"` // when the agent's certificate expires
 
+	Authorities []string `json:"authorities,omitempty"` // the key fingerprints of the hub's agent CAs, as at the end of a join token
+
 	MissingSecrets string `json:"missingSecrets,omitempty"` // why the agent can't apply the cluster's Secrets
 
 	PausedUpdate *intent.PausedUpdate `json:"pausedUpdate,omitempty"` // what the paused update would change
 }
 
 func (a *Agent) clusterStatus(l *link) clusterStatus {
-	out := clusterStatus{Cluster: l.configuration.cluster.ClusterName(), Certificate: a.identity.current.Load().certificate.NotAfter}
+	id := a.identity.current.Load()
+	out := clusterStatus{
+		Cluster:     l.configuration.cluster.ClusterName(),
+		Certificate: id.certificate.NotAfter,
+		Authorities: access.KeyFingerprints(id.cas),
+	}
 	l.status.mu.Lock()
 	out.Connected, out.Since, out.Reason = l.status.isConnected, l.status.since, l.status.reason
 	l.status.mu.Unlock()

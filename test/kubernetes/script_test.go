@@ -48,15 +48,22 @@ func startJoiningCluster(t *testing.T) *joiningCluster {
 	})
 	t.Cleanup(controller.Wait)
 
-	return &joiningCluster{
+	joining := &joiningCluster{
 		Session: doctest.NewSession(t, doctest.Config{Env: append(c.environment(), "ISTIO="+moduleDir(t, "istio.io/istio"), "IMAGE=registry.example/meshwright:1")}),
 		record: &v1.ClusterSpec{
 			Network: new("depot"), Region: "north", TrustDomain: "depot.example",
 			Gateways: []v1.Gateway{{Name: "cross", Role: v1.EastWest}, {Name: "entry", Role: v1.Ingress}, {Name: "exit", Role: v1.Egress}},
 		},
-		invitation: charts.Invitation{Token: "first", Hubs: []string{"hub.example:15012"}},
+		invitation: charts.Invitation{Token: "first", Hubs: []string{"hub.example:15012"}, Authorities: []string{"new", "old"}},
 	}
+	// No pod runs here, so a file answers in place of the agent. TestPods asks real agents.
+	joining.Save(t, "wrapper/kubectl", "#!/bin/sh\n"+`case "$*" in *" agent status") exec cat status.json ;; esac; PATH=${PATH#*:} exec kubectl "$@"`)
+	joining.Save(t, "status.json", connectedStatus)
+	joining.Exec(t, "chmod +x wrapper/kubectl && PATH=$PWD/wrapper:$PATH")
+	return joining
 }
+
+const connectedStatus = `{"cluster":"edge/depot","connected":true,"authorities":["old"]}`
 
 // completeRollouts marks the Deployments and DaemonSets in istio-system as available, because no controller runs here.
 // It ignores errors, so call it repeatedly.
@@ -128,6 +135,9 @@ func TestScriptKeepsValues(t *testing.T) {
 	c.invitation.Token, c.record.TrustDomain = "second", "depot-2.example"
 	c.Exec(t, "IMAGE=registry.example/meshwright:2")
 
+	c.runScript(t, 1, "HUBS=hub.example:15012   to use the address in this script\n  HUBS=hub.example:443   to keep")
+	c.Exec(t, "export HUBS=hub.example:443")
+
 	// The script changes the trust domain only if the user names the one that the pods use.
 	for _, replaced := range []string{"", "true", "depot-2.example"} {
 		c.Exec(t, "export REPLACE_TRUST_DOMAIN="+replaced)
@@ -148,6 +158,35 @@ func TestScriptKeepsValues(t *testing.T) {
 	c.record.Istio = &v1.IstioInstall{Revision: "canary"}
 	c.runScript(t, 0, "Istio is unchanged")
 	c.checkOutput(t, listReleases, "agent:4 cross:3 istio-base:3 istiod:3")
+}
+
+// TestScriptChecksAgent checks that the script claims no join that has not happened.
+func TestScriptChecksAgent(t *testing.T) {
+	t.Parallel()
+	c := startJoiningCluster(t)
+	c.record.Gateways = nil
+	c.invitation.Hubs = []string{"[2001:db8::1]:15012", "hub.example:15012"}
+
+	c.invitation.Token = ""
+	c.runScript(t, 1, "the agent of depot runs in another cluster")
+	c.invitation.Token = "first"
+	c.Save(t, "status.json", strings.Replace(connectedStatus, "depot", "shop-1", 1))
+	c.runScript(t, 1, "this script is for depot, but this cluster has joined as shop-1")
+	c.checkOutput(t, "kubectl -n istio-system get secrets -o name", "")
+
+	c.Exec(t, "export TIMEOUT=5")
+	for _, status := range []string{"", strings.Replace(connectedStatus, "true", "false", 1), strings.Replace(connectedStatus, "old", "other", 1)} {
+		c.Save(t, "status.json", status)
+		c.runScript(t, 1, "The agent has not connected to the hub that generated this script")
+	}
+	c.Save(t, "status.json", connectedStatus)
+	c.checkOutput(t, "TIMEOUT=300 sh join.sh", `
+Installing istio-base.
+Installing agent.
+Waiting for agent.
+Installing istiod.
+Waiting for istiod.
+The cluster has joined. To check it, run: meshwright status depot`)
 }
 
 // TestScriptKeepsOtherInstallations checks that the script does not modify an installation that it did not
@@ -187,7 +226,7 @@ func TestScriptKeepsOtherInstallations(t *testing.T) {
 		"CA": {
 			install: "kubectl -n istio-system create secret generic cacerts --from-literal=ca-cert.pem=own",
 			objects: "secret/cacerts", meshRoots: "ROOTS",
-			wantCode: 1, wantMessage: "already has a mesh CA", wantReleases: "agent:1 istio-base:1",
+			wantCode: 1, wantMessage: "already has a mesh CA in the namespace istio-system: secret/cacerts", wantReleases: "agent:1 istio-base:1",
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

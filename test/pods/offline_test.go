@@ -95,7 +95,7 @@ spec:
 	reconnect := s.disconnectFromHub(t)
 	s.replaceOfflinePods(t, "--selector app.kubernetes.io/instance=agent")
 
-	s.followForwarded(t, "port-forward deployment/agent 15020", 15020)
+	s.follow(t, `"connected":false`)
 	s.follow(t, "-A -l meshwright.io/applied-by")
 	s.followForwarded(t, "in-force.json", 15014)
 	s.shell.Exec(t, "grep --quiet sa/frontend in-force.json")

@@ -25,6 +25,9 @@ The flags set the labels and the main fields of the cluster record. To set other
 first and then run this command without those flags. In both cases, the command fills in and prints the network, the
 trust domain and reportFailedCalls if the record omits them. It never changes a cluster that has connected.
 
+You can repeat the command, but it never changes a value in an existing record. If the cluster's agent is connected, the
+script has no join token unless you specify --replace.
+
 With --shared, many clusters can run the same script, each with its name in the environment variable CLUSTER. A cluster
 is registered when you approve its agent, with the given labels and locality, and with an east-west gateway.
 
@@ -40,14 +43,18 @@ type recordFlags struct {
 }
 
 // record returns the cluster record that the flags describe, or nil if no flag was specified.
-func (f recordFlags) record(name string) *intent.Object {
+func (f recordFlags) record(name string) (*intent.Object, error) {
 	if reflect.ValueOf(f).IsZero() {
-		return nil
+		return nil, nil
 	}
 	if len(f.gateway) > 0 {
-		f.spec.Gateways = []v1.Gateway{{Name: "eastwestgateway", Role: v1.EastWest, Addresses: f.gateway}}
+		hosts, port, err := cli.SplitPort("--gateway-address", f.gateway)
+		if err != nil {
+			return nil, err
+		}
+		f.spec.Gateways = []v1.Gateway{{Name: "eastwestgateway", Role: v1.EastWest, Addresses: hosts, Ports: &v1.GatewayPorts{TLS: port}}}
 	}
-	return &intent.Object{Metadata: intent.Metadata{Name: name, Labels: f.labels}, Spec: &f.spec}
+	return &intent.Object{Metadata: intent.Metadata{Name: name, Labels: f.labels}, Spec: &f.spec}, nil
 }
 
 // adder holds the flags of the command add.
@@ -86,7 +93,7 @@ func newAdd(conn *cli.Connection) *cobra.Command {
 	flags.StringVar(&f.spec.Zone, "zone", "", "The `zone` of the cluster's Kubernetes nodes.")
 	flags.StringVar(&f.spec.TrustDomain, "trust-domain", "", "The trust `domain` of the cluster's pods. Defaults to a domain unique to the cluster, such as shop-1.mesh.internal.")
 	flags.StringVar((*string)(&f.spec.MeshCA), "mesh-ca", "", "The `source` of istiod's CA: hub or cluster. Defaults to hub if the hub has an issuing CA.")
-	flags.StringSliceVar(&f.gateway, "gateway-address", nil, "The `addresses` at which other clusters reach the east-west gateway. By default, the cluster has no gateway.")
+	flags.StringSliceVar(&f.gateway, "gateway-address", nil, "The `addresses` at which other clusters reach the east-west gateway, as HOST or HOST:PORT. A port from 30000 to 32767 is a node port. By default, the cluster has no gateway.")
 	flags.BoolVar(&f.spec.Planned, "planned", false, "Mark the cluster as planned. It receives no calls from other clusters until you remove the planned field from its record.")
 	flags.BoolVar(&f.reportsFailedCalls, "report-failed-calls", true, "Make the proxies of a new cluster report failed calls to the agent.")
 	flags.BoolVar(&f.options.ExistingIstio, "existing-istio", false, "The cluster already runs Istio. Change the defaults to no network, the trust domain cluster.local, and no reports of failed calls.")
@@ -124,7 +131,11 @@ func (f *adder) run(cmd *cobra.Command, args []string) error {
 	if cmd.Flags().Changed("report-failed-calls") {
 		f.spec.ReportFailedCalls = &f.reportsFailedCalls
 	}
-	token, err := c.AddCluster(cmd.Context(), cluster, f.record(cluster.Name()), f.options)
+	record, err := f.record(cluster.Name())
+	if err != nil {
+		return err
+	}
+	token, err := c.AddCluster(cmd.Context(), cluster, record, f.options)
 	if err != nil {
 		return err
 	}
@@ -179,7 +190,12 @@ func describeAddition(token response.JoinToken) string {
 	} else {
 		outcome += "; its record is unchanged. "
 	}
-	return fmt.Sprintf("Cluster %s %sRun the script against the cluster before %s.", intent.FormatClusters(token.Cluster), outcome, cli.FormatTime(token.ExpiresAt))
+
+	advice := "Run the script against the cluster before " + cli.FormatTime(token.ExpiresAt) + "."
+	if token.Token == "" {
+		advice = "Its agent is connected, so the script has no join token. To replace that agent, add --replace."
+	}
+	return "Cluster " + intent.FormatClusters(token.Cluster) + " " + outcome + advice
 }
 
 // printScript prints token's script to standard output, and note to standard error.

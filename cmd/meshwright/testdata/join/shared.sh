@@ -1,5 +1,5 @@
 #!/bin/sh
-# Joins kubectl's current cluster to the fleet as edge/${CLUSTER}.
+# Joins kubectl's current cluster to the fleet as ${CLUSTER}.
 # You can safely run this script again. It preserves the values of its Helm releases, and never modifies an
 # Istio installation that it did not create.
 # The script contains a join token, so keep it secret until *. It reads these environment variables:
@@ -7,6 +7,7 @@
 #   CLUSTER        the name of this cluster, such as shop-17
 #   KEY_LIST       a file to which the script appends the cluster's name and its agent's key, for "meshwright cluster approve -f"
 #   CHART          the meshwright-agent Helm chart; default: deploy/helm/meshwright-agent
+#   HUBS           the hub's addresses for the agent, separated by commas; default: HUB
 #   IMAGE          Meshwright's image, such as registry.example/meshwright:1
 #   ISTIO          the directory of an Istio release
 #   ISTIO_CNI      true to install Istio's CNI plugin, so that pods with sidecars need no privileged init container
@@ -61,7 +62,8 @@ give_up() {
 
 # await_pods NAMESPACE NAME [KIND] waits until the pods of a workload, by default a Deployment, are ready.
 await_pods() {
-  kubectl --namespace "$1" rollout status "${3:-deployment}/$2" --timeout="${timeout}s" ||
+  echo "Waiting for $2."
+  kubectl --namespace "$1" rollout status "${3:-deployment}/$2" --timeout="${timeout}s" >/dev/null ||
     give_up "$1" "$2" "The pod of $2 did not become ready." "${3:-}"
 }
 
@@ -86,10 +88,44 @@ install_release() {
   if [ -n "${VALUES:-}" ] && [ -f "$VALUES/$2.yaml" ]; then
     user_values=$VALUES/$2.yaml
   fi
-  helm upgrade --install --labels $own_label --values - --values /dev/fd/3 --values "$user_values" --namespace "$@" 3<<EOF
+  echo "Installing $2."
+  helm upgrade --install --labels $own_label --values - --values /dev/fd/3 --values "$user_values" --namespace "$@" >/dev/null 3<<EOF
 $current_values
 EOF
 }
+
+# read_agent_status asks the agent itself, because an agent with a stored configuration is ready even without a hub.
+read_agent_status() {
+  agent_status=$(kubectl --namespace istio-system exec deployment/agent --pod-running-timeout=1s -- meshwright agent status 2>&1) || true
+  agent_cluster=$(echo "$agent_status" | sed -n 's/^{"cluster":"\([^"]*\)".*/\1/p')
+}
+
+# is_connected succeeds if the agent is connected as this cluster, to the hub that has generated this script.
+is_connected() {
+  read_agent_status
+  [ "$agent_cluster" = "edge/${CLUSTER}" ] && echo "$agent_status" | grep -Eq '"connected":true.*"(*)"'
+}
+
+own_agent=$(find_release istio-system agent $own_label)
+read_agent_status
+if [ -n "$agent_cluster" ] && [ "$agent_cluster" != "edge/${CLUSTER}" ]; then
+  fail "Nothing was changed: this script is for ${CLUSTER}, but this cluster has joined as ${agent_cluster#edge/}. Check KUBE_CONTEXT." \
+    "To join under another name, first run 'helm uninstall agent --namespace istio-system --wait' against this cluster."
+fi
+
+# The agent's addresses may belong to a tunnel, or to another hub. Only the user knows which.
+if [ -n "$own_agent" ] && [ -z "${HUBS:-}" ] && ! grep -Eqs '^(\{.*)?"?hubs"?:' "${VALUES:-/dev/null}/agent.yaml"; then
+  agent_values=$(helm get values --namespace istio-system agent --output json)
+  installed=$(echo "$agent_values" | sed -n 's/.*"hubs":\[\(\("[^"]*",*\)*\)\].*/\1/p' | tr -d '"')
+  if [ "$installed" != 'HUB' ]; then
+    cat >&2 <<EOF
+Nothing was changed: the installed agent has another address for the hub than this script. Run the script again with either:
+  HUBS=HUB   to use the address in this script
+  HUBS=$installed   to keep the address of the installed agent
+EOF
+    exit 1
+  fi
+fi
 
 # Look for another Istio installation. An external control plane has only a webhook in this cluster.
 own_istiod=$(find_release istio-system istiod $own_label)
@@ -106,17 +142,18 @@ if [ -n "$own_istiod" ] && [ -z "$other_istio" ]; then
   if [ -n "$installed" ] && [ "$installed" != "${CLUSTER}.shops.example" ] && [ "$installed" != "${REPLACE_TRUST_DOMAIN:-}" ]; then
     cat >&2 <<EOF
 Nothing was changed: this cluster's pods use the trust domain $installed, but this script installs ${CLUSTER}.shops.example.
-If the cluster is already registered, use the script that "meshwright cluster add edge/${CLUSTER}" prints instead.
+First check that KUBE_CONTEXT names the right cluster.
+If the cluster is already registered, use the script that "meshwright cluster add ${CLUSTER}" prints instead.
 To change the trust domain, which makes all calls fail until you have finished:
   1. Run this script again with REPLACE_TRUST_DOMAIN=$installed.
-  2. Wait until "meshwright doctor edge/${CLUSTER}" reports no problem with the mesh CA, and then restart istiod.
+  2. Wait until "meshwright doctor ${CLUSTER}" reports no problem with the mesh CA, and then restart istiod.
   3. Restart every pod that has a proxy, including the gateways.
 EOF
     exit 1
   fi
 fi
 
-kubectl apply --server-side --field-manager meshwright-script --force-conflicts --filename - <<EOF
+kubectl apply --server-side --field-manager meshwright-script --force-conflicts --filename - >/dev/null <<EOF
 apiVersion: v1
 kind: Namespace
 metadata: { name: istio-system }
@@ -128,14 +165,15 @@ stringData: { token: "edge/${CLUSTER}/SECRET:*" }
 EOF
 if [ -z "$other_istio" ]; then
   kubectl label namespaces --overwrite topology.istio.io/network="${CLUSTER}" \
-    --selector 'kubernetes.io/metadata.name=istio-system'
-  kubectl label nodes --selector '!topology.kubernetes.io/region' topology.kubernetes.io/region=north
-  kubectl label nodes --selector '!topology.kubernetes.io/zone' topology.kubernetes.io/zone=north-1
+    --selector 'kubernetes.io/metadata.name=istio-system' >/dev/null
+  kubectl label nodes --selector '!topology.kubernetes.io/region' topology.kubernetes.io/region=north >/dev/null
+  kubectl label nodes --selector '!topology.kubernetes.io/zone' topology.kubernetes.io/zone=north-1 >/dev/null
   install_release istio-system istio-base "$charts/base" ${ISTIO_OPTIONS:-} </dev/null
 fi
 
 # Install the agent first, because istiod exits at startup if the agent doesn't respond.
-install_release istio-system agent "$agent_chart" \
+hubs_option="--set-string=hubs={${HUBS:-}}"
+install_release istio-system agent "$agent_chart" ${HUBS:+"$hubs_option"} \
   --set-string image.repository="${IMAGE%:*}",image.tag="${IMAGE##*:}" <<'EOF'
 hubs:
 - HUB
@@ -148,7 +186,7 @@ until kubectl --namespace istio-system wait deployment/agent --for=condition=Ava
   if [ -z "$key" ]; then
     # Only the key is taken from the log, so that a tampered cluster can't put another name on the list.
     key=$(kubectl --namespace istio-system logs deployment/agent | sed -n 's/.*meshwright cluster approve [^ ]* \([0-9a-f]\{32\}\).*/\1/p' | tail -n 1)
-    [ -z "$key" ] || echo "edge/${CLUSTER} $key" >>"${KEY_LIST:-/dev/null}"
+    [ -z "$key" ] || echo "${CLUSTER} $key" >>"${KEY_LIST:-/dev/null}"
   fi
   # Only the approval may take any length of time.
   if [ -n "$key" ] && kubectl --namespace istio-system get pods | grep -q '^agent-.* Running '; then
@@ -156,6 +194,17 @@ until kubectl --namespace istio-system wait deployment/agent --for=condition=Ava
   fi
   [ "$(date +%s)" -lt $deadline ] || give_up istio-system agent "The agent is not waiting for an approval."
 done
+deadline=$(($(date +%s) + timeout))
+until is_connected; do
+  if [ "$(date +%s)" -ge $deadline ]; then
+    echo "The agent's status: $agent_status" >&2
+    give_up istio-system agent "The agent has not connected to the hub that generated this script, at HUB."
+  fi
+  sleep 1
+done
+if echo "$agent_status" | grep -q '"pauseReason"'; then
+  echo "Warning: the agent keeps its earlier configuration. To see why, run: meshwright status ${CLUSTER}" >&2
+fi
 
 if [ -n "$other_istio" ]; then
   echo "The agent is running. Istio is unchanged, because this script does not manage" $other_istio >&2
@@ -253,5 +302,5 @@ EOF
 if [ -n "$(find_release istio-system eastwestgateway $own_label)" ]; then
   await_pods istio-system eastwestgateway
 fi
-echo "The cluster has joined. To check it, run: meshwright status edge/${CLUSTER}"
+echo "The cluster has joined. To check it, run: meshwright status ${CLUSTER}"
 } </dev/null

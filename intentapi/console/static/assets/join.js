@@ -19,8 +19,11 @@ const problem = (error) => [failure(error), error.errors?.map(({ field, message 
 
 /** Shows the join script. The hub can't show the token in it again. */
 function script(token, note) {
+  const advice = token.token
+    ? `Run this script against the cluster before ${new Date(token.expiresAt).toLocaleString()}. The script is shown only once.`
+    : 'Its agent is connected and keeps its credential, so this script has no join token.';
   return [
-    h('p.notice.done', { role: 'status' }, icon('check'), h('span', `${note} Run this script against the cluster before ${new Date(token.expiresAt).toLocaleString()}. The script is shown only once.`)),
+    h('p.notice.done', { role: 'status' }, icon('check'), h('span', `${note} ${advice}`)),
     token.warnings?.map(({ subject, message }) => h('p.notice.warned', icon('warning'), h('span', sentence(subject ? `${subject}: ${message}` : message)))),
     h('pre', { tabindex: 0 }, token.script),
     h('a', { download: 'join.sh', href: `data:text/plain;charset=utf-8,${encodeURIComponent(token.script)}` }, 'Download join.sh'),
@@ -43,7 +46,8 @@ function form(id, fields, action, submit) {
 async function addCluster({ name, labels = '', gateway, replace, ...spec }) {
   if (gateway) spec.gateways = [{ name: 'eastwestgateway', role: 'eastwest', addresses: gateway.split(/[\s,]+/) }];
   const hasRecord = labels || Object.keys(spec).length > 0;
-  const { body } = await post(`${clusterPath(name)}/add`, hasRecord ? { cluster: { metadata: { name: name.split('/').at(-1), labels: parseLabels(labels) }, spec } } : { spec: { replace: Boolean(replace) } });
+  const cluster = hasRecord ? { metadata: { name: name.split('/').at(-1), labels: parseLabels(labels) }, spec } : undefined;
+  const { body } = await post(`${clusterPath(name)}/add`, { cluster, spec: { replace: Boolean(replace) } });
   return script(body, body.registered ? `${shortName(name)} is registered.` : `${shortName(name)} was already registered, so its cluster record is unchanged.`);
 }
 
