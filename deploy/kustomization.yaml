@@ -13,5 +13,9 @@ helmCharts:
     releaseName: meshwright
     namespace: meshwright
     valuesInline:
+      # `meshwright admin init` creates these Secrets.
+      tls: { members: members, server: server, clients: clients }
+      encryptionKeys: keys
+      settings: { admin: admin }
       # Create this claim with the access mode ReadWriteMany. The pods don't start without it.
       backups: { volume: { persistentVolumeClaim: { claimName: backups } } }

@@ -84,3 +84,13 @@ func TestMeshCANeedsKeyOnAllMembers(t *testing.T) {
 	})
 	h.mustRun("", "admin", "ca", "init", "--root", filepath.Join(dir, "root.pem"))
 }
+
+func TestRepeatedCAInit(t *testing.T) {
+	t.Parallel()
+	dir, env := startSecureHub(t)
+	first := mustRun(t, "", env, "admin", "ca", "init", "--root", dir+"/root.pem")
+	if second := mustRun(t, "", env, "admin", "ca", "init", "--root", dir+"/root.pem"); second != first {
+		t.Errorf("the second run prints\n%s\nwant\n%s", second, first)
+	}
+	checkFailure(t, meshwright("", env, "admin", "ca", "init", "--root", dir+"/other.pem"), cli.ExitRefused, "already has an issuing CA")
+}

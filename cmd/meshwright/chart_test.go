@@ -31,8 +31,11 @@ const (
 	controllerChart = "../../deploy/helm/meshwright-controller"
 )
 
-// withBackups is the only value that the hub's chart requires.
-const withBackups = "backups: { volume: { persistentVolumeClaim: { claimName: backups } } }\n"
+// hubValues are the values that the hub's chart requires. Helm lets a later key in the file replace an earlier one.
+const (
+	hubValues   = withSecrets + "backups: { volume: { persistentVolumeClaim: { claimName: backups } } }\n"
+	withSecrets = "tls: { certManager: true }\nencryptionKeys: keys\n"
+)
 
 // runHelm runs Helm with values for the chart, and returns its output.
 func runHelm(t *testing.T, values string, args ...string) (string, error) {
@@ -118,11 +121,11 @@ volumeMounts: [{ name: signing, mountPath: /signing }]`,
 tls: { certManager: false, members: members, server: server }
 settings: { oidc-issuer: https://login.example, oidc-audience: meshwright }`,
 		"clusters with certificates": `
-tls: { hosts: [shop-1.edge.example] }
+tls: { certManager: true, hosts: [shop-1.edge.example] }
 serviceMonitor: { enabled: true }`,
 	} {
 		t.Run(name, func(t *testing.T) {
-			r := renderChart(t, chart, withBackups+values)
+			r := renderChart(t, chart, hubValues+values)
 			config := r.configuration(t)
 			if err := config.Validate(); err != nil {
 				t.Errorf("the server refuses its settings: %v\n%s", err, r.configMap.Data["server.yaml"])
@@ -144,18 +147,18 @@ serviceMonitor: { enabled: true }`,
 
 // TestChartBackups checks that the chart requires a decision about backups, and follows that decision.
 func TestChartBackups(t *testing.T) {
-	for _, values := range []string{"{}", "backups: null", "backups: { enabled: null }", "settings: { backup-dir: /unmounted }"} {
-		if out, err := runHelm(t, values, "template", "meshwright", chart); err == nil || !strings.Contains(out, "backups") {
+	for _, values := range []string{"", "backups: { accessMode: ReadWriteOnce }", "backups: null", "backups: { enabled: null }", "settings: { backup-dir: /unmounted }"} {
+		if out, err := runHelm(t, withSecrets+values, "template", "meshwright", chart); err == nil || !strings.Contains(out, "backups") {
 			t.Errorf("%s: helm prints %q, want an error about backups", values, out)
 		}
 	}
 
 	claim := core.VolumeSource{PersistentVolumeClaim: &core.PersistentVolumeClaimVolumeSource{ClaimName: "backups"}}
 	for values, want := range map[string][]any{
-		withBackups:                   {"/var/backups/meshwright", core.Volume{Name: "backups", VolumeSource: claim}},
+		hubValues:                     {"/var/backups/meshwright", core.Volume{Name: "backups", VolumeSource: claim}},
 		"backups: { enabled: false }": {""},
 	} {
-		r := renderChart(t, chart, values)
+		r := renderChart(t, chart, withSecrets+values)
 		got := []any{r.configuration(t).BackupDir}
 		for _, volume := range r.statefulSet.Spec.Template.Spec.Volumes {
 			if volume.Name == "backups" {
@@ -299,20 +302,25 @@ func TestControllerChartRejections(t *testing.T) {
 
 // TestChartRejections checks that the chart rejects values that would prevent a node from starting.
 func TestChartRejections(t *testing.T) {
+	const ownSecrets = "tls: { members: a, server: b, clients: c }\n"
 	for values, want := range map[string]string{
-		"replicas: 2":                                        "replicas",
-		"settings: { log-levl: debug }":                      "log-levl",
-		"settings: { max-streams: many }":                    "max-streams",
-		"settings: { backup-interval: 24 }":                  "backup-interval",
-		"settings: { log-level: loud }":                      "log-level",
-		"image: { tag: 1.10 }":                               "tag",
-		"serviceAccount: { create: false }":                  "serviceAccount.name must name a ServiceAccount",
-		"replica: 3":                                         "replica",
-		"tls: { certManager: false }":                        "tls.members must name a Secret",
+		"replicas: 2":                                    "replicas",
+		"settings: { log-levl: debug }":                  "log-levl",
+		"settings: { max-streams: many }":                "max-streams",
+		"settings: { backup-interval: 24 }":              "backup-interval",
+		"settings: { log-level: loud }":                  "log-level",
+		"image: { tag: 1.10 }":                           "tag",
+		"serviceAccount: { create: false }":              "serviceAccount.name must name a ServiceAccount",
+		"replica: 3":                                     "replica",
+		"encryptionKeys: ''":                             "the store needs a key",
+		"rest: { service: { nodePort: 30018 } }":         "a nodePort needs",
+		ownSecrets + "serviceMonitor: { enabled: true }": "Prometheus needs a credential",
+		ownSecrets + "serviceMonitor: { enabled: true, endpoint: { bearerTokenFile: a } }": "can't verify the hub's certificate",
+		"tls: {}": "tls.members must name a Secret",
 		"tls: { certManager: false, members: a, server: b }": "callers need credentials",
 		"xds: { requireCredentials: false }":                 "requireCredentials",
 	} {
-		if out, err := runHelm(t, withBackups+values, "template", "meshwright", chart); err == nil || !strings.Contains(out, want) {
+		if out, err := runHelm(t, hubValues+values, "template", "meshwright", chart); err == nil || !strings.Contains(out, want) {
 			t.Errorf("%s: helm prints %q, want %q", values, out, want)
 		}
 	}
@@ -332,7 +340,7 @@ podSecurityContext: { runAsUser: null, fsGroup: 1000 }
 securityContext: { readOnlyRootFilesystem: false }
 serviceAccount: { create: false, name: own }
 `
-	for folder, required := range map[string]string{chart: withBackups, agentChart: "hubs: ['hub.example:15012']", controllerChart: "hub: https://hub.example"} {
+	for folder, required := range map[string]string{chart: hubValues, agentChart: "hubs: ['hub.example:15012']", controllerChart: "hub: https://hub.example"} {
 		r := renderChart(t, folder, common+required)
 		pod := r.deployment.Spec.Template
 		if folder == chart {

@@ -57,7 +57,7 @@ func TestContextCommands(t *testing.T) {
 	} {
 		expectResult(t, env, step.commandLine, step.want)
 	}
-	if got, want := testfile.Read(t, file), "contexts:\n  a:\n    server: https://c.example\n"; got != want {
+	if got, want := testfile.Read(t, file), "contexts:\n  a:\n    project: shop\n    server: https://c.example\n"; got != want {
 		t.Errorf("the file has %q, want %q", got, want)
 	}
 	for path, want := range map[string]os.FileMode{file: 0o600, filepath.Dir(file): 0o700} {

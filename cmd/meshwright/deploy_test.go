@@ -32,6 +32,9 @@ func TestSystemdUnits(t *testing.T) {
 	if server.Insecure != "" {
 		t.Errorf("the server accepts the risks %s", server.Insecure)
 	}
+	if server.EncryptionKeyFile == "" || server.XDSAdvertiseAddr == "" {
+		t.Error("the server needs encryption-key-file to issue mesh CAs, and xds-advertise-addr to print join scripts")
+	}
 	if server.DataDir != directory {
 		t.Errorf("the server's data-dir is %s, and systemd makes %s", server.DataDir, directory)
 	}

@@ -95,7 +95,7 @@ func newRoot(env cli.Environment, parsed func()) *cobra.Command {
 	cli.Group(root, "Write intents:", "init", "explain", "validate", "diff", "edit", "delete", "export", "graph")
 	cli.Group(root, "Follow and undo changes:", "wait", "rollout", "history", "rollback")
 	cli.Group(root, "Connect clusters:", "cluster", "bundle", "agent")
-	cli.Group(root, "Run and reach a hub:", "server", "admin", "auth", "context")
+	cli.Group(root, "Run and reach a hub:", "server", "admin", "auth", "context", "console")
 
 	root.PersistentPreRunE = func(cmd *cobra.Command, _ []string) error {
 		parsed()

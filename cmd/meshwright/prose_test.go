@@ -21,13 +21,13 @@ import (
 )
 
 // otherPrograms lists external programs. Flags that follow one of these names are not checked.
-var otherPrograms = strings.Fields("apt-get bash cosign ctr curl docker gh git go grep helm istioctl kubectl kustomize micromamba openssl prometheus systemctl")
+var otherPrograms = strings.Fields("apt-get bash cosign ctr curl docker gh git go grep helm istioctl kubectl kustomize micromamba openssl prometheus skopeo systemctl")
 
 // otherFlags lists flags of external programs. Each flag may appear on its own in a paragraph that contains the
 // word that it maps to.
 var otherFlags = map[string]string{
 	"--force-conflicts": "helm", "--reuse-values": "helm", "--set": "helm", "--take-ownership": "helm",
-	"--data-binary": "curl", "--from-file": "kubectl", "--no-print-directory": "make", "--source": "external-dns", "--wait": "visual",
+	"--data-binary": "curl", "--from-file": "kubectl", "--name": "kind", "--no-print-directory": "make", "--source": "external-dns", "--wait": "visual",
 }
 
 // TestProse checks the commands, flags and make targets that are named in the documentation, the

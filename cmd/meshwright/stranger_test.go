@@ -29,7 +29,7 @@ import (
 )
 
 func TestChartResistsStranger(t *testing.T) {
-	attackXDS(t, renderChart(t, chart, withBackups+"replicas: 1").configuration(t))
+	attackXDS(t, renderChart(t, chart, hubValues+"replicas: 1").configuration(t))
 }
 
 func TestSystemdUnitResistsStranger(t *testing.T) {
@@ -46,6 +46,7 @@ func TestSystemdUnitResistsStranger(t *testing.T) {
 func startDeployed(t *testing.T, c node.Config, authority *accesstest.CA) *node.Node {
 	t.Helper()
 	c.BackupDir = t.TempDir()
+	c.EncryptionKeyFile = accesstest.KeyringFile(t, accesstest.NewEncryptionKey())
 	cert, key := authority.ServerFiles("shop-1.edge.example")
 	for file, settings := range map[string][]*string{
 		cert: {&c.RESTCert, &c.XDSCert, &c.RaftCert}, key: {&c.RESTKey, &c.XDSKey, &c.RaftKey}, authority.CAFile: {&c.RESTClientCA, &c.XDSClientCA, &c.RaftCA},

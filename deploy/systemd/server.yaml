@@ -2,8 +2,10 @@
 # between them.
 data-dir: /var/lib/meshwright
 
-# The leader writes a daily backup here. Mount shared storage, or copy the files to another machine. If you
-# set encryption-key-file, keep a copy of that file too, because a restore needs it.
+# Keep a copy of this file elsewhere, because a restore needs it.
+encryption-key-file: /etc/meshwright/keys
+
+# The leader writes a daily backup here. Mount shared storage, or copy the files to another machine.
 backup-dir: /var/backups/meshwright
 
 raft-addr: :9019
@@ -23,5 +25,6 @@ admin: admin
 # xDS clients must authenticate. Agents do, but an unmodified istiod can't. To let istiod connect
 # directly, an admin sets allowUnauthenticated in the cluster record.
 xds-tls-addr: :15012
+xds-advertise-addr: [hub-1.example:15012, hub-2.example:15012, hub-3.example:15012]
 xds-cert: /etc/meshwright/server.crt
 xds-key: /etc/meshwright/server.key

@@ -5,17 +5,21 @@ import (
 	"cmp"
 	"context"
 	"crypto/tls"
+	"crypto/x509"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
 	"maps"
+	"net"
 	"net/http"
+	"net/http/httputil"
 	"net/url"
 	"strings"
 	"syscall"
 
 	"github.com/meshwright/meshwright/api/document"
+	"github.com/meshwright/meshwright/internal/access"
 )
 
 // Client is a client for one hub.
@@ -54,6 +58,18 @@ func New(c Config) (*Client, error) {
 		base: base, token: token, at: c.At, tokenSource: c.TokenSource, onWrite: c.OnWrite,
 		http: &http.Client{Transport: transport, Timeout: c.Timeout, CheckRedirect: refuseRedirect},
 	}, nil
+}
+
+// WithCertificate returns a client for the same hub whose only credential is certificate. With the zero certificate, the
+// client is anonymous.
+func (c *Client) WithCertificate(certificate tls.Certificate) *Client {
+	transport := c.http.Transport.(*http.Transport).Clone()
+	transport.TLSClientConfig.GetClientCertificate = func(*tls.CertificateRequestInfo) (*tls.Certificate, error) {
+		return &certificate, nil
+	}
+	httpClient := *c.http
+	httpClient.Transport = transport
+	return &Client{base: c.base, http: &httpClient}
 }
 
 // Close closes the connections that are not in use.
@@ -114,14 +130,8 @@ func (c *Client) Send(ctx context.Context, r Request) (*http.Response, error) {
 		return nil, fmt.Errorf("make request: %w", err)
 	}
 	req.Header.Set("Accept", cmp.Or(r.Accept, document.MediaType))
-	token := c.token
-	if c.tokenSource != nil {
-		if token, err = c.tokenSource(ctx); err != nil {
-			return nil, err
-		}
-	}
-	if token != "" {
-		req.Header.Set("Authorization", "Bearer "+token)
+	if err := c.addToken(req); err != nil {
+		return nil, err
 	}
 	if c.onWrite != nil && r.isWrite() {
 		c.onWrite()
@@ -152,6 +162,32 @@ func (c *Client) Send(ctx context.Context, r Request) (*http.Response, error) {
 		return nil, parseProblem(resp.StatusCode, body)
 	}
 	return resp, nil
+}
+
+// addToken adds the client's token to req, if it has one.
+func (c *Client) addToken(req *http.Request) (err error) {
+	token := c.token
+	if c.tokenSource != nil {
+		if token, err = c.tokenSource(req.Context()); err != nil {
+			return err
+		}
+	}
+	if token != "" {
+		req.Header.Set("Authorization", "Bearer "+token)
+	}
+	return nil
+}
+
+// RoundTrip implements [http.RoundTripper] for a reverse proxy. It sends req to the hub, whichever host req names, and
+// replaces req's credential with the client's. It has no timeout, so that it can carry a watch.
+func (c *Client) RoundTrip(req *http.Request) (*http.Response, error) {
+	forwarded := httputil.ProxyRequest{In: req, Out: req.Clone(req.Context())}
+	forwarded.SetURL(c.base)
+	forwarded.Out.Header.Del("Authorization")
+	if err := c.addToken(forwarded.Out); err != nil {
+		return nil, err
+	}
+	return c.http.Transport.RoundTrip(forwarded.Out)
 }
 
 // Get decodes the JSON at a path into answer.
@@ -201,13 +237,26 @@ func (c *Client) unreachable(ctx context.Context, err error) error {
 	if wrapped, ok := errors.AsType[*url.Error](err); ok { // url.Error would repeat the method and URL
 		err = wrapped.Err
 	}
-	hint := ""
-	var untrusted *tls.CertificateVerificationError
+	return &UnreachableError{err: fmt.Errorf("no response from %s: %w", c.base, err), hint: c.hint(err)}
+}
+
+// hint returns the advice for a failed connection, after a line break, or "".
+func (c *Client) hint(err error) string {
+	invalid, isInvalid := errors.AsType[x509.CertificateInvalidError](err)
+	operation, isNetworkError := errors.AsType[*net.OpError](err)
 	switch {
-	case errors.Is(err, syscall.ECONNREFUSED):
-		hint = "\nStart a hub with `meshwright server`, or specify another hub with --server or MESHWRIGHT_SERVER."
-	case errors.As(err, &untrusted):
-		hint = "\nSpecify the CA that issued the hub's certificate with --ca-file or MESHWRIGHT_CA_FILE."
+	case errors.As(err, new(x509.HostnameError)):
+		return "\nUse one of the names in the hub's certificate. An admin can add a name with `meshwright admin init --change-address`, which takes effect within two minutes."
+	case isInvalid && invalid.Reason == x509.Expired:
+		return "\nCheck this machine's clock. If the hub's certificate has expired, an admin can renew it with `meshwright admin renew`."
+	case errors.As(err, new(*tls.CertificateVerificationError)):
+		return "\nSpecify the CA that issued the hub's certificate with --ca-file or MESHWRIGHT_CA_FILE."
+	case isNetworkError && operation.Op == "remote error": // a TLS alert
+		return "\nThe hub may have refused your client certificate. An admin can issue or renew one: see `meshwright help tasks/team`."
+	case errors.Is(err, syscall.ECONNREFUSED) && access.IsLocalHost(c.base.Hostname()):
+		return "\nStart a hub with `meshwright server`, or specify another hub with --server or MESHWRIGHT_SERVER."
+	case isNetworkError && operation.Op == "dial":
+		return "\nCheck that the hub is running, and that this address is right. `meshwright context list` shows the addresses that you have stored."
 	}
-	return &UnreachableError{err: fmt.Errorf("no response from %s: %w", c.base, err), hint: hint}
+	return ""
 }

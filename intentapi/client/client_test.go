@@ -2,8 +2,13 @@ package client
 
 import (
 	"context"
+	"crypto/tls"
+	"crypto/x509"
 	"net"
 	"net/http"
+	"net/url"
+	"strings"
+	"syscall"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -27,4 +32,19 @@ func TestTimeoutIsTheOnlyLimit(t *testing.T) {
 			t.Errorf("the request ended after %s with %v, want a timeout after a minute", time.Since(start), err)
 		}
 	})
+}
+
+func TestConnectionHints(t *testing.T) {
+	c := &Client{base: &url.URL{Host: "hub.example"}}
+	for want, err := range map[string]error{
+		"--change-address":        &tls.CertificateVerificationError{Err: x509.HostnameError{}},
+		"meshwright admin renew":  &tls.CertificateVerificationError{Err: x509.CertificateInvalidError{Reason: x509.Expired}},
+		"--ca-file":               &tls.CertificateVerificationError{Err: x509.UnknownAuthorityError{}},
+		"your client certificate": &net.OpError{Op: "remote error"},
+		"this address is right":   &net.OpError{Op: "dial", Err: syscall.ECONNREFUSED},
+	} {
+		if got := c.hint(err); !strings.Contains(got, want) {
+			t.Errorf("got the hint %q, want one with %q", got, want)
+		}
+	}
 }

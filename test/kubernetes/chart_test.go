@@ -24,7 +24,12 @@ var chartCRDs = []CRDs{
 // must then create. The first entry is installed, and each later entry is an upgrade.
 var chartInstallations = map[string][]struct{ values, want string }{
 	"meshwright": {
-		{"backups: { volume: { persistentVolumeClaim: { claimName: backups } } }", `Certificate/meshwright-admin Certificate/meshwright-ca Certificate/meshwright-members Certificate/meshwright-members-ca
+		{
+			"{ tls: { members: a, server: b, clients: c }, encryptionKeys: keys, backups: { volume: { persistentVolumeClaim: { claimName: backups } } } }",
+			`ConfigMap/meshwright NetworkPolicy/meshwright PodDisruptionBudget/meshwright Service/meshwright Service/meshwright-members
+			Service/meshwright-xds ServiceAccount/meshwright StatefulSet/meshwright`,
+		},
+		{"{ tls: { certManager: true }, encryptionKeys: keys, backups: { enabled: false } }", `Certificate/meshwright-admin Certificate/meshwright-ca Certificate/meshwright-members Certificate/meshwright-members-ca
 			Certificate/meshwright-metrics Certificate/meshwright-server ConfigMap/meshwright Issuer/meshwright-ca Issuer/meshwright-members-ca
 			Issuer/meshwright-selfsigned NetworkPolicy/meshwright PodDisruptionBudget/meshwright Service/meshwright Service/meshwright-members
 			Service/meshwright-xds ServiceAccount/meshwright StatefulSet/meshwright`},
@@ -37,7 +42,7 @@ xds: { plaintext: true, service: { type: LoadBalancer, annotations: { example.co
 networkPolicy:
   rest: [{ namespaceSelector: { matchLabels: { team: mesh } } }]
   xds: [{ ipBlock: { cidr: 192.0.2.0/24 } }]
-serviceMonitor: { enabled: true, labels: { release: prometheus }, endpoint: { tlsConfig: { insecureSkipVerify: true } } }
+serviceMonitor: { enabled: true, labels: { release: prometheus }, certificate: prometheus, endpoint: { interval: 1m } }
 prometheusRule: { enabled: true, labels: { release: prometheus } }
 imagePullSecrets: [{ name: registry }]
 podAnnotations: { example.com/team: mesh }
@@ -50,7 +55,7 @@ volumes: [{ name: scratch, emptyDir: {} }]
 volumeMounts: [{ name: scratch, mountPath: /scratch }]`, `ConfigMap/meshwright NetworkPolicy/meshwright PodDisruptionBudget/meshwright PrometheusRule/meshwright
 			Service/meshwright Service/meshwright-members Service/meshwright-xds ServiceAccount/meshwright ServiceMonitor/meshwright StatefulSet/meshwright`},
 		{
-			"{ replicas: 1, backups: { enabled: false }, networkPolicy: { enabled: false }, tls: { certManager: false, members: a, server: b, clients: c }, settings: { admin: alice } }",
+			"{ replicas: 1, allowUnencrypted: true, backups: { enabled: false }, networkPolicy: { enabled: false }, tls: { certManager: false, members: a, server: b, clients: c }, settings: { admin: alice } }",
 			"ConfigMap/meshwright Service/meshwright Service/meshwright-members Service/meshwright-xds ServiceAccount/meshwright StatefulSet/meshwright",
 		},
 	},

@@ -11,8 +11,15 @@ import (
 func TestHubSecrets(t *testing.T) {
 	t.Parallel()
 	shell := doctest.NewSession(t, doctest.Config{Env: Start(t).environment()})
-	const initialize, printSecrets = "meshwright admin init --host hub.example ", "kubectl -n meshwright get secrets -o jsonpath='{..data}'"
-	shell.Exec(t, initialize+"first && "+initialize+"second --files-only")
+	const implicit = "meshwright admin init --host hub.example "
+	const initialize = implicit + "--kube-context $(kubectl config current-context) "
+	const printSecrets = "kubectl -n meshwright get secrets -o jsonpath='{..data}'"
+
+	// An existing directory is never sent to the current context.
+	shell.Exec(t, implicit+"second --files-only && "+implicit+"second && ! "+implicit+"second --change-address")
+	shell.Exec(t, "! kubectl get namespace meshwright")
+
+	shell.Exec(t, implicit+"first")
 	before := shell.Exec(t, printSecrets)
 
 	for command, want := range map[string]string{
@@ -36,7 +43,7 @@ func TestHubSecrets(t *testing.T) {
 		}
 	}
 
-	shell.Exec(t, "cp -r first copy && meshwright admin renew copy --host new.example")
+	shell.Exec(t, "cp -r first copy && meshwright admin init copy --host new.example --change-address")
 	shell.Exec(t, "meshwright admin renew first && "+initialize+"first --host new.example")
 	shell.Exec(t, `kubectl -n meshwright get secret server -o jsonpath='{.data.tls\.crt}' | base64 -d | cmp - first/server.crt`)
 }

@@ -137,7 +137,8 @@ func startDrill(t *testing.T) *drill {
 
 	// The nodes read files, but the commands that maintain the hub's Secrets need an API server.
 	d.shell.Save(t, "kubeconfig", d.mesh.Kubeconfig())
-	d.shell.Exec(t, "kubectl config use-context slow && meshwright admin init ~/hub --host meshwright.example")
+	d.shell.Exec(t, "kubectl config use-context slow && meshwright admin init ~/hub --host meshwright.example --kube-context slow")
+	d.shell.Replace("--kube-context shop-1", "--kube-context slow")
 	return d
 }
 

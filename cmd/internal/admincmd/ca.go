@@ -8,6 +8,7 @@ import (
 	"io/fs"
 	"net/http"
 	"os"
+	"slices"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -97,6 +98,13 @@ func withIssuingCA(conn *cli.Connection, action string, cmd *cobra.Command) *cob
 		if err := ca.ValidateIssuingCA(time.Now()); err != nil { // check locally, so that a root's key is never sent
 			return fmt.Errorf("the issuing CA is invalid: %w", err)
 		}
+		if action == "" && rootFile != "" {
+			// If this request fails, the write below reports the cause.
+			if existing, err := getMeshCA(cmd.Context(), conn); err == nil && hasRootOf(existing, ca) {
+				fmt.Fprintln(cmd.ErrOrStderr(), "Nothing was changed, because the hub already has an issuing CA below this root.")
+				return printMeshCA(cmd, cli.FormatTable, existing)
+			}
+		}
 		encoded, err := ca.Encode()
 		if err != nil {
 			return err
@@ -104,6 +112,13 @@ func withIssuingCA(conn *cli.Connection, action string, cmd *cobra.Command) *cob
 		return updateMeshCA(cmd, conn, action, encoded)
 	}
 	return conn.AddTo(cmd)
+}
+
+// hasRootOf reports whether the hub issues mesh CAs below the root of ca.
+func hasRootOf(hub response.MeshCA, ca *meshca.CA) bool {
+	return slices.ContainsFunc(hub.Roots, func(root response.Root) bool {
+		return root.Role == response.RootCurrent && root.Certificate == meshca.EncodeCertificates(ca.Chain[len(ca.Chain)-1])
+	})
 }
 
 func readCA(certFile, keyFile string) (*meshca.CA, error) {

@@ -1,28 +1,32 @@
 package admincmd
 
 import (
-	"cmp"
+	"crypto/x509"
 	"errors"
 	"fmt"
 	"io/fs"
 	"net"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
 	"github.com/meshwright/meshwright/api/intent/field"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/cmd/internal/cli"
 	"github.com/meshwright/meshwright/cmd/internal/contexts"
+	"github.com/meshwright/meshwright/internal/atomicfile"
 )
 
 const initLong = `Create the certificates and keys for a new hub.
 
-The command writes these files into DIRECTORY, and creates the hub's namespace and Secrets in kubectl's current cluster:
+The command writes these files into DIRECTORY, and creates the hub's namespace and Secrets in a cluster:
 
   keys                    encrypts the store and its backups
   ca.crt, .key            the CA of the server's and the users' certificates
@@ -32,155 +36,224 @@ The command writes these files into DIRECTORY, and creates the hub's namespace a
 
 It also adds a context for the user admin, so that your next commands call the new hub.
 
-Keep the directory secret, and keep a copy. You need it to restore a backup, and to renew the certificates.
+Keep the directory secret, and keep a copy. You need it to restore a backup, and to issue and renew certificates. Git
+ignores all of its files except values.yaml.
 
-The command never replaces a key. With an existing directory, it creates only the Secrets that are missing, for example
-in a new cluster. It fails if the cluster has the Secrets of another directory.`
+A port from 30000 to 32767 is exposed as a node port, and any other port through a load balancer.
 
-// chartValues takes the address and the port at which agents reach the hub.
-const chartValues = `# Written by meshwright admin init. Add your own values here.
-tls: { certManager: false, members: members, server: server, clients: clients }
-encryptionKeys: keys
-settings: { admin: admin, xds-advertise-addr: %q }
-rest: { service: { type: LoadBalancer } }
-xds: { service: { type: LoadBalancer }, port: %s }
-`
+The command never replaces a key, and fails if the cluster has the Secrets of another directory. With an existing
+directory, it creates missing Secrets only in a cluster that you name with --kube-context.`
 
 // initializer holds the flags of the command init.
 type initializer struct {
 	conn *cli.Connection
 	hubLocation
-	hosts     []string
-	agentAddr string
+	hosts          []string
+	agentAddr      string
+	changesAddress bool
 }
 
 func newInit(conn *cli.Connection) *cobra.Command {
 	i := &initializer{conn: conn}
 	cmd := &cobra.Command{
-		Use:   "init DIRECTORY --host NAME",
+		Use:   "init DIRECTORY --host HOST[:PORT]",
 		Short: "Create the certificates and keys for a new hub",
 		Long:  initLong,
-		Example: "  meshwright admin init hub --host meshwright.example\n" +
-			"  meshwright admin init hub --host 203.0.113.1 --agent-addr 203.0.113.2:443\n" +
+		Example: "  meshwright admin init hub --host meshwright.example --kube-context center\n" +
+			"  meshwright admin init hub --host 192.0.2.10:30018 --kube-context center\n" +
 			"  meshwright admin init hub --files-only --host node-1.example,node-2.example,node-3.example",
 		Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error { return i.run(cmd, args[0]) },
 	}
-	cmd.Flags().StringSliceVar(&i.hosts, "host", nil, "The host `names` or addresses at which users reach the hub.")
-	cmd.Flags().StringVar(&i.agentAddr, "agent-addr", "", "The `HOST:PORT` at which agents reach the hub. Defaults to xds.NAME:15012, with the first name in --host.")
+	flags := cmd.Flags()
+	flags.StringSliceVar(&i.hosts, "host", nil, "The host `names` or addresses at which users reach the hub. The port defaults to 9018.")
+	flags.StringVar(&i.agentAddr, "agent-addr", "",
+		"The `HOST:PORT` at which agents reach the hub. Defaults to xds.HOST:15012, or to HOST:30012 if --host has a node port.")
+	flags.BoolVar(&i.changesAddress, "change-address", false,
+		"Write --host and --agent-addr into the values and the certificates of an existing directory. The certificates keep their other names.")
 	i.addTo(cmd)
 	return conn.AddContextsFileTo(cmd)
 }
 
 func (i *initializer) run(cmd *cobra.Command, dir string) error {
-	if len(i.hosts) == 0 {
-		return cli.Usagef("--host is required: specify the DNS name or the address that the hub will have")
+	address, err := parseHubAddress(i.hosts, i.agentAddr)
+	if err != nil {
+		return err
 	}
 	if fault := field.CheckDNSLabel(i.namespace); fault != "" {
 		return cli.Usagef("--namespace: %s", fault)
 	}
-	files, isNew, err := i.readOrGenerate(dir)
+
+	if isEmptyOrAbsent(dir) {
+		err = i.create(cmd, dir, address)
+	} else {
+		err = i.reuse(cmd, dir, address)
+	}
 	if err != nil {
 		return err
 	}
-	secrets, err := i.readSecrets(cmd.Context())
+	return i.useContext(cmd, dir, address)
+}
+
+func isEmptyOrAbsent(dir string) bool {
+	entries, err := os.ReadDir(dir)
+	return len(entries) == 0 && (err == nil || errors.Is(err, fs.ErrNotExist))
+}
+
+// create sets up a new directory and its Secrets.
+func (i *initializer) create(cmd *cobra.Command, dir string, address hubAddress) error {
+	files, err := newKeyDir(address.certificateHosts(i.namespace), time.Now())
 	if err != nil {
 		return err
 	}
-	if err := secrets.checkKeys(files); err != nil {
+	files[".gitignore"] = []byte("*\n!.gitignore\n!" + valuesFile + "\n")
+	if files[valuesFile], err = i.valuesWithAddress(dir, address); err != nil {
+		return err
+	}
+	secrets, err := i.readSecrets(cmd.Context(), files)
+	if err != nil {
 		return err
 	}
 
 	// The user's copy comes first, so that the cluster never has the only copy of a key.
-	if !isNew {
-		fmt.Fprintf(cmd.OutOrStdout(), "Kept the certificates, keys and values in %s.\n", dir)
-	} else if err := files.create(dir); err != nil {
+	if err := files.create(dir); err != nil {
 		return fmt.Errorf("create %s: %w", dir, err)
-	} else {
-		fmt.Fprintf(cmd.OutOrStdout(), "Created the certificates and keys in %s. Keep them secret, and keep a copy: backups can't be restored without them.\n", dir)
 	}
-	if secrets != nil {
-		if err := secrets.createMissing(cmd.Context(), files); err != nil {
-			return err
-		}
-		fmt.Fprintf(cmd.OutOrStdout(), "The Secrets are in %s.\n", secrets)
+	out := cmd.OutOrStdout()
+	fmt.Fprintf(out, "Created the certificates and keys in %s. Keep them secret, and keep a copy: backups can't be restored without them.\n", dir)
+	if secrets == nil {
+		return nil
 	}
-	return i.useContext(cmd, dir)
-}
-
-// readOrGenerate returns the files in dir, or new files if dir is empty or absent.
-func (i *initializer) readOrGenerate(dir string) (_ keyDir, isNew bool, _ error) {
-	if err := checkHosts(i.hosts); err != nil {
-		return nil, false, err
+	if err := secrets.createMissing(cmd.Context(), files, out); err != nil {
+		return err
 	}
-	if entries, err := os.ReadDir(dir); len(entries) == 0 && (err == nil || errors.Is(err, fs.ErrNotExist)) {
-		files, err := i.generate()
-		return files, true, err
-	}
-
-	files, err := readKeyDir(dir)
-	if err != nil {
-		return nil, false, err
-	}
-	server, err := files.pair("server")
-	if err != nil {
-		return nil, false, err
-	}
-	if !i.isFilesOnly && server.Leaf.VerifyHostname(i.serviceHost("")) != nil {
-		return nil, false, cli.Usagef("the certificates in %s are not for the namespace %s: specify the original --namespace", dir, i.namespace)
-	}
-	for _, host := range i.hosts {
-		if server.Leaf.VerifyHostname(host) != nil {
-			return nil, false, cli.Usagef("the certificates in %s are not for %s: to add that name, run `meshwright admin renew %[1]s --host %[2]s`", dir, host)
-		}
-	}
-	values := filepath.Join(dir, "values.yaml")
-	if text, _ := os.ReadFile(values); !strings.Contains(string(text), i.agentAddr) {
-		return nil, false, cli.Usagef("%s has another address for agents: edit that file, and add a new host name with `meshwright admin renew %s --host NAME`", values, dir)
-	}
-	return files, false, nil
-}
-
-func (i *initializer) generate() (keyDir, error) {
-	defaultHost := "xds." + i.hosts[0]
-	if net.ParseIP(i.hosts[0]) != nil {
-		if defaultHost = i.hosts[0]; i.agentAddr == "" && !i.isFilesOnly {
-			return nil, cli.Usagef("--agent-addr is required if --host is an address, because agents reach the hub through a load balancer of their own")
-		}
-	}
-	agentAddr := cmp.Or(i.agentAddr, net.JoinHostPort(defaultHost, "15012"))
-	agentHost, port, _ := net.SplitHostPort(agentAddr)
-	if number, _ := strconv.Atoi(port); field.CheckHostOrIP(agentHost) != "" || field.CheckPort(number) != "" {
-		return nil, cli.Usagef("--agent-addr: %q is not HOST:PORT, such as xds.meshwright.example:443", agentAddr)
-	}
-
-	files, err := newKeyDir(map[string][]string{
-		"server":  slices.Concat(i.hosts, []string{agentHost, i.serviceHost(""), i.serviceHost("-xds"), "localhost"}), // localhost is for port-forward
-		"members": slices.Concat(i.hosts, []string{"*." + i.serviceHost("-members")}),
-	}, time.Now())
-	if err != nil {
-		return nil, err
-	}
-	files["values.yaml"] = fmt.Appendf(nil, chartValues, agentAddr, port)
-	return files, nil
-}
-
-// serviceHost returns the host name of one of the chart's Services.
-func (i *initializer) serviceHost(suffix string) string {
-	return "meshwright" + suffix + "." + i.namespace + ".svc"
-}
-
-func checkHosts(hosts []string) error {
-	for _, host := range hosts {
-		if fault := field.CheckHostOrIP(host); fault != "" {
-			return cli.Usagef("--host: %s", fault)
-		}
-	}
+	fmt.Fprintf(out, "Agents will reach the hub at %s.\n", address.agentAddr())
 	return nil
 }
 
+// reuse completes the setup with an existing directory.
+func (i *initializer) reuse(cmd *cobra.Command, dir string, address hubAddress) error {
+	files, err := readKeyDir(dir)
+	if err != nil {
+		return err
+	}
+	server, err := files.pair("server")
+	if err != nil {
+		return err
+	}
+	if !i.isFilesOnly && server.Leaf.VerifyHostname(serviceHost("", i.namespace)) != nil {
+		return cli.Usagef("the certificates in %s are not for the namespace %s: specify the original --namespace", dir, i.namespace)
+	}
+	if i.changesAddress {
+		return i.changeAddress(cmd, dir, files, address)
+	}
+
+	if err := i.checkAddress(cmd, dir, server.Leaf, address); err != nil {
+		return err
+	}
+	out := cmd.OutOrStdout()
+	fmt.Fprintf(out, "Kept the certificates, keys and values in %s.\n", dir)
+	if !i.isFilesOnly && !i.kubernetes.NamesContext() {
+		fmt.Fprintln(out, "No cluster was changed. To create missing Secrets, name the hub's cluster with --kube-context.")
+	}
+	return i.completeSecrets(cmd, files)
+}
+
+// completeSecrets creates the missing Secrets of an existing directory. It ignores kubectl's current context, which may
+// by now be a cluster that must not have the keys.
+func (i *initializer) completeSecrets(cmd *cobra.Command, files keyDir) error {
+	if i.isFilesOnly || !i.kubernetes.NamesContext() {
+		return nil
+	}
+	secrets, err := i.readSecrets(cmd.Context(), files)
+	if err != nil {
+		return err
+	}
+	return secrets.createMissing(cmd.Context(), files, cmd.OutOrStdout())
+}
+
+// checkAddress returns an error unless the values in dir and the server's certificate are for address.
+func (i *initializer) checkAddress(cmd *cobra.Command, dir string, server *x509.Certificate, address hubAddress) error {
+	values, err := readChartValues(dir)
+	if err != nil {
+		return err
+	}
+	unknown := slices.IndexFunc(address.hosts, func(host string) bool { return server.VerifyHostname(host) != nil })
+
+	var difference string
+	switch {
+	case unknown >= 0:
+		difference = fmt.Sprintf("the certificates in %s are not for %s", dir, address.hosts[unknown])
+	case values.restPort() != strconv.Itoa(address.port):
+		difference = fmt.Sprintf("the values in %s are for port %s, and not %d", dir, values.restPort(), address.port)
+	case i.agentAddr != "" && values.get(agentAddrKey) != address.agentAddr():
+		difference = fmt.Sprintf("the values in %s have another address for agents", dir)
+	default:
+		return nil
+	}
+	return cli.Usagef("nothing was changed, because %s. To give the hub the new address, run:\n  %s --change-address",
+		difference, formatCommandLine(cmd))
+}
+
+// formatCommandLine returns the running command with its arguments and flags, for a POSIX shell.
+func formatCommandLine(cmd *cobra.Command) string {
+	words := slices.Clone(cmd.Flags().Args())
+	cmd.Flags().Visit(func(f *pflag.Flag) {
+		value := f.Value.String()
+		if list, isList := f.Value.(pflag.SliceValue); isList {
+			value = strings.Join(list.GetSlice(), ",")
+		}
+		words = append(words, "--"+f.Name+"="+value)
+	})
+	for i, word := range words {
+		if !plainWord.MatchString(word) {
+			words[i] = "'" + strings.ReplaceAll(word, "'", `'\''`) + "'"
+		}
+	}
+	return cmd.CommandPath() + " " + strings.Join(words, " ")
+}
+
+var plainWord = regexp.MustCompile(`^[\w@=:,./-]+$`)
+
+// changeAddress adds address to the certificates, and replaces the address in the values.
+func (i *initializer) changeAddress(cmd *cobra.Command, dir string, files keyDir, address hubAddress) error {
+	values, err := i.valuesWithAddress(dir, address)
+	if err != nil {
+		return err
+	}
+	if err := i.completeSecrets(cmd, files); err != nil {
+		return err
+	}
+	if err := renew(cmd, dir, &i.hubLocation, address.certificateHosts(i.namespace)); err != nil {
+		return err
+	}
+
+	file := filepath.Join(dir, valuesFile)
+	if err := atomicfile.Write(file, values); err != nil {
+		return err
+	}
+	fmt.Fprintf(cmd.OutOrStdout(), "Updated %s. If the hub is already installed, run `helm upgrade` with this file.\n"+
+		"New agents will reach the hub at %s. Installed agents keep their address.\n", file, address.agentAddr())
+	return nil
+}
+
+// valuesWithAddress returns the content that the values in dir need for address.
+func (i *initializer) valuesWithAddress(dir string, address hubAddress) ([]byte, error) {
+	isLoadBalancerIP := net.ParseIP(address.hosts[0]) != nil && !v1.IsNodePort(address.port)
+	if isLoadBalancerIP && i.agentAddr == "" && !i.isFilesOnly {
+		return nil, cli.Usagef("--host: if this is the address of a Kubernetes node, add a node port, as in %s; if it belongs to a load balancer, specify the agents' load balancer in --agent-addr",
+			net.JoinHostPort(address.hosts[0], "30018"))
+	}
+	values, err := readChartValues(dir)
+	if err != nil {
+		return nil, err
+	}
+	values.setAddress(address)
+	return values.encode()
+}
+
 // useContext stores a context for the admin, and makes it the current context.
-func (i *initializer) useContext(cmd *cobra.Command, dir string) error {
+func (i *initializer) useContext(cmd *cobra.Command, dir string, address hubAddress) error {
 	file, err := i.conn.ContextsFile()
 	if err != nil || file == "" {
 		return err
@@ -188,8 +261,9 @@ func (i *initializer) useContext(cmd *cobra.Command, dir string) error {
 	if dir, err = filepath.Abs(dir); err != nil {
 		return err
 	}
-	name, admin := "admin."+i.hosts[0], contexts.Context{
-		Server: "https://" + net.JoinHostPort(i.hosts[0], "9018"),
+	name := "admin." + address.hosts[0]
+	admin := contexts.Context{
+		Server: address.url(),
 		CAFile: filepath.Join(dir, "ca.crt"), CertFile: filepath.Join(dir, "admin.crt"), KeyFile: filepath.Join(dir, "admin.key"),
 	}
 	err = file.Update(cmd.Context(), func(set *contexts.Set) error {

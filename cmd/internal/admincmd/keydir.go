@@ -34,11 +34,14 @@ const (
 // authorities lists the CAs. The members have their own, because each certificate from it grants access to all data.
 var authorities = []string{"ca", "members-ca"}
 
-// leaves lists the certificates that the CAs issue.
-var leaves = []struct {
+// A leaf describes a certificate that one of the CAs issues.
+type leaf struct {
 	name, issuer string
 	usages       []x509.ExtKeyUsage
-}{
+}
+
+// leaves lists the certificates in a key directory.
+var leaves = []leaf{
 	{"server", "ca", []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth}},
 	{"admin", "ca", []x509.ExtKeyUsage{x509.ExtKeyUsageClientAuth}},
 	{"members", "members-ca", []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth, x509.ExtKeyUsageClientAuth}},
@@ -64,16 +67,26 @@ func newKeyDir(hosts map[string][]string, now time.Time) (keyDir, error) {
 		}
 	}
 	for _, leaf := range leaves {
-		key, err := d.addKey(leaf.name)
-		if err != nil {
-			return nil, err
-		}
-		template := &x509.Certificate{Subject: pkix.Name{CommonName: leaf.name}, PublicKey: key.Public(), KeyUsage: x509.KeyUsageDigitalSignature, ExtKeyUsage: leaf.usages}
-		if err := d.issue(leaf.name, leaf.issuer, template, hosts[leaf.name], now); err != nil {
+		if err := d.addLeaf(leaf, leaf.name, hosts[leaf.name], now); err != nil {
 			return nil, err
 		}
 	}
 	return d, nil
+}
+
+// addLeaf generates a key and its certificate.
+func (d keyDir) addLeaf(l leaf, commonName string, hosts []string, now time.Time) error {
+	key, err := d.addKey(l.name)
+	if err != nil {
+		return err
+	}
+	template := &x509.Certificate{
+		Subject:     pkix.Name{CommonName: commonName},
+		PublicKey:   key.Public(),
+		KeyUsage:    x509.KeyUsageDigitalSignature,
+		ExtKeyUsage: l.usages,
+	}
+	return d.issue(l.name, l.issuer, template, hosts, now)
 }
 
 // renew replaces the certificate of each leaf, and adds hosts to it. The keys stay, so that a reader of the files never
@@ -104,7 +117,7 @@ func (d keyDir) issue(name, issuer string, template *x509.Certificate, hosts []s
 	template.NotAfter = slices.MinFunc([]time.Time{now.Add(leafLifetime), ca.Leaf.NotAfter}, time.Time.Compare)
 	for _, host := range hosts {
 		switch ip := net.ParseIP(host); {
-		case template.VerifyHostname(host) == nil:
+		case slices.Contains(template.DNSNames, host), template.VerifyHostname(host) == nil:
 		case ip != nil:
 			template.IPAddresses = append(template.IPAddresses, ip)
 		default:

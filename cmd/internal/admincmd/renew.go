@@ -20,37 +20,30 @@ The command does not call the hub, so it also works after the certificates have 
 
 func newRenew() *cobra.Command {
 	var location hubLocation
-	var hosts []string
 	cmd := &cobra.Command{
 		Use:     "renew DIRECTORY",
 		Short:   "Renew the certificates of the hub and its admin",
 		Long:    renewLong,
-		Example: "  meshwright admin renew hub\n  meshwright admin renew hub --host mesh.example",
+		Example: "  meshwright admin renew hub --kube-context center",
 		Args:    cobra.ExactArgs(1),
-		RunE:    func(cmd *cobra.Command, args []string) error { return renew(cmd, args[0], &location, hosts) },
+		RunE:    func(cmd *cobra.Command, args []string) error { return renew(cmd, args[0], &location, nil) },
 	}
-	cmd.Flags().StringSliceVar(&hosts, "host", nil, "Add these host `names` or addresses to the certificates.")
 	location.addTo(cmd)
 	return cmd
 }
 
-func renew(cmd *cobra.Command, dir string, location *hubLocation, hosts []string) error {
-	if err := checkHosts(hosts); err != nil {
-		return err
-	}
+// renew replaces the leaves in dir and in the Secrets. hosts has additional names for each leaf.
+func renew(cmd *cobra.Command, dir string, location *hubLocation, hosts map[string][]string) error {
 	files, err := readKeyDir(dir)
 	if err != nil {
 		return err
 	}
-	secrets, err := location.readSecrets(cmd.Context())
+	secrets, err := location.readSecrets(cmd.Context(), files)
 	if err != nil {
 		return err
 	}
 	if secrets != nil && len(secrets.existing) < len(hubSecrets) {
 		return fmt.Errorf("the hub's Secrets are not in %s: check --kube-context and --namespace", secrets)
-	}
-	if err := secrets.checkKeys(files); err != nil {
-		return err
 	}
 	if secrets != nil { // another copy of the directory may have added names
 		for _, name := range []string{"server", "members"} {
@@ -58,7 +51,7 @@ func renew(cmd *cobra.Command, dir string, location *hubLocation, hosts []string
 		}
 	}
 
-	if err := files.renew(map[string][]string{"server": hosts, "members": hosts}, time.Now()); err != nil {
+	if err := files.renew(hosts, time.Now()); err != nil {
 		return err
 	}
 	for _, leaf := range leaves {

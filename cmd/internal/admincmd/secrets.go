@@ -4,6 +4,8 @@ import (
 	"bytes"
 	"context"
 	"fmt"
+	"io"
+	"strings"
 
 	"github.com/spf13/cobra"
 	corev1 "k8s.io/api/core/v1"
@@ -43,13 +45,14 @@ func (l *hubLocation) addTo(cmd *cobra.Command) {
 
 // clusterSecrets are the hub's Secrets in a cluster.
 type clusterSecrets struct {
-	client            *rest.RESTClient
-	server, namespace string
-	existing          map[string]*corev1.Secret
+	client    *rest.RESTClient
+	cluster   string // the kubeconfig context and the URL
+	namespace string
+	existing  map[string]*corev1.Secret
 }
 
-// readSecrets reads the hub's Secrets. With --files-only, it returns nil.
-func (l *hubLocation) readSecrets(ctx context.Context) (*clusterSecrets, error) {
+// readSecrets reads the hub's Secrets, and checks that they belong to d. With --files-only, it returns nil.
+func (l *hubLocation) readSecrets(ctx context.Context, d keyDir) (*clusterSecrets, error) {
 	if l.isFilesOnly {
 		return nil, nil
 	}
@@ -63,7 +66,8 @@ func (l *hubLocation) readSecrets(ctx context.Context) (*clusterSecrets, error) 
 	}
 	config.APIPath, config.GroupVersion = "/api", &corev1.SchemeGroupVersion
 	config.NegotiatedSerializer = serializer.NewCodecFactory(scheme).WithoutConversion()
-	s := &clusterSecrets{server: config.Host, namespace: l.namespace, existing: map[string]*corev1.Secret{}}
+	cluster := fmt.Sprintf("%s (%s)", l.kubernetes.ContextName(), config.Host)
+	s := &clusterSecrets{cluster: cluster, namespace: l.namespace, existing: map[string]*corev1.Secret{}}
 	if s.client, err = rest.RESTClientFor(config); err != nil {
 		return nil, err
 	}
@@ -76,20 +80,17 @@ func (l *hubLocation) readSecrets(ctx context.Context) (*clusterSecrets, error) 
 			return nil, fmt.Errorf("read the Secret %s in %s: %w", wanted.name, s, err)
 		}
 	}
-	return s, nil
+	return s, s.checkKeys(d)
 }
 
-func (s *clusterSecrets) String() string { return "namespace " + s.namespace + " at " + s.server }
+func (s *clusterSecrets) String() string { return "namespace " + s.namespace + " of " + s.cluster }
 
 func (s *clusterSecrets) request(verb string) *rest.Request {
 	return s.client.Verb(verb).Namespace(s.namespace).Resource("secrets")
 }
 
-// checkKeys returns an error if a Secret has another key or CA than d. s may be nil.
+// checkKeys returns an error if a Secret has another key or CA than d.
 func (s *clusterSecrets) checkKeys(d keyDir) error {
-	if s == nil {
-		return nil
-	}
 	for _, wanted := range hubSecrets {
 		secret := s.existing[wanted.name]
 		for key, file := range wanted.files {
@@ -97,7 +98,7 @@ func (s *clusterSecrets) checkKeys(d keyDir) error {
 				continue
 			}
 			return fmt.Errorf("nothing was changed, because the Secret %s in %s has other keys than this directory: "+
-				"use the directory that this hub was set up with, and keep its files up to date", wanted.name, s)
+				"use the directory that this hub was set up with, and keep its files up to date; if it is lost, see `meshwright help tasks/deployment`", wanted.name, s)
 		}
 	}
 	return nil
@@ -114,14 +115,16 @@ func agrees(key string, stored, file []byte) bool {
 	return len(stored) > 0 && bytes.Contains(file, stored) // the file may keep the store keys of old backups
 }
 
-// createMissing creates the namespace and the Secrets that don't exist yet. It replaces nothing.
-func (s *clusterSecrets) createMissing(ctx context.Context, d keyDir) error {
+// createMissing creates the namespace and the Secrets that don't exist yet, and names them in out. It replaces nothing.
+func (s *clusterSecrets) createMissing(ctx context.Context, d keyDir, out io.Writer) error {
 	if err := s.client.Get().Resource("namespaces").Name(s.namespace).Do(ctx).Error(); apierrors.IsNotFound(err) {
 		namespace := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: s.namespace, Labels: map[string]string{"pod-security.kubernetes.io/enforce": "restricted"}}}
 		if err := s.client.Post().Resource("namespaces").Body(namespace).Do(ctx).Error(); err != nil {
 			return fmt.Errorf("create the %s: %w", s, err)
 		}
 	}
+
+	var created []string
 	for _, wanted := range hubSecrets {
 		if s.existing[wanted.name] != nil {
 			continue
@@ -131,8 +134,15 @@ func (s *clusterSecrets) createMissing(ctx context.Context, d keyDir) error {
 			secret.Data[key] = d[file]
 		}
 		if err := s.request("POST").Body(secret).Do(ctx).Error(); err != nil {
-			return fmt.Errorf("create the Secret %s in %s: %w; you can run this command again", wanted.name, s, err)
+			return fmt.Errorf("create the Secret %s in %s: %w; you can run this command again with --kube-context", wanted.name, s, err)
 		}
+		created = append(created, wanted.name)
+	}
+
+	if len(created) == 0 {
+		fmt.Fprintf(out, "The Secrets already exist in %s.\n", s)
+	} else {
+		fmt.Fprintf(out, "Created these Secrets in %s: %s.\n", s, strings.Join(created, ", "))
 	}
 	return nil
 }

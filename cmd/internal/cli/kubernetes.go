@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"fmt"
 
 	"github.com/spf13/cobra"
@@ -17,11 +18,24 @@ func (k *KubernetesFlags) AddTo(cmd *cobra.Command) {
 	cmd.Flags().StringVar(&k.context, "kube-context", "", "The kubeconfig `context` to use.")
 }
 
-// Config returns the configuration for the selected API server.
-func (k *KubernetesFlags) Config() (*rest.Config, error) {
+// NamesContext reports whether the user has specified --kube-context.
+func (k *KubernetesFlags) NamesContext() bool { return k.context != "" }
+
+// ContextName returns the name of the selected kubeconfig context, for messages.
+func (k *KubernetesFlags) ContextName() string {
+	kubeconfig, _ := k.loader().RawConfig() // Config reports the error
+	return cmp.Or(k.context, kubeconfig.CurrentContext, "this pod's cluster")
+}
+
+func (k *KubernetesFlags) loader() clientcmd.ClientConfig {
 	rules := clientcmd.NewDefaultClientConfigLoadingRules()
 	rules.ExplicitPath = k.kubeconfig
-	config, err := clientcmd.NewNonInteractiveDeferredLoadingClientConfig(rules, &clientcmd.ConfigOverrides{CurrentContext: k.context}).ClientConfig()
+	return clientcmd.NewNonInteractiveDeferredLoadingClientConfig(rules, &clientcmd.ConfigOverrides{CurrentContext: k.context})
+}
+
+// Config returns the configuration for the selected API server.
+func (k *KubernetesFlags) Config() (*rest.Config, error) {
+	config, err := k.loader().ClientConfig()
 	if err != nil {
 		return nil, Usagef("no Kubernetes cluster is configured; check --kubeconfig and --kube-context: %w", err)
 	}

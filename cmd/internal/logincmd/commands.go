@@ -19,5 +19,5 @@ func Commands(conn *cli.Connection) []*cobra.Command {
 		RunE:    cli.ShowHelp,
 	}
 	auth.AddCommand(newLogin(conn), newLogout(conn), newWhoami(conn))
-	return []*cobra.Command{auth, newContext(conn)}
+	return []*cobra.Command{auth, newContext(conn), newConsole(conn)}
 }

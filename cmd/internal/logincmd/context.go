@@ -109,8 +109,9 @@ const contextSetLong = `Create a context, or change the specified settings of an
 
 An empty value removes a setting. Values from environment variables are not stored.
 
-Changing --server resets all other settings, because credentials belong to one hub. Setting a token file or a client
-certificate replaces the context's previous credential.`
+Changing --server removes the context's token or sign-in, which the new server could misuse. It keeps the CA and the
+client certificate, unless the new URL has no TLS. Setting a token file or a client certificate replaces the context's
+previous credential.`
 
 func newContextSet(conn *cli.Connection) *cobra.Command {
 	var given contexts.Context
@@ -154,7 +155,12 @@ func mergeContext(c, given contexts.Context, flags *pflag.FlagSet) (contexts.Con
 			return c, err
 		}
 		if !c.IsFor(u.String()) {
-			c = contexts.Context{Server: u.String()}
+			c.Server = u.String()
+			c.Session = nil
+			c.TokenFile = ""
+			if u.Scheme != "https" {
+				c.CAFile, c.CertFile, c.KeyFile = "", "", ""
+			}
 		}
 	}
 	if given.TokenFile != "" {

@@ -174,8 +174,13 @@ func signIn(cmd *cobra.Command, config client.Config, useDevice bool, browser st
 // openBrowser tries to open page in a browser. It ignores failures, because the URL has already been printed.
 func openBrowser(ctx context.Context, browser, page string) {
 	if u, err := url.Parse(page); err != nil || u.Host == "" {
-		return // The programs below would also open a file.
+		return // A provider must not make the browser open a file.
 	}
+	startBrowser(ctx, browser, page)
+}
+
+// startBrowser opens a URL or a file with the command browser, or else with the system's default program.
+func startBrowser(ctx context.Context, browser, page string) {
 	command := strings.Fields(browser)
 	switch {
 	case len(command) > 0:

@@ -7,7 +7,6 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/cmd/internal/cli"
 	"github.com/meshwright/meshwright/intentapi/client"
@@ -49,23 +48,10 @@ func newWhoami(conn *cli.Connection) *cobra.Command {
 }
 
 func (id identity) writeRows(w io.Writer) {
-	var roles []string
-	for _, r := range id.Roles {
-		role := string(r.Role)
-		switch {
-		case r.Project == "*":
-			role += " of all projects"
-		case r.Project != "":
-			role += " of project " + r.Project
-		case r.Cluster != "":
-			role += " of cluster " + intent.FormatClusters(r.Cluster)
-		}
-		roles = append(roles, role)
-	}
 	cli.WriteRow(w, "Server:", id.Server)
 	cli.WriteRow(w, "Context:", id.Context)
 	cli.WriteRow(w, "Name:", cmp.Or(id.Name, "none (this hub does not authenticate callers)"))
 	cli.WriteRow(w, "Groups:", strings.Join(id.Groups, ", "))
-	cli.WriteRow(w, "Roles:", strings.Join(roles, ", "))
+	cli.WriteRow(w, "Roles:", cli.FormatRoles(id.Roles))
 	cli.WriteRow(w, "Expires:", cli.FormatTime(id.ExpiresAt))
 }

@@ -18,9 +18,10 @@ settings: {}
 #  oidc-name-claim: email
 #  oidc-groups-claim: groups
 
+# `meshwright admin init` creates the Secrets for `tls` and `encryptionKeys`, and a file of values that names them.
 tls:
   # Use cert-manager to issue each certificate for which no Secret is specified below.
-  certManager: true
+  certManager: false
   # The name of a Secret that contains tls.crt, tls.key and ca.crt, for mutual TLS between the nodes. Do not
   # use this CA for anything else: anyone with a certificate from it can read and change all data.
   members: ""
@@ -35,8 +36,11 @@ tls:
 
 # The name of a Secret whose `keys` key contains the keys for encryption at rest.
 encryptionKeys: ""
+# Run without encryptionKeys. The volumes and the backups then contain private keys in plaintext, and the hub
+# can't issue mesh CAs.
+allowUnencrypted: false
 
-# Scheduled backups. You must specify a storage class or a volume, or disable them. The settings
+# Scheduled backups. You must choose their storage, or disable them. The settings
 # backup-interval and backup-keep change the schedule. To restore a backup, you also need the keys in
 # encryptionKeys, so keep a copy of them outside the cluster.
 backups:
@@ -44,16 +48,22 @@ backups:
   # A storage class that supports ReadWriteMany, and whose volumes outlast the cluster, such as NFS. The chart
   # claims a volume of storage.size, and keeps it when you uninstall the release.
   className: ""
+  # A hub with one node can use ReadWriteOnce, and then needs no className. Backups on a volume of the default
+  # class are usually lost with the cluster. Each access mode has its own claim, so you can change the mode later.
+  accessMode: ReadWriteMany
   # Alternatively, a volume that all pods can write to at the same time, in the format of a pod's volume
   # without its name.
   volume: {}
   #  persistentVolumeClaim: { claimName: backups }
 
 rest:
+  # The port of the Service for users.
+  port: 9018
   # Set the type to LoadBalancer or NodePort to expose the REST API outside the cluster. The nodes terminate
   # TLS themselves, because they need to read client certificates.
   service:
     type: ClusterIP
+    nodePort: 0 # by default, Kubernetes chooses one
     annotations: {}
 
 # xDS clients must authenticate. Agents do, but an unmodified istiod can't. To let istiod connect
@@ -63,10 +73,11 @@ xds:
   plaintext: false
   # The port of the Service for agents. Many HTTP proxies and firewalls allow only 443.
   port: 15012
-  # Set the type to LoadBalancer or NodePort to expose xDS to other clusters. Only the Kubernetes nodes that
-  # run a Meshwright pod accept connections.
+  # Set the type to LoadBalancer or NodePort to expose xDS to other clusters. A stated nodePort works on every
+  # Kubernetes node. If networkPolicy lists peers, it works only on the nodes that run a Meshwright pod.
   service:
     type: ClusterIP
+    nodePort: 0 # by default, Kubernetes chooses one
     annotations: {}
 
 # The persistent volume for each node. Helm can't change these values after installation.
@@ -85,12 +96,14 @@ networkPolicy:
   rest: []
   xds: []
 
-# Creates a ServiceMonitor for the Prometheus Operator. The fields in `endpoint` are added to the
-# ServiceMonitor's endpoint. They must include a credential unless cert-manager issues one.
+# Creates a ServiceMonitor for the Prometheus Operator.
 serviceMonitor:
   enabled: false
   labels: {}
-  endpoint: {}
+  # The name of a Secret that contains tls.crt, tls.key and ca.crt for Prometheus; see docs/tasks/monitoring.md.
+  # It is not needed if cert-manager issues the certificates, or if `endpoint` has a credential.
+  certificate: ""
+  endpoint: {} # additional fields of the ServiceMonitor's endpoint
 
 # Creates a PrometheusRule for the Prometheus Operator, with the alerts described in
 # docs/tasks/monitoring.md.

@@ -16,12 +16,32 @@ members: {{ $tls.members | default (printf "%s-members" $name) }}
 server: {{ $tls.server | default (printf "%s-server" $name) }}
 clients: {{ $tls.clients | default (printf "%s-admin" $name) }}
 {{- else }}
-members: {{ required "tls.members must name a Secret, because tls.certManager is false" $tls.members }}
+members: {{ required "tls.members must name a Secret: run `meshwright admin init DIRECTORY`, and add -f DIRECTORY/values.yaml; or set tls.certManager=true" $tls.members }}
 server: {{ required "tls.server must name a Secret, because tls.certManager is false" $tls.server }}
 clients: {{ $tls.clients | quote }}
 {{- if not (or $tls.clients (index .Values.settings "oidc-issuer")) }}
 {{- fail "callers need credentials: specify a Secret in tls.clients, or set settings.oidc-issuer" }}
 {{- end }}
+{{- end }}
+{{- end }}
+
+{{- /* The claim for backups. A claim's access mode is immutable, so each mode has its own name. */}}
+{{- define "meshwright.backupsClaim" -}}
+{{ include "meshwright.name" . }}{{ if eq .Values.backups.accessMode "ReadWriteMany" }}-shared{{ end }}-backups
+{{- end }}
+
+{{- /*
+The type and the traffic policy of a Service, for a list of its values and its NetworkPolicy peers. The policy Local
+preserves the client's address, which the NetworkPolicy needs, but closes the node port on machines without a pod.
+*/}}
+{{- define "meshwright.exposure" -}}
+{{- $service := index . 0 }}
+{{- $peers := index . 1 -}}
+type: {{ $service.type }}
+{{- if ne $service.type "ClusterIP" }}
+externalTrafficPolicy: {{ if and $service.nodePort (not $peers) }}Cluster{{ else }}Local{{ end }}
+{{- else if $service.nodePort }}
+{{- fail "a nodePort needs the service type NodePort or LoadBalancer" }}
 {{- end }}
 {{- end }}
 
@@ -52,10 +72,21 @@ clients: {{ $tls.clients | quote }}
 {{- $_ := set $s "xds-client-ca" "/etc/meshwright/clients/ca.crt" }}
 {{- end }}
 {{- if and .Values.tls.certManager (not .Values.tls.clients) }}{{ $_ := set $s "admin" "admin" }}{{ end }}
-{{- if .Values.encryptionKeys }}{{ $_ := set $s "encryption-key-file" "/etc/meshwright/encryption/keys" }}{{ end }}
-{{- if .Values.backups.enabled }}
-{{- if eq (empty .Values.backups.volume) (empty .Values.backups.className) }}
-{{- fail "the hub needs backups: set either backups.className to a storage class that supports ReadWriteMany, or backups.volume to a volume that all pods can write to; or set backups.enabled=false to run without scheduled backups" }}
+{{- if .Values.encryptionKeys }}
+{{- $_ := set $s "encryption-key-file" "/etc/meshwright/encryption/keys" }}
+{{- else if not (or .Values.allowUnencrypted (index .Values.settings "encryption-key-file")) }}
+{{- fail "the store needs a key: name a Secret in encryptionKeys, as the values from `meshwright admin init` do; or set allowUnencrypted=true" }}
+{{- end }}
+{{- $backups := .Values.backups }}
+{{- if $backups.enabled }}
+{{- if $backups.volume }}
+{{- if $backups.className }}{{ fail "set either backups.className or backups.volume, but not both" }}{{ end }}
+{{- else if eq $backups.accessMode "ReadWriteOnce" }}
+{{- if gt (int .Values.replicas) 1 }}
+{{- fail "several nodes can't share a ReadWriteOnce volume for backups: set replicas=1; or set backups.accessMode=ReadWriteMany, and backups.className to a storage class that supports it" }}
+{{- end }}
+{{- else if not $backups.className }}
+{{- fail "the hub needs backups: set backups.className to a storage class that supports ReadWriteMany, or backups.volume to a volume that all pods can write to; with replicas=1, you can set backups.accessMode=ReadWriteOnce instead; or set backups.enabled=false" }}
 {{- end }}
 {{- $_ := set $s "backup-dir" "/var/backups/meshwright" }}
 {{- end }}

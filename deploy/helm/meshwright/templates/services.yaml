@@ -9,13 +9,16 @@ metadata:
   annotations: {{- include "meshwright.strings" . | nindent 4 }}
   {{- end }}
 spec:
-  type: {{ .Values.rest.service.type }}
-  {{- if ne .Values.rest.service.type "ClusterIP" }}
-  externalTrafficPolicy: Local # preserves the client's source address, which the NetworkPolicy needs
-  {{- end }}
+  {{- include "meshwright.exposure" (list .Values.rest.service .Values.networkPolicy.rest) | nindent 2 }}
   selector: {{- include "meshwright.selector" . | nindent 4 }}
   ports:
-    - { name: rest, port: 9018, targetPort: rest, appProtocol: https }
+    - name: rest
+      port: {{ .Values.rest.port }}
+      targetPort: rest
+      appProtocol: https
+      {{- with .Values.rest.service.nodePort }}
+      nodePort: {{ . }}
+      {{- end }}
 ---
 # The Service for xDS clients.
 apiVersion: v1
@@ -27,16 +30,18 @@ metadata:
   annotations: {{- include "meshwright.strings" . | nindent 4 }}
   {{- end }}
 spec:
-  type: {{ .Values.xds.service.type }}
+  {{- include "meshwright.exposure" (list .Values.xds.service .Values.networkPolicy.xds) | nindent 2 }}
   # A node without a leader is not ready, but still serves agents. A node that may be out of date
   # sends an istiod nothing, and closes the connection so that the client tries another node.
   publishNotReadyAddresses: true
-  {{- if ne .Values.xds.service.type "ClusterIP" }}
-  externalTrafficPolicy: Local # preserves the client's source address, which the NetworkPolicy needs
-  {{- end }}
   selector: {{- include "meshwright.selector" . | nindent 4 }}
   ports:
-    - { name: xds-tls, port: {{ .Values.xds.port }}, targetPort: xds-tls }
+    - name: xds-tls
+      port: {{ .Values.xds.port }}
+      targetPort: xds-tls
+      {{- with .Values.xds.service.nodePort }}
+      nodePort: {{ . }}
+      {{- end }}
     {{- if .Values.xds.plaintext }}
     - { name: xds, port: 15010, targetPort: xds }
     {{- end }}

@@ -101,7 +101,7 @@ spec:
         {{- end }}
         {{- if .Values.backups.enabled }}
         - name: backups
-          {{- .Values.backups.volume | default (dict "persistentVolumeClaim" (dict "claimName" (printf "%s-backups" $name))) | toYaml | nindent 10 }}
+          {{- .Values.backups.volume | default (dict "persistentVolumeClaim" (dict "claimName" (include "meshwright.backupsClaim" .))) | toYaml | nindent 10 }}
         {{- end }}
         {{- with .Values.volumes }}{{ toYaml . | nindent 8 }}{{ end }}
       topologySpreadConstraints:

@@ -3,7 +3,7 @@
 import { get } from './api.js';
 import { ago, count, fill, failure, h, icon } from './dom.js';
 import { fleet, followFleet, onFleetChange } from './fleetstate.js';
-import { finishRedirect, signOut, token } from './signin.js';
+import { finishRedirect, signOut, takeTokenFromLink, token } from './signin.js';
 
 const pages = [
   { path: '', name: 'Fleet', load: () => import('./fleet.js') },
@@ -85,6 +85,8 @@ async function showCaller() {
     token() && h('button.quiet', { type: 'button', onclick: signOut }, 'Sign out'));
 }
 
+addEventListener('hashchange', () => takeTokenFromLink() && location.reload()); // the link was pasted into an open tab
+takeTokenFromLink();
 await finishRedirect();
 onFleetChange(showConnection, new AbortController().signal);
 showCaller().catch((error) => fill(document.getElementById('caller'), error.message));

@@ -1,5 +1,5 @@
 // Obtains and stores this tab's token. If the hub has an OIDC provider, the user signs in there
-// (authorization code with PKCE). Otherwise the user pastes a token.
+// (authorization code with PKCE). Otherwise the token comes from the link of `meshwright console`, or the user pastes it.
 
 import { h, fill } from './dom.js';
 
@@ -15,6 +15,16 @@ let signingIn = null; // resolves when there is a new token
 
 /** Returns this tab's token. */
 export const token = () => sessionStorage.getItem(tokenKey);
+
+/** Moves the token from the link of `meshwright console` into this tab's storage, and reports whether there was one. */
+export function takeTokenFromLink() {
+  const given = new URLSearchParams(location.hash.slice(1)).get('token');
+  // At the hub's own address, such a link could sign the user in as someone else.
+  if (!given || location.hostname !== '127.0.0.1') return false;
+  sessionStorage.setItem(tokenKey, given);
+  history.replaceState(null, '', location.pathname + location.search);
+  return true;
+}
 
 /** Deletes the token, and reloads the console. */
 export function signOut() {
@@ -54,8 +64,9 @@ function showDialog(login, reason) {
       h('h1', { id: 'sign-in-title' }, 'Sign in'),
       notice(text),
       login ? h('p.hint', `You will sign in at ${new URL(login.issuer).host}, and then return to this page.`) : [
+        h('p', 'Run ', h('code', 'meshwright console'), ' in a terminal, and open its link. It signs you in with your current context.'),
         h('label', { for: 'token' }, 'Token'), input,
-        h('p.hint', { id: 'token-help' }, 'Paste a token from your identity provider. The token is kept until you close this tab. If your browser has a client certificate, you do not need a token.'),
+        h('p.hint', { id: 'token-help' }, 'Or paste a token from your identity provider. The token is kept until you close this tab. If your browser has a client certificate, you do not need a token.'),
       ],
       h('button.primary', { type: 'submit' }, 'Sign in')));
     show(reason);

@@ -1,0 +1,54 @@
+package main
+
+import (
+	"net/http"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+)
+
+// TestConsoleProxy checks who can use the credential of `meshwright console`. The browser's side is in test/console.
+func TestConsoleProxy(t *testing.T) {
+	t.Parallel()
+	_, env := startSecureHub(t)
+	env["TMPDIR"] = t.TempDir()
+	env["BROWSER"] = "true"
+	console := startProcess(t, "", env, "console")
+	base, secret, _ := strings.Cut(strings.TrimSpace(waitForLine(t, console.stdout.String, "#token=")), "/ui/#token=")
+
+	for _, test := range []struct {
+		method, path, token, host string
+		want                      int
+	}{
+		{"GET", "/v2/backup", secret, "", http.StatusOK},
+		{"GET", "/ui/", "", "", http.StatusOK},
+		{"GET", "/docs", "", "", http.StatusOK},
+		{"GET", "/v2/backup", "", "", http.StatusUnauthorized},
+		{"GET", "/v2/backup", secret[1:], "", http.StatusUnauthorized},
+		{"GET", "/metrics", "", "", http.StatusUnauthorized},
+		{"POST", "/v2/apply", "", "", http.StatusUnauthorized},
+		{"GET", "/v2/backup", secret, "rebound.example", http.StatusForbidden},
+	} {
+		req, _ := http.NewRequestWithContext(t.Context(), test.method, base+test.path, nil)
+		req.Host = test.host
+		req.Header.Set("Authorization", "Bearer "+test.token)
+		resp, err := http.DefaultClient.Do(req)
+		if err != nil {
+			t.Fatal(err)
+		}
+		resp.Body.Close()
+		if resp.StatusCode != test.want {
+			t.Errorf("%+v: got status %d", test, resp.StatusCode)
+		}
+	}
+
+	files, _ := filepath.Glob(env["TMPDIR"] + "/*.html")
+	if info, err := os.Stat(strings.Join(files, " ")); err != nil || info.Mode().Perm() != 0o600 {
+		t.Fatalf("the files for the browser are %v, want one private file", files)
+	}
+	console.stop()
+	if _, err := os.Stat(files[0]); err == nil {
+		t.Error("the file with the link remains")
+	}
+}
