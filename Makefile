@@ -301,7 +301,7 @@ test-kubernetes: build build-controller build-istiod install-kubernetes install-
 	$(GOTEST) -count=1 -run Chart ./cmd/meshwright ./intentapi
 
 .PHONY: test-pods
-test-pods: build install-mesh install-containerd $(if $(filter -short,$(TESTFLAGS)),,build-previous-istiod) ## Run a hub and two clusters as real pods, under continuous traffic. Requires root. TESTFLAGS=-run=Pods/Upgrade runs one stage.
+test-pods: build install-mesh install-containerd $(if $(filter -short,$(TESTFLAGS)),,build-previous-istiod install-prometheus) ## Run a hub and two clusters as real pods, under continuous traffic. Requires root. TESTFLAGS=-run=Pods/Upgrade runs one stage.
 	./test/pods/build.sh $(BIN)/pods $(if $(filter -short,$(TESTFLAGS)),,$(BIN)/previous/istiod)
 	cd test && $(GOTEST_VERBOSE) -count=1 -timeout=90m $(TESTFLAGS) ./pods
 

@@ -1,48 +1,31 @@
 package pods
 
 import (
-	"fmt"
 	"net/http"
 	"strings"
 	"testing"
 
-	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/test/why"
 )
 
 // istiodConfig prints the configuration that the istiod pod uses.
 const istiodConfig = "kubectl -n istio-system exec deployment/istiod -- istiod request GET /debug/configz"
 
-// join follows the rest of docs/tutorial/fleet.md. Each command runs on the node of the cluster that it names, because an API
-// server can't be reached from outside. It then replaces the sample with the test's intents, which give shop-2 a gateway.
-func (f *fleet) join(t *testing.T) {
-	f.hub.follow(t, "ca init --root")
-	for i, s := range f.clusters() {
-		s.Run(t, fmt.Sprint("kubectl label node node topology.kubernetes.io/region=eu-north topology.kubernetes.io/zone=eu-north-", i+1))
-		s.shell.Run(t, s.block(t, "KUBE_CONTEXT=shop-1").Commands[i])
-	}
-	f.shop1.AssignAddress(t, "istio-system", "eastwestgateway", "192.0.2.10")
-	for i, s := range append(f.clusters(), f.hub.cluster) {
-		s.shell.Run(t, s.block(t, "example/sample.yaml").Commands[i])
-	}
-	f.shop2.shell.Retry(t, f.shop2.block(t, "apples").Commands...)
-	for _, s := range f.clusters() {
-		f.awaitHealth(t, s, response.StateHealthy, "")
-	}
-
+// replaceSample replaces the tutorial's sample with the test's intents, which give shop-2 a gateway.
+func (f *fleet) replaceSample(t *testing.T) {
 	f.hub.shell.Exec(t, "meshwright delete -f deploy/example/sample.yaml")
 	for _, s := range f.clusters() {
 		s.Run(t, "kubectl -n meshwright-sample delete deployments,services --all")
 	}
 	f.apply(t, f.intents)
-	f.hub.shell.Exec(t, "meshwright cluster add shop-2 --replace >join.sh")
+	f.hub.shell.Exec(t, "meshwright cluster add shop-2 >join.sh")
 	f.shop2.follow(t, "sh join.sh")
 	f.shop2.AssignAddress(t, "istio-system", "eastwestgateway", "198.51.100.10")
 
 	for _, s := range f.clusters() {
 		s.Run(t, "! kubectl -n istio-system get secret istio-ca-secret") // istiod uses the fleet's CA instead of creating its own
 	}
-	// Scheduled backups begin with the first cluster.
+	// The new volume receives a backup without waiting for a day.
 	f.hub.await(t, "for i in 0 1 2; do kubectl -n meshwright logs meshwright-$i; done", "backup created")
 }
 

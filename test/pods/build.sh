@@ -44,7 +44,7 @@ write_image localhost/app:1 app 0:0
 for image in busybox:1.37.0 curlimages/curl:8.11.1; do
   add_program busybox
   [[ $image = busybox:* ]] || add_program curl
-  for name in sh mkdir httpd sleep; do ln -s busybox "$root/usr/local/bin/$name"; done
+  for name in sh mkdir httpd sleep ls cat head; do ln -s busybox "$root/usr/local/bin/$name"; done
   install -d -m 1777 "$root/tmp"
   write_image $image sh 0:0
 done
@@ -76,4 +76,9 @@ if [[ -n ${2:-} ]]; then
   write_image registry.example/istio/pilot:previous istiod 1337:1337
   copy_charts "$(go list -C ../previous -m -f '{{.Dir}}' istio.io/istio)" "$out/previous-istio"
   echo 'image: registry.example/istio/pilot:previous' >>"$out/previous-istio/$values"
+
+  # Only a full run needs this CRD, too.
+  operator=$(grep -o -m 1 'github.com/prometheus-operator/[a-z-]*@v[0-9.]*' ../kubernetes/chart_test.go)
+  go mod download "$operator"
+  cat "$(go env GOMODCACHE)/$operator"/example/prometheus-operator-crd/*_servicemonitors.yaml >"$out/servicemonitors.yaml"
 fi

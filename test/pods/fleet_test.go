@@ -38,25 +38,30 @@ func newFleet(t *testing.T) *fleet {
 	}
 	AddHost(t, "meshwright.example", restAddress)
 	AddHost(t, "xds.meshwright.example", xdsAddress)
-	AddHost(t, "gateway.shop-1.example", "192.0.2.10")
+	AddHost(t, "gateway.shop-1.example", nodeAddress)
 
 	start, blocks := time.Now(), readBlocks(t)
 	f.shop1, f.shop2 = newCluster(t, "shop-1", f.dir, blocks), newCluster(t, "shop-2", f.dir, blocks)
-	f.shop1.shell.Exec(t, "cd "+repository.Path(t, ""))
-	f.shop1.follow(t, "make image")
-	f.shop2.shell.Run(t, f.shop2.block(t, "make image").Commands[0])
-	f.shop1.shell.Exec(t, "cd "+f.dir)
-	for _, s := range f.clusters() {
-		s.follow(t, "images import")
-	}
+	f.shop1.AddAddress(t, nodeAddress)
+	f.hub = &hub{cluster: f.shop1}
+	f.provideImage(t)
 	t.Logf("the nodes are ready after %s", since(start))
 
-	f.hub = installHub(t, f.shop1)
+	f.installHub(t)
 	t.Logf("the hub is ready after %s", since(start))
 
 	f.join(t)
-	t.Logf("the clusters have joined after %s", since(start))
+	f.deploySample(t)
+	t.Logf("the tutorial has ended after %s", since(start))
 
+	detour(t, "Colleague", f.admitColleague)
+	detour(t, "Prometheus", f.hub.scrape)
+	detour(t, "LostKeyDirectory", f.loseKeyDirectory)
+	detour(t, "RestoreFromVolume", f.restoreFromVolume)
+	f.growHub(t)
+	t.Logf("the hub has three nodes after %s", since(start))
+
+	f.replaceSample(t)
 	for _, s := range f.clusters() {
 		s.Await(t, "kubectl label --overwrite namespace shop istio-injection=enabled") // the agent creates the namespace
 	}

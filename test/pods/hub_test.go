@@ -13,6 +13,8 @@ const (
 	xdsAddress  = "203.0.113.2"
 )
 
+const helmUpgrade = "helm upgrade meshwright deploy/helm/meshwright --namespace meshwright --reset-then-reuse-values "
+
 // A hub is an installation of the meshwright chart in a cluster. That cluster's terminal has the admin's
 // credentials.
 type hub struct {
@@ -20,23 +22,27 @@ type hub struct {
 	writer *writer
 }
 
-func installHub(t *testing.T, s *cluster) *hub {
-	h := &hub{cluster: s}
-	h.follow(t, "admin init")
-	h.AddVolumes(t, "nfs", 1)
-	h.shell.Start(t, h.block(t, "helm install meshwright ").Commands[0])
-	h.Await(t, "kubectl -n meshwright get services meshwright meshwright-xds")
+// growHub moves the tutorial's hub to three nodes behind DNS names.
+func (f *fleet) growHub(t *testing.T) {
+	h := f.hub
+	h.AddVolumes(t, "nfs", "ReadWriteMany", 1)
+	h.follow(t, "--change-address")
 	h.assignAddresses(t)
-	h.shell.Exec(t, "wait $!")
 	h.awaitMembers(t, 3)
 	h.writer = newWriter(t, h.shell.Dir+"/hub")
 
-	// A load balancer sends callers to the Service's node port.
-	port := h.Run(t, "kubectl -n meshwright get service meshwright -o jsonpath='{.spec.ports[0].nodePort}'")
-	h.shell.Exec(t, "openssl s_client -verify_return_error -CAfile hub/ca.crt -verify_hostname meshwright.example -connect "+nodeIP+":"+port)
+	h.shell.Exec(t, "meshwright admin members --context admin."+nodeAddress)
+	f.checkSample(t) // the agents still use the old address
+
+	move := h.block(t, "helm upgrade agent deploy/helm/meshwright-agent --kube-context").Commands[0]
+	f.shop2.shell.Run(t, move)
+	f.shop1.shell.Exec(t, strings.ReplaceAll(move.Text, "shop-2", "shop-1"))
+	f.shop2.shell.Retry(t, h.block(t, `"connected":true`).Commands...)
+
+	h.shell.Exec(t, "sed -i 's/nodePort: .*/nodePort: 0/' hub/values.yaml")
+	h.shell.Run(t, h.block(t, "--change-address").Commands[1])
 	// Backup and restore must work with the read-only root file system.
 	h.shell.Exec(t, "meshwright admin backup -o first.backup && meshwright admin restore --dry-run first.backup")
-	return h
 }
 
 func (h *hub) assignAddresses(t *testing.T) {
@@ -85,7 +91,6 @@ func (h *hub) deleteLeader(t *testing.T) {
 // upgrade replaces all hub pods. The new pods reference the image by digest, and accept the cluster's service
 // account tokens.
 func (h *hub) upgrade(t *testing.T) {
-	const helmUpgrade = "helm upgrade meshwright deploy/helm/meshwright --namespace meshwright --reset-then-reuse-values "
 	if out, code := h.shell.Try(t, helmUpgrade+"--set settings.rate-limt=500"); code == 0 || !strings.Contains(out, "rate-limt") {
 		t.Fatalf("an upgrade with a misspelled setting ends with %d:\n%s", code, out)
 	}
@@ -166,7 +171,7 @@ func (f *fleet) loseMajority(t *testing.T) {
 }
 
 func (h *hub) shrink(t *testing.T) {
-	h.followForwarded(t, "--set replicas=1", 9018)
+	h.followForwarded(t, "values --set replicas=1", 9018)
 	h.awaitMembers(t, 1)
 	h.writer.check(t)
 }
@@ -188,11 +193,26 @@ EOF`)
 	for _, pod := range []string{"meshwright-1", "meshwright-2"} {
 		h.await(t, "kubectl -n meshwright logs "+pod, "--join: must include this node's address")
 	}
-	h.AddVolumes(t, "late", 1)
+	h.AddVolumes(t, "late", "ReadWriteOnce", 1)
 	h.await(t, "meshwright admin members", `^ADDRESS.*\nmeshwright-0\S+ +voter +leader .*\n$`)
 	h.writer = newWriter(t, h.shell.Dir+"/hub")
 	h.writer.during(t, func() {
-		h.follow(t, "--set replicas=3")
+		h.follow(t, "--set replicas=3 --force")
 		h.awaitMembers(t, 3)
 	})
+}
+
+// correctImage installs three nodes with a wrong image, and repairs them as "What can go wrong" says.
+func (h *hub) correctImage(t *testing.T) {
+	h.shell.Exec(t, "helm uninstall meshwright --namespace meshwright --wait")
+	h.await(t, "kubectl -n meshwright get pods", "No resources")
+	h.shell.Exec(t, `helm install meshwright deploy/helm/meshwright --namespace meshwright --values hub/values.yaml \
+		--set image.repository=registry.example/meshwright,image.tag=l,backups.enabled=false`)
+	h.assignAddresses(t)
+	h.await(t, "kubectl -n meshwright get pods --no-headers", `^(.*Image.*\n){3}$`)
+
+	h.shell.Exec(t, helmUpgrade+"--set image.tag=1")
+	h.await(t, "kubectl -n meshwright get pod meshwright-2", "Running")
+	h.Run(t, "kubectl -n meshwright delete pod meshwright-0 meshwright-1")
+	h.awaitMembers(t, 3)
 }

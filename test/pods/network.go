@@ -54,6 +54,13 @@ func (n *Node) connect(t *testing.T) {
 		iptables --table nat --append POSTROUTING --out-interface wan --jump MASQUERADE`, n.address, router))
 }
 
+// AddAddress gives the node itself an address in the wide-area network, at which others reach its node ports.
+func (n *Node) AddAddress(t *testing.T, address string) {
+	t.Helper()
+	n.Run(t, "ip address add "+address+"/32 dev wan")
+	runOnRouter(t, "ip route replace "+address+" via "+n.address)
+}
+
 // AssignAddress assigns a wide-area network address to a LoadBalancer Service, as a cloud provider would.
 // Connections to the Service's previous address are reset.
 func (n *Node) AssignAddress(t *testing.T, namespace, service, address string) {

@@ -26,7 +26,7 @@ const (
 	serviceRange = "10.96.0.0/16"
 
 	// volumeCount is the number of volumes in the default storage class. Volumes are not reused.
-	volumeCount = 17
+	volumeCount = 20
 	// patience is the timeout for each wait. It is long because the machine may be busy.
 	patience = 4 * time.Minute
 )
@@ -85,7 +85,7 @@ func StartNode(t *testing.T, name, images string) *Node {
 		--conntrack-max-per-core 0 --conntrack-tcp-timeout-established 0 --conntrack-tcp-timeout-close-wait 0`)
 	n.start(t, "coredns -conf Corefile")
 	n.Run(t, "kubectl create -f storageclass.yaml")
-	n.AddVolumes(t, "local", volumeCount)
+	n.AddVolumes(t, "local", "ReadWriteOnce", volumeCount)
 	n.Await(t, "kubectl wait --for=condition=Ready node/node && kubectl get serviceaccount default")
 	return n
 }
@@ -221,7 +221,7 @@ func (n *Node) start(t *testing.T, command string) {
 
 // AddVolumes creates count empty volumes in a storage class. They are local volumes, because the kubelet does
 // not apply a pod's fsGroup to hostPath volumes.
-func (n *Node) AddVolumes(t *testing.T, class string, count int) {
+func (n *Node) AddVolumes(t *testing.T, class, accessMode string, count int) {
 	t.Helper()
 	var manifests strings.Builder
 	for i := range count {
@@ -237,10 +237,10 @@ metadata: { name: %s }
 spec:
   storageClassName: %s
   capacity: { storage: 10Gi }
-  accessModes: [ReadWriteOnce, ReadWriteMany] # all pods run on one machine
+  accessModes: [%s] # any mode works, because all pods run on one machine
   local: { path: %q }
   nodeAffinity: { required: { nodeSelectorTerms: [{ matchExpressions: [{ key: kubernetes.io/hostname, operator: Exists }] }] } }
-`, name, class, n.file("volumes/"+name))
+`, name, class, accessMode, n.file("volumes/"+name))
 	}
 	n.Apply(t, manifests.String())
 }

@@ -61,7 +61,7 @@ func TestPods(t *testing.T) {
 		// Nothing that happens to the hub affects a call.
 		{name: "CertificateRenewal", run: f.hub.renewCertificates, isOptional: true},
 		{name: "LeaderDeleted", run: f.hub.deleteLeader, isOptional: true},
-		{name: "Upgrade", run: f.hub.upgrade},
+		{name: "Upgrade", run: f.hub.upgrade, isOptional: true},
 		{name: "MemberCutOff", run: f.hub.cutOffMember},
 		{name: "LostVolume", run: f.hub.loseVolume},
 		{name: "LostMajority", run: f.loseMajority},
@@ -71,7 +71,9 @@ func TestPods(t *testing.T) {
 		{name: "IstioRevisions", run: f.upgradeIstio, isOptional: true, isFinal: true},
 		{name: "Leave", run: f.leave, isOptional: true, isFinal: true},
 		{name: "ScaledBeforeTheFirstNode", run: f.hub.scaleEarly, isOptional: true, isFinal: true},
+		{name: "WrongImageOnThreeNodes", run: f.hub.correctImage, isOptional: true, isFinal: true},
 		{name: "ReusedMachine", run: f.reuseMachine, isFinal: true},
+		{name: "CleanUp", run: f.cleanUp, isOptional: true, isFinal: true},
 	} {
 		canContinue := true
 		t.Run(stage.name, func(t *testing.T) {
@@ -100,7 +102,7 @@ func readBlocks(t *testing.T) (blocks []*doctest.Block) {
 	for _, page := range []string{
 		"docs/tutorial/fleet.md", "docs/tasks/deployment.md", "docs/tasks/mesh-ca.md", "docs/tasks/cluster.md", "docs/integrations/installer.md",
 		"docs/tasks/import.md", "docs/integrations/bundles.md", "docs/tasks/troubleshooting.md", "docs/tasks/emergency.md",
-		"docs/tasks/delivery.md", "docs/tasks/upgrade-istio.md", "docs/tasks/leave.md",
+		"docs/tasks/delivery.md", "docs/tasks/upgrade-istio.md", "docs/tasks/leave.md", "docs/tasks/team.md", "docs/tasks/monitoring.md",
 	} {
 		if isPartial {
 			blocks = append(blocks, doctest.ReadPage(t, page).Blocks...)

@@ -5,7 +5,7 @@ metadata: { name: shop-1, labels: { tier: shop } }
 spec:
   region: eu-north
   zone: eu-north-1
-  gateways: [{ name: eastwestgateway, role: eastwest, addresses: [192.0.2.10] }]
+  gateways: [{ name: eastwestgateway, role: eastwest, addresses: [192.0.2.10], ports: { tls: 30443 } }]
 ---
 apiVersion: meshwright.io/v1
 kind: Cluster
