@@ -20,6 +20,9 @@ func TestDecodeRefuses(t *testing.T) {
 	group := func(placement string) string {
 		return "kind: Group, metadata: {name: g}, spec: {placements: [{" + placement + "}]}"
 	}
+	external := func(spec string) string {
+		return "kind: ExternalService, metadata: {name: e}, spec: {port: 443, " + spec + "}"
+	}
 	for text, want := range map[string]string{
 		"kind: Service":                                                      "/metadata/name must not be empty",
 		"kind: Service, metadata: {name: 7}":                                 "/metadata/name must be a string: put it in quotes",
@@ -68,6 +71,11 @@ func TestDecodeRefuses(t *testing.T) {
 		group("apps: [a], clusters: [a/b/c]"):                          "/spec/placements/0/clusters/0 must have the form NAME or PROVIDER/NAME",
 		group("apps: [a], selector: {matchLabels: {tier: shop}}"):      "/spec/placements/0/selector/matchLabels is not needed: write the labels directly, as in selector: {tier: shop}",
 		"kind: IstioResource, metadata: {name: r}, spec: {cluster: a}": "/spec/cluster is not a known field: did you mean clusters?; /spec/resource is missing",
+
+		external("app: a, host: a.example"):    "/spec/host is not a known field: write one host name in externalServiceName",
+		external("app: a, hosts: [a.example]"): "/spec/hosts is not a known field: write one host name in externalServiceName",
+		external("clients: [a]"):               "/spec/clients is not a known field: write the calling app in app, and use one ExternalService for each app",
+		groupSpec("client: [a]"):               "/spec/client is not a known field: did you mean clients?",
 	} {
 		if _, err := parse("{apiVersion: meshwright.io/v1, " + text + "}"); err == nil || err.Error() != "invalid: "+want {
 			t.Errorf("%s: got %v, want %s", text, err, want)

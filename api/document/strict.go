@@ -148,7 +148,7 @@ func (d *strictDecoder) assignFields(at string, members map[string]any, out refl
 		case len(d.violations) == MaxViolations:
 			return
 		case !isKnown:
-			hint, meant := suggestField(name, slices.Sorted(maps.Keys(fields)))
+			hint, meant := suggestField(name, out.Type())
 			d.add(pointerTo(at, name), "is not a known field: "+hint)
 			isMeant[meant] = true
 		case members[name] == "" && f.rejectsEmpty:
@@ -173,8 +173,18 @@ func (d *strictDecoder) assignFields(at string, members map[string]any, out refl
 // pointerTo returns the JSON pointer of a member of the object at the pointer at.
 func pointerTo(at, name string) string { return at + "/" + problem.EscapePointer(field.Clip(name)) }
 
-// suggestField returns the hint for an unknown field, and the field that was probably meant, or "".
-func suggestField(name string, known []string) (hint, meant string) {
+// suggestField returns the hint for an unknown field of the struct type t, and the field that was probably meant, or "".
+func suggestField(name string, t reflect.Type) (hint, meant string) {
+	if t == reflect.TypeFor[v1.ExternalServiceSpec]() { // users guess the fields of a ServiceEntry, or of a Service
+		switch name {
+		case "host", "hosts", "hostname":
+			return "write one host name in externalServiceName", "externalServiceName"
+		case "client", "clients":
+			return "write the calling app in app, and use one ExternalService for each app", "app"
+		}
+	}
+
+	known := slices.Sorted(maps.Keys(FieldsOf(t)))
 	if similar := FindSimilar(name, known); len(similar) > 0 {
 		return "did you mean " + similar[0] + "?", similar[0]
 	}
