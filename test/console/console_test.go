@@ -260,3 +260,17 @@ func connectCluster(t testing.TB, addr, authority string) (disconnect func()) {
 	e.Connect(t)
 	return e.Disconnect
 }
+
+func TestAPIReference(t *testing.T) {
+	node := startExample(t)
+	for _, width := range []int64{1400, 375} {
+		p := newPage(t, browser(t), width, 900)
+		p.open(node.URL())
+		p.click("API")
+		p.expectValue(`document.querySelector("nav") && getComputedStyle(document.querySelector("nav")).position`, "sticky")
+		p.see("Submit an intent")
+		p.checkAccessibility("the API reference")
+		p.setColors("dark")
+		p.checkAccessibility("the API reference in the dark")
+	}
+}
