@@ -279,14 +279,20 @@ func (r *request) documentOptions(body any) (pipeline.Options, error) {
 }
 
 // commitDocuments is like [request.commit], but does not call operations for a retried request. The operations
-// would differ or fail, because the first request has already changed the state.
+// would differ or fail, because the first request has already changed the state. It also warns of removed clients,
+// which the responses on EMCO's paths must not do.
 func (r *request) commitDocuments(operations pipeline.Operations, options pipeline.Options) (rest.Committed, error) {
-	return r.commit(func(st *state.State) (rules.Command, error) {
+	done, err := r.commit(func(st *state.State) (rules.Command, error) {
 		if r.IsRepeated(st, options) {
 			return pipeline.Transaction(), nil
 		}
 		return operations(st)
 	}, options)
+	isExplicitDeletion := options.Consent.IsImplied
+	if err == nil && !isExplicitDeletion {
+		done.Warnings = append(r.warnOfRemovedClients(done.Diff), done.Warnings...)
+	}
+	return done, err
 }
 
 // documentResponse returns the response to a write of documents, with one result for each document. An entry has its

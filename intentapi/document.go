@@ -19,7 +19,7 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// getDocument returns the document that the URL names, or that contains the named entry.
+// getDocument returns the document or the entry that the URL names.
 func getDocument(r *request) (*rest.Response, error) {
 	p, err := r.namedObject(http.MethodGet)
 	if err != nil {
@@ -32,8 +32,7 @@ func getDocument(r *request) (*rest.Response, error) {
 		return nil, r.notFound(referenceTo(p), response.WithoutDeleted)
 	}
 	if p.IsEntry() {
-		o = r.State.Get(p.Document())
-		r.Gin.Header("Content-Location", o.Path.URL())
+		return r.entryResponse(p)
 	}
 	doc, err := encodeDocument(o)
 	if err != nil {

@@ -134,8 +134,6 @@ func TestOneURL(t *testing.T) {
 		s.must(200, "GET", c.url+"/history", "")
 	}
 
-	entry := s.must(200, "GET", group+"/services/a/clients/b", "")
-	diff(t, "the URL of an entry", s.must(200, "GET", entry.header.Get("Content-Location"), "").body, entry.body)
 	diff(t, "EMCO's form of a project", nil, s.must(200, "GET", "/v2/projects/bank", "").member(t, "kind"))
 	s.must(404, "PATCH", "/v2/clusters/new", `{"spec": {}}`, mergePatchHeader)
 	s.must(400, "PUT", "/v2/clusters/new", yamlDocument("Cluster", "name: dc", ""), curlDefault)

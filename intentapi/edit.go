@@ -34,6 +34,9 @@ func patchDocument(r *request) (*rest.Response, error) {
 	if err != nil {
 		return nil, err
 	}
+	if _, isObject := patch.(map[string]any); !isObject {
+		return nil, problem.New(http.StatusBadRequest, `the body must be a JSON merge patch, which is an object such as {"metadata": {"labels": {"team": "web"}}}`)
+	}
 	resp, err := r.editDocument(patch, func(current map[string]any) ([]document.File, error) {
 		if current["kind"] == document.FormOf(intent.KindCluster).Name {
 			clearWithEmptyValues(patch)
@@ -47,9 +50,9 @@ func patchDocument(r *request) (*rest.Response, error) {
 	return resp, err
 }
 
-// editDocument edits the document that the URL names.
+// editDocument edits the document that the URL names, or that contains the named entry.
 func (r *request) editDocument(body any, edit editFunc) (*rest.Response, error) {
-	p, err := r.namedObject(http.MethodPut)
+	named, err := r.namedObject(http.MethodPut)
 	if err != nil {
 		return nil, err
 	}
@@ -58,12 +61,14 @@ func (r *request) editDocument(body any, edit editFunc) (*rest.Response, error) 
 		return nil, err
 	}
 
+	p := named.Document()
+	mustExist := r.Route.Method == http.MethodPatch || named.IsEntry()
 	var resolved ResolvedChange // from the last attempt
 	done, err := r.commitDocuments(func(st *state.State) (command rules.Command, err error) {
-		if st.Stored(p) == nil && r.Route.Method == http.MethodPatch {
+		if st.Stored(p) == nil && mustExist {
 			return command, rest.NotFound(p)
 		}
-		if err := r.checkDocumentVersion(st, p); err != nil {
+		if err := r.checkDocumentVersion(st, named); err != nil {
 			return command, err
 		}
 		objects, err := r.parseEdit(p, st.Get(p), edit)
@@ -87,12 +92,27 @@ func (r *request) editDocument(body any, edit editFunc) (*rest.Response, error) 
 		return nil, err
 	}
 	done.Warnings = append(done.Warnings, resolved.Warnings...)
-	resp := documentResponse(&done)
-	isCreated := func(result response.OperationResult) bool { return result.Path == p && result.Effect == intent.Created }
-	if written, _ := resp.Body.(response.Transaction); slices.ContainsFunc(written.Results, isCreated) {
-		resp.Status, resp.Location = http.StatusCreated, p.URL()
+	return editResponse(&done, named), nil
+}
+
+// editResponse returns the response to an edit. Its result is about named, which is the document or one of its entries.
+func editResponse(done *rest.Committed, named intent.Path) *rest.Response {
+	resp := documentResponse(done)
+	written, _ := resp.Body.(response.Transaction)
+	i := slices.IndexFunc(written.Results, func(result response.OperationResult) bool { return result.Path == named.Document() })
+	if i < 0 { // a dry run, a rollout or a repeated request
+		return resp
 	}
-	return resp, nil
+
+	result := &written.Results[i]
+	result.Name = document.Name(named)
+	result.Path = named
+	if op := slices.Index(intent.PathsOf(done.Command.Ops), named); op >= 0 && done.Effects[op] == intent.Created {
+		result.Effect = intent.Created
+		resp.Status = http.StatusCreated
+		resp.Location = named.URL()
+	}
+	return resp
 }
 
 // parseEdit returns the objects of the document at p after an edit. stored may be nil.

@@ -31,8 +31,25 @@ func TestPatch(t *testing.T) {
 		s.must(400, "PATCH", urlOf(path), malformed, mergePatchHeader)
 	}
 	s.must(422, "PATCH", urlOf(path), `{"spec":{"region":"-"}}`, mergePatchHeader)
-	s.must(415, "PATCH", urlOf(path), `{}`)
 	diff(t, "revision", revision, s.currentRevision())
+}
+
+func TestPatchMediaTypes(t *testing.T) {
+	s := start(t)
+	const url = "/v2/clusters/dc"
+	s.must(201, "PUT", url, `{"spec":{"region":"eu"}}`)
+	for i, media := range []string{"application/json", "application/json; charset=utf-8", "application/yaml", ""} {
+		patch := fmt.Sprintf(`{"spec":{"zone":"z%d"}}`, i)
+		diff(t, media, "updated cluster dc", s.do("PATCH", url, patch, "Content-Type: "+media).report(t))
+	}
+
+	// These formats treat lists differently, so they must not be read as merge patches.
+	for _, media := range []string{"application/json-patch+json", "application/strategic-merge-patch+json"} {
+		diff(t, media, "415 the body must be a JSON merge patch, with the header "+mergePatchHeader,
+			s.do("PATCH", url, `{}`, "Content-Type: "+media).report(t))
+	}
+	diff(t, "a JSON patch", `400 the body must be a JSON merge patch, which is an object such as {"metadata": {"labels": {"team": "web"}}}`,
+		s.do("PATCH", url, `[{"op":"remove","path":"/spec/zone"}]`, "Content-Type: application/json").report(t))
 }
 
 // TestConcurrentPatches checks that concurrent patches of one object don't overwrite each other's fields.

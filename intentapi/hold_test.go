@@ -66,6 +66,8 @@ const (
 	applyAll   = "/v2/apply?set=retail&prune=true&confirm=true"
 	firstShop  = `{"waves":[{"clusters":["shop-1"]}]}`
 	stockCalls = `sa/(kiosk|web)|timeout: [1-9]s`
+
+	kioskRemoved = "service retail/prod/stock: this change removes kiosk from its clients"
 )
 
 func yamlDocument(kind, metadata, spec string) string {
@@ -189,7 +191,7 @@ func TestCommitsDuringRollout(t *testing.T) {
 	diff(t, "the revision", revision, r.currentRevision())
 
 	r.service("stock", "clients: [till], "+slowRoute)
-	diff(t, "a revocation", []any{"this change takes effect on all clusters at once, because it only revokes access"}, r.commit(200).warnings(t))
+	diff(t, "a revocation", []any{kioskRemoved, "this change takes effect on all clusters at once, because it only revokes access"}, r.commit(200).warnings(t))
 	r.expect(stockCalls, "timeout: 9s", "")
 
 	r.service("stock", "clients: [web], "+slowRoute)
@@ -845,7 +847,7 @@ func TestHeldClientIsNotDeletedYet(t *testing.T) {
 	r := newRepository(t)
 	r.service("stock", "clients: [till], "+slowRoute)
 	started := r.commit(202)
-	diff(t, "the warnings", []any{"the change to client retail/prod/stock/kiosk may remove access, which each cluster keeps until its wave; to remove a client from all clusters at once, run `meshwright delete client`"}, started.warnings(t))
+	diff(t, "the warnings", []any{kioskRemoved, "the change to client retail/prod/stock/kiosk may remove access, which each cluster keeps until its wave; to remove a client from all clusters at once, run `meshwright delete client`"}, started.warnings(t))
 	r.expectUndelivered("client/retail/prod/stock/kiosk")
 	r.expectUndelivered("route/retail/prod/stock/slow")
 	r.must(200, "DELETE", "/v2/projects/retail/groups/prod/services/stock/clients/kiosk", "")

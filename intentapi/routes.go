@@ -129,6 +129,9 @@ func objectRoutes() (all []route) {
 		if kind.IsDelivered() {
 			add("GET", url+"/status", getStatus)
 		}
+		if entryLists[kind] != "" {
+			add("PUT", url, putEntry)
+		}
 		if kind.IsEntry() {
 			continue
 		}

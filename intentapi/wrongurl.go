@@ -20,12 +20,27 @@ const maxGuessLength = 512
 // must not depend on the store.
 func rejectPath(r *request) (*rest.Response, error) {
 	url, detail := r.Gin.Request.URL.EscapedPath(), "path not found; see /docs for the available paths"
-	if meant := r.guessURL(url); meant != "" {
+	if hint := explainEntryList(url); hint != "" {
+		detail = "path not found: " + hint
+	} else if meant := r.guessURL(url); meant != "" {
 		detail = "path not found: did you mean " + meant + "?"
 	} else if reason, isKnown := emco.ExplainUnsupported(url); isKnown && emco.IsOwnURL(url) {
 		detail = "path not found: " + reason
 	}
 	return nil, problem.New(http.StatusNotFound, detail)
+}
+
+// explainEntryList says what to use instead of url if it names the clients or the routes of a service. Otherwise it
+// returns "".
+func explainEntryList(url string) string {
+	url = strings.TrimSuffix(url, "/")
+	for kind, list := range entryLists {
+		template := kind.URLTemplate()
+		if len(url) <= maxGuessLength && emco.MatchesTemplate(path.Dir(template), url) {
+			return "to add a " + kind.Noun() + ", use PUT " + url + "/" + path.Base(template) + "; to list the " + list + ", read the service"
+		}
+	}
+	return ""
 }
 
 // guessURL returns a served URL that resembles url, or "". Names that url lacks are in braces.
@@ -114,8 +129,8 @@ func rejectMethod(r *request) (*rest.Response, error) {
 	isWrite := slices.Contains([]string{http.MethodPost, http.MethodPut, http.MethodPatch}, r.Gin.Request.Method)
 	switch p := intent.PathOfURL(url); {
 	case !isWrite || slices.Contains(allowed, http.MethodPut) || slices.Contains(allowed, http.MethodPost):
-	case p.Kind().IsEntry():
-		detail += "; " + document.NoFormError(p.Kind()).Error()
+	case p.Kind() == intent.KindAccessPoint:
+		detail += "; to write a client's rules, use PUT " + p.Parent().URL()
 	case document.FormOf(noun.Kind) != nil:
 		detail += "; to write documents, use POST /v2/apply, or PUT " + noun.Kind.URLTemplate()
 	}

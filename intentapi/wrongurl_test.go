@@ -35,6 +35,15 @@ func TestWrongURLs(t *testing.T) {
 	for _, wrong := range []string{"/v2/clusters/dc/nothing", "/v2/clusters/dc/services", "/v2/nothing", "/api", "/v2/services" + strings.Repeat("/a", 1000)} {
 		diff(t, wrong, "path not found; see /docs for the available paths", s.raw("GET", wrong, "").member(t, "detail"))
 	}
+	for url, want := range map[string]string{
+		"/clients": "404 path not found: to add a client, use PUT " + catalog + "/clients/{client}; to list the clients, read the service",
+		"/routes/": "404 path not found: to add a route, use PUT " + catalog + "/routes/{route}; to list the routes, read the service",
+
+		"/clients/a":                 "405 method not allowed; this path supports DELETE, GET, HEAD, PUT",
+		"/clients/a/access-points/b": "405 method not allowed; this path supports DELETE, GET, HEAD; to write a client's rules, use PUT " + catalog + "/clients/a",
+	} {
+		diff(t, "a POST to "+url, want, s.raw("POST", catalog+url, "{}").report(t))
+	}
 	diff(t, "a POST to a list", "method not allowed; this path supports GET, HEAD; to write documents, use POST /v2/apply, or PUT /v2/clusters/{cluster}",
 		s.raw("POST", "/v2/clusters", "{}").member(t, "detail"))
 }

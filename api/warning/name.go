@@ -328,12 +328,17 @@ const (
 	BundleRequired Name = "BundleRequired"
 	// CallersUseAutoMTLS means that a service's callers stop insisting on mutual TLS.
 	CallersUseAutoMTLS Name = "CallersUseAutoMTLS"
+	// ClientsRemoved means that the new version of a service or a group omits some of its clients.
+	ClientsRemoved Name = "ClientsRemoved"
 	// ClusterReportsError means that the facts that a cluster's agent has reported contradict the written objects.
 	ClusterReportsError Name = "ClusterReportsError"
 	// ConnectionsClosed means that a write closes the open TCP connections of whole clusters.
 	ConnectionsClosed Name = "ConnectionsClosed"
 	// DeletionNotDelivered means that a deleted intent may remain in effect on a deleted cluster.
 	DeletionNotDelivered Name = "DeletionNotDelivered"
+	// DestructiveChange means that a write removes protection or routes. It is accepted because it is an explicit deletion,
+	// comes from EMCO, or is confirmed in a file.
+	DestructiveChange Name = "DestructiveChange"
 	// GatewayRoutesDraining means that gateways keep removed routes until the callers acknowledge the change.
 	GatewayRoutesDraining Name = "GatewayRoutesDraining"
 	// GatewayRoutesLost means that calls may fail until a change reaches the callers, because a gateway can't keep its old
@@ -343,8 +348,6 @@ const (
 	HostChanged Name = "HostChanged"
 	// LeftoverBundleCopies means that objects from an earlier bundle must be deleted from a cluster's API server.
 	LeftoverBundleCopies Name = "LeftoverBundleCopies"
-	// LossConfirmed means that a write removes protection or routes, and its confirmation was implied or given in a file.
-	LossConfirmed Name = "LossConfirmed"
 	// NotPruned means that an object was kept, although the apply set's documents no longer describe it.
 	NotPruned Name = "NotPruned"
 	// PrivateKeyUnencrypted means that a private key is stored without encryption.
@@ -519,8 +522,8 @@ var Names = []Name{
 	ObjectNameConflict, ObjectTooLarge, PolicyNearLimit, PolicyRenamed, RoutingConflict, ServiceNameConflict, SidecarScopeConflict,
 	XDSUnsupported,
 
-	AlreadyApplied, BundleRequired, CallersUseAutoMTLS, ClusterReportsError, ConnectionsClosed, DeletionNotDelivered, GatewayRoutesDraining,
-	GatewayRoutesLost, HostChanged, LeftoverBundleCopies, LossConfirmed, NotPruned, PrivateKeyUnencrypted,
+	AlreadyApplied, BundleRequired, CallersUseAutoMTLS, ClientsRemoved, ClusterReportsError, ConnectionsClosed, DeletionNotDelivered,
+	DestructiveChange, GatewayRoutesDraining, GatewayRoutesLost, HostChanged, LeftoverBundleCopies, NotPruned, PrivateKeyUnencrypted,
 	ProtocolChanged, PruningRequired, ServiceRemoved, SetMustFollow, UpdatesPaused,
 
 	CanaryReplaced, FailoverAcrossWaves, FailureAccepted, NoSafeOrder, RevocationHeld, RevocationImmediate, RevocationInWaves,

@@ -47,7 +47,7 @@ func applyConfirmations(ctx context.Context, w *write) (err error) {
 func (w *write) warnOfConfirmedLosses(ctx context.Context) error {
 	report, err := w.unconfirmedLosses(ctx, Consent{})
 	for _, effect := range report.Effects {
-		w.warnings = append(w.warnings, warning.New(warning.LossConfirmed, "", "this change has a confirmation, and "+effect))
+		w.warnings = append(w.warnings, warning.New(warning.DestructiveChange, "", "this change has a confirmation, and "+effect))
 	}
 	return err
 }

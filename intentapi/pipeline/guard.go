@@ -53,7 +53,7 @@ func guardLosses(ctx context.Context, w *write) error {
 	case len(losses) == 0:
 	case w.Consent.IsImplied:
 		for _, effect := range report.Effects {
-			w.warnings = append(w.warnings, warning.New(warning.LossConfirmed, "", effect))
+			w.warnings = append(w.warnings, warning.New(warning.DestructiveChange, "", effect))
 		}
 	case w.DryRun:
 		w.losses = losses

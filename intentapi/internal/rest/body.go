@@ -114,18 +114,15 @@ const mergePatch = "application/merge-patch+json"
 
 // isYAMLBody reports whether contentType indicates YAML rather than JSON. The default is JSON.
 func isYAMLBody(method, contentType string) (bool, error) {
-	if contentType == "" && method != http.MethodPatch {
+	if contentType == "" {
 		return false, nil
 	}
 	media, params, err := mime.ParseMediaType(contentType)
 	if media == curlDefault {
 		return true, nil
 	}
-	if method == http.MethodPatch {
-		if media == mergePatch {
-			return false, nil
-		}
-		return false, problem.New(http.StatusUnsupportedMediaType, "the body must be a JSON merge patch, with the header Content-Type: "+mergePatch)
+	if method == http.MethodPatch && media == mergePatch {
+		return false, nil
 	}
 	if charset := params["charset"]; err == nil && (charset == "" || strings.EqualFold(charset, "utf-8")) {
 		switch media {
@@ -134,6 +131,9 @@ func isYAMLBody(method, contentType string) (bool, error) {
 		case "application/yaml", "application/x-yaml", "text/yaml":
 			return true, nil
 		}
+	}
+	if method == http.MethodPatch {
+		return false, problem.New(http.StatusUnsupportedMediaType, "the body must be a JSON merge patch, with the header Content-Type: "+mergePatch)
 	}
 	return false, problem.New(http.StatusUnsupportedMediaType, "the body must be application/json or application/yaml, in UTF-8")
 }
