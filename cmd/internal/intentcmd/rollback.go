@@ -1,6 +1,9 @@
 package intentcmd
 
 import (
+	"strconv"
+	"strings"
+
 	"github.com/spf13/cobra"
 
 	"github.com/meshwright/meshwright/api/intent"
@@ -33,8 +36,11 @@ func newRollback(conn *cli.Connection) *cobra.Command {
 		Long:  rollbackLong,
 		Example: "  meshwright rollback service catalog 1 --dry-run\n" +
 			"  meshwright rollback cluster shop-1 1",
-		Args: cobra.RangeArgs(2, 3),
+		Args: cobra.RangeArgs(1, 3),
 		RunE: func(cmd *cobra.Command, args []string) error {
+			if lacksMoment(resolver, args) {
+				return cli.Usagef("missing the revision or time to roll back to; run `meshwright history %s` to list the revisions", strings.Join(args, " "))
+			}
 			version := args[len(args)-1]
 			path, err := resolver.Resolve(cmd.Context(), args[:len(args)-1])
 			if err != nil {
@@ -61,4 +67,13 @@ func newRollback(conn *cli.Connection) *cobra.Command {
 	cmd.Flags().BoolVar(&cascade, "cascade", false, "Restore a group together with everything in it.")
 	cli.AddConfirmFlag(cmd.Flags(), &options.Confirm)
 	return resolver.AddTo(cmd)
+}
+
+// lacksMoment reports whether args only name an object. A number is more likely a revision than a name.
+func lacksMoment(resolver *cli.Resolver, args []string) bool {
+	if _, err := strconv.Atoi(args[len(args)-1]); err == nil {
+		return false
+	}
+	references, err := resolver.Parse(args)
+	return err == nil && len(references) == 1
 }
