@@ -27,7 +27,7 @@ const exitHelp = `Exit codes:
   1  The hub rejected the request, or the operation failed.
   2  The command line or a file is malformed. Nothing was changed.
   3  The hub is unreachable or temporarily unavailable. Try again.
-  79 The analyze or doctor command found errors.
+  79 The doctor or cluster analyze command found errors.
   80 The why command found that the call is refused.
   81 The why command could not determine whether the call is allowed.`
 

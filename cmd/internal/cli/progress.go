@@ -2,19 +2,16 @@ package cli
 
 import (
 	"io"
-	"os"
 	"sync"
 	"time"
 
 	"github.com/schollz/progressbar/v3"
-	"golang.org/x/term"
 )
 
 // newProgressBar returns a progress bar on stderr, or nil if stderr is not a terminal. A total of -1 means
 // unknown.
 func newProgressBar(stderr io.Writer, label string, total int64, unit progressbar.Option) (bar *progressbar.ProgressBar, finish func()) {
-	terminal, ok := stderr.(*os.File)
-	if !ok || !term.IsTerminal(int(terminal.Fd())) {
+	if !IsTerminal(stderr) {
 		return nil, func() {}
 	}
 	bar = progressbar.NewOptions64(total, progressbar.OptionSetWriter(stderr), progressbar.OptionSetDescription(label),

@@ -2,11 +2,14 @@ package intentcmd
 
 import (
 	"context"
+	"errors"
+	"slices"
 
 	"github.com/spf13/cobra"
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/cmd/internal/cli"
 	"github.com/meshwright/meshwright/intentapi/client"
 )
@@ -16,6 +19,9 @@ const deleteLong = `Delete objects by name, or delete the objects that are descr
 All objects are deleted in one transaction, so either all or none are deleted. Deleting a service also deletes its
 clients and routes. To delete any other object that contains objects, specify --cascade. The command fails if an object
 does not exist, unless you specify --ignore-absent.
+
+Deleting a service removes its authorization policy, so anyone can call the pods that still run. In a terminal, the
+command shows such effects first, and asks whether to continue. Otherwise, or with --confirm, it only warns.
 
 Deleting a client, a rule or a route removes it from its service's document on the hub. Remove it from your files too,
 or the next apply restores it. An apply of a set that would give back access is refused instead.
@@ -31,6 +37,7 @@ func newDelete(conn *cli.Connection) *cobra.Command {
 	var files fileFlags
 	var options client.DeleteOptions
 	var format cli.Format
+	var isConfirmed bool
 	resolver := cli.NewResolver(conn, response.WithoutDeleted)
 	cmd := &cobra.Command{
 		Use:   "delete KIND NAME... | -f FILE",
@@ -51,15 +58,27 @@ func newDelete(conn *cli.Connection) *cobra.Command {
 				return err
 			}
 
-			var result client.WriteResult
+			var send deleteFunc
 			if len(args) > 0 {
-				result, err = deleteByName(cmd.Context(), c, resolver, args, options)
+				send, err = deleteByName(cmd.Context(), c, resolver, args, options.IgnoreAbsent)
 			} else {
-				result, err = deleteByFile(cmd, c, &files, options)
+				send, err = deleteByFile(cmd, c, &files)
 			}
 			if err != nil {
 				return err
 			}
+
+			var shown []warning.Warning
+			if cli.CanAsk(cmd) && !isConfirmed && !options.DryRun {
+				if shown, err = confirmLosses(cmd, send, options); err != nil {
+					return err
+				}
+			}
+			result, err := send(options)
+			if err != nil {
+				return err
+			}
+			result.Warnings = slices.DeleteFunc(result.Warnings, func(w warning.Warning) bool { return slices.Contains(shown, w) })
 			defer cli.PointToDeletionStatus(cmd.ErrOrStderr(), result.Results)
 			return cli.PrintResult(cmd, format, result)
 		},
@@ -68,32 +87,66 @@ func newDelete(conn *cli.Connection) *cobra.Command {
 	addWriteFlags(cmd, &options.WriteOptions, &format)
 	cmd.Flags().BoolVar(&options.Cascade, "cascade", false, "Also delete everything that the objects contain.")
 	cmd.Flags().BoolVar(&options.IgnoreAbsent, "ignore-absent", false, "Skip objects that do not exist instead of failing.")
+	cmd.Flags().BoolVar(&isConfirmed, "confirm", false, "Do not ask before removing authorization policies or routes, even in a terminal.")
 	return resolver.AddTo(cmd)
 }
 
-func deleteByFile(cmd *cobra.Command, c *client.Client, flags *fileFlags, options client.DeleteOptions) (client.WriteResult, error) {
-	files, _, err := flags.read(cmd)
-	if err != nil {
-		return client.WriteResult{}, err
+// A deleteFunc sends the request that deletes a fixed list of objects.
+type deleteFunc func(client.DeleteOptions) (client.WriteResult, error)
+
+// confirmLosses previews a deletion. If the deletion removes protection or routes, confirmLosses prints these effects,
+// and returns an error unless the user accepts them.
+func confirmLosses(cmd *cobra.Command, send deleteFunc, options client.DeleteOptions) (shown []warning.Warning, _ error) {
+	options.DryRun = true
+	result, err := send(options)
+	if err != nil || result.Preview == nil { // there is no preview if all objects are absent
+		return nil, err
 	}
-	options.Strict = flags.isStrict
-	return c.Delete(cmd.Context(), files, options)
+	isDeleted := func(c response.ObjectChange) bool { return c.Effect == intent.Deleted }
+	if !slices.ContainsFunc(result.Preview.Objects, isDeleted) {
+		return nil, nil // only entries are removed, and a revocation must not wait for an answer
+	}
+
+	for _, w := range result.Preview.Warnings {
+		if w.Name == warning.DestructiveChange || w.Name == warning.ServiceRemoved {
+			shown = append(shown, w)
+		}
+	}
+
+	cli.PrintWarnings(cmd.ErrOrStderr(), shown)
+	if len(shown) > 0 && !cli.Ask(cmd, "Delete anyway?") {
+		return nil, errors.New("nothing was deleted")
+	}
+	return shown, nil
 }
 
-func deleteByName(ctx context.Context, c *client.Client, resolver *cli.Resolver, args []string, options client.DeleteOptions) (client.WriteResult, error) {
+func deleteByFile(cmd *cobra.Command, c *client.Client, flags *fileFlags) (deleteFunc, error) {
+	files, _, err := flags.read(cmd)
+	if err != nil {
+		return nil, err
+	}
+	return func(options client.DeleteOptions) (client.WriteResult, error) {
+		options.Strict = flags.isStrict
+		return c.Delete(cmd.Context(), files, options)
+	}, nil
+}
+
+func deleteByName(ctx context.Context, c *client.Client, resolver *cli.Resolver, args []string, ignoreAbsent bool) (deleteFunc, error) {
 	references, err := resolver.Parse(args)
 	if err != nil {
-		return client.WriteResult{}, err
+		return nil, err
 	}
 	var paths []intent.Path
 	for _, reference := range references {
 		path, err := resolver.Find(ctx, reference)
-		if options.IgnoreAbsent && client.IsNotFound(err) {
+		if ignoreAbsent && client.IsNotFound(err) {
 			continue
 		} else if err != nil {
-			return client.WriteResult{}, err
+			return nil, err
 		}
 		paths = append(paths, path)
 	}
-	return c.DeleteObjects(ctx, paths, options)
+	return func(options client.DeleteOptions) (client.WriteResult, error) {
+		return c.DeleteObjects(ctx, paths, options)
+	}, nil
 }

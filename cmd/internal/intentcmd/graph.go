@@ -25,8 +25,8 @@ acknowledged, and a note on standard error tells you if the cluster is behind.
 With --at MOMENT, they come from the configuration that the clusters were assigned at that moment.
 ` + cli.MomentHelp + `
 
-The default format is SVG. Use -o mermaid for Markdown, or -o dot for Graphviz. The REST API provides the same graph
-as JSON, with more details.
+The default format is SVG, so redirect the output to a file. Use -o mermaid for Markdown, or -o dot for Graphviz. The
+REST API provides the same graph as JSON, with more details.
 
 ` + cli.NamesHelp
 
@@ -65,6 +65,9 @@ func newGraph(conn *cli.Connection) *cobra.Command {
 			"  meshwright graph group prod --cluster shop-1 -o mermaid",
 		Args: cobra.MaximumNArgs(2),
 		RunE: func(cmd *cobra.Command, args []string) error {
+			if !cmd.Flags().Changed("output") && cli.IsTerminal(cmd.OutOrStdout()) {
+				return cli.Usagef("the graph is an SVG image: save it, as in `meshwright graph > calls.svg`, or print it as text with -o mermaid")
+			}
 			scope, err := resolver.ResolveScope(cmd.Context(), args)
 			if err != nil {
 				return err
