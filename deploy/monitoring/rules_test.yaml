@@ -198,3 +198,22 @@ tests:
         exp_samples:
           - { labels: 'ALERTS{alertname="MeshwrightNoBackup", alertstate="firing", job="used", severity="warning"}', value: 1 }
       - { expr: 'ALERTS{alertname="MeshwrightNoBackup"}', eval_time: 46m, exp_samples: [] }
+
+  - name: one of five shops is switched off, and a second one after two hours
+    interval: 1m
+    input_series:
+      - { series: 'meshwright_raftstore_ready{instance="a"}', values: 1x140 }
+      - { series: 'meshwright_fleet_clusters{instance="a", connectivity="Connected"}', values: 4x119 3x20 }
+      - { series: 'meshwright_fleet_clusters{instance="a", connectivity="Disconnected"}', values: 1x119 2x20 }
+      - { series: 'meshwright_fleet_disconnected_clusters{instance="a", longer_than="5m"}', values: 0x4 1x119 2x15 }
+      - { series: 'meshwright_fleet_disconnected_clusters{instance="a", longer_than="1h"}', values: 0x59 1x80 }
+    promql_expr_test:
+      - { expr: ALERTS, eval_time: 30m, exp_samples: [] }
+      - expr: ALERTS
+        eval_time: 90m
+        exp_samples:
+          - { labels: 'ALERTS{alertname="MeshwrightClusterDisconnected", alertstate="firing", longer_than="1h", severity="warning"}', value: 1 }
+      - expr: ALERTS{severity="critical"}
+        eval_time: 135m
+        exp_samples:
+          - { labels: 'ALERTS{alertname="MeshwrightManyClustersDisconnected", alertstate="firing", severity="critical"}', value: 1 }

@@ -112,8 +112,9 @@ groups:
           description: "Disconnected clusters keep their last configuration. If your clusters are often offline, use longer_than=\"1d\" in this rule."
           runbook_url: https://github.com/meshwright/meshwright/blob/main/docs/tasks/troubleshooting.md#a-cluster-is-offline
       - alert: MeshwrightManyClustersDisconnected
+        # A single cluster doesn't point to a common cause, even if it is a large share of a small fleet.
         expr: |
-          max without (instance, pod, longer_than) (meshwright_fleet_disconnected_clusters{longer_than="5m"})
+          max without (instance, pod, longer_than) (meshwright_fleet_disconnected_clusters{longer_than="5m"} > 1)
             / sum without (instance, pod, connectivity) (meshwright_fleet_clusters) > 0.1
         for: 5m
         labels: { severity: critical }
