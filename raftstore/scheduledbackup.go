@@ -30,25 +30,26 @@ type BackupSchedule struct {
 const backupRetryPause = time.Minute
 
 // A backup's file name contains the store's ID and the time: meshwright-ID-TIME.backup. Names sort
-// chronologically. A backup that follows a quarantine or retirement is named
-// meshwright-ID-TIME-quarantine-REVISION.backup.
+// chronologically. A backup that follows a security change (see [lastSecurityChange]) is named
+// meshwright-ID-TIME-security-REVISION.backup.
 const (
 	backupTimeFormat  = "20060102T150405.000Z"
 	backupTimePattern = "????????T??????.???Z"
 	backupSuffix      = ".backup"
-	quarantineInfix   = "-quarantine-"
+	securityInfix     = "-security-"
 )
 
-// quarantineCheckInterval is how often the leader checks whether a quarantine or retirement needs a backup.
-const quarantineCheckInterval = time.Second
+// securityCheckInterval is how often the leader checks whether a security change needs a backup.
+const securityCheckInterval = time.Second
 
-// RunBackups makes backups while this node is the leader, until ctx is done: on a schedule, and after each quarantine
-// or retirement. It logs errors and retries.
+// RunBackups makes backups while this node is the leader, until ctx is done: on a schedule, and after each security
+// change. It logs errors and retries.
 func (s *Store) RunBackups(ctx context.Context, schedule BackupSchedule) error {
 	if err := s.WaitReady(ctx); err != nil {
 		return nil //nolint:nilerr // Failed reports it
 	}
-	scheduled, quarantined := time.NewTimer(0), time.NewTimer(quarantineCheckInterval)
+	scheduled := time.NewTimer(0)
+	securityCheck := time.NewTimer(securityCheckInterval)
 	reset := func(timer *time.Timer, wait time.Duration, err error) {
 		if err != nil && ctx.Err() == nil {
 			s.metrics.backupFailures.Inc()
@@ -57,7 +58,7 @@ func (s *Store) RunBackups(ctx context.Context, schedule BackupSchedule) error {
 		}
 		timer.Reset(wait)
 	}
-	var saved intent.Revision // so that the directory is read only after a quarantine
+	var saved intent.Revision // so that the directory is read only after a security change
 	for {
 		select {
 		case <-ctx.Done():
@@ -67,10 +68,10 @@ func (s *Store) RunBackups(ctx context.Context, schedule BackupSchedule) error {
 		case <-scheduled.C:
 			wait, err := s.backupIfDue(ctx, schedule)
 			reset(scheduled, wait, err)
-		case <-quarantined.C:
+		case <-securityCheck.C:
 			var err error
-			saved, err = s.backupQuarantines(ctx, schedule.Dir, saved)
-			reset(quarantined, quarantineCheckInterval, err)
+			saved, err = s.backupSecurityChanges(ctx, schedule.Dir, saved)
+			reset(securityCheck, securityCheckInterval, err)
 		}
 	}
 }
@@ -94,19 +95,19 @@ func (s *Store) backupIfDue(ctx context.Context, schedule BackupSchedule) (time.
 	return schedule.Interval, s.createBackup(ctx, schedule)
 }
 
-// backupQuarantines makes a backup unless dir has one with the latest quarantine or retirement. saved is the
-// [state.State.ShutOutRevision] that is known to have a backup, and the result is its new value.
+// backupSecurityChanges makes a backup unless dir has one with the latest security change. saved is the
+// [lastSecurityChange] that is known to have a backup, and the result is its new value.
 //
 // The file name contains that revision, so a node that becomes the leader can tell whether the backup is still
 // missing. Only the newest of these backups is kept, and it does not count toward [BackupSchedule.Keep].
-func (s *Store) backupQuarantines(ctx context.Context, dir string, saved intent.Revision) (intent.Revision, error) {
+func (s *Store) backupSecurityChanges(ctx context.Context, dir string, saved intent.Revision) (intent.Revision, error) {
 	st := s.State()
-	revision := st.ShutOutRevision()
+	revision := lastSecurityChange(st)
 	if revision <= saved || !s.IsLeader() {
 		return saved, nil
 	}
-	suffix := quarantineInfix + revision.String() + backupSuffix
-	older, _ := fs.Glob(os.DirFS(dir), s.backupPrefix()+backupTimePattern+quarantineInfix+"*"+backupSuffix)
+	suffix := securityInfix + revision.String() + backupSuffix
+	older, _ := fs.Glob(os.DirFS(dir), s.backupPrefix()+backupTimePattern+securityInfix+"*"+backupSuffix)
 	if slices.ContainsFunc(older, func(name string) bool { return strings.HasSuffix(name, suffix) }) {
 		return revision, nil
 	}
@@ -114,6 +115,22 @@ func (s *Store) backupQuarantines(ctx context.Context, dir string, saved intent.
 		return saved, err
 	}
 	return revision, removeFiles(dir, older)
+}
+
+// lastSecurityChange returns the revision of the last write that can't wait for the next scheduled backup, or 0. A
+// restore without a quarantine or retirement admits the cluster again, and a restore without a CA's key strands every
+// cluster that depends on the CA.
+func lastSecurityChange(st *state.State) intent.Revision {
+	revision := st.ShutOutRevision()
+	if st.Len(intent.KindCluster) == 0 { // nothing depends on the CAs yet: see backupIfDue
+		return revision
+	}
+	for _, path := range []intent.Path{intent.AgentCAPath, intent.MeshCAPath} {
+		if ca := st.Get(path); ca != nil {
+			revision = max(revision, ca.Revision())
+		}
+	}
+	return revision
 }
 
 // backupPrefix returns the file name prefix of this store's backups.

@@ -14,6 +14,9 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/access/accesstest"
+	"github.com/meshwright/meshwright/internal/meshca/meshcatest"
 	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/testing/background"
 	"github.com/meshwright/meshwright/internal/testing/metricstest"
@@ -116,8 +119,68 @@ func TestBackupAfterQuarantine(t *testing.T) {
 	// Neither an ordinary write nor a restart triggers another backup.
 	stop()
 	mustPropose(t, s, cluster("c"))
-	if _, err := s.backupQuarantines(t.Context(), plan.Dir, 0); err != nil || waitForBackupOf("b") != name {
+	if _, err := s.backupSecurityChanges(t.Context(), plan.Dir, 0); err != nil || waitForBackupOf("b") != name {
 		t.Errorf("the backup %s was replaced (error %v)", name, err)
+	}
+}
+
+// TestBackupAfterNewCA creates and replaces each CA on a new hub, whose directory contains a lost hub's backup.
+func TestBackupAfterNewCA(t *testing.T) {
+	for name, putCA := range map[string]func(*testing.T) intent.Op{
+		"agent CA": func(t *testing.T) intent.Op {
+			return intent.PutOp(intent.AgentCAPath, accesstest.SpecOf(t, accesstest.NewAgentCA(t, time.Now())))
+		},
+		"mesh CA": func(t *testing.T) intent.Op {
+			return intent.PutOp(intent.MeshCAPath, &intent.MeshCASpec{Current: meshcatest.Encode(t, meshcatest.NewIssuingCA(t, time.Now()))})
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			config := testConfig(t.TempDir())
+			s := mustBeReady(t, config)
+			dir := t.TempDir()
+			const ofLostHub = "meshwright-00000000-20260101T000000.000Z-security-7.backup"
+			testfile.Write(t, filepath.Join(dir, ofLostHub), "")
+
+			var saved intent.Revision
+			checkBackups := func(after string, want ...intent.Revision) {
+				t.Helper()
+				var err error
+				if saved, err = s.backupSecurityChanges(t.Context(), dir, saved); err != nil {
+					t.Fatal(err)
+				}
+				names, _ := fs.Glob(os.DirFS(dir), "*")
+				if len(names) == 0 || names[0] != ofLostHub {
+					t.Fatalf("after %s, the lost hub's backup is missing from %v", after, names)
+				}
+				var got []intent.Revision
+				for _, name := range names[1:] {
+					got = append(got, mustRead(t, s, []byte(testfile.Read(t, filepath.Join(dir, name)))).Revision())
+				}
+				if !slices.Equal(got, want) {
+					t.Errorf("after %s, the backups have the revisions %v, want %v", after, got, want)
+				}
+			}
+			writeCA := func() {
+				mustPropose(t, s, rules.Command{Kind: rules.Transact, At: time.Now().UTC(), Ops: []intent.Op{putCA(t)}})
+			}
+			restart := func() {
+				s = checkRestart(t, s, config)
+				saved = 0
+			}
+
+			writeCA()
+			checkBackups("a CA without clusters")
+			mustPropose(t, s, cluster("a"))
+			checkBackups("the first cluster", 2)
+			writeCA()
+			checkBackups("a rotation", 3)
+			mustPropose(t, s, cluster("b"))
+			restart()
+			checkBackups("an ordinary write and a restart", 3)
+			writeCA()
+			restart()
+			checkBackups("a rotation just before a restart", 5)
+		})
 	}
 }
 
