@@ -59,7 +59,7 @@ func recoverDir(c Config, dryRun bool) (recovery Recovery, err error) {
 	_, nobody := raft.NewInmemTransport("")
 	members, err := raft.GetConfiguration(config, newOfflineFSM(c), dir.bolt, dir.bolt, dir.snapshots, nobody)
 	if err != nil {
-		return recovery, fmt.Errorf("read the members: %w", err)
+		return recovery, fmt.Errorf("read the members: %w", errors.Join(err, dir.snapshots.Damage()))
 	}
 	self := raft.Server{Suffrage: raft.Voter, ID: id, Address: transport.FormatAddress(id, c.Addr)}
 	for _, m := range members.Servers {

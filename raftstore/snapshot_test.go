@@ -101,7 +101,12 @@ func TestDamagedSnapshot(t *testing.T) {
 	end := damageNewestSnapshot(t, c.Dir)
 
 	// The log extends back to the older snapshot, so nothing is lost.
+	const refusal = "will not serve any of its data"
+	log := captureLog(&c)
 	s = mustBeReady(t, c)
+	if !log.Contains("is damaged: CRC mismatch") || !log.Contains("restored from snapshot") || log.Contains(refusal) {
+		t.Errorf("the log must report the damage and the recovery, and must not ask to replace the node:\n%s", log)
+	}
 	if diff := cmp.Diff(want, records(t, s.State())); diff != "" {
 		t.Errorf("set from the older snapshot (-want +got):\n%s", diff)
 	}
@@ -112,8 +117,8 @@ func TestDamagedSnapshot(t *testing.T) {
 
 	// Once the log no longer extends that far back, the older snapshot must not be used.
 	cutLog(t, c.Dir, end)
-	if _, err := Open(c); err == nil || !strings.Contains(err.Error(), "CRC mismatch") {
-		t.Errorf("Open says %v, want that the snapshot does not match its checksum", err)
+	if _, err := Open(c); err == nil || !strings.Contains(err.Error(), "CRC mismatch") || !strings.Contains(err.Error(), refusal) {
+		t.Errorf("Open says %v, want that the snapshot does not match its checksum, and the remedy", err)
 	}
 }
 

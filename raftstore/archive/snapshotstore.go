@@ -36,7 +36,7 @@ type SnapshotStore struct {
 	logs raft.LogStore
 	keys Keyring
 
-	damaged sync.Map // errors by snapshot id
+	damaged sync.Map // errors by snapshot ID, which Raft would only log
 }
 
 // SnapshotDirName is the subdirectory of the data directory in which raft stores snapshots.
@@ -86,7 +86,7 @@ func (s *SnapshotStore) List() ([]*raft.SnapshotMeta, error) {
 			err = s.checkLogContinues(meta.Index)
 		}
 		if err != nil {
-			_ = s.markDamaged(meta.ID, err)
+			s.damaged.Store(meta.ID, err)
 		}
 		if _, isDamaged := s.damaged.Load(meta.ID); !isDamaged {
 			usable = append(usable, meta)
@@ -127,7 +127,8 @@ func (s *SnapshotStore) checkLogContinues(index uint64) error {
 func (s *SnapshotStore) Open(id string) (*raft.SnapshotMeta, io.ReadCloser, error) {
 	meta, r, err := s.FileSnapshotStore.Open(id)
 	if err != nil {
-		return nil, nil, s.markDamaged(id, err)
+		s.damaged.Store(id, err)
+		return nil, nil, fmt.Errorf("%s is damaged: %w", filepath.Join(s.dir, id), err) // Raft logs this, and tries the older snapshot
 	}
 	content, encrypted, err := s.keys.NewReader(r)
 	if err != nil {
@@ -142,17 +143,10 @@ func (s *SnapshotStore) Open(id string) (*raft.SnapshotMeta, io.ReadCloser, erro
 	}{content, r}, nil
 }
 
-// markDamaged records that a snapshot is unusable, because Raft would only log the error.
-func (s *SnapshotStore) markDamaged(id string, err error) error {
-	err = logstore.DamagedError(filepath.Join(s.dir, id), err)
-	s.damaged.Store(id, err)
-	return err
-}
-
-// Damage returns the errors of all damaged snapshots that were found so far.
+// Damage returns the errors of all damaged snapshots that were found so far, with the remedy for a node that can't start.
 func (s *SnapshotStore) Damage() (err error) {
-	for _, damage := range s.damaged.Range {
-		err = errors.Join(err, damage.(error))
+	for id, damage := range s.damaged.Range {
+		err = errors.Join(err, logstore.DamagedError(filepath.Join(s.dir, id.(string)), damage.(error)))
 	}
 	return err
 }
@@ -192,6 +186,9 @@ func writeSynced(path, text string) error {
 // with the current key.
 func (s *SnapshotStore) Rewrite() error {
 	usable, err := s.List()
+	if err != nil {
+		return err
+	}
 	copied := ""
 	for _, meta := range usable {
 		if copied, err = s.copy(meta.ID); err == nil {
@@ -199,7 +196,7 @@ func (s *SnapshotStore) Rewrite() error {
 		}
 	}
 	if err != nil {
-		return err
+		return errors.Join(err, s.Damage())
 	}
 	return errors.Join(removeEntries(s.dir, func(id string) bool { return id != copied }), atomicfile.SyncDir(s.dir))
 }
