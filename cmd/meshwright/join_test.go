@@ -337,6 +337,22 @@ func TestRotation(t *testing.T) {
 	h.startWithToken(late, h.newToken("edge/shop-2")).waitUntilConnected("edge/shop-2")
 }
 
+// TestRotationNamesAllBlockers has more offline agents than a description of clusters names.
+func TestRotationNamesAllBlockers(t *testing.T) {
+	t.Parallel()
+	h := startHub(t)
+	const blockers = "acme/depot,shop-2,shop-3,shop-4,shop-5"
+	for name := range strings.SplitSeq(blockers, ",") {
+		shop := h.startWithToken(t.TempDir(), tokenOf(h.mustRun("", "cluster", "add", name), ""))
+		shop.waitUntilReady()
+		shop.stop()
+	}
+	h.mustRun("", "admin", "agent-ca", "rotate")
+	h.mustFail("or use --leave-behind "+blockers+"\n", "admin", "agent-ca", "finish")
+	h.mustFail("or use --leave-behind "+blockers+"\n", "admin", "agent-ca", "finish", "--leave-behind", "acme/depot")
+	h.mustRun("", "admin", "agent-ca", "finish", "--leave-behind", blockers)
+}
+
 // TestRestoredAuthority restores a backup into a new store that already has an agent CA. The hub can then
 // authenticate itself to the agents of both stores.
 func TestRestoredAuthority(t *testing.T) {

@@ -68,7 +68,7 @@ func TestRotationDrill(t *testing.T) {
 	step("rotating the agents' CA", func() {
 		d.follow("agent-ca rotate")
 		d.expectRefusal("meshwright admin agent-ca finish",
-			"on offline: the agent has not switched to the new agent CA, and would need a new join token: try again later, or use --leave-behind")
+			"on offline: the agent has not switched to the new agent CA, and would need a new join token: try again later, or use --leave-behind offline")
 	})
 	step("replacing the issuing CA", func() { d.follow("ca rotate --root root.pem") })
 	step("rotating the root", d.rotateRoot)

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -111,7 +112,12 @@ func updateAgentCA(cmd *cobra.Command, conn *cli.Connection, leaveBehind []strin
 	options := client.ApplyOptions{WriteOptions: client.WriteOptions{Confirm: strings.Join(confirmed, ",")}}
 	_, err = c.Apply(cmd.Context(), []document.File{{Name: "agent-ca", Data: text}}, options)
 	if p, ok := errors.AsType[*client.Problem](err); ok && p.Losses != nil {
-		return fmt.Errorf("%s: try again later, or use --leave-behind", strings.Join(p.Losses.Effects, "; "))
+		// The effects abbreviate a long list of clusters, but the flag needs every name.
+		names := slices.Clone(leaveBehind)
+		for _, object := range p.Losses.Objects {
+			names = append(names, strings.TrimPrefix(object, "cluster/"))
+		}
+		return fmt.Errorf("%s: try again later, or use --leave-behind %s", strings.Join(p.Losses.Effects, "; "), strings.Join(names, ","))
 	}
 	if err == nil {
 		fmt.Fprintln(cmd.OutOrStdout(), done)
