@@ -10,6 +10,8 @@ import (
 	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/clusters/delivery"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
+	"github.com/meshwright/meshwright/internal/meshca"
+	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/plan"
 	"github.com/meshwright/meshwright/snapshot/review/lint"
 )
@@ -24,10 +26,24 @@ func getFleetStatus(r *request) (*rest.Response, error) {
 	if r.Expiry != nil {
 		out.Warnings = append(out.Warnings, r.overdueCertificates()...)
 	}
+	out.Warnings = append(out.Warnings, unfinishedRotations(r.State)...)
 	if r.Orchestrators != nil {
 		out.Orchestrators = r.Orchestrators()
 	}
 	return &rest.Response{Status: http.StatusOK, Body: out}, nil
+}
+
+// unfinishedRotations returns a warning for each of the hub's CAs that is being rotated.
+func unfinishedRotations(st *state.State) (out []warning.Warning) {
+	if ca := st.Get(intent.AgentCAPath); ca != nil && len(meshca.Certificates(ca.AgentCASpec().Certificate)) > 1 {
+		const message = "the agent CA is being rotated, and the old CA is still trusted: `meshwright admin agent-ca finish` removes it, or names the clusters that have not switched"
+		out = append(out, warning.New(warning.RotationInProgress, "", message))
+	}
+	if ca := st.MeshCA(); ca != nil && (ca.Next.Chain != "" || ca.PreviousRoot != "") {
+		const message = "the mesh's root is being rotated, and the old root is still trusted: `meshwright admin ca status` shows the next step"
+		out = append(out, warning.New(warning.RotationInProgress, "", message))
+	}
+	return out
 }
 
 // getStatus returns the status of the object that the URL names.

@@ -432,6 +432,8 @@ const (
 	AgentTooOld Name = "AgentTooOld"
 	// CertificateExpiring means that a certificate has expired, or that its renewal is overdue.
 	CertificateExpiring Name = "CertificateExpiring"
+	// RotationInProgress means that a rotation of the agent CA or of the mesh's root is unfinished, so the old CA is still trusted.
+	RotationInProgress Name = "RotationInProgress"
 	// MeshCANotIssued means that the hub does not issue a cluster's mesh CA.
 	MeshCANotIssued Name = "MeshCANotIssued"
 	// MeshCAUnconstrained means that a quarantined cluster's mesh CA may be able to forge other clusters' identities.
@@ -533,8 +535,8 @@ var Names = []Name{
 	ClientConsentMissing, GrantExceeded, GrantsMissing, GrantsOverlap, IstioNamespaceGranted,
 
 	CredentialStillValid, DNSRecordsRemain, ExposedKeysIncomplete, HubNotReachable, InstallerChangeIgnored, AgentTooOld, CertificateExpiring,
-	MeshCANotIssued, MeshCAUnconstrained, RecordValuesKept, RetirementKept, RoleBindingReactivated, TrustDomainChanged, TrustDomainReused,
-	TrustDomainShared,
+	RotationInProgress, MeshCANotIssued, MeshCAUnconstrained, RecordValuesKept, RetirementKept, RoleBindingReactivated,
+	TrustDomainChanged, TrustDomainReused, TrustDomainShared,
 
 	FormerTrustDomainsNotExported, HostSuffixNotExported, PrivateKeyNotExported, RestoreKeepsClusters, RestoreLosesWrites,
 	StoreReplaced,

@@ -94,3 +94,33 @@ func TestRepeatedCAInit(t *testing.T) {
 	}
 	checkFailure(t, meshwright("", env, "admin", "ca", "init", "--root", dir+"/other.pem"), cli.ExitRefused, "already has an issuing CA")
 }
+
+func TestStatusShowsRotations(t *testing.T) {
+	t.Parallel()
+	const (
+		agentCA = "the agent CA is being rotated, and the old CA is still trusted: `meshwright admin agent-ca finish` removes it, or names the clusters that have not switched"
+		root    = "the mesh's root is being rotated, and the old root is still trusted: `meshwright admin ca status` shows the next step"
+	)
+	dir := t.TempDir()
+	h := startHub(t)
+	h.initMeshCA()
+	h.mustRun("", "cluster", "add", "shop-1")
+	for _, step := range []struct{ args, want []string }{
+		{[]string{"agent-ca", "rotate"}, []string{agentCA}},
+		{[]string{"ca", "rotate", "--root", filepath.Join(dir, "second.pem")}, []string{agentCA, root}},
+		{[]string{"agent-ca", "finish"}, []string{root}},
+		{[]string{"ca", "activate", "--leave-behind", "shop-1,shop-2"}, []string{root}},
+		{[]string{"ca", "finish", "--leave-behind", "shop-1,shop-2"}, nil},
+	} {
+		h.mustRun("", append([]string{"admin"}, step.args...)...)
+		var got []string
+		for line := range strings.Lines(h.mustRun("", "status")) {
+			if message, ok := strings.CutPrefix(line, "warning: "); ok {
+				got = append(got, strings.TrimSpace(message))
+			}
+		}
+		if diff := cmp.Diff(step.want, got); diff != "" {
+			t.Errorf("the warnings after %v (-want +got):\n%s", step.args, diff)
+		}
+	}
+}
