@@ -51,7 +51,8 @@ func (s *stream) handleACK(sub *subscription) {
 	sub.lastAcked, sub.initialVersions = sub.sent, nil
 	s.sentState.claim(s)
 	s.countACK(sub, "ack")
-	sub.recordAnswer("")
+	sub.traced.recordAnswer(sub.typeName(), sub.nonce, "")
+	sub.traced = nil
 	if sub.resourceType != nil {
 		s.connection.Acknowledged(sub.typeName(), sub.nonce)
 	}
@@ -67,9 +68,10 @@ func (s *stream) handleNACK(sub *subscription, r request) {
 	}
 	sub.rejectedNonce = sub.nonce
 	message := r.errorDetail.GetMessage()
-	sub.recordAnswer(cmp.Or(truncate(message), "the client rejected the response"))
+	sub.traced.recordAnswer(sub.typeName(), sub.nonce, cmp.Or(truncate(message), "the client rejected the response"))
+	sub.traced = nil
 	s.connection.Rejected(sub.typeName(), sub.nonce, message)
-	s.logger.Warn("the cluster rejected a configuration", "type", sub.typeURL, "version", sub.nonce, "message", truncate(message))
+	s.logger.Warn("the cluster rejected a configuration", "type", sub.typeURL, "version", sub.nonce, "error", truncate(message))
 }
 
 // confirmSnapshot records that the client has exactly snap, once the client has acknowledged all of the

@@ -52,6 +52,7 @@ type sentCheckpoint struct {
 	revision intent.Revision
 	terms    checkpoint.Terms
 	snap     *snapshot.Snapshot
+	traced   *sentResponse // nil without a trace
 }
 
 // isAgent reports whether a stream's client is an agent. It returns an error for an agent that does not support
@@ -131,6 +132,7 @@ func (s *agentStream) handleRequest(r request) error {
 		s.handleRejection(r.errorDetail.GetMessage())
 		return nil
 	}
+	s.sent.traced.recordAnswer("checkpoint", s.sent.revision.String(), "")
 	s.server.metrics.acks.WithLabelValues("checkpoint", "ack").Inc()
 	for _, t := range s.types {
 		t.acked, t.initial = s.sent.snap.Resources(t.id), nil
@@ -149,11 +151,12 @@ func (s *agentStream) handleRequest(r request) error {
 // handleRejection records that the agent rejected an update and kept its configuration. The same update is sent
 // again only after an operator changes the checkpoint terms.
 func (s *agentStream) handleRejection(message string) {
+	s.sent.traced.recordAnswer("checkpoint", s.sent.revision.String(), cmp.Or(truncate(message), "the agent rejected the update"))
 	s.server.metrics.acks.WithLabelValues("checkpoint", "nack").Inc()
 	for name, version := range s.changedXDSTypes(s.acked, s.sent) {
 		s.connection.Rejected(name, version, message)
 	}
-	s.logger.Warn("the agent rejected an update", "message", truncate(message))
+	s.logger.Warn("the agent rejected an update", "error", truncate(message))
 	s.sent, s.refused = nil, s.sent
 }
 
@@ -193,12 +196,14 @@ func (s *agentStream) push(needsReport bool) error {
 			return err
 		}
 	}
-	return s.sendUpdate(next)
+
+	isChange := last != nil && !hasSameResources(last.snap, snap) // otherwise, the revision may have been published long ago
+	return s.sendUpdate(next, s.server.publishedAt(snap.Revision, isChange))
 }
 
 // sendUpdate sends the difference between the agent's resources and a snapshot, and the
 // checkpoint.
-func (s *agentStream) sendUpdate(update *sentCheckpoint) error {
+func (s *agentStream) sendUpdate(update *sentCheckpoint, publishedAt time.Time) error {
 	snap, revision := update.snap, update.revision
 	var known resource.TypeMask
 	for _, t := range s.types {
@@ -240,6 +245,7 @@ func (s *agentStream) sendUpdate(update *sentCheckpoint) error {
 	}
 	s.sequence++
 	update.nonce = fmt.Sprint(s.sequence)
+	update.traced = span.response()
 	s.sent = update
 	body, err := anypb.New(signed)
 	if err != nil {
@@ -248,7 +254,13 @@ func (s *agentStream) sendUpdate(update *sentCheckpoint) error {
 	response := &discovery.DeltaDiscoveryResponse{
 		TypeUrl: checkpoint.TypeURL, Nonce: s.sent.nonce, Resources: []*discovery.Resource{{Resource: body}},
 	}
-	return s.sendResponse(response, proto.Size(response), "checkpoint", &span)
+	if err := s.sendResponse(response, proto.Size(response), "checkpoint", &span); err != nil {
+		return err
+	}
+	if !publishedAt.IsZero() {
+		s.server.metrics.pushSeconds.Observe(time.Since(publishedAt).Seconds())
+	}
+	return nil
 }
 
 // auditKeys writes an audit log entry for the private keys that the agent is about to receive in resources of

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"log/slog"
 	"runtime/pprof"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -18,6 +19,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/clusters"
+	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/internal/testing/background"
 	"github.com/meshwright/meshwright/internal/testing/fleettest"
 	"github.com/meshwright/meshwright/internal/testing/metricstest"
@@ -38,13 +40,24 @@ const (
 // memoryStore is the store of a testServer.
 type memoryStore struct {
 	*fleettest.MemoryStore
-	current chan struct{} // closed when the store has applied all committed writes
+	current     chan struct{} // closed when the store has applied all committed writes
+	traceParent string        // the trace context of every write, or ""
 }
 
 func newMemoryStore() *memoryStore {
 	m := &memoryStore{MemoryStore: fleettest.NewMemoryStore(), current: make(chan struct{})}
 	close(m.current)
 	return m
+}
+
+// Since adds traceParent to the transactions.
+func (m *memoryStore) Since(r intent.Revision) ([]state.Transaction, bool) {
+	transactions, ok := m.MemoryStore.Since(r)
+	transactions = slices.Clone(transactions)
+	for i := range transactions {
+		transactions[i].TraceParent = m.traceParent
+	}
+	return transactions, ok
 }
 
 // Barrier waits until current is closed.

@@ -56,18 +56,17 @@ func (p *pushSpan) response() *sentResponse {
 	return &sentResponse{push: p.span.SpanContext(), at: time.Now()}
 }
 
-// recordAnswer records a span for the time that the client took to acknowledge or reject the last response.
-// rejection is the client's error message, or "" for an ACK.
-func (s *subscription) recordAnswer(rejection string) {
-	if s.traced == nil {
+// recordAnswer records a span for the time that the client took to acknowledge or reject the response.
+// rejection is the client's error message, or "" for an ACK. It does nothing if r is nil.
+func (r *sentResponse) recordAnswer(typeName, version, rejection string) {
+	if r == nil {
 		return
 	}
-	_, span := otel.Tracer(tracerName).Start(trace.ContextWithSpanContext(context.Background(), s.traced.push),
-		"acknowledge", trace.WithTimestamp(s.traced.at))
-	span.SetAttributes(attribute.String("meshwright.type", s.typeName()), attribute.String("meshwright.version", s.nonce))
+	_, span := otel.Tracer(tracerName).Start(trace.ContextWithSpanContext(context.Background(), r.push),
+		"acknowledge", trace.WithTimestamp(r.at))
+	span.SetAttributes(attribute.String("meshwright.type", typeName), attribute.String("meshwright.version", version))
 	if rejection != "" {
 		span.SetStatus(codes.Error, rejection)
 	}
 	span.End()
-	s.traced = nil
 }
