@@ -31,8 +31,10 @@ var routineMessages = map[string]bool{
 
 // NewRaftLogger returns the logger for hashicorp/raft. Raft repeats a warning about
 // an unreachable peer several times a second; the logger writes it once a minute.
+//
+// Raft's attributes are nested under the key details, because its keys, such as time, collide with the program's keys.
 func NewRaftLogger(log *slog.Logger) hclog.Logger {
-	return &raftLogger{Logger: hclog.NewNullLogger(), log: log, limiter: NewLimiter(time.Minute, 1000)}
+	return &raftLogger{Logger: hclog.NewNullLogger(), log: log.WithGroup("details"), limiter: NewLimiter(time.Minute, 1000)}
 }
 
 // Log writes one raft log line as a slog record.
@@ -69,25 +71,15 @@ func findPeer(args []any) string {
 	return ""
 }
 
-// slogArgs converts values of raft's own types to strings, as raft would format them. Otherwise slog would
-// write their fields.
+// slogArgs converts all values to strings, as raft would format them. Raft uses keys such as from for both numbers and
+// addresses, and log collectors drop a line in which a key changes its JSON type.
 func slogArgs(args []any) []any {
 	out := make([]any, len(args))
 	for i, arg := range args {
-		switch v := arg.(type) {
-		case hclog.Format:
-			if len(v) > 0 {
-				out[i] = fmt.Sprintf(fmt.Sprint(v[0]), v[1:]...)
-			}
-		case error:
-			out[i] = v.Error()
-		case fmt.Stringer:
-			out[i] = v.String()
-		case bool, string, int, int64, uint64, float64:
-			out[i] = v
-		default:
-			out[i] = fmt.Sprint(v)
+		if format, ok := arg.(hclog.Format); ok && len(format) > 0 {
+			arg = fmt.Sprintf(fmt.Sprint(format[0]), format[1:]...)
 		}
+		out[i] = fmt.Sprint(arg)
 	}
 	return out
 }

@@ -14,7 +14,8 @@ func (n *Node) newAuthenticator(context.Context) error {
 	ac := c.access()
 	ac.Logger, ac.Now = n.componentLogger("access"), time.Now
 	if c.requiresRESTCredentials() || c.requiresXDSCredentials() {
-		ac.Logger.Info("authentication is required", "rest", c.requiresRESTCredentials(), "xds", c.requiresXDSCredentials(), "issuers", ac.Issuers, "admins", ac.Admins)
+		ac.Logger.Info("authentication is required",
+			"for_rest", c.requiresRESTCredentials(), "for_xds", c.requiresXDSCredentials(), "issuers", ac.Issuers, "admins", ac.Admins)
 	}
 	var err error
 	n.authenticator, err = access.New(ac)

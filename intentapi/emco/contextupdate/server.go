@@ -80,7 +80,7 @@ func (s *Server) intercept(receiver any, stream grpc.ServerStream, info *grpc.St
 	ctx := stream.Context()
 	defer func() {
 		if p := recover(); p != nil {
-			s.Logger.ErrorContext(ctx, "call panicked", "method", info.FullMethod, "panic", p, "stack", string(debug.Stack()))
+			s.Logger.ErrorContext(ctx, "call panicked", "method", info.FullMethod, "panic", fmt.Sprint(p), "stack", string(debug.Stack()))
 			err = status.Error(codes.Internal, "internal error; see the node's log for details")
 		}
 	}()

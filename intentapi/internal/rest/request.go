@@ -4,6 +4,7 @@ import (
 	"context"
 	"crypto/rand"
 	"encoding/hex"
+	"fmt"
 	"net/http"
 	"net/url"
 	"runtime/debug"
@@ -50,7 +51,8 @@ type Request struct {
 func (r *Request) handle(handler Handler) (resp *Response, err error) {
 	defer func() {
 		if p := recover(); p != nil {
-			r.server.Logger.ErrorContext(r.Context, "request panicked", "request_id", r.ID, "panic", p, "stack", string(debug.Stack()))
+			r.server.Logger.ErrorContext(r.Context, "request panicked",
+				"request_id", r.ID, "panic", fmt.Sprint(p), "stack", string(debug.Stack()))
 			resp, err = nil, problem.Internal()
 		}
 	}()
