@@ -111,7 +111,7 @@ func externalProtocol(spec *v1.ExternalServiceSpec) v1.Protocol {
 	switch {
 	case spec.Port == 443:
 		return "HTTPS"
-	case spec.Port == 80 && spec.Resolution == "NONE": // only the Host header identifies these calls
+	case spec.Port == 80 && spec.Resolution != "STATIC": // in either case, the other protocol would need a virtual address
 		return "HTTP"
 	}
 	return "TCP"

@@ -70,7 +70,6 @@ type MeshFacts struct {
 	DisablesAutoMTLS   bool     `json:"disablesAutoMtls,omitempty"`
 	DualStack          bool     `json:"dualStack,omitempty"`
 	PushesRoots        bool     `json:"pushesRoots,omitempty"` // proxies receive a new root immediately instead of with their next certificate
-	DNSRefreshRate     string   `json:"dnsRefreshRate,omitempty"`
 	PathNormalization  string   `json:"pathNormalization,omitempty"`
 
 	// CAExpiry is when istiod's signing certificate expires. It is zero if istiod is not the CA.

@@ -175,6 +175,7 @@ const (
 	CauseClientNotPlaced  Cause = "ClientNotPlaced"  // the app has no placement on the calling cluster
 	CauseServiceNotPlaced Cause = "ServiceNotPlaced" // the service is not placed on any cluster
 	CauseUnknownName      Cause = "UnknownName"      // the client's cluster lacks the service or its port
+	CauseUndeclaredPort   Cause = "UndeclaredPort"   // an external host has a virtual address, and no external service declares the port
 	CauseOutOfScope       Cause = "OutOfScope"       // no instance is in the service's scope
 	CauseSidecarScope     Cause = "SidecarScope"     // the client proxy's Sidecar resource excludes the service
 	CauseNoGateway        Cause = "NoGateway"        // a cluster record lacks a gateway or its address

@@ -55,8 +55,9 @@ type ExternalServiceSpec struct {
 	// address. With `resolution: STATIC`, the destination addresses are those in `endpoints`, and two hosts can't use
 	// the same address and port. With `resolution: DNS`, the host is assigned virtual addresses, and Istio's DNS
 	// capture resolves the host name to them. Any other host that has `endpoints` is also assigned virtual addresses.
+	// The pods of the namespace can reach such a host only on the ports that external services declare.
 	//
-	// Defaults to HTTPS for port 443, to HTTP for port 80 with `resolution: NONE`, and otherwise to TCP.
+	// Defaults to HTTPS for port 443, to HTTP for port 80 unless `resolution` is STATIC, and otherwise to TCP.
 	Protocol Protocol `json:"protocol,omitempty" jsonschema:"minLength=1"`
 	// How the proxy finds the destination addresses.
 	//

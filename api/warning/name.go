@@ -122,6 +122,8 @@ const (
 	NoOutsideClients Name = "NoOutsideClients"
 	// OpenPortIgnored means that an open port stays closed, because it belongs to another service.
 	OpenPortIgnored Name = "OpenPortIgnored"
+	// OtherPortsUnreachable means that an external service gives its host a virtual address, at which only declared ports work.
+	OtherPortsUnreachable Name = "OtherPortsUnreachable"
 	// OutsideCallersRefused means that all calls from outside the mesh are refused, because the service's pods can't check
 	// them.
 	OutsideCallersRefused Name = "OutsideCallersRefused"
@@ -500,7 +502,8 @@ var Names = []Name{
 
 	AllowRuleDenied, AllowRuleEmpty, AllowRuleNarrowed, ClientAddressesUnknown, ClientLabelsUnknown, DenyRuleWidened, EgressCallerUnknown,
 	GatewayClientRefused, GroupClientSkipped, JWKSStale, JWKSUnavailable, MethodUnknown, MutualTLSRequired, NoAllowRules, NoClients, NoOutsideClients,
-	OpenPortIgnored, OutsideCallersRefused, PathPatternUnsupported, PeersRefused, PlaintextClientsRefused, PodPortRestricted, PreflightRefused,
+	OpenPortIgnored, OtherPortsUnreachable, OutsideCallersRefused,
+	PathPatternUnsupported, PeersRefused, PlaintextClientsRefused, PodPortRestricted, PreflightRefused,
 	SimpleTLSOnHTTPPort, TargetPortUnknown, TLSModeOverridden, TokenNeedsHTTP,
 
 	EastWestGatewayMissing, GatewayAddressMissing, GatewayAddressUnusable, InstanceNotAddressable, IPFamilyMismatch,

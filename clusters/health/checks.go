@@ -23,7 +23,6 @@ var (
 	checkFacts             = &check{name: "Facts", summary: "some facts about the cluster are missing"}
 	checkDuplicateAgent    = &check{name: "DuplicateAgent", summary: "more than one agent is connected for the cluster"}
 	checkRelease           = &check{name: "Release"}
-	checkDNSRefreshRate    = &check{name: "DNSRefreshRate"}
 	checkNetwork           = &check{name: "Network"}
 	checkLocality          = &check{name: "Locality"}
 	checkClock             = &check{name: "Clock", summary: "a wrong clock prevents the renewal of the mesh CA"}

@@ -49,7 +49,7 @@ func healthyFacts(st *state.State, cluster intent.Path) *intent.ClusterFacts {
 	}
 	return &intent.ClusterFacts{Kubernetes: k, Meshes: []intent.MeshFacts{{
 		Release: "1.30.1", HasXDSSource: true, TrustDomain: record.TrustDomain, RootNamespace: "istio-system",
-		DNSCapture: true, DNSRefreshRate: "2s", PathNormalization: v1.DecodeAndMergeSlashes,
+		DNSCapture: true, PathNormalization: v1.DecodeAndMergeSlashes,
 	}}}
 }
 
@@ -197,7 +197,6 @@ func TestFindings(t *testing.T) {
 		{"no configuration source, with bundles", func(i *intents) { i.server.Delivery = v1.DeliverBundle }, func(f *facts) { f.mesh.HasXDSSource = false }},
 		{"no DNS capture", nil, func(f *facts) { f.client.Meshes[0].DNSCapture, f.caller.Pods[0].DNSCapture = false, false }},
 		{"pods that are older than DNS capture", nil, func(f *facts) { f.caller.Pods[0].DNSCapture, f.service.Pods[0].DNSCapture = false, false }},
-		{"a slow DNS refresh", nil, func(f *facts) { f.mesh.DNSRefreshRate = "60s" }},
 		{"no path normalization", nil, func(f *facts) { f.mesh.PathNormalization = "" }},
 		{"no path normalization for ambient pods", func(i *intents) { i.server.DataPlane = v1.Mixed }, func(f *facts) { f.mesh.PathNormalization = "" }},
 		{"the record's path normalization", func(i *intents) {

@@ -5,7 +5,6 @@ import (
 	"maps"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
@@ -16,8 +15,6 @@ import (
 const (
 	upgradeIstiod         = "Upgrade istiod with the output of `meshwright cluster values`."
 	upgradeIstiodOrRecord = "Correct the cluster record, or upgrade istiod with the output of `meshwright cluster values`."
-
-	maxDNSRefreshRate = 10 * time.Second
 )
 
 // istio returns the cluster record's Istio settings, which may be empty.
@@ -45,9 +42,6 @@ func (e *checks) checkMesh(m intent.MeshFacts) {
 	if !m.DNSCapture && e.hasSidecars() {
 		e.add(response.LevelError, checkDNSCapture, nil, upgradeIstiod+" Then restart the pods.",
 			"DNS capture is disabled, so global names and the names of services in other clusters don't resolve.")
-	}
-	if rate, err := time.ParseDuration(m.DNSRefreshRate); err == nil && rate > maxDNSRefreshRate {
-		e.add(response.LevelWarning, checkDNSRefreshRate, nil, upgradeIstiod, "dnsRefreshRate is %s, so it can take that long before other clusters can reach a new Service.", m.DNSRefreshRate)
 	}
 	if want, got := normalization(cmp.Or(e.istio().PathNormalization, v1.DecodeAndMergeSlashes)), normalization(m.PathNormalization); got != want && e.hasAmbientPods() {
 		e.add(errorIf(want == v1.DecodeAndMergeSlashes), checkPathNormalization, nil, upgradeIstiodOrRecord,

@@ -1,17 +1,12 @@
 package main
 
 import (
-	"encoding/json"
 	"errors"
 	"os/exec"
 	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
-
-	"google.golang.org/protobuf/encoding/protojson"
-	meshconfig "istio.io/api/mesh/v1alpha1"
-	"sigs.k8s.io/yaml"
 
 	"github.com/meshwright/meshwright/internal/testing/testfile"
 )
@@ -82,16 +77,4 @@ func readUnit(t *testing.T, name, command string) (args []string, directory stri
 		}
 	}
 	return args, directory
-}
-
-// TestMeshValues checks that every setting that we ship exists in Istio's API, because istiod ignores unknown
-// settings.
-func TestMeshValues(t *testing.T) {
-	var values struct{ MeshConfig json.RawMessage }
-	if err := yaml.Unmarshal([]byte(deployFile(t, "istiod/mesh.yaml")), &values); err != nil {
-		t.Fatal(err)
-	}
-	if err := protojson.Unmarshal(values.MeshConfig, &meshconfig.MeshConfig{}); err != nil {
-		t.Error(err)
-	}
 }

@@ -71,7 +71,7 @@ var symptoms = []symptom{
 	{section: "A cluster is `Degraded`", row: "`HBONE`", provokedBy: "clusters/health TestFindings"},
 	{section: "A cluster is `Degraded`", row: "`ProxyRoot`", provokedBy: "clusters/health TestFindings"},
 	{section: "A cluster is `Degraded`", row: "`RootCA`, `OtherTrustDomains`", provokedBy: "clusters/health TestFindings"},
-	{section: "A cluster is `Degraded`", row: "`ConfigSource`, `DNSCapture`, `DNSRefreshRate`, `PathNormalization`", provokedBy: "clusters/health TestFindings"},
+	{section: "A cluster is `Degraded`", row: "`ConfigSource`, `DNSCapture`, `PathNormalization`", provokedBy: "clusters/health TestFindings"},
 	{section: "A cluster is `Degraded`", row: "`Release`, `Revision`, `RootNamespace`, `ClusterDomain`, `TrustDomain`, `DualStack`, `Network`, `Locality`", provokedBy: "clusters/health TestFindings"},
 	{section: "A cluster is `Degraded`", row: "`Clock`", provokedBy: "clusters/health TestFindings"},
 

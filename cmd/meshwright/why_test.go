@@ -590,6 +590,12 @@ func TestWhyExternalServices(t *testing.T) {
 	s.ask("frontend maps GET /", "allowed Client")
 	s.callers("maps")
 	s.follow("till maps", "unknown UndeclaredHost")
+
+	s.deliver("ExternalService mq: {app: frontend, externalServiceName: mq.example.com, port: 5672}")
+	s.ask("till https://mq.example.com/", "refused UndeclaredPort")
+	s.check("frontend pay.example.com:8443", "unknown UndeclaredHost")
+	s.deliver("ExternalService mq-admin: {app: frontend, externalServiceName: mq.example.com, port: 443}")
+	s.check("till https://mq.example.com/", "allowed SharedIdentity")
 }
 
 // TestWhyOutdatedClusters covers calls where one of the two clusters has not received a change yet.

@@ -91,10 +91,7 @@ func SharedScript(token *intent.SharedTokenSpec, in Invitation) (string, error) 
 }
 
 func (s script) render(name string, record *v1.ClusterSpec, in Invitation) (string, error) {
-	istiod, err := IstiodValues(name, record, ConfigSource{Address: agentService})
-	if err != nil {
-		return "", err
-	}
+	istiod := IstiodValues(name, record, ConfigSource{Address: agentService})
 	for _, g := range record.Gateways {
 		values, err := GatewayValues(record, g.Name)
 		if err != nil {

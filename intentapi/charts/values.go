@@ -7,10 +7,7 @@ import (
 	"strconv"
 	"strings"
 
-	"sigs.k8s.io/yaml"
-
 	v1 "github.com/meshwright/meshwright/api/v1"
-	"github.com/meshwright/meshwright/deploy/istiod"
 )
 
 // Values are the values for a Helm chart.
@@ -35,13 +32,51 @@ func (v Values) set(key string, value any) {
 	parent[names[len(names)-1]] = value
 }
 
-// IstiodValues returns the values for the istiod chart: the shared settings, overridden by the values from the
-// cluster record.
-func IstiodValues(name string, record *v1.ClusterSpec, source ConfigSource) (Values, error) {
-	values := Values{}
-	if err := yaml.Unmarshal([]byte(istiod.MeshValues), &values); err != nil {
-		return nil, fmt.Errorf("read the shared settings: %w", err)
+// reasons explains each of the [IstiodValues], by the last part of its key. These values affect every pod of a mesh, so
+// add one only if a test fails without it.
+var reasons = map[string]string{
+	"ISTIO_META_DNS_CAPTURE":           "Only the sidecars can resolve global names, and the names of services in other clusters.",
+	"PROXY_CONFIG_XDS_AGENT":           "In a root rotation, proxies receive the new root at once, instead of with their next certificate.",
+	"ISTIO_MULTIROOT_MESH":             "In a root rotation, istiod would otherwise ignore a CA that adds or removes a root.",
+	"PILOT_SKIP_VALIDATE_TRUST_DOMAIN": "Sidecars accept other trust domains below the same root, and the policies decide. See `meshwright help tasks/cluster`.",
+
+	"configSources":    "istiod reads Meshwright's objects, and then those in the API server.",
+	"clusterName":      "Proxies and their metrics use the cluster's name in the fleet.",
+	"network":          "The cluster's pods are in the same network as its east-west gateway.",
+	"clusterDomain":    "The generated objects contain host names in this domain.",
+	"trustDomain":      "The generated policies know this cluster's pods by this trust domain.",
+	"normalization":    "Path rules must see the same path as the app.",
+	"revision":         "The generated objects are labeled for this revision.",
+	"rootNamespace":    "Mesh-wide objects are generated in this namespace.",
+	"ISTIO_DUAL_STACK": "Sidecars also capture calls to a global name's IPv6 address.",
+	"profile":          "The cluster's dataPlane needs ztunnel.",
+	"dnsCapture":       "Ambient pods resolve global names through ztunnel. Istio 1.24 does not enable this by default.",
+	"CLUSTER_DOMAIN":   "ztunnel resolves the names of Services in this domain.",
+}
+
+// Explain returns the result of [IstiodValues] as YAML, with the reason for each value in a comment.
+func (v Values) Explain() string {
+	var text strings.Builder
+	for line := range strings.Lines(v.yaml()) {
+		content := strings.TrimLeft(line, " ")
+		key, _, _ := strings.Cut(content, ":")
+		if reason := reasons[key]; reason != "" {
+			fmt.Fprintf(&text, "%s# %s\n", strings.TrimSuffix(line, content), reason)
+		}
+		text.WriteString(line)
 	}
+	return text.String()
+}
+
+// IstiodValues returns the values for the istiod chart: the settings that all clusters share, and the values from the
+// cluster record.
+func IstiodValues(name string, record *v1.ClusterSpec, source ConfigSource) Values {
+	values := Values{}
+	values.set("meshConfig.defaultConfig.proxyMetadata.ISTIO_META_DNS_CAPTURE", "true")
+	values.set("meshConfig.defaultConfig.proxyMetadata.PROXY_CONFIG_XDS_AGENT", "true")
+	values.set("env.ISTIO_MULTIROOT_MESH", "true")
+	values.set("env.PILOT_SKIP_VALIDATE_TRUST_DOMAIN", "true")
+
 	if record.Delivery != v1.DeliverBundle {
 		// If two sources have the same object, istiod uses the first source's copy.
 		values.set("meshConfig.configSources", []any{source.entry(), Values{"address": "k8s://"}})
@@ -56,17 +91,16 @@ func IstiodValues(name string, record *v1.ClusterSpec, source ConfigSource) (Val
 		values.set("meshConfig.rootNamespace", istio.RootNamespace)
 	}
 	if isDualStack(record) {
-		// Without this setting, sidecars don't capture calls to a global name's IPv6 address.
 		values.set("env.ISTIO_DUAL_STACK", "true")
 		values.set("meshConfig.defaultConfig.proxyMetadata.ISTIO_DUAL_STACK", "true")
 	}
 	if record.DataPlane.HasZtunnel() {
 		values.set("profile", "ambient")
-		// The charts istio-cni and ztunnel take the same values. Istio 1.24 does not capture DNS by default.
+		// The charts istio-cni and ztunnel take the same values.
 		values.set("cni.ambient.dnsCapture", true)
 		values.set("env.CLUSTER_DOMAIN", record.ClusterDomain)
 	}
-	return values, nil
+	return values
 }
 
 func isDualStack(record *v1.ClusterSpec) bool { return len(record.IPFamilies) > 1 }

@@ -185,6 +185,18 @@ func ExternalCallRejection(st *state.State, unit, cluster *intent.Object) string
 	return ""
 }
 
+// HasVirtualAddress reports whether an external service makes the sidecars of its namespace on cluster resolve its host to a
+// virtual address. Calls to that address fail on each port that the ServiceEntry lacks.
+func HasVirtualAddress(st *state.State, unit, cluster *intent.Object) bool {
+	spec := unit.ExternalServiceSpec()
+	if spec.IsPlain() {
+		return spec.NeedsVIP() && st.DataPlane(unit.Path.Group(), spec.App, cluster).HasSidecars()
+	}
+	// istiod allocates an address for an entry in the API server. Only the entry of a plain host opts out.
+	isAllocatedByIstiod := cluster.ClusterSpec().Delivery == v1.DeliverBundle && spec.Resolution == "DNS"
+	return spec.NeedsVIP() || isAllocatedByIstiod
+}
+
 // EgressGateway returns the egress gateway through which calls to an external service leave cluster, or nil if
 // they leave directly. canLeave is false if a required gateway is missing, in which case the calls fail.
 func EgressGateway(unit, cluster *intent.Object) (gateway *v1.Gateway, canLeave bool) {

@@ -11,8 +11,8 @@ import (
 
 	"sigs.k8s.io/yaml"
 
-	"github.com/meshwright/meshwright/internal/testing/repository"
-	"github.com/meshwright/meshwright/internal/testing/testfile"
+	v1 "github.com/meshwright/meshwright/api/v1"
+	"github.com/meshwright/meshwright/intentapi/charts"
 )
 
 // Config describes the istiod to start. The [ShippedValues] are always applied as well. ConfigSource or
@@ -93,7 +93,8 @@ type Values struct {
 // ShippedValues returns the values that Meshwright tells its users to set.
 func ShippedValues(t testing.TB) (v Values) {
 	t.Helper()
-	if err := yaml.Unmarshal([]byte(testfile.Read(t, repository.Path(t, "deploy/istiod/mesh.yaml"))), &v); err != nil {
+	shared := charts.IstiodValues("", &v1.ClusterSpec{Delivery: v1.DeliverBundle}, charts.ConfigSource{})
+	if err := yaml.Unmarshal([]byte(shared.Explain()), &v); err != nil {
 		t.Fatal(err)
 	}
 	return v

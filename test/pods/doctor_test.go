@@ -26,12 +26,12 @@ func (f *fleet) breakPrerequisites(t *testing.T) {
 		kubectl -n shop patch service stock --patch '{"spec": {"ports": [{"port": 8080, "name": "main", "targetPort": 9090}]}}'`)
 	s.shell.Exec(t, "helm get values istiod --namespace istio-system -o yaml >istiod-values.yaml")
 	s.shell.Exec(t, upgradeIstiod+` --set env.PILOT_SKIP_VALIDATE_TRUST_DOMAIN=false \
-		--set meshConfig.configSources=null,meshConfig.defaultConfig.proxyMetadata=null,meshConfig.dnsRefreshRate=null`)
+		--set meshConfig.configSources=null,meshConfig.defaultConfig.proxyMetadata=null`)
 	s.awaitRollouts(t, "istio-system")
 	// The gateway has lost its configuration too. Whether the probes have noticed that yet is a matter of timing.
 	f.awaitFindingsExcept(t, s, []string{"Probe", "GatewayAddress"},
 		"Error ConfigSource", "Error DNSCapture", "Error Injection", "Error OtherTrustDomains", "Error ServiceAccount", "Error TargetPort",
-		"Warning DNSRefreshRate", "Warning Locality", "Warning PortName")
+		"Warning Locality", "Warning PortName")
 	f.hub.await(t, "meshwright doctor shop-2; echo exit code $?", "exit code 79")
 
 	s.shell.Exec(t, upgradeIstiod)

@@ -11,6 +11,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/internal/testing/testfile"
+	"github.com/meshwright/meshwright/internal/testing/wait"
 	"github.com/meshwright/meshwright/test/mesh"
 	"github.com/meshwright/meshwright/test/nameserver"
 )
@@ -45,6 +46,17 @@ func TestClusterRecord(t *testing.T) {
 			{stock, "GET http://orders.${NS}.svc.cluster.local:8080", 200},
 			{stock, "GET http://orders.${NS}.svc.odd.internal:8080", mesh.NoAnswer},
 		})
+	})
+
+	// The gateway finds a Service in this domain through DNS, so it must retry a lookup that has failed.
+	t.Run("late Service", func(t *testing.T) {
+		skipSlowTest(t)
+		const getLate = "GET http://late.${NS}.mesh.internal:8080"
+		m.Apply(t, serviceDoc("late", "orders", bothPorts)+clientDoc("late", "stock"))
+		expectCases(t, []callCase{{stock, getLate, 503}})
+		wait.ForText(t, wait.Limit, "late.", func() string { return odd.Gateway(t, "eastwest").Admin(t, "clusters") })
+		addServiceOf(t, odd, "late", "orders", ports...)
+		expectCases(t, []callCase{{stock, getLate, 200}})
 	})
 
 	t.Run("rootNamespace", func(t *testing.T) {

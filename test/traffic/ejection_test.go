@@ -3,10 +3,13 @@ package traffic
 import (
 	"fmt"
 	"maps"
+	"net/http"
 	"regexp"
 	"sync"
 	"testing"
 
+	"github.com/meshwright/meshwright/internal/testing/repository"
+	"github.com/meshwright/meshwright/internal/testing/testfile"
 	"github.com/meshwright/meshwright/test/mesh"
 )
 
@@ -142,4 +145,71 @@ func TestDeadPod(t *testing.T) {
 
 	own.Run(t, "iptables -w -t raw -I PREROUTING -s "+web.IP+" -j DROP")
 	expectAllFrom(t, web, url, remote)
+}
+
+// TestDefaultEjection sets one ejection field on services whose pods fail, and counts the calls that still fail.
+func TestDefaultEjection(t *testing.T) {
+	skipSlowTest(t)
+	t.Parallel()
+	m := mesh.Shared(t)
+	a := m.Cluster(t, "a")
+	documents := catalogGroup("a", "a")
+	for i, fields := range []string{"baseEjectionTime: 1h", "baseEjectionTime: 1h, maxEjectionPercent: 10", "maxConnections: 100"} {
+		name := []string{"ejects", "stated", "limited"}[i]
+		addServiceOf(t, a, name, "catalog", servicePort("http", 8000+i, 8000+i))
+		documents += catalogService(name, 8000+i, "trafficPolicy: {circuitBreaking: {"+fields+"}}")
+	}
+	m.Apply(t, documents)
+	working := mesh.PodConfig{App: "catalog", Ports: []int{8000, 8001, 8002}}
+	pods := []*mesh.Pod{a.Pod(t, working), a.Pod(t, working)}
+	broken := a.Pod(t, mesh.PodConfig{App: "catalog"})
+	for _, port := range working.Ports {
+		serveErrors(t, broken, port)
+	}
+
+	var web *mesh.Pod
+	for ; len(pods) > 0; pods = pods[1:] { // one of three pods fails, and then one of two
+		web = a.Pod(t, mesh.PodConfig{App: "web"})
+		for host, wantsFailures := range map[string]bool{"ejects:8000": false, "stated:8001": true, "limited:8002": true} {
+			url := "http://" + host
+			for range 5 {
+				web.Expect(t, http.StatusInternalServerError, "GET", url)
+			}
+			if got := countAnswers(web, url, 60, 1); (len(got) > len(pods)) != wantsFailures {
+				t.Errorf("with %d working pods, the calls to %s got %v", len(pods), host, got)
+			}
+		}
+		pods[0].SetReady(t, false)
+	}
+	// The ejected pod is now the only ready pod, and its answer is better than none.
+	web.Expect(t, http.StatusInternalServerError, "GET", "http://ejects:8000")
+}
+
+// TestHungPod tries the remedies in docs/reference/failover.md.
+func TestHungPod(t *testing.T) {
+	skipSlowTest(t)
+	t.Parallel()
+	m := mesh.Shared(t)
+	a, b := m.Cluster(t, "a"), m.Cluster(t, "b")
+	a.Service(t, "catalog")
+	b.Service(t, "catalog")
+	routes := regexp.MustCompile(`routes: .*perTryTimeout.*`).FindString(testfile.Read(t, repository.Path(t, "docs/reference/failover.md")))
+	m.Apply(t, catalogGroup("a, b", "a")+catalogService("catalog", 8080, "scope: fleet, "+routes))
+	hung := a.Pod(t, mesh.PodConfig{App: "catalog", Ports: []int{9090}})
+	defer hung.Listen(t, 8080).Close() // nothing reads the connections
+	remote := b.Pod(t, mesh.PodConfig{App: "catalog"})
+	web := a.Pod(t, mesh.PodConfig{App: "web"})
+	url := mesh.Expand(t, "http://catalog.${NS}.mesh.internal:8080/")
+	for range 5 {
+		web.Expect(t, http.StatusGatewayTimeout, "GET", url)
+	}
+
+	hung.SetReady(t, false)
+	awaitServers(t, callsFrom(t, web.Host, url), remote)
+
+	hung.SetReady(t, true)
+	web.Expect(t, http.StatusGatewayTimeout, "GET", url)
+	second := a.Pod(t, mesh.PodConfig{App: "catalog"})
+	awaitServers(t, callsFrom(t, web.Host, url), second)
+	expectAllFrom(t, web, url, second)
 }

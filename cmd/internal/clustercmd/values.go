@@ -61,14 +61,17 @@ func newValues(conn *cli.Connection) *cobra.Command {
 			if err != nil {
 				return fmt.Errorf("cluster %s: %w", cluster.ShortClusterName(), err)
 			}
-			if gateway == "" {
-				status, err := c.ClusterStatus(cmd.Context(), cluster)
-				if err != nil {
-					return err
-				}
-				cli.Warn(cmd.ErrOrStderr(), istiodWarnings(record, source, status.Agent != nil)...)
+			if gateway != "" {
+				return cli.PrintValue(cmd.OutOrStdout(), cli.FormatYAML, values, nil)
 			}
-			return cli.PrintValue(cmd.OutOrStdout(), cli.FormatYAML, values, nil)
+
+			status, err := c.ClusterStatus(cmd.Context(), cluster)
+			if err != nil {
+				return err
+			}
+			cli.Warn(cmd.ErrOrStderr(), istiodWarnings(record, source, status.Agent != nil)...)
+			_, err = fmt.Fprint(cmd.OutOrStdout(), values.Explain())
+			return err
 		},
 	}
 	cmd.Flags().StringVar(&gateway, "gateway", "", "Print the values for the gateway with this `name` in the cluster record.")
@@ -86,7 +89,7 @@ func istiodValues(name string, record *v1.ClusterSpec, flags configSource) (char
 	source, port := charts.ConfigSource{Address: flags.address}, "15010"
 	if record.Delivery == v1.DeliverBundle {
 		if flags == (configSource{}) {
-			return charts.IstiodValues(name, record, source)
+			return charts.IstiodValues(name, record, source), nil
 		}
 		// The cluster is moving to xDS, and istiod must connect before the record changes.
 		record = new(*record)
@@ -110,7 +113,7 @@ func istiodValues(name string, record *v1.ClusterSpec, flags configSource) (char
 	if err != nil || field.CheckHostOrIP(host) != "" || field.CheckPort(number) != "" {
 		return nil, fmt.Errorf("--config-source: %q is not HOST:PORT, such as agent.istio-system.svc:15010", source.Address)
 	}
-	return charts.IstiodValues(name, record, source)
+	return charts.IstiodValues(name, record, source), nil
 }
 
 // readCertificates returns the certificates in a PEM file. It omits private keys, because the values end up in

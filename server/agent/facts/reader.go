@@ -222,7 +222,7 @@ func Encode(f *intent.ClusterFacts) ([]byte, error) {
 func newMeshFacts(c istiod.MeshConfig, hasOneRoot bool) intent.MeshFacts {
 	out := intent.MeshFacts{
 		Release: c.Release, TrustDomain: c.TrustDomain, TrustDomainAliases: distinct(c.TrustDomainAliases), RootNamespace: c.RootNamespace,
-		DNSCapture: isTrue(c.DefaultConfig.ProxyMetadata[dnsCaptureVariable]), DNSRefreshRate: c.DNSRefreshRate, PathNormalization: c.PathNormalization.Normalization,
+		DNSCapture: isTrue(c.DefaultConfig.ProxyMetadata[dnsCaptureVariable]), PathNormalization: c.PathNormalization.Normalization,
 		DualStack: isTrue(c.DefaultConfig.ProxyMetadata[dualStackVariable]), PushesRoots: isTrue(c.DefaultConfig.ProxyMetadata[pushRootsVariable]),
 		DisablesAutoMTLS: c.EnableAutoMTLS != nil && !*c.EnableAutoMTLS,
 	}

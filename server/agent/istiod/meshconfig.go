@@ -24,7 +24,6 @@ type MeshConfig struct {
 	}
 	EnableAutoMTLS    *bool
 	RootNamespace     string
-	DNSRefreshRate    string
 	DefaultConfig     struct{ ProxyMetadata map[string]string }
 	PathNormalization struct{ Normalization string }
 }

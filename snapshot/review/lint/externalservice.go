@@ -1,6 +1,8 @@
 package lint
 
 import (
+	"slices"
+
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/internal/state"
@@ -27,6 +29,22 @@ func egressCallerWarnings(st *state.State, unit *intent.Object) []plan.Problem {
 		return nil
 	}
 	return []plan.Problem{plan.NewProblem(warning.EgressOpenToNamespace, unit.Path, "every pod of namespace %s may call %s through the egress gateway: set apps.%s.serviceAccount in its group, or set labels", group.Namespace, spec.ExternalServiceName, spec.App)}
+}
+
+// otherPortWarnings warns of an external service that cuts off the undeclared ports of its host.
+func otherPortWarnings(st *state.State, unit *intent.Object) []plan.Problem {
+	cutsPorts := func(cluster intent.Path) bool { return plan.HasVirtualAddress(st, unit, st.Get(cluster)) }
+	if !slices.ContainsFunc(plan.UnitClusters(st, unit), cutsPorts) {
+		return nil
+	}
+	spec := unit.ExternalServiceSpec()
+	cure := "if they call other ports, add an ExternalService for each"
+	if spec.IsPlain() {
+		cure += ", or set the protocol if it is HTTP or TLS"
+	}
+	return []plan.Problem{plan.NewProblem(warning.OtherPortsUnreachable, unit.Path,
+		"%s receives a virtual address, so all pods of namespace %s can reach only its declared ports: %s",
+		spec.ExternalServiceName, st.Namespace(unit.Path), cure)}
 }
 
 // ambientNeighborWarnings warns of an external service that changes the calls of other apps, too.

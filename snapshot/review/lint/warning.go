@@ -49,15 +49,15 @@ var warners = map[intent.Kind][]func(st *state.State, unit *intent.Object) []pla
 
 // oneTimeWarners find defaults that suit most services, but break some. Only the write that introduces such a
 // warning reports it, so that it does not clutter the status.
-var oneTimeWarners = []func(st *state.State, service *intent.Object) []plan.Problem{peerWarnings, preflightWarnings, selectorWarnings}
+var oneTimeWarners = map[intent.Kind][]func(st *state.State, unit *intent.Object) []plan.Problem{
+	intent.KindService:         {peerWarnings, preflightWarnings, selectorWarnings},
+	intent.KindExternalService: {otherPortWarnings},
+}
 
 // oneTimeWarnings returns the warnings of the oneTimeWarners that a unit has in next, but not in old.
 func oneTimeWarnings(old, next *state.State, unit *intent.Object) (out []plan.Problem) {
-	if unit.Kind() != intent.KindService {
-		return nil
-	}
 	was := old.Get(unit.Path)
-	for _, warn := range oneTimeWarners {
+	for _, warn := range oneTimeWarners[unit.Kind()] {
 		for _, problem := range warn(next, unit) {
 			if was == nil || !slices.Contains(warn(old, was), problem) {
 				out = append(out, problem)

@@ -2,6 +2,7 @@ package traffic
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"strings"
 
@@ -32,6 +33,21 @@ func (s *subject) externalServicesIn(st *state.State) []*intent.Object {
 	return append(own, others...)
 }
 
+// findPortCutter returns an external service whose virtual address makes the called port unreachable, or nil.
+func (s *subject) findPortCutter(st *state.State) (cutter *intent.Object) {
+	cluster := st.Get(s.cluster)
+	for p := range st.Lookup(state.ByExternalService, s.app.namespace+"/"+s.host) {
+		switch o := st.Get(p); {
+		case !plan.Concerns(st, o, cluster) || st.IsLeftOut(o, state.WholeIntent, s.cluster):
+		case o.ExternalServiceSpec().Port == s.port.Port:
+			return nil
+		case cutter == nil && plan.HasVirtualAddress(st, o, cluster):
+			cutter = o
+		}
+	}
+	return cutter
+}
+
 // findExternalService completes a subject whose host is outside the mesh. An undeclared host is assumed to use
 // HTTP if the question specifies a request or port 80, and otherwise HTTPS on port 443.
 func (in *callQuery) findExternalService(s *subject) {
@@ -59,6 +75,11 @@ func (t *trace) leaveMesh(s *graphBuilder) (hops []response.Hop) {
 	from, record := pods{cluster: t.cluster, namespace: t.app.namespace, labels: t.app.labels()}, s.state.Get(t.cluster)
 	unevaluated := slices.Concat(s.unevaluatedForHost(from, hostUse{host: t.host, ruleNamespace: from.namespace}), s.unevaluatedAtProxy(from, false),
 		s.unevaluatedNetworkPolicies(from, networkingv1.PolicyTypeEgress))
+	if cutter := t.findPortCutter(s.state); cutter != nil {
+		fix := fmt.Sprintf("Add an ExternalService for port %d of %s.", t.port.Port, t.host)
+		return add(response.HopName, unlessUnevaluated(refused(response.CauseUndeclaredPort, cutter.Path, fix,
+			"%s gives %s a virtual address, and no external service declares port %d", t.name(cutter.Path), t.host, t.port.Port), unevaluated))
+	}
 	externals := t.externalServicesIn(s.state)
 	if len(externals) == 0 {
 		return add(response.HopName, unlessUnevaluated(unknown(response.CauseUndeclaredHost, "", "",

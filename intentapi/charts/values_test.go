@@ -1,0 +1,37 @@
+package charts
+
+import (
+	"encoding/json"
+	"regexp"
+	"testing"
+
+	"google.golang.org/protobuf/encoding/protojson"
+	meshconfig "istio.io/api/mesh/v1alpha1"
+	"sigs.k8s.io/yaml"
+
+	v1 "github.com/meshwright/meshwright/api/v1"
+	"github.com/meshwright/meshwright/internal/testing/golden"
+)
+
+// TestIstiodValues uses a record that needs every value.
+func TestIstiodValues(t *testing.T) {
+	var record v1.ClusterSpec
+	const fields = `{network: depot, clusterDomain: depot.internal, trustDomain: depot.example, dataPlane: mixed,
+  ipFamilies: [IPv4, IPv6], istio: {revision: stable, rootNamespace: mesh}}`
+	if err := yaml.UnmarshalStrict([]byte(fields), &record); err != nil {
+		t.Fatal(err)
+	}
+	text := IstiodValues("depot", &record, ConfigSource{Address: agentService}).Explain()
+	golden.Check(t, "testdata/istiod.yaml", text)
+	if unexplained := regexp.MustCompile(`(?m)^[^#\n]*\n *\w+: .*`).FindString(text); unexplained != "" {
+		t.Errorf("the last of these lines has no entry in reasons:\n%s", unexplained)
+	}
+
+	var values struct{ MeshConfig json.RawMessage }
+	if err := yaml.Unmarshal([]byte(text), &values); err != nil {
+		t.Fatal(err)
+	}
+	if err := protojson.Unmarshal(values.MeshConfig, &meshconfig.MeshConfig{}); err != nil {
+		t.Errorf("istiod would ignore a setting: %v", err)
+	}
+}
