@@ -744,6 +744,7 @@ Cause:
     - ClientNotPlaced
     - ServiceNotPlaced
     - UnknownName
+    - UndeclaredPort
     - OutOfScope
     - SidecarScope
     - NoGateway
@@ -808,6 +809,8 @@ Cause:
     - `ServiceNotPlaced`: the service is not placed on any cluster.
 
     - `UnknownName`: the client's cluster lacks the service or its port.
+
+    - `UndeclaredPort`: an external host has a virtual address, and no external service declares the port.
 
     - `OutOfScope`: no instance is in the service's scope.
 

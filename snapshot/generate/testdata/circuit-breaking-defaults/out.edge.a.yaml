@@ -55,9 +55,6 @@ spec:
     loadBalancer:
       simple: LEAST_REQUEST
       warmupDurationSecs: 30s
-    outlierDetection:
-      consecutive5xxErrors: 0
-      consecutiveGatewayErrors: 5
     tls:
       mode: ISTIO_MUTUAL
 ---
@@ -74,10 +71,12 @@ spec:
   host: db.shop.svc.cluster.local
   trafficPolicy:
     loadBalancer:
+      localityLbSetting:
+        enabled: false
       simple: LEAST_REQUEST
       warmupDurationSecs: 30s
     outlierDetection:
-      consecutive5xxErrors: 5
+      consecutive5xxErrors: 0
       minHealthPercent: 1
 ---
 apiVersion: networking.istio.io/v1

@@ -63,9 +63,6 @@ spec:
         maxConnections: 9
     loadBalancer:
       simple: LEAST_REQUEST
-    outlierDetection:
-      consecutive5xxErrors: 0
-      consecutiveGatewayErrors: 5
     tls:
       mode: ISTIO_MUTUAL
 ---
@@ -118,8 +115,6 @@ spec:
         maxConnections: 9
     loadBalancer:
       simple: LEAST_REQUEST
-    outlierDetection:
-      consecutive5xxErrors: 5
 ---
 apiVersion: networking.istio.io/v1
 kind: Gateway

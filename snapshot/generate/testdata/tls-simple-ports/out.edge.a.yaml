@@ -62,16 +62,10 @@ spec:
     connectionPool:
       tcp:
         maxConnections: 5
-    outlierDetection:
-      consecutive5xxErrors: 0
-      consecutiveGatewayErrors: 5
     portLevelSettings:
     - connectionPool:
         tcp:
           maxConnections: 5
-      outlierDetection:
-        consecutive5xxErrors: 0
-        consecutiveGatewayErrors: 5
       port:
         number: 8443
       tls:
@@ -97,14 +91,10 @@ spec:
     connectionPool:
       tcp:
         maxConnections: 5
-    outlierDetection:
-      consecutive5xxErrors: 5
     portLevelSettings:
     - connectionPool:
         tcp:
           maxConnections: 5
-      outlierDetection:
-        consecutive5xxErrors: 5
       port:
         number: 8443
       tls:

@@ -68,11 +68,14 @@ spec:
           ttl: 1800s
         ringHash:
           minimumRingSize: 2048
+      localityLbSetting:
+        enabled: false
     outlierDetection:
       baseEjectionTime: 60s
       consecutive5xxErrors: 3
       interval: 10s
       maxEjectionPercent: 50
+      minHealthPercent: 1
     tls:
       mode: ISTIO_MUTUAL
 ---
@@ -118,11 +121,14 @@ spec:
           ttl: 1800s
         ringHash:
           minimumRingSize: 2048
+      localityLbSetting:
+        enabled: false
     outlierDetection:
       baseEjectionTime: 60s
       consecutive5xxErrors: 3
       interval: 10s
       maxEjectionPercent: 50
+      minHealthPercent: 1
     tls:
       mode: ISTIO_MUTUAL
 ---
