@@ -77,13 +77,17 @@ func describeDefaults(written, completed *v1.ClusterSpec) (lines []string) {
 	return lines
 }
 
+// describeUnusualValues returns those of the fields in [joinDefaults] that differ from Istio's defaults, as lines of YAML.
+func describeUnusualValues(spec *v1.ClusterSpec) []string {
+	usual := describeDefaults(&v1.ClusterSpec{}, intent.IstioDefaults())
+	stated := describeDefaults(&v1.ClusterSpec{MeshCA: spec.MeshCA}, spec)
+	return slices.DeleteFunc(stated, func(line string) bool { return slices.Contains(usual, line) })
+}
+
 // warnOfKeptValues names the values in the stored record of a cluster with its own Istio that are not Istio's defaults.
 // The hub may have chosen them for a new installation, before the user said otherwise.
 func warnOfKeptValues(record *intent.Object) []warning.Warning {
-	usual := describeDefaults(&v1.ClusterSpec{}, intent.IstioDefaults())
-	kept := slices.DeleteFunc(describeDefaults(&v1.ClusterSpec{MeshCA: record.ClusterSpec().MeshCA}, record.ClusterSpec()), func(line string) bool {
-		return slices.Contains(usual, line)
-	})
+	kept := describeUnusualValues(record.ClusterSpec())
 	if len(kept) == 0 {
 		return nil
 	}

@@ -109,9 +109,10 @@ func addCluster(r *request) (*rest.Response, error) {
 		}
 
 		invitation := r.invitation(ca, answer, spec.MeshCA)
-		if !hasIstio {
-			invitation.Defaults = answer.Defaults
-		} else if stored != nil {
+		if !hasIstio && !r.State.HasServed(record.Path) {
+			invitation.Defaults = describeUnusualValues(spec)
+		}
+		if hasIstio && stored != nil {
 			answer.Warnings = append(answer.Warnings, warnOfKeptValues(stored)...)
 		}
 		answer.Script, err = charts.Script(completed, invitation)

@@ -96,8 +96,21 @@ func TestChangeAddress(t *testing.T) {
 		t.Errorf("the corrected values (-want +got):\n%s", diff)
 	}
 
+	if out := mustRun(t, "", nil, append(initialize, "192.0.2.1:30018")...); !strings.Contains(out, "192.0.2.10:30012. If that is wrong") {
+		t.Errorf("the return to an earlier address prints:\n%s", out)
+	}
+
 	mustRun(t, "", nil, append(initialize, "hub.example:443", "--change-address")...)
 	golden.Check(t, "testdata/moved-values.yaml", testfile.Read(t, values))
+
+	// Adding a name keeps the user's choices.
+	mustRun(t, "", nil, append(initialize, "hub.example", "--agent-addr=agents.example:443", "--change-address")...)
+	chosen := strings.Replace(testfile.Read(t, values), "LoadBalancer", "ClusterIP", 1)
+	testfile.Write(t, values, chosen)
+	mustRun(t, "", nil, append(initialize, "hub.example,second.example", "--change-address")...)
+	if diff := cmp.Diff(chosen, testfile.Read(t, values)); diff != "" {
+		t.Errorf("the values with a second name (-want +got):\n%s", diff)
+	}
 
 	out, err := exec.Command("sh", "-c", `cd "$0" && git init --quiet && git ls-files --others --exclude-standard`, dir).Output()
 	if want := ".gitignore\nvalues.yaml\n"; err != nil || string(out) != want {
@@ -171,6 +184,9 @@ func TestIssue(t *testing.T) {
 		{"new", "https://login.example#4711", cli.ExitUsage, "NAME: "},
 	} {
 		checkFailure(t, meshwright("", env, issue(test.output, test.args)...), test.code, test.want)
+	}
+	if got := meshwright("", env, issue("second", "alice --role editor --project shop")...); !strings.Contains(got.Stderr, "earlier keys") {
+		t.Errorf("a second key for a name gives no warning: %+v", got)
 	}
 	otherDir := t.TempDir()
 	mustRun(t, "", nil, "admin", "init", otherDir, "--files-only", "--host", "hub.example")

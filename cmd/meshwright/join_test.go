@@ -79,7 +79,7 @@ func TestAddCluster(t *testing.T) {
 	waitForPage(t, h.url()+"/v2/cluster-providers/edge/clusters/depot", `"labels":{"tier":"depot"}`)
 
 	h.mustFail("cluster depot is already registered", "cluster", "add", "edge/depot", "--region", "south")
-	// Only the first script has filled in values, which it checks against a running Istio.
+	// Once the cluster has connected, the script no longer checks for a running Istio.
 	check := regexp.MustCompile(`(?s)if \[ -z "\$own_istiod" \] && .*?\nfi\n`).FindString(script)
 	const next = "\n# Running pods keep"
 	h.checkScript("depot.sh", strings.Replace(h.mustRun("", "cluster", "add", "depot", "--replace"), next, check+next, 1))
@@ -102,7 +102,11 @@ func TestAddClusterAgain(t *testing.T) {
 		h.mustFail("other values for "+field+", so nothing was changed: to change them, run `meshwright edit cluster depot`",
 			"cluster", "add", "depot", flag, "--replace")
 	}
-	token := tokenOf(h.mustRun("", line...), "")
+	second := h.mustRun("", line...)
+	if !strings.Contains(second, "this cluster already runs Istio") {
+		t.Error("the second script does not check for a running Istio")
+	}
+	token := tokenOf(second, "")
 	if diff := cmp.Diff(record, h.mustRun("", "get", "cluster", "depot", "-o", "yaml")); diff != "" {
 		t.Errorf("the record (-before +after):\n%s", diff)
 	}

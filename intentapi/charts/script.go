@@ -34,7 +34,7 @@ type Invitation struct {
 	Authorities []string
 	// MeshRoots contains the fleet's root certificates as PEM. It is set only if the hub issues the cluster's mesh CA.
 	MeshRoots string
-	// Defaults lists the record's values that the hub has just chosen for a new Istio installation, as lines of YAML. If
+	// Defaults lists the record's values that the hub may have chosen for a new Istio installation, as lines of YAML. If
 	// there are any, the script refuses a cluster that already runs Istio.
 	Defaults []string
 }

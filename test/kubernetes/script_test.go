@@ -169,7 +169,7 @@ func TestScriptChecksAgent(t *testing.T) {
 
 	c.invitation.Token = ""
 	c.runScript(t, 1, "the agent of depot runs in another cluster")
-	c.invitation.Token = "first"
+	c.invitation.Token = "edge/depot/first"
 	c.Save(t, "status.json", strings.Replace(connectedStatus, "depot", "shop-1", 1))
 	c.runScript(t, 1, "this script is for depot, but this cluster has joined as shop-1")
 	c.checkOutput(t, "kubectl -n istio-system get secrets -o name", "")
@@ -187,6 +187,15 @@ Waiting for agent.
 Installing istiod.
 Waiting for istiod.
 The cluster has joined. To check it, run: meshwright status depot`)
+
+	c.Exec(t, `echo '{"data": {"release": "'$(kubectl -n istio-system get secret sh.helm.release.v1.istiod.v1 -o jsonpath={.data.release} |
+		base64 -d | base64 -d | gunzip | sed 's/"status":"deployed"/"status":"pending-install"/' | gzip | base64 -w0 | base64 -w0)'"}}' >killed.json`)
+	c.Exec(t, "kubectl -n istio-system patch secret sh.helm.release.v1.istiod.v1 --patch-file killed.json")
+	c.runScript(t, 1, "'helm uninstall istiod --namespace istio-system' if that was its first installation")
+
+	c.Save(t, "status.json", "")
+	c.Exec(t, `kubectl -n istio-system patch secret join-token --patch '{"stringData": {"token": "edge/shop-1/secret"}}'`)
+	c.runScript(t, 1, "this cluster has joined as shop-1")
 }
 
 // TestScriptKeepsOtherInstallations checks that the script does not modify an installation that it did not

@@ -99,7 +99,7 @@ func (f *fleet) join(t *testing.T) {
 		f.shop1.shell.Exec(t, "EDITOR='sed -i s/192.0.2.1/192.0.2.10/' "+edit)
 
 		// This attempt fails after the agent has connected.
-		f.shop2.expectFailure(t, "(export TIMEOUT=30 ISTIO_OPTIONS=--set=global.hub=absent.example; "+lines[1].Text+")", "pod of istiod did not")
+		f.shop2.expectFailure(t, "(export TIMEOUT=30 ISTIO_OPTIONS=--set=global.hub=absent.example,global.tag=1; "+lines[1].Text+")", "pod of istiod did not")
 	})
 	f.follow(t, "KUBE_CONTEXT=shop-1")
 

@@ -3,9 +3,11 @@ package admincmd
 import (
 	"bytes"
 	"cmp"
+	"crypto/x509"
 	"errors"
 	"fmt"
 	"io/fs"
+	"net"
 	"os"
 	"path/filepath"
 	"strings"
@@ -63,6 +65,18 @@ func (v *chartValues) restPort() string {
 	return cmp.Or(v.get("rest.port"), fmt.Sprint(defaultRESTPort))
 }
 
+// customAgentAddr returns the address for agents, or "" if it is only the default for one of the names in server.
+func (v *chartValues) customAgentAddr(server *x509.Certificate) string {
+	stored := v.get(agentAddrKey)
+	host, _, _ := net.SplitHostPort(stored)
+	host = strings.TrimPrefix(host, "xds.")
+	usual, err := parseHubAddress([]string{net.JoinHostPort(host, v.restPort())}, "")
+	if err == nil && usual.agentAddr() == stored && server.VerifyHostname(host) == nil {
+		return ""
+	}
+	return stored
+}
+
 // setAddress exposes the hub at a. A Service that becomes a load balancer keeps its node port, which agents may still use.
 func (v *chartValues) setAddress(a hubAddress) {
 	expose := func(service string, port int) {
@@ -70,7 +84,9 @@ func (v *chartValues) setAddress(a hubAddress) {
 			v.set(service+".service.type", "NodePort")
 			v.set(service+".service.nodePort", port)
 		} else {
-			v.set(service+".service.type", "LoadBalancer")
+			if v.get(service+".service.type") != "ClusterIP" { // the user exposes it in another way
+				v.set(service+".service.type", "LoadBalancer")
+			}
 			v.set(service+".port", port)
 		}
 	}

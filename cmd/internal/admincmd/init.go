@@ -1,6 +1,7 @@
 package admincmd
 
 import (
+	"cmp"
 	"crypto/x509"
 	"errors"
 	"fmt"
@@ -144,15 +145,26 @@ func (i *initializer) reuse(cmd *cobra.Command, dir string, address hubAddress) 
 	if !i.isFilesOnly && server.Leaf.VerifyHostname(serviceHost("", i.namespace)) != nil {
 		return cli.Usagef("the certificates in %s are not for the namespace %s: specify the original --namespace", dir, i.namespace)
 	}
+	values, err := readChartValues(dir)
+	if err != nil {
+		return err
+	}
 	if i.changesAddress {
+		i.agentAddr = cmp.Or(i.agentAddr, values.customAgentAddr(server.Leaf))
+		if address, err = parseHubAddress(i.hosts, i.agentAddr); err != nil {
+			return err
+		}
 		return i.changeAddress(cmd, dir, files, address)
 	}
 
-	if err := i.checkAddress(cmd, dir, server.Leaf, address); err != nil {
+	if err := i.checkAddress(cmd, dir, values, server.Leaf, address); err != nil {
 		return err
 	}
 	out := cmd.OutOrStdout()
 	fmt.Fprintf(out, "Kept the certificates, keys and values in %s.\n", dir)
+	if stored := values.get(agentAddrKey); stored != address.agentAddr() {
+		fmt.Fprintf(out, "The values tell agents to reach the hub at %s. If that is wrong, add --change-address.\n", stored)
+	}
 	if !i.isFilesOnly && !i.kubernetes.NamesContext() {
 		fmt.Fprintln(out, "No cluster was changed. To create missing Secrets, name the hub's cluster with --kube-context.")
 	}
@@ -173,11 +185,7 @@ func (i *initializer) completeSecrets(cmd *cobra.Command, files keyDir) error {
 }
 
 // checkAddress returns an error unless the values in dir and the server's certificate are for address.
-func (i *initializer) checkAddress(cmd *cobra.Command, dir string, server *x509.Certificate, address hubAddress) error {
-	values, err := readChartValues(dir)
-	if err != nil {
-		return err
-	}
+func (i *initializer) checkAddress(cmd *cobra.Command, dir string, values *chartValues, server *x509.Certificate, address hubAddress) error {
 	unknown := slices.IndexFunc(address.hosts, func(host string) bool { return server.VerifyHostname(host) != nil })
 
 	var difference string
@@ -233,7 +241,7 @@ func (i *initializer) changeAddress(cmd *cobra.Command, dir string, files keyDir
 		return err
 	}
 	fmt.Fprintf(cmd.OutOrStdout(), "Updated %s. If the hub is already installed, run `helm upgrade` with this file.\n"+
-		"New agents will reach the hub at %s. Installed agents keep their address.\n", file, address.agentAddr())
+		"New agents will reach the hub at %s. Installed agents still dial the old address, so keep it reachable.\n", file, address.agentAddr())
 	return nil
 }
 

@@ -129,6 +129,9 @@ func (i *issuer) run(cmd *cobra.Command, c *client.Client, dir, name string) err
 		fmt.Fprintf(out, "The key is unchanged, so the recipient needs only %s.\n", filepath.Join(i.output, userLeaf+".crt"))
 		return nil
 	}
+	if len(roles) > 0 && !needsBinding {
+		cli.Warn(cmd.ErrOrStderr(), name+" already had this role, and its earlier keys keep it: if one is lost, delete the role binding, and use a new name")
+	}
 	fmt.Fprintf(out, "Give the directory %s to the recipient, who runs these commands in it:\n", i.output)
 	fmt.Fprintf(out, "  meshwright context set %s --server %s --ca-file ca.crt --cert-file tls.crt --key-file tls.key\n", name, c.URL())
 	fmt.Fprintf(out, "  meshwright context use %s\n", name)
@@ -207,7 +210,7 @@ func (i *issuer) checkRoles(name string, roles []response.CallerRole) error {
 		return fmt.Errorf("%s is an admin's name, so the certificate would be an admin's too: choose another name", name)
 	}
 	if slices.ContainsFunc(roles, func(role response.CallerRole) bool { return role != i.role }) {
-		return fmt.Errorf("%s is already %s, and each certificate with this name has these roles: choose another name, or change the roles with `meshwright get rolebindings` and `meshwright edit rolebinding NAME`",
+		return fmt.Errorf("%s is already %s, and each certificate with this name has these roles: choose another name, state that role, or change the roles with `meshwright get rolebindings` and `meshwright edit rolebinding NAME`",
 			name, cli.FormatRoles(roles))
 	}
 	return nil

@@ -59,6 +59,7 @@ func newConsole(conn *cli.Connection) *cobra.Command {
 					return fmt.Errorf("%w: add --browser=false, and open the link yourself", err)
 				}
 				defer os.Remove(file)
+				fmt.Fprintln(cmd.OutOrStdout(), "If no browser opens, or it shows an error, open the link yourself.")
 				startBrowser(ctx, conn.Variable("BROWSER"), file)
 			}
 			return proxy.serve(ctx, listener)

@@ -76,6 +76,10 @@ install_release() {
   own=$(find_release "$1" "$2" $own_label)
   existing=$(find_release "$1" "$2" && kubectl --namespace "$1" get deployments,services "$2" --ignore-not-found --output name)
   if [ -n "$own" ]; then
+    if [ -n "$(helm list --namespace "$1" --filter "^$2\$" --pending --short)" ]; then
+      fail "Helm has not finished changing $2. If Helm was killed, run 'helm rollback $2 --namespace $1' against this cluster," \
+        "or 'helm uninstall $2 --namespace $1' if that was its first installation. Then run this script again."
+    fi
     current_values=$(helm get values --namespace "$1" "$2" --output yaml)
   elif [ -n "$existing" ]; then
     echo "Skipping $1/$2, which this script did not install." >&2
@@ -104,7 +108,13 @@ is_connected() {
 }
 
 own_agent=$(find_release istio-system agent $own_label)
+kubectl --namespace istio-system auth can-i create pods --subresource exec --quiet ||
+  fail "Nothing was changed: to check the agent, this script needs the permission for kubectl exec in istio-system."
 read_agent_status
+if [ -z "$agent_cluster" ] && [ -n "$own_agent" ]; then # The agent is down, but its token begins with the cluster's name.
+  agent_cluster=$(kubectl --namespace istio-system get secret join-token --ignore-not-found \
+    --output 'go-template={{.data.token | base64decode}}' | cut -s -d / -f 1,2)
+fi
 if [ -n "$agent_cluster" ] && [ "$agent_cluster" != "edge/depot" ]; then
   fail "Nothing was changed: this script is for depot, but this cluster has joined as ${agent_cluster#edge/}. Check KUBE_CONTEXT." \
     "To join under another name, first run 'helm uninstall agent --namespace istio-system --wait' against this cluster."
@@ -135,10 +145,11 @@ if [ -z "$own_istiod" ] && [ -n "$other_istio" ]; then
   cat >&2 <<'EOF'
 Nothing was changed: this cluster already runs Istio, but its record has received these values for a new installation:
   network: "depot"
+  trustDomain: depot.example
   reportFailedCalls: true
-State the values that your Istio uses in the Cluster document, apply it, and generate this script again. Istio's
-defaults are network: "", trustDomain: cluster.local and reportFailedCalls: false. To keep the values above, only
-generate the script again. For other clusters that run Istio, use "meshwright cluster add --existing-istio".
+Check KUBE_CONTEXT. To join that Istio, state the values that it uses in the Cluster document, apply it, and run
+"meshwright cluster add --existing-istio". Istio's defaults are network: "", trustDomain: cluster.local and
+reportFailedCalls: false.
 EOF
   exit 1
 fi
@@ -236,7 +247,6 @@ meshConfig:
     proxyMetadata:
       ISTIO_META_DNS_CAPTURE: "true"
       PROXY_CONFIG_XDS_AGENT: "true"
-  dnsRefreshRate: 2s
   trustDomain: depot.example
 EOF
   for daemon in $(kubectl --namespace istio-system get daemonsets --selector "$2" --output 'jsonpath={.items[*].metadata.name}'); do
@@ -274,7 +284,6 @@ meshConfig:
     proxyMetadata:
       ISTIO_META_DNS_CAPTURE: "true"
       PROXY_CONFIG_XDS_AGENT: "true"
-  dnsRefreshRate: 2s
   trustDomain: depot.example
 EOF
 await_pods istio-system istiod

@@ -79,6 +79,10 @@ install_release() {
   own=$(find_release "$1" "$2" $own_label)
   existing=$(find_release "$1" "$2" && kubectl --namespace "$1" get deployments,services "$2" --ignore-not-found --output name)
   if [ -n "$own" ]; then
+    if [ -n "$(helm list --namespace "$1" --filter "^$2\$" --pending --short)" ]; then
+      fail "Helm has not finished changing $2. If Helm was killed, run 'helm rollback $2 --namespace $1' against this cluster," \
+        "or 'helm uninstall $2 --namespace $1' if that was its first installation. Then run this script again."
+    fi
     current_values=$(helm get values --namespace "$1" "$2" --output yaml)
   elif [ -n "$existing" ]; then
     echo "Skipping $1/$2, which this script did not install." >&2
@@ -107,7 +111,13 @@ is_connected() {
 }
 
 own_agent=$(find_release istio-system agent $own_label)
+kubectl --namespace istio-system auth can-i create pods --subresource exec --quiet ||
+  fail "Nothing was changed: to check the agent, this script needs the permission for kubectl exec in istio-system."
 read_agent_status
+if [ -z "$agent_cluster" ] && [ -n "$own_agent" ]; then # The agent is down, but its token begins with the cluster's name.
+  agent_cluster=$(kubectl --namespace istio-system get secret join-token --ignore-not-found \
+    --output 'go-template={{.data.token | base64decode}}' | cut -s -d / -f 1,2)
+fi
 if [ -n "$agent_cluster" ] && [ "$agent_cluster" != "edge/${CLUSTER}" ]; then
   fail "Nothing was changed: this script is for ${CLUSTER}, but this cluster has joined as ${agent_cluster#edge/}. Check KUBE_CONTEXT." \
     "To join under another name, first run 'helm uninstall agent --namespace istio-system --wait' against this cluster."
@@ -241,7 +251,6 @@ meshConfig:
     proxyMetadata:
       ISTIO_META_DNS_CAPTURE: "true"
       PROXY_CONFIG_XDS_AGENT: "true"
-  dnsRefreshRate: 2s
 EOF
   for daemon in $(kubectl --namespace istio-system get daemonsets --selector "$2" --output 'jsonpath={.items[*].metadata.name}'); do
     await_pods istio-system "$daemon" daemonset
@@ -277,7 +286,6 @@ meshConfig:
     proxyMetadata:
       ISTIO_META_DNS_CAPTURE: "true"
       PROXY_CONFIG_XDS_AGENT: "true"
-  dnsRefreshRate: 2s
 EOF
 await_pods istio-system istiod
 

@@ -43,8 +43,14 @@ function form(id, fields, action, submit) {
   h('div', h('button.primary', { type: 'submit' }, action)), result);
 }
 
+/** Returns the east-west gateway for a list of hosts, or for one HOST:PORT. */
+function parseGateway(text) {
+  const [, hosts = text, port] = /^([^:\s,]+):(\d+)$/.exec(text) ?? [];
+  return { name: 'eastwestgateway', role: 'eastwest', addresses: hosts.split(/[\s,]+/), ports: port && { tls: Number(port) } };
+}
+
 async function addCluster({ name, labels = '', gateway, replace, ...spec }) {
-  if (gateway) spec.gateways = [{ name: 'eastwestgateway', role: 'eastwest', addresses: gateway.split(/[\s,]+/) }];
+  if (gateway) spec.gateways = [parseGateway(gateway)];
   const hasRecord = labels || Object.keys(spec).length > 0;
   const cluster = hasRecord ? { metadata: { name: name.split('/').at(-1), labels: parseLabels(labels) }, spec } : undefined;
   const { body } = await post(`${clusterPath(name)}/add`, { cluster, spec: { replace: Boolean(replace) } });
