@@ -31,8 +31,10 @@ func TestJoin(t *testing.T) {
 	p.see("/spec/trustDomain")
 	p.fill("Trust domain", "")
 	p.fill("Labels", "tier=depot")
+	p.fill("East-west gateway addresses", "192.0.2.1:30443")
 	p.click("Add the cluster")
 	p.see("depot is registered.")
+	p.see("nodePort: 30443")
 	launch("edge/depot", "").WaitReady(t)
 
 	p.fill("Cluster labels", "tier=shop")
@@ -77,10 +79,10 @@ func TestReplaceConnectedAgent(t *testing.T) {
 	p.open(node.URL() + "/ui/join")
 	p.fill("Name", "shop-1")
 	p.click("Add the cluster")
-	p.see("the agent that uses a new token will replace it")
+	p.see("this script has no join token")
 	check("Replace the connected agent")
 	p.click("Add the cluster")
-	p.see("shop-1 was already registered")
+	p.see("The script is shown only once")
 	launch(regexp.MustCompile(`edge/shop-1/\w+:\w+`).FindString(p.text()))
 
 	p.click("Approve")
