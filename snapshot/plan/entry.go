@@ -213,8 +213,7 @@ func planEntry(p *service, e *Entry, out *report) {
 func entryLoadBalancing(p *service, e *Entry, out *report) *v1.LoadBalancing {
 	switch lb := p.LoadBalancing; {
 	case lb == nil:
-	case lb.Type == "PASSTHROUGH":
-		out.problem(warning.LoadBalancingIgnored, p.intent.Path, "trafficPolicy.loadBalancing PASSTHROUGH is not supported for %s, which has a virtual address: the default is used instead", p.Host)
+	case lb.Type == "PASSTHROUGH": // an entry has a virtual address; package lint warns of this
 		return nil
 	case lb.Type == "RANDOM" && p.Locality.Mode == "weighted" && slices.Max(e.AddressWeights()) > 0:
 		out.problem(warning.LocalityWeightsIgnored, p.intent.Path, "trafficPolicy.loadBalancing RANDOM ignores weights, so calls don't follow trafficPolicy.locality.weights: use ROUND_ROBIN or LEAST_REQUEST")

@@ -172,9 +172,7 @@ func TestDefaultEjection(t *testing.T) {
 		web = a.Pod(t, mesh.PodConfig{App: "web"})
 		for host, wantsFailures := range map[string]bool{"ejects:8000": false, "stated:8001": true, "limited:8002": true} {
 			url := "http://" + host
-			for range 5 {
-				web.Expect(t, http.StatusInternalServerError, "GET", url)
-			}
+			countAnswers(web, url, 100, 1) // enough for five calls to the broken pod
 			if got := countAnswers(web, url, 60, 1); (len(got) > len(pods)) != wantsFailures {
 				t.Errorf("with %d working pods, the calls to %s got %v", len(pods), host, got)
 			}

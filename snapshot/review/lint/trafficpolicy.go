@@ -70,6 +70,19 @@ func podSettingWarnings(st *state.State, service *intent.Object) []plan.Problem 
 		setting, st.DescribeClusters(clusters), spec.App).CausedBy(clusters[0])}
 }
 
+// passthroughWarnings warns that PASSTHROUGH does not apply to calls that go to a virtual address.
+func passthroughWarnings(st *state.State, service *intent.Object) []plan.Problem {
+	spec := service.ServiceSpec()
+	if spec.TrafficPolicy == nil || spec.TrafficPolicy.LoadBalancing == nil {
+		return nil
+	}
+	if spec.TrafficPolicy.LoadBalancing.Type != "PASSTHROUGH" || !spec.IsInMesh() {
+		return nil
+	}
+	return []plan.Problem{plan.NewProblem(warning.LoadBalancingIgnored, service.Path,
+		"trafficPolicy.loadBalancing PASSTHROUGH is not supported for %s, which has a virtual address: the default is used instead", st.Host(service))}
+}
+
 // idleTimeoutWarnings warns of an idle timeout that the service's own sidecars cut short.
 func idleTimeoutWarnings(_ *state.State, service *intent.Object) []plan.Problem {
 	spec := service.ServiceSpec()

@@ -39,6 +39,7 @@ var warners = map[intent.Kind][]func(st *state.State, unit *intent.Object) []pla
 		sidecarlessWarnings,
 		publicNameWarnings,
 		podSettingWarnings,
+		passthroughWarnings,
 		idleTimeoutWarnings,
 		deletedClusterWarnings,
 	},
