@@ -45,7 +45,8 @@ func (a *application) foreignSelector() string {
 // isLeftover reports whether another tool has applied a live object from a bundle, and the current bundle lacks it.
 func (a *application) isLeftover(t *resource.Type, live metav1.Object) bool {
 	key := objectKey{groupKindOf(t), live.GetNamespace(), live.GetName()}
-	isListed := live.GetLabels()[appliedByLabel] == a.record.id() || a.isOfAgent(live) // by listApplied
+	appliedBy := live.GetLabels()[appliedByLabel]
+	isListed := appliedBy == a.record.id() || appliedBy != "" && a.isOfAgent(live) // by listApplied
 	if isListed || !isFromBundle(live) || a.wanted[key] != nil || a.bundle.Incomplete[key.GroupKind] != nil {
 		return false
 	}
@@ -56,8 +57,19 @@ func groupKindOf(t *resource.Type) schema.GroupKind {
 	return schema.GroupKind{Group: t.Group, Kind: t.Kind}
 }
 
-// listLeftovers returns the generated objects that other tools have left behind. It searches all kinds until a round
-// finds nothing, and from then on only the policies.
+// isPolicyType reports whether the objects of a type decide who may call a pod.
+func isPolicyType(t *resource.Type) bool {
+	return t.IsSecurityPolicy() || t.ID == resource.NetworkPolicy
+}
+
+// protectsPods reports whether deleting o could admit more calls.
+func protectsPods(o *unstructured.Unstructured) bool {
+	t, isKnown := resource.TypeByGroupKind(o.GroupVersionKind().Group, o.GetKind())
+	return isKnown && isPolicyType(t) || isPolicyFilter(o)
+}
+
+// listLeftovers returns the generated objects that other tools have left behind, and that the installer may delete. It
+// searches all kinds until a round finds nothing, and from then on only the policies, which show that another tool is active.
 func (a *application) listLeftovers(ctx context.Context) (leftovers []*unstructured.Unstructured, err error) {
 	isComplete := !a.isStarting
 	for _, t := range resource.Types {
@@ -79,27 +91,32 @@ func (a *application) listLeftovers(ctx context.Context) (leftovers []*unstructu
 	}
 	a.hasNoLeftovers = isComplete && len(leftovers) == 0
 
-	// A project that the bundle lacks altogether may be missing from a rebuilt hub, and pods without a policy admit everyone.
+	// A project that the bundle lacks altogether may be missing from a rebuilt hub.
 	isKnown := map[intent.Path]bool{"": true}
 	for _, o := range a.bundle.Objects {
 		isKnown[resource.ProjectOf(o.GetAnnotations())] = true
 	}
-	return slices.DeleteFunc(leftovers, func(o *unstructured.Unstructured) bool { return !isKnown[resource.ProjectOf(o.GetAnnotations())] }), nil
+	return slices.DeleteFunc(leftovers, func(o *unstructured.Unstructured) bool {
+		// The bundle may be for another cluster, and pods without a policy admit everyone.
+		return protectsPods(o) || !isKnown[resource.ProjectOf(o.GetAnnotations())]
+	}), nil
 }
 
-var errStalePolicy = errors.New("the policy is no longer in the bundle, but is still in effect, and may belong to another tool: " +
-	"delete it, or remove its annotation " + resource.IntentsAnnotation + " to keep it")
+var errStalePolicy = errors.New("are the cluster's name and the kube context right? " +
+	"This object controls access to pods and is not in the bundle, but may belong to another tool. " +
+	"If both are right, delete the object, or remove its annotation " + resource.IntentsAnnotation + " to keep it")
 
-// reportStalePolicies adds a failure for each leftover security policy that the installer may not delete.
+// reportStalePolicies adds a failure for each leftover object that protects pods.
 func (a *application) reportStalePolicies(ctx context.Context) error {
 	for _, t := range resource.Types {
 		kind := groupKindOf(t).WithVersion(t.Version)
-		if !t.IsSecurityPolicy() || a.unreadable[scope{GroupKind: kind.GroupKind()}] != nil {
+		mayProtectPods := isPolicyType(t) || t.ID == resource.EnvoyFilter
+		if !mayProtectPods || a.unreadable[scope{GroupKind: kind.GroupKind()}] != nil {
 			continue
 		}
 		_, err := a.api.list(ctx, kind, metav1.NamespaceAll, a.foreignSelector(), func(_ schema.GroupVersionKind, live metav1.Object) {
-			if a.isLeftover(t, live) {
-				a.addStalePolicy(a.resultOf(referenceTo(kind, live), errStalePolicy))
+			if o := referenceTo(kind, live); protectsPods(o) && a.isLeftover(t, live) {
+				a.addStalePolicy(a.resultOf(o, errStalePolicy))
 			}
 		})
 		if isFatal(err) {

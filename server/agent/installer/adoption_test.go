@@ -1,11 +1,8 @@
 package installer
 
 import (
-	"net/http"
 	"strings"
 	"testing"
-
-	"github.com/meshwright/meshwright/internal/testing/kubetest"
 )
 
 // marked adds the label and the annotation of a bundle's objects to a manifest, and then replaces pairs of strings.
@@ -16,7 +13,9 @@ func marked(manifest string, replacements ...string) string {
 
 // TestLeftovers starts an installer in a cluster with an object that its bundle lacks.
 func TestLeftovers(t *testing.T) {
-	old, deleted := policy("mw-old-abcdefghijklmnop", "intern"), []string{"deleted AuthorizationPolicy shop/mw-old-abcdefghijklmnop"}
+	const ofAgent = "annotations: {" + agentAnnotation + ": edge/shop, "
+	old := policy("mw-old-abcdefghijklmnop", "intern")
+	filter := marked(old, "AuthorizationPolicy", "EnvoyFilter")
 	stale := func(name string) []string {
 		return []string{"failed AuthorizationPolicy shop/" + name + ": " + errStalePolicy.Error()}
 	}
@@ -24,10 +23,12 @@ func TestLeftovers(t *testing.T) {
 		resource, manifest string
 		want               []string
 	}{
-		"from kubectl":          {"authorizationpolicies", marked(old), deleted},
-		"from Helm":             {"authorizationpolicies", marked(old, "by: meshwright", "by: Helm"), deleted},
+		"from kubectl":          {"authorizationpolicies", marked(old), stale("mw-old-abcdefghijklmnop")},
+		"from Helm":             {"authorizationpolicies", marked(old, "by: meshwright", "by: Helm"), stale("mw-old-abcdefghijklmnop")},
 		"of another kind":       {"serviceentries", marked(old, "AuthorizationPolicy", "ServiceEntry"), []string{"deleted ServiceEntry shop/mw-old-abcdefghijklmnop"}},
-		"of an unknown project": {"authorizationpolicies", marked(old, "service/shop", "service/bank"), stale("mw-old-abcdefghijklmnop")},
+		"of an unknown project": {"serviceentries", marked(old, "AuthorizationPolicy", "ServiceEntry", "service/shop", "service/bank"), nil},
+		"an ordinary filter":    {"envoyfilters", filter, []string{"deleted EnvoyFilter shop/mw-old-abcdefghijklmnop"}},
+		"an agent's, unlabeled": {"authorizationpolicies", marked(old, "annotations: {", ofAgent), stale("mw-old-abcdefghijklmnop")},
 		"a user's copy":         {"authorizationpolicies", marked(policy("mw-old-abcdefghijklmnop-copy", "intern")), stale("mw-old-abcdefghijklmnop-copy")},
 		"without marks":         {"authorizationpolicies", old, nil},
 		"without annotation":    {"authorizationpolicies", marked(old, "meshwright.io/intents", "other"), nil},
@@ -64,15 +65,18 @@ func TestAdoptedObjectIsPruned(t *testing.T) {
 	r.expect("afterward", "deleted AuthorizationPolicy shop/mw-web-abcdefghijklmnop", "released AuthorizationPolicy shop/own")
 }
 
-func TestLeftoverStaysWithoutReplacement(t *testing.T) {
-	r := newRig(t)
-	r.Set("authorizationpolicies/mw-old-abcdefghijklmnop", r.parse(marked(policy("mw-old-abcdefghijklmnop", "till"))))
-	r.expect("with an empty hub", "failed AuthorizationPolicy shop/mw-old-abcdefghijklmnop: "+errStalePolicy.Error())
+// TestStalePolicyKeepsOnlyFilters checks that a stale policy delays no revocation, but keeps the filters that it may need.
+func TestStalePolicyKeepsOnlyFilters(t *testing.T) {
+	const filter = `{apiVersion: networking.istio.io/v1alpha3, kind: EnvoyFilter,
+		metadata: {name: paths, namespace: shop, labels: {meshwright.io/policy-filter: "true"}}}`
+	r := newRig(t, marked(shopNamespace), filter, policy("revoked", "intern"))
+	r.Set("authorizationpolicies/stale", r.parse(marked(policy("stale", "till"))))
+	r.setBundle(marked(shopNamespace))
+	r.expect("beside the stale policy",
+		"failed AuthorizationPolicy shop/stale: "+errStalePolicy.Error(),
+		"failed EnvoyFilter shop/paths: the object is no longer in the bundle, but is kept until the namespace's policies match the bundle",
+		"deleted AuthorizationPolicy shop/revoked")
 
-	r.setBundle(marked(shopNamespace), marked(policy("mw-new", "till")))
-	r.SetFaults(kubetest.Fault{Method: http.MethodPatch, URL: "/authorizationpolicies/", Err: kubetest.Status(403, "forbidden")})
-	r.expect("after a refusal", "failed AuthorizationPolicy shop/mw-new: forbidden",
-		"failed AuthorizationPolicy shop/mw-old-abcdefghijklmnop: the object is no longer in the bundle, but is kept until any replacements have been applied", "created Namespace shop")
-	r.SetFaults()
-	r.expect("in the end", "created AuthorizationPolicy shop/mw-new", "deleted AuthorizationPolicy shop/mw-old-abcdefghijklmnop")
+	r.Set("authorizationpolicies/stale", nil)
+	r.expect("in the end", "deleted EnvoyFilter shop/paths")
 }

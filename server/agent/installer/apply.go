@@ -123,10 +123,7 @@ func (i *Installer) apply(ctx context.Context, b *Bundle, dryRun bool) ([]Result
 	if err := a.applyObjects(ctx); err != nil {
 		return nil, err
 	}
-	if err := a.deleteObjects(ctx, extraneous); err != nil {
-		return nil, err
-	}
-	if err := a.reportStalePolicies(ctx); err != nil {
+	if err := a.prune(ctx, extraneous); err != nil {
 		return nil, err
 	}
 	if dryRun {

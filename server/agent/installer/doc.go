@@ -11,10 +11,10 @@
 // The installer labels its objects according to the ApplySet specification (KEP-3659): a ConfigMap is the
 // parent, and the objects that the installer owns have the label applyset.kubernetes.io/part-of. It owns the objects
 // that it created, and the generated objects that another tool has applied from a bundle (adoption.go). Only these
-// objects are ever deleted. Other preexisting objects and all Namespaces have only the label
-// meshwright.io/applied-by. When such an object leaves the bundle, the installer releases its own fields and
-// keeps the object. Because controllers copy labels to other objects, the labels are trusted only if the
-// annotation meshwright.io/applied-to names the object itself.
+// objects are ever deleted, and a security policy only if the installer has applied it. Other preexisting objects and
+// all Namespaces have only the label meshwright.io/applied-by. When such an object leaves the bundle, the installer
+// releases it without changing its content (prune.go). Because controllers copy labels to other objects, the labels
+// are trusted only if the annotation meshwright.io/applied-to names the object itself.
 //
 // An agent takes precedence over standalone installers (agent.go). It takes over their objects, and they stop
 // making changes once they find an object that the agent applied.

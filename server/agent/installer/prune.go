@@ -5,9 +5,26 @@ import (
 	"slices"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/meshwright/meshwright/snapshot/resource"
 )
+
+// prune deletes or releases the extraneous objects, and reports the policies that remain. Such a policy must not delay
+// the deletion of another policy, which may be a revocation, but it may still depend on a filter.
+func (a *application) prune(ctx context.Context, extraneous []*unstructured.Unstructured) error {
+	if err := a.deleteObjects(ctx, slices.DeleteFunc(slices.Clone(extraneous), isPolicyFilter)); err != nil {
+		return err
+	}
+	if err := a.reportStalePolicies(ctx); err != nil {
+		return err
+	}
+	filters := slices.DeleteFunc(slices.Clone(extraneous), func(o *unstructured.Unstructured) bool { return !isPolicyFilter(o) })
+	return a.deleteObjects(ctx, filters)
+}
 
 // deleteObjects deletes or releases objects, in the reverse order of a bundle.
 func (a *application) deleteObjects(ctx context.Context, extraneous []*unstructured.Unstructured) error {
@@ -26,11 +43,9 @@ func (a *application) deleteObjects(ctx context.Context, extraneous []*unstructu
 		err := a.forEach(ctx, group, func(ctx context.Context, o *unstructured.Unstructured) error {
 			var effect Effect
 			var err error
-			obstacle, isKept := incomplete[place{o.GetKind(), o.GetNamespace()}]
-			if !isKept && isPolicyFilter(o) { // the filter may protect the policies
-				obstacle, isKept = incomplete[place{"AuthorizationPolicy", o.GetNamespace()}]
-			}
-			if isKept {
+			if policy, isKept := incomplete[place{"AuthorizationPolicy", o.GetNamespace()}]; isKept && isPolicyFilter(o) {
+				err = policy.keep("the namespace's policies match the bundle")
+			} else if obstacle, isKept := incomplete[place{o.GetKind(), o.GetNamespace()}]; isKept {
 				err = obstacle.keep("any replacements have been applied")
 			} else if err = a.checkDetached(ctx, o); err == nil {
 				effect, err = a.deleteObject(ctx, o)
@@ -44,7 +59,7 @@ func (a *application) deleteObjects(ctx context.Context, extraneous []*unstructu
 	return nil
 }
 
-// deleteObject deletes o if the installer owns it. Otherwise it only removes the installer's fields from o.
+// deleteObject deletes o if the installer owns it. Otherwise it releases o.
 func (a *application) deleteObject(ctx context.Context, o *unstructured.Unstructured) (Effect, error) {
 	isOurs := o.GetLabels()[partOfLabel] == o.GetLabels()[appliedByLabel]
 	switch {
@@ -55,13 +70,47 @@ func (a *application) deleteObject(ctx context.Context, o *unstructured.Unstruct
 	case a.dryRun:
 		return Released, nil
 	}
+	return Released, a.release(ctx, o)
+}
+
+// release removes the installer's fields from o, unless that would change the object's content or effect. For example,
+// an AuthorizationPolicy without a spec denies all calls in its namespace.
+func (a *application) release(ctx context.Context, o *unstructured.Unstructured) error {
+	before, err := a.api.get(ctx, o)
+	if before == nil || err != nil {
+		return err
+	}
 	empty := newObject(o.GroupVersionKind(), o.GetNamespace(), o.GetName())
 	empty.SetUID(o.GetUID())
-	_, _, err := a.api.apply(ctx, empty, applyOptions{})
-	if apierrors.IsInvalid(err) { // the object requires a field that was taken over with ForceConflicts
-		err = a.api.removeLabel(ctx, o, appliedByLabel)
+	after, _, err := a.api.apply(ctx, empty, applyOptions{dryRun: true})
+	switch {
+	case apierrors.IsInvalid(err), isDenial(err): // the object requires one of the installer's fields
+		return a.removeOwnership(ctx, o)
+	case err != nil:
+		return err
+	case !isSameJSON(contentOf(before), contentOf(after)), len(addedIstioKeys(after, before)) > 0:
+		return a.removeOwnership(ctx, o)
 	}
-	return Released, err
+	_, _, err = a.api.apply(ctx, empty, applyOptions{})
+	return err
+}
+
+// removeOwnership removes only the labels and annotations by which installers recognize o.
+func (a *application) removeOwnership(ctx context.Context, o *unstructured.Unstructured) error {
+	labels := map[string]any{appliedByLabel: nil, partOfLabel: nil}
+	annotations := map[string]any{objectAnnotation: nil, agentAnnotation: nil}
+
+	// A generated object is released only at a user's request. Any other policy may still grant what a deleted intent
+	// has added to it, so it keeps the metadata by which reportStalePolicies finds it.
+	if isStale := protectsPods(o) && !isGenerated(o.GetKind(), o); !isStale {
+		annotations[resource.IntentsAnnotation] = nil
+		if o.GetLabels()[resource.ManagedByLabel] == resource.ManagedBy {
+			labels[resource.ManagedByLabel] = nil
+		}
+	}
+	patch := map[string]any{"metadata": map[string]any{"uid": o.GetUID(), "labels": labels, "annotations": annotations}}
+	_, err := a.api.patch(ctx, o, types.MergePatchType, patch, metav1.PatchOptions{})
+	return err
 }
 
 // deleteOwn deletes o unless someone has taken it over since it was read. Other changes are ignored, because

@@ -25,7 +25,7 @@ const (
 	Replaced  Effect = "replaced" // deleted and recreated, because an immutable field changed
 	Repaired  Effect = "repaired" // somebody else had changed or deleted it
 	Deleted   Effect = "deleted"
-	Released  Effect = "released" // the object stays, without the installer's fields
+	Released  Effect = "released" // the object stays, but the installer no longer manages it
 	Pending   Effect = "pending"  // waiting for the API server, a webhook, a waypoint or an app's Service
 	Failed    Effect = "failed"
 )
