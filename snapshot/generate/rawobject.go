@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"google.golang.org/protobuf/encoding/protojson"
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/structpb"
 
@@ -74,16 +73,12 @@ func Decode(o plan.RawObject) (*resource.Config, *field.Violation) {
 // decodeSpec strictly decodes a spec from JSON. The API version does not matter, because all versions of an
 // Istio kind share one protobuf message.
 func decodeSpec(t *resource.Type, text []byte) (proto.Message, error) {
-	spec := t.NewSpec()
 	if len(text) > 0 && !t.IsXDS() {
 		text = append(append([]byte(`{"spec":`), text...), '}')
 	}
-	if len(text) == 0 {
-		return spec, nil
-	}
-	if err := protojson.Unmarshal(text, spec); err != nil {
-		message := strings.TrimPrefix(resource.OneLine(err.Error()), "proto: ")
-		return nil, fmt.Errorf("is not a valid spec for kind %s: %s", t.Kind, message)
+	spec, err := t.ParseSpec(text)
+	if err != nil {
+		return nil, fmt.Errorf("is not a valid spec for kind %s: %w", t.Kind, err)
 	}
 	return spec, nil
 }

@@ -100,11 +100,9 @@ func ParseManifest(manifest map[string]any) (*Config, error) {
 	if !t.IsXDS() {
 		content = text
 	}
-	spec := t.NewSpec()
-	if len(content) > 0 {
-		if err := (protojson.UnmarshalOptions{DiscardUnknown: true}).Unmarshal(content, spec); err != nil {
-			return nil, fmt.Errorf("failed to decode %s %s: %s", head.Kind, head.Metadata.Name, strings.TrimPrefix(OneLine(err.Error()), "proto: "))
-		}
+	spec, err := t.parseSpec(content, protojson.UnmarshalOptions{DiscardUnknown: true})
+	if err != nil {
+		return nil, fmt.Errorf("failed to decode %s %s: %w", head.Kind, head.Metadata.Name, err)
 	}
 	return &Config{
 		Type: t, Namespace: head.Metadata.Namespace, Name: head.Metadata.Name,

@@ -5,6 +5,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	"google.golang.org/protobuf/proto"
+	"google.golang.org/protobuf/types/known/durationpb"
 	networking "istio.io/api/networking/v1alpha3"
 	security "istio.io/api/security/v1beta1"
 	"sigs.k8s.io/yaml"
@@ -60,5 +61,18 @@ func TestManifest(t *testing.T) {
 		if err != nil || !proto.Equal(decoded, config.Spec) {
 			t.Errorf("%s is delivered over xDS as %v, want %v (%v)", config.Type.Kind, decoded, config.Spec, err)
 		}
+	}
+}
+
+// TestParseManifest parses an object as a cluster with a newer Istio may store it.
+func TestParseManifest(t *testing.T) {
+	const text = "{apiVersion: networking.istio.io/v1, kind: VirtualService, spec: {http: [{timeout: 3m, futureField: 1}]}}"
+	var manifest map[string]any
+	if err := yaml.Unmarshal([]byte(text), &manifest); err != nil {
+		t.Fatal(err)
+	}
+	want := &networking.VirtualService{Http: []*networking.HTTPRoute{{Timeout: &durationpb.Duration{Seconds: 180}}}}
+	if got, err := ParseManifest(manifest); err != nil || !proto.Equal(got.Spec, want) {
+		t.Errorf("got %v (error: %v), want %v", got, err, want)
 	}
 }

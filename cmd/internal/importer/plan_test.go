@@ -2,6 +2,7 @@ package importer
 
 import (
 	"encoding/json"
+	"fmt"
 	"strings"
 	"testing"
 	"time"
@@ -122,5 +123,19 @@ spec: {egress: [{hosts: [./*]}]}`), cluster)[0]
 	}
 	if created := item.State().CreatedAt; !created.Equal(time.Date(2024, 2, 29, 12, 0, 0, 0, time.UTC)) {
 		t.Errorf("the object is of %s", created)
+	}
+}
+
+// TestPlanComparesDurations imports an object again. The bundle has its duration in seconds.
+func TestPlanComparesDurations(t *testing.T) {
+	const routes = `{apiVersion: networking.istio.io/v1, kind: VirtualService, metadata: {name: a, namespace: shop, annotations: {%s}},
+		spec: {http: [{timeout: %s}]}}`
+	const origin = "meshwright.io/intents: istioresource/imported/edge~v1~shop-1/shop~virtualservice-a"
+	cluster := testCluster()
+	cluster.Bundle = parseObjects(t, fmt.Sprintf(routes, origin, "180s"))
+	for timeout, want := range map[string]Decision{"3m": Taken, "4m": Update} {
+		if got := NewPlan(parseObjects(t, fmt.Sprintf(routes, "", timeout)), cluster)[0].Decision; got != want {
+			t.Errorf("the decision for the timeout %s is %s, want %s", timeout, got, want)
+		}
 	}
 }

@@ -3,7 +3,6 @@ package importer
 import (
 	"encoding/json"
 
-	"google.golang.org/protobuf/encoding/protojson"
 	"google.golang.org/protobuf/proto"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
@@ -31,8 +30,8 @@ func equalSpecs(t *resource.Type, namespace, clusterDomain string, a, b json.Raw
 // decodeSpec parses a spec and normalizes values that can be written in several ways. It returns nil if text is
 // not a valid spec for t.
 func decodeSpec(t *resource.Type, namespace, clusterDomain string, text json.RawMessage) proto.Message {
-	spec := t.NewSpec()
-	if len(text) > 0 && protojson.Unmarshal(text, spec) != nil {
+	spec, err := t.ParseSpec(text)
+	if err != nil {
 		return nil
 	}
 	resource.CompleteHosts(spec, namespace, clusterDomain)
