@@ -50,7 +50,26 @@ func portScopes(ports []string) []Scope {
 func AccessPointProblems(service *v1.ServiceSpec, ap AccessPoint) []Problem {
 	var out report
 	mergedScopes(service, []AccessPoint{ap}, &out)
+	warnOfUnlistedPorts(service, ap, &out)
 	return out.problems
+}
+
+const allowsNothingOnPorts = "users and request conditions can't be checked on TCP and TLS ports, so this rule allows nothing on ports %s"
+
+// warnOfUnlistedPorts warns that a rule about HTTP requests skips the service's other ports. The rule did not ask for
+// those ports, so a cluster's plan does not contain this problem, which would make the service fail.
+func warnOfUnlistedPorts(service *v1.ServiceSpec, ap AccessPoint, out *report) {
+	if len(ap.Spec.Ports) > 0 || !ap.Spec.NeedsHTTP() || !service.IsHTTP() {
+		return
+	}
+	if ports := tcpPorts(service); ap.Spec.Action == v1.Allow && len(ports) > 0 {
+		out.problem(warning.AllowRuleNarrowed, ap.Path, allowsNothingOnPorts, strings.Join(ports, ", "))
+	}
+	if ports := sparedTCPPorts(service); ap.Spec.Action == v1.Deny && len(ports) > 0 {
+		out.problem(warning.DenyRuleNarrowed, ap.Path,
+			"users and request conditions can't be checked on TCP and TLS ports, so nothing is denied on ports %s: list them in the ports field to deny all of the client's calls to them",
+			strings.Join(ports, ", "))
+	}
 }
 
 // mergedScopes returns the merged scopes of points, which must all have the same action.
@@ -105,9 +124,7 @@ func allowScopes(service *v1.ServiceSpec, ap *AccessPoint, out *report) []Scope 
 	case needsHTTP && !service.IsHTTP():
 		out.problem(warning.AllowRuleEmpty, ap.Path, "this rule allows nothing, because conditions on HTTP requests can't be checked for a TCP or TLS service: remove them from the when field")
 	case needsHTTP && len(ports.TCP) > 0:
-		out.problem(warning.AllowRuleNarrowed, ap.Path, "users and request conditions can't be checked on TCP and TLS ports, so this rule allows nothing on ports %s", strings.Join(ports.TCP, ", "))
-	case needsHTTP && everyPort && len(tcpPorts(service)) > 0:
-		out.problem(warning.AllowRuleNarrowed, ap.Path, "users and request conditions can't be checked on TCP and TLS ports, so this rule allows nothing on ports %s", strings.Join(tcpPorts(service), ", "))
+		out.problem(warning.AllowRuleNarrowed, ap.Path, allowsNothingOnPorts, strings.Join(ports.TCP, ", "))
 	}
 	if !limited && !needsHTTP {
 		return []Scope{{Conditions: conditions(ap.Spec, true), Operations: operations(nil, nil, append(ports.HTTP, ports.TCP...), nil)}}
@@ -138,8 +155,6 @@ func denyScopes(service *v1.ServiceSpec, ap *AccessPoint, out *report) []Scope {
 		out.problem(warning.DenyRuleWidened, ap.Path, "users and request conditions can't be checked on TCP and TLS ports, so all of the client's calls to those ports are denied")
 	case onTCP:
 		out.problem(warning.DenyRuleWidened, ap.Path, "methods and paths have no effect on TCP and TLS ports, so all of the client's calls to those ports are denied")
-	case needsHTTP && everyPort && len(sparedTCPPorts(service)) > 0:
-		out.problem(warning.DenyRuleNarrowed, ap.Path, "users and request conditions can't be checked on TCP and TLS ports, so nothing is denied on ports %s: list them in the ports field to deny all of the client's calls to them", strings.Join(sparedTCPPorts(service), ", "))
 	}
 	if everyPort && !service.IsHTTP() {
 		return []Scope{{Conditions: conditions(ap.Spec, false)}}
