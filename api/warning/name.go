@@ -40,6 +40,8 @@ const (
 	AuditIncomplete Name = "AuditIncomplete"
 	// AuditUnsupported means that a service in audit mode neither refuses nor audits calls.
 	AuditUnsupported Name = "AuditUnsupported"
+	// ClaimNotNested means that a claim's name contains dots, which don't select a nested claim.
+	ClaimNotNested Name = "ClaimNotNested"
 	// ClientIdentifiedByNamespace means that every workload in a client's namespace can make the client's calls.
 	ClientIdentifiedByNamespace Name = "ClientIdentifiedByNamespace"
 	// ClientInherited means that a deleted client can still call the service, because the group also declares the client.
@@ -495,7 +497,7 @@ var Names = []Name{
 	AppMisspelled, AppNotPlaced, AppUnused, ClusterNotFound, NoClusterSelected, OnlyPlannedClusters, ClientOutOfScope,
 
 	AllAddressesAllowed, AllowConditionOptional, AllowConditionShadowed, AllowRuleWidened, AuditIncomplete,
-	AuditUnsupported, ClientIdentifiedByNamespace, ClientInherited, DenyBypassByPath, DenyBypassByValue,
+	AuditUnsupported, ClaimNotNested, ClientIdentifiedByNamespace, ClientInherited, DenyBypassByPath, DenyBypassByValue,
 	DenyBypassWithoutToken, DenyRuleNarrowed, EgressOpenToNamespace, EncodedSlashBypass, ExposedPortShared,
 	GlobalNamePublic, IdentityNotEnforced, OutsideCallersUnrestricted, PodLabelsOverlap, PodPortShared, PoliciesOmitted,
 	RuleIgnored, RuleNeedsSidecar, RulePortIgnored, ServiceAccountShared,

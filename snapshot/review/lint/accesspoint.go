@@ -1,7 +1,10 @@
 package lint
 
 import (
+	"maps"
+	"regexp"
 	"slices"
+	"strings"
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/field"
@@ -34,6 +37,7 @@ func accessPointWarnings(st *state.State, service *intent.Object) []plan.Problem
 			w.warnings = append(w.warnings, plan.AccessPointProblems(w.spec, ap)...)
 			w.warnings = append(w.warnings, methodWarnings(ap.Path, ap.Spec.Access)...)
 			w.warnings = append(w.warnings, pathPatternWarnings(ap.Path, field.PathWildcardAdvice, ap.Spec.URL...)...)
+			w.warnOfDottedClaims(&ap)
 			if ap.Spec.Action == v1.Deny {
 				w.warnOfMissingToken(&ap, allow)
 				w.warnOfOtherSpellings(&ap)
@@ -74,6 +78,30 @@ type accessPointWarner struct {
 
 func (w *accessPointWarner) warn(name warning.Name, p intent.Path, format string, args ...any) {
 	w.warnings = append(w.warnings, plan.NewProblem(name, p, format, args...))
+}
+
+// dottedName matches a name such as realm_access.roles, but not a URL, which many issuers use as a claim's name.
+var dottedName = regexp.MustCompile(`^[\w-]+(\.[\w-]+)+$`)
+
+// warnOfDottedClaims warns about claims that seem to be nested. They are valid, because a claim's name may contain dots.
+func (w *accessPointWarner) warnOfDottedClaims(ap *plan.AccessPoint) {
+	var names []string
+	for _, user := range ap.Spec.Users {
+		names = slices.AppendSeq(names, maps.Keys(user.Claims))
+	}
+	for _, c := range ap.Spec.When {
+		if name, isClaim := strings.CutPrefix(c.Key, "request.auth.claims["); isClaim {
+			names = append(names, strings.TrimSuffix(name, "]"))
+		}
+	}
+
+	for _, name := range names {
+		if dottedName.MatchString(name) {
+			nested := "[" + strings.ReplaceAll(name, ".", "][") + "]"
+			w.warn(warning.ClaimNotNested, ap.Path,
+				"%q matches only a top-level claim with a dot in its name: for a nested claim, write %q", name, nested)
+		}
+	}
 }
 
 // warnOfMissingValues warns about conditions that a call can satisfy by omitting the attribute.

@@ -54,6 +54,15 @@ func TestAccessPointWarnings(t *testing.T) {
 			"a: users and request conditions can't be checked on TCP and TLS ports, so this rule allows nothing on ports 19000",
 			"b: users and request conditions can't be checked on TCP and TLS ports, so this rule allows nothing on ports 19000",
 		}},
+		{"claims with dots", http, map[string]string{
+			"a": ap("ALLOW", `"/a"`, "", `,"users":[{"issuer":"i","claims":{"realm_access.roles":["x"]}}]`),
+			"b": ap("DENY", "", "", `,"when":[{"key":"request.auth.claims[a.b.c]","values":["*"]}]`),
+			"c": ap("ALLOW", `"/c"`, "", `,"users":[{"issuer":"i","claims":{"https://i.example/roles":["x"],"[a.b]":["x"],"[a][b]":["x"]}}]`),
+			"d": ap("ALLOW", `"/d"`, "", `,"when":[{"key":"request.auth.claims[kubernetes.io][namespace]","values":["x"]}]`),
+		}, []string{
+			`a: "realm_access.roles" matches only a top-level claim with a dot in its name: for a nested claim, write "[realm_access][roles]"`,
+			`b: "a.b.c" matches only a top-level claim with a dot in its name: for a nested claim, write "[a][b][c]"`,
+		}},
 		{"open", http + `,"authorization":"open"`, map[string]string{"a": ap("ALLOW", "", "", users), "b": ap("DENY", "", "", "")}, []string{
 			"a: this rule has no effect, because the service's authorization is open and allows all callers",
 			"b: this rule has no effect, because the service's authorization is open and allows all callers",
