@@ -219,6 +219,9 @@ func (o *ExternalServiceSpec) Validate(v *field.Violations) {
 // it as a Kubernetes Service in the same namespace.
 func (o *ExternalServiceSpec) checkName() string {
 	name := o.ExternalServiceName
+	if _, err := netip.ParseAddr(name); err == nil {
+		return field.Clip(name) + " is an IP address, not a host name: choose any host name, set resolution to STATIC, and list the address in endpoints"
+	}
 	domain, wildcard := strings.CutPrefix(name, "*.")
 	switch msg := field.CheckFullHost(domain); {
 	case msg != "":
