@@ -63,7 +63,7 @@ func (g *group) addClient(c call) {
 	}
 	services := server.servicesAt(c.port)
 	if len(services) == 0 {
-		g.findings.add("The audit shows calls to port %d of app %s, which is not the targetPort of any service.", c.port, c.app)
+		g.findings.add("The audit shows calls to port %d of app %s, which is not the targetPort of any service. If it is a metrics port, add it to openPorts.", c.port, c.app)
 	}
 
 	const byAddress = "Such calls use mutual TLS only if a headless Service lists the port with appProtocol: tcp, or with a name that begins with tcp-."

@@ -60,6 +60,7 @@ func TestGenerate(t *testing.T) {
 		"audit":      {Namespace: "shop", Clusters: clusters},
 		"references": {Namespace: "shop", Clusters: clusters},
 		"gossip":     {Namespace: "shop", Clusters: clusters},
+		"metrics":    {Namespace: "shop", Clusters: clusters},
 		"shared":     {Namespace: "shop", Clusters: clusters},
 	} {
 		t.Run(name, func(t *testing.T) {

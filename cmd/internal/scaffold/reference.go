@@ -161,7 +161,6 @@ func (g *group) addMonitor(o *unstructured.Unstructured, name, namespace string)
 		return
 	}
 
-	const advice = "Prometheus scrapes pod port %d for %s, and its calls carry no identity. Admit its addresses with cidrs and plaintext: true: see `meshwright help tasks/infrastructure`."
 	selector := selectorAt(o, "spec", "selector")
 	for _, a := range g.apps {
 		for _, s := range a.services {
@@ -171,7 +170,7 @@ func (g *group) addMonitor(o *unstructured.Unstructured, name, namespace string)
 					isScraped := p.Name != "" && p.Name == text(endpoint, "port") ||
 						target != "" && (target == strconv.Itoa(podPort) || slices.Contains(namedPorts(target, a.workloads), podPort))
 					if isScraped && selector.Matches(labels.Set(s.source.Labels)) {
-						s.todos.add(advice, podPort, name)
+						s.noteScrapedPort(a, podPort, name)
 					}
 				}
 			}
@@ -180,11 +179,30 @@ func (g *group) addMonitor(o *unstructured.Unstructured, name, namespace string)
 			for _, p := range a.workloads[0].containerPorts() {
 				isScraped := p.Name != "" && p.Name == text(endpoint, "port") || strconv.Itoa(int(p.ContainerPort)) == text(endpoint, "portNumber")
 				if isScraped && len(a.services) > 0 && selector.Matches(labels.Set(a.workloads[0].Template.Labels)) {
-					a.services[0].todos.add(advice, p.ContainerPort, name)
+					a.services[0].noteScrapedPort(a, int(p.ContainerPort), name)
 				}
 			}
 		}
 	}
+}
+
+// noteScrapedPort says how to admit Prometheus to a pod port of a, the app of s.
+func (s *service) noteScrapedPort(a *app, podPort int, monitor string) {
+	hasOtherPort := func(other *service) bool {
+		return slices.ContainsFunc(other.ports, func(p v1.ServicePort) bool {
+			return p.PodPort() != podPort && !slices.Contains(other.open, p.PodPort())
+		})
+	}
+
+	advice := "Admit its addresses with cidrs and plaintext: true"
+	switch {
+	case len(a.servicesAt(podPort)) == 0:
+		advice = "Add the port to openPorts"
+	case slices.ContainsFunc(a.services, hasOtherPort): // a document must list a port that is not in openPorts
+		advice = "If the port serves only metrics, move it to openPorts. Otherwise, admit Prometheus with cidrs and plaintext: true"
+	}
+	s.todos.add("Prometheus scrapes pod port %d for %s, and its calls carry no identity. %s: see `meshwright help tasks/infrastructure`.",
+		podPort, monitor, advice)
 }
 
 func (g *group) addNetworkPolicy(o *unstructured.Unstructured, name string) {

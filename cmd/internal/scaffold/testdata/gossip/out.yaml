@@ -39,8 +39,9 @@ spec:
 ---
 # TODO: Clients of this service can reach its ports on all pods of Service ring. If the other pods use the same ports,
 #       limit each client with access rules.
-# TODO: Prometheus scrapes pod port 3100 for ServiceMonitor writer, and its calls carry no identity. Admit its addresses
-#       with cidrs and plaintext: true: see `meshwright help tasks/infrastructure`.
+# TODO: Prometheus scrapes pod port 3100 for ServiceMonitor writer, and its calls carry no identity. If the port serves
+#       only metrics, move it to openPorts. Otherwise, admit Prometheus with cidrs and plaintext: true: see `meshwright
+#       help tasks/infrastructure`.
 apiVersion: meshwright.io/v1
 kind: Service
 metadata: {name: writer, project: shop, group: shop}
