@@ -2,7 +2,10 @@ package intent
 
 import "slices"
 
-// RoutingFacts describe a VirtualService, a DestinationRule or a Sidecar that istiod has.
+// RoutingFacts describe a VirtualService, a DestinationRule, a Sidecar or a Gateway that istiod has.
+//
+// For a Gateway, Hosts and TLS describe only the AUTO_PASSTHROUGH servers that have wildcard hosts, and Gateways contains
+// its own pod selector.
 type RoutingFacts struct {
 	Kind      string `json:"kind"`
 	Namespace string `json:"namespace"`
@@ -32,7 +35,7 @@ type RoutingFacts struct {
 	Gateways     []string `json:"gateways,omitempty"`
 	Destinations []string `json:"destinations,omitempty"`
 
-	// These fields are set only for a DestinationRule.
+	// These fields describe a DestinationRule.
 	HasSubsets bool      `json:"hasSubsets,omitempty"`
 	TLS        []PortTLS `json:"tls,omitempty"`
 }

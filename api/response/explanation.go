@@ -223,7 +223,7 @@ const (
 	CauseServiceAccount      Cause = "ServiceAccount"      // the service account of the pods at one end differs from their intent
 	CauseProxyOutOfSync      Cause = "ProxyOutOfSync"      // a proxy on the path has not received its configuration, or rejects it
 	CauseForeignPolicy       Cause = "ForeignPolicy"       // a security policy from another source applies
-	CauseForeignRouting      Cause = "ForeignRouting"      // a VirtualService, DestinationRule or Sidecar from another source changes the call
+	CauseForeignRouting      Cause = "ForeignRouting"      // a VirtualService, DestinationRule, Sidecar or Gateway from another source changes the call
 	CauseWrongLabels         Cause = "WrongLabels"         // the policies and the Service select different pods
 	CauseCAExpired           Cause = "CAExpired"           // the mesh CA has expired
 	CauseProbeFailed         Cause = "ProbeFailed"         // an agent can't get through the gateway

@@ -50,7 +50,7 @@ var (
 	checkWaypoint          = &check{name: "Waypoint", summary: "a waypoint has no ready pod", cause: response.CauseGatewayDown}
 	checkZtunnel           = &check{name: "Ztunnel", summary: "a Kubernetes node with ambient pods has no ready ztunnel", cause: response.CauseNoSidecar}
 	checkForeignPolicy     = &check{name: "ForeignPolicy", summary: "a security policy that Meshwright does not manage applies", cause: response.CauseForeignPolicy, mayAllow: true}
-	checkForeignRouting    = &check{name: "ForeignRouting", summary: "a VirtualService, DestinationRule or Sidecar that Meshwright does not manage interferes with declared calls", cause: response.CauseForeignRouting}
+	checkForeignRouting    = &check{name: "ForeignRouting", summary: "a VirtualService, DestinationRule, Sidecar or Gateway that Meshwright does not manage interferes with declared calls", cause: response.CauseForeignRouting}
 	checkAutoMTLS          = &check{name: "AutoMTLS", summary: "callers don't use mutual TLS, because auto mTLS is off", hop: response.HopTLS, cause: response.CauseMisconfigured}
 	checkInjection         = &check{name: "Injection", summary: "traffic bypasses the proxy", cause: response.CauseNoSidecar, mayAllow: true}
 	checkHBONE             = &check{name: "HBONE", summary: "sidecars don't accept calls from ambient pods", hop: response.HopTLS, cause: response.CauseMisconfigured}

@@ -165,6 +165,7 @@ func TestFindings(t *testing.T) {
 		routes   = "kind: VirtualService, hosts: [svc0.shop.svc.cluster.local], "
 		rule     = "kind: DestinationRule, hosts: [svc0.shop.svc.cluster.local], "
 		wildcard = "kind: DestinationRule, namespace: istio-system, hosts: ['*.local'], "
+		allLocal = "kind: Gateway, hosts: ['*.local'], "
 		policyOf = "hasPolicy: true, tls: [{}]"
 		ourRule  = rule + "isManaged: true, hasSubsets: true"
 		public   = "kind: VirtualService, gateways: [istio=eastwestgateway], destinations: [svc0.shop.svc.cluster.local]"
@@ -398,6 +399,12 @@ func TestFindings(t *testing.T) {
 		{"a Sidecar that hides the global name", nil, routing("kind: Sidecar, hosts: [./*.svc.cluster.local]")},
 		{"a Sidecar that excludes the namespace", local, routing("kind: Sidecar, hosts: ['*/*', ~shop/*]")},
 		{"a mesh-wide Sidecar, and sidecarScope", nil, routing("kind: Sidecar, namespace: istio-system, hosts: [istio-system/*]", "kind: Sidecar, isManaged: true")},
+		{"Istio's sample Gateway", nil, routing(allLocal + "gateways: [istio=eastwestgateway], tls: [{port: 15443}]")},
+		{"a wildcard Gateway for all pods", nil, routing(allLocal + "tls: [{port: 15443}]")},
+		{"a wildcard Gateway for other pods", nil, routing(allLocal + "gateways: [istio=other], tls: [{port: 15443}]")},
+		{"a wildcard Gateway on another port", nil, routing(allLocal + "tls: [{port: 16443}]")},
+		{"a wildcard Gateway for other hosts", nil, routing("kind: Gateway, hosts: ['*.bank.svc.cluster.local'], tls: [{port: 15443}]")},
+		{"a wildcard Gateway, and no caller elsewhere", local, routing(allLocal + "tls: [{port: 15443}]")},
 		{"gateway routes to a service that refuses the gateway", ownGateway, routing(public)},
 		{"gateway routes to a service that admits the gateway", func(i *intents) {
 			ownGateway(i)

@@ -42,7 +42,7 @@ type routingProblem struct {
 
 const callersPlaceholder = "{callers}"
 
-// routingChecks compares the declared calls with the VirtualServices, DestinationRules and Sidecars that Meshwright
+// routingChecks compares the declared calls with the VirtualServices, DestinationRules, Sidecars and Gateways that Meshwright
 // does not manage. See docs/design/foreign-routing.md.
 type routingChecks struct {
 	*checks
@@ -73,7 +73,7 @@ func (e *checks) compareRouting(k *intent.KubernetesFacts) bool {
 	for _, c := range e.needs.declaredCallees(r.intents) {
 		r.checkCallers(c)
 		if c.server != nil {
-			for _, p := range slices.Concat(r.findBypassed(c), r.findAtEastWestGateway(c), r.findAtIngressGateways(c)) {
+			for _, p := range slices.Concat(r.findBypassed(c), r.findAtEastWestGateway(c), r.findWildcardGateways(c), r.findAtIngressGateways(c)) {
 				r.report(c, c.server, p, p.message)
 			}
 		}
@@ -310,6 +310,29 @@ func (r routingChecks) findAtEastWestGateway(c *callee) []routingProblem {
 		"replaces Meshwright's rule for %s at the east-west gateway, so all calls from %s in other clusters fail.", c.kubernetesName, listCallers(c.remoteCallers))
 	p.verdict = response.VerdictRefused
 	return []routingProblem{p}
+}
+
+// findWildcardGateways returns the Gateways that expose c on the same listener as the generated Gateway.
+func (r routingChecks) findWildcardGateways(c *callee) (out []routingProblem) {
+	g := r.record.Gateway(v1.EastWest)
+	if g == nil || len(c.remoteCallers) == 0 {
+		return nil
+	}
+	host := r.intents.GatewayHost(c.Object)
+	isOnListener := func(t intent.PortTLS) bool { return t.Port == plan.TLSPort(g) || t.Port == plan.DefaultTLSPort }
+	overlaps := func(o *intent.RoutingFacts) bool {
+		selectsGateway := len(o.Gateways) == 0 || intent.AreNestedLabels(o.Gateways[0], intent.FormatLabels(g.Selector))
+		return selectsGateway && specificity(o, host) > 0 && slices.ContainsFunc(o.TLS, isOnListener)
+	}
+
+	const fix = "Delete the Gateway, or replace its wildcard with the hosts that Meshwright does not expose."
+	for _, o := range r.table.find("Gateway", overlaps) {
+		p := newProblem(o, fromOtherClusters, response.LevelError, fix,
+			"also exposes %s, so the east-west gateway rejects its listener. After the gateway's next restart, all calls from other clusters fail.", host)
+		p.verdict = response.VerdictUnknown // the gateway keeps its previous listener while it runs
+		out = append(out, p)
+	}
+	return out
 }
 
 // findAtIngressGateways returns the DestinationRules that affect the ingress gateways' calls. It also returns the

@@ -119,6 +119,7 @@ var symptoms = []symptom{
 	{section: "An installer fails", row: "conflict with TOOL on FIELDS", provokedBy: "test/kubernetes TestInstaller"},
 	{section: "An installer fails", row: "the object has fields from TOOL that change its effect", provokedBy: "test/kubernetes TestAgent"},
 	{section: "An installer fails", row: "`forbidden`", provoke: provokeInstallerFailure("Namespace", "forbidden")},
+	{section: "An installer fails", row: "are the cluster's name and the kube context right?", provokedBy: "test/kubernetes TestWrongClusterName"},
 	{section: "An installer fails", row: "the object is no longer in the bundle, but is kept", provokedBy: "test/kubernetes TestInstallOnce"},
 
 	{section: "A cluster is `Incomplete`", provoke: provokeGenerationProblem},

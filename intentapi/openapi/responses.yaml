@@ -880,7 +880,7 @@ Cause:
 
     - `ForeignPolicy`: a security policy from another source applies.
 
-    - `ForeignRouting`: a VirtualService, DestinationRule or Sidecar from another source changes the call.
+    - `ForeignRouting`: a VirtualService, DestinationRule, Sidecar or Gateway from another source changes the call.
 
     - `WrongLabels`: the policies and the Service select different pods.
 

@@ -56,3 +56,21 @@ func Destinations(spec *networking.VirtualService) []*networking.Destination {
 	}
 	return slices.DeleteFunc(out, func(d *networking.Destination) bool { return d == nil })
 }
+
+// PassthroughWildcards returns the wildcard hosts by which an AUTO_PASSTHROUGH server exposes Kubernetes Services. If a
+// generated Gateway exposes such a Service on the same port, istiod builds the same filter chain twice, and Envoy rejects
+// the whole listener.
+func PassthroughWildcards(server *networking.Server) (hosts []string) {
+	if server.GetTls().GetMode() != networking.ServerTLSSettings_AUTO_PASSTHROUGH {
+		return nil
+	}
+	const domain = ".svc.cluster.local" // generated Gateways use this domain in every cluster
+	for _, host := range server.Hosts {
+		host = strings.TrimPrefix(host, "*/")
+		suffix, isWildcard := strings.CutPrefix(host, "*")
+		if isWildcard && (strings.HasSuffix(domain, suffix) || strings.HasSuffix(suffix, domain)) {
+			hosts = append(hosts, host)
+		}
+	}
+	return hosts
+}

@@ -10,6 +10,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/internal/testing/wait"
 	"github.com/meshwright/meshwright/test/mesh"
 	"github.com/meshwright/meshwright/test/why"
 )
@@ -273,4 +274,28 @@ func (s *chartMesh) admitsOwnGateway() {
 	s.declare("clients: [frontend], externalSupport: true, externalName: shop.example")
 	expect("GET", "/admin", http.StatusOK)
 	s.expectFindings(s.a, "Warning: VirtualService NS/public routes calls from outside the mesh to catalog.NS.svc.cluster.local, but externalSupport publishes the service regardless of those routes.")
+}
+
+// TestSampleGateway adds the Gateway from Istio's multi-network guide beside a generated Gateway.
+func TestSampleGateway(t *testing.T) {
+	t.Parallel()
+	m := mesh.NewWithFacts(t)
+	s := &chartMesh{T: t, mesh: m, a: m.Cluster(t, "a"), b: m.Cluster(t, "b")}
+	s.global = mesh.Expand(t, "http://catalog.${NS}.mesh.internal:8080")
+	s.a.Service(t, "catalog")
+	s.a.Pod(t, mesh.PodConfig{App: "catalog"})
+	s.till = s.b.Pod(t, mesh.PodConfig{App: "till"})
+	gateway := s.a.Gateway(t, "eastwest")
+	gateway.MayReject = true
+	s.declare("clients: [till]")
+	s.expectCall(s.till, s.global, http.StatusOK)
+
+	s.install(s.a, "Gateway", "all-local", `selector: {istio: eastwestgateway},
+  servers: [{port: {number: 15443, name: tls, protocol: TLS}, tls: {mode: AUTO_PASSTHROUGH}, hosts: ["*.local"]}]`)
+	wait.ForText(t, wait.Limit, "Error adding/updating listener(s) 0.0.0.0_15443", gateway.Logs)
+	s.expectFindings(s.a, "Error: Gateway NS/all-local also exposes catalog.NS.svc.cluster.local, so the east-west gateway rejects its listener. "+
+		"After the gateway's next restart, all calls from other clusters fail.")
+	s.uninstall(s.a)
+	s.expectFindings(s.a)
+	s.expectCall(s.till, s.global, http.StatusOK)
 }

@@ -32,7 +32,11 @@ func (c *Cluster) findObstacle(t *resource.Type, o *unstructured.Unstructured) s
 
 	isNotHTTP := func(p *networking.ServicePort) bool { return !v1.Protocol(strings.ToUpper(p.Protocol)).IsHTTP() }
 	isRolloutController := func(f metav1.ManagedFieldsEntry) bool { return slices.Contains(rolloutControllers, f.Manager) }
+	gateway, _ := spec.(*networking.Gateway)
+	hasWildcard := func(s *networking.Server) bool { return len(resource.PassthroughWildcards(s)) > 0 }
 	switch {
+	case slices.ContainsFunc(gateway.GetServers(), hasWildcard):
+		return "its wildcard overlaps Meshwright's Gateways, so an east-west gateway with both on one port rejects its listener, and all calls through it fail after its next restart: delete it before other clusters call this cluster"
 	case limitation != "" && !worksWithoutAddress:
 		return limitation
 	case isEntry && !worksWithoutAddress && resource.ReceivesAddress(entry, o.GetLabels()) && slices.ContainsFunc(entry.Ports, isNotHTTP):

@@ -59,3 +59,21 @@ func TestObjectsNeededInAPIServer(t *testing.T) {
 		})
 	}
 }
+
+// TestPassthroughGateway imports the Gateway from Istio's multi-network guide, and similar Gateways that are harmless.
+func TestPassthroughGateway(t *testing.T) {
+	for server, want := range map[string]Decision{
+		"tls: {mode: AUTO_PASSTHROUGH}, hosts: ['*.local']":                  Leave,
+		"tls: {mode: AUTO_PASSTHROUGH}, hosts: ['*']":                        Leave,
+		"tls: {mode: AUTO_PASSTHROUGH}, hosts: ['*.shop.svc.cluster.local']": Leave,
+		"tls: {mode: AUTO_PASSTHROUGH}, hosts: [db.shop.svc.cluster.local]":  Take,
+		"tls: {mode: AUTO_PASSTHROUGH}, hosts: ['*.global']":                 Take,
+		"tls: {mode: PASSTHROUGH}, hosts: ['*']":                             Take,
+	} {
+		objects := parseObjects(t, `{apiVersion: networking.istio.io/v1, kind: Gateway, metadata: {name: a, namespace: istio-system},
+			spec: {selector: {istio: eastwestgateway}, servers: [{port: {number: 15443}, `+server+"}]}}")
+		if got := NewPlan(objects, testCluster())[0]; got.Decision != want {
+			t.Errorf("%s: the decision is %s (%s), want %s", server, got.Decision, got.Reason, want)
+		}
+	}
+}

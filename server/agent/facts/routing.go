@@ -77,7 +77,12 @@ func (c *cluster) describeRouting(o *istiod.RoutingObject, domain string, declar
 			return f.IsManaged || !matchesAny(entry[strings.IndexByte(entry, '/')+1:], declared)
 		})
 		return f, len(f.Selects) > 0 || !f.HasSelector && (n != nil || isInRoot)
-	case "Gateway", "ServiceEntry":
+	case "Gateway":
+		if f.HasSelector {
+			f.Gateways = []string{intent.FormatLabels(o.Selector)}
+		}
+		return f, len(f.Hosts) > 0 && !f.IsManaged
+	case "ServiceEntry":
 		return f, false
 	}
 

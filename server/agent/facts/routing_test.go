@@ -24,12 +24,14 @@ func TestRoutingFacts(t *testing.T) {
 - {kind: Gateway, namespace: edge, name: public, hasSelector: true, selector: {istio: ingress}}
 - {kind: VirtualService, namespace: shop, name: b-public, gateways: [edge/public, edge/missing], destinations: [web, cart]}
 - {kind: Sidecar, namespace: shop, name: c-canary, hosts: [./*, ./undeclared.example], hasSelector: true, selector: {version: v2}}
+- {kind: Gateway, namespace: edge, name: d-local, hosts: ["*.local"], hasSelector: true, selector: {istio: eastwest}}
 - {kind: Sidecar, namespace: bank, name: unwatched, hosts: [./*]}
 - {kind: Sidecar, namespace: shop, name: selects-nothing, hosts: [./*], hasSelector: true, selector: {app: cart}}`
 	const reported = `
 - {kind: VirtualService, namespace: shop, name: a-global, hosts: ["*.mesh.internal"]}
 - {kind: VirtualService, namespace: shop, name: b-public, gateways: [istio=ingress], destinations: [web.shop.svc.example]}
 - {kind: Sidecar, namespace: shop, name: c-canary, hosts: [./*], hasSelector: true, selects: [app=web]}
+- {kind: Gateway, namespace: edge, name: d-local, hosts: ["*.local"], hasSelector: true, gateways: [istio=eastwest]}
 - {kind: DestinationRule, namespace: shop, name: ours, isManaged: true, hosts: [web.shop.svc.example]}
 - {kind: DestinationRule, namespace: shop, name: chart, hosts: [web.shop.svc.example]}`
 	var seen istiod.Observation

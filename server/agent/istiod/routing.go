@@ -48,7 +48,7 @@ func parseRoutingObject(snap *snapshot.Snapshot, t *resource.Type, o *Object, is
 		r.Selector = spec.GetWorkloadSelector().GetLabels()
 		r.Hosts = importedHosts(spec)
 	case *networking.Gateway:
-		r.Selector = spec.Selector
+		r.setGateway(spec)
 	case *networking.ServiceEntry:
 		r.Hosts = spec.Hosts
 	}
@@ -80,6 +80,16 @@ func importedHosts(spec *networking.Sidecar) (hosts []string) {
 		hosts = append(hosts, listener.Hosts...)
 	}
 	return hosts
+}
+
+func (r *RoutingObject) setGateway(spec *networking.Gateway) {
+	r.Selector = spec.Selector
+	for _, server := range spec.Servers {
+		if hosts := resource.PassthroughWildcards(server); len(hosts) > 0 {
+			r.Hosts = append(r.Hosts, hosts...)
+			r.TLS = append(r.TLS, intent.PortTLS{Port: int(server.GetPort().GetNumber()), Mode: server.Tls.Mode.String()})
+		}
+	}
 }
 
 func (r *RoutingObject) setRoutes(spec *networking.VirtualService) {

@@ -30,6 +30,8 @@ func TestParseRoutingObject(t *testing.T) {
 		"DestinationRule host: web, trafficPolicy: {portLevelSettings: [{port: {number: 9}, tls: {}}]}": "hosts: [web], tls: [{}, {port: 9, mode: DISABLE}]",
 		"DestinationRule host: web, trafficPolicy: {loadBalancer: {simple: RANDOM}, futureField: 1}":    "hosts: [web], tls: [{}], hasPolicy: true",
 		"DestinationRule host: web, workloadSelector: {matchLabels: {app: a}}":                          "hosts: [web], hasSelector: true, selector: {app: a}",
+		"Gateway servers: [{port: {number: 9}, tls: {mode: AUTO_PASSTHROUGH}, hosts: ['*.local', a]}]":  "hosts: ['*.local'], tls: [{port: 9, mode: AUTO_PASSTHROUGH}]",
+		"Gateway servers: [{port: {number: 9}, tls: {mode: PASSTHROUGH}, hosts: ['*']}]":                "",
 		"Sidecar egress: [{hosts: [./a]}, {hosts: [other/b]}]":                                          "hosts: [./a, other/b]",
 		"Sidecar outboundTrafficPolicy: {mode: REGISTRY_ONLY}":                                          "hosts: ['*/*']",
 	} {
