@@ -258,7 +258,7 @@ test-traffic: build install-mesh ## Make real calls through Envoy on unmodified 
 	@./test/install.sh apt cc=gcc /usr/include/time.h=libc6-dev ipset /usr/sbin/named=bind9 dig=bind9-dnsutils
 	@./test/install.sh conda $(BIN)/postgresql postgres=postgresql=17.6
 	cd test && go build -ldflags='-s -w' -o $(BIN)/firewall ./mesh/firewall
-	$(TEST_SYSTEM) -count=1 -parallel=8 -timeout=60m $(TESTFLAGS) ./traffic
+	$(TEST_SYSTEM) -count=1 -parallel=8 -timeout=90m $(TESTFLAGS) ./traffic
 
 .PHONY: test-previous-istio
 test-previous-istio: build-previous-istiod ## Run the shared mesh's traffic tests with the previous istiod release (10 extra CPU minutes the first time).

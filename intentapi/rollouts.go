@@ -179,7 +179,7 @@ func (r *request) observeRollout(o *intent.Object) *response.Rollout {
 		return describeRollout(r.State, o, nil)
 	}
 	r.Delivery.WaitForBuild(r.Context, o.Revision()) // if this times out, the clusters are reported as Pending
-	states, calls := r.Delivery.Rollout(r.Context, r.State, o), r.Delivery.RolloutCalls(r.Context, r.State, o)
+	states, calls := r.Delivery.Rollout(r.Context, r.State, o), r.Delivery.RolloutCalls(r.Context, r.State, o, true)
 	out := describeRollout(r.State, o, rollout.WithFailedCalls(states, calls))
 	out.Message = rollout.Explain(r.State, o.RolloutSpec(), states, calls, r.Now())
 	for _, c := range calls[:min(len(calls), maxRolloutCalls)] {
@@ -210,7 +210,7 @@ func controlRollout(action waves.Action) handler {
 		}
 		var accepted []warning.Warning
 		if action == waves.Resume && state.IsActiveRollout(o) {
-			for _, c := range r.Delivery.RolloutCalls(r.Context, r.State, o) {
+			for _, c := range r.Delivery.RolloutCalls(r.Context, r.State, o, true) {
 				if c.Effect == response.CallPauses {
 					command.Control.Accepted = append(command.Control.Accepted, c.ID)
 					accepted = append(accepted, warning.New(warning.FailureAccepted, o.Path, "the rollout now ignores this failure: "+c.Message))

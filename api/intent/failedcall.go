@@ -9,8 +9,11 @@ const MaxFailedCalls = 200
 // reported.
 const FailedCallRefresh = 15 * time.Minute
 
-// FailedCallDelay is how long it can take for a call that always fails to be reported as persistent.
-const FailedCallDelay = 4 * time.Minute
+// FailedCallDelay is how long it can take for a call that always fails to be reported as raised.
+const FailedCallDelay = 6 * time.Minute
+
+// OutageMinutes is the number of minutes that failures must span for [FailureRate.IsOutage].
+const OutageMinutes = 7
 
 // RecentFailedCallAge is how long after its last known failure a call may still be failing.
 const RecentFailedCallAge = FailedCallRefresh + 5*time.Minute
@@ -32,6 +35,22 @@ type FailedCallFacts struct {
 	LastSeen  time.Time `json:"lastSeen"`
 	// IsPersistent becomes true after records in three of five minutes, and false after three minutes without any.
 	IsPersistent bool `json:"isPersistent,omitempty"`
+	// Rate is the same in all entries with the same [FailedCallKey.Call].
+	Rate FailureRate `json:"rate,omitzero"`
+}
+
+// A FailureRate compares a call's recent failures with its usual failures. See docs/design/raised-calls.md.
+type FailureRate struct {
+	// Usual is the number of records per hour, without short outages. Recent is that rate in the last three minutes.
+	Usual  int `json:"usual,omitempty"`
+	Recent int `json:"recent,omitempty"`
+
+	// HasHistory is true if the agent has run for long enough to know what is usual. Otherwise Usual and IsRaised are unset.
+	HasHistory bool `json:"hasHistory,omitempty"`
+	// IsRaised is true while the call fails more than usual, and for three more minutes.
+	IsRaised bool `json:"isRaised,omitempty"`
+	// IsOutage is true if the call has failed more than usual for [OutageMinutes], and still does.
+	IsOutage bool `json:"isOutage,omitempty"`
 }
 
 // A FailedCallKey describes a kind of failed call. Any pod can forge a record, so only Reporter is known to be
@@ -55,6 +74,14 @@ type FailedCallKey struct {
 	Port    int    `json:"port,omitempty"` // the Service's port if Host is set, and otherwise the port on the wire
 	Method  string `json:"method,omitempty"`
 	Path    string `json:"path,omitempty"` // at most two segments; * replaces an ID, and any further segments
+}
+
+// Call returns the key under which all requests of a call are summed. A denial depends on the request, so it keeps its key.
+func (k FailedCallKey) Call() FailedCallKey {
+	if k.Reason != FailureDenied {
+		k.Method, k.Path, k.Address = "", "", ""
+	}
+	return k
 }
 
 // Pods identifies the pods of a [Workload].

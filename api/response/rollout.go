@@ -26,7 +26,8 @@ type Rollout struct {
 	// The clusters that an active rollout has reached, keyed by the names used in `steps`. Omitted in lists.
 	Clusters map[string]RolloutCluster `json:"clusters,omitempty"`
 
-	// The changed calls that have begun to fail since an active rollout reached them, at most 50. Omitted in lists.
+	// The changed calls that have recently failed on the clusters that an active rollout has reached, at most 50, the
+	// gravest first. Omitted in lists.
 	FailedCalls []RolloutCall `json:"failedCalls,omitempty"`
 
 	ClusterGroups []ClusterGroup `json:"clusterGroups,omitempty"` // the groups named in the other fields; omitted in lists
@@ -53,17 +54,23 @@ type RolloutCluster struct {
 	ReportsFailedCalls bool `json:"reportsFailedCalls,omitempty"` // the cluster is online, and its proxies report the calls that fail
 }
 
-// A RolloutCall is a kind of call that a rollout changes, and that keeps failing.
+// A RolloutCall is a kind of call that a rollout changes, and that has recently failed.
 type RolloutCall struct {
 	ID uint32 `json:"-"` // for [intent.RolloutSpec.KnownProblems]
+	// Outages lists the Clusters that fail the rollout without waiting for its timeout.
+	Outages []string `json:"-"`
 
 	Message string               `json:"message"`
 	Reason  intent.FailureReason `json:"reason"`
 	Effect  FailureEffect        `json:"effect"`
 	// The clusters on which the call fails. Omitted for a call between two projects.
-	Clusters []string  `json:"clusters,omitempty"`
-	Count    int       `json:"count"` // the number of records, including any from before the rollout
-	LastSeen time.Time `json:"lastSeen"`
+	Clusters []string `json:"clusters,omitempty"`
+	// The usual number of records per hour on those clusters. Omitted if one of their agents has run for less than 15 minutes.
+	UsualRate *int `json:"usualRate,omitempty"`
+	// The number of records per hour in the three minutes before the agents' reports. While nothing changes, agents report
+	// every 15 minutes.
+	RecentRate int       `json:"recentRate"`
+	LastSeen   time.Time `json:"lastSeen"`
 }
 
 // A FailureEffect says what a failing call does to a rollout.
@@ -71,10 +78,12 @@ type FailureEffect string
 
 // Valid values of [FailureEffect].
 const (
-	CallDegrades FailureEffect = "degrades" // its clusters count as Degraded, so the rollout waits, and fails after its timeout
-	CallPauses   FailureEffect = "pauses"   // the call is refused, or involves another project, so someone must decide
-	CallDelays   FailureEffect = "delays"   // its clusters have just reconnected, so the rollout waits for newer reports
-	CallIgnored  FailureEffect = "ignored"  // the call fails on too few clusters
+	CallDegrades FailureEffect = "degrades" // its clusters count as Degraded, so the rollout waits, and fails unless the call recovers
+	CallPauses   FailureEffect = "pauses"   // the call is refused, involves another project or an outside caller, or was failing before, so someone must decide
+	CallDelays   FailureEffect = "delays"   // its clusters have just reconnected, or it was failing before, so the rollout waits for newer reports
+	CallIgnored  FailureEffect = "ignored"  // the call fails on too few clusters, or its clusters are still receiving the change
+	CallAccepted FailureEffect = "accepted" // someone has resumed the rollout despite the call
+	CallUsual    FailureEffect = "usual"    // the call fails no more than usual
 )
 
 // Evidence is the strongest kind of report showing that a cluster has a change.

@@ -70,14 +70,14 @@ func (v *observation) absentSince(cluster intent.Path, e *evidence) time.Time {
 
 // RolloutCalls returns the calls that an active rollout seems to have broken, or nil during a rollback. See
 // [health.Evaluator.RolloutCalls].
-func (o *Observer) RolloutCalls(ctx context.Context, st *state.State, rollout *intent.Object) []response.RolloutCall {
+func (o *Observer) RolloutCalls(ctx context.Context, st *state.State, rollout *intent.Object, listsAll bool) []response.RolloutCall {
 	if rollout.RolloutSpec().Progress.Phase == waves.RollingBack {
 		return nil
 	}
 	fleet := sync.OnceValue(func() *observation { return o.observe(ctx, st) }) // the other nodes are queried only if a call fails
 	evaluator := health.NewEvaluator(st, o.Now(), &o.findings)
 	evaluator.ConnectedSince = func(cluster intent.Path) (time.Time, bool) { return fleet().connectedSince(cluster) }
-	return evaluator.RolloutCalls(rollout)
+	return evaluator.RolloutCalls(rollout, listsAll)
 }
 
 // strongest returns the strongest kind of evidence that is available for the cluster.

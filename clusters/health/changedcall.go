@@ -51,6 +51,8 @@ func (x *changedCalls) match(cluster intent.Path, record failedCall) *changedCal
 			case service == nil:
 			case service.Kind() == intent.KindExternalService:
 				c = matchExternalCall(st, service, record)
+			case record.isAtIngress:
+				c = matchIngressCall(st, service, record)
 			case record.IsIncoming:
 				c = matchReceivedCall(st, service, cluster, record)
 			default:
@@ -66,6 +68,9 @@ func (x *changedCalls) match(cluster intent.Path, record failedCall) *changedCal
 
 // changes reports whether the rollout changes more than the other clients of c's service.
 func (x *changedCalls) changes(c *changedCall) bool {
+	if c.isAtIngress {
+		return x.changesRouting(c.service)
+	}
 	return slices.ContainsFunc(x.Changes, func(change state.Change) bool {
 		client := change.Path
 		switch change.Path.Kind() {
@@ -78,6 +83,19 @@ func (x *changedCalls) changes(c *changedCall) bool {
 			return true
 		}
 		return client.Service() == c.service && appOfClient(cmp.Or(x.Old.Get(client), x.New.Get(client))) == c.client
+	})
+}
+
+// changesRouting reports whether the rollout may change where the calls to a service go, or how long they may take.
+func (x *changedCalls) changesRouting(service intent.Path) bool {
+	return slices.ContainsFunc(x.Changes, func(change state.Change) bool {
+		switch change.Path.Kind() {
+		case intent.KindService, intent.KindRoute:
+			return change.Path.Service() == service
+		case intent.KindGroup, intent.KindIstioResource:
+			return change.Path.Group() == service.Group()
+		}
+		return false
 	})
 }
 
@@ -120,6 +138,19 @@ func matchExternalCall(st *state.State, service *intent.Object, c failedCall) *c
 	}
 	c.service = service.Path
 	return &changedCall{failedCall: c, callers: st.ClustersOfApp(c.client.group, c.client.name)}
+}
+
+// matchIngressCall accepts only the failures that outsiders can't cause with a malformed request.
+func matchIngressCall(st *state.State, service *intent.Object, c failedCall) *changedCall {
+	if c.Reason != intent.FailureTimeout && c.Reason != intent.FailureNoEndpoint {
+		return nil
+	}
+	if _, isNamed := namesService(st, service, c.Host, ""); !isNamed || st.ExternalHost(service) == "" {
+		return nil
+	}
+	c.service, c.port = service.Path, c.Port
+	hasIngress := func(cluster intent.Path) bool { return st.Get(cluster).ClusterSpec().Gateway(v1.Ingress) != nil }
+	return &changedCall{failedCall: c, callers: filter(st.ServerClusters(service), hasIngress)}
 }
 
 func matchSentCall(st *state.State, service *intent.Object, cluster intent.Path, c failedCall) *changedCall {

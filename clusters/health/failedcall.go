@@ -27,6 +27,7 @@ type failedCall struct {
 	*intent.FailedCallFacts
 	reporter    *workload // nil if the pods belong to no placed app and to no gateway
 	reporterApp appName   // zero for a gateway
+	isAtIngress bool      // the reporter is an ingress gateway
 
 	client  appName     // zero if unknown
 	service intent.Path // "" if unknown
@@ -86,7 +87,8 @@ func (e *checks) matchFailedCalls() {
 		c := failedCall{FailedCallFacts: &e.facts.FailedCalls[i]}
 		a, w := e.findApp(isWorkloadOf(c.Reporter))
 		switch {
-		case a == nil: // a gateway can't tell calls from probes and scans, so its records are only listed
+		case a == nil: // a gateway can't tell calls from probes and scans, so its records don't affect health
+			c.isAtIngress = e.isIngressGateway(c.Reporter)
 		case c.IsIncoming:
 			c.reporter, c.reporterApp = w, a.name
 			e.matchIncoming(st, &c, a)
@@ -96,6 +98,13 @@ func (e *checks) matchFailedCalls() {
 		}
 		e.calls = append(e.calls, c)
 	}
+}
+
+func (n *needs) isIngressGateway(pods intent.Pods) bool {
+	return slices.ContainsFunc(n.record.Gateways, func(g v1.Gateway) bool {
+		w := gatewayWorkload(&g)
+		return g.Role == v1.Ingress && pods == intent.Pods{Namespace: w.Namespace, Selector: w.Selector}
+	})
 }
 
 // matchOutgoing finds the client intent of the app a that declares c.
@@ -358,6 +367,9 @@ func (c *failedCall) describeCaller() string {
 }
 
 func (c *failedCall) describeReporter() string {
+	if c.isAtIngress {
+		return "the ingress gateway"
+	}
 	return cmp.Or(c.reporterApp.name, "the pods with the label "+describePods(intent.Workload{Namespace: c.Reporter.Namespace, Selector: c.Reporter.Selector}))
 }
 

@@ -9,8 +9,8 @@ import (
 	"github.com/meshwright/meshwright/api/response"
 )
 
-// KnownProblems returns the hashes of the problems that a rollout must ignore, because they predate the step that it has
-// just started: the errors of the step's clusters, and the calls that already keep failing wherever it has not been before.
+// KnownProblems returns the hashes of the problems that predate the step that a rollout has
+// just started: the errors of the step's clusters, and the calls that already fail wherever it has not been before.
 func (v *Evaluator) KnownProblems(r *intent.RolloutSpec) (hashes []uint32) {
 	step := r.Progress.CurrentStep()
 	for _, name := range step.Clusters {
@@ -19,10 +19,10 @@ func (v *Evaluator) KnownProblems(r *intent.RolloutSpec) (hashes []uint32) {
 	isUntouched := func(cluster intent.Path) bool {
 		return step.Has(cluster.ClusterName()) || !r.Progress.HasReached(cluster.ClusterName())
 	}
-	for cluster, c := range v.persistentCalls(isUntouched) {
+	for cluster, c := range v.reportedCalls(isUntouched, hasNotableFailures) {
 		isNearby := r.HasProject(c.reporterApp.group.Project()) || r.HasProject(c.service.Project()) || r.HasProject(c.client.group.Project())
-		if isNearby {
-			hashes = append(hashes, c.hash(cluster, false), c.hash(cluster, c.HasOtherTrustDomains))
+		if isNearby || c.isAtIngress {
+			hashes = append(hashes, c.priorMarks(cluster)...)
 		}
 	}
 	return hashes

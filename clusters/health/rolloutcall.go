@@ -2,15 +2,13 @@ package health
 
 import (
 	"cmp"
-	"fmt"
-	"hash/crc32"
 	"iter"
-	"maps"
 	"slices"
 	"sync"
 	"time"
 
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/intent/waves"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/diff"
@@ -20,17 +18,30 @@ import (
 // calls have the change, and that report failed calls. One cluster among 20 is enough.
 const minFailingPercent = 5
 
-// persistentCalls yields the persistent failures that apps have reported, with their clusters.
-func (v *Evaluator) persistentCalls(includes func(cluster intent.Path) bool) iter.Seq2[intent.Path, failedCall] {
-	isFailing := func(c intent.FailedCallFacts) bool { return c.IsPersistent && c.Reason != intent.FailureAudited }
+const (
+	// outageGrace is how long after a reconnection an outage may still be due to the reboot.
+	outageGrace = intent.OutageMinutes * time.Minute
+	// recoveryTime is how long after a repair has arrived an agent may still report an outage.
+	recoveryTime = 5 * time.Minute
+)
+
+// reportedCalls yields the selected failures that apps and ingress gateways have reported, with their clusters.
+func (v *Evaluator) reportedCalls(
+	includes func(cluster intent.Path) bool, selects func(intent.FailedCallFacts) bool,
+) iter.Seq2[intent.Path, failedCall] {
+	isSelected := func(c intent.FailedCallFacts) bool { return c.Reason != intent.FailureAudited && selects(c) }
 	return func(yield func(intent.Path, failedCall) bool) {
 		for record := range v.state.List(intent.KindCluster, "") {
 			facts := v.state.Facts(record.Path).Facts
-			if facts == nil || !slices.ContainsFunc(facts.FailedCalls, isFailing) || record.IsShutOut() || !includes(record.Path) {
+			if facts == nil || !slices.ContainsFunc(facts.FailedCalls, isSelected) {
+				continue
+			}
+			if record.IsShutOut() || !includes(record.Path) {
 				continue
 			}
 			for _, c := range v.checksOf(record.Path, facts).calls {
-				if isFailing(*c.FailedCallFacts) && c.reporter != nil && !yield(record.Path, c) {
+				hasKnownReporter := c.reporter != nil || c.isAtIngress
+				if hasKnownReporter && isSelected(*c.FailedCallFacts) && !yield(record.Path, c) {
 					return
 				}
 			}
@@ -38,52 +49,51 @@ func (v *Evaluator) persistentCalls(includes func(cluster intent.Path) bool) ite
 	}
 }
 
-// hash identifies a record of a cluster. A failure that spreads from one calling cluster to several is a new failure.
-func (c *failedCall) hash(cluster intent.Path, isFromMany bool) uint32 {
-	return crc32.ChecksumIEEE(fmt.Append(nil, cluster, isFromMany, c.FailedCallKey))
-}
-
-// generalized returns the call without the details that may differ between clusters. A denial depends on the request.
-func (c *failedCall) generalized() *failedCall {
-	out := *c
-	if c.Reason != intent.FailureDenied {
-		out.FailedCallFacts = new(*c.FailedCallFacts)
-		out.Method, out.Path, out.Address = "", "", ""
-	}
-	return &out
-}
-
 // A failingCall collects the records of one changed call from all clusters.
 type failingCall struct {
 	response.RolloutCall
-	failing   map[intent.Path]bool // true unless an end of the call has just reconnected
-	peers     []intent.Path        // all clusters that play the same role in the call as the failing clusters
+	failures  []clusterFailure
+	peers     []intent.Path // all clusters that play the same role in the call as the failing clusters
 	mayAbort  bool
 	isForeign bool // another project runs one end of the call
 }
 
-// RolloutCalls returns the calls that an active rollout changes, and that have begun to fail persistently since it reached
-// either end of them. See docs/tasks/rollouts.md#failed-calls.
-func (v *Evaluator) RolloutCalls(rollout *intent.Object) (out []response.RolloutCall) {
+// A clusterFailure is one record of a [failingCall].
+type clusterFailure struct {
+	reporter intent.Path
+	cluster  intent.Path // the calling cluster if it is known, and otherwise the reporter
+	trend    trend
+	rate     intent.FailureRate
+	lastSeen time.Time // by the hub's clock
+
+	isSettled bool // no end of the call has just reconnected
+	isOutage  bool // the agent reports an outage that no reboot explains
+}
+
+// RolloutCalls returns the calls that an active rollout changes, and that fail more than usual since it reached either end
+// of them, the gravest first. With listsAll, it adds the changed calls that have failed without an effect on the rollout.
+// See docs/tasks/rollouts.md#failed-calls.
+func (v *Evaluator) RolloutCalls(rollout *intent.Object, listsAll bool) (out []response.RolloutCall) {
 	r := rollout.RolloutSpec()
 	changed := sync.OnceValue(func() *changedCalls { return newChangedCalls(diff.OfRollout(v.state, rollout)) })
 	isReached := func(cluster intent.Path) bool { return r.Progress.HasReached(cluster.ClusterName()) }
-	grace := min(callGrace, v.now.Sub(rollout.Metadata.CreatedAt)) // only a reboot during the rollout needs time
+	selects := func(c intent.FailedCallFacts) bool { return listsAll || mayBeRaised(c) }
+	age := v.now.Sub(rollout.Metadata.CreatedAt) // only a reboot during the rollout needs time
 
 	calls := map[uint32]*failingCall{}
-	for cluster, record := range v.persistentCalls(v.isReporting) {
-		id := record.generalized().hash("", false)
-		if r.IsKnownProblem(record.hash(cluster, record.HasOtherTrustDomains)) || r.IsKnownProblem(id) {
+	for cluster, record := range v.reportedCalls(v.isReporting, selects) {
+		id := record.hash(isAccepted, "")
+		trend := record.trend(r, cluster)
+		lastSeen := state.NormalizeTime(record.LastSeen.Add(-v.clockSkew(cluster)))
+		isListed := listsAll && (v.now.Sub(lastSeen) < intent.RecentFailedCallAge || r.IsKnownProblem(id))
+		if trend == trendUsual && !isListed {
 			continue
 		}
 		c := changed().match(cluster, record)
 		if c == nil || !isReached(cluster) && !slices.ContainsFunc(c.otherEnd, isReached) {
 			continue
 		}
-		level := v.failureLevel(grace, cluster)
-		if !c.IsIncoming && len(c.otherEnd) > 0 {
-			level = slices.MaxFunc([]response.Level{level, v.levelOfBestServer(grace, c.otherEnd)}, compareLevels)
-		}
+		level := v.levelOfEnds(min(callGrace, age), cluster, c)
 		if level == response.LevelInfo {
 			continue
 		}
@@ -91,16 +101,40 @@ func (v *Evaluator) RolloutCalls(rollout *intent.Object) (out []response.Rollout
 		if calls[id] == nil {
 			calls[id] = newFailingCall(id, c, r)
 		}
-		calls[id].add(c, cmp.Or(c.origin, cluster), c.LastSeen.Add(-v.clockSkew(cluster)), level == response.LevelError)
+		calls[id].failures = append(calls[id].failures, clusterFailure{
+			reporter: cluster, cluster: cmp.Or(c.origin, cluster), trend: trend, rate: c.Rate, lastSeen: lastSeen,
+			isSettled: level == response.LevelError,
+			isOutage:  c.Rate.IsOutage && v.levelOfEnds(min(outageGrace, age), cluster, c) == response.LevelError,
+		})
 	}
 
 	for _, c := range calls {
-		out = append(out, c.judge(v, isReached))
+		c.Effect, c.Outages = c.judge(v, r, isReached)
+		out = append(out, c.summarize())
 	}
-	slices.SortFunc(out, func(a, b response.RolloutCall) int {
-		return cmp.Or(cmp.Compare(len(b.Clusters), len(a.Clusters)), cmp.Compare(a.Message, b.Message), cmp.Compare(a.ID, b.ID))
-	})
+	slices.SortFunc(out, compareRolloutCalls)
 	return out
+}
+
+func compareRolloutCalls(a, b response.RolloutCall) int {
+	effects := []response.FailureEffect{
+		response.CallDegrades, response.CallPauses, response.CallDelays, response.CallIgnored, response.CallAccepted, response.CallUsual,
+	}
+	return cmp.Or(
+		cmp.Compare(slices.Index(effects, a.Effect), slices.Index(effects, b.Effect)),
+		cmp.Compare(len(b.Clusters), len(a.Clusters)),
+		cmp.Compare(a.Message, b.Message),
+		cmp.Compare(a.ID, b.ID),
+	)
+}
+
+// levelOfEnds returns the [Evaluator.failureLevel] of a call that cluster has reported.
+func (v *Evaluator) levelOfEnds(grace time.Duration, cluster intent.Path, c *changedCall) response.Level {
+	level := v.failureLevel(grace, cluster)
+	if c.IsIncoming || len(c.otherEnd) == 0 {
+		return level
+	}
+	return slices.MaxFunc([]response.Level{level, v.levelOfBestServer(grace, c.otherEnd)}, compareLevels)
 }
 
 // levelOfBestServer returns the [Evaluator.failureLevel] of the server that has been connected for the longest time.
@@ -113,56 +147,110 @@ func (v *Evaluator) levelOfBestServer(grace time.Duration, servers []intent.Path
 }
 
 func newFailingCall(id uint32, c *changedCall, r *intent.RolloutSpec) *failingCall {
-	out := &failingCall{RolloutCall: response.RolloutCall{ID: id, Reason: c.Reason}, peers: c.callers, failing: map[intent.Path]bool{}}
+	out := &failingCall{RolloutCall: response.RolloutCall{ID: id, Reason: c.Reason}, peers: c.callers}
 	if c.IsIncoming && c.origin == "" {
 		out.peers = c.servers
 	}
-	out.Message, _ = c.generalized().describe()
-	out.isForeign = c.client.group.Project() != c.service.Project() || !r.HasProject(c.service.Project())
+
+	summed := c.failedCall
+	summed.FailedCallFacts = new(*c.FailedCallFacts)
+	summed.FailedCallKey = c.Call()
+	out.Message, _ = summed.describe()
+
+	hasForeignCaller := !c.isAtIngress && c.client.group.Project() != c.service.Project()
+	out.isForeign = hasForeignCaller || !r.HasProject(c.service.Project())
 
 	// A refusal may be meant, and a rollback would admit the caller again.
 	isRefusal := slices.Contains([]intent.FailureReason{intent.FailureDenied, intent.FailurePlaintext, intent.FailureOther}, c.Reason)
-	out.mayAbort = !isRefusal && !out.isForeign
+	out.mayAbort = !isRefusal && !out.isForeign && !c.isAtIngress
 	return out
 }
 
-func (f *failingCall) add(c *changedCall, cluster intent.Path, lastSeen time.Time, isSettled bool) {
-	f.failing[cluster], f.Count = f.failing[cluster] || isSettled, f.Count+c.Count
-	if lastSeen.After(f.LastSeen) {
-		f.LastSeen = state.NormalizeTime(lastSeen)
+// clusters returns the clusters of the selected failures, in path order.
+func (f *failingCall) clusters(selects func(clusterFailure) bool) (out []intent.Path) {
+	for _, failure := range f.failures {
+		if selects(failure) {
+			out = append(out, failure.cluster)
+		}
 	}
+	slices.Sort(out)
+	return slices.Compact(out)
 }
 
-// judge returns the call with its effect on the rollout.
-func (f *failingCall) judge(v *Evaluator, isReached func(intent.Path) bool) response.RolloutCall {
-	out, failing := f.RolloutCall, slices.Sorted(maps.Keys(f.failing))
-	for _, cluster := range failing {
-		out.Clusters = append(out.Clusters, cluster.ClusterName())
+// judge returns the call's effect on the rollout, and its [response.RolloutCall.Outages].
+func (f *failingCall) judge(v *Evaluator, r *intent.RolloutSpec, isReached func(intent.Path) bool) (response.FailureEffect, []string) {
+	isUnusual := func(c clusterFailure) bool { return c.trend != trendUsual }
+	switch {
+	case r.IsKnownProblem(f.ID) && r.Progress.Phase == waves.Paused:
+		return response.CallPauses, nil
+	case r.IsKnownProblem(f.ID):
+		return response.CallAccepted, nil
+	case !slices.ContainsFunc(f.failures, isUnusual):
+		return response.CallUsual, nil
 	}
-	settled := filter(failing, func(cluster intent.Path) bool { return f.failing[cluster] })
 
 	// A change to a route breaks only the callers that it has reached, and a change to their server breaks all of them.
 	reporting := filter(f.peers, v.learnsOfFailedCalls)
 	isEnough := func(some, all []intent.Path) bool {
 		return len(some) > 0 && 100*len(some) >= minFailingPercent*len(all)
 	}
-	isWidespread := func(clusters []intent.Path) bool {
+	isWidespread := func(selects func(clusterFailure) bool) bool {
+		clusters := f.clusters(selects)
 		return isEnough(clusters, reporting) || isEnough(filter(clusters, isReached), filter(reporting, isReached))
 	}
+	isNew := func(c clusterFailure) bool { return c.trend == trendRaised }
+	isNewAndSettled := func(c clusterFailure) bool { return isNew(c) && c.isSettled }
+	isNewOutage := func(c clusterFailure) bool { return isNew(c) && c.isOutage }
+	isAnyOutage := func(c clusterFailure) bool { return isUnusual(c) && c.isOutage }
+
+	hasArrived := r.Progress.Phase == waves.Soaking
+	shouldHaveRecovered := hasArrived && v.now.Sub(r.Progress.Since) >= recoveryTime
 	switch {
-	case !isWidespread(failing):
-		out.Effect = response.CallIgnored
-	case !isWidespread(settled):
-		out.Effect = response.CallDelays
-	case f.mayAbort:
-		out.Effect = response.CallDegrades
-	default:
-		out.Effect = response.CallPauses
+	case f.mayAbort && isWidespread(isNewOutage):
+		return response.CallDegrades, fullNames(f.clusters(isNewOutage))
+	case f.mayAbort && isWidespread(isNewAndSettled):
+		return response.CallDegrades, nil
+	case isWidespread(isNewAndSettled), shouldHaveRecovered && isWidespread(isAnyOutage):
+		return response.CallPauses, nil
+	case isWidespread(isNew), hasArrived && isWidespread(isUnusual):
+		return response.CallDelays, nil
 	}
-	if f.isForeign { // the rollout's readers must not learn where another project's apps run
-		out.Clusters = nil
+	return response.CallIgnored, nil
+}
+
+// summarize returns the call with the clusters and the rates of its gravest trend.
+func (f *failingCall) summarize() response.RolloutCall {
+	out := f.RolloutCall
+	gravest := slices.MaxFunc(f.failures, func(a, b clusterFailure) int { return cmp.Compare(a.trend, b.trend) }).trend
+	isGravest := func(c clusterFailure) bool { return c.trend == gravest }
+	if !f.isForeign { // the rollout's readers must not learn where another project's apps run
+		out.Clusters = fullNames(f.clusters(isGravest))
+	}
+
+	rates := map[intent.Path]intent.FailureRate{} // by reporter, because its records of all paths have the same rate
+	for _, failure := range filter(f.failures, isGravest) {
+		rates[failure.reporter] = failure.rate
+		if failure.lastSeen.After(out.LastSeen) {
+			out.LastSeen = failure.lastSeen
+		}
+	}
+	usual := 0
+	out.UsualRate = &usual
+	for _, rate := range rates {
+		usual += rate.Usual
+		out.RecentRate += rate.Recent
+		if !rate.HasHistory {
+			out.UsualRate = nil
+		}
 	}
 	return out
+}
+
+func fullNames(clusters []intent.Path) (names []string) {
+	for _, cluster := range clusters {
+		names = append(names, cluster.ClusterName())
+	}
+	return names
 }
 
 // learnsOfFailedCalls reports whether the hub currently learns of the calls that fail on a cluster.

@@ -1,6 +1,7 @@
 package health_test
 
 import (
+	"encoding/json"
 	"fmt"
 	"slices"
 	"strings"
@@ -41,7 +42,7 @@ func shops(count int) (names []string) {
 
 func newReportingChain(t *testing.T) *chain {
 	c := &chain{t, fleettest.NewMemoryStore(), fleettest.Epoch.Add(10 * time.Minute), map[string]time.Time{}}
-	text := yamlDocument("Cluster", "name: dc", "network: dc, reportFailedCalls: true, gateways: [{name: eastwestgateway, role: eastwest, addresses: [192.0.2.1]}]")
+	text := yamlDocument("Cluster", "name: dc", "network: dc, reportFailedCalls: true, gateways: [{name: eastwestgateway, role: eastwest, addresses: [192.0.2.1]}, {name: entry, role: ingress, addresses: [192.0.2.2]}]")
 	for _, name := range shops(40) {
 		text += yamlDocument("Cluster", "name: "+name+", labels: {tier: shop}", "reportFailedCalls: true, network: "+name+", trustDomain: "+name+".example")
 	}
@@ -79,7 +80,7 @@ func (c *chain) rollOut(spec string, clusters []string) {
 	ops := fleettest.ParseWrites(c.t, payDocument(spec))[0]
 	err := c.store.Run(rules.Command{
 		Kind: rules.Transact, At: fleettest.Epoch, Ops: append([]intent.Op{fleettest.RemoveOp(ops[0].Path)}, ops...),
-		Rollout: &rules.RolloutPlan{Steps: []waves.Step{step}}, HealthProblems: c.evaluator().KnownProblems,
+		Rollout: &rules.RolloutPlan{Strategy: waves.Strategy{Soak: "10m"}, Steps: []waves.Step{step}}, HealthProblems: c.evaluator().KnownProblems,
 	})
 	if err != nil {
 		c.t.Fatal(err)
@@ -114,30 +115,30 @@ func TestRolloutCalls(t *testing.T) {
 		prepare            func(*chain)
 		want               string
 	}{
-		"a sole canary":                {route, canary, canary, timeout, nil, "degrades 9 [edge/s0]"},
-		"one shop among many":          {route, shops(40), canary, timeout, nil, "ignored 9 [edge/s0]"},
-		"two shops among many":         {route, shops(40), shops(2), timeout, nil, "degrades 18 [edge/s0 edge/s1]"},
-		"the callers of a server":      {route, dc, shops(2), sent("shop", "till", "pay", "Reset"), nil, "degrades 18 [edge/s0 edge/s1]"},
+		"a sole canary":                {route, canary, canary, timeout, nil, "degrades [edge/s0]"},
+		"one shop among many":          {route, shops(40), canary, timeout, nil, "ignored [edge/s0]"},
+		"two shops among many":         {route, shops(40), shops(2), timeout, nil, "degrades [edge/s0 edge/s1]"},
+		"the callers of a server":      {route, dc, shops(2), sent("shop", "till", "pay", "Reset"), nil, "degrades [edge/s0 edge/s1]"},
 		"a shop without the change":    {route, canary, []string{"s1"}, timeout, nil, ""},
-		"two paths on one shop":        {route, shops(40), canary, slices.Concat(timeout, otherPath), nil, "ignored 18 [edge/s0]"},
+		"two paths on one shop":        {route, shops(40), canary, slices.Concat(timeout, otherPath), nil, "ignored [edge/s0]"},
 		"a brief failure":              {route, canary, canary, brief, nil, ""},
 		"an older failure":             {route, canary, canary, timeout, func(c *chain) { c.report(timeout, "s0") }, ""},
 		"an older failure of a caller": {route, dc, shops(2), timeout, func(c *chain) { c.report(timeout, "s0", "s1") }, ""},
-		"an older brief failure":       {route, canary, canary, timeout, func(c *chain) { c.report(brief, "s0") }, "degrades 9 [edge/s0]"},
+		"an older brief failure":       {route, canary, canary, timeout, func(c *chain) { c.report(brief, "s0") }, "degrades [edge/s0]"},
 		"another service":              {route, canary, canary, sent("shop", "till", "tax", "Timeout"), nil, ""},
 		"another client":               {typo, dc, shops(2), sent("shop", "kiosk", "pay", "Timeout"), nil, ""},
-		"another project's caller":     {route, canary, canary, sent("bank", "audit", "pay", "Timeout"), nil, "pauses 9 []"},
+		"another project's caller":     {route, canary, canary, sent("bank", "audit", "pay", "Timeout"), nil, "pauses []"},
 		"a disconnected caller":        {route, canary, canary, timeout, func(c *chain) { c.connectedSince["s0"] = time.Time{} }, ""},
 		"a disconnected server":        {route, canary, canary, timeout, func(c *chain) { c.connectedSince["dc"] = time.Time{} }, ""},
-		"a reboot":                     {route, canary, canary, timeout, func(c *chain) { c.connectedSince["s0"] = c.now }, "delays 9 [edge/s0]"},
+		"a reboot":                     {route, canary, canary, timeout, func(c *chain) { c.connectedSince["s0"] = c.now }, "delays [edge/s0]"},
 
-		"a mistyped path":           {typo, dc, dc, denial, nil, "pauses 9 [edge/dc]"},
-		"a server in the last step": {typo, append(shops(40), "dc"), dc, denial, nil, "pauses 9 [edge/dc]"},
-		"a mistyped long path":      {edit("items", "itmes"), dc, dc, received("till", "/api/v1/*", "Denied", true), nil, "pauses 9 [edge/dc]"},
-		"a mistyped identity":       {edit("till,", "till, serviceAccount: til,"), dc, dc, denial, nil, "pauses 9 [edge/dc]"},
-		"the denials of one shop":   {typo, dc, dc, received("till", "/prices", "Denied", false), nil, "ignored 9 [edge/s0]"},
+		"a mistyped path":           {typo, dc, dc, denial, nil, "pauses [edge/dc]"},
+		"a server in the last step": {typo, append(shops(40), "dc"), dc, denial, nil, "pauses [edge/dc]"},
+		"a mistyped long path":      {edit("items", "itmes"), dc, dc, received("till", "/api/v1/*", "Denied", true), nil, "pauses [edge/dc]"},
+		"a mistyped identity":       {edit("till,", "till, serviceAccount: til,"), dc, dc, denial, nil, "pauses [edge/dc]"},
+		"the denials of one shop":   {typo, dc, dc, received("till", "/prices", "Denied", false), nil, "ignored [edge/s0]"},
 		"a forbidden request":       {typo, dc, dc, received("till", "/admin/*", "Denied", true), nil, ""},
-		"a denial that spreads":     {typo, dc, dc, denial, func(c *chain) { c.report(received("till", "/prices", "Denied", false), "dc") }, "pauses 9 [edge/dc]"},
+		"a denial that spreads":     {typo, dc, dc, denial, func(c *chain) { c.report(received("till", "/prices", "Denied", false), "dc") }, "pauses [edge/dc]"},
 		"an older denial":           {typo, dc, dc, denial, func(c *chain) { c.report(denial, "dc") }, ""},
 		"a stranger":                {route, dc, dc, received("thief", "/prices", "Denied", true), nil, ""},
 		"a removed client":          {edit("kiosk", "tax"), dc, dc, received("kiosk", "/", "Denied", true), nil, ""},
@@ -151,12 +152,119 @@ func TestRolloutCalls(t *testing.T) {
 			c.rollOut(test.spec, test.reached)
 			c.report(test.calls, test.reporters...)
 			got := ""
-			for _, call := range c.evaluator().RolloutCalls(c.store.State().ActiveRollouts()[0]) {
-				got += fmt.Sprint(call.Effect, " ", call.Count, call.Clusters)
+			for _, call := range c.evaluator().RolloutCalls(c.store.State().ActiveRollouts()[0], false) {
+				got += fmt.Sprint(call.Effect, " ", call.Clusters)
 			}
 			if got != test.want {
 				t.Errorf("got %q, want %q", got, test.want)
 			}
 		})
 	}
+}
+
+// control acts on the rollout at the current time.
+func (c *chain) control(action waves.Action, accepted ...uint32) {
+	control := &rules.RolloutControl{Rollout: c.store.State().ActiveRollouts()[0].Path, Action: action, Accepted: accepted}
+	if err := c.store.Run(rules.Command{Kind: rules.ControlRollout, At: c.now, Control: control}); err != nil {
+		c.t.Fatal(err)
+	}
+}
+
+// reportRate reports a persistent failure of a call to pay, on two paths.
+func (c *chain) reportRate(cluster string, from intent.Pods, reason intent.FailureReason, rate intent.FailureRate) {
+	var calls []intent.FailedCallFacts
+	for _, path := range []string{"/a", "/" + c.now.Weekday().String()} {
+		key := intent.FailedCallKey{Reporter: from, Reason: reason, Host: "pay.shop.svc.cluster.local", Port: 80, Method: "GET", Path: path}
+		calls = append(calls, intent.FailedCallFacts{FailedCallKey: key, LastSeen: c.now, IsPersistent: rate.Recent > 0, Rate: rate})
+	}
+	c.report(calls, cluster)
+}
+
+// expect checks the rollout's whole list of calls, and returns their IDs.
+func (c *chain) expect(want string) (ids []uint32) {
+	c.t.Helper()
+	got := ""
+	for _, call := range c.evaluator().RolloutCalls(c.store.State().ActiveRollouts()[0], true) {
+		usual, _ := json.Marshal(call.UsualRate)
+		got += fmt.Sprintf("%s %s %d %v", call.Effect, usual, call.RecentRate, call.Outages)
+		ids = append(ids, call.ID)
+	}
+	if got != want {
+		c.t.Errorf("got %q, want %q", got, want)
+	}
+	return ids
+}
+
+var (
+	usualRate  = intent.FailureRate{HasHistory: true, Usual: 60, Recent: 80}
+	raisedRate = intent.FailureRate{HasHistory: true, Usual: 60, Recent: 1800, IsRaised: true}
+	outageRate = intent.FailureRate{HasHistory: true, Usual: 60, Recent: 1800, IsRaised: true, IsOutage: true}
+)
+
+const shortTimeout = ", routes: [{name: quick, timeout: 1ms}]"
+
+func TestRaisedRolloutCalls(t *testing.T) {
+	till := intent.Pods{Namespace: "shop", Selector: "app=till"}
+	lull := intent.FailureRate{HasHistory: true, Usual: 60}
+	rebooted := intent.FailureRate{Recent: 80, IsOutage: true}
+	for name, test := range map[string]struct {
+		before, after       intent.FailureRate
+		soaked, reconnected time.Duration // how long ago; 0 for never
+		want                string
+	}{
+		"steady errors":                {before: usualRate, after: usualRate, want: "usual 60 80 []"},
+		"stray errors":                 {before: lull, after: usualRate, want: "usual 60 80 []"},
+		"more errors":                  {before: usualRate, after: raisedRate, want: "degrades 60 1800 []"},
+		"an outage":                    {before: usualRate, after: outageRate, want: "degrades 60 1800 [edge/s0]"},
+		"a server that has rebooted":   {before: usualRate, after: outageRate, reconnected: 5 * time.Minute, want: "degrades 60 1800 []"},
+		"steady errors after a reboot": {before: lull, after: rebooted, want: "usual null 80 []"},
+		"an outage without a history":  {after: rebooted, want: "degrades null 80 [edge/s0]"},
+		"a fix that has not arrived":   {before: outageRate, after: outageRate, want: "ignored 60 1800 []"},
+		"a fix that has just arrived":  {before: outageRate, after: outageRate, soaked: time.Minute, want: "delays 60 1800 []"},
+		"a fix that has not helped":    {before: outageRate, after: outageRate, soaked: 5 * time.Minute, want: "pauses 60 1800 []"},
+		"a fix beside stray errors":    {before: outageRate, after: raisedRate, soaked: 5 * time.Minute, want: "delays 60 1800 []"},
+		"a fix that has helped":        {before: outageRate, after: usualRate, soaked: 5 * time.Minute, want: "usual 60 80 []"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			c := newReportingChain(t)
+			c.reportRate("s0", till, intent.FailureTimeout, test.before)
+			c.rollOut(payClients+shortTimeout, shops(1))
+			if test.soaked > 0 {
+				c.control(waves.Promote)
+				c.now = c.now.Add(test.soaked)
+			}
+			if test.reconnected > 0 {
+				c.connectedSince["dc"] = c.now.Add(-test.reconnected)
+			}
+			c.reportRate("s0", till, intent.FailureTimeout, test.after)
+			c.expect(test.want)
+		})
+	}
+}
+
+func TestIngressRolloutCalls(t *testing.T) {
+	const exposed = "externalSupport: true, externalName: pay.example.com, " + payClients
+	ingress := intent.Pods{Namespace: "istio-system", Selector: "istio=entry"}
+	start := func(before, after string, from intent.Pods, reason intent.FailureReason) *chain {
+		c := newReportingChain(t)
+		c.store.MustApply(t, fleettest.ParseWrites(t, payDocument(before))[0]...)
+		c.rollOut(after, []string{"dc"})
+		c.reportRate("dc", from, reason, outageRate)
+		return c
+	}
+	start(exposed, exposed+shortTimeout, ingress, intent.FailureNoEndpoint).expect("pauses 60 1800 []")
+	start(exposed, exposed+shortTimeout, ingress, intent.FailureNoRoute).expect("")
+	start(exposed, exposed+shortTimeout, intent.Pods{Namespace: "istio-system", Selector: "istio=eastwestgateway"}, intent.FailureTimeout).expect("")
+	start(exposed, strings.Replace(exposed, "/prices", "/tariffs", 1), ingress, intent.FailureTimeout).expect("")
+	start(payClients, payClients+shortTimeout, ingress, intent.FailureTimeout).expect("")
+
+	// The call that has paused the rollout stays on the list, and is then accepted on other paths too.
+	c := start(exposed, exposed+shortTimeout, ingress, intent.FailureTimeout)
+	c.control(waves.Pause, c.expect("pauses 60 1800 []")...)
+	c.reportRate("dc", ingress, intent.FailureTimeout, usualRate)
+	c.expect("pauses 60 80 []")
+	c.control(waves.Resume)
+	c.now = c.now.Add(24 * time.Hour)
+	c.reportRate("dc", ingress, intent.FailureTimeout, outageRate)
+	c.expect("accepted 60 1800 []")
 }

@@ -1752,16 +1752,22 @@ FailureEffect:
     - pauses
     - delays
     - ignored
+    - accepted
+    - usual
   description: |-
     A FailureEffect says what a failing call does to a rollout.
 
-    - `degrades`: its clusters count as Degraded, so the rollout waits, and fails after its timeout.
+    - `degrades`: its clusters count as Degraded, so the rollout waits, and fails unless the call recovers.
 
-    - `pauses`: the call is refused, or involves another project, so someone must decide.
+    - `pauses`: the call is refused, involves another project or an outside caller, or was failing before, so someone must decide.
 
-    - `delays`: its clusters have just reconnected, so the rollout waits for newer reports.
+    - `delays`: its clusters have just reconnected, or it was failing before, so the rollout waits for newer reports.
 
-    - `ignored`: the call fails on too few clusters.
+    - `ignored`: the call fails on too few clusters, or its clusters are still receiving the change.
+
+    - `accepted`: someone has resumed the rollout despite the call.
+
+    - `usual`: the call fails no more than usual.
 FailureReason:
   type: string
   description: |-
@@ -3271,7 +3277,7 @@ Rollout:
       items:
         $ref: '#/components/schemas/RolloutCall'
       type: array
-      description: The changed calls that have begun to fail since an active rollout reached them, at most 50. Omitted in lists.
+      description: The changed calls that have recently failed on the clusters that an active rollout has reached, at most 50, the gravest first. Omitted in lists.
     clusterGroups:
       items:
         $ref: '#/components/schemas/ClusterGroup'
@@ -3335,9 +3341,12 @@ RolloutCall:
         type: string
       type: array
       description: The clusters on which the call fails. Omitted for a call between two projects.
-    count:
+    usualRate:
       type: integer
-      description: The number of records, including any from before the rollout.
+      description: The usual number of records per hour on those clusters. Omitted if one of their agents has run for less than 15 minutes.
+    recentRate:
+      type: integer
+      description: The number of records per hour in the three minutes before the agents' reports. While nothing changes, agents report every 15 minutes.
     lastSeen:
       type: string
       format: date-time
@@ -3347,9 +3356,9 @@ RolloutCall:
     - message
     - reason
     - effect
-    - count
+    - recentRate
     - lastSeen
-  description: A RolloutCall is a kind of call that a rollout changes, and that keeps failing.
+  description: A RolloutCall is a kind of call that a rollout changes, and that has recently failed.
 RolloutChange:
   properties:
     method:

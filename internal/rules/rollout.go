@@ -30,7 +30,7 @@ type RolloutControl struct {
 	Reason  string
 	IfMatch []string // as in an Op
 
-	// Accepted lists the hashes of the problems that a resumed rollout ignores. It is not part of the command's digest.
+	// Accepted lists the hashes of the problems that the rollout ignores once it is resumed. It is not part of the command's digest.
 	Accepted []uint32 `json:"-"`
 }
 
@@ -158,7 +158,7 @@ func (tx *txn) controlRollout(c Command) error {
 		if control.Action == waves.Abort {
 			r.Aborted = abortedEdits(tx.next, tx.base, r.Hold.Paths())
 		}
-	case waves.Resume:
+	case waves.Pause, waves.Resume:
 		addKnownProblems(&r, control.Accepted)
 	case waves.Forget:
 		r.Aborted = nil

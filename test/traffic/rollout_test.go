@@ -6,6 +6,7 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/meshwright/meshwright/api/intent/waves"
 	"github.com/meshwright/meshwright/api/response"
@@ -51,12 +52,16 @@ spec: {app: %[1]s, port: 7000, targetPort: 7000, protocol: HTTP, clients: [{name
 `, r.name, r.cluster+", later", spec), append(flags, "--set", r.name, "--prune")...)
 }
 
-// await waits until the rollout is paused, has ended, or has left its first wave.
+func (r *release) start(t *testing.T, m *mesh.Mesh, spec, strategy string) {
+	r.rollout = regexp.MustCompile(`started +rollout (\d+)`).FindStringSubmatch(r.commit(t, m, spec, "--rollout", strategy))[1]
+}
+
+// await waits until the rollout is paused or has ended.
 func (r *release) await(t *testing.T, m *mesh.Mesh) (got response.Rollout) {
-	wait.Within(t, detectionLimit, "the first wave of "+r.name, func() error {
+	wait.Every(t, time.Second, 2*detectionLimit, "the first wave of "+r.name, func() error {
 		got = response.Rollout{}
 		m.Hub.Get(t, "/v2/rollouts/"+r.rollout, &got)
-		if hasPassed := got.Reached > 1 && got.Phase == waves.Soaking; !hasPassed && !got.Phase.IsFinal() && got.Phase != waves.Paused {
+		if !got.Phase.IsFinal() && got.Phase != waves.Paused {
 			return fmt.Errorf("the rollout is %s: %s", got.Phase, got.Message)
 		}
 		return nil
@@ -78,8 +83,8 @@ func TestRolloutsJudgeCalls(t *testing.T) {
 		{name: "timeout", after: good + ", routes: [{name: quick, timeout: 100ms}]", phase: waves.RolledBack, reason: "time out"},
 		{name: "version", after: good + ", routes: [{name: v2, split: [{weight: 100, version: {labels: {version: v2}}}]}]", phase: waves.RolledBack},
 		{name: "pool", after: good + ", trafficPolicy: {circuitBreaking: {http2MaxRequests: 1}}", phase: waves.RolledBack, reason: "connection pool"},
-		{name: "bystander", after: wider, phase: waves.Soaking},
-		{name: "reboot", after: wider, phase: waves.Soaking},
+		{name: "bystander", after: wider, phase: waves.Succeeded},
+		{name: "reboot", after: wider, phase: waves.Succeeded},
 	}
 	s := newEvidenceSite(t)
 	m := s.mesh
@@ -102,7 +107,7 @@ func TestRolloutsJudgeCalls(t *testing.T) {
 		r.caller.Expect(t, http.StatusOK, "GET", r.url(t))
 		keepCalling(t, r.caller, "GET", r.url(t))
 		keepCalling(t, r.caller, "GET", r.url(t))
-		r.rollout = regexp.MustCompile(`started +rollout (\d+)`).FindStringSubmatch(r.commit(t, m, r.after, "--rollout", strategy, "--confirm"))[1]
+		r.start(t, m, r.after, strategy)
 	}
 
 	// Nothing listens on the port of the bystander's other service.
@@ -111,19 +116,19 @@ func TestRolloutsJudgeCalls(t *testing.T) {
 
 	for _, r := range releases {
 		got := r.await(t, m)
-		if passed := got.Steps[1].StartRevision > 0; passed != (r.phase == waves.Soaking) || got.Phase != r.phase || !strings.Contains(got.Reason, r.reason) {
+		if passed := got.Steps[1].StartRevision > 0; passed != (r.phase == waves.Succeeded) || got.Phase != r.phase || !strings.Contains(got.Reason, r.reason) {
 			t.Errorf("%s: want %s (%s), got:\n%s", r.name, r.phase, r.reason, m.Hub.Run(t, "", "rollout", "status", r.rollout))
 		}
 		switch {
 		case r.name == "meant":
 			t.Log(m.Hub.Run(t, "", "rollout", "status", r.rollout))
 			m.Hub.Run(t, "", "rollout", "resume", r.rollout)
-		case r.phase != waves.Soaking:
+		case r.phase != waves.Succeeded:
 			r.commit(t, m, good, "--rollout", strategy)
 			r.caller.Expect(t, http.StatusOK, "GET", r.url(t))
 		}
 	}
-	if status := m.Hub.Run(t, "", "rollout", "status", releases[2].rollout); strings.Contains(status, "denied") {
+	if status := m.Hub.Run(t, "", "rollout", "status", releases[2].rollout); strings.Contains(status, "pauses") {
 		t.Errorf("the denials were not accepted:\n%s", status)
 	}
 }

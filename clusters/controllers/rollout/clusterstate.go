@@ -19,7 +19,8 @@ type ClusterState struct {
 	Message  string
 	For      time.Duration // how long the controller has seen the state
 	Evidence response.Evidence
-	IsAbsent bool // the cluster had been offline before the controller began to wait for it
+	IsAbsent bool   // the cluster had been offline before the controller began to wait for it
+	Outage   string // describes a changed call that has failed for too long to wait any further
 }
 
 // failure explains why a cluster that is receiving the change has failed, or returns "".
@@ -27,6 +28,8 @@ func (c ClusterState) failure(s *waves.Strategy) string {
 	switch isLate := c.For >= waves.Duration(s.Timeout); {
 	case c.State == response.StateFailed:
 		return "rejected the change: " + c.Message
+	case c.State == response.StateDegraded && c.Outage != "":
+		return "has had an outage since the change: " + c.Outage
 	case c.State == response.StateDegraded && isLate:
 		return "has been degraded for " + s.Timeout + " since the change: " + c.Message
 	case (c.State == response.StatePending || c.State == response.StateUnverified) && isLate:
@@ -55,7 +58,11 @@ func WithFailedCalls(states map[string]response.RolloutCluster, calls []response
 }
 
 func describeCall(c response.RolloutCall) string {
-	return fmt.Sprintf("%s (records: %d)", strings.TrimSuffix(c.Message, "."), c.Count)
+	usual := ""
+	if c.UsualRate != nil {
+		usual = fmt.Sprint(", usually ", *c.UsualRate)
+	}
+	return fmt.Sprintf("%s (%d records an hour%s)", strings.TrimSuffix(c.Message, "."), c.RecentRate, usual)
 }
 
 // decisiveCondition returns the cluster's health condition if that blocks the rollout, and its sync condition
@@ -80,6 +87,7 @@ type watch struct {
 	offline  map[string]time.Time                        // since when each cluster has been disconnected without interruption
 	seenAt   time.Time
 	phase    waves.Phase
+	calls    []response.RolloutCall // from the last check
 
 	isNewLeader bool // the clusters may not have had time to reconnect after the hub was down
 
@@ -122,7 +130,10 @@ func (w *watch) observe(phase waves.Phase, states map[string]response.RolloutClu
 		case now.Sub(since) >= rebootTime && phase != waves.RollingBack:
 			maps.DeleteFunc(w.lasted[name], func(s response.State, _ time.Duration) bool { return s != c.State })
 		}
-		out[name] = ClusterState{c.State, c.Message, w.lasted[name][c.State], conditions.Evidence, conditions.IsAbsent && !w.isNewLeader}
+		out[name] = ClusterState{
+			State: c.State, Message: c.Message, For: w.lasted[name][c.State],
+			Evidence: conditions.Evidence, IsAbsent: conditions.IsAbsent && !w.isNewLeader,
+		}
 	}
 	if w.seenAt, w.phase = now, phase; phase != waves.Soaking {
 		w.failingAt = time.Time{}

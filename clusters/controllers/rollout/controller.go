@@ -16,6 +16,7 @@ import (
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/waves"
+	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/clusters/delivery"
 	"github.com/meshwright/meshwright/clusters/health"
 	"github.com/meshwright/meshwright/internal/backoff"
@@ -95,8 +96,9 @@ func (c *Controller) check(ctx context.Context) {
 		if c.config.Delivery.Snapshots.Revision() < o.Revision() {
 			continue // until the snapshots are rebuilt, the clusters would appear to be in sync
 		}
-		if d := c.decide(ctx, st, o, c.watches[o.Path]); d.Action != "" {
-			c.act(ctx, o, d)
+		w := c.watches[o.Path]
+		if d := c.decide(ctx, st, o, w); d.Action != "" {
+			c.act(ctx, o, d, w.calls)
 		}
 	}
 }
@@ -114,7 +116,8 @@ func (c *Controller) decide(ctx context.Context, st *state.State, o *intent.Obje
 	}
 	w.verified = st
 	w.isNewLeader = time.Since(c.startedAt) < waves.Duration(r.Strategy.AbsentAfter)
-	d := w.decide(st, r, c.config.Delivery.Rollout(ctx, st, o), c.config.Delivery.RolloutCalls(ctx, st, o), time.Now())
+	w.calls = c.config.Delivery.RolloutCalls(ctx, st, o, false)
+	d := w.decide(st, r, c.config.Delivery.Rollout(ctx, st, o), w.calls, time.Now())
 	if isStopped := d.Action == waves.Abort || d.Action == waves.Pause; !isStopped && r.Progress.Phase == waves.Soaking && r.Strategy.Metric != nil {
 		return c.applyMetric(ctx, r, w, d)
 	}
@@ -172,12 +175,18 @@ func (c *Controller) applyMetric(ctx context.Context, r *intent.RolloutSpec, w *
 }
 
 // act proposes a decision. If that fails, the next check decides again.
-func (c *Controller) act(ctx context.Context, o *intent.Object, d Decision) {
+func (c *Controller) act(ctx context.Context, o *intent.Object, d Decision, calls []response.RolloutCall) {
 	_, err := c.config.Store.Update(ctx, state.NormalPriority, func(st *state.State) (*state.Outcome, error) {
 		if st.Get(o.Path) != o {
 			return nil, errors.New("the rollout has changed since it was checked")
 		}
 		control := &rules.RolloutControl{Rollout: o.Path, Action: d.Action, Reason: d.Reason}
+		for _, call := range calls {
+			// Only a resume can continue the rollout, and by then the call may not be failing.
+			if d.Action == waves.Pause && call.Effect == response.CallPauses {
+				control.Accepted = append(control.Accepted, call.ID)
+			}
+		}
 		decided, err := rules.Decide(st, rules.Command{
 			Kind: rules.ControlRollout, At: time.Now().Truncate(time.Millisecond), By: Author, Control: control,
 			HealthProblems: health.NewEvaluator(c.config.Store.State(), time.Now(), nil).KnownProblems,

@@ -44,15 +44,35 @@ func Decide(st *state.State, r *intent.RolloutSpec, states map[string]ClusterSta
 	if p.Phase == waves.Progressing {
 		return decideStep(st, r, states)
 	}
+	if isWaveAbsent(r, states) {
+		return Decision{waves.Promote, fmt.Sprintf("wave %d needs no soak, because all of its clusters are absent", p.CurrentStep().Wave)}
+	}
 	if end := p.Since.Add(waves.Duration(r.Strategy.Soak)); now.Before(end) {
 		return wait("wave %d is soaking until %s", p.CurrentStep().Wave, end.Format(time.RFC3339))
 	}
 	return Decision{waves.Promote, fmt.Sprintf("wave %d has finished soaking", p.CurrentStep().Wave)}
 }
 
+// isWaveAbsent reports whether all clusters of the current wave are offline without having received the change.
+func isWaveAbsent(r *intent.RolloutSpec, states map[string]ClusterState) bool {
+	isPresent := func(name string) bool { return !states[name].isAbsent(&r.Strategy) }
+	return !slices.ContainsFunc(r.Progress.Steps, func(step waves.Step) bool {
+		return step.Wave == r.Progress.CurrentStep().Wave && slices.ContainsFunc(step.Clusters, isPresent)
+	})
+}
+
 // decide is like [Decide], but records the states of the clusters first, and also considers the calls that fail.
 func (w *watch) decide(st *state.State, r *intent.RolloutSpec, states map[string]response.RolloutCluster, calls []response.RolloutCall, now time.Time) Decision {
-	d := Decide(st, r, w.observe(r.Progress.Phase, WithFailedCalls(states, calls), now), now)
+	observed := w.observe(r.Progress.Phase, WithFailedCalls(states, calls), now)
+	for _, call := range calls {
+		for _, name := range call.Outages {
+			cluster := observed[name]
+			cluster.Outage = describeCall(call)
+			observed[name] = cluster
+		}
+	}
+
+	d := Decide(st, r, observed, now)
 	if d.Action == waves.Abort || r.Progress.Phase == waves.Paused {
 		return d
 	}
@@ -61,7 +81,7 @@ func (w *watch) decide(st *state.State, r *intent.RolloutSpec, states map[string
 		case response.CallPauses:
 			return Decision{waves.Pause, fmt.Sprintf("in wave %d, %s", r.Progress.CurrentStep().Wave, describeCall(c))}
 		case response.CallDelays:
-			d = wait("waiting for calls to recover after a reconnection: %s", describeCall(c))
+			d = wait("waiting for calls to recover: %s", describeCall(c))
 		}
 	}
 	return d

@@ -55,7 +55,7 @@ func TestDecide(t *testing.T) {
 
 // TestDecideWithFailedCalls lets a call fail at the end of the soak of cluster a, and decides again after the timeout.
 func TestDecideWithFailedCalls(t *testing.T) {
-	const failing, soaked = "Calls fail (records: 7)}", "{promote wave 1 has finished soaking}"
+	const failing, soaked = "Calls fail (7 records an hour)}", "{promote wave 1 has finished soaking}"
 	for _, tc := range []struct {
 		effect      response.FailureEffect
 		cluster     string
@@ -66,13 +66,13 @@ func TestDecideWithFailedCalls(t *testing.T) {
 		{response.CallDegrades, "b", 0, [2]string{"{ waiting for b to recover: " + failing, "{abort b, which exchanges calls with wave 1, has been degraded for 10m since the change: " + failing}},
 		{response.CallDegrades, "b", 1, [2]string{"{ waiting for b to recover: " + failing, soaked}},
 		{response.CallPauses, "a", 1, [2]string{"{pause in wave 1, " + failing, "{pause in wave 1, " + failing}},
-		{response.CallDelays, "a", 0, [2]string{"{ waiting for calls to recover after a reconnection: " + failing, "{ waiting for calls to recover after a reconnection: " + failing}},
+		{response.CallDelays, "a", 0, [2]string{"{ waiting for calls to recover: " + failing, "{ waiting for calls to recover: " + failing}},
 		{response.CallIgnored, "a", 0, [2]string{soaked, soaked}},
 	} {
 		r := &intent.RolloutSpec{Strategy: waves.Strategy{MaxFailures: tc.maxFailures}, Progress: waves.Progress{Phase: waves.Soaking, Reached: 1, Steps: []waves.Step{{Wave: 1, Clusters: []string{"a"}}}}}
 		r.Strategy.Normalize()
 		states := map[string]response.RolloutCluster{"a": {Sync: response.Condition{State: response.StateInSync}}}
-		calls, w := []response.RolloutCall{{Message: "Calls fail.", Effect: tc.effect, Clusters: []string{tc.cluster}, Count: 7}}, &watch{}
+		calls, w := []response.RolloutCall{{Message: "Calls fail.", Effect: tc.effect, Clusters: []string{tc.cluster}, RecentRate: 7}}, &watch{}
 		for i, want := range tc.want {
 			if got := fmt.Sprint(w.decide(nil, r, states, calls, time.Unix(int64(i)*600, 0))); got != want {
 				t.Errorf("%s on %s: got %s, want %s", tc.effect, tc.cluster, got, want)
@@ -86,6 +86,40 @@ func TestClosedCanaryPauses(t *testing.T) {
 		progress := waves.Progress{Phase: waves.Progressing, Reached: 1, Steps: []waves.Step{{Wave: 1, Clusters: []string{"a"}}}, Events: []waves.Event{{Action: last}}}
 		if got := Decide(nil, &intent.RolloutSpec{Progress: progress}, nil, time.Time{}); got.Action != want {
 			t.Errorf("after %s: got %v, want %s", last, got, want)
+		}
+	}
+}
+
+func TestSoak(t *testing.T) {
+	inSync := response.RolloutCluster{Sync: response.Condition{State: response.StateInSync}}
+	offline := response.RolloutCluster{Sync: response.Condition{State: response.StateOffline}}
+	absent := response.RolloutCluster{Sync: offline.Sync, IsAbsent: true}
+	outage := []response.RolloutCall{{
+		Effect: response.CallDegrades, Clusters: []string{"b"}, Outages: []string{"b"},
+		Message: "Calls time out.", UsualRate: new(60), RecentRate: 1800,
+	}}
+	const soaking = "{ wave 2 is soaking until 0001-01-01T00:10:00Z}"
+	for _, test := range []struct {
+		b, c        response.RolloutCluster
+		calls       []response.RolloutCall
+		maxFailures int
+		want        string
+	}{
+		{b: absent, c: absent, want: "{promote wave 2 needs no soak, because all of its clusters are absent}"},
+		{b: inSync, c: absent, want: soaking},
+		{b: offline, c: absent, want: soaking},
+		{b: inSync, c: inSync, calls: outage, want: "{abort b in wave 2 has had an outage since the change: Calls time out (1800 records an hour, usually 60)}"},
+		{b: inSync, c: inSync, calls: outage, maxFailures: 1, want: soaking},
+	} {
+		steps := []waves.Step{{Wave: 1, Clusters: []string{"a"}}, {Wave: 2, Clusters: []string{"b"}}, {Wave: 2, Clusters: []string{"c"}}}
+		r := &intent.RolloutSpec{
+			Strategy: waves.Strategy{Soak: "10m", MaxFailures: test.maxFailures},
+			Progress: waves.Progress{Phase: waves.Soaking, Reached: 3, Steps: steps},
+		}
+		r.Strategy.Normalize()
+		states := map[string]response.RolloutCluster{"a": inSync, "b": test.b, "c": test.c}
+		if got := fmt.Sprint(new(watch).decide(nil, r, states, test.calls, time.Time{})); got != test.want {
+			t.Errorf("got %s, want %s", got, test.want)
 		}
 	}
 }

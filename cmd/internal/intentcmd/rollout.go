@@ -226,10 +226,15 @@ func writeRollout(w io.Writer, r *response.Rollout) {
 func writeRolloutCalls(w io.Writer, r *response.Rollout) {
 	if len(r.FailedCalls) > 0 {
 		fmt.Fprintln(w)
-		cli.WriteRow(w, "EFFECT", "RECORDS", "LAST SEEN", "CLUSTERS", "FAILED CALL")
+		cli.WriteRow(w, "EFFECT", "USUAL", "RECENT", "LAST SEEN", "CLUSTERS", "FAILED CALL")
 	}
 	for _, c := range r.FailedCalls {
-		cli.WriteRow(w, c.Effect, c.Count, cli.FormatTime(c.LastSeen), response.DescribeClusters(r.ClusterGroups, c.Clusters...), c.Message)
+		usual := "unknown"
+		if c.UsualRate != nil {
+			usual = fmt.Sprint(*c.UsualRate, "/h")
+		}
+		clusters := response.DescribeClusters(r.ClusterGroups, c.Clusters...)
+		cli.WriteRow(w, c.Effect, usual, fmt.Sprint(c.RecentRate, "/h"), cli.FormatTime(c.LastSeen), clusters, c.Message)
 	}
 	silent := slices.DeleteFunc(slices.SortedFunc(maps.Keys(r.Clusters), natural.Compare), func(name string) bool { return r.Clusters[name].ReportsFailedCalls })
 	if len(silent) > 0 {

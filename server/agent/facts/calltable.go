@@ -30,6 +30,7 @@ type callTable struct {
 	mu        sync.Mutex // guards the rest
 	workloads map[intent.Pods]callEntries
 	size      int
+	startedAt time.Time // when the table was first used
 
 	connectFailedAt time.Time // when a proxy last failed to connect to a service
 	summary         []intent.FailedCallFacts
@@ -44,6 +45,8 @@ type callEntry struct {
 	count                         int
 	firstSeen, lastSeen           time.Time
 	minutes                       uint8 // bit n is set if there was a record n minutes before the minute of lastSeen
+
+	history *callHistory // shared by the entries of one [intent.FailedCallKey.Call]
 }
 
 // recentMinutes returns the bits of the last five minutes. Minutes start at the first record, so a failure that
@@ -63,6 +66,7 @@ func (e *callEntry) updatePersistence(now time.Time) {
 func (t *callTable) add(k intent.FailedCallKey, trustDomain string, now time.Time) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
+	t.startedAt = cmp.Or(t.startedAt, now)
 	if k.Host != "" && (k.Reason == intent.FailureNoConnection || k.Reason == intent.FailureNoEndpoint) {
 		t.connectFailedAt = now
 	}
@@ -70,6 +74,7 @@ func (t *callTable) add(k intent.FailedCallKey, trustDomain string, now time.Tim
 		e.minutes = e.recentMinutes(now) | 1
 		e.hasOtherDomains = e.hasOtherDomains || e.count > 0 && e.trustDomain != trustDomain
 		e.trustDomain, e.count, e.lastSeen = trustDomain, e.count+1, now
+		e.history.add(now)
 	}
 }
 
@@ -99,12 +104,26 @@ func (t *callTable) entryFor(k intent.FailedCallKey, now time.Time) *callEntry {
 		own = callEntries{}
 		t.workloads[k.Reporter] = own
 	}
-	own[k], t.size = &callEntry{firstSeen: now, lastSeen: now}, t.size+1
+	own[k] = &callEntry{firstSeen: now, lastSeen: now, history: t.historyFor(k, now)}
+	t.size++
 	return own[k]
+}
+
+// historyFor returns the history for a new entry.
+func (t *callTable) historyFor(k intent.FailedCallKey, now time.Time) *callHistory {
+	for other, e := range t.workloads[k.Reporter] {
+		if other.Call() == k.Call() {
+			return e.history
+		}
+	}
+	return newCallHistory(t.startedAt, now)
 }
 
 // isUnsolicited reports whether a stranger can cause calls of this kind.
 func isUnsolicited(k intent.FailedCallKey) bool {
+	if k.Reason == intent.FailureNoRoute { // anyone can ask a gateway for any host
+		return true
+	}
 	return k.IsIncoming && k.Peer == intent.Pods{} && k.Reason != intent.FailureNoConnection
 }
 
@@ -157,6 +176,7 @@ func (t *callTable) restartDenials() {
 		for k, e := range entries {
 			if k.Reason == intent.FailureDenied {
 				e.minutes, e.isPersistent = 0, false
+				e.history.restart()
 			}
 		}
 	}
@@ -171,10 +191,11 @@ func (t *callTable) isFailingToConnect(now time.Time) bool {
 }
 
 // summarize returns the entries in a fixed order. It returns the previous summary unless an entry has been
-// added or removed, or its persistence has changed, or the counts are due to be refreshed.
+// added or removed, or one of its flags has changed, or the counts are due to be refreshed.
 func (t *callTable) summarize(now time.Time) []intent.FailedCallFacts {
 	t.mu.Lock()
 	defer t.mu.Unlock()
+	t.startedAt = cmp.Or(t.startedAt, now)
 	age := now.Sub(t.summarizedAt)
 	if age < minSummaryInterval {
 		return t.summary
@@ -188,6 +209,7 @@ func (t *callTable) summarize(now time.Time) []intent.FailedCallFacts {
 			next = append(next, intent.FailedCallFacts{
 				FailedCallKey: k, TrustDomain: e.trustDomain, HasOtherTrustDomains: e.hasOtherDomains, Count: e.count, IsPersistent: e.isPersistent,
 				FirstSeen: e.firstSeen.UTC().Truncate(time.Second), LastSeen: e.lastSeen.UTC().Truncate(time.Second),
+				Rate: e.history.rate(now),
 			})
 		}
 	}
@@ -198,11 +220,18 @@ func (t *callTable) summarize(now time.Time) []intent.FailedCallFacts {
 		return cmp.Compare(fmt.Sprint(a.FailedCallKey), fmt.Sprint(b.FailedCallKey))
 	})
 
-	isSame := slices.EqualFunc(next, t.summary, func(a, b intent.FailedCallFacts) bool {
-		return a.FailedCallKey == b.FailedCallKey && a.IsPersistent == b.IsPersistent && a.HasOtherTrustDomains == b.HasOtherTrustDomains
-	})
-	if !isSame || age >= intent.FailedCallRefresh && !slices.Equal(next, t.summary) {
-		t.summary, t.summarizedAt = next, now
+	hasSameCount := func(a, b intent.FailedCallFacts) bool { return a.Count == b.Count }
+	isRefreshDue := age >= intent.FailedCallRefresh && !slices.EqualFunc(next, t.summary, hasSameCount)
+	if isRefreshDue || !slices.EqualFunc(next, t.summary, hasSameFlags) {
+		t.summary = next
+		t.summarizedAt = now
 	}
 	return t.summary
+}
+
+// hasSameFlags reports whether two entries differ only in what can wait for the next refresh.
+func hasSameFlags(a, b intent.FailedCallFacts) bool {
+	isSameCall := a.FailedCallKey == b.FailedCallKey && a.HasOtherTrustDomains == b.HasOtherTrustDomains
+	isSameRate := a.Rate.IsRaised == b.Rate.IsRaised && a.Rate.IsOutage == b.Rate.IsOutage
+	return isSameCall && isSameRate && a.IsPersistent == b.IsPersistent
 }

@@ -46,15 +46,24 @@ function stepItem(step, i, clusters, groups) {
 
 const stepList = ({ steps, clusters = {}, clusterGroups = [] }) => h('ol.steps', steps.map((step, i) => stepItem(step, i, clusters, clusterGroups)));
 
-const callEffects = { degrades: 'fails the rollout unless it recovers', pauses: 'pauses the rollout until someone resumes it', delays: 'delays the rollout', ignored: 'fails on too few clusters to count' };
+const callEffects = {
+  degrades: 'fails the rollout unless it recovers',
+  pauses: 'pauses the rollout until someone resumes it',
+  delays: 'delays the rollout',
+  ignored: 'does not count yet',
+  accepted: 'was accepted',
+  usual: 'no more than usual',
+};
 
-/** Lists the changed calls that keep failing, and the clusters that can't report any. */
+const describeRates = ({ recentRate, usualRate }) => `${count(recentRate, 'record')} an hour${usualRate === undefined ? '' : `, usually ${usualRate}`}`;
+
+/** Lists the changed calls that have failed, and the clusters that can't report any. */
 function failedCallList({ failedCalls = [], clusters = {}, clusterGroups = [] }) {
   const notReporting = Object.keys(clusters).filter((name) => !clusters[name].reportsFailedCalls).toSorted(compareNames);
   const describe = (names = []) => names.map((name) => clusterGroups.find((group) => group.name === name)?.description ?? shortName(name)).join(', ');
   return [
-    ...failedCalls.map((call) => h('p.notice.refused', icon('warning'),
-      h('span', `${call.message} `, [describe(call.clusters), count(call.count, 'record'), callEffects[call.effect]].filter(Boolean).join(' · '), ' · ', ago(call.lastSeen)))),
+    ...failedCalls.map((call) => h(call.effect === 'usual' ? 'p.hint' : 'p.notice.refused', call.effect !== 'usual' && icon('warning'),
+      h('span', `${call.message} `, [describe(call.clusters), describeRates(call), callEffects[call.effect]].filter(Boolean).join(' · '), ' · ', ago(call.lastSeen)))),
     notReporting.length > 0 && h('p.hint', `Failed calls are unknown without reportFailedCalls and a connected agent: ${describe(notReporting)}`),
   ];
 }
