@@ -21,10 +21,11 @@ func joinDefaults(st *state.State, record *intent.Object, hasIstio bool) *v1.Clu
 	spec := record.ClusterSpec()
 	defaults := intent.IstioDefaults()
 
-	// The pods of a deleted cluster may still be running, and turning on the reports would close their connections.
+	// The pods of a deleted cluster may still be running, and turning the reports on or off would close their connections.
 	if previous, isReadded := rules.PreviousIdentity(st, record.Path); isReadded && st.Get(record.Path) == nil {
 		defaults.TrustDomain, defaults.MeshCA = previous.TrustDomain, previous.MeshCA
 		defaults.Network = cmp.Or(previous.Network, defaults.Network)
+		defaults.ReportFailedCalls = cmp.Or(previous.ReportFailedCalls, defaults.ReportFailedCalls)
 		return defaults
 	}
 

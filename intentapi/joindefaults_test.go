@@ -94,6 +94,20 @@ func TestSharedTokenCompletesRecord(t *testing.T) {
 	diff(t, "the record", parse(t, `{"meshCA":"cluster","network":"depot","trustDomain":"depot.mesh.internal","reportFailedCalls":true}`), s.must(200, "GET", depotURL, "").member(t, "spec"))
 }
 
+func TestDeletedClusterRegainsItsValues(t *testing.T) {
+	s := start(t)
+	s.must(201, "POST", urlOf(depotPath)+"/add", "{}")
+	before := s.must(200, "GET", depotURL, "").member(t, "spec")
+
+	s.must(200, "DELETE", depotURL, "")
+	s.must(201, "POST", urlOf(depotPath)+"/add", "{}")
+	diff(t, "the added record", before, s.must(200, "GET", depotURL, "").member(t, "spec"))
+
+	s.must(200, "DELETE", depotURL, "")
+	s.applyDepot(200, "", "")
+	diff(t, "the applied record", before, s.must(200, "GET", depotURL, "").member(t, "spec"))
+}
+
 // TestAddClusterThatMayBeRunning adds clusters whose Istio the hub has never heard from.
 func TestAddClusterThatMayBeRunning(t *testing.T) {
 	const hasIstio = `{"spec":{"existingIstio":true}}`

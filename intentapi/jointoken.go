@@ -118,7 +118,8 @@ func addCluster(r *request) (*rest.Response, error) {
 		answer.Script, err = charts.Script(completed, invitation)
 		if spec.MeshCA == "" && !spec.DataPlane.HasZtunnel() {
 			answer.Warnings = append(answer.Warnings, warning.New(warning.MeshCANotIssued, intent.ParseClusterName(answer.Cluster), "the hub does not issue this cluster's mesh CA, so calls between clusters work only if you provide a CA that is signed by a common root. "+
-				"To let the hub issue it, run `meshwright admin ca init` if you haven't, set `meshCA: hub` in the cluster's record, and run this command again"))
+				"To let the hub issue it, run `meshwright admin ca init` if you haven't, set `meshCA: hub` in the cluster's record, and run this command again. "+
+				"If this script has already installed Istio, first uninstall Istio and delete the namespace istio-system"))
 		}
 		return answer, append(recordOps, ops...), err
 	})
@@ -142,7 +143,7 @@ func checkSameRecord(stored, requested *intent.Object, body any) error {
 	var differences []string
 	for key, value := range requested.Metadata.Labels {
 		if storedValue, exists := stored.Metadata.Labels[key]; !exists || storedValue != value {
-			differences = append(differences, "metadata.labels."+key)
+			differences = append(differences, fmt.Sprintf("metadata.labels.%s: %q", key, value))
 		}
 	}
 
@@ -151,7 +152,7 @@ func checkSameRecord(stored, requested *intent.Object, body any) error {
 	before, after := encodeFields(stored.ClusterSpec()), encodeFields(requested.ClusterSpec())
 	for name := range stated {
 		if !bytes.Equal(before[name], after[name]) {
-			differences = append(differences, "spec."+name)
+			differences = append(differences, fmt.Sprintf("spec.%s: %s", name, cmp.Or(string(after[name]), "null")))
 		}
 	}
 	if len(differences) == 0 {
@@ -159,8 +160,8 @@ func checkSameRecord(stored, requested *intent.Object, body any) error {
 	}
 
 	slices.Sort(differences)
-	return intent.Errorf(intent.Conflict, "cluster %s is already registered with other values for %s, so nothing was changed: to change them, run `meshwright edit cluster %[1]s`, and then add the cluster again",
-		stored.Path.ShortClusterName(), strings.Join(differences, ", "))
+	return intent.Errorf(intent.Conflict, "cluster %s is already registered with other values, so nothing was changed: run `meshwright edit cluster %[1]s`, set %s, and then add the cluster again",
+		stored.Path.ShortClusterName(), strings.Join(differences, " and "))
 }
 
 // encodeFields returns the JSON of each field of spec.

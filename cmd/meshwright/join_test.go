@@ -95,11 +95,17 @@ func TestAddClusterAgain(t *testing.T) {
 	h.mustRun("", line...)
 	record := h.mustRun("", "get", "cluster", "depot", "-o", "yaml")
 	for flag, field := range map[string]string{
-		"--label=tier=shop": "metadata.labels.tier", "--label=new=": "metadata.labels.new", "--region=south": "spec.region",
-		"--gateway-address=192.0.2.99": "spec.gateways", "--network=": "spec.network", "--planned": "spec.planned",
-		"--report-failed-calls": "spec.reportFailedCalls", "--trust-domain=cluster.local": "spec.trustDomain",
+		"--label=tier=shop": `metadata.labels.tier: "shop"`,
+		"--label=new=":      `metadata.labels.new: ""`,
+		"--region=south":    `spec.region: "south"`,
+		"--gateway-address=192.0.2.99": `spec.gateways: [{"name":"eastwestgateway","role":"eastwest","namespace":"istio-system",` +
+			`"selector":{"istio":"eastwestgateway"},"addresses":["192.0.2.99"],"ports":{"tls":15443,"http":80,"https":443}}]`,
+		"--network=":                   `spec.network: ""`,
+		"--planned":                    "spec.planned: true",
+		"--report-failed-calls":        "spec.reportFailedCalls: true",
+		"--trust-domain=cluster.local": `spec.trustDomain: "cluster.local"`,
 	} {
-		h.mustFail("other values for "+field+", so nothing was changed: to change them, run `meshwright edit cluster depot`",
+		h.mustFail("other values, so nothing was changed: run `meshwright edit cluster depot`, set "+field+", and then",
 			"cluster", "add", "depot", flag, "--replace")
 	}
 	second := h.mustRun("", line...)

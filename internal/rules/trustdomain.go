@@ -33,7 +33,7 @@ func WithClusterDefaults(st *state.State, cluster intent.Path, record *intent.Ob
 		defaults = *old.ClusterSpec()
 		isRunning = spec.MeshCA == v1.CAFromHub && (st.HasJoinedAgent(cluster) || st.HasAcknowledgments(cluster))
 	} else if previous, ok := PreviousIdentity(st, cluster); ok {
-		defaults.TrustDomain, defaults.MeshCA, defaults.Network = previous.TrustDomain, previous.MeshCA, previous.Network
+		defaults = *previous.Spec()
 	} else {
 		defaults.MeshCA = DefaultMeshCA(st, &spec)
 	}

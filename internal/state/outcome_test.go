@@ -58,7 +58,7 @@ func examples() map[string]*Outcome {
 		"service": {Writes: Keys{1}, Objects: []StoredObject{{servicePath, exampleService()}}},
 		"put":     put,
 		"reserve": {At: epoch, Reservation: &Reservation{"write", NormalPriority, Keys{5, 6}, time.Second}},
-		"delete":  {Writes: Keys{1}, Objects: []StoredObject{{Path: a}}, ResetClusters: []intent.Path{a}, Tombstones: []Tombstone{{a, epoch, ClusterIdentity{"a.example", v1.CAFromHub, nil, "retired"}}}},
+		"delete":  {Writes: Keys{1}, Objects: []StoredObject{{Path: a}}, ResetClusters: []intent.Path{a}, Tombstones: []Tombstone{{a, epoch, ClusterIdentity{"a.example", v1.CAFromHub, nil, nil, "retired"}}}},
 		"rollout": {Writes: Keys{1}, Objects: []StoredObject{{rollout, &intent.Object{Path: rollout, Spec: &intent.RolloutSpec{
 			Changes: []intent.RolloutChange{{Method: intent.Put, Path: a}}, Aborted: map[intent.Path]intent.Edits{a: {Added: []uint64{1}, Removed: []uint64{2}}},
 			Hold:     &intent.Hold{Versions: []intent.HeldVersion{{Path: a, Object: put.Objects[0].Body}}, Keys: put.Writes},

@@ -37,17 +37,23 @@ type Tombstone struct {
 // A ClusterIdentity holds the fields of a cluster record that are fixed when the cluster's Istio is installed, and
 // whether the cluster had lost that identity.
 type ClusterIdentity struct {
-	TrustDomain   string      `json:"trustDomain"`
-	MeshCA        v1.CASource `json:"meshCA,omitempty"`
-	Network       *string     `json:"network,omitempty"`
-	ShutOutReason string      `json:"shutOutReason,omitempty"` // see [intent.Object.ShutOutReason]
+	TrustDomain       string      `json:"trustDomain"`
+	MeshCA            v1.CASource `json:"meshCA,omitempty"`
+	Network           *string     `json:"network,omitempty"`
+	ReportFailedCalls *bool       `json:"reportFailedCalls,omitempty"`
+	ShutOutReason     string      `json:"shutOutReason,omitempty"` // see [intent.Object.ShutOutReason]
+}
+
+// Spec returns a record with the fields of the identity.
+func (i ClusterIdentity) Spec() *v1.ClusterSpec {
+	return &v1.ClusterSpec{TrustDomain: i.TrustDomain, MeshCA: i.MeshCA, Network: i.Network, ReportFailedCalls: i.ReportFailedCalls}
 }
 
 // NewTombstone returns the tombstone for deleting a cluster that exists in s.
 func (s *State) NewTombstone(cluster intent.Path) Tombstone {
 	record := s.Get(cluster)
 	spec := record.ClusterSpec()
-	identity := ClusterIdentity{TrustDomain: spec.TrustDomain, MeshCA: spec.MeshCA, Network: spec.Network}
+	identity := ClusterIdentity{TrustDomain: spec.TrustDomain, MeshCA: spec.MeshCA, Network: spec.Network, ReportFailedCalls: spec.ReportFailedCalls}
 	if record.IsShutOut() {
 		identity.ShutOutReason = record.ShutOutReason()
 	}

@@ -95,7 +95,7 @@ func (f *fleet) join(t *testing.T) {
 	detour(t, "WrongJoin", func(t *testing.T) {
 		f.hub.follow(t, "ca init --root")
 		f.shop1.expectFailure(t, "(export TIMEOUT=10 NODE=192.0.2.1 IMAGE=registry.example/meshwright:l; "+lines[0].Text+")", "Failed to pull image")
-		edit := f.shop1.expectFailure(t, lines[0].Text, "other values for spec.gateways.*`(.*)`")[1]
+		edit := f.shop1.expectFailure(t, lines[0].Text, "other values.*`(.*)`, set spec.gateways")[1]
 		f.shop1.shell.Exec(t, "EDITOR='sed -i s/192.0.2.1/192.0.2.10/' "+edit)
 
 		// This attempt fails after the agent has connected.

@@ -215,7 +215,8 @@ issuer=$(kubectl --namespace istio-system get secret cacerts --ignore-not-found 
 if [ "$issuer" != hub ]; then
   echo "This cluster already has a mesh CA in the namespace istio-system:" $authorities >&2
   echo "If an uninstalled Istio has left it behind, delete it, and run this script again." >&2
-  echo "To keep it, set meshCA: cluster in the cluster record, and generate this script again." >&2
+  echo "If no app uses this Istio yet, uninstall it, delete the namespace istio-system, and generate this script again." >&2
+  echo "To keep the CA, set meshCA: cluster in the cluster record, and generate this script again." >&2
   echo "To replace it, follow 'meshwright help tasks/join-running-istio'." >&2
   exit 1
 fi
