@@ -202,7 +202,7 @@ func TestCommitsDuringRollout(t *testing.T) {
 	r.expect(stockCalls, "timeout: 9s", "")
 
 	r.must(200, "POST", first+"/pause", "")
-	diff(t, "behind a pause", fmt.Sprintf("rollout %s is changing group retail/prod, and is paused: run `meshwright rollout resume %[1]s` or `meshwright rollout abort %[1]s`, or revert its change", path.Base(first)),
+	diff(t, "behind a pause", fmt.Sprintf("rollout %s is changing group retail/prod, and is paused: if its change is at fault, revert it, or run `meshwright rollout abort %[1]s` and then apply the correction; only if all of its change is good, run `meshwright rollout resume %[1]s`", path.Base(first)),
 		r.commit(409).member(t, "detail"))
 
 	diff(t, "the phase", "Succeeded", r.must(200, "POST", first+"/complete", "").member(t, "phase"))
@@ -214,7 +214,7 @@ func TestCommitsDuringRollout(t *testing.T) {
 }
 
 func stillChanging(rollout, subject string) string {
-	return fmt.Sprintf("rollout %s is still changing %s: wait for it to end, undo it with `meshwright rollout abort %[1]s`, or, if all of its change is good, hurry it with `meshwright rollout promote %[1]s --full`", path.Base(rollout), subject)
+	return fmt.Sprintf("rollout %s is still changing %s: if this write corrects it, run `meshwright rollout abort %[1]s` first; otherwise wait for it to end, or, if all of its change is good, hurry it with `meshwright rollout promote %[1]s --full`", path.Base(rollout), subject)
 }
 
 // wait commits the folder behind a rollout, and returns a function that sends the same commit again.
@@ -396,20 +396,57 @@ func TestAbortedChangeStaysOut(t *testing.T) {
 	diff(t, "the same commit during the rollback", blocked("service retail/prod/pay, service retail/prod/stock"), r.commit(409).member(t, "detail"))
 	r.finish(rollout)
 
-	r.service("stock", "clients: [till], routes: [{name: renamed, timeout: 9s, priority: 2}]")
-	diff(t, "another name and field of the new route", blocked("service retail/prod/pay, service retail/prod/stock"), r.commit(409).member(t, "detail"))
+	r.service("stock", "clients: [till, web], "+slowRoute)
+	diff(t, "an addition", blocked("service retail/prod/pay, service retail/prod/stock"), r.commit(409).member(t, "detail"))
 	r.service("stock", "clients: [till], routes: [{name: slow, timeout: 8s}]")
 	diff(t, "an edit of the other document", blocked("service retail/prod/pay"), r.commit(409).member(t, "detail"))
-	r.service("pay", pay+"clients: [till], routes: [{name: r, timeout: 1ms, priority: 3}]")
+	r.service("pay", pay+"clients: [till], routes: [{name: r, timeout: 1ms, priority: 2, retries: {attempts: 2}}]")
 	diff(t, "an edit of another field, without a strategy", blocked("service retail/prod/pay"), r.apply(409).member(t, "detail"))
 
-	r.service("pay", pay+"clients: [till], routes: [{name: r, timeout: 4s, priority: 3}]") // the revocation of kiosk stays
+	r.service("pay", pay+"clients: [till], routes: [{name: r, timeout: 4s, priority: 2}]") // the revocation of kiosk stays
 	corrected := r.startRollout()
 	r.abort(corrected)
 	r.must(200, "DELETE", "/v2/projects/retail/groups/prod/services/stock/clients/kiosk", "")
 	r.must(200, "POST", corrected+"/forget", "")
 	r.finish(r.startRollout())
 	r.expect(stockCalls, "timeout: 4s timeout: 8s", "timeout: 4s timeout: 8s")
+}
+
+func TestCorrectionNeedsOnlyCommit(t *testing.T) {
+	const clients = "clients: [till, kiosk], "
+	const hasty = "routes: [{name: main, timeout: 10ms, retries: {attempts: 2}}]"
+	for name, test := range map[string]struct{ aborted, corrected string }{
+		"one of two fields":        {clients + hasty, clients + "routes: [{name: main, timeout: 10s, retries: {attempts: 2}}]"},
+		"the harmless field":       {clients + hasty, clients + "routes: [{name: main, timeout: 10ms, retries: {attempts: 3}}]"},
+		"a field in another route": {clients + hasty, clients + "routes: [{name: reads, retries: {attempts: 2}}]"},
+		"one of two entries":       {"clients: [till, kiosk, web], " + hasty, "clients: [till, kiosk, web]"},
+		"a mistaken removal":       {"clients: [till], " + slowRoute, clients + slowRoute},
+		"a mistaken rule": {
+			"clients: [till, {name: kiosk, allow: [GET /itmes]}], " + slowRoute,
+			"clients: [till, {name: kiosk, allow: [GET /items]}], " + slowRoute,
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			r := newRepository(t)
+			r.service("stock", test.aborted)
+			r.abort(r.startRollout())
+			r.commit(409)
+			r.service("stock", test.corrected)
+			r.startRollout()
+		})
+	}
+}
+
+func TestAbortBlocksNoRevocation(t *testing.T) {
+	r := newRepository(t)
+	r.group("prod", "clients: [web]")
+	r.apply(200)
+	r.group("prod", "")
+	r.service("stock", "clients: [till]")
+	r.service("a", "clients: [till]")
+	r.abort(r.startRollout())
+	r.service("a", "clients: [kiosk]")
+	r.startRollout()
 }
 
 // TestAbortedGroupStaysOut lets a colleague edit another part of the group that an aborted commit has changed.

@@ -31,7 +31,7 @@ type RolloutSpec struct {
 	// Hold is what the clusters receive for which [waves.Progress.Holds] is true. It is nil once the rollout has ended.
 	Hold *Hold `json:"hold,omitempty"`
 
-	// Aborted describes the change that an abort has reverted. A write that repeats any of it is rejected.
+	// Aborted describes the change that an abort has reverted. A write that repeats all of it for a document is rejected.
 	Aborted map[Path]Edits `json:"aborted,omitempty"`
 
 	// KnownFailures holds the objects that were already failing before the rollout started, keyed by

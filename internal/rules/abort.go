@@ -52,33 +52,24 @@ func (tx *txn) rollBack(c Command, o *intent.Object) (err error) {
 	return tx.moveRollout(o.Path, r, waves.Event{Action: waves.Cancel, By: c.By, Reason: RevertReason})
 }
 
-// abortedEdits returns the edits from held to stored of the objects at paths, except for revocations. It returns nil if
-// there are none.
+// abortedEdits returns the edits from held to stored of the objects at paths. It omits the documents that have only lost
+// access, so that an abort blocks no revocation. It returns nil if there are no edits.
 func abortedEdits(held, stored *state.State, paths []intent.Path) map[intent.Path]intent.Edits {
-	edits := map[intent.Path]intent.Edits{}
-	for _, c := range withoutRevocations(held, stored, held.ChangesTo(stored, paths)) {
-		switch {
-		case c.New == nil && onlyGrantsAccess(c.Old):
-			continue
-		case c.Path.Kind() == intent.KindGroup && c.Effect() == intent.Updated && !widensGroupClients(c.Old, c.New):
-			c.Old = withNarrowedClients(c.Old, c)
+	changes := held.ChangesTo(stored, paths)
+	doesMore := map[intent.Path]bool{}
+	for _, c := range withoutRevocations(held, stored, changes) {
+		if c.New != nil || !onlyGrantsAccess(c.Old) {
+			doesMore[c.Path.Document()] = true
 		}
-		edits[c.Path] = describeEdits(c.Old, c.New)
 	}
-	if len(edits) == 0 {
+	if len(doesMore) == 0 {
 		return nil
 	}
-	return edits
-}
 
-// editsFor returns the aborted edits that c could repeat. A new route may be an aborted route under another name.
-func editsFor(aborted map[intent.Path]intent.Edits, c state.Change) intent.Edits {
-	edits := aborted[c.Path]
-	if c.Old == nil && c.Path.Kind() == intent.KindRoute {
-		for p, others := range aborted {
-			if p.Kind() == intent.KindRoute && p.Service() == c.Path.Service() {
-				edits.Added = slices.Concat(edits.Added, others.Added)
-			}
+	edits := map[intent.Path]intent.Edits{}
+	for _, c := range changes {
+		if doesMore[c.Path.Document()] {
+			edits[c.Path] = describeEdits(c.Old, c.New)
 		}
 	}
 	return edits
@@ -87,17 +78,22 @@ func editsFor(aborted map[intent.Path]intent.Edits, c state.Change) intent.Edits
 // maxAbortedNames limits the documents that the rejection of an aborted change lists.
 const maxAbortedNames = 20
 
-// checkNotAborted rejects a transaction that repeats any edit of an aborted change. A pipeline applies all of its
+// checkNotAborted rejects a transaction that repeats all of a document's aborted change. A pipeline applies all of its
 // documents for each commit, so the next commit would otherwise deliver the change again.
-func (tx *txn) checkNotAborted() error {
-	changes := tx.changesInGroups()
+func (tx *txn) checkNotAborted(changes []state.Change) error {
 	for _, o := range tx.base.AbortedAt(state.ChangedPaths(changes)...) {
-		var names []string
 		aborted := o.RolloutSpec().Aborted
+		isCorrected := map[intent.Path]bool{}
+		for p, edits := range aborted {
+			if !hasAllEdits(tx.next.Stored(p), edits) {
+				isCorrected[p.Document()] = true
+			}
+		}
+
+		var names []string
 		for _, c := range changes {
-			edits := editsFor(aborted, c)
 			losesParent := c.Path.Parent() != "" && tx.next.Stored(c.Path.Parent()) == nil // that is another change
-			if !losesParent && len(without(editsIn(c.New, edits), editsIn(c.Old, edits))) > 0 {
+			if !losesParent && !isCorrected[c.Path.Document()] && !hasAllEdits(c.Old, aborted[c.Path]) {
 				names = append(names, document.Mention(c.Path.Document()).Name) // the author may read what the write changes
 			}
 		}

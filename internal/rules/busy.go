@@ -19,7 +19,8 @@ type BusyError struct {
 	IsRevert bool
 }
 
-// Error names the rollout, and the ways to end it.
+// Error names the rollout, and the ways to end it. Undoing comes first, because the other ways would deliver a faulty
+// change to all clusters before its correction.
 func (e *BusyError) Error() string {
 	name, subject := e.Rollout.Name(), "objects that this write depends on"
 	if e.Group != "" {
@@ -29,11 +30,11 @@ func (e *BusyError) Error() string {
 	case e.IsRevert:
 		return fmt.Sprintf("this write reverts rollout %s, which is therefore rolling back; its other changes can be applied when the rollback has ended", name)
 	case e.Phase == waves.Paused:
-		return fmt.Sprintf("rollout %s is changing %s, and is paused: run `meshwright rollout resume %[1]s` or `meshwright rollout abort %[1]s`, or revert its change", name, subject)
+		return fmt.Sprintf("rollout %s is changing %s, and is paused: if its change is at fault, revert it, or run `meshwright rollout abort %[1]s` and then apply the correction; only if all of its change is good, run `meshwright rollout resume %[1]s`", name, subject)
 	case e.Phase == waves.RollingBack:
 		return fmt.Sprintf("rollout %s is rolling back %s: wait for it to end, or hurry it with `meshwright rollout promote %[1]s --full`", name, subject)
 	}
-	return fmt.Sprintf("rollout %s is still changing %s: wait for it to end, undo it with `meshwright rollout abort %[1]s`, or, if all of its change is good, hurry it with `meshwright rollout promote %[1]s --full`", name, subject)
+	return fmt.Sprintf("rollout %s is still changing %s: if this write corrects it, run `meshwright rollout abort %[1]s` first; otherwise wait for it to end, or, if all of its change is good, hurry it with `meshwright rollout promote %[1]s --full`", name, subject)
 }
 
 // Unwrap returns the rejection as an [intent.Error].
@@ -88,7 +89,7 @@ func (tx *txn) reverts(o *intent.Object) bool {
 			return false
 		}
 		change, reversal := describeEdits(held.Object, stored), describeEdits(stored, held.Object)
-		return written == stored || len(editsIn(written, change)) > 0 || len(editsIn(written, reversal)) < len(reversal.Added)+len(reversal.Removed)
+		return written == stored || len(editsIn(written, change)) > 0 || !hasAllEdits(written, reversal)
 	})
 }
 

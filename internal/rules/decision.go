@@ -244,7 +244,8 @@ func (tx *txn) applyTransaction(c Command, d *Decision) error {
 	}
 
 	changes := tx.changesInGroups()
-	doesMore := len(withoutRevocations(tx.base, tx.next, changes)) > 0 || slices.ContainsFunc(tx.heldDeletions, isMoreThanAccess)
+	otherChanges := withoutRevocations(tx.base, tx.next, changes)
+	doesMore := len(otherChanges) > 0 || slices.ContainsFunc(tx.heldDeletions, isMoreThanAccess)
 	if !doesMore {
 		d.RevokesInGroups = len(changes)+len(tx.heldDeletions) > 0
 		d.IsRevocation = d.RevokesInGroups && !slices.ContainsFunc(tx.Changes(), func(c state.Change) bool { return !CanHold(c) })
@@ -253,7 +254,7 @@ func (tx *txn) applyTransaction(c Command, d *Decision) error {
 
 	reverted, busy := tx.checkGroupsAreFree()
 	if reverted == nil {
-		return cmp.Or(tx.checkNotAborted(), busy)
+		return cmp.Or(tx.checkNotAborted(otherChanges), busy)
 	}
 	d.Reverted = reverted.Path
 	return tx.rollBack(c, reverted)

@@ -78,3 +78,8 @@ func editsIn(o *intent.Object, edits intent.Edits) []uint64 {
 	}
 	return sets.List(sets.New(edits.Added...).Intersection(present).Union(sets.New(edits.Removed...).Difference(present)))
 }
+
+// hasAllEdits reports whether o, which may be nil, contains each of edits.
+func hasAllEdits(o *intent.Object, edits intent.Edits) bool {
+	return len(editsIn(o, edits)) == len(edits.Added)+len(edits.Removed)
+}

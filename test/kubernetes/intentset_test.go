@@ -248,8 +248,8 @@ func (m *managementCluster) waitForRollout(t *testing.T) {
 
 	for _, timeout := range []string{"15s", "16s"} {
 		m.putSpec(t, prodSet, m.specWith(withTimeout(m.catalog, timeout)))
-		m.waitForStatus(t, prodSet, setStatus{"Waiting", "1/2", fmt.Sprintf("rollout %s is still changing group shop/prod: wait for it to end, "+
-			"undo it with `meshwright rollout abort %[1]s`, or, if all of its change is good, hurry it with `meshwright rollout promote %[1]s --full`", rollout)})
+		m.waitForStatus(t, prodSet, setStatus{"Waiting", "1/2", fmt.Sprintf("rollout %s is still changing group shop/prod: if this write corrects it, "+
+			"run `meshwright rollout abort %[1]s` first; otherwise wait for it to end, or, if all of its change is good, hurry it with `meshwright rollout promote %[1]s --full`", rollout)})
 	}
 	m.shell.Exec(t, "meshwright rollout promote --full "+rollout)
 	m.waitForStatus(t, prodSet, readyEverywhere)

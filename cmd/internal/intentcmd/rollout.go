@@ -91,7 +91,7 @@ func newRolloutStatus(conn *cli.Connection) *cobra.Command {
 			case err != nil, !wait, r.Phase == waves.Succeeded:
 				return err
 			case r.Phase == waves.Paused:
-				return fmt.Errorf("rollout %s is paused: run `meshwright rollout resume %[1]s` or `meshwright rollout abort %[1]s`", r.Name)
+				return fmt.Errorf("rollout %s is paused: run `meshwright rollout abort %[1]s`, or, if all of its change is good, `meshwright rollout resume %[1]s`", r.Name)
 			case r.Phase.IsFinal():
 				return fmt.Errorf("rollout %s did not succeed", r.Name)
 			}
@@ -198,7 +198,7 @@ func writeRollout(w io.Writer, r *response.Rollout) {
 		fmt.Fprintf(w, "  %s %s\n", rolloutVerb(c.Method), document.Name(c.Path))
 	}
 	if r.BlocksRepetition {
-		fmt.Fprintf(w, "A write that repeats any of this change is rejected. To allow it, run: meshwright rollout forget %s\n", r.Name)
+		fmt.Fprintf(w, "Each document of this change is rejected until you correct or revert it. To allow it unchanged, run: meshwright rollout forget %s\n", r.Name)
 	}
 	fmt.Fprintln(w)
 	cli.WriteRow(w, "WAVE", "STEP", "CLUSTER", "CONFIGURATION", "SYNC", "HEALTH", "EVIDENCE", "MESSAGE")
