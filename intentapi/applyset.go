@@ -137,7 +137,7 @@ func (r *request) describeSetApply(st *state.State, name string, ops []intent.Op
 			}
 		}
 		for _, revocation := range record.Revoked {
-			if p := revocation.Path.Document(); isWritten[p] || coversAll && !revocation.IsPruned {
+			if p := revocation.Path.Document(); isWritten[p] && revocation.AwaitsApply() || coversAll && !revocation.IsSettled {
 				a.Settled = append(a.Settled, p)
 			}
 		}

@@ -171,8 +171,8 @@ func TestApplyNeedsNoConfirmation(t *testing.T) {
 			s.must(200, "DELETE", tillDocument, "")
 			return editFiles("clients: [till, ", "clients: [kiosk, ")
 		},
-		"the client returns after the files have followed": func(s *server) string {
-			s.must(200, "DELETE", tillDocument, "")
+		"an edit is undone after the files have followed": func(s *server) string {
+			s.must(200, "POST", "/v2/apply", editFiles("clients: [till, ", "clients: ["), yamlHeader)
 			s.must(200, "POST", pruneMain, editFiles("clients: [till, ", "clients: ["), yamlHeader)
 			return emergencyFiles
 		},
@@ -237,6 +237,133 @@ func TestIndirectReadmission(t *testing.T) {
 			diff(t, "objects", strings.Fields(test.want), s.refusal("/v2/apply?prune=true&confirm=true&set="+test.set, test.files).Objects)
 		})
 	}
+}
+
+const (
+	kioskName = "client/retail/prod/stock/kiosk"
+	kioskURL  = "/v2/projects/retail/groups/prod/services/stock/clients/kiosk"
+)
+
+// applyStock applies the folder with the given clients of the service stock.
+func (r *repository) applyStock(clients string) {
+	r.t.Helper()
+	r.service("stock", "clients: ["+clients+"]")
+	r.apply(200)
+}
+
+func TestDeletedClientReturnsOnlyByName(t *testing.T) {
+	deleteKiosk := func(r *repository) reply { return r.must(200, "DELETE", kioskURL, "") }
+	for name, incident := range map[string]func(*repository){
+		"the files have not followed": func(r *repository) { deleteKiosk(r) },
+		"the files follow in an aborted commit": func(r *repository) {
+			deleteKiosk(r)
+			r.service("stock", "clients: [till], "+slowRoute)
+			r.abort(r.startRollout())
+		},
+		"the files follow with an empty list of calls": func(r *repository) {
+			deleteKiosk(r)
+			r.applyStock("till, {name: kiosk, allow: []}")
+		},
+		"a rollout was removing the client": func(r *repository) {
+			r.service("stock", "clients: [till], "+slowRoute)
+			rollout := r.startRollout()
+			diff(r.t, "whether the files must follow", false, strings.Contains(deleteKiosk(r).body, "still describes"))
+			r.abort(rollout)
+		},
+		"a rollout was removing the service": func(r *repository) {
+			delete(r.files, "service stock")
+			rollout := r.startRollout()
+			deleteKiosk(r)
+			r.abort(rollout)
+		},
+		"the service is pruned": func(r *repository) {
+			deleteKiosk(r)
+			delete(r.files, "service stock")
+			r.apply(200)
+		},
+		"the service has lost its label": func(r *repository) {
+			deleteKiosk(r)
+			r.service("stock", "clients: [till]")
+			r.must(200, "POST", "/v2/apply", r.files["service stock"])
+		},
+	} {
+		for way, apply := range map[string]string{"with the set": "/v2/apply?set=retail&confirm=", "by hand": "/v2/apply?confirm="} {
+			t.Run(name+"/"+way, func(t *testing.T) {
+				r := newRepository(t)
+				incident(r)
+				r.service("stock", "clients: [till, kiosk]")
+				for _, consent := range []string{"false", "true", "service/retail/prod/stock"} {
+					diff(t, "confirm="+consent, []string{kioskName}, r.refusal(apply+consent, r.folder()).Objects)
+				}
+				r.expect("sa/kiosk", "", "")
+				r.must(200, "POST", apply+kioskName, r.folder())
+				r.expect("sa/kiosk", "sa/kiosk", "sa/kiosk")
+
+				r.applyStock("till") // it is an ordinary client again
+				r.applyStock("till, kiosk")
+			})
+		}
+	}
+}
+
+func TestDeletedClientUnderAnotherName(t *testing.T) {
+	const renamed = "client/retail/prod/stock/pos"
+	r := newRepository(t)
+	r.must(200, "DELETE", kioskURL, "")
+	r.applyStock("till")
+	r.service("stock", "clients: [till, {name: pos, app: kiosk, allow: [GET /a]}]")
+	diff(t, "objects", []string{renamed}, r.refusal(applyAll, r.folder()).Objects)
+	r.must(200, "POST", "/v2/apply?set=retail&confirm="+renamed, r.folder())
+	r.applyStock("till, {name: pos, app: kiosk}")
+}
+
+func TestDeletedClientAffectsNoOtherWrite(t *testing.T) {
+	r := newRepository(t)
+	r.must(200, "DELETE", kioskURL, "")
+	r.applyStock("till")
+	revision := r.currentRevision()
+	r.apply(200)
+	diff(t, "the revision after the same commit", revision, r.currentRevision())
+
+	r.must(200, "DELETE", urlOf("service/retail/prod/pay"), "")
+	r.must(200, "POST", "/v2/apply", r.files["service pay"])
+
+	r.service("a", "clients: [kiosk]") // in no set
+	r.must(200, "POST", "/v2/apply", r.files["service a"])
+	r.must(200, "DELETE", urlOf("client/retail/prod/a/kiosk"), "")
+	r.must(200, "POST", "/v2/apply", r.files["service a"])
+}
+
+func TestConfirmedReadmissionGivesNoAdvice(t *testing.T) {
+	const apply = "/v2/apply?set=retail&confirmations="
+	r := newRepository(t)
+	r.must(200, "DELETE", kioskURL, "")
+	want := "this change has a confirmation, and client retail/prod/stock/kiosk would get back access that was revoked outside the apply set at revision " + r.currentRevision()
+	confirmation := r.refusal(apply, r.folder()).Confirmation
+	diff(t, "the warnings", []any{want}, r.must(200, "POST", apply+confirmation, r.folder()).warnings(t))
+}
+
+// TestFullRecordForgetsOldestSettledClient records 1,001 revocations. The files agree with the second and the third.
+func TestFullRecordForgetsOldestSettledClient(t *testing.T) {
+	r := newRepository(t)
+	var many string
+	for i := range 499 {
+		many += fmt.Sprintf("{name: c%03d, app: till}, ", i)
+	}
+	r.service("a", "clients: ["+many+"]")
+	r.service("b", "clients: ["+many+"]")
+	r.apply(200)
+	original := r.files["service pay"] + r.files["service stock"]
+
+	for _, client := range []string{"pay/till", "stock/till", "stock/kiosk"} {
+		r.must(200, "DELETE", urlOf("client/retail/prod/"+client), "")
+	}
+	for _, name := range []string{"stock", "a", "b"} {
+		r.service(name, "clients: []")
+	}
+	r.must(200, "POST", "/v2/apply?set=retail", r.files["service stock"])
+	r.must(200, "POST", "/v2/apply", r.files["service a"]+r.files["service b"])
+	diff(t, "objects", []string{"client/retail/prod/pay/till", kioskName}, r.refusal("/v2/apply?set=retail", original).Objects)
 }
 
 // TestRevocationAfterMuchDrift revokes a client of a document that the set's record can't list as drifted.
@@ -324,7 +451,7 @@ func TestMoveAndRename(t *testing.T) {
 	s.refusal(pruneRenamed+"&confirm=service/shop/store/stock", service)
 	s.must(200, "POST", pruneRenamed+"&confirm=service/shop/store/stock", strings.Replace(service, "[till, ", "[", 1), yamlHeader)
 	diff(t, "the old name", "Ready: no cluster is affected", fmt.Sprint(s.applySet("team").State, ": ", s.applySet("team").Message))
-	s.must(200, "POST", pruneRenamed, service, yamlHeader)
+	diff(t, "the deleted client", []string{"client/shop/store/stock/till"}, s.refusal(pruneRenamed, service).Objects)
 }
 
 func TestSetNameHasOneOwner(t *testing.T) {

@@ -117,7 +117,8 @@ func TestApplySetDrift(t *testing.T) {
 	s.must(200, "DELETE", "/v2/projects/shop/groups/store/services/prices", "")
 	confirm()
 	diff(t, "after changes by hand", "Drifted 2/2, updated service shop/store/stock, deleted service shop/store/prices", s.describeSet())
-	s.must(200, "POST", "/v2/projects/shop/groups/store/services/stock/rollback", `{"to":`+revision+`}`)
+	s.must(409, "POST", stockDocument+"/rollback", `{"to":`+revision+`}`)
+	s.must(200, "POST", stockDocument+"/rollback?confirm=client/shop/store/stock/audit", `{"to":`+revision+`}`)
 	confirm()
 	diff(t, "after one has changed back", "Drifted 2/2, deleted service shop/store/prices", s.describeSet())
 

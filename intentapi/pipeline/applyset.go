@@ -17,12 +17,17 @@ import (
 // maxOverwrites limits the effects that overwrites lists.
 const maxOverwrites = 20
 
-// readmissions returns the revocations that the write would undo, if it applies a set.
+// readmissionAdvice ends the description of a readmission that is not confirmed.
+const readmissionAdvice = ": make the same revocation in the files"
+
+// readmissions returns the revocations that the write may undo only with a confirmation by name. For a write that applies
+// no set, these are only the deleted clients.
 func (w *write) readmissions() []state.Revocation {
-	if w.command.Set == nil {
+	if w.command.Kind != rules.Transact {
 		return nil
 	}
-	return rules.Readmissions(w.diff.Old, w.diff.New, w.diff.Changes)
+	undone := rules.Readmissions(w.diff.Old, w.diff.New, w.diff.Changes)
+	return slices.DeleteFunc(undone, func(r state.Revocation) bool { return w.command.Set == nil && !r.IsDeletedClient })
 }
 
 // overwrites reports the decisions from outside an apply set that the write would overrule, except for the objects in
@@ -37,7 +42,8 @@ func (w *write) overwrites(consented []intent.Path) (report traffic.LossReport) 
 			verb = "would get"
 		}
 		report.Objects = append(report.Objects, r.Path)
-		report.Effects = append(report.Effects, fmt.Sprintf("%s %s back access that was revoked outside the apply set at revision %s: make the same revocation in the files", document.Name(r.Path), verb, r.Revision))
+		effect := fmt.Sprintf("%s %s back access that was revoked outside the apply set at revision %s", document.Name(r.Path), verb, r.Revision)
+		report.Effects = append(report.Effects, effect+readmissionAdvice)
 	}
 
 	var taken []intent.Path
@@ -80,7 +86,12 @@ func warnOfRevokedSets(_ context.Context, w *write) (out []warning.Warning, _ er
 	for _, set := range slices.Sorted(maps.Keys(revoked)) {
 		var paths []intent.Path
 		for _, r := range revoked[set] {
-			paths = append(paths, r.Path)
+			if !r.IsSettled {
+				paths = append(paths, r.Path)
+			}
+		}
+		if len(paths) == 0 {
+			continue
 		}
 		out = append(out, warning.New(warning.SetMustFollow, paths[0], "apply set "+set+" still describes the earlier version of "+nameObjects(outermost(paths))+
 			": make the same change in its files, or its next apply will be refused"))

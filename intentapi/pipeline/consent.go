@@ -47,6 +47,7 @@ func applyConfirmations(ctx context.Context, w *write) (err error) {
 func (w *write) warnOfConfirmedLosses(ctx context.Context) error {
 	report, err := w.unconfirmedLosses(ctx, Consent{})
 	for _, effect := range report.Effects {
+		effect = strings.TrimSuffix(effect, readmissionAdvice)
 		w.warnings = append(w.warnings, warning.New(warning.DestructiveChange, "", "this change has a confirmation, and "+effect))
 	}
 	return err

@@ -30,7 +30,7 @@ type Consent struct {
 // its author has confirmed that. It never examines a quarantine.
 func guardLosses(ctx context.Context, w *write) error {
 	isGuarded := w.command.Kind == rules.Transact || w.command.Kind == rules.Restore || slices.ContainsFunc(w.diff.Changes, isRetirement)
-	if !isGuarded || w.Consent.ToAll && w.command.Set == nil {
+	if !isGuarded || w.Consent.ToAll && w.command.Kind != rules.Transact {
 		return nil
 	}
 	report, err := w.unconfirmedLosses(ctx, w.Consent)

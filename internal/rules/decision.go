@@ -85,7 +85,7 @@ func Decide(st *state.State, c Command) (*Decision, error) {
 		tx.PutSetApply(applied, c.Rollout != nil || len(st.RolloutsAt(intent.PathsOf(c.Ops)...)) > 0)
 	}
 	if c.Kind == Transact {
-		tx.PutRevocations(revocationsBySet(st, tx.next, tx.Changes(), c.Set))
+		tx.recordRevocations(c)
 	}
 	d.Changes, d.Documents, d.Next, d.Outcome = tx.Changes(), tx.DocumentChanges(), tx.Snapshot(), tx.Outcome()
 	d.Revision, d.Outcome.By = max(st.Revision(), d.Outcome.Revision), c.By

@@ -22,23 +22,96 @@ func Readmissions(old, next *state.State, changes []state.Change) (undone []stat
 		r := state.Revocation{Path: p, Call: callOf(next, p)}
 		for _, set := range sets {
 			r.Revision = max(r.Revision, set.RevokedAt(r))
+			if deletedAt := set.ClientDeletedAt(r); deletedAt > 0 && isNewClient(old, next, p) {
+				r.Revision = max(r.Revision, deletedAt)
+				r.IsDeletedClient = true
+			}
 		}
 		implies := func(outer state.Revocation) bool {
 			return p.IsWithin(outer.Path) && (old.Get(outer.Path) == nil || outer.Path == p.Group() && next.IsInherited(p))
 		}
-		if r.Revision > 0 && mayGrantAccess(old, next, p) && !slices.ContainsFunc(undone, implies) {
+		if r.Revision == 0 || !mayGrantAccess(old, next, p) {
+			continue
+		}
+		if r.IsDeletedClient || !slices.ContainsFunc(undone, implies) {
 			undone = append(undone, r)
 		}
 	}
 	return undone
 }
 
+// isNewClient reports whether the client at p in next is more than an edit of a client that already has access in old.
+func isNewClient(old, next *state.State, p intent.Path) bool {
+	replacesInherited := old.IsInherited(p) && !next.IsInherited(p)
+	return clientVersion{old, p}.allowsNothing() || replacesInherited || callOf(old, p) != callOf(next, p)
+}
+
+// recordRevocations adds to the outcome what a transaction means for the revocations that apply sets remember.
+func (tx *txn) recordRevocations(c Command) {
+	changes := tx.Changes()
+	var readmitted []intent.Path
+	for _, r := range Readmissions(tx.base, tx.next, changes) {
+		if r.IsDeletedClient {
+			readmitted = append(readmitted, r.Path)
+		}
+	}
+
+	revoked := revocationsBySet(tx.base, tx.next, changes, c.Set)
+	for _, client := range deletedClients(c) {
+		addDeletedClient(revoked, tx.base, client)
+	}
+	if len(revoked) == 0 {
+		revoked = nil // as after decoding
+	}
+	tx.PutRevocations(revoked, readmitted)
+}
+
+// deletedClients returns the clients that c deletes by name, rather than by editing or deleting their documents.
+func deletedClients(c Command) (clients []intent.Path) {
+	for _, op := range c.Ops {
+		if c.Set != nil || op.Method != intent.Delete || !op.Path.IsEntry() {
+			return nil
+		}
+		if op.Path.Kind() == intent.KindClient {
+			clients = append(clients, op.Path)
+		}
+	}
+	return clients
+}
+
+// addDeletedClient notes in revoked that a client is deleted from st, if its document belongs to an apply set.
+func addDeletedClient(revoked map[string][]state.Revocation, st *state.State, client intent.Path) {
+	sets := applySetsNear(st, []state.Change{{Path: client}})
+	if len(sets) == 0 {
+		return
+	}
+	for _, rollout := range st.RolloutsAt(client) {
+		if st.Get(client) == nil {
+			st = st.WithHold(rollout)
+		}
+	}
+	driftedSet := setThatMayHaveLost(sets, client.Document())
+	name := cmp.Or(st.Stored(client.Document()).ApplySet(), driftedSet)
+	if name == "" {
+		return
+	}
+	if i := slices.IndexFunc(revoked[name], func(r state.Revocation) bool { return r.Path == client }); i >= 0 {
+		revoked[name][i].IsDeletedClient = true
+		return
+	}
+
+	// The stored document loses no access, as when a rollout is already removing the client.
+	r := state.Revocation{Path: client, Call: callOf(st, client), IsDeletedClient: true, IsSettled: driftedSet == ""}
+	revoked[name] = append(revoked[name], r)
+}
+
 // revocationsBySet returns the access that the changes from old to next take away from the documents of each apply
 // set, other than the one that is being applied, which may be nil.
-func revocationsBySet(old, next *state.State, changes []state.Change, applied *state.SetApply) (revoked map[string][]state.Revocation) {
+func revocationsBySet(old, next *state.State, changes []state.Change, applied *state.SetApply) map[string][]state.Revocation {
+	revoked := map[string][]state.Revocation{}
 	sets := applySetsNear(old, changes)
 	if len(sets) == 0 {
-		return nil
+		return revoked
 	}
 	for _, p := range changedGrants(old, next, changes) {
 		source := p.Document()
@@ -47,19 +120,22 @@ func revocationsBySet(old, next *state.State, changes []state.Change, applied *s
 		}
 		name := old.Stored(source).ApplySet()
 		if name == "" && applied == nil { // a document loses its label if it is applied without its set
-			if i := slices.IndexFunc(sets, func(set *state.ApplySet) bool { return set.MayHaveLost(source) }); i >= 0 {
-				name = sets[i].Name
-			}
+			name = setThatMayHaveLost(sets, source)
 		}
 		if isOwn := applied != nil && applied.Name == name; name == "" || isOwn || !mayGrantAccess(next, old, p) {
 			continue
 		}
-		if revoked == nil {
-			revoked = map[string][]state.Revocation{}
-		}
 		revoked[name] = append(revoked[name], state.Revocation{Path: p, Call: callOf(old, p)})
 	}
 	return revoked
+}
+
+// setThatMayHaveLost returns the name of the first of sets whose files may describe another version of a document, or "".
+func setThatMayHaveLost(sets []*state.ApplySet, document intent.Path) string {
+	if i := slices.IndexFunc(sets, func(set *state.ApplySet) bool { return set.MayHaveLost(document) }); i >= 0 {
+		return sets[i].Name
+	}
+	return ""
 }
 
 // applySetsNear returns the records of the apply sets in the projects of changes.

@@ -47,7 +47,7 @@ type ApplySet struct {
 }
 
 // A Revocation is a write by other means that took access away from a client or a document of an apply set. It is kept
-// until a set applies the document again.
+// until a set applies the document again, or for a deleted client, until the client is readmitted.
 type Revocation struct {
 	Path     intent.Path     `json:"path"`
 	Revision intent.Revision `json:"revision,omitempty"` // 0 in an Outcome
@@ -55,8 +55,21 @@ type Revocation struct {
 	// Call identifies who may call whom according to a client or an external service, whatever its name. It is "" for
 	// other kinds.
 	Call string `json:"call,omitempty"`
-	// IsPruned is true if the document has left the set's files. It may have moved to another set's files.
-	IsPruned bool `json:"pruned,omitempty"`
+	// IsDeletedClient is true for a client that was deleted by name, as by `meshwright delete client`.
+	IsDeletedClient bool `json:"deletedClient,omitempty"`
+	// IsSettled is true if the set's files agree with the revocation. It is still needed, because a pruned document may have
+	// moved to another set's files, and a revert may bring a deleted client back.
+	IsSettled bool `json:"settled,omitempty"`
+}
+
+// matches reports whether r has the path or the call of other.
+func (r Revocation) matches(other Revocation) bool {
+	return r.Path == other.Path || r.Call != "" && r.Call == other.Call
+}
+
+// AwaitsApply reports whether the next apply of the revoked document ends or settles r.
+func (r Revocation) AwaitsApply() bool {
+	return !r.IsDeletedClient || !r.IsSettled
 }
 
 // A SetOwner is the author who first applied a set.
@@ -65,18 +78,28 @@ type SetOwner struct {
 	IsTenant bool   `json:"tenant,omitempty"` // the author could not write all projects
 }
 
-// RevokedAt returns the revision of the last revocation with the path or the call of r, or 0. If the record has
+// RevokedAt returns the revision of the last revocation that matches r and awaits an apply, or 0. If the record has
 // overflowed, everything in its project counts as revoked.
 func (set *ApplySet) RevokedAt(r Revocation) intent.Revision {
 	if r.Path.Project() != set.Project {
 		return 0
 	}
 	for _, known := range slices.Backward(set.Revoked) {
-		if known.Path == r.Path || r.Call != "" && known.Call == r.Call {
+		if known.matches(r) && known.AwaitsApply() {
 			return max(known.Revision, set.OverflowedAt)
 		}
 	}
 	return set.OverflowedAt
+}
+
+// ClientDeletedAt returns the revision at which a client that matches r was last deleted by name, or 0.
+func (set *ApplySet) ClientDeletedAt(r Revocation) intent.Revision {
+	for _, known := range slices.Backward(set.Revoked) {
+		if known.matches(r) && known.IsDeletedClient {
+			return known.Revision
+		}
+	}
+	return 0
 }
 
 // MayHaveLost reports whether the set's files may describe the document at p, although it lacks the set's label.
@@ -164,8 +187,11 @@ func (tx *Txn) PutSetApply(a SetApply, mayOvertake bool) {
 	}
 }
 
-// PutRevocations sets [Outcome.Revoked].
-func (tx *Txn) PutRevocations(revoked map[string][]Revocation) { tx.outcome.Revoked = revoked }
+// PutRevocations sets [Outcome.Revoked] and [Outcome.Readmitted].
+func (tx *Txn) PutRevocations(revoked map[string][]Revocation, readmitted []intent.Path) {
+	tx.outcome.Revoked = revoked
+	tx.outcome.Readmitted = readmitted
+}
 
 // recordApplySets updates the records of the apply sets that an outcome applies, or whose documents it changes.
 func (tx *Txn) recordApplySets(o *Outcome, documents []Change) {
@@ -201,6 +227,13 @@ func (tx *Txn) recordApplySets(o *Outcome, documents []Change) {
 		}
 	}
 
+	for _, project := range intent.ProjectsOf(o.Readmitted) {
+		for _, old := range slices.Collect(tx.next.ApplySets("")) {
+			if old.Project == project {
+				tx.updateApplySet(old.Name, project, func(set *ApplySet) { set.noteReadmissions(o.Readmitted) })
+			}
+		}
+	}
 	if o.SetApply != nil {
 		tx.settleApplySets(a)
 	}
@@ -231,11 +264,13 @@ func (tx *Txn) settleApplySets(a *SetApply) {
 			continue
 		}
 		tx.updateApplySet(old.Name, old.Project, func(set *ApplySet) {
-			set.Revoked = slices.DeleteFunc(set.Revoked, func(r Revocation) bool { return isSettled(r) && isApplied(r.Path.Document()) })
+			set.Revoked = slices.DeleteFunc(set.Revoked, func(r Revocation) bool {
+				return isSettled(r) && isApplied(r.Path.Document()) && !r.IsDeletedClient
+			})
 			for i, r := range set.Revoked {
-				set.Revoked[i].IsPruned = r.IsPruned || isSettled(r)
+				set.Revoked[i].IsSettled = r.IsSettled || isSettled(r)
 			}
-			if !slices.ContainsFunc(set.Revoked, func(r Revocation) bool { return !r.IsPruned }) {
+			if !slices.ContainsFunc(set.Revoked, func(r Revocation) bool { return !r.IsSettled }) {
 				set.OverflowedAt = 0
 			}
 			if len(set.Drifted) > 0 && !tx.next.hasDocumentsOf(set) { // the set was renamed, so no apply would end its drift
@@ -245,9 +280,27 @@ func (tx *Txn) settleApplySets(a *SetApply) {
 	}
 }
 
+// noteReadmissions ends the special protection of deleted clients that have returned. A revocation that is not settled
+// remains, because the files may allow more than what has returned.
+func (set *ApplySet) noteReadmissions(clients []intent.Path) {
+	set.Revoked = slices.DeleteFunc(set.Revoked, func(r Revocation) bool { return r.IsSettled && slices.Contains(clients, r.Path) })
+	for i, r := range set.Revoked {
+		set.Revoked[i].IsDeletedClient = r.IsDeletedClient && !slices.Contains(clients, r.Path)
+	}
+}
+
+// noteRevocation records r. A full record first forgets its oldest settled revocation.
 func (set *ApplySet) noteRevocation(r Revocation) {
-	isFull := len(set.Revoked) == maxRevocations
-	set.Revoked = slices.DeleteFunc(set.Revoked, func(old Revocation) bool { return old.Path == r.Path || isFull && old.IsPruned })
+	replaced := slices.IndexFunc(set.Revoked, func(old Revocation) bool { return old.Path == r.Path })
+	if replaced >= 0 {
+		r.IsDeletedClient = r.IsDeletedClient || set.Revoked[replaced].IsDeletedClient
+	} else if len(set.Revoked) == maxRevocations {
+		replaced = slices.IndexFunc(set.Revoked, func(old Revocation) bool { return old.IsSettled })
+	}
+	if replaced >= 0 {
+		set.Revoked = slices.Delete(set.Revoked, replaced, replaced+1)
+	}
+
 	if len(set.Revoked) < maxRevocations {
 		set.Revoked = append(set.Revoked, r)
 	} else {
