@@ -122,12 +122,17 @@ func Plan(ctx context.Context, d *diff.Diff, s *waves.Strategy) (steps []waves.S
 	if err != nil || steps[0].Wave == 1 {
 		return steps, warnings, err
 	}
+	affectsFirstWave := slices.ContainsFunc(change.clusters, func(cluster intent.Path) bool { return chosen[cluster] == 1 })
+
 	// Without a first wave, many clusters would receive an untested change at once.
 	canary := steps[0].Clusters[0]
 	chosen[intent.ParseClusterName(canary)] = 1
 	steps, warnings, err = change.order(old, chosen)
 	if err == nil && steps[0].Wave > 1 {
 		return nil, nil, intent.Errorf(intent.Invalid, "no cluster in the first wave can safely receive the change first: choose from %s", listClusters(old, steps[0].Clusters))
+	}
+	if !affectsFirstWave {
+		return steps, warnings, err
 	}
 	return steps, append(warnings, warning.New(warning.CanaryReplaced, "", "no cluster in the first wave can safely receive the change first, so the rollout starts with "+intent.FormatClusters(canary)+" instead")), err
 }

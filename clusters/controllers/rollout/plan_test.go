@@ -103,8 +103,9 @@ func TestPlan(t *testing.T) {
 		{"clusters that keep to themselves need no order", ops{place(t, shops, shops)}, fleettest.ServiceOps(t, 0, 1), firstWave("c1"), []string{"1: c1", "2: c2 c3"}},
 		{"no order is safe", ops{star, split(t, "v1")}, ops{split(t, "v2")}, firstWave("c1"), []string{"c1 and c0 are in different waves, and calls to svc0.shop.mesh.internal would fail regardless of which cluster receives the change first: roll out the additions first and the removals afterward, or put 4 clusters (c0 and others) in the same wave"}},
 		{"a host is renamed", ops{star}, ops{fleettest.PutOp(t, fleettest.ServicePath(0, 0), renamed)}, firstWave("c1"), []string{"this change renames svc0.shop.mesh.internal to new.shop.mesh.internal, so calls would fail regardless of which cluster receives it first: keep the old service, and add a service for new.shop.mesh.internal with the same app and clients; when that rollout has ended and the callers use the new host, delete the old service"}},
-		{"the first wave is not affected", ops{star}, ops{split(t, "v1")}, firstWave("c4"), []string{"1: c0", "2: c1 c2 c3", "no cluster in the first wave can safely receive the change first, so the rollout starts with c0 instead"}},
-		{"another canary goes alone", ops{place(t, shops, shops)}, fleettest.ServiceOps(t, 0, 1), firstWave("c4"), []string{"1: c1", "2: c2 c3", "no cluster in the first wave can safely receive the change first, so the rollout starts with c1 instead"}},
+		{"the first wave is not affected", ops{star}, ops{split(t, "v1")}, firstWave("c4"), []string{"1: c0", "2: c1 c2 c3"}},
+		{"another canary goes alone", ops{place(t, shops, shops)}, fleettest.ServiceOps(t, 0, 1), firstWave("c4"), []string{"1: c1", "2: c2 c3"}},
+		{"the first wave must go last", ops{star, split(t, "v1", "v2")}, ops{split(t, "v2")}, firstWave("c0"), []string{"1: c1", "2: c2 c3", "2: c0", "wave 2 also includes c0" + moved, "no cluster in the first wave can safely receive the change first, so the rollout starts with c1 instead"}},
 		{"a name is misspelled", ops{star}, ops{split(t, "v1")}, firstWave("c9"), []string{"wave 1 names the cluster c9, which does not exist"}},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
