@@ -449,6 +449,24 @@ func TestAbortBlocksNoRevocation(t *testing.T) {
 	r.startRollout()
 }
 
+func TestWarningOfChangedPlacement(t *testing.T) {
+	for placement, mayRemoveAccess := range map[string]bool{
+		"clusters: [shop-1, shop-2]":                 false,
+		"selector: {tier: shop}":                     false,
+		"clusters: [shop-1], selector: {tier: shop}": false,
+		"clusters: [shop-2]":                         true,
+		"selector: {tier: none}":                     true,
+	} {
+		r := newRepository(t)
+		group := r.files["group prod"]
+		r.files["group prod"] = strings.Replace(group, "placements: [", "placements: [{apps: [job], clusters: [shop-1]}, ", 1)
+		r.service("pay", "globalName: pay.example.com, clients: [job]")
+		r.apply(200)
+		r.files["group prod"] = strings.Replace(group, "placements: [", "placements: [{apps: [job], "+placement+"}, ", 1)
+		diff(t, placement, mayRemoveAccess, strings.Contains(r.plan().body, "may remove access"))
+	}
+}
+
 // TestAbortedGroupStaysOut lets a colleague edit another part of the group that an aborted commit has changed.
 func TestAbortedGroupStaysOut(t *testing.T) {
 	r := newRepository(t)

@@ -4,6 +4,8 @@ import (
 	"slices"
 	"strings"
 
+	"k8s.io/apimachinery/pkg/util/sets"
+
 	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
@@ -56,11 +58,29 @@ func RevokedAccess(old, next *state.State, changes []state.Change) (paths []inte
 	for _, p := range changedGrants(old, next, changes) {
 		service := next.Get(p.Service())
 		isMoot := p.Kind() == intent.KindClient && (service == nil || !intent.RestrictsCallers(service))
-		if p.Group() != "" && !isMoot && mayGrantAccess(next, old, p) {
+		if p.Group() != "" && !isMoot && mayGrantAccess(next, old, p) && !groupKeepsAccess(old, next, p) {
 			paths = append(paths, p)
 		}
 	}
 	return paths
+}
+
+// groupKeepsAccess reports whether p is a group that keeps its clients, and whose apps keep their service accounts and their
+// current clusters, however its placements select them.
+func groupKeepsAccess(old, next *state.State, p intent.Path) bool {
+	before, after := old.Get(p), next.Get(p)
+	if p.Kind() != intent.KindGroup || before == nil || after == nil || widensGroupClients(after, before) {
+		return false
+	}
+	for _, placement := range before.GroupSpec().Placements {
+		app := placement.App
+		keepsAccount := intent.IsSameEncoded(before.GroupSpec().ServiceAccounts[app], after.GroupSpec().ServiceAccounts[app])
+		keepsClusters := sets.New(next.ClustersOfApp(p, app)...).HasAll(old.ClustersOfApp(p, app)...)
+		if !keepsAccount || !keepsClusters {
+			return false
+		}
+	}
+	return true
 }
 
 // RevokedBy returns the [RevokedAccess] of ops, regardless of any rollout. It returns nil if they are invalid.
