@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+	"sigs.k8s.io/yaml"
 
 	"github.com/meshwright/meshwright/cmd/internal/cli"
 	"github.com/meshwright/meshwright/cmd/meshwright/node"
@@ -81,7 +82,12 @@ func (p *gitPipeline) writeDocument(name, kind, metadata, spec string) {
 func (p *gitPipeline) writeShop(n int, fields string) {
 	p.t.Helper()
 	name := fmt.Sprint("shop-", n)
-	p.writeDocument("platform/"+name+".yaml", "Cluster", "name: "+name+", labels: {tier: shop}", "network: "+name+", trustDomain: "+name+".example, "+fields)
+	labels := "tier: shop"
+	if n <= 2 {
+		labels += ", ring: canary"
+	}
+	p.writeDocument("platform/"+name+".yaml", "Cluster", "name: "+name+", labels: {"+labels+"}",
+		"network: "+name+", trustDomain: "+name+".example, "+fields)
 }
 
 func (p *gitPipeline) writeService(name, fields string) {
@@ -89,25 +95,68 @@ func (p *gitPipeline) writeService(name, fields string) {
 	p.writeDocument("shop/"+name+".yaml", "Service", "name: "+name+", project: shop, group: prod", "port: 80, protocol: HTTP, targetPort: 80, clients: [{name: till, allow: [GET /*]}], "+fields)
 }
 
-// runJob runs the steps of the workflow's plan job or apply job, each with its own token, until one fails.
+// A workflowJob is a job of the documented GitHub Actions workflow.
+type workflowJob struct {
+	Concurrency struct{ Group string }
+	Strategy    struct {
+		FailFast *bool `json:"fail-fast"`
+		Matrix   struct{ Include []struct{ Dir, Token string } }
+	}
+	Steps []struct {
+		Run string
+		Env map[string]string
+	}
+}
+
+// job returns the workflow's plan job or apply job, whose directories must be independent of each other.
+func (p *gitPipeline) job(isPlan bool) workflowJob {
+	p.t.Helper()
+	var workflow struct {
+		Concurrency any
+		Jobs        struct{ Plan, Apply workflowJob }
+	}
+	text := regexp.MustCompile("(?s)```yaml\n(on: .*?)```").FindStringSubmatch(p.page)[1]
+	if err := yaml.Unmarshal([]byte(text), &workflow); err != nil {
+		p.t.Fatal(err)
+	}
+	job := workflow.Jobs.Apply
+	if isPlan {
+		job = workflow.Jobs.Plan
+	}
+
+	sharesGroup := workflow.Concurrency != nil || !strings.Contains(job.Concurrency.Group, "${{ matrix.dir }}")
+	failsFast := job.Strategy.FailFast == nil || *job.Strategy.FailFast
+	if sharesGroup || failsFast {
+		p.t.Fatalf("one directory can hold up or cancel another: %+v", job)
+	}
+	return job
+}
+
+// runJob runs the workflow's plan job or apply job for each directory, and returns the highest exit code.
 func (p *gitPipeline) runJob(isPlan bool) (code int, output string) {
 	p.t.Helper()
-	steps := regexp.MustCompile(`- run: (sh apply.sh [^>\n]*).*\n.*secrets\.(\w+)`).FindAllStringSubmatch(p.page, -1)
-	if len(steps) != 4 {
-		p.t.Fatalf("the workflow's steps are %q, want two for each job", steps)
-	}
-	for _, step := range steps {
-		if strings.Contains(step[1], "--dry-run") != isPlan {
-			continue
+	job := p.job(isPlan)
+	for _, entry := range job.Strategy.Matrix.Include {
+		expand := strings.NewReplacer("${{ matrix.dir }}", entry.Dir, "${{ secrets[matrix.token] }}", p.issuer.Token(entry.Token)).Replace
+		p.write("plan.md", "")
+		for _, step := range job.Steps {
+			if step.Run == "" || step.Env["GH_TOKEN"] != "" {
+				continue
+			}
+			cmd := exec.CommandContext(p.t.Context(), "sh", "-c", expand(step.Run))
+			cmd.Dir = p.dir
+			cmd.Env = []string{"PATH=" + os.Getenv("PATH"), "MESHWRIGHT_SERVER=" + p.server}
+			cmd.Env = append(cmd.Env, "MESHWRIGHT_TOKEN="+expand(step.Env["MESHWRIGHT_TOKEN"]))
+			text, err := cmd.CombinedOutput()
+			if cmd.ProcessState.ExitCode() < 0 {
+				p.t.Fatal(err)
+			}
+			output += string(text)
+			code = max(code, cmd.ProcessState.ExitCode())
 		}
-		cmd := exec.CommandContext(p.t.Context(), "sh", "-c", step[1])
-		cmd.Dir, cmd.Env = p.dir, []string{"PATH=" + os.Getenv("PATH"), "MESHWRIGHT_SERVER=" + p.server, "MESHWRIGHT_TOKEN=" + p.issuer.Token(step[2])}
-		text, err := cmd.CombinedOutput()
-		if output += string(text); err != nil {
-			return cmd.ProcessState.ExitCode(), output
-		}
+		output += testfile.Read(p.t, filepath.Join(p.dir, "plan.md"))
 	}
-	return cli.ExitOK, output
+	return code, output
 }
 
 func (p *gitPipeline) mustMerge() string {
@@ -254,6 +303,14 @@ func TestPipelineRevokesLastClient(t *testing.T) {
 		p.writeDocument("shop/"+service+".yaml", "Service", "name: "+service+", project: shop, group: prod", "port: 80, protocol: HTTP, targetPort: 80, clients: ["+clients+"]")
 		p.commit(service, cli.ExitOK, "takes effect on all clusters at once")
 	}
+}
+
+func TestPipelineRevokesBesideFailingDirectory(t *testing.T) {
+	t.Parallel()
+	p := startPipeline(t)
+	p.writeShop(3, "regoin: north")
+	p.writeDocument("shop/prices.yaml", "Service", "name: prices, project: shop, group: prod", "port: 80, protocol: HTTP, targetPort: 80")
+	p.commit("a revocation", cli.ExitUsage, "regoin", "takes effect on all clusters at once")
 }
 
 // TestPipelineClosesCluster retires a cluster with a commit, and reverts that commit and the record's deletion.

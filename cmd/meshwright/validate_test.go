@@ -128,7 +128,7 @@ func TestValidateExport(t *testing.T) {
 	got := mustRun(t, mustRun(t, "", nil, "export", server), nil, "validate", "--strict", "-f", "-")
 	want := "not checked: PLACE: the certificates, because the private key is given as a fingerprint and only the hub has the key\n" +
 		"Partially validated 3 objects: no errors, 0 warnings.\n"
-	got, _, _ = strings.Cut(regexp.MustCompile(`\(stdin\):\d+ \(document \d+\)`).ReplaceAllString(got, "PLACE"), "Only the hub")
+	got = regexp.MustCompile(`\(stdin\):\d+ \(document \d+\)`).ReplaceAllString(got, "PLACE")
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
 	}

@@ -283,16 +283,8 @@ func (a *assumptions) mayCauseWarning(w warning.Warning) bool {
 	return false
 }
 
-// uncheckedByKind lists, for each kind, the properties that can't be checked without the real object.
-var uncheckedByKind = map[intent.Kind]string{
-	intent.KindCluster:      "gateways, labels, Istio release and other objects",
-	intent.KindLogicalCloud: "namespace",
-	intent.KindGroup:        "namespace, labels and placements, including the spelling of apps",
-}
-
-// describe returns one line for each kind of object that is assumed to exist on the hub, saying what was not
-// checked.
-func (a *assumptions) describe() (lines []string) {
+// describe names the objects that are assumed to exist on the hub, with one sorted item for each kind.
+func (a *assumptions) describe() (items []string) {
 	names := map[intent.Kind][]string{}
 	for p := range a.assumed {
 		if !a.refused[p] {
@@ -309,18 +301,19 @@ func (a *assumptions) describe() (lines []string) {
 		if len(list) > maxNamed {
 			list = append(list[:maxNamed], fmt.Sprint("and ", len(list)-maxNamed, " more"))
 		}
-		subject := document.NounOf(kind).Singular + " " + list[0] + " is not in the files: whether it"
+		noun := document.NounOf(kind).Singular
 		if len(list) > 1 {
-			subject = document.NounOf(kind).Plural + " " + strings.Join(list, ", ") + " are not in the files: whether each"
+			noun = document.NounOf(kind).Plural
 		}
-		if parts, ok := uncheckedByKind[kind]; ok {
-			lines = append(lines, subject+" exists, and anything that depends on its "+parts)
-		} else {
-			lines = append(lines, subject+" exists, and anything about its child objects except their fields")
+		item := noun + " " + strings.Join(list, ", ")
+		if kind == intent.KindGroup {
+			item += " (including the spelling of apps)"
 		}
+		items = append(items, item)
 	}
+	slices.Sort(items)
 	if len(a.selectors) > 0 && !a.isComplete[intent.KindCluster] {
-		lines = append(lines, "the files describe no clusters: whether the selectors match any cluster, and anything that depends on the matching clusters")
+		items = append(items, "the clusters that selectors match")
 	}
-	return lines
+	return items
 }

@@ -75,8 +75,6 @@ type validationReport struct {
 
 func oneLine(message string) string { return cleanLine(strings.ReplaceAll(message, "\n", " ")) }
 
-const onlyServer = "Only the hub can check conflicts with stored objects, roles, grants, quotas and whether the change needs confirmation. Run `meshwright apply --dry-run` for these checks."
-
 // revocationWarnings follow from revoking the last client or rule. They are never errors, so that a pipeline doesn't
 // hold up a revocation.
 var revocationWarnings = []warning.Name{warning.NoClients, warning.NoOutsideClients, warning.NoAllowRules, warning.AllowRuleDenied}
@@ -115,6 +113,6 @@ func (r *validationReport) print(w io.Writer, accepted map[warningID]bool, isStr
 	if unchecked > 0 {
 		verdict = "Partially validated %s: no errors, %s.\n"
 	}
-	_, err := fmt.Fprintf(w, verdict+onlyServer+"\n", count(r.objects, "object"), count(warnings, "warning"))
+	_, err := fmt.Fprintf(w, verdict, count(r.objects, "object"), count(warnings, "warning"))
 	return err
 }

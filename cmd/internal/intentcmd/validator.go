@@ -8,6 +8,7 @@ import (
 	"maps"
 	"net/http"
 	"slices"
+	"strings"
 
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
@@ -65,7 +66,9 @@ func validate(ctx context.Context, files []document.File) (*validationReport, er
 			if err := v.addWarnings(ctx, assumed); err != nil {
 				return nil, err
 			}
-			v.unchecked = append(v.unchecked, assumed.describe()...)
+			if missing := assumed.describe(); len(missing) > 0 {
+				v.unchecked = append(v.unchecked, "anything that depends on objects outside the files: "+strings.Join(missing, "; "))
+			}
 			return &v.validationReport, nil
 		}
 	}
