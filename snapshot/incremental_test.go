@@ -280,3 +280,24 @@ func TestIncrementalBuildAfterEditOfOneApp(t *testing.T) {
 		}
 	})
 }
+
+func TestEditsOfRandomFleets(t *testing.T) {
+	caches := map[*fleettest.MemoryStore]*Cache{}
+	for e := range fleettest.RandomEdits(t, 80) {
+		if caches[e.Store] == nil {
+			caches[e.Store] = newBuiltCache(e.Store)
+		}
+		caches[e.Store].buildAll(e.New)
+		fresh := newBuiltCache(e.Store)
+		for cluster := range e.New.List(intent.KindCluster, "") {
+			want, got := fresh.Snapshot(cluster.Path), caches[e.Store].Snapshot(cluster.Path)
+			if got == nil { // a new cluster is not watched
+				continue
+			}
+			diff := cmp.Diff(describeSnapshot(want), describeSnapshot(got)) + cmp.Diff(want.Problems(""), got.Problems(""))
+			if diff != "" {
+				t.Fatalf("%s: %s (-built at once +kept current):\n%s", e.Name, cluster.Path, diff)
+			}
+		}
+	}
+}

@@ -54,7 +54,7 @@ func (c ClusterSelector) Includes(cluster *Object) bool {
 		return c.Selector.Matches(cluster.Metadata.Labels)
 	}
 	ref := ClusterRef{ClusterProvider: cluster.Path.Segment(2), Cluster: cluster.Path.Segment(4)}
-	return slices.Contains(c.Clusters, ref) || c.MatchesLabels(cluster.Metadata.Labels, ref.ClusterProvider)
+	return slices.Contains(c.Clusters, ref) || c.MatchesLabels(cluster)
 }
 
 // SelectsByLabel reports whether the set of selected clusters depends on cluster labels.
@@ -62,14 +62,13 @@ func (c ClusterSelector) SelectsByLabel() bool {
 	return c.Selector != nil || slices.ContainsFunc(c.Clusters, func(r ClusterRef) bool { return r.ClusterLabel != "" })
 }
 
-// MatchesLabels reports whether the selector matches a cluster with the given labels and provider. An empty
-// provider matches any provider.
-func (c ClusterSelector) MatchesLabels(labels map[string]string, provider string) bool {
+// MatchesLabels reports whether the selector matches a cluster record by its labels.
+func (c ClusterSelector) MatchesLabels(cluster *Object) bool {
+	labels := cluster.Metadata.Labels
 	return c.Selector.Matches(labels) || slices.ContainsFunc(c.Clusters, func(r ClusterRef) bool {
 		value, isLabeled := labels[r.ClusterLabel]
 		matchesLabel := r.ClusterLabel != "" && isLabeled && value == ""
-		matchesProvider := provider == "" || provider == r.ClusterProvider
-		return matchesLabel && matchesProvider
+		return matchesLabel && r.ClusterProvider == cluster.Path.Segment(2)
 	})
 }
 

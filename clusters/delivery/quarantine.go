@@ -32,7 +32,7 @@ func (o *Observer) UnacknowledgedQuarantine(ctx context.Context, st *state.State
 	})
 }
 
-// requireObjectsQuarantine returns the revision at which the quarantine began, and the clusters whose configuration it
+// scopeOfQuarantine returns the revision at which the quarantine began, and the clusters whose configuration it
 // changed. If that write is no longer in the history, it returns the cluster record's revision and all
 // clusters.
 func scopeOfQuarantine(ctx context.Context, st *state.State, record *intent.Object) (revision intent.Revision, clusters []intent.Path) {

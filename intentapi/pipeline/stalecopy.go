@@ -7,6 +7,8 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/api/warning"
+	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/snapshot/diff"
 	"github.com/meshwright/meshwright/snapshot/plan"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
@@ -17,8 +19,8 @@ import (
 
 // warnOfStaleCopies warns if the write changes access in a way that an earlier bundle's objects would undo.
 func warnOfStaleCopies(ctx context.Context, w *write) ([]warning.Warning, error) {
-	if !slices.ContainsFunc(w.clustersOfUnits(), func(list []intent.Path) bool { return slices.ContainsFunc(list, w.mayHaveStaleCopies) }) {
-		return nil, nil // this check is much cheaper than comparing the clusters' objects
+	if !slices.ContainsFunc(w.diff.Units(), w.mayLeaveStaleCopies) {
+		return nil, nil
 	}
 	effects, err := w.diff.Effects(ctx)
 	var unpruned, ambient []intent.Path
@@ -55,6 +57,48 @@ func (w *write) mayHaveStaleCopies(cluster intent.Path) bool {
 		return false
 	}
 	return !record.ClusterSpec().Planned && record.ClusterSpec().Delivery != v1.DeliverXDS
+}
+
+// mayLeaveStaleCopies reports whether a unit may cause a warning of warnOfStaleCopies. It is much cheaper than comparing
+// all objects, because it generates only a service's previous policies, and encodes nothing.
+func (w *write) mayLeaveStaleCopies(unit intent.Path) bool {
+	d := w.diff
+	before, after := d.Old.Get(unit), d.New.Get(unit)
+	oldClusters, newClusters := d.Clusters(d.Old, before), d.Clusters(d.New, after)
+	if d.Old.MayUseAmbient() || d.New.MayUseAmbient() {
+		return slices.ContainsFunc(oldClusters, w.mayHaveStaleCopies) || slices.ContainsFunc(newClusters, w.mayHaveStaleCopies)
+	}
+	if unit.Kind() == intent.KindGroup || !slices.ContainsFunc(oldClusters, w.mayHaveStaleCopies) {
+		return false
+	}
+	if unit.Kind() != intent.KindService || after == nil || before.ServiceSpec().ExternalSupport {
+		return true
+	}
+
+	servers := state.CommonClusters(oldClusters, d.Old.ServerClusters(before))
+	oldClassOf := d.Classifier(d.Old, before, plan.AccessPart).InOrder(servers)
+	newClassOf := d.Classifier(d.New, after, d.Parts(unit)).InOrder(newClusters)
+	var last struct{ old, next *diff.Class } // consecutive clusters are usually in the same classes
+	for _, cluster := range servers {
+		old, next := oldClassOf(cluster), newClassOf(cluster)
+		if old == last.old && next == last.next || !w.mayHaveStaleCopies(cluster) {
+			continue
+		}
+		if next == nil || lacksAny(next.Output().Configs, old.Output().Configs) {
+			return true
+		}
+		last.old, last.next = old, next
+	}
+	return false
+}
+
+// lacksAny reports whether any of wanted has no namesake in configs.
+func lacksAny(configs, wanted []resource.Config) bool {
+	return slices.ContainsFunc(wanted, func(w resource.Config) bool {
+		return !slices.ContainsFunc(configs, func(c resource.Config) bool {
+			return c.Type == w.Type && c.Namespace == w.Namespace && c.Name == w.Name
+		})
+	})
 }
 
 // hasDirectIstiod reports whether the istiod of a cluster without an agent receives changes over xDS.

@@ -11,6 +11,7 @@ import (
 	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/testing/fleettest"
+	"github.com/meshwright/meshwright/snapshot/diff"
 )
 
 func staleCopyWarning(clusters string) []string {
@@ -170,4 +171,25 @@ func TestLeftoverCopyWarning(t *testing.T) {
 	check("new clusters", nil, 10, 50, v1.DeliverXDS)
 	check("many to bundle", nil, 10, 50, v1.DeliverBundle)
 	check("many from bundle", leftoversOn("50 clusters (c10 and others)"), 10, 50, v1.DeliverXDS)
+}
+
+func TestNoStaleCopyIsRuledOut(t *testing.T) {
+	found := 0
+	for e := range fleettest.RandomEdits(t, 100) {
+		w := &write{diff: diff.New(e.Old, e.New, e.Changes)}
+		effects, _ := w.diff.Effects(t.Context())
+		leavesCopy := func(effect diff.Effect) bool {
+			return slices.ContainsFunc(effect.Objects, needsPruning) && slices.ContainsFunc(effect.Clusters, w.mayHaveStaleCopies)
+		}
+		if !slices.ContainsFunc(effects, leavesCopy) {
+			continue
+		}
+		found++
+		if !slices.ContainsFunc(w.diff.Units(), w.mayLeaveStaleCopies) {
+			t.Fatalf("%s leaves a stale copy without a warning", e.Name)
+		}
+	}
+	if found == 0 {
+		t.Error("no write left a stale copy")
+	}
 }

@@ -76,7 +76,7 @@ func TestSetQueries(t *testing.T) {
 		"client of another group":  {paths(s.ClientClusters(get("G/web-1/S/pay/K/front"))), "C/acme/b"},
 		"no such group":            {paths(s.ClustersOfApp("G/none", "front")), ""},
 		"guests":                   {short(s.CrossGroupClients(lengthen("G/web")), self), "G/web-1/S/pay/K/front"},
-		"selected by":              {short(s.SelectingByLabel(labels("test"), nil), object), "G/web-1 G/web/X/one"},
+		"selected by":              {short(s.SelectingDifferently(state.Change{New: &intent.Object{Metadata: intent.Metadata{Labels: labels("test")}}}), object), "G/web-1 G/web/X/one"},
 		"host":                     {s.Host(cart) + " " + s.Host(get("G/web-1/S/pay")), "cart.shop.mesh.internal pay.example"},
 		"resource namespace":       {s.ResourceNamespace(get("G/web/X/one")) + " " + s.ResourceNamespace(get("G/web/X/two")), "shop other"},
 		"ports":                    {cartSpec.AllPorts()[0].Name + " " + cartSpec.AllPorts()[1].Name + " " + cartSpec.AllPorts()[2].Name, "http-80 tcp-9 x"},

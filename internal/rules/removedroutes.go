@@ -102,7 +102,7 @@ func servicesThatMayLoseRoutes(old *state.State, changes []state.Change) (servic
 			addGroup(c.Path)
 		case kind == intent.KindCluster && !maps.Equal(c.Old.Metadata.Labels, c.New.Metadata.Labels):
 			relabeled = append(relabeled, c.Path)
-			for o := range old.SelectingByLabel(c.Old.Metadata.Labels, c.New.Metadata.Labels) {
+			for o := range old.SelectingDifferently(c) {
 				addGroup(o.Path)
 			}
 		}

@@ -62,13 +62,15 @@ func (s *State) LabeledClusters(provider, label string) []intent.Path {
 	return slices.DeleteFunc(slices.Collect(s.Lookup(ByLabel, label+"=")), func(p intent.Path) bool { return p.Segment(2) != provider })
 }
 
-// SelectingByLabel yields the groups and Istio resources whose label selectors may match a cluster with any of
-// the given label sets.
-func (s *State) SelectingByLabel(labels ...map[string]string) iter.Seq[*intent.Object] {
+// SelectingDifferently yields the groups and Istio resources with a label selector whose result differs between the
+// two versions of a cluster record in any of changes. No selector matches a record that doesn't exist.
+func (s *State) SelectingDifferently(changes ...Change) iter.Seq[*intent.Object] {
+	differs := func(selector intent.ClusterSelector) bool {
+		return slices.ContainsFunc(changes, func(c Change) bool { return matchesLabels(selector, c.Old) != matchesLabels(selector, c.New) })
+	}
 	return func(yield func(*intent.Object) bool) {
 		for p := range s.Lookup(BySelecting, "") {
-			o := s.Get(p)
-			if slices.ContainsFunc(labels, func(l map[string]string) bool { return selectsLabels(o, l) }) && !yield(o) {
+			if o := s.Get(p); slices.ContainsFunc(clusterSelectors(o), differs) && !yield(o) {
 				return
 			}
 		}
@@ -121,17 +123,14 @@ func (s *State) SelectingCluster(cluster intent.Path) iter.Seq[*intent.Object] {
 	}
 }
 
-// selectsLabels reports whether any of o's label selectors matches labels, ignoring the provider.
-func selectsLabels(o *intent.Object, labels map[string]string) bool {
-	return slices.ContainsFunc(clusterSelectors(o), func(c intent.ClusterSelector) bool { return c.MatchesLabels(labels, "") })
+// matchesLabels reports whether selector matches cluster, which may be nil, by its labels.
+func matchesLabels(selector intent.ClusterSelector, cluster *intent.Object) bool {
+	return cluster != nil && selector.MatchesLabels(cluster)
 }
 
 // choosesByLabel reports whether o selects cluster by its labels.
 func choosesByLabel(o *intent.Object, cluster *intent.Object) bool {
-	provider := cluster.Path.Segment(2)
-	return slices.ContainsFunc(clusterSelectors(o), func(c intent.ClusterSelector) bool {
-		return c.MatchesLabels(cluster.Metadata.Labels, provider)
-	})
+	return slices.ContainsFunc(clusterSelectors(o), func(c intent.ClusterSelector) bool { return c.MatchesLabels(cluster) })
 }
 
 // clusterSelectors returns all cluster selectors in o.

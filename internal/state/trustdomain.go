@@ -290,3 +290,8 @@ func (c Change) MayChangePatterns() bool {
 	}
 	return hasOwnDomain(c.Old) || hasOwnDomain(c.New)
 }
+
+// MayHavePatterns reports whether a client runs on enough clusters for a pattern to replace their trust domains.
+func (s *State) MayHavePatterns(client *intent.Object) bool {
+	return len(s.ClientClusters(client)) >= minPatternDomains
+}

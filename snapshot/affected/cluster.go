@@ -44,7 +44,7 @@ func ChangedClusters(old, next *state.State, changes []state.Change) (units []in
 		everywhere, _ = Units(old, next, slices.DeleteFunc(slices.Clone(changes), isOfCluster))
 	}
 	p := &peerFinder{states: []*state.State{old, next}, touched: slices.Sorted(maps.Keys(touched)), units: slices.Clone(units)}
-	p.patterns = servicesWithChangedPatterns(old, next, changes)
+	p.patterns = servicesWithChangedPatterns(old, next, WithoutUnusedLabels(old, next, changes))
 	return units, touched, func(st *state.State, unit *intent.Object) []intent.Path {
 		_, isEverywhere := slices.BinarySearch(everywhere, unit.Path)
 		if path := unit.Path; path.Kind() == intent.KindIstioResource {

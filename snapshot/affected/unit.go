@@ -58,11 +58,21 @@ func newFinder(old, next *state.State, changes []state.Change) finder {
 	f := finder{units: map[intent.Path]bool{}, groups: map[intent.Path]bool{}, clusters: map[intent.Path]bool{}, touched: map[intent.Path]bool{}}
 	f.owned = map[string]map[intent.Path]bool{}
 	f.listed = map[*state.State]map[intent.Path]bool{old: {}, next: {}}
-	var labels []map[string]string
+	for _, c := range changes {
+		if c.Path.Kind() == intent.KindCluster {
+			f.touched[c.Path] = true
+		}
+	}
+	changes = WithoutUnusedLabels(old, next, changes)
+
+	var relabeled []state.Change
 	for _, c := range changes {
 		switch c.Path.Kind() {
 		case intent.KindCluster:
-			labels = append(labels, f.addCluster(old, next, c)...)
+			f.addCluster(old, next, c)
+			if changesLabels(c) {
+				relabeled = append(relabeled, c)
+			}
 		case intent.KindGroup:
 			if c.Old == nil || c.New == nil {
 				f.groups[c.Path] = true
@@ -83,9 +93,9 @@ func newFinder(old, next *state.State, changes []state.Change) finder {
 			}
 		}
 	}
-	if len(labels) > 0 {
-		f.addChoosers(old.SelectingByLabel(labels...))
-		f.addChoosers(next.SelectingByLabel(labels...))
+	if len(relabeled) > 0 { // one pass over all selectors
+		f.addChoosers(old.SelectingDifferently(relabeled...))
+		f.addChoosers(next.SelectingDifferently(relabeled...))
 	}
 	f.add(servicesWithChangedPatterns(old, next, changes)...)
 	f.addAppsSharingAccounts(old, next, changes)
@@ -146,31 +156,18 @@ func (f *finder) foundIn(states []*state.State) iter.Seq2[*state.State, *intent.
 }
 
 // addCluster adds the units that depend on a cluster record, except for those that select the cluster by label.
-// If the labels have changed, it returns the old and new labels, so that the caller can scan all selectors in
-// one pass.
-func (f *finder) addCluster(old, next *state.State, c state.Change) (labels []map[string]string) {
-	f.touched[c.Path] = true
-	for _, o := range []*intent.Object{c.Old, c.New} {
-		if o != nil {
-			labels = append(labels, o.Metadata.Labels)
-		}
-	}
+func (f *finder) addCluster(old, next *state.State, c state.Change) {
 	isReplaced := c.Old != nil && c.New != nil
 	if c.ChangesShutOut() || !isReplaced && next.IsChosenByName(c.Path) {
 		f.addChoosers(old.SelectingCluster(c.Path))
 		f.addChoosers(next.SelectingCluster(c.Path))
 	}
 	if isReplaced {
-		if !reflect.DeepEqual(c.Old.Spec, c.New.Spec) || c.ChangesShutOut() {
+		if !changesOnlyMetadata(c) {
 			f.clusters[c.Path] = true
 		}
-		if maps.Equal(c.Old.Metadata.Labels, c.New.Metadata.Labels) {
-			return nil
-		}
-		f.addScopedServices(next, c.Old, c.New)
-		f.addScopedServices(next, c.New, c.Old)
+		f.add(rescopedServices(next, c)...)
 	}
-	return labels
 }
 
 // addChoosers adds groups and IstioResources whose selected clusters may have changed.
@@ -180,16 +177,6 @@ func (f *finder) addChoosers(objects iter.Seq[*intent.Object]) {
 			f.units[o.Path] = true
 		} else {
 			f.groups[o.Path] = true
-		}
-	}
-}
-
-// addScopedServices adds the services that are scoped by a label of the cluster record one, if the label is
-// missing from the record other or has a different value there.
-func (f *finder) addScopedServices(st *state.State, one, other *intent.Object) {
-	for key, value := range one.Metadata.Labels {
-		if theirs, ok := other.Metadata.Labels[key]; !ok || theirs != value {
-			f.add(slices.Collect(st.ServicesScopedByLabel(key))...)
 		}
 	}
 }

@@ -6,7 +6,9 @@ import (
 	"fmt"
 	"sync"
 
+	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/structpb"
+	networking "istio.io/api/networking/v1alpha3"
 	"istio.io/istio/pkg/config"
 	"istio.io/istio/pkg/config/validation"
 	"istio.io/istio/pkg/config/validation/envoyfilter"
@@ -101,7 +103,7 @@ var validated struct {
 
 // ValidateForCluster returns an error if a generated object is too large or fails Istio's validation.
 func ValidateForCluster(r *resource.Config, unit *intent.Object, cluster intent.Path) error {
-	key := sha256.Sum256([]byte(r.Type.Kind + "\x00" + resource.MustMarshal(r.Spec)))
+	key := sha256.Sum256([]byte(r.Type.Kind + "\x00" + resource.MustMarshal(withoutSelector(r.Spec))))
 	validated.mu.Lock()
 	_, known := validated.specs[key]
 	validated.mu.Unlock()
@@ -118,6 +120,15 @@ func ValidateForCluster(r *resource.Config, unit *intent.Object, cluster intent.
 	}
 	validated.specs[key] = struct{}{}
 	return nil
+}
+
+// withoutSelector returns the part of an EnvoyFilter that many services have in common, and any other spec unchanged.
+// Patches are by far the slowest to validate, and the selector is also validated in the policies for the same pods.
+func withoutSelector(spec proto.Message) proto.Message {
+	if filter, isFilter := spec.(*networking.EnvoyFilter); isFilter && filter.WorkloadSelector != nil {
+		return &networking.EnvoyFilter{ConfigPatches: filter.ConfigPatches, TargetRefs: filter.TargetRefs, Priority: filter.Priority}
+	}
+	return spec
 }
 
 // NewRejection returns the error that rejects unit because its object r can't be delivered to cluster.

@@ -25,9 +25,16 @@ type Effect struct {
 // Effects returns the effects on all clusters whose configuration changes, in no particular order. It fails
 // only if ctx is done.
 func (d *Diff) Effects(ctx context.Context) ([]Effect, error) {
+	return d.effects(ctx, d.Includes, func(intent.Path, classPair) {})
+}
+
+// effects is like [Diff.Effects]. It compares a unit only on the clusters that isWanted selects at that moment, and
+// passes each difference to observe.
+func (d *Diff) effects(ctx context.Context, isWanted func(intent.Path) bool, observe func(intent.Path, classPair)) ([]Effect, error) {
 	root, byCluster := &unitChanges{}, map[intent.Path]*unitChanges{}
 	for _, unit := range d.scope().units {
-		for cluster, pair := range d.changedClasses(ctx, unit) {
+		for cluster, pair := range d.changedClasses(ctx, unit, isWanted) {
+			observe(cluster, pair)
 			byCluster[cluster] = cmp.Or(byCluster[cluster], root).with(pair)
 		}
 	}
@@ -63,7 +70,17 @@ func (d *Diff) Effects(ctx context.Context) ([]Effect, error) {
 
 // ChangedClusters returns the clusters of all [Diff.Effects], in path order.
 func (d *Diff) ChangedClusters(ctx context.Context) (clusters []intent.Path, err error) {
-	effects, err := d.Effects(ctx)
+	// An object that one unit loses may reappear in another unit, so only an update settles that a cluster changes, unless
+	// the cluster loses all of its units.
+	isSettled := map[intent.Path]bool{}
+	hasUpdate := map[classPair]bool{}
+	observe := func(cluster intent.Path, pair classPair) {
+		if _, isKnown := hasUpdate[pair]; !isKnown {
+			hasUpdate[pair] = pair.hasUpdate()
+		}
+		isSettled[cluster] = hasUpdate[pair] || d.New.IsShutOut(cluster)
+	}
+	effects, err := d.effects(ctx, func(cluster intent.Path) bool { return !isSettled[cluster] && d.Includes(cluster) }, observe)
 	for _, e := range effects {
 		clusters = append(clusters, e.Clusters...)
 	}
@@ -89,15 +106,15 @@ func (d *Diff) changedDeliveries() map[intent.Path]response.DeliveryChange {
 // the cluster in that State.
 type classPair struct{ old, next *Class }
 
-// changedClasses yields the clusters on which the unit's objects differ. Clusters with the same difference are
+// changedClasses yields the wanted clusters on which the unit's objects differ. Clusters with the same difference are
 // yielded with the same pair. It stops early if ctx is done.
-func (d *Diff) changedClasses(ctx context.Context, unit intent.Path) iter.Seq2[intent.Path, classPair] {
+func (d *Diff) changedClasses(ctx context.Context, unit intent.Path, isWanted func(intent.Path) bool) iter.Seq2[intent.Path, classPair] {
 	return func(yield func(intent.Path, classPair) bool) {
 		before, oldClassOf := d.classesInOrder(d.Old, unit)
 		after, newClassOf := d.classesInOrder(d.New, unit)
 		canonical, byDifference := map[classPair]classPair{}, map[string]classPair{"": {}}
 		for _, cluster := range state.UniteClusters(before, after) {
-			if !d.Includes(cluster) {
+			if !isWanted(cluster) {
 				continue
 			}
 			pair := classPair{oldClassOf(cluster), newClassOf(cluster)}
@@ -117,6 +134,12 @@ func (d *Diff) changedClasses(ctx context.Context, unit intent.Path) iter.Seq2[i
 			}
 		}
 	}
+}
+
+// hasUpdate reports whether an object is in both classes, with different contents.
+func (p classPair) hasUpdate() bool {
+	changes := resource.Compare(p.old.encoded(), p.next.encoded())
+	return slices.ContainsFunc(changes, func(c resource.Change) bool { return c.Old != nil && c.New != nil })
 }
 
 // difference returns a key that identifies the differing objects and their origins, or "" if no objects differ.

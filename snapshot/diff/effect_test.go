@@ -7,6 +7,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
+	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/internal/testing/fleettest"
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
@@ -60,5 +61,19 @@ func TestEqualClustersShareOneOutput(t *testing.T) {
 	}
 	if len(outputs) != 1 {
 		t.Errorf("five equal shops have %d outputs, want 1", len(outputs))
+	}
+}
+
+func TestChangedClustersAreThoseOfTheEffects(t *testing.T) {
+	for e := range fleettest.RandomEdits(t, 60) {
+		d := New(e.Old, e.New, e.Changes)
+		effects, _ := d.Effects(t.Context())
+		var want []intent.Path
+		for _, effect := range effects {
+			want = state.UniteClusters(want, effect.Clusters)
+		}
+		if got, err := d.ChangedClusters(t.Context()); err != nil || !slices.Equal(got, want) {
+			t.Fatalf("%s: got %v, %v; want %v", e.Name, got, err, want)
+		}
 	}
 }

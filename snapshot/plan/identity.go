@@ -69,8 +69,12 @@ func allowsPatterns(st *state.State, c *Client) bool {
 	return c.ServiceAccount != "" && spec.HasSidecar() && !spec.ExactPrincipals
 }
 
-// ClientDomains returns the summary of the trust domains in a client's policies on all clusters.
+// ClientDomains returns the summary of the trust domains in a client's policies on all clusters. It is empty for a
+// client on so few clusters that its lists are short and have no patterns.
 func ClientDomains(st *state.State, client *intent.Object) state.DomainSummary {
+	if !st.MayHavePatterns(client) {
+		return state.DomainSummary{}
+	}
 	return st.Visibility(st.Get(client.Path.Service())).SummarizeDomains(client, allowsPatterns(st, new(NewClient(st, client))))
 }
 

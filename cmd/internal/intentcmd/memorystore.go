@@ -4,7 +4,6 @@ import (
 	"context"
 	"time"
 
-	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/intentapi"
 	"github.com/meshwright/meshwright/intentapi/parse"
 	"github.com/meshwright/meshwright/intentapi/pipeline"
@@ -29,7 +28,7 @@ func (m *memoryStore) Update(_ context.Context, _ state.Priority, decide state.D
 
 // submit sends a change through the write pipeline as an admin. It also returns the sources for
 // [intentapi.LocateRejection].
-func (m *memoryStore) submit(ctx context.Context, change *intentapi.ChangeSet) (warnings []warning.Warning, sources []*parse.Item, err error) {
+func (m *memoryStore) submit(ctx context.Context, change *intentapi.ChangeSet) (result *pipeline.Result, sources []*parse.Item, err error) {
 	var resolved intentapi.ResolvedChange
 	operations := func(st *state.State) (_ rules.Command, err error) {
 		resolved, err = change.Resolve(st)
@@ -38,6 +37,7 @@ func (m *memoryStore) submit(ctx context.Context, change *intentapi.ChangeSet) (
 
 	writes := pipeline.Pipeline{Store: m, Now: time.Now}
 	options := pipeline.Options{Consent: pipeline.Consent{ToAll: true}, SkipLint: true} // the validator lints separately, to report file positions
-	result, err := writes.Submit(ctx, pipeline.Caller{Identity: access.Unrestricted}, operations, options)
-	return append(result.Warnings, resolved.Warnings...), resolved.Sources, err
+	result, err = writes.Submit(ctx, pipeline.Caller{Identity: access.Unrestricted}, operations, options)
+	result.Warnings = append(result.Warnings, resolved.Warnings...)
+	return result, resolved.Sources, err
 }

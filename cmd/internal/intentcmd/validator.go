@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
 	"net/http"
 	"slices"
 	"strings"
@@ -19,6 +18,7 @@ import (
 	"github.com/meshwright/meshwright/intentapi/parse"
 	"github.com/meshwright/meshwright/intentapi/secrets"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/snapshot/diff"
 	"github.com/meshwright/meshwright/snapshot/review/lint"
 )
 
@@ -30,7 +30,8 @@ const maxRejections = 50
 // applies them again without the rejected document.
 type validator struct {
 	validationReport
-	store memoryStore
+	store    memoryStore
+	accepted *diff.Diff // the write that the store has accepted
 
 	docs     []parse.Item // excludes the rejected documents
 	refused  []parse.Item
@@ -103,9 +104,10 @@ func (v *validator) apply(ctx context.Context, assumed *assumptions) (isAccepted
 		return false, nil
 	}
 
-	warnings, sources, err := v.store.submit(ctx, change)
+	result, sources, err := v.store.submit(ctx, change)
 	if err == nil {
-		v.warnings = append(v.warnings, slices.DeleteFunc(warnings, assumed.mayCauseWarning)...)
+		v.accepted = result.Diff
+		v.warnings = append(v.warnings, slices.DeleteFunc(result.Warnings, assumed.mayCauseWarning)...)
 		return true, nil
 	}
 	if problem.From(err).Status >= http.StatusInternalServerError {
@@ -239,7 +241,7 @@ func (v *validator) addWarnings(ctx context.Context, assumed *assumptions) error
 		}
 	}
 
-	warnings, unanalyzed, err := lint.FirstWriteWarnings(ctx, st, slices.Sorted(maps.Keys(byPath)))
+	warnings, unanalyzed, err := lint.AllWriteWarnings(ctx, v.accepted)
 	if err != nil {
 		return err
 	}

@@ -24,8 +24,9 @@ func (w *writeWarnings) addAutoMTLSWarning(d *diff.Diff, service *intent.Object,
 		return !wasServer
 	})
 
-	for class, members := range d.Classifier(d.Old, was, d.Parts(service.Path)).Partition(clusters) {
-		if s := class.Output().Plan.Service; s != nil && s.TLSMode == v1.TLSMutual && !s.UsesAutoMTLS {
+	for _, members := range plan.ClassesOf(d.Old, was, plan.RoutingPart).Partition(d.Old, clusters) {
+		s := plan.BuildParts(d.Old, was, d.Old.Get(members[0]), plan.RoutingPart).Service
+		if s != nil && s.TLSMode == v1.TLSMutual && !s.UsesAutoMTLS {
 			w.add([]plan.Problem{plan.NewProblem(warning.CallersUseAutoMTLS, service.Path, "callers in the same cluster no longer insist on mutual TLS, "+
 				"and would send plain text to an endpoint without a sidecar: to prevent that, set management.tlsType to MUTUAL")}, members...)
 		}

@@ -27,6 +27,27 @@ func WriteWarnings(ctx context.Context, d *diff.Diff, canRead func(intent.Path) 
 	return w.list(), nil
 }
 
+// A Warning is a problem of an intent.
+type Warning struct {
+	plan.Problem
+	Clusters []intent.Path // the affected clusters; empty for a warning about the intent itself
+}
+
+// AllWriteWarnings returns the [WriteWarnings] for d without a limit, sorted by intent. unanalyzed is the number of
+// clusters that Istio's analyzers skipped. It fails only if ctx is done.
+func AllWriteWarnings(ctx context.Context, d *diff.Diff) (warnings []Warning, unanalyzed int, err error) {
+	w, err := collectWarnings(ctx, d, nil)
+	if err != nil {
+		return nil, 0, err
+	}
+	problems := slices.Collect(maps.Keys(w.clusters))
+	plan.SortProblems(problems)
+	for _, p := range problems {
+		warnings = append(warnings, Warning{p, sorted.Unique(w.clusters[p])})
+	}
+	return warnings, w.unanalyzed, nil
+}
+
 func collectWarnings(ctx context.Context, d *diff.Diff, canRead func(intent.Path) bool) (*writeWarnings, error) {
 	written := slices.DeleteFunc(state.ChangedPaths(d.Changes), func(p intent.Path) bool { return p.Kind() == intent.KindDrainingRoute })
 	w := newWriteWarnings(d.New, written, canRead)

@@ -114,24 +114,49 @@ type podsKey struct {
 	bypassesWaypoint  bool
 }
 
+func (p pods) key() podsKey {
+	return podsKey{cluster: p.cluster, namespace: p.namespace, labels: intent.FormatLabels(p.labels), bypassesWaypoint: p.bypassesWaypoint}
+}
+
+// servicePolicies holds the policies of one service, which are generated once for each class of clusters.
+type servicePolicies struct {
+	classOf plan.ClassFunc
+	byClass map[plan.ClusterClass][]resource.Config
+}
+
+// generatedPolicies returns the policies that service generates for the enforcing proxy on cluster.
+func (s *graphBuilder) generatedPolicies(service, cluster *intent.Object, bypassesWaypoint bool) []resource.Config {
+	if bypassesWaypoint {
+		return generate.SidecarPolicies(plan.ZtunnelAccess(s.state, service, cluster))
+	}
+	policies, isKnown := s.generated[service]
+	if !isKnown {
+		policies = servicePolicies{plan.ClassesOf(s.state, service, plan.AccessPart), map[plan.ClusterClass][]resource.Config{}}
+		s.generated[service] = policies
+	}
+	class := policies.classOf(cluster)
+	if policies.byClass[class] == nil {
+		policies.byClass[class] = generate.SidecarPolicies(plan.SidecarAccess(s.state, service, cluster))
+	}
+	return policies.byClass[class]
+}
+
 // policiesOf returns the policies that apply to p: the raw policies, and the policies that the services
 // selecting p generate for the enforcing proxy.
 func (s *graphBuilder) policiesOf(p pods) []object {
-	key, record := podsKey{cluster: p.cluster, namespace: p.namespace, labels: intent.FormatLabels(p.labels), bypassesWaypoint: p.bypassesWaypoint}, s.state.Get(p.cluster)
+	key := p.key()
+	record := s.state.Get(p.cluster)
 	if known, ok := s.policies[key]; ok {
 		return known
 	}
 	var out []object
-	isAmbient, planAccess := false, plan.SidecarAccess
-	if p.bypassesWaypoint {
-		planAccess = plan.ZtunnelAccess
-	}
+	isAmbient := false
 	for service := range s.state.ServicesSelecting(p.namespace, key.labels) {
 		if !s.state.IsAppOnCluster(service.Path.Group(), service.ServiceSpec().App, record) && !plan.IsRetainedOn(s.state, service, record) {
 			continue
 		}
 		isAmbient = isAmbient || plan.ServedPlane(s.state, service, record).HasZtunnel()
-		configs := generate.SidecarPolicies(planAccess(s.state, service, record))
+		configs := s.generatedPolicies(service, record, p.bypassesWaypoint)
 		for i := range configs {
 			out = append(out, object{Config: &configs[i]})
 		}

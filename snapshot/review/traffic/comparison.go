@@ -37,6 +37,8 @@ type comparison struct {
 	changes       []state.Change
 	units         []intent.Path // the units whose calls may differ, sorted by path
 	groups        *clusterGroups
+
+	otherListeners map[podsKey]bool // the results of hasOtherListener
 }
 
 // newComparison finds the units and clusters that are affected by changes, the differences between f's two
@@ -45,12 +47,25 @@ func newComparison(f *fleet, changes []state.Change, known []response.ClusterGro
 	return newComparisonWith(f, changes, known, (*comparison).addNeighbors)
 }
 
-// newComparisonWith is like newComparison. If only a few cluster records change, addNearby adds the clusters to
-// evaluate, or returns false if all clusters of the affected units must be evaluated.
-func newComparisonWith(f *fleet, changes []state.Change, known []response.ClusterGroup, addNearby func(*comparison, *clusterLists, []intent.Path) bool) *comparison {
+// A nearbyFunc adds the clusters whose calls to a service in st may differ if only the cluster records in changed are
+// modified. It returns false if there are too many.
+type nearbyFunc func(c *comparison, clusters *clusterLists, st *state.State, service *intent.Object, changed []intent.Path) bool
+
+// newComparisonWith is like newComparison. If only a few cluster records change, addNearby selects the clusters to
+// evaluate.
+func newComparisonWith(f *fleet, changes []state.Change, known []response.ClusterGroup, addNearby nearbyFunc) *comparison {
 	old, next := f.states[0], f.states[1]
-	changes = slices.DeleteFunc(slices.Clone(changes), func(c state.Change) bool { return c.Path.Kind() == intent.KindDrainingRoute }) // up-to-date callers don't use draining routes
-	c := &comparison{fleet: f, changes: changes, before: newGraphBuilder(old, f), after: newGraphBuilder(next, f), groups: newClusterGroups(f, known)}
+	changes = slices.DeleteFunc(affected.WithoutUnusedLabels(old, next, changes), func(c state.Change) bool {
+		return c.Path.Kind() == intent.KindDrainingRoute // up-to-date callers don't use draining routes
+	})
+	c := &comparison{
+		fleet:          f,
+		changes:        changes,
+		before:         newGraphBuilder(old, f),
+		after:          newGraphBuilder(next, f),
+		groups:         newClusterGroups(f, known),
+		otherListeners: map[podsKey]bool{},
+	}
 	f.hasSameKeys = !slices.ContainsFunc(changes, func(change state.Change) bool { return change.Path.Service() == "" })
 	var records []intent.Path
 	for _, change := range changes {
@@ -58,15 +73,49 @@ func newComparisonWith(f *fleet, changes []state.Change, known []response.Cluste
 			records = append(records, change.Path)
 		}
 	}
-	var clusters clusterLists
 	isLocal := len(records) == len(changes) && len(records) <= maxLocalChange
-	c.findUnits(changes, sorted.Unique(records))
-	if !isLocal || !addNearby(c, &clusters, records) {
-		clusters.addUnits(old, c.units)
-		clusters.addUnits(next, c.units)
+	records = sorted.Unique(records)
+	c.findUnits(changes, records)
+
+	if !isLocal || !c.chooseNearby(records, addNearby) {
+		c.chooseAll()
 	}
-	f.choose(c.units, clusters.Union())
 	return c
+}
+
+// chooseAll selects all clusters of the affected units for evaluation.
+func (c *comparison) chooseAll() {
+	var clusters clusterLists
+	for _, st := range c.fleet.states {
+		clusters.addUnits(st, c.units)
+	}
+	c.fleet.choose(c.units, clusters.Union())
+}
+
+// chooseNearby selects the changed clusters for evaluation, and for each service the clusters that addNearby adds. It
+// selects nothing if it returns false.
+func (c *comparison) chooseNearby(changed []intent.Path, addNearby nearbyFunc) bool {
+	byCallee := map[string]*clusterLists{}
+	for _, st := range c.fleet.states {
+		for _, service := range servicesOf(st, c.units) {
+			callee := calleeOf(service)
+			if byCallee[callee] == nil {
+				byCallee[callee] = &clusterLists{}
+			}
+			if !addNearby(c, byCallee[callee], st, service, changed) {
+				return false
+			}
+		}
+	}
+
+	var all clusterLists
+	all.Add(changed)
+	for callee, clusters := range byCallee {
+		c.fleet.nearby[callee] = clusters.Union()
+		all.Add(c.fleet.nearby[callee])
+	}
+	c.fleet.choose(c.units, all.Union())
+	return true
 }
 
 func (c *comparison) addTo(ctx context.Context, p *response.Preview) error {
@@ -80,33 +129,25 @@ func (c *comparison) addTo(ctx context.Context, p *response.Preview) error {
 // whole fleet.
 const maxLocalChange = 50
 
-// addNeighbors adds the clusters whose calls may differ when only the cluster records in changed are modified:
-// those clusters, the servers whose policies change as a result, and the callers of both. It returns false if
-// it finds too many servers.
-func (c *comparison) addNeighbors(clusters *clusterLists, changed []intent.Path) bool {
-	for _, st := range c.fleet.states {
-		for _, service := range servicesOf(st, c.units) {
-			servers := serversNaming(st, service, changed)
-			if len(servers) > maxLocalChange {
-				return false
-			}
-			for _, server := range servers {
-				if !slices.Contains(changed, server) && c.hasOtherListener(c.after.podsOf(service, server)) {
-					clusters.addCallers(st, []*intent.Object{service}, server)
-				}
-			}
+// addNeighbors is a [nearbyFunc] that adds the changed clusters, the servers whose policies change as a result, and the
+// callers of both.
+func (c *comparison) addNeighbors(clusters *clusterLists, st *state.State, service *intent.Object, changed []intent.Path) bool {
+	servers := serversNaming(st, service, changed)
+	if len(servers) > maxLocalChange {
+		return false
+	}
+	for _, server := range servers {
+		if !slices.Contains(changed, server) && c.hasOtherListener(c.after.podsOf(service, server)) {
+			clusters.addCallers(st, []*intent.Object{service}, server)
 		}
 	}
-	return c.addCallers(clusters, changed)
+	return c.addCallers(clusters, st, service, changed)
 }
 
-// addCallers adds the clusters in changed, and the clusters that call them. It always returns true.
-func (c *comparison) addCallers(clusters *clusterLists, changed []intent.Path) bool {
-	for _, st := range c.fleet.states {
-		services := servicesOf(st, c.units)
-		for _, cluster := range changed {
-			clusters.addCallers(st, services, cluster)
-		}
+// addCallers is a [nearbyFunc] that adds the changed clusters, and the clusters that call them.
+func (c *comparison) addCallers(clusters *clusterLists, st *state.State, service *intent.Object, changed []intent.Path) bool {
+	for _, cluster := range changed {
+		clusters.addCallers(st, []*intent.Object{service}, cluster)
 	}
 	return true
 }

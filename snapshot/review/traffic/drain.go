@@ -140,7 +140,7 @@ func (c *comparison) drains() (out []response.Drain) {
 // example because they can now fail over.
 func (c *comparison) reroutedClusters(was, is *intent.Object) (names []string) {
 	old, next := c.before.state, c.after.state
-	for _, cluster := range c.fleet.among(next.ServerClusters(is)) {
+	for _, cluster := range c.fleet.amongCallers(is, next.ServerClusters(is)) {
 		if old.Get(cluster) == nil || !c.fleet.canSee(cluster, is.Path) {
 			continue
 		}
@@ -202,7 +202,13 @@ func (s *graphBuilder) httpsServers(units []intent.Path) map[serviceOnCluster]st
 // hasOtherListener reports whether the changes replace the inbound listener of p. p's cluster must exist in
 // both States.
 func (c *comparison) hasOtherListener(p pods) bool {
-	return !slices.Equal(c.before.listenerConfig(p), c.after.listenerConfig(p))
+	key := p.key()
+	isOther, isKnown := c.otherListeners[key]
+	if !isKnown {
+		isOther = !slices.Equal(c.before.listenerConfig(p), c.after.listenerConfig(p))
+		c.otherListeners[key] = isOther
+	}
+	return isOther
 }
 
 // listenerConfig returns a fingerprint of the objects that make up p's inbound listener. It changes whenever

@@ -5,6 +5,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/internal/sorted"
 	"github.com/meshwright/meshwright/snapshot/plan"
@@ -28,6 +29,9 @@ type fleet struct {
 	members         map[string][]intent.Path
 	representative  map[string]string // maps a cluster's name to its representative's name, the key in members
 	standIns        map[int][]intent.Path
+
+	// nearby limits the evaluation of some callees (see [calleeOf]) to the calls from these clusters, sorted by path.
+	nearby map[string][]intent.Path
 }
 
 // newFleet returns a fleet without clusters. canSee has the same meaning as [Query.CanSee].
@@ -38,6 +42,7 @@ func newFleet(canSee func(intent.Path, ...intent.Path) bool, states ...*state.St
 	return &fleet{
 		callClassifier: newCallClassifier(canSee, states), minClassSize: minClassSize, apart: map[intent.Path]bool{},
 		members: map[string][]intent.Path{}, representative: map[string]string{}, standIns: map[int][]intent.Path{},
+		nearby: map[string][]intent.Path{},
 	}
 }
 
@@ -104,6 +109,29 @@ func (f *fleet) divide(clusters []intent.Path) (classes [][]intent.Path) {
 // on behalf of their classes. The list must be sorted by path.
 func (f *fleet) among(clusters []intent.Path) []intent.Path {
 	return slices.Clone(state.CommonClusters(f.representatives, clusters))
+}
+
+// amongCallers is like among, but also omits the clusters whose calls to service need no evaluation.
+func (f *fleet) amongCallers(service *intent.Object, clusters []intent.Path) []intent.Path {
+	nearby, isLimited := f.nearby[calleeOf(service)]
+	return slices.DeleteFunc(f.among(clusters), func(cluster intent.Path) bool {
+		return isLimited && !state.HaveCommonCluster(nearby, f.members[cluster.ClusterName()])
+	})
+}
+
+// calleeOf returns the name of the app or the external host that receives a unit's calls, or "" if the unit has no calls
+// or is nil. Calls to different callees are independent: none of them can duplicate or replace another.
+func calleeOf(unit *intent.Object) string {
+	if unit == nil {
+		return ""
+	}
+	switch spec := unit.Spec.(type) {
+	case *v1.ServiceSpec:
+		return spec.App
+	case *v1.ExternalServiceSpec:
+		return spec.ExternalServiceName
+	}
+	return ""
 }
 
 // standIn returns the cluster whose policies are evaluated for calls from the caller cluster to the server

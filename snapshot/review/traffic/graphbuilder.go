@@ -30,16 +30,18 @@ type graphBuilder struct {
 	calls map[callKey]*callWays
 	work  int
 
-	raw      map[rawKey][]resource.Config
-	policies map[podsKey][]object
-	verdicts map[verdictKey]verdict
-	exposed  map[intent.Path][]intent.Path // by service, see [serviceCalls.exposedServers]
+	raw       map[rawKey][]resource.Config
+	policies  map[podsKey][]object
+	generated map[*intent.Object]servicePolicies
+	verdicts  map[verdictKey]verdict
+	exposed   map[intent.Path][]intent.Path // by service, see [serviceCalls.exposedServers]
 }
 
 func newGraphBuilder(st *state.State, f *fleet) *graphBuilder {
 	return &graphBuilder{
 		fleet: f, state: st, nodes: map[string]response.TrafficNode{}, calls: map[callKey]*callWays{},
 		raw: map[rawKey][]resource.Config{}, policies: map[podsKey][]object{}, verdicts: map[verdictKey]verdict{}, exposed: map[intent.Path][]intent.Path{},
+		generated: map[*intent.Object]servicePolicies{},
 	}
 }
 

@@ -12,6 +12,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/snapshot/affected"
 	"github.com/meshwright/meshwright/snapshot/diff"
 	"github.com/meshwright/meshwright/snapshot/internal/sorted"
 	"github.com/meshwright/meshwright/snapshot/plan"
@@ -152,7 +153,7 @@ func (l *losses) withoutConsented(paths []intent.Path) []intent.Path {
 func (l *losses) add(ctx context.Context, d *diff.Diff, counts func(cluster intent.Path) bool) {
 	var touched []intent.Path
 	hasIntents := false
-	for _, c := range d.Changes {
+	for _, c := range affected.WithoutUnusedLabels(d.Old, d.New, d.Changes) {
 		switch c.Path.Kind() {
 		case intent.KindCluster:
 			touched = append(touched, c.Path)

@@ -9,10 +9,13 @@ import (
 	"slices"
 	"strings"
 
+	"k8s.io/apimachinery/pkg/util/sets"
+
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/snapshot/affected"
 	"github.com/meshwright/meshwright/snapshot/diff"
 	"github.com/meshwright/meshwright/snapshot/internal/sorted"
 	"github.com/meshwright/meshwright/snapshot/plan"
@@ -39,7 +42,7 @@ func (c *LostCall) Describe(st *state.State) string {
 // LostCalls returns the calls that d breaks. It reads the same graphs as the plan of a dry run. The sentences
 // mention other intents only if canRead allows them; a nil canRead allows all. LostCalls fails only if ctx is done.
 func LostCalls(ctx context.Context, d *diff.Diff, canRead func(intent.Path) bool) ([]LostCall, error) {
-	changes := slices.DeleteFunc(slices.Clone(d.Changes), func(c state.Change) bool { return !mayBreakCalls(c) })
+	changes := slices.DeleteFunc(affected.WithoutUnusedLabels(d.Old, d.New, d.Changes), func(c state.Change) bool { return !mayBreakCalls(c) })
 	if len(changes) == 0 {
 		return nil, nil
 	}
@@ -47,7 +50,12 @@ func LostCalls(ctx context.Context, d *diff.Diff, canRead func(intent.Path) bool
 		canRead = func(intent.Path) bool { return true }
 	}
 	// A cluster's record can break only the calls from and to that cluster.
-	return newComparisonWith(newFleet(nil, d.Old, d.New), changes, nil, (*comparison).addCallers).lostCalls(ctx, canRead)
+	c := newComparisonWith(newFleet(nil, d.Old, d.New), changes, nil, (*comparison).addCallers)
+	tooLarge, err := c.evaluateCallsAtRisk(ctx)
+	if err != nil {
+		return nil, err
+	}
+	return c.lostCalls(tooLarge, canRead), nil
 }
 
 // mayBreakCalls reports whether c can break a call that stays declared. It rules out the most frequent writes:
@@ -82,52 +90,100 @@ func withAddressForms(spec v1.ClusterSpec) v1.ClusterSpec {
 	return spec
 }
 
-func (c *comparison) lostCalls(ctx context.Context, canRead func(intent.Path) bool) (out []LostCall, _ error) {
-	isUnknown := map[intent.Path]bool{}
-	for _, unit := range c.units {
-		c.before.work, c.after.work = 0, 0 // one tenant's large service must not use up the limit of the others
-		err := cmp.Or(c.before.addUnits(ctx, []intent.Path{unit}), c.after.addUnits(ctx, []intent.Path{unit}))
-		if err != nil && !errors.Is(err, ErrTooLarge) {
-			return nil, err
+// evaluateCallsAtRisk evaluates the calls that lostCalls must compare, and returns the units that have too many calls.
+// A new callee had no calls to lose, and a callee whose calls all succeed after the change has lost none.
+func (c *comparison) evaluateCallsAtRisk(ctx context.Context) (tooLarge sets.Set[intent.Path], err error) {
+	existing := sets.New[string]()
+	atRisk := sets.New[string]()
+	for _, path := range c.units {
+		unit := c.before.state.Get(path)
+		existing.Insert(calleeOf(unit))
+		if unit != nil && path.Kind() == intent.KindService && unit.ServiceSpec().ExternalSupport {
+			atRisk.Insert(calleeOf(unit)) // a call from outside disappears instead of failing
 		}
-		isUnknown[unit] = err != nil
-		if was := c.before.state.Get(unit); err != nil && was != nil && c.after.state.Get(unit) != nil {
+	}
+
+	tooLarge = c.after.addCallsTo(ctx, c.units, existing)
+	for key, call := range c.after.calls {
+		fails := slices.ContainsFunc(slices.Collect(maps.Values(call.ways)), func(way response.Way) bool { return !way.Possible })
+		if fails && isFromMesh(c.after.nodes[key.from]) {
+			atRisk.Insert(c.after.nodes[key.to].Name)
+		}
+	}
+	return tooLarge.Union(c.before.addCallsTo(ctx, c.units, atRisk)), ctx.Err()
+}
+
+// addCallsTo collects the calls of the units whose callee is in callees, until ctx is done. It returns the units that
+// have too many calls.
+func (s *graphBuilder) addCallsTo(ctx context.Context, units []intent.Path, callees sets.Set[string]) sets.Set[intent.Path] {
+	tooLarge := sets.New[intent.Path]()
+	for _, unit := range units {
+		if !callees.Has(calleeOf(s.state.Get(unit))) {
+			continue
+		}
+		s.work = 0 // one tenant's large service must not use up the limit of the others
+		if errors.Is(s.addUnits(ctx, []intent.Path{unit}), ErrTooLarge) {
+			tooLarge.Insert(unit)
+		}
+	}
+	return tooLarge
+}
+
+// isFromMesh reports whether caller is a declared client.
+func isFromMesh(caller response.TrafficNode) bool {
+	return caller.Kind == response.NodeApp || caller.Kind == response.NodeGateway
+}
+
+// lostCalls compares the evaluated calls. The calls of the units in tooLarge are unknown, and count as lost.
+func (c *comparison) lostCalls(tooLarge sets.Set[intent.Path], canRead func(intent.Path) bool) (out []LostCall) {
+	for _, unit := range sets.List(tooLarge) {
+		if before := c.before.state.Get(unit); before != nil && c.after.state.Get(unit) != nil {
 			out = append(out, LostCall{
-				Declaration: unit, caller: "the clients of " + unit.Name(), outcome: " might fail: there are too many to evaluate",
-				clusters: plan.UnitClusters(c.before.state, was),
+				Declaration: unit,
+				caller:      "the clients of " + unit.Name(),
+				outcome:     " might fail: there are too many to evaluate",
+				clusters:    plan.UnitClusters(c.before.state, before),
 			})
 		}
 	}
 	matchMovedCalls(c.before, c.after)
 
-	added := map[[2]string][]callKey{} // by caller and callee; for callers outside the mesh, it has all calls
+	type edge struct{ from, to string }
+	added := map[edge][]callKey{} // for callers outside the mesh, it has all calls
 	for _, key := range slices.SortedFunc(maps.Keys(c.after.calls), callKey.compare) {
-		if pair := [2]string{key.from, key.to}; c.before.calls[key] == nil || key.from == string(response.NodeOutside) {
-			added[pair] = append(added[pair], key)
+		if c.before.calls[key] == nil || key.from == string(response.NodeOutside) {
+			e := edge{key.from, key.to}
+			added[e] = append(added[e], key)
 		}
 	}
-	indexes := map[[3]string]int{}
+
+	type sentence struct {
+		declaration     intent.Path
+		caller, outcome string
+	}
+	indexes := map[sentence]int{}
 	for _, key := range slices.SortedFunc(maps.Keys(c.before.calls), callKey.compare) {
 		call := c.before.calls[key]
 		for _, cluster := range sortedKeys(call.ways) {
-			was := call.ways[cluster]
-			if cluster == "" || !was.Possible || isUnknown[call.intent] {
+			way := call.ways[cluster]
+			if cluster == "" || !way.Possible || tooLarge.Has(call.intent) {
 				continue
 			}
-			lost, isLost := c.lostCall(key, added[[2]string{key.from, key.to}], cluster, canRead)
+			lost, isLost := c.lostCall(key, added[edge{key.from, key.to}], cluster, canRead)
 			if !isLost {
 				continue
 			}
-			id := [3]string{string(lost.Declaration), lost.caller, lost.outcome}
+			id := sentence{lost.Declaration, lost.caller, lost.outcome}
 			if _, isKnown := indexes[id]; !isKnown {
-				indexes[id], out = len(out), append(out, lost)
+				indexes[id] = len(out)
+				out = append(out, lost)
 			}
 			merged := &out[indexes[id]]
 			merged.clusters = state.UniteClusters(merged.clusters, c.fleet.members[cluster])
-			merged.servers = state.UniteClusters(merged.servers, c.changedServers(&was, cluster))
+			merged.servers = state.UniteClusters(merged.servers, c.changedServers(&way, cluster))
 		}
 	}
-	return out, nil
+	return out
 }
 
 // lostCall reports whether the change breaks a call that was possible from cluster. If the call's name, port or
@@ -154,7 +210,8 @@ func (c *comparison) lostCall(key callKey, successors []callKey, cluster string,
 		return LostCall{Declaration: service.Path, caller: from.Name, outcome: " to " + key.host + " would fail: no ingress gateway exposes the service"}, true
 	}
 	isPossible := func(k callKey) bool { return c.after.waysOf(k)[cluster].Possible }
-	if from.Kind != response.NodeApp && from.Kind != response.NodeGateway || len(successors) == 0 || slices.ContainsFunc(successors, isPossible) {
+	isStillDeclared := len(successors) > 0
+	if !isFromMesh(from) || !isStillDeclared || slices.ContainsFunc(successors, isPossible) {
 		return LostCall{}, false
 	}
 

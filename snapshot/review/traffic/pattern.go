@@ -40,6 +40,9 @@ func principalPatterns(st *state.State, service, cluster intent.Path) (out []pri
 		return nil
 	}
 	for o := range st.List(intent.KindClient, service) {
+		if !st.MayHavePatterns(o) {
+			continue
+		}
 		client := plan.NewClient(st, o)
 		for _, pattern := range client.DomainsAt(st, cluster).Patterns {
 			var principals []string

@@ -83,7 +83,7 @@ func (c *serviceCalls) addClient(client *intent.Object, ports []v1.ServicePort) 
 		}
 	}
 	for _, from := range c.callersOf(client) {
-		for _, cluster := range c.among(clusters) {
+		for _, cluster := range c.amongCallers(c.service, clusters) {
 			if c.work <= maxWork && c.canSee(cluster, c.service.Path, client.Path) {
 				c.addCaller(node, from, cluster, ports)
 			}
@@ -93,7 +93,7 @@ func (c *serviceCalls) addClient(client *intent.Object, ports []v1.ServicePort) 
 
 // addGatewayClient adds the calls that the ingress gateways may make as client. Their routes are not known.
 func (c *serviceCalls) addGatewayClient(client *intent.Object, ports []v1.ServicePort) {
-	for _, cluster := range c.among(c.servers) {
+	for _, cluster := range c.amongCallers(c.service, c.servers) {
 		if c.work > maxWork || !c.canSee(cluster, c.service.Path, client.Path) {
 			continue
 		}
@@ -251,7 +251,7 @@ func (c *serviceCalls) plaintextWay(cluster intent.Path, port v1.ServicePort, cl
 // they call its Kubernetes name. On other clusters, they can use the global name if they share a namespace with
 // a client.
 func (c *serviceCalls) addOthers(ports []v1.ServicePort) {
-	servers := slices.DeleteFunc(c.among(c.servers), func(cluster intent.Path) bool { return !c.mayAdmitOthers(cluster) })
+	servers := slices.DeleteFunc(c.amongCallers(c.service, c.servers), func(cluster intent.Path) bool { return !c.mayAdmitOthers(cluster) })
 	if len(servers) == 0 && !c.mayAdmitNeighbors() {
 		return
 	}
@@ -293,7 +293,7 @@ func (c *serviceCalls) addNeighbors(node string, ports []v1.ServicePort) {
 		}
 	}
 	for _, client := range clients {
-		for _, cluster := range c.among(c.state.ClientClusters(c.state.Get(client.Path))) {
+		for _, cluster := range c.amongCallers(c.service, c.state.ClientClusters(c.state.Get(client.Path))) {
 			if contains(c.servers, cluster) && isMutual || c.work > maxWork || !c.canSee(cluster, c.service.Path, client.Path) {
 				continue
 			}
@@ -314,7 +314,7 @@ func (c *serviceCalls) mayAdmitNeighbors() bool {
 	}
 	var reached clusterLists
 	for client := range c.state.List(intent.KindClient, c.service.Path) {
-		for _, cluster := range c.among(c.state.ClientClusters(client)) {
+		for _, cluster := range c.amongCallers(c.service, c.state.ClientClusters(client)) {
 			reached.Add(c.visibility.ServersFor(cluster))
 		}
 	}
@@ -357,7 +357,7 @@ func (c *serviceCalls) mayAdmitOthers(cluster intent.Path) bool {
 
 // addIngress adds the calls that arrive at ingress gateways.
 func (c *serviceCalls) addIngress() {
-	for _, cluster := range c.among(c.servers) {
+	for _, cluster := range c.amongCallers(c.service, c.servers) {
 		if c.work > maxWork || !c.canSee(cluster, c.service.Path) {
 			continue
 		}

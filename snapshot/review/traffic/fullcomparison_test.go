@@ -1,0 +1,98 @@
+package traffic
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+	"github.com/google/go-cmp/cmp/cmpopts"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/testing/fleettest"
+	"github.com/meshwright/meshwright/internal/testing/seeds"
+	"github.com/meshwright/meshwright/snapshot/diff"
+	"github.com/meshwright/meshwright/snapshot/generate"
+	"github.com/meshwright/meshwright/snapshot/internal/sorted"
+	"github.com/meshwright/meshwright/snapshot/plan"
+	"github.com/meshwright/meshwright/snapshot/resource"
+)
+
+// fullComparison returns a comparison of all calls from all clusters.
+func fullComparison(e fleettest.Edit) *comparison {
+	c := newComparison(newFleet(nil, e.Old, e.New), nil, nil)
+	c.changes = e.Changes
+	c.fleet.hasSameKeys = false
+	for _, st := range c.fleet.states {
+		for _, kind := range plan.UnitKinds {
+			for unit := range st.List(kind, "") {
+				c.units = append(c.units, unit.Path)
+			}
+		}
+	}
+	c.units = sorted.Unique(c.units)
+	c.chooseAll()
+	return c
+}
+
+func TestGuardFindsWhatFullComparisonFinds(t *testing.T) {
+	found := 0
+	for e := range fleettest.RandomEdits(t, 80) {
+		if slices.ContainsFunc(e.Changes, isAboutAccess) {
+			continue // a call that is revoked is not lost
+		}
+		full := fullComparison(e)
+		must(full.callChanges(t.Context()))
+		want := full.lostCalls(nil, func(intent.Path) bool { return true })
+
+		got := must(LostCalls(t.Context(), diff.New(e.Old, e.New, e.Changes), nil))
+		if d := cmp.Diff(want, got, cmp.AllowUnexported(LostCall{}), cmpopts.EquateEmpty()); d != "" {
+			t.Fatalf("%s (-full +guard):\n%s", e.Name, d)
+		}
+		found += len(want)
+	}
+	if found == 0 {
+		t.Error("no write lost a call")
+	}
+}
+
+// isAboutAccess reports whether c is an edit of a client or of its rules.
+func isAboutAccess(c state.Change) bool {
+	return c.Path.Kind() == intent.KindAccessPoint && c.New != nil || c.Path.Kind() == intent.KindClient && c.Effect() == intent.Updated
+}
+
+func TestPlanFindsWhatFullComparisonFinds(t *testing.T) {
+	for e := range fleettest.RandomEdits(t, 60) {
+		effects := func(c *comparison) any {
+			var p response.Preview
+			return expandEffects(must(&p, c.addTo(t.Context(), &p)))
+		}
+		got := effects(newComparison(newFleet(nil, e.Old, e.New), e.Changes, nil))
+		if d := cmp.Diff(effects(fullComparison(e)), got, cmpopts.EquateEmpty()); d != "" {
+			t.Fatalf("%s (-full +plan):\n%s", e.Name, d)
+		}
+	}
+}
+
+func TestClustersOfOneClassHaveTheSamePolicies(t *testing.T) {
+	for _, seed := range seeds.New(5) {
+		store, _ := randomFleetWithCopies(t, fleettest.SeededDice(seed))
+		st := store.State()
+		s := newGraphBuilder(st, newFleet(nil, st))
+		describe := func(configs []resource.Config) (out []string) {
+			for _, c := range configs {
+				out = append(out, c.Name+resource.MustMarshal(c.Spec))
+			}
+			return out
+		}
+		for service := range st.List(intent.KindService, "") {
+			for _, cluster := range st.RecordsOf(st.ServerClusters(service)) {
+				want := describe(generate.SidecarPolicies(plan.SidecarAccess(st, service, cluster)))
+				if d := cmp.Diff(want, describe(s.generatedPolicies(service, cluster, false))); d != "" {
+					t.Fatalf("RAPID_SEED=%d: %s on %s (-own +shared):\n%s", seed, service.Path, cluster.Path, d)
+				}
+			}
+		}
+	}
+}
