@@ -53,7 +53,7 @@ func TestServiceProtocols(t *testing.T) {
 func TestExternalServiceProtocols(t *testing.T) {
 	for spec, want := range map[string]v1.Protocol{
 		"port: 3128": "TCP",
-		"port: 80":   "TCP",
+		"port: 80":   "HTTP",
 		"port: 443":  "HTTPS",
 		"port: 80, externalServiceName: '*.example.com', resolution: NONE": "HTTP",
 	} {
