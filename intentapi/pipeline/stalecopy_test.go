@@ -12,6 +12,7 @@ import (
 	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/testing/fleettest"
 	"github.com/meshwright/meshwright/snapshot/diff"
+	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
 func staleCopyWarning(clusters string) []string {
@@ -175,18 +176,23 @@ func TestLeftoverCopyWarning(t *testing.T) {
 
 func TestNoStaleCopyIsRuledOut(t *testing.T) {
 	found := 0
-	for e := range fleettest.RandomEdits(t, 100) {
+	for e := range fleettest.RandomEdits(t, 200) {
 		w := &write{diff: diff.New(e.Old, e.New, e.Changes)}
 		effects, _ := w.diff.Effects(t.Context())
-		leavesCopy := func(effect diff.Effect) bool {
-			return slices.ContainsFunc(effect.Objects, needsPruning) && slices.ContainsFunc(effect.Clusters, w.mayHaveStaleCopies)
-		}
-		if !slices.ContainsFunc(effects, leavesCopy) {
-			continue
-		}
-		found++
-		if !slices.ContainsFunc(w.diff.Units(), w.mayLeaveStaleCopies) {
-			t.Fatalf("%s leaves a stale copy without a warning", e.Name)
+		for _, effect := range effects {
+			for _, c := range effect.Objects {
+				if !needsPruning(c) || !slices.ContainsFunc(effect.Clusters, w.mayHaveStaleCopies) {
+					continue
+				}
+				found++
+				owner := resource.OwnerOf(c.Old.Annotations)
+				warns := func(unit intent.Path) bool {
+					return (unit == owner || unit.Kind() == intent.KindDrainingRoute) && w.mayLeaveStaleCopies(unit)
+				}
+				if !slices.ContainsFunc(w.diff.Units(), warns) {
+					t.Fatalf("%s leaves a stale copy of %s without a warning", e.Name, c.Old.Name)
+				}
+			}
 		}
 	}
 	if found == 0 {

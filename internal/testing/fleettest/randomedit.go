@@ -1,6 +1,7 @@
 package fleettest
 
 import (
+	"cmp"
 	"fmt"
 	"iter"
 	"maps"
@@ -35,7 +36,16 @@ func RandomEdits(t testing.TB, attempts int) iter.Seq[Edit] {
 			roll := SeededDice(seed)
 			fleet := RandomFleet(t, roll, size, NewTally())
 			versions := slices.Concat(fleet.Writes, RandomFleet(t, roll, size, NewTally()).Writes)
+			if seed%3 == 0 {
+				versions = workingFleet(t)
+				fleet.Store = NewMemoryStore()
+				fleet.Store.MustApply(t, versions...)
+			}
+			initial := fleet.Store
 			for i := range attempts {
+				if i%20 == 0 { // before deletions have emptied the fleet
+					fleet.Store = initial.Copy()
+				}
 				old := fleet.Store.State()
 				if fleet.Store.Run(fleet.randomCommand(versions)) != nil {
 					continue
@@ -52,6 +62,33 @@ func RandomEdits(t testing.TB, attempts int) iter.Seq[Edit] {
 			}
 		}
 	}
+}
+
+// workingFleet returns the writes of a fleet in which all calls succeed. In a random fleet, some calls always fail.
+func workingFleet(t testing.TB) (ops []intent.Op) {
+	const header = "---\napiVersion: meshwright.io/v1\n"
+	var text string
+	for i := range 3 {
+		text += header + fmt.Sprintf(`kind: Cluster
+metadata: {name: c%d, labels: {ring: "%[1]d", core: "", site: "0"}}
+spec:
+  network: c%[1]d
+  gateways: [{name: peers, role: eastwest, addresses: [192.0.2.1%[1]d]}, {name: in, role: ingress, addresses: [192.0.2.2%[1]d]}]
+`, i)
+	}
+	text += header + `kind: Group
+metadata: {name: prod, project: shop}
+spec:
+  apps: {web: {labels: {app: web}}, stock: {labels: {app: stock}}}
+  placements: [{apps: [web], selector: {core: ""}}, {apps: [stock], selector: {ring: "0"}}, {apps: [till], selector: {ring: "1"}}]
+` + header + `kind: Service
+metadata: {name: web, project: shop, group: prod}
+spec: {port: 80, protocol: HTTP, externalSupport: true, externalName: web.example.com, clients: [{name: partner, cidrs: [10.0.0.0/8]}]}
+` + header + `kind: Service
+metadata: {name: stock, project: shop, group: prod}
+spec: {port: 80, protocol: HTTP, clients: [web, {name: till, allow: [GET /*], deny: [GET /admin]}]}
+`
+	return slices.Concat(ParseWrites(t, text)...)
 }
 
 // randomCommand returns a write that uses some of versions, or that changes a cluster.
@@ -85,14 +122,47 @@ func (b *FleetBuilder) randomOps(versions []intent.Op) []intent.Op {
 	case stored == nil:
 	case choice == 0 && kind != intent.KindGroup:
 		op = RemoveOp(op.Path)
-	case choice <= 3 && kind == intent.KindCluster:
-		op = PutOp(b.t, op.Path, CopySpec(op.Path, stored.Spec))
-		op.Object.Metadata.Labels = maps.Clone(stored.Metadata.Labels)
-		op.Object.Metadata.AddLabel(b.one("key", "ring", "core", "unused"), b.one("value", "", "0", "1", "2"))
 	case choice == 1 && kind == intent.KindService:
 		return b.renameService(stored)
+	case choice == 1 && kind == intent.KindIstioResource:
+		return []intent.Op{RemoveOp(op.Path), PutOp(b.t, op.Path+"-renamed", CopySpec(op.Path, stored.Spec))}
+	case choice <= 4:
+		if edited := b.editOneField(stored); edited != nil {
+			op.Object = edited
+		}
 	}
 	return []intent.Op{op}
+}
+
+// editOneField returns a valid copy of o with a small change, or nil.
+func (b *FleetBuilder) editOneField(o *intent.Object) *intent.Object {
+	edited := PutOp(b.t, o.Path, CopySpec(o.Path, o.Spec)).Object
+	edited.Metadata.Labels = maps.Clone(o.Metadata.Labels)
+	switch spec := edited.Spec.(type) {
+	case *v1.ClusterSpec:
+		if b.roll("gateway", 3) == 0 {
+			role := b.one("role", string(v1.Ingress), string(v1.EastWest))
+			spec.DNS = nil
+			spec.Gateways = slices.DeleteFunc(spec.Gateways, func(g v1.Gateway) bool { return string(g.Role) == role })
+		} else {
+			edited.Metadata.AddLabel(b.one("key", "ring", "core", "site", "site", "unused"), b.one("value", "", "0", "1"))
+		}
+	case *v1.ServiceSpec:
+		if b.bool("exposure") {
+			spec.ExternalSupport = !spec.ExternalSupport
+			spec.ExternalName = cmp.Or(spec.ExternalName, b.unique()+".example.com")
+		} else {
+			spec.Scope = "label:site" // no selector reads this label
+		}
+	case *v1.AccessPointSpec:
+		spec.Action = v1.Action(b.one("action", string(v1.Allow), string(v1.Deny)))
+	default:
+		return nil
+	}
+	if edited.Validate() != nil {
+		return nil
+	}
+	return edited
 }
 
 // renameService returns the operations that replace a service's document with a copy that has another name and scope.

@@ -39,8 +39,8 @@ func fullComparison(e fleettest.Edit) *comparison {
 func TestGuardFindsWhatFullComparisonFinds(t *testing.T) {
 	found := 0
 	for e := range fleettest.RandomEdits(t, 80) {
-		if slices.ContainsFunc(e.Changes, isAboutAccess) {
-			continue // a call that is revoked is not lost
+		if slices.ContainsFunc(e.Changes, isExemptFromGuard) {
+			continue
 		}
 		full := fullComparison(e)
 		must(full.callChanges(t.Context()))
@@ -57,9 +57,15 @@ func TestGuardFindsWhatFullComparisonFinds(t *testing.T) {
 	}
 }
 
-// isAboutAccess reports whether c is an edit of a client or of its rules.
-func isAboutAccess(c state.Change) bool {
-	return c.Path.Kind() == intent.KindAccessPoint && c.New != nil || c.Path.Kind() == intent.KindClient && c.Effect() == intent.Updated
+// isExemptFromGuard reports whether c may be a revocation, or adds a cluster. Neither waits for a confirmation.
+func isExemptFromGuard(c state.Change) bool {
+	switch c.Path.Kind() {
+	case intent.KindAccessPoint:
+		return c.New != nil
+	case intent.KindClient:
+		return c.Effect() == intent.Updated
+	}
+	return c.Path.Kind() == intent.KindCluster && c.Old == nil
 }
 
 func TestPlanFindsWhatFullComparisonFinds(t *testing.T) {
