@@ -153,6 +153,8 @@ type WorkloadFacts struct {
 	IsStarting bool `json:"isStarting,omitempty"`
 	// StalledController names a controller, such as replicaset/web-5d8f, that should run pods of a service that has none.
 	StalledController string `json:"stalledController,omitempty"`
+	// MissingVersions lists the labels of each [WorkloadVersion] that has no pod, although the service has pods.
+	MissingVersions []string `json:"missingVersions,omitempty"`
 	// Waypoint is set if the Service is attached to a waypoint that has no ready pod.
 	Waypoint Outage `json:"waypoint,omitempty"`
 	// Ztunnel is set if a ready ambient pod runs on a Kubernetes node that has no ready ztunnel.
@@ -279,7 +281,7 @@ func DecodeClusterFacts(data []byte) (*ClusterFacts, error) {
 		}
 		lengths = append(lengths, len(k.Istiods), len(k.Roots), len(k.Localities))
 		for _, w := range k.Workloads {
-			lengths = append(lengths, len(w.Pods), len(w.Proxies), len(w.ProxyReleases), len(w.ForeignPolicies))
+			lengths = append(lengths, len(w.Pods), len(w.Proxies), len(w.ProxyReleases), len(w.ForeignPolicies), len(w.MissingVersions))
 			for _, p := range w.ForeignPolicies {
 				lengths = append(lengths, len(p.Ports))
 			}

@@ -4,8 +4,15 @@ import "time"
 
 // A Watchlist tells an agent what to observe in its cluster.
 type Watchlist struct {
-	Workloads []Workload    `json:"workloads"`
-	Gateways  []ProbeTarget `json:"gateways,omitempty"`
+	Workloads []Workload        `json:"workloads"`
+	Gateways  []ProbeTarget     `json:"gateways,omitempty"`
+	Versions  []WorkloadVersion `json:"versions,omitempty"`
+}
+
+// A WorkloadVersion identifies the pods of a service to which a route sends a share of the calls.
+type WorkloadVersion struct {
+	Workload Workload `json:"workload"`
+	Labels   string   `json:"labels"` // comma-separated key=value pairs
 }
 
 // A ProbeTarget is an east-west gateway that an agent probes: the gateway of its own cluster, or one address of

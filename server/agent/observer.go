@@ -54,6 +54,7 @@ func (o *observer) observe(ctx context.Context, seen istiod.Observation, current
 			o.reader.NotePolicyChange()
 		}
 		observed := o.reader.Read(ctx, o.watchlist.Workloads, seen, time.Now())
+		o.reader.AddMissingVersions(observed, o.watchlist.Versions)
 		observed.Probes = o.reader.Probe(ctx, o.watchlist.Gateways, seen, isOnline, time.Now())
 		observed.MeshCA = o.renewMeshCA(ctx, observed)
 		o.facts, err = facts.Encode(observed)
