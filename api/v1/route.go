@@ -161,8 +161,8 @@ func (r *RouteSpec) HTTPFields() (names []string) {
 type Split struct {
 	// The percentage of the calls that go to this destination.
 	Weight int `json:"weight" jsonschema:"minimum=1,maximum=100"`
-	// A version of the service: the subset of its Kubernetes Service's pods that have the given labels. Meshwright
-	// doesn't know which clusters run such pods, so calls to a version are distributed and fail over like all other
+	// A version of the service: the subset of its Kubernetes Service's pods that have the given labels. Routing
+	// ignores which clusters run such pods, so calls to a version are distributed and fail over like all other
 	// calls to the service. If the Kubernetes Service maps its ports to different pod ports, routing to a version
 	// requires the service's `targetPort` only in these cases: the pods use ambient mode, the load balancing type is
 	// PASSTHROUGH, or the cluster has a custom `clusterDomain`.
@@ -215,8 +215,8 @@ type Abort struct {
 
 // Mirror sends copies of a share of the calls to another destination.
 type Mirror struct {
-	// A version of the service: the subset of its Kubernetes Service's pods that have the given labels. Meshwright
-	// doesn't know which clusters run such pods, so calls to a version are distributed and fail over like all other
+	// A version of the service: the subset of its Kubernetes Service's pods that have the given labels. Routing
+	// ignores which clusters run such pods, so calls to a version are distributed and fail over like all other
 	// calls to the service. If the Kubernetes Service maps its ports to different pod ports, routing to a version
 	// requires the service's `targetPort` only in these cases: the pods use ambient mode, the load balancing type is
 	// PASSTHROUGH, or the cluster has a custom `clusterDomain`.

@@ -95,6 +95,8 @@ const (
 	// ClientAddressesUnknown means that a client on another cluster can't call a service without a mesh, because the client
 	// has no cidrs.
 	ClientAddressesUnknown Name = "ClientAddressesUnknown"
+	// ClientDenied means that a service's proxies keep denying the calls of a declared client.
+	ClientDenied Name = "ClientDenied"
 	// ClientLabelsUnknown means that a route or NetworkPolicy does not match a client, because the client's pod labels are
 	// unknown.
 	ClientLabelsUnknown Name = "ClientLabelsUnknown"
@@ -224,6 +226,8 @@ const (
 	SidecarScopeIgnored Name = "SidecarScopeIgnored"
 	// SplitClusterIgnored means that a route's split can't send calls to the cluster that it names.
 	SplitClusterIgnored Name = "SplitClusterIgnored"
+	// VersionWithoutPods means that a route sends calls to a version, but none of the service's pods in a cluster has its labels.
+	VersionWithoutPods Name = "VersionWithoutPods"
 )
 
 // Ambient mode.
@@ -502,7 +506,8 @@ var Names = []Name{
 	GlobalNamePublic, IdentityNotEnforced, OutsideCallersUnrestricted, PodLabelsOverlap, PodPortShared, PoliciesOmitted,
 	RuleIgnored, RuleNeedsSidecar, RulePortIgnored, ServiceAccountShared,
 
-	AllowRuleDenied, AllowRuleEmpty, AllowRuleNarrowed, ClientAddressesUnknown, ClientLabelsUnknown, DenyRuleWidened, EgressCallerUnknown,
+	AllowRuleDenied, AllowRuleEmpty, AllowRuleNarrowed, ClientAddressesUnknown, ClientDenied, ClientLabelsUnknown,
+	DenyRuleWidened, EgressCallerUnknown,
 	GatewayClientRefused, GroupClientSkipped, JWKSStale, JWKSUnavailable, MethodUnknown, MutualTLSRequired, NoAllowRules, NoClients, NoOutsideClients,
 	OpenPortIgnored, OtherPortsUnreachable, OutsideCallersRefused,
 	PathPatternUnsupported, PeersRefused, PlaintextClientsRefused, PodPortRestricted, PreflightRefused,
@@ -516,7 +521,7 @@ var Names = []Name{
 	PortNotExposed, SharedHostIncomplete,
 
 	IdleTimeoutCapped, LoadBalancingIgnored, LocalityWeightsIgnored, MirrorIgnored, RouteClientIgnored, RouteShadowsOther,
-	RouteUnreachable, SettingNeedsMesh, SidecarScopeHidesHost, SidecarScopeIgnored, SplitClusterIgnored,
+	RouteUnreachable, SettingNeedsMesh, SidecarScopeHidesHost, SidecarScopeIgnored, SplitClusterIgnored, VersionWithoutPods,
 
 	AmbientCallsRedirected, AmbientCIDRsIgnored, AmbientClusterUnsupported, AmbientEgressUnsupported,
 	AmbientFailoverUnsupported, AmbientPortsUnreachable, AmbientRemoteCallsUnsupported, AmbientResourceUnsupported,

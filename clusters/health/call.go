@@ -250,6 +250,8 @@ func (c *examinedCall) selectAtServer() {
 			e.failsAll = f.isTotal && all(callers, func(p intent.PodFacts) bool { return p.DataPlane == v1.Ambient })
 		case checkServiceAccount:
 			applies = applies && c.isRemote
+		case checkVersion:
+			applies = applies && f.detail == intent.FormatLabels(c.destination.Version)
 		case checkService:
 			e.failsAll = applies && f.isTotal && (c.UsesKubernetesService && !c.isRemote || c.needsService())
 		}
@@ -276,7 +278,7 @@ func (c *examinedCall) selectAmbientPods() {
 	}
 	isAmbient := func(p intent.PodFacts) bool { return p.DataPlane == v1.Ambient }
 	hasSidecar := func(p intent.PodFacts) bool { return p.DataPlane == v1.Sidecar }
-	service := intent.Workload{Namespace: c.State.Namespace(c.Service.Path), Selector: c.State.PodLabels(c.Service), Service: c.Service.ServiceSpec().ServiceName}
+	service := podsOfService(c.State, c.Service)
 	servers, callers := c.server.podsOf(service), c.client.podsOf(intent.Workload{Namespace: c.Namespace, Selector: c.AppLabel})
 	if !slices.ContainsFunc(servers, isAmbient) {
 		return

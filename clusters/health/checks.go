@@ -43,7 +43,7 @@ var (
 	checkGateway           = &check{name: "Gateway", summary: "a gateway is not available", hop: response.HopGateway, cause: response.CauseGatewayDown}
 	checkGatewayAddress    = &check{name: "GatewayAddress", summary: "a gateway is not reachable at the address in the cluster record", hop: response.HopGateway, cause: response.CauseGatewayDown}
 	checkProbe             = &check{name: "Probe", summary: "the agent can't get through a gateway", hop: response.HopGateway, cause: response.CauseProbeFailed}
-	checkFailedCalls       = &check{name: "FailedCalls", summary: "calls that the intents allow keep failing", cause: response.CauseCallsFailing}
+	checkFailedCalls       = &check{name: "FailedCalls", summary: "calls that the intents allow keep failing, or recovered less than about three minutes ago", cause: response.CauseCallsFailing}
 	checkProxySync         = &check{name: "ProxySync", summary: "a proxy has not received the configuration from istiod", cause: response.CauseProxyOutOfSync, mayAllow: true}
 	checkProxyRejection    = &check{name: "ProxyRejection", summary: "a proxy rejects its configuration", cause: response.CauseProxyOutOfSync, mayAllow: true}
 	checkProxyRoot         = &check{name: "ProxyRoot", summary: "pods have certificates from different root CAs", hop: response.HopTLS, cause: response.CauseDifferentRoots}
@@ -56,6 +56,7 @@ var (
 	checkHBONE             = &check{name: "HBONE", summary: "sidecars don't accept calls from ambient pods", hop: response.HopTLS, cause: response.CauseMisconfigured}
 	checkLabels            = &check{name: "Labels", summary: "an app's labels don't match the pods of its Service", cause: response.CauseWrongLabels, mayAllow: true}
 	checkPods              = &check{name: "Pods", summary: "a service has no ready pod", hop: response.HopRoute, cause: response.CauseNoReadyPod}
+	checkVersion           = &check{name: "Version", cause: response.CauseNoEndpoints}
 	checkServiceAccount    = &check{name: "ServiceAccount", summary: "pods run under the wrong service account", hop: response.HopTLS, cause: response.CauseServiceAccount}
 	checkService           = &check{name: "Service", summary: "a Kubernetes Service is missing or differs from its intent", hop: response.HopRoute, cause: response.CauseNoKubernetesService}
 	checkTargetPort        = &check{name: "TargetPort", summary: "a Service's target port does not match its intent", hop: response.HopRoute, cause: response.CauseWrongPort, mayAllow: true}

@@ -22,6 +22,8 @@ import (
 // minute to report the change.
 const callGrace = 4 * time.Minute
 
+const clearsSoon = "clears about three minutes after the last failure"
+
 // A failedCall is an entry of the agent's summary, matched with the intents. See docs/design/evidence.md.
 type failedCall struct {
 	*intent.FailedCallFacts
@@ -37,10 +39,13 @@ type failedCall struct {
 	servers   []intent.Path // the other clusters that an outgoing call may go to
 	byAddress bool          // a sidecar sent the call in plaintext, as it does for a call to a pod's address
 
+	isFromClient bool // an incoming call is from a declared client, whether or not its rules allow the call
+
 	// These fields are set only in a Report.
 	level    response.Level
 	lastSeen time.Time // by the hub's clock
 	isRecent bool
+	fix      string // replaces the usual advice if the serving clusters report a likely cause
 }
 
 // An appName identifies an app.
@@ -202,6 +207,7 @@ func (e *checks) findClient(st *state.State, c *failedCall, service *intent.Obje
 			continue
 		}
 		c.client = appOfClient(client)
+		c.isFromClient = true
 		if c.Reason != intent.FailureDenied || e.allows(st, c, client.Path, from) {
 			c.allowedBy = client.Path
 			return
@@ -275,13 +281,11 @@ func (e *checks) checkFailedCalls(v *Evaluator, clockSkew time.Duration) {
 		c := &e.calls[i]
 		c.lastSeen = state.NormalizeTime(c.LastSeen.Add(-clockSkew))
 		c.isRecent = c.IsPersistent || v.now.Sub(c.lastSeen) < intent.RecentFailedCallAge
+		c.fix = v.blameVersion(e.cluster, c)
 		if c.level = c.judge(v, e.cluster); c.level == response.LevelInfo {
 			continue
 		}
 		message, fix := c.describe()
-		if !c.IsPersistent {
-			message += " The last known failure was at " + c.lastSeen.Format(time.RFC3339) + "."
-		}
 		f := e.add(c.level, checkFailedCalls, c.reporter, fix, "%s", message)
 		f.intents, f.call = [][]intent.Path{{c.allowedBy}}, c
 		f.detail = fmt.Sprint(c.IsIncoming, c.allowedBy, c.port)
@@ -293,7 +297,9 @@ func (c *failedCall) judge(v *Evaluator, cluster intent.Path) response.Level {
 	counts := []intent.FailureReason{
 		intent.FailureDenied, intent.FailurePlaintext, intent.FailureHandshake, intent.FailureNoEndpoint, intent.FailureNoConnection, intent.FailureNoRoute,
 	}
-	if !c.isUnexpected() || c.mayPredateRules() || !slices.Contains(counts, c.Reason) {
+	// The agent would have reported by now that the call keeps failing.
+	wasBrief := !c.IsPersistent && v.now.Sub(c.lastSeen) > callGrace
+	if !c.isUnexpected() || wasBrief || c.mayPredateRules() || !slices.Contains(counts, c.Reason) {
 		return response.LevelInfo
 	}
 
@@ -344,6 +350,7 @@ func (c *failedCall) describe() (message, fix string) {
 		subject = c.Method + " " + c.Path + " requests"
 	}
 	problem, fix := c.describeProblem()
+	fix = cmp.Or(c.fix, fix)
 	message = fmt.Sprintf("%s from %s to %s %s.", subject, c.describeCaller(), c.describeCallee(), problem)
 	if c.Address != "" && c.Method != "" && c.allowedBy != "" {
 		fix = "The requests' Host header does not name the service, so the sidecar can't route them or use mutual TLS. If the caller is a reverse proxy, let it send the service's name as the Host."
@@ -352,6 +359,18 @@ func (c *failedCall) describe() (message, fix string) {
 		fix = fmt.Sprintf("No intent declares pod port %d. If these calls are legitimate, add the port to the service's ports or openPorts.", c.Port)
 	}
 	return message, fix
+}
+
+func (c *failedCall) describeTime() string {
+	if c.IsPersistent {
+		return describeReport(c.lastSeen)
+	}
+	return "The last known failure was at " + c.lastSeen.Format(time.RFC3339) + "."
+}
+
+// describeReport doesn't call its argument the time of the last failure, because agents rarely refresh that time.
+func describeReport(at time.Time) string {
+	return "This finding was reported at " + at.UTC().Format(time.RFC3339) + ". It " + clearsSoon + "."
 }
 
 func (c *failedCall) describeCaller() string {
@@ -484,7 +503,9 @@ func (r *Report) FailedCalls(canSee func(intent.Path) bool) []response.FailedCal
 func (c *examinedCall) selectFailedCalls() {
 	isAbout := func(call *failedCall) bool {
 		isSameCall := call.service == c.Service.Path && call.port == c.Port && call.client == appName{c.Group, c.App}
-		return isSameCall && call.isUnexpected()
+		// A persistent denial has an unknown cause, which may also affect other requests.
+		isUnrelated := call.mayPredateRules() && !call.mayInclude(c.Method, c.Path)
+		return isSameCall && call.isUnexpected() && !isUnrelated
 	}
 	for _, call := range c.server.calls {
 		isFromHere := call.HasOtherTrustDomains || call.TrustDomain == c.State.Get(c.From).ClusterSpec().TrustDomain
@@ -501,10 +522,23 @@ func (c *examinedCall) selectFailedCalls() {
 	}
 }
 
+// mayInclude reports whether the record may stand for a request. An empty path is unknown.
+func (c *failedCall) mayInclude(method, path string) bool {
+	if c.Method == "" || path == "" {
+		return true
+	}
+	recorded := strings.Split(c.Path, "/")
+	asked := strings.SplitN(path, "/", 4) // a record has at most two segments, and an asterisk for the rest
+	return c.Method == method && slices.EqualFunc(recorded, asked, func(r, a string) bool { return r == "*" || r == a })
+}
+
 func (c *examinedCall) addFailedCall(call *failedCall, r *Report, hops []response.HopKind) {
 	f := &finding{level: response.LevelError, check: checkFailedCalls, workload: call.reporter, intents: [][]intent.Path{{call.allowedBy}}, call: call}
 	f.message, f.fix = call.describe()
 	f.message = fmt.Sprintf("%s (records: %d, the last at %s)", strings.TrimSuffix(f.message, "."), call.Count, call.lastSeen.Format(time.RFC3339))
+	if call.IsPersistent {
+		f.fix = strings.TrimSpace(f.fix + " This finding " + clearsSoon + ".")
+	}
 	c.failedCalls = append(c.failedCalls, effect{finding: f, report: r, hops: hops})
 }
 

@@ -6,9 +6,13 @@ import (
 	"testing"
 	"time"
 
+	"github.com/google/go-cmp/cmp"
+
 	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
+	"github.com/meshwright/meshwright/clusters/health"
 	"github.com/meshwright/meshwright/internal/testing/fleettest"
+	"github.com/meshwright/meshwright/snapshot/review/traffic"
 )
 
 var serverPods, clientPods = intent.Pods{Namespace: "shop", Selector: "app=server0"}, intent.Pods{Namespace: "shop", Selector: "app=client"}
@@ -126,5 +130,91 @@ func TestFailedCallsOfAnotherProject(t *testing.T) {
 	}
 	if got, want := strings.Join(got, ", "), "Healthy, Degraded, p sees Warning Plaintext, q sees Error NoEndpoint"; got != want {
 		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+// TestAgeOfFailedCalls checks the findings about a call that fails under two names. Their times must not keep clusters
+// from being grouped.
+func TestAgeOfFailedCalls(t *testing.T) {
+	const (
+		failure = "Calls from client to in0:8080 find no healthy endpoint. "
+		clears  = " It clears about three minutes after the last failure."
+	)
+	cluster := fleettest.ClusterPath(1)
+	groups := map[string]bool{}
+	for _, c := range []struct {
+		age          time.Duration
+		isPersistent bool
+		want         []string
+	}{
+		{3 * time.Minute, false, []string{"Warning: " + failure + "The last known failure was at 2026-01-02T03:01:05Z."}},
+		{5 * time.Minute, false, nil},
+		{0, true, []string{"Error: " + failure + "This finding was reported at 2026-01-02T03:04:05Z." + clears}},
+		{11 * time.Minute, true, []string{"Error: " + failure + "This finding was reported at 2026-01-02T02:53:05Z." + clears}},
+	} {
+		m := newStore(t, nil)
+		facts := healthyFacts(m.State(), cluster)
+		for i, host := range []string{"svc0.shop.mesh.internal", "svc0.shop"} {
+			call := persistent(intent.FailedCallKey{Reporter: clientPods, Reason: "NoEndpoint", Host: host, Port: 8080})[0]
+			call.IsPersistent = c.isPersistent
+			call.LastSeen = fleettest.Epoch.Add(-c.age - time.Duration(i)*time.Second)
+			facts.FailedCalls = append(facts.FailedCalls, call)
+		}
+		acknowledge(t, m, report(cluster, facts, fleettest.Epoch)...)
+
+		r := reportOf(m.State(), cluster)
+		findings, _ := r.Findings("", readAll, readAll)
+		var got []string
+		for _, f := range findings {
+			if f.Check == "FailedCalls" {
+				got = append(got, fmt.Sprint(f.Level, ": ", f.Message))
+			}
+		}
+		if diff := cmp.Diff(c.want, got); diff != "" {
+			t.Errorf("after %s (-want +got):\n%s", c.age, diff)
+		}
+		if c.isPersistent {
+			examiner := &health.CallExaminer{State: m.State(), Load: func(...intent.Path) {}, Report: func(intent.Path) *health.Report { return r }}
+			groups[fmt.Sprint(r.Key(), r.Condition(""), examiner.Keys(cluster))] = true
+		}
+	}
+	if len(groups) != 1 {
+		t.Errorf("clusters that differ only in their times form these groups: %v", groups)
+	}
+}
+
+// TestDenialsOfOtherRequests checks which denials the explanation of a GET request mentions.
+func TestDenialsOfOtherRequests(t *testing.T) {
+	for _, c := range []struct {
+		asked, method, path string
+		isPersistent, want  bool
+	}{
+		{"/items", "GET", "/orders", false, false},
+		{"/items", "POST", "/items", false, false},
+		{"/items", "GET", "/items/*", false, false},
+		{"/items/7", "GET", "/items", false, false},
+		{"/items?page=2", "GET", "/items", false, true},
+		{"/items/7/price/net", "GET", "/items/*/*", false, true},
+		{"/items", "", "", false, true},
+		{"/items", "GET", "/orders", true, true}, // an unknown policy may deny both
+	} {
+		m := newStore(t, nil)
+		server := fleettest.ClusterPath(0)
+		facts := healthyFacts(m.State(), server)
+		facts.FailedCalls = persistent(intent.FailedCallKey{
+			Reporter: serverPods, IsIncoming: true, Reason: "Denied", Caller: intent.Account{Namespace: "shop", Name: "client"},
+			Port: 8080, Method: c.method, Path: c.path,
+		})
+		facts.FailedCalls[0].IsPersistent = c.isPersistent
+		acknowledge(t, m, report(server, facts, fleettest.Epoch)...)
+
+		st := m.State()
+		examiner := &health.CallExaminer{State: st, CanSee: readAllOn, Report: func(p intent.Path) *health.Report { return reportOf(st, p) }}
+		e := explainQuestion(t, examiner, traffic.Question{
+			Client: "p/g0/client", Service: fleettest.ServicePath(0, 0), Cluster: fleettest.ClusterPath(1), Method: "GET", Path: c.asked,
+		})
+		if strings.Contains(e.Message, "denied") != c.want {
+			t.Errorf("%+v: the answer is %q", c, e.Message)
+		}
 	}
 }

@@ -88,6 +88,7 @@ type workload struct {
 	// These fields are set only for a service.
 	ports      []v1.ServicePort
 	openPorts  []int
+	versions   []routedVersion
 	isHeadless bool
 	isEnforced bool // its policies refuse callers that are not clients
 	isStrict   bool // its pods refuse plaintext
@@ -147,7 +148,11 @@ func (c *Cache) Watchlist(st *state.State, cluster intent.Path) intent.Watchlist
 	for _, service := range unplacedServices(st, cluster, st.Facts(cluster).Facts) { // last, so that they displace nothing
 		out = append(out, service.Workload)
 	}
-	return intent.Watchlist{Workloads: out[:min(len(out), intent.MaxFactWorkloads)], Gateways: n.probeTargets(intents.state.ForCluster(cluster), st)}
+	return intent.Watchlist{
+		Workloads: out[:min(len(out), intent.MaxFactWorkloads)],
+		Gateways:  n.probeTargets(intents.state.ForCluster(cluster), st),
+		Versions:  n.watchedVersions(),
+	}
 }
 
 func compareWorkloads(a, b intent.Workload) int {
@@ -355,10 +360,15 @@ func (a *app) addCaller(p intent.Path, w workload) {
 	a.workloads = append(a.workloads, &w)
 }
 
+func podsOfService(st *state.State, service *intent.Object) intent.Workload {
+	return intent.Workload{Namespace: st.Namespace(service.Path), Selector: st.PodLabels(service), Service: service.ServiceSpec().ServiceName}
+}
+
 func serviceWorkload(st *state.State, group, service *intent.Object) *workload {
 	spec := service.ServiceSpec()
 	return &workload{
-		Workload: intent.Workload{Namespace: st.Namespace(service.Path), Selector: st.PodLabels(service), Service: spec.ServiceName},
+		Workload: podsOfService(st, service),
+		versions: routedVersions(st, service.Path),
 		intents:  [][]intent.Path{{service.Path}}, group: group.Path, account: group.GroupSpec().ServiceAccounts[spec.App], isInMesh: spec.HasSidecar(),
 		ports: spec.AllPorts(), openPorts: spec.OpenPorts, isHeadless: intent.MergeServiceSpecs(st.IntentsOfService(service)).Headless,
 		isEnforced: spec.Authorization != v1.AuthorizeOpen && spec.Authorization != v1.AuthorizeAudit,

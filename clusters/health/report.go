@@ -188,6 +188,9 @@ func (r *Report) Findings(p intent.Path, canSee, canRead func(intent.Path) bool)
 		if f.peer != "" && !canRead(f.peer) {
 			message = f.redacted
 		}
+		if f.call != nil { // the time is not a part of f.message, so that equal findings stay equal
+			message += " " + f.call.describeTime()
+		}
 		out = append(out, response.ClusterFinding{Level: f.level, Check: f.check.name, Message: message, Fix: f.fix, Intent: subject})
 	}
 	return out, hidden

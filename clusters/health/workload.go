@@ -58,6 +58,7 @@ func (e *checks) checkWorkload(w *workload, f *intent.WorkloadFacts, plane v1.Da
 	if w.isInMesh && isService {
 		e.checkForeignPolicies(w, f)
 		e.checkHBONE(w, f.Pods, plane)
+		e.checkVersions(w, f)
 	}
 	if isService {
 		e.checkService(w, f)

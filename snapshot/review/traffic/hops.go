@@ -275,7 +275,7 @@ func (t *trace) followRoute(d *departure, route *plan.CallRoute, q request) (res
 			continue
 		}
 		if len(share.Version) > 0 {
-			t.addNote("A route selects pods by label. Calls fail if no pod has these labels, which was not checked.")
+			t.addNote("A route selects pods by label. Calls fail if no pod has these labels, which only a cluster's agent can check.")
 		}
 		routeTo := func(server intent.Path, isFailover bool) response.Hop {
 			o := passes("%s", describeShare(share, server, isFailover))
@@ -316,6 +316,18 @@ func describeShare(share *plan.CallShare, server intent.Path, isFailover bool) s
 	return text + server.ShortClusterName()
 }
 
+// nameShare adds the share to a route hop whose message a fault has replaced. Otherwise all shares of a split would look alike.
+func (t *trace) nameShare(to *response.Destination, share *plan.CallShare) {
+	isWholeService := share.Weight == 100 && len(share.Version) == 0
+	if isWholeService || t.isForeign(t.subject) {
+		return
+	}
+	name := describeShare(share, intent.ParseClusterName(to.Cluster), to.IsFailover)
+	if route := &to.Hops[1]; !strings.Contains(route.Message, name) {
+		route.Message = name + "; " + route.Message
+	}
+}
+
 // followShare evaluates the clusters of share in priority order. The highest priority that has a working
 // cluster determines the result.
 func (t *trace) followShare(d *departure, share *plan.CallShare, requests []request, routeTo func(intent.Path, bool) response.Hop) response.Hop {
@@ -332,6 +344,7 @@ func (t *trace) followShare(d *departure, share *plan.CallShare, requests []requ
 			to := response.Destination{Cluster: class[0].ClusterName(), Alike: len(class) - 1, Version: share.Version, IsFailover: priority > 0}
 			to.Hops = []response.Hop{d.name, routeTo(class[0], priority > 0)}
 			result := t.arrive(d, share, to, requests)
+			t.nameShare(&t.destinations[len(t.destinations)-1], share)
 			switch isDown := result.Verdict == response.VerdictRefused && (result.Cause == response.CauseNoReadyPod || result.Cause == response.CauseGatewayDown); {
 			case isDown:
 				down = append(down, result)
@@ -389,6 +402,9 @@ func (t *trace) arrive(d *departure, share *plan.CallShare, to response.Destinat
 			q.serverName = d.table.ServerName(share, t.port.Port)
 		}
 		seen = append(seen, q)
+	}
+	if len(seen) == 1 {
+		leg.Method, leg.Path = seen[0].method, seen[0].path
 	}
 	id := identity{trustDomain: clusterSpec(t.latest, t.cluster).TrustDomain, namespace: t.app.namespace, account: t.app.account}
 	clientMode := s.clientTLSMode(d.table, share.TLSMode, t.serviceIn(s.state), t.cluster, server, t.port)

@@ -46,6 +46,8 @@ type Leg struct {
 	From, To intent.Path    // To is "" if the call reaches no cluster
 	Service  *intent.Object // the service or external service, or nil
 	Port     int
+	// Method and Path describe the request as the service receives it. They are "" if unknown.
+	Method, Path string
 	// UsesKubernetesService means that the app calls the Kubernetes name of a service that runs on its cluster.
 	// The Kubernetes Service then resolves the name, instead of the sidecar.
 	UsesKubernetesService bool

@@ -1,0 +1,130 @@
+package health
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/api/warning"
+	"github.com/meshwright/meshwright/internal/state"
+)
+
+const versionFix = "Deploy that version, or correct the route's labels."
+
+// A routedVersion is a version of a service to which a route's split sends calls.
+type routedVersion struct {
+	route   string
+	labels  string
+	cluster intent.Path // the only cluster that receives these calls, or ""
+}
+
+func routedVersions(st *state.State, service intent.Path) (out []routedVersion) {
+	for route := range st.RoutingRules(service) {
+		for _, share := range route.RouteSpec().Split {
+			if share.Version == nil {
+				continue
+			}
+			version := routedVersion{route: route.Path.Name(), labels: intent.FormatLabels(share.Version.Labels)}
+			if share.Cluster != "" {
+				version.cluster = intent.ParseClusterName(share.Cluster)
+			}
+			out = append(out, version)
+		}
+	}
+	return out
+}
+
+func (r routedVersion) isNeededOn(cluster intent.Path) bool {
+	return r.cluster == "" || r.cluster == cluster
+}
+
+// isMissing reports whether a cluster lacks the version, according to its facts about the service, which may be nil.
+func (r routedVersion) isMissing(cluster intent.Path, f *intent.WorkloadFacts) bool {
+	return f != nil && r.isNeededOn(cluster) && slices.Contains(f.MissingVersions, r.labels)
+}
+
+// watchedVersions returns the versions for which the cluster's agent should look.
+func (n *needs) watchedVersions() (out []intent.WorkloadVersion) {
+	for _, a := range n.apps {
+		for _, w := range a.workloads {
+			for _, version := range w.versions {
+				if version.isNeededOn(n.cluster) && len(out) < intent.MaxFactWorkloads {
+					out = append(out, intent.WorkloadVersion{Workload: w.Workload, Labels: version.labels})
+				}
+			}
+		}
+	}
+	return out
+}
+
+// checkVersions only warns, because the route may match no real call, or its calls may fail over to another cluster.
+func (e *checks) checkVersions(w *workload, f *intent.WorkloadFacts) {
+	for _, version := range w.versions {
+		if version.isMissing(e.cluster, f) {
+			e.add(response.LevelWarning, checkVersion, w, versionFix,
+				"No pod of Service %s/%s has the label %s, so this cluster can't serve the calls that route %s sends to that version.",
+				w.Namespace, w.Service, version.labels, version.route).detail = version.labels
+		}
+	}
+}
+
+// serversWithout returns the servers whose agents report that a version of the workload has no pods.
+func (v *Evaluator) serversWithout(version routedVersion, w intent.Workload, servers []intent.Path) []intent.Path {
+	return filter(servers, func(server intent.Path) bool {
+		return v.isReporting(server) && version.isMissing(server, workloadFacts(v.state.Facts(server).Facts, w))
+	})
+}
+
+// blameVersion returns what to do about a call from cluster that a version without pods may have failed, or "". A gateway
+// without endpoints closes the connection, so a caller in another cluster can't tell this cause from a firewall.
+func (v *Evaluator) blameVersion(cluster intent.Path, c *failedCall) string {
+	isUnserved := c.Reason == intent.FailureNoEndpoint || c.Reason == intent.FailureNoConnection || c.Reason == intent.FailureReset
+	if c.IsIncoming || !isUnserved || !c.isUnexpected() {
+		return ""
+	}
+	st := v.state.ForCluster(cluster)
+	for _, version := range routedVersions(st, c.service) {
+		lacking := v.serversWithout(version, podsOfService(st, st.Get(c.service)), c.servers[:min(len(c.servers), maxPeers)])
+		if len(lacking) == 0 {
+			continue
+		}
+
+		fix := fmt.Sprintf("Route %s sends calls to %s, which has no pods in a serving cluster. %s", version.route, version.labels, versionFix)
+		if c.client.group.Project() != c.service.Project() { // the client's owners may not read the routes
+			fix = "The service routes calls to a version that has no pods in a serving cluster. Tell the service's owners."
+		}
+		if mayRunElsewhere := version.cluster == "" && len(lacking) < len(c.servers); mayRunElsewhere {
+			_, otherFix := c.describeProblem()
+			fix += " " + otherFix
+		}
+		return fix
+	}
+	return ""
+}
+
+// RolloutWarnings returns a warning for each version without pods of the services and groups that a rollout changes.
+func (v *Evaluator) RolloutWarnings(r *intent.RolloutSpec) (out []warning.Warning) {
+	var services []intent.Path
+	for _, change := range r.Changes {
+		if service := change.Path.Service(); service != "" {
+			services = append(services, service)
+		} else if change.Path.Kind() == intent.KindGroup {
+			for o := range v.state.List(intent.KindService, change.Path) {
+				services = append(services, o.Path)
+			}
+		}
+	}
+	slices.Sort(services)
+
+	for _, p := range slices.Compact(services) {
+		service := v.state.Get(p)
+		for _, version := range routedVersions(v.state, p) {
+			if lacking := v.serversWithout(version, podsOfService(v.state, service), v.state.ServerClusters(service)); len(lacking) > 0 {
+				message := fmt.Sprintf("route %s sends calls to %s, which has no pods on %s", version.route, version.labels, v.nameClusters(lacking))
+				out = append(out, warning.About(warning.VersionWithoutPods, p, message))
+			}
+		}
+	}
+	return out
+}
