@@ -74,6 +74,7 @@ func outlineRollout(o *intent.Object) *response.Rollout {
 	spec := o.RolloutSpec()
 	out := &response.Rollout{Name: o.Path.Name(), By: spec.By, CreatedAt: o.Metadata.CreatedAt, Strategy: spec.Strategy, Progress: spec.Progress}
 	out.ChangeMessage = spec.Message
+	out.NeedsAttention = spec.Progress.NeedsAttention()
 	out.BlocksRepetition = spec.Aborted != nil
 	indexOf := map[intent.Path]int{}
 	for _, c := range spec.Changes {
@@ -135,15 +136,22 @@ func (r *request) isAffectedBy(rollout *intent.Object) bool {
 
 // listRollouts returns the rollouts that the caller may read, the newest first.
 func listRollouts(r *request) (*rest.Response, error) {
-	out := []*response.Rollout{}
-	for _, o := range slices.Backward(r.State.Rollouts()) {
+	out := r.outlineReadableRollouts(r.State.Rollouts())
+	slices.Reverse(out)
+	return &rest.Response{Status: http.StatusOK, Body: out}, nil
+}
+
+// outlineReadableRollouts returns the rollouts that the caller may read, without their clusters.
+func (r *request) outlineReadableRollouts(rollouts []*intent.Object) []response.Rollout {
+	out := []response.Rollout{}
+	for _, o := range rollouts {
 		if r.canReadRollout(o) {
 			listed := outlineRollout(o)
 			listed.Steps = withoutClusters(listed.Steps)
-			out = append(out, listed)
+			out = append(out, *listed)
 		}
 	}
-	return &rest.Response{Status: http.StatusOK, Body: out}, nil
+	return out
 }
 
 // findRollout returns the rollout in the request's URL.
@@ -186,6 +194,7 @@ func (r *request) observeRollout(o *intent.Object) *response.Rollout {
 		c.Clusters = r.State.NameClusters(&out.ClusterGroups, rollout.ClusterPaths(c.Clusters))
 		out.FailedCalls = append(out.FailedCalls, c)
 	}
+	out.Warnings = r.Delivery.Evaluator(r.Context, r.State).RolloutWarnings(o.RolloutSpec())
 	return out
 }
 

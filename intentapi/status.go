@@ -16,13 +16,14 @@ import (
 	"github.com/meshwright/meshwright/snapshot/review/lint"
 )
 
-// getFleetStatus returns totals, and the clusters that need attention.
+// getFleetStatus returns totals, the active rollouts, and the clusters that need attention.
 func getFleetStatus(r *request) (*rest.Response, error) {
 	out := r.Delivery.Fleet(r.Context, r.State, r.MaxPage)
 	out.Member, out.Objects = r.Member, map[intent.Kind]int{}
 	for _, k := range searchedKinds {
 		out.Objects[k] = r.State.Len(k)
 	}
+	out.Rollouts = r.outlineReadableRollouts(r.State.ActiveRollouts())
 	if r.Expiry != nil {
 		out.Warnings = append(out.Warnings, r.overdueCertificates()...)
 	}
@@ -168,6 +169,7 @@ func (r *request) intentStatus(p intent.Path, marksOffline bool) (*response.Inte
 	}
 	out.DNSNames = r.dnsNames(r.servicesAt(p))
 	if p.Kind() == intent.KindService {
+		out.Warnings = slices.Insert(out.Warnings, 0, r.Delivery.Evaluator(r.Context, r.State).DenialWarnings(r.State.Get(p))...)
 		for _, other := range r.State.IntentsOfService(r.State.Get(p)) {
 			if other.Path != p && r.CanRead(other.Path) {
 				out.SameService = append(out.SameService, other.Path)

@@ -17,6 +17,8 @@ type FleetStatus struct {
 	NeedsAttention []ListedCluster     `json:"needsAttention"` // the first clusters that need attention, sorted by severity and then by name
 	ClusterGroups  []ClusterGroup      `json:"clusterGroups,omitempty"`
 	SilentMembers  []string            `json:"silentMembers,omitempty"` // members that did not respond, so their clusters' status may be incomplete
+	// The active rollouts that the caller may read, oldest first, in the same form as in the list of rollouts.
+	Rollouts []Rollout `json:"rollouts,omitempty"`
 	// The last few istiods that the hub has turned away because they dialed a host that belongs to no cluster. Anyone
 	// who can reach the xDS port can cause an entry, so the entries change no cluster's state.
 	Refusals []Refusal `json:"refusals,omitempty"`

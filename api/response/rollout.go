@@ -17,6 +17,8 @@ type Rollout struct {
 	Strategy  waves.Strategy  `json:"strategy"`
 	waves.Progress
 
+	NeedsAttention bool `json:"needsAttention,omitempty"` // the hub has paused the rollout, so someone must resume or abort it
+
 	ChangeMessage string `json:"changeMessage,omitempty"` // the `message` parameter of the write that started the rollout
 
 	BlocksRepetition bool `json:"blocksRepetition,omitempty"` // the change was aborted, and a write that repeats it is rejected
@@ -32,7 +34,8 @@ type Rollout struct {
 
 	ClusterGroups []ClusterGroup `json:"clusterGroups,omitempty"` // the groups named in the other fields; omitted in lists
 
-	// Set only in the response to a write or an action.
+	// The warnings about a write or an action. Otherwise, the versions without pods to which the services of an active
+	// rollout route calls. Omitted in lists.
 	Warnings []warning.Warning `json:"warnings,omitempty"`
 	Running  []string          `json:"running,omitempty"` // the other rollouts that are still delivering some of this write's objects
 }

@@ -74,10 +74,15 @@ func (o *Observer) RolloutCalls(ctx context.Context, st *state.State, rollout *i
 	if rollout.RolloutSpec().Progress.Phase == waves.RollingBack {
 		return nil
 	}
+	return o.Evaluator(ctx, st).RolloutCalls(rollout, listsAll)
+}
+
+// Evaluator returns an evaluator for questions about the health of the whole fleet.
+func (o *Observer) Evaluator(ctx context.Context, st *state.State) *health.Evaluator {
 	fleet := sync.OnceValue(func() *observation { return o.observe(ctx, st) }) // the other nodes are queried only if a call fails
 	evaluator := health.NewEvaluator(st, o.Now(), &o.findings)
 	evaluator.ConnectedSince = func(cluster intent.Path) (time.Time, bool) { return fleet().connectedSince(cluster) }
-	return evaluator.RolloutCalls(rollout, listsAll)
+	return evaluator
 }
 
 // strongest returns the strongest kind of evidence that is available for the cluster.

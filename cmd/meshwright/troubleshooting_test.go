@@ -58,6 +58,7 @@ var symptoms = []symptom{
 	{section: "A cluster is `Degraded`", row: "`PodAddress`", provokedBy: "clusters/health TestFindings"},
 	{section: "A cluster is `Degraded`", row: "`Labels`", provokedBy: "clusters/health TestFindings"},
 	{section: "A cluster is `Degraded`", row: "`Pods`", provokedBy: "clusters/health TestFindings"},
+	{section: "A cluster is `Degraded`", row: "`Version`", provokedBy: "clusters/health TestMissingVersions"},
 	{section: "A cluster is `Degraded`", row: "`Injection`", provokedBy: "clusters/health TestFindings"},
 	{section: "A cluster is `Degraded`", row: "`ServiceAccount`", provokedBy: "clusters/health TestFindings"},
 	{section: "A cluster is `Degraded`", row: "`Service`, `TargetPort`, `PortName`", provokedBy: "clusters/health TestFindings"},
@@ -109,6 +110,8 @@ var symptoms = []symptom{
 	{section: "An istiod does not use an object", row: "`Dropped`, because the istiod has none of the objects", provokedBy: "server/agent/istiod TestReasons"},
 	{section: "An istiod does not use an object", row: "`Shadowed`", provokedBy: "test TestUnusedObjects"},
 
+	{section: "A rollout has paused itself", provokedBy: "test/traffic TestOutageIsShown"},
+	{section: "A rollout was rolled back", provokedBy: "intentapi TestRolloutToMissingVersion"},
 	{section: "An object was repaired", provokedBy: "test/kubernetes TestAgent"},
 	{section: "An installer's objects are pending", row: "the API server can't reach the webhook", provokedBy: "cmd/meshwright TestWebhookOutageInRollout"},
 	{section: "An installer's objects are pending", row: "the API server is not ready yet", provokedBy: "server/agent/installer TestStartingServer"},

@@ -217,3 +217,21 @@ tests:
         eval_time: 135m
         exp_samples:
           - { labels: 'ALERTS{alertname="MeshwrightManyClustersDisconnected", alertstate="firing", severity="critical"}', value: 1 }
+
+  - name: a rollout pauses itself, and another is rolled back, while the leader is replaced
+    interval: 1m
+    input_series:
+      # Node a stops before it is scraped again, and node c starts later.
+      - { series: 'meshwright_rollouts_needing_attention{instance="a"}', values: 0x9 stale }
+      - { series: 'meshwright_rollouts_needing_attention{instance="b"}', values: 0x9 1x19 0x30 }
+      - { series: 'meshwright_rollouts_needing_attention{instance="c"}', values: _x15 1x14 0x30 }
+      - { series: 'meshwright_rollout_failure_timestamp_seconds{instance="a"}', values: 0x9 stale }
+      - { series: 'meshwright_rollout_failure_timestamp_seconds{instance="b"}', values: 0x9 600x50 }
+      - { series: 'meshwright_rollout_failure_timestamp_seconds{instance="c"}', values: _x15 600x45 }
+    promql_expr_test:
+      - { expr: 'ALERTS{alertname=~"MeshwrightRollout.*"}', eval_time: 9m, exp_samples: [] }
+      - expr: count_over_time(ALERTS{alertname=~"MeshwrightRollout.*"}[1h])
+        eval_time: 59m
+        exp_samples:
+          - { labels: '{alertname="MeshwrightRolloutPaused", alertstate="firing", severity="critical"}', value: 20 }
+          - { labels: '{alertname="MeshwrightRolloutFailed", alertstate="firing", severity="warning"}', value: 30 }

@@ -1957,6 +1957,11 @@ FleetStatus:
         type: string
       type: array
       description: Members that did not respond, so their clusters' status may be incomplete.
+    rollouts:
+      items:
+        $ref: '#/components/schemas/Rollout'
+      type: array
+      description: The active rollouts that the caller may read, oldest first, in the same form as in the list of rollouts.
     refusals:
       items:
         $ref: '#/components/schemas/Refusal'
@@ -3259,6 +3264,9 @@ Rollout:
         $ref: '#/components/schemas/RolloutEvent'
       type: array
       description: The latest 100 events, oldest first.
+    needsAttention:
+      type: boolean
+      description: The hub has paused the rollout, so someone must resume or abort it.
     changeMessage:
       type: string
       description: The `message` parameter of the write that started the rollout.
@@ -3287,7 +3295,7 @@ Rollout:
       items:
         $ref: '#/components/schemas/Warning'
       type: array
-      description: Set only in the response to a write or an action.
+      description: The warnings about a write or an action. Otherwise, the versions without pods to which the services of an active rollout route calls. Omitted in lists.
     running:
       items:
         type: string

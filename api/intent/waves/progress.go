@@ -193,6 +193,9 @@ func (p *Progress) rollBackStep(revision uint64) {
 	p.Phase, p.Steps[p.Reached].RollbackRevision = RollingBack, revision
 }
 
+// NeedsAttention reports whether the hub has paused the rollout. A user's pause has no reason.
+func (p *Progress) NeedsAttention() bool { return p.Phase == Paused && p.Reason != "" }
+
 // CurrentStep returns the step that most recently received the change or was rolled back. The rollout must not
 // have ended.
 func (p *Progress) CurrentStep() *Step {

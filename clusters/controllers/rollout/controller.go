@@ -11,7 +11,6 @@ import (
 
 	promapi "github.com/prometheus/client_golang/api/prometheus/v1"
 	"github.com/prometheus/client_golang/prometheus"
-	"github.com/prometheus/client_golang/prometheus/promauto"
 
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
@@ -56,7 +55,6 @@ const (
 type Controller struct {
 	config     Config
 	prometheus promapi.API
-	failures   prometheus.Counter
 	watches    map[intent.Path]*watch
 	startedAt  time.Time // when this node became the leader
 }
@@ -64,10 +62,7 @@ type Controller struct {
 // NewController returns a Controller. It does nothing until Run is called.
 func NewController(config Config) (*Controller, error) {
 	c := &Controller{config: config}
-	metrics := promauto.With(config.Registerer)
-	metrics.NewGaugeFunc(prometheus.GaugeOpts{Name: "meshwright_rollouts_active", Help: "Rollouts that have not ended."},
-		func() float64 { return float64(len(config.Store.State().ActiveRollouts())) })
-	c.failures = metrics.NewCounter(prometheus.CounterOpts{Name: "meshwright_rollout_failures_total", Help: "Rollouts that this node has aborted or paused because they failed."})
+	registerGauges(config.Registerer, config.Store)
 	var err error
 	c.prometheus, err = newPrometheus(config.PrometheusURL)
 	return c, err
@@ -176,6 +171,11 @@ func (c *Controller) applyMetric(ctx context.Context, r *intent.RolloutSpec, w *
 
 // act proposes a decision. If that fails, the next check decides again.
 func (c *Controller) act(ctx context.Context, o *intent.Object, d Decision, calls []response.RolloutCall) {
+	if d.Action == waves.Abort { // after the rollback, no agent looks for the rollout's versions
+		if warnings := c.config.Delivery.Evaluator(ctx, c.config.Store.State()).RolloutWarnings(o.RolloutSpec()); len(warnings) > 0 {
+			d.Reason += " (" + warnings[0].String() + ")"
+		}
+	}
 	_, err := c.config.Store.Update(ctx, state.NormalPriority, func(st *state.State) (*state.Outcome, error) {
 		if st.Get(o.Path) != o {
 			return nil, errors.New("the rollout has changed since it was checked")
@@ -204,10 +204,8 @@ func (c *Controller) act(ctx context.Context, o *intent.Object, d Decision, call
 	case err != nil:
 		log.Warn("failed to advance a rollout, will retry", "error", err.Error())
 	case d.Action == waves.Abort, d.Action == waves.Cancel:
-		c.failures.Inc()
 		log.Warn("rollout failed, rolling back")
 	case d.Action == waves.Pause:
-		c.failures.Inc()
 		log.Warn("rollout paused")
 	default:
 		log.Info("rollout advanced")

@@ -1,6 +1,7 @@
 package clustercmd
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -26,6 +27,8 @@ Unknown. The health of a cluster without an agent is always Unknown.
 The status starts with the number of clusters in each state. If more than three clusters have the same status, they
 share a row, as in "300 clusters with tier=shop". A long table shows only its worst rows. Use -o wide to see all rows,
 the objects that are generated for an intent, and each resource type of a cluster.
+
+The fleet's status also lists the active rollouts that you may read. A rollout that the hub has paused needs attention.
 
 For a cluster that is behind, the status shows the last acknowledged revision and the pending changes. For a deleted
 intent or project, it lists the clusters on which the intent or project is still in effect.
@@ -94,13 +97,15 @@ const maxClusterRows = 12
 
 func writeFleetStatus(w io.Writer, s *response.FleetStatus, f cli.Format) {
 	c := s.Clusters
+	paused, others := splitRollouts(s.Rollouts)
 	if c.Total == 0 {
 		fmt.Fprintln(w, "The hub has no clusters.", cli.FirstClusterAdvice)
 	} else {
 		writeTotals(w, c.Sync, c.Health)
 		cli.WriteRow(w, "CONNECTED", "BEHIND", "NEED ATTENTION", "REVISION")
-		cli.WriteRow(w, c.Connected, c.Behind, c.NeedsAttention, s.Revision)
+		cli.WriteRow(w, c.Connected, c.Behind, c.NeedsAttention+len(paused), s.Revision)
 	}
+	writeActiveRollouts(w, append(paused, others...), f)
 	if c.WaitingForIstiod > 0 {
 		fmt.Fprintf(w, "\nClusters whose agent is waiting for its first istiod: %d\n", c.WaitingForIstiod)
 	}
@@ -134,6 +139,42 @@ func writeFleetStatus(w io.Writer, s *response.FleetStatus, f cli.Format) {
 		fmt.Fprintf(w, "and %d more\n", more)
 	}
 	cli.PrintGroupHint(w, s.ClusterGroups)
+}
+
+// splitRollouts separates the rollouts that need attention from the others.
+func splitRollouts(all []response.Rollout) (paused, others []response.Rollout) {
+	for _, r := range all {
+		if r.NeedsAttention {
+			paused = append(paused, r)
+		} else {
+			others = append(others, r)
+		}
+	}
+	return paused, others
+}
+
+// writeActiveRollouts lists rollouts. Those that need attention must come first.
+func writeActiveRollouts(w io.Writer, all []response.Rollout, f cli.Format) {
+	if len(all) == 0 {
+		return
+	}
+	fmt.Fprintln(w)
+	cli.WriteRow(w, "ROLLOUT", "PHASE", "STEP", "MESSAGE")
+	for i, r := range all {
+		if i == maxClusterRows && f != cli.FormatWide {
+			fmt.Fprintf(w, "and %d more; to list them, use -o wide\n", len(all)-i)
+			break
+		}
+		phase := string(r.Phase)
+		if r.NeedsAttention {
+			phase += " (needs attention)"
+		}
+		cli.WriteRow(w, r.Name, phase, fmt.Sprintf("%d/%d", r.Reached, len(r.Steps)), cmp.Or(r.Reason, r.ChangeMessage, r.Strategy.Description))
+	}
+	if all[0].NeedsAttention {
+		const advice = "A paused rollout keeps its change in effect. To decide whether to abort or resume it, run: meshwright rollout status"
+		fmt.Fprintln(w, advice, all[0].Name)
+	}
 }
 
 // writeTotals writes the number of clusters in each state, followed by an empty line.

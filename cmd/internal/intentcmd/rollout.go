@@ -200,6 +200,7 @@ func writeRollout(w io.Writer, r *response.Rollout) {
 	if r.BlocksRepetition {
 		fmt.Fprintf(w, "Each document of this change is rejected until you correct or revert it. To allow it unchanged, run: meshwright rollout forget %s\n", r.Name)
 	}
+	cli.PrintWarnings(w, r.Warnings)
 	fmt.Fprintln(w)
 	cli.WriteRow(w, "WAVE", "STEP", "CLUSTER", "CONFIGURATION", "SYNC", "HEALTH", "EVIDENCE", "MESSAGE")
 	for i, step := range r.Steps {

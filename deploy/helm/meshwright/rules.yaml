@@ -153,6 +153,20 @@ groups:
           summary: "The agent has paused updates in {{ $value }} clusters."
           description: "These clusters keep an older configuration and receive no changes, including revocations. After a restore or a recovery, repeat the lost writes or run `meshwright cluster resume`."
           runbook_url: https://github.com/meshwright/meshwright/blob/main/docs/tasks/troubleshooting.md#an-agent-has-paused-updates
+      - alert: MeshwrightRolloutPaused
+        expr: max without (instance, pod) (meshwright_rollouts_needing_attention) > 0
+        labels: { severity: critical }
+        annotations:
+          summary: "The hub has paused {{ $value }} rollouts."
+          description: "Calls may keep failing until someone aborts the rollout. Run `meshwright status` to see the reason."
+          runbook_url: https://github.com/meshwright/meshwright/blob/main/docs/tasks/troubleshooting.md#a-rollout-has-paused-itself
+      - alert: MeshwrightRolloutFailed
+        expr: time() - max without (instance, pod) (meshwright_rollout_failure_timestamp_seconds > 0) < 1800
+        labels: { severity: warning }
+        annotations:
+          summary: "A rollout failed {{ $value | humanizeDuration }} ago, and the hub has reverted its change."
+          description: "Your files may still contain the change. Run `meshwright rollout list` to find the rollout."
+          runbook_url: https://github.com/meshwright/meshwright/blob/main/docs/tasks/troubleshooting.md#a-rollout-was-rolled-back
       - alert: MeshwrightIntentNotGenerated
         expr: max without (instance, pod) (meshwright_snapshot_problems) > 0
         for: 15m
