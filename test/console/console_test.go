@@ -95,7 +95,9 @@ func TestRollout(t *testing.T) {
 	p.open(node.URL() + "/ui/rollouts/" + path.Base(rollout))
 	p.see("wave 1 is soaking until")
 	p.see("2 in sync · 2 health unknown · 2 with evidence from acknowledgment")
-	p.see("Writes the service catalog")
+	p.expectValue("document.querySelector('.panel:has(.actions) ul')?.innerText ?? ''",
+		"Removed serviceAccount of the client frontend from the service catalog\n"+
+			"Changed port from 8080 to 8081 on the service catalog\nChanged targetPort from 8080 to 8081 on the service catalog")
 	p.checkAccessibility("rollout")
 	p.click("Pause")
 	p.see("waiting to be resumed")

@@ -1,10 +1,12 @@
 // The page for one rollout, and the lists of rollouts on other pages.
 
-import { request } from './api.js';
+import { actionsOf, describeActions } from './actions.js';
+import { get, request, toQuery } from './api.js';
 import { clusterGroup, clusterURL, shortName } from './clusternames.js';
 import { ago, authored, compareNames, count, failure, fill, h, icon, panel } from './dom.js';
 import { healthKey, messageOf, rankOf, stateNames, states } from './fleetstate.js';
 import { intentLink } from './intents.js';
+import { warningList } from './plan.js';
 
 const phases = {
   Progressing: { look: ['Pending', 'clock', 'Progressing'], actions: ['pause', 'promote', 'abort'] },
@@ -19,6 +21,8 @@ const buttons = { pause: 'Pause', resume: 'Resume', promote: 'Skip this wait', a
 const verbs = { start: 'started', pause: 'paused', resume: 'resumed', promote: 'promoted', abort: 'aborted', cancel: 'canceled', forget: 'allowed the change of', supersede: 'superseded', complete: 'completed' };
 
 const badge = ([color, sign, text]) => h(`span.badge.${color}`, icon(sign), text);
+const attentionLook = ['Failed', 'warning', 'Paused, needs attention'];
+const phaseBadge = (phase, needsAttention) => badge(needsAttention ? attentionLook : phases[phase].look);
 const maxListed = 24; // clusters per step, worst first
 
 function stepItem(step, i, clusters, groups) {
@@ -73,19 +77,42 @@ export const rolloutLink = (name) => h('a', { href: `/ui/rollouts/${name}` }, `R
 
 /** Lists the rollouts in progress, each with its current wave. */
 export const runningRollouts = (all) => all.some(isActive) && h('ul.running', { 'aria-label': 'Rollouts in progress' },
-  all.filter(isActive).map(({ name, phase, strategy, steps, reached, reason }) => h('li', rolloutLink(name), badge(phases[phase].look),
+  all.filter(isActive).map(({ name, phase, strategy, steps, reached, reason, needsAttention }) => h('li', rolloutLink(name), phaseBadge(phase, needsAttention),
     h('span', [strategy.description, reached > 0 && `wave ${steps[reached - 1].wave} of ${steps.at(-1).wave}`, reason].filter(Boolean).join(' · ')))));
 
 /** Lists the latest rollouts, and any older ones that are still in progress. */
-export const rolloutList = (all) => h('ul.delivery', all.filter((rollout, i) => i < 8 || isActive(rollout)).map(({ name, phase, strategy, changeMessage, createdAt, by }) => h('li',
-  rolloutLink(name), badge(phases[phase].look), h('p.faint', strategy.description && `${strategy.description} · `, changeMessage && [h('q', changeMessage), ' · '], by && `${by} · `, ago(createdAt)))),
+export const rolloutList = (all) => h('ul.delivery', all.filter((rollout, i) => i < 8 || isActive(rollout)).map(({ name, phase, strategy, changeMessage, createdAt, by, needsAttention }) => h('li',
+  rolloutLink(name), phaseBadge(phase, needsAttention), h('p.faint', strategy.description && `${strategy.description} · `, changeMessage && [h('q', changeMessage), ' · '], by && `${by} · `, ago(createdAt)))),
 !all.length && h('li.faint', h('span', 'There are no rollouts. Start one with ', h('code', 'meshwright apply --rollout'), '.')));
+
+/** Omits the warnings about an action, which the next refresh would remove. */
+const lastingWarnings = ({ warnings = [] }) => warnings.filter(({ name }) => name === 'VersionWithoutPods')
+  .map(({ subject, message }) => `${subject}: ${message}`);
+
+const maxDescribed = 20; // documents, each of which takes a request
+const maxSentences = 8; // more would push the buttons out of sight
+
+/** Lists what a rollout changes. A document whose history is not available is only named. */
+async function changeList({ changes, steps }, signal) {
+  const [{ startRevision }] = steps;
+  const describe = async ({ method, path }, i) => {
+    const query = toQuery({ cascade: 'false', omitObjects: true, sinceRevision: startRevision - 1 });
+    const history = i < maxDescribed ? await get(`${path}/history?${query}`, signal).catch(() => []) : [];
+    const actions = history.filter((entry) => entry.revision === startRevision && entry.path === path).flatMap(actionsOf);
+    if (!actions.length) return h('li', method === 'DELETE' ? 'Deleted the ' : 'Wrote the ', intentLink(path));
+    return actions.map((action) => h('li', describeActions([action])));
+  };
+  const items = (await Promise.all(changes.map(describe))).flat();
+  const more = items.splice(maxSentences);
+  return [h('ul.edits', items),
+    more.length > 0 && h('details.more', h('summary', count(more.length, 'more change')), h('ul.edits', more))];
+}
 
 export async function render({ main, rest, signal }) {
   const path = `/v2/rollouts/${encodeURIComponent(rest[0])}`;
-  const [head, actions, rejection, steps, events, change] = [h('div', { 'aria-live': 'polite' }), h('div.actions'), h('div'), h('div'), h('ol.changes'), h('ul.objects')];
-  fill(main, h('p', h('a', { href: '/ui/activity' }, 'Activity')), head, actions, rejection,
-    h('div.columns', h('div', panel('Waves', steps), panel('Events', events)), h('div', panel('Changes', change))));
+  const [head, actions, rejection, steps, events, change] = [h('div', { 'aria-live': 'polite' }), h('div.actions'), h('div'), h('div'), h('ol.changes'), h('div')];
+  fill(main, h('p', h('a', { href: '/ui/activity' }, 'Activity')), head,
+    h('div.columns', h('div', panel('Changes', change, actions, rejection), panel('Waves', steps)), h('div', panel('Events', events))));
 
   const shown = new Map(); // a section is rendered only when its data changes, so that it keeps the focus
   const update = (element, value, draw) => {
@@ -102,20 +129,22 @@ export async function render({ main, rest, signal }) {
     }
   };
   const show = ({ body: r, headers }) => {
-    const { look, actions: possible } = phases[r.phase];
+    const { actions: possible } = phases[r.phase];
     etag = headers.get('ETag');
-    update(head, [r.phase, r.message], () => h('header.page-head', h('h1', `Rollout ${r.name}`, badge(look)),
+    update(head, [r.phase, r.message, r.warnings], () => h('header.page-head', h('h1', `Rollout ${r.name}`, phaseBadge(r.phase, r.needsAttention)),
       h('p.summary', [r.strategy.description, r.message].filter(Boolean).join(' · ')), r.changeMessage && h('p.faint', h('q', r.changeMessage)),
-      r.reason && h('p.notice.refused', icon('warning'), h('span', r.reason))));
+      r.reason && h('p.notice.refused', icon('warning'), h('span', r.reason)),
+      warningList(lastingWarnings(r))));
     update(actions, possible, () => possible.map((action) => h(action === 'abort' ? 'button.quiet.danger' : 'button', { type: 'button', onclick: () => act(action) }, buttons[action])));
     update(steps, [r.steps, r.clusters, r.failedCalls], () => [stepList(r), ...failedCallList(r)]);
     update(events, r.events, () => r.events.toReversed().map(({ at, by, action, reason, revision }) => h('li', ago(at), h('div', reason ?? `${authored(by, verbs[action])} the rollout`, h('small', `revision ${revision}`)))));
-    update(change, r.changes, () => r.changes.map(({ method, path: changed }) => h('li', h('p', method === 'DELETE' ? 'Deletes the ' : 'Writes the ', intentLink(changed)))));
     return possible.length > 0;
   };
   const follow = async () => {
     const isRunning = await request(path, { signal }).then(show, () => true); // main.js reports a lost connection
     if (isRunning && !signal.aborted) setTimeout(follow, 1000);
   };
-  if (show(await request(path, { signal }))) setTimeout(follow, 1000);
+  const first = await request(path, { signal });
+  fill(change, await changeList(first.body, signal));
+  if (show(first)) setTimeout(follow, 1000);
 }
