@@ -83,7 +83,7 @@ spec:
   placements: [{apps: [web], selector: {core: ""}}, {apps: [stock], selector: {ring: "0"}}, {apps: [till], selector: {ring: "1"}}]
 ` + header + `kind: Service
 metadata: {name: web, project: shop, group: prod}
-spec: {port: 80, protocol: HTTP, externalSupport: true, externalName: web.example.com, clients: [{name: partner, cidrs: [10.0.0.0/8]}]}
+spec: {port: 5432, protocol: TCP, externalSupport: true, externalName: web.example.com, clients: [{name: partner, cidrs: [10.0.0.0/8]}]}
 ` + header + `kind: Service
 metadata: {name: stock, project: shop, group: prod}
 spec: {port: 80, protocol: HTTP, clients: [web, {name: till, allow: [GET /*], deny: [GET /admin]}]}
