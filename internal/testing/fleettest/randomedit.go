@@ -73,7 +73,9 @@ func workingFleet(t testing.TB) (ops []intent.Op) {
 metadata: {name: c%d, labels: {ring: "%[1]d", core: "", site: "0"}}
 spec:
   network: c%[1]d
-  gateways: [{name: peers, role: eastwest, addresses: [192.0.2.1%[1]d]}, {name: in, role: ingress, addresses: [192.0.2.2%[1]d]}]
+  gateways:
+  - {name: peers, role: eastwest, addresses: [192.0.2.1%[1]d]}
+  - {name: in, role: ingress, addresses: [192.0.2.2%[1]d], tcpPorts: [{port: 5432, targetPort: 5432}]}
 `, i)
 	}
 	text += header + `kind: Group

@@ -39,7 +39,7 @@ func fullComparison(e fleettest.Edit) *comparison {
 func TestGuardFindsWhatFullComparisonFinds(t *testing.T) {
 	found := 0
 	for e := range fleettest.RandomEdits(t, 80) {
-		if slices.ContainsFunc(e.Changes, isExemptFromGuard) {
+		if slices.ContainsFunc(e.Changes, func(c state.Change) bool { return isExemptFromGuard(e, c) }) {
 			continue
 		}
 		full := fullComparison(e)
@@ -58,12 +58,9 @@ func TestGuardFindsWhatFullComparisonFinds(t *testing.T) {
 }
 
 // isExemptFromGuard reports whether c may be a revocation, or adds a cluster. Neither waits for a confirmation.
-func isExemptFromGuard(c state.Change) bool {
-	switch c.Path.Kind() {
-	case intent.KindAccessPoint:
-		return c.New != nil
-	case intent.KindClient:
-		return c.Effect() == intent.Updated
+func isExemptFromGuard(e fleettest.Edit, c state.Change) bool {
+	if kind := c.Path.Kind(); kind == intent.KindClient || kind == intent.KindAccessPoint {
+		return e.Old.Get(c.Path.Service()) != nil && e.New.Get(c.Path.Service()) != nil
 	}
 	return c.Path.Kind() == intent.KindCluster && c.Old == nil
 }
