@@ -35,10 +35,19 @@
 //
 // # Adding a field to a Service
 //
-//  1. Add the field to [ServiceSpec], with a comment and a json tag. If all Services that describe one Kubernetes
-//     Service must agree on it, tag it service:"shared".
+//  1. Add the field to [ServiceSpec], with a comment and a json tag that has omitempty. If all Services that describe one
+//     Kubernetes Service must agree on it, tag it service:"shared".
 //  2. Check it in [ServiceSpec.Validate].
-//  3. Use it in package snapshot/plan, and render the result in package snapshot/generate.
+//  3. The field is stored, so older nodes must not receive it. Run `go test ./internal/state -update`. If the test says that
+//     the format is released, add a format, as raftstore/DESIGN.md describes under Formats.
+//  4. Use the field in package snapshot/plan, and render the result in package snapshot/generate. Apply its default there, so
+//     that a document without the field stays unchanged.
+//  5. Calls between clusters override parts of the traffic policy. Check entryTrafficPolicy and gatewayPolicy in
+//     snapshot/generate/destinationrule.go.
+//  6. If a change of the field closes open connections, add it to ConnectionSettings in package snapshot/plan, so that plans
+//     say so.
+//  7. Equivalent clusters share their results. If the field makes the output depend on another property of a cluster, add
+//     that property to the keys in snapshot/plan/class.go and snapshot/review/traffic/class.go.
 //
 // Then run `make generate` and `make test`, which reports the test cases that the field still lacks. A field that
 // holds a private key must also be redacted from responses, in intentapi/secrets.

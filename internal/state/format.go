@@ -9,9 +9,7 @@ import (
 // This release reads formats from OldestFormat to NewestFormat. A new store starts at the oldest format, and
 // the leader upgrades it when all members support a newer one.
 //
-// Until the first release, there is only one format, and it is changed in place. After that, a new field in an
-// outcome or a record, or a change to [State.Apply], must not be used until [State.Format] reports a new
-// format.
+// The folder formats lists the fields of each format. raftstore/DESIGN.md explains when and how to add a format.
 const (
 	OldestFormat intent.Format = 4
 	NewestFormat intent.Format = 4
