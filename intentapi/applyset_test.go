@@ -315,6 +315,8 @@ func TestDeletedClientUnderAnotherName(t *testing.T) {
 	diff(t, "objects", []string{renamed}, r.refusal(applyAll, r.folder()).Objects)
 	r.must(200, "POST", "/v2/apply?set=retail&confirm="+renamed, r.folder())
 	r.applyStock("till, {name: pos, app: kiosk}")
+	r.applyStock("till") // it is an ordinary client again
+	r.applyStock("till, {name: pos, app: kiosk}")
 }
 
 func TestDeletedClientAffectsNoOtherWrite(t *testing.T) {

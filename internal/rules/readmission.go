@@ -49,10 +49,10 @@ func isNewClient(old, next *state.State, p intent.Path) bool {
 // recordRevocations adds to the outcome what a transaction means for the revocations that apply sets remember.
 func (tx *txn) recordRevocations(c Command) {
 	changes := tx.Changes()
-	var readmitted []intent.Path
+	var readmitted []state.Revocation
 	for _, r := range Readmissions(tx.base, tx.next, changes) {
 		if r.IsDeletedClient {
-			readmitted = append(readmitted, r.Path)
+			readmitted = append(readmitted, r)
 		}
 	}
 

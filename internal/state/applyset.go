@@ -188,7 +188,7 @@ func (tx *Txn) PutSetApply(a SetApply, mayOvertake bool) {
 }
 
 // PutRevocations sets [Outcome.Revoked] and [Outcome.Readmitted].
-func (tx *Txn) PutRevocations(revoked map[string][]Revocation, readmitted []intent.Path) {
+func (tx *Txn) PutRevocations(revoked map[string][]Revocation, readmitted []Revocation) {
 	tx.outcome.Revoked = revoked
 	tx.outcome.Readmitted = readmitted
 }
@@ -227,10 +227,11 @@ func (tx *Txn) recordApplySets(o *Outcome, documents []Change) {
 		}
 	}
 
-	for _, project := range intent.ProjectsOf(o.Readmitted) {
+	for _, client := range o.Readmitted {
+		project := client.Path.Project()
 		for _, old := range slices.Collect(tx.next.ApplySets("")) {
 			if old.Project == project {
-				tx.updateApplySet(old.Name, project, func(set *ApplySet) { set.noteReadmissions(o.Readmitted) })
+				tx.updateApplySet(old.Name, project, func(set *ApplySet) { set.noteReadmission(client) })
 			}
 		}
 	}
@@ -280,12 +281,12 @@ func (tx *Txn) settleApplySets(a *SetApply) {
 	}
 }
 
-// noteReadmissions ends the special protection of deleted clients that have returned. A revocation that is not settled
+// noteReadmission ends the special protection of a deleted client that has returned. A revocation that is not settled
 // remains, because the files may allow more than what has returned.
-func (set *ApplySet) noteReadmissions(clients []intent.Path) {
-	set.Revoked = slices.DeleteFunc(set.Revoked, func(r Revocation) bool { return r.IsSettled && slices.Contains(clients, r.Path) })
+func (set *ApplySet) noteReadmission(client Revocation) {
+	set.Revoked = slices.DeleteFunc(set.Revoked, func(r Revocation) bool { return r.IsSettled && r.matches(client) })
 	for i, r := range set.Revoked {
-		set.Revoked[i].IsDeletedClient = r.IsDeletedClient && !slices.Contains(clients, r.Path)
+		set.Revoked[i].IsDeletedClient = r.IsDeletedClient && !r.matches(client)
 	}
 }
 

@@ -54,7 +54,7 @@ type Outcome struct {
 	// Revoked lists, by apply set, the clients and documents from which a write outside the set takes access away.
 	Revoked map[string][]Revocation `json:"revoked,omitempty"`
 	// Readmitted lists the deleted clients that the write brings back. See [Revocation.IsDeletedClient].
-	Readmitted []intent.Path `json:"readmitted,omitempty"`
+	Readmitted []Revocation `json:"readmitted,omitempty"`
 
 	Reservation *Reservation `json:"reservation,omitempty"`
 

@@ -24,7 +24,7 @@ Deleting a service removes its authorization policy, so anyone can call the pods
 command shows such effects first, and asks whether to continue. Otherwise, or with --confirm, it only warns.
 
 Deleting a client, a rule or a route removes it from its service's document on the hub. Remove it from your files too,
-or the next apply restores it. An apply of a set that would give back access is refused instead.
+or the next apply restores it. If the document belongs to an apply set, giving back the access requires a confirmation.
 
 A deleted intent remains in effect on a cluster until the cluster receives the deletion. To list those clusters, run
 ` + "`meshwright status KIND NAME`" + `. To wait for them, run ` + "`meshwright wait --for=deleted KIND NAME`" + `.
