@@ -101,7 +101,7 @@ func setExternalService(o *Decoded, spec *v1.ExternalServiceSpec) {
 	spec.Normalize()
 	if spec.Protocol == "" {
 		spec.Protocol = externalProtocol(spec)
-		o.Defaults["/spec/protocol"] = "HTTPS for port 443, HTTP for port 80 with resolution NONE, and otherwise TCP"
+		o.Defaults["/spec/protocol"] = "HTTPS for port 443, HTTP for port 80 unless the resolution is STATIC, and otherwise TCP"
 	}
 	o.Object.Spec = spec
 }

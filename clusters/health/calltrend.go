@@ -22,12 +22,12 @@ type mark string
 
 const (
 	// These marks describe a call on one cluster when its step began.
-	wasRaised             mark = "raised"
-	wasPersistent         mark = "persistent"
-	wasPersistentFromMany mark = "persistent from many"
+	wasRaised     mark = "raised"
+	wasPersistent mark = "persistent"
+	wasFromMany   mark = "from many"
+	wasFlaky      mark = "flaky" // the call usually failed at least minFlakyRate times an hour
 
-	// These marks apply to all clusters.
-	isFlaky    mark = "flaky" // the call usually fails at least minFlakyRate times an hour on some cluster
+	// This mark applies to all clusters.
 	isAccepted mark = "accepted"
 )
 
@@ -46,13 +46,13 @@ func mayBeRaised(c intent.FailedCallFacts) bool {
 
 // hasNotableFailures reports whether a record has any [failedCall.priorMarks].
 func hasNotableFailures(c intent.FailedCallFacts) bool {
-	return c.Rate.IsRaised || c.IsPersistent || c.Rate.Usual >= minFlakyRate
+	return c.Rate.IsRaised || c.IsPersistent || c.HasOtherTrustDomains || c.Rate.Usual >= minFlakyRate
 }
 
 // priorMarks returns what a rollout must remember of a call before it changes the call's cluster.
 func (c *failedCall) priorMarks(cluster intent.Path) (hashes []uint32) {
 	if c.Rate.Usual >= minFlakyRate {
-		hashes = append(hashes, c.hash(isFlaky, ""))
+		hashes = append(hashes, c.hash(wasFlaky, cluster))
 	}
 	if c.Rate.IsRaised {
 		hashes = append(hashes, c.hash(wasRaised, cluster))
@@ -60,8 +60,8 @@ func (c *failedCall) priorMarks(cluster intent.Path) (hashes []uint32) {
 	if c.IsPersistent {
 		hashes = append(hashes, c.hash(wasPersistent, cluster))
 	}
-	if c.IsPersistent && c.HasOtherTrustDomains {
-		hashes = append(hashes, c.hash(wasPersistentFromMany, cluster))
+	if c.HasOtherTrustDomains {
+		hashes = append(hashes, c.hash(wasFromMany, cluster))
 	}
 	return hashes
 }
@@ -71,7 +71,7 @@ func (c *failedCall) trend(r *intent.RolloutSpec, cluster intent.Path) trend {
 	has := func(m mark) bool { return r.IsKnownProblem(c.hash(m, cluster)) }
 
 	// One cluster may usually cause more failures than all of the new callers together.
-	wasFromOne := has(wasPersistent) && !has(wasPersistentFromMany)
+	wasFromOne := has(wasPersistent) && !has(wasFromMany)
 	hasSpread := wasFromOne && c.IsPersistent && c.HasOtherTrustDomains
 
 	switch {
@@ -84,7 +84,7 @@ func (c *failedCall) trend(r *intent.RolloutSpec, cluster intent.Path) trend {
 	case c.Rate.IsRaised:
 		return trendRaised
 	// The agent has just started, so the hub's marks must stand in for its history.
-	case has(wasPersistent), r.IsKnownProblem(c.hash(isFlaky, "")):
+	case has(wasPersistent), has(wasFlaky):
 		return trendUsual
 	}
 	return trendRaised

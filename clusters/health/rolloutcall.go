@@ -83,9 +83,13 @@ func (v *Evaluator) RolloutCalls(rollout *intent.Object, listsAll bool) (out []r
 	calls := map[uint32]*failingCall{}
 	for cluster, record := range v.reportedCalls(v.isReporting, selects) {
 		id := record.hash(isAccepted, "")
-		trend := record.trend(r, cluster)
 		lastSeen := state.NormalizeTime(record.LastSeen.Add(-v.clockSkew(cluster)))
-		isListed := listsAll && (v.now.Sub(lastSeen) < intent.RecentFailedCallAge || r.IsKnownProblem(id))
+		isRecent := v.now.Sub(lastSeen) < intent.RecentFailedCallAge
+		trend := trendUsual
+		if isRecent || record.IsPersistent { // otherwise, its rate comes from the call's other paths
+			trend = record.trend(r, cluster)
+		}
+		isListed := listsAll && (isRecent || r.IsKnownProblem(id))
 		if trend == trendUsual && !isListed {
 			continue
 		}

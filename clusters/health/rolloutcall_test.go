@@ -106,6 +106,15 @@ func TestRolloutCalls(t *testing.T) {
 	brief[0].IsPersistent = false
 	otherPath := slices.Clone(timeout)
 	otherPath[0].Method, otherPath[0].Path = "GET", "/shops/paris"
+	flaky := slices.Clone(brief)
+	flaky[0].Rate = usualRate
+	yesterday := slices.Clone(brief)
+	yesterday[0].Rate = outageRate // of another path
+	yesterday[0].LastSeen = fleettest.Epoch.Add(-20 * time.Hour)
+	steady := slices.Concat(received("till", "/prices", "Reset", false), received("till", "/api/v1/*", "Reset", true))
+	steady[0].Rate, steady[1].Rate = usualRate, usualRate
+	lull := slices.Clone(steady)
+	lull[1].IsPersistent = false
 	dc, canary, typo := []string{"dc"}, shops(1), edit("/prices", "/pirces")
 
 	for name, test := range map[string]struct {
@@ -115,22 +124,25 @@ func TestRolloutCalls(t *testing.T) {
 		prepare            func(*chain)
 		want               string
 	}{
-		"a sole canary":                {route, canary, canary, timeout, nil, "degrades [edge/s0]"},
-		"one shop among many":          {route, shops(40), canary, timeout, nil, "ignored [edge/s0]"},
-		"two shops among many":         {route, shops(40), shops(2), timeout, nil, "degrades [edge/s0 edge/s1]"},
-		"the callers of a server":      {route, dc, shops(2), sent("shop", "till", "pay", "Reset"), nil, "degrades [edge/s0 edge/s1]"},
-		"a shop without the change":    {route, canary, []string{"s1"}, timeout, nil, ""},
-		"two paths on one shop":        {route, shops(40), canary, slices.Concat(timeout, otherPath), nil, "ignored [edge/s0]"},
-		"a brief failure":              {route, canary, canary, brief, nil, ""},
-		"an older failure":             {route, canary, canary, timeout, func(c *chain) { c.report(timeout, "s0") }, ""},
-		"an older failure of a caller": {route, dc, shops(2), timeout, func(c *chain) { c.report(timeout, "s0", "s1") }, ""},
-		"an older brief failure":       {route, canary, canary, timeout, func(c *chain) { c.report(brief, "s0") }, "degrades [edge/s0]"},
-		"another service":              {route, canary, canary, sent("shop", "till", "tax", "Timeout"), nil, ""},
-		"another client":               {typo, dc, shops(2), sent("shop", "kiosk", "pay", "Timeout"), nil, ""},
-		"another project's caller":     {route, canary, canary, sent("bank", "audit", "pay", "Timeout"), nil, "pauses []"},
-		"a disconnected caller":        {route, canary, canary, timeout, func(c *chain) { c.connectedSince["s0"] = time.Time{} }, ""},
-		"a disconnected server":        {route, canary, canary, timeout, func(c *chain) { c.connectedSince["dc"] = time.Time{} }, ""},
-		"a reboot":                     {route, canary, canary, timeout, func(c *chain) { c.connectedSince["s0"] = c.now }, "delays [edge/s0]"},
+		"a sole canary":                  {route, canary, canary, timeout, nil, "degrades [edge/s0]"},
+		"one shop among many":            {route, shops(40), canary, timeout, nil, "ignored [edge/s0]"},
+		"two shops among many":           {route, shops(40), shops(2), timeout, nil, "degrades [edge/s0 edge/s1]"},
+		"the callers of a server":        {route, dc, shops(2), sent("shop", "till", "pay", "Reset"), nil, "degrades [edge/s0 edge/s1]"},
+		"a shop without the change":      {route, canary, []string{"s1"}, timeout, nil, ""},
+		"two paths on one shop":          {route, shops(40), canary, slices.Concat(timeout, otherPath), nil, "ignored [edge/s0]"},
+		"a brief failure":                {route, canary, canary, brief, nil, ""},
+		"an older failure":               {route, canary, canary, timeout, func(c *chain) { c.report(timeout, "s0") }, ""},
+		"an older failure of a caller":   {route, dc, shops(2), timeout, func(c *chain) { c.report(timeout, "s0", "s1") }, ""},
+		"an older brief failure":         {route, canary, canary, timeout, func(c *chain) { c.report(brief, "s0") }, "degrades [edge/s0]"},
+		"a call that is flaky elsewhere": {route, canary, canary, timeout, func(c *chain) { c.report(flaky, "s39") }, "degrades [edge/s0]"},
+		"a stale record":                 {route, canary, canary, yesterday, nil, ""},
+		"many callers after a lull":      {route, dc, dc, steady, func(c *chain) { c.report(lull, "dc") }, ""},
+		"another service":                {route, canary, canary, sent("shop", "till", "tax", "Timeout"), nil, ""},
+		"another client":                 {typo, dc, shops(2), sent("shop", "kiosk", "pay", "Timeout"), nil, ""},
+		"another project's caller":       {route, canary, canary, sent("bank", "audit", "pay", "Timeout"), nil, "pauses []"},
+		"a disconnected caller":          {route, canary, canary, timeout, func(c *chain) { c.connectedSince["s0"] = time.Time{} }, ""},
+		"a disconnected server":          {route, canary, canary, timeout, func(c *chain) { c.connectedSince["dc"] = time.Time{} }, ""},
+		"a reboot":                       {route, canary, canary, timeout, func(c *chain) { c.connectedSince["s0"] = c.now }, "delays [edge/s0]"},
 
 		"a mistyped path":           {typo, dc, dc, denial, nil, "pauses [edge/dc]"},
 		"a server in the last step": {typo, append(shops(40), "dc"), dc, denial, nil, "pauses [edge/dc]"},

@@ -15,6 +15,9 @@ const (
 
 	// recentMinutes without a bad minute end a raise.
 	recentMinutes = 3
+
+	// maxNoise is the number of failures by which a usual minute may exceed three times the upper quartile.
+	maxNoise = 5
 )
 
 // A callHistory counts the failures of one call in each minute, and decides whether they are more than usual.
@@ -87,6 +90,8 @@ func (h *callHistory) updateBaseline() {
 	skipped := max(len(counts)/10, 3)
 	high := counts[len(counts)-1-skipped]
 	median := counts[len(counts)/2]
+	upperQuartile := counts[len(counts)*3/4]
+	high = min(high, 3*upperQuartile+maxNoise) // several dips that were too short to raise the call must not hide an outage
 	h.usual = baseline{isKnown: true, perHour: sum * 60 / len(counts), limit: max(high, 3*median)}
 }
 

@@ -45,18 +45,20 @@ func TestCallHistory(t *testing.T) {
 	quiet := strings.Repeat("0", 70)
 	flaky := strings.Repeat("2103214", 10)
 	for name, test := range map[string]struct{ before, minutes, want string }{
-		"an outage":               {quiet, "XXXXXXXX0000", "..rrrrOOOr.."},
-		"a call once a minute":    {quiet, "112011201", "..rrrrOOO"},
-		"a pod's restart":         {quiet, "XXX000000", "..rrr...."},
-		"stray failures":          {quiet, "1010100100000001010100", "....rrr..............."},
-		"steady failures":         {flaky, "3562436", "......."},
-		"a flaky call's outage":   {flaky, "XXXXXXXX2121", "....rrOOOr.."},
-		"a flaky call's restart":  {flaky, "XXX2121", "......."},
-		"a second outage":         {flaky + strings.Repeat("X", 40) + "2121", "99999999", "....rrOO"},
-		"several short outages":   {quiet + "XXXX0000XXXX0000XXXX0000", "XXX", "..r"},
-		"an outage becomes usual": {quiet + strings.Repeat("X", 53), "XXXX", "OO.."},
-		"a new agent":             {"", "XXXXXXXX", "....??OO"},
-		"an outage after a boot":  {"XXX1201201201", "XXXXXXX", "....rrO"},
+		"an outage":                    {quiet, "XXXXXXXX0000", "..rrrrOOOr.."},
+		"a call once a minute":         {quiet, "112011201", "..rrrrOOO"},
+		"a pod's restart":              {quiet, "XXX000000", "..rrr...."},
+		"stray failures":               {quiet, "1010100100000001010100", "....rrr..............."},
+		"steady failures":              {flaky, "3562436", "......."},
+		"a flaky call's outage":        {flaky, "XXXXXXXX2121", "....rrOOOr.."},
+		"a flaky call's restart":       {flaky, "XXX2121", "......."},
+		"a second outage":              {flaky + strings.Repeat("X", 40) + "2121", "99999999", "....rrOO"},
+		"several short outages":        {quiet + "XXXX0000XXXX0000XXXX0000", "XXX", "..r"},
+		"an outage becomes usual":      {quiet + strings.Repeat("X", 53), "XXXX", "OO.."},
+		"an outage after several dips": {flaky + "XX2103XX2103XX2103XX210321", "XXXXXXX", "....rrO"},
+		"an outage during the boot":    {"000XXXXXXXX" + quiet[:40], "XXXXXXX", "....rrO"},
+		"a new agent":                  {"", "XXXXXXXX", "....??OO"},
+		"an outage after a boot":       {"XXX1201201201", "XXXXXXX", "....rrO"},
 	} {
 		var counts []int
 		for _, c := range test.before + test.minutes {
