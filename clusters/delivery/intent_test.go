@@ -108,5 +108,5 @@ func TestEqualClustersAreEvaluatedOnce(t *testing.T) {
 	r.MustApply(t, fleettest.RemoveOp(fleettest.ChainService("local-5")+"/clients/local-6"))
 	states := r.newStates()
 	syncs, healths := states.Intent(t.Context(), fleettest.ChainService("local-0"))
-	expect(t, "sync, health and evaluations", []any{response.Tally{"InSync": 15, "Offline": 5}, response.Tally{"Unknown": 20}, 2}, []any{syncs, healths, states.Deliveries})
+	expect(t, "sync, health and evaluations", []any{response.Tally{"InSync": 15, "Offline": 5}, response.Tally{"Unknown": 20}, 1}, []any{syncs, healths, states.Deliveries})
 }

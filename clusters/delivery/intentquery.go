@@ -139,6 +139,10 @@ func (q *intentQuery) delivery(class *intentClass, cluster intent.Path) response
 	if q.omitsObjects && isComplete {
 		return d
 	}
+	if q.omitsObjects && q.awaitsFirstContact(class, cluster) {
+		d.Sync = response.Sync(response.ReasonNeverSeen, "")
+		return d
+	}
 	q.Deliveries++
 
 	var objects objectList
@@ -181,6 +185,26 @@ func (q *intentQuery) delivery(class *intentClass, cluster intent.Path) response
 		d.Sync = class.withNeverSeen(d.Sync)
 	}
 	return d
+}
+
+// awaitsFirstContact reports whether the intent has objects on cluster, and their only obstacle is that the cluster has
+// never contacted the hub. The cache keeps no objects for such a cluster, but they need not be built: a service has
+// objects on each of its clusters, unless the cluster has a problem. If that doesn't settle it, the result is false.
+func (q *intentQuery) awaitsFirstContact(class *intentClass, cluster intent.Path) bool {
+	e := class.evidence
+	isNeverSeen := e != nil && e.xds.Connectivity == response.NeverSeen && e.installer == nil && e.agent == nil
+	if !isNeverSeen || !class.isAffected || len(q.rollouts) > 0 {
+		return false
+	}
+	if e.summary.Problems > 0 || e.summary.NeedsInstaller() {
+		return false
+	}
+
+	st := q.state.ForCluster(cluster)
+	return slices.ContainsFunc(plan.UnitsAt(st, q.path), func(unit *intent.Object) bool {
+		isWholeService := unit.Kind() == intent.KindService && unit.Path.IsWithin(q.path)
+		return isWholeService && plan.Concerns(st, unit, st.Get(cluster))
+	})
 }
 
 // requireObjects returns the requirement that the cluster has the intent's current objects.
