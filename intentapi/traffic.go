@@ -42,11 +42,11 @@ func getTraffic(r *request) (*rest.Response, error) {
 		}
 		q.Alternatives = []*state.State{r.State, held}
 	}
-	graph, err := traffic.NewGraph(r.Context, st, q)
-	if err == nil {
-		in, _ := r.queryContext()
-		err = traffic.AddOutcomes(r.Context, in, graph, cluster)
+	build := r.evaluateGraph
+	if wantsDrawing {
+		build = r.drawGraph
 	}
+	graph, err := build(st, q)
 	if errors.Is(err, traffic.ErrTooLarge) {
 		return nil, problem.New(http.StatusUnprocessableEntity, err.Error())
 	}
@@ -54,10 +54,35 @@ func getTraffic(r *request) (*rest.Response, error) {
 		return nil, err
 	}
 	graph.Note = note
-	if wantsDrawing {
-		graph.Drawing, _ = diagram.Draw(graph) // a graph that is too large to draw is still useful as a list
-	}
 	return &rest.Response{Status: http.StatusOK, Body: graph}, nil
+}
+
+// evaluateGraph returns the complete call graph with its outcomes.
+func (r *request) evaluateGraph(st *state.State, q traffic.Query) (*response.Traffic, error) {
+	graph, err := traffic.NewGraph(r.Context, st, q)
+	if err != nil {
+		return nil, err
+	}
+	in, _ := r.queryContext()
+	return graph, traffic.AddOutcomes(r.Context, in, graph, q.Cluster)
+}
+
+// drawGraph returns the call graph with its drawing, or only its size if the graph is too large to draw.
+func (r *request) drawGraph(st *state.State, q traffic.Query) (*response.Traffic, error) {
+	size, err := traffic.MeasureGraph(r.Context, st, q)
+	if err != nil {
+		return nil, err
+	}
+	if isTooLarge := diagram.CheckSize(size.Boxes, size.Arrows) != nil; isTooLarge {
+		return &response.Traffic{Nodes: []response.TrafficNode{}, Calls: []response.Call{}, TooLarge: size}, nil
+	}
+
+	graph, err := r.evaluateGraph(st, q)
+	if err != nil {
+		return nil, err
+	}
+	graph.Drawing, _ = diagram.Draw(graph) // a graph whose layout fails is still useful as a list
+	return graph, nil
 }
 
 // trafficSource returns the State for cluster's call graph, or for the fleet's if cluster is "". If any of

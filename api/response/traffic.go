@@ -20,6 +20,25 @@ type Traffic struct {
 	// The root element of the SVG drawing. Each element has a name, and may have attributes, text and children. It is
 	// present only with drawing=true, and only if the graph is small enough to draw.
 	Drawing *SVGElement `json:"drawing,omitempty"`
+
+	// The size of a graph that is too large to draw. It is present only with drawing=true. The calls are then not
+	// evaluated, so `nodes` and `calls` are empty.
+	TooLarge *GraphSize `json:"tooLarge,omitempty"`
+}
+
+// GraphSize is the size of a call graph's drawing.
+type GraphSize struct {
+	Boxes  int `json:"boxes"`  // the number of nodes
+	Arrows int `json:"arrows"` // one arrow represents all calls from one node to another
+	// The groups within the requested path, to which the graph can be narrowed.
+	Groups []GroupGraphSize `json:"groups,omitempty"`
+}
+
+// GroupGraphSize is the size of the drawing of the calls from and to one group.
+type GroupGraphSize struct {
+	Group  intent.Path `json:"group"` // the path of the group
+	Boxes  int         `json:"boxes"`
+	Arrows int         `json:"arrows"`
 }
 
 // SVGElement is an element of an SVG drawing. The web console builds its DOM from these, because

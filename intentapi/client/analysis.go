@@ -3,6 +3,7 @@ package client
 import (
 	"cmp"
 	"context"
+	"strconv"
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
@@ -15,9 +16,10 @@ func (c *Client) Analysis(ctx context.Context, cluster intent.Path) (analysis re
 }
 
 // Traffic returns the call graph of the groups at or below path, on cluster (provider/cluster). Either argument
-// may be "" to select all.
-func (c *Client) Traffic(ctx context.Context, path, cluster string) (graph response.Traffic, err error) {
-	err = c.Get(ctx, "/v2/traffic", newQuery(map[string]string{"path": path, "cluster": cluster}), &graph)
+// may be "" to select all. If wantsDrawing is true, the result includes the drawing, or only [response.Traffic.TooLarge].
+func (c *Client) Traffic(ctx context.Context, path, cluster string, wantsDrawing bool) (graph response.Traffic, err error) {
+	query := newQuery(map[string]string{"path": path, "cluster": cluster, "drawing": strconv.FormatBool(wantsDrawing)})
+	err = c.Get(ctx, "/v2/traffic", query, &graph)
 	return graph, err
 }
 

@@ -18,6 +18,15 @@ const (
 	maxArrows = 300
 )
 
+// CheckSize returns an error if a graph of the given size is too large to draw.
+func CheckSize(boxes, arrows int) error {
+	if boxes > maxBoxes || arrows > maxArrows {
+		return fmt.Errorf("the call graph is too large to draw: it has %d boxes and %d arrows, and the limits are %d and %d",
+			boxes, arrows, maxBoxes, maxArrows)
+	}
+	return nil
+}
+
 // Sizes in pixels. Each viewer has its own fonts, so the character widths are generous.
 const (
 	titleCharWidth = 8.8
@@ -51,9 +60,8 @@ type rect = dagro.NodeLayout
 // labels, and the height at which each arrow crosses each column. Like dagre, it can't arrange the
 // frames of every graph. In that rare case, newGeometry removes the frames from d.
 func newGeometry(d *diagram) (*geometry, error) {
-	if len(d.boxes) > maxBoxes || len(d.arrows) > maxArrows {
-		return nil, fmt.Errorf("the call graph is too large to draw: it has %d boxes and %d arrows, and the limits are %d and %d",
-			len(d.boxes), len(d.arrows), maxBoxes, maxArrows)
+	if err := CheckSize(len(d.boxes), len(d.arrows)); err != nil {
+		return nil, err
 	}
 	if len(d.boxes) == 0 { // dagro rejects an empty graph
 		return &geometry{width: 2 * margin, height: 2 * margin}, nil

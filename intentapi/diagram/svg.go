@@ -20,12 +20,16 @@ const style = `.graph{background:#fff}text{font-family:system-ui,'Segoe UI','Lib
 .arrow.unknown path{stroke:#b9770e;stroke-dasharray:2 3}#tip-unknown{fill:#b9770e}
 .frame rect{fill:#f3f5f7;stroke:#c3ccd5}.heading text{text-anchor:start;stroke:#f3f5f7;stroke-width:6;stroke-linejoin:round;paint-order:stroke}`
 
-// SVG returns the drawing of the call graph as an SVG file. It fails if the graph is too large.
-func SVG(g *response.Traffic) (string, error) {
-	root, err := Draw(g)
-	if err != nil {
-		return "", err
+// SVG returns the drawing of the call graph as an SVG file. It lays out a graph that has no drawing yet, and fails
+// if that graph is too large.
+func SVG(g *response.Traffic) (file string, err error) {
+	drawing := g.Drawing
+	if drawing == nil {
+		if drawing, err = Draw(g); err != nil {
+			return "", err
+		}
 	}
+	root := &response.SVGElement{Name: drawing.Name, Attributes: maps.Clone(drawing.Attributes), Children: slices.Clone(drawing.Children)}
 	root.Attributes["xmlns"], root.Attributes["role"] = "http://www.w3.org/2000/svg", "img"
 	root.Children = slices.Insert(root.Children, 0, response.SVGElement{Name: "title", Text: "Call graph"}, response.SVGElement{Name: "style", Text: style})
 

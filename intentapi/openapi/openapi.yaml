@@ -445,7 +445,7 @@ components:
     trafficDrawing:
       name: drawing
       in: query
-      description: 'Include the drawing that the web console shows.'
+      description: 'Include the drawing that the web console shows. If the graph is too large to draw, return only its size.'
       schema: { type: boolean }
     auditedGroup:
       name: path

@@ -2082,6 +2082,41 @@ GatewayAddresses:
     - gateway
     - state
   description: GatewayAddresses compares the addresses in a cluster record with those that the cluster's agent last reported, for one east-west or ingress gateway.
+GraphSize:
+  properties:
+    boxes:
+      type: integer
+      description: The number of nodes.
+    arrows:
+      type: integer
+      description: One arrow represents all calls from one node to another.
+    groups:
+      items:
+        $ref: '#/components/schemas/GroupGraphSize'
+      type: array
+      description: The groups within the requested path, to which the graph can be narrowed.
+  additionalProperties: false
+  type: object
+  required:
+    - boxes
+    - arrows
+  description: GraphSize is the size of a call graph's drawing.
+GroupGraphSize:
+  properties:
+    group:
+      type: string
+      description: The path of the group.
+    boxes:
+      type: integer
+    arrows:
+      type: integer
+  additionalProperties: false
+  type: object
+  required:
+    - group
+    - boxes
+    - arrows
+  description: GroupGraphSize is the size of the drawing of the calls from and to one group.
 HealthCondition:
   properties:
     state:
@@ -3837,6 +3872,9 @@ Traffic:
     drawing:
       $ref: '#/components/schemas/SVGElement'
       description: The root element of the SVG drawing. Each element has a name, and may have attributes, text and children. It is present only with drawing=true, and only if the graph is small enough to draw.
+    tooLarge:
+      $ref: '#/components/schemas/GraphSize'
+      description: The size of a graph that is too large to draw. It is present only with drawing=true. The calls are then not evaluated, so `nodes` and `calls` are empty.
   additionalProperties: false
   type: object
   required:

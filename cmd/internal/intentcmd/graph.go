@@ -2,9 +2,11 @@ package intentcmd
 
 import (
 	"fmt"
+	"io"
 
 	"github.com/spf13/cobra"
 
+	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/cmd/internal/cli"
 	"github.com/meshwright/meshwright/intentapi/diagram"
@@ -26,7 +28,8 @@ With --at MOMENT, they come from the configuration that the clusters were assign
 ` + cli.MomentHelp + `
 
 The default format is SVG, so redirect the output to a file. Use -o mermaid for Markdown, or -o dot for Graphviz. The
-REST API provides the same graph as JSON, with more details.
+REST API provides the same graph as JSON, with more details. If the graph is too large for an SVG image, the command
+fails, and lists the groups with their sizes. The other formats are always complete.
 
 ` + cli.NamesHelp
 
@@ -76,8 +79,8 @@ func newGraph(conn *cli.Connection) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			graph, err := c.Traffic(cmd.Context(), string(scope), cluster)
-			if err == nil && len(graph.Nodes) == 0 {
+			graph, err := c.Traffic(cmd.Context(), string(scope), cluster, format == "svg")
+			if err == nil && len(graph.Nodes) == 0 && graph.TooLarge == nil {
 				err = resolver.CheckScope(cmd.Context(), scope)
 			}
 			if err != nil {
@@ -85,6 +88,9 @@ func newGraph(conn *cli.Connection) *cobra.Command {
 			}
 			if graph.Note != "" {
 				fmt.Fprintln(cmd.ErrOrStderr(), "note:", graph.Note)
+			}
+			if graph.TooLarge != nil {
+				return explainTooLarge(cmd.ErrOrStderr(), graph.TooLarge)
 			}
 			text, err := graphFormats[format](&graph)
 			if err != nil {
@@ -98,4 +104,22 @@ func newGraph(conn *cli.Connection) *cobra.Command {
 	cli.AddClusterFlag(cmd, conn, &cluster, "Draw only the calls that this `cluster` makes or serves.")
 	conn.AddAtFlag(cmd)
 	return resolver.AddTo(cmd)
+}
+
+// explainTooLarge lists the groups to which a graph can be narrowed, and returns the command's error.
+func explainTooLarge(w io.Writer, size *response.GraphSize) error {
+	choice := "a service"
+	if len(size.Groups) > 1 {
+		err := cli.PrintValue(w, cli.FormatTable, size, func(w io.Writer) {
+			cli.WriteRow(w, "GROUP", "BOXES", "ARROWS")
+			for _, g := range size.Groups {
+				cli.WriteRow(w, document.FullName(g.Group), g.Boxes, g.Arrows)
+			}
+		})
+		if err != nil {
+			return err
+		}
+		choice = "a group, as in `meshwright graph group " + document.FullName(size.Groups[0].Group) + "`,"
+	}
+	return fmt.Errorf("%w; specify %s or --cluster, or use -o dot", diagram.CheckSize(size.Boxes, size.Arrows), choice)
 }

@@ -12,7 +12,7 @@
 //
 //	class.go          groups equivalent clusters; fleet.go picks a representative of each class
 //	graphbuilder.go   collects calls; servicecalls.go collects the calls to one service
-//	graph.go          selects the requested calls, and merges their equal ways
+//	graph.go          selects the requested calls, and merges their equal ways; graphsize.go only counts them
 //	rawobject.go      finds raw objects and the pods that they select
 //	access.go         computes the verdict of a service's pods; evaluation.go evaluates AuthorizationPolicies,
 //	                  audit.go dry-run policies, and peerauthentication.go the TLS mode

@@ -175,14 +175,28 @@ func (q *Query) serversOf(way *response.Way) []string {
 
 // NewGraph returns who may call whom.
 func NewGraph(ctx context.Context, st *state.State, q Query) (*response.Traffic, error) {
-	q.Alternatives = slices.DeleteFunc(slices.Compact(slices.Clone(q.Alternatives)), func(other *state.State) bool { return other == st })
-	return newGraph(ctx, newFleet(q.CanSee, append([]*state.State{st}, q.Alternatives...)...), q)
+	return newGraph(ctx, q.newFleet(st), q)
+}
+
+// newFleet returns a fleet whose States are st and its distinct alternatives.
+func (q *Query) newFleet(st *state.State) *fleet {
+	others := slices.DeleteFunc(slices.Compact(slices.Clone(q.Alternatives)), func(other *state.State) bool { return other == st })
+	return newFleet(q.CanSee, append([]*state.State{st}, others...)...)
 }
 
 func newGraph(ctx context.Context, f *fleet, q Query) (*response.Traffic, error) {
+	s, err := collectCalls(ctx, f, &q, (*serviceCalls).addClient)
+	if err != nil {
+		return nil, err
+	}
+	return s.graph(&q), nil
+}
+
+// collectCalls collects the calls that q may select, in all of f's States.
+func collectCalls(ctx context.Context, f *fleet, q *Query, collectClient clientCollector) (*graphBuilder, error) {
 	var units []intent.Path
 	var clusters clusterLists
-	for _, st := range slices.Concat(f.states[:1], q.Alternatives) {
+	for _, st := range f.states {
 		if q.Cluster != "" {
 			units, f.apart[q.Cluster] = append(units, plan.ClusterUnits(st, q.Cluster)...), true
 			clusters.addCallers(st, servicesOf(st, units), q.Cluster)
@@ -194,17 +208,15 @@ func newGraph(ctx context.Context, f *fleet, q Query) (*response.Traffic, error)
 	f.choose(units, clusters.Union())
 
 	s := newGraphBuilder(f.states[0], f)
-	if err := s.addUnits(ctx, units); err != nil {
-		return nil, err
-	}
-	for _, st := range q.Alternatives {
+	for _, st := range f.states {
 		other := newGraphBuilder(st, f)
+		other.collectClient = collectClient
 		other.nodes, other.calls = s.nodes, s.calls // a way that is already possible is kept
 		if err := other.addUnits(ctx, units); err != nil {
 			return nil, err
 		}
 	}
-	return s.graph(&q), nil
+	return s, nil
 }
 
 func isNodeWithin(n response.TrafficNode, p intent.Path) bool {

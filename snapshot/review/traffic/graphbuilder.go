@@ -30,6 +30,8 @@ type graphBuilder struct {
 	calls map[callKey]*callWays
 	work  int
 
+	collectClient clientCollector
+
 	raw       map[rawKey][]resource.Config
 	policies  map[podsKey][]object
 	generated map[*intent.Object]servicePolicies
@@ -37,8 +39,13 @@ type graphBuilder struct {
 	exposed   map[intent.Path][]intent.Path // by service, see [serviceCalls.exposedServers]
 }
 
+// A clientCollector adds the calls that a declared client makes to the ports of a service.
+type clientCollector func(c *serviceCalls, client *intent.Object, ports []v1.ServicePort)
+
 func newGraphBuilder(st *state.State, f *fleet) *graphBuilder {
 	return &graphBuilder{
+		collectClient: (*serviceCalls).addClient,
+
 		fleet: f, state: st, nodes: map[string]response.TrafficNode{}, calls: map[callKey]*callWays{},
 		raw: map[rawKey][]resource.Config{}, policies: map[podsKey][]object{}, verdicts: map[verdictKey]verdict{}, exposed: map[intent.Path][]intent.Path{},
 		generated: map[*intent.Object]servicePolicies{},
@@ -109,7 +116,7 @@ func (s *graphBuilder) addService(service *intent.Object) {
 	c := s.newServiceCalls(service)
 	c.to = s.appNode(service.Path.Group(), spec.App)
 	for client := range s.state.List(intent.KindClient, service.Path) {
-		c.addClient(client, spec.AllPorts())
+		s.collectClient(c, client, spec.AllPorts())
 	}
 	c.addOthers(spec.AllPorts())
 	if spec.ExternalSupport {

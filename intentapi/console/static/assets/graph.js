@@ -9,6 +9,7 @@ import { describePath, groupSelect, projectOf, serviceURL } from './intents.js';
 import { keepCurrent } from './table.js';
 
 const minReadableScale = 0.7; // a drawing that doesn't fit at this scale scrolls sideways
+const maxListedArrows = 1000; // a longer table of calls makes the page unresponsive
 
 /** Creates the DOM for an element of the hub's drawing. */
 function svg({ name, attributes = {}, text = '', children = [] }) {
@@ -88,6 +89,21 @@ function groupItem({ description, clusters }) {
   return item;
 }
 
+/** Lists the groups of a graph that is too large to draw. Each group links to its own graph on the given cluster. */
+function groupTable(groups, cluster) {
+  return table('Groups', ['Group', 'Boxes', 'Arrows'], groups.map(({ group, boxes, arrows }) => {
+    const { fullName } = describePath(group);
+    const link = h('a', { href: `/ui/graph?${toQuery({ group: fullName, cluster })}` }, fullName);
+    return h('tr', h('th', { scope: 'row' }, link), h('td', count(boxes)), h('td', count(arrows)));
+  }));
+}
+
+function summarize({ nodes, calls, tooLarge }) {
+  if (tooLarge) return `The graph is too large to draw: it has ${count(tooLarge.boxes)} boxes and ${count(tooLarge.arrows)} arrows.`;
+  if (!calls.length) return 'There are no calls, because no service has a client.';
+  return `${count(calls.length, 'call')} between ${count(nodes.length, 'app or host', 'apps and hosts')}`;
+}
+
 export async function render({ main, query, signal }) {
   const group = await groupSelect(query.get('group'), signal);
   const cluster = h('input', { type: 'search', id: 'cluster', list: 'clusters', value: shortName(query.get('cluster') ?? ''), placeholder: 'All', autocomplete: 'off' });
@@ -114,17 +130,27 @@ export async function render({ main, query, signal }) {
   let shown;
   const filters = () => ({ group: group.value, cluster: cluster.value });
   let applied = filters(); // excludes text that the user is still typing
+  const listCalls = ({ target }) => {
+    target.disabled = true;
+    applied = { ...applied, isList: true };
+    load();
+  };
+  const choices = ({ arrows, groups }) => [
+    h('p', groups ? 'Select a group or a cluster' : 'Select a cluster', ', or run ', h('code', 'meshwright graph -o dot'), '. ',
+      arrows <= maxListedArrows && h('button.quiet', { type: 'button', onclick: listCalls }, 'List the calls')),
+    groups && panel('Groups', groupTable(groups, applied.cluster)),
+  ];
   const load = async () => {
     const requested = applied;
-    const parameters = toQuery({ path: requested.group && `group/${requested.group}`, cluster: requested.cluster && qualifiedName(requested.cluster), drawing: true });
+    const parameters = toQuery({ path: requested.group && `group/${requested.group}`, cluster: requested.cluster && qualifiedName(requested.cluster), drawing: !requested.isList });
     try {
       const graph = await get(`/v2/traffic?${parameters}`, signal);
       const text = JSON.stringify(graph);
       if (text === shown || requested !== applied) return;
       shown = text;
-      summary.textContent = graph.calls.length ? `${count(graph.calls.length, 'call')} between ${count(graph.nodes.length, 'app or host', 'apps and hosts')}`
-        : 'There are no calls, because no service has a client.';
+      summary.textContent = summarize(graph);
       fill(content, graph.note && h('p.notice.warned', icon('warning'), h('span', `${sentence(graph.note)}.`)),
+        graph.tooLarge && choices(graph.tooLarge),
         graph.calls.length > 0 && [appList(graph), drawingPanel(graph), panel('Calls', callTable(graph))],
         graph.clusterGroups && panel('Cluster groups', graph.clusterGroups.map(groupItem)));
     } catch (error) {
@@ -136,6 +162,7 @@ export async function render({ main, query, signal }) {
   };
   const applyFilters = () => {
     applied = filters();
+    shown = null; // the links to groups contain the filters
     const parameters = toQuery(applied);
     history.replaceState(null, '', parameters ? `?${parameters}` : location.pathname);
     load();
