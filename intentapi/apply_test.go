@@ -231,7 +231,7 @@ func TestDocumentsOfServerObjects(t *testing.T) {
 func TestApplyLimitsTenants(t *testing.T) {
 	s, issuer := startWithAccess(t)
 	large := groupDocuments("shop", "a") + "# " + strings.Repeat("x", 4<<20)
-	diff(t, "a tenant", "413 the documents exceed the limit of 4 MiB, 524288 values or 10000 objects for one request; split them into several requests or apply sets",
+	diff(t, "a tenant", "413 the documents exceed the limit of 4 MiB, 524288 values or 10000 objects for one request; split them into several requests, with a separate apply set for each part, because parts that share a set prune each other",
 		s.withToken(issuer.Token("editor")).do("POST", "/v2/apply", large).report(t))
 	diff(t, "an admin", "created group shop/a", s.withToken(issuer.Token("root")).do("POST", "/v2/apply", large).report(t))
 }

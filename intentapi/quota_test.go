@@ -241,7 +241,7 @@ func TestTenantDeadline(t *testing.T) {
 	}
 	defer watch.Body.Close()
 
-	diff(t, "detail", "the request exceeded the time limit of 1ns for tenants, and nothing was changed: include fewer services in one request, or ask an admin to send it",
+	diff(t, "detail", "the request exceeded the time limit of 1ns for tenants, and nothing was changed: include fewer services in one request, with a separate apply set for each part of an apply, or ask an admin to send it",
 		editor.rejection(503, "DELETE", accessPath, ""))
 	root.must(204, "DELETE", accessPath, "")
 

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -47,8 +48,11 @@ func runInTerminal(t *testing.T, keys string, env cli.Environment, line string) 
 		code <- run(strings.Fields(line), terminal, terminal, terminal, env)
 	}()
 	screen, _ := io.ReadAll(user) // Linux reports a closed terminal as an error
-	return result{Code: <-code, Stdout: string(screen)}
+	return result{Code: <-code, Stdout: erasedLine.ReplaceAllString(string(screen), "")}
 }
+
+// erasedLine matches the line that a command shows while it waits for a slow hub, and then erases.
+var erasedLine = regexp.MustCompile(`(\rWaiting for the hub \(\d+s\))+\r +\r`)
 
 func TestDeleteAsksInTerminal(t *testing.T) {
 	env := cli.Environment{"MESHWRIGHT_SERVER": "http://" + mustStart(t).RESTAddr()}

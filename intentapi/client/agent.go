@@ -23,21 +23,21 @@ func (c *Client) CreateJoinToken(ctx context.Context, cluster intent.Path, valid
 // Quarantine quarantines a cluster, unless it is already quarantined, and returns the private keys that the
 // cluster received.
 func (c *Client) Quarantine(ctx context.Context, cluster intent.Path) (done response.Quarantine, err error) {
-	err = c.doJSON(ctx, Request{Method: http.MethodPut, Path: cluster.URL() + "/quarantine"}, &done)
+	err = c.doJSON(ctx, Request{Method: http.MethodPut, Path: cluster.URL() + "/quarantine", IsLong: true}, &done)
 	return done, err
 }
 
 // Retire retires a cluster that has been permanently shut down. confirm is as in [WriteOptions].
 func (c *Client) Retire(ctx context.Context, cluster intent.Path, force bool, confirm string) (done response.LifecycleChange, err error) {
 	query := newQuery(map[string]string{"force": strconv.FormatBool(force), "confirm": confirm})
-	err = c.doJSON(ctx, Request{Method: http.MethodPut, Path: cluster.URL() + "/retirement", Query: query}, &done)
+	err = c.doJSON(ctx, Request{Method: http.MethodPut, Path: cluster.URL() + "/retirement", Query: query, IsLong: true}, &done)
 	return done, err
 }
 
 // Release returns a quarantined or retired cluster to service.
 func (c *Client) Release(ctx context.Context, cluster intent.Path, needsNewTrustDomain bool) (done response.LifecycleChange, err error) {
 	query := url.Values{"newTrustDomain": {strconv.FormatBool(needsNewTrustDomain)}}
-	err = c.doJSON(ctx, Request{Method: http.MethodDelete, Path: cluster.URL() + "/quarantine", Query: query}, &done)
+	err = c.doJSON(ctx, Request{Method: http.MethodDelete, Path: cluster.URL() + "/quarantine", Query: query, IsLong: true}, &done)
 	return done, err
 }
 

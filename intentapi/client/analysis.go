@@ -11,7 +11,7 @@ import (
 
 // Analysis returns the findings of Istio's analyzers on a cluster, or on all clusters for "".
 func (c *Client) Analysis(ctx context.Context, cluster intent.Path) (analysis response.Analysis, err error) {
-	err = c.Get(ctx, cmp.Or(cluster, "/v2").URL()+"/analysis", nil, &analysis)
+	err = c.getLong(ctx, cmp.Or(cluster, "/v2").URL()+"/analysis", nil, &analysis)
 	return analysis, err
 }
 
@@ -19,7 +19,7 @@ func (c *Client) Analysis(ctx context.Context, cluster intent.Path) (analysis re
 // may be "" to select all. If wantsDrawing is true, the result includes the drawing, or only [response.Traffic.TooLarge].
 func (c *Client) Traffic(ctx context.Context, path, cluster string, wantsDrawing bool) (graph response.Traffic, err error) {
 	query := newQuery(map[string]string{"path": path, "cluster": cluster, "drawing": strconv.FormatBool(wantsDrawing)})
-	err = c.Get(ctx, "/v2/traffic", query, &graph)
+	err = c.getLong(ctx, "/v2/traffic", query, &graph)
 	return graph, err
 }
 

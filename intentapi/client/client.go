@@ -13,10 +13,13 @@ import (
 	"maps"
 	"net"
 	"net/http"
+	"net/http/httptrace"
 	"net/http/httputil"
 	"net/url"
 	"strings"
+	"sync/atomic"
 	"syscall"
+	"time"
 
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/internal/access"
@@ -31,6 +34,8 @@ type Client struct {
 
 	tokenSource func(context.Context) (string, error) // if nil, token is sent
 	onWrite     func()                                // may be nil
+	onWait      func() (done func())                  // may be nil
+	longTimeout time.Duration
 }
 
 // New creates a client. It does not send a request. Its errors refer to the flags of the meshwright command.
@@ -55,7 +60,7 @@ func New(c Config) (*Client, error) {
 	// A redirect could carry the token to another server.
 	refuseRedirect := func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }
 	return &Client{
-		base: base, token: token, at: c.At, tokenSource: c.TokenSource, onWrite: c.OnWrite,
+		base: base, token: token, at: c.At, tokenSource: c.TokenSource, onWrite: c.OnWrite, onWait: c.OnWait, longTimeout: c.LongTimeout,
 		http: &http.Client{Transport: transport, Timeout: c.Timeout, CheckRedirect: refuseRedirect},
 	}, nil
 }
@@ -89,6 +94,8 @@ type Request struct {
 	IfMatch string  // the ETag that a write requires, or ""
 
 	IdempotencyKey string // see [WriteOptions]
+
+	IsLong bool // the hub's work grows with the number of services, and may take minutes
 }
 
 // isWrite reports whether the request may change something.
@@ -113,7 +120,7 @@ func (c *Client) Do(ctx context.Context, r Request) ([]byte, error) {
 	defer resp.Body.Close()
 	body, err := io.ReadAll(resp.Body)
 	if err != nil {
-		return nil, c.unreachable(ctx, err)
+		return nil, c.unanswered(ctx, r, err)
 	}
 	return body, nil
 }
@@ -149,19 +156,47 @@ func (c *Client) Send(ctx context.Context, r Request) (*http.Response, error) {
 		req.Header.Set("Content-Type", r.Upload.MediaType)
 		req.Body, req.ContentLength = io.NopCloser(r.Upload.Body), r.Upload.Size
 	}
-	resp, err := c.http.Do(req)
+	resp, err := c.awaitResponse(req, r)
 	if err != nil {
-		return nil, c.unreachable(ctx, err)
+		return nil, err
 	}
 	if resp.StatusCode < 200 || resp.StatusCode > 299 {
 		defer resp.Body.Close()
 		body, err := io.ReadAll(resp.Body)
 		if err != nil {
-			return nil, c.unreachable(ctx, err)
+			return nil, c.unanswered(ctx, r, err)
 		}
 		return nil, parseProblem(resp.StatusCode, body)
 	}
 	return resp, nil
+}
+
+// awaitResponse sends req, which was made from r, and waits for the response's headers.
+func (c *Client) awaitResponse(req *http.Request, r Request) (*http.Response, error) {
+	if c.onWait != nil && r.IsLong {
+		defer c.onWait()()
+	}
+	ctx := req.Context()
+	var isConnected atomic.Bool
+	trace := &httptrace.ClientTrace{GotConn: func(httptrace.GotConnInfo) { isConnected.Store(true) }}
+	httpClient := *c.http
+	httpClient.Timeout = c.timeoutOf(r)
+
+	resp, err := httpClient.Do(req.WithContext(httptrace.WithClientTrace(ctx, trace)))
+	switch {
+	case err == nil:
+		return resp, nil
+	case isConnected.Load():
+		return nil, c.unanswered(ctx, r, err)
+	}
+	return nil, c.unreachable(ctx, err)
+}
+
+func (c *Client) timeoutOf(r Request) time.Duration {
+	if r.IsLong {
+		return max(c.http.Timeout, c.longTimeout)
+	}
+	return c.http.Timeout
 }
 
 // addToken adds the client's token to req, if it has one.
@@ -193,6 +228,11 @@ func (c *Client) RoundTrip(req *http.Request) (*http.Response, error) {
 // Get decodes the JSON at a path into answer.
 func (c *Client) Get(ctx context.Context, path string, query url.Values, answer any) error {
 	return c.doJSON(ctx, Request{Method: http.MethodGet, Path: path, Query: query}, answer)
+}
+
+// getLong is like [Client.Get] for a request that [Request.IsLong].
+func (c *Client) getLong(ctx context.Context, path string, query url.Values, answer any) error {
+	return c.doJSON(ctx, Request{Method: http.MethodGet, Path: path, Query: query, IsLong: true}, answer)
 }
 
 // doJSON sends a request, and decodes the response into answer.
@@ -238,6 +278,25 @@ func (c *Client) unreachable(ctx context.Context, err error) error {
 		err = wrapped.Err
 	}
 	return &UnreachableError{err: fmt.Errorf("no response from %s: %w", c.base, err), hint: c.hint(err)}
+}
+
+// unanswered is like [Client.unreachable] for a request that has reached the hub.
+func (c *Client) unanswered(ctx context.Context, r Request, cause error) error {
+	err := c.unreachable(ctx, cause)
+	e, isUnreachable := errors.AsType[*UnreachableError](err)
+	if !isUnreachable || e.hint != "" { // TLS 1.3 refuses a client certificate only after the handshake
+		return err
+	}
+
+	if errors.Is(cause, context.DeadlineExceeded) {
+		e.err = fmt.Errorf("the hub at %s was reached, but did not respond within %s", c.base, c.timeoutOf(r))
+		e.hint = "\nTo wait longer, set --timeout."
+	}
+	if r.isWrite() {
+		e.err = fmt.Errorf("%w; the write may have been stored", e.err)
+		e.hint = "\n`meshwright history` lists the stored changes." + e.hint
+	}
+	return e
 }
 
 // hint returns the advice for a failed connection, after a line break, or "".

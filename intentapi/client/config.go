@@ -23,12 +23,20 @@ type Config struct {
 	Timeout   time.Duration // per request
 	At        string        // if set, reads answer for this earlier moment: a revision, a date, a time or a duration
 
+	// LongTimeout replaces a shorter Timeout for a request that [Request.IsLong]. Connecting never takes that long.
+	LongTimeout time.Duration
+
 	// TokenSource, if it is set, replaces Token and TokenFile. It is called for each request, so
 	// it can renew the token.
 	TokenSource func(context.Context) (string, error)
 	// OnWrite, if it is set, is called before each request that may change something.
 	OnWrite func()
+	// OnWait, if it is set, is called before each long request. Its result is called when the wait ends.
+	OnWait func() (done func())
 }
+
+// DefaultLongTimeout is a [Config.LongTimeout] that suffices for the largest apply that the hub accepts.
+const DefaultLongTimeout = 10 * time.Minute
 
 // readToken returns the token to send, or "". To prevent eavesdropping, it returns an error unless the
 // connection uses TLS or stays on this machine.

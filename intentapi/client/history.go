@@ -48,7 +48,7 @@ func (c *Client) BundleRevisions(ctx context.Context, cluster intent.Path, limit
 // Diff compares the store at from and to, each of which is a moment as in [Config.At]. An empty to means
 // now. If cluster (provider/cluster) is not empty, the comparison is limited to that cluster.
 func (c *Client) Diff(ctx context.Context, from, to, cluster string) (diff response.Preview, err error) {
-	err = c.Get(ctx, "/v2/diff", newQuery(map[string]string{"from": from, "to": to, "cluster": cluster}), &diff)
+	err = c.getLong(ctx, "/v2/diff", newQuery(map[string]string{"from": from, "to": to, "cluster": cluster}), &diff)
 	return diff, err
 }
 

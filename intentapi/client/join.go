@@ -78,7 +78,8 @@ func (c *Client) JoinRequests(ctx context.Context) (requests response.JoinReques
 // may take the name of a registered cluster.
 func (c *Client) ApproveAgent(ctx context.Context, cluster intent.Path, key string, replace bool, confirm string) error {
 	query := url.Values{"replace": {strconv.FormatBool(replace)}, "confirm": {confirm}}
-	_, err := c.Do(ctx, Request{Method: http.MethodPost, Path: string(intent.JoinRequestPath(cluster, key)) + "/approve", Query: query})
+	path := string(intent.JoinRequestPath(cluster, key)) + "/approve"
+	_, err := c.Do(ctx, Request{Method: http.MethodPost, Path: path, Query: query, IsLong: true})
 	return err
 }
 
@@ -90,7 +91,7 @@ func (c *Client) ApproveExpectedAgents(ctx context.Context, agents []response.Ex
 		return approvals, fmt.Errorf("encode the request: %w", err)
 	}
 	query := url.Values{"replace": {strconv.FormatBool(replace)}, "confirm": {confirm}}
-	err = c.doJSON(ctx, Request{Method: http.MethodPost, Path: "/v2/approve", Query: query, Body: body}, &approvals)
+	err = c.doJSON(ctx, Request{Method: http.MethodPost, Path: "/v2/approve", Query: query, Body: body, IsLong: true}, &approvals)
 	return approvals, err
 }
 

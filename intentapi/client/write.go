@@ -132,6 +132,7 @@ func (c *Client) write(ctx context.Context, r Request, o WriteOptions) (result W
 	query := newQuery(map[string]string{"rollout": o.Rollout, "confirm": o.Confirm, "message": o.Message})
 	maps.Copy(query, r.Query)
 	r.Query, r.IdempotencyKey = query, o.IdempotencyKey
+	r.IsLong = true
 	var answer any = &result
 	if o.DryRun {
 		query.Set("dryRun", "true")

@@ -44,7 +44,7 @@ func NewConnection(env Environment) *Connection {
 	c.flags.StringVar(&c.config.KeyFile, "key-file", "", "PEM `file` with the private key for --cert-file.")
 	c.flags.StringVar(&c.config.Token, "token", "", "The `token` to authenticate with. Other users of this machine can read command lines, so prefer the environment variable or --token-file.")
 	c.flags.StringVar(&c.config.TokenFile, "token-file", "", "The `file` that contains the token.")
-	c.flags.DurationVar(&c.config.Timeout, "timeout", 30*time.Second, "How long to wait for a response.")
+	c.flags.DurationVar(&c.config.Timeout, "timeout", 30*time.Second, "How long to wait for a response. Unless you set it, long work such as an apply, a dry run or a graph may take 10m.")
 	AddVariables(c.flags)
 	c.flags.VisitAll(func(f *pflag.Flag) { f.Annotations[connectionAnnotation] = nil })
 	return c
@@ -84,7 +84,7 @@ func (c *Connection) ReadVariables(flags *pflag.FlagSet) error {
 // Variable returns the value of the named environment variable, or "" if it is not set.
 func (c *Connection) Variable(name string) string { return c.env[name] }
 
-// SetStderr sets the writer for the notice that names the hub before a write.
+// SetStderr sets the writer for the notices about writes and long waits.
 func (c *Connection) SetStderr(w io.Writer) { c.stderr = w }
 
 // Config returns the client configuration from the flags, the environment and the context.
@@ -101,6 +101,12 @@ func (c *Connection) Config() (client.Config, error) {
 		return client.Config{}, err
 	}
 	config.OnWrite = sync.OnceFunc(func() { c.announceWrite(config.Server, name) })
+	if !c.flags.Lookup("timeout").Changed {
+		config.LongTimeout = client.DefaultLongTimeout
+	}
+	if IsTerminal(c.stderr) {
+		config.OnWait = func() func() { return showWaiting(c.stderr) }
+	}
 	return config, nil
 }
 

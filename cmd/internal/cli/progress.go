@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"fmt"
 	"io"
 	"sync"
 	"time"
@@ -38,4 +39,34 @@ func CountWithProgress(stderr io.Writer, label string) (onProgress func(done, to
 			_ = bar.Set(done)
 		}
 	}, finish
+}
+
+// waitingInterval is the time before the line of [showWaiting] appears, and between its updates.
+const waitingInterval = 2 * time.Second
+
+// showWaiting shows on a terminal how long the command has been waiting for the hub. finish removes the line.
+func showWaiting(terminal io.Writer) (finish func()) {
+	start := time.Now()
+	finished := make(chan struct{})
+	var drawing sync.WaitGroup
+	drawing.Go(func() {
+		width := 0
+		for {
+			select {
+			case <-time.After(waitingInterval):
+				line := fmt.Sprintf("Waiting for the hub (%.0fs)", time.Since(start).Seconds())
+				width = len(line)
+				fmt.Fprint(terminal, "\r"+line)
+			case <-finished:
+				if width > 0 {
+					fmt.Fprintf(terminal, "\r%*s\r", width, "")
+				}
+				return
+			}
+		}
+	})
+	return func() {
+		close(finished)
+		drawing.Wait()
+	}
 }

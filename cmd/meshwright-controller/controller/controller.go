@@ -84,7 +84,10 @@ func (c *Config) Validate() error {
 }
 
 func (c *Config) newHubClient() (*client.Client, error) {
-	return client.New(client.Config{Server: c.Server, CAFile: c.CAFile, Timeout: time.Minute, TokenSource: tokenOf})
+	return client.New(client.Config{
+		Server: c.Server, CAFile: c.CAFile, TokenSource: tokenOf,
+		Timeout: time.Minute, LongTimeout: client.DefaultLongTimeout,
+	})
 }
 
 // Run runs a controller until ctx is done, or until it loses the leadership. A process can call it only once, because
