@@ -63,7 +63,9 @@ func TestRareConditionsWithoutObjects(t *testing.T) {
 			r := newRig(t)
 			r.newStates()
 			prepare(r)
-			expect(t, "the conditions", r.conditions(servicePath, false), r.conditions(servicePath, true))
+			for _, p := range []intent.Path{servicePath, accessPath} { // a rule has no objects on the client's cluster
+				expect(t, string(p), r.conditions(p, false), r.conditions(p, true))
+			}
 		})
 	}
 }
