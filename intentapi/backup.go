@@ -57,8 +57,11 @@ func getBackup(r *request) (*rest.Response, error) {
 func keysInBackup(st *state.State) (keys []intent.KeyRef) {
 	isListed := map[intent.KeyRef]bool{}
 	for record := range st.ForBackup().Records() {
-		stored := record.Object
-		if record.HistoryEntry != nil {
+		var stored *state.StoredObject
+		switch {
+		case record.Object != nil:
+			stored = &record.Object.StoredObject
+		case record.HistoryEntry != nil:
 			stored = record.HistoryEntry.Before
 		}
 		if stored == nil {

@@ -28,7 +28,7 @@ import (
 // The json tags are part of the store's format. Package raftstore/archive writes the records to files.
 type Record struct {
 	Header       *Header                    `json:"header,omitempty"`
-	Object       *StoredObject              `json:"object,omitempty"`
+	Object       *ObjectRecord              `json:"object,omitempty"`
 	VIP          *StoredVIP                 `json:"vip,omitempty"`
 	Status       *intent.ClusterStatus      `json:"status,omitempty"`
 	Receipt      *Receipt                   `json:"receipt,omitempty"`
@@ -63,6 +63,21 @@ type StoredObject struct {
 	Body *intent.Object
 }
 
+// An ObjectRecord is an object in a [Record]. Decoding a service expands its document, so the record keeps the entries for
+// [FromRecords]. A [StoredObject] drops them, because the history and outcomes would only retain them.
+type ObjectRecord struct {
+	StoredObject
+	isDecoded bool
+	entries   []*intent.Object // valid if isDecoded
+}
+
+// UnmarshalCBOR decodes the object and its entries.
+func (r *ObjectRecord) UnmarshalCBOR(data []byte) (err error) {
+	r.isDecoded = true
+	r.entries, err = r.decode(data)
+	return err
+}
+
 // encodedObject is the store's format for a [StoredObject]. The spec of a service is its [intent.Object.Document].
 type encodedObject[Spec any] struct {
 	Path     intent.Path      `json:"path"`
@@ -84,25 +99,31 @@ func (o StoredObject) MarshalCBOR() ([]byte, error) {
 
 // UnmarshalCBOR decodes the object, using its path to determine the type of its spec.
 func (o *StoredObject) UnmarshalCBOR(data []byte) error {
+	_, err := o.decode(data)
+	return err
+}
+
+// decode sets o from data, and returns the entries if o is a service.
+func (o *StoredObject) decode(data []byte) (entries []*intent.Object, err error) {
 	var encoded encodedObject[cbor.RawMessage]
-	err := intent.CBORDecoding.Unmarshal(data, &encoded)
+	err = intent.CBORDecoding.Unmarshal(data, &encoded)
 	if o.Path = encoded.Path; err != nil || encoded.Metadata == nil {
-		return err
+		return nil, err
 	}
 
 	o.Body = &intent.Object{Path: o.Path, Metadata: *encoded.Metadata, Spec: intent.NewSpec(o.Path.Kind())}
 	switch o.Path.Kind() {
 	case "":
-		return fmt.Errorf("%q is not an object path", field.Clip(string(o.Path)))
+		return nil, fmt.Errorf("%q is not an object path", field.Clip(string(o.Path)))
 	case intent.KindService:
 		o.Body.Document = encoded.Spec
-		o.Body.Spec, _, err = document.Expand(o.Body)
-		return err
+		o.Body.Spec, entries, err = document.Expand(o.Body)
+		return entries, err
 	}
 	if err := intent.CBORDecoding.Unmarshal(encoded.Spec, o.Body.Spec); err != nil {
-		return fmt.Errorf("decode %s %s: %w", o.Path.Kind(), o.Path, err)
+		return nil, fmt.Errorf("decode %s %s: %w", o.Path.Kind(), o.Path, err)
 	}
-	return nil
+	return nil, nil
 }
 
 // StoredVIP is a global host with its virtual addresses.
@@ -137,7 +158,7 @@ func (s *State) Records() iter.Seq[Record] {
 		}
 		for _, k := range slices.DeleteFunc(slices.Clone(intent.AllKinds), intent.Kind.IsEntry) {
 			for o := range s.ListStored(k, "") {
-				if !yield(Record{Object: &StoredObject{o.Path, o}}) {
+				if !yield(Record{Object: &ObjectRecord{StoredObject: StoredObject{o.Path, o}}}) {
 					return
 				}
 			}
@@ -244,7 +265,7 @@ func (s *State) add(r Record) error {
 			s.timeline = *r.Header.Timeline
 		}
 	case r.Object != nil && r.Object.Body != nil:
-		return s.loadDocument(r.Object.Body)
+		return s.loadDocument(r.Object)
 	case r.VIP != nil:
 		open(s.vips).Load(r.VIP.Host, r.VIP.VIP)
 		for _, key := range vipKeys(r.VIP.VIP, r.VIP.Host) {
@@ -276,12 +297,12 @@ func (s *State) add(r Record) error {
 	return nil
 }
 
-func (s *State) loadDocument(o *intent.Object) error {
-	s.load(o)
-	if o.Kind() != intent.KindService {
-		return nil
+func (s *State) loadDocument(r *ObjectRecord) (err error) {
+	s.load(r.Body)
+	entries := r.entries
+	if !r.isDecoded && r.Body.Kind() == intent.KindService {
+		_, entries, err = document.Expand(r.Body)
 	}
-	_, entries, err := document.Expand(o)
 	for _, entry := range entries {
 		s.load(entry)
 	}

@@ -21,7 +21,7 @@ const releasedFormat intent.Format = 0
 // listFields adds a line for each field within t, with its type and whether the encoding can omit it.
 func listFields(lines sets.Set[string], name string, t reflect.Type) {
 	switch t {
-	case reflect.TypeFor[StoredObject](), reflect.TypeFor[intent.Object]():
+	case reflect.TypeFor[StoredObject](), reflect.TypeFor[ObjectRecord](), reflect.TypeFor[intent.Object]():
 		return // see currentFields
 	}
 	switch t.Kind() {

@@ -238,7 +238,7 @@ func serviceRecords(n int) func(yield func(state.Record, error) bool) {
 					return
 				}
 			}
-			yield(state.Record{Object: &state.StoredObject{Path: path, Body: o}}, nil)
+			yield(state.Record{Object: &state.ObjectRecord{StoredObject: state.StoredObject{Path: path, Body: o}}}, nil)
 		}
 		for r := range state.New().Records() {
 			if r.Header != nil {
