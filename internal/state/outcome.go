@@ -175,7 +175,7 @@ func (s *State) Apply(o *Outcome, appendedAt time.Time) (*State, Result, error) 
 		return s, unchanged, nil
 	}
 	tx.next.reservations = s.reservations.after(o.Reservation, appendedAt)
-	tx.next.staged = s.staged.after(missedWrite{o, tx.changedPaths})
+	tx.next.staged = s.staged.after(missedWrite{o, ChangedPaths(tx.written)})
 	result.Revision, result.Lease = tx.next.revision, lease
 	return tx.next, result, nil
 }

@@ -13,8 +13,8 @@ type Txn struct {
 	base, next *State
 	copied     []any // the trees that belong to next
 
-	changedPaths []intent.Path // in the order of the first write
-	seen         map[intent.Path]bool
+	written      []Change            // from base to next, in the order of the first write; Old and New may be the same
+	positions    map[intent.Path]int // in written
 	releasedVIPs []StoredVIP
 
 	outcome Outcome // without the objects
@@ -33,7 +33,7 @@ func (s *State) Begin(at time.Time) *Txn {
 func begin(s *State, at time.Time) *Txn {
 	next := s.withoutCaches()
 	next.at = later(NormalizeTime(at), s.at)
-	return &Txn{base: s, next: next, seen: map[intent.Path]bool{}}
+	return &Txn{base: s, next: next, positions: map[intent.Path]int{}}
 }
 
 // NormalizeTime returns a time as the State stores it: in UTC and without a
@@ -96,10 +96,12 @@ func (tx *Txn) replace(p intent.Path, o *intent.Object) {
 	}
 	tx.reindex(was, tx.next.keysOfAll(append(moved, o)))
 
-	if !tx.seen[p] {
-		tx.seen[p] = true
-		tx.changedPaths = append(tx.changedPaths, p)
+	if i, isWritten := tx.positions[p]; isWritten {
+		tx.written[i].New = o
+		return
 	}
+	tx.positions[p] = len(tx.written)
+	tx.written = append(tx.written, Change{Path: p, Old: old, New: o})
 }
 
 // Changes returns the changed objects, in the order of the first write to each. It omits objects that were created and
@@ -114,7 +116,9 @@ func (tx *Txn) DocumentChanges() []Change {
 	return slices.DeleteFunc(tx.allChanges(), func(c Change) bool { return c.Path.IsEntry() })
 }
 
-func (tx *Txn) allChanges() []Change { return changesAt(tx.base, tx.next, tx.changedPaths) }
+func (tx *Txn) allChanges() []Change {
+	return slices.DeleteFunc(slices.Clone(tx.written), func(c Change) bool { return c.Old == c.New })
+}
 
 // Outcome ends the Txn, and returns its changes without a precondition.
 func (tx *Txn) Outcome() *Outcome {
