@@ -29,7 +29,8 @@ const (
 // other path.
 func ParsePart(path string) (Part, bool) {
 	s := strings.Split(strings.Trim(path, "/"), "/")
-	part, names := Part{}, []string(nil)
+	var part Part
+	var names []string
 	switch {
 	case len(s) >= 6 && (s[5] == Labels || s[5] == KeyValues):
 		part, names = Part{Collection: s[5]}, s[6:]
@@ -37,6 +38,8 @@ func ParsePart(path string) (Part, bool) {
 	case len(s) >= 11 && s[8] == "generic-placement-intents" && s[10] == AppIntents:
 		part, names = Part{Collection: AppIntents, Above: s[9]}, s[11:]
 		s = s[:8]
+	default:
+		return Part{}, false
 	}
 	owner, err := ParseURL(strings.Join(s, "/"))
 	ownerKind := intent.KindCluster
@@ -44,7 +47,7 @@ func ParsePart(path string) (Part, bool) {
 		ownerKind = intent.KindGroup
 	}
 	hasOwner := err == nil && owner.Kind() == ownerKind
-	if part.Collection == "" || !hasOwner || len(names) > 1 {
+	if !hasOwner || len(names) > 1 {
 		return Part{}, false
 	}
 	part.Owner, part.Name = owner, strings.Join(names, "")

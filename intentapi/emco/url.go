@@ -49,11 +49,11 @@ func matchURL(url string) (kind intent.Kind, names []string) {
 	segments := strings.Split(cmp.Or(CanonicalURL(url), url), "/")
 kinds:
 	for _, kind := range intent.AllKinds {
-		template := strings.Split(Template(kind), "/")
-		if names = nil; len(template) != len(segments) {
+		template := Template(kind)
+		if names = nil; strings.Count(template, "/")+1 != len(segments) {
 			continue
 		}
-		for i, want := range template {
+		for i, want := range strings.Split(template, "/") {
 			if strings.HasPrefix(want, "{") {
 				names = append(names, segments[i])
 			} else if segments[i] != want {
