@@ -98,6 +98,9 @@ func pruneSet(st *state.State, c *ChangeSet, canRead func(intent.Path) bool) (de
 			}
 		}
 	}
+	if len(isCandidate) == 0 {
+		return nil, nil
+	}
 	slices.Sort(paths)
 
 	keptFor := map[intent.Path]intent.Path{}

@@ -9,6 +9,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"maps"
 	"net/http"
 	"slices"
 	"strconv"
@@ -148,13 +149,23 @@ func FilesAt(path intent.Path, files []document.File, limits Limits) (Result, er
 
 // SortParentsFirst sorts items into the order in which they can be created. Parts follow all whole objects.
 func SortParentsFirst(items []Item) {
-	rank := func(d Item) int {
-		if d.IsPart {
-			return len(creationOrder)
+	unsorted := slices.Clone(items)
+	byRank := map[int][]*Item{}
+	for i, d := range unsorted {
+		rank := len(creationOrder)
+		if !d.IsPart {
+			rank = slices.Index(creationOrder, d.Path.Kind())
 		}
-		return slices.Index(creationOrder, d.Path.Kind())
+		byRank[rank] = append(byRank[rank], &unsorted[i])
 	}
-	slices.SortStableFunc(items, func(a, b Item) int { return rank(a) - rank(b) })
+
+	next := 0
+	for _, rank := range slices.Sorted(maps.Keys(byRank)) {
+		for _, d := range byRank[rank] {
+			items[next] = *d
+			next++
+		}
+	}
 }
 
 // creationOrder lists the kinds that have documents, so that an object follows the objects that it refers to.

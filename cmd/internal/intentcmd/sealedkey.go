@@ -31,6 +31,9 @@ func openKeys(files []document.File, file string) error {
 	}
 	for i := range files {
 		f, errs := &files[i], []error{}
+		if !sealedKey.Match(f.Data) { // much faster than quotedSealedKey, which has no fixed prefix
+			continue
+		}
 		f.Data = quotedSealedKey.ReplaceAllFunc(f.Data, func(sealed []byte) []byte {
 			found := sealedKey.FindSubmatch(sealed)
 			if identities == nil {

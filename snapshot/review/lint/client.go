@@ -100,9 +100,7 @@ func missingClientWarnings(st *state.State, service *intent.Object) []plan.Probl
 	}
 	var out []plan.Problem
 	for o := range st.List(intent.KindClient, service.Path) {
-		c := plan.NewClient(st, o)
-		allow, _ := c.SplitByAction()
-		if len(allow) == 0 && st.RestrictsClient(o) {
+		if st.RestrictsClient(o) && !st.HasAllowAccessPoint(o.Path) {
 			out = append(out, plan.Problem{Name: warning.NoAllowRules, Intent: o.Path, Message: "the client has no allow rules, so all of its calls are refused: list its calls in allow, or remove allow to permit all calls"})
 		}
 	}
