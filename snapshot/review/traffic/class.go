@@ -30,7 +30,7 @@ type callClassifier struct {
 	classes []plan.ClassFunc // one per State
 	canSee  func(cluster intent.Path, intents ...intent.Path) bool
 
-	hasSameKeys bool // both States have the same clusters, and the same intents that select clusters
+	hasSameKeys bool // both States have the same clusters, and select them in the same way
 
 	ids       map[classKey]int
 	known     map[intent.Path]int
@@ -55,6 +55,19 @@ type clusterKey struct {
 	class                     plan.ClusterClass
 	region, zone, trustDomain string
 	addresses, scopes         string
+}
+
+// mayChangeKeys reports whether c may give a cluster another [clusterKey].
+func mayChangeKeys(c state.Change) bool {
+	if c.Path.Kind() != intent.KindGroup || c.Effect() != intent.Updated {
+		return c.Path.Service() == ""
+	}
+	withoutIdentities := func(group intent.GroupSpec) *intent.GroupSpec {
+		group.ServiceAccounts = nil
+		group.AppLabels = nil
+		return &group
+	}
+	return !intent.IsSameEncoded(withoutIdentities(*c.Old.GroupSpec()), withoutIdentities(*c.New.GroupSpec()))
 }
 
 // owners maps each value to the only cluster that has it, or to "" if several clusters have it.
@@ -87,7 +100,10 @@ func (l *callClassifier) classOf(cluster intent.Path) int {
 	key := classKey{isVisible: l.canSee(cluster), isAllVisible: l.canSee(cluster, unreadable)}
 	var domains [2]string
 	for i, st := range l.states {
-		if record := st.Get(cluster); record != nil && (i == 0 || !l.hasSameKeys) {
+		if i > 0 && l.hasSameKeys {
+			break
+		}
+		if record := st.Get(cluster); record != nil {
 			key.clusterKeys[i], domains[i] = l.clusterKeyOf(record, l.classes[i](record)), record.ClusterSpec().TrustDomain
 		}
 	}

@@ -66,7 +66,7 @@ func newComparisonWith(f *fleet, changes []state.Change, known []response.Cluste
 		groups:         newClusterGroups(f, known),
 		otherListeners: map[podsKey]bool{},
 	}
-	f.hasSameKeys = !slices.ContainsFunc(changes, func(change state.Change) bool { return change.Path.Service() == "" })
+	f.hasSameKeys = !slices.ContainsFunc(changes, mayChangeKeys)
 	var records []intent.Path
 	for _, change := range changes {
 		if change.Path.Kind() == intent.KindCluster {

@@ -78,6 +78,44 @@ func TestPlanFindsWhatFullComparisonFinds(t *testing.T) {
 	}
 }
 
+func TestSkippedClusterKeysAreTheSame(t *testing.T) {
+	check := func(name string, old, next *state.State, changes []state.Change) {
+		if slices.ContainsFunc(changes, mayChangeKeys) {
+			return
+		}
+		f := newFleet(nil, old, next)
+		for cluster := range old.List(intent.KindCluster, "") {
+			keyIn := func(i int) clusterKey {
+				record := f.states[i].Get(cluster.Path)
+				return f.clusterKeyOf(record, f.classes[i](record))
+			}
+			if keyIn(0) != keyIn(1) {
+				t.Fatalf("%s: the key of %s changes from %#v to %#v", name, cluster.Path, keyIn(0), keyIn(1))
+			}
+		}
+	}
+	for e := range fleettest.RandomEdits(t, 60) {
+		check(e.Name, e.Old, e.New, e.Changes)
+		for group := range e.New.List(intent.KindGroup, "") {
+			spec := fleettest.CopySpec(group.Path, group.GroupSpec())
+			spec.ServiceAccounts = map[string]string{}
+			spec.AppLabels = map[string]map[string]string{}
+			for _, p := range spec.Placements {
+				spec.ServiceAccounts[p.App] = "other-" + p.App
+				spec.AppLabels[p.App] = map[string]string{"other": p.App}
+			}
+			tx := e.New.Begin(fleettest.Epoch)
+			tx.Put(fleettest.PutOp(t, group.Path, spec).Object)
+			check(e.Name+", and then new identities", e.New, tx.Snapshot(), tx.Changes())
+
+			unplaced := *group.GroupSpec()
+			unplaced.Placements = nil
+			tx.Put(&intent.Object{Path: group.Path, Spec: &unplaced})
+			check(e.Name+", and then no placements", e.New, tx.Snapshot(), tx.Changes())
+		}
+	}
+}
+
 func TestClustersOfOneClassHaveTheSamePolicies(t *testing.T) {
 	for _, seed := range seeds.New(5) {
 		store, _ := randomFleetWithCopies(t, fleettest.SeededDice(seed))
