@@ -330,7 +330,7 @@ test-faults: build ## Kill, stop, disconnect and flood real nodes, and break the
 
 .PHONY: test-benchmarks
 test-benchmarks: build build-istiod ## Run small cases of the benchmarks, to check that they still work (3 minutes).
-	$(TEST_BENCH) -name check -shops 20 -run 'TestB6/Meshwright|TestB10/no_gateways,_100_shops|TestB11/200_services|TestCapacityAgents/one_node'
+	$(TEST_BENCH) -name check -shops 20 -services 60 -rounds 1 -run 'TestCompany/with_agents|TestB6/Meshwright|TestB10/no_gateways,_100_shops|TestB11/200_services|TestCapacityAgents/one_node'
 
 .PHONY: test-linearizability
 test-linearizability: ## Check random histories of the store for linearizability. HISTORIES sets the number (default: 1000).
@@ -400,7 +400,7 @@ soak-simulation-%:
 ##@ Benchmarks (run on an idle machine)
 
 .PHONY: bench
-bench: bench-packages bench-restart bench-peers bench-capacity bench-agent ## Run the five targets below.
+bench: bench-packages bench-restart bench-peers bench-capacity bench-company bench-agent ## Run the six targets below.
 
 .PHONY: bench-packages
 bench-packages: ## Run the Go package benchmarks. Compare the results with benchstat.
@@ -417,6 +417,10 @@ bench-peers: build build-istiod $(if $(filter B10,$(PART)),bench-data-center) ##
 .PHONY: bench-capacity
 bench-capacity: build ## Simulate fleets of up to a million clusters, with up to 20 GB of memory. PART=Storm runs one scenario.
 	$(TEST_BENCH) -run '^TestCapacity$(PART)' -name capacity
+
+.PHONY: bench-company
+bench-company: build ## Measure daily work with up to 2,000 services in 12 clusters. BENCHFLAGS='-baseline /path/to/meshwright' compares two binaries.
+	$(TEST_BENCH) -run '^TestCompany$$/$(PART)' -name company
 
 .PHONY: bench-agent
 bench-agent: build build-istiod install-kubernetes ## Measure an idle agent's memory use and network traffic, with an API server and an istiod.

@@ -23,11 +23,14 @@ import (
 )
 
 var (
-	outDir    = flag.String("out", "", "the directory for tables, JSON, plots and profiles")
-	outName   = flag.String("name", "peers", "the name of the table and the JSON file")
-	profiles  = flag.Bool("profile", false, "take a CPU profile of Meshwright after some measurements")
-	shopsFlag = flag.Int("shops", 10_000, "the number of shops in TestCapacityAgents and TestCapacityOutage")
-	soakTime  = flag.Duration("soak", 30*time.Minute, "how long TestSoak runs")
+	outDir       = flag.String("out", "", "the directory for tables, JSON, plots and profiles")
+	outName      = flag.String("name", "peers", "the name of the table and the JSON file")
+	profiles     = flag.Bool("profile", false, "take a CPU profile of Meshwright after some measurements")
+	shopsFlag    = flag.Int("shops", 10_000, "the number of shops in TestCapacityAgents and TestCapacityOutage")
+	servicesFlag = flag.Int("services", 0, "the number of services in TestCompany, a multiple of 20 from 60 (default: 500 and 2,000)")
+	baseline     = flag.String("baseline", "", "the absolute path of another meshwright binary, which TestCompany measures too")
+	rounds       = flag.Int("rounds", 3, "how often TestCompany repeats its measurements")
+	soakTime     = flag.Duration("soak", 30*time.Minute, "how long TestSoak runs")
 )
 
 var results = report.Report{Date: time.Now().Format(time.DateOnly), Machine: fmt.Sprintf("%d cores, %s, %s", runtime.NumCPU(), runtime.GOARCH, runtime.Version())}

@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+
+	"github.com/meshwright/meshwright/internal/testing/fleettest"
 )
 
 func TestB11(t *testing.T) {
@@ -65,7 +67,8 @@ func (s meshShape) documents() string {
 
 func (s meshShape) cluster(i int) string {
 	const spec = "network: site-%d, trustDomain: site-%[1]d.example, region: r%d, gateways: [{name: eastwestgateway, role: eastwest, addresses: [198.18.%d.%d]}]"
-	return formatDocument("Cluster", fmt.Sprintf("name: site-%d, labels: {tier: site}", i), fmt.Sprintf(spec, i, i%s.regions, i/250, i%250+1))
+	return fleettest.FormatDocument("Cluster", fmt.Sprintf("name: site-%d, labels: {tier: site}", i),
+		fmt.Sprintf(spec, i, i%s.regions, i/250, i%250+1))
 }
 
 // group places the apps of all services. After the first apply, it also places an app that no service mentions.
@@ -78,7 +81,9 @@ func (s meshShape) group(change int) string {
 	if change > 0 {
 		apps = append(apps, fmt.Sprint("unrelated-", change))
 	}
-	return formatDocument("Group", "name: prod, project: retail", "apps: {"+strings.Join(labels, ", ")+"}, placements: [{apps: ["+strings.Join(apps, ", ")+"], selector: {tier: site}}]")
+	return fleettest.FormatDocument("Group", "name: prod, project: retail",
+		"apps: {"+strings.Join(labels, ", ")+"}",
+		"placements: [{apps: ["+strings.Join(apps, ", ")+"], selector: {tier: site}}]")
 }
 
 // service returns a service whose clients are the next two services. One allowed path of the first client
@@ -86,9 +91,5 @@ func (s meshShape) group(change int) string {
 func (s meshShape) service(i, change int) string {
 	const client = "{name: svc-%d, allow: [GET /items/*, POST /orders/%d]}"
 	spec := fmt.Sprintf("port: 8080, protocol: HTTP, targetPort: 8080, scope: %s, clients: ["+client+", "+client+"]", s.scope, (i+1)%s.services, change, (i+2)%s.services, 0)
-	return formatDocument("Service", fmt.Sprintf("name: svc-%d, project: retail, group: prod", i), spec)
-}
-
-func formatDocument(kind, metadata, spec string) string {
-	return fmt.Sprintf("---\n{apiVersion: meshwright.io/v1, kind: %s, metadata: {%s}, spec: {%s}}\n", kind, metadata, spec)
+	return fleettest.FormatDocument("Service", fmt.Sprintf("name: svc-%d, project: retail, group: prod", i), spec)
 }

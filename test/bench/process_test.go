@@ -43,10 +43,18 @@ func (r row) numberAfter(label, text string) (number float64) {
 	return number
 }
 
-// settle waits until a process is idle.
-func (r row) settle(pid int) {
-	for before, deadline := -100.0, time.Now().Add(3*time.Minute); (r.cpu(pid)-before > 30 || r.isRunnable(pid)) && time.Now().Before(deadline); time.Sleep(300 * time.Millisecond) {
-		before = r.cpu(pid)
+// settle waits until the processes are idle at the same time.
+func (r row) settle(pids ...int) {
+	before := -100.0
+	for deadline := time.Now().Add(3 * time.Minute); time.Now().Before(deadline); time.Sleep(300 * time.Millisecond) {
+		used := 0.0
+		for _, pid := range pids {
+			used += r.cpu(pid)
+		}
+		if used-before <= 30 && !slices.ContainsFunc(pids, r.isRunnable) {
+			return
+		}
+		before = used
 	}
 }
 

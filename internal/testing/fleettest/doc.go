@@ -1,3 +1,3 @@
 // Package fleettest builds fleets of clusters and intents for tests of the packages that generate objects and
-// maintain snapshots. It provides small fixed fleets, random fleets, and retail chains of any size.
+// maintain snapshots. It provides small fixed fleets, random fleets, and retail chains and companies of any size.
 package fleettest

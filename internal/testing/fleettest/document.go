@@ -2,7 +2,9 @@ package fleettest
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -93,4 +95,11 @@ func DocumentOps(t testing.TB, fields map[string]any) (ops []intent.Op) {
 		ops = append(ops, intent.Op{Method: intent.Put, Path: o.Object.Path, Object: o.Object, State: o.State})
 	}
 	return ops
+}
+
+// FormatDocument returns a YAML document, given the fields of its metadata and its spec in flow style. Results can be
+// concatenated.
+func FormatDocument(kind, metadata string, spec ...string) string {
+	return fmt.Sprintf("---\n{apiVersion: meshwright.io/v1, kind: %s, metadata: {%s}, spec: {%s}}\n",
+		kind, metadata, strings.Join(spec, ", "))
 }
