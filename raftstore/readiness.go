@@ -60,14 +60,14 @@ func (s *Store) catchUp(ctx context.Context) error {
 	if err := s.detectEncryption(ctx); err != nil {
 		return err
 	}
-	if s.isOnlyMember() {
+	if s.isOnlyMember() && s.config.BootstrapExpect <= 1 {
 		if err := s.upgradeFormat(ctx); err != nil {
 			return err
 		}
-		if s.State().StoreID() == "" { // the store is new
-			if _, err := s.submitOutcome(ctx, &state.Outcome{StoreID: string(s.transport.NodeID)}); err != nil {
-				return err
-			}
+	}
+	if s.isOnlyMember() && s.State().StoreID() == "" { // the store is new
+		if _, err := s.submitOutcome(ctx, &state.Outcome{StoreID: string(s.transport.NodeID)}); err != nil {
+			return err
 		}
 	}
 	if settings := s.config.Settings.WithDefaults(s.State().Settings()); settings != s.State().Settings() {

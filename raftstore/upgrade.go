@@ -23,7 +23,7 @@ func (s *Store) upgradeFormats(ctx context.Context) {
 }
 
 // upgradeFormat upgrades the store to the newest format that every member can read. It fails if any member is
-// unreachable.
+// unreachable, or has yet to join.
 func (s *Store) upgradeFormat(ctx context.Context) error {
 	if s.State().Format() >= s.config.newestFormat {
 		return nil
@@ -36,6 +36,9 @@ func (s *Store) upgradeFormat(ctx context.Context) error {
 	}
 	defer unlock()
 	members, statuses := s.queryStatuses(ctx)
+	if len(members) < s.config.BootstrapExpect {
+		return fmt.Errorf("only %d of the %d nodes in --bootstrap-expect have joined", len(members), s.config.BootstrapExpect)
+	}
 	format := s.config.newestFormat
 	for _, m := range members {
 		status, ok := statuses[m.ID]

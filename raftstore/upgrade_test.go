@@ -23,6 +23,7 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/internal/testing/fleettest"
 	"github.com/meshwright/meshwright/internal/testing/golden"
+	"github.com/meshwright/meshwright/internal/testing/memorynetwork"
 	"github.com/meshwright/meshwright/internal/testing/testfile"
 	"github.com/meshwright/meshwright/internal/testing/wait"
 	"github.com/meshwright/meshwright/raftstore/internal/logstore"
@@ -88,6 +89,29 @@ func TestRollingUpgrade(t *testing.T) {
 	}
 }
 
+// TestBootstrapWithOlderNode starts a store whose first node is newer than a node that is about to join it.
+func TestBootstrapWithOlderNode(t *testing.T) {
+	hosts := []string{"a", "b", "c"}
+	for _, older := range hosts { // any of the nodes may be the first
+		bubble(t, func(t *testing.T, network *memorynetwork.Network) {
+			var nodes []*Store
+			for _, host := range hosts {
+				c := replicaConfig(t, network, host, hosts...)
+				if host != older {
+					c.newestFormat = nextFormat
+				}
+				nodes = append(nodes, mustOpen(t, c))
+			}
+			for _, s := range nodes {
+				waitReady(t, s)
+			}
+			if got := nodes[0].State().Format(); got == nextFormat {
+				t.Errorf("the store has format %d, which node %s can't read", got, older)
+			}
+		})
+	}
+}
+
 // TestReleases opens a data directory of each format and checks the records of its State, both when loaded from
 // the snapshot and when replayed from the whole log. testdata/releases/FORMAT contains the data directory and
 // the expected records. Neither may change once the format is released.
@@ -116,6 +140,7 @@ func openRelease(t *testing.T, dir string, hasSnapshot bool) {
 		}
 	}
 	s := mustBeReady(t, c)
+	text = strings.Replace(text, `"format":`+filepath.Base(dir), fmt.Sprint(`"format":`, state.NewestFormat), 1) // a single node upgrades at once
 	want, got := strings.Split(strings.TrimSuffix(text, "\n"), "\n"), records(t, s.State())
 
 	if diff := cmp.Diff(want, got); diff != "" {

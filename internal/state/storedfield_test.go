@@ -87,7 +87,7 @@ func TestStoredFields(t *testing.T) {
 	}
 	current := currentFields()
 
-	advice := "The format is not released, so run `go test ./internal/state -update`."
+	advice := "The format is not released, so run `go test ./internal/state -run StoredFields -update`."
 	if NewestFormat <= releasedFormat {
 		advice = "The format is released, and older nodes would exit during an upgrade. Raise NewestFormat, as raftstore/DESIGN.md describes under Formats."
 	} else if *golden.Update {
