@@ -169,13 +169,13 @@ func TestAddClusterFillsOmittedValues(t *testing.T) {
 		h.checkRecord(name, test.want)
 	}
 
-	// The pods of a deleted cluster may still be running.
+	// The pods of a deleted cluster may still be running, so it keeps its values.
 	h.mustRun("", "delete", "cluster", "new", "new-git")
 	h.mustRun(clusterDocument("new-git", ""), "apply", "-f", "-")
 	h.mustRun("", "cluster", "add", "new")
 	h.mustRun("", "cluster", "add", "new-git")
-	h.checkRecord("new", "network: NAME, reportFailedCalls: false, trustDomain: NAME.mesh.internal")
-	h.checkRecord("new-git", "network: NAME, trustDomain: NAME.mesh.internal")
+	h.checkRecord("new", "network: NAME, reportFailedCalls: true, trustDomain: NAME.mesh.internal")
+	h.checkRecord("new-git", "network: NAME, reportFailedCalls: true, trustDomain: NAME.mesh.internal")
 
 	// One record is older than the hub's CA.
 	h.mustRun(clusterDocument("early", ""), "apply", "-f", "-")
