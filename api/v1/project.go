@@ -24,7 +24,7 @@ const AllClusters = "*"
 // ProjectSpec holds a project's grants. Grants restrict the project's tenants, which are editors who may not
 // edit all projects. A project is not the parent of its groups: they can exist without it.
 type ProjectSpec struct {
-	// The clusters that the project may configure, as provider/cluster, or `*` for all clusters. At most 10,000
+	// The clusters that the project may configure, such as `shop-1`, or `*` for all clusters. At most 10,000
 	// entries.
 	Clusters []string `json:"clusters,omitempty" max:"10000"`
 	// Also grants every cluster that has all of these labels, in addition to `clusters`.

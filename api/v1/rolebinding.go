@@ -37,7 +37,7 @@ type RoleBindingSpec struct {
 	Role Role `json:"role" jsonschema:"enum=viewer,enum=editor,enum=installer,enum=cluster,enum=admin"`
 	// The project that the role applies to, or `*` for all projects. Required for the roles viewer and editor.
 	Project string `json:"project,omitempty"`
-	// The cluster that the role applies to, as provider/cluster. Required for the roles installer and cluster.
+	// The cluster that the role applies to, such as `shop-1`. Required for the roles installer and cluster.
 	Cluster string `json:"cluster,omitempty"`
 	// The users and groups to grant the role to. Each entry specifies either `user` or `group`.
 	Subjects []Subject `json:"subjects" jsonschema:"minItems=1"`

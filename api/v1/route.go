@@ -167,7 +167,7 @@ type Split struct {
 	// requires the service's `targetPort` only in these cases: the pods use ambient mode, the load balancing type is
 	// PASSTHROUGH, or the cluster has a custom `clusterDomain`.
 	Version *Version `json:"version,omitempty"`
-	// The destination cluster, as provider/cluster. On a cluster that runs the service, callers in namespaces without
+	// The destination cluster, such as `shop-1`. On a cluster that runs the service, callers in namespaces without
 	// declared clients ignore this field and always use the local instances.
 	Cluster string `json:"cluster,omitempty"`
 }

@@ -40,11 +40,15 @@ func isName(s string) bool {
 	return s != ""
 }
 
-// CheckClusterName checks that s has the form provider/cluster.
+// CheckClusterName checks that s has the form provider/cluster. A document may omit the default provider, which
+// is added before this check.
 func CheckClusterName(s string) string {
 	provider, cluster, ok := strings.Cut(s, "/")
+	if !ok && CheckName(s) == "" {
+		return fmt.Sprintf("%q must have the form provider/cluster", s)
+	}
 	if !ok || CheckName(provider) != "" || CheckName(cluster) != "" {
-		return fmt.Sprintf("%q must have the form provider/cluster", Clip(s))
+		return fmt.Sprintf("%q must be the name of a cluster, such as shop-1 or edge/shop-1", Clip(s))
 	}
 	return ""
 }
