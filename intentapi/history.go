@@ -155,19 +155,19 @@ func listAgentEvents(before, after *intent.Object) (events []response.AgentEvent
 	if after == nil {
 		return nil
 	}
-	was, now := &intent.AgentSpec{}, after.Spec.(*intent.AgentSpec)
+	previous, now := &intent.AgentSpec{}, after.Spec.(*intent.AgentSpec)
 	if before != nil {
-		was = before.Spec.(*intent.AgentSpec)
+		previous = before.Spec.(*intent.AgentSpec)
 	}
 	var isIssued, isAdmitted bool
 	for _, token := range now.JoinTokens {
-		existed := slices.ContainsFunc(was.JoinTokens, func(old intent.JoinToken) bool { return old.Hash == token.Hash })
-		wasUsed := slices.ContainsFunc(was.JoinTokens, func(old intent.JoinToken) bool { return old.UsedAt.Equal(token.UsedAt) && old.UsedBy == token.UsedBy })
+		existed := slices.ContainsFunc(previous.JoinTokens, func(old intent.JoinToken) bool { return old.Hash == token.Hash })
+		wasUsed := slices.ContainsFunc(previous.JoinTokens, func(old intent.JoinToken) bool { return old.UsedAt.Equal(token.UsedAt) && old.UsedBy == token.UsedBy })
 		isIssued = isIssued || token.UsedAt.IsZero() && !existed
 		isAdmitted = isAdmitted || token.UsedBy != "" && !wasUsed
 	}
 
-	if now.CertificatesValidFrom.After(was.CertificatesValidFrom) {
+	if now.CertificatesValidFrom.After(previous.CertificatesValidFrom) {
 		events = append(events, response.AgentRevoked)
 	}
 	if isIssued {
@@ -176,7 +176,7 @@ func listAgentEvents(before, after *intent.Object) (events []response.AgentEvent
 	if isAdmitted {
 		events = append(events, response.AgentAdmitted)
 	}
-	if now.Accepted.At.After(was.Accepted.At) {
+	if now.Accepted.At.After(previous.Accepted.At) {
 		events = append(events, response.AgentAccepted)
 	}
 	return events
@@ -189,19 +189,19 @@ func (r *request) describeRolloutEntry(q *historyQuery, entry response.HistoryEn
 	if after == nil { // the store has dropped an old rollout
 		return entry, false
 	}
-	was, now := &intent.RolloutSpec{}, after.RolloutSpec()
+	previous, now := &intent.RolloutSpec{}, after.RolloutSpec()
 	if before != nil {
-		was = before.RolloutSpec()
+		previous = before.RolloutSpec()
 	}
-	update := describeUpdate(entry.Revision, &was.Progress, &now.Progress)
+	update := describeUpdate(entry.Revision, &previous.Progress, &now.Progress)
 	entry.Rollout = update
 
 	isRequested := func(p intent.Path) bool { return q.covers(p) && r.CanRead(p) }
-	hasProgressed := update.Wave > 0 || update.Phase != was.Progress.Phase && update.Phase != waves.Soaking
+	hasProgressed := update.Wave > 0 || update.Phase != previous.Progress.Phase && update.Phase != waves.Soaking
 	switch {
 	case q.covers(entry.Path):
 		return entry, (q.top != "" || entry.By != rollout.Author) && r.canReadRollout(after)
-	case !hasProgressed || !slices.ContainsFunc(cmp.Or(was.Hold, now.Hold).Paths(), isRequested):
+	case !hasProgressed || !slices.ContainsFunc(cmp.Or(previous.Hold, now.Hold).Paths(), isRequested):
 		return entry, false
 	case !r.canReadRollout(after):
 		entry.By, entry.Message, update.Reason, update.Clusters = "", "", "", nil
@@ -210,12 +210,12 @@ func (r *request) describeRolloutEntry(q *historyQuery, entry response.HistoryEn
 }
 
 // describeUpdate returns what a rollout did at revision, given its progress before and after that revision.
-func describeUpdate(revision intent.Revision, was, now *waves.Progress) *response.RolloutUpdate {
+func describeUpdate(revision intent.Revision, before, now *waves.Progress) *response.RolloutUpdate {
 	update := &response.RolloutUpdate{Phase: now.Phase}
-	if now.Phase != was.Phase {
-		update.PreviousPhase = was.Phase
+	if now.Phase != before.Phase {
+		update.PreviousPhase = before.Phase
 	}
-	if now.Reason != was.Reason {
+	if now.Reason != before.Reason {
 		update.Reason = now.Reason
 	}
 	for _, step := range now.Steps {

@@ -159,12 +159,12 @@ func (c *Cache) Rebuild(snap *Snapshot, old, next *state.State, changes []state.
 		b.updateRecordOutput(&d, snap, record)
 	}
 	for _, unit := range stage.Units() {
-		was, _ := snap.units.Get(unit)
-		var is unitOutput
+		before, _ := snap.units.Get(unit)
+		var after unitOutput
 		if o := next.Get(unit); o != nil && plan.Concerns(next, o, record) {
-			is, _ = b.generate(next, o, record, stage.Parts(unit), unitOutput{}, false)
+			after, _ = b.generate(next, o, record, stage.Parts(unit), unitOutput{}, false)
 		}
-		d.add(unit, stage.Parts(unit), was, is)
+		d.add(unit, stage.Parts(unit), before, after)
 	}
 	return newSnapshot(record, next.Revision(), c.pool.nextView(snap.view, d))
 }

@@ -28,8 +28,8 @@ func (b *builder) recordOutput(cluster *intent.Object) unitOutput {
 
 // updateRecordOutput appends to d the change of [recordUnit] that brings snap up to date with a cluster record.
 func (b *builder) updateRecordOutput(d *clusterDelta, snap *Snapshot, cluster *intent.Object) {
-	was, _ := snap.units.Get(recordUnit)
-	d.add(recordUnit, plan.AllParts, was, b.recordOutput(cluster))
+	before, _ := snap.units.Get(recordUnit)
+	d.add(recordUnit, plan.AllParts, before, b.recordOutput(cluster))
 }
 
 // HasObjectsOfIntents reports whether the snapshot has any object other than the filter that reports failed calls.

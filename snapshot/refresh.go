@@ -102,9 +102,9 @@ func (c *Cache) publish(u *stateUpdate) {
 	defer c.mu.Unlock()
 	for cluster := range u.changed {
 		entry := c.entry(cluster)
-		was, next := entry.snapshot, u.snapshots[cluster]
+		before, next := entry.snapshot, u.snapshots[cluster]
 		entry.snapshot, entry.summary = next, u.summaries[cluster]
-		if types := difference(was, next); types != 0 {
+		if types := difference(before, next); types != 0 {
 			for w := range entry.watches {
 				w.pending.Or(uint64(types))
 				watches = append(watches, w)
@@ -112,7 +112,7 @@ func (c *Cache) publish(u *stateUpdate) {
 		}
 		switch {
 		case len(entry.watches) > 0:
-		case next != nil && was == nil: // the watch ended while the snapshot was being built
+		case next != nil && before == nil: // the watch ended while the snapshot was being built
 			c.noteUnwatched(cluster, entry)
 		case next == nil && entry.summary == nil:
 			delete(c.clusters, cluster)

@@ -164,7 +164,7 @@ func hasSamePorts(a, b *networking.ServiceEntry) bool {
 func replacesAddressesWithNames(from, to *networking.ServiceEntry) bool {
 	hasName := func(ep *networking.WorkloadEntry) bool { return net.ParseIP(ep.Address) == nil }
 	hasNewLabels := func(ep *networking.WorkloadEntry) bool {
-		return !slices.ContainsFunc(from.Endpoints, func(was *networking.WorkloadEntry) bool { return maps.Equal(was.Labels, ep.Labels) })
+		return !slices.ContainsFunc(from.Endpoints, func(before *networking.WorkloadEntry) bool { return maps.Equal(before.Labels, ep.Labels) })
 	}
 	return to.Resolution == networking.ServiceEntry_DNS &&
 		!slices.ContainsFunc(from.Endpoints, hasName) && slices.ContainsFunc(to.Endpoints, hasName) &&
@@ -181,10 +181,10 @@ func (s *ResourceSet) SwitchesToDNS(old *ResourceSet) bool {
 	}
 	return s.cachedComparison(comparisonKey{old.version}, func() bool {
 		return slices.ContainsFunc(s.differingNames(old), func(name string) bool {
-			was, is := old.Get(name), s.Get(name)
-			return was != nil && is != nil &&
-				specOf[*networking.ServiceEntry](is).Resolution == networking.ServiceEntry_DNS &&
-				specOf[*networking.ServiceEntry](was).Resolution == networking.ServiceEntry_STATIC
+			before, after := old.Get(name), s.Get(name)
+			return before != nil && after != nil &&
+				specOf[*networking.ServiceEntry](after).Resolution == networking.ServiceEntry_DNS &&
+				specOf[*networking.ServiceEntry](before).Resolution == networking.ServiceEntry_STATIC
 		})
 	})
 }
@@ -192,22 +192,22 @@ func (s *ResourceSet) SwitchesToDNS(old *ResourceSet) bool {
 // addMissingLabels restores the old labels of each endpoint that is in both from and e. If a label's value has
 // changed, it adds a copy of the endpoint with the old labels.
 func (e *newerEntry) addMissingLabels(from *networking.ServiceEntry) {
-	for _, was := range from.Endpoints {
+	for _, before := range from.Endpoints {
 		var same []*networking.WorkloadEntry
 		for _, ep := range e.spec.Endpoints {
-			if ep.Address == was.Address {
+			if ep.Address == before.Address {
 				same = append(same, ep)
 			}
 		}
-		if len(same) == 0 || len(was.Labels) == 0 {
+		if len(same) == 0 || len(before.Labels) == 0 {
 			continue
 		}
-		i := slices.IndexFunc(same, func(ep *networking.WorkloadEntry) bool { return !labels.Conflicts(ep.Labels, was.Labels) })
+		i := slices.IndexFunc(same, func(ep *networking.WorkloadEntry) bool { return !labels.Conflicts(ep.Labels, before.Labels) })
 		if i < 0 {
 			i, same = len(same), append(same, proto.CloneOf(same[0]))
 			same[i].Labels, e.spec.Endpoints = nil, append(e.spec.Endpoints, same[i])
 		}
-		merged := labels.Merge(was.Labels, same[i].Labels)
+		merged := labels.Merge(before.Labels, same[i].Labels)
 		same[i].Labels, e.changed = merged, e.changed || len(merged) > len(same[i].Labels)
 	}
 }
@@ -266,7 +266,7 @@ func addPort(to, from *networking.ServiceEntry, port *networking.ServicePort) {
 	}
 	for _, ep := range to.Endpoints {
 		target := commonTarget(ep)
-		if i := slices.IndexFunc(from.Endpoints, func(was *networking.WorkloadEntry) bool { return was.Address == ep.Address }); i >= 0 {
+		if i := slices.IndexFunc(from.Endpoints, func(before *networking.WorkloadEntry) bool { return before.Address == ep.Address }); i >= 0 {
 			target = from.Endpoints[i].Ports[port.Name]
 		}
 		if target == 0 {

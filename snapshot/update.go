@@ -74,9 +74,9 @@ type rebuild struct {
 // rebuildUnit regenerates the changed parts of a unit for every built cluster that the unit applies to. For a
 // cluster without a snapshot, it also regenerates the unit's old output.
 func (u *stateUpdate) rebuildUnit(stage *diff.Diff, path intent.Path) []rebuild {
-	was, is := u.old.unitBuild(stage, stage.Old, path), u.next.unitBuild(stage, stage.New, path)
+	before, after := u.old.unitBuild(stage, stage.Old, path), u.next.unitBuild(stage, stage.New, path)
 	var out []rebuild
-	for _, cluster := range state.UniteClusters(was.clusters, is.clusters) {
+	for _, cluster := range state.UniteClusters(before.clusters, after.clusters) {
 		if !stage.Includes(cluster) || u.summaries[cluster] == nil {
 			continue
 		}
@@ -86,10 +86,10 @@ func (u *stateUpdate) rebuildUnit(stage *diff.Diff, path intent.Path) []rebuild 
 		if snap != nil {
 			old, _ = snap.units.Get(path)
 		} else {
-			old, r.reliable = was.forCluster(cluster, unitOutput{}, false)
+			old, r.reliable = before.forCluster(cluster, unitOutput{}, false)
 		}
-		next, _ := is.forCluster(cluster, old, snap != nil)
-		r.delta.add(path, is.parts, old, next)
+		next, _ := after.forCluster(cluster, old, snap != nil)
+		r.delta.add(path, after.parts, old, next)
 		if !r.reliable || len(r.delta) > 0 {
 			out = append(out, r)
 		}
@@ -104,25 +104,25 @@ func (u *stateUpdate) applyDelta(cluster intent.Path, d clusterDelta) {
 		u.removeCluster(cluster)
 		return
 	}
-	was, snap := u.summaries[cluster], u.snapshots[cluster]
-	if was == nil {
+	before, snap := u.summaries[cluster], u.snapshots[cluster]
+	if before == nil {
 		u.unbuilt[cluster] = struct{}{}
 		return
 	}
 	delivery := record.ClusterSpec().Delivery
-	if len(d) == 0 && delivery == was.Delivery {
+	if len(d) == 0 && delivery == before.Delivery {
 		return
 	}
 	if snap == nil {
-		next := &Summary{Cluster: cluster, Revision: was.Revision, Delivery: delivery, viewSummary: u.next.pool.nextSummary(was.viewSummary, d)}
-		if !next.hasSameContent(was) {
+		next := &Summary{Cluster: cluster, Revision: before.Revision, Delivery: delivery, viewSummary: u.next.pool.nextSummary(before.viewSummary, d)}
+		if !next.hasSameContent(before) {
 			next.Revision = u.next.state.Revision()
 		}
 		u.setSummary(cluster, next)
 	} else {
 		next := newSnapshot(record, u.next.state.Revision(), u.next.pool.nextView(snap.view, d))
 		next.BuildSpan = u.trace.context()
-		if next.Summary().hasSameContent(was) {
+		if next.Summary().hasSameContent(before) {
 			next.Revision, next.BuildSpan = snap.Revision, snap.BuildSpan
 		}
 		u.snapshots[cluster] = next
@@ -155,12 +155,12 @@ func (u *stateUpdate) rebuildAll() {
 // regenerate regenerates all units of snap's cluster and returns the differences from snap.
 func (u *stateUpdate) regenerate(snap *Snapshot) clusterDelta {
 	st := u.next.state.ForCluster(snap.Cluster)
-	is := plan.ClusterUnits(st, snap.Cluster)
-	units := sorted.Unique(slices.Concat(is, snap.units.Keys()))
+	after := plan.ClusterUnits(st, snap.Cluster)
+	units := sorted.Unique(slices.Concat(after, snap.units.Keys()))
 	units = slices.DeleteFunc(units, func(unit intent.Path) bool { return unit == recordUnit })
 	made := make([]unitOutput, len(units))
 	forEach(len(units), maxWorkers(), func(i int) {
-		if _, concerned := slices.BinarySearch(is, units[i]); concerned {
+		if _, concerned := slices.BinarySearch(after, units[i]); concerned {
 			last, _ := snap.units.Get(units[i])
 			made[i], _ = u.next.generate(st, st.Get(units[i]), st.Get(snap.Cluster), plan.AllParts, last, true)
 		}
@@ -168,8 +168,8 @@ func (u *stateUpdate) regenerate(snap *Snapshot) clusterDelta {
 	var d clusterDelta
 	u.next.updateRecordOutput(&d, snap, st.Get(snap.Cluster))
 	for i, unit := range units {
-		was, _ := snap.units.Get(unit)
-		d.add(unit, plan.AllParts, was, made[i])
+		before, _ := snap.units.Get(unit)
+		d.add(unit, plan.AllParts, before, made[i])
 	}
 	return d
 }
@@ -196,8 +196,8 @@ func (u *stateUpdate) buildClusters(clusters []intent.Path, watched func(intent.
 		if snap == nil {
 			continue
 		}
-		if was := u.summaries[cluster]; was != nil && was.hasSameContent(snap.Summary()) {
-			snap.Revision = was.Revision
+		if before := u.summaries[cluster]; before != nil && before.hasSameContent(snap.Summary()) {
+			snap.Revision = before.Revision
 		}
 		if kept[i] {
 			u.snapshots[cluster] = snap
@@ -229,9 +229,9 @@ func (u *stateUpdate) withoutKnownViews(clusters []intent.Path) (first, alike []
 
 // setSummary stores the summary of a cluster; nil marks the cluster as not built.
 func (u *stateUpdate) setSummary(cluster intent.Path, next *Summary) {
-	if was := u.summaries[cluster]; was != nil {
-		u.objects -= was.Len()
-		u.problems -= was.Problems
+	if before := u.summaries[cluster]; before != nil {
+		u.objects -= before.Len()
+		u.problems -= before.Problems
 	}
 	u.changed[cluster] = struct{}{}
 	if next == nil {

@@ -55,10 +55,10 @@ type unitChange struct {
 type clusterDelta []unitChange
 
 // add appends a change for each of the given parts of unit whose output differs between was and is.
-func (d *clusterDelta) add(unit intent.Path, parts plan.Parts, was, is unitOutput) {
+func (d *clusterDelta) add(unit intent.Path, parts plan.Parts, before, after unitOutput) {
 	for i, part := range outputParts {
-		if parts.Has(part) && was[i].orNothing().hash != is[i].orNothing().hash {
-			*d = append(*d, unitChange{unit, i, was[i], is[i]})
+		if parts.Has(part) && before[i].orNothing().hash != after[i].orNothing().hash {
+			*d = append(*d, unitChange{unit, i, before[i], after[i]})
 		}
 	}
 }

@@ -13,6 +13,7 @@ package contextupdatepb
 
 import (
 	context "context"
+
 	grpc "google.golang.org/grpc"
 	codes "google.golang.org/grpc/codes"
 	status "google.golang.org/grpc/status"
@@ -106,9 +107,11 @@ type UnimplementedContextupdateServer struct{}
 func (UnimplementedContextupdateServer) UpdateAppContext(context.Context, *ContextUpdateRequest) (*ContextUpdateResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method UpdateAppContext not implemented")
 }
+
 func (UnimplementedContextupdateServer) TerminateAppContext(context.Context, *TerminateRequest) (*TerminateResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method TerminateAppContext not implemented")
 }
+
 func (UnimplementedContextupdateServer) PostEvent(context.Context, *PostEventRequest) (*PostEventResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method PostEvent not implemented")
 }

@@ -40,11 +40,11 @@ func Expand(service *intent.Object) (_ *v1.ServiceSpec, entries []*intent.Object
 //
 // It returns an error if the objects can't be written as a document, which does not happen to valid objects.
 func Compose(service *intent.Object, entries []*intent.Object) (cbor.RawMessage, error) {
-	spec, was, err := Expand(service)
+	spec, before, err := Expand(service)
 	if err != nil {
 		return nil, err
 	}
-	old, next := groupEntries(was), groupEntries(entries)
+	old, next := groupEntries(before), groupEntries(entries)
 	if service.Document != nil && intent.IsSameEncoded(spec, service.Spec) && maps.EqualFunc(old, next, isSameEntry) {
 		return service.Document, nil
 	}

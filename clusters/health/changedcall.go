@@ -101,14 +101,14 @@ func (x *changedCalls) changesRouting(service intent.Path) bool {
 
 // removes reports whether the rollout takes all access away from the client of c, or deletes its service.
 func (x *changedCalls) removes(c *changedCall) bool {
-	was, is := x.Old.Get(c.service), x.New.Get(c.service)
-	if was == nil || was.Kind() == intent.KindExternalService {
-		return is == nil
+	before, after := x.Old.Get(c.service), x.New.Get(c.service)
+	if before == nil || before.Kind() == intent.KindExternalService {
+		return after == nil
 	}
-	if is = cmp.Or(is, x.New.Successor(x.Old, was)); is == nil {
+	if after = cmp.Or(after, x.New.Successor(x.Old, before)); after == nil {
 		return true
 	}
-	return intent.RestrictsCallers(is) && findAdmittedClient(x.Old, was, c.client) != nil && findAdmittedClient(x.New, is, c.client) == nil
+	return intent.RestrictsCallers(after) && findAdmittedClient(x.Old, before, c.client) != nil && findAdmittedClient(x.New, after, c.client) == nil
 }
 
 // findAdmittedClient returns a client through which an app may make any call to service, or nil.

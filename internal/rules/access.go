@@ -67,18 +67,18 @@ func (tx *txn) servicesWithoutLimit(c state.Change) []*intent.Object {
 	if client, ok := c.Old.Spec.(*intent.ClientSpec); c.Path.Kind() != intent.KindService && (!ok || len(client.CIDRs) == 0) {
 		return nil
 	}
-	was, is := tx.base.Get(c.Path.Service()), tx.next.Get(c.Path.Service())
+	before, after := tx.base.Get(c.Path.Service()), tx.next.Get(c.Path.Service())
 	isExposed := func(o *intent.Object) bool { return o.ServiceSpec().ExternalSupport }
-	if !tx.base.ListsAddresses(was) || !slices.ContainsFunc(tx.base.IntentsOfService(was), isExposed) {
+	if !tx.base.ListsAddresses(before) || !slices.ContainsFunc(tx.base.IntentsOfService(before), isExposed) {
 		return nil
 	}
 	var heirs []*intent.Object
-	if is != nil {
-		heirs = append(heirs, is)
+	if after != nil {
+		heirs = append(heirs, after)
 	}
-	if is == nil || !intent.IsSameService(was, is) { // other intents that expose the same ports inherit the restriction
-		for _, other := range tx.next.IntentsOfService(was) {
-			if other != was && isExposed(other) && intent.HaveCommonPort(was, other) {
+	if after == nil || !intent.IsSameService(before, after) { // other intents that expose the same ports inherit the restriction
+		for _, other := range tx.next.IntentsOfService(before) {
+			if other != before && isExposed(other) && intent.HaveCommonPort(before, other) {
 				heirs = append(heirs, other)
 			}
 		}

@@ -51,9 +51,9 @@ func hashFields(o *intent.Object) map[string]sets.Set[uint64] {
 //
 // Each new value of a field is an edit, and so is each removed value that nothing replaces. Deleting an object is one
 // edit. So is creating a client or a rule, because fields such as its app or its action stay the same in any correction.
-func describeEdits(was, is *intent.Object) (edits intent.Edits) {
-	before, after := hashFields(was), hashFields(is)
-	isWhole := is == nil || was == nil && clientOf(is.Path) != ""
+func describeEdits(previous, current *intent.Object) (edits intent.Edits) {
+	before, after := hashFields(previous), hashFields(current)
+	isWhole := current == nil || previous == nil && clientOf(current.Path) != ""
 	for name := range sets.KeySet(before).Union(sets.KeySet(after)) {
 		switch added := after[name].Difference(before[name]); {
 		case (name == wholeObject) != isWhole:

@@ -30,6 +30,6 @@ func samePlacement(a, b *intent.GroupSpec) bool {
 }
 
 // affectsIntents reports whether the intents of a group must be validated again after a change of the group.
-func affectsIntents(was, is *intent.GroupSpec) bool {
-	return !samePlacement(was, is) || was.IsLeftToEMCO() != is.IsLeftToEMCO() || !maps.EqualFunc(was.AppLabels, is.AppLabels, maps.Equal)
+func affectsIntents(before, after *intent.GroupSpec) bool {
+	return !samePlacement(before, after) || before.IsLeftToEMCO() != after.IsLeftToEMCO() || !maps.EqualFunc(before.AppLabels, after.AppLabels, maps.Equal)
 }

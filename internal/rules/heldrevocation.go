@@ -138,13 +138,13 @@ func (r heldRevocation) remainingCallers(held, stored clientVersion) (_ intent.C
 		return spec, false
 	}
 
-	was, is := r.before.Get(stored.path).ClientSpec(), stored.object().ClientSpec()
-	spec.CIDRs = without(spec.CIDRs, without(was.CIDRs, is.CIDRs))
+	before, after := r.before.Get(stored.path).ClientSpec(), stored.object().ClientSpec()
+	spec.CIDRs = without(spec.CIDRs, without(before.CIDRs, after.CIDRs))
 	if spec.Plaintext && len(spec.CIDRs) == 0 {
 		spec.Plaintext = false
 		return spec, false
 	}
-	if revoked := without(was.Namespaces, is.Namespaces); len(revoked) > 0 {
+	if revoked := without(before.Namespaces, after.Namespaces); len(revoked) > 0 {
 		remaining := without(held.state.ClientNamespaces(held.object()), revoked)
 		if len(remaining) == 0 {
 			return spec, false
@@ -159,15 +159,15 @@ func withNarrowedClients(held *intent.Object, c state.Change) *intent.Object {
 	group, spec := *held, *held.GroupSpec()
 	group.Spec, spec.Clients = &spec, nil
 	for _, client := range held.GroupSpec().Clients {
-		was, is := groupClient(c.Old, client.Name), groupClient(c.New, client.Name)
+		before, after := groupClient(c.Old, client.Name), groupClient(c.New, client.Name)
 		switch {
-		case intent.IsSameEncoded(was, is):
-		case is == nil:
+		case intent.IsSameEncoded(before, after):
+		case after == nil:
 			continue
 		case len(client.Allow) == 0:
-			client = *is
+			client = *after
 		default:
-			if client.Allow = commonGroupCalls(client.Allow, is.Allow); len(client.Allow) == 0 { // an empty list would allow all calls
+			if client.Allow = commonGroupCalls(client.Allow, after.Allow); len(client.Allow) == 0 { // an empty list would allow all calls
 				continue
 			}
 		}

@@ -190,11 +190,11 @@ func mayGrantAccess(old, next *state.State, p intent.Path) bool {
 	if p.Kind() == intent.KindClient {
 		return !clientVersion{next, p}.isWithin(clientVersion{old, p})
 	}
-	was, is := old.Get(p), next.Get(p)
-	if was == nil || is == nil {
-		return is != nil
+	before, after := old.Get(p), next.Get(p)
+	if before == nil || after == nil {
+		return after != nil
 	}
-	return p.Kind() == intent.KindGroup && widensGroupClients(was, is) || !isSubset(grantsOf(is), grantsOf(was))
+	return p.Kind() == intent.KindGroup && widensGroupClients(before, after) || !isSubset(grantsOf(after), grantsOf(before))
 }
 
 // grantsOf returns a key for each setting of a document that may give access, other than its clients.

@@ -70,9 +70,9 @@ func findRemovedRoutes(old, next *state.State, changes []state.Change) (out []*i
 		isDone[pods] = true
 		r := &intent.DrainingRouteSpec{Pods: pods}
 		addRemovedServers(r, old, next, relabeled)
-		for _, was := range old.ServicesOfPods(pods) {
-			if is := next.Successor(old, was); is != nil && next.PodsOf(is) == pods && old.IntentsOfService(was)[0] == was {
-				addRemovedNames(r, old, next, was, is)
+		for _, before := range old.ServicesOfPods(pods) {
+			if after := next.Successor(old, before); after != nil && next.PodsOf(after) == pods && old.IntentsOfService(before)[0] == before {
+				addRemovedNames(r, old, next, before, after)
 			}
 		}
 		if len(r.Servers)+len(r.Services) > 0 && slices.ContainsFunc(next.DrainingRouteCallers(r), next.HasAcknowledgments) {
@@ -114,10 +114,10 @@ func servicesThatMayLoseRoutes(old *state.State, changes []state.Change) (servic
 // addRemovedServers adds to r the clusters that the app is leaving, and the calling clusters that now run the
 // app themselves.
 func addRemovedServers(r *intent.DrainingRouteSpec, old, next *state.State, relabeled []intent.Path) {
-	was, is := old.Placement(r.Pods.Group, r.Pods.App), next.Placement(r.Pods.Group, r.Pods.App)
+	previous, current := old.Placement(r.Pods.Group, r.Pods.App), next.Placement(r.Pods.Group, r.Pods.App)
 	candidates := relabeled
-	if !reflect.DeepEqual(was, is) {
-		candidates = state.UniteClusters(old.SelectClusters(was), next.SelectClusters(is))
+	if !reflect.DeepEqual(previous, current) {
+		candidates = state.UniteClusters(old.SelectClusters(previous), next.SelectClusters(current))
 	}
 	var added []intent.Path
 	for _, cluster := range candidates {
@@ -125,7 +125,7 @@ func addRemovedServers(r *intent.DrainingRouteSpec, old, next *state.State, rela
 		if before == nil || after == nil {
 			continue
 		}
-		switch ran, runs := old.Includes(was, before), next.Includes(is, after); {
+		switch ran, runs := old.Includes(previous, before), next.Includes(current, after); {
 		case ran && !runs:
 			r.Servers = append(r.Servers, cluster)
 		case runs && !ran:
@@ -140,7 +140,7 @@ func addRemovedServers(r *intent.DrainingRouteSpec, old, next *state.State, rela
 		}
 	}
 	if len(r.Callers) > 0 {
-		all := old.SelectClusters(was)
+		all := old.SelectClusters(previous)
 		for p := range old.Lookup(state.ByDrainingPods, r.Pods.Key()) { // the callers may not have received earlier moves either
 			all = state.UniteClusters(all, old.FormerServers(old.Get(p).DrainingRouteSpec()))
 		}
@@ -157,14 +157,14 @@ func addRemovedServers(r *intent.DrainingRouteSpec, old, next *state.State, rela
 
 // addRemovedNames adds to r the gateway host and the versions that a service loses when its intent changes from
 // was to is.
-func addRemovedNames(r *intent.DrainingRouteSpec, old, next *state.State, was, is *intent.Object) {
-	spec := intent.MergeServiceSpecs(next.IntentsOfService(is))
+func addRemovedNames(r *intent.DrainingRouteSpec, old, next *state.State, before, after *intent.Object) {
+	spec := intent.MergeServiceSpecs(next.IntentsOfService(after))
 	service := intent.DrainingService{Name: spec.ServiceName}
-	if host := old.GatewayHost(was); next.CanDrainHost(is, host) {
+	if host := old.GatewayHost(before); next.CanDrainHost(after, host) {
 		service.Host = host
 	}
-	known := subsetsOf(next, is)
-	for _, subset := range subsetsOf(old, was) {
+	known := subsetsOf(next, after)
+	for _, subset := range subsetsOf(old, before) {
 		if !slices.ContainsFunc(known, subset.Equal) {
 			service.Subsets, known = append(service.Subsets, subset), append(known, subset)
 		}

@@ -32,11 +32,11 @@ func withoutRevocations(old, next *state.State, changes []state.Change) []state.
 }
 
 func onlyNarrowsClient(old, next *state.State, client intent.Path) bool {
-	was, is := old.Get(client.Service()), next.Get(client.Service())
-	if was == nil || is == nil || !intent.RestrictsCallers(is) {
+	before, after := old.Get(client.Service()), next.Get(client.Service())
+	if before == nil || after == nil || !intent.RestrictsCallers(after) {
 		return false
 	}
-	opensToAllAddresses := is.ServiceSpec().ExternalSupport && old.ListsAddresses(was) && !next.ListsAddresses(is)
+	opensToAllAddresses := after.ServiceSpec().ExternalSupport && old.ListsAddresses(before) && !next.ListsAddresses(after)
 	return !opensToAllAddresses && clientVersion{next, client}.isWithin(clientVersion{old, client})
 }
 
@@ -109,9 +109,9 @@ func onlyGrantsAccess(o *intent.Object) bool {
 }
 
 // widensGroupClients reports whether a group-wide client of is may make a call that it may not make according to was.
-func widensGroupClients(was, is *intent.Object) bool {
-	return slices.ContainsFunc(is.GroupSpec().Clients, func(client intent.GroupClient) bool {
-		before := groupClient(was, client.Name)
+func widensGroupClients(previous, current *intent.Object) bool {
+	return slices.ContainsFunc(current.GroupSpec().Clients, func(client intent.GroupClient) bool {
+		before := groupClient(previous, client.Name)
 		if before == nil || len(client.Allow) == 0 { // even "* *" skips the services without HTTP
 			return before == nil || len(before.Allow) > 0
 		}

@@ -127,8 +127,8 @@ func (tx *txn) matchKeys(rule *intent.Object) []string {
 // checkRoutingRules validates a service's routes after a change to the service or to anything else that its
 // routes depend on.
 func (tx *txn) checkRoutingRules(in *intent.Object) error {
-	was := tx.base.Get(in.Path)
-	hasMoved := was != nil && !intent.IsSameService(was, in) // the routes now belong to a different service
+	before := tx.base.Get(in.Path)
+	hasMoved := before != nil && !intent.IsSameService(before, in) // the routes now belong to a different service
 	for rule := range tx.next.RoutingRules(in.Path) {
 		if err := tx.checkRuleProtocol(rule); err != nil {
 			return intent.Errorf(intent.Invalid, "%s would become invalid: %s", document.Mention(rule.Path), err)

@@ -310,8 +310,8 @@ func changesIndexKeys(old, next *intent.Object) bool {
 	if old == nil || next == nil {
 		return true
 	}
-	was, is := old.GroupSpec(), next.GroupSpec()
-	return was.Namespace != is.Namespace || !maps.EqualFunc(was.AppLabels, is.AppLabels, maps.Equal)
+	before, after := old.GroupSpec(), next.GroupSpec()
+	return before.Namespace != after.Namespace || !maps.EqualFunc(before.AppLabels, after.AppLabels, maps.Equal)
 }
 
 // namespacedObjects returns the objects whose index keys contain a group's namespace.
@@ -340,14 +340,14 @@ func (s *State) keysOfAll(objects []*intent.Object) map[string]intent.Path {
 
 // reindex replaces one set of index keys with another. Most edits change no
 // key, and then the index is not even copied.
-func (tx *Txn) reindex(was, is map[string]intent.Path) {
-	for key := range was {
-		if _, stays := is[key]; !stays {
+func (tx *Txn) reindex(before, after map[string]intent.Path) {
+	for key := range before {
+		if _, stays := after[key]; !stays {
 			tx.setIndex(key, "")
 		}
 	}
-	for key, p := range is {
-		if _, known := was[key]; !known {
+	for key, p := range after {
+		if _, known := before[key]; !known {
 			tx.setIndex(key, p)
 		}
 	}

@@ -76,7 +76,7 @@ func (tx *Txn) replace(p intent.Path, o *intent.Object) {
 	if kind == intent.KindGroup && changesIndexKeys(old, o) {
 		moved = tx.next.namespacedObjects(p)
 	}
-	was := tx.next.keysOfAll(append(moved, old))
+	previous := tx.next.keysOfAll(append(moved, old))
 
 	objects := writable(tx, &tx.next.objects[slices.Index(intent.AllKinds, kind)])
 	if o == nil {
@@ -94,7 +94,7 @@ func (tx *Txn) replace(p intent.Path, o *intent.Object) {
 	if kind == intent.KindFormerDomain { // the cached trust domain summaries depend on former domains
 		tx.next.selections = &selections{}
 	}
-	tx.reindex(was, tx.next.keysOfAll(append(moved, o)))
+	tx.reindex(previous, tx.next.keysOfAll(append(moved, o)))
 
 	if i, isWritten := tx.positions[p]; isWritten {
 		tx.written[i].New = o

@@ -53,8 +53,8 @@ func visitUsage(p intent.Path, o *intent.Object, visit func(project intent.Path,
 
 // addUsage adds to the usage of a project. The tree must be writable.
 func (s *State) addUsage(project intent.Path, more Usage) {
-	was, _ := open(s.usage).Get(project)
-	if now := was.plus(more, 1); now == (Usage{}) {
+	before, _ := open(s.usage).Get(project)
+	if now := before.plus(more, 1); now == (Usage{}) {
 		open(s.usage).Delete(project)
 	} else {
 		open(s.usage).Set(project, now)

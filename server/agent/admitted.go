@@ -20,19 +20,19 @@ const anyCaller = "*"
 // It compares only who is named, for an admin to read. A caller that is already admitted is not listed if it gains
 // more methods or paths.
 func admittedIdentities(old, next iter.Seq[*resource.Resource]) ([]string, error) {
-	was, err := callersOf(old)
+	before, err := callersOf(old)
 	if err != nil {
 		return nil, err
 	}
-	is, err := callersOf(next)
+	after, err := callersOf(next)
 	if err != nil {
 		return nil, err
 	}
 
 	admitted := map[string]bool{}
-	for target, callers := range is {
+	for target, callers := range after {
 		for caller, exclusions := range callers {
-			earlier, wasAllowed := was[target][caller]
+			earlier, wasAllowed := before[target][caller]
 			if target.isAllow && !wasAllowed {
 				admitted[caller] = true
 			}
@@ -43,12 +43,12 @@ func admittedIdentities(old, next iter.Seq[*resource.Resource]) ([]string, error
 			}
 		}
 	}
-	for target, callers := range was {
-		if _, hasPolicy := is[target]; target.isAllow && !hasPolicy { // Istio admits every caller if no ALLOW policy applies
+	for target, callers := range before {
+		if _, hasPolicy := after[target]; target.isAllow && !hasPolicy { // Istio admits every caller if no ALLOW policy applies
 			admitted[anyCaller] = true
 		}
 		for caller := range callers {
-			if _, isDenied := is[target][caller]; !target.isAllow && !isDenied {
+			if _, isDenied := after[target][caller]; !target.isAllow && !isDenied {
 				admitted[caller] = true
 			}
 		}

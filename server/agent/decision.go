@@ -115,16 +115,16 @@ func describePausedUpdate(old, next *snapshot.Snapshot) *agentpb.PausedUpdate {
 			add(&update.Replaced, agentpb.PausedResource_REPLACED, &resource.Resource{Type: resource.Types[id], Name: "*"})
 			return
 		}
-		was, is := old.Resources(id), next.Resources(id)
-		for o := range is.All() {
-			if before := was.Get(o.FullName()); before == nil {
+		previous, current := old.Resources(id), next.Resources(id)
+		for o := range current.All() {
+			if before := previous.Get(o.FullName()); before == nil {
 				add(&update.Created, agentpb.PausedResource_CREATED, o)
 			} else if before.Version != o.Version {
 				add(&update.Replaced, agentpb.PausedResource_REPLACED, o)
 			}
 		}
-		for o := range was.All() {
-			if is.Get(o.FullName()) == nil {
+		for o := range previous.All() {
+			if current.Get(o.FullName()) == nil {
 				add(&update.Deleted, agentpb.PausedResource_DELETED, o)
 			}
 		}

@@ -38,8 +38,8 @@ func (f *finder) addGroupsInSameNamespace(old, next *state.State, group intent.P
 				continue
 			}
 			isCompared[cluster] = true
-			if was, is := old.NamespaceOwner(namespace, cluster), next.NamespaceOwner(namespace, cluster); was != is {
-				f.add(was, is)
+			if before, after := old.NamespaceOwner(namespace, cluster), next.NamespaceOwner(namespace, cluster); before != after {
+				f.add(before, after)
 			}
 		}
 	}

@@ -25,8 +25,8 @@ func servicesWithChangedPatterns(old, next *state.State, changes []state.Change)
 		}
 	}
 	for client := range next.ClientsPlacedByLabel() {
-		was := old.Get(client.Path) // The service of a new client is affected anyway.
-		if was != nil && !reflect.DeepEqual(plan.ClientDomains(old, was).Patterns, plan.ClientDomains(next, client).Patterns) {
+		previous := old.Get(client.Path) // The service of a new client is affected anyway.
+		if previous != nil && !reflect.DeepEqual(plan.ClientDomains(old, previous).Patterns, plan.ClientDomains(next, client).Patterns) {
 			services = append(services, client.Path.Service())
 		}
 	}

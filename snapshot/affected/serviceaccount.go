@@ -24,12 +24,12 @@ func (f *finder) addAppsSharingAccounts(old, next *state.State, changes []state.
 	}
 	for _, c := range changes {
 		if kind := c.Path.Kind(); kind == intent.KindGroup || kind == intent.KindClient {
-			was, is := placementsByAccount(old, c.Path), placementsByAccount(next, c.Path)
-			compare(old, was, is)
+			before, after := placementsByAccount(old, c.Path), placementsByAccount(next, c.Path)
+			compare(old, before, after)
 			// This read is untracked, because otherwise all writes that declare the same client would conflict.
 			// An app that joins an account can only remove the default access between peers, so missing a
 			// concurrent write never grants access.
-			compare(next.Untracked(), is, was)
+			compare(next.Untracked(), after, before)
 		}
 	}
 

@@ -204,12 +204,12 @@ func (f *finder) addEditedGroup(old, next *state.State, group intent.Path) {
 		f.groups[group] = true
 		return
 	}
-	was, is := old.Get(group).GroupSpec(), next.Get(group).GroupSpec()
-	if reflect.DeepEqual(was, is) {
+	before, after := old.Get(group).GroupSpec(), next.Get(group).GroupSpec()
+	if reflect.DeepEqual(before, after) {
 		return
 	}
-	oldShared, oldApps := splitByApp(*was)
-	newShared, newApps := splitByApp(*is)
+	oldShared, oldApps := splitByApp(*before)
+	newShared, newApps := splitByApp(*after)
 	if !reflect.DeepEqual(oldShared, newShared) {
 		f.groups[group] = true
 		return

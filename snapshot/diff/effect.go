@@ -91,11 +91,11 @@ func (d *Diff) ChangedClusters(ctx context.Context) (clusters []intent.Path, err
 func (d *Diff) changedDeliveries() map[intent.Path]response.DeliveryChange {
 	out := map[intent.Path]response.DeliveryChange{}
 	for cluster := range d.WrittenClusters() {
-		was, is := d.Old.Get(cluster), d.New.Get(cluster)
-		if was == nil || is == nil || !d.Includes(cluster) {
+		before, after := d.Old.Get(cluster), d.New.Get(cluster)
+		if before == nil || after == nil || !d.Includes(cluster) {
 			continue
 		}
-		if from, to := was.ClusterSpec().Delivery, is.ClusterSpec().Delivery; from != to {
+		if from, to := before.ClusterSpec().Delivery, after.ClusterSpec().Delivery; from != to {
 			out[cluster] = response.DeliveryChange{From: from, To: to}
 		}
 	}

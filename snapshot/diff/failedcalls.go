@@ -29,9 +29,9 @@ func (d *Diff) changedFailedCallFilters() map[intent.Path]classPair {
 
 	out := map[intent.Path]classPair{}
 	for cluster := range d.WrittenClusters() {
-		was, is := plan.FailedCallReportsOf(d.Old.Get(cluster)), plan.FailedCallReportsOf(d.New.Get(cluster))
-		if was != is && d.Includes(cluster) {
-			out[cluster] = classPair{classOf(was), classOf(is)}
+		before, after := plan.FailedCallReportsOf(d.Old.Get(cluster)), plan.FailedCallReportsOf(d.New.Get(cluster))
+		if before != after && d.Includes(cluster) {
+			out[cluster] = classPair{classOf(before), classOf(after)}
 		}
 	}
 	return out

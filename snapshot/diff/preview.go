@@ -211,9 +211,9 @@ func redactedManifest(o *resource.Resource) (map[string]any, error) {
 }
 
 // mergePatch returns a JSON merge patch from was to now.
-func mergePatch(was, now *resource.Resource) (json.RawMessage, error) {
+func mergePatch(before, now *resource.Resource) (json.RawMessage, error) {
 	var sides [2][]byte
-	for i, o := range []*resource.Resource{was, now} {
+	for i, o := range []*resource.Resource{before, now} {
 		manifest, err := redactedManifest(o)
 		if err != nil {
 			return nil, err
@@ -224,7 +224,7 @@ func mergePatch(was, now *resource.Resource) (json.RawMessage, error) {
 	}
 	patch, err := jsonpatch.CreateMergePatch(sides[0], sides[1])
 	if err != nil {
-		return nil, fmt.Errorf("compare %s %s: %w", was.Type.Kind, was.FullName(), err)
+		return nil, fmt.Errorf("compare %s %s: %w", before.Type.Kind, before.FullName(), err)
 	}
 	return bytes.TrimSpace(patch), nil
 }

@@ -123,20 +123,20 @@ func (d *Diff) WithHold(rollout intent.Path) *Diff {
 }
 
 // between returns the Diff between was and is, which are d's States with some held versions.
-func (d *Diff) between(was, is *state.State) *Diff {
-	paths := was.HeldPathsApart(is)
+func (d *Diff) between(before, after *state.State) *Diff {
+	paths := before.HeldPathsApart(after)
 	unheld := slices.DeleteFunc(slices.Clone(d.Changes), func(c state.Change) bool {
-		isHeld := was.Stored(c.Path) != d.Old.Stored(c.Path) || is.Stored(c.Path) != d.New.Stored(c.Path)
+		isHeld := before.Stored(c.Path) != d.Old.Stored(c.Path) || after.Stored(c.Path) != d.New.Stored(c.Path)
 		if isHeld {
 			paths = append(paths, c.Path)
 		}
 		return isHeld
 	})
-	held := was.ChangesTo(is, paths)
+	held := before.ChangesTo(after, paths)
 	for i, c := range held {
 		if c.Path.Kind() == intent.KindGroup && c.New != nil {
 			held[i].Old = nil // its hosts' addresses may differ even if the spec is unchanged
 		}
 	}
-	return New(was, is, append(held, unheld...))
+	return New(before, after, append(held, unheld...))
 }

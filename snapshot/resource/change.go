@@ -15,8 +15,8 @@ func Compare(old, next []*Resource) (changes []Change) {
 		removed[keyOf(o)] = o
 	}
 	for _, o := range next {
-		if was := removed[keyOf(o)]; was == nil || was.Hash != o.Hash {
-			changes = append(changes, Change{was, o})
+		if before := removed[keyOf(o)]; before == nil || before.Hash != o.Hash {
+			changes = append(changes, Change{before, o})
 		}
 		delete(removed, keyOf(o))
 	}

@@ -127,15 +127,15 @@ func (u *Updater) fetch(ctx context.Context, uri string) (string, error) {
 // store replaces the key set old, which may be nil, with the result of a fetch. If the fetch failed, it keeps
 // the old keys and records the failure. It reports whether the store now contains the result.
 func (u *Updater) store(ctx context.Context, uri string, old *intent.Object, keys string, err error) bool {
-	op, was := intent.Op{Method: intent.Put, Path: intent.KeySetPath(uri), IfNoneMatch: old == nil}, intent.KeySetSpec{}
+	op, before := intent.Op{Method: intent.Put, Path: intent.KeySetPath(uri), IfNoneMatch: old == nil}, intent.KeySetSpec{}
 	if old != nil {
-		op.IfMatch, was = []string{old.Metadata.ResourceVersion}, *old.KeySetSpec()
+		op.IfMatch, before = []string{old.Metadata.ResourceVersion}, *old.KeySetSpec()
 	}
 	next := intent.KeySetSpec{URI: uri, JWKS: keys}
 	if err != nil {
-		next.JWKS, next.Failure = was.JWKS, string(failureOf(err))
+		next.JWKS, next.Failure = before.JWKS, string(failureOf(err))
 	}
-	if next == was {
+	if next == before {
 		return true
 	}
 	if err != nil {

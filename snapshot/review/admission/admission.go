@@ -93,7 +93,7 @@ func validateDataPlane(d *diff.Diff, unit, cluster *intent.Object, isWritten boo
 	if err == nil || !isEnforced {
 		return nil
 	}
-	if was, record, ok := oldVersions(d, unit, cluster); ok && plan.ValidateAmbient(d.Old, was, record) != nil {
+	if before, record, ok := oldVersions(d, unit, cluster); ok && plan.ValidateAmbient(d.Old, before, record) != nil {
 		return nil //nolint:nilerr // The write did not cause the error.
 	}
 	return err
@@ -127,13 +127,13 @@ func isOversized(config resource.Config) bool { return check.ValidateSize(&confi
 
 // wasOversized reports whether a cluster already received an oversized object for a unit.
 func wasOversized(d *diff.Diff, unit, cluster *intent.Object) bool {
-	was, record, ok := oldVersions(d, unit, cluster)
-	return ok && slices.ContainsFunc(d.Classifier(d.Old, was, plan.AllParts).ClassOf(record).Output().Configs, isOversized)
+	before, record, ok := oldVersions(d, unit, cluster)
+	return ok && slices.ContainsFunc(d.Classifier(d.Old, before, plan.AllParts).ClassOf(record).Output().Configs, isOversized)
 }
 
 // oldVersions returns unit and cluster as they were before the write, and reports whether the unit applied to
 // the cluster then.
-func oldVersions(d *diff.Diff, unit, cluster *intent.Object) (was, record *intent.Object, ok bool) {
-	was, record = d.Old.Get(unit.Path), d.Old.Get(cluster.Path)
-	return was, record, was != nil && plan.Concerns(d.Old, was, record)
+func oldVersions(d *diff.Diff, unit, cluster *intent.Object) (before, record *intent.Object, ok bool) {
+	before, record = d.Old.Get(unit.Path), d.Old.Get(cluster.Path)
+	return before, record, before != nil && plan.Concerns(d.Old, before, record)
 }

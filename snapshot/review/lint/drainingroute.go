@@ -57,18 +57,18 @@ func lostRouteWarnings(ctx context.Context, d *diff.Diff) (out []plan.Problem) {
 		if ctx.Err() != nil {
 			break
 		}
-		was := old.Get(path)
-		if was == nil || was.Kind() != intent.KindService || old.IntentsOfService(was)[0] != was {
+		before := old.Get(path)
+		if before == nil || before.Kind() != intent.KindService || old.IntentsOfService(before)[0] != before {
 			continue
 		}
-		is := next.Successor(old, was)
-		if is == nil {
+		after := next.Successor(old, before)
+		if after == nil {
 			continue // the calls are meant to fail
 		}
-		for reason, l := range findLostRoutes(old, next, was, is, d.Clusters(old, was)) {
+		for reason, l := range findLostRoutes(old, next, before, after, d.Clusters(old, before)) {
 			if callers := withAcknowledgments(next, slices.Sorted(maps.Keys(l.callers))); len(callers) > 0 {
 				slices.Sort(l.servers)
-				out = append(out, plan.NewProblem(warning.GatewayRoutesLost, is.Path, "calls from %s may fail until the change reaches the callers, because the gateway of %s can't keep %s",
+				out = append(out, plan.NewProblem(warning.GatewayRoutesLost, after.Path, "calls from %s may fail until the change reaches the callers, because the gateway of %s can't keep %s",
 					next.DescribeClusters(callers), next.DescribeClusters(l.servers), reason))
 			}
 		}
@@ -100,15 +100,15 @@ type lostRoutes struct {
 // findLostRoutes compares the gateway routes to a service before (was) and after (is) a change. It checks the
 // serving clusters that are listed in clusters, and the service's former serving clusters. The result is keyed
 // by a description of the routes.
-func findLostRoutes(old, next *state.State, was, is *intent.Object, clusters []intent.Path) map[string]*lostRoutes {
-	all := old.ServerClusters(was)
+func findLostRoutes(old, next *state.State, previous, current *intent.Object, clusters []intent.Path) map[string]*lostRoutes {
+	all := old.ServerClusters(previous)
 	servers := slices.DeleteFunc(slices.Clone(clusters), func(cluster intent.Path) bool {
 		_, isServer := slices.BinarySearch(all, cluster)
 		return !isServer || next.Get(cluster) == nil
 	})
-	parts := plan.ClassesOf(old, was, plan.AllParts).Partition(old, servers)
+	parts := plan.ClassesOf(old, previous, plan.AllParts).Partition(old, servers)
 	var former []intent.Path
-	for _, o := range old.DrainingRoutes(was) {
+	for _, o := range old.DrainingRoutes(previous) {
 		former = state.UniteClusters(former, old.FormerServers(o.DrainingRouteSpec()))
 	}
 	for _, cluster := range former {
@@ -118,14 +118,14 @@ func findLostRoutes(old, next *state.State, was, is *intent.Object, clusters []i
 	}
 	out := map[string]*lostRoutes{}
 	for _, part := range parts {
-		before := plan.GatewayRoutes(old, was, old.Get(part[0]))
+		before := plan.GatewayRoutes(old, previous, old.Get(part[0]))
 		if len(before) == 0 {
 			continue
 		}
-		for _, alike := range serverClasses(next, is).Partition(next, part) {
-			after := plan.GatewayRoutes(next, is, next.Get(alike[0]))
+		for _, alike := range serverClasses(next, current).Partition(next, part) {
+			after := plan.GatewayRoutes(next, current, next.Get(alike[0]))
 			lost := slices.DeleteFunc(slices.Clone(before), func(route string) bool { return slices.Contains(after, route) })
-			callers := strandedCallers(old, next, was, is, alike, len(lost) > 0)
+			callers := strandedCallers(old, next, previous, current, alike, len(lost) > 0)
 			reason := "the routes to " + strings.Join(lost, " and ")
 			if len(lost) == 0 || len(after) == 0 {
 				reason = "the routes for these callers"
@@ -157,15 +157,15 @@ func serverClasses(st *state.State, service *intent.Object) plan.ClassFunc {
 
 // strandedCallers returns the remote clusters on which a client called servers (clusters of one class) and
 // still runs. If losesRoutes is false, it returns only the clusters that servers no longer admit.
-func strandedCallers(old, next *state.State, was, is *intent.Object, servers []intent.Path, losesRoutes bool) map[intent.Path]bool {
+func strandedCallers(old, next *state.State, previous, current *intent.Object, servers []intent.Path, losesRoutes bool) map[intent.Path]bool {
 	out := map[intent.Path]bool{}
-	for _, service := range old.IntentsOfService(was) {
+	for _, service := range old.IntentsOfService(previous) {
 		for client := range old.List(intent.KindClient, service.Path) {
 			now := next.Get(client.Path)
 			if now == nil {
 				continue
 			}
-			before, after := old.Visibility(was).CallersOf(client, servers[0]), next.Visibility(is).CallersOf(now, servers[0])
+			before, after := old.Visibility(previous).CallersOf(client, servers[0]), next.Visibility(current).CallersOf(now, servers[0])
 			if !losesRoutes && slices.Equal(before, after) {
 				continue
 			}

@@ -247,13 +247,13 @@ func comparedParts(configs []resource.Config) []string {
 // analyzed. All objects in a conflict have the same message, so it is returned only once, preferably for an
 // intent that the change affects.
 func (c *clusterChange) newProblems(canRead func(intent.Path) bool) (problems []plan.Problem, analyzed int) {
-	was, is := c.configsOf(c.Old, c.before), c.configsOf(c.New, c.after)
-	if slices.Equal(comparedParts(was), comparedParts(is)) {
+	previous, current := c.configsOf(c.Old, c.before), c.configsOf(c.New, c.after)
+	if slices.Equal(comparedParts(previous), comparedParts(current)) {
 		return nil, 0
 	}
 	unchanged := slices.Clip(c.configsOf(c.New, c.unchanged)) // so that each append makes a copy
-	before := func() []resource.Config { return append(unchanged, was...) }
-	after := append(unchanged, is...)
+	before := func() []resource.Config { return append(unchanged, previous...) }
+	after := append(unchanged, current...)
 	canSee := func(origins ...intent.Path) bool {
 		return canRead == nil || !slices.ContainsFunc(origins, func(p intent.Path) bool { return !canRead(p) })
 	}

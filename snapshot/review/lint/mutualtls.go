@@ -13,19 +13,19 @@ import (
 // addAutoMTLSWarning warns about those of clusters on which a service's callers insisted on mutual TLS before the write.
 // On all of clusters, the callers use Istio's auto mTLS after the write.
 func (w *writeWarnings) addAutoMTLSWarning(d *diff.Diff, service *intent.Object, clusters []intent.Path) {
-	was := d.Old.Get(service.Path)
-	if was == nil {
+	before := d.Old.Get(service.Path)
+	if before == nil {
 		return
 	}
-	was = d.Old.IntentsOfService(was)[0] // only the first document's plan has the routes
-	servers := d.Old.ServerClusters(was)
+	before = d.Old.IntentsOfService(before)[0] // only the first document's plan has the routes
+	servers := d.Old.ServerClusters(before)
 	clusters = slices.DeleteFunc(slices.Clone(clusters), func(cluster intent.Path) bool {
 		_, wasServer := slices.BinarySearch(servers, cluster)
 		return !wasServer
 	})
 
-	for _, members := range plan.ClassesOf(d.Old, was, plan.RoutingPart).Partition(d.Old, clusters) {
-		s := plan.BuildParts(d.Old, was, d.Old.Get(members[0]), plan.RoutingPart).Service
+	for _, members := range plan.ClassesOf(d.Old, before, plan.RoutingPart).Partition(d.Old, clusters) {
+		s := plan.BuildParts(d.Old, before, d.Old.Get(members[0]), plan.RoutingPart).Service
 		if s != nil && s.TLSMode == v1.TLSMutual && !s.UsesAutoMTLS {
 			w.add([]plan.Problem{plan.NewProblem(warning.CallersUseAutoMTLS, service.Path, "callers in the same cluster no longer insist on mutual TLS, "+
 				"and would send plain text to an endpoint without a sidecar: to prevent that, set management.tlsType to MUTUAL")}, members...)

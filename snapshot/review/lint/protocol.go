@@ -16,11 +16,11 @@ func protocolChangeWarnings(changes []state.Change) (out []plan.Problem) {
 		if c.Path.Kind() != intent.KindService || c.Old == nil || c.New == nil {
 			continue
 		}
-		was, is := c.Old.ServiceSpec(), c.New.ServiceSpec()
-		becomesTCP := was.Protocol == "HTTP" && is.Protocol == "TCP"
-		becomesHTTP := was.Protocol == "TCP" && is.Protocol == "HTTP"
-		if was.Port == is.Port && (becomesTCP || becomesHTTP) {
-			out = append(out, plan.NewProblem(warning.ProtocolChanged, c.Path, "port %d changes from %s to %s: if that is not intended, set protocol: %s", is.Port, was.Protocol, is.Protocol, was.Protocol))
+		before, after := c.Old.ServiceSpec(), c.New.ServiceSpec()
+		becomesTCP := before.Protocol == "HTTP" && after.Protocol == "TCP"
+		becomesHTTP := before.Protocol == "TCP" && after.Protocol == "HTTP"
+		if before.Port == after.Port && (becomesTCP || becomesHTTP) {
+			out = append(out, plan.NewProblem(warning.ProtocolChanged, c.Path, "port %d changes from %s to %s: if that is not intended, set protocol: %s", after.Port, before.Protocol, after.Protocol, before.Protocol))
 		}
 	}
 	return out

@@ -27,11 +27,11 @@ func renameWarnings(old, next *state.State, changes []state.Change) (out []plan.
 // Renames returns the renames of services that have clients, given the changes between old and next.
 func Renames(old, next *state.State, changes []state.Change) (out []Rename) {
 	for _, c := range changes {
-		was := old.Get(c.Path)
-		if was == nil || was.Kind() != intent.KindService {
+		before := old.Get(c.Path)
+		if before == nil || before.Kind() != intent.KindService {
 			continue
 		}
-		host, services := old.Host(was), replacementsOf(old, next, was)
+		host, services := old.Host(before), replacementsOf(old, next, before)
 		keepsHost := slices.ContainsFunc(services, func(o *intent.Object) bool { return next.Host(o) == host })
 		if len(services) == 0 || keepsHost {
 			continue
@@ -49,13 +49,13 @@ func Renames(old, next *state.State, changes []state.Change) (out []Rename) {
 }
 
 // replacementsOf returns the services in next that replace was, a service in old.
-func replacementsOf(old, next *state.State, was *intent.Object) []*intent.Object {
-	if is := next.Get(was.Path); is != nil && next.Host(is) == old.Host(was) {
-		return []*intent.Object{is}
+func replacementsOf(old, next *state.State, before *intent.Object) []*intent.Object {
+	if after := next.Get(before.Path); after != nil && next.Host(after) == old.Host(before) {
+		return []*intent.Object{after}
 	}
-	services := slices.Collect(next.ServicesSelecting(old.Namespace(was.Path), old.PodLabels(was)))
-	services = slices.DeleteFunc(services, func(o *intent.Object) bool { return old.Get(o.Path) != nil && next.Host(o) != old.Host(was) })
-	if successor := next.Successor(old, was); successor != nil {
+	services := slices.Collect(next.ServicesSelecting(old.Namespace(before.Path), old.PodLabels(before)))
+	services = slices.DeleteFunc(services, func(o *intent.Object) bool { return old.Get(o.Path) != nil && next.Host(o) != old.Host(before) })
+	if successor := next.Successor(old, before); successor != nil {
 		return append([]*intent.Object{successor}, services...)
 	}
 	return services

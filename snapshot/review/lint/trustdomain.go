@@ -21,9 +21,9 @@ func trustDomainWarnings(old *state.State, changes []state.Change) (out []plan.P
 			out = append(out, reusedDomainWarning(c.Path, former))
 		}
 		tombstone, _ := old.Tombstone(c.Path)
-		if was := tombstone.Identity; c.Old == nil && was.TrustDomain != "" && was.TrustDomain != domain {
+		if before := tombstone.Identity; c.Old == nil && before.TrustDomain != "" && before.TrustDomain != domain {
 			out = append(out, plan.NewProblem(warning.TrustDomainChanged, c.Path, "the cluster had trust domain %s before it was %s, and now has %s: other clusters refuse pods that still have the old identity; see `meshwright help tasks/cluster#changing-a-trust-domain`",
-				was.TrustDomain, cmp.Or(was.ShutOutReason, "deleted"), domain))
+				before.TrustDomain, cmp.Or(before.ShutOutReason, "deleted"), domain))
 		}
 	}
 	return out

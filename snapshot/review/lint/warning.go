@@ -57,10 +57,10 @@ var oneTimeWarners = map[intent.Kind][]func(st *state.State, unit *intent.Object
 
 // oneTimeWarnings returns the warnings of the oneTimeWarners that a unit has in next, but not in old.
 func oneTimeWarnings(old, next *state.State, unit *intent.Object) (out []plan.Problem) {
-	was := old.Get(unit.Path)
+	before := old.Get(unit.Path)
 	for _, warn := range oneTimeWarners[unit.Kind()] {
 		for _, problem := range warn(next, unit) {
-			if was == nil || !slices.Contains(warn(old, was), problem) {
+			if before == nil || !slices.Contains(warn(old, before), problem) {
 				out = append(out, problem)
 			}
 		}

@@ -20,13 +20,13 @@ func (c *comparison) accessNotes() (out []string) {
 		}
 		out = append(out, c.exposureNotes(path)...)
 
-		was, is := enforcedService(old, path), enforcedService(next, path)
-		if is == nil {
+		before, after := enforcedService(old, path), enforcedService(next, path)
+		if after == nil {
 			continue
 		}
-		out = append(out, c.peerNotes(was, is)...)
-		out = append(out, c.clientPortNotes(was, is)...)
-		out = append(out, c.sharedAccountNotes(was, is)...)
+		out = append(out, c.peerNotes(before, after)...)
+		out = append(out, c.clientPortNotes(before, after)...)
+		out = append(out, c.sharedAccountNotes(before, after)...)
 	}
 	return slices.Compact(out)
 }
@@ -47,35 +47,35 @@ func enforcedService(st *state.State, p intent.Path) *intent.Object {
 // exposureNotes says what a service's new exposure or gateway client makes reachable from outside the mesh.
 func (c *comparison) exposureNotes(p intent.Path) []string {
 	old, next := c.before.state, c.after.state
-	was, is := old.Get(p), next.Get(p)
-	if is == nil || is.Kind() != intent.KindService || len(next.ServerClusters(is)) == 0 {
+	before, after := old.Get(p), next.Get(p)
+	if after == nil || after.Kind() != intent.KindService || len(next.ServerClusters(after)) == 0 {
 		return nil
 	}
 
-	spec, host := is.ServiceSpec(), next.ExternalHost(is)
-	if host != "" && (was == nil || !was.ServiceSpec().ExternalSupport) {
+	spec, host := after.ServiceSpec(), next.ExternalHost(after)
+	if host != "" && (before == nil || !before.ServiceSpec().ExternalSupport) {
 		part := "all paths"
 		if !spec.IsHTTP() {
 			part = "the ports"
 		} else if prefix := spec.PathPrefix(); prefix != "" {
 			part = "all paths under " + prefix
 		}
-		return []string{fmt.Sprintf("the ingress gateways publish %s of %s as %s, whatever the app's own gateway routes allow", part, next.Host(is), host)}
+		return []string{fmt.Sprintf("the ingress gateways publish %s of %s as %s, whatever the app's own gateway routes allow", part, next.Host(after), host)}
 	}
 	if next.GatewayClient(p) != nil && old.GatewayClient(p) == nil {
-		return []string{"no route to " + next.Host(is) + " is generated for the ingress gateways, so callers outside the mesh reach only what your own routes lead to"}
+		return []string{"no route to " + next.Host(after) + " is generated for the ingress gateways, so callers outside the mesh reach only what your own routes lead to"}
 	}
 	return nil
 }
 
 // peerNotes reports that a service starts or stops admitting its own pods. If the write turns enforcement on,
 // was is nil, and the write produces a warning instead.
-func (c *comparison) peerNotes(was, is *intent.Object) []string {
-	access := plan.PeerAccessOf(c.after.state, is)
-	if was == nil || plan.PeerAccessOf(c.before.state, was).IsAllowed == access.IsAllowed {
+func (c *comparison) peerNotes(before, after *intent.Object) []string {
+	access := plan.PeerAccessOf(c.after.state, after)
+	if before == nil || plan.PeerAccessOf(c.before.state, before).IsAllowed == access.IsAllowed {
 		return nil
 	}
-	subject := "the pods of " + c.after.state.Host(is)
+	subject := "the pods of " + c.after.state.Host(after)
 	switch {
 	case access.IsAllowed:
 		return []string{subject + " can now call each other as peers, on all ports"}
@@ -87,13 +87,13 @@ func (c *comparison) peerNotes(was, is *intent.Object) []string {
 
 // clientPortNotes reports that a service's clients gain or lose access to pod ports that the service doesn't
 // list.
-func (c *comparison) clientPortNotes(was, is *intent.Object) []string {
-	wasOpen, isOpen := was != nil && admitsToAllPorts(c.before.state, was), admitsToAllPorts(c.after.state, is)
-	subject := "the clients of " + c.after.state.Host(is)
+func (c *comparison) clientPortNotes(before, after *intent.Object) []string {
+	wasOpen, isOpen := before != nil && admitsToAllPorts(c.before.state, before), admitsToAllPorts(c.after.state, after)
+	subject := "the clients of " + c.after.state.Host(after)
 	switch {
 	case isOpen && !wasOpen:
 		return []string{subject + " can call all ports of its pods: to restrict the clients to the listed ports, specify targetPort for each port"}
-	case wasOpen && plan.HasKnownPodPorts(is.ServiceSpec()):
+	case wasOpen && plan.HasKnownPodPorts(after.ServiceSpec()):
 		return []string{subject + " can no longer call the unlisted ports of its pods"}
 	}
 	return nil
@@ -125,18 +125,18 @@ func admitsToAllPorts(st *state.State, service *intent.Object) bool {
 }
 
 // sharedAccountNotes names the apps whose access to a service begins or changes because they share a service account.
-func (c *comparison) sharedAccountNotes(was, is *intent.Object) (out []string) {
+func (c *comparison) sharedAccountNotes(before, after *intent.Object) (out []string) {
 	old, next := c.before.state, c.after.state
 	known := map[intent.Path][]state.App{}
-	if was != nil {
-		for _, shared := range plan.SharedAccounts(old, was) {
-			if shared.AdmittedBy == is.Path || c.isSameClient(shared.AdmittedBy) {
+	if before != nil {
+		for _, shared := range plan.SharedAccounts(old, before) {
+			if shared.AdmittedBy == after.Path || c.isSameClient(shared.AdmittedBy) {
 				known[shared.AdmittedBy] = append(known[shared.AdmittedBy], shared.Others...)
 			}
 		}
 	}
 
-	for _, shared := range plan.SharedAccounts(next, is) {
+	for _, shared := range plan.SharedAccounts(next, after) {
 		var names []string
 		for _, app := range shared.Others {
 			if !slices.Contains(known[shared.AdmittedBy], app) && c.after.canSee("", app.Group) {
@@ -145,7 +145,7 @@ func (c *comparison) sharedAccountNotes(was, is *intent.Object) (out []string) {
 		}
 		if len(names) > 0 {
 			out = append(out, fmt.Sprintf("%s can call %s with the permissions of app %s, through the shared service account %s/%s",
-				joinWith(names, " and "), next.Host(is), shared.App.Name, shared.Namespace, shared.Name))
+				joinWith(names, " and "), next.Host(after), shared.App.Name, shared.Namespace, shared.Name))
 		}
 	}
 	return out

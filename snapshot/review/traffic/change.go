@@ -49,11 +49,11 @@ func matchMovedCalls(before, after *graphBuilder) {
 		if len(added) != 1 || len(removed[ungrouped]) != 1 {
 			continue
 		}
-		was, is := removed[ungrouped][0], added[0]
-		call := before.calls[was]
-		call.intent = after.calls[is].intent
-		delete(before.calls, was)
-		before.calls[is], before.nodes[is.from] = call, after.nodes[is.from]
+		previous, current := removed[ungrouped][0], added[0]
+		call := before.calls[previous]
+		call.intent = after.calls[current].intent
+		delete(before.calls, previous)
+		before.calls[current], before.nodes[current.from] = call, after.nodes[current.from]
 	}
 }
 
@@ -93,33 +93,33 @@ func compareCall(key callKey, before, after *graphBuilder, groups *clusterGroups
 	clusters := maps.Clone(before.waysOf(key))
 	maps.Copy(clusters, after.waysOf(key))
 	for _, cluster := range sortedKeys(clusters) {
-		was := before.waysOf(key)[cluster]
-		is, isListed := after.waysOf(key)[cluster]
-		if !isListed && !mayBePossible(&was) {
+		previous := before.waysOf(key)[cluster]
+		current, isListed := after.waysOf(key)[cluster]
+		if !isListed && !mayBePossible(&previous) {
 			continue
 		}
 		if !isListed {
-			is = unlistedWay(key, cluster, before, after)
-			if !mayBePossible(&is) && isStillAdmitted(key, intent.ParseClusterName(cluster), before, after) {
-				is.Problems = append(is.Problems, notEnforced)
+			current = unlistedWay(key, cluster, before, after)
+			if !mayBePossible(&current) && isStillAdmitted(key, intent.ParseClusterName(cluster), before, after) {
+				current.Problems = append(current.Problems, notEnforced)
 			}
 		}
-		if isUndeclared(&from) && len(is.DecidedBy) == 0 && slices.Equal(is.Problems, []string{allowsNothing}) {
-			is.Problems = []string{onlyClients}
+		if isUndeclared(&from) && len(current.DecidedBy) == 0 && slices.Equal(current.Problems, []string{allowsNothing}) {
+			current.Problems = []string{onlyClients}
 		}
 		v := viewpoint{groups, cluster}
-		change, differs := compareWays(was, is, v)
-		if !isListed && is.Possible && from.Kind == response.NodeApp {
-			change.Effect, change.Now, change.Before, differs = response.StaysPossible, summarize(&is, v), []string{}, true
+		change, differs := compareWays(previous, current, v)
+		if !isListed && current.Possible && from.Kind == response.NodeApp {
+			change.Effect, change.Now, change.Before, differs = response.StaysPossible, summarize(&current, v), []string{}, true
 		}
-		change.NotEvaluated = is.NotEvaluated
+		change.NotEvaluated = current.NotEvaluated
 		isChanged := func(u response.Unevaluated) bool {
-			return !slices.Contains(was.NotEvaluated, u) || before.state.Get(u.Intent) != after.state.Get(u.Intent)
+			return !slices.Contains(previous.NotEvaluated, u) || before.state.Get(u.Intent) != after.state.Get(u.Intent)
 		}
-		if !differs && !slices.ContainsFunc(is.NotEvaluated, isChanged) {
+		if !differs && !slices.ContainsFunc(current.NotEvaluated, isChanged) {
 			continue
 		}
-		text := strings.Join(slices.Concat([]string{string(change.Effect)}, change.Now, []string{""}, change.Before, unevaluatedWords(is.NotEvaluated)), "\x00")
+		text := strings.Join(slices.Concat([]string{string(change.Effect)}, change.Now, []string{""}, change.Before, unevaluatedWords(current.NotEvaluated)), "\x00")
 		i, isKnown := byText[text]
 		if !isKnown {
 			i = len(out)
@@ -214,22 +214,22 @@ func nodeOf(id string, graphBuilders ...*graphBuilder) response.TrafficNode {
 }
 
 // compareWays compares the calls from one cluster before (was) and after (is) a change.
-func compareWays(was, is response.Way, v viewpoint) (c response.CallChange, differs bool) {
+func compareWays(before, after response.Way, v viewpoint) (c response.CallChange, differs bool) {
 	c = response.CallChange{Clusters: []string{}, Aspects: []response.Aspect{}, Now: []string{}, Before: []string{}, Effect: response.CallsDiffer}
-	isNowEvaluated := len(was.NotEvaluated) > 0 && len(is.NotEvaluated) == 0
+	isNowEvaluated := len(before.NotEvaluated) > 0 && len(after.NotEvaluated) == 0
 	switch {
-	case !is.Possible && (len(is.Problems) == 0 || !was.Possible && !isNowEvaluated):
+	case !after.Possible && (len(after.Problems) == 0 || !before.Possible && !isNowEvaluated):
 		return c, false
-	case !is.Possible:
-		c.Effect, c.Before = response.BecomesImpossible, slices.Concat(is.Problems, decisionWords(&is))
-		c.IsDeparture = slices.Contains(is.Problems, appHasLeft) || slices.Contains(is.Problems, serviceHasLeft)
-		c.IsStillAdmitted = slices.Contains(is.Problems, notEnforced)
+	case !after.Possible:
+		c.Effect, c.Before = response.BecomesImpossible, slices.Concat(after.Problems, decisionWords(&after))
+		c.IsDeparture = slices.Contains(after.Problems, appHasLeft) || slices.Contains(after.Problems, serviceHasLeft)
+		c.IsStillAdmitted = slices.Contains(after.Problems, notEnforced)
 		return c, true
-	case !was.Possible:
-		c.Effect, c.Now = response.BecomesPossible, summarize(&is, v)
+	case !before.Possible:
+		c.Effect, c.Now = response.BecomesPossible, summarize(&after, v)
 		return c, true
 	}
-	old, now := listFacts(&was, v), listFacts(&is, v)
+	old, now := listFacts(&before, v), listFacts(&after, v)
 	only := func(facts, others []routeFact) []string {
 		texts := []string{}
 		for _, f := range missingFacts(facts, others, v) {
@@ -243,13 +243,13 @@ func compareWays(was, is response.Way, v viewpoint) (c response.CallChange, diff
 	c.Now, c.Before = only(now, old), only(old, now)
 	slices.Sort(c.Aspects)
 	if isNowEvaluated {
-		c.Before = append(c.Before, unevaluatedWords(was.NotEvaluated)...)
+		c.Before = append(c.Before, unevaluatedWords(before.NotEvaluated)...)
 	}
 	switch {
 	case len(c.Now)+len(c.Before) > 0:
-		c.Now = append(c.Now, decisionWords(&is)...)
-	case slices.ContainsFunc(is.DecidedBy, func(policy string) bool { return !slices.Contains(was.DecidedBy, policy) }):
-		c.Effect, c.Now = response.StaysPossible, summarize(&is, v)
+		c.Now = append(c.Now, decisionWords(&after)...)
+	case slices.ContainsFunc(after.DecidedBy, func(policy string) bool { return !slices.Contains(before.DecidedBy, policy) }):
+		c.Effect, c.Now = response.StaysPossible, summarize(&after, v)
 	default:
 		return c, false
 	}

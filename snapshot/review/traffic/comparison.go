@@ -180,13 +180,13 @@ func (c *comparison) findUnits(changes []state.Change, records []intent.Path) {
 	units, _ := affected.Units(old, next, changes)
 	add(units)
 	for _, path := range units {
-		was, is := old.Get(path), next.Get(path)
+		before, after := old.Get(path), next.Get(path)
 		switch path.Kind() {
 		case intent.KindGeneratorResult:
 			add(plan.ClusterUnits(next, path.ResultCluster()))
 		case intent.KindIstioResource:
-			if was != is || was != nil && old.ResourceNamespace(was) != next.ResourceNamespace(is) {
-				add(c.unitsConcernedBy(old, was), c.unitsConcernedBy(next, is))
+			if before != after || before != nil && old.ResourceNamespace(before) != next.ResourceNamespace(after) {
+				add(c.unitsConcernedBy(old, before), c.unitsConcernedBy(next, after))
 			}
 		}
 	}

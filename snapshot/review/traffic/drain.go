@@ -34,11 +34,11 @@ func ClusterDrains(old, next *state.State, changes []state.Change) []ClusterDrai
 		if c.Path.Kind() != intent.KindCluster {
 			continue
 		}
-		was, is := old.Get(c.Path), next.Get(c.Path)
-		if was == nil || is == nil || is.IsShutOut() {
+		before, after := old.Get(c.Path), next.Get(c.Path)
+		if before == nil || after == nil || after.IsShutOut() {
 			continue
 		}
-		if reason := listenerChange(was.ClusterSpec(), is.ClusterSpec()); reason != "" {
+		if reason := listenerChange(before.ClusterSpec(), after.ClusterSpec()); reason != "" {
 			clusters[reason] = append(clusters[reason], c.Path)
 		}
 	}
@@ -50,15 +50,15 @@ func ClusterDrains(old, next *state.State, changes []state.Change) []ClusterDrai
 }
 
 // listenerChange returns why the difference between two versions of a cluster record affects all proxies, or "".
-func listenerChange(was, is *v1.ClusterSpec) string {
-	oldHost, oldPort := was.FailedCallsReceiver()
-	newHost, newPort := is.FailedCallsReceiver()
+func listenerChange(before, after *v1.ClusterSpec) string {
+	oldHost, oldPort := before.FailedCallsReceiver()
+	newHost, newPort := after.FailedCallsReceiver()
 	switch {
-	case !was.ReportsFailedCalls() && is.ReportsFailedCalls():
+	case !before.ReportsFailedCalls() && after.ReportsFailedCalls():
 		return "reportFailedCalls is turned on"
-	case was.ReportsFailedCalls() && !is.ReportsFailedCalls():
+	case before.ReportsFailedCalls() && !after.ReportsFailedCalls():
 		return "reportFailedCalls is turned off"
-	case is.ReportsFailedCalls() && (oldHost != newHost || oldPort != newPort):
+	case after.ReportsFailedCalls() && (oldHost != newHost || oldPort != newPort):
 		return "the address for reports of failed calls changes"
 	}
 	return ""
@@ -87,20 +87,20 @@ func (c *comparison) drains() (out []response.Drain) {
 		out = append(out, d)
 	}
 	for _, path := range c.units {
-		was, is := old.Get(path), next.Get(path)
-		if path.Kind() != intent.KindService || was == nil && is == nil {
+		previous, current := old.Get(path), next.Get(path)
+		if path.Kind() != intent.KindService || previous == nil && current == nil {
 			continue
 		}
-		s, service := after, is
-		if is == nil {
-			s, service = before, was
+		s, service := after, current
+		if current == nil {
+			s, service = before, previous
 		}
 		if !service.ServiceSpec().HasSidecar() {
 			continue
 		}
 		var servers, drained []string
 		for _, cluster := range s.among(s.state.ServerClusters(service)) {
-			isNewPlace := old.Get(cluster) == nil || was != nil && !old.IsAppOnCluster(path.Group(), was.ServiceSpec().App, old.Get(cluster))
+			isNewPlace := old.Get(cluster) == nil || previous != nil && !old.IsAppOnCluster(path.Group(), previous.ServiceSpec().App, old.Get(cluster))
 			if isNewPlace || next.Get(cluster) == nil || !s.canSee(cluster, path) ||
 				!s.state.DataPlane(path.Group(), service.ServiceSpec().App, s.state.Get(cluster)).HasSidecars() {
 				continue
@@ -118,19 +118,19 @@ func (c *comparison) drains() (out []response.Drain) {
 			}
 		}
 		add(drained, response.DrainByPolicies, "open connections to %s on %s will be closed within %s, because the pods' policies change")
-		if was == nil || is == nil {
+		if previous == nil || current == nil {
 			continue
 		}
 
 		const atCallers = "open TCP connections to %s on %s will be closed within %s, because "
-		switch a, b := plan.ConnectionSettingsOf(old, was), plan.ConnectionSettingsOf(next, is); {
+		switch a, b := plan.ConnectionSettingsOf(old, previous), plan.ConnectionSettingsOf(next, current); {
 		case a == nil || b == nil:
 		case !reflect.DeepEqual(a.Split, b.Split):
 			add(servers, response.DrainByRoutes, atCallers+"their routes change")
 		case !reflect.DeepEqual(a, b):
 			add(servers, response.DrainByTrafficPolicy, atCallers+"their traffic policy changes")
 		default:
-			add(c.reroutedClusters(was, is), response.DrainByRoutes, atCallers+"their routes change")
+			add(c.reroutedClusters(previous, current), response.DrainByRoutes, atCallers+"their routes change")
 		}
 	}
 	return append(out, c.ingressDrains()...)

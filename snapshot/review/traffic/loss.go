@@ -239,21 +239,21 @@ func describeRecordLoss(st *state.State, c state.Change) string {
 // undeliveredParts returns the clusters that keep unit but can no longer use part of it, either because of a
 // new conflict or because the record of a cluster in touched no longer supports ambient mode.
 func (c *policyDiff) undeliveredParts(unit intent.Path, touched []intent.Path, canSee func(intent.Path, ...intent.Path) bool) map[loss][]intent.Path {
-	was, is := c.old.Get(unit), c.next.Get(unit)
-	if was == nil || is == nil {
+	previous, current := c.old.Get(unit), c.next.Get(unit)
+	if previous == nil || current == nil {
 		return nil
 	}
 	out := map[loss][]intent.Path{}
-	for _, conflict := range c.next.Conflicts(is) {
+	for _, conflict := range c.next.Conflicts(current) {
 		if !conflict.IsLost || conflict.Part == state.PolicyNamePart {
 			continue
 		}
-		had := plan.UnitClusters(c.old, was)
+		had := plan.UnitClusters(c.old, previous)
 		if unit.Kind() == intent.KindService && conflict.Part != state.RoutingPart && conflict.Part != state.ServicePart {
-			had = c.old.ServerClusters(was)
+			had = c.old.ServerClusters(previous)
 		}
 		losing := slices.DeleteFunc(slices.Clone(conflict.Clusters), func(cluster intent.Path) bool {
-			return !contains(had, cluster) || c.old.IsLeftOut(was, conflict.Part, cluster)
+			return !contains(had, cluster) || c.old.IsLeftOut(previous, conflict.Part, cluster)
 		})
 		other := "the cluster record"
 		if conflict.Other != "" {
@@ -271,8 +271,8 @@ func (c *policyDiff) undeliveredParts(unit intent.Path, touched []intent.Path, c
 	}
 	for _, cluster := range touched {
 		before, after := c.old.Get(cluster), c.next.Get(cluster)
-		wasEnforced := plan.Concerns(c.old, was, before) && plan.ValidateAmbient(c.old, was, before) == nil
-		if wasEnforced && plan.Concerns(c.next, is, after) && plan.ValidateAmbient(c.next, is, after) != nil {
+		wasEnforced := plan.Concerns(c.old, previous, before) && plan.ValidateAmbient(c.old, previous, before) == nil
+		if wasEnforced && plan.Concerns(c.next, current, after) && plan.ValidateAmbient(c.next, current, after) != nil {
 			found := loss{opening: "the ambient pods of " + document.Name(unit) + " would lose their policies, because of the cluster's delivery or Istio version"}
 			out[found] = append(out[found], cluster)
 		}

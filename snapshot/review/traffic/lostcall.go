@@ -69,9 +69,9 @@ func mayBreakCalls(c state.Change) bool {
 		if c.Old == nil || c.New == nil {
 			return true
 		}
-		was, is := *c.Old.GroupSpec(), *c.New.GroupSpec()
-		was.Clients, is.Clients = nil, nil
-		return !reflect.DeepEqual(was, is)
+		before, after := *c.Old.GroupSpec(), *c.New.GroupSpec()
+		before.Clients, after.Clients = nil, nil
+		return !reflect.DeepEqual(before, after)
 	case intent.KindService, intent.KindRoute, intent.KindExternalService, intent.KindIstioResource:
 		return c.Old == nil || c.New == nil || !reflect.DeepEqual(c.Old.Spec, c.New.Spec)
 	}
@@ -248,8 +248,8 @@ func (c *comparison) changesRules(service *intent.Object, app *response.TrafficN
 		}
 		return out
 	}
-	was := c.before.state.Get(service.Path)
-	startsEnforcing := was == nil || !intent.RestrictsCallers(was) && intent.RestrictsCallers(service)
+	before := c.before.state.Get(service.Path)
+	startsEnforcing := before == nil || !intent.RestrictsCallers(before) && intent.RestrictsCallers(service)
 	return startsEnforcing || !reflect.DeepEqual(clientsIn(c.before.state), clientsIn(c.after.state))
 }
 

@@ -104,18 +104,18 @@ func portNotes(before, after *graphBuilder, service *intent.Object, cluster inte
 	if namespace == plan.RootNamespace(clusterSpec(after.state, cluster)) { // no policies are generated in the root namespace
 		return nil
 	}
-	was, wasOpen := before.otherPorts(namespace, labels, cluster)
-	is, open := after.otherPorts(namespace, labels, cluster)
-	if is != "" && is != was {
-		out = append(out, note{"the other ports", labels, namespace, "are closed to " + is + ": to keep a port open, list it in openPorts"})
+	previous, wasOpen := before.otherPorts(namespace, labels, cluster)
+	current, open := after.otherPorts(namespace, labels, cluster)
+	if current != "" && current != previous {
+		out = append(out, note{"the other ports", labels, namespace, "are closed to " + current + ": to keep a port open, list it in openPorts"})
 	}
 	for _, port := range open {
-		if is != "" && !slices.Contains(wasOpen, port) {
+		if current != "" && !slices.Contains(wasOpen, port) {
 			out = append(out, note{"port " + strconv.Itoa(port), labels, namespace, "is open to every caller"})
 		}
 	}
 	for _, port := range wasOpen {
-		if is != "" && !slices.Contains(open, port) {
+		if current != "" && !slices.Contains(open, port) {
 			out = append(out, note{"port " + strconv.Itoa(port), labels, namespace, "is no longer open to every caller"})
 		}
 	}

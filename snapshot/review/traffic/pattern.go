@@ -19,16 +19,16 @@ type principalPattern struct {
 // patternNotes reports changes to the principal patterns that service uses to admit its clients on cluster. A
 // pattern matches more than the declared calls.
 func patternNotes(before, after *graphBuilder, service *intent.Object, cluster intent.Path) (out []note) {
-	was, is := principalPatterns(before.state, service.Path, cluster), principalPatterns(after.state, service.Path, cluster)
-	for _, p := range is {
-		if !slices.ContainsFunc(was, func(o principalPattern) bool {
+	previous, current := principalPatterns(before.state, service.Path, cluster), principalPatterns(after.state, service.Path, cluster)
+	for _, p := range current {
+		if !slices.ContainsFunc(previous, func(o principalPattern) bool {
 			return o.principals == p.principals && slices.Equal(o.excluded, p.excluded)
 		}) {
 			out = append(out, note{subject: after.state.Host(service), predicate: "admits " + p.principals + describeExclusions(p.excluded) + "; the pattern includes future clusters: set exactPrincipals to disable it"})
 		}
 	}
-	for _, p := range was {
-		if !slices.ContainsFunc(is, func(o principalPattern) bool { return o.principals == p.principals }) {
+	for _, p := range previous {
+		if !slices.ContainsFunc(current, func(o principalPattern) bool { return o.principals == p.principals }) {
 			out = append(out, note{subject: after.state.Host(service), predicate: "no longer admits the pattern " + p.principals})
 		}
 	}

@@ -154,21 +154,21 @@ func (p *protection) portLosses(next *protection, ports []int) (out []loss, isWi
 	portsOf := map[loss][]int{}
 	isWideOpen = true
 	for _, port := range ports {
-		was, is := p.stateAt(port), next.stateAt(port)
+		before, after := p.stateAt(port), next.stateAt(port)
 		var lost []string
-		losesAuthorization := was.refusesMesh && !is.refusesMesh || was.refusesPlaintext && !is.refusesPlaintext
+		losesAuthorization := before.refusesMesh && !after.refusesMesh || before.refusesPlaintext && !after.refusesPlaintext
 		isWideOpen = isWideOpen && losesAuthorization
 		if losesAuthorization {
 			lost = append(lost, "authorization")
 		}
-		if was.requiresMutualTLS && !is.requiresMutualTLS {
+		if before.requiresMutualTLS && !after.requiresMutualTLS {
 			lost = append(lost, "mutual TLS")
 		}
-		if isReplaced := !was.refusesMesh && is.refusesMesh; was.hasNetworkPolicy && !is.hasNetworkPolicy && !isReplaced {
+		if isReplaced := !before.refusesMesh && after.refusesMesh; before.hasNetworkPolicy && !after.hasNetworkPolicy && !isReplaced {
 			lost = append(lost, "their NetworkPolicy")
 		}
 		if len(lost) > 0 {
-			l := loss{opening: is.describeCallers(), closing: ", which would lose " + joinWith(lost, " and ")}
+			l := loss{opening: after.describeCallers(), closing: ", which would lose " + joinWith(lost, " and ")}
 			portsOf[l] = append(portsOf[l], port)
 		}
 	}
@@ -291,31 +291,31 @@ func isAboutCaller(key string) bool {
 // clientLosses returns the restrictions that are removed from declared clients. A new ALLOW access point is not
 // a loss, because it states explicitly what it allows.
 func (p *protection) clientLosses(next *protection) (out []loss) {
-	for path, is := range next.grants {
-		was, hadGrant := p.grants[path]
+	for path, after := range next.grants {
+		before, hadGrant := p.grants[path]
 		client, name := p.state.Get(path), "client "+path.Name()
-		if client == nil || hadGrant && reflect.DeepEqual(was, is) || !slices.Contains(p.services, p.state.Get(path.Service())) {
+		if client == nil || hadGrant && reflect.DeepEqual(before, after) || !slices.Contains(p.services, p.state.Get(path.Service())) {
 			continue
 		}
 		isNew := func(origin intent.Path) bool { return p.state.Get(origin) == nil }
 		isNewGrant := func(origin intent.Path) bool {
 			spec, ok := next.state.Get(origin).Spec.(*v1.AccessPointSpec)
-			return ok && spec.Action == v1.Allow && !slices.Contains(was.Origins, origin)
+			return ok && spec.Action == v1.Allow && !slices.Contains(before.Origins, origin)
 		}
 		switch {
 		case next.state.IsInherited(path) && !p.state.IsInherited(path):
 			if p.allowsLess(next, path) {
 				out = append(out, loss{about: path, opening: name + " would be inherited from the group, and could make more calls to", closing: " (to refuse its calls, declare it with allow: [])"})
 			}
-		case !hadGrant && slices.ContainsFunc(is.Origins, isNew):
+		case !hadGrant && slices.ContainsFunc(after.Origins, isNew):
 		case intent.RestrictsCallers(p.state.Get(path.Service())) && p.state.RestrictsClient(client) && !next.state.RestrictsClient(next.state.Get(path)):
 			out = append(out, loss{about: path, opening: name + " could make any call to", closing: " (to allow no calls, write allow: [])"})
-		case hadGrant && !slices.ContainsFunc(is.Origins, isNewGrant):
-			if lost := lostLimits(&was, &is); len(lost) > 0 {
+		case hadGrant && !slices.ContainsFunc(after.Origins, isNewGrant):
+			if lost := lostLimits(&before, &after); len(lost) > 0 {
 				out = append(out, loss{about: path, opening: name + " could call", closing: " with no restriction on " + joinWith(lost, " and ")})
 			}
 		}
-		if callers := newCallers(&was, &is, next.state.Get(path)); callers != "" {
+		if callers := newCallers(&before, &after, next.state.Get(path)); callers != "" {
 			out = append(out, loss{about: path, opening: callers + " could impersonate " + name + " and call"})
 		}
 	}
@@ -327,8 +327,8 @@ func (p *protection) allowsLess(next *protection, client intent.Path) bool {
 	policiesIn := func(p *protection) []object {
 		return slices.DeleteFunc(p.withAction(security.AuthorizationPolicy_ALLOW), func(o object) bool { return clientOf(o) != client })
 	}
-	return slices.ContainsFunc(policiesIn(next), func(is object) bool {
-		return !slices.ContainsFunc(policiesIn(p), func(was object) bool { return p.matchesAll(was, is, p.ports()) })
+	return slices.ContainsFunc(policiesIn(next), func(after object) bool {
+		return !slices.ContainsFunc(policiesIn(p), func(before object) bool { return p.matchesAll(before, after, p.ports()) })
 	})
 }
 
@@ -363,9 +363,9 @@ func limitsOf(policy *plan.Policy) (out [][]string) {
 
 // lostLimits returns the restrictions that the policy is lacks for some kind of call, provided that the earlier
 // policy was allowed no calls with so few restrictions.
-func lostLimits(was, is *plan.Policy) (lost []string) {
-	earlier := limitsOf(was)
-	for _, limits := range limitsOf(is) {
+func lostLimits(previous, current *plan.Policy) (lost []string) {
+	earlier := limitsOf(previous)
+	for _, limits := range limitsOf(current) {
 		for _, before := range earlier {
 			lost = slices.DeleteFunc(slices.Clone(before), func(limit string) bool { return slices.Contains(limits, limit) })
 			if len(lost) == 0 {
@@ -381,12 +381,12 @@ func lostLimits(was, is *plan.Policy) (lost []string) {
 
 // newCallers describes the workloads that client's policy newly admits even though the client does not list
 // them. It returns "" if there are none.
-func newCallers(was, is *plan.Policy, client *intent.Object) string {
-	before, named := workloadsOf(was), client.ClientSpec().Namespaces
+func newCallers(previous, current *plan.Policy, client *intent.Object) string {
+	before, named := workloadsOf(previous), client.ClientSpec().Namespaces
 	if len(before) == 0 {
 		return ""
 	}
-	for _, id := range workloadsOf(is) {
+	for _, id := range workloadsOf(current) {
 		switch {
 		case id.ServiceAccount == plan.AnyAccount && before[0].ServiceAccount != plan.AnyAccount:
 			return "every workload in namespace " + id.Namespace
@@ -409,14 +409,14 @@ func workloadsOf(policy *plan.Policy) []plan.Identity {
 // exposed.
 func (p *protection) outsideLosses(next *protection) (out []loss) {
 	for _, port := range p.ports() {
-		was, is := p.exposureAt(port), next.exposureAt(port)
-		if !was.isExposed || !is.isExposed {
+		before, after := p.exposureAt(port), next.exposureAt(port)
+		if !before.isExposed || !after.isExposed {
 			continue
 		}
-		if was.limitsAddresses && !is.limitsAddresses {
+		if before.limitsAddresses && !after.limitsAddresses {
 			out = append(out, loss{opening: "every address outside the mesh could call", closing: " (set external.clientsOnly to restrict access to the clients' cidrs)"})
 		}
-		if was.needsToken && !is.needsToken {
+		if before.needsToken && !after.needsToken {
 			out = append(out, loss{opening: "callers outside the mesh could call", closing: " without a token"})
 		}
 	}
