@@ -43,7 +43,8 @@ func (t *Tracker) updateAcknowledged(cluster intent.Path, typeName string) {
 	}
 	pending := t.pending[cluster]
 	if pending.Types == nil {
-		pending.Cluster, pending.Types = cluster, map[string]intent.Acknowledgment{}
+		pending.Cluster = cluster
+		pending.Types = map[string]intent.Acknowledgment{}
 		t.pending[cluster] = pending
 	}
 	pending.Types[typeName] = intent.Acknowledgment(oldest)

@@ -57,7 +57,8 @@ func (t *Tracker) RecordReport(cluster intent.Path, hash string, revision intent
 	next := &intent.AgentStatus{Acknowledgment: intent.Acknowledgment{Version: hash, Revision: revision, At: t.now()}, Report: report}
 	next.Sanitize()
 	pending := t.pending[cluster]
-	pending.Cluster, pending.Agent = cluster, next
+	pending.Cluster = cluster
+	pending.Agent = next
 	if report.OnlyRelays {
 		pending.Installer = nil
 	}

@@ -55,7 +55,8 @@ func (t *Tracker) Connect(cluster intent.Path, p response.Peer) *Connection {
 func (c *Connection) Identify(node, istioRevision string) {
 	c.tracker.mu.Lock()
 	defer c.tracker.mu.Unlock()
-	c.peer.Node, c.peer.Revision = sanitizeName(node), sanitizeName(istioRevision)
+	c.peer.Node = sanitizeName(node)
+	c.peer.Revision = sanitizeName(istioRevision)
 }
 
 // Sent records that a version of a type was sent. The type is named group/Kind.
@@ -82,7 +83,8 @@ func (c *Connection) Acknowledged(typeName, version string) {
 	if state == nil || state.sent.Version != version {
 		return
 	}
-	state.acknowledged, state.rejected = response.VersionAt{Version: version, Revision: state.sent.Revision, At: t.now()}, nil
+	state.acknowledged = response.VersionAt{Version: version, Revision: state.sent.Revision, At: t.now()}
+	state.rejected = nil
 	t.updateAcknowledged(c.cluster, typeName)
 }
 

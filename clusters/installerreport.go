@@ -35,7 +35,8 @@ func IsInstallerReportDue(st *state.State, cluster intent.Path, next intent.Inst
 func (t *Tracker) RecordInstallation(cluster intent.Path, report intent.InstallerStatus) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	report.IsFromAgent, report.At = true, t.now()
+	report.IsFromAgent = true
+	report.At = t.now()
 	report.Sanitize()
 	t.addPending(intent.ClusterStatus{Cluster: cluster, Installer: &report})
 }

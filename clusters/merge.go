@@ -12,7 +12,8 @@ func Merge(s *response.XDSStatus, other response.XDSStatus) {
 	switch {
 	case s.Connectivity != other.Connectivity && other.Connectivity == response.Connected,
 		s.Connectivity == response.NeverSeen:
-		s.Connectivity, s.Since = other.Connectivity, other.Since
+		s.Connectivity = other.Connectivity
+		s.Since = other.Since
 	case s.Connectivity != other.Connectivity:
 	case s.Connectivity == response.Connected && other.Since.Before(s.Since),
 		s.Connectivity == response.Disconnected && other.Since.After(s.Since):

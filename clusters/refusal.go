@@ -15,7 +15,8 @@ func (t *Tracker) RecordRefusal(cluster intent.Path, refusal response.Refusal) {
 	}
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	refusal.At, refusal.Member = t.now(), t.member
+	refusal.At = t.now()
+	refusal.Member = t.member
 	history := t.ensureHistory(cluster)
 	history.refusals = mergeRefusals(history.refusals, refusal)
 }
@@ -48,7 +49,8 @@ const maxUnknownIstiods = 5
 func (t *Tracker) RecordUnknownIstiod(refusal response.Refusal) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	refusal.At, refusal.Member = t.now(), t.member
+	refusal.At = t.now()
+	refusal.Member = t.member
 	t.unknown = mergeRefusals(t.unknown, refusal)
 	t.unknown = t.unknown[:min(len(t.unknown), maxUnknownIstiods)]
 }

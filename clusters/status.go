@@ -44,7 +44,8 @@ func storedStatus(stored map[string]intent.Acknowledgment) response.XDSStatus {
 func acknowledgedTypes[V intent.Acknowledgment | response.VersionAt](versions map[string]V) []response.TypeStatus {
 	names := slices.AppendSeq(make([]string, 0, 32), maps.Keys(versions))
 	slices.Sort(names)
-	out, copies := make([]response.TypeStatus, len(names)), make([]response.VersionAt, len(names))
+	out := make([]response.TypeStatus, len(names))
+	copies := make([]response.VersionAt, len(names))
 	for i, name := range names {
 		copies[i] = response.VersionAt(versions[name])
 		out[i] = response.TypeStatus{Type: name, Acknowledged: &copies[i]}
@@ -117,7 +118,9 @@ func (h *connectionHistory) status(st *state.State, member string, now func() ti
 		out.Connections = append(out.Connections, connection)
 	}
 	slices.SortFunc(out.Connections, compareConnections)
-	out.Refusals, out.EstablishedAgents, out.AwaitsFacts = h.refusals, h.establishedAgents(now), h.awaitsFacts(st)
+	out.Refusals = h.refusals
+	out.EstablishedAgents = h.establishedAgents(now)
+	out.AwaitsFacts = h.awaitsFacts(st)
 	return out
 }
 

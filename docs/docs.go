@@ -36,14 +36,17 @@ func Read(name string) string {
 		return text
 	}
 
-	start, level := len(text), 0
+	start := len(text)
+	level := 0
 	for _, match := range heading.FindAllStringSubmatchIndex(text, -1) {
-		depth, title := match[3]-match[2], text[match[4]:match[5]]
+		depth := match[3] - match[2]
+		title := text[match[4]:match[5]]
 		if depth <= level {
 			return text[start:match[0]]
 		}
 		if level == 0 && anchorOf(title) == anchor {
-			start, level = match[0], depth
+			start = match[0]
+			level = depth
 		}
 	}
 	return text[start:]

@@ -51,7 +51,8 @@ func acceptTimeline(r *request) (*rest.Response, error) {
 		if err != nil {
 			return nil, err
 		}
-		answer.Revision, warnings = done.Revision, warning.Strings(done.Warnings)
+		answer.Revision = done.Revision
+		warnings = warning.Strings(done.Warnings)
 	}
 	answer.Clusters = r.State.NameClusters(&answer.ClusterGroups, clusters)
 	return &rest.Response{Status: http.StatusOK, Body: answer, Revision: answer.Revision, Warnings: warnings}, nil
@@ -60,7 +61,8 @@ func acceptTimeline(r *request) (*rest.Response, error) {
 // clustersToAccept returns the clusters that the query names or selects, in path order. With paused=true, a
 // cluster is selected only if its own agent has reported a paused update for the store's current timeline.
 func (r *request) clustersToAccept() (clusters []intent.Path, err error) {
-	names, hasSelector := strings.FieldsFunc(r.Gin.Query("cluster"), func(c rune) bool { return c == ',' }), r.Gin.Query("labelSelector") != ""
+	names := strings.FieldsFunc(r.Gin.Query("cluster"), func(c rune) bool { return c == ',' })
+	hasSelector := r.Gin.Query("labelSelector") != ""
 	onlyPaused, err := r.BoolParameter("paused")
 	if err != nil {
 		return nil, err
@@ -119,7 +121,8 @@ func (r *request) admissionConsent() (isConfirmed bool, readmitted []string, err
 // because an agent may not have reported its pause yet.
 func unconfirmedAdmissions(st *state.State, clusters []intent.Path, isConfirmed bool, readmitted []string) *problem.Problem {
 	stolen, _ := st.StolenDomains()
-	quarantined, admitted := map[string][]intent.Path{}, map[string][]intent.Path{}
+	quarantined := map[string][]intent.Path{}
+	admitted := map[string][]intent.Path{}
 	for _, cluster := range clusters {
 		update := pausedUpdateOf(st, cluster)
 		if update == nil {

@@ -56,8 +56,10 @@ func (r *request) analyze(clusters ...intent.Path) (*rest.Response, error) {
 			key := [...]string{f.Level, f.Code, f.Kind, f.Namespace, f.Name, finding.Message, string(finding.Intent)}
 			i, isListed := indexes[key]
 			if !isListed {
-				i, indexes[key] = len(out.Findings), len(out.Findings)
-				out.Findings, having = append(out.Findings, finding), append(having, nil)
+				i = len(out.Findings)
+				indexes[key] = len(out.Findings)
+				out.Findings = append(out.Findings, finding)
+				having = append(having, nil)
 			}
 			having[i] = append(having[i], cluster)
 		}

@@ -135,7 +135,8 @@ func (a *API) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 func (a *API) newEngine() *gin.Engine {
 	gin.SetMode(gin.ReleaseMode)
 	e := gin.New()
-	e.UseRawPath, e.UnescapePathValues = true, true
+	e.UseRawPath = true
+	e.UnescapePathValues = true
 	e.RedirectTrailingSlash = false
 	e.HandleMethodNotAllowed = true
 	for _, r := range routes() {

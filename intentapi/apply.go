@@ -91,7 +91,9 @@ func (r *request) applyItems(docs parse.Result, set string, prune bool, options 
 		}
 
 		command.Set = r.describeSetApply(st, set, command.Ops, prune)
-		command.Set.Owner, command.Set.SubmittedAt, command.Set.HasWaited = owner, submittedAt, hasWaited
+		command.Set.Owner = owner
+		command.Set.SubmittedAt = submittedAt
+		command.Set.HasWaited = hasWaited
 		resolved.Warnings = append(resolved.Warnings, warnOfEscaped(st, command)...)
 		if options.EmptiesSet && len(command.Set.Projects) == 0 {
 			return command, problem.New(http.StatusBadRequest, "no document describes an object, and there is no apply set "+set+" to prune")
@@ -190,7 +192,8 @@ func (r *request) deleteObjects(docs parse.Result, options pipeline.Options, nam
 		for _, e := range slices.Backward(entries) {
 			exists := emco.Get(st, e.Path) != nil && !st.IsInherited(e.Path)
 			if !ignoreAbsent || exists || st.OnlyHeld(e.Path) != nil {
-				ops, sources = append(ops, e.write.Op), append(sources, e.Item)
+				ops = append(ops, e.write.Op)
+				sources = append(sources, e.Item)
 			}
 		}
 		ops, err := emco.ExpandDeletions(st, ops)
@@ -314,7 +317,8 @@ func documentResponse(c *rest.Committed, existing ...intent.Path) *rest.Response
 	}
 	indexOf := map[intent.Path]int{}
 	for i, op := range c.Command.Ops { // several operations may write parts or entries of one object
-		p, effect := op.Path, c.Effects[i]
+		p := op.Path
+		effect := c.Effects[i]
 		if p.IsEntry() && isWhole[p.Service()] {
 			if p = p.Service(); effect != intent.Unchanged {
 				effect = intent.Updated

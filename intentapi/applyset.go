@@ -78,9 +78,11 @@ func areaOf(p intent.Path) intent.Path {
 // pruneSet returns entries that delete the objects in c's apply set that c does not describe. An object
 // is kept, with a warning, if it contains an object that is kept.
 func pruneSet(st *state.State, c *ChangeSet, canRead func(intent.Path) bool) (deletions []changeEntry, warnings []warning.Warning) {
-	isDescribed, isReplaced := map[intent.Path]bool{}, map[intent.Path]bool{}
+	isDescribed := map[intent.Path]bool{}
+	isReplaced := map[intent.Path]bool{}
 	for _, e := range c.entries {
-		isDescribed[e.Path], isReplaced[e.Path] = true, e.Object != nil && e.Object.Document != nil
+		isDescribed[e.Path] = true
+		isReplaced[e.Path] = e.Object != nil && e.Object.Document != nil
 	}
 
 	// Collect the objects in the apply set, and all objects that could prevent their deletion.
@@ -125,9 +127,11 @@ func pruneSet(st *state.State, c *ChangeSet, canRead func(intent.Path) bool) (de
 
 // describeSetApply returns what the records of an apply set must note about a write with the given operations.
 func (r *request) describeSetApply(st *state.State, name string, ops []intent.Op, prunes bool) *state.SetApply {
-	a, isWritten := &state.SetApply{Name: name}, map[intent.Path]bool{}
+	a := &state.SetApply{Name: name}
+	isWritten := map[intent.Path]bool{}
 	for _, op := range ops {
-		a.Projects, isWritten[op.Path] = append(a.Projects, op.Path.Project()), true
+		a.Projects = append(a.Projects, op.Path.Project())
+		isWritten[op.Path] = true
 	}
 	for record := range st.ApplySets("") {
 		coversAll := record.Name == name && prunes && r.mayWriteIn(st, record.Project)
@@ -174,7 +178,8 @@ const maxHeldRevocations = 20
 // nameHeldRevocations adds to the refusal of an apply the clients that items would have revoked. It tries each changed
 // document on its own, because the apply as a whole may be invalid.
 func (r *request) nameHeldRevocations(refusal error, items []parse.Item) error {
-	p, st := problem.From(refusal), r.Store.State()
+	p := problem.From(refusal)
+	st := r.Store.State()
 	if p.Status >= http.StatusTooManyRequests || p.Status == http.StatusPreconditionFailed || p.Rollout != nil {
 		return refusal
 	}

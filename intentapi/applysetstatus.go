@@ -26,7 +26,8 @@ const deletionTime = 10 * time.Minute
 
 // listApplySets returns the status of each apply set that has been applied, and that the caller may read.
 func listApplySets(r *request) (*rest.Response, error) {
-	out, states := response.ApplySetList{Items: []response.ApplySet{}}, r.Delivery.NewStates(r.Context, r.State, r.CanRead)
+	out := response.ApplySetList{Items: []response.ApplySet{}}
+	states := r.Delivery.NewStates(r.Context, r.State, r.CanRead)
 	var names []string
 	for _, record := range r.readableApplySets("") {
 		names = append(names, record.Name)
@@ -94,12 +95,14 @@ func (r *request) applySetStatus(states *delivery.States, name string) *response
 		out.Message += fmt.Sprintf(" (the clusters of node %s count as offline, because it does not answer)", strings.Join(silent, ", "))
 	}
 	if len(out.Drifted) > 0 {
-		out.State, out.Message = response.SetDrifted, describeDrift(out.Drifted)
+		out.State = response.SetDrifted
+		out.Message = describeDrift(out.Drifted)
 	}
 	if o := r.rolloutOfSet(out, documents, last); o != nil {
 		progress := &o.RolloutSpec().Progress
 		out.Rollout = &response.SetRollout{Name: o.Path.Name(), Phase: progress.Phase}
-		out.State, out.Message = stateOfRollout(progress.Phase), fmt.Sprintf("rollout %s is %s", o.Path.Name(), progress.Phase)
+		out.State = stateOfRollout(progress.Phase)
+		out.Message = fmt.Sprintf("rollout %s is %s", o.Path.Name(), progress.Phase)
 		if progress.Reason != "" && r.canReadRollout(o) {
 			out.Message += ": " + progress.Reason
 		}
@@ -177,7 +180,8 @@ func stateOfRollout(phase waves.Phase) response.ApplySetState {
 
 // countSetClusters sets the counts and the health of out, and lists all clusters that are not ready in Attention.
 func countSetClusters(out *response.ApplySet, clusters []response.SetCluster) {
-	out.Clusters.Total, out.Attention = len(clusters), []response.SetCluster{}
+	out.Clusters.Total = len(clusters)
+	out.Attention = []response.SetCluster{}
 	var healths []response.State
 	var offline []response.SetCluster
 	for _, c := range clusters {
@@ -196,8 +200,10 @@ func countSetClusters(out *response.ApplySet, clusters []response.SetCluster) {
 		}
 	}
 
-	out.Clusters.Offline, out.Attention = len(offline), append(out.Attention, offline...)
-	out.Clusters.NeedsAttention, out.Health = len(out.Attention), response.StateUnknown
+	out.Clusters.Offline = len(offline)
+	out.Attention = append(out.Attention, offline...)
+	out.Clusters.NeedsAttention = len(out.Attention)
+	out.Health = response.StateUnknown
 	if len(healths) > 0 {
 		out.Health = slices.MinFunc(healths, func(a, b response.State) int {
 			return cmp.Compare(slices.Index(response.HealthStates, a), slices.Index(response.HealthStates, b))

@@ -48,7 +48,8 @@ func (r *request) readExpectedAgents() (expected []response.ExpectedAgent, _ err
 	}
 	isListed := map[response.ExpectedAgent]bool{}
 	for i, item := range body["agents"].([]any) {
-		fields, at := item.(map[string]any), fmt.Sprint("/agents/", i)
+		fields := item.(map[string]any)
+		at := fmt.Sprint("/agents/", i)
 		agent := response.ExpectedAgent{Cluster: intent.FullClusterName(fields["cluster"].(string)), Key: strings.ToLower(fields["key"].(string))}
 		switch {
 		case intent.ParseClusterName(agent.Cluster) == "":
@@ -56,7 +57,8 @@ func (r *request) readExpectedAgents() (expected []response.ExpectedAgent, _ err
 		case !access.IsFingerprint(agent.Key):
 			return nil, problem.Malformed(field.Violation{Field: at + "/key", Message: "must be the 32 hexadecimal digits of a key's fingerprint"})
 		case !isListed[agent]:
-			expected, isListed[agent] = append(expected, agent), true
+			expected = append(expected, agent)
+			isListed[agent] = true
 		}
 	}
 	return expected, nil
@@ -95,7 +97,8 @@ func (r *request) matchExpectedAgents(expected []response.ExpectedAgent, canRepl
 			if approval, err := r.approvalOps(p, canReplace); err != nil {
 				refuse("%v", err)
 			} else {
-				answer.Approved, ops = append(answer.Approved, agent), append(ops, approval...)
+				answer.Approved = append(answer.Approved, agent)
+				ops = append(ops, approval...)
 			}
 		}
 	}
@@ -110,9 +113,13 @@ func (r *request) hasLapsed(cluster intent.Path, approval intent.JoinToken) bool
 // unexpectedRequests returns the waiting requests that match an expected agent only in part, and the number of
 // those that don't match at all.
 func unexpectedRequests(requests []response.JoinRequest, expected []response.ExpectedAgent) (mismatches []response.JoinRequest, unlisted int) {
-	isExpected, isExpectedName, isExpectedKey := map[response.ExpectedAgent]bool{}, map[string]bool{}, map[string]bool{}
+	isExpected := map[response.ExpectedAgent]bool{}
+	isExpectedName := map[string]bool{}
+	isExpectedKey := map[string]bool{}
 	for _, agent := range expected {
-		isExpected[agent], isExpectedName[agent.Cluster], isExpectedKey[agent.Key] = true, true, true
+		isExpected[agent] = true
+		isExpectedName[agent.Cluster] = true
+		isExpectedKey[agent.Key] = true
 	}
 	for _, request := range requests {
 		switch {

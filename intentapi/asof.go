@@ -82,7 +82,8 @@ func atMoment(read handler) handler {
 		if err != nil {
 			return nil, err
 		}
-		r.Present, r.State = r.State, earlier
+		r.Present = r.State
+		r.State = earlier
 
 		resp, err := read(r)
 		if rejection, ok := errors.AsType[*intent.Error](err); ok && rejection.Kind == intent.NotFound {

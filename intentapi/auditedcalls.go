@@ -33,7 +33,8 @@ func getAuditedCalls(r *request) (*rest.Response, error) {
 	clusters, withoutSidecars := auditingClusters(r.State, group)
 	examiner := r.Delivery.NewCallExaminer(r.Context, r.State, r.CanSee)
 	examiner.Load(clusters...)
-	out, counts := &response.AuditedCalls{Calls: []response.AuditedCall{}}, map[response.AuditedCall]int{}
+	out := &response.AuditedCalls{Calls: []response.AuditedCall{}}
+	counts := map[response.AuditedCall]int{}
 	for _, cluster := range clusters {
 		if err := r.Context.Err(); err != nil {
 			return nil, err

@@ -69,7 +69,8 @@ func keysInBackup(st *state.State) (keys []intent.KeyRef) {
 		}
 		for _, key := range secrets.KeysOf(stored.Path, stored.Body) {
 			if !isListed[key] {
-				keys, isListed[key] = append(keys, key), true
+				keys = append(keys, key)
+				isListed[key] = true
 			}
 		}
 	}

@@ -105,7 +105,8 @@ func (r *request) waitForNewBundle(p intent.Path, q bundle.Query, known []string
 			if err != nil || resp.Status != http.StatusNotModified {
 				return resp, err
 			}
-			last, unchanged = snap, resp
+			last = snap
+			unchanged = resp
 		}
 		select {
 		case <-advanced:
@@ -192,7 +193,8 @@ func (r *request) bundleResponse(snap *snapshot.Snapshot, q bundle.Query, known 
 	r.AuditKeys(snap.Cluster, keys)
 	if r.SigningKey != nil {
 		sign := func(text []byte) string { return base64.StdEncoding.EncodeToString(ed25519.Sign(r.SigningKey, text)) }
-		signature, shown := sign(raw), max(revision, r.State.Revision())
+		signature := sign(raw)
+		shown := max(revision, r.State.Revision())
 		r.Gin.Header("Meshwright-Signature", signature)
 		r.Gin.Header("Meshwright-Delivery-Signature", sign(access.DeliveryText(snap.Cluster.ClusterName(), position.String(), shown.String(), signature)))
 	}

@@ -71,7 +71,8 @@ func (r *request) readReport() (intent.InstallerStatus, error) {
 	} else if err != nil {
 		return next, problem.Malformed(field.Violation{Field: "/revision", Message: "must be a non-negative integer that fits in 64 bits"})
 	}
-	next.Revision, next.Repairs = report.Revision, report.Repairs
+	next.Revision = report.Revision
+	next.Repairs = report.Repairs
 	next.Version, _, _ = strings.Cut(strings.Trim(report.Hash, `"`), ".") // the same for all formats
 	for i, o := range report.Objects {
 		switch o.State {

@@ -60,7 +60,8 @@ func getBundleRevisions(r *request) (*rest.Response, error) {
 		if before == nil { // the cluster was registered at this revision
 			return &rest.Response{Status: http.StatusOK, Body: page}, nil
 		}
-		st, snap = earlier, before
+		st = earlier
+		snap = before
 	}
 	return &rest.Response{Status: http.StatusOK, Body: page, Link: r.NextPageLink(st.Revision().String())}, nil
 }

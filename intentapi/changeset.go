@@ -58,13 +58,15 @@ func NewChangeSet(items []parse.Item, set string, stored func(intent.Path) *inte
 		isDescribed[d.Path] = true
 
 		if d.Violations != nil {
-			status, violations = http.StatusBadRequest, append(violations, d.Violations...)
+			status = http.StatusBadRequest
+			violations = append(violations, d.Violations...)
 			continue
 		}
 		write, err := newWrite(d, set, stored(d.Path))
 		if err != nil {
 			p := problem.From(err)
-			status, violations = min(status, p.Status), append(violations, d.Place.Locate(p.Detail, p.Errors)...)
+			status = min(status, p.Status)
+			violations = append(violations, d.Place.Locate(p.Detail, p.Errors)...)
 		}
 		c.entries = append(c.entries, changeEntry{d, write})
 	}
@@ -76,7 +78,8 @@ func NewChangeSet(items []parse.Item, set string, stored func(intent.Path) *inte
 
 // newWrite validates d, and returns its write. It does not modify d.
 func newWrite(d *parse.Item, set string, stored *intent.Object) (*emco.Write, error) {
-	w, isResult := emco.Write{Op: intent.Op{Method: intent.Put, Path: d.Path}}, d.Path.Kind() == intent.KindGeneratorResult
+	w := emco.Write{Op: intent.Op{Method: intent.Put, Path: d.Path}}
+	isResult := d.Path.Kind() == intent.KindGeneratorResult
 	switch {
 	case d.EMCO != nil:
 		w = *d.EMCO
@@ -112,7 +115,8 @@ func (c *ChangeSet) Resolve(st *state.State) (ResolvedChange, error) {
 		if e.IfAbsent && st.Get(e.Path) != nil {
 			resolved.Existing = append(resolved.Existing, e.Path)
 		} else {
-			writes, resolved.Sources = append(writes, e.write), append(resolved.Sources, e.Item)
+			writes = append(writes, e.write)
+			resolved.Sources = append(resolved.Sources, e.Item)
 		}
 	}
 

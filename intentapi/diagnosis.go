@@ -16,7 +16,8 @@ func getDiagnosis(r *request) (*rest.Response, error) {
 	}
 	status := r.Delivery.Cluster(r.Context, r.State, p, func(intents ...intent.Path) bool { return r.CanSee(p, intents...) })
 	out := response.Diagnosis{Cluster: status.Cluster, Sync: status.Sync, Health: status.Health}
-	report, canSee := r.Delivery.Health(r.Context, r.State, p), func(subject intent.Path) bool { return r.CanSee(p, subject) }
+	report := r.Delivery.Health(r.Context, r.State, p)
+	canSee := func(subject intent.Path) bool { return r.CanSee(p, subject) }
 	out.Findings, out.Hidden = report.Findings("", canSee, r.CanRead)
 	out.FailedCalls = report.FailedCalls(canSee)
 	if facts := r.State.Facts(p).Facts; facts != nil {

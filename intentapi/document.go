@@ -91,7 +91,8 @@ func listDocuments(r *request) (*rest.Response, error) {
 func (r *request) asYAMLIfAccepted(resp *rest.Response, docs ...map[string]any) (_ *rest.Response, err error) {
 	r.Gin.Header("Vary", "Accept")
 	if r.Gin.NegotiateFormat("application/json", "application/yaml") == "application/yaml" {
-		resp.Body, resp.ContentType = nil, "application/yaml"
+		resp.Body = nil
+		resp.ContentType = "application/yaml"
 		resp.Raw, err = document.WriteYAML(docs...)
 	}
 	return resp, err

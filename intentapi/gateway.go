@@ -48,7 +48,8 @@ func compareAddresses(cluster intent.Path, g v1.Gateway, facts *intent.ClusterFa
 	case len(out.Reported) == 0:
 		out.State = response.AddressUnassigned
 	case invalid != "":
-		out.State, out.Message = response.AddressInvalid, invalid
+		out.State = response.AddressInvalid
+		out.Message = invalid
 	case len(g.Addresses) == 0:
 		out.State = response.AddressNew
 	case isHostName(g.Addresses[0]) && !isHostName(out.Reported[0]):
@@ -126,7 +127,8 @@ func markConflicts(gateways []response.GatewayAddresses) {
 		for _, address := range g.Reported {
 			for _, cluster := range claimants[address] {
 				if cluster != g.Cluster {
-					gateways[i].State, gateways[i].ClaimedBy = response.AddressConflict, cluster
+					gateways[i].State = response.AddressConflict
+					gateways[i].ClaimedBy = cluster
 				}
 			}
 		}

@@ -56,7 +56,8 @@ type historyQuery struct {
 }
 
 func (r *request) historyQuery(top intent.Path) (q historyQuery, err error) {
-	q.top, q.cascade = top, true
+	q.top = top
+	q.cascade = true
 	q.author, q.hasAuthor = r.Gin.GetQuery("by")
 	if r.Gin.Query("cascade") != "" {
 		if q.cascade, err = r.BoolParameter("cascade"); err != nil {
@@ -93,7 +94,8 @@ func (r *request) historyPage(top intent.Path) (*rest.Response, error) {
 		}
 	}
 
-	resp, page := &rest.Response{Status: http.StatusOK}, []response.HistoryEntry{}
+	resp := &rest.Response{Status: http.StatusOK}
+	page := []response.HistoryEntry{}
 	last := ""
 	for e, after := range r.State.HistoryMatching(func(p intent.Path) bool { return q.covers(p) || p.Kind() == intent.KindRollout }) {
 		if e.Revision <= q.since {
@@ -111,7 +113,8 @@ func (r *request) historyPage(top intent.Path) (*rest.Response, error) {
 			resp.Link = r.NextPageLink(last)
 			break
 		}
-		page, last = append(page, entry), e.Revision.String()+"."+strconv.Itoa(e.Nth)
+		page = append(page, entry)
+		last = e.Revision.String() + "." + strconv.Itoa(e.Nth)
 	}
 
 	if resp.Link == "" && r.State.HistoryHorizon() > q.since {
@@ -155,7 +158,8 @@ func listAgentEvents(before, after *intent.Object) (events []response.AgentEvent
 	if after == nil {
 		return nil
 	}
-	previous, now := &intent.AgentSpec{}, after.Spec.(*intent.AgentSpec)
+	previous := &intent.AgentSpec{}
+	now := after.Spec.(*intent.AgentSpec)
 	if before != nil {
 		previous = before.Spec.(*intent.AgentSpec)
 	}
@@ -189,7 +193,8 @@ func (r *request) describeRolloutEntry(q *historyQuery, entry response.HistoryEn
 	if after == nil { // the store has dropped an old rollout
 		return entry, false
 	}
-	previous, now := &intent.RolloutSpec{}, after.RolloutSpec()
+	previous := &intent.RolloutSpec{}
+	now := after.RolloutSpec()
 	if before != nil {
 		previous = before.RolloutSpec()
 	}
@@ -204,7 +209,10 @@ func (r *request) describeRolloutEntry(q *historyQuery, entry response.HistoryEn
 	case !hasProgressed || !slices.ContainsFunc(cmp.Or(previous.Hold, now.Hold).Paths(), isRequested):
 		return entry, false
 	case !r.canReadRollout(after):
-		entry.By, entry.Message, update.Reason, update.Clusters = "", "", "", nil
+		entry.By = ""
+		entry.Message = ""
+		update.Reason = ""
+		update.Clusters = nil
 	}
 	return entry, true
 }
@@ -220,7 +228,8 @@ func describeUpdate(revision intent.Revision, before, now *waves.Progress) *resp
 	}
 	for _, step := range now.Steps {
 		if isRollback := step.RollbackRevision == uint64(revision); isRollback || step.StartRevision == uint64(revision) {
-			update.Wave, update.IsRollback = cmp.Or(update.Wave, step.Wave), isRollback
+			update.Wave = cmp.Or(update.Wave, step.Wave)
+			update.IsRollback = isRollback
 			update.Clusters = append(update.Clusters, step.Clusters...)
 		}
 	}

@@ -23,17 +23,20 @@ func joinDefaults(st *state.State, record *intent.Object, hasIstio bool) *v1.Clu
 
 	// The pods of a deleted cluster may still be running, and turning the reports on or off would close their connections.
 	if previous, isReadded := rules.PreviousIdentity(st, record.Path); isReadded && st.Get(record.Path) == nil {
-		defaults.TrustDomain, defaults.MeshCA = previous.TrustDomain, previous.MeshCA
+		defaults.TrustDomain = previous.TrustDomain
+		defaults.MeshCA = previous.MeshCA
 		defaults.Network = cmp.Or(previous.Network, defaults.Network)
 		defaults.ReportFailedCalls = cmp.Or(previous.ReportFailedCalls, defaults.ReportFailedCalls)
 		return defaults
 	}
 
 	if !hasIstio || spec.MeshCA == v1.CAFromHub {
-		defaults.TrustDomain, defaults.MeshCA = rules.NewTrustDomain(st, record.Path), rules.DefaultMeshCA(st, spec)
+		defaults.TrustDomain = rules.NewTrustDomain(st, record.Path)
+		defaults.MeshCA = rules.DefaultMeshCA(st, spec)
 	}
 	if !hasIstio {
-		defaults.Network, defaults.ReportFailedCalls = new(record.Path.Name()), new(true)
+		defaults.Network = new(record.Path.Name())
+		defaults.ReportFailedCalls = new(true)
 	}
 	return defaults
 }

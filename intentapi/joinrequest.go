@@ -35,7 +35,8 @@ func (r *request) approvalOps(p intent.Path, canReplace bool) ([]intent.Op, erro
 	if err != nil {
 		return nil, err
 	}
-	cluster, ops := p.RequestedCluster(), []intent.Op{{Method: intent.Delete, Path: p}}
+	cluster := p.RequestedCluster()
+	ops := []intent.Op{{Method: intent.Delete, Path: p}}
 	agent := r.State.Agent(cluster)
 	token := r.State.SharedToken(request.SharedToken)
 	if token != nil {

@@ -103,7 +103,8 @@ func addCluster(r *request) (*rest.Response, error) {
 			return nil, nil, err
 		}
 		spec := completed.ClusterSpec()
-		answer.Registered, answer.Defaults = stored == nil, describeDefaults(written.ClusterSpec(), spec)
+		answer.Registered = stored == nil
+		answer.Defaults = describeDefaults(written.ClusterSpec(), spec)
 		if spec.MeshCA == v1.CAFromHub && r.State.MeshCA() == nil {
 			return nil, nil, intent.Errorf(intent.Conflict, "cluster %s expects its mesh CA from the hub, which has no issuing CA: run `meshwright admin ca init` first", intent.FormatClusters(answer.Cluster))
 		}

@@ -60,7 +60,8 @@ func putLease(r *request) (*rest.Response, error) {
 	}
 	resp := &rest.Response{Status: http.StatusOK, Body: done.Lease, ETag: done.Lease.Token.String(), Revision: done.Revision}
 	if !renewal {
-		resp.Status, resp.Location = http.StatusCreated, string(p)
+		resp.Status = http.StatusCreated
+		resp.Location = string(p)
 	}
 	return resp, nil
 }

@@ -49,7 +49,8 @@ func (r *request) addPendingCalls(cluster intent.Path, pending *response.Pending
 		pending.HasTooManyCalls = true
 		return nil
 	}
-	pending.Calls, pending.ClusterGroups = preview.Traffic, preview.ClusterGroups
+	pending.Calls = preview.Traffic
+	pending.ClusterGroups = preview.ClusterGroups
 	return err
 }
 

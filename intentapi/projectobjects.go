@@ -19,7 +19,8 @@ import (
 // [v1.AllProjects]. It includes the objects that the cluster's bundle leaves to xDS. The response has no
 // signature, ETag or position, so that no installer accepts it as a bundle.
 func (r *request) projectObjects(cluster intent.Path, project string, q bundle.Query) (*rest.Response, error) {
-	isAll, unsupported := project == v1.AllProjects, []string{"watch", "etag", "timeline"}
+	isAll := project == v1.AllProjects
+	unsupported := []string{"watch", "etag", "timeline"}
 	if !isAll {
 		if fault := field.CheckName(project); fault != "" {
 			return nil, rest.InvalidParameter("project", fault)

@@ -171,7 +171,8 @@ func sharedDomainWarnings(st *state.State, record *intent.Object) []warning.Warn
 // quarantineGaps returns a warning for each way in which a cluster may still affect the fleet despite its
 // quarantine.
 func quarantineGaps(st *state.State, record *intent.Object) []warning.Warning {
-	gaps, spec := sharedDomainWarnings(st, record), record.ClusterSpec()
+	gaps := sharedDomainWarnings(st, record)
+	spec := record.ClusterSpec()
 	var holding []intent.Path
 	for o := range st.List(intent.KindCluster, "") {
 		update := pausedUpdateOf(st, o.Path)

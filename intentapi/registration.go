@@ -63,7 +63,8 @@ func postBundle(r *request) (*rest.Response, error) {
 	}
 	resp.Warnings = warning.Strings(done.Warnings)
 	if done.IsComplete() && done.Effects[0] == intent.Created {
-		resp.Status, resp.Location = http.StatusCreated, p.URL()
+		resp.Status = http.StatusCreated
+		resp.Location = p.URL()
 	}
 	return resp, nil
 }

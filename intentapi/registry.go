@@ -131,7 +131,8 @@ func (r *request) repository() (intent.Path, *bundle.Repository, error) {
 	if err != nil {
 		return "", nil, fmt.Errorf("pack the bundle of cluster %s: %w", p.ShortClusterName(), err)
 	}
-	repo.Version, repo.SecretsVersion = version, (&bundle.Query{Kinds: []string{"Secret"}}).Version(snap)
+	repo.Version = version
+	repo.SecretsVersion = (&bundle.Query{Kinds: []string{"Secret"}}).Version(snap)
 	if isKept && old.SecretsVersion == repo.SecretsVersion { // otherwise old may contain a key that the cluster should no longer receive
 		repo.Keep(old)
 	}

@@ -31,7 +31,8 @@ func describeRollout(st *state.State, o *intent.Object, states map[string]respon
 // groupSteps returns steps in which clusters with equal states are collapsed into cluster groups, and the
 // states keyed by the resulting names. It adds the new cluster groups to groups.
 func groupSteps(st *state.State, steps []waves.Step, states map[string]response.RolloutCluster, groups *[]response.ClusterGroup) ([]waves.Step, map[string]response.RolloutCluster) {
-	steps, named := slices.Clone(steps), map[string]response.RolloutCluster{}
+	steps = slices.Clone(steps)
+	named := map[string]response.RolloutCluster{}
 	for i := range steps {
 		step := &steps[i]
 		var order []response.RolloutCluster
@@ -43,7 +44,8 @@ func groupSteps(st *state.State, steps []waves.Step, states map[string]response.
 			}
 			byState[c] = append(byState[c], name)
 		}
-		step.Clusters, step.Required = nil, maps.Clone(step.Required)
+		step.Clusters = nil
+		step.Required = maps.Clone(step.Required)
 		for _, c := range order {
 			for _, name := range st.NameClusters(groups, rollout.ClusterPaths(byState[c])) {
 				step.Clusters = append(step.Clusters, name)
@@ -64,7 +66,8 @@ func groupSteps(st *state.State, steps []waves.Step, states map[string]response.
 func withoutClusters(steps []waves.Step) []waves.Step {
 	steps = slices.Clone(steps)
 	for i := range steps {
-		steps[i].Clusters, steps[i].Required = nil, nil
+		steps[i].Clusters = nil
+		steps[i].Required = nil
 	}
 	return steps
 }
@@ -187,7 +190,8 @@ func (r *request) observeRollout(o *intent.Object) *response.Rollout {
 		return describeRollout(r.State, o, nil)
 	}
 	r.Delivery.WaitForBuild(r.Context, o.Revision()) // if this times out, the clusters are reported as Pending
-	states, calls := r.Delivery.Rollout(r.Context, r.State, o), r.Delivery.RolloutCalls(r.Context, r.State, o, true)
+	states := r.Delivery.Rollout(r.Context, r.State, o)
+	calls := r.Delivery.RolloutCalls(r.Context, r.State, o, true)
 	out := describeRollout(r.State, o, rollout.WithFailedCalls(states, calls))
 	out.Message = rollout.Explain(r.State, o.RolloutSpec(), states, calls, r.Now())
 	for _, c := range calls[:min(len(calls), maxRolloutCalls)] {

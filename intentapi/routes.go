@@ -119,7 +119,8 @@ func routes() []route {
 // objectRoutes returns the routes of the objects that users write.
 func objectRoutes() (all []route) {
 	for _, noun := range document.Nouns {
-		kind, url := noun.Kind, noun.Kind.URLTemplate()
+		kind := noun.Kind
+		url := noun.Kind.URLTemplate()
 		add := func(method, template string, h handler) {
 			all = append(all, route{rest.Route{Method: method, Template: template, Kind: kind}, h})
 		}

@@ -56,7 +56,8 @@ func (b *rowBuilder) addWide(column string, items ...string) {
 
 // build returns the row of an object, and its columns.
 func (b *rowBuilder) build(o *intent.Object) ([]response.Column, response.Row) {
-	b.columns, b.row = nil, response.Row{Path: o.Path}
+	b.columns = nil
+	b.row = response.Row{Path: o.Path}
 	b.addNames(o.Path)
 	switch spec := o.Spec.(type) {
 	case *v1.ServiceSpec:
@@ -102,7 +103,8 @@ func (b *rowBuilder) build(o *intent.Object) ([]response.Column, response.Row) {
 
 // addNames adds the Project, Group and Name cells, as far as they apply to p.
 func (b *rowBuilder) addNames(p intent.Path) {
-	project, group := p.Project(), p.Group()
+	project := p.Project()
+	group := p.Group()
 	if project != "" && project != p {
 		b.add("Project", project.Name())
 	}
@@ -117,7 +119,8 @@ func (b *rowBuilder) addNames(p intent.Path) {
 }
 
 func (b *rowBuilder) addMetadata(o *intent.Object) {
-	m, updated := o.Metadata, ""
+	m := o.Metadata
+	updated := ""
 	if o.Kind() != intent.KindCluster { // a cluster's labels are a default column, because placements select by them
 		b.addWide("Labels", describeLabels(m.Labels)...)
 	}
@@ -184,7 +187,8 @@ func (b *rowBuilder) addClient(o *intent.Object, spec *intent.ClientSpec) {
 	var clusters []string
 	app := spec.App
 	if spec.IngressGateway {
-		app, clusters = "(ingress gateway)", b.describeClusters(b.State.ServerClusters(b.State.Get(o.Path.Service())))
+		app = "(ingress gateway)"
+		clusters = b.describeClusters(b.State.ServerClusters(b.State.Get(o.Path.Service())))
 	} else if b.CanRead(intent.ClientGroup(o)) { // don't reveal another tenant's placements
 		clusters = b.describeClusters(b.State.ClientClusters(o))
 	}

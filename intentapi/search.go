@@ -98,7 +98,8 @@ func (s *search) nameFilter(match string) (func(intent.Path) bool, error) {
 // similarTo returns a function that reports whether an object's name is among the closest matches for the last
 // segment of name.
 func (s *search) similarTo(name string) func(intent.Path) bool {
-	last, isKnown := intent.Path(name).BaseName(), map[string]bool{}
+	last := intent.Path(name).BaseName()
+	isKnown := map[string]bool{}
 	isNear := func(p intent.Path) bool {
 		return !isKnown[p.BaseName()] && len(document.FindSimilar(last, []string{p.BaseName()})) > 0
 	}

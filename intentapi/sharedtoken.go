@@ -32,7 +32,8 @@ func createSharedToken(r *request) (*rest.Response, error) {
 	spec.Region, _ = fields["region"].(string)
 	spec.Zone, _ = fields["zone"].(string)
 	suffix, _ := fields["trustDomainSuffix"].(string)
-	spec.TrustDomainSuffix, spec.MeshCA = cmp.Or(suffix, r.State.Settings().HostSuffix), v1.CAFromCluster
+	spec.TrustDomainSuffix = cmp.Or(suffix, r.State.Settings().HostSuffix)
+	spec.MeshCA = v1.CAFromCluster
 	if r.State.MeshCA() != nil {
 		spec.MeshCA = v1.CAFromHub
 	}

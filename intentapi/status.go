@@ -19,7 +19,8 @@ import (
 // getFleetStatus returns totals, the active rollouts, and the clusters that need attention.
 func getFleetStatus(r *request) (*rest.Response, error) {
 	out := r.Delivery.Fleet(r.Context, r.State, r.MaxPage)
-	out.Member, out.Objects = r.Member, map[intent.Kind]int{}
+	out.Member = r.Member
+	out.Objects = map[intent.Kind]int{}
 	for _, k := range searchedKinds {
 		out.Objects[k] = r.State.Len(k)
 	}

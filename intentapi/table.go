@@ -64,7 +64,8 @@ func getTable(r *request) (*rest.Response, error) {
 	if err != nil {
 		return nil, err
 	}
-	table, builder := &response.Table{Columns: []response.Column{}, Rows: []response.Row{}}, &rowBuilder{request: r}
+	table := &response.Table{Columns: []response.Column{}, Rows: []response.Row{}}
+	builder := &rowBuilder{request: r}
 	hasMore := false
 	for o := range r.listMatching(&q) {
 		hasMore = len(table.Rows) == q.limit || builder.deliveries() > maxPageDeliveries

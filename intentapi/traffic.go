@@ -97,7 +97,8 @@ func (r *request) trafficSource(cluster intent.Path) (st *state.State, note stri
 		}
 		return r.State, note
 	}
-	name, confirmed := cluster.ShortClusterName(), r.Delivery.Acknowledged(r.Context, r.State, cluster)[cluster]
+	name := cluster.ShortClusterName()
+	confirmed := r.Delivery.Acknowledged(r.Context, r.State, cluster)[cluster]
 	if confirmed == r.State.Revision() {
 		return r.State.ForCluster(cluster), ""
 	}

@@ -153,7 +153,8 @@ func (r *request) encodeEvents(t state.Transaction) eventSeq {
 			for _, c := range chunk {
 				e := response.Event{Revision: t.Revision, Path: c.Path, Type: intent.Delete}
 				if c.New != nil {
-					e.Type, e.Object = intent.Put, versionBody(c.New)
+					e.Type = intent.Put
+					e.Object = versionBody(c.New)
 				}
 				data, err := manifest.EncodeJSON(e)
 				if err != nil {

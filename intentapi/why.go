@@ -29,7 +29,8 @@ func getExplanation(r *request) (*rest.Response, error) {
 	}
 	methods := []string{r.Gin.Query("method")}
 	field.UpperMethods(methods)
-	q.Client, q.Method = r.Gin.Query("client"), methods[0]
+	q.Client = r.Gin.Query("client")
+	q.Method = methods[0]
 	switch path := r.Gin.Query("path"); {
 	case q.Path == "":
 		q.Path = path

@@ -19,7 +19,8 @@ const maxGuessLength = 512
 // rejectPath suggests the URL that the caller may have meant. The caller is not authenticated, so the suggestion
 // must not depend on the store.
 func rejectPath(r *request) (*rest.Response, error) {
-	url, detail := r.Gin.Request.URL.EscapedPath(), "path not found; see /docs for the available paths"
+	url := r.Gin.Request.URL.EscapedPath()
+	detail := "path not found; see /docs for the available paths"
 	if hint := explainEntryList(url); hint != "" {
 		detail = "path not found: " + hint
 	} else if meant := r.guessURL(url); meant != "" {

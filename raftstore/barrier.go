@@ -70,7 +70,8 @@ func (s *Store) Barrier(ctx context.Context) error {
 	if err == nil {
 		err = ctx.Err() // otherwise select below might choose a result over a canceled context
 	}
-	queue, result := s.barriers, make(chan error, 1)
+	queue := s.barriers
+	result := make(chan error, 1)
 	for err == nil {
 		select {
 		case queue <- result:

@@ -31,7 +31,8 @@ func (s *Store) waitsForBootstrap() bool {
 // findStore finds the store that a new node should join, given the statuses of the other nodes, or bootstraps a
 // store with those nodes. inviter is the node that held this node's promise before the statuses were queried.
 func (s *Store) findStore(ctx context.Context, nodes map[raft.ServerID]nodeStatus, unreachable []error, inviter *raft.ServerAddress) error {
-	promised, mustWait := s.transport.StoreID(), len(unreachable) > 0
+	promised := s.transport.StoreID()
+	mustWait := len(unreachable) > 0
 	var candidates []nodeStatus // the nodes that may bootstrap
 	for _, n := range nodes {
 		switch {
@@ -108,7 +109,8 @@ func (s *Store) bootstrapWith(ctx context.Context, candidates []nodeStatus) erro
 func (s *Store) promiseToJoin(other nodeStatus) error {
 	s.promiseMutex.Lock()
 	defer s.promiseMutex.Unlock()
-	current, self := s.transport.StoreID(), string(s.transport.NodeID)
+	current := s.transport.StoreID()
+	self := string(s.transport.NodeID)
 	switch {
 	case current == other.Store:
 	case !s.hasJoined() && (current == "" || other.Joined || current == self && other.Store < self):

@@ -78,7 +78,9 @@ func (c *storeClock) updateMedian(at time.Time) (offset time.Duration) {
 		clocks = append(clocks, r.timeAt(at))
 	}
 	slices.SortFunc(clocks, time.Time.Compare)
-	median, lower, upper := own, clocks[(len(clocks)-1)/2], clocks[len(clocks)/2]
+	median := own
+	lower := clocks[(len(clocks)-1)/2]
+	upper := clocks[len(clocks)/2]
 	if median.Before(lower) {
 		median = lower
 	} else if median.After(upper) {

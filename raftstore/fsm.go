@@ -43,7 +43,8 @@ func newFSM(closing context.Context, c Config, m *metrics, fail func(error)) *fs
 		closing: closing, newestFormat: c.newestFormat, maxTransactions: c.RecentTransactions,
 		metrics: m, results: newApplyResults(), fail: fail,
 	}
-	f.growth.minStep, f.growth.isDue = c.minLogStep, make(chan struct{}, 1)
+	f.growth.minStep = c.minLogStep
+	f.growth.isDue = make(chan struct{}, 1)
 	f.view.Store(&view{state: state.Initial(), changed: make(chan struct{})})
 	return f
 }
@@ -62,7 +63,8 @@ func (f *fsm) Apply(l *raft.Log) any { return f.ApplyBatch([]*raft.Log{l})[0] }
 // proposal.
 func (f *fsm) ApplyBatch(logs []*raft.Log) []any {
 	current := f.view.Load()
-	st, recent := current.state, current.recent
+	st := current.state
+	recent := current.recent
 	results := make([]any, len(logs))
 	type applied struct {
 		id     proposalID
@@ -85,7 +87,8 @@ func (f *fsm) ApplyBatch(logs []*raft.Log) []any {
 				tx := state.Transaction{Revision: result.result.Revision, Changes: result.result.Changes, Documents: result.result.Documents, TraceParent: result.traceParent}
 				recent = recent.append(tx, f.maxTransactions, maxRecentChanges)
 			}
-			st, results[i] = next, result
+			st = next
+			results[i] = result
 			proposals = append(proposals, applied{p.id, result})
 		}
 	}

@@ -57,7 +57,8 @@ func (g *groupCommit) append(ctx context.Context, p proposal) <-chan error {
 // run hands groups to raft until the queue is closed.
 func (g *groupCommit) run() {
 	defer close(g.done)
-	lastSize, lastDuration := 1, time.Duration(0)
+	lastSize := 1
+	var lastDuration time.Duration
 	for first := range g.queue {
 		group := []*queuedProposal{first}
 		// Callers that just received their results may have more to write. Wait briefly to include them in this
@@ -75,7 +76,8 @@ func (g *groupCommit) run() {
 		}
 		start := time.Now()
 		g.commit(group)
-		lastSize, lastDuration = len(group)+len(g.queue), time.Since(start)
+		lastSize = len(group) + len(g.queue)
+		lastDuration = time.Since(start)
 	}
 }
 
@@ -84,7 +86,8 @@ func (g *groupCommit) commit(group []*queuedProposal) {
 	entries := splitProposals(group)
 	futures := make([]raft.ApplyFuture, len(entries))
 	for i, entry := range entries {
-		proposals, deadline := make([]proposal, len(entry)), entry[0].deadline
+		proposals := make([]proposal, len(entry))
+		deadline := entry[0].deadline
 		for j, p := range entry {
 			proposals[j] = p.proposal
 			if p.deadline.After(deadline) { // use the latest deadline, so that no proposal fails because another has timed out

@@ -45,7 +45,8 @@ func (s *Store) loadLastBackup() {
 func (s *Store) recordBackup(at time.Time) {
 	s.lastBackup.mu.Lock()
 	defer s.lastBackup.mu.Unlock()
-	known, now := s.lastBackup.seconds.Load(), time.Now().Unix()
+	known := s.lastBackup.seconds.Load()
+	now := time.Now().Unix()
 	if known > now {
 		known = 0
 	}

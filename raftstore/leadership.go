@@ -29,7 +29,10 @@ func (s *Store) setCampaigning(allowed bool) {
 	if allowed {
 		timeout = s.config.ElectionTimeout
 	}
-	s.reconfigure(r, func(c *raft.ReloadableConfig) { c.HeartbeatTimeout, c.ElectionTimeout = timeout, timeout })
+	s.reconfigure(r, func(c *raft.ReloadableConfig) {
+		c.HeartbeatTimeout = timeout
+		c.ElectionTimeout = timeout
+	})
 }
 
 // reconfigure changes some of raft's settings.

@@ -39,14 +39,16 @@ func readLogEntry(l *raft.Log) ([]proposal, error) {
 		return []proposal{{decodeProposalID(l.Extensions), l.Data}}, nil
 	}
 	var proposals []proposal
-	data, rest := l.Data, l.Extensions
+	data := l.Data
+	rest := l.Extensions
 	for len(rest) >= proposalIDSize+4 {
 		length := binary.BigEndian.Uint32(rest[proposalIDSize:])
 		if uint64(length) > uint64(len(data)) {
 			break
 		}
 		proposals = append(proposals, proposal{decodeProposalID(rest[:proposalIDSize]), data[:length:length]})
-		data, rest = data[length:], rest[proposalIDSize+4:]
+		data = data[length:]
+		rest = rest[proposalIDSize+4:]
 	}
 	if len(proposals) == 0 || len(data) > 0 || len(rest) > 0 {
 		return nil, errors.New("the entry's extensions don't match its data")
@@ -57,11 +59,14 @@ func readLogEntry(l *raft.Log) ([]proposal, error) {
 // splitProposals splits proposals into batches that each fit in one log entry.
 func splitProposals(proposals []*queuedProposal) [][]*queuedProposal {
 	var entries [][]*queuedProposal
-	begin, size := 0, 0
+	begin := 0
+	size := 0
 	for i, p := range proposals {
 		isFull := i-begin == maxProposalsPerEntry || size+len(p.outcome) > MaxEntryBytes
 		if i > begin && isFull {
-			entries, begin, size = append(entries, proposals[begin:i]), i, 0
+			entries = append(entries, proposals[begin:i])
+			begin = i
+			size = 0
 		}
 		size += len(p.outcome)
 	}

@@ -36,7 +36,8 @@ func (s *Store) limitLog(ctx context.Context) {
 			return
 		case <-s.fsm.growth.isDue:
 		}
-		usual, last := s.raft.ReloadableConfig().TrailingLogs, s.raft.LastIndex()
+		usual := s.raft.ReloadableConfig().TrailingLogs
+		last := s.raft.LastIndex()
 		s.reconfigure(s.raft, func(c *raft.ReloadableConfig) { c.TrailingLogs = min(usual, last-min(older, last)) })
 		// If the snapshot fails, as during a membership change, raft logs the error, and the next step trims the log.
 		if s.raft.Snapshot().Error() == nil {

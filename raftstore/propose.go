@@ -73,12 +73,14 @@ const chunkBytes = MaxEntryBytes / 4
 func (s *Store) submitInChunks(ctx context.Context, entry []byte, traceParent string) (state.Result, error) {
 	chunk := state.Chunk{ID: newID()}
 	for ; len(entry) > chunkBytes; chunk.Number++ {
-		chunk.Data, entry = entry[:chunkBytes], entry[chunkBytes:]
+		chunk.Data = entry[:chunkBytes]
+		entry = entry[chunkBytes:]
 		if _, err := s.submitOutcome(ctx, &state.Outcome{Chunk: &chunk}); err != nil {
 			return state.Result{}, fmt.Errorf("%w: %v", intent.ErrUnavailable, err) //nolint:errorlint // The outcome of the write is known, even if that of the chunk is not.
 		}
 	}
-	chunk.Data, chunk.IsLast = entry, true
+	chunk.Data = entry
+	chunk.IsLast = true
 	return s.submitOutcome(ctx, &state.Outcome{Chunk: &chunk, TraceParent: traceParent})
 }
 

@@ -32,11 +32,13 @@ func (r recentChanges) append(tx state.Transaction, maxTransactions, maxChanges 
 		r.before = r.transactions[0].Revision
 		r.changeCount -= len(r.transactions[0].Changes)
 		size := r.transactions[0].Size()
-		r.bytes, r.droppedBytes = r.bytes-size, r.droppedBytes+size
+		r.bytes = r.bytes - size
+		r.droppedBytes = r.droppedBytes + size
 		r.transactions = r.transactions[1:]
 	}
 	if r.droppedBytes > maxRecentBytes { // the head of the array is freed only when it is copied
-		r.transactions, r.droppedBytes = slices.Clone(r.transactions), 0
+		r.transactions = slices.Clone(r.transactions)
+		r.droppedBytes = 0
 	}
 	return r
 }

@@ -82,7 +82,9 @@ func recoverDir(c Config, dryRun bool) (recovery Recovery, err error) {
 		return recovery, errors.Join(err, fsm.restoreErr)
 	}
 	st := fsm.view.Load().state
-	recovery.StoreID, recovery.Revision, recovery.NewStoreID = st.StoreID(), st.Revision(), fsm.newStoreID
+	recovery.StoreID = st.StoreID()
+	recovery.Revision = st.Revision()
+	recovery.NewStoreID = fsm.newStoreID
 	if e := st.LastChange(); e != nil {
 		recovery.LastChange = e.At
 	}

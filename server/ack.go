@@ -47,8 +47,10 @@ func (s *stream) handleRequest(r request) error {
 // handleACK records that the client has the last response. A stock istiod
 // acknowledges every response, whether or not it can use the resources.
 func (s *stream) handleACK(sub *subscription) {
-	sub.awaitingACK, sub.rejected = false, false
-	sub.lastAcked, sub.initialVersions = sub.sent, nil
+	sub.awaitingACK = false
+	sub.rejected = false
+	sub.lastAcked = sub.sent
+	sub.initialVersions = nil
 	s.sentState.claim(s)
 	s.countACK(sub, "ack")
 	sub.traced.recordAnswer(sub.typeName(), sub.nonce, "")
@@ -61,7 +63,8 @@ func (s *stream) handleACK(sub *subscription) {
 // handleNACK records that the client rejected the last response. sub.sent still holds the rejected resources,
 // so pushType sends nothing until the resources change.
 func (s *stream) handleNACK(sub *subscription, r request) {
-	sub.awaitingACK, sub.rejected = false, true
+	sub.awaitingACK = false
+	sub.rejected = true
 	s.countACK(sub, "nack")
 	if sub.resourceType == nil || sub.rejectedNonce == sub.nonce {
 		return
@@ -81,7 +84,8 @@ func (s *stream) confirmSnapshot(snap *snapshot.Snapshot) {
 		return
 	}
 	for _, t := range resource.XDSTypes {
-		wanted, sub := snap.XDSResources(t.ID), s.subscriptionTo(t.ID)
+		wanted := snap.XDSResources(t.ID)
+		sub := s.subscriptionTo(t.ID)
 		lacksSubscription := sub == nil && wanted.Len() > 0
 		isBehind := sub != nil && (!sub.isAcked() || sub.sent != wanted)
 		if lacksSubscription || isBehind {

@@ -45,7 +45,8 @@ func (s *Server) Report(ctx context.Context, in *agentpb.ReportRequest) (*agentp
 // recognize, it asks the agent for the full content instead.
 func (s *Server) recordReport(cluster intent.Path, in *agentpb.ReportRequest) (out *agentpb.ReportResponse, err error) {
 	tracker := s.config.Tracker
-	hash, report := in.Version, newAgentReport(in)
+	hash := in.Version
+	report := newAgentReport(in)
 	report.Digest = in.Digest
 	facts := tracker.FindFacts(cluster, in.FactsDigest)
 	askAgain := &agentpb.ReportResponse{NeedsFullReport: true, NeedsFacts: facts == nil}
@@ -54,7 +55,8 @@ func (s *Server) recordReport(cluster intent.Path, in *agentpb.ReportRequest) (o
 		if !ok {
 			return askAgain, nil
 		}
-		hash, report = known.Version, known.Report
+		hash = known.Version
+		report = known.Report
 	}
 	switch {
 	case facts != nil || in.FactsDigest == "":

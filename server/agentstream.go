@@ -135,7 +135,8 @@ func (s *agentStream) handleRequest(r request) error {
 	s.sent.traced.recordAnswer("checkpoint", s.sent.revision.String(), "")
 	s.server.metrics.acks.WithLabelValues("checkpoint", "ack").Inc()
 	for _, t := range s.types {
-		t.acked, t.initial = s.sent.snap.Resources(t.id), nil
+		t.acked = s.sent.snap.Resources(t.id)
+		t.initial = nil
 	}
 	known := s.acked
 	if s.refused != nil {
@@ -204,7 +205,8 @@ func (s *agentStream) push(needsReport bool) error {
 // sendUpdate sends the difference between the agent's resources and a snapshot, and the
 // checkpoint.
 func (s *agentStream) sendUpdate(update *sentCheckpoint, publishedAt time.Time) error {
-	snap, revision := update.snap, update.revision
+	snap := update.snap
+	revision := update.revision
 	var known resource.TypeMask
 	for _, t := range s.types {
 		known |= resource.MaskOf(t.id)

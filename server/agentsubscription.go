@@ -93,7 +93,8 @@ func (s *agentStream) handleList(r request) error {
 	if i < 0 {
 		return status.Errorf(codes.InvalidArgument, "unexpected request for type %.100q: an agent may subscribe only to checkpoints, and may list its resources of another type only when the hub asks for that list", r.typeURL)
 	}
-	s.types[i].isListDue, s.types[i].initial = false, r.initialVersions
+	s.types[i].isListDue = false
+	s.types[i].initial = r.initialVersions
 	return nil
 }
 

@@ -21,9 +21,11 @@ const errUntrustedCertificate access.CredentialError = "the client certificate h
 // listener's certificate.
 func (s *Server) tlsConfigForClient(hello *tls.ClientHelloInfo) (*tls.Config, error) {
 	c := s.listenerConfig().Clone()
-	c.ClientAuth, c.ClientCAs = tls.RequestClientCert, nil
+	c.ClientAuth = tls.RequestClientCert
+	c.ClientCAs = nil
 	if certificate := s.agentCA().HubCertificate(hello.SupportedProtos); certificate != nil {
-		c.Certificates, c.MinVersion = []tls.Certificate{*certificate}, tls.VersionTLS13
+		c.Certificates = []tls.Certificate{*certificate}
+		c.MinVersion = tls.VersionTLS13
 	}
 	return c, nil
 }
@@ -49,7 +51,8 @@ func (s *Server) authenticate(ctx context.Context, connection *tls.ConnectionSta
 // It returns neither if the server trusts no CA at all, in which case the client is treated as having no
 // certificate.
 func (s *Server) verifyCertificate(conn *limitConn, certificates []*x509.Certificate) (*access.Identity, [][]*x509.Certificate, error) {
-	authority, others := s.agentCA(), s.listenerConfig().ClientCAs
+	authority := s.agentCA()
+	others := s.listenerConfig().ClientCAs
 	if authority == nil && others == nil {
 		return nil, nil, nil
 	}

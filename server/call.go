@@ -32,7 +32,8 @@ func (s *Server) admitCall(receiver any, stream grpc.ServerStream, info *grpc.St
 	case discovery.AggregatedDiscoveryService_ServiceDesc.ServiceName:
 		return handler(receiver, stream) // serveStream admits the client before it reads a request
 	case agentpb.Enrollment_ServiceDesc.ServiceName: // the credential is in the request
-		caller, stream = connOf(stream.Context()), enrollmentStream{stream}
+		caller = connOf(stream.Context())
+		stream = enrollmentStream{stream}
 	default:
 		cluster, err := s.authenticateAgent(stream.Context())
 		if err != nil {
@@ -87,7 +88,8 @@ func (s enrollmentStream) RecvMsg(request any) error {
 	if err := transport.ReadMessageHeader(header[:]); err != nil {
 		return err
 	}
-	isCompressed, size := header[0] != 0, binary.BigEndian.Uint32(header[1:])
+	isCompressed := header[0] != 0
+	size := binary.BigEndian.Uint32(header[1:])
 	if isCompressed || size > maxEnrollmentBytes {
 		return status.Errorf(codes.InvalidArgument, "an enrollment request must be uncompressed and at most %d bytes", maxEnrollmentBytes)
 	}

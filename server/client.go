@@ -37,7 +37,8 @@ func (s *Server) identifyClient(ctx context.Context) (client, error) {
 	if p, ok := peer.FromContext(ctx); ok {
 		c.address = p.Addr.String()
 		if info, ok := p.AuthInfo.(credentials.TLSInfo); ok {
-			c.sni, connection = info.State.ServerName, &info.State
+			c.sni = info.State.ServerName
+			connection = &info.State
 		}
 	}
 	if connection != nil && len(connection.PeerCertificates) > 0 {

@@ -13,7 +13,8 @@ func (s *Server) recordInstallation(cluster intent.Path, in *agentpb.ReportReque
 	}
 	installation, isKnown := s.config.Tracker.FindInstallation(cluster, in.InstallationDigest)
 	if in.Installation != nil {
-		installation, isKnown = newInstallation(in.Installation), true
+		installation = newInstallation(in.Installation)
+		isKnown = true
 		installation.Digest = in.InstallationDigest
 	}
 	if isKnown {
@@ -34,7 +35,8 @@ func newInstallation(in *agentpb.Installation) intent.InstallerStatus {
 	}
 	for _, o := range in.Failures {
 		failure := object(o)
-		failure.IsPending, failure.AwaitsService = o.Pending, o.AwaitsService
+		failure.IsPending = o.Pending
+		failure.AwaitsService = o.AwaitsService
 		out.Failures = append(out.Failures, failure)
 	}
 	for _, o := range in.Repairs {

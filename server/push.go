@@ -113,14 +113,18 @@ func (s *stream) pushType(sub *subscription, snap *snapshot.Snapshot, span *push
 	s.storeSentRecord()
 	response := s.protocol.encodeResponse(sub, next)
 	if response == nil { // the resources match the client's again
-		sub.sent, sub.rejected = next, false
+		sub.sent = next
+		sub.rejected = false
 		s.pushAgain = true // for types that wait for this one
 		return nil
 	}
 	if err := s.sendResponse(sub, response, span); err != nil {
 		return err
 	}
-	sub.sent, sub.nonce, sub.awaitingACK, sub.rejected = next, next.Version(), true, false
+	sub.sent = next
+	sub.nonce = next.Version()
+	sub.awaitingACK = true
+	sub.rejected = false
 	sub.traced = span.response()
 	s.sentRevision = snap.Revision
 	s.connection.Sent(sub.typeName(), sub.nonce, snap.Revision)

@@ -23,7 +23,8 @@ func (s *Server) recordRefusal(c client, err error) {
 	}
 
 	dialed, _ := s.config.Resolver.Resolve(c.sni, c.authority)
-	cluster, isVerified := cmp.Or(c.claimedCluster, dialed), false
+	cluster := cmp.Or(c.claimedCluster, dialed)
+	isVerified := false
 	if c.hasCredential() {
 		st := s.config.Store.State()
 		cluster = c.clusterByCredential(st, dialed)

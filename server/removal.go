@@ -77,7 +77,8 @@ func (s *stream) releaseForRoutes(snap *snapshot.Snapshot) {
 	if !s.awaitsSubscriptions(orderEnd) {
 		s.subscribeDeadline = time.Time{}
 	}
-	subscribed, current := false, true
+	subscribed := false
+	current := true
 	for sub := range s.ordered(orderRoutes, orderRoutes) {
 		subscribed = true
 		current = current && sub.sent == snap.XDSResources(sub.resourceType.ID)
@@ -114,7 +115,8 @@ func (s *stream) releaseForRoutes(snap *snapshot.Snapshot) {
 	}
 	for sub := range s.ordered(orderSidecars, orderHosts) {
 		set := snap.XDSResources(sub.resourceType.ID)
-		sub.usedAfterRemoval, sub.usedByLastRoutes = set, set
+		sub.usedAfterRemoval = set
+		sub.usedByLastRoutes = set
 		s.setUsedByRoutes(sub, set)
 	}
 }
@@ -168,7 +170,8 @@ func (s *stream) releaseForHosts(snap *snapshot.Snapshot) (due bool) {
 	current := hosts.sent == s.desired(hosts, snap)
 	for sub := range s.ordered(orderSidecars, orderDestinationRules) {
 		if sub.usedBySentHosts != nil { // the client has acknowledged those hosts
-			sub.usedByHosts, sub.usedBySentHosts = sub.usedBySentHosts, nil
+			sub.usedByHosts = sub.usedBySentHosts
+			sub.usedBySentHosts = nil
 		}
 		if current {
 			sub.usedByHosts = snap.XDSResources(sub.resourceType.ID).RetainFrom(sub.usedByRoutes)
@@ -185,7 +188,8 @@ func (s *stream) scheduleWakeUp() {
 	var at time.Time
 	switch {
 	case s.pushAgain:
-		s.pushAgain, at = false, time.Now()
+		s.pushAgain = false
+		at = time.Now()
 	case !s.subscribeDeadline.IsZero():
 		at = s.subscribeDeadline
 	case s.hasResourcesForOldRoutes() && s.isRemovalScheduled():

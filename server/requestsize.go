@@ -27,7 +27,8 @@ func (c *fieldCounter) add(data []byte, message protoreflect.MessageDescriptor) 
 		if size < 0 {
 			return protowire.ParseError(size)
 		}
-		encodedField, field := data[:size], message.Fields().ByNumber(number)
+		encodedField := data[:size]
+		field := message.Fields().ByNumber(number)
 		data = data[size:]
 
 		if field != nil && field.Name() == "initial_resource_versions" {

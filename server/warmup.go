@@ -22,7 +22,9 @@ type warmUp struct {
 // updateWarmUp starts, extends or ends the warm-up. Each push calls it before it sends anything.
 func (s *stream) updateWarmUp(snap *snapshot.Snapshot) {
 	delay := s.server.config.WarmUpDelay
-	routes, hosts, rules := s.subscriptionTo(resource.VirtualService), s.subscriptionTo(resource.ServiceEntry), s.subscriptionTo(resource.DestinationRule)
+	routes := s.subscriptionTo(resource.VirtualService)
+	hosts := s.subscriptionTo(resource.ServiceEntry)
+	rules := s.subscriptionTo(resource.DestinationRule)
 	if delay > 0 && s.previous != nil {
 		s.updateFirstWarmUp(snap, hosts, rules)
 		return
@@ -33,7 +35,8 @@ func (s *stream) updateWarmUp(snap *snapshot.Snapshot) {
 			return
 		}
 	}
-	now, w := time.Now(), &s.warmUp
+	now := time.Now()
+	w := &s.warmUp
 	switch {
 	case routes.sent == snap.XDSResources(resource.VirtualService):
 		*w = warmUp{}
@@ -56,7 +59,10 @@ func (s *stream) updateWarmUp(snap *snapshot.Snapshot) {
 // warm-up always ends on time, regardless of the client's acknowledgments, because a starting istiod exits if
 // it does not receive its routes.
 func (s *stream) updateFirstWarmUp(snap *snapshot.Snapshot, hosts, rules *subscription) {
-	now, w, delay, had := time.Now(), &s.warmUp, s.server.config.WarmUpDelay, s.previous.XDSResources
+	now := time.Now()
+	w := &s.warmUp
+	delay := s.server.config.WarmUpDelay
+	had := s.previous.XDSResources
 	isAcked := func(sub *subscription) bool { return sub != nil && sub.sent != nil && sub.isAcked() }
 	switch {
 	case !w.isActive():
@@ -64,7 +70,8 @@ func (s *stream) updateFirstWarmUp(snap *snapshot.Snapshot, hosts, rules *subscr
 			*w = warmUp{startedAt: now, endsAt: now.Add(maxWarmUps * delay)}
 		}
 	case !now.Before(w.endsAt):
-		*w, s.previous = warmUp{}, nil
+		*w = warmUp{}
+		s.previous = nil
 	case isAcked(hosts) && isAcked(rules) && now.Add(delay).Before(w.endsAt):
 		w.endsAt = now.Add(delay)
 	}

@@ -89,7 +89,8 @@ func (c *sharedCache) put(of sharedKey, made unitOutput) {
 func (c *sharedCache) clear() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.units, c.classes = nil, nil
+	c.units = nil
+	c.classes = nil
 }
 
 // unitBuild generates one unit's objects for a sequence of clusters.
@@ -123,7 +124,8 @@ func (u *unitBuild) forCluster(cluster intent.Path, last unitOutput, usePool boo
 		return unitOutput{}, true
 	}
 	if u.records == nil {
-		u.records, u.classOf = u.state.RecordsOf(u.clusters), u.sharedInState.classesOf(u.state, u.unit, u.parts)
+		u.records = u.state.RecordsOf(u.clusters)
+		u.classOf = u.sharedInState.classesOf(u.state, u.unit, u.parts)
 	}
 	record := u.records[u.next]
 	class := u.classOf(record)
@@ -147,16 +149,21 @@ func (b *builder) generate(st *state.State, unit, cluster *intent.Object, parts 
 		}
 		if r := recover(); r != nil {
 			b.log.Error("generator panicked", "intent", string(unit.Path), "cluster", cluster.Path.ClusterName(), "panic", fmt.Sprint(r))
-			made, reliable = last.afterPanic(unit.Path, parts), false
+			made = last.afterPanic(unit.Path, parts)
+			reliable = false
 		}
 	}()
 	class := b.sharedInState.classesOf(st, unit, parts)(cluster)
 	if !class.IsShared() {
 		return b.encode(st, unit, cluster, parts, usePool), true
 	}
-	cache, key := b.sharedInState, sharedKey{unit: unit, parts: parts, class: class, state: st}
+	cache := b.sharedInState
+	key := sharedKey{unit: unit, parts: parts, class: class, state: st}
 	if unit.Kind() == intent.KindIstioResource {
-		cache, key.state, key.namespace, key.isAmbient = b.shared, nil, st.ResourceNamespace(unit), plan.ConfiguresZtunnel(st, unit, cluster)
+		cache = b.shared
+		key.state = nil
+		key.namespace = st.ResourceNamespace(unit)
+		key.isAmbient = plan.ConfiguresZtunnel(st, unit, cluster)
 	}
 	made = cache.get(key)
 	if made == (unitOutput{}) {
@@ -206,11 +213,13 @@ func (b *builder) build(cluster, of intent.Path, usePool bool, workers int) *Sna
 	var units []intent.Path
 	var own unitOutput
 	if of == "" {
-		units, own = plan.ClusterUnits(st, cluster), b.recordOutput(record)
+		units = plan.ClusterUnits(st, cluster)
+		own = b.recordOutput(record)
 	} else {
 		units = plan.UnitsOfIntent(st, cluster, of)
 	}
-	made, unknown := make([]unitOutput, len(units)), unitOutput{{isUnknown: true}}
+	made := make([]unitOutput, len(units))
+	unknown := unitOutput{{isUnknown: true}}
 	forEach(len(units), workers, func(i int) {
 		made[i], _ = b.generate(st, st.Get(units[i]), record, plan.AllParts, unknown, usePool)
 	})

@@ -20,8 +20,10 @@ func (s *Snapshot) Description() Description {
 // WithDescription returns a copy of s, a result of [Mirror.Next], with d applied. If d describes the original
 // snapshot on the hub, the copy has the same delivery channels and versions as the original.
 func (s *Snapshot) WithDescription(d Description) *Snapshot {
-	next, v := *s, *s.view
-	next.Delivery, next.view = d.Delivery, &v
+	next := *s
+	v := *s.view
+	next.Delivery = d.Delivery
+	next.view = &v
 	v.summary = &viewSummary{types: s.summary.types}
 	if d.HasAmbientPods {
 		v.summary.ambient = 1

@@ -24,7 +24,9 @@ type destination struct{ host, subset string }
 // The cost is proportional to the number of resources that differ between s and the client's sets. The result is
 // cached, and shared by all clients that have the same sets.
 func (s *Snapshot) RoutesToNewDestination(routes, hosts, rules *ResourceSet) bool {
-	nextRoutes, nextHosts, nextRules := s.XDSResources(resource.VirtualService), s.XDSResources(resource.ServiceEntry), s.XDSResources(resource.DestinationRule)
+	nextRoutes := s.XDSResources(resource.VirtualService)
+	nextHosts := s.XDSResources(resource.ServiceEntry)
+	nextRules := s.XDSResources(resource.DestinationRule)
 	if nextRoutes == routes || nextHosts == hosts && nextRules == rules {
 		return false
 	}

@@ -87,7 +87,10 @@ func (p *resourcePool) derive(from *ResourceSet, changes []resource.Change, targ
 func (p *resourcePool) getOrCreate(t *resource.Type, sum setHash, build func() *ResourceSet) *ResourceSet {
 	return p.sets.getOrCreate(setKey{t.ID, sum}, func() *ResourceSet {
 		set := build()
-		set.Type, set.hash, set.version, set.pool = t, sum, sum.version(t), p
+		set.Type = t
+		set.hash = sum
+		set.version = sum.version(t)
+		set.pool = p
 		set.encoded = map[messageKey]sharedBytes{}
 		return set
 	})

@@ -102,8 +102,10 @@ func (c *Cache) publish(u *stateUpdate) {
 	defer c.mu.Unlock()
 	for cluster := range u.changed {
 		entry := c.entry(cluster)
-		before, next := entry.snapshot, u.snapshots[cluster]
-		entry.snapshot, entry.summary = next, u.summaries[cluster]
+		before := entry.snapshot
+		next := u.snapshots[cluster]
+		entry.snapshot = next
+		entry.summary = u.summaries[cluster]
 		if types := difference(before, next); types != 0 {
 			for w := range entry.watches {
 				w.pending.Or(uint64(types))

@@ -88,7 +88,8 @@ func retainPolicyFilters(old, next *ResourceSet) []resource.Change {
 // another one still protects the workloads.
 func retainPolicies(old, next *ResourceSet) (kept []resource.Change) {
 	for _, name := range next.differingNames(old) {
-		o, is := old.Get(name), next.Get(name)
+		o := old.Get(name)
+		is := next.Get(name)
 		switch {
 		case o == nil || is != nil && is.Workloads == o.Workloads:
 		case !onlyDenies(o) && next.hasPolicyFor(o.Namespace, o.Workloads):
@@ -255,7 +256,8 @@ func retainSidecarHosts(old, next *ResourceSet) (changes []resource.Change) {
 			changes = append(changes, resource.Change{Old: o})
 			continue
 		}
-		spec, widened := specOf[*networking.Sidecar](o), false
+		spec := specOf[*networking.Sidecar](o)
+		widened := false
 		for _, sidecar := range before {
 			widened = addHosts(spec, sidecar) || widened
 		}

@@ -34,7 +34,8 @@ type newerEntry struct {
 
 func (h *hostIndex) add(o *resource.Resource) {
 	e := &newerEntry{object: o, spec: specOf[*networking.ServiceEntry](o)}
-	h.order, h.byName[o.FullName()] = append(h.order, e), e
+	h.order = append(h.order, e)
+	h.byName[o.FullName()] = e
 	for _, host := range e.spec.Hosts {
 		h.inNamespace[o.Namespace+"/"+host] = append(h.inNamespace[o.Namespace+"/"+host], e)
 		for _, namespace := range resource.VisibleNamespaces(o.Namespace, e.spec.ExportTo) {
@@ -127,7 +128,9 @@ func (h *hostIndex) addMissingExports(e *newerEntry, namespaces []string) {
 			return other == e || !slices.Contains(other.retainedFor, namespace)
 		})
 		if namespace != "*" && namespace != "~" && !hasHost {
-			e.spec.ExportTo, e.retainedFor, e.changed = append(e.spec.ExportTo, namespace), append(e.retainedFor, namespace), true
+			e.spec.ExportTo = append(e.spec.ExportTo, namespace)
+			e.retainedFor = append(e.retainedFor, namespace)
+			e.changed = true
 			h.visible[namespace+"/"+host] = append(h.visible[namespace+"/"+host], e)
 		}
 	}
@@ -141,16 +144,21 @@ func (e *newerEntry) retainResolution(from *networking.ServiceEntry) {
 	switch {
 	case from.Resolution == dns && e.spec.Resolution == static && !generate.HasNoEndpoints(e.spec):
 		// An EnvoyFilter may still turn the host into an aggregate, which Envoy rejects for a STATIC entry.
-		e.spec.Resolution, e.changed = dns, true
+		e.spec.Resolution = dns
+		e.changed = true
 	case from.Resolution == static && len(from.Endpoints) > 0 && leadsToService && hasSamePorts(from, e.spec):
 		// The service has moved to this cluster. Without the old endpoints, proxies would have none until they
 		// resolve the service's DNS name.
-		e.spec.Resolution, e.spec.Endpoints, e.spec.SubjectAltNames, e.changed = static, from.Endpoints, from.SubjectAltNames, true
+		e.spec.Resolution = static
+		e.spec.Endpoints = from.Endpoints
+		e.spec.SubjectAltNames = from.SubjectAltNames
+		e.changed = true
 	case !leadsToService && replacesAddressesWithNames(from, e.spec):
 		// When a STATIC entry changes to DNS, istiod removes its endpoints from the proxies immediately, before
 		// they have resolved the names. Change only the resolution first, because IP addresses need no lookup.
 		// After that, Envoy keeps using the old endpoints until it has resolved the new ones.
-		e.spec.Endpoints, e.changed = from.Endpoints, true
+		e.spec.Endpoints = from.Endpoints
+		e.changed = true
 	}
 }
 
@@ -204,7 +212,8 @@ func (e *newerEntry) addMissingLabels(from *networking.ServiceEntry) {
 		}
 		i := slices.IndexFunc(same, func(ep *networking.WorkloadEntry) bool { return !labels.Conflicts(ep.Labels, before.Labels) })
 		if i < 0 {
-			i, same = len(same), append(same, proto.CloneOf(same[0]))
+			i = len(same)
+			same = append(same, proto.CloneOf(same[0]))
 			same[i].Labels, e.spec.Endpoints = nil, append(e.spec.Endpoints, same[i])
 		}
 		merged := labels.Merge(before.Labels, same[i].Labels)

@@ -104,7 +104,8 @@ func (u *stateUpdate) applyDelta(cluster intent.Path, d clusterDelta) {
 		u.removeCluster(cluster)
 		return
 	}
-	before, snap := u.summaries[cluster], u.snapshots[cluster]
+	before := u.summaries[cluster]
+	snap := u.snapshots[cluster]
 	if before == nil {
 		u.unbuilt[cluster] = struct{}{}
 		return
@@ -123,7 +124,8 @@ func (u *stateUpdate) applyDelta(cluster intent.Path, d clusterDelta) {
 		next := newSnapshot(record, u.next.state.Revision(), u.next.pool.nextView(snap.view, d))
 		next.BuildSpan = u.trace.context()
 		if next.Summary().hasSameContent(before) {
-			next.Revision, next.BuildSpan = snap.Revision, snap.BuildSpan
+			next.Revision = snap.Revision
+			next.BuildSpan = snap.BuildSpan
 		}
 		u.snapshots[cluster] = next
 		u.setSummary(cluster, next.Summary())
@@ -185,7 +187,8 @@ func (u *stateUpdate) buildClusters(clusters []intent.Path, watched func(intent.
 	if len(clusters) == 1 && watched(clusters[0]) {
 		workers = maxWorkers()
 	}
-	snaps, kept := make([]*Snapshot, len(clusters)), make([]bool, len(clusters))
+	snaps := make([]*Snapshot, len(clusters))
+	kept := make([]bool, len(clusters))
 	forEach(len(clusters), maxWorkers(), func(i int) {
 		kept[i] = watched(clusters[i])
 		snaps[i] = u.next.build(clusters[i], "", kept[i], workers)
@@ -221,7 +224,8 @@ func (u *stateUpdate) withoutKnownViews(clusters []intent.Path) (first, alike []
 		} else if seen[s.hash] {
 			alike = append(alike, cluster)
 		} else {
-			first, seen[s.hash] = append(first, cluster), true
+			first = append(first, cluster)
+			seen[s.hash] = true
 		}
 	}
 	return first, alike

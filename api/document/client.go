@@ -80,16 +80,19 @@ func shortenClient(p intent.Path, client *intent.ClientSpec, accessPoints []*int
 		Deny: shortenRules(v1.Deny, accessPoints), EMCO: v1.EMCOClient{ServiceName: client.ServiceName},
 	}
 	if ref := client.Group; ref != nil {
-		spec.Project, spec.Group = ref.Project, ref.Group
+		spec.Project = ref.Project
+		spec.Group = ref.Group
 	}
 
 	switch allow := shortenRules(v1.Allow, accessPoints); {
 	case client.Access == v1.AccessListed:
 		spec.Allow = append([]v1.Rule{}, allow...) // nil would allow all calls
 	case client.Access == v1.AccessAll:
-		spec.EMCO.Access, spec.EMCO.IgnoredRules = v1.AccessAll, allow
+		spec.EMCO.Access = v1.AccessAll
+		spec.EMCO.IgnoredRules = allow
 	case len(allow) > 0:
-		spec.EMCO.Access, spec.Allow = v1.AccessImplied, allow
+		spec.EMCO.Access = v1.AccessImplied
+		spec.Allow = allow
 	}
 	return withoutDefaults(spec, v1.ClientSpec{App: p.Name(), Project: p.Project().Name()})
 }

@@ -62,7 +62,8 @@ func shortenCluster(record *v1.ClusterSpec, isRetired bool) v1.ClusterSpec {
 	defaults.Normalize()
 
 	spec := withoutDefaults(*record, defaults)
-	spec.Retired, spec.Gateways = spec.Retired || isRetired, nil
+	spec.Retired = spec.Retired || isRetired
+	spec.Gateways = nil
 	for i, g := range record.Gateways {
 		usual := defaults.Gateways[i]
 		usual.Name = ""

@@ -198,7 +198,8 @@ func (d *decoder) setSpec(o *Decoded, spec any, at string) {
 // defaultToName sets the spec field that value points to, if it is empty, to the object's name.
 func (d *Decoded) defaultToName(name string, value *string) {
 	if *value == "" {
-		*value, d.Defaults["/spec/"+name] = d.Object.Path.BaseName(), "the object's name"
+		*value = d.Object.Path.BaseName()
+		d.Defaults["/spec/"+name] = "the object's name"
 	}
 }
 

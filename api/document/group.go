@@ -23,13 +23,15 @@ func (d *decoder) expandGroup(o *Decoded, spec *v1.GroupSpec) *intent.GroupSpec 
 	}
 	o.sources["/spec/logicalCloud"], o.sources["/spec/appContexts"] = "/spec/emco/logicalCloud", "/spec/emco/appContexts"
 	if spec.Namespace == "" && spec.EMCO.LogicalCloud == "" {
-		group.Namespace, o.Defaults["/spec/namespace"] = o.Object.Path.Project().Name(), "the name of the project"
+		group.Namespace = o.Object.Path.Project().Name()
+		o.Defaults["/spec/namespace"] = "the name of the project"
 	}
 	for _, client := range spec.Clients {
 		group.Clients = append(group.Clients, intent.GroupClient(client))
 	}
 
-	accounts, labels := map[string]string{}, map[string]map[string]string{}
+	accounts := map[string]string{}
+	labels := map[string]map[string]string{}
 	for _, placement := range group.Placements {
 		accounts[placement.App] = placement.App
 	}
@@ -38,7 +40,8 @@ func (d *decoder) expandGroup(o *Decoded, spec *v1.GroupSpec) *intent.GroupSpec 
 			d.refuse("/spec/apps", "invalid app name: %s", fault)
 			continue
 		}
-		app, at := spec.Apps[name], "/spec/apps/"+name
+		app := spec.Apps[name]
+		at := "/spec/apps/" + name
 		o.sources["/spec/appLabels/"+name], o.sources["/spec/serviceAccounts/"+name] = at+"/labels", at+"/serviceAccount"
 		if accounts[name] = cmp.Or(app.ServiceAccount, name); app.Labels != nil {
 			labels[name] = app.Labels
@@ -71,7 +74,8 @@ func (d *decoder) expandPlacements(o *Decoded, entries []v1.Placement) (placemen
 		}
 
 		for j, app := range entry.Apps {
-			pointer, source := "/spec/placements/"+strconv.Itoa(len(placements)), at+"/apps/"+strconv.Itoa(j)
+			pointer := "/spec/placements/" + strconv.Itoa(len(placements))
+			source := at + "/apps/" + strconv.Itoa(j)
 			o.addSelectorSources(pointer, at, entry.ClusterSelector, entry.EMCO.EMCOSelector)
 			o.sources[pointer+"/app"], o.sources[pointer+"/placementIntent"] = source, at+"/emco/placementIntent"
 			if fault := field.CheckName(app); fault != "" {
@@ -79,7 +83,8 @@ func (d *decoder) expandPlacements(o *Decoded, entries []v1.Placement) (placemen
 			} else if first, isPlaced := entryOf[app]; isPlaced {
 				d.refuse(source, "%s is already in placements[%d]: an app can have only one placement, which must include all of its clusters", app, first)
 			}
-			entryOf[app], placement.App = i, app
+			entryOf[app] = i
+			placement.App = app
 			placements = append(placements, placement)
 		}
 	}
@@ -110,7 +115,8 @@ func shortenPlacements(placements []intent.Placement) (entries []v1.Placement) {
 		entry := v1.Placement{DataPlane: p.DataPlane, EMCO: v1.EMCOPlacement{PlacementIntent: p.PlacementIntent}}
 		entry.ClusterSelector, entry.EMCO.EMCOSelector = shortenSelector(p.ClusterSelector())
 		if entries == nil || !reflect.DeepEqual(entry, last) {
-			entries, last = append(entries, entry), entry
+			entries = append(entries, entry)
+			last = entry
 		}
 		apps := &entries[len(entries)-1].Apps
 		*apps = append(*apps, p.App)

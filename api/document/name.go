@@ -18,7 +18,8 @@ func Name(p intent.Path) string {
 	if kind == "" {
 		return string(p)
 	}
-	noun, name := NounOf(kind).Singular, FullName(p)
+	noun := NounOf(kind).Singular
+	name := FullName(p)
 	if isNamedAfterCluster(kind) {
 		name = intent.FormatClusters(name)
 	}
@@ -67,7 +68,8 @@ func FullName(p intent.Path) string { return strings.Join(namesOf(p), "/") }
 // catalog/frontend, prod/catalog/frontend, shop/prod/catalog/frontend, and frontend. The qualifiers of groups and
 // intents may be omitted. Only the full name is guaranteed to be unique.
 func Spellings(p intent.Path) []string {
-	names, full := namesOf(p), FullName(p)
+	names := namesOf(p)
+	full := FullName(p)
 	switch kind := p.Kind(); {
 	case kind == intent.KindGroup:
 		return slices.Compact([]string{p.Name(), p.BaseName(), full})

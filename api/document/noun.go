@@ -49,14 +49,16 @@ func NounOf(kind intent.Kind) Noun {
 func ParseNoun(word string) (Noun, error) {
 	plain := strings.ToLower(strings.ReplaceAll(word, "-", ""))
 	for _, kind := range intent.AllKinds {
-		n, rest := NounOf(kind), strings.ToLower(string(kind))
+		n := NounOf(kind)
+		rest := strings.ToLower(string(kind))
 		if slices.Contains([]string{n.Singular, n.Plural, rest, rest + "s"}, plain) || slices.Contains(n.Aliases, plain) {
 			return n, nil
 		}
 	}
 	var singulars, plurals []string
 	for _, n := range Nouns {
-		singulars, plurals = append(singulars, n.Singular), append(plurals, n.Plural)
+		singulars = append(singulars, n.Singular)
+		plurals = append(plurals, n.Plural)
 	}
 	if similar := FindSimilar(plain, slices.Concat(singulars, plurals)); len(similar) > 0 {
 		return Noun{}, fmt.Errorf("unknown kind %q: did you mean %s?", word, similar[0])

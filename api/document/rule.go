@@ -24,7 +24,8 @@ func (d *decoder) expandRules(client *Decoded, action v1.Action, rules []v1.Rule
 		isTaken[rule.Name] = true
 	}
 
-	byMethod, number := map[string]*Decoded{}, 0
+	byMethod := map[string]*Decoded{}
+	number := 0
 	for i, rule := range rules {
 		at := list + "/" + strconv.Itoa(i)
 		if rule.Call != "" {
@@ -146,7 +147,8 @@ func shortenRules(action v1.Action, points []*intent.Object) (rules []v1.Rule) {
 
 // HasShortForm reports whether rules in the short form expand to exactly the access point o.
 func HasShortForm(o *intent.Object) bool {
-	rule, spec := longRule(o), o.AccessPointSpec()
+	rule := longRule(o)
+	spec := o.AccessPointSpec()
 	if len(spec.Access) != 1 {
 		return false
 	}

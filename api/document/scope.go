@@ -59,7 +59,8 @@ func fillTemplate(kind intent.Kind, names []string) intent.Path {
 	segments := slices.Clone(templates[kind])
 	for i, segment := range segments {
 		if strings.HasPrefix(segment, "{") {
-			segments[i], names = names[0], names[1:]
+			segments[i] = names[0]
+			names = names[1:]
 		}
 	}
 	return intent.Path(strings.Join(segments, "/"))
@@ -88,7 +89,8 @@ func FillIdentity(doc map[string]any, p intent.Path) {
 			}
 		}
 	}
-	form, scopes := FormOf(p.Kind()), map[string]any{}
+	form := FormOf(p.Kind())
+	scopes := map[string]any{}
 	form.addScopes(scopes, p)
 	fill(doc, map[string]any{"apiVersion": v1.APIVersion, "kind": form.Name, "metadata": scopes})
 	if metadata, isObject := doc["metadata"].(map[string]any); isObject {

@@ -41,7 +41,8 @@ func (d *decoder) defaultProtocols(o *Decoded, service *v1.ServiceSpec) {
 		case service.ExternalSupport:
 			d.refuse(at, "is required with externalSupport because gateways expose each protocol differently: specify a protocol such as HTTP, TLS or TCP")
 		default:
-			*protocol, o.Defaults[at] = "TCP", "TCP"
+			*protocol = "TCP"
+			o.Defaults[at] = "TCP"
 		}
 	}
 	setDefault("/spec/protocol", &service.Protocol)

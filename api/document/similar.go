@@ -13,7 +13,8 @@ func FindSimilar(name string, known []string) (similar []string) {
 		}
 		switch distance := editDistance(name, k); {
 		case distance < least:
-			least, similar = distance, []string{k}
+			least = distance
+			similar = []string{k}
 		case distance == least:
 			similar = append(similar, k)
 		}
@@ -24,7 +25,9 @@ func FindSimilar(name string, known []string) (similar []string) {
 // editDistance returns the number of insertions, deletions, substitutions and adjacent transpositions that turn
 // a into b.
 func editDistance(a, b string) int {
-	older, previous, row := make([]int, len(b)+1), make([]int, len(b)+1), make([]int, len(b)+1)
+	older := make([]int, len(b)+1)
+	previous := make([]int, len(b)+1)
+	row := make([]int, len(b)+1)
 	for j := range row {
 		row[j] = j
 	}

@@ -75,7 +75,8 @@ func yamlNode(value any) *yaml.Node {
 			node.Content = append(node.Content, yamlNode(item))
 		}
 	case string:
-		node.Tag, node.Value = "!!str", value
+		node.Tag = "!!str"
+		node.Value = value
 		if plainLines.MatchString(value) {
 			node.Style = yaml.LiteralStyle
 		} else if !plainLine.MatchString(value) || oldBoolean.MatchString(value) {

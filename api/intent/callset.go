@@ -204,9 +204,11 @@ func WorkloadPorts(service *v1.ServiceSpec, ap *v1.AccessPointSpec) AccessPointP
 	if len(ap.Ports) == 0 {
 		return out
 	}
-	ports, isHTTP := service.AllPorts(), service.IsHTTP()
+	ports := service.AllPorts()
+	isHTTP := service.IsHTTP()
 	for _, number := range ap.Ports {
-		target, http := number, isHTTP
+		target := number
+		http := isHTTP
 		for _, port := range ports {
 			if port.TargetPort == number {
 				http = port.Protocol.IsHTTP()
@@ -214,7 +216,8 @@ func WorkloadPorts(service *v1.ServiceSpec, ap *v1.AccessPointSpec) AccessPointP
 		}
 		for _, port := range ports {
 			if port.Port == number {
-				target, http = port.PodPort(), port.Protocol.IsHTTP()
+				target = port.PodPort()
+				http = port.Protocol.IsHTTP()
 			}
 		}
 		if http {

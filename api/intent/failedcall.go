@@ -79,7 +79,9 @@ type FailedCallKey struct {
 // Call returns the key under which all requests of a call are summed. A denial depends on the request, so it keeps its key.
 func (k FailedCallKey) Call() FailedCallKey {
 	if k.Reason != FailureDenied {
-		k.Method, k.Path, k.Address = "", "", ""
+		k.Method = ""
+		k.Path = ""
+		k.Address = ""
 	}
 	return k
 }

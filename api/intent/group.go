@@ -81,9 +81,11 @@ func (g *GroupSpec) Validate(v *field.Violations) {
 	}
 	g.DataPlane.Validate(v)
 	validateGroupClients(v.In("clients"), g.Clients)
-	apps, names := map[string]int{}, map[string]int{}
+	apps := map[string]int{}
+	names := map[string]int{}
 	for i := range g.Placements {
-		p, at := &g.Placements[i], v.In("placements").At(i)
+		p := &g.Placements[i]
+		at := v.In("placements").At(i)
 		at.In("app").Check(field.CheckName(p.App))
 		if first, ok := apps[p.App]; ok {
 			at.In("app").Add("%q already has a placement at index %d: list all of its clusters there", p.App, first)

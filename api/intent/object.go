@@ -32,8 +32,12 @@ type Object struct {
 // no version of its own.
 func (o *Object) WithVersionOf(service *Object) *Object {
 	entry := *o
-	m, from := &entry.Metadata, &service.Metadata
-	m.ResourceVersion, m.Generation, m.CreatedAt, m.UpdatedAt = from.ResourceVersion, from.Generation, from.CreatedAt, from.UpdatedAt
+	m := &entry.Metadata
+	from := &service.Metadata
+	m.ResourceVersion = from.ResourceVersion
+	m.Generation = from.Generation
+	m.CreatedAt = from.CreatedAt
+	m.UpdatedAt = from.UpdatedAt
 	return &entry
 }
 

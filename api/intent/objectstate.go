@@ -20,7 +20,9 @@ func ValidateState(s *v1.ObjectState, p Path) error {
 	if s.Served && p.Kind() != KindCluster {
 		v.In("served").Add("is valid only for a cluster")
 	}
-	if vip, at := s.VirtualAddresses, v.In("virtualAddresses"); vip != nil {
+	vip := s.VirtualAddresses
+	at := v.In("virtualAddresses")
+	if vip != nil {
 		isService := p.Kind() == KindService || p.Kind() == KindExternalService
 		isValidV4 := vip.V4.Is4() && vip.V4.IsGlobalUnicast()
 		isValidV6 := vip.V6.Is6() && vip.V6.IsGlobalUnicast()

@@ -107,8 +107,10 @@ func (p Path) locate() (kind Kind, enclosing Path) {
 		case isMatch && after == "":
 			return nodes[i].kind, enclosing
 		case isMatch:
-			enclosing, rest = p[:len(p)-len(after)], after
-			nodes, i = nodes[i].children, -1
+			enclosing = p[:len(p)-len(after)]
+			rest = after
+			nodes = nodes[i].children
+			i = -1
 		}
 	}
 	return "", ""

@@ -57,7 +57,9 @@ func mergeInto(s, other *v1.ServiceSpec) {
 // field's service tag determines whether it is shared (see [ServiceSpec]). Untagged fields follow defaultRule.
 func mergeShared(ours, theirs reflect.Value, defaultRule string, v *field.Violations, other field.Mention) {
 	for i := range ours.NumField() {
-		tag, a, b := ours.Type().Field(i).Tag, ours.Field(i), theirs.Field(i)
+		tag := ours.Type().Field(i).Tag
+		a := ours.Field(i)
+		b := theirs.Field(i)
 		name, _, _ := strings.Cut(tag.Get("json"), ",")
 		switch rule := cmp.Or(tag.Get("service"), defaultRule); {
 		case rule == "" || b.IsZero():
@@ -89,7 +91,8 @@ func describePort(p v1.ServicePort) string {
 // intent for the same service. Messages refer to other as otherName. host and podLabels return an intent's
 // global name and pod labels.
 func CheckAgreement(in, other *Object, otherName field.Mention, host, podLabels func(*Object) string, v *field.Violations) {
-	spec, theirs := in.ServiceSpec(), other.ServiceSpec()
+	spec := in.ServiceSpec()
+	theirs := other.ServiceSpec()
 	same := func(at *field.Violations, ours, theirs string) {
 		if ours != theirs {
 			at.Add("%s describes the same service with %q: use the same value", otherName, theirs)
@@ -102,7 +105,9 @@ func CheckAgreement(in, other *Object, otherName field.Mention, host, podLabels 
 		sidecar := map[bool]string{true: "yes", false: "no"}
 		same(v.In("management").In("sidecarProxy"), sidecar[spec.HasSidecar()], sidecar[theirs.HasSidecar()])
 	}
-	if ours, mode := spec.TLSMode(), theirs.TLSMode(); ours != mode && (ours == v1.TLSSimple || mode == v1.TLSSimple) {
+	ours := spec.TLSMode()
+	mode := theirs.TLSMode()
+	if ours != mode && (ours == v1.TLSSimple || mode == v1.TLSSimple) {
 		// With SIMPLE, the app itself terminates TLS. With the other modes, the app receives plaintext.
 		same(v.In("management").In("tlsType"), ours, mode)
 	}

@@ -12,10 +12,13 @@ import (
 func Compare[S ~string](a, b S) int {
 	x, y := string(a), string(b)
 	for x != "" && y != "" {
-		m, n := countDigits(x), countDigits(y)
+		m := countDigits(x)
+		n := countDigits(y)
 		order := 0
 		if m == 0 || n == 0 {
-			order, m, n = cmp.Compare(x[0], y[0]), 1, 1
+			order = cmp.Compare(x[0], y[0])
+			m = 1
+			n = 1
 		} else {
 			first, second := strings.TrimLeft(x[:m], "0"), strings.TrimLeft(y[:n], "0")
 			order = cmp.Or(cmp.Compare(len(first), len(second)), strings.Compare(first, second))

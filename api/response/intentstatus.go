@@ -29,7 +29,8 @@ type IntentStatus struct {
 
 // Tally counts the intent's clusters by their states.
 func (s *IntentStatus) Tally() (sync, health Tally) {
-	sync, health = Tally{}, Tally{}
+	sync = Tally{}
+	health = Tally{}
 	for _, d := range s.Clusters {
 		n := len(ExpandClusters([]string{d.Cluster}, s.ClusterGroups))
 		sync[d.Sync.State] += n

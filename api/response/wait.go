@@ -49,7 +49,8 @@ func (s *IntentStatus) Progress(c WaitCondition) (p WaitProgress) {
 		}
 	}
 	if exists && len(p.Skipped) == len(s.Clusters) { // keep waiting: there is no evidence that the intent reached any cluster
-		p.Awaited, p.Skipped = p.Skipped, nil
+		p.Awaited = p.Skipped
+		p.Skipped = nil
 	}
 	return p
 }

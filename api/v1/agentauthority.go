@@ -88,7 +88,8 @@ func (a *AgentCASpec) WithKeysOf(earlier *AgentCASpec) *AgentCASpec {
 	if err != nil {
 		return a
 	}
-	known, text := slices.Concat(parseKeys(a.PrivateKey), parseKeys(earlier.PrivateKey)), ""
+	known := slices.Concat(parseKeys(a.PrivateKey), parseKeys(earlier.PrivateKey))
+	text := ""
 	for _, c := range certificates {
 		if i := slices.IndexFunc(known, func(k pemKey) bool { return k.key.PublicKey.Equal(c.PublicKey) }); i >= 0 {
 			text += string(pem.EncodeToMemory(known[i].block))

@@ -147,9 +147,12 @@ func (c *ClusterSpec) OmitsTrustDomain() bool { return c.TrustDomain == "" || c.
 // them. The source of the mesh CA comes with the trust domain.
 func (c *ClusterSpec) WithOmittedFrom(other *ClusterSpec) *ClusterSpec {
 	out := *c
-	out.Network, out.ReportFailedCalls = cmp.Or(c.Network, other.Network), cmp.Or(c.ReportFailedCalls, other.ReportFailedCalls)
+	out.Network = cmp.Or(c.Network, other.Network)
+	out.ReportFailedCalls = cmp.Or(c.ReportFailedCalls, other.ReportFailedCalls)
 	if c.OmitsTrustDomain() {
-		out.TrustDomain, out.IsTrustDomainAssumed, out.MeshCA = other.TrustDomain, other.IsTrustDomainAssumed, cmp.Or(c.MeshCA, other.MeshCA)
+		out.TrustDomain = other.TrustDomain
+		out.IsTrustDomainAssumed = other.IsTrustDomainAssumed
+		out.MeshCA = cmp.Or(c.MeshCA, other.MeshCA)
 	}
 	return &out
 }
@@ -343,7 +346,8 @@ func (c *ClusterSpec) validateGateways(v *field.Violations) {
 	names := map[string]int{}
 	roles := map[GatewayRole]int{}
 	for i := range c.Gateways {
-		g, at := &c.Gateways[i], v.At(i)
+		g := &c.Gateways[i]
+		at := v.At(i)
 		g.validate(at)
 		if first, ok := names[g.Name]; ok {
 			at.In("name").Add("%q is already the name of gateway %d", g.Name, first)

@@ -48,7 +48,8 @@ func (r *GeneratorResultSpec) Normalize() {
 func (r *GeneratorResultSpec) Validate(v *field.Violations) {
 	seen := map[string]int{}
 	for i := range r.Objects {
-		o, at := &r.Objects[i].Resource, v.In("objects").At(i).In("resource")
+		o := &r.Objects[i].Resource
+		at := v.In("objects").At(i).In("resource")
 		o.Validate(at)
 		if o.Metadata.Namespace == "" {
 			at.In("metadata").In("namespace").Add("must not be empty")

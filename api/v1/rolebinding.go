@@ -61,7 +61,8 @@ func (r *RoleBindingSpec) Normalize() { r.Role = Role(strings.ToLower(string(r.R
 // Validate adds the violations that can be detected without other documents to v.
 func (r *RoleBindingSpec) Validate(v *field.Violations) {
 	v.In("role").OneOf(string(r.Role), string(Viewer), string(Editor), string(Installer), string(ClusterRole), string(Admin))
-	ofProject, ofCluster := r.Role == Viewer || r.Role == Editor, r.Role == Installer || r.Role == ClusterRole
+	ofProject := r.Role == Viewer || r.Role == Editor
+	ofCluster := r.Role == Installer || r.Role == ClusterRole
 	switch {
 	case !ofProject && r.Project != "":
 		v.In("project").Add("the role %s does not apply to a project: omit this field", field.Clip(string(r.Role)))

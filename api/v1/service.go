@@ -352,7 +352,8 @@ func (s *ServiceSpec) validatePorts(v *field.Violations) {
 		port int
 		udp  bool
 	}
-	numbers, names := map[transport]bool{{s.Port, s.Protocol == "UDP"}: true}, map[string]bool{PortName(s.Protocol, s.Port): true}
+	numbers := map[transport]bool{{s.Port, s.Protocol == "UDP"}: true}
+	names := map[string]bool{PortName(s.Protocol, s.Port): true}
 	for i, p := range s.Ports {
 		at := v.At(i)
 		if p.Name != "" {
@@ -374,7 +375,8 @@ func (s *ServiceSpec) validatePorts(v *field.Violations) {
 		if names[name] && !numbers[number] {
 			at.In("name").Add("%q is already the name of another port of this service", name)
 		}
-		numbers[number], names[name] = true, true
+		numbers[number] = true
+		names[name] = true
 	}
 }
 

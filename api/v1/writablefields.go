@@ -140,7 +140,8 @@ func (c *ClusterSpec) withOwnIstio() *ClusterSpec {
 // [ClusterFields].
 func (c *ClusterSpec) FieldDigest(name string) string {
 	stated := *c // an omitted value equals an empty one
-	stated.Network, stated.ReportFailedCalls = new(c.NetworkName()), new(c.ReportsFailedCalls())
+	stated.Network = new(c.NetworkName())
+	stated.ReportFailedCalls = new(c.ReportsFailedCalls())
 	text, _ := json.Marshal(new(ClusterSpec).WithFields(&stated, []string{name})) //nolint:errchkjson // A cluster record always encodes.
 	return fmt.Sprintf("%x", sha256.Sum256(text))
 }

@@ -38,7 +38,8 @@ func (o *Observer) Confirmations(ctx context.Context, st *state.State, clusters 
 		return out
 	}
 	isBuilt := o.WaitForBuild(ctx, st.Revision())
-	v, h := o.observe(ctx, st, clusters...), o.newHistory(st)
+	v := o.observe(ctx, st, clusters...)
+	h := o.newHistory(st)
 	for _, cluster := range clusters {
 		summary := o.Snapshots.Summary(cluster)
 		if summary == nil || !isBuilt {
@@ -88,7 +89,8 @@ func (o *Observer) newStoredProgress(st *state.State, isBuilt bool) *storedProgr
 // isSettled reports whether the store records that cluster has acknowledged its current configuration.
 func (p *storedProgress) isSettled(cluster intent.Path) bool {
 	summary := p.cache.Summary(cluster)
-	xds, bundle := p.state.AcknowledgedSnapshot(cluster), p.state.InstallerStatus(cluster)
+	xds := p.state.AcknowledgedSnapshot(cluster)
+	bundle := p.state.InstallerStatus(cluster)
 	if summary == nil || !p.isBuilt || bundle.Failed > 0 || bundle.Error != "" {
 		return false
 	}
@@ -221,12 +223,14 @@ func (e *evidence) pendingChanges(h *history, current *snapshot.Snapshot, canRea
 	if acknowledged == nil { // the installer reported a revision that predates the cluster
 		return &response.PendingChanges{Message: ExplainUnknownRevision(e.state, current.Cluster, 0)}
 	}
-	then, now := acknowledged.Summary(), current.Summary()
+	then := acknowledged.Summary()
+	now := current.Summary()
 	allTypes := func(*resource.Type) bool { return true }
 	if then.Version(allTypes) == now.Version(allTypes) && then.HasAmbientPods() == now.HasAmbientPods() {
 		return nil
 	}
-	before, after := h.stateAt(out.AcknowledgedRevision).ForCluster(current.Cluster), e.state.ForCluster(current.Cluster)
+	before := h.stateAt(out.AcknowledgedRevision).ForCluster(current.Cluster)
+	after := e.state.ForCluster(current.Cluster)
 	intents := changedIntents(acknowledged, current, func(p intent.Path) bool { return before.Get(p) != after.Get(p) })
 	out.Intents = slices.DeleteFunc(intents, func(p intent.Path) bool { return !canRead(p) })
 	return out

@@ -101,7 +101,8 @@ func (s *States) mayBeInEffect(deleted state.PrunedDocument, recent intent.Revis
 		return false
 	}
 	return deleted.Revision == recent || len(st.RolloutsHolding(deleted.Path)) > 0 || slices.ContainsFunc(s.behind(), func(cluster intent.Path) bool {
-		acknowledged, installed := st.AcknowledgedSnapshot(cluster).Revision, st.InstallerStatus(cluster).Revision
+		acknowledged := st.AcknowledgedSnapshot(cluster).Revision
+		installed := st.InstallerStatus(cluster).Revision
 		return min(cmp.Or(acknowledged, installed), cmp.Or(installed, acknowledged)) < deleted.Revision
 	})
 }

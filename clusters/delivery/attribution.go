@@ -49,7 +49,8 @@ func (a *attribution) includes(f intent.FailedObject) bool {
 	if f.Name == "*" { // the failure applies to a whole kind or to the whole bundle
 		return f.Kind == intent.BundleKind || a.changesKind(f.Kind)
 	}
-	hasOwn, others := false, []intent.Path(nil)
+	hasOwn := false
+	var others []intent.Path
 	for _, origin := range originsOf(a.snapshot(), f) {
 		switch project := origin.Project(); {
 		case project == "":
@@ -77,7 +78,8 @@ func (a *attribution) mayBeOmitted(total int, named []intent.FailedObject) bool 
 	if total <= a.known.Count {
 		return false
 	}
-	counts, turns := map[intent.Path]int{}, 0
+	counts := map[intent.Path]int{}
+	turns := 0
 	for _, f := range named {
 		var project intent.Path
 		if o := objectOf(a.snapshot(), f); o != nil {

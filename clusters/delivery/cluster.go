@@ -25,7 +25,8 @@ func (o *Observer) Cluster(ctx context.Context, st *state.State, cluster intent.
 	var snap *snapshot.Snapshot
 	var summary *snapshot.Summary
 	if o.WaitForBuild(ctx, st.Revision()) {
-		snap, summary = o.Snapshots.Snapshot(cluster), o.Snapshots.Summary(cluster)
+		snap = o.Snapshots.Snapshot(cluster)
+		summary = o.Snapshots.Summary(cluster)
 	}
 	if snap == nil {
 		snap = o.Snapshots.Build(st, cluster)
@@ -82,7 +83,8 @@ func (e *evidence) status(problems int) response.ClusterStatus {
 	}
 	record := e.state.Get(e.summary.Cluster)
 	if record.IsShutOut() { // the last reports from a quarantined or retired cluster are stale
-		out.Sync, out.Lag = response.Sync(response.ReasonQuarantined, "an admin quarantined the cluster at "+record.Metadata.QuarantinedAt.Format(time.RFC3339)), response.Lag{}
+		out.Sync = response.Sync(response.ReasonQuarantined, "an admin quarantined the cluster at "+record.Metadata.QuarantinedAt.Format(time.RFC3339))
+		out.Lag = response.Lag{}
 		if record.IsRetired() {
 			out.Sync = response.Sync(response.ReasonRetired, "an admin retired the cluster at "+record.Metadata.RetiredAt.Format(time.RFC3339))
 		}
@@ -96,7 +98,8 @@ func (e *evidence) status(problems int) response.ClusterStatus {
 	if e.isPlanned() {
 		out.Sync.Message = strings.TrimSuffix("the cluster is planned and receives no calls from other clusters; "+out.Sync.Message, "; ")
 		if !e.isOnline() {
-			out.Sync, out.Lag = response.Sync(response.ReasonPlanned, out.Sync.Message), response.Lag{}
+			out.Sync = response.Sync(response.ReasonPlanned, out.Sync.Message)
+			out.Lag = response.Lag{}
 		}
 	}
 	if e.installer != nil {
@@ -282,7 +285,8 @@ func (e *evidence) lag() (lag response.Lag) {
 	isBundleBehind := e.installer != nil && e.installer.State != response.StateInSync
 	lacksInstaller := e.installer == nil && e.summary.HasAmbientPods()
 	if isBundleBehind || lacksInstaller {
-		lag.Types, revisions = lag.Types+1, append(revisions, e.bundleRevision())
+		lag.Types = lag.Types + 1
+		revisions = append(revisions, e.bundleRevision())
 	}
 	if lag.Types > 0 {
 		lag.AcknowledgedRevision = slices.Min(revisions)

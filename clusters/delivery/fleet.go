@@ -21,7 +21,8 @@ func (o *Observer) VisitFleet(ctx context.Context, st *state.State, visit func(c
 }
 
 func (v *observation) visitFleet(ctx context.Context, visit func(*intent.Object, *response.ClusterStatus, int)) (silent []string) {
-	isBuilt, failures := v.isBuilt(v.state.Revision()), v.generatorReport(ctx, v.state, plugin.Query{}).FailureCounts
+	isBuilt := v.isBuilt(v.state.Revision())
+	failures := v.generatorReport(ctx, v.state, plugin.Query{}).FailureCounts
 	var status response.ClusterStatus // reused for every cluster, so visit must not retain it
 	for cluster := range v.state.List(intent.KindCluster, "") {
 		var problems int
@@ -53,7 +54,8 @@ func (v *observation) briefStatus(cluster intent.Path, isBuilt bool, failures ma
 func (o *Observer) Fleet(ctx context.Context, st *state.State, limit int) response.FleetStatus {
 	o.waitForCache(ctx, func() bool { return o.isBuilt(st.Revision()) && o.Snapshots.IsComplete() })
 	out := response.FleetStatus{Revision: st.Revision(), BuiltRevision: o.Snapshots.Revision(), NeedsAttention: []response.ListedCluster{}}
-	out.Clusters.Sync, out.Clusters.Health = response.Tally{}, response.Tally{}
+	out.Clusters.Sync = response.Tally{}
+	out.Clusters.Health = response.Tally{}
 	var all []*equalClusters
 	byCondition := map[condition]*equalClusters{}
 	var tooOld []intent.Path
@@ -76,7 +78,8 @@ func (o *Observer) Fleet(ctx context.Context, st *state.State, limit int) respon
 			all = append(all, byCondition[key])
 		}
 		equal := byCondition[key]
-		equal.clusters, equal.lags = append(equal.clusters, cluster.Path), append(equal.lags, c.Lag)
+		equal.clusters = append(equal.clusters, cluster.Path)
+		equal.lags = append(equal.lags, c.Lag)
 	})
 	if len(tooOld) > 0 {
 		out.Warnings = append(out.Warnings, warning.New(warning.AgentTooOld, "", "this hub no longer supports the agent's release on "+st.DescribeClusters(tooOld)+": upgrade the agent"))

@@ -34,7 +34,9 @@ func newInstallerReport(st *state.State, summary *snapshot.Summary) *installerRe
 	if isBundleHash(stored.Version, summary) {
 		// An agent's hash doesn't match here if it only covers copies of the policies, which don't replace xDS.
 		hasAll := stored.Version == summary.Version(func(*resource.Type) bool { return true })
-		out.State, out.isCurrent, out.hasAll = response.StateInSync, true, hasAll
+		out.State = response.StateInSync
+		out.isCurrent = true
+		out.hasAll = hasAll
 	}
 	if out.State == response.StateInSync && out.Failed > 0 {
 		out.State = response.StateFailed

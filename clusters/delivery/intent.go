@@ -88,7 +88,9 @@ func (q *intentQuery) mergeDeliveries(listed []intent.Path, marksOffline bool) (
 		shown, _ := json.Marshal(d) //nolint:errchkjson // A response always encodes.
 		i, isKnown := indexes[string(shown)]
 		if !isKnown {
-			i, indexes[string(shown)], merged = len(merged), len(merged), append(merged, sharedDelivery{delivery: d})
+			i = len(merged)
+			indexes[string(shown)] = len(merged)
+			merged = append(merged, sharedDelivery{delivery: d})
 		}
 		merged[i].clusters = append(merged[i].clusters, clusters...)
 	}

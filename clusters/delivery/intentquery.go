@@ -70,11 +70,13 @@ type intentClassKey struct {
 
 // classify divides the listed clusters into classes. listed must be in path order and include the affected clusters.
 func (q *intentQuery) classify(listed []intent.Path) (classes []*intentClass) {
-	byKey, affected := map[intentClassKey]*intentClass{}, q.affected
+	byKey := map[intentClassKey]*intentClass{}
+	affected := q.affected
 	for _, cluster := range listed {
 		key := intentClassKey{clusterClass: q.classOf(cluster), isBeyondHistory: q.isBeyondHistory(cluster), heldBy: q.heldBy(cluster)}
 		if len(affected) > 0 && affected[0] == cluster {
-			key.isAffected, affected = true, affected[1:]
+			key.isAffected = true
+			affected = affected[1:]
 		}
 		if _, ok := q.unanswered[cluster]; ok {
 			key.unanswered = cluster
@@ -83,7 +85,8 @@ func (q *intentQuery) classify(listed []intent.Path) (classes []*intentClass) {
 		class := byKey[key]
 		if class == nil {
 			class = &intentClass{intentClassKey: key}
-			byKey[key], classes = class, append(classes, class)
+			byKey[key] = class
+			classes = append(classes, class)
 		}
 		class.members = append(class.members, cluster)
 	}
@@ -118,7 +121,8 @@ func (q *intentQuery) deliveries(listed []intent.Path) iter.Seq2[[]intent.Path, 
 // is in none of a rollout's steps is not affected by its change, unless the cluster is newer than the rollout.
 func (q *intentQuery) heldBy(cluster intent.Path) intent.Path {
 	for _, o := range q.rollouts {
-		progress, name := &o.RolloutSpec().Progress, cluster.ClusterName()
+		progress := &o.RolloutSpec().Progress
+		name := cluster.ClusterName()
 		isAffected := slices.ContainsFunc(progress.Steps, func(s waves.Step) bool { return s.Has(name) })
 		record := q.state.Get(cluster)
 		isNewer := record != nil && record.Metadata.CreatedAt.After(o.Metadata.CreatedAt)
@@ -151,7 +155,8 @@ func (q *intentQuery) delivery(class *intentClass, cluster intent.Path) response
 		if snap == nil || class.evidence == nil || snap.Summary().View() != class.summary.View() {
 			snap = q.unit.snapshotAt(q.state.Revision(), cluster)
 		}
-		objects, d.Problems = snap.ObjectsOf(q.path), readableProblems(snap.Problems(q.path), q.canRead)
+		objects = snap.ObjectsOf(q.path)
+		d.Problems = readableProblems(snap.Problems(q.path), q.canRead)
 		for _, o := range objects {
 			d.Objects = append(d.Objects, refOf(o))
 		}
@@ -179,7 +184,8 @@ func (q *intentQuery) delivery(class *intentClass, cluster intent.Path) response
 		}
 	}
 	if u, ok := q.unanswered[cluster]; ok && !isWorse(d.Sync.Reason, u.Sync.Reason) {
-		d.Sync, d.Problems = u.Sync, append(d.Problems, u.Problems...)
+		d.Sync = u.Sync
+		d.Problems = append(d.Problems, u.Problems...)
 	}
 	if class.evidence != nil {
 		d.Sync = class.withNeverSeen(d.Sync)
@@ -209,7 +215,8 @@ func (q *intentQuery) awaitsFirstContact(class *intentClass, cluster intent.Path
 
 // requireObjects returns the requirement that the cluster has the intent's current objects.
 func (q *intentQuery) requireObjects(class *intentClass, cluster intent.Path, objects objectList) requirement {
-	e, s := class.evidence, requirement{failures: objects}
+	e := class.evidence
+	s := requirement{failures: objects}
 	byType := map[*resource.Type]objectList{}
 	hasOnlyNamespaces := !slices.ContainsFunc(objects, func(o *resource.Resource) bool { return o.Type.ID != resource.Namespace })
 	for _, o := range objects {

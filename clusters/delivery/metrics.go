@@ -97,10 +97,16 @@ func (c *fleetCollector) Collect(metrics chan<- prometheus.Metric) {
 	defer cancel()
 	c.observer.WaitForBuild(ctx, st.Revision())
 	now := c.observer.Now()
-	connectivity, disconnected := map[response.Connectivity]int{}, make([]int, len(disconnectedPeriods))
-	behindClusters, behind := 0, map[clusterType]unacknowledged{}
-	reasons, healths, installers := map[string]int{}, map[response.State]int{}, map[response.State]int{}
-	unused, pauseReason, versions := 0, 0, map[string]int{}
+	connectivity := map[response.Connectivity]int{}
+	disconnected := make([]int, len(disconnectedPeriods))
+	behindClusters := 0
+	behind := map[clusterType]unacknowledged{}
+	reasons := map[string]int{}
+	healths := map[response.State]int{}
+	installers := map[response.State]int{}
+	unused := 0
+	pauseReason := 0
+	versions := map[string]int{}
 	// Queries to the other nodes have their own timeout.
 	c.observer.VisitFleet(context.Background(), st, func(o *intent.Object, status *response.ClusterStatus, _ int) {
 		reasons[status.Sync.Reason]++
@@ -169,7 +175,8 @@ func (c *fleetCollector) addLaggingTypes(behind map[clusterType]unacknowledged, 
 		if !isLagging(t) {
 			continue
 		}
-		key, current := clusterType{cluster, t.Type}, unacknowledged{since: now}
+		key := clusterType{cluster, t.Type}
+		current := unacknowledged{since: now}
 		if t.Acknowledged != nil {
 			current.acknowledged = t.Acknowledged.Version
 		}

@@ -111,7 +111,8 @@ func (o *Observer) observe(ctx context.Context, st *state.State, only ...intent.
 	if o.OtherMembers != nil {
 		v.reports, v.silent = o.OtherMembers.Reports(ctx, only)
 	}
-	v.evaluator.ConnectedSince, v.fleetReports = v.connectedSince, sync.OnceValue(func() []clusters.MemberReport {
+	v.evaluator.ConnectedSince = v.connectedSince
+	v.fleetReports = sync.OnceValue(func() []clusters.MemberReport {
 		if o.OtherMembers == nil || len(only) == 0 {
 			return v.reports
 		}

@@ -22,7 +22,8 @@ func (o *Observer) UnacknowledgedQuarantine(ctx context.Context, st *state.State
 	if len(clusters) == 0 {
 		return nil
 	}
-	confirmed, v := o.Acknowledged(ctx, st, clusters...), o.observe(ctx, st, clusters...)
+	confirmed := o.Acknowledged(ctx, st, clusters...)
+	v := o.observe(ctx, st, clusters...)
 	return slices.DeleteFunc(clusters, func(cluster intent.Path) bool {
 		if confirmed[cluster] < revision {
 			return false

@@ -82,7 +82,8 @@ func (q *intentQuery) earlierRevisions(c *clusterClass, members []intent.Path) (
 		}
 		rewrites := q.history.rewritesOf(q.unit.path, members, slices.Min(revisions))
 		if len(rewrites) > maxRewrites {
-			knownSince, rewrites = max(knownSince, rewrites[maxRewrites]), rewrites[:maxRewrites]
+			knownSince = max(knownSince, rewrites[maxRewrites])
+			rewrites = rewrites[:maxRewrites]
 		}
 		revisions = append(revisions, rewrites...)
 	}
@@ -126,7 +127,8 @@ func (q *intentQuery) addFormerObjects(d *response.IntentDelivery, class *intent
 			if isGone || q.isLeftoverRoute(o, then) || q.isStillWanted(o, cluster) {
 				continue
 			}
-			d.StillInEffect, isListed[refOf(o)] = append(d.StillInEffect, refOf(o)), true
+			d.StillInEffect = append(d.StillInEffect, refOf(o))
+			isListed[refOf(o)] = true
 			found.add(c.Reason, "still in effect: "+cmp.Or(c.Message, "istiod has received the removal, but some proxies may not have"))
 		}
 	}
@@ -168,7 +170,8 @@ func (e *evidence) requireRemoval(o *resource.Resource, then *snapshot.Snapshot)
 // enforce the revocation, so the object grants no access.
 func (q *intentQuery) isLeftoverRoute(o *resource.Resource, then *snapshot.Snapshot) bool {
 	st := q.history.stateAt(then.Revision).ForCluster(then.Cluster)
-	service, record := st.Get(o.Origins[0].Service()), st.Get(then.Cluster)
+	service := st.Get(o.Origins[0].Service())
+	record := st.Get(then.Cluster)
 	if service == nil || o.Type.ID == resource.AuthorizationPolicy { // a cluster that used to run the service keeps its policies while routes drain
 		return false
 	}
@@ -194,7 +197,8 @@ func (q *intentQuery) isLeftoverRoute(o *resource.Resource, then *snapshot.Snaps
 // isStillWanted reports whether other intents generate exactly the same object for cluster, in which case there
 // is nothing to remove.
 func (q *intentQuery) isStillWanted(o *resource.Resource, cluster intent.Path) bool {
-	owner, h := resource.OwnerOf(o.Annotations), q.unit
+	owner := resource.OwnerOf(o.Annotations)
+	h := q.unit
 	if !owner.IsWithin(h.path) {
 		h = h.of(owner)
 	}

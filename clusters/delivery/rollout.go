@@ -21,10 +21,12 @@ import (
 // rolled back. The keys have the form provider/cluster. Rollout does not wait for the snapshot cache, so
 // clusters whose snapshots are not built yet are Pending.
 func (o *Observer) Rollout(ctx context.Context, st *state.State, rollout *intent.Object) map[string]response.RolloutCluster {
-	spec, isBuilt := rollout.RolloutSpec(), o.isBuilt(rollout.Revision())
+	spec := rollout.RolloutSpec()
+	isBuilt := o.isBuilt(rollout.Revision())
 	watched := watchedClusters(st, spec)
 	changed := sync.OnceValue(func() map[intent.Path]map[response.ObjectRef]bool { return o.changedObjects.of(st, rollout) })
-	v, out := o.observe(ctx, st, watched...), make(map[string]response.RolloutCluster, len(watched))
+	v := o.observe(ctx, st, watched...)
+	out := make(map[string]response.RolloutCluster, len(watched))
 	snapshots := map[snapshot.ViewID]*snapshot.Snapshot{}
 	for _, cluster := range watched {
 		summary := o.Snapshots.Summary(cluster)
@@ -44,7 +46,8 @@ func (o *Observer) Rollout(ctx context.Context, st *state.State, rollout *intent
 			},
 		})}
 		report := v.healthOf(cluster, &e.xds)
-		c.Health, c.ReportsFailedCalls = report.RolloutCondition(spec), report.Reporting(st) == response.ReportingCurrent
+		c.Health = report.RolloutCondition(spec)
+		c.ReportsFailedCalls = report.Reporting(st) == response.ReportingCurrent
 		if c.Sync.State == response.StateInSync {
 			c.Evidence = e.strongest(report)
 		}
@@ -120,7 +123,8 @@ func (e *evidence) rolloutSync(a *attribution) response.Condition {
 		// A missing istiod may be the reason for the rollback, and the agent no longer serves the change to any istiod.
 		ignoresIstiod: isRollback,
 	}
-	hasXDS, isConnected := e.expectsXDS(), e.xds.Connectivity == response.Connected
+	hasXDS := e.expectsXDS()
+	isConnected := e.xds.Connectivity == response.Connected
 	awaitsAgent := e.isViaAgent() && !isRollback
 	if hasXDS && (e.xds.Connectivity != response.NeverSeen || awaitsAgent) {
 		s.overXDS = resource.XDSTypes

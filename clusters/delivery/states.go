@@ -45,7 +45,8 @@ func (o *Observer) NewStates(ctx context.Context, st *state.State, canRead func(
 		}
 	}
 	s := o.newStatesWithoutObservation(st, canRead)
-	s.observation, s.failures = o.observe(ctx, st, only...), o.generatorReport(ctx, st, plugin.Query{}).FailureCounts
+	s.observation = o.observe(ctx, st, only...)
+	s.failures = o.generatorReport(ctx, st, plugin.Query{}).FailureCounts
 	return s
 }
 
@@ -73,7 +74,8 @@ func (s *States) Cluster(cluster intent.Path) response.ClusterStatus {
 // Intent summarizes the result of [Observer.Intent] for the stored intent p, as the number of clusters in each
 // sync state and each health state.
 func (s *States) Intent(ctx context.Context, p intent.Path) (syncs, healths response.Tally) {
-	syncs, healths = response.Tally{}, response.Tally{}
+	syncs = response.Tally{}
+	healths = response.Tally{}
 	q := s.newIntentQuery(ctx, s.observation.Observer, p, 0)
 	q.omitsObjects = true
 	for members, d := range q.deliveries(state.UniteClusters(q.affected, s.behind())) {

@@ -83,7 +83,8 @@ func (c *syncCheck) checkAcknowledgment(typ *resource.Type) bool {
 	if i := indexOfType(c.xds.Types, typ.GroupKind()); i >= 0 {
 		t = c.xds.Types[i]
 	}
-	sent, acknowledged := cmp.Or(t.Sent, &response.VersionAt{}), cmp.Or(t.Acknowledged, &response.VersionAt{})
+	sent := cmp.Or(t.Sent, &response.VersionAt{})
+	acknowledged := cmp.Or(t.Acknowledged, &response.VersionAt{})
 	rejectsWanted := t.Rejected != nil && t.Rejected.Version == t.Wanted
 	rejectsRecent := t.Rejected != nil && t.Rejected.Version == sent.Version && c.isRecent(sent.Revision)
 	oldest := c.istiodRevision
@@ -238,7 +239,9 @@ func (c *syncCheck) checkFailures(complaint string, count int, named []intent.Fa
 	reason := response.ReasonRejected
 	i := slices.IndexFunc(named, func(f intent.FailedObject) bool { return !f.IsPending && c.failures.includes(f) })
 	if pending := slices.IndexFunc(named, c.failures.includes); i < 0 && pending >= 0 {
-		i, reason, complaint = pending, response.ReasonBehind, "the installer is waiting to apply"
+		i = pending
+		reason = response.ReasonBehind
+		complaint = "the installer is waiting to apply"
 	}
 	switch {
 	case i >= 0 && c.failures.canName(named[i]):

@@ -15,7 +15,8 @@ import (
 // the revision to 0, which acknowledges nothing. xDS acknowledgments are left unchanged, because the xDS stream
 // tracks what it has sent.
 func (o *Observer) Verify(st *state.State, acknowledgments ...intent.ClusterStatus) []intent.ClusterStatus {
-	out, h := slices.Clone(acknowledgments), o.newHistory(st)
+	out := slices.Clone(acknowledgments)
+	h := o.newHistory(st)
 	for i, a := range out {
 		if a.Installer != nil {
 			out[i].Installer = new(*a.Installer)

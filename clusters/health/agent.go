@@ -33,7 +33,8 @@ func (r *Report) WithAgents(count int) *Report {
 // is zero. awaitsFacts is [response.XDSStatus.AwaitsFacts]. Both affect only the explanation of a call.
 func (r *Report) WithConnection(disconnectedAt time.Time, awaitsFacts bool) *Report {
 	out := *r
-	out.disconnectedAt, out.awaitsFacts = disconnectedAt, awaitsFacts && r.facts != nil
+	out.disconnectedAt = disconnectedAt
+	out.awaitsFacts = awaitsFacts && r.facts != nil
 	return &out
 }
 

@@ -41,7 +41,8 @@ func (e *checks) checkApps() {
 	}
 	r.needs = e.pods
 	e.cache.apps[e.cluster] = r
-	e.findings, e.undeployed = append(e.findings, r.findings...), r.undeployed
+	e.findings = append(e.findings, r.findings...)
+	e.undeployed = r.undeployed
 }
 
 // examineApps gives the checks nothing but its arguments, so that they can't depend on anything that checkApps doesn't compare.

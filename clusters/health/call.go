@@ -233,7 +233,9 @@ func (c *examinedCall) selectAtServer() {
 		case f.isAboutApp():
 			applies = w.Service != "" && w.intents[0][0] == c.Service.Path && (f.port == 0 || f.port == c.Port)
 		case w != nil:
-			applies, e.hops, e.failsAll = isInMesh && c.passes(w.gateway), gatewayHops, f.check == checkGateway
+			applies = isInMesh && c.passes(w.gateway)
+			e.hops = gatewayHops
+			e.failsAll = f.check == checkGateway
 		default:
 			applies = isInMesh && !slices.Contains([]*check{checkDNSCapture, checkGateway, checkRootCA}, f.check)
 		}
@@ -243,7 +245,8 @@ func (c *examinedCall) selectAtServer() {
 			e.failsAll = c.hasSidecars()
 			applies = applies && c.State.Get(c.From).ClusterSpec().TrustDomain != c.State.Get(c.To).ClusterSpec().TrustDomain
 		case checkInjection:
-			e.hops, e.failsAll = []response.HopKind{response.HopTLS, response.HopPolicy}, f.isTotal && c.isRemote
+			e.hops = []response.HopKind{response.HopTLS, response.HopPolicy}
+			e.failsAll = f.isTotal && c.isRemote
 		case checkHBONE, checkWaypoint: // only the calls of ambient pods are affected
 			callers := c.client.podsOf(intent.Workload{Namespace: c.Namespace, Selector: c.AppLabel})
 			applies = applies && !c.isRemote && !c.hasSidecars() && !all(callers, func(p intent.PodFacts) bool { return p.DataPlane == v1.Sidecar })
@@ -279,7 +282,8 @@ func (c *examinedCall) selectAmbientPods() {
 	isAmbient := func(p intent.PodFacts) bool { return p.DataPlane == v1.Ambient }
 	hasSidecar := func(p intent.PodFacts) bool { return p.DataPlane == v1.Sidecar }
 	service := podsOfService(c.State, c.Service)
-	servers, callers := c.server.podsOf(service), c.client.podsOf(intent.Workload{Namespace: c.Namespace, Selector: c.AppLabel})
+	servers := c.server.podsOf(service)
+	callers := c.client.podsOf(intent.Workload{Namespace: c.Namespace, Selector: c.AppLabel})
 	if !slices.ContainsFunc(servers, isAmbient) {
 		return
 	}
@@ -288,10 +292,12 @@ func (c *examinedCall) selectAmbientPods() {
 	failsAll := all(servers, isAmbient) && c.destination.Alike == 0
 	switch {
 	case c.isRemote:
-		f.check, f.fix = checkRemoteAmbient, "Restart the pods with sidecars."
+		f.check = checkRemoteAmbient
+		f.fix = "Restart the pods with sidecars."
 		f.message = fmt.Sprintf("Pods with the label %s run in ambient mode, so they can't accept calls from other clusters.", describePods(service))
 	case slices.ContainsFunc(callers, hasSidecar) && c.NeedsWaypoint():
-		f.check, f.fix = checkWaypointBypass, "Move the caller to ambient mode, or keep the service on sidecars."
+		f.check = checkWaypointBypass
+		f.fix = "Move the caller to ambient mode, or keep the service on sidecars."
 		f.message = fmt.Sprintf("Pods with the label %s run in ambient mode, and the caller's sidecar bypasses the waypoint that authorizes requests to them.", describePods(service))
 		failsAll = failsAll && all(callers, hasSidecar)
 	default:
@@ -355,10 +361,12 @@ func (c *examinedCall) failHop(e effect) {
 	if i < 0 || e.onlyAllows {
 		return
 	}
-	hop, o := &c.destination.Hops[i], c.outcomeOf(e)
+	hop := &c.destination.Hops[i]
+	o := c.outcomeOf(e)
 	isDecisive := hop.Verdict == response.VerdictUnknown && o.Verdict == response.VerdictRefused && hop.Cause != response.CauseNotEvaluated
 	if hop.IsPassable() || isDecisive {
-		hop.Cluster, hop.Outcome = e.report.cluster.ClusterName(), o
+		hop.Cluster = e.report.cluster.ClusterName()
+		hop.Outcome = o
 	}
 }
 
@@ -372,7 +380,8 @@ func (c *examinedCall) outcomeOf(e effect) response.Outcome {
 	name := e.report.cluster.ShortClusterName()
 	o := response.Outcome{Verdict: response.VerdictUnknown, Cause: e.check.cause, Fix: e.fix, Message: name + " reports: " + strings.TrimSuffix(e.message, ".")}
 	if !c.isVisible(e) {
-		o.Message, o.Fix = name+" reports that "+e.check.summary, "Ask an admin to run `meshwright doctor "+name+"`."
+		o.Message = name + " reports that " + e.check.summary
+		o.Fix = "Ask an admin to run `meshwright doctor " + name + "`."
 	}
 	if e.failsAll && e.report.isCurrent {
 		o.Verdict = response.VerdictRefused

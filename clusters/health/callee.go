@@ -96,7 +96,8 @@ func (n *needs) newCallee(st *state.State, o *intent.Object) *callee {
 		return c
 	}
 	spec := o.ServiceSpec()
-	c.globalName, c.ports = st.Host(o), spec.AllPorts()
+	c.globalName = st.Host(o)
+	c.ports = spec.AllPorts()
 	c.kubernetesName = spec.ServiceName + "." + c.namespace + ".svc." + n.record.ClusterDomain
 	return c
 }
@@ -120,7 +121,8 @@ type hostName struct {
 
 // namesFor returns the names by which a caller in namespace can call c.
 func (c *callee) namesFor(namespace string) []hostName {
-	global, kubernetes := hostName{c.globalName, namespace, byGlobalName}, hostName{c.kubernetesName, namespace, byKubernetesName}
+	global := hostName{c.globalName, namespace, byGlobalName}
+	kubernetes := hostName{c.kubernetesName, namespace, byKubernetesName}
 	if c.server != nil {
 		kubernetes.namespace = c.namespace
 		if c.server.isHeadless { // its entry selects the pods

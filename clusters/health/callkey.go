@@ -13,7 +13,8 @@ import (
 // facts have the same effect on the calls that they make, so only one of them needs to be examined.
 func (x *CallExaminer) Keys(clusters ...intent.Path) map[intent.Path]string {
 	x.Load(clusters...)
-	keys, failing := make(map[intent.Path]string, len(clusters)), x.failingTrustDomains()
+	keys := make(map[intent.Path]string, len(clusters))
+	failing := x.failingTrustDomains()
 	for _, cluster := range clusters {
 		keys[cluster] = x.Report(cluster).callKey()
 		if record := x.State.Get(cluster); record != nil && failing[record.ClusterSpec().TrustDomain] {

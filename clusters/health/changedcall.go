@@ -148,7 +148,8 @@ func matchIngressCall(st *state.State, service *intent.Object, c failedCall) *ch
 	if _, isNamed := namesService(st, service, c.Host, ""); !isNamed || st.ExternalHost(service) == "" {
 		return nil
 	}
-	c.service, c.port = service.Path, c.Port
+	c.service = service.Path
+	c.port = c.Port
 	hasIngress := func(cluster intent.Path) bool { return st.Get(cluster).ClusterSpec().Gateway(v1.Ingress) != nil }
 	return &changedCall{failedCall: c, callers: filter(st.ServerClusters(service), hasIngress)}
 }
@@ -161,7 +162,8 @@ func matchSentCall(st *state.State, service *intent.Object, cluster intent.Path,
 	if findAdmittedClient(st, service, c.client) == nil && !admitsUndeclared(st, service, c.client) {
 		return nil
 	}
-	c.service, c.port = service.Path, c.Port
+	c.service = service.Path
+	c.port = c.Port
 	return &changedCall{
 		failedCall: c, otherEnd: withInstance(st.Visibility(service).ServersFor(cluster), instance),
 		callers: st.ClustersOfApp(c.client.group, c.client.name),
@@ -174,7 +176,8 @@ func matchReceivedCall(st *state.State, service *intent.Object, cluster intent.P
 	if i < 0 || c.reporterApp != appOfService(service) {
 		return nil
 	}
-	c.service, c.port = service.Path, ports[i].Port
+	c.service = service.Path
+	c.port = ports[i].Port
 
 	for client := range st.List(intent.KindClient, service.Path) {
 		from := c.clusterOfCaller(st, cluster, service, client)
@@ -200,7 +203,8 @@ func matchReceivedCall(st *state.State, service *intent.Object, cluster intent.P
 func (c *failedCall) requests() intent.CallSet {
 	set := intent.CallSet{Ports: []string{strconv.Itoa(c.Port)}}
 	if c.Method != "" {
-		set.Methods, set.Paths = []string{c.Method}, []string{c.Path}
+		set.Methods = []string{c.Method}
+		set.Paths = []string{c.Path}
 		if known, _, isPartial := strings.Cut(c.Path, "*"); isPartial {
 			set.Paths[0] = known + "*"
 		}
@@ -216,9 +220,11 @@ func (c *failedCall) mayBeAllowedBy(st *state.State, client intent.Path) bool {
 		return false
 	}
 	return slices.ContainsFunc(st.CallsOf(c.service, st.RulesOfClient(client, v1.Allow)...), func(rule intent.CallSet) bool {
-		rule.Users, rule.When = nil, nil
+		rule.Users = nil
+		rule.When = nil
 		if c.Method == "" {
-			rule.Methods, rule.Paths = nil, nil
+			rule.Methods = nil
+			rule.Paths = nil
 		} else if known, _, isPartial := strings.Cut(c.Path, "*"); isPartial && slices.ContainsFunc(rule.Paths, func(pattern string) bool { return mayStartWith(pattern, known) }) {
 			rule.Paths = nil
 		}

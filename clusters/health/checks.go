@@ -82,7 +82,10 @@ type checks struct {
 // examine runs the checks that don't depend on any other cluster's facts.
 func (c *revisionCache) examine(st *state.State, cluster intent.Path, facts *intent.ClusterFacts) *checks {
 	e := &checks{needs: c.needs.of(c.state, cluster), state: st, cache: c, facts: facts}
-	defer func() { e.state, e.cache = nil, nil }() // a Cache must not keep them alive
+	defer func() {
+		e.state = nil
+		e.cache = nil
+	}() // a Cache must not keep them alive
 	level := response.LevelUnknown
 	if facts.IsRetrying { // a restart of the API server must not let a degraded cluster pass as ready
 		level = response.LevelProgressing

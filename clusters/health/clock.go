@@ -17,9 +17,11 @@ func (e *checks) compareClocks(report *intent.AgentReport) {
 	if report == nil {
 		return
 	}
-	skew, direction := time.Duration(report.ClockSkewSeconds)*time.Second, "ahead of"
+	skew := time.Duration(report.ClockSkewSeconds) * time.Second
+	direction := "ahead of"
 	if skew < 0 {
-		skew, direction = skew.Abs(), "behind"
+		skew = skew.Abs()
+		direction = "behind"
 	}
 	if skew < maxClockSkew {
 		return

@@ -64,7 +64,8 @@ func (v *Evaluator) Report(cluster intent.Path, isAgentConnected bool) *Report {
 	e.checkReachability(v)
 	e.checkFailedCalls(v, r.clockSkew)
 
-	r.findings, r.calls = e.findings, e.calls
+	r.findings = e.findings
+	r.calls = e.calls
 	slices.SortStableFunc(r.findings, func(a, b *finding) int { return compareLevels(a.level, b.level) })
 	return r
 }

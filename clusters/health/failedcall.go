@@ -95,10 +95,13 @@ func (e *checks) matchFailedCalls() {
 		case a == nil: // a gateway can't tell calls from probes and scans, so its records don't affect health
 			c.isAtIngress = e.isIngressGateway(c.Reporter)
 		case c.IsIncoming:
-			c.reporter, c.reporterApp = w, a.name
+			c.reporter = w
+			c.reporterApp = a.name
 			e.matchIncoming(st, &c, a)
 		default:
-			c.reporter, c.reporterApp, c.client = w, a.name, a.name
+			c.reporter = w
+			c.reporterApp = a.name
+			c.client = a.name
 			e.matchOutgoing(st, &c, a)
 		}
 		e.calls = append(e.calls, c)
@@ -125,7 +128,9 @@ func (e *checks) matchOutgoing(st *state.State, c *failedCall, a *app) {
 			if !hasPort(service, c.Port) {
 				continue
 			}
-			c.port, c.allowedBy, c.servers = c.Port, client, withInstance(out.visibility.ServersFor(e.cluster), instance)
+			c.port = c.Port
+			c.allowedBy = client
+			c.servers = withInstance(out.visibility.ServersFor(e.cluster), instance)
 			if len(c.servers) == 0 { // the scope or the placements rule the call out
 				c.allowedBy = ""
 			}
@@ -159,7 +164,8 @@ func (c *failedCall) hostIn(st *state.State) string {
 // namesService reports whether host is a name of service for a caller in namespace. For a per-cluster name, it
 // also returns the cluster.
 func namesService(st *state.State, service *intent.Object, host, namespace string) (instance intent.Path, isNamed bool) {
-	name, own := service.ServiceSpec().ServiceName, st.Namespace(service.Path)
+	name := service.ServiceSpec().ServiceName
+	own := st.Namespace(service.Path)
 	if prefix, ok := strings.CutSuffix(host, "."+st.Host(service)); ok && service.ServiceSpec().PerClusterNames {
 		cluster, provider, _ := strings.Cut(prefix, ".")
 		return intent.ParseClusterName(provider + "/" + cluster), true
@@ -191,7 +197,9 @@ func (e *checks) matchIncoming(st *state.State, c *failedCall, a *app) {
 				continue
 			}
 			service := st.Get(served.intents[0][0])
-			c.service, c.port, c.reporter = service.Path, port.Port, served
+			c.service = service.Path
+			c.port = port.Port
+			c.reporter = served
 			if e.findClient(st, c, service); c.allowedBy != "" {
 				return
 			}
@@ -261,7 +269,8 @@ func (e *checks) allows(st *state.State, c *failedCall, client, from intent.Path
 	q := traffic.Question{Client: c.client.String(), Service: c.service, Port: c.port}
 	isUniform := len(st.RulesOfClient(client, v1.Deny)) == 0 && intent.Covers(st.CallsOf(c.service, st.RulesOfClient(client, v1.Allow)...), c.requests())
 	if isUniform || !strings.Contains(c.Path, "*") {
-		q.Method, q.Path = c.Method, strings.ReplaceAll(c.Path, "*", "0")
+		q.Method = c.Method
+		q.Path = strings.ReplaceAll(c.Path, "*", "0")
 	}
 	key := requestKey{st, q}
 	if _, isKnown := e.cache.requests[key]; !isKnown {
@@ -287,7 +296,8 @@ func (e *checks) checkFailedCalls(v *Evaluator, clockSkew time.Duration) {
 		}
 		message, fix := c.describe()
 		f := e.add(c.level, checkFailedCalls, c.reporter, fix, "%s", message)
-		f.intents, f.call = [][]intent.Path{{c.allowedBy}}, c
+		f.intents = [][]intent.Path{{c.allowedBy}}
+		f.call = c
 		f.detail = fmt.Sprint(c.IsIncoming, c.allowedBy, c.port)
 	}
 }

@@ -78,7 +78,9 @@ func (e *checks) checkGateway(w *workload, f *intent.WorkloadFacts) {
 // may differ because of NAT or a tunnel, so the callers' probes have the last word: see [checks.checkReachability].
 func (e *checks) checkAddresses(w *workload, s *intent.ServiceFacts, usesNodePort bool) {
 	const correctRecord = "Set the gateway's address in the cluster record."
-	g, name, actual := w.gateway, w.Namespace+"/"+w.Service, slices.Concat(s.Addresses, s.NodeAddresses)
+	g := w.gateway
+	name := w.Namespace + "/" + w.Service
+	actual := slices.Concat(s.Addresses, s.NodeAddresses)
 	others := slices.DeleteFunc(slices.Clone(g.Addresses), func(a string) bool { return net.ParseIP(a) == nil || slices.Contains(actual, a) })
 	switch {
 	case len(g.Addresses) == 0 && g.Role == v1.EastWest:

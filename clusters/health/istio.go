@@ -43,7 +43,9 @@ func (e *checks) checkMesh(m intent.MeshFacts) {
 		e.add(response.LevelError, checkDNSCapture, nil, upgradeIstiod+" Then restart the pods.",
 			"DNS capture is disabled, so global names and the names of services in other clusters don't resolve.")
 	}
-	if want, got := normalization(cmp.Or(e.istio().PathNormalization, v1.DecodeAndMergeSlashes)), normalization(m.PathNormalization); got != want && e.hasAmbientPods() {
+	want := normalization(cmp.Or(e.istio().PathNormalization, v1.DecodeAndMergeSlashes))
+	got := normalization(m.PathNormalization)
+	if got != want && e.hasAmbientPods() {
 		e.add(errorIf(want == v1.DecodeAndMergeSlashes), checkPathNormalization, nil, upgradeIstiodOrRecord,
 			"Path normalization is %s, but the policies for ambient pods assume %s, so a call may bypass the path restrictions in a client's rules.", got, want)
 	}

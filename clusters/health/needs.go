@@ -378,7 +378,8 @@ func serviceWorkload(st *state.State, group, service *intent.Object) *workload {
 
 // addCall adds the client's call to calls, unless the call can't use mutual TLS.
 func addCall(calls []*call, st *state.State, in, client *intent.Object) []*call {
-	spec, visibility := in.ServiceSpec(), st.Visibility(in)
+	spec := in.ServiceSpec()
+	visibility := st.Visibility(in)
 	if !spec.HasSidecar() {
 		return calls
 	}

@@ -40,7 +40,8 @@ func unplacedServices(st *state.State, cluster intent.Path, facts *intent.Cluste
 		var found []unplacedService
 		isSeen := map[intent.Path]bool{}
 		for p := range st.Lookup(state.ByService, name) {
-			service, namespace := st.Get(p), st.Namespace(p)
+			service := st.Get(p)
+			namespace := st.Namespace(p)
 			spec := service.ServiceSpec()
 			if st.IsAppOnCluster(p.Group(), spec.App, record) || plan.IsRetainedOn(st, service, record) {
 				found = nil // the pods have this intent's policies
@@ -72,7 +73,9 @@ func (e *checks) checkUnplacedApps(k *intent.KubernetesFacts) {
 		if !slices.Contains(k.Unplaced, s.Workload) {
 			continue
 		}
-		name, group, app := s.Namespace+"/"+s.Service, s.object.Path.Group(), s.object.ServiceSpec().App
+		name := s.Namespace + "/" + s.Service
+		group := s.object.Path.Group()
+		app := s.object.ServiceSpec().App
 		isRunning[name] = true
 		w := &workload{Workload: s.Workload, intents: [][]intent.Path{{s.object.Path}}, group: group}
 		e.add(errorIf(intent.RestrictsCallers(s.object)), checkPlacement, w, e.placementFix(group, app),
@@ -96,7 +99,8 @@ func (e *checks) checkUnplacedApps(k *intent.KubernetesFacts) {
 // placementFix explains how to place an app on the cluster.
 func (e *checks) placementFix(group intent.Path, app string) string {
 	const orDelete = " If the app shouldn't run here, delete its pods and its Service."
-	st, cluster := e.state.ForCluster(e.cluster), e.cluster.ShortClusterName()
+	st := e.state.ForCluster(e.cluster)
+	cluster := e.cluster.ShortClusterName()
 	switch placement := st.Placement(group, app); {
 	case !st.HasPlacement(group, app):
 		return fmt.Sprintf("Add `{apps: [%s], clusters: [%s]}` to the placements of %s.", app, cluster, document.Name(group)) + orDelete

@@ -70,7 +70,8 @@ func findCalledServers(st *state.State, cluster intent.Path, apps []placedApp) (
 				}
 				i := slices.IndexFunc(out, func(g calledGateway) bool { return g.cluster == server })
 				if i < 0 {
-					i, out = len(out), append(out, calledGateway{cluster: server, record: record.ClusterSpec()})
+					i = len(out)
+					out = append(out, calledGateway{cluster: server, record: record.ClusterSpec()})
 				}
 				out[i].clients = append(out[i].clients, c.clients)
 				for _, client := range c.clients {
@@ -240,7 +241,8 @@ func (e *checks) checkRemoteProbes(v *Evaluator) {
 				fix = "One of the two clusters is not connected to the hub, so it may be offline."
 			}
 			f := e.add(level, checkProbe, nil, fix, "The agent %s when it tries the gateway of %s at %s: %s.", problem, peerCluster(g.cluster), address, p.Message)
-			f.intents, f.detail = g.clients, address
+			f.intents = g.clients
+			f.detail = address
 		}
 	}
 }
@@ -269,7 +271,8 @@ func reaches(facts *intent.ClusterFacts, server intent.Path, addresses []string)
 // checkReachability judges the cluster's own gateway by its callers' probes. Only callers can tell whether an
 // address is right, because NAT or a tunnel may lie between the address and the gateway.
 func (e *checks) checkReachability(v *Evaluator) {
-	g, addresses := dialedGateway(e.record), probedAddresses(e.record)
+	g := dialedGateway(e.record)
+	addresses := probedAddresses(e.record)
 	i := slices.IndexFunc(e.gateways, func(w *workload) bool { return w.gateway == g })
 	if i < 0 || len(addresses) == 0 {
 		return
@@ -277,7 +280,8 @@ func (e *checks) checkReachability(v *Evaluator) {
 	w := e.gateways[i]
 
 	var unreachable []string
-	level, reached := response.LevelProgressing, 0
+	level := response.LevelProgressing
+	reached := 0
 	for _, address := range addresses {
 		l, isReached := e.askCallers(v, address, maxPeers)
 		if l != response.LevelInfo { // the first callers may share a fault of their own

@@ -19,7 +19,9 @@ func (e *checks) checkProxies(w *workload, f *intent.WorkloadFacts) {
 		pod := w.Namespace + "/" + p.Pod
 		readLog := fmt.Sprintf("Check that the pod can reach port 15012 of istiod, and read `kubectl -n %s logs %s -c istio-proxy`.", w.Namespace, p.Pod)
 		if all(f.Pods, func(p intent.PodFacts) bool { return p.DataPlane == v1.Ambient }) { // all projects share the ztunnel
-			pod, p.Message, readLog = p.Pod, "see the ztunnel's log.", "Check that ztunnel's log."
+			pod = p.Pod
+			p.Message = "see the ztunnel's log."
+			readLog = "Check that ztunnel's log."
 		}
 		switch p.State {
 		case intent.ProxyPending:

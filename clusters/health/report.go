@@ -136,10 +136,13 @@ func (r *Report) condition(includes func(*finding) bool) response.Condition {
 			break
 		}
 		if !slices.Contains(names, f.check.name) && includes(f) {
-			out.State, names, summaries = state, append(names, f.check.name), append(summaries, f.check.summary)
+			out.State = state
+			names = append(names, f.check.name)
+			summaries = append(summaries, f.check.summary)
 		}
 	}
-	out.Reason, out.Message = strings.Join(names, ","), strings.Join(summaries, "; ")
+	out.Reason = strings.Join(names, ",")
+	out.Message = strings.Join(summaries, "; ")
 	return out
 }
 
@@ -205,7 +208,8 @@ func (f *finding) setMessage(format string, args ...any) {
 	for i, arg := range args {
 		if peer, ok := arg.(peerCluster); ok {
 			args[i] = "another cluster"
-			f.peer, f.redacted = intent.Path(peer), fmt.Sprintf(format, args...)
+			f.peer = intent.Path(peer)
+			f.redacted = fmt.Sprintf(format, args...)
 			args[i] = "cluster " + f.peer.ShortClusterName()
 		}
 	}

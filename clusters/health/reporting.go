@@ -22,7 +22,8 @@ func (r *Report) Reporting(st *state.State) response.Reporting {
 
 // isSetUpToReport reports whether a cluster's proxies send their failed calls to its agent, and the agent listens.
 func isSetUpToReport(st *state.State, cluster intent.Path) bool {
-	record, facts := st.Get(cluster), st.Facts(cluster).Facts
+	record := st.Get(cluster)
+	facts := st.Facts(cluster).Facts
 	return record != nil && facts != nil && facts.ReceivesFailedCalls && record.ClusterSpec().ReportsFailedCalls() && !hasOnlySilentProxies(facts)
 }
 

@@ -57,7 +57,8 @@ func (v *Evaluator) groupByTrust(list []intent.Path) []trustGroup {
 		}
 		key := [2]string{strings.Join(t.roots, ","), strings.Join(t.others, ",")}
 		if _, exists := index[key]; !exists {
-			index[key], groups = len(groups), append(groups, trustGroup{trust: t, first: cluster})
+			index[key] = len(groups)
+			groups = append(groups, trustGroup{trust: t, first: cluster})
 		}
 		groups[index[key]].size++
 	}
@@ -74,7 +75,8 @@ func (e *checks) compareRoots(v *Evaluator) {
 	var different, unknown intent.Path // the first peer of each kind
 	isOutlier := false                 // one shop with the wrong root must not degrade the data center that serves all shops
 	for _, list := range slices.Concat(e.callers.clusters, e.callees.clusters) {
-		agree, disagree := 0, 0
+		agree := 0
+		disagree := 0
 		for _, g := range v.groupByTrust(list) {
 			switch {
 			case len(g.roots) == 0:
@@ -82,7 +84,8 @@ func (e *checks) compareRoots(v *Evaluator) {
 			case own.allowsMutualTLS(g.trust):
 				agree += g.size
 			default:
-				different, disagree = cmp.Or(different, g.first), disagree+g.size
+				different = cmp.Or(different, g.first)
+				disagree = disagree + g.size
 			}
 		}
 		isOutlier = isOutlier || disagree >= max(agree, 1)

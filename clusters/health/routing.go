@@ -87,7 +87,8 @@ func (e *checks) compareRouting(k *intent.KubernetesFacts) bool {
 func (r routingChecks) report(c *callee, w *workload, p routingProblem, message string) {
 	p.callee = c.Path
 	f := r.add(p.level, cmp.Or(p.check, checkForeignRouting), w, p.fix, "%s", message)
-	f.route, f.detail = &p.routeEffect, fmt.Sprint(c.Path, p.object, p.calls)
+	f.route = &p.routeEffect
+	f.detail = fmt.Sprint(c.Path, p.object, p.calls)
 }
 
 // checkCallers reports the objects that affect the callers on this cluster. Callers of one group that have the same
@@ -155,11 +156,15 @@ func hiddenName(c *callee, sidecar *intent.RoutingFacts, from intent.Workload, n
 		"hides %s from %s, so their calls to that name", name.host, callersPlaceholder)
 	switch isGlobalName := name.calls&byGlobalName != 0; {
 	case c.isExternal():
-		p.level, p.verdict, p.message = response.LevelUnknown, response.VerdictUnknown, p.message+" bypass the external service's settings, and may fail."
+		p.level = response.LevelUnknown
+		p.verdict = response.VerdictUnknown
+		p.message = p.message + " bypass the external service's settings, and may fail."
 	case name.calls&byKubernetesName != 0 && !c.requiresMutualTLS():
 		p.message += " don't use mutual TLS."
 	default:
-		p.level, p.verdict, p.message = errorIf(hidesAll || isGlobalName && c.server == nil), response.VerdictRefused, p.message+" fail."
+		p.level = errorIf(hidesAll || isGlobalName && c.server == nil)
+		p.verdict = response.VerdictRefused
+		p.message = p.message + " fail."
 	}
 	return p
 }
@@ -195,7 +200,8 @@ const sameExportTo = "Istio merges only rules that are in the same namespace and
 func (r routingChecks) findDestinationRules(c *callee, from intent.Workload, name hostName) (out []routingProblem) {
 	const keepOne = "Istio uses one traffic policy for a host. Move the rule's settings to the service's trafficPolicy, and remove them from the rule."
 	visible, used := r.table.destinationRules(from, name.namespace, name.host)
-	own, policy := first(filter(visible, isManaged)), policyOf(used)
+	own := first(filter(visible, isManaged))
+	policy := policyOf(used)
 	usesOwn := slices.ContainsFunc(used, isManaged)
 	add := func(o *intent.RoutingFacts, level response.Level, verdict response.Verdict, fix, format string) {
 		p := newProblem(o, name.calls, level, fix, format, callersPlaceholder, name.host)
@@ -204,7 +210,8 @@ func (r routingChecks) findDestinationRules(c *callee, from intent.Workload, nam
 	}
 
 	for _, o := range visible {
-		isUsed, plainPorts := slices.Contains(used, o), filter(c.ports, func(p v1.ServicePort) bool { return !isMutual(o.TLSMode(p.Port)) })
+		isUsed := slices.Contains(used, o)
+		plainPorts := filter(c.ports, func(p v1.ServicePort) bool { return !isMutual(o.TLSMode(p.Port)) })
 		switch {
 		case o.IsManaged:
 		case o == policy && len(plainPorts) > 0 && c.requiresMutualTLS():
@@ -274,9 +281,11 @@ func (r routingChecks) findBypassed(c *callee) (out []routingProblem) {
 	for _, o := range slices.Concat(r.table.find("VirtualService", isForService), r.table.find("DestinationRule", isForService)) {
 		var calls callKinds
 		var bypassing, remedies []string
-		field, appliesToRoutedCalls := "routes", false
+		field := "routes"
+		appliesToRoutedCalls := false
 		if o.Kind == "DestinationRule" {
-			field, appliesToRoutedCalls = "trafficPolicy", !c.server.isHeadless
+			field = "trafficPolicy"
+			appliesToRoutedCalls = !c.server.isHeadless
 		}
 		if len(c.callers) > 0 && !appliesToRoutedCalls && specificity(o, c.globalName) == 0 {
 			calls |= byGlobalName
@@ -371,7 +380,8 @@ func (r routingChecks) findAtIngressGateways(c *callee) (out []routingProblem) {
 // admitsGateway reports whether any intent for c's Kubernetes Service exposes it, and whether one admits g's calls.
 func (r routingChecks) admitsGateway(c *callee, g *v1.Gateway) (isExposed, isAdmitted bool) {
 	for _, service := range r.intents.IntentsOfService(c.Object) {
-		isExposed, isAdmitted = isExposed || service.ServiceSpec().ExternalSupport, isAdmitted || !intent.RestrictsCallers(service)
+		isExposed = isExposed || service.ServiceSpec().ExternalSupport
+		isAdmitted = isAdmitted || !intent.RestrictsCallers(service)
 		for client := range r.intents.List(intent.KindClient, service.Path) {
 			isAdmitted = isAdmitted || client.ClientSpec().IngressGateway || slices.Contains(r.intents.ClientNamespaces(client), g.Namespace)
 		}

@@ -37,7 +37,8 @@ func (e *checks) checkWorkload(w *workload, f *intent.WorkloadFacts, plane v1.Da
 		e.addUnreported(w)
 		return
 	}
-	isService, hasOtherPods := w.Service != "", f.Service != nil && f.Service.HasOtherPods
+	isService := w.Service != ""
+	hasOtherPods := f.Service != nil && f.Service.HasOtherPods
 	switch {
 	case hasOtherPods: // the other pods may serve the calls
 	case f.StalledController != "":
@@ -129,12 +130,18 @@ func (e *checks) checkAccounts(w *workload, pods []intent.PodFacts) {
 	if w.account == "" || i < 0 {
 		return
 	}
-	level, source, effect := response.LevelError, "the client's serviceAccount", "their calls fail with 403"
+	level := response.LevelError
+	source := "the client's serviceAccount"
+	effect := "their calls fail with 403"
 	if w.Service != "" {
-		level, source, effect = errorIf(e.pods.hasRemoteCallers), "the app's serviceAccount in its group", "callers in other clusters refuse to connect to them"
+		level = errorIf(e.pods.hasRemoteCallers)
+		source = "the app's serviceAccount in its group"
+		effect = "callers in other clusters refuse to connect to them"
 	}
 	if w.hasNoCalls {
-		level, source, effect = response.LevelWarning, "the app's serviceAccount in its group", "they have the permissions of the wrong service account"
+		level = response.LevelWarning
+		source = "the app's serviceAccount in its group"
+		effect = "they have the permissions of the wrong service account"
 	}
 	f := e.add(level, checkServiceAccount, w, "Set serviceAccountName in the pods, or correct "+source+".",
 		"Pods with the label %s run as service account %s, but the intent specifies %s, so %s.", describePods(w.Workload), pods[i].ServiceAccount, w.account, effect)
@@ -143,7 +150,8 @@ func (e *checks) checkAccounts(w *workload, pods []intent.PodFacts) {
 
 // checkService compares a Kubernetes Service with its intent.
 func (e *checks) checkService(w *workload, f *intent.WorkloadFacts) {
-	s, name := f.Service, w.Namespace+"/"+w.Service
+	s := f.Service
+	name := w.Namespace + "/" + w.Service
 	if s == nil { // if there are no pods, the app may simply not be deployed yet
 		e.add(errorIf(len(f.Pods) > 0), checkService, w, "Create the Service, or correct serviceName.", "Service %s does not exist.", name).isTotal = true
 		if len(f.Pods) == 0 {

@@ -45,7 +45,8 @@ type controllerOptions struct {
 func newController(env cli.Environment) *cobra.Command {
 	o := controllerOptions{config: controller.DefaultConfig(), logLevel: "info"}
 	var file string
-	flags, fileFlag := o.flags(), cli.ConfigFlag(&file)
+	flags := o.flags()
+	fileFlag := cli.ConfigFlag(&file)
 	cmd := &cobra.Command{
 		Use:     "meshwright-controller",
 		Short:   "Run the controller that applies IntentSets from a Kubernetes cluster",

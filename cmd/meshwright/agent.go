@@ -39,7 +39,8 @@ type agentOptions struct {
 func newAgent(env cli.Environment) *cobra.Command {
 	o := agentOptions{config: agent.DefaultConfig(), logLevel: "info"}
 	var file string
-	flags, fileFlag := o.flags(), cli.ConfigFlag(&file)
+	flags := o.flags()
+	fileFlag := cli.ConfigFlag(&file)
 	cmd := &cobra.Command{
 		Use:   "agent",
 		Short: "Run the agent for a cluster",

@@ -17,7 +17,8 @@ func newHelp(conn *cli.Connection) *cobra.Command {
 		Use:   "help [COMMAND | connection | docs | PAGE]",
 		Short: "Print the help of a command, or a page of the documentation",
 		RunE: func(cmd *cobra.Command, args []string) error {
-			w, topic := cmd.OutOrStdout(), strings.Join(args, " ")
+			w := cmd.OutOrStdout()
+			topic := strings.Join(args, " ")
 			if found, rest, err := cmd.Root().Find(args); err == nil && len(rest) == 0 {
 				return found.Help()
 			}

@@ -29,7 +29,8 @@ func newRecover(env cli.Environment) *cobra.Command {
 	config := node.DefaultConfig()
 	var file string
 	var yes bool
-	flags, fileFlag := serverFlags(&config), cli.ConfigFlag(&file)
+	flags := serverFlags(&config)
+	fileFlag := cli.ConfigFlag(&file)
 	cmd := &cobra.Command{
 		Use:   "recover",
 		Short: "Recover the store from one node after a majority of members are lost",

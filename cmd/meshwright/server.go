@@ -26,7 +26,8 @@ stops it immediately.`
 func newServer(env cli.Environment) *cobra.Command {
 	config := node.DefaultConfig()
 	var file string
-	flags, fileFlag := serverFlags(&config), cli.ConfigFlag(&file)
+	flags := serverFlags(&config)
+	fileFlag := cli.ConfigFlag(&file)
 	cmd := &cobra.Command{
 		Use:   "server",
 		Short: "Run a node of the hub",

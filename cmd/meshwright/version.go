@@ -26,7 +26,9 @@ func newVersion() *cobra.Command {
 
 // describeVersion returns the release, the commit if the build recorded it, and the Go version.
 func describeVersion() string {
-	release, commit, goVersion := version, "", ""
+	release := version
+	commit := ""
+	goVersion := ""
 	if info, ok := debug.ReadBuildInfo(); ok {
 		release = cmp.Or(release, info.Main.Version)
 		goVersion = info.GoVersion

@@ -35,14 +35,18 @@ func listDependencies(p *program) ([]dependency, error) {
 	}
 	// A license file applies to the packages below its directory, so skip directories that contain only unused
 	// packages.
-	roots, directories := map[string]string{}, map[string]map[string]bool{}
+	roots := map[string]string{}
+	directories := map[string]map[string]bool{}
 	for _, pkg := range packages {
-		id, root := standardLibrary+"@"+p.build.GoVersion, pkg.Root
+		id := standardLibrary + "@" + p.build.GoVersion
+		root := pkg.Root
 		if m := pkg.Module; m != nil {
-			id, root = m.Path+"@"+m.Version, m.Dir
+			id = m.Path + "@" + m.Version
+			root = m.Dir
 		}
 		if directories[id] == nil {
-			roots[id], directories[id] = root, map[string]bool{}
+			roots[id] = root
+			directories[id] = map[string]bool{}
 		}
 		for dir := pkg.Dir; root != "" && strings.HasPrefix(dir, root); dir = filepath.Dir(dir) {
 			directories[id][dir] = true
@@ -79,7 +83,8 @@ type listedPackage struct {
 func listPackages(p *program) (packages []listedPackage, err error) {
 	var stderr bytes.Buffer
 	cmd := exec.CommandContext(context.Background(), "go", "list", "-deps", "-json=Dir,Root,Module", "-tags="+p.setting("-tags"), p.build.Path)
-	cmd.Env, cmd.Stderr = append(os.Environ(), "GOOS="+p.goos, "GOARCH="+p.goarch, "CGO_ENABLED="+cmp.Or(p.setting("CGO_ENABLED"), "0")), &stderr
+	cmd.Env = append(os.Environ(), "GOOS="+p.goos, "GOARCH="+p.goarch, "CGO_ENABLED="+cmp.Or(p.setting("CGO_ENABLED"), "0"))
+	cmd.Stderr = &stderr
 	out, err := cmd.Output()
 	if err != nil {
 		return nil, fmt.Errorf("list the packages of %s: %w: %s", p.path, err, stderr.Bytes())

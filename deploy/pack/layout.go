@@ -83,7 +83,8 @@ func encodeLayout(ref reference, images ...v1.Image) (archive []byte, digest v1.
 		return nil, digest, err
 	}
 	const containerdName = "io.containerd.image.name"
-	byTag, byDigest := *descriptor, *descriptor
+	byTag := *descriptor
+	byDigest := *descriptor
 	byTag.Annotations = map[string]string{containerdName: name, "org.opencontainers.image.ref.name": ref.tag}
 	byDigest.Annotations = map[string]string{containerdName: ref.repository + "@" + descriptor.Digest.String()}
 	index, indexErr := json.Marshal(v1.IndexManifest{SchemaVersion: 2, MediaType: types.OCIImageIndex, Manifests: []v1.Descriptor{byTag, byDigest}})

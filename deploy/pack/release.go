@@ -83,9 +83,12 @@ func packPlatform(paths []string, version string, changelog []byte) (files []fil
 		notices = append(notices, newFile("THIRD-PARTY-NOTICES"+suffix+".txt", encodeNotices(dependencies)))
 	}
 
-	name, encode, extension := product+platform, encodeTarGzip, ".tar.gz"
+	name := product + platform
+	encode := encodeTarGzip
+	extension := ".tar.gz"
 	if first.goos == "windows" {
-		encode, extension = encodeZip, ".zip"
+		encode = encodeZip
+		extension = ".zip"
 	}
 	archive, err := encode([]file{first.in(name), newFile("CHANGELOG.md", changelog).in(name), notices[0].in(name)})
 	if err == nil && first.goos == "linux" {

@@ -25,10 +25,12 @@ func encodeSBOM(p *program, version string, dependencies []dependency) ([]byte, 
 		}
 		library := newComponent(cdx.ComponentTypeLibrary, d.path, strings.TrimPrefix(d.version, "go"))
 		library.Licenses = &licenses
-		libraries, refs = append(libraries, library), append(refs, library.BOMRef)
+		libraries = append(libraries, library)
+		refs = append(refs, library.BOMRef)
 	}
 	bom := cdx.NewBOM()
-	bom.Metadata, bom.Components = &cdx.Metadata{Component: &application}, &libraries
+	bom.Metadata = &cdx.Metadata{Component: &application}
+	bom.Components = &libraries
 	bom.Dependencies = &[]cdx.Dependency{{Ref: application.BOMRef, Dependencies: &refs}}
 	var out bytes.Buffer
 	err := cdx.NewBOMEncoder(&out, cdx.BOMFileFormatJSON).SetPretty(true).EncodeVersion(bom, cdx.SpecVersion1_6)

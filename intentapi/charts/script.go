@@ -85,7 +85,8 @@ func SharedScript(token *intent.SharedTokenSpec, in Invitation) (string, error) 
 		ClusterValues: []string{"global.multiCluster.clusterName=" + clusterPlaceholder, "global.network=" + record.NetworkName(), "meshConfig.trustDomain=" + record.TrustDomain},
 		GatewayValues: networkOptions(record),
 	}
-	record.Network, record.TrustDomain = nil, ""
+	record.Network = nil
+	record.TrustDomain = ""
 	record.ReportFailedCalls = new(true) // the approval sets this field
 	return s.render("", record, in)
 }
@@ -103,8 +104,12 @@ func (s script) render(name string, record *v1.ClusterSpec, in Invitation) (stri
 	s.Hubs = strings.Join(in.Hubs, ",")
 	s.Authorities = strings.Join(in.Authorities, "|")
 	s.Locality = map[string]string{"region": record.Region, "zone": record.Zone}
-	s.IstiodValues, s.AgentValues, s.ExpiresAt = istiod.yaml(), agentValues(record, in.Hubs).yaml(), in.ExpiresAt.UTC().Format(time.RFC3339)
-	s.MeshRoots, s.Defaults, s.IsAmbient = in.MeshRoots, in.Defaults, record.DataPlane.HasZtunnel()
+	s.IstiodValues = istiod.yaml()
+	s.AgentValues = agentValues(record, in.Hubs).yaml()
+	s.ExpiresAt = in.ExpiresAt.UTC().Format(time.RFC3339)
+	s.MeshRoots = in.MeshRoots
+	s.Defaults = in.Defaults
+	s.IsAmbient = record.DataPlane.HasZtunnel()
 	s.ReportsFailedCalls = record.ReportsFailedCalls()
 	var text strings.Builder
 	if err := scriptTemplate.Execute(&text, s); err != nil {

@@ -154,7 +154,8 @@ func (c *Client) Send(ctx context.Context, r Request) (*http.Response, error) {
 	}
 	if r.Upload != nil {
 		req.Header.Set("Content-Type", r.Upload.MediaType)
-		req.Body, req.ContentLength = io.NopCloser(r.Upload.Body), r.Upload.Size
+		req.Body = io.NopCloser(r.Upload.Body)
+		req.ContentLength = r.Upload.Size
 	}
 	resp, err := c.awaitResponse(req, r)
 	if err != nil {

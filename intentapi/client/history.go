@@ -24,7 +24,8 @@ type HistoryOptions struct {
 // History returns up to limit of the changes that o selects, newest first. A warning says that the hub has dropped
 // earlier changes.
 func (c *Client) History(ctx context.Context, o HistoryOptions, limit int) (_ []response.HistoryEntry, warnings []string, err error) {
-	path, query := "/v2/history", newQuery(map[string]string{"sinceRevision": o.Since.String()})
+	path := "/v2/history"
+	query := newQuery(map[string]string{"sinceRevision": o.Since.String()})
 	if _, kind, _ := intent.ParsePath(string(o.Path)); slices.Contains(intent.Kinds, kind) {
 		path = o.Path.URL() + "/history"
 	} else if o.Path != "" {

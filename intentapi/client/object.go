@@ -55,11 +55,13 @@ func (c *Client) Documents(ctx context.Context, scope document.Reference, select
 	if document.FormOf(scope.Kind) == nil {
 		return nil, nil, document.NoFormError(scope.Kind)
 	}
-	all, query := []map[string]any{}, newQuery(map[string]string{"project": scope.Project, "group": scope.Group, "labelSelector": selector})
+	all := []map[string]any{}
+	query := newQuery(map[string]string{"project": scope.Project, "group": scope.Group, "labelSelector": selector})
 	for hasNext := true; hasNext && err == nil; {
 		var page response.DocumentList
 		hasNext, err = c.getPage(ctx, scope.Kind.ListURL(), query, &page)
-		all, warnings = append(all, page.Items...), append(warnings, page.Warnings...)
+		all = append(all, page.Items...)
+		warnings = append(warnings, page.Warnings...)
 	}
 	return all, warnings, err
 }

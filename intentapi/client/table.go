@@ -29,7 +29,8 @@ func (c *Client) Table(ctx context.Context, kind intent.Kind, o TableOptions) (t
 			return table, err
 		}
 		if len(page.Rows) > 0 {
-			table.Columns, table.Rows = page.Columns, append(table.Rows, page.Rows...)
+			table.Columns = page.Columns
+			table.Rows = append(table.Rows, page.Rows...)
 		}
 		table.SilentMembers = slices.Compact(slices.Sorted(slices.Values(append(table.SilentMembers, page.SilentMembers...))))
 	}

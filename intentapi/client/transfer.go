@@ -26,7 +26,8 @@ type Transfer struct {
 func (c *Client) StartTransfer(ctx context.Context) *Transfer {
 	ctx, cancel := context.WithCancelCause(ctx)
 	limit := c.http.Timeout
-	client, http := *c, *c.http
+	client := *c
+	http := *c.http
 	http.Timeout, client.http = 0, &http
 	return &Transfer{&client, ctx, limit, time.AfterFunc(limit, func() { cancel(errStalled) })}
 }

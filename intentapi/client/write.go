@@ -131,7 +131,8 @@ func newForm(files []document.File) *Upload {
 func (c *Client) write(ctx context.Context, r Request, o WriteOptions) (result WriteResult, err error) {
 	query := newQuery(map[string]string{"rollout": o.Rollout, "confirm": o.Confirm, "message": o.Message})
 	maps.Copy(query, r.Query)
-	r.Query, r.IdempotencyKey = query, o.IdempotencyKey
+	r.Query = query
+	r.IdempotencyKey = o.IdempotencyKey
 	r.IsLong = true
 	var answer any = &result
 	if o.DryRun {

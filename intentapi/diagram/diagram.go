@@ -86,7 +86,8 @@ func newDiagram(g *response.Traffic) *diagram {
 
 // addToFrame puts the box of an app into the frame for the app's project and clusters.
 func (d *diagram) addToFrame(app *response.TrafficNode, groups []response.ClusterGroup, box int) {
-	project, clusters := app.Group.Project().Name(), "on "+cmp.Or(response.DescribeClusters(groups, app.Clusters...), "no reachable cluster")
+	project := app.Group.Project().Name()
+	clusters := "on " + cmp.Or(response.DescribeClusters(groups, app.Clusters...), "no reachable cluster")
 	i := slices.IndexFunc(d.frames, func(f frame) bool { return f.project == project && f.clusters == clusters })
 	if i < 0 {
 		i = len(d.frames)
@@ -113,11 +114,14 @@ func newBox(n *response.TrafficNode) box {
 	case response.NodeAnyApp:
 		b.subtitle = "not declared as a client"
 	case response.NodePlaintext:
-		b.title, b.subtitle = "Callers", "without a sidecar"
+		b.title = "Callers"
+		b.subtitle = "without a sidecar"
 	case response.NodeOutside:
-		b.title, b.subtitle = "Callers", "outside the mesh"
+		b.title = "Callers"
+		b.subtitle = "outside the mesh"
 	case response.NodeGateway:
-		b.title, b.subtitle = "Ingress gateways", "with your own routes"
+		b.title = "Ingress gateways"
+		b.subtitle = "with your own routes"
 	case response.NodeHost:
 		b.subtitle = "outside the mesh"
 	}
@@ -147,7 +151,8 @@ func (a *arrow) add(c *response.Call, from, to box) {
 	for _, w := range c.Ways {
 		isEvaluated = isEvaluated && len(w.NotEvaluated) == 0
 		for _, o := range w.Outcomes {
-			works, fails = works || o.IsPassable(), fails || o.Verdict == response.VerdictRefused
+			works = works || o.IsPassable()
+			fails = fails || o.Verdict == response.VerdictRefused
 			isUncertain = isUncertain || o.Verdict == response.VerdictUnknown && !o.IsPassable()
 		}
 		for _, access := range w.Access {
@@ -175,7 +180,9 @@ func (a *arrow) add(c *response.Call, from, to box) {
 		lines[0] += " unknown"
 	}
 	if !isByName { // these calls are always unknown, and share their arrow with the calls to the global name
-		a.works, a.fails, a.isUncertain = a.works || works, a.fails || fails, a.isUncertain || isUncertain
+		a.works = a.works || works
+		a.fails = a.fails || fails
+		a.isUncertain = a.isUncertain || isUncertain
 	}
 	a.lines = append(a.lines, lines...)
 }

@@ -134,7 +134,8 @@ func addHeadingSpace(out *dagro.LayoutOutput, frames []rect) {
 	}
 	for i, f := range frames {
 		top, bottom := moved(f.Y-f.Height/2), moved(f.Y+f.Height/2)
-		frames[i].Y, frames[i].Height = (top+bottom)/2, bottom-top
+		frames[i].Y = (top + bottom) / 2
+		frames[i].Height = bottom - top
 	}
 	for i, e := range out.Edges {
 		out.Edges[i].Y = moved(e.Y)
@@ -148,14 +149,16 @@ func addHeadingSpace(out *dagro.LayoutOutput, frames []rect) {
 // follow the boxes in the list of nodes.
 func newLayoutInput(d *diagram) *dagro.LayoutInput {
 	in := &dagro.LayoutInput{RankDir: "LR", Acyclicer: "greedy", RankSep: rankSeparation, NodeSep: 20, EdgeSep: 10, MarginX: margin, MarginY: margin}
-	outgoing, incoming := make([]int, len(d.boxes)), make([]int, len(d.boxes))
+	outgoing := make([]int, len(d.boxes))
+	incoming := make([]int, len(d.boxes))
 	loopWidths := make([]float64, len(d.boxes))
 	for _, a := range d.arrows {
 		outgoing[a.from]++
 		incoming[a.to]++
 		edge := dagro.NewLayoutEdge(a.from, a.to)
 		edge.LabelPos = "c"
-		edge.Width, edge.Height = textWidth(smallCharWidth, a.lines...)+8, float64(lineHeight*len(a.lines)+4)
+		edge.Width = textWidth(smallCharWidth, a.lines...) + 8
+		edge.Height = float64(lineHeight*len(a.lines) + 4)
 		in.Edges = append(in.Edges, edge)
 		if a.from == a.to { // dagro doesn't widen the drawing for the label of a loop
 			loopWidths[a.from] = edge.Width
@@ -246,6 +249,7 @@ func (g *geometry) route(arrows []arrow, edges []dagro.EdgeLayout) {
 // box, but its points for such an edge don't touch the box.
 func loop(box, label rect) []point {
 	left, right := box.X-16, box.X+16
-	bottom, turn := box.Y+box.Height/2, label.Y-label.Height/2-2
+	bottom := box.Y + box.Height/2
+	turn := label.Y - label.Height/2 - 2
 	return []point{{X: left, Y: bottom}, {X: left, Y: turn}, {X: right, Y: turn}, {X: right, Y: bottom}}
 }

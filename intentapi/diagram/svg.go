@@ -94,9 +94,11 @@ func drawTip(id string) response.SVGElement {
 }
 
 func drawArrow(a arrow, route []point, label rect) response.SVGElement {
-	class, tip := "arrow", "url(#tip)"
+	class := "arrow"
+	tip := "url(#tip)"
 	if verdict := string(a.verdict()); verdict != string(response.VerdictAllowed) {
-		class, tip = "arrow "+verdict, "url(#tip-"+verdict+")"
+		class = "arrow " + verdict
+		tip = "url(#tip-" + verdict + ")"
 	}
 	children := []response.SVGElement{{Name: "path", Attributes: attributes{"d": pathData(route), "marker-end": tip}}, drawRect(label)}
 	for i, line := range a.lines {
@@ -106,7 +108,8 @@ func drawArrow(a arrow, route []point, label rect) response.SVGElement {
 }
 
 func drawHeading(f frame, at rect) response.SVGElement {
-	left, top := at.X-at.Width/2+headingIndent, at.Y-at.Height/2
+	left := at.X - at.Width/2 + headingIndent
+	top := at.Y - at.Height/2
 	return response.SVGElement{
 		Name:       "g",
 		Attributes: attributes{"class": "heading"},

@@ -102,7 +102,8 @@ func withAppIntent(group *intent.Object, part Part, a *AppIntent, clusters Clust
 		return nil, nil, err
 	}
 	placement.PlacementIntent = part.Above + "/" + part.Name
-	next, spec := *group, *group.GroupSpec()
+	next := *group
+	spec := *group.GroupSpec()
 	spec.Placements = slices.DeleteFunc(slices.Clone(spec.Placements), func(p intent.Placement) bool {
 		return p.IntentName() == placement.PlacementIntent && p.App != placement.App
 	})
@@ -122,7 +123,8 @@ func withAppIntent(group *intent.Object, part Part, a *AppIntent, clusters Clust
 
 // withoutAppIntent returns a copy of group without the placement for the app intent that part names.
 func withoutAppIntent(group *intent.Object, part Part) *intent.Object {
-	next, spec := *group, *group.GroupSpec()
+	next := *group
+	spec := *group.GroupSpec()
 	spec.Placements = slices.DeleteFunc(slices.Clone(spec.Placements), func(p intent.Placement) bool { return p.IntentName() == part.Above+"/"+part.Name })
 	next.Spec = &spec
 	return &next

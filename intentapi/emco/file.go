@@ -104,14 +104,16 @@ func (r Resource) asObject(name string, spec any) (_ Resource, err error) {
 		skipped.Path = r.Path
 		return skipped, nil
 	case r.Path.Kind() == intent.KindCluster && spec == nil: // the cluster brings its own Istio, even if the hub issues CAs
-		r.IfAbsent, r.Body["spec"] = true, map[string]any{"trustDomain": intent.IstioTrustDomain}
+		r.IfAbsent = true
+		r.Body["spec"] = map[string]any{"trustDomain": intent.IstioTrustDomain}
 	}
 	r.URL = url
 	return r, nil
 }
 
 func (r Resource) asPart(part Part, name string, clusterLabel any) (Resource, error) {
-	r.Path, r.IsPart = part.Owner, true
+	r.Path = part.Owner
+	r.IsPart = true
 	r.URL = strings.TrimSuffix(r.URL, "/"+part.Name)
 	switch label, _ := clusterLabel.(string); {
 	case part.Collection == KeyValues:
@@ -119,7 +121,8 @@ func (r Resource) asPart(part Part, name string, clusterLabel any) (Resource, er
 	case part.Collection == Labels && label == "":
 		return r, errors.New("clusterLabel is required")
 	case part.Collection == Labels:
-		name, r.Body = label, map[string]any{"clusterLabel": label}
+		name = label
+		r.Body = map[string]any{"clusterLabel": label}
 	case name == "":
 		return r, errors.New("metadata.name is required")
 	}
@@ -155,6 +158,7 @@ func (r Resource) asKeyValues(name string) (Resource, error) {
 	if r.Body["metadata"] == nil {
 		delete(r.Body, "metadata")
 	}
-	r.Method, r.Body["spec"] = intent.Create, map[string]any{"kv": pairs}
+	r.Method = intent.Create
+	r.Body["spec"] = map[string]any{"kv": pairs}
 	return r, nil
 }

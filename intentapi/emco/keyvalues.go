@@ -42,7 +42,8 @@ func decodeKeyValues(body any) (pairs, fields map[string]string, err error) {
 	if err := CheckSchema(schema, body); err != nil {
 		return nil, nil, err
 	}
-	pairs, fields = map[string]string{}, map[string]string{}
+	pairs = map[string]string{}
+	fields = map[string]string{}
 	var violations []field.Violation
 	add := func(parent string, group map[string]any) {
 		for key, value := range group {

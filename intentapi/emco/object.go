@@ -44,7 +44,8 @@ func ObjectOf(o *intent.Object) *Object {
 		return nil
 	}
 	m := Metadata{Metadata: o.Metadata}
-	m.Name, m.Annotations = o.Path.BaseName(), maps.Clone(m.Annotations)
+	m.Name = o.Path.BaseName()
+	m.Annotations = maps.Clone(m.Annotations)
 	for name, value := range m.userData() {
 		*value = m.Annotations[userDataPrefix+name]
 		delete(m.Annotations, userDataPrefix+name)

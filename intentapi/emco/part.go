@@ -33,10 +33,12 @@ func ParsePart(path string) (Part, bool) {
 	var names []string
 	switch {
 	case len(s) >= 6 && (s[5] == Labels || s[5] == KeyValues):
-		part, names = Part{Collection: s[5]}, s[6:]
+		part = Part{Collection: s[5]}
+		names = s[6:]
 		s = s[:5]
 	case len(s) >= 11 && s[8] == "generic-placement-intents" && s[10] == AppIntents:
-		part, names = Part{Collection: AppIntents, Above: s[9]}, s[11:]
+		part = Part{Collection: AppIntents, Above: s[9]}
+		names = s[11:]
 		s = s[:8]
 	default:
 		return Part{}, false
@@ -50,7 +52,8 @@ func ParsePart(path string) (Part, bool) {
 	if !hasOwner || len(names) > 1 {
 		return Part{}, false
 	}
-	part.Owner, part.Name = owner, strings.Join(names, "")
+	part.Owner = owner
+	part.Name = strings.Join(names, "")
 	return part, true
 }
 
@@ -139,9 +142,12 @@ func mergeGroup(old, written *intent.Object) *intent.Object {
 	if old == nil {
 		return written
 	}
-	next, spec, from := *written, *old.GroupSpec(), written.GroupSpec()
+	next := *written
+	spec := *old.GroupSpec()
+	from := written.GroupSpec()
 	if from.LogicalCloud != spec.LogicalCloud || from.Namespace != "" {
-		spec.LogicalCloud, spec.Namespace = from.LogicalCloud, from.Namespace
+		spec.LogicalCloud = from.LogicalCloud
+		spec.Namespace = from.Namespace
 	}
 	if next.Metadata.Labels == nil {
 		next.Metadata.Labels = old.Metadata.Labels

@@ -77,7 +77,8 @@ func storedSpec(spec intent.Spec) (_ intent.Spec, labelFault string) {
 // WithStatedValues returns a cluster record in which the omitted fields are empty. On EMCO's paths, a write replaces the
 // whole record, and the cluster has its own Istio, so a join script must find nothing to fill in.
 func WithStatedValues(st *state.State, record *intent.Object) *intent.Object {
-	stated, empty := *record, intent.IstioDefaults()
+	stated := *record
+	empty := intent.IstioDefaults()
 	if !rules.WithClusterDefaults(st, record.Path, record).ClusterSpec().IsTrustDomainAssumed {
 		empty.TrustDomain = "" // the store keeps or chooses it
 	}

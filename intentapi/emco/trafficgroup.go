@@ -40,7 +40,8 @@ func Get(st *state.State, p intent.Path) *intent.Object {
 
 // List returns the objects that are in the same collection of EMCO's tree as the path member, ordered by name.
 func List(st *state.State, member intent.Path) (objects []*intent.Object) {
-	kind, qualifier := member.Kind(), member.Qualifier()
+	kind := member.Kind()
+	qualifier := member.Qualifier()
 	paths := map[intent.Path]bool{}
 	for o := range st.List(kind, intent.Path(member.Collection())) {
 		if o.Path.Qualifier() == qualifier {
@@ -68,11 +69,14 @@ func EnforceTrafficGroups(st *state.State, ops []intent.Op) (expanded []intent.O
 	for i, op := range ops {
 		steps, err := v.expand(op)
 		if err != nil {
-			err.Op, err.Path = i, op.Path
+			err.Op = i
+			err.Path = op.Path
 			return nil, nil, err
 		}
 		for _, step := range steps {
-			expanded, sources, v.written[step.Path] = append(expanded, step), append(sources, i), step.Object
+			expanded = append(expanded, step)
+			sources = append(sources, i)
+			v.written[step.Path] = step.Object
 		}
 	}
 	return expanded, sources, nil

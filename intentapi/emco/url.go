@@ -111,7 +111,8 @@ func GroupPath(project, compositeApp, version, group string) intent.Path {
 
 // URLOf is the inverse of [ParseURL].
 func URLOf(p intent.Path) string {
-	kind, group := p.Kind(), p.Group()
+	kind := p.Kind()
+	group := p.Group()
 	collection := path.Base(path.Dir(Template(kind)))
 	switch {
 	case group == "":
@@ -137,10 +138,12 @@ func CanonicalURL(url string) string {
 	if !strings.HasPrefix(url, "/v2/projects/") {
 		return ""
 	}
-	segments, isChanged := strings.Split(url[1:], "/"), false
+	segments := strings.Split(url[1:], "/")
+	isChanged := false
 	for _, s := range urlAliases {
 		if len(segments) > s.index && segments[s.index] == s.alias {
-			segments[s.index], isChanged = s.canonical, true
+			segments[s.index] = s.canonical
+			isChanged = true
 		}
 	}
 	if !isChanged {

@@ -195,14 +195,17 @@ func Resolve(st *state.State, writes []*Write) (ops []intent.Op, warnings []warn
 		if w.update != nil {
 			next, more, err := w.update(v.get(op.Path), v)
 			if rejection, ok := errors.AsType[*intent.Error](err); ok {
-				rejection.Op, rejection.Path = i, op.Path
+				rejection.Op = i
+				rejection.Path = op.Path
 			}
 			if err != nil {
 				return nil, nil, err
 			}
-			op.Object, warnings = next, append(warnings, more...)
+			op.Object = next
+			warnings = append(warnings, more...)
 		}
-		ops, v.written[op.Path] = append(ops, op), op.Object
+		ops = append(ops, op)
+		v.written[op.Path] = op.Object
 	}
 	return ops, warnings, nil
 }

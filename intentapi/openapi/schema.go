@@ -102,10 +102,13 @@ func (r schemaReader) read(node *yaml.Node, s *Schema) (*Schema, error) {
 		}
 		return anything, nil
 	}
-	s.additional, s.Properties = anything, map[string]*Schema{}
+	s.additional = anything
+	s.Properties = map[string]*Schema{}
 	err := node.Decode(s)
 	for i := 0; i < len(node.Content) && err == nil; i += 2 {
-		switch keyword, value := node.Content[i].Value, node.Content[i+1]; keyword {
+		keyword := node.Content[i].Value
+		value := node.Content[i+1]
+		switch keyword {
 		case "$ref":
 			return r.readReference(value.Value, s.Description)
 		case "type":

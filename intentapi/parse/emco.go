@@ -30,7 +30,8 @@ func (d *parser) addEMCO(place Place, fields map[string]any) error {
 		rejection := problem.From(err)
 		item.Violations = place.Locate(rejection.Detail, rejection.Errors)
 	} else {
-		item.EMCO, item.Object = write, write.Object
+		item.EMCO = write
+		item.Object = write.Object
 	}
 	d.addItem(item)
 	return nil

@@ -224,7 +224,8 @@ func (d *parser) addDocument(place Place, fields map[string]any) error {
 	}
 	for _, o := range objects {
 		item := Item{Path: o.Object.Path, Object: o.Object, State: o.State, Place: place}
-		item.Place.source, item.Place.defaults = o.Source, o.Defaults
+		item.Place.source = o.Source
+		item.Place.defaults = o.Defaults
 		for _, v := range o.Violations {
 			located := place.Violation(v.Field, v.Message)
 			if item.Violations = append(item.Violations, located); !v.IsOmitted {

@@ -50,7 +50,8 @@ func (p Place) Violation(pointer, message string) field.Violation {
 
 	node := p.node
 	for _, segment := range strings.Split(pointer, "/")[1:] {
-		node, segment = cmp.Or(node.Alias, node), pointerUnescapes.Replace(segment)
+		node = cmp.Or(node.Alias, node)
+		segment = pointerUnescapes.Replace(segment)
 		if node.Kind == yaml.ScalarNode && node.ShortTag() != "!!null" {
 			break // a shorthand represents all the fields below it
 		}

@@ -50,7 +50,8 @@ func (w *write) overwrites(consented []intent.Path) (report traffic.LossReport) 
 	for _, c := range w.diff.Changes {
 		from, to := c.Old.ApplySet(), c.New.ApplySet()
 		if isMove := from != "" && to != "" && from != to; isMove && w.command.Set != nil && !slices.ContainsFunc(consented, c.Path.IsWithin) {
-			taken, report.Effects = append(taken, c.Path), append(report.Effects, document.Name(c.Path)+" would be taken over from apply set "+from)
+			taken = append(taken, c.Path)
+			report.Effects = append(report.Effects, document.Name(c.Path)+" would be taken over from apply set "+from)
 		}
 	}
 	report.Objects = append(report.Objects, outermost(taken)...)

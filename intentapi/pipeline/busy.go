@@ -23,7 +23,8 @@ func (p *Pipeline) plan(ctx context.Context, st *state.State, caller Caller, ope
 		return w, err
 	}
 
-	actions, message := []waves.Action{waves.Complete}, "this change must wait, because "+busy.Error()
+	actions := []waves.Action{waves.Complete}
+	message := "this change must wait, because " + busy.Error()
 	if busy.IsRevert {
 		actions = []waves.Action{waves.Cancel, waves.Complete}
 		message = "this change reverts rollout " + busy.Rollout.Name() + ", which rolls back first; the plan shows the changes that follow"

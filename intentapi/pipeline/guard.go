@@ -100,14 +100,16 @@ func addLosses(report *traffic.LossReport, more traffic.LossReport) {
 
 // rejectLosses returns the error for a write whose losses are not confirmed.
 func (w *write) rejectLosses(report traffic.LossReport) error {
-	summary, remedy := cmp.Or(report.Summary, "this change would remove protection or routes from a cluster"), "confirm it with --confirm or ?confirm=true"
+	summary := cmp.Or(report.Summary, "this change would remove protection or routes from a cluster")
+	remedy := "confirm it with --confirm or ?confirm=true"
 	switch {
 	case len(report.Effects) == 1 && w.isLargeBatch:
 		summary = "this change would reconfigure many clusters at once"
 	case w.EmptiesSet:
 		summary = "this change would empty the apply set"
 	case len(w.overwrites(w.Consent.ToObjects).Effects) > 0:
-		summary, remedy = "this change would overwrite what was written outside the apply set", "confirm it by name"
+		summary = "this change would overwrite what was written outside the apply set"
+		remedy = "confirm it by name"
 	}
 	if w.changeID != "" {
 		remedy = "commit its confirmation"

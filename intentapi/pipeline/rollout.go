@@ -39,7 +39,8 @@ func planRollout(ctx context.Context, w *write) (err error) {
 		return nil
 	}
 
-	plan, inWaves := w.command.Rollout, w.diffInWaves()
+	plan := w.command.Rollout
+	inWaves := w.diffInWaves()
 	projects := intent.ProjectsOf(state.ChangedPaths(inWaves.Changes))
 	if overlapping := rollout.FindOverlapping(w.decision.Next, inWaves.Units(), projects, w.decision.Next.ActiveRollouts()); len(overlapping) > 0 {
 		return rules.HeldConflict(w.command, overlapping[0])
@@ -58,7 +59,8 @@ func planRollout(ctx context.Context, w *write) (err error) {
 	if revoked := outermost(rules.RevokedAccess(inWaves.Old, inWaves.New, inWaves.Changes)); len(revoked) > 0 {
 		warn(warning.RevocationInWaves, "the change to "+nameObjects(revoked)+" may remove access, which each cluster keeps until its wave; to remove a client from all clusters at once, run `meshwright delete client`")
 	}
-	w.warnings, plan.Steps = slices.Concat(w.warnings, warnings, rollout.CheckSoak(w.state, w.Strategy, steps)), steps
+	w.warnings = slices.Concat(w.warnings, warnings, rollout.CheckSoak(w.state, w.Strategy, steps))
+	plan.Steps = steps
 	if plan.ConfirmedLosses, err = confirmedLosses(ctx, w.diff); err != nil {
 		return err
 	}
@@ -73,7 +75,8 @@ func (w *write) userChanges() []state.Change {
 
 // diffInWaves compares the clusters that the write's rollout has not reached with the clusters that it has reached.
 func (w *write) diffInWaves() *diff.Diff {
-	unreached, reached := w.decision.Unreached, w.decision.Next
+	unreached := w.decision.Unreached
+	reached := w.decision.Next
 	changes := unreached.ChangesTo(reached, state.ChangedPaths(w.decision.Changes))
 	return diff.New(unreached, reached, slices.DeleteFunc(changes, func(c state.Change) bool { return !rules.CanHold(c) }))
 }
@@ -167,7 +170,8 @@ func warnOfRestoredAccess(_ context.Context, w *write) ([]warning.Warning, error
 	if w.command.Kind != rules.ControlRollout {
 		return nil, nil
 	}
-	aborted, restored := w.diff.Old, w.diff.New
+	aborted := w.diff.Old
+	restored := w.diff.New
 	revoked := outermost(rules.RevokedAccess(restored, aborted, restored.ChangesTo(aborted, state.ChangedPaths(w.diff.Changes))))
 	if len(revoked) == 0 {
 		return nil, nil

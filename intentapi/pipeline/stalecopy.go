@@ -125,7 +125,8 @@ func needsPruning(c resource.Change) bool {
 
 // bypassesXDS reports whether c changes a policy for ztunnel.
 func (w *write) bypassesXDS(c resource.Change, cluster intent.Path) bool {
-	st, record := w.diff.New, w.diff.New.Get(cluster)
+	st := w.diff.New
+	record := w.diff.New.Get(cluster)
 	if c.New == nil || !c.New.Type.IsSecurityPolicy() {
 		return false
 	}

@@ -106,7 +106,9 @@ func warnOfFacts(_ context.Context, w *write) (out []warning.Warning, _ error) {
 	lists := append(w.clustersOfUnits(), records)
 	slices.SortStableFunc(lists, func(a, b []intent.Path) int { return cmp.Compare(len(a), len(b)) }) // check small placements, such as a data center, before large ones
 
-	evaluator, isChecked, isListed := health.NewEvaluator(w.diff.New, time.Now(), nil), map[intent.Path]bool{}, map[string]bool{}
+	evaluator := health.NewEvaluator(w.diff.New, time.Now(), nil)
+	isChecked := map[intent.Path]bool{}
+	isListed := map[string]bool{}
 	for _, list := range lists {
 		for _, cluster := range list[:min(len(list), maxCheckedClusters-len(isChecked))] {
 			canSee := func(p intent.Path) bool { return w.caller.CanSee == nil || w.caller.CanSee(cluster, p) }
@@ -161,7 +163,8 @@ func warnOfIgnoredFields(_ context.Context, w *write) ([]warning.Warning, error)
 	if !rules.IsRegistration(w.state, w.command) {
 		return nil, nil
 	}
-	st, cluster := w.diff.New, w.command.Ops[0].Path
+	st := w.diff.New
+	cluster := w.command.Ops[0].Path
 	fields := st.IgnoredFields(cluster)
 	if len(fields) == 0 {
 		return nil, nil

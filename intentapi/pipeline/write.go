@@ -119,8 +119,11 @@ func (w *write) newCommand(operations Operations) error {
 	if err != nil {
 		return err
 	}
-	c.At, c.Lease = w.Now().UTC().Truncate(time.Millisecond), cmp.Or(c.Lease, w.Lease)
-	c.By, c.Authorization, c.Tenant = author.By, author.Authorization, w.caller.Tenant
+	c.At = w.Now().UTC().Truncate(time.Millisecond)
+	c.Lease = cmp.Or(c.Lease, w.Lease)
+	c.By = author.By
+	c.Authorization = author.Authorization
+	c.Tenant = w.caller.Tenant
 	c.Message = w.Message
 	if w.RoleFor != nil {
 		required := slices.Clone(w.caller.Required)
@@ -131,7 +134,8 @@ func (w *write) newCommand(operations Operations) error {
 	}
 	c.Confined = !w.caller.HasRole(w.state, intent.EditAllProjects)
 	if !w.DryRun {
-		c.ID, c.Digest = w.IdempotencyKey, w.Digest
+		c.ID = w.IdempotencyKey
+		c.Digest = w.Digest
 	}
 	c.Ops = slices.Clone(c.Ops) // the stages modify them
 	w.command, err = c.WithDigest()
@@ -193,7 +197,8 @@ func (w *write) hideOtherProjects(err error) error {
 
 	hidden := *rejection
 	if slices.ContainsFunc(rejection.Mentions, isUnreadable) {
-		hidden.Detail, hidden.Mentions = "this change conflicts with an intent that you lack permission to read; revise the change, or ask an admin", nil
+		hidden.Detail = "this change conflicts with an intent that you lack permission to read; revise the change, or ask an admin"
+		hidden.Mentions = nil
 	}
 	hidden.Violations = slices.Clone(rejection.Violations)
 	for i, v := range hidden.Violations {

@@ -96,11 +96,16 @@ func WithoutCertificates(o *intent.Object, secret string) *intent.Object {
 	switch spec := o.Spec.(type) {
 	case *v1.ServiceSpec:
 		certs := spec.External.ExternalCerts
-		certs.ServiceCertificate, certs.CACertificate, certs.CredentialName = "", "", secret
+		certs.ServiceCertificate = ""
+		certs.CACertificate = ""
+		certs.CredentialName = secret
 	case *v1.ExternalServiceSpec:
-		spec.TLS.ClientCertificate, spec.TLS.CACertificate, spec.TLS.CredentialName = "", "", secret
+		spec.TLS.ClientCertificate = ""
+		spec.TLS.CACertificate = ""
+		spec.TLS.CredentialName = secret
 	case *v1.GeneratorSpec:
-		spec.TLS.ClientCertificate, spec.TLS.CACertificate = "", ""
+		spec.TLS.ClientCertificate = ""
+		spec.TLS.CACertificate = ""
 	default:
 		return nil
 	}

@@ -109,7 +109,8 @@ func (c Config) KeySources() (map[string]string, error) {
 			if len(c.Issuers) != 1 {
 				return nil, fmt.Errorf("JWKS %q names none of the issuers: write ISSUER=URL or ISSUER=FILE", entry)
 			}
-			issuer, source = c.Issuers[0], entry
+			issuer = c.Issuers[0]
+			source = entry
 		}
 		if source == "" || sources[issuer] != "" {
 			return nil, fmt.Errorf("specify exactly one JWKS for issuer %s", issuer)

@@ -114,7 +114,8 @@ func (r *CertificateReloader) reload() {
 func (r *CertificateReloader) readFiles() (changed bool, err error) {
 	content, err := readPEMFiles(r.CertFile, r.KeyFile, r.ClientCAFile)
 	if err != nil {
-		changed, r.lastRead = r.lastRead != nil, nil
+		changed = r.lastRead != nil
+		r.lastRead = nil
 		return changed, err
 	}
 	if slices.EqualFunc(content, r.lastRead, bytes.Equal) {
@@ -133,7 +134,8 @@ func (r *CertificateReloader) readFiles() (changed bool, err error) {
 		}
 	}
 	r.current.Store(c)
-	own, trusted := meshca.Certificates(string(content[0])), meshca.Certificates(string(content[2]))
+	own := meshca.Certificates(string(content[0]))
+	trusted := meshca.Certificates(string(content[2]))
 	r.deadlines.Store(new(append(expiry.Of(r.Listener, own), expiry.Of(r.Listener+"-ca", trusted)...)))
 	return true, nil
 }

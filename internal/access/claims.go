@@ -26,7 +26,8 @@ func (c Config) claimRules(issuer string) claimRules {
 	if issuer != c.Issuers[0] {
 		return r
 	}
-	r.nameClaim, r.groupsClaim = cmp.Or(c.NameClaim, r.nameClaim), cmp.Or(c.GroupsClaim, r.groupsClaim)
+	r.nameClaim = cmp.Or(c.NameClaim, r.nameClaim)
+	r.groupsClaim = cmp.Or(c.GroupsClaim, r.groupsClaim)
 	if c.ClientID != "" {
 		r.audiences = append(slices.Clip(r.audiences), c.ClientID)
 	}

@@ -24,16 +24,19 @@ func (i *Identity) Tenant(st *state.State, request intent.RoleRequirement) (tena
 	}
 	best := 2 * len(tenantRoles)
 	consider := func(b *v1.RoleBindingSpec) {
-		p, rank := intent.ProjectPath(b.Project), 2*slices.Index(tenantRoles, b.Role)
+		p := intent.ProjectPath(b.Project)
+		rank := 2 * slices.Index(tenantRoles, b.Role)
 		isRequested := b.Project == request.Project
 		if b.Cluster != "" {
-			p, isRequested = intent.ParseClusterName(b.Cluster), b.Cluster == request.Cluster
+			p = intent.ParseClusterName(b.Cluster)
+			isRequested = b.Cluster == request.Cluster
 		}
 		if !isRequested {
 			rank++
 		}
 		if cmp.Or(cmp.Compare(rank, best), cmp.Compare(p, tenant)) < 0 {
-			tenant, best = p, rank
+			tenant = p
+			best = rank
 		}
 	}
 	if i.certifiedCluster != "" {

@@ -16,7 +16,8 @@ import (
 func InStore(latest func() *state.State) func() []Deadline {
 	var parsed map[*intent.Object][]Deadline // from the previous call
 	return func() []Deadline {
-		st, known := latest(), parsed
+		st := latest()
+		known := parsed
 		all := ofHubCAs(st)
 		for cluster := range st.List(intent.KindCluster, "") {
 			all = append(all, ofCluster(st, cluster)...)
@@ -29,7 +30,8 @@ func InStore(latest func() *state.State) func() []Deadline {
 					found = OfIntent(o)
 				}
 				if found != nil {
-					parsed[o], all = found, append(all, found...)
+					parsed[o] = found
+					all = append(all, found...)
 				}
 			}
 		}
@@ -95,15 +97,18 @@ func OfIntent(o *intent.Object) []Deadline {
 	switch spec := o.Spec.(type) {
 	case *v1.ServiceSpec:
 		if spec.External != nil && spec.External.ExternalCerts != nil {
-			own, trusted = spec.External.ExternalCerts.ServiceCertificate, spec.External.ExternalCerts.CACertificate
+			own = spec.External.ExternalCerts.ServiceCertificate
+			trusted = spec.External.ExternalCerts.CACertificate
 		}
 	case *v1.ExternalServiceSpec:
 		if spec.TLS != nil {
-			own, trusted = spec.TLS.ClientCertificate, spec.TLS.CACertificate
+			own = spec.TLS.ClientCertificate
+			trusted = spec.TLS.CACertificate
 		}
 	case *v1.GeneratorSpec:
 		if spec.TLS != nil {
-			own, trusted = spec.TLS.ClientCertificate, spec.TLS.CACertificate
+			own = spec.TLS.ClientCertificate
+			trusted = spec.TLS.CACertificate
 		}
 	}
 	found := Of("intent", append(decode(own), decode(trusted)...))

@@ -163,15 +163,19 @@ func (r *Reporter) send(ctx context.Context, o *observerState, event *orchestrat
 
 // record stores the result of an attempt, and logs it if it differs from the previous result.
 func (r *Reporter) record(o *observerState, event string, err error) {
-	result, text := "taken", ""
+	result := "taken"
+	text := ""
 	if err != nil {
-		result, text = "failed", err.Error()
+		result = "failed"
+		text = err.Error()
 	}
 	r.attempts.WithLabelValues(event, result).Inc()
 	var last, now response.OrchestratorStatus
 	o.update(func(report *response.OrchestratorStatus) {
 		last = *report
-		report.Taken, report.Error, report.At = err == nil, text, time.Now().UTC()
+		report.Taken = err == nil
+		report.Error = text
+		report.At = time.Now().UTC()
 		if last.Taken { // this attempt starts a new repetition
 			report.Attempts = 0
 		}

@@ -55,7 +55,8 @@ func splitJSON(data []byte) (documents []*yaml.Node, ok bool) {
 	decoder := json.NewDecoder(bytes.NewReader(data))
 	decoder.UseNumber()
 	root := &yaml.Node{}
-	open, line := []*yaml.Node{root}, 1
+	open := []*yaml.Node{root}
+	line := 1
 	for {
 		start := decoder.InputOffset()
 		token, err := decoder.Token()
@@ -64,7 +65,8 @@ func splitJSON(data []byte) (documents []*yaml.Node, ok bool) {
 		}
 		line += bytes.Count(data[start:decoder.InputOffset()], []byte("\n"))
 
-		parent, node := open[len(open)-1], &yaml.Node{Kind: yaml.ScalarNode, Line: line}
+		parent := open[len(open)-1]
+		node := &yaml.Node{Kind: yaml.ScalarNode, Line: line}
 		switch token {
 		case json.Delim('}'), json.Delim(']'):
 			open = open[:len(open)-1]

@@ -27,7 +27,8 @@ func Roots(spec *intent.MeshCASpec) string {
 // Version returns a hash of everything in the store that a cluster's CA depends on. It returns "" if the hub
 // does not issue the cluster's CA.
 func Version(st *state.State, cluster intent.Path) string {
-	spec, record := st.MeshCA(), st.ForCluster(cluster).Get(cluster)
+	spec := st.MeshCA()
+	record := st.ForCluster(cluster).Get(cluster)
 	if spec == nil || record == nil || record.ClusterSpec().MeshCA != v1.CAFromHub {
 		return ""
 	}
@@ -50,7 +51,8 @@ func ConstraintsOf(record *v1.ClusterSpec) Constraints {
 func Rotate(spec intent.MeshCASpec, ca intent.IssuingCA) (*intent.MeshCASpec, error) {
 	switch root := Root(ca.Chain); {
 	case root.Equal(Root(spec.Current.Chain)):
-		spec.Current, spec.Next = ca, intent.IssuingCA{}
+		spec.Current = ca
+		spec.Next = intent.IssuingCA{}
 	case spec.PreviousRoot != "", spec.Next.Chain != "" && !root.Equal(Root(spec.Next.Chain)):
 		return nil, intent.Errorf(intent.Conflict, "another root rotation is in progress: `meshwright admin ca status` shows how to finish it")
 	default:

@@ -14,7 +14,8 @@ import (
 // revertChange stores a rollout's held versions again, and holds the reverted versions for the clusters that have
 // received them. It validates nothing, so that an abort can't fail.
 func (tx *txn) revertChange(r *intent.RolloutSpec) (err error) {
-	previous, reverted := versionsOf(r.Hold), versions{}
+	previous := versionsOf(r.Hold)
+	reverted := versions{}
 	for p, o := range previous {
 		reverted[p] = tx.base.Stored(p)
 		if o != nil && reverted[p] != nil {
@@ -35,7 +36,8 @@ const RevertReason = "a later write has reverted its change"
 
 // rollBack cancels the rollout o, whose held versions the transaction has stored again.
 func (tx *txn) rollBack(c Command, o *intent.Object) (err error) {
-	r, reverted := *o.RolloutSpec(), versions{}
+	r := *o.RolloutSpec()
+	reverted := versions{}
 	for _, p := range r.Hold.Paths() {
 		reverted[p] = tx.base.Stored(p)
 	}

@@ -26,7 +26,8 @@ func (tx *txn) mergeAgents(backup *state.State, o, own *intent.Object) *intent.O
 		agent := *spec
 		agent.JoinTokens = nil // the tokens may have been used since the backup
 		if own != nil {
-			merged, agent = *own, *own.AgentSpec()
+			merged = *own
+			agent = *own.AgentSpec()
 		}
 		if spec.CertificatesValidFrom.After(agent.CertificatesValidFrom) {
 			agent.CertificatesValidFrom = spec.CertificatesValidFrom
@@ -54,7 +55,9 @@ func mergeCAs(own, backup *v1.AgentCASpec, retired []string) *v1.AgentCASpec {
 	}
 	merged := *own
 	merged.PrivateKey = joinKeys(own, backup)
-	switch hasKey, offersKey := !isRetired(first[0]), !isRetired(second[0]); {
+	hasKey := !isRetired(first[0])
+	offersKey := !isRetired(second[0])
+	switch {
 	case offersKey && (!hasKey || !slices.Contains(first, second[0])):
 		first, second, merged.PrivateKey = second, first, joinKeys(backup, own)
 	case !hasKey:

@@ -22,7 +22,8 @@ type BusyError struct {
 // Error names the rollout, and the ways to end it. Undoing comes first, because the other ways would deliver a faulty
 // change to all clusters before its correction.
 func (e *BusyError) Error() string {
-	name, subject := e.Rollout.Name(), "objects that this write depends on"
+	name := e.Rollout.Name()
+	subject := "objects that this write depends on"
 	if e.Group != "" {
 		subject = document.Mention(e.Group).Name
 	}
@@ -84,11 +85,13 @@ func (tx *txn) rollbackReadmits(o *intent.Object) bool {
 func (tx *txn) reverts(o *intent.Object) bool {
 	r := o.RolloutSpec()
 	return r.Progress.Phase != waves.RollingBack && !slices.ContainsFunc(r.Hold.Versions, func(held intent.HeldVersion) bool {
-		stored, written := tx.base.Stored(held.Path), tx.next.Stored(held.Path)
+		stored := tx.base.Stored(held.Path)
+		written := tx.next.Stored(held.Path)
 		if !changesContent(state.Change{Old: held.Object, New: written}) {
 			return false
 		}
-		change, reversal := describeEdits(held.Object, stored), describeEdits(stored, held.Object)
+		change := describeEdits(held.Object, stored)
+		reversal := describeEdits(stored, held.Object)
 		return written == stored || len(editsIn(written, change)) > 0 || !hasAllEdits(written, reversal)
 	})
 }

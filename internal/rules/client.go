@@ -90,7 +90,8 @@ func (c clientVersion) hasSiblingLike(other clientVersion) bool {
 
 // hasOnlyCallersOf reports whether c identifies the same callers as other, or some of them. Both must exist.
 func (c clientVersion) hasOnlyCallersOf(other clientVersion) bool {
-	own, all := *c.object().ClientSpec(), other.object().ClientSpec()
+	own := *c.object().ClientSpec()
+	all := other.object().ClientSpec()
 	own.Access = all.Access
 
 	// The omitted callers would escape the DENY rules. An empty list has another meaning.
@@ -115,7 +116,8 @@ func without[T comparable](all, removed []T) []T {
 // commonRules returns ALLOW rules for the calls that both lists of rules allow. It omits the calls that no
 // rule can describe, such as the paths that have both a prefix and a suffix.
 func (c clientVersion) commonRules(own, others []*v1.AccessPointSpec) (common []*v1.AccessPointSpec) {
-	ownCalls, otherCalls := c.calls(own...), c.calls(others...)
+	ownCalls := c.calls(own...)
+	otherCalls := c.calls(others...)
 	add := func(rule *v1.AccessPointSpec) (isCommon bool) {
 		calls := c.calls(rule)
 		isCommon = intent.Covers(ownCalls, calls...) && intent.Covers(otherCalls, calls...)
@@ -125,15 +127,18 @@ func (c clientVersion) commonRules(own, others []*v1.AccessPointSpec) (common []
 		return isCommon
 	}
 
-	own, others = slices.DeleteFunc(slices.Clone(own), add), slices.DeleteFunc(slices.Clone(others), add)
+	own = slices.DeleteFunc(slices.Clone(own), add)
+	others = slices.DeleteFunc(slices.Clone(others), add)
 	for _, a := range own {
 		for _, b := range others {
-			methods, paths := commonPatterns(a.Access, b.Access), commonPatterns(a.URL, b.URL)
+			methods := commonPatterns(a.Access, b.Access)
+			paths := commonPatterns(a.URL, b.URL)
 			if len(methods) == 0 || len(paths) == 0 {
 				continue
 			}
 			for _, rule := range []v1.AccessPointSpec{*a, *b} { // either may have the narrower ports, users and conditions
-				rule.Access, rule.URL = methods, paths
+				rule.Access = methods
+				rule.URL = paths
 				add(&rule)
 			}
 		}

@@ -26,7 +26,9 @@ func (tx *txn) putCluster(op intent.Op, old *intent.Object) (*intent.Object, err
 	// An export omits an assumed trust domain. The cluster must keep it, even if this hub issues CAs.
 	isImport := old == nil && op.State != nil
 	if isImport && written.OmitsTrustDomain() && written.MeshCA != v1.CAFromHub {
-		spec.TrustDomain, spec.IsTrustDomainAssumed, spec.MeshCA = intent.IstioTrustDomain, true, written.MeshCA
+		spec.TrustDomain = intent.IstioTrustDomain
+		spec.IsTrustDomainAssumed = true
+		spec.MeshCA = written.MeshCA
 	}
 	if isImport && op.State.Served {
 		*spec = *spec.WithOmittedFrom(intent.IstioDefaults())
@@ -58,7 +60,9 @@ func (tx *txn) checkAuthorities(o *intent.Object, spec *v1.ClusterSpec) error {
 // export, it has the original registration time.
 func (tx *txn) revokePredecessor(record *intent.Object) {
 	tombstone, wasDeleted := tx.next.Tombstone(record.Path)
-	switch last, now := tombstone.RevokedBefore, tx.at.Truncate(time.Second); {
+	last := tombstone.RevokedBefore
+	now := tx.at.Truncate(time.Second)
+	switch {
 	case !last.IsZero() && !last.Before(now):
 		tx.PutTombstone(state.Tombstone{Cluster: record.Path, RevokedBefore: last.Add(time.Second)})
 	case wasDeleted && record.Metadata.CreatedAt.Before(now):

@@ -62,7 +62,8 @@ func Decide(st *state.State, c Command) (*Decision, error) {
 		return nil, err
 	}
 
-	tx, d := begin(st, c.At), &Decision{}
+	tx := begin(st, c.At)
+	d := &Decision{}
 	tx.healthProblems = c.HealthProblems
 	switch {
 	case c.Kind == Acknowledge:
@@ -81,14 +82,19 @@ func Decide(st *state.State, c Command) (*Decision, error) {
 	tx.putReceipt(c, d.Result)
 	if c.Set != nil {
 		applied := *c.Set
-		applied.IdempotencyKey, applied.Rollout = c.ID, d.Rollout
+		applied.IdempotencyKey = c.ID
+		applied.Rollout = d.Rollout
 		tx.PutSetApply(applied, c.Rollout != nil || len(st.RolloutsAt(intent.PathsOf(c.Ops)...)) > 0)
 	}
 	if c.Kind == Transact {
 		tx.recordRevocations(c)
 	}
-	d.Changes, d.Documents, d.Next, d.Outcome = tx.Changes(), tx.DocumentChanges(), tx.Snapshot(), tx.Outcome()
-	d.Revision, d.Outcome.By = max(st.Revision(), d.Outcome.Revision), c.By
+	d.Changes = tx.Changes()
+	d.Documents = tx.DocumentChanges()
+	d.Next = tx.Snapshot()
+	d.Outcome = tx.Outcome()
+	d.Revision = max(st.Revision(), d.Outcome.Revision)
+	d.Outcome.By = c.By
 	d.Outcome.Message = c.Message
 	return d, nil
 }
@@ -115,9 +121,11 @@ func (d *Decision) Committed(applied state.Result) Result {
 	if r.Repeated {
 		return r
 	}
-	r.Result, r.Objects = applied, slices.Clone(r.Objects)
+	r.Result = applied
+	r.Objects = slices.Clone(r.Objects)
 
-	next, stored := d.Next.Untracked(), map[intent.Path]*intent.Object{}
+	next := d.Next.Untracked()
+	stored := map[intent.Path]*intent.Object{}
 	for _, c := range applied.Documents {
 		stored[c.Path] = c.New
 	}

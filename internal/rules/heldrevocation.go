@@ -102,7 +102,8 @@ func (r heldRevocation) restrict(p, revoked intent.Path) {
 	if r.held.next.Get(p.Service()) == nil {
 		return
 	}
-	original, result := clientVersion{r.held.Snapshot(), p}, clientVersion{r.held.next, p}
+	original := clientVersion{r.held.Snapshot(), p}
+	result := clientVersion{r.held.next, p}
 	limit := clientVersion{r.after, revoked}
 
 	// Prefer the stored client, so that the rollout no longer holds it. The result can differ from the stored client,
@@ -134,7 +135,8 @@ func (r heldRevocation) restrict(p, revoked intent.Path) {
 func (r heldRevocation) remainingCallers(held, stored clientVersion) (_ intent.ClientSpec, hasCallers bool) {
 	spec := *cmp.Or(held.object(), stored.object()).ClientSpec()
 	if held.allowsNothing() || stored.allowsNothing() {
-		spec.CIDRs, spec.Plaintext = []string{}, false
+		spec.CIDRs = []string{}
+		spec.Plaintext = false
 		return spec, false
 	}
 
@@ -156,8 +158,10 @@ func (r heldRevocation) remainingCallers(held, stored clientVersion) (_ intent.C
 
 // withNarrowedClients returns a held group without the access that the change c to the stored group has revoked.
 func withNarrowedClients(held *intent.Object, c state.Change) *intent.Object {
-	group, spec := *held, *held.GroupSpec()
-	group.Spec, spec.Clients = &spec, nil
+	group := *held
+	spec := *held.GroupSpec()
+	group.Spec = &spec
+	spec.Clients = nil
 	for _, client := range held.GroupSpec().Clients {
 		before, after := groupClient(c.Old, client.Name), groupClient(c.New, client.Name)
 		switch {
@@ -180,7 +184,8 @@ func withNarrowedClients(held *intent.Object, c state.Change) *intent.Object {
 func commonGroupCalls(own, others []string) (common []string) {
 	for _, a := range groupCalls(others) {
 		for _, b := range groupCalls(own) {
-			methods, paths := commonPatterns(a.Methods, b.Methods), commonPatterns(a.Paths, b.Paths)
+			methods := commonPatterns(a.Methods, b.Methods)
+			paths := commonPatterns(a.Paths, b.Paths)
 			if len(methods) == 0 || len(paths) == 0 {
 				continue
 			}

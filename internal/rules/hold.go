@@ -150,7 +150,8 @@ func (tx *txn) repeatIn(o *intent.Object, changes []state.Change, isRevoking boo
 
 // replaceHold makes rollout o hold whatever differs between held and the stored State. If nothing does, the rollout ends.
 func (tx *txn) replaceHold(c Command, o *intent.Object, held *txn, changes []state.Change) (err error) {
-	r, old := *o.RolloutSpec(), o.RolloutSpec().Hold
+	r := *o.RolloutSpec()
+	old := o.RolloutSpec().Hold
 	candidates := versions{}
 	for _, p := range slices.Concat(old.Paths(), state.ChangedPaths(changes), state.ChangedPaths(held.Changes())) {
 		candidates[p] = held.next.Stored(p)

@@ -58,7 +58,9 @@ func findRepeated(st *state.State, c Command) (*Decision, error) {
 	}
 
 	d := &Decision{Outcome: &state.Outcome{}, Next: st}
-	d.Revision, d.Rollout, d.Repeated = receipt.Revision, receipt.Rollout, true
+	d.Revision = receipt.Revision
+	d.Rollout = receipt.Rollout
+	d.Repeated = true
 	for i, op := range c.Ops[:min(len(c.Ops), len(receipt.Effects))] { // the number of operations can depend on the State
 		d.Objects = append(d.Objects, st.Versioned(op.Path))
 		d.Effects = append(d.Effects, effects[strings.IndexByte(effectLetters, receipt.Effects[i])])

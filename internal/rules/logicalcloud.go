@@ -21,7 +21,8 @@ func (tx *txn) takeNamespace(o *intent.Object) (*intent.Object, error) {
 		v.In("spec").In("logicalCloud").Add("logical cloud %q not found in the project", field.Clip(spec.LogicalCloud))
 		return nil, conflictError(&v, "the group has no namespace: create its logical cloud first, or specify spec.namespace")
 	}
-	next, taken := *o, *spec
+	next := *o
+	taken := *spec
 	taken.Namespace = cloud.LogicalCloudSpec().Namespace
 	next.Spec = &taken
 	return &next, nil

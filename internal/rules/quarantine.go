@@ -35,7 +35,8 @@ func (tx *txn) changeQuarantine(q *QuarantineChange) error {
 	case q.IsRelease && old.IsQuarantined() && old.IsRetired() && !q.NeedsNewTrustDomain:
 		return intent.Errorf(intent.Conflict, "the retired cluster is also quarantined, so releasing it would trust its stolen mesh CA again: add --new-trust-domain")
 	case q.IsRelease:
-		m.QuarantinedAt, m.RetiredAt = time.Time{}, time.Time{}
+		m.QuarantinedAt = time.Time{}
+		m.RetiredAt = time.Time{}
 	case q.IsRetirement:
 		m.RetiredAt = cmp.Or(m.RetiredAt, tx.at)
 	default:
@@ -44,10 +45,12 @@ func (tx *txn) changeQuarantine(q *QuarantineChange) error {
 	if record.IsQuarantined() == old.IsQuarantined() && record.IsRetired() == old.IsRetired() {
 		return nil
 	}
-	m.ResourceVersion, m.UpdatedAt = tx.revision.String(), tx.at
+	m.ResourceVersion = tx.revision.String()
+	m.UpdatedAt = tx.at
 	if q.NeedsNewTrustDomain {
 		spec := *old.ClusterSpec()
-		spec.TrustDomain, spec.IsTrustDomainAssumed = NewTrustDomain(tx.base, q.Cluster), false
+		spec.TrustDomain = NewTrustDomain(tx.base, q.Cluster)
+		spec.IsTrustDomainAssumed = false
 		record.Spec = &spec
 		m.Generation++
 	}
@@ -65,7 +68,8 @@ func (tx *txn) changeQuarantine(q *QuarantineChange) error {
 // revokeCredentials revokes the certificates, join tokens and join requests of a cluster.
 func (tx *txn) revokeCredentials(cluster intent.Path) {
 	agent := tx.next.Agent(cluster)
-	agent.JoinTokens, agent.CertificatesValidFrom = nil, tx.next.NextRevocation(cluster, tx.at)
+	agent.JoinTokens = nil
+	agent.CertificatesValidFrom = tx.next.NextRevocation(cluster, tx.at)
 	tx.put(intent.PutOp(intent.AgentPath(cluster), &agent), tx.next.Get(intent.AgentPath(cluster)))
 	for _, o := range slices.Collect(tx.next.List(intent.KindJoinRequest, intent.JoinRequestsOf(cluster))) {
 		tx.Delete(o.Path)

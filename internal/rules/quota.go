@@ -33,7 +33,8 @@ func (tx *txn) checkQuotas(isRevocation bool) error {
 	growth := tx.UsageGrowth()
 	size := int(state.VIPRangeSize(tx.next.Settings()))
 	for _, project := range slices.Sorted(maps.Keys(growth)) {
-		quota, more := cmp.Or(tx.next.Project(project), &v1.ProjectSpec{}).Quota, growth[project]
+		quota := cmp.Or(tx.next.Project(project), &v1.ProjectSpec{}).Quota
+		more := growth[project]
 		if max(more.Intents, more.Bytes, more.Addresses, more.KeySets) <= 0 {
 			continue
 		}
@@ -71,7 +72,8 @@ const (
 func (tx *txn) makeRoomForRollout(r *intent.RolloutSpec) error {
 	for _, share := range state.RolloutShares(r) {
 		all := tx.next.RolloutsInShare(share)
-		ended, kept := slices.DeleteFunc(slices.Clone(all), state.IsActiveRollout), maxEndedOfOthers
+		ended := slices.DeleteFunc(slices.Clone(all), state.IsActiveRollout)
+		kept := maxEndedOfOthers
 		if r.Confined {
 			kept = maxEndedOfTenants
 		}

@@ -63,7 +63,8 @@ func (tx *txn) writeRegistration(c Command, d *Decision) error {
 // the cluster's labels. Groups place their apps, along with their keys, by label, so an installer could
 // otherwise choose the apps and keys that its cluster receives.
 func checkRegistration(s *state.State, c Command) error {
-	op, rejection := c.Ops[0], intent.Errorf(intent.Forbidden, "%s has no role that allows this", c.By)
+	op := c.Ops[0]
+	rejection := intent.Errorf(intent.Forbidden, "%s has no role that allows this", c.By)
 	isSinglePut := len(c.Ops) == 1 && op.Method == intent.Put
 	if !isSinglePut || op.State != nil || c.Rollout != nil {
 		return rejection
@@ -80,10 +81,13 @@ func checkRegistration(s *state.State, c Command) error {
 
 // splitRegistration returns the cluster record that results from a registration, and the ignored fields.
 func splitRegistration(s *state.State, c Command) (*intent.Object, map[string]string) {
-	cluster, claimed := c.Ops[0].Path, c.Ops[0].Object
+	cluster := c.Ops[0].Path
+	claimed := c.Ops[0].Object
 	old := s.RecordOrDefault(cluster)
-	record, registration := old.ClusterSpec(), new(*claimed.ClusterSpec())
-	registration.TrustDomain, registration.MeshCA = cmp.Or(registration.TrustDomain, record.TrustDomain), cmp.Or(registration.MeshCA, record.MeshCA)
+	record := old.ClusterSpec()
+	registration := new(*claimed.ClusterSpec())
+	registration.TrustDomain = cmp.Or(registration.TrustDomain, record.TrustDomain)
+	registration.MeshCA = cmp.Or(registration.MeshCA, record.MeshCA)
 	var allowed []string
 	ignored := map[string]string{}
 	for _, name := range v1.ClusterFields {

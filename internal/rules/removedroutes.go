@@ -114,7 +114,8 @@ func servicesThatMayLoseRoutes(old *state.State, changes []state.Change) (servic
 // addRemovedServers adds to r the clusters that the app is leaving, and the calling clusters that now run the
 // app themselves.
 func addRemovedServers(r *intent.DrainingRouteSpec, old, next *state.State, relabeled []intent.Path) {
-	previous, current := old.Placement(r.Pods.Group, r.Pods.App), next.Placement(r.Pods.Group, r.Pods.App)
+	previous := old.Placement(r.Pods.Group, r.Pods.App)
+	current := next.Placement(r.Pods.Group, r.Pods.App)
 	candidates := relabeled
 	if !reflect.DeepEqual(previous, current) {
 		candidates = state.UniteClusters(old.SelectClusters(previous), next.SelectClusters(current))
@@ -166,7 +167,8 @@ func addRemovedNames(r *intent.DrainingRouteSpec, old, next *state.State, before
 	known := subsetsOf(next, after)
 	for _, subset := range subsetsOf(old, before) {
 		if !slices.ContainsFunc(known, subset.Equal) {
-			service.Subsets, known = append(service.Subsets, subset), append(known, subset)
+			service.Subsets = append(service.Subsets, subset)
+			known = append(known, subset)
 		}
 	}
 	if service.Host != "" || len(service.Subsets) > 0 {

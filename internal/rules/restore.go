@@ -137,7 +137,8 @@ func (r restorer) deleteObject(own *intent.Object) {
 func (r restorer) putObject(saved, own *intent.Object) {
 	o := *r.mergeAgents(r.backup, saved, own)
 	if own != nil && (r.isInPlace || own.IsShutOut()) {
-		o.Metadata.QuarantinedAt, o.Metadata.RetiredAt = own.Metadata.QuarantinedAt, own.Metadata.RetiredAt
+		o.Metadata.QuarantinedAt = own.Metadata.QuarantinedAt
+		o.Metadata.RetiredAt = own.Metadata.RetiredAt
 	}
 	if o.Kind() == intent.KindCluster {
 		r.keepExclusions(&o, own)
@@ -167,7 +168,8 @@ func (r restorer) keepExclusions(restored, own *intent.Object) {
 	}
 	switch former := r.base.FormerDomain(spec.TrustDomain); {
 	case own != nil && (isStolen || own.IsQuarantined()):
-		spec.TrustDomain, spec.MeshCA = own.ClusterSpec().TrustDomain, own.ClusterSpec().MeshCA
+		spec.TrustDomain = own.ClusterSpec().TrustDomain
+		spec.MeshCA = own.ClusterSpec().MeshCA
 		spec.IsTrustDomainAssumed = own.ClusterSpec().IsTrustDomainAssumed
 		restored.Spec = &spec
 	case isStolen:

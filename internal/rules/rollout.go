@@ -42,7 +42,8 @@ const (
 
 // startRollout holds the versions that the transaction has replaced.
 func (tx *txn) startRollout(c Command, d *Decision) (err error) {
-	changes, held := tx.Changes(), versions{}
+	changes := tx.Changes()
+	held := versions{}
 	for _, change := range changes {
 		held[change.Path] = change.Old
 	}
@@ -126,7 +127,8 @@ func reportedFailures(s *state.State, steps []waves.Step) map[string]intent.Fail
 	for _, step := range steps {
 		for _, name := range step.Clusters {
 			cluster := intent.ParseClusterName(name)
-			installer, agent := s.InstallerStatus(cluster), s.AgentStatus(cluster).Report
+			installer := s.InstallerStatus(cluster)
+			agent := s.AgentStatus(cluster).Report
 			if failures := slices.Concat(installer.Failures, agent.Failures()); len(failures) > 0 {
 				out[name] = intent.Failures{Count: installer.Failed + agent.UnusedCount(), Objects: failures}
 			}
@@ -173,13 +175,16 @@ func (tx *txn) controlRollout(c Command) error {
 func (tx *txn) moveRollout(p intent.Path, r intent.RolloutSpec, events ...waves.Event) (err error) {
 	reached := r.Progress.Reached
 	for _, e := range events {
-		e.Revision, e.At = uint64(tx.revision), tx.at
+		e.Revision = uint64(tx.revision)
+		e.At = tx.at
 		if r.Progress, err = r.Progress.After(e, &r.Strategy); err != nil {
 			return intent.Errorf(intent.Conflict, "this action is not allowed for rollout %s: %s", p.Name(), err)
 		}
 	}
 	if r.Progress.Phase.IsFinal() {
-		r.Hold, r.KnownFailures, r.KnownProblems = nil, nil, nil
+		r.Hold = nil
+		r.KnownFailures = nil
+		r.KnownProblems = nil
 	} else if r.Progress.Reached > reached && tx.healthProblems != nil {
 		addKnownProblems(&r, tx.healthProblems(&r))
 	}

@@ -77,7 +77,8 @@ func (tx *txn) checkRuleProtocol(o *intent.Object) error {
 // checkOverlap rejects two routes of one service that match the same calls with the same priority, because
 // their order would be undefined.
 func (tx *txn) checkOverlap(o *intent.Object) error {
-	spec, keys := o.RouteSpec(), tx.matchKeys(o)
+	spec := o.RouteSpec()
+	keys := tx.matchKeys(o)
 	for other := range tx.next.RulesOfService(tx.next.Get(o.Path.Service())) {
 		theirs := other.RouteSpec()
 		if other.Path == o.Path || theirs.Priority != spec.Priority || !slices.Equal(keys, tx.matchKeys(other)) {

@@ -132,7 +132,8 @@ func (tx *txn) checkServiceSize(in *intent.Object) error {
 		}
 	}
 
-	clients, routes = max(1, clients), max(1, routes)
+	clients = max(1, clients)
+	routes = max(1, routes)
 	size := int64(clients) * int64(len(ports)) * int64(routes)
 	if size <= maxServiceSize {
 		return nil
@@ -145,7 +146,8 @@ func (tx *txn) checkServiceSize(in *intent.Object) error {
 // receive a ServiceEntry for the global name, which takes precedence over the Kubernetes Service, so calls to
 // the other service would be routed to this one.
 func (tx *txn) checkKubernetesName(in *intent.Object, v *field.Violations) {
-	spec, namespace := in.ServiceSpec(), tx.next.Namespace(in.Path)
+	spec := in.ServiceSpec()
+	namespace := tx.next.Namespace(in.Path)
 	words := strings.SplitN(tx.next.Host(in), ".", 4)
 	full := len(words) > 2 && words[2] == "svc"
 	if len(words) == 2 || full {

@@ -21,7 +21,8 @@ func (tx *txn) transact(ops []intent.Op, r *Result) error {
 		if err != nil {
 			return withOp(err, i, op.Path)
 		}
-		r.Objects, r.Effects = append(r.Objects, o), append(r.Effects, effect)
+		r.Objects = append(r.Objects, o)
+		r.Effects = append(r.Effects, effect)
 	}
 	tx.writeLimits(ops)
 	tx.recordFormerDomains()
@@ -169,8 +170,12 @@ func (tx *txn) put(op intent.Op, old *intent.Object) *intent.Object {
 	o.Path = op.Path
 	keepCAKeys(&o, old)
 	m := &o.Metadata
-	m.ResourceVersion, m.Generation = "", 0
-	m.CreatedAt, m.UpdatedAt, m.QuarantinedAt, m.RetiredAt = time.Time{}, time.Time{}, time.Time{}, time.Time{}
+	m.ResourceVersion = ""
+	m.Generation = 0
+	m.CreatedAt = time.Time{}
+	m.UpdatedAt = time.Time{}
+	m.QuarantinedAt = time.Time{}
+	m.RetiredAt = time.Time{}
 	sameSpec := old != nil && reflect.DeepEqual(old.Spec, o.Spec)
 	if sameSpec && old.Metadata.HasSameText(m) && (o.Document == nil || bytes.Equal(o.Document, old.Document)) {
 		return old
@@ -178,10 +183,13 @@ func (tx *txn) put(op intent.Op, old *intent.Object) *intent.Object {
 	if sameSpec {
 		o.Spec = old.Spec // a service whose document is only written differently must not count as changed
 	}
-	m.Generation, m.CreatedAt = 1, tx.at
+	m.Generation = 1
+	m.CreatedAt = tx.at
 	if old != nil {
-		m.Generation, m.CreatedAt = old.Metadata.Generation, old.Metadata.CreatedAt
-		m.QuarantinedAt, m.RetiredAt = old.Metadata.QuarantinedAt, old.Metadata.RetiredAt
+		m.Generation = old.Metadata.Generation
+		m.CreatedAt = old.Metadata.CreatedAt
+		m.QuarantinedAt = old.Metadata.QuarantinedAt
+		m.RetiredAt = old.Metadata.RetiredAt
 		if !sameSpec {
 			m.Generation++
 		}
@@ -263,7 +271,8 @@ func (tx *txn) restoreState(o *intent.Object, saved *v1.ObjectState) {
 	if !saved.CreatedAt.IsZero() {
 		o.Metadata.CreatedAt = state.NormalizeTime(saved.CreatedAt)
 	}
-	o.Metadata.QuarantinedAt, o.Metadata.RetiredAt = state.NormalizeTime(saved.QuarantinedAt), state.NormalizeTime(saved.RetiredAt)
+	o.Metadata.QuarantinedAt = state.NormalizeTime(saved.QuarantinedAt)
+	o.Metadata.RetiredAt = state.NormalizeTime(saved.RetiredAt)
 	if saved.VirtualAddresses != nil {
 		tx.wantedVIPs[o.Path] = *saved.VirtualAddresses
 	}

@@ -38,7 +38,8 @@ func WithClusterDefaults(st *state.State, cluster intent.Path, record *intent.Ob
 		defaults.MeshCA = DefaultMeshCA(st, &spec)
 	}
 
-	spec.Network, spec.ReportFailedCalls = cmp.Or(spec.Network, defaults.Network), cmp.Or(spec.ReportFailedCalls, defaults.ReportFailedCalls)
+	spec.Network = cmp.Or(spec.Network, defaults.Network)
+	spec.ReportFailedCalls = cmp.Or(spec.ReportFailedCalls, defaults.ReportFailedCalls)
 	if spec.TrustDomain != intent.IstioTrustDomain {
 		spec.MeshCA = cmp.Or(spec.MeshCA, defaults.MeshCA)
 	}
@@ -119,7 +120,8 @@ func wasDroppedByRestore(st *state.State, cluster intent.Path, domain string) bo
 // takes over a stolen cluster's trust domain.
 func (tx *txn) checkTrustDomain(o *intent.Object, spec *v1.ClusterSpec) error {
 	var v field.Violations
-	domain, hasHubCA := v.In("spec").In("trustDomain"), spec.MeshCA == v1.CAFromHub
+	domain := v.In("spec").In("trustDomain")
+	hasHubCA := spec.MeshCA == v1.CAFromHub
 	if hasHubCA && spec.DataPlane.HasZtunnel() {
 		v.In("spec").In("dataPlane").Add(intent.ZtunnelRejectsHubCA)
 	}
@@ -207,7 +209,8 @@ func isStolenHubCA(record *intent.Object) bool {
 // stolen flag.
 func (tx *txn) putFormerDomain(former intent.FormerDomainSpec) {
 	if known := tx.next.FormerDomain(former.TrustDomain); known != nil && known.ExpiresAt.After(former.ExpiresAt) {
-		former.Since, former.ExpiresAt = known.Since, known.ExpiresAt
+		former.Since = known.Since
+		former.ExpiresAt = known.ExpiresAt
 	}
 	former.IsStolen = former.IsStolen || tx.stolenDomain(former.TrustDomain) != nil
 	p := intent.FormerDomainPath(former.TrustDomain)

@@ -24,7 +24,8 @@ func conflictError(v *field.Violations, detail string) error {
 // for all operations of a transaction, so one transaction may swap the names of
 // two intents.
 func (tx *txn) validateChanges(ops []intent.Op) error {
-	services, resources := affectedObjects{}, affectedObjects{}
+	services := affectedObjects{}
+	resources := affectedObjects{}
 	for _, c := range tx.Changes() {
 		if err := tx.validateChange(c, services, resources); err != nil {
 			return withOp(err, lastOpOn(ops, c.Path), c.Path)
@@ -184,9 +185,11 @@ func (tx *txn) checkUnreferenced(c state.Change) error {
 	var reason string
 	switch c.Path.Kind() {
 	case intent.KindGroup:
-		class, reason = state.ByClientGroup, "refers to an app in this group: delete that client first"
+		class = state.ByClientGroup
+		reason = "refers to an app in this group: delete that client first"
 	case intent.KindLogicalCloud:
-		class, reason = state.ByLogicalCloud, "refers to this logical cloud: delete the group first, or move it to another logical cloud"
+		class = state.ByLogicalCloud
+		reason = "refers to this logical cloud: delete the group first, or move it to another logical cloud"
 	default:
 		return nil
 	}

@@ -90,7 +90,8 @@ func (tx *txn) shareVIPs() {
 // addresses are free.
 func (tx *txn) allocateWantedVIPs() {
 	for _, p := range slices.Sorted(maps.Keys(tx.wantedVIPs)) {
-		host, vip := hostWithVIP(tx.next, p), tx.wantedVIPs[p]
+		host := hostWithVIP(tx.next, p)
+		vip := tx.wantedVIPs[p]
 		if host == "" || tx.next.VIP(host).V4.IsValid() {
 			continue
 		}

@@ -66,7 +66,8 @@ func (s *State) HasSameAgents(other *State) bool {
 // stay valid.
 func (s *State) WithRevokedAgents(cluster intent.Path, now time.Time) intent.AgentSpec {
 	agent := s.Agent(cluster)
-	agent.CertificatesValidFrom, agent.JoinTokens = s.NextRevocation(cluster, now), slices.Clone(agent.JoinTokens)
+	agent.CertificatesValidFrom = s.NextRevocation(cluster, now)
+	agent.JoinTokens = slices.Clone(agent.JoinTokens)
 	for i := range agent.JoinTokens {
 		agent.JoinTokens[i].UsedBy = ""
 	}

@@ -206,7 +206,11 @@ func (tx *Txn) recordApplySets(o *Outcome, documents []Change) {
 			writable(tx, &tx.next.applySets).Set(applySetKey(a.Name, project), &ApplySet{Name: a.Name, Project: project})
 		}
 		tx.updateApplySet(a.Name, project, func(set *ApplySet) {
-			set.Revision, set.At, set.By, set.Message, set.IdempotencyKey = tx.next.revision, tx.next.at, o.By, o.Message, a.IdempotencyKey
+			set.Revision = tx.next.revision
+			set.At = tx.next.at
+			set.By = o.By
+			set.Message = o.Message
+			set.IdempotencyKey = a.IdempotencyKey
 			set.Owner = a.Owner
 			set.Drifted = slices.DeleteFunc(set.Drifted, func(d DriftedDocument) bool { return slices.Contains(a.Settled, d.Path) })
 			if len(documents)+len(a.Settled) > 0 {
@@ -313,7 +317,9 @@ func (set *ApplySet) noteRevocation(r Revocation) {
 func (tx *Txn) updateApplySet(name string, project intent.Path, edit func(*ApplySet)) {
 	if old, exists := get(tx.next.applySets, applySetKey(name, project)); exists {
 		set := *old
-		set.Drifted, set.Pruned, set.Revoked = slices.Clone(old.Drifted), slices.Clone(old.Pruned), slices.Clone(old.Revoked)
+		set.Drifted = slices.Clone(old.Drifted)
+		set.Pruned = slices.Clone(old.Pruned)
+		set.Revoked = slices.Clone(old.Revoked)
 		edit(&set)
 		writable(tx, &tx.next.applySets).Set(applySetKey(name, project), &set)
 	}

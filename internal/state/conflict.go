@@ -151,10 +151,12 @@ func (f *conflictFinder) compareOn(ours, theirs []intent.Path, part Part, other 
 
 	c := Conflict{Part: part, Clusters: CommonClusters(ours, theirs), IsLost: true, Violations: v.All()}
 	if other != nil {
-		c.Other, c.IsMigration = other.Path, f.state.canMigrate(f.own, other)
+		c.Other = other.Path
+		c.IsMigration = f.state.canMigrate(f.own, other)
 		order := compareAge(f.state.oldestOwner(f.own, other, part), f.state.oldestOwner(other, f.own, part))
 		if c.IsMigration { // one group wins all conflicts
-			ourGroup, theirGroup := f.state.Get(f.own.Path.Group()), f.state.Get(other.Path.Group())
+			ourGroup := f.state.Get(f.own.Path.Group())
+			theirGroup := f.state.Get(other.Path.Group())
 			order = cmp.Or(migrationRank(ourGroup)-migrationRank(theirGroup), compareAge(ourGroup, theirGroup))
 		}
 		c.IsLost = order > 0

@@ -82,7 +82,8 @@ func (tx *Txn) UpdateDocuments() error {
 		}
 		isUpdated[p] = true
 
-		service, old := *tx.next.Stored(p), tx.base.Stored(p)
+		service := *tx.next.Stored(p)
+		old := tx.base.Stored(p)
 		if service.Document == nil && old != nil {
 			service.Document = old.Document
 		}
@@ -92,7 +93,8 @@ func (tx *Txn) UpdateDocuments() error {
 		}
 
 		m := &service.Metadata
-		m.ResourceVersion, m.UpdatedAt = tx.next.revision.String(), tx.next.at
+		m.ResourceVersion = tx.next.revision.String()
+		m.UpdatedAt = tx.next.at
 		if old != nil {
 			m.Generation = old.Metadata.Generation
 			if !bytes.Equal(old.Document, service.Document) {

@@ -108,7 +108,8 @@ func (s *State) DrainingRoutesWithHostOf(o *intent.Object) (out []intent.Path) {
 func (s *State) DrainingRouteCallers(r *intent.DrainingRouteSpec) []intent.Path {
 	var lists [][]intent.Path
 	for _, svc := range s.ServicesOfPods(r.Pods) {
-		visibility, spec := s.Visibility(svc), svc.ServiceSpec()
+		visibility := s.Visibility(svc)
+		spec := svc.ServiceSpec()
 		if !spec.HasSidecar() {
 			continue
 		}

@@ -50,7 +50,8 @@ func (s *State) ServicesOfHost(service *intent.Object) (out []*intent.Object) {
 // split the host's paths between them. Both must be in the same project, because all pages on a host share
 // cookies.
 func dividesHostWith(a *intent.Object) func(b *intent.Object) bool {
-	one, project := a.ServiceSpec().HTTPExposure(), a.Path.Project()
+	one := a.ServiceSpec().HTTPExposure()
+	project := a.Path.Project()
 	return func(b *intent.Object) bool {
 		other := b.ServiceSpec().HTTPExposure()
 		return one != nil && other != nil && one.IngressPort == other.IngressPort && project == b.Path.Project()
@@ -105,7 +106,8 @@ func (f *conflictFinder) findExposureConflicts() {
 // findSameDNSName finds other intents that publish the same external name and are not allowed to share it.
 // Services in one project can share a name if they use different paths, or if both expose only plain TCP ports.
 func (f *conflictFinder) findSameDNSName() {
-	host, spec := f.state.ExternalHost(f.own), f.own.ServiceSpec()
+	host := f.state.ExternalHost(f.own)
+	spec := f.own.ServiceSpec()
 	canDivide := dividesHostWith(f.own)
 	for other := range f.state.ServicesWithExternalHost(host) {
 		theirs := other.ServiceSpec()
@@ -178,13 +180,15 @@ func (f *conflictFinder) findNestedWildcards() {
 
 // findSameExternalName checks a port at which services are distinguished by name.
 func (f *conflictFinder) findSameExternalName(e *v1.Exposure) {
-	host, spec := f.state.ExternalHost(f.own), f.own.ServiceSpec()
+	host := f.state.ExternalHost(f.own)
+	spec := f.own.ServiceSpec()
 	canDivide := dividesHostWith(f.own)
 	for other := range f.state.ServicesWithExternalHost(host) {
 		if other.Path == f.own.Path {
 			continue
 		}
-		theirs, isSameService := other.ServiceSpec(), intent.IsSameService(f.own, other)
+		theirs := other.ServiceSpec()
+		isSameService := intent.IsSameService(f.own, other)
 		isDivisible := canDivide(other)
 		isDivided := isDivisible && spec.PathPrefix() != theirs.PathPrefix()
 		f.compare(ExposurePart, other, func(v *field.Violations, cluster string) {
@@ -244,7 +248,8 @@ func (f *conflictFinder) findSameExternalPort(e *v1.Exposure) {
 	for _, cluster := range f.state.ServerClusters(f.own) {
 		for _, g := range f.state.Get(cluster).ClusterSpec().GatewaysOf(v1.Ingress) {
 			if purposeOfPort(g, port) != "" {
-				clusters, first = append(clusters, cluster), cmp.Or(first, g)
+				clusters = append(clusters, cluster)
+				first = cmp.Or(first, g)
 				break
 			}
 		}
@@ -293,7 +298,8 @@ func (f *conflictFinder) findSameZone(host string, other *intent.Object) {
 		}
 		for _, theirs := range publishers[zone.Provider] {
 			if theirs != ours {
-				clusters, first = append(clusters, ours), cmp.Or(first, theirs)
+				clusters = append(clusters, ours)
+				first = cmp.Or(first, theirs)
 				break
 			}
 		}

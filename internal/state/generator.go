@@ -30,7 +30,8 @@ func (s *State) precedes(a, b intent.Path) bool {
 // cluster. It returns "" if the result's own generator may supply the object. The rules are the same as for
 // Istio resources, except that a generator never blocks an intent.
 func (s *State) OwnerOf(result *intent.Object, o *v1.KubernetesObject) intent.Path {
-	namespace, cluster := o.Metadata.Namespace, result.Path.ResultCluster()
+	namespace := o.Metadata.Namespace
+	cluster := result.Path.ResultCluster()
 	for other := range s.Lookup(ByIstioResource, o.Key(namespace)) {
 		if s.Get(other).IstioResourceSpec().Clusters.Includes(s.Get(cluster)) {
 			return other

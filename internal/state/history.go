@@ -31,7 +31,8 @@ func (h *history) isEmpty() bool { return h.last == 0 }
 // append adds an entry, and drops the oldest entries that no longer fit. The tree must be writable.
 func (h *history) append(e HistoryEntry) {
 	h.last++
-	e.number, e.size = h.last, historyEntryBytes+len(e.Message)+sizeOfVersion(e.Before)
+	e.number = h.last
+	e.size = historyEntryBytes + len(e.Message) + sizeOfVersion(e.Before)
 	e.size += releasedVIPBytes * len(e.sideEffects.ReleasedVIPs)
 	e.size += deletedEntryBytes * len(e.DeletedEntries)
 	entries := open(h.entries)
@@ -120,12 +121,16 @@ func compactVersion(c Change) *intent.Object {
 	if c.Path.Kind() != intent.KindRollout || c.Old == nil {
 		return c.Old
 	}
-	o, r := *c.Old, *c.Old.RolloutSpec()
-	o.Spec, r.KnownFailures, r.KnownProblems = &r, nil, nil
+	o := *c.Old
+	r := *c.Old.RolloutSpec()
+	o.Spec = &r
+	r.KnownFailures = nil
+	r.KnownProblems = nil
 	if c.New != nil && slices.EqualFunc(r.Progress.Steps, c.New.RolloutSpec().Progress.Steps, haveSameClusters) {
 		r.Progress.Steps = slices.Clone(r.Progress.Steps)
 		for i := range r.Progress.Steps {
-			r.Progress.Steps[i].Clusters, r.Progress.Steps[i].Required = nil, nil
+			r.Progress.Steps[i].Clusters = nil
+			r.Progress.Steps[i].Required = nil
 		}
 	}
 	return &o
@@ -141,11 +146,15 @@ func (e *HistoryEntry) before(after *intent.Object) *intent.Object {
 	if e.Path.Kind() != intent.KindRollout || e.Before == nil || after == nil {
 		return e.Before
 	}
-	o, r, later := *e.Before, *e.Before.RolloutSpec(), after.RolloutSpec().Progress.Steps
-	o.Spec, r.Progress.Steps = &r, slices.Clone(r.Progress.Steps)
+	o := *e.Before
+	r := *e.Before.RolloutSpec()
+	later := after.RolloutSpec().Progress.Steps
+	o.Spec = &r
+	r.Progress.Steps = slices.Clone(r.Progress.Steps)
 	for i := range min(len(r.Progress.Steps), len(later)) {
 		if step := &r.Progress.Steps[i]; len(step.Clusters) == 0 {
-			step.Clusters, step.Required = later[i].Clusters, later[i].Required
+			step.Clusters = later[i].Clusters
+			step.Required = later[i].Required
 		}
 	}
 	return &o
@@ -235,7 +244,8 @@ func (s *State) LastGap(cluster intent.Path) intent.Revision {
 // registered at that revision.
 func (s *State) ExactSince(cluster intent.Path) (since intent.Revision, isBeginning bool) {
 	horizon := s.history.horizon
-	gap, oldest := max(s.LastGap(""), s.LastGap(cluster), horizon), s.revision
+	gap := max(s.LastGap(""), s.LastGap(cluster), horizon)
+	oldest := s.revision
 	for e := range s.History() {
 		if e.Path == cluster && e.Before == nil && e.Revision >= gap && e.Revision > horizon {
 			return e.Revision, true

@@ -181,7 +181,8 @@ func (s *State) namedHosts(o *intent.Object) []string {
 		case json.Unmarshal(r.Spec, &fields) != nil || bytes.Contains(r.Spec, []byte(v1.GeneratedPrefix)):
 			return []string{anyHost}
 		}
-		hosts, namespace = fields.all(), s.ResourceNamespace(o)
+		hosts = fields.all()
+		namespace = s.ResourceNamespace(o)
 	}
 	hosts = slices.DeleteFunc(hosts, func(host string) bool { return host == "" })
 	for i, host := range hosts {

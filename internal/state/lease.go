@@ -105,7 +105,8 @@ func (tx *Txn) acquire(asked *intent.Lease) (*intent.Lease, error) {
 	default:
 		l = intent.Lease{Name: asked.Name, Holder: asked.Holder, Token: tx.next.revision, GrantedAt: tx.next.at}
 	}
-	l.Duration, l.ExpiresAt = asked.Duration, NormalizeTime(tx.next.at.Add(duration))
+	l.Duration = asked.Duration
+	l.ExpiresAt = NormalizeTime(tx.next.at.Add(duration))
 	writable(tx, &tx.next.leases).Set(l.Name, l)
 	return &l, nil
 }

@@ -96,7 +96,8 @@ func (o *Outcome) Encode(f intent.Format) ([]byte, error) {
 	// this entry.
 	header := []byte{byte(max(f, o.Format))}
 	if len(o.Statuses) > 1 && len(data) <= maxOutcomeBytes {
-		header, data = append(header, compressedMark), s2.Encode(nil, data)
+		header = append(header, compressedMark)
+		data = s2.Encode(nil, data)
 	}
 	return append(header, data...), nil
 }
@@ -176,7 +177,8 @@ func (s *State) Apply(o *Outcome, appendedAt time.Time) (*State, Result, error) 
 	}
 	tx.next.reservations = s.reservations.after(o.Reservation, appendedAt)
 	tx.next.staged = s.staged.after(missedWrite{o, ChangedPaths(tx.written)})
-	result.Revision, result.Lease = tx.next.revision, lease
+	result.Revision = tx.next.revision
+	result.Lease = lease
 	return tx.next, result, nil
 }
 
@@ -239,9 +241,11 @@ func (tx *Txn) stamp(decided *intent.Object, o *Outcome) *intent.Object {
 	if decided == nil {
 		return nil
 	}
-	stamped, old := *decided, tx.base.Stored(decided.Path)
+	stamped := *decided
+	old := tx.base.Stored(decided.Path)
 	m := &stamped.Metadata
-	m.ResourceVersion, m.UpdatedAt = tx.next.revision.String(), tx.next.at
+	m.ResourceVersion = tx.next.revision.String()
+	m.UpdatedAt = tx.next.at
 	if old == nil && m.CreatedAt.Equal(o.At) {
 		m.CreatedAt = tx.next.at
 	}
@@ -251,7 +255,8 @@ func (tx *Txn) stamp(decided *intent.Object, o *Outcome) *intent.Object {
 		r.Progress = r.Progress.Committed(uint64(o.Revision), uint64(tx.next.revision), tx.next.at)
 		if IsActiveRollout(decided) && r.Hold == nil && old != nil { // see withoutKnownHold
 			known := old.RolloutSpec()
-			r.Changes, r.Hold = known.Changes, known.Hold
+			r.Changes = known.Changes
+			r.Hold = known.Hold
 		}
 		stamped.Spec = &r
 	}

@@ -32,7 +32,8 @@ func (s *State) BeforeRollouts() *State { return s.ForCluster("") }
 func (s *State) WithHold(o *intent.Object) *State {
 	s.staged.mu.Lock()
 	defer s.staged.mu.Unlock()
-	r, known := o.RolloutSpec(), s.staged.byRollout[o.Path]
+	r := o.RolloutSpec()
+	known := s.staged.byRollout[o.Path]
 	isReusable := known.state != nil && known.state.overlays[o.Path] == r.Hold
 	if isReusable && len(known.missed) == 0 {
 		return known.state
@@ -41,7 +42,8 @@ func (s *State) WithHold(o *intent.Object) *State {
 	out := s.withoutCaches()
 	var tx *Txn
 	if isReusable && !known.missesWriteTo(r.Hold) {
-		tx, out.staged = known.catchUp(s, r), known.state.staged.after(known.missed...)
+		tx = known.catchUp(s, r)
+		out.staged = known.state.staged.after(known.missed...)
 	} else {
 		tx = begin(s.Untracked(), s.at)
 		for _, v := range r.Hold.Versions {
@@ -51,7 +53,10 @@ func (s *State) WithHold(o *intent.Object) *State {
 			tx.SetVIP(host, vip)
 		}
 	}
-	out.objects, out.index, out.vips, out.selections = tx.next.objects, tx.next.index, tx.next.vips, tx.next.selections
+	out.objects = tx.next.objects
+	out.index = tx.next.index
+	out.vips = tx.next.vips
+	out.selections = tx.next.selections
 	out.overlays = map[intent.Path]*intent.Hold{o.Path: r.Hold}
 	maps.Copy(out.overlays, s.overlays)
 

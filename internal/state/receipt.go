@@ -58,7 +58,9 @@ func (tx *Txn) applyReceipt(r Receipt) {
 // addReceipt adds a receipt, and drops the tenant's oldest receipt if the tenant is over its limit. The trees
 // must be writable.
 func (s *State) addReceipt(c Receipt) {
-	byID, bySeq, seq := open(s.byID), open(s.bySeq), uint64(0)
+	byID := open(s.byID)
+	bySeq := open(s.bySeq)
+	var seq uint64
 	bySeq.Descend(idKey(c.Tenant, "~"), func(key, id string) bool {
 		if strings.HasPrefix(key, idKey(c.Tenant, "")) {
 			last, _ := byID.Get(id)

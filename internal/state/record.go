@@ -89,7 +89,8 @@ type encodedObject[Spec any] struct {
 func (o StoredObject) MarshalCBOR() ([]byte, error) {
 	encoded := encodedObject[any]{Path: o.Path}
 	if o.Body != nil {
-		encoded.Metadata, encoded.Spec = &o.Body.Metadata, o.Body.Spec
+		encoded.Metadata = &o.Body.Metadata
+		encoded.Spec = o.Body.Spec
 		if o.Path.Kind() == intent.KindService {
 			encoded.Spec = o.Body.Document
 		}
@@ -225,7 +226,8 @@ func (s *State) yieldHistory(yield func(Record) bool) bool {
 //go:noinline
 func (s *State) ForBackup() *State {
 	next := *s
-	next.chunks, next.recent = nil, recentWrites{sequence: s.recent.sequence, bySequence: newTree[uint64, Keys](treeDegree)}
+	next.chunks = nil
+	next.recent = recentWrites{sequence: s.recent.sequence, bySequence: newTree[uint64, Keys](treeDegree)}
 	return &next
 }
 
@@ -257,9 +259,13 @@ func FromRecords(records iter.Seq2[Record, error]) (*State, error) {
 func (s *State) add(r Record) error {
 	switch {
 	case r.Header != nil:
-		s.format, s.history.horizon = r.Header.Format, r.Header.HistoryHorizon
-		s.revision, s.at = r.Header.Revision, r.Header.At
-		s.settings, s.recent.sequence, s.storeID = r.Header.Settings, r.Header.Sequence, r.Header.StoreID
+		s.format = r.Header.Format
+		s.history.horizon = r.Header.HistoryHorizon
+		s.revision = r.Header.Revision
+		s.at = r.Header.At
+		s.settings = r.Header.Settings
+		s.recent.sequence = r.Header.Sequence
+		s.storeID = r.Header.StoreID
 		s.retiredCAs = r.Header.RetiredCAs
 		if r.Header.Timeline != nil {
 			s.timeline = *r.Header.Timeline
@@ -345,7 +351,8 @@ func DecodeRecords(block []byte) ([]Record, error) {
 
 func (s *State) loadHistoryEntry(r *StoredHistoryEntry) {
 	e := r.HistoryEntry
-	e.Nth, e.sideEffects = r.Nth, r.SideEffects
+	e.Nth = r.Nth
+	e.sideEffects = r.SideEffects
 	if r.Before != nil {
 		e.Before = r.Before.Body
 	}

@@ -95,7 +95,8 @@ func (tx *Txn) SetRetiredCAs(hashes []string) {
 		return
 	}
 	hashes = append([]string{}, hashes...) // nil would be encoded as no change
-	tx.next.retiredCAs, tx.outcome.RetiredCAs = hashes, &hashes
+	tx.next.retiredCAs = hashes
+	tx.outcome.RetiredCAs = &hashes
 	track(tx.writes, objectSpace, intent.AgentCAPath)
 }
 

@@ -46,7 +46,8 @@ func (s *State) rolloutsByGroup(index Index, paths []intent.Path) (out []*intent
 	isSeen := map[string]bool{}
 	for _, p := range paths {
 		if key := rolloutKey(p); key != "" && !isSeen[key] {
-			isSeen[key], out = true, append(out, s.rolloutsBy(index, key)...)
+			isSeen[key] = true
+			out = append(out, s.rolloutsBy(index, key)...)
 		}
 	}
 	slices.SortFunc(out, compareRollouts)

@@ -165,7 +165,8 @@ func (s *State) Includes(selector intent.ClusterSelector, cluster *intent.Object
 }
 
 func (s *State) selectionOf(selector intent.ClusterSelector) *selection {
-	key, cache := newSelectionKey(selector), s.selections
+	key := newSelectionKey(selector)
+	cache := s.selections
 	s.trackSelection(selector)
 	cache.mu.Lock()
 	defer cache.mu.Unlock()

@@ -36,7 +36,8 @@ func (s *State) ServerAccount(service *intent.Object) AppAccount {
 
 // ClientAccounts returns the service account of a client in each of its namespaces, or nil if the account is unknown.
 func (s *State) ClientAccounts(client *intent.Object) (accounts []AppAccount) {
-	app, name := App{intent.ClientGroup(client), client.ClientSpec().App}, client.ClientSpec().ServiceAccount
+	app := App{intent.ClientGroup(client), client.ClientSpec().App}
+	name := client.ClientSpec().ServiceAccount
 	if group := s.Get(app.Group); name == "" && group != nil {
 		name = group.GroupSpec().ServiceAccounts[app.Name]
 	}

@@ -117,7 +117,8 @@ func (s *State) Time() time.Time { return s.at }
 // withoutCaches returns a copy of s without the caches that depend on intents.
 func (s *State) withoutCaches() *State {
 	out := *s
-	out.staged, out.conflicts = &stagedStates{}, &sync.Map{}
+	out.staged = &stagedStates{}
+	out.conflicts = &sync.Map{}
 	return &out
 }
 
@@ -223,11 +224,13 @@ func (s *State) StoreID() string { return s.storeID }
 // withIdentity returns s with storeID, if s has no ID yet, and with format, if that is newer than the current
 // format.
 func (s *State) withIdentity(storeID string, format intent.Format) *State {
-	storeID, format = cmp.Or(s.storeID, storeID), max(s.format, format)
+	storeID = cmp.Or(s.storeID, storeID)
+	format = max(s.format, format)
 	if storeID == s.storeID && format == s.format {
 		return s
 	}
 	next := s.withoutCaches()
-	next.storeID, next.format = storeID, format
+	next.storeID = storeID
+	next.format = format
 	return next
 }

@@ -52,7 +52,8 @@ func (tx *Txn) Fork(backup *State) {
 			fork.Records = append(fork.Records, r)
 		}
 	}
-	tx.outcome.Fork, tx.outcome.Revision = fork, tx.next.revision
+	tx.outcome.Fork = fork
+	tx.outcome.Revision = tx.next.revision
 	tx.base.reads.add(wildcardKey)
 	tx.writes.add(wildcardKey)
 }
@@ -66,9 +67,11 @@ func (tx *Txn) applyFork(f *Fork) error {
 			return err
 		}
 	}
-	tx.next.timeline, tx.next.applySets = f.Timeline, backup.applySets
+	tx.next.timeline = f.Timeline
+	tx.next.applySets = backup.applySets
 	if tx.base.history.isEmpty() {
-		tx.next.history, tx.next.gaps = backup.history, backup.gaps
+		tx.next.history = backup.history
+		tx.next.gaps = backup.gaps
 	} else {
 		tx.breakHistory()
 	}
@@ -90,7 +93,8 @@ func (tx *Txn) applyFork(f *Fork) error {
 		writable(tx, &tx.next.statuses).Set(cluster, tx.next.ClusterStatus(cluster).With(status))
 	}
 
-	tx.next.byID, tx.next.bySeq = newTree[string, numberedReceipt](0), newTree[string, string](0)
+	tx.next.byID = newTree[string, numberedReceipt](0)
+	tx.next.bySeq = newTree[string, string](0)
 	for r := range backup.scanReceipts {
 		if _, isKnown := tx.base.Receipt(r.Tenant, r.ID); !isKnown {
 			tx.next.addReceipt(r)
@@ -145,7 +149,9 @@ const RevisionGap intent.Revision = 1_000_000_000
 func (s *State) WithNewStoreID(id string) *State {
 	tx := begin(s.ForBackup(), s.at)
 	next := tx.next
-	next.storeID, next.revision, next.leases = id, s.revision+RevisionGap, newTree[string, intent.Lease](0)
+	next.storeID = id
+	next.revision = s.revision + RevisionGap
+	next.leases = newTree[string, intent.Lease](0)
 	next.timeline = s.Timeline().Fork(s.revision, id, next.revision, s.Timeline())
 	tx.forgetVersions()
 	return next

@@ -30,7 +30,8 @@ type CallerDomains struct {
 func (r Visibility) CallerDomains(client *intent.Object, server intent.Path, allowsPatterns bool) CallerDomains {
 	shared, hasOwn := r.splitCallers(client, server)
 	if len(shared) == 1 && shared[0] == server {
-		shared, hasOwn = nil, true
+		shared = nil
+		hasOwn = true
 	}
 	domains := r.state.domainsOf(r.state.clientPlacement(client), shared, allowsPatterns)
 	if draining := r.drainingCallers(client, server); len(draining) > 0 {
@@ -67,7 +68,8 @@ func (r Visibility) SummarizeDomains(client *intent.Object, allowsPatterns bool)
 		slices.Sort(samples)
 		for _, server := range slices.Compact(samples) {
 			domains := r.CallerDomains(client, server, allowsPatterns)
-			out.Patterns, out.LongestList = append(out.Patterns, domains.Patterns...), max(out.LongestList, len(domains.Listed))
+			out.Patterns = append(out.Patterns, domains.Patterns...)
+			out.LongestList = max(out.LongestList, len(domains.Listed))
 		}
 		slices.SortStableFunc(out.Patterns, func(a, b intent.DomainPattern) int { return strings.Compare(a.Prefix, b.Prefix) })
 		return out
@@ -119,7 +121,8 @@ func (s *State) StolenDomains() ([]string, intent.Revision) {
 	type key struct{}
 	stolen := summarizeFleet(s, key{}, func() (out summary) {
 		for o := range s.objectsAt(s.Lookup(ByStolenDomain, "")) {
-			out.domains, out.last = append(out.domains, trustDomainOf(o)), max(out.last, o.Revision())
+			out.domains = append(out.domains, trustDomainOf(o))
+			out.last = max(out.last, o.Revision())
 		}
 		out.domains = distinct(out.domains)
 		return out
@@ -178,7 +181,8 @@ func (s *State) findExclusions(prefix string, replaced int, admitted func() map[
 		return nil, true
 	}
 
-	excluded, st := map[string]bool{}, s.Untracked()
+	excluded = map[string]bool{}
+	st := s.Untracked()
 	for _, p := range known {
 		if domain := trustDomainOf(st.Get(p)); !admitted()[domain] {
 			for _, exclusion := range exclusionsOf(prefix, domain) {
@@ -212,7 +216,8 @@ func patternPrefix(domain string) string {
 // Name constraints ignore case, but policies don't, so an exclusion can't extend beyond the first letter after the prefix.
 func exclusionsOf(prefix, domain string) []string {
 	rest := strings.TrimLeft(domain[len(prefix):], numberCharacters)
-	numbered, next := strings.TrimSuffix(domain, rest), rest[:min(1, len(rest))]
+	numbered := strings.TrimSuffix(domain, rest)
+	next := rest[:min(1, len(rest))]
 	return []string{numbered + next, numbered + strings.ToUpper(next)}
 }
 

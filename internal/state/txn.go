@@ -71,7 +71,8 @@ func (tx *Txn) Delete(p intent.Path) {
 
 // replace stores an object, or deletes it if o is nil, and updates the indexes.
 func (tx *Txn) replace(p intent.Path, o *intent.Object) {
-	kind, old := p.Kind(), tx.next.Stored(p)
+	kind := p.Kind()
+	old := tx.next.Stored(p)
 	var moved []*intent.Object // their index keys depend on the group
 	if kind == intent.KindGroup && changesIndexKeys(old, o) {
 		moved = tx.next.namespacedObjects(p)
@@ -144,7 +145,8 @@ func (tx *Txn) Outcome() *Outcome {
 	if len(o.Objects) > 0 {
 		o.Revision = tx.next.revision
 	}
-	o.At, o.Writes = tx.next.at, tx.writes.close()
+	o.At = tx.next.at
+	o.Writes = tx.writes.close()
 	return &o
 }
 
@@ -171,8 +173,10 @@ func withoutKnownHold(c Change) *intent.Object {
 	if !keepsHold(c) {
 		return c.New
 	}
-	o, r := *c.New, *c.New.RolloutSpec()
-	r.Changes, r.Hold = nil, nil
+	o := *c.New
+	r := *c.New.RolloutSpec()
+	r.Changes = nil
+	r.Hold = nil
 	o.Spec = &r
 	return &o
 }

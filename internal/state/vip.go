@@ -52,7 +52,8 @@ var instanceRangeV4, instanceRangeV6 = netip.MustParsePrefix("240.0.0.0/8"), net
 // instance. It also differs between hosts: ztunnel routes by address and ignores exportTo, so with a shared
 // address it could send one project's request to another project's service.
 func (s *State) InstanceVIP(host string) v1.VIP {
-	own, size := s.VIP(host).V4.As16(), VIPRangeSize(s.settings)
+	own := s.VIP(host).V4.As16()
+	size := VIPRangeSize(s.settings)
 	offset := binary.BigEndian.Uint32(own[12:]) % size
 	if s.settings.VIPv4.Contains(instanceRangeV4.Addr()) {
 		offset += size

@@ -87,7 +87,8 @@ func (w *Writer) Update(ctx context.Context, priority Priority, decide DecideFun
 
 	hasCaughtUp := false
 	for attempt, limit := 0, maxAttempts; attempt < limit; attempt++ {
-		st, start := w.log.State().WithReadSet(), time.Now()
+		st := w.log.State().WithReadSet()
+		start := time.Now()
 		outcome, err := decide(st)
 		write.decisionTime = time.Since(start)
 		precondition := Precondition{Sequence: st.recent.sequence, Reads: st.reads.close()}
@@ -195,7 +196,8 @@ func (w *Writer) awaitTurn(ctx context.Context, write *queuedWrite, outcome *Out
 		case blocker != nil:
 			done = blocker.done
 		case reservation != nil && reservedFor < reservation.Duration:
-			recheck, reservedFor = time.After(reservationCheckInterval), reservedFor+reservationCheckInterval
+			recheck = time.After(reservationCheckInterval)
+			reservedFor = reservedFor + reservationCheckInterval
 		default:
 			return nil
 		}

@@ -14,7 +14,8 @@ type Registrar struct{ Server *grpc.Server }
 // RegisterService implements [grpc.ServiceRegistrar].
 func (r Registrar) RegisterService(service *grpc.ServiceDesc, implementation any) {
 	converted := *service
-	converted.Methods, converted.Streams = nil, nil
+	converted.Methods = nil
+	converted.Streams = nil
 	for _, method := range service.Methods {
 		handler := func(receiver any, stream grpc.ServerStream) error {
 			response, err := method.Handler(receiver, stream.Context(), stream.RecvMsg, nil)

@@ -107,7 +107,8 @@ func (c *configuration) apply(last *discovery.DeltaDiscoveryResponse, responses 
 			c.log.Info("configuration updated", "revision", next.checkpoint.Revision, "resources", next.snap.Len())
 		}
 	case errors.Is(err, errNotStored):
-		result, next.storeError = "not stored", err
+		result = "not stored"
+		next.storeError = err
 		c.publish(next)
 		c.log.Error("serving an update that could not be stored, so restarting the agent would undo it", "error", err.Error())
 	case isOutdated(err): // not worth reporting to an operator
@@ -161,7 +162,8 @@ func (c *configuration) check(last *discovery.DeltaDiscoveryResponse, responses 
 		updates[t.ID] = update
 	}
 	c.mu.Lock()
-	old, resync := c.current, c.resync
+	old := c.current
+	resync := c.resync
 	c.mu.Unlock()
 	from := old
 	if resync {
@@ -218,8 +220,11 @@ func checkNames(updates map[resource.TypeID]snapshot.TypeUpdate) error {
 // publish makes a configuration the current one.
 func (c *configuration) publish(next *version) {
 	c.mu.Lock()
-	c.current, c.pauseReason, c.resync = next, "", false
-	c.position, c.paused = next.position, nil
+	c.current = next
+	c.pauseReason = ""
+	c.resync = false
+	c.position = next.position
+	c.paused = nil
 	c.mu.Unlock()
 	if c.beforeServing != nil {
 		c.beforeServing(next)

@@ -45,13 +45,16 @@ func isOutdated(err error) bool {
 // after the update.
 func (c *configuration) decide(next *version) error {
 	c.mu.Lock()
-	old, have, paused := c.current, c.position, c.paused
+	old := c.current
+	have := c.position
+	paused := c.paused
 	c.mu.Unlock()
 	if old == nil {
 		old = &version{snap: c.mirror.Next(nil, c.cluster, 0, nil)}
 	}
 	update := describePausedUpdate(old.snap, next.snap)
-	offered, effect := checkpoint.PositionOf(next.checkpoint), timeline.Changes
+	offered := checkpoint.PositionOf(next.checkpoint)
+	effect := timeline.Changes
 	switch {
 	case old.signed == nil: // the cluster may have objects that the agent has lost
 	case update.Created+update.Replaced+update.Deleted == 0:
@@ -80,8 +83,10 @@ func (c *configuration) decide(next *version) error {
 	if err != nil {
 		return err
 	}
-	update.Timeline, update.QuarantinedDomains = offered.Timeline.ID, lost[:min(len(lost), intent.MaxFailures)]
-	update.Admitted, update.Identities = uint32(len(identities)), identities[:min(len(identities), intent.MaxFailures)]
+	update.Timeline = offered.Timeline.ID
+	update.QuarantinedDomains = lost[:min(len(lost), intent.MaxFailures)]
+	update.Admitted = uint32(len(identities))
+	update.Identities = identities[:min(len(identities), intent.MaxFailures)]
 	return &pauseError{reason: reason, update: update, position: offered}
 }
 

@@ -30,12 +30,20 @@ func (a *Agent) listenDownstream(own *configuration) (*downstream, error) {
 	}
 	d := &downstream{tracker: clusters.NewTracker(clusters.TrackerConfig{Store: store, Member: own.cluster.ClusterName()})}
 	c := server.DefaultConfig()
-	c.Snapshots, c.Store, c.Resolver, c.Tracker = a.mirror, store, resolver, d.tracker
+	c.Snapshots = a.mirror
+	c.Store = store
+	c.Resolver = resolver
+	c.Tracker = d.tracker
 	c.PreviousSnapshot = storedSnapshot(own)
-	c.Logger, c.Registerer, c.Network = a.log, a.registry, a.config.Network
+	c.Logger = a.log
+	c.Registerer = a.registry
+	c.Network = a.config.Network
 	c.Expiry = &expiry.Monitor{}
 	a.registry.MustRegister(c.Expiry)
-	c.XDSAddrs, c.TLSAddr, c.CertFile, c.KeyFile = a.config.XDSAddrs, a.config.XDSTLSAddr, a.config.XDSCert, a.config.XDSKey
+	c.XDSAddrs = a.config.XDSAddrs
+	c.TLSAddr = a.config.XDSTLSAddr
+	c.CertFile = a.config.XDSCert
+	c.KeyFile = a.config.XDSKey
 	if d.server, err = server.New(c); err != nil {
 		return nil, err
 	}

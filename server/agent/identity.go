@@ -108,7 +108,8 @@ func parseIdentity(text []byte) (*identity, error) {
 				id.cas = append(id.cas, certificate)
 				continue
 			}
-			id.certificate, id.tokenHash = certificate, block.Headers[tokenHeader]
+			id.certificate = certificate
+			id.tokenHash = block.Headers[tokenHeader]
 			id.cluster = intent.ParseClusterName(block.Headers[clusterHeader])
 		}
 	}

@@ -60,7 +60,8 @@ func (a *Agent) startInstallation(ctx context.Context, own *configuration) error
 	if err != nil {
 		return err
 	}
-	a.installation, own.beforeServing = in, in.publish
+	a.installation = in
+	own.beforeServing = in.publish
 	a.running.Go(func() error {
 		i.Run(ctx)
 		return nil
@@ -98,7 +99,8 @@ func (in *installation) notify() {
 func (in *installation) await(ctx context.Context, isMet func() bool) bool {
 	for {
 		in.mu.Lock()
-		ok, changed := isMet(), in.changed
+		ok := isMet()
+		changed := in.changed
 		in.mu.Unlock()
 		if ok {
 			return true
@@ -159,7 +161,8 @@ func (in *installation) Report(_ context.Context, b *installer.Bundle, results [
 	}
 	in.mu.Lock()
 	defer in.mu.Unlock()
-	in.report, in.isFailing = report, false
+	in.report = report
+	in.isFailing = false
 	return nil
 }
 
@@ -186,7 +189,8 @@ func (in *installation) RoundFailed(err error) {
 	if in.report != nil {
 		proto.Merge(report, in.report)
 	}
-	in.report, in.isFailing = report, true
+	in.report = report
+	in.isFailing = true
 	in.notify()
 }
 
@@ -238,5 +242,6 @@ func (in *installation) addTo(report *agentpb.ReportRequest) {
 		results = proto.CloneOf(results)
 		results.Error = errorText(in.desired.storeError)
 	}
-	report.Installation, report.InstallationDigest = results, agentpb.Digest([]byte(resource.MustMarshal(results)))
+	report.Installation = results
+	report.InstallationDigest = agentpb.Digest([]byte(resource.MustMarshal(results)))
 }

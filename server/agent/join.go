@@ -119,9 +119,11 @@ func (j *joiner) tryToken(ctx context.Context, token string) (isDecided bool) {
 	var failure error
 	switch {
 	case err == nil:
-		isDecided, j.failures = true, 0
+		isDecided = true
+		j.failures = 0
 	case isFinalRejection(err):
-		isDecided, j.unusableToken = true, token
+		isDecided = true
+		j.unusableToken = token
 		failure = fmt.Errorf("the hub rejected the join token: %s", reasonOf(err))
 		if j.identity.current.Load() != nil { // the old certificate may still be valid
 			j.log.Error("the hub rejected the join token: the agent keeps its old certificate", "error", reasonOf(err))

@@ -29,7 +29,8 @@ type link struct {
 // run receives updates from the hub until ctx is done. When a node fails, run tries the next node immediately,
 // and backs off only after all nodes have failed.
 func (l *link) run(ctx context.Context) error {
-	pauses, failed := newBackoff(), 0
+	pauses := newBackoff()
+	failed := 0
 	for ctx.Err() == nil {
 		conn, err := l.upstream.connection()
 		if err != nil {

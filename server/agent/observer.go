@@ -77,5 +77,6 @@ func (o *observer) decodeWorkloads(text []byte) {
 		list = intent.Watchlist{} // the hub then shows the workloads' facts as unknown
 	}
 	list.Workloads = list.Workloads[:min(len(list.Workloads), intent.MaxFactWorkloads)]
-	o.watchlist, o.workloadsDigest = list, agentpb.Digest(text)
+	o.watchlist = list
+	o.workloadsDigest = agentpb.Digest(text)
 }

@@ -67,7 +67,8 @@ func (r *renewer) run(ctx context.Context) error {
 		case <-ctx.Done():
 			return nil
 		case <-ticker.C:
-			r.hopeless, r.isCheckComplete = nil, false
+			r.hopeless = nil
+			r.isCheckComplete = false
 		case <-r.wake:
 		}
 		isRefused := r.isRefused.Swap(false) && r.hopeless != r.identity.current.Load()
@@ -96,7 +97,8 @@ func (r *renewer) check(ctx context.Context) (isDue bool, err error) {
 	now := time.Unix(info.UnixTime, 0)
 	r.clock.set(now)
 	id := r.identity.current.Load()
-	age, lifetime := now.Sub(id.certificate.NotBefore), id.certificate.NotAfter.Sub(id.certificate.NotBefore)
+	age := now.Sub(id.certificate.NotBefore)
+	lifetime := id.certificate.NotAfter.Sub(id.certificate.NotBefore)
 	maxAge := min(meshca.RenewalInterval, lifetime/3) // the lifetime is short if the agent CA is about to expire
 	return age > maxAge || !slices.Equal(info.Authorities, access.KeyFingerprints(id.cas)), nil
 }

@@ -98,23 +98,28 @@ func describeConnections(status response.XDSStatus, snap *snapshot.Snapshot) str
 // addresses, which a Service or NAT can change. It never reads back from a client's address, because any client
 // could then obtain the agent's token.
 func (r *replicas) compareOnce(ctx context.Context, target istiod.Target) (*agentpb.ReportRequest, istiod.Observation) {
-	status, readsBack := r.status(target.Snapshot), r.config.Istiods.HasIstiods()
+	status := r.status(target.Snapshot)
+	readsBack := r.config.Istiods.HasIstiods()
 	target.Connections = describeConnections(status, target.Snapshot)
 	var revisions []string
 	for _, c := range status.Connections {
 		revisions = append(revisions, c.Revision)
 	}
 	result, readErr := r.reader.Compare(ctx, target, revisions...)
-	report, seen := result.Report, result.Observation
+	report := result.Report
+	seen := result.Observation
 	if result.IsDebugDisabled { // acknowledgments are the only evidence, and the facts say why
-		readsBack, readErr = false, nil
+		readsBack = false
+		readErr = nil
 	}
 
 	ackErr := checkAcknowledgments(status, target.Snapshot, readsBack)
 	if ackErr == nil && len(report.Unused) > 0 && describeConnections(r.status(target.Snapshot), target.Snapshot) != target.Connections {
 		ackErr = errors.New("an istiod reconnected or received an update while the agent was reading its configuration")
 	}
-	switch connected, asked := len(revisions), len(report.Istiods); {
+	connected := len(revisions)
+	asked := len(report.Istiods)
+	switch {
 	case asked > connected:
 		ackErr = cmp.Or(ackErr, fmt.Errorf("the cluster has %d istiods, but the agent serves only %d: add the agent to each istiod's meshConfig.configSources", asked, connected))
 	case asked < connected && readsBack && r.config.findsIstiodPods():
@@ -122,7 +127,8 @@ func (r *replicas) compareOnce(ctx context.Context, target istiod.Target) (*agen
 	case asked < connected && readsBack:
 		readErr = cmp.Or(readErr, fmt.Errorf("%d istiods are connected to the agent, but --istiod resolves to only %d: list each istiod, or specify a headless Service that selects all of them", connected, asked))
 	}
-	report.AckError, report.ReadError = errorText(ackErr), errorText(readErr)
+	report.AckError = errorText(ackErr)
+	report.ReadError = errorText(readErr)
 	seen.Err = cmp.Or(seen.Err, readErr)
 	return report, seen
 }

@@ -75,10 +75,13 @@ func (a *Agent) report(ctx context.Context, observer *observer) error {
 			}
 		}
 		next.AckError = cmp.Or(errorText(current.storeError), next.AckError) // the hub must not count an update as acknowledged if a restart would undo it
-		next.Revision, next.PauseReason = current.checkpoint.Revision, own.rejection()
-		next.Timeline, next.PausedUpdate = current.position.Timeline.ID, own.pausedUpdate()
+		next.Revision = current.checkpoint.Revision
+		next.PauseReason = own.rejection()
+		next.Timeline = current.position.Timeline.ID
+		next.PausedUpdate = own.pausedUpdate()
 		next.Version = current.checkpoint.XdsVersion
-		next.Refusal, next.ClockSkewSeconds = rejection, a.clock.skewSeconds()
+		next.Refusal = rejection
+		next.ClockSkewSeconds = a.clock.skewSeconds()
 		if err := sender.send(ctx, next, link.Since); err != nil && ctx.Err() == nil {
 			a.log.Debug("failed to send a report, will retry", "error", reasonOf(err))
 		}

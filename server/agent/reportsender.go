@@ -33,7 +33,9 @@ func (s *reportSender) send(ctx context.Context, report *agentpb.ReportRequest, 
 	if err != nil {
 		return err
 	}
-	facts, factsDigest, workloadsDigest := s.observer.facts, s.observer.factsDigest, s.observer.workloadsDigest
+	facts := s.observer.facts
+	factsDigest := s.observer.factsDigest
+	workloadsDigest := s.observer.workloadsDigest
 	abridged := &agentpb.ReportRequest{
 		Cluster: report.Cluster, Revision: report.Revision, Timeline: report.Timeline,
 		Digest: agentpb.Digest(encoded), FactsDigest: factsDigest, WorkloadsDigest: workloadsDigest,
@@ -48,7 +50,8 @@ func (s *reportSender) send(ctx context.Context, report *agentpb.ReportRequest, 
 	switch {
 	case s.sent == nil:
 	case s.sent.FactsDigest != factsDigest:
-		request, full.Facts = full, facts
+		request = full
+		full.Facts = facts
 	case s.sent.Digest != abridged.Digest:
 		request = full
 	}
@@ -62,7 +65,9 @@ func (s *reportSender) send(ctx context.Context, report *agentpb.ReportRequest, 
 	if err != nil {
 		return err
 	}
-	s.sent, s.sentAt, s.linkSince = abridged, time.Now(), linkSince
+	s.sent = abridged
+	s.sentAt = time.Now()
+	s.linkSince = linkSince
 	if len(answer.Workloads) > 0 {
 		s.observer.setWorkloads(answer.Workloads)
 	}

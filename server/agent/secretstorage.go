@@ -73,9 +73,11 @@ func newSecretStorage(c Config, stop func(error)) (*secretStorage, error) {
 	scheme.AddKnownTypes(corev1.SchemeGroupVersion, &corev1.Secret{})
 	metav1.AddToGroupVersion(scheme, corev1.SchemeGroupVersion)
 	config := rest.CopyConfig(c.Kubernetes)
-	config.APIPath, config.GroupVersion = "/api", &corev1.SchemeGroupVersion
+	config.APIPath = "/api"
+	config.GroupVersion = &corev1.SchemeGroupVersion
 	config.NegotiatedSerializer = serializer.NewCodecFactory(scheme).WithoutConversion()
-	config.Timeout, config.QPS = storageTimeout, -1
+	config.Timeout = storageTimeout
+	config.QPS = -1
 	client, err := rest.RESTClientFor(config)
 	if err != nil {
 		return nil, fmt.Errorf("create the API server client: %w", err)
@@ -106,7 +108,8 @@ func (s *secretStorage) open(ctx context.Context) error {
 }
 
 func (s *secretStorage) load(ctx context.Context) error {
-	s.files, s.loadedWrite = map[string]secretFile{}, ""
+	s.files = map[string]secretFile{}
+	s.loadedWrite = ""
 	head, err := s.get(ctx, s.name)
 	if apierrors.IsNotFound(err) {
 		return nil
@@ -277,8 +280,10 @@ func (s *secretStorage) createParts(ctx context.Context, files map[string]secret
 		file.Parts = nil
 		for data := range slices.Chunk(file.Data, maxPartBytes) {
 			part := s.newSecret(s.name + "-" + strings.ToLower(rand.Text()))
-			part.Data, part.Immutable = map[string][]byte{"part": data}, new(true)
-			created, file.Parts = append(created, part.Name), append(file.Parts, part.Name)
+			part.Data = map[string][]byte{"part": data}
+			part.Immutable = new(true)
+			created = append(created, part.Name)
+			file.Parts = append(file.Parts, part.Name)
 			if err := s.request("POST").Body(part).Do(ctx).Error(); err != nil {
 				return created, err
 			}

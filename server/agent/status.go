@@ -36,7 +36,10 @@ func (s *linkStatus) connected() {
 	s.gauge.Set(1)
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.isConnected, s.since, s.reason, s.rejection = true, s.now(), "", ""
+	s.isConnected = true
+	s.since = s.now()
+	s.reason = ""
+	s.rejection = ""
 	s.log.Info("connected to the hub")
 }
 
@@ -91,7 +94,9 @@ func (a *Agent) clusterStatus(l *link) clusterStatus {
 		Authorities: access.KeyFingerprints(id.cas),
 	}
 	l.status.mu.Lock()
-	out.Connected, out.Since, out.Reason = l.status.isConnected, l.status.since, l.status.reason
+	out.Connected = l.status.isConnected
+	out.Since = l.status.since
+	out.Reason = l.status.reason
 	l.status.mu.Unlock()
 	c := l.configuration
 	c.mu.Lock()
@@ -100,7 +105,9 @@ func (a *Agent) clusterStatus(l *link) clusterStatus {
 		out.PausedUpdate = server.NewPausedUpdate(c.paused.update)
 	}
 	if out.PauseReason = c.pauseReason; c.current != nil {
-		out.Timeline, out.Revision, out.Resources = c.position.Timeline.ID, c.current.checkpoint.Revision, c.current.snap.Len()
+		out.Timeline = c.position.Timeline.ID
+		out.Revision = c.current.checkpoint.Revision
+		out.Resources = c.current.snap.Len()
 		if c.takesSecrets {
 			out.MissingSecrets = errorText(c.current.missingSecrets())
 		}

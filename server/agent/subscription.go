@@ -45,7 +45,8 @@ func (c *configuration) fingerprints(typeURL string, maxBytes int) (have map[str
 	}
 	have = map[string]string{}
 	for o := range c.current.snap.Resources(t.ID).All() {
-		name, fingerprint := o.FullName(), o.Fingerprint()
+		name := o.FullName()
+		fingerprint := o.Fingerprint()
 		have[name] = fingerprint
 		size += len(name) + len(fingerprint) + 10 // protobuf's overhead per map entry
 	}

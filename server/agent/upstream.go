@@ -141,7 +141,8 @@ func (u *upstream) call(ctx context.Context, invoke func(context.Context, *grpc.
 // certificate may have a different store, and would reject the token permanently. If the call succeeds, all
 // other connections are closed, because they use the old certificate, and the next connection goes to this node.
 func (u *upstream) join(ctx context.Context, pin string, failures int, invoke func(context.Context, *grpc.ClientConn) error) error {
-	hub, trust := failures%len(u.hubs), *u.trust
+	hub := failures % len(u.hubs)
+	trust := *u.trust
 	trust.pin = pin
 	conn, err := u.dial(hub, &trust, failures)
 	if err != nil {
@@ -155,7 +156,8 @@ func (u *upstream) join(ctx context.Context, pin string, failures int, invoke fu
 	}
 	u.mu.Lock()
 	defer u.mu.Unlock()
-	u.conn, u.next = nil, hub
+	u.conn = nil
+	u.next = hub
 	for old, users := range u.users {
 		_ = old.Close() // its users get an error, and release it
 		if users == 0 {

@@ -26,7 +26,8 @@ func requestApproval(st *state.State, a *applicant, request intent.JoinRequestSp
 	if err := checkNotShutOut(st, a.cluster); err != nil {
 		return admission{}, err
 	}
-	request.Address, request.ExpiresAt = a.address, a.now.Add(requestLifetime)
+	request.Address = a.address
+	request.ExpiresAt = a.now.Add(requestLifetime)
 	switch known := st.JoinRequest(a.requestPath(), a.now); {
 	case known == nil:
 		return createRequest(st, a, &request)

@@ -46,7 +46,8 @@ func (s *Server) ca(st *state.State) (*access.CA, error) {
 
 // issue issues a certificate for the applicant a, based on st.
 func (s *Server) issue(st *state.State, a *applicant) (*agentpb.Credentials, error) {
-	cluster, key := a.cluster, a.key
+	cluster := a.cluster
+	key := a.key
 	if err := checkNotShutOut(st, cluster); err != nil {
 		return nil, err
 	}

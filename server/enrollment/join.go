@@ -52,7 +52,8 @@ func useToken(st *state.State, a *applicant, i int) admission {
 		agent = st.WithRevokedAgents(a.cluster, a.now)
 	}
 	agent.JoinTokens = slices.Clone(agent.JoinTokens)
-	agent.JoinTokens[i].UsedAt, agent.JoinTokens[i].UsedBy = a.now, a.fingerprint
+	agent.JoinTokens[i].UsedAt = a.now
+	agent.JoinTokens[i].UsedBy = a.fingerprint
 	// Drop unused tokens from before this join, which could otherwise replace the agent without anyone's
 	// approval.
 	agent.JoinTokens = slices.DeleteFunc(agent.JoinTokens, func(t intent.JoinToken) bool { return t.UsedAt.IsZero() })

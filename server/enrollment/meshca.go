@@ -39,8 +39,10 @@ func (s *Server) IssueMeshCA(ctx context.Context, r *agentpb.MeshCARequest) (*ag
 		return nil, status.Errorf(codes.FailedPrecondition, "the hub does not issue the mesh CA of cluster %s", cluster.ShortClusterName())
 	}
 
-	spec, constraints := st.MeshCA(), meshca.ConstraintsOf(st.ForCluster(cluster).Get(cluster).ClusterSpec())
-	constraints.Namespace, constraints.Revisions = r.Namespace, append(constraints.Revisions, r.Revisions...)
+	spec := st.MeshCA()
+	constraints := meshca.ConstraintsOf(st.ForCluster(cluster).Get(cluster).ClusterSpec())
+	constraints.Namespace = r.Namespace
+	constraints.Revisions = append(constraints.Revisions, r.Revisions...)
 	var chain []*x509.Certificate
 	issuer, err := meshca.Parse(spec.Current.Chain, spec.Current.PrivateKey)
 	if err == nil {

@@ -26,7 +26,8 @@ func (s *Server) Renew(ctx context.Context, r *agentpb.RenewRequest) (*agentpb.C
 		if err != nil {
 			return admission{}, err
 		}
-		a.cluster, a.validSince = agent.CertifiedCluster(), agent.IssuedAt()
+		a.cluster = agent.CertifiedCluster()
+		a.validSince = agent.IssuedAt()
 		switch {
 		case st.Get(a.cluster) == nil:
 			return admission{}, refusef(codes.Unauthenticated, "%v", access.ErrRevoked)

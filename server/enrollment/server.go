@@ -152,7 +152,9 @@ func (s *Server) admitAndIssue(ctx context.Context, address string, certificateR
 	var checked *state.State
 	var decided admission
 	_, err = s.config.Store.Update(ctx, state.TenantPriority, func(st *state.State) (_ *state.Outcome, err error) {
-		checked, a.address, a.now = st, address, s.config.Now().UTC().Truncate(time.Millisecond)
+		checked = st
+		a.address = address
+		a.now = s.config.Now().UTC().Truncate(time.Millisecond)
 		if decided, err = admit(st, a); err != nil || len(decided.ops) == 0 {
 			return nil, err
 		}

@@ -35,7 +35,8 @@ func (f *finder) addDrainingRoutes(states ...*state.State) {
 	if !hasDrainingRoutes(states...) {
 		return
 	}
-	servers, units := maps.Clone(f.touched), slices.Collect(maps.Keys(f.units))
+	servers := maps.Clone(f.touched)
+	units := slices.Collect(maps.Keys(f.units))
 	for _, unit := range units {
 		if kind := unit.Kind(); kind == intent.KindIstioResource || kind == intent.KindGeneratorResult {
 			servers[""] = true

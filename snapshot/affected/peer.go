@@ -97,7 +97,8 @@ func (p *peerFinder) addPeers(found *sorted.Lists[intent.Path], st *state.State,
 	if !wantsCallersOnly && slices.Contains(p.patterns, service.Path) {
 		found.Add(st.ServerClusters(service)) // only the policies on the serving clusters contain patterns
 	}
-	visibility, hasZone := st.Visibility(service), false
+	visibility := st.Visibility(service)
+	hasZone := false
 	clients := slices.Collect(st.List(intent.KindClient, service.Path))
 	for _, o := range st.DrainingRoutes(service) {
 		if r := o.DrainingRouteSpec(); !wantsCallersOnly && state.HaveCommonCluster(r.Callers, p.touched) {

@@ -243,7 +243,9 @@ func splitByApp(spec intent.GroupSpec) (shared intent.GroupSpec, apps map[string
 	for _, p := range spec.Placements {
 		apps[p.App] = appSettings{p, spec.ServiceAccounts[p.App], spec.AppLabels[p.App]}
 	}
-	spec.Placements, spec.ServiceAccounts, spec.AppLabels = nil, nil, nil
+	spec.Placements = nil
+	spec.ServiceAccounts = nil
+	spec.AppLabels = nil
 	return spec, apps
 }
 

@@ -71,7 +71,8 @@ func (q *Query) Version(snap *snapshot.Snapshot) string {
 
 // Count returns the number of requested objects.
 func (q *Query) Count(snap *snapshot.Snapshot) int {
-	n, summary := 0, snap.Summary()
+	n := 0
+	summary := snap.Summary()
 	for o := range snap.Objects() {
 		if q.Includes(summary, o.Type) {
 			n++

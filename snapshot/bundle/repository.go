@@ -147,7 +147,8 @@ func (repo *Repository) addBlob(mediaType string, content []byte, privateKeys ..
 }
 
 func (repo *Repository) addManifest(m oci.Manifest, tags ...string) (oci.Descriptor, error) {
-	m.Versioned, m.MediaType = specs.Versioned{SchemaVersion: 2}, oci.MediaTypeImageManifest
+	m.Versioned = specs.Versioned{SchemaVersion: 2}
+	m.MediaType = oci.MediaTypeImageManifest
 	text, err := json.Marshal(m)
 	if err != nil {
 		return oci.Descriptor{}, err

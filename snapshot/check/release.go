@@ -93,7 +93,8 @@ func firstUnknownIn(field protoreflect.FieldDescriptor, value protoreflect.Value
 		value.Map().Range(func(key protoreflect.MapKey, v protoreflect.Value) bool {
 			p, s := firstUnknown(v.Message(), release, at+"."+key.String())
 			if p != "" && (path == "" || p < path) {
-				path, since = p, s
+				path = p
+				since = s
 			}
 			return true
 		})

@@ -41,8 +41,11 @@ func New(snap *snapshot.Snapshot, types resource.TypeMask, line timeline.Timelin
 	if !terms.Accepted.IsZero() {
 		c.AcceptedAt = timestamppb.New(terms.Accepted)
 	}
-	d, hash := snap.Description(), sha256.New()
-	c.Delivery, c.HasAmbientPods, c.SecretsVersion = string(d.Delivery), d.HasAmbientPods, d.SecretsVersion
+	d := snap.Description()
+	hash := sha256.New()
+	c.Delivery = string(d.Delivery)
+	c.HasAmbientPods = d.HasAmbientPods
+	c.SecretsVersion = d.SecretsVersion
 	for _, t := range resource.Types {
 		set := snap.Resources(t.ID)
 		if set.Len() == 0 {

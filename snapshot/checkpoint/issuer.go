@@ -28,7 +28,8 @@ type Issuer struct {
 func (i *Issuer) Terms(snap *snapshot.Snapshot) Terms {
 	st := i.Store.State()
 	stolen, quarantinedAt := st.StolenDomains()
-	authority, minRevision := st.Get(intent.AgentCAPath), max(st.Timeline().Start, quarantinedAt)
+	authority := st.Get(intent.AgentCAPath)
+	minRevision := max(st.Timeline().Start, quarantinedAt)
 	if authority != nil { // the agent's report must show that it has accepted this CA
 		minRevision = max(minRevision, authority.Revision())
 	}

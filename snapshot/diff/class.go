@@ -67,7 +67,8 @@ func (c *Classifier) ClassOf(cluster *intent.Object) *Class {
 		class = &Class{ID: c.all.count, classifier: c, sample: cluster}
 		c.byKey[key] = class
 	}
-	c.lastKey, c.last = key, class
+	c.lastKey = key
+	c.last = class
 	return class
 }
 
@@ -132,7 +133,8 @@ func (c *Class) Output() *Output {
 	if c.output != nil {
 		return c.output
 	}
-	out, all := GenerateParts(c.classifier.state, c.classifier.unit, c.sample, c.classifier.parts), c.classifier.all
+	out := GenerateParts(c.classifier.state, c.classifier.unit, c.sample, c.classifier.parts)
+	all := c.classifier.all
 	if all.keptBytes < maxKeptBytes {
 		c.output = out
 		for i := range out.Configs {

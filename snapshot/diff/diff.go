@@ -48,7 +48,9 @@ func New(old, next *state.State, changes []state.Change) *Diff {
 // OfRollout returns a Diff that compares st without and with an active rollout's change, even if the rollout is
 // rolling that change back.
 func OfRollout(st *state.State, rollout *intent.Object) *Diff {
-	r, without, with := rollout.RolloutSpec(), st.WithHold(rollout), st
+	r := rollout.RolloutSpec()
+	without := st.WithHold(rollout)
+	with := st
 	if r.Progress.Phase == waves.RollingBack {
 		without, with = with, without
 	}

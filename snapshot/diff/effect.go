@@ -31,7 +31,8 @@ func (d *Diff) Effects(ctx context.Context) ([]Effect, error) {
 // effects is like [Diff.Effects]. It compares a unit only on the clusters that isWanted selects at that moment, and
 // passes each difference to observe.
 func (d *Diff) effects(ctx context.Context, isWanted func(intent.Path) bool, observe func(intent.Path, classPair)) ([]Effect, error) {
-	root, byCluster := &unitChanges{}, map[intent.Path]*unitChanges{}
+	root := &unitChanges{}
+	byCluster := map[intent.Path]*unitChanges{}
 	for _, unit := range d.scope().units {
 		for cluster, pair := range d.changedClasses(ctx, unit, isWanted) {
 			observe(cluster, pair)
@@ -112,7 +113,8 @@ func (d *Diff) changedClasses(ctx context.Context, unit intent.Path, isWanted fu
 	return func(yield func(intent.Path, classPair) bool) {
 		before, oldClassOf := d.classesInOrder(d.Old, unit)
 		after, newClassOf := d.classesInOrder(d.New, unit)
-		canonical, byDifference := map[classPair]classPair{}, map[string]classPair{"": {}}
+		canonical := map[classPair]classPair{}
+		byDifference := map[string]classPair{"": {}}
 		for _, cluster := range state.UniteClusters(before, after) {
 			if !isWanted(cluster) {
 				continue

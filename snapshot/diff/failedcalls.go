@@ -29,7 +29,8 @@ func (d *Diff) changedFailedCallFilters() map[intent.Path]classPair {
 
 	out := map[intent.Path]classPair{}
 	for cluster := range d.WrittenClusters() {
-		before, after := plan.FailedCallReportsOf(d.Old.Get(cluster)), plan.FailedCallReportsOf(d.New.Get(cluster))
+		before := plan.FailedCallReportsOf(d.Old.Get(cluster))
+		after := plan.FailedCallReportsOf(d.New.Get(cluster))
 		if before != after && d.Includes(cluster) {
 			out[cluster] = classPair{classOf(before), classOf(after)}
 		}

@@ -48,7 +48,8 @@ func (d *Diff) Preview(ctx context.Context, canShow func(cluster intent.Path, ma
 		}
 	}
 	slices.SortFunc(parts, func(a, b *Effect) int { return cmp.Compare(a.Clusters[0], b.Clusters[0]) })
-	size, abridged := 0, 0
+	size := 0
+	abridged := 0
 	for _, part := range parts {
 		hasContent := size < maxPreviewBytes && part.size() <= 2*maxPreviewBytes
 		diff, err := compareObjects(part.Objects, hasContent)
@@ -64,7 +65,8 @@ func (d *Diff) Preview(ctx context.Context, canShow func(cluster intent.Path, ma
 			return nil, fmt.Errorf("compare the changes of %s: %w", part.Clusters[0].ShortClusterName(), err)
 		}
 		if entries[string(key)] == nil {
-			entries[string(key)], size = &entry{diff: diff}, size+len(key)
+			entries[string(key)] = &entry{diff: diff}
+			size = size + len(key)
 		}
 		entries[string(key)].clusters = append(entries[string(key)].clusters, part.Clusters...)
 	}
@@ -84,7 +86,8 @@ func (d *Diff) Preview(ctx context.Context, canShow func(cluster intent.Path, ma
 		p.Warnings = append(p.Warnings, warning.New(warning.PreviewOmitsContent, "", fmt.Sprintf("the change is too large to show in full; the objects of %d clusters are listed without their content", abridged)))
 	}
 	for _, first := range slices.SortedFunc(maps.Keys(byFirstCluster), natural.Compare) {
-		e, st := byFirstCluster[first], d.New
+		e := byFirstCluster[first]
+		st := d.New
 		if d.New.Get(first) == nil {
 			st = d.Old
 		}

@@ -40,13 +40,15 @@ func (d *Diff) Stages() []*Diff {
 		return []*Diff{d}
 	}
 	unreached := d.BeforeRollouts()
-	unreached.stages, unreached.classes = &stages{old: d.Old, next: d.New}, d.classes
+	unreached.stages = &stages{old: d.Old, next: d.New}
+	unreached.classes = d.classes
 	out := []*Diff{unreached}
 	for _, name := range representatives(steps) {
 		cluster := intent.ParseClusterName(name)
 		if !slices.ContainsFunc(out, func(stage *Diff) bool { return stage.Includes(cluster) }) {
 			stage := d.ForCluster(cluster)
-			stage.stages, stage.classes = unreached.stages, d.classes
+			stage.stages = unreached.stages
+			stage.classes = d.classes
 			out = append(out, stage)
 		}
 	}
@@ -97,11 +99,15 @@ func splitSorted(a, b []string) (onlyA, both, onlyB []string) {
 	for len(a) > 0 && len(b) > 0 {
 		switch {
 		case a[0] == b[0]:
-			both, a, b = append(both, a[0]), a[1:], b[1:]
+			both = append(both, a[0])
+			a = a[1:]
+			b = b[1:]
 		case a[0] < b[0]:
-			onlyA, a = append(onlyA, a[0]), a[1:]
+			onlyA = append(onlyA, a[0])
+			a = a[1:]
 		default:
-			onlyB, b = append(onlyB, b[0]), b[1:]
+			onlyB = append(onlyB, b[0])
+			b = b[1:]
 		}
 	}
 	return append(onlyA, a...), both, append(onlyB, b...)

@@ -18,7 +18,8 @@ import (
 // [plan.SidecarAccess]. They have the same effect as the delivered policies, but the ALLOW policies are not merged, so
 // that a rule can be traced to its client.
 func SidecarPolicies(u *plan.Unit) []resource.Config {
-	out, rest := newOutput(u), *u.ServerConfig
+	out := newOutput(u)
+	rest := *u.ServerConfig
 	rest.Access.Policies = nil
 	addServerConfig(&rest, out)
 	for _, p := range u.ServerConfig.Access.Policies {
@@ -32,7 +33,8 @@ func SidecarPolicies(u *plan.Unit) []resource.Config {
 // For ztunnel, the DENY policies are merged too, into a policy that always exists. ztunnel rechecks an open connection
 // only against the policies that existed when the connection was opened, and allows it if none of those policies remain.
 func addAuthorizationPolicies(in *plan.ServerConfig, out output) {
-	access, merged := in.Access, []v1.Action{v1.Allow}
+	access := in.Access
+	merged := []v1.Action{v1.Allow}
 	if in.HasZtunnel && len(access.Policies) > 0 {
 		merged = append(merged, v1.Deny)
 		access.Policies = append(slices.Clip(access.Policies), plan.Policy{Kind: plan.DefaultPolicy, Owner: access.Service, Action: v1.Deny})
@@ -75,7 +77,8 @@ func renderPolicies(access plan.Access, trustDomain string, merged ...v1.Action)
 		into := byAction[p.Action]
 		if into == nil {
 			into = renderPolicy(&plan.Policy{Kind: plan.DefaultPolicy, Owner: access.Service, Action: p.Action}, trustDomain)
-			all, byAction[p.Action] = append(all, into), into
+			all = append(all, into)
+			byAction[p.Action] = into
 		}
 		into.spec.Rules = append(into.spec.Rules, authorizationPolicy(&p, trustDomain).Rules...)
 		into.origins = append(append(into.origins, p.Owner), p.Origins...)
@@ -106,7 +109,8 @@ func combineRules(rules []*security.Rule) (combined []*security.Rule) {
 		source.Principals = nil
 		rest := resource.MustMarshal(rule)
 		if sources[rest] == nil {
-			combined, sources[rest] = append(combined, rule), source
+			combined = append(combined, rule)
+			sources[rest] = source
 		}
 		sources[rest].Principals = append(sources[rest].Principals, principals...)
 	}

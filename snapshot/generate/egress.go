@@ -82,7 +82,8 @@ func gatewayTLS(alias string) *networking.ClientTLSSettings {
 
 // addAppRoute adds a route for calls from the pods that have the external service's app label.
 func addAppRoute(routes *networking.VirtualService, o *plan.ExternalCall, to plan.Destination) {
-	port, labels := uint32(to.Port), plan.Labels(o.PodLabels)
+	port := uint32(to.Port)
+	labels := plan.Labels(o.PodLabels)
 	destinations := []*networking.RouteDestination{{Destination: destination(to)}}
 	switch {
 	case o.Spec.Protocol.IsHTTP():
@@ -124,7 +125,8 @@ func routeFromGateway(e *plan.ExternalService, out output) {
 	}
 	routes := &networking.VirtualService{Hosts: []string{alias}, Gateways: []string{naming.Object(o.Path, roleEgress)}, ExportTo: private}
 	if o.Spec.Protocol.IsHTTP() {
-		server.Port.Name, server.Port.Protocol = "https", "HTTPS"
+		server.Port.Name = "https"
+		server.Port.Protocol = "HTTPS"
 		routes.Http = []*networking.HTTPRoute{egressRoute(to, authority(o))}
 	} else {
 		routes.Tcp = []*networking.TCPRoute{{Route: []*networking.RouteDestination{{Destination: destination(to)}}}}

@@ -54,7 +54,8 @@ func addExternalEntry(e *plan.ExternalService, out output) {
 	}
 	switch {
 	case e.IsBlocked():
-		spec.Resolution, spec.Endpoints = networking.ServiceEntry_STATIC, nil
+		spec.Resolution = networking.ServiceEntry_STATIC
+		spec.Endpoints = nil
 	case e.Gateway != nil:
 		spec.Resolution = networking.ServiceEntry_DNS
 		toGateway := &networking.WorkloadEntry{Address: e.Gateway.Name + out.cluster.ServiceDomain(e.Gateway.Namespace), Ports: map[string]uint32{}}
@@ -142,7 +143,9 @@ func tlsOriginationRule(e *plan.ExternalService, label string) *networking.Desti
 		if o.Spec.HasCredentials() && o.PodLabels != label {
 			// Pods without the credentials also originate TLS, even though the service will probably refuse
 			// them. They must not send their calls in plaintext.
-			tls.Mode, tls.CredentialName, tls.CaCertificates = networking.ClientTLSSettings_SIMPLE, "", systemCAs
+			tls.Mode = networking.ClientTLSSettings_SIMPLE
+			tls.CredentialName = ""
+			tls.CaCertificates = systemCAs
 		}
 		spec.TrafficPolicy.PortLevelSettings = append(spec.TrafficPolicy.PortLevelSettings, portTLS(o.Spec.Port, tls))
 	}

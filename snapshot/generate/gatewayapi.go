@@ -160,7 +160,8 @@ func routeType(e *plan.Listener) (resource.TypeID, gatewayv1.ProtocolType) {
 // gatewayAPIRoute returns the route from a listener to the service. Routing rules can
 // be translated only for HTTP.
 func gatewayAPIRoute(x *plan.Ingress, g *v1.Gateway, e *plan.Listener, t *kubernetes.Translation) proto.Message {
-	parents, hosts := routeParents(x, g, e), []gatewayv1.Hostname{gatewayv1.Hostname(x.Host)}
+	parents := routeParents(x, g, e)
+	hosts := []gatewayv1.Hostname{gatewayv1.Hostname(x.Host)}
 	switch id, _ := routeType(e); id {
 	case resource.GRPCRoute:
 		rules := t.GRPCRules(e.HTTP)

@@ -39,12 +39,15 @@ func addIngress(x *plan.Ingress, out output) {
 // VirtualService from other namespaces.
 func addIstioIngress(x *plan.Ingress, out output) {
 	for _, g := range x.Gateways {
-		role, route := externalRole(g), ingressRoutes(x, g)
+		role := externalRole(g)
+		route := ingressRoutes(x, g)
 		gateways, origins := map[string]*networking.Gateway{}, map[string][]intent.Path{} // by name
 		for _, l := range x.Listeners {
-			name, hosts := out.name(role), []string{x.Host}
+			name := out.name(role)
+			hosts := []string{x.Host}
 			if l.Port.Protocol.IsHTTP() {
-				name, hosts = sharedGatewayName(x, &l, role), x.VirtualHost.Server.Hosts
+				name = sharedGatewayName(x, &l, role)
+				hosts = x.VirtualHost.Server.Hosts
 				origins[name] = x.VirtualHost.Server.Services
 			}
 			route.Gateways = append(route.Gateways, g.Namespace+"/"+name)
@@ -59,7 +62,9 @@ func addIstioIngress(x *plan.Ingress, out output) {
 		for name, gateway := range gateways { // Configs sorts them
 			out.addNamed(resource.Gateway, g.Namespace, name, gateway, origins[name]...)
 		}
-		route.Hosts, route.ExportTo, route.Gateways = []string{x.Host}, []string{"."}, sorted.Unique(route.Gateways)
+		route.Hosts = []string{x.Host}
+		route.ExportTo = []string{"."}
+		route.Gateways = sorted.Unique(route.Gateways)
 		out.add(resource.VirtualService, g.Namespace, role, route, x.RoutingRules...)
 		if x.VirtualHost != nil && x.VirtualHost.RedirectsToHTTPS {
 			addIstioRedirect(x, g, out)
@@ -83,7 +88,8 @@ var redirectListener = plan.Listener{Exposure: v1.Exposure{Port: v1.ServicePort{
 // addIstioRedirect adds a Gateway whose only route redirects to HTTPS. Istio's httpsRedirect is not used,
 // because such a server would also have the service's routes and can only redirect to port 443.
 func addIstioRedirect(x *plan.Ingress, g *v1.Gateway, out output) {
-	role, hosts := redirectRole(g), []string{x.Host}
+	role := redirectRole(g)
+	hosts := []string{x.Host}
 	redirect := &networking.HTTPRedirect{Scheme: "https", RedirectPort: &networking.HTTPRedirect_Port{Port: uint32(g.Ports.HTTPS)}}
 	out.add(resource.Gateway, g.Namespace, role, &networking.Gateway{Selector: g.Selector, Servers: gatewayServers(x, g, &redirectListener, hosts)})
 	out.add(resource.VirtualService, g.Namespace, role, &networking.VirtualService{
@@ -114,7 +120,8 @@ func addAddressFilters(x *plan.Ingress, out output) {
 					rule.From = append(rule.From, &security.Rule_From{Source: &security.Source{RemoteIpBlocks: f.Denied}})
 				}
 			}
-			spec.Rules, origins = append(spec.Rules, rule), append(origins, f.Origins...)
+			spec.Rules = append(spec.Rules, rule)
+			origins = append(origins, f.Origins...)
 		}
 		if len(spec.Rules) > 0 {
 			out.add(resource.AuthorizationPolicy, g.Namespace, externalRole(g), spec, origins...)

@@ -10,7 +10,9 @@ import (
 func addInstances(s *plan.Service, out output) {
 	for _, instance := range s.Instances {
 		own := *s
-		own.Addresses, own.Identities, own.RoutingRules = instance.Addresses, instance.Identities, nil
+		own.Addresses = instance.Addresses
+		own.Identities = instance.Identities
+		own.RoutingRules = nil
 		addEntries(&own, instance.Entries, out)
 		addEntryRules(&own, instance.Entries, out)
 		for _, e := range instance.Entries {

@@ -45,7 +45,8 @@ func pathPatch(port int, chain string) *networking.EnvoyFilter_EnvoyConfigObject
 		"normalize_path": true, "merge_slashes": true, "path_with_escaped_slashes_action": "REJECT_REQUEST",
 	})
 	listener := patch.Match.GetListener()
-	listener.PortNumber, listener.FilterChain.Name = uint32(port), chain
+	listener.PortNumber = uint32(port)
+	listener.FilterChain.Name = chain
 	return patch
 }
 

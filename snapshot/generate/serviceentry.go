@@ -41,9 +41,11 @@ func addServiceEntries(s *plan.Service, out output) {
 // namespace and host share one ServiceEntry.
 func addEntries(s *plan.Service, entries []plan.Entry, out output) {
 	type key struct{ namespace, host string }
-	shared, exportTo := map[key]*plan.Entry{}, map[key][]string{}
+	shared := map[key]*plan.Entry{}
+	exportTo := map[key][]string{}
 	for _, e := range entries {
-		k, visibleTo := key{e.Namespace, e.Host}, e.VisibleTo
+		k := key{e.Namespace, e.Host}
+		visibleTo := e.VisibleTo
 		if visibleTo == e.Namespace {
 			visibleTo = "."
 		}
@@ -61,7 +63,8 @@ func addEntries(s *plan.Service, entries []plan.Entry, out output) {
 
 // addEntry adds the ServiceEntry for the host of an entry, and another for the alias if there is one.
 func addEntry(s *plan.Service, e *plan.Entry, exportTo []string, out output) {
-	spec, origins := newServiceEntry(s, e.Host), e.Clients
+	spec := newServiceEntry(s, e.Host)
+	origins := e.Clients
 	spec.ExportTo = exportTo
 	if e.NeedsDNS() {
 		spec.Resolution = networking.ServiceEntry_DNS // DNS resolution also accepts IP addresses

@@ -157,7 +157,8 @@ func httpRetries(r *v1.Retries) *networking.HTTPRetry {
 	}
 	out := &networking.HTTPRetry{Attempts: int32(r.Attempts)}
 	if r.Attempts > 0 { // without attempts, Istio rejects the other fields
-		out.PerTryTimeout, out.RetryOn = protoDuration(r.PerTryTimeout), r.On
+		out.PerTryTimeout = protoDuration(r.PerTryTimeout)
+		out.RetryOn = r.On
 	}
 	return out
 }

@@ -89,7 +89,8 @@ func (t *Translation) valueMatches(of map[string]v1.StringMatch, maxValue int) [
 	for _, name := range slices.Sorted(maps.Keys(of)) {
 		c := valueMatch{gatewayv1.HTTPHeaderName(name), "Exact", of[name].Exact}
 		if regex := of[name].Regex; regex != "" {
-			c.match, c.value = "RegularExpression", regex
+			c.match = "RegularExpression"
+			c.value = regex
 		}
 		same := strings.ToLower(name) // the API ignores case
 		t.require(headerNameRE.MatchString(name) && !seen[same])
@@ -166,7 +167,9 @@ func exactPath(m gatewayv1.HTTPRouteMatch) string {
 
 // areDisjoint reports whether it is certain that no call satisfies both matches.
 func areDisjoint(a, b gatewayv1.HTTPRouteMatch) bool {
-	if p, q := exactPath(a), exactPath(b); p != "" && q != "" && p != q {
+	p := exactPath(a)
+	q := exactPath(b)
+	if p != "" && q != "" && p != q {
 		return true
 	}
 	if a.Method != nil && b.Method != nil && *a.Method != *b.Method {

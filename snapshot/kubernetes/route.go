@@ -75,7 +75,8 @@ func (t *Translation) HTTPRules(routes []plan.HTTPRoute) []gatewayv1.HTTPRouteRu
 			t.requireIstio(24)
 			rule.Timeouts = &gatewayv1.HTTPRouteTimeouts{Request: new(kubernetesDuration(timeout))}
 		}
-		rules, matches = append(rules, rule), append(matches, rule.Matches)
+		rules = append(rules, rule)
+		matches = append(matches, rule.Matches)
 	}
 	t.require(len(rules) <= maxRouteRules && keepsOrder(matches))
 	return rules

@@ -83,8 +83,10 @@ func SidecarAccess(st *state.State, svc, cluster *intent.Object) *Unit {
 	}
 	p = p.ofIntent()
 	if p.IsInMesh && p.IsLocal {
-		u.ServerConfig.Pods, u.ServerConfig.Access = p.Pods, planAccess(p, newIngress(p, nil), nil)
-		u.ServerConfig.MutualTLS, u.ServerConfig.PathFilter = planMutualTLS(p, nil), planPathFilter(p, u.ServerConfig.Access)
+		u.ServerConfig.Pods = p.Pods
+		u.ServerConfig.Access = planAccess(p, newIngress(p, nil), nil)
+		u.ServerConfig.MutualTLS = planMutualTLS(p, nil)
+		u.ServerConfig.PathFilter = planPathFilter(p, u.ServerConfig.Access)
 	}
 	return u
 }
@@ -148,7 +150,8 @@ func clientPolicies(p *service, out *report) (policies []Policy) {
 	if p.spec.TLSMode() == v1.TLSNone && len(p.clients) > 0 && p.Ambient.Plane.HasSidecars() {
 		out.problem(warning.MutualTLSRequired, p.intent.Path, "calls from clients in the same cluster are refused: clients are identified by mutual TLS, which management.tlsType NONE disables")
 	}
-	hasAllow, hasPlaintextClient := false, p.state.HasPlaintextClient(p.intent.Path)
+	hasAllow := false
+	hasPlaintextClient := p.state.HasPlaintextClient(p.intent.Path)
 	for _, c := range p.clients {
 		callers := clientCallers(p, &c, out)
 		add := func(action v1.Action, scopes []Scope, origins []AccessPoint) {
@@ -170,7 +173,8 @@ func clientPolicies(p *service, out *report) (policies []Policy) {
 		allow, deny := c.SplitByAction()
 		scopes, origins := []Scope{{}}, deny // by default, the client may make any call that is not denied
 		if p.state.RestrictsClient(p.state.Get(c.Path)) {
-			scopes, origins = mergedScopes(p.spec, allow, out), allow
+			scopes = mergedScopes(p.spec, allow, out)
+			origins = allow
 		}
 		add(v1.Allow, scopes, origins)
 		add(v1.Deny, mergedScopes(p.spec, deny, out), deny)

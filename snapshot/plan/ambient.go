@@ -157,7 +157,8 @@ func planAmbient(p *service, out *report) {
 // RemoteCallRejection returns why ambient mode prevents a client on a cluster from calling a service that
 // runs only on other clusters. It returns "" for all other calls.
 func RemoteCallRejection(st *state.State, svc, cluster *intent.Object, clientPlane v1.DataPlane) string {
-	spec, servers := svc.ServiceSpec(), st.Visibility(svc).ServersFor(cluster.Path)
+	spec := svc.ServiceSpec()
+	servers := st.Visibility(svc).ServersFor(cluster.Path)
 	_, isLocal := slices.BinarySearch(servers, cluster.Path)
 	if isLocal || len(servers) == 0 || !spec.HasSidecar() {
 		return ""

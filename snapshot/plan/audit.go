@@ -38,7 +38,8 @@ func auditPolicies(p *service, x *Ingress, out *report) []Policy {
 // unauditedPorts returns the pods' open ports and the ports of their unaudited services. Envoy evaluates
 // dry-run policies separately from the other policies, and would otherwise report every call to these ports.
 func unauditedPorts(p *service) []string {
-	ports, audited := allOpenPorts(p), []string{}
+	ports := allOpenPorts(p)
+	audited := []string{}
 	for _, in := range p.podServices() {
 		if spec := in.ServiceSpec(); spec.IsAudited() {
 			audited = append(audited, TargetPorts(spec.AllPorts())...)

@@ -79,7 +79,8 @@ func RoutesFrom(st *state.State, svc, cluster *intent.Object) *CallerRoutes {
 	isListed := map[string]bool{} // several clients may have the same problem
 	for _, problem := range out.problems {
 		if !isListed[problem.Message] {
-			r.Problems, isListed[problem.Message] = append(r.Problems, problem.Message), true
+			r.Problems = append(r.Problems, problem.Message)
+			isListed[problem.Message] = true
 		}
 	}
 	return r
@@ -99,7 +100,8 @@ func (r *CallerRoutes) ProblemsOf(about intent.Path, canRead func(intent.Path) b
 // OfCaller returns the routes for caller's calls to port under the name r.Host. The result is empty if the
 // caller can't reach the service from this cluster.
 func (r *CallerRoutes) OfCaller(caller Caller, port v1.ServicePort) []CallRoute {
-	p, c := r.plan, r.plan.client(caller.Client)
+	p := r.plan
+	c := r.plan.client(caller.Client)
 	if c != nil {
 		caller.Plane = p.planeOf(c)
 	}
@@ -243,10 +245,12 @@ func (r *CallerRoutes) OfIngress(port v1.ServicePort) []CallRoute {
 	table := &RouteTable{}
 	for _, l := range planIngress(p.ofIntent(), nil).Listeners {
 		if l.Port.Port == port.Port {
-			table.HTTP, table.Connections = l.HTTP, []ConnectionRoute{{Port: port.Port, Destinations: l.Destinations}}
+			table.HTTP = l.HTTP
+			table.Connections = []ConnectionRoute{{Port: port.Port, Destinations: l.Destinations}}
 		}
 	}
-	caller, servers := ingressLocation(p), []Endpoint{p.localEndpoint()}
+	caller := ingressLocation(p)
+	servers := []Endpoint{p.localEndpoint()}
 	if caller.reachesOtherClusters {
 		servers = p.Endpoints
 	}
@@ -282,7 +286,8 @@ func (r *CallerRoutes) Ingresses() []IngressPort {
 // NetworkPorts returns the ports that the client at path may call if the service has no sidecar, in which case
 // only the NetworkPolicy restricts callers. path is "" for apps that are not declared clients.
 func (r *CallerRoutes) NetworkPorts(path intent.Path) []v1.ServicePort {
-	p, c := r.plan, r.plan.client(path)
+	p := r.plan
+	c := r.plan.client(path)
 	switch {
 	case !hasNetworkPolicy(p.intent), c == nil && p.spec.Authorization == v1.AuthorizeOpen:
 		return p.Ports
@@ -421,7 +426,8 @@ func callShares(p *service, to Destination, servers []Endpoint) []CallShare {
 			continue
 		}
 		one := share
-		one.Weight, one.Clusters = weight, [][]intent.Path{{servers[i].Cluster}, nil}
+		one.Weight = weight
+		one.Clusters = [][]intent.Path{{servers[i].Cluster}, nil}
 		for j, other := range servers { // If all instances in this cluster fail, the other clusters take over its share.
 			if j != i {
 				one.Clusters[1] = append(one.Clusters[1], other.Cluster)

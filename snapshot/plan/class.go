@@ -28,12 +28,16 @@ type ClassFunc func(cluster *intent.Object) ClusterClass
 
 // Partition groups clusters by class. clusters must be in path order, and so is each returned group.
 func (classOf ClassFunc) Partition(st *state.State, clusters []intent.Path) (parts [][]intent.Path) {
-	indexes, last, i := map[ClusterClass]int{}, ClusterClass{}, 0
+	indexes := map[ClusterClass]int{}
+	last := ClusterClass{}
+	i := 0
 	for _, cluster := range st.RecordsOf(clusters) {
 		if class := classOf(cluster); class != last { // consecutive clusters are usually in the same class
 			var isKnown bool
 			if i, isKnown = indexes[class]; !isKnown {
-				i, indexes[class], parts = len(parts), len(parts), append(parts, nil)
+				i = len(parts)
+				indexes[class] = len(parts)
+				parts = append(parts, nil)
 			}
 			last = class
 		}
@@ -46,7 +50,8 @@ func (classOf ClassFunc) Partition(st *state.State, clusters []intent.Path) (par
 // intent at p, taking rollouts into account. Each list is in path order, and may contain unregistered clusters.
 func SplitByIntent(st *state.State, p intent.Path, lists [][]intent.Path) (out [][]intent.Path) {
 	for _, list := range split(lists, st.ForCluster) {
-		st, parts := st.ForCluster(list[0]), [][]intent.Path{list}
+		st := st.ForCluster(list[0])
+		parts := [][]intent.Path{list}
 		records := make(map[intent.Path]*intent.Object, len(list))
 		for _, cluster := range list {
 			records[cluster] = st.Get(cluster)
@@ -55,7 +60,9 @@ func SplitByIntent(st *state.State, p intent.Path, lists [][]intent.Path) (out [
 			if len(parts) == len(list) {
 				break
 			}
-			concerned, classOf, next := UnitClusters(st, unit), ClassesOf(st, unit, AllParts), 0
+			concerned := UnitClusters(st, unit)
+			classOf := ClassesOf(st, unit, AllParts)
+			next := 0
 			parts = split(parts, func(cluster intent.Path) ClusterClass {
 				isConcerned := next < len(concerned) && concerned[next] == cluster // avoids most binary searches
 				if !isConcerned {
@@ -81,7 +88,9 @@ func split[K comparable](lists [][]intent.Path, keyOf func(intent.Path) K) (out 
 			key := keyOf(cluster)
 			i, isKnown := indexes[key]
 			if !isKnown {
-				i, indexes[key], out = len(out), len(out), append(out, nil)
+				i = len(out)
+				indexes[key] = len(out)
+				out = append(out, nil)
 			}
 			out[i] = append(out[i], cluster)
 		}
@@ -293,7 +302,8 @@ func serviceClasses(services []relatedService, placements placementList, hasAmbi
 	return func(cluster *intent.Object) ClusterClass {
 		spec := cluster.ClusterSpec()
 		t := newClassKey(make(classKey, 0, 256), cluster).addPlacements(placements, cluster)
-		serves, namesTrustDomain := false, hasAmbientApp || spec.DataPlane.HasZtunnel()
+		serves := false
+		namesTrustDomain := hasAmbientApp || spec.DataPlane.HasZtunnel()
 		for _, s := range services {
 			value, hasValue := intent.ScopeValue(s.scope, cluster)
 			t = t.addText(value).addBool(hasValue)
@@ -301,7 +311,8 @@ func serviceClasses(services []relatedService, placements placementList, hasAmbi
 				if s.isUnique || s.isExposed && spec.DNS != nil {
 					return OwnClass(cluster)
 				}
-				serves, namesTrustDomain = true, namesTrustDomain || s.isExposed
+				serves = true
+				namesTrustDomain = namesTrustDomain || s.isExposed
 			}
 		}
 		if serves {
@@ -382,7 +393,8 @@ type classKey []byte
 // newClassKey appends to t the cluster properties that all units depend on. The trust domain is not included,
 // because policies for sidecars can refer to their own trust domain without naming it.
 func newClassKey(t classKey, cluster *intent.Object) classKey {
-	spec, families := cluster.ClusterSpec(), clusterIPFamilies(cluster)
+	spec := cluster.ClusterSpec()
+	families := clusterIPFamilies(cluster)
 	var istio v1.IstioInstall
 	if spec.Istio != nil {
 		istio = *spec.Istio

@@ -44,10 +44,12 @@ func destinations(p *service, caller callerLocation, r RoutingRule, out *report)
 			out.add(problem.CausedBy(intent.ParseClusterName(s.Cluster)))
 			continue
 		}
-		places, weights = append(places, to), append(weights, s.Weight)
+		places = append(places, to)
+		weights = append(weights, s.Weight)
 	}
 	if len(places) == 0 {
-		places, weights = append(places, reachableDestinations(p, caller, nil, "")), append(weights, 100)
+		places = append(places, reachableDestinations(p, caller, nil, ""))
+		weights = append(weights, 100)
 	}
 	var all []Destination
 	for i, weight := range apportion(100, weights) {
@@ -88,7 +90,8 @@ func reachableDestinations(p *service, caller callerLocation, version *v1.Versio
 		}
 	}
 	host := caller.host
-	isOwn, isKubernetesHost := cluster == p.cluster.Path.ClusterName(), p.IsLocal && host == p.KubernetesHost
+	isOwn := cluster == p.cluster.Path.ClusterName()
+	isKubernetesHost := p.IsLocal && host == p.KubernetesHost
 	selectsLocal := p.IsLocal && isOwn
 	includesLocal := p.IsLocal && (isOwn || cluster == "")
 	switch {
@@ -120,7 +123,9 @@ func apportion(total int, shares []int) []int {
 	if sum == 0 {
 		return nil
 	}
-	out, order, left := make([]int, len(shares)), make([]int, len(shares)), total
+	out := make([]int, len(shares))
+	order := make([]int, len(shares))
+	left := total
 	for i, s := range shares {
 		out[i] = total * s / sum
 		order[i] = i

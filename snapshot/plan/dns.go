@@ -101,7 +101,9 @@ func newDNSRecords(name string, addresses []string) (records []DNSRecord, omitte
 			v6 = append(v6, addr.String())
 		}
 	}
-	v4, v6, hosts = sorted.Unique(v4), sorted.Unique(v6), sorted.Unique(hosts)
+	v4 = sorted.Unique(v4)
+	v6 = sorted.Unique(v6)
+	hosts = sorted.Unique(hosts)
 	if len(v4) > 0 {
 		records = append(records, DNSRecord{DNSName: name, RecordType: "A", Targets: v4})
 	}

@@ -100,7 +100,8 @@ func drainingRouteOn(st *state.State, svc, cluster *intent.Object) *intent.Objec
 // other clusters. This requires that the pods receive all the policies that they have on the app's current
 // clusters, and that callers on the cluster itself can reach the app in its new location.
 func canRetainServer(st *state.State, pods intent.AppPods, cluster *intent.Object) bool {
-	record, services := cluster.ClusterSpec(), st.ServicesOfPods(pods)
+	record := cluster.ClusterSpec()
+	services := st.ServicesOfPods(pods)
 	gateway := record.Gateway(v1.EastWest)
 	if gateway == nil || pods.Namespace == RootNamespace(record) {
 		return false
@@ -168,7 +169,8 @@ func lacksRawPolicy(st *state.State, servers []intent.Path, other *intent.Object
 
 // DescribeDrainingRoute returns descriptions of the routes that a draining route keeps for the service svc.
 func DescribeDrainingRoute(st *state.State, route, svc *intent.Object) (routes []string) {
-	r, names := route.DrainingRouteSpec(), findRetainedNames(st, svc, []*intent.Object{route})
+	r := route.DrainingRouteSpec()
+	names := findRetainedNames(st, svc, []*intent.Object{route})
 	for _, host := range names.hosts {
 		routes = append(routes, "name "+host)
 	}

@@ -100,7 +100,8 @@ func remoteEndpoint(p *service, cluster *intent.Object, out *report) (Endpoint, 
 	if g == nil {
 		return Endpoint{}, false
 	}
-	path, record := cluster.Path, cluster.ClusterSpec()
+	path := cluster.Path
+	record := cluster.ClusterSpec()
 	s := Endpoint{Cluster: path, Gateway: g, Port: TLSPort(g), Network: record.NetworkName(), Weight: 1}
 	s.Addresses = dialableAddresses(p, path, g, out)
 	if len(s.Addresses) == 0 {

@@ -57,7 +57,8 @@ func newEntry(p *service, namespace string, endpoints []Endpoint) Entry {
 	// For these services, sidecars have no endpoint list for the Kubernetes name.
 	lacksEndpointList := p.IsHeadless || p.usesCalledAddress() && selectsVersions(p)
 	if !e.CrossesClusters() && lacksEndpointList {
-		e.SelectsPods, e.Namespace = true, p.Namespace
+		e.SelectsPods = true
+		e.Namespace = p.Namespace
 	}
 	return e
 }
@@ -94,9 +95,13 @@ func planGatewayEntries(p *service) (out []Entry) {
 			continue
 		}
 		e := newEntry(p, p.EastWestGateway.Namespace, []Endpoint{p.localEndpoint()})
-		e.Host, e.IsForGateway, e.TLSMode, e.Subsets = host, true, v1.TLSMutual, gatewaySubsets(p)
+		e.Host = host
+		e.IsForGateway = true
+		e.TLSMode = v1.TLSMutual
+		e.Subsets = gatewaySubsets(p)
 		if selectsVersions(p) {
-			e.SelectsPods, e.Namespace = true, p.Namespace
+			e.SelectsPods = true
+			e.Namespace = p.Namespace
 		}
 		out = append(out, e)
 	}
@@ -113,8 +118,11 @@ func planMemberEntries(p *service) (out []Entry) {
 			continue
 		}
 		e := newEntry(p, parent.VisibleTo, parent.Endpoints[:1])
-		e.Host, e.IsMember, e.Clients = memberHost(p.Name, p.Namespace), true, parent.Clients
-		e.TLSMode, e.LoadBalancing = parent.TLSMode, parent.LoadBalancing
+		e.Host = memberHost(p.Name, p.Namespace)
+		e.IsMember = true
+		e.Clients = parent.Clients
+		e.TLSMode = parent.TLSMode
+		e.LoadBalancing = parent.LoadBalancing
 		for _, selector := range subsetSelectors(p) {
 			e.Subsets = append(e.Subsets, podSubset(selector.on("")))
 		}
@@ -146,7 +154,8 @@ func findIngressEntries(p *service) []Entry {
 	var out []Entry
 	for _, namespace := range GatewayNamespaces(p.clusterSpec.GatewaysOf(v1.Ingress)) {
 		e := newEntry(p, namespace, p.Endpoints)
-		e.Host, e.IsForIngress = p.ingressHost(), true
+		e.Host = p.ingressHost()
+		e.IsForIngress = true
 		out = append(out, e)
 	}
 	return out
@@ -203,7 +212,8 @@ func planEntry(p *service, e *Entry, out *report) {
 		}
 		e.TLSMode = v1.TLSMutual
 	}
-	e.LoadBalancing, e.Keepalive = entryLoadBalancing(p, e, out), newKeepalive(p.statedKeepalive, e.Endpoints)
+	e.LoadBalancing = entryLoadBalancing(p, e, out)
+	e.Keepalive = newKeepalive(p.statedKeepalive, e.Endpoints)
 	planSubsets(p, e)
 	if !e.IsForIngress {
 		e.Routes, e.AliasRoutes = entryRoutes(p, e, out)
@@ -259,7 +269,8 @@ func (e *Entry) AddressWeights() []uint32 {
 	for _, s := range e.Endpoints {
 		multiple = min(most, lcm(multiple, len(s.Addresses)))
 	}
-	weights, equal := make([]uint32, len(e.Endpoints)), true
+	weights := make([]uint32, len(e.Endpoints))
+	equal := true
 	for i, s := range e.Endpoints {
 		weights[i] = uint32(max(1, s.Weight*multiple/len(s.Addresses)))
 		equal = equal && weights[i] == weights[0]
@@ -271,7 +282,8 @@ func (e *Entry) AddressWeights() []uint32 {
 }
 
 func lcm(a, b int) int {
-	gcd, rest := a, b
+	gcd := a
+	rest := b
 	for rest != 0 {
 		gcd, rest = rest, gcd%rest
 	}

@@ -83,7 +83,10 @@ func planIngressRoutes(p *service, out *report) *Ingress {
 		plain := *p
 		plain.rules, p = nil, &plain
 	}
-	x.ServiceName, x.Namespace, x.KubernetesHost, x.RoutingRules = p.Name, p.Namespace, p.KubernetesHost, rulePaths(p.rules)
+	x.ServiceName = p.Name
+	x.Namespace = p.Namespace
+	x.KubernetesHost = p.KubernetesHost
+	x.RoutingRules = rulePaths(p.rules)
 	from := []callerLocation{ingressLocation(p)}
 	for i, l := range x.Listeners {
 		if l.Port.Protocol.IsHTTP() {
@@ -178,7 +181,8 @@ func chooseCertificates(p *service, x *Ingress, exposures []v1.Exposure, out *re
 		x.Credential = certs.CredentialName
 		return exposures
 	}
-	x.Certificates, x.Credential = certs, naming.Object(p.intent.Path, naming.External)
+	x.Certificates = certs
+	x.Credential = naming.Object(p.intent.Path, naming.External)
 	x.IsMutual = certs.CACertificate != ""
 	return exposures
 }

@@ -41,12 +41,15 @@ func planInstances(p *service, out *report) (instances []Instance) {
 		}
 		for _, c := range p.Callers {
 			e := newEntry(p, c.Namespace, []Endpoint{endpoint})
-			e.Host, e.Instance, e.Clients = host, endpoint.Cluster, c.Clients
+			e.Host = host
+			e.Instance = endpoint.Cluster
+			e.Clients = c.Clients
 			e.TLSMode = p.TLSMode
 			if e.CrossesClusters() {
 				e.TLSMode = v1.TLSMutual
 			}
-			e.LoadBalancing, e.Keepalive = entryLoadBalancing(p, &e, nil), newKeepalive(p.statedKeepalive, e.Endpoints)
+			e.LoadBalancing = entryLoadBalancing(p, &e, nil)
+			e.Keepalive = newKeepalive(p.statedKeepalive, e.Endpoints)
 			if endpoint.IsLocal() && !p.usesCalledAddress() {
 				e.Routes = &RouteTable{Hosts: []string{host}}
 				for _, port := range p.Ports {

@@ -23,10 +23,13 @@ func planJWT(p *service, out *report) []v1.JWTRule {
 			continue
 		}
 		keys := p.state.KeySet(rule.JWKSURI)
-		name, consequence := warning.JWKSUnavailable, "istiod must fetch the keys itself, and all tokens are refused if it can't"
+		name := warning.JWKSUnavailable
+		consequence := "istiod must fetch the keys itself, and all tokens are refused if it can't"
 		if keys.JWKS != "" {
-			rules[i].JWKSURI, rules[i].JWKS = "", keys.JWKS
-			name, consequence = warning.JWKSStale, "The last successfully fetched keys remain in use"
+			rules[i].JWKSURI = ""
+			rules[i].JWKS = keys.JWKS
+			name = warning.JWKSStale
+			consequence = "The last successfully fetched keys remain in use"
 		}
 		if keys.Failure != "" {
 			out.problem(name, p.intent.Path, "the keys of issuer %q can't be fetched from its jwksUri: %s. %s", field.Clip(rule.Issuer), keys.Failure, consequence)

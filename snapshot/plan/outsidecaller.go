@@ -181,9 +181,11 @@ func outsideRules(p *service, c *Client, action v1.Action, scopes []Scope) []Acc
 // atGatewayPort returns the operations' methods and paths, restricted to the port that gateways forward to.
 func atGatewayPort(p *service, port string, all []Operation) (out []Operation) {
 	for _, op := range all {
-		op.Ports, op.NotPorts = nil, nil
+		op.Ports = nil
+		op.NotPorts = nil
 		if at := gatewayOperations(p, []string{port}); len(at) > 0 {
-			op.Ports, op.NotPorts = at[0].Ports, at[0].NotPorts
+			op.Ports = at[0].Ports
+			op.NotPorts = at[0].NotPorts
 		}
 		if op.isUnlimited() {
 			return nil
@@ -217,7 +219,8 @@ func ingressPolicies(p *service, x *Ingress, out *report) []Policy {
 	var scopes []Scope
 	var ports []string // the ports that require no token
 	for _, l := range x.Listeners {
-		limiting, users := limitingServices(p.state, p.podServices(), &l.Exposure), ingressUsers(p.spec)
+		limiting := limitingServices(p.state, p.podServices(), &l.Exposure)
+		users := ingressUsers(p.spec)
 		if p.spec.IsAudited() && p.state.ListsAddresses(p.intent) {
 			limiting = append(limiting, p.intent)
 		}

@@ -18,7 +18,8 @@ type PeerAccess struct {
 // PeerAccessOf evaluates a service's peers field. Sidecars identify peers by their service account, so by
 // default peers are allowed only if that would not also allow another app.
 func PeerAccessOf(st *state.State, svc *intent.Object) PeerAccess {
-	spec, account := svc.ServiceSpec(), st.ServerAccount(svc)
+	spec := svc.ServiceSpec()
+	account := st.ServerAccount(svc)
 	isRecognizable := account.Name != "" || !spec.HasSidecar() // a NetworkPolicy selects pods by label
 	switch {
 	case spec.Peers == v1.PeersAllow && isRecognizable:

@@ -34,7 +34,8 @@ func NewProblem(name warning.Name, about intent.Path, format string, args ...any
 	for i, arg := range args {
 		if other, ok := arg.(intent.Path); ok {
 			args[i] = "an intent that you may not read"
-			p.Other, p.Redacted = other, fmt.Sprintf(format, args...)
+			p.Other = other
+			p.Redacted = fmt.Sprintf(format, args...)
 			args[i] = ShortName(other, about)
 		}
 	}
@@ -74,7 +75,9 @@ func ConflictProblem(unit intent.Path, c *state.Conflict) Problem {
 // for which canRead returns false.
 func (p Problem) For(canRead func(intent.Path) bool) Problem {
 	if p.Other != "" && !canRead(p.Other) {
-		p.Message, p.Other, p.Redacted = p.Redacted, "", ""
+		p.Message = p.Redacted
+		p.Other = ""
+		p.Redacted = ""
 	}
 	return p
 }
@@ -83,7 +86,8 @@ func (p Problem) For(canRead func(intent.Path) bool) Problem {
 // the same group, it omits the names that they share, as in "rule read". Otherwise it returns the
 // [document.Name].
 func ShortName(p, about intent.Path) string {
-	noun, name := p.Kind().Noun(), p.Name()
+	noun := p.Kind().Noun()
+	name := p.Name()
 	for above := p.Parent(); above != ""; above = above.Parent() {
 		if about.IsWithin(above) {
 			return noun + " " + name
@@ -132,7 +136,8 @@ func (r *report) clusterProblem(name warning.Name, p, cluster intent.Path, forma
 	if r == nil {
 		return
 	}
-	key, found := Problem{Intent: p, Message: format}, NewProblem(name, p, format, args...).CausedBy(cluster)
+	key := Problem{Intent: p, Message: format}
+	found := NewProblem(name, p, format, args...).CausedBy(cluster)
 	s := r.series[key]
 	if s == nil {
 		if r.series == nil {
@@ -149,7 +154,8 @@ func (r *report) clusterProblem(name warning.Name, p, cluster intent.Path, forma
 		r.problems[s.last].Message = fmt.Sprintf("%s (and %d more like this)", s.message, more)
 		return
 	}
-	s.last, s.message = len(r.problems), found.Message
+	s.last = len(r.problems)
+	s.message = found.Message
 	r.problems = append(r.problems, found)
 }
 

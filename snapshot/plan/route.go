@@ -248,7 +248,9 @@ func httpMatches(p *service, caller callerLocation, r RoutingRule, port v1.Servi
 	var out []RouteMatch
 	for _, m := range blocks {
 		for _, match := range sourceMatches(p, caller, r, m) {
-			match.Headers, match.QueryParams, match.Methods = m.Headers, m.QueryParams, sorted.Unique(m.Methods)
+			match.Headers = m.Headers
+			match.QueryParams = m.QueryParams
+			match.Methods = sorted.Unique(m.Methods)
 			if m.Path != nil {
 				match.Path = *m.Path
 			}

@@ -114,7 +114,8 @@ func mergeScopes(scopes []Scope) []Scope {
 func allowScopes(service *v1.ServiceSpec, ap *AccessPoint, out *report) []Scope {
 	ports := intent.WorkloadPorts(service, ap.Spec)
 	methods, paths := intent.HTTPLimits(ap.Spec)
-	limited, needsHTTP := len(methods)+len(paths) > 0, ap.Spec.NeedsHTTP()
+	limited := len(methods)+len(paths) > 0
+	needsHTTP := ap.Spec.NeedsHTTP()
 	everyPort := len(ap.Spec.Ports) == 0
 	switch {
 	case limited && !needsHTTP && len(ports.TCP) > 0:
@@ -145,7 +146,8 @@ func allowScopes(service *v1.ServiceSpec, ap *AccessPoint, out *report) []Scope 
 func denyScopes(service *v1.ServiceSpec, ap *AccessPoint, out *report) []Scope {
 	ports := intent.WorkloadPorts(service, ap.Spec)
 	methods, paths := intent.HTTPLimits(ap.Spec)
-	limited, needsHTTP := len(methods)+len(paths) > 0, ap.Spec.NeedsHTTP()
+	limited := len(methods)+len(paths) > 0
+	needsHTTP := ap.Spec.NeedsHTTP()
 	everyPort := len(ap.Spec.Ports) == 0
 	if !limited && !needsHTTP {
 		return []Scope{{Conditions: conditions(ap.Spec, true), Operations: denyOperations(service, nil, nil, append(ports.HTTP, ports.TCP...))}}
@@ -187,7 +189,8 @@ func requestScopes(ap *v1.AccessPointSpec, to []Operation) []Scope {
 			continue
 		}
 		one := base
-		one.Users, one.Conditions = principals, slices.Concat(base.Conditions, when)
+		one.Users = principals
+		one.Conditions = slices.Concat(base.Conditions, when)
 		others = append(others, one)
 	}
 	if len(named) == 0 {

@@ -36,7 +36,8 @@ func planPodPolicies(p *service, in *ServerConfig, out *report) {
 		return
 	}
 	ingress := newIngress(p, nil)
-	in.MutualTLS, in.Access = planMutualTLS(p, out), planAccess(p, ingress, out)
+	in.MutualTLS = planMutualTLS(p, out)
+	in.Access = planAccess(p, ingress, out)
 	in.PathFilter = planPathFilter(p, in.Access)
 	for i, policy := range in.Access.Policies {
 		if policy.IsDryRun && logsAudit(p) {

@@ -18,7 +18,8 @@ type SidecarScope struct {
 }
 
 func planSidecarScope(st *state.State, group, cluster *intent.Object, out *report) *SidecarScope {
-	namespace, root := group.GroupSpec().Namespace, RootNamespace(cluster.ClusterSpec())
+	namespace := group.GroupSpec().Namespace
+	root := RootNamespace(cluster.ClusterSpec())
 	if namespace == root {
 		out.problem(warning.SidecarScopeIgnored, group.Path, "sidecarScope has no effect, because %s is Istio's root namespace on this cluster, where a Sidecar would apply to the whole mesh: use a different namespace for the group", root)
 		return nil
@@ -92,7 +93,8 @@ func (s *sidecarHosts) addService(svc *intent.Object) {
 	if len(servers) == 0 {
 		return
 	}
-	spec, namespace := intent.MergeServiceSpecs(s.state.IntentsOfService(svc)), s.state.Namespace(svc.Path)
+	spec := intent.MergeServiceSpecs(s.state.IntentsOfService(svc))
+	namespace := s.state.Namespace(svc.Path)
 	host := s.state.Host(svc)
 	kubernetesHost := spec.ServiceName + "." + namespace + ".svc." + s.cluster.ClusterSpec().ClusterDomain
 	if !spec.IsInMesh() { // it is reached through a Kubernetes Service on every cluster

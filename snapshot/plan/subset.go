@@ -118,7 +118,8 @@ func gatewaySubsets(p *service) (out []Subset) {
 
 // planSubsets adds to e the subsets and aggregates that its callers' routes can refer to.
 func planSubsets(p *service, e *Entry) {
-	caller, isPlanned := entryLocation(p, e), map[string]bool{}
+	caller := entryLocation(p, e)
+	isPlanned := map[string]bool{}
 	for _, selector := range subsetSelectors(p) {
 		for _, to := range reachableDestinations(p, caller, selector.version, selector.cluster) {
 			if to.Host != e.Host || isPlanned[to.Subset] {

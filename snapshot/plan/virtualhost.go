@@ -81,14 +81,16 @@ func planVirtualHost(p *service, x *Ingress, e *v1.Exposure, out *report) {
 		host := p.state.ExternalHost(in)
 		s.HasSeveralHosts = s.HasSeveralHosts || host != x.Host
 		if s.Owner == p.intent.Path {
-			hosts, s.Services = append(hosts, host), append(s.Services, in.Path)
+			hosts = append(hosts, host)
+			s.Services = append(s.Services, in.Path)
 		} else if s.HasSeveralHosts {
 			break // there may be thousands
 		}
 	}
 	s.Hosts = withoutCoveredHosts(sorted.Unique(hosts))
 	if x.Certificates != nil && s.Owner != p.intent.Path {
-		x.Certificates, x.Credential = nil, naming.Object(s.Owner, naming.External)
+		x.Certificates = nil
+		x.Credential = naming.Object(s.Owner, naming.External)
 	}
 	x.VirtualHost = h
 }

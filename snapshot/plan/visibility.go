@@ -35,12 +35,14 @@ func (p *service) runsOn(cluster intent.Path) bool {
 // their scope.
 func reportEmptyScope(p *service, out *report) {
 	scope := p.visibility.Scope()
-	reason, remedy := "the service does not run on this cluster", fmt.Sprintf("place app %s on this cluster", p.spec.App)
+	reason := "the service does not run on this cluster"
+	remedy := fmt.Sprintf("place app %s on this cluster", p.spec.App)
 	if _, ok := intent.ScopeValue(scope, p.cluster); ok {
 		reason = "no cluster that runs the service has the same value for that scope as this cluster"
 		remedy = fmt.Sprintf("place app %s on a cluster with the same value", p.spec.App)
 	} else if scope.IsShared() {
-		reason, remedy = reason+", which has no value for that scope", "set the value in the cluster record"
+		reason = reason + ", which has no value for that scope"
+		remedy = "set the value in the cluster record"
 	}
 	for _, c := range p.clients {
 		if c.runsHere {

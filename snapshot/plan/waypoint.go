@@ -128,7 +128,8 @@ func ingressUsesWaypoint(p *service) bool {
 // planWaypoint adds the access rules and routes to the service's waypoint.
 func planWaypoint(p *service) {
 	w := &p.Ambient.Waypoint
-	w.IsUsedByIngress, w.Access = ingressUsesWaypoint(p), waypointAccess(p)
+	w.IsUsedByIngress = ingressUsesWaypoint(p)
+	w.Access = waypointAccess(p)
 	if len(p.rules) == 0 {
 		return
 	}
@@ -212,7 +213,8 @@ func (s servicePorts) translateScope(scope Scope) (out Scope, canMatch bool) {
 
 func (s servicePorts) translate(ports, notPorts *[]string) (canMatch bool) {
 	isLimited := len(*ports) > 0
-	*ports, *notPorts = s.leadingTo(*ports), s.leadingTo(*notPorts)
+	*ports = s.leadingTo(*ports)
+	*notPorts = s.leadingTo(*notPorts)
 	return !isLimited || len(*ports) > 0
 }
 
@@ -233,9 +235,11 @@ func accessBehindWaypoint(p *service, access Access, out *report) Access {
 	}
 	slices.SortFunc(waypoints, func(a, b Identity) int { return cmp.Compare(a.ServiceAccount, b.ServiceAccount) })
 	waypoints = slices.Compact(waypoints)
-	isAmbient, checksTokens := p.Ambient.Plane == v1.Ambient, p.checksTokens()
+	isAmbient := p.Ambient.Plane == v1.Ambient
+	checksTokens := p.checksTokens()
 	if isAmbient {
-		access.JWT, access.Policies = nil, directPolicies(p, access.Policies, out)
+		access.JWT = nil
+		access.Policies = directPolicies(p, access.Policies, out)
 	}
 	for i := range access.Policies {
 		policy := &access.Policies[i]
@@ -253,12 +257,14 @@ func accessBehindWaypoint(p *service, access Access, out *report) Access {
 			policy.Ztunnel = ZtunnelAllowsNobody
 		}
 	}
-	action, rule := v1.Allow, AccessRule{Callers{Identities: []Identity{waypointIdentity(p, p.intent)}}, portScopes(p.Pods.Ports)}
+	action := v1.Allow
+	rule := AccessRule{Callers{Identities: []Identity{waypointIdentity(p, p.intent)}}, portScopes(p.Pods.Ports)}
 	if !hasRestrictedPods(p) {
 		if !checksTokens || !isAmbient {
 			return access // the waypoint only routes
 		}
-		action, rule = v1.Deny, AccessRule{Callers{IsEverybody: true, Except: waypoints}, []Scope{{Operations: nonWaypointOperations(p)}}}
+		action = v1.Deny
+		rule = AccessRule{Callers{IsEverybody: true, Except: waypoints}, []Scope{{Operations: nonWaypointOperations(p)}}}
 	}
 	access.Policies = append(access.Policies, Policy{Kind: WaypointPolicy, Owner: p.intent.Path, Action: action, Rules: []AccessRule{rule}})
 	return access

@@ -32,7 +32,8 @@ func TakeTurns[T any](failures []T, projectOf func(T) intent.Path) []T {
 		if turn == len(turns) {
 			turns = append(turns, nil)
 		}
-		turns[turn], counts[project] = append(turns[turn], f), turn+1
+		turns[turn] = append(turns[turn], f)
+		counts[project] = turn + 1
 	}
 	return slices.Concat(turns...)
 }

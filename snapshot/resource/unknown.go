@@ -33,11 +33,13 @@ func restrict(spec proto.Message) bool {
 	case *security.AuthorizationPolicy:
 		restrictPolicy(s)
 	case *security.PeerAuthentication:
-		s.Mtls, s.PortLevelMtls = &security.PeerAuthentication_MutualTLS{Mode: security.PeerAuthentication_MutualTLS_STRICT}, nil
+		s.Mtls = &security.PeerAuthentication_MutualTLS{Mode: security.PeerAuthentication_MutualTLS_STRICT}
+		s.PortLevelMtls = nil
 	case *security.RequestAuthentication:
 		for _, r := range s.JwtRules {
 			if hasUnknown(r) { // without the rule, its tokens would reach the app unchecked
-				r.JwksUri, r.Jwks = "", keyOfNobody
+				r.JwksUri = ""
+				r.Jwks = keyOfNobody
 			}
 		}
 	case *networking.Gateway:
@@ -56,7 +58,8 @@ func restrictPolicy(p *security.AuthorizationPolicy) {
 	}
 
 	if security.AuthorizationPolicy_Action_name[int32(p.Action)] == "" {
-		p.Action, p.ActionDetail = security.AuthorizationPolicy_DENY, nil
+		p.Action = security.AuthorizationPolicy_DENY
+		p.ActionDetail = nil
 	}
 	// All fields of a source or an operation must match, so it matches more without some of them. Without any, it would
 	// match everything, which Istio expresses by omitting the whole list.

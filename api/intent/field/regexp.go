@@ -36,7 +36,8 @@ var regexpTokenRE = regexp.MustCompile(`\\[pPx]\{[^}]*\}|\\[pP].|\\[4-7][0-7]{2}
 // isPortable reports whether Envoy's RE2 supports a match of regexpTokenRE. Go also accepts
 // code points above 255, and more names of Unicode classes.
 func isPortable(token string) bool {
-	kind, argument := token[:2], strings.Trim(token[2:], "{^}")
+	kind := token[:2]
+	argument := strings.Trim(token[2:], "{^}")
 	switch kind {
 	case `\p`, `\P`:
 		return unicode.Categories[argument] != nil && argument != "Cn" && argument != "LC"

@@ -107,7 +107,8 @@ func fieldBounds(t reflect.Type) []fieldBound {
 		}
 		b := fieldBound{name, i, MaxEntries, MaxText}
 		if most, err := strconv.Atoi(f.Tag.Get("max")); err == nil {
-			b.entries, b.text = most, most
+			b.entries = most
+			b.text = most
 		}
 		fields = append(fields, b)
 	}

@@ -87,7 +87,8 @@ func (v *Violations) Add(format string, args ...any) { v.AddMissing("", format, 
 
 // AddMissing adds a violation for a reference to the object at path, which does not exist.
 func (v *Violations) AddMissing(path, format string, args ...any) {
-	pointer, root := "", v
+	pointer := ""
+	root := v
 	for ; root.above != nil; root = root.above {
 		pointer = "/" + pointerEscape.Replace(root.member) + pointer
 	}

@@ -108,7 +108,8 @@ func (p Progress) After(e Event, s *Strategy) (Progress, error) {
 	if !slices.Contains(legalPhases[e.Action], p.Phase) {
 		return p, fmt.Errorf("its phase is %s, but %s requires one of %v", p.Phase, e.Action, legalPhases[e.Action])
 	}
-	p.Steps, p.Since = slices.Clone(p.Steps), e.At
+	p.Steps = slices.Clone(p.Steps)
+	p.Since = e.At
 	p.Events = append(slices.Clone(p.Events[max(0, len(p.Events)+1-maxEvents):]), e)
 	switch e.Action {
 	case Start:
@@ -116,9 +117,11 @@ func (p Progress) After(e Event, s *Strategy) (Progress, error) {
 	case Promote:
 		p.promote(e.Revision, s)
 	case Pause:
-		p.Phase, p.Reason = Paused, e.Reason
+		p.Phase = Paused
+		p.Reason = e.Reason
 	case Resume: // the wave was not monitored while paused, so it must acknowledge and soak again
-		p.Phase, p.Reason = Progressing, ""
+		p.Phase = Progressing
+		p.Reason = ""
 	case Abort, Cancel:
 		p.rollBackStep(e.Revision)
 		p.Reason = cmp.Or(e.Reason, cmp.Or(e.By, "a user")+" aborted it")
@@ -126,7 +129,8 @@ func (p Progress) After(e Event, s *Strategy) (Progress, error) {
 		if p.Phase == RollingBack {
 			p.complete(e.Revision)
 		} else {
-			p.Phase, p.Reason = Superseded, e.Reason
+			p.Phase = Superseded
+			p.Reason = e.Reason
 		}
 	case Complete:
 		p.complete(e.Revision)
@@ -145,13 +149,15 @@ func (p *Progress) complete(revision uint64) {
 	for p.Reached < len(p.Steps) {
 		p.startStep(revision)
 	}
-	p.Phase, p.Reason = Succeeded, ""
+	p.Phase = Succeeded
+	p.Reason = ""
 }
 
 // Committed returns a copy of p in which the provisional revision is replaced with the commit's revision.
 // Events that had the provisional revision also take the commit's time, at.
 func (p Progress) Committed(provisional, revision uint64, at time.Time) Progress {
-	p.Steps, p.Events = slices.Clone(p.Steps), slices.Clone(p.Events)
+	p.Steps = slices.Clone(p.Steps)
+	p.Events = slices.Clone(p.Events)
 	for i, step := range p.Steps {
 		if step.StartRevision == provisional {
 			p.Steps[i].StartRevision = revision
@@ -162,7 +168,9 @@ func (p Progress) Committed(provisional, revision uint64, at time.Time) Progress
 	}
 	for i, e := range p.Events {
 		if e.Revision == provisional {
-			p.Events[i].Revision, p.Events[i].At, p.Since = revision, at, at
+			p.Events[i].Revision = revision
+			p.Events[i].At = at
+			p.Since = at
 		}
 	}
 	return p
@@ -184,13 +192,15 @@ func (p *Progress) promote(revision uint64, s *Strategy) {
 }
 
 func (p *Progress) startStep(revision uint64) {
-	p.Phase, p.Steps[p.Reached].StartRevision = Progressing, revision
+	p.Phase = Progressing
+	p.Steps[p.Reached].StartRevision = revision
 	p.Reached++
 }
 
 func (p *Progress) rollBackStep(revision uint64) {
 	p.Reached--
-	p.Phase, p.Steps[p.Reached].RollbackRevision = RollingBack, revision
+	p.Phase = RollingBack
+	p.Steps[p.Reached].RollbackRevision = revision
 }
 
 // NeedsAttention reports whether the hub has paused the rollout. A user's pause has no reason.

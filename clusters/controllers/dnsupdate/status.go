@@ -59,7 +59,9 @@ func (u *Updater) Status(ctx context.Context, st *state.State, names []string) [
 		case !leader.IsLeader:
 			s.Message = "the store's leader is not responding: try again"
 		case ok && (known.State == response.DNSFailed || equalRecords(known.Records, s.Records)):
-			s.State, s.Message, s.Since = known.State, known.Message, known.Since
+			s.State = known.State
+			s.Message = known.Message
+			s.Since = known.Since
 		}
 		if s.Message == "" {
 			s.Message = notes[s.Name]

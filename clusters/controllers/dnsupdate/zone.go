@@ -87,7 +87,8 @@ func (z *zone) run(ctx context.Context) {
 	for ctx.Err() == nil {
 		err := z.synchronize(ctx)
 		z.setError(ctx, err)
-		pause, changed := z.settings.CheckInterval, z.changed
+		pause := z.settings.CheckInterval
+		changed := z.changed
 		if err != nil {
 			pause, changed = retries.Next(), nil // new changes don't shorten the backoff
 		} else {
@@ -295,14 +296,17 @@ func (z *zone) send(ctx context.Context, changes []change) error {
 // refuse all names.
 func (z *zone) refuse(c change, refused *rejection) error {
 	z.mu.Lock()
-	n, message := z.names[c.name], refused.message
+	n := z.names[c.name]
+	message := refused.message
 	if refused.isUnmetPrerequisite() {
 		message = z.conflictMessage(c.name, n)
 	}
 	if n.message != message {
 		z.log.Warn("failed to update the DNS records for a name", "name", c.name, "reason", message)
 	}
-	n.isOurs, n.isTaken, n.isRefused = false, refused.isUnmetPrerequisite(), !refused.isUnmetPrerequisite()
+	n.isOurs = false
+	n.isTaken = refused.isUnmetPrerequisite()
+	n.isRefused = !refused.isUnmetPrerequisite()
 	n.setState(response.DNSFailed, message)
 	z.mu.Unlock()
 	if refused.isUnmetPrerequisite() {
@@ -321,7 +325,9 @@ func (z *zone) finish(changes []change) {
 	defer z.mu.Unlock()
 	for _, c := range changes {
 		n := z.names[c.name]
-		n.isOurs, n.isTaken, n.isRefused = len(c.records) > 0, false, false
+		n.isOurs = len(c.records) > 0
+		n.isTaken = false
+		n.isRefused = false
 		switch {
 		case !equalRecords(c.records, n.records):
 			// The desired records have changed in the meantime, so the name is still pending.
@@ -398,5 +404,6 @@ func (n *publishedName) setState(s response.DNSState, message string) {
 	if n.state != s {
 		n.since = time.Now()
 	}
-	n.state, n.message = s, message
+	n.state = s
+	n.message = message
 }

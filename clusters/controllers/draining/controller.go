@@ -70,7 +70,9 @@ func (c *Controller) Run(ctx context.Context) error {
 // check deletes the draining routes that are no longer needed or have expired. If the deletion fails, the next
 // check retries it.
 func (c *Controller) check(ctx context.Context) {
-	st, now, known := c.config.Store.State(), c.config.Delivery.Now(), c.progress
+	st := c.config.Store.State()
+	now := c.config.Delivery.Now()
+	known := c.progress
 	c.progress = map[*intent.Object]progress{}
 	var ops []intent.Op
 	awaited := c.config.Delivery.Awaited(ctx, st)

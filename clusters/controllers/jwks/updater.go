@@ -58,7 +58,8 @@ func (u *Updater) Run(ctx context.Context) error {
 	defer running.Wait()
 	stops := map[string]context.CancelFunc{} // by URI
 	for {
-		changed, st := u.config.Store.Changed(), u.config.Store.State()
+		changed := u.config.Store.Changed()
+		st := u.config.Store.State()
 		uris := st.KeySetURIs()
 		isUsed := func(uri string) bool { _, found := slices.BinarySearch(uris, uri); return found }
 		for uri, stop := range stops {
@@ -90,7 +91,8 @@ func (u *Updater) Run(ctx context.Context) error {
 // refresh keeps the key set for uri up to date until ctx is done. It stores a failure only after two
 // consecutive failed attempts, so that a single lost packet does not change any cluster's status.
 func (u *Updater) refresh(ctx context.Context, uri string) {
-	retries, hasFailed := backoff.New(firstRetry, min(maxRetry, u.config.RefreshInterval)), false
+	retries := backoff.New(firstRetry, min(maxRetry, u.config.RefreshInterval))
+	hasFailed := false
 	for {
 		old := u.config.Store.State().Get(intent.KeySetPath(uri)) // read before the fetch, so that older keys never replace newer ones
 		keys, err := u.fetch(ctx, uri)
@@ -127,13 +129,16 @@ func (u *Updater) fetch(ctx context.Context, uri string) (string, error) {
 // store replaces the key set old, which may be nil, with the result of a fetch. If the fetch failed, it keeps
 // the old keys and records the failure. It reports whether the store now contains the result.
 func (u *Updater) store(ctx context.Context, uri string, old *intent.Object, keys string, err error) bool {
-	op, before := intent.Op{Method: intent.Put, Path: intent.KeySetPath(uri), IfNoneMatch: old == nil}, intent.KeySetSpec{}
+	op := intent.Op{Method: intent.Put, Path: intent.KeySetPath(uri), IfNoneMatch: old == nil}
+	before := intent.KeySetSpec{}
 	if old != nil {
-		op.IfMatch, before = []string{old.Metadata.ResourceVersion}, *old.KeySetSpec()
+		op.IfMatch = []string{old.Metadata.ResourceVersion}
+		before = *old.KeySetSpec()
 	}
 	next := intent.KeySetSpec{URI: uri, JWKS: keys}
 	if err != nil {
-		next.JWKS, next.Failure = before.JWKS, string(failureOf(err))
+		next.JWKS = before.JWKS
+		next.Failure = string(failureOf(err))
 	}
 	if next == before {
 		return true

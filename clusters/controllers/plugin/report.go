@@ -72,7 +72,8 @@ func (u *Updater) Report(q Query) Report {
 // pendingClusters returns up to maxListed clusters for which the queried generator has neither responded nor
 // failed. The caller must hold mu.
 func (u *Updater) pendingClusters(q Query) []intent.Path {
-	st, w := u.config.Store.State(), u.workers[q.Generator]
+	st := u.config.Store.State()
+	w := u.workers[q.Generator]
 	pending := allClusters(st)
 	if registration := st.Get(q.Generator); w != nil && registration != nil && sameConnection(w.spec, registration.GeneratorSpec()) {
 		pending = slices.DeleteFunc(pending, func(cluster intent.Path) bool { return w.hasOutcome(cluster, q.Revision) })

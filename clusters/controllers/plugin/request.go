@@ -42,7 +42,8 @@ const maxReconnectAfter = 5 * time.Second
 // it breaks.
 func (u *Updater) connect(spec *v1.GeneratorSpec) *grpc.ClientConn {
 	retry := backoff.DefaultConfig
-	retry.BaseDelay, retry.MaxDelay = u.config.RetryAfter, maxReconnectAfter
+	retry.BaseDelay = u.config.RetryAfter
+	retry.MaxDelay = maxReconnectAfter
 	connection, err := grpc.NewClient("dns:///"+net.JoinHostPort(spec.Host, strconv.Itoa(spec.Port)),
 		grpc.WithTransportCredentials(u.credentials(spec)),
 		grpc.WithConnectParams(grpc.ConnectParams{Backoff: retry}),

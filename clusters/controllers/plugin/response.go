@@ -85,7 +85,8 @@ func (w *worker) store(ctx context.Context, st *state.State, result *intent.Obje
 	default:
 		op.IfMatch = []string{old.Metadata.ResourceVersion} // a former leader may still be writing
 		if isEmpty {
-			op.Method, op.Object = intent.Delete, nil
+			op.Method = intent.Delete
+			op.Object = nil
 		}
 	}
 	if _, err := rules.Commit(ctx, w.config.Store, rules.Command{Kind: rules.Transact, At: time.Now(), Ops: []intent.Op{op}}); err != nil {

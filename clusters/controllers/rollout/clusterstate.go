@@ -106,7 +106,8 @@ const rebootTime = 10 * time.Second
 // keeps rebooting becomes absent instead of failing. A rollback restarts the timers.
 func (w *watch) observe(phase waves.Phase, states map[string]response.RolloutCluster, now time.Time) map[string]ClusterState {
 	if w.lasted == nil || phase == waves.RollingBack && w.phase != phase {
-		w.lasted, w.offline = map[string]map[response.State]time.Duration{}, map[string]time.Time{}
+		w.lasted = map[string]map[response.State]time.Duration{}
+		w.offline = map[string]time.Time{}
 	}
 	maps.DeleteFunc(w.lasted, func(name string, _ map[response.State]time.Duration) bool {
 		return states[name] == response.RolloutCluster{}
@@ -135,7 +136,9 @@ func (w *watch) observe(phase waves.Phase, states map[string]response.RolloutClu
 			Evidence: conditions.Evidence, IsAbsent: conditions.IsAbsent && !w.isNewLeader,
 		}
 	}
-	if w.seenAt, w.phase = now, phase; phase != waves.Soaking {
+	w.seenAt = now
+	w.phase = phase
+	if phase != waves.Soaking {
 		w.failingAt = time.Time{}
 	}
 	return out

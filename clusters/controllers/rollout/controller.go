@@ -84,7 +84,8 @@ func (c *Controller) check(ctx context.Context) {
 	if !c.config.Delivery.Snapshots.IsReady() {
 		return
 	}
-	st, known := c.config.Store.State(), c.watches
+	st := c.config.Store.State()
+	known := c.watches
 	c.watches = map[intent.Path]*watch{}
 	for _, o := range st.ActiveRollouts() {
 		c.watches[o.Path] = cmp.Or(known[o.Path], &watch{})

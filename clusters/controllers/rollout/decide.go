@@ -134,7 +134,9 @@ func degraded(r *intent.RolloutSpec, states map[string]ClusterState) (names []st
 
 // decideStep decides whether enough clusters in the current step have acknowledged the change.
 func decideStep(st *state.State, r *intent.RolloutSpec, states map[string]ClusterState) Decision {
-	p, s, step := &r.Progress, &r.Strategy, r.Progress.CurrentStep()
+	p := &r.Progress
+	s := &r.Strategy
+	step := r.Progress.CurrentStep()
 	if servers := unconfirmed(step.Required[waves.Progressing], states); len(servers) > 0 {
 		return wait("waiting for %s, which clients on other clusters depend on", listClusters(st, servers))
 	}

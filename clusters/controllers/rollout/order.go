@@ -119,7 +119,8 @@ func (o *order) findParts(clusters []intent.Path, chosen map[intent.Path]int, de
 		for _, cluster := range group {
 			i := slices.IndexFunc(parts, func(p *part) bool { return p.chosenWave == chosen[cluster] })
 			if i < 0 {
-				i, parts = len(parts), append(parts, &part{node: simple.Node(len(o.parts) + len(parts)), chosenWave: chosen[cluster]})
+				i = len(parts)
+				parts = append(parts, &part{node: simple.Node(len(o.parts) + len(parts)), chosenWave: chosen[cluster]})
 			}
 			parts[i].clusters = append(parts[i].clusters, cluster.ClusterName())
 		}
@@ -158,7 +159,9 @@ func (o *order) findComponents() {
 		c := &component{after: map[*component]bool{}}
 		for _, node := range members {
 			p := o.parts[node.ID()]
-			c.clusters, c.chosenWave, c.wave = append(c.clusters, p.clusters...), p.chosenWave, p.chosenWave
+			c.clusters = append(c.clusters, p.clusters...)
+			c.chosenWave = p.chosenWave
+			c.wave = p.chosenWave
 			c.isCircle, p.component = len(members) > 1 || p.isCircle, c
 		}
 		slices.Sort(c.clusters)
@@ -180,7 +183,8 @@ func (o *order) moveComponents() {
 	for _, c := range o.components {
 		for next := range c.after {
 			if next.wave < c.wave || next.wave == c.wave && next.depth <= c.depth {
-				next.wave, next.depth = c.wave, c.depth+1
+				next.wave = c.wave
+				next.depth = c.depth + 1
 			}
 		}
 	}

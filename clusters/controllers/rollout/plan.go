@@ -189,7 +189,8 @@ func FindOverlapping(st *state.State, units, projects []intent.Path, others []*i
 
 // chooseWaves returns the wave that the user requested for each affected cluster.
 func (i *impact) chooseWaves(st *state.State, all []waves.Wave) (map[intent.Path]int, error) {
-	chosen, candidates := map[intent.Path]int{}, i.candidates()
+	chosen := map[intent.Path]int{}
+	candidates := i.candidates()
 	for n, w := range all {
 		named, err := namedClusters(st, w)
 		if err != nil {

@@ -275,7 +275,8 @@ func (i *initializer) useContext(cmd *cobra.Command, dir string, address hubAddr
 		CAFile: filepath.Join(dir, "ca.crt"), CertFile: filepath.Join(dir, "admin.crt"), KeyFile: filepath.Join(dir, "admin.key"),
 	}
 	err = file.Update(cmd.Context(), func(set *contexts.Set) error {
-		set.Current, set.Contexts[name] = name, admin
+		set.Current = name
+		set.Contexts[name] = admin
 		return nil
 	})
 	if err != nil {

@@ -80,10 +80,12 @@ func writeMembers(w io.Writer, members []intent.Member) {
 	}
 	cli.WriteRow(w, header...)
 	for _, m := range members {
-		state, key := "ready", cmp.Or(m.EncryptionKey, "none")
+		state := "ready"
+		key := cmp.Or(m.EncryptionKey, "none")
 		switch {
 		case !m.Reachable:
-			state, key = "unreachable", "unknown"
+			state = "unreachable"
+			key = "unknown"
 		case m.NotReady != "":
 			state = m.NotReady
 		case m.Leader:

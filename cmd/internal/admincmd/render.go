@@ -92,11 +92,13 @@ func render(st *state.State, stdout, stderr io.Writer) error {
 		if !snap.IsComplete() {
 			return fmt.Errorf("this program can't generate the objects of cluster %s: report the error, and don't upgrade to it", cluster.Path.ShortClusterName())
 		}
-		name, summary := cluster.Path.ShortClusterName(), snap.Summary()
+		name := cluster.Path.ShortClusterName()
+		summary := snap.Summary()
 		for o := range snap.Objects() {
 			k := key{o.Type.ID, o.Hash}
 			shared := objects[k]
-			shared.Resource, shared.clusters = o, append(shared.clusters, name)
+			shared.Resource = o
+			shared.clusters = append(shared.clusters, name)
 			if bundle.AgentApplies(summary, o) {
 				shared.applied++
 			}

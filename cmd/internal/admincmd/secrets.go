@@ -64,7 +64,8 @@ func (l *hubLocation) readSecrets(ctx context.Context, d keyDir) (*clusterSecret
 	if err := corev1.AddToScheme(scheme); err != nil {
 		return nil, err
 	}
-	config.APIPath, config.GroupVersion = "/api", &corev1.SchemeGroupVersion
+	config.APIPath = "/api"
+	config.GroupVersion = &corev1.SchemeGroupVersion
 	config.NegotiatedSerializer = serializer.NewCodecFactory(scheme).WithoutConversion()
 	cluster := fmt.Sprintf("%s (%s)", l.kubernetes.ContextName(), config.Host)
 	s := &clusterSecrets{cluster: cluster, namespace: l.namespace, existing: map[string]*corev1.Secret{}}

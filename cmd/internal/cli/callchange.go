@@ -60,7 +60,9 @@ func sharedEffect(c *response.CallChange, groups []response.ClusterGroup, keepsI
 	if !isApp && !keepsIntents || len(c.Clusters) == 0 || slices.Contains(c.Clusters, "") {
 		return ""
 	}
-	from, now, before := "from ", strings.Join(c.Now, "; "), strings.Join(c.Before, "; ")
+	from := "from "
+	now := strings.Join(c.Now, "; ")
+	before := strings.Join(c.Before, "; ")
 	if !isApp {
 		from += c.From.Title() + " on "
 	}

@@ -78,7 +78,8 @@ func (r *Resolver) completeProjects(cmd *cobra.Command, _ []string, typed string
 // listNames returns one name for each object that matches prefix. If several of an object's names match, it
 // prefers a name that is unique among the matching objects.
 func (r *Resolver) listNames(ctx context.Context, prefix document.Reference) (names []string) {
-	paths, uses := r.listPaths(ctx, prefix), map[string]int{}
+	paths := r.listPaths(ctx, prefix)
+	uses := map[string]int{}
 	for _, p := range paths {
 		for _, name := range document.Spellings(p) {
 			uses[name]++

@@ -66,11 +66,14 @@ func (c *Connection) Context() (name string, selected contexts.Context, err erro
 // would prefer a token to a certificate.
 func (c *Connection) applyContext(name string, selected contexts.Context) client.Config {
 	config := c.config
-	config.Server, config.CAFile = selected.Server, cmp.Or(config.CAFile, selected.CAFile)
+	config.Server = selected.Server
+	config.CAFile = cmp.Or(config.CAFile, selected.CAFile)
 	if config.Token+config.TokenFile+config.CertFile+config.KeyFile != "" {
 		return config
 	}
-	config.CertFile, config.KeyFile, config.TokenFile = selected.CertFile, selected.KeyFile, selected.TokenFile
+	config.CertFile = selected.CertFile
+	config.KeyFile = selected.KeyFile
+	config.TokenFile = selected.TokenFile
 	if selected.Session != nil {
 		file, _ := c.ContextsFile() // The environment variables have already been read, so this can't fail.
 		config.TokenSource = file.TokenSource(name, selected, config.Timeout)

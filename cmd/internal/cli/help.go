@@ -87,7 +87,8 @@ func printCommands(w io.Writer, cmd *cobra.Command, title, group string) {
 // printFlags prints cmd's flags by section. It only refers to the connection flags, which most commands have.
 func printFlags(w io.Writer, cmd *cobra.Command) {
 	var titles []string
-	sections, connects := map[string]*pflag.FlagSet{}, false
+	sections := map[string]*pflag.FlagSet{}
+	connects := false
 	cmd.LocalFlags().VisitAll(func(f *pflag.Flag) {
 		if _, isShared := f.Annotations[connectionAnnotation]; isShared && cmd.Flag("context") != nil {
 			connects = true
@@ -95,7 +96,8 @@ func printFlags(w io.Writer, cmd *cobra.Command) {
 		}
 		title := cmp.Or(strings.Join(f.Annotations[sectionAnnotation], ""), "Flags")
 		if sections[title] == nil {
-			titles, sections[title] = append(titles, title), pflag.NewFlagSet(title, pflag.ContinueOnError)
+			titles = append(titles, title)
+			sections[title] = pflag.NewFlagSet(title, pflag.ContinueOnError)
 			sections[title].SortFlags = false
 		}
 		sections[title].AddFlag(f)

@@ -31,7 +31,8 @@ func AllowKind(cmd *cobra.Command, kind intent.Kind) *cobra.Command {
 		}
 		return args
 	}
-	check, run := cmd.Args, cmd.RunE
+	check := cmd.Args
+	run := cmd.RunE
 	if check != nil {
 		cmd.Args = func(cmd *cobra.Command, args []string) error { return check(cmd, withoutKind(args)) }
 	}

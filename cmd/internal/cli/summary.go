@@ -46,7 +46,9 @@ func GroupBy[T any](items []T, keyOf func(T) string) iter.Seq2[string, []T] {
 			groups[i] = append(groups[i], item)
 			continue
 		}
-		indexes[key], keys, groups = len(groups), append(keys, key), append(groups, []T{item})
+		indexes[key] = len(groups)
+		keys = append(keys, key)
+		groups = append(groups, []T{item})
 	}
 	return func(yield func(string, []T) bool) {
 		for i, group := range groups {

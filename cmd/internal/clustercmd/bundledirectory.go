@@ -57,7 +57,8 @@ func exportBundle(stdout, stderr io.Writer, path, cluster string, bundle, signat
 // last. Apart from their first lines, the other files match the bundle's documents byte for byte, so the
 // bundle's signature can be verified from them.
 func bundleFiles(mark string, bundle []byte) ([]cli.File, error) {
-	names, files := []string{}, []cli.File{}
+	names := []string{}
+	files := []cli.File{}
 	for _, text := range manifest.SplitDocuments(bundle) {
 		var object map[string]any
 		if err := yaml.Unmarshal(text, &object); err != nil {
@@ -67,7 +68,8 @@ func bundleFiles(mark string, bundle []byte) ([]cli.File, error) {
 		if object["kind"] == "Secret" {
 			f.Warning = "contains a private key in plain text; encrypt it before you commit it"
 		}
-		names, files = append(names, f.Name), append(files, f)
+		names = append(names, f.Name)
+		files = append(files, f)
 	}
 	text, err := yaml.Marshal(map[string]any{"apiVersion": "kustomize.config.k8s.io/v1beta1", "kind": "Kustomization", "resources": names})
 	if err != nil {

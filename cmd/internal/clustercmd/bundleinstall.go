@@ -201,7 +201,8 @@ func (o *installOptions) installOnce(cmd *cobra.Command, config installer.Config
 
 // retryWhileUnavailable calls act until it succeeds, returns a permanent error, or limit has elapsed.
 func retryWhileUnavailable(ctx context.Context, limit time.Duration, act func(context.Context) ([]installer.Result, error)) ([]installer.Result, error) {
-	end, pauses := time.Now().Add(limit), backoff.New(time.Second/2, time.Minute)
+	end := time.Now().Add(limit)
+	pauses := backoff.New(time.Second/2, time.Minute)
 	for {
 		results, err := act(ctx)
 		pause := pauses.Next()
@@ -217,7 +218,9 @@ func retryWhileUnavailable(ctx context.Context, limit time.Duration, act func(co
 // printResults prints the changes that were made, or that a dry run would make. It returns an error if any
 // object failed or is pending.
 func printResults(w io.Writer, results []installer.Result, dryRun bool) error {
-	unchanged, failed, pending := 0, 0, 0
+	unchanged := 0
+	failed := 0
+	pending := 0
 	for _, r := range results {
 		switch r.Effect {
 		case installer.Unchanged:

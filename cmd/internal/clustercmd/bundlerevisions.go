@@ -16,7 +16,8 @@ To print the bundle at revision N, run ` + "`meshwright bundle CLUSTER --revisio
 earlier bundle as long as it retains all changes since that revision.`
 
 func newBundleRevisions(conn *cli.Connection) *cobra.Command {
-	f, limit := cli.FormatTable, 0
+	f := cli.FormatTable
+	limit := 0
 	cmd := &cobra.Command{
 		Use:     "revisions CLUSTER",
 		Short:   "List the revisions at which a cluster's bundle changed",

@@ -108,7 +108,8 @@ func (s *bundleSource) Fetch(ctx context.Context, etag string) (*installer.Bundl
 	r := client.Request{Method: http.MethodGet, Path: s.cluster.URL() + "/bundle", Query: url.Values{}}
 	switch {
 	case configuration != s.sent:
-		r.Method, r.Body = http.MethodPost, []byte(configuration)
+		r.Method = http.MethodPost
+		r.Body = []byte(configuration)
 		if s.confirm {
 			r.Query.Set("confirm", "true")
 		}
@@ -121,7 +122,8 @@ func (s *bundleSource) Fetch(ctx context.Context, etag string) (*installer.Bundl
 	if client.HasStatus(err, http.StatusTooManyRequests) && r.Query.Has("watch") { // the hub has too many open watches, but may still answer a plain request
 		r.Query.Del("watch")
 		if now, nowErr := s.send(ctx, r); nowErr == nil {
-			resp, err = now, nil
+			resp = now
+			err = nil
 		}
 	}
 	switch {
@@ -141,7 +143,8 @@ func (s *bundleSource) Fetch(ctx context.Context, etag string) (*installer.Bundl
 	for _, text := range warningsOf(resp) {
 		s.warn(text)
 	}
-	s.sent, s.timeline = configuration, bundle.Position.Timeline.ID
+	s.sent = configuration
+	s.timeline = bundle.Position.Timeline.ID
 	return bundle, nil
 }
 

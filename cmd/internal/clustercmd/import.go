@@ -90,7 +90,9 @@ func (i *importCommand) open(cmd *cobra.Command, conn *cli.Connection, cluster s
 	if err != nil {
 		return err
 	}
-	i.client, i.out, i.stderr = c, cmd.OutOrStdout(), cmd.ErrOrStderr()
+	i.client = c
+	i.out = cmd.OutOrStdout()
+	i.stderr = cmd.ErrOrStderr()
 	record, err := i.client.ClusterSpec(cmd.Context(), path)
 	if err != nil {
 		return err
@@ -104,7 +106,9 @@ func (i *importCommand) open(cmd *cobra.Command, conn *cli.Connection, cluster s
 	if err != nil {
 		return err
 	}
-	i.cluster.Path, i.cluster.Spec, i.cluster.Bundle = path, record, view.Objects
+	i.cluster.Path = path
+	i.cluster.Spec = record
+	i.cluster.Bundle = view.Objects
 	i.plan = importer.NewPlan(i.objects, i.cluster)
 	return nil
 }
@@ -185,7 +189,8 @@ func markRejected(items []*importer.Item, err error) bool {
 		}
 	}
 	for item, list := range reasons {
-		item.Decision, item.Reason = importer.Refuse, strings.Join(list, "; ")
+		item.Decision = importer.Refuse
+		item.Reason = strings.Join(list, "; ")
 	}
 	return len(reasons) > 0
 }
@@ -200,7 +205,8 @@ type importedObject struct {
 
 // print prints the plan. Except in a dry run, it returns an error if any object was rejected.
 func (i *importCommand) print() error {
-	counts, list := map[importer.Decision]int{}, []importedObject{}
+	counts := map[importer.Decision]int{}
+	list := []importedObject{}
 	for _, item := range i.plan {
 		counts[item.Decision]++
 		if item.Decision == importer.Refuse {

@@ -36,7 +36,8 @@ intent or project, it lists the clusters on which the intent or project is still
 ` + cli.NamesHelp
 
 func newStatus(conn *cli.Connection) *cobra.Command {
-	f, resolver := cli.FormatTable, cli.NewResolver(conn, response.DeletedAsLastResort)
+	f := cli.FormatTable
+	resolver := cli.NewResolver(conn, response.DeletedAsLastResort)
 	cmd := &cobra.Command{
 		Use:   "status [CLUSTER | KIND NAME]",
 		Short: "Show whether clusters have their configuration and whether it works",
@@ -121,7 +122,8 @@ func writeFleetStatus(w io.Writer, s *response.FleetStatus, f cli.Format) {
 
 	fmt.Fprintln(w)
 	cli.WriteRow(w, "NEEDS ATTENTION", "SYNC", "HEALTH", "HAS REVISION", "MESSAGE")
-	rows, more := s.NeedsAttention, c.NeedsAttention
+	rows := s.NeedsAttention
+	more := c.NeedsAttention
 	if f != cli.FormatWide {
 		rows = rows[:min(len(rows), maxClusterRows)]
 	}
@@ -422,7 +424,8 @@ func writeDeliveries(w io.Writer, s *response.IntentStatus, f cli.Format) {
 	for _, c := range s.Clusters {
 		for _, problem := range c.Problems {
 			if !isListed[problem] {
-				all, isListed[problem] = append(all, problem), true
+				all = append(all, problem)
+				isListed[problem] = true
 			}
 		}
 	}

@@ -86,7 +86,8 @@ type configSource struct{ address, caFile string }
 
 // istiodValues returns the values for the istiod chart, with the source that the flags name.
 func istiodValues(name string, record *v1.ClusterSpec, flags configSource) (charts.Values, error) {
-	source, port := charts.ConfigSource{Address: flags.address}, "15010"
+	source := charts.ConfigSource{Address: flags.address}
+	port := "15010"
 	if record.Delivery == v1.DeliverBundle {
 		if flags == (configSource{}) {
 			return charts.IstiodValues(name, record, source), nil

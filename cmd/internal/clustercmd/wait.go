@@ -88,7 +88,8 @@ func newWait(conn *cli.Connection) *cobra.Command {
 			defer cancel()
 			w := waiter{client: c, path: path, condition: response.WaitCondition(condition), skipOffline: skipOffline, stderr: cmd.ErrOrStderr()}
 			if condition == "deleted" {
-				w.condition, w.forDeletion = response.WaitInSync, true
+				w.condition = response.WaitInSync
+				w.forDeletion = true
 			}
 			if hasDeliveryStatus(path.Kind()) {
 				err = w.wait(ctx)
@@ -189,9 +190,11 @@ func describeUnmet(d response.IntentDelivery, groups []response.ClusterGroup) st
 	if d.IsOffline && d.Sync.State != response.StateOffline {
 		clusters += " (offline)"
 	}
-	state, c := "sync is "+d.Sync.Label(), d.Sync
+	state := "sync is " + d.Sync.Label()
+	c := d.Sync
 	if c.State == response.StateInSync {
-		state, c = "health is "+string(d.Health.State), d.Health
+		state = "health is " + string(d.Health.State)
+		c = d.Health
 	}
 	return strings.TrimSuffix(fmt.Sprintf("%s: %s: %s", clusters, state, cli.Printable(c.Message)), ": ")
 }

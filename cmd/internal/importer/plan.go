@@ -64,7 +64,8 @@ func NewPlan(objects []unstructured.Unstructured, cluster Cluster) Plan {
 		delivered[keyOf(o)] = o
 	}
 	var plan Plan
-	missingHosts, parents := cluster.findMissingHosts(objects), routeParents(objects)
+	missingHosts := cluster.findMissingHosts(objects)
+	parents := routeParents(objects)
 	first := map[objectKey]*unstructured.Unstructured{}
 	for i := range objects {
 		key := keyOf(&objects[i])
@@ -144,18 +145,22 @@ func (c *Cluster) plan(o, delivered *unstructured.Unstructured) Item {
 		}
 		return item
 	}
-	item.Intent, item.Decision, item.Reason = c.intentFor(t, o), Take, c.remarkOnRevision(o)
+	item.Intent = c.intentFor(t, o)
+	item.Decision = Take
+	item.Reason = c.remarkOnRevision(o)
 	if delivered == nil {
 		return item
 	}
 	origin := originOf(delivered)
 	switch {
 	case c.isSame(t, o, delivered):
-		item.Decision, item.Intent = Taken, origin
+		item.Decision = Taken
+		item.Intent = origin
 	case origin == item.Intent:
 		item.Decision = Update
 	default:
-		item.Decision, item.Intent = Refuse, ""
+		item.Decision = Refuse
+		item.Intent = ""
 		item.Reason = fmt.Sprintf("the cluster already receives a different object with this name from %s: delete or rename one of them", document.Name(origin))
 	}
 	return item
@@ -166,9 +171,11 @@ func (c *Cluster) plan(o, delivered *unstructured.Unstructured) Item {
 func (c *Cluster) rejectRepeated(item *Item, first *unstructured.Unstructured) {
 	t, _ := typeOf(item.Object)
 	item.Intent = ""
-	item.Decision, item.Reason = Leave, "it appears twice in the input"
+	item.Decision = Leave
+	item.Reason = "it appears twice in the input"
 	if !c.isSame(t, item.Object, first) {
-		item.Decision, item.Reason = Refuse, "a different object with this name appears earlier in the input: remove one of them"
+		item.Decision = Refuse
+		item.Reason = "a different object with this name appears earlier in the input: remove one of them"
 	}
 }
 

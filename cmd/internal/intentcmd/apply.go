@@ -137,7 +137,8 @@ func (a *applier) send(cmd *cobra.Command, conn *cli.Connection) (result client.
 
 // applyWhenFree applies files, and tries again for up to maxWait while a rollout is in the way.
 func (a *applier) applyWhenFree(cmd *cobra.Command, c *client.Client, files []document.File) (client.WriteResult, error) {
-	start, announced := time.Now(), ""
+	start := time.Now()
+	announced := ""
 	for {
 		result, err := c.Apply(cmd.Context(), files, a.ApplyOptions)
 		awaited := client.AwaitedRollout(err)
@@ -150,7 +151,8 @@ func (a *applier) applyWhenFree(cmd *cobra.Command, c *client.Client, files []do
 			fmt.Fprintf(cmd.ErrOrStderr(), "gave up waiting after %s\n", a.maxWait)
 			return result, err
 		case awaited != nil && awaited.Name != announced:
-			a.SubmittedAt, announced = awaited.SubmittedAt, awaited.Name
+			a.SubmittedAt = awaited.SubmittedAt
+			announced = awaited.Name
 			p, _ := errors.AsType[*client.Problem](err)
 			for _, line := range append([]string{fmt.Sprintf("waiting for up to %s, because %s", (a.maxWait - waited).Round(time.Second), p.Detail)}, p.Violations()...) {
 				writeLine(cmd.ErrOrStderr(), "%s", line)

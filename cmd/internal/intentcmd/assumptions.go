@@ -54,13 +54,15 @@ func assume(docs, refused []parse.Item, isUnread bool) *assumptions {
 	}
 	for _, d := range docs {
 		if !d.IsPart {
-			a.present[d.Path], a.isComplete[d.Path.Kind()] = true, !isUnread
+			a.present[d.Path] = true
+			a.isComplete[d.Path.Kind()] = !isUnread
 		}
 	}
 	hasInvalidCluster := false
 	for _, d := range refused {
 		if !d.IsPart {
-			a.refused[d.Path], a.isComplete[d.Path.Kind()] = true, !isUnread
+			a.refused[d.Path] = true
+			a.isComplete[d.Path.Kind()] = !isUnread
 			hasInvalidCluster = hasInvalidCluster || d.Path.Kind() == intent.KindCluster
 		}
 	}
@@ -91,7 +93,8 @@ func (a *assumptions) need(p intent.Path) bool {
 // needOwners records references to d's ancestors, and reports whether d can be applied. A service can't have a
 // stand-in, because its ports and issuers determine whether its child objects are valid.
 func (a *assumptions) needOwners(d parse.Item) bool {
-	p, isApplicable := d.Path.Parent(), true
+	p := d.Path.Parent()
+	isApplicable := true
 	if d.IsPart {
 		p = d.Path
 	}

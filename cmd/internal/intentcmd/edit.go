@@ -51,7 +51,8 @@ func newEdit(conn *cli.Connection) *cobra.Command {
 			if e.client, err = conn.Open(); err != nil {
 				return err
 			}
-			e.path, e.command = path, cmp.Or(conn.Variable("VISUAL"), conn.Variable("EDITOR"), "vi")
+			e.path = path
+			e.command = cmp.Or(conn.Variable("VISUAL"), conn.Variable("EDITOR"), "vi")
 			e.cmd = cmd
 			return e.edit(cmd.Context())
 		},
@@ -84,7 +85,8 @@ func (e *editor) edit(ctx context.Context) error {
 	if err := file.Close(); err != nil {
 		return err
 	}
-	text, complaint := e.current, ""
+	text := e.current
+	complaint := ""
 	for {
 		edited, err := e.open(ctx, file.Name(), editHeader+comment(complaint), text)
 		if err != nil {
@@ -122,7 +124,8 @@ func (e *editor) read(ctx context.Context) error {
 		return err
 	}
 	text, err := document.WriteYAML(doc)
-	e.current, e.etag = string(text), etag
+	e.current = string(text)
+	e.etag = etag
 	return err
 }
 
@@ -132,7 +135,9 @@ func (e *editor) open(ctx context.Context, file, header, text string) (string, e
 		return "", err
 	}
 	cmd := exec.CommandContext(ctx, "sh", "-c", e.command+` "$0"`, file) // as in git, the editor command may include arguments
-	cmd.Stdin, cmd.Stdout, cmd.Stderr = e.cmd.InOrStdin(), e.cmd.OutOrStdout(), e.cmd.ErrOrStderr()
+	cmd.Stdin = e.cmd.InOrStdin()
+	cmd.Stdout = e.cmd.OutOrStdout()
+	cmd.Stderr = e.cmd.ErrOrStderr()
 	if err := cmd.Run(); err != nil {
 		return "", fmt.Errorf("the editor %q failed: %w", e.command, err)
 	}

@@ -71,8 +71,12 @@ func newGet(conn *cli.Connection) *cobra.Command {
 func ListClusters(conn *cli.Connection) *cobra.Command {
 	cmd := newGet(conn)
 	get := cmd.RunE
-	cmd.Use, cmd.Short, cmd.Long, cmd.Example = "list", "List the clusters", "List the clusters, like `meshwright get clusters`.", "  meshwright cluster list -l tier=shop"
-	cmd.Args, cmd.ValidArgsFunction = cobra.NoArgs, cobra.NoFileCompletions
+	cmd.Use = "list"
+	cmd.Short = "List the clusters"
+	cmd.Long = "List the clusters, like `meshwright get clusters`."
+	cmd.Example = "  meshwright cluster list -l tier=shop"
+	cmd.Args = cobra.NoArgs
+	cmd.ValidArgsFunction = cobra.NoFileCompletions
 	cmd.Flag("project").Hidden, cmd.Flag("group").Hidden = true, true
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error { return get(cmd, []string{"clusters"}) }
 	return cmd
@@ -259,7 +263,8 @@ func (g *getter) printNamed(cmd *cobra.Command, c *client.Client, paths []intent
 		if err != nil {
 			return err
 		}
-		all.Columns, all.Rows = table.Columns, append(all.Rows, table.Rows...)
+		all.Columns = table.Columns
+		all.Rows = append(all.Rows, table.Rows...)
 	}
 	return g.print(cmd, all)
 }

@@ -58,7 +58,8 @@ func (f *graphFormat) Set(s string) error {
 }
 
 func newGraph(conn *cli.Connection) *cobra.Command {
-	format, cluster := graphFormat("svg"), ""
+	format := graphFormat("svg")
+	cluster := ""
 	resolver := cli.NewResolver(conn, response.WithoutDeleted)
 	cmd := &cobra.Command{
 		Use:   "graph [KIND NAME]",

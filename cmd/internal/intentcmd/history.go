@@ -35,7 +35,9 @@ limited number of changes, and the command warns you when it reaches the oldest 
 ` + cli.NamesHelp
 
 func newHistory(conn *cli.Connection) *cobra.Command {
-	f, limit, cascade := cli.FormatTable, 0, true
+	f := cli.FormatTable
+	limit := 0
+	cascade := true
 	var by string
 	var since uint64
 	resolver := cli.NewResolver(conn, response.WithDeleted)
@@ -118,7 +120,8 @@ func describeRolloutUpdate(u *response.RolloutUpdate) string {
 }
 
 func describeField(c response.FieldChange) string {
-	path, last := strings.Join(c.Field, "."), len(c.Field)-1
+	path := strings.Join(c.Field, ".")
+	last := len(c.Field) - 1
 	switch c.Effect {
 	case response.EntryAdded, response.EntryRemoved:
 		if c.Field[last-1] == "allow" {

@@ -42,9 +42,12 @@ func printPlan(w io.Writer, p *response.Preview, failure error) error {
 		_, _ = io.WriteString(w, formatPlan("**The dry run failed, so no plan is available.**", rejection)) // the failure matters more
 		return failure
 	}
-	losses, warnings := &planSection{title: "Needs confirmation"}, &planSection{title: "Warnings"}
-	calls, waves := &planSection{title: "Calls", language: "diff"}, &planSection{title: "Waves", isFolded: true}
-	objects, clusters := &planSection{title: "Documents", language: "diff", isFolded: true}, &planSection{title: "Clusters", isFolded: true}
+	losses := &planSection{title: "Needs confirmation"}
+	warnings := &planSection{title: "Warnings"}
+	calls := &planSection{title: "Calls", language: "diff"}
+	waves := &planSection{title: "Waves", isFolded: true}
+	objects := &planSection{title: "Documents", language: "diff", isFolded: true}
+	clusters := &planSection{title: "Clusters", isFolded: true}
 	if err := printPatch(&objects.text, "stored", "given", p.Documents); err != nil {
 		return err
 	}
@@ -85,7 +88,10 @@ func addLines(b *strings.Builder, lines []string) {
 // summarizePlan returns a summary with the number of changes. The counts are complete even if sections are
 // truncated.
 func summarizePlan(p *response.Preview) string {
-	objects, calls, warnings, losses := len(p.Objects), len(p.Traffic), len(p.Warnings), len(p.NeedsConfirmation)
+	objects := len(p.Objects)
+	calls := len(p.Traffic)
+	warnings := len(p.Warnings)
+	losses := len(p.NeedsConfirmation)
 	clusters := map[string]bool{}
 	members := map[string][]string{}
 	for _, g := range p.ClusterGroups {
@@ -121,7 +127,8 @@ func formatPlan(summary string, sections ...*planSection) string {
 	sections = slices.DeleteFunc(sections, func(s *planSection) bool { return s.text.Len() == 0 })
 	head := "### Meshwright plan\n\n" + summary + "\n"
 	bySize := slices.SortedStableFunc(slices.Values(sections), func(a, b *planSection) int { return a.text.Len() - b.text.Len() })
-	room, formatted := maxPlanBytes-len(head), map[*planSection]string{}
+	room := maxPlanBytes - len(head)
+	formatted := map[*planSection]string{}
 	for i, s := range bySize {
 		formatted[s] = s.format(room / (len(bySize) - i))
 		room -= len(formatted[s])
@@ -137,7 +144,8 @@ func formatPlan(summary string, sections ...*planSection) string {
 func (s *planSection) format(room int) string {
 	const frameBytes = 300 // reserved for the title, the tags and the note
 	var code strings.Builder
-	fence, leftOut := "```", 0
+	fence := "```"
+	leftOut := 0
 	for line := range strings.Lines(s.text.String()) {
 		if leftOut > 0 {
 			leftOut++

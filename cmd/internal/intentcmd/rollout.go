@@ -73,7 +73,8 @@ func writeRollouts(w io.Writer, all []response.Rollout) {
 }
 
 func newRolloutStatus(conn *cli.Connection) *cobra.Command {
-	format, wait := cli.FormatTable, false
+	format := cli.FormatTable
+	wait := false
 	var limit time.Duration
 	cmd := &cobra.Command{
 		Use: "status NAME", Short: "Show a rollout's progress", Example: "  meshwright rollout status 42 --wait", Args: cobra.ExactArgs(1),
@@ -162,7 +163,8 @@ func rolloutHeadline(r *response.Rollout) string {
 
 // countRolloutClusters counts the states of the clusters that an active rollout has reached, and the other clusters.
 func countRolloutClusters(r *response.Rollout) string {
-	sync, others := response.Tally{}, 0
+	sync := response.Tally{}
+	others := 0
 	for _, step := range r.Steps {
 		for _, name := range step.Clusters {
 			n := len(response.ExpandClusters([]string{name}, r.ClusterGroups))

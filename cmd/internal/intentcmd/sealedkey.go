@@ -30,7 +30,8 @@ func openKeys(files []document.File, file string) error {
 		}
 	}
 	for i := range files {
-		f, errs := &files[i], []error{}
+		f := &files[i]
+		errs := []error{}
 		if !sealedKey.Match(f.Data) { // much faster than quotedSealedKey, which has no fixed prefix
 			continue
 		}

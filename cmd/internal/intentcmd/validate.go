@@ -103,7 +103,8 @@ func (r *validationReport) print(w io.Writer, accepted map[warningID]bool, isStr
 		}
 		return len(lines)
 	}
-	errors, warnings := printSorted("error", errorLines), printSorted("warning", warningLines)
+	errors := printSorted("error", errorLines)
+	warnings := printSorted("warning", warningLines)
 	printSorted("accepted", acceptedLines)
 	unchecked := printSorted("not checked", r.unchecked)
 	if errors > 0 {

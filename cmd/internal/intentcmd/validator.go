@@ -156,7 +156,8 @@ func (v *validator) indexOf(d *parse.Item) int {
 // refuseAll records a rejection that concerns no particular document.
 func (v *validator) refuseAll(err error) {
 	v.addErrors(err)
-	v.refused, v.docs = append(v.refused, v.docs...), nil
+	v.refused = append(v.refused, v.docs...)
+	v.docs = nil
 }
 
 // addErrors records the violations of a rejection.
@@ -193,7 +194,8 @@ func (v *validator) refuseOrphans(first parse.Item, missing intent.Path) {
 	isBelow := func(d parse.Item) bool { return d.Path.IsWithin(missing) }
 	for _, d := range append([]parse.Item{first}, v.docs...) {
 		if isBelow(d) {
-			v.refused, v.errors = append(v.refused, d), append(v.errors, d.Place.DocumentStart().String()+": "+message)
+			v.refused = append(v.refused, d)
+			v.errors = append(v.errors, d.Place.DocumentStart().String()+": "+message)
 		}
 	}
 	v.docs = slices.DeleteFunc(v.docs, isBelow)
@@ -265,10 +267,12 @@ func (v *validator) addWarnings(ctx context.Context, assumed *assumptions) error
 
 // locateWarning returns w with its position in d. For an app that may be misspelled, it suggests a placed app.
 func locateWarning(st *state.State, d parse.Item, w lint.Warning) warning.Warning {
-	pointer, advice := "", ""
+	pointer := ""
+	advice := ""
 	if app, group := appOf(st.Get(w.Intent)); w.Name == warning.AppNotPlaced && st.Get(group) != nil {
 		if placed := placedApps(st.Get(group).GroupSpec()); !slices.Contains(placed, app) {
-			pointer, advice = "/spec/app", suggest(app, placed, "")
+			pointer = "/spec/app"
+			advice = suggest(app, placed, "")
 		}
 	}
 
@@ -294,7 +298,8 @@ func (v *validator) checkApps(d parse.Item, group *intent.GroupSpec) {
 		if slices.Contains(placed, app) {
 			continue
 		}
-		name, advice := warning.AppUnused, suggest(app, placed, "")
+		name := warning.AppUnused
+		advice := suggest(app, placed, "")
 		if advice != "" {
 			name = warning.AppMisspelled
 		}

@@ -47,7 +47,8 @@ Exit codes, in addition to the common ones:
   81 The result is unknown.`
 
 func newWhy(conn *cli.Connection) *cobra.Command {
-	format, resolver := cli.FormatTable, cli.NewResolver(conn, response.DeletedAsLastResort)
+	format := cli.FormatTable
+	resolver := cli.NewResolver(conn, response.DeletedAsLastResort)
 	var q client.Question
 	var listsCallers bool
 	cmd := &cobra.Command{
@@ -84,7 +85,8 @@ func newWhy(conn *cli.Connection) *cobra.Command {
 		},
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if !listsCallers {
-				q.Client, args = args[0], args[1:]
+				q.Client = args[0]
+				args = args[1:]
 			}
 			for i, field := range []*string{&q.Service, &q.Method, &q.Path}[:len(args)] {
 				*field = args[i]
@@ -156,7 +158,8 @@ func resolveQuestion(ctx context.Context, resolver *cli.Resolver, q *client.Ques
 			return nil
 		}
 		if external, other := resolver.Find(ctx, resolver.Reference(intent.KindExternalService, q.Service)); !client.IsNotFound(other) {
-			service, err = external, other
+			service = external
+			err = other
 		}
 	}
 	q.Service = string(service)
@@ -333,7 +336,8 @@ func writeCallers(w io.Writer, callers *response.Callers) {
 
 // describeOutcome returns the table cells for a call without a method and a path. pending may be nil.
 func describeOutcome(o, pending *response.Outcome) (verdict, detail string) {
-	verdict, detail = string(o.Verdict), o.Message
+	verdict = string(o.Verdict)
+	detail = o.Message
 	switch {
 	case o.Cause == response.CauseDependsOnRequest:
 		verdict = "listed calls"

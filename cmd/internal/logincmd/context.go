@@ -57,7 +57,8 @@ func newContextList(conn *cli.Connection) *cobra.Command {
 			return cli.PrintValue(cmd.OutOrStdout(), cli.FormatTable, nil, func(w io.Writer) {
 				cli.WriteRow(w, "CURRENT", "NAME", "SERVER", "PROJECT", "CREDENTIAL")
 				for _, name := range set.Names() {
-					c, mark := set.Contexts[name], " "
+					c := set.Contexts[name]
+					mark := " "
 					if name == set.Current {
 						mark = "*"
 					}
@@ -159,15 +160,20 @@ func mergeContext(c, given contexts.Context, flags *pflag.FlagSet) (contexts.Con
 			c.Session = nil
 			c.TokenFile = ""
 			if u.Scheme != "https" {
-				c.CAFile, c.CertFile, c.KeyFile = "", "", ""
+				c.CAFile = ""
+				c.CertFile = ""
+				c.KeyFile = ""
 			}
 		}
 	}
 	if given.TokenFile != "" {
-		c.Session, c.CertFile, c.KeyFile = nil, "", ""
+		c.Session = nil
+		c.CertFile = ""
+		c.KeyFile = ""
 	}
 	if given.CertFile != "" {
-		c.Session, c.TokenFile = nil, ""
+		c.Session = nil
+		c.TokenFile = ""
 	}
 	for _, setting := range []struct {
 		flag, value string

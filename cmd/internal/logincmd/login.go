@@ -88,9 +88,11 @@ func login(cmd *cobra.Command, conn *cli.Connection, args []string, useDevice bo
 	if err != nil {
 		return err
 	}
-	target.Session, target.TokenFile = session, ""
+	target.Session = session
+	target.TokenFile = ""
 	if err := file.Update(cmd.Context(), func(set *contexts.Set) error {
-		set.Contexts[name], set.Current = target, name
+		set.Contexts[name] = target
+		set.Current = name
 		return nil
 	}); err != nil {
 		return err
@@ -135,7 +137,8 @@ func chooseContext(set *contexts.Set, name, server string) (string, contexts.Con
 
 // signIn fetches the OIDC settings from the hub, and runs the browser flow or the device flow.
 func signIn(cmd *cobra.Command, config client.Config, useDevice bool, browser string) (*oidc.Session, error) {
-	ctx, stderr := cmd.Context(), cmd.ErrOrStderr()
+	ctx := cmd.Context()
+	stderr := cmd.ErrOrStderr()
 	// Over plain HTTP, an on-path attacker could substitute another provider or read the token.
 	if err := access.CheckURL(config.Server); err != nil {
 		return nil, cli.Usagef("%w", err)

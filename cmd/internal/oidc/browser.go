@@ -30,7 +30,9 @@ func (p *Provider) SignInWithBrowser(ctx context.Context, show func(url string))
 	}
 	config := p.config
 	config.RedirectURL = "http://" + listener.Addr().String() + "/callback"
-	state, nonce, verifier := rand.Text(), rand.Text(), oauth2.GenerateVerifier()
+	state := rand.Text()
+	nonce := rand.Text()
+	verifier := oauth2.GenerateVerifier()
 
 	answers := make(chan url.Values, 1)
 	server := &http.Server{Handler: newCallback(state, answers), ReadHeaderTimeout: 10 * time.Second}

@@ -90,7 +90,8 @@ func Discover(ctx context.Context, client *http.Client, login response.Login) (*
 	}
 	p := &Provider{http: client, session: Session{Issuer: login.Issuer, ClientID: login.ClientID, TokenURL: metadata.Token, RevocationURL: metadata.Revocation}}
 	p.config = p.session.config()
-	p.config.Endpoint.AuthURL, p.config.Endpoint.DeviceAuthURL = metadata.Authorization, metadata.Device
+	p.config.Endpoint.AuthURL = metadata.Authorization
+	p.config.Endpoint.DeviceAuthURL = metadata.Device
 	// Some providers reject requests with unknown scopes.
 	p.config.Scopes = slices.DeleteFunc(slices.Concat(login.Scopes, []string{"offline_access"}), func(scope string) bool {
 		return scope != "openid" && metadata.Scopes != nil && !slices.Contains(metadata.Scopes, scope)

@@ -48,7 +48,8 @@ func (s *Session) accept(token *oauth2.Token, nonce string) error {
 	case nonce != "" && claims.Nonce != nonce:
 		return errors.New("the OIDC provider returned an ID token with the wrong nonce")
 	}
-	s.IDToken, s.ExpiresAt = text, claims.Expiry.Time().UTC()
+	s.IDToken = text
+	s.ExpiresAt = claims.Expiry.Time().UTC()
 	return nil
 }
 

@@ -65,7 +65,8 @@ func (g *group) addServices(m *manifests) {
 			widest[workloads[0].app] = source
 		}
 
-		a, s := workloads[0].app, newService(source, workloads)
+		a := workloads[0].app
+		s := newService(source, workloads)
 		if len(workloads) < len(selected[widest[a]]) {
 			s.todos.add("Clients of this service can reach its ports on all pods of Service %s. If the other pods use the same ports, limit each client with access rules.", widest[a].Name)
 			g.warnings.add("%s can't be told apart, because Service %s selects them all and makes them one app. A client of one can call the same port on the others, unless access rules limit its paths",

@@ -31,7 +31,8 @@ func (c client) entry() v1.ClientEntry {
 	case c.app == nil:
 		entry.IngressGateway = true
 	case c.isAccount:
-		entry.App, entry.ServiceAccount = c.app.name, c.app.account
+		entry.App = c.app.name
+		entry.ServiceAccount = c.app.account
 	}
 	return entry
 }

@@ -131,7 +131,8 @@ func mainPlacement(placements []v1.Placement, g *group) (best *v1.Placement) {
 			}
 		}
 		if count > most {
-			best, most = &placements[i], count
+			best = &placements[i]
+			most = count
 		}
 	}
 	return best
@@ -146,7 +147,8 @@ func (e *existing) documentsOf(s *service) []*v1.Service {
 
 // updateService updates doc, which is one of the documents of s. It returns what it has changed.
 func (e *existing) updateService(doc *v1.Service, s *service) (changes comments) {
-	spec, all := &doc.Spec, e.documentsOf(s)
+	spec := &doc.Spec
+	all := e.documentsOf(s)
 	if spec.Headless != s.isHeadless && len(all) == 1 {
 		spec.Headless = s.isHeadless
 		changes.add("The Kubernetes Service now has headless: %t.", s.isHeadless)

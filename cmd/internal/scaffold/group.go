@@ -69,12 +69,14 @@ func Generate(objects []unstructured.Unstructured, options Options) (*Result, er
 	g.addServices(m)
 	g.addCallers(m.workloads)
 	if known != nil {
-		g.project, g.name = known.project(), known.name()
+		g.project = known.project()
+		g.name = known.name()
 		known.adoptNames(g)
 	}
 	g.addReferences(m)
 
-	result, needed := &Result{}, g.planPatch(m)
+	result := &Result{}
+	needed := g.planPatch(m)
 	if options.WantsPatch {
 		if result.Patch, err = needed.files(g, m); err != nil {
 			return nil, err
@@ -99,7 +101,8 @@ func Generate(objects []unstructured.Unstructured, options Options) (*Result, er
 	} else {
 		g.writeAll(&out, m, options.Clusters)
 	}
-	result.Documents, result.Warnings = out.Bytes(), g.warnings
+	result.Documents = out.Bytes()
+	result.Warnings = g.warnings
 	return result, out.err
 }
 

@@ -78,15 +78,19 @@ func decodeManifests(objects []unstructured.Unstructured, namespace string) (*ma
 		switch o.GroupVersionKind().GroupKind().String() {
 		case "Service":
 			s := &kubernetesService{object: &o}
-			m.services, err = append(m.services, s), decodeField(&o, &s.Service)
+			m.services = append(m.services, s)
+			err = decodeField(&o, &s.Service)
 		case "Pod":
 			w.podSpecPointer = "/spec"
-			pods, err = append(pods, w), decodeField(&o, &w.Template)
+			pods = append(pods, w)
+			err = decodeField(&o, &w.Template)
 		case "Deployment.apps", "StatefulSet.apps", "DaemonSet.apps", "ReplicaSet.apps", "Job.batch", "Rollout.argoproj.io":
-			m.workloads, err = append(m.workloads, w), decodeField(&o, w, "spec")
+			m.workloads = append(m.workloads, w)
+			err = decodeField(&o, w, "spec")
 		case "CronJob.batch":
 			w.podSpecPointer = "/spec/jobTemplate/spec/template/spec"
-			m.workloads, err = append(m.workloads, w), decodeField(&o, w, "spec", "jobTemplate", "spec")
+			m.workloads = append(m.workloads, w)
+			err = decodeField(&o, w, "spec", "jobTemplate", "spec")
 		default:
 			continue
 		}

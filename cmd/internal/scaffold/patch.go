@@ -202,9 +202,11 @@ func (p *patch) files(g *group, m *manifests) (map[string][]byte, error) {
 		}
 	}
 
-	files, component := map[string][]byte{}, object{"apiVersion": "kustomize.config.k8s.io/v1alpha1", "kind": "Component"}
+	files := map[string][]byte{}
+	component := object{"apiVersion": "kustomize.config.k8s.io/v1alpha1", "kind": "Component"}
 	if len(accounts) > 0 {
-		files["serviceaccounts.yaml"], component["resources"] = bytes.Join(accounts, []byte("---\n")), []string{"serviceaccounts.yaml"}
+		files["serviceaccounts.yaml"] = bytes.Join(accounts, []byte("---\n"))
+		component["resources"] = []string{"serviceaccounts.yaml"}
 	}
 	component["patches"] = append([]any{}, patches...)
 	text, err := yaml.Marshal(component)

@@ -16,7 +16,9 @@ func portsOf(spec *v1.ServiceDocumentSpec) []v1.ServicePort {
 
 // setPorts is the inverse of portsOf. The first port loses its name, because only the additional ports have names.
 func setPorts(spec *v1.ServiceDocumentSpec, ports []v1.ServicePort) {
-	spec.Port, spec.Protocol, spec.TargetPort = ports[0].Port, ports[0].Protocol, ports[0].TargetPort
+	spec.Port = ports[0].Port
+	spec.Protocol = ports[0].Protocol
+	spec.TargetPort = ports[0].TargetPort
 	spec.Ports = ports[1:]
 }
 

@@ -166,7 +166,8 @@ func (g *group) addMonitor(o *unstructured.Unstructured, name, namespace string)
 		for _, s := range a.services {
 			for _, endpoint := range find(o.Object, "spec", "endpoints") {
 				for _, p := range s.source.Spec.Ports {
-					podPort, target := resolveTargetPort(p, a.workloads), text(endpoint, "targetPort")
+					podPort := resolveTargetPort(p, a.workloads)
+					target := text(endpoint, "targetPort")
 					isScraped := p.Name != "" && p.Name == text(endpoint, "port") ||
 						target != "" && (target == strconv.Itoa(podPort) || slices.Contains(namedPorts(target, a.workloads), podPort))
 					if isScraped && selector.Matches(labels.Set(s.source.Labels)) {

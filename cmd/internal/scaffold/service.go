@@ -105,9 +105,11 @@ func (s *service) spec(a *app) (spec v1.ServiceDocumentSpec) {
 	}
 	setPorts(&spec, ports)
 
-	spec.Authorization, spec.Headless = v1.AuthorizeAudit, s.isHeadless
+	spec.Authorization = v1.AuthorizeAudit
+	spec.Headless = s.isHeadless
 	if isOpen {
-		spec.Authorization, spec.Management = v1.AuthorizeOpen, &v1.Management{TLSType: v1.TLSNone}
+		spec.Authorization = v1.AuthorizeOpen
+		spec.Management = &v1.Management{TLSType: v1.TLSNone}
 	} else {
 		spec.OpenPorts = slices.Compact(slices.Sorted(slices.Values(s.open)))
 	}

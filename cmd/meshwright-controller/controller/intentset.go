@@ -67,7 +67,9 @@ func newScheme() *runtime.Scheme {
 func (s *IntentSet) DeepCopy() *IntentSet {
 	out := *s
 	s.DeepCopyInto(&out.ObjectMeta)
-	out.Spec.Files, out.Spec.Confirm, out.Spec.Rollout = maps.Clone(s.Spec.Files), slices.Clone(s.Spec.Confirm), s.Spec.Rollout.DeepCopy()
+	out.Spec.Files = maps.Clone(s.Spec.Files)
+	out.Spec.Confirm = slices.Clone(s.Spec.Confirm)
+	out.Spec.Rollout = s.Spec.Rollout.DeepCopy()
 	out.Status.Conditions = slices.Clone(s.Status.Conditions)
 	return &out
 }

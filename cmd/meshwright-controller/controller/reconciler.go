@@ -217,9 +217,11 @@ func observeHubError(err error, refusal state) observation {
 	case client.AwaitedRollout(err) != nil:
 		o.state = waiting
 	case p.Status == http.StatusUnauthorized:
-		o.state, o.message = unauthorized, "the hub does not accept the service account's token: "+o.message
+		o.state = unauthorized
+		o.message = "the hub does not accept the service account's token: " + o.message
 	case p.Status == http.StatusTooManyRequests || p.Status < 400 || p.Status >= 500:
-		o.state, o.message = unavailable, strings.TrimSuffix(fmt.Sprintf("the hub has answered %d %s: %s", p.Status, p.Title, o.message), ": ")
+		o.state = unavailable
+		o.message = strings.TrimSuffix(fmt.Sprintf("the hub has answered %d %s: %s", p.Status, p.Title, o.message), ": ")
 	}
 	return o
 }

@@ -96,16 +96,20 @@ func (s *IntentSet) limitWait(o observation, now time.Time) observation {
 	case s.Status.WaitingSince.IsZero():
 		s.Status.WaitingSince = metav1.NewTime(now)
 	case now.Sub(s.Status.WaitingSince.Time) >= maxWait:
-		o.state, o.message = rejected, fmt.Sprintf("this generation has waited for %.0f hours, and %s", maxWait.Hours(), o.message)
+		o.state = rejected
+		o.message = fmt.Sprintf("this generation has waited for %.0f hours, and %s", maxWait.Hours(), o.message)
 	}
 	return o
 }
 
 func (s *IntentSet) setStatus(o observation) {
 	const maxMessage = 4000
-	s.Status.ObservedGeneration, s.Status.Synced, s.Status.Health = s.Generation, "", response.StateUnknown
+	s.Status.ObservedGeneration = s.Generation
+	s.Status.Synced = ""
+	s.Status.Health = response.StateUnknown
 	if o.status != nil {
-		s.Status.Synced, s.Status.Health = fmt.Sprintf("%d/%d", o.status.Clusters.InSync, o.status.Clusters.Total), o.status.Health
+		s.Status.Synced = fmt.Sprintf("%d/%d", o.status.Clusters.InSync, o.status.Clusters.Total)
+		s.Status.Health = o.status.Health
 	}
 
 	readiness := metav1.ConditionFalse
@@ -120,7 +124,9 @@ func (s *IntentSet) setStatus(o observation) {
 
 	// These conditions are present only while they are true.
 	setWhile := func(kind string, holds bool) {
-		if c.Type, c.Status = kind, metav1.ConditionTrue; holds {
+		c.Type = kind
+		c.Status = metav1.ConditionTrue
+		if holds {
 			meta.SetStatusCondition(&s.Status.Conditions, c)
 		} else {
 			meta.RemoveStatusCondition(&s.Status.Conditions, kind)

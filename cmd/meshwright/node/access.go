@@ -12,7 +12,8 @@ import (
 func (n *Node) newAuthenticator(context.Context) error {
 	c := n.config
 	ac := c.access()
-	ac.Logger, ac.Now = n.componentLogger("access"), time.Now
+	ac.Logger = n.componentLogger("access")
+	ac.Now = time.Now
 	if c.requiresRESTCredentials() || c.requiresXDSCredentials() {
 		ac.Logger.Info("authentication is required",
 			"for_rest", c.requiresRESTCredentials(), "for_xds", c.requiresXDSCredentials(), "issuers", ac.Issuers, "admins", ac.Admins)

@@ -27,7 +27,8 @@ func (n *Node) newEnrollment(context.Context) error {
 // serveAgents configures the xDS server to serve agents.
 func (n *Node) serveAgents(c *server.Config) {
 	c.Checkpoints = &checkpoint.Issuer{Store: n.store, Authorities: &n.authorities, Now: time.Now}
-	c.AgentCA, c.Degraded = n.agentCA, n.store.Degraded
+	c.AgentCA = n.agentCA
+	c.Degraded = n.store.Degraded
 	c.RegisterServices = func(r grpc.ServiceRegistrar) {
 		agentpb.RegisterEnrollmentServer(r, n.enrollment)
 		agentpb.RegisterMeshCAServer(r, n.enrollment)

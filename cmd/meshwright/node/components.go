@@ -41,8 +41,11 @@ func (n *Node) startComponents(ctx context.Context) error {
 
 func (n *Node) newSnapshots(context.Context) error {
 	sc := snapshot.DefaultConfig()
-	sc.Source, sc.Logger, sc.Registerer = n.store, n.componentLogger("snapshot"), n.registry
-	sc.DebounceAfter, sc.DebounceMax = n.config.DebounceAfter, n.config.DebounceMax
+	sc.Source = n.store
+	sc.Logger = n.componentLogger("snapshot")
+	sc.Registerer = n.registry
+	sc.DebounceAfter = n.config.DebounceAfter
+	sc.DebounceMax = n.config.DebounceMax
 	n.snapshots = snapshot.New(sc)
 	return nil
 }

@@ -12,8 +12,11 @@ import (
 // newGenerators creates the updater that calls the external generators.
 func (n *Node) newGenerators(context.Context) error {
 	gc := plugin.DefaultConfig()
-	gc.Store, gc.Logger, gc.Registerer = n.store, n.componentLogger("generators"), n.registry
-	gc.Redact, gc.AllowPlaintext = secrets.RedactKeys, n.config.accepts(plaintextGenerators)
+	gc.Store = n.store
+	gc.Logger = n.componentLogger("generators")
+	gc.Registerer = n.registry
+	gc.Redact = secrets.RedactKeys
+	gc.AllowPlaintext = n.config.accepts(plaintextGenerators)
 	n.generators = plugin.New(gc)
 	raftstore.HandleQuery(n.store, generatorsTopic, n.generators.Report)
 	return nil

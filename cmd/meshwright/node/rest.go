@@ -107,19 +107,31 @@ func (n *Node) newRESTHandler() (http.Handler, error) {
 
 func (n *Node) newAPI() (*intentapi.API, error) {
 	c := intentapi.DefaultConfig()
-	c.Store, c.Backups, c.Members, c.Snapshots, c.Delivery = n.store, n.store, n.store, n.snapshots, n.delivery
-	c.Member, c.Orchestrators, c.DNSNames = n.store.Address(), n.reporter.Reports, n.dns
+	c.Store = n.store
+	c.Backups = n.store
+	c.Members = n.store
+	c.Snapshots = n.snapshots
+	c.Delivery = n.delivery
+	c.Member = n.store.Address()
+	c.Orchestrators = n.reporter.Reports
+	c.DNSNames = n.dns
 	c.Metrics = promhttp.HandlerFor(n.registry, promhttp.HandlerOpts{})
-	c.Logger, c.LogLevel, c.Registerer, c.Expiry = n.componentLogger("intentapi"), n.logLevel, n.registry, &n.expiry
+	c.Logger = n.componentLogger("intentapi")
+	c.LogLevel = n.logLevel
+	c.Registerer = n.registry
+	c.Expiry = &n.expiry
 	c.Now = n.store.Now
-	c.AgentHubs, c.HasSuccessor = n.agentHubs(), n.xds.HasSuccessor
-	c.RateLimit, c.HasPrometheus = n.config.RateLimit, n.config.PrometheusURL != ""
+	c.AgentHubs = n.agentHubs()
+	c.HasSuccessor = n.xds.HasSuccessor
+	c.RateLimit = n.config.RateLimit
+	c.HasPrometheus = n.config.PrometheusURL != ""
 	if n.config.requiresRESTCredentials() {
 		c.Access = n.authenticator
 	} else {
 		c.LocalHostOnly = !n.config.accepts(anyHost)
 	}
-	c.IsStoreEncrypted, c.WarnUnencryptedKeys = n.store.IsEncrypted, !n.config.isLocal()
+	c.IsStoreEncrypted = n.store.IsEncrypted
+	c.WarnUnencryptedKeys = !n.config.isLocal()
 	if file := n.config.SigningKeyFile; file != "" {
 		var err error
 		if c.SigningKey, err = readSigningKey(file); err != nil {

@@ -12,7 +12,8 @@ import (
 )
 
 func (n *Node) openStore(context.Context) error {
-	c, log := n.config, n.componentLogger("raftstore")
+	c := n.config
+	log := n.componentLogger("raftstore")
 	settings, err := c.settings()
 	if err != nil {
 		return err
@@ -21,16 +22,26 @@ func (n *Node) openStore(context.Context) error {
 		n.log.Warn("--host-suffix is under a public suffix: if a proxy has no entry for a global name, its pod queries public DNS and sends plaintext calls to the domain's owner; use a suffix under .internal", "suffix", suffix)
 	}
 	rc := raftstore.DefaultConfig()
-	rc.Dir, rc.Addr, rc.Settings, rc.Logger, rc.Registerer = c.DataDir, c.RaftAddr, settings, log, n.registry
-	rc.Advertise, rc.Join, rc.BootstrapExpect, rc.ReadReplica = c.AdvertiseAddr, splitList(c.Join), c.BootstrapExpect, c.ReadReplica
-	rc.Replace, rc.EncryptionKeyFile, rc.Network = c.Replace, c.EncryptionKeyFile, c.Network.OrTCP()
+	rc.Dir = c.DataDir
+	rc.Addr = c.RaftAddr
+	rc.Settings = settings
+	rc.Logger = log
+	rc.Registerer = n.registry
+	rc.Advertise = c.AdvertiseAddr
+	rc.Join = splitList(c.Join)
+	rc.BootstrapExpect = c.BootstrapExpect
+	rc.ReadReplica = c.ReadReplica
+	rc.Replace = c.Replace
+	rc.EncryptionKeyFile = c.EncryptionKeyFile
+	rc.Network = c.Network.OrTCP()
 	if c.mustStayAlone() {
 		// The REST API requires credentials, but the node has no Raft certificates to authenticate other nodes.
 		// Anyone who can reach the Raft port could join the store, and then read and change its data without REST
 		// credentials. The node therefore runs as a single-node store, and refuses all other nodes.
 		//
 		// It is safe to ignore --join, which in this case can contain only this node's own address.
-		rc.Join, rc.BootstrapExpect = nil, 0
+		rc.Join = nil
+		rc.BootstrapExpect = 0
 		rc.StayAlone = "this node authenticates REST callers, so other nodes can't join it without Raft certificates: " + raftRemedy
 	}
 	if c.RaftCert != "" {
@@ -70,7 +81,9 @@ func (n *Node) watchStore(ctx context.Context) error {
 // [raftstore.Recover].
 func Recover(c Config, dryRun bool) (raftstore.Recovery, error) {
 	rc := raftstore.DefaultConfig()
-	rc.Dir, rc.Addr, rc.EncryptionKeyFile = c.DataDir, c.RaftAddr, c.EncryptionKeyFile
+	rc.Dir = c.DataDir
+	rc.Addr = c.RaftAddr
+	rc.EncryptionKeyFile = c.EncryptionKeyFile
 	rc.Logger = newLogger(c, new(slog.LevelVar)).With("component", "raftstore")
 	return raftstore.Recover(rc, dryRun)
 }

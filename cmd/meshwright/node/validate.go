@@ -120,7 +120,9 @@ func (c Config) validateMembership(v *violations) {
 	if host, _, err := net.SplitHostPort(c.RaftAddr); err == nil && c.AdvertiseAddr == "" && isWildcard(host) {
 		v.add("advertise-addr", "must name the address at which the other members reach --raft-addr %s", c.RaftAddr)
 	}
-	switch join, own := splitList(c.Join), cmp.Or(c.AdvertiseAddr, c.RaftAddr); {
+	join := splitList(c.Join)
+	own := cmp.Or(c.AdvertiseAddr, c.RaftAddr)
+	switch {
 	case c.BootstrapExpect == 0:
 	case c.BootstrapExpect != len(join):
 		v.add("bootstrap-expect", "is %d, but the number of addresses in --join is %d; list every node, so that new nodes can't overlook a node that already has the store", c.BootstrapExpect, len(join))
@@ -158,15 +160,22 @@ type listener struct {
 }
 
 func (c Config) listeners() []listener {
-	rest, raft := listener{flag: "rest-addr", addr: c.RESTAddr}, listener{flag: "raft-addr", addr: c.RaftAddr}
+	rest := listener{flag: "rest-addr", addr: c.RESTAddr}
+	raft := listener{flag: "raft-addr", addr: c.RaftAddr}
 	switch {
 	case !c.requiresRESTCredentials():
-		rest.lacks, rest.remedy, rest.risk = "authentication", "specify --rest-cert and --rest-key, and --rest-client-ca or --oidc-issuer", unauthenticatedREST
+		rest.lacks = "authentication"
+		rest.remedy = "specify --rest-cert and --rest-key, and --rest-client-ca or --oidc-issuer"
+		rest.risk = unauthenticatedREST
 	case c.RESTCert == "":
-		rest.lacks, rest.remedy, rest.risk = "TLS", "specify --rest-cert and --rest-key", plaintextREST
+		rest.lacks = "TLS"
+		rest.remedy = "specify --rest-cert and --rest-key"
+		rest.risk = plaintextREST
 	}
 	if c.RaftCert == "" {
-		raft.lacks, raft.remedy, raft.risk = "TLS and authentication", "specify --raft-cert, --raft-key and --raft-ca", unauthenticatedRaft
+		raft.lacks = "TLS and authentication"
+		raft.remedy = "specify --raft-cert, --raft-key and --raft-ca"
+		raft.risk = unauthenticatedRaft
 	}
 	out := []listener{rest, raft}
 	for _, addr := range splitList(c.XDSAddr) {

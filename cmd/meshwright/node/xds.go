@@ -14,12 +14,23 @@ func (n *Node) listenXDS(context.Context) error {
 		return err
 	}
 	sc := server.DefaultConfig()
-	sc.Snapshots, sc.Store, sc.Resolver, sc.Tracker = n.snapshots, n.store, resolver, n.tracker
-	sc.PreviousSnapshot, sc.CutOff = n.snapshots.AcknowledgedSnapshot, n.store.CutOff
-	sc.Logger, sc.Registerer, sc.Expiry = n.componentLogger("xds"), n.registry, &n.expiry
-	sc.Network, sc.XDSAddrs, sc.TLSAddr = c.Network, splitList(c.XDSAddr), c.XDSTLSAddr
-	sc.CertFile, sc.KeyFile, sc.ClientCAFile = c.XDSCert, c.XDSKey, c.XDSClientCA
-	sc.Authenticator, sc.RequireCredentials = n.authenticator, c.requiresXDSCredentials()
+	sc.Snapshots = n.snapshots
+	sc.Store = n.store
+	sc.Resolver = resolver
+	sc.Tracker = n.tracker
+	sc.PreviousSnapshot = n.snapshots.AcknowledgedSnapshot
+	sc.CutOff = n.store.CutOff
+	sc.Logger = n.componentLogger("xds")
+	sc.Registerer = n.registry
+	sc.Expiry = &n.expiry
+	sc.Network = c.Network
+	sc.XDSAddrs = splitList(c.XDSAddr)
+	sc.TLSAddr = c.XDSTLSAddr
+	sc.CertFile = c.XDSCert
+	sc.KeyFile = c.XDSKey
+	sc.ClientCAFile = c.XDSClientCA
+	sc.Authenticator = n.authenticator
+	sc.RequireCredentials = c.requiresXDSCredentials()
 	sc.MaxStreams, sc.MaxConnections = c.MaxStreams, c.MaxStreams+sc.MaxConnections-sc.MaxStreams
 	n.serveAgents(&sc)
 	if n.xds, err = server.New(sc); err != nil {

@@ -167,7 +167,8 @@ func (e *Etcd) connect(ctx context.Context) (*clientv3.Client, error) {
 		if err != nil {
 			return nil, fmt.Errorf("read the password: %w", err)
 		}
-		config.Username, config.Password = e.User, password
+		config.Username = e.User
+		config.Password = password
 	}
 	return clientv3.New(config)
 }

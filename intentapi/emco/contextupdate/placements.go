@@ -109,7 +109,8 @@ func narrowPlacements(st *state.State, placements, needed []intent.Placement) (o
 			continue
 		}
 		placed := p.ClusterSelector()
-		p.Clusters, p.Selector = nil, nil
+		p.Clusters = nil
+		p.Selector = nil
 		for _, ref := range needed[i].Clusters {
 			cluster := st.Get(ref.Path())
 			if slices.Contains(placed.Clusters, ref) || cluster != nil && placed.Includes(cluster) {
@@ -149,7 +150,8 @@ func undo(ctx context.Context, changes map[intent.Path]groupChange) error {
 		if stored == nil || !samePlacements(stored, changes[group].new) {
 			return intent.Errorf(intent.Conflict, "another write has changed the placements of %s", document.Name(group))
 		}
-		stored.Placements, stored.AppContexts = changes[group].old.Placements, changes[group].old.AppContexts
+		stored.Placements = changes[group].old.Placements
+		stored.AppContexts = changes[group].old.AppContexts
 		return nil
 	})
 	return err

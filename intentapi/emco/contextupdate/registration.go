@@ -62,8 +62,11 @@ func (r *Registration) Observe(ctx context.Context, event *orchestratorpb.Lifecy
 		return err
 	}
 	var c controller
-	c.Metadata.Name, c.Metadata.Description = r.Controller, "Meshwright: Istio configuration for all clusters"
-	c.Spec.Host, c.Spec.Type, c.Spec.Priority = host, "action", r.Priority
+	c.Metadata.Name = r.Controller
+	c.Metadata.Description = "Meshwright: Istio configuration for all clusters"
+	c.Spec.Host = host
+	c.Spec.Type = "action"
+	c.Spec.Priority = r.Priority
 	if c.Spec.Port, err = strconv.Atoi(text); err != nil {
 		return fmt.Errorf("the port of %s must be a number", r.Addr)
 	}

@@ -118,7 +118,8 @@ func (k *keyValues) Range(_ context.Context, r *etcdserverpb.RangeRequest) (*etc
 	first, last := k.selectPairs(r.Key, r.RangeEnd)
 	out := &etcdserverpb.RangeResponse{Header: &etcdserverpb.ResponseHeader{Revision: k.revision}, Count: int64(last - first)}
 	if r.Limit > 0 && out.Count > r.Limit {
-		last, out.More = first+int(r.Limit), true
+		last = first + int(r.Limit)
+		out.More = true
 	}
 	for _, kv := range k.pairs[first:last] {
 		if r.KeysOnly {

@@ -21,7 +21,8 @@ func (o *Orchestrator) Sync(ctx context.Context, groups ...*Group) (err error) {
 		for _, id := range g.contexts {
 			status := map[string]string{}
 			for _, e := range o.queues[id] {
-				e.Status, status["Status"] = "Done", statusAfter[e.Event]
+				e.Status = "Done"
+				status["Status"] = statusAfter[e.Event]
 			}
 			root := "/context/" + id + "/"
 			err = errors.Join(err, o.writeQueue(ctx, id), o.put(ctx, map[string]any{

@@ -43,9 +43,13 @@ func Routes() (all []Route) {
 			continue
 		}
 		item := emco.Template(kind)
-		create, get, remove := writeResource, getObject, writeResource
+		create := writeResource
+		get := getObject
+		remove := writeResource
 		if kind == intent.KindProject {
-			create, get, remove = createProject, getProject, deleteProject
+			create = createProject
+			get = getProject
+			remove = deleteProject
 		}
 		add(http.MethodGet, path.Dir(item), kind, listObjects)
 		add(http.MethodPost, path.Dir(item), kind, create).WithFile = kind == intent.KindCluster

@@ -77,7 +77,8 @@ func (r *Request) decodeTransaction(operations []any) (writes []*emco.Write, _ e
 		if writes = append(writes, w); err == nil {
 			continue
 		}
-		p, into := problem.From(err), &form
+		p := problem.From(err)
+		into := &form
 		if p.Status == http.StatusUnprocessableEntity {
 			into = &values
 		}
@@ -102,7 +103,8 @@ func (r *Request) decodeTransaction(operations []any) (writes []*emco.Write, _ e
 // relative to the operation.
 func (r *Request) decodeOperation(item map[string]any) (*emco.Write, error) {
 	malformed := func(at, message string) error { return problem.Malformed(field.Violation{Field: at, Message: message}) }
-	method, url := intent.Method(item["method"].(string)), item["path"].(string)
+	method := intent.Method(item["method"].(string))
+	url := item["path"].(string)
 	switch _, hasBody := item["body"]; {
 	case !slices.Contains([]intent.Method{intent.Create, intent.Put, intent.Delete}, method):
 		return nil, malformed("/method", "must be POST, PUT or DELETE")

@@ -138,7 +138,8 @@ func (r *Request) commitWrites(writes []*emco.Write, options pipeline.Options, i
 
 	done.Warnings = append(done.Warnings, warnings...)
 	for i, source := range sources { // sources[i] <= i
-		done.Objects[source], done.Effects[source] = done.Objects[i], done.Effects[i]
+		done.Objects[source] = done.Objects[i]
+		done.Effects[source] = done.Effects[i]
 	}
 	return done, nil
 }
@@ -164,7 +165,8 @@ func ObjectResponse(done rest.Committed) (*rest.Response, error) {
 	// overwriting that change.
 	resp := &rest.Response{Status: http.StatusOK, Body: body, ETag: min(o.Revision(), done.Revision).String(), Revision: done.Revision}
 	if done.Effects[0] == intent.Created {
-		resp.Status, resp.Location = http.StatusCreated, emco.URLOf(o.Path)
+		resp.Status = http.StatusCreated
+		resp.Location = emco.URLOf(o.Path)
 	}
 	return resp, nil
 }

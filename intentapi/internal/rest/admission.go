@@ -119,7 +119,8 @@ func (r *Request) AddWatcher() (release func(), err error) {
 		r.server.metrics.watchers.Add(float64(n))
 	}
 	count(1)
-	r.IsLongLived, r.Context = true, r.untimed
+	r.IsLongLived = true
+	r.Context = r.untimed
 	r.leaveFlight()
 	return func() {
 		all.mu.Lock()

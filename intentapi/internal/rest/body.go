@@ -17,7 +17,8 @@ import (
 // ReadBody reads a request's body, JSON or YAML, as [manifest.DecodeJSON] returns
 // it. Its errors are problems of status 400, 413 and 415.
 func (r *Request) ReadBody() (any, error) {
-	source, isYAML := io.Reader(http.MaxBytesReader(r.Gin.Writer, r.Gin.Request.Body, r.server.MaxBody)), false
+	source := io.Reader(http.MaxBytesReader(r.Gin.Writer, r.Gin.Request.Body, r.server.MaxBody))
+	isYAML := false
 	var err error
 	if media, params, _ := mime.ParseMediaType(r.Gin.GetHeader("Content-Type")); r.Route.WithFile && media == "multipart/form-data" {
 		source, err = findMetadata(multipart.NewReader(source, params["boundary"]))

@@ -41,7 +41,8 @@ func withProvider(params gin.Params) gin.Params {
 	}
 	provider, name, isQualified := strings.Cut(segment, "~")
 	if !isQualified {
-		provider, name = intent.DefaultProvider, segment
+		provider = intent.DefaultProvider
+		name = segment
 	}
 	return gin.Params{{Key: "provider", Value: provider}, {Key: "cluster", Value: name}}
 }

@@ -53,7 +53,8 @@ func (r *Request) handle(handler Handler) (resp *Response, err error) {
 		if p := recover(); p != nil {
 			r.server.Logger.ErrorContext(r.Context, "request panicked",
 				"request_id", r.ID, "panic", fmt.Sprint(p), "stack", string(debug.Stack()))
-			resp, err = nil, problem.Internal()
+			resp = nil
+			err = problem.Internal()
 		}
 	}()
 	r.State = r.server.Store.State()

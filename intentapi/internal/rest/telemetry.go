@@ -97,7 +97,8 @@ func (s *Server) logRequest(r *Request, status int, took time.Duration, err erro
 	event := "request"
 	changed, isAudited := r.auditAttributes(status)
 	if isAudited {
-		event, level = "audit", max(level, slog.LevelInfo)
+		event = "audit"
+		level = max(level, slog.LevelInfo)
 	}
 	if !s.Logger.Enabled(r.Context, level) {
 		return

@@ -42,7 +42,8 @@ func LocateOperation(err error, ops []intent.Op) error {
 	for i := range ops { // a rejection from Istio's validation has only a path
 		if ops[i].Path == rejection.Path {
 			if op.Path != rejection.Path {
-				op, rejection.Op = ops[i], i
+				op = ops[i]
+				rejection.Op = i
 			}
 			break
 		}

@@ -29,7 +29,9 @@ func (r *Request) Submit(p *pipeline.Pipeline, operations pipeline.Operations, o
 	isRoutine := len(result.Changes)+len(result.Warnings) == 0 && rules.IsRegistration(p.Store.State(), result.Command)
 	isCommitted := err == nil && !options.DryRun
 	if (isCommitted && !isRoutine) || errors.Is(err, intent.ErrUnknownOutcome) {
-		r.hasWritten, r.written, r.writtenRevision = true, result.Command.Ops, result.Revision
+		r.hasWritten = true
+		r.written = result.Command.Ops
+		r.writtenRevision = result.Revision
 	}
 	return result, err
 }
@@ -40,7 +42,8 @@ func (r *Request) RecordOutcome(revision intent.Revision, err error) error {
 	if _, ok := errors.AsType[*intent.Error](err); ok || errors.Is(err, intent.ErrUnavailable) {
 		return err
 	}
-	r.hasWritten, r.writtenRevision = true, revision
+	r.hasWritten = true
+	r.writtenRevision = revision
 	if err != nil {
 		r.writtenRevision = 0
 		err = errors.Join(intent.ErrUnknownOutcome, err)
@@ -93,7 +96,8 @@ func (c *Committed) PendingResponse() *Response {
 		c.Preview.Running = c.Running
 		return &Response{Status: http.StatusOK, Body: c.Preview}
 	case c.Started != nil:
-		c.Started.Warnings, c.Started.Running = c.Warnings, c.Running
+		c.Started.Warnings = c.Warnings
+		c.Started.Running = c.Running
 		return &Response{Status: http.StatusAccepted, Body: c.Started, Location: "/v2/rollouts/" + c.Started.Name, Revision: c.Revision}
 	}
 	return nil

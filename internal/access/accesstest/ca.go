@@ -83,9 +83,11 @@ func (a *CA) sign(template *x509.Certificate) tls.Certificate {
 	if template.NotAfter.IsZero() {
 		template.NotBefore, template.NotAfter = time.Now().Add(-time.Minute), time.Now().Add(time.Hour)
 	}
-	parent, signer := a.pair.Leaf, a.pair.PrivateKey
+	parent := a.pair.Leaf
+	signer := a.pair.PrivateKey
 	if parent == nil {
-		parent, signer = template, key
+		parent = template
+		signer = key
 	}
 	der, err := x509.CreateCertificate(rand.Reader, template, parent, key.Public(), signer)
 	if err != nil {

@@ -85,7 +85,8 @@ func linePattern(line, words string) (pattern string, ids []string) {
 // identifiers that the page already shows.
 func (s *Session) newOutput(c *Command, output string) []string {
 	identifier := regexp.MustCompile(identifierPattern)
-	shown, real := identifier.FindAllString(strings.Join(c.Output, "\n"), -1), identifier.FindAllString(output, -1)
+	shown := identifier.FindAllString(strings.Join(c.Output, "\n"), -1)
+	real := identifier.FindAllString(output, -1)
 	if len(shown) == len(real) {
 		for i := range shown {
 			s.ids[shown[i]] = real[i]

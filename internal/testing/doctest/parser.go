@@ -43,7 +43,9 @@ func (p *Page) parseComment(first int, marks map[string]string) (last int, err e
 	if found == nil {
 		return last, nil
 	}
-	switch keyword, text := found[1], found[2]; {
+	keyword := found[1]
+	text := found[2]
+	switch {
 	case keyword == "new session":
 		p.steps = append(p.steps, step{kind: newShell})
 	case text == "":
@@ -59,7 +61,8 @@ func (p *Page) parseComment(first int, marks map[string]string) (last int, err e
 // parseBlock parses the fenced block that starts at line index first, and returns the index of its last line.
 func (p *Page) parseBlock(first int, marks map[string]string) (last int, err error) {
 	opening := fence.FindStringSubmatch(p.lines[first])
-	indent, language := opening[1], opening[3]
+	indent := opening[1]
+	language := opening[3]
 	b := &Block{file: p.file, line: first + 1, RunBy: marks["run by"], NotRun: marks["not run"]}
 	for last = first + 1; last < len(p.lines) && strings.TrimSpace(p.lines[last]) != opening[2]; last++ {
 		b.content += strings.TrimPrefix(p.lines[last], indent) + "\n"

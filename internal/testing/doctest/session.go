@@ -71,7 +71,9 @@ func NewSession(t *testing.T, cfg Config) *Session {
 	s.output = output
 	args := slices.Concat(cfg.Prefix, []string{"bash", "--noprofile", "--norc"})
 	s.shell = exec.Command(args[0], args[1:]...)
-	s.shell.Dir, s.shell.Stdout, s.shell.Stderr = s.Dir, w, w
+	s.shell.Dir = s.Dir
+	s.shell.Stdout = w
+	s.shell.Stderr = w
 	// Give the session its own contexts file, so that it does not use the developer's contexts.
 	contexts := []string{"MESHWRIGHT_CONTEXT=", "MESHWRIGHT_CONTEXTS_FILE=" + filepath.Join(t.TempDir(), "contexts.yaml")}
 	s.shell.Env = slices.Concat(os.Environ(), contexts, cfg.Env)

@@ -43,7 +43,8 @@ func ParseWrites(t testing.TB, text string) (writes [][]intent.Op) {
 		ops := DocumentOps(t, fields)
 		ops[0].State = cmp.Or(ops[0].State, &v1.ObjectState{CreatedAt: timeOfWrite(i)})
 		if slices.Contains(intent.PathsOf(write), ops[0].Path) {
-			writes, write = append(writes, write), nil
+			writes = append(writes, write)
+			write = nil
 		}
 		write = append(write, ops...)
 	}

@@ -115,7 +115,8 @@ func (b *FleetBuilder) group(g int) {
 	spec := &intent.GroupSpec{Namespace: fmt.Sprint("ns", b.roll("namespace", b.size.Namespaces))}
 	for _, app := range []string{"server", "web", "job"} {
 		p := intent.Placement{App: app}
-		first, n := b.roll(app+" from", b.size.Clusters), 1+b.roll(app+" on", 3)
+		first := b.roll(app+" from", b.size.Clusters)
+		n := 1 + b.roll(app+" on", 3)
 		for i := range n {
 			p.Clusters = append(p.Clusters, ClusterRefs((first+i)%b.size.Clusters)...)
 		}
@@ -293,7 +294,8 @@ func Shuffle(ops []intent.Op, roll Dice) []intent.Op {
 		out[i], out[j] = out[j], out[i]
 	}
 	for i, op := range out {
-		out[i], byPath[op.Path] = byPath[op.Path][0], byPath[op.Path][1:]
+		out[i] = byPath[op.Path][0]
+		byPath[op.Path] = byPath[op.Path][1:]
 	}
 	return out
 }

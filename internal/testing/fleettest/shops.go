@@ -105,7 +105,8 @@ func (c Chain) clusterSpec(path intent.Path, i int, domain, gatewayAddress strin
 	regions := []string{"north", "south", "east", "west"}
 	spec := &v1.ClusterSpec{Network: new(path.Name()), Region: regions[i%len(regions)], Authorities: []string{path.Name() + ".edge.example"}}
 	if c.HasTrustDomains {
-		spec.TrustDomain, spec.MeshCA = path.Name()+"."+domain, v1.CAFromHub
+		spec.TrustDomain = path.Name() + "." + domain
+		spec.MeshCA = v1.CAFromHub
 	}
 	if gatewayAddress != "" {
 		spec.Gateways = []v1.Gateway{{Name: "eastwestgateway", Role: v1.EastWest, Addresses: []string{gatewayAddress}}}

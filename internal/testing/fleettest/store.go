@@ -75,7 +75,8 @@ func (m *MemoryStore) Since(r intent.Revision) ([]state.Transaction, bool) {
 func (m *MemoryStore) Forget() {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	m.log, m.base = nil, m.state.Revision()
+	m.log = nil
+	m.base = m.state.Revision()
 }
 
 // WaitReady waits until Ready is closed.

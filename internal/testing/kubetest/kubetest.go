@@ -82,7 +82,8 @@ func (s *Server) SetFaults(faults ...Fault) {
 func (s *Server) Writes() (names []string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	names, s.writes = s.writes, nil
+	names = s.writes
+	s.writes = nil
 	slices.Sort(names)
 	return slices.Compact(names)
 }
@@ -124,7 +125,8 @@ func (s *Server) serve(w http.ResponseWriter, r *http.Request) {
 	code, body := s.respond(r)
 	if err, isError := body.(*apierrors.StatusError); isError {
 		status := err.Status()
-		status.APIVersion, status.Kind = "v1", "Status"
+		status.APIVersion = "v1"
+		status.Kind = "Status"
 		body = status
 	}
 	w.Header().Set("Content-Type", "application/json")

@@ -80,7 +80,8 @@ func (w *Network) Cut(hosts []string, broken func(from, to string) bool) {
 func (w *Network) whole(from, to string, done <-chan struct{}) bool {
 	for {
 		w.mu.Lock()
-		broken, changed := w.cut[[2]string{from, to}], w.changed
+		broken := w.cut[[2]string{from, to}]
+		changed := w.changed
 		w.mu.Unlock()
 		if !broken {
 			return true
@@ -248,7 +249,8 @@ func (p *byteQueue) until(t time.Time) { p.change(func() { p.deadline = t }) }
 func (p *byteQueue) take(most int, done <-chan struct{}) ([]byte, error) {
 	for {
 		p.mu.Lock()
-		got, deadline := p.bytes[:min(most, len(p.bytes))], p.deadline
+		got := p.bytes[:min(most, len(p.bytes))]
+		deadline := p.deadline
 		p.bytes = p.bytes[len(got):]
 		p.mu.Unlock()
 		if len(got) > 0 {

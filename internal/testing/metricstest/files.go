@@ -18,7 +18,8 @@ func CheckFiles(t *testing.T, registry *prometheus.Registry, pattern, page strin
 	t.Helper()
 	files := testfile.Glob(t, pattern)
 	metrics := describedMetrics(registry)
-	used, suffix := regexp.MustCompile(`\bmeshwright_[a-z_]+`), regexp.MustCompile(`_(bucket|count|sum)$`)
+	used := regexp.MustCompile(`\bmeshwright_[a-z_]+`)
+	suffix := regexp.MustCompile(`_(bucket|count|sum)$`)
 	for _, file := range files {
 		text := testfile.Read(t, file)
 		for _, name := range used.FindAllString(text, -1) {

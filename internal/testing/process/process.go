@@ -54,7 +54,8 @@ func (p *Process) Exec(t testing.TB, cmd *exec.Cmd) {
 		t.Fatalf("start %s: %v", cmd, err)
 	}
 	exited := make(chan struct{})
-	p.cmd, p.exited = cmd, exited
+	p.cmd = cmd
+	p.exited = exited
 	p.pid.Store(int64(cmd.Process.Pid))
 	go func() {
 		_ = cmd.Wait() // the result is available from ExitCode and the log

@@ -116,7 +116,9 @@ func (s *BoltStore) readChecksums() (checksums map[uint64]uint32, err error) {
 }
 
 func (s *BoltStore) openBolt(options bbolt.Options) (err error) {
-	options.Timeout, options.NoFreelistSync, options.FreelistType = lockTimeout, true, bbolt.FreelistMapType
+	options.Timeout = lockTimeout
+	options.NoFreelistSync = true
+	options.FreelistType = bbolt.FreelistMapType
 	s.bolt, err = raftboltdb.New(raftboltdb.Options{Path: s.path, NoSync: options.NoSync, BoltOptions: &options})
 	return err
 }
@@ -268,7 +270,8 @@ func (s *BoltStore) StoreLogs(logs []*raft.Log) error {
 	if err != nil {
 		return err
 	}
-	stored, changed := make([]*raft.Log, len(logs)), make(map[uint64]uint32, len(logs))
+	stored := make([]*raft.Log, len(logs))
+	changed := make(map[uint64]uint32, len(logs))
 	for i, l := range logs {
 		entry := *l // copy, because Raft continues to use the original
 		if s.Cipher != nil {
@@ -277,7 +280,8 @@ func (s *BoltStore) StoreLogs(logs []*raft.Log) error {
 			}
 		}
 		entry.Data = appendChecksum(entry.Data, entryContext(l))
-		stored[i], changed[l.Index] = &entry, binary.BigEndian.Uint32(entry.Data[len(entry.Data)-4:])
+		stored[i] = &entry
+		changed[l.Index] = binary.BigEndian.Uint32(entry.Data[len(entry.Data)-4:])
 	}
 	return s.commit(changed, func() error { return s.bolt.StoreLogs(stored) })
 }
@@ -296,7 +300,8 @@ func (s *BoltStore) DeleteRange(lo, hi uint64) error {
 		n := min(hi-lo+1, deleteBatch)
 		from := lo
 		if isTail {
-			from, hi = hi-n+1, hi-n
+			from = hi - n + 1
+			hi = hi - n
 		} else {
 			lo += n
 		}

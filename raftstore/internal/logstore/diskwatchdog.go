@@ -152,7 +152,8 @@ func (w *DiskWatchdog) DeleteRange(lo, hi uint64) error {
 	}
 	write := w.write
 	if hi >= last {
-		write, w.truncated = w.writeOrFail, true
+		write = w.writeOrFail
+		w.truncated = true
 	}
 	return write("truncate", func() error { return w.Store.DeleteRange(lo, hi) })
 }

@@ -112,7 +112,8 @@ func (c *pageChecker) checkPage(id uint64, bucket string) error {
 var errElements = errors.New("invalid element layout")
 
 func (c *pageChecker) checkElements(page []byte, bucket string) error {
-	kind, count := binary.NativeEndian.Uint16(page[8:]), int(binary.NativeEndian.Uint16(page[10:]))
+	kind := binary.NativeEndian.Uint16(page[8:])
+	count := int(binary.NativeEndian.Uint16(page[10:]))
 	at := headSize + count*elementSize // the offset of the next key
 	if kind != branchPage && kind != leafPage || at > len(page) {
 		return errElements
@@ -139,7 +140,8 @@ func (c *pageChecker) checkElements(page []byte, bucket string) error {
 		if order := bytes.Compare(key, c.last); order < 0 || order == 0 && i > 0 {
 			return errElements
 		}
-		c.last, at = key, value+valueSize
+		c.last = key
+		at = value + valueSize
 		var err error
 		switch {
 		case kind == branchPage:

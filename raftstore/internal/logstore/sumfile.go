@@ -94,7 +94,8 @@ func (f *sumFile) commit(changed map[uint64]uint32, transact func() error) error
 		return err
 	}
 
-	f.tx, f.sum = f.tx+1, r.After
+	f.tx = f.tx + 1
+	f.sum = r.After
 	for index, c := range changed {
 		if f.checksums[index] = c; c == 0 {
 			delete(f.checksums, index)

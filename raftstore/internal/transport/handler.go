@@ -15,8 +15,10 @@ import (
 // It accepts HTTP/1 only for Raft streams, because on an address without TLS, a web page could make a visitor's
 // browser send HTTP/1 requests here (DNS rebinding).
 func (t *Transport) checkRequest(w http.ResponseWriter, r *http.Request) {
-	receiver, protocol := r.Header.Get(receiverHeader), r.Header.Get(protocolHeader)
-	own, sender := t.StoreID(), r.Header.Get(storeHeader)
+	receiver := r.Header.Get(receiverHeader)
+	protocol := r.Header.Get(protocolHeader)
+	own := t.StoreID()
+	sender := r.Header.Get(storeHeader)
 	isForOtherNode := receiver != "" && receiver != string(t.NodeID)
 	isFromOtherStore := own != "" && sender != "" && own != sender
 	switch {
@@ -44,7 +46,9 @@ func (t *Transport) Handle(pattern string, handler http.HandlerFunc) {
 // store.
 func (t *Transport) HandleMembers(pattern string, handler http.HandlerFunc) {
 	t.Handle(pattern, func(w http.ResponseWriter, r *http.Request) {
-		if own, sender := t.StoreID(), r.Header.Get(storeHeader); own == "" || own != sender {
+		own := t.StoreID()
+		sender := r.Header.Get(storeHeader)
+		if own == "" || own != sender {
 			t.refuse(w, r, http.StatusForbidden, "this node belongs to store %q, not to store %q", own, sender)
 			return
 		}
@@ -68,7 +72,8 @@ func HandleJSON[Request any](handle func(context.Context, Request) (response any
 
 // refuse responds with a reason, which both nodes log.
 func (t *Transport) refuse(w http.ResponseWriter, r *http.Request, status int, format string, args ...any) {
-	reason, sender := truncate(fmt.Sprintf(format, args...)), truncate(r.Header.Get(senderHeader))
+	reason := truncate(fmt.Sprintf(format, args...))
+	sender := truncate(r.Header.Get(senderHeader))
 	if t.limiter.Allow(sender + reason) {
 		t.log.Warn("refused a request from another node", "peer", r.RemoteAddr, "node", sender, "path", r.URL.Path, "reason", reason)
 	}

@@ -18,7 +18,8 @@ func (t *Transport) useTLS(current func() *tls.Config) {
 		MinVersion: tls.VersionTLS13,
 		GetConfigForClient: func(hello *tls.ClientHelloInfo) (*tls.Config, error) {
 			c := current().Clone()
-			c.MinVersion, c.ClientAuth = tls.VersionTLS13, tls.RequireAnyClientCert
+			c.MinVersion = tls.VersionTLS13
+			c.ClientAuth = tls.RequireAnyClientCert
 			c.VerifyConnection = func(state tls.ConnectionState) error {
 				err := verifyPeerCertificate(state, c.ClientCAs)
 				peer := hello.Conn.RemoteAddr().String()

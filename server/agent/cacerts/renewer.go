@@ -66,7 +66,8 @@ func (r *Renewer) Reconcile(ctx context.Context, version string, observed *inten
 	}
 	facts := s.facts()
 	if err := cmp.Or(r.failure, err); err != nil {
-		facts.Message, facts.HasWrongClock = err.Error(), errors.Is(err, errWrongClock)
+		facts.Message = err.Error()
+		facts.HasWrongClock = errors.Is(err, errWrongClock)
 	}
 	return facts
 }

@@ -64,14 +64,16 @@ func (r callRecord) key(from netip.Addr, known endpoints) (k intent.FailedCallKe
 	reporter := known[from]
 	source, _ := netip.ParseAddr(r["src"])
 	destination, _ := netip.ParseAddrPort(r["dst"])
-	k.Reporter, k.Port = reporter.pods, int(destination.Port())
+	k.Reporter = reporter.pods
+	k.Port = int(destination.Port())
 
 	// A sidecar's outgoing calls come from its own pod.
 	isOwn := func(a netip.Addr) bool { return a == from || a.Is4() != from.Is4() && known[a] == reporter }
 	k.IsIncoming = !reporter.isGateway && isOwn(destination.Addr())
 	k.Reason = r.reason(k.IsIncoming)
 	if methodRE.MatchString(r["method"]) {
-		k.Method, k.Path = r["method"], generalizePath(r["path"])
+		k.Method = r["method"]
+		k.Path = generalizePath(r["path"])
 	}
 
 	peer := destination.Addr()
@@ -88,9 +90,11 @@ func (r callRecord) key(from netip.Addr, known endpoints) (k intent.FailedCallKe
 	switch e, isKnown := known[peer]; {
 	case reporter.isGateway:
 	case isKnown && e.service == "":
-		k.Peer, k.IsPeerNode = e.pods, e == endpoint{}
+		k.Peer = e.pods
+		k.IsPeerNode = e == endpoint{}
 	case !k.IsIncoming && peer.IsValid():
-		k.Host, k.Address = e.service, peer.WithZone("").String()
+		k.Host = e.service
+		k.Address = peer.WithZone("").String()
 	}
 	return k, ""
 }

@@ -73,7 +73,9 @@ func (t *callTable) add(k intent.FailedCallKey, trustDomain string, now time.Tim
 	if e := t.entryFor(k, now); e != nil {
 		e.minutes = e.recentMinutes(now) | 1
 		e.hasOtherDomains = e.hasOtherDomains || e.count > 0 && e.trustDomain != trustDomain
-		e.trustDomain, e.count, e.lastSeen = trustDomain, e.count+1, now
+		e.trustDomain = trustDomain
+		e.count = e.count + 1
+		e.lastSeen = now
 		e.history.add(now)
 	}
 }
@@ -87,7 +89,9 @@ func (t *callTable) entryFor(k intent.FailedCallKey, now time.Time) *callEntry {
 		t.expire(k.Reporter, now.Add(-staleCallAge))
 	}
 	if len(t.workloads[k.Reporter]) >= maxDetailedCalls || t.size >= intent.MaxFailedCalls/2 {
-		k.Method, k.Path, k.Address = "", "", ""
+		k.Method = ""
+		k.Path = ""
+		k.Address = ""
 	}
 
 	own := t.workloads[k.Reporter]
@@ -175,7 +179,8 @@ func (t *callTable) restartDenials() {
 	for _, entries := range t.workloads {
 		for k, e := range entries {
 			if k.Reason == intent.FailureDenied {
-				e.minutes, e.isPersistent = 0, false
+				e.minutes = 0
+				e.isPersistent = false
 				e.history.restart()
 			}
 		}

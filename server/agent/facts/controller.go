@@ -36,7 +36,8 @@ type stalledController struct {
 // summary returns nil unless the controller is stalled. The status of a StatefulSet counts a pod that is still
 // terminating, which the controller can't replace yet.
 func (o controllerObject) summary() *stalledController {
-	wanted, existing := o.Spec.Replicas+o.Status.DesiredNumberScheduled, o.Status.Replicas+o.Status.CurrentNumberScheduled
+	wanted := o.Spec.Replicas + o.Status.DesiredNumberScheduled
+	existing := o.Status.Replicas + o.Status.CurrentNumberScheduled
 	if wanted == 0 || existing > 0 || o.Metadata.DeletionTimestamp != "" {
 		return nil
 	}
@@ -51,20 +52,25 @@ type stallTracker struct {
 // addStalledControllers updates the facts of the services that have no pods. It watches the controllers of a
 // namespace only while the namespace has such a service.
 func (t *stallTracker) addStalledControllers(ctx context.Context, v *view, workloads []intent.WorkloadFacts, now time.Time) (err error) {
-	stalled, since := map[string][]stalledController{}, map[intent.Workload]time.Time{}
+	stalled := map[string][]stalledController{}
+	since := map[intent.Workload]time.Time{}
 	for i := range workloads {
-		f, w := &workloads[i], workloads[i].Workload
+		f := &workloads[i]
+		w := workloads[i].Workload
 		if w.Service == "" || w.IsGateway || len(f.Pods) > 0 {
 			continue
 		}
 		if _, isRead := stalled[w.Namespace]; !isRead {
 			list, readErr := v.readStalledControllers(ctx, w.Namespace)
-			stalled[w.Namespace], err = list, cmp.Or(err, readErr)
+			stalled[w.Namespace] = list
+			err = cmp.Or(err, readErr)
 		}
-		list, s := stalled[w.Namespace], selectorOf(w)
+		list := stalled[w.Namespace]
+		s := selectorOf(w)
 		if j := slices.IndexFunc(list, func(c stalledController) bool { return s.matches(c.labels) }); j >= 0 {
 			since[w] = cmp.Or(t.since[w], now)
-			f.StalledController, f.IsStarting = list[j].name, now.Sub(since[w]) < createGrace
+			f.StalledController = list[j].name
+			f.IsStarting = now.Sub(since[w]) < createGrace
 		}
 	}
 	t.since = since

@@ -69,7 +69,8 @@ func (h handshake) run(ctx context.Context, timeout time.Duration) (intent.Probe
 
 // verify checks the certificate as a caller's sidecar does. A root at the end of the chain is not trusted.
 func (h handshake) verify(chain []*x509.Certificate) (intent.ProbeResult, error) {
-	leaf, intermediates := chain[0], x509.NewCertPool()
+	leaf := chain[0]
+	intermediates := x509.NewCertPool()
 	for _, c := range chain[1:] {
 		intermediates.AddCert(c)
 	}

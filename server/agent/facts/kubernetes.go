@@ -89,7 +89,8 @@ func (v *view) readCluster(ctx context.Context, workloads []intent.Workload, mes
 	istioPods, podsErr := v.readIstioPods(ctx)
 	for _, p := range withoutImpostors(activePods(istioPods), meshes) {
 		if p.istiod != nil {
-			c.istiods, c.istiodPods = append(c.istiods, *p.istiod), append(c.istiodPods, p)
+			c.istiods = append(c.istiods, *p.istiod)
+			c.istiodPods = append(c.istiodPods, p)
 		} else {
 			c.ztunnels[p.node] = append(c.ztunnels[p.node], p)
 		}
@@ -107,7 +108,9 @@ func (v *view) readCluster(ctx context.Context, workloads []intent.Workload, mes
 		c.localities = append(c.localities, n.locality)
 		c.nodeAddresses = append(c.nodeAddresses, n.addresses...)
 	}
-	c.istiods, c.localities, c.nodeAddresses = distinct(c.istiods), distinct(c.localities), distinct(c.nodeAddresses)
+	c.istiods = distinct(c.istiods)
+	c.localities = distinct(c.localities)
+	c.nodeAddresses = distinct(c.nodeAddresses)
 
 	namespaces, namespacesErr := watched[namespaceObject](ctx, v, "namespaces", nil)
 	for _, n := range namespaces {

@@ -103,7 +103,8 @@ func (n *namespace) serviceFacts(w intent.Workload, s *service, pods []*pod, nod
 	out := &intent.ServiceFacts{IsHeadless: s.Spec.ClusterIP == "None", HasUnselectedPods: len(n.unselected[w.Selector]) > 0}
 	var selected []*pod
 	if len(s.Spec.Selector) > 0 { // without a selector, the Service's owner manages the endpoints
-		ofService, ofWorkload := newSelector(s.Spec.Selector), selectorOf(w)
+		ofService := newSelector(s.Spec.Selector)
+		ofWorkload := selectorOf(w)
 		selected = n.selectPods(ofService)
 		out.MissesPods = len(pods) > 0 && !slices.ContainsFunc(pods, ofService.selects)
 		out.HasOtherPods = slices.ContainsFunc(selected, func(p *pod) bool { return !ofWorkload.selects(p) })

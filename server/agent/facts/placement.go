@@ -47,7 +47,8 @@ func interleaveNamespaces(names []serviceName) []serviceName {
 	slices.SortFunc(names, func(a, b serviceName) int {
 		return cmp.Or(cmp.Compare(a.namespace, b.namespace), cmp.Compare(a.name, b.name))
 	})
-	rank, count := map[serviceName]int{}, map[string]int{}
+	rank := map[serviceName]int{}
+	count := map[string]int{}
 	for _, s := range names {
 		rank[s] = count[s.namespace]
 		count[s.namespace]++

@@ -112,7 +112,8 @@ type containerStatus struct {
 // summary returns the pod's summary, or nil if the pod has finished, or is terminating and is not an istiod.
 func (p podObject) summary() *pod {
 	m := p.Metadata
-	isIstiod, isTerminating := m.Labels["app"] == "istiod", m.DeletionTimestamp != ""
+	isIstiod := m.Labels["app"] == "istiod"
+	isTerminating := m.DeletionTimestamp != ""
 	if isTerminating && !isIstiod || p.Status.Phase == "Succeeded" || p.Status.Phase == "Failed" {
 		return nil
 	}
@@ -123,7 +124,8 @@ func (p podObject) summary() *pod {
 	}
 	out.ip = p.Status.PodIP
 	if isIstiod {
-		out.istiod, out.isTerminating = new(p.istiodFacts()), isTerminating
+		out.istiod = new(p.istiodFacts())
+		out.isTerminating = isTerminating
 	}
 	for _, c := range slices.Concat(p.Spec.Containers, p.Spec.InitContainers) {
 		for _, port := range c.Ports {
@@ -198,7 +200,8 @@ func (p podObject) facts() intent.PodFacts {
 		HasInjectionLabel: labels["sidecar.istio.io/inject"] == "true" || labels[revisionLabel] != "",
 	}
 	if proxy, ok := p.container(proxyContainer); ok {
-		out.DataPlane, out.DNSCapture = v1.Sidecar, isTrue(proxy.variable(dnsCaptureVariable))
+		out.DataPlane = v1.Sidecar
+		out.DNSCapture = isTrue(proxy.variable(dnsCaptureVariable))
 		out.AcceptsHBONE = labels[tunnelLabel] == "http"
 	} else if p.Metadata.Annotations.Redirection == "enabled" {
 		out.DataPlane = v1.Ambient

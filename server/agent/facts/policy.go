@@ -26,7 +26,8 @@ func (t policyTarget) foreignPolicies(seen istiod.Observation) (out []intent.Pol
 	hasAllow := false
 	for _, p := range seen.ForeignPolicies {
 		if applies(p) {
-			out, hasAllow = append(out, p.PolicyFacts), hasAllow || p.Action == "ALLOW"
+			out = append(out, p.PolicyFacts)
+			hasAllow = hasAllow || p.Action == "ALLOW"
 		}
 	}
 	return distinct(out), hasAllow && slices.ContainsFunc(seen.ManagedAllows, applies)

@@ -87,7 +87,8 @@ func (r *prober) update(ctx context.Context, planned []plannedProbe, c probeCond
 		r.running--
 	}
 
-	isPlanned, remote := map[probeKey]bool{}, 0
+	isPlanned := map[probeKey]bool{}
+	remote := 0
 	for _, want := range planned {
 		isPlanned[want.probeKey] = true
 		if want.isRemote() {
@@ -116,7 +117,8 @@ func (r *prober) update(ctx context.Context, planned []plannedProbe, c probeCond
 }
 
 func (r *prober) start(ctx context.Context, p *probe, h handshake) {
-	r.running, p.isRunning = r.running+1, true
+	r.running = r.running + 1
+	p.isRunning = true
 	go func() {
 		result, err := r.run(ctx, h)
 		r.results <- probeAttempt{p, result, err}
@@ -163,13 +165,18 @@ func (p *probe) record(result intent.ProbeResult, err error, now time.Time) {
 		} else if !p.verifiedAt.IsZero() {
 			result = intent.ProbeVerified // the connection confirms the last handshake
 		}
-		p.failures, p.facts.Result, p.facts.Message, p.facts.FailingSince = 0, result, "", time.Time{}
+		p.failures = 0
+		p.facts.Result = result
+		p.facts.Message = ""
+		p.facts.FailingSince = time.Time{}
 	} else {
 		if p.failures++; p.failures == 1 {
 			p.firstError = now
 		}
 		if p.failures >= failureThreshold && p.facts.Result != result { // the text of an error may differ each time
-			p.facts.Result, p.facts.Message, p.facts.FailingSince = result, errorText(err), p.firstError.UTC().Truncate(time.Second)
+			p.facts.Result = result
+			p.facts.Message = errorText(err)
+			p.facts.FailingSince = p.firstError.UTC().Truncate(time.Second)
 		}
 		if result == intent.ProbeNoConnection {
 			interval = localInterval // the attempt costs little
@@ -177,7 +184,8 @@ func (p *probe) record(result intent.ProbeResult, err error, now time.Time) {
 		interval = min(interval, firstRetry<<min(p.failures-1, 10))
 	}
 
-	p.isRunning, p.triedAt = false, now
+	p.isRunning = false
+	p.triedAt = now
 	p.dueAt = now.Add(interval - rand.N(interval/5)) //nolint:gosec // jitter
 }
 

@@ -52,7 +52,8 @@ func (t *proxyTracker) observe(seen istiod.Observation, now time.Time) {
 		t.startedAt = now
 	}
 	if seen.Err == nil && seen.Version != t.version {
-		t.version, t.changedAt = seen.Version, now
+		t.version = seen.Version
+		t.changedAt = now
 	}
 }
 
@@ -78,7 +79,8 @@ func (t *proxyTracker) check(p *pod, seen istiod.Observation, now time.Time) (no
 		}
 		return none
 	case status.IsSynced:
-		record.syncedVersion, record.graceEnd = t.version, time.Time{}
+		record.syncedVersion = t.version
+		record.graceEnd = time.Time{}
 		return none
 	case record.graceEnd.IsZero():
 		record.graceEnd = now.Add(proxyGrace)

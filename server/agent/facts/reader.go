@@ -82,7 +82,8 @@ func (r *Reader) Read(ctx context.Context, workloads []intent.Workload, seen ist
 		out.Meshes = append(out.Meshes, newMeshFacts(c, len(r.roots.Current) == 1))
 	}
 	out.Meshes = distinct(out.Meshes)
-	out.FailedCalls, out.ReceivesFailedCalls = r.receiver.calls.summarize(now), r.receiver.isServing.Load()
+	out.FailedCalls = r.receiver.calls.summarize(now)
+	out.ReceivesFailedCalls = r.receiver.isServing.Load()
 	return out
 }
 
@@ -123,7 +124,8 @@ func (r *Reader) addKubernetesFacts(ctx context.Context, out *intent.ClusterFact
 		out.IsRetrying = now.Sub(r.readAt) < retryPeriod
 		return
 	}
-	r.readAt, r.latest = now, c
+	r.readAt = now
+	r.latest = c
 	if r.receiver.isServing.Load() {
 		r.receiver.endpoints.Store(new(c.endpoints(workloads)))
 	}
@@ -137,7 +139,8 @@ func (r *Reader) addKubernetesFacts(ctx context.Context, out *intent.ClusterFact
 		if err == nil {
 			addError(out, "the agent can't store the history of the mesh's root certificates", r.roots.update(roots, now))
 		}
-		k.Roots, k.Network = roots.fingerprints, c.labels[k.Istiods[0].Namespace].network
+		k.Roots = roots.fingerprints
+		k.Network = c.labels[k.Istiods[0].Namespace].network
 		c.roots = roots.pem
 	}
 
@@ -153,7 +156,8 @@ func (r *Reader) addKubernetesFacts(ctx context.Context, out *intent.ClusterFact
 	}
 	r.proxies.prune(now)
 	if k.Routing = c.routingFacts(seen); !intent.IsRoutingWithinLimits(k.Routing) {
-		k.Routing, k.OmitsRouting = nil, true
+		k.Routing = nil
+		k.OmitsRouting = true
 	}
 	addError(out, "the agent can't list the cluster's Services", v.addUnplaced(ctx, k, c, workloads))
 	addError(out, "the agent can't read why a service has no pods", r.stalls.addStalledControllers(ctx, v, k.Workloads, now))
@@ -166,7 +170,8 @@ func (r *Reader) readWorkload(c *cluster, w intent.Workload, seen istiod.Observa
 	out := n.workloadFacts(w, pods, c.nodeAddresses, now)
 	out.Proxies = r.proxies.problems(c.proxiesOf(pods), seen, r.roots.hasOldRoot, now)
 	out.ProxyReleases = proxyReleases(c.proxiesOf(pods), seen)
-	out.Waypoint, out.Ztunnel = n.waypointOutage(w, now), c.ztunnelOutage(pods, now)
+	out.Waypoint = n.waypointOutage(w, now)
+	out.Ztunnel = c.ztunnelOutage(pods, now)
 	if w.Service == "" {
 		return out
 	}
@@ -200,14 +205,17 @@ func Encode(f *intent.ClusterFacts) ([]byte, error) {
 	for {
 		data, err := intent.CBOREncoding.Marshal(f)
 		if k := f.Kubernetes; len(data) > intent.MaxFactsBytes && k != nil && len(k.OtherServices)+len(k.Unplaced) > 0 {
-			k.OtherServices, k.Unplaced, k.OmitsServices = k.OtherServices[:len(k.OtherServices)/2], k.Unplaced[:len(k.Unplaced)/2], true
+			k.OtherServices = k.OtherServices[:len(k.OtherServices)/2]
+			k.Unplaced = k.Unplaced[:len(k.Unplaced)/2]
+			k.OmitsServices = true
 			continue
 		}
 		if err != nil || len(data) <= intent.MaxFactsBytes || f.Kubernetes == nil || len(f.Kubernetes.Workloads) == 0 {
 			return data, err
 		}
 		if k := f.Kubernetes; len(k.Routing) > 0 { // a part of the list would suggest the wrong precedence
-			k.Routing, k.OmitsRouting = nil, true
+			k.Routing = nil
+			k.OmitsRouting = true
 			continue
 		}
 		if len(f.FailedCalls) > 0 {

@@ -71,7 +71,8 @@ func (r *receiver) Export(ctx context.Context, in *logs.ExportLogsServiceRequest
 		return &logs.ExportLogsServiceResponse{}, nil
 	}
 
-	now, record := time.Now(), callRecord{}
+	now := time.Now()
+	record := callRecord{}
 	for _, resource := range in.ResourceLogs {
 		for _, scope := range resource.ScopeLogs {
 			for _, entry := range scope.LogRecords {

@@ -97,7 +97,9 @@ func (c *cluster) describeRouting(o *istiod.RoutingObject, domain string, declar
 		}
 		return slices.Compact(slices.Sorted(slices.Values(out)))
 	}
-	f.Hosts, f.Gateways, f.Destinations = declaredAmong(o.Hosts), nil, nil
+	f.Hosts = declaredAmong(o.Hosts)
+	f.Gateways = nil
+	f.Destinations = nil
 	for _, name := range o.Gateways {
 		if selector := gateways[name]; selector != "" && !f.IsManaged {
 			f.Gateways = append(f.Gateways, selector)

@@ -80,7 +80,8 @@ func (v *view) stopUnusedWatches() {
 func (w *watch) publish(summaries map[string]any, err error) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.summaries, w.err = summaries, err
+	w.summaries = summaries
+	w.err = err
 	w.started()
 }
 

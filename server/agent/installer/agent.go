@@ -50,7 +50,8 @@ func (i *Installer) checkAgent(o metav1.Object) error {
 // checkOwner returns an error if the live object belongs to another tool. isOurs reports whether the object is
 // owned by this installer or by an installer that it takes over from, or is a generated object without an owner.
 func (a *application) checkOwner(kind string, live metav1.Object) (isOurs bool, err error) {
-	appliedBy, partOf := live.GetLabels()[appliedByLabel], live.GetLabels()[partOfLabel]
+	appliedBy := live.GetLabels()[appliedByLabel]
+	partOf := live.GetLabels()[partOfLabel]
 	if appliedBy != "" && appliedBy != a.record.id() {
 		if !a.canTakeOver() || live.GetAnnotations()[agentAnnotation] != "" && !a.isOfAgent(live) {
 			return false, errors.New("the object is managed by another installer or agent: stop it, and use its namespace")

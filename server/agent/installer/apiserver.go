@@ -45,7 +45,8 @@ type APIServer struct {
 // NewAPIServer returns a client for the API server in config. It makes no requests.
 func NewAPIServer(config *rest.Config) (*APIServer, error) {
 	c := dynamic.ConfigFor(config)
-	c.Timeout, c.WarningHandlerWithContext = requestTimeout, rest.NoWarnings{}
+	c.Timeout = requestTimeout
+	c.WarningHandlerWithContext = rest.NoWarnings{}
 	c.QPS = -1 // maxRequests limits the load
 	c.Wrap(func(next http.RoundTripper) http.RoundTripper { return creationRecorder{next} })
 	client, err := rest.UnversionedRESTClientFor(c)

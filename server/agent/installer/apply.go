@@ -102,7 +102,10 @@ func (i *Installer) apply(ctx context.Context, b *Bundle, dryRun bool) ([]Result
 	if i.isPaused = pause != nil; i.isPaused {
 		return []Result{*pause}, nil
 	}
-	last.cluster, last.position, last.etag, last.digest = i.Cluster, b.Position, b.ETag, digest
+	last.cluster = i.Cluster
+	last.position = b.Position
+	last.etag = b.ETag
+	last.digest = digest
 	if !dryRun { // first, so that no object is forgotten if the installer is killed
 		if err := last.save(ctx, i.api); err != nil {
 			return nil, err
@@ -173,11 +176,15 @@ func (i *Installer) forgetObjects(b *Bundle) {
 
 // listApplied lists the objects from earlier rounds, and returns the objects that are no longer in the bundle.
 func (a *application) listApplied(ctx context.Context) (extraneous []*unstructured.Unstructured, err error) {
-	a.listed, a.unreadable, a.waypointLabels = map[objectKey]fingerprint{}, map[scope]error{}, map[objectKey]string{}
-	versions, wanted := map[schema.GroupKind]string{}, map[objectKey]*unstructured.Unstructured{}
+	a.listed = map[objectKey]fingerprint{}
+	a.unreadable = map[scope]error{}
+	a.waypointLabels = map[objectKey]string{}
+	versions := map[schema.GroupKind]string{}
+	wanted := map[objectKey]*unstructured.Unstructured{}
 	for _, o := range a.bundle.Objects {
 		kind := o.GroupVersionKind()
-		versions[kind.GroupKind()], wanted[keyOf(o)] = kind.Version, o
+		versions[kind.GroupKind()] = kind.Version
+		wanted[keyOf(o)] = o
 	}
 	a.wanted = wanted
 	var rejection error
@@ -193,7 +200,8 @@ func (a *application) listApplied(ctx context.Context) (extraneous []*unstructur
 		}
 		switch {
 		case wanted[key] != nil:
-			a.listed[key], a.waypointLabels[key] = fingerprintOf(live), live.GetLabels()[useWaypointLabel]
+			a.listed[key] = fingerprintOf(live)
+			a.waypointLabels[key] = live.GetLabels()[useWaypointLabel]
 		case a.bundle.Incomplete[key.GroupKind] != nil:
 		case isApplied:
 			extraneous = append(extraneous, referenceTo(kind, live))
@@ -258,9 +266,11 @@ func (a *application) resultOf(o *unstructured.Unstructured, err error) Result {
 	case r.outage != nil:
 		r.Message = r.outage.reason
 	case errors.Is(err, errWaypointNotReady), errors.Is(err, errNoService):
-		r.Message, r.awaitsService = err.Error(), errors.Is(err, errNoService)
+		r.Message = err.Error()
+		r.awaitsService = errors.Is(err, errNoService)
 	default:
-		r.Effect, r.Message = Failed, describeFailure(o, err)
+		r.Effect = Failed
+		r.Message = describeFailure(o, err)
 	}
 	return r
 }
@@ -296,7 +306,9 @@ func (a *application) add(o *unstructured.Unstructured, r Result, err error) err
 	if isFatal(err) {
 		return err
 	}
-	r.Kind, r.Namespace, r.Name = o.GetKind(), o.GetNamespace(), o.GetName()
+	r.Kind = o.GetKind()
+	r.Namespace = o.GetNamespace()
+	r.Name = o.GetName()
 	if err != nil {
 		r = a.resultOf(o, err)
 	}
@@ -311,7 +323,8 @@ func (a *application) add(o *unstructured.Unstructured, r Result, err error) err
 func byOrder(objects []*unstructured.Unstructured) [][]*unstructured.Unstructured {
 	groups := make([][]*unstructured.Unstructured, stepOf(resource.TypeCount)+1)
 	for _, o := range objects {
-		kind, step := o.GroupVersionKind(), stepOf(resource.TypeCount)
+		kind := o.GroupVersionKind()
+		step := stepOf(resource.TypeCount)
 		switch t, ok := resource.TypeByGroupKind(kind.Group, kind.Kind); {
 		case !ok:
 		case isPolicyFilter(o):
@@ -389,14 +402,16 @@ func (a *application) reconcileObject(ctx context.Context, o *unstructured.Unstr
 	if live == nil && onlyLabelsService(o) {
 		return Result{}, errNoService
 	}
-	isOurs, isEqual := live == nil, false
+	isOurs := live == nil
+	isEqual := false
 	if live != nil {
 		if isOurs, err = a.checkOwner(key.Kind, live); err != nil {
 			return Result{}, err
 		}
 		isEqual = a.stateOf(o, live, isOurs) == cmp.Or(last.state, a.record.stateOf(key))
 	}
-	after, effect := live, Unchanged
+	after := live
+	effect := Unchanged
 	if !isEqual {
 		if after, effect, err = a.applyObject(ctx, o, live, isOurs); err != nil {
 			return Result{}, err
@@ -432,7 +447,8 @@ func (a *application) reconcileObject(ctx context.Context, o *unstructured.Unstr
 // stateOf returns a hash of the manifest o, and of everything in the live object that applying o could change. A
 // direct comparison of the two could not tell the API server's defaults from added or obsolete fields.
 func (a *application) stateOf(o, live *unstructured.Unstructured, isOurs bool) string {
-	wanted, content := a.withLabels(o, live, isOurs), contentOf(live)
+	wanted := a.withLabels(o, live, isOurs)
+	content := contentOf(live)
 	if onlyLabelsService(o) {
 		content = nil
 	}

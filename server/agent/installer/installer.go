@@ -145,10 +145,13 @@ const maxPendingPause = 10 * time.Second
 func (i *Installer) Run(ctx context.Context) {
 	var loops sync.WaitGroup
 	defer loops.Wait()
-	bundles, tried, reports := make(chan *Bundle), make(chan struct{}, 1), make(chan *round, 1)
+	bundles := make(chan *Bundle)
+	tried := make(chan struct{}, 1)
+	reports := make(chan *round, 1)
 	loops.Go(func() { i.fetchBundles(ctx, bundles, tried) })
 	loops.Go(func() { i.sendReports(ctx, reports) })
-	unavailable, failed := backoff.New(time.Second, maxRetry), backoff.New(time.Second, i.Interval)
+	unavailable := backoff.New(time.Second, maxRetry)
+	failed := backoff.New(time.Second, i.Interval)
 	var bundle, accepted *Bundle
 	var due <-chan time.Time
 	for {
@@ -196,7 +199,8 @@ func (i *Installer) Run(ctx context.Context) {
 			unavailable.Reset()
 			failed.Reset()
 		}
-		due, r.repairs = time.After(pause), slices.Clone(i.repairs)
+		due = time.After(pause)
+		r.repairs = slices.Clone(i.repairs)
 		i.recordRound(r, pause)
 		select {
 		case <-reports: // discard the stale report
@@ -216,7 +220,8 @@ type round struct {
 
 // fetchBundles sends each new bundle, and waits until a round has tried it.
 func (i *Installer) fetchBundles(ctx context.Context, bundles chan<- *Bundle, tried <-chan struct{}) {
-	retry, etag := backoff.New(time.Second, maxRetry), ""
+	retry := backoff.New(time.Second, maxRetry)
+	etag := ""
 	for ctx.Err() == nil {
 		bundle, err := i.Source.Fetch(ctx, etag)
 		if err != nil {

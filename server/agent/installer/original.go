@@ -9,7 +9,8 @@ import (
 // Original returns o without the labels and annotations that an installer added, if o was created by another
 // tool. It returns any other object unchanged.
 func Original(o *unstructured.Unstructured) *unstructured.Unstructured {
-	labels, annotations := o.GetLabels(), o.GetAnnotations()
+	labels := o.GetLabels()
+	annotations := o.GetAnnotations()
 	if labels[appliedByLabel] == "" || labels[appliedByLabel] == labels[partOfLabel] {
 		return o
 	}

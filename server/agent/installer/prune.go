@@ -143,9 +143,11 @@ func (a *application) forgetKinds(extraneous []*unstructured.Unstructured) {
 			}
 		}
 	}
-	kinds, namespaces := map[schema.GroupKind]bool{}, map[string]bool{}
+	kinds := map[schema.GroupKind]bool{}
+	namespaces := map[string]bool{}
 	for _, o := range remaining {
-		kinds[o.GroupVersionKind().GroupKind()], namespaces[o.GetNamespace()] = true, true
+		kinds[o.GroupVersionKind().GroupKind()] = true
+		namespaces[o.GetNamespace()] = true
 	}
 	for s := range a.unreadable {
 		kinds[s.GroupKind] = true
@@ -153,5 +155,6 @@ func (a *application) forgetKinds(extraneous []*unstructured.Unstructured) {
 	for kind := range a.bundle.Incomplete {
 		kinds[kind] = true
 	}
-	a.record.kinds, a.record.namespaces = kinds, namespaces
+	a.record.kinds = kinds
+	a.record.namespaces = namespaces
 }

@@ -113,7 +113,9 @@ func loadRecord(ctx context.Context, api *APIServer, namespace string) (*record,
 	if tool, _, _ := strings.Cut(annotations[toolingAnnotation], "/"); tool != "meshwright" {
 		return nil, fmt.Errorf("ConfigMap %s/%s was not created by Meshwright: rename it, or specify a different --namespace", namespace, RecordName)
 	}
-	r.cluster, r.etag, r.digest = annotations[clusterAnnotation], annotations[etagAnnotation], annotations[digestAnnotation]
+	r.cluster = annotations[clusterAnnotation]
+	r.etag = annotations[etagAnnotation]
+	r.digest = annotations[digestAnnotation]
 	if r.position, err = timeline.ParsePosition(annotations[positionAnnotation]); err != nil {
 		return nil, fmt.Errorf("the ConfigMap %s/%s has an invalid annotation %s: %w", namespace, RecordName, positionAnnotation, err)
 	}
@@ -162,7 +164,8 @@ func (r *record) save(ctx context.Context, api *APIServer) error {
 	if _, _, err := api.apply(ctx, o, applyOptions{force: true}); err != nil {
 		return fmt.Errorf("write the ConfigMap %s/%s, which lists the installed objects: %w", r.namespace, RecordName, err)
 	}
-	r.saved, r.savedStates = annotations, r.states
+	r.saved = annotations
+	r.savedStates = r.states
 	return nil
 }
 

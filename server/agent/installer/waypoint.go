@@ -49,7 +49,8 @@ func onlyLabelsService(o *unstructured.Unstructured) bool {
 // reconcileAttachment is like reconcileObject, but does not attach an object to a waypoint that is not ready.
 // An object that is already attached keeps its current waypoint until the new waypoint is ready.
 func (a *application) reconcileAttachment(ctx context.Context, o *unstructured.Unstructured) (Result, error) {
-	waypoint, current := waypointOf(o.GetKind(), o), a.waypointLabels[keyOf(o)]
+	waypoint := waypointOf(o.GetKind(), o)
+	current := a.waypointLabels[keyOf(o)]
 	if waypoint == "" || waypoint == current || a.dryRun {
 		return a.reconcileObject(ctx, o)
 	}

@@ -51,10 +51,12 @@ func (i *istiod) compare(ctx context.Context, target Target, c Config) error {
 		return i.failure
 	}
 	if release != i.release {
-		i.release, i.fields = release, nil
+		i.release = release
+		i.fields = nil
 	}
 	for reads := 1; ; reads++ {
-		last, start := i.unused, time.Now()
+		last := i.unused
+		start := time.Now()
 		hasNew, err := i.readObjects(ctx, target)
 		if i.failure = err; err != nil {
 			i.retryAt = time.Now().Add(min(idleFactor*time.Since(start), maxPause)) // istiod may be overloaded
@@ -71,14 +73,17 @@ func (i *istiod) compare(ctx context.Context, target Target, c Config) error {
 		case <-time.After(c.SettleTime):
 		}
 	}
-	i.target, i.readAt = target, time.Now()
+	i.target = target
+	i.readAt = time.Now()
 	return nil
 }
 
 // readObjects finds the resources that istiod is not using, and istiod's extraneous objects. hasNew reports
 // whether any of the unused resources was not already known to be unused.
 func (i *istiod) readObjects(ctx context.Context, target Target) (hasNew bool, err error) {
-	found, unused, fields := map[*resource.Resource]bool{}, map[*resource.Resource]finding{}, map[*resource.Resource]string{}
+	found := map[*resource.Resource]bool{}
+	unused := map[*resource.Resource]finding{}
+	fields := map[*resource.Resource]string{}
 	extraneous := map[response.ObjectRef]string{}
 	var policies []Policy
 	var routing []RoutingObject
@@ -91,7 +96,8 @@ func (i *istiod) readObjects(ctx context.Context, target Target) (hasNew bool, e
 			return
 		}
 		name := o.Metadata.Namespace + "/" + o.Metadata.Name
-		sent, reason := target.Snapshot.XDSResources(t.ID).Get(name), explainExtraneous(target.Snapshot, t, &o)
+		sent := target.Snapshot.XDSResources(t.ID).Get(name)
+		reason := explainExtraneous(target.Snapshot, t, &o)
 		isForeign := reason == "" && target.Snapshot.Resources(t.ID).Get(name) == nil
 		if r, ok := parseRoutingObject(target.Snapshot, t, &o, !isForeign); ok {
 			routing = append(routing, r)
@@ -121,8 +127,12 @@ func (i *istiod) readObjects(ctx context.Context, target Target) (hasNew bool, e
 	if err != nil {
 		return false, err
 	}
-	i.fields, i.extraneous, i.policies, i.checksum = fields, extraneous, policies, checksum
-	i.managed, i.routing = nil, nil
+	i.fields = fields
+	i.extraneous = extraneous
+	i.policies = policies
+	i.checksum = checksum
+	i.managed = nil
+	i.routing = nil
 	if slices.ContainsFunc(routing, func(r RoutingObject) bool { return !r.IsManaged }) {
 		i.routing = routing
 	}

@@ -46,7 +46,8 @@ func (i *istiod) readMeshConfig(ctx context.Context) (MeshConfig, error) {
 		if err != nil {
 			return MeshConfig{}, err
 		}
-		i.ca, i.metricsReadAt = ca, time.Now()
+		i.ca = ca
+		i.metricsReadAt = time.Now()
 		i.rejections.setTotal(rejected)
 	}
 

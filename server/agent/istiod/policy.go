@@ -44,7 +44,8 @@ func parsePolicy(t *resource.Type, o *Object) (Policy, bool) {
 	}
 
 	if t.ID == resource.AuthorizationPolicy {
-		p.Action, p.HasRules = cmp.Or(spec.Action, "ALLOW"), len(spec.Rules) > 0
+		p.Action = cmp.Or(spec.Action, "ALLOW")
+		p.HasRules = len(spec.Rules) > 0
 		p.Ports, p.IsUnconditional = summarizeRules(spec.Rules)
 		isDryRun, _ := strconv.ParseBool(o.Metadata.Annotations[resource.DryRunAnnotation])
 		return p, p.Action != "AUDIT" && !isDryRun
@@ -94,9 +95,11 @@ func (r rule) isUnconditional() bool {
 
 // summarizeRules returns the values of the fields Ports and IsUnconditional of [intent.PolicyFacts].
 func summarizeRules(rules []rule) (ports []int, isUnconditional bool) {
-	isUnconditional, matchesAnyPort := len(rules) > 0, false
+	isUnconditional = len(rules) > 0
+	matchesAnyPort := false
 	for _, r := range rules {
-		isUnconditional, matchesAnyPort = isUnconditional && r.isUnconditional(), matchesAnyPort || r.ports() == nil
+		isUnconditional = isUnconditional && r.isUnconditional()
+		matchesAnyPort = matchesAnyPort || r.ports() == nil
 		for _, text := range r.ports() {
 			port, _ := strconv.Atoi(text) // Istio has validated the number
 			ports = append(ports, port)

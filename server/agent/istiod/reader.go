@@ -133,7 +133,8 @@ type Comparison struct {
 // revision of each istiod, in any order, and may be omitted if the revisions are unknown.
 func (r *Reader) Compare(ctx context.Context, target Target, revisions ...string) (Comparison, error) {
 	asked, err := r.findIstiods(ctx)
-	errs, disabled := []error{err}, 0
+	errs := []error{err}
+	disabled := 0
 	// ask runs a step for each istiod, and removes an istiod from asked if the step fails.
 	ask := func(step func(*istiod) error) {
 		asked = slices.DeleteFunc(asked, func(i *istiod) bool {
@@ -163,7 +164,8 @@ func (r *Reader) Compare(ctx context.Context, target Target, revisions ...string
 	isDebugDisabled := err == nil && disabled > 0 && disabled == len(r.istiods)
 	err = errors.Join(errs...)
 	seen := r.observe(ctx, asked, proxies, err)
-	seen.IsUnreachable, seen.IsConnected = err != nil && len(asked) == 0 && !isDebugDisabled, len(revisions) > 0
+	seen.IsUnreachable = err != nil && len(asked) == 0 && !isDebugDisabled
+	seen.IsConnected = len(revisions) > 0
 	seen.IsBlind = !r.config.HasIstiods() && target.Snapshot.Delivery == v1.DeliverBundle
 	return Comparison{report, seen, isDebugDisabled}, err
 }
@@ -219,7 +221,8 @@ func (i *istiod) checkSynced(ctx context.Context, target Target, start time.Time
 
 // report summarizes the findings for all istiods.
 func (r *Reader) report(target Target, asked []*istiod, revisions []string) *agentpb.ReportRequest {
-	snap, replicas := target.Snapshot, map[string]int{}
+	snap := target.Snapshot
+	replicas := map[string]int{}
 	if len(revisions) == len(asked) { // otherwise the two lists describe different istiods
 		for _, revision := range revisions {
 			replicas[revision]++
@@ -268,7 +271,8 @@ func findUnused(o *resource.Resource, asked []*istiod, replicas map[string]int) 
 			count++
 		}
 	}
-	revision, users := o.Labels[resource.RevisionLabel], len(asked)-count
+	revision := o.Labels[resource.RevisionLabel]
+	users := len(asked) - count
 	if revision == "" || users == 0 {
 		return first, count > 0
 	}

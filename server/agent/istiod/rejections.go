@@ -33,7 +33,8 @@ func (r *rejections) setTotal(total float64) {
 func (r *rejections) restore(statuses map[string]ProxyStatus) (hasForgotten bool) {
 	for id, rejection := range r.byProxy {
 		if status, isConnected := statuses[id]; isConnected && status.Rejection == "" {
-			statuses[id], hasForgotten = ProxyStatus{Rejection: rejection}, true
+			statuses[id] = ProxyStatus{Rejection: rejection}
+			hasForgotten = true
 		}
 	}
 	return hasForgotten
@@ -41,7 +42,8 @@ func (r *rejections) restore(statuses map[string]ProxyStatus) (hasForgotten bool
 
 // readProxies adds the istiod's proxies to all. It requests a full push if a rejection may be hidden.
 func (i *istiod) readProxies(ctx context.Context, all map[string]ProxyStatus, settleTime time.Duration) (err error) {
-	r, statuses := &i.rejections, map[string]ProxyStatus{}
+	r := &i.rejections
+	statuses := map[string]ProxyStatus{}
 	if i.proxies, err = i.pages.readProxies(ctx, statuses); err != nil {
 		return err
 	}

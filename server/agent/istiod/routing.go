@@ -37,7 +37,10 @@ func parseRoutingObject(snap *snapshot.Snapshot, t *resource.Type, o *Object, is
 	}
 
 	r := RoutingObject{CreatedAt: o.Metadata.CreationTimestamp}
-	r.Kind, r.Namespace, r.Name, r.IsManaged = t.Kind, o.Metadata.Namespace, o.Metadata.Name, isManaged
+	r.Kind = t.Kind
+	r.Namespace = o.Metadata.Namespace
+	r.Name = o.Metadata.Name
+	r.IsManaged = isManaged
 	r.setParent(snap, o.Metadata.Annotations[parentsAnnotation])
 	switch spec := spec.(type) {
 	case *networking.VirtualService:
@@ -110,14 +113,18 @@ func (r *RoutingObject) setRoutes(spec *networking.VirtualService) {
 		r.HasPolicy = r.HasPolicy || len(to) != 1
 		for _, d := range to {
 			isOwnHost := slices.ContainsFunc(spec.Hosts, func(host string) bool { return r.isSameHost(host, d.GetHost()) })
-			r.Destinations, r.HasPolicy, r.Diverts = append(r.Destinations, d.GetHost()), r.HasPolicy || d.GetSubset() != "", r.Diverts || !isOwnHost
+			r.Destinations = append(r.Destinations, d.GetHost())
+			r.HasPolicy = r.HasPolicy || d.GetSubset() != ""
+			r.Diverts = r.Diverts || !isOwnHost
 		}
 	}
 	hasDefaultRoute := len(spec.Http) == 0
 	for _, route := range spec.Http {
 		addRoute(destinationsOf(route.Route)...)
 		rest := proto.CloneOf(route)
-		rest.Name, rest.Match, rest.Route = "", nil, nil
+		rest.Name = ""
+		rest.Match = nil
+		rest.Route = nil
 		r.HasPolicy = r.HasPolicy || proto.Size(rest) > 0
 		r.Diverts = r.Diverts || len(route.Route) == 0 || route.Rewrite != nil || route.GetFault().GetAbort() != nil
 		hasDefaultRoute = hasDefaultRoute || len(route.Match) == 0 || slices.ContainsFunc(route.Match, matchesAllRequests)
@@ -157,7 +164,9 @@ func matchesAllRequests(m *networking.HTTPMatchRequest) bool {
 }
 
 func (r *RoutingObject) setRule(spec *networking.DestinationRule) {
-	r.Hosts, r.ExportTo, r.HasSubsets = []string{spec.Host}, spec.ExportTo, len(spec.Subsets) > 0
+	r.Hosts = []string{spec.Host}
+	r.ExportTo = spec.ExportTo
+	r.HasSubsets = len(spec.Subsets) > 0
 	r.Selector = spec.GetWorkloadSelector().GetMatchLabels()
 	policy := spec.TrafficPolicy
 	if policy == nil {
@@ -173,9 +182,11 @@ func (r *RoutingObject) setRule(spec *networking.DestinationRule) {
 	r.TLS = []intent.PortTLS{{Mode: modeOf(policy.Tls)}}
 	for _, port := range policy.PortLevelSettings {
 		r.TLS = append(r.TLS, intent.PortTLS{Port: int(port.GetPort().GetNumber()), Mode: modeOf(port.Tls)})
-		port.Port, port.Tls = nil, nil
+		port.Port = nil
+		port.Tls = nil
 		r.HasPolicy = r.HasPolicy || proto.Size(port) > 0
 	}
-	policy.Tls, policy.PortLevelSettings = nil, nil
+	policy.Tls = nil
+	policy.PortLevelSettings = nil
 	r.HasPolicy = r.HasPolicy || proto.Size(policy) > 0
 }

@@ -22,7 +22,10 @@ func WithoutL7(p *security.AuthorizationPolicy) *security.AuthorizationPolicy {
 	for _, rule := range p.Rules {
 		for _, from := range rule.From {
 			if s := from.Source; s != nil {
-				s.RequestPrincipals, s.NotRequestPrincipals, s.RemoteIpBlocks, s.NotRemoteIpBlocks = nil, nil, nil, nil
+				s.RequestPrincipals = nil
+				s.NotRequestPrincipals = nil
+				s.RemoteIpBlocks = nil
+				s.NotRemoteIpBlocks = nil
 			}
 		}
 		for _, to := range rule.To {

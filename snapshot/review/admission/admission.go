@@ -134,6 +134,7 @@ func wasOversized(d *diff.Diff, unit, cluster *intent.Object) bool {
 // oldVersions returns unit and cluster as they were before the write, and reports whether the unit applied to
 // the cluster then.
 func oldVersions(d *diff.Diff, unit, cluster *intent.Object) (before, record *intent.Object, ok bool) {
-	before, record = d.Old.Get(unit.Path), d.Old.Get(cluster.Path)
+	before = d.Old.Get(unit.Path)
+	record = d.Old.Get(cluster.Path)
 	return before, record, before != nil && plan.Concerns(d.Old, before, record)
 }

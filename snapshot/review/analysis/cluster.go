@@ -93,7 +93,8 @@ func (c *cluster) add(o *resource.Config) {
 		Message:  spec,
 		Origin:   &origin{o},
 	}
-	c.kinds[kind], c.names[objectName{kind, name}] = append(c.kinds[kind], instance), instance
+	c.kinds[kind] = append(c.kinds[kind], instance)
+	c.names[objectName{kind, name}] = instance
 }
 
 // serviceSpec converts a Service manifest to a Kubernetes ServiceSpec. It omits any parts that can't be

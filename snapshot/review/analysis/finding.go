@@ -48,7 +48,10 @@ func (c *cluster) newFinding(m diag.Message) Finding {
 		return f
 	}
 	about := m.Resource.Origin.(*origin)
-	f.Kind, f.Namespace, f.Name, f.Origins = about.Type.Kind, about.Config.Namespace, about.Config.Name, about.Origins
+	f.Kind = about.Type.Kind
+	f.Namespace = about.Config.Namespace
+	f.Name = about.Config.Name
+	f.Origins = about.Origins
 	if m.Type == msg.ReferencedResourceNotFound {
 		return f // the message only quotes a reference from the object itself
 	}

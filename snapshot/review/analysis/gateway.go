@@ -42,7 +42,8 @@ func (sharedCertificateAnalyzer) Analyze(c analysis.Context) {
 		if r.Origin.(*origin).isGenerated() {
 			return true // a generated Gateway shares its certificate on purpose
 		}
-		gateway, names := r.Message.(*networking.Gateway), []string{r.Metadata.FullName.String()}
+		gateway := r.Message.(*networking.Gateway)
+		names := []string{r.Metadata.FullName.String()}
 		for _, certificate := range certificatesOf(gateway) {
 			for _, other := range users[certificate] {
 				if len(names) <= maxNames && other != r && istiolabels.Instance(gateway.Selector).SubsetOf(other.Message.(*networking.Gateway).Selector) {

@@ -29,7 +29,8 @@ func (certificateVerificationAnalyzer) Metadata() analysis.Metadata {
 // Analyze implements Istio's analysis.Analyzer.
 func (certificateVerificationAnalyzer) Analyze(c analysis.Context) {
 	c.ForEach(gvk.DestinationRule, func(r *istioresource.Instance) bool {
-		rule, name := r.Message.(*networking.DestinationRule), r.Metadata.FullName
+		rule := r.Message.(*networking.DestinationRule)
+		name := r.Metadata.FullName
 		isUnverified := func(tls *networking.ClientTLSSettings) bool {
 			isSimpleOrMutual := tls.GetMode() == networking.ClientTLSSettings_SIMPLE || tls.GetMode() == networking.ClientTLSSettings_MUTUAL
 			hasCredential := tls.GetCredentialName() != "" && rule.WorkloadSelector != nil // sidecars use credentialName only if the rule has a workloadSelector

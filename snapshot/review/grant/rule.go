@@ -179,7 +179,8 @@ func selectsGateway(o *object) bool {
 // patchesServices reports whether an EnvoyFilter changes only the Envoy clusters of named hosts.
 func patchesServices(o *object) bool {
 	return !slices.ContainsFunc(o.Spec.(*networking.EnvoyFilter).ConfigPatches, func(p *networking.EnvoyFilter_EnvoyConfigObjectPatch) bool {
-		service, name := p.Match.GetCluster().GetService(), p.Match.GetCluster().GetName()
+		service := p.Match.GetCluster().GetService()
+		name := p.Match.GetCluster().GetName()
 		namesOther := name != "" && !strings.HasSuffix(name, "|"+service) // Istio ignores the service if there is a name
 		return p.ApplyTo != networking.EnvoyFilter_CLUSTER || service == "" || namesOther
 	})

@@ -89,7 +89,8 @@ var placeholders = []netip.Prefix{netip.MustParsePrefix("192.0.0.8/32"), netip.M
 // hasAddress reports whether address is a virtual IP, a placeholder, the host name of a gateway in this cluster, or
 // the address of a gateway in a cluster that runs the unit's service.
 func (s *unitScope) hasAddress(address string) bool {
-	st, cluster := s.project.state, &s.plan.Cluster
+	st := s.project.state
+	cluster := &s.plan.Cluster
 	if addr, err := netip.ParseAddr(address); err == nil {
 		settings := st.Settings()
 		if settings.VIPv4.Contains(addr) || settings.VIPv6.Contains(addr) || slices.ContainsFunc(placeholders, func(p netip.Prefix) bool { return p.Contains(addr) }) {

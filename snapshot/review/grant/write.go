@@ -18,7 +18,8 @@ import (
 // objects together with them. It does not generate any objects. Operations without an object always pass, so
 // that a tenant can delete intents that are no longer granted.
 func CheckIntents(next *state.State, ops []intent.Op) error {
-	checked, listed := map[intent.Path]bool{}, map[intent.Path]bool{}
+	checked := map[intent.Path]bool{}
+	listed := map[intent.Path]bool{}
 	return checkEach(next, ops, func(p *project, op intent.Op) *intent.Error {
 		paths := []intent.Path{op.Path, op.Path.Group()}
 		for _, unit := range unitsOf(next, op.Path, listed) {
@@ -55,7 +56,8 @@ func CheckOperations(st *state.State, ops []intent.Op) error {
 // CheckObjects checks the objects that the written intents generate on each of their clusters. If ctx is done,
 // it stops before the next service and returns ctx.Err().
 func CheckObjects(ctx context.Context, d *diff.Diff, ops []intent.Op) error {
-	next, listed := d.New, map[intent.Path]bool{}
+	next := d.New
+	listed := map[intent.Path]bool{}
 	err := checkEach(next, ops, func(p *project, op intent.Op) *intent.Error {
 		for _, unit := range unitsOf(next, op.Path, listed) {
 			if ctx.Err() != nil {
@@ -98,7 +100,8 @@ func checkEach(st *state.State, ops []intent.Op, check func(*project, intent.Op)
 		}
 		if projects[path] == nil {
 			err := intent.Errorf(intent.Forbidden, "project %s has no grants, so its editors can only delete intents: an admin must create %s and list the project's clusters and namespaces", path.Name(), document.Name(path))
-			err.Op, err.Path = i, op.Path
+			err.Op = i
+			err.Path = op.Path
 			return err
 		}
 		if err := check(projects[path], op); err != nil {
@@ -128,7 +131,8 @@ func unitsOf(st *state.State, p intent.Path, listed map[intent.Path]bool) (out [
 		}
 		for _, o := range sharing {
 			if !listed[o.Path] && o.Path.Project() == p.Project() {
-				listed[o.Path], out = true, append(out, o)
+				listed[o.Path] = true
+				out = append(out, o)
 			}
 		}
 	}
@@ -155,7 +159,8 @@ func partsOf(st *state.State, unit *intent.Object) []intent.Path {
 
 // checkUnit returns the unit's violations on the first cluster that has any.
 func (p *project) checkUnit(d *diff.Diff, unit *intent.Object) (faults []string) {
-	scope, clusters := newUnitScope(p, unit), plan.UnitClusters(p.state, unit)
+	scope := newUnitScope(p, unit)
+	clusters := plan.UnitClusters(p.state, unit)
 	if !p.clusters[v1.AllClusters] {
 		for _, cluster := range p.state.RecordsOf(clusters) {
 			if !p.hasCluster(cluster) && !scope.hasConsentingCaller(cluster.Path) {

@@ -60,7 +60,8 @@ func remoteCallerWarnings(st *state.State, service *intent.Object) clusterWarner
 	if !st.MayUseAmbient() {
 		return nil
 	}
-	group, app := service.Path.Group(), service.ServiceSpec().App
+	group := service.Path.Group()
+	app := service.ServiceSpec().App
 	message := "clients or ingress gateways in other clusters can call only the pods that have sidecars, so their calls fail as the pods move to ambient mode: " +
 		"set dataPlane to sidecar for app " + app + ", or run the service in its callers' clusters"
 	return warnWhere(warning.AmbientRemoteCallsUnsupported, message, func(cluster *intent.Object) bool {
@@ -94,7 +95,8 @@ func enforcementWarnings(st *state.State, service *intent.Object) clusterWarner 
 	if !st.MayUseAmbient() {
 		return nil
 	}
-	spec, group := service.ServiceSpec(), service.Path.Group()
+	spec := service.ServiceSpec()
+	group := service.Path.Group()
 	return func(cluster *intent.Object) (out []clusterWarning) {
 		if !st.IsAppOnCluster(group, spec.App, cluster) {
 			return nil
@@ -194,7 +196,8 @@ func limitationWarnings(st *state.State, unit *intent.Object) clusterWarner {
 		return nil
 	}
 	return warnWhere(warning.AmbientResourceUnsupported, limitation, func(cluster *intent.Object) bool {
-		record, groups := cluster.ClusterSpec(), st.GroupsInNamespace(r.Namespace, cluster.Path)
+		record := cluster.ClusterSpec()
+		groups := st.GroupsInNamespace(r.Namespace, cluster.Path)
 		isDefault := len(groups) == 0 && record.DataPlane.HasZtunnel()
 		if r.Namespace == plan.RootNamespace(record) { // it applies to all namespaces
 			groups = slices.Collect(st.SelectingCluster(cluster.Path))

@@ -42,7 +42,9 @@ func withAcknowledgments(st *state.State, clusters []intent.Path) []intent.Path 
 // preserve. It compares the generated gateway routes, so it doesn't have to enumerate the possible causes. It
 // stops early if ctx is done.
 func lostRouteWarnings(ctx context.Context, d *diff.Diff) (out []plan.Problem) {
-	old, next, units := d.Old, d.New, d.Units()
+	old := d.Old
+	next := d.New
+	units := d.Units()
 	if !old.HasAcknowledgments("") || !slices.ContainsFunc(d.Changes, func(c state.Change) bool { return mayRemoveRoutes(old, c) }) {
 		return nil
 	}
@@ -146,7 +148,8 @@ func findLostRoutes(old, next *state.State, previous, current *intent.Object, cl
 // serverClasses is like [plan.ClassesOf], but puts each cluster that doesn't run the service in its own class,
 // because a draining route may keep the service on some of these clusters.
 func serverClasses(st *state.State, service *intent.Object) plan.ClassFunc {
-	classOf, servers := plan.ClassesOf(st, service, plan.AllParts), st.ServerClusters(service)
+	classOf := plan.ClassesOf(st, service, plan.AllParts)
+	servers := st.ServerClusters(service)
 	return func(cluster *intent.Object) plan.ClusterClass {
 		if _, isServer := slices.BinarySearch(servers, cluster.Path); isServer {
 			return classOf(cluster)
@@ -165,7 +168,8 @@ func strandedCallers(old, next *state.State, previous, current *intent.Object, s
 			if now == nil {
 				continue
 			}
-			before, after := old.Visibility(previous).CallersOf(client, servers[0]), next.Visibility(current).CallersOf(now, servers[0])
+			before := old.Visibility(previous).CallersOf(client, servers[0])
+			after := next.Visibility(current).CallersOf(now, servers[0])
 			if !losesRoutes && slices.Equal(before, after) {
 				continue
 			}

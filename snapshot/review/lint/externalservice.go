@@ -24,7 +24,8 @@ func externalServicePlacementWarnings(st *state.State, external *intent.Object) 
 // pods in its namespace. If the external service has a client certificate, the calls are refused instead, which
 // is reported per cluster.
 func egressCallerWarnings(st *state.State, unit *intent.Object) []plan.Problem {
-	spec, group := unit.ExternalServiceSpec(), st.Get(unit.Path.Group()).GroupSpec()
+	spec := unit.ExternalServiceSpec()
+	group := st.Get(unit.Path.Group()).GroupSpec()
 	if !spec.EgressGateway || spec.Labels != nil || group.ServiceAccounts[spec.App] != "" || spec.HasClientCertificate() {
 		return nil
 	}

@@ -25,7 +25,8 @@ func Findings(ctx context.Context, st *state.State, clusters []intent.Path, most
 	if st.Len(intent.KindIstioResource)+st.Len(intent.KindGeneratorResult) == 0 {
 		return found, 0, nil
 	}
-	fleet, d := newFleet(st), diff.New(st, st, nil)
+	fleet := newFleet(st)
+	d := diff.New(st, st, nil)
 	known := map[string][]analysis.Finding{} // clusters with the same objects share the work
 	analyzed := 0
 	for _, cluster := range clusters {
@@ -45,7 +46,8 @@ func Findings(ctx context.Context, st *state.State, clusters []intent.Path, most
 		if !isKnown {
 			objects := c.configsOf(st, c.unchanged)
 			findings = analysis.Analyze(objects, false)
-			known[key], analyzed = findings, analyzed+len(objects)
+			known[key] = findings
+			analyzed = analyzed + len(objects)
 		}
 		found[cluster] = findings
 	}
@@ -92,7 +94,8 @@ func (w *writeWarnings) addFindings(ctx context.Context, d *diff.Diff) (skipped 
 		if !isKnown {
 			var size int
 			problems, size = c.newProblems(w.canRead)
-			known[key], analyzed = problems, analyzed+size
+			known[key] = problems
+			analyzed = analyzed + size
 		}
 		w.add(problems, cluster)
 	}

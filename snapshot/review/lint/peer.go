@@ -15,7 +15,8 @@ func peerWarnings(st *state.State, service *intent.Object) []plan.Problem {
 		return nil
 	}
 
-	spec, fix := service.ServiceSpec(), "use a dedicated service account for the app"
+	spec := service.ServiceSpec()
+	fix := "use a dedicated service account for the app"
 	switch {
 	case !spec.HasSidecar():
 		fix = "set peers: allow"

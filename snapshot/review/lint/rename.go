@@ -31,7 +31,8 @@ func Renames(old, next *state.State, changes []state.Change) (out []Rename) {
 		if before == nil || before.Kind() != intent.KindService {
 			continue
 		}
-		host, services := old.Host(before), replacementsOf(old, next, before)
+		host := old.Host(before)
+		services := replacementsOf(old, next, before)
 		keepsHost := slices.ContainsFunc(services, func(o *intent.Object) bool { return next.Host(o) == host })
 		if len(services) == 0 || keepsHost {
 			continue

@@ -32,7 +32,8 @@ func overlappingSelectorWarnings(st *state.State, service *intent.Object) []plan
 		if !runTogether(st, service, other) || !spec.HasSidecar() || !theirs.HasSidecar() {
 			continue
 		}
-		limits, limited := intent.RestrictsCallers(service), intent.RestrictsCallers(other)
+		limits := intent.RestrictsCallers(service)
+		limited := intent.RestrictsCallers(other)
 		shared := plan.CommonPorts(plan.TargetPorts(spec.AllPorts()), other)
 		if intent.IsSameService(service, other) {
 			if spec.TLSMode() == v1.TLSNone && !spec.ExternalSupport && theirs.TLSMode() == v1.TLSMutual && len(shared) > 0 {

@@ -51,7 +51,8 @@ func targetPortWarnings(st *state.State, service *intent.Object) (out []plan.Pro
 // NetworkPolicy, with a policy that covers only some of several ports, with plaintext clients, and when another
 // service selects the same pods.
 func admitsByPort(st *state.State, service *intent.Object) bool {
-	spec, isRestricted := service.ServiceSpec(), intent.RestrictsCallers(service)
+	spec := service.ServiceSpec()
+	isRestricted := intent.RestrictsCallers(service)
 	if plan.AdmitsPlaintextClient(st, service) {
 		return true
 	}

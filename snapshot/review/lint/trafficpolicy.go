@@ -51,7 +51,8 @@ func podSettingWarnings(st *state.State, service *intent.Object) []plan.Problem 
 		return nil
 	}
 	locality := spec.TrafficPolicy.Locality
-	visibility, isSpread := st.Visibility(service), locality != nil && locality.Mode != "" && locality.Mode != "local-first"
+	visibility := st.Visibility(service)
+	isSpread := locality != nil && locality.Mode != "" && locality.Mode != "local-first"
 	var clusters []intent.Path
 	for _, cluster := range sidecarCallerClusters(st, service) {
 		servers := visibility.ServersFor(cluster)

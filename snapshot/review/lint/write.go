@@ -172,7 +172,8 @@ func (w *writeWarnings) hasNamesake(p intent.Path) bool {
 	if p.Group() == "" {
 		return false
 	}
-	name, own := p[len(p.Group()):], p.Project()
+	name := p[len(p.Group()):]
+	own := p.Project()
 	hidden := own // the last project that the writer may not read
 	for group := range w.fleet.state.List(intent.KindGroup, "") {
 		switch {

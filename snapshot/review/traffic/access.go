@@ -207,7 +207,8 @@ func (e *evaluation) decide(policies []object) verdict {
 // verdictOf returns the verdict of policies. If raw policies change the result, it lists them in decidedBy.
 func (e *evaluation) verdictOf(policies []object) (v verdict) {
 	generated := slices.DeleteFunc(slices.Clone(policies), object.isRaw)
-	root, isMutual := plan.RootNamespace(e.cluster), e.id != identity{}
+	root := plan.RootNamespace(e.cluster)
+	isMutual := e.id != identity{}
 	mode, authentication := tlsModeAt(ofType(policies, resource.PeerAuthentication), root, e.port)
 	intended, _ := tlsModeAt(ofType(generated, resource.PeerAuthentication), root, e.port)
 	isAccepted := acceptsConnection(mode, isMutual)
@@ -326,7 +327,8 @@ func addAnswers(w *response.Way, answers map[intent.Path]*answer) {
 			return reflect.DeepEqual(a.Allow, v.Allow) && reflect.DeepEqual(a.Deny, v.Deny) && reflect.DeepEqual(a.Audit, v.Audit)
 		})
 		if i < 0 {
-			i, w.Access = len(w.Access), append(w.Access, v.Access)
+			i = len(w.Access)
+			w.Access = append(w.Access, v.Access)
 		}
 		w.Access[i].Clusters = append(w.Access[i].Clusters, answers[cluster].clusters...)
 	}

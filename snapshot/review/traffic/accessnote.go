@@ -52,7 +52,8 @@ func (c *comparison) exposureNotes(p intent.Path) []string {
 		return nil
 	}
 
-	spec, host := after.ServiceSpec(), next.ExternalHost(after)
+	spec := after.ServiceSpec()
+	host := next.ExternalHost(after)
 	if host != "" && (before == nil || !before.ServiceSpec().ExternalSupport) {
 		part := "all paths"
 		if !spec.IsHTTP() {
@@ -88,7 +89,8 @@ func (c *comparison) peerNotes(before, after *intent.Object) []string {
 // clientPortNotes reports that a service's clients gain or lose access to pod ports that the service doesn't
 // list.
 func (c *comparison) clientPortNotes(before, after *intent.Object) []string {
-	wasOpen, isOpen := before != nil && admitsToAllPorts(c.before.state, before), admitsToAllPorts(c.after.state, after)
+	wasOpen := before != nil && admitsToAllPorts(c.before.state, before)
+	isOpen := admitsToAllPorts(c.after.state, after)
 	subject := "the clients of " + c.after.state.Host(after)
 	switch {
 	case isOpen && !wasOpen:

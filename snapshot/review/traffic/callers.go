@@ -29,7 +29,8 @@ func ListCallers(ctx context.Context, sources QueryContext, q Question) (*respon
 	if service.service == nil {
 		return nil, intent.Errorf(intent.NotFound, "no service has the host %s", q.Host)
 	}
-	ports, servers := []int{service.port.Port}, []intent.Path(nil)
+	ports := []int{service.port.Port}
+	var servers []intent.Path
 	if !service.isExternal() {
 		servers = service.known.ServerClusters(service.service)
 		for _, port := range intent.MergeServiceSpecs(service.known.IntentsOfService(service.service)).AllPorts() {
@@ -45,7 +46,8 @@ func ListCallers(ctx context.Context, sources QueryContext, q Question) (*respon
 			states = append(states, st)
 		}
 	}
-	out, traces := &response.Callers{Service: service.service.Path, Host: service.host, Callers: []response.CallerAccess{}}, 0
+	out := &response.Callers{Service: service.service.Path, Host: service.host, Callers: []response.CallerAccess{}}
+	traces := 0
 	candidates := in.findCandidates(service, states, servers)
 	for _, c := range candidates {
 		if err := ctx.Err(); err != nil {
@@ -92,7 +94,8 @@ func (in *callQuery) findCandidates(s *subject, states []*state.State, servers [
 			found[w] = &candidate{app: w}
 		}
 		c := found[w]
-		c.clusters, c.isDeclared = state.UniteClusters(c.clusters, s.clustersOf(st, &w)), c.isDeclared || isDeclared
+		c.clusters = state.UniteClusters(c.clusters, s.clustersOf(st, &w))
+		c.isDeclared = c.isDeclared || isDeclared
 	}
 	namespaces := []string{s.known.Namespace(s.service.Path)}
 	for _, st := range states {
@@ -141,7 +144,8 @@ func (in *callQuery) addCallerRows(out *response.Callers, service *subject, c *c
 	}
 	for _, class := range classes {
 		s := *service
-		s.app, s.cluster = c.app, class[0]
+		s.app = c.app
+		s.cluster = class[0]
 		in.describeApp(&s)
 		e, intended := in.explain(&s)
 		key := rowKey{identity: e.Identity, actual: e.Outcome}

@@ -15,7 +15,9 @@ import (
 
 // callChanges returns the changes to calls. It returns [ErrTooLarge] or ctx's error on failure.
 func (c *comparison) callChanges(ctx context.Context) ([]response.CallChange, error) {
-	before, after, out := c.before, c.after, []response.CallChange{}
+	before := c.before
+	after := c.after
+	out := []response.CallChange{}
 	for _, s := range []*graphBuilder{before, after} {
 		if err := s.addUnits(ctx, c.units); err != nil {
 			return out, err
@@ -53,7 +55,8 @@ func matchMovedCalls(before, after *graphBuilder) {
 		call := before.calls[previous]
 		call.intent = after.calls[current].intent
 		delete(before.calls, previous)
-		before.calls[current], before.nodes[current.from] = call, after.nodes[current.from]
+		before.calls[current] = call
+		before.nodes[current.from] = after.nodes[current.from]
 	}
 }
 
@@ -110,7 +113,10 @@ func compareCall(key callKey, before, after *graphBuilder, groups *clusterGroups
 		v := viewpoint{groups, cluster}
 		change, differs := compareWays(previous, current, v)
 		if !isListed && current.Possible && from.Kind == response.NodeApp {
-			change.Effect, change.Now, change.Before, differs = response.StaysPossible, summarize(&current, v), []string{}, true
+			change.Effect = response.StaysPossible
+			change.Now = summarize(&current, v)
+			change.Before = []string{}
+			differs = true
 		}
 		change.NotEvaluated = current.NotEvaluated
 		isChanged := func(u response.Unevaluated) bool {
@@ -124,7 +130,9 @@ func compareCall(key callKey, before, after *graphBuilder, groups *clusterGroups
 		if !isKnown {
 			i = len(out)
 			byText[text] = i
-			change.From, change.Identity, change.To = from, key.identity, nodeOf(key.to, after, before)
+			change.From = from
+			change.Identity = key.identity
+			change.To = nodeOf(key.to, after, before)
 			change.Host, change.Port = key.host, key.port
 			out = append(out, change)
 		}
@@ -144,8 +152,10 @@ const (
 // Proxies check identities, not intents, so a former client may still be admitted.
 func unlistedWay(key callKey, cluster string, before, after *graphBuilder) response.Way {
 	rejection := func(reason string) response.Way { return response.Way{Problems: []string{reason}} }
-	from, call := before.nodes[key.from], before.calls[key]
-	service, path := after.state.Get(call.intent), intent.ParseClusterName(cluster)
+	from := before.nodes[key.from]
+	call := before.calls[key]
+	service := after.state.Get(call.intent)
+	path := intent.ParseClusterName(cluster)
 	record := after.state.Get(path)
 	hasAppLeft := func() bool {
 		if record == nil {
@@ -168,7 +178,8 @@ func unlistedWay(key callKey, cluster string, before, after *graphBuilder) respo
 	}
 	i := slices.IndexFunc(spec.AllPorts(), func(p v1.ServicePort) bool { return p.Port == key.port })
 	if key.identity != "" && record != nil && i >= 0 {
-		c, former := after.newServiceCalls(service), call.caller
+		c := after.newServiceCalls(service)
+		former := call.caller
 		former.Client = ""
 		host, way, hasNames := c.wayByName(former, path, spec.AllPorts()[i])
 		switch {
@@ -221,15 +232,18 @@ func compareWays(before, after response.Way, v viewpoint) (c response.CallChange
 	case !after.Possible && (len(after.Problems) == 0 || !before.Possible && !isNowEvaluated):
 		return c, false
 	case !after.Possible:
-		c.Effect, c.Before = response.BecomesImpossible, slices.Concat(after.Problems, decisionWords(&after))
+		c.Effect = response.BecomesImpossible
+		c.Before = slices.Concat(after.Problems, decisionWords(&after))
 		c.IsDeparture = slices.Contains(after.Problems, appHasLeft) || slices.Contains(after.Problems, serviceHasLeft)
 		c.IsStillAdmitted = slices.Contains(after.Problems, notEnforced)
 		return c, true
 	case !before.Possible:
-		c.Effect, c.Now = response.BecomesPossible, summarize(&after, v)
+		c.Effect = response.BecomesPossible
+		c.Now = summarize(&after, v)
 		return c, true
 	}
-	old, now := listFacts(&before, v), listFacts(&after, v)
+	old := listFacts(&before, v)
+	now := listFacts(&after, v)
 	only := func(facts, others []routeFact) []string {
 		texts := []string{}
 		for _, f := range missingFacts(facts, others, v) {
@@ -249,7 +263,8 @@ func compareWays(before, after response.Way, v viewpoint) (c response.CallChange
 	case len(c.Now)+len(c.Before) > 0:
 		c.Now = append(c.Now, decisionWords(&after)...)
 	case slices.ContainsFunc(after.DecidedBy, func(policy string) bool { return !slices.Contains(before.DecidedBy, policy) }):
-		c.Effect, c.Now = response.StaysPossible, summarize(&after, v)
+		c.Effect = response.StaysPossible
+		c.Now = summarize(&after, v)
 	default:
 		return c, false
 	}

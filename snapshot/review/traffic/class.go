@@ -104,7 +104,8 @@ func (l *callClassifier) classOf(cluster intent.Path) int {
 			break
 		}
 		if record := st.Get(cluster); record != nil {
-			key.clusterKeys[i], domains[i] = l.clusterKeyOf(record, l.classes[i](record)), record.ClusterSpec().TrustDomain
+			key.clusterKeys[i] = l.clusterKeyOf(record, l.classes[i](record))
+			domains[i] = record.ClusterSpec().TrustDomain
 		}
 	}
 	key.keepsDomain = domains[0] == domains[1]
@@ -176,7 +177,8 @@ func (l *callClassifier) findOwners() {
 	if l.zones != nil {
 		return
 	}
-	l.zones, l.domains = owners{}, owners{}
+	l.zones = owners{}
+	l.domains = owners{}
 	for _, st := range l.states {
 		for o := range st.Untracked().List(intent.KindCluster, "") {
 			spec := o.ClusterSpec()

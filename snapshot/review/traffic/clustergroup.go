@@ -118,9 +118,11 @@ func (v viewpoint) name(servers []string, earlier ...[]string) (names []string, 
 			all = slices.Delete(all, i, i+1)
 		}
 	}
-	names, count := v.shorten(all), len(servers)
+	names = v.shorten(all)
+	count := len(servers)
 	if own >= 0 && !contains(all, v.caller) {
-		words, count = "its own cluster and ", count-1
+		words = "its own cluster and "
+		count = count - 1
 	}
 	if len(all) > count {
 		words += "the rest of "
@@ -141,7 +143,8 @@ func (v viewpoint) words(servers []string, earlier ...[]string) string {
 // show returns a copy of w with clusters named from v's perspective.
 func (v viewpoint) show(w response.Way) *response.Way {
 	w.Summary = append(summarize(&w, v), unevaluatedWords(w.NotEvaluated)...)
-	w.Access, w.Routes = slices.Clone(w.Access), slices.Clone(w.Routes)
+	w.Access = slices.Clone(w.Access)
+	w.Routes = slices.Clone(w.Routes)
 	for i := range w.Access {
 		w.Access[i].Clusters, _ = v.name(w.Access[i].Clusters)
 	}

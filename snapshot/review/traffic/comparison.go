@@ -120,7 +120,9 @@ func (c *comparison) chooseNearby(changed []intent.Path, addNearby nearbyFunc) b
 
 func (c *comparison) addTo(ctx context.Context, p *response.Preview) error {
 	calls, err := c.callChanges(ctx)
-	p.Traffic, p.Drains, p.Notes = calls, c.drains(), append(c.notes(), c.accessNotes()...)
+	p.Traffic = calls
+	p.Drains = c.drains()
+	p.Notes = append(c.notes(), c.accessNotes()...)
 	p.ClusterGroups = append(p.ClusterGroups, c.groups.usedIn([]any{p.Traffic, p.Drains, p.Notes})...)
 	return err
 }
@@ -201,7 +203,8 @@ func (c *comparison) unitsConcernedBy(st *state.State, o *intent.Object) (out []
 	if o == nil {
 		return nil
 	}
-	raw, namespace := &o.IstioResourceSpec().Resource, st.ResourceNamespace(o)
+	raw := &o.IstioResourceSpec().Resource
+	namespace := st.ResourceNamespace(o)
 	t, isKnown := resource.TypeByGroupKind(raw.Group(), raw.Kind)
 	isForHosts := isKnown && slices.Contains([]resource.TypeID{resource.ServiceEntry, resource.DestinationRule, resource.VirtualService}, t.ID)
 	if related, areKnown := st.RelatedByHost(o, math.MaxInt); areKnown {

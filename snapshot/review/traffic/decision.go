@@ -39,7 +39,8 @@ func (t *trace) enterPods(d *departure, server intent.Path, tlsMode string, id i
 	if a.service != nil {
 		record := s.state.Get(server)
 		callerPlane := s.state.DataPlane(t.app.group, t.app.name, record)
-		spec, a.pods = a.service.ServiceSpec(), s.podsCalledBy((callerPlane.HasZtunnel() || t.app.isGateway) && tlsMode == v1.TLSMutual, a.service, server)
+		spec = a.service.ServiceSpec()
+		a.pods = s.podsCalledBy((callerPlane.HasZtunnel() || t.app.isGateway) && tlsMode == v1.TLSMutual, a.service, server)
 		mayBeAmbient := s.state.DataPlane(a.service.Path.Group(), spec.App, record).HasZtunnel()
 		if a.pods.isTarget && !a.pods.bypassesWaypoint && mayBeAmbient && callerPlane.HasSidecars() && !t.app.isGateway {
 			t.addNote("Sidecars bypass the waypoint, so ambient pods refuse a sidecar's call if any rule needs to inspect the request.")
@@ -55,7 +56,8 @@ func (t *trace) enterPods(d *departure, server intent.Path, tlsMode string, id i
 	}
 	a.eval = &evaluation{id: id.over(tlsMode), cluster: clusterSpec(s.state, server), port: port.PodPort(), isHTTP: port.Protocol.IsHTTP()}
 	if t.isAtZtunnel {
-		a.pods.bypassesWaypoint, a.eval.isHTTP = true, false
+		a.pods.bypassesWaypoint = true
+		a.eval.isHTTP = false
 	}
 	for _, o := range s.policiesOf(a.pods) {
 		o.isHidden = o.isHidden || !o.isRaw() && !t.CanSee(server, o.Origins...)
@@ -93,13 +95,16 @@ func (a *arrival) isMutualTLSOptional(d *departure) bool {
 
 // acceptConnection compares the TLS mode of the client's proxy with that of the pods.
 func (a *arrival) acceptConnection(d *departure, clientMode string) response.Outcome {
-	service, isMutual, root := a.trace.service.Path, clientMode == v1.TLSMutual, plan.RootNamespace(a.eval.cluster)
+	service := a.trace.service.Path
+	isMutual := clientMode == v1.TLSMutual
+	root := plan.RootNamespace(a.eval.cluster)
 	if clientMode == v1.TLSSimple && a.eval.isHTTP && a.service != nil && plan.ServedPlane(a.server.state, a.service, a.server.state.Get(a.pods.cluster)).HasSidecars() {
 		return refused(response.CauseTLSMode, service, a.editFix("Change management.tlsType", service), "the service's sidecar doesn't pass TLS through to the app on an HTTP port")
 	}
 	certain := slices.Clip(ofType(a.policies, resource.PeerAuthentication))
 	mode, decider := tlsModeAt(certain, root, a.eval.port)
-	isAccepted, demand := acceptsConnection(mode, isMutual), "requires mutual TLS"
+	isAccepted := acceptsConnection(mode, isMutual)
+	demand := "requires mutual TLS"
 	if isMutual {
 		demand = "refuses mutual TLS"
 	}
@@ -152,7 +157,8 @@ func (a *arrival) decide(e *evaluation, policies []object, q request) (d decisio
 	for _, o := range policies {
 		best := &d.deny
 		if action := actionOf(o); action == security.AuthorizationPolicy_ALLOW {
-			best, d.restrictions = &d.allow, append(d.restrictions, o)
+			best = &d.allow
+			d.restrictions = append(d.restrictions, o)
 		} else if action != security.AuthorizationPolicy_DENY {
 			continue
 		}
@@ -272,9 +278,11 @@ func (a *arrival) explainPeer(service intent.Path) response.Outcome {
 
 // explainDoubt explains what an undetermined decision depends on.
 func (a *arrival) explainDoubt(d *decision, q request) response.Outcome {
-	m, effect := &d.allow, "allowed"
+	m := &d.allow
+	effect := "allowed"
 	if m.truth == always {
-		m, effect = &d.deny, "denied"
+		m = &d.deny
+		effect = "denied"
 	}
 	by, name := a.ownerOf(m, q)
 	switch {
@@ -292,7 +300,8 @@ func (a *arrival) explainDoubt(d *decision, q request) response.Outcome {
 
 // explainNoAllow explains why no ALLOW policy matches q.
 func (a *arrival) explainNoAllow(d *decision, q request) response.Outcome {
-	st, from := a.server.state, a.cluster
+	st := a.server.state
+	from := a.cluster
 	if first := d.restrictions[0]; !slices.ContainsFunc(d.restrictions, func(o object) bool { return !o.isRaw() }) {
 		return refused(response.CauseRawPolicy, first.unit, a.editFix("Add a rule to the policy", first.unit), "no rule in %s allows this call", first.title())
 	}
@@ -323,7 +332,8 @@ func (a *arrival) ownerOf(m *match, q request) (owner intent.Path, name string) 
 	case m.policy.isRaw():
 		return m.policy.unit, m.policy.title()
 	}
-	action, best := m.policy.Spec.(*security.AuthorizationPolicy).GetAction().String(), never
+	action := m.policy.Spec.(*security.AuthorizationPolicy).GetAction().String()
+	best := never
 	for _, p := range m.policy.Origins { // in path order, so a client precedes its access points
 		if p.Kind() != intent.KindAccessPoint {
 			if best == never && (owner == "" || p.Kind() == intent.KindClient) {
@@ -342,7 +352,8 @@ func (a *arrival) ownerOf(m *match, q request) (owner intent.Path, name string) 
 			result = min(result, maybe)
 		}
 		if string(spec.Action) == action && result > best && (len(spec.Ports) == 0 || slices.Contains(append(ports.HTTP, ports.TCP...), strconv.Itoa(a.eval.port))) {
-			owner, best = p, result
+			owner = p
+			best = result
 		}
 	}
 	return owner, a.name(owner)
@@ -370,11 +381,13 @@ func (a *arrival) sharingClause(by intent.Path) string {
 
 // passNetworkPolicy returns the outcome at pods without a proxy, which only a NetworkPolicy protects.
 func (a *arrival) passNetworkPolicy() response.Outcome {
-	st, from := a.server.state, a.cluster
+	st := a.server.state
+	from := a.cluster
 	if a.service == nil || st.Get(from) == nil {
 		return allowed(response.CauseOpen, "", "no policy restricts who may call the pods")
 	}
-	r, by := a.callsOf(a.server, a.service).from(from), a.service.Path
+	r := a.callsOf(a.server, a.service).from(from)
+	by := a.service.Path
 	isOpenTo := func(client intent.Path) bool {
 		return slices.ContainsFunc(r.NetworkPorts(client), func(p v1.ServicePort) bool { return p.Port == a.port.Port })
 	}

@@ -118,14 +118,16 @@ func findEntrances(ctx context.Context, s *graphBuilder, next *state.State, unit
 		if err := ctx.Err(); err != nil {
 			return nil, err
 		}
-		c, remaining := s.newServiceCalls(service), map[string]bool{}
+		c := s.newServiceCalls(service)
+		remaining := map[string]bool{}
 		if successor := next.Successor(s.state, service); successor != nil {
 			for _, client := range clientsOfService(next, successor) {
 				remaining[client.ClientSpec().App] = true
 			}
 		}
 		for client := range s.state.List(intent.KindClient, service.Path) {
-			callers, need := c.callersOf(client), UntilWithdrawn
+			callers := c.callersOf(client)
+			need := UntilWithdrawn
 			if remaining[client.ClientSpec().App] {
 				need = Always
 			}
@@ -157,7 +159,8 @@ func (c *serviceCalls) addEntrances(out entrances, from caller, cluster intent.P
 	for _, route := range append(r.OfCaller(from.Caller, port), byName...) {
 		for _, share := range route.Shares {
 			for priority, servers := range share.Clusters {
-				isAdded, need := map[string]bool{}, need
+				isAdded := map[string]bool{}
+				need := need
 				if priority > 0 {
 					need = min(need, OnFailover)
 				}
@@ -168,7 +171,9 @@ func (c *serviceCalls) addEntrances(out entrances, from caller, cluster intent.P
 					}
 					isAdded[representative] = true
 					add := func(e entrance) {
-						e.server, e.host, e.port = representative, r.Host, port.Port
+						e.server = representative
+						e.host = r.Host
+						e.port = port.Port
 						out.add(e, cluster.ClusterName(), need)
 					}
 					add(entrance{gatewayPort: gatewayPorts[server]})

@@ -80,7 +80,10 @@ func (d ClusterDrain) names() (names []string) {
 // TCP routes in its listeners' filter chains. When a filter chain changes, Envoy closes all of the chain's
 // connections, regardless of the caller.
 func (c *comparison) drains() (out []response.Drain) {
-	before, after, old, next := c.before, c.after, c.before.state, c.after.state
+	before := c.before
+	after := c.after
+	old := c.before.state
+	next := c.after.state
 	for _, all := range ClusterDrains(old, next, c.changes) {
 		d := response.Drain{Clusters: c.groups.shorten(all.names()), Cause: response.DrainByCluster}
 		d.Text = all.Describe(listClusters(c.groups.groups, d.Clusters))
@@ -91,9 +94,11 @@ func (c *comparison) drains() (out []response.Drain) {
 		if path.Kind() != intent.KindService || previous == nil && current == nil {
 			continue
 		}
-		s, service := after, current
+		s := after
+		service := current
 		if current == nil {
-			s, service = before, previous
+			s = before
+			service = previous
 		}
 		if !service.ServiceSpec().HasSidecar() {
 			continue
@@ -173,7 +178,8 @@ func (c *comparison) ingressDrains() (out []response.Drain) {
 		d.Text = fmt.Sprintf("open connections to %s on %s will be closed within %s, because the ingress gateway's server for its certificate changes",
 			d.Host, listClusters(c.groups.groups, d.Clusters), drainTime)
 		if !isListed[d.Text] {
-			out, isListed[d.Text] = append(out, d), true
+			out = append(out, d)
+			isListed[d.Text] = true
 		}
 	}
 	return out
@@ -231,7 +237,8 @@ func (s *graphBuilder) listenerConfig(p pods) (out []string) {
 	for service, rules := range allowed {
 		out = append(out, service+string(rules))
 	}
-	root, authentications := plan.RootNamespace(clusterSpec(s.state, p.cluster)), ofType(policies, resource.PeerAuthentication)
+	root := plan.RootNamespace(clusterSpec(s.state, p.cluster))
+	authentications := ofType(policies, resource.PeerAuthentication)
 	general, _ := tlsModeAt(authentications, root, 0)
 	for _, port := range portsWithOwnMode(authentications) {
 		if mode, _ := tlsModeAt(authentications, root, port); mode != general {

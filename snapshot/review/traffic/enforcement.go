@@ -65,7 +65,8 @@ func isStillAdmitted(key callKey, cluster intent.Path, before, after *graphBuild
 	if before.nodes[key.from].Kind != response.NodeApp || key.identity == "" || before.state.Get(cluster) == nil || service == nil {
 		return false
 	}
-	c, ports := after.newServiceCalls(service), service.ServiceSpec().AllPorts()
+	c := after.newServiceCalls(service)
+	ports := service.ServiceSpec().AllPorts()
 	isSame := func(other caller) bool {
 		return other.Namespace == call.caller.Namespace && other.account == call.caller.account
 	}

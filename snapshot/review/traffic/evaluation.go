@@ -31,7 +31,8 @@ func (e *evaluation) evaluate(policies []object) response.Access {
 	for _, o := range policies {
 		switch actionOf(o) {
 		case security.AuthorizationPolicy_ALLOW:
-			out.Allow, isRestricted = append(out.Allow, e.matches(o)...), true
+			out.Allow = append(out.Allow, e.matches(o)...)
+			isRestricted = true
 		case security.AuthorizationPolicy_DENY:
 			out.Deny = append(out.Deny, e.matches(o)...)
 		}
@@ -94,7 +95,8 @@ func (e *evaluation) rule(o object, rule *security.Rule) (out []response.Permiss
 		}
 		for _, t := range to {
 			if p, isMatch := e.operation(t.GetOperation()); isMatch {
-				p.Users, p.When = source.Users, slices.Concat(p.When, open)
+				p.Users = source.Users
+				p.When = slices.Concat(p.When, open)
 				out = append(out, p)
 			}
 		}
@@ -121,7 +123,8 @@ func (e *evaluation) operation(o *security.Operation) (requests response.Permiss
 	if len(o.GetPorts()) > 0 && !slices.Contains(o.GetPorts(), port) || slices.Contains(o.GetNotPorts(), port) {
 		return requests, false
 	}
-	requests.Methods, requests.Paths = o.GetMethods(), o.GetPaths()
+	requests.Methods = o.GetMethods()
+	requests.Paths = o.GetPaths()
 	addCondition(&requests, "request.method", nil, o.GetNotMethods())
 	addCondition(&requests, "request.path", nil, o.GetNotPaths())
 	addCondition(&requests, "request.host", o.GetHosts(), o.GetNotHosts())
@@ -158,7 +161,8 @@ func (e *evaluation) matchValues(o object, key string, values []string) (isMatch
 		case "connection.sni":
 			// A quarantine policy matches only callers of other clusters, which all come through the gateway.
 			isForGateway := slices.ContainsFunc(o.Origins, func(p intent.Path) bool { return o.Name == naming.Object(p, naming.Quarantine) })
-			isMatch, canMatch = isForGateway && e.id.trustDomain != "", !isForGateway
+			isMatch = isForGateway && e.id.trustDomain != ""
+			canMatch = !isForGateway
 		case "source.trustDomain":
 			isMatch = matchesPattern(value, e.id.trustDomain)
 		case "source.namespace":

@@ -71,7 +71,8 @@ func (in *callQuery) explain(s *subject) (e *response.Explanation, intended *tra
 		Outcome: actual.result.Outcome, Destinations: actual.destinations, Omitted: actual.omitted, Notes: actual.notes,
 	}
 	if in.IsPast {
-		e.Clusters, e.Fix = []response.ClusterEvidence{}, ""
+		e.Clusters = []response.ClusterEvidence{}
+		e.Fix = ""
 		for _, d := range e.Destinations {
 			for i := range d.Hops {
 				d.Hops[i].Fix = ""
@@ -118,7 +119,8 @@ func (in *callQuery) explain(s *subject) (e *response.Explanation, intended *tra
 
 // changedHops returns the hops in after whose cluster and message don't appear in before.
 func changedHops(before, after []response.Destination) []response.Hop {
-	changed, isKnown := []response.Hop{}, map[[2]string]bool{}
+	changed := []response.Hop{}
+	isKnown := map[[2]string]bool{}
 	for i, d := range slices.Concat(before, after) {
 		for _, hop := range d.Hops {
 			key := [2]string{hop.Cluster, hop.Message}
@@ -136,16 +138,21 @@ func (in *callQuery) outdated(s *subject, o response.Outcome, cluster intent.Pat
 	c := in.evidenceOf(cluster)
 	name := cluster.ShortClusterName()
 	reason := fmt.Sprintf("%s is still at revision %s", name, c.Revision)
-	o.Cause, o.Fix = response.CauseOutdated, connectFix(name)
+	o.Cause = response.CauseOutdated
+	o.Fix = connectFix(name)
 	if in.isList && cluster == s.cluster {
-		name, reason, o.Fix = "the calling cluster", "the calling cluster is still at an earlier revision", connectFix("CLUSTER")
+		name = "the calling cluster"
+		reason = "the calling cluster is still at an earlier revision"
+		o.Fix = connectFix("CLUSTER")
 	}
 	switch {
 	case in.latest.IsShutOut(cluster):
-		o.Cause, o.Fix = response.CauseQuarantined, "A quarantine blocks calls only if the cluster has its own trustDomain."
+		o.Cause = response.CauseQuarantined
+		o.Fix = "A quarantine blocks calls only if the cluster has its own trustDomain."
 		reason = name + " is " + in.latest.Get(cluster).ShutOutReason() + ", but keeps its last configuration"
 	case c.IsCurrent:
-		reason, o.Fix = "a rollout has not reached "+name, "Wait for the rollout: see `meshwright rollout list`."
+		reason = "a rollout has not reached " + name
+		o.Fix = "Wait for the rollout: see `meshwright rollout list`."
 	}
 	o.Message = cmp.Or(c.Message, reason) + ", where " + o.Message
 	return o

@@ -55,7 +55,8 @@ func (in *callQuery) findExternalService(s *subject) {
 	switch {
 	case len(externals) > 0:
 		spec := externals[0].ExternalServiceSpec()
-		s.service, s.port = externals[0], v1.ServicePort{Port: spec.Port, Protocol: spec.Protocol}
+		s.service = externals[0]
+		s.port = v1.ServicePort{Port: spec.Port, Protocol: spec.Protocol}
 	case s.service != nil && s.service.ExternalServiceSpec().Port == s.port.Port:
 	case s.port.Port == 80 || s.port.Port != 443 && s.request.path != "":
 		s.port = v1.ServicePort{Port: cmp.Or(s.port.Port, 80), Protocol: "HTTP"}
@@ -72,7 +73,8 @@ func (t *trace) leaveMesh(s *graphBuilder) (hops []response.Hop) {
 		hops = append(hops, t.newHop(kind, t.cluster, o))
 		return hops
 	}
-	from, record := pods{cluster: t.cluster, namespace: t.app.namespace, labels: t.app.labels()}, s.state.Get(t.cluster)
+	from := pods{cluster: t.cluster, namespace: t.app.namespace, labels: t.app.labels()}
+	record := s.state.Get(t.cluster)
 	unevaluated := slices.Concat(s.unevaluatedForHost(from, hostUse{host: t.host, ruleNamespace: from.namespace}), s.unevaluatedAtProxy(from, false),
 		s.unevaluatedNetworkPolicies(from, networkingv1.PolicyTypeEgress))
 	if cutter := t.findPortCutter(s.state); cutter != nil {
@@ -86,7 +88,8 @@ func (t *trace) leaveMesh(s *graphBuilder) (hops []response.Hop) {
 			"%s has no external service for %s:%d, so the call succeeds only if the mesh's outboundTrafficPolicy is ALLOW_ANY", &t.app, t.host, t.port.Port), unevaluated))
 	}
 	external := externals[max(0, slices.IndexFunc(externals, func(o *intent.Object) bool { return t.mayUse(s.state, o) }))]
-	spec, name := external.ExternalServiceSpec(), t.name(external.Path)
+	spec := external.ExternalServiceSpec()
+	name := t.name(external.Path)
 	add(response.HopName, unlessUnevaluated(passes("%s resolves the host %s", &t.app, t.host), unevaluated))
 	if spec.EgressGateway {
 		t.addNote("Calls with a protocol other than %s, or to the host's IP address, may bypass the egress gateway.", spec.Protocol)

@@ -58,7 +58,8 @@ func (f *fleet) choose(units, clusters []intent.Path) {
 	}
 	for _, class := range f.divide(clusters) {
 		first := class[0].ClusterName()
-		f.representatives, f.members[first] = append(f.representatives, class[0]), class
+		f.representatives = append(f.representatives, class[0])
+		f.members[first] = class
 		for _, cluster := range class {
 			f.representative[cluster.ClusterName()] = first
 		}

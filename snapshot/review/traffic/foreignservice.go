@@ -16,7 +16,8 @@ func (in *callQuery) canAskAbout(st *state.State, service intent.Path, q *Questi
 		return true
 	}
 	for client := range st.List(intent.KindClient, service) {
-		group, app := intent.ClientGroup(client), client.ClientSpec().App
+		group := intent.ClientGroup(client)
+		app := client.ClientSpec().App
 		isNamed := q.Client == app || slices.ContainsFunc(document.Spellings(group), func(name string) bool { return q.Client == name+"/"+app })
 		if isNamed && in.canRead(group) {
 			return true

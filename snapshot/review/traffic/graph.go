@@ -39,7 +39,8 @@ func (s *graphBuilder) graph(q *Query) *response.Traffic {
 	groups := newClusterGroups(s.fleet, nil)
 	clustersOf := map[string]map[string]bool{} // the representatives of each node's clusters, by node ID
 	for _, key := range slices.SortedFunc(maps.Keys(s.calls), callKey.compare) {
-		call, callers := s.calls[key], s.selectCallers(q, key)
+		call := s.calls[key]
+		callers := s.selectCallers(q, key)
 		if len(callers) == 0 {
 			continue
 		}
@@ -76,7 +77,8 @@ func (s *graphBuilder) graph(q *Query) *response.Traffic {
 
 // selectCallers returns the sorted calling clusters whose ways belong in the graph.
 func (s *graphBuilder) selectCallers(q *Query, key callKey) []string {
-	call, from := s.calls[key], s.nodes[key.from]
+	call := s.calls[key]
+	from := s.nodes[key.from]
 	isWithinPath := call.intent.IsWithin(q.Path) || isNodeWithin(from, q.Path) || isNodeWithin(s.nodes[key.to], q.Path)
 	if q.Path != "" && !isWithinPath {
 		return nil
@@ -104,7 +106,8 @@ func (c *callWays) mergeWays(callers []string, groups *clusterGroups) (ways []re
 			}
 		}
 		if index == len(ways) {
-			ways, bySummary[summary] = append(ways, *way), append(bySummary[summary], index)
+			ways = append(ways, *way)
+			bySummary[summary] = append(bySummary[summary], index)
 		}
 		if cluster != "" {
 			clusters[index] = append(clusters[index], cluster)
@@ -198,7 +201,8 @@ func collectCalls(ctx context.Context, f *fleet, q *Query, collectClient clientC
 	var clusters clusterLists
 	for _, st := range f.states {
 		if q.Cluster != "" {
-			units, f.apart[q.Cluster] = append(units, plan.ClusterUnits(st, q.Cluster)...), true
+			units = append(units, plan.ClusterUnits(st, q.Cluster)...)
+			f.apart[q.Cluster] = true
 			clusters.addCallers(st, servicesOf(st, units), q.Cluster)
 		} else {
 			units = append(units, unitsWithin(st, q.Path)...)

@@ -126,7 +126,8 @@ func (s *graphBuilder) addService(service *intent.Object) {
 
 func (s *graphBuilder) addExternalService(unit *intent.Object) {
 	spec := unit.ExternalServiceSpec()
-	from, to := s.appNode(unit.Path.Group(), spec.App), s.otherNode(response.NodeHost, spec.ExternalServiceName)
+	from := s.appNode(unit.Path.Group(), spec.App)
+	to := s.otherNode(response.NodeHost, spec.ExternalServiceName)
 	key := callKey{from: from, to: to, host: spec.ExternalServiceName, port: spec.Port}
 	for _, cluster := range s.among(s.state.ExternalServiceClusters(unit)) {
 		if !s.canSee(cluster, unit.Path) {
@@ -151,10 +152,12 @@ func (s *graphBuilder) addExternalService(unit *intent.Object) {
 		}
 		way.Routes = []response.Route{{Shares: []response.Share{{Weight: 100, Clusters: [][]string{}, TLS: tls}}}}
 		if reason := cmp.Or(plan.ExternalCallRejection(s.state, unit, s.state.Get(cluster)), plan.CredentialRejection(s.state, unit)); reason != "" {
-			way.Possible, way.Problems = false, append(way.Problems, reason)
+			way.Possible = false
+			way.Problems = append(way.Problems, reason)
 		}
 		if s.state.IsLeftOut(unit, state.WholeIntent, cluster) {
-			way.Possible, way.Problems = false, append(way.Problems, "the external service is omitted because of a conflict")
+			way.Possible = false
+			way.Problems = append(way.Problems, "the external service is omitted because of a conflict")
 		}
 		s.add(key, unit.Path, spec.Protocol, cluster, way)
 	}

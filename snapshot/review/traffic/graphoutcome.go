@@ -97,7 +97,8 @@ func (x *graphExplainer) divideAll() {
 		if len(others) < len(list.clusters) {
 			classes = slices.Insert(classes, 0, []intent.Path{x.own})
 		}
-		list.classes, list.rest = classes, slices.Concat(list.rest, tooOld, tooMany)
+		list.classes = classes
+		list.rest = slices.Concat(list.rest, tooOld, tooMany)
 	}
 }
 
@@ -110,7 +111,8 @@ func (x *graphExplainer) subjectOf(call *response.Call) *subject {
 	}
 	var app workload
 	if from.Kind == response.NodeApp {
-		app.group, app.name = from.Group, from.Name
+		app.group = from.Group
+		app.name = from.Name
 	}
 	s, err := x.findService(&Question{Client: app.fullName(), Service: call.Intent, Port: call.Port})
 	if err != nil {

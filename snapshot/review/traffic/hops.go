@@ -77,11 +77,14 @@ func (t *trace) followCall(s *graphBuilder) response.Hop {
 // depart finds the name and the routes that the client uses for the service. If there are no routes, the first
 // hop explains why.
 func (t *trace) depart(s *graphBuilder) (d departure) {
-	record, service := s.state.Get(t.cluster), t.serviceIn(s.state)
+	record := s.state.Get(t.cluster)
+	service := t.serviceIn(s.state)
 	from := pods{cluster: t.cluster, namespace: t.app.namespace, labels: t.app.labels()}
 	plane := s.state.DataPlane(t.app.group, t.app.name, record)
 	isAmbient := !plane.HasSidecars()
-	if name, domain := t.kubernetesName, clusterSpec(t.latest, t.cluster).ClusterDomain; name != nil && cmp.Or(name.domain, domain) != domain {
+	name := t.kubernetesName
+	domain := clusterSpec(t.latest, t.cluster).ClusterDomain
+	if name != nil && cmp.Or(name.domain, domain) != domain {
 		fix := fmt.Sprintf("Call %s.%s.svc.%s or %s instead.", name.service, name.namespace, domain, t.known.Host(t.service))
 		d.name = t.newHop(response.HopName, t.cluster, refused(response.CauseUnknownName, t.cluster, fix, "%s doesn't resolve on %s, whose cluster domain is %s", t.host, t.cluster.ShortClusterName(), domain))
 		return d
@@ -91,12 +94,14 @@ func (t *trace) depart(s *graphBuilder) (d departure) {
 		d.unevaluated = append(s.unevaluatedForHost(from, hostUse{host: t.host}), s.unevaluatedAtProxy(from, false)...)
 		d.name = t.newHop(response.HopName, t.cluster, refused(response.CauseUnknownName, "", "", "%s has no route for %s:%d", t.cluster.ShortClusterName(), t.host, t.port.Port))
 		if contains(t.known.ServerClusters(t.service), t.cluster) {
-			d.name.Outcome, d.routes = passes("only Kubernetes resolves the Service %s", spec.ServiceName), directRoutes(t.cluster, spec.TLSMode())
+			d.name.Outcome = passes("only Kubernetes resolves the Service %s", spec.ServiceName)
+			d.routes = directRoutes(t.cluster, spec.TLSMode())
 		}
 		return d
 	}
 	c := t.callsOf(s, service)
-	r, isLocal := c.from(t.cluster), contains(c.servers, t.cluster)
+	r := c.from(t.cluster)
+	isLocal := contains(c.servers, t.cluster)
 	if t.app.isGateway {
 		return t.departFromGateway(r, isLocal)
 	}
@@ -106,24 +111,32 @@ func (t *trace) depart(s *graphBuilder) (d departure) {
 		who.Client = client.Path
 	}
 	host := r.Host
-	d.table, d.routes = r, r.OfCaller(who, port)
+	d.table = r
+	d.routes = r.OfCaller(who, port)
 	if t.kubernetesName != nil {
 		if len(d.routes) > 0 && r.HasNameConflict() {
-			d.routes, d.name = nil, t.newHop(response.HopName, t.cluster, refused(response.CauseUnknownName, service.Path, "Call "+r.Host+" instead.",
+			d.routes = nil
+			d.name = t.newHop(response.HopName, t.cluster, refused(response.CauseUnknownName, service.Path, "Call "+r.Host+" instead.",
 				"%s doesn't lead to the service on %s, because another service there has the same Kubernetes name", t.host, t.cluster.ShortClusterName()))
 			return d
 		}
-		host, d.routes, d.usesKubernetesService = r.OwnHost, r.OfKubernetesName(who, port), isLocal
+		host = r.OwnHost
+		d.routes = r.OfKubernetesName(who, port)
+		d.usesKubernetesService = isLocal
 	}
 	if who.Client == "" && isLocal {
 		if len(d.routes) == 0 {
-			host, d.routes = r.OwnHost, r.OfOthers(who.Namespace, port)
+			host = r.OwnHost
+			d.routes = r.OfOthers(who.Namespace, port)
 		}
 		if isAmbient && r.Service.HasSidecar() && !plan.ServedPlane(s.state, service, record).HasZtunnel() { // ztunnel has no routing rules
-			host, d.routes = r.OwnHost, directRoutes(t.cluster, v1.TLSMutual)
+			host = r.OwnHost
+			d.routes = directRoutes(t.cluster, v1.TLSMutual)
 		}
 		if group := hidingGroup(s.state, record, t.app.namespace, s.state.Namespace(service.Path), r.OwnHost); group != "" && !isAmbient {
-			host, d.routes, d.hiddenBy = r.OwnHost, directRoutes(t.cluster, v1.TLSNone), group
+			host = r.OwnHost
+			d.routes = directRoutes(t.cluster, v1.TLSNone)
+			d.hiddenBy = group
 		}
 	}
 	var way response.Way
@@ -145,7 +158,8 @@ func (t *trace) depart(s *graphBuilder) (d departure) {
 
 // departFromGateway is like depart for an ingress gateway, whose routes are not known.
 func (t *trace) departFromGateway(r *plan.CallerRoutes, isLocal bool) departure {
-	d, name := departure{table: r, usesKubernetesService: true}, t.cluster.ShortClusterName()
+	d := departure{table: r, usesKubernetesService: true}
+	name := t.cluster.ShortClusterName()
 	o := passes("the ingress gateway calls %s, provided that one of your own routes leads there", r.OwnHost)
 	switch {
 	case !isLocal:
@@ -178,7 +192,9 @@ func hidingGroup(st *state.State, cluster *intent.Object, namespace, hostNamespa
 
 // explainNoRoute returns the final hop of a call that has no route on the client's cluster.
 func (t *trace) explainNoRoute(c *serviceCalls, r *plan.CallerRoutes, isClient bool, plane v1.DataPlane) response.Hop {
-	service, app, scope := c.service.Path, r.Service.App, c.visibility.Scope()
+	service := c.service.Path
+	app := r.Service.App
+	scope := c.visibility.Scope()
 	atRoute := func(o response.Outcome) response.Hop { return t.newHop(response.HopRoute, t.cluster, o) }
 	servers := c.visibility.ServersFor(t.cluster)
 	if len(servers) == 0 {
@@ -241,7 +257,8 @@ func (t *trace) explainUndeclared(st *state.State, service *intent.Object) respo
 
 // followRoute returns the deciding hop of each share of a route.
 func (t *trace) followRoute(d *departure, route *plan.CallRoute, q request) (results []response.Hop) {
-	rule, spec := t.name(route.Rule), cmp.Or(route.Spec, &v1.RouteSpec{})
+	rule := t.name(route.Rule)
+	spec := cmp.Or(route.Spec, &v1.RouteSpec{})
 	if len(route.Match) > 0 {
 		var conditions []string
 		for _, m := range route.Match {
@@ -280,7 +297,8 @@ func (t *trace) followRoute(d *departure, route *plan.CallRoute, q request) (res
 		routeTo := func(server intent.Path, isFailover bool) response.Hop {
 			o := passes("%s", describeShare(share, server, isFailover))
 			if route.Rule != "" {
-				o.DecidedBy, o.Message = route.Rule, o.Message+", according to "+rule
+				o.DecidedBy = route.Rule
+				o.Message = o.Message + ", according to " + rule
 			}
 			return newHop(cmp.Or(aborted, o))
 		}
@@ -299,7 +317,8 @@ func (t *trace) mayHavePods(share *plan.CallShare) bool {
 }
 
 func describeShare(share *plan.CallShare, server intent.Path, isFailover bool) string {
-	text, verb := "calls", " go to "
+	text := "calls"
+	verb := " go to "
 	if share.Weight != 100 {
 		text = strconv.Itoa(share.Weight) + "% of the calls"
 	}
@@ -385,7 +404,8 @@ func (t *trace) divideServers(clusters []intent.Path, isNeeded bool) (classes []
 // arrive adds the hops on the destination cluster to the destination, and returns the deciding hop.
 func (t *trace) arrive(d *departure, share *plan.CallShare, to response.Destination, requests []request) response.Hop {
 	server := intent.ParseClusterName(to.Cluster)
-	s, leg := t.graphBuilderOn(server), Leg{To: server, UsesKubernetesService: d.usesKubernetesService}
+	s := t.graphBuilderOn(server)
+	leg := Leg{To: server, UsesKubernetesService: d.usesKubernetesService}
 	isReached := true
 	if server != t.cluster {
 		o := t.passGateway(d, s, share, server)
@@ -404,7 +424,8 @@ func (t *trace) arrive(d *departure, share *plan.CallShare, to response.Destinat
 		seen = append(seen, q)
 	}
 	if len(seen) == 1 {
-		leg.Method, leg.Path = seen[0].method, seen[0].path
+		leg.Method = seen[0].method
+		leg.Path = seen[0].path
 	}
 	id := identity{trustDomain: clusterSpec(t.latest, t.cluster).TrustDomain, namespace: t.app.namespace, account: t.app.account}
 	clientMode := s.clientTLSMode(d.table, share.TLSMode, t.serviceIn(s.state), t.cluster, server, t.port)
@@ -428,7 +449,9 @@ func (t *trace) arrive(d *departure, share *plan.CallShare, to response.Destinat
 
 // passGateway checks that server's gateway has the routes that a call from another cluster needs.
 func (t *trace) passGateway(d *departure, s *graphBuilder, share *plan.CallShare, server intent.Path) response.Outcome {
-	name, record, service := server.ShortClusterName(), s.state.Get(server), t.serviceIn(s.state)
+	name := server.ShortClusterName()
+	record := s.state.Get(server)
+	service := t.serviceIn(s.state)
 	needed, gateway := d.table.GatewayRoutesNeeded(server, share, t.port.Port)
 	switch {
 	case record == nil || t.latest.Get(server) == nil:
@@ -443,7 +466,8 @@ func (t *trace) passGateway(d *departure, s *graphBuilder, share *plan.CallShare
 	case service == nil:
 		return refused(response.CauseNoGatewayRoute, "", "", "the gateway of %s has no route for %s:%d", name, d.table.Host, t.port.Port)
 	}
-	unevaluated, routes := t.callsOf(s, service).unevaluatedAtEastWestGateway(server), plan.GatewayRoutes(s.state, service, record)
+	unevaluated := t.callsOf(s, service).unevaluatedAtEastWestGateway(server)
+	routes := plan.GatewayRoutes(s.state, service, record)
 	if i := slices.IndexFunc(needed, func(route string) bool { return !slices.Contains(routes, route) }); i >= 0 {
 		return unlessUnevaluated(refused(response.CauseNoGatewayRoute, service.Path, "", "the gateway of %s has no route for the %s", name, needed[i]), unevaluated)
 	}

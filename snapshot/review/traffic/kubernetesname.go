@@ -57,7 +57,8 @@ func (in *callQuery) findKubernetesService(s *subject, q *Question) error {
 	}
 	local := slices.IndexFunc(candidates, func(o *intent.Object) bool { return contains(s.known.ServerClusters(o), q.Cluster) })
 	called := slices.IndexFunc(candidates, func(o *intent.Object) bool { return contains(s.known.ServiceClusters(o), q.Cluster) })
-	s.service, s.kubernetesName = candidates[max(0, called)], name
+	s.service = candidates[max(0, called)]
+	s.kubernetesName = name
 	if local >= 0 {
 		s.service = candidates[local]
 	}

@@ -57,7 +57,9 @@ func (r LossReport) ObjectNames() (names []string) {
 //
 // Losses fails only if ctx is done.
 func Losses(ctx context.Context, d *diff.Diff, consented []intent.Path, canSee func(cluster intent.Path, intents ...intent.Path) bool) (LossReport, error) {
-	old, next, changes := d.Old, d.New, d.Changes
+	old := d.Old
+	next := d.New
+	changes := d.Changes
 	if !slices.ContainsFunc(changes, mayCauseLoss) {
 		return LossReport{}, nil
 	}
@@ -129,9 +131,11 @@ func (l *losses) record(found loss, subjects, origins, clusters []intent.Path) {
 		return
 	}
 	if found.about != "" {
-		subjects, found.about = []intent.Path{found.about}, ""
+		subjects = []intent.Path{found.about}
+		found.about = ""
 	}
-	subjects, clusters = l.withoutConsented(subjects), l.withoutConsented(clusters)
+	subjects = l.withoutConsented(subjects)
+	clusters = l.withoutConsented(clusters)
 	if len(subjects) == 0 {
 		return
 	}
@@ -167,7 +171,8 @@ func (l *losses) add(ctx context.Context, d *diff.Diff, counts func(cluster inte
 		}
 	}
 	slices.Sort(touched)
-	units, c := d.Units(), newPolicyDiff(d)
+	units := d.Units()
+	c := newPolicyDiff(d)
 	if !hasIntents { // changing one cluster record can't remove protection from another cluster's pods
 		c.only = touched
 		for _, cluster := range touched {
@@ -291,7 +296,8 @@ func configuresPods(unit intent.Path) bool {
 //
 // It ignores the units that the writer can't see, because the result would reveal them.
 func (c *policyDiff) emptiedClusters(units []intent.Path, canSee func(intent.Path, ...intent.Path) bool) map[intent.Path][]intent.Path {
-	out, isEmptied := map[intent.Path][]intent.Path{}, map[intent.Path]bool{}
+	out := map[intent.Path][]intent.Path{}
+	isEmptied := map[intent.Path]bool{}
 	var remaining *intent.Object // a unit of the previous cluster, which most others have as well
 	hasUnits := func(cluster intent.Path) bool {
 		if remaining != nil && plan.Concerns(c.next, remaining, c.next.Get(cluster)) && canSee(cluster, remaining.Path) {
@@ -350,7 +356,8 @@ func (l *losses) sentences(old *state.State) (out []string) {
 		return cmp.Or(cmp.Compare(a.namespace, b.namespace), cmp.Compare(a.opening, b.opening), cmp.Compare(a.closing, b.closing), cmp.Compare(a.selector, b.selector))
 	})
 	for len(order) > 0 {
-		first, clusters := order[0], l.clusters[order[0]]
+		first := order[0]
+		clusters := l.clusters[order[0]]
 		var selectors []string
 		order = slices.DeleteFunc(order, func(other loss) bool {
 			isSame := other.opening == first.opening && other.namespace == first.namespace && other.closing == first.closing && slices.Equal(l.clusters[other], clusters)

@@ -189,7 +189,8 @@ func (c *comparison) lostCalls(tooLarge sets.Set[intent.Path], canRead func(inte
 // lostCall reports whether the change breaks a call that was possible from cluster. If the call's name, port or
 // identity changes, its successors take its place. The result has no clusters yet.
 func (c *comparison) lostCall(key callKey, successors []callKey, cluster string, canRead func(intent.Path) bool) (_ LostCall, isLost bool) {
-	from, next := c.before.nodes[key.from], c.after.state
+	from := c.before.nodes[key.from]
+	next := c.after.state
 	record := next.Get(intent.ParseClusterName(cluster))
 	if record == nil {
 		return LostCall{}, false
@@ -216,7 +217,8 @@ func (c *comparison) lostCall(key callKey, successors []callKey, cluster string,
 	}
 
 	call := c.after.calls[successors[0]]
-	is, unit := call.ways[cluster], next.Get(call.intent)
+	is := call.ways[cluster]
+	unit := next.Get(call.intent)
 	reasons := is.Problems
 	switch {
 	case unit.Kind() != intent.KindService:

@@ -16,7 +16,10 @@ import (
 // notes describes the effects of a write other than allowing or breaking the calls of declared clients. It returns
 // sentences about pod ports that open or close, and about services whose identity can't be verified by callers.
 func (c *comparison) notes() (out []string) {
-	before, after, old, next := c.before, c.after, c.before.state, c.after.state
+	before := c.before
+	after := c.after
+	old := c.before.state
+	next := c.after.state
 	clusters := map[note][]string{}
 	var order []note
 	for _, path := range c.units {
@@ -47,7 +50,8 @@ func (c *comparison) notes() (out []string) {
 	for _, n := range order {
 		label := n.appLabel
 		names := c.groups.ofClasses(sorted.Unique(clusters[n]))
-		n.appLabel, n.predicate = "", "on "+listClusters(c.groups.groups, names)+" "+n.predicate
+		n.appLabel = ""
+		n.predicate = "on " + listClusters(c.groups.groups, names) + " " + n.predicate
 		if labels[n] == nil {
 			merged = append(merged, n)
 		}
@@ -83,7 +87,8 @@ func isUnverified(st *state.State, service *intent.Object) bool {
 	if service == nil || st.Get(service.Path.Group()).GroupSpec().ServiceAccounts[service.ServiceSpec().App] != "" {
 		return false
 	}
-	visibility, servers := st.Visibility(service), st.ServerClusters(service)
+	visibility := st.Visibility(service)
+	servers := st.ServerClusters(service)
 	if !visibility.Scope().IsShared() { // every server cluster has the same callers, apart from itself, so checking two is enough
 		servers = servers[:min(2, len(servers))]
 	}
@@ -100,7 +105,8 @@ func isUnverified(st *state.State, service *intent.Object) bool {
 // portNotes reports which ports of service's pods the write opens or closes on cluster. It considers only unlisted
 // ports, which are the pod ports that no service declares in its port or ports field.
 func portNotes(before, after *graphBuilder, service *intent.Object, cluster intent.Path) (out []note) {
-	labels, namespace := after.state.PodLabels(service), after.state.Namespace(service.Path)
+	labels := after.state.PodLabels(service)
+	namespace := after.state.Namespace(service.Path)
 	if namespace == plan.RootNamespace(clusterSpec(after.state, cluster)) { // no policies are generated in the root namespace
 		return nil
 	}
@@ -134,7 +140,8 @@ func (s *graphBuilder) otherPorts(namespace, appLabel string, cluster intent.Pat
 		if record == nil || !spec.HasSidecar() || !s.state.IsAppOnCluster(service.Path.Group(), spec.App, record) {
 			continue
 		}
-		open, isRestricted = append(open, spec.OpenPorts...), isRestricted || intent.RestrictsCallers(service)
+		open = append(open, spec.OpenPorts...)
+		isRestricted = isRestricted || intent.RestrictsCallers(service)
 		for _, port := range spec.AllPorts() {
 			listed = append(listed, port.PodPort())
 		}

@@ -19,7 +19,8 @@ type principalPattern struct {
 // patternNotes reports changes to the principal patterns that service uses to admit its clients on cluster. A
 // pattern matches more than the declared calls.
 func patternNotes(before, after *graphBuilder, service *intent.Object, cluster intent.Path) (out []note) {
-	previous, current := principalPatterns(before.state, service.Path, cluster), principalPatterns(after.state, service.Path, cluster)
+	previous := principalPatterns(before.state, service.Path, cluster)
+	current := principalPatterns(after.state, service.Path, cluster)
 	for _, p := range current {
 		if !slices.ContainsFunc(previous, func(o principalPattern) bool {
 			return o.principals == p.principals && slices.Equal(o.excluded, p.excluded)

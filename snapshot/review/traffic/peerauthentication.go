@@ -26,7 +26,9 @@ const (
 func tlsModeAt(policies []object, rootNamespace string, port int) (mode tlsMode, decidedBy object) {
 	var mesh, namespace, workload []object
 	for _, o := range policies {
-		switch hasSelector, isInRoot := len(selectorOf(o)) > 0, o.Namespace == rootNamespace; {
+		hasSelector := len(selectorOf(o)) > 0
+		isInRoot := o.Namespace == rootNamespace
+		switch {
 		case hasSelector && isInRoot: // Istio ignores it
 		case hasSelector:
 			workload = append(workload, o)
@@ -74,7 +76,8 @@ func (s *graphBuilder) clientTLSMode(r *plan.CallerRoutes, planned string, servi
 	if from != to || service == nil || r == nil || !r.UsesAutoMTLS() || !s.hasRawObjects() {
 		return planned
 	}
-	root, policies := plan.RootNamespace(clusterSpec(s.state, to)), ofType(s.policiesOf(s.podsOf(service, to)), resource.PeerAuthentication)
+	root := plan.RootNamespace(clusterSpec(s.state, to))
+	policies := ofType(s.policiesOf(s.podsOf(service, to)), resource.PeerAuthentication)
 	ofPods, _ := tlsModeAt(policies, root, port.PodPort())
 	ofNamespace, _ := tlsModeAt(slices.DeleteFunc(slices.Clone(policies), func(o object) bool { return len(selectorOf(o)) > 0 }), root, port.PodPort())
 	if !acceptsConnection(ofPods, true) || !acceptsConnection(ofNamespace, true) {

@@ -67,7 +67,8 @@ type rawNamespace struct {
 
 // policiesOf returns the policies of an Istio resource or a generator's result.
 func (c *policyDiff) policiesOf(st *state.State, unit *intent.Object) []rawPolicy {
-	key, objects := rawUnit{unit: unit}, []plan.RawObject(nil)
+	key := rawUnit{unit: unit}
+	var objects []plan.RawObject
 	if unit.Kind() == intent.KindIstioResource {
 		key.namespace = st.ResourceNamespace(unit)
 	}
@@ -185,7 +186,8 @@ func (c *policyDiff) targets(units []intent.Path) []*target {
 // changedClusters returns the clusters of the raw unit at path in st on which the unit may select different
 // pods in the other State.
 func (c *policyDiff) changedClusters(st *state.State, path intent.Path) (out []intent.Path) {
-	clusters, unit := c.clustersOf(st, path), c.old.Get(path)
+	clusters := c.clustersOf(st, path)
+	unit := c.old.Get(path)
 	if unit != c.next.Get(path) || unit.Kind() != intent.KindIstioResource || c.old.ResourceNamespace(unit) != c.next.ResourceNamespace(unit) {
 		return clusters
 	}
@@ -259,7 +261,8 @@ func (c *policyDiff) addSelected(policy rawPolicy, clusters []intent.Path, add f
 		return
 	}
 	for group := range c.old.List(intent.KindGroup, "") {
-		namespace, on := group.GroupSpec().Namespace, meshWide
+		namespace := group.GroupSpec().Namespace
+		on := meshWide
 		if namespace == policy.Namespace {
 			on = clusters
 		}
@@ -368,7 +371,9 @@ func (c *policyDiff) classesOf(t *target) (classes [][]intent.Path) {
 		}
 		place, isKnown := places[string(key)]
 		if !isKnown {
-			place, places[string(key)], classes = len(classes), len(classes), append(classes, nil)
+			place = len(classes)
+			places[string(key)] = len(classes)
+			classes = append(classes, nil)
 		}
 		classes[place] = append(classes[place], records[0].Path)
 	}
@@ -421,7 +426,8 @@ func (c *policyDiff) compare(t *target, cluster intent.Path) (found []loss, subj
 	}
 	found = before.lossesIn(c.protectionOf(c.next, t, cluster))
 	for i := range found {
-		found[i].namespace, found[i].selector = t.namespace, strings.Join(t.labels, ",")
+		found[i].namespace = t.namespace
+		found[i].selector = strings.Join(t.labels, ",")
 	}
 	for _, o := range before.policies {
 		origins = append(origins, o.Origins...)
@@ -439,7 +445,8 @@ func isRetired(d *diff.Diff, unit *intent.Object) bool {
 	if unit == nil || unit.Kind() != intent.KindService || d.New.Get(unit.Path) != nil {
 		return false
 	}
-	spec, namespace := unit.ServiceSpec(), d.Old.Namespace(unit.Path)
+	spec := unit.ServiceSpec()
+	namespace := d.Old.Namespace(unit.Path)
 	placesApp := func(group *intent.Object) bool { return d.New.HasPlacement(group.Path, spec.App) }
 	group := d.New.Get(unit.Path.Group())
 	if group == nil || len(group.GroupSpec().Placements) == 0 || placesApp(group) {

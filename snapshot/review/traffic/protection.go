@@ -293,7 +293,8 @@ func isAboutCaller(key string) bool {
 func (p *protection) clientLosses(next *protection) (out []loss) {
 	for path, after := range next.grants {
 		before, hadGrant := p.grants[path]
-		client, name := p.state.Get(path), "client "+path.Name()
+		client := p.state.Get(path)
+		name := "client " + path.Name()
 		if client == nil || hadGrant && reflect.DeepEqual(before, after) || !slices.Contains(p.services, p.state.Get(path.Service())) {
 			continue
 		}
@@ -382,7 +383,8 @@ func lostLimits(previous, current *plan.Policy) (lost []string) {
 // newCallers describes the workloads that client's policy newly admits even though the client does not list
 // them. It returns "" if there are none.
 func newCallers(previous, current *plan.Policy, client *intent.Object) string {
-	before, named := workloadsOf(previous), client.ClientSpec().Namespaces
+	before := workloadsOf(previous)
+	named := client.ClientSpec().Namespaces
 	if len(before) == 0 {
 		return ""
 	}

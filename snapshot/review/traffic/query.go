@@ -137,7 +137,9 @@ func (in *callQuery) evidenceOf(cluster intent.Path) response.ClusterEvidence {
 		c.Message = in.ExplainUnknown(cluster, c.Revision)
 	}
 	if c.Message == "" && in.stateAt(c.Revision).ForCluster(cluster).Get(cluster) == nil { // an installer may report any revision
-		c.Revision, c.IsCurrent, c.Message = 0, false, in.ExplainUnknown(cluster, 0)
+		c.Revision = 0
+		c.IsCurrent = false
+		c.Message = in.ExplainUnknown(cluster, 0)
 	}
 	if c.Message == "" {
 		c.ReceivedRevision = confirmed.Received
@@ -178,7 +180,8 @@ func (in *callQuery) divideByAcknowledged(clusters []intent.Path) (classes [][]i
 	}
 	in.loadRevisions(clusters...)
 	var order []key
-	members, revisions := map[key][]intent.Path{}, map[intent.Revision]bool{}
+	members := map[key][]intent.Path{}
+	revisions := map[intent.Revision]bool{}
 	for _, cluster := range clusters {
 		k := key{in.confirmations[cluster], in.latest}
 		if !revisions[k.Revision] && len(revisions) >= maxRevisions {
@@ -217,7 +220,8 @@ func (in *callQuery) divideByFacts(groups [][]intent.Path, limit int) (classes [
 		for _, cluster := range group {
 			i, isKnown := indexes[in.factKeys[cluster]]
 			if !isKnown {
-				i, classes = len(classes), append(classes, nil)
+				i = len(classes)
+				classes = append(classes, nil)
 				indexes[in.factKeys[cluster]] = i
 			}
 			classes[i] = append(classes[i], cluster)

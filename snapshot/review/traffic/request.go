@@ -217,7 +217,8 @@ func (q request) rewritten(rule *v1.RouteSpec) (out []request) {
 		if block.Path != nil {
 			m.Path = *block.Path
 		}
-		applies, next := q.matchBlock(&m), q
+		applies := q.matchBlock(&m)
+		next := q
 		if applies == never {
 			continue
 		}

@@ -100,7 +100,8 @@ func describeCalls(p *response.Permission) string {
 func describeConditions(conjunction string, when []v1.Condition) string {
 	text := ""
 	for _, c := range when {
-		text, conjunction = text+conjunction+describeCondition(c), " and "
+		text = text + conjunction + describeCondition(c)
+		conjunction = " and "
 	}
 	return text
 }
@@ -288,12 +289,14 @@ func goesTo(r *response.Route) string {
 
 // sharePrefix describes the portion of the calls that s represents.
 func sharePrefix(s *response.Share) string {
-	text, conjunction := "", "for "
+	text := ""
+	conjunction := "for "
 	if s.Weight != 100 {
 		text = strconv.Itoa(s.Weight) + "% "
 	}
 	for _, key := range sortedKeys(s.Version) {
-		text, conjunction = text+conjunction+key+" "+s.Version[key]+" ", "and "
+		text = text + conjunction + key + " " + s.Version[key] + " "
+		conjunction = "and "
 	}
 	return text
 }

@@ -97,7 +97,8 @@ func (c *serviceCalls) addGatewayClient(client *intent.Object, ports []v1.Servic
 		if c.work > maxWork || !c.canSee(cluster, c.service.Path, client.Path) {
 			continue
 		}
-		r, node := c.from(cluster), c.otherNode(response.NodeGateway, "the ingress gateways")
+		r := c.from(cluster)
+		node := c.otherNode(response.NodeGateway, "the ingress gateways")
 		for _, port := range ports {
 			key := callKey{from: node, to: c.to, host: r.OwnHost, port: port.Port}
 			gateways := clusterSpec(c.state, cluster).GatewaysOf(v1.Ingress)
@@ -400,7 +401,8 @@ func (c *serviceCalls) newWay(r *plan.CallerRoutes, routes []plan.CallRoute, por
 			for _, together := range share.Clusters {
 				names := make([]string, len(together))
 				for i, server := range together {
-					names[i], leaves = server.ClusterName(), leaves || server != cluster
+					names[i] = server.ClusterName()
+					leaves = leaves || server != cluster
 					server = c.representativeOf(cluster, server)
 					if answers[server] == nil {
 						answers[server] = &answer{}
@@ -411,7 +413,8 @@ func (c *serviceCalls) newWay(r *plan.CallerRoutes, routes []plan.CallRoute, por
 							v = verdict{problem: "the service's sidecar doesn't pass TLS through to the app on an HTTP port", notEvaluated: v.notEvaluated}
 						}
 						answers[server].add(&way, v)
-						isEvaluated[server], to.Refused = true, to.Refused && !allowsAny(&v.Access)
+						isEvaluated[server] = true
+						to.Refused = to.Refused && !allowsAny(&v.Access)
 					}
 					answers[server].clusters = append(answers[server].clusters, names[i])
 				}

@@ -153,18 +153,21 @@ func (in *callQuery) findService(q *Question) (*subject, error) {
 		return s, nil
 	case s.isExternal():
 		spec := s.service.ExternalServiceSpec()
-		s.host, s.port = spec.ExternalServiceName, v1.ServicePort{Port: cmp.Or(q.Port, spec.Port), Protocol: spec.Protocol}
+		s.host = spec.ExternalServiceName
+		s.port = v1.ServicePort{Port: cmp.Or(q.Port, spec.Port), Protocol: spec.Protocol}
 		return s, nil
 	}
 	s.host = cmp.Or(q.Host, s.known.Host(s.service))
-	number, others := cmp.Or(q.Port, s.service.ServiceSpec().Port), []string(nil)
+	number := cmp.Or(q.Port, s.service.ServiceSpec().Port)
+	var others []string
 	for _, part := range append([]*intent.Object{s.service}, s.known.IntentsOfService(s.service)...) {
 		if !in.canAskAbout(s.known, part.Path, q) {
 			continue
 		}
 		for _, port := range part.ServiceSpec().AllPorts() {
 			if port.Port == number {
-				s.service, s.port = part, port
+				s.service = part
+				s.port = port
 				return s, nil
 			}
 			if text := strconv.Itoa(port.Port); !slices.Contains(others, text) {
@@ -232,9 +235,11 @@ func (in *callQuery) newSubject(q *Question) (*subject, error) {
 // clients first, then the apps in the service's group, then the apps in any group. An app that is not placed
 // anywhere is assumed to belong to the group in word or, if word has no group, to the service's group.
 func (in *callQuery) findApp(s *subject, word string) (workload, error) {
-	spelling, name := "", word
+	spelling := ""
+	name := word
 	if i := strings.LastIndexByte(word, '/'); i >= 0 {
-		spelling, name = word[:i], word[i+1:]
+		spelling = word[:i]
+		name = word[i+1:]
 	}
 	if fault := field.CheckName(name); fault != "" {
 		return workload{}, intent.Errorf(intent.Malformed, "invalid client name: %s", fault)
@@ -263,7 +268,9 @@ func (in *callQuery) findApp(s *subject, word string) (workload, error) {
 	}
 	for g := range s.known.List(intent.KindGroup, "") {
 		isPlaced := s.known.HasPlacement(g.Path, name)
-		switch w, isOfService := (workload{group: g.Path, name: name}), g.Path == s.servicePath().Group(); {
+		w := (workload{group: g.Path, name: name})
+		isOfService := g.Path == s.servicePath().Group()
+		switch {
 		case !isPlaced && !isOfService && spelling == "" || !in.canRead(g.Path):
 		case !isPlaced:
 			add(unplaced, w)
@@ -352,7 +359,8 @@ func (in *callQuery) describeApp(s *subject) {
 		record := clusterSpec(in.latest, s.cluster)
 		s.host = s.service.ServiceSpec().ServiceName + "." + s.known.Namespace(s.service.Path) + ".svc." + record.ClusterDomain
 		if g := record.Gateway(v1.Ingress); g != nil {
-			w.namespace, w.appLabel = g.Namespace, intent.FormatLabels(g.Selector)
+			w.namespace = g.Namespace
+			w.appLabel = intent.FormatLabels(g.Selector)
 		}
 		return
 	}
@@ -361,7 +369,9 @@ func (in *callQuery) describeApp(s *subject) {
 		if w.namespace == "" && len(c.Namespaces) > 0 && !slices.Contains(c.Namespaces, st.Namespace(w.group)) {
 			w.namespace = c.Namespaces[0]
 		}
-		w.namespace, w.account, w.appLabel = cmp.Or(w.namespace, st.Namespace(w.group)), cmp.Or(w.account, c.ServiceAccount), cmp.Or(w.appLabel, c.PodLabels)
+		w.namespace = cmp.Or(w.namespace, st.Namespace(w.group))
+		w.account = cmp.Or(w.account, c.ServiceAccount)
+		w.appLabel = cmp.Or(w.appLabel, c.PodLabels)
 	}
 	for _, st := range []*state.State{s.known, in.acknowledgedState(s.cluster)} {
 		if !s.isExternal() {
@@ -375,7 +385,8 @@ func (in *callQuery) describeApp(s *subject) {
 		return
 	}
 	spec := group.GroupSpec()
-	w.namespace, w.account = cmp.Or(w.namespace, spec.Namespace), cmp.Or(w.account, spec.ServiceAccounts[w.name])
+	w.namespace = cmp.Or(w.namespace, spec.Namespace)
+	w.account = cmp.Or(w.account, spec.ServiceAccounts[w.name])
 	w.appLabel = cmp.Or(w.appLabel, s.known.AppLabels(w.group, w.name))
 	if !in.canRead(w.group) || w.account != "" && w.appLabel != "" {
 		return

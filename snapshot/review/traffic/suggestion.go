@@ -75,7 +75,8 @@ func formatSuggestion(st *state.State, objects []*intent.Object) (text []byte, f
 // extends that rule instead, so that the suggestion is an allow list too.
 func withRule(existing []*intent.Object, added *intent.Object) []*intent.Object {
 	for i, rule := range existing {
-		extended, candidate := *rule.AccessPointSpec(), *added.AccessPointSpec()
+		extended := *rule.AccessPointSpec()
+		candidate := *added.AccessPointSpec()
 		candidate.URL = extended.URL
 		if document.HasShortForm(rule) && reflect.DeepEqual(extended, candidate) {
 			extended.URL = slices.Concat(extended.URL, added.AccessPointSpec().URL)
@@ -132,7 +133,8 @@ func (in *callQuery) findLostCall(ctx context.Context, next *state.State, change
 // missingObjects returns the objects that could be created to allow the traced call. A parent object comes before
 // its children.
 func (t *trace) missingObjects() []*intent.Object {
-	st, cause := t.known, t.result.Cause
+	st := t.known
+	cause := t.result.Cause
 	if t.app.name == "" || t.result.Verdict == response.VerdictAllowed || !t.canRead(t.app.group) && t.isExternal() {
 		return nil
 	}
@@ -142,7 +144,8 @@ func (t *trace) missingObjects() []*intent.Object {
 		}
 		return t.newExternalService()
 	}
-	spec, client := t.service.ServiceSpec(), t.app.clientIn(st, t.service)
+	spec := t.service.ServiceSpec()
+	client := t.app.clientIn(st, t.service)
 	q := t.request.normalized(clusterSpec(t.latest, t.cluster).PathNormalization())
 	if t.unlisted != nil {
 		q = *t.unlisted
@@ -150,12 +153,14 @@ func (t *trace) missingObjects() []*intent.Object {
 	q = q.normalized("MERGE_SLASHES") // as the service's generated EnvoyFilter does
 	point := &v1.AccessPointSpec{Action: v1.Allow, Access: []string{"*"}, URL: []string{"*"}}
 	if q.path != "" && spec.HasSidecar() {
-		point.Access, point.URL = []string{q.method}, []string{q.path}
+		point.Access = []string{q.method}
+		point.URL = []string{q.path}
 	}
 	if len(spec.Ports) > 0 {
 		point.Ports = []int{t.port.Port}
 	}
-	pointName, isLimited := ruleName(st, client, point), point.URL[0] != "*" || len(point.Ports) > 0
+	pointName := ruleName(st, client, point)
+	isLimited := point.URL[0] != "*" || len(point.Ports) > 0
 	switch {
 	case strings.ContainsAny(q.path, "*{}"): // an access point would interpret the path as a pattern
 		return nil

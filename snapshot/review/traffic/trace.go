@@ -135,13 +135,23 @@ func (t *trace) conclude(hops ...response.Hop) response.Hop {
 func (t *trace) addDestination(leg Leg, d response.Destination) (result response.Hop) {
 	for i := range d.Hops {
 		if o, isUnknown := t.unconfirmed(d.Hops[i].Cluster); isUnknown {
-			d.Hops[i].Verdict, d.Hops[i].Cause = o.Verdict, o.Cause
+			d.Hops[i].Verdict = o.Verdict
+			d.Hops[i].Cause = o.Cause
 		}
 	}
 	if t.Examine != nil && !t.skipsFacts {
-		leg.From, leg.Service, leg.Port, leg.IsPending = t.cluster, t.service, t.port.Port, t.assumed != nil
-		leg.Group, leg.App, leg.Namespace, leg.AppLabel, leg.Account = t.app.group, t.app.name, t.app.namespace, t.app.appLabel, t.app.account
-		leg.UsesKubernetesName, leg.IsFromGateway, leg.IsListed = t.kubernetesName != nil, t.app.isGateway, t.isList
+		leg.From = t.cluster
+		leg.Service = t.service
+		leg.Port = t.port.Port
+		leg.IsPending = t.assumed != nil
+		leg.Group = t.app.group
+		leg.App = t.app.name
+		leg.Namespace = t.app.namespace
+		leg.AppLabel = t.app.appLabel
+		leg.Account = t.app.account
+		leg.UsesKubernetesName = t.kubernetesName != nil
+		leg.IsFromGateway = t.app.isGateway
+		leg.IsListed = t.isList
 		for _, note := range t.Examine(leg, &d) {
 			t.addNote("%s", note)
 		}
@@ -167,7 +177,8 @@ func (t *trace) unconfirmed(name string) (o response.Outcome, isUnknown bool) {
 	if t.assumed != nil {
 		return o, false
 	}
-	c, cause := t.evidenceOf(intent.ParseClusterName(name)), response.CauseUnknownRevision
+	c := t.evidenceOf(intent.ParseClusterName(name))
+	cause := response.CauseUnknownRevision
 	if c.Revision == 0 {
 		cause = response.CauseNotAcknowledged
 	}
@@ -183,11 +194,14 @@ func combine(all []response.Hop) response.Hop {
 	first := func(v response.Verdict) int {
 		return slices.IndexFunc(all, func(h response.Hop) bool { return h.Verdict == v })
 	}
-	isAllowed, rejection, doubt := first(response.VerdictAllowed) >= 0, first(response.VerdictRefused), first(response.VerdictUnknown)
+	isAllowed := first(response.VerdictAllowed) >= 0
+	rejection := first(response.VerdictRefused)
+	doubt := first(response.VerdictUnknown)
 	switch {
 	case rejection >= 0 && (isAllowed || doubt >= 0):
 		hop := all[rejection]
-		hop.Verdict, hop.Message = response.VerdictUnknown, "some of the calls are refused: "+hop.Message
+		hop.Verdict = response.VerdictUnknown
+		hop.Message = "some of the calls are refused: " + hop.Message
 		return hop
 	case doubt >= 0: // a doubt about the path must not be hidden behind a doubt about the request
 		return all[max(doubt, slices.IndexFunc(all, func(h response.Hop) bool { return !h.IsPassable() }))]

@@ -31,7 +31,8 @@ func addUnevaluated(w *response.Way, all ...response.Unevaluated) {
 	}
 	for _, u := range all {
 		if !isListed[u] {
-			w.NotEvaluated, isListed[u] = append(w.NotEvaluated, u), true
+			w.NotEvaluated = append(w.NotEvaluated, u)
+			isListed[u] = true
 		}
 	}
 }

@@ -25,7 +25,8 @@ func (t *trace) doubtUnverified() {
 		return
 	}
 
-	c, name := t.evidenceOf(cluster), cluster.ShortClusterName()
+	c := t.evidenceOf(cluster)
+	name := cluster.ShortClusterName()
 	reason := "there are too many changes to evaluate"
 	if other != nil {
 		reason = fmt.Sprintf("the call is %s at revision %s, but %s at revision %s", t.result.Verdict, c.Revision, other.result.Verdict, other.revisions[cluster])
@@ -36,7 +37,8 @@ func (t *trace) doubtUnverified() {
 	for _, d := range t.destinations {
 		for i, hop := range d.Hops {
 			if hop.Cluster == c.Cluster {
-				d.Hops[i].Verdict, d.Hops[i].Cause = o.Verdict, o.Cause
+				d.Hops[i].Verdict = o.Verdict
+				d.Hops[i].Cause = o.Cause
 			}
 		}
 	}
