@@ -43,8 +43,13 @@ func (t *Tracker) reportAll() MemberReport {
 	report := t.newReport()
 	for cluster, history := range t.clusters {
 		report[cluster] = response.XDSStatus{
-			Connectivity: history.connectivity(), Since: history.since, ViaAgent: history.hasAgent(), Types: history.rejectedTypes(), Refusals: history.refusals,
-			EstablishedAgents: history.establishedAgents(t.now), AwaitsFacts: history.awaitsFacts(st),
+			Connectivity:      history.connectivity(),
+			Since:             history.since,
+			ViaAgent:          history.hasAgent(),
+			Types:             history.rejectedTypes(),
+			Refusals:          history.refusals,
+			EstablishedAgents: history.establishedAgents(t.now),
+			AwaitsFacts:       history.awaitsFacts(st),
 		}
 		for c := range history.connections {
 			if c.peer.Protocol != AgentProtocol {

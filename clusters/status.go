@@ -29,7 +29,11 @@ func (t *Tracker) Status(cluster intent.Path) response.XDSStatus {
 
 // storedStatus returns the status of a cluster that has the stored acknowledgments, and is not connected.
 func storedStatus(stored map[string]intent.Acknowledgment) response.XDSStatus {
-	out := response.XDSStatus{Connectivity: response.NeverSeen, Connections: []response.ConnectionStatus{}, Types: acknowledgedTypes(stored)}
+	out := response.XDSStatus{
+		Connectivity: response.NeverSeen,
+		Connections:  []response.ConnectionStatus{},
+		Types:        acknowledgedTypes(stored),
+	}
 	for _, t := range out.Types {
 		out.Connectivity = response.Disconnected
 		if t.Acknowledged.At.After(out.Since) { // when the cluster was last seen
@@ -107,7 +111,13 @@ func (h *connectionHistory) awaitsFacts(st *state.State) bool {
 // status returns the cluster's status as this node's connections show it. The
 // caller holds the Tracker's mu.
 func (h *connectionHistory) status(st *state.State, member string, now func() time.Time) response.XDSStatus {
-	out := response.XDSStatus{Connectivity: h.connectivity(), Since: h.since, ViaAgent: h.hasAgent(), Connections: []response.ConnectionStatus{}, Types: acknowledgedTypes(h.acknowledged)}
+	out := response.XDSStatus{
+		Connectivity: h.connectivity(),
+		Since:        h.since,
+		ViaAgent:     h.hasAgent(),
+		Connections:  []response.ConnectionStatus{},
+		Types:        acknowledgedTypes(h.acknowledged),
+	}
 	for c := range h.connections {
 		connection := c.status(member)
 		for _, t := range connection.Types {
@@ -126,7 +136,13 @@ func (h *connectionHistory) status(st *state.State, member string, now func() ti
 
 // status returns the status of one connection. The caller holds the Tracker's mu.
 func (c *Connection) status(member string) response.ConnectionStatus {
-	out := response.ConnectionStatus{Peer: c.peer, Member: member, Since: c.since, Types: make([]response.TypeStatus, 0, len(c.types)), AcknowledgedRevision: c.confirmed.Revision}
+	out := response.ConnectionStatus{
+		Peer:                 c.peer,
+		Member:               member,
+		Since:                c.since,
+		Types:                make([]response.TypeStatus, 0, len(c.types)),
+		AcknowledgedRevision: c.confirmed.Revision,
+	}
 	for _, t := range c.types {
 		out.Types = append(out.Types, t.status())
 	}

@@ -41,7 +41,8 @@ func acceptTimeline(r *request) (*rest.Response, error) {
 	for batch := range slices.Chunk(clusters, intent.MaxOps) {
 		done, err := r.commitLatest(func() (ops []intent.Op, _ error) {
 			if r.State.Timeline().ID != answer.Timeline {
-				return nil, problem.New(http.StatusConflict, "the store was restored during the request; check the clusters' status and accept them again")
+				return nil, problem.New(http.StatusConflict,
+					"the store was restored during the request; check the clusters' status and accept them again")
 			}
 			for _, cluster := range batch {
 				ops = append(ops, r.State.Accept(cluster, r.Now(), readmitted...))
@@ -110,7 +111,8 @@ const maxListedAdmissions = 50
 func (r *request) admissionConsent() (isConfirmed bool, readmitted []string, err error) {
 	readmitted = strings.FieldsFunc(r.Gin.Query("readmit"), func(c rune) bool { return c == ',' })
 	if len(readmitted) > maxListedAdmissions || slices.ContainsFunc(readmitted, func(domain string) bool { return field.CheckHost(domain) != "" }) {
-		return false, nil, rest.InvalidParameter("readmit", fmt.Sprintf("must list up to %d trust domains, separated by commas", maxListedAdmissions))
+		return false, nil, rest.InvalidParameter("readmit",
+			fmt.Sprintf("must list up to %d trust domains, separated by commas", maxListedAdmissions))
 	}
 	isConfirmed, err = r.BoolParameter("confirm")
 	return isConfirmed, readmitted, err
@@ -143,7 +145,8 @@ func unconfirmedAdmissions(st *state.State, clusters []intent.Path, isConfirmed 
 
 	var lines []string
 	for _, domain := range slices.Sorted(maps.Keys(quarantined)) {
-		lines = append(lines, fmt.Sprintf("%s would admit the trust domain %s, whose quarantine this store has lost", st.DescribeClusters(quarantined[domain]), domain))
+		lines = append(lines, fmt.Sprintf("%s would admit the trust domain %s, whose quarantine this store has lost",
+			st.DescribeClusters(quarantined[domain]), domain))
 	}
 	for _, identity := range slices.Sorted(maps.Keys(admitted)) {
 		lines = append(lines, st.DescribeClusters(admitted[identity])+" would admit "+identity)
@@ -151,7 +154,8 @@ func unconfirmedAdmissions(st *state.State, clusters []intent.Path, isConfirmed 
 	if more := len(lines) - maxListedAdmissions; more > 0 {
 		lines = append(lines[:maxListedAdmissions], fmt.Sprintf("and %d more: see the status of each cluster", more))
 	}
-	p := problem.Unconfirmed("the updates would admit callers that these clusters now refuse: revoke the callers again, or confirm with --confirm or ?confirm=true", lines)
+	p := problem.Unconfirmed("the updates would admit callers that these clusters now refuse: revoke the callers again, or confirm with --confirm or ?confirm=true",
+		lines)
 	if len(quarantined) > 0 {
 		p.Detail = "the updates would admit a cluster that was quarantined: run `meshwright cluster quarantine` for it again, or, if it is safe, name its trust domain with `meshwright cluster resume --confirm --readmit`, or ?confirm=true&readmit"
 	}

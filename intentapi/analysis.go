@@ -49,7 +49,14 @@ func (r *request) analyze(clusters ...intent.Path) (*rest.Response, error) {
 			if !canSee(f.Origins...) {
 				continue
 			}
-			finding := response.Finding{Level: f.Level, Code: f.Code, Kind: f.Kind, Namespace: f.Namespace, Name: f.Name, Message: f.For(canSee).Message}
+			finding := response.Finding{
+				Level:     f.Level,
+				Code:      f.Code,
+				Kind:      f.Kind,
+				Namespace: f.Namespace,
+				Name:      f.Name,
+				Message:   f.For(canSee).Message,
+			}
 			if len(f.Origins) > 0 {
 				finding.Intent = f.Origins[0]
 			}
@@ -68,7 +75,8 @@ func (r *request) analyze(clusters ...intent.Path) (*rest.Response, error) {
 		out.Findings[i].Clusters = r.State.NameClusters(&out.ClusterGroups, slices.Compact(having[i]))
 	}
 	slices.SortStableFunc(out.Findings, func(a, b response.Finding) int {
-		return cmp.Or(cmp.Compare(a.Kind, b.Kind), cmp.Compare(a.Namespace, b.Namespace), cmp.Compare(a.Name, b.Name), cmp.Compare(a.Code, b.Code))
+		return cmp.Or(cmp.Compare(a.Kind, b.Kind), cmp.Compare(a.Namespace, b.Namespace), cmp.Compare(a.Name, b.Name),
+			cmp.Compare(a.Code, b.Code))
 	})
 	return &rest.Response{Status: http.StatusOK, Body: out}, nil
 }

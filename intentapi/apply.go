@@ -96,7 +96,8 @@ func (r *request) applyItems(docs parse.Result, set string, prune bool, options 
 		command.Set.HasWaited = hasWaited
 		resolved.Warnings = append(resolved.Warnings, warnOfEscaped(st, command)...)
 		if options.EmptiesSet && len(command.Set.Projects) == 0 {
-			return command, problem.New(http.StatusBadRequest, "no document describes an object, and there is no apply set "+set+" to prune")
+			return command, problem.New(http.StatusBadRequest,
+				"no document describes an object, and there is no apply set "+set+" to prune")
 		}
 		return command, nil
 	}, options)
@@ -126,7 +127,8 @@ func (r *request) setParameters() (set string, prune bool, err error) {
 	}
 	prune, err = r.BoolParameter("prune")
 	if prune && set == "" {
-		return "", false, rest.InvalidParameter("prune", "requires the set parameter, which names the apply set whose obsolete objects are deleted")
+		return "", false, rest.InvalidParameter("prune",
+			"requires the set parameter, which names the apply set whose obsolete objects are deleted")
 	}
 	return set, prune, err
 }
@@ -172,7 +174,8 @@ func (r *request) deleteObjects(docs parse.Result, options pipeline.Options, nam
 	isListed := map[intent.Path]bool{}
 	for _, d := range docs.Items {
 		if !slices.Contains(intent.Kinds, d.Path.Kind()) {
-			return nil, problem.New(http.StatusBadRequest, "the documents are invalid", d.Place.Violation("", document.Name(d.Path)+" can't be deleted"))
+			return nil, problem.New(http.StatusBadRequest, "the documents are invalid",
+				d.Place.Violation("", document.Name(d.Path)+" can't be deleted"))
 		}
 		// Parts and entries are deleted with their object.
 		if !d.IsPart && !isListed[d.Path] && !isListed[d.Path.Document()] {
@@ -218,7 +221,8 @@ func newDeletion(d *parse.Item, cascade bool) changeEntry {
 // readDocuments parses the documents in the body, and returns the options for writing them.
 func (r *request) readDocuments() (docs parse.Result, options pipeline.Options, err error) {
 	if r.Gin.GetHeader("If-Match")+r.Gin.GetHeader("If-None-Match") != "" {
-		return docs, options, problem.New(http.StatusBadRequest, "this path does not support conditional requests; send If-Match to the object's own URL")
+		return docs, options, problem.New(http.StatusBadRequest,
+			"this path does not support conditional requests; send If-Match to the object's own URL")
 	}
 	isStrict, err := r.BoolParameter("strict")
 	if err != nil {
@@ -264,11 +268,13 @@ func (r *request) authorizeEntries(entries []changeEntry) error {
 			continue
 		}
 		if needed := r.RoleFor(e.write.Op); !r.Caller.HasRole(r.State, needed) {
-			violations = append(violations, e.Place.Violation("", document.Name(e.Path)+": "+intent.MissingRole(r.Caller.Name, needed).Detail))
+			violations = append(violations, e.Place.Violation("",
+				document.Name(e.Path)+": "+intent.MissingRole(r.Caller.Name, needed).Detail))
 		}
 	}
 	if len(violations) > 0 {
-		return problem.New(http.StatusForbidden, r.Caller.Name+" is not allowed to write all of these objects, so nothing was changed", violations...)
+		return problem.New(http.StatusForbidden,
+			r.Caller.Name+" is not allowed to write all of these objects, so nothing was changed", violations...)
 	}
 	return nil
 }
@@ -307,7 +313,8 @@ func documentResponse(c *rest.Committed, existing ...intent.Path) *rest.Response
 	}
 	out := response.Transaction{Revision: c.Revision, Results: []response.OperationResult{}, Running: c.Running, Warnings: c.Warnings}
 	if c.Repeated {
-		out.Warnings = append(out.Warnings, warning.New(warning.AlreadyApplied, "", "a request with this Idempotency-Key was already applied at revision "+c.Revision.String()))
+		out.Warnings = append(out.Warnings, warning.New(warning.AlreadyApplied, "",
+			"a request with this Idempotency-Key was already applied at revision "+c.Revision.String()))
 		return &rest.Response{Status: http.StatusOK, Body: out, Revision: c.Revision}
 	}
 

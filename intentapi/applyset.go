@@ -63,7 +63,9 @@ func ownerOfSet(st *state.State, name string) (owner state.SetOwner, documents [
 		owner = slices.MaxFunc(records, func(a, b *state.ApplySet) int { return cmp.Compare(a.Revision, b.Revision) }).Owner
 	}
 	return owner, slices.DeleteFunc(st.ApplySetDocuments(name), func(p intent.Path) bool {
-		return !slices.ContainsFunc(records, func(record *state.ApplySet) bool { return record.Owner == owner && record.Project == p.Project() })
+		return !slices.ContainsFunc(records, func(record *state.ApplySet) bool {
+			return record.Owner == owner && record.Project == p.Project()
+		})
 	})
 }
 
@@ -116,7 +118,8 @@ func pruneSet(st *state.State, c *ChangeSet, canRead func(intent.Path) bool) (de
 			deletions = append(deletions, newDeletion(&parse.Item{Path: p}, false))
 			continue
 		case isCandidate[p]:
-			warnings = append(warnings, warning.New(warning.NotPruned, p, fmt.Sprintf("%s was not pruned, because it still contains %s", document.Name(p), document.Name(keptFor[p]))))
+			warnings = append(warnings, warning.New(warning.NotPruned, p,
+				fmt.Sprintf("%s was not pruned, because it still contains %s", document.Name(p), document.Name(keptFor[p]))))
 		}
 		for above := p.Parent(); above != ""; above = above.Parent() {
 			keptFor[above] = cmp.Or(keptFor[above], p.Document())

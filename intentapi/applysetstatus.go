@@ -80,7 +80,13 @@ func (r *request) applySetStatus(states *delivery.States, name string) *response
 		}
 	}
 	if last != nil {
-		out.LastApply = &response.SetApply{Revision: last.Revision, At: last.At, By: last.By, Message: last.Message, IdempotencyKey: last.IdempotencyKey}
+		out.LastApply = &response.SetApply{
+			Revision:       last.Revision,
+			At:             last.At,
+			By:             last.By,
+			Message:        last.Message,
+			IdempotencyKey: last.IdempotencyKey,
+		}
 	}
 
 	var recent intent.Revision
@@ -232,7 +238,8 @@ func judgeSetClusters(set *response.ApplySet) (_ response.ApplySetState, message
 			if c.Sync.State == response.StateInSync {
 				condition = c.Health
 			}
-			return candidate.state, strings.TrimSuffix(fmt.Sprintf("%s is %s on %s: %s", document.Name(c.Document), condition.State, intent.FormatClusters(c.Cluster), condition.Message), ": ")
+			return candidate.state, strings.TrimSuffix(fmt.Sprintf("%s is %s on %s: %s", document.Name(c.Document),
+				condition.State, intent.FormatClusters(c.Cluster), condition.Message), ": ")
 		}
 	}
 

@@ -50,12 +50,18 @@ func (r *request) readExpectedAgents() (expected []response.ExpectedAgent, _ err
 	for i, item := range body["agents"].([]any) {
 		fields := item.(map[string]any)
 		at := fmt.Sprint("/agents/", i)
-		agent := response.ExpectedAgent{Cluster: intent.FullClusterName(fields["cluster"].(string)), Key: strings.ToLower(fields["key"].(string))}
+		agent := response.ExpectedAgent{
+			Cluster: intent.FullClusterName(fields["cluster"].(string)),
+			Key:     strings.ToLower(fields["key"].(string)),
+		}
 		switch {
 		case intent.ParseClusterName(agent.Cluster) == "":
 			return nil, problem.Malformed(field.Violation{Field: at + "/cluster", Message: "must be a cluster such as shop-1"})
 		case !access.IsFingerprint(agent.Key):
-			return nil, problem.Malformed(field.Violation{Field: at + "/key", Message: "must be the 32 hexadecimal digits of a key's fingerprint"})
+			return nil, problem.Malformed(field.Violation{
+				Field:   at + "/key",
+				Message: "must be the 32 hexadecimal digits of a key's fingerprint",
+			})
 		case !isListed[agent]:
 			expected = append(expected, agent)
 			isListed[agent] = true
@@ -86,7 +92,8 @@ func (r *request) matchExpectedAgents(expected []response.ExpectedAgent, canRepl
 		case request == nil && admission < 0:
 			answer.Missing = append(answer.Missing, agent)
 		case request == nil && r.hasLapsed(cluster, tokens[admission]):
-			refuse("the approval has expired, and the agent has never reported: run the script from `meshwright cluster add %s` in the cluster", cluster.ShortClusterName())
+			refuse("the approval has expired, and the agent has never reported: run the script from `meshwright cluster add %s` in the cluster",
+				cluster.ShortClusterName())
 		case request == nil:
 			answer.AlreadyApproved = append(answer.AlreadyApproved, agent)
 		case request.Denied: // an old list must not overrule an admin's later decision
@@ -112,7 +119,10 @@ func (r *request) hasLapsed(cluster intent.Path, approval intent.JoinToken) bool
 
 // unexpectedRequests returns the waiting requests that match an expected agent only in part, and the number of
 // those that don't match at all.
-func unexpectedRequests(requests []response.JoinRequest, expected []response.ExpectedAgent) (mismatches []response.JoinRequest, unlisted int) {
+func unexpectedRequests(
+	requests []response.JoinRequest,
+	expected []response.ExpectedAgent,
+) (mismatches []response.JoinRequest, unlisted int) {
 	isExpected := map[response.ExpectedAgent]bool{}
 	isExpectedName := map[string]bool{}
 	isExpectedKey := map[string]bool{}

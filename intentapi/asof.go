@@ -26,14 +26,17 @@ func (r *request) earlierState(cluster intent.Path, revision intent.Revision) (*
 			return nil, err
 		}
 		if r.State = r.Store.State(); revision > r.State.Revision() {
-			return nil, intent.Errorf(intent.NotFound, "revision %s does not exist yet; the latest revision is %s", revision, r.State.Revision())
+			return nil, intent.Errorf(intent.NotFound, "revision %s does not exist yet; the latest revision is %s",
+				revision, r.State.Revision())
 		}
 	}
 	if since, _ := r.State.ExactSince(cluster); revision < since {
 		if cluster == "" {
-			return nil, problem.New(http.StatusGone, fmt.Sprintf("the history does not go back to revision %s: %s", revision, describeHistoryStart(r.State)))
+			return nil, problem.New(http.StatusGone,
+				fmt.Sprintf("the history does not go back to revision %s: %s", revision, describeHistoryStart(r.State)))
 		}
-		return nil, problem.New(http.StatusGone, fmt.Sprintf("the bundle of cluster %s is available only from revision %s onward", cluster.ShortClusterName(), since),
+		return nil, problem.New(http.StatusGone,
+			fmt.Sprintf("the bundle of cluster %s is available only from revision %s onward", cluster.ShortClusterName(), since),
 			field.Violation{Field: "?revision", Message: "must be at least " + since.String()})
 	}
 	st, _ := r.State.AsOf(revision)
@@ -55,7 +58,8 @@ func (r *request) stateAt(cluster intent.Path, moment, place string) (*state.Sta
 			return r.earlierState(cluster, e.Revision)
 		}
 	}
-	return nil, problem.New(http.StatusGone, fmt.Sprintf("the history does not go back to %s: %s", at.UTC().Format(time.RFC3339), describeHistoryStart(r.State)))
+	return nil, problem.New(http.StatusGone, fmt.Sprintf("the history does not go back to %s: %s",
+		at.UTC().Format(time.RFC3339), describeHistoryStart(r.State)))
 }
 
 // parseTime parses a date, a time, or a duration before now. A date means the start of that day, and the default time
@@ -104,7 +108,8 @@ func (r *request) pastNotes() []string {
 		written = " (" + e.At.Format(time.RFC3339) + ")"
 	}
 	notes := []string{
-		fmt.Sprintf("This answer is based on the configuration that each cluster was assigned at revision %s%s.", r.State.Revision(), written),
+		fmt.Sprintf("This answer is based on the configuration that each cluster was assigned at revision %s%s.",
+			r.State.Revision(), written),
 		"The hub keeps no history of acknowledgments or health. A cluster that was offline may still have used an older configuration.",
 	}
 	if _, err := time.Parse(time.DateOnly, r.Gin.Query("at")); err == nil {
@@ -128,7 +133,10 @@ func (r *request) pastQueryContext() traffic.QueryContext {
 		Confirmed: func(clusters ...intent.Path) map[intent.Path]traffic.Confirmation {
 			assigned := make(map[intent.Path]traffic.Confirmation, len(clusters))
 			for _, cluster := range clusters {
-				assigned[cluster] = traffic.Confirmation{Revision: r.State.Revision(), IsAbsent: explainUnknown(cluster, r.State.Revision()) != ""}
+				assigned[cluster] = traffic.Confirmation{
+					Revision: r.State.Revision(),
+					IsAbsent: explainUnknown(cluster, r.State.Revision()) != "",
+				}
 			}
 			return assigned
 		},

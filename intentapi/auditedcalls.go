@@ -53,7 +53,8 @@ func getAuditedCalls(r *request) (*rest.Response, error) {
 	}
 
 	calls := slices.SortedFunc(maps.Keys(counts), func(a, b response.AuditedCall) int {
-		return cmp.Or(counts[b]-counts[a], cmp.Compare(a.App, b.App), a.PodPort-b.PodPort, cmp.Compare(a.Namespace, b.Namespace), cmp.Compare(a.ServiceAccount, b.ServiceAccount))
+		return cmp.Or(counts[b]-counts[a], cmp.Compare(a.App, b.App), a.PodPort-b.PodPort, cmp.Compare(a.Namespace, b.Namespace),
+			cmp.Compare(a.ServiceAccount, b.ServiceAccount))
 	})
 	out.Omitted = max(0, len(calls)-response.MaxAuditedCalls)
 	for _, call := range calls[:len(calls)-out.Omitted] {

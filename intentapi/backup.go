@@ -107,7 +107,12 @@ func postBackup(r *request) (*rest.Response, error) {
 	if err != nil {
 		return nil, err
 	}
-	result := response.Restore{Revision: done.Revision, Backup: response.BackupOrigin{Store: backup.StoreID(), Revision: backup.Revision()}, Warnings: done.Warnings, NeedsConfirmation: done.Losses}
+	result := response.Restore{
+		Revision:          done.Revision,
+		Backup:            response.BackupOrigin{Store: backup.StoreID(), Revision: backup.Revision()},
+		Warnings:          done.Warnings,
+		NeedsConfirmation: done.Losses,
+	}
 	for _, c := range done.Changes {
 		switch {
 		case c.Old == nil:
@@ -133,7 +138,8 @@ func (r *request) readBackup() (*state.State, error) {
 	backup, err := r.Backups.ReadBackup(&deadlineReader{body, control, r.WriteTimeout})
 	_ = control.SetReadDeadline(time.Time{})
 	if _, ok := errors.AsType[*http.MaxBytesError](err); ok {
-		return nil, problem.New(http.StatusRequestEntityTooLarge, fmt.Sprintf("the backup exceeds the hub's limit of %d bytes", r.MaxBackup))
+		return nil, problem.New(http.StatusRequestEntityTooLarge,
+			fmt.Sprintf("the backup exceeds the hub's limit of %d bytes", r.MaxBackup))
 	}
 	if err != nil {
 		return nil, problem.New(http.StatusBadRequest, fmt.Sprintf("cannot read the backup: %v", err))

@@ -16,5 +16,6 @@ func (r *request) requireBuild(revision intent.Revision) error {
 	if err := r.Context.Err(); err != nil {
 		return err
 	}
-	return problem.New(http.StatusGatewayTimeout, "this node has not yet built the configuration for revision "+revision.String()+"; try again, or use another node")
+	return problem.New(http.StatusGatewayTimeout,
+		"this node has not yet built the configuration for revision "+revision.String()+"; try again, or use another node")
 }

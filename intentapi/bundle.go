@@ -159,7 +159,12 @@ func (r *request) checkNotCutOff() error {
 }
 
 // bundleResponse returns the requested objects of a snapshot, or a 304.
-func (r *request) bundleResponse(snap *snapshot.Snapshot, q bundle.Query, known []string, revision intent.Revision) (*rest.Response, error) {
+func (r *request) bundleResponse(
+	snap *snapshot.Snapshot,
+	q bundle.Query,
+	known []string,
+	revision intent.Revision,
+) (*rest.Response, error) {
 	st := r.Store.State()                   // read after the snapshot, so that st is at least as new
 	if err := r.Authorize(st); err != nil { // the caller may have lost its role while it waited
 		return nil, err
@@ -169,7 +174,8 @@ func (r *request) bundleResponse(snap *snapshot.Snapshot, q bundle.Query, known 
 		return nil, problem.Unavailable(1, "the store was just restored, and the bundle has not been built yet")
 	}
 	if kept := r.Snapshots.Summary(snap.Cluster); kept != nil && kept.View() == snap.Summary().View() && kept.Delivery == snap.Delivery {
-		position.Changed = min(position.Changed, kept.Revision) // a snapshot built for this request doesn't record when the objects last changed
+		// A snapshot built for this request doesn't record when the objects last changed.
+		position.Changed = min(position.Changed, kept.Revision)
 	}
 	r.Gin.Header("Meshwright-Store", st.StoreID())
 	r.Gin.Header("Meshwright-Position", position.String())
@@ -196,7 +202,8 @@ func (r *request) bundleResponse(snap *snapshot.Snapshot, q bundle.Query, known 
 		signature := sign(raw)
 		shown := max(revision, r.State.Revision())
 		r.Gin.Header("Meshwright-Signature", signature)
-		r.Gin.Header("Meshwright-Delivery-Signature", sign(access.DeliveryText(snap.Cluster.ClusterName(), position.String(), shown.String(), signature)))
+		r.Gin.Header("Meshwright-Delivery-Signature",
+			sign(access.DeliveryText(snap.Cluster.ClusterName(), position.String(), shown.String(), signature)))
 	}
 	return &rest.Response{Status: http.StatusOK, Raw: raw, ContentType: q.Format, ETag: etag, Revision: revision}, nil
 }

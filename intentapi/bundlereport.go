@@ -81,7 +81,10 @@ func (r *request) readReport() (intent.InstallerStatus, error) {
 			next.Failed++
 			next.Failures = append(next.Failures, o.FailedObject)
 		default:
-			return next, problem.Malformed(field.Violation{Field: fmt.Sprintf("/objects/%d/state", i), Message: "must be Applied, Failed or Deleted"})
+			return next, problem.Malformed(field.Violation{
+				Field:   fmt.Sprintf("/objects/%d/state", i),
+				Message: "must be Applied, Failed or Deleted",
+			})
 		}
 	}
 	next.Sanitize()

@@ -105,7 +105,8 @@ func (r *request) buildEarlierBundle(p intent.Path, q bundle.Query, known []stri
 	r.State = st
 	resp, err := r.bundleResponse(snap, q, known, revision)
 	if err == nil && len(q.Withheld) > 0 {
-		resp.Warnings = append(resp.Warnings, "Secrets omitted from the bundle because the cluster no longer receives them: "+strconv.Itoa(len(q.Withheld)))
+		resp.Warnings = append(resp.Warnings,
+			"Secrets omitted from the bundle because the cluster no longer receives them: "+strconv.Itoa(len(q.Withheld)))
 	}
 	return resp, err
 }

@@ -48,7 +48,11 @@ var errUnchanged = errors.New("no group changes")
 
 // UpdateGroups replaces groups in one transaction, as if with confirm=true. On each attempt, it calls update
 // for each group, which returns the new version, or nil to leave the group unchanged.
-func (c Call) UpdateGroups(ctx context.Context, groups []intent.Path, update func(*state.State, intent.Path) (*intent.Object, error)) error {
+func (c Call) UpdateGroups(
+	ctx context.Context,
+	groups []intent.Path,
+	update func(*state.State, intent.Path) (*intent.Object, error),
+) error {
 	return c.run(ctx, emco.Template(intent.KindGroup), groups[0].Project().Name(), func(r *request) error {
 		var puts []intent.Op
 		for _, p := range groups {

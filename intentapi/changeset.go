@@ -158,7 +158,8 @@ func LocateRejection(err error, sources []*parse.Item) (*parse.Item, error) {
 	isGroupMissing := rejection.Kind == intent.NotFound && slices.ContainsFunc(rejection.Mentions, func(m field.Mention) bool { return m.Path == string(rejection.Path.Parent()) })
 	if d != nil && d.Object != nil && d.EMCO == nil && isGroupMissing {
 		p.Detail = document.Name(d.Path.Group()) + " not found"
-		p.Errors = []field.Violation{d.Place.Violation("/metadata/group", "correct metadata.project and metadata.group, or add a Group document")}
+		p.Errors = []field.Violation{d.Place.Violation("/metadata/group",
+			"correct metadata.project and metadata.group, or add a Group document")}
 		return d, p
 	}
 	p.Detail = document.Name(rejection.Path) + ": " + p.Detail

@@ -23,7 +23,8 @@ func parseConfirm(value string) (all bool, objects []intent.Path, err error) {
 	for name := range strings.SplitSeq(value, ",") {
 		p, err := document.ParseQualifiedName(name)
 		if err != nil {
-			return false, nil, rest.InvalidParameter("confirm", fmt.Sprintf("must be true, false, or a list of paths or full names such as service/PROJECT/GROUP/NAME, not %q", name))
+			return false, nil, rest.InvalidParameter("confirm",
+				fmt.Sprintf("must be true, false, or a list of paths or full names such as service/PROJECT/GROUP/NAME, not %q", name))
 		}
 		objects = append(objects, p)
 	}
@@ -41,7 +42,9 @@ func (r *request) readConfirmations() ([]pipeline.Confirmation, error) {
 		names, id, _ := strings.Cut(entry, "@")
 		all, objects, err := parseConfirm(names)
 		if err != nil || id == "" {
-			return nil, rest.InvalidParameter("confirmations", fmt.Sprintf("%q does not have the form NAMES@CHANGE: remove it, and copy the line that a dry run then prints", field.Clip(entry)))
+			return nil, rest.InvalidParameter("confirmations",
+				fmt.Sprintf("%q does not have the form NAMES@CHANGE: remove it, and copy the line that a dry run then prints",
+					field.Clip(entry)))
 		}
 		confirmations = append(confirmations, pipeline.Confirmation{ChangeID: id, ToAll: all, ToObjects: objects})
 	}

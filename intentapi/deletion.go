@@ -30,18 +30,26 @@ func (r *request) deletionStatus(p intent.Path, marksOffline bool) (*response.In
 	last := r.State.LastDeletion(p)
 	if last == nil {
 		if suggestion := r.suggestNames(referenceTo(p), response.WithDeleted); suggestion != "" {
-			return nil, intent.Errorf(intent.NotFound, "%s does not exist, and the history has no record of its deletion%s", document.Name(p), suggestion)
+			return nil, intent.Errorf(intent.NotFound, "%s does not exist, and the history has no record of its deletion%s",
+				document.Name(p), suggestion)
 		}
-		return nil, problem.New(http.StatusNotFound, fmt.Sprintf("%s does not exist, and the history has no record of its deletion; check the name. If it was deleted long ago, it may still be in effect on clusters that are not in sync", document.Name(p)))
+		return nil, problem.New(http.StatusNotFound,
+			fmt.Sprintf("%s does not exist, and the history has no record of its deletion; check the name. If it was deleted long ago, it may still be in effect on clusters that are not in sync",
+				document.Name(p)))
 	}
-	out := r.Delivery.Intent(r.Context, r.State, p, delivery.IntentOptions{DeletedAt: last.Revision, MarksOffline: marksOffline, CanRead: r.CanRead})
+	out := r.Delivery.Intent(r.Context, r.State, p, delivery.IntentOptions{
+		DeletedAt:    last.Revision,
+		MarksOffline: marksOffline,
+		CanRead:      r.CanRead,
+	})
 	out.Deleted = &response.Deletion{Revision: last.Revision, At: last.At, By: last.By}
 	out.Message = fmt.Sprintf("deleted at revision %s, and no longer in effect on any registered cluster", last.Revision)
 	if len(out.Clusters) > 0 {
 		out.Message = fmt.Sprintf("deleted at revision %s, but still in effect on these clusters", last.Revision)
 	}
 	if gone := delivery.DeletedClusters(r.State, p, last.Revision); len(gone) > 0 {
-		out.Warnings = append(out.Warnings, warning.About(warning.DeletionNotDelivered, p, "the deleted intent may remain in effect on "+nameSome(gone)+", because a deleted cluster keeps its configuration"))
+		out.Warnings = append(out.Warnings, warning.About(warning.DeletionNotDelivered, p,
+			"the deleted intent may remain in effect on "+nameSome(gone)+", because a deleted cluster keeps its configuration"))
 	}
 	return out, nil
 }

@@ -35,7 +35,8 @@ func getDiff(r *request) (*rest.Response, error) {
 		return (cluster == "" || c == cluster) && r.CanSee(c, intents...)
 	})
 	if err == nil && cluster == "" && r.State.Len(intent.KindGeneratorResult) > 0 {
-		out.Warnings = append(out.Warnings, warning.New(warning.GeneratorsNotCompared, "", "objects from external generators are not compared, because they have no history"))
+		out.Warnings = append(out.Warnings, warning.New(warning.GeneratorsNotCompared, "",
+			"objects from external generators are not compared, because they have no history"))
 	}
 	return &rest.Response{Status: http.StatusOK, Body: out}, err
 }

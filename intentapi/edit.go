@@ -35,7 +35,8 @@ func patchDocument(r *request) (*rest.Response, error) {
 		return nil, err
 	}
 	if _, isObject := patch.(map[string]any); !isObject {
-		return nil, problem.New(http.StatusBadRequest, `the body must be a JSON merge patch, which is an object such as {"metadata": {"labels": {"team": "web"}}}`)
+		return nil, problem.New(http.StatusBadRequest,
+			`the body must be a JSON merge patch, which is an object such as {"metadata": {"labels": {"team": "web"}}}`)
 	}
 	resp, err := r.editDocument(patch, func(current map[string]any) ([]document.File, error) {
 		if current["kind"] == document.FormOf(intent.KindCluster).Name {
@@ -137,7 +138,9 @@ func (r *request) parseEdit(p intent.Path, stored *intent.Object, edit editFunc)
 	}
 	if len(docs.Items) > 0 && !slices.ContainsFunc(docs.Items, func(d parse.Item) bool { return d.Path.Document() == p }) {
 		other := docs.Items[0].Path.Document()
-		return nil, problem.New(http.StatusBadRequest, "the URL names "+document.Name(p)+", but the document describes "+document.Name(other)+": correct its metadata, or send it to POST /v2/apply")
+		return nil, problem.New(http.StatusBadRequest,
+			"the URL names "+document.Name(p)+", but the document describes "+document.Name(other)+
+				": correct its metadata, or send it to POST /v2/apply")
 	}
 	isForeign := func(d parse.Item) bool { return d.EMCO != nil || d.Path.Document() != p }
 	if len(docs.Items) == 0 || len(docs.Skipped) > 0 || slices.ContainsFunc(docs.Items, isForeign) {

@@ -82,7 +82,8 @@ func (r *request) readEntry(p intent.Path) (map[string]any, error) {
 	}
 	entry, isObject := body.(map[string]any)
 	if !isObject {
-		return nil, problem.New(http.StatusBadRequest, "the body must be an object with the fields of one entry in the service's "+entryLists[p.Kind()])
+		return nil, problem.New(http.StatusBadRequest,
+			"the body must be an object with the fields of one entry in the service's "+entryLists[p.Kind()])
 	}
 	if name, hasName := entry["name"]; hasName && name != p.Name() {
 		const format = "the URL names %s, but the name in the body is %q: correct the name, or omit it"

@@ -106,10 +106,12 @@ func (q *exportQuery) includes(st *state.State, o *intent.Object) bool {
 func (r *request) writeExport(w io.Writer, q exportQuery) error {
 	warnings := []warning.Warning{}
 	if suffix := r.State.Settings().HostSuffix; suffix != intent.DefaultSettings().HostSuffix {
-		warnings = append(warnings, warning.New(warning.HostSuffixNotExported, "", "the services' global names keep the suffix ."+suffix+" only if you apply this export to a hub with --host-suffix "+suffix))
+		warnings = append(warnings, warning.New(warning.HostSuffixNotExported, "",
+			"the services' global names keep the suffix ."+suffix+" only if you apply this export to a hub with --host-suffix "+suffix))
 	}
 	if q.top == "" && r.State.Len(intent.KindFormerDomain) > 0 {
-		warnings = append(warnings, warning.New(warning.FormerTrustDomainsNotExported, "", "an export does not include the trust domains of deleted and stolen clusters, so another store with the same root CA may accept their calls; to move a hub, use a backup"))
+		warnings = append(warnings, warning.New(warning.FormerTrustDomainsNotExported, "",
+			"an export does not include the trust domains of deleted and stolen clusters, so another store with the same root CA may accept their calls; to move a hub, use a backup"))
 	}
 	separator := ""
 	fmt.Fprintln(w, `{"kind":"List","items":[`)
@@ -128,7 +130,8 @@ func (r *request) writeExport(w io.Writer, q exportQuery) error {
 		case o.Kind() == intent.KindAgentCA:
 			continue // another store creates its own CA, and would reject this one
 		default:
-			warnings = append(warnings, warning.About(warning.PrivateKeyNotExported, o.Path, "the private key was not exported, so the document can be applied only where the object already has that key; use --seal-to to export the key"))
+			warnings = append(warnings, warning.About(warning.PrivateKeyNotExported, o.Path,
+				"the private key was not exported, so the document can be applied only where the object already has that key; use --seal-to to export the key"))
 		}
 		doc, err := document.Encode(shown, r.State.StateOf(o))
 		if err != nil {

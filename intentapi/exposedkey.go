@@ -53,7 +53,11 @@ func exposedKeys(ctx context.Context, st *state.State, cluster intent.Path) ([]r
 	}
 	keys := []response.ExposedKey{}
 	for e := range found {
-		keys = append(keys, response.ExposedKey{Fingerprint: e.fingerprint, Intent: e.intent, UsedBy: append([]intent.Path{}, users[e.fingerprint]...)})
+		keys = append(keys, response.ExposedKey{
+			Fingerprint: e.fingerprint,
+			Intent:      e.intent,
+			UsedBy:      append([]intent.Path{}, users[e.fingerprint]...),
+		})
 	}
 	slices.SortFunc(keys, func(a, b response.ExposedKey) int {
 		return cmp.Or(cmp.Compare(a.Intent, b.Intent), cmp.Compare(a.Fingerprint, b.Fingerprint))

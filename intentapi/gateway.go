@@ -33,7 +33,12 @@ func listGatewayAddresses(r *request) (*rest.Response, error) {
 
 // compareAddresses compares a gateway with its cluster's facts, which may be nil.
 func compareAddresses(cluster intent.Path, g v1.Gateway, facts *intent.ClusterFacts) response.GatewayAddresses {
-	out := response.GatewayAddresses{Cluster: cluster.ClusterName(), Gateway: g.Name, Recorded: g.Addresses, State: response.AddressNotReported}
+	out := response.GatewayAddresses{
+		Cluster:  cluster.ClusterName(),
+		Gateway:  g.Name,
+		Recorded: g.Addresses,
+		State:    response.AddressNotReported,
+	}
 	service, isReported := reportedService(g, facts)
 	if !isReported {
 		return out

@@ -166,7 +166,9 @@ func listAgentEvents(before, after *intent.Object) (events []response.AgentEvent
 	var isIssued, isAdmitted bool
 	for _, token := range now.JoinTokens {
 		existed := slices.ContainsFunc(previous.JoinTokens, func(old intent.JoinToken) bool { return old.Hash == token.Hash })
-		wasUsed := slices.ContainsFunc(previous.JoinTokens, func(old intent.JoinToken) bool { return old.UsedAt.Equal(token.UsedAt) && old.UsedBy == token.UsedBy })
+		wasUsed := slices.ContainsFunc(previous.JoinTokens, func(old intent.JoinToken) bool {
+			return old.UsedAt.Equal(token.UsedAt) && old.UsedBy == token.UsedBy
+		})
 		isIssued = isIssued || token.UsedAt.IsZero() && !existed
 		isAdmitted = isAdmitted || token.UsedBy != "" && !wasUsed
 	}
@@ -189,7 +191,11 @@ func listAgentEvents(before, after *intent.Object) (events []response.AgentEvent
 // describeRolloutEntry is like [request.describeEntry] for a change to a rollout. An object's history includes the
 // steps that delivered it, because a stored change may reach a cluster much later, or never. The history of all objects
 // includes only the actions of users.
-func (r *request) describeRolloutEntry(q *historyQuery, entry response.HistoryEntry, before, after *intent.Object) (response.HistoryEntry, bool) {
+func (r *request) describeRolloutEntry(
+	q *historyQuery,
+	entry response.HistoryEntry,
+	before, after *intent.Object,
+) (response.HistoryEntry, bool) {
 	if after == nil { // the store has dropped an old rollout
 		return entry, false
 	}

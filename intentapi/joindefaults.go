@@ -44,14 +44,18 @@ func joinDefaults(st *state.State, record *intent.Object, hasIstio bool) *v1.Clu
 // completeRecord returns the record with which a cluster joins, and the operations that store it, if any. record is
 // either new, or the stored record. It never changes the record of a cluster that may be running.
 func completeRecord(st *state.State, record *intent.Object, defaults *v1.ClusterSpec) (*intent.Object, []intent.Op, error) {
-	completed := rules.WithClusterDefaults(st, record.Path, &intent.Object{Metadata: record.Metadata, Spec: record.ClusterSpec().WithOmittedFrom(defaults)})
+	completed := rules.WithClusterDefaults(st, record.Path, &intent.Object{
+		Metadata: record.Metadata,
+		Spec:     record.ClusterSpec().WithOmittedFrom(defaults),
+	})
 	isNew := st.Get(record.Path) == nil
 	switch {
 	case isNew:
 	case mayBeRunning(st, record) || intent.IsSameEncoded(completed.Spec, record.Spec):
 		return record, nil, nil
 	case record.ClusterSpec().Delivery == v1.DeliverBundle && completed.ClusterSpec().TrustDomain != record.ClusterSpec().TrustDomain:
-		return nil, nil, intent.Errorf(intent.Conflict, "cluster %s may already run with a bundle, and a new trust domain would break its calls: if it runs Istio, add --existing-istio; otherwise set trustDomain: %s in its record",
+		return nil, nil, intent.Errorf(intent.Conflict,
+			"cluster %s may already run with a bundle, and a new trust domain would break its calls: if it runs Istio, add --existing-istio; otherwise set trustDomain: %s in its record",
 			record.Path.ShortClusterName(), completed.ClusterSpec().TrustDomain)
 	}
 	return completed, []intent.Op{{Method: intent.Put, Path: record.Path, Object: completed, IfNoneMatch: isNew}}, nil

@@ -46,7 +46,8 @@ func (r *request) approvalOps(p intent.Path, canReplace bool) ([]intent.Op, erro
 		case isTaken && r.State.Get(cluster) == nil:
 			return nil, intent.Errorf(intent.Conflict, unavailable, domain, "another cluster uses", cluster.ShortClusterName())
 		case !isTaken && r.State.FormerDomain(domain) != nil:
-			return nil, intent.Errorf(intent.Conflict, unavailable, domain, "is blocked because a previous cluster used it", cluster.ShortClusterName())
+			return nil, intent.Errorf(intent.Conflict, unavailable, domain, "is blocked because a previous cluster used it",
+				cluster.ShortClusterName())
 		}
 	}
 	switch isRegistered := r.State.Get(cluster) != nil; {
@@ -54,9 +55,13 @@ func (r *request) approvalOps(p intent.Path, canReplace bool) ([]intent.Op, erro
 		return nil, rest.NotFound(cluster)
 	case !isRegistered:
 	case request.SharedToken != "" && !canReplace:
-		return nil, intent.Errorf(intent.Conflict, "cluster %s is already registered, and this agent would replace its current agent and receive its configuration and Secrets; if you intend that, approve it with --replace, or replace=true", cluster.ShortClusterName())
+		return nil, intent.Errorf(intent.Conflict,
+			"cluster %s is already registered, and this agent would replace its current agent and receive its configuration and Secrets; if you intend that, approve it with --replace, or replace=true",
+			cluster.ShortClusterName())
 	case !canReplace && r.Delivery.IsAgentConnected(r.Context, r.State, cluster):
-		return nil, intent.Errorf(intent.Conflict, "an agent of cluster %s is connected, and the approved agent would replace it: if you intend that, add --replace, or replace=true", cluster.ShortClusterName())
+		return nil, intent.Errorf(intent.Conflict,
+			"an agent of cluster %s is connected, and the approved agent would replace it: if you intend that, add --replace, or replace=true",
+			cluster.ShortClusterName())
 	default:
 		agent = r.State.WithRevokedAgents(cluster, r.CommandTime())
 	}
@@ -96,7 +101,8 @@ func (r *request) joinRequest(p intent.Path) (intent.JoinRequestSpec, error) {
 		return *request, nil
 	}
 	return intent.JoinRequestSpec{}, intent.Errorf(intent.NotFound,
-		"no join request found for cluster %s with key %s; see `meshwright cluster requests`", p.RequestedCluster().ShortClusterName(), p.Name())
+		"no join request found for cluster %s with key %s; see `meshwright cluster requests`",
+		p.RequestedCluster().ShortClusterName(), p.Name())
 }
 
 // decide commits the decision on the join request in the request's URL.

@@ -52,7 +52,9 @@ func createJoinToken(r *request) (*rest.Response, error) {
 		return nil, err
 	}
 	if r.keepsAgent(cluster, body) {
-		return nil, intent.Errorf(intent.Conflict, "an agent of cluster %s is connected, and the agent that uses a new token will replace it: if you intend that, add --replace, or set spec.replace", cluster.ShortClusterName())
+		return nil, intent.Errorf(intent.Conflict,
+			"an agent of cluster %s is connected, and the agent that uses a new token will replace it: if you intend that, add --replace, or set spec.replace",
+			cluster.ShortClusterName())
 	}
 	return r.respondWithToken(func(ca *access.CA) (*response.JoinToken, []intent.Op, error) {
 		if r.State.Get(cluster) == nil {
@@ -106,7 +108,9 @@ func addCluster(r *request) (*rest.Response, error) {
 		answer.Registered = stored == nil
 		answer.Defaults = describeDefaults(written.ClusterSpec(), spec)
 		if spec.MeshCA == v1.CAFromHub && r.State.MeshCA() == nil {
-			return nil, nil, intent.Errorf(intent.Conflict, "cluster %s expects its mesh CA from the hub, which has no issuing CA: run `meshwright admin ca init` first", intent.FormatClusters(answer.Cluster))
+			return nil, nil, intent.Errorf(intent.Conflict,
+				"cluster %s expects its mesh CA from the hub, which has no issuing CA: run `meshwright admin ca init` first",
+				intent.FormatClusters(answer.Cluster))
 		}
 
 		invitation := r.invitation(ca, answer, spec.MeshCA)
@@ -118,9 +122,10 @@ func addCluster(r *request) (*rest.Response, error) {
 		}
 		answer.Script, err = charts.Script(completed, invitation)
 		if spec.MeshCA == "" && !spec.DataPlane.HasZtunnel() {
-			answer.Warnings = append(answer.Warnings, warning.New(warning.MeshCANotIssued, intent.ParseClusterName(answer.Cluster), "the hub does not issue this cluster's mesh CA, so calls between clusters work only if you provide a CA that is signed by a common root. "+
-				"To let the hub issue it, run `meshwright admin ca init` if you haven't, set `meshCA: hub` in the cluster's record, and run this command again. "+
-				"If this script has already installed Istio, first uninstall Istio and delete the namespace istio-system"))
+			answer.Warnings = append(answer.Warnings, warning.New(warning.MeshCANotIssued, intent.ParseClusterName(answer.Cluster),
+				"the hub does not issue this cluster's mesh CA, so calls between clusters work only if you provide a CA that is signed by a common root. "+
+					"To let the hub issue it, run `meshwright admin ca init` if you haven't, set `meshCA: hub` in the cluster's record, and run this command again. "+
+					"If this script has already installed Istio, first uninstall Istio and delete the namespace istio-system"))
 		}
 		return answer, append(recordOps, ops...), err
 	})
@@ -161,7 +166,8 @@ func checkSameRecord(stored, requested *intent.Object, body any) error {
 	}
 
 	slices.Sort(differences)
-	return intent.Errorf(intent.Conflict, "cluster %s is already registered with other values, so nothing was changed: run `meshwright edit cluster %[1]s`, set %s, and then add the cluster again",
+	return intent.Errorf(intent.Conflict,
+		"cluster %s is already registered with other values, so nothing was changed: run `meshwright edit cluster %[1]s`, set %s, and then add the cluster again",
 		stored.Path.ShortClusterName(), strings.Join(differences, " and "))
 }
 
@@ -173,15 +179,17 @@ func encodeFields(spec *v1.ClusterSpec) (fields map[string]json.RawMessage) {
 }
 
 // errNoAgentHubs rejects a request for a join script when the hub's addresses are unknown.
-var errNoAgentHubs = intent.Errorf(intent.Conflict, "the address at which agents reach the hub is not configured on this node; start the nodes with --xds-advertise-addr, or apply a Cluster document to register the cluster without a script")
+var errNoAgentHubs = intent.Errorf(intent.Conflict,
+	"the address at which agents reach the hub is not configured on this node; start the nodes with --xds-advertise-addr, or apply a Cluster document to register the cluster without a script")
 
 // warnOfLocalHub warns if a join script tells the agent to connect to its own pod.
 func warnOfLocalHub(hubs []string) []warning.Warning {
 	if host, _ := access.ParseHost(hubs[0]); !access.IsLocalHost(host) {
 		return nil
 	}
-	return []warning.Warning{warning.New(warning.HubNotReachable, "", "the hub serves agents only on this machine, so an agent in a pod can't reach it: "+
-		"start the hub with --xds-tls-addr set to an address that the cluster can reach, or see `meshwright help tutorial/fleet`")}
+	return []warning.Warning{warning.New(warning.HubNotReachable, "",
+		"the hub serves agents only on this machine, so an agent in a pod can't reach it: "+
+			"start the hub with --xds-tls-addr set to an address that the cluster can reach, or see `meshwright help tutorial/fleet`")}
 }
 
 // readNewCluster returns the record of the cluster in the request's URL. body may be nil.
@@ -197,7 +205,12 @@ func (r *request) readNewCluster(body any) (*intent.Object, error) {
 }
 
 func (r *request) invitation(ca *access.CA, token *response.JoinToken, source v1.CASource) charts.Invitation {
-	in := charts.Invitation{Token: token.Token, ExpiresAt: token.ExpiresAt, Hubs: r.AgentHubs, Authorities: access.KeyFingerprints(ca.Certificates)}
+	in := charts.Invitation{
+		Token:       token.Token,
+		ExpiresAt:   token.ExpiresAt,
+		Hubs:        r.AgentHubs,
+		Authorities: access.KeyFingerprints(ca.Certificates),
+	}
 	if source == v1.CAFromHub {
 		in.MeshRoots = meshca.Roots(r.State.MeshCA())
 	}
@@ -211,9 +224,13 @@ func (r *request) readExpiry(body map[string]any, lifetime, most time.Duration) 
 	if text, ok := spec["validFor"].(string); ok {
 		var err error
 		if lifetime, err = time.ParseDuration(text); err != nil || lifetime < time.Second || lifetime > most {
-			return time.Time{}, &intent.Error{Kind: intent.Invalid, Detail: "the request for a join token is invalid", Violations: []field.Violation{
-				{Field: "/spec/validFor", Message: fmt.Sprintf("must be a duration from 1s to %.0fh, such as 30m", most.Hours())},
-			}}
+			return time.Time{}, &intent.Error{
+				Kind:   intent.Invalid,
+				Detail: "the request for a join token is invalid",
+				Violations: []field.Violation{
+					{Field: "/spec/validFor", Message: fmt.Sprintf("must be a duration from 1s to %.0fh, such as 30m", most.Hours())},
+				},
+			}
 		}
 	}
 	return r.CommandTime().Add(lifetime), nil
@@ -224,7 +241,9 @@ func (r *request) newJoinToken(ca *access.CA, cluster intent.Path, expiresAt tim
 	agent := r.State.Agent(cluster)
 	agent.JoinTokens = r.withoutOldTokens(agent.JoinTokens)
 	if len(agent.JoinTokens) >= maxJoinTokens {
-		return nil, nil, intent.Errorf(intent.Conflict, "the cluster has reached the limit of %d join tokens; wait for existing tokens to expire", maxJoinTokens)
+		return nil, nil, intent.Errorf(intent.Conflict,
+			"the cluster has reached the limit of %d join tokens; wait for existing tokens to expire",
+			maxJoinTokens)
 	}
 	token, hash := access.NewJoinToken(cluster)
 	agent.JoinTokens = append(agent.JoinTokens, intent.JoinToken{Hash: hash, ExpiresAt: expiresAt})
@@ -244,7 +263,9 @@ func (r *request) withoutOldTokens(tokens []intent.JoinToken) []intent.JoinToken
 			last = t
 		}
 	}
-	return slices.DeleteFunc(slices.Clone(tokens), func(t intent.JoinToken) bool { return t != last && r.Now().Sub(t.ExpiresAt) > tokenMemory })
+	return slices.DeleteFunc(slices.Clone(tokens), func(t intent.JoinToken) bool {
+		return t != last && r.Now().Sub(t.ExpiresAt) > tokenMemory
+	})
 }
 
 // respondWithToken commits the operations that create returns, together with a new agent CA

@@ -56,7 +56,9 @@ func putLease(r *request) (*rest.Response, error) {
 	case err != nil:
 		return nil, err
 	case done.Lease == nil:
-		return nil, problem.New(http.StatusGone, "this request was already applied at revision "+done.Revision.String()+", and the lease has since been released or acquired again")
+		return nil, problem.New(http.StatusGone,
+			"this request was already applied at revision "+
+				done.Revision.String()+", and the lease has since been released or acquired again")
 	}
 	resp := &rest.Response{Status: http.StatusOK, Body: done.Lease, ETag: done.Lease.Token.String(), Revision: done.Revision}
 	if !renewal {

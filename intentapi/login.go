@@ -14,7 +14,8 @@ func getLogin(r *request) (*rest.Response, error) {
 	}
 	login, ok := r.Access.Login()
 	if !ok {
-		return nil, problem.New(http.StatusNotFound, "this hub has no OIDC provider for signing in; use a token or a client certificate, or start the hub with --oidc-issuer and --oidc-client-id")
+		return nil, problem.New(http.StatusNotFound,
+			"this hub has no OIDC provider for signing in; use a token or a client certificate, or start the hub with --oidc-issuer and --oidc-client-id")
 	}
 	return &rest.Response{Status: http.StatusOK, Body: login}, nil
 }

@@ -33,7 +33,8 @@ func putLogLevel(r *request) (*rest.Response, error) {
 	// Log who changed the level, even if the new level would suppress that record.
 	last := r.LogLevel.Level()
 	r.LogLevel.Set(min(last, level))
-	r.Logger.WarnContext(r.Context, "log level changed", "from", last.String(), "to", level.String(), "by", r.Caller.Name, "request_id", r.ID)
+	r.Logger.WarnContext(r.Context, "log level changed", "from", last.String(), "to", level.String(), "by", r.Caller.Name,
+		"request_id", r.ID)
 	r.LogLevel.Set(level)
 	return getLogLevel(r)
 }

@@ -99,13 +99,16 @@ func (r *request) advanceRotation(otherwise string, isNext func(*intent.MeshCASp
 		}
 		if len(waits) > 0 {
 			slices.Sort(waits)
-			return nil, intent.Errorf(intent.Conflict, "the root rotation is waiting for %s: try again later, or use --leave-behind to accept that calls to and from these clusters fail until they catch up", strings.Join(waits, " and "))
+			return nil, intent.Errorf(intent.Conflict,
+				"the root rotation is waiting for %s: try again later, or use --leave-behind to accept that calls to and from these clusters fail until they catch up",
+				strings.Join(waits, " and "))
 		}
 		return meshca.Advance(spec), nil
 	})
 }
 
-var errStoreNotEncrypted = intent.Errorf(intent.Conflict, "the hub stores an issuing CA only in an encrypted store, because its key can forge any identity in the mesh; start all nodes with --encryption-key-file")
+var errStoreNotEncrypted = intent.Errorf(intent.Conflict,
+	"the hub stores an issuing CA only in an encrypted store, because its key can forge any identity in the mesh; start all nodes with --encryption-key-file")
 
 // readIssuingCA returns the validated CA in the request's body, without any other PEM blocks.
 func (r *request) readIssuingCA() (intent.IssuingCA, error) {
@@ -147,7 +150,12 @@ func describeMeshCA(st *state.State, now time.Time) response.MeshCA {
 	out := response.MeshCA{ExpiresAt: meshca.Expiry(meshca.Certificates(spec.Current.Chain))}
 	addRoot := func(role response.RootRole, chain string) {
 		if root := meshca.Root(chain); root != nil {
-			out.Roots = append(out.Roots, response.Root{Role: role, Fingerprint: meshca.Fingerprint(root), ExpiresAt: root.NotAfter, Certificate: meshca.EncodeCertificates(root)})
+			out.Roots = append(out.Roots, response.Root{
+				Role:        role,
+				Fingerprint: meshca.Fingerprint(root),
+				ExpiresAt:   root.NotAfter,
+				Certificate: meshca.EncodeCertificates(root),
+			})
 		}
 	}
 	addRoot(response.RootPrevious, spec.PreviousRoot)
@@ -156,11 +164,15 @@ func describeMeshCA(st *state.State, now time.Time) response.MeshCA {
 
 	blockers := meshca.Blockers(st, now.Add(-meshca.PodCertificateLifetime))
 	for _, reason := range slices.Sorted(maps.Keys(blockers)) {
-		out.Blockers = append(out.Blockers, response.RotationBlocker{Clusters: st.NameClusters(&out.ClusterGroups, blockers[reason]), Reason: reason})
+		out.Blockers = append(out.Blockers, response.RotationBlocker{
+			Clusters: st.NameClusters(&out.ClusterGroups, blockers[reason]),
+			Reason:   reason,
+		})
 	}
 
 	if now.After(expiry.HubCAOverdueAt(out.ExpiresAt)) {
-		out.Warnings = append(out.Warnings, warning.New(warning.CertificateExpiring, "", "the issuing CA expires within 13 months, and all clusters' mesh CAs expire with it; replace it with `meshwright admin ca rotate`"))
+		out.Warnings = append(out.Warnings, warning.New(warning.CertificateExpiring, "",
+			"the issuing CA expires within 13 months, and all clusters' mesh CAs expire with it; replace it with `meshwright admin ca rotate`"))
 	}
 	var undecided []intent.Path
 	for o := range st.List(intent.KindCluster, "") {

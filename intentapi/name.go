@@ -58,7 +58,8 @@ func (r *request) objectParameter(name string) (intent.Path, error) {
 	word, objectName, _ := strings.Cut(text, "/")
 	if word == "" {
 		if isOnlyEMCOs := strings.HasPrefix(text, "/v2/projects/") && !slices.Contains([]string{"", "groups", "logical-clouds"}, intent.Path(text).Segment(3)); isOnlyEMCOs {
-			return "", rest.InvalidParameter(name, "must name a project, a group or an object in a group, such as service/shop/prod/catalog")
+			return "", rest.InvalidParameter(name,
+				"must name a project, a group or an object in a group, such as service/shop/prod/catalog")
 		}
 		return intent.PathOfURL(text), nil
 	}
@@ -117,7 +118,8 @@ func (r *request) findUnique(reference document.Reference, deleted response.Dele
 	case 1:
 		return found[0].Path, nil
 	}
-	ambiguous := problem.New(http.StatusConflict, fmt.Sprintf("several objects match %s: specify the project or the group, or use one of these names", reference))
+	ambiguous := problem.New(http.StatusConflict,
+		fmt.Sprintf("several objects match %s: specify the project or the group, or use one of these names", reference))
 	for _, name := range listNames(found, maxCandidates) {
 		ambiguous.Errors = append(ambiguous.Errors, field.Violation{Message: name})
 	}
@@ -139,7 +141,9 @@ func (r *request) suggestNames(reference document.Reference, deleted response.De
 	absent, _ := reference.Path()
 	for _, kinds := range [][]intent.Kind{{reference.Kind}, searchedKinds} {
 		s := &search{request: r, kinds: kinds, includesAbsent: deleted != response.WithoutDeleted}
-		found := slices.DeleteFunc(slices.Collect(s.candidates(s.similarTo(reference.Name))), func(o response.FoundObject) bool { return o.Path == absent })
+		found := slices.DeleteFunc(slices.Collect(s.candidates(s.similarTo(reference.Name))), func(o response.FoundObject) bool {
+			return o.Path == absent
+		})
 		if len(found) > 0 {
 			return ": did you mean " + strings.Join(listNames(found, maxSuggestions), " or ") + "?"
 		}

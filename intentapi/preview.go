@@ -17,7 +17,11 @@ import (
 
 // previewChanges returns the differences between d's two States, filtered by canSee. documents contains the changes to
 // whole documents.
-func (r *request) previewChanges(d *diff.Diff, documents []state.Change, canSee func(intent.Path, ...intent.Path) bool) (*response.Preview, error) {
+func (r *request) previewChanges(
+	d *diff.Diff,
+	documents []state.Change,
+	canSee func(intent.Path, ...intent.Path) bool,
+) (*response.Preview, error) {
 	out, err := d.Preview(r.Context, canSee)
 	if err != nil {
 		return nil, err
@@ -25,11 +29,14 @@ func (r *request) previewChanges(d *diff.Diff, documents []state.Change, canSee 
 	out.Objects = []response.ObjectChange{}
 	err = traffic.AddEffects(r.Context, out, d, canSee)
 	if errors.Is(err, traffic.ErrTooLarge) {
-		out.Warnings = append(out.Warnings, warning.New(warning.PreviewOmitsCalls, "", "the preview omits the effects on calls: "+err.Error()))
+		out.Warnings = append(out.Warnings, warning.New(warning.PreviewOmitsCalls, "",
+			"the preview omits the effects on calls: "+err.Error()))
 	} else if err != nil {
 		return nil, err
 	}
-	documents = slices.DeleteFunc(slices.Clone(documents), func(c state.Change) bool { return !r.canExport(c.Path) && !r.PlansAsAdmin(c.Path) })
+	documents = slices.DeleteFunc(slices.Clone(documents), func(c state.Change) bool {
+		return !r.canExport(c.Path) && !r.PlansAsAdmin(c.Path)
+	})
 	for _, c := range documents {
 		out.Objects = append(out.Objects, response.ObjectChange{Path: c.Path, Effect: c.Effect()})
 	}

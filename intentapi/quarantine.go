@@ -36,16 +36,25 @@ func quarantineCluster(r *request) (*rest.Response, error) {
 	st := r.Store.State()
 	record := st.Get(cluster)
 	if !record.IsQuarantined() {
-		return nil, intent.Errorf(intent.Conflict, "a concurrent request has already released cluster %s from quarantine; see `meshwright history`", cluster.ShortClusterName())
+		return nil, intent.Errorf(intent.Conflict,
+			"a concurrent request has already released cluster %s from quarantine; see `meshwright history`",
+			cluster.ShortClusterName())
 	}
-	answer := response.Quarantine{Cluster: cluster.ClusterName(), Since: record.Metadata.QuarantinedAt, Warnings: quarantineGaps(st, record)}
+	answer := response.Quarantine{
+		Cluster:  cluster.ClusterName(),
+		Since:    record.Metadata.QuarantinedAt,
+		Warnings: quarantineGaps(st, record),
+	}
 	if answer.Keys, err = exposedKeys(r.Context, st, cluster); err != nil {
 		return nil, err
 	}
 	since, isRegistration := st.ExactSince(cluster)
 	answer.HasAllKeys = isRegistration && !isImported(st, record, since)
 	if !answer.HasAllKeys {
-		answer.Warnings = append(answer.Warnings, warning.New(warning.ExposedKeysIncomplete, cluster, fmt.Sprintf("the list of TLS private keys may be incomplete, because the history contains the cluster's configuration only from revision %s onward; also replace the keys of services that ran there earlier", since)))
+		answer.Warnings = append(answer.Warnings,
+			warning.New(warning.ExposedKeysIncomplete, cluster,
+				fmt.Sprintf("the list of TLS private keys may be incomplete, because the history contains the cluster's configuration only from revision %s onward; also replace the keys of services that ran there earlier",
+					since)))
 	}
 	answer.Unacknowledged = st.NameClusters(&answer.ClusterGroups, r.Delivery.UnacknowledgedQuarantine(r.Context, st, record))
 	answer.Warnings = append(answer.Warnings, done.Warnings...)
@@ -67,7 +76,9 @@ func retireCluster(r *request) (*rest.Response, error) {
 		return nil, err
 	}
 	if !isForced && r.isClusterInUse(r.Context, cluster) {
-		return nil, intent.Errorf(intent.Conflict, "cluster %s is connected, so it may still be in use: check its calls with `meshwright graph --cluster %[1]s`, and then use `meshwright cluster retire --force`, or force=true", cluster.ShortClusterName())
+		return nil, intent.Errorf(intent.Conflict,
+			"cluster %s is connected, so it may still be in use: check its calls with `meshwright graph --cluster %[1]s`, and then use `meshwright cluster retire --force`, or force=true",
+			cluster.ShortClusterName())
 	}
 	command := rules.Command{Kind: rules.Quarantine, Quarantine: &rules.QuarantineChange{Cluster: cluster, IsRetirement: true}}
 	done, err := r.Submit(r.writes, pipeline.Fixed(command), options)
@@ -118,7 +129,10 @@ func releaseCluster(r *request) (*rest.Response, error) {
 	if err != nil {
 		return nil, err
 	}
-	command := rules.Command{Kind: rules.Quarantine, Quarantine: &rules.QuarantineChange{Cluster: cluster, IsRelease: true, NeedsNewTrustDomain: needsNewDomain}}
+	command := rules.Command{
+		Kind:       rules.Quarantine,
+		Quarantine: &rules.QuarantineChange{Cluster: cluster, IsRelease: true, NeedsNewTrustDomain: needsNewDomain},
+	}
 	done, err := r.Submit(r.writes, func(st *state.State) (rules.Command, error) {
 		if record := st.Get(cluster); record != nil && !record.IsShutOut() {
 			return command, intent.Errorf(intent.NotFound, "cluster %s is not quarantined or retired", cluster.ShortClusterName())
@@ -139,7 +153,9 @@ func releaseCluster(r *request) (*rest.Response, error) {
 		answer.Warnings = append(answer.Warnings, oldKeyWarning(cluster, domain))
 	}
 	for _, o := range bindingsOfCluster(done.Diff.New, cluster) {
-		answer.Warnings = append(answer.Warnings, warning.New(warning.RoleBindingReactivated, o.Path, fmt.Sprintf("role binding %s is in effect again; delete it if its subjects' credentials were stolen", o.Path.Name())))
+		answer.Warnings = append(answer.Warnings,
+			warning.New(warning.RoleBindingReactivated, o.Path,
+				fmt.Sprintf("role binding %s is in effect again; delete it if its subjects' credentials were stolen", o.Path.Name())))
 	}
 	return &rest.Response{Status: http.StatusOK, Body: answer, Revision: done.Revision}, nil
 }
@@ -161,9 +177,14 @@ func sharedDomainWarnings(st *state.State, record *intent.Object) []warning.Warn
 	}
 	switch {
 	case len(twins) > 0:
-		return []warning.Warning{warning.New(warning.TrustDomainShared, record.Path, fmt.Sprintf("the cluster shares trust domain %s with %s, so services can't distinguish its workloads from theirs, and continue to allow its calls", domain, listClusters(st, twins)))}
+		return []warning.Warning{
+			warning.New(warning.TrustDomainShared, record.Path,
+				fmt.Sprintf("the cluster shares trust domain %s with %s, so services can't distinguish its workloads from theirs, and continue to allow its calls",
+					domain, listClusters(st, twins))),
+		}
 	case domain == intent.IstioTrustDomain:
-		return []warning.Warning{warning.New(warning.TrustDomainShared, record.Path, "the cluster uses trust domain cluster.local, which services with `authorization: open` always allow")}
+		return []warning.Warning{warning.New(warning.TrustDomainShared, record.Path,
+			"the cluster uses trust domain cluster.local, which services with `authorization: open` always allow")}
 	}
 	return []warning.Warning{}
 }
@@ -182,16 +203,22 @@ func quarantineGaps(st *state.State, record *intent.Object) []warning.Warning {
 		}
 	}
 	if len(holding) > 0 {
-		gaps = append(gaps, warning.New(warning.UpdatesPaused, "", fmt.Sprintf("the quarantine does not reach %s, where updates are paused; see `meshwright cluster resume --help`", listClusters(st, holding))))
+		gaps = append(gaps, warning.New(warning.UpdatesPaused, "",
+			fmt.Sprintf("the quarantine does not reach %s, where updates are paused; see `meshwright cluster resume --help`",
+				listClusters(st, holding))))
 	}
 	if spec.DNS != nil && !spec.DNS.IsRFC2136() {
-		gaps = append(gaps, warning.New(warning.DNSRecordsRemain, record.Path, "the cluster publishes its DNS names with its own external-dns; revoke its credential and delete its records at the DNS provider"))
+		gaps = append(gaps, warning.New(warning.DNSRecordsRemain, record.Path,
+			"the cluster publishes its DNS names with its own external-dns; revoke its credential and delete its records at the DNS provider"))
 	}
 	for _, name := range otherBindingsOfSubjects(st, record.Path) {
-		gaps = append(gaps, warning.New(warning.CredentialStillValid, record.Path, fmt.Sprintf("a subject of the cluster's role bindings is also in role binding %s, which is still in effect; replace that subject's credential", name)))
+		gaps = append(gaps, warning.New(warning.CredentialStillValid, record.Path,
+			fmt.Sprintf("a subject of the cluster's role bindings is also in role binding %s, which is still in effect; replace that subject's credential",
+				name)))
 	}
 	if spec.MeshCA != v1.CAFromHub {
-		gaps = append(gaps, warning.New(warning.MeshCAUnconstrained, record.Path, "the cluster's mesh CA was not issued by the hub, and may be able to forge other clusters' identities; see `meshwright help tasks/lifecycle`"))
+		gaps = append(gaps, warning.New(warning.MeshCAUnconstrained, record.Path,
+			"the cluster's mesh CA was not issued by the hub, and may be able to forge other clusters' identities; see `meshwright help tasks/lifecycle`"))
 	}
 	return gaps
 }

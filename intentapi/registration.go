@@ -33,23 +33,25 @@ func postBundle(r *request) (*rest.Response, error) {
 		return nil, err
 	}
 
-	done, err := r.updateObject(p, []any{"bundle", p, patch}, pipeline.Consent{}, func(st *state.State, old *intent.Object) (*intent.Object, error) {
-		if old == nil && st.IsDeletedCluster(p) {
-			// The cluster would be recreated without its labels, and its installer would then delete all
-			// objects.
-			return nil, problem.New(http.StatusConflict, fmt.Sprintf(
-				"cluster %s was deleted and cannot register itself again; stop its installer, or ask an admin to recreate the cluster with its labels", p.ShortClusterName()))
-		}
-		record, err := r.patchRecord(p, old, patch)
-		if err != nil {
-			return nil, err
-		}
-		record = emco.WithStatedValues(st, record)
-		if old != nil && reflect.DeepEqual(record.Spec, emco.WithStatedValues(st, old).Spec) {
-			record.Spec = old.Spec // stating the values that are in effect is no reason for a write
-		}
-		return record, nil
-	})
+	done, err := r.updateObject(p, []any{"bundle", p, patch}, pipeline.Consent{},
+		func(st *state.State, old *intent.Object) (*intent.Object, error) {
+			if old == nil && st.IsDeletedCluster(p) {
+				// The cluster would be recreated without its labels, and its installer would then delete all
+				// objects.
+				return nil, problem.New(http.StatusConflict, fmt.Sprintf(
+					"cluster %s was deleted and cannot register itself again; stop its installer, or ask an admin to recreate the cluster with its labels",
+					p.ShortClusterName()))
+			}
+			record, err := r.patchRecord(p, old, patch)
+			if err != nil {
+				return nil, err
+			}
+			record = emco.WithStatedValues(st, record)
+			if old != nil && reflect.DeepEqual(record.Spec, emco.WithStatedValues(st, old).Spec) {
+				record.Spec = old.Spec // stating the values that are in effect is no reason for a write
+			}
+			return record, nil
+		})
 	if err != nil || done.Preview != nil {
 		return done.PendingResponse(), err
 	}
@@ -79,7 +81,10 @@ func (r *request) readRegistration(cluster intent.Path) (any, error) {
 	}
 	for _, name := range []string{"metadata", "spec"} {
 		if value, isPresent := members[name]; isPresent && value == nil { // in YAML, a key without a value is null
-			return nil, problem.Malformed(field.Violation{Field: "/" + name, Message: "must be an object; omit it to leave its fields unchanged"})
+			return nil, problem.Malformed(field.Violation{
+				Field:   "/" + name,
+				Message: "must be an object; omit it to leave its fields unchanged",
+			})
 		}
 	}
 	if members["apiVersion"] == nil && members["kind"] == nil {

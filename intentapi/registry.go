@@ -75,7 +75,9 @@ func (r *request) blobResponse(reference string, find func(*bundle.Repository, s
 	}
 	b, found := find(repo, reference)
 	if !found {
-		return nil, problem.New(http.StatusNotFound, fmt.Sprintf("%.100q not found in the cluster's current bundle; only the latest version is kept, and tags/list shows its tags", reference))
+		return nil, problem.New(http.StatusNotFound,
+			fmt.Sprintf("%.100q not found in the cluster's current bundle; only the latest version is kept, and tags/list shows its tags",
+				reference))
 	}
 	r.AuditKeys(cluster, b.PrivateKeys)
 	r.Gin.Header("Docker-Content-Digest", b.Digest.String())

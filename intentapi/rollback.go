@@ -64,7 +64,8 @@ func (r *request) findRollback(p intent.Path, moment string, withChildren bool) 
 			return nil, err
 		}
 		if old = earlier.Stored(p); old == nil {
-			return nil, intent.Errorf(intent.NotFound, "%s did not exist at revision %s: see its history", document.Name(p), earlier.Revision())
+			return nil, intent.Errorf(intent.NotFound, "%s did not exist at revision %s: see its history",
+				document.Name(p), earlier.Revision())
 		}
 		if withChildren {
 			return func(st *state.State) (rules.Command, error) {
@@ -73,7 +74,8 @@ func (r *request) findRollback(p intent.Path, moment string, withChildren bool) 
 			}, nil
 		}
 	}
-	return pipeline.Fixed(pipeline.Transaction(intent.Op{Method: intent.Put, Path: p, Object: old})), old.Validate() // the rules may have changed since
+	// The rules may have changed since.
+	return pipeline.Fixed(pipeline.Transaction(intent.Op{Method: intent.Put, Path: p, Object: old})), old.Validate()
 }
 
 // restoreOperations returns the operations that restore the intent at top and its descendants to their versions

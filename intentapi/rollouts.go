@@ -30,7 +30,12 @@ func describeRollout(st *state.State, o *intent.Object, states map[string]respon
 
 // groupSteps returns steps in which clusters with equal states are collapsed into cluster groups, and the
 // states keyed by the resulting names. It adds the new cluster groups to groups.
-func groupSteps(st *state.State, steps []waves.Step, states map[string]response.RolloutCluster, groups *[]response.ClusterGroup) ([]waves.Step, map[string]response.RolloutCluster) {
+func groupSteps(
+	st *state.State,
+	steps []waves.Step,
+	states map[string]response.RolloutCluster,
+	groups *[]response.ClusterGroup,
+) ([]waves.Step, map[string]response.RolloutCluster) {
 	steps = slices.Clone(steps)
 	named := map[string]response.RolloutCluster{}
 	for i := range steps {
@@ -75,7 +80,13 @@ func withoutClusters(steps []waves.Step) []waves.Step {
 // outlineRollout returns the API representation of a rollout, with its steps as they are stored.
 func outlineRollout(o *intent.Object) *response.Rollout {
 	spec := o.RolloutSpec()
-	out := &response.Rollout{Name: o.Path.Name(), By: spec.By, CreatedAt: o.Metadata.CreatedAt, Strategy: spec.Strategy, Progress: spec.Progress}
+	out := &response.Rollout{
+		Name:      o.Path.Name(),
+		By:        spec.By,
+		CreatedAt: o.Metadata.CreatedAt,
+		Strategy:  spec.Strategy,
+		Progress:  spec.Progress,
+	}
 	out.ChangeMessage = spec.Message
 	out.NeedsAttention = spec.Progress.NeedsAttention()
 	out.BlocksRepetition = spec.Aborted != nil
@@ -101,7 +112,8 @@ func (r *request) readStrategy() (*waves.Strategy, error) {
 	}
 	value, err := r.DecodeYAML([]byte(text))
 	if err != nil {
-		return nil, rest.InvalidParameter("rollout", `must be a strategy in YAML or JSON, such as {"waves":[{"percent":10}]}, but it `+err.Error())
+		return nil, rest.InvalidParameter("rollout",
+			`must be a strategy in YAML or JSON, such as {"waves":[{"percent":10}]}, but it `+err.Error())
 	}
 	if violations := r.contract.Check("RolloutStrategy", value); len(violations) > 0 {
 		return nil, rest.InMember("?rollout", problem.Malformed(violations...))
@@ -215,7 +227,8 @@ func controlRollout(action waves.Action) handler {
 			ops = append(ops, intent.Op{Method: c.Method, Path: c.Path})
 		}
 		if r.AuthorizeOps(ops) != nil {
-			return nil, intent.Errorf(intent.Forbidden, "%s is not allowed to write all the objects that the rollout changes", r.Caller.Name)
+			return nil, intent.Errorf(intent.Forbidden, "%s is not allowed to write all the objects that the rollout changes",
+				r.Caller.Name)
 		}
 		command := rules.Command{Kind: rules.ControlRollout, Control: &rules.RolloutControl{Rollout: o.Path, Action: action}}
 		if command.Control.IfMatch, _, err = r.ReadConditions(); err != nil {
@@ -226,7 +239,8 @@ func controlRollout(action waves.Action) handler {
 			for _, c := range r.Delivery.RolloutCalls(r.Context, r.State, o, true) {
 				if c.Effect == response.CallPauses {
 					command.Control.Accepted = append(command.Control.Accepted, c.ID)
-					accepted = append(accepted, warning.New(warning.FailureAccepted, o.Path, "the rollout now ignores this failure: "+c.Message))
+					accepted = append(accepted,
+						warning.New(warning.FailureAccepted, o.Path, "the rollout now ignores this failure: "+c.Message))
 				}
 			}
 		}

@@ -66,7 +66,10 @@ func routes() []route {
 		{rest.Route{Method: "GET", Template: "/v2/backup"}, getBackup},
 		{rest.Route{Method: "POST", Template: "/v2/backup"}, postBackup},
 		{rest.Route{Method: "POST", Template: "/v2/resume"}, acceptTimeline},
-		{rest.Route{Method: "GET", Template: clusterTemplate + "/bundle", Kind: intent.KindCluster, BasicAuth: true, ProjectView: true}, getBundle},
+		{
+			rest.Route{Method: "GET", Template: clusterTemplate + "/bundle", Kind: intent.KindCluster, BasicAuth: true, ProjectView: true},
+			getBundle,
+		},
 		{rest.Route{Method: "POST", Template: clusterTemplate + "/bundle", Kind: intent.KindCluster}, postBundle},
 		{rest.Route{Method: "GET", Template: clusterTemplate + "/analysis", Kind: intent.KindCluster}, getClusterAnalysis},
 		{rest.Route{Method: "GET", Template: clusterTemplate + "/diagnosis", Kind: intent.KindCluster}, getDiagnosis},
@@ -91,12 +94,21 @@ func routes() []route {
 		{rest.Route{Method: "PUT", Template: clusterTemplate + "/retirement", Kind: intent.KindCluster}, retireCluster},
 		{rest.Route{Method: "GET", Template: "/v2/", BasicAuth: true}, pingRegistry},
 		{rest.Route{Method: "GET", Template: registryTemplate + "/tags/list", Kind: intent.KindCluster, BasicAuth: true}, listTags},
-		{rest.Route{Method: "GET", Template: registryTemplate + "/manifests/{reference}", Kind: intent.KindCluster, BasicAuth: true}, getManifest},
+		{
+			rest.Route{Method: "GET", Template: registryTemplate + "/manifests/{reference}", Kind: intent.KindCluster, BasicAuth: true},
+			getManifest,
+		},
 		{rest.Route{Method: "GET", Template: registryTemplate + "/blobs/{digest}", Kind: intent.KindCluster, BasicAuth: true}, getBlob},
-		{rest.Route{Method: "GET", Template: registryTemplate + "/referrers/{digest}", Kind: intent.KindCluster, BasicAuth: true}, listReferrers},
+		{
+			rest.Route{Method: "GET", Template: registryTemplate + "/referrers/{digest}", Kind: intent.KindCluster, BasicAuth: true},
+			listReferrers,
+		},
 	}
 	for _, action := range []waves.Action{waves.Pause, waves.Resume, waves.Promote, waves.Complete, waves.Abort, waves.Forget} {
-		all = append(all, route{rest.Route{Method: "POST", Template: intent.KindRollout.Template() + "/" + string(action), Kind: intent.KindRollout}, controlRollout(action)})
+		all = append(all, route{
+			rest.Route{Method: "POST", Template: intent.KindRollout.Template() + "/" + string(action), Kind: intent.KindRollout},
+			controlRollout(action),
+		})
 	}
 	all = append(all, objectRoutes()...)
 

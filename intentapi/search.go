@@ -64,7 +64,12 @@ func (r *request) newSearch() (s *search, err error) {
 	if len(s.words) > maxSearchWords {
 		return nil, rest.InvalidParameter("search", fmt.Sprintf("must have at most %d words", maxSearchWords))
 	}
-	s.reference = document.Reference{Kind: intent.Kind(r.Gin.Query("kind")), Name: r.Gin.Query("name"), Project: r.Gin.Query("project"), Group: r.Gin.Query("group")}
+	s.reference = document.Reference{
+		Kind:    intent.Kind(r.Gin.Query("kind")),
+		Name:    r.Gin.Query("name"),
+		Project: r.Gin.Query("project"),
+		Group:   r.Gin.Query("group"),
+	}
 	if kind := s.reference.Kind; slices.Contains(searchedKinds, kind) {
 		s.kinds = []intent.Kind{kind}
 	} else if kind != "" {

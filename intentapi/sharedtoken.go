@@ -59,9 +59,15 @@ func createSharedToken(r *request) (*rest.Response, error) {
 	return r.respondWithToken(func(ca *access.CA) (*response.JoinToken, []intent.Op, error) {
 		ops := append(r.deleteOldSharedTokens(), put)
 		if r.State.Len(intent.KindSharedToken)-len(ops)+1 >= maxJoinTokens {
-			return nil, nil, intent.Errorf(intent.Conflict, "the store has reached the limit of %d shared tokens; revoke one first", maxJoinTokens)
+			return nil, nil, intent.Errorf(intent.Conflict, "the store has reached the limit of %d shared tokens; revoke one first",
+				maxJoinTokens)
 		}
-		answer := &response.JoinToken{Cluster: spec.Provider + "/" + access.AnyCluster, ID: id, Token: ca.Pin(token), ExpiresAt: spec.ExpiresAt}
+		answer := &response.JoinToken{
+			Cluster:   spec.Provider + "/" + access.AnyCluster,
+			ID:        id,
+			Token:     ca.Pin(token),
+			ExpiresAt: spec.ExpiresAt,
+		}
 		answer.Script, err = charts.SharedScript(spec, r.invitation(ca, answer, spec.MeshCA))
 		return answer, ops, err
 	})
@@ -87,7 +93,13 @@ func listSharedTokens(r *request) (*rest.Response, error) {
 	for o := range r.State.List(intent.KindSharedToken, "") {
 		t := o.SharedTokenSpec()
 		tokens = append(tokens, response.SharedToken{
-			ID: o.Path.Name(), Provider: t.Provider, Labels: t.Labels, Region: t.Region, Zone: t.Zone, TrustDomainSuffix: t.TrustDomainSuffix, ExpiresAt: t.ExpiresAt,
+			ID:                o.Path.Name(),
+			Provider:          t.Provider,
+			Labels:            t.Labels,
+			Region:            t.Region,
+			Zone:              t.Zone,
+			TrustDomainSuffix: t.TrustDomainSuffix,
+			ExpiresAt:         t.ExpiresAt,
 		})
 	}
 	return &rest.Response{Status: http.StatusOK, Body: tokens}, nil

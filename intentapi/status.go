@@ -83,11 +83,13 @@ func getClusterStatus(r *request, p intent.Path) (*rest.Response, error) {
 		return nil, r.notFound(referenceTo(p), response.WithoutDeleted)
 	}
 	out := r.Delivery.Cluster(r.Context, r.State, p, func(intents ...intent.Path) bool { return r.CanSee(p, intents...) })
-	if anyCluster := intent.ClusterPath(intent.DefaultProvider, "*"); !r.CanRead(anyCluster) { // an istiod that dials an unknown host may belong to any site
+	// An istiod that dials an unknown host may belong to any site.
+	if anyCluster := intent.ClusterPath(intent.DefaultProvider, "*"); !r.CanRead(anyCluster) {
 		out.Refusals = slices.DeleteFunc(out.Refusals, func(refusal response.Refusal) bool { return refusal.Host != "" })
 	}
 	if out.Agent != nil {
-		out.Findings, _ = r.Delivery.Health(r.Context, r.State, p).Findings("", func(subject intent.Path) bool { return r.CanSee(p, subject) }, r.CanRead)
+		out.Findings, _ = r.Delivery.Health(r.Context, r.State, p).Findings("",
+			func(subject intent.Path) bool { return r.CanSee(p, subject) }, r.CanRead)
 	}
 	if err := r.addPendingCalls(p, out.Pending); err != nil {
 		return nil, err

@@ -136,5 +136,7 @@ func listProjects(st *state.State) []*intent.Object {
 	for o := range st.List(intent.KindProject, "") {
 		projects[o.Path] = o
 	}
-	return slices.SortedFunc(maps.Values(projects), func(a, b *intent.Object) int { return strings.Compare(string(a.Path), string(b.Path)) })
+	return slices.SortedFunc(maps.Values(projects), func(a, b *intent.Object) int {
+		return strings.Compare(string(a.Path), string(b.Path))
+	})
 }

@@ -106,7 +106,8 @@ func (r *request) trafficSource(cluster intent.Path) (st *state.State, note stri
 		return r.State.ForCluster(cluster), fmt.Sprintf("this graph shows the desired calls for %s, because %s", name, reason)
 	}
 	st, _ = r.State.AsOf(confirmed)
-	return st.ForCluster(cluster), fmt.Sprintf("this graph shows the calls at revision %s, the last revision that %s acknowledged; the cluster's status lists the pending changes", confirmed, name)
+	return st.ForCluster(cluster), fmt.Sprintf("this graph shows the calls at revision %s, the last revision that %s acknowledged; the cluster's status lists the pending changes",
+		confirmed, name)
 }
 
 // pastTrafficSource is like [request.trafficSource] for an earlier revision.

@@ -11,7 +11,12 @@ import (
 // updateObject replaces the object at p with the result of update, which receives the current object, or nil if
 // there is none. If the object changes concurrently, update is called again. content is passed to
 // [request.UpdateOptions].
-func (r *request) updateObject(p intent.Path, content []any, consent pipeline.Consent, update func(st *state.State, old *intent.Object) (*intent.Object, error)) (rest.Committed, error) {
+func (r *request) updateObject(
+	p intent.Path,
+	content []any,
+	consent pipeline.Consent,
+	update func(st *state.State, old *intent.Object) (*intent.Object, error),
+) (rest.Committed, error) {
 	ifMatch, ifNoneMatch, err := r.ReadConditions()
 	if err != nil {
 		return rest.Committed{}, err

@@ -46,7 +46,8 @@ func getExplanation(r *request) (*rest.Response, error) {
 	case field.CheckToken(q.Method) != "" || strings.Contains(q.Method, "*") || len(q.Method) > 32:
 		return nil, rest.InvalidParameter("method", "must be a single HTTP method, such as GET")
 	case !strings.HasPrefix(q.Path, "/") || len(q.Path) > maxCallPathBytes || strings.ContainsAny(q.Path, " #") || field.CheckText(q.Path) != "":
-		return nil, rest.InvalidParameter("path", "must be a request path, such as /items/7, of at most "+strconv.Itoa(maxCallPathBytes)+" bytes")
+		return nil, rest.InvalidParameter("path",
+			"must be a request path, such as /items/7, of at most "+strconv.Itoa(maxCallPathBytes)+" bytes")
 	}
 	in, examiner := r.queryContext()
 	e, err := traffic.Explain(r.Context, in, q)
@@ -70,7 +71,8 @@ func getCallers(r *request) (*rest.Response, error) {
 	in, _ := r.queryContext()
 	callers, err := traffic.ListCallers(r.Context, in, q)
 	if errors.Is(err, traffic.ErrTooLarge) {
-		return nil, problem.New(http.StatusUnprocessableEntity, "the service has too many callers to list; specify a client, a cluster and a port")
+		return nil, problem.New(http.StatusUnprocessableEntity,
+			"the service has too many callers to list; specify a client, a cluster and a port")
 	} else if err != nil {
 		return nil, err
 	}
@@ -89,7 +91,8 @@ func (r *request) serviceQuestion() (q traffic.Question, err error) {
 	}
 	_, kind, _ := intent.ParsePath(string(q.Service))
 	if kind != intent.KindService && kind != intent.KindExternalService && (q.Service != "" || !parseAddress(service, &q)) {
-		return q, rest.InvalidParameter("service", "must be a service such as service/catalog, an external service, a host name with an optional port such as catalog.shop:8080, or a URL")
+		return q, rest.InvalidParameter("service",
+			"must be a service such as service/catalog, an external service, a host name with an optional port such as catalog.shop:8080, or a URL")
 	}
 	if text, isGiven := r.Gin.GetQuery("port"); isGiven {
 		if q.Port, err = strconv.Atoi(text); err != nil || field.CheckPort(q.Port) != "" {

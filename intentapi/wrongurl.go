@@ -38,7 +38,8 @@ func explainEntryList(url string) string {
 	for kind, list := range entryLists {
 		template := kind.URLTemplate()
 		if len(url) <= maxGuessLength && emco.MatchesTemplate(path.Dir(template), url) {
-			return "to add a " + kind.Noun() + ", use PUT " + url + "/" + path.Base(template) + "; to list the " + list + ", read the service"
+			return "to add a " + kind.Noun() + ", use PUT " + url + "/" + path.Base(template) + "; to list the " + list +
+				", read the service"
 		}
 	}
 	return ""

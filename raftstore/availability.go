@@ -76,7 +76,8 @@ func (s *Store) Degraded() error {
 		return nil //nolint:nilerr // A node that is not ready serves nothing that could be old.
 	}
 	if since := s.raft.LastContact(); time.Since(since) > degradedAfter {
-		return fmt.Errorf("no leader since %s: this node does not accept writes, and its data may be stale", since.UTC().Format(time.RFC3339))
+		return fmt.Errorf("no leader since %s: this node does not accept writes, and its data may be stale",
+			since.UTC().Format(time.RFC3339))
 	}
 	return nil
 }

@@ -56,7 +56,8 @@ func (s *Store) findStore(ctx context.Context, nodes map[raft.ServerID]nodeStatu
 	case s.waitsForBootstrap():
 		err = errors.New("none of the nodes listed in --join has a store")
 	case mustWait || len(candidates)+1 < s.config.BootstrapExpect:
-		err = fmt.Errorf("only %d of the %d nodes listed in --join responded, and the others may already have a store", len(candidates)+1, s.config.BootstrapExpect)
+		err = fmt.Errorf("only %d of the %d nodes listed in --join responded, and the others may already have a store",
+			len(candidates)+1, s.config.BootstrapExpect)
 	default:
 		return s.bootstrapWith(ctx, candidates)
 	}
@@ -120,7 +121,9 @@ func (s *Store) promiseToJoin(other nodeStatus) error {
 		s.transport.SetStoreID(other.Store)
 		s.log.Info("this node will join a store", "store", other.Store)
 	default:
-		return intent.Errorf(intent.Conflict, "node %s belongs to store %s: to join a different store, start the node with an empty data directory", self, current)
+		return intent.Errorf(intent.Conflict,
+			"node %s belongs to store %s: to join a different store, start the node with an empty data directory",
+			self, current)
 	}
 	_, address := transport.ParseAddress(other.Address)
 	inviter := raft.ServerAddress(address) // no node ID, so any node at this address is accepted

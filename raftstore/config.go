@@ -120,7 +120,8 @@ func (c Config) Validate() error {
 	case c.StayAlone != "" && len(c.Join) > 0:
 		return errors.New("fields StayAlone and Join are mutually exclusive")
 	case c.BootstrapExpect > 0 && len(c.Join) != c.BootstrapExpect:
-		return fmt.Errorf("field Join must have one address for each of the %d nodes in BootstrapExpect, got %d", c.BootstrapExpect, len(c.Join))
+		return fmt.Errorf("field Join must have one address for each of the %d nodes in BootstrapExpect, got %d",
+			c.BootstrapExpect, len(c.Join))
 	case c.BootstrapExpect > 0 && !c.ReadReplica && !slices.Contains(c.Join, cmp.Or(c.Advertise, c.Addr)):
 		return fmt.Errorf("field Join must include this node's address %s, because BootstrapExpect is set", cmp.Or(c.Advertise, c.Addr))
 	case c.DiskTimeout < time.Millisecond:

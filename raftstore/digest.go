@@ -78,7 +78,8 @@ func (s *Store) compareDigests(ctx context.Context, differs map[raft.ServerID]bo
 		}
 		count++
 		if s.limiter.Allow("diverged " + string(m.ID)) {
-			s.log.Error("a member's state differs from this node's state: see `meshwright help tasks/troubleshooting#members-have-diverged`", "member", string(m.ID))
+			s.log.Error("a member's state differs from this node's state: see `meshwright help tasks/troubleshooting#members-have-diverged`",
+				"member", string(m.ID))
 		}
 	}
 	s.metrics.diverged.Set(float64(count))

@@ -56,7 +56,12 @@ func (s *Store) checkKey(node nodeStatus) error {
 		return nil
 	}
 	s.refusals.Store(address, refusal{at: time.Now(), node: intent.Member{
-		ID: string(node.ID), Address: address, Role: intent.RefusedNode, Reachable: true, NotReady: transport.NoKeyReason, Format: node.Format,
+		ID:        string(node.ID),
+		Address:   address,
+		Role:      intent.RefusedNode,
+		Reachable: true,
+		NotReady:  transport.NoKeyReason,
+		Format:    node.Format,
 	}})
 	return errNoKey
 }

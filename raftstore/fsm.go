@@ -84,7 +84,12 @@ func (f *fsm) ApplyBatch(logs []*raft.Log) []any {
 		for _, p := range entry {
 			next, result := f.apply(st, l, p)
 			if next.Revision() != st.Revision() { // status reports and receipts change nothing that clients watch
-				tx := state.Transaction{Revision: result.result.Revision, Changes: result.result.Changes, Documents: result.result.Documents, TraceParent: result.traceParent}
+				tx := state.Transaction{
+					Revision:    result.result.Revision,
+					Changes:     result.result.Changes,
+					Documents:   result.result.Documents,
+					TraceParent: result.traceParent,
+				}
 				recent = recent.append(tx, f.maxTransactions, maxRecentChanges)
 			}
 			st = next

@@ -22,7 +22,8 @@ func (s *Store) handleFullDisk(ctx context.Context) {
 		}
 		if !wasFull {
 			wasFull = true
-			s.log.Error("disk is full: this node does not accept writes until space is freed", "dir", s.config.Dir, "needed_bytes", logstore.RoomNeeded)
+			s.log.Error("disk is full: this node does not accept writes until space is freed",
+				"dir", s.config.Dir, "needed_bytes", logstore.RoomNeeded)
 		}
 		regained, err := s.logs.Reserve.Regain()
 		if err != nil {

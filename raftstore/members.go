@@ -109,7 +109,9 @@ func (s *Store) removeMember(ctx context.Context, id raft.ServerID) error {
 	case voters == 0 && target.Role == intent.Voter:
 		return intent.Errorf(intent.Conflict, "cannot remove the only voting member: add another voting member first")
 	case reachable <= voters/2:
-		return intent.Errorf(intent.Conflict, "only %d of the %d remaining voting members are reachable, which is not a majority: bring the unreachable members back, or remove them first", reachable, voters)
+		return intent.Errorf(intent.Conflict,
+			"only %d of the %d remaining voting members are reachable, which is not a majority: bring the unreachable members back, or remove them first",
+			reachable, voters)
 	case id == s.transport.NodeID:
 		if err := s.raft.LeadershipTransfer().Error(); err != nil {
 			return fmt.Errorf("%w: transfer leadership: %w", intent.ErrUnavailable, err)
@@ -172,7 +174,13 @@ func (s *Store) PromoteMember(ctx context.Context, id string) error {
 		return intent.Errorf(intent.Conflict, "member %s is not ready: %s", id, m.NotReady)
 	}
 	node := raft.ServerID(id)
-	return s.callLeader(ctx, memberChange{ID: node, Address: transport.FormatAddress(node, m.Address), Voter: true, Member: true, Format: m.Format})
+	return s.callLeader(ctx, memberChange{
+		ID:      node,
+		Address: transport.FormatAddress(node, m.Address),
+		Voter:   true,
+		Member:  true,
+		Format:  m.Format,
+	})
 }
 
 // lockMembership waits until no other membership change is in progress, and blocks new changes until unlock is
@@ -242,7 +250,8 @@ func (s *Store) addMember(ctx context.Context, c memberChange) error {
 	}
 	switch format := s.State().Format(); {
 	case c.Format < format:
-		return fmt.Errorf("%w: the store uses format %d, but this node's release only supports formats up to %d", transport.ErrReleaseTooOld, format, c.Format)
+		return fmt.Errorf("%w: the store uses format %d, but this node's release only supports formats up to %d",
+			transport.ErrReleaseTooOld, format, c.Format)
 	case current.ID == "" && c.Member:
 		return transport.ErrRemoved
 	case current.ID != "" && c.LacksKey && s.IsEncrypted():
@@ -252,8 +261,9 @@ func (s *Store) addMember(ctx context.Context, c memberChange) error {
 	case s.isRunningElsewhere(ctx, current, c):
 		return transport.ErrDuplicateNode
 	case holder.ID != "" && !c.Replace:
-		return intent.Errorf(intent.Conflict, "member %s already has the address %s: if that member is only down temporarily, start the new node at another address; "+
-			"if its disk is lost, start the new node with --replace, or remove the member first", holder.ID, addressOf(holder))
+		return intent.Errorf(intent.Conflict,
+			"member %s already has the address %s: if that member is only down temporarily, start the new node at another address; "+
+				"if its disk is lost, start the new node with --replace, or remove the member first", holder.ID, addressOf(holder))
 	}
 	if c.ID != s.transport.NodeID {
 		if err := s.Ready(); err != nil {
@@ -262,7 +272,8 @@ func (s *Store) addMember(ctx context.Context, c memberChange) error {
 		s.transport.RememberAddress(c.Address)
 		node, err := s.queryStatus(ctx, c.Address)
 		if err != nil { // otherwise an unreachable address could replace a member
-			return fmt.Errorf("%w: the leader can't reach node %s at its advertised address %s: %w", intent.ErrUnavailable, c.ID, address, err)
+			return fmt.Errorf("%w: the leader can't reach node %s at its advertised address %s: %w",
+				intent.ErrUnavailable, c.ID, address, err)
 		}
 		if current.ID == "" {
 			if err := s.checkKey(node); err != nil {
@@ -271,7 +282,8 @@ func (s *Store) addMember(ctx context.Context, c memberChange) error {
 		}
 	}
 	if holder.ID != "" {
-		s.log.Warn("removing member, because a new node replaces it", "node", string(holder.ID), "replacement", string(c.ID), "addr", address)
+		s.log.Warn("removing member, because a new node replaces it",
+			"node", string(holder.ID), "replacement", string(c.ID), "addr", address)
 		if err := waitForChange(s.raft.RemoveServer(holder.ID, 0, membershipTimeout)); err != nil {
 			return err
 		}

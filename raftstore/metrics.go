@@ -47,18 +47,23 @@ func newMetrics(reg prometheus.Registerer) *metrics {
 		forwards: factory.NewCounterVec(prometheus.CounterOpts{
 			Name: "forwarded_proposals_total", Help: "Proposals that this node forwarded to the leader, by outcome: applied, unavailable, unknown.",
 		}, []string{"outcome"}),
-		propose:         histogram("propose_seconds", "Time from a proposal to its result.", prometheus.ExponentialBuckets(0.0001, 2, 18)), // 0.1 ms to 13 s
-		revision:        gauge("revision", "Revision of the store that this node has applied."),
-		ready:           gauge("ready", "1 once this node has applied everything committed before it started, else 0."),
-		clockOffset:     gauge("clock_offset_seconds", "How far this node's clock is ahead of the median of all members' clocks; negative when it is behind. Beyond 1 s the store uses the median."),
-		unreachable:     gauge("unreachable_members", "Members that did not respond to this node's last poll. The node polls every 10 s."),
-		otherStores:     gauge("other_stores", "Other stores found at the --join addresses or the members' addresses in this node's last poll. The node polls every 10 s."),
-		diverged:        gauge("diverged_members", "Members whose state differed from this node's state at the same log entry. Members compare digests every 10 minutes."),
+		// 0.1 ms to 13 s
+		propose:  histogram("propose_seconds", "Time from a proposal to its result.", prometheus.ExponentialBuckets(0.0001, 2, 18)),
+		revision: gauge("revision", "Revision of the store that this node has applied."),
+		ready:    gauge("ready", "1 once this node has applied everything committed before it started, else 0."),
+		clockOffset: gauge("clock_offset_seconds",
+			"How far this node's clock is ahead of the median of all members' clocks; negative when it is behind. Beyond 1 s the store uses the median."),
+		unreachable: gauge("unreachable_members", "Members that did not respond to this node's last poll. The node polls every 10 s."),
+		otherStores: gauge("other_stores",
+			"Other stores found at the --join addresses or the members' addresses in this node's last poll. The node polls every 10 s."),
+		diverged: gauge("diverged_members",
+			"Members whose state differed from this node's state at the same log entry. Members compare digests every 10 minutes."),
 		snapshotBytes:   gauge("snapshot_bytes", "Size of the last snapshot that this node wrote."),
 		snapshotSeconds: histogram("snapshot_seconds", "Time to write a snapshot.", prometheus.ExponentialBuckets(0.001, 2, 16)),
-		backupTime:      gauge("backup_timestamp_seconds", "Time of the store's newest backup, whether scheduled or downloaded, in Unix time. 0 if there has been none."),
-		backupBytes:     gauge("backup_bytes", "Size of the last scheduled backup that this node made."),
-		backupFailures:  factory.NewCounter(prometheus.CounterOpts{Name: "backup_failures_total", Help: "Scheduled backups that failed."}),
+		backupTime: gauge("backup_timestamp_seconds",
+			"Time of the store's newest backup, whether scheduled or downloaded, in Unix time. 0 if there has been none."),
+		backupBytes:    gauge("backup_bytes", "Size of the last scheduled backup that this node made."),
+		backupFailures: factory.NewCounter(prometheus.CounterOpts{Name: "backup_failures_total", Help: "Scheduled backups that failed."}),
 	}
 	for _, outcome := range []string{"applied", "unavailable", "unknown"} {
 		m.forwards.WithLabelValues(outcome)

@@ -73,7 +73,8 @@ func recoverDir(c Config, dryRun bool) (recovery Recovery, err error) {
 	fsm := &recoveryFSM{fsm: newOfflineFSM(c)}
 	if !dryRun {
 		fsm.newStoreID = newID()
-		if err := dir.bolt.Set([]byte(logstore.StoreIDKey), []byte(fsm.newStoreID)); err != nil { // first, so that old members are refused even after a crash
+		// first, so that old members are refused even after a crash
+		if err := dir.bolt.Set([]byte(logstore.StoreIDKey), []byte(fsm.newStoreID)); err != nil {
 			return recovery, err
 		}
 	}

@@ -88,7 +88,8 @@ func (s *Store) backupIfDue(ctx context.Context, schedule BackupSchedule) (time.
 		newest := strings.TrimPrefix(names[len(names)-1], s.backupPrefix())
 		last, _ := time.Parse(backupTimeFormat+backupSuffix, newest) // on error, the zero time makes a backup due
 		s.recordBackup(last)
-		if wait := time.Until(last.Add(schedule.Interval)); wait > 0 && wait <= schedule.Interval { // a longer wait means that the clock was set back
+		// A longer wait means that the clock was set back.
+		if wait := time.Until(last.Add(schedule.Interval)); wait > 0 && wait <= schedule.Interval {
 			return wait, nil
 		}
 	}

@@ -72,7 +72,10 @@ func (s *Store) queryStatuses(ctx context.Context) ([]raft.Server, map[raft.Serv
 
 // queryNodes queries the status of the nodes at addresses in parallel, skipping this node. unreachable has an
 // error for each address that did not respond.
-func (s *Store) queryNodes(ctx context.Context, addresses []raft.ServerAddress) (statuses map[raft.ServerID]nodeStatus, unreachable []error) {
+func (s *Store) queryNodes(
+	ctx context.Context,
+	addresses []raft.ServerAddress,
+) (statuses map[raft.ServerID]nodeStatus, unreachable []error) {
 	ctx, cancel := context.WithTimeout(ctx, statusTimeout)
 	defer cancel()
 	statuses = map[raft.ServerID]nodeStatus{}

@@ -123,7 +123,11 @@ func (s *Store) start() (err error) {
 	undo = append(undo, s.bolt.Close)
 	s.loadLastBackup()
 	s.logs, err = logstore.Watch(s.config.disk.wrapLog(s.bolt), logstore.Config{
-		Dir: s.config.Dir, Patience: s.config.DiskTimeout, FreeSpace: s.config.disk.freeSpace, Fail: s.fail, Registerer: s.config.Registerer,
+		Dir:        s.config.Dir,
+		Patience:   s.config.DiskTimeout,
+		FreeSpace:  s.config.disk.freeSpace,
+		Fail:       s.fail,
+		Registerer: s.config.Registerer,
 	})
 	if err != nil {
 		return err
@@ -291,8 +295,12 @@ func (s *Store) Close() error {
 func (s *Store) handleRequests() {
 	t := s.transport
 	t.Handle("GET /status", transport.HandleJSON(func(context.Context, struct{}) (any, error) { return s.status(), nil }))
-	t.Handle("POST /promises", transport.HandleJSON(func(_ context.Context, other nodeStatus) (any, error) { return nil, s.promiseToJoin(other) }))
-	t.HandleMembers("POST /members", transport.HandleJSON(func(ctx context.Context, c memberChange) (any, error) { return nil, s.changeMember(ctx, c) }))
+	t.Handle("POST /promises", transport.HandleJSON(func(_ context.Context, other nodeStatus) (any, error) {
+		return nil, s.promiseToJoin(other)
+	}))
+	t.HandleMembers("POST /members", transport.HandleJSON(func(ctx context.Context, c memberChange) (any, error) {
+		return nil, s.changeMember(ctx, c)
+	}))
 	t.HandleMembers("POST /removed", transport.HandleJSON(func(context.Context, struct{}) (any, error) { return nil, s.handleRemoval() }))
 	t.HandleMembers("POST /proposals", s.handleProposal)
 }

@@ -14,11 +14,12 @@ import (
 
 // These are the reasons why a stream is refused or ended. The client receives them as the stream's gRPC status.
 var (
-	errStopping          = status.Error(codes.Unavailable, "this node is stopping: dial again")
-	errNodeBehind        = status.Error(codes.Unavailable, "this node may be behind the others: dial again")
-	errNoSnapshot        = status.Error(codes.Unavailable, "this hub has no configuration for the cluster yet: try another hub")
-	errNodeFull          = status.Error(codes.ResourceExhausted, "this node has reached its stream limit: try another node")
-	errUnknownCluster    = status.Error(codes.NotFound, "no cluster is registered for this client: add the host name that the client dials to the cluster's authorities, or register the cluster named in its credential")
+	errStopping       = status.Error(codes.Unavailable, "this node is stopping: dial again")
+	errNodeBehind     = status.Error(codes.Unavailable, "this node may be behind the others: dial again")
+	errNoSnapshot     = status.Error(codes.Unavailable, "this hub has no configuration for the cluster yet: try another hub")
+	errNodeFull       = status.Error(codes.ResourceExhausted, "this node has reached its stream limit: try another node")
+	errUnknownCluster = status.Error(codes.NotFound,
+		"no cluster is registered for this client: add the host name that the client dials to the cluster's authorities, or register the cluster named in its credential")
 	errClusterFull       = status.Error(codes.ResourceExhausted, "the cluster has reached its stream limit")
 	errClusterDeleted    = status.Error(codes.NotFound, "the cluster is no longer registered")
 	errShutOut           = status.Error(codes.Unauthenticated, "the cluster is quarantined or retired, and its credentials are revoked")
@@ -26,7 +27,8 @@ var (
 	errCredentialExpired = status.Error(codes.Unauthenticated, "the credential has expired: dial again with a new one")
 	errAgentUnidentified = status.Error(codes.Unauthenticated, "an agent needs a client certificate: start it with a join token")
 	errRevoked           = status.Error(codes.Unauthenticated, access.ErrRevoked.Error())
-	errNotACluster       = status.Error(codes.PermissionDenied, "the credential does not have the cluster role for any cluster, or has it for several clusters but not for the dialed cluster")
+	errNotACluster       = status.Error(codes.PermissionDenied,
+		"the credential does not have the cluster role for any cluster, or has it for several clusters but not for the dialed cluster")
 )
 
 // A waiting stream is rechecked when the store changes, but at most once per minAdmissionInterval and at least

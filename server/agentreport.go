@@ -30,13 +30,16 @@ func (s *Server) Report(ctx context.Context, in *agentpb.ReportRequest) (*agentp
 		return nil, status.Error(codes.InvalidArgument, "the report does not specify a cluster")
 	}
 	if in.Cluster != cluster.ClusterName() {
-		return nil, status.Errorf(codes.PermissionDenied, "the report is about cluster %.100q, but the credential is for %s", intent.FormatClusters(in.Cluster), cluster.ShortClusterName())
+		return nil, status.Errorf(codes.PermissionDenied, "the report is about cluster %.100q, but the credential is for %s",
+			intent.FormatClusters(in.Cluster), cluster.ShortClusterName())
 	}
 	if in.Accepted > in.Resources {
-		return nil, status.Errorf(codes.InvalidArgument, "the report claims that the istiods use %d of only %d resources", in.Accepted, in.Resources)
+		return nil, status.Errorf(codes.InvalidArgument, "the report claims that the istiods use %d of only %d resources",
+			in.Accepted, in.Resources)
 	}
 	if length := max(len(in.Version), len(in.Digest), len(in.FactsDigest), len(in.InstallationDigest), len(in.Installation.GetVersion())); length > maxHashLength {
-		return nil, status.Errorf(codes.InvalidArgument, "the version or a digest is %d bytes long, but must be at most %d bytes", length, maxHashLength)
+		return nil, status.Errorf(codes.InvalidArgument, "the version or a digest is %d bytes long, but must be at most %d bytes",
+			length, maxHashLength)
 	}
 	return s.recordReport(cluster, in)
 }
@@ -64,7 +67,9 @@ func (s *Server) recordReport(cluster intent.Path, in *agentpb.ReportRequest) (o
 		return askAgain, nil
 	default:
 		if facts, err = intent.DecodeClusterFacts(in.Facts); err != nil { // the report still counts
-			facts = &intent.ClusterFacts{Errors: []string{"the hub rejected the agent's facts: " + field.SanitizeText(field.Clip(err.Error()))}}
+			facts = &intent.ClusterFacts{
+				Errors: []string{"the hub rejected the agent's facts: " + field.SanitizeText(field.Clip(err.Error()))},
+			}
 		}
 	}
 	revision := intent.Revision(in.Revision)
@@ -94,11 +99,24 @@ func (s *Server) recordReport(cluster intent.Path, in *agentpb.ReportRequest) (o
 // newAgentReport returns the report as the store keeps it. The Tracker sanitizes it.
 func newAgentReport(in *agentpb.ReportRequest) *intent.AgentReport {
 	out := &intent.AgentReport{
-		Version: in.AgentVersion, Objects: int(in.Resources), Used: int(in.Accepted), PauseReason: in.PauseReason, PausedUpdate: NewPausedUpdate(in.PausedUpdate),
-		AckError: in.AckError, ReadError: in.ReadError, Refusal: in.Refusal, ClockSkewSeconds: in.ClockSkewSeconds, OnlyRelays: in.OnlyRelays,
+		Version:          in.AgentVersion,
+		Objects:          int(in.Resources),
+		Used:             int(in.Accepted),
+		PauseReason:      in.PauseReason,
+		PausedUpdate:     NewPausedUpdate(in.PausedUpdate),
+		AckError:         in.AckError,
+		ReadError:        in.ReadError,
+		Refusal:          in.Refusal,
+		ClockSkewSeconds: in.ClockSkewSeconds,
+		OnlyRelays:       in.OnlyRelays,
 	}
 	for _, i := range in.Istiods {
-		out.Istiods = append(out.Istiods, intent.Istiod{Name: i.Name, Version: i.Version, Proxies: int(i.Proxies), SyncedProxies: int(i.SyncedProxies)})
+		out.Istiods = append(out.Istiods, intent.Istiod{
+			Name:          i.Name,
+			Version:       i.Version,
+			Proxies:       int(i.Proxies),
+			SyncedProxies: int(i.SyncedProxies),
+		})
 	}
 	hasSidecars := slices.ContainsFunc(in.Istiods, func(i *agentpb.Istiod) bool { return i.Sidecars > 0 })
 	switch hasZtunnel := slices.ContainsFunc(in.Istiods, func(i *agentpb.Istiod) bool { return i.Ztunnels > 0 }); {
@@ -111,7 +129,12 @@ func newAgentReport(in *agentpb.ReportRequest) *intent.AgentReport {
 	}
 	out.Extraneous = max(int(in.Extraneous), len(in.ExtraneousResources))
 	for _, s := range in.ExtraneousResources {
-		out.ExtraneousObjects = append(out.ExtraneousObjects, intent.FailedObject{Kind: s.Kind, Namespace: s.Namespace, Name: s.Name, Message: s.Reason})
+		out.ExtraneousObjects = append(out.ExtraneousObjects, intent.FailedObject{
+			Kind:      s.Kind,
+			Namespace: s.Namespace,
+			Name:      s.Name,
+			Message:   s.Reason,
+		})
 	}
 	for _, u := range in.Unused {
 		state := intent.Dropped

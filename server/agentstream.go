@@ -63,7 +63,9 @@ func isAgent(ctx context.Context) (bool, error) {
 		return false, nil
 	}
 	if !slices.Contains(strings.Split(values[0], ","), checkpoint.Version) {
-		return false, status.Errorf(codes.FailedPrecondition, "this hub uses version %s of the agent protocol, but the agent uses %s: upgrade whichever is older", checkpoint.Version, truncate(values[0]))
+		return false, status.Errorf(codes.FailedPrecondition,
+			"this hub uses version %s of the agent protocol, but the agent uses %s: upgrade whichever is older",
+			checkpoint.Version, truncate(values[0]))
 	}
 	return true, grpc.SetHeader(ctx, metadata.Pairs(checkpoint.VersionKey, checkpoint.Version))
 }

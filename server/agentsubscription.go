@@ -91,7 +91,9 @@ func (s *agentStream) isWaitingForLists() bool {
 func (s *agentStream) handleList(r request) error {
 	i := slices.IndexFunc(s.types, func(t *agentType) bool { return t.isListDue && t.typeURL == r.typeURL })
 	if i < 0 {
-		return status.Errorf(codes.InvalidArgument, "unexpected request for type %.100q: an agent may subscribe only to checkpoints, and may list its resources of another type only when the hub asks for that list", r.typeURL)
+		return status.Errorf(codes.InvalidArgument,
+			"unexpected request for type %.100q: an agent may subscribe only to checkpoints, and may list its resources of another type only when the hub asks for that list",
+			r.typeURL)
 	}
 	s.types[i].isListDue = false
 	s.types[i].initial = r.initialVersions

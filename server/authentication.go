@@ -66,7 +66,11 @@ func (s *Server) verifyCertificate(conn *limitConn, certificates []*x509.Certifi
 	for _, c := range certificates[1:] {
 		intermediates.AddCert(c)
 	}
-	chains, err := certificates[0].Verify(x509.VerifyOptions{Roots: others, Intermediates: intermediates, KeyUsages: []x509.ExtKeyUsage{x509.ExtKeyUsageClientAuth}})
+	chains, err := certificates[0].Verify(x509.VerifyOptions{
+		Roots:         others,
+		Intermediates: intermediates,
+		KeyUsages:     []x509.ExtKeyUsage{x509.ExtKeyUsageClientAuth},
+	})
 	if err != nil {
 		return nil, nil, errUntrustedCertificate
 	}

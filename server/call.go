@@ -22,7 +22,9 @@ const (
 	maxEnrollmentBytes = 16 << 10
 )
 
-var errTooManyCalls = status.Errorf(codes.ResourceExhausted, "this caller already has %d calls in progress: try again when they have finished", maxCalls)
+var errTooManyCalls = status.Errorf(codes.ResourceExhausted,
+	"this caller already has %d calls in progress: try again when they have finished",
+	maxCalls)
 
 // admitCall intercepts every gRPC call before its request is read.
 func (s *Server) admitCall(receiver any, stream grpc.ServerStream, info *grpc.StreamServerInfo, handler grpc.StreamHandler) error {

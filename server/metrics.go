@@ -25,21 +25,28 @@ func newMetrics(reg prometheus.Registerer, hasSuccessor func() bool) *metrics {
 		return prometheus.GaugeOpts{Namespace: "meshwright", Subsystem: "xds", Name: name, Help: help}
 	}
 	m := &metrics{
-		streams:         prometheus.NewGaugeVec(gauge("streams", "Streams that are being served, by protocol."), []string{"protocol"}),
-		waiting:         prometheus.NewGauge(gauge("waiting_streams", "Streams that are waiting because their cluster is unknown or has too many streams.")),
-		unknownClusters: counter("unknown_cluster_streams_total", "Streams of unknown clusters, by outcome: waiting, then served or refused; or refused at once.", "outcome"),
-		refused:         counter("refused_total", "Connections and streams that were refused, by reason: a limit or the credentials.", "reason"),
-		pushes:          counter("pushes_total", "Responses sent, by type and protocol.", "type", "protocol"),
-		sentBytes:       counter("sent_bytes_total", "Bytes of responses sent, by protocol.", "protocol"),
+		streams: prometheus.NewGaugeVec(gauge("streams", "Streams that are being served, by protocol."), []string{"protocol"}),
+		waiting: prometheus.NewGauge(gauge("waiting_streams",
+			"Streams that are waiting because their cluster is unknown or has too many streams.")),
+		unknownClusters: counter("unknown_cluster_streams_total",
+			"Streams of unknown clusters, by outcome: waiting, then served or refused; or refused at once.",
+			"outcome"),
+		refused: counter("refused_total", "Connections and streams that were refused, by reason: a limit or the credentials.",
+			"reason"),
+		pushes:    counter("pushes_total", "Responses sent, by type and protocol.", "type", "protocol"),
+		sentBytes: counter("sent_bytes_total", "Bytes of responses sent, by protocol.", "protocol"),
 		pushSeconds: prometheus.NewHistogram(prometheus.HistogramOpts{
 			Namespace: "meshwright", Subsystem: "xds", Name: "push_seconds",
 			Help:    "Time from the publication of a revision's snapshots until a stream has sent its responses.",
 			Buckets: prometheus.ExponentialBuckets(0.0001, 4, 10),
 		}),
-		acks: counter("acks_total", "Client replies to xDS responses, by type and result: ack, nack, or stale if a later response was already sent.", "type", "result"),
+		acks: counter("acks_total",
+			"Client replies to xDS responses, by type and result: ack, nack, or stale if a later response was already sent.",
+			"type", "result"),
 	}
 	successor := prometheus.NewGaugeFunc(
-		gauge("successor_reported", "1 if an agent has told this node in the last 10 minutes that a restored or recovered store has replaced its store, else 0."),
+		gauge("successor_reported",
+			"1 if an agent has told this node in the last 10 minutes that a restored or recovered store has replaced its store, else 0."),
 		func() float64 {
 			if hasSuccessor() {
 				return 1

@@ -70,7 +70,8 @@ func (s *Server) currentSnapshot(cluster intent.Path) (snap *snapshot.Snapshot, 
 	switch record := s.config.Store.State().Get(cluster); { // after the snapshot, which is never newer than the store
 	case record.IsShutOut():
 		return nil, nil, errShutOut
-	case snap != nil && record != nil && record.Revision() > built && snap.Summary().Len() == 0: // the empty snapshot may predate the cluster's release from quarantine
+	case snap != nil && record != nil && record.Revision() > built && snap.Summary().Len() == 0:
+		// The empty snapshot may predate the cluster's release from quarantine.
 		if changed = cache.Advanced(); cache.Revision() == built {
 			return nil, changed, nil
 		}
@@ -80,7 +81,8 @@ func (s *Server) currentSnapshot(cluster intent.Path) (snap *snapshot.Snapshot, 
 	}
 	if snap != nil && !snap.IsComplete() {
 		if s.logLimiter.Allow("incomplete " + string(cluster)) {
-			s.config.Logger.Error("cluster receives no updates: a bug prevents some of its objects from being generated", "cluster", cluster.ClusterName())
+			s.config.Logger.Error("cluster receives no updates: a bug prevents some of its objects from being generated",
+				"cluster", cluster.ClusterName())
 		}
 		return nil, nil, nil
 	}

@@ -67,7 +67,8 @@ func (c *listCounter) add(versions map[string]string) error {
 	}
 	if c.resources > maxListedResources || c.bytes > maxListedBytes {
 		return status.Errorf(codes.ResourceExhausted,
-			"a stream may list at most %d resources in %d bytes: subscribe without initial_resource_versions", maxListedResources, maxListedBytes)
+			"a stream may list at most %d resources in %d bytes: subscribe without initial_resource_versions",
+			maxListedResources, maxListedBytes)
 	}
 	return nil
 }

@@ -101,8 +101,14 @@ func (s *Server) openSession(ctx context.Context, p *protocol) (*session, error)
 	}
 	session := &session{
 		protocol: p, cluster: cluster, client: c, transport: connOf(ctx), endSignal: make(chan struct{}), recheck: make(chan struct{}, 1),
-		connection: s.config.Tracker.Connect(cluster, response.Peer{Address: c.address, Protocol: p.name, SNI: c.sni, Authority: c.authority, IsAuthenticated: c.hasCredential()}),
-		logger:     s.config.Logger.With("cluster", cluster.ClusterName(), "peer", c.address, "protocol", p.name),
+		connection: s.config.Tracker.Connect(cluster, response.Peer{
+			Address:         c.address,
+			Protocol:        p.name,
+			SNI:             c.sni,
+			Authority:       c.authority,
+			IsAuthenticated: c.hasCredential(),
+		}),
+		logger: s.config.Logger.With("cluster", cluster.ClusterName(), "peer", c.address, "protocol", p.name),
 	}
 	session.transport.countStreams(1)
 	s.metrics.streams.WithLabelValues(p.name).Inc()

@@ -10,10 +10,14 @@ import (
 // These are the reasons why an unauthenticated client is not served. The node logs the specific reason, but may
 // send the client the generic errNoCredential instead: see concealReason.
 var (
-	errNotAllowed   = status.Error(codes.Unauthenticated, "the client has no credential, and the cluster record does not set allowUnauthenticated: connect istiod to an agent, or have an admin set allowUnauthenticated")
-	errBesideAgent  = status.Error(codes.Unauthenticated, "the client has no credential, and the cluster has an agent: connect istiod to the agent")
-	errNoCredential = status.Error(codes.Unauthenticated, "this node does not serve unauthenticated clients at the host name that the client dialed: see the node's log for the reason")
-	errDisplaced    = status.Error(codes.ResourceExhausted, "this node has reached its stream limit, and gives priority to clients with credentials: try another node")
+	errNotAllowed = status.Error(codes.Unauthenticated,
+		"the client has no credential, and the cluster record does not set allowUnauthenticated: connect istiod to an agent, or have an admin set allowUnauthenticated")
+	errBesideAgent = status.Error(codes.Unauthenticated,
+		"the client has no credential, and the cluster has an agent: connect istiod to the agent")
+	errNoCredential = status.Error(codes.Unauthenticated,
+		"this node does not serve unauthenticated clients at the host name that the client dialed: see the node's log for the reason")
+	errDisplaced = status.Error(codes.ResourceExhausted,
+		"this node has reached its stream limit, and gives priority to clients with credentials: try another node")
 )
 
 // checkUnauthenticated returns an error if cluster must not be served to an unauthenticated client. Anyone can

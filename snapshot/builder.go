@@ -142,7 +142,13 @@ func (u *unitBuild) forCluster(cluster intent.Path, last unitOutput, usePool boo
 // generate produces the objects for the given parts of unit on one cluster. If a generator panics, those parts
 // keep their last good objects and report a problem, and reliable is false. Objects that will be kept in memory
 // are interned in the pool.
-func (b *builder) generate(st *state.State, unit, cluster *intent.Object, parts plan.Parts, last unitOutput, usePool bool) (made unitOutput, reliable bool) {
+func (b *builder) generate(
+	st *state.State,
+	unit, cluster *intent.Object,
+	parts plan.Parts,
+	last unitOutput,
+	usePool bool,
+) (made unitOutput, reliable bool) {
 	defer func() {
 		if b.log == nil {
 			return

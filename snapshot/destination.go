@@ -42,7 +42,9 @@ func (s *Snapshot) RoutesToNewDestination(routes, hosts, rules *ResourceSet) boo
 			}
 			spec := specOf[*networking.VirtualService](o)
 			return slices.ContainsFunc(spec.Hosts, func(host string) bool { return !added[destination{host: host}] }) &&
-				slices.ContainsFunc(routeDestinations(spec), func(d destination) bool { return added[d] || added[destination{host: d.host}] })
+				slices.ContainsFunc(routeDestinations(spec), func(d destination) bool {
+					return added[d] || added[destination{host: d.host}]
+				})
 		})
 	})
 }

@@ -35,7 +35,9 @@ func newResourcePool() *resourcePool {
 		return &view{units: &btree.Map[intent.Path, unitOutput]{}, summary: &viewSummary{}, origins: func() originIndex { return nil }}
 	})
 	for id, t := range resource.Types {
-		p.empty.types[id] = p.getOrCreate(t, setHash{}, func() *ResourceSet { return &ResourceSet{objects: &btree.Map[string, *resource.Resource]{}} })
+		p.empty.types[id] = p.getOrCreate(t, setHash{}, func() *ResourceSet {
+			return &ResourceSet{objects: &btree.Map[string, *resource.Resource]{}}
+		})
 	}
 	return p
 }

@@ -81,7 +81,9 @@ func retainObjects(old, next *ResourceSet) (kept []resource.Change) {
 
 // retainPolicyFilters keeps the removed EnvoyFilters that policies depend on.
 func retainPolicyFilters(old, next *ResourceSet) []resource.Change {
-	return slices.DeleteFunc(retainObjects(old, next), func(c resource.Change) bool { return c.New.Labels[resource.PolicyFilterLabel] == "" })
+	return slices.DeleteFunc(retainObjects(old, next), func(c resource.Change) bool {
+		return c.New.Labels[resource.PolicyFilterLabel] == ""
+	})
 }
 
 // retainPolicies keeps security objects that were removed from their workloads, unless
@@ -205,7 +207,8 @@ func (r *newerRule) addMissing(from *networking.DestinationRule) {
 
 // ruleKey identifies the host and the callers that a rule applies to.
 func ruleKey(o *resource.Resource, spec *networking.DestinationRule) string {
-	return o.Namespace + "/" + spec.Host + "\x00" + strings.Join(resource.VisibleNamespaces(o.Namespace, spec.ExportTo), ",") + "\x00" + resource.MustMarshal(spec.WorkloadSelector)
+	return o.Namespace + "/" + spec.Host + "\x00" + strings.Join(resource.VisibleNamespaces(o.Namespace, spec.ExportTo), ",") +
+		"\x00" + resource.MustMarshal(spec.WorkloadSelector)
 }
 
 // retainedCopy returns a copy of the old object o with the given spec, renamed so that it does not collide with

@@ -172,7 +172,9 @@ func hasSamePorts(a, b *networking.ServiceEntry) bool {
 func replacesAddressesWithNames(from, to *networking.ServiceEntry) bool {
 	hasName := func(ep *networking.WorkloadEntry) bool { return net.ParseIP(ep.Address) == nil }
 	hasNewLabels := func(ep *networking.WorkloadEntry) bool {
-		return !slices.ContainsFunc(from.Endpoints, func(before *networking.WorkloadEntry) bool { return maps.Equal(before.Labels, ep.Labels) })
+		return !slices.ContainsFunc(from.Endpoints, func(before *networking.WorkloadEntry) bool {
+			return maps.Equal(before.Labels, ep.Labels)
+		})
 	}
 	return to.Resolution == networking.ServiceEntry_DNS &&
 		!slices.ContainsFunc(from.Endpoints, hasName) && slices.ContainsFunc(to.Endpoints, hasName) &&

@@ -109,7 +109,9 @@ func (s *Summary) HasPolicyCopies() bool { return s.Delivery == v1.DeliverBoth }
 // NeedsInstaller reports whether the cluster has objects that can only be delivered in its bundle. Namespaces
 // are ignored, because they already exist wherever apps run.
 func (s *Summary) NeedsInstaller() bool {
-	return slices.ContainsFunc(s.types, func(t typeSummary) bool { return t.id != resource.Namespace && s.NeedsBundle(resource.Types[t.id]) })
+	return slices.ContainsFunc(s.types, func(t typeSummary) bool {
+		return t.id != resource.Namespace && s.NeedsBundle(resource.Types[t.id])
+	})
 }
 
 // Version returns the hash of the objects whose type isIncluded accepts. Equal objects have

@@ -115,7 +115,12 @@ func (u *stateUpdate) applyDelta(cluster intent.Path, d clusterDelta) {
 		return
 	}
 	if snap == nil {
-		next := &Summary{Cluster: cluster, Revision: before.Revision, Delivery: delivery, viewSummary: u.next.pool.nextSummary(before.viewSummary, d)}
+		next := &Summary{
+			Cluster:     cluster,
+			Revision:    before.Revision,
+			Delivery:    delivery,
+			viewSummary: u.next.pool.nextSummary(before.viewSummary, d),
+		}
 		if !next.hasSameContent(before) {
 			next.Revision = u.next.state.Revision()
 		}

@@ -66,7 +66,12 @@ func (d *decoder) expandPlacements(o *Decoded, entries []v1.Placement) (placemen
 			d.refuse(at+"/apps", "must list at least one app, such as [catalog]")
 		}
 		selector := d.expandSelector(at, entry.ClusterSelector, entry.EMCO.EMCOSelector)
-		placement := intent.Placement{DataPlane: entry.DataPlane, PlacementIntent: entry.EMCO.PlacementIntent, Clusters: selector.Clusters, Selector: selector.Selector}
+		placement := intent.Placement{
+			DataPlane:       entry.DataPlane,
+			PlacementIntent: entry.EMCO.PlacementIntent,
+			Clusters:        selector.Clusters,
+			Selector:        selector.Selector,
+		}
 		text, _ := json.Marshal(placement) //nolint:errchkjson // A placement always encodes.
 		if size += len(text) * len(entry.Apps); size > MaxBytes {
 			d.refuse(at, "makes the group larger than %d MiB, because the clusters are stored for each app: use a selector", MaxBytes>>20)
@@ -81,7 +86,8 @@ func (d *decoder) expandPlacements(o *Decoded, entries []v1.Placement) (placemen
 			if fault := field.CheckName(app); fault != "" {
 				d.refuse(source, "%s", fault)
 			} else if first, isPlaced := entryOf[app]; isPlaced {
-				d.refuse(source, "%s is already in placements[%d]: an app can have only one placement, which must include all of its clusters", app, first)
+				d.refuse(source, "%s is already in placements[%d]: an app can have only one placement, which must include all of its clusters",
+					app, first)
 			}
 			entryOf[app] = i
 			placement.App = app

@@ -54,7 +54,10 @@ func (d *decoder) addCall(client *Decoded, action v1.Action, call, at string, by
 	}
 
 	if byMethod[method] == nil {
-		byMethod[method] = d.addEntry(intent.KindAccessPoint, client, at, name, v1.Metadata{}, &v1.AccessPointSpec{Action: action, Access: []string{method}})
+		byMethod[method] = d.addEntry(intent.KindAccessPoint, client, at, name, v1.Metadata{}, &v1.AccessPointSpec{
+			Action: action,
+			Access: []string{method},
+		})
 	}
 	if point := byMethod[method]; point != nil {
 		spec := point.Object.AccessPointSpec()

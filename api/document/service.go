@@ -19,10 +19,12 @@ func (d *decoder) setService(o *Decoded, spec *v1.ServiceDocumentSpec) {
 	o.Object.Spec = service
 
 	for i, client := range spec.Clients {
-		d.addEntry(intent.KindClient, o, "/spec/clients/"+strconv.Itoa(i), client.Name, joinMetadata(client.EntryMetadata, client.EMCO.EMCOEntry), &client.ClientSpec)
+		d.addEntry(intent.KindClient, o, "/spec/clients/"+strconv.Itoa(i), client.Name,
+			joinMetadata(client.EntryMetadata, client.EMCO.EMCOEntry), &client.ClientSpec)
 	}
 	for i, route := range spec.Routes {
-		d.addEntry(intent.KindRoute, o, "/spec/routes/"+strconv.Itoa(i), route.Name, joinMetadata(route.EntryMetadata, route.EMCO), &route.RouteSpec)
+		d.addEntry(intent.KindRoute, o, "/spec/routes/"+strconv.Itoa(i), route.Name,
+			joinMetadata(route.EntryMetadata, route.EMCO), &route.RouteSpec)
 	}
 	d.defaultProtocols(o, service)
 }
@@ -35,9 +37,11 @@ func (d *decoder) defaultProtocols(o *Decoded, service *v1.ServiceSpec) {
 		switch {
 		case *protocol != "":
 		case first >= 0 && len(service.Ports) > 0:
-			d.refuse(at, `is required for each port because %s: add the line "protocol: HTTP" if this port serves HTTP, and otherwise "protocol: TCP"`, describeNeedForHTTP(d.objects[first].Object.Path))
+			d.refuse(at, `is required for each port because %s: add the line "protocol: HTTP" if this port serves HTTP, and otherwise "protocol: TCP"`,
+				describeNeedForHTTP(d.objects[first].Object.Path))
 		case first >= 0:
-			d.refuse(at, `is required because %s: add the line "protocol: HTTP", or specify another protocol such as GRPC or TCP`, describeNeedForHTTP(d.objects[first].Object.Path))
+			d.refuse(at, `is required because %s: add the line "protocol: HTTP", or specify another protocol such as GRPC or TCP`,
+				describeNeedForHTTP(d.objects[first].Object.Path))
 		case service.ExternalSupport:
 			d.refuse(at, "is required with externalSupport because gateways expose each protocol differently: specify a protocol such as HTTP, TLS or TCP")
 		default:

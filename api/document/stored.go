@@ -95,7 +95,13 @@ func HaveSameContent(a, b *intent.Object) bool {
 
 // updateList returns a list of entries that expands to the objects of the given kind in next. old is the expansion of
 // list.
-func updateList[Entry any](list []Entry, kind intent.Kind, old, next entryGroups, pathOf func(Entry) intent.Path, newEntry func([]*intent.Object) Entry) (out []Entry) {
+func updateList[Entry any](
+	list []Entry,
+	kind intent.Kind,
+	old, next entryGroups,
+	pathOf func(Entry) intent.Path,
+	newEntry func([]*intent.Object) Entry,
+) (out []Entry) {
 	for _, entry := range list {
 		switch p := pathOf(entry); {
 		case isSameEntry(old[p], next[p]):
@@ -154,7 +160,8 @@ func CheckSize(service *intent.Object, entries int) error {
 	}
 	text, err := json.Marshal(document)
 	if err == nil && (len(text) > MaxBytes || entries > maxEntries) {
-		detail := fmt.Sprintf("the service's document would exceed the limit of %d MiB or %d entries: move some of its clients to another service", MaxBytes>>20, maxEntries)
+		detail := fmt.Sprintf("the service's document would exceed the limit of %d MiB or %d entries: move some of its clients to another service",
+			MaxBytes>>20, maxEntries)
 		return &intent.Error{Kind: intent.Invalid, Path: service.Path, Detail: detail}
 	}
 	return err

@@ -39,8 +39,11 @@ func WriteYAML(documents ...map[string]any) ([]byte, error) {
 
 // The fields that are written first and last. All other fields go between them, in alphabetical order.
 var (
-	firstFields = []string{"apiVersion", "kind", "name", "metadata", "project", "group", "description", "app", "apps", "labels", "annotations", "port", "protocol", "action"}
-	lastFields  = []string{"spec", "resource", "allow", "deny", "clients", "routes", "emco", "state"}
+	firstFields = []string{
+		"apiVersion", "kind", "name", "metadata", "project", "group", "description", "app", "apps", "labels", "annotations",
+		"port", "protocol", "action",
+	}
+	lastFields = []string{"spec", "resource", "allow", "deny", "clients", "routes", "emco", "state"}
 )
 
 func fieldRank(name string) int {

@@ -119,7 +119,10 @@ func CallsOf(service *v1.ServiceSpec, rules ...*v1.AccessPointSpec) (sets []Call
 
 		// On a TCP port, methods and paths are ignored. A condition on requests voids an ALLOW rule, and is ignored in a DENY rule.
 		if len(ports.TCP) > 0 && (rule.Action == v1.Deny || !rule.NeedsHTTP()) {
-			sets = append(sets, CallSet{Ports: ports.TCP, When: slices.DeleteFunc(slices.Clone(rule.When), func(c v1.Condition) bool { return c.NeedsHTTP() })})
+			sets = append(sets, CallSet{
+				Ports: ports.TCP,
+				When:  slices.DeleteFunc(slices.Clone(rule.When), func(c v1.Condition) bool { return c.NeedsHTTP() }),
+			})
 		}
 	}
 	return sets

@@ -67,7 +67,8 @@ func (s ClusterStatus) IsEmpty() bool {
 
 // LatestRevision returns the highest revision of any report.
 func (s ClusterStatus) LatestRevision() Revision {
-	latest := max(cmp.Or(s.Snapshot, &Acknowledgment{}).Revision, cmp.Or(s.Installer, &InstallerStatus{}).Revision, cmp.Or(s.Agent, &AgentStatus{}).Revision)
+	latest := max(cmp.Or(s.Snapshot, &Acknowledgment{}).Revision, cmp.Or(s.Installer, &InstallerStatus{}).Revision,
+		cmp.Or(s.Agent, &AgentStatus{}).Revision)
 	for _, a := range s.Types {
 		latest = max(latest, a.Revision)
 	}

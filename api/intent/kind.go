@@ -49,7 +49,8 @@ var Kinds = []Kind{
 }
 
 // AllKinds lists all kinds, in the order in which a State stores its records.
-var AllKinds = append(slices.Clone(Kinds), KindGeneratorResult, KindAgentCA, KindAgent, KindRollout, KindKeySet, KindSharedToken, KindJoinRequest, KindDrainingRoute, KindMeshCA, KindFormerDomain)
+var AllKinds = append(slices.Clone(Kinds), KindGeneratorResult, KindAgentCA, KindAgent, KindRollout, KindKeySet, KindSharedToken,
+	KindJoinRequest, KindDrainingRoute, KindMeshCA, KindFormerDomain)
 
 // kindDetails holds each kind's noun for use in messages, and a constructor for its spec.
 var kindDetails = map[Kind]struct {

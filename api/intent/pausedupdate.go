@@ -42,7 +42,14 @@ func (h *PausedUpdate) DescribeIdentities() []string {
 
 // Counts returns a copy of h that names no objects or identities.
 func (h *PausedUpdate) Counts() *PausedUpdate {
-	return &PausedUpdate{Timeline: h.Timeline, Created: h.Created, Replaced: h.Replaced, Deleted: h.Deleted, Objects: []PausedObject{}, Admitted: h.Admitted}
+	return &PausedUpdate{
+		Timeline: h.Timeline,
+		Created:  h.Created,
+		Replaced: h.Replaced,
+		Deleted:  h.Deleted,
+		Objects:  []PausedObject{},
+		Admitted: h.Admitted,
+	}
 }
 
 // PausedObject is an object that a paused update would create, replace or delete.

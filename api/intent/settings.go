@@ -69,7 +69,8 @@ var istiodRanges = []netip.Prefix{netip.MustParsePrefix("240.240.0.0/16"), netip
 // checkIstiodRanges rejects addresses that istiod may allocate to another service.
 func checkIstiodRanges(p netip.Prefix) string {
 	if i := slices.IndexFunc(istiodRanges, p.Overlaps); i >= 0 {
-		return fmt.Sprintf("%s overlaps %s, from which istiod allocates addresses to a cluster's own ServiceEntries, so calls could reach the wrong service: choose addresses outside it", p, istiodRanges[i])
+		return fmt.Sprintf("%s overlaps %s, from which istiod allocates addresses to a cluster's own ServiceEntries, so calls could reach the wrong service: choose addresses outside it",
+			p, istiodRanges[i])
 	}
 	return ""
 }

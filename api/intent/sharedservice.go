@@ -79,7 +79,9 @@ func mergeShared(ours, theirs reflect.Value, defaultRule string, v *field.Violat
 // HaveCommonPort reports whether two services that select the same pods target a common pod port.
 func HaveCommonPort(a, b *Object) bool {
 	theirs := b.ServiceSpec().AllPorts()
-	return slices.ContainsFunc(a.ServiceSpec().AllPorts(), func(p v1.ServicePort) bool { return slices.ContainsFunc(theirs, p.LeadsToSamePort) })
+	return slices.ContainsFunc(a.ServiceSpec().AllPorts(), func(p v1.ServicePort) bool {
+		return slices.ContainsFunc(theirs, p.LeadsToSamePort)
+	})
 }
 
 // describePort returns the properties of the port that the service intents of one service must agree on.
@@ -149,10 +151,13 @@ func checkSameCallers(s *v1.ServiceSpec, other *Object, otherName field.Mention,
 	areBothExposed := s.ExternalSupport && theirs.ExternalSupport
 	switch isOpen := s.Authorization == v1.AuthorizeOpen; {
 	case isOpen != (theirs.Authorization == v1.AuthorizeOpen):
-		v.In("authorization").Add("%s also targets port %d of the same pods, with authorization %q: either both or neither must be open", otherName, shared, theirs.Authorization)
+		v.In("authorization").Add("%s also targets port %d of the same pods, with authorization %q: either both or neither must be open",
+			otherName, shared, theirs.Authorization)
 	case s.IsAudited() != theirs.IsAudited():
-		v.In("authorization").Add("%s also targets port %d of the same pods, with authorization %q: either both or neither must be audited", otherName, shared, theirs.Authorization)
+		v.In("authorization").Add("%s also targets port %d of the same pods, with authorization %q: either both or neither must be audited",
+			otherName, shared, theirs.Authorization)
 	case !isOpen && areBothExposed && (len(s.JWT) == 0) != (len(theirs.JWT) == 0):
-		v.In("jwt").Add("this intent and %s both expose port %d of the same pods, but only one requires a token from callers outside the mesh: set jwt on both or neither, or expose the service through only one of them", otherName, shared)
+		v.In("jwt").Add("this intent and %s both expose port %d of the same pods, but only one requires a token from callers outside the mesh: set jwt on both or neither, or expose the service through only one of them",
+			otherName, shared)
 	}
 }

@@ -32,7 +32,8 @@ func (c *Certificates) validateAs(v *field.Violations, certificate, key string) 
 		v.In("credentialName").Check(field.CheckDNSName(c.CredentialName))
 	}
 	if strings.HasPrefix(c.CredentialName, GeneratedPrefix) { // the secret may belong to another intent
-		v.In("credentialName").Add("%q begins with %q, which is reserved for generated secrets: choose another name", field.Clip(c.CredentialName), GeneratedPrefix)
+		v.In("credentialName").Add("%q begins with %q, which is reserved for generated secrets: choose another name",
+			field.Clip(c.CredentialName), GeneratedPrefix)
 	}
 	if c.CredentialName != "" && inline {
 		v.Add("specify either credentialName or inline certificates, not both")

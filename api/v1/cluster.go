@@ -428,7 +428,8 @@ func (c *ClusterSpec) validateFailedCalls(v *field.Violations) {
 		return
 	}
 	if host, port := c.FailedCallsReceiver(); !isHostOrIP(host) || field.CheckPort(port) != "" {
-		v.In("failedCallsAddress").Add("%q must be a host and port, such as agent.istio-system.svc:%d", field.Clip(c.FailedCallsAddress), FailedCallsPort)
+		v.In("failedCallsAddress").Add("%q must be a host and port, such as agent.istio-system.svc:%d",
+			field.Clip(c.FailedCallsAddress), FailedCallsPort)
 	}
 }
 

@@ -186,7 +186,8 @@ func (s *ServiceSpec) validateExternal(v *field.Violations) {
 		x.ExternalCerts.validateServer(v.In("externalCerts"))
 	}
 	if x.PathPrefix != "" && (!pathPrefixRE.MatchString(x.PathPrefix) || path.Clean(x.PathPrefix) != x.PathPrefix) {
-		v.In("pathPrefix").Add("%q is not a valid path such as /api/v1: segments may contain only letters, digits and -._~", field.Clip(x.PathPrefix))
+		v.In("pathPrefix").Add("%q is not a valid path such as /api/v1: segments may contain only letters, digits and -._~",
+			field.Clip(x.PathPrefix))
 	}
 	if !s.ExternalSupport {
 		return

@@ -203,7 +203,8 @@ func (o *ExternalServiceSpec) Validate(v *field.Violations) {
 	}
 	v.In("resolution").OneOf(o.Resolution, "DNS", "STATIC", "NONE")
 	if o.Resolution == "NONE" && o.IsOpaque() && o.Protocol != "UDP" {
-		v.In("resolution").Add("NONE can't be used with %s, which carries no host name: it would allow port %d on every address", o.Protocol, o.Port)
+		v.In("resolution").Add("NONE can't be used with %s, which carries no host name: it would allow port %d on every address",
+			o.Protocol, o.Port)
 	}
 	o.validateEndpoints(v.In("endpoints"))
 	if o.TLS != nil {
@@ -239,7 +240,8 @@ func (o *ExternalServiceSpec) validateOrigination(v *field.Violations) {
 	}
 	at := v.In("tls")
 	if o.Protocol.IsTLS() {
-		at.In("mode").Add("%s would add a second layer of TLS, because the app already uses TLS with protocol %s: specify the inner protocol, such as HTTP or TCP, or omit tls", o.TLS.Mode, o.Protocol)
+		at.In("mode").Add("%s would add a second layer of TLS, because the app already uses TLS with protocol %s: specify the inner protocol, such as HTTP or TCP, or omit tls",
+			o.TLS.Mode, o.Protocol)
 	}
 	switch {
 	case strings.HasPrefix(o.ExternalServiceName, "*"):

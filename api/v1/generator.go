@@ -77,7 +77,11 @@ func (g *GeneratorSpec) Validate(v *field.Violations) {
 		if t.ServerName != "" {
 			at.In("serverName").Check(field.CheckHostOrIP(t.ServerName))
 		}
-		certs := Certificates{ServiceCertificate: t.ClientCertificate, ServicePrivateKey: t.ClientPrivateKey, CACertificate: t.CACertificate}
+		certs := Certificates{
+			ServiceCertificate: t.ClientCertificate,
+			ServicePrivateKey:  t.ClientPrivateKey,
+			CACertificate:      t.CACertificate,
+		}
 		certs.validateAs(at, "clientCertificate", "clientPrivateKey")
 	}
 }

@@ -384,7 +384,8 @@ func (s *ServiceSpec) validateOpenPorts(v *field.Violations) {
 	for i, port := range s.OpenPorts {
 		v.At(i).Check(field.CheckPort(port))
 		if slices.ContainsFunc(s.AllPorts(), func(p ServicePort) bool { return p.PodPort() == port }) {
-			v.At(i).Add("pod port %d is one of the service's target ports: to open it, set authorization to open and management.tlsType to NONE", port)
+			v.At(i).Add("pod port %d is one of the service's target ports: to open it, set authorization to open and management.tlsType to NONE",
+				port)
 		}
 	}
 }

@@ -508,7 +508,8 @@ var Names = []Name{
 
 	AllowRuleDenied, AllowRuleEmpty, AllowRuleNarrowed, ClientAddressesUnknown, ClientDenied, ClientLabelsUnknown,
 	DenyRuleWidened, EgressCallerUnknown,
-	GatewayClientRefused, GroupClientSkipped, JWKSStale, JWKSUnavailable, MethodUnknown, MutualTLSRequired, NoAllowRules, NoClients, NoOutsideClients,
+	GatewayClientRefused, GroupClientSkipped, JWKSStale, JWKSUnavailable, MethodUnknown, MutualTLSRequired, NoAllowRules,
+	NoClients, NoOutsideClients,
 	OpenPortIgnored, OtherPortsUnreachable, OutsideCallersRefused,
 	PathPatternUnsupported, PeersRefused, PlaintextClientsRefused, PodPortRestricted, PreflightRefused,
 	SimpleTLSOnHTTPPort, TargetPortUnknown, TLSModeOverridden, TokenNeedsHTTP,
@@ -544,7 +545,8 @@ var Names = []Name{
 
 	ClientConsentMissing, GrantExceeded, GrantsMissing, GrantsOverlap, IstioNamespaceGranted,
 
-	CredentialStillValid, DNSRecordsRemain, ExposedKeysIncomplete, HubNotReachable, InstallerChangeIgnored, AgentTooOld, CertificateExpiring,
+	CredentialStillValid, DNSRecordsRemain, ExposedKeysIncomplete, HubNotReachable, InstallerChangeIgnored, AgentTooOld,
+	CertificateExpiring,
 	RotationInProgress, MeshCANotIssued, MeshCAUnconstrained, RecordValuesKept, RetirementKept, RoleBindingReactivated,
 	TrustDomainChanged, TrustDomainReused, TrustDomainShared,
 

@@ -51,7 +51,10 @@ func (o *Observer) Confirmations(ctx context.Context, st *state.State, clusters 
 		}
 
 		e := v.evidence(summary)
-		c := traffic.Confirmation{Revision: e.acknowledgedRevision(h), IsAbsent: e.xds.AwaitsFacts || !v.disconnectedAt(cluster, &e.xds).IsZero()}
+		c := traffic.Confirmation{
+			Revision: e.acknowledgedRevision(h),
+			IsAbsent: e.xds.AwaitsFacts || !v.disconnectedAt(cluster, &e.xds).IsZero(),
+		}
 		if received := e.receivedRevision(); received > c.Revision {
 			c.Received = received
 		}

@@ -21,7 +21,12 @@ import (
 
 // Cluster returns the status of cluster, which must exist in st, without its DNS names. The status includes
 // only the problems and objects whose intents canRead allows.
-func (o *Observer) Cluster(ctx context.Context, st *state.State, cluster intent.Path, canRead func(...intent.Path) bool) response.ClusterStatus {
+func (o *Observer) Cluster(
+	ctx context.Context,
+	st *state.State,
+	cluster intent.Path,
+	canRead func(...intent.Path) bool,
+) response.ClusterStatus {
 	var snap *snapshot.Snapshot
 	var summary *snapshot.Summary
 	if o.WaitForBuild(ctx, st.Revision()) {
@@ -60,10 +65,13 @@ func (o *Observer) Cluster(ctx context.Context, st *state.State, cluster intent.
 		r.PausedUpdate = r.PausedUpdate.Counts()
 	}
 	if r := out.Agent; r != nil {
-		r.Unused = slices.DeleteFunc(append([]intent.UnusedObject{}, r.Unused...), func(u intent.UnusedObject) bool { return isHidden(u.FailedObject) })
+		r.Unused = slices.DeleteFunc(append([]intent.UnusedObject{}, r.Unused...), func(u intent.UnusedObject) bool {
+			return isHidden(u.FailedObject)
+		})
 		r.ExtraneousObjects = slices.DeleteFunc(slices.Clone(r.ExtraneousObjects), isHidden)
 	}
-	if len(e.lagging) > 0 && len(e.lagging) < len(out.Connections) { // the fleet status omits addresses, so that it can group clusters by message
+	// The fleet status omits addresses, so that it can group clusters by message.
+	if len(e.lagging) > 0 && len(e.lagging) < len(out.Connections) {
 		out.Sync.Message = strings.TrimPrefix(out.Sync.Message+"; the istiod at "+e.lagging[0].Address+" is behind the others", "; ")
 	}
 	if !st.IsShutOut(cluster) {
@@ -71,7 +79,8 @@ func (o *Observer) Cluster(ctx context.Context, st *state.State, cluster intent.
 	}
 	canReadOne := func(p intent.Path) bool { return canRead(p) }
 	out.Problems = readableProblems(problems, canReadOne)
-	out.Warnings = ReadableWarnings(slices.Concat(e.dataPlaneWarnings(), snap.Warnings(st), o.describeDrainingRoutes(ctx, st, "", cluster)), canReadOne)
+	out.Warnings = ReadableWarnings(slices.Concat(e.dataPlaneWarnings(), snap.Warnings(st),
+		o.describeDrainingRoutes(ctx, st, "", cluster)), canReadOne)
 	return out
 }
 
@@ -79,14 +88,20 @@ func (o *Observer) Cluster(ctx context.Context, st *state.State, cluster intent.
 // generation problems.
 func (e *evidence) status(problems int) response.ClusterStatus {
 	out := response.ClusterStatus{
-		Cluster: e.summary.Cluster.ClusterName(), Revision: e.summary.Revision, Delivery: e.summary.Delivery, XDSStatus: e.xds, Lag: e.lag(),
+		Cluster:   e.summary.Cluster.ClusterName(),
+		Revision:  e.summary.Revision,
+		Delivery:  e.summary.Delivery,
+		XDSStatus: e.xds,
+		Lag:       e.lag(),
 	}
 	record := e.state.Get(e.summary.Cluster)
 	if record.IsShutOut() { // the last reports from a quarantined or retired cluster are stale
-		out.Sync = response.Sync(response.ReasonQuarantined, "an admin quarantined the cluster at "+record.Metadata.QuarantinedAt.Format(time.RFC3339))
+		out.Sync = response.Sync(response.ReasonQuarantined,
+			"an admin quarantined the cluster at "+record.Metadata.QuarantinedAt.Format(time.RFC3339))
 		out.Lag = response.Lag{}
 		if record.IsRetired() {
-			out.Sync = response.Sync(response.ReasonRetired, "an admin retired the cluster at "+record.Metadata.RetiredAt.Format(time.RFC3339))
+			out.Sync = response.Sync(response.ReasonRetired,
+				"an admin retired the cluster at "+record.Metadata.RetiredAt.Format(time.RFC3339))
 		}
 		if record.IsRetired() && record.IsQuarantined() {
 			out.Sync.Message += ", and it is also quarantined"
@@ -164,14 +179,17 @@ func (e *evidence) dataPlaneWarnings() (out []plan.Problem) {
 	}
 	isAmbient := e.summary.HasAmbientPods()
 	if isAmbient && e.installer == nil {
-		warn(warning.InstallerMissing, "the cluster has ambient pods, but no installer has reported: ztunnel enforces no policies until the bundle is applied to the API server")
+		warn(warning.InstallerMissing,
+			"the cluster has ambient pods, but no installer has reported: ztunnel enforces no policies until the bundle is applied to the API server")
 	}
 	switch {
 	case e.agent == nil:
 	case e.agent.DataPlane == v1.Sidecar && isAmbient:
-		warn(warning.ZtunnelMissing, "the intents declare ambient pods on the cluster, but no ztunnel is connected to its istiods: install ambient mode, or correct dataPlane")
+		warn(warning.ZtunnelMissing,
+			"the intents declare ambient pods on the cluster, but no ztunnel is connected to its istiods: install ambient mode, or correct dataPlane")
 	case e.agent.DataPlane.HasZtunnel() && !isAmbient:
-		warn(warning.ZtunnelUndeclared, "the cluster runs ztunnel, but the intents declare that all apps have sidecars: set dataPlane for apps without sidecars, or they are unprotected")
+		warn(warning.ZtunnelUndeclared,
+			"the cluster runs ztunnel, but the intents declare that all apps have sidecars: set dataPlane for apps without sidecars, or they are unprotected")
 	}
 	return out
 }
@@ -226,7 +244,9 @@ func (e *evidence) typeState(t response.TypeStatus) response.State {
 	if t.Rejected != nil {
 		return response.StateFailed
 	}
-	s := requirement{overXDS: slices.DeleteFunc(slices.Clone(resource.XDSTypes), func(other *resource.Type) bool { return other.GroupKind() != t.Type })}
+	s := requirement{
+		overXDS: slices.DeleteFunc(slices.Clone(resource.XDSTypes), func(other *resource.Type) bool { return other.GroupKind() != t.Type }),
+	}
 	if t.Acknowledged != nil && !isLagging(t) {
 		s.since = t.Acknowledged.Revision
 	}

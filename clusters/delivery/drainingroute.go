@@ -48,7 +48,9 @@ func (o *Observer) describeDrainingRoutes(ctx context.Context, st *state.State, 
 	awaited := o.Awaited(ctx, st)
 	for route := range st.List(intent.KindDrainingRoute, "") {
 		r := route.DrainingRouteSpec()
-		services := slices.DeleteFunc(st.ServicesOfPods(r.Pods), func(in *intent.Object) bool { return !in.Path.IsWithin(p) && !p.IsWithin(in.Path) })
+		services := slices.DeleteFunc(st.ServicesOfPods(r.Pods), func(in *intent.Object) bool {
+			return !in.Path.IsWithin(p) && !p.IsWithin(in.Path)
+		})
 		if len(services) == 0 || cluster != "" && len(awaited(route, cluster)) == 0 {
 			continue
 		}
@@ -68,7 +70,8 @@ func (o *Observer) describeDrainingRoutes(ctx context.Context, st *state.State, 
 		}
 		for _, service := range services {
 			if routes := plan.DescribeDrainingRoute(st, route, service); len(routes) > 0 {
-				out = append(out, plan.NewProblem(warning.GatewayRoutesDraining, service.Path, "gateways keep the routes to %s until revision %s is acknowledged by %s, %s",
+				out = append(out, plan.NewProblem(warning.GatewayRoutesDraining, service.Path,
+					"gateways keep the routes to %s until revision %s is acknowledged by %s, %s",
 					strings.Join(routes, " and "), route.Revision(), st.DescribeClusters(callers), limit))
 			}
 		}

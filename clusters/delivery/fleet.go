@@ -16,7 +16,11 @@ import (
 // VisitFleet calls visit with the status of each cluster in st and its number of generation problems. The
 // status omits connections, problems and warnings. VisitFleet does not wait for the snapshot cache, so clusters
 // whose snapshots are not built yet are Pending. It returns the nodes that did not respond.
-func (o *Observer) VisitFleet(ctx context.Context, st *state.State, visit func(cluster *intent.Object, status *response.ClusterStatus, problems int)) (silent []string) {
+func (o *Observer) VisitFleet(
+	ctx context.Context,
+	st *state.State,
+	visit func(cluster *intent.Object, status *response.ClusterStatus, problems int),
+) (silent []string) {
 	return o.observe(ctx, st).visitFleet(ctx, visit)
 }
 
@@ -34,12 +38,20 @@ func (v *observation) visitFleet(ctx context.Context, visit func(*intent.Object,
 
 // briefStatus returns a cluster's status, without connections, problems and warnings, and its number of
 // generation problems. failures holds the number of external generator failures per cluster.
-func (v *observation) briefStatus(cluster intent.Path, isBuilt bool, failures map[intent.Path]int) (status response.ClusterStatus, problems int) {
+func (v *observation) briefStatus(
+	cluster intent.Path,
+	isBuilt bool,
+	failures map[intent.Path]int,
+) (status response.ClusterStatus, problems int) {
 	if summary := v.Snapshots.Summary(cluster); summary != nil && isBuilt {
 		problems = summary.Problems + failures[cluster]
 		status = v.evidence(summary).status(problems)
 	} else {
-		status = response.ClusterStatus{Cluster: cluster.ClusterName(), Sync: response.Sync(response.ReasonBuilding, notBuiltMessage), XDSStatus: v.xdsStatus(cluster)}
+		status = response.ClusterStatus{
+			Cluster:   cluster.ClusterName(),
+			Sync:      response.Sync(response.ReasonBuilding, notBuiltMessage),
+			XDSStatus: v.xdsStatus(cluster),
+		}
 		if agent := newAgentReport(v.state, cluster); agent != nil {
 			status.Agent = &agent.AgentStatus
 		}
@@ -82,7 +94,8 @@ func (o *Observer) Fleet(ctx context.Context, st *state.State, limit int) respon
 		equal.lags = append(equal.lags, c.Lag)
 	})
 	if len(tooOld) > 0 {
-		out.Warnings = append(out.Warnings, warning.New(warning.AgentTooOld, "", "this hub no longer supports the agent's release on "+st.DescribeClusters(tooOld)+": upgrade the agent"))
+		out.Warnings = append(out.Warnings, warning.New(warning.AgentTooOld, "",
+			"this hub no longer supports the agent's release on "+st.DescribeClusters(tooOld)+": upgrade the agent"))
 	}
 	out.NeedsAttention = append(out.NeedsAttention, listWorst(st, all, limit, &out.ClusterGroups)...)
 	return out
@@ -140,9 +153,17 @@ func listWorst(st *state.State, all []*equalClusters, limit int, groups *[]respo
 	for _, e := range entries[:min(len(entries), limit)] {
 		largest := e.lags[0]
 		for _, lag := range e.lags {
-			largest = response.Lag{Types: max(largest.Types, lag.Types), AcknowledgedRevision: min(largest.AcknowledgedRevision, lag.AcknowledgedRevision)}
+			largest = response.Lag{
+				Types:                max(largest.Types, lag.Types),
+				AcknowledgedRevision: min(largest.AcknowledgedRevision, lag.AcknowledgedRevision),
+			}
 		}
-		out = append(out, response.ListedCluster{Cluster: st.NameClusters(groups, e.clusters)[0], Sync: e.sync, Health: e.health, Lag: largest})
+		out = append(out, response.ListedCluster{
+			Cluster: st.NameClusters(groups, e.clusters)[0],
+			Sync:    e.sync,
+			Health:  e.health,
+			Lag:     largest,
+		})
 	}
 	return out
 }

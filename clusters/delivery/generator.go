@@ -50,5 +50,10 @@ func (o *Observer) generatorStates(ctx context.Context, st *state.State, generat
 
 // describeFailure converts an external generator's failure to a problem of the affected cluster.
 func describeFailure(f plugin.Failure) plan.Problem {
-	return plan.Problem{Name: warning.GeneratorFailed, Intent: f.Generator, Message: fmt.Sprintf("%s (since %s). The cluster keeps the objects that the generator last returned.", f.Message, f.Since.Format(time.RFC3339))}
+	return plan.Problem{
+		Name:   warning.GeneratorFailed,
+		Intent: f.Generator,
+		Message: fmt.Sprintf("%s (since %s). The cluster keeps the objects that the generator last returned.",
+			f.Message, f.Since.Format(time.RFC3339)),
+	}
 }

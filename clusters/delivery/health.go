@@ -41,7 +41,11 @@ func (o *Observer) Health(ctx context.Context, st *state.State, cluster intent.P
 }
 
 // NewCallExaminer returns a CallExaminer for use within a single request.
-func (o *Observer) NewCallExaminer(ctx context.Context, st *state.State, canSee func(intent.Path, ...intent.Path) bool) *health.CallExaminer {
+func (o *Observer) NewCallExaminer(
+	ctx context.Context,
+	st *state.State,
+	canSee func(intent.Path, ...intent.Path) bool,
+) *health.CallExaminer {
 	reports := map[intent.Path]*health.Report{}
 	load := func(clusters ...intent.Path) {
 		missing := slices.DeleteFunc(slices.Clone(clusters), func(cluster intent.Path) bool { return reports[cluster] != nil })

@@ -43,7 +43,8 @@ func (o *Observer) Intent(ctx context.Context, st *state.State, p intent.Path, o
 			d := merged.delivery
 			d.Cluster = name
 			if cluster := intent.ParseClusterName(name); st.Facts(cluster).Facts != nil {
-				d.Findings, _ = q.observation.healthOf(cluster, new(q.observation.xdsStatus(cluster))).Findings(p, options.CanRead, options.CanRead)
+				d.Findings, _ = q.observation.healthOf(cluster, new(q.observation.xdsStatus(cluster))).Findings(p,
+					options.CanRead, options.CanRead)
 			}
 			out.Clusters = append(out.Clusters, d)
 		}

@@ -16,7 +16,8 @@ import (
 
 // intentReasons lists the reasons why an intent can be out of sync on a cluster, the worst first.
 var intentReasons = []string{
-	response.ReasonIncomplete, response.ReasonRejected, response.ReasonNoEvidence, response.ReasonHistoryExpired, response.ReasonDisconnected,
+	response.ReasonIncomplete, response.ReasonRejected, response.ReasonNoEvidence, response.ReasonHistoryExpired,
+	response.ReasonDisconnected,
 	response.ReasonNeverSeen, response.ReasonWaitingForIstiod, response.ReasonBuilding, response.ReasonBehind, "",
 }
 
@@ -246,7 +247,9 @@ func (q *intentQuery) requireObjects(class *intentClass, cluster intent.Path, ob
 		if slices.Contains(s.inBundle, t) && !q.history.hasInstalled(e, t) {
 			return false
 		}
-		return !slices.ContainsFunc(class.earlierRevisions, func(revision intent.Revision) bool { return revision > since && differs(revision) })
+		return !slices.ContainsFunc(class.earlierRevisions, func(revision intent.Revision) bool {
+			return revision > since && differs(revision)
+		})
 	}
 	return s
 }

@@ -16,8 +16,15 @@ func JoinRequests(st *state.State, collection intent.Path, now time.Time) []resp
 	for o, spec := range st.JoinRequests(collection, now) {
 		cluster := o.Path.RequestedCluster()
 		request := response.JoinRequest{
-			Cluster: cluster.ClusterName(), Key: o.Path.Name(), Reason: spec.Reason, Address: spec.Address, Since: o.Metadata.CreatedAt,
-			SharedToken: spec.SharedToken, NameTaken: spec.SharedToken != "" && st.Get(cluster) != nil, Denied: spec.Denied, Revoked: spec.Revoked,
+			Cluster:     cluster.ClusterName(),
+			Key:         o.Path.Name(),
+			Reason:      spec.Reason,
+			Address:     spec.Address,
+			Since:       o.Metadata.CreatedAt,
+			SharedToken: spec.SharedToken,
+			NameTaken:   spec.SharedToken != "" && st.Get(cluster) != nil,
+			Denied:      spec.Denied,
+			Revoked:     spec.Revoked,
 		}
 		if request.Denied {
 			denied = append(denied, request)

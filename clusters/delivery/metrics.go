@@ -53,16 +53,28 @@ func newFleetDesc(name, help string, labels ...string) *prometheus.Desc {
 }
 
 var (
-	fleetClusters     = newFleetDesc("clusters", "Clusters, by connectivity: Connected, Disconnected, NeverSeen. Only the leader exports fleet metrics.", "connectivity")
-	fleetStates       = newFleetDesc("cluster_states", "Clusters, by sync state (Failed, Unverified, Pending, Offline, InSync) and its reason.", "state", "reason")
+	fleetClusters = newFleetDesc("clusters",
+		"Clusters, by connectivity: Connected, Disconnected, NeverSeen. Only the leader exports fleet metrics.",
+		"connectivity")
+	fleetStates = newFleetDesc("cluster_states", "Clusters, by sync state (Failed, Unverified, Pending, Offline, InSync) and its reason.",
+		"state", "reason")
 	fleetHealth       = newFleetDesc("cluster_health", "Clusters, by health: Degraded, Progressing, Unknown, Healthy.", "state")
-	fleetDisconnected = newFleetDesc("disconnected_clusters", "Clusters that have connected before and have been disconnected for longer than 5m, 1h and 1d.", "longer_than")
-	fleetBehind       = newFleetDesc("behind_clusters", "Connected clusters that have not acknowledged their current configuration.")
-	fleetInstallers   = newFleetDesc("installers", "Clusters whose installer has reported, by the state of their bundle: InSync, Pending, Failed.", "state")
-	fleetUnused       = newFleetDesc("unused_objects", "Objects that istiod is not using as they were sent, summed over all clusters whose agent has reported.")
-	fleetPaused       = newFleetDesc("paused_clusters", "Clusters whose agent has paused updates, for example because the store has lost writes that the cluster already received.")
-	fleetAgents       = newFleetDesc("agents", "Agents, by the version that they last reported. Beyond the 20 most common versions, the label is other.", "version")
-	fleetLag          = newFleetDesc("longest_lag_seconds", "Longest time that a connected cluster has been behind without making progress, as observed by scrapes of the leader.")
+	fleetDisconnected = newFleetDesc("disconnected_clusters",
+		"Clusters that have connected before and have been disconnected for longer than 5m, 1h and 1d.",
+		"longer_than")
+	fleetBehind     = newFleetDesc("behind_clusters", "Connected clusters that have not acknowledged their current configuration.")
+	fleetInstallers = newFleetDesc("installers",
+		"Clusters whose installer has reported, by the state of their bundle: InSync, Pending, Failed.",
+		"state")
+	fleetUnused = newFleetDesc("unused_objects",
+		"Objects that istiod is not using as they were sent, summed over all clusters whose agent has reported.")
+	fleetPaused = newFleetDesc("paused_clusters",
+		"Clusters whose agent has paused updates, for example because the store has lost writes that the cluster already received.")
+	fleetAgents = newFleetDesc("agents",
+		"Agents, by the version that they last reported. Beyond the 20 most common versions, the label is other.",
+		"version")
+	fleetLag = newFleetDesc("longest_lag_seconds",
+		"Longest time that a connected cluster has been behind without making progress, as observed by scrapes of the leader.")
 )
 
 // maxScrapeWait is how long a scrape waits for the snapshot cache. Prometheus gives up after ten seconds.
@@ -170,7 +182,12 @@ func (c *fleetCollector) Collect(metrics chan<- prometheus.Metric) {
 // addLaggingTypes adds to behind each type whose current version the cluster has not acknowledged. A type's
 // timer restarts with each acknowledgment, because a cluster whose configuration changes constantly is not
 // stuck.
-func (c *fleetCollector) addLaggingTypes(behind map[clusterType]unacknowledged, cluster intent.Path, report *response.ClusterStatus, now time.Time) {
+func (c *fleetCollector) addLaggingTypes(
+	behind map[clusterType]unacknowledged,
+	cluster intent.Path,
+	report *response.ClusterStatus,
+	now time.Time,
+) {
 	for _, t := range report.Types {
 		if !isLagging(t) {
 			continue

@@ -17,8 +17,12 @@ func (o *Observer) UnacknowledgedQuarantine(ctx context.Context, st *state.State
 	revision, clusters := scopeOfQuarantine(ctx, st, record)
 	// An older configuration, or a rollout's configuration, may allow calls from the cluster even though the
 	// stored intents did not.
-	reachable := slices.DeleteFunc(o.Behind(ctx, st), func(cluster intent.Path) bool { return st.Get(cluster).ClusterSpec().Gateway(v1.EastWest) == nil })
-	clusters = slices.DeleteFunc(state.UniteClusters(clusters, reachable), func(cluster intent.Path) bool { return st.Get(cluster) == nil || st.IsShutOut(cluster) })
+	reachable := slices.DeleteFunc(o.Behind(ctx, st), func(cluster intent.Path) bool {
+		return st.Get(cluster).ClusterSpec().Gateway(v1.EastWest) == nil
+	})
+	clusters = slices.DeleteFunc(state.UniteClusters(clusters, reachable), func(cluster intent.Path) bool {
+		return st.Get(cluster) == nil || st.IsShutOut(cluster)
+	})
 	if len(clusters) == 0 {
 		return nil
 	}

@@ -19,7 +19,8 @@ func (q *intentQuery) withFormerClusters() []intent.Path {
 	known := q.affected
 	if q.deletedAt > 0 {
 		known = slices.DeleteFunc(plan.ClustersOf(q.history.stateAt(q.deletedAt-1), q.path), func(cluster intent.Path) bool {
-			return q.state.Get(cluster) == nil || q.state.IsShutOut(cluster) // such a cluster will never acknowledge the deletion, so don't wait for it
+			// such a cluster will never acknowledge the deletion, so don't wait for it
+			return q.state.Get(cluster) == nil || q.state.IsShutOut(cluster)
 		})
 	}
 	for _, o := range q.rollouts {
@@ -30,7 +31,11 @@ func (q *intentQuery) withFormerClusters() []intent.Path {
 		hadIntent := func(revision intent.Revision) bool {
 			return revision > 0 && len(plan.UnitsOfIntent(q.history.stateAt(revision).ForCluster(cluster), cluster, q.path)) > 0
 		}
-		revisions := []intent.Revision{q.state.AcknowledgedSnapshot(cluster).Revision, q.state.InstallerStatus(cluster).Revision, q.state.ClusterStatus(cluster).LatestRevision()}
+		revisions := []intent.Revision{
+			q.state.AcknowledgedSnapshot(cluster).Revision,
+			q.state.InstallerStatus(cluster).Revision,
+			q.state.ClusterStatus(cluster).LatestRevision(),
+		}
 		if _, isKnown := slices.BinarySearch(known, cluster); !isKnown && (q.isBeyondHistory(cluster) || slices.ContainsFunc(revisions, hadIntent)) {
 			others = append(others, cluster)
 		}
@@ -77,7 +82,8 @@ func (q *intentQuery) earlierRevisions(c *clusterClass, members []intent.Path) (
 	revisions = slices.DeleteFunc(slices.Clone(c.revisions), func(revision intent.Revision) bool { return revision == 0 })
 	if len(revisions) > 0 {
 		knownSince = q.knownSince()
-		if slices.Max(revisions) > max(q.state.Revision(), c.summary.Revision) { // the cluster has a configuration that this node has not seen yet
+		// The cluster has a configuration that this node has not seen yet.
+		if slices.Max(revisions) > max(q.state.Revision(), c.summary.Revision) {
 			knownSince = q.state.Revision() + 1
 		}
 		rewrites := q.history.rewritesOf(q.unit.path, members, slices.Min(revisions))
@@ -133,7 +139,8 @@ func (q *intentQuery) addFormerObjects(d *response.IntentDelivery, class *intent
 		}
 	}
 	if class.isBeyondHistory {
-		found.add(response.ReasonHistoryExpired, "the intent may still be in effect: the last configuration that the cluster acknowledged is no longer in the history")
+		found.add(response.ReasonHistoryExpired,
+			"the intent may still be in effect: the last configuration that the cluster acknowledged is no longer in the history")
 	}
 	if len(found) > 0 && d.Sync.State == response.StateInSync {
 		d.Sync = found.worst()
@@ -172,7 +179,8 @@ func (q *intentQuery) isLeftoverRoute(o *resource.Resource, then *snapshot.Snaps
 	st := q.history.stateAt(then.Revision).ForCluster(then.Cluster)
 	service := st.Get(o.Origins[0].Service())
 	record := st.Get(then.Cluster)
-	if service == nil || o.Type.ID == resource.AuthorizationPolicy { // a cluster that used to run the service keeps its policies while routes drain
+	// A cluster that used to run the service keeps its policies while routes drain.
+	if service == nil || o.Type.ID == resource.AuthorizationPolicy {
 		return false
 	}
 	current := q.state.Get(service.Path)

@@ -31,7 +31,10 @@ func (o *Observer) Rollout(ctx context.Context, st *state.State, rollout *intent
 	for _, cluster := range watched {
 		summary := o.Snapshots.Summary(cluster)
 		if summary == nil || !isBuilt {
-			out[cluster.ClusterName()] = response.RolloutCluster{Sync: response.Sync(response.ReasonBuilding, notBuiltMessage), Health: response.Condition{State: response.StateUnknown}}
+			out[cluster.ClusterName()] = response.RolloutCluster{
+				Sync:   response.Sync(response.ReasonBuilding, notBuiltMessage),
+				Health: response.Condition{State: response.StateUnknown},
+			}
 			continue
 		}
 		e := v.evidence(summary)

@@ -114,7 +114,8 @@ func (s *States) classOf(cluster intent.Path) *clusterClass {
 
 	// The key omits timestamps, addresses and proxy counts, which differ for every cluster.
 	missingReport, _ := e.explainMissingReport()
-	reports := fmt.Appendln(nil, c.revisions, isSettled, e.isPlanned(), e.xds.Connectivity, e.isViaAgent(), e.expectsXDS(), e.isReportCurrent, e.isReportExpired(), e.awaitsFirstIstiod(), missingReport)
+	reports := fmt.Appendln(nil, c.revisions, isSettled, e.isPlanned(), e.xds.Connectivity, e.isViaAgent(), e.expectsXDS(),
+		e.isReportCurrent, e.isReportExpired(), e.awaitsFirstIstiod(), missingReport)
 	for _, t := range e.xds.Types {
 		reports = append(reports, t.Type...)
 		for _, v := range []*response.VersionAt{t.Sent, t.Acknowledged} {
@@ -125,7 +126,8 @@ func (s *States) classOf(cluster intent.Path) *clusterClass {
 		}
 	}
 	if a := e.agent; a != nil {
-		reports = fmt.Appendln(reports, a.Revision, a.PauseReason, a.AckError, a.ReadError, a.OnlyRelays, a.UnusedCount(), a.Unused, a.Extraneous, a.ExtraneousObjects)
+		reports = fmt.Appendln(reports, a.Revision, a.PauseReason, a.AckError, a.ReadError, a.OnlyRelays, a.UnusedCount(),
+			a.Unused, a.Extraneous, a.ExtraneousObjects)
 	}
 	if i := e.state.ClusterStatus(cluster).Installer; i != nil {
 		reports = fmt.Appendln(reports, i.Version, i.Revision, i.IsFromAgent, i.Error, i.Failed, i.Failures)

@@ -95,7 +95,8 @@ func (c *syncCheck) checkAcknowledgment(typ *resource.Type) bool {
 	switch {
 	case c.isWhole && t.Rejected != nil:
 		c.add(response.ReasonRejected, cmp.Or(t.Rejected.Message, "the cluster rejected "+t.Type))
-	case c.isRemoval && c.xds.Connectivity == response.Disconnected: // the cluster may have received the object even though no acknowledgment arrived
+	case c.isRemoval && c.xds.Connectivity == response.Disconnected:
+		// The cluster may have received the object even though no acknowledgment arrived.
 		c.add(response.ReasonDisconnected, "the cluster is disconnected and has not acknowledged the removal")
 	case c.isRemoval && c.xds.Connectivity == response.NeverSeen:
 		if c.summary.Delivery != v1.DeliverXDS {
@@ -159,7 +160,8 @@ func (c *syncCheck) checkAgentComplaints() {
 		}
 	case c.ignoresBundle() && !c.ignoresIstiod:
 		c.checkFailures("istiod is not using", a.UnusedCount(), a.Failures(), response.ReasonNoEvidence)
-	case len(c.overXDS) == 0, c.ignoresIstiod, a.AckError != "": // an istiod that is starting up is missing objects, but has not rejected them
+	case len(c.overXDS) == 0, c.ignoresIstiod, a.AckError != "":
+		// An istiod that is starting up is missing objects, but has not rejected them.
 	case len(a.Unused)+a.UnusedCount() > 0 && c.isReported():
 		count := 0
 		if c.isViaAgent() {

@@ -20,11 +20,13 @@ func (o *Observer) Verify(st *state.State, acknowledgments ...intent.ClusterStat
 	for i, a := range out {
 		if a.Installer != nil {
 			out[i].Installer = new(*a.Installer)
-			out[i].Installer.Revision = o.verifiedRevision(h, a.Cluster, a.Installer.Acknowledgment, st.InstallerStatus(a.Cluster).Acknowledgment, isBundleHash)
+			out[i].Installer.Revision = o.verifiedRevision(h, a.Cluster, a.Installer.Acknowledgment,
+				st.InstallerStatus(a.Cluster).Acknowledgment, isBundleHash)
 		}
 		if a.Agent != nil {
 			out[i].Agent = new(*a.Agent)
-			out[i].Agent.Revision = o.verifiedRevision(h, a.Cluster, a.Agent.Acknowledgment, st.AgentStatus(a.Cluster).Acknowledgment, isXDSHash)
+			out[i].Agent.Revision = o.verifiedRevision(h, a.Cluster, a.Agent.Acknowledgment,
+				st.AgentStatus(a.Cluster).Acknowledgment, isXDSHash)
 		}
 	}
 	return out
@@ -32,7 +34,12 @@ func (o *Observer) Verify(st *state.State, acknowledgments ...intent.ClusterStat
 
 // verifiedRevision returns the revision that report can be trusted to acknowledge. The history is needed only
 // for a report that is behind. known is the stored report of the same kind.
-func (o *Observer) verifiedRevision(h *history, cluster intent.Path, report, known intent.Acknowledgment, isHashOf func(string, *snapshot.Summary) bool) intent.Revision {
+func (o *Observer) verifiedRevision(
+	h *history,
+	cluster intent.Path,
+	report, known intent.Acknowledgment,
+	isHashOf func(string, *snapshot.Summary) bool,
+) intent.Revision {
 	if report.Revision == 0 || report.Version == "" {
 		return 0
 	}

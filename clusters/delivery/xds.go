@@ -30,7 +30,9 @@ func (v *observation) wantedVersions(summary *snapshot.Summary) []wantedVersion 
 	if v.wanted[key] == nil {
 		for _, t := range resource.XDSTypes {
 			version, objects := summary.XDSVersion(t.ID)
-			v.wanted[key] = append(v.wanted[key], wantedVersion{t.GroupKind(), version, objects > 0 && summary.Delivery != v1.DeliverBundle})
+			v.wanted[key] = append(v.wanted[key], wantedVersion{
+				t.GroupKind(), version, objects > 0 && summary.Delivery != v1.DeliverBundle,
+			})
 		}
 	}
 	return v.wanted[key]

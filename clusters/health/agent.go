@@ -20,7 +20,8 @@ func (r *Report) WithAgents(count int) *Report {
 	name := r.cluster.ShortClusterName()
 	duplicate := &finding{
 		level: response.LevelError, check: checkDuplicateAgent, intents: [][]intent.Path{},
-		message: fmt.Sprintf("%d agents have been connected as this cluster for several minutes. Each of them receives the cluster's configuration and can report its status.", count),
+		message: fmt.Sprintf("%d agents have been connected as this cluster for several minutes. Each of them receives the cluster's configuration and can report its status.",
+			count),
 		fix: fmt.Sprintf("Run `meshwright status %s` to see their addresses, and stop any agent that you started by mistake. "+
 			"If you don't recognize an agent, the credential was stolen: run `meshwright cluster quarantine %s`.", name, name),
 	}
@@ -39,5 +40,6 @@ func (r *Report) WithConnection(disconnectedAt time.Time, awaitsFacts bool) *Rep
 }
 
 func (r *Report) describeDisconnection() string {
-	return fmt.Sprintf("%s is disconnected from the hub (last seen at %s)", r.cluster.ShortClusterName(), r.disconnectedAt.UTC().Format(time.RFC3339))
+	return fmt.Sprintf("%s is disconnected from the hub (last seen at %s)",
+		r.cluster.ShortClusterName(), r.disconnectedAt.UTC().Format(time.RFC3339))
 }

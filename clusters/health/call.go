@@ -269,7 +269,12 @@ func (c *examinedCall) selectAtServer() {
 	own, isKnown := trustOf(c.server.facts)
 	peer, isPeerKnown := trustOf(c.client.facts)
 	if isInMesh && isKnown && isPeerKnown && !own.allowsMutualTLS(peer) {
-		c.add(effect{finding: differentRoots(own, c.From), report: c.server, hops: serverHops, failsAll: c.client.isCurrent && c.destination.Alike == 0})
+		c.add(effect{
+			finding:  differentRoots(own, c.From),
+			report:   c.server,
+			hops:     serverHops,
+			failsAll: c.client.isCurrent && c.destination.Alike == 0,
+		})
 	}
 }
 
@@ -288,17 +293,23 @@ func (c *examinedCall) selectAmbientPods() {
 		return
 	}
 
-	f := &finding{level: response.LevelError, workload: &workload{group: c.Service.Path.Group()}, intents: [][]intent.Path{{c.Service.Path}}}
+	f := &finding{
+		level:    response.LevelError,
+		workload: &workload{group: c.Service.Path.Group()},
+		intents:  [][]intent.Path{{c.Service.Path}},
+	}
 	failsAll := all(servers, isAmbient) && c.destination.Alike == 0
 	switch {
 	case c.isRemote:
 		f.check = checkRemoteAmbient
 		f.fix = "Restart the pods with sidecars."
-		f.message = fmt.Sprintf("Pods with the label %s run in ambient mode, so they can't accept calls from other clusters.", describePods(service))
+		f.message = fmt.Sprintf("Pods with the label %s run in ambient mode, so they can't accept calls from other clusters.",
+			describePods(service))
 	case slices.ContainsFunc(callers, hasSidecar) && c.NeedsWaypoint():
 		f.check = checkWaypointBypass
 		f.fix = "Move the caller to ambient mode, or keep the service on sidecars."
-		f.message = fmt.Sprintf("Pods with the label %s run in ambient mode, and the caller's sidecar bypasses the waypoint that authorizes requests to them.", describePods(service))
+		f.message = fmt.Sprintf("Pods with the label %s run in ambient mode, and the caller's sidecar bypasses the waypoint that authorizes requests to them.",
+			describePods(service))
 		failsAll = failsAll && all(callers, hasSidecar)
 	default:
 		return
@@ -308,7 +319,11 @@ func (c *examinedCall) selectAmbientPods() {
 
 // These checks apply only to individual calls, so their findings never appear in a report.
 var (
-	checkRemoteAmbient  = &check{summary: "ambient pods can't accept calls from other clusters", hop: response.HopTLS, cause: response.CauseNoSidecar}
+	checkRemoteAmbient = &check{
+		summary: "ambient pods can't accept calls from other clusters",
+		hop:     response.HopTLS,
+		cause:   response.CauseNoSidecar,
+	}
 	checkWaypointBypass = &check{summary: "a sidecar bypasses the waypoint of ambient pods", cause: response.CauseBypassesWaypoint}
 )
 
@@ -378,7 +393,12 @@ func (c *examinedCall) isVisible(e effect) bool {
 
 func (c *examinedCall) outcomeOf(e effect) response.Outcome {
 	name := e.report.cluster.ShortClusterName()
-	o := response.Outcome{Verdict: response.VerdictUnknown, Cause: e.check.cause, Fix: e.fix, Message: name + " reports: " + strings.TrimSuffix(e.message, ".")}
+	o := response.Outcome{
+		Verdict: response.VerdictUnknown,
+		Cause:   e.check.cause,
+		Fix:     e.fix,
+		Message: name + " reports: " + strings.TrimSuffix(e.message, "."),
+	}
 	if !c.isVisible(e) {
 		o.Message = name + " reports that " + e.check.summary
 		o.Fix = "Ask an admin to run `meshwright doctor " + name + "`."
@@ -398,7 +418,8 @@ func (c *examinedCall) describeGaps() (notes []string) {
 		}
 	}
 	if len(silent) > 0 {
-		notes = append(notes, "No agent reports facts for "+strings.Join(slices.Compact(silent), " and ")+", so pods and certificates there were not checked.")
+		notes = append(notes, "No agent reports facts for "+strings.Join(slices.Compact(silent), " and ")+
+			", so pods and certificates there were not checked.")
 	}
 	if c.destination.Alike > 0 && c.server.facts != nil {
 		equivalent := fmt.Sprintf("%d clusters", c.destination.Alike)

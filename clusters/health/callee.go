@@ -49,7 +49,11 @@ func (n *needs) declaredCallees(st *state.State) (out []*callee) {
 		}
 
 		addCaller := func(to *intent.Object, by intent.Path, namespace, selector string) {
-			w := &workload{Workload: intent.Workload{Namespace: namespace, Selector: selector}, group: a.name.group, intents: [][]intent.Path{{by}}}
+			w := &workload{
+				Workload: intent.Workload{Namespace: namespace, Selector: selector},
+				group:    a.name.group,
+				intents:  [][]intent.Path{{by}},
+			}
 			c := calleeOf(to)
 			c.callers = append(c.callers, caller{w, a.name.name})
 		}

@@ -185,7 +185,12 @@ func matchReceivedCall(st *state.State, service *intent.Object, cluster intent.P
 			continue
 		}
 		c.client = appOfClient(client)
-		out := &changedCall{failedCall: c, callers: st.ClientClusters(client), servers: st.ServerClusters(service), otherEnd: []intent.Path{from}}
+		out := &changedCall{
+			failedCall: c,
+			callers:    st.ClientClusters(client),
+			servers:    st.ServerClusters(service),
+			otherEnd:   []intent.Path{from},
+		}
 		if c.HasOtherTrustDomains || c.TrustDomain == intent.IstioTrustDomain {
 			out.otherEnd = st.Visibility(service).CallersOf(client, cluster)
 		} else {

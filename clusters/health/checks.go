@@ -32,37 +32,164 @@ var (
 	checkPathNormalization = &check{name: "PathNormalization", summary: "paths are not normalized as the policies require"}
 	checkIstiod            = &check{name: "Istiod", summary: "no istiod is running", cause: response.CauseProxyOutOfSync}
 	checkRevision          = &check{name: "Revision"}
-	checkRootNamespace     = &check{name: "RootNamespace", summary: "istiod uses the wrong root namespace", cause: response.CauseMisconfigured, mayAllow: true}
-	checkClusterDomain     = &check{name: "ClusterDomain", summary: "istiod uses the wrong cluster domain", cause: response.CauseMisconfigured}
-	checkDNSCapture        = &check{name: "DNSCapture", summary: "DNS capture is disabled", hop: response.HopName, cause: response.CauseNoDNSCapture}
-	checkTrustDomain       = &check{name: "TrustDomain", summary: "istiod uses the wrong trust domain", hop: response.HopTLS, cause: response.CauseTrustDomain}
-	checkOtherTrustDomains = &check{name: "OtherTrustDomains", summary: "sidecars don't accept the trust domain of a calling cluster", hop: response.HopTLS, cause: response.CauseTrustDomain}
-	checkRootCA            = &check{name: "RootCA", summary: "clusters that call each other have different root CAs", hop: response.HopTLS, cause: response.CauseDifferentRoots}
-	checkCAExpiry          = &check{name: "CAExpiry", summary: "the mesh CA has expired", hop: response.HopTLS, cause: response.CauseCAExpired}
-	checkMeshCA            = &check{name: "MeshCA", summary: "the mesh CA is being replaced"}
-	checkGateway           = &check{name: "Gateway", summary: "a gateway is not available", hop: response.HopGateway, cause: response.CauseGatewayDown}
-	checkGatewayAddress    = &check{name: "GatewayAddress", summary: "a gateway is not reachable at the address in the cluster record", hop: response.HopGateway, cause: response.CauseGatewayDown}
-	checkProbe             = &check{name: "Probe", summary: "the agent can't get through a gateway", hop: response.HopGateway, cause: response.CauseProbeFailed}
-	checkFailedCalls       = &check{name: "FailedCalls", summary: "calls that the intents allow keep failing, or recovered less than about three minutes ago", cause: response.CauseCallsFailing}
-	checkProxySync         = &check{name: "ProxySync", summary: "a proxy has not received the configuration from istiod", cause: response.CauseProxyOutOfSync, mayAllow: true}
-	checkProxyRejection    = &check{name: "ProxyRejection", summary: "a proxy rejects its configuration", cause: response.CauseProxyOutOfSync, mayAllow: true}
-	checkProxyRoot         = &check{name: "ProxyRoot", summary: "pods have certificates from different root CAs", hop: response.HopTLS, cause: response.CauseDifferentRoots}
-	checkWaypoint          = &check{name: "Waypoint", summary: "a waypoint has no ready pod", cause: response.CauseGatewayDown}
-	checkZtunnel           = &check{name: "Ztunnel", summary: "a Kubernetes node with ambient pods has no ready ztunnel", cause: response.CauseNoSidecar}
-	checkForeignPolicy     = &check{name: "ForeignPolicy", summary: "a security policy that Meshwright does not manage applies", cause: response.CauseForeignPolicy, mayAllow: true}
-	checkForeignRouting    = &check{name: "ForeignRouting", summary: "a VirtualService, DestinationRule, Sidecar or Gateway that Meshwright does not manage interferes with declared calls", cause: response.CauseForeignRouting}
-	checkAutoMTLS          = &check{name: "AutoMTLS", summary: "callers don't use mutual TLS, because auto mTLS is off", hop: response.HopTLS, cause: response.CauseMisconfigured}
-	checkInjection         = &check{name: "Injection", summary: "traffic bypasses the proxy", cause: response.CauseNoSidecar, mayAllow: true}
-	checkHBONE             = &check{name: "HBONE", summary: "sidecars don't accept calls from ambient pods", hop: response.HopTLS, cause: response.CauseMisconfigured}
-	checkLabels            = &check{name: "Labels", summary: "an app's labels don't match the pods of its Service", cause: response.CauseWrongLabels, mayAllow: true}
-	checkPods              = &check{name: "Pods", summary: "a service has no ready pod", hop: response.HopRoute, cause: response.CauseNoReadyPod}
-	checkVersion           = &check{name: "Version", cause: response.CauseNoEndpoints}
-	checkServiceAccount    = &check{name: "ServiceAccount", summary: "pods run under the wrong service account", hop: response.HopTLS, cause: response.CauseServiceAccount}
-	checkService           = &check{name: "Service", summary: "a Kubernetes Service is missing or differs from its intent", hop: response.HopRoute, cause: response.CauseNoKubernetesService}
-	checkTargetPort        = &check{name: "TargetPort", summary: "a Service's target port does not match its intent", hop: response.HopRoute, cause: response.CauseWrongPort, mayAllow: true}
-	checkClosedPort        = &check{name: "ClosedPort", summary: "openPorts lists a Service's port instead of the pods' port"}
-	checkPodAddress        = &check{name: "PodAddress"}
-	checkPortName          = &check{name: "PortName", summary: "a port's protocol does not match its intent", hop: response.HopRoute, cause: response.CauseWrongPort}
+	checkRootNamespace     = &check{
+		name:     "RootNamespace",
+		summary:  "istiod uses the wrong root namespace",
+		cause:    response.CauseMisconfigured,
+		mayAllow: true,
+	}
+	checkClusterDomain = &check{
+		name:    "ClusterDomain",
+		summary: "istiod uses the wrong cluster domain",
+		cause:   response.CauseMisconfigured,
+	}
+	checkDNSCapture = &check{
+		name:    "DNSCapture",
+		summary: "DNS capture is disabled",
+		hop:     response.HopName,
+		cause:   response.CauseNoDNSCapture,
+	}
+	checkTrustDomain = &check{
+		name:    "TrustDomain",
+		summary: "istiod uses the wrong trust domain",
+		hop:     response.HopTLS,
+		cause:   response.CauseTrustDomain,
+	}
+	checkOtherTrustDomains = &check{
+		name:    "OtherTrustDomains",
+		summary: "sidecars don't accept the trust domain of a calling cluster",
+		hop:     response.HopTLS,
+		cause:   response.CauseTrustDomain,
+	}
+	checkRootCA = &check{
+		name:    "RootCA",
+		summary: "clusters that call each other have different root CAs",
+		hop:     response.HopTLS,
+		cause:   response.CauseDifferentRoots,
+	}
+	checkCAExpiry = &check{
+		name:    "CAExpiry",
+		summary: "the mesh CA has expired",
+		hop:     response.HopTLS,
+		cause:   response.CauseCAExpired,
+	}
+	checkMeshCA  = &check{name: "MeshCA", summary: "the mesh CA is being replaced"}
+	checkGateway = &check{
+		name:    "Gateway",
+		summary: "a gateway is not available",
+		hop:     response.HopGateway,
+		cause:   response.CauseGatewayDown,
+	}
+	checkGatewayAddress = &check{
+		name:    "GatewayAddress",
+		summary: "a gateway is not reachable at the address in the cluster record",
+		hop:     response.HopGateway,
+		cause:   response.CauseGatewayDown,
+	}
+	checkProbe = &check{
+		name:    "Probe",
+		summary: "the agent can't get through a gateway",
+		hop:     response.HopGateway,
+		cause:   response.CauseProbeFailed,
+	}
+	checkFailedCalls = &check{
+		name:    "FailedCalls",
+		summary: "calls that the intents allow keep failing, or recovered less than about three minutes ago",
+		cause:   response.CauseCallsFailing,
+	}
+	checkProxySync = &check{
+		name:     "ProxySync",
+		summary:  "a proxy has not received the configuration from istiod",
+		cause:    response.CauseProxyOutOfSync,
+		mayAllow: true,
+	}
+	checkProxyRejection = &check{
+		name:     "ProxyRejection",
+		summary:  "a proxy rejects its configuration",
+		cause:    response.CauseProxyOutOfSync,
+		mayAllow: true,
+	}
+	checkProxyRoot = &check{
+		name:    "ProxyRoot",
+		summary: "pods have certificates from different root CAs",
+		hop:     response.HopTLS,
+		cause:   response.CauseDifferentRoots,
+	}
+	checkWaypoint = &check{name: "Waypoint", summary: "a waypoint has no ready pod", cause: response.CauseGatewayDown}
+	checkZtunnel  = &check{
+		name:    "Ztunnel",
+		summary: "a Kubernetes node with ambient pods has no ready ztunnel",
+		cause:   response.CauseNoSidecar,
+	}
+	checkForeignPolicy = &check{
+		name:     "ForeignPolicy",
+		summary:  "a security policy that Meshwright does not manage applies",
+		cause:    response.CauseForeignPolicy,
+		mayAllow: true,
+	}
+	checkForeignRouting = &check{
+		name:    "ForeignRouting",
+		summary: "a VirtualService, DestinationRule, Sidecar or Gateway that Meshwright does not manage interferes with declared calls",
+		cause:   response.CauseForeignRouting,
+	}
+	checkAutoMTLS = &check{
+		name:    "AutoMTLS",
+		summary: "callers don't use mutual TLS, because auto mTLS is off",
+		hop:     response.HopTLS,
+		cause:   response.CauseMisconfigured,
+	}
+	checkInjection = &check{
+		name:     "Injection",
+		summary:  "traffic bypasses the proxy",
+		cause:    response.CauseNoSidecar,
+		mayAllow: true,
+	}
+	checkHBONE = &check{
+		name:    "HBONE",
+		summary: "sidecars don't accept calls from ambient pods",
+		hop:     response.HopTLS,
+		cause:   response.CauseMisconfigured,
+	}
+	checkLabels = &check{
+		name:     "Labels",
+		summary:  "an app's labels don't match the pods of its Service",
+		cause:    response.CauseWrongLabels,
+		mayAllow: true,
+	}
+	checkPods = &check{
+		name:    "Pods",
+		summary: "a service has no ready pod",
+		hop:     response.HopRoute,
+		cause:   response.CauseNoReadyPod,
+	}
+	checkVersion        = &check{name: "Version", cause: response.CauseNoEndpoints}
+	checkServiceAccount = &check{
+		name:    "ServiceAccount",
+		summary: "pods run under the wrong service account",
+		hop:     response.HopTLS,
+		cause:   response.CauseServiceAccount,
+	}
+	checkService = &check{
+		name:    "Service",
+		summary: "a Kubernetes Service is missing or differs from its intent",
+		hop:     response.HopRoute,
+		cause:   response.CauseNoKubernetesService,
+	}
+	checkTargetPort = &check{
+		name:     "TargetPort",
+		summary:  "a Service's target port does not match its intent",
+		hop:      response.HopRoute,
+		cause:    response.CauseWrongPort,
+		mayAllow: true,
+	}
+	checkClosedPort = &check{name: "ClosedPort", summary: "openPorts lists a Service's port instead of the pods' port"}
+	checkPodAddress = &check{name: "PodAddress"}
+	checkPortName   = &check{
+		name:    "PortName",
+		summary: "a port's protocol does not match its intent",
+		hop:     response.HopRoute,
+		cause:   response.CauseWrongPort,
+	}
 )
 
 // checks collects the findings about one cluster.
@@ -95,7 +222,8 @@ func (c *revisionCache) examine(st *state.State, cluster intent.Path, facts *int
 	}
 	k := e.facts.Kubernetes
 	if len(e.facts.Errors) == 0 && (len(e.facts.Meshes) == 0 || k == nil || len(k.Istiods) == 0 || len(k.Roots) == 0) {
-		e.add(response.LevelUnknown, checkFacts, nil, "Upgrade the agent.", "Some facts are unknown, and the agent did not report a reason.")
+		e.add(response.LevelUnknown, checkFacts, nil, "Upgrade the agent.",
+			"Some facts are unknown, and the agent did not report a reason.")
 	}
 	for _, m := range e.facts.Meshes {
 		e.checkMesh(m)

@@ -31,5 +31,6 @@ func (e *checks) compareClocks(report *intent.AgentReport) {
 		amount = fmt.Sprintf("%.0f days", skew.Hours()/24)
 	}
 	e.add(response.LevelWarning, checkClock, nil, "Correct the time on the cluster's nodes.",
-		"The agent's clock is %s %s the hub's, so proxies in this cluster and in other clusters may reject each other's certificates.", amount, direction)
+		"The agent's clock is %s %s the hub's, so proxies in this cluster and in other clusters may reject each other's certificates.",
+		amount, direction)
 }

@@ -305,7 +305,8 @@ func (e *checks) checkFailedCalls(v *Evaluator, clockSkew time.Duration) {
 func (c *failedCall) judge(v *Evaluator, cluster intent.Path) response.Level {
 	// Resets, timeouts and overflows depend on the app and its load, and there are no successful calls to compare with.
 	counts := []intent.FailureReason{
-		intent.FailureDenied, intent.FailurePlaintext, intent.FailureHandshake, intent.FailureNoEndpoint, intent.FailureNoConnection, intent.FailureNoRoute,
+		intent.FailureDenied, intent.FailurePlaintext, intent.FailureHandshake, intent.FailureNoEndpoint,
+		intent.FailureNoConnection, intent.FailureNoRoute,
 	}
 	// The agent would have reported by now that the call keeps failing.
 	wasBrief := !c.IsPersistent && v.now.Sub(c.lastSeen) > callGrace
@@ -366,7 +367,8 @@ func (c *failedCall) describe() (message, fix string) {
 		fix = "The requests' Host header does not name the service, so the sidecar can't route them or use mutual TLS. If the caller is a reverse proxy, let it send the service's name as the Host."
 	}
 	if c.IsIncoming && c.port == 0 && c.service != "" && fix != "" {
-		fix = fmt.Sprintf("No intent declares pod port %d. If these calls are legitimate, add the port to the service's ports or openPorts.", c.Port)
+		fix = fmt.Sprintf("No intent declares pod port %d. If these calls are legitimate, add the port to the service's ports or openPorts.",
+			c.Port)
 	}
 	return message, fix
 }
@@ -399,7 +401,10 @@ func (c *failedCall) describeReporter() string {
 	if c.isAtIngress {
 		return "the ingress gateway"
 	}
-	return cmp.Or(c.reporterApp.name, "the pods with the label "+describePods(intent.Workload{Namespace: c.Reporter.Namespace, Selector: c.Reporter.Selector}))
+	return cmp.Or(c.reporterApp.name, "the pods with the label "+describePods(intent.Workload{
+		Namespace: c.Reporter.Namespace,
+		Selector:  c.Reporter.Selector,
+	}))
 }
 
 func (c *failedCall) describeCallee() string {
@@ -465,7 +470,8 @@ func (c *failedCall) describeProblem() (problem, fix string) {
 		return "find no healthy endpoint", "Check that the service has a ready pod, and that its gateway is reachable if it runs in another cluster."
 	case intent.FailureNoConnection:
 		if c.IsIncoming {
-			return "fail, because the sidecar can't connect to the app", fmt.Sprintf("Check that the app is running, and listens on port %d of the pod's address.", c.Port)
+			return "fail, because the sidecar can't connect to the app", fmt.Sprintf("Check that the app is running, and listens on port %d of the pod's address.",
+				c.Port)
 		}
 		return "fail, because the sidecar can't connect", "Check the destination's pods or gateway, and the firewalls and network policies on the way."
 	case intent.FailureNoRoute:
@@ -494,12 +500,27 @@ func (r *Report) FailedCalls(canSee func(intent.Path) bool) []response.FailedCal
 			podPort = c.Port
 		}
 		out = append(out, response.FailedCall{
-			Cluster: r.cluster.ClusterName(), Reporter: c.reporterApp.String(), IsIncoming: c.IsIncoming,
-			Client: c.client.String(), Identity: c.identity(), Source: c.source(),
-			Service: c.service, Host: cmp.Or(c.Host, c.Address), Port: cmp.Or(c.port, c.Port), PodPort: podPort, Method: c.Method, Path: c.Path,
-			Reason: c.Reason, Level: c.level, Message: message, Fix: fix,
-			Count: c.Count, FirstSeen: state.NormalizeTime(c.FirstSeen.Add(-r.clockSkew)), LastSeen: c.lastSeen,
-			IsDeclared: c.allowedBy != "", IsPersistent: c.IsPersistent,
+			Cluster:      r.cluster.ClusterName(),
+			Reporter:     c.reporterApp.String(),
+			IsIncoming:   c.IsIncoming,
+			Client:       c.client.String(),
+			Identity:     c.identity(),
+			Source:       c.source(),
+			Service:      c.service,
+			Host:         cmp.Or(c.Host, c.Address),
+			Port:         cmp.Or(c.port, c.Port),
+			PodPort:      podPort,
+			Method:       c.Method,
+			Path:         c.Path,
+			Reason:       c.Reason,
+			Level:        c.level,
+			Message:      message,
+			Fix:          fix,
+			Count:        c.Count,
+			FirstSeen:    state.NormalizeTime(c.FirstSeen.Add(-r.clockSkew)),
+			LastSeen:     c.lastSeen,
+			IsDeclared:   c.allowedBy != "",
+			IsPersistent: c.IsPersistent,
 		})
 	}
 	slices.SortStableFunc(out, func(a, b response.FailedCall) int {
@@ -543,9 +564,16 @@ func (c *failedCall) mayInclude(method, path string) bool {
 }
 
 func (c *examinedCall) addFailedCall(call *failedCall, r *Report, hops []response.HopKind) {
-	f := &finding{level: response.LevelError, check: checkFailedCalls, workload: call.reporter, intents: [][]intent.Path{{call.allowedBy}}, call: call}
+	f := &finding{
+		level:    response.LevelError,
+		check:    checkFailedCalls,
+		workload: call.reporter,
+		intents:  [][]intent.Path{{call.allowedBy}},
+		call:     call,
+	}
 	f.message, f.fix = call.describe()
-	f.message = fmt.Sprintf("%s (records: %d, the last at %s)", strings.TrimSuffix(f.message, "."), call.Count, call.lastSeen.Format(time.RFC3339))
+	f.message = fmt.Sprintf("%s (records: %d, the last at %s)", strings.TrimSuffix(f.message, "."), call.Count,
+		call.lastSeen.Format(time.RFC3339))
 	if call.IsPersistent {
 		f.fix = strings.TrimSpace(f.fix + " This finding " + clearsSoon + ".")
 	}

@@ -14,7 +14,8 @@ import (
 // checkGateways checks the gateways that calls pass through.
 func (e *checks) checkGateways() {
 	if len(e.callers.clusters) > 0 && e.record.Gateway(v1.EastWest) == nil {
-		e.add(response.LevelError, checkGateway, nil, "Add an east-west gateway to the cluster record, and install it.", "Other clusters call this cluster, but its cluster record has no east-west gateway.").intents = e.callers.intents
+		e.add(response.LevelError, checkGateway, nil, "Add an east-west gateway to the cluster record, and install it.",
+			"Other clusters call this cluster, but its cluster record has no east-west gateway.").intents = e.callers.intents
 	}
 	for _, g := range e.gateways {
 		if f := workloadFacts(e.facts, g.Workload); f == nil {
@@ -45,10 +46,12 @@ func gatewayPorts(g *v1.Gateway) []int {
 func (e *checks) checkGateway(w *workload, f *intent.WorkloadFacts) {
 	g := w.gateway
 	name := g.Namespace + "/" + g.Name
-	install := "Install the gateway with the output of `meshwright cluster values " + e.cluster.ShortClusterName() + " --gateway " + g.Name + "`, or correct the cluster record."
+	install := "Install the gateway with the output of `meshwright cluster values " +
+		e.cluster.ShortClusterName() + " --gateway " + g.Name + "`, or correct the cluster record."
 	switch {
 	case !f.HasReadyPod:
-		e.add(unreadyLevel(f), checkGateway, w, install, "Gateway %s has no ready pod with the label %s, so calls through it fail.", name, f.Workload.Selector)
+		e.add(unreadyLevel(f), checkGateway, w, install, "Gateway %s has no ready pod with the label %s, so calls through it fail.",
+			name, f.Workload.Selector)
 		return
 	case g.Role != v1.Egress && slices.ContainsFunc(f.Pods, func(p intent.PodFacts) bool { return p.UsesHostNetwork }):
 		return // callers reach the pods without the Service
@@ -56,16 +59,21 @@ func (e *checks) checkGateway(w *workload, f *intent.WorkloadFacts) {
 		e.add(response.LevelError, checkGateway, w, install, "Gateway %s has no Service, so calls through it fail.", name)
 		return
 	case f.Service.MissesPods:
-		e.add(response.LevelError, checkGateway, w, install, "The Service of gateway %s selects none of the pods with the label %s.", name, f.Workload.Selector)
+		e.add(response.LevelError, checkGateway, w, install, "The Service of gateway %s selects none of the pods with the label %s.",
+			name, f.Workload.Selector)
 	}
 	usesNodePort := false
 	for _, port := range gatewayPorts(g) {
 		i := slices.IndexFunc(f.Service.Ports, func(p intent.PortFacts) bool { return p.Port == port || p.NodePort == port })
 		// An east-west gateway also listens on the default port, to which a router may forward the recorded port.
 		if i < 0 && g.Role == v1.EastWest && slices.ContainsFunc(f.Service.Ports, func(p intent.PortFacts) bool { return p.Port == plan.DefaultTLSPort }) {
-			e.add(response.LevelWarning, checkGateway, w, install, "The Service of gateway %s has no port %d, so calls fail unless that port is forwarded to port %d.", name, port, plan.DefaultTLSPort).isGuess = true
+			e.add(response.LevelWarning, checkGateway, w, install,
+				"The Service of gateway %s has no port %d, so calls fail unless that port is forwarded to port %d.",
+				name, port, plan.DefaultTLSPort).isGuess = true
 		} else if i < 0 { // an ingress gateway may need only some of its ports
-			e.add(errorIf(g.Role != v1.Ingress), checkGateway, w, install, "The Service of gateway %s has no port %d, so calls to that port fail.", name, port)
+			e.add(errorIf(g.Role != v1.Ingress), checkGateway, w, install,
+				"The Service of gateway %s has no port %d, so calls to that port fail.",
+				name, port)
 		}
 		usesNodePort = usesNodePort || i >= 0 && f.Service.Ports[i].NodePort == port
 	}
@@ -81,16 +89,21 @@ func (e *checks) checkAddresses(w *workload, s *intent.ServiceFacts, usesNodePor
 	g := w.gateway
 	name := w.Namespace + "/" + w.Service
 	actual := slices.Concat(s.Addresses, s.NodeAddresses)
-	others := slices.DeleteFunc(slices.Clone(g.Addresses), func(a string) bool { return net.ParseIP(a) == nil || slices.Contains(actual, a) })
+	others := slices.DeleteFunc(slices.Clone(g.Addresses), func(a string) bool {
+		return net.ParseIP(a) == nil || slices.Contains(actual, a)
+	})
 	switch {
 	case len(g.Addresses) == 0 && g.Role == v1.EastWest:
-		e.add(response.LevelError, checkGatewayAddress, w, correctRecord, "The cluster record has no address for gateway %s, so other clusters can't call it.", name)
+		e.add(response.LevelError, checkGatewayAddress, w, correctRecord,
+			"The cluster record has no address for gateway %s, so other clusters can't call it.",
+			name)
 	case len(actual) == 0 && usesNodePort:
 	case len(actual) == 0:
 		e.add(response.LevelError, checkGatewayAddress, w, "Assign the Service a load balancer or an external IP, or use a node port.",
 			"The Service of gateway %s has no external address, so calls from outside the cluster fail.", name).isGuess = true
 	case len(others) > 0 && len(s.NodeAddresses) < intent.MaxFactValues: // a full list may omit the node
-		e.add(response.LevelWarning, checkGatewayAddress, w, correctRecord, "Gateway %s has the address %s, but the cluster record specifies %s, so calls fail unless NAT forwards them to the gateway.",
+		e.add(response.LevelWarning, checkGatewayAddress, w, correctRecord,
+			"Gateway %s has the address %s, but the cluster record specifies %s, so calls fail unless NAT forwards them to the gateway.",
 			name, strings.Join(actual, ", "), strings.Join(others, ", ")).isGuess = true
 	}
 }

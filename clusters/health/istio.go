@@ -34,10 +34,12 @@ func (e *checks) checkMesh(m intent.MeshFacts) {
 	stated, isStated := e.istio().MinorRelease()
 	if running, isKnown := (&v1.IstioInstall{Version: m.Release}).MinorRelease(); isStated && isKnown && running < stated {
 		e.add(response.LevelWarning, checkRelease, nil, "Correct istio.version in the cluster record, or upgrade Istio.",
-			"istiod is version %s, but the cluster record specifies %s, so istiod may receive fields that it ignores.", m.Release, e.istio().Version)
+			"istiod is version %s, but the cluster record specifies %s, so istiod may receive fields that it ignores.",
+			m.Release, e.istio().Version)
 	}
 	if !m.HasXDSSource && e.record.Delivery != v1.DeliverBundle {
-		e.add(response.LevelError, checkConfigSource, nil, upgradeIstiod, "Meshwright is not listed in istiod's configSources, so istiod does not load the configuration when it starts.")
+		e.add(response.LevelError, checkConfigSource, nil, upgradeIstiod,
+			"Meshwright is not listed in istiod's configSources, so istiod does not load the configuration when it starts.")
 	}
 	if !m.DNSCapture && e.hasSidecars() {
 		e.add(response.LevelError, checkDNSCapture, nil, upgradeIstiod+" Then restart the pods.",
@@ -47,15 +49,18 @@ func (e *checks) checkMesh(m intent.MeshFacts) {
 	got := normalization(m.PathNormalization)
 	if got != want && e.hasAmbientPods() {
 		e.add(errorIf(want == v1.DecodeAndMergeSlashes), checkPathNormalization, nil, upgradeIstiodOrRecord,
-			"Path normalization is %s, but the policies for ambient pods assume %s, so a call may bypass the path restrictions in a client's rules.", got, want)
+			"Path normalization is %s, but the policies for ambient pods assume %s, so a call may bypass the path restrictions in a client's rules.",
+			got, want)
 	}
 	if want := plan.RootNamespace(e.record); m.RootNamespace != want {
 		e.add(response.LevelError, checkRootNamespace, nil, upgradeIstiodOrRecord,
-			"Istio's root namespace is %s, but the cluster record specifies %s, so policies may apply to the wrong pods.", m.RootNamespace, want)
+			"Istio's root namespace is %s, but the cluster record specifies %s, so policies may apply to the wrong pods.",
+			m.RootNamespace, want)
 	}
 	if m.TrustDomain != e.record.TrustDomain {
 		e.add(response.LevelError, checkTrustDomain, nil, upgradeIstiodOrRecord+" Then restart the pods.",
-			"The trust domain is %s, but the cluster record specifies %s, so other clusters refuse this cluster's identities.", m.TrustDomain, e.record.TrustDomain)
+			"The trust domain is %s, but the cluster record specifies %s, so other clusters refuse this cluster's identities.",
+			m.TrustDomain, e.record.TrustDomain)
 	}
 	for _, alias := range m.TrustDomainAliases {
 		if alias != e.record.TrustDomain && e.hasCallerIn(func(domain string) bool { return domain == alias }) {
@@ -76,7 +81,8 @@ func normalization(setting string) string {
 // checkIstiods checks the pods and the namespace of the istiods.
 func (e *checks) checkIstiods(k *intent.KubernetesFacts) {
 	if k.IsIstiodDown {
-		e.add(response.LevelError, checkIstiod, nil, "Install istiod, or find out why it is not running: `kubectl get deployments,pods --all-namespaces --selector app=istiod`.",
+		e.add(response.LevelError, checkIstiod, nil,
+			"Install istiod, or find out why it is not running: `kubectl get deployments,pods --all-namespaces --selector app=istiod`.",
 			"No istiod is running, so new pods can't start, and proxies receive no endpoints, policies or certificates.")
 	}
 	if len(k.Istiods) == 0 {
@@ -87,13 +93,16 @@ func (e *checks) checkIstiods(k *intent.KubernetesFacts) {
 		istiods = slices.DeleteFunc(slices.Clone(istiods), func(i intent.IstiodFacts) bool { return i.Revision != want })
 		if len(istiods) == 0 {
 			istiods = k.Istiods
-			e.add(response.LevelWarning, checkRevision, nil, upgradeIstiodOrRecord, "No istiod runs the Istio revision %s that the cluster record specifies, so waypoints and other Gateway API gateways are not deployed.", want)
+			e.add(response.LevelWarning, checkRevision, nil, upgradeIstiodOrRecord,
+				"No istiod runs the Istio revision %s that the cluster record specifies, so waypoints and other Gateway API gateways are not deployed.",
+				want)
 		}
 	}
 	for _, i := range istiods {
 		if i.ClusterDomain != e.record.ClusterDomain {
 			e.add(response.LevelError, checkClusterDomain, nil, upgradeIstiodOrRecord,
-				"istiod's cluster domain is %s, but the cluster record specifies %s, so routes point to unknown hosts.", i.ClusterDomain, e.record.ClusterDomain)
+				"istiod's cluster domain is %s, but the cluster record specifies %s, so routes point to unknown hosts.",
+				i.ClusterDomain, e.record.ClusterDomain)
 		}
 		if len(e.record.IPFamilies) > 1 && (!i.DualStack || slices.ContainsFunc(e.facts.Meshes, func(m intent.MeshFacts) bool { return !m.DualStack })) {
 			e.add(response.LevelError, checkDualStack, nil, upgradeIstiodOrRecord+" Then restart the pods.",
@@ -106,8 +115,10 @@ func (e *checks) checkIstiods(k *intent.KubernetesFacts) {
 	}
 	if len(k.Roots) > 0 && k.Network != e.record.NetworkName() { // the agent reads the roots and the network label together
 		namespace := k.Istiods[0].Namespace
-		e.add(response.LevelWarning, checkNetwork, nil, "Correct the cluster record, or set the label topology.istio.io/network on namespace "+namespace+".",
-			"Namespace %s is labeled with the network %q, but the cluster record specifies %q, so istiod may treat local pods as remote.", namespace, k.Network, e.record.NetworkName())
+		e.add(response.LevelWarning, checkNetwork, nil,
+			"Correct the cluster record, or set the label topology.istio.io/network on namespace "+namespace+".",
+			"Namespace %s is labeled with the network %q, but the cluster record specifies %q, so istiod may treat local pods as remote.",
+			namespace, k.Network, e.record.NetworkName())
 	}
 }
 
@@ -122,7 +133,9 @@ func (e *checks) refusesCallers(m intent.MeshFacts) bool {
 
 // hasCallerIn reports whether matches returns true for the trust domain of any calling cluster.
 func (e *checks) hasCallerIn(matches func(domain string) bool) bool {
-	return slices.ContainsFunc(e.callers.clusters, func(list []intent.Path) bool { return slices.ContainsFunc(e.trustDomainsOf(list), matches) })
+	return slices.ContainsFunc(e.callers.clusters, func(list []intent.Path) bool {
+		return slices.ContainsFunc(e.trustDomainsOf(list), matches)
+	})
 }
 
 func (e *checks) trustDomainsOf(clusters []intent.Path) []string {
@@ -151,7 +164,8 @@ func (e *checks) checkLocalities(localities []intent.Locality) {
 		}
 	}
 	if len(wrong) > 0 {
-		e.add(response.LevelWarning, checkLocality, nil, "Correct the cluster record, or set the labels topology.kubernetes.io/region and topology.kubernetes.io/zone on the nodes.",
+		e.add(response.LevelWarning, checkLocality, nil,
+			"Correct the cluster record, or set the labels topology.kubernetes.io/region and topology.kubernetes.io/zone on the nodes.",
 			"The cluster's nodes have the locality %s, but the cluster record specifies %s, so callers don't prefer the nearest instance.",
 			strings.Join(wrong, " or "), describeLocality(intent.Locality{Region: e.record.Region, Zone: e.record.Zone}))
 	}

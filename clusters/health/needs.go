@@ -276,7 +276,11 @@ func keyOf(list []intent.Path) listKey { return listKey{&list[0], len(list)} }
 func appsOf(st *state.State, group *intent.Object) map[string]*app {
 	apps := map[string]*app{}
 	for _, p := range group.GroupSpec().Placements {
-		apps[p.App] = &app{name: appName{group.Path, p.App}, viaGateway: map[v1.GatewayRole][]intent.Path{}, called: map[[2]string]intent.Path{}}
+		apps[p.App] = &app{
+			name:       appName{group.Path, p.App},
+			viaGateway: map[v1.GatewayRole][]intent.Path{},
+			called:     map[[2]string]intent.Path{},
+		}
 	}
 
 	for in := range st.List(intent.KindService, group.Path) {
@@ -327,7 +331,11 @@ func appsOf(st *state.State, group *intent.Object) map[string]*app {
 		if spec.EgressGateway {
 			a.viaGateway[v1.Egress] = append(a.viaGateway[v1.Egress], o.Path)
 		}
-		a.addCaller(o.Path, workload{Workload: intent.Workload{Namespace: st.Namespace(o.Path), Selector: st.AppLabels(group.Path, spec.App)}, group: group.Path, isInMesh: true})
+		a.addCaller(o.Path, workload{
+			Workload: intent.Workload{Namespace: st.Namespace(o.Path), Selector: st.AppLabels(group.Path, spec.App)},
+			group:    group.Path,
+			isInMesh: true,
+		})
 	}
 
 	for name, a := range apps {
@@ -361,16 +369,25 @@ func (a *app) addCaller(p intent.Path, w workload) {
 }
 
 func podsOfService(st *state.State, service *intent.Object) intent.Workload {
-	return intent.Workload{Namespace: st.Namespace(service.Path), Selector: st.PodLabels(service), Service: service.ServiceSpec().ServiceName}
+	return intent.Workload{
+		Namespace: st.Namespace(service.Path),
+		Selector:  st.PodLabels(service),
+		Service:   service.ServiceSpec().ServiceName,
+	}
 }
 
 func serviceWorkload(st *state.State, group, service *intent.Object) *workload {
 	spec := service.ServiceSpec()
 	return &workload{
-		Workload: podsOfService(st, service),
-		versions: routedVersions(st, service.Path),
-		intents:  [][]intent.Path{{service.Path}}, group: group.Path, account: group.GroupSpec().ServiceAccounts[spec.App], isInMesh: spec.HasSidecar(),
-		ports: spec.AllPorts(), openPorts: spec.OpenPorts, isHeadless: intent.MergeServiceSpecs(st.IntentsOfService(service)).Headless,
+		Workload:   podsOfService(st, service),
+		versions:   routedVersions(st, service.Path),
+		intents:    [][]intent.Path{{service.Path}},
+		group:      group.Path,
+		account:    group.GroupSpec().ServiceAccounts[spec.App],
+		isInMesh:   spec.HasSidecar(),
+		ports:      spec.AllPorts(),
+		openPorts:  spec.OpenPorts,
+		isHeadless: intent.MergeServiceSpecs(st.IntentsOfService(service)).Headless,
 		isEnforced: spec.Authorization != v1.AuthorizeOpen && spec.Authorization != v1.AuthorizeAudit,
 		isStrict:   spec.HasSidecar() && spec.TLSMode() == v1.TLSMutual && !spec.IsAudited(),
 	}

@@ -49,7 +49,10 @@ func unplacedServices(st *state.State, cluster intent.Path, facts *intent.Cluste
 			}
 			if !isSeen[p.Project()] && isGranted(st.Project(p), record, namespace) {
 				isSeen[p.Project()] = true
-				found = append(found, unplacedService{intent.Workload{Namespace: namespace, Selector: st.PodLabels(service), Service: spec.ServiceName, IsUnplaced: true}, service})
+				found = append(found, unplacedService{
+					intent.Workload{Namespace: namespace, Selector: st.PodLabels(service), Service: spec.ServiceName, IsUnplaced: true},
+					service,
+				})
 			}
 		}
 		out = append(out, found...)
@@ -86,13 +89,17 @@ func (e *checks) checkUnplacedApps(k *intent.KubernetesFacts) {
 		namespace, service, _ := strings.Cut(name, "/")
 		for _, a := range e.apps {
 			if client := a.called[[2]string{namespace, service}]; client != "" && !isRunning[name] {
-				e.add(response.LevelWarning, checkPlacement, &workload{intents: [][]intent.Path{{client}}, group: client.Group()}, "Place the app on this cluster, or delete the Service.",
-					"Service %s exists in this cluster, but its app is not placed here, so calls to its Kubernetes name may stay in this cluster.", name)
+				e.add(response.LevelWarning, checkPlacement,
+					&workload{intents: [][]intent.Path{{client}}, group: client.Group()},
+					"Place the app on this cluster, or delete the Service.",
+					"Service %s exists in this cluster, but its app is not placed here, so calls to its Kubernetes name may stay in this cluster.",
+					name)
 			}
 		}
 	}
 	if k.OmitsServices {
-		e.add(response.LevelInfo, checkPlacement, nil, "", "The cluster has too many Services to report, so an app that runs here without a placement may go unnoticed.")
+		e.add(response.LevelInfo, checkPlacement, nil, "",
+			"The cluster has too many Services to report, so an app that runs here without a placement may go unnoticed.")
 	}
 }
 
@@ -117,8 +124,10 @@ func (e *checks) checkUndeployedApps(st *state.State) {
 		st := st.ForCluster(e.cluster)
 		if service := st.Get(w.intents[0][0]); hasRunningClient(st, service, e.cluster) {
 			app := service.ServiceSpec().App
-			e.add(response.LevelError, checkPlacement, w, fmt.Sprintf("Deploy the app, or remove %s from its placement in %s.", e.cluster.ShortClusterName(), document.Name(w.group)),
-				"App %s is placed on this cluster and its clients are running, but it has no pods here and Service %s/%s does not exist, so the calls that are sent here fail.", app, w.Namespace, w.Service)
+			e.add(response.LevelError, checkPlacement, w,
+				fmt.Sprintf("Deploy the app, or remove %s from its placement in %s.", e.cluster.ShortClusterName(), document.Name(w.group)),
+				"App %s is placed on this cluster and its clients are running, but it has no pods here and Service %s/%s does not exist, so the calls that are sent here fail.",
+				app, w.Namespace, w.Service)
 		}
 	}
 }

@@ -18,7 +18,8 @@ func (e *checks) checkForeignPolicies(w *workload, f *intent.WorkloadFacts) {
 	const deleteOrImport = "Delete the policy, or manage it with Meshwright: see `meshwright cluster import --help`."
 	add := func(level response.Level, p intent.PolicyFacts, fix, effect string) *finding {
 		return e.add(level, checkForeignPolicy, w, fix,
-			"%s %s/%s is not managed by Meshwright. It applies to the pods with the label %s, and %s.", p.Kind, p.Namespace, p.Name, describePods(w.Workload), effect)
+			"%s %s/%s is not managed by Meshwright. It applies to the pods with the label %s, and %s.",
+			p.Kind, p.Namespace, p.Name, describePods(w.Workload), effect)
 	}
 
 	var allows []intent.PolicyFacts
@@ -51,7 +52,8 @@ func (e *checks) checkForeignPolicies(w *workload, f *intent.WorkloadFacts) {
 	for _, numbers := range ports {
 		switch i := slices.IndexFunc(allows, func(p intent.PolicyFacts) bool { return mayMatch(p, numbers) }); {
 		case i < 0:
-			add(response.LevelError, allows[0], "Add an ALLOW policy for the ports of these pods, or change the policy so that it doesn't select them.",
+			add(response.LevelError, allows[0],
+				"Add an ALLOW policy for the ports of these pods, or change the policy so that it doesn't select them.",
 				"refuses their calls, because no ALLOW policy covers their ports")
 		case !slices.ContainsFunc(allows, func(p intent.PolicyFacts) bool { return alwaysMatches(p, numbers) }):
 			add(response.LevelUnknown, allows[i], deleteOrImport, "may refuse declared calls")

@@ -106,7 +106,12 @@ func (n *needs) probeTargets(st, reported *state.State) (out []intent.ProbeTarge
 			}
 		}
 		for _, address := range probedAddresses(g.record) {
-			out = append(out, intent.ProbeTarget{Cluster: g.cluster.ClusterName(), Address: address, TrustDomain: g.record.TrustDomain, Ports: ports})
+			out = append(out, intent.ProbeTarget{
+				Cluster:     g.cluster.ClusterName(),
+				Address:     address,
+				TrustDomain: g.record.TrustDomain,
+				Ports:       ports,
+			})
 		}
 	}
 
@@ -114,7 +119,10 @@ func (n *needs) probeTargets(st, reported *state.State) (out []intent.ProbeTarge
 	if g == nil || len(n.callers.clusters) == 0 {
 		return out
 	}
-	own := intent.ProbeTarget{Service: intent.PortRef{Namespace: g.Namespace, Service: g.Name, Port: plan.TLSPort(g)}, TrustDomain: n.record.TrustDomain}
+	own := intent.ProbeTarget{
+		Service:     intent.PortRef{Namespace: g.Namespace, Service: g.Name, Port: plan.TLSPort(g)},
+		TrustDomain: n.record.TrustDomain,
+	}
 	for _, a := range n.apps {
 		for _, w := range a.workloads {
 			if w.Service == "" || len(a.incoming) == 0 || len(own.Ports) >= intent.MaxFactWorkloads {
@@ -213,7 +221,9 @@ func (e *checks) checkLocalProbes() {
 			case intent.ProbeReset:
 				fix = "Check that no network policy separates the gateway from the pods, and that the gateway has an endpoint for the service: `istioctl proxy-config endpoints`."
 			}
-			e.add(response.LevelError, checkProbe, w, fix, "The agent %s when it tries Service %s/%s through the cluster's east-west gateway: %s.", problem, w.Namespace, w.Service, p.Message)
+			e.add(response.LevelError, checkProbe, w, fix,
+				"The agent %s when it tries Service %s/%s through the cluster's east-west gateway: %s.",
+				problem, w.Namespace, w.Service, p.Message)
 		}
 	}
 }
@@ -231,7 +241,8 @@ func (e *checks) checkRemoteProbes(v *Evaluator) {
 				continue
 			}
 			level := v.failureLevel(probeGrace, e.cluster, g.cluster)
-			isBehindGateway := p.Result != intent.ProbeNoConnection && !passesLocalProbes(v.state.Facts(g.cluster).Facts) // that cluster reports it
+			// that cluster reports it
+			isBehindGateway := p.Result != intent.ProbeNoConnection && !passesLocalProbes(v.state.Facts(g.cluster).Facts)
 			isKnownThere := isBehindGateway || v.hasGatewayFault(g.cluster)
 			if level != response.LevelInfo && (isKnownThere || reaches(e.facts, g.cluster, addresses)) {
 				level = response.LevelWarning
@@ -240,7 +251,8 @@ func (e *checks) checkRemoteProbes(v *Evaluator) {
 			if level == response.LevelInfo {
 				fix = "One of the two clusters is not connected to the hub, so it may be offline."
 			}
-			f := e.add(level, checkProbe, nil, fix, "The agent %s when it tries the gateway of %s at %s: %s.", problem, peerCluster(g.cluster), address, p.Message)
+			f := e.add(level, checkProbe, nil, fix, "The agent %s when it tries the gateway of %s at %s: %s.",
+				problem, peerCluster(g.cluster), address, p.Message)
 			f.intents = g.clients
 			f.detail = address
 		}
@@ -310,7 +322,8 @@ func (e *checks) checkReachability(v *Evaluator) {
 	})
 	for _, address := range unreachable {
 		if !hasCause {
-			e.add(level, checkGatewayAddress, w, "Correct the gateway's address in the cluster record or in DNS, or open the port in the firewall.",
+			e.add(level, checkGatewayAddress, w,
+				"Correct the gateway's address in the cluster record or in DNS, or open the port in the firewall.",
 				"Other clusters can't connect to gateway %s/%s at %s.", w.Namespace, w.Service, address)
 		}
 	}
@@ -388,7 +401,8 @@ func (c *examinedCall) showProbe(kind response.HopKind, r *Report, p *intent.Pro
 	case p.Result == intent.ProbeConnected:
 		outcome = "it accepted a connection"
 	case p.Result == intent.ProbeVerified && p.Cluster != "":
-		outcome = fmt.Sprintf("it accepted a connection, and a sidecar behind it proved its identity in the %.0f minutes before", handshakePeriod(r.facts).Minutes())
+		outcome = fmt.Sprintf("it accepted a connection, and a sidecar behind it proved its identity in the %.0f minutes before",
+			handshakePeriod(r.facts).Minutes())
 	case !p.Result.IsSuccess():
 		problem, _ := describeProbeFailure(p)
 		outcome = "since " + p.FailingSince.Add(-r.clockSkew).Format(time.RFC3339) + ", the agent " + problem

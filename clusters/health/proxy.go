@@ -12,12 +12,15 @@ import (
 // checkProxies checks that the proxies of a workload use istiod's configuration.
 func (e *checks) checkProxies(w *workload, f *intent.WorkloadFacts) {
 	if i := slices.IndexFunc(f.ProxyReleases, cannotReport); i >= 0 && e.record.ReportsFailedCalls() {
-		e.add(response.LevelWarning, checkRelease, w, "Use releases of Meshwright and Istio that are tested together: see `meshwright help tasks/upgrade-istio#tested-releases`.",
-			"Proxies of the pods with the label %s run Istio %s, so they don't report failed calls.", describePods(w.Workload), f.ProxyReleases[i])
+		e.add(response.LevelWarning, checkRelease, w,
+			"Use releases of Meshwright and Istio that are tested together: see `meshwright help tasks/upgrade-istio#tested-releases`.",
+			"Proxies of the pods with the label %s run Istio %s, so they don't report failed calls.",
+			describePods(w.Workload), f.ProxyReleases[i])
 	}
 	for _, p := range f.Proxies {
 		pod := w.Namespace + "/" + p.Pod
-		readLog := fmt.Sprintf("Check that the pod can reach port 15012 of istiod, and read `kubectl -n %s logs %s -c istio-proxy`.", w.Namespace, p.Pod)
+		readLog := fmt.Sprintf("Check that the pod can reach port 15012 of istiod, and read `kubectl -n %s logs %s -c istio-proxy`.",
+			w.Namespace, p.Pod)
 		if all(f.Pods, func(p intent.PodFacts) bool { return p.DataPlane == v1.Ambient }) { // all projects share the ztunnel
 			pod = p.Pod
 			p.Message = "see the ztunnel's log."
@@ -25,16 +28,23 @@ func (e *checks) checkProxies(w *workload, f *intent.WorkloadFacts) {
 		}
 		switch p.State {
 		case intent.ProxyPending:
-			e.add(response.LevelProgressing, checkProxySync, w, "", "Proxies of the pods with the label %s have not acknowledged the latest change yet.", describePods(w.Workload))
+			e.add(response.LevelProgressing, checkProxySync, w, "",
+				"Proxies of the pods with the label %s have not acknowledged the latest change yet.",
+				describePods(w.Workload))
 		case intent.ProxyAbsent:
-			e.add(response.LevelError, checkProxySync, w, readLog, "The proxy in pod %s is not connected to istiod, so it receives no updates.", pod)
+			e.add(response.LevelError, checkProxySync, w, readLog,
+				"The proxy in pod %s is not connected to istiod, so it receives no updates.",
+				pod)
 		case intent.ProxyRejecting:
-			e.add(response.LevelError, checkProxyRejection, w, "Correct or delete the object that causes the error.", "The proxy in pod %s rejects its configuration: %s", pod, p.Message)
+			e.add(response.LevelError, checkProxyRejection, w, "Correct or delete the object that causes the error.",
+				"The proxy in pod %s rejects its configuration: %s", pod, p.Message)
 		case intent.ProxyOldRoot:
 			e.add(response.LevelError, checkProxyRoot, w, "Restart the pods that started before the root CA was replaced.",
 				"Pod %s has a certificate from a previous root CA, so its connections with newer pods fail.", pod)
 		default: // stale, or an unknown state
-			e.add(response.LevelError, checkProxySync, w, readLog, "The proxy in pod %s is not acknowledging istiod's updates, so its configuration may be stale.", pod)
+			e.add(response.LevelError, checkProxySync, w, readLog,
+				"The proxy in pod %s is not acknowledging istiod's updates, so its configuration may be stale.",
+				pod)
 		}
 	}
 }
@@ -56,7 +66,8 @@ func (e *checks) checkAmbientProxies(w *workload, f *intent.WorkloadFacts, plane
 	add(f.Ztunnel, checkZtunnel, "Check the ztunnel DaemonSet, and the events and logs of its pods.",
 		"Pods with the label %s run on a Kubernetes node that has no ready ztunnel, so their calls fail.", describePods(w.Workload))
 	if plane.HasZtunnel() { // sidecars bypass a waypoint
-		add(f.Waypoint, checkWaypoint, fmt.Sprintf("Check the waypoint's Deployment and pods, which `kubectl -n %s get deployments,pods -l gateway.istio.io/managed` lists.", w.Namespace),
+		add(f.Waypoint, checkWaypoint, fmt.Sprintf("Check the waypoint's Deployment and pods, which `kubectl -n %s get deployments,pods -l gateway.istio.io/managed` lists.",
+			w.Namespace),
 			"The waypoint of Service %s/%s has no ready pod, so calls from ambient pods fail.", w.Namespace, w.Service)
 	}
 }

@@ -125,7 +125,11 @@ func (r *Report) condition(includes func(*finding) bool) response.Condition {
 	case r.facts == nil:
 		return response.Condition{State: response.StateUnknown, Reason: checkFacts.name, Message: "no agent is reporting for the cluster"}
 	case !r.isCurrent:
-		return response.Condition{State: response.StateUnknown, Reason: checkFacts.name, Message: "the agent's last report may be out of date"}
+		return response.Condition{
+			State:   response.StateUnknown,
+			Reason:  checkFacts.name,
+			Message: "the agent's last report may be out of date",
+		}
 	}
 
 	out := response.Condition{State: response.StateHealthy}
@@ -221,7 +225,9 @@ func (f *finding) setMessage(format string, args ...any) {
 func (f *finding) visibleSubject(cluster intent.Path, canSee func(intent.Path) bool) intent.Path {
 	subjects := []intent.Path{""} // Envoy's error at a shared gateway may quote the routes of any project
 	if f.isAboutApp() {
-		subjects = slices.DeleteFunc(slices.Concat(f.intents...), func(p intent.Path) bool { return p.Project() != f.workload.group.Project() })
+		subjects = slices.DeleteFunc(slices.Concat(f.intents...), func(p intent.Path) bool {
+			return p.Project() != f.workload.group.Project()
+		})
 		subjects = append(subjects, f.workload.group)
 	} else if f.check != checkProxyRejection {
 		return cluster

@@ -31,7 +31,9 @@ func trustOf(f *intent.ClusterFacts) (t trust, isKnown bool) {
 func (t trust) allowsMutualTLS(peer trust) bool { return t.accepts(peer) && peer.accepts(t) }
 
 func (t trust) accepts(peer trust) bool {
-	return slices.ContainsFunc(peer.roots, func(root string) bool { return slices.Contains(t.roots, root) || slices.Contains(t.others, root) })
+	return slices.ContainsFunc(peer.roots, func(root string) bool {
+		return slices.Contains(t.roots, root) || slices.Contains(t.others, root)
+	})
 }
 
 // A trustGroup represents the clusters that have the same roots. The roots are empty if they are unknown or
@@ -108,7 +110,8 @@ func differentRoots(own trust, peer intent.Path) *finding {
 		level: response.LevelError, check: checkRootCA,
 		fix: "In the cluster that differs, put a CA signed by the fleet's root into the cacerts Secret. Then restart that cluster's istiod and pods.",
 	}
-	f.setMessage("This cluster's root CA (fingerprint %.16s) differs from the root CA of %s, so calls between them fail with 503.", own.roots[0], peerCluster(peer))
+	f.setMessage("This cluster's root CA (fingerprint %.16s) differs from the root CA of %s, so calls between them fail with 503.",
+		own.roots[0], peerCluster(peer))
 	return f
 }
 
@@ -141,19 +144,23 @@ func (e *checks) checkCARenewal(version string, now time.Time) {
 	switch ca := e.facts.MeshCA; {
 	case e.record.MeshCA != v1.CAFromHub:
 	case version == "":
-		e.add(response.LevelWarning, checkMeshCA, nil, "Restore a backup of the hub, or run `meshwright admin ca init`.", "The hub has no issuing CA, so it can't renew the mesh CA.")
+		e.add(response.LevelWarning, checkMeshCA, nil, "Restore a backup of the hub, or run `meshwright admin ca init`.",
+			"The hub has no issuing CA, so it can't renew the mesh CA.")
 	case ca != nil && ca.HasWrongClock:
-		f := e.add(response.LevelError, checkClock, nil, "Correct the time on the cluster's nodes.", "The agent keeps the old mesh CA, because the new one is not valid by the cluster's clock.")
+		f := e.add(response.LevelError, checkClock, nil, "Correct the time on the cluster's nodes.",
+			"The agent keeps the old mesh CA, because the new one is not valid by the cluster's clock.")
 		f.intents = [][]intent.Path{} // no change has caused it, so it holds up no rollout
 	case ca != nil && ca.Message != "":
-		e.add(response.LevelWarning, checkMeshCA, nil, "See `meshwright help tasks/mesh-ca`.", "The agent can't install or renew the mesh CA: %s.", ca.Message)
+		e.add(response.LevelWarning, checkMeshCA, nil, "See `meshwright help tasks/mesh-ca`.",
+			"The agent can't install or renew the mesh CA: %s.", ca.Message)
 	case ca == nil || ca.Version != version:
 		e.add(response.LevelProgressing, checkMeshCA, nil, "", "The agent has not installed the latest mesh CA yet.")
 	case e.facts.UsesMeshCA():
 	case now.Sub(ca.IssuedAt) < caReloadTime:
 		e.add(response.LevelProgressing, checkMeshCA, nil, "", "istiod has not loaded the latest mesh CA yet.")
 	default:
-		e.add(response.LevelWarning, checkMeshCA, nil, "Check the cluster's clock, and that istiod has ISTIO_MULTIROOT_MESH=true. Then restart istiod.",
+		e.add(response.LevelWarning, checkMeshCA, nil,
+			"Check the cluster's clock, and that istiod has ISTIO_MULTIROOT_MESH=true. Then restart istiod.",
 			"istiod is not using the mesh CA in the cacerts Secret.")
 	}
 }

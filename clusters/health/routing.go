@@ -69,7 +69,11 @@ func (e *checks) compareRouting(k *intent.KubernetesFacts) bool {
 		return true
 	}
 
-	r := routingChecks{e, &routingTable{objects: k.Routing, rootNamespace: plan.RootNamespace(e.record)}, e.cache.state.ForCluster(e.cluster)}
+	r := routingChecks{
+		e,
+		&routingTable{objects: k.Routing, rootNamespace: plan.RootNamespace(e.record)},
+		e.cache.state.ForCluster(e.cluster),
+	}
 	for _, c := range e.needs.declaredCallees(r.intents) {
 		r.checkCallers(c)
 		if c.server != nil {
@@ -176,7 +180,8 @@ func (r routingChecks) findVirtualServices(from intent.Workload, name hostName) 
 		switch {
 		case o.IsManaged:
 		case i == 0 && slices.ContainsFunc(found, isManaged):
-			p := newProblem(o, name.calls, response.LevelError, keepOne, "replaces Meshwright's routes for the calls from %s to %s.", callersPlaceholder, name.host)
+			p := newProblem(o, name.calls, response.LevelError, keepOne, "replaces Meshwright's routes for the calls from %s to %s.",
+				callersPlaceholder, name.host)
 			p.verdict = response.VerdictUnknown
 			out = append(out, p)
 		case !o.HasPolicy:
@@ -219,9 +224,11 @@ func (r routingChecks) findDestinationRules(c *callee, from intent.Workload, nam
 			if len(plainPorts) == len(c.ports) && c.server != nil {
 				verdict = response.VerdictRefused
 			}
-			add(o, response.LevelError, verdict, "Remove the tls settings from the rule.", "turns off Istio's mutual TLS, so the calls from %s to %s fail.")
+			add(o, response.LevelError, verdict, "Remove the tls settings from the rule.",
+				"turns off Istio's mutual TLS, so the calls from %s to %s fail.")
 		case o == first(used) && own != nil && !usesOwn && own.HasSubsets && r.hasRoutes(c):
-			add(o, response.LevelError, response.VerdictUnknown, sameExportTo, "replaces Meshwright's subsets, so the calls from %s to %s fail if a route refers to one.")
+			add(o, response.LevelError, response.VerdictUnknown, sameExportTo,
+				"replaces Meshwright's subsets, so the calls from %s to %s fail if a route refers to one.")
 		case own != nil && own.HasPolicy && (o == policy || policy == nil && o == first(used)):
 			verdict := response.Verdict("")
 			if c.server == nil { // the generated policy has the server name that the gateways route by
@@ -229,14 +236,17 @@ func (r routingChecks) findDestinationRules(c *callee, from intent.Workload, nam
 			}
 			add(o, response.LevelError, verdict, keepOne, "replaces Meshwright's traffic policy for the calls from %s to %s.")
 		case usesOwn && !isUsed && o.HasSubsets && slices.Contains(o.Hosts, name.host):
-			add(o, response.LevelUnknown, response.VerdictUnknown, sameExportTo, "is replaced by Meshwright's rule, so the calls from %s to %s fail if a route refers to its subsets.")
+			add(o, response.LevelUnknown, response.VerdictUnknown, sameExportTo,
+				"is replaced by Meshwright's rule, so the calls from %s to %s fail if a route refers to its subsets.")
 		case !o.HasPolicy:
 		case o == policy && slices.Contains(o.Hosts, name.host):
 			add(o, response.LevelInfo, "", "", "sets the traffic policy for the calls from %s to %s.")
 		case usesOwn && !isUsed && slices.Contains(o.Hosts, name.host) && policy == nil:
-			add(o, response.LevelWarning, "", sameExportTo, "has no effect on the calls from %s to %s, because Meshwright's rule takes precedence.")
+			add(o, response.LevelWarning, "", sameExportTo,
+				"has no effect on the calls from %s to %s, because Meshwright's rule takes precedence.")
 		case usesOwn && o != policy && (policy == nil || policy.IsManaged):
-			add(o, shadowedLevel(o, name.host), "", keepOne, "has no effect on the calls from %s to %s, because Meshwright's rule takes precedence.")
+			add(o, shadowedLevel(o, name.host), "", keepOne,
+				"has no effect on the calls from %s to %s, because Meshwright's rule takes precedence.")
 		}
 	}
 
@@ -263,8 +273,9 @@ func (r routingChecks) findAutoMTLSObstacle(c *callee, name hostName) []routingP
 	}
 	return []routingProblem{{
 		routeEffect: routeEffect{calls: name.calls, verdict: response.VerdictRefused}, level: response.LevelError, check: checkAutoMTLS,
-		message: fmt.Sprintf("The calls from %s to %s don't use mutual TLS and are refused, because %s.", callersPlaceholder, name.host, setting),
-		fix:     "Change that setting, or set management.tlsType to MUTUAL in the service's document.",
+		message: fmt.Sprintf("The calls from %s to %s don't use mutual TLS and are refused, because %s.",
+			callersPlaceholder, name.host, setting),
+		fix: "Change that setting, or set management.tlsType to MUTUAL in the service's document.",
 	}}
 }
 
@@ -298,7 +309,8 @@ func (r routingChecks) findBypassed(c *callee) (out []routingProblem) {
 			remedies = append(remedies, "run the service in its callers' clusters")
 		}
 		if calls != 0 {
-			fix := fmt.Sprintf("Move its settings to the service's %s, which apply to all callers. To keep the object instead, %s. See `meshwright help tasks/canary`.", field, strings.Join(remedies, ", and "))
+			fix := fmt.Sprintf("Move its settings to the service's %s, which apply to all callers. To keep the object instead, %s. See `meshwright help tasks/canary`.",
+				field, strings.Join(remedies, ", and "))
 			out = append(out, newProblem(o, calls, response.LevelWarning, fix, "is bypassed by %s.", strings.Join(bypassing, ", and by ")))
 		}
 	}
@@ -316,7 +328,8 @@ func (r routingChecks) findAtEastWestGateway(c *callee) []routingProblem {
 		return nil
 	}
 	p := newProblem(used[0], fromOtherClusters, response.LevelError, sameExportTo,
-		"replaces Meshwright's rule for %s at the east-west gateway, so all calls from %s in other clusters fail.", c.kubernetesName, listCallers(c.remoteCallers))
+		"replaces Meshwright's rule for %s at the east-west gateway, so all calls from %s in other clusters fail.",
+		c.kubernetesName, listCallers(c.remoteCallers))
 	p.verdict = response.VerdictRefused
 	return []routingProblem{p}
 }
@@ -337,7 +350,8 @@ func (r routingChecks) findWildcardGateways(c *callee) (out []routingProblem) {
 	const fix = "Delete the Gateway, or replace its wildcard with the hosts that Meshwright does not expose."
 	for _, o := range r.table.find("Gateway", overlaps) {
 		p := newProblem(o, fromOtherClusters, response.LevelError, fix,
-			"also exposes %s, so the east-west gateway rejects its listener. After the gateway's next restart, all calls from other clusters fail.", host)
+			"also exposes %s, so the east-west gateway rejects its listener. After the gateway's next restart, all calls from other clusters fail.",
+			host)
 		p.verdict = response.VerdictUnknown // the gateway keeps its previous listener while it runs
 		out = append(out, p)
 	}
@@ -363,13 +377,17 @@ func (r routingChecks) findAtIngressGateways(c *callee) (out []routingProblem) {
 		}) {
 			switch {
 			case isExposed:
-				out = append(out, newProblem(o, fromGateway, response.LevelWarning, "To publish only its routes, remove externalSupport, and add "+addClient,
-					"routes calls from outside the mesh to %s, but externalSupport publishes the service regardless of those routes.", c.kubernetesName))
+				out = append(out, newProblem(o, fromGateway, response.LevelWarning,
+					"To publish only its routes, remove externalSupport, and add "+addClient,
+					"routes calls from outside the mesh to %s, but externalSupport publishes the service regardless of those routes.",
+					c.kubernetesName))
 			case !isAdmitted:
-				out = append(out, newProblem(o, fromGateway, response.LevelWarning, "If the service should be reachable through those routes, add "+addClient,
+				out = append(out, newProblem(o, fromGateway, response.LevelWarning,
+					"If the service should be reachable through those routes, add "+addClient,
 					"routes calls from gateway %s to %s, which refuses them.", g.Name, c.kubernetesName))
 			case r.hasRoutes(c):
-				out = append(out, newProblem(o, fromGateway, response.LevelWarning, "Repeat the rules that outside callers need in the VirtualService.",
+				out = append(out, newProblem(o, fromGateway, response.LevelWarning,
+					"Repeat the rules that outside callers need in the VirtualService.",
 					"routes calls from gateway %s to %s, so those calls bypass the service's routes.", g.Name, c.kubernetesName))
 			}
 		}
@@ -442,7 +460,12 @@ func (c *examinedCall) selectRouting() {
 			if !isAboutService && (f.workload.Namespace != c.Namespace || f.workload.Selector != c.AppLabel) {
 				continue
 			}
-			e := effect{finding: f, report: r, hops: clientHops, failsAll: f.route.verdict == response.VerdictRefused && c.destination.Alike == 0}
+			e := effect{
+				finding:  f,
+				report:   r,
+				hops:     clientHops,
+				failsAll: f.route.verdict == response.VerdictRefused && c.destination.Alike == 0,
+			}
 			if calls == fromOtherClusters {
 				e.hops = gatewayHops
 			}

@@ -90,7 +90,8 @@ func (v *Evaluator) blameVersion(cluster intent.Path, c *failedCall) string {
 			continue
 		}
 
-		fix := fmt.Sprintf("Route %s sends calls to %s, which has no pods in a serving cluster. %s", version.route, version.labels, versionFix)
+		fix := fmt.Sprintf("Route %s sends calls to %s, which has no pods in a serving cluster. %s",
+			version.route, version.labels, versionFix)
 		if c.client.group.Project() != c.service.Project() { // the client's owners may not read the routes
 			fix = "The service routes calls to a version that has no pods in a serving cluster. Tell the service's owners."
 		}
@@ -121,7 +122,8 @@ func (v *Evaluator) RolloutWarnings(r *intent.RolloutSpec) (out []warning.Warnin
 		service := v.state.Get(p)
 		for _, version := range routedVersions(v.state, p) {
 			if lacking := v.serversWithout(version, podsOfService(v.state, service), v.state.ServerClusters(service)); len(lacking) > 0 {
-				message := fmt.Sprintf("route %s sends calls to %s, which has no pods on %s", version.route, version.labels, v.nameClusters(lacking))
+				message := fmt.Sprintf("route %s sends calls to %s, which has no pods on %s",
+					version.route, version.labels, v.nameClusters(lacking))
 				out = append(out, warning.About(warning.VersionWithoutPods, p, message))
 			}
 		}

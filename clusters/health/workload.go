@@ -42,12 +42,15 @@ func (e *checks) checkWorkload(w *workload, f *intent.WorkloadFacts, plane v1.Da
 	switch {
 	case hasOtherPods: // the other pods may serve the calls
 	case f.StalledController != "":
-		e.add(unreadyLevel(f), checkPods, w, fmt.Sprintf("Read the events in `kubectl -n %s describe %s`. Pod Security, a quota or a webhook may be refusing the pods. For Pod Security, see `meshwright help tasks/platforms#run-sidecars-under-pod-security`.", w.Namespace, f.StalledController),
+		e.add(unreadyLevel(f), checkPods, w, fmt.Sprintf("Read the events in `kubectl -n %s describe %s`. Pod Security, a quota or a webhook may be refusing the pods. For Pod Security, see `meshwright help tasks/platforms#run-sidecars-under-pod-security`.",
+			w.Namespace, f.StalledController),
 			"No pod has the label %s, because %s has not been able to create one.", describePods(w.Workload), f.StalledController).isTotal = !f.IsStarting
 	case len(f.Pods) == 0: // a CronJob between runs, or a Deployment that is scaled to zero
-		e.add(response.LevelInfo, checkPods, w, "If the app should be running, check its labels and its placement.", "No pod has the label %s.", describePods(w.Workload)).isTotal = true
+		e.add(response.LevelInfo, checkPods, w, "If the app should be running, check its labels and its placement.",
+			"No pod has the label %s.", describePods(w.Workload)).isTotal = true
 	case isService && !f.HasReadyPod:
-		e.add(unreadyLevel(f), checkPods, w, "Check the pods' events and logs.", "No pod with the label %s is ready.", describePods(w.Workload)).isTotal = !f.IsStarting
+		e.add(unreadyLevel(f), checkPods, w, "Check the pods' events and logs.", "No pod with the label %s is ready.",
+			describePods(w.Workload)).isTotal = !f.IsStarting
 	}
 
 	if w.isInMesh {
@@ -82,16 +85,22 @@ func (e *checks) checkInjection(w *workload, pods []intent.PodFacts, plane v1.Da
 	needsLabel := len(pods) == 0 || slices.ContainsFunc(pods, func(p intent.PodFacts) bool { return !p.HasInjectionLabel })
 	switch {
 	case hasWrongPlane && plane == v1.Ambient:
-		e.add(response.LevelError, checkInjection, w, "Set the label istio.io/dataplane-mode=ambient and remove any sidecar, or correct dataPlane.",
-			"Pods with the label %s are not in ambient mode, so the generated policies don't work for them.", describePods(w.Workload)).isTotal = isOutside
+		e.add(response.LevelError, checkInjection, w,
+			"Set the label istio.io/dataplane-mode=ambient and remove any sidecar, or correct dataPlane.",
+			"Pods with the label %s are not in ambient mode, so the generated policies don't work for them.",
+			describePods(w.Workload)).isTotal = isOutside
 	case hasWrongPlane:
 		fix := "Restart the pods, and check that none of their labels disables injection."
 		if !injects {
 			fix = e.injectionFix(w.Namespace) + " Then restart the pods."
 		}
-		e.add(response.LevelError, checkInjection, w, fix, "Pods with the label %s have no sidecar, so they don't enforce policies and can't reach other clusters.", describePods(w.Workload)).isTotal = isOutside
+		e.add(response.LevelError, checkInjection, w, fix,
+			"Pods with the label %s have no sidecar, so they don't enforce policies and can't reach other clusters.",
+			describePods(w.Workload)).isTotal = isOutside
 	case plane == v1.Sidecar && !injects && needsLabel:
-		e.add(response.LevelWarning, checkInjection, w, e.injectionFix(w.Namespace), "Namespace %s is not labeled for sidecar injection, so new pods will not have a sidecar.", w.Namespace)
+		e.add(response.LevelWarning, checkInjection, w, e.injectionFix(w.Namespace),
+			"Namespace %s is not labeled for sidecar injection, so new pods will not have a sidecar.",
+			w.Namespace)
 	}
 	lacksCapture := func(p intent.PodFacts) bool { return p.DataPlane == v1.Sidecar && !p.DNSCapture }
 	isOff := slices.ContainsFunc(e.facts.Meshes, func(m intent.MeshFacts) bool { return !m.DNSCapture }) // reported by a separate finding
@@ -111,8 +120,10 @@ func (e *checks) checkHBONE(w *workload, pods []intent.PodFacts, plane v1.DataPl
 	hasAmbientClient := slices.ContainsFunc(e.apps, func(a placedApp) bool {
 		return a.dataPlane.HasZtunnel() && a.called[[2]string{w.Namespace, w.Service}] != ""
 	})
-	f := e.add(errorIf(hasAmbientClient), checkHBONE, w, "Install Istio's ambient mode if it is missing, and then restart the pods with their sidecars.",
-		"The sidecars of pods with the label %s don't accept HBONE, so ambient pods and waypoints can't call them with mutual TLS.", describePods(w.Workload))
+	f := e.add(errorIf(hasAmbientClient), checkHBONE, w,
+		"Install Istio's ambient mode if it is missing, and then restart the pods with their sidecars.",
+		"The sidecars of pods with the label %s don't accept HBONE, so ambient pods and waypoints can't call them with mutual TLS.",
+		describePods(w.Workload))
 	f.isTotal = w.isEnforced && all(pods, lacksHBONE)
 }
 
@@ -144,7 +155,8 @@ func (e *checks) checkAccounts(w *workload, pods []intent.PodFacts) {
 		effect = "they have the permissions of the wrong service account"
 	}
 	f := e.add(level, checkServiceAccount, w, "Set serviceAccountName in the pods, or correct "+source+".",
-		"Pods with the label %s run as service account %s, but the intent specifies %s, so %s.", describePods(w.Workload), pods[i].ServiceAccount, w.account, effect)
+		"Pods with the label %s run as service account %s, but the intent specifies %s, so %s.",
+		describePods(w.Workload), pods[i].ServiceAccount, w.account, effect)
 	f.isTotal = all(pods, func(p intent.PodFacts) bool { return p.ServiceAccount != w.account })
 }
 
@@ -153,7 +165,8 @@ func (e *checks) checkService(w *workload, f *intent.WorkloadFacts) {
 	s := f.Service
 	name := w.Namespace + "/" + w.Service
 	if s == nil { // if there are no pods, the app may simply not be deployed yet
-		e.add(errorIf(len(f.Pods) > 0), checkService, w, "Create the Service, or correct serviceName.", "Service %s does not exist.", name).isTotal = true
+		e.add(errorIf(len(f.Pods) > 0), checkService, w, "Create the Service, or correct serviceName.",
+			"Service %s does not exist.", name).isTotal = true
 		if len(f.Pods) == 0 {
 			e.undeployed = append(e.undeployed, w)
 		}
@@ -171,7 +184,8 @@ func (e *checks) checkService(w *workload, f *intent.WorkloadFacts) {
 		switch {
 		case want.Protocol == "UDP": // Istio doesn't proxy UDP
 		case i < 0:
-			e.add(response.LevelError, checkService, w, "Add the port to the Service, or correct the intent.", "Service %s has no port %d.", name, want.Port).isTotal = true
+			e.add(response.LevelError, checkService, w, "Add the port to the Service, or correct the intent.",
+				"Service %s has no port %d.", name, want.Port).isTotal = true
 		default:
 			e.checkPort(w, name, want, s.Ports[i])
 		}
@@ -205,10 +219,14 @@ func (e *checks) checkClosedPorts(w *workload, service string, ports []intent.Po
 					fix = fmt.Sprintf("Remove %d from openPorts, unless the pods also listen on that port.", p.Port)
 				}
 				e.add(errorIf(isClosed), checkClosedPort, w, fix,
-					"openPorts lists %d, but it takes pod ports, and port %d of Service %s targets pod port %d, so the entry doesn't open that port.", p.Port, p.Port, service, target).port = p.Port
+					"openPorts lists %d, but it takes pod ports, and port %d of Service %s targets pod port %d, so the entry doesn't open that port.",
+					p.Port, p.Port, service, target).port = p.Port
 			case isClosed:
-				e.add(response.LevelWarning, checkClosedPort, w, fmt.Sprintf("If the port is in use, add it to the intent's ports, or add %d to openPorts to let anyone call it.", target),
-					"Port %d of Service %s targets pod port %d, which no intent lists, so callers such as the API server or Prometheus are refused.", p.Port, service, target).port = p.Port
+				e.add(response.LevelWarning, checkClosedPort, w,
+					fmt.Sprintf("If the port is in use, add it to the intent's ports, or add %d to openPorts to let anyone call it.",
+						target),
+					"Port %d of Service %s targets pod port %d, which no intent lists, so callers such as the API server or Prometheus are refused.",
+					p.Port, service, target).port = p.Port
 			}
 		}
 	}
@@ -236,9 +254,12 @@ func (e *checks) checkLabels(w *workload, service string, f *intent.WorkloadFact
 	const correctSelector = "Correct the app's labels, or the Service's selector."
 	switch s := f.Service; {
 	case s.HasOtherPods:
-		e.add(response.LevelError, checkLabels, w, correctSelector, "Service %s selects pods without the label %s, which the policies don't protect.", service, w.Selector)
+		e.add(response.LevelError, checkLabels, w, correctSelector,
+			"Service %s selects pods without the label %s, which the policies don't protect.",
+			service, w.Selector)
 	case s.MissesPods && s.HasUnselectedPods:
-		e.add(response.LevelError, checkService, w, correctSelector, "Service %s selects none of the pods with the label %s.", service, w.Selector).isTotal = true
+		e.add(response.LevelError, checkService, w, correctSelector, "Service %s selects none of the pods with the label %s.",
+			service, w.Selector).isTotal = true
 	case s.MissesPods: // such as a Service for a database's read replicas while only the primary exists
 		e.add(response.LevelInfo, checkPods, w, "", "Service %s selects no pods.", service).isTotal = true
 	case s.HasUnselectedPods: // this is normal for a blue-green deployment
@@ -264,25 +285,32 @@ func (e *checks) checkPort(w *workload, service string, want v1.ServicePort, got
 	switch i := slices.IndexFunc(got.TargetPorts, func(port int) bool { return port != want.PodPort() }); {
 	case i < 0:
 	case got.TargetPorts[i] == 0:
-		e.add(response.LevelError, checkTargetPort, w, "Name the port in the pods' containers.", "Port %d of Service %s targets a named port that its pods don't have.", want.Port, service)
+		e.add(response.LevelError, checkTargetPort, w, "Name the port in the pods' containers.",
+			"Port %d of Service %s targets a named port that its pods don't have.",
+			want.Port, service)
 	case want.TargetPort == 0:
 		e.add(response.LevelWarning, checkTargetPort, w, correctTarget,
-			"Port %d of Service %s targets pod port %d, but the intent has no targetPort, so a policy for that port refuses its callers.", want.Port, service, got.TargetPorts[i])
+			"Port %d of Service %s targets pod port %d, but the intent has no targetPort, so a policy for that port refuses its callers.",
+			want.Port, service, got.TargetPorts[i])
 	default:
 		e.add(response.LevelError, checkTargetPort, w, correctTarget,
-			"Port %d of Service %s targets pod port %d, but the intent specifies %d, so policies use the wrong port.", want.Port, service, got.TargetPorts[i], want.TargetPort)
+			"Port %d of Service %s targets pod port %d, but the intent specifies %d, so policies use the wrong port.",
+			want.Port, service, got.TargetPorts[i], want.TargetPort)
 	}
 	if !w.isInMesh {
 		return
 	}
 	if got.BypassesProxy {
-		e.add(response.LevelError, checkInjection, w, "Remove the port from the pods' traffic.sidecar.istio.io annotations, or list it in openPorts instead.",
+		e.add(response.LevelError, checkInjection, w,
+			"Remove the port from the pods' traffic.sidecar.istio.io annotations, or list it in openPorts instead.",
 			"Calls to port %d of Service %s bypass the sidecar, so no policy protects that port.", want.Port, service)
 	}
 
 	if w.isHeadless && w.isStrict && got.Protocol.IsHTTP() {
-		e.add(response.LevelInfo, checkPodAddress, w, "If an app calls the pods by IP address, set appProtocol: tcp for the port, and protocol: TCP in the intent.",
-			"Port %d of the headless Service %s is declared as %s, so sidecars use mutual TLS only for calls by name, and calls to a pod's IP address are refused.", want.Port, service, got.Protocol)
+		e.add(response.LevelInfo, checkPodAddress, w,
+			"If an app calls the pods by IP address, set appProtocol: tcp for the port, and protocol: TCP in the intent.",
+			"Port %d of the headless Service %s is declared as %s, so sidecars use mutual TLS only for calls by name, and calls to a pod's IP address are refused.",
+			want.Port, service, got.Protocol)
 	}
 
 	needsHTTP2 := want.Protocol == "GRPC" || want.Protocol == "HTTP2"
@@ -293,9 +321,13 @@ func (e *checks) checkPort(w *workload, service string, want v1.ServicePort, got
 	fix := "Name the port " + v1.PortName(want.Protocol, want.Port) + ", or set its appProtocol."
 	if got.Protocol == "" {
 		e.add(response.LevelWarning, checkPortName, w, fix,
-			"Port %d of Service %s declares no protocol, so Istio detects it automatically, which stalls server-first protocols.", want.Port, service)
+			"Port %d of Service %s declares no protocol, so Istio detects it automatically, which stalls server-first protocols.",
+			want.Port, service)
 	} else {
 		// A proxy that forwards TCP also forwards HTTP.
-		e.add(errorIf(want.Protocol != "TCP"), checkPortName, w, fix+" If the port really uses "+string(got.Protocol)+", set that protocol in the intent.", "Istio treats port %d of Service %s as %s, but the intent specifies %s.", want.Port, service, got.Protocol, want.Protocol)
+		e.add(errorIf(want.Protocol != "TCP"), checkPortName, w,
+			fix+" If the port really uses "+string(got.Protocol)+", set that protocol in the intent.",
+			"Istio treats port %d of Service %s as %s, but the intent specifies %s.",
+			want.Port, service, got.Protocol, want.Protocol)
 	}
 }

@@ -46,7 +46,10 @@ func (generator) Generate(_ context.Context, request *generatorpb.GenerateReques
 		if err != nil {
 			return nil, err
 		}
-		response.Objects = append(response.Objects, &generatorpb.GeneratedObject{Manifest: string(manifest), Intents: []string{intent.Path}})
+		response.Objects = append(response.Objects, &generatorpb.GeneratedObject{
+			Manifest: string(manifest),
+			Intents:  []string{intent.Path},
+		})
 	}
 	return response, nil
 }

@@ -85,8 +85,10 @@ func (o *controllerOptions) flags() *pflag.FlagSet {
 	flags.StringVar(&c.Server, "server", "", "The `URL` of the hub's REST API. Tokens are sent nowhere else.")
 	flags.StringVar(&c.CAFile, "ca-file", "", "PEM `file` with the CAs that verify the hub. Defaults to the system's CAs.")
 	flags.StringVar(&c.Audience, "audience", c.Audience, "The `audience` of the tokens. It must be the hub's --oidc-audience.")
-	flags.DurationVar(&c.Interval, "interval", c.Interval, "The `time` between two checks of an IntentSet for drift and health, and between two attempts to apply a rejected one.")
-	flags.StringVar(&o.kubeconfig, "kubeconfig", "", "The kubeconfig `file` for the cluster's API server. Defaults to the pod's service account.")
+	flags.DurationVar(&c.Interval, "interval", c.Interval,
+		"The `time` between two checks of an IntentSet for drift and health, and between two attempts to apply a rejected one.")
+	flags.StringVar(&o.kubeconfig, "kubeconfig", "",
+		"The kubeconfig `file` for the cluster's API server. Defaults to the pod's service account.")
 	flags.StringVar(&c.HTTPAddr, "http-addr", c.HTTPAddr, "The `address` on which to serve /healthz and /metrics.")
 	flags.StringSliceVar(&c.Insecure, "insecure", nil, controller.Risks.Usage())
 	flags.StringVar(&o.logLevel, "log-level", o.logLevel, "The lowest `level` to log: debug, info, warn or error.")

@@ -103,27 +103,39 @@ func (o *agentOptions) flags() *pflag.FlagSet {
 	list := func(value *[]string, name, usage string) { flags.StringSliceVar(value, name, *value, usage) }
 
 	list(&c.Hubs, "hub", "Comma-separated `addresses` of the hub: each node's --xds-tls-addr, or a TCP proxy in front of the nodes.")
-	text(&c.Token, "join-token", "The join `token` that is exchanged for the first certificate. Other users of this machine can read command lines, so prefer the environment variable or --join-token-file.")
-	text(&c.TokenFile, "join-token-file", "The `file` that contains the join token. The agent joins again when the file contains a new token.")
+	text(&c.Token, "join-token",
+		"The join `token` that is exchanged for the first certificate. Other users of this machine can read command lines, so prefer the environment variable or --join-token-file.")
+	text(&c.TokenFile, "join-token-file",
+		"The `file` that contains the join token. The agent joins again when the file contains a new token.")
 	text(&c.DataDir, "data-dir", "The `directory` that stores the certificate and the last configuration.")
-	text(&c.StateSecret, "state-secret", "The `name` of a Secret in the agent's namespace that stores the certificate and the last configuration, instead of --data-dir.")
-	text(&o.kubeconfig, "kubeconfig", "The kubeconfig `file` for the cluster's API server. Defaults to the pod's service account. Without either, the agent only relays configuration to istiod.")
-	flags.BoolVar(&c.RelayOnly, "relay-only", false, "Only relay configuration to istiod. Don't apply objects to the API server or collect facts from it.")
-	list(&c.SecretNamespaces, "secret-namespaces", "Comma-separated `namespaces` in which the agent applies Secrets. Defaults to all namespaces.")
-	flags.BoolVar(&c.ForceConflicts, "force-conflicts", false, "Overwrite fields that other tools manage, even in objects that the agent did not create.")
+	text(&c.StateSecret, "state-secret",
+		"The `name` of a Secret in the agent's namespace that stores the certificate and the last configuration, instead of --data-dir.")
+	text(&o.kubeconfig, "kubeconfig",
+		"The kubeconfig `file` for the cluster's API server. Defaults to the pod's service account. Without either, the agent only relays configuration to istiod.")
+	flags.BoolVar(&c.RelayOnly, "relay-only", false,
+		"Only relay configuration to istiod. Don't apply objects to the API server or collect facts from it.")
+	list(&c.SecretNamespaces, "secret-namespaces",
+		"Comma-separated `namespaces` in which the agent applies Secrets. Defaults to all namespaces.")
+	flags.BoolVar(&c.ForceConflicts, "force-conflicts", false,
+		"Overwrite fields that other tools manage, even in objects that the agent did not create.")
 
 	list(&c.XDSAddrs, "xds-addr", "Comma-separated `addresses` on which to serve xDS to istiods without TLS.")
 	text(&c.XDSTLSAddr, "xds-tls-addr", "The `address` on which to serve xDS to istiods over TLS. Requires --xds-cert.")
 	text(&c.XDSCert, "xds-cert", "PEM `file` with the certificate for --xds-tls-addr. It is reloaded when it changes.")
 	text(&c.XDSKey, "xds-key", "PEM `file` with the private key for --xds-cert.")
 	text(&c.HTTPAddr, "http-addr", "The `address` on which to serve /healthz, /readyz, /status and /metrics.")
-	text(&c.FailedCallsAddr, "failed-calls-addr", "The `address` on which to receive the proxies' reports of failed calls, without TLS. Requires access to the API server. By default, the agent receives no reports.")
+	text(&c.FailedCallsAddr, "failed-calls-addr",
+		"The `address` on which to receive the proxies' reports of failed calls, without TLS. Requires access to the API server. By default, the agent receives no reports.")
 	list(&c.Insecure, "insecure", agent.Risks.Usage())
 
-	text(&c.IstiodNamespace, "istiod-namespace", "The `namespace` of istiod's pods. The agent finds them in the API server, and reports which objects they use.")
-	text(&c.IstiodSelector, "istiod-selector", "Comma-separated `labels` that select among the pods with the label app=istiod in --istiod-namespace.")
-	list(&c.Istiods.URLs, "istiod", "Comma-separated `URLs` of the istiods' monitoring ports, such as http://istiod.istio-system:15014. Overrides --istiod-namespace, for an agent that can't watch istiod's pods. The URLs must resolve to every replica, as a headless Service does.")
-	text(&c.Istiods.TokenFile, "istiod-token-file", "The `file` with a service account token, which istiod requires from callers on other hosts.")
+	text(&c.IstiodNamespace, "istiod-namespace",
+		"The `namespace` of istiod's pods. The agent finds them in the API server, and reports which objects they use.")
+	text(&c.IstiodSelector, "istiod-selector",
+		"Comma-separated `labels` that select among the pods with the label app=istiod in --istiod-namespace.")
+	list(&c.Istiods.URLs, "istiod",
+		"Comma-separated `URLs` of the istiods' monitoring ports, such as http://istiod.istio-system:15014. Overrides --istiod-namespace, for an agent that can't watch istiod's pods. The URLs must resolve to every replica, as a headless Service does.")
+	text(&c.Istiods.TokenFile, "istiod-token-file",
+		"The `file` with a service account token, which istiod requires from callers on other hosts.")
 	text(&o.logLevel, "log-level", "The lowest `level` to log: debug, info, warn or error.")
 	cli.AddVariables(flags)
 	return flags

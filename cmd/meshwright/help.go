@@ -31,7 +31,8 @@ func newHelp(conn *cli.Connection) *cobra.Command {
 			case page != "":
 				fmt.Fprint(w, page)
 			default:
-				return cli.Usagef("unknown help topic %q: `meshwright --help` lists the commands, and `meshwright help docs` the pages", topic)
+				return cli.Usagef("unknown help topic %q: `meshwright --help` lists the commands, and `meshwright help docs` the pages",
+					topic)
 			}
 			return nil
 		},

@@ -90,7 +90,8 @@ func newRoot(env cli.Environment, parsed func()) *cobra.Command {
 	admin := admincmd.Command(conn)
 	admin.AddCommand(newRecover(env))
 	root.AddCommand(admin, newServer(env), newAgent(env), newVersion())
-	root.AddCommand(slices.Concat(intentcmd.Commands(conn), clustercmd.Commands(conn, intentcmd.ListClusters(conn)), logincmd.Commands(conn))...)
+	root.AddCommand(slices.Concat(intentcmd.Commands(conn), clustercmd.Commands(conn, intentcmd.ListClusters(conn)),
+		logincmd.Commands(conn))...)
 	cli.Group(root, "Everyday commands:", "apply", "get", "describe", "status", "why", "doctor")
 	cli.Group(root, "Write intents:", "init", "explain", "validate", "diff", "edit", "delete", "export", "graph")
 	cli.Group(root, "Follow and undo changes:", "wait", "rollout", "history", "rollback")

@@ -73,7 +73,8 @@ func recoverNode(config node.Config, yes bool, w io.Writer) error {
 	if !yes {
 		return cli.Usagef("nothing was changed; specify --yes to make this node the only member")
 	}
-	fmt.Fprintf(w, "This node is now the only member of store %s. Start it, and then start the other nodes with empty data directories.\n", r.NewStoreID)
+	fmt.Fprintf(w, "This node is now the only member of store %s. Start it, and then start the other nodes with empty data directories.\n",
+		r.NewStoreID)
 	fmt.Fprintln(w, "Writes that only the lost members had are gone. Repeat any later quarantines, retirements and revocations first.")
 	return nil
 }

@@ -57,7 +57,8 @@ func readChart(name string, image reference) (files []file, err error) {
 			}
 		case name + "/values.yaml":
 			if !bytes.Contains(content, []byte(defaultRepository)) {
-				return fmt.Errorf("values.yaml must contain the line %q, so that it can be replaced with the release's image repository", defaultRepository)
+				return fmt.Errorf("values.yaml must contain the line %q, so that it can be replaced with the release's image repository",
+					defaultRepository)
 			}
 			content = bytes.ReplaceAll(content, []byte(defaultRepository), []byte("repository: "+image.repository))
 		}

@@ -55,7 +55,8 @@ func listDependencies(p *program) ([]dependency, error) {
 	dependencies := []dependency{{path: standardLibrary, version: p.build.GoVersion}}
 	for _, m := range p.build.Deps {
 		if m.Replace != nil {
-			return nil, fmt.Errorf("%s was built with a replace directive for %s, so others cannot reproduce the build: remove the directive from go.mod", p.path, m.Path)
+			return nil, fmt.Errorf("%s was built with a replace directive for %s, so others cannot reproduce the build: remove the directive from go.mod",
+				p.path, m.Path)
 		}
 		dependencies = append(dependencies, dependency{path: m.Path, version: m.Version})
 	}
@@ -82,7 +83,8 @@ type listedPackage struct {
 // listPackages returns the packages that are linked into p.
 func listPackages(p *program) (packages []listedPackage, err error) {
 	var stderr bytes.Buffer
-	cmd := exec.CommandContext(context.Background(), "go", "list", "-deps", "-json=Dir,Root,Module", "-tags="+p.setting("-tags"), p.build.Path)
+	cmd := exec.CommandContext(context.Background(), "go", "list", "-deps", "-json=Dir,Root,Module", "-tags="+p.setting("-tags"),
+		p.build.Path)
 	cmd.Env = append(os.Environ(), "GOOS="+p.goos, "GOARCH="+p.goarch, "CGO_ENABLED="+cmp.Or(p.setting("CGO_ENABLED"), "0"))
 	cmd.Stderr = &stderr
 	out, err := cmd.Output()

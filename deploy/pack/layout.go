@@ -64,7 +64,10 @@ func encodeLayout(ref reference, images ...v1.Image) (archive []byte, digest v1.
 			entry.Layers = append(entry.Layers, addBlob(content))
 		}
 		docker = append(docker, entry)
-		platforms = mutate.AppendManifests(platforms, mutate.IndexAddendum{Add: image, Descriptor: v1.Descriptor{Platform: config.Platform()}})
+		platforms = mutate.AppendManifests(platforms, mutate.IndexAddendum{
+			Add:        image,
+			Descriptor: v1.Descriptor{Platform: config.Platform()},
+		})
 	}
 	name := ref.repository + ":" + ref.tag
 	docker[0].RepoTags = []string{name} // Docker's format has no platforms, so only one image can have the tag.
@@ -87,7 +90,11 @@ func encodeLayout(ref reference, images ...v1.Image) (archive []byte, digest v1.
 	byDigest := *descriptor
 	byTag.Annotations = map[string]string{containerdName: name, "org.opencontainers.image.ref.name": ref.tag}
 	byDigest.Annotations = map[string]string{containerdName: ref.repository + "@" + descriptor.Digest.String()}
-	index, indexErr := json.Marshal(v1.IndexManifest{SchemaVersion: 2, MediaType: types.OCIImageIndex, Manifests: []v1.Descriptor{byTag, byDigest}})
+	index, indexErr := json.Marshal(v1.IndexManifest{
+		SchemaVersion: 2,
+		MediaType:     types.OCIImageIndex,
+		Manifests:     []v1.Descriptor{byTag, byDigest},
+	})
 	dockerManifest, dockerErr := json.Marshal(docker)
 	if err := errors.Join(indexErr, dockerErr); err != nil {
 		return nil, digest, err

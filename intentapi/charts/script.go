@@ -82,7 +82,11 @@ func SharedScript(token *intent.SharedTokenSpec, in Invitation) (string, error) 
 	s := script{
 		FullName: token.Provider + "/" + clusterPlaceholder, Network: record.NetworkName(), TrustDomain: record.TrustDomain,
 		Token: strings.Replace(in.Token, access.AnyCluster, clusterPlaceholder, 1), IsShared: true,
-		ClusterValues: []string{"global.multiCluster.clusterName=" + clusterPlaceholder, "global.network=" + record.NetworkName(), "meshConfig.trustDomain=" + record.TrustDomain},
+		ClusterValues: []string{
+			"global.multiCluster.clusterName=" + clusterPlaceholder,
+			"global.network=" + record.NetworkName(),
+			"meshConfig.trustDomain=" + record.TrustDomain,
+		},
 		GatewayValues: networkOptions(record),
 	}
 	record.Network = nil

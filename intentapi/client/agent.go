@@ -14,7 +14,12 @@ import (
 )
 
 // CreateJoinToken returns a token with which one agent can join a cluster.
-func (c *Client) CreateJoinToken(ctx context.Context, cluster intent.Path, validFor time.Duration, replace bool) (token response.JoinToken, err error) {
+func (c *Client) CreateJoinToken(
+	ctx context.Context,
+	cluster intent.Path,
+	validFor time.Duration,
+	replace bool,
+) (token response.JoinToken, err error) {
 	body := fmt.Appendf(nil, `{"spec":{"validFor":%q,"replace":%t}}`, validFor, replace)
 	err = c.doJSON(ctx, Request{Method: http.MethodPost, Path: cluster.URL() + "/join-tokens", Body: body}, &token)
 	return token, err

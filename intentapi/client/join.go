@@ -23,7 +23,12 @@ type AddClusterOptions struct {
 
 // AddCluster returns a cluster's join script, with a new join token. If record is not nil, it registers the
 // cluster with that record. Otherwise it keeps the existing record, or registers a default record.
-func (c *Client) AddCluster(ctx context.Context, cluster intent.Path, record *intent.Object, o AddClusterOptions) (response.JoinToken, error) {
+func (c *Client) AddCluster(
+	ctx context.Context,
+	cluster intent.Path,
+	record *intent.Object,
+	o AddClusterOptions,
+) (response.JoinToken, error) {
 	body := map[string]any{"spec": map[string]any{"validFor": o.ValidFor.String(), "replace": o.Replace, "existingIstio": o.ExistingIstio}}
 	if record != nil {
 		body["cluster"] = record
@@ -39,8 +44,19 @@ type SharedTokenOptions struct {
 }
 
 // CreateSharedToken creates a join token that many clusters can use, and returns it with the join script.
-func (c *Client) CreateSharedToken(ctx context.Context, provider string, o SharedTokenOptions, validFor time.Duration) (response.JoinToken, error) {
-	spec := map[string]any{"provider": provider, "region": o.Region, "zone": o.Zone, "trustDomainSuffix": o.TrustDomainSuffix, "validFor": validFor.String()}
+func (c *Client) CreateSharedToken(
+	ctx context.Context,
+	provider string,
+	o SharedTokenOptions,
+	validFor time.Duration,
+) (response.JoinToken, error) {
+	spec := map[string]any{
+		"provider":          provider,
+		"region":            o.Region,
+		"zone":              o.Zone,
+		"trustDomainSuffix": o.TrustDomainSuffix,
+		"validFor":          validFor.String(),
+	}
 	if len(o.Labels) > 0 {
 		spec["labels"] = o.Labels
 	}
@@ -85,7 +101,12 @@ func (c *Client) ApproveAgent(ctx context.Context, cluster intent.Path, key stri
 
 // ApproveExpectedAgents approves, in one write, the join requests whose cluster and key match one of agents. The
 // result says which agents were not approved, and why. replace is as in [Client.ApproveAgent].
-func (c *Client) ApproveExpectedAgents(ctx context.Context, agents []response.ExpectedAgent, replace bool, confirm string) (approvals response.Approvals, err error) {
+func (c *Client) ApproveExpectedAgents(
+	ctx context.Context,
+	agents []response.ExpectedAgent,
+	replace bool,
+	confirm string,
+) (approvals response.Approvals, err error) {
 	body, err := json.Marshal(map[string]any{"agents": agents})
 	if err != nil {
 		return approvals, fmt.Errorf("encode the request: %w", err)

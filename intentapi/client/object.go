@@ -51,7 +51,11 @@ func (c *Client) Document(ctx context.Context, p intent.Path) (doc map[string]an
 }
 
 // Documents returns the documents that have scope's kind, project and group, and match the label selector.
-func (c *Client) Documents(ctx context.Context, scope document.Reference, selector string) (_ []map[string]any, warnings []warning.Warning, err error) {
+func (c *Client) Documents(
+	ctx context.Context,
+	scope document.Reference,
+	selector string,
+) (_ []map[string]any, warnings []warning.Warning, err error) {
 	if document.FormOf(scope.Kind) == nil {
 		return nil, nil, document.NoFormError(scope.Kind)
 	}

@@ -29,7 +29,12 @@ func (c *Client) Rollout(ctx context.Context, name string) (r response.Rollout, 
 // [WriteOptions].
 func (c *Client) ControlRollout(ctx context.Context, name string, action waves.Action, message string) (r response.Rollout, err error) {
 	query := newQuery(map[string]string{"message": message})
-	err = c.doJSON(ctx, Request{Method: http.MethodPost, Path: path.Join(rolloutsPath, name, string(action)), Query: query, IsLong: true}, &r)
+	err = c.doJSON(ctx, Request{
+		Method: http.MethodPost,
+		Path:   path.Join(rolloutsPath, name, string(action)),
+		Query:  query,
+		IsLong: true,
+	}, &r)
 	return r, err
 }
 

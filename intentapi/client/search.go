@@ -30,7 +30,13 @@ func (c *Client) Search(ctx context.Context, r document.Reference, o SearchOptio
 // such object, and 409 if there are several.
 func (c *Client) Resolve(ctx context.Context, r document.Reference, deleted response.DeletedObjects) (intent.Path, error) {
 	var found response.FoundObject
-	query := newQuery(map[string]string{"kind": string(r.Kind), "name": r.Name, "project": r.Project, "group": r.Group, "deleted": string(deleted)})
+	query := newQuery(map[string]string{
+		"kind":    string(r.Kind),
+		"name":    r.Name,
+		"project": r.Project,
+		"group":   r.Group,
+		"deleted": string(deleted),
+	})
 	err := c.Get(ctx, "/v2/resolve", query, &found)
 	return found.Path, err
 }

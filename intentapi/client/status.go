@@ -22,7 +22,12 @@ func (c *Client) ClusterStatus(ctx context.Context, cluster intent.Path) (status
 
 // IntentStatus returns an intent's delivery status on each cluster. If wait is not empty, the request blocks
 // until the status is final, or for about a minute.
-func (c *Client) IntentStatus(ctx context.Context, p intent.Path, wait response.WaitCondition, skipOffline bool) (status response.IntentStatus, err error) {
+func (c *Client) IntentStatus(
+	ctx context.Context,
+	p intent.Path,
+	wait response.WaitCondition,
+	skipOffline bool,
+) (status response.IntentStatus, err error) {
 	query := url.Values{}
 	if wait != "" {
 		query.Set("wait", string(wait))

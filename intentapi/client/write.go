@@ -75,7 +75,11 @@ type DeleteOptions struct {
 
 // Delete deletes the objects that files describe, in one transaction.
 func (c *Client) Delete(ctx context.Context, files []document.File, o DeleteOptions) (WriteResult, error) {
-	query := newQuery(map[string]string{"cascade": strconv.FormatBool(o.Cascade), "ignoreAbsent": strconv.FormatBool(o.IgnoreAbsent), "strict": strconv.FormatBool(o.Strict)})
+	query := newQuery(map[string]string{
+		"cascade":      strconv.FormatBool(o.Cascade),
+		"ignoreAbsent": strconv.FormatBool(o.IgnoreAbsent),
+		"strict":       strconv.FormatBool(o.Strict),
+	})
 	return c.write(ctx, Request{Method: http.MethodPost, Path: "/v2/delete", Query: query, Upload: newForm(files)}, o.WriteOptions)
 }
 

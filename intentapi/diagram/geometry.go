@@ -148,7 +148,15 @@ func addHeadingSpace(out *dagro.LayoutOutput, frames []rect) {
 // newLayoutInput gives each box and label the size that its text and its arrows need. The frames
 // follow the boxes in the list of nodes.
 func newLayoutInput(d *diagram) *dagro.LayoutInput {
-	in := &dagro.LayoutInput{RankDir: "LR", Acyclicer: "greedy", RankSep: rankSeparation, NodeSep: 20, EdgeSep: 10, MarginX: margin, MarginY: margin}
+	in := &dagro.LayoutInput{
+		RankDir:   "LR",
+		Acyclicer: "greedy",
+		RankSep:   rankSeparation,
+		NodeSep:   20,
+		EdgeSep:   10,
+		MarginX:   margin,
+		MarginY:   margin,
+	}
 	outgoing := make([]int, len(d.boxes))
 	incoming := make([]int, len(d.boxes))
 	loopWidths := make([]float64, len(d.boxes))
@@ -167,7 +175,12 @@ func newLayoutInput(d *diagram) *dagro.LayoutInput {
 	for i, b := range d.boxes {
 		width := max(textWidth(titleCharWidth, b.title), textWidth(smallCharWidth, b.subtitle)) + 24
 		height := float64(arrowSpacing * (max(outgoing[i], incoming[i]) + 1))
-		in.Nodes = append(in.Nodes, dagro.LayoutNode{ID: strconv.Itoa(i), Parent: -1, Width: max(width, loopWidths[i], minBoxWidth), Height: max(height, minBoxHeight)})
+		in.Nodes = append(in.Nodes, dagro.LayoutNode{
+			ID:     strconv.Itoa(i),
+			Parent: -1,
+			Width:  max(width, loopWidths[i], minBoxWidth),
+			Height: max(height, minBoxHeight),
+		})
 	}
 	for _, f := range d.frames {
 		for _, i := range f.boxes {

@@ -31,7 +31,8 @@ func SVG(g *response.Traffic) (file string, err error) {
 	}
 	root := &response.SVGElement{Name: drawing.Name, Attributes: maps.Clone(drawing.Attributes), Children: slices.Clone(drawing.Children)}
 	root.Attributes["xmlns"], root.Attributes["role"] = "http://www.w3.org/2000/svg", "img"
-	root.Children = slices.Insert(root.Children, 0, response.SVGElement{Name: "title", Text: "Call graph"}, response.SVGElement{Name: "style", Text: style})
+	root.Children = slices.Insert(root.Children, 0, response.SVGElement{Name: "title", Text: "Call graph"},
+		response.SVGElement{Name: "style", Text: style})
 
 	var out strings.Builder
 	writeElement(&out, root)
@@ -61,9 +62,15 @@ func Draw(g *response.Traffic) (*response.SVGElement, error) {
 		return nil, err
 	}
 
-	children := []response.SVGElement{{Name: "defs", Children: []response.SVGElement{drawTip("tip"), drawTip("tip-refused"), drawTip("tip-unknown")}}}
+	children := []response.SVGElement{
+		{Name: "defs", Children: []response.SVGElement{drawTip("tip"), drawTip("tip-refused"), drawTip("tip-unknown")}},
+	}
 	for _, f := range at.frames {
-		children = append(children, response.SVGElement{Name: "g", Attributes: attributes{"class": "frame"}, Children: []response.SVGElement{drawRect(f)}})
+		children = append(children, response.SVGElement{
+			Name:       "g",
+			Attributes: attributes{"class": "frame"},
+			Children:   []response.SVGElement{drawRect(f)},
+		})
 	}
 	for i, a := range d.arrows {
 		arrow := drawArrow(a, at.routes[i], at.labels[i])
@@ -78,18 +85,32 @@ func Draw(g *response.Traffic) (*response.SVGElement, error) {
 	}
 	width, height := number(at.width), number(at.height)
 	return &response.SVGElement{
-		Name:       "svg",
-		Attributes: attributes{"class": "graph", "viewBox": "0 0 " + width + " " + height, "width": width, "height": height, "text-anchor": "middle"},
-		Children:   children,
+		Name: "svg",
+		Attributes: attributes{
+			"class":       "graph",
+			"viewBox":     "0 0 " + width + " " + height,
+			"width":       width,
+			"height":      height,
+			"text-anchor": "middle",
+		},
+		Children: children,
 	}, nil
 }
 
 // drawTip defines an arrowhead.
 func drawTip(id string) response.SVGElement {
 	return response.SVGElement{
-		Name:       "marker",
-		Attributes: attributes{"id": id, "viewBox": "0 0 8 8", "refX": "7", "refY": "4", "markerWidth": "6", "markerHeight": "6", "orient": "auto"},
-		Children:   []response.SVGElement{{Name: "path", Attributes: attributes{"d": "M0 0L8 4L0 8z"}}},
+		Name: "marker",
+		Attributes: attributes{
+			"id":           id,
+			"viewBox":      "0 0 8 8",
+			"refX":         "7",
+			"refY":         "4",
+			"markerWidth":  "6",
+			"markerHeight": "6",
+			"orient":       "auto",
+		},
+		Children: []response.SVGElement{{Name: "path", Attributes: attributes{"d": "M0 0L8 4L0 8z"}}},
 	}
 }
 
@@ -113,7 +134,10 @@ func drawHeading(f frame, at rect) response.SVGElement {
 	return response.SVGElement{
 		Name:       "g",
 		Attributes: attributes{"class": "heading"},
-		Children:   []response.SVGElement{drawText("name", left, top+20, f.project), drawText("small", left, top+20+lineHeight, f.clusters)},
+		Children: []response.SVGElement{
+			drawText("name", left, top+20, f.project),
+			drawText("small", left, top+20+lineHeight, f.clusters),
+		},
 	}
 }
 
@@ -121,7 +145,11 @@ func drawBox(b box, at rect) response.SVGElement {
 	return response.SVGElement{
 		Name:       "g",
 		Attributes: attributes{"class": "node " + string(b.kind), "data-id": b.id},
-		Children:   []response.SVGElement{drawRect(at), drawText("name", at.X, at.Y-3, b.title), drawText("small", at.X, at.Y+15, b.subtitle)},
+		Children: []response.SVGElement{
+			drawRect(at),
+			drawText("name", at.X, at.Y-3, b.title),
+			drawText("small", at.X, at.Y+15, b.subtitle),
+		},
 	}
 }
 

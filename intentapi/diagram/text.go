@@ -20,7 +20,8 @@ func DOT(g *response.Traffic) string {
 		fmt.Fprintf(&out, "  n%d [label=%s]\n", i, quote(b.title, b.subtitle))
 	}
 	for i, f := range d.frames {
-		fmt.Fprintf(&out, "  subgraph cluster_%d { label=%s; fontname=\"Helvetica\"; style=rounded; %s }\n", i, quote(f.project, f.clusters), listBoxes(f, "; "))
+		fmt.Fprintf(&out, "  subgraph cluster_%d { label=%s; fontname=\"Helvetica\"; style=rounded; %s }\n",
+			i, quote(f.project, f.clusters), listBoxes(f, "; "))
 	}
 	for _, a := range d.arrows {
 		style := map[response.Verdict]string{response.VerdictRefused: ", style=dashed, color=red", response.VerdictUnknown: ", style=dotted, color=darkorange"}[a.verdict()]

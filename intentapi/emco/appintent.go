@@ -68,7 +68,8 @@ func (a *AppIntent) placement(group intent.Path, clusters Clusters) (intent.Plac
 				r = intent.ClusterRef{ClusterProvider: r.ClusterProvider, Cluster: labeled[0].Name()}
 			}
 			add(r)
-			message := fmt.Sprintf("anyOf lets EMCO choose a cluster, and Meshwright assumes the first one, %s; if the app runs on another cluster, list that cluster in allOf", intent.FormatClusters(r.ClusterProvider+"/"+r.Cluster))
+			message := fmt.Sprintf("anyOf lets EMCO choose a cluster, and Meshwright assumes the first one, %s; if the app runs on another cluster, list that cluster in allOf",
+				intent.FormatClusters(r.ClusterProvider+"/"+r.Cluster))
 			warnings = append(warnings, warning.New(warning.AnyOfClusterAssumed, group, message).WithSubject("app "+a.Spec.App))
 			return
 		}
@@ -112,7 +113,8 @@ func withAppIntent(group *intent.Object, part Part, a *AppIntent, clusters Clust
 	case i < 0:
 		spec.Placements = append(spec.Placements, placement)
 	case spec.Placements[i].PlacementIntent != "" && spec.Placements[i].PlacementIntent != placement.PlacementIntent:
-		return nil, nil, intent.Errorf(intent.Conflict, "app intent %s already places app %s; delete that app intent first", spec.Placements[i].PlacementIntent, placement.App)
+		return nil, nil, intent.Errorf(intent.Conflict, "app intent %s already places app %s; delete that app intent first",
+			spec.Placements[i].PlacementIntent, placement.App)
 	default:
 		placement.DataPlane = spec.Placements[i].DataPlane // EMCO's format has no such field
 		spec.Placements[i] = placement
@@ -125,7 +127,9 @@ func withAppIntent(group *intent.Object, part Part, a *AppIntent, clusters Clust
 func withoutAppIntent(group *intent.Object, part Part) *intent.Object {
 	next := *group
 	spec := *group.GroupSpec()
-	spec.Placements = slices.DeleteFunc(slices.Clone(spec.Placements), func(p intent.Placement) bool { return p.IntentName() == part.Above+"/"+part.Name })
+	spec.Placements = slices.DeleteFunc(slices.Clone(spec.Placements), func(p intent.Placement) bool {
+		return p.IntentName() == part.Above+"/"+part.Name
+	})
 	next.Spec = &spec
 	return &next
 }
@@ -144,7 +148,9 @@ func AppIntentsOf(st *state.State, group *intent.Object, placementIntent string)
 			a.Spec.Intent.AllOf = append(a.Spec.Intent.AllOf, AllOf{ClusterRef: r})
 		}
 		for _, c := range st.SelectClusters(intent.ClusterSelector{Selector: p.Selector}) {
-			a.Spec.Intent.AllOf = append(a.Spec.Intent.AllOf, AllOf{ClusterRef: intent.ClusterRef{ClusterProvider: c.Segment(2), Cluster: c.Name()}})
+			a.Spec.Intent.AllOf = append(a.Spec.Intent.AllOf, AllOf{
+				ClusterRef: intent.ClusterRef{ClusterProvider: c.Segment(2), Cluster: c.Name()},
+			})
 		}
 		out = append(out, a)
 	}

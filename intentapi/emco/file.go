@@ -80,7 +80,11 @@ func ParseResource(fields map[string]any) (Resource, error) {
 
 func (r Resource) skipped(name, reason string) Resource {
 	anchor := strings.TrimPrefix(r.URL, "/v2/")
-	return Resource{Subject: strings.TrimSpace(anchor + " " + name), QualifiedName: strings.TrimSuffix(anchor+"/"+name, "/"), SkipReason: reason}
+	return Resource{
+		Subject:       strings.TrimSpace(anchor + " " + name),
+		QualifiedName: strings.TrimSuffix(anchor+"/"+name, "/"),
+		SkipReason:    reason,
+	}
 }
 
 func (r Resource) asObject(name string, spec any) (_ Resource, err error) {
@@ -100,7 +104,8 @@ func (r Resource) asObject(name string, spec any) (_ Resource, err error) {
 
 	switch fields, _ := spec.(map[string]any); {
 	case r.Path.Kind() == intent.KindService && fields["edgeCNF"] != nil:
-		skipped := r.skipped(name, fmt.Sprintf("its calls go through an SD-WAN (edgeCNF %v), which Meshwright does not configure", fields["edgeCNF"]))
+		skipped := r.skipped(name, fmt.Sprintf("its calls go through an SD-WAN (edgeCNF %v), which Meshwright does not configure",
+			fields["edgeCNF"]))
 		skipped.Path = r.Path
 		return skipped, nil
 	case r.Path.Kind() == intent.KindCluster && spec == nil: // the cluster brings its own Istio, even if the hub issues CAs

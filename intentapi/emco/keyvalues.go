@@ -48,7 +48,10 @@ func decodeKeyValues(body any) (pairs, fields map[string]string, err error) {
 	add := func(parent string, group map[string]any) {
 		for key, value := range group {
 			if _, ok := pairs[key]; ok {
-				violations = append(violations, field.Violation{Field: parent + "/" + problem.EscapePointer(key), Message: "is specified more than once"})
+				violations = append(violations, field.Violation{
+					Field:   parent + "/" + problem.EscapePointer(key),
+					Message: "is specified more than once",
+				})
 			}
 			switch v := value.(type) {
 			case string:

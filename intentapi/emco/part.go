@@ -63,7 +63,9 @@ func (p Part) IsIn(owner *intent.Object) bool {
 	case owner == nil:
 		return false
 	case p.Collection == AppIntents:
-		return slices.ContainsFunc(owner.GroupSpec().Placements, func(placement intent.Placement) bool { return placement.IntentName() == p.Above+"/"+p.Name })
+		return slices.ContainsFunc(owner.GroupSpec().Placements, func(placement intent.Placement) bool {
+			return placement.IntentName() == p.Above+"/"+p.Name
+		})
 	}
 	return p.Collection == Labels && slices.Contains(labelsOf(owner), ClusterLabel{p.Name})
 }
@@ -121,7 +123,9 @@ func labelsOf(cluster *intent.Object) []ClusterLabel {
 // with a value.
 func withLabel(cluster *intent.Object, label string) (*intent.Object, error) {
 	if value := cluster.Metadata.Labels[label]; value != "" {
-		return nil, intent.Errorf(intent.Conflict, "the cluster already has the label %s=%s, but EMCO's labels have no value; delete the label first", label, value)
+		return nil, intent.Errorf(intent.Conflict,
+			"the cluster already has the label %s=%s, but EMCO's labels have no value; delete the label first",
+			label, value)
 	}
 	next := *cluster
 	next.Metadata.Labels = withEntry(cluster.Metadata.Labels, label, "")

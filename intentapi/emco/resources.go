@@ -29,7 +29,9 @@ func isImplied(collection string) bool {
 
 // MatchesTemplate reports whether url has the form of template, whose names are in braces.
 func MatchesTemplate(template, url string) bool {
-	return slices.EqualFunc(strings.Split(template, "/"), strings.Split(url, "/"), func(want, got string) bool { return strings.HasPrefix(want, "{") || want == got })
+	return slices.EqualFunc(strings.Split(template, "/"), strings.Split(url, "/"), func(want, got string) bool {
+		return strings.HasPrefix(want, "{") || want == got
+	})
 }
 
 // Reasons why a resource is not supported.

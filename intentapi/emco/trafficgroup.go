@@ -106,7 +106,9 @@ func (v *view) expand(op intent.Op) (steps []intent.Op, _ *intent.Error) {
 
 	for _, member := range slices.Compact(slices.Sorted(v.members(op.Path))) {
 		if !op.Cascade {
-			return nil, intent.Errorf(intent.Conflict, "the object still has children, such as %s: delete them first, or delete everything with ?cascade=true", document.Mention(member))
+			return nil, intent.Errorf(intent.Conflict,
+				"the object still has children, such as %s: delete them first, or delete everything with ?cascade=true",
+				document.Mention(member))
 		}
 		steps = append(steps, intent.Op{Method: intent.Delete, Path: member, Cascade: true})
 	}

@@ -70,7 +70,8 @@ kinds:
 func ParseURL(url string) (intent.Path, error) {
 	kind, names := matchURL(url)
 	if kind == "" {
-		return "", intent.Errorf(intent.Malformed, "%q is not an object path: see the OpenAPI document for the resource tree", field.Clip(url))
+		return "", intent.Errorf(intent.Malformed, "%q is not an object path: see the OpenAPI document for the resource tree",
+			field.Clip(url))
 	}
 	variables := strings.Split(Template(kind), "{")[1:]
 	for i, name := range names {

@@ -35,7 +35,9 @@ type Write struct {
 func Decode(method intent.Method, url string, body any) (w *Write, err error) {
 	if part, isPart := ParsePart(url); isPart {
 		if (part.Name == "") != (method == intent.Create) {
-			return nil, intent.Errorf(intent.Malformed, "%s is not supported for %s; use POST on the collection, and PUT or DELETE on its items", method, url)
+			return nil, intent.Errorf(intent.Malformed,
+				"%s is not supported for %s; use POST on the collection, and PUT or DELETE on its items",
+				method, url)
 		}
 		w = &Write{Op: intent.Op{Method: intent.Put, Path: part.Owner}, Part: part}
 		return w, w.decodePart(method, body)
@@ -166,7 +168,11 @@ func (w *Write) setPartName(pointer, name, fault string) error {
 		fault = describeNameMismatch(name, w.Part.Name)
 	}
 	if fault != "" {
-		return &intent.Error{Kind: intent.Invalid, Detail: "the name is invalid", Violations: []field.Violation{{Field: pointer, Message: fault}}}
+		return &intent.Error{
+			Kind:       intent.Invalid,
+			Detail:     "the name is invalid",
+			Violations: []field.Violation{{Field: pointer, Message: fault}},
+		}
 	}
 	w.Part.Name = name
 	return nil
@@ -225,7 +231,10 @@ func (v *view) get(p intent.Path) *intent.Object {
 
 // LabeledClusters implements [Clusters].
 func (v *view) LabeledClusters(provider, label string) []intent.Path {
-	out := slices.DeleteFunc(v.state.LabeledClusters(provider, label), func(p intent.Path) bool { _, isWritten := v.written[p]; return isWritten })
+	out := slices.DeleteFunc(v.state.LabeledClusters(provider, label), func(p intent.Path) bool {
+		_, isWritten := v.written[p]
+		return isWritten
+	})
 	for p, o := range v.written {
 		isProviderCluster := o != nil && o.Kind() == intent.KindCluster && p.Segment(2) == provider
 		if isProviderCluster && slices.Contains(labelsOf(o), ClusterLabel{ClusterLabel: label}) {

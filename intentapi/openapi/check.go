@@ -27,7 +27,9 @@ func (s *Schema) compare(value any, violations *[]field.Violation) {
 		for _, t := range slices.Sorted(slices.Values(s.Types)) {
 			want = append(want, withArticle(t))
 		}
-		*violations = append(*violations, field.Violation{Message: "must be " + strings.Join(want, " or ") + ", got " + withArticle(typeOf(value))})
+		*violations = append(*violations, field.Violation{
+			Message: "must be " + strings.Join(want, " or ") + ", got " + withArticle(typeOf(value)),
+		})
 		return
 	}
 	switch value := value.(type) {

@@ -16,7 +16,13 @@ func (d *parser) addEMCO(place Place, fields map[string]any) error {
 	case err != nil:
 		return err
 	case resource.SkipReason != "":
-		d.Skipped = append(d.Skipped, Skipped{Place: place, Subject: resource.Subject, Reason: resource.SkipReason, qualifiedName: resource.QualifiedName, path: resource.Path})
+		d.Skipped = append(d.Skipped, Skipped{
+			Place:         place,
+			Subject:       resource.Subject,
+			Reason:        resource.SkipReason,
+			qualifiedName: resource.QualifiedName,
+			path:          resource.Path,
+		})
 		return nil
 	case resource.URL == "":
 		return nil
@@ -46,7 +52,12 @@ func (d *parser) skipBelow() {
 	d.Items = slices.DeleteFunc(d.Items, func(o Item) bool {
 		service := o.Path.Service()
 		if isSkipped[service] {
-			d.Skipped = append(d.Skipped, Skipped{Place: o.Place, Subject: document.Name(o.Path), Reason: service.Name() + " is also skipped", qualifiedName: document.QualifiedName(o.Path)})
+			d.Skipped = append(d.Skipped, Skipped{
+				Place:         o.Place,
+				Subject:       document.Name(o.Path),
+				Reason:        service.Name() + " is also skipped",
+				qualifiedName: document.QualifiedName(o.Path),
+			})
 		}
 		return isSkipped[service]
 	})

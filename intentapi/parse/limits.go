@@ -36,7 +36,8 @@ const (
 // Exceeded returns the error for input that is too large.
 func (l Limits) Exceeded() error {
 	return problem.New(http.StatusRequestEntityTooLarge, fmt.Sprintf(
-		"the documents exceed the limit of %d MiB, %d values or %d objects for one request; split them into several requests, with a separate apply set for each part, because parts that share a set prune each other", l.Bytes>>20, l.Bytes/valueBytes, l.Objects))
+		"the documents exceed the limit of %d MiB, %d values or %d objects for one request; split them into several requests, with a separate apply set for each part, because parts that share a set prune each other",
+		l.Bytes>>20, l.Bytes/valueBytes, l.Objects))
 }
 
 // checkSyntax limits the size of the syntax trees before they are built. It estimates the number of values by

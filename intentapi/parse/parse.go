@@ -103,7 +103,11 @@ func (s Skipped) Violation() field.Violation { return s.Place.Violation("", s.Su
 // SkipWarnings returns a warning for each skipped document.
 func (r Result) SkipWarnings() (warnings []warning.Warning) {
 	for _, s := range r.Skipped {
-		warnings = append(warnings, warning.Warning{Name: warning.DocumentSkipped, Object: s.qualifiedName, Message: "skipped " + s.Violation().String()})
+		warnings = append(warnings, warning.Warning{
+			Name:    warning.DocumentSkipped,
+			Object:  s.qualifiedName,
+			Message: "skipped " + s.Violation().String(),
+		})
 	}
 	return warnings
 }

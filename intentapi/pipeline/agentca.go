@@ -24,7 +24,9 @@ func (w *write) strandedAgents(confirmed []intent.Path) (report traffic.LossRepo
 	if next := w.diff.New.Get(intent.AgentCAPath); next != nil {
 		kept = access.KeyFingerprints(meshca.Certificates(next.AgentCASpec().Certificate))
 	}
-	firstRemoved := slices.IndexFunc(access.KeyFingerprints(meshca.Certificates(old.AgentCASpec().Certificate)), func(key string) bool { return !slices.Contains(kept, key) })
+	firstRemoved := slices.IndexFunc(access.KeyFingerprints(meshca.Certificates(old.AgentCASpec().Certificate)), func(key string) bool {
+		return !slices.Contains(kept, key)
+	})
 	if firstRemoved < 0 {
 		return report
 	}

@@ -42,7 +42,8 @@ func (w *write) overwrites(consented []intent.Path) (report traffic.LossReport) 
 			verb = "would get"
 		}
 		report.Objects = append(report.Objects, r.Path)
-		effect := fmt.Sprintf("%s %s back access that was revoked outside the apply set at revision %s", document.Name(r.Path), verb, r.Revision)
+		effect := fmt.Sprintf("%s %s back access that was revoked outside the apply set at revision %s",
+			document.Name(r.Path), verb, r.Revision)
 		report.Effects = append(report.Effects, effect+readmissionAdvice)
 	}
 
@@ -71,7 +72,9 @@ func (w *write) emptiedSet(consented []intent.Path) (report traffic.LossReport) 
 		}
 	}
 	if len(report.Objects) > 0 {
-		report.Effects = []string{"no document describes an object, so all documents of apply set " + w.command.Set.Name + " would be deleted"}
+		report.Effects = []string{
+			"no document describes an object, so all documents of apply set " + w.command.Set.Name + " would be deleted",
+		}
 	}
 	return report
 }
@@ -94,8 +97,9 @@ func warnOfRevokedSets(_ context.Context, w *write) (out []warning.Warning, _ er
 		if len(paths) == 0 {
 			continue
 		}
-		out = append(out, warning.New(warning.SetMustFollow, paths[0], "apply set "+set+" still describes the earlier version of "+nameObjects(outermost(paths))+
-			": make the same change in its files, or its next apply will be refused"))
+		out = append(out, warning.New(warning.SetMustFollow, paths[0],
+			"apply set "+set+" still describes the earlier version of "+nameObjects(outermost(paths))+
+				": make the same change in its files, or its next apply will be refused"))
 	}
 	return out, nil
 }

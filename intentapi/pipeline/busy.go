@@ -30,7 +30,11 @@ func (p *Pipeline) plan(ctx context.Context, st *state.State, caller Caller, ope
 		message = "this change reverts rollout " + busy.Rollout.Name() + ", which rolls back first; the plan shows the changes that follow"
 	}
 	for _, action := range actions {
-		ended, err := rules.Decide(st, rules.Command{Kind: rules.ControlRollout, At: w.command.At, Control: &rules.RolloutControl{Rollout: busy.Rollout, Action: action}})
+		ended, err := rules.Decide(st, rules.Command{
+			Kind:    rules.ControlRollout,
+			At:      w.command.At,
+			Control: &rules.RolloutControl{Rollout: busy.Rollout, Action: action},
+		})
 		if err != nil {
 			return w, err
 		}
@@ -73,11 +77,21 @@ func (w *write) cancel(ctx context.Context, rollout intent.Path, operations Oper
 			return nil, err
 		}
 		c := rules.Command{
-			Kind: rules.ControlRollout, At: w.command.At, By: w.command.By, Message: w.command.Message, Authorization: w.command.Authorization,
-			Control: &rules.RolloutControl{Rollout: rollout, Action: waves.Cancel, Reason: rules.RevertReason},
+			Kind:          rules.ControlRollout,
+			At:            w.command.At,
+			By:            w.command.By,
+			Message:       w.command.Message,
+			Authorization: w.command.Authorization,
+			Control:       &rules.RolloutControl{Rollout: rollout, Action: waves.Cancel, Reason: rules.RevertReason},
 		}
 		if set := w.command.Set; set != nil {
-			c.Set = &state.SetApply{Name: set.Name, Projects: set.Projects, SubmittedAt: set.SubmittedAt, HasWaited: set.HasWaited, IsUnchanged: true}
+			c.Set = &state.SetApply{
+				Name:        set.Name,
+				Projects:    set.Projects,
+				SubmittedAt: set.SubmittedAt,
+				HasWaited:   set.HasWaited,
+				IsUnchanged: true,
+			}
 		}
 		d, err := rules.Decide(st, c)
 		if err != nil {

@@ -37,7 +37,8 @@ func (w *write) addLargeBatch(ctx context.Context, report *traffic.LossReport, c
 	})
 	if w.isLargeBatch = len(edits) > maxClusterBatch; w.isLargeBatch {
 		clusters := slices.Sorted(slices.Values(state.ChangedPaths(edits)))
-		effect := fmt.Sprintf("on %s: the edited records would take effect at once, without waves: edit at most %d records at a time", w.describeClusters(clusters), maxClusterBatch)
+		effect := fmt.Sprintf("on %s: the edited records would take effect at once, without waves: edit at most %d records at a time",
+			w.describeClusters(clusters), maxClusterBatch)
 		report.Effects = append(report.Effects, effect)
 		report.Objects = nil
 	}

@@ -21,7 +21,8 @@ func (w *write) cutOffIstiods(ctx context.Context, confirmed []intent.Path) (rep
 		}
 		for _, connection := range w.Connections(ctx, w.diff.Old, c.Path) {
 			if cause := w.explainCutOff(c, connection.Peer); cause != "" {
-				report.Effects = append(report.Effects, "on "+c.Path.ShortClusterName()+": a connected istiod would be cut off, because "+cause)
+				report.Effects = append(report.Effects,
+					"on "+c.Path.ShortClusterName()+": a connected istiod would be cut off, because "+cause)
 				report.Objects = append(report.Objects, c.Path)
 				break
 			}

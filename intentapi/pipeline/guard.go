@@ -38,7 +38,8 @@ func guardLosses(ctx context.Context, w *write) error {
 		return err
 	}
 	for _, service := range report.Retired {
-		removal := warning.New(warning.ServiceRemoved, service, "its callers lose their routes, and any of its pods that still run are left without an authorization policy")
+		removal := warning.New(warning.ServiceRemoved, service,
+			"its callers lose their routes, and any of its pods that still run are left without an authorization policy")
 		w.warnings = append(w.warnings, removal.WithSubject(document.Name(service)+" is being removed"))
 	}
 	if w.prunesAny(report.Objects) {
@@ -116,7 +117,12 @@ func (w *write) rejectLosses(report traffic.LossReport) error {
 	}
 
 	p := problem.Unconfirmed(summary+": correct the change, or "+remedy, w.describeLosses(report))
-	p.Losses = &problem.Losses{Summary: summary, Effects: report.Effects, Objects: report.ObjectNames(), Confirmation: w.confirmationOf(report)}
+	p.Losses = &problem.Losses{
+		Summary:      summary,
+		Effects:      report.Effects,
+		Objects:      report.ObjectNames(),
+		Confirmation: w.confirmationOf(report),
+	}
 	return p
 }
 

@@ -21,12 +21,15 @@ func warnOfNewTimeline(_ context.Context, w *write) ([]warning.Warning, error) {
 		return nil, nil
 	}
 	return []warning.Warning{
-		warning.New(warning.RestoreLosesWrites, "", "the backup's last write was at "+w.command.Backup.Time().UTC().Format(time.RFC3339)+", and later decisions are lost: "+
-			"quarantines, retirements, revoked agents and tokens, removed role bindings, removed clients, and CA rotations. "+
-			"Repeat them now, starting with the quarantines: until then, a stolen cluster can connect and obtain a mesh CA"),
-		warning.New(warning.TrustDomainChanged, "", "a cluster whose trust domain changed after the backup has its earlier trust domain again, and other clusters will refuse its calls: "+
-			"repeat that change, for example by quarantining the cluster and releasing it with --new-trust-domain"),
-		warning.New(warning.UpdatesPaused, "", "an agent that received changes after the backup was taken keeps those changes and pauses updates, until you write the changes again or run `meshwright cluster resume`"),
+		warning.New(warning.RestoreLosesWrites, "",
+			"the backup's last write was at "+w.command.Backup.Time().UTC().Format(time.RFC3339)+", and later decisions are lost: "+
+				"quarantines, retirements, revoked agents and tokens, removed role bindings, removed clients, and CA rotations. "+
+				"Repeat them now, starting with the quarantines: until then, a stolen cluster can connect and obtain a mesh CA"),
+		warning.New(warning.TrustDomainChanged, "",
+			"a cluster whose trust domain changed after the backup has its earlier trust domain again, and other clusters will refuse its calls: "+
+				"repeat that change, for example by quarantining the cluster and releasing it with --new-trust-domain"),
+		warning.New(warning.UpdatesPaused, "",
+			"an agent that received changes after the backup was taken keeps those changes and pauses updates, until you write the changes again or run `meshwright cluster resume`"),
 	}, nil
 }
 
@@ -48,11 +51,13 @@ func warnOfRestoredClusters(_ context.Context, w *write) (out []warning.Warning,
 		}
 	}
 	if len(changed) > 0 {
-		out = append(out, warning.New(warning.TrustDomainChanged, "", "the restore changes the trust domain of "+w.diff.New.DescribeClusters(changed)+
-			", so other clusters refuse pods that were started with the newer trust domain: if there are any, set trustDomain in the cluster record again"))
+		out = append(out, warning.New(warning.TrustDomainChanged, "",
+			"the restore changes the trust domain of "+w.diff.New.DescribeClusters(changed)+
+				", so other clusters refuse pods that were started with the newer trust domain: if there are any, set trustDomain in the cluster record again"))
 	}
 	if len(kept) > 0 {
-		out = append(out, warning.New(warning.RestoreKeepsClusters, "", "the restore keeps the clusters that were registered after the backup: "+w.diff.New.DescribeClusters(kept)))
+		out = append(out, warning.New(warning.RestoreKeepsClusters, "",
+			"the restore keeps the clusters that were registered after the backup: "+w.diff.New.DescribeClusters(kept)))
 	}
 	return out, nil
 }
@@ -78,7 +83,8 @@ func undoneWrites(d *diff.Diff, backup *state.State) (out []string) {
 		case c.New == nil:
 			out = append(out, document.Name(c.Path)+" would be deleted")
 		case changesTrustDomain(c.Old, c.New):
-			out = append(out, fmt.Sprintf("%s would be reverted, and its trust domain would change from %s to %s", document.Name(c.Path), c.Old.ClusterSpec().TrustDomain, c.New.ClusterSpec().TrustDomain))
+			out = append(out, fmt.Sprintf("%s would be reverted, and its trust domain would change from %s to %s",
+				document.Name(c.Path), c.Old.ClusterSpec().TrustDomain, c.New.ClusterSpec().TrustDomain))
 		case c.Old != nil:
 			out = append(out, document.Name(c.Path)+" would be reverted")
 		case isRelated:

@@ -30,7 +30,8 @@ func planRollout(ctx context.Context, w *write) (err error) {
 	}
 	immediate := slices.DeleteFunc(w.userChanges(), rules.CanHold)
 	if len(immediate) > 0 {
-		warn(warning.RolloutBypassed, "the change to "+nameObjects(state.ChangedPaths(immediate))+" cannot be delivered in waves, and takes effect immediately")
+		warn(warning.RolloutBypassed, "the change to "+nameObjects(state.ChangedPaths(immediate))+
+			" cannot be delivered in waves, and takes effect immediately")
 	}
 	if w.decision.RevokesInGroups {
 		warn(warning.RevocationImmediate, "this change takes effect on all clusters at once, because it only revokes access")
@@ -70,7 +71,9 @@ func planRollout(ctx context.Context, w *write) (err error) {
 
 // userChanges returns the write's changes, except for those to objects that the hub maintains.
 func (w *write) userChanges() []state.Change {
-	return slices.DeleteFunc(slices.Clone(w.diff.Changes), func(c state.Change) bool { return !slices.Contains(intent.Kinds, c.Path.Kind()) })
+	return slices.DeleteFunc(slices.Clone(w.diff.Changes), func(c state.Change) bool {
+		return !slices.Contains(intent.Kinds, c.Path.Kind())
+	})
 }
 
 // diffInWaves compares the clusters that the write's rollout has not reached with the clusters that it has reached.
@@ -162,7 +165,10 @@ func warnOfRevert(_ context.Context, w *write) ([]warning.Warning, error) {
 	if w.decision.Reverted == "" {
 		return nil, nil
 	}
-	return []warning.Warning{warning.New(warning.RolloutReverted, w.decision.Reverted, "this change reverts rollout "+w.decision.Reverted.Name()+", which rolls back on the clusters that it has reached")}, nil
+	return []warning.Warning{
+		warning.New(warning.RolloutReverted, w.decision.Reverted,
+			"this change reverts rollout "+w.decision.Reverted.Name()+", which rolls back on the clusters that it has reached"),
+	}, nil
 }
 
 // warnOfRestoredAccess returns a warning if an abort reverts a change that has also revoked access.
@@ -176,7 +182,11 @@ func warnOfRestoredAccess(_ context.Context, w *write) ([]warning.Warning, error
 	if len(revoked) == 0 {
 		return nil, nil
 	}
-	return []warning.Warning{warning.New(warning.RevocationReverted, "", "the abort may restore access that the rollout had removed from "+nameObjects(revoked)+"; to revoke it again, commit that revocation on its own")}, nil
+	return []warning.Warning{
+		warning.New(warning.RevocationReverted, "",
+			"the abort may restore access that the rollout had removed from "+
+				nameObjects(revoked)+"; to revoke it again, commit that revocation on its own"),
+	}, nil
 }
 
 // warnOfHeldRevocations returns a warning if a revocation has no effect on some clusters, because a rollout has not yet
@@ -196,7 +206,9 @@ func warnOfHeldRevocations(_ context.Context, w *write) (out []warning.Warning, 
 					out = append(out, warning.New(warning.RevocationHeld, service, "rollout "+o.Path.Name()+" holds a version of "+document.Name(service)+" without HTTP, so a rule about requests refuses all of the client's calls on the clusters that it has not reached"))
 				}
 			default:
-				out = append(out, warning.New(warning.RevocationHeld, service, "anyone can still call "+document.Name(service)+" on the clusters for which rollout "+o.Path.Name()+" holds a version that does not enforce its clients"))
+				out = append(out, warning.New(warning.RevocationHeld, service,
+					"anyone can still call "+document.Name(service)+" on the clusters for which rollout "+o.Path.Name()+
+						" holds a version that does not enforce its clients"))
 			}
 		}
 	}

@@ -38,8 +38,9 @@ func warnOfSuccessor(_ context.Context, w *write) ([]warning.Warning, error) {
 	if w.HasSuccessor == nil || !w.HasSuccessor() {
 		return nil, nil
 	}
-	return []warning.Warning{warning.New(warning.StoreReplaced, "", "an agent reports that a restored or recovered store has replaced this store, so this write may not reach all clusters: "+
-		"see `meshwright help tasks/troubleshooting#the-store-may-have-been-replaced`")}, nil
+	return []warning.Warning{warning.New(warning.StoreReplaced, "",
+		"an agent reports that a restored or recovered store has replaced this store, so this write may not reach all clusters: "+
+			"see `meshwright help tasks/troubleshooting#the-store-may-have-been-replaced`")}, nil
 }
 
 // warnOfPausedClusters warns about the clusters whose objects the write changes, but whose agents have paused
@@ -53,7 +54,9 @@ func warnOfPausedClusters(ctx context.Context, w *write) ([]warning.Warning, err
 	if err != nil || len(held) == 0 {
 		return nil, err
 	}
-	return []warning.Warning{warning.New(warning.UpdatesPaused, "", "this change may not reach "+w.describeClusters(held)+", where updates are paused until the changes that the store lost are written again; see `meshwright cluster resume --help`")}, nil
+	return []warning.Warning{
+		warning.New(warning.UpdatesPaused, "", "this change may not reach "+w.describeClusters(held)+", where updates are paused until the changes that the store lost are written again; see `meshwright cluster resume --help`"),
+	}, nil
 }
 
 // warnOfClusterDrains warns if the write closes the open connections of whole clusters. A preview lists this among
@@ -104,7 +107,8 @@ func warnOfFacts(_ context.Context, w *write) (out []warning.Warning, _ error) {
 	written := state.ChangedPaths(w.diff.Changes)
 	records := slices.DeleteFunc(slices.Clone(written), func(p intent.Path) bool { return p.Kind() != intent.KindCluster })
 	lists := append(w.clustersOfUnits(), records)
-	slices.SortStableFunc(lists, func(a, b []intent.Path) int { return cmp.Compare(len(a), len(b)) }) // check small placements, such as a data center, before large ones
+	// check small placements, such as a data center, before large ones
+	slices.SortStableFunc(lists, func(a, b []intent.Path) int { return cmp.Compare(len(a), len(b)) })
 
 	evaluator := health.NewEvaluator(w.diff.New, time.Now(), nil)
 	isChecked := map[intent.Path]bool{}
@@ -152,7 +156,8 @@ func warnOfGrants(_ context.Context, w *write) ([]warning.Warning, error) {
 func warnOfUnencryptedKeys(_ context.Context, w *write) (out []warning.Warning, _ error) {
 	for _, op := range w.command.Ops {
 		if w.WarnUnencryptedKeys != nil && w.WarnUnencryptedKeys() && secrets.HasPrivateKey(op.Object) {
-			out = append(out, warning.About(warning.PrivateKeyUnencrypted, op.Path, "its private key is stored unencrypted in the data directory and in backups; start the nodes with --encryption-key-file"))
+			out = append(out, warning.About(warning.PrivateKeyUnencrypted, op.Path,
+				"its private key is stored unencrypted in the data directory and in backups; start the nodes with --encryption-key-file"))
 		}
 	}
 	return out, nil
@@ -170,7 +175,9 @@ func warnOfIgnoredFields(_ context.Context, w *write) ([]warning.Warning, error)
 		return nil, nil
 	}
 	const remedy = "an admin can update the cluster record, or make the fields writable in the installer's role binding"
-	return []warning.Warning{warning.New(warning.InstallerChangeIgnored, cluster, "ignored the installer's change to "+strings.Join(fields, ", ")+": "+remedy)}, nil
+	return []warning.Warning{
+		warning.New(warning.InstallerChangeIgnored, cluster, "ignored the installer's change to "+strings.Join(fields, ", ")+": "+remedy),
+	}, nil
 }
 
 // warnOfExpiredCertificates warns if a written intent has a certificate that has expired.
@@ -181,7 +188,8 @@ func warnOfExpiredCertificates(_ context.Context, w *write) (out []warning.Warni
 		}
 		for _, d := range expiry.OfIntent(c.New) {
 			if d.ExpiresAt.Before(time.Now()) {
-				message := "a certificate expired on " + d.ExpiresAt.Format(time.DateOnly) + ", so connections that depend on it fail: replace it"
+				message := "a certificate expired on " + d.ExpiresAt.Format(time.DateOnly) +
+					", so connections that depend on it fail: replace it"
 				out = append(out, warning.New(warning.CertificateExpiring, c.Path, message).WithSubject(document.Name(c.Path)))
 			}
 		}

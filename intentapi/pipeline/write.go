@@ -206,6 +206,8 @@ func (w *write) hideOtherProjects(err error) error {
 			hidden.Violations[i] = field.Violation{Field: v.Field, Message: "is already used by an intent that you lack permission to read; choose another value, or ask an admin"}
 		}
 	}
-	hidden.Violations = slices.CompactFunc(hidden.Violations, func(a, b field.Violation) bool { return a.Field == b.Field && a.Message == b.Message })
+	hidden.Violations = slices.CompactFunc(hidden.Violations, func(a, b field.Violation) bool {
+		return a.Field == b.Field && a.Message == b.Message
+	})
 	return &hidden
 }

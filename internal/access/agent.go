@@ -44,7 +44,11 @@ func (a *CA) IdentifyAgent(certificate *x509.Certificate, now time.Time) (*Ident
 	if early := certificate.NotBefore.Sub(now); early > 0 && early < MaxAgentClockSkew {
 		now = certificate.NotBefore
 	}
-	chains, err := certificate.Verify(x509.VerifyOptions{Roots: cas, CurrentTime: now, KeyUsages: []x509.ExtKeyUsage{x509.ExtKeyUsageClientAuth}})
+	chains, err := certificate.Verify(x509.VerifyOptions{
+		Roots:       cas,
+		CurrentTime: now,
+		KeyUsages:   []x509.ExtKeyUsage{x509.ExtKeyUsageClientAuth},
+	})
 	var invalid x509.CertificateInvalidError
 	switch {
 	case errors.As(err, &invalid) && invalid.Reason == x509.Expired:

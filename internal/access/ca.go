@@ -83,7 +83,10 @@ func (a *CA) Spec() (*v1.AgentCASpec, error) {
 	if err != nil {
 		return nil, fmt.Errorf("encode the agent CA's key: %w", err)
 	}
-	return &v1.AgentCASpec{Certificate: certificates.String(), PrivateKey: string(pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: key}))}, nil
+	return &v1.AgentCASpec{
+		Certificate: certificates.String(),
+		PrivateKey:  string(pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: key})),
+	}, nil
 }
 
 // CACache caches a store's parsed agent CA, so that each version is parsed only once.

@@ -29,7 +29,9 @@ func Of(credential string, certificates []*x509.Certificate) []Deadline {
 		return nil
 	}
 	c := slices.MinFunc(certificates, func(a, b *x509.Certificate) int { return a.NotAfter.Compare(b.NotAfter) })
-	return []Deadline{{Credential: credential, ExpiresAt: c.NotAfter, OverdueAt: c.NotAfter.Add(-min(c.NotAfter.Sub(c.NotBefore)/5, 60*day))}}
+	return []Deadline{
+		{Credential: credential, ExpiresAt: c.NotAfter, OverdueAt: c.NotAfter.Add(-min(c.NotAfter.Sub(c.NotBefore)/5, 60*day))},
+	}
 }
 
 // A Monitor is a Prometheus collector of deadlines. The zero value is ready to use, and is safe for concurrent use.
@@ -69,8 +71,12 @@ func Overdue(list []Deadline, now time.Time) []Deadline {
 }
 
 var (
-	expirationDesc = prometheus.NewDesc("meshwright_certificate_expiration_timestamp_seconds", "When the first certificate for a credential expires, in Unix time.", []string{"credential"}, nil)
-	overdueDesc    = prometheus.NewDesc("meshwright_certificate_overdue_renewals", "Certificates whose renewal is overdue. Each cluster and each intent counts once.", []string{"credential"}, nil)
+	expirationDesc = prometheus.NewDesc("meshwright_certificate_expiration_timestamp_seconds",
+		"When the first certificate for a credential expires, in Unix time.",
+		[]string{"credential"}, nil)
+	overdueDesc = prometheus.NewDesc("meshwright_certificate_overdue_renewals",
+		"Certificates whose renewal is overdue. Each cluster and each intent counts once.",
+		[]string{"credential"}, nil)
 )
 
 // Describe implements prometheus.Collector.

@@ -96,7 +96,10 @@ func (ca *CA) IssueClusterCA(key crypto.PublicKey, c Constraints, now time.Time)
 	template.PermittedDNSDomainsCritical = true // this marks the whole extension as critical
 	template.PermittedURIDomains = []string{c.TrustDomain}
 	template.PermittedEmailAddresses = []string{"invalid"}
-	template.ExcludedIPRanges = []*net.IPNet{{IP: net.IPv4zero.To4(), Mask: net.CIDRMask(0, 32)}, {IP: net.IPv6zero, Mask: net.CIDRMask(0, 128)}}
+	template.ExcludedIPRanges = []*net.IPNet{
+		{IP: net.IPv4zero.To4(), Mask: net.CIDRMask(0, 32)},
+		{IP: net.IPv6zero, Mask: net.CIDRMask(0, 128)},
+	}
 
 	services := []string{"istiod", "istiod-remote", "istio-pilot"}
 	for _, revision := range c.Revisions {
@@ -150,7 +153,8 @@ func (ca *CA) ValidateIssuingCA(now time.Time) error {
 
 func newTemplate(name string, maxPathLen int, now, notAfter time.Time) *x509.Certificate {
 	return &x509.Certificate{
-		Subject:   pkix.Name{Organization: []string{"Meshwright"}, CommonName: name + " " + rand.Text()}, // verifiers find an issuer by its name
+		// verifiers find an issuer by its name
+		Subject:   pkix.Name{Organization: []string{"Meshwright"}, CommonName: name + " " + rand.Text()},
 		NotBefore: now.Add(-Backdate), NotAfter: notAfter,
 		IsCA: true, BasicConstraintsValid: true, MaxPathLen: maxPathLen, MaxPathLenZero: maxPathLen == 0,
 		KeyUsage: x509.KeyUsageCertSign | x509.KeyUsageCRLSign,

@@ -33,7 +33,8 @@ func Version(st *state.State, cluster intent.Path) string {
 		return ""
 	}
 	c := ConstraintsOf(record.ClusterSpec())
-	return fmt.Sprintf("%.8x", sha256.Sum256(fmt.Appendln(nil, spec.PreviousRoot, spec.Current.Chain, spec.Next.Chain, c.TrustDomain, c.Revisions)))
+	return fmt.Sprintf("%.8x", sha256.Sum256(fmt.Appendln(nil, spec.PreviousRoot, spec.Current.Chain, spec.Next.Chain,
+		c.TrustDomain, c.Revisions)))
 }
 
 // ConstraintsOf returns the constraints derived from a cluster record. The agent provides the namespace.
@@ -54,7 +55,8 @@ func Rotate(spec intent.MeshCASpec, ca intent.IssuingCA) (*intent.MeshCASpec, er
 		spec.Current = ca
 		spec.Next = intent.IssuingCA{}
 	case spec.PreviousRoot != "", spec.Next.Chain != "" && !root.Equal(Root(spec.Next.Chain)):
-		return nil, intent.Errorf(intent.Conflict, "another root rotation is in progress: `meshwright admin ca status` shows how to finish it")
+		return nil, intent.Errorf(intent.Conflict,
+			"another root rotation is in progress: `meshwright admin ca status` shows how to finish it")
 	default:
 		spec.Next = ca
 	}

@@ -103,8 +103,9 @@ func (tx *txn) checkNotAborted(changes []state.Change) error {
 			names = append(names[:maxAbortedNames], fmt.Sprintf("and %d more", len(names)-maxAbortedNames))
 		}
 		if len(names) > 0 {
-			return intent.Errorf(intent.Conflict, "this write repeats changes that rollout %s has rolled back, in %s: see why with `meshwright rollout status %[1]s`, "+
-				"and revert or correct them; if they were not at fault, run `meshwright rollout forget %[1]s`; to revoke a client in the meantime, run `meshwright delete client`",
+			return intent.Errorf(intent.Conflict,
+				"this write repeats changes that rollout %s has rolled back, in %s: see why with `meshwright rollout status %[1]s`, "+
+					"and revert or correct them; if they were not at fault, run `meshwright rollout forget %[1]s`; to revoke a client in the meantime, run `meshwright delete client`",
 				o.Path.Name(), strings.Join(names, ", "))
 		}
 	}

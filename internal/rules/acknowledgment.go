@@ -19,7 +19,8 @@ func decideAcknowledgments(st *state.State, c Command) (*Decision, error) {
 		update, isValid := sanitizeStatus(update)
 		if !isValid {
 			return nil, intent.Errorf(intent.Malformed,
-				"acknowledgment %d: the type must be 1 to %d bytes, and the version at most %d bytes", i, maxAcknowledgmentText, maxAcknowledgmentText)
+				"acknowledgment %d: the type must be 1 to %d bytes, and the version at most %d bytes",
+				i, maxAcknowledgmentText, maxAcknowledgmentText)
 		}
 		if update.Cluster.Kind() == intent.KindCluster {
 			outcome.Statuses = append(outcome.Statuses, update)

@@ -128,7 +128,10 @@ func splitCertificates(spec *v1.AgentCASpec) (all []certificate) {
 	for block, rest := pem.Decode([]byte(spec.Certificate)); block != nil; block, rest = pem.Decode(rest) {
 		if block.Type == "CERTIFICATE" {
 			sum := sha256.Sum256(block.Bytes)
-			all = append(all, certificate{string(pem.EncodeToMemory(&pem.Block{Type: block.Type, Bytes: block.Bytes})), hex.EncodeToString(sum[:])})
+			all = append(all, certificate{
+				string(pem.EncodeToMemory(&pem.Block{Type: block.Type, Bytes: block.Bytes})),
+				hex.EncodeToString(sum[:]),
+			})
 		}
 	}
 	return all

@@ -29,13 +29,17 @@ func (e *BusyError) Error() string {
 	}
 	switch {
 	case e.IsRevert:
-		return fmt.Sprintf("this write reverts rollout %s, which is therefore rolling back; its other changes can be applied when the rollback has ended", name)
+		return fmt.Sprintf("this write reverts rollout %s, which is therefore rolling back; its other changes can be applied when the rollback has ended",
+			name)
 	case e.Phase == waves.Paused:
-		return fmt.Sprintf("rollout %s is changing %s, and is paused: if its change is at fault, revert it, or run `meshwright rollout abort %[1]s` and then apply the correction; only if all of its change is good, run `meshwright rollout resume %[1]s`", name, subject)
+		return fmt.Sprintf("rollout %s is changing %s, and is paused: if its change is at fault, revert it, or run `meshwright rollout abort %[1]s` and then apply the correction; only if all of its change is good, run `meshwright rollout resume %[1]s`",
+			name, subject)
 	case e.Phase == waves.RollingBack:
-		return fmt.Sprintf("rollout %s is rolling back %s: wait for it to end, or hurry it with `meshwright rollout promote %[1]s --full`", name, subject)
+		return fmt.Sprintf("rollout %s is rolling back %s: wait for it to end, or hurry it with `meshwright rollout promote %[1]s --full`",
+			name, subject)
 	}
-	return fmt.Sprintf("rollout %s is still changing %s: if this write corrects it, run `meshwright rollout abort %[1]s` first; otherwise wait for it to end, or, if all of its change is good, hurry it with `meshwright rollout promote %[1]s --full`", name, subject)
+	return fmt.Sprintf("rollout %s is still changing %s: if this write corrects it, run `meshwright rollout abort %[1]s` first; otherwise wait for it to end, or, if all of its change is good, hurry it with `meshwright rollout promote %[1]s --full`",
+		name, subject)
 }
 
 // Unwrap returns the rejection as an [intent.Error].
@@ -45,7 +49,8 @@ func (e *BusyError) Unwrap() error { return &intent.Error{Kind: intent.Conflict,
 // [BusyError], unless the author is a tenant of another project, who must learn nothing about the rollout.
 func HeldConflict(c Command, o *intent.Object) error {
 	if c.Confined && !slices.ContainsFunc(intent.ProjectsOf(intent.PathsOf(c.Ops)), o.RolloutSpec().HasProject) {
-		return intent.Errorf(intent.Conflict, "this write uses a name that is already taken, or removes an object that is in use: choose another name, try again later, or ask an admin")
+		return intent.Errorf(intent.Conflict,
+			"this write uses a name that is already taken, or removes an object that is in use: choose another name, try again later, or ask an admin")
 	}
 	return &BusyError{Rollout: o.Path, Phase: o.RolloutSpec().Progress.Phase}
 }
@@ -71,7 +76,12 @@ func (tx *txn) checkGroupsAreFree() (reverted *intent.Object, _ error) {
 	}
 
 	shared := slices.IndexFunc(paths, func(p intent.Path) bool { return slices.Contains(tx.base.RolloutsAt(p), o) })
-	return nil, &BusyError{Rollout: o.Path, Phase: o.RolloutSpec().Progress.Phase, Group: paths[shared].Group(), IsRevert: i >= 0 && !tx.rollbackReadmits(o)}
+	return nil, &BusyError{
+		Rollout:  o.Path,
+		Phase:    o.RolloutSpec().Progress.Phase,
+		Group:    paths[shared].Group(),
+		IsRevert: i >= 0 && !tx.rollbackReadmits(o),
+	}
 }
 
 // rollbackReadmits reports whether rolling back o would undo a revocation that was made outside an apply set, which
@@ -106,7 +116,9 @@ func pathsOf(objects []*intent.Object) (paths []intent.Path) {
 // checkNotOvertaken rejects an apply that has waited while a newer apply of its set was accepted. a may be nil.
 func checkNotOvertaken(st *state.State, a *state.SetApply) error {
 	if a != nil && a.HasWaited && st.LastSubmission(a.Name, a.Projects).After(a.SubmittedAt) {
-		return intent.Errorf(intent.Precondition, "a newer commit was applied to apply set %s while this one was waiting, so this one was dropped: if it is the latest commit, apply it again", a.Name)
+		return intent.Errorf(intent.Precondition,
+			"a newer commit was applied to apply set %s while this one was waiting, so this one was dropped: if it is the latest commit, apply it again",
+			a.Name)
 	}
 	return nil
 }

@@ -164,7 +164,8 @@ func (tx *txn) replaceHold(c Command, o *intent.Object, held *txn, changes []sta
 
 	switch isEmpty := len(r.Hold.Versions) == 0; {
 	case isEmpty && tx.reverts(o):
-		return tx.moveRollout(o.Path, r, waves.Event{Action: waves.Cancel, By: c.By, Reason: RevertReason}, waves.Event{Action: waves.Complete, By: c.By})
+		return tx.moveRollout(o.Path, r, waves.Event{Action: waves.Cancel, By: c.By, Reason: RevertReason},
+			waves.Event{Action: waves.Complete, By: c.By})
 	case isEmpty:
 		return tx.moveRollout(o.Path, r, waves.Event{Action: waves.Complete, By: c.By, Reason: "a revocation has left nothing to deliver"})
 	case !intent.IsSameEncoded(r.Hold, old):

@@ -47,14 +47,17 @@ func findRepeated(st *state.State, c Command) (*Decision, error) {
 		return nil, nil
 	}
 	if len(c.ID) > MaxIdempotencyKeyBytes {
-		return nil, intent.Errorf(intent.Malformed, "an idempotency key must be at most %d bytes, but is %d", MaxIdempotencyKeyBytes, len(c.ID))
+		return nil, intent.Errorf(intent.Malformed, "an idempotency key must be at most %d bytes, but is %d",
+			MaxIdempotencyKeyBytes, len(c.ID))
 	}
 	receipt, ok := st.Receipt(c.Tenant, c.ID)
 	if !ok {
 		return nil, nil
 	}
 	if receipt.Digest != c.Digest {
-		return nil, intent.Errorf(intent.Conflict, "the idempotency key %q was already used for a different request, at revision %s: use a new key for each request", c.ID, receipt.Revision)
+		return nil, intent.Errorf(intent.Conflict,
+			"the idempotency key %q was already used for a different request, at revision %s: use a new key for each request",
+			c.ID, receipt.Revision)
 	}
 
 	d := &Decision{Outcome: &state.Outcome{}, Next: st}

@@ -21,7 +21,8 @@ func (tx *txn) checkUsers(o *intent.Object, spec *v1.AccessPointSpec) error {
 	var v field.Violations
 	for i, u := range spec.Users {
 		if !acceptsIssuer(service.ServiceSpec(), u.Issuer) {
-			v.In("spec").In("users").At(i).In("issuer").Add("%q is not an issuer in the jwt field of %s: add it there first", field.Clip(u.Issuer), document.Mention(service.Path))
+			v.In("spec").In("users").At(i).In("issuer").Add("%q is not an issuer in the jwt field of %s: add it there first",
+				field.Clip(u.Issuer), document.Mention(service.Path))
 		}
 	}
 	return conflictError(&v, "the service does not accept these users' tokens")
@@ -33,7 +34,8 @@ func (tx *txn) checkIssuers(o *intent.Object, spec *v1.ServiceSpec) error {
 	for ap := range tx.next.List(intent.KindAccessPoint, o.Path) {
 		for _, u := range ap.AccessPointSpec().Users {
 			if !acceptsIssuer(spec, u.Issuer) {
-				v.In("spec").In("jwt").Add("%s refers to users of issuer %q: keep the issuer, or remove those users first", document.Mention(ap.Path), field.Clip(u.Issuer))
+				v.In("spec").In("jwt").Add("%s refers to users of issuer %q: keep the issuer, or remove those users first",
+					document.Mention(ap.Path), field.Clip(u.Issuer))
 			}
 		}
 	}

@@ -35,7 +35,8 @@ func (tx *txn) checkLogicalCloud(group *intent.Object, v *field.Violations) {
 		return
 	}
 	if namespace := cloud.LogicalCloudSpec().Namespace; namespace != group.GroupSpec().Namespace {
-		v.In("spec").In("namespace").Add("the group's %s uses namespace %s: use the same namespace, or omit this field", document.Mention(cloud.Path), namespace)
+		v.In("spec").In("namespace").Add("the group's %s uses namespace %s: use the same namespace, or omit this field",
+			document.Mention(cloud.Path), namespace)
 	}
 }
 

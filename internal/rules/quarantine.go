@@ -33,7 +33,8 @@ func (tx *txn) changeQuarantine(q *QuarantineChange) error {
 	m := &record.Metadata
 	switch {
 	case q.IsRelease && old.IsQuarantined() && old.IsRetired() && !q.NeedsNewTrustDomain:
-		return intent.Errorf(intent.Conflict, "the retired cluster is also quarantined, so releasing it would trust its stolen mesh CA again: add --new-trust-domain")
+		return intent.Errorf(intent.Conflict,
+			"the retired cluster is also quarantined, so releasing it would trust its stolen mesh CA again: add --new-trust-domain")
 	case q.IsRelease:
 		m.QuarantinedAt = time.Time{}
 		m.RetiredAt = time.Time{}
@@ -81,14 +82,17 @@ func (tx *txn) revokeCredentials(cluster intent.Path) {
 func (tx *txn) checkQuarantineHolds(op intent.Op, old *intent.Object) error {
 	if op.Method == intent.Delete {
 		if old.IsQuarantined() && !old.IsRetired() {
-			return intent.Errorf(intent.Conflict, "the cluster is quarantined: run `meshwright cluster retire %s` before you delete it", op.Path.ShortClusterName())
+			return intent.Errorf(intent.Conflict, "the cluster is quarantined: run `meshwright cluster retire %s` before you delete it",
+				op.Path.ShortClusterName())
 		}
 		return nil
 	}
 	switch spec := op.Object.Spec.(type) {
 	case *v1.ClusterSpec:
 		if old.IsQuarantined() && spec.TrustDomain != "" && spec.TrustDomain != old.ClusterSpec().TrustDomain {
-			return intent.Errorf(intent.Conflict, "the cluster is quarantined, so its trust domain can't be edited: run `meshwright cluster release %s --new-trust-domain`", op.Path.ShortClusterName())
+			return intent.Errorf(intent.Conflict,
+				"the cluster is quarantined, so its trust domain can't be edited: run `meshwright cluster release %s --new-trust-domain`",
+				op.Path.ShortClusterName())
 		}
 	case *intent.AgentSpec:
 		if len(spec.JoinTokens) > 0 {

@@ -49,13 +49,15 @@ func (tx *txn) checkQuotas(isRevocation bool) error {
 			{"jwt entries with a jwksUri", "keySets", used.KeySets, more.KeySets, cmp.Or(quota.KeySets, defaultKeySets)},
 		} {
 			if m.more > 0 && m.used+m.more > factor*m.limit {
-				return intent.Errorf(intent.Invalid, "project %s would have %d %s, which exceeds its quota.%s of %d: delete some intents, or ask an admin for a larger quota",
+				return intent.Errorf(intent.Invalid,
+					"project %s would have %d %s, which exceeds its quota.%s of %d: delete some intents, or ask an admin for a larger quota",
 					project.Name(), m.used+m.more, m.noun, m.field, m.limit)
 			}
 		}
 	}
 	if taken := tx.next.TakenVIPs(); taken > size-size/adminsPartOfVIPs && taken > tx.base.TakenVIPs() {
-		return intent.Errorf(intent.Invalid, "the last %d virtual addresses in %s are reserved for admins: delete some intents, or ask an admin for a larger range",
+		return intent.Errorf(intent.Invalid,
+			"the last %d virtual addresses in %s are reserved for admins: delete some intents, or ask an admin for a larger range",
 			size/adminsPartOfVIPs, tx.next.Settings().VIPv4)
 	}
 	return nil
@@ -80,7 +82,9 @@ func (tx *txn) makeRoomForRollout(r *intent.RolloutSpec) error {
 		if share.Kind() == intent.KindProject {
 			quota := cmp.Or(cmp.Or(tx.next.Project(share), &v1.ProjectSpec{}).Quota.Rollouts, defaultRolloutQuota)
 			if len(all)-len(ended) >= quota {
-				return intent.Errorf(intent.Invalid, "project %s has reached its quota.rollouts of %d active rollouts: wait for a rollout to end, abort one, or ask an admin to raise the quota", share.Name(), quota)
+				return intent.Errorf(intent.Invalid,
+					"project %s has reached its quota.rollouts of %d active rollouts: wait for a rollout to end, abort one, or ask an admin to raise the quota",
+					share.Name(), quota)
 			}
 		}
 

@@ -51,7 +51,8 @@ func (tx *txn) writeRegistration(c Command, d *Decision) error {
 		return nil
 	}
 	if due := last.RefilledAt.Add(-(registrationBurst - 1) * registrationInterval); tx.at.Before(due) {
-		return withOp(intent.Errorf(intent.Conflict, "an installer may change its cluster record %d times in a row, and then once every %s: try again at %s",
+		return withOp(intent.Errorf(intent.Conflict,
+			"an installer may change its cluster record %d times in a row, and then once every %s: try again at %s",
 			registrationBurst, registrationInterval, due.Add(time.Second).Format(time.RFC3339)), 0, op.Path)
 	}
 	refilledAt := tx.at.Add(max(last.RefilledAt.Sub(tx.at), 0) + registrationInterval)

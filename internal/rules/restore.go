@@ -71,10 +71,13 @@ func (tx *txn) restore(c Command) error {
 // validateBackup returns an [intent.Error] if the backup can't be restored to s.
 func validateBackup(s *state.State, backup *state.State) error {
 	if backup.Format() > s.Format() {
-		return intent.Errorf(intent.Conflict, "the backup has format %d, but this store is at format %d: try again after upgrading all members to a release that supports the backup's format", backup.Format(), s.Format())
+		return intent.Errorf(intent.Conflict,
+			"the backup has format %d, but this store is at format %d: try again after upgrading all members to a release that supports the backup's format",
+			backup.Format(), s.Format())
 	}
 	if before, after := backup.Settings(), s.Settings(); before.HostSuffix != after.HostSuffix || before.VIPv4 != after.VIPv4 || before.VIPv6 != after.VIPv6 {
-		return intent.Errorf(intent.Conflict, "the backup is from a store with host suffix %s and address ranges %s and %s, but this store has %s, %s and %s: start the nodes with the backup's settings, and then restore it",
+		return intent.Errorf(intent.Conflict,
+			"the backup is from a store with host suffix %s and address ranges %s and %s, but this store has %s, %s and %s: start the nodes with the backup's settings, and then restore it",
 			before.HostSuffix, before.VIPv4, before.VIPv6, after.HostSuffix, after.VIPv4, after.VIPv6)
 	}
 	return nil
@@ -233,7 +236,8 @@ func (r restorer) checkNewerClusters() error {
 }
 
 func newerClusterError(newer, restored intent.Path, shared string) error {
-	return intent.Errorf(intent.Conflict, "cluster %s is newer than the backup, and uses the %s of the backup's cluster %s: change or delete %[1]s, and restore again",
+	return intent.Errorf(intent.Conflict,
+		"cluster %s is newer than the backup, and uses the %s of the backup's cluster %s: change or delete %[1]s, and restore again",
 		newer.ShortClusterName(), shared, restored.ShortClusterName())
 }
 

@@ -47,7 +47,13 @@ func (tx *txn) startRollout(c Command, d *Decision) (err error) {
 	for _, change := range changes {
 		held[change.Path] = change.Old
 	}
-	r := intent.RolloutSpec{Strategy: c.Rollout.Strategy, Progress: waves.Progress{Steps: c.Rollout.Steps}, By: c.By, Message: c.Message, Confined: c.Confined}
+	r := intent.RolloutSpec{
+		Strategy: c.Rollout.Strategy,
+		Progress: waves.Progress{Steps: c.Rollout.Steps},
+		By:       c.By,
+		Message:  c.Message,
+		Confined: c.Confined,
+	}
 	r.KnownFailures = reportedFailures(tx.base, r.Progress.Steps)
 	r.ConfirmedLosses = slices.Compact(slices.Sorted(slices.Values(c.Rollout.ConfirmedLosses)))
 	if r.Hold, err = newHold(tx.Snapshot(), held, tx.previousVIPs()); err != nil {
@@ -87,7 +93,9 @@ func (tx *txn) checkUnreached(hold *intent.Hold, changes []state.Change) (*state
 			continue
 		}
 		if err := trial.validateChange(c, affectedObjects{}, affectedObjects{}); err != nil {
-			return nil, intent.Errorf(intent.Conflict, "the change to %s takes effect at once, but depends on changes that are delivered in waves: apply it after the rollout has ended", document.Mention(c.Path))
+			return nil, intent.Errorf(intent.Conflict,
+				"the change to %s takes effect at once, but depends on changes that are delivered in waves: apply it after the rollout has ended",
+				document.Mention(c.Path))
 		}
 	}
 	return trial.Snapshot(), nil
@@ -112,11 +120,15 @@ func checkRolloutSize(r *intent.RolloutSpec, held, stored *state.State) error {
 			return err
 		}
 		if len(encoded) > maxRolloutBytes {
-			return intent.Errorf(intent.Invalid, "the rollout changes %d objects and exceeds %d MiB: split the change into several rollouts", len(r.Hold.Versions), maxRolloutBytes>>20)
+			return intent.Errorf(intent.Invalid,
+				"the rollout changes %d objects and exceeds %d MiB: split the change into several rollouts",
+				len(r.Hold.Versions), maxRolloutBytes>>20)
 		}
 	}
 	if len(r.Hold.Versions) > maxRolloutObjects {
-		return intent.Errorf(intent.Conflict, "a rollout can change at most %d objects, and this write changes %d: change fewer objects at a time, or apply them without a rollout", maxRolloutObjects, len(r.Hold.Versions))
+		return intent.Errorf(intent.Conflict,
+			"a rollout can change at most %d objects, and this write changes %d: change fewer objects at a time, or apply them without a rollout",
+			maxRolloutObjects, len(r.Hold.Versions))
 	}
 	return nil
 }

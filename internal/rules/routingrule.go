@@ -24,13 +24,15 @@ func (tx *txn) checkRule(o *intent.Object) error {
 	for i, m := range spec.Match {
 		for j, name := range m.Clients {
 			if client := o.Path.Service().Child(intent.KindClient, name); tx.next.Stored(client) == nil {
-				at.In("match").At(i).In("clients").At(j).AddMissing(string(client), "client %s not found in %s: create it first", name, document.Mention(o.Path.Service()))
+				at.In("match").At(i).In("clients").At(j).AddMissing(string(client), "client %s not found in %s: create it first",
+					name, document.Mention(o.Path.Service()))
 			}
 		}
 	}
 	for i, s := range spec.Split {
 		if cluster := intent.ParseClusterName(s.Cluster); s.Cluster != "" && tx.isUnknownCluster(cluster, state.ByRoutedCluster, o.Path) {
-			at.In("split").At(i).In("cluster").AddMissing(string(cluster), "cluster %s not found: register it first", intent.FormatClusters(s.Cluster))
+			at.In("split").At(i).In("cluster").AddMissing(string(cluster), "cluster %s not found: register it first",
+				intent.FormatClusters(s.Cluster))
 		}
 	}
 	if other := intent.MirrorTarget(spec, o.Path); other != "" {
@@ -62,7 +64,8 @@ func (tx *txn) checkRuleProtocol(o *intent.Object) error {
 	var v field.Violations
 	at := v.In("spec")
 	if other := tx.next.Get(intent.MirrorTarget(o.RouteSpec(), o.Path)); other != nil && intent.IsSameService(in, other) {
-		at.In("mirror").In("service").Add("%s is the route's own service: use mirror.version to mirror to one of its versions", other.Path.Name())
+		at.In("mirror").In("service").Add("%s is the route's own service: use mirror.version to mirror to one of its versions",
+			other.Path.Name())
 	}
 	if service.ServiceMesh == "none" {
 		at.Add("the service is not in the mesh (serviceMesh none), and routing its calls requires a proxy")
@@ -89,7 +92,8 @@ func (tx *txn) checkOverlap(o *intent.Object) error {
 		if len(spec.Match) == 0 {
 			at = v.In("spec").In("priority")
 		}
-		at.Add("%s matches the same calls with the same priority, %d: use different priorities, or merge the two routes", document.Mention(other.Path), spec.Priority)
+		at.Add("%s matches the same calls with the same priority, %d: use different priorities, or merge the two routes",
+			document.Mention(other.Path), spec.Priority)
 		return conflictError(&v, "the route conflicts with another route")
 	}
 	return nil
@@ -143,10 +147,12 @@ func (tx *txn) checkRoutingRules(in *intent.Object) error {
 	}
 	for rule := range tx.next.MirroredBy(in.Path) {
 		if !in.ServiceSpec().IsHTTP() {
-			return intent.Errorf(intent.Conflict, "%s mirrors calls to this service, so the service must have an HTTP port", document.Mention(rule))
+			return intent.Errorf(intent.Conflict, "%s mirrors calls to this service, so the service must have an HTTP port",
+				document.Mention(rule))
 		}
 		if !in.ServiceSpec().IsInMesh() {
-			return intent.Errorf(intent.Conflict, "%s mirrors calls to this service, so the service must use serviceMesh istio", document.Mention(rule))
+			return intent.Errorf(intent.Conflict, "%s mirrors calls to this service, so the service must use serviceMesh istio",
+				document.Mention(rule))
 		}
 	}
 	return nil
@@ -157,13 +163,15 @@ func (tx *txn) checkRouteReferences(gone intent.Path) error {
 	switch gone.Kind() {
 	case intent.KindService:
 		for rule := range tx.next.MirroredBy(gone) {
-			return intent.Errorf(intent.Conflict, "%s mirrors calls to this service: remove the mirror from that route first", document.Mention(rule))
+			return intent.Errorf(intent.Conflict, "%s mirrors calls to this service: remove the mirror from that route first",
+				document.Mention(rule))
 		}
 	case intent.KindClient:
 		for rule := range tx.next.RoutingRules(gone.Service()) {
 			for _, m := range rule.RouteSpec().Match {
 				if slices.Contains(m.Clients, gone.Name()) {
-					return intent.Errorf(intent.Conflict, "%s matches calls from this client: remove the client from that route first", document.Mention(rule.Path))
+					return intent.Errorf(intent.Conflict, "%s matches calls from this client: remove the client from that route first",
+						document.Mention(rule.Path))
 				}
 			}
 		}

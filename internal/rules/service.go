@@ -42,21 +42,24 @@ func (tx *txn) checkService(in *intent.Object) error {
 	}
 	for other := range tx.next.ServicesOwningHost(host) {
 		if !tx.mayShareHost(in, tx.next.Get(other)) {
-			at.Add("host %q is claimed by %s: choose another globalName, or add the port to that intent's ports", host, document.Mention(other))
+			at.Add("host %q is claimed by %s: choose another globalName, or add the port to that intent's ports",
+				host, document.Mention(other))
 		}
 	}
 	for other := range tx.next.Lookup(state.ByEntryHost, host) {
 		at.Add("host %q is claimed by the ServiceEntry in %s", host, document.Mention(other))
 	}
 	for other := range tx.next.Lookup(state.ByRuleHost, host) {
-		at.Add("host %q already has a DestinationRule in %s, and istiod would use only the older of the two rules: move its settings to trafficPolicy, and delete it", host, document.Mention(other))
+		at.Add("host %q already has a DestinationRule in %s, and istiod would use only the older of the two rules: move its settings to trafficPolicy, and delete it",
+			host, document.Mention(other))
 	}
 	for other := range tx.next.Lookup(state.ByExternalServiceHost, host) {
 		at.Add("host %q is declared as an external service by %s", host, document.Mention(other))
 	}
 	if spec.PerClusterNames {
 		for other := range tx.next.Lookup(state.ByInstanceHost, host) {
-			v.In("spec").In("perClusterNames").Add("%s has a host of the form {cluster}.{provider}.%s: choose another globalName", document.Mention(other), host)
+			v.In("spec").In("perClusterNames").Add("%s has a host of the form {cluster}.{provider}.%s: choose another globalName",
+				document.Mention(other), host)
 		}
 	}
 	service := tx.next.Namespace(in.Path) + "/" + spec.ServiceName
@@ -83,9 +86,11 @@ func (tx *txn) checkGatewayClients(in *intent.Object, v *field.Violations) {
 		switch {
 		case !intent.HaveCommonPort(in, other):
 		case in.ServiceSpec().ExternalSupport && tx.next.GatewayClient(other.Path) != nil:
-			v.In("externalSupport").Add("publishes all paths, whatever %s with ingressGateway allows: "+remedy, document.Mention(tx.next.GatewayClient(other.Path).Path))
+			v.In("externalSupport").Add("publishes all paths, whatever %s with ingressGateway allows: "+remedy,
+				document.Mention(tx.next.GatewayClient(other.Path).Path))
 		case other.ServiceSpec().ExternalSupport && tx.next.GatewayClient(in.Path) != nil:
-			v.In("clients").Add("%s publishes all paths of the same port, whatever the client with ingressGateway allows: "+remedy, document.Mention(other.Path))
+			v.In("clients").Add("%s publishes all paths of the same port, whatever the client with ingressGateway allows: "+
+				remedy, document.Mention(other.Path))
 		}
 	}
 }
@@ -138,7 +143,8 @@ func (tx *txn) checkServiceSize(in *intent.Object) error {
 	if size <= maxServiceSize {
 		return nil
 	}
-	return intent.Errorf(intent.Invalid, "the service exceeds the service size limit of %d: clients (%d, counted once per namespace) x ports (%d) x routes (%d, counted once per match or per KiB) = %d: shorten one of these lists, or split the service",
+	return intent.Errorf(intent.Invalid,
+		"the service exceeds the service size limit of %d: clients (%d, counted once per namespace) x ports (%d) x routes (%d, counted once per match or per KiB) = %d: shorten one of these lists, or split the service",
 		maxServiceSize, clients, len(ports), routes, size)
 }
 
@@ -162,7 +168,8 @@ func (tx *txn) checkKubernetesName(in *intent.Object, v *field.Violations) {
 	}
 	for other := range tx.next.Lookup(state.ByHost, spec.ServiceName+"."+namespace) {
 		if !tx.mayShareHost(in, tx.next.Get(other)) {
-			v.In("serviceName").Add("the service's Kubernetes name %s.%s is already the global name of %s", spec.ServiceName, namespace, document.Mention(other))
+			v.In("serviceName").Add("the service's Kubernetes name %s.%s is already the global name of %s",
+				spec.ServiceName, namespace, document.Mention(other))
 		}
 	}
 }
@@ -173,7 +180,9 @@ func (tx *txn) checkScope(in *intent.Object) error {
 		return nil
 	}
 	if rule := tx.next.RuleSplittingByCluster(in); rule != "" {
-		return intent.Errorf(intent.Conflict, "%s splits calls by cluster, but with scope cluster calls never leave the caller's cluster: remove the clusters from the split, or widen the scope", document.Mention(rule))
+		return intent.Errorf(intent.Conflict,
+			"%s splits calls by cluster, but with scope cluster calls never leave the caller's cluster: remove the clusters from the split, or widen the scope",
+			document.Mention(rule))
 	}
 	return nil
 }

@@ -141,7 +141,8 @@ func checkConditions(op intent.Op, old *intent.Object) error {
 	if slices.Contains(op.IfMatch, "*") || slices.Contains(op.IfMatch, old.Metadata.ResourceVersion) {
 		return nil
 	}
-	return intent.Errorf(intent.Precondition, "If-Match: the object is at resourceVersion %s: read it again and repeat the change", old.Metadata.ResourceVersion)
+	return intent.Errorf(intent.Precondition, "If-Match: the object is at resourceVersion %s: read it again and repeat the change",
+		old.Metadata.ResourceVersion)
 }
 
 // checkParent checks that the object's parent exists.
@@ -160,7 +161,9 @@ func (tx *txn) checkParent(p intent.Path) error {
 
 // inheritedError rejects a change to an object that a service inherits from its group.
 func inheritedError(p intent.Path) error {
-	return intent.Errorf(intent.Conflict, "%s is inherited from its group's clients: change the group, or add a client with that name to the service", document.Mention(p))
+	return intent.Errorf(intent.Conflict,
+		"%s is inherited from its group's clients: change the group, or add a client with that name to the service",
+		document.Mention(p))
 }
 
 // put stores the operation's object and fills in the read-only metadata. It
@@ -222,7 +225,9 @@ func (tx *txn) delete(op intent.Op, old *intent.Object) error {
 	var below []*intent.Object
 	for o := range tx.next.Children(op.Path) {
 		if !op.Cascade && o.Kind() != intent.KindGeneratorResult {
-			return intent.Errorf(intent.Conflict, "the object still has children, such as %s: delete them first, or delete everything with --cascade or ?cascade=true", document.Mention(o.Path))
+			return intent.Errorf(intent.Conflict,
+				"the object still has children, such as %s: delete them first, or delete everything with --cascade or ?cascade=true",
+				document.Mention(o.Path))
 		}
 		below = append(below, o)
 	}

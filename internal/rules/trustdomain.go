@@ -134,7 +134,8 @@ func (tx *txn) checkTrustDomain(o *intent.Object, spec *v1.ClusterSpec) error {
 			continue
 		}
 		if hasHubCA || tx.next.Get(other).ClusterSpec().MeshCA == v1.CAFromHub {
-			domain.Add("cluster %s already uses %q, and a cluster with a CA from the hub can't share its trust domain: omit the field, or choose another value", other.ShortClusterName(), spec.TrustDomain)
+			domain.Add("cluster %s already uses %q, and a cluster with a CA from the hub can't share its trust domain: omit the field, or choose another value",
+				other.ShortClusterName(), spec.TrustDomain)
 		}
 		break // if several clusters share the trust domain, none has a CA from the hub
 	}
@@ -169,7 +170,13 @@ func (tx *txn) recordFormerDomains() {
 		if tx.next.HasTrustDomain(domain) && !isStolenHubCA(c.Old) {
 			continue
 		}
-		former := intent.FormerDomainSpec{TrustDomain: domain, Cluster: c.Path, Since: tx.at, IsStolen: c.Old.IsQuarantined(), IsRetired: c.Old.IsRetired()}
+		former := intent.FormerDomainSpec{
+			TrustDomain: domain,
+			Cluster:     c.Path,
+			Since:       tx.at,
+			IsStolen:    c.Old.IsQuarantined(),
+			IsRetired:   c.Old.IsRetired(),
+		}
 		former.ExpiresAt = tx.at.Add(meshca.Lifetime + 24*time.Hour)
 		if c.Old.ClusterSpec().MeshCA != v1.CAFromHub {
 			former.ExpiresAt = tx.at.AddDate(10, 0, 0) // the default CA lifetime in istiod and Istio's tools

@@ -125,7 +125,9 @@ func (tx *txn) chooseVIP(host string) (v1.VIP, error) {
 			return vip, nil
 		}
 	}
-	return v1.VIP{}, intent.Errorf(intent.Conflict, "no virtual address is left in %s: delete services or external services, or configure a larger range for the store", tx.next.Settings().VIPv4)
+	return v1.VIP{}, intent.Errorf(intent.Conflict,
+		"no virtual address is left in %s: delete services or external services, or configure a larger range for the store",
+		tx.next.Settings().VIPv4)
 }
 
 // reservedVIP returns the addresses that a rollout has reserved for host.

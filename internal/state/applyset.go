@@ -365,7 +365,9 @@ func (set *ApplySet) notePruned(p intent.Path, revision intent.Revision) {
 	if slices.ContainsFunc(set.Pruned, func(d PrunedDocument) bool { return d.Revision == revision && p.IsWithin(d.Path) }) {
 		return
 	}
-	set.Pruned = slices.DeleteFunc(set.Pruned, func(d PrunedDocument) bool { return d.Path == p || d.Revision == revision && d.Path.IsWithin(p) })
+	set.Pruned = slices.DeleteFunc(set.Pruned, func(d PrunedDocument) bool {
+		return d.Path == p || d.Revision == revision && d.Path.IsWithin(p)
+	})
 	set.Pruned = append(set.Pruned, PrunedDocument{p, revision})
 	set.Pruned = set.Pruned[max(0, len(set.Pruned)-maxPrunedDocuments):]
 }

@@ -51,7 +51,8 @@ func (s *State) describeSelection(clusters []intent.Path, selector string, match
 	if regions := s.regionsOf(clusters, matching); regions != "" {
 		return fmt.Sprintf("%d clusters with %s in %s", len(clusters), selector, regions)
 	}
-	return fmt.Sprintf("%d of the %d clusters with %s (%s and others)", len(clusters), len(matching), selector, slices.MinFunc(clusters, natural.Compare).ShortClusterName())
+	return fmt.Sprintf("%d of the %d clusters with %s (%s and others)",
+		len(clusters), len(matching), selector, slices.MinFunc(clusters, natural.Compare).ShortClusterName())
 }
 
 // NameClusters returns the names under which a response lists clusters that have identical results. clusters

@@ -113,7 +113,9 @@ func (s *State) DrainingRouteCallers(r *intent.DrainingRouteSpec) []intent.Path 
 		if !spec.HasSidecar() {
 			continue
 		}
-		hasOtherNames := slices.ContainsFunc(r.Services, func(service intent.DrainingService) bool { return service.Name == spec.ServiceName })
+		hasOtherNames := slices.ContainsFunc(r.Services, func(service intent.DrainingService) bool {
+			return service.Name == spec.ServiceName
+		})
 		var selectors []intent.ClusterSelector
 		for client := range s.List(intent.KindClient, svc.Path) {
 			selectors = append(selectors, s.clientPlacement(client))
@@ -173,7 +175,9 @@ func (r Visibility) callersOfServers(callers intent.ClusterSelector, route *inte
 
 // isDrainingOn reports whether any of the service's draining routes lists server.
 func (r Visibility) isDrainingOn(server intent.Path) bool {
-	return slices.ContainsFunc(r.state.DrainingRoutes(r.service), func(o *intent.Object) bool { return contains(o.DrainingRouteSpec().Servers, server) })
+	return slices.ContainsFunc(r.state.DrainingRoutes(r.service), func(o *intent.Object) bool {
+		return contains(o.DrainingRouteSpec().Servers, server)
+	})
 }
 
 // drainingCallers returns the client's clusters that now have a local instance but may still be calling the
@@ -199,7 +203,9 @@ func (s *State) DrainingRouteWait(o *intent.Object) (since intent.Revision, unti
 	if IsActiveRollout(rollout) {
 		return o.Revision(), time.Time{}
 	}
-	last := slices.MaxFunc([]*intent.Object{o, cmp.Or(rollout, o)}, func(a, b *intent.Object) int { return cmp.Compare(a.Revision(), b.Revision()) })
+	last := slices.MaxFunc([]*intent.Object{o, cmp.Or(rollout, o)}, func(a, b *intent.Object) int {
+		return cmp.Compare(a.Revision(), b.Revision())
+	})
 	return last.Revision(), last.Metadata.UpdatedAt.Add(intent.DrainingRouteLimit)
 }
 

@@ -134,7 +134,8 @@ func (f *conflictFinder) findTenantWildcards() {
 			return
 		}
 		f.compare(ExposurePart, other, func(v *field.Violations, cluster string) {
-			v.In("externalName").Add("%q overlaps %q of %s on cluster %s, which is in another project: choose another externalName", host, f.state.ExternalHost(other), document.Mention(other.Path), cluster)
+			v.In("externalName").Add("%q overlaps %q of %s on cluster %s, which is in another project: choose another externalName",
+				host, f.state.ExternalHost(other), document.Mention(other.Path), cluster)
 		})
 	}
 	if domain, isWildcard := strings.CutPrefix(host, "*."); isWildcard {
@@ -173,7 +174,8 @@ func (f *conflictFinder) findNestedWildcards() {
 			continue
 		}
 		f.compare(ExposurePart, other, func(v *field.Violations, cluster string) {
-			v.In("externalName").Add("%q overlaps %q of %s on cluster %s: use a full host name for one of them", host, theirs, document.Mention(other.Path), cluster)
+			v.In("externalName").Add("%q overlaps %q of %s on cluster %s: use a full host name for one of them",
+				host, theirs, document.Mention(other.Path), cluster)
 		})
 	}
 }
@@ -193,14 +195,16 @@ func (f *conflictFinder) findSameExternalName(e *v1.Exposure) {
 		isDivided := isDivisible && spec.PathPrefix() != theirs.PathPrefix()
 		f.compare(ExposurePart, other, func(v *field.Violations, cluster string) {
 			claimed := func(port v1.IngressPort, remedy string) {
-				v.In("externalName").Add("%q is already claimed on the %s port of the ingress gateways in cluster %s by %s: %s", host, port, cluster, document.Mention(other.Path), remedy)
+				v.In("externalName").Add("%q is already claimed on the %s port of the ingress gateways in cluster %s by %s: %s",
+					host, port, cluster, document.Mention(other.Path), remedy)
 			}
 			isHTTP := e.Port.Protocol.IsHTTP()
 			switch {
 			case isSameService && f.state.HasSameExposure(f.own, other, e):
 			case isDivided && isHTTP:
 				if certificateText(spec) != certificateText(theirs) || spec.RedirectsToHTTPS() != theirs.RedirectsToHTTPS() {
-					v.In("external").Add("%s serves other paths of %q on cluster %s: use the same externalCerts and httpsRedirect", document.Mention(other.Path), host, cluster)
+					v.In("external").Add("%s serves other paths of %q on cluster %s: use the same externalCerts and httpsRedirect",
+						document.Mention(other.Path), host, cluster)
 				}
 			case isHTTP && isDivisible:
 				claimed(e.IngressPort, "choose another externalName or external.pathPrefix")
@@ -210,7 +214,8 @@ func (f *conflictFinder) findSameExternalName(e *v1.Exposure) {
 				claimed(v1.IngressHTTP, "choose another externalName, or omit external.httpsRedirect")
 			case f.own.Path.Project() != other.Path.Project() && (usesPort(theirs, v1.IngressHTTP) || usesPort(theirs, v1.IngressHTTPS)):
 				// A browser tries the HTTP port of an HTTPS site first, and sends the site's cookies there.
-				v.In("externalName").Add("%q on cluster %s is claimed by %s, and a name can belong to only one project across all ports: choose another externalName", host, cluster, document.Mention(other.Path))
+				v.In("externalName").Add("%q on cluster %s is claimed by %s, and a name can belong to only one project across all ports: choose another externalName",
+					host, cluster, document.Mention(other.Path))
 			}
 		})
 	}
@@ -236,9 +241,11 @@ func (f *conflictFinder) findSameExternalPort(e *v1.Exposure) {
 		f.compare(ExposurePart, other, func(v *field.Violations, cluster string) {
 			switch {
 			case !intent.IsSameService(f.own, other):
-				at(v).Add("port %d of the ingress gateways in cluster %s is already claimed by %s, and plain TCP connections can't be distinguished: choose another port, or specify externalCerts", port, cluster, document.Mention(other.Path))
+				at(v).Add("port %d of the ingress gateways in cluster %s is already claimed by %s, and plain TCP connections can't be distinguished: choose another port, or specify externalCerts",
+					port, cluster, document.Mention(other.Path))
 			case !f.state.HasSameExposure(f.own, other, e):
-				at(v).Add("port %d of the same service is also exposed by %s: use the same externalName and externalCerts in both, because plain TCP connections can't be distinguished", port, document.Mention(other.Path))
+				at(v).Add("port %d of the same service is also exposed by %s: use the same externalName and externalCerts in both, because plain TCP connections can't be distinguished",
+					port, document.Mention(other.Path))
 			}
 		})
 	}
@@ -255,7 +262,8 @@ func (f *conflictFinder) findSameExternalPort(e *v1.Exposure) {
 		}
 	}
 	f.compareOn(clusters, clusters, ExposurePart, nil, func(v *field.Violations, cluster string) {
-		at(v).Add("port %d is the %s port of gateway %s in cluster %s: choose another port, or specify externalCerts", port, purposeOfPort(first, port), first.Name, cluster)
+		at(v).Add("port %d is the %s port of gateway %s in cluster %s: choose another port, or specify externalCerts",
+			port, purposeOfPort(first, port), first.Name, cluster)
 	})
 }
 
@@ -305,7 +313,8 @@ func (f *conflictFinder) findSameZone(host string, other *intent.Object) {
 		}
 	}
 	f.compareOn(clusters, clusters, ExposurePart, other, func(v *field.Violations, cluster string) {
-		v.In("externalName").Add("%q is already published by %s from cluster %s, in the same DNS zone that cluster %s uses: choose another externalName", host, document.Mention(other.Path), first.ShortClusterName(), cluster)
+		v.In("externalName").Add("%q is already published by %s from cluster %s, in the same DNS zone that cluster %s uses: choose another externalName",
+			host, document.Mention(other.Path), first.ShortClusterName(), cluster)
 	})
 }
 

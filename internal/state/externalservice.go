@@ -56,7 +56,8 @@ func (f *conflictFinder) findExternalServiceConflicts() {
 	spec := f.own.ExternalServiceSpec()
 	for other := range f.state.objectsAt(f.state.Lookup(ByEntryHost, spec.ExternalServiceName)) {
 		f.compare(WholeIntent, other, func(v *field.Violations, cluster string) {
-			v.In("externalServiceName").Add("host %q on cluster %s is claimed by the ServiceEntry in %s", spec.ExternalServiceName, cluster, document.Mention(other.Path))
+			v.In("externalServiceName").Add("host %q on cluster %s is claimed by the ServiceEntry in %s",
+				spec.ExternalServiceName, cluster, document.Mention(other.Path))
 		})
 	}
 	for other := range f.state.ExternalServicesWithSameHost(f.own) {
@@ -74,13 +75,15 @@ func checkSharedEntry(o *v1.ExternalServiceSpec, v *field.Violations, other *int
 		checkSharedPort(o, v, other, cluster)
 	}
 	if o.Resolution != theirs.Resolution {
-		v.In("resolution").Add("%s uses resolution %s on cluster %s: %s", document.Mention(other.Path), theirs.Resolution, cluster, together)
+		v.In("resolution").Add("%s uses resolution %s on cluster %s: %s",
+			document.Mention(other.Path), theirs.Resolution, cluster, together)
 	}
 	if !slices.Equal(o.Endpoints, theirs.Endpoints) {
 		v.In("endpoints").Add("%s has different endpoints on cluster %s: %s", document.Mention(other.Path), cluster, together)
 	}
 	if o.EgressGateway != theirs.EgressGateway {
-		v.In("egressGateway").Add("%s sets egressGateway to %t on cluster %s: %s", document.Mention(other.Path), theirs.EgressGateway, cluster, together)
+		v.In("egressGateway").Add("%s sets egressGateway to %t on cluster %s: %s",
+			document.Mention(other.Path), theirs.EgressGateway, cluster, together)
 	}
 }
 
@@ -92,11 +95,14 @@ func checkSharedPort(o *v1.ExternalServiceSpec, v *field.Violations, other *inte
 	selectSamePods := (o.Labels == nil) == (theirs.Labels == nil) && intent.AreNestedLabels(intent.FormatLabels(o.Labels), intent.FormatLabels(theirs.Labels))
 	switch {
 	case o.Protocol != theirs.Protocol:
-		v.In("protocol").Add("%s uses %s for port %d on cluster %s: a port can have only one protocol in a namespace", document.Mention(other.Path), theirs.Protocol, o.Port, cluster)
+		v.In("protocol").Add("%s uses %s for port %d on cluster %s: a port can have only one protocol in a namespace",
+			document.Mention(other.Path), theirs.Protocol, o.Port, cluster)
 	case o.ServerName() != theirs.ServerName():
-		v.In("tls").Add("%s has different TLS settings for port %d on cluster %s: external services that share a host and port in a namespace must all originate TLS with the same sni, or all not originate TLS", document.Mention(other.Path), o.Port, cluster)
+		v.In("tls").Add("%s has different TLS settings for port %d on cluster %s: external services that share a host and port in a namespace must all originate TLS with the same sni, or all not originate TLS",
+			document.Mention(other.Path), o.Port, cluster)
 	case selectSamePods && !o.HasSameCredentials(theirs):
-		v.In("labels").Add("%s has different credentials for port %d on cluster %s: use different labels for each app", document.Mention(other.Path), o.Port, cluster)
+		v.In("labels").Add("%s has different credentials for port %d on cluster %s: use different labels for each app",
+			document.Mention(other.Path), o.Port, cluster)
 	}
 }
 

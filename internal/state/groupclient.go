@@ -106,7 +106,11 @@ func inheritedObjects(k intent.Kind, client intent.Path, entry intent.GroupClien
 
 	for i, call := range entry.Allow {
 		method, path, _ := strings.Cut(call, " ")
-		add(client+"/access-points/allow-"+intent.Path(strconv.Itoa(i+1)), &v1.AccessPointSpec{Action: v1.Allow, Access: []string{method}, URL: []string{path}})
+		add(client+"/access-points/allow-"+intent.Path(strconv.Itoa(i+1)), &v1.AccessPointSpec{
+			Action: v1.Allow,
+			Access: []string{method},
+			URL:    []string{path},
+		})
 	}
 	return out
 }

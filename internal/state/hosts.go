@@ -209,7 +209,11 @@ func (s *State) RelatedByHost(o *intent.Object, most int) (related []intent.Path
 	if len(hosts) == 0 || hosts[0] == anyHost {
 		return nil, false
 	}
-	lookups := []iter.Seq[intent.Path]{s.Lookup(ByNamedHost, anyHost), s.lookupPrefix(ByExternalServiceHost, "*"), s.lookupPrefix(ByExternal, "*")}
+	lookups := []iter.Seq[intent.Path]{
+		s.Lookup(ByNamedHost, anyHost),
+		s.lookupPrefix(ByExternalServiceHost, "*"),
+		s.lookupPrefix(ByExternal, "*"),
+	}
 	for _, host := range hosts {
 		lookups = append(lookups, s.Lookup(ByNamedHost, host))
 		for _, class := range []Index{ByHost, ByExternal, ByExternalServiceHost} {

@@ -21,7 +21,8 @@ func (f *conflictFinder) findOtherIssuerKeys() {
 			for i, j := range spec.JWT {
 				differs := func(t v1.JWTRule) bool { return t.Issuer == j.Issuer && !acceptsSameTokens(&t, &j) }
 				if slices.ContainsFunc(other.ServiceSpec().JWT, differs) {
-					v.In("jwt").At(i).Add("%s selects the same pods on cluster %s but accepts different tokens from issuer %q: use the same keys and audiences", document.Mention(other.Path), cluster, field.Clip(j.Issuer))
+					v.In("jwt").At(i).Add("%s selects the same pods on cluster %s but accepts different tokens from issuer %q: use the same keys and audiences",
+						document.Mention(other.Path), cluster, field.Clip(j.Issuer))
 				}
 			}
 		})

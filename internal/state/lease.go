@@ -40,7 +40,8 @@ func (s *State) CheckLease(l *intent.Lease) error {
 	case !ok:
 		return intent.Errorf(intent.Precondition, "lease %s is not held: acquire it first", field.Clip(l.Name))
 	case now.Token != l.Token:
-		return intent.Errorf(intent.Precondition, "lease %s was granted to %s at revision %s: token %s is no longer valid", l.Name, field.Clip(now.Holder), now.Token, l.Token)
+		return intent.Errorf(intent.Precondition, "lease %s was granted to %s at revision %s: token %s is no longer valid",
+			l.Name, field.Clip(now.Holder), now.Token, l.Token)
 	}
 	return nil
 }
@@ -101,7 +102,8 @@ func (tx *Txn) acquire(asked *intent.Lease) (*intent.Lease, error) {
 			return nil, intent.Errorf(intent.Conflict, "lease %s is held by %s: only the holder can renew it", l.Name, field.Clip(l.Holder))
 		}
 	case ok && tx.next.at.Before(l.ExpiresAt):
-		return nil, intent.Errorf(intent.Conflict, "lease %s is held by %s until %s", l.Name, field.Clip(l.Holder), l.ExpiresAt.Format(time.RFC3339Nano))
+		return nil, intent.Errorf(intent.Conflict, "lease %s is held by %s until %s", l.Name, field.Clip(l.Holder),
+			l.ExpiresAt.Format(time.RFC3339Nano))
 	default:
 		l = intent.Lease{Name: asked.Name, Holder: asked.Holder, Token: tx.next.revision, GrantedAt: tx.next.at}
 	}

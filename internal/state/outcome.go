@@ -188,7 +188,8 @@ func (tx *Txn) apply(o *Outcome) (Result, error) {
 		stamped := tx.stamp(stored.Body, o)
 		lacksHold := stored.Path.Kind() == intent.KindRollout && IsActiveRollout(stamped) && stamped.RolloutSpec().Hold == nil
 		if stored.Path.Kind() == "" || stored.Path.IsEntry() || lacksHold {
-			return Result{}, fmt.Errorf("the log entry contains an object at %q that has an invalid kind, or is an active rollout without its held versions", stored.Path)
+			return Result{}, fmt.Errorf("the log entry contains an object at %q that has an invalid kind, or is an active rollout without its held versions",
+				stored.Path)
 		}
 		if err := tx.replaceDocument(stored.Path, stamped); err != nil {
 			return Result{}, err

@@ -20,7 +20,8 @@ func (s *State) CheckNotShutOut(cluster intent.Path) error {
 	if !s.IsShutOut(cluster) {
 		return nil
 	}
-	return intent.Errorf(intent.Conflict, "cluster %s is %s: an admin can release it with `meshwright cluster release %[1]s`", cluster.ShortClusterName(), s.Get(cluster).ShutOutReason())
+	return intent.Errorf(intent.Conflict, "cluster %s is %s: an admin can release it with `meshwright cluster release %[1]s`",
+		cluster.ShortClusterName(), s.Get(cluster).ShutOutReason())
 }
 
 // ShutOutRevision returns the last revision that wrote a quarantined or retired cluster, or the former trust domain of

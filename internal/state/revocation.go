@@ -53,7 +53,12 @@ func (i ClusterIdentity) Spec() *v1.ClusterSpec {
 func (s *State) NewTombstone(cluster intent.Path) Tombstone {
 	record := s.Get(cluster)
 	spec := record.ClusterSpec()
-	identity := ClusterIdentity{TrustDomain: spec.TrustDomain, MeshCA: spec.MeshCA, Network: spec.Network, ReportFailedCalls: spec.ReportFailedCalls}
+	identity := ClusterIdentity{
+		TrustDomain:       spec.TrustDomain,
+		MeshCA:            spec.MeshCA,
+		Network:           spec.Network,
+		ReportFailedCalls: spec.ReportFailedCalls,
+	}
 	if record.IsShutOut() {
 		identity.ShutOutReason = record.ShutOutReason()
 	}

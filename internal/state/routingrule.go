@@ -64,7 +64,8 @@ func (f *conflictFinder) compareRoutes(in, resource *intent.Object, host string)
 		other = in
 	}
 	f.compareOn(clusters, f.state.placedClusters(resource), part, other, func(v *field.Violations, cluster string) {
-		v.Add("the VirtualService in %s and the service's routes both route calls to %s in the same namespace on cluster %s: remove one of them", document.Mention(resource.Path), host, cluster)
+		v.Add("the VirtualService in %s and the service's routes both route calls to %s in the same namespace on cluster %s: remove one of them",
+			document.Mention(resource.Path), host, cluster)
 	})
 }
 

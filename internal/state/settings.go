@@ -23,7 +23,8 @@ func (s *State) Configure(settings intent.Settings, at time.Time) (*Outcome, err
 		return &Outcome{}, nil
 	}
 	if user := s.findSuffixUser(); user != "" && settings.HostSuffix != s.settings.HostSuffix {
-		return nil, intent.Errorf(intent.Conflict, "the suffix of global names can't change from %q to %q while %s relies on it", s.settings.HostSuffix, settings.HostSuffix, document.Mention(user))
+		return nil, intent.Errorf(intent.Conflict, "the suffix of global names can't change from %q to %q while %s relies on it",
+			s.settings.HostSuffix, settings.HostSuffix, document.Mention(user))
 	}
 
 	o := &Outcome{Writes: Keys{wildcardKey}, Revision: s.revision + 1, At: NormalizeTime(at), Settings: &settings}

@@ -59,21 +59,22 @@ func (r Visibility) SummarizeDomains(client *intent.Object, allowsPatterns bool)
 		servers        selectionKey
 		allowsPatterns bool
 	}
-	return SummarizeClusters(r.state, callers, key{r.scope, newSelectionKey(r.servers), allowsPatterns}, func([]*intent.Object) (out DomainSummary) {
-		servers := r.state.SelectClusters(r.servers)
-		samples := slices.Clip(servers[:min(1, len(servers))]) // one sample server for each distinct list of callers
-		for _, sameValue := range r.clustersByValue(r.servers) {
-			samples = append(samples, sameValue[0])
-		}
-		slices.Sort(samples)
-		for _, server := range slices.Compact(samples) {
-			domains := r.CallerDomains(client, server, allowsPatterns)
-			out.Patterns = append(out.Patterns, domains.Patterns...)
-			out.LongestList = max(out.LongestList, len(domains.Listed))
-		}
-		slices.SortStableFunc(out.Patterns, func(a, b intent.DomainPattern) int { return strings.Compare(a.Prefix, b.Prefix) })
-		return out
-	})
+	return SummarizeClusters(r.state, callers, key{r.scope, newSelectionKey(r.servers), allowsPatterns},
+		func([]*intent.Object) (out DomainSummary) {
+			servers := r.state.SelectClusters(r.servers)
+			samples := slices.Clip(servers[:min(1, len(servers))]) // one sample server for each distinct list of callers
+			for _, sameValue := range r.clustersByValue(r.servers) {
+				samples = append(samples, sameValue[0])
+			}
+			slices.Sort(samples)
+			for _, server := range slices.Compact(samples) {
+				domains := r.CallerDomains(client, server, allowsPatterns)
+				out.Patterns = append(out.Patterns, domains.Patterns...)
+				out.LongestList = max(out.LongestList, len(domains.Listed))
+			}
+			slices.SortStableFunc(out.Patterns, func(a, b intent.DomainPattern) int { return strings.Compare(a.Prefix, b.Prefix) })
+			return out
+		})
 }
 
 // domainsOf returns the trust domains of clusters, which is a shared slice that holds a subset of the clusters
@@ -176,7 +177,9 @@ func (s *State) findExclusions(prefix string, replaced int, admitted func() map[
 		return nil, false
 	}
 	type key string
-	known := summarizeFleet(s, key(prefix), func() []intent.Path { return slices.Collect(s.Untracked().lookupPrefix(ByDomainLabel, prefix)) })
+	known := summarizeFleet(s, key(prefix), func() []intent.Path {
+		return slices.Collect(s.Untracked().lookupPrefix(ByDomainLabel, prefix))
+	})
 	if len(known) == replaced { // the common case: every matching trust domain may call
 		return nil, true
 	}

@@ -19,7 +19,12 @@ func (s *State) Usage(project intent.Path) Usage {
 }
 
 func (u Usage) plus(other Usage, sign int) Usage {
-	return Usage{u.Intents + sign*other.Intents, u.Bytes + sign*other.Bytes, u.Addresses + sign*other.Addresses, u.KeySets + sign*other.KeySets}
+	return Usage{
+		u.Intents + sign*other.Intents,
+		u.Bytes + sign*other.Bytes,
+		u.Addresses + sign*other.Addresses,
+		u.KeySets + sign*other.KeySets,
+	}
 }
 
 // visitUsage calls visit with the usage of o for each project that o counts against. o may be nil.

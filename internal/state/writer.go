@@ -153,7 +153,10 @@ func (w *Writer) reserve(ctx context.Context, write *queuedWrite, reads Keys) {
 		write.reservationID = fmt.Sprint(w.id, "/", w.reservations.Add(1))
 	}
 	duration := min(2*write.decisionTime+commitTime, maxReservation)
-	_, _ = w.log.Propose(ctx, &Outcome{At: NormalizeTime(time.Now()), Reservation: &Reservation{write.reservationID, write.priority, reads, duration}})
+	_, _ = w.log.Propose(ctx, &Outcome{
+		At:          NormalizeTime(time.Now()),
+		Reservation: &Reservation{write.reservationID, write.priority, reads, duration},
+	})
 }
 
 // release ends the reservation of a write that has not committed. The caller doesn't wait for the result, because the
@@ -163,7 +166,10 @@ func (w *Writer) release(ctx context.Context, write *queuedWrite) {
 		return
 	}
 	go func() {
-		_, _ = w.log.Propose(context.WithoutCancel(ctx), &Outcome{At: NormalizeTime(time.Now()), Reservation: &Reservation{ID: write.reservationID}})
+		_, _ = w.log.Propose(context.WithoutCancel(ctx), &Outcome{
+			At:          NormalizeTime(time.Now()),
+			Reservation: &Reservation{ID: write.reservationID},
+		})
 	}()
 }
 

@@ -46,7 +46,8 @@ func (p Position) String() string {
 func ParsePosition(text string) (Position, error) {
 	var p Position
 	if err := json.Unmarshal([]byte(text), &p); err != nil {
-		return Position{}, fmt.Errorf("the value must be a JSON object with a timeline and a revision; restore the value that Meshwright wrote: %w", err)
+		return Position{}, fmt.Errorf("the value must be a JSON object with a timeline and a revision; restore the value that Meshwright wrote: %w",
+			err)
 	}
 	if p.Timeline.ID == "" || len(p.Timeline.Ancestors) > maxPoints {
 		return Position{}, errors.New("the JSON field timeline.id is missing, or timeline.ancestors has too many entries; restore the value that Meshwright wrote")

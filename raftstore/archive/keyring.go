@@ -48,7 +48,8 @@ func ReadKeyring(path string) (Keyring, error) {
 		}
 		secret, err := base64.StdEncoding.DecodeString(line)
 		if err != nil || len(secret) != chacha20poly1305.KeySize {
-			return nil, fmt.Errorf("read encryption keys: line %d of %s is not a base64-encoded 32-byte key: generate a key with `openssl rand -base64 32`", i+1, path)
+			return nil, fmt.Errorf("read encryption keys: line %d of %s is not a base64-encoded 32-byte key: generate a key with `openssl rand -base64 32`",
+				i+1, path)
 		}
 		sum := sha256.Sum256(append([]byte("meshwright encryption key "), secret...))
 		keys = append(keys, operatorKey{hex.EncodeToString(sum[:])[:keyIDSize], secret})
@@ -82,7 +83,8 @@ func (k Keyring) cipherFor(id string) (cipher.AEAD, error) {
 	if len(k) == 0 {
 		return nil, fmt.Errorf("the data is encrypted with key %s: specify the file that contains the key with --encryption-key-file", id)
 	}
-	return nil, fmt.Errorf("the data is encrypted with key %s, which is not in the --encryption-key-file file: add the key to the end of that file", id)
+	return nil, fmt.Errorf("the data is encrypted with key %s, which is not in the --encryption-key-file file: add the key to the end of that file",
+		id)
 }
 
 // An encrypted log entry begins with a marker byte that is not a valid format number, followed by the key's ID

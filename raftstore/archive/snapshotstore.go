@@ -112,7 +112,8 @@ func (s *SnapshotStore) checkLogContinues(index uint64) error {
 	for _, e := range entries { // includes snapshots with damaged metadata, which Raft does not list
 		var term, end uint64
 		if n, _ := fmt.Sscanf(e.Name(), "%d-%d-", &term, &end); n == 2 && end > max(index, last) && !isUnfinished(e.Name()) {
-			return logstore.DamagedError(filepath.Join(s.dir, e.Name()), fmt.Errorf("the snapshot includes entry %d, but the log and the other snapshots end at entry %d", end, max(index, last)))
+			return logstore.DamagedError(filepath.Join(s.dir, e.Name()),
+				fmt.Errorf("the snapshot includes entry %d, but the log and the other snapshots end at entry %d", end, max(index, last)))
 		}
 	}
 	if last > index && first > index+1 {
@@ -152,11 +153,19 @@ func (s *SnapshotStore) Damage() (err error) {
 }
 
 // Create starts a new snapshot.
-func (s *SnapshotStore) Create(version raft.SnapshotVersion, index, term uint64, members raft.Configuration, membersIndex uint64, transport raft.Transport) (raft.SnapshotSink, error) {
+func (s *SnapshotStore) Create(
+	version raft.SnapshotVersion,
+	index, term uint64,
+	members raft.Configuration,
+	membersIndex uint64,
+	transport raft.Transport,
+) (raft.SnapshotSink, error) {
 	sink, err := s.FileSnapshotStore.Create(version, index, term, members, membersIndex, transport)
 	if err != nil {
 		prefix := fmt.Sprintf("%d-%d-", term, index)
-		return nil, errors.Join(err, removeEntries(s.dir, func(name string) bool { return strings.HasPrefix(name, prefix) && isUnfinished(name) }))
+		return nil, errors.Join(err, removeEntries(s.dir, func(name string) bool {
+			return strings.HasPrefix(name, prefix) && isUnfinished(name)
+		}))
 	}
 	out := &snapshotSink{SnapshotSink: sink, path: filepath.Join(s.dir, sink.ID()+unfinishedSuffix)}
 	if err = writeSynced(filepath.Join(out.path, checksumFile), checksumMeta(version, index, term, members, membersIndex)); err == nil {

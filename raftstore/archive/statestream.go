@@ -201,7 +201,8 @@ func (r *stateReader) readMagic() error {
 		return fmt.Errorf("the file has format %d: %w", r.format, state.ErrEarlierFormat)
 	}
 	if r.format > r.newest {
-		return fmt.Errorf("the file was written by a newer release: it has format %d, but this release only supports formats up to %d", r.format, r.newest)
+		return fmt.Errorf("the file was written by a newer release: it has format %d, but this release only supports formats up to %d",
+			r.format, r.newest)
 	}
 	return nil
 }

@@ -152,7 +152,13 @@ func (a *Agent) serveHTTP(ctx context.Context) (err error) {
 		return fmt.Errorf("listen for HTTP: %w", err)
 	}
 	a.log.Info("serving HTTP", "addr", a.http.Addr().String())
-	srv := &http.Server{Handler: a.newHandler(a.registry), ReadHeaderTimeout: 10 * time.Second, ReadTimeout: time.Minute, WriteTimeout: time.Minute, MaxHeaderBytes: 16 << 10}
+	srv := &http.Server{
+		Handler:           a.newHandler(a.registry),
+		ReadHeaderTimeout: 10 * time.Second,
+		ReadTimeout:       time.Minute,
+		WriteTimeout:      time.Minute,
+		MaxHeaderBytes:    16 << 10,
+	}
 	context.AfterFunc(ctx, func() { _ = srv.Close() }) // these requests need no graceful shutdown
 	a.running.Go(func() error {
 		if err := srv.Serve(a.http); !errors.Is(err, http.ErrServerClosed) {

@@ -210,5 +210,6 @@ func (c Config) checkListener(setting, addr string, risk access.Risk) error {
 	if host, _, _ := net.SplitHostPort(addr); slices.Contains(c.Insecure, risk.Name) || access.IsLocalHost(host) {
 		return nil
 	}
-	return fmt.Errorf("%s: other machines could reach %s without authentication: restrict access to the clients that need it, and %s", setting, addr, risk.Acceptance())
+	return fmt.Errorf("%s: other machines could reach %s without authentication: restrict access to the clients that need it, and %s",
+		setting, addr, risk.Acceptance())
 }

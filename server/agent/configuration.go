@@ -77,7 +77,8 @@ func (c *configuration) load() {
 		if next, err = c.build(nil, stored.checkpoint, stored.signed, stored.updates); err == nil {
 			next.position = c.position.MoveTo(checkpoint.PositionOf(next.checkpoint))
 			c.publish(next)
-			c.log.Info("serving the last known good configuration until the hub sends a newer one", "revision", next.checkpoint.Revision, "resources", next.snap.Len())
+			c.log.Info("serving the last known good configuration until the hub sends a newer one",
+				"revision", next.checkpoint.Revision, "resources", next.snap.Len())
 			if positionErr != nil {
 				c.log.Warn("the revision file can't be used, so the agent rewrites it from the stored configuration",
 					"error", errors.Join(positionErr, c.file.writePosition(next.position)).Error())
@@ -89,7 +90,8 @@ func (c *configuration) load() {
 	c.mu.Lock()
 	c.pauseReason = "the stored configuration can't be used: " + err.Error()
 	c.mu.Unlock()
-	c.log.Error("the stored configuration can't be used, so none is served until the hub responds", "file", c.file.content.String(), "error", err.Error())
+	c.log.Error("the stored configuration can't be used, so none is served until the hub responds",
+		"file", c.file.content.String(), "error", err.Error())
 }
 
 // apply applies an update: the responses for the types that have changed, and the
@@ -181,7 +183,12 @@ func (c *configuration) check(last *discovery.DeltaDiscoveryResponse, responses 
 
 // build applies updates to from, which may be nil, and returns the resulting configuration if it matches the
 // checkpoint.
-func (c *configuration) build(from *version, described *agentpb.Checkpoint, signed *agentpb.SignedCheckpoint, updates map[resource.TypeID]snapshot.TypeUpdate) (*version, error) {
+func (c *configuration) build(
+	from *version,
+	described *agentpb.Checkpoint,
+	signed *agentpb.SignedCheckpoint,
+	updates map[resource.TypeID]snapshot.TypeUpdate,
+) (*version, error) {
 	if err := checkNames(updates); err != nil {
 		return nil, err
 	}
@@ -191,7 +198,8 @@ func (c *configuration) build(from *version, described *agentpb.Checkpoint, sign
 	}
 	revision := intent.Revision(described.Revision)
 	if current := c.latest(); current != nil {
-		revision = max(revision, current.snap.Revision) // a new store restarts its revisions, but istiods must never see the revision decrease
+		// A new store restarts its revisions, but istiods must never see the revision decrease.
+		revision = max(revision, current.snap.Revision)
 	}
 	description := checkpoint.DescriptionOf(described)
 	snap := c.mirror.Next(old, c.cluster, revision, updates).WithDescription(description)

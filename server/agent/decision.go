@@ -79,7 +79,8 @@ func (c *configuration) decide(next *version) error {
 		return err
 	}
 
-	identities, err := admittedIdentities(old.snap.Resources(resource.AuthorizationPolicy).All(), next.snap.Resources(resource.AuthorizationPolicy).All())
+	identities, err := admittedIdentities(old.snap.Resources(resource.AuthorizationPolicy).All(),
+		next.snap.Resources(resource.AuthorizationPolicy).All())
 	if err != nil {
 		return err
 	}
@@ -109,7 +110,12 @@ func describePausedUpdate(old, next *snapshot.Snapshot) *agentpb.PausedUpdate {
 	update := &agentpb.PausedUpdate{}
 	add := func(count *uint32, effect agentpb.PausedResource_Effect, o *resource.Resource) {
 		if *count++; len(update.Resources) < intent.MaxFailures {
-			update.Resources = append(update.Resources, &agentpb.PausedResource{Effect: effect, Kind: o.Type.Kind, Namespace: o.Namespace, Name: o.Name})
+			update.Resources = append(update.Resources, &agentpb.PausedResource{
+				Effect:    effect,
+				Kind:      o.Type.Kind,
+				Namespace: o.Namespace,
+				Name:      o.Name,
+			})
 		}
 	}
 	compare := func(id resource.TypeID) {

@@ -56,7 +56,10 @@ type clusterStore struct{ state *state.State }
 func newClusterStore(cluster intent.Path) (clusterStore, error) {
 	record := &intent.Object{Path: cluster, Metadata: intent.Metadata{Name: cluster.Name()}, Spec: &v1.ClusterSpec{}}
 	record.Normalize()
-	st, _, err := rules.Apply(state.New(), rules.Command{Kind: rules.Transact, Ops: []intent.Op{{Method: intent.Put, Path: cluster, Object: record}}})
+	st, _, err := rules.Apply(state.New(), rules.Command{
+		Kind: rules.Transact,
+		Ops:  []intent.Op{{Method: intent.Put, Path: cluster, Object: record}},
+	})
 	return clusterStore{st}, err
 }
 

@@ -69,7 +69,8 @@ func (f *identityFile) load() error {
 	}
 	id, err := parseIdentity(text)
 	if err != nil {
-		return fmt.Errorf("%s can't be used: %w: remove it, and start the agent with a new join token", f.storage.location(identityName), err)
+		return fmt.Errorf("%s can't be used: %w: remove it, and start the agent with a new join token",
+			f.storage.location(identityName), err)
 	}
 	f.current.Store(id)
 	return nil

@@ -135,7 +135,13 @@ func (in *installation) Fetch(ctx context.Context, etag string) (*installer.Bund
 		b.Objects = append(b.Objects, &unstructured.Unstructured{Object: manifest})
 	}
 	for _, o := range altered {
-		b.Altered = append(b.Altered, installer.Result{Kind: o.Type.Kind, Namespace: o.Namespace, Name: o.Name, Effect: installer.Failed, Message: intent.UnknownToAgent})
+		b.Altered = append(b.Altered, installer.Result{
+			Kind:      o.Type.Kind,
+			Namespace: o.Namespace,
+			Name:      o.Name,
+			Effect:    installer.Failed,
+			Message:   intent.UnknownToAgent,
+		})
 	}
 	if err := v.missingSecrets(); err != nil {
 		b.Incomplete = map[schema.GroupKind]error{{Kind: "Secret"}: err}
@@ -167,7 +173,14 @@ func (in *installation) Report(_ context.Context, b *installer.Bundle, results [
 }
 
 func newObjectResult(o intent.FailedObject) *agentpb.ObjectResult {
-	return &agentpb.ObjectResult{Kind: o.Kind, Namespace: o.Namespace, Name: o.Name, Message: o.Message, Pending: o.IsPending, AwaitsService: o.AwaitsService}
+	return &agentpb.ObjectResult{
+		Kind:          o.Kind,
+		Namespace:     o.Namespace,
+		Name:          o.Name,
+		Message:       o.Message,
+		Pending:       o.IsPending,
+		AwaitsService: o.AwaitsService,
+	}
 }
 
 // IsInFullBundle implements [installer.Agent].

@@ -75,7 +75,8 @@ func (j *joiner) run(ctx context.Context) error {
 			pauses.Reset()
 		case !j.canKeepCluster(token):
 			j.unusableToken = token
-			j.log.Error("the new join token is for another cluster: restart the agent to use it", "cluster", j.identity.current.Load().cluster.ClusterName())
+			j.log.Error("the new join token is for another cluster: restart the agent to use it",
+				"cluster", j.identity.current.Load().cluster.ClusterName())
 		case access.PinOf(token) == "":
 			j.unusableToken = token
 			j.log.Error("the new join token is unusable: the agent keeps its old certificate", "error", errNoPin)

@@ -38,7 +38,8 @@ const lastKnownGoodName = "last-known-good"
 // fileEncoder is shared by all files, because it retains its buffers. Its window is small, because the default
 // of 8 MiB would count twice toward the garbage collector's heap target.
 var fileEncoder = sync.OnceValues(func() (*zstd.Encoder, error) {
-	return zstd.NewWriter(nil, zstd.WithEncoderConcurrency(1), zstd.WithLowerEncoderMem(true), zstd.WithWindowSize(256<<10), zstd.WithEncoderLevel(zstd.SpeedFastest))
+	return zstd.NewWriter(nil, zstd.WithEncoderConcurrency(1), zstd.WithLowerEncoderMem(true), zstd.WithWindowSize(256<<10),
+		zstd.WithEncoderLevel(zstd.SpeedFastest))
 })
 
 func newLastKnownGood(s storage, cluster intent.Path) *lastKnownGood {
@@ -76,7 +77,8 @@ func (f *lastKnownGood) read(cas []*x509.Certificate, cluster intent.Path, last 
 		return nil, fmt.Errorf("the file belongs to cluster %s", intent.FormatClusters(out.checkpoint.Cluster))
 	}
 	if isOutdated(timeline.Decide(last, checkpoint.PositionOf(out.checkpoint), timeline.Changes)) {
-		return nil, fmt.Errorf("the file has revision %d, but the agent has already seen revision %d: the file was replaced with an older copy", out.checkpoint.Revision, last.Revision)
+		return nil, fmt.Errorf("the file has revision %d, but the agent has already seen revision %d: the file was replaced with an older copy",
+			out.checkpoint.Revision, last.Revision)
 	}
 	for _, stored := range file.Types {
 		group, kind, _ := strings.Cut(stored.Type, "/")

@@ -76,7 +76,11 @@ func (l *link) follow(ctx context.Context, conn *grpc.ClientConn) (wasServed boo
 		return false, err
 	}
 	name, _ := os.Hostname() // used only to identify the agent to operators
-	subscription := &discovery.DeltaDiscoveryRequest{Node: &core.Node{Id: name}, TypeUrl: checkpoint.TypeURL, InitialResourceVersions: l.configuration.typeVersions()}
+	subscription := &discovery.DeltaDiscoveryRequest{
+		Node:                    &core.Node{Id: name},
+		TypeUrl:                 checkpoint.TypeURL,
+		InitialResourceVersions: l.configuration.typeVersions(),
+	}
 	if err := stream.Send(subscription); err != nil {
 		_, err = stream.Recv() // Recv returns the actual error
 		return false, err
@@ -133,7 +137,10 @@ func sendLast(stream discovery.AggregatedDiscoveryService_DeltaAggregatedResourc
 }
 
 // sendLists tells the hub which resources the agent has of each of types.
-func (l *link) sendLists(stream grpc.BidiStreamingClient[discovery.DeltaDiscoveryRequest, discovery.DeltaDiscoveryResponse], types []*discovery.Resource) error {
+func (l *link) sendLists(
+	stream grpc.BidiStreamingClient[discovery.DeltaDiscoveryRequest, discovery.DeltaDiscoveryResponse],
+	types []*discovery.Resource,
+) error {
 	room := maxListBytes
 	for _, t := range types {
 		have, size, err := l.configuration.fingerprints(t.Name, room)

@@ -28,7 +28,8 @@ type observer struct {
 	facts           []byte // as CBOR; nil before the first reading
 	factsDigest     string
 
-	renewMeshCA func(context.Context, *intent.ClusterFacts) *intent.MeshCAFacts // takes the observed facts, and returns the mesh CA facts to add
+	// takes the observed facts, and returns the mesh CA facts to add
+	renewMeshCA func(context.Context, *intent.ClusterFacts) *intent.MeshCAFacts
 }
 
 func newObserver(c Config, s storage) (o *observer, err error) {

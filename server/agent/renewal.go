@@ -161,5 +161,6 @@ func (r *renewer) renew(ctx context.Context, old *identity, isRefused bool) erro
 // isFinalRejection reports whether every node would reject the certificate request with the same error, so that
 // retrying is pointless.
 func isFinalRejection(err error) bool {
-	return slices.Contains([]codes.Code{codes.Unauthenticated, codes.PermissionDenied, codes.InvalidArgument, codes.NotFound}, status.Code(err))
+	return slices.Contains([]codes.Code{codes.Unauthenticated, codes.PermissionDenied, codes.InvalidArgument, codes.NotFound},
+		status.Code(err))
 }

@@ -52,7 +52,8 @@ func (r *replicas) readyAddresses() (addresses []string, err error) {
 		}
 	}
 	if len(addresses) == 0 {
-		return nil, cmp.Or(r.podsErr, fmt.Errorf("no pod with the label %s is ready in namespace %s", r.config.IstiodSelector, r.config.IstiodNamespace))
+		return nil, cmp.Or(r.podsErr, fmt.Errorf("no pod with the label %s is ready in namespace %s",
+			r.config.IstiodSelector, r.config.IstiodNamespace))
 	}
 	return addresses, nil
 }
@@ -121,11 +122,14 @@ func (r *replicas) compareOnce(ctx context.Context, target istiod.Target) (*agen
 	asked := len(report.Istiods)
 	switch {
 	case asked > connected:
-		ackErr = cmp.Or(ackErr, fmt.Errorf("the cluster has %d istiods, but the agent serves only %d: add the agent to each istiod's meshConfig.configSources", asked, connected))
+		ackErr = cmp.Or(ackErr, fmt.Errorf("the cluster has %d istiods, but the agent serves only %d: add the agent to each istiod's meshConfig.configSources",
+			asked, connected))
 	case asked < connected && readsBack && r.config.findsIstiodPods():
-		readErr = cmp.Or(readErr, fmt.Errorf("%d istiods are connected to the agent, but too few istiod pods are ready in namespace %s: check --istiod-namespace and --istiod-selector", connected, r.config.IstiodNamespace))
+		readErr = cmp.Or(readErr, fmt.Errorf("%d istiods are connected to the agent, but too few istiod pods are ready in namespace %s: check --istiod-namespace and --istiod-selector",
+			connected, r.config.IstiodNamespace))
 	case asked < connected && readsBack:
-		readErr = cmp.Or(readErr, fmt.Errorf("%d istiods are connected to the agent, but --istiod resolves to only %d: list each istiod, or specify a headless Service that selects all of them", connected, asked))
+		readErr = cmp.Or(readErr, fmt.Errorf("%d istiods are connected to the agent, but --istiod resolves to only %d: list each istiod, or specify a headless Service that selects all of them",
+			connected, asked))
 	}
 	report.AckError = errorText(ackErr)
 	report.ReadError = errorText(readErr)

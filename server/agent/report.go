@@ -74,7 +74,8 @@ func (a *Agent) report(ctx context.Context, observer *observer) error {
 				a.log.Warn("the agent can't read back an istiod's configuration", "error", failure)
 			}
 		}
-		next.AckError = cmp.Or(errorText(current.storeError), next.AckError) // the hub must not count an update as acknowledged if a restart would undo it
+		// The hub must not count an update as acknowledged if a restart would undo it.
+		next.AckError = cmp.Or(errorText(current.storeError), next.AckError)
 		next.Revision = current.checkpoint.Revision
 		next.PauseReason = own.rejection()
 		next.Timeline = current.position.Timeline.ID
@@ -92,7 +93,11 @@ func (a *Agent) report(ctx context.Context, observer *observer) error {
 // newTarget describes what the istiods should have. installed may be nil.
 func newTarget(current *version, installed *agentpb.Installation) istiod.Target {
 	isComplete := installed.GetFailed() == 0 && installed.GetError() == ""
-	return istiod.Target{Snapshot: current.snap, Bundle: installed.GetVersion(), IsApplied: isComplete && installed.GetVersion() == current.checkpoint.BundleVersion}
+	return istiod.Target{
+		Snapshot:  current.snap,
+		Bundle:    installed.GetVersion(),
+		IsApplied: isComplete && installed.GetVersion() == current.checkpoint.BundleVersion,
+	}
 }
 
 func errorText(err error) string {

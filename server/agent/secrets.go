@@ -32,7 +32,8 @@ func (a *Agent) removeStoredSecrets(own intent.Path) {
 		}
 		file := storedFile{a.storage, name}
 		if err := removeSecretsFrom(file); err != nil {
-			a.log.Warn("a stored configuration may still contain Secrets that the agent does not need", "file", file.String(), "error", err.Error())
+			a.log.Warn("a stored configuration may still contain Secrets that the agent does not need",
+				"file", file.String(), "error", err.Error())
 		}
 	}
 }

@@ -258,7 +258,10 @@ func (s *secretStorage) switchHead(ctx context.Context, head *corev1.Secret, fil
 }
 
 func (s *secretStorage) listParts(ctx context.Context) (names []string, _ error) {
-	list, err := s.metadata.List(ctx, metav1.ListOptions{LabelSelector: stateLabel + "=" + s.name, FieldSelector: "metadata.name!=" + s.name})
+	list, err := s.metadata.List(ctx, metav1.ListOptions{
+		LabelSelector: stateLabel + "=" + s.name,
+		FieldSelector: "metadata.name!=" + s.name,
+	})
 	if err != nil {
 		return nil, err
 	}
@@ -296,7 +299,8 @@ func (s *secretStorage) createParts(ctx context.Context, files map[string]secret
 func (s *secretStorage) deleteParts(ctx context.Context, names []string) {
 	for _, name := range names {
 		if err := s.metadata.Delete(ctx, name, metav1.DeleteOptions{}); err != nil && !apierrors.IsNotFound(err) {
-			s.log.Warn("the agent can't delete an unused Secret, and will try again after its next write", "secret", name, "error", err.Error())
+			s.log.Warn("the agent can't delete an unused Secret, and will try again after its next write",
+				"secret", name, "error", err.Error())
 			return
 		}
 	}

@@ -146,7 +146,10 @@ func (a *Agent) newHandler(gatherer prometheus.Gatherer) http.Handler {
 	})
 	mux.HandleFunc("GET /readyz", func(w http.ResponseWriter, _ *http.Request) {
 		if !a.mirror.IsReady() {
-			answer(w, http.StatusServiceUnavailable, map[string]string{"status": "not ready", "detail": "the agent has no configuration yet: " + a.unreadyReason()})
+			answer(w, http.StatusServiceUnavailable, map[string]string{
+				"status": "not ready",
+				"detail": "the agent has no configuration yet: " + a.unreadyReason(),
+			})
 			return
 		}
 		answer(w, http.StatusOK, map[string]string{"status": "ready"})

@@ -48,7 +48,8 @@ func (t *hubTrust) tlsConfig() *tls.Config {
 func (t *hubTrust) verify(chain []*x509.Certificate) error {
 	if !slices.Contains(t.fingerprints(), access.KeyFingerprint(chain[0].RawSubjectPublicKeyInfo)) {
 		return fmt.Errorf("%w: it presented a certificate from %.100s. If that is a firewall's or a proxy's CA, exempt the hub's address from TLS inspection; "+
-			"if the hub's store is new, restore a backup or start the agent with a new join token", errUnknownHub, field.SanitizeText(chain[0].Issuer.String()))
+			"if the hub's store is new, restore a backup or start the agent with a new join token", errUnknownHub,
+			field.SanitizeText(chain[0].Issuer.String()))
 	}
 	return nil
 }

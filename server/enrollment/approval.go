@@ -55,7 +55,9 @@ func createRequest(st *state.State, a *applicant, request *intent.JoinRequestSpe
 		}
 	}
 	if ofCluster >= maxRequestsPerCluster || request.SharedToken != "" && ofToken >= maxRequestsPerToken {
-		return admission{}, refusef(codes.ResourceExhausted, "%s, and too many agents are waiting for approval: an admin must first approve or deny the requests listed by `meshwright cluster requests`", request.Reason)
+		return admission{}, refusef(codes.ResourceExhausted,
+			"%s, and too many agents are waiting for approval: an admin must first approve or deny the requests listed by `meshwright cluster requests`",
+			request.Reason)
 	}
 	return admission{ops: ops, request: request}, nil
 }

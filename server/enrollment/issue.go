@@ -20,7 +20,8 @@ const maxRequestBytes = 4096
 // which proves that the agent has the private key.
 func parseRequest(der []byte) (*applicant, error) {
 	if len(der) > maxRequestBytes {
-		return nil, refusef(codes.InvalidArgument, "the certificate request is %d bytes, but must be at most %d bytes", len(der), maxRequestBytes)
+		return nil, refusef(codes.InvalidArgument, "the certificate request is %d bytes, but must be at most %d bytes",
+			len(der), maxRequestBytes)
 	}
 	request, err := x509.ParseCertificateRequest(der)
 	if err == nil {

@@ -25,7 +25,9 @@ func (s *Server) Join(ctx context.Context, r *agentpb.JoinRequest) (*agentpb.Cre
 	return s.answer(ctx, "join", r.CertificateRequest, func(st *state.State, a *applicant) (admission, error) {
 		hash, isSigned := access.VerifyJoin(r.Cluster, r.TokenKey, r.Signature, r.CertificateRequest)
 		if a.cluster = intent.ParseClusterName(r.Cluster); a.cluster == "" || !isSigned {
-			return admission{}, refusef(codes.InvalidArgument, "invalid join token: create one with `meshwright cluster add --token-only CLUSTER`; in a shared token, replace %s or ${CLUSTER} with the cluster's name", access.AnyCluster)
+			return admission{}, refusef(codes.InvalidArgument,
+				"invalid join token: create one with `meshwright cluster add --token-only CLUSTER`; in a shared token, replace %s or ${CLUSTER} with the cluster's name",
+				access.AnyCluster)
 		}
 		if a.isAdmitted(st) {
 			return admission{}, nil
@@ -36,9 +38,13 @@ func (s *Server) Join(ctx context.Context, r *agentpb.JoinRequest) (*agentpb.Cre
 		case i < 0:
 			return useSharedToken(st, a, hash)
 		case !tokens[i].UsedAt.IsZero() && tokens[i].UsedBy != a.fingerprint:
-			return requestApproval(st, a, intent.JoinRequestSpec{Reason: "the join token was already used at " + tokens[i].UsedAt.Format(time.RFC3339) + ", and is valid for only one agent"})
+			return requestApproval(st, a, intent.JoinRequestSpec{
+				Reason: "the join token was already used at " + tokens[i].UsedAt.Format(time.RFC3339) + ", and is valid for only one agent",
+			})
 		case !a.now.Before(tokens[i].ExpiresAt):
-			return requestApproval(st, a, intent.JoinRequestSpec{Reason: "the join token expired at " + tokens[i].ExpiresAt.Format(time.RFC3339)})
+			return requestApproval(st, a, intent.JoinRequestSpec{
+				Reason: "the join token expired at " + tokens[i].ExpiresAt.Format(time.RFC3339),
+			})
 		}
 		return useToken(st, a, i), nil
 	})
@@ -69,10 +75,12 @@ func useSharedToken(st *state.State, a *applicant, hash string) (admission, erro
 	id := access.SharedTokenID(hash)
 	token := st.SharedToken(id)
 	if token == nil || token.Hash != hash {
-		return admission{}, refusef(codes.Unauthenticated, "unknown join token: it is old or was revoked, or its cluster was deleted: create a new token")
+		return admission{}, refusef(codes.Unauthenticated,
+			"unknown join token: it is old or was revoked, or its cluster was deleted: create a new token")
 	}
 	if !a.now.Before(token.ExpiresAt) && st.JoinRequest(a.requestPath(), a.now) == nil {
-		return admission{}, refusef(codes.Unauthenticated, "the shared token expired at %s: create a new token", token.ExpiresAt.Format(time.RFC3339))
+		return admission{}, refusef(codes.Unauthenticated, "the shared token expired at %s: create a new token",
+			token.ExpiresAt.Format(time.RFC3339))
 	}
 	if err := token.Cluster(a.cluster.Name()).Validate(); err != nil {
 		return admission{}, refusef(codes.InvalidArgument, "choose another name for the cluster: %v", err)

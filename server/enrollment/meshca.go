@@ -22,7 +22,9 @@ func (s *Server) IssueMeshCA(ctx context.Context, r *agentpb.MeshCARequest) (*ag
 	}
 	isInvalid := func(name string) bool { return field.CheckDNSLabel(name) != "" }
 	if isInvalid(r.Namespace) || len(r.Revisions) > meshca.MaxRevisions || slices.ContainsFunc(r.Revisions, isInvalid) {
-		return nil, status.Errorf(codes.InvalidArgument, "the request must contain a namespace and at most %d revisions, all of them DNS labels", meshca.MaxRevisions)
+		return nil, status.Errorf(codes.InvalidArgument,
+			"the request must contain a namespace and at most %d revisions, all of them DNS labels",
+			meshca.MaxRevisions)
 	}
 
 	// The State is read before the agent is authenticated. Otherwise an agent that is revoked in between could
@@ -49,10 +51,17 @@ func (s *Server) IssueMeshCA(ctx context.Context, r *agentpb.MeshCARequest) (*ag
 		chain, err = issuer.IssueClusterCA(a.key, constraints, s.config.Now())
 	}
 	if err != nil {
-		return nil, status.Errorf(codes.FailedPrecondition, "the hub can't use its issuing CA (%v): replace it with `meshwright admin ca rotate`", err)
+		return nil, status.Errorf(codes.FailedPrecondition,
+			"the hub can't use its issuing CA (%v): replace it with `meshwright admin ca rotate`",
+			err)
 	}
 	s.meshCAs.Inc()
-	s.config.Logger.InfoContext(ctx, "mesh CA issued to an agent", "cluster", cluster.ClusterName(), "peer", peerAddress(ctx), "trust_domain", constraints.TrustDomain,
+	s.config.Logger.InfoContext(ctx, "mesh CA issued to an agent", "cluster", cluster.ClusterName(), "peer", peerAddress(ctx),
+		"trust_domain", constraints.TrustDomain,
 		"serial", chain[0].SerialNumber.Text(16), "not_after", chain[0].NotAfter)
-	return &agentpb.MeshCAResponse{Chain: meshca.EncodeCertificates(chain...), Roots: meshca.Roots(spec), ChangedAt: timestamppb.New(spec.ChangedAt)}, nil
+	return &agentpb.MeshCAResponse{
+		Chain:     meshca.EncodeCertificates(chain...),
+		Roots:     meshca.Roots(spec),
+		ChangedAt: timestamppb.New(spec.ChangedAt),
+	}, nil
 }

@@ -33,12 +33,16 @@ func (s *Server) Renew(ctx context.Context, r *agentpb.RenewRequest) (*agentpb.C
 			return admission{}, refusef(codes.Unauthenticated, "%v", access.ErrRevoked)
 		case a.isAdmitted(st):
 			return admission{}, nil
-		case agent.IsRevoked(st, ca) && st.IsFromStolenMachine(a.cluster, a.validSince): // an admin could mistake the stolen agent for its replacement
-			return admission{}, refusef(codes.PermissionDenied, "the cluster's trust domain has changed since this agent was quarantined: the agent needs a new join token")
+		case agent.IsRevoked(st, ca) && st.IsFromStolenMachine(a.cluster, a.validSince):
+			// An admin could mistake the stolen agent for its replacement.
+			return admission{}, refusef(codes.PermissionDenied,
+				"the cluster's trust domain has changed since this agent was quarantined: the agent needs a new join token")
 		case agent.IsRevoked(st, ca):
 			return requestApproval(st, a, intent.JoinRequestSpec{Reason: "the agent's certificate was revoked", Revoked: true})
 		case !a.now.Before(agent.ExpiresAt):
-			return requestApproval(st, a, intent.JoinRequestSpec{Reason: "the agent's certificate expired at " + agent.ExpiresAt.UTC().Format(time.RFC3339)})
+			return requestApproval(st, a, intent.JoinRequestSpec{
+				Reason: "the agent's certificate expired at " + agent.ExpiresAt.UTC().Format(time.RFC3339),
+			})
 		}
 		return admission{}, nil
 	})
@@ -48,7 +52,8 @@ func (s *Server) Renew(ctx context.Context, r *agentpb.RenewRequest) (*agentpb.C
 // certificate issued by ca. The certificate may have expired.
 func identify(ca *access.CA, r *agentpb.RenewRequest, now time.Time) (*access.Identity, error) {
 	if len(r.Certificate) > maxRequestBytes {
-		return nil, refusef(codes.InvalidArgument, "the certificate is %d bytes, but must be at most %d bytes", len(r.Certificate), maxRequestBytes)
+		return nil, refusef(codes.InvalidArgument, "the certificate is %d bytes, but must be at most %d bytes",
+			len(r.Certificate), maxRequestBytes)
 	}
 	certificate, err := x509.ParseCertificate(r.Certificate)
 	if err != nil {

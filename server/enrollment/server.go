@@ -140,7 +140,12 @@ func peerAddress(ctx context.Context) string {
 
 // admitAndIssue admits the agent, and issues the certificate based on the State in which the agent was
 // admitted, so that any later revocation applies to the certificate.
-func (s *Server) admitAndIssue(ctx context.Context, address string, certificateRequest []byte, admit admitFunc) (*agentpb.Credentials, error) {
+func (s *Server) admitAndIssue(
+	ctx context.Context,
+	address string,
+	certificateRequest []byte,
+	admit admitFunc,
+) (*agentpb.Credentials, error) {
 	a, err := parseRequest(certificateRequest)
 	if err != nil {
 		return nil, err
@@ -171,9 +176,11 @@ func (s *Server) admitAndIssue(ctx context.Context, address string, certificateR
 
 	if request := decided.request; request != nil {
 		if len(decided.ops) > 0 {
-			s.config.Logger.WarnContext(ctx, "an agent is waiting for approval", "cluster", a.cluster.ClusterName(), "key", a.fingerprint, "peer", a.address, "reason", request.Reason)
+			s.config.Logger.WarnContext(ctx, "an agent is waiting for approval", "cluster", a.cluster.ClusterName(),
+				"key", a.fingerprint, "peer", a.address, "reason", request.Reason)
 		}
-		return nil, refusef(codes.FailedPrecondition, "%s: the agent is waiting for `meshwright cluster approve %s %s`", request.Reason, a.cluster.ShortClusterName(), a.fingerprint)
+		return nil, refusef(codes.FailedPrecondition, "%s: the agent is waiting for `meshwright cluster approve %s %s`",
+			request.Reason, a.cluster.ShortClusterName(), a.fingerprint)
 	}
 	return s.issue(checked, a)
 }

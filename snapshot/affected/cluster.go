@@ -34,7 +34,10 @@ type ClusterLister func(st *state.State, unit *intent.Object) []intent.Path
 // [plan.UnitClusters] on which the unit may differ between old and next. A unit that is affected only by
 // changes to cluster records can differ only on those clusters and on the clusters that they call or are called
 // by.
-func ChangedClusters(old, next *state.State, changes []state.Change) (units []intent.Path, touched map[intent.Path]bool, clustersOf ClusterLister) {
+func ChangedClusters(
+	old, next *state.State,
+	changes []state.Change,
+) (units []intent.Path, touched map[intent.Path]bool, clustersOf ClusterLister) {
 	units, touched = Units(old, next, changes)
 	everywhere := slices.Clone(units) // cloned because callers may reorder units
 	if len(touched) > 0 {
@@ -63,7 +66,9 @@ func ChangedClusters(old, next *state.State, changes []state.Change) (units []in
 // concerned returns the intersection of clusters and the unit's [plan.UnitClusters].
 func concerned(st *state.State, unit *intent.Object, clusters []intent.Path) []intent.Path {
 	if len(clusters) <= fewClusters {
-		return slices.DeleteFunc(slices.Clone(clusters), func(cluster intent.Path) bool { return !plan.Concerns(st, unit, st.Get(cluster)) })
+		return slices.DeleteFunc(slices.Clone(clusters), func(cluster intent.Path) bool {
+			return !plan.Concerns(st, unit, st.Get(cluster))
+		})
 	}
 	return state.CommonClusters(clusters, plan.UnitClusters(st, unit))
 }

@@ -92,7 +92,8 @@ func (f *finder) addSidecarGroupsFor(st *state.State, unit *intent.Object) {
 	}
 	switch spec := unit.Spec.(type) {
 	case *v1.ServiceSpec:
-		add(st.Namespace(unit.Path), func() []intent.Path { return st.ClustersOfApp(unit.Path.Group(), spec.App) }) // the service's pods may call each other
+		// The service's pods may call each other.
+		add(st.Namespace(unit.Path), func() []intent.Path { return st.ClustersOfApp(unit.Path.Group(), spec.App) })
 		for client := range st.List(intent.KindClient, unit.Path) {
 			for _, namespace := range st.ClientNamespaces(client) {
 				add(namespace, func() []intent.Path { return st.ClientClusters(client) })

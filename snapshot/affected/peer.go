@@ -29,7 +29,9 @@ type peerFinder struct {
 func (p *peerFinder) peersOf(unit *intent.Object) (peers []intent.Path, areKnown bool) {
 	switch spec := unit.Spec.(type) {
 	case *v1.ServiceSpec:
-		find, _ := p.ofServices.LoadOrStore(unit.Path, sync.OnceValues(func() ([]intent.Path, bool) { return p.peersOfServices(false, unit.Path) }))
+		find, _ := p.ofServices.LoadOrStore(unit.Path, sync.OnceValues(func() ([]intent.Path, bool) {
+			return p.peersOfServices(false, unit.Path)
+		}))
 		return find.(func() ([]intent.Path, bool))()
 	case *intent.DrainingRouteSpec: // a draining route has few clusters, so check them all
 		return nil, false

@@ -55,7 +55,12 @@ type finder struct {
 // newFinder finds the units that are directly affected by the changes between old and next. A group's
 // placements can change even if the group does not, through a cluster's labels or another group's apps.
 func newFinder(old, next *state.State, changes []state.Change) finder {
-	f := finder{units: map[intent.Path]bool{}, groups: map[intent.Path]bool{}, clusters: map[intent.Path]bool{}, touched: map[intent.Path]bool{}}
+	f := finder{
+		units:    map[intent.Path]bool{},
+		groups:   map[intent.Path]bool{},
+		clusters: map[intent.Path]bool{},
+		touched:  map[intent.Path]bool{},
+	}
 	f.owned = map[string]map[intent.Path]bool{}
 	f.listed = map[*state.State]map[intent.Path]bool{old: {}, next: {}}
 	for _, c := range changes {

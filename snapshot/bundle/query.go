@@ -121,5 +121,6 @@ func (q *Query) PrivateKeys(snap *snapshot.Snapshot) ([]intent.KeyRef, error) {
 		return nil, nil
 	}
 	secrets := slices.Collect(snap.Resources(resource.Secret).All())
-	return resource.PrivateKeys(slices.DeleteFunc(secrets, func(o *resource.Resource) bool { return slices.Contains(q.Withheld, o) }), snap.Origins)
+	return resource.PrivateKeys(slices.DeleteFunc(secrets,
+		func(o *resource.Resource) bool { return slices.Contains(q.Withheld, o) }), snap.Origins)
 }

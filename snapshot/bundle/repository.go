@@ -106,7 +106,12 @@ func (repo *Repository) versions() []*Repository {
 
 // NewRepository packages a cluster's objects as OCI artifacts. privateKeys identifies the private keys that the
 // objects contain. If key is not nil, the artifacts are signed with it.
-func NewRepository(cluster intent.Path, objects []map[string]any, privateKeys []intent.KeyRef, key ed25519.PrivateKey) (*Repository, error) {
+func NewRepository(
+	cluster intent.Path,
+	objects []map[string]any,
+	privateKeys []intent.KeyRef,
+	key ed25519.PrivateKey,
+) (*Repository, error) {
 	repo := &Repository{tags: map[string]digest.Digest{}, blobs: map[digest.Digest]Blob{}, signatures: map[digest.Digest]oci.Descriptor{}}
 	c, err := newChart(cluster, objects)
 	if err != nil {
@@ -117,7 +122,8 @@ func NewRepository(cluster intent.Path, objects []map[string]any, privateKeys []
 		return nil, err
 	}
 	chart, err := repo.addManifest(oci.Manifest{
-		Config: repo.addBlob(chartConfigMediaType, config), Layers: []oci.Descriptor{repo.addBlob(chartMediaType, c.archive, privateKeys...)},
+		Config: repo.addBlob(chartConfigMediaType, config),
+		Layers: []oci.Descriptor{repo.addBlob(chartMediaType, c.archive, privateKeys...)},
 	}, c.metadata.Version, latestTag)
 	if err != nil {
 		return nil, err
@@ -131,7 +137,8 @@ func NewRepository(cluster intent.Path, objects []map[string]any, privateKeys []
 		return nil, err
 	}
 	manifests, err := repo.addManifest(oci.Manifest{
-		Config: repo.addBlob(fluxConfigMediaType, []byte("{}")), Layers: []oci.Descriptor{repo.addBlob(oci.MediaTypeImageLayerGzip, archive, privateKeys...)},
+		Config: repo.addBlob(fluxConfigMediaType, []byte("{}")),
+		Layers: []oci.Descriptor{repo.addBlob(oci.MediaTypeImageLayerGzip, archive, privateKeys...)},
 	}, manifestsTag)
 	if err != nil || key == nil {
 		return repo, err
@@ -178,7 +185,10 @@ func (repo *Repository) sign(artifact oci.Descriptor, name string, key ed25519.P
 	signed := repo.addBlob(signedTextMediaType, text)
 	signed.Annotations = map[string]string{signatureAnnotation: base64.StdEncoding.EncodeToString(ed25519.Sign(key, text))}
 	signature, err := repo.addManifest(oci.Manifest{
-		ArtifactType: signatureArtifactType, Config: repo.addBlob(oci.MediaTypeEmptyJSON, []byte("{}")), Layers: []oci.Descriptor{signed}, Subject: &artifact,
+		ArtifactType: signatureArtifactType,
+		Config:       repo.addBlob(oci.MediaTypeEmptyJSON, []byte("{}")),
+		Layers:       []oci.Descriptor{signed},
+		Subject:      &artifact,
 	}, fmt.Sprintf("%s-%s.sig", artifact.Digest.Algorithm(), artifact.Digest.Encoded()))
 	signature.ArtifactType = signatureArtifactType
 	repo.signatures[artifact.Digest] = signature

@@ -51,12 +51,14 @@ func ValidateSize(r *resource.Config) error {
 			matches += len(route.Match)
 			for _, m := range route.Match {
 				if size := len(m.GetWithoutHeaders()[":path"].GetRegex()); size > maxExcludedPaths {
-					return fmt.Errorf("would generate a route that excludes %d bytes of other services' path prefixes, but the limit is %d; use shorter prefixes or several hosts", size, maxExcludedPaths)
+					return fmt.Errorf("would generate a route that excludes %d bytes of other services' path prefixes, but the limit is %d; use shorter prefixes or several hosts",
+						size, maxExcludedPaths)
 				}
 			}
 		}
 		if matches > maxMatches {
-			return fmt.Errorf("would generate a VirtualService with %d matches, but the limit is %d; each match in a route counts once per HTTP port", matches, maxMatches)
+			return fmt.Errorf("would generate a VirtualService with %d matches, but the limit is %d; each match in a route counts once per HTTP port",
+				matches, maxMatches)
 		}
 	}
 	return nil
@@ -75,7 +77,8 @@ func DescribeLargePolicy(r *resource.Config) string {
 // how the API server stores it.
 func describePolicyAbove(spec *security.AuthorizationPolicy, rules, bytes int) string {
 	if len(spec.Rules) > rules {
-		return fmt.Sprintf("%d rules, and the limit is %d; give clients the same allow list, so that they share a rule, or split the service", len(spec.Rules), MaxPolicyRules)
+		return fmt.Sprintf("%d rules, and the limit is %d; give clients the same allow list, so that they share a rule, or split the service",
+			len(spec.Rules), MaxPolicyRules)
 	}
 	const maxGrowth = 8 // from protobuf to JSON, which is much slower to encode
 	if proto.Size(spec)*maxGrowth <= bytes {
@@ -85,14 +88,16 @@ func describePolicyAbove(spec *security.AuthorizationPolicy, rules, bytes int) s
 	if len(text) <= bytes {
 		return ""
 	}
-	return fmt.Sprintf("%d bytes, and the limit is %d; use a trust domain pattern for the clients' clusters, list fewer paths, or split the service", len(text), maxObject)
+	return fmt.Sprintf("%d bytes, and the limit is %d; use a trust domain pattern for the clients' clusters, list fewer paths, or split the service",
+		len(text), maxObject)
 }
 
 // validateServerName returns an error if a DestinationRule results in server names that are too long for Envoy.
 func validateServerName(r *resource.Config) error {
 	if spec, ok := r.Spec.(*networking.DestinationRule); ok {
 		if n := longestServerName(spec); n > maxServerName {
-			return fmt.Errorf("would generate a TLS server name (SNI) of %d bytes, but the limit is %d; shorten the host name by at least %d characters", n, maxServerName, n-maxServerName)
+			return fmt.Errorf("would generate a TLS server name (SNI) of %d bytes, but the limit is %d; shorten the host name by at least %d characters",
+				n, maxServerName, n-maxServerName)
 		}
 	}
 	return nil

@@ -139,7 +139,8 @@ func NewRejection(r *resource.Config, unit *intent.Object, cluster intent.Path, 
 	}
 	return &intent.Error{
 		Kind: intent.Invalid, Path: unit.Path,
-		Detail:     fmt.Sprintf("the %s %s/%s can't be delivered to cluster %s", r.Type.Kind, r.Namespace, r.Name, cluster.ShortClusterName()),
+		Detail: fmt.Sprintf("the %s %s/%s can't be delivered to cluster %s",
+			r.Type.Kind, r.Namespace, r.Name, cluster.ShortClusterName()),
 		Violations: []field.Violation{{Field: place, Message: reason.Error()}},
 	}
 }

@@ -22,21 +22,35 @@ import (
 
 // Terms are the parts of a checkpoint that can change while the cluster's resources stay the same.
 type Terms struct {
-	Timeline      string          // the ID of the store's timeline
-	MinRevision   intent.Revision // snapshots of earlier revisions belong to another timeline, predate the Authority, or still admit one of the StolenDomains
-	Accepted      time.Time       // see agentpb.Checkpoint
-	Authority     *intent.Object  // the CA that signs the checkpoints
-	MeshCAVersion string          // see agentpb.Checkpoint
-	StolenDomains string          // separated by spaces, so that Terms can be compared
+	Timeline string // the ID of the store's timeline
+	// snapshots of earlier revisions belong to another timeline, predate the Authority, or still admit one of the StolenDomains
+	MinRevision   intent.Revision
+	Accepted      time.Time      // see agentpb.Checkpoint
+	Authority     *intent.Object // the CA that signs the checkpoints
+	MeshCAVersion string         // see agentpb.Checkpoint
+	StolenDomains string         // separated by spaces, so that Terms can be compared
 }
 
 // New returns the checkpoint of snap for an agent that supports the given types. revision is the store revision
 // that snap was built from. The checkpoint lists the other types too, but its hash omits them.
-func New(snap *snapshot.Snapshot, types resource.TypeMask, line timeline.Timeline, revision intent.Revision, terms Terms, now time.Time) *agentpb.Checkpoint {
+func New(
+	snap *snapshot.Snapshot,
+	types resource.TypeMask,
+	line timeline.Timeline,
+	revision intent.Revision,
+	terms Terms,
+	now time.Time,
+) *agentpb.Checkpoint {
 	c := &agentpb.Checkpoint{
-		Cluster: snap.Cluster.ClusterName(), Revision: uint64(revision), IssuedAt: timestamppb.New(now),
-		Timeline: encodeTimeline(line), ChangedRevision: uint64(snap.Revision), MeshCaVersion: terms.MeshCAVersion,
-		StolenDomains: strings.Fields(terms.StolenDomains), XdsVersion: snap.Summary().XDSHash(), BundleVersion: bundle.AgentVersion(snap.Summary()),
+		Cluster:         snap.Cluster.ClusterName(),
+		Revision:        uint64(revision),
+		IssuedAt:        timestamppb.New(now),
+		Timeline:        encodeTimeline(line),
+		ChangedRevision: uint64(snap.Revision),
+		MeshCaVersion:   terms.MeshCAVersion,
+		StolenDomains:   strings.Fields(terms.StolenDomains),
+		XdsVersion:      snap.Summary().XDSHash(),
+		BundleVersion:   bundle.AgentVersion(snap.Summary()),
 	}
 	if !terms.Accepted.IsZero() {
 		c.AcceptedAt = timestamppb.New(terms.Accepted)

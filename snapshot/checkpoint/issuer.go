@@ -46,7 +46,12 @@ func (i *Issuer) Terms(snap *snapshot.Snapshot) Terms {
 // Checkpoint returns the signed checkpoint of snap for an agent that supports the given types. revision is the
 // store revision that snap was built from. It returns [ErrReplaced] if the store has since started a new
 // timeline.
-func (i *Issuer) Checkpoint(snap *snapshot.Snapshot, types resource.TypeMask, revision intent.Revision, terms Terms) (*agentpb.SignedCheckpoint, error) {
+func (i *Issuer) Checkpoint(
+	snap *snapshot.Snapshot,
+	types resource.TypeMask,
+	revision intent.Revision,
+	terms Terms,
+) (*agentpb.SignedCheckpoint, error) {
 	st := i.Store.State()
 	if st.Timeline().ID != terms.Timeline {
 		return nil, ErrReplaced

@@ -138,7 +138,8 @@ func (c *Class) Output() *Output {
 	if all.keptBytes < maxKeptBytes {
 		c.output = out
 		for i := range out.Configs {
-			all.keptBytes += proto.MarshalOptions{UseCachedSize: true}.Size(out.Configs[i].Spec) // the size was cached when generation checked it
+			// The size was cached when generation checked it.
+			all.keptBytes += proto.MarshalOptions{UseCachedSize: true}.Size(out.Configs[i].Spec)
 		}
 	}
 	return out

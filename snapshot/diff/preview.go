@@ -83,7 +83,8 @@ func (d *Diff) Preview(ctx context.Context, canShow func(cluster intent.Path, ma
 	}
 	p := &response.Preview{Revision: d.Old.Revision(), Clusters: []response.ClusterDiff{}, Warnings: []warning.Warning{}}
 	if abridged > 0 {
-		p.Warnings = append(p.Warnings, warning.New(warning.PreviewOmitsContent, "", fmt.Sprintf("the change is too large to show in full; the objects of %d clusters are listed without their content", abridged)))
+		p.Warnings = append(p.Warnings, warning.New(warning.PreviewOmitsContent, "",
+			fmt.Sprintf("the change is too large to show in full; the objects of %d clusters are listed without their content", abridged)))
 	}
 	for _, first := range slices.SortedFunc(maps.Keys(byFirstCluster), natural.Compare) {
 		e := byFirstCluster[first]
@@ -137,7 +138,9 @@ func (c Effect) visibleParts(canShow func(intent.Path, ...intent.Path) bool) []*
 		}
 		parts[string(key)].Clusters = append(parts[string(key)].Clusters, cluster)
 	}
-	return slices.DeleteFunc(slices.Collect(maps.Values(parts)), func(part *Effect) bool { return len(part.Objects) == 0 && part.Delivery.To == "" })
+	return slices.DeleteFunc(slices.Collect(maps.Values(parts)), func(part *Effect) bool {
+		return len(part.Objects) == 0 && part.Delivery.To == ""
+	})
 }
 
 // withoutObjects returns the changes as they would be if the hidden objects did not exist.
@@ -170,7 +173,11 @@ func compareObjects(changes []resource.Change, hasContent bool) (response.Cluste
 			diff.Removed = append(diff.Removed, RefOf(c))
 		case c.Old == nil && !hasContent:
 			metadata := map[string]any{"namespace": c.New.Namespace, "name": c.New.Name}
-			diff.Added = append(diff.Added, map[string]any{"apiVersion": c.New.Type.APIVersion(), "kind": c.New.Type.Kind, "metadata": metadata})
+			diff.Added = append(diff.Added, map[string]any{
+				"apiVersion": c.New.Type.APIVersion(),
+				"kind":       c.New.Type.Kind,
+				"metadata":   metadata,
+			})
 		case !hasContent:
 			diff.Changed = append(diff.Changed, response.ObjectPatch{ObjectRef: RefOf(c)})
 		case c.Old == nil:

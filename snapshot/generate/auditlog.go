@@ -27,7 +27,8 @@ func addAuditLog(in *plan.ServerConfig, out output) {
 	out.add(resource.EnvoyFilter, in.Pods.Namespace, roleAudit, &networking.EnvoyFilter{
 		WorkloadSelector: &networking.WorkloadSelector{Labels: in.Pods.Labels},
 		ConfigPatches: []*networking.EnvoyFilter_EnvoyConfigObjectPatch{
-			auditLogPatch("http_connection_manager", "HttpConnectionManager", "envoy.filters.http.rbac", auditLine(in)+": %REQ(:METHOD)% %REQ(:PATH)%"),
+			auditLogPatch("http_connection_manager", "HttpConnectionManager", "envoy.filters.http.rbac",
+				auditLine(in)+": %REQ(:METHOD)% %REQ(:PATH)%"),
 			auditLogPatch("tcp_proxy", "TcpProxy", "envoy.filters.network.rbac", auditLine(in)),
 		},
 	})
@@ -82,16 +83,27 @@ func matchDenial(rbacFilter, key string) object {
 }
 
 // networkFilterPatch merges fields into the configuration message of a network filter, in the listeners of context.
-func networkFilterPatch(context networking.EnvoyFilter_PatchContext, filter, message string, fields object) *networking.EnvoyFilter_EnvoyConfigObjectPatch {
+func networkFilterPatch(
+	context networking.EnvoyFilter_PatchContext,
+	filter, message string,
+	fields object,
+) *networking.EnvoyFilter_EnvoyConfigObjectPatch {
 	fields["@type"] = "type.googleapis.com/envoy.extensions.filters.network." + filter + ".v3." + message
-	chain := &networking.EnvoyFilter_ListenerMatch_FilterChainMatch{Filter: &networking.EnvoyFilter_ListenerMatch_FilterMatch{Name: "envoy.filters.network." + filter}}
+	chain := &networking.EnvoyFilter_ListenerMatch_FilterChainMatch{
+		Filter: &networking.EnvoyFilter_ListenerMatch_FilterMatch{Name: "envoy.filters.network." + filter},
+	}
 	return &networking.EnvoyFilter_EnvoyConfigObjectPatch{
 		ApplyTo: networking.EnvoyFilter_NETWORK_FILTER,
 		Match: &networking.EnvoyFilter_EnvoyConfigObjectMatch{
-			Context:     context,
-			ObjectTypes: &networking.EnvoyFilter_EnvoyConfigObjectMatch_Listener{Listener: &networking.EnvoyFilter_ListenerMatch{FilterChain: chain}},
+			Context: context,
+			ObjectTypes: &networking.EnvoyFilter_EnvoyConfigObjectMatch_Listener{
+				Listener: &networking.EnvoyFilter_ListenerMatch{FilterChain: chain},
+			},
 		},
-		Patch: &networking.EnvoyFilter_Patch{Operation: networking.EnvoyFilter_Patch_MERGE, Value: newStruct(object{"typed_config": fields})},
+		Patch: &networking.EnvoyFilter_Patch{
+			Operation: networking.EnvoyFilter_Patch_MERGE,
+			Value:     newStruct(object{"typed_config": fields}),
+		},
 	}
 }
 

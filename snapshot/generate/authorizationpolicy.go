@@ -37,7 +37,11 @@ func addAuthorizationPolicies(in *plan.ServerConfig, out output) {
 	merged := []v1.Action{v1.Allow}
 	if in.HasZtunnel && len(access.Policies) > 0 {
 		merged = append(merged, v1.Deny)
-		access.Policies = append(slices.Clip(access.Policies), plan.Policy{Kind: plan.DefaultPolicy, Owner: access.Service, Action: v1.Deny})
+		access.Policies = append(slices.Clip(access.Policies), plan.Policy{
+			Kind:   plan.DefaultPolicy,
+			Owner:  access.Service,
+			Action: v1.Deny,
+		})
 	}
 	for _, p := range renderPolicies(access, out.cluster.TrustDomain, merged...) {
 		addPodPolicy(in.Pods, p, out)
@@ -174,7 +178,9 @@ func authorizationRule(s source, except []plan.Identity, scope *plan.Scope) *sec
 		rule.From = []*security.Rule_From{{Source: from}}
 	}
 	for _, op := range scope.Operations {
-		rule.To = append(rule.To, &security.Rule_To{Operation: &security.Operation{Methods: op.Methods, Paths: op.Paths, Ports: op.Ports, NotPorts: op.NotPorts}})
+		rule.To = append(rule.To, &security.Rule_To{
+			Operation: &security.Operation{Methods: op.Methods, Paths: op.Paths, Ports: op.Ports, NotPorts: op.NotPorts},
+		})
 	}
 	for _, c := range slices.Concat(s.when, scope.Conditions) {
 		rule.When = append(rule.When, &security.Condition{Key: c.Key, Values: c.Values, NotValues: c.NotValues})
@@ -215,12 +221,20 @@ func sources(callers *plan.Callers, trustDomain string) (out []source) {
 	for _, pattern := range callers.Patterns {
 		if len(patterns) > 0 {
 			prefix := v1.Condition{Key: "source.principal", Values: []string{pattern.Prefix + "*"}}
-			out = append(out, source{principals: principals(patterns), notPrincipals: prefixMatches(pattern.Excluded), when: []v1.Condition{prefix}})
+			out = append(out, source{
+				principals:    principals(patterns),
+				notPrincipals: prefixMatches(pattern.Excluded),
+				when:          []v1.Condition{prefix},
+			})
 		}
 	}
 	if r := callers.Remote; r != nil {
 		sni := v1.Condition{Key: "connection.sni", Values: gatewaySNIs(r.Hosts)}
-		out = append(out, source{principals: prefixMatches(r.Prefixes), notPrincipals: prefixMatches(r.ExceptPrefixes), when: []v1.Condition{sni}})
+		out = append(out, source{
+			principals:    prefixMatches(r.Prefixes),
+			notPrincipals: prefixMatches(r.ExceptPrefixes),
+			when:          []v1.Condition{sni},
+		})
 	}
 	if len(local) > 0 {
 		out = append(out, localTrustDomainSource(local))

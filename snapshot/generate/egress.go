@@ -51,7 +51,10 @@ func routeToGateway(e *plan.ExternalService, out output) {
 	routes := &networking.VirtualService{Hosts: []string{e.Host}, ExportTo: []string{"."}}
 	for i := range e.Calls {
 		if o := &e.Calls[i]; o.PodLabels != "" && e.ExternalServiceFor(o.Spec.Port, o.PodLabels) == o {
-			subset := &networking.Subset{Name: naming.Object(o.Path, roleEgress), TrafficPolicy: &networking.TrafficPolicy{Tls: gatewayTLS(egressAlias(o))}}
+			subset := &networking.Subset{
+				Name:          naming.Object(o.Path, roleEgress),
+				TrafficPolicy: &networking.TrafficPolicy{Tls: gatewayTLS(egressAlias(o))},
+			}
 			rule.Subsets = append(rule.Subsets, subset)
 			addAppRoute(routes, o, plan.Destination{Host: e.Host, Subset: subset.Name, Port: o.Spec.Port})
 		}
@@ -170,5 +173,9 @@ func restrictAlias(e *plan.ExternalService, alias string) *security.Authorizatio
 	if len(e.GatewayCallers) > 0 {
 		rule.From = []*security.Rule_From{{Source: &security.Source{NotPrincipals: principals(e.GatewayCallers)}}}
 	}
-	return &security.AuthorizationPolicy{Selector: workloadSelector(e.Gateway.Selector), Action: security.AuthorizationPolicy_DENY, Rules: []*security.Rule{rule}}
+	return &security.AuthorizationPolicy{
+		Selector: workloadSelector(e.Gateway.Selector),
+		Action:   security.AuthorizationPolicy_DENY,
+		Rules:    []*security.Rule{rule},
+	}
 }

@@ -22,7 +22,11 @@ func addEndpointSlices(s *plan.Service, out output) {
 	}
 	var ports []discoveryv1.EndpointPort
 	for _, port := range s.Ports {
-		ports = append(ports, discoveryv1.EndpointPort{Name: new(port.Name), Protocol: new(corev1.Protocol(plan.TransportProtocol(port))), Port: new(int32(port.Port))})
+		ports = append(ports, discoveryv1.EndpointPort{
+			Name:     new(port.Name),
+			Protocol: new(corev1.Protocol(plan.TransportProtocol(port))),
+			Port:     new(int32(port.Port)),
+		})
 	}
 	for _, family := range []struct {
 		isIPv4 bool

@@ -59,8 +59,11 @@ func aggregatePatch(e *plan.Entry, aggregate plan.Aggregate, port int) *networki
 	return clusterPatch(e, name(e.Host, aggregate.Subset), map[string]any{
 		"lb_policy": "CLUSTER_PROVIDED",
 		"cluster_type": map[string]any{
-			"name":         "envoy.clusters.aggregate",
-			"typed_config": map[string]any{"@type": "type.googleapis.com/envoy.extensions.clusters.aggregate.v3.ClusterConfig", "clusters": members},
+			"name": "envoy.clusters.aggregate",
+			"typed_config": map[string]any{
+				"@type":    "type.googleapis.com/envoy.extensions.clusters.aggregate.v3.ClusterConfig",
+				"clusters": members,
+			},
 		},
 	})
 }
@@ -79,8 +82,10 @@ func clusterPatch(e *plan.Entry, name string, fields map[string]any) *networking
 	return &networking.EnvoyFilter_EnvoyConfigObjectPatch{
 		ApplyTo: networking.EnvoyFilter_CLUSTER,
 		Match: &networking.EnvoyFilter_EnvoyConfigObjectMatch{
-			Context:     context,
-			ObjectTypes: &networking.EnvoyFilter_EnvoyConfigObjectMatch_Cluster{Cluster: &networking.EnvoyFilter_ClusterMatch{Service: e.Host, Name: name}},
+			Context: context,
+			ObjectTypes: &networking.EnvoyFilter_EnvoyConfigObjectMatch_Cluster{
+				Cluster: &networking.EnvoyFilter_ClusterMatch{Service: e.Host, Name: name},
+			},
 		},
 		Patch: &networking.EnvoyFilter_Patch{Operation: networking.EnvoyFilter_Patch_MERGE, Value: value},
 	}

@@ -58,7 +58,10 @@ func addExternalEntry(e *plan.ExternalService, out output) {
 		spec.Endpoints = nil
 	case e.Gateway != nil:
 		spec.Resolution = networking.ServiceEntry_DNS
-		toGateway := &networking.WorkloadEntry{Address: e.Gateway.Name + out.cluster.ServiceDomain(e.Gateway.Namespace), Ports: map[string]uint32{}}
+		toGateway := &networking.WorkloadEntry{
+			Address: e.Gateway.Name + out.cluster.ServiceDomain(e.Gateway.Namespace),
+			Ports:   map[string]uint32{},
+		}
 		for i, port := range spec.Ports {
 			port.TargetPort = 0
 			toGateway.Ports[spec.Ports[i].Name] = egressPort(e.Gateway)
@@ -123,7 +126,8 @@ func addTLSOrigination(e *plan.ExternalService, out output) {
 	}
 	for _, label := range labels {
 		i := slices.IndexFunc(e.Calls, func(o plan.ExternalCall) bool { return o.Spec.HasCredentials() && o.PodLabels == label })
-		out.of(e.Calls[i].Source).add(resource.DestinationRule, e.Namespace, roleSelected, tlsOriginationRule(e, label), out.source.Others...)
+		out.of(e.Calls[i].Source).add(resource.DestinationRule, e.Namespace, roleSelected, tlsOriginationRule(e, label),
+			out.source.Others...)
 	}
 }
 

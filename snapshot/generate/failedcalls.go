@@ -28,7 +28,12 @@ const agentCluster = "meshwright-agent"
 // Any change to the filter replaces every listener in the cluster, which closes all open TCP connections. The
 // filter therefore depends on no intent.
 func FailedCallFilter(reports plan.FailedCallReports) *resource.Config {
-	patches := []*networking.EnvoyFilter_EnvoyConfigObjectPatch{agentClusterPatch(reports), failedRequestPatch(), failedConnectionPatch(), failedHandshakePatch()}
+	patches := []*networking.EnvoyFilter_EnvoyConfigObjectPatch{
+		agentClusterPatch(reports),
+		failedRequestPatch(),
+		failedConnectionPatch(),
+		failedHandshakePatch(),
+	}
 	for _, p := range patches {
 		p.Match = cmp.Or(p.Match, &networking.EnvoyFilter_EnvoyConfigObjectMatch{})
 		p.Match.Proxy = &networking.EnvoyFilter_ProxyMatch{ProxyVersion: v1.ReportingProxies.String()}
@@ -36,7 +41,8 @@ func FailedCallFilter(reports plan.FailedCallReports) *resource.Config {
 	return &resource.Config{
 		Type: resource.Types[resource.EnvoyFilter], Namespace: reports.RootNamespace, Name: resource.FailedCallFilterName,
 		Labels: labelsFor(nil), Annotations: annotationsFor(intent.ClusterProvidersPath, nil),
-		CreatedAt: time.Unix(0, 0).UTC(), // istiod applies filters in order of creation, and would replace the zero time with the current time
+		// istiod applies filters in order of creation, and would replace the zero time with the current time
+		CreatedAt: time.Unix(0, 0).UTC(),
 		Spec:      &networking.EnvoyFilter{ConfigPatches: patches},
 	}
 }
@@ -57,8 +63,10 @@ func agentClusterPatch(reports plan.FailedCallReports) *networking.EnvoyFilter_E
 		// These limits bound the proxy's memory while the agent doesn't respond.
 		"circuit_breakers": object{"thresholds": []any{object{"max_requests": 32, "max_pending_requests": 32}}},
 		"typed_extension_protocol_options": object{httpOptions: object{
-			"@type":                "type.googleapis.com/" + httpOptions,
-			"explicit_http_config": object{"http2_protocol_options": object{"connection_keepalive": object{"interval": "60s", "timeout": "10s"}}},
+			"@type": "type.googleapis.com/" + httpOptions,
+			"explicit_http_config": object{
+				"http2_protocol_options": object{"connection_keepalive": object{"interval": "60s", "timeout": "10s"}},
+			},
 		}},
 	}
 	if _, err := netip.ParseAddr(reports.Host); err != nil {
@@ -75,7 +83,11 @@ func agentClusterPatch(reports plan.FailedCallReports) *networking.EnvoyFilter_E
 // requests that the caller cancels.
 func failedRequestPatch() *networking.EnvoyFilter_EnvoyConfigObjectPatch {
 	const rbac = "envoy.filters.http.rbac"
-	isError := object{"status_code_filter": object{"comparison": object{"op": "GE", "value": object{"default_value": 400, "runtime_key": "meshwright.unset"}}}}
+	isError := object{
+		"status_code_filter": object{
+			"comparison": object{"op": "GE", "value": object{"default_value": 400, "runtime_key": "meshwright.unset"}},
+		},
+	}
 	conditions := append([]any{
 		// The status is tested first, so that a successful request evaluates no CEL expression.
 		object{"and_filter": object{"filters": []any{isError, matchExpression("response.code_details != 'via_upstream'")}}},
@@ -90,7 +102,8 @@ func failedRequestPatch() *networking.EnvoyFilter_EnvoyConfigObjectPatch {
 		{"method", "%REQ(:METHOD):10%"},
 		{"path", "%PATH(NQ):100%"}, // without the query, which may contain secrets
 	}, auditAttributes(rbac))
-	return networkFilterPatch(networking.EnvoyFilter_ANY, "http_connection_manager", "HttpConnectionManager", agentLog(conditions, attributes))
+	return networkFilterPatch(networking.EnvoyFilter_ANY, "http_connection_manager", "HttpConnectionManager",
+		agentLog(conditions, attributes))
 }
 
 // failedConnectionPatch reports TCP connections, including those that pass through an east-west gateway.
@@ -100,7 +113,8 @@ func failedConnectionPatch() *networking.EnvoyFilter_EnvoyConfigObjectPatch {
 		matchFlags("UH", "UF", "UO", "NR", "NC"),
 		matchExpression("connection.termination_details.startsWith('rbac_access_denied')"),
 	}, matchDryRunDenials(rbac)...)
-	fields := agentLog(conditions, slices.Concat(callAttributes, []logAttribute{{"details", "%CONNECTION_TERMINATION_DETAILS%"}}, auditAttributes(rbac)))
+	fields := agentLog(conditions, slices.Concat(callAttributes, []logAttribute{{"details", "%CONNECTION_TERMINATION_DETAILS%"}},
+		auditAttributes(rbac)))
 	fields["access_log_options"] = logOpenConnections()
 	return networkFilterPatch(networking.EnvoyFilter_ANY, "tcp_proxy", "TcpProxy", fields)
 }
@@ -124,7 +138,8 @@ func failedHandshakePatch() *networking.EnvoyFilter_EnvoyConfigObjectPatch {
 type logAttribute struct{ key, format string }
 
 var (
-	sourceAttribute      = logAttribute{"src", "%DOWNSTREAM_DIRECT_REMOTE_ADDRESS_WITHOUT_PORT%"} // callers can't set it with X-Forwarded-For
+	// callers can't set it with X-Forwarded-For
+	sourceAttribute      = logAttribute{"src", "%DOWNSTREAM_DIRECT_REMOTE_ADDRESS_WITHOUT_PORT%"}
 	destinationAttribute = logAttribute{"dst", "%DOWNSTREAM_LOCAL_ADDRESS%"}
 	sniAttribute         = logAttribute{"sni", "%REQUESTED_SERVER_NAME%"}
 	flagsAttribute       = logAttribute{"flags", "%RESPONSE_FLAGS%"}

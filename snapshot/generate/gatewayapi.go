@@ -86,7 +86,9 @@ func addGatewayAPIIngress(x *plan.Ingress, routes []gatewayRoute, out output) {
 	for _, g := range x.Gateways {
 		spec := gatewayv1.GatewaySpec{
 			GatewayClassName: "istio",
-			Addresses:        []gatewayv1.GatewaySpecAddress{{Type: new(gatewayv1.HostnameAddressType), Value: g.Name + out.cluster.ServiceDomain(g.Namespace)}},
+			Addresses: []gatewayv1.GatewaySpecAddress{
+				{Type: new(gatewayv1.HostnameAddressType), Value: g.Name + out.cluster.ServiceDomain(g.Namespace)},
+			},
 		}
 		for _, l := range x.Listeners {
 			if listenerOwner(x, &l) == x.Path {
@@ -122,7 +124,9 @@ func gatewayListener(x *plan.Ingress, g *v1.Gateway, e *plan.Listener) gatewayv1
 		Protocol: protocol,
 		AllowedRoutes: &gatewayv1.AllowedRoutes{
 			Namespaces: &gatewayv1.RouteNamespaces{From: new(gatewayv1.NamespacesFromSame)},
-			Kinds:      []gatewayv1.RouteGroupKind{{Group: new(gatewayv1.Group(resource.GatewayAPI)), Kind: gatewayv1.Kind(resource.Types[id].Kind)}},
+			Kinds: []gatewayv1.RouteGroupKind{
+				{Group: new(gatewayv1.Group(resource.GatewayAPI)), Kind: gatewayv1.Kind(resource.Types[id].Kind)},
+			},
 		},
 	}
 	if e.IngressPort != v1.IngressServicePort { // the API allows no host name on a TCP listener
@@ -165,13 +169,19 @@ func gatewayAPIRoute(x *plan.Ingress, g *v1.Gateway, e *plan.Listener, t *kubern
 	switch id, _ := routeType(e); id {
 	case resource.GRPCRoute:
 		rules := t.GRPCRules(e.HTTP)
-		return kubernetes.NewSpec(&gatewayv1.GRPCRoute{Spec: gatewayv1.GRPCRouteSpec{CommonRouteSpec: parents, Hostnames: hosts, Rules: rules}})
+		return kubernetes.NewSpec(&gatewayv1.GRPCRoute{
+			Spec: gatewayv1.GRPCRouteSpec{CommonRouteSpec: parents, Hostnames: hosts, Rules: rules},
+		})
 	case resource.HTTPRoute:
 		rules := t.HTTPRules(e.HTTP)
-		return kubernetes.NewSpec(&gatewayv1.HTTPRoute{Spec: gatewayv1.HTTPRouteSpec{CommonRouteSpec: parents, Hostnames: hosts, Rules: rules}})
+		return kubernetes.NewSpec(&gatewayv1.HTTPRoute{
+			Spec: gatewayv1.HTTPRouteSpec{CommonRouteSpec: parents, Hostnames: hosts, Rules: rules},
+		})
 	case resource.TLSRoute:
 		rules := []gatewayv1.TLSRouteRule{{BackendRefs: t.Backends(e.Destinations)}}
-		return kubernetes.NewSpec(&gatewayv1.TLSRoute{Spec: gatewayv1.TLSRouteSpec{CommonRouteSpec: parents, Hostnames: hosts, Rules: rules}})
+		return kubernetes.NewSpec(&gatewayv1.TLSRoute{
+			Spec: gatewayv1.TLSRouteSpec{CommonRouteSpec: parents, Hostnames: hosts, Rules: rules},
+		})
 	}
 	rules := []gatewayv1.TCPRouteRule{{BackendRefs: t.Backends(e.Destinations)}}
 	return kubernetes.NewSpec(&gatewayv1.TCPRoute{Spec: gatewayv1.TCPRouteSpec{CommonRouteSpec: parents, Rules: rules}})
@@ -179,11 +189,17 @@ func gatewayAPIRoute(x *plan.Ingress, g *v1.Gateway, e *plan.Listener, t *kubern
 
 // redirectRoute returns the route that redirects plain HTTP to HTTPS.
 func redirectRoute(x *plan.Ingress, g *v1.Gateway) proto.Message {
-	redirect := &gatewayv1.HTTPRequestRedirectFilter{Scheme: new("https"), Port: new(gatewayv1.PortNumber(g.Ports.HTTPS)), StatusCode: new(301)}
+	redirect := &gatewayv1.HTTPRequestRedirectFilter{
+		Scheme:     new("https"),
+		Port:       new(gatewayv1.PortNumber(g.Ports.HTTPS)),
+		StatusCode: new(301),
+	}
 	return kubernetes.NewSpec(&gatewayv1.HTTPRoute{Spec: gatewayv1.HTTPRouteSpec{
 		CommonRouteSpec: routeParents(x, g, &redirectListener),
 		Hostnames:       []gatewayv1.Hostname{gatewayv1.Hostname(x.Host)},
-		Rules:           []gatewayv1.HTTPRouteRule{{Filters: []gatewayv1.HTTPRouteFilter{{Type: gatewayv1.HTTPRouteFilterRequestRedirect, RequestRedirect: redirect}}}},
+		Rules: []gatewayv1.HTTPRouteRule{
+			{Filters: []gatewayv1.HTTPRouteFilter{{Type: gatewayv1.HTTPRouteFilterRequestRedirect, RequestRedirect: redirect}}},
+		},
 	}})
 }
 
@@ -202,7 +218,11 @@ func addReferenceGrant(x *plan.Ingress, out output) {
 	for _, namespace := range plan.GatewayNamespaces(x.Gateways) {
 		for _, e := range x.Listeners {
 			id, _ := routeType(&e)
-			f := gatewayv1.ReferenceGrantFrom{Group: resource.GatewayAPI, Kind: gatewayv1.Kind(resource.Types[id].Kind), Namespace: gatewayv1.Namespace(namespace)}
+			f := gatewayv1.ReferenceGrantFrom{
+				Group:     resource.GatewayAPI,
+				Kind:      gatewayv1.Kind(resource.Types[id].Kind),
+				Namespace: gatewayv1.Namespace(namespace),
+			}
 			if namespace != x.Namespace && !slices.Contains(from, f) {
 				from = append(from, f)
 			}
@@ -222,7 +242,11 @@ func addMirrorGrant(x *plan.Ingress, mirrored []string, out output) {
 	var spec gatewayv1.ReferenceGrantSpec
 	for _, namespace := range plan.GatewayNamespaces(x.Gateways) {
 		if namespace != x.Namespace {
-			spec.From = append(spec.From, gatewayv1.ReferenceGrantFrom{Group: resource.GatewayAPI, Kind: "HTTPRoute", Namespace: gatewayv1.Namespace(namespace)})
+			spec.From = append(spec.From, gatewayv1.ReferenceGrantFrom{
+				Group:     resource.GatewayAPI,
+				Kind:      "HTTPRoute",
+				Namespace: gatewayv1.Namespace(namespace),
+			})
 		}
 	}
 	for _, service := range sorted.Unique(mirrored) {

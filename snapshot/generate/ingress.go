@@ -91,7 +91,10 @@ func addIstioRedirect(x *plan.Ingress, g *v1.Gateway, out output) {
 	role := redirectRole(g)
 	hosts := []string{x.Host}
 	redirect := &networking.HTTPRedirect{Scheme: "https", RedirectPort: &networking.HTTPRedirect_Port{Port: uint32(g.Ports.HTTPS)}}
-	out.add(resource.Gateway, g.Namespace, role, &networking.Gateway{Selector: g.Selector, Servers: gatewayServers(x, g, &redirectListener, hosts)})
+	out.add(resource.Gateway, g.Namespace, role, &networking.Gateway{
+		Selector: g.Selector,
+		Servers:  gatewayServers(x, g, &redirectListener, hosts),
+	})
 	out.add(resource.VirtualService, g.Namespace, role, &networking.VirtualService{
 		Hosts: hosts, ExportTo: []string{"."}, Gateways: []string{g.Namespace + "/" + out.name(role)},
 		Http: []*networking.HTTPRoute{{Redirect: redirect}},

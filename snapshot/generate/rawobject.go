@@ -29,7 +29,8 @@ func addRawObject(raw plan.RawObject, out output) {
 	case violation != nil:
 		out.problem(warning.GenerationFailed, raw.Author, "%s", violation.Message)
 	case raw.Owner != "":
-		out.problem(warning.ObjectNameConflict, raw.Author, "%s %s/%s is omitted because an object with that name already belongs to %s", r.Type.Kind, r.Namespace, r.Name, raw.Owner)
+		out.problem(warning.ObjectNameConflict, raw.Author, "%s %s/%s is omitted because an object with that name already belongs to %s",
+			r.Type.Kind, r.Namespace, r.Name, raw.Owner)
 	default:
 		resource.CompleteHosts(r.Spec, r.Namespace, out.cluster.ClusterDomain)
 		r.Labels = labelsFor(r.Labels)
@@ -43,14 +44,16 @@ func Decode(o plan.RawObject) (*resource.Config, *field.Violation) {
 	t, ok := resource.TypeByGroupKind(raw.Group(), raw.Kind)
 	if !ok || slices.Contains(generatedOnly, t.ID) {
 		return nil, &field.Violation{
-			Field:   "/spec/resource/kind",
-			Message: fmt.Sprintf("%s (%s) is not supported by this release; the supported kinds are %s", raw.Kind, raw.APIVersion, knownKinds()),
+			Field: "/spec/resource/kind",
+			Message: fmt.Sprintf("%s (%s) is not supported by this release; the supported kinds are %s",
+				raw.Kind, raw.APIVersion, knownKinds()),
 		}
 	}
 	if strings.HasPrefix(raw.Metadata.Name, naming.Prefix) {
 		return nil, &field.Violation{
-			Field:   "/spec/resource/metadata/name",
-			Message: fmt.Sprintf("%q begins with %q, which is reserved for generated objects; choose another name", raw.Metadata.Name, naming.Prefix),
+			Field: "/spec/resource/metadata/name",
+			Message: fmt.Sprintf("%q begins with %q, which is reserved for generated objects; choose another name",
+				raw.Metadata.Name, naming.Prefix),
 		}
 	}
 	spec, err := decodeSpec(t, raw.Spec)

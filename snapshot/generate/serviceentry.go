@@ -176,7 +176,14 @@ func workloadEntries(s *plan.Service, e *plan.Entry) []*networking.WorkloadEntry
 		}
 		labels := endpointLabels(e, &endpoint)
 		for _, address := range endpoint.Addresses {
-			out = append(out, &networking.WorkloadEntry{Address: address, Ports: ports, Labels: labels, Network: endpoint.Network, Locality: endpoint.Locality, Weight: weights[i]})
+			out = append(out, &networking.WorkloadEntry{
+				Address:  address,
+				Ports:    ports,
+				Labels:   labels,
+				Network:  endpoint.Network,
+				Locality: endpoint.Locality,
+				Weight:   weights[i],
+			})
 		}
 	}
 	return out

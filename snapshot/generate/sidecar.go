@@ -24,7 +24,9 @@ func addSidecar(g *plan.Group, out output) {
 		}
 		for _, host := range entry.Spec.(*networking.ServiceEntry).Hosts {
 			if !strings.Contains(host, ".") { // a Sidecar does not accept a short name
-				out.problem(warning.SidecarScopeHidesHost, raw.Author, "sidecarScope prevents proxies in namespace %s from seeing host %q; use a fully qualified name such as %s.example", g.Namespace, host, host)
+				out.problem(warning.SidecarScopeHidesHost, raw.Author,
+					"sidecarScope prevents proxies in namespace %s from seeing host %q; use a fully qualified name such as %s.example",
+					g.Namespace, host, host)
 				continue
 			}
 			hosts = append(hosts, "./"+strings.ToLower(host))

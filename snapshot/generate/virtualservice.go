@@ -40,10 +40,16 @@ func virtualService(t *plan.RouteTable) *networking.VirtualService {
 	for _, r := range t.Connections {
 		if len(r.ServerNames) > 0 {
 			match := &networking.TLSMatchAttributes{Port: uint32(r.Port), SniHosts: r.ServerNames, SourceNamespace: r.SourceNamespace}
-			spec.Tls = append(spec.Tls, &networking.TLSRoute{Match: []*networking.TLSMatchAttributes{match}, Route: routeDestinations(r.Destinations)})
+			spec.Tls = append(spec.Tls, &networking.TLSRoute{
+				Match: []*networking.TLSMatchAttributes{match},
+				Route: routeDestinations(r.Destinations),
+			})
 		} else {
 			match := &networking.L4MatchAttributes{Port: uint32(r.Port), SourceNamespace: r.SourceNamespace}
-			spec.Tcp = append(spec.Tcp, &networking.TCPRoute{Match: []*networking.L4MatchAttributes{match}, Route: routeDestinations(r.Destinations)})
+			spec.Tcp = append(spec.Tcp, &networking.TCPRoute{
+				Match: []*networking.L4MatchAttributes{match},
+				Route: routeDestinations(r.Destinations),
+			})
 		}
 	}
 	return spec
@@ -191,7 +197,11 @@ func httpHeaders(h *v1.Headers) *networking.Headers {
 		if c == nil {
 			return nil
 		}
-		return &networking.Headers_HeaderOperations{Set: escapeHeaderValues(c.Set), Add: escapeHeaderValues(c.Add), Remove: slices.Clone(c.Remove)}
+		return &networking.Headers_HeaderOperations{
+			Set:    escapeHeaderValues(c.Set),
+			Add:    escapeHeaderValues(c.Add),
+			Remove: slices.Clone(c.Remove),
+		}
 	}
 	return &networking.Headers{Request: change(h.Request), Response: change(h.Response)}
 }

@@ -40,11 +40,13 @@ func addWaypointPolicies(s *plan.Service, out output) {
 	for _, access := range s.Ambient.Waypoint.Access {
 		if len(access.JWT) > 0 {
 			spec := &security.RequestAuthentication{TargetRefs: waypointTargets(s), JwtRules: jwtRules(access.JWT)}
-			out.addNamed(resource.RequestAuthentication, s.Namespace, naming.Copy(naming.Object(access.Service, roleMain), s.Path), spec, access.Service)
+			out.addNamed(resource.RequestAuthentication, s.Namespace,
+				naming.Copy(naming.Object(access.Service, roleMain), s.Path), spec, access.Service)
 		}
 		for _, p := range renderPolicies(access, out.cluster.TrustDomain, v1.Allow) {
 			p.spec.TargetRefs = waypointTargets(s)
-			out.addNamed(resource.AuthorizationPolicy, s.Namespace, naming.Copy(p.name, s.Path), p.spec, append(p.origins, access.Service)...)
+			out.addNamed(resource.AuthorizationPolicy, s.Namespace, naming.Copy(p.name, s.Path), p.spec,
+				append(p.origins, access.Service)...)
 		}
 	}
 }
@@ -66,7 +68,8 @@ func addWaypointRoutes(s *plan.Service, out output) {
 		}
 		service := out.add(resource.Service, s.Namespace, versionRole(subset), versionService(s, subset), s.RoutingRules...)
 		service.Labels[ambient.UseWaypointLabel] = ambient.NoWaypoint
-		out.add(resource.DestinationRule, s.Namespace, versionRole(subset), podRule(s, service.Name+out.cluster.ServiceDomain(s.Namespace)), s.RoutingRules...)
+		out.add(resource.DestinationRule, s.Namespace, versionRole(subset),
+			podRule(s, service.Name+out.cluster.ServiceDomain(s.Namespace)), s.RoutingRules...)
 	}
 	for i, port := range w.PortRoutes {
 		route := ambient.Route(waypointTargets(s), port.Port, rules[i])
@@ -113,7 +116,10 @@ func versionService(s *plan.Service, subset plan.Subset) proto.Message {
 	for _, port := range s.Ports {
 		if port.Protocol.IsHTTP() {
 			spec.Ports = append(spec.Ports, corev1.ServicePort{
-				Name: v1.PortName(port.Protocol, port.Port), Protocol: corev1.ProtocolTCP, Port: int32(port.Port), TargetPort: intstr.FromInt(port.PodPort()),
+				Name:       v1.PortName(port.Protocol, port.Port),
+				Protocol:   corev1.ProtocolTCP,
+				Port:       int32(port.Port),
+				TargetPort: intstr.FromInt(port.PodPort()),
 			})
 		}
 	}

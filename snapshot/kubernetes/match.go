@@ -23,10 +23,18 @@ func (t *Translation) matches(blocks []plan.RouteMatch) []gatewayv1.HTTPRouteMat
 	for _, m := range blocks {
 		match := gatewayv1.HTTPRouteMatch{Path: t.path(m.Path)}
 		for _, c := range t.valueMatches(m.Headers, 4096) {
-			match.Headers = append(match.Headers, gatewayv1.HTTPHeaderMatch{Type: new(gatewayv1.HeaderMatchType(c.match)), Name: c.name, Value: c.value})
+			match.Headers = append(match.Headers, gatewayv1.HTTPHeaderMatch{
+				Type:  new(gatewayv1.HeaderMatchType(c.match)),
+				Name:  c.name,
+				Value: c.value,
+			})
 		}
 		for _, c := range t.valueMatches(m.QueryParams, 1024) {
-			match.QueryParams = append(match.QueryParams, gatewayv1.HTTPQueryParamMatch{Type: new(gatewayv1.QueryParamMatchType(c.match)), Name: c.name, Value: c.value})
+			match.QueryParams = append(match.QueryParams, gatewayv1.HTTPQueryParamMatch{
+				Type:  new(gatewayv1.QueryParamMatchType(c.match)),
+				Name:  c.name,
+				Value: c.value,
+			})
 		}
 		for _, match.Method = range t.methods(m.Methods) {
 			out = append(out, match)

@@ -103,10 +103,16 @@ func (t *Translation) GRPCRules(routes []plan.HTTPRoute) []gatewayv1.GRPCRouteRu
 		}
 		request, response := t.headerFilters(r.Spec.Headers)
 		if request != nil {
-			rule.Filters = append(rule.Filters, gatewayv1.GRPCRouteFilter{Type: gatewayv1.GRPCRouteFilterRequestHeaderModifier, RequestHeaderModifier: request})
+			rule.Filters = append(rule.Filters, gatewayv1.GRPCRouteFilter{
+				Type:                  gatewayv1.GRPCRouteFilterRequestHeaderModifier,
+				RequestHeaderModifier: request,
+			})
 		}
 		if response != nil {
-			rule.Filters = append(rule.Filters, gatewayv1.GRPCRouteFilter{Type: gatewayv1.GRPCRouteFilterResponseHeaderModifier, ResponseHeaderModifier: response})
+			rule.Filters = append(rule.Filters, gatewayv1.GRPCRouteFilter{
+				Type:                   gatewayv1.GRPCRouteFilterResponseHeaderModifier,
+				ResponseHeaderModifier: response,
+			})
 		}
 		rules = append(rules, rule)
 	}
@@ -129,7 +135,11 @@ func (t *Translation) grpcMatch(m gatewayv1.HTTPRouteMatch) gatewayv1.GRPCRouteM
 		out.Method = &gatewayv1.GRPCMethodMatch{Type: new(gatewayv1.GRPCMethodMatchExact), Service: &parts[1], Method: &parts[2]}
 	}
 	for _, h := range m.Headers {
-		out.Headers = append(out.Headers, gatewayv1.GRPCHeaderMatch{Type: new(gatewayv1.GRPCHeaderMatchType(*h.Type)), Name: gatewayv1.GRPCHeaderName(h.Name), Value: h.Value})
+		out.Headers = append(out.Headers, gatewayv1.GRPCHeaderMatch{
+			Type:  new(gatewayv1.GRPCHeaderMatchType(*h.Type)),
+			Name:  gatewayv1.GRPCHeaderName(h.Name),
+			Value: h.Value,
+		})
 	}
 	return out
 }
@@ -141,7 +151,9 @@ func (t *Translation) httpBackends(to []plan.Destination) (out []gatewayv1.HTTPB
 	}
 	t.require(len(to) <= maxConditions)
 	for _, d := range to {
-		out = append(out, gatewayv1.HTTPBackendRef{BackendRef: gatewayv1.BackendRef{BackendObjectReference: t.reference(d), Weight: new(int32(d.Weight))}})
+		out = append(out, gatewayv1.HTTPBackendRef{
+			BackendRef: gatewayv1.BackendRef{BackendObjectReference: t.reference(d), Weight: new(int32(d.Weight))},
+		})
 	}
 	return out
 }
@@ -182,16 +194,28 @@ func (t *Translation) httpFilters(r plan.HTTPRoute) []gatewayv1.HTTPRouteFilter 
 		out = append(out, gatewayv1.HTTPRouteFilter{Type: gatewayv1.HTTPRouteFilterRequestHeaderModifier, RequestHeaderModifier: request})
 	}
 	if response != nil {
-		out = append(out, gatewayv1.HTTPRouteFilter{Type: gatewayv1.HTTPRouteFilterResponseHeaderModifier, ResponseHeaderModifier: response})
+		out = append(out, gatewayv1.HTTPRouteFilter{
+			Type:                   gatewayv1.HTTPRouteFilterResponseHeaderModifier,
+			ResponseHeaderModifier: response,
+		})
 	}
 	if r.Spec.Redirect != nil {
-		out = append(out, gatewayv1.HTTPRouteFilter{Type: gatewayv1.HTTPRouteFilterRequestRedirect, RequestRedirect: t.redirect(r.Spec.Redirect)})
+		out = append(out, gatewayv1.HTTPRouteFilter{
+			Type:            gatewayv1.HTTPRouteFilterRequestRedirect,
+			RequestRedirect: t.redirect(r.Spec.Redirect),
+		})
 	}
 	if r.Spec.Rewrite != nil {
-		out = append(out, gatewayv1.HTTPRouteFilter{Type: gatewayv1.HTTPRouteFilterURLRewrite, URLRewrite: t.rewrite(r.Spec.Rewrite, r.Matches)})
+		out = append(out, gatewayv1.HTTPRouteFilter{
+			Type:       gatewayv1.HTTPRouteFilterURLRewrite,
+			URLRewrite: t.rewrite(r.Spec.Rewrite, r.Matches),
+		})
 	}
 	if r.Mirror != nil {
-		out = append(out, gatewayv1.HTTPRouteFilter{Type: gatewayv1.HTTPRouteFilterRequestMirror, RequestMirror: t.mirror(*r.Mirror, r.Spec.Mirror.Percent)})
+		out = append(out, gatewayv1.HTTPRouteFilter{
+			Type:          gatewayv1.HTTPRouteFilterRequestMirror,
+			RequestMirror: t.mirror(*r.Mirror, r.Spec.Mirror.Percent),
+		})
 	}
 	return out
 }
@@ -200,7 +224,11 @@ func (t *Translation) httpFilters(r plan.HTTPRoute) []gatewayv1.HTTPRouteFilter 
 // the request's port. The results are guaranteed to match only if the port is the scheme's default, which the
 // Location header omits.
 func (t *Translation) redirect(d *v1.Redirect) *gatewayv1.HTTPRequestRedirectFilter {
-	out := &gatewayv1.HTTPRequestRedirectFilter{StatusCode: new(cmp.Or(d.Status, 301)), Hostname: t.hostname(d.Authority), Path: t.fullPath(d.URI)}
+	out := &gatewayv1.HTTPRequestRedirectFilter{
+		StatusCode: new(cmp.Or(d.Status, 301)),
+		Hostname:   t.hostname(d.Authority),
+		Path:       t.fullPath(d.URI),
+	}
 	if *out.StatusCode > 302 {
 		t.requireIstio(30)
 	}

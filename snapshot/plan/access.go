@@ -148,7 +148,8 @@ func (p *service) restrictsCallers() bool { return intent.RestrictsCallers(p.int
 // Package generate merges the ALLOW policies into one object.
 func clientPolicies(p *service, out *report) (policies []Policy) {
 	if p.spec.TLSMode() == v1.TLSNone && len(p.clients) > 0 && p.Ambient.Plane.HasSidecars() {
-		out.problem(warning.MutualTLSRequired, p.intent.Path, "calls from clients in the same cluster are refused: clients are identified by mutual TLS, which management.tlsType NONE disables")
+		out.problem(warning.MutualTLSRequired, p.intent.Path,
+			"calls from clients in the same cluster are refused: clients are identified by mutual TLS, which management.tlsType NONE disables")
 	}
 	hasAllow := false
 	hasPlaintextClient := p.state.HasPlaintextClient(p.intent.Path)
@@ -167,7 +168,13 @@ func clientPolicies(p *service, out *report) (policies []Policy) {
 			rules = append(rules, outsideRules(p, &c, action, scopes)...)
 			if len(rules) > 0 {
 				hasAllow = hasAllow || action == v1.Allow
-				policies = append(policies, Policy{Kind: ClientPolicy, Owner: c.Path, Action: action, Rules: rules, Origins: accessPointPaths(origins)})
+				policies = append(policies, Policy{
+					Kind:    ClientPolicy,
+					Owner:   c.Path,
+					Action:  action,
+					Rules:   rules,
+					Origins: accessPointPaths(origins),
+				})
 			}
 		}
 		allow, deny := c.SplitByAction()
@@ -202,13 +209,18 @@ func clientCallers(p *service, c *Client, out *report) Callers {
 	case len(callers.Identities) > 0, p.isOutOfScope(c):
 	case p.callsOnlyThroughIngress(c):
 		if len(outsidePorts(p.state, p.intent)) == 0 {
-			out.problem(warning.AppNotPlaced, c.Path, "the client's app is not placed on any cluster, and with management.tlsType %s the service refuses calls from outside the mesh, even from the client's cidrs: set plaintext: true if the client has no sidecar, place app %s on a cluster, or have the client call through an ingress gateway (externalSupport)", v1.TLSMutual, c.Spec.App)
+			out.problem(warning.AppNotPlaced, c.Path,
+				"the client's app is not placed on any cluster, and with management.tlsType %s the service refuses calls from outside the mesh, even from the client's cidrs: set plaintext: true if the client has no sidecar, place app %s on a cluster, or have the client call through an ingress gateway (externalSupport)",
+				v1.TLSMutual, c.Spec.App)
 		}
 		return Callers{}
 	case p.state.IsOutsideClient(p.state.Get(c.Path)):
-	case p.state.HasPlacement(intent.ClientGroup(p.state.Get(c.Path)), c.Spec.App): // its clusters may be quarantined, which is not a fault of the service
+	case p.state.HasPlacement(intent.ClientGroup(p.state.Get(c.Path)), c.Spec.App):
+		// Its clusters may be quarantined, which is not a fault of the service.
 	case c.ServiceAccount != "": // Clients without a service account only get a warning, because EMCO's orchestrator may omit their apps.
-		out.problem(warning.AppNotPlaced, c.Path, "the client's calls are refused because its app is not placed on any cluster, so its identity has no trust domain: place app %s on a cluster", c.Spec.App)
+		out.problem(warning.AppNotPlaced, c.Path,
+			"the client's calls are refused because its app is not placed on any cluster, so its identity has no trust domain: place app %s on a cluster",
+			c.Spec.App)
 	}
 	if len(c.Spec.CIDRs) > 0 {
 		callers.Addresses = clientAddresses(p, c, out)
@@ -217,7 +229,11 @@ func clientCallers(p *service, c *Client, out *report) Callers {
 }
 
 func clientAddresses(p *service, c *Client, out *report) *Addresses {
-	a := &Addresses{CIDRs: sorted.Unique(c.Spec.CIDRs), IsPlaintextOnly: c.Spec.Plaintext, ExceptNamespaces: GatewayNamespaces(p.clusterSpec.GatewaysOf(v1.Ingress))}
+	a := &Addresses{
+		CIDRs:            sorted.Unique(c.Spec.CIDRs),
+		IsPlaintextOnly:  c.Spec.Plaintext,
+		ExceptNamespaces: GatewayNamespaces(p.clusterSpec.GatewaysOf(v1.Ingress)),
+	}
 	if !HasEastWestGateway(p.cluster) {
 		return a
 	}
@@ -226,7 +242,8 @@ func clientAddresses(p *service, c *Client, out *report) *Addresses {
 		if p.Ambient.Plane == v1.Ambient || !p.hasRemoteClients && len(services) == 1 {
 			return a
 		}
-		out.problem(warning.AmbientCIDRsIgnored, c.Path, "the service's ambient pods don't accept this client by its cidrs while sidecars in other clusters may also call the service: set dataPlane to ambient to enable the cidrs")
+		out.problem(warning.AmbientCIDRsIgnored, c.Path,
+			"the service's ambient pods don't accept this client by its cidrs while sidecars in other clusters may also call the service: set dataPlane to ambient to enable the cidrs")
 	}
 	for _, in := range services {
 		a.ExceptHosts = slices.Concat(a.ExceptHosts, []string{p.state.GatewayHost(in)}, retainedHosts(p.state, in))
@@ -263,5 +280,13 @@ func openPolicies(p *service) []Policy {
 	if len(limited) == 0 || len(ports) == 0 {
 		return nil
 	}
-	return []Policy{{Kind: DefaultPolicy, Owner: p.intent.Path, Action: v1.Allow, Rules: []AccessRule{{Callers{IsEverybody: true}, portScopes(ports)}}, Origins: limited}}
+	return []Policy{
+		{
+			Kind:    DefaultPolicy,
+			Owner:   p.intent.Path,
+			Action:  v1.Allow,
+			Rules:   []AccessRule{{Callers{IsEverybody: true}, portScopes(ports)}},
+			Origins: limited,
+		},
+	}
 }

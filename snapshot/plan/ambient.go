@@ -74,11 +74,15 @@ func ValidateAmbient(st *state.State, unit, cluster *intent.Object) error {
 	case !ConfiguresZtunnel(st, unit, cluster):
 	case unit.Kind() == intent.KindGeneratorResult: // an external generator's objects must not block a write
 	case cluster.ClusterSpec().Delivery == v1.DeliverXDS:
-		return intent.Errorf(intent.Invalid, "cluster %s would have ambient pods with delivery xds, but istiod reads ztunnel's policies only from the API server: set the cluster's delivery to both or bundle", name)
+		return intent.Errorf(intent.Invalid,
+			"cluster %s would have ambient pods with delivery xds, but istiod reads ztunnel's policies only from the API server: set the cluster's delivery to both or bundle",
+			name)
 	case cluster.ClusterSpec().MeshCA == v1.CAFromHub:
 		return intent.Errorf(intent.Invalid, "cluster %s would have ambient pods, but %s", name, intent.ZtunnelRejectsHubCA)
 	case ReleaseOf(cluster) < FirstAmbientRelease:
-		return intent.Errorf(intent.Invalid, "cluster %s would have ambient pods, which require Istio 1.%d or later: upgrade Istio and update the cluster's istio.version", name, FirstAmbientRelease)
+		return intent.Errorf(intent.Invalid,
+			"cluster %s would have ambient pods, which require Istio 1.%d or later: upgrade Istio and update the cluster's istio.version",
+			name, FirstAmbientRelease)
 	}
 	return nil
 }
@@ -212,13 +216,16 @@ func (p *service) planeOf(c *Client) v1.DataPlane {
 // service.
 func checkAmbient(p *service, out *report) {
 	if p.spec.Headless && p.Ambient.Waypoint.Name != "" {
-		out.problem(warning.WaypointNameBypass, p.intent.Path, "only calls to %s go through the service's waypoint, because a headless Service has no address: call that name, or keep the app on sidecars", p.Host)
+		out.problem(warning.WaypointNameBypass, p.intent.Path,
+			"only calls to %s go through the service's waypoint, because a headless Service has no address: call that name, or keep the app on sidecars",
+			p.Host)
 	}
 	checkAmbientRules(p, out)
 	dropRewrites(p, out)
 	for i, r := range p.rules {
 		if intent.MirrorTarget(r.Spec, r.Path) != "" {
-			out.problem(warning.MirrorIgnored, r.Path, "calls are not mirrored, because the mirrored calls would have the waypoint's identity and bypass the other service's policies: mirror to a version of this service instead")
+			out.problem(warning.MirrorIgnored, r.Path,
+				"calls are not mirrored, because the mirrored calls would have the waypoint's identity and bypass the other service's policies: mirror to a version of this service instead")
 			spec := *r.Spec
 			spec.Mirror, p.rules[i].Spec = nil, &spec
 		}
@@ -233,10 +240,12 @@ func checkAmbient(p *service, out *report) {
 func checkAmbientRules(p *service, out *report) {
 	for _, r := range p.rules {
 		if slices.ContainsFunc(r.Spec.Match, func(m v1.Match) bool { return len(m.Clients) > 0 }) {
-			out.problem(warning.RouteClientIgnored, r.Path, "match.clients does not match ambient clients, because a waypoint routes all clients' calls in the same way: match on a header instead")
+			out.problem(warning.RouteClientIgnored, r.Path,
+				"match.clients does not match ambient clients, because a waypoint routes all clients' calls in the same way: match on a header instead")
 		}
 		if slices.ContainsFunc(r.Spec.Split, func(s v1.Split) bool { return s.Cluster != "" }) {
-			out.problem(warning.SplitClusterIgnored, r.Path, "split can't select a cluster for ambient clients, because a waypoint routes only within its own cluster: keep the service and its clients on sidecars")
+			out.problem(warning.SplitClusterIgnored, r.Path,
+				"split can't select a cluster for ambient clients, because a waypoint routes only within its own cluster: keep the service and its clients on sidecars")
 		}
 	}
 }
@@ -244,13 +253,17 @@ func checkAmbientRules(p *service, out *report) {
 func checkAmbientAccessPoint(p *service, ap AccessPoint, out *report) {
 	for _, c := range ap.Spec.When {
 		if c.Key == "connection.sni" || c.Key == "destination.ip" && p.Ambient.Waypoint.Name != "" {
-			out.problem(warning.WaypointConditionUnsupported, ap.Path, "the condition on %s behaves differently at a waypoint, which sees the service's address and no server name: remove the condition", c.Key)
+			out.problem(warning.WaypointConditionUnsupported, ap.Path,
+				"the condition on %s behaves differently at a waypoint, which sees the service's address and no server name: remove the condition",
+				c.Key)
 		}
 	}
 	ports := intent.WorkloadPorts(p.spec, ap.Spec)
 	for _, port := range slices.Concat(ports.HTTP, ports.TCP) {
 		if p.Ambient.Waypoint.Name != "" && ap.Spec.Action == v1.Allow && !slices.Contains(p.Pods.Ports, port) {
-			out.problem(warning.WaypointPortUnreachable, ap.Path, "port %s can't be called, because the waypoint handles only the service's ports: add the port to the service", port)
+			out.problem(warning.WaypointPortUnreachable, ap.Path,
+				"port %s can't be called, because the waypoint handles only the service's ports: add the port to the service",
+				port)
 		}
 	}
 }
@@ -279,7 +292,8 @@ func dropRewrites(p *service, out *report) {
 			spec.Headers = &v1.Headers{Response: h.Response}
 		}
 		if spec.Rewrite != r.Spec.Rewrite || spec.Headers != r.Spec.Headers {
-			out.problem(warning.WaypointRewriteIgnored, r.Path, "requests are not rewritten, because a waypoint checks the clients' rules before rewriting, so a rewritten request would bypass them: use a redirect, or keep the service and its clients on sidecars")
+			out.problem(warning.WaypointRewriteIgnored, r.Path,
+				"requests are not rewritten, because a waypoint checks the clients' rules before rewriting, so a rewritten request would bypass them: use a redirect, or keep the service and its clients on sidecars")
 			p.rules[i].Spec = &spec
 		}
 	}

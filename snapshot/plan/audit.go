@@ -19,15 +19,23 @@ func auditPolicies(p *service, x *Ingress, out *report) []Policy {
 		return nil // see planNetworkPolicy
 	}
 	if slices.ContainsFunc(p.podServices(), func(o *intent.Object) bool { return ServedPlane(p.state, o, p.cluster).HasZtunnel() }) {
-		out.problem(warning.AuditUnsupported, p.intent.Path, "calls are neither refused nor audited, because ztunnel has no reliable dry-run mode: keep app %s and its clients on sidecars during the audit, or set authorization to clients or open", p.spec.App)
+		out.problem(warning.AuditUnsupported, p.intent.Path,
+			"calls are neither refused nor audited, because ztunnel has no reliable dry-run mode: keep app %s and its clients on sidecars during the audit, or set authorization to clients or open",
+			p.spec.App)
 		return openPolicies(p)
 	}
 	if p.state.ListsAddresses(p.intent) && slices.ContainsFunc(outsidePorts(p.state, p.intent), func(port outsidePort) bool { return !port.isHTTP }) {
-		out.problem(warning.AuditIncomplete, p.intent.Path, "the addresses of callers outside the mesh are not audited on non-HTTP ports, because the pods can't see them: compare the clients' cidrs with the ingress gateway's access log")
+		out.problem(warning.AuditIncomplete, p.intent.Path,
+			"the addresses of callers outside the mesh are not audited on non-HTTP ports, because the pods can't see them: compare the clients' cidrs with the ingress gateway's access log")
 	}
 	policies := append(clientPolicies(p, out), ingressPolicies(p, x, out)...)
 	if ports := unauditedPorts(p); len(ports) > 0 {
-		policies = append(policies, Policy{Kind: OpenPortPolicy, Owner: p.intent.Path, Action: v1.Allow, Rules: []AccessRule{{Callers{IsEverybody: true}, portScopes(ports)}}})
+		policies = append(policies, Policy{
+			Kind:   OpenPortPolicy,
+			Owner:  p.intent.Path,
+			Action: v1.Allow,
+			Rules:  []AccessRule{{Callers{IsEverybody: true}, portScopes(ports)}},
+		})
 	}
 	for i := range policies {
 		policies[i].IsDryRun = true

@@ -298,7 +298,8 @@ func (r *CallerRoutes) NetworkPorts(path intent.Path) []v1.ServicePort {
 	if len(n.unlabeledIn) > 0 && len(n.peers) == 0 {
 		return nil
 	}
-	own := p.state.Get(path.Service()).ServiceSpec().AllPorts() // p merges the ports of all intents for the service, but a client may call only the ports of its own intent.
+	// p merges the ports of all intents for the service, but a client may call only the ports of its own intent.
+	own := p.state.Get(path.Service()).ServiceSpec().AllPorts()
 	return slices.DeleteFunc(slices.Clone(n.allowed), func(port v1.ServicePort) bool {
 		isOwn := slices.ContainsFunc(own, func(o v1.ServicePort) bool { return o.PodPort() == port.PodPort() })
 		return !isOwn || slices.Contains(n.denied, port)
@@ -341,7 +342,8 @@ func readRoutes(p *service, t *RouteTable, caller Caller, host string, servers [
 	case port.Protocol.IsHTTP():
 		for _, r := range t.HTTP {
 			match, canMatch := r.matchesOf(caller, port.Port)
-			if !canMatch || len(out) > 0 && out[len(out)-1].Rule == r.Path { // A route for the caller's namespace takes precedence over the same rule's route for all namespaces.
+			// A route for the caller's namespace takes precedence over the same rule's route for all namespaces.
+			if !canMatch || len(out) > 0 && out[len(out)-1].Rule == r.Path {
 				continue
 			}
 			out = add(CallRoute{Rule: r.Path, Spec: r.Spec, Match: match, IsRedirect: r.Spec.Redirect != nil}, r.Destinations...)

@@ -40,7 +40,9 @@ func destinations(p *service, caller callerLocation, r RoutingRule, out *report)
 			continue // this share is meant for the callers that have that cluster in scope
 		}
 		if len(to) == 0 {
-			problem := NewProblem(warning.SplitClusterIgnored, r.Path, "split/%d: the service does not run on cluster %s or is unreachable there, so this share goes to the rest of the split", i, intent.FormatClusters(s.Cluster))
+			problem := NewProblem(warning.SplitClusterIgnored, r.Path,
+				"split/%d: the service does not run on cluster %s or is unreachable there, so this share goes to the rest of the split",
+				i, intent.FormatClusters(s.Cluster))
 			out.add(problem.CausedBy(intent.ParseClusterName(s.Cluster)))
 			continue
 		}
@@ -148,7 +150,8 @@ func mirrorDestination(p *service, caller callerLocation, r RoutingRule, port v1
 		if to := reachableDestinations(p, caller, m.Version, ""); len(to) > 0 {
 			return &Destination{Host: to[0].Host, Subset: to[0].Subset, Port: port.Port}
 		}
-		out.problem(warning.MirrorIgnored, r.Path, "mirror: calls are not mirrored, because no instance of the version is reachable from this cluster")
+		out.problem(warning.MirrorIgnored, r.Path,
+			"mirror: calls are not mirrored, because no instance of the version is reachable from this cluster")
 		return nil
 	}
 	other := p.state.Get(intent.MirrorTarget(r.Spec, r.Path))
@@ -156,12 +159,16 @@ func mirrorDestination(p *service, caller callerLocation, r RoutingRule, port v1
 		return nil // validation rejects such a rule
 	}
 	if p.state.IsLeftOut(other, state.ServicePart, p.cluster.Path) {
-		out.problem(warning.MirrorIgnored, r.Path, "mirror: calls are not mirrored, because %s is omitted on this cluster due to a conflict: see that service's status", other.Path)
+		out.problem(warning.MirrorIgnored, r.Path,
+			"mirror: calls are not mirrored, because %s is omitted on this cluster due to a conflict: see that service's status",
+			other.Path)
 		return nil
 	}
 	host, ports := hostOfService(p, other, caller)
 	if host == "" {
-		out.problem(warning.MirrorIgnored, r.Path, "mirror: calls are not mirrored, because callers in namespace %s can't reach %s from this cluster: declare them as clients of that service, within its scope", caller.namespace, other.Path)
+		out.problem(warning.MirrorIgnored, r.Path,
+			"mirror: calls are not mirrored, because callers in namespace %s can't reach %s from this cluster: declare them as clients of that service, within its scope",
+			caller.namespace, other.Path)
 		return nil
 	}
 	for _, candidate := range ports {

@@ -32,7 +32,14 @@ func DNSRecords(st *state.State, host string) (records []DNSRecord, omitted []st
 		}
 		for _, path := range st.ServerClusters(svc) {
 			cluster := st.Get(path)
-			p := &service{Service: Service{IsLocal: true}, state: st, intent: svc, spec: spec, cluster: cluster, clusterSpec: cluster.ClusterSpec()}
+			p := &service{
+				Service:     Service{IsLocal: true},
+				state:       st,
+				intent:      svc,
+				spec:        spec,
+				cluster:     cluster,
+				clusterSpec: cluster.ClusterSpec(),
+			}
 			zone := p.clusterSpec.DNS
 			if p.clusterSpec.Planned {
 				continue
@@ -57,7 +64,9 @@ func planDNSRecords(p *service, x *Ingress, out *report) []DNSRecord {
 		return nil
 	}
 	if !zone.Contains(x.Host) {
-		out.problem(warning.DNSNameNotPublished, p.intent.Path, "%s is not published, because it is not in this cluster's DNS zone %s: choose an externalName in that zone", x.Host, zone.Zone)
+		out.problem(warning.DNSNameNotPublished, p.intent.Path,
+			"%s is not published, because it is not in this cluster's DNS zone %s: choose an externalName in that zone",
+			x.Host, zone.Zone)
 		return nil
 	}
 	if zone.IsRFC2136() {
@@ -72,9 +81,13 @@ func dnsRecords(p *service, x *Ingress, out *report) []DNSRecord {
 	records, omitted := newDNSRecords(x.Host, publishedAddresses(x))
 	switch {
 	case len(records) == 0:
-		out.problem(warning.DNSNameNotPublished, p.intent.Path, "%s is not published, because this cluster's ingress gateways have no address: add an address to the cluster record", x.Host)
+		out.problem(warning.DNSNameNotPublished, p.intent.Path,
+			"%s is not published, because this cluster's ingress gateways have no address: add an address to the cluster record",
+			x.Host)
 	case len(omitted) > 0:
-		out.problem(warning.DNSAddressOmitted, p.intent.Path, "%s is not published for the gateways at %s, because a DNS name can have either address records or a single CNAME", x.Host, strings.Join(omitted, ", "))
+		out.problem(warning.DNSAddressOmitted, p.intent.Path,
+			"%s is not published for the gateways at %s, because a DNS name can have either address records or a single CNAME",
+			x.Host, strings.Join(omitted, ", "))
 	}
 	return records
 }

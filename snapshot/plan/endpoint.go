@@ -61,11 +61,17 @@ func findEndpoints(p *service, out *report) {
 		if path := server.Path; path == p.cluster.Path {
 			p.Endpoints = slices.Insert(p.Endpoints, 0, p.localEndpoint())
 		} else if _, isLeftOut := slices.BinarySearch(leftOut, path); isLeftOut {
-			out.clusterProblem(warning.ServiceNameConflict, p.intent.Path, path, "the instances on cluster %s receive no calls, because another service has the same name there: resolve the conflict", path.ShortClusterName())
+			out.clusterProblem(warning.ServiceNameConflict, p.intent.Path, path,
+				"the instances on cluster %s receive no calls, because another service has the same name there: resolve the conflict",
+				path.ShortClusterName())
 		} else if !p.spec.HasSidecar() {
-			out.clusterProblem(warning.RemoteCallsNeedSidecar, p.intent.Path, path, "the instances on cluster %s are unreachable from this cluster: calls between clusters use mutual TLS, but management.sidecarProxy is no, so there is no sidecar to terminate it", path.ShortClusterName())
+			out.clusterProblem(warning.RemoteCallsNeedSidecar, p.intent.Path, path,
+				"the instances on cluster %s are unreachable from this cluster: calls between clusters use mutual TLS, but management.sidecarProxy is no, so there is no sidecar to terminate it",
+				path.ShortClusterName())
 		} else if !p.state.DataPlane(group, p.spec.App, server).HasSidecars() {
-			out.clusterProblem(warning.AmbientRemoteCallsUnsupported, p.intent.Path, path, "clients with sidecars can't reach the service's ambient instances on cluster %s, because those instances have no sidecar to terminate the clients' mutual TLS: set dataPlane to sidecar for app %s", path.ShortClusterName(), p.spec.App)
+			out.clusterProblem(warning.AmbientRemoteCallsUnsupported, p.intent.Path, path,
+				"clients with sidecars can't reach the service's ambient instances on cluster %s, because those instances have no sidecar to terminate the clients' mutual TLS: set dataPlane to sidecar for app %s",
+				path.ShortClusterName(), p.spec.App)
 		} else if s, ok := remoteEndpoint(p, server, out); ok {
 			p.Endpoints = append(p.Endpoints, s)
 		}
@@ -84,13 +90,20 @@ func activeServers(p *service, out *report) []*intent.Object {
 	isPlanned := func(server *intent.Object) bool { return server.ClusterSpec().Planned && server.Path != p.cluster.Path }
 	servers := slices.DeleteFunc(slices.Clone(p.state.RecordsOf(p.servers)), isPlanned)
 	if len(servers) == 0 {
-		out.problem(warning.OnlyPlannedClusters, p.intent.Path, "the service runs only on planned clusters, which receive no calls: remove `planned` from a cluster's record")
+		out.problem(warning.OnlyPlannedClusters, p.intent.Path,
+			"the service runs only on planned clusters, which receive no calls: remove `planned` from a cluster's record")
 	}
 	return servers
 }
 
 func (p *service) localEndpoint() Endpoint {
-	return Endpoint{Cluster: p.cluster.Path, Pods: new(p.Pods), Weight: 1, Addresses: []string{p.KubernetesHost}, Locality: localityName(p.clusterSpec)}
+	return Endpoint{
+		Cluster:   p.cluster.Path,
+		Pods:      new(p.Pods),
+		Weight:    1,
+		Addresses: []string{p.KubernetesHost},
+		Locality:  localityName(p.clusterSpec),
+	}
 }
 
 // remoteEndpoint returns the endpoint for another cluster, which is reached through its east-west gateway. It
@@ -118,7 +131,9 @@ func remoteGateway(p *service, cluster *intent.Object, r v1.GatewayRole, out *re
 			return g
 		}
 	}
-	out.clusterProblem(warning.GatewayAddressMissing, p.intent.Path, cluster.Path, "cluster %s has no %s gateway address, so its instances are unreachable from this cluster: add an address to its gateways", cluster.Path.ShortClusterName(), roleNouns[r])
+	out.clusterProblem(warning.GatewayAddressMissing, p.intent.Path, cluster.Path,
+		"cluster %s has no %s gateway address, so its instances are unreachable from this cluster: add an address to its gateways",
+		cluster.Path.ShortClusterName(), roleNouns[r])
 	return nil
 }
 
@@ -135,7 +150,8 @@ func applyWeights(p *service, servers []Endpoint, weights map[string]int, out *r
 		}
 	}
 	if len(shared) == 0 && len(servers) > 0 {
-		out.problem(warning.LocalityWeightsIgnored, p.intent.Path, "trafficPolicy.locality.weights assigns no weight to any reachable cluster, so all reachable clusters receive an equal share")
+		out.problem(warning.LocalityWeightsIgnored, p.intent.Path,
+			"trafficPolicy.locality.weights assigns no weight to any reachable cluster, so all reachable clusters receive an equal share")
 		for i := range servers {
 			servers[i].Weight = 1
 		}
@@ -167,7 +183,9 @@ func findIngressGateways(p *service, out *report) {
 			addr, err := netip.ParseAddr(a)
 			refused := err == nil && (addr.IsLoopback() || addr.IsLinkLocalUnicast())
 			if refused {
-				out.clusterProblem(warning.GatewayAddressUnusable, p.intent.Path, path, "address %s of cluster %s's ingress gateway is omitted, because Kubernetes does not allow loopback or link-local addresses in an EndpointSlice", a, path.ShortClusterName())
+				out.clusterProblem(warning.GatewayAddressUnusable, p.intent.Path, path,
+					"address %s of cluster %s's ingress gateway is omitted, because Kubernetes does not allow loopback or link-local addresses in an EndpointSlice",
+					a, path.ShortClusterName())
 			}
 			return refused
 		})
@@ -177,10 +195,13 @@ func findIngressGateways(p *service, out *report) {
 	}
 	keepOneAddressKind(p, out)
 	for _, s := range p.Endpoints {
-		out.clusterProblem(warning.ManualForwardingRequired, p.intent.Path, s.Cluster, "the service is not in a mesh, so the route into cluster %s is not generated: forward the traffic that arrives there at %s on %s to service %s/%s", s.Cluster.ShortClusterName(), strings.Join(s.Addresses, " and "), describePorts(p.Ports), p.Namespace, p.spec.ServiceName)
+		out.clusterProblem(warning.ManualForwardingRequired, p.intent.Path, s.Cluster,
+			"the service is not in a mesh, so the route into cluster %s is not generated: forward the traffic that arrives there at %s on %s to service %s/%s",
+			s.Cluster.ShortClusterName(), strings.Join(s.Addresses, " and "), describePorts(p.Ports), p.Namespace, p.spec.ServiceName)
 	}
 	if len(p.Endpoints) > 0 && p.spec.Headless {
-		out.problem(warning.InstanceNotAddressable, p.intent.Path, "clients can't call a specific instance on another cluster, because the service's name may resolve to any instance")
+		out.problem(warning.InstanceNotAddressable, p.intent.Path,
+			"clients can't call a specific instance on another cluster, because the service's name may resolve to any instance")
 	}
 }
 
@@ -195,7 +216,9 @@ func keepOneAddressKind(p *service, out *report) {
 			kept = append(kept, s)
 			continue
 		}
-		out.clusterProblem(warning.GatewayAddressUnusable, p.intent.Path, s.Cluster, "cluster %s is omitted, because its ingress gateway's address is a host name, and the Kubernetes Service generated for callers can't point to both a host name and other gateways' addresses: specify IP addresses for that cluster's ingress gateway", s.Cluster.ShortClusterName())
+		out.clusterProblem(warning.GatewayAddressUnusable, p.intent.Path, s.Cluster,
+			"cluster %s is omitted, because its ingress gateway's address is a host name, and the Kubernetes Service generated for callers can't point to both a host name and other gateways' addresses: specify IP addresses for that cluster's ingress gateway",
+			s.Cluster.ShortClusterName())
 	}
 	p.Endpoints = kept
 }

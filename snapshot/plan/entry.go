@@ -50,7 +50,8 @@ type Aggregate struct {
 // newEntry returns an entry for the global name with the given endpoints.
 func newEntry(p *service, namespace string, endpoints []Endpoint) Entry {
 	e := Entry{Host: p.Host, Namespace: namespace, VisibleTo: namespace, Endpoints: endpoints}
-	if len(endpoints) == 1 && endpoints[0].IsLocal() { // one endpoint needs no locality, and omitting it lets clusters in other zones share the entry
+	// One endpoint needs no locality, and omitting it lets clusters in other zones share the entry.
+	if len(endpoints) == 1 && endpoints[0].IsLocal() {
 		e.Endpoints = slices.Clone(endpoints)
 		e.Endpoints[0].Locality = ""
 	}
@@ -208,7 +209,8 @@ func planEntry(p *service, e *Entry, out *report) {
 	e.TLSMode = p.TLSMode
 	if e.CrossesClusters() {
 		if p.needsSimpleTLS() {
-			out.problem(warning.TLSModeOverridden, p.intent.Path, "management.tlsType SIMPLE applies only inside a cluster: calls between clusters use mutual TLS")
+			out.problem(warning.TLSModeOverridden, p.intent.Path,
+				"management.tlsType SIMPLE applies only inside a cluster: calls between clusters use mutual TLS")
 		}
 		e.TLSMode = v1.TLSMutual
 	}
@@ -226,7 +228,8 @@ func entryLoadBalancing(p *service, e *Entry, out *report) *v1.LoadBalancing {
 	case lb.Type == "PASSTHROUGH": // an entry has a virtual address; package lint warns of this
 		return nil
 	case lb.Type == "RANDOM" && p.Locality.Mode == "weighted" && slices.Max(e.AddressWeights()) > 0:
-		out.problem(warning.LocalityWeightsIgnored, p.intent.Path, "trafficPolicy.loadBalancing RANDOM ignores weights, so calls don't follow trafficPolicy.locality.weights: use ROUND_ROBIN or LEAST_REQUEST")
+		out.problem(warning.LocalityWeightsIgnored, p.intent.Path,
+			"trafficPolicy.loadBalancing RANDOM ignores weights, so calls don't follow trafficPolicy.locality.weights: use ROUND_ROBIN or LEAST_REQUEST")
 	}
 	return p.LoadBalancing
 }

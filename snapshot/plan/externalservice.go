@@ -90,7 +90,9 @@ func newExternalService(st *state.State, unit, cluster *intent.Object) *External
 	for other := range st.ExternalServicesWithSameHost(unit) {
 		if Concerns(st, other, cluster) && (other.Path == unit.Path || !st.IsLeftOut(other, state.WholeIntent, cluster.Path)) {
 			spec := other.ExternalServiceSpec()
-			e.Calls = append(e.Calls, ExternalCall{sourceOf(other), spec, intent.FormatLabels(spec.Labels), serviceAccountOf(st, other.Path.Group(), spec.App)})
+			e.Calls = append(e.Calls, ExternalCall{
+				sourceOf(other), spec, intent.FormatLabels(spec.Labels), serviceAccountOf(st, other.Path.Group(), spec.App),
+			})
 		}
 	}
 	if i := slices.IndexFunc(e.Calls, func(o ExternalCall) bool { return o.Path == unit.Path }); i >= 0 {
@@ -105,7 +107,9 @@ func planExternalService(st *state.State, unit, cluster *intent.Object, out *rep
 	e := newExternalService(st, unit, cluster)
 	spec := e.Own.Spec
 	e.Addresses = e.addresses(st, cluster)
-	e.HasOnlyAmbientApps = !slices.ContainsFunc(e.Calls, func(o ExternalCall) bool { return st.DataPlane(o.Path.Group(), o.Spec.App, cluster).HasSidecars() })
+	e.HasOnlyAmbientApps = !slices.ContainsFunc(e.Calls, func(o ExternalCall) bool {
+		return st.DataPlane(o.Path.Group(), o.Spec.App, cluster).HasSidecars()
+	})
 	if reason := ExternalCallRejection(st, unit, cluster); reason != "" {
 		out.problem(warning.AmbientEgressUnsupported, unit.Path, "%s", reason)
 		e.hasAmbientRejection = true
@@ -153,7 +157,8 @@ func (o *ExternalCall) gatewayRejection() string {
 	if o.account != "" || o.PodLabels != "" || !o.Spec.HasClientCertificate() {
 		return ""
 	}
-	return "the egress gateway refuses the app's calls, because no setting identifies the pods that may use the client certificate: set labels, or set apps." + o.Spec.App + ".serviceAccount in the group"
+	return "the egress gateway refuses the app's calls, because no setting identifies the pods that may use the client certificate: set labels, or set apps." +
+		o.Spec.App + ".serviceAccount in the group"
 }
 
 // CredentialRejection returns the reason why an external service's app can't use its credentials, or "".
@@ -162,7 +167,11 @@ func CredentialRejection(st *state.State, unit *intent.Object) string {
 	if !spec.EgressGateway {
 		return ""
 	}
-	external := ExternalCall{Spec: spec, PodLabels: intent.FormatLabels(spec.Labels), account: serviceAccountOf(st, unit.Path.Group(), spec.App)}
+	external := ExternalCall{
+		Spec:      spec,
+		PodLabels: intent.FormatLabels(spec.Labels),
+		account:   serviceAccountOf(st, unit.Path.Group(), spec.App),
+	}
 	return external.gatewayRejection()
 }
 
@@ -212,9 +221,12 @@ func findEgressGateway(o, cluster *intent.Object, out *report) *v1.Gateway {
 	g := cluster.ClusterSpec().Gateway(v1.Egress)
 	switch {
 	case g == nil:
-		out.problem(warning.EgressGatewayMissing, o.Path, "calls can't leave this cluster, because it has no egress gateway: add an egress gateway to the cluster record")
+		out.problem(warning.EgressGatewayMissing, o.Path,
+			"calls can't leave this cluster, because it has no egress gateway: add an egress gateway to the cluster record")
 	case naming.DNSLabel(g.Name) != g.Name:
-		out.problem(warning.EgressGatewayMissing, o.Path, "calls can't leave this cluster, because its egress gateway's name %q is not a valid Kubernetes Service name: rename the gateway to match its Service", g.Name)
+		out.problem(warning.EgressGatewayMissing, o.Path,
+			"calls can't leave this cluster, because its egress gateway's name %q is not a valid Kubernetes Service name: rename the gateway to match its Service",
+			g.Name)
 	default:
 		return g
 	}

@@ -22,14 +22,17 @@ func admittedGateways(p *service, c *Client, out *report) []*v1.Gateway {
 		// The pods can't tell which route a call took, so admitting the gateways would lift the restriction.
 		isLimited := p.state.RestrictsAddresses(other) || other.ServiceSpec().NeedsOutsideToken()
 		if isLimited && slices.ContainsFunc(outsidePorts(p.state, other), isOwn) {
-			out.problem(warning.GatewayClientRefused, c.Path, "the client's calls are refused, because %s exposes the same pod port only to certain addresses or tokens: use another port", other.Path)
+			out.problem(warning.GatewayClientRefused, c.Path,
+				"the client's calls are refused, because %s exposes the same pod port only to certain addresses or tokens: use another port",
+				other.Path)
 			return nil
 		}
 	}
 
 	gateways := p.clusterSpec.GatewaysOf(v1.Ingress)
 	if len(gateways) == 0 {
-		out.problem(warning.IngressGatewayMissing, c.Path, "this cluster has no ingress gateway, so the client admits nobody here: add an ingress gateway to the cluster record")
+		out.problem(warning.IngressGatewayMissing, c.Path,
+			"this cluster has no ingress gateway, so the client admits nobody here: add an ingress gateway to the cluster record")
 	}
 	return gateways
 }

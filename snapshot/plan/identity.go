@@ -54,7 +54,9 @@ func trustDomains(st *state.State, clusters []intent.Path) []string {
 
 // ownTrustDomain returns the name that the policies for the service's pods use for this cluster's trust domain.
 func (p *service) ownTrustDomain() string {
-	hasZtunnel := slices.ContainsFunc(p.podServices(), func(o *intent.Object) bool { return ServedPlane(p.state, o, p.cluster).HasZtunnel() })
+	hasZtunnel := slices.ContainsFunc(p.podServices(), func(o *intent.Object) bool {
+		return ServedPlane(p.state, o, p.cluster).HasZtunnel()
+	})
 	if hasZtunnel || p.clusterSpec.TrustDomain == intent.IstioTrustDomain {
 		return p.clusterSpec.TrustDomain
 	}

@@ -115,15 +115,20 @@ func newIngress(p *service, out *report) *Ingress {
 	}
 	x := &Ingress{Source: sourceOf(p.intent), Host: host, Gateways: p.clusterSpec.GatewaysOf(v1.Ingress)}
 	if len(x.Gateways) == 0 {
-		out.problem(warning.IngressGatewayMissing, p.intent.Path, "this cluster has no ingress gateway, so clients outside the mesh can't reach the service here: add an ingress gateway to the cluster record")
+		out.problem(warning.IngressGatewayMissing, p.intent.Path,
+			"this cluster has no ingress gateway, so clients outside the mesh can't reach the service here: add an ingress gateway to the cluster record")
 		return nil
 	}
 	exposures, left := p.spec.Exposures()
 	for _, port := range left {
 		if port.Protocol == "UDP" {
-			out.problem(warning.PortNotExposed, p.intent.Path, "clients outside the mesh can't reach port %d, because ingress gateways don't support UDP", port.Port)
+			out.problem(warning.PortNotExposed, p.intent.Path,
+				"clients outside the mesh can't reach port %d, because ingress gateways don't support UDP",
+				port.Port)
 		} else {
-			out.problem(warning.PortNotExposed, p.intent.Path, "clients outside the mesh can't reach port %d, because %s routes only to the service's first HTTP or TLS port", port.Port, host)
+			out.problem(warning.PortNotExposed, p.intent.Path,
+				"clients outside the mesh can't reach port %d, because %s routes only to the service's first HTTP or TLS port",
+				port.Port, host)
 		}
 	}
 	exposures = leaveToOthers(p, x, exposures)
@@ -175,7 +180,8 @@ func chooseCertificates(p *service, x *Ingress, exposures []v1.Exposure, out *re
 	}
 	switch {
 	case len(ended) == 0:
-		out.problem(warning.ExternalCertsIgnored, p.intent.Path, "external.externalCerts has no effect, because the service terminates TLS itself")
+		out.problem(warning.ExternalCertsIgnored, p.intent.Path,
+			"external.externalCerts has no effect, because the service terminates TLS itself")
 		return others
 	case certs.CredentialName != "":
 		x.Credential = certs.CredentialName

@@ -94,9 +94,13 @@ func dialableAddresses(p *service, path intent.Path, g *v1.Gateway, out *report)
 		theirs, ours = ours, theirs
 	}
 	if !p.IPFamilies.IsStated {
-		out.clusterProblem(warning.IPFamilyUnknown, p.intent.Path, path, "cluster %s's gateway has only %s addresses, and this cluster is not known to support %s: set this cluster's ipFamilies", path.ShortClusterName(), theirs, theirs)
+		out.clusterProblem(warning.IPFamilyUnknown, p.intent.Path, path,
+			"cluster %s's gateway has only %s addresses, and this cluster is not known to support %s: set this cluster's ipFamilies",
+			path.ShortClusterName(), theirs, theirs)
 		return addresses
 	}
-	out.clusterProblem(warning.IPFamilyMismatch, p.intent.Path, path, "cluster %s's gateway has only %s addresses and this cluster supports only %s, so the instances there are unreachable: add an %s address to that gateway", path.ShortClusterName(), theirs, ours, ours)
+	out.clusterProblem(warning.IPFamilyMismatch, p.intent.Path, path,
+		"cluster %s's gateway has only %s addresses and this cluster supports only %s, so the instances there are unreachable: add an %s address to that gateway",
+		path.ShortClusterName(), theirs, ours, ours)
 	return nil
 }

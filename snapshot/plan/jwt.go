@@ -32,7 +32,8 @@ func planJWT(p *service, out *report) []v1.JWTRule {
 			consequence = "The last successfully fetched keys remain in use"
 		}
 		if keys.Failure != "" {
-			out.problem(name, p.intent.Path, "the keys of issuer %q can't be fetched from its jwksUri: %s. %s", field.Clip(rule.Issuer), keys.Failure, consequence)
+			out.problem(name, p.intent.Path, "the keys of issuer %q can't be fetched from its jwksUri: %s. %s",
+				field.Clip(rule.Issuer), keys.Failure, consequence)
 		}
 	}
 	return rules

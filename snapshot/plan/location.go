@@ -70,7 +70,9 @@ func kubernetesHostLocations(p *service, out *report) []callerLocation {
 // a problem to out for any calls that can't.
 func canLeaveKubernetesHost(p *service, out *report) bool {
 	stay := func(calls, reason string) {
-		out.problem(warning.KubernetesNameStaysLocal, p.intent.Path, "%s to %s stay on this cluster, because %s: call %s to reach other clusters as well", calls, p.KubernetesHost, reason, p.Host)
+		out.problem(warning.KubernetesNameStaysLocal, p.intent.Path,
+			"%s to %s stay on this cluster, because %s: call %s to reach other clusters as well",
+			calls, p.KubernetesHost, reason, p.Host)
 	}
 	switch {
 	case p.usesCalledAddress():

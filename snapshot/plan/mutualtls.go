@@ -28,7 +28,9 @@ func planMutualTLS(p *service, out *report) *MutualTLS {
 		return nil
 	}
 	if p.inRootNamespace() {
-		out.problem(warning.PoliciesOmitted, p.intent.Path, "no PeerAuthentication, RequestAuthentication or AuthorizationPolicy is generated for the service, because namespace %s is Istio's root namespace on this cluster, where policies would match workloads in every namespace", p.Namespace)
+		out.problem(warning.PoliciesOmitted, p.intent.Path,
+			"no PeerAuthentication, RequestAuthentication or AuthorizationPolicy is generated for the service, because namespace %s is Istio's root namespace on this cluster, where policies would match workloads in every namespace",
+			p.Namespace)
 		return nil
 	}
 	checkSimpleTLS(p, out)
@@ -60,7 +62,9 @@ func planMutualTLS(p *service, out *report) *MutualTLS {
 			number, _ := strconv.Atoi(port) // formatted by TargetPorts
 			m.PlainPorts = append(m.PlainPorts, number)
 		} else if wantsPlaintext && slices.Contains(p.Pods.Ports, port) {
-			out.problem(warning.TLSModeOverridden, p.intent.Path, "pod port %s requires mutual TLS, because another service with the same pods and port requires it", port)
+			out.problem(warning.TLSModeOverridden, p.intent.Path,
+				"pod port %s requires mutual TLS, because another service with the same pods and port requires it",
+				port)
 		}
 	}
 	return m
@@ -102,9 +106,11 @@ func checkSimpleTLS(p *service, out *report) {
 		return
 	}
 	if p.spec.IsHTTP() {
-		out.problem(warning.SimpleTLSOnHTTPPort, p.intent.Path, "with management.tlsType SIMPLE, calls to HTTP ports from within the cluster fail, because sidecars refuse application TLS on those ports: change the ports' protocol to HTTPS, or use MUTUAL")
+		out.problem(warning.SimpleTLSOnHTTPPort, p.intent.Path,
+			"with management.tlsType SIMPLE, calls to HTTP ports from within the cluster fail, because sidecars refuse application TLS on those ports: change the ports' protocol to HTTPS, or use MUTUAL")
 	}
 	if len(p.clients) > 0 && p.restrictsCallers() {
-		out.problem(warning.MutualTLSRequired, p.intent.Path, "calls from clients in the same cluster are refused: clients are identified by mutual TLS, which management.tlsType SIMPLE does not use")
+		out.problem(warning.MutualTLSRequired, p.intent.Path,
+			"calls from clients in the same cluster are refused: clients are identified by mutual TLS, which management.tlsType SIMPLE does not use")
 	}
 }

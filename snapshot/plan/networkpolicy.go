@@ -44,13 +44,15 @@ type Peer struct {
 // same pods and have no policy of their own, this policy also opens their ports to every pod in the cluster.
 func planNetworkPolicy(p *service, out *report) *NetworkPolicy {
 	if !p.spec.HasSidecar() && p.spec.IsAudited() {
-		out.problem(warning.AuditUnsupported, p.intent.Path, "calls are neither refused nor audited, because a NetworkPolicy has no dry-run mode: add a sidecar to the pods, or set authorization to clients or open")
+		out.problem(warning.AuditUnsupported, p.intent.Path,
+			"calls are neither refused nor audited, because a NetworkPolicy has no dry-run mode: add a sidecar to the pods, or set authorization to clients or open")
 	}
 	if !hasNetworkPolicy(p.intent) {
 		return nil
 	}
 	if p.spec.IsInMesh() {
-		out.problem(warning.IdentityNotEnforced, p.intent.Path, "NOT ENFORCED BY IDENTITY: management.sidecarProxy is no, so no proxy authenticates callers. Instead, a NetworkPolicy in the cluster's bundle limits calls to the declared clients' namespaces, pods and CIDRs. It filters by port only, and works only if the cluster's network enforces NetworkPolicies")
+		out.problem(warning.IdentityNotEnforced, p.intent.Path,
+			"NOT ENFORCED BY IDENTITY: management.sidecarProxy is no, so no proxy authenticates callers. Instead, a NetworkPolicy in the cluster's bundle limits calls to the declared clients' namespaces, pods and CIDRs. It filters by port only, and works only if the cluster's network enforces NetworkPolicies")
 	}
 	var rules []NetworkRule
 	var origins []intent.Path
@@ -144,7 +146,9 @@ func newNetworkClient(p *service, c *Client, out *report) networkClient {
 	case !c.runsHere || p.spec.Authorization == v1.AuthorizeOpen:
 	case c.PodLabels == "":
 		n.unlabeledIn = c.Namespaces
-		out.problem(warning.ClientLabelsUnknown, c.Path, "the NetworkPolicy does not allow the client's pods, because their labels are unknown: set apps.%s.labels in the client's group", c.Spec.App)
+		out.problem(warning.ClientLabelsUnknown, c.Path,
+			"the NetworkPolicy does not allow the client's pods, because their labels are unknown: set apps.%s.labels in the client's group",
+			c.Spec.App)
 	default:
 		for _, ns := range c.Namespaces {
 			n.peers = append(n.peers, Peer{Namespace: ns, Labels: Labels(c.PodLabels)})
@@ -155,7 +159,8 @@ func newNetworkClient(p *service, c *Client, out *report) networkClient {
 	}
 	elsewhere := func(on intent.Path) bool { return !p.runsOn(on) }
 	if !p.spec.IsInMesh() && len(c.Spec.CIDRs) == 0 && slices.ContainsFunc(p.callersOf(c), elsewhere) {
-		out.problem(warning.ClientAddressesUnknown, c.Path, "the client's calls from other clusters are refused, because without a mesh they can be identified only by address: list their source addresses in cidrs")
+		out.problem(warning.ClientAddressesUnknown, c.Path,
+			"the client's calls from other clusters are refused, because without a mesh they can be identified only by address: list their source addresses in cidrs")
 	}
 	return n
 }
@@ -168,17 +173,21 @@ func allowedPorts(p *service, ap AccessPoint, out *report) []v1.ServicePort {
 	methods, paths := intent.HTTPLimits(ap.Spec)
 	switch {
 	case len(ap.Spec.Users)+len(ap.Spec.When) > 0:
-		out.problem(warning.AllowRuleEmpty, ap.Path, "this rule allows nothing, because its users and when fields can't be checked without a sidecar")
+		out.problem(warning.AllowRuleEmpty, ap.Path,
+			"this rule allows nothing, because its users and when fields can't be checked without a sidecar")
 		return nil
 	case len(methods)+len(paths) == 0 && len(ap.Spec.Ports) == 0:
 		return p.Ports
 	case len(methods)+len(paths) == 0:
 		return ports
 	case len(ap.Spec.Ports) == 0:
-		out.problem(warning.AllowRuleEmpty, ap.Path, "this rule allows nothing, because methods and paths can't be checked without a sidecar: specify ports, or remove the limits on methods and paths")
+		out.problem(warning.AllowRuleEmpty, ap.Path,
+			"this rule allows nothing, because methods and paths can't be checked without a sidecar: specify ports, or remove the limits on methods and paths")
 		return nil
 	}
-	out.problem(warning.AllowRuleWidened, ap.Path, "methods and paths can't be checked without a sidecar, so every call is allowed on ports %s", describePorts(ports))
+	out.problem(warning.AllowRuleWidened, ap.Path,
+		"methods and paths can't be checked without a sidecar, so every call is allowed on ports %s",
+		describePorts(ports))
 	return ports
 }
 
@@ -191,7 +200,9 @@ func deniedPorts(p *service, ap AccessPoint, out *report) []v1.ServicePort {
 	}
 	methods, paths := intent.HTTPLimits(ap.Spec)
 	if len(methods)+len(paths)+len(ap.Spec.Users)+len(ap.Spec.When) > 0 {
-		out.problem(warning.DenyRuleWidened, ap.Path, "methods, paths, users and when conditions can't be checked without a sidecar, so every call is denied on ports %s", describePorts(ports))
+		out.problem(warning.DenyRuleWidened, ap.Path,
+			"methods, paths, users and when conditions can't be checked without a sidecar, so every call is denied on ports %s",
+			describePorts(ports))
 	}
 	return ports
 }

@@ -23,7 +23,8 @@ func openPorts(p *service, svc *intent.Object, out *report) []string {
 	}
 	for _, other := range p.podServices() {
 		if theirs := CommonPorts(ports, other); len(theirs) > 0 {
-			out.problem(warning.OpenPortIgnored, svc.Path, "openPorts has no effect on pod ports %s, which belong to %s", strings.Join(theirs, ", "), other.Path)
+			out.problem(warning.OpenPortIgnored, svc.Path, "openPorts has no effect on pod ports %s, which belong to %s",
+				strings.Join(theirs, ", "), other.Path)
 			ports = without(ports, theirs)
 		}
 	}
@@ -46,7 +47,14 @@ func openPortPolicies(p *service, ports []string) []Policy {
 	if len(ports) == 0 || !canHavePolicies || !hasRestrictedPods(p) {
 		return nil
 	}
-	return []Policy{{Kind: OpenPortPolicy, Owner: p.intent.Path, Action: v1.Allow, Rules: []AccessRule{{Callers{IsEverybody: true}, portScopes(ports)}}}}
+	return []Policy{
+		{
+			Kind:   OpenPortPolicy,
+			Owner:  p.intent.Path,
+			Action: v1.Allow,
+			Rules:  []AccessRule{{Callers{IsEverybody: true}, portScopes(ports)}},
+		},
+	}
 }
 
 // openPortRules returns the rules that let every pod in the cluster connect to the open ports of pods without a

@@ -82,20 +82,26 @@ func guardListener(p *service, x *Ingress, l *Listener, out *report) bool {
 		isLimited := p.spec.NeedsOutsideToken() || len(limitingServices(p.state, p.podServices(), &l.Exposure)) > 0
 		l.IsClosed = isLimited && (p.spec.TLSMode() != v1.TLSMutual || p.inRootNamespace())
 		if l.IsClosed {
-			out.problem(warning.OutsideCallersRefused, p.intent.Path, "all requests from outside the mesh are refused: to check cidrs and tokens, the pods must have a sidecar, use management.tlsType %s, and run outside Istio's root namespace", v1.TLSMutual)
+			out.problem(warning.OutsideCallersRefused, p.intent.Path,
+				"all requests from outside the mesh are refused: to check cidrs and tokens, the pods must have a sidecar, use management.tlsType %s, and run outside Istio's root namespace",
+				v1.TLSMutual)
 		}
 		return true
 	}
 	limiting := limitingServices(p.state, p.state.IntentsOfService(p.intent), &l.Exposure)
 	if len(limiting) == 0 {
 		if p.spec.NeedsOutsideToken() {
-			out.problem(warning.TokenNeedsHTTP, p.intent.Path, "calls from outside the mesh to port %d are refused, because they require a token (jwt) and only HTTP can carry tokens", l.Port.Port)
+			out.problem(warning.TokenNeedsHTTP, p.intent.Path,
+				"calls from outside the mesh to port %d are refused, because they require a token (jwt) and only HTTP can carry tokens",
+				l.Port.Port)
 		}
 		return !p.spec.NeedsOutsideToken()
 	}
 	for _, g := range x.Gateways {
 		if l.IngressPort == v1.IngressServicePort && g.TargetPort(l.Port.Port) == 0 {
-			out.problem(warning.PortNotExposed, p.intent.Path, "port %d is not exposed, because checking cidrs requires the port's targetPort in the Service of gateway %s: add the port to the gateway's tcpPorts in the cluster record", l.Port.Port, g.Name)
+			out.problem(warning.PortNotExposed, p.intent.Path,
+				"port %d is not exposed, because checking cidrs requires the port's targetPort in the Service of gateway %s: add the port to the gateway's tcpPorts in the cluster record",
+				l.Port.Port, g.Name)
 			return false
 		}
 	}
@@ -203,7 +209,10 @@ func IsOutsideRule(r AccessRule) bool {
 // ingressCallers returns a Callers value that matches the ingress gateways. The gateways are identified by
 // namespace, because a cluster record does not include their service accounts.
 func ingressCallers(p *service) Callers {
-	return Callers{Identities: addRemoteIngresses(p, identities([]string{p.ownTrustDomain()}, GatewayNamespaces(p.clusterSpec.GatewaysOf(v1.Ingress)), AnyAccount))}
+	return Callers{
+		Identities: addRemoteIngresses(p, identities([]string{p.ownTrustDomain()},
+			GatewayNamespaces(p.clusterSpec.GatewaysOf(v1.Ingress)), AnyAccount)),
+	}
 }
 
 // ingressPolicies returns the policy that lets the ingress gateways call the exposed ports of a service that
@@ -214,7 +223,9 @@ func ingressPolicies(p *service, x *Ingress, out *report) []Policy {
 		return nil
 	}
 	if p.spec.TLSMode() != v1.TLSMutual {
-		out.problem(warning.OutsideCallersRefused, p.intent.Path, "calls from outside the mesh are refused: ingress gateways are identified by mutual TLS, which management.tlsType %s does not use. Use MUTUAL, or set authorization to open", p.spec.TLSMode())
+		out.problem(warning.OutsideCallersRefused, p.intent.Path,
+			"calls from outside the mesh are refused: ingress gateways are identified by mutual TLS, which management.tlsType %s does not use. Use MUTUAL, or set authorization to open",
+			p.spec.TLSMode())
 	}
 	var scopes []Scope
 	var ports []string // the ports that require no token
@@ -230,7 +241,9 @@ func ingressPolicies(p *service, x *Ingress, out *report) []Policy {
 		case len(limiting) > 0:
 			for _, other := range limiting {
 				if other.Path != p.intent.Path && (!intent.IsSameService(other, p.intent) || other.ServiceSpec().ExternalSupport) {
-					out.problem(warning.ExposedPortShared, p.intent.Path, "%s exposes port %s of the same pods, and the pods can't distinguish the two services: only clients with cidrs may call from outside the mesh, and a client of either service may call both. Use allow to limit their calls", other.Path, port)
+					out.problem(warning.ExposedPortShared, p.intent.Path,
+						"%s exposes port %s of the same pods, and the pods can't distinguish the two services: only clients with cidrs may call from outside the mesh, and a client of either service may call both. Use allow to limit their calls",
+						other.Path, port)
 				}
 			}
 		case len(users) > 0:

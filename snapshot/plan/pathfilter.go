@@ -60,7 +60,9 @@ func (s Scope) pathOperations() []Operation {
 	isOnPath := func(c v1.Condition) bool { return strings.EqualFold(c.Key, "request.headers[:path]") }
 	switch {
 	case !slices.ContainsFunc(s.Conditions, isOnPath):
-		return slices.DeleteFunc(slices.Clone(s.Operations), func(op Operation) bool { return len(op.Paths) == 0 || slices.Contains(op.Paths, "/*") })
+		return slices.DeleteFunc(slices.Clone(s.Operations), func(op Operation) bool {
+			return len(op.Paths) == 0 || slices.Contains(op.Paths, "/*")
+		})
 	case len(s.Operations) == 0:
 		return []Operation{{}}
 	}

@@ -63,12 +63,18 @@ var conflictNames = map[state.Part]warning.Name{
 func ConflictProblem(unit intent.Path, c *state.Conflict) Problem {
 	name := conflictNames[c.Part]
 	if c.Part == state.PolicyNamePart {
-		return NewProblem(name, unit, "the policy uses a generated name on this cluster, because %s conflicts with %s, which is older: rename one of them", c.Field(), c.Other)
+		return NewProblem(name, unit,
+			"the policy uses a generated name on this cluster, because %s conflicts with %s, which is older: rename one of them",
+			c.Field(), c.Other)
 	}
 	if c.Other == "" {
-		return NewProblem(name, unit, "%s is omitted on this cluster, because %s conflicts with a port of the ingress gateway: change one of them", c.Part, c.Field())
+		return NewProblem(name, unit,
+			"%s is omitted on this cluster, because %s conflicts with a port of the ingress gateway: change one of them",
+			c.Part, c.Field())
 	}
-	return NewProblem(name, unit, "%s is omitted on this cluster, because %s conflicts with %s, which is older: change one of them, or place them on different clusters", c.Part, c.Field(), c.Other)
+	return NewProblem(name, unit,
+		"%s is omitted on this cluster, because %s conflicts with %s, which is older: change one of them, or place them on different clusters",
+		c.Part, c.Field(), c.Other)
 }
 
 // For returns a copy of the problem for a reader with limited access. The message does not mention an intent

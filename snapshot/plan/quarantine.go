@@ -55,7 +55,10 @@ func quarantinePolicies(p *service) []Policy {
 		exempt = slices.DeleteFunc(exempt, func(prefix string) bool {
 			return prefix == pattern.Prefix || !strings.HasPrefix(prefix, pattern.Prefix)
 		})
-		policy.Rules = append(policy.Rules, AccessRule{Callers{Remote: &RemoteCallers{hosts, pattern.Excluded, sorted.Unique(exempt)}}, []Scope{{}}})
+		policy.Rules = append(policy.Rules, AccessRule{
+			Callers{Remote: &RemoteCallers{hosts, pattern.Excluded, sorted.Unique(exempt)}},
+			[]Scope{{}},
+		})
 	}
 	return []Policy{policy}
 }

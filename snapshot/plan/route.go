@@ -178,7 +178,11 @@ func connectionRoutes(p *service, from []callerLocation, port v1.ServicePort, ou
 	var routes []ConnectionRoute
 	for _, caller := range from {
 		to := destinations(p, caller, connectionRule(p.rules), caller.report(out))
-		routes = append(routes, ConnectionRoute{Port: port.Port, SourceNamespace: caller.sourceNamespace(), Destinations: atPort(port.Port, to)})
+		routes = append(routes, ConnectionRoute{
+			Port:            port.Port,
+			SourceNamespace: caller.sourceNamespace(),
+			Destinations:    atPort(port.Port, to),
+		})
 	}
 	general := routes[len(routes)-1]
 	return slices.DeleteFunc(routes, func(r ConnectionRoute) bool {
@@ -209,7 +213,9 @@ func httpRoutes(p *service, from []callerLocation, port v1.ServicePort, out *rep
 // apart from being limited to that namespace.
 func equalExceptNamespace(own, general *HTTPRoute, namespace string) bool {
 	inNamespace := func(r HTTPRoute) HTTPRoute {
-		r.Matches = slices.DeleteFunc(slices.Clone(r.Matches), func(m RouteMatch) bool { return cmp.Or(m.SourceNamespace, namespace) != namespace })
+		r.Matches = slices.DeleteFunc(slices.Clone(r.Matches), func(m RouteMatch) bool {
+			return cmp.Or(m.SourceNamespace, namespace) != namespace
+		})
 		for i := range r.Matches {
 			r.Matches[i].SourceNamespace = ""
 		}

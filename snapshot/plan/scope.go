@@ -119,11 +119,15 @@ func allowScopes(service *v1.ServiceSpec, ap *AccessPoint, out *report) []Scope 
 	everyPort := len(ap.Spec.Ports) == 0
 	switch {
 	case limited && !needsHTTP && len(ports.TCP) > 0:
-		out.problem(warning.AllowRuleWidened, ap.Path, "methods and paths have no effect on TCP and TLS ports, so every call is allowed on ports %s", strings.Join(ports.TCP, ", "))
+		out.problem(warning.AllowRuleWidened, ap.Path,
+			"methods and paths have no effect on TCP and TLS ports, so every call is allowed on ports %s",
+			strings.Join(ports.TCP, ", "))
 	case limited && !needsHTTP && !service.IsHTTP():
-		out.problem(warning.AllowRuleEmpty, ap.Path, "this rule allows nothing, because a TCP or TLS service has no methods or paths: set the service's protocol to HTTP if it uses HTTP, specify ports, or remove the limits on methods and paths")
+		out.problem(warning.AllowRuleEmpty, ap.Path,
+			"this rule allows nothing, because a TCP or TLS service has no methods or paths: set the service's protocol to HTTP if it uses HTTP, specify ports, or remove the limits on methods and paths")
 	case needsHTTP && !service.IsHTTP():
-		out.problem(warning.AllowRuleEmpty, ap.Path, "this rule allows nothing, because conditions on HTTP requests can't be checked for a TCP or TLS service: remove them from the when field")
+		out.problem(warning.AllowRuleEmpty, ap.Path,
+			"this rule allows nothing, because conditions on HTTP requests can't be checked for a TCP or TLS service: remove them from the when field")
 	case needsHTTP && len(ports.TCP) > 0:
 		out.problem(warning.AllowRuleNarrowed, ap.Path, allowsNothingOnPorts, strings.Join(ports.TCP, ", "))
 	}
@@ -150,13 +154,17 @@ func denyScopes(service *v1.ServiceSpec, ap *AccessPoint, out *report) []Scope {
 	needsHTTP := ap.Spec.NeedsHTTP()
 	everyPort := len(ap.Spec.Ports) == 0
 	if !limited && !needsHTTP {
-		return []Scope{{Conditions: conditions(ap.Spec, true), Operations: denyOperations(service, nil, nil, append(ports.HTTP, ports.TCP...))}}
+		return []Scope{
+			{Conditions: conditions(ap.Spec, true), Operations: denyOperations(service, nil, nil, append(ports.HTTP, ports.TCP...))},
+		}
 	}
 	switch onTCP := len(ports.TCP) > 0 || !service.IsHTTP(); {
 	case onTCP && needsHTTP:
-		out.problem(warning.DenyRuleWidened, ap.Path, "users and request conditions can't be checked on TCP and TLS ports, so all of the client's calls to those ports are denied")
+		out.problem(warning.DenyRuleWidened, ap.Path,
+			"users and request conditions can't be checked on TCP and TLS ports, so all of the client's calls to those ports are denied")
 	case onTCP:
-		out.problem(warning.DenyRuleWidened, ap.Path, "methods and paths have no effect on TCP and TLS ports, so all of the client's calls to those ports are denied")
+		out.problem(warning.DenyRuleWidened, ap.Path,
+			"methods and paths have no effect on TCP and TLS ports, so all of the client's calls to those ports are denied")
 	}
 	if everyPort && !service.IsHTTP() {
 		return []Scope{{Conditions: conditions(ap.Spec, false)}}

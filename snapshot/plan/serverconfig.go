@@ -19,7 +19,8 @@ func planServerConfig(p *service, parts Parts, out *report) *ServerConfig {
 		return nil
 	}
 	in := &ServerConfig{Pods: p.Pods}
-	if parts.Has(RoutingPart) && p.IsInMesh && !p.isFormer { // a cluster that no longer runs the service has no ingress, and is called only by other clusters' gateways
+	// A cluster that no longer runs the service has no ingress, and is called only by other clusters' gateways.
+	if parts.Has(RoutingPart) && p.IsInMesh && !p.isFormer {
 		in.Ingress = planIngress(p, out)
 	}
 	if parts.Has(AccessPart) {

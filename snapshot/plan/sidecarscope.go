@@ -21,7 +21,9 @@ func planSidecarScope(st *state.State, group, cluster *intent.Object, out *repor
 	namespace := group.GroupSpec().Namespace
 	root := RootNamespace(cluster.ClusterSpec())
 	if namespace == root {
-		out.problem(warning.SidecarScopeIgnored, group.Path, "sidecarScope has no effect, because %s is Istio's root namespace on this cluster, where a Sidecar would apply to the whole mesh: use a different namespace for the group", root)
+		out.problem(warning.SidecarScopeIgnored, group.Path,
+			"sidecarScope has no effect, because %s is Istio's root namespace on this cluster, where a Sidecar would apply to the whole mesh: use a different namespace for the group",
+			root)
 		return nil
 	}
 	var origins []intent.Path

@@ -13,7 +13,10 @@ import (
 // an external service, an IstioResource, and a group, which owns the objects that are generated once per
 // namespace. External generator results and draining routes are treated like intents. After a change, the
 // affected units or their [Parts] are regenerated.
-var UnitKinds = []intent.Kind{intent.KindGroup, intent.KindService, intent.KindExternalService, intent.KindIstioResource, intent.KindGeneratorResult, intent.KindDrainingRoute}
+var UnitKinds = []intent.Kind{
+	intent.KindGroup, intent.KindService, intent.KindExternalService, intent.KindIstioResource, intent.KindGeneratorResult,
+	intent.KindDrainingRoute,
+}
 
 // UnitClusters returns the clusters that receive objects from unit, in path order. Callers must not modify the
 // result.

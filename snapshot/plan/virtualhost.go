@@ -61,7 +61,9 @@ func planVirtualHost(p *service, x *Ingress, e *v1.Exposure, out *report) {
 	}
 	for _, other := range all {
 		if prefix := pathPrefixOf(other); !isServed[prefix] {
-			out.problem(warning.SharedHostIncomplete, p.intent.Path, "requests for %s%s/ return 404 on this cluster, because they belong to %s, which does not run here: place all apps that share a host on the same clusters", x.Host, prefix, other.Path)
+			out.problem(warning.SharedHostIncomplete, p.intent.Path,
+				"requests for %s%s/ return 404 on this cluster, because they belong to %s, which does not run here: place all apps that share a host on the same clusters",
+				x.Host, prefix, other.Path)
 		}
 	}
 	h.ExceptPrefixes = longerPrefixes(p)

@@ -46,7 +46,9 @@ func reportEmptyScope(p *service, out *report) {
 	}
 	for _, c := range p.clients {
 		if c.runsHere {
-			out.problem(warning.ClientOutOfScope, c.Path, "the client's calls fail, because the service's scope is %s and %s: %s, or widen the scope", scope, reason, remedy)
+			out.problem(warning.ClientOutOfScope, c.Path,
+				"the client's calls fail, because the service's scope is %s and %s: %s, or widen the scope",
+				scope, reason, remedy)
 		}
 	}
 }

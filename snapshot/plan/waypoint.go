@@ -72,7 +72,9 @@ func WaypointOf(st *state.State, unit, cluster *intent.Object) string {
 	}
 	group := unit.Path.Group()
 	isNeeded := ServedPlane(st, unit, cluster).HasZtunnel() && st.IsAppOnCluster(group, spec.App, cluster) &&
-		slices.ContainsFunc(append(overlappingServices(st, unit, cluster.Path), unit), func(o *intent.Object) bool { return NeedsL7(st, o) })
+		slices.ContainsFunc(append(overlappingServices(st, unit, cluster.Path), unit), func(o *intent.Object) bool {
+			return NeedsL7(st, o)
+		})
 	if !isNeeded {
 		return ""
 	}
@@ -292,7 +294,9 @@ func directPolicies(p *service, policies []Policy, out *report) []Policy {
 		callsByAddress := len(c.Spec.CIDRs) > 0 && !p.callsOnlyThroughIngress(&c)
 		isDirect := callsByAddress || c.runsHere && p.planeOf(&c).HasSidecars()
 		if isDirect && needsWaypointFor(p, &c) {
-			out.problem(warning.WaypointRequired, c.Path, "the client's calls from sidecars and from outside the mesh are refused, because they don't go through the waypoint that checks requests: move app %s to ambient first, and keep app %s on sidecars until then", c.Spec.App, p.spec.App)
+			out.problem(warning.WaypointRequired, c.Path,
+				"the client's calls from sidecars and from outside the mesh are refused, because they don't go through the waypoint that checks requests: move app %s to ambient first, and keep app %s on sidecars until then",
+				c.Spec.App, p.spec.App)
 		}
 		usesWaypoint[c.Path] = needsWaypointFor(p, &c)
 	}

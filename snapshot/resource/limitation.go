@@ -23,7 +23,8 @@ func XDSLimitation(c *Config, release int) string {
 	case ServiceEntry:
 		entry, _ := c.Spec.(*networking.ServiceEntry)
 		if effect := effectOfMissingAddress(entry, c.Labels); effect != "" {
-			return "istiod allocates addresses only for ServiceEntries in the API server, so over xDS " + effect + ": set addresses, or use an external service instead"
+			return "istiod allocates addresses only for ServiceEntries in the API server, so over xDS " +
+				effect + ": set addresses, or use an external service instead"
 		}
 	case WorkloadEntry:
 		if c.Annotations["proxy.istio.io/health-checks-enabled"] != "" || c.Annotations["istio.io/autoRegistrationGroup"] != "" {
@@ -59,7 +60,8 @@ func effectOfMissingAddress(entry *networking.ServiceEntry, labels map[string]st
 
 	// Without endpoints, proxies look up the hosts themselves, so the hosts must have DNS records anyway.
 	hasEndpoints := len(entry.Endpoints) > 0 || entry.WorkloadSelector != nil || entry.Resolution == networking.ServiceEntry_STATIC
-	i := slices.IndexFunc(entry.Hosts, func(host string) bool { return !strings.HasPrefix(host, "*") }) // a wildcard never receives an address
+	// A wildcard never receives an address.
+	i := slices.IndexFunc(entry.Hosts, func(host string) bool { return !strings.HasPrefix(host, "*") })
 	if hasEndpoints && i >= 0 {
 		return entry.Hosts[i] + " does not resolve unless it has a DNS record"
 	}

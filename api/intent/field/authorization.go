@@ -101,7 +101,8 @@ func CheckIdentity(s string) string {
 	case s == "":
 		return "must not be empty"
 	case strings.HasPrefix(s, "*") || strings.HasSuffix(s, "*"):
-		return fmt.Sprintf("%q must not start or end with *: specify the full value, or omit subjects to match every user of an issuer", Clip(s))
+		return fmt.Sprintf("%q must not start or end with *: specify the full value, or omit subjects to match every user of an issuer",
+			Clip(s))
 	}
 	return ""
 }

@@ -76,7 +76,8 @@ func CheckDNSName(s string) string {
 	}
 	for label := range strings.SplitSeq(s, ".") {
 		if CheckDNSLabel(label) != "" {
-			return fmt.Sprintf("%q must be a DNS-1123 name: lower-case letters, digits, '-' and '.', each part starting and ending with a letter or digit", Clip(s))
+			return fmt.Sprintf("%q must be a DNS-1123 name: lower-case letters, digits, '-' and '.', each part starting and ending with a letter or digit",
+				Clip(s))
 		}
 	}
 	return ""
@@ -92,7 +93,8 @@ func CheckLabelKey(key string) string {
 		name = rest
 	}
 	if len(name) > 63 || !isName(name) {
-		return fmt.Sprintf("label key %q: must be 1 to 63 letters, digits, '-', '_' and '.', starting and ending with a letter or digit", Clip(key))
+		return fmt.Sprintf("label key %q: must be 1 to 63 letters, digits, '-', '_' and '.', starting and ending with a letter or digit",
+			Clip(key))
 	}
 	return ""
 }
@@ -103,7 +105,8 @@ func CheckLabelValue(value string) string {
 		return ""
 	}
 	if len(value) > 63 || !isName(value) {
-		return fmt.Sprintf("value %q must be at most 63 letters, digits, '-', '_' and '.', starting and ending with a letter or digit", Clip(value))
+		return fmt.Sprintf("value %q must be at most 63 letters, digits, '-', '_' and '.', starting and ending with a letter or digit",
+			Clip(value))
 	}
 	return ""
 }

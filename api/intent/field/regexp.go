@@ -24,7 +24,8 @@ func CheckRegexp(expression string) string {
 	}
 	for _, token := range regexpTokenRE.FindAllString(expression, -1) {
 		if !isPortable(token) {
-			return fmt.Sprintf("contains %s, which proxies don't support because they match bytes: use ASCII, or escapes up to \\xFF", Clip(token))
+			return fmt.Sprintf("contains %s, which proxies don't support because they match bytes: use ASCII, or escapes up to \\xFF",
+				Clip(token))
 		}
 	}
 	return ""

@@ -92,7 +92,12 @@ func (v *Violations) AddMissing(path, format string, args ...any) {
 	for ; root.above != nil; root = root.above {
 		pointer = "/" + pointerEscape.Replace(root.member) + pointer
 	}
-	root.found = append(root.found, Violation{Field: pointer, Message: fmt.Sprintf(format, args...), Mentions: MentionsIn(args), Missing: path})
+	root.found = append(root.found, Violation{
+		Field:    pointer,
+		Message:  fmt.Sprintf(format, args...),
+		Mentions: MentionsIn(args),
+		Missing:  path,
+	})
 }
 
 // Check adds a violation unless the message is empty.

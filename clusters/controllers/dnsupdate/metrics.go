@@ -34,7 +34,8 @@ func (c *nameCollector) Describe(ch chan<- *prometheus.Desc) { ch <- namesDesc }
 func (c *nameCollector) Collect(ch chan<- prometheus.Metric) {
 	for _, z := range c.zones() {
 		for state, n := range z.counts() {
-			ch <- prometheus.MustNewConstMetric(namesDesc, prometheus.GaugeValue, float64(n), z.settings.Name, strings.ToLower(string(state)))
+			ch <- prometheus.MustNewConstMetric(namesDesc, prometheus.GaugeValue, float64(n), z.settings.Name,
+				strings.ToLower(string(state)))
 		}
 	}
 }

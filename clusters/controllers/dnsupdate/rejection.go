@@ -42,11 +42,16 @@ func (s *nameServer) explainSignature(answer *dns.Msg, key tsigKey) error {
 	}
 	switch t.Error {
 	case dns.RcodeBadTime:
-		return s.newRejection(answer.Rcode, "rejected the TSIG key %s (BADTIME): its clock differs from this node's by more than %d seconds", key, tsigFudge)
+		return s.newRejection(answer.Rcode,
+			"rejected the TSIG key %s (BADTIME): its clock differs from this node's by more than %d seconds",
+			key, tsigFudge)
 	case dns.RcodeBadKey:
-		return s.newRejection(answer.Rcode, "does not recognize the TSIG key %s with algorithm %s (BADKEY): configure it with the key in the zone's keyFile", key, strings.TrimSuffix(key.algorithm, "."))
+		return s.newRejection(answer.Rcode,
+			"does not recognize the TSIG key %s with algorithm %s (BADKEY): configure it with the key in the zone's keyFile",
+			key, strings.TrimSuffix(key.algorithm, "."))
 	}
-	return s.newRejection(answer.Rcode, "rejected the TSIG key %s (%s): its secret differs from the secret in the zone's keyFile", key, dns.RcodeToString[int(t.Error)])
+	return s.newRejection(answer.Rcode, "rejected the TSIG key %s (%s): its secret differs from the secret in the zone's keyFile",
+		key, dns.RcodeToString[int(t.Error)])
 }
 
 // explainCode returns an error that explains the response code in answer and how to fix it, or nil on success.

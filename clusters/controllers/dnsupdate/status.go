@@ -45,7 +45,8 @@ func (u *Updater) Status(ctx context.Context, st *state.State, names []string) [
 		}
 		out = append(out, response.DNSName{Name: name, Records: records, State: response.DNSPending})
 		if len(omitted) > 0 {
-			notes[name] = fmt.Sprintf("the gateways at %s are omitted: a DNS name can have either IP addresses or a single CNAME", strings.Join(omitted, ", "))
+			notes[name] = fmt.Sprintf("the gateways at %s are omitted: a DNS name can have either IP addresses or a single CNAME",
+				strings.Join(omitted, ", "))
 		}
 	}
 	if len(out) == 0 {

@@ -49,7 +49,8 @@ func readKey(file string) (tsigKey, error) {
 	secret := secretRE.FindSubmatch(data)
 	clause := keyRE.FindStringSubmatch(commentRE.ReplaceAllString(string(secretRE.ReplaceAll(data, nil)), ""))
 	if secret == nil || clause == nil {
-		return tsigKey{}, fmt.Errorf(`%s must contain exactly one key in the format of tsig-keygen: key "NAME" { algorithm hmac-sha256; secret "BASE64"; };`, file)
+		return tsigKey{}, fmt.Errorf(`%s must contain exactly one key in the format of tsig-keygen: key "NAME" { algorithm hmac-sha256; secret "BASE64"; };`,
+			file)
 	}
 	algorithm := algorithmRE.FindStringSubmatch(clause[2])
 	if algorithm == nil || tsigAlgorithms[strings.ToLower(algorithm[1])] == "" {

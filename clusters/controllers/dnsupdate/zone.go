@@ -187,7 +187,8 @@ func (z *zone) adopt(found *content, compared map[string]bool) {
 	defer z.mu.Unlock()
 	for name, mark := range found.marks {
 		if z.names[name] == nil && mark == z.server.mark {
-			z.names[name] = &publishedName{since: time.Now(), state: response.DNSPending, isOurs: true} // no intent requires the name anymore
+			// No intent requires the name anymore.
+			z.names[name] = &publishedName{since: time.Now(), state: response.DNSPending, isOurs: true}
 		}
 	}
 	for name, n := range z.names {
@@ -207,7 +208,8 @@ func (z *zone) adopt(found *content, compared map[string]bool) {
 		case n.isOurs && slices.Equal(records, sortedTexts(resourceRecords(name, z.settings.TTL, n.records))):
 			n.setState(response.DNSPublished, "")
 		case n.isTaken && !n.isOurs && mark != "":
-			n.setState(response.DNSFailed, fmt.Sprintf("the name belongs to another store: the TXT record %s contains %q. If that store no longer exists, set owner in the DNS settings to that store's owner", markPrefix+name, mark))
+			n.setState(response.DNSFailed, fmt.Sprintf("the name belongs to another store: the TXT record %s contains %q. If that store no longer exists, set owner in the DNS settings to that store's owner",
+				markPrefix+name, mark))
 		case n.isTaken:
 			n.setState(response.DNSFailed, z.conflictMessage(name, n))
 		default:
@@ -221,7 +223,8 @@ func (z *zone) conflictMessage(name string, n *publishedName) string {
 	if name == z.settings.Name && isAlias(n.records) {
 		return "the zone apex can't be a CNAME for a host name: assign IP addresses to the gateways, or choose another externalName"
 	}
-	return fmt.Sprintf("the name has records that Meshwright did not create and will not modify: delete them, or transfer ownership by adding the record %s TXT %q", markPrefix+name, z.server.mark)
+	return fmt.Sprintf("the name has records that Meshwright did not create and will not modify: delete them, or transfer ownership by adding the record %s TXT %q",
+		markPrefix+name, z.server.mark)
 }
 
 func countValues(records []response.DNSRecord) int {

@@ -65,7 +65,8 @@ func (u *Updater) credentials(spec *v1.GeneratorSpec) credentials.TransportCrede
 	if t == nil {
 		return credentials.NewTLS(nil)
 	}
-	config, _ := access.ParseClientTLS(decodePEM(t.CACertificate), decodePEM(t.ClientCertificate), decodePEM(t.ClientPrivateKey)) // if parsing fails, so does the handshake
+	// if parsing fails, so does the handshake
+	config, _ := access.ParseClientTLS(decodePEM(t.CACertificate), decodePEM(t.ClientCertificate), decodePEM(t.ClientPrivateKey))
 	config.ServerName = t.ServerName
 	return credentials.NewTLS(config)
 }
@@ -84,7 +85,8 @@ func (w *worker) newRequest(st *state.State, cluster intent.Path) *generatorpb.G
 			continue
 		}
 		intents[path], intents[path.Group()] = st.Get(path), st.Get(path.Group())
-		if path.Kind() != intent.KindGroup { // a group's children are not added, because those that apply to the cluster are units themselves
+		// A group's children are not added, because those that apply to the cluster are units themselves.
+		if path.Kind() != intent.KindGroup {
 			for o := range st.Children(path) {
 				intents[o.Path] = o
 			}
@@ -106,7 +108,12 @@ func (w *worker) encodeIntent(o *intent.Object) *generatorpb.Intent {
 }
 
 // ask sends a request to the generator, and returns the validated response as a store object.
-func (w *worker) ask(ctx context.Context, st *state.State, cluster intent.Path, question *generatorpb.GenerateRequest) (*intent.Object, error) {
+func (w *worker) ask(
+	ctx context.Context,
+	st *state.State,
+	cluster intent.Path,
+	question *generatorpb.GenerateRequest,
+) (*intent.Object, error) {
 	ctx, cancel := context.WithTimeout(ctx, w.timeout)
 	defer cancel()
 	response, err := w.client.Generate(ctx, question)
@@ -139,7 +146,8 @@ func (w *worker) describeError(err error) error {
 		return errors.New("the generator is unreachable: check that it is running and that its host and port are correct")
 	case codes.ResourceExhausted:
 		if strings.Contains(s.Message(), "received message larger than max") {
-			return fmt.Errorf("the request or response is too large: responses are limited to %d bytes, and the generator sets its own limit for requests", maxAnswer)
+			return fmt.Errorf("the request or response is too large: responses are limited to %d bytes, and the generator sets its own limit for requests",
+				maxAnswer)
 		}
 	}
 	return fmt.Errorf("the generator returned %s: %s", s.Code(), shorten(s.Message()))

@@ -39,7 +39,8 @@ func readResponse(path intent.Path, question *generatorpb.GenerateRequest, respo
 		spec.Objects = append(spec.Objects, object)
 	}
 	slices.SortStableFunc(spec.Objects, func(a, b v1.GeneratedObject) int { // so that reordering does not count as a change
-		return cmp.Or(cmp.Compare(a.Resource.Kind, b.Resource.Kind), cmp.Compare(a.Resource.Metadata.Namespace, b.Resource.Metadata.Namespace),
+		return cmp.Or(cmp.Compare(a.Resource.Kind, b.Resource.Kind),
+			cmp.Compare(a.Resource.Metadata.Namespace, b.Resource.Metadata.Namespace),
 			cmp.Compare(a.Resource.Metadata.Name, b.Resource.Metadata.Name))
 	})
 	result := &intent.Object{Path: path, Metadata: intent.Metadata{Name: path.Name()}, Spec: spec}

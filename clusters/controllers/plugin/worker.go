@@ -171,7 +171,8 @@ func (w *worker) fail(ctx context.Context, cluster intent.Path, err error) (agai
 	again = jitter(w.retries.When(cluster))
 	var storeError *storeError
 	if errors.As(err, &storeError) {
-		w.config.Logger.Warn("failed to store a generator's response; will retry", "generator", w.path.Name(), "cluster", cluster.ClusterName(), "error", err.Error())
+		w.config.Logger.Warn("failed to store a generator's response; will retry",
+			"generator", w.path.Name(), "cluster", cluster.ClusterName(), "error", err.Error())
 		return again
 	}
 	w.mu.Lock()

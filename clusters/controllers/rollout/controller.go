@@ -164,7 +164,10 @@ func (c *Controller) applyMetric(ctx context.Context, r *intent.RolloutSpec, w *
 	case isOver && w.failingAt.IsZero():
 		w.failingAt = w.queriedAt
 	case isOver && time.Since(w.failingAt) >= waves.Duration(r.Strategy.Timeout):
-		return Decision{waves.Abort, "Prometheus has returned no value for the metric for " + r.Strategy.Timeout + ": see the leader's log for the reason"}
+		return Decision{
+			waves.Abort,
+			"Prometheus has returned no value for the metric for " + r.Strategy.Timeout + ": see the leader's log for the reason",
+		}
 	}
 	c.config.Logger.Warn("failed to query a rollout's metric", "error", err.Error())
 	return Decision{}

@@ -62,7 +62,13 @@ func isWaveAbsent(r *intent.RolloutSpec, states map[string]ClusterState) bool {
 }
 
 // decide is like [Decide], but records the states of the clusters first, and also considers the calls that fail.
-func (w *watch) decide(st *state.State, r *intent.RolloutSpec, states map[string]response.RolloutCluster, calls []response.RolloutCall, now time.Time) Decision {
+func (w *watch) decide(
+	st *state.State,
+	r *intent.RolloutSpec,
+	states map[string]response.RolloutCluster,
+	calls []response.RolloutCall,
+	now time.Time,
+) Decision {
 	observed := w.observe(r.Progress.Phase, WithFailedCalls(states, calls), now)
 	for _, call := range calls {
 		for _, name := range call.Outages {
@@ -88,7 +94,13 @@ func (w *watch) decide(st *state.State, r *intent.RolloutSpec, states map[string
 }
 
 // Explain returns the reason why an active rollout is waiting or advancing, given the states of its clusters.
-func Explain(st *state.State, r *intent.RolloutSpec, states map[string]response.RolloutCluster, calls []response.RolloutCall, now time.Time) string {
+func Explain(
+	st *state.State,
+	r *intent.RolloutSpec,
+	states map[string]response.RolloutCluster,
+	calls []response.RolloutCall,
+	now time.Time,
+) string {
 	d := new(watch).decide(st, r, states, calls, now)
 	if d.Action == waves.Promote && r.Progress.Phase == waves.Soaking && r.Strategy.Metric != nil {
 		return "waiting for a metric value"
@@ -114,7 +126,8 @@ func findFailure(r *intent.RolloutSpec, states map[string]ClusterState) string {
 	for _, name := range slices.Sorted(maps.Keys(states)) {
 		if c := states[name]; c.State == response.StateDegraded && c.failure(&r.Strategy) != "" && !r.Progress.HasReached(name) {
 			if failures++; failures > r.Strategy.MaxFailures {
-				return fmt.Sprintf("%s, which exchanges calls with wave %d, %s", intent.FormatClusters(name), r.Progress.CurrentStep().Wave, c.failure(&r.Strategy))
+				return fmt.Sprintf("%s, which exchanges calls with wave %d, %s",
+					intent.FormatClusters(name), r.Progress.CurrentStep().Wave, c.failure(&r.Strategy))
 			}
 		}
 	}
@@ -156,11 +169,20 @@ func decideStep(st *state.State, r *intent.RolloutSpec, states map[string]Cluste
 	case !isTested && len(missing) == 0:
 		return Decision{waves.Pause, "the clusters that were to test the change were closed or quarantined, so the next wave would be the first to receive it"}
 	case !isTested:
-		return Decision{waves.Abort, "no cluster has acknowledged the change, and " + intent.FormatClusters(missing[0]) + " " + states[missing[0]].failure(s)}
+		return Decision{
+			waves.Abort,
+			"no cluster has acknowledged the change, and " + intent.FormatClusters(missing[0]) + " " + states[missing[0]].failure(s),
+		}
 	case len(missing) > 0:
-		return Decision{waves.Promote, fmt.Sprintf("wave %d continues without %s", step.Wave, listClusters(st, missing)) + describeEvidence(st, step.Clusters, states)}
+		return Decision{
+			waves.Promote,
+			fmt.Sprintf("wave %d continues without %s", step.Wave, listClusters(st, missing)) + describeEvidence(st, step.Clusters, states),
+		}
 	}
-	return Decision{waves.Promote, listClusters(st, step.Clusters) + " acknowledged the change" + describeEvidence(st, step.Clusters, states)}
+	return Decision{
+		waves.Promote,
+		listClusters(st, step.Clusters) + " acknowledged the change" + describeEvidence(st, step.Clusters, states),
+	}
 }
 
 // describeEvidence returns a message suffix that lists the evidence for the clusters' acknowledgments, or "" if

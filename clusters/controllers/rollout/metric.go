@@ -72,7 +72,8 @@ func clustersPattern(p *waves.Progress) string {
 	var names []string
 	for _, step := range p.Steps[:p.Reached] {
 		for _, name := range step.Clusters {
-			names = append(names, strings.ReplaceAll(path.Base(name), ".", "[.]")) // escaping with a backslash would depend on the surrounding quotes
+			// escaping with a backslash would depend on the surrounding quotes
+			names = append(names, strings.ReplaceAll(path.Base(name), ".", "[.]"))
 		}
 	}
 	return strings.Join(names, "|")

@@ -82,8 +82,10 @@ func newOrder(st *state.State, clusters []intent.Path, chosen map[intent.Path]in
 		first, second := inOrder(e.Dependency, e.client, e.server)
 		a, b := first.component, second.component
 		if a == b && first.chosenWave != second.chosenWave {
-			return nil, intent.Errorf(intent.Invalid, "%s and %s are in different waves, and calls to %s would fail regardless of which cluster receives the change first: "+
-				"roll out the additions first and the removals afterward, or put %s in the same wave", e.client.clusters[0], e.server.clusters[0], e.Host, listClusters(st, a.clusters))
+			return nil, intent.Errorf(intent.Invalid,
+				"%s and %s are in different waves, and calls to %s would fail regardless of which cluster receives the change first: "+
+					"roll out the additions first and the removals afterward, or put %s in the same wave", e.client.clusters[0],
+				e.server.clusters[0], e.Host, listClusters(st, a.clusters))
 		}
 		if _, isKnown := a.after[b]; a != b && !isKnown {
 			a.after[b] = e.IsAdded
@@ -102,8 +104,9 @@ func renameError(d *diff.Diff) error {
 	if len(renames) == 0 {
 		return nil
 	}
-	return intent.Errorf(intent.Invalid, "this change renames %s to %s, so calls would fail regardless of which cluster receives it first: "+
-		"keep the old service, and add a service for %[2]s with the same app and clients; when that rollout has ended and the callers use the new host, delete the old service",
+	return intent.Errorf(intent.Invalid,
+		"this change renames %s to %s, so calls would fail regardless of which cluster receives it first: "+
+			"keep the old service, and add a service for %[2]s with the same app and clients; when that rollout has ended and the callers use the new host, delete the old service",
 		renames[0].From, renames[0].To)
 }
 
@@ -243,7 +246,8 @@ func (o *order) warnings(st *state.State) (out []warning.Warning) {
 	}
 	const risk = " and receive the change together: calls between them may fail until all of them have it"
 	if len(circles) > response.MaxNamedClusters {
-		out = append(out, warning.New(warning.NoSafeOrder, "", fmt.Sprintf("%s depend on each other in %d groups,%s", listClusters(st, slices.Concat(circles...)), len(circles), risk)))
+		out = append(out, warning.New(warning.NoSafeOrder, "",
+			fmt.Sprintf("%s depend on each other in %d groups,%s", listClusters(st, slices.Concat(circles...)), len(circles), risk)))
 	} else {
 		for _, names := range circles {
 			out = append(out, warning.New(warning.NoSafeOrder, "", listClusters(st, names)+" depend on each other"+risk))
@@ -251,7 +255,9 @@ func (o *order) warnings(st *state.State) (out []warning.Warning) {
 	}
 	for wave, names := range moved {
 		slices.Sort(names)
-		out = append(out, warning.New(warning.WaveExtended, "", fmt.Sprintf("wave %d also includes %s, so that clients and the services that they call change in a safe order", wave, listClusters(st, names))))
+		out = append(out, warning.New(warning.WaveExtended, "",
+			fmt.Sprintf("wave %d also includes %s, so that clients and the services that they call change in a safe order",
+				wave, listClusters(st, names))))
 	}
 	slices.SortFunc(out, func(a, b warning.Warning) int { return strings.Compare(a.Message, b.Message) })
 	return out

@@ -44,10 +44,13 @@ func newImpact(ctx context.Context, d *diff.Diff, units, draining []intent.Path)
 		return nil, err
 	}
 	// A planned cluster may not exist yet, so no wave waits for it. It receives the change when the rollout ends.
-	clusters = slices.DeleteFunc(slices.Clone(clusters), func(cluster intent.Path) bool { return isPlanned(d.Old.Get(cluster)) && isPlanned(d.New.Get(cluster)) })
+	clusters = slices.DeleteFunc(slices.Clone(clusters), func(cluster intent.Path) bool {
+		return isPlanned(d.Old.Get(cluster)) && isPlanned(d.New.Get(cluster))
+	})
 	all, err := traffic.Dependencies(ctx, d.Old, d.New, units)
 	if errors.Is(err, traffic.ErrTooLarge) {
-		return nil, intent.Errorf(intent.Invalid, "the change affects too many pairs of calling and serving clusters to order them: roll out fewer services at a time")
+		return nil, intent.Errorf(intent.Invalid,
+			"the change affects too many pairs of calling and serving clusters to order them: roll out fewer services at a time")
 	} else if err != nil {
 		return nil, err
 	}
@@ -75,7 +78,9 @@ func withNeededServers(changed, candidates []intent.Path, dependencies []traffic
 	for _, d := range dependencies {
 		if len(candidates) > 0 && d.IsAdded && !isDone[d.Servers[0]] && slices.ContainsFunc(d.Clients, isChanged) {
 			isDone[d.Servers[0]] = true
-			out = append(out, slices.DeleteFunc(slices.Clone(d.Servers), func(p intent.Path) bool { return isChanged(p) || !hasPath(candidates, p) })...)
+			out = append(out, slices.DeleteFunc(slices.Clone(d.Servers), func(p intent.Path) bool {
+				return isChanged(p) || !hasPath(candidates, p)
+			})...)
 		}
 	}
 	slices.Sort(out)
@@ -129,12 +134,15 @@ func Plan(ctx context.Context, d *diff.Diff, s *waves.Strategy) (steps []waves.S
 	chosen[intent.ParseClusterName(canary)] = 1
 	steps, warnings, err = change.order(old, chosen)
 	if err == nil && steps[0].Wave > 1 {
-		return nil, nil, intent.Errorf(intent.Invalid, "no cluster in the first wave can safely receive the change first: choose from %s", listClusters(old, steps[0].Clusters))
+		return nil, nil, intent.Errorf(intent.Invalid, "no cluster in the first wave can safely receive the change first: choose from %s",
+			listClusters(old, steps[0].Clusters))
 	}
 	if !affectsFirstWave {
 		return steps, warnings, err
 	}
-	return steps, append(warnings, warning.New(warning.CanaryReplaced, "", "no cluster in the first wave can safely receive the change first, so the rollout starts with "+intent.FormatClusters(canary)+" instead")), err
+	return steps, append(warnings, warning.New(warning.CanaryReplaced, "",
+		"no cluster in the first wave can safely receive the change first, so the rollout starts with "+
+			intent.FormatClusters(canary)+" instead")), err
 }
 
 // CheckSoak returns a warning if clusters in steps report failed calls, but a wave may pass before they can.
@@ -146,7 +154,8 @@ func CheckSoak(st *state.State, s *waves.Strategy, steps []waves.Step) []warning
 		return nil
 	}
 	return []warning.Warning{warning.New(warning.SoakTooShort, "",
-		fmt.Sprintf("the soak is too short to notice the calls that this change may break: set soak to at least %.0fm", intent.FailedCallDelay.Minutes()))}
+		fmt.Sprintf("the soak is too short to notice the calls that this change may break: set soak to at least %.0fm",
+			intent.FailedCallDelay.Minutes()))}
 }
 
 // order returns the steps for the chosen waves, and warnings about where they differ from these waves.
@@ -157,7 +166,8 @@ func (i *impact) order(st *state.State, chosen map[intent.Path]int) (steps []wav
 	}
 	if err != nil && i.renameError == nil { // clusters that fail over to each other can't all come first
 		o, err = newOrder(st, i.clusters, chosen, i.neededAtLeast(traffic.ByName))
-		warnings = append(warnings, warning.New(warning.FailoverAcrossWaves, "", "clusters in different waves fail over to each other: until all of them have the change, a call that fails over may be refused"))
+		warnings = append(warnings, warning.New(warning.FailoverAcrossWaves, "",
+			"clusters in different waves fail over to each other: until all of them have the change, a call that fails over may be refused"))
 	}
 	if err != nil {
 		return nil, nil, cmp.Or(i.renameError, err)
@@ -303,7 +313,8 @@ func Verify(ctx context.Context, st *state.State, rollout *intent.Object) error 
 			continue
 		}
 		if first, second := slices.MaxFunc(firsts, byStep), slices.MinFunc(seconds, byStep); stepOf(first) > stepOf(second) {
-			return fmt.Errorf("%s must now receive the change before %s, because of calls to %s", first.ShortClusterName(), second.ShortClusterName(), d.Host)
+			return fmt.Errorf("%s must now receive the change before %s, because of calls to %s",
+				first.ShortClusterName(), second.ShortClusterName(), d.Host)
 		}
 	}
 	return nil

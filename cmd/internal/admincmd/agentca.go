@@ -77,13 +77,20 @@ func newAgentCAFinish(conn *cli.Connection) *cobra.Command {
 			})
 		},
 	}
-	cmd.Flags().StringSliceVar(&leaveBehind, "leave-behind", nil, "Don't wait for these `clusters`. Their agents will need new join tokens.")
+	cmd.Flags().StringSliceVar(&leaveBehind, "leave-behind", nil,
+		"Don't wait for these `clusters`. Their agents will need new join tokens.")
 	return conn.AddTo(cmd)
 }
 
 // updateAgentCA applies the result of change, and prints done. In place of the private key, change receives a fingerprint
 // that the hub accepts instead.
-func updateAgentCA(cmd *cobra.Command, conn *cli.Connection, leaveBehind []string, done string, change func(*v1.AgentCASpec) (*v1.AgentCASpec, error)) error {
+func updateAgentCA(
+	cmd *cobra.Command,
+	conn *cli.Connection,
+	leaveBehind []string,
+	done string,
+	change func(*v1.AgentCASpec) (*v1.AgentCASpec, error),
+) error {
 	var confirmed []string
 	for _, name := range leaveBehind {
 		cluster, err := cli.ParseCluster(name)

@@ -42,7 +42,8 @@ func newBackup(conn *cli.Connection) *cobra.Command {
 			return backUp(cmd.Context(), c, file, cmd.OutOrStdout(), cmd.ErrOrStderr())
 		}),
 	}
-	cmd.Flags().StringVarP(&file, "output", "o", "", "The `file` to write, or - for standard output. Defaults to meshwright-rREVISION.backup in the current directory.")
+	cmd.Flags().StringVarP(&file, "output", "o", "",
+		"The `file` to write, or - for standard output. Defaults to meshwright-rREVISION.backup in the current directory.")
 	return conn.AddTo(cmd)
 }
 

@@ -42,15 +42,17 @@ func newCA(conn *cli.Connection) *cobra.Command {
 	}
 	cmd.AddCommand(
 		withIssuingCA(conn, "", &cobra.Command{
-			Use:     "init",
-			Short:   "Set up the hub's first issuing CA",
-			Long:    "Set up the hub's first issuing CA. Clusters that you register afterward receive their mesh CA from the hub." + issuingCALong,
+			Use:   "init",
+			Short: "Set up the hub's first issuing CA",
+			Long: "Set up the hub's first issuing CA. Clusters that you register afterward receive their mesh CA from the hub." +
+				issuingCALong,
 			Example: "  meshwright admin ca init --root root.pem\n  meshwright admin ca init --cert chain.pem --key key.pem",
 		}),
 		withIssuingCA(conn, "rotate", &cobra.Command{
-			Use:     "rotate",
-			Short:   "Replace the issuing CA, or start a root rotation",
-			Long:    "Replace the issuing CA. If the new CA is signed by the current root, it takes effect immediately. If it has a new\nroot, a root rotation starts, and the new root is first distributed to all clusters." + issuingCALong,
+			Use:   "rotate",
+			Short: "Replace the issuing CA, or start a root rotation",
+			Long: "Replace the issuing CA. If the new CA is signed by the current root, it takes effect immediately. If it has a new\nroot, a root rotation starts, and the new root is first distributed to all clusters." +
+				issuingCALong,
 			Example: "  meshwright admin ca rotate --root new-root.pem",
 		}),
 		withRotationStep(conn, &cobra.Command{
@@ -72,7 +74,8 @@ func newCA(conn *cli.Connection) *cobra.Command {
 // withIssuingCA adds the flags and the RunE function to a command that sends an issuing CA to the hub.
 func withIssuingCA(conn *cli.Connection, action string, cmd *cobra.Command) *cobra.Command {
 	var rootFile, certFile, keyFile string
-	cmd.Flags().StringVar(&rootFile, "root", "", "PEM `file` with the root's certificate and private key. It is created if it does not exist.")
+	cmd.Flags().StringVar(&rootFile, "root", "",
+		"PEM `file` with the root's certificate and private key. It is created if it does not exist.")
 	cmd.Flags().StringVar(&certFile, "cert", "", "PEM `file` with the certificate chain from your issuing CA up to and including the root.")
 	cmd.Flags().StringVar(&keyFile, "key", "", "PEM `file` with your issuing CA's private key.")
 	cmd.Args = cobra.NoArgs
@@ -170,8 +173,10 @@ func createRoot(file string) error {
 // command's name is the name of the step.
 func withRotationStep(conn *cli.Connection, cmd *cobra.Command) *cobra.Command {
 	var step client.RotationStep
-	cmd.Flags().StringSliceVar(&step.LeaveBehind, "leave-behind", nil, "Don't wait for these `clusters`. Calls to and from them fail until they catch up.")
-	cmd.Flags().BoolVar(&step.PodsRestarted, "pods-restarted", false, "Skip the 24-hour wait for pods to renew their certificates. Use this only after you have restarted all pods.")
+	cmd.Flags().StringSliceVar(&step.LeaveBehind, "leave-behind", nil,
+		"Don't wait for these `clusters`. Calls to and from them fail until they catch up.")
+	cmd.Flags().BoolVar(&step.PodsRestarted, "pods-restarted", false,
+		"Skip the 24-hour wait for pods to renew their certificates. Use this only after you have restarted all pods.")
 	cmd.Args = cobra.NoArgs
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		for i, name := range step.LeaveBehind {

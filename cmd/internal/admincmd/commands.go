@@ -18,6 +18,7 @@ func Command(conn *cli.Connection) *cobra.Command {
 		Args:    cobra.NoArgs,
 		RunE:    cli.ShowHelp,
 	}
-	cmd.AddCommand(newInit(conn), newIssue(conn), newRenew(), newCA(conn), newAgentCA(conn), newMembers(conn), newBackup(conn), newRestore(conn), newRender())
+	cmd.AddCommand(newInit(conn), newIssue(conn), newRenew(), newCA(conn), newAgentCA(conn), newMembers(conn), newBackup(conn),
+		newRestore(conn), newRender())
 	return cmd
 }

@@ -121,7 +121,8 @@ func (i *initializer) create(cmd *cobra.Command, dir string, address hubAddress)
 		return fmt.Errorf("create %s: %w", dir, err)
 	}
 	out := cmd.OutOrStdout()
-	fmt.Fprintf(out, "Created the certificates and keys in %s. Keep them secret, and keep a copy: backups can't be restored without them.\n", dir)
+	fmt.Fprintf(out, "Created the certificates and keys in %s. Keep them secret, and keep a copy: backups can't be restored without them.\n",
+		dir)
 	if secrets == nil {
 		return nil
 	}
@@ -185,7 +186,13 @@ func (i *initializer) completeSecrets(cmd *cobra.Command, files keyDir) error {
 }
 
 // checkAddress returns an error unless the values in dir and the server's certificate are for address.
-func (i *initializer) checkAddress(cmd *cobra.Command, dir string, values *chartValues, server *x509.Certificate, address hubAddress) error {
+func (i *initializer) checkAddress(
+	cmd *cobra.Command,
+	dir string,
+	values *chartValues,
+	server *x509.Certificate,
+	address hubAddress,
+) error {
 	unknown := slices.IndexFunc(address.hosts, func(host string) bool { return server.VerifyHostname(host) != nil })
 
 	var difference string
@@ -241,7 +248,8 @@ func (i *initializer) changeAddress(cmd *cobra.Command, dir string, files keyDir
 		return err
 	}
 	fmt.Fprintf(cmd.OutOrStdout(), "Updated %s. If the hub is already installed, run `helm upgrade` with this file.\n"+
-		"New agents will reach the hub at %s. Installed agents still dial the old address, so keep it reachable.\n", file, address.agentAddr())
+		"New agents will reach the hub at %s. Installed agents still dial the old address, so keep it reachable.\n", file,
+		address.agentAddr())
 	return nil
 }
 

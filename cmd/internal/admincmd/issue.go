@@ -177,7 +177,8 @@ func (i *issuer) readPrevious(files keyDir, name string) (*x509.Certificate, err
 			return previous, nil
 		}
 	}
-	return nil, cli.Usagef("%s is not empty, and has no certificate that this hub has issued to %s: specify another --output", i.output, name)
+	return nil, cli.Usagef("%s is not empty, and has no certificate that this hub has issued to %s: specify another --output",
+		i.output, name)
 }
 
 // askForRoles calls the hub with the new certificate. Unlike a list of the role bindings, this finds the admins in the

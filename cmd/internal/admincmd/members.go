@@ -50,7 +50,12 @@ func newMembers(conn *cli.Connection) *cobra.Command {
 }
 
 // newMemberChange returns a command that calls change for one member.
-func newMemberChange(conn *cli.Connection, name string, change func(*client.Client, context.Context, string) error, short, more string) *cobra.Command {
+func newMemberChange(
+	conn *cli.Connection,
+	name string,
+	change func(*client.Client, context.Context, string) error,
+	short, more string,
+) *cobra.Command {
 	return &cobra.Command{
 		Use:     name + " ADDRESS",
 		Short:   short,

@@ -90,7 +90,8 @@ func render(st *state.State, stdout, stderr io.Writer) error {
 		}
 		snap := build(cluster.Path)
 		if !snap.IsComplete() {
-			return fmt.Errorf("this program can't generate the objects of cluster %s: report the error, and don't upgrade to it", cluster.Path.ShortClusterName())
+			return fmt.Errorf("this program can't generate the objects of cluster %s: report the error, and don't upgrade to it",
+				cluster.Path.ShortClusterName())
 		}
 		name := cluster.Path.ShortClusterName()
 		summary := snap.Summary()
@@ -115,7 +116,8 @@ func render(st *state.State, stdout, stderr io.Writer) error {
 }
 
 func compareObjects(a, b sharedObject) int {
-	return cmp.Or(cmp.Compare(a.FullName(), b.FullName()), cmp.Compare(a.Type.GroupKind(), b.Type.GroupKind()), slices.Compare(a.clusters, b.clusters))
+	return cmp.Or(cmp.Compare(a.FullName(), b.FullName()), cmp.Compare(a.Type.GroupKind(), b.Type.GroupKind()),
+		slices.Compare(a.clusters, b.clusters))
 }
 
 // print writes a YAML document whose first line changes with the object, so that a diff names each changed object.
@@ -124,7 +126,8 @@ func (o sharedObject) print(w io.Writer) error {
 	if err != nil {
 		return err
 	}
-	checksum := sha256.Sum256(fmt.Appendln(nil, manifest, o.CreatedAt.Unix(), o.clusters, o.applied)) // Istio prefers the older of two objects
+	// Istio prefers the older of two objects
+	checksum := sha256.Sum256(fmt.Appendln(nil, manifest, o.CreatedAt.Unix(), o.clusters, o.applied))
 	if o.Type.ID == resource.Secret {
 		delete(manifest, "data")
 	}

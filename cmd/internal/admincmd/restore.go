@@ -51,7 +51,8 @@ func newRestore(conn *cli.Connection) *cobra.Command {
 		}),
 	}
 	cmd.Flags().StringVar(&store, "store", "", "The `ID` of the store to replace.")
-	cmd.Flags().BoolVar(&options.DryRun, "dry-run", false, "Verify the backup and show how many objects would change, without changing anything.")
+	cmd.Flags().BoolVar(&options.DryRun, "dry-run", false,
+		"Verify the backup and show how many objects would change, without changing anything.")
 	cli.AddConfirmFlag(cmd.Flags(), &options.Confirm)
 	cmd.Flags().Lookup("confirm").Usage = "Restore even if that undoes later changes."
 	return conn.AddTo(cmd)

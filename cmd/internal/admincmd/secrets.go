@@ -40,7 +40,8 @@ type hubLocation struct {
 func (l *hubLocation) addTo(cmd *cobra.Command) {
 	l.kubernetes.AddTo(cmd)
 	cmd.Flags().StringVarP(&l.namespace, "namespace", "n", "meshwright", "The `namespace` of the hub.")
-	cmd.Flags().BoolVar(&l.isFilesOnly, "files-only", false, "Write no Secrets, because the hub runs outside Kubernetes, or another tool manages them.")
+	cmd.Flags().BoolVar(&l.isFilesOnly, "files-only", false,
+		"Write no Secrets, because the hub runs outside Kubernetes, or another tool manages them.")
 }
 
 // clusterSecrets are the hub's Secrets in a cluster.
@@ -119,7 +120,9 @@ func agrees(key string, stored, file []byte) bool {
 // createMissing creates the namespace and the Secrets that don't exist yet, and names them in out. It replaces nothing.
 func (s *clusterSecrets) createMissing(ctx context.Context, d keyDir, out io.Writer) error {
 	if err := s.client.Get().Resource("namespaces").Name(s.namespace).Do(ctx).Error(); apierrors.IsNotFound(err) {
-		namespace := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: s.namespace, Labels: map[string]string{"pod-security.kubernetes.io/enforce": "restricted"}}}
+		namespace := &corev1.Namespace{
+			ObjectMeta: metav1.ObjectMeta{Name: s.namespace, Labels: map[string]string{"pod-security.kubernetes.io/enforce": "restricted"}},
+		}
 		if err := s.client.Post().Resource("namespaces").Body(namespace).Do(ctx).Error(); err != nil {
 			return fmt.Errorf("create the %s: %w", s, err)
 		}

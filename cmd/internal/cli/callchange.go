@@ -12,7 +12,11 @@ import (
 
 // trafficSigns maps each effect on a call to the symbol that is printed before it.
 var trafficSigns = map[response.CallEffect]string{
-	response.BecomesPossible: "+", response.BecomesImpossible: "-", response.CallsDiffer: "~", response.StaysPossible: "=", response.NotEvaluated: "?",
+	response.BecomesPossible:   "+",
+	response.BecomesImpossible: "-",
+	response.CallsDiffer:       "~",
+	response.StaysPossible:     "=",
+	response.NotEvaluated:      "?",
 }
 
 // PrintCallChanges prints how calls change. Unless f is [FormatWide], it summarizes a long list.

@@ -29,7 +29,8 @@ func IsDelivered(kind intent.Kind) bool {
 // that deliver the changes. After it has printed a preview, it returns an error if the write would need confirmation.
 func PrintResult(cmd *cobra.Command, f Format, result client.WriteResult) error {
 	if result.Preview != nil {
-		return cmp.Or(PrintPreview(cmd.OutOrStdout(), cmd.ErrOrStderr(), f, result.Preview), UnconfirmedError(result.Preview.NeedsConfirmation))
+		return cmp.Or(PrintPreview(cmd.OutOrStdout(), cmd.ErrOrStderr(), f, result.Preview),
+			UnconfirmedError(result.Preview.NeedsConfirmation))
 	}
 	changes := []Change{}
 	if result.Rollout != "" {
@@ -88,5 +89,6 @@ func PointToDeletionStatus(stderr io.Writer, results []response.OperationResult)
 	if len(tops) == 1 {
 		name = document.Name(tops[0])
 	}
-	fmt.Fprintf(stderr, "A deleted intent stays in effect until each cluster has acknowledged the deletion. To wait for that:\n  meshwright wait --for=deleted %s\n", name)
+	fmt.Fprintf(stderr, "A deleted intent stays in effect until each cluster has acknowledged the deletion. To wait for that:\n  meshwright wait --for=deleted %s\n",
+		name)
 }

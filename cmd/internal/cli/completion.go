@@ -105,7 +105,12 @@ func (r *Resolver) listPaths(ctx context.Context, prefix document.Reference) (pa
 		return nil
 	}
 	defer c.Close()
-	found, _ := c.Search(ctx, prefix, client.SearchOptions{Match: "prefix", IncludesAbsent: r.Deleted == response.WithDeleted, Limit: maxCompletions}) // shell completion can't display errors
+	// shell completion can't display errors
+	found, _ := c.Search(ctx, prefix, client.SearchOptions{
+		Match:          "prefix",
+		IncludesAbsent: r.Deleted == response.WithDeleted,
+		Limit:          maxCompletions,
+	})
 	for _, o := range found {
 		paths = append(paths, o.Path)
 	}

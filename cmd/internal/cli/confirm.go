@@ -11,7 +11,8 @@ import (
 
 // AddConfirmFlag adds the --confirm flag to a command that writes to the store.
 func AddConfirmFlag(flags *pflag.FlagSet, confirm *string) {
-	flags.Var((*consentValue)(confirm), "confirm", "Apply the change even if it removes authorization policies or routes from a cluster, or breaks declared calls. Use --confirm=KIND/NAME,... to confirm this only for the listed objects.")
+	flags.Var((*consentValue)(confirm), "confirm",
+		"Apply the change even if it removes authorization policies or routes from a cluster, or breaks declared calls. Use --confirm=KIND/NAME,... to confirm this only for the listed objects.")
 	flags.Lookup("confirm").NoOptDefVal = "true"
 }
 

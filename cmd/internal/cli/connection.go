@@ -35,16 +35,27 @@ const connectionAnnotation = "connection"
 
 // NewConnection creates the connection flags. env contains the environment variables that can set them.
 func NewConnection(env Environment) *Connection {
-	c := &Connection{env: env, stderr: io.Discard, fromVariable: map[string]bool{}, flags: pflag.NewFlagSet("connection", pflag.ContinueOnError)}
-	c.flags.StringVar(&c.context, "context", "", "The `name` of the context that provides the hub's URL and the credentials. Defaults to the current context.")
-	c.flags.StringVar(&c.contextsFile, contextsFileFlag, "", "The `file` that stores the contexts. Defaults to meshwright/contexts.yaml in your configuration directory.")
-	c.flags.StringVar(&c.config.Server, "server", "http://127.0.0.1:9018", "The `URL` of the hub's REST API. Overrides the URL in the context.")
-	c.flags.StringVar(&c.config.CAFile, "ca-file", "", "PEM `file` with the CA certificates used to verify the hub's certificate. Defaults to the system's CAs.")
+	c := &Connection{
+		env:          env,
+		stderr:       io.Discard,
+		fromVariable: map[string]bool{},
+		flags:        pflag.NewFlagSet("connection", pflag.ContinueOnError),
+	}
+	c.flags.StringVar(&c.context, "context", "",
+		"The `name` of the context that provides the hub's URL and the credentials. Defaults to the current context.")
+	c.flags.StringVar(&c.contextsFile, contextsFileFlag, "",
+		"The `file` that stores the contexts. Defaults to meshwright/contexts.yaml in your configuration directory.")
+	c.flags.StringVar(&c.config.Server, "server", "http://127.0.0.1:9018",
+		"The `URL` of the hub's REST API. Overrides the URL in the context.")
+	c.flags.StringVar(&c.config.CAFile, "ca-file", "",
+		"PEM `file` with the CA certificates used to verify the hub's certificate. Defaults to the system's CAs.")
 	c.flags.StringVar(&c.config.CertFile, "cert-file", "", "PEM `file` with the client certificate, if the hub requires one.")
 	c.flags.StringVar(&c.config.KeyFile, "key-file", "", "PEM `file` with the private key for --cert-file.")
-	c.flags.StringVar(&c.config.Token, "token", "", "The `token` to authenticate with. Other users of this machine can read command lines, so prefer the environment variable or --token-file.")
+	c.flags.StringVar(&c.config.Token, "token", "",
+		"The `token` to authenticate with. Other users of this machine can read command lines, so prefer the environment variable or --token-file.")
 	c.flags.StringVar(&c.config.TokenFile, "token-file", "", "The `file` that contains the token.")
-	c.flags.DurationVar(&c.config.Timeout, "timeout", 30*time.Second, "How long to wait for a response. Unless you set it, long work such as an apply, a dry run or a graph may take 10m.")
+	c.flags.DurationVar(&c.config.Timeout, "timeout", 30*time.Second,
+		"How long to wait for a response. Unless you set it, long work such as an apply, a dry run or a graph may take 10m.")
 	AddVariables(c.flags)
 	c.flags.VisitAll(func(f *pflag.Flag) { f.Annotations[connectionAnnotation] = nil })
 	return c

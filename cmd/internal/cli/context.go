@@ -56,7 +56,8 @@ func (c *Connection) Context() (name string, selected contexts.Context, err erro
 		return name, selected, nil
 	case c.context != "" && !c.fromVariable["context"] && c.fromVariable["server"]:
 		// A forgotten environment variable must not redirect a command that specifies --context.
-		return "", contexts.Context{}, Usagef("context %s uses %s, but %s is set to %s; unset the environment variable", name, selected.Server, VariableName("server"), c.config.Server)
+		return "", contexts.Context{}, Usagef("context %s uses %s, but %s is set to %s; unset the environment variable",
+			name, selected.Server, VariableName("server"), c.config.Server)
 	}
 	return "", contexts.Context{}, nil
 }

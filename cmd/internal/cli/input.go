@@ -11,8 +11,10 @@ import (
 
 // AddInputFlags adds the -f and -R flags to cmd.
 func AddInputFlags(cmd *cobra.Command, in *input.Input) {
-	cmd.Flags().StringArrayVarP(&in.Names, "filename", "f", nil, "A `file`, a directory with *.yaml, *.yml and *.json files, or - for standard input. Can be repeated.")
-	cmd.Flags().BoolVarP(&in.IsRecursive, "recursive", "R", false, "Read the directories given with -f recursively. Hidden directories are skipped.")
+	cmd.Flags().StringArrayVarP(&in.Names, "filename", "f", nil,
+		"A `file`, a directory with *.yaml, *.yml and *.json files, or - for standard input. Can be repeated.")
+	cmd.Flags().BoolVarP(&in.IsRecursive, "recursive", "R", false,
+		"Read the directories given with -f recursively. Hidden directories are skipped.")
 }
 
 // PrintOmissions prints the files and directories that a command skipped.

@@ -14,7 +14,8 @@ type KubernetesFlags struct{ kubeconfig, context string }
 
 // AddTo adds --kubeconfig and --kube-context to cmd.
 func (k *KubernetesFlags) AddTo(cmd *cobra.Command) {
-	cmd.Flags().StringVar(&k.kubeconfig, "kubeconfig", "", "The kubeconfig `file` for the cluster's API server. Defaults to kubectl's configuration.")
+	cmd.Flags().StringVar(&k.kubeconfig, "kubeconfig", "",
+		"The kubeconfig `file` for the cluster's API server. Defaults to kubectl's configuration.")
 	cmd.Flags().StringVar(&k.context, "kube-context", "", "The kubeconfig `context` to use.")
 }
 
@@ -45,7 +46,8 @@ func (k *KubernetesFlags) Config() (*rest.Config, error) {
 // ReadKubeconfig determines the API server and the process's namespace from a file, or else from the pod. Without
 // either, the result is nil. It ignores kubectl's default kubeconfig, which could point to any cluster.
 func ReadKubeconfig(file string) (_ *rest.Config, namespace string, _ error) {
-	loader := clientcmd.NewNonInteractiveDeferredLoadingClientConfig(&clientcmd.ClientConfigLoadingRules{ExplicitPath: file}, &clientcmd.ConfigOverrides{})
+	loader := clientcmd.NewNonInteractiveDeferredLoadingClientConfig(&clientcmd.ClientConfigLoadingRules{ExplicitPath: file},
+		&clientcmd.ConfigOverrides{})
 	config, err := loader.ClientConfig()
 	if file == "" && clientcmd.IsEmptyConfig(err) {
 		return nil, "", nil

@@ -14,7 +14,14 @@ func AddLimitFlag(cmd *cobra.Command, limit *int) {
 }
 
 // PrintChanges prints the changes that list returns. limit is the value of --limit.
-func PrintChanges[E any](cmd *cobra.Command, conn *Connection, limit int, f Format, list func(*client.Client) ([]E, error), writeRows func(io.Writer, []E)) error {
+func PrintChanges[E any](
+	cmd *cobra.Command,
+	conn *Connection,
+	limit int,
+	f Format,
+	list func(*client.Client) ([]E, error),
+	writeRows func(io.Writer, []E),
+) error {
 	if limit < 1 {
 		return Usagef("--limit must be at least 1, got %d", limit)
 	}

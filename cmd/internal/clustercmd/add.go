@@ -91,17 +91,25 @@ func newAdd(conn *cli.Connection) *cobra.Command {
 	flags.StringVar(&f.network, "network", "", "The Istio `network`. Defaults to the cluster's name.")
 	flags.StringVar(&f.spec.Region, "region", "", "The `region` of the cluster's Kubernetes nodes.")
 	flags.StringVar(&f.spec.Zone, "zone", "", "The `zone` of the cluster's Kubernetes nodes.")
-	flags.StringVar(&f.spec.TrustDomain, "trust-domain", "", "The trust `domain` of the cluster's pods. Defaults to a domain unique to the cluster, such as shop-1.mesh.internal.")
-	flags.StringVar((*string)(&f.spec.MeshCA), "mesh-ca", "", "The `source` of istiod's CA: hub or cluster. Defaults to hub if the hub has an issuing CA.")
-	flags.StringSliceVar(&f.gateway, "gateway-address", nil, "The `addresses` at which other clusters reach the east-west gateway, as HOST or HOST:PORT. A port from 30000 to 32767 is a node port. By default, the cluster has no gateway.")
-	flags.BoolVar(&f.spec.Planned, "planned", false, "Mark the cluster as planned. It receives no calls from other clusters until you remove the planned field from its record.")
+	flags.StringVar(&f.spec.TrustDomain, "trust-domain", "",
+		"The trust `domain` of the cluster's pods. Defaults to a domain unique to the cluster, such as shop-1.mesh.internal.")
+	flags.StringVar((*string)(&f.spec.MeshCA), "mesh-ca", "",
+		"The `source` of istiod's CA: hub or cluster. Defaults to hub if the hub has an issuing CA.")
+	flags.StringSliceVar(&f.gateway, "gateway-address", nil,
+		"The `addresses` at which other clusters reach the east-west gateway, as HOST or HOST:PORT. A port from 30000 to 32767 is a node port. By default, the cluster has no gateway.")
+	flags.BoolVar(&f.spec.Planned, "planned", false,
+		"Mark the cluster as planned. It receives no calls from other clusters until you remove the planned field from its record.")
 	flags.BoolVar(&f.reportsFailedCalls, "report-failed-calls", true, "Make the proxies of a new cluster report failed calls to the agent.")
-	flags.BoolVar(&f.options.ExistingIstio, "existing-istio", false, "The cluster already runs Istio. Change the defaults to no network, the trust domain cluster.local, and no reports of failed calls.")
-	flags.DurationVar(&f.options.ValidFor, "valid-for", 0, "How long the join token is valid. Defaults to 1h, and can be up to 168h. With --shared, it defaults to 168h, and can be up to 2160h.")
-	flags.BoolVar(&f.options.Replace, "replace", false, "Issue the token even if the cluster has a connected agent. That agent's certificate is revoked when the token is used.")
+	flags.BoolVar(&f.options.ExistingIstio, "existing-istio", false,
+		"The cluster already runs Istio. Change the defaults to no network, the trust domain cluster.local, and no reports of failed calls.")
+	flags.DurationVar(&f.options.ValidFor, "valid-for", 0,
+		"How long the join token is valid. Defaults to 1h, and can be up to 168h. With --shared, it defaults to 168h, and can be up to 2160h.")
+	flags.BoolVar(&f.options.Replace, "replace", false,
+		"Issue the token even if the cluster has a connected agent. That agent's certificate is revoked when the token is used.")
 	flags.BoolVar(&f.isTokenOnly, "token-only", false, "Print only a join token for a registered cluster, and leave its record unchanged.")
 	flags.BoolVar(&f.isShared, "shared", false, "Print a script that many clusters can run.")
-	flags.StringVar(&f.trustDomainSuffix, "trust-domain-suffix", "", "With --shared, the parent `domain` of the clusters' trust domains. Defaults to the suffix of global names, such as mesh.internal.")
+	flags.StringVar(&f.trustDomainSuffix, "trust-domain-suffix", "",
+		"With --shared, the parent `domain` of the clusters' trust domains. Defaults to the suffix of global names, such as mesh.internal.")
 	cli.AddConfirmFlag(flags, &f.options.Confirm)
 	return conn.AddTo(cli.AllowKind(cmd, intent.KindCluster))
 }
@@ -155,7 +163,8 @@ func (f *adder) printSharedScript(cmd *cobra.Command, provider string) error {
 	if err != nil {
 		return err
 	}
-	return printScript(cmd, token, fmt.Sprintf("Clusters can request to join with shared token %s until %s.", token.ID, cli.FormatTime(token.ExpiresAt)))
+	return printScript(cmd, token, fmt.Sprintf("Clusters can request to join with shared token %s until %s.",
+		token.ID, cli.FormatTime(token.ExpiresAt)))
 }
 
 func (f *adder) printToken(cmd *cobra.Command, name string) error {

@@ -100,7 +100,14 @@ func analyzeFiles(cmd *cobra.Command, files input.Input) (response.FindingList, 
 	}
 	found := response.FindingList{Findings: []response.Finding{}}
 	for _, f := range analysis.Analyze(objects, hasServices) {
-		found.Findings = append(found.Findings, response.Finding{Level: f.Level, Code: f.Code, Kind: f.Kind, Namespace: f.Namespace, Name: f.Name, Message: f.Message})
+		found.Findings = append(found.Findings, response.Finding{
+			Level:     f.Level,
+			Code:      f.Code,
+			Kind:      f.Kind,
+			Namespace: f.Namespace,
+			Name:      f.Name,
+			Message:   f.Message,
+		})
 	}
 	return found, nil
 }
@@ -112,7 +119,8 @@ func writeFindings(w io.Writer, f response.FindingList) {
 		cli.WriteRow(w, "LEVEL", "CODE", "KIND", "NAMESPACE", "NAME", "CLUSTERS", "MESSAGE")
 	}
 	for _, found := range f.Findings {
-		cli.WriteRow(w, found.Level, found.Code, found.Kind, found.Namespace, found.Name, response.DescribeClusters(f.ClusterGroups, found.Clusters...), found.Message)
+		cli.WriteRow(w, found.Level, found.Code, found.Kind, found.Namespace, found.Name,
+			response.DescribeClusters(f.ClusterGroups, found.Clusters...), found.Message)
 	}
 	cli.PrintGroupHint(w, f.ClusterGroups)
 	if f.LeftOut > 0 {

@@ -87,7 +87,8 @@ func newSetWait(conn *cli.Connection) *cobra.Command {
 				return nil
 			}
 
-			_ = cli.PrintValue(cmd.ErrOrStderr(), cli.FormatTable, nil, func(w io.Writer) { writeSetStatus(w, set) }) // the error that follows matters more
+			// The error that follows matters more.
+			_ = cli.PrintValue(cmd.ErrOrStderr(), cli.FormatTable, nil, func(w io.Writer) { writeSetStatus(w, set) })
 			if mayBecomeReady(set.State) {
 				return fmt.Errorf("set %s is not ready after %s: %s", set.Name, limit, cli.Printable(set.Message))
 			}
@@ -127,7 +128,8 @@ func printSetCaveats(stderr io.Writer, set response.ApplySet) {
 	case counts.Total == 0:
 		fmt.Fprintln(stderr, set.Message)
 	case counts.Offline > 0:
-		fmt.Fprintf(stderr, "warning: skipped offline clusters (%d of %d); run `meshwright status set %s` for details\n", counts.Offline, counts.Total, set.Name)
+		fmt.Fprintf(stderr, "warning: skipped offline clusters (%d of %d); run `meshwright status set %s` for details\n",
+			counts.Offline, counts.Total, set.Name)
 	}
 	if set.Health == response.StateDegraded {
 		fmt.Fprintln(stderr, "warning: "+cli.Printable(set.Message))
@@ -158,13 +160,14 @@ func writeSetStatus(w io.Writer, s response.ApplySet) {
 	writeFirstRows(w, []any{"PENDING DELETION"}, len(s.PendingDeletions), s.PendingDeletions, func(p intent.Path) []any {
 		return []any{p}
 	})
-	writeFirstRows(w, []any{"NEEDS ATTENTION", "SYNC", "HEALTH", "DOCUMENT", "MESSAGE"}, s.Clusters.NeedsAttention, s.Attention, func(c response.SetCluster) []any {
-		name := intent.FormatClusters(c.Cluster)
-		if c.IsOffline && c.Sync.State != response.StateOffline {
-			name += " (offline)"
-		}
-		return []any{name, c.Sync.Label(), c.Health.State, c.Document, cli.ConditionMessage(c.Sync, c.Health)}
-	})
+	writeFirstRows(w, []any{"NEEDS ATTENTION", "SYNC", "HEALTH", "DOCUMENT", "MESSAGE"}, s.Clusters.NeedsAttention, s.Attention,
+		func(c response.SetCluster) []any {
+			name := intent.FormatClusters(c.Cluster)
+			if c.IsOffline && c.Sync.State != response.StateOffline {
+				name += " (offline)"
+			}
+			return []any{name, c.Sync.Label(), c.Health.State, c.Document, cli.ConditionMessage(c.Sync, c.Health)}
+		})
 }
 
 // maxSetRows limits each table in an apply set's status, so that the status fits on one screen.

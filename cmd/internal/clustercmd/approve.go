@@ -59,7 +59,8 @@ func newApprove(conn *cli.Connection) *cobra.Command {
 	}
 	cmd.Flags().StringVarP(&a.file, "filename", "f", "", "The `file` that lists the expected agents, or - for standard input.")
 	cli.AddOutputFlag(cmd, &a.format, "The output format for -f. Only yaml and json list every agent.")
-	cmd.Flags().BoolVar(&a.replace, "replace", false, "Replace a connected agent, or let an agent with a shared token use the name of a registered cluster. The cluster record is kept.")
+	cmd.Flags().BoolVar(&a.replace, "replace", false,
+		"Replace a connected agent, or let an agent with a shared token use the name of a registered cluster. The cluster record is kept.")
 	cli.AddConfirmFlag(cmd.Flags(), &a.confirm)
 	return cli.TakeCluster(conn, cmd)
 }
@@ -123,7 +124,8 @@ func readExpectedAgents(file string, stdin io.Reader) (agents []response.Expecte
 			continue
 		}
 		cluster, err := cli.ParseCluster(fields[0])
-		if err != nil || len(fields) != 2 || !access.IsFingerprint(fields[1]) { // the line is not quoted, because the wrong file may contain a token
+		// The line is not quoted, because the wrong file may contain a token.
+		if err != nil || len(fields) != 2 || !access.IsFingerprint(fields[1]) {
 			return nil, fmt.Errorf("%s:%d: expected a cluster's name and the 32 hexadecimal digits of its agent's key", file, i+1)
 		}
 		agents = append(agents, response.ExpectedAgent{Cluster: cluster.ClusterName(), Key: fields[1]})

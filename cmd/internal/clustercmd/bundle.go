@@ -104,10 +104,13 @@ func newBundle(conn *cli.Connection) *cobra.Command {
 	}
 	cli.AddOutputFlag(cmd, &f, "The output format.")
 	cmd.Flags().StringVarP(&project, "project", "p", "", "Print only this `project`'s objects, without Secrets. Use * for all projects.")
-	cmd.Flags().StringVar(&kinds, "kinds", "", "Print only objects of these `kinds`, such as ServiceEntry. Prefix a kind with a minus sign to exclude it, as in -Namespace.")
-	cmd.Flags().Uint64Var(&revision, "revision", 0, "Print the bundle as it was at this store `revision`. Secrets that the cluster no longer receives are omitted.")
+	cmd.Flags().StringVar(&kinds, "kinds", "",
+		"Print only objects of these `kinds`, such as ServiceEntry. Prefix a kind with a minus sign to exclude it, as in -Namespace.")
+	cmd.Flags().Uint64Var(&revision, "revision", 0,
+		"Print the bundle as it was at this store `revision`. Secrets that the cluster no longer receives are omitted.")
 	cmd.Flags().StringVar(&out, "out", "", "Write the objects to files in this `directory`, with a kustomization.yaml.")
-	cmd.Flags().StringVar(&verifyKey, "verify-key", "", "PEM `file` with the hub's public signing key. A bundle without a valid signature is rejected.")
+	cmd.Flags().StringVar(&verifyKey, "verify-key", "",
+		"PEM `file` with the hub's public signing key. A bundle without a valid signature is rejected.")
 	cmd.Flags().StringVar(&signature, "signature", "", "Write the bundle's 64-byte signature to this `file`.")
 	cmd.AddCommand(newInstall(conn), newBundleRevisions(conn), newBundleVerify())
 	return cli.TakeCluster(conn, cmd)
@@ -115,7 +118,13 @@ func newBundle(conn *cli.Connection) *cobra.Command {
 
 // readSigned fetches a bundle and its signature, which is nil if the bundle is unsigned. If keyFile is set, it
 // verifies the signature. It prints the hub's warnings to stderr.
-func readSigned(ctx context.Context, c *client.Client, r client.Request, keyFile string, stderr io.Writer) (body, signature []byte, err error) {
+func readSigned(
+	ctx context.Context,
+	c *client.Client,
+	r client.Request,
+	keyFile string,
+	stderr io.Writer,
+) (body, signature []byte, err error) {
 	resp, err := c.Send(ctx, r)
 	if err != nil {
 		return nil, nil, err

@@ -25,7 +25,11 @@ const markStart = "# Written by meshwright bundle "
 
 // bundleDirectory returns the [cli.Directory] at path that stores cluster's bundle.
 func bundleDirectory(path, cluster string) cli.Directory {
-	return cli.Directory{Path: path, Mark: markStart + cluster + ", which overwrites changes.\n", Command: "meshwright bundle " + intent.FormatClusters(cluster) + " --out"}
+	return cli.Directory{
+		Path:    path,
+		Mark:    markStart + cluster + ", which overwrites changes.\n",
+		Command: "meshwright bundle " + intent.FormatClusters(cluster) + " --out",
+	}
 }
 
 // exportBundle writes a YAML bundle and its signature, if any, to the directory at path, and prints the

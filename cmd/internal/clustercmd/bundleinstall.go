@@ -82,7 +82,8 @@ func newInstall(conn *cli.Connection) *cobra.Command {
 				source.warn = func(text string) { cli.Warn(cmd.ErrOrStderr(), text) }
 				return o.installOnce(cmd, config)
 			}
-			config.Logger = slog.New(logging.NewJSONHandler(cmd.OutOrStdout(), slog.LevelInfo)).With("component", "installer", "cluster", config.Cluster)
+			config.Logger = slog.New(logging.NewJSONHandler(cmd.OutOrStdout(), slog.LevelInfo)).With("component",
+				"installer", "cluster", config.Cluster)
 			source.warn = func(text string) { config.Logger.Warn("the hub returned a warning", "warning", text) }
 			return o.run(cmd.Context(), config)
 		},
@@ -96,20 +97,30 @@ func newInstall(conn *cli.Connection) *cobra.Command {
 func (o *installOptions) flags() *pflag.FlagSet {
 	flags := pflag.NewFlagSet("install", pflag.ContinueOnError)
 	flags.SortFlags = false
-	flags.StringVar(&o.configuration, "cluster-configuration", "", "YAML `file` with the cluster record. The cluster is registered or updated at startup and whenever the file changes. Omitted fields keep their values. Fields that the role binding does not make writable are ignored. A dry run does not send the record.")
-	flags.StringVar(&o.verifyKey, "verify-key", "", "PEM `file` with the hub's public signing key. Only bundles with a valid signature are installed.")
-	flags.StringVar(&o.kubeconfig, "kubeconfig", "", "The kubeconfig `file` for the Kubernetes API server. Defaults to kubectl's configuration, or to the service account in a pod.")
+	flags.StringVar(&o.configuration, "cluster-configuration", "",
+		"YAML `file` with the cluster record. The cluster is registered or updated at startup and whenever the file changes. Omitted fields keep their values. Fields that the role binding does not make writable are ignored. A dry run does not send the record.")
+	flags.StringVar(&o.verifyKey, "verify-key", "",
+		"PEM `file` with the hub's public signing key. Only bundles with a valid signature are installed.")
+	flags.StringVar(&o.kubeconfig, "kubeconfig", "",
+		"The kubeconfig `file` for the Kubernetes API server. Defaults to kubectl's configuration, or to the service account in a pod.")
 	flags.StringVar(&o.context, "kube-context", "", "The kubeconfig `context` to use.")
 	flags.StringVar(&o.namespace, "namespace", "", "The `namespace` of the ConfigMap "+installer.RecordName+", which lists the installed objects. Defaults to the namespace of the context or the pod.")
-	flags.DurationVar(&o.interval, "interval", installer.DefaultInterval, "How often to reconcile all objects, even if no watch has reported a change.")
-	flags.StringVar(&o.httpAddr, "http-addr", "", "The `address` on which to serve /healthz, /readyz and /metrics. Disabled by default, and ignored with --once or --dry-run.")
-	flags.BoolVar(&o.once, "once", false, "Install the objects once, print the changes, and exit. The exit code is 0 only if all objects are installed.")
+	flags.DurationVar(&o.interval, "interval", installer.DefaultInterval,
+		"How often to reconcile all objects, even if no watch has reported a change.")
+	flags.StringVar(&o.httpAddr, "http-addr", "",
+		"The `address` on which to serve /healthz, /readyz and /metrics. Disabled by default, and ignored with --once or --dry-run.")
+	flags.BoolVar(&o.once, "once", false,
+		"Install the objects once, print the changes, and exit. The exit code is 0 only if all objects are installed.")
 	flags.BoolVar(&o.dryRun, "dry-run", false, "Print the changes without making them. The API server validates each object.")
 	flags.DurationVar(&o.wait, "wait", 0, "With --once, how long to retry while the hub, the API server or a webhook is unreachable.")
-	flags.BoolVar(&o.forceConflicts, "force-conflicts", false, "Overwrite fields that other tools manage, even in objects that the installer did not create.")
-	flags.BoolVar(&o.acceptNewSource, "accept-new-source", false, "Install the bundle even if updates are paused because it comes from a different cluster or store, or from a store that has lost writes.")
-	flags.BoolVar(&o.takeOver, "take-over", false, "With --once or --dry-run, take over the objects of an agent that no longer applies them, or of an installer with a different --namespace.")
-	flags.BoolVar(&o.confirm, "confirm", false, "Send the cluster record even if the change leaves pods without an authorization policy, breaks declared calls, or empties the cluster.")
+	flags.BoolVar(&o.forceConflicts, "force-conflicts", false,
+		"Overwrite fields that other tools manage, even in objects that the installer did not create.")
+	flags.BoolVar(&o.acceptNewSource, "accept-new-source", false,
+		"Install the bundle even if updates are paused because it comes from a different cluster or store, or from a store that has lost writes.")
+	flags.BoolVar(&o.takeOver, "take-over", false,
+		"With --once or --dry-run, take over the objects of an agent that no longer applies them, or of an installer with a different --namespace.")
+	flags.BoolVar(&o.confirm, "confirm", false,
+		"Send the cluster record even if the change leaves pods without an authorization policy, breaks declared calls, or empties the cluster.")
 	cli.AddVariables(flags)
 	return flags
 }
@@ -200,7 +211,11 @@ func (o *installOptions) installOnce(cmd *cobra.Command, config installer.Config
 }
 
 // retryWhileUnavailable calls act until it succeeds, returns a permanent error, or limit has elapsed.
-func retryWhileUnavailable(ctx context.Context, limit time.Duration, act func(context.Context) ([]installer.Result, error)) ([]installer.Result, error) {
+func retryWhileUnavailable(
+	ctx context.Context,
+	limit time.Duration,
+	act func(context.Context) ([]installer.Result, error),
+) ([]installer.Result, error) {
 	end := time.Now().Add(limit)
 	pauses := backoff.New(time.Second/2, time.Minute)
 	for {

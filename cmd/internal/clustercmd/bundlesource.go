@@ -119,7 +119,8 @@ func (s *bundleSource) Fetch(ctx context.Context, etag string) (*installer.Bundl
 		r.Query.Set("watch", "true")
 	}
 	resp, err := s.send(ctx, r)
-	if client.HasStatus(err, http.StatusTooManyRequests) && r.Query.Has("watch") { // the hub has too many open watches, but may still answer a plain request
+	// The hub has too many open watches, but may still answer a plain request.
+	if client.HasStatus(err, http.StatusTooManyRequests) && r.Query.Has("watch") {
 		r.Query.Del("watch")
 		if now, nowErr := s.send(ctx, r); nowErr == nil {
 			resp = now
@@ -213,13 +214,23 @@ const maxReported = 2000
 
 // Report implements [installer.Source].
 func (s *bundleSource) Report(ctx context.Context, b *installer.Bundle, results []installer.Result, repairs []intent.Repair) error {
-	states := map[installer.Effect]string{installer.Failed: "Failed", installer.Pending: "Failed", installer.Deleted: "Deleted", installer.Released: "Deleted"}
+	states := map[installer.Effect]string{
+		installer.Failed:   "Failed",
+		installer.Pending:  "Failed",
+		installer.Deleted:  "Deleted",
+		installer.Released: "Deleted",
+	}
 	objects := []response.ReportedObject{}
 	for _, r := range results {
 		objects = append(objects, response.ReportedObject{FailedObject: r.Object(), State: cmp.Or(states[r.Effect], "Applied")})
 	}
 	slices.SortStableFunc(objects, func(a, b response.ReportedObject) int { return strings.Compare(b.State, a.State) })
-	body, err := json.Marshal(response.BundleReport{Revision: b.Position.Revision, Hash: b.ETag, Objects: objects[:min(len(objects), maxReported)], Repairs: repairs})
+	body, err := json.Marshal(response.BundleReport{
+		Revision: b.Position.Revision,
+		Hash:     b.ETag,
+		Objects:  objects[:min(len(objects), maxReported)],
+		Repairs:  repairs,
+	})
 	if err != nil {
 		return err
 	}

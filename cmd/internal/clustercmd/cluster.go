@@ -22,7 +22,8 @@ func newCluster(conn *cli.Connection, list *cobra.Command) *cobra.Command {
 		Args:    cobra.NoArgs,
 		RunE:    cli.ShowHelp,
 	}
-	cmd.AddCommand(list, newAdd(conn), newValues(conn), newGateways(conn), newTokens(conn), newRequests(conn), newApprove(conn), newDeny(conn),
+	cmd.AddCommand(list, newAdd(conn), newValues(conn), newGateways(conn), newTokens(conn), newRequests(conn), newApprove(conn),
+		newDeny(conn),
 		newImport(conn), newAnalyze(conn), newQuarantine(conn), newRetire(conn), newRelease(conn), newResume(conn))
 	cli.Group(cmd, "Add clusters:", "list", "add", "values", "gateways")
 	cli.Group(cmd, "Admit agents:", "tokens", "requests", "approve", "deny")

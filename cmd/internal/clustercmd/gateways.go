@@ -59,7 +59,8 @@ func newGateways(conn *cli.Connection) *cobra.Command {
 	}
 	cli.AddOutputFlag(cmd, &f, "The output format. Only yaml and json list every gateway.")
 	cmd.Flags().BoolVar(&printsDocuments, "documents", false, "Print the changed cluster records as documents.")
-	cmd.Flags().BoolVar(&replace, "replace", false, "With --documents, also replace the named clusters' recorded addresses if they differ. This breaks the calls to a gateway that is behind NAT or a tunnel.")
+	cmd.Flags().BoolVar(&replace, "replace", false,
+		"With --documents, also replace the named clusters' recorded addresses if they differ. This breaks the calls to a gateway that is behind NAT or a tunnel.")
 	return cli.TakeCluster(conn, cmd)
 }
 
@@ -72,7 +73,8 @@ func gatewaysOf(gateways []response.GatewayAddresses, args []string) ([]response
 			return nil, err
 		}
 		if !slices.ContainsFunc(gateways, func(g response.GatewayAddresses) bool { return g.Cluster == cluster.ClusterName() }) {
-			return nil, fmt.Errorf("no gateway found for cluster %s: check that the cluster is in service, and that its record has an east-west or ingress gateway", cluster.ShortClusterName())
+			return nil, fmt.Errorf("no gateway found for cluster %s: check that the cluster is in service, and that its record has an east-west or ingress gateway",
+				cluster.ShortClusterName())
 		}
 		isNamed[cluster.ClusterName()] = true
 	}
@@ -112,7 +114,8 @@ func writeGateways(w io.Writer, gateways []response.GatewayAddresses, listsAll b
 	if len(listed) > 0 {
 		cli.WriteRow(w, "CLUSTER", "GATEWAY", "RECORDED", "REPORTED", "STATE")
 		for _, g := range listed {
-			cli.WriteRow(w, intent.FormatClusters(g.Cluster), g.Gateway, strings.Join(g.Recorded, ","), strings.Join(g.Reported, ","), describeAddressState(g))
+			cli.WriteRow(w, intent.FormatClusters(g.Cluster), g.Gateway, strings.Join(g.Recorded, ","),
+				strings.Join(g.Reported, ","), describeAddressState(g))
 		}
 		fmt.Fprintln(w)
 	}

@@ -158,7 +158,9 @@ func (i *importCommand) store(ctx context.Context, items []*importer.Item) error
 			return err
 		}
 
-		result, err := i.client.Apply(ctx, []document.File{{Data: text}}, client.ApplyOptions{WriteOptions: client.WriteOptions{DryRun: i.dryRun, Confirm: i.confirm}})
+		result, err := i.client.Apply(ctx, []document.File{{Data: text}}, client.ApplyOptions{
+			WriteOptions: client.WriteOptions{DryRun: i.dryRun, Confirm: i.confirm},
+		})
 		if markRejected(items, err) {
 			items = slices.DeleteFunc(items, func(item *importer.Item) bool { return item.Decision == importer.Refuse })
 			continue

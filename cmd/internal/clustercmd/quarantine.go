@@ -66,7 +66,8 @@ func newQuarantine(conn *cli.Connection) *cobra.Command {
 func writeQuarantine(w io.Writer, q response.Quarantine) {
 	fmt.Fprintf(w, "%s has been quarantined since %s.\n", intent.FormatClusters(q.Cluster), cli.FormatTime(q.Since))
 	if len(q.Unacknowledged) > 0 {
-		fmt.Fprintf(w, "Not yet acknowledged by %s. Run this command again to check.\n", response.DescribeClusters(q.ClusterGroups, q.Unacknowledged...))
+		fmt.Fprintf(w, "Not yet acknowledged by %s. Run this command again to check.\n",
+			response.DescribeClusters(q.ClusterGroups, q.Unacknowledged...))
 		cli.PrintGroupHint(w, q.ClusterGroups)
 	} else {
 		fmt.Fprintln(w, "Every cluster that must enforce the quarantine has acknowledged it.")
@@ -136,12 +137,14 @@ func newRelease(conn *cli.Connection) *cobra.Command {
 			cli.PrintWarnings(cmd.ErrOrStderr(), done.Warnings)
 			next := "Its old certificates remain revoked. Approve its agent, or give the agent a new join token."
 			if done.NewTrustDomain != "" {
-				next = "Its new trust domain is " + done.NewTrustDomain + ". Run `meshwright cluster add " + intent.FormatClusters(done.Cluster) + "` for the new machine."
+				next = "Its new trust domain is " + done.NewTrustDomain + ". Run `meshwright cluster add " +
+					intent.FormatClusters(done.Cluster) + "` for the new machine."
 			}
 			_, err = fmt.Fprintf(cmd.OutOrStdout(), "%s is released. %s\n", intent.FormatClusters(done.Cluster), next)
 			return err
 		},
 	}
-	cmd.Flags().BoolVar(&needsNewTrustDomain, "new-trust-domain", false, "Assign a new trust domain to the cluster. Calls from the old trust domain are still refused.")
+	cmd.Flags().BoolVar(&needsNewTrustDomain, "new-trust-domain", false,
+		"Assign a new trust domain to the cluster. Calls from the old trust domain are still refused.")
 	return cli.TakeCluster(conn, cmd)
 }

@@ -60,7 +60,8 @@ func newResume(conn *cli.Connection) *cobra.Command {
 		}),
 	}
 	cmd.Flags().BoolVar(&choice.OnlyPaused, "paused", false, "Select the clusters whose agents have reported a paused update.")
-	cmd.Flags().StringVarP(&choice.Selector, "selector", "l", "", "Select the clusters whose labels match this `selector`, including disconnected clusters.")
+	cmd.Flags().StringVarP(&choice.Selector, "selector", "l", "",
+		"Select the clusters whose labels match this `selector`, including disconnected clusters.")
 	cmd.Flags().BoolVar(&choice.Confirm, "confirm", false, "Accept even if that admits callers that the clusters now refuse.")
 	cmd.Flags().StringSliceVar(&choice.Readmit, "readmit", nil, "Admit these trust `domains` although they were quarantined.")
 	return cli.TakeCluster(conn, cmd)

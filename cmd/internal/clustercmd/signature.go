@@ -50,7 +50,8 @@ func verifyDelivery(keyFile, cluster string, resp *http.Response, body []byte) e
 	text := access.DeliveryText(cluster, h.Get("Meshwright-Position"), h.Get("Meshwright-Revision"), h.Get("Meshwright-Signature"))
 	signature, err := base64.StdEncoding.DecodeString(h.Get("Meshwright-Delivery-Signature"))
 	if err != nil || !ed25519.Verify(key, text, signature) {
-		return fmt.Errorf("the bundle was not signed for cluster %s at revision %s; it belongs to another cluster or an earlier revision", cluster, h.Get("Meshwright-Revision"))
+		return fmt.Errorf("the bundle was not signed for cluster %s at revision %s; it belongs to another cluster or an earlier revision",
+			cluster, h.Get("Meshwright-Revision"))
 	}
 	return nil
 }

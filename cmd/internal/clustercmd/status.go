@@ -132,7 +132,8 @@ func writeFleetStatus(w io.Writer, s *response.FleetStatus, f cli.Format) {
 		if listed.Lag.AcknowledgedRevision > 0 {
 			revision = listed.Lag.AcknowledgedRevision
 		}
-		cli.WriteRow(w, response.DescribeClusters(s.ClusterGroups, listed.Cluster), listed.Sync.Label(), listed.Health.State, revision, cli.ConditionMessage(listed.Sync, listed.Health))
+		cli.WriteRow(w, response.DescribeClusters(s.ClusterGroups, listed.Cluster), listed.Sync.Label(), listed.Health.State,
+			revision, cli.ConditionMessage(listed.Sync, listed.Health))
 		more -= len(response.ExpandClusters([]string{listed.Cluster}, s.ClusterGroups))
 	}
 	if len(rows) < len(s.NeedsAttention) {
@@ -171,7 +172,8 @@ func writeActiveRollouts(w io.Writer, all []response.Rollout, f cli.Format) {
 		if r.NeedsAttention {
 			phase += " (needs attention)"
 		}
-		cli.WriteRow(w, r.Name, phase, fmt.Sprintf("%d/%d", r.Reached, len(r.Steps)), cmp.Or(r.Reason, r.ChangeMessage, r.Strategy.Description))
+		cli.WriteRow(w, r.Name, phase, fmt.Sprintf("%d/%d", r.Reached, len(r.Steps)),
+			cmp.Or(r.Reason, r.ChangeMessage, r.Strategy.Description))
 	}
 	if all[0].NeedsAttention {
 		const advice = "A paused rollout keeps its change in effect. To decide whether to abort or resume it, run: meshwright rollout status"
@@ -304,7 +306,8 @@ func writeClusterStatus(w io.Writer, s *response.ClusterStatus, f cli.Format) {
 		has = s.Lag.AcknowledgedRevision
 	}
 	cli.WriteRow(w, "CLUSTER", "SYNC", "HEALTH", "HAS REVISION", "NEEDS", "DELIVERY", "MESSAGE")
-	cli.WriteRow(w, intent.FormatClusters(s.Cluster), s.Sync.Label(), s.Health.State, has, s.Revision, s.Delivery, cli.ConditionMessage(s.Sync, s.Health))
+	cli.WriteRow(w, intent.FormatClusters(s.Cluster), s.Sync.Label(), s.Health.State, has, s.Revision, s.Delivery,
+		cli.ConditionMessage(s.Sync, s.Health))
 	if s.Connectivity == response.Disconnected && !s.Since.IsZero() {
 		fmt.Fprintf(w, "\nThe cluster has been disconnected since %s.\n", cli.FormatTime(s.Since))
 	}
@@ -399,14 +402,17 @@ func writeDeliveries(w io.Writer, s *response.IntentStatus, f cli.Format) {
 	}
 	rows := s.Clusters
 	if f != cli.FormatWide && len(rows) > maxClusterRows {
-		rows = slices.SortedStableFunc(slices.Values(rows), func(a, b response.IntentDelivery) int { return urgency(b) - urgency(a) })[:maxClusterRows]
+		rows = slices.SortedStableFunc(slices.Values(rows),
+			func(a, b response.IntentDelivery) int { return urgency(b) - urgency(a) })[:maxClusterRows]
 	}
 	cli.WriteRow(w, "CLUSTER", "SYNC", "HEALTH", "OBJECTS", "MESSAGE")
 	for _, c := range rows {
-		cli.WriteRow(w, response.DescribeClusters(s.ClusterGroups, c.Cluster), c.Sync.Label(), c.Health.State, len(c.Objects)+len(c.StillInEffect), cli.ConditionMessage(c.Sync, c.Health))
+		cli.WriteRow(w, response.DescribeClusters(s.ClusterGroups, c.Cluster), c.Sync.Label(), c.Health.State,
+			len(c.Objects)+len(c.StillInEffect), cli.ConditionMessage(c.Sync, c.Health))
 	}
 	if len(rows) < len(s.Clusters) {
-		fmt.Fprintf(w, "and %d more rows; to list them, run `meshwright status %s -o wide`\n", len(s.Clusters)-len(rows), document.Name(s.Path))
+		fmt.Fprintf(w, "and %d more rows; to list them, run `meshwright status %s -o wide`\n",
+			len(s.Clusters)-len(rows), document.Name(s.Path))
 	}
 	for _, c := range s.Clusters {
 		if len(c.Findings) > 0 {

@@ -33,7 +33,8 @@ func newTokens(conn *cli.Connection) *cobra.Command {
 			return cli.PrintValue(cmd.OutOrStdout(), f, tokens, func(w io.Writer) {
 				cli.WriteRow(w, "ID", "PROVIDER", "LABELS", "REGION", "ZONE", "TRUST DOMAIN SUFFIX", "EXPIRES")
 				for _, t := range tokens {
-					cli.WriteRow(w, t.ID, t.Provider, labels.Set(t.Labels), t.Region, t.Zone, t.TrustDomainSuffix, cli.FormatTime(t.ExpiresAt))
+					cli.WriteRow(w, t.ID, t.Provider, labels.Set(t.Labels), t.Region, t.Zone, t.TrustDomainSuffix,
+						cli.FormatTime(t.ExpiresAt))
 				}
 			})
 		}),

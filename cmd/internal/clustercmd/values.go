@@ -77,7 +77,8 @@ func newValues(conn *cli.Connection) *cobra.Command {
 	cmd.Flags().StringVar(&gateway, "gateway", "", "Print the values for the gateway with this `name` in the cluster record.")
 	cmd.Flags().StringVar(&source.address, "config-source", "", "The `HOST:PORT` at which istiod reaches the agent or the hub. "+
 		"Defaults to the first host in the cluster record's authorities, with port 15010, or 15012 for TLS.")
-	cmd.Flags().StringVar(&source.caFile, "config-source-ca", "", "PEM `file` with the CA that issued the agent's or the hub's certificate. If set, istiod uses TLS.")
+	cmd.Flags().StringVar(&source.caFile, "config-source-ca", "",
+		"PEM `file` with the CA that issued the agent's or the hub's certificate. If set, istiod uses TLS.")
 	return cli.TakeCluster(conn, cmd)
 }
 

@@ -32,14 +32,16 @@ func istiodWarnings(record *v1.ClusterSpec, source configSource, hasAgent bool) 
 	host, _, _ := net.SplitHostPort(source.address) // istiodValues has validated the address
 	host = field.NormalizeAuthority(host)
 	if record.ReportsFailedCalls() && record.FailedCallsAddress == "" && !isDefaultAgent(record, host) {
-		warnings = append(warnings, "proxies will report failed calls to the Service agent in istio-system, which is not the configuration source; "+
-			"if the agent has another address, set failedCallsAddress in the cluster record")
+		warnings = append(warnings,
+			"proxies will report failed calls to the Service agent in istio-system, which is not the configuration source; "+
+				"if the agent has another address, set failedCallsAddress in the cluster record")
 	}
 	switch {
 	case source.address == "" || slices.Contains(record.Authorities, host):
 		return append(warnings, directIstiodWarnings(record, source, hasAgent)...)
 	case !hasAgent && !isClusterLocal(host):
-		return append(warnings, fmt.Sprintf("if %s is the hub, it will refuse istiod, because the name is not among the cluster record's authorities; add the name there", host))
+		return append(warnings, fmt.Sprintf("if %s is the hub, it will refuse istiod, because the name is not among the cluster record's authorities; add the name there",
+			host))
 	}
 	return warnings
 }
@@ -53,10 +55,12 @@ func directIstiodWarnings(record *v1.ClusterSpec, source configSource, hasAgent 
 		warnings = append(warnings, "istiod will connect without TLS; specify --config-source-ca unless you trust the network")
 	}
 	if !record.AllowUnauthenticated {
-		warnings = append(warnings, "a hub that requires credentials will refuse istiod; set allowUnauthenticated in the cluster record, or specify an agent with --config-source")
+		warnings = append(warnings,
+			"a hub that requires credentials will refuse istiod; set allowUnauthenticated in the cluster record, or specify an agent with --config-source")
 	}
 	if record.MeshCA == v1.CAFromHub {
-		warnings = append(warnings, `istiod will not receive a mesh CA, because only an agent can obtain one from the hub; set "meshCA: cluster" in the cluster record, or specify an agent with --config-source`)
+		warnings = append(warnings,
+			`istiod will not receive a mesh CA, because only an agent can obtain one from the hub; set "meshCA: cluster" in the cluster record, or specify an agent with --config-source`)
 	}
 	if record.Delivery == v1.DeliverBoth && !record.DataPlane.HasZtunnel() { // ambient pods need the copies
 		warnings = append(warnings, "the cluster's bundle duplicates the objects that istiod receives from the hub, "+

@@ -86,7 +86,13 @@ func newWait(conn *cli.Connection) *cobra.Command {
 			}
 			ctx, cancel := context.WithTimeout(cmd.Context(), limit)
 			defer cancel()
-			w := waiter{client: c, path: path, condition: response.WaitCondition(condition), skipOffline: skipOffline, stderr: cmd.ErrOrStderr()}
+			w := waiter{
+				client:      c,
+				path:        path,
+				condition:   response.WaitCondition(condition),
+				skipOffline: skipOffline,
+				stderr:      cmd.ErrOrStderr(),
+			}
 			if condition == "deleted" {
 				w.condition = response.WaitInSync
 				w.forDeletion = true
@@ -97,7 +103,8 @@ func newWait(conn *cli.Connection) *cobra.Command {
 				err = waitUntilDeleted(ctx, c, path)
 			}
 			if errors.Is(ctx.Err(), context.DeadlineExceeded) && err != nil {
-				return fmt.Errorf("%s is not %s after %s%s", document.Name(path), strings.ReplaceAll(condition, "-", " "), limit, w.explainTimeout(cmd.Context()))
+				return fmt.Errorf("%s is not %s after %s%s", document.Name(path), strings.ReplaceAll(condition, "-", " "), limit,
+					w.explainTimeout(cmd.Context()))
 			}
 			if err == nil {
 				fmt.Fprintf(cmd.OutOrStdout(), "%-9s %s\n", condition, document.Name(path))
@@ -225,7 +232,8 @@ func (w *waiter) explainTimeout(ctx context.Context) string {
 }
 
 func printStatus(w io.Writer, status *response.IntentStatus) {
-	_ = cli.PrintValue(w, cli.FormatTable, nil, func(w io.Writer) { writeIntentStatus(w, status, cli.FormatTable) }) // the error that follows matters more
+	// The error that follows matters more.
+	_ = cli.PrintValue(w, cli.FormatTable, nil, func(w io.Writer) { writeIntentStatus(w, status, cli.FormatTable) })
 }
 
 // waitUntilDeleted waits until the object at path is deleted from the store. It is for objects that are not
@@ -253,7 +261,12 @@ func waitUntilDeleted(ctx context.Context, c *client.Client, path intent.Path) e
 // waitForDeleteEvent watches the changes after revision since, until an object at or below path is deleted or
 // the stream ends.
 func waitForDeleteEvent(ctx context.Context, c *client.Client, path intent.Path, since intent.Revision) error {
-	events, err := c.Send(ctx, client.Request{Method: http.MethodGet, Path: "/v2/watch", Query: url.Values{"sinceRevision": {since.String()}}, Accept: "text/event-stream"})
+	events, err := c.Send(ctx, client.Request{
+		Method: http.MethodGet,
+		Path:   "/v2/watch",
+		Query:  url.Values{"sinceRevision": {since.String()}},
+		Accept: "text/event-stream",
+	})
 	if err != nil {
 		return err
 	}

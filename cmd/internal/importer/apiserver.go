@@ -86,7 +86,9 @@ func routeParents(objects []unstructured.Unstructured) map[objectKey]bool {
 				}
 				return fallback
 			}
-			parents[objectKey{get("group", resource.GatewayAPI), get("kind", "Gateway"), get("namespace", o.GetNamespace()), get("name", "")}] = true
+			parents[objectKey{
+				get("group", resource.GatewayAPI), get("kind", "Gateway"), get("namespace", o.GetNamespace()), get("name", ""),
+			}] = true
 		}
 	}
 	return parents

@@ -69,7 +69,8 @@ func (c *Cluster) findMissingHosts(objects []unstructured.Unstructured) map[obje
 	var known []resource.Config
 	add := func(manifests []unstructured.Unstructured) {
 		for i := range manifests {
-			if o, err := resource.ParseManifest(manifests[i].Object); err == nil && o != nil { // the hub reports the errors in objects that don't parse
+			// The hub reports the errors in objects that don't parse.
+			if o, err := resource.ParseManifest(manifests[i].Object); err == nil && o != nil {
 				known = append(known, *o)
 			}
 		}

@@ -161,7 +161,8 @@ func (c *Cluster) plan(o, delivered *unstructured.Unstructured) Item {
 	default:
 		item.Decision = Refuse
 		item.Intent = ""
-		item.Reason = fmt.Sprintf("the cluster already receives a different object with this name from %s: delete or rename one of them", document.Name(origin))
+		item.Reason = fmt.Sprintf("the cluster already receives a different object with this name from %s: delete or rename one of them",
+			document.Name(origin))
 	}
 	return item
 }
@@ -275,7 +276,12 @@ func (c *Cluster) ResourceSpec(item Item) intent.IstioResourceSpec {
 		Clusters: intent.ClusterSelector{Clusters: []intent.ClusterRef{{ClusterProvider: c.Path.Segment(2), Cluster: c.Path.Name()}}},
 		Resource: v1.KubernetesObject{
 			APIVersion: o.GetAPIVersion(), Kind: o.GetKind(), Spec: specOf(o),
-			Metadata: v1.KubernetesMetadata{Name: o.GetName(), Namespace: o.GetNamespace(), Labels: o.GetLabels(), Annotations: annotations},
+			Metadata: v1.KubernetesMetadata{
+				Name:        o.GetName(),
+				Namespace:   o.GetNamespace(),
+				Labels:      o.GetLabels(),
+				Annotations: annotations,
+			},
 		},
 	}
 }

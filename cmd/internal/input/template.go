@@ -38,7 +38,8 @@ func executeTemplates(files []document.File, valuesFile string) ([]document.File
 		}
 		for line := range strings.Lines(text.String()) {
 			if strings.Contains(line, missingValue) && !strings.HasPrefix(strings.TrimSpace(line), "#") {
-				return nil, fmt.Errorf("%s: %s does not define a value that is used in the line %q", f.Name, valuesFile, strings.TrimSpace(line))
+				return nil, fmt.Errorf("%s: %s does not define a value that is used in the line %q",
+					f.Name, valuesFile, strings.TrimSpace(line))
 			}
 		}
 		out[i] = document.File{Name: f.Name, Data: text.Bytes()}

@@ -89,7 +89,8 @@ func newApply(conn *cli.Connection) *cobra.Command {
 	addWriteFlags(cmd, &a.WriteOptions, &format, formatMarkdown)
 	cmd.Flags().DurationVar(&a.maxWait, "max-wait", 0, "How long to wait if a rollout is changing the same groups. Requires --set.")
 	cli.AddConfirmFlag(cmd.Flags(), &a.Confirm)
-	addListFileFlag(cmd, &a.Confirmations, "confirm-file", "A `file` in which each line confirms one change, for use in a pipeline. A dry run prints the line to add.")
+	addListFileFlag(cmd, &a.Confirmations, "confirm-file",
+		"A `file` in which each line confirms one change, for use in a pipeline. A dry run prints the line to add.")
 	return conn.AddTo(cmd)
 }
 
@@ -122,7 +123,8 @@ func (a *applier) send(cmd *cobra.Command, conn *cli.Connection) (result client.
 		return result, err
 	}
 	if a.Prune && len(omissions) > 0 {
-		return result, cli.Usagef("cannot prune, because %s was skipped and may describe objects: %s", omissions[0].Path, omissions[0].Reason)
+		return result, cli.Usagef("cannot prune, because %s was skipped and may describe objects: %s",
+			omissions[0].Path, omissions[0].Reason)
 	}
 	if err := openKeys(files, a.identity); err != nil {
 		return result, cli.Usagef("%w", err)

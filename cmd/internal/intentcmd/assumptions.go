@@ -49,8 +49,14 @@ type assumptions struct {
 // documents could not be parsed, and so might describe any object.
 func assume(docs, refused []parse.Item, isUnread bool) *assumptions {
 	a := &assumptions{
-		present: map[intent.Path]bool{}, refused: map[intent.Path]bool{}, isComplete: map[intent.Kind]bool{}, assumed: map[intent.Path]bool{},
-		apps: map[intent.Path][]string{}, namespaces: map[intent.Path]string{}, selectors: map[string]bool{}, clusters: map[intent.Path]bool{},
+		present:    map[intent.Path]bool{},
+		refused:    map[intent.Path]bool{},
+		isComplete: map[intent.Kind]bool{},
+		assumed:    map[intent.Path]bool{},
+		apps:       map[intent.Path][]string{},
+		namespaces: map[intent.Path]string{},
+		selectors:  map[string]bool{},
+		clusters:   map[intent.Path]bool{},
 	}
 	for _, d := range docs {
 		if !d.IsPart {

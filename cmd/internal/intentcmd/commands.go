@@ -10,5 +10,8 @@ import (
 
 // Commands returns the commands of this package.
 func Commands(conn *cli.Connection) []*cobra.Command {
-	return []*cobra.Command{newInit(conn), newApply(conn), newGet(conn), newDescribe(conn), newEdit(conn), newDelete(conn), newDiff(conn), newWhy(conn), newGraph(conn), newValidate(), newExplain(), newExport(conn), newHistory(conn), newRollback(conn), newRollout(conn)}
+	return []*cobra.Command{
+		newInit(conn), newApply(conn), newGet(conn), newDescribe(conn), newEdit(conn), newDelete(conn), newDiff(conn),
+		newWhy(conn), newGraph(conn), newValidate(), newExplain(), newExport(conn), newHistory(conn), newRollback(conn), newRollout(conn),
+	}
 }

@@ -61,7 +61,8 @@ func newDiff(conn *cli.Connection) *cobra.Command {
 		},
 	}
 	a.addTo(cmd)
-	cli.AddFormatFlag(cmd, &format, "The output format: a unified diff, or Markdown for a pull request comment.", formatPatch, formatMarkdown)
+	cli.AddFormatFlag(cmd, &format, "The output format: a unified diff, or Markdown for a pull request comment.",
+		formatPatch, formatMarkdown)
 	cmd.Flags().StringVar(&m.from, "from", "", "The `moment` (revision or time) to compare from.")
 	cmd.Flags().StringVar(&m.to, "to", "", "With --from, the `moment` (revision or time) to compare to. Defaults to now.")
 	cli.AddClusterFlag(cmd, conn, &m.cluster, "With --from, show calls and objects only for the cluster with this `name`.")

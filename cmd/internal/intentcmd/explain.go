@@ -158,7 +158,8 @@ func findField(text string) (schemaField, error) {
 		case len(known) == 0:
 			return schemaField{}, fmt.Errorf("%s has no fields", parent)
 		case !slices.Contains(known, name):
-			return schemaField{}, fmt.Errorf("%s has no field %q%s", parent, name, suggest(name, known, ": its fields are "+strings.Join(known, ", ")))
+			return schemaField{}, fmt.Errorf("%s has no field %q%s", parent, name,
+				suggest(name, known, ": its fields are "+strings.Join(known, ", ")))
 		}
 		schema = elementOf(schema).Properties[name]
 	}

@@ -72,8 +72,10 @@ func newExport(conn *cli.Connection) *cobra.Command {
 			return err
 		},
 	}
-	cmd.Flags().StringVarP(&options.Selector, "selector", "l", "", "Export only the objects with these `labels` (key=value,...), and the objects that they contain.")
-	cmd.Flags().StringVar(&directory, "out", "", "Write one file per group to this `directory`, for example in a Git repository. Later runs rewrite only the files that changed.")
+	cmd.Flags().StringVarP(&options.Selector, "selector", "l", "",
+		"Export only the objects with these `labels` (key=value,...), and the objects that they contain.")
+	cmd.Flags().StringVar(&directory, "out", "",
+		"Write one file per group to this `directory`, for example in a Git repository. Later runs rewrite only the files that changed.")
 	cmd.Flags().StringVar(&options.SealTo, "seal-to", "", "The age `recipient` to encrypt private keys for. Requires the admin role.")
 	return resolver.AddTo(cmd)
 }

@@ -151,7 +151,8 @@ func (g *getter) list(cmd *cobra.Command, c *client.Client, noun document.Noun) 
 	case noun.Kind == intent.KindRollout:
 		return g.printRollouts(cmd, c, nil)
 	case !slices.Contains(intent.Kinds, noun.Kind):
-		return cli.Usagef("get cannot list %s; run `meshwright get` for the supported kinds, or `meshwright cluster --help` for the commands that manage agents and tokens", noun.Plural)
+		return cli.Usagef("get cannot list %s; run `meshwright get` for the supported kinds, or `meshwright cluster --help` for the commands that manage agents and tokens",
+			noun.Plural)
 	case g.format.isDocument():
 		return g.listDocuments(cmd, c, noun)
 	}
@@ -301,7 +302,8 @@ func (g *getter) printRollouts(cmd *cobra.Command, c *client.Client, paths []int
 	case g.format.isDocument():
 		return cli.PrintValue(cmd.OutOrStdout(), g.format.Format, all, nil)
 	case len(all) == 0:
-		fmt.Fprintln(cmd.ErrOrStderr(), "Found no rollouts that you have permission to read. To learn how to start one, run `meshwright rollout --help`.")
+		fmt.Fprintln(cmd.ErrOrStderr(),
+			"Found no rollouts that you have permission to read. To learn how to start one, run `meshwright rollout --help`.")
 		return nil
 	case g.format.Format == formatName:
 		for _, r := range all {

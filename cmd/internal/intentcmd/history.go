@@ -77,7 +77,8 @@ func newHistory(conn *cli.Connection) *cobra.Command {
 	cli.AddLimitFlag(cmd, &limit)
 	cmd.Flags().StringVar(&by, "by", "", "Print only changes by this `user`.")
 	cmd.Flags().Uint64Var(&since, "since-revision", 0, "Print only changes after this `revision`.")
-	cmd.Flags().BoolVar(&cascade, "cascade", true, "Include everything in a group or a project. With --cascade=false, print only the changes to its own document.")
+	cmd.Flags().BoolVar(&cascade, "cascade", true,
+		"Include everything in a group or a project. With --cascade=false, print only the changes to its own document.")
 	return resolver.AddTo(cmd)
 }
 

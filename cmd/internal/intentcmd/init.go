@@ -95,7 +95,8 @@ func newInit(conn *cli.Connection) *cobra.Command {
 	}
 	cli.AddInputFlags(cmd, &files)
 	flags := cmd.Flags()
-	flags.StringVarP(&options.Namespace, "namespace", "n", "", "The apps' `namespace`. Objects in other namespaces are ignored. Defaults to the namespace in the manifests.")
+	flags.StringVarP(&options.Namespace, "namespace", "n", "",
+		"The apps' `namespace`. Objects in other namespaces are ignored. Defaults to the namespace in the manifests.")
 	flags.StringVarP(&options.Project, "project", "p", "default", "The `project` to set in the generated documents.")
 	flags.StringVarP(&options.Group, "group", "g", "", "The name of the generated `group`. Defaults to the namespace.")
 	flags.StringSliceVar(&options.Clusters, "cluster", nil, "A `cluster` that runs the apps. Can be repeated.")
@@ -110,7 +111,8 @@ func newInit(conn *cli.Connection) *cobra.Command {
 func writePatch(dir string, files map[string][]byte) error {
 	for name, content := range files {
 		if old, err := os.ReadFile(filepath.Join(dir, name)); err == nil && !bytes.Equal(old, content) {
-			return cli.Usagef("%s already exists: choose another directory for --patch, or delete this one and pass the unpatched manifests", filepath.Join(dir, name))
+			return cli.Usagef("%s already exists: choose another directory for --patch, or delete this one and pass the unpatched manifests",
+				filepath.Join(dir, name))
 		}
 	}
 	for name, content := range files {
@@ -122,7 +124,11 @@ func writePatch(dir string, files map[string][]byte) error {
 }
 
 func readAuditedCalls(ctx context.Context, conn *cli.Connection, project, group string) (response.AuditedCalls, error) {
-	path, err := cli.NewResolver(conn, response.WithoutDeleted).Find(ctx, document.Reference{Kind: intent.KindGroup, Name: group, Project: project})
+	path, err := cli.NewResolver(conn, response.WithoutDeleted).Find(ctx, document.Reference{
+		Kind:    intent.KindGroup,
+		Name:    group,
+		Project: project,
+	})
 	if err != nil {
 		return response.AuditedCalls{}, err
 	}

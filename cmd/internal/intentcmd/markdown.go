@@ -108,7 +108,8 @@ func summarizePlan(p *response.Preview) string {
 	summary := fmt.Sprintf("This changes %s, %s and %s.", count(objects, "object"), count(calls, "call"), count(len(clusters), "cluster"))
 	switch {
 	case p.IsIncomplete():
-		summary = fmt.Sprintf("This changes %s. **The plan is incomplete**, because the change is too large to compare all calls and clusters.", count(objects, "object"))
+		summary = fmt.Sprintf("This changes %s. **The plan is incomplete**, because the change is too large to compare all calls and clusters.",
+			count(objects, "object"))
 	case objects+calls+len(clusters) == 0:
 		summary = "Nothing changes."
 	}
@@ -165,7 +166,8 @@ func (s *planSection) format(room int) string {
 	}
 	body := fence + s.language + "\n" + code.String() + fence + "\n"
 	if leftOut > 0 {
-		body += fmt.Sprintf("\n**%s omitted.** To see more, run `meshwright diff` or `meshwright apply --dry-run -o wide`.\n", count(leftOut, "line"))
+		body += fmt.Sprintf("\n**%s omitted.** To see more, run `meshwright diff` or `meshwright apply --dry-run -o wide`.\n",
+			count(leftOut, "line"))
 	}
 	if s.isFolded {
 		return "\n<details><summary>" + s.title + "</summary>\n\n" + body + "\n</details>\n"

@@ -36,7 +36,8 @@ func (m *memoryStore) submit(ctx context.Context, change *intentapi.ChangeSet) (
 	}
 
 	writes := pipeline.Pipeline{Store: m, Now: time.Now}
-	options := pipeline.Options{Consent: pipeline.Consent{ToAll: true}, SkipLint: true} // the validator lints separately, to report file positions
+	// The validator lints separately, to report file positions.
+	options := pipeline.Options{Consent: pipeline.Consent{ToAll: true}, SkipLint: true}
 	result, err = writes.Submit(ctx, pipeline.Caller{Identity: access.Unrestricted}, operations, options)
 	result.Warnings = append(result.Warnings, resolved.Warnings...)
 	return result, resolved.Sources, err

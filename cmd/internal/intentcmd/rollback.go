@@ -39,7 +39,8 @@ func newRollback(conn *cli.Connection) *cobra.Command {
 		Args: cobra.RangeArgs(1, 3),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if lacksMoment(resolver, args) {
-				return cli.Usagef("missing the revision or time to roll back to; run `meshwright history %s` to list the revisions", strings.Join(args, " "))
+				return cli.Usagef("missing the revision or time to roll back to; run `meshwright history %s` to list the revisions",
+					strings.Join(args, " "))
 			}
 			version := args[len(args)-1]
 			path, err := resolver.Resolve(cmd.Context(), args[:len(args)-1])

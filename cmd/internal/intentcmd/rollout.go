@@ -68,7 +68,8 @@ func newRolloutList(conn *cli.Connection) *cobra.Command {
 func writeRollouts(w io.Writer, all []response.Rollout) {
 	cli.WriteRow(w, "NAME", "PHASE", "STEP", "STARTED", "BY", "DESCRIPTION", "MESSAGE")
 	for _, r := range all {
-		cli.WriteRow(w, r.Name, r.Phase, fmt.Sprintf("%d/%d", r.Reached, len(r.Steps)), cli.FormatTime(r.CreatedAt), r.By, r.Strategy.Description, r.ChangeMessage)
+		cli.WriteRow(w, r.Name, r.Phase, fmt.Sprintf("%d/%d", r.Reached, len(r.Steps)), cli.FormatTime(r.CreatedAt), r.By,
+			r.Strategy.Description, r.ChangeMessage)
 	}
 }
 
@@ -92,7 +93,8 @@ func newRolloutStatus(conn *cli.Connection) *cobra.Command {
 			case err != nil, !wait, r.Phase == waves.Succeeded:
 				return err
 			case r.Phase == waves.Paused:
-				return fmt.Errorf("rollout %s is paused: run `meshwright rollout abort %[1]s`, or, if all of its change is good, `meshwright rollout resume %[1]s`", r.Name)
+				return fmt.Errorf("rollout %s is paused: run `meshwright rollout abort %[1]s`, or, if all of its change is good, `meshwright rollout resume %[1]s`",
+					r.Name)
 			case r.Phase.IsFinal():
 				return fmt.Errorf("rollout %s did not succeed", r.Name)
 			}
@@ -151,7 +153,8 @@ func newRolloutAction(conn *cli.Connection, action waves.Action, short string) *
 	}
 	addMessageFlag(cmd, &message)
 	if action == waves.Promote {
-		cmd.Flags().BoolVar(&isFull, "full", false, "Skip all remaining waits, so that all clusters receive the change, or its rollback, at once.")
+		cmd.Flags().BoolVar(&isFull, "full", false,
+			"Skip all remaining waits, so that all clusters receive the change, or its rollback, at once.")
 	}
 	return conn.AddTo(cli.AllowKind(cmd, intent.KindRollout))
 }
@@ -200,7 +203,8 @@ func writeRollout(w io.Writer, r *response.Rollout) {
 		fmt.Fprintf(w, "  %s %s\n", rolloutVerb(c.Method), document.Name(c.Path))
 	}
 	if r.BlocksRepetition {
-		fmt.Fprintf(w, "Each document of this change is rejected until you correct or revert it. To allow it unchanged, run: meshwright rollout forget %s\n", r.Name)
+		fmt.Fprintf(w, "Each document of this change is rejected until you correct or revert it. To allow it unchanged, run: meshwright rollout forget %s\n",
+			r.Name)
 	}
 	cli.PrintWarnings(w, r.Warnings)
 	fmt.Fprintln(w)
@@ -212,7 +216,8 @@ func writeRollout(w io.Writer, r *response.Rollout) {
 		}
 		for _, name := range step.Clusters {
 			c := r.Clusters[name]
-			cli.WriteRow(w, step.Wave, i+1, response.DescribeClusters(r.ClusterGroups, name), gets, c.Sync.Label(), c.Health.State, c.Evidence, cli.ConditionMessage(c.Sync, c.Health))
+			cli.WriteRow(w, step.Wave, i+1, response.DescribeClusters(r.ClusterGroups, name), gets, c.Sync.Label(),
+				c.Health.State, c.Evidence, cli.ConditionMessage(c.Sync, c.Health))
 		}
 	}
 	writeRolloutCalls(w, r)
@@ -239,8 +244,12 @@ func writeRolloutCalls(w io.Writer, r *response.Rollout) {
 		clusters := response.DescribeClusters(r.ClusterGroups, c.Clusters...)
 		cli.WriteRow(w, c.Effect, usual, fmt.Sprint(c.RecentRate, "/h"), cli.FormatTime(c.LastSeen), clusters, c.Message)
 	}
-	silent := slices.DeleteFunc(slices.SortedFunc(maps.Keys(r.Clusters), natural.Compare), func(name string) bool { return r.Clusters[name].ReportsFailedCalls })
+	silent := slices.DeleteFunc(slices.SortedFunc(maps.Keys(r.Clusters), natural.Compare), func(name string) bool {
+		return r.Clusters[name].ReportsFailedCalls
+	})
 	if len(silent) > 0 {
-		writeNotes(w, []string{"Failed calls are unknown without reportFailedCalls and a connected agent: " + cli.DescribeClusters(r.ClusterGroups, silent)})
+		writeNotes(w, []string{
+			"Failed calls are unknown without reportFailedCalls and a connected agent: " + cli.DescribeClusters(r.ClusterGroups, silent),
+		})
 	}
 }

@@ -40,11 +40,13 @@ func readTable(cmd *cobra.Command, c *client.Client, kind intent.Kind, options c
 func readRow(cmd *cobra.Command, c *client.Client, options client.TableOptions) (response.Table, error) {
 	noun := document.NounOf(options.Path.Kind())
 	if !slices.Contains(intent.Kinds, noun.Kind) {
-		return response.Table{}, cli.Usagef("%s does not support kind %s; run `meshwright get` to list the kinds", cmd.Name(), noun.Singular)
+		return response.Table{}, cli.Usagef("%s does not support kind %s; run `meshwright get` to list the kinds",
+			cmd.Name(), noun.Singular)
 	}
 	table, err := readTable(cmd, c, noun.Kind, options)
 	if err == nil && len(table.Rows) == 0 {
-		err = fmt.Errorf("%s not found, or you lack permission to read it\nRun `meshwright get %s` to list the names", document.Name(options.Path), noun.Plural)
+		err = fmt.Errorf("%s not found, or you lack permission to read it\nRun `meshwright get %s` to list the names",
+			document.Name(options.Path), noun.Plural)
 	}
 	return table, err
 }

@@ -60,7 +60,8 @@ func newValidate() *cobra.Command {
 		},
 	}
 	files.addTo(cmd)
-	cmd.Flags().StringArrayVar(&acceptFiles, "accept-file", nil, "A `file` with the NAME and OBJECT of one warning per line. These warnings are not errors, even with --strict.")
+	cmd.Flags().StringArrayVar(&acceptFiles, "accept-file", nil,
+		"A `file` with the NAME and OBJECT of one warning per line. These warnings are not errors, even with --strict.")
 	cmd.Flags().Lookup("strict").Usage = "Treat warnings, such as a misspelled app name, as errors, unless they only say that access is revoked. Reject EMCO documents that would be skipped."
 	return cmd
 }

@@ -80,7 +80,8 @@ func validate(ctx context.Context, files []document.File) (*validationReport, er
 // addDocument validates d's fields in isolation, so that its errors are found even if its parent is rejected.
 func (v *validator) addDocument(d parse.Item) {
 	if d.Object != nil && secrets.HasFingerprint(d.Object) {
-		v.unchecked = append(v.unchecked, fmt.Sprintf("%s: the certificates, because the private key is given as a fingerprint and only the hub has the key", d.Place))
+		v.unchecked = append(v.unchecked, fmt.Sprintf("%s: the certificates, because the private key is given as a fingerprint and only the hub has the key",
+			d.Place))
 		if d.Object = secrets.WithoutCertificates(d.Object, unknown+"secret"); d.Object == nil {
 			return
 		}
@@ -190,7 +191,8 @@ func (v *validator) refuseOrphans(first parse.Item, missing intent.Path) {
 			names = append(names, document.FullName(d.Path))
 		}
 	}
-	message := document.Name(missing) + " is not described in any file" + suggest(document.FullName(missing), names, "; correct the name or add its file")
+	message := document.Name(missing) + " is not described in any file" + suggest(document.FullName(missing), names,
+		"; correct the name or add its file")
 	isBelow := func(d parse.Item) bool { return d.Path.IsWithin(missing) }
 	for _, d := range append([]parse.Item{first}, v.docs...) {
 		if isBelow(d) {
@@ -248,7 +250,8 @@ func (v *validator) addWarnings(ctx context.Context, assumed *assumptions) error
 		return err
 	}
 	if unanalyzed > 0 {
-		v.unchecked = append(v.unchecked, fmt.Sprintf("the findings of Istio's analyzers on %s; validate fewer files at a time", count(unanalyzed, "cluster")))
+		v.unchecked = append(v.unchecked, fmt.Sprintf("the findings of Istio's analyzers on %s; validate fewer files at a time",
+			count(unanalyzed, "cluster")))
 	}
 
 	for _, w := range warnings {

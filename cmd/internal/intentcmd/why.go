@@ -110,7 +110,8 @@ func newWhy(conn *cli.Connection) *cobra.Command {
 				if err != nil {
 					return err
 				}
-				return cmp.Or(cli.PrintValue(cmd.OutOrStdout(), format, calls, func(w io.Writer) { writeAppCalls(w, &calls) }), cli.VerdictError(calls.Verdict))
+				return cmp.Or(cli.PrintValue(cmd.OutOrStdout(), format, calls, func(w io.Writer) { writeAppCalls(w, &calls) }),
+					cli.VerdictError(calls.Verdict))
 			}
 			e, err := c.Why(cmd.Context(), q)
 			if err != nil {
@@ -125,7 +126,8 @@ func newWhy(conn *cli.Connection) *cobra.Command {
 			return cli.VerdictError(e.Verdict)
 		},
 	}
-	cmd.Flags().StringVar(&q.Cluster, "on", "", "The `cluster` that the client calls from. Required if the client runs on several clusters.")
+	cmd.Flags().StringVar(&q.Cluster, "on", "",
+		"The `cluster` that the client calls from. Required if the client runs on several clusters.")
 	cmd.Flags().IntVar(&q.Port, "port", 0, "The `port` of the service. Defaults to its main port.")
 	cmd.Flags().BoolVar(&listsCallers, "callers", false, "List who may call the service.")
 	conn.AddAtFlag(cmd)
@@ -196,7 +198,8 @@ func writeExplanation(w io.Writer, e *response.Explanation) {
 	writeHops(w, destinations)
 	var notes []string
 	if len(uneventful) > 0 {
-		notes = append(notes, fmt.Sprintf("Nothing refuses the call on its way to %s. To see these hops, use -o yaml.", cli.DescribeClusters(nil, uneventful)))
+		notes = append(notes, fmt.Sprintf("Nothing refuses the call on its way to %s. To see these hops, use -o yaml.",
+			cli.DescribeClusters(nil, uneventful)))
 	}
 	if e.Omitted > 0 {
 		notes = append(notes, fmt.Sprintf("The call may reach %d more clusters.", e.Omitted))
@@ -282,9 +285,11 @@ func describeEvidence(c response.ClusterEvidence) string {
 	}
 	switch {
 	case c.Message != "":
-		return fmt.Sprintf("%s was evaluated from the intents, because %s. Health: %s.", intent.FormatClusters(c.Cluster), c.Message, health)
+		return fmt.Sprintf("%s was evaluated from the intents, because %s. Health: %s.",
+			intent.FormatClusters(c.Cluster), c.Message, health)
 	case c.ReceivedRevision != 0:
-		return fmt.Sprintf("%s may use any revision from %s to %s. Health: %s.", intent.FormatClusters(c.Cluster), c.Revision, c.ReceivedRevision, health)
+		return fmt.Sprintf("%s may use any revision from %s to %s. Health: %s.",
+			intent.FormatClusters(c.Cluster), c.Revision, c.ReceivedRevision, health)
 	case c.IsCurrent:
 		return fmt.Sprintf("%s has acknowledged its current configuration. Health: %s.", intent.FormatClusters(c.Cluster), health)
 	}

@@ -13,19 +13,22 @@ import (
 // addWriteFlags adds the --output, --dry-run, --message and --rollout flags to cmd.
 func addWriteFlags(cmd *cobra.Command, options *client.WriteOptions, format *cli.Format, moreFormats ...cli.Format) {
 	*format = cli.FormatTable
-	cli.AddOutputFlag(cmd, format, "The output format of the changes. A table summarizes long output, and wide prints all of it.", append([]cli.Format{cli.FormatWide}, moreFormats...)...)
+	cli.AddOutputFlag(cmd, format, "The output format of the changes. A table summarizes long output, and wide prints all of it.",
+		append([]cli.Format{cli.FormatWide}, moreFormats...)...)
 	cmd.Flags().BoolVar(&options.DryRun, "dry-run", false, "Show how each cluster's objects would change, without changing anything.")
 	addMessageFlag(cmd, &options.Message)
-	cmd.Flags().Func("rollout", "YAML `file` with a strategy for delivering the change in waves. See meshwright rollout --help.", func(name string) error {
-		text, err := os.ReadFile(name)
-		if err == nil {
-			text, err = yaml.YAMLToJSONStrict(text) // comments would lengthen the URL
-		}
-		options.Rollout = string(text)
-		return err
-	})
+	cmd.Flags().Func("rollout", "YAML `file` with a strategy for delivering the change in waves. See meshwright rollout --help.",
+		func(name string) error {
+			text, err := os.ReadFile(name)
+			if err == nil {
+				text, err = yaml.YAMLToJSONStrict(text) // comments would lengthen the URL
+			}
+			options.Rollout = string(text)
+			return err
+		})
 }
 
 func addMessageFlag(cmd *cobra.Command, message *string) {
-	cmd.Flags().StringVarP(message, "message", "m", "", "The `text` to record in the history, such as a Git commit and its author. It is shortened to one line of 256 characters.")
+	cmd.Flags().StringVarP(message, "message", "m", "",
+		"The `text` to record in the history, such as a Git commit and its author. It is shortened to one line of 256 characters.")
 }

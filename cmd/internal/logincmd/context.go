@@ -140,7 +140,8 @@ func newContextSet(conn *cli.Connection) *cobra.Command {
 	}
 	flags := cmd.Flags()
 	flags.StringVar(&given.Server, "server", "", "The `URL` of the hub's REST API.")
-	flags.StringVarP(&given.Project, "project", "p", "", "The `project` in which commands resolve short names. It does not filter lists or affect documents.")
+	flags.StringVarP(&given.Project, "project", "p", "",
+		"The `project` in which commands resolve short names. It does not filter lists or affect documents.")
 	flags.StringVar(&given.CAFile, "ca-file", "", "PEM `file` with the CA certificates used to verify the hub's certificate.")
 	flags.StringVar(&given.CertFile, "cert-file", "", "PEM `file` with the client certificate.")
 	flags.StringVar(&given.KeyFile, "key-file", "", "PEM `file` with the private key for --cert-file.")

@@ -43,7 +43,8 @@ func newLogin(conn *cli.Connection) *cobra.Command {
 		ValidArgsFunction: cobra.NoFileCompletions,
 		RunE:              func(cmd *cobra.Command, args []string) error { return login(cmd, conn, args, useDevice) },
 	}
-	cmd.Flags().BoolVar(&useDevice, "device", false, "Print a code to confirm in a browser on any device, instead of opening a local browser.")
+	cmd.Flags().BoolVar(&useDevice, "device", false,
+		"Print a code to confirm in a browser on any device, instead of opening a local browser.")
 	return conn.AddTo(cmd)
 }
 
@@ -169,7 +170,8 @@ func signIn(cmd *cobra.Command, config client.Config, useDevice bool, browser st
 		})
 	}
 	return provider.SignInWithBrowser(ctx, func(page string) {
-		fmt.Fprintf(stderr, "If no browser opens, open this page on this machine, or run the command again with --device:\n  %s\n", printable(page))
+		fmt.Fprintf(stderr, "If no browser opens, open this page on this machine, or run the command again with --device:\n  %s\n",
+			printable(page))
 		openBrowser(ctx, browser, page)
 	})
 }

@@ -66,7 +66,8 @@ func newCallback(state string, answers chan<- url.Values) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		answer := r.URL.Query()
 		if subtle.ConstantTimeCompare([]byte(answer.Get("state")), []byte(state)) != 1 {
-			http.Error(w, "This response belongs to a different sign-in attempt. Open the URL that is shown in the terminal.", http.StatusBadRequest)
+			http.Error(w, "This response belongs to a different sign-in attempt. Open the URL that is shown in the terminal.",
+				http.StatusBadRequest)
 			return
 		}
 		const page = "You can close this tab. The terminal shows the result.\n"

@@ -81,14 +81,18 @@ func Discover(ctx context.Context, client *http.Client, login response.Login) (*
 		return nil, fmt.Errorf("%s returned status %d and no discovery document; check the hub's --oidc-issuer", url, resp.StatusCode)
 	}
 	if metadata.Issuer != login.Issuer {
-		return nil, fmt.Errorf("the OIDC provider's issuer is %q, but the hub is configured with %q; correct the hub's --oidc-issuer", metadata.Issuer, login.Issuer)
+		return nil, fmt.Errorf("the OIDC provider's issuer is %q, but the hub is configured with %q; correct the hub's --oidc-issuer",
+			metadata.Issuer, login.Issuer)
 	}
 	for _, endpoint := range []string{metadata.Authorization, metadata.Token, metadata.Device, metadata.Revocation} {
 		if err := access.CheckURL(endpoint); endpoint != "" && err != nil {
 			return nil, fmt.Errorf("invalid OIDC provider endpoint: %w", err)
 		}
 	}
-	p := &Provider{http: client, session: Session{Issuer: login.Issuer, ClientID: login.ClientID, TokenURL: metadata.Token, RevocationURL: metadata.Revocation}}
+	p := &Provider{
+		http:    client,
+		session: Session{Issuer: login.Issuer, ClientID: login.ClientID, TokenURL: metadata.Token, RevocationURL: metadata.Revocation},
+	}
 	p.config = p.session.config()
 	p.config.Endpoint.AuthURL = metadata.Authorization
 	p.config.Endpoint.DeviceAuthURL = metadata.Device

@@ -49,7 +49,8 @@ func (g *group) addServices(m *manifests) {
 		selected[s] = m.selectedBy(s)
 	}
 	slices.SortFunc(m.services, func(a, b *kubernetesService) int {
-		return cmp.Or(len(selected[b])-len(selected[a]), len(stableLabels(a.Spec.Selector))-len(stableLabels(b.Spec.Selector)), cmp.Compare(a.Name, b.Name))
+		return cmp.Or(len(selected[b])-len(selected[a]), len(stableLabels(a.Spec.Selector))-len(stableLabels(b.Spec.Selector)),
+			cmp.Compare(a.Name, b.Name))
 	})
 
 	widest := map[*app]*kubernetesService{}
@@ -68,7 +69,8 @@ func (g *group) addServices(m *manifests) {
 		a := workloads[0].app
 		s := newService(source, workloads)
 		if len(workloads) < len(selected[widest[a]]) {
-			s.todos.add("Clients of this service can reach its ports on all pods of Service %s. If the other pods use the same ports, limit each client with access rules.", widest[a].Name)
+			s.todos.add("Clients of this service can reach its ports on all pods of Service %s. If the other pods use the same ports, limit each client with access rules.",
+				widest[a].Name)
 			g.warnings.add("%s can't be told apart, because Service %s selects them all and makes them one app. A client of one can call the same port on the others, unless access rules limit its paths",
 				listWorkloads(a.workloads), widest[a].Name)
 		}
@@ -111,7 +113,8 @@ func (g *group) addCallers(workloads []*workload) {
 		default:
 			g.addApp(w.name, w.ownLabels(), w)
 			if len(w.containerPorts()) > 0 {
-				g.todos.add("No service protects the ports of app %s. If this app is a version of another app, merge the two apps and keep only the labels that they share.", w.app.name)
+				g.todos.add("No service protects the ports of app %s. If this app is a version of another app, merge the two apps and keep only the labels that they share.",
+					w.app.name)
 			}
 		}
 	}
@@ -151,7 +154,8 @@ func (g *group) addPeers() {
 		}
 		if a.statefulPods > 1 || len(g.siblingsOf(a)) > 0 {
 			a.allowsPeers = true
-			a.services[0].todos.add("\"peers: allow\" allows calls from every pod with service account %s. Check that no unrelated app uses that account.", a.account)
+			a.services[0].todos.add("\"peers: allow\" allows calls from every pod with service account %s. Check that no unrelated app uses that account.",
+				a.account)
 		} else {
 			a.services[0].todos.add("If replicas with service account %s connect to these pods, set peers: allow.", a.account)
 		}

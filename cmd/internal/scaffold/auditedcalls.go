@@ -20,7 +20,8 @@ func (g *group) addReportedClients(summary *response.AuditedCalls) {
 	g.todos.add("Callers were reported by %d of the %d clusters that run an audited service. Each agent keeps a limited number of records, "+
 		"for at most 24 hours and only until it restarts, so check for infrequent callers.", summary.Current+summary.Stale, total)
 	if summary.Off > 0 {
-		g.warn(fmt.Sprintf("callers are missing from %d of %d clusters, which don't report calls. Reports require an agent, sidecars, and reportFailedCalls in the cluster record", summary.Off, total))
+		g.warn(fmt.Sprintf("callers are missing from %d of %d clusters, which don't report calls. Reports require an agent, sidecars, and reportFailedCalls in the cluster record",
+			summary.Off, total))
 	}
 	if summary.Stale > 0 {
 		g.warn(fmt.Sprintf("recent callers are missing from %d of %d clusters, whose agents are offline", summary.Stale, total))

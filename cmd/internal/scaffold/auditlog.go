@@ -63,7 +63,8 @@ func (g *group) addClient(c call) {
 	}
 	services := server.servicesAt(c.port)
 	if len(services) == 0 {
-		g.findings.add("The audit shows calls to port %d of app %s, which is not the targetPort of any service. If it is a metrics port, add it to openPorts.", c.port, c.app)
+		g.findings.add("The audit shows calls to port %d of app %s, which is not the targetPort of any service. If it is a metrics port, add it to openPorts.",
+			c.port, c.app)
 	}
 
 	const byAddress = "Such calls use mutual TLS only if a headless Service lists the port with appProtocol: tcp, or with a name that begins with tcp-."
@@ -71,17 +72,21 @@ func (g *group) addClient(c call) {
 	for _, s := range services {
 		switch {
 		case c.podWithSidecar != "":
-			s.findings.add("Pod %s has a sidecar, but called port %d without an Istio identity, probably by IP address. %s", c.podWithSidecar, c.port, byAddress)
+			s.findings.add("Pod %s has a sidecar, but called port %d without an Istio identity, probably by IP address. %s",
+				c.podWithSidecar, c.port, byAddress)
 		case c.account == "":
-			s.findings.add("Port %d was called without an Istio identity. If the callers have no sidecar, add one, or allow their addresses with cidrs and plaintext: true. If they have one, they call the pods by IP address. %s", c.port, byAddress)
+			s.findings.add("Port %d was called without an Istio identity. If the callers have no sidecar, add one, or allow their addresses with cidrs and plaintext: true. If they have one, they call the pods by IP address. %s",
+				c.port, byAddress)
 		case c.namespace != g.namespace || len(callers) == 0:
-			s.findings.add("The caller with service account %s/%s is not in the manifests. To allow it, it must be a client, with its app and group.", c.namespace, c.account)
+			s.findings.add("The caller with service account %s/%s is not in the manifests. To allow it, it must be a client, with its app and group.",
+				c.namespace, c.account)
 		case c.account == server.account && g.hasOwnAccount(server): // A client entry would replace the default for peers.
 			s.findings.add("The app called itself from another cluster. To allow that, add the app as a client and set peers: allow.")
 		case len(callers) > 1:
 			shared := client{app: callers[slices.IndexFunc(callers, func(a *app) bool { return a != server })], isAccount: true}
 			s.audited = append(s.audited, shared)
-			s.findings.add("Client %s admits every pod that runs as service account %s, including %s, because the audit can't tell which of them called.", shared.name(), c.account, listApps(callers))
+			s.findings.add("Client %s admits every pod that runs as service account %s, including %s, because the audit can't tell which of them called.",
+				shared.name(), c.account, listApps(callers))
 		default:
 			s.audited = append(s.audited, client{app: callers[0]})
 		}

@@ -42,12 +42,14 @@ func findExisting(documents []*unstructured.Unstructured, namespace, name string
 			continue
 		}
 		if e.group != nil {
-			return nil, fmt.Errorf("the groups %q and %q both have the namespace %q: choose one with --group", e.name(), doc.Metadata.Name, namespace)
+			return nil, fmt.Errorf("the groups %q and %q both have the namespace %q: choose one with --group",
+				e.name(), doc.Metadata.Name, namespace)
 		}
 		e.group = doc
 	}
 	if e.group == nil {
-		return nil, fmt.Errorf("the input has Meshwright documents, but no matching Group for namespace %q: include the Group document, or check --namespace and --group", namespace)
+		return nil, fmt.Errorf("the input has Meshwright documents, but no matching Group for namespace %q: include the Group document, or check --namespace and --group",
+			namespace)
 	}
 
 	for _, doc := range services {
@@ -109,7 +111,8 @@ func (e *existing) updateGroup(g *group) (changes comments) {
 		if account := cmp.Or(described.ServiceAccount, a.name); account != a.account && account != v1.AnyAccount {
 			described.ServiceAccount = a.account
 			spec.Apps[a.name] = described
-			changes.add("App %s now runs as service account %s instead of %s. Its calls fail unless the pods and this document agree, so change both together.", a.name, a.account, account)
+			changes.add("App %s now runs as service account %s instead of %s. Its calls fail unless the pods and this document agree, so change both together.",
+				a.name, a.account, account)
 		}
 		if len(described.Labels) > 0 && len(a.labels) > 0 && !e.selects(a.name, a) {
 			described.Labels = a.labels
@@ -162,7 +165,8 @@ func (e *existing) updateService(doc *v1.Service, s *service) (changes comments)
 			s.findings.add("The audit shows calls from %s. Add the client to the document that has the port.", c.name())
 		case c.isIn(spec.Clients):
 		case slices.ContainsFunc(spec.Clients, func(entry v1.ClientEntry) bool { return entry.Name == c.name() }):
-			s.findings.add("The audit shows calls from %s, but another client has that name. Add the caller under a different name.", c.name())
+			s.findings.add("The audit shows calls from %s, but another client has that name. Add the caller under a different name.",
+				c.name())
 		default:
 			spec.Clients = append(spec.Clients, c.entry())
 			changes.add("Client %s is new, because the audit shows its calls.", c.name())
@@ -179,7 +183,8 @@ func warnOfRefusedCallers(spec *v1.ServiceDocumentSpec, s *service) {
 	}
 	for _, p := range portsOf(spec) {
 		if port := s.findPort(p.Port); port != nil && slices.Contains(s.open, port.PodPort()) {
-			s.findings.add("The API server calls port %d, which the document restricts. Move pod port %d to openPorts.", port.Port, port.PodPort())
+			s.findings.add("The API server calls port %d, which the document restricts. Move pod port %d to openPorts.",
+				port.Port, port.PodPort())
 		}
 	}
 	for _, c := range uniqueClients(s.declared) {

@@ -98,7 +98,8 @@ func decodeManifests(objects []unstructured.Unstructured, namespace string) (*ma
 			return nil, fmt.Errorf("%s %q: %w", o.GetKind(), o.GetName(), err)
 		}
 		if isElsewhere {
-			return nil, fmt.Errorf("the manifests contain the namespaces %q and %q: choose one with --namespace", m.namespace, o.GetNamespace())
+			return nil, fmt.Errorf("the manifests contain the namespaces %q and %q: choose one with --namespace",
+				m.namespace, o.GetNamespace())
 		}
 		m.namespace = cmp.Or(m.namespace, o.GetNamespace())
 	}
@@ -187,7 +188,8 @@ func (m *manifests) bindingsOf(account string) iter.Seq2[*unstructured.Unstructu
 func (m *manifests) podWithSidecar(address string) string {
 	isProxy := func(container object) bool { return text(container, "name") == "istio-proxy" }
 	for _, o := range m.objects {
-		hasSidecar := slices.ContainsFunc(slices.Concat(find(o.Object, "spec", "containers"), find(o.Object, "spec", "initContainers")), isProxy)
+		hasSidecar := slices.ContainsFunc(slices.Concat(find(o.Object, "spec", "containers"),
+			find(o.Object, "spec", "initContainers")), isProxy)
 		if o.GetKind() == "Pod" && address != "" && text(o.Object, "status", "podIP") == address && hasSidecar {
 			return o.GetName()
 		}

@@ -68,15 +68,18 @@ func (p *patch) apply(g *group, m *manifests) {
 			continue
 		}
 		if siblings := g.siblingsOf(a); len(siblings) > 0 && len(a.services) > 0 {
-			a.services[0].todos.add("This app shared a service account with %s. If they replicate data, declare them as each other's clients, because some replicas connect only after a failover.", listApps(siblings))
+			a.services[0].todos.add("This app shared a service account with %s. If they replicate data, declare them as each other's clients, because some replicas connect only after a failover.",
+				listApps(siblings))
 		}
 		for _, o := range m.objects {
 			if o.GetKind() == "AuthorizationPolicy" && strings.Contains(fmt.Sprint(o.Object["spec"]), "/"+a.account) {
-				g.warnings.add("AuthorizationPolicy %s seems to name service account %s, and must also name the new accounts", o.GetName(), a.account)
+				g.warnings.add("AuthorizationPolicy %s seems to name service account %s, and must also name the new accounts",
+					o.GetName(), a.account)
 			}
 		}
 		if old := m.findAccount(a.account); old == nil || len(old.GetAnnotations()) > 0 {
-			g.warnings.add("anything outside the manifests that is granted to service account %s, such as a role, an image pull secret or a cloud identity, must also be granted to the new accounts", a.account)
+			g.warnings.add("anything outside the manifests that is granted to service account %s, such as a role, an image pull secret or a cloud identity, must also be granted to the new accounts",
+				a.account)
 		}
 	}
 	for a, account := range p.accounts {
@@ -87,7 +90,8 @@ func (p *patch) apply(g *group, m *manifests) {
 		port.Protocol = "TCP"
 		for _, other := range change.app.servicesAt(port.TargetPort) {
 			if !other.isHeadless {
-				other.todos.add("The patch declares pod port %d as TCP in Service %s, so rules for its methods and paths may refuse all calls. If nobody calls the pods by IP address, remove that change.", port.TargetPort, change.source.Name)
+				other.todos.add("The patch declares pod port %d as TCP in Service %s, so rules for its methods and paths may refuse all calls. If nobody calls the pods by IP address, remove that change.",
+					port.TargetPort, change.source.Name)
 			}
 		}
 	}
@@ -166,7 +170,13 @@ func (p *patch) files(g *group, m *manifests) (map[string][]byte, error) {
 	var accounts [][]byte
 	add := func(o *unstructured.Unstructured, path string, value any) error {
 		operations, err := yaml.Marshal([]object{{"op": "add", "path": path, "value": value}})
-		target := object{"group": o.GroupVersionKind().Group, "version": o.GroupVersionKind().Version, "kind": o.GetKind(), "name": o.GetName(), "namespace": o.GetNamespace()}
+		target := object{
+			"group":     o.GroupVersionKind().Group,
+			"version":   o.GroupVersionKind().Version,
+			"kind":      o.GetKind(),
+			"name":      o.GetName(),
+			"namespace": o.GetNamespace(),
+		}
 		maps.DeleteFunc(target, func(_ string, value any) bool { return value == "" })
 		patches = append(patches, object{"target": target, "patch": string(operations)})
 		return err
@@ -210,7 +220,8 @@ func (p *patch) files(g *group, m *manifests) (map[string][]byte, error) {
 	}
 	component["patches"] = append([]any{}, patches...)
 	text, err := yaml.Marshal(component)
-	files["kustomization.yaml"] = append([]byte("# The changes that `meshwright init` needs in namespace "+field.SanitizeName(g.namespace)+".\n"), text...)
+	files["kustomization.yaml"] = append([]byte("# The changes that `meshwright init` needs in namespace "+
+		field.SanitizeName(g.namespace)+".\n"), text...)
 	return files, err
 }
 

@@ -72,7 +72,8 @@ func addPorts(spec *v1.ServiceDocumentSpec, docs []*v1.Service, s *service) (cha
 		case slices.Contains(s.open, port.PodPort()):
 			for _, old := range spec.OpenPorts {
 				if !slices.ContainsFunc(s.ports, func(p v1.ServicePort) bool { return p.PodPort() == old }) {
-					changes.add("Pod port %d is still open, but the Service does not target it. Remove it from openPorts, unless the pods need it.", old)
+					changes.add("Pod port %d is still open, but the Service does not target it. Remove it from openPorts, unless the pods need it.",
+						old)
 				}
 			}
 			spec.OpenPorts = append(spec.OpenPorts, port.PodPort())

@@ -35,13 +35,15 @@ func (g *group) addReferences(m *manifests) {
 			g.addVirtualService(m, o, name, namespace)
 		case "DestinationRule.networking.istio.io":
 			if s := g.serviceOfHost(text(o.Object, "spec", "host"), namespace); s != nil && len(find(o.Object, "spec", "trafficPolicy")) > 0 {
-				s.todos.add("%s applies only to callers in the same cluster, and conflicts with trafficPolicy. For callers in other clusters, move its settings to trafficPolicy.", name)
+				s.todos.add("%s applies only to callers in the same cluster, and conflicts with trafficPolicy. For callers in other clusters, move its settings to trafficPolicy.",
+					name)
 			}
 		case "ServiceMonitor.monitoring.coreos.com", "PodMonitor.monitoring.coreos.com":
 			g.addMonitor(o, name, namespace)
 		case "Sidecar.networking.istio.io":
 			if namespace == g.namespace {
-				g.todos.add("%s limits the hosts that its pods can call. To let them call global names, it must import \"./*.mesh.internal\".", name)
+				g.todos.add("%s limits the hosts that its pods can call. To let them call global names, it must import \"./*.mesh.internal\".",
+					name)
 			}
 		case "NetworkPolicy.networking.k8s.io":
 			if namespace == g.namespace {
@@ -75,7 +77,8 @@ func (g *group) addIngress(o *unstructured.Unstructured, name, namespace string)
 		case class == "istio":
 			s.admitGateway(name)
 		default:
-			s.todos.add("%s routes calls to this service. Admit its ingress controller before you turn off audit mode: see `meshwright help tasks/infrastructure`.", name)
+			s.todos.add("%s routes calls to this service. Admit its ingress controller before you turn off audit mode: see `meshwright help tasks/infrastructure`.",
+				name)
 		}
 	}
 }
@@ -90,7 +93,8 @@ func (g *group) addRoute(o *unstructured.Unstructured, name, namespace string) {
 		}
 		for _, ref := range find(o.Object, "spec", "rules", "backendRefs") {
 			if s := g.service(text(ref, "name"), cmp.Or(text(ref, "namespace"), namespace)); s != nil {
-				s.todos.add("%s routes calls from Gateway %s/%s to this service. Admit that gateway before you turn off audit mode: see `meshwright help tasks/infrastructure`.", name, parentNamespace, parentName)
+				s.todos.add("%s routes calls from Gateway %s/%s to this service. Admit that gateway before you turn off audit mode: see `meshwright help tasks/infrastructure`.",
+					name, parentNamespace, parentName)
 			}
 		}
 	}
@@ -142,13 +146,15 @@ func (g *group) appOfGateway(m *manifests, reference string) *app {
 
 func (s *service) admitGateway(route string) {
 	s.declared = append(s.declared, client{})
-	s.todos.add("The ingress gateway is a client, because %s routes its calls to this service. The gateway must be in the cluster record.", route)
+	s.todos.add("The ingress gateway is a client, because %s routes its calls to this service. The gateway must be in the cluster record.",
+		route)
 }
 
 // noteOwnRoutes says which callers bypass the manifests' own routes. s may be nil.
 func (s *service) noteOwnRoutes(object string) {
 	if s != nil {
-		s.todos.add("%s routes only the calls to this service's Kubernetes name from within a cluster. Calls to the global name and calls from other clusters bypass it: see `meshwright help tasks/canary`.", object)
+		s.todos.add("%s routes only the calls to this service's Kubernetes name from within a cluster. Calls to the global name and calls from other clusters bypass it: see `meshwright help tasks/canary`.",
+			object)
 	}
 }
 
@@ -215,7 +221,8 @@ func (g *group) addNetworkPolicy(o *unstructured.Unstructured, name string) {
 	}
 	for _, a := range g.apps {
 		if len(a.services) > 0 && selectorAt(o, "spec", "podSelector").Matches(labels.Set(a.workloads[0].Template.Labels)) {
-			a.services[0].todos.add("%s also restricts the callers of these pods. It must admit each client, and the east-west gateway's pods for clients in other clusters.", name)
+			a.services[0].todos.add("%s also restricts the callers of these pods. It must admit each client, and the east-west gateway's pods for clients in other clusters.",
+				name)
 		}
 	}
 }

@@ -53,7 +53,8 @@ func newService(source *kubernetesService, workloads []*workload) *service {
 		s.todos.add("No pod has the container ports that this Service names. Set each targetPort.")
 	} else {
 		for _, port := range unused {
-			s.todos.add("Port %d was left out, because no pod has the container port that it names. If a container is injected for it, add the port.", port.Port)
+			s.todos.add("Port %d was left out, because no pod has the container port that it names. If a container is injected for it, add the port.",
+				port.Port)
 		}
 	}
 	return s

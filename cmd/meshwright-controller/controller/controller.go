@@ -68,7 +68,8 @@ func (c *Config) Validate() error {
 	case err != nil:
 		return fmt.Errorf("--http-addr: %w", err)
 	case !access.IsLocalHost(host) && !slices.Contains(c.Insecure, unauthenticatedHTTP.Name):
-		return fmt.Errorf("--http-addr %s can be reached from other machines: use a loopback address, or %s", c.HTTPAddr, unauthenticatedHTTP.Acceptance())
+		return fmt.Errorf("--http-addr %s can be reached from other machines: use a loopback address, or %s",
+			c.HTTPAddr, unauthenticatedHTTP.Acceptance())
 	case c.Server == "":
 		return errors.New("--server is required: set it to the URL of the hub's REST API")
 	case c.Audience == "":
@@ -110,9 +111,12 @@ func Run(ctx context.Context, c Config) error {
 		return fmt.Errorf("connect to the API server: %w", err)
 	}
 	m, err := manager.New(api, manager.Options{
-		Scheme:  newScheme(),
-		Cache:   cache.Options{DefaultTransform: cache.TransformStripManagedFields()},
-		Metrics: metricsserver.Options{BindAddress: c.HTTPAddr, ExtraHandlers: map[string]http.Handler{"/healthz": healthz.CheckHandler{Checker: healthz.Ping}}},
+		Scheme: newScheme(),
+		Cache:  cache.Options{DefaultTransform: cache.TransformStripManagedFields()},
+		Metrics: metricsserver.Options{
+			BindAddress:   c.HTTPAddr,
+			ExtraHandlers: map[string]http.Handler{"/healthz": healthz.CheckHandler{Checker: healthz.Ping}},
+		},
 
 		LeaderElection: true, LeaderElectionID: name, LeaderElectionNamespace: c.Namespace, LeaderElectionReleaseOnCancel: true,
 	})
@@ -137,9 +141,14 @@ func Run(ctx context.Context, c Config) error {
 
 // tokenRequester returns a function that requests a short-lived token, which only the given audience accepts.
 // See https://kubernetes.io/docs/reference/kubernetes-api/authentication-resources/token-request-v1/.
-func tokenRequester(api corev1client.ServiceAccountsGetter, audience string) func(ctx context.Context, namespace, account string) (string, error) {
+func tokenRequester(
+	api corev1client.ServiceAccountsGetter,
+	audience string,
+) func(ctx context.Context, namespace, account string) (string, error) {
 	return func(ctx context.Context, namespace, account string) (string, error) {
-		request := &authenticationv1.TokenRequest{Spec: authenticationv1.TokenRequestSpec{Audiences: []string{audience}, ExpirationSeconds: new(int64(tokenLifetime.Seconds()))}}
+		request := &authenticationv1.TokenRequest{
+			Spec: authenticationv1.TokenRequestSpec{Audiences: []string{audience}, ExpirationSeconds: new(int64(tokenLifetime.Seconds()))},
+		}
 		granted, err := api.ServiceAccounts(namespace).CreateToken(ctx, account, request, metav1.CreateOptions{})
 		if err != nil {
 			return "", err

@@ -171,7 +171,8 @@ func (r *reconciler) apply(ctx context.Context, set *IntentSet) error {
 	options := client.ApplyOptions{Set: set.applySetName(), Prune: true}
 	options.IdempotencyKey = set.idempotencyKey()
 	options.Confirmations = append([]string{}, set.Spec.Confirm...) // not nil, so that a refusal contains the entry to add
-	options.Message = strings.TrimSuffix(fmt.Sprintf("IntentSet %s/%s, generation %d: %s", set.Namespace, set.Name, set.Generation, set.Spec.Message), ": ")
+	options.Message = strings.TrimSuffix(fmt.Sprintf("IntentSet %s/%s, generation %d: %s", set.Namespace, set.Name,
+		set.Generation, set.Spec.Message), ": ")
 	if set.Spec.Rollout != nil {
 		options.Rollout = string(set.Spec.Rollout.Raw)
 	}
@@ -197,7 +198,11 @@ func observeTokenError(set *IntentSet, err error) observation {
 	case apierrors.IsNotFound(err):
 		return observation{state: unauthorized, message: "service account " + account + " does not exist: create it, or correct spec.serviceAccountName"}
 	case apierrors.IsForbidden(err):
-		return observation{state: unauthorized, message: "the controller may not use service account " + account + ": add it to serviceAccounts in the controller's Helm values"}
+		return observation{
+			state: unauthorized,
+			message: "the controller may not use service account " +
+				account + ": add it to serviceAccounts in the controller's Helm values",
+		}
 	}
 	return observation{state: unavailable, message: fmt.Sprintf("request a token for service account %s: %v", account, err)}
 }

@@ -67,9 +67,18 @@ func observeApplySet(status *response.ApplySet, key string) observation {
 		return observation{drifted, "the hub has no record of this apply, possibly because it was restored from a backup" + remedy, status}
 	case status.LastApply.IdempotencyKey != key:
 		last := status.LastApply
-		return observation{drifted, fmt.Sprintf("the hub has another apply of this set, at revision %d by %s%s", last.Revision, cmp.Or(last.By, "an anonymous user"), remedy), status}
+		return observation{
+			drifted,
+			fmt.Sprintf("the hub has another apply of this set, at revision %d by %s%s",
+				last.Revision, cmp.Or(last.By, "an anonymous user"), remedy),
+			status,
+		}
 	case status.State == response.SetDrifted:
-		return observation{drifted, status.Message + ". Make the same changes in the files: otherwise the next generation overwrites them, or is refused if it would give back access", status}
+		return observation{
+			drifted,
+			status.Message + ". Make the same changes in the files: otherwise the next generation overwrites them, or is refused if it would give back access",
+			status,
+		}
 	}
 	return observation{state(status.State), cmp.Or(status.Message, "all clusters are in sync"), status}
 }
@@ -119,7 +128,13 @@ func (s *IntentSet) setStatus(o observation) {
 	case unavailable:
 		readiness = metav1.ConditionUnknown
 	}
-	c := metav1.Condition{Type: conditionReady, Status: readiness, ObservedGeneration: s.Generation, Reason: string(o.state), Message: truncate(o.message, maxMessage)}
+	c := metav1.Condition{
+		Type:               conditionReady,
+		Status:             readiness,
+		ObservedGeneration: s.Generation,
+		Reason:             string(o.state),
+		Message:            truncate(o.message, maxMessage),
+	}
 	meta.SetStatusCondition(&s.Status.Conditions, c)
 
 	// These conditions are present only while they are true.

@@ -24,7 +24,8 @@ func (n *Node) newDelivery(context.Context) error {
 	}
 	n.expiry.Watch(expiry.InStore(n.store.State))
 	n.expiry.Watch(func() []expiry.Deadline {
-		return append(deadlineOfFile("orchestrator", n.config.OrchestratorCert), deadlineOfFile("orchestrator-ca", n.config.OrchestratorCA)...)
+		return append(deadlineOfFile("orchestrator", n.config.OrchestratorCert),
+			deadlineOfFile("orchestrator-ca", n.config.OrchestratorCA)...)
 	})
 	return errors.Join(n.registry.Register(&n.expiry), n.registry.Register(delivery.NewCollector(n.delivery, n.store)))
 }

@@ -38,5 +38,10 @@ func (n *Node) serveEMCO(srv *http.Server) {
 }
 
 func (c Config) emcoEtcd() contextupdate.Etcd {
-	return contextupdate.Etcd{URLs: splitList(c.EMCOEtcd), User: c.EMCOEtcdUser, PasswordFile: c.EMCOEtcdPasswordFile, Credentials: c.orchestratorCredentials()}
+	return contextupdate.Etcd{
+		URLs:         splitList(c.EMCOEtcd),
+		User:         c.EMCOEtcdUser,
+		PasswordFile: c.EMCOEtcdPasswordFile,
+		Credentials:  c.orchestratorCredentials(),
+	}
 }

@@ -10,7 +10,12 @@ import (
 // newJWKSUpdater creates the updater that fetches the keys for verifying end-user tokens.
 func (n *Node) newJWKSUpdater() *jwks.Updater {
 	networks, _ := n.config.jwksNetworks() // validated at startup
-	return jwks.New(jwks.Config{Store: n.store, Logger: n.componentLogger("jwks"), RefreshInterval: n.config.JWKSRefreshInterval, Networks: networks})
+	return jwks.New(jwks.Config{
+		Store:           n.store,
+		Logger:          n.componentLogger("jwks"),
+		RefreshInterval: n.config.JWKSRefreshInterval,
+		Networks:        networks,
+	})
 }
 
 func (c Config) jwksNetworks() ([]netip.Prefix, error) {

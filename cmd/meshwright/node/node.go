@@ -100,7 +100,14 @@ func Start(ctx context.Context, c Config) (*Node, error) {
 		return nil, fmt.Errorf("configuration: %w", err)
 	}
 	ctx, cancel := context.WithCancel(ctx)
-	n := &Node{config: c, logLevel: new(slog.LevelVar), registry: newRegistry(), cancel: cancel, ready: make(chan struct{}), stopped: make(chan struct{})}
+	n := &Node{
+		config:   c,
+		logLevel: new(slog.LevelVar),
+		registry: newRegistry(),
+		cancel:   cancel,
+		ready:    make(chan struct{}),
+		stopped:  make(chan struct{}),
+	}
 	n.logger = newLogger(c, n.logLevel)
 	n.log = n.componentLogger("node")
 	Risks.LogAccepted(n.log, splitList(c.Insecure))

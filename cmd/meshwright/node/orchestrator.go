@@ -59,7 +59,12 @@ func (c Config) observers() ([]lifecycle.Observer, error) {
 }
 
 func (c Config) orchestratorCredentials() lifecycle.Credentials {
-	return lifecycle.Credentials{CAFile: c.OrchestratorCA, CertFile: c.OrchestratorCert, KeyFile: c.OrchestratorKey, TokenFile: c.OrchestratorTokenFile}
+	return lifecycle.Credentials{
+		CAFile:    c.OrchestratorCA,
+		CertFile:  c.OrchestratorCert,
+		KeyFile:   c.OrchestratorKey,
+		TokenFile: c.OrchestratorTokenFile,
+	}
 }
 
 // validateOrchestrator validates the orchestrator and EMCO settings.
@@ -86,7 +91,8 @@ func (c Config) validateOrchestrator(v *violations) {
 			sendsToken := f.getsToken && c.OrchestratorTokenFile != ""
 			isExposed := !strings.HasSuffix(u.Scheme, "s") && !access.IsLocalHost(u.Hostname())
 			if sendsToken && isExposed && !c.accepts(plaintextOrchestrator) {
-				v.add(f.flag, "the token in --orchestrator-token-file would be sent to %s without TLS: use %ss, or %s", lifecycle.DisplayURL(u), u.Scheme, plaintextOrchestrator.Acceptance())
+				v.add(f.flag, "the token in --orchestrator-token-file would be sent to %s without TLS: use %ss, or %s",
+					lifecycle.DisplayURL(u), u.Scheme, plaintextOrchestrator.Acceptance())
 			}
 		}
 	}

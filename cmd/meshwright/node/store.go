@@ -19,7 +19,8 @@ func (n *Node) openStore(context.Context) error {
 		return err
 	}
 	if suffix := lint.PublicSuffix(settings.HostSuffix); suffix != "" {
-		n.log.Warn("--host-suffix is under a public suffix: if a proxy has no entry for a global name, its pod queries public DNS and sends plaintext calls to the domain's owner; use a suffix under .internal", "suffix", suffix)
+		n.log.Warn("--host-suffix is under a public suffix: if a proxy has no entry for a global name, its pod queries public DNS and sends plaintext calls to the domain's owner; use a suffix under .internal",
+			"suffix", suffix)
 	}
 	rc := raftstore.DefaultConfig()
 	rc.Dir = c.DataDir

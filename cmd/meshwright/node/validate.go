@@ -53,7 +53,8 @@ func (c Config) Validate() error {
 		v.add("debounce-max", "must be at most 10s, because a starting istiod waits for the push; got %s", c.DebounceMax)
 	}
 	if host, err := access.ParseHost(c.PprofAddr); c.PprofAddr != "" && (err != nil || !access.IsLocalHost(host)) {
-		v.add("pprof-addr", "must be a loopback address with a port, because profiles are served without authentication; got %q", c.PprofAddr)
+		v.add("pprof-addr", "must be a loopback address with a port, because profiles are served without authentication; got %q",
+			c.PprofAddr)
 	}
 	if err := Risks.Check(splitList(c.Insecure)); err != nil {
 		v.add("insecure", "%v", err)
@@ -125,9 +126,11 @@ func (c Config) validateMembership(v *violations) {
 	switch {
 	case c.BootstrapExpect == 0:
 	case c.BootstrapExpect != len(join):
-		v.add("bootstrap-expect", "is %d, but the number of addresses in --join is %d; list every node, so that new nodes can't overlook a node that already has the store", c.BootstrapExpect, len(join))
+		v.add("bootstrap-expect", "is %d, but the number of addresses in --join is %d; list every node, so that new nodes can't overlook a node that already has the store",
+			c.BootstrapExpect, len(join))
 	case !c.ReadReplica && !slices.Contains(join, own):
-		v.add("join", "must include this node's address %s, because --bootstrap-expect is set; to add a node, update both flags on all nodes (with the Helm chart, upgrade with more replicas)", own)
+		v.add("join", "must include this node's address %s, because --bootstrap-expect is set; to add a node, update both flags on all nodes (with the Helm chart, upgrade with more replicas)",
+			own)
 	}
 	isOther := func(addr string) bool { return c.BootstrapExpect == 0 || addr != cmp.Or(c.AdvertiseAddr, c.RaftAddr) }
 	if c.mustStayAlone() && slices.ContainsFunc(splitList(c.Join), isOther) {

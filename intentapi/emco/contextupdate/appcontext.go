@@ -81,10 +81,15 @@ func readAppContext(ctx context.Context, client clientv3.KV, id string) (*appCon
 	}
 	for _, name := range []string{group.Project, group.CompositeApp, group.Version, group.DeploymentIntentGroup} {
 		if fault := field.CheckName(name); fault != "" {
-			return nil, fmt.Errorf("app context %s does not name a valid deployment intent group: %w", id, intent.Errorf(intent.Malformed, "a name %s", fault))
+			return nil, fmt.Errorf("app context %s does not name a valid deployment intent group: %w",
+				id, intent.Errorf(intent.Malformed, "a name %s", fault))
 		}
 	}
-	out := &appContext{id: id, group: emco.GroupPath(group.Project, group.CompositeApp, group.Version, group.DeploymentIntentGroup), namespace: group.Namespace}
+	out := &appContext{
+		id:        id,
+		group:     emco.GroupPath(group.Project, group.CompositeApp, group.Version, group.DeploymentIntentGroup),
+		namespace: group.Namespace,
+	}
 	apps := root + "app/"
 	for from, more := apps, true; more; {
 		page, err := client.Get(ctx, from, clientv3.WithRange(clientv3.GetPrefixRangeEnd(apps)), clientv3.WithKeysOnly(),

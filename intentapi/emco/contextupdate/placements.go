@@ -53,10 +53,14 @@ func samePlacements(a, b *intent.GroupSpec) bool {
 func (app *appContext) addTo(stored *intent.GroupSpec, isActive bool) error {
 	group := app.group
 	if stored == nil {
-		return intent.Errorf(intent.NotFound, "%s not found in Meshwright; create it there, with its traffic intents, before you instantiate it", document.Name(group))
+		return intent.Errorf(intent.NotFound,
+			"%s not found in Meshwright; create it there, with its traffic intents, before you instantiate it",
+			document.Name(group))
 	}
 	if stored.Namespace != app.namespace {
-		return intent.Errorf(intent.Conflict, "the orchestrator installs the apps in namespace %q, but %s has namespace %q in Meshwright; change its spec.namespace", app.namespace, document.Name(group), stored.Namespace)
+		return intent.Errorf(intent.Conflict,
+			"the orchestrator installs the apps in namespace %q, but %s has namespace %q in Meshwright; change its spec.namespace",
+			app.namespace, document.Name(group), stored.Namespace)
 	}
 
 	// Move the app context to the end. A rollback then changes the group, which invalidates a concurrent
@@ -95,7 +99,9 @@ func unitePlacements(placements, added []intent.Placement) []intent.Placement {
 			out = append(out, p)
 			continue
 		}
-		missing := slices.DeleteFunc(slices.Clone(p.Clusters), func(c intent.ClusterRef) bool { return slices.Contains(out[i].Clusters, c) })
+		missing := slices.DeleteFunc(slices.Clone(p.Clusters), func(c intent.ClusterRef) bool {
+			return slices.Contains(out[i].Clusters, c)
+		})
 		out[i].Clusters = slices.Concat(out[i].Clusters, missing)
 	}
 	return out
@@ -131,7 +137,9 @@ func checkTrafficGroup(st *state.State, group intent.Path, name string) error {
 		return intent.Errorf(intent.Malformed, "the name of the traffic group intent %s", fault)
 	}
 	if path := group.Child(intent.KindTrafficGroup, name); emco.Get(st, path) == nil {
-		return intent.Errorf(intent.NotFound, "%s not found in Meshwright; create it there, or correct its name in the deployment intent group's intents", document.Name(path))
+		return intent.Errorf(intent.NotFound,
+			"%s not found in Meshwright; create it there, or correct its name in the deployment intent group's intents",
+			document.Name(path))
 	}
 	return nil
 }
@@ -175,14 +183,19 @@ func (s *Server) describeDelivery(ctx context.Context, app *appContext, mayMigra
 			if mayMigrate && awaitsMigration(s.Store.State(), p.Intent.Service()) {
 				continue
 			}
-			failures = append(failures, fmt.Sprintf("cluster %s, %s: %s", response.DescribeClusters(report.ClusterGroups, c.Cluster), document.Name(p.Intent), p.Message))
+			failures = append(failures, fmt.Sprintf("cluster %s, %s: %s",
+				response.DescribeClusters(report.ClusterGroups, c.Cluster), document.Name(p.Intent), p.Message))
 		}
 		if c.Sync.Reason == response.ReasonRejected {
-			failures = append(failures, fmt.Sprintf("cluster %s: %s", response.DescribeClusters(report.ClusterGroups, c.Cluster), c.Sync.Message))
+			failures = append(failures, fmt.Sprintf("cluster %s: %s", response.DescribeClusters(report.ClusterGroups, c.Cluster),
+				c.Sync.Message))
 		}
 	}
 	if len(failures) > 0 {
-		return "", errors.New("the configuration for " + document.Name(path) + " cannot be fully generated" + list(failures, func(s string) string { return s }))
+		return "", errors.New("the configuration for " + document.Name(path) + " cannot be fully generated" + list(failures,
+			func(s string) string {
+				return s
+			}))
 	}
 	text := "the configuration for " + document.Name(path) + " has been generated"
 	if report.Message != "" {

@@ -33,7 +33,8 @@ const maxDetails = 10
 
 // describe formats a problem and its violations as one string.
 func describe(p *problem.Problem) string {
-	return p.Detail + list(p.Errors, func(v field.Violation) string { return v.Message }) // omit the field, which refers to a body that the caller never saw
+	// omit the field, which refers to a body that the caller never saw
+	return p.Detail + list(p.Errors, func(v field.Violation) string { return v.Message })
 }
 
 // list formats up to maxDetails items, each preceded by "; ".

@@ -146,7 +146,14 @@ const (
 )
 
 // readStage returns the stage of an app context of group. age is the time since the group last changed.
-func readStage(ctx context.Context, client clientv3.KV, group intent.Path, c v1.AppContext, age time.Duration, isTracked func(*appContext) bool) (stage, error) {
+func readStage(
+	ctx context.Context,
+	client clientv3.KV,
+	group intent.Path,
+	c v1.AppContext,
+	age time.Duration,
+	isTracked func(*appContext) bool,
+) (stage, error) {
 	event, err := readLastEvent(ctx, client, c.ID)
 	switch {
 	case err != nil:
@@ -179,7 +186,13 @@ func readStage(ctx context.Context, client clientv3.KV, group intent.Path, c v1.
 //
 // rsync deletes the pods that the successor doesn't take over while it installs the successor. An offline
 // cluster can delay either task for days, so calls move to the successor as soon as one of them is done.
-func readStageOfUpdate(ctx context.Context, client clientv3.KV, group intent.Path, deletion *rsyncEvent, isTracked func(*appContext) bool) (stage, error) {
+func readStageOfUpdate(
+	ctx context.Context,
+	client clientv3.KV,
+	group intent.Path,
+	deletion *rsyncEvent,
+	isTracked func(*appContext) bool,
+) (stage, error) {
 	isDeleted := true // only pods that the successor takes over remain
 
 	// The successor may itself have been replaced or terminated since.
@@ -201,7 +214,8 @@ func readStageOfUpdate(ctx context.Context, client clientv3.KV, group intent.Pat
 			return finished, nil
 		case !event.is("Update") || !isTracked(successor):
 			deletion = event
-		case isDeleted && (isInstalled || successor.group == group): // within a group, the same policies cover the pods that still await the update
+		case isDeleted && (isInstalled || successor.group == group):
+			// within a group, the same policies cover the pods that still await the update
 			return finished, nil
 		case isDeleted || isInstalled:
 			return replaced, nil

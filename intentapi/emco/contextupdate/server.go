@@ -102,14 +102,20 @@ func (s *Server) intercept(receiver any, stream grpc.ServerStream, info *grpc.St
 // UpdateAppContext adds an app context's placements to its deployment intent group. If a cluster's
 // configuration then can't be generated, the group's previous placements are restored, and the orchestrator
 // installs nothing.
-func (s *Server) UpdateAppContext(ctx context.Context, req *contextupdatepb.ContextUpdateRequest) (*contextupdatepb.ContextUpdateResponse, error) {
+func (s *Server) UpdateAppContext(
+	ctx context.Context,
+	req *contextupdatepb.ContextUpdateRequest,
+) (*contextupdatepb.ContextUpdateResponse, error) {
 	text, err := s.update(ctx, req)
 	done, text, err := s.finish(ctx, "UpdateAppContext", req.GetAppContext(), text, err)
 	return &contextupdatepb.ContextUpdateResponse{AppContextUpdated: done, AppContextUpdateMessage: text}, err
 }
 
 // TerminateAppContext records that a deployment intent group is being terminated. Its pods are still running.
-func (s *Server) TerminateAppContext(ctx context.Context, req *contextupdatepb.TerminateRequest) (*contextupdatepb.TerminateResponse, error) {
+func (s *Server) TerminateAppContext(
+	ctx context.Context,
+	req *contextupdatepb.TerminateRequest,
+) (*contextupdatepb.TerminateResponse, error) {
 	text, err := s.terminate(ctx, req.GetAppContext())
 	done, text, err := s.finish(ctx, "TerminateAppContext", req.GetAppContext(), text, err)
 	return &contextupdatepb.TerminateResponse{AppContextTerminated: done, AppContextTerminatedMessage: text}, err

@@ -43,8 +43,12 @@ func StartTLSEtcd(t testing.TB, authority *accesstest.CA) (string, *clientv3.Cli
 	SkipWithoutBinary(t)
 	cert, key := authority.ServerFiles()
 	address := "https://" + process.FreeAddr(t)
-	startBinary(t, address, "--cert-file="+cert, "--key-file="+key, "--client-cert-auth", "--enable-grpc-gateway=false", "--trusted-ca-file="+authority.CAFile)
-	return address, connect(t, address, &tls.Config{RootCAs: authority.Pool, Certificates: []tls.Certificate{authority.ClientCertificate(&x509.Certificate{})}})
+	startBinary(t, address, "--cert-file="+cert, "--key-file="+key, "--client-cert-auth", "--enable-grpc-gateway=false",
+		"--trusted-ca-file="+authority.CAFile)
+	return address, connect(t, address, &tls.Config{
+		RootCAs:      authority.Pool,
+		Certificates: []tls.Certificate{authority.ClientCertificate(&x509.Certificate{})},
+	})
 }
 
 // SkipWithoutBinary skips the test unless a real etcd is available.

@@ -44,7 +44,12 @@ var ErrAfterCall = errors.New("the orchestrator failed after it had called its c
 
 // New returns an orchestrator that uses etcd and calls one controller.
 func New(etcd *clientv3.Client, controller grpc.ClientConnInterface) *Orchestrator {
-	return &Orchestrator{etcd: etcd, controller: contextupdatepb.NewContextupdateClient(controller), queues: map[string][]*event{}, lastID: 4_800_000_000_000_000_000}
+	return &Orchestrator{
+		etcd:       etcd,
+		controller: contextupdatepb.NewContextupdateClient(controller),
+		queues:     map[string][]*event{},
+		lastID:     4_800_000_000_000_000_000,
+	}
 }
 
 // Instantiate installs a group. If the controller refuses, it installs nothing.
@@ -104,7 +109,11 @@ func (o *Orchestrator) replaceContext(ctx context.Context, g *Group, earlier str
 	if err := o.writeContext(ctx, id, g); err != nil {
 		return err
 	}
-	answer, err := o.controller.UpdateAppContext(ctx, &contextupdatepb.ContextUpdateRequest{AppContext: id, IntentName: g.Intent, UpdateFromAppContext: earlier})
+	answer, err := o.controller.UpdateAppContext(ctx, &contextupdatepb.ContextUpdateRequest{
+		AppContext:           id,
+		IntentName:           g.Intent,
+		UpdateFromAppContext: earlier,
+	})
 	if err == nil && !answer.GetAppContextUpdated() {
 		err = fmt.Errorf("ContextUpdate Failed: %s", answer.GetAppContextUpdateMessage())
 	}
@@ -129,8 +138,17 @@ func (o *Orchestrator) writeContext(ctx context.Context, id string, g *Group) er
 	values := map[string]any{
 		root: id,
 		root + "meta/": map[string]any{
-			"Project": g.Project, "CompositeApp": g.CompositeApp, "Version": g.Version, "Release": "r1", "DeploymentIntentGroup": g.Name,
-			"Namespace": g.Namespace, "Level": "0", "ChildContextIDs": nil, "LogicalCloud": "default", "LogicalCloudNamespace": "", "LogicalCloudLevel": "",
+			"Project":               g.Project,
+			"CompositeApp":          g.CompositeApp,
+			"Version":               g.Version,
+			"Release":               "r1",
+			"DeploymentIntentGroup": g.Name,
+			"Namespace":             g.Namespace,
+			"Level":                 "0",
+			"ChildContextIDs":       nil,
+			"LogicalCloud":          "default",
+			"LogicalCloudNamespace": "",
+			"LogicalCloudLevel":     "",
 		},
 		root + "app/instruction/order/":     `{"apporder":[]}`,
 		root + "app/instruction/dependency": `{"appdependency":{}}`,
@@ -162,7 +180,10 @@ func (o *Orchestrator) put(ctx context.Context, values map[string]any) error {
 }
 
 func (o *Orchestrator) postEvent(ctx context.Context, g *Group, event contextupdatepb.EventType) error {
-	answer, err := o.controller.PostEvent(ctx, &contextupdatepb.PostEventRequest{AppContext: g.contexts[len(g.contexts)-1], EventType: event})
+	answer, err := o.controller.PostEvent(ctx, &contextupdatepb.PostEventRequest{
+		AppContext: g.contexts[len(g.contexts)-1],
+		EventType:  event,
+	})
 	if err != nil {
 		return err
 	}

@@ -12,7 +12,12 @@ type event struct {
 	Status string `json:"status"`
 }
 
-var statusAfter = map[string]string{"Instantiate": "Instantiated", "Update": "Instantiated", "UpdateDelete": "Updated", "Terminate": "Terminated"}
+var statusAfter = map[string]string{
+	"Instantiate":  "Instantiated",
+	"Update":       "Instantiated",
+	"UpdateDelete": "Updated",
+	"Terminate":    "Terminated",
+}
 
 // Sync completes the queued work for groups. Until it is called, rsync behaves as if it can't reach their
 // clusters.

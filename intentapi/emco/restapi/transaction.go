@@ -69,7 +69,10 @@ func postTransaction(r *Request) (*rest.Response, error) {
 // values.
 func (r *Request) decodeTransaction(operations []any) (writes []*emco.Write, _ error) {
 	if len(operations) == 0 || len(operations) > intent.MaxOps {
-		return nil, problem.Malformed(field.Violation{Field: "/operations", Message: fmt.Sprintf("must contain 1 to %d operations, got %d", intent.MaxOps, len(operations))})
+		return nil, problem.Malformed(field.Violation{
+			Field:   "/operations",
+			Message: fmt.Sprintf("must contain 1 to %d operations, got %d", intent.MaxOps, len(operations)),
+		})
 	}
 	var form, values []field.Violation
 	for i, item := range operations {

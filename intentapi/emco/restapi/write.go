@@ -157,7 +157,8 @@ func opsOf(writes []*emco.Write) []intent.Op {
 func ObjectResponse(done rest.Committed) (*rest.Response, error) {
 	o := done.Objects[0]
 	if o == nil {
-		return nil, problem.New(http.StatusGone, "this write was already applied at revision "+done.Revision.String()+", and the object has since been deleted")
+		return nil, problem.New(http.StatusGone,
+			"this write was already applied at revision "+done.Revision.String()+", and the object has since been deleted")
 	}
 	body := emco.ObjectOf(o)
 	body.Warnings = warning.Strings(done.Warnings)

@@ -44,7 +44,8 @@ func (r *Request) admit() error {
 	}
 	r.limiter = r.server.limiters.get(key)
 	if r.server.Access != nil && r.server.RateLimit > 0 && !r.limiter.rate.AllowN(r.server.Now(), 1) {
-		return tooManyRequests(1, "%s exceeded the limit of %d requests per second (--rate-limit); reduce the request rate", r.limiterName(), r.server.RateLimit)
+		return tooManyRequests(1, "%s exceeded the limit of %d requests per second (--rate-limit); reduce the request rate",
+			r.limiterName(), r.server.RateLimit)
 	}
 	if !r.isTenant {
 		return nil
@@ -108,10 +109,12 @@ func (r *Request) AddWatcher() (release func(), err error) {
 	all.mu.Lock()
 	defer all.mu.Unlock()
 	if limit, name := r.watchLimit(); r.isTenant && r.limiter.watchers >= limit {
-		return nil, tooManyRequests(5, "%s has reached %d open watches on this node, which is %s; close a watch, or use another node", r.limiterName(), r.limiter.watchers, name)
+		return nil, tooManyRequests(5, "%s has reached %d open watches on this node, which is %s; close a watch, or use another node",
+			r.limiterName(), r.limiter.watchers, name)
 	}
 	if all.watchers[r.isTenant] >= r.server.MaxWatchers {
-		return nil, tooManyRequests(5, "this node has reached its limit of %d watches; use another node, or try again later", r.server.MaxWatchers)
+		return nil, tooManyRequests(5, "this node has reached its limit of %d watches; use another node, or try again later",
+			r.server.MaxWatchers)
 	}
 	count := func(n int) {
 		r.limiter.watchers += n

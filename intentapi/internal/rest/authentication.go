@@ -25,7 +25,9 @@ func (r *Request) authenticate() error {
 		return problem.New(http.StatusForbidden, "cross-origin request denied: only pages served by this hub may write")
 	}
 	if r.server.LocalHostOnly && !isThisMachine(req.Host) {
-		return problem.New(http.StatusForbidden, fmt.Sprintf("this hub does not authenticate callers, so it accepts only requests for localhost or an IP address, not for %.100q; use such a URL, or start the hub with --insecure any-host", req.Host))
+		return problem.New(http.StatusForbidden,
+			fmt.Sprintf("this hub does not authenticate callers, so it accepts only requests for localhost or an IP address, not for %.100q; use such a URL, or start the hub with --insecure any-host",
+				req.Host))
 	}
 	if r.server.Access == nil || r.Route.Public {
 		r.Caller = access.Unrestricted

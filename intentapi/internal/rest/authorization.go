@@ -91,8 +91,10 @@ func (r *Request) checkRoleAge() error {
 		return nil
 	}
 	if err := r.Barrier(); err != nil {
-		r.server.Logger.WarnContext(r.Context, "cannot check roles because the leader is unreachable", "request_id", r.ID, "error", err.Error())
-		return problem.Unavailable(5, "this node cannot reach the store's leader, so it cannot check whether "+r.Caller.Name+" still has the required roles; use another node, or try again")
+		r.server.Logger.WarnContext(r.Context, "cannot check roles because the leader is unreachable",
+			"request_id", r.ID, "error", err.Error())
+		return problem.Unavailable(5,
+			"this node cannot reach the store's leader, so it cannot check whether "+r.Caller.Name+" still has the required roles; use another node, or try again")
 	}
 	return nil
 }
@@ -135,11 +137,15 @@ func (r *Request) AuthorizeOps(ops []intent.Op) error {
 		needed := r.RoleFor(op)
 		r.required = append(r.required, needed)
 		if !r.Caller.HasRole(r.roleState(), needed) {
-			violations = append(violations, field.Violation{Field: "/operations/" + strconv.Itoa(i) + "/path", Message: r.Caller.Name + " is not allowed to " + string(op.Method) + " " + document.Name(op.Path)})
+			violations = append(violations, field.Violation{
+				Field:   "/operations/" + strconv.Itoa(i) + "/path",
+				Message: r.Caller.Name + " is not allowed to " + string(op.Method) + " " + document.Name(op.Path),
+			})
 		}
 	}
 	if len(violations) > 0 {
-		return problem.New(http.StatusForbidden, r.Caller.Name+" is not allowed to perform all of these operations, so nothing was changed", violations...)
+		return problem.New(http.StatusForbidden,
+			r.Caller.Name+" is not allowed to perform all of these operations, so nothing was changed", violations...)
 	}
 	return nil
 }

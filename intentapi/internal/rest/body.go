@@ -61,7 +61,8 @@ func decodeBody(data []byte, decode func([]byte) (any, error), limit int64) (any
 		return nil, err
 	}
 	if countValues(value) > maxValues {
-		return nil, problem.New(http.StatusRequestEntityTooLarge, fmt.Sprintf("the body contains more than %d values; split the request", maxValues))
+		return nil, problem.New(http.StatusRequestEntityTooLarge,
+			fmt.Sprintf("the body contains more than %d values; split the request", maxValues))
 	}
 	return value, nil
 }
@@ -134,7 +135,8 @@ func isYAMLBody(method, contentType string) (bool, error) {
 		}
 	}
 	if method == http.MethodPatch {
-		return false, problem.New(http.StatusUnsupportedMediaType, "the body must be a JSON merge patch, with the header Content-Type: "+mergePatch)
+		return false, problem.New(http.StatusUnsupportedMediaType,
+			"the body must be a JSON merge patch, with the header Content-Type: "+mergePatch)
 	}
 	return false, problem.New(http.StatusUnsupportedMediaType, "the body must be application/json or application/yaml, in UTF-8")
 }

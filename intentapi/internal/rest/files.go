@@ -59,7 +59,8 @@ func (r *Request) checkLineBreaks(body []byte) error {
 	if !isFileName && !joinedLines.Match(body) {
 		return nil
 	}
-	return problem.New(http.StatusBadRequest, "the body is a single line of text: to send a YAML file with curl, use --data-binary @FILE, because -d removes the line breaks")
+	return problem.New(http.StatusBadRequest,
+		"the body is a single line of text: to send a YAML file with curl, use --data-binary @FILE, because -d removes the line breaks")
 }
 
 // joinedLines matches the top-level key of a document, or the indentation of a nested key, in the middle of a line.

@@ -156,7 +156,8 @@ func (r *Request) IdempotencyKey() (string, error) {
 	}
 	key := given[0]
 	if key == "" || len(key) > rules.MaxIdempotencyKeyBytes || strings.IndexFunc(key, func(c rune) bool { return c <= ' ' || c > '~' }) >= 0 {
-		return "", problem.New(http.StatusBadRequest, "Idempotency-Key: must be 1 to "+strconv.Itoa(rules.MaxIdempotencyKeyBytes)+" visible ASCII characters without spaces")
+		return "", problem.New(http.StatusBadRequest,
+			"Idempotency-Key: must be 1 to "+strconv.Itoa(rules.MaxIdempotencyKeyBytes)+" visible ASCII characters without spaces")
 	}
 	return key, nil
 }

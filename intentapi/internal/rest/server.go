@@ -81,7 +81,15 @@ type Handler func(*Request) (*Response, error)
 func (s *Server) Serve(route Route, handler Handler) gin.HandlerFunc {
 	return func(c *gin.Context) {
 		start := time.Now()
-		r := &Request{server: s, Gin: c, received: c.Request, params: withProvider(c.Params), query: c.Request.URL.Query(), Route: route, ID: requestID(c.GetHeader("X-Request-Id"))}
+		r := &Request{
+			server:   s,
+			Gin:      c,
+			received: c.Request,
+			params:   withProvider(c.Params),
+			query:    c.Request.URL.Query(),
+			Route:    route,
+			ID:       requestID(c.GetHeader("X-Request-Id")),
+		}
 		defer r.leave()
 		var endSpan func(status int, err error)
 		r.Context, endSpan = s.startSpan(c.Request, route.Template)

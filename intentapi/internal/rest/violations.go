@@ -35,7 +35,8 @@ func DescribeViolations(rejection *intent.Error, place string) []field.Violation
 // LocateOperation makes a transaction's rejection name the rejected object and point to its operation.
 func LocateOperation(err error, ops []intent.Op) error {
 	var rejection *intent.Error
-	if !errors.As(err, &rejection) || rejection.Path == "" || rejection.Op >= len(ops) { // without a path, the rejection applies to the whole transaction
+	// without a path, the rejection applies to the whole transaction
+	if !errors.As(err, &rejection) || rejection.Path == "" || rejection.Op >= len(ops) {
 		return err
 	}
 	op := ops[rejection.Op]

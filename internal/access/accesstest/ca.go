@@ -56,7 +56,10 @@ func (a *CA) ServerCertificate(names ...string) tls.Certificate {
 // WorkloadCertificate signs a certificate like that of a sidecar.
 func (a *CA) WorkloadCertificate(id *url.URL) tls.Certificate {
 	a.t.Helper()
-	return a.sign(&x509.Certificate{URIs: []*url.URL{id}, ExtKeyUsage: []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth, x509.ExtKeyUsageClientAuth}})
+	return a.sign(&x509.Certificate{
+		URIs:        []*url.URL{id},
+		ExtKeyUsage: []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth, x509.ExtKeyUsageClientAuth},
+	})
 }
 
 // ServerFiles writes a new [CA.ServerCertificate] and its key.

@@ -30,7 +30,11 @@ func NewClusterCA(t testing.TB, issuer *meshca.CA, trustDomain string, now time.
 	t.Helper()
 	key, err := meshca.NewKey()
 	check(t, err)
-	chain, err := issuer.IssueClusterCA(key.Public(), meshca.Constraints{TrustDomain: trustDomain, Namespace: "istio-system", Revisions: revisions}, now)
+	chain, err := issuer.IssueClusterCA(key.Public(), meshca.Constraints{
+		TrustDomain: trustDomain,
+		Namespace:   "istio-system",
+		Revisions:   revisions,
+	}, now)
 	check(t, err)
 	return &meshca.CA{Chain: chain, Key: key}
 }

@@ -73,7 +73,8 @@ func (p *Page) parseBlock(first int, marks map[string]string) (last int, err err
 	case marks["file"] != "":
 		p.steps = append(p.steps, step{kind: saveBlock, text: marks["file"], block: b})
 	case language == "sh" || language == "bash" || language == "shell" || language == "zsh":
-		return 0, fmt.Errorf("%d: a block that is tagged %q is not tested: tag it \"console\", and start each command with \"$ \" (see internal/testing/doctest/doc.go)", b.line, language)
+		return 0, fmt.Errorf("%d: a block that is tagged %q is not tested: tag it \"console\", and start each command with \"$ \" (see internal/testing/doctest/doc.go)",
+			b.line, language)
 	case language == "console":
 		if err := b.parseCommands(indent, strings.Fields(marks["varies"])); err != nil {
 			return 0, err
@@ -98,7 +99,8 @@ func (b *Block) parseCommands(indent string, varies []string) error {
 		text, hasPrompt := strings.CutPrefix(line, "$ ")
 		switch {
 		case c != nil && len(c.Output) == 0 && strings.HasPrefix(line, "> "):
-			return fmt.Errorf("%d: a pasted \"> \" prompt redirects the output: remove it, and continue the command with a backslash or <<EOF", number)
+			return fmt.Errorf("%d: a pasted \"> \" prompt redirects the output: remove it, and continue the command with a backslash or <<EOF",
+				number)
 		case c != nil && isUnfinished(c.Text):
 			c.Text += "\n" + line
 			c.first = number

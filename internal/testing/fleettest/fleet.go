@@ -100,12 +100,24 @@ func ServicePath(group, i int) intent.Path {
 
 // ServiceSpec returns an HTTP service of the app server.
 func ServiceSpec(i int) *v1.ServiceSpec {
-	return &v1.ServiceSpec{App: "server", Labels: map[string]string{"app": fmt.Sprint("server", i)}, ServiceName: fmt.Sprint("svc", i), Port: 8080, Protocol: "HTTP"}
+	return &v1.ServiceSpec{
+		App:         "server",
+		Labels:      map[string]string{"app": fmt.Sprint("server", i)},
+		ServiceName: fmt.Sprint("svc", i),
+		Port:        8080,
+		Protocol:    "HTTP",
+	}
 }
 
 // ClientSpec returns a client with a service account.
 func ClientSpec() *intent.ClientSpec {
-	return &intent.ClientSpec{App: "client", Labels: map[string]string{"app": "client"}, Namespaces: []string{}, CIDRs: []string{}, ServiceAccount: "client"}
+	return &intent.ClientSpec{
+		App:            "client",
+		Labels:         map[string]string{"app": "client"},
+		Namespaces:     []string{},
+		CIDRs:          []string{},
+		ServiceAccount: "client",
+	}
 }
 
 // AccessPointSpec returns an access point that allows one method at the path /.

@@ -129,7 +129,11 @@ func (b *FleetBuilder) service(g, i int) {
 	p := ServicePath(g, i)
 	b.in = b.Store.State().Get(GroupPath(g))
 	spec := &v1.ServiceSpec{
-		App: "server", Labels: map[string]string{"app.kubernetes.io/name": fmt.Sprintf("s%d", i)}, ServiceName: fmt.Sprintf("svc%d-%d", g, i), Port: 80, Protocol: "HTTP",
+		App:         "server",
+		Labels:      map[string]string{"app.kubernetes.io/name": fmt.Sprintf("s%d", i)},
+		ServiceName: fmt.Sprintf("svc%d-%d", g, i),
+		Port:        80,
+		Protocol:    "HTTP",
 	}
 	spec = fill(b, p, spec, serviceFields)
 	if !b.put(p, spec, nil) {
@@ -174,7 +178,12 @@ func (b *FleetBuilder) route(p intent.Path, n int, http bool) {
 
 func (b *FleetBuilder) external(g, i int) {
 	p := GroupPath(g) + intent.Path(fmt.Sprint("/external-services/out", i))
-	spec := &v1.ExternalServiceSpec{App: b.one("caller", "web", "job"), ExternalServiceName: b.unique() + ".example.net", Port: 443, Protocol: "TLS"}
+	spec := &v1.ExternalServiceSpec{
+		App:                 b.one("caller", "web", "job"),
+		ExternalServiceName: b.unique() + ".example.net",
+		Port:                443,
+		Protocol:            "TLS",
+	}
 	b.put(p, fill(b, p, spec, externalServiceFields), nil)
 }
 

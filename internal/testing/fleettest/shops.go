@@ -74,10 +74,19 @@ func (c Chain) Ops(t testing.TB) []intent.Op {
 	group := &intent.GroupSpec{Namespace: "shop"}
 	var services []intent.Op
 	add := func(app, tier string, clients ...string) {
-		group.Placements = append(group.Placements, intent.Placement{App: app, Selector: &v1.Selector{MatchLabels: map[string]string{"tier": tier}}})
+		group.Placements = append(group.Placements, intent.Placement{
+			App:      app,
+			Selector: &v1.Selector{MatchLabels: map[string]string{"tier": tier}},
+		})
 		services = append(services, PutOp(t, ChainService(app), ChainServiceSpec(app)))
 		for _, client := range clients {
-			spec := &intent.ClientSpec{App: client, Labels: map[string]string{"app": client}, ServiceAccount: client, Namespaces: []string{}, CIDRs: []string{}}
+			spec := &intent.ClientSpec{
+				App:            client,
+				Labels:         map[string]string{"app": client},
+				ServiceAccount: client,
+				Namespaces:     []string{},
+				CIDRs:          []string{},
+			}
 			services = append(services, PutOp(t, ChainService(app)+"/clients/"+intent.Path(client), spec))
 		}
 	}
@@ -103,7 +112,11 @@ func (c Chain) ShopOp(t testing.TB, i int) intent.Op {
 
 func (c Chain) clusterSpec(path intent.Path, i int, domain, gatewayAddress string) *v1.ClusterSpec {
 	regions := []string{"north", "south", "east", "west"}
-	spec := &v1.ClusterSpec{Network: new(path.Name()), Region: regions[i%len(regions)], Authorities: []string{path.Name() + ".edge.example"}}
+	spec := &v1.ClusterSpec{
+		Network:     new(path.Name()),
+		Region:      regions[i%len(regions)],
+		Authorities: []string{path.Name() + ".edge.example"},
+	}
 	if c.HasTrustDomains {
 		spec.TrustDomain = path.Name() + "." + domain
 		spec.MeshCA = v1.CAFromHub

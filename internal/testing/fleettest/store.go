@@ -160,7 +160,8 @@ func (m *MemoryStore) Copy() *MemoryStore {
 // Recovered returns a copy of m with a new store ID, as a recovery would produce.
 func (m *MemoryStore) Recovered() *MemoryStore {
 	next := NewMemoryStore()
-	next.state = m.State().WithNewStoreID(fmt.Sprintf("%.16x", sha256.Sum256([]byte(next.state.StoreID())))) // same length as a real store ID
+	// same length as a real store ID
+	next.state = m.State().WithNewStoreID(fmt.Sprintf("%.16x", sha256.Sum256([]byte(next.state.StoreID()))))
 	next.base = next.state.Revision()
 	return next
 }

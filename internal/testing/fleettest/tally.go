@@ -56,7 +56,8 @@ func (t *Tally) Check(tb testing.TB) {
 	slices.Sort(lines)
 	tb.Logf("contents of the fleets:\n%s", strings.Join(lines, "\n"))
 	for _, kind := range intent.Kinds {
-		if !slices.Contains([]intent.Kind{intent.KindProject, intent.KindRoleBinding, intent.KindGenerator, intent.KindLogicalCloud}, kind) { // nothing is generated for these
+		// nothing is generated for these
+		if !slices.Contains([]intent.Kind{intent.KindProject, intent.KindRoleBinding, intent.KindGenerator, intent.KindLogicalCloud}, kind) {
 			t.checkSet(tb, reflect.TypeOf(intent.NewSpec(kind)).Elem())
 		}
 	}

@@ -54,7 +54,11 @@ type Fault struct {
 
 // WebhookDown returns the fault of an admission webhook that intercepts a URL, but can't be called.
 func WebhookDown(url, cause string) Fault {
-	return Fault{http.MethodPatch, url, apierrors.NewInternalError(fmt.Errorf(`failed calling webhook "validation.istio.io": failed to call webhook: %s`, cause))}
+	return Fault{
+		http.MethodPatch,
+		url,
+		apierrors.NewInternalError(fmt.Errorf(`failed calling webhook "validation.istio.io": failed to call webhook: %s`, cause)),
+	}
 }
 
 // Status returns the error for a response that has only a status code and a message.

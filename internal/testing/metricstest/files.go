@@ -43,7 +43,8 @@ func checkRunbooks(t *testing.T, file, rules, page string) {
 		sections = append(sections, strings.ReplaceAll(anchor, " ", "-"))
 	}
 	alerts := regexp.MustCompile(`(?m)^ +- alert: `).FindAllString(rules, -1)
-	links := regexp.MustCompile(`runbook_url: https://github\.com/meshwright/meshwright/blob/main/docs/tasks/`+regexp.QuoteMeta(filepath.Base(page))+`#(\S+)`).FindAllStringSubmatch(rules, -1)
+	links := regexp.MustCompile(`runbook_url: https://github\.com/meshwright/meshwright/blob/main/docs/tasks/`+
+		regexp.QuoteMeta(filepath.Base(page))+`#(\S+)`).FindAllStringSubmatch(rules, -1)
 	if len(links) != len(alerts) {
 		t.Errorf("%s: %d of %d alerts have a runbook_url to %s", file, len(links), len(alerts), page)
 	}

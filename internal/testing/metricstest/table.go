@@ -56,7 +56,8 @@ func tableOf(t *testing.T, registry *prometheus.Registry, prefix string) string 
 		for _, l := range f.GetMetric()[0].GetLabel() {
 			labels = append(labels, "`"+l.GetName()+"`")
 		}
-		fmt.Fprintf(&table, "| `%s` | %s | %s | %s |\n", f.GetName(), strings.ToLower(f.GetType().String()), strings.Join(labels, ", "), f.GetHelp())
+		fmt.Fprintf(&table, "| `%s` | %s | %s | %s |\n", f.GetName(), strings.ToLower(f.GetType().String()),
+			strings.Join(labels, ", "), f.GetHelp())
 	}
 	for _, name := range describedMetrics(registry) {
 		if strings.HasPrefix(name, prefix) && !slices.Contains(names, name) {

@@ -97,5 +97,9 @@ func (d *Delta) Ack(r *discovery.DeltaDiscoveryResponse) {
 // Nack rejects a response.
 func (d *Delta) Nack(r *discovery.DeltaDiscoveryResponse) {
 	d.t.Helper()
-	d.Send(&discovery.DeltaDiscoveryRequest{TypeUrl: r.TypeUrl, ResponseNonce: r.Nonce, ErrorDetail: &rpcstatus.Status{Code: 3, Message: "no"}})
+	d.Send(&discovery.DeltaDiscoveryRequest{
+		TypeUrl:       r.TypeUrl,
+		ResponseNonce: r.Nonce,
+		ErrorDetail:   &rpcstatus.Status{Code: 3, Message: "no"},
+	})
 }

@@ -192,7 +192,8 @@ var ErrDamaged = errors.New("the log is damaged")
 
 // DamagedError returns the error for a damaged file, with the fix.
 func DamagedError(path string, err error) error {
-	return fmt.Errorf("%s is damaged: %w. This node will not serve any of its data. If the store has other members, start this node with an empty data directory and --replace to copy the data from them; otherwise, restore a backup into an empty data directory", path, err)
+	return fmt.Errorf("%s is damaged: %w. This node will not serve any of its data. If the store has other members, start this node with an empty data directory and --replace to copy the data from them; otherwise, restore a backup into an empty data directory",
+		path, err)
 }
 
 func (s *BoltStore) damaged(err error) error {

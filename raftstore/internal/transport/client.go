@@ -42,7 +42,14 @@ const (
 // body is sent as JSON, unless it is a []byte. The error is an [*intent.Error] if the other node rejects the
 // request, [intent.ErrUnavailable] if the node definitely did not execute the request, and
 // [intent.ErrUnknownOutcome] otherwise.
-func (t *Transport) Call(ctx context.Context, method string, to raft.ServerAddress, path string, header http.Header, body, response any) error {
+func (t *Transport) Call(
+	ctx context.Context,
+	method string,
+	to raft.ServerAddress,
+	path string,
+	header http.Header,
+	body, response any,
+) error {
 	content, isEncoded := body.([]byte)
 	if body != nil && !isEncoded {
 		var err error
@@ -83,7 +90,13 @@ func (t *Transport) Call(ctx context.Context, method string, to raft.ServerAddre
 
 // newRequest returns a request to another node with the headers that identify
 // this one.
-func (t *Transport) newRequest(ctx context.Context, method string, to raft.ServerAddress, path string, body io.Reader) (*http.Request, error) {
+func (t *Transport) newRequest(
+	ctx context.Context,
+	method string,
+	to raft.ServerAddress,
+	path string,
+	body io.Reader,
+) (*http.Request, error) {
 	id, hostPort := ParseAddress(to)
 	if last, ok := t.lastAddresses.Load(id); ok {
 		hostPort = last.(string)

@@ -27,11 +27,15 @@ func (t *Transport) checkRequest(w http.ResponseWriter, r *http.Request) {
 	case r.ProtoMajor < 2 && r.Header.Get("Upgrade") != streamProtocol:
 		t.refuse(w, r, http.StatusHTTPVersionNotSupported, "this port only accepts HTTP/2 requests from other nodes")
 	case isForOtherNode && isFromOtherStore: // this node lost its disk, and was restarted without --join
-		t.refuse(w, r, http.StatusMisdirectedRequest, "this is node %s, which has its own store, not node %s: to make it a member of store %s, start it with --join and an empty data directory", t.NodeID, receiver, sender)
+		t.refuse(w, r, http.StatusMisdirectedRequest,
+			"this is node %s, which has its own store, not node %s: to make it a member of store %s, start it with --join and an empty data directory",
+			t.NodeID, receiver, sender)
 	case isForOtherNode:
 		t.refuse(w, r, http.StatusMisdirectedRequest, "this is node %s, not node %s", t.NodeID, receiver)
 	case protocol != protocolVersion:
-		t.refuse(w, r, http.StatusNotImplemented, "this node uses version %s of the node-to-node protocol, not %q: run the same release on both nodes", protocolVersion, protocol)
+		t.refuse(w, r, http.StatusNotImplemented,
+			"this node uses version %s of the node-to-node protocol, not %q: run the same release on both nodes",
+			protocolVersion, protocol)
 	default:
 		t.handlers.ServeHTTP(w, r)
 	}

@@ -24,7 +24,8 @@ func (t *Transport) useTLS(current func() *tls.Config) {
 				err := verifyPeerCertificate(state, c.ClientCAs)
 				peer := hello.Conn.RemoteAddr().String()
 				if host, _, _ := net.SplitHostPort(peer); err != nil && t.limiter.Allow("certificate of "+host) {
-					t.log.Warn("refused a connection from another node", "peer", peer, "reason", err.Error()) // TLS doesn't tell the peer why
+					// TLS doesn't tell the peer why
+					t.log.Warn("refused a connection from another node", "peer", peer, "reason", err.Error())
 				}
 				return err
 			}

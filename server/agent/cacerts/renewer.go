@@ -167,7 +167,8 @@ func checkTrustDomain(current []*x509.Certificate, next *x509.Certificate, obser
 	if len(current) == 0 || slices.Equal(current[0].PermittedURIDomains, next.PermittedURIDomains) || slices.ContainsFunc(observed.Meshes, isPermitted) {
 		return nil
 	}
-	return fmt.Errorf("the cluster record specifies the new trust domain %s, but no istiod uses it: correct the cluster record, or upgrade istiod with the output of `meshwright cluster values`", strings.Join(next.PermittedURIDomains, ","))
+	return fmt.Errorf("the cluster record specifies the new trust domain %s, but no istiod uses it: correct the cluster record, or upgrade istiod with the output of `meshwright cluster values`",
+		strings.Join(next.PermittedURIDomains, ","))
 }
 
 // nextRoots returns the roots to store with a new CA, and the age at which that CA must be renewed.

@@ -40,7 +40,13 @@ func newAPIServer(config *rest.Config) (*apiServer, error) {
 }
 
 // read gets path, which is relative to /api/v1 unless it starts with a slash, and passes the response body to decode.
-func (s *apiServer) read(ctx context.Context, path string, query url.Values, timeout time.Duration, decode func(*json.Decoder) error) error {
+func (s *apiServer) read(
+	ctx context.Context,
+	path string,
+	query url.Values,
+	timeout time.Duration,
+	decode func(*json.Decoder) error,
+) error {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	u := s.url.JoinPath("api/v1", path)

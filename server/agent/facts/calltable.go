@@ -212,9 +212,14 @@ func (t *callTable) summarize(now time.Time) []intent.FailedCallFacts {
 		for k, e := range entries {
 			e.updatePersistence(now)
 			next = append(next, intent.FailedCallFacts{
-				FailedCallKey: k, TrustDomain: e.trustDomain, HasOtherTrustDomains: e.hasOtherDomains, Count: e.count, IsPersistent: e.isPersistent,
-				FirstSeen: e.firstSeen.UTC().Truncate(time.Second), LastSeen: e.lastSeen.UTC().Truncate(time.Second),
-				Rate: e.history.rate(now),
+				FailedCallKey:        k,
+				TrustDomain:          e.trustDomain,
+				HasOtherTrustDomains: e.hasOtherDomains,
+				Count:                e.count,
+				IsPersistent:         e.isPersistent,
+				FirstSeen:            e.firstSeen.UTC().Truncate(time.Second),
+				LastSeen:             e.lastSeen.UTC().Truncate(time.Second),
+				Rate:                 e.history.rate(now),
 			})
 		}
 	}

@@ -40,7 +40,8 @@ func (h handshake) run(ctx context.Context, timeout time.Duration) (intent.Probe
 
 	var chain []*x509.Certificate
 	client := tls.Client(conn, &tls.Config{
-		ServerName: fmt.Sprintf("outbound_.%d_.%s_.%s.%s.svc.cluster.local", h.port.Port, intent.OtherClusters, h.port.Service, h.port.Namespace),
+		ServerName: fmt.Sprintf("outbound_.%d_.%s_.%s.%s.svc.cluster.local",
+			h.port.Port, intent.OtherClusters, h.port.Service, h.port.Namespace),
 		NextProtos: []string{"istio-http/1.1"}, // with "istio", a sidecar that detects protocols connects to the app
 		MinVersion: tls.VersionTLS13,           // in earlier versions, the server proves its key only at the end
 		// The default key shares fill a packet, so the probe also finds links that drop large packets.

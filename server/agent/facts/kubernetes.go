@@ -41,7 +41,9 @@ type namespaceLabels struct{ name, injection, revision, network, waypoint string
 
 func (n namespaceObject) summary() namespaceLabels {
 	labels := n.Metadata.Labels
-	return namespaceLabels{n.Metadata.Name, labels["istio-injection"], labels[revisionLabel], labels["topology.istio.io/network"], labels[waypointLabel]}
+	return namespaceLabels{
+		n.Metadata.Name, labels["istio-injection"], labels[revisionLabel], labels["topology.istio.io/network"], labels[waypointLabel],
+	}
 }
 
 type nodeObject struct {

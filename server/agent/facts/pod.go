@@ -212,9 +212,11 @@ func (p podObject) facts() intent.PodFacts {
 func (p podObject) istiodFacts() intent.IstiodFacts {
 	c, _ := p.container("discovery")
 	return intent.IstiodFacts{
-		Namespace: p.Metadata.Namespace, Revision: cmp.Or(p.Metadata.Labels[revisionLabel], "default"),
-		ClusterDomain: cmp.Or(c.flag("domain"), "cluster.local"), AcceptsAnyTrustDomain: isTrue(c.variable("PILOT_SKIP_VALIDATE_TRUST_DOMAIN")),
-		DualStack: isTrue(c.variable(dualStackVariable)),
+		Namespace:             p.Metadata.Namespace,
+		Revision:              cmp.Or(p.Metadata.Labels[revisionLabel], "default"),
+		ClusterDomain:         cmp.Or(c.flag("domain"), "cluster.local"),
+		AcceptsAnyTrustDomain: isTrue(c.variable("PILOT_SKIP_VALIDATE_TRUST_DOMAIN")),
+		DualStack:             isTrue(c.variable(dualStackVariable)),
 	}
 }
 

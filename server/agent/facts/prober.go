@@ -199,9 +199,14 @@ func (c *cluster) planProbes(gateways []intent.ProbeTarget) []plannedProbe {
 		}
 		address := c.gatewayAddress(g.Service)
 		for _, port := range g.Ports {
-			hasProbe := slices.ContainsFunc(local, func(p plannedProbe) bool { return p.port.Namespace == port.Namespace && p.port.Service == port.Service })
+			hasProbe := slices.ContainsFunc(local, func(p plannedProbe) bool {
+				return p.port.Namespace == port.Namespace && p.port.Service == port.Service
+			})
 			if n := c.namespaces[port.Namespace]; address != "" && !hasProbe && n != nil && n.canProbe(port) {
-				local = append(local, plannedProbe{probeKey{address: address, trustDomain: g.TrustDomain, port: port}, []intent.PortRef{port}})
+				local = append(local, plannedProbe{
+					probeKey{address: address, trustDomain: g.TrustDomain, port: port},
+					[]intent.PortRef{port},
+				})
 			}
 		}
 	}

@@ -73,7 +73,8 @@ func (r *Reader) Read(ctx context.Context, workloads []intent.Workload, seen ist
 	out := &intent.ClusterFacts{}
 	addError(out, "the agent can't read from istiod", seen.Err)
 	if r.apiServer == nil {
-		out.Errors = append(out.Errors, "the agent has no permissions in Kubernetes: set permissions in its chart, or start it with --kubeconfig")
+		out.Errors = append(out.Errors,
+			"the agent has no permissions in Kubernetes: set permissions in its chart, or start it with --kubeconfig")
 	} else {
 		r.addKubernetesFacts(ctx, out, workloads, seen, now)
 	}
@@ -89,7 +90,13 @@ func (r *Reader) Read(ctx context.Context, workloads []intent.Workload, seen ist
 
 // Probe starts the probes of gateways that are due, and returns the results so far. It uses the objects from the
 // last Read, and does nothing until the mesh's roots are known. Other clusters are probed only if isOnline is true.
-func (r *Reader) Probe(ctx context.Context, gateways []intent.ProbeTarget, seen istiod.Observation, isOnline bool, now time.Time) []intent.ProbeFacts {
+func (r *Reader) Probe(
+	ctx context.Context,
+	gateways []intent.ProbeTarget,
+	seen istiod.Observation,
+	isOnline bool,
+	now time.Time,
+) []intent.ProbeFacts {
 	if r.latest == nil || r.latest.roots == "" {
 		return nil
 	}
@@ -103,7 +110,9 @@ func (r *Reader) Probe(ctx context.Context, gateways []intent.ProbeTarget, seen 
 		}
 		return pool
 	}
-	return r.prober.update(ctx, r.latest.planProbes(gateways), probeConditions{now, roots, isOnline, r.receiver.calls.isFailingToConnect(now)})
+	return r.prober.update(ctx, r.latest.planProbes(gateways), probeConditions{
+		now, roots, isOnline, r.receiver.calls.isFailingToConnect(now),
+	})
 }
 
 // ReceiveFailedCalls serves the proxies that report failed calls, until ctx is done. It closes listener.
@@ -115,7 +124,13 @@ func (r *Reader) ReceiveFailedCalls(ctx context.Context, listener net.Listener) 
 // denials no longer count.
 func (r *Reader) NotePolicyChange() { r.receiver.calls.restartDenials() }
 
-func (r *Reader) addKubernetesFacts(ctx context.Context, out *intent.ClusterFacts, workloads []intent.Workload, seen istiod.Observation, now time.Time) {
+func (r *Reader) addKubernetesFacts(
+	ctx context.Context,
+	out *intent.ClusterFacts,
+	workloads []intent.Workload,
+	seen istiod.Observation,
+	now time.Time,
+) {
 	v := &view{apiServer: r.apiServer, deadline: time.Now().Add(startTimeout), used: map[*watch]bool{}}
 	defer v.stopUnusedWatches()
 	c, err := v.readCluster(ctx, workloads, seen.Meshes)
@@ -148,7 +163,12 @@ func (r *Reader) addKubernetesFacts(ctx context.Context, out *intent.ClusterFact
 	for _, name := range slices.Sorted(maps.Keys(c.namespaces)) {
 		n := c.namespaces[name]
 		if labels, exists := c.labels[name]; exists {
-			k.Namespaces = append(k.Namespaces, intent.NamespaceFacts{Name: name, Injection: labels.injection, Revision: labels.revision, MTLSDisabledBy: mtlsDisabledBy(name, seen)})
+			k.Namespaces = append(k.Namespaces, intent.NamespaceFacts{
+				Name:           name,
+				Injection:      labels.injection,
+				Revision:       labels.revision,
+				MTLSDisabledBy: mtlsDisabledBy(name, seen),
+			})
 		}
 		for _, w := range n.workloads {
 			k.Workloads = append(k.Workloads, r.readWorkload(c, w, seen, now))
@@ -229,10 +249,15 @@ func Encode(f *intent.ClusterFacts) ([]byte, error) {
 
 func newMeshFacts(c istiod.MeshConfig, hasOneRoot bool) intent.MeshFacts {
 	out := intent.MeshFacts{
-		Release: c.Release, TrustDomain: c.TrustDomain, TrustDomainAliases: distinct(c.TrustDomainAliases), RootNamespace: c.RootNamespace,
-		DNSCapture: isTrue(c.DefaultConfig.ProxyMetadata[dnsCaptureVariable]), PathNormalization: c.PathNormalization.Normalization,
-		DualStack: isTrue(c.DefaultConfig.ProxyMetadata[dualStackVariable]), PushesRoots: isTrue(c.DefaultConfig.ProxyMetadata[pushRootsVariable]),
-		DisablesAutoMTLS: c.EnableAutoMTLS != nil && !*c.EnableAutoMTLS,
+		Release:            c.Release,
+		TrustDomain:        c.TrustDomain,
+		TrustDomainAliases: distinct(c.TrustDomainAliases),
+		RootNamespace:      c.RootNamespace,
+		DNSCapture:         isTrue(c.DefaultConfig.ProxyMetadata[dnsCaptureVariable]),
+		PathNormalization:  c.PathNormalization.Normalization,
+		DualStack:          isTrue(c.DefaultConfig.ProxyMetadata[dualStackVariable]),
+		PushesRoots:        isTrue(c.DefaultConfig.ProxyMetadata[pushRootsVariable]),
+		DisablesAutoMTLS:   c.EnableAutoMTLS != nil && !*c.EnableAutoMTLS,
 	}
 	// istiod exposes the expiration time of its first root only. If there are several roots, the chain may end
 	// at a different one.

@@ -36,7 +36,9 @@ func (c rootConfigMap) summary() rootBundle {
 }
 
 func (v *view) readRoots(ctx context.Context, namespace string) (rootBundle, error) {
-	found, err := watched[rootConfigMap](ctx, v, "namespaces/"+namespace+"/configmaps", url.Values{"fieldSelector": {"metadata.name=istio-ca-root-cert"}})
+	found, err := watched[rootConfigMap](ctx, v, "namespaces/"+namespace+"/configmaps", url.Values{
+		"fieldSelector": {"metadata.name=istio-ca-root-cert"},
+	})
 	if err != nil {
 		return rootBundle{}, err
 	}

@@ -15,7 +15,8 @@ func (c *cluster) routingFacts(seen istiod.Observation) []intent.RoutingFacts {
 		return nil
 	}
 	objects := slices.SortedFunc(slices.Values(seen.Routing), func(a, b istiod.RoutingObject) int {
-		return cmp.Or(a.CreatedAt.Compare(b.CreatedAt), cmp.Compare(a.Name, b.Name), cmp.Compare(a.Namespace, b.Namespace), cmp.Compare(a.Kind, b.Kind))
+		return cmp.Or(a.CreatedAt.Compare(b.CreatedAt), cmp.Compare(a.Name, b.Name), cmp.Compare(a.Namespace, b.Namespace),
+			cmp.Compare(a.Kind, b.Kind))
 	})
 	objects = slices.CompactFunc(objects, func(a, b istiod.RoutingObject) bool { // each istiod lists them
 		return a.Kind == b.Kind && a.Namespace == b.Namespace && a.Name == b.Name
@@ -60,7 +61,13 @@ func (c *cluster) routingFacts(seen istiod.Observation) []intent.RoutingFacts {
 
 // describeRouting returns the facts about o, and whether o can affect the workloads' calls to the declared hosts.
 // gateways maps each Gateway's NAMESPACE/NAME to its selector.
-func (c *cluster) describeRouting(o *istiod.RoutingObject, domain string, declared []string, gateways map[string]string, isInRoot bool) (f intent.RoutingFacts, isRelevant bool) {
+func (c *cluster) describeRouting(
+	o *istiod.RoutingObject,
+	domain string,
+	declared []string,
+	gateways map[string]string,
+	isInRoot bool,
+) (f intent.RoutingFacts, isRelevant bool) {
 	f = o.RoutingFacts
 	n := c.namespaces[f.Namespace]
 	if f.HasSelector && n != nil {

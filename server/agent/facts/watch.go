@@ -92,7 +92,12 @@ func runWatch[T object[S], S any](ctx context.Context, s *apiServer, w *watch) {
 		summaries := map[string]any{}
 		version, err := list(ctx, s, w.path, w.selectors, func(o *T) { summaries[(*o).meta().key()] = (*o).summary() })
 		for err == nil {
-			query := url.Values{"watch": {"true"}, "allowWatchBookmarks": {"true"}, "resourceVersion": {version}, "timeoutSeconds": {fmt.Sprint(watchTimeout.Seconds())}}
+			query := url.Values{
+				"watch":               {"true"},
+				"allowWatchBookmarks": {"true"},
+				"resourceVersion":     {version},
+				"timeoutSeconds":      {fmt.Sprint(watchTimeout.Seconds())},
+			}
 			maps.Copy(query, w.selectors)
 			start := time.Now()
 			err = s.read(ctx, w.path, query, watchTimeout+requestTimeout, func(d *json.Decoder) (err error) {

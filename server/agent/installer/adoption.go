@@ -77,11 +77,12 @@ func (a *application) listLeftovers(ctx context.Context) (leftovers []*unstructu
 			continue
 		}
 		for s := range a.scopesOf(map[schema.GroupKind]bool{groupKindOf(t): true}) {
-			_, err := a.api.list(ctx, s.WithVersion(t.Version), s.namespace, a.foreignSelector(), func(kind schema.GroupVersionKind, live metav1.Object) {
-				if isOurs, _ := a.checkOwner(t.Kind, live); isOurs && isGenerated(t.Kind, live) && a.isLeftover(t, live) {
-					leftovers = append(leftovers, referenceTo(kind, live))
-				}
-			})
+			_, err := a.api.list(ctx, s.WithVersion(t.Version), s.namespace, a.foreignSelector(),
+				func(kind schema.GroupVersionKind, live metav1.Object) {
+					if isOurs, _ := a.checkOwner(t.Kind, live); isOurs && isGenerated(t.Kind, live) && a.isLeftover(t, live) {
+						leftovers = append(leftovers, referenceTo(kind, live))
+					}
+				})
 			if isFatal(err) {
 				return nil, err
 			}
@@ -122,7 +123,8 @@ func (a *application) reportStalePolicies(ctx context.Context) error {
 		if isFatal(err) {
 			return err
 		} else if err != nil && !errors.Is(err, errNoKind) {
-			a.results = append(a.results, a.resultOf(newObject(kind, "", "*"), fmt.Errorf("objects from earlier bundles may remain: %w", err)))
+			a.results = append(a.results, a.resultOf(newObject(kind, "", "*"),
+				fmt.Errorf("objects from earlier bundles may remain: %w", err)))
 		}
 	}
 	return nil
@@ -143,6 +145,8 @@ func (a *application) dropOtherManagers(ctx context.Context, live *unstructured.
 	if len(otherManagers(live)) == 0 {
 		return live, nil
 	}
-	patch := map[string]any{"metadata": map[string]any{"uid": live.GetUID(), "managedFields": slices.DeleteFunc(live.GetManagedFields(), isByOther)}}
+	patch := map[string]any{
+		"metadata": map[string]any{"uid": live.GetUID(), "managedFields": slices.DeleteFunc(live.GetManagedFields(), isByOther)},
+	}
 	return a.api.patch(ctx, live, types.MergePatchType, patch, metav1.PatchOptions{})
 }

@@ -61,7 +61,8 @@ func (a *application) checkOwner(kind string, live metav1.Object) (isOurs bool, 
 		}
 	}
 	if partOf != "" && partOf != a.record.id() {
-		return false, errors.New("the object belongs to another ApplySet: stop applying that set, and remove the object's label " + partOfLabel)
+		return false, errors.New("the object belongs to another ApplySet: stop applying that set, and remove the object's label " +
+			partOfLabel)
 	}
 	return partOf != "" || appliedBy == "" && isGenerated(kind, live), nil
 }

@@ -157,7 +157,11 @@ func (a *APIServer) isStarting(ctx context.Context) bool {
 }
 
 // call invokes request with the client for o's kind and namespace.
-func (a *APIServer) call(ctx context.Context, o *unstructured.Unstructured, request func(dynamic.ResourceInterface) (*unstructured.Unstructured, error)) (*unstructured.Unstructured, error) {
+func (a *APIServer) call(
+	ctx context.Context,
+	o *unstructured.Unstructured,
+	request func(dynamic.ResourceInterface) (*unstructured.Unstructured, error),
+) (*unstructured.Unstructured, error) {
 	r, err := a.resource(ctx, o.GroupVersionKind())
 	if err != nil {
 		return nil, err
@@ -186,7 +190,12 @@ const pageSize = 100
 
 // list calls visit with the metadata of each object of kind that matches selector. If kind has no version, the
 // API server's preferred version is used.
-func (a *APIServer) list(ctx context.Context, kind schema.GroupVersionKind, namespace, selector string, visit func(schema.GroupVersionKind, metav1.Object)) (listing, error) {
+func (a *APIServer) list(
+	ctx context.Context,
+	kind schema.GroupVersionKind,
+	namespace, selector string,
+	visit func(schema.GroupVersionKind, metav1.Object),
+) (listing, error) {
 	r, err := a.resource(ctx, kind)
 	if err != nil {
 		return listing{}, err
@@ -208,12 +217,19 @@ func (a *APIServer) list(ctx context.Context, kind schema.GroupVersionKind, name
 }
 
 // watch starts a watch at resourceVersion, where a list ended.
-func (a *APIServer) watch(ctx context.Context, kind schema.GroupVersionKind, namespace, selector, resourceVersion string) (watch.Interface, error) {
+func (a *APIServer) watch(
+	ctx context.Context,
+	kind schema.GroupVersionKind,
+	namespace, selector, resourceVersion string,
+) (watch.Interface, error) {
 	r, err := a.resource(ctx, kind)
 	if err != nil {
 		return nil, err
 	}
-	return a.watches.Resource(r.GroupVersionResource).Namespace(namespace).Watch(ctx, metav1.ListOptions{LabelSelector: selector, ResourceVersion: resourceVersion})
+	return a.watches.Resource(r.GroupVersionResource).Namespace(namespace).Watch(ctx, metav1.ListOptions{
+		LabelSelector:   selector,
+		ResourceVersion: resourceVersion,
+	})
 }
 
 // ListAll returns all objects of kind, or nil if the cluster does not serve the kind. It falls back to another
@@ -223,7 +239,11 @@ func (a *APIServer) ListAll(ctx context.Context, kind schema.GroupVersionKind) (
 }
 
 // listSelected is like ListAll for the objects of a namespace that match a label selector.
-func (a *APIServer) listSelected(ctx context.Context, kind schema.GroupVersionKind, namespace, selector string) ([]unstructured.Unstructured, error) {
+func (a *APIServer) listSelected(
+	ctx context.Context,
+	kind schema.GroupVersionKind,
+	namespace, selector string,
+) ([]unstructured.Unstructured, error) {
 	r, err := a.resource(ctx, kind)
 	if errors.Is(err, errNoKind) {
 		r, err = a.resource(ctx, kind.GroupKind().WithVersion(""))
@@ -256,7 +276,11 @@ type applyOptions struct {
 }
 
 // apply applies o with server-side apply. It returns the resulting object, and whether the object was created.
-func (a *APIServer) apply(ctx context.Context, o *unstructured.Unstructured, options applyOptions) (after *unstructured.Unstructured, isNew bool, err error) {
+func (a *APIServer) apply(
+	ctx context.Context,
+	o *unstructured.Unstructured,
+	options applyOptions,
+) (after *unstructured.Unstructured, isNew bool, err error) {
 	patch := metav1.PatchOptions{Force: &options.force, FieldValidation: metav1.FieldValidationStrict}
 	if options.dryRun {
 		patch.DryRun = []string{metav1.DryRunAll}
@@ -272,7 +296,13 @@ func (a *APIServer) removeLabel(ctx context.Context, o *unstructured.Unstructure
 	return err
 }
 
-func (a *APIServer) patch(ctx context.Context, o *unstructured.Unstructured, kind types.PatchType, patch any, options metav1.PatchOptions) (*unstructured.Unstructured, error) {
+func (a *APIServer) patch(
+	ctx context.Context,
+	o *unstructured.Unstructured,
+	kind types.PatchType,
+	patch any,
+	options metav1.PatchOptions,
+) (*unstructured.Unstructured, error) {
 	text, err := json.Marshal(patch)
 	if err != nil {
 		return nil, err

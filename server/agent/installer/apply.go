@@ -84,7 +84,8 @@ func (i *Installer) apply(ctx context.Context, b *Bundle, dryRun bool) ([]Result
 		last.kinds[o.GroupVersionKind().GroupKind()] = true
 		last.namespaces[o.GetNamespace()] = true
 	}
-	extraneous, err := a.listApplied(ctx) // first, because if an agent manages the cluster, the installer must not even report paused updates
+	// first, because if an agent manages the cluster, the installer must not even report paused updates
+	extraneous, err := a.listApplied(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -155,7 +156,11 @@ func (i *Installer) checkSource(last *record, b *Bundle, digest string) error {
 	}
 	switch err := timeline.Decide(last.position, b.Position, effect); {
 	case errors.As(err, new(timeline.PauseError)):
-		return &staleBundleError{fmt.Sprintf("updates are paused because %v: if the new bundle is correct, run the installer once with --accept-new-source (add --dry-run to preview the changes)", err), last.etag}
+		return &staleBundleError{
+			fmt.Sprintf("updates are paused because %v: if the new bundle is correct, run the installer once with --accept-new-source (add --dry-run to preview the changes)",
+				err),
+			last.etag,
+		}
 	case err != nil:
 		return &staleBundleError{reason: "the bundle is ignored, because " + err.Error()}
 	}
@@ -348,7 +353,11 @@ func isPolicyFilter(o *unstructured.Unstructured) bool {
 
 // forEach calls f concurrently for each of objects, with at most maxRequests calls at a time. It sorts the
 // results by name.
-func (a *application) forEach(ctx context.Context, objects []*unstructured.Unstructured, f func(context.Context, *unstructured.Unstructured) error) error {
+func (a *application) forEach(
+	ctx context.Context,
+	objects []*unstructured.Unstructured,
+	f func(context.Context, *unstructured.Unstructured) error,
+) error {
 	first := len(a.results)
 	group, ctx := errgroup.WithContext(ctx)
 	group.SetLimit(maxRequests)
@@ -459,7 +468,9 @@ func (a *application) stateOf(o, live *unstructured.Unstructured, isOurs bool) s
 		})
 		return present
 	}
-	ownFields := slices.DeleteFunc(live.GetManagedFields(), func(e metav1.ManagedFieldsEntry) bool { return e.Subresource != "" || isByOther(e) })
+	ownFields := slices.DeleteFunc(live.GetManagedFields(), func(e metav1.ManagedFieldsEntry) bool {
+		return e.Subresource != "" || isByOther(e)
+	})
 	return shortHash(wanted.Object, content, ownFields, len(addedIstioKeys(o, live)),
 		onlyWanted(live.GetLabels(), wanted.GetLabels()), onlyWanted(live.GetAnnotations(), wanted.GetAnnotations()))
 }
@@ -484,12 +495,17 @@ func previewResult(live, after *unstructured.Unstructured, effect Effect) (Resul
 
 // applyObject applies the manifest o over the live object, which may be nil. It returns the resulting object,
 // and Created, Updated or Replaced. If the installer owns the object, it overrides all other field managers.
-func (a *application) applyObject(ctx context.Context, o, live *unstructured.Unstructured, isOurs bool) (*unstructured.Unstructured, Effect, error) {
+func (a *application) applyObject(
+	ctx context.Context,
+	o, live *unstructured.Unstructured,
+	isOurs bool,
+) (*unstructured.Unstructured, Effect, error) {
 	options := applyOptions{force: a.ForceConflicts || isOurs && live != nil, dryRun: a.dryRun}
 	after, isNew, err := a.api.apply(ctx, a.withLabels(o, live, isOurs), options)
 	switch {
 	case live != nil:
-	case a.dryRun && (err == nil || apierrors.IsNotFound(err) && a.createsNamespace(o.GetNamespace())): // the API server can't validate the object until its namespace exists
+	case a.dryRun && (err == nil || apierrors.IsNotFound(err) && a.createsNamespace(o.GetNamespace())):
+		// The API server can't validate the object until its namespace exists.
 		return nil, Created, nil
 	case err != nil || isNew:
 		return after, Created, err
@@ -509,7 +525,11 @@ func (a *application) applyObject(ctx context.Context, o, live *unstructured.Uns
 // replaceObject deletes and recreates an object that the installer created, in order to change an immutable
 // field such as a Service's clusterIP. It does so only if a dry run shows that the API server would accept the
 // new object.
-func (a *application) replaceObject(ctx context.Context, o, live *unstructured.Unstructured, rejection error) (*unstructured.Unstructured, error) {
+func (a *application) replaceObject(
+	ctx context.Context,
+	o, live *unstructured.Unstructured,
+	rejection error,
+) (*unstructured.Unstructured, error) {
 	sample := o.DeepCopy()
 	sample.SetName(sampleName)
 	if _, _, err := a.api.apply(ctx, sample, applyOptions{dryRun: true}); a.outageOf(o, err) != nil {

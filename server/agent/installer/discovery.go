@@ -52,7 +52,9 @@ func (a *APIServer) resource(ctx context.Context, kind schema.GroupVersionKind) 
 	if err := a.discover(ctx, dynamic.LegacyAPIPathResolverFunc(kind)+"/"+version.String(), &list); err != nil {
 		return found, err
 	}
-	i := slices.IndexFunc(list.APIResources, func(r metav1.APIResource) bool { return r.Kind == kind.Kind && !strings.Contains(r.Name, "/") })
+	i := slices.IndexFunc(list.APIResources, func(r metav1.APIResource) bool {
+		return r.Kind == kind.Kind && !strings.Contains(r.Name, "/")
+	})
 	if i < 0 {
 		return found, errNoKind
 	}

@@ -282,7 +282,8 @@ func (i *Installer) sendReports(ctx context.Context, rounds <-chan *round) {
 func (i *Installer) nextRetry(ctx context.Context, retry *backoff.Backoff, err error) time.Duration {
 	pause := retry.Next()
 	if ctx.Err() == nil {
-		i.Logger.Warn("the hub is unreachable or refused the request, will retry", "error", err.Error(), "retry_in", pause.Round(time.Millisecond).String())
+		i.Logger.Warn("the hub is unreachable or refused the request, will retry",
+			"error", err.Error(), "retry_in", pause.Round(time.Millisecond).String())
 	}
 	return pause
 }
@@ -301,14 +302,17 @@ func (i *Installer) recordRound(r *round, pause time.Duration) {
 		}
 	}
 	if err := firstOutage(r.results); err != nil {
-		i.Logger.Warn("some objects can't be applied yet, will retry", "error", err.Error(), "retry_in", pause.Round(time.Millisecond).String())
+		i.Logger.Warn("some objects can't be applied yet, will retry",
+			"error", err.Error(), "retry_in", pause.Round(time.Millisecond).String())
 	}
 	i.Metrics.failed.Set(float64(counts[Failed]))
 	if i.hasApplied.Swap(true) && counts[Unchanged]+counts[Pending] == len(r.results) {
 		return
 	}
-	i.Logger.Info("bundle applied", "revision", r.bundle.Position.Revision, "created", counts[Created], "updated", counts[Updated], "replaced", counts[Replaced],
-		"repaired", counts[Repaired], "unchanged", counts[Unchanged], "deleted", counts[Deleted], "released", counts[Released], "pending", counts[Pending], "failed", counts[Failed])
+	i.Logger.Info("bundle applied", "revision", r.bundle.Position.Revision, "created", counts[Created],
+		"updated", counts[Updated], "replaced", counts[Replaced],
+		"repaired", counts[Repaired], "unchanged", counts[Unchanged], "deleted", counts[Deleted], "released", counts[Released],
+		"pending", counts[Pending], "failed", counts[Failed])
 }
 
 // Probes returns the handler for /healthz and /readyz. The installer is ready once Run has applied a bundle,
@@ -326,7 +330,8 @@ func (i *Installer) Probes() *http.ServeMux {
 	})
 	mux.HandleFunc("GET /readyz", func(w http.ResponseWriter, _ *http.Request) {
 		if !i.hasApplied.Load() {
-			answer(w, http.StatusServiceUnavailable, `{"status":"not ready","detail":"no bundle has been applied yet: see the log for the reason"}`)
+			answer(w, http.StatusServiceUnavailable,
+				`{"status":"not ready","detail":"no bundle has been applied yet: see the log for the reason"}`)
 			return
 		}
 		answer(w, http.StatusOK, `{"status":"ready"}`)

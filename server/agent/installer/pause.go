@@ -26,7 +26,8 @@ func (a *application) checkPause(ctx context.Context, digest string) (*Result, e
 		return nil, nil
 	case digest == a.record.digest:
 		return &Result{Kind: intent.BundleKind, Name: "*", Effect: Failed, Message: fmt.Sprintf(
-			"repairs are paused in the cluster (%.80q): to resume, remove the annotation %s from the ConfigMap %s/%s", reason, pauseAnnotation, a.Namespace, RecordName)}, nil
+			"repairs are paused in the cluster (%.80q): to resume, remove the annotation %s from the ConfigMap %s/%s",
+			reason, pauseAnnotation, a.Namespace, RecordName)}, nil
 	case a.dryRun:
 		return nil, nil
 	}

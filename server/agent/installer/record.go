@@ -111,7 +111,8 @@ func loadRecord(ctx context.Context, api *APIServer, namespace string) (*record,
 	annotations := live.GetAnnotations()
 	r.saved = annotations
 	if tool, _, _ := strings.Cut(annotations[toolingAnnotation], "/"); tool != "meshwright" {
-		return nil, fmt.Errorf("ConfigMap %s/%s was not created by Meshwright: rename it, or specify a different --namespace", namespace, RecordName)
+		return nil, fmt.Errorf("ConfigMap %s/%s was not created by Meshwright: rename it, or specify a different --namespace",
+			namespace, RecordName)
 	}
 	r.cluster = annotations[clusterAnnotation]
 	r.etag = annotations[etagAnnotation]

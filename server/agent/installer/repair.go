@@ -83,7 +83,11 @@ func hasAddedEffect(manifest, live *unstructured.Unstructured) bool {
 
 // handleAddedFields deals with the fields that others have added to an object, which server-side
 // apply leaves alone. It returns the object that the cluster has afterward.
-func (a *application) handleAddedFields(ctx context.Context, manifest, live *unstructured.Unstructured, isOurs bool) (*unstructured.Unstructured, error) {
+func (a *application) handleAddedFields(
+	ctx context.Context,
+	manifest, live *unstructured.Unstructured,
+	isOurs bool,
+) (*unstructured.Unstructured, error) {
 	switch {
 	case isNamespace(manifest) || isAppService(manifest):
 		return live, nil
@@ -91,7 +95,8 @@ func (a *application) handleAddedFields(ctx context.Context, manifest, live *uns
 	case !hasAddedEffect(manifest, live):
 		return live, nil
 	case !a.ForceConflicts:
-		return nil, fmt.Errorf("the object has fields from %s that change its effect: remove them with that tool, or use --force-conflicts", joinManagers(otherManagers(live)))
+		return nil, fmt.Errorf("the object has fields from %s that change its effect: remove them with that tool, or use --force-conflicts",
+			joinManagers(otherManagers(live)))
 	}
 	after, err := a.removeAddedFields(ctx, manifest, live)
 	if apierrors.IsInvalid(err) && len(otherManagers(live)) == 0 {
@@ -102,7 +107,10 @@ func (a *application) handleAddedFields(ctx context.Context, manifest, live *uns
 
 // removeAddedFields replaces the live object's content with the manifest's. The API server then reapplies its
 // defaults and keeps the addresses that it has allocated, so an object with no other additions is unchanged.
-func (a *application) removeAddedFields(ctx context.Context, manifest, live *unstructured.Unstructured) (*unstructured.Unstructured, error) {
+func (a *application) removeAddedFields(
+	ctx context.Context,
+	manifest, live *unstructured.Unstructured,
+) (*unstructured.Unstructured, error) {
 	type operation = map[string]any
 	patch := []operation{{"op": "test", "path": "/metadata/uid", "value": live.GetUID()}}
 	wanted := contentOf(manifest)

@@ -65,7 +65,14 @@ func (r Result) String() string {
 
 // Object converts the result to the form used in a report.
 func (r Result) Object() intent.FailedObject {
-	o := intent.FailedObject{Kind: r.Kind, Namespace: r.Namespace, Name: r.Name, Message: r.Message, IsPending: r.Effect == Pending, AwaitsService: r.awaitsService}
+	o := intent.FailedObject{
+		Kind:          r.Kind,
+		Namespace:     r.Namespace,
+		Name:          r.Name,
+		Message:       r.Message,
+		IsPending:     r.Effect == Pending,
+		AwaitsService: r.awaitsService,
+	}
 	o.Sanitize()
 	return o
 }
@@ -125,7 +132,8 @@ func describeFailure(o *unstructured.Unstructured, err error) string {
 	}
 	switch {
 	case len(managers) > 0:
-		return fmt.Sprintf("conflict with %s on %s: remove the fields with that tool, or use --force-conflicts", joinManagers(managers), strings.Join(fields, ", "))
+		return fmt.Sprintf("conflict with %s on %s: remove the fields with that tool, or use --force-conflicts",
+			joinManagers(managers), strings.Join(fields, ", "))
 	case isSecret(o) && (apierrors.IsInvalid(err) || apierrors.IsBadRequest(err)):
 		return strings.TrimSpace(fmt.Sprintf("%s %s", refused.ErrStatus.Reason, strings.Join(fields, ", ")))
 	}

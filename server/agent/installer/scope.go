@@ -39,7 +39,8 @@ func (i *Installer) scopesOf(kinds map[schema.GroupKind]bool) map[scope]bool {
 func (i *Installer) checkScope(o *unstructured.Unstructured) error {
 	allowsSecrets := len(i.SecretNamespaces) == 0 || slices.Contains(i.SecretNamespaces, o.GetNamespace())
 	if isSecret(o) && !allowsSecrets {
-		return fmt.Errorf("the agent is not allowed to access Secrets in this namespace: add %s to secretNamespaces in the agent's chart, or to --secret-namespaces", o.GetNamespace())
+		return fmt.Errorf("the agent is not allowed to access Secrets in this namespace: add %s to secretNamespaces in the agent's chart, or to --secret-namespaces",
+			o.GetNamespace())
 	}
 	if i.Agent != nil && canCutLink(o, i.Namespace) {
 		return errors.New("the object could disconnect the agent from the hub, DNS, the API server or istiod: remove it from the intents, and apply it with kubectl if the cluster needs it")

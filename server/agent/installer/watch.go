@@ -58,7 +58,8 @@ func (i *Installer) watchObjects(ctx context.Context) (changed <-chan struct{}, 
 			pause := repairPause
 			switch err := i.awaitChange(ctx, l); {
 			case apierrors.IsForbidden(err):
-				i.Logger.Warn("the installer is not allowed to watch this kind, so its objects are repaired only once per interval", "kind", l.kind.Kind, "error", err.Error())
+				i.Logger.Warn("the installer is not allowed to watch this kind, so its objects are repaired only once per interval",
+					"kind", l.kind.Kind, "error", err.Error())
 				return
 			case err != nil:
 				pause = maxRetry

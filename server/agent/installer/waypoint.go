@@ -100,7 +100,8 @@ func (a *application) checkWaypoint(ctx context.Context, namespace, name string)
 		return fmt.Errorf("read the endpoints of the waypoint %s: %w", name, err)
 	}
 	if len(addresses) == 0 || !slices.ContainsFunc(endpointSlices, hasReadyEndpoint) {
-		return fmt.Errorf("%w %s, which is not ready: if this persists, check the Gateway and the Deployment with that name", errWaypointNotReady, name)
+		return fmt.Errorf("%w %s, which is not ready: if this persists, check the Gateway and the Deployment with that name",
+			errWaypointNotReady, name)
 	}
 	return nil
 }

@@ -176,9 +176,16 @@ func (i *istiod) compareObject(target Target, sent *resource.Resource, o *Object
 		if field == "" {
 			return finding{}
 		}
-		return finding{agentpb.UnusedResource_DROPPED, fmt.Sprintf("istiod %s does not support %s, and uses the object without it", i.release, field)}
+		return finding{
+			agentpb.UnusedResource_DROPPED,
+			fmt.Sprintf("istiod %s does not support %s, and uses the object without it", i.release, field),
+		}
 	case isContentHash(o.Metadata.ResourceVersion):
-		return finding{agentpb.UnusedResource_DROPPED, fmt.Sprintf("istiod %s still uses an older version of the object: %s", i.release, explainRefusal(sent, "Error updating an existing resource"))}
+		return finding{
+			agentpb.UnusedResource_DROPPED,
+			fmt.Sprintf("istiod %s still uses an older version of the object: %s",
+				i.release, explainRefusal(sent, "Error updating an existing resource")),
+		}
 	case hasSpec(sent, o.Spec): // an installer may have applied the same object to the cluster
 		return finding{}
 	case target.IsFromAPIServer():
@@ -209,7 +216,14 @@ func (i *istiod) explainMissing(target Target, o *resource.Resource, kinds map[s
 func explainRefusal(o *resource.Resource, logged string) string {
 	spec, err := o.Spec()
 	if err == nil {
-		err = check.Validate(&resource.Config{Type: o.Type, Namespace: o.Namespace, Name: o.Name, Labels: o.Labels, Annotations: o.Annotations, Spec: spec})
+		err = check.Validate(&resource.Config{
+			Type:        o.Type,
+			Namespace:   o.Namespace,
+			Name:        o.Name,
+			Labels:      o.Labels,
+			Annotations: o.Annotations,
+			Spec:        spec,
+		})
 	}
 	if err != nil {
 		return err.Error()

@@ -60,7 +60,10 @@ func (i *istiod) readMeshConfig(ctx context.Context) (MeshConfig, error) {
 
 // readMetrics scans the metrics line by line, because a parser would hold all of them in memory.
 func (p *pages) readMetrics(ctx context.Context) (ca CA, rejected float64, err error) {
-	gauges := map[string]*time.Time{"citadel_server_root_cert_expiry_timestamp": &ca.RootExpiry, "citadel_server_cert_chain_expiry_timestamp": &ca.ChainExpiry}
+	gauges := map[string]*time.Time{
+		"citadel_server_root_cert_expiry_timestamp":  &ca.RootExpiry,
+		"citadel_server_cert_chain_expiry_timestamp": &ca.ChainExpiry,
+	}
 	err = p.read(ctx, "/metrics", func(body io.Reader) error {
 		lines := bufio.NewScanner(body)
 		lines.Buffer(nil, maxPageBytes) // a label may contain a whole error from Envoy

@@ -44,7 +44,11 @@ type ProxyStatus struct {
 // merge combines the statuses of two connections of one proxy. istiod takes a while to notice that the older one is dead.
 func (s ProxyStatus) merge(other ProxyStatus) ProxyStatus {
 	rejection := max(s.Rejection, other.Rejection)
-	return ProxyStatus{IsSynced: (s.IsSynced || other.IsSynced) && rejection == "", Rejection: rejection, Release: max(s.Release, other.Release)}
+	return ProxyStatus{
+		IsSynced:  (s.IsSynced || other.IsSynced) && rejection == "",
+		Rejection: rejection,
+		Release:   max(s.Release, other.Release),
+	}
 }
 
 // observe builds the Observation for the istiods that responded, and reads their mesh configurations.

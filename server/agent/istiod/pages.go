@@ -89,7 +89,8 @@ func (p *pages) read(ctx context.Context, path string, decode func(io.Reader) er
 	switch resp.StatusCode {
 	case http.StatusOK:
 	case http.StatusUnauthorized, http.StatusForbidden:
-		return fmt.Errorf("access to %s is denied (%s): the agent needs the token of a service account in istiod's namespace, or in a namespace listed in DEBUG_ENDPOINT_AUTH_ALLOWED_NAMESPACES", path, resp.Status)
+		return fmt.Errorf("access to %s is denied (%s): the agent needs the token of a service account in istiod's namespace, or in a namespace listed in DEBUG_ENDPOINT_AUTH_ALLOWED_NAMESPACES",
+			path, resp.Status)
 	case http.StatusNotFound:
 		return fmt.Errorf("%w %s: its environment variable ENABLE_DEBUG_ON_HTTP must not be false", errNoPage, path)
 	default:

@@ -38,7 +38,11 @@ func parsePolicy(t *resource.Type, o *Object) (Policy, bool) {
 		return Policy{}, false
 	}
 	_ = json.Unmarshal(o.Spec, &spec) // a policy without a spec applies to its whole namespace
-	p := Policy{PolicyFacts: intent.PolicyFacts{Kind: t.Kind, Namespace: o.Metadata.Namespace, Name: o.Metadata.Name}, Selector: spec.Selector.MatchLabels, TargetRefs: spec.TargetRefs}
+	p := Policy{
+		PolicyFacts: intent.PolicyFacts{Kind: t.Kind, Namespace: o.Metadata.Namespace, Name: o.Metadata.Name},
+		Selector:    spec.Selector.MatchLabels,
+		TargetRefs:  spec.TargetRefs,
+	}
 	if spec.TargetRef != nil {
 		p.TargetRefs = append(p.TargetRefs, *spec.TargetRef)
 	}
@@ -121,6 +125,10 @@ type allowTargets map[string]Policy
 
 func (a allowTargets) add(t *resource.Type, o *Object) {
 	if p, ok := parsePolicy(t, o); ok && p.Action == "ALLOW" {
-		a[fmt.Sprint(p.Namespace, p.Selector, p.TargetRefs)] = Policy{PolicyFacts: intent.PolicyFacts{Namespace: p.Namespace}, Selector: p.Selector, TargetRefs: p.TargetRefs}
+		a[fmt.Sprint(p.Namespace, p.Selector, p.TargetRefs)] = Policy{
+			PolicyFacts: intent.PolicyFacts{Namespace: p.Namespace},
+			Selector:    p.Selector,
+			TargetRefs:  p.TargetRefs,
+		}
 	}
 }

@@ -112,7 +112,11 @@ func New(config Config) (*Reader, error) {
 		return nil, err
 	}
 	// Don't use an HTTP proxy for connections to pod addresses.
-	return &Reader{config: config, client: &http.Client{Transport: &http.Transport{MaxIdleConnsPerHost: 1, IdleConnTimeout: time.Minute}}, istiods: map[string]*istiod{}}, nil
+	return &Reader{
+		config:  config,
+		client:  &http.Client{Transport: &http.Transport{MaxIdleConnsPerHost: 1, IdleConnTimeout: time.Minute}},
+		istiods: map[string]*istiod{},
+	}, nil
 }
 
 // maxUnused is the maximum number of unused resources that a report lists. The same limit applies to extraneous
@@ -253,7 +257,13 @@ func (r *Reader) report(target Target, asked []*istiod, revisions []string) *age
 	unused = resource.TakeTurns(unused, func(o *resource.Resource) intent.Path { return resource.ProjectOf(o.Annotations) })
 	for _, o := range unused[:min(len(unused), maxUnused)] {
 		f, _ := findUnused(o, asked, replicas)
-		out.Unused = append(out.Unused, &agentpb.UnusedResource{Kind: o.Type.Kind, Namespace: o.Namespace, Name: o.Name, State: f.state, Reason: f.reason})
+		out.Unused = append(out.Unused, &agentpb.UnusedResource{
+			Kind:      o.Type.Kind,
+			Namespace: o.Namespace,
+			Name:      o.Name,
+			State:     f.state,
+			Reason:    f.reason,
+		})
 	}
 	return out
 }
@@ -279,5 +289,9 @@ func findUnused(o *resource.Resource, asked []*istiod, replicas map[string]int) 
 	if users >= replicas[revision] {
 		return finding{}, false
 	}
-	return finding{agentpb.UnusedResource_DROPPED, fmt.Sprintf("the object is labeled %s: %s, but only %d of the %d istiods of that revision use it", resource.RevisionLabel, revision, users, replicas[revision])}, true
+	return finding{
+		agentpb.UnusedResource_DROPPED,
+		fmt.Sprintf("the object is labeled %s: %s, but only %d of the %d istiods of that revision use it",
+			resource.RevisionLabel, revision, users, replicas[revision]),
+	}, true
 }

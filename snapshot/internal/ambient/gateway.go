@@ -42,7 +42,10 @@ func Route(targets []*apitype.PolicyTargetReference, port int, rules []gatewayv1
 	spec := gatewayv1.HTTPRouteSpec{Rules: rules}
 	for _, t := range targets {
 		spec.ParentRefs = append(spec.ParentRefs, gatewayv1.ParentReference{
-			Group: new(gatewayv1.Group(t.Group)), Kind: new(gatewayv1.Kind(t.Kind)), Name: gatewayv1.ObjectName(t.Name), Port: new(gatewayv1.PortNumber(port)),
+			Group: new(gatewayv1.Group(t.Group)),
+			Kind:  new(gatewayv1.Kind(t.Kind)),
+			Name:  gatewayv1.ObjectName(t.Name),
+			Port:  new(gatewayv1.PortNumber(port)),
 		})
 	}
 	return kubernetes.NewSpec(&gatewayv1.HTTPRoute{Spec: spec})

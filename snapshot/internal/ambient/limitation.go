@@ -43,7 +43,8 @@ func Limitation(spec proto.Message) string {
 		return "a DestinationRule has no effect on ambient pods unless the host has a waypoint: use the service's trafficPolicy, or keep the app on sidecars"
 	case *security.AuthorizationPolicy:
 		if !IsL4(spec) {
-			return "ztunnel can't inspect HTTP, so on ambient pods an ALLOW rule with HTTP fields allows nothing, a DENY rule with HTTP fields denies too much or nothing, and CUSTOM and AUDIT policies have no effect" + remedy
+			return "ztunnel can't inspect HTTP, so on ambient pods an ALLOW rule with HTTP fields allows nothing, a DENY rule with HTTP fields denies too much or nothing, and CUSTOM and AUDIT policies have no effect" +
+				remedy
 		}
 	case *security.PeerAuthentication:
 		if spec.GetMtls().GetMode() == security.PeerAuthentication_MutualTLS_DISABLE {

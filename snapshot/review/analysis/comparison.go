@@ -97,7 +97,8 @@ func checkComparisons(objects []*resource.Config) error {
 	}
 	n := destinations*(entryHosts+subsets) + routeHosts*gatewayHosts + scopedHosts*routeHosts
 	if n > maxComparisons {
-		return fmt.Errorf("the objects contain too many hosts to compare: %d in VirtualServices, %d in their routes, %d in ServiceEntries, %d in Gateways", routeHosts, destinations, entryHosts, gatewayHosts)
+		return fmt.Errorf("the objects contain too many hosts to compare: %d in VirtualServices, %d in their routes, %d in ServiceEntries, %d in Gateways",
+			routeHosts, destinations, entryHosts, gatewayHosts)
 	}
 	return nil
 }

@@ -33,15 +33,19 @@ func (certificateVerificationAnalyzer) Analyze(c analysis.Context) {
 		name := r.Metadata.FullName
 		isUnverified := func(tls *networking.ClientTLSSettings) bool {
 			isSimpleOrMutual := tls.GetMode() == networking.ClientTLSSettings_SIMPLE || tls.GetMode() == networking.ClientTLSSettings_MUTUAL
-			hasCredential := tls.GetCredentialName() != "" && rule.WorkloadSelector != nil // sidecars use credentialName only if the rule has a workloadSelector
+			// sidecars use credentialName only if the rule has a workloadSelector
+			hasCredential := tls.GetCredentialName() != "" && rule.WorkloadSelector != nil
 			return isSimpleOrMutual && tls.GetCaCertificates() == "" && !hasCredential
 		}
 		if tls := rule.GetTrafficPolicy().GetTls(); isUnverified(tls) {
-			c.Report(gvk.DestinationRule, msg.NewNoServerCertificateVerificationDestinationLevel(r, name.String(), name.Namespace.String(), tls.Mode.String(), rule.Host))
+			c.Report(gvk.DestinationRule, msg.NewNoServerCertificateVerificationDestinationLevel(r, name.String(),
+				name.Namespace.String(), tls.Mode.String(), rule.Host))
 		}
 		for _, port := range rule.GetTrafficPolicy().GetPortLevelSettings() {
 			if isUnverified(port.Tls) {
-				c.Report(gvk.DestinationRule, msg.NewNoServerCertificateVerificationPortLevel(r, name.String(), name.Namespace.String(), port.Tls.Mode.String(), rule.Host, port.GetPort().String()))
+				c.Report(gvk.DestinationRule,
+					msg.NewNoServerCertificateVerificationPortLevel(r, name.String(), name.Namespace.String(),
+						port.Tls.Mode.String(), rule.Host, port.GetPort().String()))
 			}
 		}
 		return true

@@ -67,7 +67,8 @@ var (
 	route   = join(free("apiVersion"), below("spec",
 		with(host, "hostnames"),
 		below("parentRefs", with(namespace, "namespace"), free("group kind name sectionName port")),
-		below("rules", free("name matches timeouts retry sessionPersistence"), below("backendRefs filters.requestMirror.backendRef", backend),
+		below("rules", free("name matches timeouts retry sessionPersistence"),
+			below("backendRefs filters.requestMirror.backendRef", backend),
 			below("filters", free("type requestHeaderModifier responseHeaderModifier requestRedirect urlRewrite cors requestMirror.percent requestMirror.fraction")))))
 )
 
@@ -89,28 +90,34 @@ var kinds = map[resource.TypeID]kind{
 	resource.WorkloadGroup: {fields: join(below("template", endpoint), free("metadata probe"))},
 	resource.DestinationRule: {
 		fields: join(with(host, "host"), with(export, "exportTo"), with(local, "workloadSelector"), free("subsets.name subsets.labels"),
-			below("trafficPolicy subsets.trafficPolicy", clusterPolicy, free("proxyProtocol retryBudget"), below("portLevelSettings", clusterPolicy, free("port")))),
+			below("trafficPolicy subsets.trafficPolicy", clusterPolicy, free("proxyProtocol retryBudget"),
+				below("portLevelSettings", clusterPolicy, free("port")))),
 		checkWhole: requireExport, isScoped: isAlwaysScoped,
 	},
 	resource.Gateway: {
-		fields:     join(free("selector"), below("servers", with(serverHost, "hosts"), with(credential, "tls.credentialName"), free("port tls.mode"))),
+		fields: join(free("selector"), below("servers", with(serverHost, "hosts"), with(credential, "tls.credentialName"),
+			free("port tls.mode"))),
 		checkWhole: checkServerPorts, isScoped: selectsGateway, isGeneratedOnly: true,
 	},
 	resource.VirtualService: {
 		fields: join(with(host, "hosts tls.match.sniHosts"), with(export, "exportTo"), with(gatewayName, "gateways"),
-			below("http.match tls.match tcp.match", with(gatewayName, "gateways"), free("port sourceLabels sourceNamespace destinationSubnets")),
+			below("http.match tls.match tcp.match", with(gatewayName, "gateways"),
+				free("port sourceLabels sourceNamespace destinationSubnets")),
 			below("http.match", free("name uri scheme method authority headers withoutHeaders queryParams ignoreUriCase statPrefix")),
-			below("http.route.destination tls.route.destination tcp.route.destination http.mirror http.mirrors.destination", with(host, "host"), free("subset port")),
+			below("http.route.destination tls.route.destination tcp.route.destination http.mirror http.mirrors.destination",
+				with(host, "host"), free("subset port")),
 			free("http.route.weight tls.route.weight tcp.route.weight"),
 			below("http", free("name redirect directResponse rewrite timeout retries fault mirrorPercent mirrorPercentage mirrors.percentage corsPolicy headers route.headers"))),
 		checkWhole: requireExport, isScoped: isAlwaysScoped,
 	},
 	resource.Sidecar: {
-		fields: join(free("workloadSelector egress inboundConnectionPool outboundTrafficPolicy.mode"), below("ingress", free("port bind captureMode defaultEndpoint connectionPool"))),
+		fields: join(free("workloadSelector egress inboundConnectionPool outboundTrafficPolicy.mode"),
+			below("ingress", free("port bind captureMode defaultEndpoint connectionPool"))),
 	},
 	resource.EnvoyFilter: {
 		fields: join(targets, with(local, "workloadSelector"), free("priority"), below("configPatches", free("applyTo patch"),
-			below("match", with(host, "cluster.service"), with(local, "proxy listener routeConfiguration waypoint"), free("context cluster.name cluster.portNumber cluster.subset")))),
+			below("match", with(host, "cluster.service"), with(local, "proxy listener routeConfiguration waypoint"),
+				free("context cluster.name cluster.portNumber cluster.subset")))),
 		isScoped: patchesServices,
 	},
 	resource.ProxyConfig:        {fields: free("selector concurrency environmentVariables image")},
@@ -132,7 +139,8 @@ var kinds = map[resource.TypeID]kind{
 
 	resource.KubernetesGateway: {
 		fields: below("spec", with(address, "addresses.value"), free("gatewayClassName addresses.type"),
-			below("listeners", with(ownHost, "hostname"), with(credential, "tls.certificateRefs.name"), free("name port protocol allowedRoutes tls.mode"))),
+			below("listeners", with(ownHost, "hostname"), with(credential, "tls.certificateRefs.name"),
+				free("name port protocol allowedRoutes tls.mode"))),
 		checkWhole: checkListenerPorts, isScoped: isAlwaysScoped, isGeneratedOnly: true,
 	},
 	resource.HTTPRoute: {fields: route, isScoped: hasHostnames},
@@ -143,6 +151,7 @@ var kinds = map[resource.TypeID]kind{
 		fields: join(free("apiVersion"), below("spec", free("from to"))),
 	},
 	resource.DNSEndpoint: {
-		fields: below("spec.endpoints", with(ownHost, "dnsName"), with(address, "targets"), with(generated, "setIdentifier providerSpecific"), free("recordType recordTTL")),
+		fields: below("spec.endpoints", with(ownHost, "dnsName"), with(address, "targets"),
+			with(generated, "setIdentifier providerSpecific"), free("recordType recordTTL")),
 	},
 }

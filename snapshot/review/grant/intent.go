@@ -62,7 +62,12 @@ func (p *project) checkIntent(o *intent.Object, find finder) *intent.Error {
 		namespace := cmp.Or(spec.Resource.Metadata.Namespace, find.namespaceOf(o.Path), cmp.Or(p.Namespaces...))
 		config, violation := generate.Decode(plan.RawObject{Object: &spec.Resource, Namespace: namespace})
 		if violation != nil {
-			return &intent.Error{Kind: intent.Invalid, Path: o.Path, Detail: "the IstioResource can't be delivered", Violations: []field.Violation{*violation}}
+			return &intent.Error{
+				Kind:       intent.Invalid,
+				Path:       o.Path,
+				Detail:     "the IstioResource can't be delivered",
+				Violations: []field.Violation{*violation},
+			}
 		}
 		p.checkClusterSelector(spec.Clusters, v.In("clusters"))
 		resource.CompleteHosts(config.Spec, config.Namespace, defaultClusterDomain)

@@ -75,7 +75,11 @@ func (o *object) check() {
 // localKeys lists the label and annotation keys that have no effect outside the object's namespace, or that are
 // overwritten during generation.
 var localKeys = []string{
-	resource.RevisionLabel, resource.DryRunAnnotation, "istio.io/use-waypoint", "networking.istio.io/traffic-distribution", resource.IntentsAnnotation,
+	resource.RevisionLabel,
+	resource.DryRunAnnotation,
+	"istio.io/use-waypoint",
+	"networking.istio.io/traffic-distribution",
+	resource.IntentsAnnotation,
 }
 
 // checkMetadata rejects label and annotation keys from domains that the project does not own, because a

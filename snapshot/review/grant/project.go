@@ -68,7 +68,8 @@ func (p *project) checkSelector(labels map[string]string) string {
 	if p.clusters[v1.AllClusters] || p.ClusterSelector.Matches(labels) {
 		return ""
 	}
-	return fmt.Sprintf("could select a cluster that is not granted: the selector must include all labels in spec.clusterSelector of %s, which an admin sets", document.Name(p.path))
+	return fmt.Sprintf("could select a cluster that is not granted: the selector must include all labels in spec.clusterSelector of %s, which an admin sets",
+		document.Name(p.path))
 }
 
 func (p *project) checkNamespace(namespace string) string {
@@ -150,5 +151,6 @@ func (p *project) checkConsent(group intent.Path) string {
 	if other := p.state.Project(group); group.Project() == p.path || other != nil && slices.Contains(other.ClientProjects, p.path.Name()) {
 		return ""
 	}
-	return fmt.Sprintf("needs the other project's consent: an admin must add %q to spec.clientProjects of %s", p.path.Name(), document.Name(group.Project()))
+	return fmt.Sprintf("needs the other project's consent: an admin must add %q to spec.clientProjects of %s",
+		p.path.Name(), document.Name(group.Project()))
 }

@@ -178,12 +178,13 @@ func selectsGateway(o *object) bool {
 
 // patchesServices reports whether an EnvoyFilter changes only the Envoy clusters of named hosts.
 func patchesServices(o *object) bool {
-	return !slices.ContainsFunc(o.Spec.(*networking.EnvoyFilter).ConfigPatches, func(p *networking.EnvoyFilter_EnvoyConfigObjectPatch) bool {
-		service := p.Match.GetCluster().GetService()
-		name := p.Match.GetCluster().GetName()
-		namesOther := name != "" && !strings.HasSuffix(name, "|"+service) // Istio ignores the service if there is a name
-		return p.ApplyTo != networking.EnvoyFilter_CLUSTER || service == "" || namesOther
-	})
+	return !slices.ContainsFunc(o.Spec.(*networking.EnvoyFilter).ConfigPatches,
+		func(p *networking.EnvoyFilter_EnvoyConfigObjectPatch) bool {
+			service := p.Match.GetCluster().GetService()
+			name := p.Match.GetCluster().GetName()
+			namesOther := name != "" && !strings.HasSuffix(name, "|"+service) // Istio ignores the service if there is a name
+			return p.ApplyTo != networking.EnvoyFilter_CLUSTER || service == "" || namesOther
+		})
 }
 
 // deniesOwnCalls reports whether an AuthorizationPolicy's only effect is to make a gateway refuse connections

@@ -84,7 +84,11 @@ func (s *unitScope) hasHost(host string) bool {
 
 // placeholders lists the ranges of the placeholder addresses in generated objects. No proxy connects to these
 // addresses.
-var placeholders = []netip.Prefix{netip.MustParsePrefix("192.0.0.8/32"), netip.MustParsePrefix("240.0.0.0/8"), netip.MustParsePrefix("100::/64")}
+var placeholders = []netip.Prefix{
+	netip.MustParsePrefix("192.0.0.8/32"),
+	netip.MustParsePrefix("240.0.0.0/8"),
+	netip.MustParsePrefix("100::/64"),
+}
 
 // hasAddress reports whether address is a virtual IP, a placeholder, the host name of a gateway in this cluster, or
 // the address of a gateway in a cluster that runs the unit's service.

@@ -26,7 +26,8 @@ func Warnings(next *state.State, changes []state.Change) (out []warning.Warning)
 		if p := newProject(next, c.Path); p != nil {
 			found = slices.Concat(p.istioWarnings(), p.overlapWarnings(), p.excessWarnings(), found)
 		} else if len(plan.UnitsAt(next, c.Path)) > 0 {
-			found = append(found, warning.New(warning.GrantsMissing, c.Path, "the project's intents remain in effect, but its editors can now only delete them"))
+			found = append(found, warning.New(warning.GrantsMissing, c.Path,
+				"the project's intents remain in effect, but its editors can now only delete them"))
 		}
 		if more := len(found) - maxViolations; more > 0 {
 			found = append(found[:maxViolations], warning.New(warning.WarningsOmitted, c.Path, fmt.Sprintf("and %d more", more)))
@@ -49,7 +50,9 @@ func (p *project) excessWarnings() (out []warning.Warning) {
 			checked[path] = true
 			if err := p.checkIntent(o, p.state.Get); err != nil {
 				v := err.Violations[0]
-				out = append(out, warning.New(warning.GrantExceeded, path, fmt.Sprintf("%s exceeds the grants, but remains in effect until it is changed or deleted: %s %s", document.Name(path), v.Field, v.Message)))
+				out = append(out, warning.New(warning.GrantExceeded, path,
+					fmt.Sprintf("%s exceeds the grants, but remains in effect until it is changed or deleted: %s %s",
+						document.Name(path), v.Field, v.Message)))
 			}
 		}
 	}
@@ -61,7 +64,9 @@ func withdrawnConsentWarnings(st *state.State, project intent.Path) (out []warni
 	for group := range st.List(intent.KindGroup, project) {
 		for client := range st.CrossGroupClients(group.Path) {
 			if client.Project() != project && (spec == nil || !slices.Contains(spec.ClientProjects, client.Project().Name())) {
-				out = append(out, warning.New(warning.ClientConsentMissing, client, fmt.Sprintf("%s refers to one of the project's groups without consent, but remains in effect until it is changed or deleted", document.Name(client))))
+				out = append(out, warning.New(warning.ClientConsentMissing, client,
+					fmt.Sprintf("%s refers to one of the project's groups without consent, but remains in effect until it is changed or deleted",
+						document.Name(client))))
 			}
 		}
 	}
@@ -80,7 +85,9 @@ func (p *project) istioWarnings() (out []warning.Warning) {
 		}
 	}
 	for _, namespace := range sorted.Unique(namespaces) {
-		out = append(out, warning.New(warning.IstioNamespaceGranted, p.path, fmt.Sprintf("Istio or a gateway runs in namespace %s, so the project's editors can affect the traffic of all projects", namespace)))
+		out = append(out, warning.New(warning.IstioNamespaceGranted, p.path,
+			fmt.Sprintf("Istio or a gateway runs in namespace %s, so the project's editors can affect the traffic of all projects",
+				namespace)))
 	}
 	return out
 }
@@ -105,7 +112,9 @@ func (p *project) overlapWarnings() (out []warning.Warning) {
 			shared = append(shared, "Secret "+name)
 		}
 		if len(shared) > 0 {
-			out = append(out, warning.New(warning.GrantsOverlap, p.path, fmt.Sprintf("shares %s with project %s, so the editors of either project can disrupt the other", strings.Join(shared, ", "), o.Path.Name())))
+			out = append(out, warning.New(warning.GrantsOverlap, p.path,
+				fmt.Sprintf("shares %s with project %s, so the editors of either project can disrupt the other",
+					strings.Join(shared, ", "), o.Path.Name())))
 		}
 	}
 	return out

@@ -81,7 +81,9 @@ func CheckObjects(ctx context.Context, d *diff.Diff, ops []intent.Op) error {
 func CheckMetricQuery(st *state.State, ops []intent.Op, query string) error {
 	for _, op := range ops {
 		if p := st.Project(op.Path); p == nil || !slices.Contains(p.MetricQueries, query) {
-			return intent.Errorf(intent.Forbidden, "the rollout needs the metric query %q: an admin must add it to spec.metricQueries of %s", field.Clip(query), document.Name(op.Path.Project()))
+			return intent.Errorf(intent.Forbidden,
+				"the rollout needs the metric query %q: an admin must add it to spec.metricQueries of %s",
+				field.Clip(query), document.Name(op.Path.Project()))
 		}
 	}
 	return nil
@@ -99,7 +101,9 @@ func checkEach(st *state.State, ops []intent.Op, check func(*project, intent.Op)
 			projects[path] = newProject(st, path)
 		}
 		if projects[path] == nil {
-			err := intent.Errorf(intent.Forbidden, "project %s has no grants, so its editors can only delete intents: an admin must create %s and list the project's clusters and namespaces", path.Name(), document.Name(path))
+			err := intent.Errorf(intent.Forbidden,
+				"project %s has no grants, so its editors can only delete intents: an admin must create %s and list the project's clusters and namespaces",
+				path.Name(), document.Name(path))
 			err.Op = i
 			err.Path = op.Path
 			return err

@@ -27,11 +27,13 @@ func accessPointWarnings(st *state.State, service *intent.Object) []plan.Problem
 		}
 		for _, ap := range c.AccessPoints {
 			if w.spec.Authorization == v1.AuthorizeOpen {
-				w.warn(warning.RuleIgnored, ap.Path, "this rule has no effect, because the service's authorization is open and allows all callers")
+				w.warn(warning.RuleIgnored, ap.Path,
+					"this rule has no effect, because the service's authorization is open and allows all callers")
 				continue
 			}
 			if c.Spec.Access == v1.AccessAll && ap.Spec.Action == v1.Allow {
-				w.warn(warning.RuleIgnored, ap.Path, "this rule has no effect, because the client has access: all; set access: listed on EMCO's paths, or move the rule to allow in the document")
+				w.warn(warning.RuleIgnored, ap.Path,
+					"this rule has no effect, because the client has access: all; set access: listed on EMCO's paths, or move the rule to allow in the document")
 				continue
 			}
 			w.warnings = append(w.warnings, plan.AccessPointProblems(w.spec, ap)...)
@@ -61,8 +63,9 @@ func outsideCallerWarnings(st *state.State, service *intent.Object) []plan.Probl
 	}
 	for client := range st.List(intent.KindClient, service.Path) {
 		if st.RestrictsClient(client) && st.HasAllowAccessPoint(client.Path) {
-			return []plan.Problem{plan.NewProblem(warning.OutsideCallersUnrestricted, service.Path, "the clients' allow rules don't restrict callers outside the mesh: "+
-				"add a client with cidrs (0.0.0.0/0 and ::/0 for all addresses), and list the requests that those callers may make in its allow field")}
+			return []plan.Problem{plan.NewProblem(warning.OutsideCallersUnrestricted, service.Path,
+				"the clients' allow rules don't restrict callers outside the mesh: "+
+					"add a client with cidrs (0.0.0.0/0 and ::/0 for all addresses), and list the requests that those callers may make in its allow field")}
 		}
 	}
 	return nil
@@ -108,7 +111,9 @@ func (w *accessPointWarner) warnOfDottedClaims(ap *plan.AccessPoint) {
 func (w *accessPointWarner) warnOfMissingValues(ap *plan.AccessPoint) {
 	for _, c := range ap.Spec.When {
 		if c.NeedsHTTP() && len(c.Values) == 0 {
-			w.warn(warning.AllowConditionOptional, ap.Path, "the condition on %s has only notValues, so calls that omit the attribute satisfy it: add \"*\" to values to require the attribute", c.Key)
+			w.warn(warning.AllowConditionOptional, ap.Path,
+				"the condition on %s has only notValues, so calls that omit the attribute satisfy it: add \"*\" to values to require the attribute",
+				c.Key)
 		}
 	}
 }
@@ -126,7 +131,9 @@ func (w *accessPointWarner) warnOfOtherAccessPoints(ap *plan.AccessPoint, allow,
 	}
 	for _, a := range allow {
 		if len(a.Spec.Users)+len(a.Spec.When) == 0 && w.coversAccess(a.Spec, ap.Spec) {
-			w.warn(warning.AllowConditionShadowed, ap.Path, "%s allows the same calls unconditionally, so this rule's users and conditions have no effect", a.Path)
+			w.warn(warning.AllowConditionShadowed, ap.Path,
+				"%s allows the same calls unconditionally, so this rule's users and conditions have no effect",
+				a.Path)
 		}
 	}
 }
@@ -138,12 +145,15 @@ func (w *accessPointWarner) warnOfMissingToken(ap *plan.AccessPoint, allow []pla
 		return
 	}
 	if len(allow) == 0 {
-		w.warn(warning.DenyBypassWithoutToken, ap.Path, "the denied users can make the same calls by omitting their token: add allow rules with users to the client")
+		w.warn(warning.DenyBypassWithoutToken, ap.Path,
+			"the denied users can make the same calls by omitting their token: add allow rules with users to the client")
 		return
 	}
 	for _, a := range allow {
 		if len(a.Spec.Users) == 0 && w.overlapsAccess(a.Spec, ap.Spec) {
-			w.warn(warning.DenyBypassWithoutToken, ap.Path, "the denied users can make the calls that %s allows by omitting their token: add users to that rule too", a.Path)
+			w.warn(warning.DenyBypassWithoutToken, ap.Path,
+				"the denied users can make the calls that %s allows by omitting their token: add users to that rule too",
+				a.Path)
 		}
 	}
 }
@@ -157,7 +167,9 @@ func (w *accessPointWarner) warnOfOtherSpellings(ap *plan.AccessPoint) {
 	for _, c := range ap.Spec.When {
 		// "*" matches any value, so a different spelling can't bypass it.
 		if c.NeedsHTTP() && len(c.Values) > 0 && !slices.Contains(c.Values, "*") {
-			w.warn(warning.DenyBypassByValue, ap.Path, "calls that omit %s or use a different value are not denied: to deny everything except certain values, list them in notValues instead of values", c.Key)
+			w.warn(warning.DenyBypassByValue, ap.Path,
+				"calls that omit %s or use a different value are not denied: to deny everything except certain values, list them in notValues instead of values",
+				c.Key)
 		}
 	}
 
@@ -165,13 +177,16 @@ func (w *accessPointWarner) warnOfOtherSpellings(ap *plan.AccessPoint) {
 		return slices.Contains([]string{"*", "/", "/*", "/{**}"}, path)
 	})
 	if !deniesAllPaths && !w.isGRPCOnly() {
-		w.warn(warning.DenyBypassByPath, ap.Path, "the app may serve a denied path under a spelling that is not denied, as Express does for /Admin and Tomcat for /;/admin: list the permitted paths in allow instead")
+		w.warn(warning.DenyBypassByPath, ap.Path,
+			"the app may serve a denied path under a spelling that is not denied, as Express does for /Admin and Tomcat for /;/admin: list the permitted paths in allow instead")
 	}
 }
 
 // isGRPCOnly reports whether every HTTP port uses gRPC. gRPC servers accept only one spelling of a path.
 func (w *accessPointWarner) isGRPCOnly() bool {
-	return !slices.ContainsFunc(w.spec.AllPorts(), func(port v1.ServicePort) bool { return port.Protocol.IsHTTP() && port.Protocol != "GRPC" })
+	return !slices.ContainsFunc(w.spec.AllPorts(), func(port v1.ServicePort) bool {
+		return port.Protocol.IsHTTP() && port.Protocol != "GRPC"
+	})
 }
 
 // coversAccess reports whether rule a is certain to match every call that b matches.

@@ -37,7 +37,11 @@ func ambientFailoverWarnings(st *state.State, service *intent.Object) []plan.Pro
 	if len(called) == 0 {
 		return nil
 	}
-	return []plan.Problem{plan.NewProblem(warning.AmbientFailoverUnsupported, service.Path, "on %s, clients reach only the instances in their own cluster, because of ambient mode: use sidecars for the service and its clients if calls must fail over", st.DescribeClusters(called)).CausedBy(called[0])}
+	return []plan.Problem{
+		plan.NewProblem(warning.AmbientFailoverUnsupported, service.Path,
+			"on %s, clients reach only the instances in their own cluster, because of ambient mode: use sidecars for the service and its clients if calls must fail over",
+			st.DescribeClusters(called)).CausedBy(called[0]),
+	}
 }
 
 // waypointRouteWarnings warns about routes that a waypoint can apply only through an alpha feature of Istio.
@@ -85,8 +89,9 @@ func selectorWarnings(st *state.State, service *intent.Object) []plan.Problem {
 	if !isServedByZtunnel(st, service) {
 		return nil
 	}
-	return []plan.Problem{plan.NewProblem(warning.AmbientSelectorBypassed, service.Path, "in ambient mode, the global name routes to all ready pods with the app's labels. "+
-		"If the Kubernetes Service selects only some of these pods, as in a blue-green deployment, call the service by its Kubernetes name")}
+	return []plan.Problem{plan.NewProblem(warning.AmbientSelectorBypassed, service.Path,
+		"in ambient mode, the global name routes to all ready pods with the app's labels. "+
+			"If the Kubernetes Service selects only some of these pods, as in a blue-green deployment, call the service by its Kubernetes name")}
 }
 
 // enforcementWarnings warns about clusters where ambient mode admits different callers to service than sidecars
@@ -107,7 +112,13 @@ func enforcementWarnings(st *state.State, service *intent.Object) clusterWarner 
 		plane := st.DataPlane(group, spec.App, cluster)
 		switch {
 		case !spec.IsInMesh() && plane.HasZtunnel():
-			return []clusterWarning{{warning.ZtunnelBlocked, "the service's NetworkPolicy blocks ztunnel's tunnels: label the pods istio.io/dataplane-mode=none, and set dataPlane: sidecar for app " + spec.App}}
+			return []clusterWarning{
+				{
+					warning.ZtunnelBlocked,
+					"the service's NetworkPolicy blocks ztunnel's tunnels: label the pods istio.io/dataplane-mode=none, and set dataPlane: sidecar for app " +
+						spec.App,
+				},
+			}
 		case !spec.HasSidecar() && plan.NeedsL7(st, service) && plan.HasAmbientClient(st, service, cluster):
 			return []clusterWarning{{warning.WaypointMissing, "routes and the traffic policy have no effect on ambient clients, because a service with management.sidecarProxy: no has no waypoint: remove that setting"}}
 		case plan.WaypointOf(st, service, cluster) == "":
@@ -126,7 +137,10 @@ func enforcementWarnings(st *state.State, service *intent.Object) clusterWarner 
 		for _, namespace := range []string{st.Namespace(group), plan.RootNamespace(cluster.ClusterSpec())} {
 			for o := range st.ResourcesIn(t.Group, t.Kind, namespace) {
 				if r, violation := generate.Decode(plan.IstioResource(st, o)); violation == nil && o.IstioResourceSpec().Clusters.Includes(cluster) && appliesToPods(r, st.PodLabels(service)) {
-					out = append(out, clusterWarning{warning.WaypointHidesCaller, "an IstioResource with an AuthorizationPolicy in namespace " + namespace + " " + seesWaypoint})
+					out = append(out, clusterWarning{
+						warning.WaypointHidesCaller,
+						"an IstioResource with an AuthorizationPolicy in namespace " + namespace + " " + seesWaypoint,
+					})
 				}
 			}
 		}
@@ -170,12 +184,19 @@ func ownPolicyWarnings(st *state.State, unit *intent.Object) clusterWarner {
 			}
 			switch hasWaypoint := plan.WaypointOf(st, st.Get(path), cluster) != ""; {
 			case hasWaypoint && appliesToPods(r, st.PodLabels(st.Get(path))):
-				out = append(out, clusterWarning{warning.WaypointHidesCaller, "on the pods of a service with a waypoint, this policy " + seesWaypoint})
+				out = append(out, clusterWarning{
+					warning.WaypointHidesCaller,
+					"on the pods of a service with a waypoint, this policy " + seesWaypoint,
+				})
 			case !targets(spec.ServiceName):
 			case !hasWaypoint:
 				out = append(out, clusterWarning{warning.WaypointMissing, "this policy is not enforced, because service " + spec.ServiceName + " has no waypoint: add a route, or a client with allow rules, to the service"})
 			case !targets(naming.Object(st.IntentsOfService(st.Get(path))[0].Path, naming.Main)):
-				out = append(out, clusterWarning{warning.WaypointNameBypass, "this policy does not apply to calls that use the global name of service " + spec.ServiceName + ": add the global name's ServiceEntry to targetRefs"})
+				out = append(out, clusterWarning{
+					warning.WaypointNameBypass,
+					"this policy does not apply to calls that use the global name of service " +
+						spec.ServiceName + ": add the global name's ServiceEntry to targetRefs",
+				})
 			}
 		}
 		return out
@@ -212,7 +233,8 @@ func sidecarScopeWarnings(st *state.State, group *intent.Object) clusterWarner {
 	if !st.MayUseAmbient() || !group.GroupSpec().SidecarScope {
 		return nil
 	}
-	return warnWhere(warning.SidecarScopeIgnored, "sidecarScope has no effect on ambient pods: turn it off when the last sidecar is gone", func(cluster *intent.Object) bool {
-		return plan.UsesAmbient(st, group, cluster)
-	})
+	return warnWhere(warning.SidecarScopeIgnored, "sidecarScope has no effect on ambient pods: turn it off when the last sidecar is gone",
+		func(cluster *intent.Object) bool {
+			return plan.UsesAmbient(st, group, cluster)
+		})
 }

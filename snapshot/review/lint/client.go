@@ -18,9 +18,13 @@ func clientPlacementWarnings(st *state.State, service *intent.Object) []plan.Pro
 		switch app := o.ClientSpec().App; {
 		case len(st.ClientClusters(o)) > 0 || st.IsOutsideClient(o) || o.ClientSpec().IngressGateway:
 		case st.HasPlacement(intent.ClientGroup(o), app):
-			out = append(out, plan.NewProblem(warning.NoClusterSelected, o.Path, "the placement of app %s selects no cluster, so no configuration is generated for this client: check the placement's selector, and whether its clusters are quarantined or retired", app))
+			out = append(out, plan.NewProblem(warning.NoClusterSelected, o.Path,
+				"the placement of app %s selects no cluster, so no configuration is generated for this client: check the placement's selector, and whether its clusters are quarantined or retired",
+				app))
 		default:
-			out = append(out, plan.NewProblem(warning.AppNotPlaced, o.Path, "app %s is not placed on any registered cluster, so no configuration is generated for this client: add the app to its group's placements", app))
+			out = append(out, plan.NewProblem(warning.AppNotPlaced, o.Path,
+				"app %s is not placed on any registered cluster, so no configuration is generated for this client: add the app to its group's placements",
+				app))
 		}
 	}
 	return out
@@ -40,7 +44,9 @@ func clientIdentityWarnings(st *state.State, service *intent.Object) []plan.Prob
 			continue // nothing is generated for the client
 		}
 		if c.ServiceAccount == "" && len(c.Spec.Namespaces) == 0 && len(c.Spec.CIDRs) == 0 && len(c.Namespaces) > 0 {
-			out = append(out, plan.NewProblem(warning.ClientIdentifiedByNamespace, c.Path, "the client is identified only by namespace %s, so every workload in that namespace can make the same calls: set a serviceAccount", c.Namespaces[0]))
+			out = append(out, plan.NewProblem(warning.ClientIdentifiedByNamespace, c.Path,
+				"the client is identified only by namespace %s, so every workload in that namespace can make the same calls: set a serviceAccount",
+				c.Namespaces[0]))
 		}
 	}
 	return out
@@ -57,9 +63,13 @@ func clientLabelWarnings(st *state.State, service *intent.Object) (out []plan.Pr
 			switch client := st.Get(service.Path + "/clients/" + intent.Path(name)); {
 			case client == nil:
 			case client.ClientSpec().IngressGateway:
-				out = append(out, plan.NewProblem(warning.RouteClientIgnored, rule.Path, "this route does not apply to client %s, because the gateways follow your own VirtualService: add the route there", name))
+				out = append(out, plan.NewProblem(warning.RouteClientIgnored, rule.Path,
+					"this route does not apply to client %s, because the gateways follow your own VirtualService: add the route there",
+					name))
 			case st.PodLabels(client) == "":
-				out = append(out, plan.NewProblem(warning.ClientLabelsUnknown, rule.Path, "this route does not apply to client %s, whose pod labels are unknown: set apps.%s.labels in the client's group", name, client.ClientSpec().App))
+				out = append(out, plan.NewProblem(warning.ClientLabelsUnknown, rule.Path,
+					"this route does not apply to client %s, whose pod labels are unknown: set apps.%s.labels in the client's group",
+					name, client.ClientSpec().App))
 			}
 		}
 	}
@@ -77,7 +87,8 @@ func sharedAccountWarnings(st *state.State, service *intent.Object) (out []plan.
 		for _, app := range shared.Others {
 			names = append(names, app.Name)
 		}
-		out = append(out, plan.NewProblem(warning.ServiceAccountShared, shared.AdmittedBy, "the client shares service account %s/%s with other apps (%s), so those apps can make the same calls: use a dedicated service account for app %s",
+		out = append(out, plan.NewProblem(warning.ServiceAccountShared, shared.AdmittedBy,
+			"the client shares service account %s/%s with other apps (%s), so those apps can make the same calls: use a dedicated service account for app %s",
 			shared.Namespace, shared.Name, strings.Join(slices.Compact(names), ", "), shared.App.Name))
 	}
 	return out
@@ -89,7 +100,8 @@ func plaintextClientWarnings(st *state.State, service *intent.Object) []plan.Pro
 	if spec.Authorization != v1.AuthorizeOpen || spec.TLSMode() != v1.TLSMutual || !st.HasPlaintextClient(service.Path) {
 		return nil
 	}
-	return []plan.Problem{plan.NewProblem(warning.PlaintextClientsRefused, service.Path, "plaintext clients are refused, because a service with authorization: open has no policy that checks addresses: set authorization to clients")}
+	return []plan.Problem{plan.NewProblem(warning.PlaintextClientsRefused, service.Path,
+		"plaintext clients are refused, because a service with authorization: open has no policy that checks addresses: set authorization to clients")}
 }
 
 // missingClientWarnings warns about a service that has no allowed callers, and about clients that have no
@@ -128,7 +140,8 @@ func hasNoClient(st *state.State, service *intent.Object) bool {
 func inheritedClientWarnings(next *state.State, changes []state.Change) (out []plan.Problem) {
 	for _, c := range changes {
 		if c.Path.Kind() == intent.KindClient && next.IsInherited(c.Path) {
-			out = append(out, plan.NewProblem(warning.ClientInherited, c.Path, "the service now inherits this client from its group: to refuse its calls, declare it with allow: []"))
+			out = append(out, plan.NewProblem(warning.ClientInherited, c.Path,
+				"the service now inherits this client from its group: to refuse its calls, declare it with allow: []"))
 		}
 	}
 	return out

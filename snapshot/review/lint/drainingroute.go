@@ -24,7 +24,8 @@ func drainingRouteWarnings(next *state.State, changes []state.Change) (out []pla
 		callers := next.DescribeClusters(withAcknowledgments(next, next.DrainingRouteCallers(r)))
 		for _, service := range next.ServicesOfPods(r.Pods) {
 			if routes := plan.DescribeDrainingRoute(next, c.New, service); len(routes) > 0 && next.IntentsOfService(service)[0] == service {
-				out = append(out, plan.NewProblem(warning.GatewayRoutesDraining, service.Path, "gateways keep the routes to %s until the change is acknowledged by %s, for at most %.0f hours",
+				out = append(out, plan.NewProblem(warning.GatewayRoutesDraining, service.Path,
+					"gateways keep the routes to %s until the change is acknowledged by %s, for at most %.0f hours",
 					strings.Join(routes, " and "), callers, intent.DrainingRouteLimit.Hours()))
 			}
 		}
@@ -70,7 +71,8 @@ func lostRouteWarnings(ctx context.Context, d *diff.Diff) (out []plan.Problem) {
 		for reason, l := range findLostRoutes(old, next, before, after, d.Clusters(old, before)) {
 			if callers := withAcknowledgments(next, slices.Sorted(maps.Keys(l.callers))); len(callers) > 0 {
 				slices.Sort(l.servers)
-				out = append(out, plan.NewProblem(warning.GatewayRoutesLost, after.Path, "calls from %s may fail until the change reaches the callers, because the gateway of %s can't keep %s",
+				out = append(out, plan.NewProblem(warning.GatewayRoutesLost, after.Path,
+					"calls from %s may fail until the change reaches the callers, because the gateway of %s can't keep %s",
 					next.DescribeClusters(callers), next.DescribeClusters(l.servers), reason))
 			}
 		}
@@ -160,7 +162,12 @@ func serverClasses(st *state.State, service *intent.Object) plan.ClassFunc {
 
 // strandedCallers returns the remote clusters on which a client called servers (clusters of one class) and
 // still runs. If losesRoutes is false, it returns only the clusters that servers no longer admit.
-func strandedCallers(old, next *state.State, previous, current *intent.Object, servers []intent.Path, losesRoutes bool) map[intent.Path]bool {
+func strandedCallers(
+	old, next *state.State,
+	previous, current *intent.Object,
+	servers []intent.Path,
+	losesRoutes bool,
+) map[intent.Path]bool {
 	out := map[intent.Path]bool{}
 	for _, service := range old.IntentsOfService(previous) {
 		for client := range old.List(intent.KindClient, service.Path) {

@@ -15,9 +15,17 @@ func externalServicePlacementWarnings(st *state.State, external *intent.Object) 
 	}
 	app := external.ExternalServiceSpec().App
 	if st.HasPlacement(external.Path.Group(), app) {
-		return []plan.Problem{plan.NewProblem(warning.NoClusterSelected, external.Path, "the placement of app %s selects no cluster, so no configuration is generated: check the placement's selector, and whether its clusters are quarantined or retired", app)}
+		return []plan.Problem{
+			plan.NewProblem(warning.NoClusterSelected, external.Path,
+				"the placement of app %s selects no cluster, so no configuration is generated: check the placement's selector, and whether its clusters are quarantined or retired",
+				app),
+		}
 	}
-	return []plan.Problem{plan.NewProblem(warning.AppNotPlaced, external.Path, "app %s is not placed on any registered cluster, so no configuration is generated: add the app to its group's placements", app)}
+	return []plan.Problem{
+		plan.NewProblem(warning.AppNotPlaced, external.Path,
+			"app %s is not placed on any registered cluster, so no configuration is generated: add the app to its group's placements",
+			app),
+	}
 }
 
 // egressCallerWarnings warns if the egress gateway can't distinguish an external service's app from the other
@@ -29,7 +37,11 @@ func egressCallerWarnings(st *state.State, unit *intent.Object) []plan.Problem {
 	if !spec.EgressGateway || spec.Labels != nil || group.ServiceAccounts[spec.App] != "" || spec.HasClientCertificate() {
 		return nil
 	}
-	return []plan.Problem{plan.NewProblem(warning.EgressOpenToNamespace, unit.Path, "every pod of namespace %s may call %s through the egress gateway: set apps.%s.serviceAccount in its group, or set labels", group.Namespace, spec.ExternalServiceName, spec.App)}
+	return []plan.Problem{
+		plan.NewProblem(warning.EgressOpenToNamespace, unit.Path,
+			"every pod of namespace %s may call %s through the egress gateway: set apps.%s.serviceAccount in its group, or set labels",
+			group.Namespace, spec.ExternalServiceName, spec.App),
+	}
 }
 
 // otherPortWarnings warns of an external service that cuts off the undeclared ports of its host.
@@ -63,7 +75,8 @@ func ambientNeighborWarnings(st *state.State, unit *intent.Object) clusterWarner
 				return nil
 			}
 			name = warning.AmbientPortsUnreachable
-			message = "ambient pods in any namespace can't reach the other ports of " + spec.ExternalServiceName + ", because sidecars need a virtual address for TCP: " +
+			message = "ambient pods in any namespace can't reach the other ports of " +
+				spec.ExternalServiceName + ", because sidecars need a virtual address for TCP: " +
 				"set the protocol if it is HTTP or TLS, or move app " + spec.App + " to ambient mode"
 		}
 		for group := range st.SelectingCluster(cluster.Path) {

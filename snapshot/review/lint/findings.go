@@ -20,7 +20,12 @@ import (
 // analyzers check the objects that users and external generators wrote, so clusters without such objects have
 // no findings. The parameter most limits the number of analyzed objects; clusters beyond the limit are only
 // counted, in leftOut. Findings fails only if ctx is done.
-func Findings(ctx context.Context, st *state.State, clusters []intent.Path, most int) (found map[intent.Path][]analysis.Finding, leftOut int, err error) {
+func Findings(
+	ctx context.Context,
+	st *state.State,
+	clusters []intent.Path,
+	most int,
+) (found map[intent.Path][]analysis.Finding, leftOut int, err error) {
 	found = map[intent.Path][]analysis.Finding{}
 	if st.Len(intent.KindIstioResource)+st.Len(intent.KindGeneratorResult) == 0 {
 		return found, 0, nil

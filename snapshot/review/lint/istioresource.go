@@ -44,8 +44,10 @@ func sharedAddressWarnings(st *state.State, unit *intent.Object) (out []plan.Pro
 				continue
 			}
 			if state.HaveCommonCluster(plan.UnitClusters(st, unit), plan.UnitClusters(st, other)) {
-				out = append(out, plan.NewProblem(warning.AddressConflict, unit.Path, "the ServiceEntry has the same address %s and port %d as the ServiceEntry in %s, "+
-					"so proxies send all of these connections to the same destination: use a different address for each", address, port, other.Path))
+				out = append(out, plan.NewProblem(warning.AddressConflict, unit.Path,
+					"the ServiceEntry has the same address %s and port %d as the ServiceEntry in %s, "+
+						"so proxies send all of these connections to the same destination: use a different address for each",
+					address, port, other.Path))
 			}
 		}
 	}

@@ -19,7 +19,8 @@ func methodWarnings(about intent.Path, methods []string) (out []plan.Problem) {
 	for _, method := range methods {
 		if !slices.Contains(knownMethods, method) {
 			out = append(out, plan.NewProblem(warning.MethodUnknown, about,
-				"%q is not a known HTTP method, and matches only calls with exactly that method: correct its spelling, or omit methods to match all methods", method))
+				"%q is not a known HTTP method, and matches only calls with exactly that method: correct its spelling, or omit methods to match all methods",
+				method))
 		}
 	}
 	return out
@@ -33,7 +34,9 @@ var foreignPattern = regexp.MustCompile(`/:\w|/\.\*|\.\+|[<[\\|]|\$$`)
 func pathPatternWarnings(about intent.Path, remedy string, paths ...string) (out []plan.Problem) {
 	for _, path := range paths {
 		if foreignPattern.MatchString(path) {
-			out = append(out, plan.NewProblem(warning.PathPatternUnsupported, about, "parameters and regular expressions are matched literally in the path %s: %s", path, remedy))
+			out = append(out, plan.NewProblem(warning.PathPatternUnsupported, about,
+				"parameters and regular expressions are matched literally in the path %s: %s",
+				path, remedy))
 		}
 	}
 	return out

@@ -32,7 +32,8 @@ func (w *accessPointWarner) warnOfEncodedPaths(ap *plan.AccessPoint) {
 		}
 	}
 	if len(clusters) > 0 {
-		problem := plan.NewProblem(warning.EncodedSlashBypass, ap.Path, "%s, because Istio does not decode slashes on %s: for ambient pods, set istio.pathNormalization to %s in the cluster record, and upgrade istiod with the cluster's new Helm values",
+		problem := plan.NewProblem(warning.EncodedSlashBypass, ap.Path,
+			"%s, because Istio does not decode slashes on %s: for ambient pods, set istio.pathNormalization to %s in the cluster record, and upgrade istiod with the cluster's new Helm values",
 			consequence, w.state.DescribeClusters(clusters), v1.DecodeAndMergeSlashes)
 		w.warnings = append(w.warnings, problem.CausedBy(clusters[0]))
 	}

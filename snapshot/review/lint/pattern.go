@@ -25,7 +25,9 @@ func longListWarnings(st *state.State, service *intent.Object) (out []plan.Probl
 		if plan.NewClient(st, client).ServiceAccount == "" {
 			fix = "set a serviceAccount, so that a pattern can replace the list"
 		}
-		out = append(out, plan.NewProblem(warning.TrustDomainListLong, client.Path, "the client's policy lists more than %d trust domains, which slows down every call, and adding a trust domain closes the service's open connections: %s", maxQuietList, fix))
+		out = append(out, plan.NewProblem(warning.TrustDomainListLong, client.Path,
+			"the client's policy lists more than %d trust domains, which slows down every call, and adding a trust domain closes the service's open connections: %s",
+			maxQuietList, fix))
 	}
 	return out
 }

@@ -25,5 +25,9 @@ func peerWarnings(st *state.State, service *intent.Object) []plan.Problem {
 	case spec.Peers == v1.PeersAllow:
 		obstacle += ", and peers: allow requires it"
 	}
-	return []plan.Problem{plan.NewProblem(warning.PeersRefused, service.Path, "the service's pods can't call each other, because %s. If they need to, %s. Otherwise set peers: deny", obstacle, fix)}
+	return []plan.Problem{
+		plan.NewProblem(warning.PeersRefused, service.Path,
+			"the service's pods can't call each other, because %s. If they need to, %s. Otherwise set peers: deny",
+			obstacle, fix),
+	}
 }

@@ -21,7 +21,11 @@ func preflightWarnings(st *state.State, service *intent.Object) []plan.Problem {
 	} else if hasCORSRoute(st, service) {
 		return nil
 	}
-	return []plan.Problem{plan.NewProblem(warning.PreflightRefused, service.Path, "browsers can't call this service from other origins, because CORS preflight requests (OPTIONS) carry no token and are refused with 403. To allow cross-origin calls, %s", remedy)}
+	return []plan.Problem{
+		plan.NewProblem(warning.PreflightRefused, service.Path,
+			"browsers can't call this service from other origins, because CORS preflight requests (OPTIONS) carry no token and are refused with 403. To allow cross-origin calls, %s",
+			remedy),
+	}
 }
 
 func hasCORSRoute(st *state.State, service *intent.Object) bool {

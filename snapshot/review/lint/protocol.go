@@ -20,7 +20,9 @@ func protocolChangeWarnings(changes []state.Change) (out []plan.Problem) {
 		becomesTCP := before.Protocol == "HTTP" && after.Protocol == "TCP"
 		becomesHTTP := before.Protocol == "TCP" && after.Protocol == "HTTP"
 		if before.Port == after.Port && (becomesTCP || becomesHTTP) {
-			out = append(out, plan.NewProblem(warning.ProtocolChanged, c.Path, "port %d changes from %s to %s: if that is not intended, set protocol: %s", after.Port, before.Protocol, after.Protocol, before.Protocol))
+			out = append(out, plan.NewProblem(warning.ProtocolChanged, c.Path,
+				"port %d changes from %s to %s: if that is not intended, set protocol: %s",
+				after.Port, before.Protocol, after.Protocol, before.Protocol))
 		}
 	}
 	return out
@@ -36,8 +38,9 @@ func skippedClientWarnings(st *state.State, service *intent.Object) (out []plan.
 	for _, client := range st.Get(service.Path.Group()).GroupSpec().Clients {
 		isSkipped := client.Name != spec.App && st.Get(service.Path.Child(intent.KindClient, client.Name)) == nil
 		if isSkipped && document.OmitsProtocol(service) {
-			out = append(out, plan.NewProblem(warning.GroupClientSkipped, service.Path, "the group's client %s can't call this service, because its allow list "+
-				"requires HTTP, and the protocol defaults to TCP: set protocol to HTTP, or to TCP if this is intended", client.Name))
+			out = append(out, plan.NewProblem(warning.GroupClientSkipped, service.Path,
+				"the group's client %s can't call this service, because its allow list "+
+					"requires HTTP, and the protocol defaults to TCP: set protocol to HTTP, or to TCP if this is intended", client.Name))
 		}
 	}
 	return out

@@ -18,7 +18,8 @@ type Rename struct {
 
 func renameWarnings(old, next *state.State, changes []state.Change) (out []plan.Problem) {
 	for _, r := range Renames(old, next, changes) {
-		out = append(out, plan.NewProblem(warning.HostChanged, r.Service, "calls from %s to the old host %s will fail: keep the old service until its callers use %s",
+		out = append(out, plan.NewProblem(warning.HostChanged, r.Service,
+			"calls from %s to the old host %s will fail: keep the old service until its callers use %s",
 			old.DescribeClusters(r.Callers), r.From, r.To))
 	}
 	return out
@@ -55,7 +56,9 @@ func replacementsOf(old, next *state.State, before *intent.Object) []*intent.Obj
 		return []*intent.Object{after}
 	}
 	services := slices.Collect(next.ServicesSelecting(old.Namespace(before.Path), old.PodLabels(before)))
-	services = slices.DeleteFunc(services, func(o *intent.Object) bool { return old.Get(o.Path) != nil && next.Host(o) != old.Host(before) })
+	services = slices.DeleteFunc(services, func(o *intent.Object) bool {
+		return old.Get(o.Path) != nil && next.Host(o) != old.Host(before)
+	})
 	if successor := next.Successor(old, before); successor != nil {
 		return append([]*intent.Object{successor}, services...)
 	}

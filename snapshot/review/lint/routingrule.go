@@ -18,7 +18,9 @@ func routeWarnings(st *state.State, service *intent.Object) []plan.Problem {
 	rules := plan.RoutingRules(st, services)
 	// On non-HTTP ports, connections follow the first catch-all rule that has a split, so a rule without a
 	// split does not shadow it.
-	connections := slices.ContainsFunc(intent.MergeServiceSpecs(services).AllPorts(), func(p v1.ServicePort) bool { return !p.Protocol.IsHTTP() })
+	connections := slices.ContainsFunc(intent.MergeServiceSpecs(services).AllPorts(), func(p v1.ServicePort) bool {
+		return !p.Protocol.IsHTTP()
+	})
 	var out []plan.Problem
 	for i, r := range rules {
 		out = append(out, matchWarnings(r)...)
@@ -26,8 +28,12 @@ func routeWarnings(st *state.State, service *intent.Object) []plan.Problem {
 			divides := len(r.Spec.Match) == 0 && len(r.Spec.Split) > 0 && len(before.Spec.Split) == 0
 			if coversRule(before.Spec, r.Spec) && !(connections && divides) {
 				out = append(out,
-					plan.NewProblem(warning.RouteUnreachable, r.Path, "this route is unreachable: %s comes first and matches all of the same calls. Raise this route's priority, or make the other route more specific", before.Path),
-					plan.NewProblem(warning.RouteShadowsOther, before.Path, "%s is unreachable, because this route comes first and matches all of its calls", r.Path))
+					plan.NewProblem(warning.RouteUnreachable, r.Path,
+						"this route is unreachable: %s comes first and matches all of the same calls. Raise this route's priority, or make the other route more specific",
+						before.Path),
+					plan.NewProblem(warning.RouteShadowsOther, before.Path,
+						"%s is unreachable, because this route comes first and matches all of its calls",
+						r.Path))
 				break
 			}
 		}

@@ -19,7 +19,10 @@ func unplacedServiceWarnings(st *state.State, service *intent.Object) []plan.Pro
 		return nil
 	}
 	app := service.ServiceSpec().App
-	return []plan.Problem{plan.NewProblem(warning.AppNotPlaced, service.Path, "the service does not run on any cluster: add app %s to its group's placements", app)}
+	return []plan.Problem{
+		plan.NewProblem(warning.AppNotPlaced, service.Path, "the service does not run on any cluster: add app %s to its group's placements",
+			app),
+	}
 }
 
 // overlappingSelectorWarnings finds services whose policies affect each other, because they
@@ -37,7 +40,9 @@ func overlappingSelectorWarnings(st *state.State, service *intent.Object) []plan
 		shared := plan.CommonPorts(plan.TargetPorts(spec.AllPorts()), other)
 		if intent.IsSameService(service, other) {
 			if spec.TLSMode() == v1.TLSNone && !spec.ExternalSupport && theirs.TLSMode() == v1.TLSMutual && len(shared) > 0 {
-				out = append(out, plan.NewProblem(warning.TLSModeOverridden, service.Path, "management.tlsType %s has no effect on ports %s: %s describes the same service and requires mutual TLS there", v1.TLSNone, strings.Join(shared, ", "), other.Path))
+				out = append(out, plan.NewProblem(warning.TLSModeOverridden, service.Path,
+					"management.tlsType %s has no effect on ports %s: %s describes the same service and requires mutual TLS there",
+					v1.TLSNone, strings.Join(shared, ", "), other.Path))
 			}
 			continue
 		}
@@ -48,9 +53,13 @@ func overlappingSelectorWarnings(st *state.State, service *intent.Object) []plan
 			continue
 		}
 		if limits {
-			out = append(out, plan.NewProblem(warning.PodPortShared, service.Path, "%s selects the same pods (namespace and labels) and shares ports %s: on these ports, a client of either service can call both, and a deny rule of either service applies to both", other.Path, strings.Join(shared, ", ")))
+			out = append(out, plan.NewProblem(warning.PodPortShared, service.Path,
+				"%s selects the same pods (namespace and labels) and shares ports %s: on these ports, a client of either service can call both, and a deny rule of either service applies to both",
+				other.Path, strings.Join(shared, ", ")))
 		} else {
-			out = append(out, plan.NewProblem(warning.PodPortRestricted, service.Path, "%s selects the same pods (namespace and labels), shares ports %s, and restricts its callers: on these ports, the restriction applies to this service too", other.Path, strings.Join(shared, ", ")))
+			out = append(out, plan.NewProblem(warning.PodPortRestricted, service.Path,
+				"%s selects the same pods (namespace and labels), shares ports %s, and restricts its callers: on these ports, the restriction applies to this service too",
+				other.Path, strings.Join(shared, ", ")))
 		}
 	}
 	return out
@@ -83,7 +92,9 @@ func nestedSelectorWarnings(st *state.State, service *intent.Object) (out []plan
 	labels := st.PodLabels(service)
 	for other := range st.ServicesSelecting(st.Namespace(service.Path), labels) {
 		if st.PodLabels(other) != labels && runTogether(st, service, other) {
-			out = append(out, plan.NewProblem(warning.PodLabelsOverlap, service.Path, "the labels of %s also select this service's pods, so its clients, deny rules and TLS mode apply to these pods too: use the same labels for both services, or add a label that distinguishes the pods", other.Path))
+			out = append(out, plan.NewProblem(warning.PodLabelsOverlap, service.Path,
+				"the labels of %s also select this service's pods, so its clients, deny rules and TLS mode apply to these pods too: use the same labels for both services, or add a label that distinguishes the pods",
+				other.Path))
 		}
 	}
 	return out
@@ -110,7 +121,8 @@ func sidecarlessWarnings(st *state.State, service *intent.Object) []plan.Problem
 			warn(warning.SettingNeedsMesh, service.Path, "trafficPolicy has no effect without the mesh's proxies")
 		}
 		if spec.GlobalName != "" {
-			warn(warning.SettingNeedsMesh, service.Path, "globalName has no effect without a mesh: clients call the service as %s.%s", spec.ServiceName, st.Namespace(service.Path))
+			warn(warning.SettingNeedsMesh, service.Path, "globalName has no effect without a mesh: clients call the service as %s.%s",
+				spec.ServiceName, st.Namespace(service.Path))
 		}
 		if spec.Management != nil && spec.Management.SidecarProxy == "yes" {
 			warn(warning.SettingNeedsMesh, service.Path, "management.sidecarProxy has no effect without a mesh")
@@ -119,7 +131,9 @@ func sidecarlessWarnings(st *state.State, service *intent.Object) []plan.Problem
 	for client := range st.List(intent.KindClient, service.Path) {
 		for _, cidr := range client.ClientSpec().CIDRs {
 			if prefix, err := netip.ParsePrefix(cidr); err == nil && prefix.Bits() == 0 {
-				warn(warning.AllAddressesAllowed, client.Path, "%s accepts every address, and without a sidecar nothing authenticates callers", cidr)
+				warn(warning.AllAddressesAllowed, client.Path,
+					"%s accepts every address, and without a sidecar nothing authenticates callers",
+					cidr)
 			}
 		}
 	}
@@ -127,7 +141,8 @@ func sidecarlessWarnings(st *state.State, service *intent.Object) []plan.Problem
 		ap := o.AccessPointSpec()
 		methods, paths := intent.HTTPLimits(ap)
 		if len(methods)+len(paths)+len(ap.Users)+len(ap.When) > 0 {
-			warn(warning.RuleNeedsSidecar, o.Path, "methods, paths, users and when can't be enforced without a sidecar: only ports are checked")
+			warn(warning.RuleNeedsSidecar, o.Path,
+				"methods, paths, users and when can't be enforced without a sidecar: only ports are checked")
 		}
 	}
 	return out

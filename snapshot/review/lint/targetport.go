@@ -21,7 +21,9 @@ func targetPortWarnings(st *state.State, service *intent.Object) (out []plan.Pro
 		return nil
 	}
 	warnOfAssumption := func(p intent.Path, ports []string) {
-		out = append(out, plan.NewProblem(warning.TargetPortUnknown, p, "calls to ports %s are refused if the Kubernetes Service maps them to different pod ports: specify targetPort for each port", strings.Join(ports, ", ")))
+		out = append(out, plan.NewProblem(warning.TargetPortUnknown, p,
+			"calls to ports %s are refused if the Kubernetes Service maps them to different pod ports: specify targetPort for each port",
+			strings.Join(ports, ", ")))
 	}
 	if admitsByPort(st, service) {
 		warnOfAssumption(service.Path, unknown)
@@ -33,7 +35,9 @@ func targetPortWarnings(st *state.State, service *intent.Object) (out []plan.Pro
 		ap := o.AccessPointSpec()
 		if ap.Action == v1.Deny {
 			if ports := plan.OverdeniedPorts(spec, ap); len(ports) > 0 {
-				out = append(out, plan.NewProblem(warning.DenyRuleWidened, o.Path, "this deny rule also applies to ports %s, because the Kubernetes Service's target ports are unknown: specify targetPort for each port", strings.Join(ports, ", ")))
+				out = append(out, plan.NewProblem(warning.DenyRuleWidened, o.Path,
+					"this deny rule also applies to ports %s, because the Kubernetes Service's target ports are unknown: specify targetPort for each port",
+					strings.Join(ports, ", ")))
 			}
 			continue
 		}

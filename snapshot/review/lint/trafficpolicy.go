@@ -81,7 +81,8 @@ func passthroughWarnings(st *state.State, service *intent.Object) []plan.Problem
 		return nil
 	}
 	return []plan.Problem{plan.NewProblem(warning.LoadBalancingIgnored, service.Path,
-		"trafficPolicy.loadBalancing PASSTHROUGH is not supported for %s, which has a virtual address: the default is used instead", st.Host(service))}
+		"trafficPolicy.loadBalancing PASSTHROUGH is not supported for %s, which has a virtual address: the default is used instead",
+		st.Host(service))}
 }
 
 // idleTimeoutWarnings warns of an idle timeout that the service's own sidecars cut short.
@@ -94,5 +95,6 @@ func idleTimeoutWarnings(_ *state.State, service *intent.Object) []plan.Problem 
 		return nil
 	}
 	return []plan.Problem{plan.NewProblem(warning.IdleTimeoutCapped, service.Path,
-		"trafficPolicy.idleTimeout is %s, but the sidecars of the service's pods close idle connections after an hour: set ISTIO_META_IDLE_TIMEOUT in their proxyMetadata, too", spec.TrafficPolicy.IdleTimeout)}
+		"trafficPolicy.idleTimeout is %s, but the sidecars of the service's pods close idle connections after an hour: set ISTIO_META_IDLE_TIMEOUT in their proxyMetadata, too",
+		spec.TrafficPolicy.IdleTimeout)}
 }

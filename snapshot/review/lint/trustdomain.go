@@ -22,7 +22,8 @@ func trustDomainWarnings(old *state.State, changes []state.Change) (out []plan.P
 		}
 		tombstone, _ := old.Tombstone(c.Path)
 		if before := tombstone.Identity; c.Old == nil && before.TrustDomain != "" && before.TrustDomain != domain {
-			out = append(out, plan.NewProblem(warning.TrustDomainChanged, c.Path, "the cluster had trust domain %s before it was %s, and now has %s: other clusters refuse pods that still have the old identity; see `meshwright help tasks/cluster#changing-a-trust-domain`",
+			out = append(out, plan.NewProblem(warning.TrustDomainChanged, c.Path,
+				"the cluster had trust domain %s before it was %s, and now has %s: other clusters refuse pods that still have the old identity; see `meshwright help tasks/cluster#changing-a-trust-domain`",
 				before.TrustDomain, cmp.Or(before.ShutOutReason, "deleted"), domain))
 		}
 	}
@@ -31,7 +32,11 @@ func trustDomainWarnings(old *state.State, changes []state.Change) (out []plan.P
 
 func reusedDomainWarning(cluster intent.Path, former *intent.FormerDomainSpec) plan.Problem {
 	if former.Cluster == cluster && !former.IsRetired {
-		return plan.NewProblem(warning.TrustDomainReused, cluster, "the cluster regains trust domain %s, so its previous mesh CA is admitted again: if that CA's key may be compromised, quarantine the cluster and release it with --new-trust-domain", former.TrustDomain)
+		return plan.NewProblem(warning.TrustDomainReused, cluster,
+			"the cluster regains trust domain %s, so its previous mesh CA is admitted again: if that CA's key may be compromised, quarantine the cluster and release it with --new-trust-domain",
+			former.TrustDomain)
 	}
-	return plan.NewProblem(warning.TrustDomainReused, cluster, "trust domain %s was previously used by %s: anyone who holds the key of that cluster's mesh CA is admitted again", former.TrustDomain, former.Cluster.ShortClusterName())
+	return plan.NewProblem(warning.TrustDomainReused, cluster,
+		"trust domain %s was previously used by %s: anyone who holds the key of that cluster's mesh CA is admitted again",
+		former.TrustDomain, former.Cluster.ShortClusterName())
 }

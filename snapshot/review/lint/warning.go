@@ -158,7 +158,9 @@ func warnWhere(name warning.Name, message string, appliesTo func(cluster *intent
 func deletedClusterWarnings(st *state.State, unit *intent.Object) (out []plan.Problem) {
 	for _, o := range slices.AppendSeq([]*intent.Object{unit}, st.RoutingRules(unit.Path)) {
 		for _, cluster := range st.MissingClusters(o) {
-			out = append(out, plan.NewProblem(warning.ClusterNotFound, o.Path, "cluster %s does not exist: remove the reference, or it will apply to any new cluster with that name", cluster.ShortClusterName()))
+			out = append(out, plan.NewProblem(warning.ClusterNotFound, o.Path,
+				"cluster %s does not exist: remove the reference, or it will apply to any new cluster with that name",
+				cluster.ShortClusterName()))
 		}
 	}
 	return out

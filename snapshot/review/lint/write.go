@@ -79,7 +79,8 @@ func (w *writeWarnings) addUnit(d *diff.Diff, unit *intent.Object) {
 		problems := slices.Clone(output.Problems)
 		for i := range output.Configs {
 			if size := check.DescribeLargePolicy(&output.Configs[i]); size != "" && check.ValidateSize(&output.Configs[i]) == nil {
-				problems = append(problems, plan.NewProblem(warning.PolicyNearLimit, unit.Path, "the generated AuthorizationPolicy has %s", size))
+				problems = append(problems, plan.NewProblem(warning.PolicyNearLimit, unit.Path, "the generated AuthorizationPolicy has %s",
+					size))
 			}
 		}
 		w.add(slices.DeleteFunc(problems, func(p plan.Problem) bool { return slices.Contains(general, p) }), clusters...)
@@ -90,7 +91,12 @@ func (w *writeWarnings) addUnit(d *diff.Diff, unit *intent.Object) {
 // those about the written intents and everything below them. It leaves out warnings about
 // intents that the writer can't read; a nil canRead means that the writer can read
 // everything.
-func CurrentWarnings(ctx context.Context, st *state.State, canRead func(intent.Path) bool, paths ...intent.Path) ([]warning.Warning, error) {
+func CurrentWarnings(
+	ctx context.Context,
+	st *state.State,
+	canRead func(intent.Path) bool,
+	paths ...intent.Path,
+) ([]warning.Warning, error) {
 	found, err := Warnings(ctx, st, paths...)
 	if err != nil {
 		return nil, err
@@ -149,7 +155,8 @@ func (w *writeWarnings) list() []warning.Warning {
 	out := []warning.Warning{}
 	for i, p := range problems {
 		if i == maxWriteWarnings {
-			out = append(out, warning.New(warning.WarningsOmitted, "", fmt.Sprintf("and %d more: see the status of each intent", len(problems)-i)))
+			out = append(out, warning.New(warning.WarningsOmitted, "",
+				fmt.Sprintf("and %d more: see the status of each intent", len(problems)-i)))
 			break
 		}
 		name := plan.ShortName(p.Intent, w.about)
@@ -162,7 +169,9 @@ func (w *writeWarnings) list() []warning.Warning {
 		out = append(out, warning.New(p.Name, p.Intent, p.Message).WithSubject(name))
 	}
 	if w.unanalyzed > 0 {
-		out = append(out, warning.New(warning.WarningsOmitted, "", fmt.Sprintf("the change is too large to analyze completely, so Istio's analyzers skipped %d clusters: run meshwright cluster analyze to see their findings", w.unanalyzed)))
+		out = append(out, warning.New(warning.WarningsOmitted, "",
+			fmt.Sprintf("the change is too large to analyze completely, so Istio's analyzers skipped %d clusters: run meshwright cluster analyze to see their findings",
+				w.unanalyzed)))
 	}
 	return out
 }

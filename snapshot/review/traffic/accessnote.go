@@ -61,7 +61,10 @@ func (c *comparison) exposureNotes(p intent.Path) []string {
 		} else if prefix := spec.PathPrefix(); prefix != "" {
 			part = "all paths under " + prefix
 		}
-		return []string{fmt.Sprintf("the ingress gateways publish %s of %s as %s, whatever the app's own gateway routes allow", part, next.Host(after), host)}
+		return []string{
+			fmt.Sprintf("the ingress gateways publish %s of %s as %s, whatever the app's own gateway routes allow",
+				part, next.Host(after), host),
+		}
 	}
 	if next.GatewayClient(p) != nil && old.GatewayClient(p) == nil {
 		return []string{"no route to " + next.Host(after) + " is generated for the ingress gateways, so callers outside the mesh reach only what your own routes lead to"}

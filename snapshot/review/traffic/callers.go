@@ -122,7 +122,8 @@ func (in *callQuery) findCandidates(s *subject, states []*state.State, servers [
 		out = append(out, *c)
 	}
 	slices.SortFunc(out, func(a, b candidate) int {
-		return cmp.Or(cmp.Compare(a.app.group, b.app.group), cmp.Compare(a.app.name, b.app.name), cmp.Compare(strconv.FormatBool(a.app.isGateway), strconv.FormatBool(b.app.isGateway)))
+		return cmp.Or(cmp.Compare(a.app.group, b.app.group), cmp.Compare(a.app.name, b.app.name),
+			cmp.Compare(strconv.FormatBool(a.app.isGateway), strconv.FormatBool(b.app.isGateway)))
 	})
 	return append(out, candidate{clusters: servers})
 }

@@ -33,7 +33,8 @@ func (c *comparison) callChanges(ctx context.Context) ([]response.CallChange, er
 	for _, key := range slices.SortedFunc(maps.Keys(all), callKey.compare) {
 		for _, change := range compareCall(key, before, after, c.groups) {
 			change.Clusters = c.groups.ofClasses(change.Clusters)
-			change.Text = describeChange(&change, callerTitle(&change.From, change.Identity, identities[key.withoutIdentity()] > 1), c.groups.groups)
+			change.Text = describeChange(&change,
+				callerTitle(&change.From, change.Identity, identities[key.withoutIdentity()] > 1), c.groups.groups)
 			if len(change.NotEvaluated) > 0 {
 				change.Effect = response.NotEvaluated
 			}
@@ -79,7 +80,8 @@ func (s *graphBuilder) callsMissingFrom(other *graphBuilder) map[callKey][]callK
 }
 
 func (k callKey) compare(other callKey) int {
-	return cmp.Or(cmp.Compare(k.from, other.from), cmp.Compare(k.to, other.to), cmp.Compare(k.host, other.host), cmp.Compare(k.port, other.port), cmp.Compare(k.identity, other.identity), cmp.Compare(k.paths, other.paths))
+	return cmp.Or(cmp.Compare(k.from, other.from), cmp.Compare(k.to, other.to), cmp.Compare(k.host, other.host),
+		cmp.Compare(k.port, other.port), cmp.Compare(k.identity, other.identity), cmp.Compare(k.paths, other.paths))
 }
 
 func (k callKey) withoutIdentity() callKey {
@@ -125,7 +127,8 @@ func compareCall(key callKey, before, after *graphBuilder, groups *clusterGroups
 		if !differs && !slices.ContainsFunc(current.NotEvaluated, isChanged) {
 			continue
 		}
-		text := strings.Join(slices.Concat([]string{string(change.Effect)}, change.Now, []string{""}, change.Before, unevaluatedWords(current.NotEvaluated)), "\x00")
+		text := strings.Join(slices.Concat([]string{string(change.Effect)}, change.Now, []string{""}, change.Before,
+			unevaluatedWords(current.NotEvaluated)), "\x00")
 		i, isKnown := byText[text]
 		if !isKnown {
 			i = len(out)
@@ -226,7 +229,13 @@ func nodeOf(id string, graphBuilders ...*graphBuilder) response.TrafficNode {
 
 // compareWays compares the calls from one cluster before (was) and after (is) a change.
 func compareWays(before, after response.Way, v viewpoint) (c response.CallChange, differs bool) {
-	c = response.CallChange{Clusters: []string{}, Aspects: []response.Aspect{}, Now: []string{}, Before: []string{}, Effect: response.CallsDiffer}
+	c = response.CallChange{
+		Clusters: []string{},
+		Aspects:  []response.Aspect{},
+		Now:      []string{},
+		Before:   []string{},
+		Effect:   response.CallsDiffer,
+	}
 	isNowEvaluated := len(before.NotEvaluated) > 0 && len(after.NotEvaluated) == 0
 	switch {
 	case !after.Possible && (len(after.Problems) == 0 || !before.Possible && !isNowEvaluated):

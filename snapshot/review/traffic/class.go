@@ -81,7 +81,13 @@ func (o owners) add(value string, cluster intent.Path) {
 }
 
 func newCallClassifier(canSee func(intent.Path, ...intent.Path) bool, states []*state.State) *callClassifier {
-	l := &callClassifier{states: states, canSee: canSee, ids: map[classKey]int{}, known: map[intent.Path]int{}, scopeKeys: map[string]bool{}}
+	l := &callClassifier{
+		states:    states,
+		canSee:    canSee,
+		ids:       map[classKey]int{},
+		known:     map[intent.Path]int{},
+		scopeKeys: map[string]bool{},
+	}
 	for _, st := range states {
 		l.classes = append(l.classes, plan.ClusterClasses(st.Untracked()))
 	}
@@ -167,7 +173,9 @@ func addressForm(address string) string {
 func (l *callClassifier) isScopeKey(key string) bool {
 	is, isKnown := l.scopeKeys[key]
 	if !isKnown {
-		is = slices.ContainsFunc(l.states, func(st *state.State) bool { return len(slices.Collect(st.Untracked().ServicesScopedByLabel(key))) > 0 })
+		is = slices.ContainsFunc(l.states, func(st *state.State) bool {
+			return len(slices.Collect(st.Untracked().ServicesScopedByLabel(key))) > 0
+		})
 		l.scopeKeys[key] = is
 	}
 	return is

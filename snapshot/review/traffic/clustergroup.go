@@ -22,7 +22,13 @@ type clusterGroups struct {
 
 // newClusterGroups returns a clusterGroups for a response that already contains the groups in known.
 func newClusterGroups(f *fleet, known []response.ClusterGroup) *clusterGroups {
-	return &clusterGroups{fleet: f, groups: slices.Clone(known), known: len(known), byMembers: map[string][]string{}, byClasses: map[string][]string{}}
+	return &clusterGroups{
+		fleet:     f,
+		groups:    slices.Clone(known),
+		known:     len(known),
+		byMembers: map[string][]string{},
+		byClasses: map[string][]string{},
+	}
 }
 
 // shorten returns clusters, which must be sorted, in natural order if the list is short. Otherwise it returns

@@ -19,14 +19,24 @@ import (
 
 // AddEffects adds the effects of d on calls to the preview p: Traffic, Drains, Notes, and the cluster groups
 // that they mention. canSee is as in a [Query]. If the error is [ErrTooLarge], only Traffic is missing.
-func AddEffects(ctx context.Context, p *response.Preview, d *diff.Diff, canSee func(cluster intent.Path, intents ...intent.Path) bool) error {
+func AddEffects(
+	ctx context.Context,
+	p *response.Preview,
+	d *diff.Diff,
+	canSee func(cluster intent.Path, intents ...intent.Path) bool,
+) error {
 	return newComparison(newFleet(canSee, d.Old, d.New), d.Changes, p.ClusterGroups).addTo(ctx, p)
 }
 
 // Compare returns the calls that become possible or impossible between old and next, or that are routed or
 // secured differently. Its cost is proportional to the affected units. It returns [ErrTooLarge] or ctx's error
 // on failure.
-func Compare(ctx context.Context, old, next *state.State, changes []state.Change, canSee func(cluster intent.Path, intents ...intent.Path) bool) ([]response.CallChange, error) {
+func Compare(
+	ctx context.Context,
+	old, next *state.State,
+	changes []state.Change,
+	canSee func(cluster intent.Path, intents ...intent.Path) bool,
+) ([]response.CallChange, error) {
 	return newComparison(newFleet(canSee, old, next), changes, nil).callChanges(ctx)
 }
 

@@ -52,7 +52,10 @@ func (t *trace) enterPods(d *departure, server intent.Path, tlsMode string, id i
 	port, _ := portOf(spec, t.port.Port)
 	if !spec.HasSidecar() {
 		o := unlessUnevaluated(a.passNetworkPolicy(), a.unevaluatedNetworkPolicies())
-		return []response.Hop{t.newHop(response.HopTLS, server, passes("the service has no proxy, so the call doesn't use mutual TLS")), t.newHop(response.HopPolicy, server, o)}
+		return []response.Hop{
+			t.newHop(response.HopTLS, server, passes("the service has no proxy, so the call doesn't use mutual TLS")),
+			t.newHop(response.HopPolicy, server, o),
+		}
 	}
 	a.eval = &evaluation{id: id.over(tlsMode), cluster: clusterSpec(s.state, server), port: port.PodPort(), isHTTP: port.Protocol.IsHTTP()}
 	if t.isAtZtunnel {
@@ -99,7 +102,8 @@ func (a *arrival) acceptConnection(d *departure, clientMode string) response.Out
 	isMutual := clientMode == v1.TLSMutual
 	root := plan.RootNamespace(a.eval.cluster)
 	if clientMode == v1.TLSSimple && a.eval.isHTTP && a.service != nil && plan.ServedPlane(a.server.state, a.service, a.server.state.Get(a.pods.cluster)).HasSidecars() {
-		return refused(response.CauseTLSMode, service, a.editFix("Change management.tlsType", service), "the service's sidecar doesn't pass TLS through to the app on an HTTP port")
+		return refused(response.CauseTLSMode, service, a.editFix("Change management.tlsType", service),
+			"the service's sidecar doesn't pass TLS through to the app on an HTTP port")
 	}
 	certain := slices.Clip(ofType(a.policies, resource.PeerAuthentication))
 	mode, decider := tlsModeAt(certain, root, a.eval.port)
@@ -117,9 +121,11 @@ func (a *arrival) acceptConnection(d *departure, clientMode string) response.Out
 	case isAccepted:
 		o = passes("no mutual TLS, so the call has no identity")
 	case d.hiddenBy != "":
-		o = refused(response.CauseSidecarScope, d.hiddenBy, a.editFix("Add the app to the service's clients", service), "the service requires mutual TLS, but with sidecarScope only proxies in its clients' namespaces use mutual TLS")
+		o = refused(response.CauseSidecarScope, d.hiddenBy, a.editFix("Add the app to the service's clients", service),
+			"the service requires mutual TLS, but with sidecarScope only proxies in its clients' namespaces use mutual TLS")
 	case decider.isRaw():
-		o = refused(response.CauseRawPolicy, decider.unit, a.editFix("Change the policy's mode", decider.unit), "%s %s", decider.title(), demand)
+		o = refused(response.CauseRawPolicy, decider.unit, a.editFix("Change the policy's mode", decider.unit), "%s %s",
+			decider.title(), demand)
 	default:
 		o = refused(response.CauseTLSMode, service, a.editFix("Change management.tlsType", service), "the service %s", demand)
 	}
@@ -133,7 +139,8 @@ func (a *arrival) acceptConnection(d *departure, clientMode string) response.Out
 
 // describe returns the principal of an identity, with * for its unknown parts.
 func (id identity) describe() string {
-	return plan.Identity{TrustDomain: id.trustDomain, Namespace: cmp.Or(id.namespace, "*"), ServiceAccount: cmp.Or(id.account, plan.AnyAccount)}.String()
+	return plan.Identity{TrustDomain: id.trustDomain, Namespace: cmp.Or(id.namespace, "*"), ServiceAccount: cmp.Or(id.account,
+		plan.AnyAccount)}.String()
 }
 
 // A match is the permission of a policy that comes closest to a request.
@@ -187,7 +194,8 @@ func (a *arrival) authorize(q request) response.Outcome {
 	normalization := a.eval.cluster.PathNormalization()
 	if a.eval.isHTTP && slices.ContainsFunc(a.policies, func(o object) bool { return generate.FiltersPaths(o.Config, a.eval.port) }) {
 		if encodedSlash.MatchString(q.path) {
-			return refused(response.CauseDenied, a.trace.service.Path, "Move the value to the query string.", "the port has path-based rules, so it refuses encoded slashes with status 400")
+			return refused(response.CauseDenied, a.trace.service.Path, "Move the value to the query string.",
+				"the port has path-based rules, so it refuses encoded slashes with status 400")
 		}
 		normalization = "MERGE_SLASHES"
 	}
@@ -210,10 +218,13 @@ func (a *arrival) authorize(q request) response.Outcome {
 		e := *a.eval
 		e.id.account = "default"
 		if d.verdict != response.VerdictUnknown && a.decide(&e, a.policies, q).verdict != d.verdict {
-			return unknown(response.CauseCondition, a.app.group, a.editFix("Set apps."+a.app.name+".serviceAccount", a.app.group), "the service account of %s is not specified, and the default service account has different permissions than other accounts", &a.app)
+			return unknown(response.CauseCondition, a.app.group, a.editFix("Set apps."+a.app.name+".serviceAccount", a.app.group),
+				"the service account of %s is not specified, and the default service account has different permissions than other accounts",
+				&a.app)
 		}
 		if o.Cause == response.CauseNotAClient {
-			a.addNote("The service account of %s is not specified. If the app runs with a client's service account, it has that client's permissions.", &a.app)
+			a.addNote("The service account of %s is not specified. If the app runs with a client's service account, it has that client's permissions.",
+				&a.app)
 		}
 	}
 	if o.Verdict == response.VerdictAllowed && a.eval.isHTTP && len(ofType(a.policies, resource.RequestAuthentication)) > 0 {
@@ -227,13 +238,17 @@ func (a *arrival) explainDecision(d *decision, q request) response.Outcome {
 	switch {
 	case d.verdict == response.VerdictRefused && a.wouldWaypointAllow(q):
 		fix := "Move the caller to ambient mode, or keep the service on sidecars."
-		return refused(response.CauseBypassesWaypoint, a.service.Path, fix, "only the waypoint can check requests from %s, but calls from a sidecar or from outside the mesh bypass the waypoint", &a.app)
+		return refused(response.CauseBypassesWaypoint, a.service.Path, fix,
+			"only the waypoint can check requests from %s, but calls from a sidecar or from outside the mesh bypass the waypoint",
+			&a.app)
 	case d.deny.truth == always:
 		by, name := a.ownerOf(&d.deny, q)
 		if d.deny.policy.isRaw() {
 			return refused(response.CauseRawPolicy, by, a.editFix("Narrow or remove the policy", by), "%s denies %s", name, q)
 		}
-		return refused(response.CauseDenied, by, a.editFix("Deny rules override allow rules, so narrow or remove the deny rule", by), "%s denies %s%s", name, q, a.sharingClause(by))
+		return refused(response.CauseDenied, by,
+			a.editFix("Deny rules override allow rules, so narrow or remove the deny rule", by), "%s denies %s%s", name, q,
+			a.sharingClause(by))
 	case d.allow.truth == never:
 		return a.explainNoAllow(d, q)
 	case d.verdict == response.VerdictUnknown:
@@ -255,8 +270,13 @@ func (a *arrival) explainDecision(d *decision, q request) response.Outcome {
 		return allowed(response.CauseOpen, a.service.Path, "%s does not restrict these callers", a.name(a.service.Path))
 	}
 	audit := a.decide(a.eval, enforceDryRuns(ofType(a.policies, resource.AuthorizationPolicy)), q).verdict
-	effect := map[response.Verdict]string{response.VerdictAllowed: "would allow", response.VerdictRefused: "would refuse", response.VerdictUnknown: "might refuse"}[audit]
-	return allowed(response.CauseAudit, a.service.Path, "%s only audits its callers: with authorization: clients, it %s %s", a.name(a.service.Path), effect, q)
+	effect := map[response.Verdict]string{
+		response.VerdictAllowed: "would allow",
+		response.VerdictRefused: "would refuse",
+		response.VerdictUnknown: "might refuse",
+	}[audit]
+	return allowed(response.CauseAudit, a.service.Path, "%s only audits its callers: with authorization: clients, it %s %s",
+		a.name(a.service.Path), effect, q)
 }
 
 // wouldWaypointAllow reports whether a request bypasses a waypoint that might allow it.
@@ -273,7 +293,9 @@ func (a *arrival) explainPeer(service intent.Path) response.Outcome {
 	if a.app.group == service.Group() && a.app.name == a.server.state.Get(service).ServiceSpec().App {
 		return allowed(response.CausePeer, service, "the pods of %s may call each other", a.name(service))
 	}
-	return allowed(response.CauseSharedIdentity, service, "the pods of %s may call each other, and policies can't distinguish %s from those pods", a.name(service), &a.app)
+	return allowed(response.CauseSharedIdentity, service,
+		"the pods of %s may call each other, and policies can't distinguish %s from those pods",
+		a.name(service), &a.app)
 }
 
 // explainDoubt explains what an undetermined decision depends on.
@@ -289,11 +311,14 @@ func (a *arrival) explainDoubt(d *decision, q request) response.Outcome {
 	case m.policy.isHidden:
 		return unknown(m.cause, "", "", "%s has conditions that the call may meet", name)
 	case m.cause == response.CauseDependsOnRequest:
-		access := a.eval.evaluate(slices.DeleteFunc(ofType(a.policies, resource.AuthorizationPolicy), func(o object) bool { return o.isHidden }))
+		access := a.eval.evaluate(slices.DeleteFunc(ofType(a.policies, resource.AuthorizationPolicy), func(o object) bool {
+			return o.isHidden
+		}))
 		words := accessWords(&response.Way{Access: []response.Access{access}}, viewpoint{})
 		return unknown(m.cause, cmp.Or(clientAbove(by), by), "Specify a method and a path.", "%s", strings.Join(words, "; "))
 	case m.cause == response.CauseNeedsToken && effect == "allowed":
-		return unknown(m.cause, by, "Send a matching token: calls without one are refused.", "according to %s, %s", name, describeVerdict(&m.permission, effect))
+		return unknown(m.cause, by, "Send a matching token: calls without one are refused.",
+			"according to %s, %s", name, describeVerdict(&m.permission, effect))
 	}
 	return unknown(m.cause, by, "", "according to %s, %s", name, describeVerdict(&m.permission, effect))
 }
@@ -303,7 +328,8 @@ func (a *arrival) explainNoAllow(d *decision, q request) response.Outcome {
 	st := a.server.state
 	from := a.cluster
 	if first := d.restrictions[0]; !slices.ContainsFunc(d.restrictions, func(o object) bool { return !o.isRaw() }) {
-		return refused(response.CauseRawPolicy, first.unit, a.editFix("Add a rule to the policy", first.unit), "no rule in %s allows this call", first.title())
+		return refused(response.CauseRawPolicy, first.unit, a.editFix("Add a rule to the policy", first.unit),
+			"no rule in %s allows this call", first.title())
 	}
 	a.unlisted = &q
 	switch {
@@ -312,15 +338,18 @@ func (a *arrival) explainNoAllow(d *decision, q request) response.Outcome {
 	case a.client == nil || !contains(a.clustersOf(st, &a.app), from):
 		return a.explainUndeclared(st, a.service)
 	case a.eval.id == identity{}:
-		return refused(response.CauseTLSMode, a.service.Path, a.editFix("Set management.tlsType to MUTUAL", a.service.Path), "the service recognizes clients by their mutual TLS identity, and the call has no identity")
+		return refused(response.CauseTLSMode, a.service.Path, a.editFix("Set management.tlsType to MUTUAL", a.service.Path),
+			"the service recognizes clients by their mutual TLS identity, and the call has no identity")
 	case !a.app.isGateway && !contains(st.Visibility(a.service).CallersOf(a.client, a.pods.cluster), from):
 		return a.outOfScope(a.callsOf(a.server, a.service))
 	}
 	client := plan.NewClient(st, a.client)
 	if !st.RestrictsClient(a.client) || cmp.Or(client.ServiceAccount, a.eval.id.account) != a.eval.id.account || clusterSpec(st, from).TrustDomain != a.eval.id.trustDomain {
-		return refused(response.CauseIdentity, client.Path, a.editFix("Correct the client's serviceAccount", client.Path), "%s doesn't match the caller's identity %s", a.name(client.Path), a.eval.id.describe())
+		return refused(response.CauseIdentity, client.Path, a.editFix("Correct the client's serviceAccount", client.Path),
+			"%s doesn't match the caller's identity %s", a.name(client.Path), a.eval.id.describe())
 	}
-	return refused(response.CauseNoMatchingRule, client.Path, a.editFix("Add the call to the client's allow list", client.Path), "no rule of %s allows %s", a.name(client.Path), q)
+	return refused(response.CauseNoMatchingRule, client.Path, a.editFix("Add the call to the client's allow list", client.Path),
+		"no rule of %s allows %s", a.name(client.Path), q)
 }
 
 // ownerOf returns the path and name of the intent that contributed m's permission to its policy. A generated
@@ -397,7 +426,9 @@ func (a *arrival) passNetworkPolicy() response.Outcome {
 			return o
 		}
 		fix := a.editFix("Set apps."+a.app.name+".labels", a.app.group)
-		return unknown(response.CauseCondition, a.client.Path, fix, "the NetworkPolicy admits pods with %s, but the pod labels of %s are unknown", a.app.appLabel, a.name(a.client.Path))
+		return unknown(response.CauseCondition, a.client.Path, fix,
+			"the NetworkPolicy admits pods with %s, but the pod labels of %s are unknown",
+			a.app.appLabel, a.name(a.client.Path))
 	}
 	switch {
 	case isOpenTo(""):
@@ -418,11 +449,13 @@ func (a *arrival) passNetworkPolicy() response.Outcome {
 		switch spec := client.ClientSpec(); {
 		case !isOpenTo(client.Path):
 		case slices.Contains(selecting, client.Path):
-			return unlessLabelsAreInferred(allowed(response.CauseSharedIdentity, client.Path, "the NetworkPolicy admits %s, and %s has the same pod labels", a.name(client.Path), &a.app))
+			return unlessLabelsAreInferred(allowed(response.CauseSharedIdentity, client.Path,
+				"the NetworkPolicy admits %s, and %s has the same pod labels", a.name(client.Path), &a.app))
 		case len(spec.CIDRs) > 0:
 			return unknown(response.CauseCondition, client.Path, "", "the NetworkPolicy admits the addresses of %s", a.name(client.Path))
 		case a.app.isAppOf(client) && slices.Contains(st.ClientNamespaces(client), a.app.namespace):
-			return unknown(response.CauseCondition, client.Path, "", "the NetworkPolicy admits only the pods of %s with %s", &a.app, st.PodLabels(client))
+			return unknown(response.CauseCondition, client.Path, "", "the NetworkPolicy admits only the pods of %s with %s",
+				&a.app, st.PodLabels(client))
 		}
 	}
 	a.addNote("Only a NetworkPolicy refuses the call, and some network plugins don't enforce NetworkPolicies.")
@@ -430,18 +463,24 @@ func (a *arrival) passNetworkPolicy() response.Outcome {
 		return a.explainUndeclared(st, a.service)
 	}
 	if from != a.pods.cluster && len(a.client.ClientSpec().CIDRs) == 0 {
-		return refused(response.CauseIdentity, a.client.Path, a.editFix("Add cidrs to the client", a.client.Path), "the NetworkPolicy can recognize callers from other clusters only by IP address")
+		return refused(response.CauseIdentity, a.client.Path, a.editFix("Add cidrs to the client", a.client.Path),
+			"the NetworkPolicy can recognize callers from other clusters only by IP address")
 	}
 	if st.PodLabels(a.client) == "" && !a.app.isGateway {
-		return refused(response.CauseNotAClient, a.client.Path, a.editFix("Set apps."+a.app.name+".labels", a.app.group), "the NetworkPolicy does not admit %s, whose pod labels are unknown", a.name(a.client.Path))
+		return refused(response.CauseNotAClient, a.client.Path, a.editFix("Set apps."+a.app.name+".labels", a.app.group),
+			"the NetworkPolicy does not admit %s, whose pod labels are unknown",
+			a.name(a.client.Path))
 	}
-	return refused(response.CauseNoMatchingRule, a.client.Path, a.editFix("Change the client's allow or deny list", a.client.Path), "the NetworkPolicy does not admit %s to this port", a.name(a.client.Path))
+	return refused(response.CauseNoMatchingRule, a.client.Path,
+		a.editFix("Change the client's allow or deny list", a.client.Path), "the NetworkPolicy does not admit %s to this port",
+		a.name(a.client.Path))
 }
 
 // unevaluatedNetworkPolicies returns the raw NetworkPolicies that may apply to either end of the call.
 func (a *arrival) unevaluatedNetworkPolicies() []response.Unevaluated {
 	from := pods{cluster: a.cluster, namespace: a.app.namespace, labels: a.app.labels()}
-	return append(a.server.unevaluatedNetworkPolicies(a.pods, networkingv1.PolicyTypeIngress), a.graphBuilderOn(from.cluster).unevaluatedNetworkPolicies(from, networkingv1.PolicyTypeEgress)...)
+	return append(a.server.unevaluatedNetworkPolicies(a.pods, networkingv1.PolicyTypeIngress),
+		a.graphBuilderOn(from.cluster).unevaluatedNetworkPolicies(from, networkingv1.PolicyTypeEgress)...)
 }
 
 // unevaluatedNetworkPolicies returns the raw NetworkPolicies that may restrict p's connections in the given

@@ -66,7 +66,8 @@ func listenerChange(before, after *v1.ClusterSpec) string {
 
 // Describe returns a sentence about the drain, in which clusters stands for d.Clusters.
 func (d ClusterDrain) Describe(clusters string) string {
-	return fmt.Sprintf("open TCP connections of all sidecars and gateways on %s will be closed within %s, because %s", clusters, drainTime, d.reason)
+	return fmt.Sprintf("open TCP connections of all sidecars and gateways on %s will be closed within %s, because %s",
+		clusters, drainTime, d.reason)
 }
 
 func (d ClusterDrain) names() (names []string) {
@@ -174,7 +175,12 @@ func (c *comparison) ingressDrains() (out []response.Drain) {
 
 	old, isListed := c.before.state, map[string]bool{} // several services may share a host
 	for _, path := range sortedKeys(clusters) {
-		d := response.Drain{Intent: path, Host: old.ExternalHost(old.Get(path)), Clusters: c.groups.ofClasses(sorted.Unique(clusters[path])), Cause: response.DrainByIngress}
+		d := response.Drain{
+			Intent:   path,
+			Host:     old.ExternalHost(old.Get(path)),
+			Clusters: c.groups.ofClasses(sorted.Unique(clusters[path])),
+			Cause:    response.DrainByIngress,
+		}
 		d.Text = fmt.Sprintf("open connections to %s on %s will be closed within %s, because the ingress gateway's server for its certificate changes",
 			d.Host, listClusters(c.groups.groups, d.Clusters), drainTime)
 		if !isListed[d.Text] {

@@ -160,7 +160,9 @@ func (e *evaluation) matchValues(o object, key string, values []string) (isMatch
 			isMatch = value == strconv.Itoa(e.port)
 		case "connection.sni":
 			// A quarantine policy matches only callers of other clusters, which all come through the gateway.
-			isForGateway := slices.ContainsFunc(o.Origins, func(p intent.Path) bool { return o.Name == naming.Object(p, naming.Quarantine) })
+			isForGateway := slices.ContainsFunc(o.Origins, func(p intent.Path) bool {
+				return o.Name == naming.Object(p, naming.Quarantine)
+			})
 			isMatch = isForGateway && e.id.trustDomain != ""
 			canMatch = !isForGateway
 		case "source.trustDomain":
@@ -175,7 +177,8 @@ func (e *evaluation) matchValues(o object, key string, values []string) (isMatch
 			isMatch = value == e.id.namespace+"/"+e.id.account
 			canMatch = e.id != identity{} && e.id.account == "" && (e.id.namespace == "" || strings.HasPrefix(value, e.id.namespace+"/")) && o.isRaw()
 		case "source.principal":
-			if rest, isDefault := strings.CutPrefix(value, "cluster.local/ns/"); isDefault { // Istio treats cluster.local as an alias for the service's trust domain
+			// Istio treats cluster.local as an alias for the service's trust domain
+			if rest, isDefault := strings.CutPrefix(value, "cluster.local/ns/"); isDefault {
 				value = e.cluster.TrustDomain + "/ns/" + rest
 			}
 			isMatch, canMatch = e.id.matchPrincipal(value)

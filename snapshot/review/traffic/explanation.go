@@ -23,15 +23,18 @@ func Explain(ctx context.Context, sources QueryContext, q Question) (*response.E
 		return redactExplanation(e), nil
 	}
 	if !s.port.Protocol.IsHTTP() && q.Path != "" {
-		e.Notes = append(e.Notes, fmt.Sprintf("Port %d uses protocol %s, so proxies can't see methods or paths.", s.port.Port, s.port.Protocol))
+		e.Notes = append(e.Notes, fmt.Sprintf("Port %d uses protocol %s, so proxies can't see methods or paths.",
+			s.port.Port, s.port.Protocol))
 	}
 	if s.app.name != "" && !s.app.isGateway && !contains(s.known.ClustersOfApp(s.app.group, s.app.name), s.cluster) && !s.known.IsShutOut(s.cluster) && e.Cause != response.CauseClientNotPlaced {
-		e.Notes = append(e.Notes, fmt.Sprintf("App %s is not placed on %s. It is evaluated as a workload in namespace %s on that cluster.", s.app.name, intent.FormatClusters(e.Cluster), s.app.namespace))
+		e.Notes = append(e.Notes, fmt.Sprintf("App %s is not placed on %s. It is evaluated as a workload in namespace %s on that cluster.",
+			s.app.name, intent.FormatClusters(e.Cluster), s.app.namespace))
 	}
 	if !s.isExternal() {
 		if spec := intent.MergeServiceSpecs(s.known.IntentsOfService(s.service)); spec.Headless && spec.HasSidecar() && s.port.Protocol.IsHTTP() && intent.RestrictsCallers(s.service) {
 			e.Notes = append(e.Notes, fmt.Sprintf("This answer is for calls by name. Calls to a pod's IP address are refused, because sidecars send them without mutual TLS on an HTTP or gRPC port. "+
-				"To allow them, set appProtocol: tcp for port %d in the Kubernetes Service, and protocol: TCP in the document.", s.port.Port))
+				"To allow them, set appProtocol: tcp for port %d in the Kubernetes Service, and protocol: TCP in the document.",
+				s.port.Port))
 		}
 		if client := s.app.clientIn(s.known, s.service); client != nil && len(s.known.ClientNamespaces(client)) > 1 {
 			e.Notes = append(e.Notes, "The client has several namespaces. This call comes from "+s.app.namespace+".")
@@ -66,9 +69,19 @@ func (in *callQuery) explain(s *subject) (e *response.Explanation, intended *tra
 	actual := in.try(s, nil)
 	actual.doubtUnverified()
 	e = &response.Explanation{
-		Client: s.app.fullName(), Identity: identity{namespace: s.app.namespace, account: s.app.account}.String(), Cluster: s.cluster.ClusterName(),
-		Service: s.servicePath(), Host: s.host, Port: s.port.Port, Protocol: s.port.Protocol, Method: s.request.method, Path: s.request.path,
-		Outcome: actual.result.Outcome, Destinations: actual.destinations, Omitted: actual.omitted, Notes: actual.notes,
+		Client:       s.app.fullName(),
+		Identity:     identity{namespace: s.app.namespace, account: s.app.account}.String(),
+		Cluster:      s.cluster.ClusterName(),
+		Service:      s.servicePath(),
+		Host:         s.host,
+		Port:         s.port.Port,
+		Protocol:     s.port.Protocol,
+		Method:       s.request.method,
+		Path:         s.request.path,
+		Outcome:      actual.result.Outcome,
+		Destinations: actual.destinations,
+		Omitted:      actual.omitted,
+		Notes:        actual.notes,
 	}
 	if in.IsPast {
 		e.Clusters = []response.ClusterEvidence{}

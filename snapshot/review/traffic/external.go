@@ -75,17 +75,20 @@ func (t *trace) leaveMesh(s *graphBuilder) (hops []response.Hop) {
 	}
 	from := pods{cluster: t.cluster, namespace: t.app.namespace, labels: t.app.labels()}
 	record := s.state.Get(t.cluster)
-	unevaluated := slices.Concat(s.unevaluatedForHost(from, hostUse{host: t.host, ruleNamespace: from.namespace}), s.unevaluatedAtProxy(from, false),
+	unevaluated := slices.Concat(s.unevaluatedForHost(from, hostUse{host: t.host, ruleNamespace: from.namespace}),
+		s.unevaluatedAtProxy(from, false),
 		s.unevaluatedNetworkPolicies(from, networkingv1.PolicyTypeEgress))
 	if cutter := t.findPortCutter(s.state); cutter != nil {
 		fix := fmt.Sprintf("Add an ExternalService for port %d of %s.", t.port.Port, t.host)
 		return add(response.HopName, unlessUnevaluated(refused(response.CauseUndeclaredPort, cutter.Path, fix,
-			"%s gives %s a virtual address, and no external service declares port %d", t.name(cutter.Path), t.host, t.port.Port), unevaluated))
+			"%s gives %s a virtual address, and no external service declares port %d", t.name(cutter.Path), t.host, t.port.Port),
+			unevaluated))
 	}
 	externals := t.externalServicesIn(s.state)
 	if len(externals) == 0 {
 		return add(response.HopName, unlessUnevaluated(unknown(response.CauseUndeclaredHost, "", "",
-			"%s has no external service for %s:%d, so the call succeeds only if the mesh's outboundTrafficPolicy is ALLOW_ANY", &t.app, t.host, t.port.Port), unevaluated))
+			"%s has no external service for %s:%d, so the call succeeds only if the mesh's outboundTrafficPolicy is ALLOW_ANY",
+			&t.app, t.host, t.port.Port), unevaluated))
 	}
 	external := externals[max(0, slices.IndexFunc(externals, func(o *intent.Object) bool { return t.mayUse(s.state, o) }))]
 	spec := external.ExternalServiceSpec()
@@ -104,9 +107,12 @@ func (t *trace) leaveMesh(s *graphBuilder) (hops []response.Hop) {
 	gateway, canLeave := plan.EgressGateway(external, record)
 	switch {
 	case !canLeave:
-		return add(response.HopGateway, refused(response.CauseNoGateway, t.cluster, t.editFix("Add an egress gateway to the cluster's gateways", t.cluster), "%s has no usable egress gateway", t.cluster.ShortClusterName()))
+		return add(response.HopGateway, refused(response.CauseNoGateway, t.cluster,
+			t.editFix("Add an egress gateway to the cluster's gateways", t.cluster), "%s has no usable egress gateway",
+			t.cluster.ShortClusterName()))
 	case gateway != nil:
-		add(response.HopGateway, unlessUnevaluated(passes("calls leave through the egress gateway %s", gateway.Name), s.unevaluatedAtGateway(t.cluster, gateway)))
+		add(response.HopGateway, unlessUnevaluated(passes("calls leave through the egress gateway %s", gateway.Name),
+			s.unevaluatedAtGateway(t.cluster, gateway)))
 	default:
 		add(response.HopRoute, passes("calls leave without an egress gateway"))
 	}
@@ -116,11 +122,15 @@ func (t *trace) leaveMesh(s *graphBuilder) (hops []response.Hop) {
 	t.addNote("The host is outside the mesh, and may refuse the call itself.")
 	switch rejection := plan.CredentialRejection(s.state, external); {
 	case !t.mayUse(s.state, external):
-		return add(response.HopPolicy, unknown(response.CauseUndeclaredHost, external.Path, "", "%s is declared for a different app, so its settings may not apply to %s", name, &t.app))
+		return add(response.HopPolicy, unknown(response.CauseUndeclaredHost, external.Path, "",
+			"%s is declared for a different app, so its settings may not apply to %s",
+			name, &t.app))
 	case rejection != "":
 		return add(response.HopPolicy, refused(response.CauseIdentity, external.Path, "", "%s", rejection))
 	case !t.isOwn(external):
-		return add(response.HopPolicy, allowed(response.CauseSharedIdentity, external.Path, "%s is declared for a different app, but proxies can't distinguish %s from that app", name, &t.app))
+		return add(response.HopPolicy, allowed(response.CauseSharedIdentity, external.Path,
+			"%s is declared for a different app, but proxies can't distinguish %s from that app",
+			name, &t.app))
 	}
 	return add(response.HopPolicy, allowed(response.CauseClient, external.Path, "%s allows the call", name))
 }

@@ -79,9 +79,20 @@ func redactOutcome(o response.Outcome) response.Outcome {
 
 // unredactedCauses are the causes whose messages describe only the calling app or a cluster.
 var unredactedCauses = []response.Cause{
-	response.CauseClientNotPlaced, response.CauseNoGateway, response.CauseNoDNSCapture, response.CauseGatewayDown,
-	response.CauseDifferentRoots, response.CauseTrustDomain, response.CauseMisconfigured, response.CauseCAExpired,
-	response.CauseNoSidecar, response.CauseServiceAccount, response.CauseProxyOutOfSync, response.CauseProbeFailed, response.CauseCallsFailing, // QueryContext.Examine hides these for the service's pods
+	response.CauseClientNotPlaced,
+	response.CauseNoGateway,
+	response.CauseNoDNSCapture,
+	response.CauseGatewayDown,
+	response.CauseDifferentRoots,
+	response.CauseTrustDomain,
+	response.CauseMisconfigured,
+	response.CauseCAExpired,
+	// QueryContext.Examine hides these for the service's pods
+	response.CauseNoSidecar,
+	response.CauseServiceAccount,
+	response.CauseProxyOutOfSync,
+	response.CauseProbeFailed,
+	response.CauseCallsFailing,
 }
 
 var redactedMessages = map[response.Cause]string{

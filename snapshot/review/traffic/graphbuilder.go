@@ -46,8 +46,14 @@ func newGraphBuilder(st *state.State, f *fleet) *graphBuilder {
 	return &graphBuilder{
 		collectClient: (*serviceCalls).addClient,
 
-		fleet: f, state: st, nodes: map[string]response.TrafficNode{}, calls: map[callKey]*callWays{},
-		raw: map[rawKey][]resource.Config{}, policies: map[podsKey][]object{}, verdicts: map[verdictKey]verdict{}, exposed: map[intent.Path][]intent.Path{},
+		fleet:     f,
+		state:     st,
+		nodes:     map[string]response.TrafficNode{},
+		calls:     map[callKey]*callWays{},
+		raw:       map[rawKey][]resource.Config{},
+		policies:  map[podsKey][]object{},
+		verdicts:  map[verdictKey]verdict{},
+		exposed:   map[intent.Path][]intent.Path{},
 		generated: map[*intent.Object]servicePolicies{},
 	}
 }

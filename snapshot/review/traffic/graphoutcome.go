@@ -19,7 +19,13 @@ const minTracesPerWay = 4
 // path. The calls from cluster, which may be "", are always evaluated individually. Other clusters are evaluated
 // in groups, and any that exceed the limit receive an unknown outcome.
 func AddOutcomes(ctx context.Context, sources QueryContext, g *response.Traffic, cluster intent.Path) error {
-	x := &graphExplainer{callQuery: newCallQuery(sources), graph: g, own: cluster, nodes: map[string]*response.TrafficNode{}, lists: map[string]*callerList{}}
+	x := &graphExplainer{
+		callQuery: newCallQuery(sources),
+		graph:     g,
+		own:       cluster,
+		nodes:     map[string]*response.TrafficNode{},
+		lists:     map[string]*callerList{},
+	}
 	for i := range g.Nodes {
 		x.nodes[g.Nodes[i].ID] = &g.Nodes[i]
 	}
@@ -139,7 +145,8 @@ func untracedOutcome(way *response.Way) response.Outcome {
 	if !mayBePossible(way) {
 		return refused("", "", "", "%s", cmp.Or(strings.Join(way.Problems, "; "), "the intents allow no such call"))
 	}
-	return unknown(response.CauseNotEvaluated, "", "", "such calls are evaluated only against the intents, and not against the clusters' facts")
+	return unknown(response.CauseNotEvaluated, "", "",
+		"such calls are evaluated only against the intents, and not against the clusters' facts")
 }
 
 // explainWay returns the distinct outcomes of the calls from the way's clusters, the worst first.

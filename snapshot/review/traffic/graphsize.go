@@ -42,7 +42,11 @@ func MeasureGraph(ctx context.Context, st *state.State, q Query) (*response.Grap
 
 	size := &response.GraphSize{Boxes: countNodes(arrows.UnsortedList()), Arrows: len(arrows)}
 	for _, group := range slices.SortedFunc(maps.Keys(byGroup), natural.Compare) {
-		size.Groups = append(size.Groups, response.GroupGraphSize{Group: group, Boxes: countNodes(byGroup[group]), Arrows: len(byGroup[group])})
+		size.Groups = append(size.Groups, response.GroupGraphSize{
+			Group:  group,
+			Boxes:  countNodes(byGroup[group]),
+			Arrows: len(byGroup[group]),
+		})
 	}
 	return size, nil
 }

@@ -86,13 +86,16 @@ func (t *trace) depart(s *graphBuilder) (d departure) {
 	domain := clusterSpec(t.latest, t.cluster).ClusterDomain
 	if name != nil && cmp.Or(name.domain, domain) != domain {
 		fix := fmt.Sprintf("Call %s.%s.svc.%s or %s instead.", name.service, name.namespace, domain, t.known.Host(t.service))
-		d.name = t.newHop(response.HopName, t.cluster, refused(response.CauseUnknownName, t.cluster, fix, "%s doesn't resolve on %s, whose cluster domain is %s", t.host, t.cluster.ShortClusterName(), domain))
+		d.name = t.newHop(response.HopName, t.cluster,
+			refused(response.CauseUnknownName, t.cluster, fix, "%s doesn't resolve on %s, whose cluster domain is %s",
+				t.host, t.cluster.ShortClusterName(), domain))
 		return d
 	}
 	if service == nil {
 		spec := t.service.ServiceSpec()
 		d.unevaluated = append(s.unevaluatedForHost(from, hostUse{host: t.host}), s.unevaluatedAtProxy(from, false)...)
-		d.name = t.newHop(response.HopName, t.cluster, refused(response.CauseUnknownName, "", "", "%s has no route for %s:%d", t.cluster.ShortClusterName(), t.host, t.port.Port))
+		d.name = t.newHop(response.HopName, t.cluster,
+			refused(response.CauseUnknownName, "", "", "%s has no route for %s:%d", t.cluster.ShortClusterName(), t.host, t.port.Port))
 		if contains(t.known.ServerClusters(t.service), t.cluster) {
 			d.name.Outcome = passes("only Kubernetes resolves the Service %s", spec.ServiceName)
 			d.routes = directRoutes(t.cluster, spec.TLSMode())
@@ -117,7 +120,8 @@ func (t *trace) depart(s *graphBuilder) (d departure) {
 		if len(d.routes) > 0 && r.HasNameConflict() {
 			d.routes = nil
 			d.name = t.newHop(response.HopName, t.cluster, refused(response.CauseUnknownName, service.Path, "Call "+r.Host+" instead.",
-				"%s doesn't lead to the service on %s, because another service there has the same Kubernetes name", t.host, t.cluster.ShortClusterName()))
+				"%s doesn't lead to the service on %s, because another service there has the same Kubernetes name",
+				t.host, t.cluster.ShortClusterName()))
 			return d
 		}
 		host = r.OwnHost
@@ -148,7 +152,9 @@ func (t *trace) depart(s *graphBuilder) (d departure) {
 	}
 	d.name = t.newHop(response.HopName, t.cluster, passes("%s resolves the service as %s", &t.app, host))
 	if accepted := r.ServerNames(who, port); t.kubernetesName != nil && len(accepted) > 0 && !slices.Contains(accepted, t.host) {
-		d.name.Outcome = unknown(response.CauseCondition, d.routes[0].Rule, "Call "+r.OwnHost+" instead.", "the route on TLS port %d applies only if the server name is %s", port.Port, joinOr(accepted))
+		d.name.Outcome = unknown(response.CauseCondition, d.routes[0].Rule, "Call "+r.OwnHost+" instead.",
+			"the route on TLS port %d applies only if the server name is %s",
+			port.Port, joinOr(accepted))
 	}
 	if d.hiddenBy != "" {
 		d.name.Message = fmt.Sprintf("sidecarScope hides %s from the proxy of %s, which passes the call on unchanged", host, &t.app)
@@ -163,9 +169,12 @@ func (t *trace) departFromGateway(r *plan.CallerRoutes, isLocal bool) departure 
 	o := passes("the ingress gateway calls %s, provided that one of your own routes leads there", r.OwnHost)
 	switch {
 	case !isLocal:
-		o = refused(response.CauseOutOfScope, t.service.Path, "", "the service does not run on %s, and an ingress gateway may call only the pods on its own cluster", name)
+		o = refused(response.CauseOutOfScope, t.service.Path, "",
+			"the service does not run on %s, and an ingress gateway may call only the pods on its own cluster",
+			name)
 	case t.app.namespace == "":
-		o = refused(response.CauseNoGateway, t.cluster, t.editFix("Add an ingress gateway to the cluster's gateways", t.cluster), "%s has no ingress gateway", name)
+		o = refused(response.CauseNoGateway, t.cluster, t.editFix("Add an ingress gateway to the cluster's gateways", t.cluster),
+			"%s has no ingress gateway", name)
 	default:
 		d.routes = directRoutes(t.cluster, r.Service.TLSMode())
 	}
@@ -219,7 +228,8 @@ func (t *trace) explainNoRoute(c *serviceCalls, r *plan.CallerRoutes, isClient b
 	}
 	switch {
 	case len(c.servers) == 0:
-		return atRoute(refused(response.CauseServiceNotPlaced, service.Group(), t.editFix("Add "+app+" to the group's placements", service.Group()), "app %s is not placed on any cluster", app))
+		return atRoute(refused(response.CauseServiceNotPlaced, service.Group(),
+			t.editFix("Add "+app+" to the group's placements", service.Group()), "app %s is not placed on any cluster", app))
 	case len(servers) == 0:
 		return atRoute(t.outOfScope(c))
 	case !isClient:
@@ -232,15 +242,19 @@ func (t *trace) explainNoRoute(c *serviceCalls, r *plan.CallerRoutes, isClient b
 		return t.newHop(response.HopName, t.cluster, o)
 	case !slices.ContainsFunc(servers, hasGateway):
 		fix := t.editFix("Add a gateway with an address to the cluster's gateways", servers[0])
-		return t.newHop(response.HopGateway, t.cluster, refused(response.CauseNoGateway, servers[0], fix, "%s has no %s gateway with an address", servers[0].ShortClusterName(), role))
+		return t.newHop(response.HopGateway, t.cluster,
+			refused(response.CauseNoGateway, servers[0], fix, "%s has no %s gateway with an address", servers[0].ShortClusterName(), role))
 	}
 	problems := append(r.ProblemsOf(service, t.canRead), "the service can't be reached from "+t.cluster.ShortClusterName())
-	return atRoute(refused(response.CauseNoEndpoints, service, "`meshwright status "+t.cluster.ShortClusterName()+"` lists all of the cluster's problems.", "%s", problems[0]))
+	return atRoute(refused(response.CauseNoEndpoints, service,
+		"`meshwright status "+t.cluster.ShortClusterName()+"` lists all of the cluster's problems.", "%s", problems[0]))
 }
 
 func (t *trace) outOfScope(c *serviceCalls) response.Outcome {
-	return refused(response.CauseOutOfScope, c.service.Path, t.editFix("Place the service closer to the client, or widen its scope", c.service.Path),
-		"the service's scope (%s) doesn't let %s reach any of its instances", cmp.Or(string(c.visibility.Scope()), "default"), t.cluster.ShortClusterName())
+	return refused(response.CauseOutOfScope, c.service.Path,
+		t.editFix("Place the service closer to the client, or widen its scope", c.service.Path),
+		"the service's scope (%s) doesn't let %s reach any of its instances",
+		cmp.Or(string(c.visibility.Scope()), "default"), t.cluster.ShortClusterName())
 }
 
 // explainUndeclared explains why, in st, the app on its cluster is not a client of service.
@@ -252,7 +266,8 @@ func (t *trace) explainUndeclared(st *state.State, service *intent.Object) respo
 		fix := t.editFix("Add the app to the group's placements", t.app.group)
 		return refused(response.CauseClientNotPlaced, t.app.group, fix, "%s is not placed on %s", &t.app, t.cluster.ShortClusterName())
 	}
-	return refused(response.CauseNotAClient, service.Path, t.editFix("Add the app to the service's clients", service.Path), "%s is not a client of %s", &t.app, t.name(service.Path))
+	return refused(response.CauseNotAClient, service.Path, t.editFix("Add the app to the service's clients", service.Path),
+		"%s is not a client of %s", &t.app, t.name(service.Path))
 }
 
 // followRoute returns the deciding hop of each share of a route.
@@ -273,14 +288,17 @@ func (t *trace) followRoute(d *departure, route *plan.CallRoute, q request) (res
 	var aborted response.Outcome
 	if spec.Fault != nil && spec.Fault.Abort != nil && spec.Fault.Abort.Percent > 0 {
 		a := spec.Fault.Abort
-		aborted = unknown(response.CauseAborted, route.Rule, t.editFix("Remove the fault", route.Rule), "%s aborts %v%% of the calls with status %d", rule, a.Percent, a.Status)
+		aborted = unknown(response.CauseAborted, route.Rule, t.editFix("Remove the fault", route.Rule),
+			"%s aborts %v%% of the calls with status %d", rule, a.Percent, a.Status)
 		if a.Percent >= 100 {
 			aborted.Verdict = response.VerdictRefused
 			return []response.Hop{end(aborted)}
 		}
 	}
 	if route.IsRedirect {
-		return []response.Hop{end(refused(response.CauseRedirected, route.Rule, "Follow the redirect.", "%s responds with a redirect", rule))}
+		return []response.Hop{
+			end(refused(response.CauseRedirected, route.Rule, "Follow the redirect.", "%s responds with a redirect", rule)),
+		}
 	}
 	for i := range route.Shares {
 		share := &route.Shares[i]
@@ -288,7 +306,8 @@ func (t *trace) followRoute(d *departure, route *plan.CallRoute, q request) (res
 			continue
 		}
 		if !t.mayHavePods(share) {
-			results = append(results, end(refused(response.CauseNoEndpoints, route.Rule, t.editFix("Correct the split", route.Rule), "%s selects none of the service's pods", rule)))
+			results = append(results, end(refused(response.CauseNoEndpoints, route.Rule,
+				t.editFix("Correct the split", route.Rule), "%s selects none of the service's pods", rule)))
 			continue
 		}
 		if len(share.Version) > 0 {
@@ -349,7 +368,12 @@ func (t *trace) nameShare(to *response.Destination, share *plan.CallShare) {
 
 // followShare evaluates the clusters of share in priority order. The highest priority that has a working
 // cluster determines the result.
-func (t *trace) followShare(d *departure, share *plan.CallShare, requests []request, routeTo func(intent.Path, bool) response.Hop) response.Hop {
+func (t *trace) followShare(
+	d *departure,
+	share *plan.CallShare,
+	requests []request,
+	routeTo func(intent.Path, bool) response.Hop,
+) response.Hop {
 	var up, down []response.Hop
 	for priority, clusters := range share.Clusters {
 		// A gateway without the route closes connections, so calls fail only until the proxy has ejected it.
@@ -360,7 +384,12 @@ func (t *trace) followShare(d *departure, share *plan.CallShare, requests []requ
 				rest += len(class)
 				continue
 			}
-			to := response.Destination{Cluster: class[0].ClusterName(), Alike: len(class) - 1, Version: share.Version, IsFailover: priority > 0}
+			to := response.Destination{
+				Cluster:    class[0].ClusterName(),
+				Alike:      len(class) - 1,
+				Version:    share.Version,
+				IsFailover: priority > 0,
+			}
 			to.Hops = []response.Hop{d.name, routeTo(class[0], priority > 0)}
 			result := t.arrive(d, share, to, requests)
 			t.nameShare(&t.destinations[len(t.destinations)-1], share)
@@ -373,7 +402,8 @@ func (t *trace) followShare(d *departure, share *plan.CallShare, requests []requ
 		}
 		t.omitted += rest
 		if isNeeded && rest > 0 {
-			up = append(up, t.newHop(response.HopRoute, t.cluster, unknown(response.CauseTooManyClusters, "", "", "the call may reach %d more clusters, which were not evaluated", rest)))
+			up = append(up, t.newHop(response.HopRoute, t.cluster,
+				unknown(response.CauseTooManyClusters, "", "", "the call may reach %d more clusters, which were not evaluated", rest)))
 		}
 	}
 	if len(up) == 0 {
@@ -459,24 +489,31 @@ func (t *trace) passGateway(d *departure, s *graphBuilder, share *plan.CallShare
 	case record.IsShutOut():
 		return shutOut(record)
 	case gateway == nil:
-		return refused(response.CauseNoGateway, server, t.editFix("Add a gateway to the cluster's gateways", server), "%s has no gateway address for %s", t.cluster.ShortClusterName(), name)
+		return refused(response.CauseNoGateway, server, t.editFix("Add a gateway to the cluster's gateways", server),
+			"%s has no gateway address for %s", t.cluster.ShortClusterName(), name)
 	case !d.table.Service.IsInMesh():
 		fix := "Check that the gateway forwards port " + strconv.Itoa(t.port.Port) + " to the service."
-		return unknown(response.CauseNotEvaluated, t.service.Path, fix, "without a mesh, the route from the ingress gateway of %s to the service is not generated", name)
+		return unknown(response.CauseNotEvaluated, t.service.Path, fix,
+			"without a mesh, the route from the ingress gateway of %s to the service is not generated",
+			name)
 	case service == nil:
 		return refused(response.CauseNoGatewayRoute, "", "", "the gateway of %s has no route for %s:%d", name, d.table.Host, t.port.Port)
 	}
 	unevaluated := t.callsOf(s, service).unevaluatedAtEastWestGateway(server)
 	routes := plan.GatewayRoutes(s.state, service, record)
 	if i := slices.IndexFunc(needed, func(route string) bool { return !slices.Contains(routes, route) }); i >= 0 {
-		return unlessUnevaluated(refused(response.CauseNoGatewayRoute, service.Path, "", "the gateway of %s has no route for the %s", name, needed[i]), unevaluated)
+		return unlessUnevaluated(refused(response.CauseNoGatewayRoute, service.Path, "", "the gateway of %s has no route for the %s",
+			name, needed[i]), unevaluated)
 	}
 	address := gateway.Addresses[0]
 	if !slices.ContainsFunc(clusterSpec(t.latest, server).Gateways, func(g v1.Gateway) bool { return slices.Contains(g.Addresses, address) }) {
-		return unknown(response.CauseOutdated, server, connectFix(t.cluster.ShortClusterName()), "%s dials %s, which is no longer an address of %s", t.cluster.ShortClusterName(), address, name)
+		return unknown(response.CauseOutdated, server, connectFix(t.cluster.ShortClusterName()),
+			"%s dials %s, which is no longer an address of %s", t.cluster.ShortClusterName(), address, name)
 	}
 	if expected := t.serviceIdentity(t.graphBuilderOn(t.cluster).state, server); expected.account != "" && expected != t.serviceIdentity(t.latest, server) {
-		return unknown(response.CauseOutdated, "", connectFix(t.cluster.ShortClusterName()), "%s accepts only %s as the service's identity, but the identity has changed", t.cluster.ShortClusterName(), expected.describe())
+		return unknown(response.CauseOutdated, "", connectFix(t.cluster.ShortClusterName()),
+			"%s accepts only %s as the service's identity, but the identity has changed",
+			t.cluster.ShortClusterName(), expected.describe())
 	}
 	return unlessUnevaluated(passes("the gateway at %s routes to the service", address), unevaluated)
 }

@@ -83,7 +83,9 @@ func checkExternalHost(host string) error {
 	case len(labels) > 2 && labels[2] == "svc":
 		return intent.Errorf(intent.NotFound, "no service has the Kubernetes name %s: %s", host, advice)
 	case len(labels) > 3 && labels[3] == "svc":
-		return intent.Errorf(intent.Malformed, "%s names a single pod, which only callers in the pod's cluster can reach: ask about %s instead", host, strings.Join(labels[1:], "."))
+		return intent.Errorf(intent.Malformed,
+			"%s names a single pod, which only callers in the pod's cluster can reach: ask about %s instead",
+			host, strings.Join(labels[1:], "."))
 	}
 	return nil
 }

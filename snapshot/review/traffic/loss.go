@@ -56,7 +56,12 @@ func (r LossReport) ObjectNames() (names []string) {
 // sentences name only the intents and clusters that canSee allows; a nil canSee allows all.
 //
 // Losses fails only if ctx is done.
-func Losses(ctx context.Context, d *diff.Diff, consented []intent.Path, canSee func(cluster intent.Path, intents ...intent.Path) bool) (LossReport, error) {
+func Losses(
+	ctx context.Context,
+	d *diff.Diff,
+	consented []intent.Path,
+	canSee func(cluster intent.Path, intents ...intent.Path) bool,
+) (LossReport, error) {
 	old := d.Old
 	next := d.New
 	changes := d.Changes
@@ -66,7 +71,13 @@ func Losses(ctx context.Context, d *diff.Diff, consented []intent.Path, canSee f
 	if canSee == nil {
 		canSee = func(intent.Path, ...intent.Path) bool { return true }
 	}
-	found := &losses{canSee: canSee, consented: consented, changed: map[intent.Path]bool{}, clusters: map[loss][]intent.Path{}, objects: map[intent.Path]bool{}}
+	found := &losses{
+		canSee:    canSee,
+		consented: consented,
+		changed:   map[intent.Path]bool{},
+		clusters:  map[loss][]intent.Path{},
+		objects:   map[intent.Path]bool{},
+	}
 	for _, c := range changes {
 		found.changed[c.Path] = true
 	}
@@ -74,7 +85,9 @@ func Losses(ctx context.Context, d *diff.Diff, consented []intent.Path, canSee f
 	for _, o := range old.ActiveRollouts() {
 		// The losses of a rollout's own change were confirmed when it started, so ending it causes no further loss.
 		if now := next.Untracked().Get(o.Path); state.IsActiveRollout(now) && (now != o || old.MayDependOn(o)) {
-			found.add(ctx, d.WithHold(o.Path), func(cluster intent.Path) bool { return o.RolloutSpec().Progress.Holds(cluster.ClusterName()) })
+			found.add(ctx, d.WithHold(o.Path), func(cluster intent.Path) bool {
+				return o.RolloutSpec().Progress.Holds(cluster.ClusterName())
+			})
 		}
 	}
 	if err := ctx.Err(); err != nil {
@@ -243,7 +256,11 @@ func describeRecordLoss(st *state.State, c state.Change) string {
 
 // undeliveredParts returns the clusters that keep unit but can no longer use part of it, either because of a
 // new conflict or because the record of a cluster in touched no longer supports ambient mode.
-func (c *policyDiff) undeliveredParts(unit intent.Path, touched []intent.Path, canSee func(intent.Path, ...intent.Path) bool) map[loss][]intent.Path {
+func (c *policyDiff) undeliveredParts(
+	unit intent.Path,
+	touched []intent.Path,
+	canSee func(intent.Path, ...intent.Path) bool,
+) map[loss][]intent.Path {
 	previous, current := c.old.Get(unit), c.next.Get(unit)
 	if previous == nil || current == nil {
 		return nil
@@ -267,7 +284,10 @@ func (c *policyDiff) undeliveredParts(unit intent.Path, touched []intent.Path, c
 				other = document.Name(conflict.Other)
 			}
 		}
-		found := loss{opening: fmt.Sprintf("%s of %s would conflict with %s, so %s would be omitted", conflict.Field(), document.Name(unit), other, conflict.Part)}
+		found := loss{
+			opening: fmt.Sprintf("%s of %s would conflict with %s, so %s would be omitted",
+				conflict.Field(), document.Name(unit), other, conflict.Part),
+		}
 		out[found] = state.UniteClusters(out[found], losing)
 	}
 
@@ -353,7 +373,8 @@ func (l *losses) sentences(old *state.State) (out []string) {
 		case b.isCall && !a.isCall:
 			return -1
 		}
-		return cmp.Or(cmp.Compare(a.namespace, b.namespace), cmp.Compare(a.opening, b.opening), cmp.Compare(a.closing, b.closing), cmp.Compare(a.selector, b.selector))
+		return cmp.Or(cmp.Compare(a.namespace, b.namespace), cmp.Compare(a.opening, b.opening),
+			cmp.Compare(a.closing, b.closing), cmp.Compare(a.selector, b.selector))
 	})
 	for len(order) > 0 {
 		first := order[0]
@@ -373,11 +394,13 @@ func (l *losses) sentences(old *state.State) (out []string) {
 		case first == hiddenLoss:
 			out = append(out, first.opening)
 		case first.isCall:
-			out = append(out, "on "+old.DescribeClusters(clusters)+": "+first.opening+" "+joinWith(abbreviate(selectors, "apps"), " and ")+first.closing)
+			out = append(out, "on "+old.DescribeClusters(clusters)+": "+first.opening+" "+joinWith(abbreviate(selectors, "apps"),
+				" and ")+first.closing)
 		case first.namespace == "":
 			out = append(out, "on "+old.DescribeClusters(clusters)+": "+first.opening)
 		default:
-			out = append(out, "on "+old.DescribeClusters(clusters)+": "+first.opening+" "+describePods(first.namespace, selectors)+first.closing)
+			out = append(out, "on "+old.DescribeClusters(clusters)+": "+first.opening+" "+
+				describePods(first.namespace, selectors)+first.closing)
 		}
 	}
 	return out

@@ -42,7 +42,9 @@ func (c *LostCall) Describe(st *state.State) string {
 // LostCalls returns the calls that d breaks. It reads the same graphs as the plan of a dry run. The sentences
 // mention other intents only if canRead allows them; a nil canRead allows all. LostCalls fails only if ctx is done.
 func LostCalls(ctx context.Context, d *diff.Diff, canRead func(intent.Path) bool) ([]LostCall, error) {
-	changes := slices.DeleteFunc(affected.WithoutUnusedLabels(d.Old, d.New, d.Changes), func(c state.Change) bool { return !mayBreakCalls(c) })
+	changes := slices.DeleteFunc(affected.WithoutUnusedLabels(d.Old, d.New, d.Changes), func(c state.Change) bool {
+		return !mayBreakCalls(c)
+	})
 	if len(changes) == 0 {
 		return nil, nil
 	}
@@ -208,7 +210,11 @@ func (c *comparison) lostCall(key callKey, successors []callKey, cluster string,
 		if service == nil || !service.ServiceSpec().ExternalSupport || !next.IsAppOnCluster(service.Path.Group(), service.ServiceSpec().App, record) {
 			return LostCall{}, false
 		}
-		return LostCall{Declaration: service.Path, caller: from.Name, outcome: " to " + key.host + " would fail: no ingress gateway exposes the service"}, true
+		return LostCall{
+			Declaration: service.Path,
+			caller:      from.Name,
+			outcome:     " to " + key.host + " would fail: no ingress gateway exposes the service",
+		}, true
 	}
 	isPossible := func(k callKey) bool { return c.after.waysOf(k)[cluster].Possible }
 	isStillDeclared := len(successors) > 0
@@ -225,11 +231,16 @@ func (c *comparison) lostCall(key callKey, successors []callKey, cluster string,
 	case from.Kind == response.NodeGateway && len(is.Routes) == 0: // the cluster has lost its gateway
 	case len(is.Routes) == 0: // the problems in the graph may name other tenants' intents
 		routes := plan.RoutesFrom(next, unit, record)
-		reasons = firstProblems(sorted.Unique(append(routes.ProblemsOf(unit.Path, canRead), routes.ProblemsOf(call.caller.Client, canRead)...)))
+		reasons = firstProblems(sorted.Unique(append(routes.ProblemsOf(unit.Path, canRead),
+			routes.ProblemsOf(call.caller.Client, canRead)...)))
 	case c.changesRules(unit, &from):
 		return LostCall{}, false
 	}
-	lost := LostCall{Declaration: cmp.Or(call.caller.Client, unit.Path), caller: from.Name, outcome: " to " + successors[0].host + " would fail"}
+	lost := LostCall{
+		Declaration: cmp.Or(call.caller.Client, unit.Path),
+		caller:      from.Name,
+		outcome:     " to " + successors[0].host + " would fail",
+	}
 	if from.Kind == response.NodeApp && from.Group.Project() != unit.Path.Project() {
 		lost.caller = from.Title()
 	}

@@ -27,7 +27,9 @@ func (c *comparison) notes() (out []string) {
 		if path.Kind() != intent.KindService || service == nil || !service.ServiceSpec().HasSidecar() {
 			continue
 		}
-		servers := slices.DeleteFunc(after.among(next.ServerClusters(service)), func(cluster intent.Path) bool { return !after.canSee(cluster, path) })
+		servers := slices.DeleteFunc(after.among(next.ServerClusters(service)), func(cluster intent.Path) bool {
+			return !after.canSee(cluster, path)
+		})
 		for _, cluster := range servers {
 			for _, n := range append(portNotes(before, after, service, cluster), patternNotes(before, after, service, cluster)...) {
 				if clusters[n] == nil {
@@ -113,7 +115,9 @@ func portNotes(before, after *graphBuilder, service *intent.Object, cluster inte
 	previous, wasOpen := before.otherPorts(namespace, labels, cluster)
 	current, open := after.otherPorts(namespace, labels, cluster)
 	if current != "" && current != previous {
-		out = append(out, note{"the other ports", labels, namespace, "are closed to " + current + ": to keep a port open, list it in openPorts"})
+		out = append(out, note{
+			"the other ports", labels, namespace, "are closed to " + current + ": to keep a port open, list it in openPorts",
+		})
 	}
 	for _, port := range open {
 		if current != "" && !slices.Contains(wasOpen, port) {

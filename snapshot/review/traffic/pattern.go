@@ -48,7 +48,8 @@ func principalPatterns(st *state.State, service, cluster intent.Path) (out []pri
 		for _, pattern := range client.DomainsAt(st, cluster).Patterns {
 			var principals []string
 			for _, namespace := range client.Namespaces {
-				principals = append(principals, plan.Identity{TrustDomain: pattern.Prefix + "*", Namespace: namespace, ServiceAccount: client.ServiceAccount}.String())
+				principals = append(principals,
+					plan.Identity{TrustDomain: pattern.Prefix + "*", Namespace: namespace, ServiceAccount: client.ServiceAccount}.String())
 			}
 			out = append(out, principalPattern{strings.Join(principals, " and "), pattern.Excluded})
 		}

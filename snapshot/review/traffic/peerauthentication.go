@@ -42,7 +42,9 @@ func tlsModeAt(policies []object, rootNamespace string, port int) (mode tlsMode,
 		if len(level) == 0 {
 			continue
 		}
-		oldest := slices.MinFunc(level, func(a, b object) int { return cmp.Or(a.CreatedAt.Compare(b.CreatedAt), cmp.Compare(a.Name, b.Name)) })
+		oldest := slices.MinFunc(level, func(a, b object) int {
+			return cmp.Or(a.CreatedAt.Compare(b.CreatedAt), cmp.Compare(a.Name, b.Name))
+		})
 		spec := oldest.Spec.(*security.PeerAuthentication)
 		mode = cmp.Or(spec.GetPortLevelMtls()[uint32(port)].GetMode(), spec.GetMtls().GetMode())
 		if mode != security.PeerAuthentication_MutualTLS_UNSET {
@@ -72,14 +74,21 @@ func portsWithOwnMode(policies []object) (out []int) {
 // clientTLSMode returns the TLS mode of a planned call, as in [v1.Management]. r holds the caller's routes. Istio's
 // auto mTLS sends plain text to pods that refuse mutual TLS, and to all pods of a namespace that disables it.
 // See https://istio.io/latest/docs/ops/configuration/traffic-management/tls-configuration/#auto-mtls.
-func (s *graphBuilder) clientTLSMode(r *plan.CallerRoutes, planned string, service *intent.Object, from, to intent.Path, port v1.ServicePort) string {
+func (s *graphBuilder) clientTLSMode(
+	r *plan.CallerRoutes,
+	planned string,
+	service *intent.Object,
+	from, to intent.Path,
+	port v1.ServicePort,
+) string {
 	if from != to || service == nil || r == nil || !r.UsesAutoMTLS() || !s.hasRawObjects() {
 		return planned
 	}
 	root := plan.RootNamespace(clusterSpec(s.state, to))
 	policies := ofType(s.policiesOf(s.podsOf(service, to)), resource.PeerAuthentication)
 	ofPods, _ := tlsModeAt(policies, root, port.PodPort())
-	ofNamespace, _ := tlsModeAt(slices.DeleteFunc(slices.Clone(policies), func(o object) bool { return len(selectorOf(o)) > 0 }), root, port.PodPort())
+	ofNamespace, _ := tlsModeAt(slices.DeleteFunc(slices.Clone(policies), func(o object) bool { return len(selectorOf(o)) > 0 }),
+		root, port.PodPort())
 	if !acceptsConnection(ofPods, true) || !acceptsConnection(ofNamespace, true) {
 		return v1.TLSNone
 	}

@@ -208,7 +208,11 @@ const allNamespaces = "all namespaces"
 
 // addSelected adds the pods that policy selects on clusters. Pods that have their own policies become separate
 // targets, because policy may override those policies.
-func (c *policyDiff) addSelected(policy rawPolicy, clusters []intent.Path, add func(namespace string, labels []string, clusters []intent.Path)) {
+func (c *policyDiff) addSelected(
+	policy rawPolicy,
+	clusters []intent.Path,
+	add func(namespace string, labels []string, clusters []intent.Path),
+) {
 	var local, meshWide []intent.Path
 	namespaces := []string{policy.Namespace} // the namespaces whose policies can select pods in policy's namespace
 	for i, r := range c.recordsOf(clusters) {
@@ -250,7 +254,8 @@ func (c *policyDiff) addSelected(policy rawPolicy, clusters []intent.Path, add f
 	}
 	addServices := func(services iter.Seq[*intent.Object], on []intent.Path) {
 		for service := range services {
-			addIfSelected(c.old.Namespace(service.Path), intent.LabelPairs(c.old.PodLabels(service)), state.CommonClusters(c.old.ServerClusters(service), on))
+			addIfSelected(c.old.Namespace(service.Path), intent.LabelPairs(c.old.PodLabels(service)),
+				state.CommonClusters(c.old.ServerClusters(service), on))
 		}
 	}
 	switch {

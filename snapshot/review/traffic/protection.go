@@ -100,7 +100,9 @@ func (p *protection) ports() []int {
 
 // withAction returns the AuthorizationPolicies whose action is one of actions.
 func (p *protection) withAction(actions ...security.AuthorizationPolicy_Action) []object {
-	return slices.DeleteFunc(ofType(p.policies, resource.AuthorizationPolicy), func(o object) bool { return !slices.Contains(actions, actionOf(o)) })
+	return slices.DeleteFunc(ofType(p.policies, resource.AuthorizationPolicy), func(o object) bool {
+		return !slices.Contains(actions, actionOf(o))
+	})
 }
 
 // A portState describes how one port treats callers that no policy mentions.
@@ -114,16 +116,24 @@ func (p *protection) stateAt(port int) portState {
 	authorizations := p.withAction(security.AuthorizationPolicy_ALLOW)
 	refuses := func(id identity) bool {
 		e := evaluation{id: id, cluster: p.cluster, port: port, isHTTP: true}
-		return !slices.ContainsFunc(e.evaluate(authorizations).Allow, func(allowed response.Permission) bool { return isEverything(&allowed) })
+		return !slices.ContainsFunc(e.evaluate(authorizations).Allow, func(allowed response.Permission) bool {
+			return isEverything(&allowed)
+		})
 	}
 	mode, _ := tlsModeAt(ofType(p.policies, resource.PeerAuthentication), plan.RootNamespace(p.cluster), port)
-	s := portState{requiresMutualTLS: mode == modeStrict, refusesMesh: refuses(identity{trustDomain: "stranger.invalid"}), refusesPlaintext: refuses(identity{})}
+	s := portState{
+		requiresMutualTLS: mode == modeStrict,
+		refusesMesh:       refuses(identity{trustDomain: "stranger.invalid"}),
+		refusesPlaintext:  refuses(identity{}),
+	}
 	for _, o := range ofType(p.policies, resource.NetworkPolicy) {
 		spec := networkPolicyOf(o)
 		if len(spec.PolicyTypes) > 0 && !slices.Contains(spec.PolicyTypes, networkingv1.PolicyTypeIngress) {
 			continue
 		}
-		s.hasNetworkPolicy = !slices.ContainsFunc(spec.Ingress, func(r networkingv1.NetworkPolicyIngressRule) bool { return admitsEveryPod(&r, port) })
+		s.hasNetworkPolicy = !slices.ContainsFunc(spec.Ingress, func(r networkingv1.NetworkPolicyIngressRule) bool {
+			return admitsEveryPod(&r, port)
+		})
 		if !s.hasNetworkPolicy {
 			break
 		}
@@ -306,14 +316,26 @@ func (p *protection) clientLosses(next *protection) (out []loss) {
 		switch {
 		case next.state.IsInherited(path) && !p.state.IsInherited(path):
 			if p.allowsLess(next, path) {
-				out = append(out, loss{about: path, opening: name + " would be inherited from the group, and could make more calls to", closing: " (to refuse its calls, declare it with allow: [])"})
+				out = append(out, loss{
+					about:   path,
+					opening: name + " would be inherited from the group, and could make more calls to",
+					closing: " (to refuse its calls, declare it with allow: [])",
+				})
 			}
 		case !hadGrant && slices.ContainsFunc(after.Origins, isNew):
 		case intent.RestrictsCallers(p.state.Get(path.Service())) && p.state.RestrictsClient(client) && !next.state.RestrictsClient(next.state.Get(path)):
-			out = append(out, loss{about: path, opening: name + " could make any call to", closing: " (to allow no calls, write allow: [])"})
+			out = append(out, loss{
+				about:   path,
+				opening: name + " could make any call to",
+				closing: " (to allow no calls, write allow: [])",
+			})
 		case hadGrant && !slices.ContainsFunc(after.Origins, isNewGrant):
 			if lost := lostLimits(&before, &after); len(lost) > 0 {
-				out = append(out, loss{about: path, opening: name + " could call", closing: " with no restriction on " + joinWith(lost, " and ")})
+				out = append(out, loss{
+					about:   path,
+					opening: name + " could call",
+					closing: " with no restriction on " + joinWith(lost, " and "),
+				})
 			}
 		}
 		if callers := newCallers(&before, &after, next.state.Get(path)); callers != "" {

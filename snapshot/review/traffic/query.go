@@ -97,9 +97,14 @@ type serviceKey struct {
 
 func newCallQuery(in QueryContext) *callQuery {
 	return &callQuery{
-		QueryContext: in, latest: in.State, confirmations: map[intent.Path]Confirmation{}, states: map[intent.Revision]*state.State{in.State.Revision(): in.State},
-		evidence: map[intent.Path]response.ClusterEvidence{}, graphBuilders: map[*state.State]*graphBuilder{}, services: map[serviceKey]*serviceCalls{},
-		factKeys: map[intent.Path]string{},
+		QueryContext:  in,
+		latest:        in.State,
+		confirmations: map[intent.Path]Confirmation{},
+		states:        map[intent.Revision]*state.State{in.State.Revision(): in.State},
+		evidence:      map[intent.Path]response.ClusterEvidence{},
+		graphBuilders: map[*state.State]*graphBuilder{},
+		services:      map[serviceKey]*serviceCalls{},
+		factKeys:      map[intent.Path]string{},
 	}
 }
 
@@ -110,7 +115,9 @@ func (in *callQuery) loadRevisions(clusters ...intent.Path) {
 	for _, cluster := range missing {
 		in.confirmations[cluster] = confirmed[cluster]
 		if in.State.IsShutOut(cluster) && !in.IsPast { // a quarantined or retired cluster never receives its empty configuration
-			in.confirmations[cluster] = Confirmation{Revision: max(in.State.AcknowledgedSnapshot(cluster).Revision, in.State.InstallerStatus(cluster).Revision)}
+			in.confirmations[cluster] = Confirmation{
+				Revision: max(in.State.AcknowledgedSnapshot(cluster).Revision, in.State.InstallerStatus(cluster).Revision),
+			}
 		}
 	}
 }
@@ -132,7 +139,11 @@ func (in *callQuery) evidenceOf(cluster intent.Path) response.ClusterEvidence {
 	}
 	in.loadRevisions(cluster)
 	confirmed := in.confirmations[cluster]
-	c = response.ClusterEvidence{Cluster: cluster.ClusterName(), Revision: confirmed.Revision, IsCurrent: confirmed.Revision == in.State.Revision()}
+	c = response.ClusterEvidence{
+		Cluster:   cluster.ClusterName(),
+		Revision:  confirmed.Revision,
+		IsCurrent: confirmed.Revision == in.State.Revision(),
+	}
 	if !c.IsCurrent || in.IsPast {
 		c.Message = in.ExplainUnknown(cluster, c.Revision)
 	}
@@ -235,7 +246,8 @@ func (in *callQuery) divideByFacts(groups [][]intent.Path, limit int) (classes [
 }
 
 // tooManyClusters is the outcome of the calls from clusters that a list or a graph does not evaluate.
-var tooManyClusters = unknown(response.CauseTooManyClusters, "", "Specify a single cluster.", "these clusters were not evaluated, because too many clusters differ in their revisions or their health")
+var tooManyClusters = unknown(response.CauseTooManyClusters, "", "Specify a single cluster.",
+	"these clusters were not evaluated, because too many clusters differ in their revisions or their health")
 
 // refine splits groups into clusters that are also equivalent in st. The result is sorted by path.
 func (in *callQuery) refine(groups [][]intent.Path, st *state.State) (classes [][]intent.Path) {

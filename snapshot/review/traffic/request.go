@@ -213,7 +213,12 @@ func (q request) rewritten(rule *v1.RouteSpec) (out []request) {
 		blocks = []v1.Match{{}}
 	}
 	for _, block := range blocks {
-		m := plan.RouteMatch{Path: v1.StringMatch{Prefix: "/"}, Methods: block.Methods, Headers: block.Headers, QueryParams: block.QueryParams}
+		m := plan.RouteMatch{
+			Path:        v1.StringMatch{Prefix: "/"},
+			Methods:     block.Methods,
+			Headers:     block.Headers,
+			QueryParams: block.QueryParams,
+		}
 		if block.Path != nil {
 			m.Path = *block.Path
 		}

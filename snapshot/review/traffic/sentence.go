@@ -144,7 +144,11 @@ func listFacts(w *response.Way, v viewpoint) (out []routeFact) {
 		for _, s := range r.Shares {
 			for i, together := range s.Clusters {
 				if verb := []string{goesTo(&r), "fails over to ", "finally fails over to "}[min(i, 2)]; len(together) > 0 {
-					out = append(out, routeFact{fact{response.AspectRoutes, prefix + sharePrefix(&s) + verb, shareSuffix(&s)}, together, s.Clusters[:i]})
+					out = append(out, routeFact{
+						fact{response.AspectRoutes, prefix + sharePrefix(&s) + verb, shareSuffix(&s)},
+						together,
+						s.Clusters[:i],
+					})
 				}
 			}
 		}
@@ -262,7 +266,9 @@ func securityWords(w *response.Way) []string {
 	for _, r := range w.Routes {
 		for _, s := range r.Shares {
 			add(map[string]string{
-				v1.TLSMutual: "uses mutual TLS", v1.TLSSimple: "uses TLS without a caller identity", v1.TLSNone: "is not encrypted by the mesh",
+				v1.TLSMutual: "uses mutual TLS",
+				v1.TLSSimple: "uses TLS without a caller identity",
+				v1.TLSNone:   "is not encrypted by the mesh",
 			}[s.TLS])
 		}
 	}

@@ -24,7 +24,11 @@ type serviceCalls struct {
 
 func (s *graphBuilder) newServiceCalls(service *intent.Object) *serviceCalls {
 	return &serviceCalls{
-		graphBuilder: s, service: service, visibility: s.state.Visibility(service), servers: s.state.ServerClusters(service), routes: map[intent.Path]*plan.CallerRoutes{},
+		graphBuilder: s,
+		service:      service,
+		visibility:   s.state.Visibility(service),
+		servers:      s.state.ServerClusters(service),
+		routes:       map[intent.Path]*plan.CallerRoutes{},
 	}
 }
 
@@ -79,7 +83,8 @@ func (c *serviceCalls) addClient(client *intent.Object, ports []v1.ServicePort) 
 	clusters := c.state.ClientClusters(client)
 	if len(clusters) == 0 && !plan.IsIngressClient(c.state, client) && c.canSee("", c.service.Path, client.Path) {
 		for _, port := range ports {
-			c.add(callKey{from: node, to: c.to, host: c.state.Host(c.service), port: port.Port}, c.service.Path, port.Protocol, "", c.wayFromAddresses(client, port))
+			c.add(callKey{from: node, to: c.to, host: c.state.Host(c.service), port: port.Port}, c.service.Path, port.Protocol,
+				"", c.wayFromAddresses(client, port))
 		}
 	}
 	for _, from := range c.callersOf(client) {
@@ -125,7 +130,13 @@ func directRoutes(cluster intent.Path, tlsMode string) []plan.CallRoute {
 // is the caller's graph node.
 func (c *serviceCalls) addCaller(node string, from caller, cluster intent.Path, ports []v1.ServicePort) {
 	for _, port := range ports {
-		key := callKey{from: node, identity: from.identityOn(c.state, cluster).String(), to: c.to, host: c.from(cluster).Host, port: port.Port}
+		key := callKey{
+			from:     node,
+			identity: from.identityOn(c.state, cluster).String(),
+			to:       c.to,
+			host:     c.from(cluster).Host,
+			port:     port.Port,
+		}
 		c.add(key, c.service.Path, port.Protocol, cluster, c.wayOf(from, cluster, port))
 		c.calls[key].caller = from
 		if host, way, hasNames := c.wayByName(from, cluster, port); hasNames && (from.Client != "" || mayBePossible(&way)) {
@@ -164,10 +175,17 @@ func (c *serviceCalls) wayByName(from caller, cluster intent.Path, port v1.Servi
 		way.Routes[i].ByName = true
 		for _, server := range route.Shares[0].Clusters[0] {
 			if c.hasRawObjects() {
-				addUnevaluated(&way, c.unevaluatedForHost(app, hostUse{host: naming.InstanceHost(server, r.Host), ruleNamespace: from.Namespace})...)
+				addUnevaluated(&way, c.unevaluatedForHost(app, hostUse{
+					host:          naming.InstanceHost(server, r.Host),
+					ruleNamespace: from.Namespace,
+				})...)
 			}
 			if server == cluster.ClusterName() { // its name is routed to the Kubernetes name
-				addUnevaluated(&way, c.unevaluatedForHost(app, hostUse{host: r.OwnHost, ruleNamespace: c.state.Namespace(c.service.Path), isDestination: true})...)
+				addUnevaluated(&way, c.unevaluatedForHost(app, hostUse{
+					host:          r.OwnHost,
+					ruleNamespace: c.state.Namespace(c.service.Path),
+					isDestination: true,
+				})...)
 			}
 		}
 	}
@@ -179,7 +197,9 @@ func (c *serviceCalls) wayByName(from caller, cluster intent.Path, port v1.Servi
 // instances.
 func routesByName(r *plan.CallerRoutes, from caller, cluster intent.Path) (host string, routes []plan.CallRoute) {
 	add := func(tlsMode string, servers ...intent.Path) {
-		routes = append(routes, plan.CallRoute{Shares: []plan.CallShare{{Weight: 100, Clusters: [][]intent.Path{servers}, TLSMode: tlsMode}}})
+		routes = append(routes, plan.CallRoute{
+			Shares: []plan.CallShare{{Weight: 100, Clusters: [][]intent.Path{servers}, TLSMode: tlsMode}},
+		})
 	}
 	host, servers := r.NamedServers(from.Caller)
 	if own := slices.Index(servers, cluster); own >= 0 && r.Service.TLSMode() != v1.TLSMutual {
@@ -381,7 +401,14 @@ func (c *serviceCalls) addIngress() {
 }
 
 // newWay returns the way of calls from a cluster to a port.
-func (c *serviceCalls) newWay(r *plan.CallerRoutes, routes []plan.CallRoute, port v1.ServicePort, cluster intent.Path, id identity, from plan.Caller) response.Way {
+func (c *serviceCalls) newWay(
+	r *plan.CallerRoutes,
+	routes []plan.CallRoute,
+	port v1.ServicePort,
+	cluster intent.Path,
+	id identity,
+	from plan.Caller,
+) response.Way {
 	if len(routes) == 0 {
 		if len(r.Problems) == 0 {
 			return response.Way{Problems: []string{"the service can't be reached from this cluster"}}
@@ -408,9 +435,13 @@ func (c *serviceCalls) newWay(r *plan.CallerRoutes, routes []plan.CallRoute, por
 						answers[server] = &answer{}
 					}
 					if !isEvaluated[server] {
-						v := c.verdictAt(r, server, port, id.over(c.clientTLSMode(r, share.TLSMode, c.service, cluster, server, port)), from)
+						v := c.verdictAt(r, server, port,
+							id.over(c.clientTLSMode(r, share.TLSMode, c.service, cluster, server, port)), from)
 						if share.TLSMode == v1.TLSSimple && port.Protocol.IsHTTP() && c.hasSidecarOn(r, server) {
-							v = verdict{problem: "the service's sidecar doesn't pass TLS through to the app on an HTTP port", notEvaluated: v.notEvaluated}
+							v = verdict{
+								problem:      "the service's sidecar doesn't pass TLS through to the app on an HTTP port",
+								notEvaluated: v.notEvaluated,
+							}
 						}
 						answers[server].add(&way, v)
 						isEvaluated[server] = true

@@ -292,7 +292,9 @@ func (in *callQuery) findApp(s *subject, word string) (workload, error) {
 			return workload{}, intent.Errorf(intent.Malformed, "app %s exists in several groups: specify %s", name, listSome(names))
 		}
 	}
-	return workload{}, intent.Errorf(intent.NotFound, "app %s not found in any group's placements: run `meshwright get groups` to list the groups", field.Clip(word))
+	return workload{}, intent.Errorf(intent.NotFound,
+		"app %s not found in any group's placements: run `meshwright get groups` to list the groups",
+		field.Clip(word))
 }
 
 // listSome joins the first five names with commas and "or", and adds a count of any remaining names.
@@ -318,11 +320,13 @@ func (s *subject) onlyCluster() (intent.Path, error) {
 	}
 	switch len(clusters) {
 	case 0:
-		return "", intent.Errorf(intent.Malformed, "app %s is not placed on any cluster: check its name, or specify its cluster with --on", s.app.fullName())
+		return "", intent.Errorf(intent.Malformed, "app %s is not placed on any cluster: check its name, or specify its cluster with --on",
+			s.app.fullName())
 	case 1:
 		return clusters[0], nil
 	}
-	return "", intent.Errorf(intent.Malformed, "%s runs on several clusters: specify %s with --on", s.app.name, listSome(natural.Sorted(clusterNames(clusters))))
+	return "", intent.Errorf(intent.Malformed, "%s runs on several clusters: specify %s with --on",
+		s.app.name, listSome(natural.Sorted(clusterNames(clusters))))
 }
 
 func clusterNames(clusters []intent.Path) (names []string) {

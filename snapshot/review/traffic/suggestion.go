@@ -108,7 +108,10 @@ func (in *callQuery) createInCopy(objects []*intent.Object) (*state.State, []sta
 	}
 	st := in.State
 	for _, o := range st.RolloutsAt(intent.PathsOf(ops)...) { // the write would wait for them
-		st, _, _ = rules.Apply(st, rules.Command{Kind: rules.ControlRollout, Control: &rules.RolloutControl{Rollout: o.Path, Action: waves.Complete}})
+		st, _, _ = rules.Apply(st, rules.Command{
+			Kind:    rules.ControlRollout,
+			Control: &rules.RolloutControl{Rollout: o.Path, Action: waves.Complete},
+		})
 	}
 	next, result, err := rules.Apply(st, rules.Command{Kind: rules.Transact, Ops: ops})
 	if err != nil {
@@ -237,7 +240,9 @@ func (t *trace) newExternalService() []*intent.Object {
 		}
 	}
 	spec.App = t.app.name
-	return []*intent.Object{newObject(t.known, t.app.group, intent.KindExternalService, strings.TrimPrefix(spec.ExternalServiceName, "*."), &spec)}
+	return []*intent.Object{
+		newObject(t.known, t.app.group, intent.KindExternalService, strings.TrimPrefix(spec.ExternalServiceName, "*."), &spec),
+	}
 }
 
 // newObject returns a new object below parent. If st already has an object with that name, a number is

@@ -17,7 +17,8 @@ const maxDestinations, maxShown = 64, 6
 type trace struct {
 	*callQuery
 	*subject
-	assumed     *state.State                    // the State that all clusters are assumed to have; if nil, each uses the State that it has acknowledged
+	// The State that all clusters are assumed to have; if nil, each uses the State that it has acknowledged.
+	assumed     *state.State
 	revisions   map[intent.Path]intent.Revision // replaces the acknowledged revisions of some clusters
 	skipsFacts  bool
 	isAtZtunnel bool // evaluate the pods as ztunnel does, which sees only connections
@@ -60,8 +61,9 @@ func (t *trace) noteConflicts() {
 			}
 			t.result = t.newHop(response.HopName, cluster, response.Outcome{
 				Verdict: response.VerdictUnknown, Cause: response.CauseNotEvaluated, DecidedBy: t.servicePath(),
-				Message: fmt.Sprintf("%s has a conflict in %s, so %s is omitted on %s", t.name(t.servicePath()), c.Field(), c.Part, cluster.ShortClusterName()),
-				Fix:     t.editFix("Resolve the conflict", t.servicePath()),
+				Message: fmt.Sprintf("%s has a conflict in %s, so %s is omitted on %s",
+					t.name(t.servicePath()), c.Field(), c.Part, cluster.ShortClusterName()),
+				Fix: t.editFix("Resolve the conflict", t.servicePath()),
 			})
 			return
 		}
@@ -113,7 +115,9 @@ func unknown(cause response.Cause, by intent.Path, fix, format string, args ...a
 
 func shutOut(record *intent.Object) response.Outcome {
 	cluster := record.Path
-	return refused(response.CauseQuarantined, cluster, "An admin can release the cluster: `meshwright cluster release "+cluster.ShortClusterName()+"`.", "%s is %s", cluster.ShortClusterName(), record.ShutOutReason())
+	return refused(response.CauseQuarantined, cluster,
+		"An admin can release the cluster: `meshwright cluster release "+cluster.ShortClusterName()+"`.", "%s is %s",
+		cluster.ShortClusterName(), record.ShutOutReason())
 }
 
 // unlessUnevaluated returns o, or an unknown outcome if all contains any objects, since they may change the
@@ -182,7 +186,8 @@ func (t *trace) unconfirmed(name string) (o response.Outcome, isUnknown bool) {
 	if c.Revision == 0 {
 		cause = response.CauseNotAcknowledged
 	}
-	return unknown(cause, "", connectFix(intent.FormatClusters(name)), "the configuration of %s is unknown, because %s", intent.FormatClusters(name), c.Message), c.Message != ""
+	return unknown(cause, "", connectFix(intent.FormatClusters(name)), "the configuration of %s is unknown, because %s",
+		intent.FormatClusters(name), c.Message), c.Message != ""
 }
 
 func connectFix(cluster string) string {

@@ -29,7 +29,8 @@ func (t *trace) doubtUnverified() {
 	name := cluster.ShortClusterName()
 	reason := "there are too many changes to evaluate"
 	if other != nil {
-		reason = fmt.Sprintf("the call is %s at revision %s, but %s at revision %s", t.result.Verdict, c.Revision, other.result.Verdict, other.revisions[cluster])
+		reason = fmt.Sprintf("the call is %s at revision %s, but %s at revision %s",
+			t.result.Verdict, c.Revision, other.result.Verdict, other.revisions[cluster])
 	}
 	o := unknown(response.CauseUnverified, "", "Run `meshwright status "+name+"` to see why its configuration is not verified.",
 		"%s may use any revision from %s to %s: %s", name, c.Revision, c.ReceivedRevision, reason)
