@@ -6,6 +6,7 @@ linters:
     - bodyclose
     - copyloopvar
     - errorlint
+    - lll
     - misspell
     - nilerr
     - revive
@@ -17,6 +18,9 @@ linters:
       # compared as they are.
       comparison: false
       asserts: false
+    lll:
+      line-length: 140
+      tab-width: 4
     staticcheck:
       # The defaults of staticcheck itself.
       checks: [all, -QF*, -ST1000, -ST1003, -ST1016, -ST1020, -ST1021, -ST1022, -ST1023]
@@ -31,7 +35,13 @@ linters:
       - std-error-handling
     rules:
       - path: _test\.go
-        linters: [bodyclose, errcheck, ineffassign, nilerr, unparam]
+        linters: [bodyclose, errcheck, ineffassign, lll, nilerr, unparam]
+      # Comments and struct tags may be longer.
+      - linters: [lll]
+        source: '^\s*//|`(json|cbor|yaml):.*`'
+      # So may a line that ends with a long string, because a message is never split.
+      - linters: [lll]
+        source: '^[^"]*("([^"\\]|\\.)*"[^"]*)*"([^"\\]|\\.){60,}"[,)} +]*$|`[^`]{60,}`[,)} +]*$'
 issues:
   max-issues-per-linter: 0
   max-same-issues: 0

@@ -54,7 +54,7 @@ type unitChange struct {
 // clusterDelta lists the changes for one cluster.
 type clusterDelta []unitChange
 
-// add appends a change for each of the given parts of unit whose output differs between was and is.
+// add appends a change for each of the given parts of unit whose output differs between before and after.
 func (d *clusterDelta) add(unit intent.Path, parts plan.Parts, before, after unitOutput) {
 	for i, part := range outputParts {
 		if parts.Has(part) && before[i].orNothing().hash != after[i].orNothing().hash {

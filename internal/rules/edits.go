@@ -47,7 +47,7 @@ func hashFields(o *intent.Object) map[string]sets.Set[uint64] {
 	return fields
 }
 
-// describeEdits returns the edits that turn was into is. Either may be nil.
+// describeEdits returns the edits that turn previous into current. Either may be nil.
 //
 // Each new value of a field is an edit, and so is each removed value that nothing replaces. Deleting an object is one
 // edit. So is creating a client or a rule, because fields such as its app or its action stay the same in any correction.

@@ -157,7 +157,7 @@ func addRemovedServers(r *intent.DrainingRouteSpec, old, next *state.State, rela
 }
 
 // addRemovedNames adds to r the gateway host and the versions that a service loses when its intent changes from
-// was to is.
+// before to after.
 func addRemovedNames(r *intent.DrainingRouteSpec, old, next *state.State, before, after *intent.Object) {
 	spec := intent.MergeServiceSpecs(next.IntentsOfService(after))
 	service := intent.DrainingService{Name: spec.ServiceName}

@@ -108,7 +108,7 @@ func onlyGrantsAccess(o *intent.Object) bool {
 	return o.Kind() == intent.KindClient || o.Kind() == intent.KindAccessPoint && o.AccessPointSpec().Action == v1.Allow
 }
 
-// widensGroupClients reports whether a group-wide client of is may make a call that it may not make according to was.
+// widensGroupClients reports whether a group-wide client of current may make a call that it may not make according to previous.
 func widensGroupClients(previous, current *intent.Object) bool {
 	return slices.ContainsFunc(current.GroupSpec().Clients, func(client intent.GroupClient) bool {
 		before := groupClient(previous, client.Name)

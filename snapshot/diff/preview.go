@@ -220,7 +220,7 @@ func redactedManifest(o *resource.Resource) (map[string]any, error) {
 	return manifest, nil
 }
 
-// mergePatch returns a JSON merge patch from was to now.
+// mergePatch returns a JSON merge patch from before to now.
 func mergePatch(before, now *resource.Resource) (json.RawMessage, error) {
 	var sides [2][]byte
 	for i, o := range []*resource.Resource{before, now} {

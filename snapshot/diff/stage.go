@@ -128,7 +128,7 @@ func (d *Diff) WithHold(rollout intent.Path) *Diff {
 	return d.between(d.Old.WithHold(d.Old.Untracked().Get(rollout)), d.New.WithHold(d.New.Untracked().Get(rollout)))
 }
 
-// between returns the Diff between was and is, which are d's States with some held versions.
+// between returns the Diff between before and after, which are d's States with some held versions.
 func (d *Diff) between(before, after *state.State) *Diff {
 	paths := before.HeldPathsApart(after)
 	unheld := slices.DeleteFunc(slices.Clone(d.Changes), func(c state.Change) bool {

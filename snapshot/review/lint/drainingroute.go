@@ -101,7 +101,7 @@ type lostRoutes struct {
 	callers map[intent.Path]bool
 }
 
-// findLostRoutes compares the gateway routes to a service before (was) and after (is) a change. It checks the
+// findLostRoutes compares the gateway routes to a service before and after a change. It checks the
 // serving clusters that are listed in clusters, and the service's former serving clusters. The result is keyed
 // by a description of the routes.
 func findLostRoutes(old, next *state.State, previous, current *intent.Object, clusters []intent.Path) map[string]*lostRoutes {

@@ -50,7 +50,7 @@ func Renames(old, next *state.State, changes []state.Change) (out []Rename) {
 	return out
 }
 
-// replacementsOf returns the services in next that replace was, a service in old.
+// replacementsOf returns the services in next that replace before, a service in old.
 func replacementsOf(old, next *state.State, before *intent.Object) []*intent.Object {
 	if after := next.Get(before.Path); after != nil && next.Host(after) == old.Host(before) {
 		return []*intent.Object{after}

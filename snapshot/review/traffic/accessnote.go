@@ -73,7 +73,7 @@ func (c *comparison) exposureNotes(p intent.Path) []string {
 }
 
 // peerNotes reports that a service starts or stops admitting its own pods. If the write turns enforcement on,
-// was is nil, and the write produces a warning instead.
+// before is nil, and the write produces a warning instead.
 func (c *comparison) peerNotes(before, after *intent.Object) []string {
 	access := plan.PeerAccessOf(c.after.state, after)
 	if before == nil || plan.PeerAccessOf(c.before.state, before).IsAllowed == access.IsAllowed {

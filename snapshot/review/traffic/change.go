@@ -227,7 +227,7 @@ func nodeOf(id string, graphBuilders ...*graphBuilder) response.TrafficNode {
 	return response.TrafficNode{}
 }
 
-// compareWays compares the calls from one cluster before (was) and after (is) a change.
+// compareWays compares the calls from one cluster before and after a change.
 func compareWays(before, after response.Way, v viewpoint) (c response.CallChange, differs bool) {
 	c = response.CallChange{
 		Clusters: []string{},

@@ -384,8 +384,8 @@ func limitsOf(policy *plan.Policy) (out [][]string) {
 	return out
 }
 
-// lostLimits returns the restrictions that the policy is lacks for some kind of call, provided that the earlier
-// policy was allowed no calls with so few restrictions.
+// lostLimits returns the restrictions that the current policy lacks for some kind of call, provided that the previous
+// policy allowed no calls with so few restrictions.
 func lostLimits(previous, current *plan.Policy) (lost []string) {
 	earlier := limitsOf(previous)
 	for _, limits := range limitsOf(current) {
