@@ -169,7 +169,10 @@ func TestCrossOriginRequest(t *testing.T) {
 // TestEmptyNames checks that an empty name in a path matches nothing.
 func TestEmptyNames(t *testing.T) {
 	s, issuer := startWithAccess(t)
-	for _, path := range []string{strings.Replace(groupsPath, "/shop/", "//", 1), strings.Replace(edge1, "/acme/", "//", 1), clustersPath + "/"} {
+	for _, path := range []string{
+		strings.Replace(groupsPath, "/shop/", "//", 1), strings.Replace(edge1, "/acme/", "//", 1), clustersPath + "/",
+		"/v2/projects//groups", "/v2/projects/bank/groups//services", "/v2/projects//groups/production/services",
+	} {
 		if got := s.withToken(issuer.Token("viewer-elsewhere")).status("GET", path, ""); got/100 != 4 {
 			t.Errorf("GET %s: %d", path, got)
 		}

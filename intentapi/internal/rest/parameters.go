@@ -49,6 +49,12 @@ func withProvider(params gin.Params) gin.Params {
 
 // Scope returns the kind, the project and the group that the URL of a list names, in its path or in its query.
 func (r *Request) Scope() (document.Reference, error) {
+	for _, p := range r.params {
+		if p.Value == "" { // it would select everything
+			return document.Reference{}, problem.New(http.StatusBadRequest, "path segment {"+p.Key+"}: "+field.CheckName(p.Value))
+		}
+	}
+
 	named := func(name string) string { return cmp.Or(r.params.ByName(name), r.query.Get(name)) }
 	scope := document.Reference{Kind: r.Route.Kind, Project: named("project"), Group: named("group")}
 	if scope.Kind != "" {
