@@ -21,7 +21,7 @@ func TestAccept(t *testing.T) {
 	var reports []intent.ClusterStatus
 	for i, pausedAt := range []string{line, line, line, line, "earlier", "", ""} {
 		name := fmt.Sprint("shop-", i)
-		s.must(201, "POST", clustersPath, fmt.Sprintf(`{"metadata":{"name":%q,"labels":{"half":"%d"}}}`, name, i%2))
+		s.must(201, "PUT", acmePrefix+name, fmt.Sprintf(`{"metadata":{"labels":{"half":"%d"}},"spec":{}}`, i%2))
 		report := &intent.AgentReport{}
 		if pausedAt != "" {
 			report.PausedUpdate = &intent.PausedUpdate{Timeline: pausedAt, Deleted: 1, Objects: []intent.PausedObject{{Effect: intent.Deleted, Kind: "Gateway", Namespace: "shop", Name: "web"}}}
@@ -31,7 +31,7 @@ func TestAccept(t *testing.T) {
 	if _, err := rules.Commit(t.Context(), s.store, rules.Command{Kind: rules.Acknowledge, Acknowledgments: reports}); err != nil {
 		t.Fatal(err)
 	}
-	agent := s.must(200, "GET", urlOf(clustersPath+"/shop-0")+"/status", "").decoded(t).(map[string]any)["agent"].(map[string]any)
+	agent := s.must(200, "GET", urlOf(acmePrefix+"shop-0")+"/status", "").decoded(t).(map[string]any)["agent"].(map[string]any)
 	diff(t, "the paused update", parse(t, `{"timeline":"`+line+`","created":0,"replaced":0,"deleted":1,"objects":[{"effect":"deleted","kind":"Gateway","namespace":"shop","name":"web"}]}`), agent["pausedUpdate"])
 
 	for query, want := range map[string]string{
@@ -62,7 +62,7 @@ func TestAccept(t *testing.T) {
 	s.must(404, "POST", "/v2/resume?cluster=acme/shop-0,acme/none", "")
 
 	s.must(404, "POST", "/v2/resume?cluster=shop-0", "") // shop-0 belongs to acme, not to the default provider
-	s.must(201, "POST", "/v2/cluster-providers/edge/clusters", `{"metadata":{"name":"shop-1"}}`)
+	s.must(201, "PUT", "/v2/clusters/shop-1", emptySpec)
 	diff(t, "a cluster without its provider", parse(t, `["edge/shop-1"]`), s.must(200, "POST", "/v2/resume?cluster=shop-1", "").member(t, "clusters"))
 }
 
@@ -75,7 +75,7 @@ func TestAcceptAsksAboutIdentities(t *testing.T) {
 		"shop":   {Timeline: line, Admitted: 1, Identities: []string{web}},
 		"stolen": nil,
 	} {
-		s.must(201, "POST", clustersPath, fmt.Sprintf(`{"metadata":{"name":%q},"spec":{"trustDomain":"%[1]s.example"}}`, name))
+		s.must(201, "PUT", acmePrefix+name, fmt.Sprintf(`{"spec":{"trustDomain":"%s.example"}}`, name))
 		agent := &intent.AgentStatus{Acknowledgment: intent.Acknowledgment{At: time.Now()}, Report: &intent.AgentReport{PausedUpdate: update}}
 		if _, err := rules.Commit(t.Context(), s.store, rules.Command{Kind: rules.Acknowledge, Acknowledgments: []intent.ClusterStatus{{Cluster: intent.ClusterPath("acme", name), Agent: agent}}}); err != nil {
 			t.Fatal(err)
@@ -100,7 +100,7 @@ func TestAcceptAsksAboutIdentities(t *testing.T) {
 	diff(t, "a named trust domain", 200, accept("cluster=acme/core&confirm=true&readmit=stolen.example").status)
 	diff(t, "the readmitted trust domains", []string{"stolen.example"}, s.store.State().Acceptance(intent.ClusterPath("acme", "core")).ReadmittedDomains)
 	s.must(200, "GET", "/v2/clusters/acme~core/agent", "")
-	s.must(200, "GET", urlOf(clustersPath+"/core")+"/status", "")
+	s.must(200, "GET", urlOf(acmePrefix+"core")+"/status", "")
 
 	s.must(200, "PUT", "/v2/clusters/acme~stolen/quarantine", "")
 	diff(t, "after the quarantine was repeated", 200, accept("paused=true&confirm=true").status)
@@ -113,7 +113,7 @@ func TestBundlePosition(t *testing.T) {
 	const path = "/v2/clusters/acme~edge-1/bundle"
 	backup, first := s.backup(), s.store.State().Timeline().ID
 	known := "?etag=" + strings.Trim(s.must(200, "GET", path, "").header.Get("ETag"), `"`) + "&timeline="
-	s.must(201, "POST", clustersPath, `{"metadata":{"name":"new"}}`)
+	s.must(201, "PUT", acmePrefix+"new", emptySpec)
 	s.must(304, "GET", path+known+first, "")
 	s = start(t)
 	replaced := s.store.State().Timeline().ID

@@ -17,7 +17,7 @@ const agentPath = "/v2/clusters/acme~edge-1/agent"
 // cluster creates a cluster.
 func (s *server) cluster(name string) {
 	s.t.Helper()
-	s.must(201, "POST", clustersPath, `{"metadata":{"name":"`+name+`"}}`)
+	s.must(201, "PUT", acmePrefix+name, emptySpec)
 }
 
 // TestJoinToken creates a join token, and checks that no later response contains the token, its hash or the
@@ -54,7 +54,7 @@ func TestJoinToken(t *testing.T) {
 	for what, answer := range map[string]string{
 		"agent":       s.must(200, "GET", agentPath, "").body,
 		"authority":   s.must(200, "GET", "/v2/agent-authority", "").body,
-		"cluster":     s.must(200, "GET", clustersPath+"/edge-1", "").body,
+		"cluster":     s.must(200, "GET", acmePrefix+"edge-1", "").body,
 		"audit":       s.must(200, "GET", "/v2/history", "").body,
 		"first event": next(t, events).Data, "second event": next(t, events).Data, "third event": next(t, events).Data,
 		"log": s.log.String(),
@@ -79,7 +79,6 @@ func TestJoinTokenRefuses(t *testing.T) {
 		s.must(422, "POST", "/v2/clusters/acme~edge-1/join-tokens", `{"spec":{"validFor":"`+validFor+`"}}`)
 	}
 	s.must(404, "PUT", "/v2/clusters/acme~none/quarantine", "")
-	s.must(400, "POST", "/v2/transactions", tx(op("PUT", agentPath, `,"body":{"metadata":{"name":"agent"},"spec":{}}`)))
 }
 
 // TestConcurrentJoinTokens creates many tokens concurrently in a store that has no agent CA yet. No token may

@@ -7,9 +7,9 @@ import "testing"
 func TestAnalysis(t *testing.T) {
 	s := start(t)
 	s.fleet()
-	const collection = tgPath + "/istio-resources"
+	const collection = groupPath + "/istio-resources"
 	route := func(name, host, destination string) string {
-		return `{"metadata":{"name":"` + name + `"},"spec":{"clusters":{"clusters":[{"clusterProvider":"acme","cluster":"edge-1"},{"clusterProvider":"acme","cluster":"edge-2"}]},"resource":{
+		return `{"metadata":{"name":"` + name + `"},"spec":{"clusters":["acme/edge-1","acme/edge-2"],"resource":{
 			"apiVersion":"networking.istio.io/v1","kind":"VirtualService","metadata":{"name":"` + name + `"},
 			"spec":{"hosts":["` + host + `"],"http":[{"route":[{"destination":{"host":"` + destination + `"}}]}]}}}}`
 	}
@@ -23,9 +23,9 @@ func TestAnalysis(t *testing.T) {
 	}
 
 	diff(t, "a sound fleet", parse(t, `[]`), findings("/v2/analysis"))
-	diff(t, "dry run", said, s.must(200, "POST", collection+"?dryRun=true", route("pay", "shop.example", "pay.example")).warnings(t))
-	diff(t, "created", said, s.must(201, "POST", collection, route("pay", "shop.example", "pay.example")).warnings(t))
-	diff(t, "another one", nil, s.must(201, "POST", collection, route("cart", "cart.example", "cart")).warnings(t))
+	diff(t, "dry run", said, s.must(200, "PUT", collection+"/pay?dryRun=true", route("pay", "shop.example", "pay.example")).warnings(t))
+	diff(t, "created", said, s.must(201, "PUT", collection+"/pay", route("pay", "shop.example", "pay.example")).warnings(t))
+	diff(t, "another one", nil, s.must(201, "PUT", collection+"/cart", route("cart", "cart.example", "cart")).warnings(t))
 	diff(t, "the fleet", found(`"acme/edge-1","acme/edge-2"`), findings("/v2/analysis"))
 	diff(t, "a cluster", found(`"acme/edge-1"`), findings(edge1URL+"/analysis"))
 	s.must(404, "GET", "/v2/clusters/acme~none/analysis", "")

@@ -36,8 +36,7 @@ func (s *server) reportFailedCalls(cluster string, calls ...intent.FailedCallFac
 // turnOnReports sets reportFailedCalls in a cluster's record.
 func (s *server) turnOnReports(cluster string) {
 	s.t.Helper()
-	s.must(200, "PUT", clustersPath+"/"+cluster+"?confirm=true",
-		strings.Replace(s.must(200, "GET", clustersPath+"/"+cluster, "").body, `"spec":{`, `"spec":{"reportFailedCalls":true,`, 1))
+	s.patchSpec(acmePrefix+cluster, `"reportFailedCalls":true`)
 }
 
 // appCalls summarizes the calls of an app.

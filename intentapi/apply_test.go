@@ -15,7 +15,7 @@ import (
 	"github.com/meshwright/meshwright/raftstore"
 )
 
-const guestBody = `{"metadata":{"name":"guest"},"spec":{"app":"web","appLabel":"app=guest","namespaces":[],"cidrs":[]}}`
+const guestBody = `{"app":"web","labels":{"app":"guest"}}`
 
 // basketURL is the URL of the document of the test fleet's service. webEntry is its client, as listed in a document.
 const (
@@ -27,6 +27,11 @@ const (
 func basketDocument(clients string) string {
 	return `{"apiVersion":"meshwright.io/v1","kind":"Service","metadata":{"name":"basket","project":"shop","group":"production"},` +
 		`"spec":{"port":8080,"protocol":"HTTP","labels":{"app":"basket"},"clients":[` + clients + "]}}\n"
+}
+
+// webReading is like webEntry, but its rule allows the given paths.
+func webReading(paths ...string) string {
+	return strings.Replace(webEntry, "/basket/*", strings.Join(paths, `","`), 1)
 }
 
 // groupDocuments returns the documents for empty groups with the given names, one per line.
@@ -102,7 +107,7 @@ func TestUnlistedChildrenAreDeleted(t *testing.T) {
 	diff(t, "revision", before+1, s.store.State().Revision())
 	diff(t, "entries", []string{"guest"}, s.entries(serviceKey))
 
-	s.must(201, "PUT", clientPath, `{"metadata":{"name":"web"},"spec":{"app":"web","appLabel":"app=web","namespaces":[],"cidrs":[]}}`)
+	s.must(201, "PUT", clientPath, `{"app":"web","labels":{"app":"web"}}`)
 	first := (before + 1).String()
 	diff(t, "a repeated request", parse(t, `{"revision":`+first+`,"results":[],"warnings":[{"name":"AlreadyApplied","message":"a request with this Idempotency-Key was already applied at revision `+first+`"}]}`),
 		s.must(200, "POST", "/v2/apply?confirm=true", replace, "Idempotency-Key: k").decoded(t))
@@ -146,7 +151,7 @@ func TestLargeApplyIsAtomic(t *testing.T) {
 	for i := range intent.MaxOps {
 		documents += groupDocuments("shop", fmt.Sprint("g", i))
 	}
-	s.must(409, "POST", "/v2/apply?confirm=true", documents+resourceAt(servicesPath+"/absent/clients/guest", guestBody))
+	s.must(404, "POST", "/v2/apply?confirm=true", documents+bodyAt(groupsPath+"/absent/services/guest", `"port":80`))
 	diff(t, "revision after the rejection", before, s.store.State().Revision())
 	diff(t, "the last results", []string{"updated " + serviceKey},
 		s.must(200, "POST", "/v2/apply?confirm=true", documents).effects(t)[intent.MaxOps:])
@@ -214,18 +219,9 @@ func TestApplyHidesOtherProjects(t *testing.T) {
 	}
 	root.must(200, "POST", "/v2/apply?set=shop", basketDocument(webEntry))
 	whilePresent := responses()
-	root.must(204, "DELETE", groupPath+"?cascade=true", "")
+	root.must(200, "DELETE", groupPath+"?cascade=true", "")
 	diff(t, "responses", whilePresent, responses())
 	bank.must(404, "GET", "/v2/projects/bank/groups/own", "")
-}
-
-func TestDocumentsOfServerObjects(t *testing.T) {
-	s := start(t)
-	s.fleet()
-	for path, want := range map[string]string{"/v2/apply": " can be written only by the hub", "/v2/delete": " can't be deleted"} {
-		diff(t, path, "400 the documents are invalid\nline 1 (document 1): "+objectName(agentPath)+want,
-			s.do("POST", path, resourceAt(string(keyOf(agentPath)), `{"spec":{}}`)).report(t))
-	}
 }
 
 func TestApplyLimitsTenants(t *testing.T) {

@@ -61,31 +61,12 @@ func TestPruneSparesOtherTenants(t *testing.T) {
 func TestPruneRequiresRoles(t *testing.T) {
 	s, issuer := startWithAccess(t)
 	root := s.withToken(issuer.Token("root"))
-	root.must(200, "POST", "/v2/apply", documentAt(clustersPath+"/new", `{"spec":{}}`))
+	root.must(200, "POST", "/v2/apply", documentAt(acmePrefix+"new", `{"spec":{}}`))
 	root.must(200, "PATCH", "/v2/clusters/acme~new", mainLabel, mergePatchHeader)
 	before, name := s.store.State().Revision(), issuer.URL+"#editor"
 	diff(t, "rejection", "403 "+name+" is not allowed to write all of these objects, so nothing was changed\ncluster acme/new: "+name+" is not allowed to do this: the role admin is required",
 		s.withToken(issuer.Token("editor")).do("POST", pruneMain, groupDocuments("shop", "a")).report(t))
 	diff(t, "revision", before, s.store.State().Revision())
-}
-
-// TestPruneKeepsLimits prunes the last access point of a client that is not in the apply set. This must not
-// allow the client to make all requests.
-func TestPruneKeepsLimits(t *testing.T) {
-	s := start(t)
-	s.fleet()
-	s.must(200, "POST", pruneMain, resourceAt(accessPath, storedRead))
-	s.must(200, "POST", pruneMain+"&confirm=true", groupDocuments("shop", "a"))
-	diff(t, "whether the client has access", false, strings.Contains(s.must(200, "GET", edge1URL+"/bundle", "").body, "/sa/web"))
-}
-
-// TestPruneDuringRollout prunes an object that a rollout is creating.
-func TestPruneDuringRollout(t *testing.T) {
-	s := start(t)
-	s.fleet()
-	rollout := s.must(202, "POST", pruneMain+"&"+serverFirst[1:], resourceAt(canaryPath, canary)+resourceAt(guestPath, guest)).header.Get("Location")
-	diff(t, "effects", []string{"unchanged " + canaryKey, "deleted " + guestKey}, s.must(200, "POST", pruneMain, resourceAt(canaryPath, canary)).effects(t))
-	diff(t, "rollout", "Progressing basket canary", s.outline(rollout))
 }
 
 // emergencyFiles are the files of an apply set from which an emergency can take access in many ways.

@@ -53,7 +53,7 @@ func TestApproveExpectedAgents(t *testing.T) {
 	t.Parallel()
 	s := start(t)
 	s.fleet()
-	s.rollOut(op("DELETE", accessPath), op("PUT", clientPath+"/access-points/write", `,"body":{"metadata":{"name":"write"},"spec":{"action":"ALLOW","url":["/basket"],"access":["POST"]}}`))
+	s.rollOut(basketDocument(`{"name":"web","labels":{"app":"web"},"allow":["POST /basket"]}`))
 	type agents = []response.ExpectedAgent
 	plain, copied, late, renamed := expectedAgent("shop-1", 1), expectedAgent("shop-2", 2), expectedAgent("shop-3", 3), expectedAgent("shop-4", 4)
 	denied, namesake := expectedAgent("shop-5", 5), expectedAgent("edge-1", 6)
@@ -106,7 +106,7 @@ func TestApproveOldList(t *testing.T) {
 		s.commitOps(intent.PutOp(intent.AgentPath(intent.ParseClusterName(a.Cluster)), &intent.AgentSpec{JoinTokens: []intent.JoinToken{expired}}))
 	}
 	s.reportFacts("shop-3", "{}")
-	s.must(201, "POST", clustersPath, `{"metadata":{"name":"other"},"spec":{"trustDomain":"shop-4.mesh.internal"}}`)
+	s.must(201, "PUT", acmePrefix+"other", `{"spec":{"trustDomain":"shop-4.mesh.internal"}}`)
 	colliding, wiped, reinstalled, plain := expectedAgent("shop-4", 4), expectedAgent("shop-5", 5), expectedAgent("shop-5", 55), expectedAgent("shop-6", 6)
 	s.requestApprovals(colliding, wiped, reinstalled, plain)
 

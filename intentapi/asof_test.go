@@ -22,7 +22,7 @@ func TestMoments(t *testing.T) {
 	})
 	for _, network := range []string{"n1", "n2", "n3"} { // on March 1, 2 and 3
 		day.Add(1)
-		s.do("PUT", edge1, clusterBody(network))
+		s.do("PUT", edge1URL, clusterBody(network))
 	}
 	day.Store(9)
 
@@ -36,12 +36,12 @@ func TestMoments(t *testing.T) {
 		diff(t, "the changes since "+moment, nil, s.must(200, "GET", "/v2/diff?to="+want+"&from="+query, "").member(t, "documents"))
 	}
 	for _, moment := range []string{"", "tuesday", "-1h", "1.5", "2026-02-30", "03/02/2026"} {
-		s.must(400, "GET", edge1+"?at="+url.QueryEscape(moment), "")
+		s.must(400, "GET", edge1URL+"?at="+url.QueryEscape(moment), "")
 	}
 	s.must(400, "GET", "/v2/clusters?watch=true&at=1", "")
-	s.must(400, "PUT", edge1+"?at=1", clusterBody("n4"))
+	s.must(400, "PUT", edge1URL+"?at=1", clusterBody("n4"))
 	diff(t, "a missing object", "at revision 1, service basket not found", s.rejection(404, "GET", "/v2/resolve?kind=service&name=basket&at=1", ""))
-	diff(t, "a future revision", "revision 4 does not exist yet; the latest revision is 3", s.rejection(404, "GET", edge1+"?at=4", ""))
+	diff(t, "a future revision", "revision 4 does not exist yet; the latest revision is 3", s.rejection(404, "GET", edge1URL+"?at=4", ""))
 
 	for _, path := range []string{
 		edge1 + "?", "/v2/table/clusters?", "/v2/clusters?", "/v2/resolve?kind=clusters&name=acme/edge-1&", "/v2/traffic?",
@@ -50,7 +50,7 @@ func TestMoments(t *testing.T) {
 		diff(t, path, "the history does not go back to 2026-02-23T12:00:00Z: the oldest available revision is 1 (2026-03-01T12:00:00Z)", s.rejection(410, "GET", path+"at=2w", ""))
 	}
 	s.must(200, "POST", edge1URL+"/rollback", `{"to":"2026-03-02"}`)
-	diff(t, "the network after a rollback", "n1", s.must(200, "GET", edge1, "").member(t, "spec").(map[string]any)["network"])
+	diff(t, "the network after a rollback", "n1", s.must(200, "GET", edge1URL, "").member(t, "spec").(map[string]any)["network"])
 }
 
 const readBasket = "/v2/why?client=web&service=" + serviceKey + "&method=GET&path=/basket/1"
@@ -85,12 +85,12 @@ func TestPastCalls(t *testing.T) {
 
 	s.stayInSync("edge-1", "edge-2")
 	diff(t, "the answers after the clusters have connected", want, read())
-	s.must(204, "DELETE", clientPath+"?cascade=true", "")
+	s.must(200, "DELETE", clientPath+"?cascade=true", "")
 	diff(t, "the answers after a revocation", want, read())
 	s.quarantine()
 	diff(t, "the answers after a quarantine", want, read())
-	s.must(204, "DELETE", groupPath+"?cascade=true", "")
-	s.must(204, "DELETE", clustersPath+"/edge-2", "")
+	s.must(200, "DELETE", groupPath+"?cascade=true", "")
+	s.must(200, "DELETE", acmePrefix+"edge-2", "")
 	diff(t, "the answers after the caller's cluster was deleted", want, read())
 }
 

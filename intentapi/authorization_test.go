@@ -14,10 +14,8 @@ import (
 
 	"github.com/go-jose/go-jose/v4"
 
-	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/intentapi"
-	"github.com/meshwright/meshwright/intentapi/emco"
 	"github.com/meshwright/meshwright/internal/access"
 	"github.com/meshwright/meshwright/internal/access/accesstest"
 	"github.com/meshwright/meshwright/internal/meshca/meshcatest"
@@ -28,15 +26,14 @@ import (
 
 // Paths of a second project. Most tests use only the first one.
 const (
-	bankGroups    = "/v2/projects/bank/composite-apps/default/v1/deployment-intent-groups"
+	bankGroups    = "/v2/projects/bank/groups"
 	bankGroupKey  = "/v2/projects/bank/groups/production"
-	bankTG        = bankGroups + "/production/traffic-group-intents/default"
-	bankResources = bankTG + "/istio-resources"
-	bankLedger    = bankTG + "/inbound-intents/ledger"
+	bankResources = bankGroupKey + "/istio-resources"
+	bankLedger    = bankGroupKey + "/services/ledger"
 )
 
 func group(name, namespace string) string {
-	return `{"metadata":{"name":"` + name + `"},"spec":{"namespace":"` + namespace + `","placements":[{"app":"ledger","clusters":[{"clusterProvider":"acme","cluster":"edge-1"}]}]}}`
+	return `{"metadata":{"name":"` + name + `"},"spec":{"namespace":"` + namespace + `","placements":[{"apps":["ledger"],"clusters":["acme/edge-1"]}]}}`
 }
 
 // istioResource returns the body of an Istio resource for edge-1.
@@ -45,27 +42,8 @@ func istioResource(kind, namespace, spec string) string {
 	if kind == "AuthorizationPolicy" {
 		api = "security.istio.io/v1"
 	}
-	return fmt.Sprintf(`{"metadata":{"name":"x"},"spec":{"clusters":{"clusters":[{"clusterProvider":"acme","cluster":"edge-1"}]},
+	return fmt.Sprintf(`{"metadata":{"name":"x"},"spec":{"clusters":["acme/edge-1"],
 		"resource":{"apiVersion":%q,"kind":%q,"metadata":{"name":"x","namespace":%q},"spec":%s}}}`, api, kind, namespace, spec)
-}
-
-// TestTransactionRoles checks that a transaction requires the roles for all of its operations.
-func TestTransactionRoles(t *testing.T) {
-	s, issuer := startWithAccess(t)
-	editor := s.withToken(issuer.Token("editor"))
-	own := op("POST", groupPath+"/traffic-group-intents", `,"body":{"metadata":{"name":"more"}}`)
-	r := editor.must(403, "POST", "/v2/transactions", tx(own,
-		op("DELETE", bankGroups+"/production"),
-		op("PUT", edge1, `,"body":{"metadata":{"name":"edge-1"}}`),
-		op("POST", "/v2/role-bindings", `,"body":{"metadata":{"name":"me"},"spec":{"role":"admin","subjects":[{"user":"me"}]}}`)))
-	editorName := issuer.URL + "#editor"
-	diff(t, "refusal", parse(t, `{"type":"urn:meshwright:problem:forbidden","title":"Forbidden","status":403,
-		"detail":"`+editorName+` is not allowed to perform all of these operations, so nothing was changed","errors":[
-		{"field":"/operations/1/path","message":"`+editorName+` is not allowed to DELETE `+objectName(bankGroups+"/production")+`"},
-		{"field":"/operations/2/path","message":"`+editorName+` is not allowed to PUT `+objectName(edge1)+`"},
-		{"field":"/operations/3/path","message":"`+editorName+` is not allowed to POST rolebinding me"}]}`), r.problem(t))
-	editor.must(404, "GET", groupPath+"/traffic-group-intents/more", "")
-	editor.must(200, "POST", "/v2/transactions", tx(own))
 }
 
 // TestWatchHidesOtherProjects watches as a viewer of one project, whose role changes during the watch.
@@ -74,12 +52,11 @@ func TestWatchHidesOtherProjects(t *testing.T) {
 	root := s.withToken(issuer.Token("root"))
 	from := root.must(200, "GET", "/v2/status", "").header.Get("Meshwright-Revision")
 	viewer := s.withToken(issuer.Token("viewer-elsewhere")).events(t.Context(), "?sinceRevision="+from)
-	root.must(201, "POST", bankGroups, group("production", "bank"))
-	root.must(204, "DELETE", accessPath, "")
-	root.must(200, "POST", "/v2/transactions", tx(
-		op("DELETE", bankGroups+"/production"), op("DELETE", clientPath), op("DELETE", "/v2/role-bindings/cluster")))
+	root.must(201, "PUT", bankGroups+"/production", group("production", "bank"))
+	root.must(200, "DELETE", accessPath, "")
+	root.must(200, "POST", "/v2/delete", namesDocument("group/bank/production", "client/shop/production/basket/web", "rolebinding/cluster"))
 	root.must(200, "DELETE", "/v2/role-bindings/viewer-elsewhere", "")
-	root.must(201, "POST", bankGroups, group("production", "bank"))
+	root.must(201, "PUT", bankGroups+"/production", group("production", "bank"))
 	var got []string
 	for range 5 {
 		e := next(t, viewer)
@@ -118,9 +95,8 @@ func TestPreviewHidesOtherProjects(t *testing.T) {
 	s, issuer := startWithAccess(t)
 	root := s.withToken(issuer.Token("root"))
 	root.grant("bank", `"namespaces":["shop"]`)
-	root.must(201, "POST", bankGroups, group("production", "shop"))
-	root.must(201, "POST", bankTG[:strings.LastIndexByte(bankTG, '/')], `{"metadata":{"name":"default"}}`)
-	service := `{"metadata":{"name":"ledger"},"spec":{"app":"ledger","appLabel":"app=basket","serviceName":"ledger","port":8080,"protocol":"HTTP","authorization":"clients"}}`
+	root.must(201, "PUT", bankGroups+"/production", group("production", "shop"))
+	service := `{"metadata":{"name":"ledger"},"spec":{"app":"ledger","labels":{"app":"basket"},"serviceName":"ledger","port":8080,"protocol":"HTTP","authorization":"clients"}}`
 	touched := func(caller *server) (names []string) {
 		t.Helper()
 		preview := caller.must(200, "PUT", bankLedger+"?dryRun=true", service).decoded(t).(map[string]any)
@@ -159,11 +135,10 @@ func TestInvalidCredential(t *testing.T) {
 // TestCrossOriginRequest checks that a page on another website can't write through a visitor's browser.
 func TestCrossOriginRequest(t *testing.T) {
 	s := start(t)
-	body := `{"metadata":{"name":"a"}}`
-	s.must(403, "POST", clustersPath, body, "Origin: https://evil.example")
-	s.must(403, "POST", clustersPath, body, "Sec-Fetch-Site: cross-site")
+	s.must(403, "PUT", edge1URL, emptySpec, "Origin: https://evil.example")
+	s.must(403, "PUT", edge1URL, emptySpec, "Sec-Fetch-Site: cross-site")
 	s.must(200, "GET", clustersPath, "", "Origin: https://evil.example")
-	s.must(201, "POST", clustersPath, body, "Origin: "+s.url)
+	s.must(201, "PUT", edge1URL, emptySpec, "Origin: "+s.url)
 }
 
 // TestEmptyNames checks that an empty name in a path matches nothing.
@@ -171,7 +146,8 @@ func TestEmptyNames(t *testing.T) {
 	s, issuer := startWithAccess(t)
 	for _, path := range []string{
 		strings.Replace(groupsPath, "/shop/", "//", 1), strings.Replace(edge1, "/acme/", "//", 1), clustersPath + "/",
-		"/v2/projects//groups", "/v2/projects/bank/groups//services", "/v2/projects//groups/production/services",
+		strings.Replace(adapterGroups, "/shop/", "//", 1), clustersPath + "/~edge-1", adapterClusters + "/",
+		"/v2/projects/bank/groups//services", "/v2/projects//groups/production/services",
 	} {
 		if got := s.withToken(issuer.Token("viewer-elsewhere")).status("GET", path, ""); got/100 != 4 {
 			t.Errorf("GET %s: %d", path, got)
@@ -215,7 +191,7 @@ func TestBundleWatchAfterRoleRemoval(t *testing.T) {
 	go func() { held <- installer.do("GET", edge1URL+"/bundle?watch=true", "", "If-None-Match: "+etag) }()
 	root.waitForHeldRequest()
 	root.must(200, "DELETE", "/v2/role-bindings/installer", "")
-	root.must(200, "PUT", servicePath, changedServiceBody)
+	root.must(200, "PATCH", servicePath, changedServiceBody)
 	diff(t, "status", 403, (<-held).status)
 }
 
@@ -259,7 +235,7 @@ func startWithAccess(t testing.TB, configure ...func(*intentapi.Config, *raftsto
 // grant writes a project that may use all clusters. members contains additional JSON fields for its spec.
 func (s *server) grant(project, members string) {
 	s.t.Helper()
-	if r := s.do("PUT", "/v2/projects/"+project, `{"metadata":{"name":"`+project+`"},"spec":{"clusters":["*"],`+members+`}}`); r.status/100 != 2 {
+	if r := s.do("PUT", "/v2/projects/"+project, `{"kind":"Project","spec":{"clusters":["*"],`+members+`}}`); r.status/100 != 2 {
 		s.t.Fatalf("grant %s: status %d: %s", project, r.status, r.body)
 	}
 }
@@ -317,43 +293,6 @@ func TestRoles(t *testing.T) {
 	}
 	const file = "testdata/roles.txt"
 	golden.Check(t, file, table.String())
-}
-
-// TestNamedURLRoles checks for each kind that the URLs with an object's name require the same roles as its EMCO URL.
-func TestNamedURLRoles(t *testing.T) {
-	s, issuer := startWithAccess(t)
-	for _, name := range callers {
-		caller := s.withToken(issuer.Token(name))
-		isAllowed := func(method, path, body string) bool { return caller.status(method, path, body) != http.StatusForbidden }
-		for _, kind := range intent.Kinds {
-			if kind == intent.KindTrafficGroup { // only the adapter serves it
-				continue
-			}
-			path, _ := s.openapi.example(nil, emco.Template(kind), "get")
-			mayRead, mayWrite := isAllowed("GET", path, ""), isAllowed("PUT", path+"?dryRun=true", "[]")
-			isOfCluster := strings.HasPrefix(name, "installer") || strings.HasPrefix(name, "cluster")
-			requests := map[[3]string]bool{
-				{"GET", urlOf(path) + "/history"}: mayRead,
-				{"GET", "/v2/resolve?kind=" + string(kind) + "&name=" + document.FullName(keyOf(path))}: mayRead && !isOfCluster,
-				{"DELETE", urlOf(path) + "?dryRun=true"}:                                                mayWrite,
-				{"POST", "/v2/delete?dryRun=true", namesDocument(document.QualifiedName(keyOf(path)))}:  mayWrite,
-			}
-			if kind.IsDelivered() {
-				requests[[3]string{"GET", urlOf(path) + "/status"}] = mayRead
-			}
-			if document.FormOf(kind) != nil {
-				maps.Copy(requests, map[[3]string]bool{
-					{"GET", urlOf(path)}: mayRead,
-					{"PUT", urlOf(path) + "?dryRun=true", `{"apiVersion":"meshwright.io/v1","spec":[]}`}: mayWrite,
-					{"PATCH", urlOf(path) + "?dryRun=true", `{"kind":null}`}:                             mayWrite,
-					{"POST", urlOf(path) + "/rollback?dryRun=true", "{}"}:                                mayWrite,
-				})
-			}
-			for request, want := range requests {
-				diff(t, fmt.Sprint(request, " as ", name), want, isAllowed(request[0], request[1], request[2]))
-			}
-		}
-	}
 }
 
 // TestOperationsStateRoles checks that every operation in the OpenAPI document has x-roles, and that only the
@@ -521,12 +460,12 @@ func (s *server) writeExample(operation map[string]any, template, method string)
 	path = strings.TrimSuffix(path, "?dryRun=true")
 	switch {
 	case strings.HasSuffix(template, "/labels/{clusterLabel}"):
-		s.do("PUT", clustersPath+"/edge-1/labels/core", `{"clusterLabel":"core"}`)
-		path, body = clustersPath+"/edge-1/labels/core", `{"clusterLabel":"core"}`
+		s.do("PUT", adapterClusters+"/edge-1/labels/core", `{"clusterLabel":"core"}`)
+		path, body = adapterClusters+"/edge-1/labels/core", `{"clusterLabel":"core"}`
 	case strings.HasSuffix(template, "/app-intents/{appIntent}"):
-		path, body = groupPath+"/generic-placement-intents/placements/app-intents/basket", `{"metadata":{"name":"basket"},"spec":{"app":"basket","intent":{"allOf":[{"clusterProvider":"acme","cluster":"edge-1"}]}}}`
+		path, body = adapterGroup+"/generic-placement-intents/placements/app-intents/basket", `{"metadata":{"name":"basket"},"spec":{"app":"basket","intent":{"allOf":[{"clusterProvider":"acme","cluster":"edge-1"}]}}}`
 	case template == "/v2/transactions":
-		body = tx(op("DELETE", accessPath)) // the example needs an admin
+		body = tx(op("DELETE", adapterAccess)) // the example needs an admin
 	case strings.HasSuffix(template, "/{cluster}/add"):
 		body = "{}" // the example describes a new cluster
 	case strings.HasPrefix(template, "/v2/join-requests/"):

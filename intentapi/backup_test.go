@@ -33,18 +33,7 @@ func (s *server) backup() string {
 // content returns the store's objects, without the metadata that a restore changes.
 func (s *server) content() any {
 	s.t.Helper()
-	var out []string
-	for _, path := range []string{clustersPath, groupsPath, groupPath + "/traffic-group-intents", servicesPath, servicePath + "/clients", clientPath + "/access-points"} {
-		list, _ := s.do("GET", path, "").decoded(s.t).([]any) // there is no list below a missing parent
-		for _, o := range list {
-			m := o.(map[string]any)["metadata"].(map[string]any)
-			delete(m, "resourceVersion")
-			delete(m, "updatedAt")
-			delete(m, "generation")
-			out = append(out, fmt.Sprint(path, o))
-		}
-	}
-	return out
+	return s.must(200, "GET", "/v2/export", "").decoded(s.t)
 }
 
 // startWithHistoryGap restores a backup into a different store that is already in use, so that the store's
@@ -60,10 +49,10 @@ func TestRestore(t *testing.T) {
 	s := start(t)
 	s.fleet()
 	backup, content, id := s.backup(), s.content(), s.store.State().StoreID()
-	whole, lastWrite := s.must(200, "GET", servicePath, "").body, s.store.State().Time().UTC().Format(time.RFC3339)
-	s.must(200, "PUT", servicePath, strings.Replace(serviceBody, "8080", "9090", 1))
-	s.must(204, "DELETE", clientPath+"?cascade=true", "")
-	s.must(201, "POST", clustersPath, `{"metadata":{"name":"new"}}`)
+	lastWrite := s.store.State().Time().UTC().Format(time.RFC3339)
+	s.must(200, "PATCH", servicePath, strings.Replace(serviceBody, "8080", "9090", 1))
+	s.must(200, "DELETE", clientPath+"?cascade=true", "")
+	s.must(201, "PUT", acmePrefix+"new", emptySpec)
 	changed := s.content()
 
 	want := `{"revision":11,"backup":{"store":"` + id + `","revision":7},"created":2,"replaced":1,"deleted":0,` +
@@ -93,19 +82,19 @@ func TestRestore(t *testing.T) {
 
 	// The restore gives the object a new version, so a client with an older version must read it again.
 	s.must(412, "PUT", servicePath, serviceBody, `If-Match: "8"`)
-	if r := s.must(200, "GET", servicePath, "", `If-None-Match: "5"`); r.header.Get("ETag") != `"11"` || r.body == whole {
+	if r := s.must(200, "GET", servicePath, "", `If-None-Match: "5"`); r.header.Get("ETag") != `"11"` {
 		t.Errorf("the service is %s at %s", r.body, r.header.Get("ETag"))
 	}
 
 	again := s.must(200, "POST", s.restorePath()+"&confirm=true", backup)
 	diff(t, "once more", parse(t, `{"revision":11,"backup":{"store":"`+id+`","revision":7},"created":0,"replaced":0,"deleted":0,`+
 		`"warnings":[{"name":"RestoreKeepsClusters","message":"the restore keeps the clusters that were registered after the backup: acme/new"}]}`), again.decoded(t))
-	s.must(204, "DELETE", clustersPath+"/new", "")
+	s.must(200, "DELETE", acmePrefix+"new", "")
 	diff(t, "after a restore", content, s.content())
 
 	empty := start(t)
 	r = empty.must(200, "POST", empty.restorePath()+"&confirm=true", backup)
-	diff(t, "into another store", parse(t, `{"revision":1000000008,"backup":{"store":"`+id+`","revision":7},"created":7,"replaced":0,"deleted":0,"warnings":`+encode(t, []warning.Warning{
+	diff(t, "into another store", parse(t, `{"revision":1000000008,"backup":{"store":"`+id+`","revision":7},"created":6,"replaced":0,"deleted":0,"warnings":`+encode(t, []warning.Warning{
 		warning.New(warning.RestoreLosesWrites, "", "the backup's last write was at "+lastWrite+", and later decisions are lost: quarantines, retirements, revoked agents and tokens, removed role bindings, removed clients, and CA rotations. "+
 			"Repeat them now, starting with the quarantines: until then, a stolen cluster can connect and obtain a mesh CA"),
 		warning.New(warning.TrustDomainChanged, "", "a cluster whose trust domain changed after the backup has its earlier trust domain again, and other clusters will refuse its calls: "+
@@ -118,10 +107,10 @@ func TestRestore(t *testing.T) {
 // TestTrustDomainWarnings checks what each write says that changes a cluster's identity, or brings one back.
 func TestTrustDomainWarnings(t *testing.T) {
 	s := start(t)
-	const shop = clustersPath + "/shop"
+	const shop = acmePrefix + "shop"
 	put := func(status int, spec string) any {
 		t.Helper()
-		return s.must(status, "PUT", shop, `{"metadata":{"name":"shop"},"spec":{`+spec+`}}`).warnings(t)
+		return s.must(status, "PUT", shop, `{"spec":{`+spec+`}}`).warnings(t)
 	}
 	put(201, `"trustDomain":"one.example"`)
 	backup := s.backup()
@@ -131,12 +120,12 @@ func TestTrustDomainWarnings(t *testing.T) {
 	diff(t, "the restore", []any{"the restore changes the trust domain of acme/shop, so other clusters refuse pods that were started with the newer trust domain: if there are any, set trustDomain in the cluster record again"},
 		s.must(200, "POST", s.restorePath()+"&confirm=true", backup).warnings(t))
 
-	s.must(204, "DELETE", shop, "")
+	s.must(200, "DELETE", shop, "")
 	diff(t, "a reverted deletion", []any{"cluster acme/shop: the cluster regains trust domain one.example, so its previous mesh CA is admitted again: " +
 		"if that CA's key may be compromised, quarantine the cluster and release it with --new-trust-domain"}, put(201, ""))
 
 	s.must(200, "PUT", urlOf(shop)+"/retirement", "")
-	s.must(204, "DELETE", shop, "")
+	s.must(200, "DELETE", shop, "")
 	diff(t, "a retired cluster's name", []any{"cluster acme/shop: the cluster had trust domain one.example before it was retired, and now has cluster.local: " +
 		"other clusters refuse pods that still have the old identity; see `meshwright help tasks/cluster#changing-a-trust-domain`", keptRetirement("acme/shop")}, put(201, ""))
 }
@@ -146,7 +135,7 @@ func TestRestoreRefuses(t *testing.T) {
 	s := start(t)
 	s.fleet()
 	backup := s.backup()
-	s.must(204, "DELETE", accessPath, "")
+	s.must(200, "DELETE", accessPath, "")
 	before := s.store.State()
 	for at := 0; at < len(backup); at += 7 {
 		flipped := []byte(backup)

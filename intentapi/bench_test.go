@@ -24,25 +24,22 @@ import (
 // BenchmarkServe measures writes without the network, the log and the disk. It writes a cluster record, which
 // generates nothing, and intents whose objects Istio validates.
 func BenchmarkServe(b *testing.B) {
-	const tg = "/v2/projects/p/composite-apps/default/v1/deployment-intent-groups/g/traffic-group-intents/default"
-	fleet := []struct{ path, spec string }{
-		{clustersPath + "/a", `{"gateways":[{"name":"ew","role":"eastwest","addresses":["192.0.2.1"]}]}`},
-		{clustersPath + "/b", `{"network":"b","gateways":[{"name":"ew","role":"eastwest","addresses":["192.0.2.2"]}]}`},
-		{strings.TrimSuffix(tg, "/traffic-group-intents/default"), `{"namespace":"shop","placements":[
-			{"app":"web","clusters":[{"clusterProvider":"acme","cluster":"b"}]},{"app":"cart","clusters":[{"clusterProvider":"acme","cluster":"a"}]}]}`},
-		{tg, `{}`},
-		{tg + "/inbound-intents/cart", `{"app":"cart","appLabel":"app=cart","serviceName":"cart","port":80,"protocol":"HTTP"}`},
-		{tg + "/inbound-intents/cart/clients/web", `{"app":"web","appLabel":"app=web","namespaces":[],"cidrs":[],"serviceAccount":"web"}`},
+	const group = "/v2/projects/p/groups/g"
+	const cart = `{"spec":{"labels":{"app":"cart"},"port":%d,"protocol":"HTTP","clients":[{"name":"web","labels":{"app":"web"}}]}}`
+	fleet := []struct{ path, body string }{
+		{acmePrefix + "a", `{"spec":{"gateways":[{"name":"ew","role":"eastwest","addresses":["192.0.2.1"]}]}}`},
+		{acmePrefix + "b", `{"spec":{"network":"b","gateways":[{"name":"ew","role":"eastwest","addresses":["192.0.2.2"]}]}}`},
+		{group, `{"spec":{"namespace":"shop","placements":[{"apps":["web"],"clusters":["acme/b"]},{"apps":["cart"],"clusters":["acme/a"]}]}}`},
+		{group + "/services/cart", fmt.Sprintf(cart, 80)},
 	}
-	for _, object := range []struct{ name, path, spec string }{
-		{"cluster", clustersPath + "/edge-%d", `{"network":"n%d"}`},
-		{"service", fleet[4].path, `{"app":"cart","appLabel":"app=cart","serviceName":"cart","port":%d,"protocol":"HTTP"}`},
-		{"access-point", fleet[5].path + "/access-points/read", `{"action":"ALLOW","url":["/%d/*"],"access":["GET"]}`},
+	for _, object := range []struct{ name, path, body string }{
+		{"cluster", acmePrefix + "edge-%d", `{"spec":{"network":"n%d"}}`},
+		{"service", group + "/services/cart", cart},
+		{"access-point", group + "/services/cart/clients/web", `{"labels":{"app":"web"},"allow":["GET /%d/*"]}`},
 	} {
 		b.Run(object.name, func(b *testing.B) {
 			api := inMemory(b)
-			put := func(path, spec string) {
-				body := fmt.Sprintf(`{"metadata":{"name":%q},"spec":%s}`, path[strings.LastIndexByte(path, '/')+1:], spec)
+			put := func(path, body string) {
 				w := httptest.NewRecorder()
 				api.ServeHTTP(w, httptest.NewRequest(http.MethodPut, path, strings.NewReader(body)))
 				if w.Code/100 != 2 {
@@ -50,7 +47,7 @@ func BenchmarkServe(b *testing.B) {
 				}
 			}
 			for _, o := range fleet {
-				put(o.path, o.spec)
+				put(o.path, o.body)
 			}
 			b.ReportAllocs()
 			for i := 0; b.Loop(); i++ {
@@ -58,7 +55,7 @@ func BenchmarkServe(b *testing.B) {
 				if strings.Contains(path, "%d") {
 					path = fmt.Sprintf(path, i)
 				}
-				put(path, fmt.Sprintf(object.spec, i+1))
+				put(path, fmt.Sprintf(object.body, i+1))
 			}
 		})
 	}

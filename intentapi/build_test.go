@@ -158,7 +158,7 @@ func TestRevisionNotBuilt(t *testing.T) {
 	s.acknowledgeAll(s.connect("edge-1", "sotw"), "edge-1")
 	wait.True(t, "the cluster to be in sync", func() bool { return s.attention()["acme/edge-1"] == "" })
 	gate.close(s)
-	s.must(200, "PUT", servicePath, changedServiceBody)
+	s.must(200, "PATCH", servicePath, changedServiceBody)
 	rollout := s.startCanary()
 	for path, status := range s.walkReadRoutes() {
 		if isBundle := strings.HasSuffix(path, "/bundle") || strings.Contains(path, "/bundles/"); !isBundle || status != http.StatusGatewayTimeout {

@@ -21,11 +21,13 @@ import (
 	"oras.land/oras-go/v2/registry/remote/auth"
 	"sigs.k8s.io/yaml"
 
+	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/intentapi"
 	"github.com/meshwright/meshwright/raftstore"
 )
 
-const edge1 = clustersPath + "/edge-1"
+// edge1 is the key under which the store keeps the cluster at edge1URL.
+const edge1 = "/v2/cluster-providers/acme/clusters/edge-1"
 
 // kinds lists the kinds of a JSON bundle's objects.
 func kinds(t testing.TB, r reply) (out []string) {
@@ -75,9 +77,9 @@ func TestBundleConditions(t *testing.T) {
 	s.must(304, "GET", edge1URL+"/bundle", "", "If-None-Match: "+etag)
 	s.must(304, "GET", edge1URL+"/bundle?etag="+strings.Trim(etag, `"`), "")
 	// A change that does not affect the cluster does not change the ETag.
-	s.must(201, "POST", clustersPath, `{"metadata":{"name":"edge-3"}}`)
+	s.must(201, "PUT", acmePrefix+"edge-3", emptySpec)
 	s.must(304, "GET", edge1URL+"/bundle", "", "If-None-Match: "+etag)
-	s.must(200, "PUT", servicePath, changedServiceBody)
+	s.must(200, "PATCH", servicePath, changedServiceBody)
 	after := s.must(200, "GET", edge1URL+"/bundle", "", "If-None-Match: "+etag)
 	if bytes.Equal([]byte(after.body), []byte(first.body)) {
 		t.Error("the bundle did not change with its intent")
@@ -92,13 +94,13 @@ func TestBundleWatch(t *testing.T) {
 	held := make(chan reply, 1)
 	go func() { held <- s.do("GET", edge1URL+"/bundle?watch=true&etag="+etag, "") }()
 	s.waitForHeldRequest()
-	s.must(201, "POST", clustersPath, `{"metadata":{"name":"edge-3"}}`) // does not affect edge-1
+	s.must(201, "PUT", acmePrefix+"edge-3", emptySpec) // does not affect edge-1
 	select {
 	case r := <-held:
 		t.Fatalf("answered without a change: %d", r.status)
 	default:
 	}
-	s.must(200, "PUT", servicePath, changedServiceBody)
+	s.must(200, "PATCH", servicePath, changedServiceBody)
 	r := <-held
 	if r.status != 200 || r.header.Get("ETag") == `"`+etag+`"` {
 		t.Errorf("after a change: %d %s", r.status, r.header.Get("ETag"))
@@ -115,12 +117,12 @@ func TestBundleWatchTimeout(t *testing.T) {
 
 func TestBundleWatchOfDeletedCluster(t *testing.T) {
 	s := start(t)
-	s.must(201, "POST", clustersPath, `{"metadata":{"name":"edge-1"}}`)
+	s.must(201, "PUT", acmePrefix+"edge-1", emptySpec)
 	etag := s.must(200, "GET", edge1URL+"/bundle", "").header.Get("ETag")
 	held := make(chan reply, 1)
 	go func() { held <- s.do("GET", edge1URL+"/bundle?watch=true", "", "If-None-Match: "+etag) }()
 	s.waitForHeldRequest()
-	s.must(204, "DELETE", edge1, "")
+	s.must(200, "DELETE", edge1URL, "")
 	diff(t, "status", 404, (<-held).status)
 }
 
@@ -155,10 +157,10 @@ func headerWarnings(t testing.TB, r reply) (texts []string) {
 	return texts
 }
 
-// patchSpec changes fields of a cluster record, and confirms the change.
-func (s *server) patchSpec(cluster, fields string) reply {
+// patchSpec changes fields of a document's spec, and confirms the change.
+func (s *server) patchSpec(object, fields string) reply {
 	s.t.Helper()
-	return s.must(200, "PATCH", urlOf(cluster)+"?confirm=true", `{"spec":{`+fields+`}}`, mergePatchHeader)
+	return s.must(200, "PATCH", urlOf(object)+"?confirm=true", `{"spec":{`+fields+`}}`, mergePatchHeader)
 }
 
 // TestRecordDecidesBundle downloads a bundle in every way, for each value of delivery.
@@ -226,9 +228,8 @@ func TestCutOffNodeRefusesBundles(t *testing.T) {
 
 func TestPostBundle(t *testing.T) {
 	s := start(t)
-	s.must(201, "POST", groupsPath, `{"metadata":{"name":"production"},"spec":{"namespace":"shop","placements":[{"app":"basket","selector":{"matchLabels":{"tier":"edge"}}}]}}`)
-	s.must(201, "POST", groupPath+"/traffic-group-intents", `{"metadata":{"name":"default"}}`)
-	s.must(201, "POST", servicesPath, serviceBody)
+	s.must(201, "PUT", groupsPath+"/production", `{"spec":{"namespace":"shop","placements":[{"apps":["basket"],"selector":{"tier":"edge"}}]}}`)
+	s.must(201, "PUT", servicePath, serviceBody)
 	created := s.must(201, "POST", edge1URL+"/bundle", `{"metadata":{"labels":{"tier":"edge"}},"spec":{"network":"n1"}}`)
 	diff(t, "Location", edge1URL, created.header.Get("Location"))
 	if len(kinds(t, created)) == 0 {
@@ -237,7 +238,7 @@ func TestPostBundle(t *testing.T) {
 	// A body without metadata keeps the labels.
 	again := s.must(200, "POST", edge1URL+"/bundle", `{"spec":{"network":"n2"}}`)
 	diff(t, "bundle", created.body, again.body)
-	got := s.must(200, "GET", edge1, "").decoded(t).(map[string]any)
+	got := s.must(200, "GET", edge1URL, "").decoded(t).(map[string]any)
 	diff(t, "labels", parse(t, `{"tier":"edge"}`), got["metadata"].(map[string]any)["labels"])
 	diff(t, "network", "n2", got["spec"].(map[string]any)["network"])
 	s.must(400, "POST", edge1URL+"/bundle", `{"metadata":null}`)
@@ -259,11 +260,11 @@ func TestPostBundleSanitizesMetadata(t *testing.T) {
 // metadata. The labels must be preserved, along with the apps that they place on the cluster.
 func TestPostBundleKeepsMetadata(t *testing.T) {
 	s := start(t)
-	s.must(201, "POST", clustersPath, `{"metadata":{"name":"edge-1","labels":{"tier":"old"}}}`)
+	s.must(201, "PUT", acmePrefix+"edge-1", `{"metadata":{"labels":{"tier":"old"}},"spec":{}}`)
 	const bare = `{"spec":{"network":"n2"}}`
 	body, send := io.Pipe()
 	trace := &httptrace.ClientTrace{Got100Continue: func() { // the server has started to handle the request
-		s.must(200, "PUT", edge1, `{"metadata":{"name":"edge-1","labels":{"tier":"new"}}}`)
+		s.must(200, "PUT", edge1URL, `{"metadata":{"labels":{"tier":"new"}},"spec":{}}`)
 		go func() {
 			_, err := io.WriteString(send, bare)
 			send.CloseWithError(err) // a nil error signals EOF
@@ -284,18 +285,18 @@ func TestPostBundleKeepsMetadata(t *testing.T) {
 	}
 	resp.Body.Close()
 	diff(t, "status", 200, resp.StatusCode)
-	got := s.must(200, "GET", edge1, "")
+	got := s.must(200, "GET", edge1URL, "")
 	cluster := got.decoded(t).(map[string]any)
 	diff(t, "labels", parse(t, `{"tier":"new"}`), cluster["metadata"].(map[string]any)["labels"])
 	diff(t, "network", "n2", cluster["spec"].(map[string]any)["network"])
 
-	s.must(200, "PUT", edge1, `{"metadata":{"name":"edge-1","labels":{"tier":"newest"}}}`)
+	s.must(200, "PUT", edge1URL, `{"metadata":{"labels":{"tier":"newest"}},"spec":{}}`)
 	s.must(200, "POST", edge1URL+"/bundle", bare, "Idempotency-Key: k1") // the same request, although the cluster has changed
 	s.must(409, "POST", edge1URL+"/bundle", `{"spec":{"network":"n3"}}`, "Idempotency-Key: k1")
 }
 
 // templateResource is an Istio resource for edge-1 whose text looks like a template.
-const templateResource = `{"metadata":{"name":"greeting"},"spec":{"clusters":{"clusters":[{"clusterProvider":"acme","cluster":"edge-1"}]},
+const templateResource = `{"metadata":{"name":"greeting"},"spec":{"clusters":["acme/edge-1"],
 	"resource":{"apiVersion":"networking.istio.io/v1","kind":"VirtualService","metadata":{"name":"greeting","namespace":"shop"},"spec":
 	{"hosts":["greeting.example.com"],"http":[{"directResponse":{"status":200,"body":{"string":"{{{ .Values.x -}} {{- /* no */ }} {{{{"}}}]}}}}`
 
@@ -354,7 +355,7 @@ func parseYAML(t testing.TB, text string) (value any) {
 func TestChart(t *testing.T) {
 	s := start(t)
 	s.fleet()
-	s.must(201, "POST", tgPath+"/istio-resources", templateResource)
+	s.must(201, "PUT", groupPath+"/istio-resources/greeting", templateResource)
 	r := s.must(200, "GET", edge1URL+"/bundle", "", "Accept: application/vnd.cncf.helm.chart.content.v1.tar+gzip")
 	diff(t, "as Helm asks for it", r.body, s.must(200, "GET", edge1URL+"/bundle", "", "Accept: application/gzip,application/octet-stream").body)
 	s.must(304, "GET", edge1URL+"/bundle", "", "Accept: application/gzip", "If-None-Match: "+r.header.Get("ETag"))
@@ -387,9 +388,9 @@ func TestChart(t *testing.T) {
 
 	// Another node with the same objects produces the same bytes, even after different writes.
 	other := start(t)
-	other.must(201, "POST", clustersPath, `{"metadata":{"name":"edge-3"}}`)
+	other.must(201, "PUT", acmePrefix+"edge-3", emptySpec)
 	other.fleet()
-	other.must(201, "POST", tgPath+"/istio-resources", templateResource)
+	other.must(201, "PUT", groupPath+"/istio-resources/greeting", templateResource)
 	if other.must(200, "GET", edge1URL+"/bundle", "", "Accept: application/gzip").body != r.body {
 		t.Error("the same objects make another chart on another node")
 	}
@@ -403,7 +404,7 @@ func TestChartWithHelm(t *testing.T) {
 	}
 	s := start(t)
 	s.fleet()
-	s.must(201, "POST", tgPath+"/istio-resources", templateResource)
+	s.must(201, "PUT", groupPath+"/istio-resources/greeting", templateResource)
 	want, dir := bundleItems(t, s), t.TempDir()
 	for name, args := range map[string][]string{
 		"URL":      {"template", "edge", s.url + edge1URL + "/bundle"},
@@ -430,10 +431,10 @@ func TestChartWithHelm(t *testing.T) {
 // cluster, and returns its path.
 func (s *server) fleetWithoutMesh() string {
 	s.t.Helper()
-	s.must(200, "PUT", edge1, `{"metadata":{"name":"edge-1"},"spec":{"network":"n1","gateways":[
+	s.must(200, "PUT", edge1URL, `{"spec":{"network":"n1","gateways":[
 		{"name":"eastwestgateway","role":"eastwest","addresses":["192.0.2.1"]},{"name":"ingressgateway","role":"ingress","addresses":["192.0.2.11"]}]}}`)
-	s.must(201, "POST", servicesPath, `{"metadata":{"name":"clock"},"spec":{"app":"basket","appLabel":"app=clock","serviceName":"clock","port":123,"protocol":"UDP","serviceMesh":"none"}}`)
-	s.must(201, "POST", servicesPath+"/clock/clients", `{"metadata":{"name":"web"},"spec":{"app":"web","appLabel":"app=web","namespaces":[],"cidrs":["192.0.2.0/24"]}}`)
+	s.must(201, "PUT", servicesPath+"/clock", `{"spec":{"app":"basket","labels":{"app":"clock"},"serviceName":"clock","port":123,"protocol":"UDP","serviceMesh":"none"}}`)
+	s.must(201, "PUT", servicesPath+"/clock/clients/web", `{"app":"web","labels":{"app":"web"},"cidrs":["192.0.2.0/24"]}`)
 	return servicesPath + "/clock"
 }
 
@@ -443,10 +444,10 @@ func TestBundleWithoutMesh(t *testing.T) {
 	s := start(t)
 	s.fleet()
 	s.fleetWithoutMesh()
-	const edge2 = clustersPath + "/edge-2"
+	const edge2 = acmePrefix + "edge-2"
 	bare := []string{"NetworkPolicy", "Service", "EndpointSlice"}
 	for _, delivery := range []string{"both", "xds", "bundle"} {
-		s.must(200, "PUT", edge2+"?confirm=true", `{"metadata":{"name":"edge-2"},"spec":{"network":"n2","delivery":"`+delivery+`"}}`)
+		s.must(200, "PUT", edge2+"?confirm=true", `{"spec":{"network":"n2","delivery":"`+delivery+`"}}`)
 		share := func(cluster string) []string {
 			return slices.DeleteFunc(kinds(t, s.must(200, "GET", urlOf(cluster)+"/bundle", "")), func(k string) bool { return !slices.Contains(bare, k) })
 		}
@@ -462,7 +463,7 @@ const pruningWarning = "this change deletes objects that control access, and the
 func TestTenantRevokesBesideBundle(t *testing.T) {
 	s, issuer := startWithAccess(t)
 	s.withToken(issuer.Token("root")).patchSpec(edge1, `"authorities":["edge-1.example"],"allowUnauthenticated":true`)
-	warnings := headerWarnings(t, s.withToken(issuer.Token("editor")).must(204, "DELETE", servicePath+"?cascade=true", ""))
+	warnings := warning.Strings(s.withToken(issuer.Token("editor")).must(200, "DELETE", servicePath+"?cascade=true", "").namedWarnings(t))
 	diff(t, "warnings", []string{"on some clusters: " + pruningWarning},
 		slices.DeleteFunc(warnings, func(w string) bool { return !strings.Contains(w, "bundle") }))
 }

@@ -40,7 +40,7 @@ func TestReportAcknowledgesOnlyASentBundle(t *testing.T) {
 	for what, b := range map[string]sentBundle{
 		"the old bundle":           {sent.revision, old.hash},
 		"a made-up bundle":         {sent.revision, `"0123"`},
-		"another cluster's bundle": {sent.revision, root.fetchBundle(clustersPath + "/edge-2").hash},
+		"another cluster's bundle": {sent.revision, root.fetchBundle(acmePrefix + "edge-2").hash},
 	} {
 		for _, objects := range []string{"", failure} {
 			installer.reportBundle(204, edge1, b, objects)
@@ -53,7 +53,7 @@ func TestReportAcknowledgesOnlyASentBundle(t *testing.T) {
 	installer.reportBundle(204, edge1, sentBundle{sent.revision, old.hash}, "")
 	diff(t, "the state before the honest report", response.StateOffline, state())
 	// The truthful report arrives after a newer write, as is usual for a busy cluster.
-	root.must(200, "PUT", accessPath, `{"metadata":{"name":"read"},"spec":{"action":"ALLOW","url":["/basket/7"],"access":["GET"]}}`)
+	root.must(200, "PUT", clientPath, webReading("/basket/7"))
 	if installer.fetchBundle(edge1).hash == sent.hash {
 		t.Fatal("the bundle has not changed")
 	}
@@ -65,12 +65,12 @@ func TestReportAcknowledgesOnlyASentBundle(t *testing.T) {
 // whose bundle it has not fetched.
 func TestReportEndsNoDrainingRouteAndCompletesNoDeletion(t *testing.T) {
 	s, issuer := startWithAccess(t)
-	const edge2 = clustersPath + "/edge-2"
+	const edge2 = acmePrefix + "edge-2"
 	root, installer := s.withToken(issuer.Token("root")), s.withToken(issuer.Token("installer-elsewhere"))
 	root.must(201, "PUT", canaryPath, canary)
 	old := installer.fetchBundle(edge2)
 	installer.reportBundle(204, edge2, old, "")
-	root.must(204, "DELETE", canaryPath, "")
+	root.must(200, "DELETE", canaryPath, "")
 	progress := func() []bool {
 		return []bool{
 			strings.Contains(fmt.Sprint(root.must(200, "GET", urlOf(servicePath)+"/status", "").member(t, "warnings")), "gateways keep the routes"),

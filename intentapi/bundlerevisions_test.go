@@ -20,18 +20,17 @@ func TestBundleRevisions(t *testing.T) {
 		}
 		bundles[revision], bundles[""] = r, r
 	}
-	s.must(201, "POST", clustersPath, `{"metadata":{"name":"edge-0"}}`)
-	s.must(201, "POST", clustersPath, clusterBody("n1"))
+	s.must(201, "PUT", acmePrefix+"edge-0", emptySpec)
+	s.must(201, "PUT", edge1URL, clusterBody("n1"))
 	remember()
 	for _, write := range [][3]string{
-		{"POST", clustersPath, `{"metadata":{"name":"edge-3"}}`},
-		{"POST", "/v2/projects/shop/composite-apps/default/v1/deployment-intent-groups", `{"metadata":{"name":"production"},"spec":{"namespace":"shop","placements":[{"app":"basket","clusters":[{"clusterProvider":"acme","cluster":"edge-1"}]}]}}`},
-		{"POST", groupPath + "/traffic-group-intents", `{"metadata":{"name":"default"}}`},
-		{"POST", servicesPath, serviceBody},
-		{"PUT", servicePath, changedServiceBody},
-		{"PUT", clustersPath + "/edge-3", `{"metadata":{"name":"edge-3"},"spec":{"network":"n3"}}`},
+		{"PUT", acmePrefix + "edge-3", emptySpec},
+		{"PUT", "/v2/projects/shop/groups/production", `{"spec":{"namespace":"shop","placements":[{"apps":["basket"],"clusters":["acme/edge-1"]}]}}`},
+		{"PUT", servicePath, serviceBody},
+		{"PATCH", servicePath, changedServiceBody},
+		{"PUT", acmePrefix + "edge-3", `{"spec":{"network":"n3"}}`},
 		{"DELETE", servicePath, ""},
-		{"POST", servicesPath, serviceBody},
+		{"PUT", servicePath, serviceBody},
 		{"DELETE", groupPath + "?cascade=true", ""},
 	} {
 		if r := s.do(write[0], write[1], write[2]); r.status >= 300 {

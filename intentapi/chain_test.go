@@ -13,7 +13,6 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 	v1 "github.com/meshwright/meshwright/api/v1"
-	"github.com/meshwright/meshwright/intentapi/emco"
 	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/testing/fleettest"
 	"github.com/meshwright/meshwright/internal/testing/metricstest"
@@ -22,8 +21,8 @@ import (
 )
 
 var (
-	chainGroup  = emco.URLOf(fleettest.ChainGroup)
-	chainCanary = emco.URLOf(fleettest.ChainService("central-0")) + "/routing-rules/canary"
+	chainGroup  = fleettest.ChainGroup.URL()
+	chainCanary = fleettest.ChainService("central-0").URL() + "/routes/canary"
 	inHalves    = withStrategy(`{"waves":[{"percent":50}]}`)
 )
 
@@ -165,13 +164,13 @@ func BenchmarkChain(b *testing.B) {
 			measure("metrics", get("/metrics"))
 			measure("dry-run", func(int) reply { return s.raw("PUT", chainCanary+"?dryRun=true", canary) })
 			measure("dry-run-in-waves", func(int) reply { return s.raw("PUT", chainCanary+inHalves+"&dryRun=true", canary) })
-			group := `{"metadata":{"name":"` + path.Base(chainGroup) + `"},"spec":` + chainGroupWithAccount(b, chain) + "}"
-			measure("dry-run-of-group", func(int) reply { return s.raw("PUT", chainGroup+"?dryRun=true", group) })
+			const account = `{"spec":{"apps":{"central-0":{"serviceAccount":"other"}}}}`
+			measure("dry-run-of-group", func(int) reply { return s.raw("PATCH", chainGroup+"?dryRun=true", account) })
 			writes := 0
 			write := func(int) reply {
 				writes++
 				p := fleettest.ShopPath(shops + writes)
-				return s.raw("PUT", string(p), fmt.Sprintf(`{"metadata":{"name":%q,"labels":{"tier":"shop"}},"spec":{"network":%[1]q,"trustDomain":"%[1]s.shops.example"}}`, path.Base(string(p))))
+				return s.raw("PUT", p.URL(), fmt.Sprintf(`{"metadata":{"name":%q,"labels":{"tier":"shop"}},"spec":{"network":%[1]q,"trustDomain":"%[1]s.shops.example"}}`, path.Base(string(p))))
 			}
 			measure("new-shop", write)
 			rollout := s.must(202, "PUT", chainCanary+inHalves, canary).header.Get("Location")
@@ -182,14 +181,6 @@ func BenchmarkChain(b *testing.B) {
 			measure("new-shop-in-rollout", write)
 		})
 	}
-}
-
-// chainGroupWithAccount returns the spec of the chain's group, with a service account set for one app.
-func chainGroupWithAccount(b *testing.B, chain fleettest.Chain) string {
-	ops := chain.Ops(b)
-	spec := ops[slices.IndexFunc(ops, func(op intent.Op) bool { return op.Path == fleettest.ChainGroup })].Object.GroupSpec()
-	spec.ServiceAccounts = map[string]string{"central-0": "other"}
-	return encode(b, spec)
 }
 
 // TestChainWithFleetScope lets each shop fail over to all other shops, so that the total size of the objects
@@ -206,11 +197,11 @@ func TestChainWithFleetScope(t *testing.T) {
 		sizes := map[int][]int{}
 		for _, shops := range []int{small, large} {
 			s := startChain(t, fleettest.Chain{Shops: shops, HasGateways: hasGateways})
-			preview := s.must(200, "PATCH", urlOf(emco.URLOf(service))+"?dryRun=true", body, mergePatchHeader).body
+			preview := s.must(200, "PATCH", service.URL()+"?dryRun=true", body, mergePatchHeader).body
 			if strings.Contains(preview, "are listed without their content") != hasGateways {
 				t.Errorf("with gateways: %t, the preview of %d shops has %d bytes, and the wrong warnings", hasGateways, shops, len(preview))
 			}
-			written := s.must(200, "PATCH", urlOf(emco.URLOf(service)), body, mergePatchHeader).body
+			written := s.must(200, "PATCH", service.URL(), body, mergePatchHeader).body
 			if want := fmt.Sprintf("add an address to its gateways (and %d more like this)", shops-4); !hasGateways && !strings.Contains(written, want) {
 				t.Errorf("the warnings lack %q:\n%.2000s", want, written)
 			}
@@ -228,13 +219,13 @@ func TestChainWithFleetScope(t *testing.T) {
 // warnings and in the analysis.
 func TestChainFindings(t *testing.T) {
 	s := startChain(t, fleettest.Chain{Shops: 6})
-	written := s.must(201, "PUT", chainGroup+"/traffic-group-intents/default/istio-resources/lost", `{"metadata": {"name": "lost"}, "spec": {
-		"clusters": {"selector": {"matchLabels": {"tier": "shop"}}},
+	written := s.must(201, "PUT", chainGroup+"/istio-resources/lost", `{"metadata": {"name": "lost"}, "spec": {
+		"selector": {"tier": "shop"},
 		"resource": {"apiVersion": "networking.istio.io/v1", "kind": "VirtualService", "metadata": {"name": "lost", "namespace": "shop"},
-			"spec": {"hosts": ["lost.example"], "gateways": ["nowhere"], "http": [{"directResponse": {"status": 410}}]}}}}`).body
+			"spec": {"hosts": ["lost.example"], "gateways": ["nowhere"], "http": [{"directResponse": {"status": 410}}]}}}}`)
 	const shops = "6 clusters with tier=shop"
-	if !strings.Contains(written, "lost on "+shops+": IST0101") || strings.Contains(written, "shop-") {
-		t.Errorf("the warnings must name the shops as a group:\n%s", written)
+	if !strings.Contains(fmt.Sprint(written.warnings(t)), "lost on "+shops+": IST0101") || strings.Contains(written.body, "shop-") {
+		t.Errorf("the warnings must name the shops as a group:\n%s", written.body)
 	}
 	var analysis response.Analysis
 	parseInto(t, s.must(200, "GET", "/v2/analysis", "").body, &analysis)

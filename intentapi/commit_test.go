@@ -14,37 +14,18 @@ import (
 
 func TestIdempotencyKey(t *testing.T) {
 	s := start(t)
-	body := `{"metadata":{"name":"edge-1"},"spec":{"network":"n1"}}`
-	first := s.must(201, "POST", clustersPath, body, "Idempotency-Key: k1")
-	again := s.must(201, "POST", clustersPath, body, "Idempotency-Key: k1")
-	diff(t, "answer to a repetition", first.body, again.body)
+	body := `{"spec":{"network":"n1"}}`
+	s.must(201, "PUT", edge1URL, body, "Idempotency-Key: k1")
+	again := s.must(200, "PUT", edge1URL, body, "Idempotency-Key: k1")
+	diff(t, "answer to a repetition", []any{"a request with this Idempotency-Key was already applied at revision 1"}, again.warnings(t))
 	diff(t, "revision", "1", again.header.Get("Meshwright-Revision"))
-	s.must(409, "POST", clustersPath, strings.Replace(body, "n1", "n2", 1), "Idempotency-Key: k1")
-	s.must(409, "POST", clustersPath, body, "Idempotency-Key: k2")
-	s.must(204, "DELETE", clustersPath+"/edge-1", "", "Idempotency-Key: k3")
-	s.must(204, "DELETE", clustersPath+"/edge-1", "", "Idempotency-Key: k3")
-	s.must(410, "POST", clustersPath, body, "Idempotency-Key: k1")
+	s.must(409, "PUT", edge1URL, strings.Replace(body, "n1", "n2", 1), "Idempotency-Key: k1")
+	s.must(200, "DELETE", acmePrefix+"edge-1", "", "Idempotency-Key: k3")
+	s.must(200, "DELETE", acmePrefix+"edge-1", "", "Idempotency-Key: k3")
+	s.must(200, "PUT", edge1URL, body, "Idempotency-Key: k1")
+	s.must(404, "GET", edge1URL, "")
 	for _, key := range []string{"", strings.Repeat("k", 201), "two words", "ümlaut"} {
-		s.must(400, "POST", clustersPath, body, "Idempotency-Key: "+key)
-	}
-	tx := `{"operations":[{"method":"POST","path":"` + clustersPath + `","body":{"metadata":{"name":"t"}}}]}`
-	diff(t, "repeated transaction", s.must(200, "POST", "/v2/transactions", tx, "Idempotency-Key: t1").body, s.must(200, "POST", "/v2/transactions", tx, "Idempotency-Key: t1").body)
-}
-
-// TestRepeatedWriteHasOldETag checks that a client that repeats a write receives the original write's ETag.
-// With a newer ETag, the client could overwrite other clients' changes.
-func TestRepeatedWriteHasOldETag(t *testing.T) {
-	s := start(t)
-	mine := clusterBody("mine")
-	s.must(201, "POST", clustersPath, mine, "Idempotency-Key: k1")
-	s.must(200, "PUT", edge1, mine, "Idempotency-Key: k2") // changes nothing
-	s.must(200, "PUT", edge1, clusterBody("other"))
-	for _, again := range []reply{
-		s.must(201, "POST", clustersPath, mine, "Idempotency-Key: k1"),
-		s.must(200, "PUT", edge1, mine, "Idempotency-Key: k2"),
-	} {
-		diff(t, "ETag of the answer that was lost", `"1"`, again.header.Get("ETag"))
-		s.must(412, "PUT", edge1, mine, "If-Match: "+again.header.Get("ETag"))
+		s.must(400, "PUT", edge1URL, body, "Idempotency-Key: "+key)
 	}
 }
 
@@ -62,7 +43,7 @@ func TestStoreErrors(t *testing.T) {
 		{errors.New("dial 10.1.2.3:9019: no route to host"), 503, unknown}, // the response does not name the address
 	} {
 		f.propose = func() error { return c.err }
-		diff(t, c.err.Error(), parse(t, c.want), s.must(c.status, "POST", clustersPath, `{"metadata":{"name":"edge-1"}}`).problem(t))
+		diff(t, c.err.Error(), parse(t, c.want), s.must(c.status, "PUT", acmePrefix+"edge-1", emptySpec).problem(t))
 	}
 }
 
@@ -95,20 +76,21 @@ func TestWarnings(t *testing.T) {
 
 	const text = "this rule has no effect, because the service's authorization is open and allows all callers"
 	said := []any{"rule web/read: " + text}
-	open := strings.Replace(serviceBody, `"port"`, `"authorization":"open","port"`, 1)
+	open := strings.Replace(basketDocument(webEntry), `"port"`, `"authorization":"open","port"`, 1)
 	withDeletion := []any{said[0], "on acme/edge-1: " + pruningWarning}
 	diff(t, "dry run", any(withDeletion), s.must(200, "PUT", servicePath+"?dryRun=true", open).warnings(t))
-	diff(t, "updated", any(withDeletion), s.must(200, "PUT", servicePath+"?confirm=true", open, "Idempotency-Key: one").member(t, "warnings"))
-	diff(t, "sent again", any(said), s.must(200, "PUT", servicePath, open, "Idempotency-Key: one").member(t, "warnings"))
+	diff(t, "updated", any(withDeletion), s.must(200, "PUT", servicePath+"?confirm=true", open, "Idempotency-Key: one").warnings(t))
+	diff(t, "sent again", []any{"a request with this Idempotency-Key was already applied at revision 8"},
+		s.must(200, "PUT", servicePath+"?confirm=true", open, "Idempotency-Key: one").warnings(t))
 	diff(t, "unchanged", any(said), s.must(200, "PUT", servicePath, open).warnings(t))
 	diff(t, "dry run of the stored object", any(said), s.must(200, "PUT", servicePath+"?dryRun=true", open).warnings(t))
-	diff(t, "transaction", any(said), s.must(200, "POST", "/v2/transactions", tx(op("PUT", servicePath, `,"body":`+open))).member(t, "warnings"))
+	diff(t, "apply", any(said), s.must(200, "POST", "/v2/apply", open).warnings(t))
 	want := []any{map[string]any{"name": "RuleIgnored", "object": "rule/shop/production/basket/web/read", "subject": "rule shop/production/basket/web/read", "message": text}}
 	for _, path := range []string{servicePath, accessPath, groupPath, edge1} {
 		diff(t, "status of "+path, any(want), s.must(200, "GET", urlOf(path)+"/status", "").member(t, "warnings"))
 	}
 
-	mended := s.must(200, "PUT", servicePath, serviceBody)
+	mended := s.must(200, "PUT", servicePath, basketDocument(webEntry))
 	diff(t, "mended", any([]any{peerWarning}), mended.warnings(t))
 	diff(t, "status of the fixed intent", parse(t, `[]`), s.must(200, "GET", urlOf(servicePath)+"/status", "").warnings(t))
 	diff(t, "GET", nil, s.must(200, "GET", servicePath, "").warnings(t))
@@ -119,18 +101,18 @@ func TestWarnings(t *testing.T) {
 func TestWarningsAboutMissingObjects(t *testing.T) {
 	s := start(t)
 	s.fleet()
-	r := s.must(200, "PUT", edge1+"?confirm=true", `{"metadata":{"name":"edge-1"},"spec":{"network":"n1"}}`)
+	r := s.must(200, "PUT", edge1URL+"?confirm=true", `{"spec":{"network":"n1"}}`)
 	diff(t, "a lost gateway", any([]any{
 		"service shop/production/basket on acme/edge-2: cluster acme/edge-1 has no east-west gateway address, so its instances are unreachable from this cluster: add an address to its gateways",
 		"service shop/production/basket on acme/edge-1: this cluster has no east-west gateway, so clients on other clusters can't reach the service here: add an east-west gateway to the cluster record",
 	}), r.warnings(t))
 
-	var ops []string
+	var documents []string
 	for i := range 120 {
 		name := fmt.Sprintf("lone-%03d", i)
-		ops = append(ops, op("PUT", servicesPath+"/"+name, `,"body":{"metadata":{"name":"`+name+`"},"spec":{"app":"lone","peers":"deny","appLabel":"a=b","serviceName":"`+name+`","port":1,"protocol":"TCP"}}`))
+		documents = append(documents, bodyAt(servicesPath+"/"+name, `"app":"lone","peers":"deny","labels":{"a":"b"},"serviceName":"`+name+`","port":1,"protocol":"TCP"`))
 	}
-	warnings := s.must(200, "POST", "/v2/transactions", tx(ops...)).warnings(t).([]any)
+	warnings := s.transact(200, "", documents...).warnings(t).([]any)
 	if len(warnings) != 101 {
 		t.Fatalf("%d warnings", len(warnings))
 	}
@@ -142,73 +124,69 @@ func TestWarningsAboutMissingObjects(t *testing.T) {
 // run, and in the status of the intent.
 func TestEachWarning(t *testing.T) {
 	const tcpPath = servicesPath + "/db"
-	rule := func(name, spec string) string { return `{"metadata":{"name":"` + name + `"},"spec":` + spec + `}` }
 	for _, test := range []struct {
-		name             string
-		before           []string // alternating collections and bodies
-		collection, body string
-		intent, message  string    // the expected warning
-		other            [2]string // the intent and message of a second warning, if any
-		names            []warning.Name
+		name            string
+		before          []string // alternating paths and bodies
+		path, body      string
+		intent, message string    // the expected warning
+		other           [2]string // the intent and message of a second warning, if any
+		names           []warning.Name
 	}{
 		{
-			name:       "a service with no placement",
-			collection: servicesPath,
-			body:       `{"metadata":{"name":"lone"},"spec":{"app":"lone","peers":"deny","appLabel":"app=lone","serviceName":"lone","port":80,"protocol":"HTTP"}}`,
-			intent:     servicesPath + "/lone",
-			message:    "the service does not run on any cluster: add app lone to its group's placements",
-			names:      []warning.Name{warning.AppNotPlaced},
+			name:    "a service with no placement",
+			path:    servicesPath + "/lone",
+			body:    `{"metadata":{"name":"lone"},"spec":{"app":"lone","peers":"deny","labels":{"app":"lone"},"serviceName":"lone","port":80,"protocol":"HTTP"}}`,
+			intent:  servicesPath + "/lone",
+			message: "the service does not run on any cluster: add app lone to its group's placements",
+			names:   []warning.Name{warning.AppNotPlaced},
 		},
 		{
-			name:       "a client of a service with no placement",
-			before:     []string{servicesPath, `{"metadata":{"name":"lone"},"spec":{"app":"lone","peers":"deny","appLabel":"app=lone","serviceName":"lone","port":80,"protocol":"HTTP"}}`},
-			collection: servicesPath + "/lone/clients",
-			body:       `{"metadata":{"name":"web"},"spec":{"app":"web","appLabel":"app=web","namespaces":[],"cidrs":[]}}`,
-			intent:     servicesPath + "/lone",
-			message:    "the service does not run on any cluster: add app lone to its group's placements",
-			names:      []warning.Name{warning.AppNotPlaced},
+			name:    "a client of a service with no placement",
+			before:  []string{servicesPath + "/lone", `{"spec":{"app":"lone","peers":"deny","labels":{"app":"lone"},"serviceName":"lone","port":80,"protocol":"HTTP"}}`},
+			path:    servicesPath + "/lone/clients/web",
+			body:    `{"app":"web","labels":{"app":"web"}}`,
+			intent:  servicesPath + "/lone",
+			message: "the service does not run on any cluster: add app lone to its group's placements",
+			names:   []warning.Name{warning.AppNotPlaced},
 		},
 		{
 			name: "ALLOW on a TCP service with HTTP fields",
 			before: []string{
-				servicesPath, `{"metadata":{"name":"db"},"spec":{"app":"basket","appLabel":"app=db","serviceName":"db","port":5432,"protocol":"TCP"}}`,
-				tcpPath + "/clients", `{"metadata":{"name":"web"},"spec":{"app":"web","appLabel":"app=web","namespaces":[],"cidrs":[]}}`,
+				tcpPath, `{"spec":{"app":"basket","labels":{"app":"db"},"serviceName":"db","port":5432,"protocol":"TCP"}}`,
 			},
-			collection: tcpPath + "/clients/web/access-points",
-			body:       `{"metadata":{"name":"read"},"spec":{"action":"ALLOW","url":["/rows/*"],"access":["GET"]}}`,
-			intent:     tcpPath + "/clients/web/access-points/read",
-			message:    "this rule allows nothing, because a TCP or TLS service has no methods or paths: set the service's protocol to HTTP if it uses HTTP, specify ports, or remove the limits on methods and paths",
-			names:      []warning.Name{warning.AllowRuleEmpty},
+			path:    tcpPath + "/clients/web",
+			body:    `{"labels":{"app":"web"},"allow":[{"name":"read","paths":["/rows/*"],"methods":["GET"]}]}`,
+			intent:  tcpPath + "/clients/web/access-points/read",
+			message: "this rule allows nothing, because a TCP or TLS service has no methods or paths: set the service's protocol to HTTP if it uses HTTP, specify ports, or remove the limits on methods and paths",
+			names:   []warning.Name{warning.AllowRuleEmpty},
 		},
 		{
-			name:       "ALLOW on a TCP port with HTTP fields",
-			before:     []string{servicesPath, `{"metadata":{"name":"db"},"spec":{"app":"basket","appLabel":"app=db","serviceName":"db","port":5432,"targetPort":5432,"protocol":"TCP"}}`, tcpPath + "/clients", `{"metadata":{"name":"web"},"spec":{"app":"web","appLabel":"app=web","namespaces":[],"cidrs":[]}}`},
-			collection: tcpPath + "/clients/web/access-points",
-			body:       `{"metadata":{"name":"read"},"spec":{"action":"ALLOW","url":["/rows/*"],"access":["GET"],"ports":[5432]}}`,
-			intent:     tcpPath + "/clients/web/access-points/read",
-			message:    "methods and paths have no effect on TCP and TLS ports, so every call is allowed on ports 5432",
-			names:      []warning.Name{warning.AllowRuleWidened},
+			name:    "ALLOW on a TCP port with HTTP fields",
+			before:  []string{tcpPath, `{"spec":{"app":"basket","labels":{"app":"db"},"serviceName":"db","port":5432,"targetPort":5432,"protocol":"TCP"}}`},
+			path:    tcpPath + "/clients/web",
+			body:    `{"labels":{"app":"web"},"allow":[{"name":"read","paths":["/rows/*"],"methods":["GET"],"ports":[5432]}]}`,
+			intent:  tcpPath + "/clients/web/access-points/read",
+			message: "methods and paths have no effect on TCP and TLS ports, so every call is allowed on ports 5432",
+			names:   []warning.Name{warning.AllowRuleWidened},
 		},
 		{
-			name:       "a route that shadows another",
-			before:     []string{servicePath + "/routing-rules", rule("narrow", `{"match":[{"path":{"prefix":"/v1/items"}}],"timeout":"1s"}`)},
-			collection: servicePath + "/routing-rules",
-			body:       rule("wide", `{"priority":10,"match":[{"path":{"prefix":"/v1"}}],"timeout":"2s"}`),
-			intent:     servicePath + "/routing-rules/narrow",
-			other:      [2]string{servicePath + "/routing-rules/wide", "route narrow is unreachable, because this route comes first and matches all of its calls"},
-			message:    "this route is unreachable: route wide comes first and matches all of the same calls. Raise this route's priority, or make the other route more specific",
-			names:      []warning.Name{warning.RouteUnreachable, warning.RouteShadowsOther},
+			name:    "a route that shadows another",
+			before:  []string{servicePath + "/routes/narrow", `{"match":[{"path":{"prefix":"/v1/items"}}],"timeout":"1s"}`},
+			path:    servicePath + "/routes/wide",
+			body:    `{"priority":10,"match":[{"path":{"prefix":"/v1"}}],"timeout":"2s"}`,
+			intent:  servicePath + "/routes/narrow",
+			other:   [2]string{servicePath + "/routes/wide", "route narrow is unreachable, because this route comes first and matches all of its calls"},
+			message: "this route is unreachable: route wide comes first and matches all of the same calls. Raise this route's priority, or make the other route more specific",
+			names:   []warning.Name{warning.RouteUnreachable, warning.RouteShadowsOther},
 		},
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			s := start(t)
 			s.fleet()
 			for i := 0; i < len(test.before); i += 2 {
-				s.must(201, "POST", test.before[i], test.before[i+1])
+				s.must(201, "PUT", test.before[i], test.before[i+1])
 			}
-			var written struct{ Metadata struct{ Name string } }
-			parseInto(t, test.body, &written)
-			path, warnings := test.collection+"/"+written.Metadata.Name, [][2]string{{test.intent, test.message}}
+			warnings := [][2]string{{test.intent, test.message}}
 			if test.other[0] != "" {
 				warnings = append(warnings, test.other)
 			}
@@ -217,11 +195,10 @@ func TestEachWarning(t *testing.T) {
 				p := keyOf(w[0])
 				said = append(said, p.Kind().Noun()+" "+p.Name()+": "+w[1])
 			}
-			diff(t, "dry run of POST", any(said), s.must(200, "POST", test.collection+"?dryRun=true", test.body).warnings(t))
-			diff(t, "dry run of PUT", any(said), s.must(200, "PUT", path+"?dryRun=true", test.body).warnings(t))
-			diff(t, "POST", any(said), s.must(201, "POST", test.collection, test.body).warnings(t))
-			s.must(204, "DELETE", path, "")
-			diff(t, "PUT", any(said), s.must(201, "PUT", path, test.body).warnings(t))
+			diff(t, "dry run of PUT", any(said), s.must(200, "PUT", test.path+"?dryRun=true", test.body).warnings(t))
+			diff(t, "create", any(said), s.must(201, "PUT", test.path, test.body).warnings(t))
+			s.must(200, "DELETE", test.path, "")
+			diff(t, "create again", any(said), s.must(201, "PUT", test.path, test.body).warnings(t))
 			for i, w := range warnings {
 				want := []warning.Warning{warning.About(test.names[i], keyOf(w[0]), w[1])}
 				diff(t, "status of "+w[0], want, s.must(200, "GET", urlOf(w[0])+"/status", "").namedWarnings(t))
@@ -230,19 +207,18 @@ func TestEachWarning(t *testing.T) {
 	}
 }
 
-// TestDeletionWarnings checks that a deletion that affects who may call a service returns warnings, even though
-// its response has no body.
+// TestDeletionWarnings checks that a deletion that affects who may call a service returns warnings.
 func TestDeletionWarnings(t *testing.T) {
 	s := start(t)
 	s.fleet()
-	r := s.must(204, "DELETE", accessPath, "")
-	diff(t, "warnings", []string{
-		`299 - "client web: the client has no allow rules, so all of its calls are refused: list its calls in allow, or remove allow to permit all calls"`,
-	}, r.header.Values("Warning"))
-	r = s.must(204, "DELETE", servicePath+"?cascade=true", "")
-	diff(t, "warnings", []string{
-		`299 - "on acme/edge-1: ` + pruningWarning + `"`,
-		`299 - "on acme/edge-1, acme/edge-2: no intents would remain"`,
-		`299 - "` + basketOpen + `"`,
-	}, r.header.Values("Warning"))
+	r := s.must(200, "DELETE", accessPath, "")
+	diff(t, "warnings", []any{
+		"client web: the client has no allow rules, so all of its calls are refused: list its calls in allow, or remove allow to permit all calls",
+	}, r.warnings(t))
+	r = s.must(200, "DELETE", servicePath+"?cascade=true", "")
+	diff(t, "warnings", []any{
+		"on acme/edge-1: " + pruningWarning,
+		"on acme/edge-1, acme/edge-2: no intents would remain",
+		basketOpen,
+	}, r.warnings(t))
 }

@@ -20,38 +20,37 @@ import (
 // with the project's name.
 type rival struct {
 	group   string      // additional JSON fields of the group's spec
-	intents [][2]string // pairs of a path below the traffic group and spec fields; PROJECT is replaced with the project's name
+	intents [][2]string // pairs of a path below the group and spec fields; PROJECT is replaced with the project's name
 	loses   string      // the kinds of objects that the rival loses if it is the newer side
 }
 
-func (r rival) operations(project string) string {
-	operations := []string{
-		putOperation(mainGroup(project), `"namespace":"common","placements":[{"app":"web","selector":{"matchLabels":{"PROJECT":"x"}}}]`+r.group),
-		putOperation(mainGroup(project)+"/traffic-group-intents/default", ""),
+func (r rival) documents(project string) string {
+	documents := []string{
+		bodyAt(mainGroup(project), `"namespace":"common","placements":[{"apps":["web"],"selector":{"PROJECT":"x"}}]`+r.group),
 	}
 	for _, in := range r.intents {
-		operations = append(operations, putOperation(intentOf(project, in[0]), in[1]))
+		documents = append(documents, bodyAt(intentOf(project, in[0]), in[1]))
 	}
-	return strings.ReplaceAll(strings.Join(operations, ","), "PROJECT", project)
+	return strings.ReplaceAll(strings.Join(documents, ","), "PROJECT", project)
 }
 
 func serviceRival(members, loses string) rival {
-	return rival{intents: [][2]string{{"inbound-intents/x", members}, {"inbound-intents/x/clients/web", webClient}}, loses: loses}
+	return rival{intents: [][2]string{{"services/x", members + webClients}}, loses: loses}
 }
 
 func resourceRival(api, kind, spec string) rival {
-	members := fmt.Sprintf(`"clusters":{"selector":{"matchLabels":{"PROJECT":"x"}}},"resource":{"apiVersion":"%s.istio.io/v1","kind":%q,"metadata":{"name":"same"},"spec":%s}`, api, kind, spec)
+	members := fmt.Sprintf(`"selector":{"PROJECT":"x"},"resource":{"apiVersion":"%s.istio.io/v1","kind":%q,"metadata":{"name":"same"},"spec":%s}`, api, kind, spec)
 	return rival{intents: [][2]string{{"istio-resources/x", members}}, loses: kind}
 }
 
 func externalServiceRival(protocol string) rival {
-	return rival{intents: [][2]string{{"outbound-intents/x", `"app":"web","externalServiceName":"api.example","port":8443,"protocol":"` + protocol + `"`}}, loses: "ServiceEntry"}
+	return rival{intents: [][2]string{{"external-services/x", `"app":"web","externalServiceName":"api.example","port":8443,"protocol":"` + protocol + `"`}}, loses: "ServiceEntry"}
 }
 
-// labelCluster returns the operation that writes a cluster record with an ingress gateway and the given labels.
+// labelCluster returns a cluster record with an ingress gateway and the given labels.
 func labelCluster(cluster string, labels ...string) string {
 	members := repeat(len(labels), func(i int) string { return `"` + labels[i] + `":"x"` })
-	return op("PUT", cluster, `,"body":{"metadata":{"name":"`+path.Base(cluster)+`","labels":{`+members+`}},"spec":{`+mallGateway+`}}`)
+	return documentAt(cluster, `{"metadata":{"labels":{`+members+`}},"spec":{`+mallGateway+`}}`)
 }
 
 // lostKinds lists the kinds of the project's objects that are in before but not in after. A policy also counts if it no
@@ -75,9 +74,8 @@ func TestClusterWriteLeavesOutNewerIntent(t *testing.T) {
 	exposed := func(name string) rival {
 		return serviceRival(serviceSpec("PROJECT", httpPort, `,"externalSupport":true,"externalName":"`+name+`"`), ingress)
 	}
-	routed := serviceRival(serviceSpec("db", httpPort, ""), "VirtualService")
-	routed.intents = append(routed.intents, [2]string{"inbound-intents/x/routing-rules/r", `"timeout":"1s"`})
-	const jwt = `"app":"web","appLabel":"app=web","serviceName":"PROJECT",` + httpPort + `,"jwt":[{"issuer":"i","jwksUri":"https://PROJECT.example/keys"}]`
+	routed := serviceRival(serviceSpec("db", httpPort, `,"routes":[{"name":"r","timeout":"1s"}]`), "VirtualService")
+	const jwt = `"app":"web","labels":{"app":"web"},"serviceName":"PROJECT",` + httpPort + `,"jwt":[{"issuer":"i","jwksUri":"https://PROJECT.example/keys"}]`
 
 	for name, sides := range map[string][]rival{
 		"external name":   {exposed("www.mall.example")},
@@ -99,10 +97,10 @@ func TestClusterWriteLeavesOutNewerIntent(t *testing.T) {
 
 func checkConflict(t *testing.T, older, newer rival) {
 	s := start(t, tickingClock)
-	const onlyNew, onlyOld, late = clustersPath + "/only-new", clustersPath + "/only-old", clustersPath + "/late"
+	const onlyNew, onlyOld, late = acmePrefix + "only-new", acmePrefix + "only-old", acmePrefix + "late"
 	s.transact(200, "", labelCluster(mall, "new"), labelCluster(onlyNew, "new"), labelCluster(onlyOld, "old"))
-	s.transact(200, "", older.operations("old"))
-	s.transact(200, "", newer.operations("new"))
+	s.transact(200, "", older.documents("old"))
+	s.transact(200, "", newer.documents("new"))
 	onMall, elsewhere := s.watchObjects(mall), s.watchObjects(onlyNew)
 	before, beforeElsewhere := onMall(), elsewhere().of("new")
 	hasProblem := func(project string) bool {
@@ -119,18 +117,18 @@ func checkConflict(t *testing.T, older, newer rival) {
 	// more clusters.
 	s.transact(200, "", labelCluster(late, "new", "old"))
 	for project, side := range map[string]rival{"old": older, "new": newer} {
-		s.transact(200, "", strings.ReplaceAll(side.operations(project), `"body":{"metadata":{`, `"body":{"metadata":{"description":"edited",`))
+		s.transact(200, "", strings.ReplaceAll(side.documents(project), `"project":`, `"description":"edited","project":`))
 	}
-	s.transact(409, "?confirm=true", strings.ReplaceAll(newer.operations("new"), `"new":"x"`, `"old":"x"`))
+	s.transact(409, "?confirm=true", strings.ReplaceAll(newer.documents("new"), `"new":"x"`, `"old":"x"`))
 
-	s.must(204, "DELETE", mainGroup("old")+"?cascade=true", "")
+	s.must(200, "DELETE", mainGroup("old")+"?cascade=true", "")
 	diff(t, "the objects after the end of the conflict", before.of("new"), onMall().of("new"))
 }
 
 // TestClusterRecordContradictsIntent changes a cluster record so that the cluster can no longer use an intent.
 func TestClusterRecordContradictsIntent(t *testing.T) {
 	n := startNeighbors(t)
-	service := intentOf("games", "inbound-intents/db")
+	service := intentOf("games", "services/db")
 	n.games.put(201, service, "", serviceSpec("db", tcpPort, `,"targetPort":5432`))
 	expectConfirmation := func(members string, losses ...any) {
 		t.Helper()
@@ -138,14 +136,14 @@ func TestClusterRecordContradictsIntent(t *testing.T) {
 		diff(t, "losses", append(losses, "to confirm by name: --confirm=cluster/acme/mall"), n.root.put(200, mall, "?dryRun=true", members).member(t, "needsConfirmation"))
 		n.root.put(409, mall, "", members)
 		n.root.put(200, mall, "?confirm=true", members)
-		n.games.must(204, "DELETE", service+"/clients/web", "")
+		n.games.must(200, "DELETE", service+"/clients/web", "")
 		n.root.put(200, mall, "?confirm=true", mallGateway)
 	}
 
 	expectConfirmation(`"gateways":[{"name":"ingress","role":"ingress","addresses":["192.0.2.9"],"ports":{"https":5432}}]`,
 		"on acme/mall: spec.port of service games/main/db would conflict with the cluster record, so the external exposure would be omitted",
 		"on acme/mall: calls from outside the mesh to db.games.mesh.internal would fail: no ingress gateway exposes the service")
-	n.games.put(200, mainGroup("games"), "?confirm=true", `"namespace":"games","dataPlane":"ambient","placements":[{"app":"web","clusters":[`+onMall+`]}]`)
+	n.games.put(200, mainGroup("games"), "?confirm=true", `"namespace":"games","dataPlane":"ambient","placements":[{"apps":["web"],"clusters":[`+onMall+`]}]`)
 	expectConfirmation(mallGateway+`,"delivery":"xds"`,
 		"on acme/mall: delivery: xds removes Istio objects from the API server, and no agent has reported that every istiod receives them over xDS, "+
 			"so pods may lose their routes and policies: first add Meshwright to istiod's configSources",
@@ -162,14 +160,14 @@ func inZone(cluster string, labels ...string) string {
 func TestNewClusterTakesDNSName(t *testing.T) {
 	s := start(t, at("2026-01-02T03:04:05Z")) // with equal creation times, the paths break the tie
 	website := serviceRival(serviceSpec("PROJECT", httpPort, `,"externalSupport":true,"externalName":"www.example"`), "")
-	s.transact(200, "", inZone(mall, "b"), website.operations("a"), website.operations("b"))
+	s.transact(200, "", inZone(mall, "b"), website.documents("a"), website.documents("b"))
 	objects := s.watchObjects(mall)
 	before := objects()
 
 	s.transact(409, "", inZone(edge1, "a"))
 	s.transact(200, "?confirm=true", inZone(edge1, "a"))
 	diff(t, "the lost objects", "AuthorizationPolicy DNSEndpoint Gateway VirtualService", lostKinds("b", before, objects()))
-	s.must(204, "DELETE", edge1, "")
+	s.must(200, "DELETE", edge1URL, "")
 	diff(t, "the objects afterwards", before.of("b"), objects().of("b"))
 }
 
@@ -177,27 +175,27 @@ func TestNewClusterTakesDNSName(t *testing.T) {
 func TestWhyNamesConflict(t *testing.T) {
 	s := start(t, at("2026-01-02T03:04:05Z"))
 	db := serviceRival(serviceSpec("db", httpPort, `,"globalName":"PROJECT.mall.example"`), "")
-	s.transact(200, "", db.operations("a"), db.operations("b"))
+	s.transact(200, "", db.documents("a"), db.documents("b"))
 	s.transact(200, "", labelCluster(mall, "a", "b"))
 	s.visit("mall")
 	diff(t, "why", "unknown NotEvaluated: service b/main/x has a conflict in spec.serviceName, so the service, except its policies, is omitted on acme/mall",
-		s.why("/v2/why?client=web&cluster=acme/mall&service="+intentOf("b", "inbound-intents/x")))
+		s.why("/v2/why?client=web&cluster=acme/mall&service="+intentOf("b", "services/x")))
 }
 
 // TestDeleteNamedCluster deletes a cluster that a tenant's intents refer to, and then registers it again.
 func TestDeleteNamedCluster(t *testing.T) {
 	n := startNeighbors(t)
-	group, service := mainGroup("games"), intentOf("games", "inbound-intents/web")
-	placements := `"namespace":"games","placements":[{"app":"web","clusters":[` + onMall + `,` + onEdge1 + `]}]`
+	group, service := mainGroup("games"), intentOf("games", "services/web")
+	placements := `"namespace":"games","placements":[{"apps":["web"],"clusters":[` + onMall + `,` + onEdge1 + `]}]`
 	const split = `"split":[{"weight":100,"cluster":"acme/mall"}]`
 	n.games.put(200, group, "", placements)
 	n.games.put(201, service, "", serviceSpec("web", httpPort, ""))
 	n.games.put(201, service+"/clients/web", "", webClient)
-	n.games.put(201, service+"/routing-rules/split", "", split)
+	n.games.put(201, service+"/routes/split", "", split)
 	objects := n.root.watchObjects(mall, edge1)
 	before := objects().of("games")
 
-	n.root.must(204, "DELETE", mall, "")
+	n.root.must(200, "DELETE", mall, "")
 	var status response.IntentStatus
 	parseInto(t, n.games.must(200, "GET", urlOf(group)+"/status", "").body, &status)
 	diff(t, "the first warning", warning.About(warning.ClusterNotFound, keyOf(group),
@@ -206,9 +204,9 @@ func TestDeleteNamedCluster(t *testing.T) {
 
 	// Existing intents may keep referring to the cluster, but no new references are allowed.
 	n.games.put(200, group, "?dryRun=true", placements+`,"sidecarScope":true`)
-	n.games.put(200, service+"/routing-rules/split", "?dryRun=true", split+`,"timeout":"1s"`)
+	n.games.put(200, service+"/routes/split", "?dryRun=true", split+`,"timeout":"1s"`)
 	n.games.put(409, group+"2", "", placements)
-	n.games.put(409, service+"/routing-rules/other", "", split+`,"priority":1`)
+	n.games.put(409, service+"/routes/other", "", split+`,"priority":1`)
 
 	n.root.put(201, mall, "", mallGateway)
 	diff(t, "the objects", before, objects().of("games"))
@@ -218,7 +216,7 @@ func TestDeleteNamedCluster(t *testing.T) {
 func startWithRivals(t *testing.T, rivals ...rival) *server {
 	s := start(t, at("2026-01-02T03:04:05Z")) // with equal creation times, the paths break the tie
 	for i, r := range rivals {
-		s.transact(200, "", r.operations(string(rune('a'+i))))
+		s.transact(200, "", r.documents(string(rune('a'+i))))
 	}
 	return s
 }
@@ -245,26 +243,26 @@ func TestTCPServiceCannotTakeDNSName(t *testing.T) {
 	for _, victim := range []string{httpPort + `,"externalSupport":true`, tcpPort} {
 		s := startWithRivals(t, serviceRival(serviceSpec("a", httpPort, ""), ""), serviceRival(serviceSpec("b", victim, name), ""))
 		s.transact(200, "", inZone(edge1, "a"), inZone(mall, "b"))
-		s.put(409, intentOf("a", "inbound-intents/x"), "?confirm=true", serviceSpec("a", tcpPort, name))
+		s.put(409, intentOf("a", "services/x"), "?confirm=true", serviceSpec("a", tcpPort, name+webClients))
 	}
 
 	// The TCP services of one project can share a name.
 	s := startWithRivals(t, serviceRival(serviceSpec("db", tcpPort, name), ""))
 	s.transact(200, "", inZone(edge1, "a"), inZone(mall, "a"))
-	s.put(201, intentOf("a", "inbound-intents/y"), "", serviceSpec("cache", strings.ReplaceAll(tcpPort, "5432", "6379"), name))
+	s.put(201, intentOf("a", "services/y"), "", serviceSpec("cache", strings.ReplaceAll(tcpPort, "5432", "6379"), name))
 }
 
 // TestLoserCannotBorrowAge adds an old service intent to a service that has lost a port conflict.
 func TestLoserCannotBorrowAge(t *testing.T) {
 	s := start(t, tickingClock)
-	s.transact(200, "", rival{intents: [][2]string{{"inbound-intents/old", serviceSpec("old", httpPort, "")}}}.operations("loser"))
+	s.transact(200, "", rival{intents: [][2]string{{"services/old", serviceSpec("old", httpPort, "")}}}.documents("loser"))
 	for _, project := range []string{"winner", "loser"} {
-		s.transact(200, "", serviceRival(serviceSpec(project, tcpPort, ""), "").operations(project))
+		s.transact(200, "", serviceRival(serviceSpec(project, tcpPort, ""), "").documents(project))
 	}
 	s.transact(200, "", labelCluster(mall, "winner", "loser"))
 	objects := s.watchObjects(mall)
 	before := objects()
-	s.put(200, intentOf("loser", "inbound-intents/old"), "?confirm=true", serviceSpec("loser", httpPort, ""))
+	s.put(200, intentOf("loser", "services/old"), "?confirm=true", serviceSpec("loser", httpPort, ""))
 	diff(t, "the winner's objects", before.of("winner"), objects().of("winner"))
 	diff(t, "the loser's Gateways", []string(nil), specsOf(t, objects(), "loser", "Gateway"))
 }
@@ -283,8 +281,9 @@ func TestPoliciesWithOneNameBothApply(t *testing.T) {
 // TestLoserTrustsNoForeignKeys checks that a token signed with the keys of a conflict's winner grants no access
 // to the loser's service.
 func TestLoserTrustsNoForeignKeys(t *testing.T) {
-	side := serviceRival(`"app":"web","appLabel":"app=web","serviceName":"PROJECT",`+httpPort+`,"jwt":[{"issuer":"i","jwksUri":"https://PROJECT.example/keys"}]`, "")
-	side.intents = append(side.intents, [2]string{"inbound-intents/x/clients/web/access-points/admin", `"action":"ALLOW","url":["/*"],"access":["GET"],"users":[{"issuer":"i","subjects":["admin"]}]`})
+	side := serviceRival(`"app":"web","labels":{"app":"web"},"serviceName":"PROJECT",`+httpPort+`,"jwt":[{"issuer":"i","jwksUri":"https://PROJECT.example/keys"}]`, "")
+	const adminOnly = `,"allow":[{"name":"admin","paths":["/*"],"methods":["GET"],"users":[{"issuer":"i","subjects":["admin"]}]}]`
+	side.intents[0][1] = strings.Replace(side.intents[0][1], `"name":"web"`, `"name":"web"`+adminOnly, 1)
 	s := startWithRivals(t, side, side)
 	s.transact(200, "", labelCluster(mall, "a", "b"))
 	objects := s.watchObjects(mall)()
@@ -295,10 +294,11 @@ func TestLoserTrustsNoForeignKeys(t *testing.T) {
 func TestCallersAvoidLeftOutService(t *testing.T) {
 	s := start(t, tickingClock)
 	s.transact(200, "", chainClusters("dc", 9000, 1), chainClusters("shop", 0, 1), placeChainApps("dc", "shop"))
-	older := serviceRival(serviceSpec(path.Base(chainService), httpPort, `,"globalName":"older.example"`), "").operations("older")
+	s.patchSpec(retailGroup, `"apps":{"server":{"serviceAccount":"*"}}`) // otherwise the entries name the identity of each placement
+	older := serviceRival(serviceSpec(path.Base(chainService), httpPort, `,"globalName":"older.example"`), "").documents("older")
 	s.transact(200, "", strings.ReplaceAll(older, "common", s.store.State().Namespace(keyOf(retailGroup))))
-	s.transact(200, "", putChainService(chainService, ""), chainClients(chainService, 1, 0))
-	shop := s.watchObjects(clustersPath + "/shop-0")
+	s.transact(200, "", putChainService(chainService, chainClients(1, 0)))
+	shop := s.watchObjects(acmePrefix + "shop-0")
 	entries := func() []string { return specsOf(t, shop(), "shop", "ServiceEntry") }
 	withOne := entries()
 	s.transact(200, "", chainClusters("dc", 9001, 1))
@@ -313,9 +313,9 @@ func TestCallersAvoidLeftOutService(t *testing.T) {
 // sidecarScope, one older and one newer than the Sidecar.
 func TestOldestSidecarScopeStays(t *testing.T) {
 	s, scoped := start(t, tickingClock), rival{group: `,"sidecarScope":true`}
-	s.transact(200, "", scoped.operations("z"))
-	s.transact(200, "", resourceRival("networking", "Sidecar", `{"egress":[{"hosts":["./*"]}]}`).operations("raw"))
-	s.transact(200, "", scoped.operations("a"))
+	s.transact(200, "", scoped.documents("z"))
+	s.transact(200, "", resourceRival("networking", "Sidecar", `{"egress":[{"hosts":["./*"]}]}`).documents("raw"))
+	s.transact(200, "", scoped.documents("a"))
 	s.transact(200, "", labelCluster(mall, "z", "a"))
 	objects := s.watchObjects(mall)
 	before := specsOf(t, objects(), "a", "Sidecar")

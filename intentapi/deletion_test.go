@@ -62,35 +62,35 @@ func (s *server) inEffect(path string) map[string]string {
 // TestDeletionStatus deletes each kind of intent while the clusters are offline, and then reconnects them.
 func TestDeletionStatus(t *testing.T) {
 	const (
-		rule, external, raw = servicePath + "/routing-rules/slow", tgPath + "/outbound-intents/pay", tgPath + "/istio-resources/logs"
+		rule, external, raw = servicePath + "/routes/slow", groupPath + "/external-services/pay", groupPath + "/istio-resources/logs"
 		server1, caller     = "acme/edge-1", "acme/edge-2"
 	)
 	for name, test := range map[string]struct {
 		deleted, asked string
 		want           []string
 	}{
-		"an access point":                  {accessPath, accessPath, []string{server1}},
-		"a client":                         {clientPath, clientPath, []string{server1}},
-		"a route":                          {rule, rule, []string{server1, caller}},
-		"a service":                        {servicePath, servicePath, []string{server1, caller}},
-		"an external service":              {external, external, []string{caller}},
-		"an Istio resource":                {raw, raw, []string{server1}},
-		"a service with its traffic group": {tgPath, servicePath, []string{server1, caller}},
-		"a group":                          {groupPath, groupPath, []string{server1, caller}},
-		"a project":                        {groupPath, "/v2/projects/shop", []string{server1, caller}},
-		"a client of a deleted group":      {groupPath, clientPath, []string{server1}},
+		"an access point":             {accessPath, accessPath, []string{server1}},
+		"a client":                    {clientPath, clientPath, []string{server1}},
+		"a route":                     {rule, rule, []string{server1, caller}},
+		"a service":                   {servicePath, servicePath, []string{server1, caller}},
+		"an external service":         {external, external, []string{caller}},
+		"an Istio resource":           {raw, raw, []string{server1}},
+		"a service with its group":    {groupPath, servicePath, []string{server1, caller}},
+		"a group":                     {groupPath, groupPath, []string{server1, caller}},
+		"a project":                   {groupPath, "/v2/projects/shop", []string{server1, caller}},
+		"a client of a deleted group": {groupPath, clientPath, []string{server1}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			s := start(t)
 			s.fleet()
-			s.must(201, "PUT", rule, `{"metadata":{"name":"slow"},"spec":{"timeout":"5s"}}`)
-			s.must(201, "PUT", external, `{"metadata":{"name":"pay"},"spec":{"app":"web","appLabel":"app=web","externalServiceName":"pay.example.com","port":443,"protocol":"HTTPS"}}`)
-			s.must(201, "PUT", raw, `{"metadata":{"name":"logs"},"spec":{"clusters":{"clusters":[{"clusterProvider":"acme","cluster":"edge-1"}]},
+			s.must(201, "PUT", rule, `{"timeout":"5s"}`)
+			s.must(201, "PUT", external, `{"spec":{"app":"web","labels":{"app":"web"},"externalServiceName":"pay.example.com","port":443,"protocol":"HTTPS"}}`)
+			s.must(201, "PUT", raw, `{"spec":{"clusters":["acme/edge-1"],
 				"resource":{"apiVersion":"telemetry.istio.io/v1","kind":"Telemetry","metadata":{"name":"logs"},"spec":{}}}}`)
 			s.visit("edge-1", "edge-2")
 			diff(t, "before", (*response.Deletion)(nil), s.intentStatus(test.asked).Deleted)
-			s.must(204, "DELETE", test.deleted+"?cascade=true", "")
+			s.must(200, "DELETE", test.deleted+"?cascade=true", "")
 			deletedAt := s.store.State().Revision()
 			states := func(state string, names []string) map[string]string {
 				out := map[string]string{}
@@ -106,7 +106,7 @@ func TestDeletionStatus(t *testing.T) {
 			s.confirmAll(second, "edge-2")
 			first.Close()
 			second.Close()
-			s.must(200, "PUT", edge1, `{"metadata":{"name":"edge-1"},"spec":{"network":"n9","gateways":[{"name":"eastwestgateway","role":"eastwest","addresses":["192.0.2.9"]}]}}`)
+			s.must(200, "PUT", edge1URL, `{"spec":{"network":"n9","gateways":[{"name":"eastwestgateway","role":"eastwest","addresses":["192.0.2.9"]}]}}`)
 			got := s.intentStatus(test.asked)
 			diff(t, "when they have confirmed it, left and fallen behind again", response.IntentStatus{
 				Path: keyOf(test.asked), Revision: deletedAt + 1, Clusters: []response.IntentDelivery{}, Warnings: []warning.Warning{},
@@ -123,26 +123,26 @@ func TestIntentLeavesClusters(t *testing.T) {
 	s.fleet()
 	names := []string{"shop-1", "shop-2", "shop-3", "shop-4", "shop-5"}
 	for _, name := range names {
-		s.must(201, "POST", clustersPath, `{"metadata":{"name":"`+name+`","labels":{"tier":"shop"}},"spec":{"network":"shops"}}`)
+		s.must(201, "PUT", acmePrefix+name, `{"metadata":{"labels":{"tier":"shop"}},"spec":{"network":"shops"}}`)
 	}
 	place := func(web string) {
 		s.must(200, "PUT", groupPath+"?confirm=true", `{"metadata":{"name":"production"},"spec":{"namespace":"shop","placements":[
-			{"app":"basket","clusters":[{"clusterProvider":"acme","cluster":"edge-1"}]},{"app":"web",`+web+`}],"serviceAccounts":{"web":"web"}}}`)
+			{"apps":["basket"],"clusters":["acme/edge-1"]},{"apps":["web"],`+web+`}],"apps":{"basket":{"serviceAccount":"*"}}}}`)
 	}
-	place(`"selector":{"matchLabels":{"tier":"shop"}}`)
+	place(`"selector":{"tier":"shop"}`)
 	s.visit(names...)
-	place(`"clusters":[{"clusterProvider":"acme","cluster":"edge-2"}]`)
+	place(`"clusters":["acme/edge-2"]`)
 	s.visit("edge-1", "edge-2")
 	const left = "tier=shop"
 	want := map[string]string{"acme/edge-1": "InSync", "acme/edge-2": "InSync", left: "Disconnected"}
 	diff(t, "after the move", want, s.states(servicePath))
-	s.must(204, "DELETE", groupPath+"?cascade=true", "")
+	s.must(200, "DELETE", groupPath+"?cascade=true", "")
 	s.visit("edge-1", "edge-2")
 	diff(t, "after a later deletion", map[string]string{left: "Disconnected"}, s.states(servicePath))
 	s.visit(names[1:]...)
 	diff(t, "when most have returned", map[string]string{"acme/shop-1": "Disconnected"}, s.states(servicePath))
 
-	s.must(204, "DELETE", clustersPath+"/edge-1", "")
+	s.must(200, "DELETE", acmePrefix+"edge-1", "")
 	diff(t, "a deleted cluster", []warning.Warning{warning.About(warning.DeletionNotDelivered, serviceKey, "the deleted intent may remain in effect on acme/edge-1, because a deleted cluster keeps its configuration")}, s.intentStatus(servicePath).Warnings)
 }
 
@@ -155,21 +155,21 @@ func TestUnknownDeletion(t *testing.T) {
 			t.Errorf("%s: %s", path, detail)
 		}
 	}
-	s.must(204, "DELETE", accessPath, "")
+	s.must(200, "DELETE", accessPath, "")
 	diff(t, "a cluster that has never reported", map[string]string{"acme/edge-1": "NeverSeen"}, s.states(accessPath))
 
 	// The history remains accurate after an in-place restore.
 	s.visit("edge-1", "edge-2")
 	backup := s.must(200, "GET", "/v2/backup", "").body
-	s.must(201, "PUT", servicesPath+"/more", strings.NewReplacer("basket\"}", "more\"}", "8080", "8081").Replace(serviceBody))
+	s.must(201, "PUT", servicesPath+"/more", strings.NewReplacer(`"name":"basket"`, `"name":"more"`, "8080", "8081").Replace(serviceBody))
 	s.must(200, "POST", s.restorePath()+"&confirm=true", backup, "Content-Type: application/octet-stream")
-	s.must(204, "DELETE", servicePath+"?cascade=true", "")
+	s.must(200, "DELETE", servicePath+"?cascade=true", "")
 	diff(t, "after a restore", map[string]string{"acme/edge-1": "Disconnected", "acme/edge-2": "Disconnected"}, s.states(servicePath))
 	s.visit("edge-1", "edge-2")
 	diff(t, "when they have returned", map[string]string{}, s.states(servicePath))
 
 	other := startWithHistoryGap(t, backup)
-	other.must(204, "DELETE", clientPath, "")
+	other.must(200, "DELETE", clientPath, "")
 	diff(t, "in another store", map[string]string{"acme/edge-1": "HistoryExpired", "acme/edge-2": "HistoryExpired"}, other.states(clientPath))
 }
 
@@ -178,9 +178,9 @@ func TestDeletionDuringRollout(t *testing.T) {
 	const path = clientPath + "/access-points/write"
 	s := start(t)
 	s.fleet()
-	s.must(202, "PUT", path+withStrategy(`{"waves":[{"percent":100}]}`), `{"metadata":{"name":"write"},"spec":{"action":"ALLOW","url":["/basket/*"],"access":["PUT"]}}`)
+	s.must(202, "PUT", clientPath+withStrategy(`{"waves":[{"percent":100}]}`), webWriting)
 	s.visit("edge-1", "edge-2")
-	s.must(204, "DELETE", path, "")
+	s.must(200, "DELETE", path, "")
 	diff(t, "after its deletion", map[string]string{"acme/edge-1": "Disconnected AuthorizationPolicy"}, s.inEffect(path))
 }
 
@@ -191,7 +191,7 @@ func TestViewsOfOfflineCluster(t *testing.T) {
 	s.fleet()
 	pending := func() *response.PendingChanges {
 		var status response.ClusterStatus
-		parseInto(t, s.must(200, "GET", urlOf(clustersPath+"/edge-2")+"/status", "").body, &status)
+		parseInto(t, s.must(200, "GET", urlOf(acmePrefix+"edge-2")+"/status", "").body, &status)
 		return status.Pending
 	}
 	graph := func(query string) (g response.Traffic) {
@@ -204,12 +204,12 @@ func TestViewsOfOfflineCluster(t *testing.T) {
 
 	s.visit("edge-1", "edge-2")
 	confirmed, had := s.store.State().Revision(), graph(ofCaller)
-	s.must(201, "POST", clustersPath, `{"metadata":{"name":"edge-3"}}`)
+	s.must(201, "PUT", acmePrefix+"edge-3", emptySpec)
 	diff(t, "after a change for others", []any{(*response.PendingChanges)(nil), "", ""}, []any{pending(), graph(ofCaller).Note, graph("").Note})
 
 	var dryRun response.Preview
 	parseInto(t, s.must(200, "DELETE", clientPath+"?cascade=true&dryRun=true", "").body, &dryRun)
-	s.must(204, "DELETE", clientPath+"?cascade=true", "")
+	s.must(200, "DELETE", clientPath+"?cascade=true", "")
 	s.visit("edge-1")
 	want := &response.PendingChanges{AcknowledgedRevision: confirmed, Intents: []intent.Path{serviceKey}, Calls: dryRun.Traffic}
 	diff(t, "behind", want, pending())

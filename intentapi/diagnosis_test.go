@@ -10,6 +10,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/clusters"
 	"github.com/meshwright/meshwright/clusters/delivery"
 	"github.com/meshwright/meshwright/clusters/health"
@@ -183,27 +184,26 @@ func TestWriteWarnsOfFacts(t *testing.T) {
 	t.Parallel()
 	s, issuer := startWithAccess(t)
 	s.reportFacts("edge-1", healthyFacts)
-	warnings := func(caller string, ops ...string) []string {
-		var done struct{ Warnings []string }
-		parseInto(t, s.withToken(issuer.Token(caller)).must(200, "POST", "/v2/transactions?confirm=true", tx(ops...)).body, &done)
-		return slices.DeleteFunc(append([]string{}, done.Warnings...), func(w string) bool { return !strings.Contains(w, " reports: ") })
+	warnings := func(caller string, documents ...string) []string {
+		done := s.withToken(issuer.Token(caller)).transact(200, "?confirm=true", documents...)
+		return slices.DeleteFunc(append([]string{}, warning.Strings(done.namedWarnings(t))...), func(w string) bool { return !strings.Contains(w, " reports: ") })
 	}
 
 	diff(t, "a port that the Service lacks", []string{"acme/edge-1 reports: Service shop/basket has no port 8081. Add the port to the Service, or correct the intent."},
-		warnings("editor", op("PUT", servicePath, `,"body":`+changedServiceBody)))
+		warnings("editor", strings.Replace(basketDocument(webEntry), "8080", `8081,"targetPort":8081`, 1)))
 	diff(t, "an unrelated write", []string{}, warnings("root", putService("bank", "api", "")...))
-	diff(t, "the repair", []string{}, warnings("editor", op("PUT", servicePath, `,"body":`+serviceBody)))
+	diff(t, "the repair", []string{}, warnings("editor", basketDocument(webEntry)))
 }
 
 // TestRolloutHealth checks which problems with the basket service's pods block a rollout.
 func TestRolloutHealth(t *testing.T) {
 	t.Parallel()
 	const passes = "acme/edge-1 acknowledged the change (evidence: proxies)"
-	own := []string{op("PUT", clientPath+"/access-points/write", `,"body":{"spec":{"action":"ALLOW","url":["/basket"],"access":["POST"]}}`)}
+	own := []string{basketDocument(webWriting)}
 	absent, rejecting := withProxyProblem(intent.ProxyAbsent, "a"), withProxyProblem(intent.ProxyRejecting, "a")
 	const fails = "acme/edge-1 in wave 1 rejected the change: a proxy rejects its configuration"
 	for name, c := range map[string]struct {
-		ops           []string
+		documents     []string
 		before, after string
 		health        response.State
 		decision      string
@@ -221,7 +221,7 @@ func TestRolloutHealth(t *testing.T) {
 			s, issuer := startWithAccess(t)
 			s = s.withToken(issuer.Token("root"))
 			s.reportFacts("edge-1", c.before)
-			path := s.rollOut(c.ops...)
+			path := s.rollOut(c.documents...)
 			s.waitForSnapshots()
 			s.acknowledgeAll(s.connect("edge-1", clusters.AgentProtocol), "edge-1")
 			for _, w := range new(health.Cache).Watchlist(s.store.State(), edge1).Workloads {

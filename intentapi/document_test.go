@@ -15,7 +15,7 @@ func TestDocumentETag(t *testing.T) {
 	read := s.must(200, "GET", basketURL, "")
 	diff(t, "JSON", parse(t, basketDocument(webEntry)), read.decoded(t))
 	diff(t, "YAML", read.decoded(t), parseYAML(t, s.must(200, "GET", basketURL, "", "Accept: application/yaml").body))
-	for _, write := range [][3]string{{"PUT", canaryPath, canary}, {"PUT", accessPath, widerRead}, {"DELETE", canaryPath}} {
+	for _, write := range [][3]string{{"PUT", canaryPath, canary}, {"PUT", clientPath, widerRead}, {"DELETE", canaryPath}} {
 		s.do(write[0], write[1], write[2])
 		s.must(412, "DELETE", basketURL, "", "If-Match: "+read.header.Get("ETag"))
 		read = s.must(200, "GET", basketURL, "")
@@ -57,7 +57,7 @@ func TestWatchDocuments(t *testing.T) {
 		diff(t, "the end of the batch", []event{end, end}, []event{next(t, own), next(t, foreign)})
 	}
 	name := `"name":"` + objectName(servicePath) + `"`
-	check(root.must(200, "PUT", accessPath, strings.Replace(storedRead, "GET", "PUT", 1)), `{"type":"PUT",`+name+`,"document":`+basketDocument(strings.Replace(webEntry, "GET", "PUT", 1))+`}`)
+	check(root.must(200, "PUT", clientPath, strings.Replace(webEntry, "GET", "PUT", 1)), `{"type":"PUT",`+name+`,"document":`+basketDocument(strings.Replace(webEntry, "GET", "PUT", 1))+`}`)
 	check(root.must(200, "DELETE", basketURL, ""), `{"type":"DELETE",`+name+`}`)
 }
 

@@ -111,16 +111,15 @@ func TestViewerDryRunLimits(t *testing.T) {
 	name := issuer.URL + "#viewer-everywhere"
 	viewer.must(200, "DELETE", servicePath+"?dryRun=true&cascade=true", "")
 	viewer.must(403, "PUT", groupsPath+"/other?dryRun=true", group("other", "kube-system"))
-	for _, operation := range []string{
-		op("DELETE", "/v2/role-bindings/admin"), op("DELETE", "/v2/role-bindings/none"), op("DELETE", edge1), op("DELETE", "/v2/projects/shop"),
-	} {
-		diff(t, operation, name+" is not allowed to perform all of these operations, so nothing was changed", detail(403, "POST", "/v2/transactions?dryRun=true", tx(operation)))
+	for _, object := range []string{"rolebinding/admin", "rolebinding/none", "cluster/acme/edge-1", "project/shop"} {
+		diff(t, object, name+" is not allowed to write all of these objects, so nothing was changed",
+			detail(403, "POST", "/v2/delete?dryRun=true", namesDocument(object)))
 	}
 	diff(t, "a state", name+" is not allowed to write all of these objects, so nothing was changed",
 		detail(403, "POST", "/v2/apply?dryRun=true", groupWithState("shop", "old", `{"createdAt":"2020-01-01T00:00:00Z"}`)))
 
 	root.grant("shop", `"namespaces":["shop"],"quota":{"intents":1}`)
-	rejection := detail(422, "POST", servicesPath+"?dryRun=true", strings.ReplaceAll(serviceBody, "basket", "web"))
+	rejection := detail(422, "PUT", servicesPath+"/web?dryRun=true", strings.ReplaceAll(serviceBody, "basket", "web"))
 	if !strings.HasSuffix(rejection, "its quota.intents of 1: delete some intents, or ask an admin for a larger quota") {
 		t.Errorf("a dry run beyond the quota: %s", rejection)
 	}
@@ -131,13 +130,13 @@ func TestViewerDryRunLimits(t *testing.T) {
 func TestViewerDryRunAndKeys(t *testing.T) {
 	s, issuer := startWithAccess(t)
 	root := s.withToken(issuer.Token("root"))
-	root.must(200, "PUT", edge1+"?confirm=true", `{"metadata":{"name":"edge-1"},"spec":{"gateways":[{"name":"ingressgateway","role":"ingress","addresses":["203.0.113.1"]}]}}`)
+	root.must(200, "PUT", edge1URL+"?confirm=true", `{"spec":{"gateways":[{"name":"ingressgateway","role":"ingress","addresses":["203.0.113.1"]}]}}`)
 	root.grant("shop", `"namespaces":["shop"],"hostSuffixes":["example"]`)
 	certificate, key, secret := keyPair(t)
-	root.must(200, "PUT", servicePath, exposed(certificate, key))
+	root.must(200, "PUT", servicePath, exposedDocument(certificate, key))
 	send := func(caller, fingerprint string) reply {
-		body := strings.Replace(exposed(certificate, fingerprint), "basket.example", "cart.example", 1)
-		return s.withToken(issuer.Token(caller)).do("POST", "/v2/transactions?dryRun=true", tx(op("PUT", servicePath, `,"body":`+body)))
+		body := strings.Replace(exposedDocument(certificate, fingerprint), "basket.example", "cart.example", 1)
+		return s.withToken(issuer.Token(caller)).do("POST", "/v2/apply?dryRun=true", body)
 	}
 	right, wrong := intent.KeyFingerprint(key), intent.KeyFingerprint("another")
 
@@ -151,7 +150,6 @@ func TestViewerDryRunAndKeys(t *testing.T) {
 		return s.withToken(issuer.Token("editor-elsewhere")).do("POST", "/v2/apply", text).problem(t)
 	}
 	diff(t, "the answers to guesses in documents", apply(exposedDocument(certificate, wrong)), apply(exposedDocument(certificate, right)))
-	diff(t, "the answers to guesses in emcoctl's documents", apply(resourceAt(servicePath, exposed(certificate, wrong))), apply(resourceAt(servicePath, exposed(certificate, right))))
 }
 
 // TestViewerPlansPlatform checks that a viewer of all projects receives an admin's plan for clusters, projects and
@@ -169,15 +167,14 @@ func TestViewerPlansPlatform(t *testing.T) {
 	project := func(namespace string) string {
 		return documentAt("/v2/projects/games", `{"spec":{"namespaces":["`+namespace+`"]}}`)
 	}
-	list := func(documents ...string) string { return "[" + strings.Join(documents, ",") + "]" }
-	closed, opened := documentAt("/v2/cluster-providers/acme/clusters/closed", `{"spec":{}}`), documentAt("/v2/cluster-providers/acme/clusters/opened", `{"spec":{}}`)
-	root.must(200, "POST", apply+"&confirm=true", list(documentAt(edge1, ingress), closed, project("old"), binding("changed", "stored-user"), binding("pruned", "stored-user")))
+	closed, opened := documentAt("/v2/clusters/acme~closed", `{"spec":{}}`), documentAt("/v2/clusters/acme~opened", `{"spec":{}}`)
+	root.must(200, "POST", apply+"&confirm=true", documentList(documentAt(edge1, ingress), closed, project("old"), binding("changed", "stored-user"), binding("pruned", "stored-user")))
 	certificate, key, secret := keyPair(t)
-	root.must(200, "PUT", servicePath, exposed(certificate, key))
+	root.must(200, "PUT", servicePath, exposedDocument(certificate, key))
 	before := s.store.State()
 
 	// The cluster loses the Secret with the private key, and the group exceeds its project's grants.
-	changed := list(documentAt(edge1, `{"spec":{}}`), opened, project("new"), binding("changed", "given-user"), resourceAt(groupsPath+"/other", group("other", "kube-system")))
+	changed := documentList(documentAt(edge1, `{"spec":{}}`), opened, project("new"), binding("changed", "given-user"), documentAt(groupsPath+"/other", group("other", "kube-system")))
 	want, got := root.must(200, "POST", plan, changed), viewer.must(200, "POST", plan, changed)
 	for _, member := range []string{"objects", "clusters", "traffic", "warnings"} {
 		diff(t, member, want.member(t, member), got.member(t, member))
@@ -204,8 +201,8 @@ func TestViewerPlansPlatform(t *testing.T) {
 	editor.must(403, "POST", apply, changed)
 
 	s.withToken(issuer.Token("viewer")).must(403, "POST", plan, changed)
-	viewer.must(403, "POST", plan, list(opened, documentAt("/v2/generators/g", `{"spec":{"host":"127.0.0.1","port":1}}`)))
-	viewer.must(403, "POST", "/v2/apply?dryRun=true", resourceAt(groupsPath+"/other", group("other", "kube-system"))) // a tenant's documents
+	viewer.must(403, "POST", plan, documentList(opened, documentAt("/v2/generators/g", `{"spec":{"host":"127.0.0.1","port":1}}`)))
+	viewer.must(403, "POST", "/v2/apply?dryRun=true", documentAt(groupsPath+"/other", group("other", "kube-system"))) // a tenant's documents
 	viewer.must(403, "POST", "/v2/role-bindings/changed/rollback?dryRun=true", `{"to":"1"}`)
 	diff(t, "a patch", 403, viewer.raw("PATCH", "/v2/role-bindings/changed?dryRun=true", `{"metadata":{"description":"x"}}`, mergePatchHeader).status)
 	if s.store.State() != before {

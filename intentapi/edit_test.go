@@ -16,13 +16,13 @@ const mergePatchHeader = "Content-Type: application/merge-patch+json"
 // nothing.
 func TestPatch(t *testing.T) {
 	s := start(t)
-	path := clustersPath + "/shared"
+	path := acmePrefix + "shared"
 	s.must(404, "PATCH", urlOf(path), `{}`, mergePatchHeader)
-	first := s.must(201, "PUT", path, bodyAt(path, `"network":"n1","region":"eu","zone":"z1","ipFamilies":["IPv4"]`)).header.Get("ETag")
+	s.must(201, "PUT", path, bodyAt(path, `"network":"n1","region":"eu","zone":"z1","ipFamilies":["IPv4"]`))
+	first := s.must(200, "GET", path, "").header.Get("ETag")
 
 	s.must(200, "PATCH", urlOf(path), `{"spec":{"zone":null,"ipFamilies":["IPv6"],"istio":{"revision":"canary"}}}`, mergePatchHeader, "If-Match: "+first)
-	diff(t, "spec", parse(t, `{"network":"n1","region":"eu","ipFamilies":["IPv6"],"istio":{"revision":"canary"},
-		"trustDomain":"cluster.local","clusterDomain":"cluster.local","delivery":"both"}`), s.must(200, "GET", path, "").member(t, "spec"))
+	diff(t, "spec", parse(t, `{"network":"n1","region":"eu","ipFamilies":["IPv6"],"istio":{"revision":"canary"}}`), s.must(200, "GET", path, "").member(t, "spec"))
 
 	revision := s.currentRevision()
 	s.must(200, "PATCH", urlOf(path), `{}`, mergePatchHeader)
@@ -55,7 +55,7 @@ func TestPatchMediaTypes(t *testing.T) {
 // TestConcurrentPatches checks that concurrent patches of one object don't overwrite each other's fields.
 func TestConcurrentPatches(t *testing.T) {
 	s := start(t)
-	path := clustersPath + "/shared"
+	path := acmePrefix + "shared"
 	s.putSpec(201, path, `"network":"n1"`)
 	want := map[string]any{}
 	var group sync.WaitGroup
@@ -83,7 +83,7 @@ func TestPutDocument(t *testing.T) {
 
 	diff(t, "another name", "400 the URL names service shop/production/basket, but the document describes service shop/production/cart: correct its metadata, or send it to POST /v2/apply",
 		s.do("PUT", basketURL, strings.ReplaceAll(read.body, "basket", "cart")).report(t))
-	for _, other := range []string{read.body + "---\n" + documentAt(edge1, `{"spec":{}}`), resourceAt(servicePath, serviceBody)} {
+	for _, other := range []string{read.body + "---\n" + documentAt(edge1, `{"spec":{}}`), resourceAt(adapterService, adapterServiceBody)} {
 		diff(t, other, "400 the document must describe only "+objectName(servicePath)+", and must describe it completely; to write several documents, use POST /v2/apply", s.do("PUT", basketURL, other).report(t))
 	}
 }
@@ -92,7 +92,7 @@ func TestPutDocument(t *testing.T) {
 func TestEditDuringRollout(t *testing.T) {
 	s := start(t)
 	s.fleet()
-	rollout := s.pausedRollout(putOp(accessPath, widerRead), putOp(guestPath, guest))
+	rollout := s.pausedRollout(basketDocument(widerRead + "," + guest))
 	s.must(200, "PUT", basketURL, s.must(200, "GET", basketURL, "").body)
 	s.must(200, "PATCH", basketURL, `{"metadata":{"description":"patched"}}`, mergePatchHeader)
 	diff(t, "after edits of the service", "Paused basket guest read", s.outline(rollout))
@@ -146,7 +146,7 @@ func TestEditRemovesLastEntry(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			s := start(t)
 			s.fleet()
-			s.must(200, "PUT", edge1, edge1WithIngress)
+			s.must(200, "PUT", edge1URL, edge1WithIngress)
 			s.must(200, "DELETE", basketURL, "")
 			s.must(200, "POST", "/v2/apply", service(c.before))
 			header := "Content-Type: application/json"
@@ -177,7 +177,7 @@ func TestWiderDocumentNeedsConfirmation(t *testing.T) {
 	diff(t, "PUT without the allow list", want, s.do("PUT", basketURL, basketDocument(`"web"`)).losses(t))
 	diff(t, "PATCH without the allow list", want, s.do("PATCH", basketURL, `{"spec":{"clients":["web"]}}`, mergePatchHeader).losses(t))
 
-	s.must(200, "PUT", edge1, edge1WithIngress)
+	s.must(200, "PUT", edge1URL, edge1WithIngress)
 	exposedTo := func(clients string) string {
 		return strings.Replace(basketDocument(clients), `"port"`, `"externalSupport":true,"externalName":"basket.example","port"`, 1)
 	}

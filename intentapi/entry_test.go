@@ -106,7 +106,7 @@ func TestPutEntryDuringRollout(t *testing.T) {
 func TestPutEntryKeepsPrivateKey(t *testing.T) {
 	s := start(t)
 	s.fleet()
-	s.must(200, "PUT", edge1, edge1WithIngress)
+	s.must(200, "PUT", edge1URL, edge1WithIngress)
 	certificate, key, _ := keyPair(t)
 	s.must(200, "POST", "/v2/apply?confirm=true", exposedDocument(certificate, key))
 	before := s.store.State().Get(serviceKey).ServiceSpec()

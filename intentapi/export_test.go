@@ -2,9 +2,9 @@ package intentapi_test
 
 import (
 	"fmt"
-	"path"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/response"
@@ -20,7 +20,7 @@ func groupWithState(project, name, state string) string {
 func TestExportAccess(t *testing.T) {
 	s, issuer := startWithAccess(t)
 	root, editor := s.withToken(issuer.Token("root")), s.withToken(issuer.Token("editor-elsewhere"))
-	root.must(201, "POST", bankGroups, group("production", "bank"))
+	root.must(201, "PUT", bankGroups+"/production", group("production", "bank"))
 	paths := func(caller *server, query string) string {
 		var out []string
 		for _, d := range caller.must(200, "GET", "/v2/export"+query, "").member(t, "items").([]any) {
@@ -46,7 +46,7 @@ func TestExportAccess(t *testing.T) {
 	editor.must(403, "POST", "/v2/apply", older)
 	root.must(200, "POST", "/v2/apply", older)
 	editor.must(200, "POST", "/v2/apply", older) // the state is ignored now that the object exists
-	created := root.must(200, "GET", bankGroups+"/older", "").member(t, "metadata").(map[string]any)["createdAt"]
+	created := s.store.State().Get(bankGroups + "/older").Metadata.CreatedAt.Format(time.RFC3339)
 	if created != "2001-02-03T04:05:06Z" {
 		t.Errorf("the group was created at %v", created)
 	}
@@ -95,27 +95,4 @@ func TestExportKeepsWhatWasWritten(t *testing.T) {
 
 	s.must(200, "DELETE", "/v2/projects/shop/groups/production/services/basket/clients/admin", "")
 	diff(t, "the export without a client", parse(t, written("")), exported())
-}
-
-// TestExportKeepsUserData moves objects with EMCO's user data to another store.
-func TestExportKeepsUserData(t *testing.T) {
-	s, other := start(t), start(t)
-	s.emcoGroup()
-	client := emcoServicePath + "/clients/web"
-	s.put(201, client, "", webClient)
-	s.must(201, "PUT", client+"/access-points/read", storedRead)
-	s.must(201, "PUT", emcoServicePath+"/routing-rules/canary", canary)
-	s.put(201, emcoTrafficPath+"/outbound-intents/pay", "", `"app":"web","externalServiceName":"pay.example.com","port":443,"protocol":"TLS"`)
-	urls := []string{edge1, cloudsPath + "/lc", emcoGroupPath, emcoServicePath, client, client + "/access-points/read", emcoServicePath + "/routing-rules/canary", emcoTrafficPath + "/outbound-intents/pay"}
-	for _, url := range urls {
-		s.must(200, "PUT", url, strings.Replace(s.must(200, "GET", url, "").body, `"metadata":{`, fmt.Sprintf(`"metadata":{"userData1":%q,"userData2":"two words",`, url), 1))
-	}
-
-	other.must(200, "POST", "/v2/apply", s.must(200, "GET", "/v2/export", "").body)
-	for _, url := range urls {
-		got := withoutAdditions(other.must(200, "GET", url, "").decoded(t))
-		diff(t, url, withoutAdditions(s.must(200, "GET", url, "").decoded(t)), got)
-		delete(asMap(asMap(got)["metadata"]), "labels")
-		diff(t, "the metadata of "+url, map[string]any{"name": path.Base(url), "userData1": url, "userData2": "two words"}, asMap(got)["metadata"])
-	}
 }

@@ -68,8 +68,8 @@ func TestWatchFleet(t *testing.T) {
 	w.until(map[string]string{"acme/edge-1": "Rejected no such port", "acme/edge-2": "NeverSeen "})
 
 	xdsClient.Close()
-	s.must(204, "DELETE", groupPath+"?cascade=true", "")
-	s.must(204, "DELETE", clustersPath+"/edge-2", "")
+	s.must(200, "DELETE", groupPath+"?cascade=true", "")
+	s.must(200, "DELETE", acmePrefix+"edge-2", "")
 	w.until(map[string]string{"acme/edge-1": "Disconnected "})
 
 	// A watcher that connects later receives the full state immediately.

@@ -16,7 +16,7 @@ func TestGatewayAddresses(t *testing.T) {
 	s := start(t)
 	add := func(name, recorded string, service *intent.ServiceFacts) {
 		spec := v1.ClusterSpec{Gateways: []v1.Gateway{{Name: "gw", Role: v1.EastWest, Addresses: strings.Fields(recorded)}, {Name: "out", Role: v1.Egress}}}
-		s.must(201, "POST", clustersPath, encode(t, map[string]any{"metadata": map[string]any{"name": name}, "spec": spec}))
+		s.must(201, "PUT", acmePrefix+name, encode(t, map[string]any{"spec": spec}))
 		decoy := &intent.ServiceFacts{Addresses: []string{"203.0.113.99"}}
 		s.reportFacts(name, encode(t, intent.ClusterFacts{Kubernetes: &intent.KubernetesFacts{Workloads: []intent.WorkloadFacts{
 			{Workload: intent.Workload{Namespace: "shop", Service: "gw", IsGateway: true}, Service: decoy},
@@ -63,7 +63,7 @@ func TestGatewayAddresses(t *testing.T) {
 	}
 	add("stolen", "", reporting("192.0.2.3"))
 	s.must(200, "PUT", "/v2/clusters/acme~stolen/quarantine", "")
-	s.must(201, "POST", clustersPath, `{"metadata":{"name":"unseen"},"spec":{"gateways":[{"name":"in","role":"ingress"}]}}`)
+	s.must(201, "PUT", acmePrefix+"unseen", `{"spec":{"gateways":[{"name":"in","role":"ingress"}]}}`)
 	want = append(want, "acme/unseen in NotReported")
 
 	var gateways []response.GatewayAddresses

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/intentapi"
@@ -21,15 +22,18 @@ const (
 	bankGrants  = `"clusters":["acme/edge-1"],"clusterSelector":{"matchLabels":{"tier":"edge"}},"namespaces":["bank"],"hostSuffixes":["bank.example"],
 		"externalHosts":["rates.example"],"cidrs":["198.51.100.0/24"],"ingressPorts":[5432],"credentialNames":["bank-tls"],"jwksHosts":["id.bank.example"],
 		"resourceKinds":["ServiceEntry","VirtualService","DestinationRule","Gateway","RequestAuthentication","AuthorizationPolicy","HTTPRoute"]`
-	ledgerSpec = `"app":"ledger","appLabel":"app=ledger","serviceName":"ledger","port":8080,"protocol":"HTTP"`
-	tellerSpec = `"app":"ledger","appLabel":"app=teller","cidrs":[]`
-	shopCaller = `"app":"web","appLabel":"app=web","cidrs":[],"namespaces":[],"group":{"project":"shop","group":"production"}`
+	ledgerSpec = `"app":"ledger","labels":{"app":"ledger"},"serviceName":"ledger","port":8080,"protocol":"HTTP"`
+	tellerSpec = `"app":"ledger","labels":{"app":"teller"},"cidrs":[]`
+	shopCaller = `"app":"web","labels":{"app":"web"},"cidrs":[],"namespaces":[],"project":"shop","group":"production"`
 )
 
-// bodyAt returns the body for the object at path. members contains the JSON fields of its spec.
+// bodyAt returns the document or the entry at path. members contains the JSON fields of its spec.
 func bodyAt(path, members string) string {
 	path, _, _ = strings.Cut(path, "?")
-	return `{"metadata":{"name":"` + intent.Path(path).Name() + `"},"spec":{` + members + `}}`
+	if keyOf(path).IsEntry() {
+		return "{" + members + "}"
+	}
+	return documentAt(path, `{"spec":{`+members+`}}`)
 }
 
 func (s *server) putSpec(status int, path, members string) reply {
@@ -40,11 +44,10 @@ func (s *server) putSpec(status int, path, members string) reply {
 // startBank gives the tenant a group with a service on edge-1, which has all gateways.
 func startBank(root, tenant *server) {
 	root.t.Helper()
-	root.putSpec(200, edge1, `"network":"n1","gateways":[{"name":"eastwestgateway","role":"eastwest","addresses":["192.0.2.1"]},
+	root.putSpec(200, edge1URL, `"network":"n1","gateways":[{"name":"eastwestgateway","role":"eastwest","addresses":["192.0.2.1"]},
 		{"name":"ingressgateway","role":"ingress","addresses":["192.0.2.9"]},{"name":"egressgateway","role":"egress"}]`)
 	root.putSpec(200, bankProject, bankGrants)
 	tenant.must(201, "PUT", bankGroup, group("production", "bank"))
-	tenant.putSpec(201, bankTG, "")
 	tenant.putSpec(201, bankLedger, ledgerSpec)
 }
 
@@ -94,7 +97,7 @@ func checkGrantCases(t *testing.T, root, tenant *server, cases []grantCase) {
 func TestTenantCannotRedirectCalls(t *testing.T) {
 	root, tenant := startWithTenant(t)
 	named := func(host string) grantCase {
-		return grantCase{host, bankLedger, ledgerSpec + `,"globalName":"` + host + `"`, "/spec/globalName " + needs("host", host, "hostSuffixes")}
+		return grantCase{host, bankLedger, ledgerSpec + `,"globalName":"` + host + `"`, "spec.globalName " + needs("host", host, "hostSuffixes")}
 	}
 	client := bankLedger + "/clients/teller"
 	checkGrantCases(t, root, tenant, []grantCase{
@@ -103,9 +106,9 @@ func TestTenantCannotRedirectCalls(t *testing.T) {
 		{"its own host", bankLedger, ledgerSpec + `,"globalName":"api.bank.example"`, ""},
 		{"its Kubernetes name", bankLedger, ledgerSpec + `,"globalName":"ledger.bank.svc.cluster.local"`, ""},
 		{"a caller in its own namespace", client, tellerSpec + `,"namespaces":["bank"]`, ""},
-		{"a caller in another namespace", client, tellerSpec + `,"namespaces":["bank","shop"]`, "/spec/namespaces/1 " + needs("namespace", "shop", "namespaces")},
-		{"a caller among the gateways", client, tellerSpec + `,"namespaces":["istio-system"]`, "/spec/namespaces/0 " + needs("namespace", "istio-system", "namespaces")},
-		{"a caller that runs nowhere yet", client, `"app":"later","appLabel":"app=later","cidrs":[],"namespaces":["shop"]`, "/spec/namespaces/0 " + needs("namespace", "shop", "namespaces")},
+		{"a caller in another namespace", client, tellerSpec + `,"namespaces":["bank","shop"]`, "namespaces[1] " + needs("namespace", "shop", "namespaces")},
+		{"a caller among the gateways", client, tellerSpec + `,"namespaces":["istio-system"]`, "namespaces[0] " + needs("namespace", "istio-system", "namespaces")},
+		{"a caller that runs nowhere yet", client, `"app":"later","labels":{"app":"later"},"cidrs":[],"namespaces":["shop"]`, "namespaces[0] " + needs("namespace", "shop", "namespaces")},
 		{"a service that runs nowhere yet", bankLedger, strings.Replace(ledgerSpec, "ledger", "later", 1) + `,"globalName":"api.pay.example"`, named("api.pay.example").want},
 	})
 }
@@ -115,22 +118,24 @@ func TestTenantCannotRedirectCalls(t *testing.T) {
 func TestTenantStaysInItsNamespacesAndClusters(t *testing.T) {
 	root, tenant := startWithTenant(t)
 	other := bankGroups + "/other"
-	placed := func(selector string) string { return `"namespace":"bank","placements":[{"app":"a",` + selector + `}]` }
+	placed := func(selector string) string {
+		return `"namespace":"bank","placements":[{"apps":["a"],` + selector + `}]`
+	}
 	const tooWide = " could select a cluster that is not granted: the selector must include all labels in spec.clusterSelector of project bank, which an admin sets"
 	root.putSpec(201, bankProject+"/logical-clouds/admins", "")
-	root.must(201, "POST", clustersPath, `{"metadata":{"name":"edge-3","labels":{"tier":"edge"}}}`)
+	root.must(201, "PUT", acmePrefix+"edge-3", `{"metadata":{"labels":{"tier":"edge"}},"spec":{}}`)
 	cases := []grantCase{
-		{"a logical cloud", bankProject + "/logical-clouds/own", "", "/spec/namespace " + needs("namespace", "default", "namespaces")},
-		{"an admin's logical cloud", other, `"logicalCloud":"admins"`, "/spec/namespace " + needs("namespace", "default", "namespaces")},
-		{"a group that moves", bankGroup, `"namespace":"shop"`, "/spec/namespace " + needs("namespace", "shop", "namespaces")},
-		{"another cluster", other, placed(`"clusters":[{"clusterProvider":"acme","cluster":"edge-2"}]`), "/spec/placements/0/clusters/0 " + needs("cluster", "acme/edge-2", "clusters")},
-		{"a cluster with the granted label", other, placed(`"clusters":[{"clusterProvider":"acme","cluster":"edge-3"}]`), ""},
-		{"a narrower selector", other, placed(`"selector":{"matchLabels":{"tier":"edge","size":"small"}}`), ""},
-		{"a selector that matches nothing yet", other, placed(`"selector":{"matchLabels":{"tier":"core"}}`), "/spec/placements/0/selector" + tooWide},
-		{"a label that no cluster has yet", other, placed(`"clusters":[{"clusterProvider":"acme","clusterLabel":"core"}]`), "/spec/placements/0/clusters/0" + tooWide},
+		{"a logical cloud", bankProject + "/logical-clouds/own", "", "spec.namespace " + needs("namespace", "default", "namespaces")},
+		{"an admin's logical cloud", other, `"emco":{"logicalCloud":"admins"}`, "spec.namespace " + needs("namespace", "default", "namespaces")},
+		{"a group that moves", bankGroup, `"namespace":"shop"`, "spec.namespace " + needs("namespace", "shop", "namespaces")},
+		{"another cluster", other, placed(`"clusters":["acme/edge-2"]`), "spec.placements[0].clusters[0] " + needs("cluster", "acme/edge-2", "clusters")},
+		{"a cluster with the granted label", other, placed(`"clusters":["acme/edge-3"]`), ""},
+		{"a narrower selector", other, placed(`"selector":{"tier":"edge","size":"small"}`), ""},
+		{"a selector that matches nothing yet", other, placed(`"selector":{"tier":"core"}`), "spec.placements[0].selector" + tooWide},
+		{"a label that no cluster has yet", other, placed(`"emco":{"clusters":[{"clusterProvider":"acme","clusterLabel":"core"}]}`), "spec.placements[0].emco.clusters[0]" + tooWide},
 	}
 	for _, namespace := range []string{"default", "cert-manager", "meshwright", "istio-system", "kube-system", "shop"} {
-		cases = append(cases, grantCase{namespace, other, `"namespace":"` + namespace + `"`, "/spec/namespace " + needs("namespace", namespace, "namespaces")})
+		cases = append(cases, grantCase{namespace, other, `"namespace":"` + namespace + `"`, "spec.namespace " + needs("namespace", namespace, "namespaces")})
 	}
 	checkGrantCases(t, root, tenant, cases)
 }
@@ -139,34 +144,34 @@ func TestTenantStaysInItsNamespacesAndClusters(t *testing.T) {
 // gateways.
 func TestTenantAtSharedGateways(t *testing.T) {
 	root, tenant := startWithTenant(t)
-	exposed, external := ledgerSpec+`,"externalSupport":true,`, bankTG+"/outbound-intents/rates"
+	exposed, external := ledgerSpec+`,"externalSupport":true,`, bankGroupKey+"/external-services/rates"
 	tcp := func(port string) string {
 		return strings.NewReplacer("8080", port, "HTTP", "TCP").Replace(ledgerSpec) + `,"externalSupport":true`
 	}
 	const calls = `"app":"ledger","port":443,"protocol":"HTTP","egressGateway":true,"externalServiceName":`
 	checkGrantCases(t, root, tenant, []grantCase{
 		{"its own name", bankLedger, exposed + `"externalName":"*.bank.example","external":{"externalCerts":{"credentialName":"bank-tls"}}`, ""},
-		{"another name", bankLedger, exposed + `"externalName":"*.shop.example"`, "/spec/externalName " + needs("host", "*.shop.example", "hostSuffixes")},
+		{"another name", bankLedger, exposed + `"externalName":"*.shop.example"`, "spec.externalName " + needs("host", "*.shop.example", "hostSuffixes")},
 		{
 			"another Secret", bankLedger, exposed + `"external":{"externalCerts":{"credentialName":"shop-tls"}}`,
-			"/spec/external/externalCerts/credentialName " + needs("Secret", "shop-tls", "credentialNames"),
+			"spec.external.externalCerts.credentialName " + needs("Secret", "shop-tls", "credentialNames"),
 		},
 		{"its own port", bankLedger, tcp("5432"), ""},
-		{"another port", bankLedger, tcp("6379"), "/spec/externalSupport " + needs("port", "6379", "ingressPorts")},
+		{"another port", bankLedger, tcp("6379"), "spec.externalSupport " + needs("port", "6379", "ingressPorts")},
 		{"its own issuer", bankLedger, ledgerSpec + `,"jwt":[{"issuer":"a","jwksUri":"https://id.bank.example/keys"}]`, ""},
 		{
 			"another issuer", bankLedger, ledgerSpec + `,"jwt":[{"issuer":"a","jwksUri":"https://id.bank.example@vault.example/keys"}]`,
-			"/spec/jwt/0/jwksUri " + needs("host", "vault.example", "jwksHosts"),
+			"spec.jwt[0].jwksUri " + needs("host", "vault.example", "jwksHosts"),
 		},
 		{"a granted call", external, calls + `"api.rates.example","endpoints":["198.51.100.7"],"tls":{"mode":"MUTUAL","credentialName":"bank-tls"}`, ""},
-		{"a call to another host", external, calls + `"basket.shop.mesh.internal"`, "/spec/externalServiceName " + needs("host", "basket.shop.mesh.internal", "externalHosts")},
+		{"a call to another host", external, calls + `"basket.shop.mesh.internal"`, "spec.externalServiceName " + needs("host", "basket.shop.mesh.internal", "externalHosts")},
 		{
 			"the gateway's identity for other pods", external, calls + `"rates.example","endpoints":["basket.shop.svc.cluster.local","10.0.0.7"]`,
-			"/spec/endpoints/0 " + needs("host", "basket.shop.svc.cluster.local", "externalHosts") + "\n/spec/endpoints/1 " + needs("CIDR", "10.0.0.7/32", "cidrs"),
+			"spec.endpoints[0] " + needs("host", "basket.shop.svc.cluster.local", "externalHosts") + "\nspec.endpoints[1] " + needs("CIDR", "10.0.0.7/32", "cidrs"),
 		},
 		{
 			"another Secret for a call", external, calls + `"rates.example","tls":{"mode":"MUTUAL","credentialName":"shop-tls"}`,
-			"/spec/tls/credentialName " + needs("Secret", "shop-tls", "credentialNames"),
+			"spec.tls.credentialName " + needs("Secret", "shop-tls", "credentialNames"),
 		},
 	})
 }
@@ -183,9 +188,9 @@ func TestTenantsIstioResources(t *testing.T) {
 			if strings.Contains(metadata, "istio-system") {
 				namespace = "istio-system"
 			}
-			want = "/spec/resource the " + kind + " " + namespace + "/x " + want
+			want = "spec.resource the " + kind + " " + namespace + "/x " + want
 		}
-		return grantCase{kind + metadata + spec, bankResources + "/x", fmt.Sprintf(`"clusters":{"clusters":[{"clusterProvider":"acme","cluster":"edge-1"}]},
+		return grantCase{kind + metadata + spec, bankResources + "/x", fmt.Sprintf(`"clusters":["acme/edge-1"],
 			"resource":{"apiVersion":"%s/v1","kind":%q,"metadata":{"name":"x"%s},"spec":{%s}}`, api, kind, metadata, spec), want}
 	}
 	const (
@@ -224,8 +229,9 @@ func TestTenantsIstioResources(t *testing.T) {
 func TestClientOfAnotherProjectNeedsConsent(t *testing.T) {
 	root, tenant := startWithTenant(t)
 	client := bankLedger + "/clients/web"
-	want := parse(t, `{"type":"urn:meshwright:problem:forbidden","title":"Forbidden","status":403,"detail":"the client needs grants that project bank does not have",
-		"errors":[{"field":"/spec/group","message":"needs the other project's consent: an admin must add \"bank\" to spec.clientProjects of project shop"}]}`)
+	want := parse(t, `{"type":"urn:meshwright:problem:forbidden","title":"Forbidden","status":403,
+		"detail":"client bank/production/ledger/web: the client needs grants that project bank does not have",
+		"errors":[{"field":"group","message":"needs the other project's consent: an admin must add \"bank\" to spec.clientProjects of project shop"}]}`)
 	diff(t, "for a group that exists", want, tenant.putSpec(403, client, shopCaller).problem(t))
 	diff(t, "for a group that does not exist", want, tenant.putSpec(403, client, strings.Replace(shopCaller, "production", "guess", 1)).problem(t))
 
@@ -236,8 +242,8 @@ func TestClientOfAnotherProjectNeedsConsent(t *testing.T) {
 	}
 	checkGrantCases(t, root, tenant, []grantCase{
 		{"the group's namespace", client, in("shop"), ""},
-		{"another namespace of that project", client, in("till"), "/spec/namespaces/0 " + needs("namespace", "till", "namespaces")},
-		{"a host of that project", bankLedger, ledgerSpec + `,"globalName":"api.shop.example"`, "/spec/globalName " + needs("host", "api.shop.example", "hostSuffixes")},
+		{"another namespace of that project", client, in("till"), "namespaces[0] " + needs("namespace", "till", "namespaces")},
+		{"a host of that project", bankLedger, ledgerSpec + `,"globalName":"api.shop.example"`, "spec.globalName " + needs("host", "api.shop.example", "hostSuffixes")},
 	})
 	diff(t, "warnings", []any{"project shop: " + objectName(client) + " refers to one of the project's groups without consent, but remains in effect until it is changed or deleted"},
 		root.putSpec(200, "/v2/projects/shop", `"clusters":["*"],"namespaces":["shop"]`).warnings(t))
@@ -247,32 +253,21 @@ func TestClientOfAnotherProjectNeedsConsent(t *testing.T) {
 func TestGrantsHoldAtEachDoor(t *testing.T) {
 	root, tenant := startWithTenant(t)
 	taken := bodyAt(bankLedger, ledgerSpec+`,"globalName":"api.pay.example"`)
-	earlier := root.must(200, "PUT", bankLedger, taken).header.Get("ETag")
+	earlier := root.must(200, "PUT", bankLedger, taken).header.Get("Meshwright-Revision")
 	root.putSpec(200, bankLedger, ledgerSpec)
 	before := root.store.State().Revision()
-	host, cluster := needs("host", "api.pay.example", "hostSuffixes"), needs("cluster", "acme/edge-2", "clusters")
+	host := needs("host", "api.pay.example", "hostSuffixes")
 	for name, door := range map[string]struct {
 		r    reply
 		want string
 	}{
-		"POST":               {tenant.do("POST", bankTG+"/inbound-intents", strings.ReplaceAll(taken, `"ledger"`, `"other"`)), "/spec/globalName " + host},
-		"confirmed":          {tenant.do("PUT", bankLedger+"?confirm=true", taken), "/spec/globalName " + host},
-		"transaction":        {tenant.do("POST", "/v2/transactions", tx(op("PUT", bankTG, `,"body":`+bodyAt(bankTG, "")), op("PUT", bankLedger, `,"body":`+taken))), "/operations/1/body/spec/globalName " + host},
-		"rollout":            {tenant.do("PUT", bankLedger+"?rollout="+url.QueryEscape(`{"waves":[{"percent":50}]}`), taken), "/spec/globalName " + host},
-		"PATCH":              {tenant.do("PATCH", urlOf(bankLedger), `{"spec":{"globalName":"api.pay.example"}}`, mergePatchHeader), "spec.globalName " + host},
-		"apply":              {tenant.do("POST", "/v2/apply", yamlDocument("Service", "name: ledger, project: bank, group: production", "port: 8080, globalName: api.pay.example")), "spec.globalName " + host},
-		"emcoctl's document": {tenant.do("POST", "/v2/apply", resourceAt(bankLedger, taken)), "spec.globalName " + host},
-		"rollback":           {tenant.do("POST", urlOf(bankLedger)+"/rollback", `{"to":`+earlier+`}`), " " + objectName(bankLedger) + "#/spec/globalName: " + host},
-		"restore":            {tenant.do("POST", urlOf(bankGroup)+"/rollback?cascade=true", `{"to":`+earlier+`}`), " " + objectName(bankLedger) + "#/spec/globalName: " + host},
-		"EMCO's app intent": {
-			tenant.do("POST", bankGroup+"/generic-placement-intents/p/app-intents", `{"metadata":{"name":"a"},"spec":{"app":"a","intent":{"allOf":[{"clusterProvider":"acme","cluster":"edge-2"}]}}}`),
-			"/spec/placements/1/clusters/0 " + cluster,
-		},
+		"confirmed":      {tenant.do("PUT", bankLedger+"?confirm=true", taken), "spec.globalName " + host},
+		"rollout":        {tenant.do("PUT", bankLedger+"?rollout="+url.QueryEscape(`{"waves":[{"percent":50}]}`), taken), "spec.globalName " + host},
+		"PATCH":          {tenant.do("PATCH", urlOf(bankLedger), `{"spec":{"globalName":"api.pay.example"}}`, mergePatchHeader), "spec.globalName " + host},
+		"apply":          {tenant.do("POST", "/v2/apply", yamlDocument("Service", "name: ledger, project: bank, group: production", "port: 8080, globalName: api.pay.example")), "spec.globalName " + host},
+		"rollback":       {tenant.do("POST", urlOf(bankLedger)+"/rollback", `{"to":`+earlier+`}`), " " + objectName(bankLedger) + "#/spec/globalName: " + host},
+		"restore":        {tenant.do("POST", urlOf(bankGroup)+"/rollback?cascade=true", `{"to":`+earlier+`}`), " " + objectName(bankLedger) + "#/spec/globalName: " + host},
 		"its own grants": {tenant.do("PUT", bankProject, bodyAt(bankProject, "")), ""},
-		"its own grants in a transaction": {
-			tenant.do("POST", "/v2/transactions", tx(op("DELETE", bankProject))),
-			"/operations/0/path " + tenant.must(200, "GET", "/v2/caller", "").member(t, "name").(string) + " is not allowed to DELETE project bank",
-		},
 	} {
 		diff(t, name, []any{403, door.want}, []any{door.r.status, door.r.violations(t)})
 	}
@@ -284,25 +279,24 @@ func TestNarrowedProject(t *testing.T) {
 	root, tenant := startWithTenant(t)
 	named, client := ledgerSpec+`,"globalName":"api.bank.example"`, bankLedger+"/clients/teller"
 	tenant.putSpec(200, bankLedger, named)
-	tenant.putSpec(201, client, tellerSpec+`,"namespaces":[]`)
-	tenant.putSpec(201, client+"/access-points/read", `"action":"ALLOW","url":["/"],"access":["GET"]`)
+	tenant.putSpec(201, client, tellerSpec+`,"allow":[{"name":"read","paths":["/"],"methods":["GET"]}]`)
 	root.putSpec(200, bankProject, bankGrants+`,"clientProjects":["shop"]`)
 	missing := needs("host", "api.bank.example", "hostSuffixes")
 	diff(t, "warnings", []any{"project bank: " + objectName(bankLedger) + " exceeds the grants, but remains in effect until it is changed or deleted: /spec/globalName " + missing},
 		root.putSpec(200, bankProject, `"clusters":["*"],"namespaces":["bank"]`).warnings(t))
 
-	diff(t, "more of it", " "+objectName(bankLedger)+"#/spec/globalName: "+missing, tenant.putSpec(403, client+"2", tellerSpec+`,"namespaces":[]`).violations(t))
-	tenant.putSpec(200, bankLedger, named)                       // changes nothing
-	tenant.must(204, "DELETE", client+"/access-points/read", "") // also rewrites the client
-	tenant.putSpec(200, bankLedger, ledgerSpec)
+	diff(t, "more of it", "spec.globalName "+missing, tenant.putSpec(403, client+"2", tellerSpec+`,"namespaces":[]`).violations(t))
+	tenant.must(200, "PATCH", bankLedger, bodyAt(bankLedger, named)) // changes nothing
+	tenant.must(200, "DELETE", client+"/access-points/read", "")     // also rewrites the client
+	tenant.must(200, "PATCH", bankLedger, `{"spec":{"globalName":null}}`)
 
-	diff(t, "warning", `299 - "project bank: the project's intents remain in effect, but its editors can now only delete them"`,
-		root.must(204, "DELETE", bankProject+"?cascade=true", "").header.Get("Warning"))
-	diff(t, "without grants", "project bank has no grants, so its editors can only delete intents: an admin must create project bank and list the project's clusters and namespaces",
-		tenant.putSpec(403, bankTG+"2", "").member(t, "detail"))
-	root.putSpec(201, bankTG+"2", "")
+	diff(t, "warning", []any{"project bank: the project's intents remain in effect, but its editors can now only delete them"},
+		root.must(200, "DELETE", bankProject+"?cascade=true", "", "Accept: "+document.MediaType).warnings(t))
+	diff(t, "without grants", "group bank/production2: project bank has no grants, so its editors can only delete intents: an admin must create project bank and list the project's clusters and namespaces",
+		tenant.putSpec(403, bankGroup+"2", "").member(t, "detail"))
+	root.putSpec(201, bankGroup+"2", "")
 	tenant.must(200, "GET", client, "")
-	tenant.must(204, "DELETE", bankGroup+"?cascade=true", "")
+	tenant.must(200, "DELETE", bankGroup+"?cascade=true", "")
 }
 
 // TestTenantLeavesRetainedHost renames a service while gateways must keep its former host for callers on other
@@ -310,13 +304,13 @@ func TestNarrowedProject(t *testing.T) {
 func TestTenantLeavesRetainedHost(t *testing.T) {
 	s, issuer := startWithAccess(t)
 	root, tenant := s.withToken(issuer.Token("root")), s.withToken(issuer.Token("editor"))
-	root.putSpec(200, edge1, `"network":"n1","clusterDomain":"edge.example","gateways":[{"name":"eastwestgateway","role":"eastwest","addresses":["192.0.2.1"]}]`)
-	root.must(200, "PUT", servicePath, strings.Replace(serviceBody, `"serviceName":"basket"`, `"serviceName":"cart"`, 1))
-	confirmed := intent.ClusterStatus{Cluster: clustersPath + "/edge-2", Installer: &intent.InstallerStatus{Acknowledgment: intent.Acknowledgment{Version: "v1", Revision: root.store.State().Revision(), At: time.Now()}}}
+	root.putSpec(200, edge1URL, `"network":"n1","clusterDomain":"edge.example","gateways":[{"name":"eastwestgateway","role":"eastwest","addresses":["192.0.2.1"]}]`)
+	root.must(200, "PATCH", servicePath, strings.Replace(serviceBody, `"serviceName":"basket"`, `"serviceName":"cart"`, 1))
+	confirmed := intent.ClusterStatus{Cluster: intent.ClusterPath("acme", "edge-2"), Installer: &intent.InstallerStatus{Acknowledgment: intent.Acknowledgment{Version: "v1", Revision: root.store.State().Revision(), At: time.Now()}}}
 	if _, err := rules.Commit(t.Context(), root.store, rules.Command{Kind: rules.Acknowledge, At: time.Now(), Acknowledgments: []intent.ClusterStatus{confirmed}}); err != nil {
 		t.Fatal(err)
 	}
-	tenant.must(200, "PUT", servicePath, serviceBody)
+	tenant.must(200, "PUT", servicePath, basketDocument(webEntry))
 	if bundle := root.must(200, "GET", edge1URL+"/bundle?minRevision="+root.store.State().Revision().String(), "").body; !strings.Contains(bundle, "cart.shop.svc.cluster.local") {
 		t.Errorf("the gateway does not retain the host:\n%s", bundle)
 	}
@@ -341,7 +335,7 @@ func TestGrantsChangeDuringWrite(t *testing.T) {
 	grants := func(suffixes ...string) *v1.ProjectSpec {
 		return &v1.ProjectSpec{Clusters: []string{"*"}, Namespaces: []string{"bank"}, HostSuffixes: suffixes}
 	}
-	named, missing := ledgerSpec+`,"globalName":"api.bank.example"`, "/spec/globalName "+needs("host", "api.bank.example", "hostSuffixes")
+	named, missing := ledgerSpec+`,"globalName":"api.bank.example"`, "spec.globalName "+needs("host", "api.bank.example", "hostSuffixes")
 	unseen(bankProject, grants())
 	diff(t, "narrowed", missing, tenant.putSpec(403, bankLedger+"?confirm=true", named).violations(t))
 
@@ -368,24 +362,6 @@ func TestOverlappingGrantsWarn(t *testing.T) {
 		"externalHosts":["shop.mesh.internal"],"ingressPorts":[5432],"credentialNames":["bank-tls"]`).warnings(t))
 }
 
-// TestEditorCreatesEMCOProject checks that an orchestrator with the editor role can create and delete projects
-// in EMCO's format, and that editors can't write grants through these routes.
-func TestEditorCreatesEMCOProject(t *testing.T) {
-	s, issuer := startWithAccess(t)
-	editor := s.withToken(issuer.Token("editor-everywhere"))
-	editor.must(201, "POST", "/v2/projects", `{"metadata":{"name":"games"}}`)
-	editor.must(204, "DELETE", "/v2/projects/games", "")
-
-	editor.must(403, "POST", "/v2/projects", bodyAt("/v2/projects/games", `"clusters":["*"]`))
-	editor.must(403, "DELETE", bankProject, "")
-	for _, op := range []string{
-		`{"method":"POST","path":"/v2/projects/games","body":` + bodyAt("/v2/projects/games", `"clusters":["*"]`) + `}`,
-		`{"method":"DELETE","path":"` + bankProject + `"}`,
-	} {
-		editor.must(403, "POST", "/v2/transactions", `{"operations":[`+op+`]}`)
-	}
-}
-
 // TestMetricQueryNeedsGrant checks that a tenant can't read other projects' metrics through a rollout's metric
 // query.
 func TestMetricQueryNeedsGrant(t *testing.T) {
@@ -394,7 +370,7 @@ func TestMetricQueryNeedsGrant(t *testing.T) {
 	root.grant("bank", `"namespaces":["bank"],"metricQueries":["bank_errors"]`)
 	rollOut := func(query string) reply {
 		strategy := withStrategy(`{"waves":[{"percent":100}],"soak":"1m","metric":{"query":"` + query + `","max":1}}`)
-		return tenant.do("POST", "/v2/transactions"+strategy, tx(putService("bank", "first", "")...))
+		return tenant.do("POST", "/v2/apply"+strategy, documentList(putService("bank", "first", "")...))
 	}
 	diff(t, "another query", problemJSON(403, `the rollout needs the metric query "shop_orders": an admin must add it to spec.metricQueries of project bank`),
 		rollOut("shop_orders").problem(t))

@@ -18,7 +18,7 @@ import (
 )
 
 const (
-	shopPath    = clustersPath + "/edge-1"
+	shopPath    = acmePrefix + "edge-1"
 	basketOpen  = "on acme/edge-1: anyone could call the pods with app=basket in shop, which would lose authorization and mutual TLS"
 	confirmShop = "to confirm by name: --confirm=cluster/acme/edge-1"
 	webFails    = "on acme/edge-2: calls from web to basket.shop.mesh.internal would fail: "
@@ -28,14 +28,14 @@ const (
 
 // shopRecord returns edge-1's cluster record. labels contains the fields of a JSON object.
 func shopRecord(labels string) string {
-	return `{"metadata":{"name":"edge-1","labels":{` + labels + `}},"spec":{"network":"n1","gateways":[{"name":"eastwestgateway","role":"eastwest","addresses":["192.0.2.1"]}]}}`
+	return `{"metadata":{"labels":{` + labels + `}},"spec":{"network":"n1","gateways":[{"name":"eastwestgateway","role":"eastwest","addresses":["192.0.2.1"]}]}}`
 }
 
 // groupSelecting returns the group from [server.fleet], with the basket app placed on the clusters that have
 // label.
 func groupSelecting(label string) string {
-	return `{"metadata":{"name":"production"},"spec":{"namespace":"shop","placements":[{"app":"basket","selector":{"matchLabels":{` + label + `}}},
-		{"app":"web","clusters":[{"clusterProvider":"acme","cluster":"edge-2"}]}],"serviceAccounts":{"web":"web"}}}`
+	return `{"metadata":{"name":"production"},"spec":{"namespace":"shop","placements":[{"apps":["basket"],"selector":{` + label + `}},
+		{"apps":["web"],"clusters":["acme/edge-2"]}],"apps":{"basket":{"serviceAccount":"*"}}}}`
 }
 
 const tierLabel, ringLabel = `"tier":"shop"`, `"ring":"one"`
@@ -74,11 +74,11 @@ func TestGuardedWrites(t *testing.T) {
 	const asJSON = "Content-Type: application/json"
 	mistyped, both := shopRecord(`"tier":"shpo"`), []string{shopEmpty, basketOpen, webCut, confirmShop}
 	confirmBasket := "to confirm by name: --confirm=" + document.QualifiedName(serviceKey)
-	relabeled := strings.Replace(serviceBody, "app=basket", "app=bakset", 1)
+	relabeled := strings.Replace(basketDocument(webEntry), `"app":"basket"`, `"app":"bakset"`, 1)
 	// earlier stores a mistake and corrects it. It returns the revision that had the mistake.
 	earlier := func(s *server) string {
 		s.must(200, "PUT", servicePath+"?confirm=true", relabeled)
-		defer s.must(200, "PUT", servicePath+"?confirm=true", serviceBody)
+		defer s.must(200, "PUT", servicePath+"?confirm=true", basketDocument(webEntry))
 		return s.currentRevision()
 	}
 	for name, test := range map[string]struct {
@@ -93,8 +93,8 @@ func TestGuardedWrites(t *testing.T) {
 		"rollout": {func(*server) write {
 			return write{"PUT", groupPath + withStrategy(`{"waves":[{"percent":100}]}`), groupSelecting(`"tier":"shpo"`), asJSON}
 		}, []string{shopEmpty, basketOpen, webCut, confirmBasket}},
-		"transaction": {func(*server) write {
-			return write{"POST", "/v2/transactions", `{"operations":[{"method":"DELETE","path":"` + accessPath + `"},{"method":"PUT","path":"` + servicePath + `","body":` + relabeled + `}]}`, asJSON}
+		"apply": {func(*server) write {
+			return write{"POST", "/v2/apply", relabeled, asJSON}
 		}, []string{basketOpen, confirmBasket}},
 		"prune": {func(s *server) write {
 			s.must(200, "POST", "/v2/apply?set=shop", s.must(200, "GET", urlOf(servicePath), "").body)
@@ -130,20 +130,6 @@ func TestGuardedWrites(t *testing.T) {
 	}
 }
 
-// TestExemptWrites checks that deletions that explicitly name their objects, and writes from EMCO's
-// orchestrator, only cause a warning.
-func TestExemptWrites(t *testing.T) {
-	s := start(t)
-	s.fleet()
-	s.must(201, "POST", shopPath+"/labels", `{"clusterLabel":"shop"}`)
-	s.must(200, "PUT", groupPath, groupSelecting(`"shop":""`))
-	diff(t, "EMCO's label", []string{`299 - "` + shopEmpty + `"`, `299 - "` + basketOpen + `"`, `299 - "` + webCut + `"`}, lastOf(s.must(204, "DELETE", shopPath+"/labels/shop", "").header.Values("Warning"), 3))
-	s.must(201, "POST", shopPath+"/labels", `{"clusterLabel":"shop"}`)
-	var done struct{ Warnings []string }
-	parseInto(t, s.must(200, "POST", "/v2/transactions", `{"operations":[{"method":"DELETE","path":"`+servicePath+`","cascade":true}]}`).body, &done)
-	diff(t, "a transaction of deletions", []string{basketOpen}, lastOf(done.Warnings, 1))
-}
-
 func lastOf(list []string, n int) []string { return list[max(0, len(list)-n):] }
 
 // TestGuardJudgesTheCommittedSet sends two writes that are each harmless on their own. The second write goes to
@@ -167,8 +153,7 @@ func TestGuardWithConcurrentWriters(t *testing.T) {
 	var writers sync.WaitGroup
 	for i := range 64 {
 		writers.Go(func() {
-			body := fmt.Sprintf(`{"metadata":{"name":"read"},"spec":{"action":"ALLOW","url":["/%d"],"access":["GET"]}}`, i)
-			if r := s.raw("PUT", accessPath, body); r.status != 200 {
+			if r := s.raw("PUT", clientPath, webReading(fmt.Sprint("/", i))); r.status != 200 {
 				t.Errorf("writer %d: %d %s", i, r.status, r.body)
 			}
 		})
@@ -181,17 +166,17 @@ func TestGuardWithConcurrentWriters(t *testing.T) {
 func TestGuardDuringRollout(t *testing.T) {
 	s := start(t)
 	s.labeledFleet()
-	s.must(202, "PUT", groupPath+serverFirst, strings.Replace(groupSelecting(ringLabel), `"web":"web"`, `"web":"front"`, 1))
+	s.must(202, "PUT", groupPath+serverFirst, strings.Replace(groupSelecting(ringLabel), `"apps":{`, `"apps":{"web":{"serviceAccount":"front"},`, 1))
 	diff(t, "refusal", []string{shopEmpty, basketOpen, webCut, confirmShop}, s.do("PUT", shopPath, shopRecord(tierLabel)).losses(t))
 }
 
 const outOfScope = "the client's calls fail, because the service's scope is cluster and the service does not run on this cluster: place app basket on this cluster, or widen the scope"
 
-var scopedServiceBody = strings.Replace(serviceBody, `"port"`, `"scope":"cluster","port"`, 1)
+var scopedServiceBody = strings.Replace(basketDocument(webEntry), `"port"`, `"scope":"cluster","port"`, 1)
 
 // TestGuardJudgesCalls cuts off the web app, which calls the basket service from another cluster.
 func TestGuardJudgesCalls(t *testing.T) {
-	const noGateway = `{"metadata":{"name":"edge-1"},"spec":{"network":"n1","gateways":[]}}`
+	const noGateway = `{"spec":{"network":"n1","gateways":[]}}`
 	const unreachable = webFails + "cluster acme/edge-1 has no east-west gateway address, so its instances are unreachable from this cluster: add an address to its gateways"
 	basket := document.QualifiedName(serviceKey)
 	for name, test := range map[string]struct{ caller, method, url, body, loss, confirm string }{
@@ -217,34 +202,33 @@ func TestGuardJudgesCalls(t *testing.T) {
 func TestClosingClusters(t *testing.T) {
 	s := start(t)
 	s.fleet()
-	s.must(200, "PUT", clustersPath+"/edge-2", `{"metadata":{"name":"edge-2","labels":{`+ringLabel+`}},"spec":{"network":"n2"}}`)
-	s.must(200, "PUT", groupPath, `{"metadata":{"name":"production"},"spec":{"namespace":"shop","serviceAccounts":{"web":"web"},"placements":[
-		{"app":"basket","clusters":[{"clusterProvider":"acme","cluster":"edge-1"}]},{"app":"web","selector":{"matchLabels":{`+ringLabel+`}}}]}}`)
-	const caller = clustersPath + "/edge-2"
-	deletion := func(cluster string) string { // the second operation makes the deletion more than an explicit one
-		return tx(`{"method":"DELETE","path":"`+cluster+`"}`, putOp(servicePath, serviceBody))
-	}
+	s.must(200, "PUT", acmePrefix+"edge-2", `{"metadata":{"labels":{`+ringLabel+`}},"spec":{"network":"n2"}}`)
+	s.must(200, "PUT", groupPath, `{"spec":{"namespace":"shop","apps":{"basket":{"serviceAccount":"*"}},"placements":[
+		{"apps":["basket"],"clusters":["acme/edge-1"]},{"apps":["web"],"selector":{`+ringLabel+`}}]}}`)
+	const caller = acmePrefix + "edge-2"
+	s.must(200, "PATCH", caller, mainLabel) // pruning is not an explicit deletion
 	diff(t, "a cluster in use", []string{
 		"on acme/edge-2: the cluster is not retired, and would keep its last configuration without receiving updates or revocations: retire a cluster before you delete it",
+		"if a document has moved to another apply set, don't confirm this: apply that set first",
 		"to confirm by name: --confirm=cluster/acme/edge-2",
-	}, s.do("POST", "/v2/transactions", deletion(caller)).losses(t))
+	}, s.do("POST", pruneMain, basketDocument(webEntry)).losses(t))
 
 	s.must(200, "PUT", urlOf(shopPath)+"/quarantine", "") // although it is the service's only cluster
 	s.must(200, "PUT", urlOf(shopPath)+"/retirement", "")
 	s.must(200, "DELETE", urlOf(shopPath)+"/quarantine?newTrustDomain=true", "")
 	s.must(200, "PUT", urlOf(caller)+"/retirement", "")
-	s.must(200, "POST", "/v2/transactions", deletion(caller))
+	s.must(200, "POST", pruneMain, basketDocument(webEntry))
 }
 
 // TestRolloutFailsForUnconfirmedLoss adds a client to a service while a rollout narrows the service's scope.
 func TestRolloutFailsForUnconfirmedLoss(t *testing.T) {
 	s := start(t)
 	s.fleet()
-	s.must(200, "PUT", groupPath, `{"metadata":{"name":"production"},"spec":{"namespace":"shop","serviceAccounts":{"web":"web"},"placements":[
-		{"app":"basket","clusters":[{"clusterProvider":"acme","cluster":"edge-1"}]},{"app":"web","clusters":[{"clusterProvider":"acme","cluster":"edge-2"}]},
-		{"app":"kiosk","selector":{"matchLabels":{"kiosk":"yes"}}}]}}`)
-	s.must(201, "PUT", servicePath+"/clients/kiosk", `{"metadata":{"name":"kiosk"},"spec":{"app":"kiosk","namespaces":[],"cidrs":[]}}`)
-	started := s.must(202, "PUT", servicePath+serverFirst+"&confirm=true", scopedServiceBody).header.Get("Location")
+	s.must(200, "PUT", groupPath, `{"spec":{"namespace":"shop","apps":{"basket":{"serviceAccount":"*"}},"placements":[
+		{"apps":["basket"],"clusters":["acme/edge-1"]},{"apps":["web"],"clusters":["acme/edge-2"]},
+		{"apps":["kiosk"],"selector":{"kiosk":"yes"}}]}}`)
+	s.must(201, "PUT", servicePath+"/clients/kiosk", `{"app":"kiosk"}`)
+	started := s.must(202, "PATCH", servicePath+serverFirst+"&confirm=true", `{"spec":{"scope":"cluster"}}`).header.Get("Location")
 	st := s.store.State()
 	if err := rollout.Verify(t.Context(), st, st.ActiveRollouts()[0]); err != nil {
 		t.Fatalf("the confirmed loss fails the rollout: %v", err)

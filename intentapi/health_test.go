@@ -46,15 +46,15 @@ func TestNotReadyWithoutLeader(t *testing.T) {
 // changed.
 func TestClosedStore(t *testing.T) {
 	s := start(t)
-	s.must(201, "POST", clustersPath, `{"metadata":{"name":"edge-1"}}`)
+	s.must(201, "PUT", acmePrefix+"edge-1", emptySpec)
 	if err := s.store.Close(); err != nil {
 		t.Fatal(err)
 	}
-	s.must(200, "GET", edge1, "")
+	s.must(200, "GET", edge1URL, "")
 	want := parse(t, `{"type":"urn:meshwright:problem:unavailable","title":"Service Unavailable","status":503,
 		"detail":"the store is temporarily unavailable, so nothing was changed: retry the request"}`)
-	diff(t, "write", want, s.must(503, "DELETE", edge1, "").problem(t))
-	linearizable := s.must(503, "GET", edge1+"?consistency=linearizable", "")
+	diff(t, "write", want, s.must(503, "DELETE", edge1URL, "").problem(t))
+	linearizable := s.must(503, "GET", edge1URL+"?consistency=linearizable", "")
 	diff(t, "linearizable read", want, linearizable.problem(t))
 	diff(t, "Retry-After", "1", linearizable.header.Get("Retry-After"))
 }

@@ -16,7 +16,7 @@ import (
 
 // clusterBody returns a body for edge-1 with the given network.
 func clusterBody(network string) string {
-	return `{"metadata":{"name":"edge-1"},"spec":{"network":"` + network + `"}}`
+	return `{"spec":{"network":"` + network + `"}}`
 }
 
 // as writes directly to the store, bypassing the REST API, and attributes the write to by.
@@ -30,12 +30,12 @@ func (s *server) as(by string, ops ...intent.Op) {
 func TestHistory(t *testing.T) {
 	s := start(t, at("2026-01-02T03:04:05Z"))
 	s.must(404, "GET", edge1URL+"/history", "")
-	s.must(201, "POST", clustersPath, clusterBody("n1"))
-	s.must(200, "PUT", edge1, clusterBody("n2"))
-	s.must(204, "DELETE", edge1, "")
+	s.must(201, "PUT", edge1URL, clusterBody("n1"))
+	s.must(200, "PUT", edge1URL, clusterBody("n2"))
+	s.must(200, "DELETE", edge1URL, "")
 	version := func(revision, generation, network string) string {
 		return `{"metadata":{"name":"edge-1","resourceVersion":"` + revision + `","generation":` + generation + `,"createdAt":"2026-01-02T03:04:05Z","updatedAt":"2026-01-02T03:04:05Z"},
-			"spec":{"network":"` + network + `","trustDomain":"cluster.local","reportFailedCalls":false}}`
+			"spec":{"network":"` + network + `"}}`
 	}
 	edit := func(revision, effect, rest string) string {
 		return `{"revision":` + revision + `,"at":"2026-01-02T03:04:05Z","path":"` + edge1URL + `","effect":"` + effect + `",` + rest + `}`
@@ -55,8 +55,8 @@ func TestHistory(t *testing.T) {
 // TestHistoryWithoutObjects checks that omitObjects keeps the changed fields, but not their large values.
 func TestHistoryWithoutObjects(t *testing.T) {
 	s := start(t, at("2026-01-02T03:04:05Z"))
-	s.must(201, "POST", clustersPath, clusterBody("n1"))
-	s.must(200, "PUT", edge1, `{"metadata":{"name":"edge-1","description":"`+strings.Repeat("long", 200)+`"},"spec":{"network":"n2"}}`)
+	s.must(201, "PUT", edge1URL, clusterBody("n1"))
+	s.must(200, "PUT", edge1URL, `{"metadata":{"description":"`+strings.Repeat("long", 200)+`"},"spec":{"network":"n2"}}`)
 	want := `[{"revision":2,"at":"2026-01-02T03:04:05Z","path":"` + edge1URL + `","effect":"updated","fields":[
 		{"field":["metadata","description"],"effect":"set"},{"field":["spec","network"],"effect":"changed","before":"n1","after":"n2"}]}]`
 	diff(t, "the history", parse(t, want), s.must(200, "GET", "/v2/history?omitObjects=true&sinceRevision=1", "").decoded(t))
@@ -78,19 +78,19 @@ func TestHistoryOfAllObjects(t *testing.T) {
 	s := start(t)
 	s.fleet() // revisions 1 to 7
 	s.as("ann", intent.Op{Method: intent.Delete, Path: accessKey})
-	s.as("bob", intent.Op{Method: intent.Delete, Path: serviceKey, Cascade: true}, intent.Op{Method: intent.Delete, Path: keyOf(tgPath)})
+	s.as("bob", intent.Op{Method: intent.Delete, Path: serviceKey, Cascade: true}, intent.Op{Method: intent.Delete, Path: keyOf(groupPath)})
 	for query, want := range map[string]string{
-		"?limit=1":                      "deleted default",
+		"?limit=1":                      "deleted production",
 		"?by=ann":                       "updated basket",
-		"?by=":                          "updated basket, updated basket, created basket, created default, created production, created edge-2, created edge-1",
+		"?by=":                          "updated basket, updated basket, created basket, updated production, created production, created edge-2, created edge-1",
 		"?by=eve":                       "",
-		"?sinceRevision=7":              "deleted default, deleted basket, updated basket",
+		"?sinceRevision=7":              "deleted production, deleted basket, updated basket",
 		"?sinceRevision=9":              "",
-		"?path=" + clustersPath:         "created edge-2, created edge-1",
+		"?path=" + adapterClusters:      "created edge-2, created edge-1",
 		"?path=/v2/clusters":            "created edge-2, created edge-1",
 		"?path=" + edge1:                "created edge-1",
 		"?path=" + edge1[:len(edge1)-1]: "",
-		"?path=" + strings.Replace(servicePath, "group-intents", "group-intent", 1) + "/&by=bob": "deleted basket",
+		"?path=" + strings.Replace(adapterService, "group-intents", "group-intent", 1) + "/&by=bob": "deleted basket",
 		"?path=" + accessKey + "&by=ann": "updated basket",
 	} {
 		var got []string
@@ -107,14 +107,14 @@ func TestHistoryOfAllObjects(t *testing.T) {
 	}
 	diff(t, "pages together", any(whole), any(joined))
 	s.must(400, "GET", "/v2/history?sinceRevision=x", "")
-	s.must(400, "GET", "/v2/history?path="+clustersPath[1:], "")
+	s.must(400, "GET", "/v2/history?path="+adapterClusters[1:], "")
 }
 
 // TestHistoryNamesCallers checks that the history records who made a change, and shows the change only to
 // callers that may read the object.
 func TestHistoryNamesCallers(t *testing.T) {
 	s, issuer := startWithAccess(t)
-	s.withToken(issuer.Token("editor")).must(204, "DELETE", accessPath, "")
+	s.withToken(issuer.Token("editor")).must(200, "DELETE", accessPath, "")
 	query := "/v2/history?by=" + url.QueryEscape(issuer.URL+"#editor")
 	for caller, want := range map[string]int{"admin": 1, "viewer": 1, "viewer-elsewhere": 0} {
 		edits := s.withToken(issuer.Token(caller)).must(200, "GET", query, "").decoded(t).([]any)
@@ -170,7 +170,7 @@ func TestHistoryListsSteps(t *testing.T) {
 		}
 		return out
 	}
-	documents := resourceAt(canaryPath, canary) + resourceAt(bankGroups+"/production", group("production", "bank"))
+	documents := basketWithCanary + documentAt(bankGroups+"/production", group("production", "bank"))
 	rollout := root.must(202, "POST", "/v2/apply"+serverFirst, documents).header.Get("Location")
 	root.must(200, "POST", rollout+"/pause", "")
 	root.must(200, "POST", rollout+"/abort", "")
@@ -179,7 +179,7 @@ func TestHistoryListsSteps(t *testing.T) {
 	paused := response.RolloutUpdate{Phase: waves.Paused, PreviousPhase: waves.Progressing}
 	reverted := response.RolloutUpdate{Phase: waves.RollingBack, PreviousPhase: waves.Paused, Reason: issuer.URL + "#root aborted it", Wave: 1, Clusters: reached.Clusters, IsRollback: true}
 	diff(t, "the service's steps", []response.RolloutUpdate{reached, paused, reverted}, steps(root, urlOf(servicePath)+"/history"))
-	diff(t, "another document's steps", []response.RolloutUpdate(nil), steps(root, urlOf(clustersPath+"/edge-2")+"/history"))
+	diff(t, "another document's steps", []response.RolloutUpdate(nil), steps(root, urlOf(acmePrefix+"edge-2")+"/history"))
 
 	// A tenant may not read the other project's group, and therefore not the rollout.
 	reached.Clusters, reverted.Clusters, reverted.Reason = nil, nil, ""

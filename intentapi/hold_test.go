@@ -18,20 +18,18 @@ import (
 )
 
 const (
-	guestPath  = servicePath + "/clients/guest"
-	guestKey   = serviceKey + "/clients/guest"
-	guest      = `{"metadata":{"name":"guest"},"spec":{"app":"web","appLabel":"app=guest","serviceAccount":"guest","namespaces":[],"cidrs":[]}}`
-	widerRead  = `{"metadata":{"name":"read"},"spec":{"action":"ALLOW","url":["/basket/*","/admin/*"],"access":["GET"]}}`
-	storedRead = `{"metadata":{"name":"read"},"spec":{"action":"ALLOW","url":["/basket/*"],"access":["GET"]}}`
+	guestPath = servicePath + "/clients/guest"
+	guestKey  = serviceKey + "/clients/guest"
+	guest     = `{"name":"guest","app":"web","labels":{"app":"guest"},"serviceAccount":"guest"}`
 )
 
-func putOp(path, body string) string { return op("PUT", path, `,"body":`+body) }
+var widerRead = webReading("/basket/*", "/admin/*")
 
 // pausedRollout starts a rollout and pauses it when it has reached only the serving cluster. It returns the
 // rollout's path.
-func (s *server) pausedRollout(ops ...string) string {
+func (s *server) pausedRollout(documents ...string) string {
 	s.t.Helper()
-	rollout := s.must(202, "POST", "/v2/transactions"+serverFirst, tx(ops...)).header.Get("Location")
+	rollout := s.transact(202, serverFirst, documents...).header.Get("Location")
 	s.must(200, "POST", rollout+"/pause", "")
 	return rollout
 }
@@ -937,7 +935,7 @@ func TestHeldGroupNeedsGrants(t *testing.T) {
 func TestTenantCannotTakeOverRollout(t *testing.T) {
 	s, issuer := startWithAccess(t)
 	root, shop, bank := s.withToken(issuer.Token("root")), s.withToken(issuer.Token("editor")), s.withToken(issuer.Token("editor-elsewhere"))
-	rollout := root.rollOut(append(putService("bank", "api", ""), putOp(canaryPath, canary))...)
+	rollout := root.rollOut(append(putService("bank", "api", ""), basketWithCanary)...)
 	shop.must(409, "PUT", canaryPath+serverFirst, otherCanary)
 	shop.must(409, "DELETE", canaryPath, "")
 	bank.must(409, "DELETE", groupOf("bank", "api")+"?cascade=true", "")
@@ -953,9 +951,9 @@ func TestQuotaDoesNotStopRevocation(t *testing.T) {
 	used := root.store.State().Usage("/v2/projects/shop").Intents
 	root.grant("shop", fmt.Sprintf(`"namespaces":["shop"],"hostSuffixes":["shop.example"],"quota":{"rollouts":1,"intents":%d}`, used))
 
-	shop.must(422, "PUT", accessPath+serverFirst, widerRead)
-	shop.must(201, "PUT", guestPath+"/access-points/admin"+serverFirst, `{"metadata":{"name":"admin"},"spec":{"action":"DENY","url":["/admin"],"access":["*"]}}`)
-	shop.must(204, "DELETE", accessPath+serverFirst, "")
+	shop.must(422, "PUT", clientPath+serverFirst, widerRead)
+	shop.must(200, "PUT", guestPath+serverFirst, `{"deny":[{"name":"admin","paths":["/admin"]}],`+guest[1:])
+	shop.must(200, "DELETE", accessPath+serverFirst, "")
 }
 
 func TestAbortNamesRestoredAccess(t *testing.T) {
@@ -971,9 +969,9 @@ func TestRetirementWithDirectIstiod(t *testing.T) {
 	s.fleet()
 	s.waitForSnapshots()
 	s.connect("edge-2", "sotw")
-	const retired = `{"metadata":{"name":"edge-2"},"spec":{"retired":true}}`
+	const retired = `{"spec":{"retired":true}}`
 	diff(t, "the losses", " on acme/edge-2: the cluster that would be retired is connected, so it may still be in use\n to confirm by name: --confirm=cluster/acme/edge-2",
-		s.must(409, "PUT", clustersPath+"/edge-2", retired).violations(t))
+		s.must(409, "PUT", acmePrefix+"edge-2", retired).violations(t))
 	s.must(409, "PUT", "/v2/clusters/acme~edge-2/retirement", "")
 	s.must(200, "PUT", "/v2/clusters/acme~edge-2/retirement?force=true", "")
 }

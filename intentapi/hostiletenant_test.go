@@ -60,7 +60,7 @@ func newHostileTenant(t *testing.T, roll fleettest.Dice, victim *victimHistory) 
 	group := h.own[slices.IndexFunc(h.own, func(o *intent.Object) bool { return o.Kind() == intent.KindGroup })].Path
 	for _, kind := range slices.Sorted(maps.Keys(rawResources)) {
 		h.own = appendIntent(h.own, decodeObject(t, group.Child(intent.KindIstioResource, kind), fmt.Sprintf(
-			`{"spec":{"clusters":{"selector":{"matchLabels":{"core":""}}},"resource":{"apiVersion":%q,"kind":%q,"metadata":{"name":"raw"},"spec":%s}}}`,
+			`{"spec":{"selector":{"core":""},"resource":{"apiVersion":%q,"kind":%q,"metadata":{"name":"raw"},"spec":%s}}}`,
 			rawResources[kind][0], kind, rawResources[kind][1])))
 	}
 	byShape := map[string][]string{}
@@ -232,12 +232,15 @@ func (h *hostileTenant) write(s *server, key string) (request string, r reply) {
 }
 
 // nextRequest returns a request that writes the next legitimate intent, or a request to any of the write
-// endpoints.
+// endpoints, including EMCO's.
 func (h *hostileTenant) nextRequest(s *server) (method, path, body string, isForged bool) {
 	query := "?confirm=true"
 	if h.next < 4 || h.roll("honest", 5) == 0 { // the groups come first
 		o := h.own[h.next%len(h.own)]
 		h.next++
+		if doc := documentWith(s.store.State(), o); doc != nil {
+			return "PUT", o.Path.Document().URL() + query, encode(h.t, doc), false
+		}
 		return "PUT", emco.URLOf(o.Path) + query, emcoBody(h.t, o), false
 	}
 	if h.roll("in waves", 6) == 0 {
@@ -261,7 +264,7 @@ func (h *hostileTenant) nextRequest(s *server) (method, path, body string, isFor
 	doc := documentWith(s.store.State(), o)
 	switch door := h.roll("door", 20); {
 	case door == 0 && kind != intent.KindGroup && kind != intent.KindTrafficGroup:
-		return "DELETE", path + strings.Replace(query, "confirm", "cascade", 1), "", false
+		return "DELETE", o.Path.URL() + strings.Replace(query, "confirm", "cascade", 1), "", false
 	case door == 1:
 		return "POST", o.Path.Group().URL() + "/rollback" + query + "&cascade=true", fmt.Sprintf(`{"to":"%d"}`, revision), false
 	case door == 2:
@@ -290,18 +293,26 @@ func (h *hostileTenant) nextRequest(s *server) (method, path, body string, isFor
 		return "POST", "/v2/apply" + query, encode(h.t, doc), true
 	case door <= 15:
 		return "POST", "/v2/apply" + query, resourceAt(path, body), true
+	case door <= 17 && doc != nil:
+		return "PUT", top.URL() + query, encode(h.t, doc), true
 	}
 	return "PUT", path + query, body, true
 }
 
 // documentWith returns the document that writes o and keeps the other stored objects of its service. It returns nil if
-// no document can do that.
+// no document can do that. An entry without a spec is removed.
 func documentWith(st *state.State, o *intent.Object) map[string]any {
 	if o.Path.Service() != "" {
 		service, entries := *o, slices.Collect(st.Entries(o.Path.Service()))
 		if o.Path.IsEntry() {
+			if st.Get(o.Path.Parent()) == nil {
+				return nil
+			}
 			service = *st.Get(o.Path.Service())
 			entries = append(slices.DeleteFunc(entries, func(e *intent.Object) bool { return e.Path == o.Path }), o)
+			if o.Spec == nil {
+				entries = slices.DeleteFunc(entries, func(e *intent.Object) bool { return e.Path.IsWithin(o.Path) })
+			}
 		}
 		var err error
 		if service.Document, err = document.Compose(&service, entries); err != nil {

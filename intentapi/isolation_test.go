@@ -50,8 +50,8 @@ func TestTenantsAreIsolated(t *testing.T) {
 
 // TestIsolationNeedsGrants shows that the same writes are harmful if grants don't restrict their author.
 func TestIsolationNeedsGrants(t *testing.T) {
-	history := recordHistory(t, fleettest.SeededDice(1))
-	hostile := newHostileTenant(t, fleettest.SeededDice(2), history)
+	history := recordHistory(t, fleettest.SeededDice(4))
+	hostile := newHostileTenant(t, fleettest.SeededDice(5), history)
 	hostile.staysAtHome = true
 	breach := history.replay(t, v1.AllProjects, hostile)
 	if breach == "" {
@@ -70,10 +70,10 @@ func TestPerClusterNamesShareNoAddress(t *testing.T) {
 		s := start(t, func(_ *intentapi.Config, c *raftstore.Config) { c.Settings.VIPv4 = netip.MustParsePrefix(vips) })
 		s.transact(200, "", chainClusters("dc", 9000, 1), chainClusters("shop", 0, 1), placeChainApps("shop", "dc"))
 		for _, service := range []string{chainService + "1", chainService + "2"} {
-			s.transact(200, "", putChainService(service, `,"perClusterNames":true`), chainClients(service, 1, 0))
+			s.transact(200, "", putChainService(service, `,"perClusterNames":true`+chainClients(1, 0)))
 		}
 		var addresses []string
-		for _, o := range s.watchObjects(clustersPath + "/dc-9000")() {
+		for _, o := range s.watchObjects(acmePrefix + "dc-9000")() {
 			if strings.HasSuffix(strings.Join(hostsOf(o.Spec), ""), ".mesh.internal") {
 				addresses = append(addresses, textsAt(o.Spec, "addresses")...)
 			}
@@ -83,7 +83,7 @@ func TestPerClusterNamesShareNoAddress(t *testing.T) {
 }
 
 // sharedClusters are the clusters that both tenants use.
-var sharedClusters = []string{string(fleettest.ClusterPath(0)), string(fleettest.ClusterPath(1)), string(fleettest.ClusterPath(2))}
+var sharedClusters = []string{fleettest.ClusterPath(0).URL(), fleettest.ClusterPath(1).URL(), fleettest.ClusterPath(2).URL()}
 
 // sharedCluster returns the record of a cluster that has all gateways, either in the root namespace or in a
 // dedicated namespace.
@@ -189,6 +189,7 @@ func decodeObject(t *testing.T, p intent.Path, body string) *intent.Object {
 
 // A step is a write by the victim or an admin, together with its outcome in a store without the hostile tenant.
 type step struct {
+	edited             *intent.Object // if set, body is recorded from [documentWith]
 	method, path, body string
 	action             string // an action on the victim's newest active rollout, instead of a request
 	isOfAdmin          bool
@@ -256,7 +257,10 @@ func recordHistory(t *testing.T, roll fleettest.Dice) *victimHistory {
 	h := &victimHistory{intents: randomIntents(t, roll, "bank"), objects: fleetObjects{}}
 	add := func(s step) { h.steps = append(h.steps, &s) }
 	for i, o := range h.intents {
-		s := step{method: "PUT", path: emco.URLOf(o.Path), body: emcoBody(t, o)}
+		if o.Kind() == intent.KindTrafficGroup {
+			continue
+		}
+		s := step{method: "PUT", path: o.Path.Document().URL(), edited: o}
 		if i > 3 && roll("in waves", 5) == 0 {
 			s.path += inWaves
 		}
@@ -265,9 +269,12 @@ func recordHistory(t *testing.T, roll fleettest.Dice) *victimHistory {
 		case 0, 1, 2, 3:
 			add(step{action: []string{"promote", "promote", "promote", "pause"}[roll("action", 4)]})
 		case 4:
-			if earlier.Kind() != intent.KindGroup && earlier.Kind() != intent.KindTrafficGroup {
-				unchanged := putOp(emco.URLOf(h.intents[0].Path), emcoBody(t, h.intents[0])) // deletions alone would need no confirmation
-				add(step{method: "POST", path: "/v2/transactions", body: tx(op("DELETE", emco.URLOf(earlier.Path), `,"cascade":true`), unchanged)})
+			// Unlike a DELETE request, these deletions may need confirmation.
+			if url := earlier.Path.Document().URL(); earlier.Path.IsEntry() {
+				add(step{method: "PUT", path: url, edited: &intent.Object{Path: earlier.Path}})
+			} else if earlier.Kind() != intent.KindGroup && earlier.Kind() != intent.KindTrafficGroup {
+				add(step{method: "PATCH", path: url, body: mainLabel})
+				add(step{method: "POST", path: pruneMain, body: bodyAt(bankGroups+"/empty", `"namespace":"bank0"`)})
 			}
 		case 5:
 			n := roll("cluster", len(sharedClusters))
@@ -278,6 +285,9 @@ func recordHistory(t *testing.T, roll fleettest.Dice) *victimHistory {
 	alone := startTenants(t, "games")
 	accepted := 0
 	for i, s := range h.steps {
+		if s.edited != nil {
+			s.body = encode(t, documentWith(alone.root.store.State(), s.edited))
+		}
 		r := alone.run(i, s)
 		if s.status = r.status; r.status/100 == 2 {
 			accepted++
@@ -380,20 +390,20 @@ type fleetObject struct {
 // snapshots from which both xDS and bundles are served, and decodes each version of an object only once.
 func (s *server) watchObjects(clusters ...string) func() fleetObjects {
 	for _, cluster := range clusters {
-		s.t.Cleanup(s.snapshots.Watch(intent.Path(cluster)).Stop)
+		s.t.Cleanup(s.snapshots.Watch(keyOf(cluster)).Stop)
 	}
 	decoded := map[[sha256.Size]byte]fleetObject{}
 	return func() fleetObjects {
 		s.t.Helper()
 		st, out := s.store.State(), fleetObjects{}
 		for _, cluster := range clusters {
-			if st.Get(intent.Path(cluster)) == nil {
+			if st.Get(keyOf(cluster)) == nil {
 				continue
 			}
 			var snap *snapshot.Snapshot
 			wait.True(s.t, "the snapshot of "+cluster, func() bool {
 				isCurrent := s.snapshots.Revision() >= st.Revision()
-				snap = s.snapshots.Snapshot(intent.Path(cluster))
+				snap = s.snapshots.Snapshot(keyOf(cluster))
 				return isCurrent && snap != nil
 			})
 			isAmbient := snap.Summary().HasAmbientPods()

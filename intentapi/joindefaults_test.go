@@ -12,10 +12,7 @@ func (s *server) applyDepot(status int, query, spec string) reply {
 	return s.must(status, "POST", "/v2/apply"+query, yamlDocument("Cluster", "name: acme/depot", spec), "Content-Type: application/yaml")
 }
 
-const (
-	depotPath = clustersPath + "/depot"
-	depotURL  = "/v2/clusters/acme~depot"
-)
+const depotURL = "/v2/clusters/acme~depot"
 
 func TestJoinDefaults(t *testing.T) {
 	all := []any{`network: "depot"`, "trustDomain: depot.mesh.internal", "reportFailedCalls: true"}
@@ -43,22 +40,13 @@ func TestJoinDefaults(t *testing.T) {
 			other.reportFailedCalls("depot")
 			s.must(200, "POST", "/v2/apply", other.must(200, "GET", "/v2/export", "").body)
 		}, nil},
-		"a document that EMCO has replaced": {func(s *server) {
-			s.applyDepot(200, "", "")
-			s.must(200, "PUT", depotPath, `{"spec":{"trustDomain":"cluster.local"}}`)
-		}, nil},
-		"EMCO's POST": {func(s *server) { s.must(201, "POST", clustersPath, `{"metadata":{"name":"depot"}}`) }, nil},
-		"EMCO's PUT":  {func(s *server) { s.must(201, "PUT", depotPath, `{}`) }, nil},
-		"emcoctl's file": {func(s *server) {
-			s.must(200, "POST", "/v2/apply", resourceAt(clustersPath, `{"metadata":{"name":"depot"}}`))
-		}, nil},
-		"an installer": {func(s *server) { s.must(201, "POST", urlOf(depotPath)+"/bundle", `{"metadata":{"name":"depot"}}`) }, nil},
+		"an installer": {func(s *server) { s.must(201, "POST", depotURL+"/bundle", `{"metadata":{"name":"depot"}}`) }, nil},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := start(t)
 			test.register(s)
 			before := s.must(200, "GET", depotURL, "").body
-			diff(t, "the defaults", test.want, s.must(201, "POST", urlOf(depotPath)+"/add", "{}").member(t, "defaults"))
+			diff(t, "the defaults", test.want, s.must(201, "POST", depotURL+"/add", "{}").member(t, "defaults"))
 			diff(t, "whether the record is unchanged", test.want == nil, before == s.must(200, "GET", depotURL, "").body)
 		})
 	}
@@ -71,7 +59,7 @@ func TestFilledValuesAreKept(t *testing.T) {
 		diff(t, what, parse(t, want), s.must(200, "GET", depotURL, "").member(t, "spec"))
 	}
 	s.applyDepot(200, "?set=fleet", "")
-	s.must(201, "POST", urlOf(depotPath)+"/add", "{}")
+	s.must(201, "POST", depotURL+"/add", "{}")
 	diff(t, "the drifted documents", 0, len(s.applySet("fleet").Drifted))
 
 	s.applyDepot(200, "?set=fleet", "region: north")
@@ -96,11 +84,11 @@ func TestSharedTokenCompletesRecord(t *testing.T) {
 
 func TestDeletedClusterRegainsItsValues(t *testing.T) {
 	s := start(t)
-	s.must(201, "POST", urlOf(depotPath)+"/add", "{}")
+	s.must(201, "POST", depotURL+"/add", "{}")
 	before := s.must(200, "GET", depotURL, "").member(t, "spec")
 
 	s.must(200, "DELETE", depotURL, "")
-	s.must(201, "POST", urlOf(depotPath)+"/add", "{}")
+	s.must(201, "POST", depotURL+"/add", "{}")
 	diff(t, "the added record", before, s.must(200, "GET", depotURL, "").member(t, "spec"))
 
 	s.must(200, "DELETE", depotURL, "")
@@ -115,13 +103,13 @@ func TestAddClusterThatMayBeRunning(t *testing.T) {
 	s := start(t)
 	s.applyDepot(200, "", "")
 	s.must(200, "DELETE", depotURL, "")
-	diff(t, "after a deletion", istioDefaults, s.must(201, "POST", urlOf(depotPath)+"/add", "{}").member(t, "defaults"))
+	diff(t, "after a deletion", istioDefaults, s.must(201, "POST", depotURL+"/add", "{}").member(t, "defaults"))
 
 	s = start(t)
 	s.applyDepot(200, "", "delivery: bundle")
 	diff(t, "with bundles", "cluster acme/depot may already run with a bundle, and a new trust domain would break its calls: "+
-		"if it runs Istio, add --existing-istio; otherwise set trustDomain: depot.mesh.internal in its record", s.must(409, "POST", urlOf(depotPath)+"/add", "{}").member(t, "detail"))
-	diff(t, "with bundles and Istio", istioDefaults, s.must(201, "POST", urlOf(depotPath)+"/add", hasIstio).member(t, "defaults"))
+		"if it runs Istio, add --existing-istio; otherwise set trustDomain: depot.mesh.internal in its record", s.must(409, "POST", depotURL+"/add", "{}").member(t, "detail"))
+	diff(t, "with bundles and Istio", istioDefaults, s.must(201, "POST", depotURL+"/add", hasIstio).member(t, "defaults"))
 
 	s.must(201, "POST", "/v2/clusters/acme~late/add", "{}")
 	var token response.JoinToken
@@ -134,8 +122,8 @@ func TestAddClusterThatMayBeRunning(t *testing.T) {
 func TestNewTrustDomainIsStated(t *testing.T) {
 	s, other := start(t), start(t)
 	s.applyDepot(200, "", "")
-	s.must(200, "PUT", urlOf(depotPath)+"/quarantine", "")
-	s.must(200, "DELETE", urlOf(depotPath)+"/quarantine?newTrustDomain=true", "")
+	s.must(200, "PUT", depotURL+"/quarantine", "")
+	s.must(200, "DELETE", depotURL+"/quarantine?newTrustDomain=true", "")
 	other.must(200, "POST", "/v2/apply", s.must(200, "GET", "/v2/export", "").body)
-	diff(t, "the trust domain", any("depot.mesh.internal"), other.must(200, "GET", depotPath, "").member(t, "spec").(map[string]any)["trustDomain"])
+	diff(t, "the trust domain", any("depot.mesh.internal"), other.must(200, "GET", depotURL, "").member(t, "spec").(map[string]any)["trustDomain"])
 }

@@ -29,7 +29,7 @@ func TestLease(t *testing.T) {
 	s.must(200, "PUT", deployLease, granted.body, `If-Match: "1"`)
 	renewed := s.must(200, "PUT", deployLease, asksFor("pod-1", "2h"), `If-Match: "1"`).decoded(t).(map[string]any)
 	diff(t, "renewed", []any{1.0, lease["grantedAt"], true}, []any{renewed["token"], renewed["grantedAt"], renewed["expiresAt"].(string) > lease["expiresAt"].(string)})
-	s.must(201, "POST", clustersPath, clusterBody("n1"))
+	s.must(201, "PUT", edge1URL, clusterBody("n1"))
 	diff(t, "the first event", "2", next(t, events).ID)
 
 	s.must(201, "PUT", "/v2/leases/backup", asksFor("pod-2", "1h"), "Idempotency-Key: k")
@@ -49,7 +49,7 @@ func TestLease(t *testing.T) {
 		s.must(400, "DELETE", deployLease, "", "If-Match: "+tag)
 	}
 	for _, header := range []string{"", "deploy", "deploy=x", "deploy=0", "=1", "a b=1"} {
-		s.must(400, "PUT", edge1, clusterBody("n2"), "Meshwright-Lease: "+header)
+		s.must(400, "PUT", edge1URL, clusterBody("n2"), "Meshwright-Lease: "+header)
 	}
 }
 
@@ -57,7 +57,7 @@ func TestLease(t *testing.T) {
 // controller's writes are then rejected.
 func TestLostLeaseRefusesWrites(t *testing.T) {
 	s := start(t)
-	s.must(201, "POST", clustersPath, clusterBody("n0"))
+	s.must(201, "PUT", edge1URL, clusterBody("n0"))
 	acquire := func(holder string) (relying string, ok bool) {
 		r := s.do("PUT", deployLease, asksFor(holder, "1s"))
 		return "Meshwright-Lease: deploy=" + strings.Trim(r.header.Get("ETag"), `"`), r.status == 201
@@ -66,24 +66,23 @@ func TestLostLeaseRefusesWrites(t *testing.T) {
 	if !ok {
 		t.Fatal("a new lease was not granted")
 	}
-	s.must(200, "PUT", edge1, clusterBody("n1"), first)
+	s.must(200, "PUT", edge1URL, clusterBody("n1"), first)
 
 	var second string
 	wait.True(t, "the second controller's turn", func() bool {
 		second, ok = acquire("second")
 		return ok
 	})
-	s.must(200, "PUT", edge1, clusterBody("n2"), second)
+	s.must(200, "PUT", edge1URL, clusterBody("n2"), second)
 
-	late := s.must(412, "PUT", edge1, clusterBody("n1"), first).problem(t).(map[string]any)
+	late := s.must(412, "PUT", edge1URL, clusterBody("n1"), first).problem(t).(map[string]any)
 	if detail := late["detail"].(string); !strings.HasPrefix(detail, "lease deploy was granted to second at revision") {
 		t.Errorf("the late write's refusal does not say who has the lease: %s", detail)
 	}
-	change := tx(op("PUT", edge1, `,"body":`+clusterBody("n1")), op("DELETE", edge1))
-	diff(t, "the refusal of a transaction", late, s.must(412, "POST", "/v2/transactions", change, first).problem(t).(map[string]any))
-	s.must(412, "DELETE", edge1+"?dryRun=true", "", first)
+	diff(t, "the refusal of an apply", late, s.must(412, "POST", "/v2/apply", documentAt(edge1, clusterBody("n1")), first).problem(t).(map[string]any))
+	s.must(412, "DELETE", edge1URL+"?dryRun=true", "", first)
 	s.must(412, "POST", edge1URL+"/rollback", `{"to":"1"}`, first)
 	s.must(412, "PUT", deployLease, asksFor("first", "1s"), `If-Match: "`+strings.TrimPrefix(first, "Meshwright-Lease: deploy=")+`"`)
 	diff(t, "stored network", "n2", s.store.State().Get(edge1).ClusterSpec().NetworkName())
-	s.must(200, "PUT", edge1, clusterBody("n3"), second)
+	s.must(200, "PUT", edge1URL, clusterBody("n3"), second)
 }

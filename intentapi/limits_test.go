@@ -13,9 +13,8 @@ import (
 )
 
 const (
-	retailGroup  = "/v2/projects/shop/composite-apps/default/v1/deployment-intent-groups/prod"
-	chainTraffic = retailGroup + "/traffic-group-intents/default"
-	chainService = chainTraffic + "/inbound-intents/stock"
+	retailGroup  = "/v2/projects/shop/groups/prod"
+	chainService = retailGroup + "/services/stock"
 )
 
 // repeat joins n items of a JSON list.
@@ -27,45 +26,39 @@ func repeat(n int, item func(i int) string) string {
 	return strings.Join(items, ",")
 }
 
-// putOperation returns the operation that writes the object at path. members contains the JSON fields of its
-// spec.
-func putOperation(path, members string) string {
-	return op("PUT", path, `,"body":`+namedBody(path, members))
-}
-
-// chainClusters returns the operations for n clusters of a tier, numbered from first, in four regions.
+// chainClusters returns the documents for n clusters of a tier, numbered from first, in four regions.
 func chainClusters(tier string, first, n int) string {
 	return repeat(n, func(i int) string {
 		i += first
 		name := fmt.Sprint(tier, "-", i)
-		return op("PUT", clustersPath+"/"+name, fmt.Sprintf(`,"body":{"metadata":{"name":%q,"labels":{"tier":%q}},"spec":{"network":%[1]q,"region":"r%[3]d",
+		return documentAt(acmePrefix+name, fmt.Sprintf(`{"metadata":{"labels":{"tier":%[2]q}},"spec":{"network":%[1]q,"region":"r%[3]d",
 			"trustDomain":"%[1]s.%[2]ss.example","gateways":[{"name":"ew","role":"eastwest","addresses":["198.18.%[4]d.%[5]d"]}]}}`, name, tier, i%4, i/250, i%250+1))
 	})
 }
 
-// placeChainApps returns the operations that place the apps server and client on two tiers.
+// placeChainApps returns the group that places the apps server and client on two tiers.
 func placeChainApps(serverTier, clientTier string) string {
-	return putOperation(retailGroup, fmt.Sprintf(`"namespace":"shop","placements":[
-		{"app":"server","selector":{"matchLabels":{"tier":%q}}},{"app":"client","selector":{"matchLabels":{"tier":%q}}}]`, serverTier, clientTier)) +
-		"," + putOperation(chainTraffic, "")
+	return bodyAt(retailGroup, fmt.Sprintf(`"namespace":"shop","placements":[
+		{"apps":["server"],"selector":{"tier":%q}},{"apps":["client"],"selector":{"tier":%q}}]`, serverTier, clientTier))
 }
 
-// putChainService returns the operation that writes a service for the app "server".
+// putChainService returns the document of a service for the app "server".
 func putChainService(service, moreMembers string) string {
-	return putOperation(service, fmt.Sprintf(`"app":"server","appLabel":"app=%s","serviceName":%[1]q,"port":80,"targetPort":80,"protocol":"HTTP"`, path.Base(service))+moreMembers)
+	return bodyAt(service, fmt.Sprintf(`"app":"server","labels":{"app":"%s"},"serviceName":%[1]q,"port":80,"targetPort":80,"protocol":"HTTP"`, path.Base(service))+moreMembers)
 }
 
-// chainClients returns the operations for the clients c0, c1 and so on, each with its own namespaces.
-func chainClients(service string, clients, namespaces int) string {
-	return repeat(clients, func(c int) string {
+// chainClients returns the field of a service's spec that lists the clients c0, c1 and so on, each with its own namespaces.
+func chainClients(clients, namespaces int) string {
+	return `,"clients":[` + repeat(clients, func(c int) string {
 		list := repeat(namespaces, func(n int) string { return fmt.Sprintf(`"n%d-%d"`, c, n) })
-		return putOperation(fmt.Sprint(service, "/clients/c", c), fmt.Sprintf(`"app":"client","appLabel":"app=c%d","serviceAccount":"c%[1]d","namespaces":[%s],"cidrs":[]`, c, list))
-	})
+		return fmt.Sprintf(`{"name":"c%d","app":"client","labels":{"app":"c%[1]d"},"serviceAccount":"c%[1]d","namespaces":[%s]}`, c, list)
+	}) + "]"
 }
 
-func (s *server) transact(status int, query string, operations ...string) reply {
+// transact applies JSON documents in one transaction.
+func (s *server) transact(status int, query string, documents ...string) reply {
 	s.t.Helper()
-	return s.must(status, "POST", "/v2/transactions"+query, tx(operations...))
+	return s.must(status, "POST", "/v2/apply"+query, documentList(documents...))
 }
 
 // countKinds returns the number of objects of each kind in the current configuration of a cluster.
@@ -80,47 +73,45 @@ func (s *server) countKinds(cluster string) map[string]int {
 // TestServiceSizeLimit sends a service that fits into 96 KB, but would generate gigabytes of configuration.
 func TestServiceSizeLimit(t *testing.T) {
 	s := start(t)
-	withPorts := func(n int) string {
-		return putChainService(chainService, `,"ports":[`+repeat(n-1, func(i int) string { return fmt.Sprintf(`{"port":%d,"protocol":"HTTP"}`, 1000+i) })+`]`)
+	withPorts := func(n int, entries string) string {
+		return putChainService(chainService, entries+`,"ports":[`+repeat(n-1, func(i int) string { return fmt.Sprintf(`{"port":%d,"protocol":"HTTP"}`, 1000+i) })+`]`)
 	}
 	rule := func(matches int) string {
-		return putOperation(chainService+"/routing-rules/r", `"timeout":"1s","match":[`+repeat(matches, func(i int) string { return fmt.Sprintf(`{"path":{"exact":"/%d"}}`, i) })+`]`)
+		return `,"routes":[{"name":"r","timeout":"1s","match":[` + repeat(matches, func(i int) string { return fmt.Sprintf(`{"path":{"exact":"/%d"}}`, i) }) + `]}]`
 	}
-	expectRejection := func(factors, query string, operations ...string) {
+	expectRejection := func(factors, query string, documents ...string) {
 		t.Helper()
 		before := s.store.State().Revision()
-		_, limit, _ := strings.Cut(s.transact(422, query, operations...).member(t, "detail").(string), "the service exceeds ")
+		_, limit, _ := strings.Cut(s.transact(422, query, documents...).member(t, "detail").(string), "the service exceeds ")
 		diff(t, "limit", "the service size limit of 50000: "+factors+": shorten one of these lists, or split the service", limit)
 		diff(t, "revision", before, s.store.State().Revision())
 	}
 
 	s.transact(200, "", chainClusters("shop", 0, 1), placeChainApps("shop", "shop"))
 	for _, query := range []string{"", "?dryRun=true", inHalves} {
-		expectRejection("clients (5120, counted once per namespace) x ports (32) x routes (1, counted once per match or per KiB) = 163840", query, withPorts(32), rule(1), chainClients(chainService, 80, 64))
+		expectRejection("clients (5120, counted once per namespace) x ports (32) x routes (1, counted once per match or per KiB) = 163840", query, withPorts(32, rule(1)+chainClients(80, 64)))
 	}
 
 	headers := repeat(200, func(i int) string { return fmt.Sprintf(`"x-%03d":%q`, i, strings.Repeat("v", 1013)) })
 	expectRejection("clients (2560, counted once per namespace) x ports (1) x routes (200, counted once per match or per KiB) = 512000", "",
-		withPorts(1), putOperation(chainService+"/routing-rules/r", `"headers":{"request":{"set":{`+headers+`}}}`), chainClients(chainService, 40, 64))
+		withPorts(1, `,"routes":[{"name":"r","headers":{"request":{"set":{`+headers+`}}}}]`+chainClients(40, 64)))
 
 	// The limit also applies to a service that is not placed on any cluster, and when the factors grow in
 	// separate writes.
-	s.transact(200, "", placeChainApps("none", "none"), withPorts(10), rule(10), chainClients(chainService, 10, 50))
-	expectRejection("clients (500, counted once per namespace) x ports (11) x routes (10, counted once per match or per KiB) = 55000", "", withPorts(11))
-	expectRejection("clients (500, counted once per namespace) x ports (10) x routes (11, counted once per match or per KiB) = 55000", "", rule(11))
-	expectRejection("clients (550, counted once per namespace) x ports (10) x routes (10, counted once per match or per KiB) = 55000", "", chainClients(chainService, 11, 50))
-}
-
-func TestValuesOfBodyAreLimited(t *testing.T) {
-	digits := start(t).must(413, "POST", "/v2/transactions", "["+strings.Repeat("1,", 200_000)+"1]")
-	diff(t, "detail", "the body contains more than 200000 values; split the request", digits.member(t, "detail"))
+	s.transact(200, "", placeChainApps("none", "none"), withPorts(10, rule(10)+chainClients(10, 50)))
+	expectRejection("clients (500, counted once per namespace) x ports (11) x routes (10, counted once per match or per KiB) = 55000", "",
+		withPorts(11, rule(10)+chainClients(10, 50)))
+	expectRejection("clients (500, counted once per namespace) x ports (10) x routes (11, counted once per match or per KiB) = 55000", "",
+		withPorts(10, rule(11)+chainClients(10, 50)))
+	expectRejection("clients (550, counted once per namespace) x ports (10) x routes (10, counted once per match or per KiB) = 55000", "",
+		withPorts(10, rule(10)+chainClients(11, 50)))
 }
 
 // TestGrowingFleetKeepsService registers shops until the data center's policies name 320,000 principals.
 func TestGrowingFleetKeepsService(t *testing.T) {
 	s := start(t)
 	s.transact(200, "", chainClusters("dc", 9000, 1), chainClusters("shop", 0, 1), placeChainApps("dc", "shop"),
-		putChainService(chainService, `,"exactPrincipals":true`), chainClients(chainService, 20, 32))
+		putChainService(chainService, `,"exactPrincipals":true`+chainClients(20, 32)))
 	before := s.countKinds("dc-9000")
 	s.transact(200, "", chainClusters("shop", 1, 499))
 	diff(t, "the objects of the data center", before, s.countKinds("dc-9000"))
@@ -130,19 +121,19 @@ func TestGrowingFleetKeepsService(t *testing.T) {
 func TestOversizedPolicyBlocksNoRevocation(t *testing.T) {
 	s := start(t)
 	s.transact(200, "", chainClusters("dc", 9000, 1), chainClusters("shop", 0, 1), placeChainApps("dc", "shop"),
-		putChainService(chainService, `,"exactPrincipals":true`), chainClients(chainService, 2, 64))
+		putChainService(chainService, `,"exactPrincipals":true`+chainClients(2, 64)))
 	if answer := s.transact(200, "", chainClusters("shop", 1, 499)).body; !strings.Contains(answer, "this cluster may reject the generated AuthorizationPolicy") {
 		t.Error("the new shops cause no warning")
 	}
-	s.must(204, "DELETE", chainService+"/clients/c1", "")
-	s.transact(422, "", putChainService(chainService+"2", `,"exactPrincipals":true`), chainClients(chainService+"2", 1, 64))
+	s.must(200, "DELETE", chainService+"/clients/c1", "")
+	s.transact(422, "", putChainService(chainService+"2", `,"exactPrincipals":true`+chainClients(1, 64)))
 }
 
 // TestGrowingFleetKeepsPerClusterNames gives a client in the data center one name for each of many shops.
 func TestGrowingFleetKeepsPerClusterNames(t *testing.T) {
 	s := start(t)
 	s.transact(200, "", chainClusters("dc", 9000, 1), chainClusters("shop", 0, 1), placeChainApps("shop", "dc"),
-		putChainService(chainService, `,"perClusterNames":true`), chainClients(chainService, 1, 16))
+		putChainService(chainService, `,"perClusterNames":true`+chainClients(1, 16)))
 	before := s.countKinds("dc-9000")["ServiceEntry"]
 	s.transact(200, "", chainClusters("shop", 1, 300))
 	diff(t, "ServiceEntries", before+300*16, s.countKinds("dc-9000")["ServiceEntry"])
@@ -151,14 +142,16 @@ func TestGrowingFleetKeepsPerClusterNames(t *testing.T) {
 // TestRevocationInLargeRegions revokes a client of a service that each of 340 shops may call in 84 other shops.
 func TestRevocationInLargeRegions(t *testing.T) {
 	s := start(t)
-	service := putChainService(chainService, `,"scope":"region"`)
-	s.transact(200, "", chainClusters("shop", 0, 340), placeChainApps("shop", "shop"), service, chainClients(chainService, 3, 0))
+	service := func(clients int) string {
+		return putChainService(chainService, `,"scope":"region","peers":"deny"`+chainClients(clients, 0))
+	}
+	s.transact(200, "", chainClusters("shop", 0, 340), placeChainApps("shop", "shop"), service(3))
 	want := s.countKinds("shop-7")
 	policy := func() string {
 		return s.must(200, "GET", "/v2/clusters/acme~shop-7/bundle?kinds=AuthorizationPolicy", "").body
 	}
 	rules := strings.Count(policy(), `"from"`)
-	s.transact(200, "", service, op("DELETE", chainService+"/clients/c2"))
+	s.transact(200, "", service(2))
 	diff(t, "the objects of a shop", want, s.countKinds("shop-7"))
 	diff(t, "the rules of two clients", rules/3*2, strings.Count(policy(), `"from"`))
 }
@@ -217,7 +210,7 @@ func TestFolderOfRegionalServices(t *testing.T) {
 	s := start(t)
 	services := repeat(20, func(i int) string {
 		service := fmt.Sprint(chainService, i)
-		return putChainService(service, `,"scope":"region"`) + "," + chainClients(service, 2, 0)
+		return putChainService(service, `,"scope":"region"`+chainClients(2, 0))
 	})
 	s.transact(200, "", chainClusters("shop", 0, 50), placeChainApps("shop", "shop"), services)
 	diff(t, "PeerAuthentications", 20, s.countKinds("shop-7")["PeerAuthentication"])
@@ -254,12 +247,12 @@ func TestScopedGroupsCostLinearly(t *testing.T) {
 		return strings.Replace(chainClusters("shop", i, 1), `"tier"`, fmt.Sprintf(`"shop":"%d","tier"`, i), 1)
 	}))
 	allocatedFor := func(groups int) uint64 {
-		operations := repeat(groups, func(i int) string {
-			return putOperation(fmt.Sprint(retailGroup, i), fmt.Sprintf(`"namespace":"n%d","sidecarScope":true,"placements":[{"app":"a","selector":{"matchLabels":{"tier":"shop"}}}]`, i))
+		documents := repeat(groups, func(i int) string {
+			return bodyAt(fmt.Sprint(retailGroup, i), fmt.Sprintf(`"namespace":"n%d","sidecarScope":true,"placements":[{"apps":["a"],"selector":{"tier":"shop"}}]`, i))
 		})
 		var before, after runtime.MemStats
 		runtime.ReadMemStats(&before)
-		s.transact(200, "?dryRun=true", operations)
+		s.transact(200, "?dryRun=true", documents)
 		runtime.ReadMemStats(&after)
 		return after.TotalAlloc - before.TotalAlloc
 	}

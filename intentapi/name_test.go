@@ -43,12 +43,12 @@ func TestNamesInParameters(t *testing.T) {
 		if !strings.Contains(want, "basket") {
 			t.Errorf("GET %s%s does not mention the service: %s", prefix, serviceKey, want)
 		}
-		for _, name := range []string{"service/basket", "services/production/basket", "service/shop/production/basket", servicePath} {
+		for _, name := range []string{"service/basket", "services/production/basket", "service/shop/production/basket", adapterService} {
 			diff(t, prefix+name, want, s.must(200, "GET", prefix+name, "").body)
 		}
 		diff(t, prefix+"service/baskte", "service baskte not found: did you mean service shop/production/basket?", s.rejection(404, "GET", prefix+"service/baskte", ""))
 	}
-	for _, path := range []string{"thing/basket", servicesPath, tgPath} {
+	for _, path := range []string{"thing/basket", adapterServices, tgPath} {
 		s.must(400, "GET", "/v2/history?path="+path, "")
 	}
 }

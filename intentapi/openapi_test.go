@@ -230,15 +230,15 @@ func TestOpenAPIExamples(t *testing.T) {
 	for name, path := range map[string]string{
 		"ClusterConfiguration": "/v2/clusters/acme~edge-7/bundle",
 		"BundleReport":         "/v2/clusters/acme~edge-1/reports",
-		"KeyValuePairs":        clustersPath + "/edge-1/kv-pairs",
-		"KeyValueMap":          clustersPath + "/edge-1/kv-pairs",
+		"KeyValuePairs":        adapterClusters + "/edge-1/kv-pairs",
+		"KeyValueMap":          adapterClusters + "/edge-1/kv-pairs",
 		"Transaction":          "/v2/transactions",
 		"JoinTokenRequest":     "/v2/clusters/acme~edge-1/join-tokens",
 		"AddClusterRequest":    "/v2/clusters/acme~edge-8/add",
 		"SharedTokenRequest":   "/v2/shared-tokens",
 		"ApprovalRequest":      "/v2/approve",
 		"ImpliedResource":      "/v2/cluster-providers",
-		"ClusterLabel":         clustersPath + "/edge-1/labels",
+		"ClusterLabel":         adapterClusters + "/edge-1/labels",
 		"AppIntent":            emcoGroupPath + "/generic-placement-intents/placement/app-intents",
 	} {
 		if r := send("POST", name, path); r.status/100 != 2 {

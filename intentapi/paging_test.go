@@ -12,10 +12,10 @@ import (
 func TestList(t *testing.T) {
 	s := start(t)
 	for i := range 7 {
-		s.must(201, "POST", clustersPath, fmt.Sprintf(`{"metadata":{"name":"edge-%d","labels":{"parity":"p%d","tier":"edge"}}}`, 6-i, (6-i)%2))
+		s.must(201, "PUT", fmt.Sprint(clustersPath, "/edge-", 6-i), fmt.Sprintf(`{"metadata":{"labels":{"parity":"p%d","tier":"edge"}},"spec":{}}`, (6-i)%2))
 	}
 	names := func(r reply) (out []string) {
-		for _, o := range r.decoded(t).([]any) {
+		for _, o := range r.member(t, "items").([]any) {
 			out = append(out, o.(map[string]any)["metadata"].(map[string]any)["name"].(string))
 		}
 		return out
@@ -49,9 +49,9 @@ func TestList(t *testing.T) {
 func TestMaxPage(t *testing.T) {
 	s := start(t, func(c *intentapi.Config, _ *raftstore.Config) { c.MaxPage = 2 })
 	for i := range 3 {
-		s.must(201, "POST", clustersPath, fmt.Sprintf(`{"metadata":{"name":"edge-%d"}}`, i))
+		s.must(201, "PUT", fmt.Sprint(clustersPath, "/edge-", i), emptySpec)
 	}
-	if got := s.must(200, "GET", clustersPath+"?limit=1000", ""); len(got.decoded(t).([]any)) != 2 || got.header.Get("Link") == "" {
+	if got := s.must(200, "GET", clustersPath+"?limit=1000", ""); len(got.member(t, "items").([]any)) != 2 || got.header.Get("Link") == "" {
 		t.Errorf("a page over the bound: %s, Link %q", got.body, got.header.Get("Link"))
 	}
 }

@@ -6,14 +6,14 @@ import (
 	"github.com/meshwright/meshwright/api/response"
 )
 
-const logsOfWeb = `{"metadata":{"name":"web-logs"},"spec":{"clusters":{"clusters":[{"clusterProvider":"acme","cluster":"edge-2"}]},
+const logsOfWeb = `{"metadata":{"name":"web-logs"},"spec":{"clusters":["acme/edge-2"],
 	"resource":{"apiVersion":"telemetry.istio.io/v1","kind":"Telemetry","metadata":{"name":"web-logs"},"spec":{}}}}`
 
 // pendingOn returns the calls and the names of the intents that are pending on a cluster.
 func (s *server) pendingOn(cluster string) (lines []string) {
 	s.t.Helper()
 	var status response.ClusterStatus
-	parseInto(s.t, s.must(200, "GET", urlOf(clustersPath+"/"+cluster)+"/status", "").body, &status)
+	parseInto(s.t, s.must(200, "GET", urlOf(acmePrefix+cluster)+"/status", "").body, &status)
 	for _, c := range status.Pending.Calls {
 		lines = append(lines, c.Text)
 	}
@@ -30,8 +30,8 @@ func TestPendingCalls(t *testing.T) {
 	as := func(name string) *server { return s.withToken(issuer.Token(name)) }
 	root := as("root")
 	root.visit("edge-1", "edge-2")
-	root.must(204, "DELETE", accessPath, "")
-	root.must(201, "POST", tgPath+"/istio-resources", logsOfWeb)
+	root.must(200, "DELETE", accessPath, "")
+	root.must(201, "PUT", groupPath+"/istio-resources/web-logs", logsOfWeb)
 
 	const revoked = "shop/production/web on acme/edge-2 can no longer call basket.shop.mesh.internal:8080: the service allows no calls from this caller"
 	diff(t, "the server", []string{revoked, "basket"}, as("viewer").pendingOn("edge-1"))

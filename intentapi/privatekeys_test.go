@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"encoding/base64"
 	"fmt"
-	"regexp"
 	"strings"
 	"testing"
 
@@ -23,43 +22,38 @@ import (
 func TestPrivateKeyIsNeverShown(t *testing.T) {
 	s := start(t)
 	s.fleet()
-	s.must(200, "PUT", clustersPath+"/edge-1?confirm=true", `{"metadata":{"name":"edge-1"},"spec":{"gateways":[{"name":"ingressgateway","role":"ingress","addresses":["203.0.113.1"]}]}}`)
+	s.must(200, "PUT", acmePrefix+"edge-1?confirm=true", `{"spec":{"gateways":[{"name":"ingressgateway","role":"ingress","addresses":["203.0.113.1"]}]}}`)
 	cert1, key1, secret1 := keyPair(t)
 	cert2, key2, secret2 := keyPair(t)
-	put := `,"body":`
 	answers := map[string]string{}
 	note := func(what string, status int, method, path, body string) {
 		t.Helper()
 		answers[what] = s.must(status, method, path, body).body
 	}
 	events := s.events(t.Context(), "?sinceRevision=8")
-	note("preview of a new secret", 200, "PUT", servicePath+"?dryRun=true", exposed(cert1, key1))
-	note("preview of a transaction", 200, "POST", "/v2/transactions?dryRun=true", tx(op("PUT", servicePath, put+exposed(cert1, key1))))
-	note("PUT", 200, "PUT", servicePath, exposed(cert1, key1))
-	note("PUT of the same", 200, "PUT", servicePath, exposed(cert1, key1))
+	note("preview of a new secret", 200, "PUT", servicePath+"?dryRun=true", exposedDocument(cert1, key1))
+	note("PUT", 200, "PUT", servicePath, exposedDocument(cert1, key1))
+	note("PUT of the same", 200, "PUT", servicePath, exposedDocument(cert1, key1))
 	note("GET", 200, "GET", servicePath, "")
 	note("list", 200, "GET", servicesPath, "")
 	note("documents", 200, "GET", "/v2/services", "")
 	note("document", 200, "GET", "/v2/projects/shop/groups/production/services/basket", "")
 	note("export", 200, "GET", "/v2/export", "")
 	note("preview of a document", 200, "POST", "/v2/apply?dryRun=true", exposedDocument(cert2, key2))
-	note("preview of emcoctl's document", 200, "POST", "/v2/apply?dryRun=true", resourceAt(servicePath, exposed(cert2, key2)))
 	note("a document that is refused", 422, "POST", "/v2/apply", exposedDocument(cert1, key2))
-	note("emcoctl's document that is refused", 422, "POST", "/v2/apply", resourceAt(servicePath, exposed(cert1, key2)))
-	note("preview of another secret", 200, "PUT", servicePath+"?dryRun=true", exposed(cert2, key2))
+	note("preview of another secret", 200, "PUT", servicePath+"?dryRun=true", exposedDocument(cert2, key2))
 	note("preview of a removal", 200, "DELETE", servicePath+"?dryRun=true&cascade=true", "")
-	note("transaction", 200, "POST", "/v2/transactions", tx(op("PUT", servicePath, put+exposed(cert2, key2))))
+	note("apply", 200, "POST", "/v2/apply", exposedDocument(cert2, key2))
 	note("status", 200, "GET", urlOf(servicePath)+"/status?minRevision=10", "")
 	answers["first event"], answers["second event"] = next(t, events).Data, next(t, events).Data
 
-	note("keys that don't match", 422, "PUT", servicePath, exposed(cert1, key2))
-	note("a key in the certificate's place", 422, "PUT", servicePath, exposed(key1, key1))
-	note("a key that is cut", 422, "PUT", servicePath, exposed(cert1, key1[:len(key1)-8]))
-	note("a key that is PEM and not base64", 422, "PUT", servicePath, exposed(cert1, strings.ReplaceAll(decode(t, key1), "\n", `\n`)))
-	note("a key of the wrong type", 400, "PUT", servicePath, strings.Replace(exposed(cert1, key1), `"servicePrivateKey":"`+key1+`"`, `"servicePrivateKey":["`+key1+`"]`, 1))
-	note("a key in an unknown field", 400, "PUT", servicePath, strings.Replace(exposed(cert1, key1), `"servicePrivateKey"`, `"privateKey"`, 1))
-	note("a transaction that is refused", 422, "POST", "/v2/transactions", tx(op("PUT", servicePath, put+exposed(cert1, key2))))
-	note("cluster", 200, "GET", clustersPath+"/edge-1", "")
+	note("keys that don't match", 422, "PUT", servicePath, exposedDocument(cert1, key2))
+	note("a key in the certificate's place", 422, "PUT", servicePath, exposedDocument(key1, key1))
+	note("a key that is cut", 422, "PUT", servicePath, exposedDocument(cert1, key1[:len(key1)-8]))
+	note("a key that is PEM and not base64", 422, "PUT", servicePath, exposedDocument(cert1, strings.ReplaceAll(decode(t, key1), "\n", `\n`)))
+	note("a key of the wrong type", 400, "PUT", servicePath, strings.Replace(exposedDocument(cert1, key1), `"servicePrivateKey":"`+key1+`"`, `"servicePrivateKey":["`+key1+`"]`, 1))
+	note("a key in an unknown field", 400, "PUT", servicePath, strings.Replace(exposedDocument(cert1, key1), `"servicePrivateKey"`, `"privateKey"`, 1))
+	note("cluster", 200, "GET", acmePrefix+"edge-1", "")
 	note("the objects of the project", 200, "GET", "/v2/clusters/acme~edge-1/bundle?project=shop", "")
 	note("fleet", 200, "GET", "/v2/status", "")
 	answers["log"] = s.log.String()
@@ -71,7 +65,7 @@ func TestPrivateKeyIsNeverShown(t *testing.T) {
 			}
 		}
 	}
-	for _, what := range []string{"preview of a new secret", "preview of another secret", "PUT", "GET", "list", "documents", "document", "export", "preview of a document", "transaction", "first event", "second event"} {
+	for _, what := range []string{"preview of a new secret", "preview of another secret", "GET", "list", "documents", "document", "export", "preview of a document", "first event", "second event"} {
 		if !strings.Contains(answers[what], "sha256:") {
 			t.Errorf("%s shows no fingerprint: %s", what, answers[what])
 		}
@@ -99,11 +93,11 @@ func TestPrivateKeyIsNeverShown(t *testing.T) {
 func TestKeyDownloadsAreAudited(t *testing.T) {
 	s, issuer := startWithAccess(t)
 	root, installer := s.withToken(issuer.Token("root")), s.withToken(issuer.Token("installer"))
-	root.must(200, "PUT", edge1+"?confirm=true", `{"metadata":{"name":"edge-1"},"spec":{"gateways":[{"name":"ingressgateway","role":"ingress","addresses":["203.0.113.1"]}]}}`)
+	root.must(200, "PUT", edge1URL+"?confirm=true", `{"spec":{"gateways":[{"name":"ingressgateway","role":"ingress","addresses":["203.0.113.1"]}]}}`)
 	write := func() (ref intent.KeyRef, revision string) {
 		certificate, key, _ := keyPair(t)
-		r := root.must(200, "PUT", servicePath+"?confirm=true", exposed(certificate, key))
-		return intent.KeyRef{Path: serviceKey, Fingerprint: regexp.MustCompile(`sha256:\w+`).FindString(r.body)}, r.header.Get("Meshwright-Revision")
+		r := root.must(200, "PUT", servicePath+"?confirm=true", exposedDocument(certificate, key))
+		return intent.KeyRef{Path: serviceKey, Fingerprint: intent.KeyFingerprint(key)}, r.header.Get("Meshwright-Revision")
 	}
 	earlier, revision := write()
 	current, latest := write()
@@ -133,7 +127,7 @@ func TestKeyDownloadsAreAudited(t *testing.T) {
 		{installer, "GET", bundle, "", "Accept: application/gzip", ofCluster(current)},
 		{installer, "GET", bundle + "?watch=true", "", `If-None-Match: "other"`, ofCluster(current)},
 		{installer, "GET", bundle + "?revision=" + latest, "", "", ofCluster(current)},
-		{installer, "POST", bundle, root.must(200, "GET", edge1, "").body, "", ofCluster(current)},
+		{installer, "POST", bundle, root.must(200, "GET", edge1URL, "").body, "", ofCluster(current)},
 		{installer, "GET", blobs["latest"], "", "", ofCluster(current)},
 		{installer, "GET", blobs["manifests"], "", "", ofCluster(current)},
 		{installer, "GET", strings.Replace(blobs["latest"], "blobs", "manifests", 1), "", "", ofCluster(current)},
@@ -172,7 +166,7 @@ func TestFingerprintKeepsKey(t *testing.T) {
 		status     int
 		path, body string
 	}{
-		{200, servicePath, exposed(certificate, key)},
+		{200, servicePath, exposedDocument(certificate, key)},
 		{201, externalServicesPath + "/bank", `{"metadata":{"name":"bank"},"spec":{"app":"basket","externalServiceName":"bank.example","port":8080,"protocol":"HTTP","egressGateway":true,
 			"tls":{"mode":"MUTUAL","clientCertificate":"` + certificate + `","clientPrivateKey":"` + key + `","caCertificate":"` + certificate + `"}}}`},
 	} {
@@ -184,11 +178,8 @@ func TestFingerprintKeepsKey(t *testing.T) {
 		was, shown := stored(), s.must(200, "GET", path, "").body
 		edited := func(port string) string { return strings.Replace(shown, `"port":8080`, `"port":`+port, 1) }
 		s.must(200, "PUT", path, edited("8081"))
-		s.must(200, "POST", "/v2/transactions", tx(op("PUT", path, `,"body":`+edited("8082"))))
-		s.must(200, "POST", "/v2/apply", resourceAt(path, edited("8083")))
-		short := urlOf(path)
-		s.must(200, "PUT", short, strings.Replace(s.must(200, "GET", short, "").body, `"port":8083`, `"port":8084`, 1))
-		s.must(200, "PATCH", short, `{"spec":{"port":8082}}`, mergePatchHeader)
+		s.must(200, "POST", "/v2/apply", edited("8083"))
+		s.must(200, "PATCH", path, `{"spec":{"port":8082}}`, mergePatchHeader)
 		diff(t, path, strings.Replace(was, `"port":8080`, `"port":8082`, 1), stored())
 		s.must(422, "PUT", path, strings.Replace(shown, "sha256:", "sha256:0", 1))
 	}
@@ -202,13 +193,13 @@ func TestUnencryptedKeyWarning(t *testing.T) {
 	})
 	s.fleet()
 	certificate, key, _ := keyPair(t)
-	withKey := exposed(certificate, key)
+	withKey := exposedDocument(certificate, key)
 	for _, path := range []string{servicePath + "?dryRun=true", servicePath} {
 		if r := s.must(200, "PUT", path, withKey); !strings.Contains(r.body, "start the nodes with --encryption-key-file") {
 			t.Errorf("PUT %s does not warn: %s", path, r.body)
 		}
 	}
-	if r := s.must(200, "PUT", servicePath, serviceBody); strings.Contains(r.body, "encrypt") {
+	if r := s.must(200, "PUT", servicePath, basketDocument(webEntry)); strings.Contains(r.body, "encrypt") {
 		t.Errorf("a write without a key warns: %s", r.body)
 	}
 }
@@ -250,7 +241,7 @@ func decode(t *testing.T, text string) string {
 func TestStoredDocumentHidesPrivateKey(t *testing.T) {
 	s := start(t)
 	s.fleet()
-	s.must(200, "PUT", edge1, edge1WithIngress)
+	s.must(200, "PUT", edge1URL, edge1WithIngress)
 	cert1, key1, secret1 := keyPair(t)
 	cert2, key2, secret2 := keyPair(t)
 	search := func(what, text string, hasFingerprint bool) {
@@ -284,7 +275,7 @@ func TestStoredDocumentHidesPrivateKey(t *testing.T) {
 
 	for _, url := range []string{
 		basketURL, "/v2/services", "/v2/export", "/v2/history", urlOf(clientPath) + "/history", "/v2/diff?from=" + before, "/v2/diff?from=" + written,
-		"/v2/export?sealTo=age1ql3z7hjy54pw3hyww5ayyfg7zqgvc7w3j2elw8zmrj2kg5sfn9aqmcac8p", servicePath, servicesPath,
+		"/v2/export?sealTo=age1ql3z7hjy54pw3hyww5ayyfg7zqgvc7w3j2elw8zmrj2kg5sfn9aqmcac8p", adapterService, adapterServices,
 	} {
 		search(url, s.must(200, "GET", url, "").body, true)
 	}

@@ -18,10 +18,9 @@ func TestProjectObjects(t *testing.T) {
 	root, viewer := s.withToken(issuer.Token("root")), s.withToken(issuer.Token("viewer"))
 	want := map[string]any{"cluster": "acme/edge-1", "project": "shop", "objects": root.must(200, "GET", edge1URL+"/bundle", "").member(t, "items")}
 
-	const other = "/v2/projects/shop2/composite-apps/default/v1/deployment-intent-groups/vault"
-	root.must(201, "PUT", other, `{"metadata":{"name":"vault"},"spec":{"namespace":"vault","placements":[{"app":"safe","clusters":[{"clusterProvider":"acme","cluster":"edge-1"}]}]}}`)
-	root.must(201, "PUT", other+"/traffic-group-intents/default", `{"metadata":{"name":"default"}}`)
-	root.must(201, "PUT", other+"/traffic-group-intents/default/inbound-intents/safe", `{"metadata":{"name":"safe"},"spec":{"app":"safe","appLabel":"app=safe","serviceName":"safe","port":80,"protocol":"HTTP"}}`)
+	const other = "/v2/projects/shop2/groups/vault"
+	root.must(201, "PUT", other, `{"spec":{"namespace":"vault","placements":[{"apps":["safe"],"clusters":["acme/edge-1"]}]}}`)
+	root.must(201, "PUT", other+"/services/safe", `{"spec":{"app":"safe","labels":{"app":"safe"},"serviceName":"safe","port":80,"protocol":"HTTP"}}`)
 	got := viewer.must(200, "GET", view, "")
 	diff(t, "the view", want, got.decoded(t))
 	for _, name := range []string{"ETag", "Meshwright-Position", "Meshwright-Signature", "Meshwright-Delivery-Signature"} {
@@ -56,7 +55,7 @@ func TestObjectsOfAllProjects(t *testing.T) {
 	diff(t, "one project's view", all, root.must(200, "GET", edge1URL+"/bundle?project=shop", "").member(t, "objects"))
 
 	earlier := root.store.State().Revision()
-	root.must(200, "PUT", servicePath, changedServiceBody)
+	root.must(200, "PATCH", servicePath, changedServiceBody)
 	diff(t, "an earlier view", all, root.must(200, "GET", view+"&revision="+earlier.String(), "").member(t, "objects"))
 	var revisions []response.BundleRevision
 	parseInto(t, root.must(200, "GET", edge1URL+"/bundle/revisions?limit=2", "").body, &revisions)

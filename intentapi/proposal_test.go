@@ -22,18 +22,15 @@ func TestTenantDoesNotHoldUpWrites(t *testing.T) {
 	}
 	s, issuer := startWithAccess(t, func(c *intentapi.Config, _ *raftstore.Config) { c.Store = store })
 	root, editor := s.withToken(issuer.Token("root")), s.withToken(issuer.Token("editor"))
-	allow := func(url string) string {
-		return bodyAt(accessPath, `"action":"ALLOW","url":["`+url+`"],"access":["GET"]`)
-	}
-	editor.must(200, "PUT", accessPath, allow("/a"))
+	editor.must(200, "PUT", clientPath, webReading("/a"))
 	behind := s.store.State()
-	editor.must(200, "PUT", accessPath, allow("/b"))
+	editor.must(200, "PUT", clientPath, webReading("/b"))
 	store.paused.Store(behind)
 	isArmed.Store(true)
 	status := make(chan int)
-	go func() { status <- editor.raw("PUT", accessPath, allow("/c")).status }()
+	go func() { status <- editor.raw("PUT", clientPath, webReading("/c")).status }()
 	<-waits
-	admins := root.raw("PUT", clustersPath+"/new", bodyAt(clustersPath+"/new", "")).status
+	admins := root.raw("PUT", acmePrefix+"new", bodyAt(acmePrefix+"new", "")).status
 	close(goOn)
 	diff(t, "statuses", []int{201, 200}, []int{admins, <-status})
 }

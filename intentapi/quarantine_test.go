@@ -12,13 +12,14 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/internal/meshca/meshcatest"
 )
 
 const (
 	quarantineOfEdge1 = edge1URL + "/quarantine"
-	edge1WithIngress  = `{"metadata":{"name":"edge-1"},"spec":{"network":"n1","trustDomain":"cluster.local","gateways":[
+	edge1WithIngress  = `{"spec":{"network":"n1","trustDomain":"cluster.local","gateways":[
 		{"name":"eastwestgateway","role":"eastwest","addresses":["192.0.2.1"]},{"name":"ingressgateway","role":"ingress","addresses":["203.0.113.1"]}]}}`
 
 	sharedDomainWarning = "the cluster shares trust domain cluster.local with acme/edge-2, so services can't distinguish its workloads from theirs, and continue to allow its calls"
@@ -36,9 +37,9 @@ func (s *server) quarantine() (answer response.Quarantine) {
 // placeBasket returns the body of the group with the app "basket" placed on the given clusters. Its client
 // stays on edge-2.
 func placeBasket(clusters ...string) string {
-	return `{"metadata":{"name":"production"},"spec":{"namespace":"shop","serviceAccounts":{"web":"web"},"placements":[
-		{"app":"basket","clusters":[{"clusterProvider":"acme","cluster":"` + strings.Join(clusters, `"},{"clusterProvider":"acme","cluster":"`) + `"}]},
-		{"app":"web","clusters":[{"clusterProvider":"acme","cluster":"edge-2"}]}]}}`
+	return `{"metadata":{"name":"production"},"spec":{"namespace":"shop","apps":{"basket":{"serviceAccount":"*"}},"placements":[
+		{"apps":["basket"],"clusters":["acme/` + strings.Join(clusters, `","acme/`) + `"]},
+		{"apps":["web"],"clusters":["acme/edge-2"]}]}}`
 }
 
 // TestQuarantineEndsRoles calls each endpoint that is available to a cluster's installer and cluster roles,
@@ -107,11 +108,11 @@ func TestOnlyReleaseEndsQuarantine(t *testing.T) {
 	s := start(t)
 	withoutCluster := s.must(200, "GET", "/v2/backup", "").body
 	s.fleet()
-	first := s.must(200, "GET", edge1, "")
-	const moved = `{"metadata":{"name":"edge-1"},"spec":{"trustDomain":"elsewhere.example"}}`
-	s.must(200, "PUT", edge1+"?confirm=true", moved)
+	first := s.must(200, "GET", edge1URL, "")
+	const moved = `{"spec":{"trustDomain":"elsewhere.example"}}`
+	s.must(200, "PUT", edge1URL+"?confirm=true", moved)
 	withOtherDomain := s.must(200, "GET", "/v2/backup", "").body
-	s.must(200, "PUT", edge1+"?confirm=true", edge1WithIngress)
+	s.must(200, "PUT", edge1URL+"?confirm=true", edge1WithIngress)
 	earlier := s.must(200, "GET", "/v2/backup", "").body
 	s.quarantine()
 	quarantined, exported := s.must(200, "GET", "/v2/backup", "").body, s.must(200, "GET", "/v2/export?path="+edge1, "")
@@ -120,17 +121,17 @@ func TestOnlyReleaseEndsQuarantine(t *testing.T) {
 		status             int
 		method, path, body string
 	}{
-		{"its file", 200, "PUT", edge1, edge1WithIngress},
-		{"an earlier answer", 200, "PUT", edge1, first.body},
+		{"its file", 200, "PUT", edge1URL, edge1WithIngress},
+		{"an earlier answer", 200, "PUT", edge1URL, first.body},
 		{"a rollback", 200, "POST", edge1URL + "/rollback", `{"to":` + first.header.Get("ETag") + `}`},
-		{"another trust domain", 409, "PUT", edge1 + "?confirm=true", moved},
-		{"a deletion", 409, "POST", "/v2/transactions?confirm=true", tx(op("DELETE", groupPath, `,"cascade":true`), op("DELETE", edge1))},
+		{"another trust domain", 409, "PUT", edge1URL + "?confirm=true", moved},
+		{"a deletion", 409, "POST", "/v2/delete?cascade=true", namesDocument("group/shop/production", "cluster/acme/edge-1")},
 		{"an earlier backup", 200, "POST", s.restorePath() + "&confirm=true", earlier},
 		{"a backup with another trust domain", 200, "POST", s.restorePath() + "&confirm=true", withOtherDomain},
 		{"a backup without it", 200, "POST", s.restorePath() + "&confirm=true", withoutCluster},
 	} {
 		s.must(write.status, write.method, write.path, write.body)
-		domain := s.must(200, "GET", edge1, "").member(t, "spec").(map[string]any)["trustDomain"]
+		domain := s.must(200, "GET", edge1URL, "").member(t, "spec").(map[string]any)["trustDomain"]
 		diff(t, "after "+write.name, "Quarantined cluster.local", fmt.Sprint(syncWordOf(s.must(200, "GET", edge1URL+"/status", "").decoded(t)), " ", domain))
 	}
 	s.must(200, "DELETE", quarantineOfEdge1, "")
@@ -151,10 +152,10 @@ func TestOnlyReleaseEndsQuarantine(t *testing.T) {
 func TestQuarantineListsKeys(t *testing.T) {
 	s := start(t)
 	s.fleet()
-	s.must(200, "PUT", edge1, edge1WithIngress)
+	s.must(200, "PUT", edge1URL, edge1WithIngress)
 	write := func(status int, query string) response.ExposedKey {
 		certificate, key, _ := keyPair(t)
-		s.must(status, "PUT", servicePath+query, exposed(certificate, key))
+		s.must(status, "PUT", servicePath+query, exposedDocument(certificate, key))
 		return response.ExposedKey{Fingerprint: fmt.Sprintf("sha256:%x", sha256.Sum256([]byte(key))), Intent: serviceKey, UsedBy: []intent.Path{}}
 	}
 	byFingerprint := func(keys ...response.ExposedKey) map[string]response.ExposedKey {
@@ -193,18 +194,18 @@ func TestQuarantineListsKeys(t *testing.T) {
 func TestFormerKeysAreGone(t *testing.T) {
 	s, issuer := startWithAccess(t)
 	root, installer := s.withToken(issuer.Token("root")), s.withToken(issuer.Token("installer"))
-	root.must(200, "PUT", edge1, edge1WithIngress)
+	root.must(200, "PUT", edge1URL, edge1WithIngress)
 	root.patchSpec(edge1, `"delivery":"xds"`)
 	repo := s.repository("acme/edge-1", auth.Credential{Username: "any", Password: issuer.Token("installer")})
 	for _, change := range []func(){
 		func() {
 			certificate, key, _ := keyPair(t)
-			root.must(200, "PUT", servicePath, exposed(certificate, key))
+			root.must(200, "PUT", servicePath, exposedDocument(certificate, key))
 		},
 		func() { root.must(200, "PUT", groupPath+"?confirm=true", placeBasket("edge-2")) },
 	} {
 		certificate, key, _ := keyPair(t)
-		root.must(200, "PUT", servicePath+"?confirm=true", exposed(certificate, key))
+		root.must(200, "PUT", servicePath+"?confirm=true", exposedDocument(certificate, key))
 		earlier := edge1URL + "/bundle?revision=" + root.currentRevision()
 		manifest, _, _ := pull(t, repo, "manifests")
 		layer := "/v2/bundles/acme/edge-1/blobs/" + manifest.Layers[0].Digest.String()
@@ -223,10 +224,10 @@ func TestFormerKeysAreGone(t *testing.T) {
 func TestQuarantineDuringRollout(t *testing.T) {
 	s := start(t)
 	s.fleet()
-	s.must(201, "POST", clustersPath, `{"metadata":{"name":"edge-3"},"spec":{"network":"n3","gateways":[{"name":"eastwestgateway","role":"eastwest","addresses":["192.0.2.3"]}]}}`)
+	s.must(201, "PUT", acmePrefix+"edge-3", `{"spec":{"network":"n3","gateways":[{"name":"eastwestgateway","role":"eastwest","addresses":["192.0.2.3"]}]}}`)
 	s.must(200, "PUT", groupPath, placeBasket("edge-1", "edge-3"))
-	rollout := s.must(202, "POST", "/v2/transactions"+withStrategy(`{"waves":[{"clusters":["acme/edge-1","acme/edge-3"]}]}`),
-		tx(op("PUT", canaryPath, `,"body":`+canary), op("PUT", edge1, `,"body":`+edge1WithIngress))).header.Get("Location")
+	rollout := s.transact(202, withStrategy(`{"waves":[{"clusters":["acme/edge-1","acme/edge-3"]}]}`),
+		basketWithCanary, documentAt(edge1, edge1WithIngress)).header.Get("Location")
 	describe := func() string {
 		r, bundle := s.must(200, "GET", rollout, ""), s.must(200, "GET", "/v2/clusters/acme~edge-2/bundle", "").body
 		return fmt.Sprintf("%v: %v; the client calls edge-1 %t, edge-3 %t", r.member(t, "phase"), r.member(t, "message"), strings.Contains(bundle, "192.0.2.1"), strings.Contains(bundle, "192.0.2.3"))
@@ -248,8 +249,8 @@ func TestTenantCannotBlockRelease(t *testing.T) {
 	root.grant("shop", `"namespaces":["shop"],"hostSuffixes":["shop.example"],"resourceKinds":["AuthorizationPolicy"]`)
 	root.quarantine()
 	policy := istioResource("AuthorizationPolicy", "shop", `{}`)
-	editor.must(201, "POST", tgPath+"/istio-resources", policy)
-	editor.must(201, "POST", tgPath+"/istio-resources", strings.Replace(policy, `"x"`, `"y"`, 1))
+	editor.must(201, "PUT", groupPath+"/istio-resources/x", policy)
+	editor.must(201, "PUT", groupPath+"/istio-resources/y", strings.Replace(policy, `"x"`, `"y"`, 1))
 	diff(t, "the first warning", "istioresource shop/production/y on acme/edge-1: the policy uses a generated name on this cluster, "+
 		"because spec.resource.metadata.name conflicts with Istio resource x, which is older: rename one of them",
 		root.must(200, "DELETE", quarantineOfEdge1, "").warnings(t).([]any)[0])
@@ -267,7 +268,7 @@ func TestQuarantineConfirmation(t *testing.T) {
 	diff(t, "after another write", []string{"acme/edge-2"}, s.quarantine().Unacknowledged)
 	s.visit("edge-2")
 	diff(t, "after its return", []string(nil), s.quarantine().Unacknowledged)
-	s.must(201, "POST", tgPath+"/istio-resources", logsOfWeb)
+	s.must(201, "PUT", groupPath+"/istio-resources/web-logs", logsOfWeb)
 	diff(t, "when it lacks a later change", []string(nil), s.quarantine().Unacknowledged)
 }
 
@@ -284,12 +285,12 @@ func TestClusterLifecycle(t *testing.T) {
 			strings.Contains(s.must(200, "GET", "/v2/clusters/acme~edge-2/bundle", "").body, "192.0.2.1"))
 	}
 	const active, retired = "NeverSeen, 2 need attention, has policies: true, is called: true", "Retired, 1 need attention, has policies: false, is called: false"
-	s.must(200, "PUT", edge1+"?confirm=true", strings.Replace(edge1WithIngress, `"network"`, `"planned":true,"network"`, 1))
+	s.must(200, "PUT", edge1URL+"?confirm=true", strings.Replace(edge1WithIngress, `"network"`, `"planned":true,"network"`, 1))
 	diff(t, "planned", "Planned, 1 need attention, has policies: true, is called: false", describe())
-	s.must(200, "PUT", edge1, edge1WithIngress)
+	s.must(200, "PUT", edge1URL, edge1WithIngress)
 	diff(t, "active", active, describe())
 	s.must(200, "PUT", edge1URL+"/retirement?confirm=true", "")
-	s.must(200, "PUT", edge1, edge1WithIngress)
+	s.must(200, "PUT", edge1URL, edge1WithIngress)
 	diff(t, "retired", retired, describe())
 	s.must(409, "GET", edge1URL+"/bundle", "") // an empty bundle would leave its pods unprotected
 	s.must(409, "POST", edge1URL+"/join-tokens", `{}`)
@@ -329,7 +330,7 @@ func TestRetiredField(t *testing.T) {
 	for _, isDeleted := range []bool{false, true} {
 		for name, undo := range map[string]func() reply{"revert": revert, "rollback": rollBack} {
 			if isDeleted {
-				root.must(204, "DELETE", edge1, "")
+				root.must(200, "DELETE", edge1URL, "")
 			}
 			diff(t, fmt.Sprint(name, ", deleted: ", isDeleted), true, slices.Contains(undo().warnings(t).([]any), any(keptRetirement("acme/edge-1"))))
 			diff(t, "retired after the "+name, true, record().IsRetired())
@@ -341,8 +342,8 @@ func TestRetiredField(t *testing.T) {
 	diff(t, "retired after a release", false, record().IsRetired())
 
 	root.must(200, "POST", apply, documentAt(edge1, retired))
-	root.must(204, "DELETE", edge1, "")
-	root.must(201, "POST", clustersPath, `{"metadata":{"name":"edge-1"},"spec":{}}`)
+	root.must(200, "DELETE", edge1URL, "")
+	root.must(201, "POST", edge1URL+"/add", `{"spec":{"existingIstio":true}}`)
 	diff(t, "a new cluster with the same name is retired", false, record().IsRetired())
 	diff(t, "a shared trust domain", true, slices.Contains(root.must(200, "POST", apply, documentAt(edge1, `{"spec":{"retired":true}}`)).warnings(t).([]any),
 		"cluster acme/edge-1: "+sharedDomainWarning))
@@ -353,10 +354,10 @@ func TestRetiredField(t *testing.T) {
 func TestClustersWithoutHubCA(t *testing.T) {
 	s, ca := start(t), meshcatest.Encode(t, meshcatest.NewIssuingCA(t, time.Now()))
 	s.must(200, "POST", "/v2/mesh-ca", fmt.Sprintf(`{"chain":%q,"privateKey":%q}`, ca.Chain, ca.PrivateKey))
-	fromEMCO := s.must(201, "POST", clustersPath, `{"metadata":{"name":"edge-1"}}`).member(t, "spec").(map[string]any)
-	diff(t, "a cluster of EMCO", []any{"cluster.local", nil}, []any{fromEMCO["trustDomain"], fromEMCO["meshCA"]})
+	s.must(201, "PUT", edge1URL, `{"spec":{"trustDomain":"cluster.local"}}`)
+	diff(t, "a cluster with Istio's trust domain", v1.CASource(""), s.store.State().Get(edge1).ClusterSpec().MeshCA)
 
-	s.must(201, "PUT", clustersPath+"/edge-2", `{"metadata":{"name":"edge-2"},"spec":{}}`)
+	s.must(201, "PUT", acmePrefix+"edge-2", `{"spec":{}}`)
 	ambient := strings.Replace(placeBasket("edge-1"), `"namespace"`, `"dataPlane":"ambient","namespace"`, 1)
 	if body := s.must(422, "PUT", groupPath, ambient).body; !strings.Contains(body, "acme/edge-2 would have ambient pods, but ztunnel rejects") {
 		t.Errorf("the rejection is %s", body)

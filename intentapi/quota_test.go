@@ -23,7 +23,7 @@ import (
 // "bank".
 type quotaCallers struct{ root, shop, bank, alias *server }
 
-// startWithQuota gives the project bank a quota, and a group with a traffic group.
+// startWithQuota gives the project bank a quota, and a group.
 func startWithQuota(t *testing.T, quota string, configure ...func(*intentapi.Config, *raftstore.Config)) (quotaCallers, *accesstest.Issuer) {
 	t.Helper()
 	s, issuer := startWithAccess(t, configure...)
@@ -35,8 +35,7 @@ func startWithQuota(t *testing.T, quota string, configure ...func(*intentapi.Con
 		c.root.must(201, "PUT", "/v2/role-bindings/"+name, `{"spec":{"role":`+role+`,"subjects":[{"user":"`+issuer.URL+`#alias"}]}}`)
 	}
 	c.root.grant("bank", `"namespaces":["bank"],"resourceKinds":["AuthorizationPolicy"],"jwksHosts":["login.example"],"quota":{`+quota+`}`)
-	c.bank.must(201, "POST", bankGroups, group("production", "bank"))
-	c.bank.must(201, "PUT", bankTG, `{"metadata":{"name":"default"}}`)
+	c.bank.must(201, "PUT", bankGroups+"/production", group("production", "bank"))
 	return c, issuer
 }
 
@@ -48,13 +47,13 @@ func (s *server) rejection(status int, method, path, body string, headers ...str
 
 // bulkyResource returns the body of an IstioResource of roughly size bytes that selects no cluster.
 func bulkyResource(version, size int) string {
-	return fmt.Sprintf(`{"metadata":{"name":"x"},"spec":{"clusters":{"selector":{"matchLabels":{"no":"such"}}},
+	return fmt.Sprintf(`{"metadata":{"name":"x"},"spec":{"selector":{"no":"such"},
 		"resource":{"apiVersion":"security.istio.io/v1","kind":"AuthorizationPolicy","metadata":{"name":"x","namespace":"bank"},
 		"spec":{"rules":[{"to":[{"operation":{"paths":["/%d/%s"]}}]}]}}}}`, version, strings.Repeat("x", size))
 }
 
 func bankService(name, members string) string {
-	return `{"metadata":{"name":"` + name + `"},"spec":{"app":"ledger","appLabel":"app=` + name + `","serviceName":"` + name + `","port":8080,"protocol":"HTTP"` + members + `}}`
+	return `{"metadata":{"name":"` + name + `"},"spec":{"app":"ledger","labels":{"app":"` + name + `"},"serviceName":"` + name + `","port":8080,"protocol":"HTTP"` + members + `}}`
 }
 
 // TestFullHistory checks that responses that depend on dropped history entries report that the entries are
@@ -65,7 +64,7 @@ func TestFullHistory(t *testing.T) {
 	}
 	c, _ := startWithQuota(t, "")
 	certificate, key, _ := keyPair(t)
-	c.root.must(201, "PUT", bankTG+"/inbound-intents/basket", strings.Replace(exposed(certificate, key), `"app":"basket"`, `"app":"ledger"`, 1))
+	c.root.must(201, "PUT", bankGroupKey+"/services/basket", strings.Replace(exposed(certificate, key), `"app":"basket"`, `"app":"ledger"`, 1))
 	before := c.root.store.State().Revision().String()
 	for i := range 70 {
 		if r := c.root.raw("PUT", bankResources+"/x", bulkyResource(i, 1_000_000)); r.status/100 != 2 {
@@ -132,41 +131,41 @@ func TestWatchQuota(t *testing.T) {
 
 // TestQuotasOfStoredIntents fills each quota with two services.
 func TestQuotasOfStoredIntents(t *testing.T) {
-	const services = bankTG + "/inbound-intents"
+	const services = bankGroupKey + "/services"
 	smallRange := func(_ *intentapi.Config, c *raftstore.Config) {
 		c.Settings.VIPv4 = netip.MustParsePrefix("240.241.0.0/25")
 	}
 	for name, test := range map[string]struct{ quota, members, want string }{
 		"addresses by default": {"", "", "3 intents with a virtual address, which exceeds its quota.addresses of 2"},
-		"intents":              {`"addresses":9,"intents":4`, "", "5 intents, which exceeds its quota.intents of 4"},
+		"intents":              {`"addresses":9,"intents":3`, "", "4 intents, which exceeds its quota.intents of 3"},
 		"key sets":             {`"addresses":9,"keySets":2`, `,"jwt":[{"issuer":"i","jwksUri":"https://login.example/keys"}]`, "3 jwt entries with a jwksUri, which exceeds its quota.keySets of 2"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			c, _ := startWithQuota(t, test.quota, smallRange)
 			want := "project bank would have " + test.want + ": delete some intents, or ask an admin for a larger quota"
-			c.bank.must(201, "POST", services, bankService("a", test.members))
-			rollout := c.bank.must(202, "POST", services+withStrategy(`{"waves":[{"percent":100}]}`), bankService("b", test.members)).header.Get("Location")
+			c.bank.must(201, "PUT", services+"/a", bankService("a", test.members))
+			rollout := c.bank.must(202, "PUT", services+"/b"+withStrategy(`{"waves":[{"percent":100}]}`), bankService("b", test.members)).header.Get("Location")
 			c.bank.must(200, "POST", rollout+"/complete", "")
 			for _, query := range []string{"", "?dryRun=true", withStrategy(`{"waves":[{"percent":100}]}`)} {
-				diff(t, query, want, c.alias.rejection(422, "POST", services+query, bankService("c", test.members)))
+				diff(t, query, want, c.alias.rejection(422, "PUT", services+"/c"+query, bankService("c", test.members)))
 			}
-			c.shop.must(201, "POST", servicesPath, strings.NewReplacer(`"name":"basket"`, `"name":"cart"`, `"serviceName":"basket"`, `"serviceName":"cart"`).Replace(serviceBody))
-			c.root.must(201, "POST", services, bankService("c", test.members))
+			c.shop.must(201, "PUT", servicesPath+"/cart", strings.NewReplacer(`"name":"basket"`, `"name":"cart"`, `"serviceName":"basket"`, `"serviceName":"cart"`).Replace(serviceBody))
+			c.root.must(201, "PUT", services+"/c", bankService("c", test.members))
 			c.bank.must(200, "PUT", services+"/c", strings.Replace(bankService("c", test.members), "8080", "8081", 1))
-			c.bank.must(204, "DELETE", services+"/c", "")
-			c.bank.must(204, "DELETE", services+"/a", "")
-			c.bank.must(201, "POST", services, bankService("c", test.members))
+			c.bank.must(200, "DELETE", services+"/c", "")
+			c.bank.must(200, "DELETE", services+"/a", "")
+			c.bank.must(201, "PUT", services+"/c", bankService("c", test.members))
 		})
 	}
 	t.Run("bytes", func(t *testing.T) {
 		c, _ := startWithQuota(t, `"intentBytes":10000`)
 		c.bank.must(201, "PUT", bankResources+"/x", bulkyResource(0, 9000))
-		diff(t, "refusal", "project bank would have 10242 bytes of intents, which exceeds its quota.intentBytes of 10000: delete some intents, or ask an admin for a larger quota",
+		diff(t, "refusal", "project bank would have 10277 bytes of intents, which exceeds its quota.intentBytes of 10000: delete some intents, or ask an admin for a larger quota",
 			c.bank.rejection(422, "PUT", bankResources+"/x", bulkyResource(0, 10000)))
 	})
 	t.Run("text that only a document has", func(t *testing.T) {
 		c, _ := startWithQuota(t, `"intentBytes":10000`)
-		c.bank.must(201, "POST", services, bankService("a", ""))
+		c.bank.must(201, "PUT", services+"/a", bankService("a", ""))
 		url := urlOf(services + "/a")
 		patch := func(repetitions int) string {
 			return `{"spec":{"clients":[{"name":"ledger","allow":[{"ports":[80],"emco":{"emptyLists":["url"` + strings.Repeat(`,"url"`, repetitions) + `]}}]}]}}`
@@ -180,22 +179,23 @@ func TestQuotasOfStoredIntents(t *testing.T) {
 			c.Settings.VIPv4 = netip.MustParsePrefix("240.241.0.0/29")
 		})
 		for _, name := range []string{"a", "b", "c", "d"} { // shop uses one of the six addresses
-			c.bank.must(201, "POST", services, bankService(name, ""))
+			c.bank.must(201, "PUT", services+"/"+name, bankService(name, ""))
 		}
 		diff(t, "refusal", "the last 1 virtual addresses in 240.241.0.0/29 are reserved for admins: delete some intents, or ask an admin for a larger range",
-			c.bank.rejection(422, "POST", services, bankService("e", "")))
-		c.root.must(201, "POST", services, bankService("e", ""))
+			c.bank.rejection(422, "PUT", services+"/e", bankService("e", "")))
+		c.root.must(201, "PUT", services+"/e", bankService("e", ""))
 	})
 }
 
 func TestIdempotencyKeysOfTenants(t *testing.T) {
 	c, _ := startWithQuota(t, "")
-	const key, body = "Idempotency-Key: deploy-1", `{"metadata":{"name":"more"}}`
-	c.bank.must(201, "POST", bankGroups+"/production/traffic-group-intents", body, key)
-	c.shop.must(201, "POST", groupPath+"/traffic-group-intents", body, key)
-	c.root.must(201, "POST", clustersPath, body, key)
-	c.alias.must(201, "POST", bankGroups+"/production/traffic-group-intents", body, key)
-	c.alias.must(409, "POST", bankGroups+"/production/traffic-group-intents", body)
+	const key = "Idempotency-Key: deploy-1"
+	const ifAbsent = "If-None-Match: *"
+	c.bank.must(201, "PUT", bankGroups+"/more", emptySpec, ifAbsent, key)
+	c.shop.must(201, "PUT", groupsPath+"/more", emptySpec, ifAbsent, key)
+	c.root.must(201, "PUT", acmePrefix+"more", emptySpec, ifAbsent, key)
+	c.alias.must(200, "PUT", bankGroups+"/more", emptySpec, ifAbsent, key)
+	c.alias.must(412, "PUT", bankGroups+"/more", emptySpec, ifAbsent)
 }
 
 // TestConcurrentRequestsOfTenantAreLimited blocks 16 requests from one project. The project's next request is
@@ -214,14 +214,14 @@ func TestConcurrentRequestsOfTenantAreLimited(t *testing.T) {
 	toHold.Store(limit)
 	held := make(chan reply, limit)
 	for i := range limit {
-		path := fmt.Sprint(bankTG, i)
-		go func() { held <- c.bank.raw("PUT", path, namedBody(path, "")) }()
+		path := fmt.Sprint(bankGroupKey, i)
+		go func() { held <- c.bank.raw("PUT", path, bodyAt(path, "")) }()
 		<-holding
 	}
 
 	diff(t, "another user of the project", "project bank already has 16 requests in progress on this node, and none finished within 1s; send fewer concurrent requests",
 		c.alias.do("GET", servicePath, "").member(t, "detail"))
-	diff(t, "the others", []int{204, 200}, []int{c.shop.do("DELETE", accessPath, "").status, c.root.do("GET", bankTG, "").status})
+	diff(t, "the others", []int{200, 200}, []int{c.shop.do("DELETE", accessPath, "").status, c.root.do("GET", bankGroupKey, "").status})
 
 	close(proceed)
 	for range limit {
@@ -243,7 +243,7 @@ func TestTenantDeadline(t *testing.T) {
 
 	diff(t, "detail", "the request exceeded the time limit of 1ns for tenants, and nothing was changed: include fewer services in one request, with a separate apply set for each part of an apply, or ask an admin to send it",
 		editor.rejection(503, "DELETE", accessPath, ""))
-	root.must(204, "DELETE", accessPath, "")
+	root.must(200, "DELETE", accessPath, "")
 
 	for events := bufio.NewScanner(watch.Body); !strings.Contains(events.Text(), serviceKey); {
 		if !events.Scan() {

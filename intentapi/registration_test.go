@@ -57,7 +57,7 @@ func (c registrations) ignored() []string {
 	return status.IgnoredFields
 }
 
-func (c registrations) record() any { return c.root.must(200, "GET", edge1, "").decoded(c.root.t) }
+func (c registrations) record() any { return c.root.must(200, "GET", edge1URL, "").decoded(c.root.t) }
 
 // allow sets the writable fields of edge-1's installer.
 func (c registrations) allow(status int, writable string) {
@@ -96,8 +96,6 @@ func TestDisallowedFieldsAreIgnored(t *testing.T) {
 	answer := c.installer.must(200, "POST", edge1URL+"/bundle", c.registration(`"region":"north","zone":"n-1"`))
 	diff(t, "warning", []string{"ignored the installer's change to region, zone" + registrationRemedy}, headerWarnings(t, answer))
 	diff(t, "the installer's bundle", c.installer.must(200, "GET", edge1URL+"/bundle", "").body, answer.body)
-	pairs := c.installer.must(201, "POST", edge1+"/kv-pairs", `{"istioIngressGatewayAddress":"203.0.113.66"}`)
-	diff(t, "warnings", []any{"ignored the installer's change to gateways" + registrationRemedy}, pairs.member(t, "warnings"))
 	diff(t, "record", record, c.record())
 	diff(t, "bundles", bundles, c.root.bundles(""))
 	diff(t, "revision", revision, c.root.store.State().Revision())
@@ -115,19 +113,14 @@ func TestInstallerHasNoOtherWayToItsRecord(t *testing.T) {
 	c.send(`"region":"north"`)
 	c.root.must(201, "PUT", "/v2/role-bindings/both", `{"spec":{"role":"editor","project":"*","subjects":[{"user":"`+c.issuer.URL+`#installer"}]}}`)
 	before := c.root.store.State()
-	const cluster = `{"metadata":{"name":"edge-1","labels":{"tier":"core"}},"spec":{"region":"north"}}`
+	const cluster = `{"metadata":{"labels":{"tier":"core"}},"spec":{"region":"north"}}`
 	const binding = `{"metadata":{"name":"more"},"spec":{"role":"installer","cluster":"acme/edge-1","subjects":[{"user":"x"}],"allow":{"fields":["region"]}}}`
 	for _, r := range [][3]string{
 		{"POST", edge1URL + "/bundle", cluster},
-		{"PUT", edge1, cluster},
 		{"PUT", edge1URL, documentAt(edge1, `{"spec":{"region":"north"}}`)},
-		{"POST", clustersPath, cluster},
 		{"POST", edge1URL + "/rollback", `{"to":"1"}`},
 		{"POST", edge1URL + "/add", `{"cluster":` + cluster + `}`},
-		{"POST", edge1 + "/labels", `{"clusterLabel":"core"}`},
-		{"POST", "/v2/transactions", tx(op("PUT", edge1, `,"body":`+cluster))},
 		{"POST", "/v2/apply", documentAt(edge1, `{"spec":{"region":"north"}}`)},
-		{"POST", "/v2/apply", resourceAt(edge1, cluster)},
 		{"PUT", "/v2/role-bindings/installer", binding},
 	} {
 		c.installer.must(403, r[0], r[1], r[2])
@@ -148,9 +141,9 @@ func TestIgnoredFieldsInStatus(t *testing.T) {
 	diff(t, "after an admin's write", []string{"zone"}, c.ignored())
 
 	c.send(`"zone":"z"`)
-	c.root.must(204, "DELETE", groupPath+"?cascade=true", "")
-	c.root.must(204, "DELETE", edge1, "")
-	c.root.must(201, "PUT", edge1, `{"metadata":{"name":"edge-1"}}`)
+	c.root.must(200, "DELETE", groupPath+"?cascade=true", "")
+	c.root.must(200, "DELETE", edge1URL, "")
+	c.root.must(201, "PUT", edge1URL, emptySpec)
 	diff(t, "ignored for a new cluster of the same name", []string(nil), c.ignored())
 }
 
@@ -197,7 +190,7 @@ func TestWritableFields(t *testing.T) {
 		{version, "", `"istio":{"version":"1.29.9"}`, []string{"istio.version"}},
 	} {
 		c.allow(200, test.writable)
-		c.root.must(200, "PUT", edge1+"?confirm=true", `{"metadata":{"name":"edge-1"},`+c.registration(test.record)[1:])
+		c.root.must(200, "PUT", edge1URL+"?confirm=true", `{`+c.registration(test.record)[1:])
 		diff(t, fmt.Sprint("the ignored fields with ", test), test.ignored, c.send(test.registration))
 	}
 	c.allow(422, `"fields":["labels"]`)
@@ -211,8 +204,8 @@ func TestClusterRegistersWithDefaults(t *testing.T) {
 		"subjects":[{"user":"`+c.issuer.URL+`#installer"}],"allow":{"fields":["network","region"]}}}`)
 	r := c.installer.must(201, "POST", "/v2/clusters/acme~new/bundle", `{"spec":{"network":"n3","trustDomain":"bank.example"}}`)
 	diff(t, "warning", `299 - "ignored the installer's change to trustDomain`+registrationRemedy+`"`, r.header.Get("Warning"))
-	diff(t, "record", parse(t, `{"network":"n3","trustDomain":"cluster.local","clusterDomain":"cluster.local","delivery":"both"}`),
-		c.root.must(200, "GET", clustersPath+"/new", "").member(t, "spec"))
+	diff(t, "record", parse(t, `{"network":"n3","trustDomain":"cluster.local","reportFailedCalls":false}`),
+		c.root.must(200, "GET", acmePrefix+"new", "").member(t, "spec"))
 	diff(t, "with the allowance of another cluster", []string{"region"}, c.send(`"region":"north"`))
 }
 
@@ -222,7 +215,7 @@ func TestClaimedReleaseRefusesNoWrite(t *testing.T) {
 	c := startRegistrations(t)
 	c.allow(200, `"fields":["istio.version"]`)
 	c.send(`"istio":{"version":"1.29.0"}`)
-	c.root.must(201, "POST", tgPath+"/istio-resources", istioResource("AuthorizationPolicy", "shop", `{"action":"DENY","rules":[{"from":[{"source":{"trustDomains":["old.example"]}}]}]}`))
+	c.root.must(201, "PUT", groupPath+"/istio-resources/x", istioResource("AuthorizationPolicy", "shop", `{"action":"DENY","rules":[{"from":[{"source":{"trustDomains":["old.example"]}}]}]}`))
 	if bundle := c.installer.must(200, "GET", edge1URL+"/bundle", "").body; !strings.Contains(bundle, "old.example") {
 		t.Errorf("the bundle lacks the DENY: %s", bundle)
 	}
@@ -253,7 +246,8 @@ func TestRegistrationsCantFloodTheStore(t *testing.T) {
 // write all of the fields involved.
 func TestRegistrationKeepsOmittedFields(t *testing.T) {
 	const (
-		stored = `{"metadata":{"name":"edge-1","description":"d","labels":{"tier":"edge"}},"spec":{"network":"n1","zone":"z","delivery":"xds",
+		stored = `{"metadata":{"description":"d","labels":{"tier":"edge"}},"spec":{"network":"n1","zone":"z","delivery":"xds",
+			"trustDomain":"cluster.local","reportFailedCalls":false,
 			"authorities":["edge-1.example"],"allowUnauthenticated":true,"istio":{"version":"1.31.0"},` + edge1Gateways + `}}`
 		fields = `"spec":{"region":"eu","zone":null,"istio":{"revision":"canary"}}}`
 	)
@@ -270,7 +264,7 @@ func TestRegistrationKeepsOmittedFields(t *testing.T) {
 			`{"metadata":{"name":"edge-1"},` + fields,
 			`{"apiVersion":"meshwright.io/v1","kind":"Cluster","metadata":{"name":"acme/edge-1"},` + fields,
 		} {
-			c.root.must(200, "PUT", edge1+"?confirm=true", stored)
+			c.root.must(200, "PUT", edge1URL+"?confirm=true", stored)
 			want := content()
 			spec := asMap(want["spec"])
 			spec["region"], asMap(spec["istio"])["revision"] = "eu", "canary"

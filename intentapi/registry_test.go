@@ -103,10 +103,10 @@ func TestRegistryAfterChange(t *testing.T) {
 	s.fleet()
 	repo := s.repository("acme/edge-1", auth.EmptyCredential)
 	before, _, _ := pull(t, repo, "latest")
-	s.must(201, "POST", clustersPath, `{"metadata":{"name":"edge-3"}}`)
+	s.must(201, "PUT", acmePrefix+"edge-3", emptySpec)
 	same, _, _ := pull(t, repo, "latest")
 	diff(t, "manifest after a change of another cluster", before, same)
-	s.must(200, "PUT", servicePath, changedServiceBody)
+	s.must(200, "PATCH", servicePath, changedServiceBody)
 	after, _, _ := pull(t, repo, "latest")
 	if after.Layers[0].Digest == before.Layers[0].Digest {
 		t.Error("the digest did not change with the objects")
@@ -148,7 +148,7 @@ func TestRegistryCredentials(t *testing.T) {
 	// Only the paths that Helm and registry clients read accept passwords.
 	basic := "Authorization: Basic " + base64.StdEncoding.EncodeToString([]byte("any:"+issuer.Token("installer")))
 	s.must(200, "GET", edge1URL+"/bundle", "", basic)
-	s.must(401, "GET", edge1, "", basic)
+	s.must(401, "GET", edge1URL, "", basic)
 }
 
 // TestRegistrySignature looks up each artifact's signature as cosign does: by tag, and as a referrer.

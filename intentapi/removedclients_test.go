@@ -9,10 +9,9 @@ import (
 
 func TestRemovedClientsAreNamed(t *testing.T) {
 	const (
-		stock     = retailStockURL
-		emcoStock = "/v2/projects/retail/composite-apps/default/v1/deployment-intent-groups/prod/traffic-group-intents/default/inbound-intents/stock"
-		named     = "service retail/prod/stock: this change removes kiosk, web from its clients"
-		hint      = ", because a patch replaces the whole list; to add one client, PUT it at /clients/NAME below the service's URL"
+		stock = retailStockURL
+		named = "service retail/prod/stock: this change removes kiosk, web from its clients"
+		hint  = ", because a patch replaces the whole list; to add one client, PUT it at /clients/NAME below the service's URL"
 	)
 	onlyTill := yamlDocument("Service", "name: stock, project: retail, group: prod",
 		"port: 8080, targetPort: 8080, protocol: HTTP, clients: [till], "+slowRoute)
@@ -25,12 +24,11 @@ func TestRemovedClientsAreNamed(t *testing.T) {
 		"rollback": {"POST", stock + "/rollback", `{"to":"2"}`, "service retail/prod/stock: this change removes web from its clients"},
 		"group":    {"PATCH", retailGroupURL, `{"spec":{"clients":["a"]}}`, "group retail/prod: this change removes b from its clients"},
 
-		"reordered clients":  {"PATCH", stock, `{"spec":{"clients":["web","kiosk","till"]}}`, ""},
-		"added client":       {"PUT", stock + "/clients/pay", `{}`, ""},
-		"deleted client":     {"DELETE", stock + "/clients/web", "", ""},
-		"deletion by name":   {"POST", "/v2/delete", `{"names":["client/retail/prod/stock/web"]}`, ""},
-		"pruned service":     {"POST", applyAll, "# nothing\n", ""},
-		"EMCO's transaction": {"POST", "/v2/transactions?dryRun=true", tx(op("DELETE", emcoStock+"/clients/web")), ""},
+		"reordered clients": {"PATCH", stock, `{"spec":{"clients":["web","kiosk","till"]}}`, ""},
+		"added client":      {"PUT", stock + "/clients/pay", `{}`, ""},
+		"deleted client":    {"DELETE", stock + "/clients/web", "", ""},
+		"deletion by name":  {"POST", "/v2/delete", `{"names":["client/retail/prod/stock/web"]}`, ""},
+		"pruned service":    {"POST", applyAll, "# nothing\n", ""},
 	} {
 		t.Run(name, func(t *testing.T) {
 			r := newRepository(t)

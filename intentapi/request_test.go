@@ -24,7 +24,7 @@ import (
 
 func TestRevisionAndConsistency(t *testing.T) {
 	s := start(t, func(c *intentapi.Config, _ *raftstore.Config) { c.RevisionTimeout = 50 * time.Millisecond })
-	s.must(201, "POST", clustersPath, `{"metadata":{"name":"edge-1"}}`)
+	s.must(201, "PUT", acmePrefix+"edge-1", emptySpec)
 	s.must(200, "GET", clustersPath+"?minRevision=1&consistency=linearizable", "")
 	late := s.must(504, "GET", clustersPath+"?minRevision=2", "")
 	diff(t, "too new", parse(t, `{"type":"urn:meshwright:problem:timeout","title":"Gateway Timeout","status":504,
@@ -34,8 +34,8 @@ func TestRevisionAndConsistency(t *testing.T) {
 func TestMinRevisionWaits(t *testing.T) {
 	s := start(t)
 	got := make(chan int, 1)
-	go func() { got <- s.raw("GET", edge1+"?minRevision=1", "").status }()
-	s.must(201, "POST", clustersPath, `{"metadata":{"name":"edge-1"}}`)
+	go func() { got <- s.raw("GET", edge1URL+"?minRevision=1", "").status }()
+	s.must(201, "PUT", acmePrefix+"edge-1", emptySpec)
 	diff(t, "status", http.StatusOK, <-got)
 }
 
@@ -86,6 +86,7 @@ func TestSecrets(t *testing.T) {
 	events := s.events(t.Context(), "?sinceRevision=7")
 	answers := []string{
 		s.must(200, "GET", servicePath, "").body, s.must(200, "GET", servicesPath, "").body,
+		s.must(200, "GET", adapterExternalServices+"/pay", "").body,
 		s.must(200, "GET", externalServicesPath+"/pay", "").body, next(t, events).Data, next(t, events).Data,
 	}
 	for _, a := range answers {
@@ -101,15 +102,15 @@ func TestTelemetry(t *testing.T) {
 	otel.SetTextMapPropagator(propagation.TraceContext{})
 	s := start(t)
 	const trace = "4bf92f3577b34da6a3ce929d0e0e4736"
-	s.must(201, "POST", clustersPath, `{"metadata":{"name":"edge-1"}}`, "X-Request-Id: r-1", "traceparent: 00-"+trace+"-00f067aa0ba902b7-01")
-	s.must(404, "GET", clustersPath+"/none", "", "X-Request-Id: r-2")
-	s.must(200, "GET", edge1, "", "X-Request-Id: r-3")
+	s.must(201, "PUT", acmePrefix+"edge-1", emptySpec, "X-Request-Id: r-1", "traceparent: 00-"+trace+"-00f067aa0ba902b7-01")
+	s.must(404, "GET", acmePrefix+"none", "", "X-Request-Id: r-2")
+	s.must(200, "GET", edge1URL, "", "X-Request-Id: r-3")
 
 	metrics := s.must(200, "GET", "/metrics", "").body
 	for _, line := range []string{
-		`meshwright_rest_requests_total{code="201",method="POST",route="/v2/cluster-providers/{provider}/clusters"} 1`,
-		`meshwright_rest_requests_total{code="404",method="GET",route="/v2/cluster-providers/{provider}/clusters/{cluster}"} 1`,
-		`meshwright_rest_request_seconds_count{method="GET",route="/v2/cluster-providers/{provider}/clusters/{cluster}"} 2`,
+		`meshwright_rest_requests_total{code="201",method="PUT",route="/v2/clusters/{cluster}"} 1`,
+		`meshwright_rest_requests_total{code="404",method="GET",route="/v2/clusters/{cluster}"} 1`,
+		`meshwright_rest_request_seconds_count{method="GET",route="/v2/clusters/{cluster}"} 2`,
 	} {
 		if !strings.Contains(metrics, line) {
 			t.Errorf("no %s in the metrics", line)
@@ -133,7 +134,7 @@ func TestTelemetry(t *testing.T) {
 	diff(t, "events", want, got)
 	found := false
 	for _, span := range recorder.Ended() {
-		found = found || span.Name() == "POST /v2/cluster-providers/{provider}/clusters" && span.SpanContext().TraceID().String() == trace
+		found = found || span.Name() == "PUT /v2/clusters/{cluster}" && span.SpanContext().TraceID().String() == trace
 	}
 	if !found {
 		t.Error("no span of the request in the caller's trace")
@@ -162,7 +163,7 @@ func TestSlowReader(t *testing.T) {
 	s.fleet()
 	for _, request := range []string{
 		"GET " + servicePath, "GET /v2/nothing", "DELETE " + accessPath, "GET /metrics", "GET /openapi.yaml",
-		"GET " + edge1 + "/bundle", "GET /v2/backup", "GET /v2/watch?sinceRevision=1",
+		"GET " + edge1URL + "/bundle", "GET /v2/backup", "GET /v2/watch?sinceRevision=1",
 	} {
 		t.Run(request, func(t *testing.T) {
 			listener := pipeListener{make(chan net.Conn, 1)}

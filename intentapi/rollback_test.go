@@ -9,8 +9,8 @@ import (
 
 func TestRollback(t *testing.T) {
 	s := start(t)
-	s.must(201, "POST", clustersPath, clusterBody("n1"))
-	s.must(200, "PUT", edge1, clusterBody("n2"))
+	s.must(201, "PUT", edge1URL, clusterBody("n1"))
+	s.must(200, "PUT", edge1URL, clusterBody("n2"))
 	rollback, first := edge1URL+"/rollback", `{"to":"1"}`
 	network := func() string { return s.store.State().Get(edge1).ClusterSpec().NetworkName() }
 
@@ -19,11 +19,11 @@ func TestRollback(t *testing.T) {
 	diff(t, "nothing yet", "n2", network())
 	back := s.must(200, "POST", rollback, first, `If-Match: "2"`, "Idempotency-Key: k")
 	diff(t, "rolled back", []any{"n1", "3"}, []any{network(), back.header.Get("Meshwright-Revision")})
-	s.must(200, "PUT", edge1, clusterBody("n3"))
+	s.must(200, "PUT", edge1URL, clusterBody("n3"))
 	s.must(200, "POST", rollback, first, `If-Match: "2"`, "Idempotency-Key: k")
 	diff(t, "a repetition changes nothing", []any{"n3", intent.Revision(4)}, []any{network(), s.store.State().Revision()})
 
-	s.must(204, "DELETE", edge1, "")
+	s.must(200, "DELETE", edge1URL, "")
 	risen := s.must(200, "POST", rollback, `{"to":"4"}`)
 	diff(t, "back from the dead", []any{"n3", []string{"created " + edge1}}, []any{network(), risen.effects(t)})
 
@@ -44,12 +44,12 @@ func TestRollbackValidatesAgain(t *testing.T) {
 	spec.Port = 0 // as if an earlier release had accepted it
 	old.Spec = &spec
 	s.as("", intent.Op{Method: intent.Put, Path: serviceKey, Object: &old})
-	s.must(200, "PUT", servicePath, strings.Replace(serviceBody, `"port"`, `"globalName":"basket.example","port"`, 1))
+	s.must(200, "PATCH", servicePath, strings.Replace(serviceBody, `"port"`, `"globalName":"basket.example","port"`, 1))
 	diff(t, "illegal by now", problemJSON(422, `the service is invalid`,
 		"", objectName(servicePath)+"#/spec/port: must be from 1 to 65535, but is 0"),
 		s.must(422, "POST", urlOf(servicePath)+"/rollback", `{"to":"8"}`).problem(t))
 
-	s.must(201, "POST", servicesPath, `{"metadata":{"name":"cart"},"spec":{"app":"basket","appLabel":"app=cart","serviceName":"cart","globalName":"basket.shop.mesh.internal","port":8080,"protocol":"HTTP"}}`)
+	s.must(201, "PUT", servicesPath+"/cart", `{"spec":{"app":"basket","labels":{"app":"cart"},"serviceName":"cart","globalName":"basket.shop.mesh.internal","port":8080,"protocol":"HTTP"}}`)
 	diff(t, "taken by now", problemJSON(409, `the object conflicts with another intent`,
 		"", objectName(servicePath)+`#/spec/serviceName: host "basket.shop.mesh.internal" is claimed by `+objectName(servicesPath+"/cart")+`: choose another globalName, or add the port to that intent's ports`),
 		s.must(409, "POST", urlOf(servicePath)+"/rollback", `{"to":"5"}`).problem(t))
@@ -60,11 +60,11 @@ func TestRollbackValidatesAgain(t *testing.T) {
 func TestRollbackKeepsPrivateKey(t *testing.T) {
 	s := start(t)
 	s.fleet()
-	s.must(200, "PUT", edge1+"?confirm=true", `{"metadata":{"name":"edge-1"},"spec":{"gateways":[{"name":"ingressgateway","role":"ingress","addresses":["203.0.113.1"]}]}}`)
+	s.must(200, "PUT", edge1URL+"?confirm=true", `{"spec":{"gateways":[{"name":"ingressgateway","role":"ingress","addresses":["203.0.113.1"]}]}}`)
 	cert1, key1, secret1 := keyPair(t)
 	cert2, key2, secret2 := keyPair(t)
-	s.must(200, "PUT", servicePath, exposed(cert1, key1))
-	s.must(200, "PUT", servicePath, exposed(cert2, key2))
+	s.must(200, "PUT", servicePath, exposedDocument(cert1, key1))
+	s.must(200, "PUT", servicePath, exposedDocument(cert2, key2))
 	answers := []string{
 		s.must(200, "GET", urlOf(servicePath)+"/history", "").body,
 		s.must(200, "POST", urlOf(servicePath)+"/rollback?dryRun=true", `{"to":"9"}`).body,
@@ -91,8 +91,8 @@ func TestRestoreGroup(t *testing.T) {
 		{"PUT", canaryPath, canary},
 		{"DELETE", clientPath + "?cascade=true"},
 		{"DELETE", servicePath + "?cascade=true"},
-		{"PUT", servicePath, s.must(200, "GET", servicePath, "").body},
-		{"PUT", servicePath + "2", strings.Replace(s.must(200, "GET", servicePath, "").body, `"basket"`, `"basket2"`, 1)},
+		{"PUT", servicePath, serviceBody},
+		{"PUT", servicePath + "2", strings.Replace(serviceBody, `"basket"`, `"basket2"`, 1)},
 		{"PUT", clientPath, s.must(200, "GET", clientPath, "").body},
 		{"DELETE", groupPath + "?cascade=true"},
 	} {
@@ -107,7 +107,7 @@ func TestRestoreGroup(t *testing.T) {
 			diff(t, "bundles at "+from, bundles[from], s.bundles(""))
 			s.must(200, "POST", urlOf(groupPath)+"/rollback?cascade=true&confirm=true", `{"to":`+to+`}`)
 			diff(t, "calls from "+from+" to "+to, want, calls())
-			s.must(204, "DELETE", groupPath+"?cascade=true", "")
+			s.must(200, "DELETE", groupPath+"?cascade=true", "")
 		}
 	}
 }
@@ -128,7 +128,7 @@ func TestEntriesHaveNoRollback(t *testing.T) {
 	s.fleet()
 	earlier, before := `{"to":`+s.currentRevision()+`}`, s.must(200, "GET", basketURL, "").body
 	s.must(201, "PUT", canaryPath, canary)
-	s.must(204, "DELETE", accessPath, "")
+	s.must(200, "DELETE", accessPath, "")
 	s.must(404, "POST", urlOf(clientPath)+"/rollback", earlier)
 
 	diff(t, "effects", []string{"updated " + serviceKey}, s.must(200, "POST", urlOf(servicePath)+"/rollback", earlier).effects(t))

@@ -13,28 +13,27 @@ import (
 var allAtOnce = withStrategy(`{"waves":[{"percent":100}]}`)
 
 func groupOf(project, name string) string {
-	return "/v2/projects/" + project + "/composite-apps/default/v1/deployment-intent-groups/" + name
+	return "/v2/projects/" + project + "/groups/" + name
 }
 
-// putGroupOn returns the operation that writes a group with the app "a" on cluster. The group's namespace is
+// putGroupOn returns the document of a group with the app "a" on cluster. The group's namespace is
 // named after its project.
 func putGroupOn(project, name, cluster string) string {
-	return putOp(groupOf(project, name), `{"metadata":{"name":"`+name+`"},"spec":{"namespace":"`+project+`","placements":[{"app":"a","clusters":[{"clusterProvider":"acme","cluster":"`+cluster+`"}]}]}}`)
+	return documentAt(groupOf(project, name), `{"metadata":{"name":"`+name+`"},"spec":{"namespace":"`+project+`","placements":[{"apps":["a"],"clusters":["acme/`+cluster+`"]}]}}`)
 }
 
-// putService returns the operations that write a group on edge-1 and a service with the same name. members
+// putService returns the documents of a group on edge-1 and a service with the same name. members
 // contains additional JSON fields for the service's spec.
 func putService(project, name, members string) []string {
-	intents := groupOf(project, name) + "/traffic-group-intents/default"
 	return []string{
-		putGroupOn(project, name, "edge-1"), putOp(intents, `{"metadata":{"name":"default"}}`),
-		putOp(intents+"/inbound-intents/in", `{"metadata":{"name":"in"},"spec":{"app":"a","appLabel":"app=`+name+`","serviceName":"`+name+`","port":80,"protocol":"HTTP"`+members+`}}`),
+		putGroupOn(project, name, "edge-1"),
+		documentAt(groupOf(project, name)+"/services/in", `{"metadata":{"name":"in"},"spec":{"app":"a","labels":{"app":"`+name+`"},"serviceName":"`+name+`","port":80,"protocol":"HTTP"`+members+`}}`),
 	}
 }
 
-func (s *server) rollOut(ops ...string) string {
+func (s *server) rollOut(documents ...string) string {
 	s.t.Helper()
-	return s.must(202, "POST", "/v2/transactions"+allAtOnce+"&confirm=true", tx(ops...)).header.Get("Location")
+	return s.must(202, "POST", "/v2/apply"+allAtOnce+"&confirm=true", documentList(documents...)).header.Get("Location")
 }
 
 func (s *server) rollout(rollout string) (r response.Rollout) {
@@ -63,17 +62,17 @@ func TestEachProjectHasItsShareOfRollouts(t *testing.T) {
 	shop.must(200, "GET", ofShop[2], "")
 	bank.must(200, "GET", ofBank, "")
 
-	fifth := tx(putService("shop", "fifth", "")...)
+	fifth := documentList(putService("shop", "fifth", "")...)
 	for _, query := range []string{"", "&dryRun=true"} {
 		diff(t, "the fifth rollout", problemJSON(422, "project shop has reached its quota.rollouts of 4 active rollouts: wait for a rollout to end, abort one, or ask an admin to raise the quota"),
-			shop.do("POST", "/v2/transactions"+allAtOnce+query, fifth).problem(t))
+			shop.do("POST", "/v2/apply"+allAtOnce+query, fifth).problem(t))
 	}
 	bank.rollOut(putService("bank", "second", "")...)
 	for i := range 17 {
 		root.rollOut(putService("shop", fmt.Sprint("admin", i), "")...)
 	}
 	root.grant("shop", `"namespaces":["shop"],"quota":{"rollouts":5}`)
-	shop.must(202, "POST", "/v2/transactions"+allAtOnce, fifth)
+	shop.must(202, "POST", "/v2/apply"+allAtOnce, fifth)
 }
 
 func TestTenantCannotEndTheRolloutOfAnother(t *testing.T) {
@@ -83,14 +82,14 @@ func TestTenantCannotEndTheRolloutOfAnother(t *testing.T) {
 		root.grant(project, `"namespaces":["`+project+`"],"hostSuffixes":["shared.example"]`)
 	}
 	const name = `,"globalName":"api.shared.example"`
-	bank.must(200, "POST", "/v2/transactions", tx(putService("bank", "api", name)...))
-	rollout := bank.rollOut(op("DELETE", groupOf("bank", "api"), `,"cascade":true`))
+	bank.must(200, "POST", "/v2/apply", documentList(putService("bank", "api", name)...))
+	rollout := bank.must(202, "DELETE", groupOf("bank", "api")+allAtOnce+"&cascade=true", "").header.Get("Location")
 	before := bank.must(200, "GET", rollout, "").header.Get("ETag")
 	for _, query := range []string{"", "?dryRun=true", allAtOnce} {
 		diff(t, "the held name with "+query, problemJSON(409, "this write uses a name that is already taken, or removes an object that is in use: choose another name, try again later, or ask an admin"),
-			shop.do("POST", "/v2/transactions"+query, tx(putService("shop", "api", name)...)).problem(t))
+			shop.do("POST", "/v2/apply"+query, documentList(putService("shop", "api", name)...)).problem(t))
 	}
-	root.must(409, "POST", "/v2/transactions?confirm=true", tx(putService("shop", "api", name)...))
+	root.must(409, "POST", "/v2/apply?confirm=true", documentList(putService("shop", "api", name)...))
 	diff(t, "the version of the rollout", before, bank.must(200, "GET", rollout, "").header.Get("ETag"))
 }
 
@@ -99,13 +98,13 @@ func TestTenantCannotEndTheRolloutOfAnother(t *testing.T) {
 func TestRolloutOutlivesGrants(t *testing.T) {
 	s, issuer := startWithAccess(t)
 	root, bank := s.withToken(issuer.Token("root")), s.withToken(issuer.Token("editor-elsewhere"))
-	bank.must(200, "POST", "/v2/transactions", tx(putService("bank", "api", `,"globalName":"api.bank.example"`)...))
-	rollout := bank.rollOut(op("DELETE", groupOf("bank", "api"), `,"cascade":true`))
+	bank.must(200, "POST", "/v2/apply", documentList(putService("bank", "api", `,"globalName":"api.bank.example"`)...))
+	rollout := bank.must(202, "DELETE", groupOf("bank", "api")+allAtOnce+"&cascade=true", "").header.Get("Location")
 
-	service := objectName(groupOf("bank", "api") + "/traffic-group-intents/default/inbound-intents/in")
+	service := objectName(groupOf("bank", "api") + "/services/in")
 	diff(t, "the warnings", []any{"project bank: " + service + " exceeds the grants, but remains in effect until it is changed or deleted: /spec/globalName " +
 		needs("host", "api.bank.example", "hostSuffixes") + " (in a version that a rollout holds)"},
-		root.must(200, "PUT", "/v2/projects/bank", `{"metadata":{"name":"bank"},"spec":{"clusters":["*"],"namespaces":["bank"]}}`).warnings(t))
+		root.must(200, "PUT", "/v2/projects/bank", `{"kind":"Project","spec":{"clusters":["*"],"namespaces":["bank"]}}`).warnings(t))
 	root.must(200, "DELETE", "/v2/role-bindings/editor-elsewhere", "")
 	diff(t, "the phase", "Succeeded", root.must(200, "POST", rollout+"/promote", "").member(t, "phase"))
 }
@@ -115,7 +114,8 @@ func TestRolloutOutlivesGrants(t *testing.T) {
 func TestFailuresCountForTheirOwnProject(t *testing.T) {
 	s, issuer := startWithAccess(t)
 	root, bank := s.withToken(issuer.Token("root")), s.withToken(issuer.Token("editor-elsewhere"))
-	root.must(200, "POST", "/v2/transactions", tx(append(putService("bank", "old", ""), putService("bank", "kept", "")...)...))
+	bank.transact(200, "?set=main", putService("bank", "old", "")...)
+	root.transact(200, "", putService("bank", "kept", "")...)
 	policyOf := func(group string) response.ObjectRef {
 		for o := range s.snapshots.Build(s.store.State(), edge1).Resources(resource.AuthorizationPolicy).All() {
 			if o.Origins[0].IsWithin(keyOf(group)) {
@@ -126,7 +126,7 @@ func TestFailuresCountForTheirOwnProject(t *testing.T) {
 		return response.ObjectRef{}
 	}
 	deleted := policyOf(groupOf("bank", "old"))
-	rollout := bank.rollOut(append(putService("bank", "api", ""), op("DELETE", groupOf("bank", "old"), `,"cascade":true`))...)
+	rollout := bank.transact(202, allAtOnce+"&confirm=true&set=main&prune=true", putService("bank", "api", "")...).header.Get("Location")
 	root.waitForSnapshots()
 	connection := root.connect("edge-1", "sotw")
 	root.acknowledgeAll(connection, "edge-1")
@@ -174,19 +174,19 @@ func startWaitingRollouts(t testing.TB, groups, services int) (write func()) {
 	s, issuer := startWithAccess(t)
 	shop, bank := s.withToken(issuer.Token("editor")), s.withToken(issuer.Token("editor-elsewhere"))
 	for r := range 4 {
-		var ops []string
+		var documents []string
 		for i := range groups {
-			ops = append(ops, putGroupOn("shop", fmt.Sprint("g", r, "-", i), "edge-1"))
+			documents = append(documents, putGroupOn("shop", fmt.Sprint("g", r, "-", i), "edge-1"))
 		}
 		for i := range services {
-			ops = append(ops, putService("shop", fmt.Sprint("s", r, "-", i), "")...)
+			documents = append(documents, putService("shop", fmt.Sprint("s", r, "-", i), "")...)
 		}
-		shop.rollOut(ops...)
+		shop.rollOut(documents...)
 	}
 	count := 0
 	write = func() {
 		count++
-		bank.must(200, "POST", "/v2/transactions", tx(putService("bank", "api", fmt.Sprintf(`,"globalName":"v%d.bank.example"`, count))...))
+		bank.must(200, "POST", "/v2/apply", documentList(putService("bank", "api", fmt.Sprintf(`,"globalName":"v%d.bank.example"`, count))...))
 		s.waitForSnapshots()
 		bank.must(200, "GET", urlOf(groupOf("bank", "api"))+"/status", "")
 	}

@@ -3,6 +3,7 @@ package intentapi_test
 import (
 	"fmt"
 	"net/url"
+	"strings"
 	"testing"
 
 	"github.com/meshwright/meshwright/api/intent"
@@ -10,20 +11,22 @@ import (
 )
 
 const (
-	canaryPath = servicePath + "/routing-rules/canary"
+	canaryPath = servicePath + "/routes/canary"
 	canaryKey  = serviceKey + "/routes/canary"
-	canary     = `{"metadata":{"name":"canary"},"spec":{"split":[{"weight":100,"version":{"labels":{"version":"v2"}}}]}}`
+	canary     = `{"split":[{"weight":100,"version":{"labels":{"version":"v2"}}}]}`
 
-	otherCanary = `{"metadata":{"name":"canary"},"spec":{"split":[{"weight":100,"version":{"labels":{"version":"v3"}}}]}}`
+	otherCanary = `{"split":[{"weight":100,"version":{"labels":{"version":"v3"}}}]}`
 )
 
 func withStrategy(strategy string) string { return "?rollout=" + url.QueryEscape(strategy) }
 
 var serverFirst = withStrategy(`{"waves":[{"clusters":["acme/edge-1"]}]}`)
 
+var basketWithCanary = strings.Replace(basketDocument(webEntry), `"clients"`, `"routes":[{"name":"canary",`+canary[1:]+`],"clients"`, 1)
+
 // bundles returns the hashes of the two clusters' bundles.
 func (s *server) bundles(query string) (out [2]string) {
-	for i, cluster := range []string{edge1, clustersPath + "/edge-2"} {
+	for i, cluster := range []string{edge1, acmePrefix + "edge-2"} {
 		out[i] = s.must(200, "GET", urlOf(cluster)+"/bundle"+query, "").header.Get("ETag")
 	}
 	return out
@@ -96,8 +99,8 @@ func TestRolloutAccess(t *testing.T) {
 	diff(t, "its audit", []any{}, elsewhere.must(200, "GET", "/v2/history?path=/v2/rollouts", "").decoded(t))
 	diff(t, "the audit of the author", 1, len(editor.must(200, "GET", "/v2/history?path=/v2/rollouts", "").decoded(t).([]any)))
 	s.withToken(issuer.Token("root")).grant("shop", `"namespaces":["shop","new"]`)
-	editor.must(202, "PUT", groupPath+"2"+serverFirst, `{"metadata":{"name":"production2"},"spec":{"namespace":"new","placements":[{"app":"a","clusters":[{"clusterProvider":"acme","cluster":"edge-1"}]}]}}`)
-	elsewhere.must(403, "POST", bankGroups, group("production", "new"))
+	editor.must(202, "PUT", groupPath+"2"+serverFirst, `{"spec":{"namespace":"new","placements":[{"apps":["a"],"clusters":["acme/edge-1"]}]}}`)
+	elsewhere.must(403, "PUT", bankGroups+"/production", group("production", "new"))
 	elsewhere.must(404, "POST", rollout+"/abort", "")
 	s.withToken(issuer.Token("viewer")).must(403, "POST", rollout+"/abort", "")
 	diff(t, "phase", "RollingBack", editor.must(200, "POST", rollout+"/abort", "").member(t, "phase"))

@@ -34,7 +34,7 @@ func TestSearchByName(t *testing.T) {
 		diff(t, query+" of another project", none, search("viewer-elsewhere", query))
 	}
 	root := s.withToken(issuer.Token("root"))
-	root.must(204, "DELETE", clientPath+"?cascade=true", "")
+	root.must(200, "DELETE", clientPath+"?cascade=true", "")
 	diff(t, "deleted", none, search("viewer", "kind=Client&name=web"))
 	diff(t, "absent", parse(t, `[{"path":"`+clientKey+`","kind":"Client","absence":"Deleted"}]`), search("viewer", "kind=Client&name=web&absent=true"))
 	diff(t, "absent from another project", none, search("viewer-elsewhere", "kind=Client&name=web&absent=true"))

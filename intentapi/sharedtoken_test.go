@@ -44,9 +44,6 @@ func TestSharedTokenRefuses(t *testing.T) {
 		s.must(status, "POST", "/v2/shared-tokens", body)
 	}
 	s.must(404, "DELETE", "/v2/shared-tokens/none", "")
-	for _, p := range []string{"/v2/shared-tokens/mine", "/v2/join-requests/acme/edge-1/key"} {
-		s.must(400, "POST", "/v2/transactions", tx(op("PUT", p, `,"body":{"metadata":{"name":"mine"},"spec":{}}`)))
-	}
 }
 
 // TestScriptNeedsAddress checks that a node stores nothing if it can't generate a working script.

@@ -121,16 +121,16 @@ func TestIntentStatus(t *testing.T) {
 		t.Errorf("the access point's objects are %v", objects)
 	}
 	// A cluster that receives only bundles never acknowledges anything over xDS.
-	s.must(200, "PUT", edge1, `{"metadata":{"name":"edge-1"},"spec":{"network":"n1","delivery":"bundle","gateways":[{"name":"eastwestgateway","role":"eastwest","addresses":["192.0.2.1"]}]}}`)
+	s.must(200, "PUT", edge1URL, `{"spec":{"network":"n1","delivery":"bundle","gateways":[{"name":"eastwestgateway","role":"eastwest","addresses":["192.0.2.1"]}]}}`)
 	diff(t, "only the bundle", "NeverSeen", s.states(servicePath)["acme/edge-1"])
 	status := s.must(200, "GET", edge1URL+"/status", "").decoded(t).(map[string]any)
 	diff(t, "lag with only bundles", parse(t, `{"types":0}`), status["lag"])
 
 	// A gateway without an address is a problem.
-	s.must(201, "POST", clustersPath, `{"metadata":{"name":"edge-3"}}`)
+	s.must(201, "PUT", acmePrefix+"edge-3", emptySpec)
 	s.must(200, "PUT", groupPath+"?confirm=true", `{"metadata":{"name":"production"},"spec":{"namespace":"shop","placements":[
-		{"app":"basket","clusters":[{"clusterProvider":"acme","cluster":"edge-3"}]},
-		{"app":"web","clusters":[{"clusterProvider":"acme","cluster":"edge-2"}]}],"serviceAccounts":{"web":"web"}}}`)
+		{"apps":["basket"],"clusters":["acme/edge-3"]},
+		{"apps":["web"],"clusters":["acme/edge-2"]}],"apps":{"basket":{"serviceAccount":"*"}}}}`)
 	report = s.must(200, "GET", urlOf(servicePath)+"/status", "").decoded(t).(map[string]any)
 	problems := 0
 	for _, c := range report["clusters"].([]any) {
@@ -141,19 +141,19 @@ func TestIntentStatus(t *testing.T) {
 	}
 
 	// An app that runs on no cluster.
-	s.must(201, "POST", servicesPath, `{"metadata":{"name":"lone"},"spec":{"app":"lone","appLabel":"a=b","serviceName":"lone","port":1,"protocol":"TCP"}}`)
+	s.must(201, "PUT", servicesPath+"/lone", `{"spec":{"app":"lone","labels":{"a":"b"},"serviceName":"lone","port":1,"protocol":"TCP"}}`)
 	report = s.must(200, "GET", urlOf(servicesPath+"/lone")+"/status", "").decoded(t).(map[string]any)
 	diff(t, "placed nowhere", parse(t, `[]`), report["clusters"])
 	if report["message"] == nil {
 		t.Error("the status has no message")
 	}
-	s.must(201, "POST", servicePath+"/clients", `{"metadata":{"name":"lone"},"spec":{"app":"lone","appLabel":"a=b","namespaces":[],"cidrs":[]}}`)
+	s.must(201, "PUT", servicePath+"/clients/lone", `{"app":"lone","labels":{"a":"b"}}`)
 	report = s.must(200, "GET", urlOf(servicePath+"/clients/lone")+"/status", "").decoded(t).(map[string]any)
 	diff(t, "client placed nowhere", "the client's app lone is not placed on any registered cluster, so no configuration is generated for its calls", report["message"])
 	s.must(200, "PUT", groupPath+"?confirm=true", `{"metadata":{"name":"production"},"spec":{"namespace":"shop","placements":[
-		{"app":"basket","clusters":[{"clusterProvider":"acme","cluster":"edge-3"}]},
-		{"app":"web","clusters":[{"clusterProvider":"acme","cluster":"edge-2"}]},
-		{"app":"lone","selector":{"matchLabels":{"tier":"none"}}}],"serviceAccounts":{"web":"web"}}}`)
+		{"apps":["basket"],"clusters":["acme/edge-3"]},
+		{"apps":["web"],"clusters":["acme/edge-2"]},
+		{"apps":["lone"],"selector":{"tier":"none"}}],"apps":{"basket":{"serviceAccount":"*"}}}}`)
 	report = s.must(200, "GET", urlOf(servicePath+"/clients/lone")+"/status", "").decoded(t).(map[string]any)
 	diff(t, "client whose placement selects no cluster", "the placement of the client's app lone selects no cluster, so no configuration is generated for its calls: "+
 		"check the placement's selector, and whether its clusters are quarantined or retired", report["message"])
@@ -165,7 +165,7 @@ func TestIntentStatus(t *testing.T) {
 func TestInstallerReports(t *testing.T) {
 	s := start(t)
 	s.fleet()
-	s.must(200, "PUT", edge1, `{"metadata":{"name":"edge-1"},"spec":{"network":"n1","delivery":"bundle","gateways":[{"name":"eastwestgateway","role":"eastwest","addresses":["192.0.2.1"]}]}}`)
+	s.must(200, "PUT", edge1URL, `{"spec":{"network":"n1","delivery":"bundle","gateways":[{"name":"eastwestgateway","role":"eastwest","addresses":["192.0.2.1"]}]}}`)
 	installer := func() any {
 		return s.must(200, "GET", edge1URL+"/status", "").member(t, "installer")
 	}
@@ -203,7 +203,7 @@ func TestInstallerReports(t *testing.T) {
 	report(strings.Repeat(failed+",", 100) + failed)
 	diff(t, "many failures", []any{101.0, intent.MaxFailures}, []any{installer().(map[string]any)["failed"], len(installer().(map[string]any)["objects"].([]any))})
 	report("")
-	s.must(200, "PUT", servicePath, changedServiceBody)
+	s.must(200, "PATCH", servicePath, changedServiceBody)
 	diff(t, "after a change", "Pending", installer().(map[string]any)["state"])
 	diff(t, "intent after a change", "Pending", s.states(servicePath)["acme/edge-1"])
 
@@ -271,7 +271,7 @@ func TestAgentReports(t *testing.T) {
 	}
 
 	// After the intent changes, the report about its old objects no longer applies.
-	s.must(200, "PUT", servicePath, changedServiceBody)
+	s.must(200, "PATCH", servicePath, changedServiceBody)
 	snap = s.snapshots.Build(s.store.State(), path)
 	for _, typ := range resource.XDSTypes {
 		xdsClient.Sent(typ.GroupKind(), snap.Resources(typ.ID).Version(), snap.Revision)
@@ -359,7 +359,7 @@ func TestAmbientStatus(t *testing.T) {
 	agentSees(v1.Mixed)
 	diff(t, "an undeclared ztunnel", true, warns("the cluster runs ztunnel"))
 
-	s.must(200, "PUT", edge1, `{"metadata":{"name":"edge-1"},"spec":{"network":"n1","dataPlane":"mixed","gateways":[{"name":"eastwestgateway","role":"eastwest","addresses":["192.0.2.1"]}]}}`)
+	s.must(200, "PUT", edge1URL, `{"spec":{"network":"n1","dataPlane":"mixed","gateways":[{"name":"eastwestgateway","role":"eastwest","addresses":["192.0.2.1"]}]}}`)
 	snap, xdsClient := s.snapshots.Build(s.store.State(), path), s.tracker.Connect(path, response.Peer{Protocol: "sotw"})
 	for _, typ := range resource.XDSTypes {
 		xdsClient.Sent(typ.GroupKind(), snap.Resources(typ.ID).Version(), snap.Revision)
@@ -460,7 +460,7 @@ func TestStatusWithoutMesh(t *testing.T) {
 		 "problems":[{"name":"ManualForwardingRequired","intent":"`+string(keyOf(path))+`","message":"the service is not in a mesh, so the route into cluster acme/edge-1 is not generated: forward the traffic that arrives there at 192.0.2.11 on 123/UDP to service shop/clock"}],
 		 "objects":[{"kind":"Service","namespace":"shop","name":"clock"},{"kind":"EndpointSlice","namespace":"shop","name":"mw-shop-production-clock-ipv4-NAME"}]}]}`),
 		withoutHashes(report))
-	s.must(422, "POST", servicesPath, `{"metadata":{"name":"clock2"},"spec":{"app":"basket","appLabel":"app=clock","serviceName":"clock2","port":123,"protocol":"UDP"}}`)
+	s.must(422, "PUT", servicesPath+"/clock2", `{"spec":{"app":"basket","labels":{"app":"clock"},"serviceName":"clock2","port":123,"protocol":"UDP"}}`)
 }
 
 // withoutHashes replaces the hash at the end of generated names.
@@ -482,8 +482,8 @@ func TestSecretBesideXDS(t *testing.T) {
 	s := start(t)
 	s.fleet()
 	certificate, _, _ := keyPair(t)
-	s.must(200, "PUT", edge1+"?confirm=true", `{"metadata":{"name":"edge-1"},"spec":{"delivery":"xds"}}`)
-	s.must(201, "POST", externalServicesPath, `{"metadata":{"name":"pay"},"spec":{"app":"basket","appLabel":"app=basket","externalServiceName":"pay.example.com",
+	s.must(200, "PUT", edge1URL+"?confirm=true", `{"spec":{"delivery":"xds"}}`)
+	s.must(201, "PUT", externalServicesPath+"/pay", `{"spec":{"app":"basket","labels":{"app":"basket"},"externalServiceName":"pay.example.com",
 		"port":443,"protocol":"HTTP","tls":{"caCertificate":"`+certificate+`"}}}`)
 	_, on := s.kinds(externalServicesPath + "/pay")
 	diff(t, "sync", parse(t, `{"state":"Offline","reason":"NeverSeen","message":"Secret: delivered in the cluster's bundle, but the installer has not reported"}`), on["sync"])
@@ -499,12 +499,12 @@ func TestWaitSkipsOffline(t *testing.T) {
 	s := start(t)
 	s.fleet()
 	for _, name := range []string{"a", "b", "c", "d", "e"} {
-		s.must(201, "POST", clustersPath, `{"metadata":{"name":"`+name+`","labels":{"tier":"shop"}}}`)
+		s.must(201, "PUT", acmePrefix+name, `{"metadata":{"labels":{"tier":"shop"}},"spec":{}}`)
 	}
-	s.must(201, "POST", tgPath+"/istio-resources", strings.Replace(logsOfWeb, `"clusters":[{"clusterProvider":"acme","cluster":"edge-2"}]`, `"selector":{"matchLabels":{"tier":"shop"}}`, 1))
+	s.must(201, "PUT", groupPath+"/istio-resources/web-logs", strings.Replace(logsOfWeb, `"clusters":["acme/edge-2"]`, `"selector":{"tier":"shop"}`, 1))
 	read := func(query string) (rows []string) {
 		var status response.IntentStatus
-		parseInto(t, s.must(200, "GET", urlOf(tgPath+"/istio-resources/web-logs")+"/status"+query, "").body, &status)
+		parseInto(t, s.must(200, "GET", urlOf(groupPath+"/istio-resources/web-logs")+"/status"+query, "").body, &status)
 		for _, d := range status.Clusters {
 			rows = append(rows, fmt.Sprintf("%s %s offline=%t", d.Cluster, d.Sync.State, d.IsOffline))
 		}

@@ -88,7 +88,7 @@ func TestTableHidesOtherProjects(t *testing.T) {
 	s, issuer := startWithAccess(t)
 	root := s.withToken(issuer.Token("root"))
 	for _, project := range []string{"archive", "bank", "zoo"} {
-		root.must(201, "PUT", "/v2/projects/"+project+"/composite-apps/default/v1/deployment-intent-groups/g", `{"metadata":{"name":"g"},"spec":{"namespace":"`+project+`"}}`)
+		root.must(201, "PUT", "/v2/projects/"+project+"/groups/g", `{"spec":{"namespace":"`+project+`"}}`)
 	}
 	shop, bank := s.withToken(issuer.Token("viewer")), s.withToken(issuer.Token("editor-elsewhere"))
 	diff(t, "all groups", []string{"archive", "bank", "shop", "zoo"}, root.column("groups", "Project"))
@@ -126,8 +126,8 @@ func TestTableStates(t *testing.T) {
 	diff(t, "the clusters then", []string{"InSync", "Offline (Disconnected)"}, s.column("clusters", "Sync"))
 
 	// The offline cluster keeps the objects of an app that has moved away.
-	s.must(200, "PUT", groupPath+"?confirm=true", `{"metadata":{"name":"production"},"spec":{"namespace":"shop","serviceAccounts":{"web":"web"},"placements":[
-		{"app":"basket","clusters":[{"clusterProvider":"acme","cluster":"edge-1"}]},{"app":"web","clusters":[{"clusterProvider":"acme","cluster":"edge-1"}]}]}}`)
+	s.must(200, "PUT", groupPath+"?confirm=true", `{"spec":{"namespace":"shop","apps":{"basket":{"serviceAccount":"*"}},"placements":[
+		{"apps":["basket"],"clusters":["acme/edge-1"]},{"apps":["web"],"clusters":["acme/edge-1"]}]}}`)
 	s.confirmAll(first, "edge-1")
 	check("while it is still in effect", "1 of 2 in sync,1 Offline")
 	s.visit("edge-2")
@@ -143,9 +143,9 @@ func TestTableStates(t *testing.T) {
 func TestTableBuildsServiceOnce(t *testing.T) {
 	const clients = 100
 	s := start(t)
-	s.transact(200, "", chainClusters("dc", 9000, 1), chainClusters("shop", 0, 1), placeChainApps("dc", "shop"), putChainService(chainService, ""), chainClients(chainService, clients, 0))
+	s.transact(200, "", chainClusters("dc", 9000, 1), chainClusters("shop", 0, 1), placeChainApps("dc", "shop"), putChainService(chainService, chainClients(clients, 0)))
 	table := testing.AllocsPerRun(1, func() { diff(t, "status", 200, s.raw("GET", "/v2/table/clients", "").status) })
-	build := testing.AllocsPerRun(1, func() { s.snapshots.Build(s.store.State(), clustersPath+"/dc-9000") })
+	build := testing.AllocsPerRun(1, func() { s.snapshots.Build(s.store.State(), intent.ClusterPath("acme", "dc-9000")) })
 	if table/clients > build/4 {
 		t.Errorf("a row takes %.0f allocations, and the configuration takes %.0f", table/clients, build)
 	}

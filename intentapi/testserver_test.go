@@ -314,10 +314,10 @@ func diff(t testing.TB, what string, want, got any) {
 	}
 }
 
-// keyOf returns the path under which the store keeps the object at one of EMCO's URLs, or with a qualified name. It returns a key unchanged, and
+// keyOf returns the path under which the store keeps the object at a URL, or with a qualified name. It returns a key unchanged, and
 // panics for any other text, so that no test searches a response for something that can't occur in it.
 func keyOf(url string) intent.Path {
-	p, err := emco.ParseURL(url)
+	p, err := emco.ParseURL(string(intent.PathOfURL(url)))
 	if err != nil {
 		p, err = document.ParseQualifiedName(url)
 	}
@@ -330,33 +330,30 @@ func keyOf(url string) intent.Path {
 // urlOf returns the URL of an object. object is an argument of [keyOf].
 func urlOf(object string) string { return keyOf(object).URL() }
 
-// documentAt returns the document of a cluster, a project or another object outside of projects. body has its spec.
+// documentAt returns the document of the object at path. body has its spec, and may have labels.
 func documentAt(path, body string) string {
-	p := keyOf(path)
-	return fmt.Sprintf(`{"apiVersion":"meshwright.io/v1","kind":%q,"metadata":{"name":%q},%s`+"\n", document.FormOf(p.Kind()).Name, document.FullName(p), body[1:])
+	var fields map[string]any
+	if err := json.Unmarshal([]byte(body), &fields); err != nil {
+		panic(fmt.Sprint(body, ": ", err))
+	}
+	document.FillIdentity(fields, keyOf(path))
+	text, err := json.Marshal(fields)
+	if err != nil {
+		panic(err)
+	}
+	return string(text) + "\n"
 }
 
-// resourceAt returns the document for emcoctl that puts body at url. Unlike a Service document, it leaves the other
-// entries of a service unchanged.
-func resourceAt(url, body string) string {
-	return `{"version":"emco/v2","resourceContext":{"anchor":"` + url + `"},` + body[1:] + "\n"
-}
+// documentList returns the body that applies several JSON documents.
+func documentList(documents ...string) string { return "[" + strings.Join(documents, ",") + "]" }
 
-// op returns an operation of a transaction. members contains further JSON fields, each with a leading comma.
-func op(method, url string, members ...string) string {
-	return fmt.Sprintf(`{"method":%q,"path":%q%s}`, method, url, strings.Join(members, ""))
-}
-
-func tx(ops ...string) string { return `{"operations":[` + strings.Join(ops, ",") + `]}` }
-
-// Most tests write single objects through these URLs of the EMCO adapter. They use the default composite app and traffic
-// group, so the objects have plain names.
+// The URLs of the objects of [server.fleet].
 const (
-	clustersPath = "/v2/cluster-providers/acme/clusters"
-	groupsPath   = "/v2/projects/shop/composite-apps/default/v1/deployment-intent-groups"
+	clustersPath = "/v2/clusters"
+	acmePrefix   = clustersPath + "/acme~"
+	groupsPath   = "/v2/projects/shop/groups"
 	groupPath    = groupsPath + "/production"
-	tgPath       = groupPath + "/traffic-group-intents/default"
-	servicesPath = tgPath + "/inbound-intents"
+	servicesPath = groupPath + "/services"
 	servicePath  = servicesPath + "/basket"
 	clientPath   = servicePath + "/clients/web"
 	accessPath   = clientPath + "/access-points/read"
@@ -378,15 +375,18 @@ func (s *server) fleet() {
 	apply := func(document string) { s.must(200, "POST", "/v2/apply", document, "Content-Type: application/yaml") }
 	apply(yamlDocument("Cluster", "name: acme/edge-1", "network: n1, gateways: [{name: eastwestgateway, role: eastwest, addresses: [192.0.2.1]}]"))
 	apply(yamlDocument("Cluster", "name: acme/edge-2", "network: n2, gateways: [{name: eastwestgateway, role: eastwest, addresses: [192.0.2.2]}]"))
+	apply(groupDocuments("shop", "production"))
 	apply(yamlDocument("Group", "name: production, project: shop", `apps: {basket: {serviceAccount: "*"}},
   placements: [{apps: [basket], clusters: [acme/edge-1]}, {apps: [web], clusters: [acme/edge-2]}]`))
-	s.must(201, "PUT", tgPath, "{}") // keeps EMCO's URLs valid after a test has deleted the service
 	apply(basketDocument(""))
 	apply(basketDocument(`{"name":"web","labels":{"app":"web"}}`))
 	apply(basketDocument(webEntry))
 }
 
-const serviceBody = `{"metadata":{"name":"basket"},"spec":{"app":"basket","appLabel":"app=basket","serviceName":"basket","port":8080,"protocol":"HTTP"}}`
+const emptySpec = `{"spec":{}}`
+
+// serviceBody lists no clients, so a PATCH with it keeps them.
+const serviceBody = `{"metadata":{"name":"basket"},"spec":{"app":"basket","labels":{"app":"basket"},"serviceName":"basket","port":8080,"protocol":"HTTP"}}`
 
 // changedServiceBody changes the objects of both clusters. It sets targetPort because the serving cluster's
 // objects depend only on that port.

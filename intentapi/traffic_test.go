@@ -37,7 +37,7 @@ func TestTraffic(t *testing.T) {
 			 "outcomes":[{"clusters":["acme/edge-2"],"verdict":"unknown","cause":"DependsOnRequest","message":"GET /basket/* is allowed","decidedBy":"`+clientKey+`","fix":"Specify a method and a path."}],
 			 "access":[{"allow":[{"methods":["GET"],"paths":["/basket/*"]}]}],
 			 "routes":[{"shares":[{"weight":100,"clusters":[["acme/edge-1"]],"tls":"MUTUAL"}]}]}]}]}`)
-	for _, query := range []string{"", "?path=" + groupPath, "?path=/v2/projects/", "?path=" + groupKey, "?path=" + servicePath, "?path=" + serviceKey, "?cluster=acme/edge-1", "?cluster=acme/edge-2"} {
+	for _, query := range []string{"", "?path=" + adapterGroup, "?path=/v2/projects/", "?path=" + groupKey, "?path=" + adapterService, "?path=" + serviceKey, "?cluster=acme/edge-1", "?cluster=acme/edge-2"} {
 		diff(t, "GET /v2/traffic"+query, want, s.must(200, "GET", "/v2/traffic"+query, "").decoded(t))
 	}
 	diff(t, "another project", parse(t, `{"nodes":[],"calls":[]}`), s.must(200, "GET", "/v2/traffic?path=/v2/projects/bank", "").decoded(t))

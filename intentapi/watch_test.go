@@ -77,26 +77,24 @@ func next(t testing.TB, events <-chan event) event {
 
 func TestWatch(t *testing.T) {
 	s := start(t, at("2026-01-02T03:04:05Z"))
-	s.must(201, "POST", clustersPath, `{"metadata":{"name":"a"}}`)
+	s.must(200, "POST", pruneMain, bodyAt(acmePrefix+"a", ""))
 	events := s.events(t.Context(), "?sinceRevision=0")
 	cluster := func(name, revision string) string {
-		return `{"metadata":{"name":"` + name + `","resourceVersion":"` + revision + `","generation":1,"createdAt":"2026-01-02T03:04:05Z","updatedAt":"2026-01-02T03:04:05Z"},` +
-			`"spec":{"network":"","trustDomain":"cluster.local","reportFailedCalls":false}}`
+		return `{"metadata":{"name":"` + name + `","labels":{"meshwright.io/set":"main"},"resourceVersion":"` + revision + `","generation":1,"createdAt":"2026-01-02T03:04:05Z","updatedAt":"2026-01-02T03:04:05Z"},` +
+			`"spec":{}}`
 	}
 	put := func(revision, name string) string {
 		return `{"revision":` + revision + `,"path":"/v2/clusters/acme~` + name + `","type":"PUT","object":` + cluster(name, revision) + `}`
 	}
 	diff(t, "the past", event{"1", put("1", "a")}, next(t, events))
-	s.must(200, "POST", "/v2/transactions", tx(
-		op("POST", clustersPath, `,"body":{"metadata":{"name":"b"}}`), op("DELETE", clustersPath+"/a"), op("POST", clustersPath, `,"body":{"metadata":{"name":"c"}}`)))
+	s.must(200, "POST", pruneMain+"&confirm=true", bodyAt(acmePrefix+"b", "")+bodyAt(acmePrefix+"c", ""))
 	diff(t, "first of a transaction", event{"", put("2", "b")}, next(t, events))
-	diff(t, "deletion", event{"", `{"revision":2,"path":"/v2/clusters/acme~a","type":"DELETE"}`}, next(t, events))
-	diff(t, "last of a transaction", event{"2", put("2", "c")}, next(t, events))
-
+	diff(t, "second of a transaction", event{"", put("2", "c")}, next(t, events))
+	diff(t, "a deletion, last of a transaction", event{"2", `{"revision":2,"path":"/v2/clusters/acme~a","type":"DELETE"}`}, next(t, events))
 	// A watch without a revision starts now. A watch with Last-Event-ID resumes where the client left off.
 	now := s.events(t.Context(), "")
 	again := s.events(t.Context(), "?sinceRevision=0", "Last-Event-ID: 2")
-	s.must(204, "DELETE", clustersPath+"/b", "")
+	s.must(200, "DELETE", acmePrefix+"b", "")
 	want := event{"3", `{"revision":3,"path":"/v2/clusters/acme~b","type":"DELETE"}`}
 	diff(t, "from now", want, next(t, now))
 	diff(t, "from Last-Event-ID", want, next(t, again))
@@ -116,7 +114,7 @@ func TestWatchWithoutGaps(t *testing.T) {
 	for w := range writers {
 		wg.Go(func() {
 			for i := range each {
-				if r := s.do("POST", clustersPath, fmt.Sprintf(`{"metadata":{"name":"c-%d-%d"}}`, w, i)); r.status != 201 {
+				if r := s.do("PUT", acmePrefix+fmt.Sprint("c-", w, "-", i), emptySpec); r.status != 201 {
 					t.Errorf("write: status %d: %s", r.status, r.body)
 				}
 			}
@@ -152,7 +150,7 @@ func TestWatchWithoutGaps(t *testing.T) {
 func TestWatchCompacted(t *testing.T) {
 	s := start(t, func(_ *intentapi.Config, c *raftstore.Config) { c.RecentTransactions = 2 })
 	for i := range 5 {
-		s.must(201, "POST", clustersPath, fmt.Sprintf(`{"metadata":{"name":"c-%d"}}`, i))
+		s.cluster(fmt.Sprint("c-", i))
 	}
 	r := s.must(410, "GET", "/v2/watch?sinceRevision=1", "")
 	diff(t, "compacted", parse(t, `{"type":"urn:meshwright:problem:compacted","title":"Gone","status":410,

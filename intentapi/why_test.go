@@ -12,10 +12,11 @@ import (
 )
 
 const (
-	whyBasket = "/v2/why?service=" + serviceKey + "&client=web"
-	whyWrite  = whyBasket + "&cluster=acme/edge-2&method=PUT&path=/basket/1"
-	writePath = clientPath + "/access-points/write"
-	writeBody = `{"metadata":{"name":"write"},"spec":{"action":"ALLOW","url":["/basket/*"],"access":["PUT"]}}`
+	whyBasket  = "/v2/why?service=" + serviceKey + "&client=web"
+	whyWrite   = whyBasket + "&cluster=acme/edge-2&method=PUT&path=/basket/1"
+	writePath  = clientPath + "/access-points/write"
+	webWriting = `{"name":"web","labels":{"app":"web"},"allow":[
+		{"name":"read","methods":["GET"],"paths":["/basket/*"]},{"name":"write","methods":["PUT"],"paths":["/basket/*"]}]}`
 )
 
 // why returns the verdict, cause and message of a why response, followed by the verdict that applies after any
@@ -87,12 +88,12 @@ func TestWhyDuringRollout(t *testing.T) {
 	)
 	s := start(t)
 	s.fleet()
-	s.must(200, "PUT", groupPath, `{"metadata":{"name":"production"},"spec":{"namespace":"shop","serviceAccounts":{"web":"web"},"placements":[
-		{"app":"basket","clusters":[{"clusterProvider":"acme","cluster":"edge-1"},{"clusterProvider":"acme","cluster":"edge-2"}]},
-		{"app":"web","clusters":[{"clusterProvider":"acme","cluster":"edge-1"},{"clusterProvider":"acme","cluster":"edge-2"}]}]}}`)
+	s.must(200, "PUT", groupPath, `{"spec":{"namespace":"shop","apps":{"basket":{"serviceAccount":"*"}},"placements":[
+		{"apps":["basket"],"clusters":["acme/edge-1","acme/edge-2"]},
+		{"apps":["web"],"clusters":["acme/edge-1","acme/edge-2"]}]}}`)
 	s.visit("edge-1", "edge-2")
 	before := s.currentRevision()
-	rollout := s.must(202, "PUT", writePath+serverFirst, writeBody).header.Get("Location")
+	rollout := s.must(202, "PUT", clientPath+serverFirst, webWriting).header.Get("Location")
 	s.visit("edge-1")
 	diff(t, "before its wave", "refused Outdated: a rollout has not reached acme/edge-2, where "+rejection+"; then allowed", s.why(whyWrite))
 	s.must(200, "POST", rollout+"/promote", "")
@@ -112,7 +113,7 @@ func TestWhyDuringRollout(t *testing.T) {
 // TestWhyHidesOtherProjects has the project "bank" run an app and a policy alongside a service of the project
 // "shop".
 func TestWhyHidesOtherProjects(t *testing.T) {
-	const bank = "/v2/projects/bank/composite-apps/default/v1/deployment-intent-groups/vault"
+	const bank = "/v2/projects/bank/groups/vault"
 	s, issuer := startWithAccess(t)
 	root, viewer, stranger := s.withToken(issuer.Token("root")), s.withToken(issuer.Token("viewer")), s.withToken(issuer.Token("viewer-elsewhere"))
 	answers := func(caller *server, queries ...string) (out []any) {
@@ -129,16 +130,15 @@ func TestWhyHidesOtherProjects(t *testing.T) {
 	aboutBank := []string{
 		"/v2/why?client=teller&cluster=acme/edge-1&service=" + servicePath, "/v2/why?client=teller&service=" + servicePath,
 		"/v2/why?client=vault/teller&service=" + servicePath, "/v2/why?client=teller&service=example.com", "/v2/callers?service=" + servicePath,
-		"/v2/why?client=web&service=" + bank + "/traffic-group-intents/default/inbound-intents/safe", "/v2/why?client=web&service=safe.bank.mesh.internal",
+		"/v2/why?client=web&service=" + bank + "/services/safe", "/v2/why?client=web&service=safe.bank.mesh.internal",
 		"/v2/why?client=web&service=service/safe", "/v2/why?client=web&service=service/bank/vault/safe", "/v2/callers?service=service/safe", "/v2/callers?service=service/save",
 		"/v2/callers?service=/v2/projects/bank/groups/vault/services/safe",
 		"/v2/callers?service=safe.bank.mesh.internal", "/v2/why?client=web&service=safe.bank", "/v2/why?client=web&service=safe.bank.svc",
 	}
 	root.visit("edge-1", "edge-2")
 	before := answers(viewer, aboutBank...)
-	root.must(201, "PUT", bank, `{"metadata":{"name":"vault"},"spec":{"namespace":"bank","placements":[{"app":"teller","clusters":[{"clusterProvider":"acme","cluster":"edge-1"}]}]}}`)
-	root.must(201, "PUT", bank+"/traffic-group-intents/default", `{"metadata":{"name":"default"}}`)
-	root.must(201, "PUT", bank+"/traffic-group-intents/default/inbound-intents/safe", `{"metadata":{"name":"safe"},"spec":{"app":"teller","appLabel":"app=teller","serviceName":"safe","port":80,"protocol":"HTTP"}}`)
+	root.must(201, "PUT", bank, `{"spec":{"namespace":"bank","placements":[{"apps":["teller"],"clusters":["acme/edge-1"]}]}}`)
+	root.must(201, "PUT", bank+"/services/safe", `{"spec":{"app":"teller","labels":{"app":"teller"},"serviceName":"safe","port":80,"protocol":"HTTP"}}`)
 	root.visit("edge-1", "edge-2")
 	diff(t, "the answers once the bank exists", before, answers(viewer, aboutBank...))
 	root.grant("shop", `"namespaces":["shop"],"externalHosts":["example.com"]`)
@@ -148,7 +148,7 @@ func TestWhyHidesOtherProjects(t *testing.T) {
 	stranger.must(404, "GET", whyBasket, "")
 	stranger.must(404, "GET", "/v2/callers?service="+servicePath, "")
 
-	root.must(201, "PUT", bank+"/traffic-group-intents/default/istio-resources/secret?confirm=true", `{"metadata":{"name":"secret"},"spec":{"clusters":{"clusters":[{"clusterProvider":"acme","cluster":"edge-1"}]},
+	root.must(201, "PUT", bank+"/istio-resources/secret?confirm=true", `{"spec":{"clusters":["acme/edge-1"],
 		"resource":{"apiVersion":"security.istio.io/v1","kind":"AuthorizationPolicy","metadata":{"name":"secret","namespace":"istio-system"},
 		"spec":{"action":"DENY","rules":[{"to":[{"operation":{"paths":["/basket/1"]}}]},{"to":[{"operation":{"paths":["/secret"]}}]},{"when":[{"key":"request.headers[secret]","values":["1"]}]}]}}}}`)
 	root.visit("edge-1", "edge-2")
@@ -165,7 +165,7 @@ func TestWhyHidesOtherProjects(t *testing.T) {
 // TestWhyForClientOfOtherProject has the project "bank" ask about its calls to a service of the project "shop".
 func TestWhyForClientOfOtherProject(t *testing.T) {
 	const (
-		bank   = "/v2/projects/bank/composite-apps/default/v1/deployment-intent-groups/vault"
+		bank   = "/v2/projects/bank/groups/vault"
 		client = servicePath + "/clients/partner"
 		byPath = "/v2/why?service=" + servicePath + "&client="
 		byHost = "/v2/why?service=basket.shop.mesh.internal&client="
@@ -174,8 +174,8 @@ func TestWhyForClientOfOtherProject(t *testing.T) {
 	s, issuer := startWithAccess(t)
 	root, tenant := s.withToken(issuer.Token("root")), s.withToken(issuer.Token("viewer-elsewhere"))
 	istiods := map[string]*clusters.Connection{"edge-1": root.connect("edge-1", "sotw"), "edge-2": root.connect("edge-2", "sotw")}
-	root.must(201, "PUT", bank, `{"metadata":{"name":"vault"},"spec":{"namespace":"bank","serviceAccounts":{"teller":"teller"},"placements":[
-		{"app":"teller","clusters":[{"clusterProvider":"acme","cluster":"edge-2"}]},{"app":"clerk","clusters":[{"clusterProvider":"acme","cluster":"edge-2"}]}]}}`)
+	root.must(201, "PUT", bank, `{"metadata":{"name":"vault"},"spec":{"namespace":"bank","placements":[
+		{"apps":["teller"],"clusters":["acme/edge-2"]},{"apps":["clerk"],"clusters":["acme/edge-2"]}]}}`)
 	answers := func(queries ...string) (out []any) {
 		for name, c := range istiods {
 			root.confirmAll(c, name)
@@ -197,9 +197,8 @@ func TestWhyForClientOfOtherProject(t *testing.T) {
 	}
 	probed, undeclared := answers(probes...), answers(byPath+read, byHost+read)
 
-	root.must(201, "PUT", client, `{"metadata":{"name":"partner"},"spec":{"app":"teller","appLabel":"app=teller","namespaces":[],"cidrs":[],
-		"group":{"project":"bank","group":"vault"}}}`)
-	root.must(201, "PUT", client+"/access-points/read", `{"metadata":{"name":"read"},"spec":{"action":"ALLOW","url":["/basket/*"],"access":["GET"]}}`)
+	root.must(201, "PUT", client, `{"app":"teller","labels":{"app":"teller"},
+		"project":"bank","group":"vault","allow":[{"name":"read","paths":["/basket/*"],"methods":["GET"]}]}`)
 	want := parse(t, `{
 		"client":"bank/vault/teller","identity":"bank/teller","cluster":"acme/edge-2","service":"`+serviceKey+`",
 		"host":"basket.shop.mesh.internal","port":8080,"protocol":"HTTP","method":"GET","path":"/basket/1",
@@ -218,20 +217,20 @@ func TestWhyForClientOfOtherProject(t *testing.T) {
 
 	own := []string{byPath + read, byPath + "teller", byPath + "teller&method=PUT&path=/", byPath + "teller&port=9090"}
 	before := answers(own...)
-	root.must(201, "POST", servicePath+"/clients", `{"metadata":{"name":"teller"},"spec":{"app":"teller","appLabel":"app=teller","namespaces":[],"cidrs":[]}}`)
-	root.must(201, "POST", servicesPath, strings.NewReplacer(`"name":"basket"`, `"name":"admin"`, "8080", "9090").Replace(serviceBody))
-	root.must(201, "POST", servicePath+"/routing-rules", `{"metadata":{"name":"canary"},"spec":{"split":[{"version":{"labels":{"version":"v1"}},"weight":90},{"version":{"labels":{"version":"v2"}},"weight":10}]}}`)
+	root.must(201, "PUT", servicePath+"/clients/teller", `{"app":"teller","labels":{"app":"teller"}}`)
+	root.must(201, "PUT", servicesPath+"/admin", strings.NewReplacer(`"name":"basket"`, `"name":"admin"`, "8080", "9090").Replace(serviceBody))
+	root.must(201, "PUT", servicePath+"/routes/canary", `{"split":[{"version":{"labels":{"version":"v1"}},"weight":90},{"version":{"labels":{"version":"v2"}},"weight":10}]}`)
 	diff(t, "with another client, another port and a rule", before, answers(own...))
 
-	root.must(204, "DELETE", client+"?cascade=true", "")
+	root.must(200, "DELETE", client+"?cascade=true", "")
 	diff(t, "after the client is removed", undeclared, answers(byPath+read, byHost+read))
 }
 
 // placeWebOnBoth also places the client on the service's cluster, edge-1.
 func (s *server) placeWebOnBoth() {
-	s.must(200, "PUT", groupPath, `{"metadata":{"name":"production"},"spec":{"namespace":"shop","serviceAccounts":{"web":"web"},"placements":[
-		{"app":"basket","clusters":[{"clusterProvider":"acme","cluster":"edge-1"}]},
-		{"app":"web","clusters":[{"clusterProvider":"acme","cluster":"edge-1"},{"clusterProvider":"acme","cluster":"edge-2"}]}]}}`)
+	s.must(200, "PUT", groupPath, `{"spec":{"namespace":"shop","apps":{"basket":{"serviceAccount":"*"}},"placements":[
+		{"apps":["basket"],"clusters":["acme/edge-1"]},
+		{"apps":["web"],"clusters":["acme/edge-1","acme/edge-2"]}]}}`)
 }
 
 // configured ends the message about an allowed call that a disconnection makes unknown.
@@ -301,10 +300,10 @@ func TestWhyWhileDisconnected(t *testing.T) {
 func TestWhyWithOneOfTwoDisconnected(t *testing.T) {
 	s := start(t)
 	s.fleet()
-	s.must(201, "PUT", clustersPath+"/edge-3", `{"metadata":{"name":"edge-3"},"spec":{"network":"n3","gateways":[{"name":"eastwest","role":"eastwest","addresses":["192.0.2.3"]}]}}`)
-	s.must(200, "PUT", groupPath, `{"metadata":{"name":"production"},"spec":{"namespace":"shop","serviceAccounts":{"web":"web"},"placements":[
-		{"app":"basket","clusters":[{"clusterProvider":"acme","cluster":"edge-1"},{"clusterProvider":"acme","cluster":"edge-3"}]},
-		{"app":"web","clusters":[{"clusterProvider":"acme","cluster":"edge-2"}]}]}}`)
+	s.must(201, "PUT", acmePrefix+"edge-3", `{"spec":{"network":"n3","gateways":[{"name":"eastwest","role":"eastwest","addresses":["192.0.2.3"]}]}}`)
+	s.must(200, "PUT", groupPath, `{"spec":{"namespace":"shop","apps":{"basket":{"serviceAccount":"*"}},"placements":[
+		{"apps":["basket"],"clusters":["acme/edge-1","acme/edge-3"]},
+		{"apps":["web"],"clusters":["acme/edge-2"]}]}}`)
 	s.stayInSync("edge-1", "edge-2")
 	s.visit("edge-3")
 	diff(t, "the answer", "unknown Disconnected: acme/edge-3 is disconnected from the hub (last seen at T), so it may be switched off or unreachable"+configured,
@@ -333,7 +332,7 @@ func TestWhyWhileUnverified(t *testing.T) {
 	deliver(blind)
 	diff(t, "before any change", []string{allowed, "refused NoMatchingRule: " + rejection}, []string{s.why(read), s.why(write)})
 
-	s.must(201, "PUT", writePath, writeBody)
+	s.must(200, "PUT", clientPath, webWriting)
 	diff(t, "before the agent has the change", "refused Outdated: acme/edge-1 is still at revision "+verified+", where "+rejection+"; then allowed", s.why(write))
 	granted := deliver(blind)
 	doubt := func(latest string) string {
@@ -341,7 +340,7 @@ func TestWhyWhileUnverified(t *testing.T) {
 	}
 	diff(t, "after a grant", []string{allowed, doubt(granted) + "; then allowed"}, []string{s.why(read), s.why(write)})
 
-	s.must(204, "DELETE", writePath, "")
+	s.must(200, "DELETE", writePath, "")
 	revoked := deliver(blind)
 	diff(t, "after the grant is reverted", []string{allowed, doubt(revoked) + "; then refused"}, []string{s.why(read), s.why(write)})
 	agent.Close()

@@ -22,12 +22,12 @@ func TestWrongURLs(t *testing.T) {
 		"/v2/services/shop/prod/catalog":        catalog,
 		"/v2/service/shop/prod/catalog/status":  catalog + "/status",
 		"/v2/status/services/shop/prod/catalog": catalog + "/status",
-		servicePath + "/history":                serviceKey + "/history",
+		adapterService + "/history":             serviceKey + "/history",
 
-		"/v2/cluster/dc/bundle":       "/v2/clusters/dc/bundle",
-		"/v2/clusters/edge/dc/bundle": "/v2/clusters/dc/bundle",
-		"/v2/clusters/acme/dc/bundle": "/v2/clusters/acme~dc/bundle",
-		clustersPath + "/dc/bundle":   "/v2/clusters/acme~dc/bundle",
+		"/v2/cluster/dc/bundle":        "/v2/clusters/dc/bundle",
+		"/v2/clusters/edge/dc/bundle":  "/v2/clusters/dc/bundle",
+		"/v2/clusters/acme/dc/bundle":  "/v2/clusters/acme~dc/bundle",
+		adapterClusters + "/dc/bundle": "/v2/clusters/acme~dc/bundle",
 	} {
 		diff(t, wrong, "path not found: did you mean "+meant+"?", s.raw("GET", wrong, "").member(t, "detail"))
 	}

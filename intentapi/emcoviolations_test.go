@@ -45,31 +45,31 @@ func TestInvalidInput(t *testing.T) {
 		headers                  []string
 		want                     any
 	}{
-		{"empty", "POST", servicesPath, " ", nil, problemJSON(400, "the body is empty")},
-		{"not JSON", "POST", servicesPath, "{", nil, problemJSON(400, "the body is not JSON: unexpected end of input")},
-		{"more after it", "POST", servicesPath, "{} {}", nil, problemJSON(400, "the body is not JSON: unexpected data after the value")},
-		{"not UTF-8", "POST", servicesPath, "\"\xff\"", nil, problemJSON(400, "the body is not UTF-8")},
-		{"deep", "POST", servicesPath, strings.Repeat("[", 100), nil, problemJSON(400, "the body is not JSON: nested more than 64 levels deep")},
-		{"no object", "POST", servicesPath, "[]", nil, problemJSON(400, shapeDetail, "", "must be an object, got an array")},
-		{"null", "POST", servicesPath, "null", nil, problemJSON(400, shapeDetail, "", "must be an object, got null")},
+		{"empty", "POST", adapterServices, " ", nil, problemJSON(400, "the body is empty")},
+		{"not JSON", "POST", adapterServices, "{", nil, problemJSON(400, "the body is not JSON: unexpected end of input")},
+		{"more after it", "POST", adapterServices, "{} {}", nil, problemJSON(400, "the body is not JSON: unexpected data after the value")},
+		{"not UTF-8", "POST", adapterServices, "\"\xff\"", nil, problemJSON(400, "the body is not UTF-8")},
+		{"deep", "POST", adapterServices, strings.Repeat("[", 100), nil, problemJSON(400, "the body is not JSON: nested more than 64 levels deep")},
+		{"no object", "POST", adapterServices, "[]", nil, problemJSON(400, shapeDetail, "", "must be an object, got an array")},
+		{"null", "POST", adapterServices, "null", nil, problemJSON(400, shapeDetail, "", "must be an object, got null")},
 		{
-			"wrong content type", "POST", servicesPath, serviceBody,
+			"wrong content type", "POST", adapterServices, adapterServiceBody,
 			[]string{"Content-Type: application/xml"},
 			problemJSON(415, "the body must be application/json or application/yaml, in UTF-8"),
 		},
 		{
-			"wrong charset", "POST", servicesPath, serviceBody,
+			"wrong charset", "POST", adapterServices, adapterServiceBody,
 			[]string{"Content-Type: application/json; charset=latin1"},
 			problemJSON(415, "the body must be application/json or application/yaml, in UTF-8"),
 		},
-		{"too large", "POST", servicesPath, `{"metadata":{"name":"` + strings.Repeat("x", 1<<20) + `"}}`, nil, problemJSON(413, "the body exceeds 1048576 bytes; split the request")},
+		{"too large", "POST", adapterServices, `{"metadata":{"name":"` + strings.Repeat("x", 1<<20) + `"}}`, nil, problemJSON(413, "the body exceeds 1048576 bytes; split the request")},
 		{"too large transaction", "POST", "/v2/transactions", strings.Repeat(" ", 1<<20+1), nil, problemJSON(413, "the body exceeds 1048576 bytes; split the request")},
 		{
-			"repeated members", "POST", servicesPath, `{"metadata":{"name":"a","name":"b"},"spec":{"a/b":1,"a/b":2}}`, nil,
+			"repeated members", "POST", adapterServices, `{"metadata":{"name":"a","name":"b"},"spec":{"a/b":1,"a/b":2}}`, nil,
 			problemJSON(400, shapeDetail, "/metadata/name", "is specified more than once", "/spec/a~1b", "is specified more than once"),
 		},
 		{
-			"every violation of shape", "POST", servicesPath, `{"metadata":{"labels":{"a":1},"color":"red"},"spec":{"app":7,"port":"http","ports":[{"port":1.5}],"Protocol":"HTTP","headless":"no"},"state":{}}`, nil,
+			"every violation of shape", "POST", adapterServices, `{"metadata":{"labels":{"a":1},"color":"red"},"spec":{"app":7,"port":"http","ports":[{"port":1.5}],"Protocol":"HTTP","headless":"no"},"state":{}}`, nil,
 			problemJSON(400, shapeDetail,
 				"/metadata/color", "is not a known field",
 				"/metadata/labels/a", "must be a string, got a number",
@@ -85,19 +85,19 @@ func TestInvalidInput(t *testing.T) {
 				"/state", "is not a known field"),
 		},
 		{
-			"a number too large", "POST", servicesPath, spec(`{"app":"a","appLabel":"a=b","serviceName":"s","port":1e30,"protocol":"TCP"}`), nil,
+			"a number too large", "POST", adapterServices, spec(`{"app":"a","appLabel":"a=b","serviceName":"s","port":1e30,"protocol":"TCP"}`), nil,
 			problemJSON(400, shapeDetail, "/spec/port", "must be an integer within the supported range"),
 		},
 		{
-			"null field", "PUT", servicePath, strings.Replace(serviceBody, "8080", "null", 1), nil,
+			"null field", "PUT", adapterService, strings.Replace(adapterServiceBody, "8080", "null", 1), nil,
 			problemJSON(400, shapeDetail, "/spec/port", "must be a whole number, got null"),
 		},
 		{
-			"no name in a POST", "POST", servicesPath, strings.Replace(serviceBody, `"name":"basket"`, "", 1), nil,
+			"no name in a POST", "POST", adapterServices, strings.Replace(adapterServiceBody, `"name":"basket"`, "", 1), nil,
 			problemJSON(400, shapeDetail, "/metadata/name", "is missing"),
 		},
 		{
-			"every violation of value", "POST", servicesPath, `{"metadata":{"name":"-x","labels":{"a b":"c"}},"spec":{"app":"","appLabel":"x","serviceName":"A","port":70000,"protocol":"SMTP"}}`, nil,
+			"every violation of value", "POST", adapterServices, `{"metadata":{"name":"-x","labels":{"a b":"c"}},"spec":{"app":"","appLabel":"x","serviceName":"A","port":70000,"protocol":"SMTP"}}`, nil,
 			problemJSON(422, "the service is invalid",
 				"/metadata/name", `"-x" must start and end with a letter or digit and contain only letters, digits, '-', '_' and '.'`,
 				"/metadata/labels/a b", `label key "a b": must be 1 to 63 letters, digits, '-', '_' and '.', starting and ending with a letter or digit`,
@@ -108,36 +108,36 @@ func TestInvalidInput(t *testing.T) {
 				"/spec/appLabel", `"x" must be a label in the form key=value`),
 		},
 		{
-			"another name than in the path", "PUT", servicePath, strings.Replace(serviceBody, `"name":"basket"`, `"name":"x"`, 1), nil,
+			"another name than in the path", "PUT", adapterService, strings.Replace(adapterServiceBody, `"name":"basket"`, `"name":"x"`, 1), nil,
 			problemJSON(422, "the service is invalid", "/metadata/name", `"x" does not match the name in the path, "basket"`),
 		},
 		{
-			"a name in the path that is none", "PUT", servicesPath + "/a%2Fb", serviceBody, nil,
+			"a name in the path that is none", "PUT", adapterServices + "/a%2Fb", adapterServiceBody, nil,
 			problemJSON(400, `path segment {inbound}: "a/b" must start and end with a letter or digit and contain only letters, digits, '-', '_' and '.'`),
 		},
 		{
-			"unknown cluster in a placement", "PUT", groupPath, `{"metadata":{"name":"production"},"spec":{"namespace":"shop","placements":[{"app":"a","clusters":[{"clusterProvider":"acme","cluster":"edge-1"},{"clusterProvider":"acme","cluster":"nowhere"}]}]}}`, nil,
+			"unknown cluster in a placement", "PUT", adapterGroup, `{"metadata":{"name":"production"},"spec":{"namespace":"shop","placements":[{"app":"a","clusters":[{"clusterProvider":"acme","cluster":"edge-1"},{"clusterProvider":"acme","cluster":"nowhere"}]}]}}`, nil,
 			problemJSON(409, "a placement names a cluster that does not exist: register it first", "/spec/placements/0/clusters/1", "cluster acme/nowhere not found"),
 		},
 		{
-			"host conflict", "POST", servicesPath, `{"metadata":{"name":"x"},"spec":{"app":"web","appLabel":"a=b","serviceName":"other","port":1,"protocol":"TCP","globalName":"basket.shop.mesh.internal"}}`, nil,
-			problemJSON(409, "the object conflicts with another intent", "/spec/globalName", `host "basket.shop.mesh.internal" is claimed by `+objectName(servicePath)+`: choose another globalName, or add the port to that intent's ports`),
+			"host conflict", "POST", adapterServices, `{"metadata":{"name":"x"},"spec":{"app":"web","appLabel":"a=b","serviceName":"other","port":1,"protocol":"TCP","globalName":"basket.shop.mesh.internal"}}`, nil,
+			problemJSON(409, "the object conflicts with another intent", "/spec/globalName", `host "basket.shop.mesh.internal" is claimed by `+objectName(adapterService)+`: choose another globalName, or add the port to that intent's ports`),
 		},
-		{"no If-None-Match of a write", "PUT", servicePath, serviceBody, []string{`If-None-Match: "3"`}, problemJSON(400, "If-None-Match: must be * for a write")},
+		{"no If-None-Match of a write", "PUT", adapterService, adapterServiceBody, []string{`If-None-Match: "3"`}, problemJSON(400, "If-None-Match: must be * for a write")},
 		{
-			"deletion with children", "DELETE", servicePath, "", nil,
-			problemJSON(409, "the object still has children, such as "+objectName(clientPath)+": delete them first, or delete everything with --cascade or ?cascade=true"),
+			"deletion with children", "DELETE", adapterService, "", nil,
+			problemJSON(409, "the object still has children, such as "+objectName(adapterClient)+": delete them first, or delete everything with --cascade or ?cascade=true"),
 		},
 		{
-			"unknown key of EMCO's", "POST", clustersPath + "/edge-1/kv-pairs", `{"spec":{"kv":[{"istioIngressGatewayAddress":"192.0.2.7"},{"color":"red"}]}}`, nil,
+			"unknown key of EMCO's", "POST", adapterClusters + "/edge-1/kv-pairs", `{"spec":{"kv":[{"istioIngressGatewayAddress":"192.0.2.7"},{"color":"red"}]}}`, nil,
 			problemJSON(422, "the key-value pairs are invalid", "/spec/kv/1/color", "is not a supported key: supported keys are istioIngressGatewayAddress, istioIngressGatewayHttpPort, istioIngressGatewayHttpsPort, istioIngressGatewayInternalPort, istioIngressGatewayPort"),
 		},
 		{
-			"key twice", "POST", clustersPath + "/edge-1/kv-pairs", `{"spec":{"kv":[{"istioIngressGatewayPort":"1"},{"istioIngressGatewayPort":2}]}}`, nil,
+			"key twice", "POST", adapterClusters + "/edge-1/kv-pairs", `{"spec":{"kv":[{"istioIngressGatewayPort":"1"},{"istioIngressGatewayPort":2}]}}`, nil,
 			problemJSON(400, shapeDetail, "/spec/kv/1/istioIngressGatewayPort", "is specified more than once"),
 		},
 		{
-			"shape of pairs", "POST", clustersPath + "/edge-1/kv-pairs", `{"spec":{"kv":[{"istioIngressGatewayPort":true}]}}`, nil,
+			"shape of pairs", "POST", adapterClusters + "/edge-1/kv-pairs", `{"spec":{"kv":[{"istioIngressGatewayPort":true}]}}`, nil,
 			problemJSON(400, shapeDetail, "/spec/kv/0/istioIngressGatewayPort", "must be a whole number or a string, got a boolean"),
 		},
 		{
@@ -172,7 +172,7 @@ func TestIstioValidation(t *testing.T) {
 		if one["errors"] == nil {
 			t.Errorf("%s: no errors: %v", resource, one)
 		}
-		tx := fmt.Sprintf(`{"operations":[{"method":"DELETE","path":%q},{"method":"POST","path":%q,"body":%s}]}`, accessPath, tgPath+"/istio-resources", body)
+		tx := fmt.Sprintf(`{"operations":[{"method":"DELETE","path":%q},{"method":"POST","path":%q,"body":%s}]}`, adapterAccess, tgPath+"/istio-resources", body)
 		many := s.must(422, "POST", "/v2/transactions", tx).problem(t).(map[string]any)
 		for _, e := range many["errors"].([]any) {
 			if field := e.(map[string]any)["field"].(string); !strings.HasPrefix(field, "/operations/1/body/spec") {
@@ -205,7 +205,7 @@ func TestMemoryOfInvalidBodies(t *testing.T) {
 	} {
 		var before, after runtime.MemStats
 		runtime.ReadMemStats(&before)
-		got := s.must(c.want, "POST", clustersPath, c.body, "Content-Type: "+c.media)
+		got := s.must(c.want, "POST", adapterClusters, c.body, "Content-Type: "+c.media)
 		runtime.ReadMemStats(&after)
 		if took := after.TotalAlloc - before.TotalAlloc; took > 100<<20 || len(got.body) > 1<<20 {
 			t.Errorf("%s: a body of %d bytes took %d MiB and was answered with %d bytes", c.name, len(c.body), took>>20, len(got.body))

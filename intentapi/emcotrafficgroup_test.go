@@ -15,7 +15,7 @@ const (
 // startWithTrafficGroups applies documents that imply the traffic groups default, web and web2. None has a record.
 func startWithTrafficGroups(t *testing.T) *server {
 	s := start(t)
-	s.must(201, "POST", clustersPath, clusterBody("n1"))
+	s.must(201, "PUT", edge1, clusterBody("n1"))
 	metadata := func(name string) string { return "name: " + name + ", project: shop, group: store~v1~production" }
 	s.must(200, "POST", "/v2/apply",
 		yamlDocument("Group", "name: store~v1~production, project: shop", "placements: [{apps: [cart, catalog, search, stock, till], clusters: [acme/edge-1]}]")+
@@ -43,8 +43,8 @@ func TestTrafficGroupWithoutRecord(t *testing.T) {
 	diff(t, "the traffic groups", []string{"default", "web", "web2"}, s.names(trafficGroupsPath))
 	diff(t, "the services of one", []string{"cart", "catalog"}, s.names(webTraffic+"/inbound-intents"))
 	diff(t, "the traffic group", parse(t, `{"metadata":{"name":"web"},"spec":{}}`), withoutAdditions(s.must(200, "GET", webTraffic, "").decoded(t)))
-	s.must(201, "POST", webTraffic+"/inbound-intents", serviceBody)
-	s.must(409, "POST", trafficGroupsPath+"/other/inbound-intents", serviceBody)
+	s.must(201, "POST", webTraffic+"/inbound-intents", adapterServiceBody)
+	s.must(409, "POST", trafficGroupsPath+"/other/inbound-intents", adapterServiceBody)
 
 	// A traffic group ends with its last intent, unless it has a record.
 	s.must(204, "DELETE", trafficGroupsPath+"/web2/inbound-intents/search", "")
@@ -62,7 +62,7 @@ func TestDeleteTrafficGroup(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			s := startWithTrafficGroups(t)
 			if hasRecord {
-				s.put(201, webTraffic, "", "")
+				s.must(201, "PUT", webTraffic, "{}")
 			}
 			before, etag := s.store.State(), s.must(200, "GET", webTraffic, "").header.Get("ETag")
 			s.must(409, "DELETE", webTraffic, "")
@@ -94,15 +94,15 @@ func TestDeleteTrafficGroupInWaves(t *testing.T) {
 func TestDeleteTrafficGroupInTransaction(t *testing.T) {
 	s := startWithTrafficGroups(t)
 	deletion := operation{Method: "DELETE", Path: webTraffic, Cascade: true}
-	cluster := operation{Method: "POST", Path: clustersPath, Body: named("edge-2", nil)}
-	service := operation{Method: "POST", Path: webTraffic + "/inbound-intents", Body: parse(t, serviceBody)}
+	cluster := operation{Method: "POST", Path: adapterClusters, Body: named("edge-2", nil)}
+	service := operation{Method: "POST", Path: webTraffic + "/inbound-intents", Body: parse(t, adapterServiceBody)}
 	const absent = "the cluster does not exist"
 	const orphan = "its parent, trafficgroup shop/store~v1~production/web, does not exist: create it first"
 	for name, c := range map[string]struct {
 		operations []operation
 		want       string
 	}{
-		"a later rejection":          {[]operation{deletion, cluster, {Method: "DELETE", Path: clustersPath + "/none"}, cluster}, "/operations/2/path " + absent},
+		"a later rejection":          {[]operation{deletion, cluster, {Method: "DELETE", Path: adapterClusters + "/none"}, cluster}, "/operations/2/path " + absent},
 		"an intent without a parent": {[]operation{cluster, deletion, service}, "/operations/2/path " + orphan},
 		"a second deletion":          {[]operation{deletion, cluster, deletion}, "/operations/2/path the traffic group does not exist"},
 		"an unknown cluster": {
@@ -116,13 +116,13 @@ func TestDeleteTrafficGroupInTransaction(t *testing.T) {
 	operations := []operation{deletion, cluster, {Method: "DELETE", Path: trafficGroupsPath + "/web2", Cascade: true}}
 	first := s.commitOperations(operations, "Idempotency-Key: k")
 	var created emcoObject
-	parseInto(t, s.must(200, "GET", clustersPath+"/edge-2", "").body, &created)
-	want := []operationResult{{webTraffic, intent.Deleted, nil}, {clustersPath + "/edge-2", intent.Created, &created}, {trafficGroupsPath + "/web2", intent.Deleted, nil}}
+	parseInto(t, s.must(200, "GET", adapterClusters+"/edge-2", "").body, &created)
+	want := []operationResult{{webTraffic, intent.Deleted, nil}, {adapterClusters + "/edge-2", intent.Created, &created}, {trafficGroupsPath + "/web2", intent.Deleted, nil}}
 	diff(t, "the results", want, first.Results)
 
 	// A repetition must not delete the intents that have been created since.
-	s.put(201, webTraffic, "", "")
-	s.must(201, "POST", webTraffic+"/inbound-intents", serviceBody)
+	s.must(201, "PUT", webTraffic, "{}")
+	s.must(201, "POST", webTraffic+"/inbound-intents", adapterServiceBody)
 	again := s.commitOperations(operations, "Idempotency-Key: k")
 	diff(t, "the repetition", transactionResponse{Revision: first.Revision, Results: want}, transactionResponse{Revision: again.Revision, Results: again.Results})
 	diff(t, "the services", []string{"basket"}, s.names(webTraffic+"/inbound-intents"))
@@ -137,8 +137,8 @@ func TestDeleteTrafficGroupByFile(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			s := startWithTrafficGroups(t)
 			if hasRecord {
-				s.put(201, webTraffic, "", "")
-				s.put(201, trafficGroupsPath+"/web2", "", "")
+				s.must(201, "PUT", webTraffic, "{}")
+				s.must(201, "PUT", trafficGroupsPath+"/web2", "{}")
 			}
 			s.must(409, "POST", "/v2/delete", resource(trafficGroupsPath, "web"))
 			s.must(200, "POST", "/v2/delete?cascade=true&ignoreAbsent=true", resource(trafficGroupsPath, "web"))

@@ -6,7 +6,7 @@ import (
 
 func TestKeyValues(t *testing.T) {
 	s := start(t)
-	s.must(201, "POST", clustersPath, `{"metadata":{"name":"edge-1"}}`)
+	s.must(201, "POST", adapterClusters, `{"metadata":{"name":"edge-1"}}`)
 	r := s.must(201, "POST", edge1+"/kv-pairs", `{"metadata":{"name":"istio"},"spec":{"kv":[{"istioIngressGatewayAddress":"192.0.2.11"},{"istioIngressGatewayPort":"32001"},{"istioIngressGatewayHttpsPort":32443}]}}`)
 	want := parse(t, `[
 		{"name":"eastwestgateway","role":"eastwest","namespace":"istio-system","selector":{"istio":"ingressgateway"},"addresses":["192.0.2.11"],"ports":{"tls":32001,"http":80,"https":443}},
@@ -22,7 +22,7 @@ func TestKeyValues(t *testing.T) {
 // changes.
 func TestKeyValuesWithIdempotencyKey(t *testing.T) {
 	s := start(t)
-	s.must(201, "POST", clustersPath, `{"metadata":{"name":"edge-1"}}`)
+	s.must(201, "POST", adapterClusters, `{"metadata":{"name":"edge-1"}}`)
 	pairs := func(address string) string { return `{"istioIngressGatewayAddress":"` + address + `"}` }
 	s.must(201, "POST", edge1+"/kv-pairs", pairs("192.0.2.11"), "Idempotency-Key: k1", `If-Match: "1"`)
 	moved := s.must(201, "POST", edge1+"/kv-pairs", pairs("192.0.2.12"), "Idempotency-Key: k2")

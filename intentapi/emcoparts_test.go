@@ -49,12 +49,12 @@ func (s *server) emcoGroup() {
 	post("/v2/projects", `{"metadata":{"name":"shop"}}`)
 	post("/v2/cluster-providers", `{"metadata":{"name":"acme","description":"test"}}`)
 	for _, name := range []string{"edge-1", "edge-2"} {
-		if r := s.postForm(clustersPath, `{"metadata":{"name":"`+name+`"}}`); r.status != 201 {
+		if r := s.postForm(adapterClusters, `{"metadata":{"name":"`+name+`"}}`); r.status != 201 {
 			s.t.Fatalf("create cluster %s: %d %s", name, r.status, r.body)
 		}
-		post(clustersPath+"/"+name+"/labels", `{"metadata":{"name":""},"clusterLabel":"core"}`)
+		post(adapterClusters+"/"+name+"/labels", `{"metadata":{"name":""},"clusterLabel":"core"}`)
 	}
-	post(clustersPath+"/edge-1/kv-pairs", `{"metadata":{"name":"istio"},"spec":{"kv":[{"istioIngressGatewayAddress":"192.0.2.1"}]}}`)
+	post(adapterClusters+"/edge-1/kv-pairs", `{"metadata":{"name":"istio"},"spec":{"kv":[{"istioIngressGatewayAddress":"192.0.2.1"}]}}`)
 	post(cloudsPath, `{"metadata":{"name":"lc"},"spec":{"namespace":"shop","user":{"userName":"u","type":"certificate"}}}`)
 	post(cloudsPath+"/lc/cluster-references", `{"metadata":{"name":"r"},"spec":{"clusterProvider":"acme","cluster":"edge-1","loadbalancerIp":"0.0.0.0"}}`)
 	post("/v2/projects/shop/composite-apps", `{"metadata":{"name":"store"},"spec":{"compositeAppVersion":"v1"}}`)
@@ -64,7 +64,7 @@ func (s *server) emcoGroup() {
 	post(appIntentPath, `{"metadata":{"name":"basket-placement"},"spec":{"app":"basket","intent":{"allOf":[{"clusterProvider":"acme","clusterLabel":"core"}]}}}`)
 	post(appIntentPath, `{"metadata":{"name":"web-placement"},"spec":{"app":"web","intent":{"allOf":[{"clusterProvider":"acme","cluster":"edge-1"}],"anyOf":[{"clusterProvider":"acme","clusterLabel":"core"},{"clusterProvider":"acme","cluster":"edge-2"}]}}}`)
 	post(emcoGroupPath+"/traffic-group-intents", `{"metadata":{"name":"traffic"}}`)
-	post(emcoServicesPath, serviceBody)
+	post(emcoServicesPath, adapterServiceBody)
 }
 
 // TestEMCOForms checks that writes from EMCO's clients are stored in the group, that the group can be read in
@@ -80,8 +80,8 @@ func TestEMCOForms(t *testing.T) {
 		{"metadata":{"name":"basket-placement"},"spec":{"app":"basket","intent":{"allOf":[{"clusterProvider":"acme","clusterLabel":"core"}]}}},
 		{"metadata":{"name":"web-placement"},"spec":{"app":"web","intent":{"allOf":[{"clusterProvider":"acme","cluster":"edge-1"}]}}}]`),
 		s.must(200, "GET", appIntentPath, "").decoded(t))
-	diff(t, "labels", parse(t, `[{"clusterLabel":"core"}]`), s.must(200, "GET", clustersPath+"/edge-1/labels", "").decoded(t))
-	for _, path := range []string{"/v2/projects/shop", "/v2/cluster-providers/acme", "/v2/projects/shop/composite-apps/store/v1", intentsPath + "/placement", clustersPath + "/edge-1/labels/core"} {
+	diff(t, "labels", parse(t, `[{"clusterLabel":"core"}]`), s.must(200, "GET", adapterClusters+"/edge-1/labels", "").decoded(t))
+	for _, path := range []string{"/v2/projects/shop", "/v2/cluster-providers/acme", "/v2/projects/shop/composite-apps/store/v1", intentsPath + "/placement", adapterClusters + "/edge-1/labels/core"} {
 		s.must(200, "GET", path, "")
 	}
 	s.must(404, "GET", "/v2/projects/other", "")
@@ -115,7 +115,7 @@ func TestEMCODelete(t *testing.T) {
 	for _, path := range []string{
 		emcoServicePath, emcoTrafficPath, appIntentPath + "/web-placement", appIntentPath + "/basket-placement", intentsPath + "/placement", emcoGroupPath + "/intents/i", emcoGroupPath,
 		"/v2/projects/shop/composite-apps/store/v1", cloudsPath + "/lc/cluster-references/r", cloudsPath + "/lc",
-		clustersPath + "/edge-2/labels/core", clustersPath + "/edge-1/labels/core", clustersPath + "/edge-2", clustersPath + "/edge-1", "/v2/cluster-providers/acme", "/v2/projects/shop",
+		adapterClusters + "/edge-2/labels/core", adapterClusters + "/edge-1/labels/core", adapterClusters + "/edge-2", adapterClusters + "/edge-1", "/v2/cluster-providers/acme", "/v2/projects/shop",
 	} {
 		s.must(204, "DELETE", path, "")
 	}
@@ -133,15 +133,15 @@ func TestEMCORejections(t *testing.T) {
 		{404, "POST", "/v2/projects/shop/composite-apps/store/v1/apps", `{}`, "does not install apps"},
 		{404, "POST", emcoGroupPath + "/instantiate", `{}`, "take effect as soon as they are written"},
 		{404, "POST", "/v2/controllers", `{}`, "does not call EMCO's controllers"},
-		{404, "POST", clustersPath + "/edge-9/labels", `{"clusterLabel":"core"}`, "does not exist"},
-		{409, "POST", clustersPath + "/edge-1/labels", `{"clusterLabel":"core"}`, "already exists"},
-		{422, "POST", clustersPath + "/edge-1/labels", `{"clusterLabel":"a b"}`, "label key"},
+		{404, "POST", adapterClusters + "/edge-9/labels", `{"clusterLabel":"core"}`, "does not exist"},
+		{409, "POST", adapterClusters + "/edge-1/labels", `{"clusterLabel":"core"}`, "already exists"},
+		{422, "POST", adapterClusters + "/edge-1/labels", `{"clusterLabel":"a b"}`, "label key"},
 		{422, "PUT", appIntentPath + "/x", `{"metadata":{"name":"y"},"spec":{"app":"a","intent":{}}}`, "does not match the name in the path"},
 		{422, "POST", appIntentPath, `{"metadata":{"name":"y"},"spec":{"app":"a","intent":{}}}`, "selects no cluster"},
 		{422, "POST", appIntentPath, `{"metadata":{"name":"y"},"spec":{"app":"a","intent":{"anyOf":[{"clusterProvider":"acme","clusterLabel":"none"}]}}}`, "no cluster has any of these labels"},
 		{409, "POST", appIntentPath, `{"metadata":{"name":"y"},"spec":{"app":"web","intent":{"allOf":[{"clusterProvider":"acme","cluster":"edge-1"}]}}}`, "already places app web"},
 		{409, "POST", emcoGroupsPath, `{"metadata":{"name":"x"},"spec":{"compositeProfile":"p","version":"r1","logicalCloud":"none"}}`, "create its logical cloud first"},
-		{404, "DELETE", clustersPath + "/edge-1/labels/none", "", "does not exist"},
+		{404, "DELETE", adapterClusters + "/edge-1/labels/none", "", "does not exist"},
 		{400, "POST", emcoServicesPath, `{"metadata":{"name":"x"},"spec":{"app":"a","appLabel":"a=b","serviceName":"x","port":80,"protocol":"TCP","edgeCNF":"sdewan"}}`, "edgeCNF"},
 	} {
 		if r := s.do(test.method, test.path, test.body); r.status != test.status || !strings.Contains(r.body, test.want) {
@@ -155,13 +155,13 @@ func TestEMCORejections(t *testing.T) {
 func TestEMCOTransaction(t *testing.T) {
 	s := start(t)
 	body := `{"operations":[
-		{"method":"POST","path":"` + clustersPath + `/edge-1","body":{"metadata":{"name":"edge-1"}}},
-		{"method":"PUT","path":"` + clustersPath + `/edge-1/labels/core","body":{"clusterLabel":"core"}},
-		{"method":"POST","path":"` + clustersPath + `/edge-1/kv-pairs","body":{"istioIngressGatewayAddress":"192.0.2.1"}},
+		{"method":"POST","path":"` + adapterClusters + `/edge-1","body":{"metadata":{"name":"edge-1"}}},
+		{"method":"PUT","path":"` + adapterClusters + `/edge-1/labels/core","body":{"clusterLabel":"core"}},
+		{"method":"POST","path":"` + adapterClusters + `/edge-1/kv-pairs","body":{"istioIngressGatewayAddress":"192.0.2.1"}},
 		{"method":"PUT","path":"` + cloudsPath + `/lc","body":{"metadata":{"name":"lc"},"spec":{"level":"0"}}},
 		{"method":"PUT","path":"` + emcoGroupPath + `","body":{"metadata":{"name":"production"},"spec":{"compositeProfile":"p","version":"r1","logicalCloud":"lc"}}},
 		{"method":"PUT","path":"` + appIntentPath + `/web","body":{"metadata":{"name":"web"},"spec":{"app":"web","intent":{"anyOf":[{"clusterProvider":"acme","clusterLabel":"core"}]}}}}]}`
-	body = strings.Replace(body, `"method":"POST","path":"`+clustersPath+`/edge-1","body"`, `"method":"PUT","path":"`+clustersPath+`/edge-1","body"`, 1)
+	body = strings.Replace(body, `"method":"POST","path":"`+adapterClusters+`/edge-1","body"`, `"method":"PUT","path":"`+adapterClusters+`/edge-1","body"`, 1)
 	first := s.must(200, "POST", "/v2/transactions", body)
 	if !strings.Contains(first.body, "assumes the first one, acme/edge-1") {
 		t.Errorf("no warning of the choice: %s", first.body)
@@ -182,20 +182,20 @@ func TestEMCOTransactionConditions(t *testing.T) {
 	s.emcoGroup()
 	const body = `,"body":{"metadata":{"name":"production"},"spec":{"compositeProfile":"p","version":"r1","logicalCloud":"lc"}}`
 	s.must(412, "POST", "/v2/transactions", tx(op("PUT", emcoGroupPath, body, `,"ifNoneMatch":"*"`)))
-	s.must(412, "POST", "/v2/transactions", tx(op("PUT", clustersPath+"/edge-1/labels/new", `,"body":{"clusterLabel":"new"},"ifMatch":"\"1\""`)))
+	s.must(412, "POST", "/v2/transactions", tx(op("PUT", adapterClusters+"/edge-1/labels/new", `,"body":{"clusterLabel":"new"},"ifMatch":"\"1\""`)))
 
 	const writers = 8
 	var group sync.WaitGroup
 	for i := range writers {
 		group.Go(func() {
 			label := fmt.Sprintf("l%d", i)
-			if r := s.do("POST", "/v2/transactions", tx(op("PUT", clustersPath+"/edge-2/labels/"+label, `,"body":{"clusterLabel":"`, label, `"},"ifMatch":"*"`))); r.status != 200 {
+			if r := s.do("POST", "/v2/transactions", tx(op("PUT", adapterClusters+"/edge-2/labels/"+label, `,"body":{"clusterLabel":"`, label, `"},"ifMatch":"*"`))); r.status != 200 {
 				t.Errorf("writer %d: %d %s", i, r.status, r.body)
 			}
 		})
 	}
 	group.Wait()
-	if labels := s.must(200, "GET", clustersPath+"/edge-2/labels", "").decoded(t).([]any); len(labels) != writers+1 {
+	if labels := s.must(200, "GET", adapterClusters+"/edge-2/labels", "").decoded(t).([]any); len(labels) != writers+1 {
 		t.Errorf("the cluster has the labels %v", labels)
 	}
 }

@@ -81,38 +81,38 @@ func groupOn(appField, provider, cluster string) emcoSpec {
 func TestTransaction(t *testing.T) {
 	const now = "2026-01-02T03:04:05Z"
 	s := start(t, at(now))
-	s.must(201, "POST", clustersPath, encode(t, named("old", nil)))
+	s.must(201, "POST", adapterClusters, encode(t, named("old", nil)))
 	created := func(name string, spec emcoSpec) *emcoObject {
 		return &emcoObject{Metadata: emcoMetadata{Name: name, ResourceVersion: "2", Generation: 1, CreatedAt: now, UpdatedAt: now}, Spec: spec}
 	}
 	cluster := created("new", emcoSpec{"trustDomain": "cluster.local", "clusterDomain": "cluster.local", "delivery": "both"})
 
 	diff(t, "the response", transactionResponse{Revision: 2, Results: []operationResult{
-		{clustersPath + "/new", intent.Created, cluster},
+		{adapterClusters + "/new", intent.Created, cluster},
 		{emcoGroupPath, intent.Created, created("production", groupOn("app", "acme", "new"))},
 		{emcoTrafficPath, intent.Created, created("traffic", emcoSpec{})},
-		{clustersPath + "/old", intent.Deleted, nil},
+		{adapterClusters + "/old", intent.Deleted, nil},
 	}}, s.commitOperations([]operation{
-		{Method: "POST", Path: clustersPath, Body: named("new", nil)},
+		{Method: "POST", Path: adapterClusters, Body: named("new", nil)},
 		{Method: "POST", Path: emcoGroupsPath, Body: named("production", groupOn("appName", "acme", "new"))},
 		{Method: "PUT", Path: emcoGroupPath + "/traffic-group-intent/traffic", Body: named("traffic", nil), IfNoneMatch: "*"},
-		{Method: "DELETE", Path: clustersPath + "/old", IfMatch: new(`"1"`)},
+		{Method: "DELETE", Path: adapterClusters + "/old", IfMatch: new(`"1"`)},
 	}))
 
-	diff(t, "the results of a cascade", []operationResult{{emcoGroupPath, intent.Deleted, nil}, {clustersPath + "/new", intent.Unchanged, cluster}},
+	diff(t, "the results of a cascade", []operationResult{{emcoGroupPath, intent.Deleted, nil}, {adapterClusters + "/new", intent.Unchanged, cluster}},
 		s.commitOperations([]operation{
 			{Method: "DELETE", Path: emcoGroupPath, Cascade: true},
-			{Method: "PUT", Path: clustersPath + "/new", Body: named("new", nil)},
+			{Method: "PUT", Path: adapterClusters + "/new", Body: named("new", nil)},
 		}).Results)
 }
 
 func TestInvalidTransactions(t *testing.T) {
 	s := start(t)
 	s.fleet()
-	good := operation{Method: "POST", Path: clustersPath, Body: named("edge-9", nil)}
+	good := operation{Method: "POST", Path: adapterClusters, Body: named("edge-9", nil)}
 	withPort := func(port any) operation {
 		spec := emcoSpec{"app": "basket", "appLabel": "app=basket", "serviceName": "basket", "port": port, "protocol": "HTTP"}
-		return operation{Method: "PUT", Path: servicePath, Body: named("basket", spec)}
+		return operation{Method: "PUT", Path: adapterService, Body: named("basket", spec)}
 	}
 	afterGood := func(second operation) string { return transactionBody(t, good, second) }
 	const outdated = "If-Match: the object is at resourceVersion 7: read it again and repeat the change"
@@ -134,19 +134,19 @@ func TestInvalidTransactions(t *testing.T) {
 			problemJSON(400, shapeDetail, "/operations", "must contain 1 to 1000 operations, got 1001"),
 		},
 		"wrong method": {
-			afterGood(operation{Method: "PATCH", Path: servicePath}),
+			afterGood(operation{Method: "PATCH", Path: adapterService}),
 			problemJSON(400, shapeDetail, "/operations/1/method", "must be POST, PUT or DELETE"),
 		},
 		"missing body": {
-			afterGood(operation{Method: "PUT", Path: servicePath}),
+			afterGood(operation{Method: "PUT", Path: adapterService}),
 			problemJSON(400, shapeDetail, "/operations/1/body", "is missing"),
 		},
 		"superfluous body": {
-			afterGood(operation{Method: "DELETE", Path: servicePath, Body: struct{}{}}),
+			afterGood(operation{Method: "DELETE", Path: adapterService, Body: struct{}{}}),
 			problemJSON(400, shapeDetail, "/operations/1/body", "must be absent for a DELETE"),
 		},
 		"condition": {
-			afterGood(operation{Method: "DELETE", Path: servicePath, IfNoneMatch: "3"}),
+			afterGood(operation{Method: "DELETE", Path: adapterService, IfNoneMatch: "3"}),
 			problemJSON(400, shapeDetail, "/operations/1/ifNoneMatch", "must be * for a write"),
 		},
 		"empty If-Match": {
@@ -167,15 +167,15 @@ func TestInvalidTransactions(t *testing.T) {
 				"/operations/0/body/spec/port", "must be from 1 to 65535, but is 0", "/operations/2/body/spec/port", "must be from 1 to 65535, but is 70000"),
 		},
 		"absent": {
-			afterGood(operation{Method: "DELETE", Path: servicesPath + "/x"}),
+			afterGood(operation{Method: "DELETE", Path: adapterServices + "/x"}),
 			problemJSON(404, "service shop/production/x: the service does not exist", "/operations/1/path", "the service does not exist"),
 		},
 		"If-Match": {
-			afterGood(operation{Method: "DELETE", Path: accessPath, IfMatch: new("1")}),
-			problemJSON(412, objectName(accessPath)+": "+outdated, "/operations/1/ifMatch", outdated),
+			afterGood(operation{Method: "DELETE", Path: adapterAccess, IfMatch: new("1")}),
+			problemJSON(412, objectName(adapterAccess)+": "+outdated, "/operations/1/ifMatch", outdated),
 		},
 		"unknown cluster": {
-			afterGood(operation{Method: "PUT", Path: groupPath, Body: named("production", groupOn("app", "x", "y"))}),
+			afterGood(operation{Method: "PUT", Path: adapterGroup, Body: named("production", groupOn("app", "x", "y"))}),
 			problemJSON(409, "group shop/production: a placement names a cluster that does not exist: register it first",
 				"/operations/1/body/spec/placements/0/clusters/0", "cluster x/y not found"),
 		},
@@ -194,7 +194,7 @@ func TestInvalidTransactions(t *testing.T) {
 func TestTransactionSize(t *testing.T) {
 	operations := make([]operation, intent.MaxOps)
 	for i := range operations {
-		operations[i] = operation{Method: "POST", Path: clustersPath, Body: named(fmt.Sprintf("edge-%04d", i), nil)}
+		operations[i] = operation{Method: "POST", Path: adapterClusters, Body: named(fmt.Sprintf("edge-%04d", i), nil)}
 	}
 	done := start(t).commitOperations(operations)
 	diff(t, "the number of results", intent.MaxOps, len(done.Results))
@@ -208,9 +208,9 @@ func FuzzTransaction(f *testing.F) {
 	s.fleet()
 	examples := asMap(asMap(s.openapi.tree["components"])["examples"])
 	f.Add(encode(f, asMap(examples["Transaction"])["value"]))
-	f.Add(transactionBody(f, operation{Method: "DELETE", Path: tgPath, Cascade: true}, operation{Method: "DELETE", Path: clientPath}))
+	f.Add(transactionBody(f, operation{Method: "DELETE", Path: tgPath, Cascade: true}, operation{Method: "DELETE", Path: adapterClient}))
 	f.Add(transactionBody(f,
-		operation{Method: "POST", Path: clustersPath, Body: named("-", nil)},
+		operation{Method: "POST", Path: adapterClusters, Body: named("-", nil)},
 		operation{Method: "DELETE", Path: "//", IfMatch: new(`"1",*`), Cascade: true}))
 	f.Fuzz(func(t *testing.T, body string) {
 		request, w := httptest.NewRequestWithContext(t.Context(), "POST", "/v2/transactions?dryRun=true", strings.NewReader(body)), httptest.NewRecorder()
