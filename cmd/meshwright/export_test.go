@@ -2,7 +2,6 @@ package main
 
 import (
 	"bytes"
-	"encoding/json"
 	"maps"
 	"net/http"
 	"net/url"
@@ -15,11 +14,11 @@ import (
 	"filippo.io/age"
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/cmd/internal/cli"
 	"github.com/meshwright/meshwright/intentapi/client"
-	"github.com/meshwright/meshwright/intentapi/emco"
 	"github.com/meshwright/meshwright/internal/testing/doctest"
 	"github.com/meshwright/meshwright/internal/testing/fleettest"
 	"github.com/meshwright/meshwright/internal/testing/testfile"
@@ -58,21 +57,20 @@ func writeRandomFleet(t *testing.T, c *client.Client) {
 	roll := fleettest.SeededDice(seed)
 	fleet := fleettest.RandomFleet(t, roll, fleettest.FleetSize{Clusters: 20, Groups: 8, PerGroup: 3, Namespaces: 4}, fleettest.NewTally())
 	written := map[intent.Path]bool{}
+	store := fleettest.NewMemoryStore() // composes the documents
 	for _, op := range fleet.Writes {
-		body, err := json.Marshal(emco.Object{Metadata: emco.ObjectOf(op.Object).Metadata, Spec: emco.SpecOf(op.Object.Spec)}) // with its private keys
+		store.MustApply(t, op)
+		body, err := document.Marshal(store.State().Get(op.Path.Document())) // with its private keys
 		if err != nil {
 			t.Fatal(err)
 		}
-		if parent := emco.ParentOf(op.Path); parent.Kind() == intent.KindTrafficGroup {
-			_, _ = c.Do(t.Context(), client.Request{Method: http.MethodPut, Path: emco.URLOf(parent), Body: []byte("{}")}) // if this fails, so does the next write
-		}
-		_, err = c.Do(t.Context(), client.Request{Method: http.MethodPut, Path: emco.URLOf(op.Path), Body: body})
+		_, err = c.Do(t.Context(), client.Request{Method: http.MethodPut, Path: op.Path.Document().URL(), Body: body})
 		written[op.Path] = written[op.Path] || err == nil // Istio's validation may reject the object, because RandomFleet does not run that validation
 	}
 	deleted := 0
 	for _, p := range slices.Sorted(maps.Keys(written)) {
 		if kind := p.Kind(); (kind == intent.KindClient || kind == intent.KindAccessPoint) && roll("delete", 3) == 0 {
-			if _, err := c.Do(t.Context(), client.Request{Method: http.MethodDelete, Path: emco.URLOf(p)}); err == nil {
+			if _, err := c.Do(t.Context(), client.Request{Method: http.MethodDelete, Path: p.URL()}); err == nil {
 				deleted++
 			}
 		}

@@ -56,7 +56,7 @@ func TestAccess(t *testing.T) {
 	if diff := cmp.Diff([]auditEvent{
 		{Method: "GET", Path: "/v2/status", Status: 401},
 		{By: issuer.URL + "#alice", Method: "PUT", Path: clusterURL, Status: 403},
-		{By: "root", Method: "PUT", Path: clusterURL, Status: 201, Revision: 1, Changes: []string{"PUT " + clusterURL}},
+		{By: "root", Method: "PUT", Path: clusterURL, Status: 201, Revision: 1, Changes: []string{"PUT " + string(clusterKey)}},
 		{By: "spiffe://mesh.example/cluster/edge/a", Method: "GET", Path: "/v2/clusters/b/status", Status: 403},
 		{By: "spiffe://mesh.example/cluster/edge/a", Method: "GET", Path: "/v2/status", Status: 403},
 	}, parseAudit(t, log.String())); diff != "" {

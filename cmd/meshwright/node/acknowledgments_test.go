@@ -59,7 +59,7 @@ func TestInstallerReportSurvivesRestart(t *testing.T) {
 	c := testConfig(t)
 	n := start(t, c)
 	putCluster(t, n)
-	if status, text := call(t, n, "POST", intent.Path(clusterURL).URL()+"/reports", `{"revision":1,"hash":"x","objects":[{"kind":"Service","name":"s","state":"Failed","message":"m"}]}`); status != 204 {
+	if status, text := call(t, n, "POST", clusterURL+"/reports", `{"revision":1,"hash":"x","objects":[{"kind":"Service","name":"s","state":"Failed","message":"m"}]}`); status != 204 {
 		t.Fatalf("%d %s", status, text)
 	}
 	mustStop(t, n)
@@ -75,7 +75,7 @@ func TestLargeAcknowledgments(t *testing.T) {
 	var clusters []intent.Path
 	for _, name := range []string{"a", "b", "c", "d", "e"} {
 		cluster := intent.ClusterPath("edge", name)
-		mustCall(t, n, 201, "PUT", string(cluster), `{"metadata":{"name":"`+name+`"}}`)
+		mustCall(t, n, 201, "PUT", cluster.URL(), `{"spec":{}}`)
 		clusters = append(clusters, cluster)
 	}
 	for _, cluster := range clusters {
@@ -104,7 +104,7 @@ func TestAgentAcknowledgesOnlyWhatWasSent(t *testing.T) {
 	}
 	current := func() (intent.Revision, string, string) {
 		st := n.store.State()
-		summary := n.snapshots.Build(st, clusterURL).Summary()
+		summary := n.snapshots.Build(st, clusterKey).Summary()
 		return st.Revision(), summary.XDSHash(), summary.Version(func(*resource.Type) bool { return true })
 	}
 	was, oldHash, oldBundle := current()
@@ -133,9 +133,9 @@ func TestAgentAcknowledgesOnlyWhatWasSent(t *testing.T) {
 		wait.True(t, "the report of "+test.name+" is stored", func() bool {
 			n.writeAcknowledgments(t.Context())
 			st = n.store.State()
-			return st.AgentStatus(clusterURL).Version == test.hash && st.InstallerStatus(clusterURL).Version == test.bundle
+			return st.AgentStatus(clusterKey).Version == test.hash && st.InstallerStatus(clusterKey).Version == test.bundle
 		})
-		got := []intent.Revision{st.AgentStatus(clusterURL).Revision, st.InstallerStatus(clusterURL).Revision, st.AcknowledgedSnapshot(clusterURL).Revision}
+		got := []intent.Revision{st.AgentStatus(clusterKey).Revision, st.InstallerStatus(clusterKey).Revision, st.AcknowledgedSnapshot(clusterKey).Revision}
 		if want := []intent.Revision{test.want, test.want, test.confirmed}; !slices.Equal(got, want) {
 			t.Errorf("after a report of %s, the agent, its bundle and the snapshot are at %v, want %v", test.name, got, want)
 		}

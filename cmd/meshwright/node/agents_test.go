@@ -121,16 +121,16 @@ func TestAgent(t *testing.T) {
 	note("another one with its token", second.join(n, token))
 	stream := subscribe("is served", first)
 	unused := joinToken(t, n)
-	mustCall(t, n, 200, "PUT", intent.Path(clusterURL).URL()+"/quarantine", "")
+	mustCall(t, n, 200, "PUT", clusterURL+"/quarantine", "")
 	_, err := stream.Recv()
 	note("is quarantined", status.Code(err).String())
 	subscribe("comes back", first)
 	note("another one with an unused token", second.join(n, unused))
-	mustCall(t, n, 200, "DELETE", intent.Path(clusterURL).URL()+"/quarantine", "")
+	mustCall(t, n, 200, "DELETE", clusterURL+"/quarantine", "")
 	subscribe("comes back after the release", first)
 	note("joins again with the revoked certificate", first.join(n, joinToken(t, n)))
 	stream = subscribe("is served again", first)
-	mustCall(t, n, 204, "DELETE", clusterURL, "")
+	mustCall(t, n, 200, "DELETE", clusterURL, "")
 	_, err = stream.Recv()
 	note("its cluster is deleted", fmt.Sprint(err != nil))
 	putCluster(t, n)
@@ -189,7 +189,7 @@ func TestRefusedStream(t *testing.T) {
 	c.MaxStreams = 1
 	n := start(t, c)
 	putCluster(t, n)
-	const other = "/v2/cluster-providers/edge/clusters/b"
+	const other = "/v2/clusters/b"
 	var added struct{ Token string }
 	if err := json.Unmarshal([]byte(mustCall(t, n, 201, "POST", intent.Path(other).URL()+"/add", `{}`)), &added); err != nil {
 		t.Fatal(err)
@@ -246,7 +246,7 @@ func TestAgentOfSeveralHubs(t *testing.T) {
 	if answer != "OK" {
 		t.Fatalf("the agent got %s", answer)
 	}
-	mustCall(t, nodes[0], 200, "PUT", intent.Path(clusterURL).URL()+"/quarantine", "")
+	mustCall(t, nodes[0], 200, "PUT", clusterURL+"/quarantine", "")
 	if _, err := stream.Recv(); status.Code(err).String() != "Unauthenticated" {
 		t.Errorf("the stream of the revoked agent: %v", err)
 	}
@@ -260,7 +260,7 @@ func TestAgentReport(t *testing.T) {
 	c.XDSCert, c.XDSKey = servers.ServerFiles()
 	n := start(t, c)
 	putCluster(t, n)
-	mustCall(t, n, 201, "PUT", "/v2/cluster-providers/edge/clusters/b", `{"metadata":{"name":"b"}}`)
+	mustCall(t, n, 201, "PUT", "/v2/clusters/b", `{"spec":{}}`)
 	agent := newSimulatedAgent(t, servers)
 	if answer := agent.join(n, joinToken(t, n)); answer != "OK" {
 		t.Fatalf("join: %s", answer)
@@ -357,7 +357,7 @@ func TestLargeCalls(t *testing.T) {
 // TestConcurrentCalls starts one call more than the per-caller limit, and never sends the requests.
 func TestConcurrentCalls(t *testing.T) {
 	n, stranger, joined := startWithAgent(t)
-	const other = "/v2/cluster-providers/edge/clusters/other"
+	const other = "/v2/clusters/other"
 	mustCall(t, n, 201, "PUT", other, `{"spec":{}}`)
 	for method, conn := range map[string]*grpc.ClientConn{
 		agentpb.Reports_Report_FullMethodName: joined.dial(n), agentpb.Enrollment_GetHubInfo_FullMethodName: stranger.dial(n),

@@ -14,6 +14,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"google.golang.org/grpc"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/internal/testing/wait"
@@ -80,32 +81,28 @@ func (f *followingIstiod) describe() (out []string) {
 func TestRoutesStayForOfflineCaller(t *testing.T) {
 	t.Parallel()
 	const host = "catalog.shop.svc.cluster.local"
-	const serviceKey, serviceURL = groupKey + "/services/catalog", tgURL + "/inbound-intents/catalog"
+	const serviceURL = groupURL + "/services/catalog"
 	n, istiods := start(t, testConfig(t)), map[string]*followingIstiod{}
 	put := func(path, spec string) (warnings []string) {
 		t.Helper()
 		path, query, _ := strings.Cut(path, "?")
-		op := fmt.Sprintf(`{"method":"PUT","path":%q,"body":{"metadata":{"name":%q},"spec":{%s}}}`, path, path[strings.LastIndex(path, "/")+1:], spec)
-		body := []byte(mustCall(t, n, 200, "POST", "/v2/transactions?confirm=true&"+query, `{"operations":[`+op+`]}`))
-		if query == "dryRun=true" {
-			var preview response.Preview
-			if err := json.Unmarshal(body, &preview); err != nil {
-				t.Fatal(err)
-			}
-			return append([]string{}, warning.Strings(preview.Warnings)...)
+		body := "{" + spec + "}"
+		if !intent.Path(path).IsEntry() {
+			body = `{"spec":` + body + "}"
 		}
-		var result struct{ Warnings []string }
-		if err := json.Unmarshal(body, &result); err != nil {
-			t.Fatal(err)
+		status, answer := call(t, n, "PUT", path+"?confirm=true&"+query, body)
+		var result struct{ Warnings []warning.Warning }
+		if err := json.Unmarshal([]byte(answer), &result); err != nil || status >= 300 {
+			t.Fatalf("PUT %s: %d %s", path, status, answer)
 		}
-		return result.Warnings
+		return append([]string{}, warning.Strings(result.Warnings)...)
 	}
 	placeOn := func(cluster string) []string {
-		return put(groupURL, `"namespace":"shop","serviceAccounts":{"catalog":"catalog"},"placements":[
-			{"app":"catalog","clusters":[{"clusterProvider":"edge","cluster":"`+cluster+`"}]},{"app":"till","clusters":[{"clusterProvider":"edge","cluster":"c"}]}]`)
+		return put(groupURL, `"namespace":"shop","placements":[
+			{"apps":["catalog"],"clusters":["`+cluster+`"]},{"apps":["till"],"clusters":["c"]}]`)
 	}
 	split := func(version, query string) []string {
-		return put(serviceURL+"/routing-rules/r?"+query, `"split":[{"weight":100,"version":{"labels":{"version":"`+version+`"}}}]`)
+		return put(serviceURL+"/routes/r?"+query, `"split":[{"weight":100,"version":{"labels":{"version":"`+version+`"}}}]`)
 	}
 	expect := func(what string, want, got any) {
 		t.Helper()
@@ -136,13 +133,13 @@ func TestRoutesStayForOfflineCaller(t *testing.T) {
 	}
 
 	for i, name := range []string{"a", "b", "c"} {
-		put("/v2/cluster-providers/edge/clusters/"+name, fmt.Sprintf(`"authorities":["%s.example"],"network":%[1]q,"gateways":[{"name":"east","role":"eastwest","addresses":["192.0.2.%d"]}]`, name, i+1))
+		put("/v2/clusters/"+name, fmt.Sprintf(`"authorities":["%s.example"],"network":%[1]q,"gateways":[{"name":"east","role":"eastwest","addresses":["192.0.2.%d"]}]`, name, i+1))
 	}
+	put(groupURL, `"namespace":"shop"`)
 	placeOn("a")
-	put(tgURL, "")
-	put(serviceURL, `"app":"catalog","appLabel":"app=catalog","serviceName":"catalog","port":80,"targetPort":8080,"protocol":"HTTP"`)
+	put(serviceURL, `"app":"catalog","labels":{"app":"catalog"},"serviceName":"catalog","port":80,"targetPort":8080,"protocol":"HTTP"`)
 	for _, account := range []string{"till", "batch"} {
-		put(serviceURL+"/clients/"+account, `"app":"till","appLabel":"app=`+account+`","namespaces":[],"cidrs":[],"serviceAccount":"`+account+`"`)
+		put(serviceURL+"/clients/"+account, `"app":"till","labels":{"app":"`+account+`"},"serviceAccount":"`+account+`"`)
 	}
 	split("v1", "")
 	expect("the plan while no cluster has acknowledged anything", []string{}, split("v2", "dryRun=true"))
@@ -162,16 +159,16 @@ func TestRoutesStayForOfflineCaller(t *testing.T) {
 	await("a", host, "sa/batch", "sa/till", "version-v1", "version-v2")
 	istiods["a"].disconnect()
 	n.writeAcknowledgments(t.Context())
-	mustCall(t, n, 204, "DELETE", serviceURL+"/clients/batch", "")
+	mustCall(t, n, 200, "DELETE", serviceURL+"/clients/batch", "")
 	var revocation response.IntentStatus
-	mustGet(t, n, statusURL(serviceKey+"/clients/batch"), &revocation)
+	mustGet(t, n, statusURL(serviceURL+"/clients/batch"), &revocation)
 	if !slices.ContainsFunc(revocation.Clusters, func(d response.IntentDelivery) bool { return d.Cluster == "edge/a" && len(d.StillInEffect) == 1 }) {
 		t.Errorf("the status of the revocation does not say that the former server lacks it: %+v", revocation.Clusters)
 	}
 	istiods["a"] = followCluster(t, n, "a")
 	await("a", host, "sa/till", "version-v1", "version-v2")
 	await("b", host, "sa/till", "version-v1", "version-v2")
-	for _, path := range []string{serviceKey, "/v2/cluster-providers/edge/clusters/c"} {
+	for _, path := range []string{serviceURL, "/v2/clusters/c"} {
 		expect("the status of "+path, []string{
 			"gateways keep the routes to subset version-v1 until revision 10 is acknowledged by c, at most until TIME",
 			"gateways keep the routes to the instances on a until revision 11 is acknowledged by c, at most until TIME",
@@ -187,7 +184,7 @@ func TestRoutesStayForOfflineCaller(t *testing.T) {
 	await("c", "version-v2")
 	await("a")
 	await("b", host, "sa/till", "version-v2")
-	expect("the status at the end", []string(nil), warningsOf(serviceKey))
+	expect("the status at the end", []string(nil), warningsOf(serviceURL))
 	for _, istiod := range istiods {
 		istiod.disconnect()
 	}

@@ -110,7 +110,7 @@ func TestGenerator(t *testing.T) {
 	g := startGenerator(t, 0, func(ctx context.Context, q question) (*generatorpb.GenerateResponse, error) {
 		questions <- q
 		response, _ := entries("one")(ctx, q)
-		response.Objects[0].Intents = []string{groupKey + "/istio-resources/own"}
+		response.Objects[0].Intents = []string{groupURL + "/istio-resources/own"}
 		return response, nil
 	})
 	g.register(t, n, generatorURL, 1, "")
@@ -121,10 +121,10 @@ func TestGenerator(t *testing.T) {
 	for _, o := range q.Intents {
 		paths = append(paths, o.Kind+" "+o.Path)
 	}
-	if want := []string{"Group " + groupKey, "IstioResource " + groupKey + "/istio-resources/own"}; !slices.Equal(paths, want) || q.Generator != "limits" || q.Cluster.Path != clusterURL {
+	if want := []string{"Group " + groupURL, "IstioResource " + groupURL + "/istio-resources/own"}; !slices.Equal(paths, want) || q.Generator != "limits" || q.Cluster.Path != string(clusterKey) {
 		t.Errorf("%s is asked about %s with %v", q.Generator, q.Cluster.Path, paths)
 	}
-	bundle := mustCall(t, n, 200, "GET", intent.Path(clusterURL).URL()+"/bundle?kinds=ServiceEntry", "")
+	bundle := mustCall(t, n, 200, "GET", clusterURL+"/bundle?kinds=ServiceEntry", "")
 	if want := `"meshwright.io/intents":"generator/limits"`; !strings.Contains(strings.ReplaceAll(bundle, " ", ""), want) {
 		t.Errorf("the bundle lacks %s: %s", want, bundle)
 	}
@@ -140,7 +140,7 @@ func TestGenerator(t *testing.T) {
 	before, asked := n.store.State().Revision(), g.asked.Load()
 	mustCall(t, n, 200, "PUT", groupURL, `{"metadata":{"name":"g"},"spec":{"namespace":"shop"}}`)
 	wait.True(t, "the generator is asked again", func() bool { return g.asked.Load() != asked })
-	mustCall(t, n, 200, "PUT", tgURL, `{"metadata":{"name":"default","description":"x"}}`)
+	mustCall(t, n, 200, "PUT", groupURL, `{"metadata":{"description":"x"},"spec":{"namespace":"shop"}}`)
 	if after := n.store.State().Revision(); after != before+2 {
 		t.Errorf("two writes of intents took the store from revision %d to %d", before, after)
 	}
@@ -157,7 +157,7 @@ func TestGeneratorWaitsForRollout(t *testing.T) {
 		intents <- len(q.Intents)
 		return entries()(ctx, q)
 	})
-	mustCall(t, n, 202, "DELETE", tgURL+`/istio-resources/own?rollout={"waves":[{"percent":100}],"soak":"1h"}`, "")
+	mustCall(t, n, 202, "DELETE", groupURL+`/istio-resources/own?rollout={"waves":[{"percent":100}],"soak":"1h"}`, "")
 	rollout := string(n.store.State().ActiveRollouts()[0].Path)
 	g.register(t, n, generatorURL, 1, "")
 	during := <-intents
@@ -173,9 +173,8 @@ func TestGeneratorWaitsForRollout(t *testing.T) {
 func TestGeneratorGetsNoPrivateKey(t *testing.T) {
 	n, pair := start(t, testConfig(t)), fleettest.KeyPair()
 	putCluster(t, n)
-	mustCall(t, n, 201, "PUT", groupURL, `{"metadata":{"name":"g"},"spec":{"namespace":"shop","placements":[{"app":"web","clusters":[{"clusterProvider":"edge","cluster":"a"}]}]}}`)
-	mustCall(t, n, 201, "PUT", tgURL, `{"metadata":{"name":"default"}}`)
-	mustCall(t, n, 201, "PUT", tgURL+"/outbound-intents/pay", fmt.Sprintf(`{"metadata":{"name":"pay"},"spec":{"app":"web","appLabel":"app=web","externalServiceName":"pay.example",
+	mustCall(t, n, 201, "PUT", groupURL, `{"metadata":{"name":"g"},"spec":{"namespace":"shop","placements":[{"apps":["web"],"clusters":["a"]}]}}`)
+	mustCall(t, n, 201, "PUT", groupURL+"/external-services/pay", fmt.Sprintf(`{"metadata":{"name":"pay"},"spec":{"app":"web","labels":{"app":"web"},"externalServiceName":"pay.example",
 		"port":80,"protocol":"HTTP","tls":{"mode":"MUTUAL","clientCertificate":%[1]q,"caCertificate":%[1]q,"clientPrivateKey":%[2]q}}}`, pair.ServiceCertificate, pair.ServicePrivateKey))
 	questions := make(chan question, 100)
 	startGenerator(t, 0, func(ctx context.Context, q question) (*generatorpb.GenerateResponse, error) {
@@ -292,7 +291,7 @@ func TestOwnershipOfGeneratedObjects(t *testing.T) {
 
 	putEntry(t, n, "two") // an intent replaces a generated object
 	waitForStatus(t, n, statusURL(second), "ServiceEntry shop/two is omitted")
-	mustCall(t, n, 204, "DELETE", tgURL+"/istio-resources/own", "")
+	mustCall(t, n, 200, "DELETE", groupURL+"/istio-resources/own", "")
 	istiod.waitFor("two", "shared", "two")
 }
 

@@ -8,11 +8,15 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/access/accesstest"
 	"github.com/meshwright/meshwright/internal/testing/process"
 )
 
-const clusterURL = "/v2/cluster-providers/edge/clusters/a"
+const (
+	clusterURL             = "/v2/clusters/a"
+	clusterKey intent.Path = "/v2/cluster-providers/edge/clusters/a" // in the store
+)
 
 func testConfig(t testing.TB) Config {
 	t.Helper()
@@ -116,28 +120,22 @@ func TestFailedStart(t *testing.T) {
 	}
 }
 
-// The tests write single objects through EMCO's URLs. Responses identify the objects by their keys.
-const (
-	groupKey = "/v2/projects/p/groups/g"
-	groupURL = "/v2/projects/p/composite-apps/default/v1/deployment-intent-groups/g"
-	tgURL    = groupURL + "/traffic-group-intents/default"
-)
+const groupURL = "/v2/projects/p/groups/g"
 
-// putGroup stores a group with a traffic group.
+// putGroup stores a group.
 func putGroup(t *testing.T, n *Node) {
 	t.Helper()
 	mustCall(t, n, 201, "PUT", groupURL, `{"metadata":{"name":"g"},"spec":{"namespace":"shop"}}`)
-	mustCall(t, n, 201, "PUT", tgURL, `{"metadata":{"name":"default"}}`)
 }
 
 // putEntry stores a ServiceEntry for the cluster.
 func putEntry(t *testing.T, n *Node, name string) {
 	t.Helper()
-	mustCall(t, n, 201, "PUT", tgURL+"/istio-resources/"+name, entryBody(name))
+	mustCall(t, n, 201, "PUT", groupURL+"/istio-resources/"+name, entryBody(name))
 }
 
 func entryBody(name string) string {
-	return `{"metadata":{"name":"` + name + `"},"spec":{"clusters":{"clusters":[{"clusterProvider":"edge","cluster":"a"}]},
+	return `{"metadata":{"name":"` + name + `"},"spec":{"clusters":["a"],
 		"resource":{"apiVersion":"networking.istio.io/v1","kind":"ServiceEntry","metadata":{"name":"` + name + `"},
 		"spec":{"hosts":["` + name + `.example"],"ports":[{"number":80,"name":"http","protocol":"HTTP"}],"resolution":"DNS"}}}}`
 }

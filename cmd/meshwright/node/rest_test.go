@@ -9,7 +9,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/access"
 	"github.com/meshwright/meshwright/internal/access/accesstest"
 	"github.com/meshwright/meshwright/internal/testing/process"
@@ -26,7 +25,7 @@ func TestSignedBundle(t *testing.T) {
 	n := start(t, c)
 	putCluster(t, n)
 	for _, format := range []string{"application/json", "application/yaml", "application/gzip"} {
-		resp := process.MustSend(t, http.DefaultClient, "GET", "http://"+n.RESTAddr()+intent.Path(clusterURL).URL()+"/bundle", "", "Accept: "+format)
+		resp := process.MustSend(t, http.DefaultClient, "GET", "http://"+n.RESTAddr()+clusterURL+"/bundle", "", "Accept: "+format)
 		if resp.Status != http.StatusOK {
 			t.Fatalf("%s: %d %s", format, resp.Status, resp.Body)
 		}
@@ -35,7 +34,7 @@ func TestSignedBundle(t *testing.T) {
 			t.Errorf("%s: the signature %q is invalid", format, resp.Header.Get("Meshwright-Signature"))
 		}
 		h := resp.Header
-		text := access.DeliveryText(intent.Path(clusterURL).ClusterName(), h.Get("Meshwright-Position"), h.Get("Meshwright-Revision"), h.Get("Meshwright-Signature"))
+		text := access.DeliveryText(clusterKey.ClusterName(), h.Get("Meshwright-Position"), h.Get("Meshwright-Revision"), h.Get("Meshwright-Signature"))
 		if delivery, err := base64.StdEncoding.DecodeString(h.Get("Meshwright-Delivery-Signature")); err != nil || !ed25519.Verify(public, text, delivery) {
 			t.Errorf("%s: the signature %q of the delivery is invalid", format, h.Get("Meshwright-Delivery-Signature"))
 		}
@@ -51,7 +50,7 @@ func TestSignedBundle(t *testing.T) {
 	if cosign, err := exec.LookPath("cosign"); err == nil {
 		for _, tag := range []string{"latest", "manifests"} {
 			out, err := exec.CommandContext(t.Context(), cosign, "verify", "--key", publicFile, "--insecure-ignore-tlog", "--allow-http-registry",
-				n.RESTAddr()+"/bundles/"+intent.Path(clusterURL).ClusterName()+":"+tag).CombinedOutput()
+				n.RESTAddr()+"/bundles/"+clusterKey.ClusterName()+":"+tag).CombinedOutput()
 			if err != nil {
 				t.Errorf("cosign verify %s: %v: %s", tag, err, out)
 			}

@@ -60,7 +60,7 @@ func TestRestoreWithClients(t *testing.T) {
 	putEntry(t, n, "three")
 	xdsClient.waitFor("one", "one", "three")
 
-	want := []string{`"path":"` + groupKey + `/istio-resources/two","type":"DELETE"`, `"path":"` + groupKey + `/istio-resources/three","type":"PUT"`}
+	want := []string{`"path":"` + groupURL + `/istio-resources/two","type":"DELETE"`, `"path":"` + groupURL + `/istio-resources/three","type":"PUT"`}
 	for lines := bufio.NewScanner(resp.Body); len(want) > 0 && lines.Scan(); {
 		if data, ok := strings.CutPrefix(lines.Text(), "data: "); ok {
 			if !strings.Contains(data, want[0]) {
@@ -95,7 +95,7 @@ func TestPrivateKeyIsEncrypted(t *testing.T) {
 		n := start(t, c)
 		putCluster(t, n)
 		putGroup(t, n)
-		mustCall(t, n, 201, "PUT", tgURL+"/inbound-intents/web", `{"metadata":{"name":"web"},"spec":{"app":"web","appLabel":"app=web","serviceName":"web","port":80,"protocol":"HTTP",
+		mustCall(t, n, 201, "PUT", groupURL+"/services/web", `{"metadata":{"name":"web"},"spec":{"app":"web","labels":{"app":"web"},"serviceName":"web","port":80,"protocol":"HTTP",
 			"externalSupport":true,"externalName":"web.example","external":{"externalCerts":{"serviceCertificate":"`+certificate+`","servicePrivateKey":"`+key+`"}}}}`)
 		testfile.Write(t, filepath.Join(c.DataDir, "downloaded"), mustCall(t, n, 200, "GET", "/v2/backup", ""))
 		waitForBackup(t, c.BackupDir)

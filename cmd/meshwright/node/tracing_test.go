@@ -15,7 +15,6 @@ import (
 	"google.golang.org/grpc"
 
 	"github.com/meshwright/meshwright/api/intent"
-	"github.com/meshwright/meshwright/intentapi/emco"
 	"github.com/meshwright/meshwright/internal/testing/grpctest"
 	"github.com/meshwright/meshwright/internal/testing/process"
 )
@@ -70,7 +69,7 @@ func startCollector(t *testing.T) (*traces, string) {
 // putTraced stores a ServiceEntry as part of the caller's trace.
 func putTraced(t *testing.T, n *Node, name, traceParent string) {
 	t.Helper()
-	mustCall(t, n, 201, "PUT", tgURL+"/istio-resources/"+name, entryBody(name), "Traceparent: "+traceParent)
+	mustCall(t, n, 201, "PUT", groupURL+"/istio-resources/"+name, entryBody(name), "Traceparent: "+traceParent)
 }
 
 // TestTraces checks that a single trace covers a write from the caller's request to istiod's acknowledgment,
@@ -88,7 +87,7 @@ func TestTraces(t *testing.T) {
 	xdsClient.waitFor("one", "one", "two", "zero") // ensures that the previous acknowledgment has arrived
 	mustStop(t, n)                                 // flushes the spans
 
-	request := "PUT " + emco.Template(intent.KindIstioResource)
+	request := "PUT " + intent.KindIstioResource.URLTemplate()
 	want := []string{
 		request,
 		request + " > propose",
@@ -125,11 +124,11 @@ func TestTraceHeaders(t *testing.T) {
 		"3" + trace: {"Traceparent: 00-3" + trace + "-" + caller + "-01", "B3: 4" + trace + "-" + caller + "-1"},
 	}
 	for _, headers := range headersByTrace {
-		mustCall(t, n, 200, "GET", tgURL, "", headers...)
+		mustCall(t, n, 200, "GET", groupURL, "", headers...)
 	}
 	mustStop(t, n) // flushes the spans
 
-	want := []string{"GET " + emco.Template(intent.KindTrafficGroup)}
+	want := []string{"GET " + intent.KindGroup.URLTemplate()}
 	for id, headers := range headersByTrace {
 		if spans := got.chains(id, caller); !slices.Equal(spans, want) {
 			t.Errorf("%q: the trace contains %q, want %q", headers, spans, want)

@@ -44,7 +44,7 @@ func TestLeaderChangeDuringPush(t *testing.T) {
 func TestInvalidObjectReachesNoCluster(t *testing.T) {
 	n, e := startWithEntry(t, testConfig(t), "a")
 	invalid := strings.Replace(entryBody("a"), `"hosts":[`, `"hosts":["not a host",`, 1)
-	if status, answer := call(t, n, "PUT", tgURL+"/istio-resources/a", invalid); !strings.Contains(answer, "rejected by Istio") {
+	if status, answer := call(t, n, "PUT", groupURL+"/istio-resources/a", invalid); !strings.Contains(answer, "rejected by Istio") {
 		t.Fatalf("%d %s", status, answer)
 	}
 	putEntry(t, n, "b")
@@ -59,7 +59,6 @@ func TestIstiodMovesBetweenNodes(t *testing.T) {
 	nodes := threeNodes(t)
 	putCluster(t, nodes[0])
 	mustCall(t, nodes[1], 201, "PUT", groupURL, `{"metadata":{"name":"g"},"spec":{"namespace":"shop"}}`)
-	mustCall(t, nodes[2], 201, "PUT", tgURL, `{"metadata":{"name":"default"}}`)
 	var want []string
 	for i, name := range []string{"a", "b", "c"} {
 		putEntry(t, nodes[i%3], name)

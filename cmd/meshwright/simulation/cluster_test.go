@@ -66,7 +66,7 @@ func (w *world) newCluster(index int) *cluster {
 	return e
 }
 
-func (e *cluster) path() string { return "/v2/cluster-providers/edge/clusters/" + e.name }
+func (e *cluster) path() string { return "/v2/clusters/" + e.name }
 
 func (e *cluster) isCut() bool { return !e.cutAt.IsZero() }
 

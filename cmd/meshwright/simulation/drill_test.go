@@ -4,6 +4,8 @@ import (
 	"bytes"
 	"slices"
 	"time"
+
+	"github.com/meshwright/meshwright/api/warning"
 )
 
 const successorWarning = "an agent reports that a restored or recovered store has replaced this store, so this write may not reach all clusters: " +
@@ -47,9 +49,9 @@ func (h *hub) checkSuccessorReport(value string, warnings ...string) {
 	if !bytes.Contains(h.send("GET", "/metrics", nil).require().body, []byte("\n"+metric+"\n")) {
 		failf("the metrics do not contain %q", metric)
 	}
-	var got struct{ Warnings []string }
-	h.send("PUT", "/v2/cluster-providers/edge/clusters/other", object{"metadata": object{"name": "other"}}).decode(&got)
-	if !slices.Equal(got.Warnings, warnings) {
+	var got struct{ Warnings []warning.Warning }
+	h.send("PUT", "/v2/clusters/other", object{"spec": object{}}).decode(&got)
+	if !slices.Equal(warning.Strings(got.Warnings), warnings) {
 		failf("a write has the warnings %q, want %q", got.Warnings, warnings)
 	}
 }

@@ -119,16 +119,16 @@ func (w *world) submit(title string, next intents, strategy string) bool {
 		query.Set("rollout", strategy)
 		title += " in waves " + strategy
 	}
-	a := h.send("POST", "/v2/transactions?"+query.Encode(), h.transaction(wr))
+	a := h.commit(wr, query)
 	for forget := forgetAdvice.FindSubmatch(a.body); forget != nil; forget = forgetAdvice.FindSubmatch(a.body) {
 		h.send("POST", "/v2/rollouts/"+string(forget[1])+"/forget", nil).require()
-		a = h.send("POST", "/v2/transactions?"+query.Encode(), h.transaction(wr))
+		a = h.commit(wr, query)
 	}
 	var rejection problem.Problem
 	if a.status == http.StatusConflict && json.Unmarshal(a.body, &rejection) == nil && rejection.Type == problem.UnconfirmedType {
 		w.count("outcome: the guard asks for a confirmation")
 		query.Set("confirm", "true")
-		a = h.send("POST", "/v2/transactions?"+query.Encode(), h.transaction(wr))
+		a = h.commit(wr, query)
 	}
 	if rejection.Rollout != nil {
 		w.count("outcome: a write must wait for a rollout")

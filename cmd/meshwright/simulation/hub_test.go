@@ -9,12 +9,12 @@ import (
 	"io/fs"
 	"net"
 	"net/http"
+	"net/url"
 	"os"
 	"path/filepath"
-	"strings"
+	"slices"
 	"time"
 
-	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/cmd/meshwright/node"
 	"github.com/meshwright/meshwright/internal/testing/memorynetwork"
 )
@@ -161,80 +161,91 @@ func (a answer) require() answer {
 
 func (a answer) decode(into any) { must(json.Unmarshal(a.require().body, into)) }
 
-const (
-	groupPath        = "/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod"
-	trafficGroupPath = groupPath + "/traffic-group-intents/web"
-)
+const servicesPath = "/v2/projects/shop/groups/prod/services/"
 
 type object = map[string]any
 
-func putOperation(path string, spec object) object {
-	return object{"method": "PUT", "path": path, "body": object{"metadata": object{"name": path[strings.LastIndex(path, "/")+1:]}, "spec": spec}}
+func newDocument(kind string, metadata, spec object) object {
+	return object{"apiVersion": "meshwright.io/v1", "kind": kind, "metadata": metadata, "spec": spec}
 }
 
 // register registers the given clusters.
 func (h *hub) register(clusters ...*cluster) {
-	var operations []object
+	var documents []object
 	for _, e := range clusters {
-		operations = append(operations, putOperation(e.path(), object{
+		documents = append(documents, newDocument("Cluster", object{"name": e.name}, object{
 			"network":  e.name,
 			"gateways": []object{{"name": "eastwestgateway", "role": "eastwest", "addresses": []string{fmt.Sprint("192.0.2.", e.index+1)}}},
 		}))
 	}
-	h.send("POST", "/v2/transactions", object{"operations": operations}).require()
+	h.send("POST", "/v2/apply", documents).require()
 	h.registeredAt = time.Now()
 }
 
 func (h *hub) newToken(e *cluster) string {
 	var created struct{ Token string }
-	h.send("POST", intent.Path(e.path()).URL()+"/join-tokens", object{"spec": object{"replace": true}}).decode(&created)
+	h.send("POST", e.path()+"/join-tokens", object{"spec": object{"replace": true}}).decode(&created)
 	if h.authorities == 0 {
 		h.authorities = 1 << len(h.world.hubs)
 	}
 	return created.Token
 }
 
-// transaction returns the request body for w.
-func (h *hub) transaction(w write) object {
-	var operations []object
-	if w.placement != nil || !h.hasGroup {
-		operations = append(operations, putOperation(groupPath, groupSpec(h.intents.with(w).placement)))
-	}
-	if !h.hasGroup {
-		operations = append(operations, putOperation(trafficGroupPath, object{}))
-	}
-	for _, r := range w.remove.sorted() {
-		if r.client == "" || !w.remove[rule{service: r.service}] {
-			operations = append(operations, object{"method": "DELETE", "path": pathOf(r), "cascade": true})
-		}
-	}
-	for _, r := range w.put.sorted() {
-		spec := object{"app": r.client, "appLabel": "app=" + r.client, "serviceName": r.client, "serviceAccount": r.client, "namespaces": []string{}, "cidrs": []string{}}
-		if r.client == "" {
-			spec = object{
-				"app": apps[r.service%len(apps)], "appLabel": "app=" + r.String(), "serviceName": r.String(), "port": 8080, "targetPort": 8080, "protocol": "HTTP",
-				"scope": "fleet", // so that every instance allows every client
-				"peers": "deny",  // so that only declared clients have access
+// commit sends the request for w. A write either deletes objects, or applies documents.
+func (h *hub) commit(w write, query url.Values) answer {
+	if w.removesService() {
+		var names []string
+		for _, r := range w.remove.sorted() {
+			kind := "client"
+			if r.client == "" {
+				kind = "service"
 			}
+			names = append(names, kind+"/shop/prod/"+r.String())
 		}
-		operations = append(operations, putOperation(pathOf(r), spec))
+		return h.send("POST", "/v2/delete?"+query.Encode(), object{"names": names})
 	}
-	return object{"operations": operations}
+
+	var documents []object
+	if w.placement != nil || !h.hasGroup {
+		documents = append(documents, newDocument("Group", object{"name": "prod", "project": "shop"}, groupSpec(h.intents.with(w).placement)))
+	}
+	edited := rules{}
+	for _, r := range slices.Concat(w.put.sorted(), w.remove.sorted()) {
+		edited[rule{service: r.service}] = true
+	}
+	for _, service := range edited.sorted() {
+		documents = append(documents, h.editService(service, w))
+	}
+	return h.send("POST", "/v2/apply?"+query.Encode(), documents)
 }
 
-func pathOf(r rule) string {
-	return trafficGroupPath + "/inbound-intents/" + strings.Replace(r.String(), "/", "/clients/", 1)
+// editService returns the document of a service with the clients that it has after w. It reads the stored clients,
+// because they depend on the phase of a rollout.
+func (h *hub) editService(service rule, w write) object {
+	var stored struct{ Spec struct{ Clients []string } }
+	if a := h.send("GET", servicesPath+service.String(), nil); a.status != http.StatusNotFound {
+		a.decode(&stored)
+	}
+	names := []string{}
+	for _, client := range clients {
+		r := rule{service.service, client}
+		isKept := slices.Contains(stored.Spec.Clients, client) && !w.remove[r]
+		if isKept || w.put[r] {
+			names = append(names, client)
+		}
+	}
+	return newDocument("Service", object{"name": service.String(), "project": "shop", "group": "prod"}, object{
+		"app": apps[service.service%len(apps)], "labels": object{"app": service.String()}, "clients": names,
+		"port": 8080, "targetPort": 8080, "protocol": "HTTP",
+		"scope": "fleet", // so that every instance allows every client
+		"peers": "deny",  // so that only declared clients have access
+	})
 }
 
 func groupSpec(p placement) object {
 	var placements []object
-	accounts := object{}
 	place := func(app string, clusters ...string) {
-		var refs []object
-		for _, name := range clusters {
-			refs = append(refs, object{"clusterProvider": "edge", "cluster": name})
-		}
-		placements, accounts[app] = append(placements, object{"app": app, "clusters": refs}), app
+		placements = append(placements, object{"apps": []string{app}, "clusters": clusters})
 	}
 	for i, app := range apps {
 		place(app, namesOf(p[i])...)
@@ -242,5 +253,5 @@ func groupSpec(p placement) object {
 	for i, client := range clients {
 		place(client, clusterNames[i])
 	}
-	return object{"namespace": "shop", "placements": placements, "serviceAccounts": accounts}
+	return object{"placements": placements}
 }

@@ -103,6 +103,10 @@ func writeBetween(from, to intents) write {
 	return w
 }
 
+func (w write) removesService() bool {
+	return slices.ContainsFunc(w.remove.sorted(), func(r rule) bool { return r.client == "" })
+}
+
 func (w write) isEmpty() bool { return len(w.put)+len(w.remove) == 0 && w.placement == nil }
 
 // overlaps reports whether the result of two writes depends on their order.

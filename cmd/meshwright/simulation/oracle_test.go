@@ -8,7 +8,6 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/waves"
 	"github.com/meshwright/meshwright/api/response"
 )
@@ -85,7 +84,7 @@ func (w *world) observe() []status {
 			if statuses[i].State != response.StateInSync {
 				continue
 			}
-			if a := h.send("GET", intent.Path(e.path()).URL()+"/bundle?kinds="+xdsKinds(), nil, "If-None-Match", e.bundle.etag); a.status != http.StatusNotModified {
+			if a := h.send("GET", e.path()+"/bundle?kinds="+xdsKinds(), nil, "If-None-Match", e.bundle.etag); a.status != http.StatusNotModified {
 				e.bundle = decodeBundle(a)
 			}
 		}
