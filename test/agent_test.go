@@ -137,7 +137,7 @@ func TestUnusedObjects(t *testing.T) {
 	h.Run(t, "", "apply", "-f", exampleFile)
 	put := func(manifest string) (statusURL string) {
 		name, body := meshwright.Raw(t, "edge/shop-1", manifest)
-		h.Put(t, shopIntents+"/istio-resources/"+name, body)
+		h.Put(t, group+"/istio-resources/"+name, body)
 		return "/v2/projects/shop/groups/prod/istio-resources/" + name + "/status"
 	}
 	gateway := func(revision string) string {

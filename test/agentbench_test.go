@@ -69,7 +69,7 @@ apiVersion: networking.istio.io/v1
 kind: VirtualService
 metadata: {name: route-%[1]d, namespace: shop}
 spec: {hosts: [route-%[1]d.example], http: [{route: [{destination: {host: one.example}, weight: 90}, {destination: {host: two.example}, weight: 10}]}]}`, i))
-		documents.WriteString(meshwright.EMCODoc(shopIntents+"/istio-resources/"+name, body))
+		documents.WriteString(meshwright.Document(b, group+"/istio-resources/"+name, body))
 	}
 	h.Run(b, documents.String(), "apply", "-f", "-")
 	link := newCountingProxy(b, h.TLSAddr())

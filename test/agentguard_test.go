@@ -30,7 +30,7 @@ func TestAgentKeepsConfiguration(t *testing.T) {
 	i := istiod.Start(t, istiod.Config{ConfigSource: r.XDSAddr()})
 	waitForBundle(t, h, i, "edge/shop-1")
 
-	const placement = "{metadata: {name: prod}, spec: {namespace: shop, " + exampleLabels + ", placements: [{app: frontend, clusters: [" + shop2 + "]}]}}"
+	const placement = "{metadata: {name: prod}, spec: {namespace: shop, " + exampleLabels + ", placements: [{apps: [frontend], clusters: [" + shop2 + "]}]}}"
 	h.Put(t, group, placement)
 	waitForBundle(t, h, i, "edge/shop-1")
 	backup := filepath.Join(t.TempDir(), "backup")
@@ -63,7 +63,7 @@ func TestAgentKeepsConfiguration(t *testing.T) {
 			t.Fatalf("istiod has not kept its configuration (-before +after):\n%s", diff)
 		}
 	}
-	h.Put(t, "/v2/cluster-providers/edge/clusters/shop-1", "{metadata: {name: shop-1}, spec: {}}")
+	h.Put(t, "/v2/clusters/shop-1", "{metadata: {name: shop-1}, spec: {}}")
 	testfile.Write(t, token, h.JoinToken(t, "edge/shop-1"))
 	waitUntilPaused("the update is from a different store")
 

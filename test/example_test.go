@@ -24,7 +24,7 @@ func TestExample(t *testing.T) {
 	paths := map[string]string{}
 	for _, manifest := range []string{echoEntryManifest(a, b), echoRuleManifest, echoSplit(75, 25)} {
 		name, body := meshwright.Raw(t, "edge/shop-1", manifest)
-		paths[name] = shopIntents + "/istio-resources/" + name
+		paths[name] = group + "/istio-resources/" + name
 		h.Put(t, paths[name], body)
 	}
 	waitForBundle(t, h, i, "edge/shop-1")
@@ -39,7 +39,7 @@ func TestExample(t *testing.T) {
 		h.Delete(t, path)
 	}
 	waitForBundle(t, h, i, "edge/shop-1")
-	h.Delete(t, shopIntents+"?cascade=true")
+	h.Delete(t, catalog)
 	if left := h.Bundle(t, "edge/shop-1"); len(left) != 0 {
 		t.Errorf("the bundle still holds %d objects", len(left))
 	}

@@ -23,21 +23,20 @@ import (
 
 const exampleFile = "../deploy/example/fleet.yaml"
 
-// EMCO's URLs of objects in the example fleet.
+// The URLs of objects in the example fleet.
 const (
-	groups      = "/v2/projects/shop/composite-apps/default/v1/deployment-intent-groups/"
-	group       = groups + "prod"
-	shopIntents = group + "/traffic-group-intents/default"
-	catalog     = shopIntents + "/inbound-intents/catalog"
+	groups  = "/v2/projects/shop/groups/"
+	group   = groups + "prod"
+	catalog = group + "/services/catalog"
 )
 
 // exampleLabels are the labels of the example's apps. A write that replaces the group must keep them.
-const exampleLabels = "appLabels: {catalog: {app: catalog}, frontend: {app: frontend}}"
+const exampleLabels = "apps: {catalog: {labels: {app: catalog}}, frontend: {labels: {app: frontend}}}"
 
 // Cluster references, as used in placements.
 const (
-	shop1 = "{clusterProvider: edge, cluster: shop-1}"
-	shop2 = "{clusterProvider: edge, cluster: shop-2}"
+	shop1 = "shop-1"
+	shop2 = "shop-2"
 )
 
 // Gateways for a cluster record.
@@ -67,7 +66,7 @@ func startExample(t *testing.T) *meshwright.Node {
 // remaining fields of the record's spec.
 func putCluster(t *testing.T, h *meshwright.Node, n int, spec string) {
 	t.Helper()
-	h.Put(t, fmt.Sprintf("/v2/cluster-providers/edge/clusters/shop-%d", n),
+	h.Put(t, fmt.Sprintf("/v2/clusters/shop-%d", n),
 		fmt.Sprintf("{metadata: {name: shop-%d}, spec: {authorities: [127.0.0.%d], %s}}", n, n+1, spec))
 }
 
@@ -80,11 +79,11 @@ spec:
   namespace: shop
   ` + exampleLabels + `
   placements:
-    - {app: catalog, clusters: [` + shop1 + `]}
-    - {app: frontend, clusters: [` + shop2 + `]}
+    - {apps: [catalog], clusters: [` + shop1 + `]}
+    - {apps: [frontend], clusters: [` + shop2 + `]}
 `
 	for app, clusters := range apps {
-		body += fmt.Sprintf("    - {app: %s, clusters: [%s]}\n", app, clusters)
+		body += fmt.Sprintf("    - {apps: [%s], clusters: [%s]}\n", app, clusters)
 	}
 	h.Put(t, group, body)
 }

@@ -21,14 +21,14 @@ func TestNodePorts(t *testing.T) {
   {name: eastwestgateway, role: eastwest, addresses: [192.0.2.10], ports: {tls: 32001}},
   {name: ingressgateway, role: ingress, addresses: [192.0.2.10], ports: {http: 30080, https: 32443}}]`)
 	for name, protocol := range map[string]string{"pages": "HTTP", "vault": "TLS"} {
-		h.Put(t, shopIntents+"/inbound-intents/"+name, fmt.Sprintf(`
+		h.Put(t, group+"/services/"+name, fmt.Sprintf(`
 metadata: {name: %[1]s}
-spec: {app: catalog, appLabel: app=%[1]s, serviceName: %[1]s, port: 8000, protocol: %[2]s, externalSupport: true, externalName: %[1]s.example.com}`, name, protocol))
+spec: {app: catalog, labels: {app: %[1]s}, serviceName: %[1]s, port: 8000, protocol: %[2]s, externalSupport: true, externalName: %[1]s.example.com}`, name, protocol))
 		kind, body := meshwright.Raw(t, "edge/shop-1", serviceManifest(name, protocol, 8000))
-		h.Put(t, shopIntents+"/istio-resources/"+kind, body)
+		h.Put(t, group+"/istio-resources/"+kind, body)
 	}
 	kind, body := meshwright.Raw(t, "edge/shop-1", serviceManifest("catalog", "HTTP", 8080))
-	h.Put(t, shopIntents+"/istio-resources/"+kind, body)
+	h.Put(t, group+"/istio-resources/"+kind, body)
 	i := istiod.Start(t, istiod.Config{ConfigSource: h.XDSAddr(2)})
 	waitForBundle(t, h, i, "edge/shop-1")
 	taken := func(name string) *proxy.Config {

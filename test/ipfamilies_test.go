@@ -21,12 +21,11 @@ const dualGateway = `ipFamilies: [IPv4, IPv6], gateways: [{name: eastwestgateway
 // putStock adds a TCP service to the example. Its client is the frontend.
 func putStock(t *testing.T, h *meshwright.Node) {
 	t.Helper()
-	h.Put(t, shopIntents+"/inbound-intents/stock", `
+	h.Put(t, group+"/services/stock", `
 metadata: {name: stock}
-spec: {app: catalog, appLabel: app=stock, serviceName: stock, port: 5432, targetPort: 15432, protocol: TCP}`)
-	h.Put(t, shopIntents+"/inbound-intents/stock/clients/frontend", `
-metadata: {name: frontend}
-spec: {app: frontend, appLabel: app=frontend, namespaces: [], cidrs: []}`)
+spec: {app: catalog, labels: {app: stock}, serviceName: stock, port: 5432, targetPort: 15432, protocol: TCP}`)
+	h.Put(t, group+"/services/stock/clients/frontend", `
+{app: frontend, labels: {app: frontend}}`)
 }
 
 // TestIPFamilies checks with real istiods that proxies use only their cluster's IP families, both for the

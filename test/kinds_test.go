@@ -24,8 +24,8 @@ spec:
   namespace: shop
   `+exampleLabels+`
   placements:
-    - {app: catalog, clusters: [`+shop1+`], selector: {matchLabels: {tier: extra}}}
-    - {app: frontend, clusters: [`+shop2+`]}`)
+    - {apps: [catalog], clusters: [`+shop1+`], selector: {tier: extra}}
+    - {apps: [frontend], clusters: [`+shop2+`]}`)
 	istiods := map[string]*istiod.Istiod{
 		"edge/shop-1": istiod.Start(t, istiod.Config{ConfigSource: h.XDSAddr(2)}),
 		"edge/shop-2": istiod.Start(t, istiod.Config{ConfigSource: h.XDSAddr(3)}),
@@ -37,19 +37,23 @@ spec:
 		made             map[string]int // number of new objects in each affected cluster
 	}{
 		{
-			"cluster", "/v2/cluster-providers/edge/clusters/shop-3",
+			"cluster", "/v2/clusters/shop-3",
 			"{metadata: {name: shop-3, labels: {tier: extra}}, spec: {gateways: [{name: ew, role: eastwest, addresses: [192.0.2.30]}]}}",
 			map[string]int{"edge/shop-2": 0}, // The callers get another endpoint.
 		},
-		{"group", groups + "staging", "{metadata: {name: staging}, spec: {namespace: stage, sidecarScope: true, placements: [{app: a, clusters: [" + shop1 + "]}]}}", map[string]int{"edge/shop-1": 1}},
-		{"service", shopIntents + "/inbound-intents/stock", "{metadata: {name: stock}, spec: {app: catalog, appLabel: app=stock, serviceName: stock, port: 5432, protocol: TCP, authorization: open, externalSupport: true, externalName: stock.example.com}}", map[string]int{"edge/shop-1": 3}},
-		{"client", catalog + "/clients/batch", "{metadata: {name: batch}, spec: {app: frontend, appLabel: app=batch, namespaces: [batch], cidrs: []}}", map[string]int{"edge/shop-1": 0, "edge/shop-2": 5}},
-		{"access point", catalog + "/clients/frontend/access-points/never", `{metadata: {name: never}, spec: {action: DENY, url: ["/never"], access: ["*"]}}`, map[string]int{"edge/shop-1": 1}},
-		{"route", catalog + "/routing-rules/canary", "{metadata: {name: canary}, spec: {split: [{weight: 50, version: {labels: {version: v1}}}, {weight: 50, version: {labels: {version: v2}}}]}}", map[string]int{"edge/shop-1": 1, "edge/shop-2": 0}},
-		{"external service", shopIntents + "/outbound-intents/api", "{metadata: {name: api}, spec: {app: frontend, externalServiceName: api.example.com, port: 80, protocol: HTTP, egressGateway: true, tls: {}}}", map[string]int{"edge/shop-2": 8}},
+		{"group", groups + "staging", "{metadata: {name: staging}, spec: {namespace: stage, sidecarScope: true, placements: [{apps: [a], clusters: [" + shop1 + "]}]}}", map[string]int{"edge/shop-1": 1}},
+		{"service", group + "/services/stock", "{metadata: {name: stock}, spec: {app: catalog, labels: {app: stock}, serviceName: stock, port: 5432, protocol: TCP, authorization: open, externalSupport: true, externalName: stock.example.com}}", map[string]int{"edge/shop-1": 3}},
+		{"client", catalog + "/clients/batch", "{app: frontend, labels: {app: batch}, namespaces: [batch]}", map[string]int{"edge/shop-1": 0, "edge/shop-2": 5}},
+		{"access point", catalog + "/clients/frontend/access-points/never", "paths: [/never]", map[string]int{"edge/shop-1": 1}},
+		{"route", catalog + "/routes/canary", "{split: [{weight: 50, version: {labels: {version: v1}}}, {weight: 50, version: {labels: {version: v2}}}]}", map[string]int{"edge/shop-1": 1, "edge/shop-2": 0}},
+		{"external service", group + "/external-services/api", "{metadata: {name: api}, spec: {app: frontend, externalServiceName: api.example.com, port: 80, protocol: HTTP, egressGateway: true, tls: {}}}", map[string]int{"edge/shop-2": 8}},
 		{"Istio resource", resource, body, map[string]int{"edge/shop-1": 1}},
 	} {
-		h.Put(t, test.path, test.body)
+		if test.kind == "access point" { // a rule is written as part of its document
+			h.Put(t, catalog, h.Compose(t, meshwright.Edit(catalog+"/clients/frontend/deny/never", test.body)))
+		} else {
+			h.Put(t, test.path, test.body)
+		}
 		there := readVersions(t, h, istiods)
 		made := map[string]int{}
 		for cluster := range istiods {
@@ -97,7 +101,7 @@ apiVersion: telemetry.istio.io/v1
 kind: Telemetry
 metadata: {name: trial, namespace: shop, labels: {istio.io/rev: canary}}
 spec: {}`)
-	h.Put(t, shopIntents+"/istio-resources/"+name, body)
+	h.Put(t, group+"/istio-resources/"+name, body)
 	all := len(h.Bundle(t, "edge/shop-1"))
 	for revision, want := range map[string]int{"stable": all - 1, "canary": all} {
 		i := istiod.Start(t, istiod.Config{ConfigSource: h.XDSAddr(2), Revision: revision})

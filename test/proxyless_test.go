@@ -14,9 +14,8 @@ import (
 // putCanaryRule stores a routing rule that sends v1 percent of the calls to version v1, and the rest to v2.
 func putCanaryRule(t *testing.T, h *meshwright.Node, service string, v1 int) {
 	t.Helper()
-	h.Put(t, shopIntents+"/inbound-intents/"+service+"/routing-rules/canary", fmt.Sprintf(`
-metadata: {name: canary}
-spec: {split: [{weight: %d, version: {labels: {version: v1}}}, {weight: %d, version: {labels: {version: v2}}}]}`, v1, 100-v1))
+	h.Put(t, group+"/services/"+service+"/routes/canary", fmt.Sprintf(`
+{split: [{weight: %d, version: {labels: {version: v1}}}, {weight: %d, version: {labels: {version: v2}}}]}`, v1, 100-v1))
 }
 
 // addVersions adds a pod of each version of a service to shop-1, as a Kubernetes
@@ -25,7 +24,7 @@ func addVersions(t *testing.T, h *meshwright.Node, name, protocol string, port i
 	t.Helper()
 	raw := func(kind, name, spec string) {
 		intent, body := meshwright.Raw(t, "edge/shop-1", fmt.Sprintf("{apiVersion: networking.istio.io/v1, kind: %s, metadata: {name: %s, namespace: shop}, spec: %s}", kind, name, spec))
-		h.Put(t, shopIntents+"/istio-resources/"+intent, body)
+		h.Put(t, group+"/istio-resources/"+intent, body)
 	}
 	raw("ServiceEntry", name, fmt.Sprintf(`{hosts: [%[1]s.shop.svc.cluster.local], location: MESH_INTERNAL, resolution: STATIC,
   ports: [{number: %[3]d, targetPort: %[4]d, name: port, protocol: %[2]s}], workloadSelector: {labels: {app: %[1]s}}}`, name, protocol, port, podPort))
@@ -42,14 +41,13 @@ func TestProxylessRouting(t *testing.T) {
 	placeApps(t, h, map[string]string{"checkout": shop1})
 	one := grpcecho.StartServerAt(t, "v1", "127.0.3.1:0")
 	two := grpcecho.StartServerAt(t, "v2", fmt.Sprintf("127.0.3.2:%d", one.Port()))
-	const prices = shopIntents + "/inbound-intents/prices"
-	h.Put(t, prices, fmt.Sprintf("metadata: {name: prices}\nspec: {app: catalog, appLabel: app=prices, serviceName: prices, port: 9090, targetPort: %d, protocol: GRPC}", one.Port()))
-	h.Put(t, prices+"/clients/checkout", "metadata: {name: checkout}\nspec: {app: checkout, appLabel: app=checkout, namespaces: [front], cidrs: []}")
+	const prices = group + "/services/prices"
+	h.Put(t, prices, fmt.Sprintf("metadata: {name: prices}\nspec: {app: catalog, labels: {app: prices}, serviceName: prices, port: 9090, targetPort: %d, protocol: GRPC}", one.Port()))
+	h.Put(t, prices+"/clients/checkout", "{app: checkout, labels: {app: checkout}, namespaces: [front]}")
 	putCanaryRule(t, h, "prices", 75)
 	addVersions(t, h, "prices", "GRPC", 9090, one.Host(), two.Host(), one.Port())
-	h.Put(t, prices+"/routing-rules/testers", `
-metadata: {name: testers}
-spec: {priority: 1, match: [{headers: {x-tester: {exact: "yes"}}}], split: [{weight: 100, version: {labels: {version: v2}}}]}`)
+	h.Put(t, prices+"/routes/testers", `
+{priority: 1, match: [{headers: {x-tester: {exact: "yes"}}}], split: [{weight: 100, version: {labels: {version: v2}}}]}`)
 	i := istiod.Start(t, istiod.Config{ConfigSource: h.XDSAddr(2), ClusterID: "shop-1", Network: "shop-1"})
 	waitForBundle(t, h, i, "edge/shop-1")
 

@@ -22,7 +22,7 @@ func counterResource(t testing.TB, n int) (path, body string) {
 		"ports":     []any{map[string]any{"number": 80, "name": "http", "protocol": "HTTP"}},
 		"endpoints": []any{map[string]any{"address": "192.0.2.1", "weight": n}},
 	}))
-	return shopIntents + "/istio-resources/" + name, body
+	return group + "/istio-resources/" + name, body
 }
 
 // configWatcher repeatedly checks that istiod has not lost an object and that its counter has not decreased.

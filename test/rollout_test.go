@@ -41,11 +41,11 @@ func startRolloutFleet(t *testing.T) *rolloutFleet {
 		if i == 7 {
 			e.ReservedPort = reservedPort
 		}
-		f.node.Put(t, "/v2/cluster-providers/edge/clusters/"+e.Authority, fmt.Sprintf("{metadata: {name: %s, labels: {simulated: 'yes', ring: '%d'}}, spec: {authorities: [%[1]s]}}", e.Authority, min(i/5, 2)))
+		f.node.Put(t, "/v2/clusters/"+e.Authority, fmt.Sprintf("{metadata: {name: %s, labels: {simulated: 'yes', ring: '%d'}}, spec: {authorities: [%[1]s]}}", e.Authority, min(i/5, 2)))
 		e.Connect(t)
 		f.xdsClients = append(f.xdsClients, e)
 	}
-	f.node.Put(t, group, "{metadata: {name: prod}, spec: {namespace: shop, "+exampleLabels+", placements: [{app: catalog, clusters: ["+shop1+"]}, {app: frontend, clusters: ["+shop2+"], selector: {matchLabels: {simulated: 'yes'}}}]}}")
+	f.node.Put(t, group, "{metadata: {name: prod}, spec: {namespace: shop, "+exampleLabels+", placements: [{apps: [catalog], clusters: ["+shop1+"]}, {apps: [frontend], clusters: ["+shop2+"], selector: {simulated: 'yes'}}]}}")
 	debugAddr := process.FreeAddr(t)
 	r := meshwright.NewAgent(t, "--hub", hubAddr(f.Nodes[1])+","+hubAddr(f.Nodes[2]), "--join-token", f.node.JoinToken(t, "edge/shop-2"), "--istiod", "http://"+debugAddr)
 	r.Launch(t)
@@ -109,12 +109,12 @@ func (f *rolloutFleet) killLeader(t *testing.T) {
 // rollOutServices starts a rollout that adds services to the catalog app, each with the frontend as a client.
 func (f *rolloutFleet) rollOutServices(t *testing.T, strategy string, port int, names ...string) string {
 	t.Helper()
-	var ops []string
+	var documents string
 	for _, name := range names {
-		ops = append(ops, fmt.Sprintf(`{method: PUT, path: %s/inbound-intents/%s, body: {metadata: {name: %[2]s}, spec: {app: catalog, appLabel: app=%[2]s, serviceName: %[2]s, port: %d, protocol: HTTP}}},
-  {method: PUT, path: %[1]s/inbound-intents/%[2]s/clients/frontend, body: {metadata: {name: frontend}, spec: {app: frontend, appLabel: app=frontend, namespaces: [], cidrs: []}}}`, shopIntents, name, port))
+		documents += meshwright.Document(t, group+"/services/"+name,
+			fmt.Sprintf("spec: {app: catalog, labels: {app: %s}, port: %d, protocol: HTTP, clients: [frontend]}", name, port))
 	}
-	return f.node.StartRollout(t, http.MethodPost, "/v2/transactions", "{operations: ["+strings.Join(ops, ",")+"]}", "{"+strategy+"}")
+	return f.node.StartRollout(t, http.MethodPost, "/v2/apply", documents, "{"+strategy+"}")
 }
 
 // gets reports whether cluster's bundle contains objects for the intent with the given name.
@@ -133,7 +133,7 @@ func TestRolloutRefused(t *testing.T) {
 	f.waitForHashes(t, before)
 
 	// A real istiod acknowledges an object for another Istio revision, but drops it.
-	rollout = f.node.StartRollout(t, http.MethodPut, shopIntents+"/istio-resources/other", `{metadata: {name: other}, spec: {clusters: {clusters: [`+shop2+`], selector: {matchLabels: {simulated: 'yes'}}},
+	rollout = f.node.StartRollout(t, http.MethodPut, group+"/istio-resources/other", `{metadata: {name: other}, spec: {clusters: [`+shop2+`], selector: {simulated: 'yes'},
   resource: {apiVersion: networking.istio.io/v1, kind: Sidecar, metadata: {name: other, labels: {istio.io/rev: canary}}, spec: {egress: [{hosts: [./*]}]}}}}`,
 		`{"waves":[{"matchLabels":{"ring":"0"}},{"clusters":["edge/shop-2"]}]}`)
 	f.node.WaitForRollout(t, rollout, "RolledBack", "shop-2 in wave 2 rejected the change: istiod is not using Sidecar shop/other")
@@ -185,8 +185,8 @@ func TestRolloutAmongOthers(t *testing.T) {
 	f.node.WaitForRollout(t, slow, "Soaking", "wave 1")
 
 	// The clusters that the rollout has not reached lack the service of this client.
-	const client = `{"metadata":{"name":"other"},"spec":{"app":"frontend","appLabel":"app=other","namespaces":[],"cidrs":[]}}`
-	status, answer, err := f.node.Send(http.MethodPut, shopIntents+"/inbound-intents/reviews/clients/other", client)
+	const client = `{"app":"frontend","labels":{"app":"other"}}`
+	status, answer, err := f.node.Send(http.MethodPut, group+"/services/reviews/clients/other", client)
 	if status != http.StatusConflict || !strings.Contains(string(answer), "rollout "+path.Base(slow)) {
 		t.Errorf("a write that depends on the rollout: %d %s %v", status, answer, err)
 	}

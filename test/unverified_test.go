@@ -81,12 +81,12 @@ func TestAgentWithoutReadBack(t *testing.T) {
 	const reservedPort = 8666
 	h, r := startShopAgent(t)
 	placeApps(t, h, map[string]string{"checkout": shop1}) // Only a cluster with a client has a ServiceEntry to reject.
-	h.Put(t, catalog+"/clients/checkout", "{metadata: {name: checkout}, spec: {app: checkout, appLabel: app=checkout, namespaces: [], cidrs: []}}")
+	h.Put(t, catalog+"/clients/checkout", "{app: checkout, labels: {app: checkout}}")
 	waitForShopState(t, h, "Pending", noIstiod)
 	xdsClient := &meshwright.XDSClient{Authority: "agent", Addrs: []string{r.XDSAddr()}, ReservedPort: reservedPort}
 	xdsClient.Connect(t)
 	waitForShopState(t, h, "InSync", "")
-	h.Put(t, catalog, fmt.Sprintf("{metadata: {name: catalog}, spec: {app: catalog, appLabel: app=catalog, serviceName: catalog, port: %d, protocol: HTTP}}", reservedPort))
+	h.Put(t, catalog, h.Compose(t, meshwright.Edit(catalog, fmt.Sprintf("port: %d, protocol: HTTP", reservedPort))))
 	waitForShopState(t, h, "Unverified", "has rejected its ServiceEntry objects")
 	xdsClient.Disconnect()
 	waitForShopState(t, h, "Unverified", "no istiod is connected to the agent")

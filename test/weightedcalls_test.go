@@ -22,17 +22,16 @@ func TestWeightedCalls(t *testing.T) {
 	third := grpcecho.StartServerAt(t, "three", net.JoinHostPort("127.0.2.3", port))
 
 	h := meshwright.Start(t)
-	h.Put(t, "/v2/cluster-providers/edge/clusters/caller", "metadata: {name: caller}\nspec: {network: caller, region: eu, zone: z1, authorities: [127.0.0.2]}")
+	h.Put(t, "/v2/clusters/caller", "metadata: {name: caller}\nspec: {network: caller, region: eu, zone: z1, authorities: [127.0.0.2]}")
 	for name, place := range map[string]string{"one": "region: eu, zone: z1, gateways: [{name: ew, role: eastwest, addresses: [127.0.2.1, 127.0.2.2]", "three": "region: us, zone: z1, gateways: [{name: ew, role: eastwest, addresses: [127.0.2.3]"} {
-		h.Put(t, "/v2/cluster-providers/edge/clusters/"+name, fmt.Sprintf("metadata: {name: %s}\nspec: {%s, ports: {tls: %s}}]}", name, place, port))
+		h.Put(t, "/v2/clusters/"+name, fmt.Sprintf("metadata: {name: %s}\nspec: {%s, ports: {tls: %s}}]}", name, place, port))
 	}
-	h.Put(t, group, `{metadata: {name: prod}, spec: {namespace: shop, placements: [{app: web, clusters: [{clusterProvider: edge, cluster: caller}]},
-  {app: pair, clusters: [{clusterProvider: edge, cluster: one}, {clusterProvider: edge, cluster: three}]}]}}`)
-	h.Put(t, shopIntents, "metadata: {name: default}")
+	h.Put(t, group, `{metadata: {name: prod}, spec: {namespace: shop, placements: [{apps: [web], clusters: [caller]},
+  {apps: [pair], clusters: [one, three]}]}}`)
 	for name, locality := range map[string]string{"weighted": "mode: weighted, weights: {edge/one: 60, edge/three: 40}", "nearest": "failover: [{from: eu, to: us}]"} {
-		h.Put(t, shopIntents+"/inbound-intents/"+name, fmt.Sprintf(`{metadata: {name: %s}, spec: {app: pair, appLabel: app=%[1]s, serviceName: %[1]s,
+		h.Put(t, group+"/services/"+name, fmt.Sprintf(`{metadata: {name: %s}, spec: {app: pair, labels: {app: %[1]s}, serviceName: %[1]s,
   port: 9090, protocol: GRPC, trafficPolicy: {loadBalancing: {type: ROUND_ROBIN}, locality: {%s}}}}`, name, locality))
-		h.Put(t, shopIntents+"/inbound-intents/"+name+"/clients/web", "{metadata: {name: web}, spec: {app: web, appLabel: app=web, namespaces: [], cidrs: []}}")
+		h.Put(t, group+"/services/"+name+"/clients/web", "{app: web, labels: {app: web}}")
 	}
 	i := istiod.Start(t, istiod.Config{ConfigSource: h.XDSAddr(2), ClusterID: "caller"})
 	waitForBundle(t, h, i, "edge/caller")

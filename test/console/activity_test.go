@@ -83,7 +83,7 @@ func TestEarlierActivity(t *testing.T) {
 	node := meshwright.Start(t)
 	registerFleet(t, node, shops)
 	for i := range 25 {
-		node.Put(t, fmt.Sprint("/v2/cluster-providers/edge/clusters/kiosk-", i), fmt.Sprintf("{metadata: {name: kiosk-%d}, spec: {}}", i))
+		node.Put(t, fmt.Sprint("/v2/clusters/kiosk-", i), fmt.Sprintf("{metadata: {name: kiosk-%d}, spec: {}}", i))
 	}
 	p := newPage(t, browser(t), 1400, 900)
 	p.open(node.URL() + "/ui/activity")

@@ -74,7 +74,7 @@ func TestFixCluster(t *testing.T) {
 func TestClusterGroups(t *testing.T) {
 	node := startExample(t)
 	for i := range 4 {
-		node.Put(t, fmt.Sprint("/v2/cluster-providers/edge/clusters/kiosk-", i), fmt.Sprintf("{metadata: {name: kiosk-%d, labels: {tier: kiosk}}, spec: {}}", i))
+		node.Put(t, fmt.Sprint("/v2/clusters/kiosk-", i), fmt.Sprintf("{metadata: {name: kiosk-%d, labels: {tier: kiosk}}, spec: {}}", i))
 	}
 	rollout := node.StartRollout(t, http.MethodPost, "/v2/apply", `{apiVersion: meshwright.io/v1, kind: IstioResource, metadata: {name: logs, project: shop, group: prod},
   spec: {selector: {tier: kiosk}, resource: {apiVersion: telemetry.istio.io/v1, kind: Telemetry, metadata: {name: logs}, spec: {}}}}`,
@@ -146,10 +146,10 @@ func TestRoles(t *testing.T) {
 			t.Fatalf("PUT %s: %d %s %v", path, status, answer, err)
 		}
 	}
-	const group = "/v2/projects/shop/composite-apps/default/v1/deployment-intent-groups/prod"
-	put("/v2/cluster-providers/edge/clusters/shop-1", `{metadata: {name: shop-1}}`)
+	const group = "/v2/projects/shop/groups/prod"
+	put("/v2/clusters/shop-1", `{spec: {}}`)
 	put(group, `{metadata: {name: prod}, spec: {namespace: shop}}`)
-	put("/v2/projects/shop", `{metadata: {name: shop}, spec: {clusters: ["*"], namespaces: [shop-editor]}}`)
+	put("/v2/projects/shop", `{kind: Project, spec: {clusters: ["*"], namespaces: [shop-editor]}}`)
 	for _, role := range []string{"viewer", "editor"} {
 		put("/v2/role-bindings/"+role, fmt.Sprintf(`{metadata: {name: %s}, spec: {role: %s, project: shop, subjects: [{user: "%s#%s"}]}}`, role, role, issuer.URL, role))
 	}
@@ -187,13 +187,13 @@ func registerFleet(t testing.TB, node *meshwright.Node, n int) {
 	t.Helper()
 	regions := []string{"eu-north", "eu-west", "eu-south", "us-east", "us-west", "ap-south"}
 	for first := 1; first <= n; first += 1000 {
-		var operations []string
+		var documents []string
 		for i := first; i < first+1000 && i <= n; i++ {
 			region := regions[i%len(regions)]
-			operations = append(operations, fmt.Sprintf(`{"method":"PUT","path":"/v2/cluster-providers/edge/clusters/shop-%04d","body":{"metadata":{"name":"shop-%04d","labels":{"tier":"shop"}},`+
-				`"spec":{"region":"%s","zone":"%s-%d","authorities":["shop-%04d.edge.example"]}}}`, i, i, region, region, 1+i%3, i))
+			documents = append(documents, fmt.Sprintf(`{"apiVersion":"meshwright.io/v1","kind":"Cluster","metadata":{"name":"shop-%04d","labels":{"tier":"shop"}},`+
+				`"spec":{"region":"%s","zone":"%s-%d","authorities":["shop-%04d.edge.example"]}}`, i, region, region, 1+i%3, i))
 		}
-		status, answer, err := node.Send(http.MethodPost, "/v2/transactions", `{"operations":[`+strings.Join(operations, ",")+`]}`)
+		status, answer, err := node.Send(http.MethodPost, "/v2/apply", "["+strings.Join(documents, ",")+"]")
 		if err != nil || status != http.StatusOK {
 			t.Fatalf("register clusters: %d %.500s %v", status, answer, err)
 		}

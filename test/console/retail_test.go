@@ -113,7 +113,7 @@ func startRetail(t *testing.T) (*meshwright.Node, []view) {
 	node.Run(t, "", "cluster", "quarantine", "edge/shop-0117")
 
 	// A second agent with the same token must wait for approval.
-	node.Put(t, "/v2/cluster-providers/edge/clusters/lab", "{metadata: {name: lab}, spec: {region: eu-north}}")
+	node.Put(t, "/v2/clusters/lab", "{metadata: {name: lab}, spec: {region: eu-north}}")
 	token := node.JoinToken(t, "edge/lab")
 	agent := meshwright.NewAgent(t, "--hub", node.TLSAddr(), "--join-token", token)
 	agent.Launch(t)

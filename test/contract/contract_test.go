@@ -39,7 +39,7 @@ func startExample(t *testing.T) *meshwright.Node {
 	t.Helper()
 	node := meshwright.Start(t)
 	node.Run(t, "", "apply", "-f", repository.Path(t, "deploy/example/fleet.yaml"), "-f", testdata(t, "objects.yaml"))
-	node.Put(t, "/v2/projects/shop/composite-apps/default/v1/deployment-intent-groups/prod/traffic-group-intents/default/inbound-intents/catalog/routing-rules/slow", "spec: {timeout: 5s}")
+	node.Put(t, "/v2/projects/shop/groups/prod/services/catalog/routes/slow", "{timeout: 5s}")
 	return node
 }
 

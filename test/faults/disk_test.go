@@ -154,7 +154,7 @@ func fill(t *testing.T, h *meshwright.Node) (free func()) {
 	}
 }
 
-const probe = "/v2/cluster-providers/edge/clusters/probe"
+const probe = "/v2/clusters/probe"
 
 // waitWritesRefused waits until a node rejects writes because its disk is full, and checks that it still serves
 // reads.
@@ -168,7 +168,7 @@ func waitWritesRefused(t *testing.T, h *meshwright.Node) {
 		return nil
 	})
 	var clusters any
-	h.Get(t, "/v2/cluster-providers/edge/clusters", &clusters)
+	h.Get(t, "/v2/clusters", &clusters)
 }
 
 func waitWritesAccepted(t *testing.T, h *meshwright.Node) {

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"net/http"
 	"slices"
+	"strconv"
 	"sync"
 	"syscall"
 	"testing"
@@ -179,7 +180,7 @@ func (c *client) write(ctx context.Context) {
 		c.pending = append(c.pending, c.next)
 		c.load.count(&c.load.unknown)
 	case status/100 == 2:
-		c.at, c.etag, c.pending = c.next, header.Get("ETag"), nil
+		c.at, c.etag, c.pending = c.next, strconv.Quote(header.Get("Meshwright-Revision")), nil
 		c.load.acknowledged(began)
 	case status == http.StatusPreconditionFailed && len(c.pending) > 0: // one of the pending writes was applied
 	default:

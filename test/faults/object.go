@@ -12,7 +12,7 @@ const numberLabel = "number"
 func entryName(client int) string { return fmt.Sprintf("client-%d", client) }
 
 func objectPath(client int) string {
-	return "/v2/projects/shop/composite-apps/default/v1/deployment-intent-groups/prod/traffic-group-intents/default/istio-resources/" + entryName(client)
+	return "/v2/projects/shop/groups/prod/istio-resources/" + entryName(client)
 }
 
 // object returns a ServiceEntry for cluster edge/shop-1, labeled with the write's number.
@@ -20,7 +20,7 @@ func object(client, number int) string {
 	return fmt.Sprintf(`
 metadata: {name: %[1]s}
 spec:
-  clusters: {clusters: [{clusterProvider: edge, cluster: shop-1}]}
+  clusters: [shop-1]
   resource:
     apiVersion: networking.istio.io/v1
     kind: ServiceEntry

@@ -83,8 +83,8 @@ func TestReadinessInPartitions(t *testing.T) {
 		return errors.Join(errs...)
 	})
 	s.Nodes[2].Put(t, objectPath(0), object(0, 1))
-	var want []any
-	s.Nodes[2].Get(t, "/v2/cluster-providers/edge/clusters?consistency=linearizable", &want)
+	var want struct{ Items []any }
+	s.Nodes[2].Get(t, "/v2/clusters?consistency=linearizable", &want)
 
 	running := s.XDSClient(t, 2)
 	running.waitForResponse(t)
@@ -103,8 +103,8 @@ func TestReadinessInPartitions(t *testing.T) {
 
 	s.Isolate(1)
 	s.waitForProbes(t, cutOffNode, cutOffNode, cutOffNode)
-	var got []any
-	s.Nodes[2].Get(t, "/v2/cluster-providers/edge/clusters", &got)
+	var got struct{ Items []any }
+	s.Nodes[2].Get(t, "/v2/clusters", &got)
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("clusters without a majority (-want +got):\n%s", diff)
 	}

@@ -8,7 +8,6 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/internal/access/accesstest"
 	"github.com/meshwright/meshwright/internal/testing/fleettest"
@@ -49,10 +48,9 @@ func (c *Cluster) installAgentChart(t testing.TB, permissions string, secretName
 func storeProtectedShop(t *testing.T, node *meshwright.Node) {
 	t.Helper()
 	node.Put(t, shop, `{metadata: {name: shop}, spec: {delivery: bundle}}`)
-	node.Put(t, shopGroup, `{metadata: {name: g}, spec: {namespace: shop, placements: [{app: web, clusters: [{clusterProvider: edge, cluster: shop}]}]}}`)
-	node.Put(t, shopIntents, `{metadata: {name: t}}`)
+	node.Put(t, shopGroup, `{metadata: {name: g}, spec: {namespace: shop, placements: [{apps: [web], clusters: [shop]}]}}`)
 	pair := fleettest.KeyPair()
-	node.Put(t, shopIntents+"/outbound-intents/pay", fmt.Sprintf(`{metadata: {name: pay}, spec: {app: web, appLabel: app=web, externalServiceName: pay.example, port: 80, protocol: HTTP,
+	node.Put(t, shopGroup+"/external-services/pay", fmt.Sprintf(`{metadata: {name: pay}, spec: {app: web, labels: {app: web}, externalServiceName: pay.example, port: 80, protocol: HTTP,
 		tls: {mode: MUTUAL, clientCertificate: %[1]s, caCertificate: %[1]s, clientPrivateKey: %[2]s}}}`, pair.ServiceCertificate, pair.ServicePrivateKey))
 	for _, manifest := range []string{
 		`{apiVersion: security.istio.io/v1, kind: PeerAuthentication, metadata: {name: web, namespace: shop}, spec: {selector: {matchLabels: {app: web}}, mtls: {mode: STRICT}}}`,
@@ -116,7 +114,7 @@ func waitForRepairs(t *testing.T, node *meshwright.Node, want map[string]string)
 	t.Helper()
 	wait.Within(t, 2*time.Minute, "the status to list the repairs", func() error {
 		var status response.ClusterStatus
-		node.Get(t, intent.Path(shop).URL()+"/status", &status)
+		node.Get(t, shop+"/status", &status)
 		got := map[string]string{}
 		for _, r := range status.Installer.Repairs {
 			got[r.Kind] = r.Message

@@ -72,7 +72,7 @@ func TestAgentState(t *testing.T) {
 	awaitResources()
 	wait.ForText(t, wait.Limit, "the agent's configuration can't be stored", func() string {
 		var status response.ClusterStatus
-		node.Get(t, intent.Path(shop).URL()+"/status", &status)
+		node.Get(t, shop+"/status", &status)
 		if status.Agent == nil {
 			return ""
 		}
@@ -122,7 +122,7 @@ func waitForFailures(t *testing.T, node *meshwright.Node, want ...intent.FailedO
 	t.Helper()
 	wait.Within(t, 2*time.Minute, "the status to list the failures", func() error {
 		var status response.ClusterStatus
-		node.Get(t, intent.Path(shop).URL()+"/status", &status)
+		node.Get(t, shop+"/status", &status)
 		if status.Installer == nil || status.Sync.Reason != response.ReasonRejected {
 			return fmt.Errorf("sync is %+v", status.Sync)
 		}
@@ -181,7 +181,7 @@ func TestAgentLimits(t *testing.T) {
 	if c.count(t, "networkpolicies", "shop", "") != 0 {
 		t.Error("the agent has repaired an object during a pause")
 	}
-	node.Delete(t, shopIntents+"/outbound-intents/pay")
+	node.Delete(t, shopGroup+"/external-services/pay")
 	waitForInstaller(t, node, "InSync")
 	waitForRepairs(t, node, map[string]string{"ConfigMap": `repairs were paused ("ticket 7"), and resumed because of a new configuration`})
 	if c.count(t, "networkpolicies", "shop", "") != 1 || c.count(t, "secrets", "shop", "") != 0 {

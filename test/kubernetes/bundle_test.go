@@ -29,7 +29,7 @@ func TestKubectl(t *testing.T) {
 	c.Kubectl(t, "", "create", "namespace", "istio-system")
 	runDocumented(t, node, c)
 	fromCluster := istiod.Start(t, istiod.Config{Kubeconfig: c.Kubeconfig, Env: []string{"PILOT_ENABLE_GATEWAY_API=false"}})
-	node.Put(t, istiodCluster, "{metadata: {name: a}, spec: {authorities: [127.0.0.2]}}")
+	node.Put(t, intent.Path(istiodCluster).URL(), "{metadata: {name: a}, spec: {authorities: [127.0.0.2]}}")
 	overXDS := istiod.Start(t, istiod.Config{ConfigSource: node.XDSAddr(2)})
 	installed := &checker{cluster: c, selector: "applyset.kubernetes.io/part-of"}
 	for _, golden := range goldenCases(t) {
@@ -106,7 +106,7 @@ func runDocumented(t *testing.T, node *meshwright.Node, c *Cluster) {
 	}
 	node.Run(t, "", "delete", "--cascade", "group", "shop/prod")
 	for _, cluster := range []string{"shop-1", "shop-2"} {
-		node.Delete(t, "/v2/cluster-providers/edge/clusters/"+cluster)
+		node.Delete(t, "/v2/clusters/"+cluster)
 	}
 }
 

@@ -13,6 +13,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"google.golang.org/protobuf/testing/protocmp"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/testing/testfile"
 	"github.com/meshwright/meshwright/internal/testing/wait"
 	"github.com/meshwright/meshwright/test/grpcecho"
@@ -140,7 +141,7 @@ func TestImport(t *testing.T) {
 		c.Kubectl(t, bookinfo(t, one.Port())+"---"+meshObjects(one.Port()), "apply", "-f", "-")
 	}
 	applyOriginals()
-	node.Put(t, istiodCluster, "{metadata: {name: a}, spec: {authorities: [127.0.0.2], istio: {version: '1.30'}}}")
+	node.Put(t, intent.Path(istiodCluster).URL(), "{metadata: {name: a}, spec: {authorities: [127.0.0.2], istio: {version: '1.30'}}}")
 	cluster := strings.Replace(strings.TrimPrefix(istiodCluster, "/v2/cluster-providers/"), "/clusters/", "/", 1)
 	i := istiod.Start(t, istiod.Config{
 		ConfigSource: node.XDSAddr(2), Kubeconfig: c.Kubeconfig, DebounceAfter: 100 * time.Millisecond,

@@ -11,7 +11,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/internal/access/accesstest"
 	"github.com/meshwright/meshwright/internal/testing/doctest"
@@ -23,20 +22,18 @@ import (
 
 // shop is the cluster that the tests install into. It receives all of its objects through its bundle.
 const (
-	shop          = "/v2/cluster-providers/edge/clusters/shop"
+	shop          = "/v2/clusters/shop"
 	shopRecord    = `{metadata: {name: shop}, spec: {delivery: bundle, gateways: [{name: eastwestgateway, role: eastwest, addresses: [192.0.2.1]}]}}`
-	shopGroup     = "/v2/projects/p/composite-apps/c/v1/deployment-intent-groups/g"
-	shopIntents   = shopGroup + "/traffic-group-intents/t"
-	shopResources = shopIntents + "/istio-resources/"
+	shopGroup     = "/v2/projects/p/groups/g"
+	shopResources = shopGroup + "/istio-resources/"
 )
 
 // storeShop registers the shop cluster, with an app that generates a Namespace and a few other objects.
 func storeShop(t *testing.T, node *meshwright.Node) {
 	t.Helper()
 	node.Put(t, shop, shopRecord)
-	node.Put(t, shopGroup, `{metadata: {name: g}, spec: {namespace: shop, placements: [{app: web, clusters: [{clusterProvider: edge, cluster: shop}]}]}}`)
-	node.Put(t, shopIntents, `{metadata: {name: t}}`)
-	node.Put(t, shopIntents+"/inbound-intents/web", `{metadata: {name: web}, spec: {app: web, appLabel: app=web, serviceName: web, port: 80, protocol: HTTP, authorization: open}}`)
+	node.Put(t, shopGroup, `{metadata: {name: g}, spec: {namespace: shop, placements: [{apps: [web], clusters: [shop]}]}}`)
+	node.Put(t, shopGroup+"/services/web", `{metadata: {name: web}, spec: {app: web, labels: {app: web}, serviceName: web, port: 80, protocol: HTTP, authorization: open}}`)
 }
 
 // serviceEntry returns an IstioResource that places a ServiceEntry on the shop cluster.
@@ -74,7 +71,7 @@ func (c *Cluster) startInstaller(t *testing.T, node *meshwright.Node, flags ...s
 func waitForInstaller(t *testing.T, node *meshwright.Node, state string) {
 	t.Helper()
 	wait.Within(t, 5*time.Minute, "the installer to report "+state, func() error {
-		status, answer, err := node.Send("GET", intent.Path(shop).URL()+"/status", "")
+		status, answer, err := node.Send("GET", shop+"/status", "")
 		if err != nil {
 			return err
 		}
@@ -108,7 +105,7 @@ func TestInstaller(t *testing.T) {
 		t.Errorf("there are %d PeerAuthentications, want 1", n)
 	}
 	var status response.IntentStatus
-	if node.Get(t, "/v2/projects/p/groups/c~v1~g/status", &status); len(status.Clusters) != 1 || status.Clusters[0].Sync.State != "InSync" {
+	if node.Get(t, shopGroup+"/status", &status); len(status.Clusters) != 1 || status.Clusters[0].Sync.State != "InSync" {
 		t.Errorf("the status of the intents is %+v, want InSync", status)
 	}
 
@@ -161,7 +158,7 @@ func TestInstallerPage(t *testing.T) {
 	t.Parallel()
 	node, c := meshwright.Start(t), Start(t)
 	node.Run(t, "", "apply", "-f", deployFile(t, "example/fleet.yaml"))
-	node.Put(t, "/v2/cluster-providers/edge/clusters/shop-1", `{metadata: {name: shop-1}, spec: {delivery: xds}}`)
+	node.Put(t, "/v2/clusters/shop-1", `{metadata: {name: shop-1}, spec: {delivery: xds}}`)
 	shell := node.NewSession(t, doctest.Config{Env: c.environment()})
 	for _, b := range doctest.Blocks(t, "docs/integrations/installer.md") {
 		shell.Run(t, b.Commands...)
@@ -207,7 +204,7 @@ func TestInstallOnce(t *testing.T) {
 	}
 
 	// Another cluster's bundle does not replace the installed bundle.
-	node.Put(t, "/v2/cluster-providers/edge/clusters/other", `{metadata: {name: other}}`)
+	node.Put(t, "/v2/clusters/other", `{spec: {}}`)
 	out, err := exec.CommandContext(t.Context(), meshwright.Binary(t), "bundle", "install", "edge/other", "--once", "--server", node.URL(), "--kubeconfig", c.Kubeconfig, "--namespace=default").CombinedOutput()
 	if err == nil || !strings.Contains(string(out), "the installed bundle is for shop,") {
 		t.Errorf("install another cluster: %v\n%s", err, out)
@@ -268,14 +265,13 @@ func TestInstallLargeBundle(t *testing.T) {
 	const size = 1000
 	node, c := meshwright.Start(t), Start(t)
 	node.Put(t, shop, `{metadata: {name: shop}, spec: {delivery: bundle}}`)
-	node.Put(t, shopGroup, `{metadata: {name: g}, spec: {namespace: shop, placements: [{app: web, clusters: [{clusterProvider: edge, cluster: shop}]}]}}`)
-	node.Put(t, shopIntents, `{metadata: {name: t}}`)
+	node.Put(t, shopGroup, `{metadata: {name: g}, spec: {namespace: shop, placements: [{apps: [web], clusters: [shop]}]}}`)
 	store := func(host string) {
 		t.Helper()
 		var documents bytes.Buffer
 		for n := range size {
 			path, body := serviceEntry(t, fmt.Sprintf("entry-%d", n), fmt.Sprintf("%d.%s", n, host))
-			documents.WriteString(meshwright.EMCODoc(path, body))
+			documents.WriteString(meshwright.Document(t, path, body))
 		}
 		node.Run(t, documents.String(), "apply", "-f", "-")
 	}

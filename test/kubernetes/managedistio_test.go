@@ -6,7 +6,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/internal/testing/doctest"
 	"github.com/meshwright/meshwright/internal/testing/process"
@@ -40,7 +39,7 @@ func TestManagedIstio(t *testing.T) {
 		t.Helper()
 		wait.Within(t, 2*time.Minute, fmt.Sprint("the cluster to be ", sync, " and ", health), func() error {
 			var status response.ClusterStatus
-			node.Get(t, intent.Path(shop).URL()+"/status", &status)
+			node.Get(t, shop+"/status", &status)
 			if status.Sync.State != sync || status.Health.State != health {
 				return fmt.Errorf("it is %+v and %+v", status.Sync, status.Health)
 			}
@@ -49,8 +48,7 @@ func TestManagedIstio(t *testing.T) {
 	}
 
 	node.Put(t, shop, `{metadata: {name: shop}, spec: {delivery: bundle}}`)
-	node.Put(t, shopGroup, `{metadata: {name: g}, spec: {namespace: shop, placements: [{app: web, clusters: [{clusterProvider: edge, cluster: shop}]}]}}`)
-	node.Put(t, shopIntents, `{metadata: {name: t}}`)
+	node.Put(t, shopGroup, `{metadata: {name: g}, spec: {namespace: shop, placements: [{apps: [web], clusters: [shop]}]}}`)
 	path, body := serviceEntry(t, "bank", "bank.example")
 	node.Put(t, path, body)
 	flags = append(flags, "--join-token-file", testfile.Temp(t, node.JoinToken(t, "edge/shop")), "--kubeconfig", c.installAgentChart(t, "all"))
@@ -84,7 +82,7 @@ func TestManagedIstio(t *testing.T) {
 	// Reports of failed calls require an EnvoyFilter.
 	node.Put(t, shop, `{metadata: {name: shop}, spec: {delivery: bundle, reportFailedCalls: true}}`)
 	expect(response.StateFailed, response.StateUnknown)
-	node.Put(t, shop, `{metadata: {name: shop}, spec: {delivery: bundle}}`)
+	node.Put(t, shop, `{metadata: {name: shop}, spec: {delivery: bundle, reportFailedCalls: false}}`)
 
 	// An istiod outside the cluster has no pod.
 	c.Kubectl(t, "", "delete", "pod", "istiod", "--namespace=istio-system")

@@ -76,7 +76,7 @@ func TestRebootInRollout(t *testing.T) {
 		t.Helper()
 		name, body := meshwright.Raw(t, "edge/shop", `{apiVersion: security.istio.io/v1, kind: AuthorizationPolicy, metadata: {name: web, namespace: shop},
 			spec: {rules: [{from: [{source: {namespaces: [`+callers+`]}}]}]}}`)
-		out := node.Run(t, meshwright.EMCODoc(shopResources+name, body), "apply", "-f", "-", "--rollout", strategy)
+		out := node.Run(t, meshwright.Document(t, shopResources+name, body), "apply", "-f", "-", "--rollout", strategy)
 		_, started, _ := strings.Cut(out, "started")
 		return func() string {
 			out, err := node.TryRun(t, "", "rollout", "status", strings.Fields(started)[1])
@@ -95,7 +95,7 @@ func TestRebootInRollout(t *testing.T) {
 		}}
 		wait.Until(t, "only the changed object to be pending "+when, func() error {
 			var got response.ClusterStatus
-			node.Get(t, intent.Path(shop).URL()+"/status", &got)
+			node.Get(t, shop+"/status", &got)
 			if diff := cmp.Diff([]any{response.StatePending, "", want}, []any{got.Installer.State, got.Installer.Error, got.Installer.Objects}); diff != "" {
 				return fmt.Errorf("(-want +got):\n%s", diff)
 			}

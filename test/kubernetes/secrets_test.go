@@ -43,7 +43,7 @@ func TestMissingSecrets(t *testing.T) {
 	}
 
 	// A Secret that no intent uses anymore is deleted.
-	node.Delete(t, shopIntents+"/outbound-intents/pay")
+	node.Delete(t, shopGroup+"/external-services/pay")
 	waitForInstaller(t, node, "InSync")
 	if n := c.count(t, "secrets", "shop", ""); n != 0 {
 		t.Errorf("%d Secrets are left", n)

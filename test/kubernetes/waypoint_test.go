@@ -118,7 +118,7 @@ func TestWaypointAttachment(t *testing.T) {
 			return status.Clusters[0].Sync.State
 		}
 		var cluster response.ClusterStatus
-		node.Get(t, intent.Path(shop).URL()+"/status", &cluster)
+		node.Get(t, shop+"/status", &cluster)
 		got := state{
 			code, c.count(t, "services,serviceentries", "shop", "istio.io/use-waypoint,istio.io/use-waypoint!=none"),
 			strings.Contains(c.Kubectl(t, "", "get", "authorizationpolicies", "--namespace=shop", "--output=yaml"), "/sa/guest"),

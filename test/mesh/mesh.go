@@ -129,9 +129,9 @@ func Namespace(t testing.TB) string {
 // Expand replaces ${NS} with the test's [Namespace].
 func Expand(t testing.TB, text string) string { return strings.ReplaceAll(text, "${NS}", Namespace(t)) }
 
-// Apply runs `meshwright apply` on documents after passing them through [Expand]. It passes --confirm, because
-// tests deliberately move apps and open up services. It returns the output, including warnings, and does not
-// wait for the clusters.
+// Apply runs `meshwright apply` on documents after passing them through [Expand] and [meshwright.Node.Compose].
+// It passes --confirm, because tests deliberately move apps and open up services. It returns the output, including
+// warnings, and does not wait for the clusters.
 func (m *Mesh) Apply(t testing.TB, documents string, flags ...string) string {
 	t.Helper()
 	out, err := m.TryApply(t, documents, append(flags, "--confirm")...)
@@ -146,7 +146,7 @@ func (m *Mesh) Apply(t testing.TB, documents string, flags ...string) string {
 func (m *Mesh) TryApply(t testing.TB, documents string, flags ...string) (string, error) {
 	t.Helper()
 	cmd := exec.Command(meshwright.Binary(t), slices.Concat([]string{"apply", "-f", "-"}, m.Hub.ClientFlags(), flags)...)
-	cmd.Stdin = strings.NewReader(Expand(t, documents))
+	cmd.Stdin = strings.NewReader(m.Hub.Compose(t, Expand(t, documents)))
 	out, err := cmd.CombinedOutput()
 	return string(out), err
 }

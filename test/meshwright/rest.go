@@ -69,7 +69,7 @@ func (node *Node) Put(t testing.TB, path, body string) {
 // Delete deletes an object. It fails the test if the object does not exist.
 func (node *Node) Delete(t testing.TB, path string) {
 	t.Helper()
-	node.must(t, http.MethodDelete, path, "", http.StatusNoContent)
+	node.must(t, http.MethodDelete, path, "", http.StatusOK)
 }
 
 func (node *Node) must(t testing.TB, method, path, body string, want ...int) []byte {
@@ -157,12 +157,11 @@ func Raw(t testing.TB, cluster, manifest string) (name, body string) {
 	if err := yaml.Unmarshal([]byte(manifest), &resource); err != nil {
 		t.Fatal(err)
 	}
-	provider, clusterName, _ := strings.Cut(cluster, "/")
 	name = strings.ToLower(resource["kind"].(string)) + "-" + resource["metadata"].(map[string]any)["name"].(string)
 	text, err := json.Marshal(map[string]any{
 		"metadata": map[string]any{"name": name},
 		"spec": map[string]any{
-			"clusters": map[string]any{"clusters": []any{map[string]any{"clusterProvider": provider, "cluster": clusterName}}},
+			"clusters": []string{cluster},
 			"resource": resource,
 		},
 	})

@@ -29,7 +29,7 @@ func TestLogInCollector(t *testing.T) {
 	n := meshwright.Start(t)
 	const traceID = "0af7651916cd43dd8448eb211c80319c"
 	header := http.Header{"Traceparent": {"00-" + traceID + "-b7ad6b7169203331-01"}}
-	status, _, answer, err := n.Do(t.Context(), http.MethodPut, "/v2/cluster-providers/edge/clusters/a", "{metadata: {name: a}, spec: {}}", header)
+	status, _, answer, err := n.Do(t.Context(), http.MethodPut, "/v2/clusters/a", "{metadata: {name: a}, spec: {}}", header)
 	if err != nil || status != http.StatusCreated {
 		t.Fatalf("PUT: %d %s %v", status, answer, err)
 	}
@@ -49,7 +49,7 @@ receivers:
 	collected := startProgram(t, repository.Binary(t, "collector", "", "build-telemetry"), config)
 	want := collectedRecord{Severity: "Info", TraceID: traceID}
 	want.Attributes.Message, want.Attributes.Status = "audit", http.StatusCreated
-	want.Attributes.Method, want.Attributes.Path = http.MethodPut, "/v2/cluster-providers/edge/clusters/a"
+	want.Attributes.Method, want.Attributes.Path = http.MethodPut, "/v2/clusters/a"
 	wait.Within(t, 2*wait.Limit, "the collector to read the audit record", func() error {
 		for line := range strings.Lines(collected.Logs()) {
 			var got collectedRecord

@@ -81,7 +81,7 @@ func TestRolloutMetric(t *testing.T) {
 	n := meshwright.Start(t, "--prometheus-url", "http://"+addr)
 	n.Run(t, "", "apply", "-f", "../../deploy/example/fleet.yaml")
 	(&meshwright.XDSClient{Authority: "shop-1.edge.example", Addrs: []string{n.XDSAddr(1)}}).Connect(t)
-	const accessPoint = "/v2/projects/shop/composite-apps/default/v1/deployment-intent-groups/prod/traffic-group-intents/default/inbound-intents/catalog/clients/frontend/access-points/allow-get"
+	const client = "/v2/projects/shop/groups/prod/services/catalog/clients/frontend"
 	for i, tc := range []struct{ query, phase, reason string }{
 		{"vector(0.5)", "RolledBack", "in wave 1, the metric is 0.5, but must be at most 0.01"},
 		{"sum(", "RolledBack", "Prometheus rejected the query"},
@@ -89,8 +89,8 @@ func TestRolloutMetric(t *testing.T) {
 		{"absent(none{cluster='$clusters'}) - absent(none{cluster='shop-1'})", "Succeeded", ""},
 	} {
 		// Each change differs from the aborted ones, and grants access, because a revocation needs no rollout.
-		body := fmt.Sprintf(`{"spec":{"action":"ALLOW","access":["GET"],"url":["/new-%d"]}}`, i)
-		rollout := n.StartRollout(t, http.MethodPut, accessPoint, body, `{"waves":[{"percent":100}],"timeout":"9s","metric":{"max":0.01,"query":"`+tc.query+`"}}`)
+		body := fmt.Sprintf(`{"allow":["GET /new-%d"]}`, i)
+		rollout := n.StartRollout(t, http.MethodPut, client, body, `{"waves":[{"percent":100}],"timeout":"9s","metric":{"max":0.01,"query":"`+tc.query+`"}}`)
 		n.WaitForRollout(t, rollout, tc.phase, tc.reason)
 	}
 }

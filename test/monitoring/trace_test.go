@@ -100,7 +100,7 @@ apiVersion: networking.istio.io/v1
 kind: ServiceEntry
 metadata: {name: traced}
 spec: {hosts: [traced.example], resolution: DNS, ports: [{number: 80, name: http, protocol: HTTP}]}`)
-	path := "/v2/projects/shop/composite-apps/default/v1/deployment-intent-groups/prod/traffic-group-intents/default/istio-resources/" + name
+	path := "/v2/projects/shop/groups/prod/istio-resources/" + name
 	header := http.Header{"Traceparent": {"00-" + traceID + "-b7ad6b7169203331-01"}}
 	if status, _, answer, err := store.Nodes[first].Do(t.Context(), http.MethodPut, path, body, header); status != http.StatusCreated {
 		t.Fatalf("PUT: %d %s %v", status, answer, err)

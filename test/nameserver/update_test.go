@@ -16,9 +16,8 @@ import (
 )
 
 const (
-	group    = "/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod"
-	traffic  = group + "/traffic-group-intents/main"
-	clusters = "/v2/cluster-providers/edge/clusters/"
+	group    = "/v2/projects/shop/groups/prod"
+	clusters = "/v2/clusters/"
 )
 
 // writeSettings writes a node's DNS settings to a file, and returns the file's path.
@@ -69,13 +68,12 @@ func putGroup(t testing.TB, node *meshwright.Node, placements map[string]string)
 	t.Helper()
 	body := "metadata: {name: prod}\nspec:\n  namespace: shop\n  placements:\n"
 	for app, names := range placements {
-		body += "    - app: " + app + "\n      clusters:\n"
+		body += "    - apps: [" + app + "]\n      clusters:\n"
 		for _, name := range strings.Fields(names) {
-			body += "        - {clusterProvider: edge, cluster: " + name + "}\n"
+			body += "        - " + name + "\n"
 		}
 	}
 	node.Put(t, group, body)
-	node.Put(t, traffic, "metadata: {name: main}")
 }
 
 // putService stores a service for app, with an external name in the zone.
@@ -83,11 +81,11 @@ func putService(t testing.TB, node *meshwright.Node, app string) {
 	t.Helper()
 	node.Put(t, servicePath(app), fmt.Sprintf(`
 metadata: {name: %[1]s}
-spec: {app: %[1]s, appLabel: app=%[1]s, serviceName: %[1]s, port: 80, protocol: HTTP, externalSupport: true, externalName: %[1]s.example.com}
+spec: {app: %[1]s, labels: {app: %[1]s}, serviceName: %[1]s, port: 80, protocol: HTTP, externalSupport: true, externalName: %[1]s.example.com}
 `, app))
 }
 
-func servicePath(app string) string { return traffic + "/inbound-intents/" + app }
+func servicePath(app string) string { return group + "/services/" + app }
 
 // waitForRecords waits until a name has exactly these records.
 func waitForRecords(t testing.TB, b *Bind, name, recordType string, want ...string) {
@@ -108,7 +106,7 @@ func waitForState(t testing.TB, node *meshwright.Node, app, state, message strin
 		var status struct {
 			DNSNames []struct{ Name, State, Message string }
 		}
-		node.Get(t, "/v2/projects/shop/groups/store~v1~prod/services/main~"+app+"/status", &status)
+		node.Get(t, "/v2/projects/shop/groups/prod/services/"+app+"/status", &status)
 		if len(status.DNSNames) != 1 || status.DNSNames[0].State != state || !strings.Contains(status.DNSNames[0].Message, message) {
 			return fmt.Errorf("its status has %+v", status.DNSNames)
 		}

@@ -18,7 +18,7 @@ import (
 	"github.com/meshwright/meshwright/internal/testing/wait"
 )
 
-const groupsURL = "https://meshwright.example:9018/v2/projects/load/composite-apps/load/v1/deployment-intent-groups"
+const groupsURL = "https://meshwright.example:9018/v2/projects/load/groups"
 
 // writer creates objects through the Kubernetes Service of the hub's REST API, and records the names of the
 // objects whose writes the hub acknowledged.
@@ -67,7 +67,7 @@ func (w *writer) send(method, url, body string) (answer string, err error) {
 func (w *writer) write() error {
 	w.count++
 	name := fmt.Sprint("group-", w.count)
-	_, err := w.send(http.MethodPost, groupsURL, fmt.Sprintf(`{"metadata": {"name": %q}, "spec": {"namespace": "load"}}`, name))
+	_, err := w.send(http.MethodPut, groupsURL+"/"+name, `{"spec": {}}`)
 	if err == nil {
 		w.acknowledged = append(w.acknowledged, name)
 	}

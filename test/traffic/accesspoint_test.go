@@ -27,17 +27,17 @@ func TestAccessPoints(t *testing.T) {
 		serviceDoc("catalog", "catalog", `port: 80, targetPort: 8080, protocol: HTTP, ports: [{port: 9000, targetPort: 19000, protocol: TCP},
   {port: 9001, targetPort: 19001, protocol: TCP}, {port: 9002, targetPort: 9002, protocol: TLS}, {port: 9090, targetPort: 9090, protocol: GRPC}]`)+
 		clientDoc("catalog", "orders")+
-		accessPointDoc("catalog", "orders", "write", `action: ALLOW, url: ["/orders/*", "/carts/{*}/lines"], access: [POST]`)+
-		accessPointDoc("catalog", "orders", "connect", `action: ALLOW, url: [], access: ["*"], ports: [9000, 9002]`)+
-		accessPointDoc("catalog", "orders", "list", `action: ALLOW, url: [/shop.Orders/List], access: [POST], ports: [9090]`)+
-		accessPointDoc("catalog", "orders", "beta", `action: ALLOW, url: [/beta], access: [GET], when: [{key: "request.headers[x-beta]", values: [please]}]`)+
-		accessPointDoc("catalog", "orders", "own", `action: ALLOW, url: [/own], access: [GET], when: [{key: "request.headers[x-agent]", notValues: [robot]}]`)+
-		accessPointDoc("catalog", "orders", "host", `action: ALLOW, url: [/host], access: [GET], when: [{key: "request.headers[host]", values: ["catalog.${NS}.mesh.internal"]}]`)+
-		accessPointDoc("catalog", "orders", "internal", `action: DENY, url: ["/orders/internal/*"], access: ["*"]`)+
+		allowDoc("catalog", "orders", "write", `paths: ["/orders/*", "/carts/{*}/lines"], methods: [POST]`)+
+		allowDoc("catalog", "orders", "connect", `methods: ["*"], ports: [9000, 9002]`)+
+		allowDoc("catalog", "orders", "list", `paths: [/shop.Orders/List], methods: [POST], ports: [9090]`)+
+		allowDoc("catalog", "orders", "beta", `paths: [/beta], methods: [GET], when: [{key: "request.headers[x-beta]", values: [please]}]`)+
+		allowDoc("catalog", "orders", "own", `paths: [/own], methods: [GET], when: [{key: "request.headers[x-agent]", notValues: [robot]}]`)+
+		allowDoc("catalog", "orders", "host", `paths: [/host], methods: [GET], when: [{key: "request.headers[host]", values: ["catalog.${NS}.mesh.internal"]}]`)+
+		denyDoc("catalog", "orders", "internal", `paths: ["/orders/internal/*"], methods: ["*"]`)+
 		clientDoc("catalog", "batch")+
-		accessPointDoc("catalog", "batch", "no-admin", `action: DENY, url: [], access: ["*"], ports: [9001]`)+
-		accessPointDoc("catalog", "batch", "no-delete", `action: DENY, url: [], access: [DELETE]`)+
-		accessPointDoc("catalog", "batch", "no-secrets", `action: DENY, url: [/secrets], access: [GET]`))
+		denyDoc("catalog", "batch", "no-admin", `methods: ["*"], ports: [9001]`)+
+		denyDoc("catalog", "batch", "no-delete", `methods: [DELETE]`)+
+		denyDoc("catalog", "batch", "no-secrets", `paths: [/secrets], methods: [GET]`))
 
 	const host = "://catalog${DOMAIN}"
 	expectCases(t, append(byBothNames([]callCase{
@@ -85,13 +85,13 @@ func TestAccessPoints(t *testing.T) {
 		{orders, "GET http" + host + ":9000", mesh.NoAnswer},
 	}))
 
-	// The client's stored access field records this, and determines the behavior.
+	// The client's empty allow list records this, and determines the behavior.
 	path := mesh.Expand(t, servicePath("catalog")+"/clients/orders")
-	var stored struct{ Spec struct{ Access string } }
-	if m.Hub.Get(t, path, &stored); stored.Spec.Access != "listed" {
-		t.Errorf("the client has the access %q, want listed", stored.Spec.Access)
+	var stored struct{ Allow, Deny json.RawMessage }
+	if m.Hub.Get(t, path, &stored); string(stored.Allow) != "[]" {
+		t.Errorf("the client has the allow list %q, want []", stored.Allow)
 	}
-	m.Apply(t, intentDoc(path, "app: orders, appLabel: app=orders, serviceAccount: orders, namespaces: [], cidrs: [], access: all"))
+	m.Hub.Put(t, path, fmt.Sprintf("{labels: {app: orders}, serviceAccount: orders, deny: %s}", stored.Deny))
 	expectCases(t, byBothNames([]callCase{
 		{orders, "GET http" + host + "/anything", 200},
 		{orders, "POST http" + host + "/orders/internal/1", 403},
@@ -116,12 +116,12 @@ func TestEndUsers(t *testing.T) {
 		serviceDoc("catalog", "catalog", fmt.Sprintf(`port: 8080, targetPort: 8080, protocol: HTTP, ports: [{port: 9090, targetPort: 9090, protocol: TCP}], jwt: [
   {issuer: "https://login.example/", jwks: '{"keys": [%[1]s]}', audiences: [shop]}, {issuer: partner, jwks: '{"keys": [%[1]s]}', forwardOriginalToken: true}]`, publicKey))+
 		clientDoc("catalog", "frontend")+
-		accessPointDoc("catalog", "frontend", "items", `action: ALLOW, url: [/items], access: [GET]`)+
-		accessPointDoc("catalog", "frontend", "account", `action: ALLOW, url: [/account], access: [GET], users: [{issuer: "https://login.example/"}]`)+
-		accessPointDoc("catalog", "frontend", "orders", `action: ALLOW, url: [/orders], access: [POST], users: [{issuer: "https://login.example/", subjects: [alice, tenant/bob]},
+		allowDoc("catalog", "frontend", "items", `paths: [/items], methods: [GET]`)+
+		allowDoc("catalog", "frontend", "account", `paths: [/account], methods: [GET], users: [{issuer: "https://login.example/"}]`)+
+		allowDoc("catalog", "frontend", "orders", `paths: [/orders], methods: [POST], users: [{issuer: "https://login.example/", subjects: [alice, tenant/bob]},
   {issuer: partner, subjects: [carol]}, {issuer: partner, claims: {groups: [staff, admin], "[realm][role]": [shop]}}]`)+
-		accessPointDoc("catalog", "frontend", "blocked", `action: DENY, url: [], access: ["*"], users: [{issuer: partner, subjects: [mallory]}, {issuer: partner, claims: {kind: [robot]}}]`)+
-		accessPointDoc("catalog", "frontend", "feed", `action: ALLOW, url: [], access: ["*"], ports: [9090], users: [{issuer: partner}]`))
+		denyDoc("catalog", "frontend", "blocked", `methods: ["*"], users: [{issuer: partner, subjects: [mallory]}, {issuer: partner, claims: {kind: [robot]}}]`)+
+		allowDoc("catalog", "frontend", "feed", `methods: ["*"], ports: [9090], users: [{issuer: partner}]`))
 
 	type claims = map[string]any
 	const bearer = "\nAuthorization: Bearer "

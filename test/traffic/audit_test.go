@@ -50,9 +50,9 @@ func TestAudit(t *testing.T) {
 	expectCases(t, audited)
 
 	m.Apply(t, groupDoc("", "stock a", "web a")+service("audit")+clientDoc("stock", "web")+
-		accessPointDoc("stock", "web", "read", `action: ALLOW, url: ["/items/*"], access: [GET]`)+
-		accessPointDoc("stock", "web", "feed", `action: ALLOW, url: [], access: ["*"], ports: [9090]`)+
-		accessPointDoc("stock", "web", "secret", `action: DENY, url: [/items/secret], access: ["*"]`))
+		allowDoc("stock", "web", "read", `paths: ["/items/*"], methods: [GET]`)+
+		allowDoc("stock", "web", "feed", `methods: ["*"], ports: [9090]`)+
+		denyDoc("stock", "web", "secret", `paths: [/items/secret], methods: ["*"]`))
 	awaitRarely(t, "the sidecar to log the calls that it would refuse", func() error {
 		for _, c := range audited {
 			if got := makeCall(t, c.from, c.call); got.Status != c.want {

@@ -13,8 +13,8 @@ func TestClients(t *testing.T) {
 	t.Parallel()
 	m := mesh.Shared(t)
 	a, b := m.Cluster(t, "a"), m.Cluster(t, "b")
-	intents := groupDoc("serviceAccounts: {frontend: web}", "server a", "frontend a b", "batch a", "office a") +
-		intentDoc("/v2/projects/${NS}-bank/composite-apps/default/v1/deployment-intent-groups/prod", `namespace: "${NS}-bank", placements: [{app: teller, clusters: [{clusterProvider: edge, cluster: a}]}]`)
+	intents := groupDoc("", "server a", "frontend=web a b", "batch a", "office a") +
+		intentDoc("/v2/projects/${NS}-bank/groups/prod", `namespace: "${NS}-bank", placements: [{apps: [teller], clusters: [a]}]`)
 	ports := []int{7777} // No service uses this port.
 	for i, s := range []struct{ name, authorization string }{
 		{"by-account", "clients"},
@@ -36,17 +36,16 @@ func TestClients(t *testing.T) {
 	teller := a.Pod(t, mesh.PodConfig{App: "teller", ServiceAccount: "web", Namespace: mesh.Expand(t, "${NS}-bank")})
 
 	client := func(service, app, fields string) string {
-		return intentDoc(servicePath(service)+"/clients/"+app, fmt.Sprintf("app: %s, appLabel: app=%[1]s, %s", app, fields))
+		return intentDoc(servicePath(service)+"/clients/"+app, fmt.Sprintf("app: %s, labels: {app: %[1]s}, %s", app, fields))
 	}
-	const plain = "namespaces: [], cidrs: []"
 	m.Apply(t, intents+
-		client("by-account", "frontend", plain)+
-		client("by-namespace", "batch", plain)+
-		client("by-namespaces", "batch", `namespaces: ["${NS}-bank"], cidrs: []`)+
-		client("by-group", "teller", plain+`, serviceAccount: web, group: {project: "${NS}-bank", group: prod}`)+
-		client("by-address", "office", fmt.Sprintf("serviceAccount: office, namespaces: [], cidrs: [%s/32, %s/32]", batch.IP, a.Gateway(t, "eastwest").IP))+
-		client("by-address", "frontend", plain+", serviceAccount: nobody")+ // This client gives the frontend's namespace a route to the service.
-		client("open", "frontend", plain))
+		client("by-account", "frontend", "")+
+		client("by-namespace", "batch", "")+
+		client("by-namespaces", "batch", `namespaces: ["${NS}-bank"]`)+
+		client("by-group", "teller", `serviceAccount: web, project: "${NS}-bank", group: prod`)+
+		client("by-address", "office", fmt.Sprintf("serviceAccount: office, cidrs: [%s/32, %s/32]", batch.IP, a.Gateway(t, "eastwest").IP))+
+		client("by-address", "frontend", "serviceAccount: nobody")+ // This client gives the frontend's namespace a route to the service.
+		client("open", "frontend", ""))
 
 	get := func(service string) string { return "GET http://" + service + ".${NS}.svc.cluster.local" }
 	expectCases(t, []callCase{

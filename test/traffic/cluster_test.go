@@ -61,7 +61,7 @@ func TestClusterRecord(t *testing.T) {
 
 	t.Run("rootNamespace", func(t *testing.T) {
 		deny := func(namespace, path string) {
-			m.Apply(t, intentDoc(intentsPath+"/istio-resources/"+namespace, `clusters: {clusters: [{clusterProvider: edge, cluster: odd}]}, resource: {
+			m.Apply(t, intentDoc(prodPath+"/istio-resources/"+namespace, `clusters: [odd], resource: {
   apiVersion: security.istio.io/v1, kind: AuthorizationPolicy, metadata: {name: deny, namespace: `+namespace+`},
   spec: {action: DENY, rules: [{to: [{operation: {paths: [`+path+`], ports: ["8080"]}}]}]}}`))
 		}

@@ -150,7 +150,7 @@ func TestDrain(t *testing.T) {
 	web, report := a.Pod(t, mesh.PodConfig{App: "web"}), a.Pod(t, mesh.PodConfig{App: "web", ServiceAccount: "report"})
 	const stock, ledger = "stock.${NS}.mesh.internal:5432", "ledger.${NS}.mesh.internal:5432"
 	reportClient := func(service string) string {
-		return intentDoc(servicePath(service)+"/clients/report", "app: web, appLabel: app=web, serviceAccount: report, namespaces: [], cidrs: []")
+		return intentDoc(servicePath(service)+"/clients/report", "app: web, labels: {app: web}, serviceAccount: report")
 	}
 
 	// The first configuration can reach a proxy in several steps, each of which drains its connections. Once

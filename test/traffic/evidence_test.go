@@ -226,7 +226,7 @@ func TestUntestedProxy(t *testing.T) {
 	a.Service(t, "catalog")
 	catalog, till := a.Pod(t, mesh.PodConfig{App: "catalog", ProxyRelease: "1.99.0"}), a.Pod(t, mesh.PodConfig{App: "till"})
 	m.Apply(t, groupDoc("", "catalog a", "till a")+serviceDoc("catalog", "catalog", "port: 8080, targetPort: 8080, protocol: HTTP")+
-		clientDoc("catalog", "till")+accessPointDoc("catalog", "till", "read", "action: ALLOW, url: [/items/*], access: [GET]"))
+		clientDoc("catalog", "till")+allowDoc("catalog", "till", "read", "paths: [/items/*], methods: [GET]"))
 	till.Expect(t, http.StatusOK, "GET", mesh.Expand(t, "http://catalog.${NS}.mesh.internal:8080/items/7"))
 	till.Expect(t, http.StatusBadRequest, "GET", mesh.Expand(t, "http://catalog.${NS}.mesh.internal:8080/items/..%2Fadmin"))
 
@@ -251,7 +251,7 @@ func TestNoFalseAlarms(t *testing.T) {
 	catalog := s.server.Pod(t, mesh.PodConfig{App: "catalog"})
 	stranger, till := s.server.Pod(t, mesh.PodConfig{App: "stranger"}), s.caller.Pod(t, mesh.PodConfig{App: "till"})
 	s.mesh.Apply(t, groupDoc("", "catalog a", "till c")+serviceDoc("catalog", "catalog", "port: 8080, targetPort: 8080, protocol: HTTP")+
-		clientDoc("catalog", "till")+accessPointDoc("catalog", "till", "read", "action: ALLOW, url: [], access: [GET]"))
+		clientDoc("catalog", "till")+allowDoc("catalog", "till", "read", "methods: [GET]"))
 	const url = "http://catalog.${NS}.mesh.internal:8080/items"
 	till.Expect(t, http.StatusOK, "GET", mesh.Expand(t, url))
 	s.expectErrors("the clusters are healthy")

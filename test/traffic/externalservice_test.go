@@ -104,10 +104,10 @@ func expectUseOfCluster(t *testing.T, proxy *mesh.Pod, text string, call func())
 // externalServiceDocs returns the test's group and its external services, each of which is written as "NAME:
 // FIELDS". The group's apps pay, web and job run on cluster a. Only pay has a declared service account.
 func externalServiceDocs(externals ...string) string {
-	documents := groupDoc("serviceAccounts: {pay: pay}", "pay a", "web a", "job a")
+	documents := groupDoc("", "pay=pay a", "web a", "job a")
 	for _, o := range externals {
 		name, fields, _ := strings.Cut(o, ": ")
-		documents += intentDoc(intentsPath+"/outbound-intents/"+name, fields)
+		documents += intentDoc(prodPath+"/external-services/"+name, fields)
 	}
 	return documents
 }
@@ -127,7 +127,7 @@ func TestExternal(t *testing.T) {
 		m.AddName(t, name, databases[name])
 	}
 	const (
-		ofPay, ofWeb = "app: pay, appLabel: app=pay, ", "app: web, appLabel: app=web, "
+		ofPay, ofWeb = "app: pay, labels: {app: pay}, ", "app: web, labels: {app: web}, "
 		http80       = ", port: 80, protocol: HTTP, "
 	)
 	trust := "caCertificate: " + bank.file(t, "ca.crt")

@@ -33,7 +33,7 @@ func TestFailover(t *testing.T) {
 		return serviceDoc("catalog", "catalog", `port: 80, protocol: HTTP, ports: [{port: 90, protocol: TCP}],
   scope: fleet, externalSupport: true, externalName: failover.example.com, `+more)
 	}
-	m.Apply(t, groupDoc("serviceAccounts: {catalog: catalog}", "catalog a b c", "web a")+catalog("")+clientDoc("catalog", "web"))
+	m.Apply(t, groupDoc("", "catalog=catalog a b c", "web a")+catalog("")+clientDoc("catalog", "web"))
 
 	const globalName, kubernetesName = "http://catalog.${NS}.mesh.internal", "http://catalog.${NS}.svc.cluster.local"
 	calls := callsFrom(t, web.Host, globalName, globalName+":90", kubernetesName, kubernetesName+":90")
@@ -68,8 +68,8 @@ func TestFailover(t *testing.T) {
 	// Access points still apply after a failover. This step is last, because without targetPort a DENY also
 	// closes the TCP port.
 	own.Delete(t)
-	m.Hub.Delete(t, mesh.Expand(t, servicePath("catalog")+"/routing-rules/canary"))
-	m.Apply(t, catalog("")+accessPointDoc("catalog", "web", "no-delete", "action: DENY, url: ['*'], access: [DELETE], ports: [80]"))
+	m.Hub.Delete(t, mesh.Expand(t, servicePath("catalog")+"/routes/canary"))
+	m.Apply(t, catalog("")+denyDoc("catalog", "web", "no-delete", "paths: ['*'], methods: [DELETE], ports: [80]"))
 	awaitServers(t, callsFrom(t, web.Host, globalName, kubernetesName), far)
 	web.Expect(t, http.StatusForbidden, "DELETE", mesh.Expand(t, kubernetesName))
 }
@@ -146,7 +146,7 @@ func TestLocality(t *testing.T) {
 	} {
 		addServiceOf(t, b, s[0], "catalog", servicePort("http", 80, ports[i]))
 		addServiceOf(t, c, s[0], "catalog", servicePort("http", 80, ports[i]))
-		intents += intentDoc(servicePath(s[0]), fmt.Sprintf("serviceName: %s, app: %s, appLabel: app=catalog, port: 80, targetPort: %d, protocol: HTTP, trafficPolicy: {%s}",
+		intents += intentDoc(servicePath(s[0]), fmt.Sprintf("serviceName: %s, app: %s, labels: {app: catalog}, port: 80, targetPort: %d, protocol: HTTP, trafficPolicy: {%s}",
 			s[0], s[1], ports[i], s[2])) + clientDoc(s[0], "web")
 	}
 	m.Apply(t, intents)
@@ -236,7 +236,7 @@ func cutLinkUnderCalls(t *testing.T, duration time.Duration) silenceFigures {
 	c.Service(t, "catalog")
 	near, far := b.Pod(t, mesh.PodConfig{App: "catalog"}), c.Pod(t, mesh.PodConfig{App: "catalog"})
 	web := a.Pod(t, mesh.PodConfig{App: "web"})
-	m.Apply(t, groupDoc("serviceAccounts: {catalog: catalog}", "catalog b c", "web a")+
+	m.Apply(t, groupDoc("", "catalog=catalog b c", "web a")+
 		serviceDoc("catalog", "catalog", "port: 8080, protocol: HTTP")+clientDoc("catalog", "web"))
 	url := mesh.Expand(t, "http://catalog.${NS}.mesh.internal:8080/")
 	calls := callsFrom(t, web.Host, url)

@@ -48,12 +48,12 @@ func TestGroupClients(t *testing.T) {
 	addServiceOf(t, a, "orders", "server", servicePort("http", 80, 8082))
 	const catalog, orders = "GET http://catalog.${NS}.mesh.internal", "GET http://orders.${NS}.mesh.internal"
 
-	m.Apply(t, groupDoc("serviceAccounts: {backup: backup}, clients: [{name: backup, allow: [GET /export]}]", "server a", "backup b")+
+	m.Apply(t, groupDoc("clients: [{name: backup, allow: [GET /export]}]", "server a", "backup=backup b")+
 		serviceDoc("catalog", "server", "port: 80, targetPort: 8080, protocol: HTTP, ports: [{port: 5432, targetPort: 8081, protocol: TCP}]"))
 	expectCases(t, []callCase{{backup, catalog + "/export", 200}, {backup, catalog + "/items", 403}, {backup, catalog + ":5432/export", mesh.NoAnswer}})
 
 	m.Apply(t, serviceDoc("orders", "server", "port: 80, targetPort: 8082, protocol: HTTP")+
-		clientDoc("catalog", "backup")+accessPointDoc("catalog", "backup", "read", "action: ALLOW, url: [/items], access: [GET]"))
+		clientDoc("catalog", "backup")+allowDoc("catalog", "backup", "read", "paths: [/items], methods: [GET]"))
 	expectCases(t, []callCase{
 		{backup, orders + "/export", 200},
 		{backup, orders + "/items", 403},

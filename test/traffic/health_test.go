@@ -133,7 +133,7 @@ spec:
 
 func (s *healthCluster) rejectRoutes() {
 	name, body := meshwright.Raw(s.t, "edge/a", mesh.Expand(s.t, invalidRoutes))
-	hub, path := s.mesh.Hub, mesh.Expand(s.t, intentsPath+"/istio-resources/"+name)
+	hub, path := s.mesh.Hub, mesh.Expand(s.t, prodPath+"/istio-resources/"+name)
 	hub.Put(s.t, path, body)
 	s.expectHealth(response.StateDegraded, "ProxyRejection")
 
@@ -201,11 +201,11 @@ func (s *healthCluster) cutOffSidecarWithBundle() {
 }
 
 func (s *healthCluster) revoke() {
-	s.mesh.Apply(s.t, accessPointDoc("catalog", "frontend", "all", `action: ALLOW, url: [/other], access: [GET]`))
+	s.mesh.Apply(s.t, allowDoc("catalog", "frontend", "all", `paths: [/other], methods: [GET]`))
 }
 
 func (s *healthCluster) grant() {
-	s.mesh.Apply(s.t, accessPointDoc("catalog", "frontend", "all", `action: ALLOW, url: [], access: [GET]`))
+	s.mesh.Apply(s.t, allowDoc("catalog", "frontend", "all", `methods: [GET]`))
 }
 
 func (s *healthCluster) restart(old *mesh.Pod) *mesh.Pod {

@@ -4,13 +4,10 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"net/http"
-	"path"
 	"regexp"
 	"strconv"
 	"strings"
 	"testing"
-
-	"sigs.k8s.io/yaml"
 
 	"github.com/meshwright/meshwright/test/mesh"
 )
@@ -47,10 +44,12 @@ var (
 		"fault: {delay: {percent: $NUMBER, duration: $DURATION}}", "cors: {allowOrigins: [{regex: $REGEXP}]}",
 		"cors: {allowOrigins: [{prefix: $TEXT}], allowHeaders: [$NAME], exposeHeaders: [$NAME], maxAge: $DURATION}",
 	}
-	hostileAccessPoints = []string{
-		"action: ALLOW, url: [$PATH]", "action: DENY, url: [$PATH]",
-		"action: ALLOW, url: [], when: [{key: $KEY, values: [$TEXT, $TEXT, $TEXT]}]", "action: DENY, url: [], when: [{key: $KEY, notValues: [$TEXT]}]",
-		"action: ALLOW, url: [], users: [{issuer: login, subjects: [$TEXT], claims: {? $TEXT: [$TEXT]}}]",
+	hostileAccessPoints = []struct{ list, fields string }{
+		{"allow", "paths: [$PATH]"},
+		{"deny", "paths: [$PATH]"},
+		{"allow", "when: [{key: $KEY, values: [$TEXT, $TEXT, $TEXT]}]"},
+		{"deny", "when: [{key: $KEY, notValues: [$TEXT]}]"},
+		{"allow", "users: [{issuer: login, subjects: [$TEXT], claims: {? $TEXT: [$TEXT]}}]"},
 	}
 	hostileServices = []string{
 		"jwt: [{issuer: $TEXT, jwks: $JWKS, audiences: [$TEXT]}]", // only this service needs a pod
@@ -84,7 +83,7 @@ func TestHostileValues(t *testing.T) {
 		// A proxy that has received the marker has also received all earlier writes.
 		marker := fmt.Sprintf("/round-%d-end", round)
 		m.Apply(t, routeDoc("site", "marker", "priority: 2, match: [{path: {exact: "+marker+"}}], headers: {response: {set: {link: '</caf%C3%A9.css>'}}}")+
-			accessPointDoc("site", "frontend", "marker", "action: ALLOW, access: [GET], ports: [8080], url: ["+marker+"]"))
+			allowDoc("site", "frontend", "marker", "methods: [GET], ports: [8080], paths: ["+marker+"]"))
 		mesh.Await(t, "the proxies to have "+marker, func() error {
 			for _, pod := range pods {
 				if _, reason, isRejected := strings.Cut(pod.Logs(), " rejected: "); isRejected {
@@ -119,16 +118,16 @@ type hostileWriter struct {
 func (w hostileWriter) putAll(t *testing.T) {
 	t.Helper()
 	for i, fields := range hostileMatches {
-		w.put(t, fmt.Sprint("site/routing-rules/match", i), "match: [{"+fields+"}]")
+		w.put(t, fmt.Sprint("site/routes/match", i), "match: [{"+fields+"}]")
 	}
 	for i, fields := range hostileActions {
-		w.put(t, fmt.Sprint("site/routing-rules/action", i), fmt.Sprintf("priority: 1, match: [{path: {prefix: /%d/}}], %s", i, fields))
+		w.put(t, fmt.Sprint("site/routes/action", i), fmt.Sprintf("priority: 1, match: [{path: {prefix: /%d/}}], %s", i, fields))
 	}
-	for i, fields := range hostileAccessPoints {
-		w.put(t, fmt.Sprint("site/clients/frontend/access-points/point", i), "access: [PUT], ports: [8080], "+fields)
+	for i, rule := range hostileAccessPoints {
+		w.put(t, fmt.Sprint("site/clients/frontend/", rule.list, "/point", i), "methods: [PUT], ports: [8080], "+rule.fields)
 	}
 	for i, fields := range hostileServices {
-		w.put(t, fmt.Sprint("other", i), fmt.Sprintf("app: other, appLabel: app=other%d, serviceName: other%[1]d, port: 8080, protocol: HTTP, %s", i, fields))
+		w.put(t, fmt.Sprint("other", i), fmt.Sprintf("app: other, labels: {app: other%d}, serviceName: other%[1]d, port: 8080, protocol: HTTP, %s", i, fields))
 	}
 }
 
@@ -145,13 +144,10 @@ func (w hostileWriter) put(t *testing.T, name, fields string) {
 		}
 		return strconv.Quote(value)
 	})
-	body, err := yaml.YAMLToJSON(fmt.Appendf(nil, "{metadata: {name: %s}, spec: {%s}}", path.Base(name), fields))
-	if err != nil {
-		t.Fatal(err)
-	}
-	status, answer, err := w.mesh.Hub.Send(http.MethodPut, mesh.Expand(t, servicePath(name))+"?confirm=true", string(body))
+	body := w.mesh.Hub.Compose(t, intentDoc(mesh.Expand(t, servicePath(name)), fields))
+	status, answer, err := w.mesh.Hub.Send(http.MethodPost, "/v2/apply?confirm=true", body)
 	if err != nil || status >= 300 && status != http.StatusUnprocessableEntity {
-		t.Errorf("PUT %.300s: %d %.300s, %v", body, status, answer, err)
+		t.Errorf("write %.300s: %d %.300s, %v", fields, status, answer, err)
 	}
 	w.wasAccepted[name] = w.wasAccepted[name] || status < 300
 }

@@ -181,7 +181,7 @@ func TestIngressTLS(t *testing.T) {
 }
 
 func outsideClientDoc(service, name, cidr string) string {
-	return intentDoc(servicePath(service)+"/clients/"+name, fmt.Sprintf("app: %[1]s, appLabel: app=%[1]s, namespaces: [], cidrs: [%s]", name, cidr))
+	return intentDoc(servicePath(service)+"/clients/"+name, fmt.Sprintf("app: %[1]s, labels: {app: %[1]s}, cidrs: [%s]", name, cidr))
 }
 
 // jwtField returns the jwt field for a service that accepts tokens from issuer.
@@ -216,9 +216,9 @@ func TestIngressClients(t *testing.T) {
 	expectAtIngress(t, office, http.StatusForbidden, 0, url)
 
 	s.mesh.Apply(t, outsideClientDoc("api", "public", "0.0.0.0/0")+
-		accessPointDoc("api", "public", "health", "action: ALLOW, url: [/health], access: [GET]")+
-		accessPointDoc("api", "public", "users", fmt.Sprintf("action: ALLOW, url: ['*'], access: ['*'], users: [{issuer: %q}]", issuer.URL))+
-		accessPointDoc("api", "office", "no-shop", "action: DENY, url: [/shop], access: ['*']"))
+		allowDoc("api", "public", "health", "paths: [/health], methods: [GET]")+
+		allowDoc("api", "public", "users", fmt.Sprintf("paths: ['*'], methods: ['*'], users: [{issuer: %q}]", issuer.URL))+
+		denyDoc("api", "office", "no-shop", "paths: [/shop], methods: ['*']"))
 	expectAtIngress(t, stranger, http.StatusOK, 8001, url+"health")
 	expectAtIngress(t, stranger, http.StatusForbidden, 0, url+"shop")
 	expectAtIngress(t, stranger, http.StatusOK, 8001, url+"shop", token)
@@ -283,7 +283,7 @@ func checkIngressRoutes(t *testing.T, s *ingressApp, kinds string) {
 		fileAsBase64(t, certificate), fileAsBase64(t, key)))
 	s.mesh.Apply(t, s.expose(t, "pages", "HTTP", 8001, "www", `external: {httpsRedirect: true, externalCerts: {credentialName: "${NS}"}}`)+
 		routeDoc("pages", "beta", "match: [{headers: {x-beta: {exact: '1'}}}], headers: {request: {set: {x-rule: beta}}}")+
-		outsideClientDoc("pages", "public", "0.0.0.0/0")+accessPointDoc("pages", "public", "no-admin", "action: DENY, url: [/admin], access: ['*']"))
+		outsideClientDoc("pages", "public", "0.0.0.0/0")+denyDoc("pages", "public", "no-admin", "paths: [/admin], methods: ['*']"))
 	installBundle(t, s.mesh, s.cluster, kinds)
 	client, _ := s.caller(t)
 	const url = "https://www.${NS}.example/"

@@ -14,12 +14,12 @@ func TestIstioResources(t *testing.T) {
 	a, b := m.Cluster(t, "a"), m.Cluster(t, "b")
 	a.Service(t, "catalog")
 	near, far := a.Pod(t, mesh.PodConfig{App: "catalog"}), b.Pod(t, mesh.PodConfig{App: "frontend"})
-	const resources = intentsPath + "/istio-resources/"
+	const resources = prodPath + "/istio-resources/"
 	m.Apply(t, groupDoc("", "catalog a", "frontend b")+
 		serviceDoc("catalog", "catalog", "port: 8080, targetPort: 8080, protocol: HTTP")+clientDoc("catalog", "frontend")+clientDoc("catalog", "catalog")+
-		intentDoc(resources+"no-admin", `clusters: {clusters: [{clusterProvider: edge, cluster: a}]}, resource: {apiVersion: security.istio.io/v1, kind: AuthorizationPolicy,
+		intentDoc(resources+"no-admin", `clusters: [a], resource: {apiVersion: security.istio.io/v1, kind: AuthorizationPolicy,
   metadata: {name: no-admin, namespace: "${NS}"}, spec: {action: DENY, rules: [{to: [{operation: {paths: [/admin], ports: ["8080"]}}]}]}}`)+
-		intentDoc(resources+"gone", `clusters: {clusters: [{clusterProvider: edge, cluster: b}]}, resource: {apiVersion: networking.istio.io/v1, kind: VirtualService,
+		intentDoc(resources+"gone", `clusters: [b], resource: {apiVersion: networking.istio.io/v1, kind: VirtualService,
   metadata: {name: gone, namespace: "${NS}"}, spec: {hosts: ["catalog.${NS}.mesh.internal"], exportTo: [.], http: [
   {match: [{uri: {exact: /gone}}], directResponse: {status: 410}}, {route: [{destination: {host: "catalog.${NS}.mesh.internal"}}]}]}}`))
 

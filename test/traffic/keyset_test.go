@@ -48,7 +48,7 @@ func TestIssuerKeys(t *testing.T) {
 	expectProblems("can't be fetched from its jwksUri: the server responded with status 404. The last successfully fetched keys remain in use")
 	a.RestartIstiod(t)
 	// The 403 shows that the proxy has received its configuration from the new istiod.
-	m.Apply(t, accessPointDoc("catalog", "frontend", "no-admin", "action: DENY, url: [/admin], access: ['*']"))
+	m.Apply(t, denyDoc("catalog", "frontend", "no-admin", "paths: [/admin], methods: ['*']"))
 	expect(http.StatusForbidden, "/admin", second)
 	expect(http.StatusOK, "/", second)
 

@@ -22,10 +22,9 @@ func TestWithoutMesh(t *testing.T) {
 	stranger := a.Pod(t, mesh.PodConfig{App: "stranger", NoSidecar: true})
 	office, outsider := m.Outside(t, ""), m.Outside(t, "")
 	m.Apply(t, strings.ReplaceAll(a.Record()+"---\n"+b.Record(), "metadata: {", "metadata: { labels: {tier: front},")+
-		intentDoc(prodPath, `namespace: "${NS}", placements: [{app: legacy, clusters: [{clusterProvider: edge, cluster: a}]}, {app: frontend, selector: {matchLabels: {tier: front}}}]`)+
-		intentDoc(intentsPath, "")+
+		intentDoc(prodPath, `namespace: "${NS}", placements: [{apps: [legacy], clusters: [a]}, {apps: [frontend], selector: {tier: front}}]`)+
 		serviceDoc("legacy", "legacy", "port: 7070, targetPort: 8080, protocol: HTTP, ports: [{port: 53, targetPort: 5300, protocol: UDP}], serviceMesh: none")+
-		intentDoc(servicePath("legacy")+"/clients/frontend", fmt.Sprintf("app: frontend, appLabel: app=frontend, namespaces: [], cidrs: [%s/32, %s/32]", b.WANIP, office.IP)))
+		intentDoc(servicePath("legacy")+"/clients/frontend", fmt.Sprintf("app: frontend, labels: {app: frontend}, cidrs: [%s/32, %s/32]", b.WANIP, office.IP)))
 	// The write's warning tells the user to forward this port from the address of the ingress gateway.
 	a.Apply(t, `{apiVersion: v1, kind: Service, metadata: {name: forward, namespace: "${NS}"},
   spec: {selector: {app: legacy}, externalIPs: [`+a.IngressIP+`], externalTrafficPolicy: Local, ports: [{port: 7070, targetPort: 8080}]}}`)

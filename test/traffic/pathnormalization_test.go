@@ -17,10 +17,10 @@ func TestEncodedPaths(t *testing.T) {
 	frontend, bare := a.Pod(t, mesh.PodConfig{App: "frontend"}), a.Pod(t, mesh.PodConfig{App: "bare", NoSidecar: true})
 	intents := groupDoc("", "catalog a", "frontend a") +
 		serviceDoc("catalog", "catalog", "port: 8080, targetPort: 8080, protocol: HTTP, ports: [{port: 9090, targetPort: 9090, protocol: TCP}], management: {tlsType: NONE}") +
-		intentDoc(servicePath("catalog")+"/clients/pods", "app: frontend, appLabel: app=frontend, namespaces: [], cidrs: [10.244.0.0/16]") +
-		accessPointDoc("catalog", "pods", "items", "action: ALLOW, url: ['/items/*'], access: [GET]") +
-		accessPointDoc("catalog", "pods", "private", "action: DENY, url: ['/items/private/*'], access: [GET]") +
-		accessPointDoc("catalog", "pods", "raw", "action: ALLOW, url: ['*'], access: ['*'], ports: [9090]")
+		intentDoc(servicePath("catalog")+"/clients/pods", "app: frontend, labels: {app: frontend}, cidrs: [10.244.0.0/16]") +
+		allowDoc("catalog", "pods", "items", "paths: ['/items/*'], methods: [GET]") +
+		denyDoc("catalog", "pods", "private", "paths: ['/items/private/*'], methods: [GET]") +
+		allowDoc("catalog", "pods", "raw", "paths: ['*'], methods: ['*'], ports: [9090]")
 	m.Apply(t, intents)
 
 	host := mesh.Expand(t, "http://catalog.${NS}.svc.cluster.local")
@@ -49,17 +49,17 @@ func TestUnchangedPaths(t *testing.T) {
 	t.Parallel()
 	const (
 		path = "/api/queues/%2F/a//b"
-		rule = "action: ALLOW, url: ['/api/*'], access: [GET]"
+		rule = "paths: ['/api/*'], methods: [GET]"
 	)
 	s := newIngressApp(t, 8001, 8002, 8003, 8004)
 	s.mesh.Apply(t, groupDoc("", "site a", "frontend a", "unlisted a")+
-		s.expose(t, "guarded", "HTTP", 8001, "guarded", "")+clientDoc("guarded", "frontend")+accessPointDoc("guarded", "frontend", "api", rule)+
-		s.expose(t, "audited", "HTTP", 8002, "audited", "authorization: audit")+clientDoc("audited", "frontend")+accessPointDoc("audited", "frontend", "api", rule)+
+		s.expose(t, "guarded", "HTTP", 8001, "guarded", "")+clientDoc("guarded", "frontend")+allowDoc("guarded", "frontend", "api", rule)+
+		s.expose(t, "audited", "HTTP", 8002, "audited", "authorization: audit")+clientDoc("audited", "frontend")+allowDoc("audited", "frontend", "api", rule)+
 		s.expose(t, "broker", "HTTP", 8003, "broker", "")+clientDoc("broker", "frontend")+
 		s.expose(t, "prefix", "HTTP", 8004, "prefix", "external: {pathPrefix: /api}")+clientDoc("prefix", "frontend")+
 		serviceDoc("unlisted", "unlisted", "port: 8005, targetPort: 8005, protocol: HTTP, management: {tlsType: NONE}")+
-		intentDoc(servicePath("unlisted")+"/clients/pods", "app: frontend, appLabel: app=frontend, namespaces: [], cidrs: [10.244.0.0/16]")+
-		accessPointDoc("unlisted", "pods", "api", rule+", ports: [8005]"))
+		intentDoc(servicePath("unlisted")+"/clients/pods", "app: frontend, labels: {app: frontend}, cidrs: [10.244.0.0/16]")+
+		allowDoc("unlisted", "pods", "api", rule+", ports: [8005]"))
 	frontend := s.cluster.Pod(t, mesh.PodConfig{App: "frontend"})
 
 	frontend.Expect(t, http.StatusBadRequest, "GET", mesh.Expand(t, "http://guarded.${NS}.svc.cluster.local:8001"+path))

@@ -33,12 +33,12 @@ func startChain(t *testing.T, placements, intents string) *chain {
 	c.shop = c.AddCluster(t, mesh.ClusterConfig{Name: "shop-99999", TrustDomain: "shop-99999.shops.example", Fields: "meshCA: hub"})
 	c.center.Service(t, "catalog")
 	c.catalog, c.till = c.center.Pod(t, mesh.PodConfig{App: "catalog"}), c.shop.Pod(t, mesh.PodConfig{App: "till"})
-	group := intentDoc(prodPath, `namespace: "${NS}", serviceAccounts: {catalog: catalog, printer: printer}, placements: [`+placements+`
-  {app: catalog, clusters: [{clusterProvider: edge, cluster: dc}]}, {app: till, selector: {matchLabels: {tier: shop}}}]`)
+	group := intentDoc(prodPath, `namespace: "${NS}", apps: {office: {serviceAccount: "*"}}, placements: [`+placements+`
+  {apps: [catalog], clusters: [dc]}, {apps: [till], selector: {tier: shop}}]`)
 	for n := 1; n < chainShops; n++ {
 		intents += chainShopDoc(n)
 	}
-	c.Apply(t, c.runningShopDoc("shop")+group+intentDoc(intentsPath, "")+
+	c.Apply(t, c.runningShopDoc("shop")+group+
 		serviceDoc("catalog", "catalog", "port: 8080, protocol: HTTP")+clientDoc("catalog", "till")+intents)
 	c.till.Expect(t, http.StatusOK, "GET", mesh.Expand(t, chainCatalogURL))
 	return c
@@ -64,7 +64,7 @@ func (c *chain) inboundListener(t *testing.T) string {
 // port. At that point the proxy has received all earlier changes.
 func (c *chain) awaitPush(t *testing.T, port int) {
 	t.Helper()
-	c.Apply(t, intentDoc(fmt.Sprint(intentsPath, "/outbound-intents/marker-", port),
+	c.Apply(t, intentDoc(fmt.Sprint(prodPath, "/external-services/marker-", port),
 		fmt.Sprintf("app: catalog, externalServiceName: marker-%d.example, port: %[1]d, protocol: TCP", port)))
 	mesh.Await(t, "the catalog's proxy to get a change", func() error {
 		if !strings.Contains(c.catalog.Admin(t, "listeners"), fmt.Sprint(":", port, "\n")) {
@@ -79,7 +79,7 @@ func (c *chain) awaitPush(t *testing.T, port int) {
 func TestPattern(t *testing.T) {
 	t.Parallel()
 	// The printer is a client of the catalog, so the till's namespace keeps its route when the shop is excluded.
-	c := startChain(t, "{app: printer, clusters: [{clusterProvider: edge, cluster: shop-99999}]},", clientDoc("catalog", "printer")+
+	c := startChain(t, "{apps: [printer], clusters: [shop-99999]},", clientDoc("catalog", "printer")+
 		serviceDoc("printer", "printer", "port: 8080, targetPort: 8080, protocol: HTTP, scope: cluster, peers: deny")+clientDoc("printer", "till"))
 	c.shop.Service(t, "printer")
 	printer := c.shop.Pod(t, mesh.PodConfig{App: "printer"})

@@ -23,7 +23,7 @@ func TestPatternFigures(t *testing.T) {
 	placements, intents := "", ""
 	for i := range 9 {
 		app := fmt.Sprint("central-", i)
-		placements += "{app: " + app + ", clusters: [{clusterProvider: edge, cluster: dc}]},"
+		placements += "{apps: [" + app + "], clusters: [dc]},"
 		intents += serviceDoc(app, app, "port: 8080, protocol: HTTP") + clientDoc(app, "till")
 	}
 	c, shops, port := startChain(t, placements, intents), chainShops, 7000

@@ -32,11 +32,11 @@ func TestPeers(t *testing.T) {
 		})
 	}
 
-	m.Apply(t, groupDoc("serviceAccounts: {etcd: etcd, job: etcd}", "etcd a", "frontend a", "job a")+service("")+clientDoc("etcd", "frontend"))
+	m.Apply(t, groupDoc("", "etcd=etcd a", "frontend a", "job=etcd a")+service("")+clientDoc("etcd", "frontend"))
 	expect(mesh.NoAnswer)
 	m.Apply(t, service("peers: allow"))
 	expect(200)
-	m.Apply(t, groupDoc("serviceAccounts: {etcd: etcd}", "etcd a", "frontend a")+service("peers: deny"))
+	m.Apply(t, groupDoc("", "etcd=etcd a", "frontend a")+service("peers: deny"))
 	expect(mesh.NoAnswer)
 	m.Apply(t, service(""))
 	expect(200)

@@ -20,7 +20,7 @@ func TestPlaintextClient(t *testing.T) {
 		return serviceDoc("catalog", "catalog", "port: 8080, targetPort: 8080, protocol: HTTP, authorization: "+authorization)
 	}
 	scraperFrom := func(cidr string) string {
-		return intentDoc(servicePath("catalog")+"/clients/scraper", fmt.Sprintf("app: scraper, appLabel: app=scraper, namespaces: [], cidrs: [%s], plaintext: true", cidr))
+		return intentDoc(servicePath("catalog")+"/clients/scraper", fmt.Sprintf("app: scraper, labels: {app: scraper}, cidrs: [%s], plaintext: true", cidr))
 	}
 	const byName = "GET http://catalog.${NS}.mesh.internal:8080"
 	byAddress := "GET http://" + catalog.IP
@@ -35,8 +35,8 @@ func TestPlaintextClient(t *testing.T) {
 	}
 
 	m.Apply(t, groupDoc("", "catalog a", "frontend a b")+service("clients")+
-		clientDoc("catalog", "frontend")+accessPointDoc("catalog", "frontend", "read", "action: ALLOW, url: [/items], access: [GET]")+
-		scraperFrom(scraper.IP+"/32")+accessPointDoc("catalog", "scraper", "read", "action: ALLOW, url: [/metrics], access: [GET]"))
+		clientDoc("catalog", "frontend")+allowDoc("catalog", "frontend", "read", "paths: [/items], methods: [GET]")+
+		scraperFrom(scraper.IP+"/32")+allowDoc("catalog", "scraper", "read", "paths: [/metrics], methods: [GET]"))
 	expectCases(t, append(common, callCase{stranger, byAddress + ":8080/metrics", 403}))
 
 	// The CIDR range now includes the mesh pods and the east-west gateway, but gives them no additional access.

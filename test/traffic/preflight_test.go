@@ -17,8 +17,8 @@ func TestPreflights(t *testing.T) {
 		s.expose(t, "routed", "HTTP", 8002, "routed", jwt)+
 		routeDoc("routed", "cors", `cors: {allowOrigins: [{exact: "https://shop.example"}], allowMethods: [GET], allowHeaders: [authorization]}`)+
 		s.expose(t, "own", "HTTP", 8003, "own", jwt)+
-		intentDoc(servicePath("own")+"/clients/public", "app: public, appLabel: app=public, namespaces: [], cidrs: [0.0.0.0/0]")+
-		accessPointDoc("own", "public", "preflight", `action: ALLOW, url: ["*"], access: [OPTIONS]`))
+		intentDoc(servicePath("own")+"/clients/public", "app: public, labels: {app: public}, cidrs: [0.0.0.0/0]")+
+		allowDoc("own", "public", "preflight", `paths: ["*"], methods: [OPTIONS]`))
 
 	browser, _ := s.caller(t)
 	for host, want := range map[string]int{"closed": 403, "routed": 200, "own": 200} {

@@ -57,9 +57,9 @@ func TestStolenCluster(t *testing.T) {
 	service := func(name, app, fields string) string {
 		return serviceDoc(name, app, fmt.Sprintf("port: %d, protocol: HTTP, %s", ports[name], fields))
 	}
-	c := startChain(t, "{app: office, selector: {matchLabels: {tier: shop}}}, {app: open, clusters: [{clusterProvider: edge, cluster: dc}]},",
+	c := startChain(t, "{apps: [office], selector: {tier: shop}}, {apps: [open], clusters: [dc]},",
 		service("exact", "catalog", "exactPrincipals: true")+clientDoc("exact", "till")+service("open", "open", "authorization: open")+clientDoc("open", "till")+
-			service("by-namespace", "catalog", "")+intentDoc(servicePath("by-namespace")+"/clients/office", `app: office, appLabel: app=office, namespaces: ["${NS}"], cidrs: []`))
+			service("by-namespace", "catalog", "")+intentDoc(servicePath("by-namespace")+"/clients/office", `app: office, labels: {app: office}, namespaces: ["${NS}"]`))
 	for _, name := range []string{"exact", "by-namespace"} {
 		addServiceOf(t, c.center, name, "catalog", servicePort("http", ports[name], ports[name]))
 		c.catalog.Serve(t, c.catalog.Listen(t, ports[name]))

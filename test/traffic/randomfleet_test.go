@@ -8,8 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"sigs.k8s.io/yaml"
-
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/test/mesh"
 )
 
@@ -18,22 +17,23 @@ import (
 type randomFleet struct {
 	mesh  *mesh.Mesh
 	dice  *rand.Rand
-	specs map[string]string // keyed by path relative to the traffic group
+	specs map[string]string // keyed by path relative to the group
 
 	hasNames map[string]bool // the services with perClusterNames, which have no TCP port
 }
 
 const (
-	randomGroup  = "/v2/projects/plan/composite-apps/default/v1/deployment-intent-groups/prod"
-	randomPrefix = randomGroup + "/traffic-group-intents/default"
-	onClusterA   = "{clusterProvider: edge, cluster: a}"
-	onClusterB   = "{clusterProvider: edge, cluster: b}"
-	onBoth       = onClusterA + ", " + onClusterB
+	randomGroup = "/v2/projects/plan/groups/prod"
+	onClusterA  = "a"
+	onClusterB  = "b"
+	onBoth      = onClusterA + ", " + onClusterB
 )
 
 func newRandomFleet(t *testing.T, m *mesh.Mesh, dice *rand.Rand) *randomFleet {
-	m.Apply(t, intentDoc(randomGroup, fmt.Sprintf(`namespace: plan, placements: [{app: orders, clusters: [%[1]s]}, {app: web, clusters: [%[1]s]},
-  {app: stock, clusters: [%s]}, {app: report, clusters: [%s]}]`, onBoth, onClusterA, onClusterB))+intentDoc(randomPrefix, ""))
+	m.Apply(t, intentDoc(randomGroup, fmt.Sprintf(`namespace: plan,
+  apps: {orders: &any {serviceAccount: "*"}, web: *any, stock: *any, report: *any},
+  placements: [{apps: [orders], clusters: [%[1]s]}, {apps: [web], clusters: [%[1]s]},
+  {apps: [stock], clusters: [%s]}, {apps: [report], clusters: [%s]}]`, onBoth, onClusterA, onClusterB)))
 	return &randomFleet{mesh: m, dice: dice, specs: map[string]string{}, hasNames: map[string]bool{}}
 }
 
@@ -63,15 +63,15 @@ func (f *randomFleet) set(t *testing.T, path, spec string) {
 		return
 	}
 	if spec == "" {
-		f.mesh.Hub.Delete(t, randomPrefix+path)
+		f.mesh.Hub.Delete(t, randomGroup+path)
 		delete(f.specs, path)
 		return
 	}
-	body, err := yaml.YAMLToJSON(fmt.Appendf(nil, "{metadata: {name: %s}, spec: {%s}}", path[strings.LastIndex(path, "/")+1:], spec))
-	if err != nil {
-		t.Fatal(err)
+	body := "{" + spec + "}"
+	if !intent.Path(randomGroup + path).IsEntry() {
+		body = f.mesh.Hub.Compose(t, intentDoc(randomGroup+path, spec))
 	}
-	f.mesh.Hub.Put(t, randomPrefix+path, string(body))
+	f.mesh.Hub.Put(t, randomGroup+path, body)
 	f.specs[path] = spec
 }
 
@@ -83,7 +83,7 @@ func (f *randomFleet) setRaw(t *testing.T, kind, name, metadata, spec string) {
 		group = "security"
 	}
 	if spec != "" {
-		spec = fmt.Sprintf("clusters: {clusters: [%s]}, resource: {apiVersion: %s.istio.io/v1, kind: %s, metadata: {name: %s, %s}, spec: {%s}}",
+		spec = fmt.Sprintf("clusters: [%s], resource: {apiVersion: %s.istio.io/v1, kind: %s, metadata: {name: %s, %s}, spec: {%s}}",
 			f.one(onBoth, onBoth, onClusterA, onClusterB), group, kind, name, metadata, spec)
 	}
 	f.set(t, "/istio-resources/"+name, spec)
@@ -135,7 +135,7 @@ func (f *randomFleet) authorizationRule(hasSource bool) string {
 // changeService randomizes a service and its clients, access points and routing rules.
 func (f *randomFleet) changeService(t *testing.T, app string) {
 	t.Helper()
-	in := "/inbound-intents/" + app
+	in := "/services/" + app
 	// Disable outlier detection, because an ejected endpoint would stay ejected in later rounds.
 	policy := "circuitBreaking: {consecutive5xxErrors: 0}"
 	// The clusters are in one region, and in two zones.
@@ -148,26 +148,29 @@ func (f *randomFleet) changeService(t *testing.T, app string) {
 	if f.hasNames[app] = isWide && f.dice.IntN(4) == 0; f.hasNames[app] {
 		tcp = "perClusterNames: true"
 	}
-	f.set(t, in+"/routing-rules/some", "") // the rule may refer to a client or a cluster
-	f.set(t, in+"/routing-rules/all", "")
-	f.set(t, in, fmt.Sprintf("app: %s, appLabel: app=%[1]s, serviceName: %[1]s, port: 8080, protocol: HTTP, targetPort: 8080, "+
+	f.set(t, in+"/routes/some", "") // the rule may refer to a client or a cluster
+	f.set(t, in+"/routes/all", "")
+	f.set(t, in, fmt.Sprintf("app: %s, labels: {app: %[1]s}, serviceName: %[1]s, port: 8080, protocol: HTTP, targetPort: 8080, "+
 		"%s, scope: %q, authorization: %s, trafficPolicy: {%s}%s",
 		app, tcp, scope, f.one("clients", "clients", "clients", "open", "audit"), policy, f.sometimes(6, ", management: {tlsType: NONE}")))
 	var clients []string
 	for _, client := range []struct{ app, namespace string }{{"web", "plan"}, {"report", "office"}} {
 		path := in + "/clients/" + client.app
 		if f.dice.IntN(5) == 0 {
-			f.set(t, path+"/access-points/allow", "")
-			f.set(t, path+"/access-points/deny", "")
 			f.set(t, path, "")
 			continue
 		}
 		clients = append(clients, client.app)
-		f.set(t, path, fmt.Sprintf("app: %s, appLabel: app=%[1]s, namespaces: [%s], cidrs: [], serviceAccount: %q, access: %q",
-			client.app, client.namespace, f.one(client.app, client.app, ""), f.one("", "", "listed", "all")))
-		f.set(t, path+"/access-points/allow", "action: ALLOW, "+f.one(`url: [/items, "/items/*"], access: [GET, PUT]`, `url: ["*"], access: [GET, POST]`,
-			`url: ["*"], access: ["*"]`, `url: ["*"], access: ["*"], ports: [9090]`, `url: ["/items/{*}", "/admin*"], access: ["*"]`))
-		f.set(t, path+"/access-points/deny", f.sometimes(3, "action: DENY, "+f.one(`url: [/admin], access: ["*"]`, `url: ["*"], access: [DELETE]`)))
+		fields := fmt.Sprintf("app: %s, labels: {app: %[1]s}, namespaces: [%s], serviceAccount: %q",
+			client.app, client.namespace, f.one(client.app, client.app, ""))
+		isLimited := f.dice.IntN(4) < 3
+		allow := f.one(`paths: [/items, "/items/*"], methods: [GET, PUT]`, `paths: ["*"], methods: [GET, POST]`,
+			`paths: ["*"], methods: ["*"]`, `paths: ["*"], methods: ["*"], ports: [9090]`, `paths: ["/items/{*}", "/admin*"], methods: ["*"]`)
+		if isLimited {
+			fields += ", allow: [{name: allow, " + allow + "}]"
+		}
+		deny := f.one(`paths: [/admin], methods: ["*"]`, `paths: ["*"], methods: [DELETE]`)
+		f.set(t, path, fields+f.sometimes(3, ", deny: [{name: deny, "+deny+"}]"))
 	}
 	version := "split: [{weight: 100, version: {labels: {version: v1}}}]"
 	onA, onB, halves := "split: [{weight: 100, cluster: edge/a}]", "split: [{weight: 100, cluster: edge/b}]", "split: [{weight: 50, cluster: edge/a}, {weight: 50, cluster: edge/b}]"
@@ -178,6 +181,6 @@ func (f *randomFleet) changeService(t *testing.T, app string) {
 	if len(clients) > 0 {
 		match += f.sometimes(2, ", clients: ["+f.one(clients...)+"]")
 	}
-	f.set(t, in+"/routing-rules/some", f.sometimes(2, "match: [{"+match+"}], "+f.one("redirect: {uri: /new}", version, onA, onB)))
-	f.set(t, in+"/routing-rules/all", f.sometimes(4, f.one(version, onA, halves)))
+	f.set(t, in+"/routes/some", f.sometimes(2, "match: [{"+match+"}], "+f.one("redirect: {uri: /new}", version, onA, onB)))
+	f.set(t, in+"/routes/all", f.sometimes(4, f.one(version, onA, halves)))
 }

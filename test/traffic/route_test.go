@@ -66,7 +66,7 @@ func TestRoutingRules(t *testing.T) {
 		serviceDoc("catalog", "catalog", "port: 80, targetPort: 8080, protocol: HTTP") +
 		serviceDoc("audit", "catalog", "port: 80, targetPort: 8081, protocol: HTTP") +
 		serviceDoc("stock", "catalog", "port: 5432, targetPort: 8082, protocol: TCP, ports: [{port: 443, targetPort: 8443, protocol: TLS}, {port: 9090, targetPort: 9090, protocol: GRPC}]") +
-		intentDoc(servicePath("wide"), "app: wide, appLabel: app=catalog, serviceName: wide, port: 80, targetPort: 8083, protocol: HTTP")
+		intentDoc(servicePath("wide"), "app: wide, labels: {app: catalog}, serviceName: wide, port: 80, targetPort: 8083, protocol: HTTP")
 	for _, service := range []string{"catalog", "audit", "stock", "wide"} {
 		intents += clientDoc(service, "checkout") + clientDoc(service, "frontend")
 	}

@@ -22,7 +22,7 @@ func TestShops(t *testing.T) {
 	printerA, printerC := startPrinter(a), startPrinter(c)
 	tillA, tillC, office := a.Pod(t, mesh.PodConfig{App: "till"}), c.Pod(t, mesh.PodConfig{App: "till"}), b.Pod(t, mesh.PodConfig{App: "office"})
 	place := func(printers, fields string) string {
-		return groupDoc("serviceAccounts: {printer: printer}, "+fields, "printer "+printers, "till a c", "office b")
+		return groupDoc(fields, "printer=printer "+printers, "till a c", "office b")
 	}
 	printer := func(fields string) string {
 		return serviceDoc("printer", "printer", "port: 8080, targetPort: 8080, protocol: HTTP, "+fields)

@@ -23,7 +23,7 @@ func TestServerIdentity(t *testing.T) {
 		frontend.Expect(t, http.StatusOK, "GET", url)
 	}
 
-	named := groupDoc("serviceAccounts: {catalog: catalog}", "catalog a", "frontend b")
+	named := groupDoc("", "catalog=catalog a", "frontend b")
 	m.Apply(t, named)
 	for _, url := range urls {
 		frontend.Expect(t, http.StatusServiceUnavailable, "GET", url)

@@ -70,8 +70,8 @@ func TestProtocols(t *testing.T) {
 	// Two intents describe one service, and each has its own port and client.
 	addServiceOf(t, a, "shared", "server", servicePort("http", 80, 8022), servicePort("tcp", 7000, 8023))
 	intents += serviceDoc("shared", "server", "port: 80, targetPort: 8022, protocol: HTTP") + clientDoc("shared", "frontend") +
-		intentDoc(servicePath("shared-tcp"), "app: server, appLabel: app=server, serviceName: shared, port: 7000, targetPort: 8023, protocol: TCP") +
-		intentDoc(servicePath("shared-tcp")+"/clients/other", "app: frontend, appLabel: app=stranger, serviceAccount: stranger, namespaces: [], cidrs: []")
+		intentDoc(servicePath("shared-tcp"), "app: server, labels: {app: server}, serviceName: shared, port: 7000, targetPort: 8023, protocol: TCP") +
+		intentDoc(servicePath("shared-tcp")+"/clients/other", "app: frontend, labels: {app: stranger}, serviceAccount: stranger")
 	expect("GET http://shared${DOMAIN}", 403)
 	cases = append(cases, callCase{stranger, "GET http://shared${DOMAIN}:7000", 200}, callCase{far, "GET http://shared${DOMAIN}:7000", mesh.NoAnswer})
 

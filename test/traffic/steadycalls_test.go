@@ -61,7 +61,7 @@ func TestSteadyCalls(t *testing.T) {
 	split := func(v2 int) func() {
 		return func() { m.Apply(t, routeDoc("catalog", "canary", splitByVersion(v2))) }
 	}
-	removeRule := func() { m.Hub.Delete(t, mesh.Expand(t, servicePath("catalog")+"/routing-rules/canary")) }
+	removeRule := func() { m.Hub.Delete(t, mesh.Expand(t, servicePath("catalog")+"/routes/canary")) }
 	move := func(cluster string) func() {
 		return func() {
 			m.Apply(t, placeOn(cluster), "--rollout", testfile.Write(t, t.TempDir()+"/strategy.yaml", "waves: [{percent: 100}]"))
@@ -83,7 +83,7 @@ func TestSteadyCalls(t *testing.T) {
 	step("completing the split", split(100), v2)
 	step("removing the routing rule", removeRule, v1, v2)
 	step("adding an intent that renames the service's objects", func() {
-		m.Apply(t, intentDoc(servicePath("a-catalog"), "app: catalog, appLabel: app=catalog, serviceName: catalog, port: 80, targetPort: 8080, protocol: HTTP"))
+		m.Apply(t, intentDoc(servicePath("a-catalog"), "app: catalog, labels: {app: catalog}, serviceName: catalog, port: 80, targetPort: 8080, protocol: HTTP"))
 	}, v1, v2)
 	step("killing the leader", func() {
 		nodes := m.Nodes(t)

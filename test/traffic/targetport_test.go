@@ -30,14 +30,14 @@ func TestUnknownTargetPort(t *testing.T) {
 	}
 
 	m.Apply(t, groupDoc("", "orders a", "web a")+orders("")+clientDoc("orders", "web")+
-		accessPointDoc("orders", "web", "no-delete", "action: DENY, url: ['*'], access: [DELETE], ports: [80]"))
+		denyDoc("orders", "web", "no-delete", "paths: ['*'], methods: [DELETE], ports: [80]"))
 	web.Expect(t, http.StatusForbidden, "DELETE", first)
 	web.Expect(t, http.StatusOK, "GET", first)
 	m.Outside(t, "").Expect(t, http.StatusOK, "GET", "http://"+a.IngressIP+"/", mesh.Expand(t, "Host: ${NS}.example.com"))
 
 	// The access point for PUT shows when the proxy has received the write.
 	expectWarning(m.Apply(t, orders("ports: [{port: 8080, protocol: HTTP}]")+
-		accessPointDoc("orders", "web", "no-put", "action: DENY, url: ['*'], access: [PUT], ports: [80]")), "this deny rule also applies to ports 8080")
+		denyDoc("orders", "web", "no-put", "paths: ['*'], methods: [PUT], ports: [80]")), "this deny rule also applies to ports 8080")
 	web.Expect(t, http.StatusForbidden, "PUT", first)
 	web.Expect(t, http.StatusForbidden, "PUT", second)
 
@@ -45,7 +45,7 @@ func TestUnknownTargetPort(t *testing.T) {
 	web.Expect(t, http.StatusOK, "PUT", second)
 	web.Expect(t, http.StatusForbidden, "PUT", first)
 
-	expectWarning(m.Apply(t, orders("")+accessPointDoc("orders", "web", "read", "action: ALLOW, url: ['*'], access: [GET], ports: [80]")), "calls to ports 80 are refused if")
+	expectWarning(m.Apply(t, orders("")+allowDoc("orders", "web", "read", "paths: ['*'], methods: [GET], ports: [80]")), "calls to ports 80 are refused if")
 	web.Expect(t, http.StatusForbidden, "GET", first)
 	web.Expect(t, http.StatusForbidden, "GET", second)
 	m.Apply(t, orders("targetPort: 8080"))

@@ -22,9 +22,9 @@ func TestTrustDomains(t *testing.T) {
 	north := a.Pod(t, mesh.PodConfig{App: "north", ServiceAccount: "web"})
 	south := c.Pod(t, mesh.PodConfig{App: "south", ServiceAccount: "web"})
 	client := func(service, app string) string {
-		return intentDoc(servicePath(service)+"/clients/"+app, "app: "+app+", appLabel: app="+app+", namespaces: [], cidrs: []")
+		return intentDoc(servicePath(service)+"/clients/"+app, "app: "+app+", labels: {app: "+app+"}")
 	}
-	m.Apply(t, groupDoc("serviceAccounts: {north: web, south: web}", "north a", "south c")+
+	m.Apply(t, groupDoc("", "north=web a", "south=web c")+
 		serviceDoc("north", "north", "port: 8080, protocol: HTTP")+client("north", "south")+
 		serviceDoc("south", "south", "port: 8080, protocol: HTTP")+client("south", "north"))
 
@@ -49,14 +49,14 @@ func TestIdentities(t *testing.T) {
 	// foreignClient returns a client from another group, which has its own namespace and cluster.
 	foreignClient := func(app, cluster, fields string) string {
 		return intentDoc(groupsPath+app,
-			fmt.Sprintf("namespace: %[1]s, placements: [{app: %[1]s, clusters: [{clusterProvider: edge, cluster: %s}]}]", app, cluster)) +
+			fmt.Sprintf("namespace: %[1]s, apps: {%[1]s: {serviceAccount: '*'}}, placements: [{apps: [%[1]s], clusters: [%s]}]", app, cluster)) +
 			intentDoc(servicePath("catalog")+"/clients/"+app, fmt.Sprintf(
-				`app: %[1]s, appLabel: app=%[1]s, namespaces: [], cidrs: [], group: {project: "${NS}", group: %[1]s}, %s`, app, fields))
+				`app: %[1]s, labels: {app: %[1]s}, project: "${NS}", group: %[1]s, %s`, app, fields))
 	}
 	m.Apply(t, clusterDoc("depot", "trustDomain: depots.example")+
 		groupDoc("", "catalog c", "web a", "far depot", "both a c")+serviceDoc("catalog", "catalog", "port: 8080, protocol: HTTP")+
 		clientDoc("catalog", "web")+clientDoc("catalog", "far")+clientDoc("catalog", "both")+clientDoc("catalog", "nowhere")+
-		accessPointDoc("catalog", "both", "never", "action: DENY, url: [/admin], access: ['*']")+
+		denyDoc("catalog", "both", "never", "paths: [/admin], methods: ['*']")+
 		foreignClient("desk", "depot", "")+foreignClient("till", "a", "")+foreignClient("teller", "depot", "serviceAccount: teller"))
 
 	type call struct{ identity, path string }

@@ -28,9 +28,9 @@ func TestTunnel(t *testing.T) {
 	center, shop := m.Cluster(t, "a"), m.Cluster(t, "c")
 	shop.Service(t, "printer")
 	printer, office := shop.Pod(t, mesh.PodConfig{App: "printer"}), center.Pod(t, mesh.PodConfig{App: "office"})
-	m.Apply(t, groupDoc("serviceAccounts: {printer: printer}", "printer a c", "office a")+
+	m.Apply(t, groupDoc("", "printer=printer a c", "office a")+
 		serviceDoc("printer", "printer", "port: 8080, protocol: HTTP, scope: fleet, perClusterNames: true")+clientDoc("printer", "office")+
-		accessPointDoc("printer", "office", "read", "action: ALLOW, url: ['/*'], access: [GET]"))
+		allowDoc("printer", "office", "read", "paths: ['/*'], methods: [GET]"))
 	url := mesh.Expand(t, "http://c.edge.printer.${NS}.mesh.internal:8080")
 	office.Expect(t, http.StatusOK, "GET", url)
 

@@ -133,7 +133,7 @@ func TestWhy(t *testing.T) {
 		return serviceDoc(name, "server", fmt.Sprintf("port: 80, targetPort: %d, protocol: HTTP, %s", portOf[name], fields)) + clientDoc(name, "frontend")
 	}
 	worker := func(account string) string {
-		return intentDoc(servicePath("billing")+"/clients/worker", "app: worker, appLabel: app=worker, namespaces: [], cidrs: [], serviceAccount: "+account)
+		return intentDoc(servicePath("billing")+"/clients/worker", "app: worker, labels: {app: worker}, serviceAccount: "+account)
 	}
 	key := accesstest.NewIssuer(t).Key()
 	publicKey, err := json.Marshal(key.Public())
@@ -141,18 +141,18 @@ func TestWhy(t *testing.T) {
 		t.Fatal(err)
 	}
 	const (
-		rawPolicy = intentsPath + "/istio-resources/no-export"
-		readAll   = `action: ALLOW, url: [], access: [GET]`
+		rawPolicy = prodPath + "/istio-resources/no-export"
+		readAll   = `methods: [GET]`
 	)
 	// Cluster c does not run. It exists so that a's gateway keeps its routes while b is quarantined.
 	m.Apply(t, clusterDoc("c", "trustDomain: c.example")+
-		groupDoc("serviceAccounts: {batch: batch, legacy: legacy}", "server a", "stock a", "ledger a", "frontend b c", "batch b", "worker b", "legacy b")+
+		groupDoc("", "server a", "stock a", "ledger a", "frontend b c", "batch=batch b", "worker b", "legacy=legacy b")+
 		service("orders", "")+clientDoc("orders", "legacy")+
-		service("items", "")+accessPointDoc("items", "frontend", "read", `action: ALLOW, url: ["/items/*"], access: [GET]`)+
-		service("admin", "")+accessPointDoc("admin", "frontend", "no-reset", `action: DENY, url: [/reset], access: ["*"]`)+
-		service("raw", "")+intentDoc(rawPolicy, `clusters: {clusters: [{clusterProvider: edge, cluster: a}]}, resource: {apiVersion: security.istio.io/v1, kind: AuthorizationPolicy,
+		service("items", "")+allowDoc("items", "frontend", "read", `paths: ["/items/*"], methods: [GET]`)+
+		service("admin", "")+denyDoc("admin", "frontend", "no-reset", `paths: [/reset], methods: ["*"]`)+
+		service("raw", "")+intentDoc(rawPolicy, `clusters: [a], resource: {apiVersion: security.istio.io/v1, kind: AuthorizationPolicy,
   metadata: {name: no-export, namespace: "${NS}"}, spec: {action: DENY, rules: [{to: [{operation: {paths: [/export], ports: ["8003"]}}]}]}}`)+
-		service("account", fmt.Sprintf(`jwt: [{issuer: login, jwks: '{"keys": [%s]}'}]`, publicKey))+accessPointDoc("account", "frontend", "read", readAll+", users: [{issuer: login}]")+
+		service("account", fmt.Sprintf(`jwt: [{issuer: login, jwks: '{"keys": [%s]}'}]`, publicKey))+allowDoc("account", "frontend", "read", readAll+", users: [{issuer: login}]")+
 		service("broken", "")+routeDoc("broken", "chaos", "fault: {abort: {percent: 100, status: 418}}")+
 		service("local", "scope: cluster")+service("billing", "")+worker("accountant")+service("idle", "")+
 		serviceDoc("stock", "stock", "port: 80, targetPort: 8080, protocol: HTTP")+clientDoc("stock", "frontend")+
@@ -188,9 +188,9 @@ func TestWhy(t *testing.T) {
 		failure{
 			"no end user's token", get(frontend, "account"),
 			outcome{403, response.VerdictUnknown, response.CauseNeedsToken, policyOnA},
-			"login", apply(accessPointDoc("account", "frontend", "read", readAll)),
+			"login", apply(allowDoc("account", "frontend", "read", readAll)),
 		},
-		failure{"an injected abort", get(frontend, "broken"), isRefused(418, response.CauseAborted, routeOnB), "chaos", remove(servicePath("broken") + "/routing-rules/chaos")},
+		failure{"an injected abort", get(frontend, "broken"), isRefused(418, response.CauseAborted, routeOnB), "chaos", remove(servicePath("broken") + "/routes/chaos")},
 		failure{"a service out of scope", get(frontend, "local"), isRefused(mesh.NoAnswer, response.CauseOutOfScope, routeOnB), "scope", apply(service("local", "scope: fleet"))},
 	)
 	// The suggestions have revoked nothing, and have granted only the calls that failed.
