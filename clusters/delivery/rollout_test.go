@@ -38,7 +38,9 @@ func TestRolloutState(t *testing.T) {
 		o := slices.Collect(snap.Resources(id).All())[0]
 		return intent.FailedObject{Kind: o.Type.Kind, Namespace: o.Namespace, Name: o.Name, Message: "no"}
 	}
-	known, fresh, istiods := failure(resource.PeerAuthentication), failure(resource.AuthorizationPolicy), []intent.Istiod{{}}
+	known := failure(resource.PeerAuthentication)
+	fresh := failure(resource.AuthorizationPolicy)
+	istiods := []intent.Istiod{{}}
 	pending := fresh
 	pending.IsPending = true
 	agent := func(report intent.AgentReport) func(*rig) { return func(r *rig) { r.agentReports(report) } }
@@ -53,24 +55,60 @@ func TestRolloutState(t *testing.T) {
 			r.store(intent.ClusterStatus{Cluster: c0, Installer: &status})
 		}
 	}
-	for _, tc := range []struct {
+	for name, tc := range map[string]struct {
 		report func(*rig)
 		want   string
 	}{
-		{func(*rig) {}, "Pending the agent has not reported istiod's status yet"},
-		{agent(intent.AgentReport{AckError: "no istiod"}), "Unverified no istiod"},
-		{agent(intent.AgentReport{AckError: "it is starting", Istiods: istiods, Objects: 9, Unused: []intent.UnusedObject{{FailedObject: fresh}}}), "Unverified it is starting"},
-		{agent(intent.AgentReport{ReadError: "no token"}), "Unverified the agent can't read istiod's configuration: no token"},
-		{agent(intent.AgentReport{Istiods: istiods, ReadError: "one is down"}), "Unverified the agent can't read istiod's configuration: one is down"},
-		{agent(intent.AgentReport{}), "InSync "}, // an agent that is not configured to read istiod's configuration back
-		{unused(known), "InSync "},
-		{unused(fresh), "Rejected istiod is not using AuthorizationPolicy shop/" + fresh.Name + ": no"},
-		{installer(21, known), "Pending the installer could not apply some objects that the cluster's report does not list"},
-		{installer(1, pending), "Pending the installer is waiting to apply AuthorizationPolicy shop/" + fresh.Name + ": no"},
-		{installer(1, fresh), "Rejected the installer could not apply AuthorizationPolicy shop/" + fresh.Name + ": no"},
-		{func(r *rig) {
-			r.store(intent.ClusterStatus{Cluster: c0, Installer: &intent.InstallerStatus{}})
-		}, "Pending the cluster's installer has not applied the bundle"},
+		"no report": {
+			func(*rig) {},
+			"Pending the agent has not reported istiod's status yet",
+		},
+		"no istiod": {
+			agent(intent.AgentReport{AckError: "no istiod"}),
+			"Unverified no istiod",
+		},
+		"a starting istiod": {
+			agent(intent.AgentReport{AckError: "it is starting", Istiods: istiods, Objects: 9, Unused: []intent.UnusedObject{{FailedObject: fresh}}}),
+			"Unverified it is starting",
+		},
+		"no readable istiod": {
+			agent(intent.AgentReport{ReadError: "no token"}),
+			"Unverified the agent can't read istiod's configuration: no token",
+		},
+		"one unreadable istiod": {
+			agent(intent.AgentReport{Istiods: istiods, ReadError: "one is down"}),
+			"Unverified the agent can't read istiod's configuration: one is down",
+		},
+		"an agent that reads nothing back": {
+			agent(intent.AgentReport{}),
+			"InSync ",
+		},
+		"an object that was already unused": {
+			unused(known),
+			"InSync ",
+		},
+		"a newly unused object": {
+			unused(fresh),
+			"Rejected istiod is not using AuthorizationPolicy shop/" + fresh.Name + ": no",
+		},
+		"unlisted failures": {
+			installer(21, known),
+			"Pending the installer could not apply some objects that the cluster's report does not list",
+		},
+		"a pending object": {
+			installer(1, pending),
+			"Pending the installer is waiting to apply AuthorizationPolicy shop/" + fresh.Name + ": no",
+		},
+		"a refused object": {
+			installer(1, fresh),
+			"Rejected the installer could not apply AuthorizationPolicy shop/" + fresh.Name + ": no",
+		},
+		"an installer without the bundle": {
+			func(r *rig) {
+				r.store(intent.ClusterStatus{Cluster: c0, Installer: &intent.InstallerStatus{}})
+			},
+			"Pending the cluster's installer has not applied the bundle",
+		},
 	} {
 		r := newRig(t)
 		c := r.connect(c0, clusters.AgentProtocol)
@@ -79,7 +117,7 @@ func TestRolloutState(t *testing.T) {
 		r.acknowledgeAll(c, c0)
 		tc.report(r)
 		r.putOtherService()
-		expect(t, "the state", tc.want, r.rolloutState(rollout))
+		expect(t, name, tc.want, r.rolloutState(rollout))
 	}
 }
 
