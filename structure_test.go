@@ -84,6 +84,9 @@ func listPackages(t *testing.T) map[string]listedPackage {
 	for dec := json.NewDecoder(strings.NewReader(string(out))); ; {
 		var p listedPackage
 		if err := dec.Decode(&p); errors.Is(err, io.EOF) {
+			if len(packages) == 0 {
+				t.Fatal("found no packages")
+			}
 			return packages
 		} else if err != nil {
 			t.Fatal(err)
@@ -171,10 +174,12 @@ func TestPackageComments(t *testing.T) {
 // mention must also exist, relative to either the repository root or the Markdown file's folder.
 func TestLinks(t *testing.T) {
 	link, goFile := regexp.MustCompile(`\]\(([^)#:]*)(?:#([^)]*))?\)`), regexp.MustCompile("`([a-z/]+\\.go)`")
+	var links, goFiles int
 	for _, file := range listFiles(t, ".md") {
 		text := testfile.Read(t, file)
 		// A list type in a code span, such as `[](string or object)`, is not a link.
 		for _, m := range link.FindAllStringSubmatch(strings.ReplaceAll(text, "`[](", "`("), -1) {
+			links++
 			target := file
 			if m[1] != "" {
 				target = filepath.Join(filepath.Dir(file), m[1])
@@ -182,10 +187,14 @@ func TestLinks(t *testing.T) {
 			checkReference(t, file, target, m[2])
 		}
 		for _, m := range goFile.FindAllStringSubmatch(text, -1) {
+			goFiles++
 			if !exists(m[1]) && !exists(filepath.Join(filepath.Dir(file), m[1])) {
 				t.Errorf("%s names %s, which does not exist", file, m[1])
 			}
 		}
+	}
+	if links == 0 || goFiles == 0 {
+		t.Errorf("found %d links and %d names of Go files", links, goFiles)
 	}
 }
 
@@ -193,10 +202,15 @@ func TestLinks(t *testing.T) {
 // alerts exist.
 func TestPagesThatTheCodeNames(t *testing.T) {
 	page := regexp.MustCompile(`\b(docs/[a-z/-]+\.md)(?:#([a-z0-9-]+))?`)
+	references := 0
 	for _, file := range listFiles(t, ".go", ".html", ".js", ".json", ".service", ".sh", ".tpl", ".txt", ".yaml") {
 		for _, m := range page.FindAllStringSubmatch(testfile.Read(t, file), -1) {
+			references++
 			checkReference(t, file, m[1], m[2])
 		}
+	}
+	if references == 0 {
+		t.Error("found no references to pages")
 	}
 }
 
@@ -217,6 +231,9 @@ func TestConflictsRecordTheirMentions(t *testing.T) {
 	plainName := regexp.MustCompile(`document\.(Full|Qualified)?Name\(|Errorf\(.*\.Error\(\)`)
 	packages := listPackages(t)
 	for _, folder := range []string{"internal/rules", "internal/state"} {
+		if len(packages[folder].GoFiles) == 0 {
+			t.Errorf("found no files in %s", folder)
+		}
 		for _, name := range packages[folder].GoFiles {
 			if file := filepath.Join(folder, name); plainName.MatchString(testfile.Read(t, file)) {
 				t.Errorf("%s names an object without document.Mention, or formats the text of an error instead of the error", file)
@@ -228,10 +245,7 @@ func TestConflictsRecordTheirMentions(t *testing.T) {
 // TestPagesHaveNoRESTPaths checks that only the pages about the REST API contain REST paths. Users should not
 // need to know the storage layout for everyday tasks.
 func TestPagesHaveNoRESTPaths(t *testing.T) {
-	pages, err := filepath.Glob("docs/*/*.md")
-	if err != nil {
-		t.Fatal(err)
-	}
+	pages := testfile.Glob(t, "docs/*/*.md")
 	apiPages := []string{"docs/reference/rest.md", "docs/design/documents.md", "docs/integrations/emco.md"}
 	restPath := regexp.MustCompile(`.*(/v2/|anchor:|composite-apps/).*`)
 	for _, page := range pages {
@@ -285,8 +299,8 @@ func listFiles(t *testing.T, extensions ...string) []string {
 		}
 		return nil
 	})
-	if err != nil {
-		t.Fatal(err)
+	if err != nil || len(files) == 0 {
+		t.Fatalf("found %d files with the extensions %v: %v", len(files), extensions, err)
 	}
 	return files
 }
@@ -296,7 +310,7 @@ func listFiles(t *testing.T, extensions ...string) []string {
 func TestModulesShareVersions(t *testing.T) {
 	requirements := func(file string) map[string]string {
 		versions := map[string]string{}
-		for _, match := range regexp.MustCompile(`(?m)^\t(\S+) (v\S+)`).FindAllStringSubmatch(testfile.Read(t, file), -1) {
+		for _, match := range testfile.FindAll(t, `(?m)^\t(\S+) (v\S+)`, testfile.Read(t, file)) {
 			versions[match[1]] = match[2]
 		}
 		return versions

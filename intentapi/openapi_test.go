@@ -56,6 +56,9 @@ func openAPICheckerFor(t testing.TB, text string) *openapiChecker {
 		re := regexp.MustCompile("^" + regexp.MustCompile(`\{\w+\}`).ReplaceAllString(strings.Replace(template, "{objectName}", ".+", 1), "[^/]+") + "$")
 		c.paths = append(c.paths, pathPattern{re, template})
 	}
+	if len(c.paths) == 0 {
+		t.Fatal("the OpenAPI document has no paths")
+	}
 	openapiCheckers.Store(text, c)
 	return c
 }

@@ -40,10 +40,7 @@ func TestAgentKeepsConfiguration(t *testing.T) {
 	waitForBundle(t, h, i, "edge/shop-1")
 	before := readConfig(t, i)
 	h.Stop(t)
-	files, err := filepath.Glob(filepath.Join(h.Dir, "*"))
-	if err != nil {
-		t.Fatal(err)
-	}
+	files := testfile.Glob(t, filepath.Join(h.Dir, "*"))
 	for _, file := range files {
 		if err := os.RemoveAll(file); err != nil {
 			t.Fatal(err)

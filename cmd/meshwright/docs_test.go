@@ -22,8 +22,8 @@ import (
 func TestDocs(t *testing.T) {
 	root := os.DirFS(repository.Path(t, ""))
 	files, err := fs.Glob(root, "docs/*/*.md")
-	if err != nil {
-		t.Fatal(err)
+	if len(files) == 0 {
+		t.Fatalf("found no pages: %v", err)
 	}
 	tests := readFiles(t, func(file string) bool { return strings.HasSuffix(file, "_test.go") })
 	for _, file := range append(files, "README.md") {
@@ -31,6 +31,9 @@ func TestDocs(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			page := doctest.ReadPage(t, file)
+			if len(page.Blocks) == 0 && strings.Contains(testfile.Read(t, repository.Path(t, file)), "```console") {
+				t.Fatal("found none of the page's blocks")
+			}
 			for _, b := range page.Blocks {
 				runsBlock := func(f textFile) bool {
 					namesPage := strings.Contains(f.text, strconv.Quote(file))
@@ -51,7 +54,8 @@ func TestDocs(t *testing.T) {
 // TestThreatModelNamesTests checks that the tests that the threat model cites as evidence exist.
 func TestThreatModelNamesTests(t *testing.T) {
 	tests := readFiles(t, func(file string) bool { return strings.HasSuffix(file, "_test.go") })
-	for _, name := range regexp.MustCompile(`\bTest[A-Z]\w+`).FindAllString(testfile.Read(t, repository.Path(t, "docs/reference/security.md")), -1) {
+	for _, match := range testfile.FindAll(t, `\bTest[A-Z]\w+`, testfile.Read(t, repository.Path(t, "docs/reference/security.md"))) {
+		name := match[0]
 		if !slices.ContainsFunc(tests, func(f textFile) bool { return strings.Contains(f.text, "\nfunc "+name+"(") }) {
 			t.Errorf("docs/reference/security.md names %s, which no file declares", name)
 		}
@@ -80,8 +84,8 @@ func readFiles(t *testing.T, isSelected func(file string) bool) []textFile {
 		files = append(files, textFile{file, string(text)})
 		return err
 	})
-	if err != nil {
-		t.Fatal(err)
+	if err != nil || len(files) == 0 {
+		t.Fatalf("read %d files: %v", len(files), err)
 	}
 	return files
 }

@@ -14,6 +14,7 @@ import (
 
 // TestHelp checks the required parts of every command's help.
 func TestHelp(t *testing.T) {
+	flags := 0
 	var check func(cmd *cobra.Command)
 	check = func(cmd *cobra.Command) {
 		for _, sub := range cmd.Commands() {
@@ -37,6 +38,7 @@ func TestHelp(t *testing.T) {
 			}
 		}
 		cmd.Flags().VisitAll(func(f *pflag.Flag) {
+			flags++
 			usage, _, _ := strings.Cut(f.Usage, " [")
 			if !strings.HasSuffix(usage, ".") && !strings.Contains(usage, "openssl") {
 				t.Errorf("%s --%s: the description is no sentence: %s", cmd.CommandPath(), f.Name, f.Usage)
@@ -44,6 +46,9 @@ func TestHelp(t *testing.T) {
 		})
 	}
 	check(newRoot(nil, func() {}))
+	if flags == 0 {
+		t.Error("found no flags")
+	}
 }
 
 const commandReference = "docs/reference/commands.md"

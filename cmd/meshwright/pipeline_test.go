@@ -36,7 +36,7 @@ func startPipeline(t *testing.T) *gitPipeline {
 	p.server = "http://" + mustStart(t, func(c *node.Config) {
 		c.OIDCIssuer, c.OIDCAudience, c.Admin = p.issuer.URL, accesstest.Audience, p.issuer.URL+"#PLATFORM_ADMIN"
 	}).RESTAddr()
-	for _, m := range regexp.MustCompile("(?s)<!-- file: (apply.sh|waves.yaml) -->\n```\\w+\n(.*?)```").FindAllStringSubmatch(p.page, -1) {
+	for _, m := range testfile.FindAll(t, "(?s)<!-- file: (apply.sh|waves.yaml) -->\n```\\w+\n(.*?)```", p.page) {
 		p.write(m[1], m[2])
 	}
 	for _, name := range []string{"shop/confirmed.txt", "shop/accepted.txt", "platform/confirmed.txt", "platform/accepted.txt"} {

@@ -39,15 +39,20 @@ func TestProse(t *testing.T) {
 			t.Errorf("%s: %s", p.place, problem)
 		}
 	}
+	flags := 0
 	for _, cmd := range c.commands {
 		if strings.HasPrefix(cmd.CommandPath(), "meshwright completion") {
 			continue // Cobra generates this help.
 		}
 		check(paragraph{cmd.CommandPath() + " --help", cmd.Long + "\n" + cmd.Example}, cmd)
 		cmd.Flags().VisitAll(func(f *pflag.Flag) {
+			flags++
 			_, usage := pflag.UnquoteUsage(f)
 			check(paragraph{cmd.CommandPath() + " --" + f.Name, usage}, cmd)
 		})
+	}
+	if flags == 0 {
+		t.Error("found no flags")
 	}
 	for _, f := range readFiles(t, hasProse) {
 		for _, p := range splitParagraphs(f) {

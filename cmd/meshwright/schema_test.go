@@ -3,7 +3,6 @@ package main
 import (
 	"bytes"
 	"errors"
-	"io/fs"
 	"maps"
 	"os"
 	"path"
@@ -19,6 +18,7 @@ import (
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/internal/testing/process"
 	"github.com/meshwright/meshwright/internal/testing/repository"
+	"github.com/meshwright/meshwright/internal/testing/testfile"
 )
 
 // readSchema returns the output of the schema command, both as a JSON value and as a compiled schema.
@@ -57,11 +57,9 @@ func TestSchemaAcceptsExamples(t *testing.T) {
 	}
 	mustRun(t, "", nil, "apply", "--server", "http://"+address, "-f", repository.Path(t, "deploy/example/shops.yaml"))
 	files := []textFile{{"export", mustRun(t, "", nil, "export", "--server", "http://"+address)}}
-	root := os.DirFS(repository.Path(t, ""))
 	for _, pattern := range []string{"README.md", "docs/*/*.md", "deploy/example/*.yaml", "test/*/testdata/*.yaml", "api/document/testdata/*.yaml"} {
-		names, _ := fs.Glob(root, pattern) // the patterns are well-formed
-		for _, name := range names {
-			text, err := fs.ReadFile(root, name)
+		for _, name := range testfile.Glob(t, repository.Path(t, pattern)) {
+			text, err := os.ReadFile(name)
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -86,6 +86,9 @@ func testEverySetting[Config comparable](t *testing.T, flags *pflag.FlagSet, con
 	if err != nil {
 		t.Fatal(err)
 	}
+	if !flags.HasFlags() {
+		t.Fatal("found no flags")
+	}
 	flags.VisitAll(func(f *pflag.Flag) {
 		for _, value := range valuesByType[f.Value.Type()] {
 			want, err := configure([]string{"--" + f.Name + "=" + strings.ReplaceAll(value, " ", "")}, nil)

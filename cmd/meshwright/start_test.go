@@ -45,22 +45,24 @@ func TestUnusableFiles(t *testing.T) {
 			--raft-cert cert.pem --raft-key key.pem --raft-ca ca.pem --orchestrator-cert cert.pem --orchestrator-key key.pem
 			--emco-etcd-user user --emco-etcd-password-file text`)...),
 		strings.Fields("agent --hub 127.0.0.1:1 --xds-cert cert.pem --xds-key key.pem"),
-		strings.Fields("install edge/shop-1 --kubeconfig kubeconfig --server https://127.0.0.1:1 --cert-file cert.pem --key-file key.pem"),
+		strings.Fields("bundle install edge/shop-1 --kubeconfig kubeconfig --server https://127.0.0.1:1 --cert-file cert.pem --key-file key.pem"),
 	} {
-		cmd, _, err := newRoot(nil, func() {}).Find(args[:1])
+		cmd, _, err := newRoot(nil, func() {}).Find(args)
 		if err != nil {
 			t.Fatal(err)
 		}
+		hasFileFlag := false
 		cmd.Flags().VisitAll(func(f *pflag.Flag) {
 			// A missing or empty contexts file is valid, and defines no contexts.
 			if placeholder, _ := pflag.UnquoteUsage(f); placeholder != "file" || f.Name == "contexts-file" {
 				return
 			}
+			hasFileFlag = true
 			for _, file := range []string{"missing", "empty"} {
 				if f.Name == "config" && file == "empty" { // an empty settings file is valid
 					continue
 				}
-				t.Run(args[0]+"/"+f.Name+"/"+file, func(t *testing.T) {
+				t.Run(cmd.Name()+"/"+f.Name+"/"+file, func(t *testing.T) {
 					got := startProcess(t, dir, nil, slices.Concat(args, []string{"--" + f.Name, file})...).wait()
 					if got.Code != cli.ExitUsage || got.Stdout != "" || !strings.Contains(got.Stderr, "--"+f.Name) {
 						t.Errorf("got %+v, want exit code 2 and the name of the flag", got)
@@ -68,6 +70,9 @@ func TestUnusableFiles(t *testing.T) {
 				})
 			}
 		})
+		if !hasFileFlag {
+			t.Errorf("%s has no flag that names a file", cmd.CommandPath())
+		}
 	}
 	if created, _ := filepath.Glob(filepath.Join(dir, "*data")); len(created) > 0 {
 		t.Errorf("the commands have created %v", created)

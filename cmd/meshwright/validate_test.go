@@ -14,6 +14,7 @@ import (
 	"github.com/meshwright/meshwright/cmd/internal/cli"
 	"github.com/meshwright/meshwright/internal/testing/fleettest"
 	"github.com/meshwright/meshwright/internal/testing/repository"
+	"github.com/meshwright/meshwright/internal/testing/testfile"
 )
 
 // extractYAML writes the YAML files of an archive to a new directory, and returns their paths.
@@ -32,6 +33,9 @@ func extractYAML(t *testing.T, file string) (paths []string) {
 			}
 		}
 	}
+	if len(paths) == 0 {
+		t.Fatalf("%s contains no YAML file", file)
+	}
 	return paths
 }
 
@@ -43,6 +47,7 @@ func TestValidateAgreesWithServer(t *testing.T) {
 	example := repository.Path(t, "deploy/example/fleet.yaml")
 	var accepted, refused, warned int
 	located := regexp.MustCompile(`(?m)(\S+:\d+ \(document \d+\)): (?:[/a-z]\S*: )?(.*)$`)
+	compared := 0 // the errors that name a place
 	compare := func(stdin string, files ...string) {
 		t.Helper()
 		want := meshwright(stdin, nil, append([]string{"apply", "--dry-run", "--server", server}, files...)...)
@@ -57,6 +62,7 @@ func TestValidateAgreesWithServer(t *testing.T) {
 		if want.Code != cli.ExitOK {
 			refused++
 			for _, m := range located.FindAllStringSubmatch(want.Stderr, -1) {
+				compared++
 				lacksParent := strings.Contains(m[2], " does not exist: ") || strings.HasSuffix(m[2], " not found: create it first") || strings.HasSuffix(m[2], "add a Group document")
 				isOrphan := lacksParent && strings.Contains(got.Stdout, " is not described in any file")
 				if !isOrphan && !regexp.MustCompile(regexp.QuoteMeta(m[1])+".*"+regexp.QuoteMeta(m[2])).MatchString(got.Stdout+got.Stderr) {
@@ -87,8 +93,7 @@ func TestValidateAgreesWithServer(t *testing.T) {
 	for _, name := range []string{"fleet.yaml", "shops.yaml", "emco.yaml"} {
 		compare("", "-f", repository.Path(t, "deploy/example/"+name))
 	}
-	values, _ := filepath.Glob("testdata/emco/*/files/values.yaml") // the pattern is well-formed
-	for _, file := range values {
+	for _, file := range testfile.Glob(t, "testdata/emco/*/files/values.yaml") {
 		compare("", "-f", filepath.Dir(file), "--values", file)
 	}
 
@@ -108,6 +113,9 @@ func TestValidateAgreesWithServer(t *testing.T) {
 	before := refused
 	if compare(large+"]}}", "-f", "-", "-f", example); refused == before {
 		t.Error("the large service is accepted")
+	}
+	if compared == 0 {
+		t.Error("found no error that names its place")
 	}
 	if accepted < 11 || refused < 12 || warned < 4 {
 		t.Errorf("%d inputs are accepted with %d warnings, and %d are refused: the cases have lost their point", accepted, warned, refused)

@@ -66,8 +66,8 @@ func TestReferences(t *testing.T) {
 	found := 0
 	for _, pattern := range []string{"static/*.html", "static/assets/*.js"} {
 		names, err := fs.Glob(static, pattern)
-		if err != nil {
-			t.Fatal(err)
+		if len(names) == 0 {
+			t.Fatalf("no file matches %s: %v", pattern, err)
 		}
 		for _, name := range names {
 			text, err := static.ReadFile(name)

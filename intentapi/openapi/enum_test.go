@@ -12,6 +12,8 @@ import (
 	"testing"
 
 	"github.com/invopop/jsonschema"
+
+	"github.com/meshwright/meshwright/internal/testing/testfile"
 )
 
 // An enum is a string type with constants. Reflection can't list constants, so they are read from the source.
@@ -45,10 +47,8 @@ func readEnums(t *testing.T, dirs ...string) map[string]enum {
 }
 
 func readPackage(t *testing.T, dir string) *doc.Package {
-	names, err := filepath.Glob(filepath.Join(dir, "*.go"))
-	if err != nil {
-		t.Fatal(err)
-	}
+	names := testfile.Glob(t, filepath.Join(dir, "*.go"))
+	var err error
 	positions, files := token.NewFileSet(), make([]*ast.File, len(names))
 	for i, name := range names {
 		if files[i], err = parser.ParseFile(positions, name, nil, parser.ParseComments); err != nil {

@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/meshwright/meshwright/internal/testing/testfile"
 )
 
 func loadPage(t *testing.T) (*Document, string) {
@@ -36,13 +38,13 @@ func findAll(pattern, text string) []string {
 func TestPage(t *testing.T) {
 	document, page := loadPage(t)
 	ids := map[string]bool{}
-	for _, found := range regexp.MustCompile(` id="([^"]+)"`).FindAllStringSubmatch(page, -1) {
+	for _, found := range testfile.FindAll(t, ` id="([^"]+)"`, page) {
 		if ids[found[1]] {
 			t.Errorf("two elements have the id %s", found[1])
 		}
 		ids[found[1]] = true
 	}
-	for _, found := range regexp.MustCompile(`href="([^"]*)"`).FindAllStringSubmatch(page, -1) {
+	for _, found := range testfile.FindAll(t, `href="([^"]*)"`, page) {
 		target, isLocal := strings.CutPrefix(found[1], "#")
 		if isLocal && !ids[target] || !isLocal && !strings.HasPrefix(target, "openapi.") {
 			t.Errorf("a link leads to %s", found[1])
@@ -116,7 +118,8 @@ func TestPageOrder(t *testing.T) {
 // TestPageSearch checks that the page has the elements that page.js needs.
 func TestPageSearch(t *testing.T) {
 	document, page := loadPage(t)
-	for _, id := range findAll(`getElementById\("(\w+)"\)`, pageScript) {
+	for _, match := range testfile.FindAll(t, `getElementById\("(\w+)"\)`, pageScript) {
+		id := match[1]
 		if !strings.Contains(page, ` id="`+id+`"`) {
 			t.Errorf("the page lacks the element %s", id)
 		}

@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"net/netip"
-	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -16,6 +15,7 @@ import (
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/internal/testing/fleettest"
+	"github.com/meshwright/meshwright/internal/testing/testfile"
 	"github.com/meshwright/meshwright/snapshot/diff"
 	"github.com/meshwright/meshwright/snapshot/resource"
 	"github.com/meshwright/meshwright/snapshot/review/traffic"
@@ -171,7 +171,7 @@ func TestDeletions(t *testing.T) {
 // TestOwnTrustDomain changes the trust domain in each single-cluster golden case. The cluster's objects must
 // stay the same, except for ztunnel's objects, because ztunnel interprets cluster.local literally.
 func TestOwnTrustDomain(t *testing.T) {
-	cases, _ := filepath.Glob("testdata/*/in.yaml") // TestGolden fails if there are no cases
+	cases := testfile.Glob(t, "testdata/*/in.yaml")
 	withAlias, withName := 0, 0
 	for _, in := range cases {
 		st := fleettest.ReadFleet(t, in)

@@ -15,6 +15,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/internal/testing/fleettest"
+	"github.com/meshwright/meshwright/internal/testing/testfile"
 	"github.com/meshwright/meshwright/snapshot/generate"
 	"github.com/meshwright/meshwright/snapshot/internal/ambient"
 	"github.com/meshwright/meshwright/snapshot/plan"
@@ -132,7 +133,7 @@ func isGatewayPolicy(p *security.AuthorizationPolicy, cluster *intent.Object) bo
 // TestGoldenCasesInAmbientMode checks the general invariants, including Istio's validation, for every golden
 // case in the ambient and mixed data plane modes.
 func TestGoldenCasesInAmbientMode(t *testing.T) {
-	cases, _ := filepath.Glob("testdata/*/in.yaml") // TestGolden fails if there are no cases
+	cases := testfile.Glob(t, "testdata/*/in.yaml")
 	for _, in := range cases {
 		for _, plane := range []v1.DataPlane{v1.Ambient, v1.Mixed} {
 			t.Run(filepath.Base(filepath.Dir(in))+"/"+string(plane), func(t *testing.T) {

@@ -103,8 +103,8 @@ func TestCharts(t *testing.T) {
 	c := Start(t)
 	c.InstallCRDs(t, chartCRDs...)
 	folders, err := os.ReadDir(deployFile(t, "helm"))
-	if err != nil {
-		t.Fatal(err)
+	if err != nil || len(folders) == 0 {
+		t.Fatalf("found %d charts: %v", len(folders), err)
 	}
 	for _, folder := range folders {
 		name := folder.Name()

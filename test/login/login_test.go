@@ -4,7 +4,6 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
-	"regexp"
 	"strings"
 	"testing"
 
@@ -43,7 +42,7 @@ func TestBrowser(t *testing.T) {
 	expect(t, "another login", result{Stdout: r.signedIn(provider.User, "prod")}, r.login(provider.User))
 	expect(t, "whoami", r.whoami(provider.User, "prod", "editor of project shop"), r.run("auth", "whoami"))
 	expect(t, "the first context", r.whoami(provider.Admin, host, "admin, editor of project shop"), r.run("auth", "whoami", "--context", host))
-	for _, token := range regexp.MustCompile(`Token: (\S+)`).FindAllStringSubmatch(testfile.Read(t, r.contextsFile()), -1) {
+	for _, token := range testfile.FindAll(t, `Token: (\S+)`, testfile.Read(t, r.contextsFile())) {
 		if strings.Contains(r.node.Logs(), token[1]) {
 			t.Error("the node has logged a token")
 		}

@@ -20,9 +20,11 @@ func CheckFiles(t *testing.T, registry *prometheus.Registry, pattern, page strin
 	metrics := describedMetrics(registry)
 	used := regexp.MustCompile(`\bmeshwright_[a-z_]+`)
 	suffix := regexp.MustCompile(`_(bucket|count|sum)$`)
+	uses := 0
 	for _, file := range files {
 		text := testfile.Read(t, file)
 		for _, name := range used.FindAllString(text, -1) {
+			uses++
 			if !slices.Contains(metrics, name) && !slices.Contains(metrics, suffix.ReplaceAllString(name, "")) {
 				t.Errorf("%s uses %s, which does not exist", file, name)
 			}
@@ -30,6 +32,9 @@ func CheckFiles(t *testing.T, registry *prometheus.Registry, pattern, page strin
 		if filepath.Base(file) == "rules.yaml" {
 			checkRunbooks(t, file, text, page)
 		}
+	}
+	if uses == 0 {
+		t.Errorf("the files %s use no metrics", pattern)
 	}
 }
 
@@ -42,7 +47,7 @@ func checkRunbooks(t *testing.T, file, rules, page string) {
 		anchor := regexp.MustCompile(`[^a-z0-9 -]`).ReplaceAllString(strings.ToLower(heading[1]), "")
 		sections = append(sections, strings.ReplaceAll(anchor, " ", "-"))
 	}
-	alerts := regexp.MustCompile(`(?m)^ +- alert: `).FindAllString(rules, -1)
+	alerts := testfile.FindAll(t, `(?m)^ +- alert: `, rules)
 	links := regexp.MustCompile(`runbook_url: https://github\.com/meshwright/meshwright/blob/main/docs/tasks/`+
 		regexp.QuoteMeta(filepath.Base(page))+`#(\S+)`).FindAllStringSubmatch(rules, -1)
 	if len(links) != len(alerts) {

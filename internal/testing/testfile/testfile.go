@@ -6,6 +6,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -55,9 +56,20 @@ func Glob(t testing.TB, pattern string) []string {
 	return paths
 }
 
-// Containing returns the base names of the files under dir that contain any of texts.
+// FindAll returns the matches of pattern in text, with their groups. The test fails if there are none.
+func FindAll(t testing.TB, pattern, text string) [][]string {
+	t.Helper()
+	matches := regexp.MustCompile(pattern).FindAllStringSubmatch(text, -1)
+	if len(matches) == 0 {
+		t.Fatalf("nothing matches %s in %.200q", pattern, text)
+	}
+	return matches
+}
+
+// Containing returns the base names of the files under dir that contain any of texts. The test fails if dir is empty.
 func Containing(t testing.TB, dir string, texts ...string) (names []string) {
 	t.Helper()
+	Glob(t, filepath.Join(dir, "*"))
 	err := filepath.WalkDir(dir, func(path string, entry fs.DirEntry, err error) error {
 		if err != nil || entry.IsDir() {
 			return err

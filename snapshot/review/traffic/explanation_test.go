@@ -2,7 +2,6 @@ package traffic
 
 import (
 	"fmt"
-	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -17,6 +16,7 @@ import (
 	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/internal/testing/fleettest"
+	"github.com/meshwright/meshwright/internal/testing/testfile"
 	"github.com/meshwright/meshwright/snapshot/diff"
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
@@ -48,10 +48,7 @@ func callQueryOf(st *state.State, behind map[intent.Path]intent.Revision) QueryC
 // exampleFleets returns the fleets from package generate's tests, plus some random fleets. It returns fewer
 // fleets with -short.
 func exampleFleets(t *testing.T) map[string]*state.State {
-	files, err := filepath.Glob("../../generate/testdata/*/in.yaml")
-	if err != nil {
-		t.Fatal(err)
-	}
+	files := testfile.Glob(t, "../../generate/testdata/*/in.yaml")
 	states := map[string]*state.State{}
 	for i, file := range files {
 		if i%4 == 0 || !testing.Short() || strings.Contains(file, "two-clients") {
