@@ -16,7 +16,7 @@ func TestAnalysis(t *testing.T) {
 	const missing = `Referenced host not found: \"pay.example\"`
 	said := parse(t, `["Istio resource pay on acme/edge-1, acme/edge-2: IST0101: `+missing+`"]`)
 	found := func(clusters string) any {
-		return parse(t, `[{"level":"Error","code":"IST0101","kind":"VirtualService","namespace":"shop","name":"pay","message":"`+missing+`","intent":"`+groupKey+`/istio-resources/pay","clusters":[`+clusters+`]}]`)
+		return parse(t, `[{"level":"Error","code":"IST0101","kind":"VirtualService","namespace":"shop","name":"pay","message":"`+missing+`","intent":"`+groupPath+`/istio-resources/pay","clusters":[`+clusters+`]}]`)
 	}
 	findings := func(path string) any {
 		return s.must(200, "GET", path, "").member(t, "findings")

@@ -17,10 +17,9 @@ import (
 
 const guestBody = `{"app":"web","labels":{"app":"guest"}}`
 
-// basketURL is the URL of the document of the test fleet's service. webEntry is its client, as listed in a document.
+// servicePath is the URL of the document of the test fleet's service. webEntry is its client, as listed in a document.
 const (
-	basketURL = "/v2/projects/shop/groups/production/services/basket"
-	webEntry  = `{"name":"web","labels":{"app":"web"},"allow":[{"name":"read","methods":["GET"],"paths":["/basket/*"]}]}`
+	webEntry = `{"name":"web","labels":{"app":"web"},"allow":[{"name":"read","methods":["GET"],"paths":["/basket/*"]}]}`
 )
 
 // basketDocument returns the document for the test fleet's service with the given clients.
@@ -98,14 +97,14 @@ func TestUnlistedChildrenAreDeleted(t *testing.T) {
 	s := start(t)
 	s.fleet()
 	keep := basketDocument(webEntry)
-	diff(t, "all are listed", []string{"unchanged " + serviceKey}, s.must(200, "POST", "/v2/apply", keep).effects(t))
+	diff(t, "all are listed", []string{"unchanged " + servicePath}, s.must(200, "POST", "/v2/apply", keep).effects(t))
 
 	before := s.store.State().Revision()
 	replace := basketDocument(`"guest"`)
-	diff(t, "another one is listed", []string{"updated " + serviceKey},
+	diff(t, "another one is listed", []string{"updated " + servicePath},
 		s.must(200, "POST", "/v2/apply?confirm=true", replace, "Idempotency-Key: k").effects(t))
 	diff(t, "revision", before+1, s.store.State().Revision())
-	diff(t, "entries", []string{"guest"}, s.entries(serviceKey))
+	diff(t, "entries", []string{"guest"}, s.entries(servicePath))
 
 	s.must(201, "PUT", clientPath, `{"app":"web","labels":{"app":"web"}}`)
 	first := (before + 1).String()
@@ -124,9 +123,9 @@ func TestReplacementMissesNoChild(t *testing.T) {
 	behind := s.store.State()
 	s.must(201, "PUT", servicePath+"/clients/guest", guestBody)
 	store.paused.Store(behind)
-	diff(t, "effects", []string{"updated " + serviceKey},
+	diff(t, "effects", []string{"updated " + servicePath},
 		s.must(200, "POST", "/v2/apply?confirm=true", basketDocument(webEntry)).effects(t))
-	diff(t, "entries", []string{"web", "read"}, s.entries(serviceKey))
+	diff(t, "entries", []string{"web", "read"}, s.entries(servicePath))
 }
 
 // TestRepeatedApplyAuditsNoDeletions checks that the empty transaction of a repeated request does not replace any children.
@@ -138,7 +137,7 @@ func TestRepeatedApplyAuditsNoDeletions(t *testing.T) {
 		request.Header.Set("Idempotency-Key", "k")
 		s.handler.ServeHTTP(httptest.NewRecorder(), request) // returns only after the request has been logged
 	}
-	if log := s.log.String(); !strings.Contains(log, "PUT "+serviceKey) || strings.Contains(log, "DELETE ") {
+	if log := s.log.String(); !strings.Contains(log, "PUT "+servicePath) || strings.Contains(log, "DELETE ") {
 		t.Errorf("the log should contain the new client, and no deletion:\n%s", log)
 	}
 }
@@ -153,7 +152,7 @@ func TestLargeApplyIsAtomic(t *testing.T) {
 	}
 	s.must(404, "POST", "/v2/apply?confirm=true", documents+bodyAt(groupsPath+"/absent/services/guest", `"port":80`))
 	diff(t, "revision after the rejection", before, s.store.State().Revision())
-	diff(t, "the last results", []string{"updated " + serviceKey},
+	diff(t, "the last results", []string{"updated " + servicePath},
 		s.must(200, "POST", "/v2/apply?confirm=true", documents).effects(t)[intent.MaxOps:])
 	diff(t, "revision", before+1, s.store.State().Revision())
 }
@@ -261,7 +260,7 @@ func TestDeleteByNames(t *testing.T) {
 	diff(t, "the store is unchanged", true, s.store.State() == before)
 
 	diff(t, "entries", "deleted route shop/production/basket/canary\ndeleted client shop/production/basket/web", root.do("POST", "/v2/delete", namesDocument(web, route)).report(t))
-	diff(t, "the remaining entries", []string(nil), s.entries(serviceKey))
+	diff(t, "the remaining entries", []string(nil), s.entries(servicePath))
 	root.must(409, "POST", "/v2/delete", namesDocument("group/shop/production"))
 	diff(t, "a group with its service", "deleted service shop/production/basket\ndeleted group shop/production",
 		root.do("POST", "/v2/delete?cascade=true", namesDocument("group/shop/production", basket)).report(t))

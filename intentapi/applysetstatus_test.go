@@ -221,7 +221,7 @@ func TestApplySetInSnapshot(t *testing.T) {
 func TestDegradedClusterInSet(t *testing.T) {
 	s := start(t)
 	s.fleet()
-	s.must(200, "POST", "/v2/apply?set=main", s.must(200, "GET", urlOf(servicePath), "").body)
+	s.must(200, "POST", "/v2/apply?set=main", s.must(200, "GET", servicePath, "").body)
 	s.acknowledgeAll(s.connect("edge-1", clusters.AgentProtocol), "edge-1")
 	for want, edit := range map[string][]string{
 		"Ready Healthy":        nil,

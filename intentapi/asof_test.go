@@ -53,7 +53,7 @@ func TestMoments(t *testing.T) {
 	diff(t, "the network after a rollback", "n1", s.must(200, "GET", edge1URL, "").member(t, "spec").(map[string]any)["network"])
 }
 
-const readBasket = "/v2/why?client=web&service=" + serviceKey + "&method=GET&path=/basket/1"
+const readBasket = "/v2/why?client=web&service=" + servicePath + "&method=GET&path=/basket/1"
 
 // TestPastCalls checks that nothing that has happened since a revision affects the answers for that revision.
 func TestPastCalls(t *testing.T) {
@@ -61,7 +61,7 @@ func TestPastCalls(t *testing.T) {
 	s.fleet()
 	paths := []string{
 		readBasket, strings.Replace(readBasket, "GET", "PUT", 1),
-		"/v2/callers?service=" + serviceKey, "/v2/calls?app=web", "/v2/traffic?", "/v2/traffic?cluster=acme/edge-1",
+		"/v2/callers?service=" + servicePath, "/v2/calls?app=web", "/v2/traffic?", "/v2/traffic?cluster=acme/edge-1",
 		"/v2/table/clusters?", "/v2/table/services?", "/v2/services?", "/v2/resolve?kind=clients&name=web&", clientPath + "?",
 	}
 	read := func() (answers []any) {
@@ -100,7 +100,7 @@ func TestPastUsesCurrentRoles(t *testing.T) {
 	root, viewer := s.withToken(issuer.Token("root")), s.withToken(issuer.Token("viewer"))
 	whileViewer := root.currentRevision()
 	statuses := func(revision string) (out []int) {
-		for _, path := range []string{readBasket, "/v2/callers?service=" + serviceKey, urlOf(servicePath) + "?", "/v2/resolve?kind=service&name=basket"} {
+		for _, path := range []string{readBasket, "/v2/callers?service=" + servicePath, servicePath + "?", "/v2/resolve?kind=service&name=basket"} {
 			out = append(out, viewer.do("GET", path+"&at="+revision, "").status)
 		}
 		for _, path := range []string{"/v2/traffic", "/v2/table/services", "/v2/services"} {
@@ -127,7 +127,7 @@ func TestPastThatIsUnknown(t *testing.T) {
 		s.currentRevision(): "it was quarantined, and kept an older configuration",
 	} {
 		var e response.Explanation
-		parseInto(t, s.must(200, "GET", "/v2/why?client=basket&cluster=acme/edge-1&service="+serviceKey+"&at="+revision, "").body, &e)
+		parseInto(t, s.must(200, "GET", "/v2/why?client=basket&cluster=acme/edge-1&service="+servicePath+"&at="+revision, "").body, &e)
 		diff(t, "revision "+revision, response.Outcome{
 			Verdict: response.VerdictUnknown, Cause: response.CauseUnknownRevision, Message: "the configuration of acme/edge-1 is unknown, because " + want,
 		}, e.Outcome)

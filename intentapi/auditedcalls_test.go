@@ -11,7 +11,7 @@ import (
 // TestAuditedCalls merges the records of two clusters that run an audited service.
 func TestAuditedCalls(t *testing.T) {
 	t.Parallel()
-	const query = "/v2/audited-calls?path=" + groupKey
+	const query = "/v2/audited-calls?path=" + groupPath
 	s, issuer := startWithAccess(t)
 	s = s.withToken(issuer.Token("root"))
 	check := func(name, want string) {
@@ -38,5 +38,5 @@ func TestAuditedCalls(t *testing.T) {
 
 	s.withToken(issuer.Token("viewer-elsewhere")).must(404, "GET", query, "")
 	s.must(404, "GET", query+"2", "")
-	s.must(400, "GET", "/v2/audited-calls?path="+serviceKey, "")
+	s.must(400, "GET", "/v2/audited-calls?path="+servicePath, "")
 }

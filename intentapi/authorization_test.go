@@ -27,9 +27,8 @@ import (
 // Paths of a second project. Most tests use only the first one.
 const (
 	bankGroups    = "/v2/projects/bank/groups"
-	bankGroupKey  = "/v2/projects/bank/groups/production"
-	bankResources = bankGroupKey + "/istio-resources"
-	bankLedger    = bankGroupKey + "/services/ledger"
+	bankResources = bankGroup + "/istio-resources"
+	bankLedger    = bankGroup + "/services/ledger"
 )
 
 func group(name, namespace string) string {
@@ -68,7 +67,7 @@ func TestWatchHidesOtherProjects(t *testing.T) {
 		got = append(got, fmt.Sprint(object["type"], " ", object["path"], " ", e.ID != ""))
 	}
 	diff(t, "events", []string{
-		"PUT " + bankGroupKey + " true", "nothing", "DELETE " + bankGroupKey + " true", "nothing", "nothing",
+		"PUT " + bankGroup + " true", "nothing", "DELETE " + bankGroup + " true", "nothing", "nothing",
 	}, got)
 }
 

@@ -70,7 +70,7 @@ func TestRestore(t *testing.T) {
 	r := s.must(200, "POST", s.restorePath()+"&confirm=true", backup)
 	diff(t, "restore", parse(t, want), r.decoded(t))
 	diff(t, "Meshwright-Revision", "11", r.header.Get("Meshwright-Revision"))
-	if e := next(t, events); !strings.Contains(e.Data, `"path":"`+serviceKey+`"`) || !strings.Contains(e.Data, `"name":"read"`) || e.ID != "11" {
+	if e := next(t, events); !strings.Contains(e.Data, `"path":"`+servicePath+`"`) || !strings.Contains(e.Data, `"name":"read"`) || e.ID != "11" {
 		t.Errorf("the event is %+v, want a single event for the service with its entries", e)
 	}
 

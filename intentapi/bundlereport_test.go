@@ -73,7 +73,7 @@ func TestReportEndsNoDrainingRouteAndCompletesNoDeletion(t *testing.T) {
 	root.must(200, "DELETE", canaryPath, "")
 	progress := func() []bool {
 		return []bool{
-			strings.Contains(fmt.Sprint(root.must(200, "GET", urlOf(servicePath)+"/status", "").member(t, "warnings")), "gateways keep the routes"),
+			strings.Contains(fmt.Sprint(root.must(200, "GET", servicePath+"/status", "").member(t, "warnings")), "gateways keep the routes"),
 			strings.Contains(root.inEffect(canaryPath)["acme/edge-2"], "VirtualService"),
 		}
 	}

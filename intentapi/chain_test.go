@@ -81,7 +81,7 @@ func TestChainStatus(t *testing.T) {
 			allocations[shops][name] = testing.AllocsPerRun(2, func() { s.raw("GET", path, "") })
 		}
 		measure("the fleet", "/v2/status")
-		measure("the group", urlOf(chainGroup)+"/status")
+		measure("the group", chainGroup+"/status")
 		started := s.must(202, "PUT", chainCanary+inHalves, canary)
 		note("the start", started, shops)
 		s.must(200, "POST", started.header.Get("Location")+"/promote", "")
@@ -156,7 +156,7 @@ func BenchmarkChain(b *testing.B) {
 				s.connectInSync(fleettest.ShopPath(i))
 			}
 			measure("fleet-status", get("/v2/status"))
-			measure("group-status", get(urlOf(chainGroup)+"/status"))
+			measure("group-status", get(chainGroup+"/status"))
 			measure("get-services", list(intent.KindService))
 			measure("get-clients", list(intent.KindClient))
 			measure("get-groups", list(intent.KindGroup))

@@ -71,7 +71,7 @@ func (r reply) namedWarnings(t testing.TB) (warnings []warning.Warning) {
 func TestWarnings(t *testing.T) {
 	s := start(t)
 	s.fleet()
-	diff(t, "status of a sound fleet", parse(t, `[]`), s.must(200, "GET", urlOf(servicePath)+"/status", "").warnings(t))
+	diff(t, "status of a sound fleet", parse(t, `[]`), s.must(200, "GET", servicePath+"/status", "").warnings(t))
 	diff(t, "status of its cluster", parse(t, `[]`), s.must(200, "GET", edge1URL+"/status", "").warnings(t))
 
 	const text = "this rule has no effect, because the service's authorization is open and allows all callers"
@@ -92,7 +92,7 @@ func TestWarnings(t *testing.T) {
 
 	mended := s.must(200, "PUT", servicePath, basketDocument(webEntry))
 	diff(t, "mended", any([]any{peerWarning}), mended.warnings(t))
-	diff(t, "status of the fixed intent", parse(t, `[]`), s.must(200, "GET", urlOf(servicePath)+"/status", "").warnings(t))
+	diff(t, "status of the fixed intent", parse(t, `[]`), s.must(200, "GET", servicePath+"/status", "").warnings(t))
 	diff(t, "GET", nil, s.must(200, "GET", servicePath, "").warnings(t))
 }
 

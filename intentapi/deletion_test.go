@@ -143,7 +143,7 @@ func TestIntentLeavesClusters(t *testing.T) {
 	diff(t, "when most have returned", map[string]string{"acme/shop-1": "Disconnected"}, s.states(servicePath))
 
 	s.must(200, "DELETE", acmePrefix+"edge-1", "")
-	diff(t, "a deleted cluster", []warning.Warning{warning.About(warning.DeletionNotDelivered, serviceKey, "the deleted intent may remain in effect on acme/edge-1, because a deleted cluster keeps its configuration")}, s.intentStatus(servicePath).Warnings)
+	diff(t, "a deleted cluster", []warning.Warning{warning.About(warning.DeletionNotDelivered, servicePath, "the deleted intent may remain in effect on acme/edge-1, because a deleted cluster keeps its configuration")}, s.intentStatus(servicePath).Warnings)
 }
 
 // TestUnknownDeletion checks that nothing is reported as deleted on all clusters without evidence.
@@ -211,7 +211,7 @@ func TestViewsOfOfflineCluster(t *testing.T) {
 	parseInto(t, s.must(200, "DELETE", clientPath+"?cascade=true&dryRun=true", "").body, &dryRun)
 	s.must(200, "DELETE", clientPath+"?cascade=true", "")
 	s.visit("edge-1")
-	want := &response.PendingChanges{AcknowledgedRevision: confirmed, Intents: []intent.Path{serviceKey}, Calls: dryRun.Traffic}
+	want := &response.PendingChanges{AcknowledgedRevision: confirmed, Intents: []intent.Path{servicePath}, Calls: dryRun.Traffic}
 	diff(t, "behind", want, pending())
 	had.Note = fmt.Sprintf("this graph shows the calls at revision %s, the last revision that acme/edge-2 acknowledged; the cluster's status lists the pending changes", confirmed)
 	var e response.Explanation // edge-1 has received the deletion, so the call fails

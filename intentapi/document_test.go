@@ -12,18 +12,18 @@ import (
 func TestDocumentETag(t *testing.T) {
 	s := start(t)
 	s.fleet()
-	read := s.must(200, "GET", basketURL, "")
+	read := s.must(200, "GET", servicePath, "")
 	diff(t, "JSON", parse(t, basketDocument(webEntry)), read.decoded(t))
-	diff(t, "YAML", read.decoded(t), parseYAML(t, s.must(200, "GET", basketURL, "", "Accept: application/yaml").body))
+	diff(t, "YAML", read.decoded(t), parseYAML(t, s.must(200, "GET", servicePath, "", "Accept: application/yaml").body))
 	for _, write := range [][3]string{{"PUT", canaryPath, canary}, {"PUT", clientPath, widerRead}, {"DELETE", canaryPath}} {
 		s.do(write[0], write[1], write[2])
-		s.must(412, "DELETE", basketURL, "", "If-Match: "+read.header.Get("ETag"))
-		read = s.must(200, "GET", basketURL, "")
+		s.must(412, "DELETE", servicePath, "", "If-Match: "+read.header.Get("ETag"))
+		read = s.must(200, "GET", servicePath, "")
 	}
 	ifMatch := "If-Match: " + read.header.Get("ETag")
 	s.must(400, "POST", "/v2/apply", read.body, ifMatch)
 	s.must(409, "DELETE", "/v2/projects/shop/groups/production", "") // its document does not contain the service
-	diff(t, "deletion", "deleted "+objectName(servicePath), s.do("DELETE", basketURL, "", ifMatch).report(t))
+	diff(t, "deletion", "deleted "+objectName(servicePath), s.do("DELETE", servicePath, "", ifMatch).report(t))
 	s.must(404, "GET", accessPath, "")
 }
 
@@ -58,14 +58,14 @@ func TestWatchDocuments(t *testing.T) {
 	}
 	name := `"name":"` + objectName(servicePath) + `"`
 	check(root.must(200, "PUT", clientPath, strings.Replace(webEntry, "GET", "PUT", 1)), `{"type":"PUT",`+name+`,"document":`+basketDocument(strings.Replace(webEntry, "GET", "PUT", 1))+`}`)
-	check(root.must(200, "DELETE", basketURL, ""), `{"type":"DELETE",`+name+`}`)
+	check(root.must(200, "DELETE", servicePath, ""), `{"type":"DELETE",`+name+`}`)
 }
 
 // TestServiceIsOneDocument checks that a write of several entries is one change in each response.
 func TestServiceIsOneDocument(t *testing.T) {
 	s := start(t)
 	s.fleet()
-	s.must(200, "DELETE", basketURL, "")
+	s.must(200, "DELETE", servicePath, "")
 	for _, step := range []struct {
 		url, document string
 		effect        intent.Effect
@@ -76,11 +76,11 @@ func TestServiceIsOneDocument(t *testing.T) {
 		{"/v2/delete", basketDocument(""), intent.Deleted},
 	} {
 		before, events := s.currentRevision(), s.events(t.Context(), "")
-		want := []response.ObjectChange{{Path: serviceKey, Effect: step.effect}}
+		want := []response.ObjectChange{{Path: servicePath, Effect: step.effect}}
 		var preview, compared response.Preview
 		parseInto(t, s.must(200, "POST", withParameter(step.url, "dryRun=true"), step.document).body, &preview)
 		diff(t, "the preview", want, preview.Objects)
-		diff(t, "the results", []string{string(step.effect) + " " + serviceKey}, s.must(200, "POST", step.url, step.document).effects(t))
+		diff(t, "the results", []string{string(step.effect) + " " + servicePath}, s.must(200, "POST", step.url, step.document).effects(t))
 		parseInto(t, s.must(200, "GET", "/v2/diff?from="+before, "").body, &compared)
 		diff(t, "the diff", want, compared.Objects)
 
@@ -95,12 +95,12 @@ func TestServiceIsOneDocument(t *testing.T) {
 		}
 		var history []change
 		parseInto(t, s.must(200, "GET", "/v2/history?sinceRevision="+before, "").body, &history)
-		diff(t, "the history", []change{{Path: serviceKey, After: written}}, history)
+		diff(t, "the history", []change{{Path: servicePath, After: written}}, history)
 
 		var watched change
 		first := next(t, events)
 		parseInto(t, first.Data, &watched)
-		diff(t, "the event", change{Path: serviceKey, Object: written}, watched)
+		diff(t, "the event", change{Path: servicePath, Object: written}, watched)
 		diff(t, "the ID, which only a transaction's last event has", s.currentRevision(), first.ID)
 	}
 }

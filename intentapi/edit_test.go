@@ -73,18 +73,18 @@ func TestConcurrentPatches(t *testing.T) {
 func TestPutDocument(t *testing.T) {
 	s := start(t)
 	s.fleet()
-	read := s.must(200, "GET", basketURL, "", "Accept: application/yaml")
+	read := s.must(200, "GET", servicePath, "", "Accept: application/yaml")
 	ifMatch := "If-Match: " + read.header.Get("ETag")
-	diff(t, "the same text", []string{"unchanged " + serviceKey}, s.must(200, "PUT", basketURL, read.body, ifMatch).effects(t))
-	diff(t, "another client", []string{"updated " + serviceKey},
-		s.must(200, "PUT", basketURL+"?confirm=true", basketDocument(`"guest"`), ifMatch).effects(t))
-	diff(t, "entries", []string{"guest"}, s.entries(serviceKey))
-	s.must(412, "PUT", basketURL, read.body, ifMatch)
+	diff(t, "the same text", []string{"unchanged " + servicePath}, s.must(200, "PUT", servicePath, read.body, ifMatch).effects(t))
+	diff(t, "another client", []string{"updated " + servicePath},
+		s.must(200, "PUT", servicePath+"?confirm=true", basketDocument(`"guest"`), ifMatch).effects(t))
+	diff(t, "entries", []string{"guest"}, s.entries(servicePath))
+	s.must(412, "PUT", servicePath, read.body, ifMatch)
 
 	diff(t, "another name", "400 the URL names service shop/production/basket, but the document describes service shop/production/cart: correct its metadata, or send it to POST /v2/apply",
-		s.do("PUT", basketURL, strings.ReplaceAll(read.body, "basket", "cart")).report(t))
+		s.do("PUT", servicePath, strings.ReplaceAll(read.body, "basket", "cart")).report(t))
 	for _, other := range []string{read.body + "---\n" + documentAt(edge1, `{"spec":{}}`), resourceAt(adapterService, adapterServiceBody)} {
-		diff(t, other, "400 the document must describe only "+objectName(servicePath)+", and must describe it completely; to write several documents, use POST /v2/apply", s.do("PUT", basketURL, other).report(t))
+		diff(t, other, "400 the document must describe only "+objectName(servicePath)+", and must describe it completely; to write several documents, use POST /v2/apply", s.do("PUT", servicePath, other).report(t))
 	}
 }
 
@@ -93,12 +93,12 @@ func TestEditDuringRollout(t *testing.T) {
 	s := start(t)
 	s.fleet()
 	rollout := s.pausedRollout(basketDocument(widerRead + "," + guest))
-	s.must(200, "PUT", basketURL, s.must(200, "GET", basketURL, "").body)
-	s.must(200, "PATCH", basketURL, `{"metadata":{"description":"patched"}}`, mergePatchHeader)
+	s.must(200, "PUT", servicePath, s.must(200, "GET", servicePath, "").body)
+	s.must(200, "PATCH", servicePath, `{"metadata":{"description":"patched"}}`, mergePatchHeader)
 	diff(t, "after edits of the service", "Paused basket guest read", s.outline(rollout))
-	s.must(200, "PATCH", basketURL, `{"spec":{"clients":[`+webEntry+`,{"name":"guest","app":"web","labels":{"app":"guest"},"serviceAccount":"guest"}]}}`, mergePatchHeader)
+	s.must(200, "PATCH", servicePath, `{"spec":{"clients":[`+webEntry+`,{"name":"guest","app":"web","labels":{"app":"guest"},"serviceAccount":"guest"}]}}`, mergePatchHeader)
 	diff(t, "after a patch that reverts an entry", "Paused basket guest", s.outline(rollout))
-	s.must(200, "PATCH", basketURL, `{"metadata":{"labels":{"meshwright.io/set":"shop"}}}`, mergePatchHeader)
+	s.must(200, "PATCH", servicePath, `{"metadata":{"labels":{"meshwright.io/set":"shop"}}}`, mergePatchHeader)
 	diff(t, "after a patch of the apply set", "Paused basket guest", s.outline(rollout))
 }
 
@@ -108,15 +108,15 @@ func TestEditRemovesLastEntry(t *testing.T) {
 	service := func(spec string) string {
 		return `{"apiVersion":"meshwright.io/v1","kind":"Service","metadata":{"name":"basket","project":"shop","group":"production"},"spec":{"port":8080,"labels":{"app":"basket"},` + spec + `}}`
 	}
-	patch := func(spec string) request { return request{"PATCH", basketURL, `{"spec":{` + spec + `}}`} }
-	put := func(spec string) request { return request{"PUT", basketURL, service(spec)} }
+	patch := func(spec string) request { return request{"PATCH", servicePath, `{"spec":{` + spec + `}}`} }
+	put := func(spec string) request { return request{"PUT", servicePath, service(spec)} }
 	confirmed := func(r request) request { return request{r.method, r.url + "?confirm=true", r.body} }
-	deletion := func(name string) request { return request{"DELETE", basketURL + name, ""} }
+	deletion := func(name string) request { return request{"DELETE", servicePath + name, ""} }
 
-	isHTTP := func(st *state.State) bool { return st.Get(serviceKey).ServiceSpec().Protocol == "HTTP" }
-	isLimited := func(st *state.State) bool { return st.Get(clientKey).ClientSpec().Access == v1.AccessListed }
+	isHTTP := func(st *state.State) bool { return st.Get(servicePath).ServiceSpec().Protocol == "HTTP" }
+	isLimited := func(st *state.State) bool { return st.Get(clientPath).ClientSpec().Access == v1.AccessListed }
 	isClosed := func(st *state.State) bool {
-		external := st.Get(serviceKey).ServiceSpec().External
+		external := st.Get(servicePath).ServiceSpec().External
 		return external != nil && external.ClientsOnly
 	}
 	const (
@@ -147,18 +147,18 @@ func TestEditRemovesLastEntry(t *testing.T) {
 			s := start(t)
 			s.fleet()
 			s.must(200, "PUT", edge1URL, edge1WithIngress)
-			s.must(200, "DELETE", basketURL, "")
+			s.must(200, "DELETE", servicePath, "")
 			s.must(200, "POST", "/v2/apply", service(c.before))
 			header := "Content-Type: application/json"
 			if c.edit.method == "PATCH" {
 				header = mergePatchHeader
 			}
 			s.must(200, c.edit.method, c.edit.url, c.edit.body, header)
-			edited := s.must(200, "GET", basketURL, "").body
+			edited := s.must(200, "GET", servicePath, "").body
 			if !c.holds(s.store.State()) {
 				t.Errorf("the edit has changed the protocol or widened access: %s", edited)
 			}
-			diff(t, "applying the edited document", []string{"unchanged " + serviceKey}, s.must(200, "POST", "/v2/apply", edited).effects(t))
+			diff(t, "applying the edited document", []string{"unchanged " + servicePath}, s.must(200, "POST", "/v2/apply", edited).effects(t))
 		})
 	}
 }
@@ -173,9 +173,9 @@ func TestWiderDocumentNeedsConfirmation(t *testing.T) {
 	}
 	diff(t, "apply without the access point", want, s.do("POST", "/v2/apply", basketDocument(`{"name":"web","labels":{"app":"web"}}`)).losses(t))
 
-	s.must(200, "PUT", basketURL+"?confirm=true", basketDocument(`{"name":"web","allow":["GET /a"]}`))
-	diff(t, "PUT without the allow list", want, s.do("PUT", basketURL, basketDocument(`"web"`)).losses(t))
-	diff(t, "PATCH without the allow list", want, s.do("PATCH", basketURL, `{"spec":{"clients":["web"]}}`, mergePatchHeader).losses(t))
+	s.must(200, "PUT", servicePath+"?confirm=true", basketDocument(`{"name":"web","allow":["GET /a"]}`))
+	diff(t, "PUT without the allow list", want, s.do("PUT", servicePath, basketDocument(`"web"`)).losses(t))
+	diff(t, "PATCH without the allow list", want, s.do("PATCH", servicePath, `{"spec":{"clients":["web"]}}`, mergePatchHeader).losses(t))
 
 	s.must(200, "PUT", edge1URL, edge1WithIngress)
 	exposedTo := func(clients string) string {

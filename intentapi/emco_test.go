@@ -149,19 +149,19 @@ func TestConcurrentEMCOClients(t *testing.T) {
 func TestEMCOSpelling(t *testing.T) {
 	s := start(t)
 	s.fleet()
-	s.must(200, "PATCH", basketURL+"?confirm=true", `{"spec":{"labels":{"release":"a"}}}`, mergePatchHeader)
+	s.must(200, "PATCH", servicePath+"?confirm=true", `{"spec":{"labels":{"release":"a"}}}`, mergePatchHeader)
 	read := s.must(200, "GET", adapterService, "")
 	diff(t, "appLabel", "app=basket,release=a", asMap(read.member(t, "spec"))["appLabel"])
 	diff(t, "the version after sending it back", read.header.Get("ETag"), s.must(200, "PUT", adapterService, read.body).header.Get("ETag"))
 
 	s.must(200, "PUT", adapterClient, `{"metadata":{"labels":{"team":"web"}},"spec":{"app":"web","appLabel":"app=web","serviceName":"web"}}`)
 	s.must(201, "PUT", adapterClient+"/access-points/keep", `{"spec":{"action":"DENY","access":["DELETE"],"url":[]}}`)
-	document := s.must(200, "GET", basketURL, "")
+	document := s.must(200, "GET", servicePath, "")
 	diff(t, "the clients", parse(t, `[{"name":"web","labels":{"app":"web"},
 		"allow":[{"name":"read","methods":["GET"],"paths":["/basket/*"]}],
 		"deny":[{"name":"keep","methods":["DELETE"],"emco":{"emptyLists":["url"]}}],
 		"emco":{"labels":{"team":"web"},"serviceName":"web","access":"implied"}}]`), asMap(document.member(t, "spec"))["clients"])
-	diff(t, "applying the document", []string{"unchanged " + serviceKey}, s.must(200, "POST", "/v2/apply", document.body).effects(t))
+	diff(t, "applying the document", []string{"unchanged " + servicePath}, s.must(200, "POST", "/v2/apply", document.body).effects(t))
 
 	for label, want := range map[string]string{
 		"a=b,a=c":    `/spec/appLabel "a" is specified more than once`,

@@ -54,7 +54,7 @@ func TestPruneEntryDuringRollout(t *testing.T) {
 	s.fleet()
 	route := resourceAt(adapterService+"/routing-rules/canary", adapterCanary)
 	rollout := s.must(202, "POST", pruneMain+"&"+serverFirst[1:], route+resourceAt(adapterService+"/clients/guest", adapterClientBody)).header.Get("Location")
-	diff(t, "effects", []string{"unchanged " + canaryKey, "deleted " + guestKey}, s.must(200, "POST", pruneMain, route).effects(t))
+	diff(t, "effects", []string{"unchanged " + canaryPath, "deleted " + guestPath}, s.must(200, "POST", pruneMain, route).effects(t))
 	diff(t, "rollout", "Progressing basket canary", s.outline(rollout))
 }
 

@@ -198,7 +198,7 @@ func TestEMCOPrivateKeys(t *testing.T) {
 		wrong := body(certificate, intent.KeyFingerprint("another"))
 		root.must(422, c.method, c.url, wrong)
 		root.must(200, c.method, c.url+"?confirm=true", right)
-		diff(t, "the key after "+c.url, key, s.store.State().Get(serviceKey).ServiceSpec().External.ExternalCerts.ServicePrivateKey)
+		diff(t, "the key after "+c.url, key, s.store.State().Get(servicePath).ServiceSpec().External.ExternalCerts.ServicePrivateKey)
 		guess := func(body string) any { return stranger.do(c.method, c.url+"?dryRun=true", body).problem(t) }
 		diff(t, "the answers to guesses at "+c.url, guess(wrong), guess(right))
 	}

@@ -66,16 +66,16 @@ func TestPutEntryRefuses(t *testing.T) {
 		`{"alow":[]}`:    "400 the documents are invalid\nalow: is not a known field: did you mean allow?",
 		`{"allow":null}`: "400 the documents are invalid\nallow: has no value: write a list, or [] for an empty list",
 	} {
-		diff(t, body, want, s.do("PUT", serviceKey+"/clients/guest", body).report(t))
+		diff(t, body, want, s.do("PUT", servicePath+"/clients/guest", body).report(t))
 	}
-	diff(t, "an absent service", "404 service shop/production/cart does not exist", s.do("PUT", groupKey+"/services/cart/clients/web", `{}`).report(t))
+	diff(t, "an absent service", "404 service shop/production/cart does not exist", s.do("PUT", groupPath+"/services/cart/clients/web", `{}`).report(t))
 	diff(t, "a client without its rules", []string{
 		"on acme/edge-1: client web could make any call to the pods with app=basket in shop (to allow no calls, write allow: [])",
 		"to confirm by name: --confirm=client/shop/production/basket/web",
-	}, s.do("PUT", clientKey, `{"labels":{"app":"web"}}`).losses(t))
-	s.must(412, "PUT", clientKey, webEntry, `If-Match: "6"`)
-	s.must(412, "PUT", clientKey, webEntry, "If-None-Match: *")
-	s.must(412, "PUT", serviceKey+"/clients/guest", `{}`, "If-Match: *")
+	}, s.do("PUT", clientPath, `{"labels":{"app":"web"}}`).losses(t))
+	s.must(412, "PUT", clientPath, webEntry, `If-Match: "6"`)
+	s.must(412, "PUT", clientPath, webEntry, "If-None-Match: *")
+	s.must(412, "PUT", servicePath+"/clients/guest", `{}`, "If-Match: *")
 	diff(t, "revision", revision, s.currentRevision())
 }
 
@@ -109,9 +109,9 @@ func TestPutEntryKeepsPrivateKey(t *testing.T) {
 	s.must(200, "PUT", edge1URL, edge1WithIngress)
 	certificate, key, _ := keyPair(t)
 	s.must(200, "POST", "/v2/apply?confirm=true", exposedDocument(certificate, key))
-	before := s.store.State().Get(serviceKey).ServiceSpec()
-	s.must(201, "PUT", serviceKey+"/routes/slow", `{"timeout":"9s"}`)
-	diff(t, "the service", before, s.store.State().Get(serviceKey).ServiceSpec())
+	before := s.store.State().Get(servicePath).ServiceSpec()
+	s.must(201, "PUT", servicePath+"/routes/slow", `{"timeout":"9s"}`)
+	diff(t, "the service", before, s.store.State().Get(servicePath).ServiceSpec())
 }
 
 func TestInheritedEntry(t *testing.T) {

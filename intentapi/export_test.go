@@ -28,10 +28,10 @@ func TestExportAccess(t *testing.T) {
 		}
 		return strings.Join(out, " ")
 	}
-	if got := paths(editor, "?path=/v2/projects"); got != bankGroupKey {
+	if got := paths(editor, "?path=/v2/projects"); got != bankGroup {
 		t.Errorf("the editor of project bank exports %s", got)
 	}
-	if got := paths(root, "?path="+groupKey+"/"); got != groupKey+" "+serviceKey {
+	if got := paths(root, "?path="+groupPath+"/"); got != groupPath+" "+servicePath {
 		t.Errorf("the export of a group has %s", got)
 	}
 	if got := paths(root, "?labelSelector=none=such"); got != "" {
@@ -91,7 +91,7 @@ func TestExportKeepsWhatWasWritten(t *testing.T) {
 	}
 	s.must(200, "POST", "/v2/apply", groupDocuments("shop", "production")+written(`,"admin"`))
 	diff(t, "the export", parse(t, written(`,"admin"`)), exported())
-	diff(t, "the document", parse(t, written(`,"admin"`)), s.must(200, "GET", basketURL, "").decoded(t))
+	diff(t, "the document", parse(t, written(`,"admin"`)), s.must(200, "GET", servicePath, "").decoded(t))
 
 	s.must(200, "DELETE", "/v2/projects/shop/groups/production/services/basket/clients/admin", "")
 	diff(t, "the export without a client", parse(t, written("")), exported())

@@ -144,7 +144,7 @@ func TestTenantStaysInItsNamespacesAndClusters(t *testing.T) {
 // gateways.
 func TestTenantAtSharedGateways(t *testing.T) {
 	root, tenant := startWithTenant(t)
-	exposed, external := ledgerSpec+`,"externalSupport":true,`, bankGroupKey+"/external-services/rates"
+	exposed, external := ledgerSpec+`,"externalSupport":true,`, bankGroup+"/external-services/rates"
 	tcp := func(port string) string {
 		return strings.NewReplacer("8080", port, "HTTP", "TCP").Replace(ledgerSpec) + `,"externalSupport":true`
 	}
@@ -263,10 +263,10 @@ func TestGrantsHoldAtEachDoor(t *testing.T) {
 	}{
 		"confirmed":      {tenant.do("PUT", bankLedger+"?confirm=true", taken), "spec.globalName " + host},
 		"rollout":        {tenant.do("PUT", bankLedger+"?rollout="+url.QueryEscape(`{"waves":[{"percent":50}]}`), taken), "spec.globalName " + host},
-		"PATCH":          {tenant.do("PATCH", urlOf(bankLedger), `{"spec":{"globalName":"api.pay.example"}}`, mergePatchHeader), "spec.globalName " + host},
+		"PATCH":          {tenant.do("PATCH", bankLedger, `{"spec":{"globalName":"api.pay.example"}}`, mergePatchHeader), "spec.globalName " + host},
 		"apply":          {tenant.do("POST", "/v2/apply", yamlDocument("Service", "name: ledger, project: bank, group: production", "port: 8080, globalName: api.pay.example")), "spec.globalName " + host},
-		"rollback":       {tenant.do("POST", urlOf(bankLedger)+"/rollback", `{"to":`+earlier+`}`), " " + objectName(bankLedger) + "#/spec/globalName: " + host},
-		"restore":        {tenant.do("POST", urlOf(bankGroup)+"/rollback?cascade=true", `{"to":`+earlier+`}`), " " + objectName(bankLedger) + "#/spec/globalName: " + host},
+		"rollback":       {tenant.do("POST", bankLedger+"/rollback", `{"to":`+earlier+`}`), " " + objectName(bankLedger) + "#/spec/globalName: " + host},
+		"restore":        {tenant.do("POST", bankGroup+"/rollback?cascade=true", `{"to":`+earlier+`}`), " " + objectName(bankLedger) + "#/spec/globalName: " + host},
 		"its own grants": {tenant.do("PUT", bankProject, bodyAt(bankProject, "")), ""},
 	} {
 		diff(t, name, []any{403, door.want}, []any{door.r.status, door.r.violations(t)})

@@ -73,7 +73,7 @@ func TestGuardedWrites(t *testing.T) {
 	type write struct{ method, url, body, header string }
 	const asJSON = "Content-Type: application/json"
 	mistyped, both := shopRecord(`"tier":"shpo"`), []string{shopEmpty, basketOpen, webCut, confirmShop}
-	confirmBasket := "to confirm by name: --confirm=" + document.QualifiedName(serviceKey)
+	confirmBasket := "to confirm by name: --confirm=" + document.QualifiedName(servicePath)
 	relabeled := strings.Replace(basketDocument(webEntry), `"app":"basket"`, `"app":"bakset"`, 1)
 	// earlier stores a mistake and corrects it. It returns the revision that had the mistake.
 	earlier := func(s *server) string {
@@ -87,9 +87,9 @@ func TestGuardedWrites(t *testing.T) {
 	}{
 		"PUT": {func(*server) write { return write{"PUT", shopPath, mistyped, asJSON} }, both},
 		"PATCH": {func(*server) write {
-			return write{"PATCH", urlOf(shopPath), `{"metadata":{"labels":{"tier":"shpo"}}}`, mergePatchHeader}
+			return write{"PATCH", shopPath, `{"metadata":{"labels":{"tier":"shpo"}}}`, mergePatchHeader}
 		}, both},
-		"registration": {func(*server) write { return write{"POST", urlOf(shopPath) + "/bundle", mistyped, asJSON} }, both},
+		"registration": {func(*server) write { return write{"POST", shopPath + "/bundle", mistyped, asJSON} }, both},
 		"rollout": {func(*server) write {
 			return write{"PUT", groupPath + withStrategy(`{"waves":[{"percent":100}]}`), groupSelecting(`"tier":"shpo"`), asJSON}
 		}, []string{shopEmpty, basketOpen, webCut, confirmBasket}},
@@ -97,14 +97,14 @@ func TestGuardedWrites(t *testing.T) {
 			return write{"POST", "/v2/apply", relabeled, asJSON}
 		}, []string{basketOpen, confirmBasket}},
 		"prune": {func(s *server) write {
-			s.must(200, "POST", "/v2/apply?set=shop", s.must(200, "GET", urlOf(servicePath), "").body)
+			s.must(200, "POST", "/v2/apply?set=shop", s.must(200, "GET", servicePath, "").body)
 			return write{"POST", "/v2/apply?set=shop&prune=true", groupDocuments("shop", "other"), asJSON}
 		}, []string{"on acme/edge-1, acme/edge-2: no intents would remain", basketOpen, "if a document has moved to another apply set, don't confirm this: apply that set first", confirmBasket}},
 		"rollback": {func(s *server) write {
-			return write{"POST", urlOf(servicePath) + "/rollback", `{"to":"` + earlier(s) + `"}`, asJSON}
+			return write{"POST", servicePath + "/rollback", `{"to":"` + earlier(s) + `"}`, asJSON}
 		}, []string{basketOpen, confirmBasket}},
 		"restore of a group": {func(s *server) write {
-			return write{"POST", urlOf(groupPath) + "/rollback?cascade=true", `{"to":"` + earlier(s) + `"}`, asJSON}
+			return write{"POST", groupPath + "/rollback?cascade=true", `{"to":"` + earlier(s) + `"}`, asJSON}
 		}, []string{basketOpen, confirmBasket}},
 		"restore of a backup": {func(s *server) write {
 			s.must(200, "PUT", shopPath+"?confirm=true", mistyped)
@@ -178,12 +178,12 @@ var scopedServiceBody = strings.Replace(basketDocument(webEntry), `"port"`, `"sc
 func TestGuardJudgesCalls(t *testing.T) {
 	const noGateway = `{"spec":{"network":"n1","gateways":[]}}`
 	const unreachable = webFails + "cluster acme/edge-1 has no east-west gateway address, so its instances are unreachable from this cluster: add an address to its gateways"
-	basket := document.QualifiedName(serviceKey)
+	basket := document.QualifiedName(servicePath)
 	for name, test := range map[string]struct{ caller, method, url, body, loss, confirm string }{
 		"a scope":              {"editor", "PUT", servicePath, scopedServiceBody, webFails + outOfScope, basket},
 		"a scope in a rollout": {"editor", "PUT", servicePath + serverFirst, scopedServiceBody, webFails + outOfScope, basket},
 		"a lost gateway":       {"admin", "PUT", shopPath, noGateway, unreachable, "cluster/acme/edge-1"},
-		"a retirement":         {"admin", "PUT", urlOf(shopPath) + "/retirement", "", webCut, "cluster/acme/edge-1"},
+		"a retirement":         {"admin", "PUT", shopPath + "/retirement", "", webCut, "cluster/acme/edge-1"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s, issuer := startWithAccess(t)
@@ -213,9 +213,9 @@ func TestClosingClusters(t *testing.T) {
 		"to confirm by name: --confirm=cluster/acme/edge-2",
 	}, s.do("POST", pruneMain, basketDocument(webEntry)).losses(t))
 
-	s.must(200, "PUT", urlOf(shopPath)+"/quarantine", "") // although it is the service's only cluster
-	s.must(200, "PUT", urlOf(shopPath)+"/retirement", "")
-	s.must(200, "DELETE", urlOf(shopPath)+"/quarantine?newTrustDomain=true", "")
+	s.must(200, "PUT", shopPath+"/quarantine", "") // although it is the service's only cluster
+	s.must(200, "PUT", shopPath+"/retirement", "")
+	s.must(200, "DELETE", shopPath+"/quarantine?newTrustDomain=true", "")
 	s.must(200, "PUT", urlOf(caller)+"/retirement", "")
 	s.must(200, "POST", pruneMain, basketDocument(webEntry))
 }

@@ -77,8 +77,8 @@ func (s *server) pages(next string) any {
 func TestHistoryOfAllObjects(t *testing.T) {
 	s := start(t)
 	s.fleet() // revisions 1 to 7
-	s.as("ann", intent.Op{Method: intent.Delete, Path: accessKey})
-	s.as("bob", intent.Op{Method: intent.Delete, Path: serviceKey, Cascade: true}, intent.Op{Method: intent.Delete, Path: keyOf(groupPath)})
+	s.as("ann", intent.Op{Method: intent.Delete, Path: accessPath})
+	s.as("bob", intent.Op{Method: intent.Delete, Path: servicePath, Cascade: true}, intent.Op{Method: intent.Delete, Path: keyOf(groupPath)})
 	for query, want := range map[string]string{
 		"?limit=1":                      "deleted production",
 		"?by=ann":                       "updated basket",
@@ -91,7 +91,7 @@ func TestHistoryOfAllObjects(t *testing.T) {
 		"?path=" + edge1:                "created edge-1",
 		"?path=" + edge1[:len(edge1)-1]: "",
 		"?path=" + strings.Replace(adapterService, "group-intents", "group-intent", 1) + "/&by=bob": "deleted basket",
-		"?path=" + accessKey + "&by=ann": "updated basket",
+		"?path=" + accessPath + "&by=ann": "updated basket",
 	} {
 		var got []string
 		for _, e := range s.must(200, "GET", "/v2/history"+query, "").decoded(t).([]any) {
@@ -120,7 +120,7 @@ func TestHistoryNamesCallers(t *testing.T) {
 		edits := s.withToken(issuer.Token(caller)).must(200, "GET", query, "").decoded(t).([]any)
 		diff(t, "edits that "+caller+" sees", want, len(edits))
 	}
-	past := s.withToken(issuer.Token("viewer")).must(200, "GET", urlOf(accessPath)+"/history", "").decoded(t).([]any)
+	past := s.withToken(issuer.Token("viewer")).must(200, "GET", accessPath+"/history", "").decoded(t).([]any)
 	diff(t, "who deleted it", any(issuer.URL+"#editor"), past[0].(map[string]any)["by"])
 }
 
@@ -139,9 +139,9 @@ func TestMessage(t *testing.T) {
 		{"", ""},
 	} {
 		patch := fmt.Sprintf(`{"metadata":{"description":"%d"}}`, i)
-		editor.must(200, "PATCH", urlOf(servicePath)+"?message="+url.QueryEscape(c.given), patch, "Content-Type: application/merge-patch+json")
+		editor.must(200, "PATCH", servicePath+"?message="+url.QueryEscape(c.given), patch, "Content-Type: application/merge-patch+json")
 		var got []entry
-		parseInto(t, viewer.must(200, "GET", urlOf(servicePath)+"/history?limit=1", "").body, &got)
+		parseInto(t, viewer.must(200, "GET", servicePath+"/history?limit=1", "").body, &got)
 		diff(t, "the entry", []entry{{issuer.URL + "#editor", c.want}}, got)
 	}
 	diff(t, "the audit events with the message", 1, strings.Count(s.log.String(), `"change_message":"subject body # heading"`))
@@ -178,7 +178,7 @@ func TestHistoryListsSteps(t *testing.T) {
 	reached := response.RolloutUpdate{Phase: waves.Progressing, Wave: 1, Clusters: []string{"acme/edge-1"}}
 	paused := response.RolloutUpdate{Phase: waves.Paused, PreviousPhase: waves.Progressing}
 	reverted := response.RolloutUpdate{Phase: waves.RollingBack, PreviousPhase: waves.Paused, Reason: issuer.URL + "#root aborted it", Wave: 1, Clusters: reached.Clusters, IsRollback: true}
-	diff(t, "the service's steps", []response.RolloutUpdate{reached, paused, reverted}, steps(root, urlOf(servicePath)+"/history"))
+	diff(t, "the service's steps", []response.RolloutUpdate{reached, paused, reverted}, steps(root, servicePath+"/history"))
 	diff(t, "another document's steps", []response.RolloutUpdate(nil), steps(root, urlOf(acmePrefix+"edge-2")+"/history"))
 
 	// A tenant may not read the other project's group, and therefore not the rollout.

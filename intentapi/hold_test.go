@@ -19,7 +19,6 @@ import (
 
 const (
 	guestPath = servicePath + "/clients/guest"
-	guestKey  = serviceKey + "/clients/guest"
 	guest     = `{"name":"guest","app":"web","labels":{"app":"guest"},"serviceAccount":"guest"}`
 )
 

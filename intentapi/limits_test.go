@@ -227,7 +227,7 @@ func TestCanceledRequestsEnd(t *testing.T) {
 	for _, request := range [][2]string{
 		{"DELETE", accessPath},
 		{"DELETE", accessPath + "?dryRun=true"},
-		{"GET", urlOf(servicePath) + "/status"},
+		{"GET", servicePath + "/status"},
 		{"GET", "/v2/traffic"},
 		{"GET", "/v2/diff?from=" + (before - 1).String()},
 	} {

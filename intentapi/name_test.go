@@ -39,9 +39,9 @@ func TestNamesInParameters(t *testing.T) {
 		"/v2/why?client=web&service=", "/v2/callers?service=", "/v2/history?path=", "/v2/export?path=", "/v2/traffic?path=", "/v2/objects?path=",
 		"/v2/table/clients?path=",
 	} {
-		want := s.must(200, "GET", prefix+serviceKey, "").body
+		want := s.must(200, "GET", prefix+servicePath, "").body
 		if !strings.Contains(want, "basket") {
-			t.Errorf("GET %s%s does not mention the service: %s", prefix, serviceKey, want)
+			t.Errorf("GET %s%s does not mention the service: %s", prefix, servicePath, want)
 		}
 		for _, name := range []string{"service/basket", "services/production/basket", "service/shop/production/basket", adapterService} {
 			diff(t, prefix+name, want, s.must(200, "GET", prefix+name, "").body)

@@ -84,7 +84,7 @@ func TestRolloutToMissingVersion(t *testing.T) {
 
 	withoutCanary := strings.NewReplacer(`"service":"basket"},`, `"service":"basket"},"missingVersions":["version=v2"],`).Replace
 	s.reportFacts("edge-1", withoutCanary(healthyFacts))
-	want := warning.About("VersionWithoutPods", serviceKey, "route canary sends calls to version=v2, which has no pods on acme/edge-1")
+	want := warning.About("VersionWithoutPods", servicePath, "route canary sends calls to version=v2, which has no pods on acme/edge-1")
 	diff(t, "the warnings", []warning.Warning{want}, s.rollout(url).Warnings)
 	diff(t, "the decision", "acme/edge-1 acknowledged the change (evidence: proxies)", s.rollout(url).Message)
 
@@ -110,7 +110,7 @@ func TestDeniedClients(t *testing.T) {
 	s.acknowledgeAll(agent, "edge-1")
 	denials := func() (messages []string) {
 		var status response.IntentStatus
-		parseInto(t, s.withToken(issuer.Token("viewer")).must(200, "GET", urlOf(serviceKey)+"/status", "").body, &status)
+		parseInto(t, s.withToken(issuer.Token("viewer")).must(200, "GET", servicePath+"/status", "").body, &status)
 		for _, w := range status.Warnings {
 			if w.Name == "ClientDenied" {
 				messages = append(messages, w.Message)

@@ -44,7 +44,7 @@ func TestPrivateKeyIsNeverShown(t *testing.T) {
 	note("preview of another secret", 200, "PUT", servicePath+"?dryRun=true", exposedDocument(cert2, key2))
 	note("preview of a removal", 200, "DELETE", servicePath+"?dryRun=true&cascade=true", "")
 	note("apply", 200, "POST", "/v2/apply", exposedDocument(cert2, key2))
-	note("status", 200, "GET", urlOf(servicePath)+"/status?minRevision=10", "")
+	note("status", 200, "GET", servicePath+"/status?minRevision=10", "")
 	answers["first event"], answers["second event"] = next(t, events).Data, next(t, events).Data
 
 	note("keys that don't match", 422, "PUT", servicePath, exposedDocument(cert1, key2))
@@ -97,7 +97,7 @@ func TestKeyDownloadsAreAudited(t *testing.T) {
 	write := func() (ref intent.KeyRef, revision string) {
 		certificate, key, _ := keyPair(t)
 		r := root.must(200, "PUT", servicePath+"?confirm=true", exposedDocument(certificate, key))
-		return intent.KeyRef{Path: serviceKey, Fingerprint: intent.KeyFingerprint(key)}, r.header.Get("Meshwright-Revision")
+		return intent.KeyRef{Path: servicePath, Fingerprint: intent.KeyFingerprint(key)}, r.header.Get("Meshwright-Revision")
 	}
 	earlier, revision := write()
 	current, latest := write()
@@ -266,21 +266,21 @@ func TestStoredDocumentHidesPrivateKey(t *testing.T) {
 	search("the document's event", next(t, documentEvents).Data, true)
 	search("a new client", s.must(201, "PUT", guestPath, guest).body, false)
 	search("the preview of a deletion", s.must(200, "DELETE", "/v2/projects/shop/groups/production/services/basket/clients/guest?dryRun=true", "").body, true)
-	search("the preview of a patch", s.must(200, "PATCH", basketURL+"?dryRun=true", `{"spec":{"routes":[{"name":"slow","timeout":"1s"}]}}`, mergePatchHeader).body, true)
-	search("a patch", s.must(200, "PATCH", basketURL, `{"spec":{"routes":[{"name":"slow","timeout":"1s"}]}}`, mergePatchHeader).body, false)
+	search("the preview of a patch", s.must(200, "PATCH", servicePath+"?dryRun=true", `{"spec":{"routes":[{"name":"slow","timeout":"1s"}]}}`, mergePatchHeader).body, true)
+	search("a patch", s.must(200, "PATCH", servicePath, `{"spec":{"routes":[{"name":"slow","timeout":"1s"}]}}`, mergePatchHeader).body, false)
 	for range 3 {
 		search("an event", next(t, events).Data, true)
 	}
-	diff(t, "the stored key", key1, s.store.State().Get(serviceKey).ServiceSpec().External.ExternalCerts.ServicePrivateKey)
+	diff(t, "the stored key", key1, s.store.State().Get(servicePath).ServiceSpec().External.ExternalCerts.ServicePrivateKey)
 
 	for _, url := range []string{
-		basketURL, "/v2/services", "/v2/export", "/v2/history", urlOf(clientPath) + "/history", "/v2/diff?from=" + before, "/v2/diff?from=" + written,
+		servicePath, "/v2/services", "/v2/export", "/v2/history", clientPath + "/history", "/v2/diff?from=" + before, "/v2/diff?from=" + written,
 		"/v2/export?sealTo=age1ql3z7hjy54pw3hyww5ayyfg7zqgvc7w3j2elw8zmrj2kg5sfn9aqmcac8p", adapterService, adapterServices,
 	} {
 		search(url, s.must(200, "GET", url, "").body, true)
 	}
-	search("YAML", s.must(200, "GET", basketURL, "", "Accept: application/yaml").body, true)
-	search("the JSON that a generator receives", encode(t, secrets.RedactKeys(s.store.State().Get(serviceKey))), true)
+	search("YAML", s.must(200, "GET", servicePath, "", "Accept: application/yaml").body, true)
+	search("the JSON that a generator receives", encode(t, secrets.RedactKeys(s.store.State().Get(servicePath))), true)
 
 	events = s.events(t.Context(), "")
 	started := s.must(202, "POST", "/v2/apply"+serverFirst+"&confirm=true", exposedDocument(cert2, key2))
@@ -289,9 +289,9 @@ func TestStoredDocumentHidesPrivateKey(t *testing.T) {
 		e = next(t, events)
 		search("an event of the rollout", e.Data, false)
 	}
-	search("an earlier document", s.must(200, "GET", basketURL+"?at="+written, "").body, true)
-	search("the preview of a rollback", s.must(200, "POST", urlOf(servicePath)+"/rollback?dryRun=true", `{"to":`+written+`}`).body, true)
-	for _, url := range []string{started.header.Get("Location"), "/v2/rollouts", "/v2/history", "/v2/history?path=/v2/rollouts", "/v2/table/services", whyWrite, urlOf(servicePath) + "/status"} {
+	search("an earlier document", s.must(200, "GET", servicePath+"?at="+written, "").body, true)
+	search("the preview of a rollback", s.must(200, "POST", servicePath+"/rollback?dryRun=true", `{"to":`+written+`}`).body, true)
+	for _, url := range []string{started.header.Get("Location"), "/v2/rollouts", "/v2/history", "/v2/history?path=/v2/rollouts", "/v2/table/services", whyWrite, servicePath + "/status"} {
 		search(url, s.must(200, "GET", url, "").body, false)
 	}
 	search("an abort", s.must(200, "POST", started.header.Get("Location")+"/abort", "").body, false)

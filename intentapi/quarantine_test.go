@@ -156,7 +156,7 @@ func TestQuarantineListsKeys(t *testing.T) {
 	write := func(status int, query string) response.ExposedKey {
 		certificate, key, _ := keyPair(t)
 		s.must(status, "PUT", servicePath+query, exposedDocument(certificate, key))
-		return response.ExposedKey{Fingerprint: fmt.Sprintf("sha256:%x", sha256.Sum256([]byte(key))), Intent: serviceKey, UsedBy: []intent.Path{}}
+		return response.ExposedKey{Fingerprint: fmt.Sprintf("sha256:%x", sha256.Sum256([]byte(key))), Intent: servicePath, UsedBy: []intent.Path{}}
 	}
 	byFingerprint := func(keys ...response.ExposedKey) map[string]response.ExposedKey {
 		out := map[string]response.ExposedKey{}
@@ -172,7 +172,7 @@ func TestQuarantineListsKeys(t *testing.T) {
 	s.must(200, "POST", rollout+"/promote", "")
 	s.must(200, "PUT", groupPath+"?confirm=true", placeBasket("edge-2"))
 	stillUsed := left
-	stillUsed.UsedBy = []intent.Path{serviceKey}
+	stillUsed.UsedBy = []intent.Path{servicePath}
 	answer := s.quarantine()
 	diff(t, "the keys", byFingerprint(replaced, stillUsed, staged), byFingerprint(answer.Keys...))
 	diff(t, "whether these are all", true, answer.HasAllKeys)

@@ -64,7 +64,7 @@ func TestFullHistory(t *testing.T) {
 	}
 	c, _ := startWithQuota(t, "")
 	certificate, key, _ := keyPair(t)
-	c.root.must(201, "PUT", bankGroupKey+"/services/basket", strings.Replace(exposed(certificate, key), `"app":"basket"`, `"app":"ledger"`, 1))
+	c.root.must(201, "PUT", bankGroup+"/services/basket", strings.Replace(exposed(certificate, key), `"app":"basket"`, `"app":"ledger"`, 1))
 	before := c.root.store.State().Revision().String()
 	for i := range 70 {
 		if r := c.root.raw("PUT", bankResources+"/x", bulkyResource(i, 1_000_000)); r.status/100 != 2 {
@@ -80,7 +80,7 @@ func TestFullHistory(t *testing.T) {
 
 	answer := c.root.quarantine()
 	diff(t, "the keys", []response.ExposedKey{
-		{Fingerprint: intent.KeyFingerprint(key), Intent: bankGroupKey + "/services/basket", UsedBy: []intent.Path{bankGroupKey + "/services/basket"}},
+		{Fingerprint: intent.KeyFingerprint(key), Intent: bankGroup + "/services/basket", UsedBy: []intent.Path{bankGroup + "/services/basket"}},
 	}, answer.Keys)
 	diff(t, "whether these are known to be all", false, answer.HasAllKeys)
 }
@@ -103,7 +103,7 @@ func TestWatchQuota(t *testing.T) {
 	full := "project bank has reached 256 open watches on this node, which is the limit in its quota.watches; close a watch, or use another node"
 	diff(t, "another watch", full, c.bank.rejection(429, "GET", "/v2/watch", ""))
 	c.root.connect("edge-1", "sotw") // this istiod never responds
-	diff(t, "a wait for a project that it only views", full, c.alias.rejection(429, "GET", urlOf(servicePath)+"/status?wait=true", ""))
+	diff(t, "a wait for a project that it only views", full, c.alias.rejection(429, "GET", servicePath+"/status?wait=true", ""))
 
 	installer := c.root.withToken(issuer.Token("installer"))
 	held := edge1URL + "/bundle?watch=true&etag=" + strings.Trim(installer.must(200, "GET", edge1URL+"/bundle", "").header.Get("ETag"), `"`)
@@ -131,7 +131,7 @@ func TestWatchQuota(t *testing.T) {
 
 // TestQuotasOfStoredIntents fills each quota with two services.
 func TestQuotasOfStoredIntents(t *testing.T) {
-	const services = bankGroupKey + "/services"
+	const services = bankGroup + "/services"
 	smallRange := func(_ *intentapi.Config, c *raftstore.Config) {
 		c.Settings.VIPv4 = netip.MustParsePrefix("240.241.0.0/25")
 	}
@@ -214,14 +214,14 @@ func TestConcurrentRequestsOfTenantAreLimited(t *testing.T) {
 	toHold.Store(limit)
 	held := make(chan reply, limit)
 	for i := range limit {
-		path := fmt.Sprint(bankGroupKey, i)
+		path := fmt.Sprint(bankGroup, i)
 		go func() { held <- c.bank.raw("PUT", path, bodyAt(path, "")) }()
 		<-holding
 	}
 
 	diff(t, "another user of the project", "project bank already has 16 requests in progress on this node, and none finished within 1s; send fewer concurrent requests",
 		c.alias.do("GET", servicePath, "").member(t, "detail"))
-	diff(t, "the others", []int{200, 200}, []int{c.shop.do("DELETE", accessPath, "").status, c.root.do("GET", bankGroupKey, "").status})
+	diff(t, "the others", []int{200, 200}, []int{c.shop.do("DELETE", accessPath, "").status, c.root.do("GET", bankGroup, "").status})
 
 	close(proceed)
 	for range limit {
@@ -245,7 +245,7 @@ func TestTenantDeadline(t *testing.T) {
 		editor.rejection(503, "DELETE", accessPath, ""))
 	root.must(200, "DELETE", accessPath, "")
 
-	for events := bufio.NewScanner(watch.Body); !strings.Contains(events.Text(), serviceKey); {
+	for events := bufio.NewScanner(watch.Body); !strings.Contains(events.Text(), servicePath); {
 		if !events.Scan() {
 			t.Fatal("the watch ended before the deletion:", events.Err())
 		}

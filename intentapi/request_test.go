@@ -69,16 +69,16 @@ func TestSecrets(t *testing.T) {
 	s := start(t)
 	s.fleet()
 	key := "c2VjcmV0LWtleQ=="
-	in := *s.store.State().Get(serviceKey)
+	in := *s.store.State().Get(servicePath)
 	spec := *in.ServiceSpec()
 	spec.External = &v1.External{ExternalCerts: &v1.Certificates{ServiceCertificate: "c", ServicePrivateKey: key}}
 	in.Spec = &spec
-	externalServiceKey := intent.Path(groupKey + "/external-services/pay")
+	externalServiceKey := intent.Path(groupPath + "/external-services/pay")
 	out := intent.Object{Path: externalServiceKey, Metadata: intent.Metadata{Name: "pay"}, Spec: &v1.ExternalServiceSpec{
 		App: "basket", ExternalServiceName: "pay.example.com", Port: 443, Protocol: "TLS", TLS: &v1.ExternalServiceTLS{ClientPrivateKey: key},
 	}}
 	_, err := rules.Commit(t.Context(), s.store, rules.Command{Kind: rules.Transact, At: time.Now(), Ops: []intent.Op{
-		{Method: intent.Put, Path: serviceKey, Object: &in}, {Method: intent.Create, Path: externalServiceKey, Object: &out},
+		{Method: intent.Put, Path: servicePath, Object: &in}, {Method: intent.Create, Path: externalServiceKey, Object: &out},
 	}})
 	if err != nil {
 		t.Fatal(err)

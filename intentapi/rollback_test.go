@@ -39,20 +39,20 @@ func TestRollback(t *testing.T) {
 func TestRollbackValidatesAgain(t *testing.T) {
 	s := start(t)
 	s.fleet()
-	old := *s.store.State().Get(serviceKey)
+	old := *s.store.State().Get(servicePath)
 	spec := *old.ServiceSpec()
 	spec.Port = 0 // as if an earlier release had accepted it
 	old.Spec = &spec
-	s.as("", intent.Op{Method: intent.Put, Path: serviceKey, Object: &old})
+	s.as("", intent.Op{Method: intent.Put, Path: servicePath, Object: &old})
 	s.must(200, "PATCH", servicePath, strings.Replace(serviceBody, `"port"`, `"globalName":"basket.example","port"`, 1))
 	diff(t, "illegal by now", problemJSON(422, `the service is invalid`,
 		"", objectName(servicePath)+"#/spec/port: must be from 1 to 65535, but is 0"),
-		s.must(422, "POST", urlOf(servicePath)+"/rollback", `{"to":"8"}`).problem(t))
+		s.must(422, "POST", servicePath+"/rollback", `{"to":"8"}`).problem(t))
 
 	s.must(201, "PUT", servicesPath+"/cart", `{"spec":{"app":"basket","labels":{"app":"cart"},"serviceName":"cart","globalName":"basket.shop.mesh.internal","port":8080,"protocol":"HTTP"}}`)
 	diff(t, "taken by now", problemJSON(409, `the object conflicts with another intent`,
 		"", objectName(servicePath)+`#/spec/serviceName: host "basket.shop.mesh.internal" is claimed by `+objectName(servicesPath+"/cart")+`: choose another globalName, or add the port to that intent's ports`),
-		s.must(409, "POST", urlOf(servicePath)+"/rollback", `{"to":"5"}`).problem(t))
+		s.must(409, "POST", servicePath+"/rollback", `{"to":"5"}`).problem(t))
 }
 
 // TestRollbackKeepsPrivateKey checks that the history shows no private key, and that a
@@ -66,18 +66,18 @@ func TestRollbackKeepsPrivateKey(t *testing.T) {
 	s.must(200, "PUT", servicePath, exposedDocument(cert1, key1))
 	s.must(200, "PUT", servicePath, exposedDocument(cert2, key2))
 	answers := []string{
-		s.must(200, "GET", urlOf(servicePath)+"/history", "").body,
-		s.must(200, "POST", urlOf(servicePath)+"/rollback?dryRun=true", `{"to":"9"}`).body,
+		s.must(200, "GET", servicePath+"/history", "").body,
+		s.must(200, "POST", servicePath+"/rollback?dryRun=true", `{"to":"9"}`).body,
 	}
-	diff(t, "the results", parse(t, `[{"name":"`+objectName(servicePath)+`","path":"`+serviceKey+`","effect":"updated"}]`),
-		s.must(200, "POST", urlOf(servicePath)+"/rollback", `{"to":"9"}`).member(t, "results"))
-	answers = append(answers, s.must(200, "GET", urlOf(servicePath)+"/history", "").body)
+	diff(t, "the results", parse(t, `[{"name":"`+objectName(servicePath)+`","path":"`+servicePath+`","effect":"updated"}]`),
+		s.must(200, "POST", servicePath+"/rollback", `{"to":"9"}`).member(t, "results"))
+	answers = append(answers, s.must(200, "GET", servicePath+"/history", "").body)
 	for _, a := range answers {
 		if strings.Contains(a, secret1) || strings.Contains(a, secret2) || !strings.Contains(a, "sha256:") {
 			t.Errorf("a response has a key, or no fingerprint: %s", a)
 		}
 	}
-	diff(t, "the key", key1, s.store.State().Get(serviceKey).ServiceSpec().External.ExternalCerts.ServicePrivateKey)
+	diff(t, "the key", key1, s.store.State().Get(servicePath).ServiceSpec().External.ExternalCerts.ServicePrivateKey)
 }
 
 // TestRestoreGroup rolls a group back and forth between revisions at which a service was open, closed and
@@ -100,12 +100,12 @@ func TestRestoreGroup(t *testing.T) {
 		s.do(write[0], write[1], write[2])
 	}
 	diff(t, "moments", 7, len(moments))
-	s.must(404, "POST", urlOf(groupPath)+"/rollback?cascade=true", `{"to":`+s.currentRevision()+`}`)
+	s.must(404, "POST", groupPath+"/rollback?cascade=true", `{"to":`+s.currentRevision()+`}`)
 	for from := range moments {
 		for to, want := range moments {
-			s.must(200, "POST", urlOf(groupPath)+"/rollback?cascade=true", `{"to":`+from+`}`)
+			s.must(200, "POST", groupPath+"/rollback?cascade=true", `{"to":`+from+`}`)
 			diff(t, "bundles at "+from, bundles[from], s.bundles(""))
-			s.must(200, "POST", urlOf(groupPath)+"/rollback?cascade=true&confirm=true", `{"to":`+to+`}`)
+			s.must(200, "POST", groupPath+"/rollback?cascade=true&confirm=true", `{"to":`+to+`}`)
 			diff(t, "calls from "+from+" to "+to, want, calls())
 			s.must(200, "DELETE", groupPath+"?cascade=true", "")
 		}
@@ -116,9 +116,9 @@ func TestRestoreGroupTwice(t *testing.T) {
 	s := start(t)
 	s.fleet()
 	body := `{"to":` + s.currentRevision() + `}`
-	s.must(200, "POST", urlOf(groupPath)+"/rollback?cascade=true", body, "Idempotency-Key: k")
+	s.must(200, "POST", groupPath+"/rollback?cascade=true", body, "Idempotency-Key: k")
 	s.must(201, "PUT", canaryPath, canary)
-	s.must(200, "POST", urlOf(groupPath)+"/rollback?cascade=true", body, "Idempotency-Key: k")
+	s.must(200, "POST", groupPath+"/rollback?cascade=true", body, "Idempotency-Key: k")
 	s.must(200, "GET", canaryPath, "")
 }
 
@@ -126,13 +126,13 @@ func TestRestoreGroupTwice(t *testing.T) {
 func TestEntriesHaveNoRollback(t *testing.T) {
 	s := start(t)
 	s.fleet()
-	earlier, before := `{"to":`+s.currentRevision()+`}`, s.must(200, "GET", basketURL, "").body
+	earlier, before := `{"to":`+s.currentRevision()+`}`, s.must(200, "GET", servicePath, "").body
 	s.must(201, "PUT", canaryPath, canary)
 	s.must(200, "DELETE", accessPath, "")
-	s.must(404, "POST", urlOf(clientPath)+"/rollback", earlier)
+	s.must(404, "POST", clientPath+"/rollback", earlier)
 
-	diff(t, "effects", []string{"updated " + serviceKey}, s.must(200, "POST", urlOf(servicePath)+"/rollback", earlier).effects(t))
-	diff(t, "the document", before, s.must(200, "GET", basketURL, "").body)
+	diff(t, "effects", []string{"updated " + servicePath}, s.must(200, "POST", servicePath+"/rollback", earlier).effects(t))
+	diff(t, "the document", before, s.must(200, "GET", servicePath, "").body)
 }
 
 // TestEditorRestoresDeletedService checks that a rollback does not require an admin, even though it restores
@@ -140,8 +140,8 @@ func TestEntriesHaveNoRollback(t *testing.T) {
 func TestEditorRestoresDeletedService(t *testing.T) {
 	s, issuer := startWithAccess(t)
 	editor := s.withToken(issuer.Token("editor"))
-	earlier := editor.must(200, "GET", basketURL, "")
-	editor.must(200, "DELETE", basketURL, "")
+	earlier := editor.must(200, "GET", servicePath, "")
+	editor.must(200, "DELETE", servicePath, "")
 	editor.must(200, "POST", "/v2/projects/shop/groups/production/services/basket/rollback", `{"to":`+earlier.header.Get("Meshwright-Revision")+`}`)
-	diff(t, "the document", earlier.body, editor.must(200, "GET", basketURL, "").body)
+	diff(t, "the document", earlier.body, editor.must(200, "GET", servicePath, "").body)
 }

@@ -12,7 +12,6 @@ import (
 
 const (
 	canaryPath = servicePath + "/routes/canary"
-	canaryKey  = serviceKey + "/routes/canary"
 	canary     = `{"split":[{"weight":100,"version":{"labels":{"version":"v2"}}}]}`
 
 	otherCanary = `{"split":[{"weight":100,"version":{"labels":{"version":"v3"}}}]}`
@@ -86,7 +85,7 @@ func TestRolloutReverted(t *testing.T) {
 	s.fleet()
 	old, before := s.bundles(""), s.currentRevision()
 	rollout := s.must(202, "PUT", canaryPath+serverFirst, canary).header.Get("Location")
-	s.must(200, "POST", urlOf(groupPath)+"/rollback?cascade=true", `{"to":`+before+`}`)
+	s.must(200, "POST", groupPath+"/rollback?cascade=true", `{"to":`+before+`}`)
 	diff(t, "bundles", old, s.bundles(""))
 	diff(t, "rollout", "RollingBack basket canary", s.outline(rollout))
 }

@@ -10,8 +10,8 @@ func TestSearchObjects(t *testing.T) {
 	search := func(caller, query string) any {
 		return s.withToken(issuer.Token(caller)).must(200, "GET", "/v2/objects?"+query, "").decoded(t)
 	}
-	diff(t, "words", parse(t, `[{"path":"`+clientKey+`","kind":"Client"},{"path":"`+accessKey+`","kind":"AccessPoint"}]`), search("viewer", "search=Basket+web"))
-	diff(t, "below a path", parse(t, `[{"path":"`+accessKey+`","kind":"AccessPoint"}]`), search("viewer", "path="+clientKey))
+	diff(t, "words", parse(t, `[{"path":"`+clientPath+`","kind":"Client"},{"path":"`+accessPath+`","kind":"AccessPoint"}]`), search("viewer", "search=Basket+web"))
+	diff(t, "below a path", parse(t, `[{"path":"`+accessPath+`","kind":"AccessPoint"}]`), search("viewer", "path="+clientPath))
 	diff(t, "limit", parse(t, `[{"path":"`+edge1URL+`","kind":"Cluster"}]`), search("viewer", "search=edge&limit=1"))
 	diff(t, "of another project", parse(t, `[]`), search("viewer-elsewhere", "search=basket"))
 }
@@ -21,7 +21,7 @@ func TestSearchByName(t *testing.T) {
 	search := func(caller, query string) any {
 		return s.withToken(issuer.Token(caller)).must(200, "GET", "/v2/objects?"+query, "").decoded(t)
 	}
-	client, none := parse(t, `[{"path":"`+clientKey+`","kind":"Client"}]`), parse(t, `[]`)
+	client, none := parse(t, `[{"path":"`+clientPath+`","kind":"Client"}]`), parse(t, `[]`)
 	for query, want := range map[string]any{
 		"kind=Client&name=basket/web":                        client,
 		"kind=Client&name=web&project=shop&group=production": client,
@@ -36,7 +36,7 @@ func TestSearchByName(t *testing.T) {
 	root := s.withToken(issuer.Token("root"))
 	root.must(200, "DELETE", clientPath+"?cascade=true", "")
 	diff(t, "deleted", none, search("viewer", "kind=Client&name=web"))
-	diff(t, "absent", parse(t, `[{"path":"`+clientKey+`","kind":"Client","absence":"Deleted"}]`), search("viewer", "kind=Client&name=web&absent=true"))
+	diff(t, "absent", parse(t, `[{"path":"`+clientPath+`","kind":"Client","absence":"Deleted"}]`), search("viewer", "kind=Client&name=web&absent=true"))
 	diff(t, "absent from another project", none, search("viewer-elsewhere", "kind=Client&name=web&absent=true"))
 	for _, query := range []string{"kind=Rollout", "match=fuzzy", "project=a/b", "absent=perhaps"} {
 		root.must(400, "GET", "/v2/objects?"+query, "")

@@ -35,7 +35,7 @@ func (s *server) states(path string) map[string]string {
 func TestStatusOfSameService(t *testing.T) {
 	s := start(t)
 	s.fleet()
-	alone := s.must(200, "GET", urlOf(servicePath)+"/status", "").decoded(t).(map[string]any)
+	alone := s.must(200, "GET", servicePath+"/status", "").decoded(t).(map[string]any)
 	diff(t, "alone", nil, alone["sameService"])
 	more := servicePath + "-more"
 	s.must(201, "PUT", more, strings.NewReplacer(`"name":"basket"`, `"name":"basket-more"`, "8080", "8081").Replace(serviceBody))
@@ -112,7 +112,7 @@ func TestStatus(t *testing.T) {
 func TestIntentStatus(t *testing.T) {
 	s := start(t)
 	s.fleet()
-	report := s.must(200, "GET", urlOf(accessPath)+"/status", "").decoded(t).(map[string]any)
+	report := s.must(200, "GET", accessPath+"/status", "").decoded(t).(map[string]any)
 	if len(report["clusters"].([]any)) == 0 {
 		t.Errorf("the access point concerns no cluster: %v", report)
 	}
@@ -131,7 +131,7 @@ func TestIntentStatus(t *testing.T) {
 	s.must(200, "PUT", groupPath+"?confirm=true", `{"metadata":{"name":"production"},"spec":{"namespace":"shop","placements":[
 		{"apps":["basket"],"clusters":["acme/edge-3"]},
 		{"apps":["web"],"clusters":["acme/edge-2"]}],"apps":{"basket":{"serviceAccount":"*"}}}}`)
-	report = s.must(200, "GET", urlOf(servicePath)+"/status", "").decoded(t).(map[string]any)
+	report = s.must(200, "GET", servicePath+"/status", "").decoded(t).(map[string]any)
 	problems := 0
 	for _, c := range report["clusters"].([]any) {
 		problems += len(c.(map[string]any)["problems"].([]any))
@@ -261,7 +261,7 @@ func TestAgentReports(t *testing.T) {
 		{"kind":"Sidecar","namespace":"a","name":"b","message":"unknown field","state":"Dropped"}]`), got["unused"])
 	diff(t, "held back", "the update deletes 30 of 40 objects", got["pauseReason"])
 	diff(t, "fleet", "Rejected the agent has paused updates: the update deletes 30 of 40 objects", fleet())
-	status := s.must(200, "GET", urlOf(servicePath)+"/status", "").member(t, "clusters").([]any)[0].(map[string]any)
+	status := s.must(200, "GET", servicePath+"/status", "").member(t, "clusters").([]any)[0].(map[string]any)
 	diff(t, "intent with an unused object", []any{"Rejected", "istiod is not using PeerAuthentication " + first.FullName() + ": istiod has another one"}, []any{syncWordOf(status), syncOf(status)["message"]})
 	metrics := s.must(200, "GET", "/metrics", "").body
 	for _, line := range []string{"meshwright_fleet_unused_objects 2", "meshwright_fleet_paused_clusters 1"} {
@@ -309,7 +309,7 @@ func TestWaitForDelivery(t *testing.T) {
 	s := start(t)
 	s.fleet()
 	held := make(chan reply, 1)
-	go func() { held <- s.do("GET", urlOf(servicePath)+"/status?wait=true", "") }()
+	go func() { held <- s.do("GET", servicePath+"/status?wait=true", "") }()
 	s.waitForHeldRequest()
 	for _, name := range []string{"edge-1", "edge-2"} {
 		if len(held) > 0 {
@@ -335,7 +335,7 @@ func TestWaitForDelivery(t *testing.T) {
 func TestWaitForDeliveryTimeout(t *testing.T) {
 	s := start(t, func(c *intentapi.Config, _ *raftstore.Config) { c.HoldTimeout = time.Millisecond })
 	s.fleet()
-	for _, c := range s.must(200, "GET", urlOf(servicePath)+"/status?wait=true", "").member(t, "clusters").([]any) {
+	for _, c := range s.must(200, "GET", servicePath+"/status?wait=true", "").member(t, "clusters").([]any) {
 		diff(t, "state", "NeverSeen", syncWordOf(c))
 	}
 }
@@ -515,7 +515,7 @@ func TestWaitSkipsOffline(t *testing.T) {
 	diff(t, "before", []string{"acme/a Pending offline=false", "tier=shop#1 Offline offline=true"}, read("?skipOffline=true"))
 	s.confirmAll(connection, "a")
 	diff(t, "after", []string{"acme/a InSync offline=false", "tier=shop#1 Offline offline=true"}, read("?skipOffline=true&wait=ready"))
-	s.must(400, "GET", urlOf(servicePath)+"/status?wait=soon", "")
+	s.must(400, "GET", servicePath+"/status?wait=soon", "")
 }
 
 // syncWordOf returns the [fleettest.SyncWord] of a decoded status.

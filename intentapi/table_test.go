@@ -95,7 +95,7 @@ func TestTableHidesOtherProjects(t *testing.T) {
 	diff(t, "the groups of a tenant", []string{"shop"}, shop.column("groups", "Project"))
 	diff(t, "its projects", []string{"bank"}, bank.column("projects", "Name"))
 	diff(t, "a full page that only hidden objects follow", 1, len(bank.tablePages("groups?limit=1")))
-	for _, query := range []string{"services", "clients", "rules", "rolebindings", "services?project=shop", "services?path=" + serviceKey, "projects?path=/v2/projects/shop"} {
+	for _, query := range []string{"services", "clients", "rules", "rolebindings", "services?project=shop", "services?path=" + servicePath, "projects?path=/v2/projects/shop"} {
 		diff(t, query, parse(t, `{"columns":[],"rows":[]}`), bank.must(200, "GET", "/v2/table/"+query, "").decoded(t))
 	}
 }

@@ -351,21 +351,13 @@ func documentList(documents ...string) string { return "[" + strings.Join(docume
 const (
 	clustersPath = "/v2/clusters"
 	acmePrefix   = clustersPath + "/acme~"
+	edge1URL     = acmePrefix + "edge-1"
 	groupsPath   = "/v2/projects/shop/groups"
 	groupPath    = groupsPath + "/production"
 	servicesPath = groupPath + "/services"
 	servicePath  = servicesPath + "/basket"
 	clientPath   = servicePath + "/clients/web"
 	accessPath   = clientPath + "/access-points/read"
-)
-
-// The keys of the same objects, which the store and all responses outside of the adapter use.
-const (
-	edge1URL   = "/v2/clusters/acme~edge-1"
-	groupKey   = "/v2/projects/shop/groups/production"
-	serviceKey = groupKey + "/services/basket"
-	clientKey  = serviceKey + "/clients/web"
-	accessKey  = clientKey + "/access-points/read"
 )
 
 // fleet creates two clusters, a service on the first cluster, a client on the second, and the client's rule. Each step

@@ -26,18 +26,18 @@ func TestTraffic(t *testing.T) {
 	s := start(t)
 	s.fleet()
 	s.stayInSync("edge-1", "edge-2")
-	web, basket := groupKey+"/apps/web", groupKey+"/apps/basket"
+	web, basket := groupPath+"/apps/web", groupPath+"/apps/basket"
 	want := parse(t, `{
 		"nodes": [
-			{"id":"`+basket+`","kind":"app","name":"basket","group":"`+groupKey+`","clusters":["acme/edge-1"]},
-			{"id":"`+web+`","kind":"app","name":"web","group":"`+groupKey+`","clusters":["acme/edge-2"]}],
-		"calls": [{"from":"`+web+`","identity":"shop/web","to":"`+basket+`","host":"basket.shop.mesh.internal","port":8080,"protocol":"HTTP","intent":"`+serviceKey+`","ways":[
+			{"id":"`+basket+`","kind":"app","name":"basket","group":"`+groupPath+`","clusters":["acme/edge-1"]},
+			{"id":"`+web+`","kind":"app","name":"web","group":"`+groupPath+`","clusters":["acme/edge-2"]}],
+		"calls": [{"from":"`+web+`","identity":"shop/web","to":"`+basket+`","host":"basket.shop.mesh.internal","port":8080,"protocol":"HTTP","intent":"`+servicePath+`","ways":[
 			{"clusters":["acme/edge-2"],"possible":true,"gateways":["eastwest"],
 			 "summary":["GET /basket/* is allowed","goes to acme/edge-1","uses mutual TLS","passes through an east-west gateway"],
-			 "outcomes":[{"clusters":["acme/edge-2"],"verdict":"unknown","cause":"DependsOnRequest","message":"GET /basket/* is allowed","decidedBy":"`+clientKey+`","fix":"Specify a method and a path."}],
+			 "outcomes":[{"clusters":["acme/edge-2"],"verdict":"unknown","cause":"DependsOnRequest","message":"GET /basket/* is allowed","decidedBy":"`+clientPath+`","fix":"Specify a method and a path."}],
 			 "access":[{"allow":[{"methods":["GET"],"paths":["/basket/*"]}]}],
 			 "routes":[{"shares":[{"weight":100,"clusters":[["acme/edge-1"]],"tls":"MUTUAL"}]}]}]}]}`)
-	for _, query := range []string{"", "?path=" + adapterGroup, "?path=/v2/projects/", "?path=" + groupKey, "?path=" + adapterService, "?path=" + serviceKey, "?cluster=acme/edge-1", "?cluster=acme/edge-2"} {
+	for _, query := range []string{"", "?path=" + adapterGroup, "?path=/v2/projects/", "?path=" + groupPath, "?path=" + adapterService, "?path=" + servicePath, "?cluster=acme/edge-1", "?cluster=acme/edge-2"} {
 		diff(t, "GET /v2/traffic"+query, want, s.must(200, "GET", "/v2/traffic"+query, "").decoded(t))
 	}
 	diff(t, "another project", parse(t, `{"nodes":[],"calls":[]}`), s.must(200, "GET", "/v2/traffic?path=/v2/projects/bank", "").decoded(t))

@@ -12,7 +12,7 @@ import (
 )
 
 const (
-	whyBasket  = "/v2/why?service=" + serviceKey + "&client=web"
+	whyBasket  = "/v2/why?service=" + servicePath + "&client=web"
 	whyWrite   = whyBasket + "&cluster=acme/edge-2&method=PUT&path=/basket/1"
 	writePath  = clientPath + "/access-points/write"
 	webWriting = `{"name":"web","labels":{"app":"web"},"allow":[
@@ -49,22 +49,22 @@ func TestWhy(t *testing.T) {
 	const message = "rule shop/production/basket/web/read allows GET /basket/1"
 	revision := s.currentRevision()
 	diff(t, "an allowed call", parse(t, `{
-		"client":"shop/production/web","identity":"shop/web","cluster":"acme/edge-2","service":"`+serviceKey+`",
+		"client":"shop/production/web","identity":"shop/web","cluster":"acme/edge-2","service":"`+servicePath+`",
 		"host":"basket.shop.mesh.internal","port":8080,"protocol":"HTTP","method":"GET","path":"/basket/1",
-		"verdict":"allowed","cause":"Client","message":"`+message+`","decidedBy":"`+accessKey+`",
+		"verdict":"allowed","cause":"Client","message":"`+message+`","decidedBy":"`+accessPath+`",
 		"destinations":[{"cluster":"acme/edge-1","hops":[
 			{"kind":"name","cluster":"acme/edge-2","verdict":"allowed","message":"web resolves the service as basket.shop.mesh.internal"},
 			{"kind":"route","cluster":"acme/edge-2","verdict":"allowed","message":"calls go to acme/edge-1"},
 			{"kind":"gateway","cluster":"acme/edge-1","verdict":"allowed","message":"the gateway at 192.0.2.1 routes to the service"},
 			{"kind":"tls","cluster":"acme/edge-1","verdict":"allowed","message":"mutual TLS, as cluster.local/ns/shop/sa/web"},
-			{"kind":"policy","cluster":"acme/edge-1","verdict":"allowed","cause":"Client","message":"`+message+`","decidedBy":"`+accessKey+`"}]}],
+			{"kind":"policy","cluster":"acme/edge-1","verdict":"allowed","cause":"Client","message":"`+message+`","decidedBy":"`+accessPath+`"}]}],
 		"notes":["No agent reports facts for acme/edge-2 and acme/edge-1, so pods and certificates there were not checked."],
 		"clusters":[{"cluster":"acme/edge-2","revision":`+revision+`,"current":true,"health":{"state":"Unknown","reason":"Facts","message":"no agent is reporting for the cluster"}},
 			{"cluster":"acme/edge-1","revision":`+revision+`,"current":true,"health":{"state":"Unknown","reason":"Facts","message":"no agent is reporting for the cluster"}}]}`),
 		s.must(200, "GET", whyBasket+"&method=GET&path=/basket/1", "").decoded(t))
-	diff(t, "the callers", parse(t, `{"service":"`+serviceKey+`","host":"basket.shop.mesh.internal","callers":[
+	diff(t, "the callers", parse(t, `{"service":"`+servicePath+`","host":"basket.shop.mesh.internal","callers":[
 		{"client":"shop/production/web","identity":"shop/web","clusters":["acme/edge-2"],"port":8080,"verdict":"unknown","cause":"DependsOnRequest",
-		 "message":"GET /basket/* is allowed","decidedBy":"`+clientKey+`","fix":"Specify a method and a path."}]}`),
+		 "message":"GET /basket/* is allowed","decidedBy":"`+clientPath+`","fix":"Specify a method and a path."}]}`),
 		s.must(200, "GET", "/v2/callers?service="+servicePath, "").decoded(t))
 	for query, status := range map[string]int{
 		"/v2/why": 400, "/v2/why?service=" + servicePath: 400, "/v2/why?client=web&service=" + groupPath: 400, whyBasket + "/": 400, whyBasket + "%00": 400,
@@ -200,7 +200,7 @@ func TestWhyForClientOfOtherProject(t *testing.T) {
 	root.must(201, "PUT", client, `{"app":"teller","labels":{"app":"teller"},
 		"project":"bank","group":"vault","allow":[{"name":"read","paths":["/basket/*"],"methods":["GET"]}]}`)
 	want := parse(t, `{
-		"client":"bank/vault/teller","identity":"bank/teller","cluster":"acme/edge-2","service":"`+serviceKey+`",
+		"client":"bank/vault/teller","identity":"bank/teller","cluster":"acme/edge-2","service":"`+servicePath+`",
 		"host":"basket.shop.mesh.internal","port":8080,"protocol":"HTTP","method":"GET","path":"/basket/1",
 		"verdict":"allowed","cause":"Client","message":"the service allows the call",
 		"destinations":[{"cluster":"acme/edge-1","hops":[

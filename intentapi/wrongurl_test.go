@@ -22,7 +22,7 @@ func TestWrongURLs(t *testing.T) {
 		"/v2/services/shop/prod/catalog":        catalog,
 		"/v2/service/shop/prod/catalog/status":  catalog + "/status",
 		"/v2/status/services/shop/prod/catalog": catalog + "/status",
-		adapterService + "/history":             serviceKey + "/history",
+		adapterService + "/history":             servicePath + "/history",
 
 		"/v2/cluster/dc/bundle":        "/v2/clusters/dc/bundle",
 		"/v2/clusters/edge/dc/bundle":  "/v2/clusters/dc/bundle",
