@@ -112,6 +112,9 @@ func (f *fleet) changeDelivery(t *testing.T) {
 }
 
 // upgradeIstio moves shop-1 to the previous release of Istio, and upgrades it from there by the same steps.
+//
+// The stage occasionally fails with 503 "connection termination" for the calls from shop-2 to shop-1. Istio's old
+// east-west gateway exits five seconds after its replacement is ready, and cuts the calls that are in progress.
 func (f *fleet) upgradeIstio(t *testing.T) {
 	s, fields := f.shop1, shop1Spec
 	setIstio := func(version, revision string) {
