@@ -30,7 +30,14 @@ func (s *Snapshot) RoutesToNewDestination(routes, hosts, rules *ResourceSet) boo
 	if nextRoutes == routes || nextHosts == hosts && nextRules == rules {
 		return false
 	}
-	key := comparisonKey{routes.version, hosts.version, rules.version, nextHosts.version, nextRules.version}
+
+	key := comparisonKey{
+		oldRoutes: routes.version,
+		oldHosts:  hosts.version,
+		oldRules:  rules.version,
+		nextHosts: nextHosts.version,
+		nextRules: nextRules.version,
+	}
 	return nextRoutes.cachedComparison(key, func() bool {
 		added := map[destination]bool{}
 		findAdded(hosts, nextHosts, entryDestinations, added)

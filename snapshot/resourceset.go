@@ -35,7 +35,10 @@ type ResourceSet struct {
 // comparisonKey holds the versions of the sets that a set was compared with. It doesn't name the comparison,
 // because each type has only one: [Snapshot.RoutesToNewDestination] for VirtualServices, and
 // [ResourceSet.SwitchesToDNS] for ServiceEntries.
-type comparisonKey [5]string
+type comparisonKey struct {
+	oldRoutes, oldHosts, oldRules string
+	nextHosts, nextRules          string
+}
 
 // cachedComparison returns the result of compare, and caches it for all other clients that have the same sets.
 func (s *ResourceSet) cachedComparison(key comparisonKey, compare func() bool) bool {

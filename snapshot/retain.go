@@ -126,13 +126,13 @@ func (s *ResourceSet) hasPolicyFor(namespace, workloads string) (found bool) {
 // different name than the old rule.
 func retainSubsets(old, next *ResourceSet) (kept []resource.Change) {
 	names := next.differingNames(old)
-	rules := map[string]*newerRule{}  // by ruleKey
+	rules := map[ruleKey]*newerRule{}
 	public := map[string]*newerRule{} // rules that are visible to all namespaces, by host
 	order := []*newerRule{}
 	for _, name := range names {
 		if o := next.Get(name); o != nil {
 			r := &newerRule{object: o, spec: specOf[*networking.DestinationRule](o)}
-			if key := ruleKey(o, r.spec); rules[key] == nil {
+			if key := ruleKeyOf(o, r.spec); rules[key] == nil {
 				rules[key] = r
 				order = append(order, r)
 				if slices.Contains(resource.VisibleNamespaces(o.Namespace, r.spec.ExportTo), "*") && r.spec.WorkloadSelector == nil {
@@ -147,7 +147,7 @@ func retainSubsets(old, next *ResourceSet) (kept []resource.Change) {
 			continue
 		}
 		spec := specOf[*networking.DestinationRule](o)
-		r := rules[ruleKey(o, spec)]
+		r := rules[ruleKeyOf(o, spec)]
 		if r == nil && spec.WorkloadSelector == nil {
 			r = public[spec.Host] // keeping the old namespace-local rule would shadow this public rule
 		}
@@ -159,7 +159,7 @@ func retainSubsets(old, next *ResourceSet) (kept []resource.Change) {
 		switch {
 		case r != nil:
 			r.addMissing(spec)
-		case spec.WorkloadSelector != nil && rules[ruleKey(o, &networking.DestinationRule{Host: spec.Host, ExportTo: spec.ExportTo})] != nil:
+		case spec.WorkloadSelector != nil && rules[ruleKeyOf(o, &networking.DestinationRule{Host: spec.Host, ExportTo: spec.ExportTo})] != nil:
 			// The newer rule for all pods now applies to these pods too.
 		case next.Get(name) == nil:
 			kept = append(kept, resource.Change{New: o})
@@ -205,10 +205,20 @@ func (r *newerRule) addMissing(from *networking.DestinationRule) {
 	}
 }
 
-// ruleKey identifies the host and the callers that a rule applies to.
-func ruleKey(o *resource.Resource, spec *networking.DestinationRule) string {
-	return o.Namespace + "/" + spec.Host + "\x00" + strings.Join(resource.VisibleNamespaces(o.Namespace, spec.ExportTo), ",") +
-		"\x00" + resource.MustMarshal(spec.WorkloadSelector)
+// A ruleKey identifies the host and the callers that a rule applies to.
+type ruleKey struct {
+	namespace, host string
+	visibleTo       string // comma-separated namespaces
+	selector        string // the encoded workload selector
+}
+
+func ruleKeyOf(o *resource.Resource, spec *networking.DestinationRule) ruleKey {
+	return ruleKey{
+		namespace: o.Namespace,
+		host:      spec.Host,
+		visibleTo: strings.Join(resource.VisibleNamespaces(o.Namespace, spec.ExportTo), ","),
+		selector:  resource.MustMarshal(spec.WorkloadSelector),
+	}
 }
 
 // retainedCopy returns a copy of the old object o with the given spec, renamed so that it does not collide with
@@ -242,19 +252,21 @@ func specOf[T proto.Message](o *resource.Resource) T {
 // Sidecars for workloads that had none before.
 func retainSidecarHosts(old, next *ResourceSet) (changes []resource.Change) {
 	names := next.differingNames(old)
-	older := map[string][]*networking.Sidecar{} // by namespace and workloads
+	type podsKey struct{ namespace, workloads string }
+	older := map[podsKey][]*networking.Sidecar{}
 	for _, name := range names {
 		if o := old.Get(name); o != nil {
-			key := o.Namespace + "/" + o.Workloads
+			key := podsKey{o.Namespace, o.Workloads}
 			older[key] = append(older[key], specOf[*networking.Sidecar](o))
 		}
 	}
+
 	for _, name := range names {
 		o := next.Get(name)
 		if o == nil {
 			continue
 		}
-		before := older[o.Namespace+"/"+o.Workloads]
+		before := older[podsKey{o.Namespace, o.Workloads}]
 		if len(before) == 0 {
 			changes = append(changes, resource.Change{Old: o})
 			continue

@@ -17,11 +17,13 @@ import (
 
 // hostIndex indexes the newer set's ServiceEntries by host.
 type hostIndex struct {
-	visible     map[string][]*newerEntry // by "namespace/host" for each namespace to which the host is visible, or by "*/host"
-	inNamespace map[string][]*newerEntry // by "namespace/host" for the namespace of the entry
+	visible     map[hostKey][]*newerEntry // for each namespace to which the host is visible, or for "*"
+	inNamespace map[hostKey][]*newerEntry // for the namespace of the entry
 	byName      map[string]*newerEntry
 	order       []*newerEntry
 }
+
+type hostKey struct{ namespace, host string }
 
 // newerEntry is a ServiceEntry of the newer set.
 type newerEntry struct {
@@ -37,9 +39,9 @@ func (h *hostIndex) add(o *resource.Resource) {
 	h.order = append(h.order, e)
 	h.byName[o.FullName()] = e
 	for _, host := range e.spec.Hosts {
-		h.inNamespace[o.Namespace+"/"+host] = append(h.inNamespace[o.Namespace+"/"+host], e)
+		h.inNamespace[hostKey{o.Namespace, host}] = append(h.inNamespace[hostKey{o.Namespace, host}], e)
 		for _, namespace := range resource.VisibleNamespaces(o.Namespace, e.spec.ExportTo) {
-			h.visible[namespace+"/"+host] = append(h.visible[namespace+"/"+host], e)
+			h.visible[hostKey{namespace, host}] = append(h.visible[hostKey{namespace, host}], e)
 		}
 	}
 }
@@ -47,9 +49,9 @@ func (h *hostIndex) add(o *resource.Resource) {
 // visibleTo returns the entries for host that are visible to namespace.
 func (h *hostIndex) visibleTo(namespace, host string) []*newerEntry {
 	if namespace == "*" {
-		return h.visible["*/"+host]
+		return h.visible[hostKey{"*", host}]
 	}
-	return slices.Concat(h.visible[namespace+"/"+host], h.visible["*/"+host])
+	return slices.Concat(h.visible[hostKey{namespace, host}], h.visible[hostKey{"*", host}])
 }
 
 // retainHosts keeps removed ServiceEntry hosts and ports for each namespace to which they were visible. If a
@@ -58,7 +60,7 @@ func (h *hostIndex) visibleTo(namespace, host string) []*newerEntry {
 // subsets selected its endpoints.
 func retainHosts(old, next *ResourceSet) (kept []resource.Change) {
 	names := next.differingNames(old)
-	now := &hostIndex{visible: map[string][]*newerEntry{}, inNamespace: map[string][]*newerEntry{}, byName: map[string]*newerEntry{}}
+	now := &hostIndex{visible: map[hostKey][]*newerEntry{}, inNamespace: map[hostKey][]*newerEntry{}, byName: map[string]*newerEntry{}}
 	for _, name := range names {
 		if o := next.Get(name); o != nil {
 			now.add(o)
@@ -120,7 +122,7 @@ func retainHosts(old, next *ResourceSet) (kept []resource.Change) {
 func (h *hostIndex) addMissingExports(e *newerEntry, namespaces []string) {
 	host := e.spec.Hosts[0]
 	selectsPods := func(other *newerEntry) bool { return other.spec.WorkloadSelector != nil }
-	if len(e.spec.Hosts) > 1 || slices.Contains(e.spec.ExportTo, "~") || !slices.ContainsFunc(h.inNamespace[e.object.Namespace+"/"+host], selectsPods) {
+	if len(e.spec.Hosts) > 1 || slices.Contains(e.spec.ExportTo, "~") || !slices.ContainsFunc(h.inNamespace[hostKey{e.object.Namespace, host}], selectsPods) {
 		return
 	}
 	for _, namespace := range namespaces {
@@ -131,7 +133,7 @@ func (h *hostIndex) addMissingExports(e *newerEntry, namespaces []string) {
 			e.spec.ExportTo = append(e.spec.ExportTo, namespace)
 			e.retainedFor = append(e.retainedFor, namespace)
 			e.changed = true
-			h.visible[namespace+"/"+host] = append(h.visible[namespace+"/"+host], e)
+			h.visible[hostKey{namespace, host}] = append(h.visible[hostKey{namespace, host}], e)
 		}
 	}
 }
@@ -189,7 +191,7 @@ func (s *ResourceSet) SwitchesToDNS(old *ResourceSet) bool {
 	if old == nil || old == s || s.Type.ID != resource.ServiceEntry {
 		return false
 	}
-	return s.cachedComparison(comparisonKey{old.version}, func() bool {
+	return s.cachedComparison(comparisonKey{oldHosts: old.version}, func() bool {
 		return slices.ContainsFunc(s.differingNames(old), func(name string) bool {
 			before, after := old.Get(name), s.Get(name)
 			return before != nil && after != nil &&
@@ -230,7 +232,7 @@ func (e *newerEntry) addMissingLabels(from *networking.ServiceEntry) {
 func (h *hostIndex) namespaceFor(namespace string, namespaces, hosts []string) string {
 	others := func(in string) (all []*newerEntry) {
 		for _, host := range hosts {
-			all = append(all, h.inNamespace[in+"/"+host]...)
+			all = append(all, h.inNamespace[hostKey{in, host}]...)
 		}
 		return all
 	}

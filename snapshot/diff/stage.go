@@ -12,23 +12,26 @@ import (
 // Includes reports whether the Diff applies to cluster. A Diff applies to all clusters unless it was returned
 // by [Diff.Stages].
 func (d *Diff) Includes(cluster intent.Path) bool {
-	return d.stages == nil || d.stages.of(cluster) == [2]*state.State{d.Old, d.New}
+	return d.stages == nil || d.stages.of(cluster) == statePair{d.Old, d.New}
 }
 
 // stages finds the States that each cluster is served from before and after a store change. It resolves
 // clusters on demand, so that a small write stays cheap during a large rollout.
 type stages struct {
 	old, next *state.State
-	byCluster sync.Map
+	byCluster sync.Map // of statePair
 }
 
-func (s *stages) of(cluster intent.Path) [2]*state.State {
-	sets, ok := s.byCluster.Load(cluster)
+// A statePair holds the States that a cluster is served from.
+type statePair struct{ old, next *state.State }
+
+func (s *stages) of(cluster intent.Path) statePair {
+	pair, ok := s.byCluster.Load(cluster)
 	if !ok {
-		sets = [2]*state.State{s.old.ForCluster(cluster), s.next.ForCluster(cluster)}
-		s.byCluster.Store(cluster, sets)
+		pair = statePair{s.old.ForCluster(cluster), s.next.ForCluster(cluster)}
+		s.byCluster.Store(cluster, pair)
 	}
-	return sets.([2]*state.State)
+	return pair.(statePair)
 }
 
 // Stages splits d according to the rollouts in both States, so that the results describe what clusters actually

@@ -3,7 +3,6 @@ package plan
 import (
 	"crypto/sha256"
 	"encoding/binary"
-	"fmt"
 	"maps"
 	"slices"
 	"sync"
@@ -238,6 +237,13 @@ type relatedService struct {
 	isExposed bool
 }
 
+func (s relatedService) isSame(other relatedService) bool {
+	return isSameSlice(s.servers, other.servers) &&
+		s.scope == other.scope &&
+		s.isUnique == other.isUnique &&
+		s.isExposed == other.isExposed
+}
+
 func serviceIntentClasses(st *state.State, svc *intent.Object, parts Parts) ClassFunc {
 	clusters := len(st.ServerClusters(svc)) // the size of the largest placement
 	for client := range st.List(intent.KindClient, svc.Path) {
@@ -281,48 +287,53 @@ func serviceIntentClasses(st *state.State, svc *intent.Object, parts Parts) Clas
 		}
 		services = append(services, s)
 	}
-	classOf := serviceClasses(services, placements, hasAmbientApp)
+
+	rule := serviceClassRule{services, placements, hasAmbientApp}
 	if clusters < minCachedClusters {
-		return classOf
+		return rule.classOf
 	}
-	rule := fmt.Sprint(hasAmbientApp) // slice addresses can identify the cluster lists, because the cached function keeps them alive
-	for _, s := range services {
-		rule += fmt.Sprintf(" %p %q %t %t", s.servers, s.scope, s.isUnique, s.isExposed)
-	}
-	for _, p := range placements {
-		rule += fmt.Sprintf(" %p", p)
-	}
-	return cachedClasses(st, rule, classOf)
+	return cachedClasses(st, rule, serviceClassRule.isSame, rule.classOf)
 }
 
 // minCachedClusters is the minimum number of clusters for which a unit's classes are worth caching.
 const minCachedClusters = 100
 
-func serviceClasses(services []relatedService, placements placementList, hasAmbientApp bool) ClassFunc {
-	return func(cluster *intent.Object) ClusterClass {
-		spec := cluster.ClusterSpec()
-		t := newClassKey(make(classKey, 0, 256), cluster).addPlacements(placements, cluster)
-		serves := false
-		namesTrustDomain := hasAmbientApp || spec.DataPlane.HasZtunnel()
-		for _, s := range services {
-			value, hasValue := intent.ScopeValue(s.scope, cluster)
-			t = t.addText(value).addBool(hasValue)
-			if _, runsHere := slices.BinarySearch(s.servers, cluster.Path); runsHere {
-				if s.isUnique || s.isExposed && spec.DNS != nil {
-					return OwnClass(cluster)
-				}
-				serves = true
-				namesTrustDomain = namesTrustDomain || s.isExposed
+// A serviceClassRule holds everything but the cluster record that a cluster's class for a service depends on.
+type serviceClassRule struct {
+	services      []relatedService
+	placements    placementList
+	hasAmbientApp bool
+}
+
+func (r serviceClassRule) isSame(other serviceClassRule) bool {
+	return r.hasAmbientApp == other.hasAmbientApp &&
+		slices.EqualFunc(r.services, other.services, relatedService.isSame) &&
+		slices.EqualFunc(r.placements, other.placements, isSameSlice)
+}
+
+func (r serviceClassRule) classOf(cluster *intent.Object) ClusterClass {
+	spec := cluster.ClusterSpec()
+	t := newClassKey(make(classKey, 0, 256), cluster).addPlacements(r.placements, cluster)
+	serves := false
+	namesTrustDomain := r.hasAmbientApp || spec.DataPlane.HasZtunnel()
+	for _, s := range r.services {
+		value, hasValue := intent.ScopeValue(s.scope, cluster)
+		t = t.addText(value).addBool(hasValue)
+		if _, runsHere := slices.BinarySearch(s.servers, cluster.Path); runsHere {
+			if s.isUnique || s.isExposed && spec.DNS != nil {
+				return OwnClass(cluster)
 			}
+			serves = true
+			namesTrustDomain = namesTrustDomain || s.isExposed
 		}
-		if serves {
-			t = t.addGateways(cluster)
-		}
-		if namesTrustDomain {
-			t = t.addText(spec.TrustDomain)
-		}
-		return t.class()
 	}
+	if serves {
+		t = t.addGateways(cluster)
+	}
+	if namesTrustDomain {
+		t = t.addText(spec.TrustDomain)
+	}
+	return t.class()
 }
 
 // RelatedServices returns svc and the other services that its objects may depend on. isComplete is false if
@@ -374,10 +385,15 @@ func servedWith(st *state.State, svc *intent.Object, add func(*intent.Object) bo
 type placementList [][]intent.Path
 
 func (l *placementList) add(clusters []intent.Path) {
-	isSame := func(other []intent.Path) bool { return len(other) == len(clusters) && &other[0] == &clusters[0] }
+	isSame := func(other []intent.Path) bool { return isSameSlice(other, clusters) }
 	if len(clusters) > 0 && !slices.ContainsFunc(*l, isSame) {
 		*l = append(*l, clusters)
 	}
+}
+
+// isSameSlice reports whether a and b are the same list in memory, which is cheaper than comparing their clusters.
+func isSameSlice(a, b []intent.Path) bool {
+	return len(a) == len(b) && (len(a) == 0 || &a[0] == &b[0])
 }
 
 // addConflicts adds the clusters on which an intent has conflicts.

@@ -1,8 +1,6 @@
 package plan
 
 import (
-	"fmt"
-	"runtime"
 	"sync"
 
 	"github.com/meshwright/meshwright/api/intent"
@@ -11,35 +9,43 @@ import (
 
 // A classCache caches the clusters' classes for a few classification rules. In a large fleet, most services
 // have the same placements and therefore divide the fleet in the same way.
-type classCache struct {
-	mu     sync.Mutex
-	byRule map[string]ClassFunc
+type classCache[Rule any] struct {
+	mu      sync.Mutex
+	entries []classCacheEntry[Rule]
 }
+
+type classCacheEntry[Rule any] struct {
+	rule    Rule
+	classOf ClassFunc
+}
+
+// classCacheKey selects the cache for a type of rule. The caches are separate, because each write adds a rule for
+// [sharedClusterClasses], which would evict the services' rules.
+type classCacheKey[Rule any] struct{}
 
 // maxCachedRules limits the number of cached rules, because each rule uses memory for every cluster.
 const maxCachedRules = 8
 
 // cachedClasses returns a memoized version of classOf, whose result must depend only on rule and the cluster
 // record. States with the same clusters share the cache.
-func cachedClasses(st *state.State, rule string, classOf ClassFunc) ClassFunc {
-	type key struct{}
-	return cacheOf(st, key{}).get(rule, classOf)
-}
+func cachedClasses[Rule any](st *state.State, rule Rule, isSame func(a, b Rule) bool, classOf ClassFunc) ClassFunc {
+	newCache := func([]*intent.Object) *classCache[Rule] { return &classCache[Rule]{} }
+	c := state.SummarizeClusters(st, intent.ClusterSelector{}, classCacheKey[Rule]{}, newCache)
 
-func cacheOf(st *state.State, key any) *classCache {
-	return state.SummarizeClusters(st, intent.ClusterSelector{}, key, func([]*intent.Object) *classCache { return &classCache{} })
-}
-
-func (c *classCache) get(rule string, classOf ClassFunc) ClassFunc {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.byRule[rule] == nil {
-		if c.byRule == nil || len(c.byRule) == maxCachedRules {
-			c.byRule = map[string]ClassFunc{}
+	for _, entry := range c.entries {
+		if isSame(entry.rule, rule) {
+			return entry.classOf
 		}
-		c.byRule[rule] = classOf.Memoize()
 	}
-	return c.byRule[rule]
+
+	if len(c.entries) == maxCachedRules {
+		c.entries = nil
+	}
+	memoized := classOf.Memoize()
+	c.entries = append(c.entries, classCacheEntry[Rule]{rule, memoized})
+	return memoized
 }
 
 // sharedClusterClasses returns a cached [ClusterClasses] function that all groups in st share. Without it, each
@@ -49,11 +55,8 @@ func sharedClusterClasses(st *state.State) ClassFunc {
 	if st.Len(intent.KindGroup) == 1 {
 		return classOf
 	}
-	type key struct{} // a separate cache, because each write adds a rule that would evict the services' rules
-	return cacheOf(st, key{}).get(fmt.Sprintf("%p", st), func(cluster *intent.Object) ClusterClass {
-		runtime.KeepAlive(st) // the cache key is st's address
-		return classOf(cluster)
-	})
+	isSame := func(a, b *state.State) bool { return a == b }
+	return cachedClasses(st, st, isSame, classOf)
 }
 
 // Memoize returns a function that computes the class of each cluster only once.

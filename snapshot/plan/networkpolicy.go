@@ -1,10 +1,9 @@
 package plan
 
 import (
-	"fmt"
+	"cmp"
 	"net/netip"
 	"slices"
-	"strings"
 
 	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
@@ -262,12 +261,19 @@ func peersOverlap(a, b Peer) bool {
 
 // policyPorts returns the service ports that are allowed and not denied, with one entry per pod port.
 func policyPorts(allowed, denied []v1.ServicePort) []v1.ServicePort {
-	key := func(p v1.ServicePort) string { return fmt.Sprintf("%s %05d", TransportProtocol(p), p.PodPort()) }
-	closed := map[string]bool{}
+	type portKey struct {
+		protocol string
+		number   int
+	}
+	key := func(p v1.ServicePort) portKey { return portKey{TransportProtocol(p), p.PodPort()} }
+	closed := map[portKey]bool{}
 	for _, port := range denied {
 		closed[key(port)] = true
 	}
-	open := slices.SortedFunc(slices.Values(allowed), func(a, b v1.ServicePort) int { return strings.Compare(key(a), key(b)) })
+
+	open := slices.SortedFunc(slices.Values(allowed), func(a, b v1.ServicePort) int {
+		return cmp.Or(cmp.Compare(TransportProtocol(a), TransportProtocol(b)), cmp.Compare(a.PodPort(), b.PodPort()))
+	})
 	var out []v1.ServicePort
 	for _, port := range open {
 		if !closed[key(port)] {

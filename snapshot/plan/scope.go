@@ -89,8 +89,8 @@ func mergedScopes(service *v1.ServiceSpec, points []AccessPoint, out *report) []
 // requests and one without. They are kept separate because istiod drops a whole ALLOW rule from a TCP port if
 // any part of it requires HTTP. If any scope matches every call, that scope is the only result.
 func mergeScopes(scopes []Scope) []Scope {
-	var plain [2]Scope // the HTTP scope and the protocol-independent scope
-	plain[0].isHTTP = true
+	http := Scope{isHTTP: true}
+	var anyProtocol Scope
 	var limited []Scope
 	for _, s := range scopes {
 		switch {
@@ -99,12 +99,12 @@ func mergeScopes(scopes []Scope) []Scope {
 		case len(s.Operations) == 0:
 			return []Scope{{}}
 		case s.isHTTP:
-			plain[0].Operations = append(plain[0].Operations, s.Operations...)
+			http.Operations = append(http.Operations, s.Operations...)
 		default:
-			plain[1].Operations = append(plain[1].Operations, s.Operations...)
+			anyProtocol.Operations = append(anyProtocol.Operations, s.Operations...)
 		}
 	}
-	out := slices.DeleteFunc(plain[:], func(s Scope) bool { return len(s.Operations) == 0 })
+	out := slices.DeleteFunc([]Scope{http, anyProtocol}, func(s Scope) bool { return len(s.Operations) == 0 })
 	return append(out, limited...)
 }
 

@@ -239,13 +239,16 @@ func (c *clusterChange) findUnchanged(f *fleet, hasRelated bool) bool {
 	return hasWritten
 }
 
+// A comparedPart is the identity and the encoded spec of an object.
+type comparedPart struct{ kind, namespace, name, spec string }
+
 // comparedParts returns the parts of configs that analyzers compare with other objects. Most changes affect
 // only policies, which have no such parts.
-func comparedParts(configs []resource.Config) []string {
-	var out []string
+func comparedParts(configs []resource.Config) []comparedPart {
+	var out []comparedPart
 	for i := range configs {
 		if o := &configs[i]; o.Type.IsXDS() && o.Type.Group != resource.Types[resource.AuthorizationPolicy].Group {
-			out = append(out, o.Type.Kind+"\x00"+o.Namespace+"\x00"+o.Name+"\x00"+resource.MustMarshal(o.Spec))
+			out = append(out, comparedPart{o.Type.Kind, o.Namespace, o.Name, resource.MustMarshal(o.Spec)})
 		}
 	}
 	return out

@@ -73,12 +73,13 @@ func isForPeersOnly(st *state.State, service *intent.Object) bool {
 // haveSameClients reports whether two services of one group have equal clients with equal rules, so that neither
 // service changes who may call the other. That is the case while a service has both its old and its new name.
 func haveSameClients(st *state.State, a, b *intent.Object) bool {
-	rulesOf := func(service *intent.Object) map[string]intent.Spec {
-		specs := map[string]intent.Spec{} // by path below the service
+	type ruleKey struct{ client, accessPoint string }
+	rulesOf := func(service *intent.Object) map[ruleKey]intent.Spec {
+		specs := map[ruleKey]intent.Spec{}
 		for client := range st.List(intent.KindClient, service.Path) {
-			specs[client.Path.Name()] = client.Spec
+			specs[ruleKey{client: client.Path.Name()}] = client.Spec
 			for point := range st.List(intent.KindAccessPoint, client.Path) {
-				specs[client.Path.Name()+"/"+point.Path.Name()] = point.Spec
+				specs[ruleKey{client.Path.Name(), point.Path.Name()}] = point.Spec
 			}
 		}
 		return specs

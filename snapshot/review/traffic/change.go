@@ -93,7 +93,11 @@ func (k callKey) withoutIdentity() callKey {
 // Text yet, and list only representative clusters.
 func compareCall(key callKey, before, after *graphBuilder, groups *clusterGroups) []response.CallChange {
 	var out []response.CallChange
-	byText := map[string]int{} // each change's index in out
+	type changeKey struct {
+		effect                    response.CallEffect
+		now, before, notEvaluated string // joined sentences
+	}
+	indexes := map[changeKey]int{} // each change's index in out
 	from := nodeOf(key.from, after, before)
 	clusters := maps.Clone(before.waysOf(key))
 	maps.Copy(clusters, after.waysOf(key))
@@ -127,12 +131,17 @@ func compareCall(key callKey, before, after *graphBuilder, groups *clusterGroups
 		if !differs && !slices.ContainsFunc(current.NotEvaluated, isChanged) {
 			continue
 		}
-		text := strings.Join(slices.Concat([]string{string(change.Effect)}, change.Now, []string{""}, change.Before,
-			unevaluatedWords(current.NotEvaluated)), "\x00")
-		i, isKnown := byText[text]
+
+		id := changeKey{
+			effect:       change.Effect,
+			now:          strings.Join(change.Now, "\x00"),
+			before:       strings.Join(change.Before, "\x00"),
+			notEvaluated: strings.Join(unevaluatedWords(current.NotEvaluated), "\x00"),
+		}
+		i, isKnown := indexes[id]
 		if !isKnown {
 			i = len(out)
-			byText[text] = i
+			indexes[id] = i
 			change.From = from
 			change.Identity = key.identity
 			change.To = nodeOf(key.to, after, before)

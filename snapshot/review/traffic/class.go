@@ -37,15 +37,16 @@ type callClassifier struct {
 	scopeKeys map[string]bool // whether a label is the scope of some service
 
 	// The fields below are computed lazily from all cluster records or policies.
-	zones, domains owners
+	zones          owners[zoneKey]
+	domains        owners[string]
 	namedDomains   map[string]bool
 	domainPatterns []string
 }
 
 // A classKey is equal for equivalent clusters.
 type classKey struct {
-	clusterKeys             [2]clusterKey // in each State
-	isVisible, isAllVisible bool          // to the reader
+	before, after           clusterKey // after is zero unless there are two States, whose keys may differ
+	isVisible, isAllVisible bool       // to the reader
 	keepsDomain             bool
 }
 
@@ -70,10 +71,12 @@ func mayChangeKeys(c state.Change) bool {
 	return !intent.IsSameEncoded(withoutIdentities(*c.Old.GroupSpec()), withoutIdentities(*c.New.GroupSpec()))
 }
 
-// owners maps each value to the only cluster that has it, or to "" if several clusters have it.
-type owners map[string]intent.Path
+type zoneKey struct{ region, zone string }
 
-func (o owners) add(value string, cluster intent.Path) {
+// owners maps each value to the only cluster that has it, or to "" if several clusters have it.
+type owners[T comparable] map[T]intent.Path
+
+func (o owners[T]) add(value T, cluster intent.Path) {
 	if owner, isKnown := o[value]; isKnown && owner != cluster {
 		cluster = ""
 	}
@@ -103,18 +106,15 @@ func (l *callClassifier) classOf(cluster intent.Path) int {
 	if id, isKnown := l.known[cluster]; isKnown {
 		return id
 	}
+
 	key := classKey{isVisible: l.canSee(cluster), isAllVisible: l.canSee(cluster, unreadable)}
-	var domains [2]string
-	for i, st := range l.states {
-		if i > 0 && l.hasSameKeys {
-			break
-		}
-		if record := st.Get(cluster); record != nil {
-			key.clusterKeys[i] = l.clusterKeyOf(record, l.classes[i](record))
-			domains[i] = record.ClusterSpec().TrustDomain
-		}
+	var domainBefore, domainAfter string
+	key.before, domainBefore = l.keyInState(0, cluster)
+	if len(l.states) > 1 && !l.hasSameKeys {
+		key.after, domainAfter = l.keyInState(1, cluster)
 	}
-	key.keepsDomain = domains[0] == domains[1]
+	key.keepsDomain = domainBefore == domainAfter
+
 	id, isKnown := l.ids[key]
 	if !isKnown {
 		id = len(l.ids)
@@ -124,6 +124,15 @@ func (l *callClassifier) classOf(cluster intent.Path) int {
 	return id
 }
 
+// keyInState returns the key and the trust domain of cluster in l.states[i].
+func (l *callClassifier) keyInState(i int, cluster intent.Path) (key clusterKey, trustDomain string) {
+	record := l.states[i].Get(cluster)
+	if record == nil {
+		return clusterKey{}, ""
+	}
+	return l.clusterKeyOf(record, l.classes[i](record)), record.ClusterSpec().TrustDomain
+}
+
 // clusterKeyOf returns the key for a cluster record. The key omits values that merely identify the cluster: a
 // unique zone, a unique trust domain, and the gateway addresses.
 func (l *callClassifier) clusterKeyOf(record *intent.Object, class plan.ClusterClass) clusterKey {
@@ -131,7 +140,7 @@ func (l *callClassifier) clusterKeyOf(record *intent.Object, class plan.ClusterC
 	l.findOwners()
 	spec := record.ClusterSpec()
 	p := clusterKey{class: class, region: spec.Region, zone: spec.Zone, trustDomain: spec.TrustDomain}
-	if spec.Zone != "" && l.zones[spec.Region+"/"+spec.Zone] != "" {
+	if spec.Zone != "" && l.zones[zoneKey{spec.Region, spec.Zone}] != "" {
 		p.zone = own
 	}
 	if l.domains[spec.TrustDomain] != "" && !l.isNamedDomain(spec.TrustDomain) {
@@ -185,12 +194,12 @@ func (l *callClassifier) findOwners() {
 	if l.zones != nil {
 		return
 	}
-	l.zones = owners{}
-	l.domains = owners{}
+	l.zones = owners[zoneKey]{}
+	l.domains = owners[string]{}
 	for _, st := range l.states {
 		for o := range st.Untracked().List(intent.KindCluster, "") {
 			spec := o.ClusterSpec()
-			l.zones.add(spec.Region+"/"+spec.Zone, o.Path)
+			l.zones.add(zoneKey{spec.Region, spec.Zone}, o.Path)
 			l.domains.add(spec.TrustDomain, o.Path)
 		}
 	}

@@ -1,7 +1,6 @@
 package traffic
 
 import (
-	"encoding/json"
 	"slices"
 	"strings"
 
@@ -15,9 +14,9 @@ import (
 type clusterGroups struct {
 	fleet     *fleet
 	groups    []response.ClusterGroup
-	known     int // the number of groups that the response already had
-	byMembers map[string][]string
-	byClasses map[string][]string
+	known     int                 // the number of groups that the response already had
+	byMembers map[string][]string // the results of shorten, by space-separated clusters
+	byClasses map[string][]string // the results of ofClasses, by space-separated representatives
 }
 
 // newClusterGroups returns a clusterGroups for a response that already contains the groups in known.
@@ -73,27 +72,62 @@ func (g *clusterGroups) ofClasses(representatives []string) []string {
 	return g.byClasses[key]
 }
 
-// usedIn returns the new groups that answer mentions, sorted by name. The unused groups were created for
+// usedIn returns the new groups that texts name or describe, sorted by name. The unused groups were created for
 // sentences that turned out to be identical before and after a change.
-func (g *clusterGroups) usedIn(answer any) []response.ClusterGroup {
-	if len(g.groups) == g.known {
-		return nil
+func (g *clusterGroups) usedIn(texts []string) (used []response.ClusterGroup) {
+	for _, group := range g.groups[g.known:] {
+		mentionsGroup := func(text string) bool { return text == group.Name || strings.Contains(text, group.Description) }
+		if slices.ContainsFunc(texts, mentionsGroup) {
+			used = append(used, group)
+		}
 	}
-	text := string(mustMarshal(answer))
-	used := slices.DeleteFunc(slices.Clone(g.groups[g.known:]), func(group response.ClusterGroup) bool {
-		return !strings.Contains(text, `"`+group.Name+`"`) && !strings.Contains(text, group.Description)
-	})
 	slices.SortFunc(used, func(a, b response.ClusterGroup) int { return natural.Compare(a.Name, b.Name) })
 	return used
 }
 
-// mustMarshal encodes value, which must consist only of strings, numbers and collections of them.
-func mustMarshal(value any) []byte {
-	text, err := json.Marshal(value)
-	if err != nil {
-		panic("encode plain data: " + err.Error())
+// graphTexts returns the cluster names and sentences in graph that may mention a group.
+func graphTexts(graph *response.Traffic) (texts []string) {
+	for _, node := range graph.Nodes {
+		texts = append(texts, node.Clusters...)
 	}
-	return text
+	for _, call := range graph.Calls {
+		for i := range call.Ways {
+			texts = appendWayTexts(texts, &call.Ways[i])
+		}
+	}
+	return texts
+}
+
+// appendWayTexts appends the callers' clusters, and the fields that [viewpoint.show] writes.
+func appendWayTexts(texts []string, way *response.Way) []string {
+	texts = append(texts, way.Clusters...)
+	texts = append(texts, way.Summary...)
+	for _, access := range way.Access {
+		texts = append(texts, access.Clusters...)
+	}
+	for _, route := range way.Routes {
+		for _, share := range route.Shares {
+			for _, together := range share.Clusters {
+				texts = append(texts, together...)
+			}
+		}
+	}
+	return texts
+}
+
+// effectTexts is like graphTexts, for the fields that [AddEffects] sets.
+func effectTexts(p *response.Preview) (texts []string) {
+	for _, change := range p.Traffic {
+		texts = append(texts, change.Clusters...)
+		texts = append(texts, change.Now...)
+		texts = append(texts, change.Before...)
+		texts = append(texts, change.Text)
+	}
+	for _, drain := range p.Drains {
+		texts = append(texts, drain.Clusters...)
+		texts = append(texts, drain.Text)
+	}
+	return append(texts, p.Notes...)
 }
 
 // A viewpoint names clusters from the perspective of the callers on one cluster, in terms that are true for all

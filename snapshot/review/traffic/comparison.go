@@ -133,7 +133,7 @@ func (c *comparison) addTo(ctx context.Context, p *response.Preview) error {
 	p.Traffic = calls
 	p.Drains = c.drains()
 	p.Notes = append(c.notes(), c.accessNotes()...)
-	p.ClusterGroups = append(p.ClusterGroups, c.groups.usedIn([]any{p.Traffic, p.Drains, p.Notes})...)
+	p.ClusterGroups = append(p.ClusterGroups, c.groups.usedIn(effectTexts(p))...)
 	return err
 }
 

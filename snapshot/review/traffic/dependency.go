@@ -94,14 +94,15 @@ func findDependencies(ctx context.Context, f *fleet, units []intent.Path) ([]Dep
 // missingIn finds the entrances that are in all but not in others. It returns one dependency for each pair of a
 // representative client cluster and server cluster that uses any of these entrances.
 func (all entrances) missingIn(others entrances, f *fleet, isAdded bool) []Dependency {
-	byPair := map[[2]string]Dependency{}
+	type clusterPair struct{ client, server string }
+	byPair := map[clusterPair]Dependency{}
 	for e, clients := range all {
 		if others[e] != nil {
 			continue
 		}
 		for client, need := range clients {
 			d := Dependency{Clients: f.members[client], Servers: f.members[e.server], Host: e.host, IsAdded: isAdded, Need: need}
-			pair := [2]string{client, e.server}
+			pair := clusterPair{client, e.server}
 			if known := byPair[pair]; need > known.Need || need == known.Need && d.Host < known.Host {
 				byPair[pair] = d
 			}

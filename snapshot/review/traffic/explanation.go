@@ -133,10 +133,11 @@ func (in *callQuery) explain(s *subject) (e *response.Explanation, intended *tra
 // changedHops returns the hops in after whose cluster and message don't appear in before.
 func changedHops(before, after []response.Destination) []response.Hop {
 	changed := []response.Hop{}
-	isKnown := map[[2]string]bool{}
+	type hopKey struct{ cluster, message string }
+	isKnown := map[hopKey]bool{}
 	for i, d := range slices.Concat(before, after) {
 		for _, hop := range d.Hops {
-			key := [2]string{hop.Cluster, hop.Message}
+			key := hopKey{hop.Cluster, hop.Message}
 			if i >= len(before) && !isKnown[key] {
 				changed = append(changed, hop)
 			}

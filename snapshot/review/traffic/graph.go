@@ -71,7 +71,7 @@ func (s *graphBuilder) graph(q *Query) *response.Traffic {
 		}
 		g.Nodes = append(g.Nodes, node)
 	}
-	g.ClusterGroups = groups.usedIn(g)
+	g.ClusterGroups = groups.usedIn(graphTexts(g))
 	return g
 }
 

@@ -150,9 +150,10 @@ func (c *policyDiff) clustersOf(st *state.State, unit intent.Path) []intent.Path
 
 // targets returns the pods whose policies may be changed by units.
 func (c *policyDiff) targets(units []intent.Path) []*target {
-	found := map[string]*target{}
+	type targetKey struct{ namespace, labels string }
+	found := map[targetKey]*target{}
 	add := func(namespace string, labels []string, clusters []intent.Path) {
-		key := namespace + "/" + strings.Join(labels, ",")
+		key := targetKey{namespace, strings.Join(labels, ",")}
 		if found[key] == nil {
 			found[key] = &target{namespace: namespace, labels: labels}
 		}
@@ -192,11 +193,11 @@ func (c *policyDiff) changedClusters(st *state.State, path intent.Path) (out []i
 		return clusters
 	}
 	for i, r := range c.recordsOf(clusters) {
-		if r[0] == r[1] {
+		if r.before == r.after {
 			continue
 		}
-		isInBoth := plan.Concerns(c.old, unit, r[0]) && plan.Concerns(c.next, unit, r[1])
-		if !isInBoth || rootOf(r[0]) != rootOf(r[1]) || revisionOf(r[0].ClusterSpec()) != revisionOf(r[1].ClusterSpec()) {
+		isInBoth := plan.Concerns(c.old, unit, r.before) && plan.Concerns(c.next, unit, r.after)
+		if !isInBoth || rootOf(r.before) != rootOf(r.after) || revisionOf(r.before.ClusterSpec()) != revisionOf(r.after.ClusterSpec()) {
 			out = append(out, clusters[i])
 		}
 	}
@@ -219,13 +220,13 @@ func (c *policyDiff) addSelected(
 		isRoot := func(record *intent.Object) bool {
 			return record != nil && rootOf(record) == policy.Namespace && policy.Type.ID != resource.NetworkPolicy
 		}
-		if !isRoot(r[0]) {
+		if !isRoot(r.before) {
 			local = append(local, clusters[i])
 		}
-		if r[0] != nil && !slices.Contains(namespaces, rootOf(r[0])) {
-			namespaces = append(namespaces, rootOf(r[0]))
+		if r.before != nil && !slices.Contains(namespaces, rootOf(r.before)) {
+			namespaces = append(namespaces, rootOf(r.before))
 		}
-		if isRoot(r[0]) || isRoot(r[1]) {
+		if isRoot(r.before) || isRoot(r.after) {
 			meshWide = append(meshWide, clusters[i])
 		}
 	}
@@ -285,12 +286,15 @@ func revisionOf(cluster *v1.ClusterSpec) string {
 	return cmp.Or(cmp.Or(cluster.Istio, &v1.IstioInstall{}).Revision, "default")
 }
 
+// A recordPair holds a cluster's record in each State. Either record may be nil.
+type recordPair struct{ before, after *intent.Object }
+
 // recordsOf returns the old and the new record of each cluster.
-func (c *policyDiff) recordsOf(clusters []intent.Path) [][2]*intent.Object {
+func (c *policyDiff) recordsOf(clusters []intent.Path) []recordPair {
 	old, next := c.old.RecordsOf(clusters), c.next.RecordsOf(clusters)
-	out := make([][2]*intent.Object, len(clusters))
+	out := make([]recordPair, len(clusters))
 	for i := range out {
-		out[i] = [2]*intent.Object{old[i], next[i]}
+		out[i] = recordPair{old[i], next[i]}
 	}
 	return out
 }
@@ -349,11 +353,11 @@ func (c *policyDiff) classesOf(t *target) (classes [][]intent.Path) {
 	hasGenerators := c.old.Len(intent.KindGeneratorResult)+c.next.Len(intent.KindGeneratorResult) > 0
 	var key []byte
 	for _, records := range c.recordsOf(t.clusters) {
-		if records[0] == nil {
+		if records.before == nil {
 			continue
 		}
 		key = key[:0]
-		for i, record := range records {
+		for i, record := range []*intent.Object{records.before, records.after} {
 			if record == nil {
 				continue
 			}
@@ -380,7 +384,7 @@ func (c *policyDiff) classesOf(t *target) (classes [][]intent.Path) {
 			places[string(key)] = len(classes)
 			classes = append(classes, nil)
 		}
-		classes[place] = append(classes[place], records[0].Path)
+		classes[place] = append(classes[place], records.before.Path)
 	}
 	return classes
 }
