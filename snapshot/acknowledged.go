@@ -28,6 +28,7 @@ func (c *Cache) AcknowledgedSnapshot(current *Snapshot) *Snapshot {
 	if !isKnown || routes.Version == current.XDSResources(resource.VirtualService).Version() {
 		return nil
 	}
+
 	var revision intent.Revision
 	for _, t := range resource.XDSTypes {
 		revision = max(revision, acknowledged[t.GroupKind()].Revision)
@@ -38,10 +39,12 @@ func (c *Cache) AcknowledgedSnapshot(current *Snapshot) *Snapshot {
 	if since, _ := st.ExactSince(current.Cluster); revision < since {
 		return nil
 	}
+
 	c.earlier.mu.Lock()
 	if c.earlier.build == nil || c.earlier.revision != revision {
 		earlier, _ := st.AsOf(revision)
-		c.earlier.revision, c.earlier.build = revision, c.Builder(earlier, "")
+		c.earlier.build = c.Builder(earlier, "")
+		c.earlier.revision = revision
 	}
 	build := c.earlier.build
 	c.earlier.mu.Unlock()

@@ -65,13 +65,18 @@ func (m *Mirror) Publish(next *Snapshot) {
 	c := m.cache
 	c.mu.Lock()
 	defer c.mu.Unlock()
+
 	entry := c.entry(next.Cluster)
 	types := difference(entry.snapshot, next)
 	entry.snapshot = next
 	for w := range entry.watches {
 		w.notify(types)
 	}
-	c.requested, c.unwatched = nil, nil // only Cache.Run consumes these, and a mirror never calls it
+
+	// Only Cache.Run consumes these, and a mirror never calls it.
+	c.requested = nil
+	c.unwatched = nil
+
 	c.revision.Store(max(c.revision.Load(), uint64(next.Revision)))
 	c.ready.Store(true)
 	close(c.advanced)

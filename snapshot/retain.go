@@ -90,15 +90,14 @@ func retainPolicyFilters(old, next *ResourceSet) []resource.Change {
 // another one still protects the workloads.
 func retainPolicies(old, next *ResourceSet) (kept []resource.Change) {
 	for _, name := range next.differingNames(old) {
-		o := old.Get(name)
-		is := next.Get(name)
+		before, after := old.Get(name), next.Get(name)
 		switch {
-		case o == nil || is != nil && is.Workloads == o.Workloads:
-		case !onlyDenies(o) && next.hasPolicyFor(o.Namespace, o.Workloads):
-		case is == nil:
-			kept = append(kept, resource.Change{New: o})
+		case before == nil || after != nil && after.Workloads == before.Workloads:
+		case !onlyDenies(before) && next.hasPolicyFor(before.Namespace, before.Workloads):
+		case after == nil:
+			kept = append(kept, resource.Change{New: before})
 		default:
-			kept = append(kept, resource.Change{New: retainedCopy(o, o.Namespace, specOf[proto.Message](o))})
+			kept = append(kept, resource.Change{New: retainedCopy(before, before.Namespace, specOf[proto.Message](before))})
 		}
 	}
 	return kept
@@ -141,6 +140,7 @@ func retainSubsets(old, next *ResourceSet) (kept []resource.Change) {
 			}
 		}
 	}
+
 	for _, name := range names {
 		o := old.Get(name)
 		if o == nil {
@@ -156,10 +156,12 @@ func retainSubsets(old, next *ResourceSet) (kept []resource.Change) {
 				private.addMissing(&networking.DestinationRule{Subsets: spec.Subsets})
 			}
 		}
+
+		forAllPods := &networking.DestinationRule{Host: spec.Host, ExportTo: spec.ExportTo}
 		switch {
 		case r != nil:
 			r.addMissing(spec)
-		case spec.WorkloadSelector != nil && rules[ruleKeyOf(o, &networking.DestinationRule{Host: spec.Host, ExportTo: spec.ExportTo})] != nil:
+		case spec.WorkloadSelector != nil && rules[ruleKeyOf(o, forAllPods)] != nil:
 			// The newer rule for all pods now applies to these pods too.
 		case next.Get(name) == nil:
 			kept = append(kept, resource.Change{New: o})
@@ -167,6 +169,7 @@ func retainSubsets(old, next *ResourceSet) (kept []resource.Change) {
 			kept = append(kept, resource.Change{New: retainedCopy(o, o.Namespace, spec)})
 		}
 	}
+
 	for _, r := range order {
 		if r.changed {
 			kept = append(kept, resource.Change{Old: r.object, New: withSpec(r.object, r.object.Namespace, r.object.Name, r.spec)})

@@ -120,11 +120,15 @@ func retainHosts(old, next *ResourceSet) (kept []resource.Change) {
 // only if e selects pods or istiod merges e with an entry that does, because a retained copy could not be
 // placed in the pods' namespace.
 func (h *hostIndex) addMissingExports(e *newerEntry, namespaces []string) {
-	host := e.spec.Hosts[0]
-	selectsPods := func(other *newerEntry) bool { return other.spec.WorkloadSelector != nil }
-	if len(e.spec.Hosts) > 1 || slices.Contains(e.spec.ExportTo, "~") || !slices.ContainsFunc(h.inNamespace[hostKey{e.object.Namespace, host}], selectsPods) {
+	if len(e.spec.Hosts) > 1 || slices.Contains(e.spec.ExportTo, "~") {
 		return
 	}
+	host := e.spec.Hosts[0]
+	selectsPods := func(other *newerEntry) bool { return other.spec.WorkloadSelector != nil }
+	if !slices.ContainsFunc(h.inNamespace[hostKey{e.object.Namespace, host}], selectsPods) {
+		return
+	}
+
 	for _, namespace := range namespaces {
 		hasHost := slices.ContainsFunc(h.visibleTo(namespace, host), func(other *newerEntry) bool {
 			return other == e || !slices.Contains(other.retainedFor, namespace)
@@ -143,12 +147,13 @@ func (h *hostIndex) addMissingExports(e *newerEntry, namespaces []string) {
 func (e *newerEntry) retainResolution(from *networking.ServiceEntry) {
 	const static, dns = networking.ServiceEntry_STATIC, networking.ServiceEntry_DNS
 	leadsToService := len(e.spec.Endpoints) == 1 && strings.Contains(e.spec.Endpoints[0].Address, ".svc.")
+	hadStaticEndpoints := from.Resolution == static && len(from.Endpoints) > 0
 	switch {
 	case from.Resolution == dns && e.spec.Resolution == static && !generate.HasNoEndpoints(e.spec):
 		// An EnvoyFilter may still turn the host into an aggregate, which Envoy rejects for a STATIC entry.
 		e.spec.Resolution = dns
 		e.changed = true
-	case from.Resolution == static && len(from.Endpoints) > 0 && leadsToService && hasSamePorts(from, e.spec):
+	case hadStaticEndpoints && leadsToService && hasSamePorts(from, e.spec):
 		// The service has moved to this cluster. Without the old endpoints, proxies would have none until they
 		// resolve the service's DNS name.
 		e.spec.Resolution = static
@@ -172,16 +177,22 @@ func hasSamePorts(a, b *networking.ServiceEntry) bool {
 // endpoints can stand in for the new ones. They can if the ports and identities are the same, and if every
 // subset that selects a new endpoint also selects an old one.
 func replacesAddressesWithNames(from, to *networking.ServiceEntry) bool {
+	if to.Resolution != networking.ServiceEntry_DNS {
+		return false
+	}
 	hasName := func(ep *networking.WorkloadEntry) bool { return net.ParseIP(ep.Address) == nil }
+	getsFirstName := !slices.ContainsFunc(from.Endpoints, hasName) && slices.ContainsFunc(to.Endpoints, hasName)
+	if !getsFirstName {
+		return false
+	}
+
 	hasNewLabels := func(ep *networking.WorkloadEntry) bool {
 		return !slices.ContainsFunc(from.Endpoints, func(before *networking.WorkloadEntry) bool {
 			return maps.Equal(before.Labels, ep.Labels)
 		})
 	}
-	return to.Resolution == networking.ServiceEntry_DNS &&
-		!slices.ContainsFunc(from.Endpoints, hasName) && slices.ContainsFunc(to.Endpoints, hasName) &&
-		hasSamePorts(from, to) && slices.Equal(from.SubjectAltNames, to.SubjectAltNames) &&
-		!slices.ContainsFunc(to.Endpoints, hasNewLabels)
+	isSameService := hasSamePorts(from, to) && slices.Equal(from.SubjectAltNames, to.SubjectAltNames)
+	return isSameService && !slices.ContainsFunc(to.Endpoints, hasNewLabels)
 }
 
 // SwitchesToDNS reports whether a ServiceEntry has STATIC resolution in old and DNS resolution in s. Proxies
@@ -194,8 +205,10 @@ func (s *ResourceSet) SwitchesToDNS(old *ResourceSet) bool {
 	return s.cachedComparison(comparisonKey{oldHosts: old.version}, func() bool {
 		return slices.ContainsFunc(s.differingNames(old), func(name string) bool {
 			before, after := old.Get(name), s.Get(name)
-			return before != nil && after != nil &&
-				specOf[*networking.ServiceEntry](after).Resolution == networking.ServiceEntry_DNS &&
+			if before == nil || after == nil {
+				return false
+			}
+			return specOf[*networking.ServiceEntry](after).Resolution == networking.ServiceEntry_DNS &&
 				specOf[*networking.ServiceEntry](before).Resolution == networking.ServiceEntry_STATIC
 		})
 	})
@@ -214,14 +227,17 @@ func (e *newerEntry) addMissingLabels(from *networking.ServiceEntry) {
 		if len(same) == 0 || len(before.Labels) == 0 {
 			continue
 		}
+
 		i := slices.IndexFunc(same, func(ep *networking.WorkloadEntry) bool { return !labels.Conflicts(ep.Labels, before.Labels) })
 		if i < 0 {
 			i = len(same)
 			same = append(same, proto.CloneOf(same[0]))
-			same[i].Labels, e.spec.Endpoints = nil, append(e.spec.Endpoints, same[i])
+			same[i].Labels = nil
+			e.spec.Endpoints = append(e.spec.Endpoints, same[i])
 		}
 		merged := labels.Merge(before.Labels, same[i].Labels)
-		same[i].Labels, e.changed = merged, e.changed || len(merged) > len(same[i].Labels)
+		e.changed = e.changed || len(merged) > len(same[i].Labels)
+		same[i].Labels = merged
 	}
 }
 
@@ -277,9 +293,11 @@ func addPort(to, from *networking.ServiceEntry, port *networking.ServicePort) {
 	if to.WorkloadSelector == nil && from.WorkloadSelector != nil {
 		added.TargetPort = 0 // the target port referred to the selected pods
 	}
+
 	for _, ep := range to.Endpoints {
 		target := commonTarget(ep)
-		if i := slices.IndexFunc(from.Endpoints, func(before *networking.WorkloadEntry) bool { return before.Address == ep.Address }); i >= 0 {
+		hasSameAddress := func(before *networking.WorkloadEntry) bool { return before.Address == ep.Address }
+		if i := slices.IndexFunc(from.Endpoints, hasSameAddress); i >= 0 {
 			target = from.Endpoints[i].Ports[port.Name]
 		}
 		if target == 0 {

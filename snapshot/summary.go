@@ -93,7 +93,10 @@ var ambientTypes = []resource.TypeID{
 // NeedsBundle reports whether objects of type t must be in the cluster's bundle, because xDS does not deliver
 // them or xDS delivery alone is not sufficient.
 func (s *Summary) NeedsBundle(t *resource.Type) bool {
-	return !t.IsXDS() || s.Delivery == v1.DeliverBundle || s.HasAmbientPods() && slices.Contains(ambientTypes, t.ID)
+	if !t.IsXDS() || s.Delivery == v1.DeliverBundle {
+		return true
+	}
+	return s.HasAmbientPods() && slices.Contains(ambientTypes, t.ID)
 }
 
 // IsInBundle reports whether the cluster's bundle contains the objects of type t. Only the cluster's
@@ -158,7 +161,10 @@ func (s *viewSummary) ofType(id resource.TypeID) typeSummary {
 
 // hasSameContent reports whether s and other summarize snapshots with the same content.
 func (s *Summary) hasSameContent(other *Summary) bool {
-	return s.Delivery == other.Delivery && s.Problems == other.Problems && s.ambient == other.ambient && slices.Equal(s.types, other.types)
+	return s.Delivery == other.Delivery &&
+		s.Problems == other.Problems &&
+		s.ambient == other.ambient &&
+		slices.Equal(s.types, other.types)
 }
 
 // counted returns a summary whose hash and counters reflect d. Its types field is left empty.

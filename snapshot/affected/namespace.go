@@ -23,9 +23,14 @@ func (f *finder) addGroupsInSameNamespace(old, next *state.State, group intent.P
 		clusters := plan.GroupClusters(at, o)
 		f.addSidecarGroupsOn(old, namespace, clusters)
 		f.addSidecarGroupsOn(next, namespace, clusters)
-		if len(clusters) > fewClusters && !sharesNamespace(old, namespace, group) && !sharesNamespace(next, namespace, group) {
-			continue
+
+		if len(clusters) > fewClusters {
+			isShared := sharesNamespace(old, namespace, group) || sharesNamespace(next, namespace, group)
+			if !isShared {
+				continue
+			}
 		}
+
 		if old.Get(group) == next.Get(group) { // only cluster labels have changed
 			clusters = slices.Collect(maps.Keys(f.touched))
 		}

@@ -66,7 +66,7 @@ func (d *Diff) Preview(ctx context.Context, canShow func(cluster intent.Path, ma
 		}
 		if entries[string(key)] == nil {
 			entries[string(key)] = &entry{diff: diff}
-			size = size + len(key)
+			size += len(key)
 		}
 		entries[string(key)].clusters = append(entries[string(key)].clusters, part.Clusters...)
 	}

@@ -70,7 +70,9 @@ func agentClusterPatch(reports plan.FailedCallReports) *networking.EnvoyFilter_E
 		}},
 	}
 	if _, err := netip.ParseAddr(reports.Host); err != nil {
-		cluster["type"], cluster["dns_refresh_rate"], cluster["dns_lookup_family"] = "STRICT_DNS", "60s", "V4_PREFERRED"
+		cluster["type"] = "STRICT_DNS"
+		cluster["dns_refresh_rate"] = "60s"
+		cluster["dns_lookup_family"] = "V4_PREFERRED"
 		cluster["wait_for_warm_on_init"] = false // otherwise a DNS outage would keep the proxy from starting
 	}
 	return &networking.EnvoyFilter_EnvoyConfigObjectPatch{

@@ -23,7 +23,9 @@ import (
 func addIngress(x *plan.Ingress, out output) {
 	addIngressSecrets(x, out)
 	addAddressFilters(x, out)
-	if routes, ok := gatewayAPIRoutes(x, out); ok && !slices.ContainsFunc(x.Neighbors, func(n *plan.Ingress) bool { return !canUseGatewayAPI(n, out) }) {
+
+	needsIstioAPI := func(neighbor *plan.Ingress) bool { return !canUseGatewayAPI(neighbor, out) }
+	if routes, ok := gatewayAPIRoutes(x, out); ok && !slices.ContainsFunc(x.Neighbors, needsIstioAPI) {
 		addGatewayAPIIngress(x, routes, out)
 	} else {
 		addIstioIngress(x, out)
@@ -41,7 +43,8 @@ func addIstioIngress(x *plan.Ingress, out output) {
 	for _, g := range x.Gateways {
 		role := externalRole(g)
 		route := ingressRoutes(x, g)
-		gateways, origins := map[string]*networking.Gateway{}, map[string][]intent.Path{} // by name
+		gateways := map[string]*networking.Gateway{} // by name
+		origins := map[string][]intent.Path{}        // by the Gateway's name
 		for _, l := range x.Listeners {
 			name := out.name(role)
 			hosts := []string{x.Host}
@@ -62,6 +65,7 @@ func addIstioIngress(x *plan.Ingress, out output) {
 		for name, gateway := range gateways { // Configs sorts them
 			out.addNamed(resource.Gateway, g.Namespace, name, gateway, origins[name]...)
 		}
+
 		route.Hosts = []string{x.Host}
 		route.ExportTo = []string{"."}
 		route.Gateways = sorted.Unique(route.Gateways)

@@ -52,8 +52,11 @@ func pathPatch(port int, chain string) *networking.EnvoyFilter_EnvoyConfigObject
 
 // FiltersPaths reports whether c is a generated path filter that covers the given pod port.
 func FiltersPaths(c *resource.Config, port int) bool {
+	if c.Labels[resource.PolicyFilterLabel] == "" {
+		return false
+	}
 	spec, _ := c.Spec.(*networking.EnvoyFilter)
-	return c.Labels[resource.PolicyFilterLabel] != "" && slices.ContainsFunc(spec.GetConfigPatches(), func(p *networking.EnvoyFilter_EnvoyConfigObjectPatch) bool {
+	return slices.ContainsFunc(spec.GetConfigPatches(), func(p *networking.EnvoyFilter_EnvoyConfigObjectPatch) bool {
 		listener := p.Match.GetListener()
 		return listener.FilterChain.Name == "" && cmp.Or(int(listener.PortNumber), port) == port
 	})

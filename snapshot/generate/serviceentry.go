@@ -51,11 +51,13 @@ func addEntries(s *plan.Service, entries []plan.Entry, out output) {
 		}
 		exportTo[k] = append(exportTo[k], visibleTo)
 		if shared[k] == nil {
-			e.Clients, shared[k] = slices.Clip(e.Clients), &e
+			e.Clients = slices.Clip(e.Clients)
+			shared[k] = &e
 		} else {
 			shared[k].Clients = append(shared[k].Clients, e.Clients...)
 		}
 	}
+
 	for k, e := range shared { // Configs sorts the objects
 		addEntry(s, e, exportTo[k], out)
 	}

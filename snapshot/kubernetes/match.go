@@ -71,9 +71,11 @@ var routePathRE = regexp.MustCompile(`^/(?:[-A-Za-z0-9/._~!$&'()*+,;=:@]|%[0-9a-
 // isRoutePath reports whether the Gateway API accepts a path in a match or a
 // rewrite.
 func isRoutePath(s string) bool {
-	unfit := func(part string) bool { return strings.Contains(s+"/", part) }
-	return len(s) <= 1024 && routePathRE.MatchString(s) && !strings.Contains(s, "//") &&
-		!slices.ContainsFunc([]string{"/./", "/../", "%2f", "%2F"}, unfit)
+	if len(s) > 1024 || !routePathRE.MatchString(s) {
+		return false
+	}
+	isInPath := func(part string) bool { return strings.Contains(s+"/", part) }
+	return !strings.Contains(s, "//") && !slices.ContainsFunc([]string{"/./", "/../", "%2f", "%2F"}, isInPath)
 }
 
 // A valueMatch is the value that a header or query parameter must have.

@@ -151,6 +151,7 @@ func clientPolicies(p *service, out *report) (policies []Policy) {
 		out.problem(warning.MutualTLSRequired, p.intent.Path,
 			"calls from clients in the same cluster are refused: clients are identified by mutual TLS, which management.tlsType NONE disables")
 	}
+
 	hasAllow := false
 	hasPlaintextClient := p.state.HasPlaintextClient(p.intent.Path)
 	for _, c := range p.clients {
@@ -177,8 +178,10 @@ func clientPolicies(p *service, out *report) (policies []Policy) {
 				})
 			}
 		}
+
 		allow, deny := c.SplitByAction()
-		scopes, origins := []Scope{{}}, deny // by default, the client may make any call that is not denied
+		scopes := []Scope{{}} // by default, the client may make any call that is not denied
+		origins := deny
 		if p.state.RestrictsClient(p.state.Get(c.Path)) {
 			scopes = mergedScopes(p.spec, allow, out)
 			origins = allow
@@ -186,6 +189,7 @@ func clientPolicies(p *service, out *report) (policies []Policy) {
 		add(v1.Allow, scopes, origins)
 		add(v1.Deny, mergedScopes(p.spec, deny, out), deny)
 	}
+
 	if !hasAllow {
 		policies = append(policies, Policy{Kind: DefaultPolicy, Owner: p.intent.Path, Action: v1.Allow})
 	}

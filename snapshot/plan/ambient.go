@@ -44,7 +44,10 @@ func UsesAmbient(st *state.State, unit, cluster *intent.Object) bool {
 			}
 		}
 	case *intent.IstioResourceSpec:
-		return IsForZtunnel(spec.Resource.Kind) && (isDefault || st.Get(unit.Path.Group()).GroupSpec().DataPlane.HasZtunnel())
+		if !IsForZtunnel(spec.Resource.Kind) {
+			return false
+		}
+		return isDefault || st.Get(unit.Path.Group()).GroupSpec().DataPlane.HasZtunnel()
 	case *v1.GeneratorResultSpec:
 		return isDefault && slices.ContainsFunc(GeneratedObjects(unit), func(o RawObject) bool { return IsForZtunnel(o.Object.Kind) })
 	}
@@ -227,7 +230,8 @@ func checkAmbient(p *service, out *report) {
 			out.problem(warning.MirrorIgnored, r.Path,
 				"calls are not mirrored, because the mirrored calls would have the waypoint's identity and bypass the other service's policies: mirror to a version of this service instead")
 			spec := *r.Spec
-			spec.Mirror, p.rules[i].Spec = nil, &spec
+			spec.Mirror = nil
+			p.rules[i].Spec = &spec
 		}
 	}
 	for _, c := range p.clients {
@@ -272,12 +276,16 @@ func checkAmbientAccessPoint(p *service, ap AccessPoint, out *report) {
 // before the service's policies see the call, but a waypoint applies them afterward, so a rewrite could reach a
 // denied path.
 func dropRewrites(p *service, out *report) {
-	checksPaths := p.hasAccessPoint(func(ap *v1.AccessPointSpec) bool { _, paths := intent.HTTPLimits(ap); return len(paths) > 0 })
+	checksPaths := p.hasAccessPoint(func(ap *v1.AccessPointSpec) bool {
+		_, paths := intent.HTTPLimits(ap)
+		return len(paths) > 0
+	})
 	checksHeader := func(name string) bool {
 		return p.hasAccessPoint(func(ap *v1.AccessPointSpec) bool {
 			return slices.ContainsFunc(ap.When, func(c v1.Condition) bool { return strings.EqualFold(c.Key, "request.headers["+name+"]") })
 		})
 	}
+
 	for i, r := range p.rules {
 		spec := *r.Spec
 		if w := spec.Rewrite; w != nil {
@@ -287,9 +295,11 @@ func dropRewrites(p *service, out *report) {
 				spec.Rewrite = nil
 			}
 		}
-		if h := spec.Headers; h != nil && h.Request != nil &&
-			slices.ContainsFunc(slices.Concat(slices.Collect(maps.Keys(h.Request.Set)), slices.Collect(maps.Keys(h.Request.Add)), h.Request.Remove), checksHeader) {
-			spec.Headers = &v1.Headers{Response: h.Response}
+		if h := spec.Headers; h != nil && h.Request != nil {
+			changed := slices.Concat(slices.Collect(maps.Keys(h.Request.Set)), slices.Collect(maps.Keys(h.Request.Add)), h.Request.Remove)
+			if slices.ContainsFunc(changed, checksHeader) {
+				spec.Headers = &v1.Headers{Response: h.Response}
+			}
 		}
 		if spec.Rewrite != r.Spec.Rewrite || spec.Headers != r.Spec.Headers {
 			out.problem(warning.WaypointRewriteIgnored, r.Path,

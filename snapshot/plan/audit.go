@@ -24,10 +24,13 @@ func auditPolicies(p *service, x *Ingress, out *report) []Policy {
 			p.spec.App)
 		return openPolicies(p)
 	}
-	if p.state.ListsAddresses(p.intent) && slices.ContainsFunc(outsidePorts(p.state, p.intent), func(port outsidePort) bool { return !port.isHTTP }) {
+
+	isNonHTTP := func(port outsidePort) bool { return !port.isHTTP }
+	if p.state.ListsAddresses(p.intent) && slices.ContainsFunc(outsidePorts(p.state, p.intent), isNonHTTP) {
 		out.problem(warning.AuditIncomplete, p.intent.Path,
 			"the addresses of callers outside the mesh are not audited on non-HTTP ports, because the pods can't see them: compare the clients' cidrs with the ingress gateway's access log")
 	}
+
 	policies := append(clientPolicies(p, out), ingressPolicies(p, x, out)...)
 	if ports := unauditedPorts(p); len(ports) > 0 {
 		policies = append(policies, Policy{

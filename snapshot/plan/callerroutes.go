@@ -170,8 +170,10 @@ func (r *CallerRoutes) NamedServers(caller Caller) (pattern string, servers []in
 	if c := r.plan.client(caller.Client); c != nil {
 		caller.Plane = r.plan.planeOf(c)
 	}
+
+	isVisible := func(e Entry) bool { return e.VisibleTo == caller.Namespace }
 	for _, instance := range r.plan.Instances {
-		if !caller.Plane.HasZtunnel() && slices.ContainsFunc(instance.Entries, func(e Entry) bool { return e.VisibleTo == caller.Namespace }) {
+		if !caller.Plane.HasZtunnel() && slices.ContainsFunc(instance.Entries, isVisible) {
 			servers = append(servers, instance.Cluster)
 		}
 	}

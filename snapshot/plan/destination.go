@@ -91,6 +91,7 @@ func reachableDestinations(p *service, caller callerLocation, version *v1.Versio
 			remote += s.Weight
 		}
 	}
+
 	host := caller.host
 	isOwn := cluster == p.cluster.Path.ClusterName()
 	isKubernetesHost := p.IsLocal && host == p.KubernetesHost
@@ -98,7 +99,8 @@ func reachableDestinations(p *service, caller callerLocation, version *v1.Versio
 	includesLocal := p.IsLocal && (isOwn || cluster == "")
 	switch {
 	case isKubernetesHost && cluster == "",
-		selectsLocal && (isKubernetesHost || local == 0 || !p.usesCalledAddress()):
+		selectsLocal && isKubernetesHost,
+		selectsLocal && (local == 0 || !p.usesCalledAddress()):
 		return []Destination{{Host: p.KubernetesHost, Subset: naming.Subset(version, ""), Weight: 1}}
 	case selectsLocal && caller.reachesOtherClusters:
 		return []Destination{{Host: memberHost(p.Name, p.Namespace), Subset: naming.Subset(version, ""), Weight: 1}}

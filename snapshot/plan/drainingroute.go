@@ -106,6 +106,7 @@ func canRetainServer(st *state.State, pods intent.AppPods, cluster *intent.Objec
 	if gateway == nil || pods.Namespace == RootNamespace(record) {
 		return false
 	}
+
 	hasScope := false
 	for _, svc := range services {
 		for other := range st.ServicesWithCommonPods(svc) {
@@ -123,7 +124,8 @@ func canRetainServer(st *state.State, pods intent.AppPods, cluster *intent.Objec
 			return false
 		}
 		for client := range st.List(intent.KindClient, svc.Path) {
-			if _, runsHere := slices.BinarySearch(st.ClientClusters(client), cluster.Path); runsHere && slices.Contains(st.ClientNamespaces(client), gateway.Namespace) {
+			_, runsHere := slices.BinarySearch(st.ClientClusters(client), cluster.Path)
+			if runsHere && slices.Contains(st.ClientNamespaces(client), gateway.Namespace) {
 				return false // the Kubernetes name can't have two meanings in one namespace
 			}
 		}

@@ -196,7 +196,8 @@ func (p *service) hasSpanningIngress() bool {
 	return !slices.ContainsFunc(p.servers, func(path intent.Path) bool {
 		cluster := p.state.Get(path)
 		spec := cluster.ClusterSpec()
-		return spec.Gateway(v1.Ingress) == nil || p.Namespace == RootNamespace(spec) || ServedPlane(p.state, p.intent, cluster).HasZtunnel()
+		canExpose := spec.Gateway(v1.Ingress) != nil && p.Namespace != RootNamespace(spec)
+		return !canExpose || ServedPlane(p.state, p.intent, cluster).HasZtunnel()
 	})
 }
 

@@ -88,13 +88,17 @@ func (e *ExternalService) HasCredentials() bool {
 func newExternalService(st *state.State, unit, cluster *intent.Object) *ExternalService {
 	e := &ExternalService{Namespace: st.Namespace(unit.Path), Host: unit.ExternalServiceSpec().ExternalServiceName}
 	for other := range st.ExternalServicesWithSameHost(unit) {
-		if Concerns(st, other, cluster) && (other.Path == unit.Path || !st.IsLeftOut(other, state.WholeIntent, cluster.Path)) {
+		if !Concerns(st, other, cluster) {
+			continue
+		}
+		if other.Path == unit.Path || !st.IsLeftOut(other, state.WholeIntent, cluster.Path) {
 			spec := other.ExternalServiceSpec()
 			e.Calls = append(e.Calls, ExternalCall{
 				sourceOf(other), spec, intent.FormatLabels(spec.Labels), serviceAccountOf(st, other.Path.Group(), spec.App),
 			})
 		}
 	}
+
 	if i := slices.IndexFunc(e.Calls, func(o ExternalCall) bool { return o.Path == unit.Path }); i >= 0 {
 		e.Own = &e.Calls[i]
 	}
@@ -110,13 +114,15 @@ func planExternalService(st *state.State, unit, cluster *intent.Object, out *rep
 	e.HasOnlyAmbientApps = !slices.ContainsFunc(e.Calls, func(o ExternalCall) bool {
 		return st.DataPlane(o.Path.Group(), o.Spec.App, cluster).HasSidecars()
 	})
+
 	if reason := ExternalCallRejection(st, unit, cluster); reason != "" {
 		out.problem(warning.AmbientEgressUnsupported, unit.Path, "%s", reason)
 		e.hasAmbientRejection = true
 		return e
 	}
 	if spec.EgressGateway {
-		e.Gateway, e.GatewayCallers = findEgressGateway(unit, cluster, out), e.gatewayCallers(out)
+		e.Gateway = findEgressGateway(unit, cluster, out)
+		e.GatewayCallers = e.gatewayCallers(out)
 	}
 	return e
 }

@@ -81,8 +81,10 @@ func planIngressRoutes(p *service, out *report) *Ingress {
 	}
 	if ingressUsesWaypoint(p) { // the waypoint applies the routing rules, so the gateway must not apply them too
 		plain := *p
-		plain.rules, p = nil, &plain
+		plain.rules = nil
+		p = &plain
 	}
+
 	x.ServiceName = p.Name
 	x.Namespace = p.Namespace
 	x.KubernetesHost = p.KubernetesHost
@@ -96,8 +98,10 @@ func planIngressRoutes(p *service, out *report) *Ingress {
 			x.Listeners[i].Destinations = connectionRoutes(p, from, l.Port, nil)[0].Destinations
 		}
 	}
+
 	group := p.state.Get(p.intent.Path.Group()).GroupSpec()
-	isPrefixEnforced := p.spec.PathPrefix() == "" || p.canFilterPaths() || p.clusterSpec.PathNormalization() == v1.DecodeAndMergeSlashes
+	decodesSlashes := p.clusterSpec.PathNormalization() == v1.DecodeAndMergeSlashes
+	isPrefixEnforced := p.spec.PathPrefix() == "" || p.canFilterPaths() || decodesSlashes
 	hasSeveralHosts := x.VirtualHost != nil && x.VirtualHost.Server.HasSeveralHosts
 	hasClosedListener := slices.ContainsFunc(x.Listeners, func(l Listener) bool { return l.IsClosed })
 	isExpressible := !x.IsMutual && !hasSeveralHosts && !hasClosedListener

@@ -42,9 +42,9 @@ func planJWT(p *service, out *report) []v1.JWTRule {
 // dropTokenAccess removes the token-dependent scopes from ALLOW policies. It is used if the service's pods
 // verify tokens with another service's keys, which this service does not trust.
 func dropTokenAccess(policies []Policy) {
-	needsToken := func(s Scope) bool {
-		return len(s.Users) > 0 || slices.ContainsFunc(s.Conditions, func(c v1.Condition) bool { return strings.HasPrefix(c.Key, "request.auth.") })
-	}
+	checksToken := func(c v1.Condition) bool { return strings.HasPrefix(c.Key, "request.auth.") }
+	needsToken := func(s Scope) bool { return len(s.Users) > 0 || slices.ContainsFunc(s.Conditions, checksToken) }
+
 	for i, policy := range policies {
 		if policy.Action != v1.Allow {
 			continue

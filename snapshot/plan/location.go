@@ -1,9 +1,6 @@
 package plan
 
 import (
-	"slices"
-
-	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/internal/state"
 )
@@ -82,7 +79,7 @@ func canLeaveKubernetesHost(p *service, out *report) bool {
 	case p.hasOwnVirtualService():
 		stay("calls", "an IstioResource routes them")
 	default:
-		if connectionRule(p.rules) == defaultRule && slices.ContainsFunc(p.Ports, func(port v1.ServicePort) bool { return port.Protocol.IsTLS() }) {
+		if connectionRule(p.rules) == defaultRule && hasTLSPort(p.Ports) {
 			stay("TLS connections", "a route would refuse unknown server names")
 		}
 		return true

@@ -230,12 +230,14 @@ func namedPorts(p *service, ap AccessPoint, out *report) []v1.ServicePort {
 func networkRules(caller networkClient, limited []networkClient) []NetworkRule {
 	var rules []NetworkRule
 	for _, peer := range caller.peers {
+		overlaps := func(other Peer) bool { return peersOverlap(peer, other) }
 		var denied []v1.ServicePort
 		for _, other := range limited {
-			if slices.Contains(other.unlabeledIn, peer.Namespace) || slices.ContainsFunc(other.peers, func(o Peer) bool { return peersOverlap(peer, o) }) {
+			if slices.Contains(other.unlabeledIn, peer.Namespace) || slices.ContainsFunc(other.peers, overlaps) {
 				denied = append(denied, other.denied...)
 			}
 		}
+
 		ports := policyPorts(caller.allowed, denied)
 		last := len(rules) - 1
 		switch {
@@ -252,7 +254,8 @@ func networkRules(caller networkClient, limited []networkClient) []NetworkRule {
 // peersOverlap reports whether two peers may match the same caller.
 func peersOverlap(a, b Peer) bool {
 	if a.CIDR == "" || b.CIDR == "" {
-		return a.CIDR == b.CIDR && a.Namespace == b.Namespace && intent.AreNestedLabels(intent.FormatLabels(a.Labels), intent.FormatLabels(b.Labels))
+		arePodsOfOneNamespace := a.CIDR == b.CIDR && a.Namespace == b.Namespace
+		return arePodsOfOneNamespace && intent.AreNestedLabels(intent.FormatLabels(a.Labels), intent.FormatLabels(b.Labels))
 	}
 	one, err := netip.ParsePrefix(a.CIDR)
 	other, err2 := netip.ParsePrefix(b.CIDR)

@@ -227,6 +227,7 @@ func ingressPolicies(p *service, x *Ingress, out *report) []Policy {
 			"calls from outside the mesh are refused: ingress gateways are identified by mutual TLS, which management.tlsType %s does not use. Use MUTUAL, or set authorization to open",
 			p.spec.TLSMode())
 	}
+
 	var scopes []Scope
 	var ports []string // the ports that require no token
 	for _, l := range x.Listeners {
@@ -240,7 +241,10 @@ func ingressPolicies(p *service, x *Ingress, out *report) []Policy {
 			ports = append(ports, port)
 		case len(limiting) > 0:
 			for _, other := range limiting {
-				if other.Path != p.intent.Path && (!intent.IsSameService(other, p.intent) || other.ServiceSpec().ExternalSupport) {
+				if other.Path == p.intent.Path {
+					continue
+				}
+				if !intent.IsSameService(other, p.intent) || other.ServiceSpec().ExternalSupport {
 					out.problem(warning.ExposedPortShared, p.intent.Path,
 						"%s exposes port %s of the same pods, and the pods can't distinguish the two services: only clients with cidrs may call from outside the mesh, and a client of either service may call both. Use allow to limit their calls",
 						other.Path, port)
@@ -252,6 +256,7 @@ func ingressPolicies(p *service, x *Ingress, out *report) []Policy {
 			ports = append(ports, port)
 		}
 	}
+
 	if len(ports) > 0 {
 		scopes = append(scopes, Scope{Operations: gatewayOperations(p, ports)})
 	}
@@ -276,7 +281,8 @@ func ingressUsers(spec *v1.ServiceSpec) []string {
 // mesh and the pods require mutual TLS. Workloads in the mesh never match such a client, even if their address
 // is in its CIDRs.
 func (p *service) callsOnlyThroughIngress(c *Client) bool {
-	return p.spec.TLSMode() == v1.TLSMutual && !c.Spec.Plaintext && p.state.IsOutsideClient(p.state.Get(c.Path))
+	needsMutualTLS := p.spec.TLSMode() == v1.TLSMutual && !c.Spec.Plaintext
+	return needsMutualTLS && p.state.IsOutsideClient(p.state.Get(c.Path))
 }
 
 // gatewayConditions returns the conditions that calls to listener l must meet for gateways to forward them to
@@ -308,5 +314,6 @@ func IsIngressClient(st *state.State, client *intent.Object) bool {
 		return false
 	}
 	svc := st.Get(client.Path.Service())
-	return st.IsOutsideClient(client) && len(outsidePorts(st, svc)) > 0 && intent.MergeServiceSpecs(st.IntentsOfService(svc)).TLSMode() == v1.TLSMutual
+	canUseIngress := st.IsOutsideClient(client) && len(outsidePorts(st, svc)) > 0
+	return canUseIngress && intent.MergeServiceSpecs(st.IntentsOfService(svc)).TLSMode() == v1.TLSMutual
 }

@@ -84,10 +84,10 @@ func (p *service) inRootNamespace() bool { return p.Namespace == RootNamespace(p
 
 // hasAccessPoint reports whether any service that selects the pods has an access point that satisfies the
 // predicate.
-func (p *service) hasAccessPoint(is func(*v1.AccessPointSpec) bool) bool {
+func (p *service) hasAccessPoint(predicate func(*v1.AccessPointSpec) bool) bool {
 	for _, in := range p.podServices() {
 		for o := range p.state.List(intent.KindAccessPoint, in.Path) {
-			if is(o.AccessPointSpec()) {
+			if predicate(o.AccessPointSpec()) {
 				return true
 			}
 		}

@@ -34,6 +34,10 @@ func TransportProtocol(p v1.ServicePort) string {
 	return "TCP"
 }
 
+func hasTLSPort(ports []v1.ServicePort) bool {
+	return slices.ContainsFunc(ports, func(port v1.ServicePort) bool { return port.Protocol.IsTLS() })
+}
+
 // describePorts formats ports for use in a message.
 func describePorts(ports []v1.ServicePort) string {
 	words := make([]string, len(ports))

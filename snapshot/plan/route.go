@@ -93,8 +93,9 @@ func kubernetesHostRoutes(p *service, out *report) *RouteTable {
 	if len(p.rules) == 0 && !slices.ContainsFunc(from, func(l callerLocation) bool { return l.host != p.KubernetesHost }) {
 		return nil
 	}
+
 	hosts := []string{p.KubernetesHost}
-	if len(p.rules) > 0 && !p.IsHTTP && slices.ContainsFunc(p.Ports, func(port v1.ServicePort) bool { return port.Protocol.IsTLS() }) {
+	if len(p.rules) > 0 && !p.IsHTTP && hasTLSPort(p.Ports) {
 		// TLS is routed only by server name, and callers may use a shorter form of the name.
 		hosts = append(hosts, p.Name+"."+p.Namespace+".svc", p.Name+"."+p.Namespace)
 	}
@@ -137,7 +138,8 @@ func routeTable(p *service, hosts []string, from []callerLocation, out *report) 
 			// Istio does not route UDP.
 		case port.Protocol.IsTLS():
 			for _, route := range connectionRoutes(p, from, port, out) {
-				if route.ServerNames = tlsHosts(p, hosts, &route); len(route.ServerNames) > 0 {
+				route.ServerNames = tlsHosts(p, hosts, &route)
+				if len(route.ServerNames) > 0 {
 					t.Connections = append(t.Connections, route)
 				}
 			}

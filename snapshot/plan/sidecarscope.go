@@ -80,7 +80,8 @@ func (s *sidecarHosts) addPeerServices() {
 	for _, group := range s.state.GroupsInNamespace(s.namespace, s.cluster.Path) {
 		for svc := range s.state.List(intent.KindService, group.Path) {
 			spec := svc.ServiceSpec()
-			isProtectedHere := spec.HasSidecar() && intent.RestrictsCallers(svc) && s.state.IsAppOnCluster(group.Path, spec.App, s.cluster)
+			isProtected := spec.HasSidecar() && intent.RestrictsCallers(svc)
+			isProtectedHere := isProtected && s.state.IsAppOnCluster(group.Path, spec.App, s.cluster)
 			if isProtectedHere && PeerAccessOf(s.state, svc).IsAllowed {
 				s.add(s.namespace, spec.ServiceName+"."+s.namespace+".svc."+s.cluster.ClusterSpec().ClusterDomain)
 			}

@@ -41,7 +41,7 @@ func reportEmptyScope(p *service, out *report) {
 		reason = "no cluster that runs the service has the same value for that scope as this cluster"
 		remedy = fmt.Sprintf("place app %s on a cluster with the same value", p.spec.App)
 	} else if scope.IsShared() {
-		reason = reason + ", which has no value for that scope"
+		reason += ", which has no value for that scope"
 		remedy = "set the value in the cluster record"
 	}
 	for _, c := range p.clients {

@@ -106,8 +106,8 @@ func NeedsL7(st *state.State, svc *intent.Object) bool {
 // isL7 reports whether enforcing ap requires more than ztunnel can do.
 func isL7(ap *v1.AccessPointSpec, service *v1.ServiceSpec) bool {
 	methods, paths := intent.HTTPLimits(ap)
-	return service.IsHTTP() && len(methods)+len(paths)+len(ap.Users) > 0 ||
-		slices.ContainsFunc(ap.When, func(c v1.Condition) bool { return !IsL4Condition(c.Key) })
+	limitsRequests := service.IsHTTP() && len(methods)+len(paths)+len(ap.Users) > 0
+	return limitsRequests || slices.ContainsFunc(ap.When, func(c v1.Condition) bool { return !IsL4Condition(c.Key) })
 }
 
 // checksTokens reports whether the tokens in calls to the pods must be validated.
@@ -123,8 +123,11 @@ func waypointIdentity(p *service, svc *intent.Object) Identity {
 // ingressUsesWaypoint reports whether ingress gateways send calls through the waypoint. Gateways do their own
 // routing, so they need the waypoint only to check tokens, caller addresses and the rules of their own client.
 func ingressUsesWaypoint(p *service) bool {
-	return p.Ambient.Waypoint.Name != "" &&
-		(p.checksTokens() || p.hasGatewayClient() || slices.ContainsFunc(p.podServices(), func(o *intent.Object) bool { return checksRemoteIP(p.state, o) }))
+	if p.Ambient.Waypoint.Name == "" {
+		return false
+	}
+	checksAddresses := func(o *intent.Object) bool { return checksRemoteIP(p.state, o) }
+	return p.checksTokens() || p.hasGatewayClient() || slices.ContainsFunc(p.podServices(), checksAddresses)
 }
 
 // planWaypoint adds the access rules and routes to the service's waypoint.
@@ -237,6 +240,7 @@ func accessBehindWaypoint(p *service, access Access, out *report) Access {
 	}
 	slices.SortFunc(waypoints, func(a, b Identity) int { return cmp.Compare(a.ServiceAccount, b.ServiceAccount) })
 	waypoints = slices.Compact(waypoints)
+
 	isAmbient := p.Ambient.Plane == v1.Ambient
 	checksTokens := p.checksTokens()
 	if isAmbient {
@@ -255,10 +259,12 @@ func accessBehindWaypoint(p *service, access Access, out *report) Access {
 			for j := range policy.Rules {
 				policy.Rules[j].Callers.Except = waypoints // the client's identity may cover the waypoints' whole namespace
 			}
-		case !isAmbient && (checksTokens || isForClients && deniesByL7Condition(p)):
+		case !isAmbient && checksTokens,
+			!isAmbient && isForClients && deniesByL7Condition(p):
 			policy.Ztunnel = ZtunnelAllowsNobody
 		}
 	}
+
 	action := v1.Allow
 	rule := AccessRule{Callers{Identities: []Identity{waypointIdentity(p, p.intent)}}, portScopes(p.Pods.Ports)}
 	if !hasRestrictedPods(p) {
@@ -312,7 +318,11 @@ func directPolicies(p *service, policies []Policy, out *report) []Policy {
 
 // needsWaypointFor reports whether evaluating client c's calls requires a waypoint.
 func needsWaypointFor(p *service, c *Client) bool {
-	return p.checksTokens() || intent.RestrictsCallers(p.state.Get(c.Path.Service())) && slices.ContainsFunc(c.AccessPoints, func(ap AccessPoint) bool { return isL7(ap.Spec, p.spec) })
+	if p.checksTokens() {
+		return true
+	}
+	needsL7 := func(ap AccessPoint) bool { return isL7(ap.Spec, p.spec) }
+	return intent.RestrictsCallers(p.state.Get(c.Path.Service())) && slices.ContainsFunc(c.AccessPoints, needsL7)
 }
 
 // deniesByL7Condition reports whether the pods have a DENY rule with a condition that ztunnel can't evaluate,

@@ -59,7 +59,9 @@ func effectOfMissingAddress(entry *networking.ServiceEntry, labels map[string]st
 	}
 
 	// Without endpoints, proxies look up the hosts themselves, so the hosts must have DNS records anyway.
-	hasEndpoints := len(entry.Endpoints) > 0 || entry.WorkloadSelector != nil || entry.Resolution == networking.ServiceEntry_STATIC
+	hasEndpoints := len(entry.Endpoints) > 0 ||
+		entry.WorkloadSelector != nil ||
+		entry.Resolution == networking.ServiceEntry_STATIC
 	// A wildcard never receives an address.
 	i := slices.IndexFunc(entry.Hosts, func(host string) bool { return !strings.HasPrefix(host, "*") })
 	if hasEndpoints && i >= 0 {

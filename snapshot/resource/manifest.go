@@ -27,7 +27,8 @@ func (o *Resource) AgentManifest() (manifest map[string]any, isFaithful bool, er
 	if err != nil {
 		return nil, false, err
 	}
-	if isFaithful = !hasUnknown(message); isFaithful || restrict(message) {
+	isFaithful = !hasUnknown(message)
+	if isFaithful || restrict(message) {
 		manifest, err = o.manifestWith(message)
 	}
 	return manifest, isFaithful, err
@@ -42,6 +43,7 @@ func (o *Resource) manifestWith(message proto.Message) (map[string]any, error) {
 	if err := json.Unmarshal(text, &content); err != nil {
 		return nil, fmt.Errorf("read %s %s as JSON: %w", o.Type.Kind, o.FullName(), err)
 	}
+
 	metadata := map[string]any{"name": o.Name}
 	if o.Namespace != "" {
 		metadata["namespace"] = o.Namespace
@@ -52,6 +54,7 @@ func (o *Resource) manifestWith(message proto.Message) (map[string]any, error) {
 	if len(o.Annotations) > 0 {
 		metadata["annotations"] = toJSONObject(o.Annotations)
 	}
+
 	adaptJSON(message.ProtoReflect(), content)
 	if o.Type.IsXDS() {
 		spec := content
@@ -63,7 +66,8 @@ func (o *Resource) manifestWith(message proto.Message) (map[string]any, error) {
 	if content["apiVersion"] == nil {
 		content["apiVersion"] = o.Type.APIVersion()
 	}
-	content["kind"], content["metadata"] = o.Type.Kind, metadata
+	content["kind"] = o.Type.Kind
+	content["metadata"] = metadata
 	return content, nil
 }
 
@@ -166,7 +170,8 @@ func writeDefault(fields protoreflect.FieldDescriptors, object map[string]any) {
 	var chosen protoreflect.FieldDescriptor
 	for i := range fields.Len() {
 		field := fields.Get(i)
-		if defaultValue(field) != nil && (chosen == nil || chosen.Enum() == nil && field.Enum() != nil) {
+		isPreferred := chosen == nil || chosen.Enum() == nil && field.Enum() != nil
+		if defaultValue(field) != nil && isPreferred {
 			chosen = field
 		}
 	}

@@ -210,7 +210,8 @@ func TypeByURL(url string) (*Type, bool) {
 func AnyTypeByURL(url string) (*Type, bool) {
 	group, versionKind, _ := strings.Cut(url, "/")
 	if !strings.Contains(versionKind, "/") {
-		group, versionKind = "", url // Kubernetes' core group
+		group = "" // Kubernetes' core group
+		versionKind = url
 	}
 	version, kind, ok := strings.Cut(versionKind, "/")
 	if !ok || version == "" {

@@ -51,7 +51,8 @@ func restrict(spec proto.Message) bool {
 
 func restrictPolicy(p *security.AuthorizationPolicy) {
 	if p.Action == security.AuthorizationPolicy_ALLOW {
-		if p.Rules = slices.DeleteFunc(p.Rules, hasUnknown); hasUnknown(p) || len(p.Rules) == 0 { // the unknown part may limit all rules
+		p.Rules = slices.DeleteFunc(p.Rules, hasUnknown)
+		if hasUnknown(p) || len(p.Rules) == 0 { // the unknown part may limit all rules
 			p.Rules = []*security.Rule{RuleForNobody()} // without the field, server-side apply would keep another tool's rules
 		}
 		return

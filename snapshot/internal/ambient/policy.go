@@ -12,7 +12,8 @@ import (
 
 // IsL4 reports whether ztunnel enforces p in the same way as a sidecar.
 func IsL4(p *security.AuthorizationPolicy) bool {
-	return (p.Action == security.AuthorizationPolicy_ALLOW || p.Action == security.AuthorizationPolicy_DENY) && proto.Equal(p, WithoutL7(p))
+	isSupportedAction := p.Action == security.AuthorizationPolicy_ALLOW || p.Action == security.AuthorizationPolicy_DENY
+	return isSupportedAction && proto.Equal(p, WithoutL7(p))
 }
 
 // WithoutL7 returns a copy of p without the fields that ztunnel can't evaluate. The resulting rules may match

@@ -32,9 +32,10 @@ func selectRelated(objects []resource.Config) []*resource.Config {
 			}
 		}
 	}
+
 	isRelated := func(host string) bool {
-		return named[host] || strings.HasPrefix(host, "*") ||
-			slices.ContainsFunc(wildcards, func(suffix string) bool { return strings.HasSuffix(host, suffix) })
+		hasSuffix := func(suffix string) bool { return strings.HasSuffix(host, suffix) }
+		return named[host] || strings.HasPrefix(host, "*") || slices.ContainsFunc(wildcards, hasSuffix)
 	}
 	var out []*resource.Config
 	for i := range objects {

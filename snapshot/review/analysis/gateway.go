@@ -38,6 +38,7 @@ func (sharedCertificateAnalyzer) Analyze(c analysis.Context) {
 		}
 		return true
 	})
+
 	c.ForEach(gvk.Gateway, func(r *istioresource.Instance) bool {
 		if r.Origin.(*origin).isGenerated() {
 			return true // a generated Gateway shares its certificate on purpose
@@ -46,7 +47,10 @@ func (sharedCertificateAnalyzer) Analyze(c analysis.Context) {
 		names := []string{r.Metadata.FullName.String()}
 		for _, certificate := range certificatesOf(gateway) {
 			for _, other := range users[certificate] {
-				if len(names) <= maxNames && other != r && istiolabels.Instance(gateway.Selector).SubsetOf(other.Message.(*networking.Gateway).Selector) {
+				if len(names) > maxNames || other == r {
+					continue
+				}
+				if istiolabels.Instance(gateway.Selector).SubsetOf(other.Message.(*networking.Gateway).Selector) {
 					names = append(names, other.Metadata.FullName.String())
 				}
 			}

@@ -52,7 +52,9 @@ func (p *project) require(isGranted bool, noun, value, list string) string {
 }
 
 func (p *project) hasCluster(cluster *intent.Object) bool {
-	return p.clusters[v1.AllClusters] || p.ClusterSelector.Matches(cluster.Metadata.Labels) || p.clusters[cluster.Path.ClusterName()]
+	return p.clusters[v1.AllClusters] ||
+		p.ClusterSelector.Matches(cluster.Metadata.Labels) ||
+		p.clusters[cluster.Path.ClusterName()]
 }
 
 func (p *project) checkCluster(name string) string {
@@ -94,7 +96,8 @@ func namespaceDomains(st *state.State) []string {
 }
 
 func (p *project) ownsHost(host string) bool {
-	return isBelow(host, p.HostSuffixes) || slices.ContainsFunc(namespaceDomains(p.state), func(domain string) bool { return p.isInNamespace(host, domain) })
+	isInOwnNamespace := func(domain string) bool { return p.isInNamespace(host, domain) }
+	return isBelow(host, p.HostSuffixes) || slices.ContainsFunc(namespaceDomains(p.state), isInOwnNamespace)
 }
 
 func (p *project) checkHost(host string) string {

@@ -126,7 +126,8 @@ func jwksURI(o *object, _, value string) string { return o.project.checkJWKS(val
 // exempt, because the project owns their hosts.
 func requireExport(o *object) {
 	exportTo := o.Spec.(interface{ GetExportTo() []string }).GetExportTo()
-	if (o.scope == nil || o.scope.unit.Kind() != intent.KindService) && slices.Contains(resource.VisibleNamespaces(o.Namespace, exportTo), "*") {
+	isForService := o.scope != nil && o.scope.unit.Kind() == intent.KindService
+	if !isForService && slices.Contains(resource.VisibleNamespaces(o.Namespace, exportTo), "*") {
 		o.add(`is exported to all namespaces: set exportTo to ["."] or to a list of granted namespaces`)
 	}
 }

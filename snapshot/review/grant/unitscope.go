@@ -54,7 +54,8 @@ func (s *unitScope) hasConsentingCaller(cluster intent.Path) bool {
 // namespace of a client in another project.
 func (s *unitScope) sharesNamespace(namespace string) bool {
 	cluster := s.plan.Cluster.ClusterSpec
-	return s.callerNamespaces[namespace] || namespace == plan.RootNamespace(cluster) ||
+	return s.callerNamespaces[namespace] ||
+		namespace == plan.RootNamespace(cluster) ||
 		slices.ContainsFunc(cluster.Gateways, func(g v1.Gateway) bool { return g.Namespace == namespace })
 }
 
@@ -62,7 +63,8 @@ func (s *unitScope) sharesNamespace(namespace string) bool {
 // selector, or nil if there is none.
 func (s *unitScope) gateway(namespace string, selector map[string]string) *v1.Gateway {
 	gateways := s.plan.Cluster.Gateways
-	if i := slices.IndexFunc(gateways, func(g v1.Gateway) bool { return g.Namespace == namespace && maps.Equal(g.Selector, selector) }); i >= 0 {
+	isMatch := func(g v1.Gateway) bool { return g.Namespace == namespace && maps.Equal(g.Selector, selector) }
+	if i := slices.IndexFunc(gateways, isMatch); i >= 0 {
 		return &gateways[i]
 	}
 	return nil
@@ -97,13 +99,15 @@ func (s *unitScope) hasAddress(address string) bool {
 	cluster := &s.plan.Cluster
 	if addr, err := netip.ParseAddr(address); err == nil {
 		settings := st.Settings()
-		if settings.VIPv4.Contains(addr) || settings.VIPv6.Contains(addr) || slices.ContainsFunc(placeholders, func(p netip.Prefix) bool { return p.Contains(addr) }) {
+		isVirtual := settings.VIPv4.Contains(addr) || settings.VIPv6.Contains(addr)
+		if isVirtual || slices.ContainsFunc(placeholders, func(p netip.Prefix) bool { return p.Contains(addr) }) {
 			return true
 		}
 	}
 	if slices.ContainsFunc(cluster.Gateways, func(g v1.Gateway) bool { return address == g.Name+cluster.ServiceDomain(g.Namespace) }) {
 		return true
 	}
+
 	if s.serverAddresses == nil && s.unit.Kind() == intent.KindService {
 		s.serverAddresses = map[string]bool{}
 		for _, server := range st.RecordsOf(st.ServerClusters(s.unit)) {

@@ -63,7 +63,11 @@ func withdrawnConsentWarnings(st *state.State, project intent.Path) (out []warni
 	spec := st.Project(project)
 	for group := range st.List(intent.KindGroup, project) {
 		for client := range st.CrossGroupClients(group.Path) {
-			if client.Project() != project && (spec == nil || !slices.Contains(spec.ClientProjects, client.Project().Name())) {
+			if client.Project() == project {
+				continue
+			}
+			hasConsent := spec != nil && slices.Contains(spec.ClientProjects, client.Project().Name())
+			if !hasConsent {
 				out = append(out, warning.New(warning.ClientConsentMissing, client,
 					fmt.Sprintf("%s refers to one of the project's groups without consent, but remains in effect until it is changed or deleted",
 						document.Name(client))))
@@ -102,7 +106,8 @@ func (p *project) overlapWarnings() (out []warning.Warning) {
 		for _, namespace := range intersect(p.Namespaces, other.Namespaces) {
 			shared = append(shared, "namespace "+namespace)
 		}
-		for _, suffix := range sorted.Unique(slices.Concat(sharedHosts(p.state, p.ProjectSpec, other), sharedHosts(p.state, other, p.ProjectSpec))) {
+		suffixes := slices.Concat(sharedHosts(p.state, p.ProjectSpec, other), sharedHosts(p.state, other, p.ProjectSpec))
+		for _, suffix := range sorted.Unique(suffixes) {
 			shared = append(shared, "hosts in "+suffix)
 		}
 		for _, port := range intersect(p.IngressPorts, other.IngressPorts) {
@@ -111,6 +116,7 @@ func (p *project) overlapWarnings() (out []warning.Warning) {
 		for _, name := range intersect(p.CredentialNames, other.CredentialNames) {
 			shared = append(shared, "Secret "+name)
 		}
+
 		if len(shared) > 0 {
 			out = append(out, warning.New(warning.GrantsOverlap, p.path,
 				fmt.Sprintf("shares %s with project %s, so the editors of either project can disrupt the other",

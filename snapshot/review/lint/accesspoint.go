@@ -200,8 +200,10 @@ func (w *accessPointWarner) coversAccess(a, b *v1.AccessPointSpec) bool {
 func (w *accessPointWarner) overlapsAccess(a, b *v1.AccessPointSpec) bool {
 	aMethods, aPaths := intent.HTTPLimits(a)
 	bMethods, bPaths := intent.HTTPLimits(b)
-	return anyWithin(w.allPorts(a), w.allPorts(b), equal) && anyWithin(aMethods, bMethods, equal) &&
-		(anyWithin(aPaths, bPaths, pathWithin) || anyWithin(bPaths, aPaths, pathWithin))
+	if !anyWithin(w.allPorts(a), w.allPorts(b), equal) || !anyWithin(aMethods, bMethods, equal) {
+		return false
+	}
+	return anyWithin(aPaths, bPaths, pathWithin) || anyWithin(bPaths, aPaths, pathWithin)
 }
 
 // allPorts returns the workload ports that ap lists. An empty result means all ports.

@@ -24,13 +24,15 @@ func ambientFailoverWarnings(st *state.State, service *intent.Object) []plan.Pro
 	if scope := visibility.Scope(); !st.MayUseAmbient() || scope == v1.ScopeDefault || scope == v1.ScopeCluster {
 		return nil
 	}
+
 	clients := slices.Collect(st.List(intent.KindClient, service.Path))
 	var called []intent.Path
 	for _, cluster := range st.RecordsOf(st.ServerClusters(service)) {
 		runsHere := func(c *intent.Object) bool {
 			return st.IsAppOnCluster(intent.ClientGroup(c), c.ClientSpec().App, cluster)
 		}
-		if plan.ServedPlane(st, service, cluster).HasZtunnel() && len(visibility.ServersFor(cluster.Path)) > 1 && slices.ContainsFunc(clients, runsHere) {
+		lacksFailover := plan.ServedPlane(st, service, cluster).HasZtunnel() && len(visibility.ServersFor(cluster.Path)) > 1
+		if lacksFailover && slices.ContainsFunc(clients, runsHere) {
 			called = append(called, cluster.Path)
 		}
 	}
@@ -54,8 +56,11 @@ func waypointRouteWarnings(st *state.State, service *intent.Object) clusterWarne
 		"avoid retries, faults, CORS, prefix rewrites and TCP splits, and assign a higher priority to more specific matches. " +
 		"Redirects with status 303, 307 or 308 require an istio.version of 1.30 or later in the cluster record"
 	return warnWhere(warning.WaypointAlphaRoutes, message, func(cluster *intent.Object) bool {
-		return st.IsAppOnCluster(service.Path.Group(), service.ServiceSpec().App, cluster) &&
-			plan.ServedPlane(st, service, cluster) == v1.Ambient && !generate.HasHTTPRoutes(diff.Generate(st, services[0], cluster).Plan)
+		if !st.IsAppOnCluster(service.Path.Group(), service.ServiceSpec().App, cluster) {
+			return false
+		}
+		isAmbient := plan.ServedPlane(st, service, cluster) == v1.Ambient
+		return isAmbient && !generate.HasHTTPRoutes(diff.Generate(st, services[0], cluster).Plan)
 	})
 }
 
@@ -109,6 +114,7 @@ func enforcementWarnings(st *state.State, service *intent.Object) clusterWarner 
 		if !plan.HasKnownPodPorts(spec) && plan.ServedPlane(st, service, cluster).HasZtunnel() { // caused by a change to the cluster record
 			out = append(out, clusterWarning{warning.TargetPortUnknown, plan.AmbientNeedsTargetPort})
 		}
+
 		plane := st.DataPlane(group, spec.App, cluster)
 		switch {
 		case !spec.IsInMesh() && plane.HasZtunnel():
@@ -128,15 +134,19 @@ func enforcementWarnings(st *state.State, service *intent.Object) clusterWarner 
 		case len(spec.JWT) > 0 && !intent.RestrictsCallers(service) && plane == v1.Mixed:
 			out = append(out, clusterWarning{warning.WaypointTokenBypass, "tokens are not validated for calls that reach an ambient pod without passing the waypoint: set authorization to clients, or finish the migration soon"})
 		}
+
 		for other := range st.List(intent.KindService, group) {
 			if maySharePods(st, service, other) && plan.WaypointOf(st, other, cluster) != "" {
 				out = append(out, clusterWarning{warning.WaypointPodsShared, "pods that also match the labels of service " + other.Path.Name() + " can be called through either service, and the waypoint applies only the called service's policies: if such pods exist, use the same labels for both services"})
 			}
 		}
+
 		t := resource.Types[resource.AuthorizationPolicy]
 		for _, namespace := range []string{st.Namespace(group), plan.RootNamespace(cluster.ClusterSpec())} {
 			for o := range st.ResourcesIn(t.Group, t.Kind, namespace) {
-				if r, violation := generate.Decode(plan.IstioResource(st, o)); violation == nil && o.IstioResourceSpec().Clusters.Includes(cluster) && appliesToPods(r, st.PodLabels(service)) {
+				r, violation := generate.Decode(plan.IstioResource(st, o))
+				isDelivered := violation == nil && o.IstioResourceSpec().Clusters.Includes(cluster)
+				if isDelivered && appliesToPods(r, st.PodLabels(service)) {
 					out = append(out, clusterWarning{
 						warning.WaypointHidesCaller,
 						"an IstioResource with an AuthorizationPolicy in namespace " + namespace + " " + seesWaypoint,
@@ -153,14 +163,18 @@ const seesWaypoint = "sees the waypoint's identity instead of the caller's, so i
 // maySharePods reports whether a and b have different labels but may route to the same port of the same pod.
 func maySharePods(st *state.State, a, b *intent.Object) bool {
 	ours, theirs := st.PodLabels(a), st.PodLabels(b)
-	return ours != theirs && intent.AreCompatibleLabels(plan.Labels(ours), plan.Labels(theirs)) && intent.HaveCommonPort(a, b)
+	if ours == theirs {
+		return false
+	}
+	return intent.AreCompatibleLabels(plan.Labels(ours), plan.Labels(theirs)) && intent.HaveCommonPort(a, b)
 }
 
 // appliesToPods reports whether r is an AuthorizationPolicy that has rules and may select pods with the given
 // labels.
 func appliesToPods(r *resource.Config, labels string) bool {
 	policy, _ := r.Spec.(*security.AuthorizationPolicy)
-	return len(policy.GetRules()) > 0 && len(policy.TargetRefs) == 0 && intent.AreCompatibleLabels(policy.Selector.GetMatchLabels(), plan.Labels(labels))
+	hasRulesForPods := len(policy.GetRules()) > 0 && len(policy.TargetRefs) == 0
+	return hasRulesForPods && intent.AreCompatibleLabels(policy.Selector.GetMatchLabels(), plan.Labels(labels))
 }
 
 // ownPolicyWarnings warns about a policy in an IstioResource that does not work as expected with the services'
@@ -173,15 +187,20 @@ func ownPolicyWarnings(st *state.State, unit *intent.Object) clusterWarner {
 	if violation != nil || r.Type.ID != resource.AuthorizationPolicy && len(ambient.Targets(r.Spec)) == 0 {
 		return nil
 	}
+
 	targets := func(name string) bool {
 		return slices.ContainsFunc(ambient.Targets(r.Spec), func(t *apitype.PolicyTargetReference) bool { return t.Name == name })
 	}
 	return func(cluster *intent.Object) (out []clusterWarning) {
 		for _, path := range plan.ClusterUnits(st, cluster.Path) {
 			spec, isService := st.Get(path).Spec.(*v1.ServiceSpec)
-			if !isService || r.Namespace != st.Namespace(path) && r.Namespace != plan.RootNamespace(cluster.ClusterSpec()) {
+			if !isService {
 				continue
 			}
+			if r.Namespace != st.Namespace(path) && r.Namespace != plan.RootNamespace(cluster.ClusterSpec()) {
+				continue
+			}
+
 			switch hasWaypoint := plan.WaypointOf(st, st.Get(path), cluster) != ""; {
 			case hasWaypoint && appliesToPods(r, st.PodLabels(st.Get(path))):
 				out = append(out, clusterWarning{

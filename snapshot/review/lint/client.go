@@ -40,10 +40,12 @@ func clientIdentityWarnings(st *state.State, service *intent.Object) []plan.Prob
 	var out []plan.Problem
 	for o := range st.List(intent.KindClient, service.Path) {
 		c := plan.NewClient(st, o)
-		if !st.HasPlacement(intent.ClientGroup(o), c.Spec.App) && !st.IsOutsideClient(o) && !c.Spec.IngressGateway {
+		isPlaced := st.HasPlacement(intent.ClientGroup(o), c.Spec.App)
+		if !isPlaced && !st.IsOutsideClient(o) && !c.Spec.IngressGateway {
 			continue // nothing is generated for the client
 		}
-		if c.ServiceAccount == "" && len(c.Spec.Namespaces) == 0 && len(c.Spec.CIDRs) == 0 && len(c.Namespaces) > 0 {
+		asksForBroadAccess := len(c.Spec.Namespaces) > 0 || len(c.Spec.CIDRs) > 0
+		if c.ServiceAccount == "" && !asksForBroadAccess && len(c.Namespaces) > 0 {
 			out = append(out, plan.NewProblem(warning.ClientIdentifiedByNamespace, c.Path,
 				"the client is identified only by namespace %s, so every workload in that namespace can make the same calls: set a serviceAccount",
 				c.Namespaces[0]))
@@ -97,7 +99,8 @@ func sharedAccountWarnings(st *state.State, service *intent.Object) (out []plan.
 // plaintextClientWarnings warns of plaintext clients that an open service refuses.
 func plaintextClientWarnings(st *state.State, service *intent.Object) []plan.Problem {
 	spec := service.ServiceSpec()
-	if spec.Authorization != v1.AuthorizeOpen || spec.TLSMode() != v1.TLSMutual || !st.HasPlaintextClient(service.Path) {
+	refusesPlaintext := spec.Authorization == v1.AuthorizeOpen && spec.TLSMode() == v1.TLSMutual
+	if !refusesPlaintext || !st.HasPlaintextClient(service.Path) {
 		return nil
 	}
 	return []plan.Problem{plan.NewProblem(warning.PlaintextClientsRefused, service.Path,

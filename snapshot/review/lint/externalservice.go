@@ -34,7 +34,8 @@ func externalServicePlacementWarnings(st *state.State, external *intent.Object) 
 func egressCallerWarnings(st *state.State, unit *intent.Object) []plan.Problem {
 	spec := unit.ExternalServiceSpec()
 	group := st.Get(unit.Path.Group()).GroupSpec()
-	if !spec.EgressGateway || spec.Labels != nil || group.ServiceAccounts[spec.App] != "" || spec.HasClientCertificate() {
+	isAppIdentified := spec.Labels != nil || group.ServiceAccounts[spec.App] != ""
+	if !spec.EgressGateway || isAppIdentified || spec.HasClientCertificate() {
 		return nil
 	}
 	return []plan.Problem{

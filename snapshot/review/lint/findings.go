@@ -52,7 +52,7 @@ func Findings(
 			objects := c.configsOf(st, c.unchanged)
 			findings = analysis.Analyze(objects, false)
 			known[key] = findings
-			analyzed = analyzed + len(objects)
+			analyzed += len(objects)
 		}
 		found[cluster] = findings
 	}
@@ -71,16 +71,19 @@ func (w *writeWarnings) addFindings(ctx context.Context, d *diff.Diff) (skipped 
 	if next.Len(intent.KindIstioResource)+next.Len(intent.KindGeneratorResult) == 0 {
 		return 0
 	}
-	analyzed := 0
-	known := map[string][]plan.Problem{} // clusters with the same objects share the work
+
 	changed := slices.DeleteFunc(d.Units(), func(p intent.Path) bool { return isPolicy(old.Get(p)) && isPolicy(next.Get(p)) })
 	related, areKnown := relatedUnits(old, next, changed)
 	// If an IstioResource is affected on only some clusters, it must still be analyzed as an unchanged object
 	// on the other clusters.
 	areKnown = areKnown && !slices.ContainsFunc(changed, func(p intent.Path) bool { return isWritten(p) && old.Get(p) == next.Get(p) })
-	if areKnown && next.Len(intent.KindGeneratorResult) == 0 && !slices.ContainsFunc(slices.Concat(changed, related), isWritten) {
+	areAllInputsKnown := areKnown && next.Len(intent.KindGeneratorResult) == 0
+	if areAllInputsKnown && !slices.ContainsFunc(slices.Concat(changed, related), isWritten) {
 		return 0
 	}
+
+	analyzed := 0
+	known := map[string][]plan.Problem{} // clusters with the same objects share the work
 	changes := clusterChanges(d, changed, related)
 	for _, cluster := range slices.Sorted(maps.Keys(changes)) {
 		if ctx.Err() != nil {
@@ -90,6 +93,7 @@ func (w *writeWarnings) addFindings(ctx context.Context, d *diff.Diff) (skipped 
 		if next.Get(cluster) == nil || !c.findUnchanged(w.fleet, areKnown) {
 			continue
 		}
+
 		key := c.key()
 		problems, isKnown := known[key]
 		if !isKnown && analyzed >= maxAnalyzed {
@@ -100,7 +104,7 @@ func (w *writeWarnings) addFindings(ctx context.Context, d *diff.Diff) (skipped 
 			var size int
 			problems, size = c.newProblems(w.canRead)
 			known[key] = problems
-			analyzed = analyzed + size
+			analyzed += size
 		}
 		w.add(problems, cluster)
 	}

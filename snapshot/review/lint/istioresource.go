@@ -85,7 +85,8 @@ func sharedConnectionPort(a, b *networking.ServiceEntry) (number uint32, isShare
 
 // shareNamespace reports whether two results of [resource.VisibleNamespaces] have a namespace in common.
 func shareNamespace(a, b []string) bool {
-	return slices.Contains(b, "*") || slices.ContainsFunc(a, func(namespace string) bool { return namespace == "*" || slices.Contains(b, namespace) })
+	isShared := func(namespace string) bool { return namespace == "*" || slices.Contains(b, namespace) }
+	return slices.Contains(b, "*") || slices.ContainsFunc(a, isShared)
 }
 
 // xdsWarnings warns about an object that doesn't work on the clusters that receive it over xDS.

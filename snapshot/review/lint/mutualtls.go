@@ -27,9 +27,9 @@ func (w *writeWarnings) addAutoMTLSWarning(d *diff.Diff, service *intent.Object,
 	for _, members := range plan.ClassesOf(d.Old, before, plan.RoutingPart).Partition(d.Old, clusters) {
 		s := plan.BuildParts(d.Old, before, d.Old.Get(members[0]), plan.RoutingPart).Service
 		if s != nil && s.TLSMode == v1.TLSMutual && !s.UsesAutoMTLS {
-			w.add([]plan.Problem{plan.NewProblem(warning.CallersUseAutoMTLS, service.Path,
-				"callers in the same cluster no longer insist on mutual TLS, "+
-					"and would send plain text to an endpoint without a sidecar: to prevent that, set management.tlsType to MUTUAL")}, members...)
+			problem := plan.NewProblem(warning.CallersUseAutoMTLS, service.Path,
+				"callers in the same cluster no longer insist on mutual TLS, and would send plain text to an endpoint without a sidecar: to prevent that, set management.tlsType to MUTUAL")
+			w.add([]plan.Problem{problem}, members...)
 		}
 	}
 }

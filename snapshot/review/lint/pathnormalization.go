@@ -13,9 +13,11 @@ import (
 // warnOfEncodedPaths warns if a call can bypass the paths of the ALLOW access point ap on clusters whose waypoints
 // don't decode slashes. The app receives the path as the caller sent it, and may decode it.
 func (w *accessPointWarner) warnOfEncodedPaths(ap *plan.AccessPoint) {
-	if !w.spec.HasSidecar() || !w.spec.IsHTTP() || w.isGRPCOnly() || slices.Contains(ap.Spec.URL, "*") {
+	checksHTTPPaths := w.spec.HasSidecar() && w.spec.IsHTTP() && !w.isGRPCOnly()
+	if !checksHTTPPaths || slices.Contains(ap.Spec.URL, "*") {
 		return
 	}
+
 	consequence := ""
 	for _, path := range ap.Spec.URL {
 		if consequence = describeBypass(path); consequence != "" {
@@ -25,6 +27,7 @@ func (w *accessPointWarner) warnOfEncodedPaths(ap *plan.AccessPoint) {
 	if consequence == "" || !w.state.MayUseAmbient() {
 		return
 	}
+
 	var clusters []intent.Path
 	for _, c := range w.state.RecordsOf(w.state.ServerClusters(w.service)) {
 		if c.ClusterSpec().PathNormalization() != v1.DecodeAndMergeSlashes && plan.ServedPlane(w.state, w.service, c).HasZtunnel() {

@@ -35,6 +35,6 @@ func publicNameWarnings(st *state.State, service *intent.Object) []plan.Problem 
 		return nil
 	}
 	return []plan.Problem{plan.NewProblem(warning.GlobalNamePublic, service.Path,
-		"global name %s is under the public suffix %s. A pod whose proxy can't resolve the name, such as a revoked client, "+
-			"falls back to public DNS and sends its calls and tokens in plaintext to the domain's owner: set a globalName that ends in .internal, which nobody can register", host, suffix)}
+		"global name %s is under the public suffix %s. A pod whose proxy can't resolve the name, such as a revoked client, falls back to public DNS and sends its calls and tokens in plaintext to the domain's owner: set a globalName that ends in .internal, which nobody can register",
+		host, suffix)}
 }

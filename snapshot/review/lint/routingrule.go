@@ -63,8 +63,10 @@ func matchWithin(narrow, wide v1.Match) bool {
 	if wide.Path != nil && (narrow.Path == nil || !coversString(*wide.Path, *narrow.Path)) {
 		return false
 	}
-	return coversStrings(lowerKeys(wide.Headers), lowerKeys(narrow.Headers)) && coversStrings(wide.QueryParams, narrow.QueryParams) &&
-		allWithin(narrow.Methods, wide.Methods, equal) && allWithin(narrow.Clients, wide.Clients, equal)
+	return coversStrings(lowerKeys(wide.Headers), lowerKeys(narrow.Headers)) &&
+		coversStrings(wide.QueryParams, narrow.QueryParams) &&
+		allWithin(narrow.Methods, wide.Methods, equal) &&
+		allWithin(narrow.Clients, wide.Clients, equal)
 }
 
 func coversString(wide, narrow v1.StringMatch) bool {

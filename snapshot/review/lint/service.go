@@ -35,22 +35,28 @@ func overlappingSelectorWarnings(st *state.State, service *intent.Object) []plan
 		if !runTogether(st, service, other) || !spec.HasSidecar() || !theirs.HasSidecar() {
 			continue
 		}
+
 		limits := intent.RestrictsCallers(service)
 		limited := intent.RestrictsCallers(other)
 		shared := plan.CommonPorts(plan.TargetPorts(spec.AllPorts()), other)
 		if intent.IsSameService(service, other) {
-			if spec.TLSMode() == v1.TLSNone && !spec.ExternalSupport && theirs.TLSMode() == v1.TLSMutual && len(shared) > 0 {
+			wantsPlaintext := spec.TLSMode() == v1.TLSNone && !spec.ExternalSupport
+			if wantsPlaintext && theirs.TLSMode() == v1.TLSMutual && len(shared) > 0 {
 				out = append(out, plan.NewProblem(warning.TLSModeOverridden, service.Path,
 					"management.tlsType %s has no effect on ports %s: %s describes the same service and requires mutual TLS there",
 					v1.TLSNone, strings.Join(shared, ", "), other.Path))
 			}
 			continue
 		}
+
 		if !limited || len(shared) == 0 {
 			continue
 		}
-		if limits && spec.App == theirs.App && (isForPeersOnly(st, service) || isForPeersOnly(st, other) || haveSameClients(st, service, other)) {
-			continue
+		if limits && spec.App == theirs.App {
+			isHarmless := isForPeersOnly(st, service) || isForPeersOnly(st, other) || haveSameClients(st, service, other)
+			if isHarmless {
+				continue
+			}
 		}
 		if limits {
 			out = append(out, plan.NewProblem(warning.PodPortShared, service.Path,
@@ -67,7 +73,9 @@ func overlappingSelectorWarnings(st *state.State, service *intent.Object) []plan
 
 // isForPeersOnly reports whether a service only lets its pods find each other, like the headless Service of a StatefulSet.
 func isForPeersOnly(st *state.State, service *intent.Object) bool {
-	return service.ServiceSpec().Headless && hasNoClient(st, service) && plan.PeerAccessOf(st, service).IsAllowed
+	return service.ServiceSpec().Headless &&
+		hasNoClient(st, service) &&
+		plan.PeerAccessOf(st, service).IsAllowed
 }
 
 // haveSameClients reports whether two services of one group have equal clients with equal rules, so that neither

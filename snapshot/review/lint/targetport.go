@@ -60,13 +60,19 @@ func admitsByPort(st *state.State, service *intent.Object) bool {
 	if plan.AdmitsPlaintextClient(st, service) {
 		return true
 	}
+
 	exposures, _ := spec.Exposures()
-	if isRestricted && (!spec.HasSidecar() || len(exposures) > 0 && len(exposures) < len(spec.AllPorts())) {
+	isPartlyExposed := len(exposures) > 0 && len(exposures) < len(spec.AllPorts())
+	if isRestricted && (!spec.HasSidecar() || isPartlyExposed) {
 		return true
 	}
+
 	for other := range st.ServicesWithSamePods(service) {
+		if !runTogether(st, service, other) {
+			continue
+		}
 		acceptsPlainText := spec.TLSMode() != v1.TLSMutual && other.ServiceSpec().TLSMode() == v1.TLSMutual
-		if runTogether(st, service, other) && (isRestricted || intent.RestrictsCallers(other) || acceptsPlainText) {
+		if isRestricted || intent.RestrictsCallers(other) || acceptsPlainText {
 			return true
 		}
 	}

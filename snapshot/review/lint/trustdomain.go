@@ -17,9 +17,12 @@ func trustDomainWarnings(old *state.State, changes []state.Change) (out []plan.P
 			continue
 		}
 		domain := c.New.ClusterSpec().TrustDomain
-		if former := old.FormerDomain(domain); former != nil && former.ExpiresAt.After(old.Time()) && !old.HasTrustDomain(domain) && !c.New.IsRetired() {
+		former := old.FormerDomain(domain)
+		isUnexpired := former != nil && former.ExpiresAt.After(old.Time())
+		if isUnexpired && !old.HasTrustDomain(domain) && !c.New.IsRetired() {
 			out = append(out, reusedDomainWarning(c.Path, former))
 		}
+
 		tombstone, _ := old.Tombstone(c.Path)
 		if before := tombstone.Identity; c.Old == nil && before.TrustDomain != "" && before.TrustDomain != domain {
 			out = append(out, plan.NewProblem(warning.TrustDomainChanged, c.Path,

@@ -73,11 +73,15 @@ func (c *serviceCalls) verdictAt(r *plan.CallerRoutes, cluster intent.Path, port
 		}
 		return verdict{}
 	}
+
 	usesZtunnel := id != identity{} // an undeclared caller in the mesh may have either data plane
 	if from.Client != "" && c.state.MayUseAmbient() && c.state.Get(from.Client) != nil {
 		client := c.state.Get(from.Client)
-		usesZtunnel = usesZtunnel && (client.ClientSpec().IngressGateway || plan.ClientPlane(c.state, client, c.state.Get(cluster)).HasZtunnel())
+		if usesZtunnel && !client.ClientSpec().IngressGateway {
+			usesZtunnel = plan.ClientPlane(c.state, client, c.state.Get(cluster)).HasZtunnel()
+		}
 	}
+
 	key := verdictKey{c.service.Path, cluster, port.Port, id, usesZtunnel}
 	v, isKnown := c.verdicts[key]
 	if !isKnown {
@@ -149,10 +153,12 @@ func (s *graphBuilder) policiesOf(p pods) []object {
 	if known, ok := s.policies[key]; ok {
 		return known
 	}
+
 	var out []object
 	isAmbient := false
 	for service := range s.state.ServicesSelecting(p.namespace, key.labels) {
-		if !s.state.IsAppOnCluster(service.Path.Group(), service.ServiceSpec().App, record) && !plan.IsRetainedOn(s.state, service, record) {
+		isPlaced := s.state.IsAppOnCluster(service.Path.Group(), service.ServiceSpec().App, record)
+		if !isPlaced && !plan.IsRetainedOn(s.state, service, record) {
 			continue
 		}
 		isAmbient = isAmbient || plan.ServedPlane(s.state, service, record).HasZtunnel()
@@ -161,16 +167,20 @@ func (s *graphBuilder) policiesOf(p pods) []object {
 			out = append(out, object{Config: &configs[i]})
 		}
 	}
+
 	for _, o := range s.rawObjectsOf(p, policyTypes...) {
 		policy, isAuthorization := o.Spec.(*security.AuthorizationPolicy)
+		authorizesAmbientPods := isAmbient && isAuthorization
+		setsWorkloadTLS := o.Type.ID == resource.PeerAuthentication && len(selectorOf(o)) > 0
 		switch {
 		case o.doubt != "":
-		case isAmbient && isAuthorization && (p.isTarget || !ambient.IsL4(policy)):
+		case authorizesAmbientPods && (p.isTarget || !ambient.IsL4(policy)):
 			o.doubt = "behaves differently on ambient pods than on sidecars"
-		case o.Type.ID == resource.PeerAuthentication && len(selectorOf(o)) > 0 && clusterSpec(s.state, p.cluster).Delivery == v1.DeliverBundle:
+		case setsWorkloadTLS && clusterSpec(s.state, p.cluster).Delivery == v1.DeliverBundle:
 			o.doubt = "applies only if it was installed before the generated PeerAuthentication"
 			older := *o.Config
-			older.CreatedAt, o.Config = time.Time{}, &older
+			older.CreatedAt = time.Time{}
+			o.Config = &older
 		}
 		out = append(out, o)
 	}
@@ -222,6 +232,7 @@ func (e *evaluation) verdictOf(policies []object) (v verdict) {
 		}
 		return v
 	}
+
 	authorizations := ofType(policies, resource.AuthorizationPolicy)
 	v.Access = e.evaluate(authorizations)
 	if !allowsAny(&v.Access) {
@@ -230,10 +241,13 @@ func (e *evaluation) verdictOf(policies []object) (v verdict) {
 	if len(generated) == len(policies) || isSameAccess(v.Access, e.evaluate(ofType(generated, resource.AuthorizationPolicy))) {
 		return v
 	}
+
 	var matching, restricting []string
 	for _, o := range authorizations {
-		switch action := actionOf(o); {
-		case !o.isRaw() || action != security.AuthorizationPolicy_ALLOW && action != security.AuthorizationPolicy_DENY:
+		action := actionOf(o)
+		allowsOrDenies := action == security.AuthorizationPolicy_ALLOW || action == security.AuthorizationPolicy_DENY
+		switch {
+		case !o.isRaw() || !allowsOrDenies:
 		case len(e.matches(o)) > 0:
 			matching = append(matching, o.title())
 		case action == security.AuthorizationPolicy_ALLOW:
@@ -264,7 +278,12 @@ func simplify(all []response.Permission) []response.Permission {
 	var merged []response.Permission
 	for _, p := range all {
 		i := slices.IndexFunc(merged, func(m response.Permission) bool {
-			return len(m.Paths) > 0 && len(p.Paths) > 0 && slices.Equal(m.Methods, p.Methods) && slices.Equal(m.Users, p.Users) && reflect.DeepEqual(m.When, p.When)
+			if len(m.Paths) == 0 || len(p.Paths) == 0 {
+				return false
+			}
+			return slices.Equal(m.Methods, p.Methods) &&
+				slices.Equal(m.Users, p.Users) &&
+				reflect.DeepEqual(m.When, p.When)
 		})
 		if i < 0 {
 			merged = append(merged, p)
@@ -272,6 +291,7 @@ func simplify(all []response.Permission) []response.Permission {
 		}
 		merged[i].Paths = sorted.Unique(slices.Concat(merged[i].Paths, p.Paths))
 	}
+
 	var out []response.Permission
 	for i, p := range merged {
 		// If two permissions include each other, keep the first.
@@ -324,7 +344,9 @@ func addAnswers(w *response.Way, answers map[intent.Path]*answer) {
 			v.Allow = []response.Permission{}
 		}
 		i := slices.IndexFunc(w.Access, func(a response.Access) bool {
-			return reflect.DeepEqual(a.Allow, v.Allow) && reflect.DeepEqual(a.Deny, v.Deny) && reflect.DeepEqual(a.Audit, v.Audit)
+			return reflect.DeepEqual(a.Allow, v.Allow) &&
+				reflect.DeepEqual(a.Deny, v.Deny) &&
+				reflect.DeepEqual(a.Audit, v.Audit)
 		})
 		if i < 0 {
 			i = len(w.Access)
@@ -332,6 +354,7 @@ func addAnswers(w *response.Way, answers map[intent.Path]*answer) {
 		}
 		w.Access[i].Clusters = append(w.Access[i].Clusters, answers[cluster].clusters...)
 	}
+
 	if len(w.Access) == 1 {
 		w.Access[0].Clusters = nil
 	}

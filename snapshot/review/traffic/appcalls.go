@@ -35,7 +35,8 @@ func ListAppCalls(ctx context.Context, sources QueryContext, q Question) (out *r
 		Calls: []response.DeclaredCall{}, Clusters: []response.ClusterEvidence{in.evidenceOf(caller.cluster)},
 	}
 	// An app may still make a call that has been revoked.
-	for _, service := range sorted.Unique(append(caller.app.calledIn(in.latest), caller.app.calledIn(in.acknowledgedState(caller.cluster))...)) {
+	called := append(caller.app.calledIn(in.latest), caller.app.calledIn(in.acknowledgedState(caller.cluster))...)
+	for _, service := range sorted.Unique(called) {
 		if err := ctx.Err(); err != nil {
 			return nil, err
 		}

@@ -30,7 +30,8 @@ func enforceDryRuns(policies []object) (enforced []object) {
 	for _, o := range policies {
 		if isDryRun(o) {
 			config := *o.Config
-			config.Annotations, o.Config = nil, &config
+			config.Annotations = nil
+			o.Config = &config
 			enforced = append(enforced, o)
 		}
 	}

@@ -143,6 +143,7 @@ func (in *callQuery) addCallerRows(out *response.Callers, service *subject, c *c
 		}
 		clusters[key] = append(clusters[key], members...)
 	}
+
 	for _, class := range classes {
 		s := *service
 		s.app = c.app
@@ -153,9 +154,12 @@ func (in *callQuery) addCallerRows(out *response.Callers, service *subject, c *c
 		if e.Pending != nil && e.Pending.Outcome != e.Outcome {
 			key.pending = e.Pending.Outcome
 		}
-		isRefused := intended.result.Verdict == response.VerdictRefused && (e.Verdict == response.VerdictRefused || e.Cause == response.CauseNotAcknowledged)
+
+		isRefusedOrPending := e.Verdict == response.VerdictRefused || e.Cause == response.CauseNotAcknowledged
+		isRefused := intended.result.Verdict == response.VerdictRefused && isRefusedOrPending
 		if isRefused && !c.isDeclared && in.Examine != nil { // an app that is refused only because of a fault may call again soon
-			isRefused = (&trace{callQuery: in, subject: &s, assumed: in.latest, skipsFacts: true}).run().result.Verdict == response.VerdictRefused
+			withoutFacts := &trace{callQuery: in, subject: &s, assumed: in.latest, skipsFacts: true}
+			isRefused = withoutFacts.run().result.Verdict == response.VerdictRefused
 		}
 		if c.isDeclared || !isRefused {
 			add(key, class)
@@ -164,6 +168,7 @@ func (in *callQuery) addCallerRows(out *response.Callers, service *subject, c *c
 	if len(rest) > 0 {
 		add(rowKey{actual: tooManyClusters}, rest)
 	}
+
 	for _, key := range order {
 		row := response.CallerAccess{Client: c.app.fullName(), Identity: key.identity, Port: service.port.Port, Outcome: key.actual}
 		row.Clusters = service.known.NameClusters(&out.ClusterGroups, sorted.Unique(clusters[key]))

@@ -113,9 +113,11 @@ func compareCall(key callKey, before, after *graphBuilder, groups *clusterGroups
 				current.Problems = append(current.Problems, notEnforced)
 			}
 		}
-		if isUndeclared(&from) && len(current.DecidedBy) == 0 && slices.Equal(current.Problems, []string{allowsNothing}) {
+		isRefusedByDefault := len(current.DecidedBy) == 0 && slices.Equal(current.Problems, []string{allowsNothing})
+		if isUndeclared(&from) && isRefusedByDefault {
 			current.Problems = []string{onlyClients}
 		}
+
 		v := viewpoint{groups, cluster}
 		change, differs := compareWays(previous, current, v)
 		if !isListed && current.Possible && from.Kind == response.NodeApp {
@@ -184,6 +186,7 @@ func unlistedWay(key callKey, cluster string, before, after *graphBuilder) respo
 	case from.Kind == response.NodeApp && hasAppLeft():
 		return rejection(appHasLeft)
 	}
+
 	spec, isService := service.Spec.(*v1.ServiceSpec)
 	if !isService {
 		return rejection("the app is no longer declared as a client")
@@ -206,12 +209,16 @@ func unlistedWay(key callKey, cluster string, before, after *graphBuilder) respo
 			return way
 		}
 	}
+
+	hasServiceLeft := func() bool {
+		return record == nil || !after.state.IsAppOnCluster(service.Path.Group(), spec.App, record)
+	}
 	switch {
 	case from.Kind == response.NodeApp:
 		return rejection("the app is no longer declared as a client")
 	case key.identity != "" && !intent.RestrictsCallers(service):
 		return rejection("no client on that cluster calls the service by this name any longer")
-	case key.identity == "" && (record == nil || !after.state.IsAppOnCluster(service.Path.Group(), spec.App, record)):
+	case key.identity == "" && hasServiceLeft():
 		return rejection(serviceHasLeft)
 	case !isUndeclared(&from) || i < 0 || !intent.RestrictsCallers(service):
 		return rejection("this name and port are no longer offered to these callers")
@@ -246,8 +253,9 @@ func compareWays(before, after response.Way, v viewpoint) (c response.CallChange
 		Effect:   response.CallsDiffer,
 	}
 	isNowEvaluated := len(before.NotEvaluated) > 0 && len(after.NotEvaluated) == 0
+	isNewFailure := len(after.Problems) > 0 && (before.Possible || isNowEvaluated)
 	switch {
-	case !after.Possible && (len(after.Problems) == 0 || !before.Possible && !isNowEvaluated):
+	case !after.Possible && !isNewFailure:
 		return c, false
 	case !after.Possible:
 		c.Effect = response.BecomesImpossible
@@ -260,6 +268,7 @@ func compareWays(before, after response.Way, v viewpoint) (c response.CallChange
 		c.Now = summarize(&after, v)
 		return c, true
 	}
+
 	old := listFacts(&before, v)
 	now := listFacts(&after, v)
 	only := func(facts, others []routeFact) []string {
@@ -272,7 +281,8 @@ func compareWays(before, after response.Way, v viewpoint) (c response.CallChange
 		}
 		return texts
 	}
-	c.Now, c.Before = only(now, old), only(old, now)
+	c.Now = only(now, old)
+	c.Before = only(old, now)
 	slices.Sort(c.Aspects)
 	if isNowEvaluated {
 		c.Before = append(c.Before, unevaluatedWords(before.NotEvaluated)...)

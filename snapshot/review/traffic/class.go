@@ -180,14 +180,14 @@ func addressForm(address string) string {
 }
 
 func (l *callClassifier) isScopeKey(key string) bool {
-	is, isKnown := l.scopeKeys[key]
+	isScope, isKnown := l.scopeKeys[key]
 	if !isKnown {
-		is = slices.ContainsFunc(l.states, func(st *state.State) bool {
+		isScope = slices.ContainsFunc(l.states, func(st *state.State) bool {
 			return len(slices.Collect(st.Untracked().ServicesScopedByLabel(key))) > 0
 		})
-		l.scopeKeys[key] = is
+		l.scopeKeys[key] = isScope
 	}
-	return is
+	return isScope
 }
 
 func (l *callClassifier) findOwners() {

@@ -143,11 +143,13 @@ type viewpoint struct {
 func (v viewpoint) name(servers []string, earlier ...[]string) (names []string, words string) {
 	own := slices.Index(servers, v.caller)
 	if len(servers) <= response.MaxNamedClusters || own >= 0 && len(servers) == response.MaxNamedClusters+1 {
-		if names = natural.Sorted(servers); own >= 0 {
+		names = natural.Sorted(servers)
+		if own >= 0 {
 			names[slices.Index(names, v.caller)] = response.OwnCluster
 		}
 		return names, listClusters(nil, names)
 	}
+
 	all := sorted.Unique(slices.Concat(append(slices.Clip(earlier), servers)...))
 	if class := v.fleet.members[v.caller]; len(class) > 1 { // the group contains either all equivalent clusters or none
 		i, hasCaller := slices.BinarySearch(all, v.caller)
@@ -158,11 +160,12 @@ func (v viewpoint) name(servers []string, earlier ...[]string) (names []string, 
 			all = slices.Delete(all, i, i+1)
 		}
 	}
+
 	names = v.shorten(all)
 	count := len(servers)
 	if own >= 0 && !contains(all, v.caller) {
 		words = "its own cluster and "
-		count = count - 1
+		count--
 	}
 	if len(all) > count {
 		words += "the rest of "

@@ -170,7 +170,8 @@ func serversNaming(st *state.State, service *intent.Object, clusters []intent.Pa
 	var servers [][]intent.Path
 	visibility := st.Visibility(service)
 	for _, cluster := range clusters {
-		if st.Get(cluster) != nil && visibility.Scope().IsShared() && clusterSpec(st, cluster).TrustDomain != intent.IstioTrustDomain {
+		isInSharedScope := st.Get(cluster) != nil && visibility.Scope().IsShared()
+		if isInSharedScope && clusterSpec(st, cluster).TrustDomain != intent.IstioTrustDomain {
 			return st.ServerClusters(service)
 		}
 		servers = append(servers, visibility.ServersFor(cluster))
@@ -215,18 +216,24 @@ func (c *comparison) unitsConcernedBy(st *state.State, o *intent.Object) (out []
 	}
 	raw := &o.IstioResourceSpec().Resource
 	namespace := st.ResourceNamespace(o)
-	t, isKnown := resource.TypeByGroupKind(raw.Group(), raw.Kind)
-	isForHosts := isKnown && slices.Contains([]resource.TypeID{resource.ServiceEntry, resource.DestinationRule, resource.VirtualService}, t.ID)
 	if related, areKnown := st.RelatedByHost(o, math.MaxInt); areKnown {
 		return related
 	}
-	if !isForHosts && (!isKnown || !slices.Contains(slices.Concat(policyTypes, proxyTypes, gatewayRouteTypes), t.ID)) {
+
+	t, isKnown := resource.TypeByGroupKind(raw.Group(), raw.Kind)
+	if !isKnown {
 		return nil
 	}
+	isForHosts := slices.Contains([]resource.TypeID{resource.ServiceEntry, resource.DestinationRule, resource.VirtualService}, t.ID)
+	if !isForHosts && !slices.Contains(slices.Concat(policyTypes, proxyTypes, gatewayRouteTypes), t.ID) {
+		return nil
+	}
+
+	isInNamespace := func(g v1.Gateway) bool { return g.Namespace == namespace }
 	for _, class := range c.fleet.divide(plan.UnitClusters(st, o)) {
 		cluster := class[0]
 		record := clusterSpec(st, cluster)
-		if isForHosts || namespace == plan.RootNamespace(record) || slices.ContainsFunc(record.Gateways, func(g v1.Gateway) bool { return g.Namespace == namespace }) {
+		if isForHosts || namespace == plan.RootNamespace(record) || slices.ContainsFunc(record.Gateways, isInNamespace) {
 			out = append(out, plan.ClusterUnits(st, cluster)...)
 			continue
 		}

@@ -42,13 +42,17 @@ func (t *trace) enterPods(d *departure, server intent.Path, tlsMode string, id i
 		spec = a.service.ServiceSpec()
 		a.pods = s.podsCalledBy((callerPlane.HasZtunnel() || t.app.isGateway) && tlsMode == v1.TLSMutual, a.service, server)
 		mayBeAmbient := s.state.DataPlane(a.service.Path.Group(), spec.App, record).HasZtunnel()
-		if a.pods.isTarget && !a.pods.bypassesWaypoint && mayBeAmbient && callerPlane.HasSidecars() && !t.app.isGateway {
+		hasWaypoint := a.pods.isTarget && !a.pods.bypassesWaypoint
+		isFromSidecar := callerPlane.HasSidecars() && !t.app.isGateway
+		if hasWaypoint && mayBeAmbient && isFromSidecar {
 			t.addNote("Sidecars bypass the waypoint, so ambient pods refuse a sidecar's call if any rule needs to inspect the request.")
 		}
-		if a.client = t.app.clientIn(s.state, a.service); a.client != nil { // the service account may be specified only by a revoked client
+		a.client = t.app.clientIn(s.state, a.service)
+		if a.client != nil { // the service account may be specified only by a revoked client
 			id.account = cmp.Or(id.account, plan.NewClient(s.state, a.client).ServiceAccount)
 		}
 	}
+
 	port, _ := portOf(spec, t.port.Port)
 	if !spec.HasSidecar() {
 		o := unlessUnevaluated(a.passNetworkPolicy(), a.unevaluatedNetworkPolicies())
@@ -57,6 +61,7 @@ func (t *trace) enterPods(d *departure, server intent.Path, tlsMode string, id i
 			t.newHop(response.HopPolicy, server, o),
 		}
 	}
+
 	a.eval = &evaluation{id: id.over(tlsMode), cluster: clusterSpec(s.state, server), port: port.PodPort(), isHTTP: port.Protocol.IsHTTP()}
 	if t.isAtZtunnel {
 		a.pods.bypassesWaypoint = true
@@ -70,11 +75,13 @@ func (t *trace) enterPods(d *departure, server intent.Path, tlsMode string, id i
 			a.doubtful = append(a.doubtful, o)
 		}
 	}
+
 	extensions := s.unevaluatedAtProxy(a.pods, true)
 	connection := a.acceptConnection(d, tlsMode)
 	if connection.Verdict == response.VerdictRefused {
 		return []response.Hop{t.newHop(response.HopTLS, server, unlessUnevaluated(connection, extensions))}
 	}
+
 	var results []response.Hop
 	for _, q := range requests {
 		o := a.authorize(q)
@@ -93,7 +100,8 @@ func (a *arrival) isMutualTLSOptional(d *departure) bool {
 		return false
 	}
 	st := a.server.state
-	return d.table == nil || d.table.UsesAutoMTLS() || st.DataPlane(a.app.group, a.app.name, st.Get(a.cluster)).HasZtunnel()
+	usesAutoMTLS := d.table == nil || d.table.UsesAutoMTLS()
+	return usesAutoMTLS || st.DataPlane(a.app.group, a.app.name, st.Get(a.cluster)).HasZtunnel()
 }
 
 // acceptConnection compares the TLS mode of the client's proxy with that of the pods.
@@ -101,10 +109,13 @@ func (a *arrival) acceptConnection(d *departure, clientMode string) response.Out
 	service := a.trace.service.Path
 	isMutual := clientMode == v1.TLSMutual
 	root := plan.RootNamespace(a.eval.cluster)
-	if clientMode == v1.TLSSimple && a.eval.isHTTP && a.service != nil && plan.ServedPlane(a.server.state, a.service, a.server.state.Get(a.pods.cluster)).HasSidecars() {
+	st := a.server.state
+	sendsTLSToHTTPPort := clientMode == v1.TLSSimple && a.eval.isHTTP
+	if sendsTLSToHTTPPort && a.service != nil && plan.ServedPlane(st, a.service, st.Get(a.pods.cluster)).HasSidecars() {
 		return refused(response.CauseTLSMode, service, a.editFix("Change management.tlsType", service),
 			"the service's sidecar doesn't pass TLS through to the app on an HTTP port")
 	}
+
 	certain := slices.Clip(ofType(a.policies, resource.PeerAuthentication))
 	mode, decider := tlsModeAt(certain, root, a.eval.port)
 	isAccepted := acceptsConnection(mode, isMutual)
@@ -112,6 +123,7 @@ func (a *arrival) acceptConnection(d *departure, clientMode string) response.Out
 	if isMutual {
 		demand = "refuses mutual TLS"
 	}
+
 	var o response.Outcome
 	switch {
 	case isAccepted && isMutual && a.isMutualTLSOptional(d):
@@ -129,6 +141,7 @@ func (a *arrival) acceptConnection(d *departure, clientMode string) response.Out
 	default:
 		o = refused(response.CauseTLSMode, service, a.editFix("Change management.tlsType", service), "the service %s", demand)
 	}
+
 	for _, other := range ofType(a.doubtful, resource.PeerAuthentication) {
 		if mode, _ := tlsModeAt(append(certain, other), root, a.eval.port); acceptsConnection(mode, isMutual) != isAccepted {
 			return unlessUnevaluated(o, []response.Unevaluated{other.unevaluated(other.doubt)})
@@ -179,13 +192,16 @@ func (a *arrival) decide(e *evaluation, policies []object, q request) (d decisio
 			}
 		}
 	}
+
 	if len(d.restrictions) == 0 {
 		d.allow.truth = always
 	}
 	if d.deny.truth == maybe && d.allow.truth != never && !allowsAny(new(e.evaluate(policies))) {
 		d.deny.truth = always
 	}
-	d.verdict = []response.Verdict{never: response.VerdictRefused, maybe: response.VerdictUnknown, always: response.VerdictAllowed}[min(d.allow.truth, always-d.deny.truth)]
+	verdicts := []response.Verdict{never: response.VerdictRefused, maybe: response.VerdictUnknown, always: response.VerdictAllowed}
+	notDenied := always - d.deny.truth
+	d.verdict = verdicts[min(d.allow.truth, notDenied)]
 	return d
 }
 
@@ -204,7 +220,10 @@ func (a *arrival) authorize(q request) response.Outcome {
 	d := a.decide(a.eval, a.policies, q)
 	o := a.explainDecision(&d, q)
 	for _, other := range ofType(slices.Concat(a.policies, a.doubtful), resource.AuthorizationPolicy) {
-		mayMatch := func(p response.Permission) bool { result, _ := q.matchPermission(&p); return result != never }
+		mayMatch := func(p response.Permission) bool {
+			result, _ := q.matchPermission(&p)
+			return result != never
+		}
 		switch {
 		case actionOf(other) == security.AuthorizationPolicy_CUSTOM: // it can only refuse
 			if d.verdict != response.VerdictRefused && slices.ContainsFunc(a.eval.matches(other), mayMatch) {
@@ -214,6 +233,7 @@ func (a *arrival) authorize(q request) response.Outcome {
 			return unlessUnevaluated(o, []response.Unevaluated{other.unevaluated(other.doubt)})
 		}
 	}
+
 	if a.eval.id.namespace != "" && a.eval.id.account == "" { // pods that specify no service account run as "default"
 		e := *a.eval
 		e.id.account = "default"
@@ -227,7 +247,9 @@ func (a *arrival) authorize(q request) response.Outcome {
 				&a.app)
 		}
 	}
-	if o.Verdict == response.VerdictAllowed && a.eval.isHTTP && len(ofType(a.policies, resource.RequestAuthentication)) > 0 {
+
+	isAllowedRequest := o.Verdict == response.VerdictAllowed && a.eval.isHTTP
+	if isAllowedRequest && len(ofType(a.policies, resource.RequestAuthentication)) > 0 {
 		a.addNote("The call needs no token, but the service refuses an invalid one.")
 	}
 	return o
@@ -331,6 +353,7 @@ func (a *arrival) explainNoAllow(d *decision, q request) response.Outcome {
 		return refused(response.CauseRawPolicy, first.unit, a.editFix("Add a rule to the policy", first.unit),
 			"no rule in %s allows this call", first.title())
 	}
+
 	a.unlisted = &q
 	switch {
 	case a.service == nil:
@@ -343,8 +366,10 @@ func (a *arrival) explainNoAllow(d *decision, q request) response.Outcome {
 	case !a.app.isGateway && !contains(st.Visibility(a.service).CallersOf(a.client, a.pods.cluster), from):
 		return a.outOfScope(a.callsOf(a.server, a.service))
 	}
+
 	client := plan.NewClient(st, a.client)
-	if !st.RestrictsClient(a.client) || cmp.Or(client.ServiceAccount, a.eval.id.account) != a.eval.id.account || clusterSpec(st, from).TrustDomain != a.eval.id.trustDomain {
+	hasOtherAccount := client.ServiceAccount != "" && client.ServiceAccount != a.eval.id.account
+	if !st.RestrictsClient(a.client) || hasOtherAccount || clusterSpec(st, from).TrustDomain != a.eval.id.trustDomain {
 		return refused(response.CauseIdentity, client.Path, a.editFix("Correct the client's serviceAccount", client.Path),
 			"%s doesn't match the caller's identity %s", a.name(client.Path), a.eval.id.describe())
 	}
@@ -361,6 +386,7 @@ func (a *arrival) ownerOf(m *match, q request) (owner intent.Path, name string) 
 	case m.policy.isRaw():
 		return m.policy.unit, m.policy.title()
 	}
+
 	action := m.policy.Spec.(*security.AuthorizationPolicy).GetAction().String()
 	best := never
 	for _, p := range m.policy.Origins { // in path order, so a client precedes its access points
@@ -370,6 +396,7 @@ func (a *arrival) ownerOf(m *match, q request) (owner intent.Path, name string) 
 			}
 			continue
 		}
+
 		spec := a.server.state.Get(p).AccessPointSpec()
 		ports := intent.WorkloadPorts(a.server.state.Get(p.Service()).ServiceSpec(), spec)
 		own := response.Permission{When: spec.When}
@@ -380,7 +407,11 @@ func (a *arrival) ownerOf(m *match, q request) (owner intent.Path, name string) 
 		if len(spec.Users) > 0 {
 			result = min(result, maybe)
 		}
-		if string(spec.Action) == action && result > best && (len(spec.Ports) == 0 || slices.Contains(append(ports.HTTP, ports.TCP...), strconv.Itoa(a.eval.port))) {
+		if string(spec.Action) != action || result <= best {
+			continue
+		}
+		coversPort := len(spec.Ports) == 0 || slices.Contains(append(ports.HTTP, ports.TCP...), strconv.Itoa(a.eval.port))
+		if coversPort {
 			owner = p
 			best = result
 		}
@@ -488,7 +519,7 @@ func (a *arrival) unevaluatedNetworkPolicies() []response.Unevaluated {
 func (s *graphBuilder) unevaluatedNetworkPolicies(p pods, direction networkingv1.PolicyType) (out []response.Unevaluated) {
 	for _, o := range s.rawObjectsIn(p.cluster, []string{p.namespace}, resource.NetworkPolicy) {
 		spec := networkPolicyOf(o)
-		applies := slices.Contains(spec.PolicyTypes, direction) || len(spec.PolicyTypes) == 0 && (direction == networkingv1.PolicyTypeIngress || len(spec.Egress) > 0)
+		applies := limitsDirection(spec, direction)
 		for key, value := range p.labels {
 			applies = applies && cmp.Or(spec.PodSelector.MatchLabels[key], value) == value
 		}

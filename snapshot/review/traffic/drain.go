@@ -90,6 +90,7 @@ func (c *comparison) drains() (out []response.Drain) {
 		d.Text = all.Describe(listClusters(c.groups.groups, d.Clusters))
 		out = append(out, d)
 	}
+
 	for _, path := range c.units {
 		previous, current := old.Get(path), next.Get(path)
 		if path.Kind() != intent.KindService || previous == nil && current == nil {
@@ -104,11 +105,15 @@ func (c *comparison) drains() (out []response.Drain) {
 		if !service.ServiceSpec().HasSidecar() {
 			continue
 		}
+
 		var servers, drained []string
 		for _, cluster := range s.among(s.state.ServerClusters(service)) {
-			isNewPlace := old.Get(cluster) == nil || previous != nil && !old.IsAppOnCluster(path.Group(), previous.ServiceSpec().App, old.Get(cluster))
-			if isNewPlace || next.Get(cluster) == nil || !s.canSee(cluster, path) ||
-				!s.state.DataPlane(path.Group(), service.ServiceSpec().App, s.state.Get(cluster)).HasSidecars() {
+			record := old.Get(cluster)
+			isNewPlace := record == nil || previous != nil && !old.IsAppOnCluster(path.Group(), previous.ServiceSpec().App, record)
+			if isNewPlace || next.Get(cluster) == nil || !s.canSee(cluster, path) {
+				continue
+			}
+			if !s.state.DataPlane(path.Group(), service.ServiceSpec().App, s.state.Get(cluster)).HasSidecars() {
 				continue
 			}
 			servers = append(servers, cluster.ClusterName())
@@ -116,6 +121,7 @@ func (c *comparison) drains() (out []response.Drain) {
 				drained = append(drained, cluster.ClusterName())
 			}
 		}
+
 		add := func(clusters []string, cause response.DrainCause, format string) {
 			d := response.Drain{Intent: path, Host: s.state.Host(service), Clusters: c.groups.ofClasses(clusters), Cause: cause}
 			d.Text = fmt.Sprintf(format, d.Host, listClusters(c.groups.groups, d.Clusters), drainTime)
@@ -144,15 +150,15 @@ func (c *comparison) drains() (out []response.Drain) {
 
 // reroutedClusters returns the clusters that run a service, and whose own callers' connections get other routes, for
 // example because they can now fail over.
-func (c *comparison) reroutedClusters(was, is *intent.Object) (names []string) {
+func (c *comparison) reroutedClusters(before, after *intent.Object) (names []string) {
 	old, next := c.before.state, c.after.state
-	for _, cluster := range c.fleet.amongCallers(is, next.ServerClusters(is)) {
-		if old.Get(cluster) == nil || !c.fleet.canSee(cluster, is.Path) {
+	for _, cluster := range c.fleet.amongCallers(after, next.ServerClusters(after)) {
+		if old.Get(cluster) == nil || !c.fleet.canSee(cluster, after.Path) {
 			continue
 		}
-		before := plan.RoutesFrom(old, was, old.Get(cluster)).ConnectionRoutes()
-		for port, routes := range plan.RoutesFrom(next, is, next.Get(cluster)).ConnectionRoutes() {
-			if previous, wasCalled := before[port]; wasCalled && !reflect.DeepEqual(previous, routes) {
+		oldRoutes := plan.RoutesFrom(old, before, old.Get(cluster)).ConnectionRoutes()
+		for port, routes := range plan.RoutesFrom(next, after, next.Get(cluster)).ConnectionRoutes() {
+			if previous, wasCalled := oldRoutes[port]; wasCalled && !reflect.DeepEqual(previous, routes) {
 				names = append(names, cluster.ClusterName())
 				break
 			}
@@ -173,7 +179,8 @@ func (c *comparison) ingressDrains() (out []response.Drain) {
 		}
 	}
 
-	old, isListed := c.before.state, map[string]bool{} // several services may share a host
+	old := c.before.state
+	isListed := map[string]bool{} // several services may share a host
 	for _, path := range sortedKeys(clusters) {
 		d := response.Drain{
 			Intent:   path,
@@ -226,15 +233,17 @@ func (c *comparison) hasOtherListener(p pods) bool {
 // listenerConfig returns a fingerprint of the objects that make up p's inbound listener. It changes whenever
 // the listener does.
 func (s *graphBuilder) listenerConfig(p pods) (out []string) {
-	policies, allowed := s.policiesOf(p), map[string][]byte{} // the rules of each service's merged ALLOW policy
+	policies := s.policiesOf(p)
+	allowed := map[string][]byte{} // the rules of each service's merged ALLOW policy
 	for _, o := range slices.Concat(policies, s.rawObjectsOf(p, resource.EnvoyFilter, resource.WasmPlugin, resource.TrafficExtension)) {
+		isAuthorization := o.Type.ID == resource.AuthorizationPolicy
 		switch {
 		case hasTargets(o), o.Type.ID == resource.PeerAuthentication:
-		case o.Type.ID == resource.AuthorizationPolicy && !o.isRaw() && actionOf(o) == security.AuthorizationPolicy_ALLOW:
+		case isAuthorization && !o.isRaw() && actionOf(o) == security.AuthorizationPolicy_ALLOW:
 			service := o.Annotations[resource.IntentsAnnotation]
 			rules := &security.AuthorizationPolicy{Rules: o.Spec.(*security.AuthorizationPolicy).Rules}
 			allowed[service] = append(allowed[service], resource.MustMarshal(rules)...)
-		case o.Type.ID == resource.AuthorizationPolicy: // the policy's name is part of Envoy's configuration
+		case isAuthorization: // the policy's name is part of Envoy's configuration
 			out = append(out, fmt.Sprint(o.Namespace, "/", o.Name, isDryRun(o), resource.MustMarshal(o.Spec)))
 		default:
 			out = append(out, resource.MustMarshal(o.Spec))
@@ -243,6 +252,7 @@ func (s *graphBuilder) listenerConfig(p pods) (out []string) {
 	for service, rules := range allowed {
 		out = append(out, service+string(rules))
 	}
+
 	root := plan.RootNamespace(clusterSpec(s.state, p.cluster))
 	authentications := ofType(policies, resource.PeerAuthentication)
 	general, _ := tlsModeAt(authentications, root, 0)

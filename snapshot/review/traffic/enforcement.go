@@ -62,17 +62,22 @@ func (c *serviceCalls) hasRemoteCallers(server intent.Path) bool {
 func isStillAdmitted(key callKey, cluster intent.Path, before, after *graphBuilder) bool {
 	call := before.calls[key]
 	service := after.state.Get(call.intent)
-	if before.nodes[key.from].Kind != response.NodeApp || key.identity == "" || before.state.Get(cluster) == nil || service == nil {
+	isFromClient := before.nodes[key.from].Kind == response.NodeApp && key.identity != ""
+	if !isFromClient || before.state.Get(cluster) == nil || service == nil {
 		return false
 	}
+
 	c := after.newServiceCalls(service)
 	ports := service.ServiceSpec().AllPorts()
 	isSame := func(other caller) bool {
 		return other.Namespace == call.caller.Namespace && other.account == call.caller.account
 	}
-	if client := after.state.Get(call.caller.Client); client != nil && contains(after.state.ClientClusters(client), cluster) && slices.ContainsFunc(c.callersOf(client), isSame) {
+	client := after.state.Get(call.caller.Client)
+	isStillPlaced := client != nil && contains(after.state.ClientClusters(client), cluster)
+	if isStillPlaced && slices.ContainsFunc(c.callersOf(client), isSame) {
 		return false // it is still a client, and has only lost one of the service's names
 	}
+
 	i := slices.IndexFunc(ports, func(p v1.ServicePort) bool { return p.Port == key.port })
 	return i >= 0 && c.admitsIdentity(call.caller.identityOn(before.state, cluster), cluster, ports[i])
 }

@@ -53,8 +53,8 @@ func actionOf(o object) security.AuthorizationPolicy_Action {
 }
 
 func isDryRun(o object) bool {
-	is, err := strconv.ParseBool(o.Annotations[resource.DryRunAnnotation])
-	return is && err == nil
+	isEnabled, err := strconv.ParseBool(o.Annotations[resource.DryRunAnnotation])
+	return isEnabled && err == nil
 }
 
 // matches returns the caller's calls that an AuthorizationPolicy matches.
@@ -120,9 +120,11 @@ func sourcePermission(s *security.Source) (p response.Permission) {
 // operation returns the requests to the port that an operation matches.
 func (e *evaluation) operation(o *security.Operation) (requests response.Permission, isMatch bool) {
 	port := strconv.Itoa(e.port)
-	if len(o.GetPorts()) > 0 && !slices.Contains(o.GetPorts(), port) || slices.Contains(o.GetNotPorts(), port) {
+	isIncluded := len(o.GetPorts()) == 0 || slices.Contains(o.GetPorts(), port)
+	if !isIncluded || slices.Contains(o.GetNotPorts(), port) {
 		return requests, false
 	}
+
 	requests.Methods = o.GetMethods()
 	requests.Paths = o.GetPaths()
 	addCondition(&requests, "request.method", nil, o.GetNotMethods())
@@ -137,7 +139,8 @@ func (e *evaluation) conditions(o object, all []v1.Condition) (open []v1.Conditi
 	for _, c := range all {
 		hasValue, values := e.matchValues(o, c.Key, c.Values)
 		hasNotValue, notValues := e.matchValues(o, c.Key, c.NotValues)
-		if hasNotValue || len(c.Values) > 0 && !hasValue && len(values) == 0 {
+		missesAllValues := len(c.Values) > 0 && !hasValue && len(values) == 0
+		if hasNotValue || missesAllValues {
 			return nil, false
 		}
 		if len(values)+len(notValues) > 0 {
@@ -175,7 +178,9 @@ func (e *evaluation) matchValues(o object, key string, values []string) (isMatch
 				value = o.Namespace + "/" + value
 			}
 			isMatch = value == e.id.namespace+"/"+e.id.account
-			canMatch = e.id != identity{} && e.id.account == "" && (e.id.namespace == "" || strings.HasPrefix(value, e.id.namespace+"/")) && o.isRaw()
+			isAccountUnknown := e.id != identity{} && e.id.account == ""
+			mayBeInNamespace := e.id.namespace == "" || strings.HasPrefix(value, e.id.namespace+"/")
+			canMatch = isAccountUnknown && mayBeInNamespace && o.isRaw()
 		case "source.principal":
 			// Istio treats cluster.local as an alias for the service's trust domain
 			if rest, isDefault := strings.CutPrefix(value, "cluster.local/ns/"); isDefault {

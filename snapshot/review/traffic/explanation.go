@@ -22,16 +22,23 @@ func Explain(ctx context.Context, sources QueryContext, q Question) (*response.E
 	if in.isForeign(s) {
 		return redactExplanation(e), nil
 	}
+
 	if !s.port.Protocol.IsHTTP() && q.Path != "" {
 		e.Notes = append(e.Notes, fmt.Sprintf("Port %d uses protocol %s, so proxies can't see methods or paths.",
 			s.port.Port, s.port.Protocol))
 	}
-	if s.app.name != "" && !s.app.isGateway && !contains(s.known.ClustersOfApp(s.app.group, s.app.name), s.cluster) && !s.known.IsShutOut(s.cluster) && e.Cause != response.CauseClientNotPlaced {
+
+	isApp := s.app.name != "" && !s.app.isGateway
+	isUnplaced := isApp && !contains(s.known.ClustersOfApp(s.app.group, s.app.name), s.cluster)
+	if isUnplaced && !s.known.IsShutOut(s.cluster) && e.Cause != response.CauseClientNotPlaced {
 		e.Notes = append(e.Notes, fmt.Sprintf("App %s is not placed on %s. It is evaluated as a workload in namespace %s on that cluster.",
 			s.app.name, intent.FormatClusters(e.Cluster), s.app.namespace))
 	}
+
 	if !s.isExternal() {
-		if spec := intent.MergeServiceSpecs(s.known.IntentsOfService(s.service)); spec.Headless && spec.HasSidecar() && s.port.Protocol.IsHTTP() && intent.RestrictsCallers(s.service) {
+		spec := intent.MergeServiceSpecs(s.known.IntentsOfService(s.service))
+		isHeadlessHTTP := spec.Headless && s.port.Protocol.IsHTTP()
+		if isHeadlessHTTP && spec.HasSidecar() && intent.RestrictsCallers(s.service) {
 			e.Notes = append(e.Notes, fmt.Sprintf("This answer is for calls by name. Calls to a pod's IP address are refused, because sidecars send them without mutual TLS on an HTTP or gRPC port. "+
 				"To allow them, set appProtocol: tcp for port %d in the Kubernetes Service, and protocol: TCP in the document.",
 				s.port.Port))
@@ -40,6 +47,7 @@ func Explain(ctx context.Context, sources QueryContext, q Question) (*response.E
 			e.Notes = append(e.Notes, "The client has several namespaces. This call comes from "+s.app.namespace+".")
 		}
 	}
+
 	if in.latest.Get(s.servicePath()) == nil && s.service != nil {
 		e.Notes = append(e.Notes, "The "+in.name(s.service.Path)+" was deleted.")
 		return e, nil

@@ -21,8 +21,10 @@ func (s *subject) externalServicesIn(st *state.State) []*intent.Object {
 	var own, others []*intent.Object
 	for _, group := range st.GroupsInNamespace(s.app.namespace, s.cluster) {
 		for o := range st.List(intent.KindExternalService, group.Path) {
-			switch spec := o.ExternalServiceSpec(); {
-			case cmp.Or(s.port.Port, spec.Port) != spec.Port || !matchesHost(s.host, spec.ExternalServiceName) || !plan.Concerns(st, o, st.Get(s.cluster)):
+			spec := o.ExternalServiceSpec()
+			isCalled := cmp.Or(s.port.Port, spec.Port) == spec.Port && matchesHost(s.host, spec.ExternalServiceName)
+			switch {
+			case !isCalled || !plan.Concerns(st, o, st.Get(s.cluster)):
 			case group.Path == s.app.group && spec.App == s.app.name:
 				own = append(own, o)
 			default:

@@ -18,7 +18,8 @@ func (in *callQuery) canAskAbout(st *state.State, service intent.Path, q *Questi
 	for client := range st.List(intent.KindClient, service) {
 		group := intent.ClientGroup(client)
 		app := client.ClientSpec().App
-		isNamed := q.Client == app || slices.ContainsFunc(document.Spellings(group), func(name string) bool { return q.Client == name+"/"+app })
+		qualifiesApp := func(groupName string) bool { return q.Client == groupName+"/"+app }
+		isNamed := q.Client == app || slices.ContainsFunc(document.Spellings(group), qualifiesApp)
 		if isNamed && in.canRead(group) {
 			return true
 		}

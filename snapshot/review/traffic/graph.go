@@ -215,7 +215,8 @@ func collectCalls(ctx context.Context, f *fleet, q *Query, collectClient clientC
 	for _, st := range f.states {
 		other := newGraphBuilder(st, f)
 		other.collectClient = collectClient
-		other.nodes, other.calls = s.nodes, s.calls // a way that is already possible is kept
+		other.nodes = s.nodes
+		other.calls = s.calls // a way that is already possible is kept
 		if err := other.addUnits(ctx, units); err != nil {
 			return nil, err
 		}

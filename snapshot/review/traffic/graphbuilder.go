@@ -140,6 +140,7 @@ func (s *graphBuilder) addExternalService(unit *intent.Object) {
 			continue
 		}
 		s.work++
+
 		gateway, canLeave := plan.EgressGateway(unit, s.state.Get(cluster))
 		way := response.Way{Possible: canLeave}
 		if gateway != nil {
@@ -152,12 +153,15 @@ func (s *graphBuilder) addExternalService(unit *intent.Object) {
 		if !canLeave {
 			way.Problems = []string{"the cluster has no usable egress gateway"}
 		}
+
 		tls := v1.TLSNone
 		if spec.OriginatesTLS() {
 			tls = spec.TLS.Mode
 		}
 		way.Routes = []response.Route{{Shares: []response.Share{{Weight: 100, Clusters: [][]string{}, TLS: tls}}}}
-		if reason := cmp.Or(plan.ExternalCallRejection(s.state, unit, s.state.Get(cluster)), plan.CredentialRejection(s.state, unit)); reason != "" {
+
+		reason := cmp.Or(plan.ExternalCallRejection(s.state, unit, s.state.Get(cluster)), plan.CredentialRejection(s.state, unit))
+		if reason != "" {
 			way.Possible = false
 			way.Problems = append(way.Problems, reason)
 		}

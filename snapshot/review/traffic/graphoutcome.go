@@ -112,9 +112,11 @@ func (x *graphExplainer) divideAll() {
 // call.
 func (x *graphExplainer) subjectOf(call *response.Call) *subject {
 	from := x.nodes[call.From]
-	if from.Kind != response.NodeApp && from.Kind != response.NodeAnyApp || strings.HasPrefix(call.Host, response.AnyInstance) {
+	isFromApp := from.Kind == response.NodeApp || from.Kind == response.NodeAnyApp
+	if !isFromApp || strings.HasPrefix(call.Host, response.AnyInstance) {
 		return nil
 	}
+
 	var app workload
 	if from.Kind == response.NodeApp {
 		app.group = from.Group
@@ -130,7 +132,10 @@ func (x *graphExplainer) subjectOf(call *response.Call) *subject {
 		app.namespace = namespace
 		for client := range s.known.List(intent.KindClient, s.service.Path) {
 			isInNamespace := slices.Contains(s.known.ClientNamespaces(client), namespace)
-			if app.isAppOf(client) && isInNamespace && cmp.Or(plan.NewClient(s.known, client).ServiceAccount, plan.AnyAccount) == account {
+			if !app.isAppOf(client) || !isInNamespace {
+				continue
+			}
+			if cmp.Or(plan.NewClient(s.known, client).ServiceAccount, plan.AnyAccount) == account {
 				app.client = client.Path
 				break // as in [workload.clientIn]
 			}

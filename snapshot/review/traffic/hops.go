@@ -33,10 +33,12 @@ func (s *subject) serviceIn(st *state.State) *intent.Object {
 	if same := st.Get(s.service.Path); same != nil {
 		candidates = slices.Insert(candidates, 0, same)
 	}
+
 	for _, o := range candidates {
 		other := o.ServiceSpec()
 		hasMoved := o.Path.Project() == s.service.Path.Project() && st.Host(o) == s.known.Host(s.service)
-		isSame := o.Path == s.service.Path || hasMoved || o.Path.Group() == s.service.Path.Group() && other.ServiceName == spec.ServiceName
+		hasSameName := o.Path.Group() == s.service.Path.Group() && other.ServiceName == spec.ServiceName
+		isSame := o.Path == s.service.Path || hasMoved || hasSameName
 		if _, hasPort := portOf(other, s.port.Port); isSame && hasPort {
 			return o
 		}
@@ -190,11 +192,16 @@ func hidingGroup(st *state.State, cluster *intent.Object, namespace, hostNamespa
 		return ""
 	}
 	planned := diff.Generate(st, group, cluster).Plan.Group
-	if planned == nil || planned.SidecarScope == nil || slices.ContainsFunc(planned.SidecarScope.Hosts, func(entry string) bool {
-		in, name, _ := strings.Cut(entry, "/")
-		return (in == "*" || in == hostNamespace || in == "." && namespace == hostNamespace) && matchesHost(host, name)
-	}) {
+	if planned == nil || planned.SidecarScope == nil {
 		return ""
+	}
+
+	for _, entry := range planned.SidecarScope.Hosts {
+		in, name, _ := strings.Cut(entry, "/")
+		coversNamespace := in == "*" || in == hostNamespace || in == "." && namespace == hostNamespace
+		if coversNamespace && matchesHost(host, name) {
+			return ""
+		}
 	}
 	return group.Path
 }
@@ -219,12 +226,14 @@ func (t *trace) explainNoRoute(c *serviceCalls, r *plan.CallerRoutes, isClient b
 	if reason := plan.RemoteCallRejection(c.state, c.service, c.state.Get(t.cluster), plane); reason != "" {
 		return atRoute(refused(response.CauseNoEndpoints, service, "", "%s", reason))
 	}
+
 	role := v1.EastWest
 	if !r.Service.IsInMesh() {
 		role = v1.Ingress
 	}
+	hasAddress := func(g *v1.Gateway) bool { return len(g.Addresses) > 0 }
 	hasGateway := func(server intent.Path) bool {
-		return server == t.cluster || slices.ContainsFunc(clusterSpec(c.state, server).GatewaysOf(role), func(g *v1.Gateway) bool { return len(g.Addresses) > 0 })
+		return server == t.cluster || slices.ContainsFunc(clusterSpec(c.state, server).GatewaysOf(role), hasAddress)
 	}
 	switch {
 	case len(c.servers) == 0:
@@ -259,10 +268,11 @@ func (t *trace) outOfScope(c *serviceCalls) response.Outcome {
 
 // explainUndeclared explains why, in st, the app on its cluster is not a client of service.
 func (t *trace) explainUndeclared(st *state.State, service *intent.Object) response.Outcome {
+	isApp := t.app.name != "" && !t.app.isGateway
 	switch record := st.Get(t.cluster); {
 	case record.IsShutOut():
 		return shutOut(record)
-	case t.app.name != "" && !t.app.isGateway && (record == nil || !st.IsAppOnCluster(t.app.group, t.app.name, record)):
+	case isApp && (record == nil || !st.IsAppOnCluster(t.app.group, t.app.name, record)):
 		fix := t.editFix("Add the app to the group's placements", t.app.group)
 		return refused(response.CauseClientNotPlaced, t.app.group, fix, "%s is not placed on %s", &t.app, t.cluster.ShortClusterName())
 	}
@@ -317,7 +327,7 @@ func (t *trace) followRoute(d *departure, route *plan.CallRoute, q request) (res
 			o := passes("%s", describeShare(share, server, isFailover))
 			if route.Rule != "" {
 				o.DecidedBy = route.Rule
-				o.Message = o.Message + ", according to " + rule
+				o.Message += ", according to " + rule
 			}
 			return newHop(cmp.Or(aborted, o))
 		}
@@ -393,13 +403,16 @@ func (t *trace) followShare(
 			to.Hops = []response.Hop{d.name, routeTo(class[0], priority > 0)}
 			result := t.arrive(d, share, to, requests)
 			t.nameShare(&t.destinations[len(t.destinations)-1], share)
-			switch isDown := result.Verdict == response.VerdictRefused && (result.Cause == response.CauseNoReadyPod || result.Cause == response.CauseGatewayDown); {
-			case isDown:
+
+			isOutage := result.Cause == response.CauseNoReadyPod || result.Cause == response.CauseGatewayDown
+			switch {
+			case result.Verdict == response.VerdictRefused && isOutage:
 				down = append(down, result)
 			case isNeeded:
 				up = append(up, result)
 			}
 		}
+
 		t.omitted += rest
 		if isNeeded && rest > 0 {
 			up = append(up, t.newHop(response.HopRoute, t.cluster,
@@ -446,6 +459,7 @@ func (t *trace) arrive(d *departure, share *plan.CallShare, to response.Destinat
 		leg.Judge = func(string, string) response.Hop { return to.Hops[len(to.Hops)-1] }
 		return t.addDestination(leg, to)
 	}
+
 	var seen []request
 	for _, q := range requests {
 		if server != t.cluster && share.TLSMode == v1.TLSMutual && !s.state.MayUseAmbient() {
@@ -457,11 +471,13 @@ func (t *trace) arrive(d *departure, share *plan.CallShare, to response.Destinat
 		leg.Method = seen[0].method
 		leg.Path = seen[0].path
 	}
+
 	id := identity{trustDomain: clusterSpec(t.latest, t.cluster).TrustDomain, namespace: t.app.namespace, account: t.app.account}
 	clientMode := s.clientTLSMode(d.table, share.TLSMode, t.serviceIn(s.state), t.cluster, server, t.port)
 	to.Hops = append(to.Hops, t.enterPods(d, server, clientMode, id, seen)...)
 	leg.Judge = func(trustDomain, account string) response.Hop {
-		tlsMode, copied := clientMode, *t // its notes would be about another call
+		copied := *t // its notes would be about another call
+		tlsMode := clientMode
 		if trustDomain == "" {
 			tlsMode = v1.TLSNone
 		}
@@ -499,18 +515,22 @@ func (t *trace) passGateway(d *departure, s *graphBuilder, share *plan.CallShare
 	case service == nil:
 		return refused(response.CauseNoGatewayRoute, "", "", "the gateway of %s has no route for %s:%d", name, d.table.Host, t.port.Port)
 	}
+
 	unevaluated := t.callsOf(s, service).unevaluatedAtEastWestGateway(server)
 	routes := plan.GatewayRoutes(s.state, service, record)
 	if i := slices.IndexFunc(needed, func(route string) bool { return !slices.Contains(routes, route) }); i >= 0 {
 		return unlessUnevaluated(refused(response.CauseNoGatewayRoute, service.Path, "", "the gateway of %s has no route for the %s",
 			name, needed[i]), unevaluated)
 	}
+
 	address := gateway.Addresses[0]
-	if !slices.ContainsFunc(clusterSpec(t.latest, server).Gateways, func(g v1.Gateway) bool { return slices.Contains(g.Addresses, address) }) {
+	hasAddress := func(g v1.Gateway) bool { return slices.Contains(g.Addresses, address) }
+	if !slices.ContainsFunc(clusterSpec(t.latest, server).Gateways, hasAddress) {
 		return unknown(response.CauseOutdated, server, connectFix(t.cluster.ShortClusterName()),
 			"%s dials %s, which is no longer an address of %s", t.cluster.ShortClusterName(), address, name)
 	}
-	if expected := t.serviceIdentity(t.graphBuilderOn(t.cluster).state, server); expected.account != "" && expected != t.serviceIdentity(t.latest, server) {
+	expected := t.serviceIdentity(t.graphBuilderOn(t.cluster).state, server)
+	if expected.account != "" && expected != t.serviceIdentity(t.latest, server) {
 		return unknown(response.CauseOutdated, "", connectFix(t.cluster.ShortClusterName()),
 			"%s accepts only %s as the service's identity, but the identity has changed",
 			t.cluster.ShortClusterName(), expected.describe())

@@ -138,11 +138,13 @@ type losses struct {
 // record adds a loss on clusters, which must be sorted by path. subjects are the intents that the loss is
 // about, and origins are the intents that its sentence may reveal.
 func (l *losses) record(found loss, subjects, origins, clusters []intent.Path) {
-	if !l.canSee("", origins...) && slices.ContainsFunc(clusters, func(cluster intent.Path) bool { return !l.canSee(cluster, origins...) }) {
+	isHiddenOn := func(cluster intent.Path) bool { return !l.canSee(cluster, origins...) }
+	if !l.canSee("", origins...) && slices.ContainsFunc(clusters, isHiddenOn) {
 		// Confirmation by name does not apply, because it would let the writer probe for hidden names.
 		l.clusters[hiddenLoss] = state.UniteClusters(l.clusters[hiddenLoss], clusters)
 		return
 	}
+
 	if found.about != "" {
 		subjects = []intent.Path{found.about}
 		found.about = ""
@@ -265,18 +267,21 @@ func (c *policyDiff) undeliveredParts(
 	if previous == nil || current == nil {
 		return nil
 	}
+
 	out := map[loss][]intent.Path{}
 	for _, conflict := range c.next.Conflicts(current) {
 		if !conflict.IsLost || conflict.Part == state.PolicyNamePart {
 			continue
 		}
 		had := plan.UnitClusters(c.old, previous)
-		if unit.Kind() == intent.KindService && conflict.Part != state.RoutingPart && conflict.Part != state.ServicePart {
+		affectsCallers := conflict.Part == state.RoutingPart || conflict.Part == state.ServicePart
+		if unit.Kind() == intent.KindService && !affectsCallers {
 			had = c.old.ServerClusters(previous)
 		}
 		losing := slices.DeleteFunc(slices.Clone(conflict.Clusters), func(cluster intent.Path) bool {
 			return !contains(had, cluster) || c.old.IsLeftOut(previous, conflict.Part, cluster)
 		})
+
 		other := "the cluster record"
 		if conflict.Other != "" {
 			other = "an intent that you are not allowed to read"
@@ -297,7 +302,10 @@ func (c *policyDiff) undeliveredParts(
 	for _, cluster := range touched {
 		before, after := c.old.Get(cluster), c.next.Get(cluster)
 		wasEnforced := plan.Concerns(c.old, previous, before) && plan.ValidateAmbient(c.old, previous, before) == nil
-		if wasEnforced && plan.Concerns(c.next, current, after) && plan.ValidateAmbient(c.next, current, after) != nil {
+		if !wasEnforced || !plan.Concerns(c.next, current, after) {
+			continue
+		}
+		if plan.ValidateAmbient(c.next, current, after) != nil {
 			found := loss{opening: "the ambient pods of " + document.Name(unit) + " would lose their policies, because of the cluster's delivery or Istio version"}
 			out[found] = append(out[found], cluster)
 		}
@@ -320,7 +328,8 @@ func (c *policyDiff) emptiedClusters(units []intent.Path, canSee func(intent.Pat
 	isEmptied := map[intent.Path]bool{}
 	var remaining *intent.Object // a unit of the previous cluster, which most others have as well
 	hasUnits := func(cluster intent.Path) bool {
-		if remaining != nil && plan.Concerns(c.next, remaining, c.next.Get(cluster)) && canSee(cluster, remaining.Path) {
+		hasRemaining := remaining != nil && plan.Concerns(c.next, remaining, c.next.Get(cluster))
+		if hasRemaining && canSee(cluster, remaining.Path) {
 			return true
 		}
 		for _, unit := range plan.ClusterUnits(c.next, cluster) {
@@ -331,6 +340,7 @@ func (c *policyDiff) emptiedClusters(units []intent.Path, canSee func(intent.Pat
 		}
 		return false
 	}
+
 	for _, unit := range units {
 		if !configuresPods(unit) || isRetired(c.diff, c.old.Get(unit)) {
 			continue
@@ -376,17 +386,22 @@ func (l *losses) sentences(old *state.State) (out []string) {
 		return cmp.Or(cmp.Compare(a.namespace, b.namespace), cmp.Compare(a.opening, b.opening),
 			cmp.Compare(a.closing, b.closing), cmp.Compare(a.selector, b.selector))
 	})
+
 	for len(order) > 0 {
 		first := order[0]
 		clusters := l.clusters[order[0]]
 		var selectors []string
 		order = slices.DeleteFunc(order, func(other loss) bool {
-			isSame := other.opening == first.opening && other.namespace == first.namespace && other.closing == first.closing && slices.Equal(l.clusters[other], clusters)
+			isSame := other.opening == first.opening &&
+				other.namespace == first.namespace &&
+				other.closing == first.closing &&
+				slices.Equal(l.clusters[other], clusters)
 			if isSame {
 				selectors = append(selectors, other.selector)
 			}
 			return isSame
 		})
+
 		switch {
 		case len(clusters) == 0:
 		case len(out) == maxLosses:
@@ -394,13 +409,13 @@ func (l *losses) sentences(old *state.State) (out []string) {
 		case first == hiddenLoss:
 			out = append(out, first.opening)
 		case first.isCall:
-			out = append(out, "on "+old.DescribeClusters(clusters)+": "+first.opening+" "+joinWith(abbreviate(selectors, "apps"),
-				" and ")+first.closing)
+			callers := joinWith(abbreviate(selectors, "apps"), " and ")
+			out = append(out, "on "+old.DescribeClusters(clusters)+": "+first.opening+" "+callers+first.closing)
 		case first.namespace == "":
 			out = append(out, "on "+old.DescribeClusters(clusters)+": "+first.opening)
 		default:
-			out = append(out, "on "+old.DescribeClusters(clusters)+": "+first.opening+" "+
-				describePods(first.namespace, selectors)+first.closing)
+			affectedPods := describePods(first.namespace, selectors)
+			out = append(out, "on "+old.DescribeClusters(clusters)+": "+first.opening+" "+affectedPods+first.closing)
 		}
 	}
 	return out

@@ -65,8 +65,13 @@ func LostCalls(ctx context.Context, d *diff.Diff, canRead func(intent.Path) bool
 func mayBreakCalls(c state.Change) bool {
 	switch c.Path.Kind() {
 	case intent.KindCluster:
-		return c.Old != nil && (c.New == nil || c.ChangesShutOut() || !maps.Equal(c.Old.Metadata.Labels, c.New.Metadata.Labels) ||
-			!reflect.DeepEqual(withAddressForms(*c.Old.ClusterSpec()), withAddressForms(*c.New.ClusterSpec())))
+		if c.Old == nil {
+			return false
+		}
+		if c.New == nil || c.ChangesShutOut() || !maps.Equal(c.Old.Metadata.Labels, c.New.Metadata.Labels) {
+			return true
+		}
+		return !reflect.DeepEqual(withAddressForms(*c.Old.ClusterSpec()), withAddressForms(*c.New.ClusterSpec()))
 	case intent.KindGroup:
 		if c.Old == nil || c.New == nil {
 			return true
@@ -207,7 +212,8 @@ func (c *comparison) lostCall(key callKey, successors []callKey, cluster string,
 
 	if from.Kind == response.NodeOutside && len(successors) == 0 {
 		service := next.Get(c.before.calls[key].intent)
-		if service == nil || !service.ServiceSpec().ExternalSupport || !next.IsAppOnCluster(service.Path.Group(), service.ServiceSpec().App, record) {
+		isExposed := service != nil && service.ServiceSpec().ExternalSupport
+		if !isExposed || !next.IsAppOnCluster(service.Path.Group(), service.ServiceSpec().App, record) {
 			return LostCall{}, false
 		}
 		return LostCall{
@@ -216,6 +222,7 @@ func (c *comparison) lostCall(key callKey, successors []callKey, cluster string,
 			outcome:     " to " + key.host + " would fail: no ingress gateway exposes the service",
 		}, true
 	}
+
 	isPossible := func(k callKey) bool { return c.after.waysOf(k)[cluster].Possible }
 	isStillDeclared := len(successors) > 0
 	if !isFromMesh(from) || !isStillDeclared || slices.ContainsFunc(successors, isPossible) {
@@ -223,19 +230,20 @@ func (c *comparison) lostCall(key callKey, successors []callKey, cluster string,
 	}
 
 	call := c.after.calls[successors[0]]
-	is := call.ways[cluster]
+	way := call.ways[cluster]
 	unit := next.Get(call.intent)
-	reasons := is.Problems
+	reasons := way.Problems
 	switch {
 	case unit.Kind() != intent.KindService:
-	case from.Kind == response.NodeGateway && len(is.Routes) == 0: // the cluster has lost its gateway
-	case len(is.Routes) == 0: // the problems in the graph may name other tenants' intents
+	case from.Kind == response.NodeGateway && len(way.Routes) == 0: // the cluster has lost its gateway
+	case len(way.Routes) == 0: // the problems in the graph may name other tenants' intents
 		routes := plan.RoutesFrom(next, unit, record)
-		reasons = firstProblems(sorted.Unique(append(routes.ProblemsOf(unit.Path, canRead),
-			routes.ProblemsOf(call.caller.Client, canRead)...)))
+		problems := append(routes.ProblemsOf(unit.Path, canRead), routes.ProblemsOf(call.caller.Client, canRead)...)
+		reasons = firstProblems(sorted.Unique(problems))
 	case c.changesRules(unit, &from):
 		return LostCall{}, false
 	}
+
 	lost := LostCall{
 		Declaration: cmp.Or(call.caller.Client, unit.Path),
 		caller:      from.Name,

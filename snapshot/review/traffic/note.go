@@ -40,11 +40,14 @@ func (c *comparison) notes() (out []string) {
 				}
 			}
 		}
-		if (len(servers) > 0 || after.canSee("", path)) && isUnverified(next, service) && !isUnverified(old, old.Get(path)) {
+
+		isVisible := len(servers) > 0 || after.canSee("", path)
+		if isVisible && isUnverified(next, service) && !isUnverified(old, old.Get(path)) {
 			out = append(out, fmt.Sprintf("callers on other clusters accept any workload in the mesh as %s: set apps.%s.serviceAccount in the service's group",
 				next.Host(service), service.ServiceSpec().App))
 		}
 	}
+
 	// Merge the notes that apply to the same clusters and differ only in appLabel. To compare the notes, prepend
 	// "on <clusters>" to the predicate field, and move appLabel into the labels map.
 	var merged []note
@@ -141,7 +144,10 @@ func (s *graphBuilder) otherPorts(namespace, appLabel string, cluster intent.Pat
 	isRestricted := false
 	for service := range s.state.ServicesSelecting(namespace, appLabel) {
 		spec := service.ServiceSpec()
-		if record == nil || !spec.HasSidecar() || !s.state.IsAppOnCluster(service.Path.Group(), spec.App, record) {
+		if !spec.HasSidecar() {
+			continue
+		}
+		if record == nil || !s.state.IsAppOnCluster(service.Path.Group(), spec.App, record) {
 			continue
 		}
 		open = append(open, spec.OpenPorts...)

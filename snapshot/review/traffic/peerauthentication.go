@@ -81,14 +81,17 @@ func (s *graphBuilder) clientTLSMode(
 	from, to intent.Path,
 	port v1.ServicePort,
 ) string {
-	if from != to || service == nil || r == nil || !r.UsesAutoMTLS() || !s.hasRawObjects() {
+	isLocalCall := from == to && service != nil
+	usesAutoMTLS := isLocalCall && r != nil && r.UsesAutoMTLS()
+	if !usesAutoMTLS || !s.hasRawObjects() {
 		return planned
 	}
+
 	root := plan.RootNamespace(clusterSpec(s.state, to))
 	policies := ofType(s.policiesOf(s.podsOf(service, to)), resource.PeerAuthentication)
 	ofPods, _ := tlsModeAt(policies, root, port.PodPort())
-	ofNamespace, _ := tlsModeAt(slices.DeleteFunc(slices.Clone(policies), func(o object) bool { return len(selectorOf(o)) > 0 }),
-		root, port.PodPort())
+	withoutSelector := slices.DeleteFunc(slices.Clone(policies), func(o object) bool { return len(selectorOf(o)) > 0 })
+	ofNamespace, _ := tlsModeAt(withoutSelector, root, port.PodPort())
 	if !acceptsConnection(ofPods, true) || !acceptsConnection(ofNamespace, true) {
 		return v1.TLSNone
 	}

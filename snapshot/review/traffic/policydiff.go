@@ -189,15 +189,18 @@ func (c *policyDiff) targets(units []intent.Path) []*target {
 func (c *policyDiff) changedClusters(st *state.State, path intent.Path) (out []intent.Path) {
 	clusters := c.clustersOf(st, path)
 	unit := c.old.Get(path)
-	if unit != c.next.Get(path) || unit.Kind() != intent.KindIstioResource || c.old.ResourceNamespace(unit) != c.next.ResourceNamespace(unit) {
+	isUnchangedResource := unit == c.next.Get(path) && unit.Kind() == intent.KindIstioResource
+	if !isUnchangedResource || c.old.ResourceNamespace(unit) != c.next.ResourceNamespace(unit) {
 		return clusters
 	}
+
 	for i, r := range c.recordsOf(clusters) {
 		if r.before == r.after {
 			continue
 		}
 		isInBoth := plan.Concerns(c.old, unit, r.before) && plan.Concerns(c.next, unit, r.after)
-		if !isInBoth || rootOf(r.before) != rootOf(r.after) || revisionOf(r.before.ClusterSpec()) != revisionOf(r.after.ClusterSpec()) {
+		keepsRoot := isInBoth && rootOf(r.before) == rootOf(r.after)
+		if !keepsRoot || revisionOf(r.before.ClusterSpec()) != revisionOf(r.after.ClusterSpec()) {
 			out = append(out, clusters[i])
 		}
 	}
@@ -307,7 +310,8 @@ func selectingServices(st *state.State, t *target) []*intent.Object {
 // selectingPolicies returns the policies that select t's pods on a cluster whose Istio root namespace is root.
 func selectingPolicies(policies []rawPolicy, t *target, root string) (out []rawPolicy) {
 	for _, p := range policies {
-		if (p.Namespace == t.namespace || p.Namespace == root && p.Type.ID != resource.NetworkPolicy) && t.isSelectedBy(p.labels) {
+		isMeshWide := p.Namespace == root && p.Type.ID != resource.NetworkPolicy
+		if (p.Namespace == t.namespace || isMeshWide) && t.isSelectedBy(p.labels) {
 			out = append(out, p)
 		}
 	}
@@ -378,6 +382,7 @@ func (c *policyDiff) classesOf(t *target) (classes [][]intent.Path) {
 				key = append(key, record.Path...)
 			}
 		}
+
 		place, isKnown := places[string(key)]
 		if !isKnown {
 			place = len(classes)

@@ -153,9 +153,16 @@ func admitsEveryPod(rule *networkingv1.NetworkPolicyIngressRule, port int) bool 
 		return peer.NamespaceSelector != nil && peer.NamespaceSelector.Size()+peer.PodSelector.Size() == 0
 	}
 	hasPort := func(p networkingv1.NetworkPolicyPort) bool {
-		return p.Port == nil || p.Port.Type == intstr.Int && p.Port.IntValue() <= port && port <= int(*cmp.Or(p.EndPort, &p.Port.IntVal))
+		if p.Port == nil {
+			return true
+		}
+		last := int(*cmp.Or(p.EndPort, &p.Port.IntVal))
+		return p.Port.Type == intstr.Int && p.Port.IntValue() <= port && port <= last
 	}
-	return (len(rule.From) == 0 || slices.ContainsFunc(rule.From, isEveryPod)) && (len(rule.Ports) == 0 || slices.ContainsFunc(rule.Ports, hasPort))
+
+	coversPods := len(rule.From) == 0 || slices.ContainsFunc(rule.From, isEveryPod)
+	coversPort := len(rule.Ports) == 0 || slices.ContainsFunc(rule.Ports, hasPort)
+	return coversPods && coversPort
 }
 
 // portLosses returns the ways in which ports become open to callers that no policy mentions. isWideOpen reports
@@ -166,7 +173,9 @@ func (p *protection) portLosses(next *protection, ports []int) (out []loss, isWi
 	for _, port := range ports {
 		before, after := p.stateAt(port), next.stateAt(port)
 		var lost []string
-		losesAuthorization := before.refusesMesh && !after.refusesMesh || before.refusesPlaintext && !after.refusesPlaintext
+		opensToMesh := before.refusesMesh && !after.refusesMesh
+		opensToPlaintext := before.refusesPlaintext && !after.refusesPlaintext
+		losesAuthorization := opensToMesh || opensToPlaintext
 		isWideOpen = isWideOpen && losesAuthorization
 		if losesAuthorization {
 			lost = append(lost, "authorization")
@@ -174,7 +183,8 @@ func (p *protection) portLosses(next *protection, ports []int) (out []loss, isWi
 		if before.requiresMutualTLS && !after.requiresMutualTLS {
 			lost = append(lost, "mutual TLS")
 		}
-		if isReplaced := !before.refusesMesh && after.refusesMesh; before.hasNetworkPolicy && !after.hasNetworkPolicy && !isReplaced {
+		isReplaced := !before.refusesMesh && after.refusesMesh
+		if before.hasNetworkPolicy && !after.hasNetworkPolicy && !isReplaced {
 			lost = append(lost, "their NetworkPolicy")
 		}
 		if len(lost) > 0 {
@@ -182,6 +192,7 @@ func (p *protection) portLosses(next *protection, ports []int) (out []loss, isWi
 			portsOf[l] = append(portsOf[l], port)
 		}
 	}
+
 	for l, numbers := range portsOf {
 		if len(numbers) < len(ports) {
 			l.closing += " on " + describePorts(numbers)
@@ -257,7 +268,11 @@ func (p *protection) lostEffect(o object, next *protection, ports []int) string 
 			return ""
 		}
 		isSuccessor := func(other object) bool {
-			return actionOf(other) == action && (proto.Equal(o.Spec, other.Spec) || other.Namespace == o.Namespace && other.Name == o.Name && p.matchesAll(other, o, ports))
+			if actionOf(other) != action {
+				return false
+			}
+			hasSameName := other.Namespace == o.Namespace && other.Name == o.Name
+			return proto.Equal(o.Spec, other.Spec) || hasSameName && p.matchesAll(other, o, ports)
 		}
 		if !slices.ContainsFunc(others, isSuccessor) {
 			return "refuse some calls to"
@@ -267,8 +282,15 @@ func (p *protection) lostEffect(o object, next *protection, ports []int) string 
 }
 
 func limitsEgress(o object) bool {
-	spec := networkPolicyOf(o)
-	return slices.Contains(spec.PolicyTypes, networkingv1.PolicyTypeEgress) || len(spec.PolicyTypes) == 0 && len(spec.Egress) > 0
+	return limitsDirection(networkPolicyOf(o), networkingv1.PolicyTypeEgress)
+}
+
+// limitsDirection reports whether a NetworkPolicy applies to direction, given Kubernetes' default for policyTypes.
+func limitsDirection(spec networkingv1.NetworkPolicySpec, direction networkingv1.PolicyType) bool {
+	if len(spec.PolicyTypes) == 0 {
+		return direction == networkingv1.PolicyTypeIngress || len(spec.Egress) > 0
+	}
+	return slices.Contains(spec.PolicyTypes, direction)
 }
 
 // matchesAll reports whether policy o matches all requests that policy other matches. Callers are
@@ -304,9 +326,17 @@ func (p *protection) clientLosses(next *protection) (out []loss) {
 	for path, after := range next.grants {
 		before, hadGrant := p.grants[path]
 		client := p.state.Get(path)
-		name := "client " + path.Name()
-		if client == nil || hadGrant && reflect.DeepEqual(before, after) || !slices.Contains(p.services, p.state.Get(path.Service())) {
+		if client == nil {
 			continue
+		}
+		isUnchanged := hadGrant && reflect.DeepEqual(before, after)
+		if isUnchanged || !slices.Contains(p.services, p.state.Get(path.Service())) {
+			continue
+		}
+
+		name := "client " + path.Name()
+		wasRestricted := func() bool {
+			return intent.RestrictsCallers(p.state.Get(path.Service())) && p.state.RestrictsClient(client)
 		}
 		isNew := func(origin intent.Path) bool { return p.state.Get(origin) == nil }
 		isNewGrant := func(origin intent.Path) bool {
@@ -323,7 +353,7 @@ func (p *protection) clientLosses(next *protection) (out []loss) {
 				})
 			}
 		case !hadGrant && slices.ContainsFunc(after.Origins, isNew):
-		case intent.RestrictsCallers(p.state.Get(path.Service())) && p.state.RestrictsClient(client) && !next.state.RestrictsClient(next.state.Get(path)):
+		case wasRestricted() && !next.state.RestrictsClient(next.state.Get(path)):
 			out = append(out, loss{
 				about:   path,
 				opening: name + " could make any call to",
@@ -410,11 +440,13 @@ func newCallers(previous, current *plan.Policy, client *intent.Object) string {
 	if len(before) == 0 {
 		return ""
 	}
+
 	for _, id := range workloadsOf(current) {
+		hasSameNamespace := func(other plan.Identity) bool { return other.Namespace == id.Namespace }
 		switch {
 		case id.ServiceAccount == plan.AnyAccount && before[0].ServiceAccount != plan.AnyAccount:
 			return "every workload in namespace " + id.Namespace
-		case !slices.Contains(named, id.Namespace) && !slices.ContainsFunc(before, func(b plan.Identity) bool { return b.Namespace == id.Namespace }):
+		case !slices.Contains(named, id.Namespace) && !slices.ContainsFunc(before, hasSameNamespace):
 			return "workloads in namespace " + id.Namespace
 		}
 	}

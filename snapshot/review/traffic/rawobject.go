@@ -130,6 +130,7 @@ func (p pods) isSelectedBy(o object, cluster *v1.ClusterSpec) (isSelected bool, 
 	if hasTargets(o) {
 		return p.isTarget, "may apply at the waypoint"
 	}
+
 	selector := selectorOf(o)
 	for _, key := range sortedKeys(selector) {
 		if value, isKnown := p.labels[key]; !isKnown {
@@ -138,8 +139,10 @@ func (p pods) isSelectedBy(o object, cluster *v1.ClusterSpec) (isSelected bool, 
 			return false, ""
 		}
 	}
+
 	selectsGateway := func(g v1.Gateway) bool {
-		return len(g.Selector) > 0 && !slices.ContainsFunc(sortedKeys(g.Selector), func(key string) bool { return selector[key] != g.Selector[key] })
+		differs := func(key string) bool { return selector[key] != g.Selector[key] }
+		return len(g.Selector) > 0 && !slices.ContainsFunc(sortedKeys(g.Selector), differs)
 	}
 	if doubt != "" && !p.isGateway && slices.ContainsFunc(cluster.Gateways, selectsGateway) {
 		return false, ""

@@ -63,9 +63,12 @@ func (q request) normalized(normalization string) request {
 	if q.path == "" || normalization == "NONE" {
 		return q
 	}
+
 	q.path = percentEscape.ReplaceAllStringFunc(q.path, func(escape string) string {
 		code, _ := strconv.ParseUint(escape[1:], 16, 8) // it has two hexadecimal digits
-		if c := string(rune(code)); unreservedText.MatchString(c) || decodesSlashes && (c == "/" || c == `\`) {
+		c := string(rune(code))
+		isSlash := c == "/" || c == `\`
+		if unreservedText.MatchString(c) || decodesSlashes && isSlash {
 			return c
 		}
 		return escape
@@ -134,7 +137,9 @@ func matchAttribute(value string, patterns, notPatterns []string, matches func(p
 	case value == "":
 		return maybe
 	}
-	return truthOf((len(patterns) == 0 || slices.ContainsFunc(patterns, isMatch)) && !slices.ContainsFunc(notPatterns, isMatch))
+
+	isIncluded := len(patterns) == 0 || slices.ContainsFunc(patterns, isMatch)
+	return truthOf(isIncluded && !slices.ContainsFunc(notPatterns, isMatch))
 }
 
 // templateOperators replaces the operators in a regexp-quoted path template with the character classes that
@@ -205,9 +210,11 @@ func (q request) parameter(name string) (value string, isPresent bool) {
 // rewritten returns the requests that q can become after rule's rewrite. rule may be nil. The match block that
 // applies determines which part of the path is replaced.
 func (q request) rewritten(rule *v1.RouteSpec) (out []request) {
-	if rule == nil || rule.Rewrite == nil || rule.Rewrite.URI == "" || q.path == "" {
+	rewritesPath := rule != nil && rule.Rewrite != nil && rule.Rewrite.URI != ""
+	if !rewritesPath || q.path == "" {
 		return []request{q}
 	}
+
 	blocks := rule.Match
 	if len(blocks) == 0 {
 		blocks = []v1.Match{{}}

@@ -100,7 +100,7 @@ func describeCalls(p *response.Permission) string {
 func describeConditions(conjunction string, when []v1.Condition) string {
 	text := ""
 	for _, c := range when {
-		text = text + conjunction + describeCondition(c)
+		text += conjunction + describeCondition(c)
 		conjunction = " and "
 	}
 	return text
@@ -167,7 +167,8 @@ func missingFacts(facts, others []routeFact, v viewpoint) (out []fact) {
 		known[f.fact] = sorted.Unique(slices.Concat(known[f.fact], f.servers))
 	}
 	add := func(f fact, servers string) {
-		if f = (fact{aspect: f.aspect, text: f.text + servers + f.suffix}); !slices.Contains(out, f) {
+		f = fact{aspect: f.aspect, text: f.text + servers + f.suffix}
+		if !slices.Contains(out, f) {
 			out = append(out, f)
 		}
 	}
@@ -273,7 +274,12 @@ func securityWords(w *response.Way) []string {
 		}
 	}
 	for _, role := range w.Gateways {
-		add("passes through " + map[string]string{string(v1.EastWest): "an east-west", string(v1.Ingress): "an ingress", string(v1.Egress): "an egress"}[role] + " gateway")
+		kind := map[string]string{
+			string(v1.EastWest): "an east-west",
+			string(v1.Ingress):  "an ingress",
+			string(v1.Egress):   "an egress",
+		}[role]
+		add("passes through " + kind + " gateway")
 	}
 	return out
 }
@@ -301,7 +307,7 @@ func sharePrefix(s *response.Share) string {
 		text = strconv.Itoa(s.Weight) + "% "
 	}
 	for _, key := range sortedKeys(s.Version) {
-		text = text + conjunction + key + " " + s.Version[key] + " "
+		text += conjunction + key + " " + s.Version[key] + " "
 		conjunction = "and "
 	}
 	return text

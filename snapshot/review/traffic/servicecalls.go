@@ -62,11 +62,13 @@ func (c *serviceCalls) callersOf(o *intent.Object) (out []caller) {
 	}
 	for other := range c.state.List(intent.KindClient, c.service.Path) {
 		spec := other.ClientSpec()
-		if spec.App == client.Spec.App && spec.ServiceAccount == client.Spec.ServiceAccount && c.state.PodLabels(other) != client.PodLabels &&
-			intent.ClientGroup(other) == intent.ClientGroup(o) {
+		hasSameIdentity := spec.App == client.Spec.App && spec.ServiceAccount == client.Spec.ServiceAccount
+		differsInLabels := hasSameIdentity && c.state.PodLabels(other) != client.PodLabels
+		if differsInLabels && intent.ClientGroup(other) == intent.ClientGroup(o) {
 			labels = nil
 		}
 	}
+
 	for _, namespace := range client.Namespaces {
 		out = append(out, caller{plan.Caller{Client: o.Path, Namespace: namespace, Labels: labels}, client.ServiceAccount})
 	}
@@ -81,12 +83,14 @@ func (c *serviceCalls) addClient(client *intent.Object, ports []v1.ServicePort) 
 
 	node := c.appNode(intent.ClientGroup(client), client.ClientSpec().App)
 	clusters := c.state.ClientClusters(client)
-	if len(clusters) == 0 && !plan.IsIngressClient(c.state, client) && c.canSee("", c.service.Path, client.Path) {
+	callsFromAddresses := len(clusters) == 0 && !plan.IsIngressClient(c.state, client)
+	if callsFromAddresses && c.canSee("", c.service.Path, client.Path) {
 		for _, port := range ports {
-			c.add(callKey{from: node, to: c.to, host: c.state.Host(c.service), port: port.Port}, c.service.Path, port.Protocol,
-				"", c.wayFromAddresses(client, port))
+			key := callKey{from: node, to: c.to, host: c.state.Host(c.service), port: port.Port}
+			c.add(key, c.service.Path, port.Protocol, "", c.wayFromAddresses(client, port))
 		}
 	}
+
 	for _, from := range c.callersOf(client) {
 		for _, cluster := range c.amongCallers(c.service, clusters) {
 			if c.work <= maxWork && c.canSee(cluster, c.service.Path, client.Path) {
@@ -152,8 +156,9 @@ func (c *serviceCalls) wayOf(from caller, cluster intent.Path, port v1.ServicePo
 	r := c.from(cluster)
 	routes := r.OfCaller(from.Caller, port)
 	way := c.newWay(r, routes, port, cluster, from.identityOn(c.state, cluster), from.Caller)
-	if from.Client != "" && len(c.visibility.ServersFor(cluster)) == 0 && c.admitsIdentity(from.identityOn(c.state, cluster), cluster, port) {
-		way.Problems = append(slices.Clip(way.Problems), notEnforced) // it is out of scope
+	isOutOfScope := from.Client != "" && len(c.visibility.ServersFor(cluster)) == 0
+	if isOutOfScope && c.admitsIdentity(from.identityOn(c.state, cluster), cluster, port) {
+		way.Problems = append(slices.Clip(way.Problems), notEnforced)
 	}
 	if from.Client != "" || mayBePossible(&way) {
 		c.addRawRoutes(&way, r, pods{cluster: cluster, namespace: from.Namespace, labels: from.Labels}, r.Host, routes)
@@ -221,11 +226,15 @@ func (c *serviceCalls) addRawRoutes(way *response.Way, r *plan.CallerRoutes, fro
 	}
 	namespace := c.state.Namespace(c.service.Path)
 	ruleNamespace := func(host string) string {
-		if host == r.OwnHost || from.namespace == "" || plan.ServedPlane(c.state, c.service, c.state.Get(from.cluster)).HasZtunnel() {
+		if host == r.OwnHost || from.namespace == "" {
+			return namespace
+		}
+		if plan.ServedPlane(c.state, c.service, c.state.Get(from.cluster)).HasZtunnel() {
 			return namespace
 		}
 		return from.namespace
 	}
+
 	hasRules := len(plan.RoutingRules(c.state, c.state.IntentsOfService(c.service))) > 0
 	uses := []hostUse{{host: host, ruleNamespace: ruleNamespace(host), hasOwnRoutes: hasRules && host != r.OwnHost && !from.isGateway}}
 	addDestination := func(host string) {
@@ -241,6 +250,7 @@ func (c *serviceCalls) addRawRoutes(way *response.Way, r *plan.CallerRoutes, fro
 	if r.HasServiceInAggregate() {
 		addDestination(r.OwnHost)
 	}
+
 	for _, use := range uses {
 		use.usesAutoMTLS = use.host == r.OwnHost && r.UsesAutoMTLS()
 		addUnevaluated(way, c.unevaluatedForHost(from, use)...)
@@ -313,9 +323,11 @@ func (c *serviceCalls) addNeighbors(node string, ports []v1.ServicePort) {
 			clients = append(clients, client)
 		}
 	}
+
 	for _, client := range clients {
 		for _, cluster := range c.amongCallers(c.service, c.state.ClientClusters(c.state.Get(client.Path))) {
-			if contains(c.servers, cluster) && isMutual || c.work > maxWork || !c.canSee(cluster, c.service.Path, client.Path) {
+			servesMutualTLS := contains(c.servers, cluster) && isMutual
+			if servesMutualTLS || c.work > maxWork || !c.canSee(cluster, c.service.Path, client.Path) {
 				continue
 			}
 			for _, namespace := range client.Namespaces {
@@ -415,8 +427,10 @@ func (c *serviceCalls) newWay(
 		}
 		return response.Way{Problems: firstProblems(r.Problems)}
 	}
+
 	way := response.Way{}
-	leaves, answers := false, map[intent.Path]*answer{} // by the cluster whose policies are evaluated
+	leaves := false
+	answers := map[intent.Path]*answer{} // by the cluster whose policies are evaluated
 	for _, route := range routes {
 		out := response.Route{Rule: route.Rule, Redirect: route.IsRedirect}
 		for _, m := range route.Match {
@@ -435,8 +449,8 @@ func (c *serviceCalls) newWay(
 						answers[server] = &answer{}
 					}
 					if !isEvaluated[server] {
-						v := c.verdictAt(r, server, port,
-							id.over(c.clientTLSMode(r, share.TLSMode, c.service, cluster, server, port)), from)
+						tlsMode := c.clientTLSMode(r, share.TLSMode, c.service, cluster, server, port)
+						v := c.verdictAt(r, server, port, id.over(tlsMode), from)
 						if share.TLSMode == v1.TLSSimple && port.Protocol.IsHTTP() && c.hasSidecarOn(r, server) {
 							v = verdict{
 								problem:      "the service's sidecar doesn't pass TLS through to the app on an HTTP port",
@@ -456,6 +470,7 @@ func (c *serviceCalls) newWay(
 		way.Routes = append(way.Routes, out)
 		way.Possible = way.Possible || route.IsRedirect
 	}
+
 	addAnswers(&way, answers)
 	switch {
 	case !leaves:

@@ -117,7 +117,8 @@ func clientsOfService(st *state.State, service *intent.Object) (out []*intent.Ob
 func (w *workload) clientIn(st *state.State, service *intent.Object) (found *intent.Object) {
 	for client := range st.List(intent.KindClient, service.Path) {
 		isInNamespace := w.namespace == "" || w.isGateway || slices.Contains(st.ClientNamespaces(client), w.namespace)
-		if w.isAppOf(client) && isInNamespace && (found == nil || client.Path == w.client) {
+		isPreferred := found == nil || client.Path == w.client
+		if w.isAppOf(client) && isInNamespace && isPreferred {
 			found = client
 		}
 	}
@@ -244,7 +245,14 @@ func (in *callQuery) findApp(s *subject, word string) (workload, error) {
 	if fault := field.CheckName(name); fault != "" {
 		return workload{}, intent.Errorf(intent.Malformed, "invalid client name: %s", fault)
 	}
-	const asClient, asClientName, inServiceGroup, inOtherGroup, unplaced = 0, 1, 2, 3, 4
+
+	const (
+		asClient = iota
+		asClientName
+		inServiceGroup
+		inOtherGroup
+		unplaced
+	)
 	var ranks [unplaced + 1][]workload
 	add := func(rank int, w workload) {
 		isListed := slices.ContainsFunc(ranks[rank], func(other workload) bool { return other.group == w.group })
@@ -252,6 +260,7 @@ func (in *callQuery) findApp(s *subject, word string) (workload, error) {
 			ranks[rank] = append(ranks[rank], w)
 		}
 	}
+
 	if !s.isExternal() {
 		for _, client := range clientsOfService(s.known, s.service) {
 			w := workloadOf(client)
@@ -266,12 +275,14 @@ func (in *callQuery) findApp(s *subject, word string) (workload, error) {
 			}
 		}
 	}
+
 	for g := range s.known.List(intent.KindGroup, "") {
 		isPlaced := s.known.HasPlacement(g.Path, name)
-		w := (workload{group: g.Path, name: name})
+		w := workload{group: g.Path, name: name}
 		isOfService := g.Path == s.servicePath().Group()
+		isCandidate := isPlaced || isOfService || spelling != ""
 		switch {
-		case !isPlaced && !isOfService && spelling == "" || !in.canRead(g.Path):
+		case !isCandidate || !in.canRead(g.Path):
 		case !isPlaced:
 			add(unplaced, w)
 		case isOfService:
@@ -280,6 +291,7 @@ func (in *callQuery) findApp(s *subject, word string) (workload, error) {
 			add(inOtherGroup, w)
 		}
 	}
+
 	for _, found := range ranks {
 		if len(found) == 1 {
 			return found[0], nil

@@ -101,11 +101,14 @@ func (in *callQuery) createInCopy(objects []*intent.Object) (*state.State, []sta
 	if len(ops) == 0 {
 		return nil, nil
 	}
+
 	// Check a tenant's grants first. Otherwise, the store's rejection of an external service would reveal that
 	// another project owns the host.
-	if ops[len(ops)-1].Path.Kind() == intent.KindExternalService && !in.CanSee("", unreadable) && grant.CheckOperations(in.State, ops) != nil {
+	isExternal := ops[len(ops)-1].Path.Kind() == intent.KindExternalService
+	if isExternal && !in.CanSee("", unreadable) && grant.CheckOperations(in.State, ops) != nil {
 		return nil, nil
 	}
+
 	st := in.State
 	for _, o := range st.RolloutsAt(intent.PathsOf(ops)...) { // the write would wait for them
 		st, _, _ = rules.Apply(st, rules.Command{
@@ -138,7 +141,10 @@ func (in *callQuery) findLostCall(ctx context.Context, next *state.State, change
 func (t *trace) missingObjects() []*intent.Object {
 	st := t.known
 	cause := t.result.Cause
-	if t.app.name == "" || t.result.Verdict == response.VerdictAllowed || !t.canRead(t.app.group) && t.isExternal() {
+	if t.app.name == "" || t.result.Verdict == response.VerdictAllowed {
+		return nil
+	}
+	if !t.canRead(t.app.group) && t.isExternal() {
 		return nil
 	}
 	if t.isExternal() {
@@ -147,6 +153,7 @@ func (t *trace) missingObjects() []*intent.Object {
 		}
 		return t.newExternalService()
 	}
+
 	spec := t.service.ServiceSpec()
 	client := t.app.clientIn(st, t.service)
 	q := t.request.normalized(clusterSpec(t.latest, t.cluster).PathNormalization())
@@ -154,6 +161,7 @@ func (t *trace) missingObjects() []*intent.Object {
 		q = *t.unlisted
 	}
 	q = q.normalized("MERGE_SLASHES") // as the service's generated EnvoyFilter does
+
 	point := &v1.AccessPointSpec{Action: v1.Allow, Access: []string{"*"}, URL: []string{"*"}}
 	if q.path != "" && spec.HasSidecar() {
 		point.Access = []string{q.method}
@@ -164,6 +172,11 @@ func (t *trace) missingObjects() []*intent.Object {
 	}
 	pointName := ruleName(st, client, point)
 	isLimited := point.URL[0] != "*" || len(point.Ports) > 0
+
+	mayNeedClient := cause == response.CauseNotAClient ||
+		cause == response.CauseSidecarScope ||
+		cause == response.CauseCondition ||
+		cause == response.CauseTLSMode
 	switch {
 	case strings.ContainsAny(q.path, "*{}"): // an access point would interpret the path as a pattern
 		return nil
@@ -173,9 +186,10 @@ func (t *trace) missingObjects() []*intent.Object {
 		return nil
 	case client != nil && cause == response.CauseNoMatchingRule && st.RestrictsClient(client):
 		return []*intent.Object{newObject(st, client.Path, intent.KindAccessPoint, pointName, point)}
-	case client != nil || t.app.isGateway || !slices.Contains([]response.Cause{response.CauseNotAClient, response.CauseSidecarScope, response.CauseCondition, response.CauseTLSMode}, cause):
+	case client != nil || t.app.isGateway || !mayNeedClient:
 		return nil
 	}
+
 	declared := t.newClient()
 	objects := []*intent.Object{newObject(st, t.service.Path, intent.KindClient, t.app.name, declared)}
 	if isLimited && spec.Authorization != v1.AuthorizeOpen {

@@ -143,6 +143,7 @@ func (t *trace) addDestination(leg Leg, d response.Destination) (result response
 			d.Hops[i].Cause = o.Cause
 		}
 	}
+
 	if t.Examine != nil && !t.skipsFacts {
 		leg.From = t.cluster
 		leg.Service = t.service
@@ -161,8 +162,10 @@ func (t *trace) addDestination(leg Leg, d response.Destination) (result response
 		}
 	}
 	t.destinations = append(t.destinations, d)
+
 	for _, hop := range d.Hops {
-		if hop.Verdict == response.VerdictRefused || hop.Cause == response.CauseNotEvaluated || hop.Cause == response.CauseUnknownRevision {
+		mayGoElsewhere := hop.Cause == response.CauseNotEvaluated || hop.Cause == response.CauseUnknownRevision
+		if hop.Verdict == response.VerdictRefused || mayGoElsewhere {
 			result = hop
 			break
 		}

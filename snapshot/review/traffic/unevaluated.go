@@ -41,9 +41,13 @@ func addUnevaluated(w *response.Way, all ...response.Unevaluated) {
 // affects calls to the pods (isCalled) only if it has ingress listeners, and never affects a gateway.
 func (s *graphBuilder) unevaluatedAtProxy(p pods, isCalled bool) (out []response.Unevaluated) {
 	for _, o := range s.rawObjectsOf(p, proxyTypes...) {
-		if sidecar, ok := o.Spec.(*networking.Sidecar); !ok || !p.isGateway && (!isCalled || len(sidecar.Ingress) > 0) {
-			out = append(out, o.unevaluated("modifies a proxy on the call's path"))
+		if sidecar, ok := o.Spec.(*networking.Sidecar); ok {
+			coversDirection := !isCalled || len(sidecar.Ingress) > 0
+			if p.isGateway || !coversDirection {
+				continue
+			}
 		}
+		out = append(out, o.unevaluated("modifies a proxy on the call's path"))
 	}
 	return out
 }
@@ -79,9 +83,13 @@ func (s *graphBuilder) unevaluatedForHost(from pods, use hostUse) (out []respons
 	for _, o := range s.rawObjects(from.cluster, s.state.ResourcesNaming(use.host)) {
 		isOwn := from.namespace == "" || o.Namespace == from.namespace
 		isVisible := func(exportTo []string) bool {
+			if from.namespace == "" {
+				return true
+			}
 			namespaces := resource.VisibleNamespaces(o.Namespace, exportTo)
-			return from.namespace == "" || slices.Contains(namespaces, "*") || slices.Contains(namespaces, from.namespace)
+			return slices.Contains(namespaces, "*") || slices.Contains(namespaces, from.namespace)
 		}
+
 		switch spec := o.Spec.(type) {
 		case *networking.DestinationRule:
 			isSelected, _ := from.isSelectedBy(o, clusterSpec(s.state, from.cluster))
@@ -89,15 +97,19 @@ func (s *graphBuilder) unevaluatedForHost(from pods, use hostUse) (out []respons
 			isDuplicate := competes && spec.Host == use.host
 			takesPrecedence := isOwn && !competes && matchesHost(use.host, spec.Host)
 			isDefault := competes || o.Namespace == plan.RootNamespace(clusterSpec(s.state, from.cluster))
-			disablesMTLS := use.usesAutoMTLS && isDefault && matchesHost(use.host, spec.Host) && setsOtherTLS(spec.TrafficPolicy)
-			if isSelected && isVisible(spec.ExportTo) && (isDuplicate || takesPrecedence || disablesMTLS) {
+			replacesAutoMTLS := use.usesAutoMTLS && isDefault && matchesHost(use.host, spec.Host)
+			disablesMTLS := replacesAutoMTLS && setsOtherTLS(spec.TrafficPolicy)
+			mayOverride := isDuplicate || takesPrecedence || disablesMTLS
+			if isSelected && isVisible(spec.ExportTo) && mayOverride {
 				out = append(out, o.unevaluated("may override the generated DestinationRule for "+use.host))
 			}
 		case *networking.VirtualService:
-			isForMesh := len(spec.Gateways) == 0 || slices.Contains(spec.Gateways, "mesh")
-			isForGateway := slices.ContainsFunc(spec.Gateways, func(name string) bool { return name != "mesh" })
-			isOverridden := use.isDestination || use.hasOwnRoutes && (!isOwn || !slices.Contains(spec.Hosts, use.host))
-			isForCaller := from.isGateway && isForGateway || !from.isGateway && isForMesh
+			isForCaller := len(spec.Gateways) == 0 || slices.Contains(spec.Gateways, "mesh")
+			if from.isGateway {
+				isForCaller = slices.ContainsFunc(spec.Gateways, func(name string) bool { return name != "mesh" })
+			}
+			competes := isOwn && slices.Contains(spec.Hosts, use.host)
+			isOverridden := use.isDestination || use.hasOwnRoutes && !competes
 			appliesToCaller := isForCaller && isVisible(spec.ExportTo)
 			if appliesToCaller && !isOverridden && matchesHost(use.host, spec.Hosts...) {
 				out = append(out, o.unevaluated("routes calls to "+use.host))
@@ -116,7 +128,8 @@ func setsOtherTLS(policy *networking.TrafficPolicy) bool {
 	isOther := func(tls *networking.ClientTLSSettings) bool {
 		return tls != nil && tls.Mode != networking.ClientTLSSettings_ISTIO_MUTUAL
 	}
-	return isOther(policy.GetTls()) || slices.ContainsFunc(policy.GetPortLevelSettings(), func(p *networking.TrafficPolicy_PortTrafficPolicy) bool { return isOther(p.Tls) })
+	isOtherOnPort := func(p *networking.TrafficPolicy_PortTrafficPolicy) bool { return isOther(p.Tls) }
+	return isOther(policy.GetTls()) || slices.ContainsFunc(policy.GetPortLevelSettings(), isOtherOnPort)
 }
 
 // matchesHost reports whether a host matches one of Istio's host names, which may begin with *.
@@ -131,8 +144,10 @@ func matchesHost(host string, names ...string) bool {
 // from the pods in from.
 func (s *graphBuilder) unevaluatedGatewayRoutes(from pods, namespace, service string) (out []response.Unevaluated) {
 	for _, o := range s.rawObjectsIn(from.cluster, []string{from.namespace, namespace}, gatewayRouteTypes...) {
-		for _, parent := range o.Spec.(*structpb.Struct).GetFields()["spec"].GetStructValue().GetFields()["parentRefs"].GetListValue().GetValues() {
-			if ref := parent.GetStructValue().GetFields(); ref["kind"].GetStringValue() == "Service" && ref["name"].GetStringValue() == service {
+		spec := o.Spec.(*structpb.Struct).GetFields()["spec"].GetStructValue()
+		for _, parent := range spec.GetFields()["parentRefs"].GetListValue().GetValues() {
+			ref := parent.GetStructValue().GetFields()
+			if ref["kind"].GetStringValue() == "Service" && ref["name"].GetStringValue() == service {
 				out = append(out, o.unevaluated("routes calls to Service "+service))
 			}
 		}
