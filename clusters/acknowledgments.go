@@ -89,6 +89,7 @@ func (t *Tracker) TakeAcknowledgments() []intent.ClusterStatus {
 	pending := t.pending
 	t.pending = map[intent.Path]intent.ClusterStatus{}
 	t.mu.Unlock() // every push needs the lock, and the remaining work is slow for a large fleet
+
 	var out, notDue []intent.ClusterStatus
 	for cluster, due := range pending {
 		if st.Get(cluster) == nil {
@@ -96,14 +97,18 @@ func (t *Tracker) TakeAcknowledgments() []intent.ClusterStatus {
 		}
 		later := intent.ClusterStatus{Cluster: cluster}
 		if due.Agent != nil && !isReportDue(st, cluster, *due.Agent, t.now()) {
-			later.Agent, due.Agent = due.Agent, nil
+			later.Agent = due.Agent
+			due.Agent = nil
 		}
 		if due.Installer != nil && !IsInstallerReportDue(st, cluster, *due.Installer, t.now()) {
-			later.Installer, due.Installer = due.Installer, nil
+			later.Installer = due.Installer
+			due.Installer = nil
 		}
 		if due.Facts != nil && due.Facts.Digest == st.Facts(cluster).Digest {
-			later.Facts, due.Facts = due.Facts, nil
+			later.Facts = due.Facts
+			due.Facts = nil
 		}
+
 		if !due.IsEmpty() {
 			out = append(out, due)
 		}
@@ -111,6 +116,7 @@ func (t *Tracker) TakeAcknowledgments() []intent.ClusterStatus {
 			notDue = append(notDue, later)
 		}
 	}
+
 	t.ReturnAcknowledgments(notDue)
 	slices.SortFunc(out, func(a, b intent.ClusterStatus) int { return cmp.Compare(a.Cluster, b.Cluster) })
 	return out

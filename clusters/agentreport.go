@@ -30,7 +30,9 @@ func isReportDue(st *state.State, cluster intent.Path, next intent.AgentStatus, 
 		return true
 	case !reflect.DeepEqual(withoutDetails(next.Report), withoutDetails(last.Report)):
 		return true
-	case next.Report.Digest != last.Report.Digest || !slices.Equal(next.Report.Istiods, last.Report.Istiods) || next.Report.ReadError != last.Report.ReadError:
+	case next.Report.Digest != last.Report.Digest,
+		!slices.Equal(next.Report.Istiods, last.Report.Istiods),
+		next.Report.ReadError != last.Report.ReadError:
 		return age >= detailInterval
 	}
 	return age >= repeatInterval
@@ -41,8 +43,10 @@ func withoutDetails(r *intent.AgentReport) intent.AgentReport {
 	out := *r
 	out.Digest = ""
 	out.ReadError = strconv.FormatBool(r.ReadError != "")
-	out.Istiods, out.Unused = nil, append([]intent.UnusedObject{}, r.Unused...) // not nil, even if the store has no list
+	out.Unused = append([]intent.UnusedObject{}, r.Unused...) // not nil, even if the store has no list
 	out.ExtraneousObjects = append([]intent.FailedObject{}, r.ExtraneousObjects...)
+
+	out.Istiods = nil
 	for _, i := range r.Istiods {
 		out.Istiods = append(out.Istiods, intent.Istiod{Name: i.Name, Version: i.Version})
 	}

@@ -16,14 +16,18 @@ func IsInstallerReportDue(st *state.State, cluster intent.Path, next intent.Inst
 	isNew := func(r intent.Repair) bool {
 		return !slices.ContainsFunc(last.Repairs, func(old intent.Repair) bool { return old.FailedObject == r.FailedObject })
 	}
+	isSameTime := func(a, b intent.Repair) bool { return a.At.Equal(b.At) }
+
 	switch age := now.Sub(last.At); {
 	case next.Version != last.Version || last.Revision == 0 && next.Revision > 0:
 		return true
 	case next.Failed != last.Failed || !slices.Equal(next.Failures, last.Failures):
 		return true
-	case next.Error != last.Error || next.IsFromAgent != last.IsFromAgent || slices.ContainsFunc(next.Repairs, isNew):
+	case next.Error != last.Error || next.IsFromAgent != last.IsFromAgent:
 		return true
-	case next.Digest != last.Digest || !slices.EqualFunc(next.Repairs, last.Repairs, func(a, b intent.Repair) bool { return a.At.Equal(b.At) }):
+	case slices.ContainsFunc(next.Repairs, isNew):
+		return true
+	case next.Digest != last.Digest || !slices.EqualFunc(next.Repairs, last.Repairs, isSameTime):
 		return age >= detailInterval
 	default:
 		return age >= repeatInterval

@@ -19,18 +19,23 @@ func Merge(s *response.XDSStatus, other response.XDSStatus) {
 		s.Connectivity == response.Disconnected && other.Since.After(s.Since):
 		s.Since = other.Since
 	}
+
 	s.ViaAgent = s.ViaAgent || other.ViaAgent
 	s.AwaitsFacts = s.AwaitsFacts || other.AwaitsFacts
 	s.EstablishedAgents += other.EstablishedAgents
 	s.Refusals = mergeRefusals(s.Refusals, other.Refusals...)
 	s.Connections = append(s.Connections, other.Connections...)
 	slices.SortFunc(s.Connections, compareConnections)
+
 	for _, t := range other.Types {
 		known := ensureType(s, t.Type)
 		updateSent(known, t.Sent)
 		updateRejected(known, t.Rejected)
+		if t.Acknowledged == nil {
+			continue
+		}
 		// The store may lag behind the node that received the acknowledgment.
-		if t.Acknowledged != nil && (known.Acknowledged == nil || known.Acknowledged.Revision <= t.Acknowledged.Revision) {
+		if known.Acknowledged == nil || known.Acknowledged.Revision <= t.Acknowledged.Revision {
 			known.Acknowledged = t.Acknowledged
 		}
 	}

@@ -19,8 +19,9 @@ func (t *Tracker) Status(cluster intent.Path) response.XDSStatus {
 	defer t.mu.Unlock()
 	if history := t.clusters[cluster]; history != nil {
 		own := history.status(st, t.member, t.now)
-		if own.Connectivity != response.NeverSeen {
-			out.Connectivity, out.Since = own.Connectivity, own.Since // more recent than the stored values
+		if own.Connectivity != response.NeverSeen { // more recent than the stored values
+			out.Connectivity = own.Connectivity
+			out.Since = own.Since
 		}
 		Merge(&out, own)
 	}

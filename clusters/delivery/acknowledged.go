@@ -94,15 +94,22 @@ func (p *storedProgress) isSettled(cluster intent.Path) bool {
 	summary := p.cache.Summary(cluster)
 	xds := p.state.AcknowledgedSnapshot(cluster)
 	bundle := p.state.InstallerStatus(cluster)
-	if summary == nil || !p.isBuilt || bundle.Failed > 0 || bundle.Error != "" {
+	hasFailures := bundle.Failed > 0 || bundle.Error != ""
+	if summary == nil || !p.isBuilt || hasFailures {
 		return false
 	}
+
 	key := progressKey{wantedKey{summary.View(), summary.Delivery}, xds.Version, bundle.Version}
 	isSettled, isKnown := p.known[key]
 	if !isKnown {
 		installer := newInstallerReport(p.state, summary)
-		hasOnlyInstaller := installer != nil && (xds.Version == "" && installer.hasAll || summary.Delivery == v1.DeliverBundle)
-		isSettled = (installer == nil || installer.State == response.StateInSync) && (hasOnlyInstaller || xds.Version == summary.XDSHash())
+		if installer == nil {
+			isSettled = xds.Version == summary.XDSHash()
+		} else if installer.State == response.StateInSync {
+			replacesXDS := xds.Version == "" && installer.hasAll
+			hasOnlyInstaller := replacesXDS || summary.Delivery == v1.DeliverBundle
+			isSettled = hasOnlyInstaller || xds.Version == summary.XDSHash()
+		}
 		p.known[key] = isSettled
 	}
 	return isSettled
@@ -121,7 +128,8 @@ func (p *storedProgress) behind() (clusters []intent.Path) {
 // usesXDS reports whether the cluster receives objects over xDS. It is false for a cluster that has never
 // connected and whose installer applies those objects instead.
 func (e *evidence) usesXDS() bool {
-	hasOnlyInstaller := e.xds.Connectivity == response.NeverSeen && e.installer != nil && (!e.installer.isCurrent || e.installer.hasAll)
+	mayInstallAll := e.installer != nil && (!e.installer.isCurrent || e.installer.hasAll)
+	hasOnlyInstaller := e.xds.Connectivity == response.NeverSeen && mayInstallAll
 	return e.expectsXDS() && !hasOnlyInstaller
 }
 
@@ -129,7 +137,8 @@ func (e *evidence) usesXDS() bool {
 // matter only while an istiod is still connected directly to the hub, because its xDS copies of objects shadow
 // the copies in the API server. An agent detects such copies by reading them back from istiod instead.
 func (e *evidence) expectsXDS() bool {
-	return e.summary.Delivery != v1.DeliverBundle || e.xds.Connectivity == response.Connected && !e.xds.ViaAgent
+	isConnectedDirectly := e.xds.Connectivity == response.Connected && !e.xds.ViaAgent
+	return e.summary.Delivery != v1.DeliverBundle || isConnectedDirectly
 }
 
 // xdsRevision returns the revision of the last snapshot that all istiods acknowledged in full, or 0.
@@ -148,7 +157,11 @@ func (e *evidence) ignoresBundle() bool {
 
 // bundleRevision returns the revision of the installer's bundle if the whole bundle is in use, or 0.
 func (e *evidence) bundleRevision() intent.Revision {
-	if e.installer == nil || e.installer.Failed > 0 || e.installer.Error != "" || e.ignoresBundle() {
+	if e.installer == nil {
+		return 0
+	}
+	hasFailures := e.installer.Failed > 0 || e.installer.Error != ""
+	if hasFailures || e.ignoresBundle() {
 		return 0
 	}
 	return e.installer.Revision
@@ -167,6 +180,7 @@ func (e *evidence) acknowledgedRevision(h *history) intent.Revision {
 	if lacksInstaller || isBundleBehind {
 		revision = min(revision, e.bundleRevision())
 	}
+
 	// Each channel (xDS or bundle) acknowledges only the revisions that change its own objects, so the other
 	// channel may have reported a later revision that is valid for both.
 	later := max(e.xdsRevision(), e.bundleRevision())
@@ -180,7 +194,8 @@ func (e *evidence) acknowledgedRevision(h *history) intent.Revision {
 	}
 	if snap := h.snapshotAt(later, e.summary.Cluster); snap != nil {
 		then := snap.Summary()
-		if newInstallerReport(e.state, then).State == response.StateInSync && then.XDSHash() == e.state.AcknowledgedSnapshot(then.Cluster).Version {
+		hasBundle := newInstallerReport(e.state, then).State == response.StateInSync
+		if hasBundle && then.XDSHash() == e.state.AcknowledgedSnapshot(then.Cluster).Version {
 			return later
 		}
 	}

@@ -49,12 +49,15 @@ func (e *evidence) isViaAgent() bool {
 // reverted.
 func (e *evidence) mayHaveChangedSinceReport() bool {
 	for _, c := range e.xds.Connections {
+		if c.Protocol != clusters.AgentProtocol {
+			continue
+		}
 		isUnanswered := func(t response.TypeStatus) bool {
 			return t.Sent != nil && (t.Acknowledged == nil || t.Acknowledged.Version != t.Sent.Version)
 		}
 		// A new connection has no types yet, and the previous connection may have closed before it responded to
 		// an update.
-		if c.Protocol == clusters.AgentProtocol && (len(c.Types) == 0 || slices.ContainsFunc(c.Types, isUnanswered)) {
+		if len(c.Types) == 0 || slices.ContainsFunc(c.Types, isUnanswered) {
 			return true
 		}
 	}
@@ -73,7 +76,8 @@ func (e *evidence) awaitsFirstIstiod() bool {
 
 // isReportExpired reports whether a connected agent has stopped reporting.
 func (e *evidence) isReportExpired() bool {
-	return e.agent != nil && e.xds.Connectivity == response.Connected && e.now.Sub(e.agent.At) > clusters.MaxReportAge
+	hasConnectedAgent := e.agent != nil && e.xds.Connectivity == response.Connected
+	return hasConnectedAgent && e.now.Sub(e.agent.At) > clusters.MaxReportAge
 }
 
 const reportDueMessage = "the agent has not reported istiod's status yet"

@@ -100,7 +100,11 @@ func (s *States) mayBeInEffect(deleted state.PrunedDocument, recent intent.Revis
 	if !isDelivered(deleted.Path) || st.Get(deleted.Path) != nil {
 		return false
 	}
-	return deleted.Revision == recent || len(st.RolloutsHolding(deleted.Path)) > 0 || slices.ContainsFunc(s.behind(), func(cluster intent.Path) bool {
+	if deleted.Revision == recent || len(st.RolloutsHolding(deleted.Path)) > 0 {
+		return true
+	}
+
+	return slices.ContainsFunc(s.behind(), func(cluster intent.Path) bool {
 		acknowledged := st.AcknowledgedSnapshot(cluster).Revision
 		installed := st.InstallerStatus(cluster).Revision
 		return min(cmp.Or(acknowledged, installed), cmp.Or(installed, acknowledged)) < deleted.Revision

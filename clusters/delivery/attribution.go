@@ -49,6 +49,7 @@ func (a *attribution) includes(f intent.FailedObject) bool {
 	if f.Name == "*" { // the failure applies to a whole kind or to the whole bundle
 		return f.Kind == intent.BundleKind || a.changesKind(f.Kind)
 	}
+
 	hasOwn := false
 	var others []intent.Path
 	for _, origin := range originsOf(a.snapshot(), f) {
@@ -60,9 +61,11 @@ func (a *attribution) includes(f intent.FailedObject) bool {
 			others = append(others, origin)
 		}
 	}
+
 	// If the object was already pending, its problem may predate the rollout.
 	wasPending := slices.ContainsFunc(a.known.Objects, func(k intent.FailedObject) bool {
-		return k.IsPending && k.Kind == f.Kind && k.Namespace == f.Namespace && k.Name == f.Name
+		isSameObject := k.Kind == f.Kind && k.Namespace == f.Namespace && k.Name == f.Name
+		return k.IsPending && isSameObject
 	})
 	if hasOwn && len(others) == 0 && !wasPending {
 		return true

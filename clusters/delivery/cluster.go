@@ -272,7 +272,10 @@ func (e *evidence) isOnline() bool {
 // installer's report then determines the cluster's status, unless the installer leaves some objects for istiod
 // to receive over xDS.
 func (e *evidence) hasOnlyInstaller() bool {
-	return e.xds.Connectivity == response.NeverSeen && e.installer != nil && (e.installer.State != response.StateInSync || e.installer.hasAll)
+	if e.xds.Connectivity != response.NeverSeen || e.installer == nil {
+		return false
+	}
+	return e.installer.State != response.StateInSync || e.installer.hasAll
 }
 
 // explainRefusedConnection describes the most relevant refusal, or returns "". It omits the time and

@@ -140,7 +140,8 @@ func (q *intentQuery) delivery(class *intentClass, cluster intent.Path) response
 		Sync: response.Condition{State: response.StateInSync}, Health: class.health.Condition(q.path),
 		Objects: []response.ObjectRef{}, Problems: []response.IntentProblem{},
 	}
-	isComplete := class.isInSync && class.summary.Problems == 0 && class.unanswered == "" && class.heldBy == ""
+	isWithheld := class.unanswered != "" || class.heldBy != ""
+	isComplete := class.isInSync && class.summary.Problems == 0 && !isWithheld
 	if q.omitsObjects && isComplete {
 		return d
 	}
@@ -199,8 +200,11 @@ func (q *intentQuery) delivery(class *intentClass, cluster intent.Path) response
 // objects on each of its clusters, unless the cluster has a problem. If that doesn't settle it, the result is false.
 func (q *intentQuery) awaitsFirstContact(class *intentClass, cluster intent.Path) bool {
 	e := class.evidence
-	isNeverSeen := e != nil && e.xds.Connectivity == response.NeverSeen && e.installer == nil && e.agent == nil
-	if !isNeverSeen || !class.isAffected || len(q.rollouts) > 0 {
+	isNeverSeen := e != nil && e.xds.Connectivity == response.NeverSeen
+	if !isNeverSeen || e.installer != nil || e.agent != nil {
+		return false
+	}
+	if !class.isAffected || len(q.rollouts) > 0 {
 		return false
 	}
 	if e.summary.Problems > 0 || e.summary.NeedsInstaller() {
@@ -226,8 +230,10 @@ func (q *intentQuery) requireObjects(class *intentClass, cluster intent.Path, ob
 		if len(byType[t]) > 1 || t.ID == resource.Namespace && !hasOnlyNamespaces { // a namespace in which apps run already exists
 			continue
 		}
+
 		isInstalled := e.summary.NeedsBundle(t) || e.installer != nil && e.installer.hasAll
-		awaitsXDS := t.IsXDS() && e.usesXDS() && (e.xds.Connectivity == response.Connected || !isInstalled)
+		canUseXDS := t.IsXDS() && e.usesXDS()
+		awaitsXDS := canUseXDS && (e.xds.Connectivity == response.Connected || !isInstalled)
 		if awaitsXDS {
 			s.overXDS = append(s.overXDS, t)
 		}

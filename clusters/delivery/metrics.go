@@ -88,7 +88,11 @@ var disconnectedPeriods = []struct {
 
 // Describe implements prometheus.Collector.
 func (c *fleetCollector) Describe(descs chan<- *prometheus.Desc) {
-	for _, d := range []*prometheus.Desc{fleetClusters, fleetStates, fleetHealth, fleetDisconnected, fleetBehind, fleetInstallers, fleetUnused, fleetPaused, fleetAgents, fleetLag} {
+	all := []*prometheus.Desc{
+		fleetClusters, fleetStates, fleetHealth, fleetDisconnected, fleetBehind,
+		fleetInstallers, fleetUnused, fleetPaused, fleetAgents, fleetLag,
+	}
+	for _, d := range all {
 		descs <- d
 	}
 }
@@ -208,7 +212,8 @@ func (c *fleetCollector) addLaggingTypes(
 func limitVersions(counts map[string]int) map[string]int {
 	const most = 20
 	limited := map[string]int{"other": 0}
-	for i, version := range slices.SortedFunc(maps.Keys(counts), func(a, b string) int { return cmp.Or(counts[b]-counts[a], cmp.Compare(a, b)) }) {
+	mostCommonFirst := func(a, b string) int { return cmp.Or(counts[b]-counts[a], cmp.Compare(a, b)) }
+	for i, version := range slices.SortedFunc(maps.Keys(counts), mostCommonFirst) {
 		count := counts[version]
 		if i >= most {
 			version = "other"

@@ -26,6 +26,7 @@ func (q *intentQuery) withFormerClusters() []intent.Path {
 	for _, o := range q.rollouts {
 		known = state.UniteClusters(known, plan.ClustersOf(q.state.WithHold(o), q.path))
 	}
+
 	var others []intent.Path
 	for _, cluster := range q.behind() {
 		hadIntent := func(revision intent.Revision) bool {
@@ -36,7 +37,10 @@ func (q *intentQuery) withFormerClusters() []intent.Path {
 			q.state.InstallerStatus(cluster).Revision,
 			q.state.ClusterStatus(cluster).LatestRevision(),
 		}
-		if _, isKnown := slices.BinarySearch(known, cluster); !isKnown && (q.isBeyondHistory(cluster) || slices.ContainsFunc(revisions, hadIntent)) {
+		if _, isKnown := slices.BinarySearch(known, cluster); isKnown {
+			continue
+		}
+		if q.isBeyondHistory(cluster) || slices.ContainsFunc(revisions, hadIntent) {
 			others = append(others, cluster)
 		}
 	}
@@ -79,6 +83,7 @@ func (q *intentQuery) earlierRevisions(c *clusterClass, members []intent.Path) (
 	if c.evidence == nil || c.isInSync && q.deletedAt == 0 {
 		return nil, knownSince
 	}
+
 	revisions = slices.DeleteFunc(slices.Clone(c.revisions), func(revision intent.Revision) bool { return revision == 0 })
 	if len(revisions) > 0 {
 		knownSince = q.knownSince()
@@ -96,10 +101,15 @@ func (q *intentQuery) earlierRevisions(c *clusterClass, members []intent.Path) (
 	if q.deletedAt > 0 {
 		revisions = append(revisions, q.deletedAt-1)
 	}
+
 	slices.Sort(revisions)
 	revisions = slices.DeleteFunc(slices.Compact(revisions), func(revision intent.Revision) bool {
+		if revision >= q.state.Revision() {
+			return true
+		}
 		// A rollout may have held a deleted intent at later revisions.
-		return revision >= q.state.Revision() || q.deletedAt > 0 && revision >= q.deletedAt && len(q.history.stateAt(revision).RolloutsHolding(q.path)) == 0
+		isDeleted := q.deletedAt > 0 && revision >= q.deletedAt
+		return isDeleted && len(q.history.stateAt(revision).RolloutsHolding(q.path)) == 0
 	})
 	slices.Reverse(revisions)
 	return revisions, knownSince
@@ -160,14 +170,18 @@ func (e *evidence) requireRemoval(o *resource.Resource, then *snapshot.Snapshot)
 	if o.Type.IsXDS() && e.usesXDS() && e.xdsRevision() <= then.Revision {
 		s.overXDS = []*resource.Type{o.Type}
 	}
+
 	// The snapshot may contain only one intent's objects, so it may not reveal ambient pods.
 	needsBundle := then.Summary().NeedsBundle(o.Type) || e.summary.NeedsBundle(o.Type) && e.installer != nil
 	hasOwnInstaller := e.installer != nil && !e.state.InstallerStatus(e.summary.Cluster).IsFromAgent
 	mayBeInstalled := !e.usesXDS() || hasOwnInstaller && e.summary.Delivery != v1.DeliverXDS
 	// After a policy is removed over xDS, istiod uses the agent's copy in the API server until that copy is
 	// deleted too.
-	mayBeCopied := e.installer != nil && o.ControlsAccess() && (then.Summary().HasPolicyCopies() || e.summary.HasPolicyCopies())
-	if (needsBundle || mayBeInstalled || mayBeCopied) && e.bundleRevision() <= then.Revision {
+	canBeCopied := e.installer != nil && o.ControlsAccess()
+	mayHaveCopy := canBeCopied && (then.Summary().HasPolicyCopies() || e.summary.HasPolicyCopies())
+
+	mayBeInAPIServer := needsBundle || mayBeInstalled || mayHaveCopy
+	if mayBeInAPIServer && e.bundleRevision() <= then.Revision {
 		s.inBundle = []*resource.Type{o.Type}
 	}
 	return s

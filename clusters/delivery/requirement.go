@@ -51,7 +51,8 @@ type objectList []*resource.Resource
 
 func (l objectList) includes(f intent.FailedObject) bool {
 	return f.Kind == intent.BundleKind || slices.ContainsFunc(l, func(o *resource.Resource) bool {
-		return f.Kind == o.Type.Kind && (f.Name == "*" || f.Namespace == o.Namespace && f.Name == o.Name)
+		hasSameName := f.Namespace == o.Namespace && f.Name == o.Name
+		return f.Kind == o.Type.Kind && (f.Name == "*" || hasSameName)
 	})
 }
 

@@ -87,7 +87,8 @@ func applyLaggingReplicas(xds *response.XDSStatus, wanted []wantedVersion) (lagg
 // the istiod's last acknowledgment matches the desired version even though the istiod may still have the
 // intermediate version.
 func settledVersion(t response.TypeStatus) *response.VersionAt {
-	if a := t.Acknowledged; a != nil && t.Sent != nil && t.Sent.Version == a.Version && t.Sent.Revision > a.Revision {
+	isSameVersion := t.Acknowledged != nil && t.Sent != nil && t.Sent.Version == t.Acknowledged.Version
+	if isSameVersion && t.Sent.Revision > t.Acknowledged.Revision {
 		return nil
 	}
 	return t.Acknowledged

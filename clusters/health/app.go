@@ -61,9 +61,11 @@ func examineApps(cluster intent.Path, pods *podNeeds, record *v1.ClusterSpec, fa
 	return appResults{pods, record, facts, e.findings, e.undeployed}
 }
 
+type comparisonKey struct{ old, next *podNeeds }
+
 // areEqual compares two versions of a class once for all of its clusters.
 func (c *revisionCache) areEqual(old, next *podNeeds) bool {
-	key := [2]*podNeeds{old, next}
+	key := comparisonKey{old, next}
 	if _, isKnown := c.comparisons[key]; !isKnown {
 		c.comparisons[key] = reflect.DeepEqual(old, next)
 	}

@@ -23,7 +23,7 @@ type revisionCache struct {
 	trustDomains map[listKey][]string
 	requests     map[requestKey]bool
 	clusters     map[intent.Path]*checks
-	comparisons  map[[2]*podNeeds]bool
+	comparisons  map[comparisonKey]bool
 
 	apps map[intent.Path]appResults // by cluster; shared by all revisions
 }
@@ -36,7 +36,7 @@ func (c *Cache) at(st *state.State) *revisionCache {
 	r := &revisionCache{
 		state: st, needs: needsCache{apps: map[groupKey]map[string]*app{}, classes: map[classKey]*class{}},
 		trustDomains: map[listKey][]string{}, requests: map[requestKey]bool{}, clusters: map[intent.Path]*checks{},
-		comparisons: map[[2]*podNeeds]bool{}, apps: map[intent.Path]appResults{},
+		comparisons: map[comparisonKey]bool{}, apps: map[intent.Path]appResults{},
 	}
 	if c.latest != nil {
 		r.apps = c.latest.apps

@@ -155,16 +155,24 @@ func (c *examinedCall) selectAtClient() {
 	pods := c.client.podsOf(caller)
 	var wrongIdentity *finding
 	for _, f := range c.client.findings {
-		isAboutOthers := f.workload != nil && (f.workload.Namespace != caller.Namespace || f.workload.Selector != caller.Selector)
-		isHarmless := !f.affectsHealth() && f.check != checkServiceAccount || c.server == nil && !f.check.mayAllow
-		if isAboutOthers || isHarmless || f.port != 0 {
+		w := f.workload
+		isAboutOthers := w != nil && (w.Namespace != caller.Namespace || w.Selector != caller.Selector)
+		if isAboutOthers || f.port != 0 {
 			continue
 		}
+		isHarmless := !f.affectsHealth() && f.check != checkServiceAccount
+		isIrrelevant := c.server == nil && !f.check.mayAllow
+		if isHarmless || isIrrelevant {
+			continue
+		}
+
 		e := effect{finding: f, report: c.client, hops: clientHops}
 		switch f.check {
 		case checkInjection: // on the service's own cluster, the Kubernetes name works without a proxy
 			e.hops = []response.HopKind{response.HopName, response.HopRoute}
-			e.failsAll = f.isTotal && c.server != nil && (c.isRemote || c.Judge("", "").Verdict == response.VerdictRefused)
+			if f.isTotal && c.server != nil {
+				e.failsAll = c.isRemote || c.Judge("", "").Verdict == response.VerdictRefused
+			}
 		case checkZtunnel:
 			e.failsAll = f.isTotal
 		case checkDNSCapture:
@@ -181,7 +189,8 @@ func (c *examinedCall) selectAtClient() {
 				wrongIdentity = f
 			}
 			continue
-		case checkFacts, checkIstiod, checkClusterDomain, checkRootNamespace, checkCAExpiry, checkProxySync, checkProxyRejection, checkProxyRoot:
+		case checkFacts, checkIstiod, checkClusterDomain, checkRootNamespace, checkCAExpiry,
+			checkProxySync, checkProxyRejection, checkProxyRoot:
 		default:
 			continue
 		}
@@ -229,9 +238,11 @@ func (c *examinedCall) selectAtServer() {
 		e := effect{finding: f, report: c.server, hops: serverHops, failsAll: f.isTotal}
 		var applies bool
 		switch w := f.workload; {
-		case f.check == checkForeignRouting, f.check == checkAutoMTLS, f.check == checkFailedCalls, f.check == checkProbe && (w == nil || !c.isRemote):
+		case f.check == checkForeignRouting, f.check == checkAutoMTLS, f.check == checkFailedCalls:
+		case f.check == checkProbe && (w == nil || !c.isRemote):
 		case f.isAboutApp():
-			applies = w.Service != "" && w.intents[0][0] == c.Service.Path && (f.port == 0 || f.port == c.Port)
+			isAboutService := w.Service != "" && w.intents[0][0] == c.Service.Path
+			applies = isAboutService && (f.port == 0 || f.port == c.Port)
 		case w != nil:
 			applies = isInMesh && c.passes(w.gateway)
 			e.hops = gatewayHops
@@ -249,14 +260,17 @@ func (c *examinedCall) selectAtServer() {
 			e.failsAll = f.isTotal && c.isRemote
 		case checkHBONE, checkWaypoint: // only the calls of ambient pods are affected
 			callers := c.client.podsOf(intent.Workload{Namespace: c.Namespace, Selector: c.AppLabel})
-			applies = applies && !c.isRemote && !c.hasSidecars() && !all(callers, func(p intent.PodFacts) bool { return p.DataPlane == v1.Sidecar })
+			mayApply := applies && !c.isRemote && !c.hasSidecars()
+			applies = mayApply && !all(callers, func(p intent.PodFacts) bool { return p.DataPlane == v1.Sidecar })
 			e.failsAll = f.isTotal && all(callers, func(p intent.PodFacts) bool { return p.DataPlane == v1.Ambient })
 		case checkServiceAccount:
 			applies = applies && c.isRemote
 		case checkVersion:
 			applies = applies && f.detail == intent.FormatLabels(c.destination.Version)
 		case checkService:
-			e.failsAll = applies && f.isTotal && (c.UsesKubernetesService && !c.isRemote || c.needsService())
+			dialsService := c.UsesKubernetesService && !c.isRemote
+			isBroken := applies && f.isTotal
+			e.failsAll = isBroken && (dialsService || c.needsService())
 		}
 		if applies {
 			// The call could also go to another cluster with the same configuration.
@@ -268,7 +282,8 @@ func (c *examinedCall) selectAtServer() {
 	// A report names only the first peer that has a different root CA.
 	own, isKnown := trustOf(c.server.facts)
 	peer, isPeerKnown := trustOf(c.client.facts)
-	if isInMesh && isKnown && isPeerKnown && !own.allowsMutualTLS(peer) {
+	areRootsKnown := isKnown && isPeerKnown
+	if isInMesh && areRootsKnown && !own.allowsMutualTLS(peer) {
 		c.add(effect{
 			finding:  differentRoots(own, c.From),
 			report:   c.server,
@@ -334,7 +349,8 @@ func (c *examinedCall) hasSidecars() bool {
 // passes reports whether the call goes through gateway g.
 func (c *examinedCall) passes(g *v1.Gateway) bool {
 	dialed := dialedGateway(c.State.Get(c.To).ClusterSpec())
-	return dialed != nil && c.isRemote && c.hasSidecars() && dialed.Name == g.Name && dialed.Namespace == g.Namespace
+	usesGateway := dialed != nil && c.isRemote && c.hasSidecars()
+	return usesGateway && dialed.Name == g.Name && dialed.Namespace == g.Namespace
 }
 
 // needsService reports whether the call fails without the Kubernetes Service. Calls to headless
@@ -376,9 +392,11 @@ func (c *examinedCall) failHop(e effect) {
 	if i < 0 || e.onlyAllows {
 		return
 	}
+
 	hop := &c.destination.Hops[i]
 	o := c.outcomeOf(e)
-	isDecisive := hop.Verdict == response.VerdictUnknown && o.Verdict == response.VerdictRefused && hop.Cause != response.CauseNotEvaluated
+	isUndecided := hop.Verdict == response.VerdictUnknown && hop.Cause != response.CauseNotEvaluated
+	isDecisive := isUndecided && o.Verdict == response.VerdictRefused
 	if hop.IsPassable() || isDecisive {
 		hop.Cluster = e.report.cluster.ClusterName()
 		hop.Outcome = o

@@ -37,11 +37,15 @@ func (n *needs) declaredCallees(st *state.State) (out []*callee) {
 		}
 		return byPath[o.Path]
 	}
+	isRemote := func(cluster intent.Path) bool { return cluster != n.cluster }
+
 	isAmbient := map[intent.Path]bool{} // such a service has other objects, and waypoints apply its routes
 	for _, a := range n.apps {
 		for _, w := range a.workloads {
 			if w.Service != "" && w.isInMesh {
-				calleeOf(st.Get(w.intents[0][0])).server, isAmbient[w.intents[0][0]] = w, a.dataPlane.HasZtunnel()
+				service := w.intents[0][0]
+				calleeOf(st.Get(service)).server = w
+				isAmbient[service] = a.dataPlane.HasZtunnel()
 			}
 		}
 		if !a.dataPlane.HasSidecars() {
@@ -69,7 +73,7 @@ func (n *needs) declaredCallees(st *state.State) (out []*callee) {
 			}
 		}
 		for _, call := range a.incoming {
-			if slices.ContainsFunc(call.visibility.RemoteCallersOf(call.client, n.cluster), func(from intent.Path) bool { return from != n.cluster }) {
+			if slices.ContainsFunc(call.visibility.RemoteCallersOf(call.client, n.cluster), isRemote) {
 				for _, p := range call.clients {
 					c := calleeOf(st.Get(p.Service()))
 					c.remoteCallers = append(c.remoteCallers, c.describeCaller(call.key.clientGroup, call.key.clientApp))

@@ -41,12 +41,14 @@ func (c *failedCall) hash(m mark, cluster intent.Path) uint32 {
 
 // mayBeRaised reports whether a record can have another trend than [trendUsual].
 func mayBeRaised(c intent.FailedCallFacts) bool {
-	return c.Rate.IsRaised || c.IsPersistent && (!c.Rate.HasHistory || c.HasOtherTrustDomains)
+	mayBeNew := !c.Rate.HasHistory || c.HasOtherTrustDomains
+	return c.Rate.IsRaised || c.IsPersistent && mayBeNew
 }
 
 // hasNotableFailures reports whether a record has any [failedCall.priorMarks].
 func hasNotableFailures(c intent.FailedCallFacts) bool {
-	return c.Rate.IsRaised || c.IsPersistent || c.HasOtherTrustDomains || c.Rate.Usual >= minFlakyRate
+	hasHighRate := c.Rate.IsRaised || c.Rate.Usual >= minFlakyRate
+	return hasHighRate || c.IsPersistent || c.HasOtherTrustDomains
 }
 
 // priorMarks returns what a rollout must remember of a call before it changes the call's cluster.

@@ -108,7 +108,12 @@ func (x *changedCalls) removes(c *changedCall) bool {
 	if after = cmp.Or(after, x.New.Successor(x.Old, before)); after == nil {
 		return true
 	}
-	return intent.RestrictsCallers(after) && findAdmittedClient(x.Old, before, c.client) != nil && findAdmittedClient(x.New, after, c.client) == nil
+	if !intent.RestrictsCallers(after) {
+		return false
+	}
+
+	wasAdmitted := findAdmittedClient(x.Old, before, c.client) != nil
+	return wasAdmitted && findAdmittedClient(x.New, after, c.client) == nil
 }
 
 // findAdmittedClient returns a client through which an app may make any call to service, or nil.
@@ -224,13 +229,16 @@ func (c *failedCall) mayBeAllowedBy(st *state.State, client intent.Path) bool {
 	if intent.Covers(st.CallsOf(c.service, st.RulesOfClient(client, v1.Deny)...), requests) {
 		return false
 	}
+
+	prefix, _, isPartial := strings.Cut(c.Path, "*")
+	mayMatch := func(pattern string) bool { return mayStartWith(pattern, prefix) }
 	return slices.ContainsFunc(st.CallsOf(c.service, st.RulesOfClient(client, v1.Allow)...), func(rule intent.CallSet) bool {
 		rule.Users = nil
 		rule.When = nil
 		if c.Method == "" {
 			rule.Methods = nil
 			rule.Paths = nil
-		} else if known, _, isPartial := strings.Cut(c.Path, "*"); isPartial && slices.ContainsFunc(rule.Paths, func(pattern string) bool { return mayStartWith(pattern, known) }) {
+		} else if isPartial && slices.ContainsFunc(rule.Paths, mayMatch) {
 			rule.Paths = nil
 		}
 		return intent.Covers([]intent.CallSet{rule}, requests)

@@ -209,10 +209,11 @@ type checks struct {
 // examine runs the checks that don't depend on any other cluster's facts.
 func (c *revisionCache) examine(st *state.State, cluster intent.Path, facts *intent.ClusterFacts) *checks {
 	e := &checks{needs: c.needs.of(c.state, cluster), state: st, cache: c, facts: facts}
-	defer func() {
+	defer func() { // a Cache must not keep them alive
 		e.state = nil
 		e.cache = nil
-	}() // a Cache must not keep them alive
+	}()
+
 	level := response.LevelUnknown
 	if facts.IsRetrying { // a restart of the API server must not let a degraded cluster pass as ready
 		level = response.LevelProgressing
@@ -221,10 +222,13 @@ func (c *revisionCache) examine(st *state.State, cluster intent.Path, facts *int
 		e.add(level, checkFacts, nil, "", "Some facts are unknown, because %s.", text)
 	}
 	k := e.facts.Kubernetes
-	if len(e.facts.Errors) == 0 && (len(e.facts.Meshes) == 0 || k == nil || len(k.Istiods) == 0 || len(k.Roots) == 0) {
+	hasKubernetesFacts := k != nil && len(k.Istiods) > 0 && len(k.Roots) > 0
+	isComplete := len(e.facts.Meshes) > 0 && hasKubernetesFacts
+	if len(e.facts.Errors) == 0 && !isComplete {
 		e.add(response.LevelUnknown, checkFacts, nil, "Upgrade the agent.",
 			"Some facts are unknown, and the agent did not report a reason.")
 	}
+
 	for _, m := range e.facts.Meshes {
 		e.checkMesh(m)
 	}
@@ -248,7 +252,8 @@ func (e *checks) addUnreported(w *workload) {
 	// Report Progressing, so that callers wait for the pods that enforce policies, unless the agent is unable
 	// to report on those pods.
 	level := response.LevelUnknown
-	if w.Service != "" && len(e.facts.Errors) == 0 && len(e.facts.Kubernetes.Workloads) < intent.MaxFactWorkloads {
+	isReportExpected := w.Service != "" && len(e.facts.Errors) == 0
+	if isReportExpected && len(e.facts.Kubernetes.Workloads) < intent.MaxFactWorkloads {
 		level = response.LevelProgressing
 	}
 	e.add(level, checkFacts, w, fmt.Sprintf("Try again in a minute. An agent reports at most %d workloads.", intent.MaxFactWorkloads),

@@ -170,9 +170,12 @@ func namesService(st *state.State, service *intent.Object, host, namespace strin
 		cluster, provider, _ := strings.Cut(prefix, ".")
 		return intent.ParseClusterName(provider + "/" + cluster), true
 	}
+
 	rest, isQualified := strings.CutPrefix(host+".", name+"."+own+".")
-	isLocalName := isQualified && (rest == "" || strings.HasPrefix(rest, "svc.") || strings.HasPrefix(rest, "pods."))
-	return "", host == st.Host(service) || isLocalName || host == name && namespace == own
+	hasLocalSuffix := rest == "" || strings.HasPrefix(rest, "svc.") || strings.HasPrefix(rest, "pods.")
+	isLocalName := isQualified && hasLocalSuffix
+	isShortName := host == name && namespace == own
+	return "", host == st.Host(service) || isLocalName || isShortName
 }
 
 // matchIncoming finds the service of the app a that received c, and the intent that allows the caller.
@@ -237,9 +240,11 @@ func (c *failedCall) clusterOfCaller(st *state.State, server intent.Path, servic
 	}
 
 	declared := plan.NewClient(st, client)
-	if !slices.Contains(declared.Namespaces, c.Caller.Namespace) || declared.ServiceAccount != "" && declared.ServiceAccount != c.Caller.Name {
+	hasOtherAccount := declared.ServiceAccount != "" && declared.ServiceAccount != c.Caller.Name
+	if !slices.Contains(declared.Namespaces, c.Caller.Namespace) || hasOtherAccount {
 		return ""
 	}
+
 	callers := st.Visibility(service).CallersOf(client, server)
 	candidates := slices.Concat([]intent.Path{server}, callers[:min(len(callers), maxPeers)]) // they may share Istio's default trust domain
 	for cluster := range st.Lookup(state.ByTrustDomain, c.TrustDomain) {
@@ -267,11 +272,13 @@ type requestKey struct {
 // they must allow every request that it may stand for.
 func (e *checks) allows(st *state.State, c *failedCall, client, from intent.Path) bool {
 	q := traffic.Question{Client: c.client.String(), Service: c.service, Port: c.port}
-	isUniform := len(st.RulesOfClient(client, v1.Deny)) == 0 && intent.Covers(st.CallsOf(c.service, st.RulesOfClient(client, v1.Allow)...), c.requests())
+	hasDenyRules := len(st.RulesOfClient(client, v1.Deny)) > 0
+	isUniform := !hasDenyRules && intent.Covers(st.CallsOf(c.service, st.RulesOfClient(client, v1.Allow)...), c.requests())
 	if isUniform || !strings.Contains(c.Path, "*") {
 		q.Method = c.Method
 		q.Path = strings.ReplaceAll(c.Path, "*", "0")
 	}
+
 	key := requestKey{st, q}
 	if _, isKnown := e.cache.requests[key]; !isKnown {
 		if len(e.cache.requests) >= maxCachedRequests { // agents choose the paths
@@ -310,12 +317,14 @@ func (c *failedCall) judge(v *Evaluator, cluster intent.Path) response.Level {
 	}
 	// The agent would have reported by now that the call keeps failing.
 	wasBrief := !c.IsPersistent && v.now.Sub(c.lastSeen) > callGrace
-	if !c.isUnexpected() || wasBrief || c.mayPredateRules() || !slices.Contains(counts, c.Reason) {
+	isExcused := !c.isUnexpected() || wasBrief || c.mayPredateRules()
+	if isExcused || !slices.Contains(counts, c.Reason) {
 		return response.LevelInfo
 	}
 
 	level := response.LevelError
-	switch isRemote := slices.ContainsFunc(c.servers, func(server intent.Path) bool { return server != cluster }); {
+	isRemote := slices.ContainsFunc(c.servers, func(server intent.Path) bool { return server != cluster })
+	switch {
 	case len(c.servers) > maxPeers: // some of them are always offline
 		return response.LevelInfo
 	case isRemote:
@@ -326,7 +335,8 @@ func (c *failedCall) judge(v *Evaluator, cluster intent.Path) response.Level {
 	}
 
 	// A client in another project must not be able to degrade a service by calling it incorrectly.
-	canProvoke := c.IsIncoming && c.Reason != intent.FailureNoConnection && c.client.group.Project() != c.reporterApp.group.Project()
+	isFromOtherProject := c.IsIncoming && c.client.group.Project() != c.reporterApp.group.Project()
+	canProvoke := isFromOtherProject && c.Reason != intent.FailureNoConnection
 	if level != response.LevelInfo && (!c.IsPersistent || canProvoke) {
 		return response.LevelWarning
 	}
@@ -350,7 +360,10 @@ func (v *Evaluator) hasKnownFault(server, service intent.Path) bool {
 	return facts != nil && slices.ContainsFunc(v.checksOf(server, facts).findings, func(f *finding) bool {
 		failsCalls := f.level == response.LevelError && f.check.cause != "" && !f.onlyAllows
 		isAboutCaller := f.isAboutApp() && f.workload.Service == ""
-		return failsCalls && !isAboutCaller && !f.isGuess && f.concerns(service)
+		if !failsCalls || isAboutCaller || f.isGuess {
+			return false
+		}
+		return f.concerns(service)
 	})
 }
 

@@ -62,11 +62,13 @@ func (e *checks) checkGateway(w *workload, f *intent.WorkloadFacts) {
 		e.add(response.LevelError, checkGateway, w, install, "The Service of gateway %s selects none of the pods with the label %s.",
 			name, f.Workload.Selector)
 	}
+
+	hasDefaultPort := slices.ContainsFunc(f.Service.Ports, func(p intent.PortFacts) bool { return p.Port == plan.DefaultTLSPort })
 	usesNodePort := false
 	for _, port := range gatewayPorts(g) {
 		i := slices.IndexFunc(f.Service.Ports, func(p intent.PortFacts) bool { return p.Port == port || p.NodePort == port })
 		// An east-west gateway also listens on the default port, to which a router may forward the recorded port.
-		if i < 0 && g.Role == v1.EastWest && slices.ContainsFunc(f.Service.Ports, func(p intent.PortFacts) bool { return p.Port == plan.DefaultTLSPort }) {
+		if i < 0 && g.Role == v1.EastWest && hasDefaultPort {
 			e.add(response.LevelWarning, checkGateway, w, install,
 				"The Service of gateway %s has no port %d, so calls fail unless that port is forwarded to port %d.",
 				name, port, plan.DefaultTLSPort).isGuess = true

@@ -88,6 +88,7 @@ func (e *checks) checkIstiods(k *intent.KubernetesFacts) {
 	if len(k.Istiods) == 0 {
 		return
 	}
+
 	istiods := k.Istiods
 	if want := e.istio().Revision; want != "" {
 		istiods = slices.DeleteFunc(slices.Clone(istiods), func(i intent.IstiodFacts) bool { return i.Revision != want })
@@ -98,21 +99,26 @@ func (e *checks) checkIstiods(k *intent.KubernetesFacts) {
 				want)
 		}
 	}
+
+	needsDualStack := len(e.record.IPFamilies) > 1
+	hasSingleStackMesh := slices.ContainsFunc(e.facts.Meshes, func(m intent.MeshFacts) bool { return !m.DualStack })
 	for _, i := range istiods {
 		if i.ClusterDomain != e.record.ClusterDomain {
 			e.add(response.LevelError, checkClusterDomain, nil, upgradeIstiodOrRecord,
 				"istiod's cluster domain is %s, but the cluster record specifies %s, so routes point to unknown hosts.",
 				i.ClusterDomain, e.record.ClusterDomain)
 		}
-		if len(e.record.IPFamilies) > 1 && (!i.DualStack || slices.ContainsFunc(e.facts.Meshes, func(m intent.MeshFacts) bool { return !m.DualStack })) {
+		if needsDualStack && (!i.DualStack || hasSingleStackMesh) {
 			e.add(response.LevelError, checkDualStack, nil, upgradeIstiodOrRecord+" Then restart the pods.",
 				"The cluster record lists both ipFamilies, but ISTIO_DUAL_STACK is not set, so calls to a global name's IPv6 address fail.")
 		}
 		if !i.AcceptsAnyTrustDomain && slices.ContainsFunc(e.facts.Meshes, e.refusesCallers) {
-			e.add(response.LevelError, checkOtherTrustDomains, nil, upgradeIstiod,
-				"Sidecars refuse TLS connections from a calling cluster's trust domain, because PILOT_SKIP_VALIDATE_TRUST_DOMAIN is not set.").intents = e.callers.intents
+			f := e.add(response.LevelError, checkOtherTrustDomains, nil, upgradeIstiod,
+				"Sidecars refuse TLS connections from a calling cluster's trust domain, because PILOT_SKIP_VALIDATE_TRUST_DOMAIN is not set.")
+			f.intents = e.callers.intents
 		}
 	}
+
 	if len(k.Roots) > 0 && k.Network != e.record.NetworkName() { // the agent reads the roots and the network label together
 		namespace := k.Istiods[0].Namespace
 		e.add(response.LevelWarning, checkNetwork, nil,
@@ -126,7 +132,8 @@ func (e *checks) checkIstiods(k *intent.KubernetesFacts) {
 // list.
 func (e *checks) refusesCallers(m intent.MeshFacts) bool {
 	isUnlisted := func(domain string) bool {
-		return domain != e.record.TrustDomain && !slices.Contains(m.TrustDomainAliases, domain) && !slices.Contains(m.OtherTrustDomains, domain)
+		isOwn := domain == e.record.TrustDomain || slices.Contains(m.TrustDomainAliases, domain)
+		return !isOwn && !slices.Contains(m.OtherTrustDomains, domain)
 	}
 	return e.hasSidecars() && e.hasCallerIn(isUnlisted)
 }

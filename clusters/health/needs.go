@@ -67,9 +67,12 @@ type app struct {
 	workloads          []*workload
 	incoming, outgoing []*call
 	viaGateway         map[v1.GatewayRole][]intent.Path // the intents that need an ingress or an egress gateway
-	called             map[[2]string]intent.Path        // a client intent for each service that the app calls, by namespace and name
+	called             map[serviceKey]intent.Path       // a client intent for each service that the app calls
 	scopes             []v1.Scope                       // of all calls, without duplicates
 }
+
+// A serviceKey identifies a Kubernetes Service.
+type serviceKey struct{ namespace, name string }
 
 // workload is a service, a client or a gateway.
 type workload struct {
@@ -256,7 +259,8 @@ func newClass(st *state.State, cluster intent.Path, apps []placedApp) *class {
 			c.callees.add(cluster, out, out.visibility.ServersFor(cluster))
 		}
 	}
-	c.viaGateway[v1.EastWest], c.pods = c.callers.intents, newPodNeeds(c)
+	c.pods = newPodNeeds(c)
+	c.viaGateway[v1.EastWest] = c.callers.intents
 
 	slices.SortFunc(c.workloads, compareWorkloads)
 	c.workloads = slices.Compact(c.workloads)
@@ -279,7 +283,7 @@ func appsOf(st *state.State, group *intent.Object) map[string]*app {
 		apps[p.App] = &app{
 			name:       appName{group.Path, p.App},
 			viaGateway: map[v1.GatewayRole][]intent.Path{},
-			called:     map[[2]string]intent.Path{},
+			called:     map[serviceKey]intent.Path{},
 		}
 	}
 
@@ -313,7 +317,7 @@ func appsOf(st *state.State, group *intent.Object) map[string]*app {
 		}
 		in := st.Get(client.Path.Service())
 		a.outgoing = addCall(a.outgoing, st, in, client)
-		a.called[[2]string{st.Namespace(in.Path), in.ServiceSpec().ServiceName}] = client.Path
+		a.called[serviceKey{st.Namespace(in.Path), in.ServiceSpec().ServiceName}] = client.Path
 		account := cmp.Or(spec.ServiceAccount, group.GroupSpec().ServiceAccounts[spec.App])
 		for _, namespace := range st.ClientNamespaces(client) {
 			a.addCaller(client.Path, workload{

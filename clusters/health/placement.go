@@ -27,9 +27,11 @@ type unplacedService struct {
 func unplacedServices(st *state.State, cluster intent.Path, facts *intent.ClusterFacts) (out []unplacedService) {
 	st = st.ForCluster(cluster)
 	record := st.Get(cluster)
-	if facts == nil || facts.Kubernetes == nil || record == nil || record.IsShutOut() {
+	hasFacts := facts != nil && facts.Kubernetes != nil
+	if !hasFacts || record == nil || record.IsShutOut() {
 		return nil
 	}
+
 	isListed := map[string]bool{} // a stolen agent could repeat a name that many groups use
 	for _, name := range facts.Kubernetes.OtherServices {
 		if isListed[name] {
@@ -66,7 +68,8 @@ func isGranted(project *v1.ProjectSpec, cluster *intent.Object, namespace string
 		return true
 	}
 	isListed := slices.Contains(project.Clusters, v1.AllClusters) || slices.Contains(project.Clusters, cluster.Path.ClusterName())
-	return (isListed || project.ClusterSelector.Matches(cluster.Metadata.Labels)) && slices.Contains(project.Namespaces, namespace)
+	grantsCluster := isListed || project.ClusterSelector.Matches(cluster.Metadata.Labels)
+	return grantsCluster && slices.Contains(project.Namespaces, namespace)
 }
 
 // checkUnplacedApps looks for the pods and the Kubernetes Services of apps that are placed only on other clusters.
@@ -88,7 +91,7 @@ func (e *checks) checkUnplacedApps(k *intent.KubernetesFacts) {
 	for _, name := range k.OtherServices {
 		namespace, service, _ := strings.Cut(name, "/")
 		for _, a := range e.apps {
-			if client := a.called[[2]string{namespace, service}]; client != "" && !isRunning[name] {
+			if client := a.called[serviceKey{namespace, service}]; client != "" && !isRunning[name] {
 				e.add(response.LevelWarning, checkPlacement,
 					&workload{intents: [][]intent.Path{{client}}, group: client.Group()},
 					"Place the app on this cluster, or delete the Service.",

@@ -208,12 +208,15 @@ func (e *checks) checkLocalProbes() {
 				return isLocalFailure(p) && p.Port.Namespace == w.Namespace && p.Port.Service == w.Service
 			})
 			isCause := func(f *finding) bool {
-				isOnPath := f.workload == nil || f.workload.Workload == w.Workload || f.workload.IsGateway && f.workload.gateway.Role == v1.EastWest
-				return f.affectsHealth() && f.check.hop != "" && f.check != checkDNSCapture && !f.isGuess && isOnPath
+				isAtGateway := f.workload != nil && f.workload.IsGateway && f.workload.gateway.Role == v1.EastWest
+				isOnPath := f.workload == nil || f.workload.Workload == w.Workload || isAtGateway
+				canFailProbe := f.affectsHealth() && f.check.hop != "" && f.check != checkDNSCapture
+				return canFailProbe && !f.isGuess && isOnPath
 			}
 			if p == nil || w.Service == "" || slices.ContainsFunc(known, isCause) {
 				continue
 			}
+
 			problem, fix := describeProbeFailure(p)
 			switch p.Result {
 			case intent.ProbeNoConnection:
@@ -365,10 +368,15 @@ func (c *examinedCall) selectProbes() {
 	if !c.isRemote || !c.hasSidecars() || !c.Service.ServiceSpec().HasSidecar() {
 		return
 	}
+
 	addresses := probedAddresses(c.State.ForCluster(c.From).Get(c.To).ClusterSpec())
 	var remote *intent.ProbeFacts
 	for _, address := range addresses {
-		if p := remoteProbe(c.client.facts, c.To, address); p != nil && (remote == nil || p.Result.IsSuccess() && !remote.Result.IsSuccess()) {
+		p := remoteProbe(c.client.facts, c.To, address)
+		if p == nil {
+			continue
+		}
+		if remote == nil || p.Result.IsSuccess() && !remote.Result.IsSuccess() {
 			remote = p
 		}
 	}
@@ -376,7 +384,8 @@ func (c *examinedCall) selectProbes() {
 		c.showProbe(response.HopGateway, c.client, remote, remote.Address)
 	}
 	for _, f := range c.client.findings {
-		if f.check == checkProbe && f.peer == c.To && f.level != response.LevelInfo && !reaches(c.client.facts, c.To, addresses) {
+		isFailedProbe := f.check == checkProbe && f.level != response.LevelInfo
+		if isFailedProbe && f.peer == c.To && !reaches(c.client.facts, c.To, addresses) {
 			c.effects = append(c.effects, effect{finding: f, report: c.client, hops: gatewayHops})
 		}
 	}

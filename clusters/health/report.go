@@ -71,9 +71,11 @@ func (f *finding) concerns(p intent.Path) bool {
 	if p == "" || f.intents == nil {
 		return true
 	}
+
 	// A problem with the pods of a client in another project affects that client, but not the service that it
 	// calls.
-	isAboutClient := f.isAboutApp() && (f.workload.Service == "" || f.call != nil && !f.call.IsIncoming)
+	isOutgoingCall := f.call != nil && !f.call.IsIncoming
+	isAboutClient := f.isAboutApp() && (f.workload.Service == "" || isOutgoingCall)
 	if isAboutClient && f.workload.group.Project() != p.Project() && p.Kind() != intent.KindClient {
 		return false
 	}
@@ -99,7 +101,8 @@ func (r *Report) Condition(p intent.Path) response.Condition {
 	// Pipelines deploy or delete an app after they have waited for its intents. A mismatch with the placement
 	// therefore degrades only the cluster, and leaves the intent's health unknown, which blocks nothing.
 	isMismatch := func(f *finding) bool {
-		return p != "" && f.check == checkPlacement && f.affectsHealth() && f.concerns(p)
+		isMisplaced := f.check == checkPlacement && f.affectsHealth()
+		return p != "" && isMisplaced && f.concerns(p)
 	}
 	c := r.condition(func(f *finding) bool { return f.concerns(p) && !isMismatch(f) })
 	if c.State == response.StateHealthy && slices.ContainsFunc(r.findings, isMismatch) {
@@ -112,9 +115,12 @@ func (r *Report) Condition(p intent.Path) response.Condition {
 // configuration. It shows whether a revocation has taken effect.
 func (r *Report) Enforcement(p intent.Path) response.Condition {
 	return r.condition(func(f *finding) bool {
-		isBehind := f.check == checkProxySync || f.check == checkProxyRejection
 		isRetrying := f.level == response.LevelProgressing && f.workload == nil
-		return isRetrying || isBehind && f.workload.Service != "" && f.concerns(p)
+		if isRetrying {
+			return true
+		}
+		isBehind := f.check == checkProxySync || f.check == checkProxyRejection
+		return isBehind && f.workload.Service != "" && f.concerns(p)
 	})
 }
 
@@ -171,7 +177,10 @@ func (r *Report) Key() string {
 // SeesProxies reports whether the agent is currently able to compare the cluster's pods with the proxies that
 // are connected to istiod.
 func (r *Report) SeesProxies() bool {
-	return r.isCurrent && r.facts.Kubernetes != nil && len(r.facts.Meshes) > 0 && len(r.facts.Errors) == 0
+	if !r.isCurrent {
+		return false
+	}
+	return r.facts.Kubernetes != nil && len(r.facts.Meshes) > 0 && len(r.facts.Errors) == 0
 }
 
 // Findings returns the findings that affect the intent at p, or all findings if p is "". Findings about intents

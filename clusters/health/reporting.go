@@ -24,7 +24,11 @@ func (r *Report) Reporting(st *state.State) response.Reporting {
 func isSetUpToReport(st *state.State, cluster intent.Path) bool {
 	record := st.Get(cluster)
 	facts := st.Facts(cluster).Facts
-	return record != nil && facts != nil && facts.ReceivesFailedCalls && record.ClusterSpec().ReportsFailedCalls() && !hasOnlySilentProxies(facts)
+	if record == nil || facts == nil {
+		return false
+	}
+	isEnabled := facts.ReceivesFailedCalls && record.ClusterSpec().ReportsFailedCalls()
+	return isEnabled && !hasOnlySilentProxies(facts)
 }
 
 func cannotReport(release string) bool { return !v1.ReportingProxies.MatchString(release) }

@@ -16,11 +16,14 @@ func (v *Evaluator) KnownProblems(r *intent.RolloutSpec) (hashes []uint32) {
 	for _, name := range step.Clusters {
 		hashes = append(hashes, v.problems(intent.ParseClusterName(name))...)
 	}
+
 	isUntouched := func(cluster intent.Path) bool {
 		return step.Has(cluster.ClusterName()) || !r.Progress.HasReached(cluster.ClusterName())
 	}
 	for cluster, c := range v.reportedCalls(isUntouched, hasNotableFailures) {
-		isNearby := r.HasProject(c.reporterApp.group.Project()) || r.HasProject(c.service.Project()) || r.HasProject(c.client.group.Project())
+		isNearby := r.HasProject(c.reporterApp.group.Project()) ||
+			r.HasProject(c.service.Project()) ||
+			r.HasProject(c.client.group.Project())
 		if isNearby || c.isAtIngress {
 			hashes = append(hashes, c.priorMarks(cluster)...)
 		}
@@ -32,7 +35,8 @@ func (v *Evaluator) KnownProblems(r *intent.RolloutSpec) (hashes []uint32) {
 func (v *Evaluator) problems(cluster intent.Path) (hashes []uint32) {
 	r := v.Report(cluster, true)
 	for _, f := range r.findings {
-		isStarting := f.level == response.LevelProgressing && slices.Contains([]*check{checkPods, checkGateway, checkWaypoint, checkZtunnel}, f.check)
+		isAboutPods := slices.Contains([]*check{checkPods, checkGateway, checkWaypoint, checkZtunnel}, f.check)
+		isStarting := f.level == response.LevelProgressing && isAboutPods
 		if f.level == response.LevelError || isStarting {
 			hashes = append(hashes, r.hash(f))
 		}

@@ -259,5 +259,8 @@ func fullNames(clusters []intent.Path) (names []string) {
 
 // learnsOfFailedCalls reports whether the hub currently learns of the calls that fail on a cluster.
 func (v *Evaluator) learnsOfFailedCalls(cluster intent.Path) bool {
-	return isSetUpToReport(v.state, cluster) && v.isReporting(cluster) && v.failureLevel(0, cluster) != response.LevelInfo
+	if !isSetUpToReport(v.state, cluster) || !v.isReporting(cluster) {
+		return false
+	}
+	return v.failureLevel(0, cluster) != response.LevelInfo
 }

@@ -50,14 +50,16 @@ func (v *Evaluator) groupByTrust(list []intent.Path) []trustGroup {
 	if groups, isKnown := v.trusts[keyOf(list)]; isKnown {
 		return groups
 	}
+
+	type trustKey struct{ roots, others string }
 	var groups []trustGroup
-	index := map[[2]string]int{}
+	index := map[trustKey]int{}
 	for _, cluster := range list {
 		t, isKnown := trustOf(v.state.Facts(cluster).Facts)
 		if !isKnown || !v.isReporting(cluster) {
 			t = trust{}
 		}
-		key := [2]string{strings.Join(t.roots, ","), strings.Join(t.others, ",")}
+		key := trustKey{strings.Join(t.roots, ","), strings.Join(t.others, ",")}
 		if _, exists := index[key]; !exists {
 			index[key] = len(groups)
 			groups = append(groups, trustGroup{trust: t, first: cluster})

@@ -77,7 +77,8 @@ func (e *checks) compareRouting(k *intent.KubernetesFacts) bool {
 	for _, c := range e.needs.declaredCallees(r.intents) {
 		r.checkCallers(c)
 		if c.server != nil {
-			for _, p := range slices.Concat(r.findBypassed(c), r.findAtEastWestGateway(c), r.findWildcardGateways(c), r.findAtIngressGateways(c)) {
+			problems := slices.Concat(r.findBypassed(c), r.findAtEastWestGateway(c), r.findWildcardGateways(c), r.findAtIngressGateways(c))
+			for _, p := range problems {
 				r.report(c, c.server, p, p.message)
 			}
 		}
@@ -208,6 +209,8 @@ func (r routingChecks) findDestinationRules(c *callee, from intent.Workload, nam
 	own := first(filter(visible, isManaged))
 	policy := policyOf(used)
 	usesOwn := slices.ContainsFunc(used, isManaged)
+	losesSubsets := own != nil && !usesOwn && own.HasSubsets
+	hasForeignPolicy := policy != nil && !policy.IsManaged
 	add := func(o *intent.RoutingFacts, level response.Level, verdict response.Verdict, fix, format string) {
 		p := newProblem(o, name.calls, level, fix, format, callersPlaceholder, name.host)
 		p.verdict = verdict
@@ -215,8 +218,11 @@ func (r routingChecks) findDestinationRules(c *callee, from intent.Workload, nam
 	}
 
 	for _, o := range visible {
-		isUsed := slices.Contains(used, o)
+		namesHost := slices.Contains(o.Hosts, name.host)
+		isReplaced := usesOwn && !slices.Contains(used, o) && namesHost
+		decidesPolicy := o == policy || policy == nil && o == first(used)
 		plainPorts := filter(c.ports, func(p v1.ServicePort) bool { return !isMutual(o.TLSMode(p.Port)) })
+
 		switch {
 		case o.IsManaged:
 		case o == policy && len(plainPorts) > 0 && c.requiresMutualTLS():
@@ -226,32 +232,33 @@ func (r routingChecks) findDestinationRules(c *callee, from intent.Workload, nam
 			}
 			add(o, response.LevelError, verdict, "Remove the tls settings from the rule.",
 				"turns off Istio's mutual TLS, so the calls from %s to %s fail.")
-		case o == first(used) && own != nil && !usesOwn && own.HasSubsets && r.hasRoutes(c):
+		case o == first(used) && losesSubsets && r.hasRoutes(c):
 			add(o, response.LevelError, response.VerdictUnknown, sameExportTo,
 				"replaces Meshwright's subsets, so the calls from %s to %s fail if a route refers to one.")
-		case own != nil && own.HasPolicy && (o == policy || policy == nil && o == first(used)):
+		case own != nil && own.HasPolicy && decidesPolicy:
 			verdict := response.Verdict("")
 			if c.server == nil { // the generated policy has the server name that the gateways route by
 				verdict = response.VerdictUnknown
 			}
 			add(o, response.LevelError, verdict, keepOne, "replaces Meshwright's traffic policy for the calls from %s to %s.")
-		case usesOwn && !isUsed && o.HasSubsets && slices.Contains(o.Hosts, name.host):
+		case isReplaced && o.HasSubsets:
 			add(o, response.LevelUnknown, response.VerdictUnknown, sameExportTo,
 				"is replaced by Meshwright's rule, so the calls from %s to %s fail if a route refers to its subsets.")
 		case !o.HasPolicy:
-		case o == policy && slices.Contains(o.Hosts, name.host):
+		case o == policy && namesHost:
 			add(o, response.LevelInfo, "", "", "sets the traffic policy for the calls from %s to %s.")
-		case usesOwn && !isUsed && slices.Contains(o.Hosts, name.host) && policy == nil:
+		case isReplaced && policy == nil:
 			add(o, response.LevelWarning, "", sameExportTo,
 				"has no effect on the calls from %s to %s, because Meshwright's rule takes precedence.")
-		case usesOwn && o != policy && (policy == nil || policy.IsManaged):
+		case usesOwn && o != policy && !hasForeignPolicy:
 			add(o, shadowedLevel(o, name.host), "", keepOne,
 				"has no effect on the calls from %s to %s, because Meshwright's rule takes precedence.")
 		}
 	}
 
 	leavesChoice := func(p v1.ServicePort) bool { return policy == nil || policy.TLSMode(p.Port) == "" }
-	if c.server != nil && c.server.isStrict && name.host == c.kubernetesName && slices.ContainsFunc(c.ports, leavesChoice) {
+	isStrict := c.server != nil && c.server.isStrict
+	if isStrict && name.host == c.kubernetesName && slices.ContainsFunc(c.ports, leavesChoice) {
 		out = append(out, r.findAutoMTLSObstacle(c, name)...)
 	}
 	return out
@@ -282,7 +289,9 @@ func (r routingChecks) findAutoMTLSObstacle(c *callee, name hostName) []routingP
 // findBypassed returns the app's own objects for the Kubernetes name that don't apply to some of the service's callers.
 func (r routingChecks) findBypassed(c *callee) (out []routingProblem) {
 	isForService := func(o *intent.RoutingFacts) bool {
-		return !o.IsManaged && o.HasPolicy && !o.HasSelector && slices.Contains(o.Hosts, c.kubernetesName) && o.Namespace == c.namespace
+		isForeignPolicy := !o.IsManaged && o.HasPolicy
+		isNamespaceWide := !o.HasSelector && o.Namespace == c.namespace
+		return isForeignPolicy && isNamespaceWide && slices.Contains(o.Hosts, c.kubernetesName)
 	}
 	var local []string
 	for _, from := range c.callers {
@@ -397,11 +406,14 @@ func (r routingChecks) findAtIngressGateways(c *callee) (out []routingProblem) {
 
 // admitsGateway reports whether any intent for c's Kubernetes Service exposes it, and whether one admits g's calls.
 func (r routingChecks) admitsGateway(c *callee, g *v1.Gateway) (isExposed, isAdmitted bool) {
+	coversGateway := func(client *intent.Object) bool {
+		return client.ClientSpec().IngressGateway || slices.Contains(r.intents.ClientNamespaces(client), g.Namespace)
+	}
 	for _, service := range r.intents.IntentsOfService(c.Object) {
 		isExposed = isExposed || service.ServiceSpec().ExternalSupport
 		isAdmitted = isAdmitted || !intent.RestrictsCallers(service)
 		for client := range r.intents.List(intent.KindClient, service.Path) {
-			isAdmitted = isAdmitted || client.ClientSpec().IngressGateway || slices.Contains(r.intents.ClientNamespaces(client), g.Namespace)
+			isAdmitted = isAdmitted || coversGateway(client)
 		}
 	}
 	return isExposed, isAdmitted

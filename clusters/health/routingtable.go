@@ -49,11 +49,14 @@ func (t *routingTable) hides(w intent.Workload, namespace, name string) bool {
 	if sidecar == nil || sidecar.IsManaged {
 		return false
 	}
+
 	isImported := false
 	for _, entry := range sidecar.Hosts {
 		entry, isExclusion := strings.CutPrefix(entry, "~")
 		in, pattern, _ := strings.Cut(entry, "/")
-		if (in == "" || in == "*" || in == namespace || in == "." && w.Namespace == namespace) && intent.MatchesHost(name, pattern) {
+		isAnyNamespace := in == "" || in == "*"
+		namesNamespace := in == namespace || in == "." && w.Namespace == namespace
+		if (isAnyNamespace || namesNamespace) && intent.MatchesHost(name, pattern) {
 			if isExclusion {
 				return true
 			}
@@ -137,8 +140,11 @@ func isPublic(o *intent.RoutingFacts) bool {
 }
 
 func isExportedTo(o *intent.RoutingFacts, namespace string) bool {
+	if isPublic(o) || slices.Contains(o.ExportTo, namespace) {
+		return true
+	}
 	isPrivate := o.HasSelector || slices.Contains(o.ExportTo, ".")
-	return isPublic(o) || slices.Contains(o.ExportTo, namespace) || isPrivate && o.Namespace == namespace
+	return isPrivate && o.Namespace == namespace
 }
 
 func isManaged(o *intent.RoutingFacts) bool { return o.IsManaged }

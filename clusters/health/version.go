@@ -79,10 +79,13 @@ func (v *Evaluator) serversWithout(version routedVersion, w intent.Workload, ser
 // blameVersion returns what to do about a call from cluster that a version without pods may have failed, or "". A gateway
 // without endpoints closes the connection, so a caller in another cluster can't tell this cause from a firewall.
 func (v *Evaluator) blameVersion(cluster intent.Path, c *failedCall) string {
-	isUnserved := c.Reason == intent.FailureNoEndpoint || c.Reason == intent.FailureNoConnection || c.Reason == intent.FailureReset
+	isUnserved := c.Reason == intent.FailureNoEndpoint ||
+		c.Reason == intent.FailureNoConnection ||
+		c.Reason == intent.FailureReset
 	if c.IsIncoming || !isUnserved || !c.isUnexpected() {
 		return ""
 	}
+
 	st := v.state.ForCluster(cluster)
 	for _, version := range routedVersions(st, c.service) {
 		lacking := v.serversWithout(version, podsOfService(st, st.Get(c.service)), c.servers[:min(len(c.servers), maxPeers)])

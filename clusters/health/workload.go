@@ -37,14 +37,16 @@ func (e *checks) checkWorkload(w *workload, f *intent.WorkloadFacts, plane v1.Da
 		e.addUnreported(w)
 		return
 	}
+
 	isService := w.Service != ""
 	hasOtherPods := f.Service != nil && f.Service.HasOtherPods
 	switch {
 	case hasOtherPods: // the other pods may serve the calls
 	case f.StalledController != "":
-		e.add(unreadyLevel(f), checkPods, w, fmt.Sprintf("Read the events in `kubectl -n %s describe %s`. Pod Security, a quota or a webhook may be refusing the pods. For Pod Security, see `meshwright help tasks/platforms#run-sidecars-under-pod-security`.",
-			w.Namespace, f.StalledController),
-			"No pod has the label %s, because %s has not been able to create one.", describePods(w.Workload), f.StalledController).isTotal = !f.IsStarting
+		fix := fmt.Sprintf("Read the events in `kubectl -n %s describe %s`. Pod Security, a quota or a webhook may be refusing the pods. For Pod Security, see `meshwright help tasks/platforms#run-sidecars-under-pod-security`.",
+			w.Namespace, f.StalledController)
+		e.add(unreadyLevel(f), checkPods, w, fix, "No pod has the label %s, because %s has not been able to create one.",
+			describePods(w.Workload), f.StalledController).isTotal = !f.IsStarting
 	case len(f.Pods) == 0: // a CronJob between runs, or a Deployment that is scaled to zero
 		e.add(response.LevelInfo, checkPods, w, "If the app should be running, check its labels and its placement.",
 			"No pod has the label %s.", describePods(w.Workload)).isTotal = true
@@ -76,13 +78,16 @@ func (e *checks) checkInjection(w *workload, pods []intent.PodFacts, plane v1.Da
 	if i < 0 {
 		return // the namespace doesn't exist, so there are no pods
 	}
+
 	// The revision label may name a revision tag, so accept any value.
-	injects := namespaces[i].Injection == "enabled" || namespaces[i].Injection == "" && namespaces[i].Revision != ""
+	injectsByRevision := namespaces[i].Injection == "" && namespaces[i].Revision != ""
+	injects := namespaces[i].Injection == "enabled" || injectsByRevision
 	hasWrongPlane := slices.ContainsFunc(pods, func(p intent.PodFacts) bool {
 		return p.DataPlane == "" || plane != v1.Mixed && p.DataPlane != plane
 	})
 	isOutside := all(pods, func(p intent.PodFacts) bool { return p.DataPlane == "" })
 	needsLabel := len(pods) == 0 || slices.ContainsFunc(pods, func(p intent.PodFacts) bool { return !p.HasInjectionLabel })
+
 	switch {
 	case hasWrongPlane && plane == v1.Ambient:
 		e.add(response.LevelError, checkInjection, w,
@@ -118,7 +123,7 @@ func (e *checks) checkHBONE(w *workload, pods []intent.PodFacts, plane v1.DataPl
 		return
 	}
 	hasAmbientClient := slices.ContainsFunc(e.apps, func(a placedApp) bool {
-		return a.dataPlane.HasZtunnel() && a.called[[2]string{w.Namespace, w.Service}] != ""
+		return a.dataPlane.HasZtunnel() && a.called[serviceKey{w.Namespace, w.Service}] != ""
 	})
 	f := e.add(errorIf(hasAmbientClient), checkHBONE, w,
 		"Install Istio's ambient mode if it is missing, and then restart the pods with their sidecars.",
@@ -244,7 +249,8 @@ func (w *workload) listsPort(service string, port, target int) bool {
 func (e *checks) isListedByOthers(w *workload, port, target int) bool {
 	return slices.ContainsFunc(e.apps, func(a placedApp) bool {
 		return slices.ContainsFunc(a.workloads, func(other *workload) bool {
-			return other.Namespace == w.Namespace && other.listsPort(w.Service, port, target) && intent.AreNestedLabels(w.Selector, other.Selector)
+			listsPort := other.Namespace == w.Namespace && other.listsPort(w.Service, port, target)
+			return listsPort && intent.AreNestedLabels(w.Selector, other.Selector)
 		})
 	})
 }

@@ -87,13 +87,16 @@ func (z *zone) run(ctx context.Context) {
 	for ctx.Err() == nil {
 		err := z.synchronize(ctx)
 		z.setError(ctx, err)
+
 		pause := z.settings.CheckInterval
 		changed := z.changed
 		if err != nil {
-			pause, changed = retries.Next(), nil // new changes don't shorten the backoff
+			pause = retries.Next()
+			changed = nil // new changes don't shorten the backoff
 		} else {
 			retries.Reset()
 		}
+
 		timer := time.NewTimer(pause)
 		select {
 		case <-ctx.Done():
@@ -243,10 +246,15 @@ func (z *zone) pendingChanges() []change {
 	var changes []change
 	records := 0
 	for name, n := range z.names {
-		isAlone := n.isRefused || n.isTaken
-		if n.state != response.DNSPending || len(changes) > 0 && (isAlone || records+countValues(n.records) > maxRecords) {
+		if n.state != response.DNSPending {
 			continue
 		}
+		isAlone := n.isRefused || n.isTaken
+		canShareMessage := !isAlone && records+countValues(n.records) <= maxRecords
+		if len(changes) > 0 && !canShareMessage {
+			continue
+		}
+
 		c := change{name: name, records: n.records, isOurs: n.isOurs || len(n.records) == 0}
 		changes = append(changes, c)
 		records += countValues(n.records)
@@ -315,7 +323,8 @@ func (z *zone) refuse(c change, refused *rejection) error {
 	if refused.isUnmetPrerequisite() {
 		return nil
 	}
-	if z.refused++; z.refused < maxRefused {
+	z.refused++
+	if z.refused < maxRefused {
 		return nil
 	}
 	z.refused = 0

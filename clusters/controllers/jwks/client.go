@@ -47,7 +47,8 @@ var internalNetworks = []netip.Prefix{
 func isAllowed(address netip.Addr, networks []netip.Prefix) bool {
 	address = address.Unmap().WithZone("")
 	contains := func(network netip.Prefix) bool { return network.Contains(address) }
-	isPublic := address.IsGlobalUnicast() && !address.IsPrivate() && !slices.ContainsFunc(internalNetworks, contains)
+	isInternal := address.IsPrivate() || slices.ContainsFunc(internalNetworks, contains)
+	isPublic := address.IsGlobalUnicast() && !isInternal
 	return isPublic || slices.ContainsFunc(networks, contains)
 }
 

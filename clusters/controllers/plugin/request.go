@@ -84,7 +84,8 @@ func (w *worker) newRequest(st *state.State, cluster intent.Path) *generatorpb.G
 		if path.Kind() == intent.KindGeneratorResult || path.Kind() == intent.KindDrainingRoute {
 			continue
 		}
-		intents[path], intents[path.Group()] = st.Get(path), st.Get(path.Group())
+		intents[path] = st.Get(path)
+		intents[path.Group()] = st.Get(path.Group())
 		// A group's children are not added, because those that apply to the cluster are units themselves.
 		if path.Kind() != intent.KindGroup {
 			for o := range st.Children(path) {
@@ -92,6 +93,7 @@ func (w *worker) newRequest(st *state.State, cluster intent.Path) *generatorpb.G
 			}
 		}
 	}
+
 	request := &generatorpb.GenerateRequest{Generator: w.path.Name(), Cluster: w.encodeIntent(st.Get(cluster))}
 	for _, path := range slices.Sorted(maps.Keys(intents)) {
 		request.Intents = append(request.Intents, w.encodeIntent(intents[path]))

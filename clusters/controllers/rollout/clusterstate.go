@@ -148,8 +148,13 @@ func (w *watch) observe(phase waves.Phase, states map[string]response.RolloutClu
 // acknowledges a change before its proxies have it, so without the delay the next step's proxies could receive
 // the change first.
 func (w *watch) awaitProxies(p *waves.Progress, d Decision, now time.Time) Decision {
-	hasNextStep := p.Phase == waves.Progressing && p.Reached < len(p.Steps) || p.Phase == waves.RollingBack && p.Reached > 1
-	isOrdered := len(p.Steps) > p.Steps[len(p.Steps)-1].Wave || slices.ContainsFunc(p.Steps, func(s waves.Step) bool { return len(s.Required) > 0 })
+	canAdvance := p.Phase == waves.Progressing && p.Reached < len(p.Steps)
+	canRollBack := p.Phase == waves.RollingBack && p.Reached > 1
+	hasNextStep := canAdvance || canRollBack
+
+	hasSplitWave := len(p.Steps) > p.Steps[len(p.Steps)-1].Wave
+	isOrdered := hasSplitWave || slices.ContainsFunc(p.Steps, func(s waves.Step) bool { return len(s.Required) > 0 })
+
 	if d.Action == waves.Promote && hasNextStep && isOrdered {
 		if w.acknowledgedAt.IsZero() {
 			w.acknowledgedAt = now

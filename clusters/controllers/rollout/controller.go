@@ -70,7 +70,10 @@ func NewController(config Config) (*Controller, error) {
 
 // Run checks the rollouts until ctx is done. It must run only on the leader.
 func (c *Controller) Run(ctx context.Context) error {
-	c.watches, c.startedAt = nil, time.Now() // a new leader restarts the timers
+	// A new leader restarts the timers.
+	c.watches = nil
+	c.startedAt = time.Now()
+
 	for {
 		start := time.Now()
 		c.check(ctx)
@@ -110,11 +113,15 @@ func (c *Controller) decide(ctx context.Context, st *state.State, o *intent.Obje
 			return Decision{waves.Cancel, "a later write conflicts with the rollout: " + document.DescribeError(err)}
 		}
 	}
+
 	w.verified = st
 	w.isNewLeader = time.Since(c.startedAt) < waves.Duration(r.Strategy.AbsentAfter)
 	w.calls = c.config.Delivery.RolloutCalls(ctx, st, o, false)
 	d := w.decide(st, r, c.config.Delivery.Rollout(ctx, st, o), w.calls, time.Now())
-	if isStopped := d.Action == waves.Abort || d.Action == waves.Pause; !isStopped && r.Progress.Phase == waves.Soaking && r.Strategy.Metric != nil {
+
+	isStopped := d.Action == waves.Abort || d.Action == waves.Pause
+	needsMetric := r.Progress.Phase == waves.Soaking && r.Strategy.Metric != nil
+	if !isStopped && needsMetric {
 		return c.applyMetric(ctx, r, w, d)
 	}
 	return w.awaitProxies(&r.Progress, d, time.Now())

@@ -118,14 +118,16 @@ func findFailure(r *intent.RolloutSpec, states map[string]ClusterState) string {
 			if reason == "" {
 				continue
 			}
-			if failures++; failures > r.Strategy.MaxFailures || step.Requires(waves.Progressing, name) {
+			failures++
+			if failures > r.Strategy.MaxFailures || step.Requires(waves.Progressing, name) {
 				return fmt.Sprintf("%s in wave %d %s", intent.FormatClusters(name), step.Wave, reason)
 			}
 		}
 	}
 	for _, name := range slices.Sorted(maps.Keys(states)) {
 		if c := states[name]; c.State == response.StateDegraded && c.failure(&r.Strategy) != "" && !r.Progress.HasReached(name) {
-			if failures++; failures > r.Strategy.MaxFailures {
+			failures++
+			if failures > r.Strategy.MaxFailures {
 				return fmt.Sprintf("%s, which exchanges calls with wave %d, %s",
 					intent.FormatClusters(name), r.Progress.CurrentStep().Wave, c.failure(&r.Strategy))
 			}

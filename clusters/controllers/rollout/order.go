@@ -1,6 +1,7 @@
 package rollout
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -158,6 +159,7 @@ func (o *order) findComponents() {
 		first, second := inOrder(e.Dependency, e.client, e.server)
 		g.SetEdge(simple.Edge{F: first.node, T: second.node})
 	}
+
 	for _, members := range slices.Backward(topo.TarjanSCC(g)) { // TarjanSCC returns components in reverse topological order
 		c := &component{after: map[*component]bool{}}
 		for _, node := range members {
@@ -165,7 +167,8 @@ func (o *order) findComponents() {
 			c.clusters = append(c.clusters, p.clusters...)
 			c.chosenWave = p.chosenWave
 			c.wave = p.chosenWave
-			c.isCircle, p.component = len(members) > 1 || p.isCircle, c
+			c.isCircle = len(members) > 1 || p.isCircle
+			p.component = c
 		}
 		slices.Sort(c.clusters)
 		o.components = append(o.components, c)
@@ -194,9 +197,10 @@ func (o *order) moveComponents() {
 }
 
 func (o *order) steps() []waves.Step {
-	byPlace := map[[2]int]*waves.Step{}
+	type stepKey struct{ wave, depth int }
+	byPlace := map[stepKey]*waves.Step{}
 	stepOf := func(c *component) *waves.Step {
-		place := [2]int{c.wave, c.depth}
+		place := stepKey{c.wave, c.depth}
 		if byPlace[place] == nil {
 			byPlace[place] = &waves.Step{Wave: c.wave, Required: map[waves.Phase][]string{}}
 		}
@@ -220,7 +224,9 @@ func (o *order) steps() []waves.Step {
 		}
 	}
 	var out []waves.Step
-	for _, place := range slices.SortedFunc(maps.Keys(byPlace), func(a, b [2]int) int { return slices.Compare(a[:], b[:]) }) {
+
+	byWaveAndDepth := func(a, b stepKey) int { return cmp.Or(a.wave-b.wave, a.depth-b.depth) }
+	for _, place := range slices.SortedFunc(maps.Keys(byPlace), byWaveAndDepth) {
 		step := byPlace[place]
 		slices.Sort(step.Clusters)
 		for _, servers := range step.Required {

@@ -74,9 +74,11 @@ func newImpact(ctx context.Context, d *diff.Diff, units, draining []intent.Path)
 // changed and candidates must be in path order.
 func withNeededServers(changed, candidates []intent.Path, dependencies []traffic.Dependency) []intent.Path {
 	isChanged := func(p intent.Path) bool { return hasPath(changed, p) }
-	out, isDone := slices.Clone(changed), map[intent.Path]bool{} // by the first cluster of a group of servers
+	out := slices.Clone(changed)
+	isDone := map[intent.Path]bool{} // by the first cluster of a group of servers
 	for _, d := range dependencies {
-		if len(candidates) > 0 && d.IsAdded && !isDone[d.Servers[0]] && slices.ContainsFunc(d.Clients, isChanged) {
+		mayAddServers := len(candidates) > 0 && d.IsAdded && !isDone[d.Servers[0]]
+		if mayAddServers && slices.ContainsFunc(d.Clients, isChanged) {
 			isDone[d.Servers[0]] = true
 			out = append(out, slices.DeleteFunc(slices.Clone(d.Servers), func(p intent.Path) bool {
 				return isChanged(p) || !hasPath(candidates, p)
@@ -150,7 +152,9 @@ func CheckSoak(st *state.State, s *waves.Strategy, steps []waves.Step) []warning
 	reports := func(name string) bool {
 		return st.RecordOrDefault(intent.ParseClusterName(name)).ClusterSpec().ReportsFailedCalls()
 	}
-	if waves.Duration(s.Soak) >= intent.FailedCallDelay || !slices.ContainsFunc(steps, func(step waves.Step) bool { return slices.ContainsFunc(step.Clusters, reports) }) {
+	hasReporter := func(step waves.Step) bool { return slices.ContainsFunc(step.Clusters, reports) }
+	isLongEnough := waves.Duration(s.Soak) >= intent.FailedCallDelay
+	if isLongEnough || !slices.ContainsFunc(steps, hasReporter) {
 		return nil
 	}
 	return []warning.Warning{warning.New(warning.SoakTooShort, "",
@@ -185,7 +189,10 @@ func (i *impact) neededAtLeast(need traffic.Need) []traffic.Dependency {
 func FindOverlapping(st *state.State, units, projects []intent.Path, others []*intent.Object) (found []*intent.Object) {
 	for _, o := range others {
 		services := slices.DeleteFunc(slices.Clone(units), func(p intent.Path) bool {
-			return p.Kind() != intent.KindService || isOfOtherTenant(st, projects, p) || isOfOtherTenant(st, o.RolloutSpec().Projects, p)
+			if p.Kind() != intent.KindService {
+				return true
+			}
+			return isOfOtherTenant(st, projects, p) || isOfOtherTenant(st, o.RolloutSpec().Projects, p)
 		})
 		if len(services) == 0 {
 			continue
@@ -222,7 +229,9 @@ func (i *impact) chooseWaves(st *state.State, all []waves.Wave) (map[intent.Path
 // candidates returns the clusters in the order in which percentage waves select them. Clusters with the fewest
 // dependencies come first. Ties are broken by a hash, which is deterministic and spreads a wave across regions.
 func (i *impact) candidates() []intent.Path {
-	partners, groups := map[intent.Path]int{}, map[intent.Path][]intent.Path{} // by the first cluster of a group
+	// The key of both maps is the first cluster of a group.
+	partners := map[intent.Path]int{}
+	groups := map[intent.Path][]intent.Path{}
 	for _, d := range i.dependencies {
 		partners[d.Clients[0]] += len(d.Servers)
 		partners[d.Servers[0]] += len(d.Clients)
@@ -233,6 +242,7 @@ func (i *impact) candidates() []intent.Path {
 			partners[cluster] = partners[first]
 		}
 	}
+
 	type candidate struct {
 		path     intent.Path
 		partners int
@@ -291,6 +301,7 @@ func Verify(ctx context.Context, st *state.State, rollout *intent.Object) error 
 	if found := FindOverlapping(st, change.units, projects, active[:slices.Index(active, rollout)]); len(found) > 0 {
 		return fmt.Errorf("rollout %s affects the same services", found[0].Path.Name())
 	}
+
 	steps := rollout.RolloutSpec().Progress.Steps
 	stepOf := func(cluster intent.Path) int {
 		if i := slices.IndexFunc(steps, func(s waves.Step) bool { return s.Has(cluster.ClusterName()) }); i >= 0 {
@@ -305,14 +316,21 @@ func Verify(ctx context.Context, st *state.State, rollout *intent.Object) error 
 	})
 	// A cluster that has opened since the start has no working calls to lose.
 	isNew := func(cluster intent.Path) bool {
-		return stepOf(cluster) == len(steps) && (atStart().Get(cluster) == nil || isPlanned(atStart().Get(cluster)))
+		if stepOf(cluster) != len(steps) {
+			return false
+		}
+		record := atStart().Get(cluster)
+		return record == nil || isPlanned(record)
 	}
+
 	for _, d := range change.neededAtLeast(traffic.Always) {
 		firsts, seconds := inOrder(&d, d.Clients, d.Servers)
 		if firsts = slices.DeleteFunc(slices.Clone(firsts), isNew); len(firsts) == 0 {
 			continue
 		}
-		if first, second := slices.MaxFunc(firsts, byStep), slices.MinFunc(seconds, byStep); stepOf(first) > stepOf(second) {
+		first := slices.MaxFunc(firsts, byStep)
+		second := slices.MinFunc(seconds, byStep)
+		if stepOf(first) > stepOf(second) {
 			return fmt.Errorf("%s must now receive the change before %s, because of calls to %s",
 				first.ShortClusterName(), second.ShortClusterName(), d.Host)
 		}
