@@ -109,7 +109,11 @@ func (s *Server) waitForAdmission(ctx context.Context, c client, reason error) (
 // isFinal reports whether err refuses a stream immediately, without waiting. Only clients with credentials
 // receive these errors, and they do not retry as fast as an unmodified istiod.
 func isFinal(err error) bool {
-	return err == errNotACluster || err == errCredentialExpired || err == errAgentUnidentified || err == errRevoked
+	switch err {
+	case errNotACluster, errCredentialExpired, errAgentUnidentified, errRevoked:
+		return true
+	}
+	return false
 }
 
 // waitUntilCurrent waits until the snapshots contain everything that was committed before the call. Before

@@ -37,7 +37,8 @@ func (s *Server) Report(ctx context.Context, in *agentpb.ReportRequest) (*agentp
 		return nil, status.Errorf(codes.InvalidArgument, "the report claims that the istiods use %d of only %d resources",
 			in.Accepted, in.Resources)
 	}
-	if length := max(len(in.Version), len(in.Digest), len(in.FactsDigest), len(in.InstallationDigest), len(in.Installation.GetVersion())); length > maxHashLength {
+	length := max(len(in.Version), len(in.Digest), len(in.FactsDigest), len(in.InstallationDigest), len(in.Installation.GetVersion()))
+	if length > maxHashLength {
 		return nil, status.Errorf(codes.InvalidArgument, "the version or a digest is %d bytes long, but must be at most %d bytes",
 			length, maxHashLength)
 	}

@@ -134,6 +134,7 @@ func (s *agentStream) handleRequest(r request) error {
 		s.handleRejection(r.errorDetail.GetMessage())
 		return nil
 	}
+
 	s.sent.traced.recordAnswer("checkpoint", s.sent.revision.String(), "")
 	s.server.metrics.acks.WithLabelValues("checkpoint", "ack").Inc()
 	for _, t := range s.types {
@@ -147,7 +148,10 @@ func (s *agentStream) handleRequest(r request) error {
 	for name, version := range s.changedXDSTypes(known, s.sent) {
 		s.connection.Acknowledged(name, version)
 	}
-	s.sent, s.acked, s.refused = nil, s.sent, nil
+
+	s.acked = s.sent
+	s.sent = nil
+	s.refused = nil
 	return nil
 }
 
@@ -160,7 +164,9 @@ func (s *agentStream) handleRejection(message string) {
 		s.connection.Rejected(name, version, message)
 	}
 	s.logger.Warn("the agent rejected an update", "error", truncate(message))
-	s.sent, s.refused = nil, s.sent
+
+	s.refused = s.sent
+	s.sent = nil
 }
 
 // push sends the agent an update, if the agent has answered the last checkpoint. If needsReport is true, push

@@ -33,7 +33,10 @@ func (s *agentStream) subscribe(versions map[string]string) {
 	var types resource.TypeMask
 	for url, version := range versions {
 		t, known := resource.AnyTypeByURL(url)
-		if known && !types.Has(t.ID) && (t.ID != resource.Secret || mayHaveSecrets) {
+		if !known || types.Has(t.ID) {
+			continue
+		}
+		if t.ID != resource.Secret || mayHaveSecrets {
 			types |= resource.MaskOf(t.ID)
 			s.types = append(s.types, &agentType{typeURL: url, id: t.ID, initialVersion: version})
 		}
@@ -58,8 +61,12 @@ func (t *agentType) connectedWith(snap *snapshot.Snapshot) bool {
 // snap. It returns false if the agent connected without resources, because the agent may then have no
 // configuration at all.
 func (s *agentStream) connectedWith(snap *snapshot.Snapshot) bool {
-	return s.acked == nil && slices.ContainsFunc(s.types, func(t *agentType) bool { return t.initialVersion != "" }) &&
-		!slices.ContainsFunc(s.types, func(t *agentType) bool { return !t.connectedWith(snap) })
+	if s.acked != nil {
+		return false
+	}
+	hadResources := slices.ContainsFunc(s.types, func(t *agentType) bool { return t.initialVersion != "" })
+	differs := func(t *agentType) bool { return !t.connectedWith(snap) }
+	return hadResources && !slices.ContainsFunc(s.types, differs)
 }
 
 // compareVersions compares the version of each type that the agent sent when it connected with the version in
@@ -107,7 +114,11 @@ func (s *agentStream) changedXDSTypes(old, next *sentCheckpoint) iter.Seq2[strin
 	return func(yield func(name, version string) bool) {
 		for _, t := range s.types {
 			set := next.snap.XDSResources(t.id)
-			if set.Type.IsXDS() && (old == nil || old.snap.XDSResources(t.id) != set) && !yield(typeNames[t.id], set.Version()) {
+			if !set.Type.IsXDS() {
+				continue
+			}
+			isChanged := old == nil || old.snap.XDSResources(t.id) != set
+			if isChanged && !yield(typeNames[t.id], set.Version()) {
 				return
 			}
 		}

@@ -143,7 +143,11 @@ func DefaultConfig() Config {
 
 // Validate returns an error that names the first field with an unusable value.
 func (c Config) Validate() error {
-	if c.Snapshots == nil || c.Store == nil || c.Resolver == nil || c.Tracker == nil || c.Logger == nil {
+	if c.Snapshots == nil ||
+		c.Store == nil ||
+		c.Resolver == nil ||
+		c.Tracker == nil ||
+		c.Logger == nil {
 		return errors.New("xds config: Snapshots, Store, Resolver, Tracker and Logger are required")
 	}
 	if c.RequireCredentials && c.Authenticator == nil {
@@ -183,7 +187,14 @@ func (c Config) Validate() error {
 	for _, d := range []struct {
 		field string
 		value time.Duration
-	}{{"CatchUpTimeout", c.CatchUpTimeout}, {"AdmissionTimeout", c.AdmissionTimeout}, {"RemovalDelay", c.RemovalDelay}, {"WarmUpDelay", c.WarmUpDelay}, {"SubscribeTimeout", c.SubscribeTimeout}, {"ShutdownTimeout", c.ShutdownTimeout}} {
+	}{
+		{"CatchUpTimeout", c.CatchUpTimeout},
+		{"AdmissionTimeout", c.AdmissionTimeout},
+		{"RemovalDelay", c.RemovalDelay},
+		{"WarmUpDelay", c.WarmUpDelay},
+		{"SubscribeTimeout", c.SubscribeTimeout},
+		{"ShutdownTimeout", c.ShutdownTimeout},
+	} {
 		if d.value < 0 {
 			return fmt.Errorf("xds config: %s must not be negative, got %s", d.field, d.value)
 		}

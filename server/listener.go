@@ -61,7 +61,8 @@ func (s *Server) configureTLS() error {
 	if err != nil {
 		return err
 	}
-	if s.listenerConfig = files.CurrentConfig; c.Authenticator == nil {
+	s.listenerConfig = files.CurrentConfig
+	if c.Authenticator == nil {
 		s.tlsConfig = files.ServerConfig()
 	}
 	return nil
@@ -143,7 +144,8 @@ func (l *limitListener) add(c *limitConn) (extraneous *limitConn) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	c.idle = l.idle.PushBack(c)
-	if l.open++; l.open <= l.max {
+	l.open++
+	if l.open <= l.max {
 		return nil
 	}
 	return l.idle.Front().Value.(*limitConn)
@@ -182,7 +184,8 @@ func (c *limitConn) countStreams(delta int) {
 	c.listener.mu.Lock()
 	defer c.listener.mu.Unlock()
 	c.listener.idle.Remove(c.idle) // does nothing if it is not in the list
-	if c.streams += delta; c.streams == 0 && !c.isClosed {
+	c.streams += delta
+	if c.streams == 0 && !c.isClosed {
 		c.idle = c.listener.idle.PushBack(c)
 	}
 }

@@ -89,9 +89,13 @@ func (s *stream) canSend(sub *subscription, snap *snapshot.Snapshot) bool {
 // wait, and only while the stream retains removed resources that may still be in use. Otherwise, frequent changes
 // would make the stream retain more and more resources.
 func (s *stream) mustAwaitACK(sub *subscription, snap *snapshot.Snapshot) bool {
-	return s.protocol.waitsForACK ||
-		sub.order() == orderRoutes && s.hasResourcesForOldRoutes() ||
-		sub.resourceType.ID == resource.ServiceEntry && s.hasResourcesForOldHosts(snap)
+	if s.protocol.waitsForACK {
+		return true
+	}
+	if sub.order() == orderRoutes && s.hasResourcesForOldRoutes() {
+		return true
+	}
+	return sub.resourceType.ID == resource.ServiceEntry && s.hasResourcesForOldHosts(snap)
 }
 
 // isInPlace reports whether the client has the current resources of sub, so that the types that depend on them may
@@ -99,7 +103,10 @@ func (s *stream) mustAwaitACK(sub *subscription, snap *snapshot.Snapshot) bool {
 // state-of-the-world client, it is enough that the response was sent, because the client applies all responses in
 // order.
 func (s *stream) isInPlace(sub *subscription, snap *snapshot.Snapshot) bool {
-	return sub.sent == s.desired(sub, snap) && !sub.rejected && (!sub.awaitingACK || !s.protocol.waitsForACK)
+	if sub.sent != s.desired(sub, snap) || sub.rejected {
+		return false
+	}
+	return !sub.awaitingACK || !s.protocol.waitsForACK
 }
 
 // awaitsSubscriptions reports whether the stream is still waiting for the client to subscribe to a type that is

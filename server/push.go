@@ -65,20 +65,25 @@ func (s *Server) currentSnapshot(cluster intent.Path) (snap *snapshot.Snapshot, 
 			return nil, changed, nil
 		}
 	}
+
 	built := cache.Revision() // before the snapshot, which may be newer
 	snap = cache.Snapshot(cluster)
-	switch record := s.config.Store.State().Get(cluster); { // after the snapshot, which is never newer than the store
+	record := s.config.Store.State().Get(cluster) // after the snapshot, which is never newer than the store
+	isRecordNewer := record != nil && record.Revision() > built
+	switch {
 	case record.IsShutOut():
 		return nil, nil, errShutOut
-	case snap != nil && record != nil && record.Revision() > built && snap.Summary().Len() == 0:
+	case snap != nil && isRecordNewer && snap.Summary().Len() == 0:
 		// The empty snapshot may predate the cluster's release from quarantine.
-		if changed = cache.Advanced(); cache.Revision() == built {
+		changed = cache.Advanced()
+		if cache.Revision() == built {
 			return nil, changed, nil
 		}
 		return s.currentSnapshot(cluster)
 	case snap == nil && record == nil:
 		return nil, nil, errClusterDeleted
 	}
+
 	if snap != nil && !snap.IsComplete() {
 		if s.logLimiter.Allow("incomplete " + string(cluster)) {
 			s.config.Logger.Error("cluster receives no updates: a bug prevents some of its objects from being generated",
@@ -162,7 +167,10 @@ func (s *stream) desiredFilters(sub *subscription, snap *snapshot.Snapshot) *sna
 	}
 
 	policies := s.subscriptionTo(resource.AuthorizationPolicy)
-	hasCurrentPolicies := policies == nil || policies.isAcked() && policies.sent == snap.XDSResources(resource.AuthorizationPolicy)
+	hasCurrentPolicies := true
+	if policies != nil {
+		hasCurrentPolicies = policies.isAcked() && policies.sent == snap.XDSResources(resource.AuthorizationPolicy)
+	}
 	if hasCurrentPolicies && !s.awaitsSubscriptions(orderEnd) {
 		return next
 	}

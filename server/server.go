@@ -219,14 +219,15 @@ func (s *Server) StreamAggregatedResources(stream discovery.AggregatedDiscoveryS
 
 // DeltaAggregatedResources serves one client using the delta protocol, or serves an agent.
 func (s *Server) DeltaAggregatedResources(stream discovery.AggregatedDiscoveryService_DeltaAggregatedResourcesServer) error {
-	switch is, err := isAgent(stream.Context()); {
+	isFromAgent, err := isAgent(stream.Context())
+	switch {
 	case err != nil:
 		c, _ := s.identifyClient(stream.Context()) // an invalid credential leaves the client unverified
 		s.recordRefusal(c, err)
 		return err
-	case is && s.config.Checkpoints == nil:
+	case isFromAgent && s.config.Checkpoints == nil:
 		return status.Error(codes.Unimplemented, "this server is not configured to serve agents")
-	case is:
+	case isFromAgent:
 		return s.serveStream(stream, agentProtocol, s.serveAgent)
 	}
 	return s.serveStream(stream, delta, s.serveClient)

@@ -76,7 +76,9 @@ func callersOf(policies iter.Seq[*resource.Resource]) (map[policyTarget]map[stri
 		}
 		policy := spec.(*security.AuthorizationPolicy)
 		target := policyTarget{o.Namespace, o.Workloads, policy.Action == security.AuthorizationPolicy_ALLOW}
-		if o.Annotations[resource.DryRunAnnotation] == "true" || !target.isAllow && policy.Action != security.AuthorizationPolicy_DENY {
+		isDryRun := o.Annotations[resource.DryRunAnnotation] == "true"
+		allowsOrDenies := target.isAllow || policy.Action == security.AuthorizationPolicy_DENY
+		if isDryRun || !allowsOrDenies {
 			continue
 		}
 

@@ -52,6 +52,7 @@ func (c *configuration) decide(next *version) error {
 	if old == nil {
 		old = &version{snap: c.mirror.Next(nil, c.cluster, 0, nil)}
 	}
+
 	update := describePausedUpdate(old.snap, next.snap)
 	offered := checkpoint.PositionOf(next.checkpoint)
 	effect := timeline.Changes
@@ -62,13 +63,16 @@ func (c *configuration) decide(next *version) error {
 	case old.snap.HasObjectsOfIntents() && !next.snap.HasObjectsOfIntents():
 		effect = timeline.Empties
 	}
+
 	if paused != nil && paused.position.Timeline.Replaces(offered.Timeline.ID) {
 		return timeline.ErrReplaced
 	}
 	next.position = have.MoveTo(offered)
-	if paused != nil && paused.position.Timeline.ID == offered.Timeline.ID && paused.position.At.Before(have.At) {
+	isTimelinePaused := paused != nil && paused.position.Timeline.ID == offered.Timeline.ID
+	if isTimelinePaused && paused.position.At.Before(have.At) {
 		have.At = paused.position.At // an acceptance during a pause counts, even if the previous node's clock was ahead
 	}
+
 	lost := lostQuarantines(old.checkpoint, next.checkpoint)
 	err := timeline.Decide(have, offered, effect)
 	if err == nil && len(lost) > 0 { // even if nothing changes yet, because the next write could admit the cluster
@@ -109,7 +113,8 @@ func lostQuarantines(old, next *agentpb.Checkpoint) []string {
 func describePausedUpdate(old, next *snapshot.Snapshot) *agentpb.PausedUpdate {
 	update := &agentpb.PausedUpdate{}
 	add := func(count *uint32, effect agentpb.PausedResource_Effect, o *resource.Resource) {
-		if *count++; len(update.Resources) < intent.MaxFailures {
+		*count++
+		if len(update.Resources) < intent.MaxFailures {
 			update.Resources = append(update.Resources, &agentpb.PausedResource{
 				Effect:    effect,
 				Kind:      o.Type.Kind,

@@ -114,7 +114,9 @@ func parseIdentity(text []byte) (*identity, error) {
 			id.cluster = intent.ParseClusterName(block.Headers[clusterHeader])
 		}
 	}
-	if id.certificate == nil || id.key == nil || len(id.cas) == 0 || id.cluster == "" {
+
+	hasKeyPair := id.certificate != nil && id.key != nil
+	if !hasKeyPair || len(id.cas) == 0 || id.cluster == "" {
 		return nil, errors.New("the file is incomplete")
 	}
 	if !id.key.PublicKey.Equal(id.certificate.PublicKey) {

@@ -156,7 +156,8 @@ func (in *installation) Report(_ context.Context, b *installer.Bundle, results [
 		if r.Effect != installer.Failed && r.Effect != installer.Pending {
 			continue
 		}
-		if report.Failed++; report.Failed <= intent.MaxFailures {
+		report.Failed++
+		if report.Failed <= intent.MaxFailures {
 			report.Failures = append(report.Failures, newObjectResult(r.Object()))
 		}
 	}
@@ -230,9 +231,13 @@ func (in *installation) hasLaggingIstiod() bool {
 	in.mu.Lock()
 	snap := in.desired.snap
 	in.mu.Unlock()
+
 	isLagging := func(t response.TypeStatus) bool {
 		return slices.ContainsFunc([]resource.TypeID{resource.Gateway, resource.DestinationRule}, func(id resource.TypeID) bool {
-			return t.Type == resource.Types[id].GroupKind() && (t.Acknowledged == nil || t.Acknowledged.Version != snap.XDSResources(id).Version())
+			if t.Type != resource.Types[id].GroupKind() {
+				return false
+			}
+			return t.Acknowledged == nil || t.Acknowledged.Version != snap.XDSResources(id).Version()
 		})
 	}
 	return slices.ContainsFunc(in.istiods().Connections, func(c response.ConnectionStatus) bool {
@@ -242,7 +247,8 @@ func (in *installation) hasLaggingIstiod() bool {
 
 // addTo adds the installer's results to report. The receiver may be nil.
 func (in *installation) addTo(report *agentpb.ReportRequest) {
-	if report.OnlyRelays = in == nil; in == nil {
+	report.OnlyRelays = in == nil
+	if in == nil {
 		return
 	}
 	in.mu.Lock()

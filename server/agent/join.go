@@ -94,7 +94,8 @@ func (j *joiner) run(ctx context.Context) error {
 func (j *joiner) unusedToken() string {
 	token, err := j.config.readToken()
 	if text := errorText(err); text != j.readFailure { // each reason is logged once
-		if j.readFailure = text; err != nil {
+		j.readFailure = text
+		if err != nil {
 			j.log.Warn("the join token can't be read", "error", text)
 		}
 	}

@@ -51,7 +51,8 @@ func (l *link) run(ctx context.Context) error {
 			pauses.Reset()
 			failed = 0
 		}
-		if failed++; failed%len(l.upstream.hubs) == 0 {
+		failed++
+		if failed%len(l.upstream.hubs) == 0 {
 			if !pauses.Wait(ctx) {
 				return nil
 			}
@@ -63,7 +64,10 @@ func (l *link) run(ctx context.Context) error {
 // needsUpdateAgain reports whether the agent must reconnect after it has rejected an update with err. A node
 // does not resend an update on the same stream.
 func needsUpdateAgain(err error) bool {
-	return errors.Is(err, errOutOfSync) || errors.Is(err, errNotStored) || errors.Is(err, errUnknownCA) || isOutdated(err)
+	return errors.Is(err, errOutOfSync) ||
+		errors.Is(err, errNotStored) ||
+		errors.Is(err, errUnknownCA) ||
+		isOutdated(err)
 }
 
 // follow opens a stream, and applies its updates until the stream ends. wasServed is true if the node sent at

@@ -115,9 +115,11 @@ func (r *replicas) compareOnce(ctx context.Context, target istiod.Target) (*agen
 	}
 
 	ackErr := checkAcknowledgments(status, target.Snapshot, readsBack)
-	if ackErr == nil && len(report.Unused) > 0 && describeConnections(r.status(target.Snapshot), target.Snapshot) != target.Connections {
+	blamesIstiod := ackErr == nil && len(report.Unused) > 0
+	if blamesIstiod && describeConnections(r.status(target.Snapshot), target.Snapshot) != target.Connections {
 		ackErr = errors.New("an istiod reconnected or received an update while the agent was reading its configuration")
 	}
+
 	connected := len(revisions)
 	asked := len(report.Istiods)
 	switch {

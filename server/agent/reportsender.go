@@ -33,6 +33,7 @@ func (s *reportSender) send(ctx context.Context, report *agentpb.ReportRequest, 
 	if err != nil {
 		return err
 	}
+
 	facts := s.observer.facts
 	factsDigest := s.observer.factsDigest
 	workloadsDigest := s.observer.workloadsDigest
@@ -43,9 +44,12 @@ func (s *reportSender) send(ctx context.Context, report *agentpb.ReportRequest, 
 	}
 	proto.Merge(full, abridged)
 	abridged.Abridged = true
-	if proto.Equal(abridged, s.sent) && time.Since(s.sentAt) < repeatInterval && linkSince.Equal(s.linkSince) {
+
+	isAlreadySent := proto.Equal(abridged, s.sent) && linkSince.Equal(s.linkSince)
+	if isAlreadySent && time.Since(s.sentAt) < repeatInterval {
 		return nil
 	}
+
 	request := abridged // after a restart, the hub may still have the full report
 	switch {
 	case s.sent == nil:

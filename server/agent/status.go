@@ -104,7 +104,8 @@ func (a *Agent) clusterStatus(l *link) clusterStatus {
 	if c.paused != nil {
 		out.PausedUpdate = server.NewPausedUpdate(c.paused.update)
 	}
-	if out.PauseReason = c.pauseReason; c.current != nil {
+	out.PauseReason = c.pauseReason
+	if c.current != nil {
 		out.Timeline = c.position.Timeline.ID
 		out.Revision = c.current.checkpoint.Revision
 		out.Resources = c.current.snap.Len()

@@ -21,7 +21,8 @@ func (s *Server) IssueMeshCA(ctx context.Context, r *agentpb.MeshCARequest) (*ag
 		return nil, status.Error(codes.InvalidArgument, err.Error())
 	}
 	isInvalid := func(name string) bool { return field.CheckDNSLabel(name) != "" }
-	if isInvalid(r.Namespace) || len(r.Revisions) > meshca.MaxRevisions || slices.ContainsFunc(r.Revisions, isInvalid) {
+	hasValidRevisions := len(r.Revisions) <= meshca.MaxRevisions && !slices.ContainsFunc(r.Revisions, isInvalid)
+	if isInvalid(r.Namespace) || !hasValidRevisions {
 		return nil, status.Errorf(codes.InvalidArgument,
 			"the request must contain a namespace and at most %d revisions, all of them DNS labels",
 			meshca.MaxRevisions)

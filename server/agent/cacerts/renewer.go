@@ -164,7 +164,8 @@ func checkValidity(current *x509.Certificate, chain []*x509.Certificate, now tim
 // current is empty if the cluster has no CA yet.
 func checkTrustDomain(current []*x509.Certificate, next *x509.Certificate, observed *intent.ClusterFacts) error {
 	isPermitted := func(m intent.MeshFacts) bool { return slices.Contains(next.PermittedURIDomains, m.TrustDomain) }
-	if len(current) == 0 || slices.Equal(current[0].PermittedURIDomains, next.PermittedURIDomains) || slices.ContainsFunc(observed.Meshes, isPermitted) {
+	isChanged := len(current) > 0 && !slices.Equal(current[0].PermittedURIDomains, next.PermittedURIDomains)
+	if !isChanged || slices.ContainsFunc(observed.Meshes, isPermitted) {
 		return nil
 	}
 	return fmt.Errorf("the cluster record specifies the new trust domain %s, but no istiod uses it: correct the cluster record, or upgrade istiod with the output of `meshwright cluster values`",

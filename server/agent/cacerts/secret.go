@@ -49,7 +49,8 @@ func (s secret) set(key, value string) {
 func (s secret) annotate(version string, renewAt time.Time) {
 	annotations := map[string]string{}
 	maps.Copy(annotations, s.GetAnnotations())
-	annotations[versionAnnotation], annotations[renewAtAnnotation] = version, renewAt.UTC().Format(time.RFC3339)
+	annotations[versionAnnotation] = version
+	annotations[renewAtAnnotation] = renewAt.UTC().Format(time.RFC3339)
 	s.SetAnnotations(annotations)
 }
 

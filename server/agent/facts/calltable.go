@@ -98,9 +98,13 @@ func (t *callTable) entryFor(k intent.FailedCallKey, now time.Time) *callEntry {
 	if own[k] != nil {
 		return own[k]
 	}
-	if len(own) >= maxCallsPerWorkload && !t.evict(k, k.Reporter) || t.size >= intent.MaxFailedCalls && !t.evict(k, t.largestWorkload()) {
+	if len(own) >= maxCallsPerWorkload && !t.evict(k, k.Reporter) {
 		return nil
 	}
+	if t.size >= intent.MaxFailedCalls && !t.evict(k, t.largestWorkload()) {
+		return nil
+	}
+
 	if t.workloads == nil {
 		t.workloads = map[intent.Pods]callEntries{}
 	}

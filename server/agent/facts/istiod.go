@@ -51,7 +51,8 @@ func (r *Reader) IstiodPods(ctx context.Context, namespace, selector string) ([]
 	labels := selectorOf(intent.Workload{Selector: selector})
 	r.istiodPods = nil
 	for _, p := range pods {
-		if p == nil || p.istiod == nil || p.namespace() != namespace || !labels.selects(p) {
+		isIstiod := p != nil && p.istiod != nil
+		if !isIstiod || p.namespace() != namespace || !labels.selects(p) {
 			continue
 		}
 		found := IstiodPod{ID: p.id}
@@ -69,7 +70,10 @@ func (r *Reader) IstiodPods(ctx context.Context, namespace, selector string) ([]
 // outside the cluster has no pod, but responds to the agent or connects to it, unless the agent can't observe either.
 func (r *Reader) isIstiodDown(pods []*pod, seen istiod.Observation, now time.Time) bool {
 	isUp := func(p *pod) bool { return p.isReady || now.Before(p.startingUntil) }
-	if r.istiodSeenAt.IsZero() || seen.IsConnected || len(seen.Meshes) > 0 || seen.IsBlind && len(pods) == 0 || slices.ContainsFunc(pods, isUp) {
+	responds := seen.IsConnected || len(seen.Meshes) > 0
+	isUnobservable := seen.IsBlind && len(pods) == 0
+	mayBeUp := responds || isUnobservable || slices.ContainsFunc(pods, isUp)
+	if r.istiodSeenAt.IsZero() || mayBeUp {
 		r.istiodSeenAt = now
 	}
 	return now.Sub(r.istiodSeenAt) >= restartGrace

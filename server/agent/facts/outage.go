@@ -27,7 +27,9 @@ func (n *namespace) waypointOutage(w intent.Workload, now time.Time) intent.Outa
 		return ""
 	}
 	name, namespace := s.Metadata.Labels[waypointLabel], s.Metadata.Labels[waypointLabel+"-namespace"]
-	if name == "" || name == "none" || namespace != "" && namespace != w.Namespace {
+	isAttached := name != "" && name != "none"
+	isInOtherNamespace := namespace != "" && namespace != w.Namespace
+	if !isAttached || isInOtherNamespace {
 		return ""
 	}
 	return outageOf(n.selectPods(newSelector(map[string]string{gatewayNameLabel: name})), now)

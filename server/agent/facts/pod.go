@@ -114,9 +114,11 @@ func (p podObject) summary() *pod {
 	m := p.Metadata
 	isIstiod := m.Labels["app"] == "istiod"
 	isTerminating := m.DeletionTimestamp != ""
-	if isTerminating && !isIstiod || p.Status.Phase == "Succeeded" || p.Status.Phase == "Failed" {
+	hasFinished := p.Status.Phase == "Succeeded" || p.Status.Phase == "Failed"
+	if hasFinished || isTerminating && !isIstiod {
 		return nil
 	}
+
 	out := &pod{
 		id: m.Name + "." + m.Namespace, node: p.Spec.NodeName, labels: newSelector(m.Labels).labelSet(), facts: p.facts(),
 		includedPorts: *cmp.Or(m.Annotations.IncludedPorts, new("*")), excludedPorts: m.Annotations.ExcludedPorts,

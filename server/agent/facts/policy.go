@@ -41,7 +41,10 @@ func isRootNamespace(namespace string, seen istiod.Observation) bool {
 func mtlsDisabledBy(namespace string, seen istiod.Observation) string {
 	var decisive istiod.Policy
 	for _, p := range seen.ForeignPolicies {
-		if p.NamespaceMode != "" && (p.Namespace == namespace || decisive.Namespace == "" && isRootNamespace(p.Namespace, seen)) {
+		if p.NamespaceMode == "" {
+			continue
+		}
+		if p.Namespace == namespace || decisive.Namespace == "" && isRootNamespace(p.Namespace, seen) {
 			decisive = p
 		}
 	}

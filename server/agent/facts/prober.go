@@ -97,7 +97,8 @@ func (r *prober) update(ctx context.Context, planned []plannedProbe, c probeCond
 	}
 	maps.DeleteFunc(r.probes, func(key probeKey, p *probe) bool {
 		// If the cluster's link is down, nobody reads the result, and the failure is over when the link returns.
-		return !isPlanned[key] || key.isRemote() && !c.isOnline && p.failures > 0
+		failedOffline := key.isRemote() && !c.isOnline && p.failures > 0
+		return !isPlanned[key] || failedOffline
 	})
 
 	for _, want := range planned {
@@ -106,7 +107,8 @@ func (r *prober) update(ctx context.Context, planned []plannedProbe, c probeCond
 			p = newProbe(want.probeKey)
 			r.probes[want.probeKey] = p
 		}
-		if (c.isOnline || !want.isRemote()) && r.running < maxRunningProbes && p.isDue(want, c) {
+		mayBeReachable := c.isOnline || !want.isRemote()
+		if mayBeReachable && r.running < maxRunningProbes && p.isDue(want, c) {
 			r.start(ctx, p, p.next(want, time.Duration(remote)*intent.HandshakeInterval, c))
 		}
 		if p.facts.Result != "" {
@@ -133,15 +135,19 @@ func newProbe(key probeKey) *probe {
 }
 
 func (p *probe) isDue(want plannedProbe, c probeConditions) bool {
+	if p.isRunning {
+		return false
+	}
 	hasFirstPort := p.facts.Result == intent.ProbeConnected && p.failures == 0 && len(want.ports) > 0
 	isHurried := c.isHurried && p.failures == 0 && c.now.Sub(p.triedAt) >= hurriedInterval
-	return !p.isRunning && (!c.now.Before(p.dueAt) || hasFirstPort || isHurried)
+	return !c.now.Before(p.dueAt) || hasFirstPort || isHurried
 }
 
 // next returns the probe's next attempt. A verified remote gateway needs a handshake only once per period.
 func (p *probe) next(want plannedProbe, period time.Duration, c probeConditions) handshake {
 	h := handshake{address: want.address, trustDomain: want.trustDomain, roots: c.roots()}
-	isVerified := want.isRemote() && p.failures == 0 && !p.verifiedAt.IsZero() && c.now.Sub(p.verifiedAt) < period
+	hasRecentHandshake := !p.verifiedAt.IsZero() && c.now.Sub(p.verifiedAt) < period
+	isVerified := want.isRemote() && p.failures == 0 && hasRecentHandshake
 	if len(want.ports) > 0 && !isVerified {
 		h.port = want.ports[p.handshakes%len(want.ports)]
 		p.handshakes++
@@ -170,7 +176,8 @@ func (p *probe) record(result intent.ProbeResult, err error, now time.Time) {
 		p.facts.Message = ""
 		p.facts.FailingSince = time.Time{}
 	} else {
-		if p.failures++; p.failures == 1 {
+		p.failures++
+		if p.failures == 1 {
 			p.firstError = now
 		}
 		if p.failures >= failureThreshold && p.facts.Result != result { // the text of an error may differ each time
@@ -244,7 +251,8 @@ func (n *namespace) canProbe(ref intent.PortRef) bool {
 	hasReadyPod := false
 	for _, p := range n.selectPods(newSelector(s.Spec.Selector)) {
 		target := p.portNumber(s.Spec.Ports[i].TargetPort)
-		if p.facts.DataPlane != v1.Sidecar || p.isProxyless || p.bypassesProxy(target) || !n.isHTTPPort(p, target) {
+		endsInSidecar := p.facts.DataPlane == v1.Sidecar && !p.isProxyless && !p.bypassesProxy(target)
+		if !endsInSidecar || !n.isHTTPPort(p, target) {
 			return false
 		}
 		hasReadyPod = hasReadyPod || p.isReady
@@ -256,7 +264,8 @@ func (n *namespace) canProbe(ref intent.PortRef) bool {
 func (n *namespace) isHTTPPort(p *pod, target int) bool {
 	for _, s := range n.services {
 		for _, port := range s.Spec.Ports {
-			isOther := port.Protocol == "TCP" && p.portNumber(port.TargetPort) == target && !PortProtocol(port.Name, port.AppProtocol).IsHTTP()
+			leadsToTarget := port.Protocol == "TCP" && p.portNumber(port.TargetPort) == target
+			isOther := leadsToTarget && !PortProtocol(port.Name, port.AppProtocol).IsHTTP()
 			if isOther && len(s.Spec.Selector) > 0 && newSelector(s.Spec.Selector).selects(p) {
 				return false
 			}

@@ -230,7 +230,8 @@ func Encode(f *intent.ClusterFacts) ([]byte, error) {
 			k.OmitsServices = true
 			continue
 		}
-		if err != nil || len(data) <= intent.MaxFactsBytes || f.Kubernetes == nil || len(f.Kubernetes.Workloads) == 0 {
+		hasWorkloads := f.Kubernetes != nil && len(f.Kubernetes.Workloads) > 0
+		if err != nil || len(data) <= intent.MaxFactsBytes || !hasWorkloads {
 			return data, err
 		}
 		if k := f.Kubernetes; len(k.Routing) > 0 { // a part of the list would suggest the wrong precedence

@@ -78,12 +78,14 @@ func (c *cluster) describeRouting(
 		}
 		f.Selects = slices.Compact(slices.Sorted(slices.Values(f.Selects)))
 	}
+
 	switch f.Kind {
 	case "Sidecar":
 		f.Hosts = slices.DeleteFunc(slices.Clone(f.Hosts), func(entry string) bool {
 			return f.IsManaged || !matchesAny(entry[strings.IndexByte(entry, '/')+1:], declared)
 		})
-		return f, len(f.Selects) > 0 || !f.HasSelector && (n != nil || isInRoot)
+		appliesByDefault := !f.HasSelector && (n != nil || isInRoot)
+		return f, len(f.Selects) > 0 || appliesByDefault
 	case "Gateway":
 		if f.HasSelector {
 			f.Gateways = []string{intent.FormatLabels(o.Selector)}

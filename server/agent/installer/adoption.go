@@ -24,7 +24,8 @@ var bundleManagers = []string{resource.ManagedBy, "Helm"}
 
 // isFromBundle reports whether a live object has the label and the annotation that all objects of a bundle have.
 func isFromBundle(live metav1.Object) bool {
-	return slices.Contains(bundleManagers, live.GetLabels()[resource.ManagedByLabel]) && live.GetAnnotations()[resource.IntentsAnnotation] != ""
+	hasLabel := slices.Contains(bundleManagers, live.GetLabels()[resource.ManagedByLabel])
+	return hasLabel && live.GetAnnotations()[resource.IntentsAnnotation] != ""
 }
 
 var generatedName = regexp.MustCompile(`^` + v1.GeneratedPrefix + `.*-[a-z2-7]{16}$`)
@@ -33,8 +34,12 @@ var generatedName = regexp.MustCompile(`^` + v1.GeneratedPrefix + `.*-[a-z2-7]{1
 // with another name may have existed before, such as an app's Service or an imported policy. An object with an owner
 // reference has received its metadata from a controller.
 func isGenerated(kind string, live metav1.Object) bool {
-	hasGeneratedName := generatedName.MatchString(live.GetName()) || kind == "EnvoyFilter" && live.GetName() == resource.FailedCallFilterName
-	return isFromBundle(live) && hasGeneratedName && kind != "Namespace" && len(live.GetOwnerReferences()) == 0
+	if kind == "Namespace" {
+		return false
+	}
+	isFailedCallFilter := kind == "EnvoyFilter" && live.GetName() == resource.FailedCallFilterName
+	hasGeneratedName := generatedName.MatchString(live.GetName()) || isFailedCallFilter
+	return isFromBundle(live) && hasGeneratedName && len(live.GetOwnerReferences()) == 0
 }
 
 // foreignSelector selects the objects that another tool may have applied from a bundle.
@@ -47,7 +52,10 @@ func (a *application) isLeftover(t *resource.Type, live metav1.Object) bool {
 	key := objectKey{groupKindOf(t), live.GetNamespace(), live.GetName()}
 	appliedBy := live.GetLabels()[appliedByLabel]
 	isListed := appliedBy == a.record.id() || appliedBy != "" && a.isOfAgent(live) // by listApplied
-	if isListed || !isFromBundle(live) || a.wanted[key] != nil || a.bundle.Incomplete[key.GroupKind] != nil {
+	if isListed || !isFromBundle(live) {
+		return false
+	}
+	if a.wanted[key] != nil || a.bundle.Incomplete[key.GroupKind] != nil {
 		return false
 	}
 	return a.Agent == nil || !a.Agent.IsInFullBundle(t, key.namespace, key.name)

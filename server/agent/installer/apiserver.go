@@ -133,7 +133,8 @@ func (a *APIServer) classifyStatus(err *apierrors.StatusError) error {
 	code := err.ErrStatus.Code
 	unavailable := &UnavailableError{err: fmt.Errorf("the Kubernetes API server %s returned status %d: %w", a.host, code, err)}
 	switch code {
-	case http.StatusUnauthorized, http.StatusTooManyRequests, http.StatusBadGateway, http.StatusServiceUnavailable, http.StatusGatewayTimeout:
+	case http.StatusUnauthorized, http.StatusTooManyRequests,
+		http.StatusBadGateway, http.StatusServiceUnavailable, http.StatusGatewayTimeout:
 		return unavailable
 	}
 
@@ -210,7 +211,8 @@ func (a *APIServer) list(
 		for i := range page.Items {
 			visit(kind, &page.Items[i])
 		}
-		if options.Continue = page.Continue; page.Continue == "" {
+		options.Continue = page.Continue
+		if page.Continue == "" {
 			return listing{kind, namespace, page.ResourceVersion}, nil
 		}
 	}

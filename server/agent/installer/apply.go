@@ -192,6 +192,7 @@ func (a *application) listApplied(ctx context.Context) (extraneous []*unstructur
 		wanted[keyOf(o)] = o
 	}
 	a.wanted = wanted
+
 	var rejection error
 	visit := func(kind schema.GroupVersionKind, live metav1.Object) {
 		key := objectKey{kind.GroupKind(), live.GetNamespace(), live.GetName()}
@@ -199,8 +200,10 @@ func (a *application) listApplied(ctx context.Context) (extraneous []*unstructur
 			return
 		}
 		rejection = cmp.Or(rejection, a.checkAgent(live))
+
 		isApplied := live.GetLabels()[appliedByLabel] == a.record.id() || a.isOfAgent(live)
-		if isApplied && waypointOf(kind.Kind, live) != "" && (wanted[key] == nil || waypointOf(kind.Kind, wanted[key]) == "") {
+		isAttached := isApplied && waypointOf(kind.Kind, live) != ""
+		if isAttached && (wanted[key] == nil || waypointOf(kind.Kind, wanted[key]) == "") {
 			a.detaching = append(a.detaching, referenceTo(kind, live))
 		}
 		switch {
@@ -212,6 +215,7 @@ func (a *application) listApplied(ctx context.Context) (extraneous []*unstructur
 			extraneous = append(extraneous, referenceTo(kind, live))
 		}
 	}
+
 	var listings []listing
 	for s := range a.scopesOf(a.record.kinds) {
 		l, err := a.api.list(ctx, s.WithVersion(versions[s.GroupKind]), s.namespace, appliedByLabel, visit)
@@ -286,7 +290,8 @@ func (a *application) outageOf(o *unstructured.Unstructured, err error) *Unavail
 		return outage
 	}
 	// A starting API server responds before it has loaded its CRDs, roles, namespaces and admission settings.
-	if a.isStarting && (errors.Is(err, errNoKind) || apierrors.IsForbidden(err) || apierrors.IsNotFound(err)) {
+	mayBeLoading := errors.Is(err, errNoKind) || apierrors.IsForbidden(err) || apierrors.IsNotFound(err)
+	if a.isStarting && mayBeLoading {
 		return &UnavailableError{err, "the API server is not ready yet: if this persists, check its /readyz endpoint"}
 	}
 	if apierrors.IsNotFound(err) {
@@ -390,9 +395,11 @@ func (a *application) applyObjects(ctx context.Context) error {
 // since it was last applied. Even a write that changes nothing, or a dry run, would depend on the cluster's webhooks.
 func (a *application) reconcileObject(ctx context.Context, o *unstructured.Unstructured) (Result, error) {
 	key := keyOf(o)
-	if err := cmp.Or(a.checkScope(o), a.unreadable[scope{key.GroupKind, ""}], a.unreadable[scope{key.GroupKind, key.namespace}]); err != nil {
+	listErr := cmp.Or(a.unreadable[scope{key.GroupKind, ""}], a.unreadable[scope{key.GroupKind, key.namespace}])
+	if err := cmp.Or(a.checkScope(o), listErr); err != nil {
 		return Result{}, err
 	}
+
 	text, err := json.Marshal(o.Object)
 	if err != nil {
 		return Result{}, err
@@ -477,8 +484,10 @@ func (a *application) stateOf(o, live *unstructured.Unstructured, isOurs bool) s
 
 // isUnchanged reports whether before and after are the same, ignoring their status.
 func isUnchanged(before, after *unstructured.Unstructured) bool {
-	return before.GetUID() == after.GetUID() && isSameJSON(contentOf(before), contentOf(after)) &&
-		maps.Equal(before.GetLabels(), after.GetLabels()) && maps.Equal(before.GetAnnotations(), after.GetAnnotations())
+	return before.GetUID() == after.GetUID() &&
+		isSameJSON(contentOf(before), contentOf(after)) &&
+		maps.Equal(before.GetLabels(), after.GetLabels()) &&
+		maps.Equal(before.GetAnnotations(), after.GetAnnotations())
 }
 
 // previewResult returns the result of a dry run.
@@ -504,7 +513,9 @@ func (a *application) applyObject(
 	after, isNew, err := a.api.apply(ctx, a.withLabels(o, live, isOurs), options)
 	switch {
 	case live != nil:
-	case a.dryRun && (err == nil || apierrors.IsNotFound(err) && a.createsNamespace(o.GetNamespace())):
+	case a.dryRun && err == nil:
+		return nil, Created, nil
+	case a.dryRun && apierrors.IsNotFound(err) && a.createsNamespace(o.GetNamespace()):
 		// The API server can't validate the object until its namespace exists.
 		return nil, Created, nil
 	case err != nil || isNew:
@@ -512,6 +523,7 @@ func (a *application) applyObject(
 	default: // someone else created the object in the meantime
 		return a.applyObject(ctx, o, after, false)
 	}
+
 	if err == nil {
 		after, err = a.handleAddedFields(ctx, o, after, isOurs)
 	}

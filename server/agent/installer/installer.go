@@ -266,7 +266,8 @@ func (i *Installer) sendReports(ctx context.Context, rounds <-chan *round) {
 				results: []Result{{Kind: intent.BundleKind, Name: "*", Effect: Failed, Message: held.reason}}, repairs: r.repairs,
 			}
 		}
-		if due = nil; r.err != nil {
+		due = nil
+		if r.err != nil {
 			if i.Agent != nil {
 				i.Agent.RoundFailed(r.err)
 			}

@@ -137,12 +137,16 @@ func (a *application) deleteOwn(ctx context.Context, o *unstructured.Unstructure
 func (a *application) forgetKinds(extraneous []*unstructured.Unstructured) {
 	remaining := slices.Clone(a.bundle.Objects)
 	for _, r := range a.results {
+		if !r.isUnapplied() {
+			continue
+		}
 		for _, o := range extraneous {
-			if r.isUnapplied() && r.Kind == o.GetKind() && r.Namespace == o.GetNamespace() && r.Name == o.GetName() {
+			if r.Kind == o.GetKind() && r.Namespace == o.GetNamespace() && r.Name == o.GetName() {
 				remaining = append(remaining, o)
 			}
 		}
 	}
+
 	kinds := map[schema.GroupKind]bool{}
 	namespaces := map[string]bool{}
 	for _, o := range remaining {

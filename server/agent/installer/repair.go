@@ -46,7 +46,8 @@ func isIstioKind(o *unstructured.Unstructured) bool {
 // app's tools add their fields.
 func isAppService(o *unstructured.Unstructured) bool {
 	spec, _ := o.Object["spec"].(map[string]any)
-	return o.GroupVersionKind().GroupKind() == schema.GroupKind{Kind: "Service"} && (spec == nil || spec["selector"] != nil)
+	isService := o.GroupVersionKind().GroupKind() == schema.GroupKind{Kind: "Service"}
+	return isService && (spec == nil || spec["selector"] != nil)
 }
 
 // addedIstioKeys returns the field paths of the Istio labels and annotations that are on a live Istio object
@@ -77,8 +78,12 @@ func hasAddedEffect(manifest, live *unstructured.Unstructured) bool {
 	}
 	wanted, err := resource.ParseManifest(manifest.Object)
 	present, otherErr := resource.ParseManifest(live.Object)
-	return err != nil || otherErr != nil || !proto.Equal(wanted.Spec, present.Spec) ||
-		wanted.Annotations[resource.DryRunAnnotation] != present.Annotations[resource.DryRunAnnotation]
+	if err != nil || otherErr != nil {
+		return true
+	}
+
+	changesDryRun := wanted.Annotations[resource.DryRunAnnotation] != present.Annotations[resource.DryRunAnnotation]
+	return !proto.Equal(wanted.Spec, present.Spec) || changesDryRun
 }
 
 // handleAddedFields deals with the fields that others have added to an object, which server-side
@@ -143,7 +148,8 @@ func (a *application) removeAddedFields(
 // isByOther reports whether an entry of managedFields lists fields of an object's content or
 // metadata that the installer has not applied.
 func isByOther(entry metav1.ManagedFieldsEntry) bool {
-	return entry.Subresource == "" && (entry.Manager != fieldManager || entry.Operation != metav1.ManagedFieldsOperationApply)
+	isOurs := entry.Manager == fieldManager && entry.Operation == metav1.ManagedFieldsOperationApply
+	return entry.Subresource == "" && !isOurs
 }
 
 // otherManagers returns the other tools that have set fields of an object.
@@ -161,7 +167,8 @@ func overruledManagers(before, after *unstructured.Unstructured) (managers []str
 	remaining := after.GetManagedFields()
 	for _, entry := range before.GetManagedFields() {
 		isIntact := slices.ContainsFunc(remaining, func(e metav1.ManagedFieldsEntry) bool {
-			return e.Manager == entry.Manager && e.Operation == entry.Operation && reflect.DeepEqual(e.FieldsV1, entry.FieldsV1)
+			isSameEntry := e.Manager == entry.Manager && e.Operation == entry.Operation
+			return isSameEntry && reflect.DeepEqual(e.FieldsV1, entry.FieldsV1)
 		})
 		if isByOther(entry) && entry.Manager != fieldManager && !isIntact {
 			managers = append(managers, entry.Manager)

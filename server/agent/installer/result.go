@@ -96,10 +96,14 @@ func orderForReport(b *Bundle, results []Result) []Result {
 	if !hasEffect(results, Failed) && !hasEffect(results, Pending) {
 		return results
 	}
-	projects := map[string]intent.Path{}
+
+	type resultKey struct{ kind, namespace, name string }
+	projects := map[resultKey]intent.Path{}
 	for _, o := range b.Objects {
-		projects[Result{Kind: o.GetKind(), Namespace: o.GetNamespace(), Name: o.GetName()}.String()] = resource.ProjectOf(o.GetAnnotations())
+		projects[resultKey{o.GetKind(), o.GetNamespace(), o.GetName()}] = resource.ProjectOf(o.GetAnnotations())
 	}
+	projectOf := func(r Result) intent.Path { return projects[resultKey{r.Kind, r.Namespace, r.Name}] }
+
 	var failures, pending, rest []Result
 	for _, r := range results {
 		switch r.Effect {
@@ -111,7 +115,7 @@ func orderForReport(b *Bundle, results []Result) []Result {
 			rest = append(rest, r)
 		}
 	}
-	return append(resource.TakeTurns(append(failures, pending...), func(r Result) intent.Path { return projects[r.String()] }), rest...)
+	return append(resource.TakeTurns(append(failures, pending...), projectOf), rest...)
 }
 
 // describeFailure returns a message that explains why applying o failed. The message never contains a Secret's

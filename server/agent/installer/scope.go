@@ -17,7 +17,10 @@ type scope struct {
 }
 
 func (s scope) contains(o *unstructured.Unstructured) bool {
-	return s.GroupKind == o.GroupVersionKind().GroupKind() && (s.namespace == "" || s.namespace == o.GetNamespace())
+	if s.GroupKind != o.GroupVersionKind().GroupKind() {
+		return false
+	}
+	return s.namespace == "" || s.namespace == o.GetNamespace()
 }
 
 // scopesOf returns the scopes in which the installer lists and watches kinds.

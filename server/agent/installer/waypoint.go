@@ -35,7 +35,9 @@ var (
 
 // waypointOf returns the name of the generated waypoint that an object is attached to, or "".
 func waypointOf(kind string, o metav1.Object) string {
-	if name := o.GetLabels()[useWaypointLabel]; (kind == "Service" || kind == "ServiceEntry") && strings.HasPrefix(name, v1.GeneratedPrefix) {
+	name := o.GetLabels()[useWaypointLabel]
+	canAttach := kind == "Service" || kind == "ServiceEntry"
+	if canAttach && strings.HasPrefix(name, v1.GeneratedPrefix) {
 		return name
 	}
 	return ""
@@ -59,7 +61,8 @@ func (a *application) reconcileAttachment(ctx context.Context, o *unstructured.U
 		return a.reconcileObject(ctx, o)
 	}
 
-	o, labels := o.DeepCopy(), o.GetLabels()
+	o = o.DeepCopy()
+	labels := o.GetLabels()
 	switch {
 	case obstacle == nil:
 		// Postpone the ingress label until the next reconciliation. Otherwise, ingress gateways would call the
@@ -81,11 +84,13 @@ func (a *application) reconcileAttachment(ctx context.Context, o *unstructured.U
 // checkWaypoint returns an error that wraps errWaypointNotReady if a waypoint can't handle calls yet.
 func (a *application) checkWaypoint(ctx context.Context, namespace, name string) error {
 	_, lacksPolicies := a.findResult(func(r Result) bool {
-		return r.isUnapplied() && r.Namespace == namespace && (r.Kind == "AuthorizationPolicy" || r.Kind == "RequestAuthentication")
+		isPolicy := r.Kind == "AuthorizationPolicy" || r.Kind == "RequestAuthentication"
+		return r.isUnapplied() && r.Namespace == namespace && isPolicy
 	})
 	if lacksPolicies { // the waypoint might allow all callers
 		return fmt.Errorf("%w %s, which may be missing policies: see the other objects in the namespace", errWaypointNotReady, name)
 	}
+
 	gateway, err := a.api.get(ctx, newObject(gatewayKind, namespace, name))
 	if err != nil {
 		return fmt.Errorf("read the waypoint %s: %w", name, err)
@@ -154,9 +159,12 @@ func (a *application) checkDetached(ctx context.Context, o *unstructured.Unstruc
 // drainBackends waits briefly before deleting Services that the previous HTTPRoutes may have pointed to. A
 // route to a missing Service returns 500, and istiod does not report when it has read the new routes.
 func (a *application) drainBackends(ctx context.Context, extraneous []*unstructured.Unstructured) {
+	if a.dryRun {
+		return
+	}
 	isService := func(o *unstructured.Unstructured) bool { return o.GetKind() == "Service" }
 	isChangedRoute := func(r Result) bool { return r.Kind == "HTTPRoute" && (r.Effect == Updated || r.Effect == Deleted) }
-	if !a.dryRun && slices.ContainsFunc(extraneous, isService) && slices.ContainsFunc(a.results, isChangedRoute) {
+	if slices.ContainsFunc(extraneous, isService) && slices.ContainsFunc(a.results, isChangedRoute) {
 		backoff.Sleep(ctx, backendDrainTime)
 	}
 }

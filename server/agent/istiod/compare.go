@@ -58,7 +58,8 @@ func (i *istiod) compare(ctx context.Context, target Target, c Config) error {
 		last := i.unused
 		start := time.Now()
 		hasNew, err := i.readObjects(ctx, target)
-		if i.failure = err; err != nil {
+		i.failure = err
+		if err != nil {
 			i.retryAt = time.Now().Add(min(idleFactor*time.Since(start), maxPause)) // istiod may be overloaded
 			return err
 		}

@@ -57,7 +57,8 @@ func (c Config) HasIstiods() bool { return len(c.URLs) > 0 || c.Discover != nil 
 func (c Config) Validate() error {
 	for _, text := range c.URLs {
 		u, err := url.Parse(text)
-		if err != nil || u.Scheme != "http" || u.Port() == "" || strings.Trim(u.Path, "/") != "" {
+		isHTTPPort := err == nil && u.Scheme == "http" && u.Port() != ""
+		if !isHTTPPort || strings.Trim(u.Path, "/") != "" {
 			return fmt.Errorf("istiod: %q is not the URL of a monitoring port, such as http://istiod.istio-system:15014", text)
 		}
 	}
@@ -148,7 +149,9 @@ func (r *Reader) Compare(ctx context.Context, target Target, revisions ...string
 			}
 			if err != nil {
 				errs = append(errs, fmt.Errorf("istiod at %s: %w", i.address, err))
-				i.readAt, i.metricsReadAt = time.Time{}, time.Time{} // the istiod may be restarting, so reread everything next time
+				// The istiod may be restarting, so reread everything next time.
+				i.readAt = time.Time{}
+				i.metricsReadAt = time.Time{}
 			}
 			return err != nil
 		})

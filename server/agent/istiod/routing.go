@@ -28,7 +28,8 @@ const parentsAnnotation = "internal.istio.io/parents"
 
 // parseRoutingObject converts o to a [RoutingObject]. It returns false for other kinds.
 func parseRoutingObject(snap *snapshot.Snapshot, t *resource.Type, o *Object, isManaged bool) (RoutingObject, bool) {
-	if !slices.Contains([]resource.TypeID{resource.VirtualService, resource.DestinationRule, resource.Sidecar, resource.Gateway, resource.ServiceEntry}, t.ID) {
+	kinds := []resource.TypeID{resource.VirtualService, resource.DestinationRule, resource.Sidecar, resource.Gateway, resource.ServiceEntry}
+	if !slices.Contains(kinds, t.ID) {
 		return RoutingObject{}, false
 	}
 	spec := t.NewSpec()
@@ -118,6 +119,7 @@ func (r *RoutingObject) setRoutes(spec *networking.VirtualService) {
 			r.Diverts = r.Diverts || !isOwnHost
 		}
 	}
+
 	hasDefaultRoute := len(spec.Http) == 0
 	for _, route := range spec.Http {
 		addRoute(destinationsOf(route.Route)...)
@@ -126,7 +128,8 @@ func (r *RoutingObject) setRoutes(spec *networking.VirtualService) {
 		rest.Match = nil
 		rest.Route = nil
 		r.HasPolicy = r.HasPolicy || proto.Size(rest) > 0
-		r.Diverts = r.Diverts || len(route.Route) == 0 || route.Rewrite != nil || route.GetFault().GetAbort() != nil
+		diverts := len(route.Route) == 0 || route.Rewrite != nil || route.GetFault().GetAbort() != nil
+		r.Diverts = r.Diverts || diverts
 		hasDefaultRoute = hasDefaultRoute || len(route.Match) == 0 || slices.ContainsFunc(route.Match, matchesAllRequests)
 	}
 	for _, route := range spec.Tcp {
