@@ -112,9 +112,12 @@ func (s *Store) promiseToJoin(other nodeStatus) error {
 	defer s.promiseMutex.Unlock()
 	current := s.transport.StoreID()
 	self := string(s.transport.NodeID)
+	losesRace := current == self && other.Store < self
+	mayPromise := current == "" || other.Joined || losesRace
+
 	switch {
 	case current == other.Store:
-	case !s.hasJoined() && (current == "" || other.Joined || current == self && other.Store < self):
+	case !s.hasJoined() && mayPromise:
 		if err := s.logs.Set([]byte(logstore.PromisedStoreIDKey), []byte(other.Store)); err != nil {
 			return err
 		}
@@ -125,6 +128,7 @@ func (s *Store) promiseToJoin(other nodeStatus) error {
 			"node %s belongs to store %s: to join a different store, start the node with an empty data directory",
 			self, current)
 	}
+
 	_, address := transport.ParseAddress(other.Address)
 	inviter := raft.ServerAddress(address) // no node ID, so any node at this address is accepted
 	s.inviter.Store(&inviter)

@@ -34,7 +34,8 @@ func (s *Store) watchDigests(ctx context.Context) {
 	var requestedAt time.Time
 	differs := map[raft.ServerID]bool{}
 	for s.sleep(ctx, digestPollInterval) {
-		if s.IsLeader() && !s.isOnlyMember() && time.Since(requestedAt) >= digestInterval && s.requestDigest(ctx) == nil {
+		isDue := s.IsLeader() && !s.isOnlyMember() && time.Since(requestedAt) >= digestInterval
+		if isDue && s.requestDigest(ctx) == nil {
 			requestedAt = time.Now()
 		}
 		s.computeDigest(ctx)

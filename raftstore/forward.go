@@ -39,12 +39,15 @@ func (s *Store) forwardToLeader(ctx context.Context, leader raft.ServerAddress, 
 
 // handleProposal appends an entry that another node forwarded.
 func (s *Store) handleProposal(w http.ResponseWriter, r *http.Request) {
-	id, err1 := hex.DecodeString(r.Header.Get(proposalIDHeader))
-	timeout, err2 := time.ParseDuration(r.Header.Get(timeoutHeader))
-	if err1 != nil || err2 != nil || len(id) != proposalIDSize || timeout <= 0 {
+	id, err := hex.DecodeString(r.Header.Get(proposalIDHeader))
+	hasID := err == nil && len(id) == proposalIDSize
+	timeout, err := time.ParseDuration(r.Header.Get(timeoutHeader))
+	hasTimeout := err == nil && timeout > 0
+	if !hasID || !hasTimeout {
 		http.Error(w, "the header "+proposalIDHeader+" or "+timeoutHeader+" is missing or malformed", http.StatusBadRequest)
 		return
 	}
+
 	entry, err := io.ReadAll(http.MaxBytesReader(w, r.Body, MaxEntryBytes))
 	if err != nil {
 		http.Error(w, err.Error(), http.StatusBadRequest)

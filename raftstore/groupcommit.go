@@ -67,7 +67,8 @@ func (g *groupCommit) run() {
 		for waiting := true; waiting && len(group) < lastSize; {
 			select {
 			case e, open := <-g.queue:
-				if waiting = open; open {
+				waiting = open
+				if open {
 					group = append(group, e)
 				}
 			case <-waited:

@@ -17,7 +17,8 @@ type logGrowth struct {
 }
 
 func (g *logGrowth) add(bytes int) {
-	if g.bytes += int64(bytes); g.bytes >= max(g.minStep, g.snapshotSize.Load()) {
+	g.bytes += int64(bytes)
+	if g.bytes >= max(g.minStep, g.snapshotSize.Load()) {
 		g.bytes = 0
 		select {
 		case g.isDue <- struct{}{}:

@@ -90,7 +90,7 @@ func (s *Store) RemoveMember(ctx context.Context, id string) error {
 func (s *Store) removeMember(ctx context.Context, id raft.ServerID) error {
 	members := s.Members(ctx)
 	var target *intent.Member
-	voters, reachable := 0, 0 // among the remaining members
+	var voters, reachable int // among the remaining members
 	for i, m := range members {
 		switch {
 		case m.Role == intent.RefusedNode:

@@ -40,12 +40,14 @@ func (s *Store) findOtherStores(ctx context.Context) map[string]string {
 			addresses = append(addresses, raft.ServerAddress(addressOf(m))) // no node ID, so that any node at the address responds
 		}
 	}
+
 	others := map[string]string{}
 	for _, address := range addresses {
 		query, cancel := context.WithTimeout(ctx, statusTimeout)
 		n, err := s.queryStatus(query, address)
 		cancel()
-		if err == nil && n.Joined && n.Store != "" && n.Store != s.transport.StoreID() {
+		hasStore := err == nil && n.Joined && n.Store != ""
+		if hasStore && n.Store != s.transport.StoreID() {
 			others[n.Store] = string(address)
 		}
 	}

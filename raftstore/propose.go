@@ -76,7 +76,8 @@ func (s *Store) submitInChunks(ctx context.Context, entry []byte, traceParent st
 		chunk.Data = entry[:chunkBytes]
 		entry = entry[chunkBytes:]
 		if _, err := s.submitOutcome(ctx, &state.Outcome{Chunk: &chunk}); err != nil {
-			return state.Result{}, fmt.Errorf("%w: %v", intent.ErrUnavailable, err) //nolint:errorlint // The outcome of the write is known, even if that of the chunk is not.
+			//nolint:errorlint // The outcome of the write is known, even if that of the chunk is not.
+			return state.Result{}, fmt.Errorf("%w: %v", intent.ErrUnavailable, err)
 		}
 	}
 	chunk.Data = entry
@@ -126,8 +127,10 @@ func (s *Store) submit(ctx context.Context, entry []byte, timeout time.Duration)
 
 // canRetry reports whether another attempt is harmless and may succeed.
 func (s *Store) canRetry(err error) bool {
-	return errors.Is(err, intent.ErrUnavailable) && !errors.Is(err, raft.ErrEnqueueTimeout) &&
-		(!errors.Is(err, intent.ErrDiskFull) || !s.isOnlyMember())
+	if !errors.Is(err, intent.ErrUnavailable) || errors.Is(err, raft.ErrEnqueueTimeout) {
+		return false
+	}
+	return !errors.Is(err, intent.ErrDiskFull) || !s.isOnlyMember()
 }
 
 // waitToRetry waits before another attempt. It returns false when the deadline has

@@ -28,12 +28,16 @@ func (r recentChanges) append(tx state.Transaction, maxTransactions, maxChanges 
 	r.transactions = append(r.transactions, tx)
 	r.changeCount += len(tx.Changes)
 	r.bytes += tx.Size()
-	for len(r.transactions) > 1 && (len(r.transactions) > maxTransactions || r.changeCount > maxChanges || r.bytes > maxRecentBytes) {
+
+	isOverLimit := func() bool {
+		return len(r.transactions) > maxTransactions || r.changeCount > maxChanges || r.bytes > maxRecentBytes
+	}
+	for len(r.transactions) > 1 && isOverLimit() {
 		r.before = r.transactions[0].Revision
 		r.changeCount -= len(r.transactions[0].Changes)
 		size := r.transactions[0].Size()
-		r.bytes = r.bytes - size
-		r.droppedBytes = r.droppedBytes + size
+		r.bytes -= size
+		r.droppedBytes += size
 		r.transactions = r.transactions[1:]
 	}
 	if r.droppedBytes > maxRecentBytes { // the head of the array is freed only when it is copied

@@ -97,12 +97,13 @@ func Open(c Config) (*Store, error) {
 		s.stop(err)
 		return nil, fmt.Errorf("open store: %w", err)
 	}
+
 	s.recordLeaderContact()
 	s.registerGauges()
 	s.background.Go(func() { s.barriers.serve(s.running, s.commitBarrier) })
 	for _, run := range []func(context.Context){
-		s.becomeReady, s.limitLog, s.handleFullDisk, s.maintainMembership, s.upgradeFormats, s.watchLeader, s.watchClocks, s.watchOtherStores, s.watchDigests,
-		s.watchEncryption,
+		s.becomeReady, s.limitLog, s.handleFullDisk, s.maintainMembership, s.upgradeFormats,
+		s.watchLeader, s.watchClocks, s.watchOtherStores, s.watchDigests, s.watchEncryption,
 	} {
 		s.background.Go(func() { run(s.running) })
 	}

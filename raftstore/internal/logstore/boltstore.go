@@ -150,7 +150,8 @@ func Replace(dir string, fill func(*BoltStore) error) error {
 
 // Copy copies all values and entries into an empty store.
 func Copy(to, from Store) error {
-	for _, name := range []string{TermKey, "LastVoteTerm", "LastVoteCand", FormatKey, NodeIDKey, StoreIDKey, PromisedStoreIDKey, EncryptedStoreKey} {
+	names := []string{TermKey, "LastVoteTerm", "LastVoteCand", FormatKey, NodeIDKey, StoreIDKey, PromisedStoreIDKey, EncryptedStoreKey}
+	for _, name := range names {
 		value, err := from.Get([]byte(name))
 		if err == nil {
 			err = to.Set([]byte(name), value)
@@ -159,6 +160,7 @@ func Copy(to, from Store) error {
 			return err
 		}
 	}
+
 	first, err1 := from.FirstIndex()
 	last, err2 := from.LastIndex()
 	if err := errors.Join(err1, err2); err != nil || last == 0 {
@@ -239,9 +241,12 @@ func (s *BoltStore) LastIndex() (index uint64, err error) {
 // GetLog reads an entry and verifies its checksum.
 func (s *BoltStore) GetLog(index uint64, l *raft.Log) error {
 	err := s.call(func() error { return s.bolt.GetLog(index, l) })
-	if errors.Is(err, raft.ErrLogNotFound) || errors.Is(err, bolterrors.ErrDatabaseNotOpen) || errors.Is(err, ErrDamaged) {
+	if errors.Is(err, raft.ErrLogNotFound) ||
+		errors.Is(err, bolterrors.ErrDatabaseNotOpen) ||
+		errors.Is(err, ErrDamaged) {
 		return err
 	}
+
 	if err == nil {
 		l.Data, err = cutChecksum(l.Data, entryContext(l))
 	}

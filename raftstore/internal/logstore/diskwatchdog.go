@@ -122,7 +122,10 @@ func (w *DiskWatchdog) await(f func() error) error {
 // if a sync ran out of space, because the file's content is then unknown. Bolt returns that error unwrapped.
 func isFull(err error) bool {
 	var op *fs.PathError
-	return errors.As(err, &op) && op.Op != "sync" && (errors.Is(op.Err, syscall.ENOSPC) || errors.Is(op.Err, syscall.EDQUOT))
+	if !errors.As(err, &op) || op.Op == "sync" {
+		return false
+	}
+	return errors.Is(op.Err, syscall.ENOSPC) || errors.Is(op.Err, syscall.EDQUOT)
 }
 
 // StoreLog appends one entry.

@@ -118,17 +118,24 @@ func (c *pageChecker) checkElements(page []byte, bucket string) error {
 	if kind != branchPage && kind != leafPage || at > len(page) {
 		return errElements
 	}
+
 	for i := range count {
 		start := headSize + i*elementSize
 		field := func(n int) int { return int(binary.NativeEndian.Uint32(page[start+4*n:])) }
-		position, keySize, valueSize := field(0), field(1), 0 // followed by a page ID
-		if kind == leafPage {
-			position, keySize, valueSize = field(1), field(2), field(3) // these follow the bucket flag
+		var position, keySize, valueSize int
+		if kind == leafPage { // these fields follow the bucket flag
+			position = field(1)
+			keySize = field(2)
+			valueSize = field(3)
+		} else { // these fields are followed by a page ID
+			position = field(0)
+			keySize = field(1)
 		}
 		value := at + keySize
 		if start+position != at || value+valueSize > len(page) {
 			return errElements
 		}
+
 		// A corrupt page ID can refer to a free page, which is well formed but may come from another bucket.
 		// Only the root contains buckets, and the key of an entry is its 8-byte index.
 		isBucket := kind == leafPage && field(0) != 0

@@ -69,8 +69,12 @@ func (f *sumFile) verify() error {
 	if _, err := binary.Decode(b, binary.BigEndian, &r); err != nil {
 		return err
 	}
+
 	_, err := cutChecksum(b, []byte(sumFileName))
-	if isIntact := err == nil; isIntact && (f.tx == r.Tx && f.sum != r.Before || f.tx == r.Tx+1 && f.sum != r.After) {
+	isIntact := err == nil
+	differsBefore := f.tx == r.Tx && f.sum != r.Before
+	differsAfter := f.tx == r.Tx+1 && f.sum != r.After
+	if isIntact && (differsBefore || differsAfter) {
 		return errOtherEntries
 	}
 	return nil
@@ -90,7 +94,8 @@ func (f *sumFile) commit(changed map[uint64]uint32, transact func() error) error
 	if err == nil {
 		err = transact()
 	}
-	if f.isCommitted = err == nil; err != nil {
+	f.isCommitted = err == nil
+	if err != nil {
 		return err
 	}
 

@@ -31,5 +31,7 @@ func (t *Transport) encryption() string {
 
 // lacksRequiredKey reports whether one of two nodes requires a key that the other node lacks.
 func lacksRequiredKey(a, b string) bool {
-	return a == encryptionRequired && b == encryptionOff || a == encryptionOff && b == encryptionRequired
+	isRequired := a == encryptionRequired || b == encryptionRequired
+	isMissing := a == encryptionOff || b == encryptionOff
+	return isRequired && isMissing
 }
