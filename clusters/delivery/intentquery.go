@@ -7,7 +7,6 @@ import (
 	"slices"
 
 	"github.com/meshwright/meshwright/api/intent"
-	"github.com/meshwright/meshwright/api/intent/waves"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/plan"
@@ -52,64 +51,18 @@ func (s *States) newIntentQuery(ctx context.Context, o *Observer, p intent.Path,
 	return q
 }
 
-// An intentClass is the part of a [clusterClass] on which an intent currently has the same objects.
-type intentClass struct {
-	intentClassKey
-	members []intent.Path // in path order
-
-	earlierRevisions []intent.Revision // from which the members may still have the intent's objects; the newest first
-	knownSince       intent.Revision   // older revisions may be missing from earlierRevisions
-}
-
-type intentClassKey struct {
-	*clusterClass
-	isAffected      bool
-	isBeyondHistory bool
-	heldBy          intent.Path // the rollout that holds another version of the intent for these clusters, or ""
-	unanswered      intent.Path // the only member, if an external generator has no current response for it
-}
-
-// classify divides the listed clusters into classes. listed must be in path order and include the affected clusters.
-func (q *intentQuery) classify(listed []intent.Path) (classes []*intentClass) {
-	byKey := map[intentClassKey]*intentClass{}
-	affected := q.affected
-	for _, cluster := range listed {
-		key := intentClassKey{clusterClass: q.classOf(cluster), isBeyondHistory: q.isBeyondHistory(cluster), heldBy: q.heldBy(cluster)}
-		if len(affected) > 0 && affected[0] == cluster {
-			key.isAffected = true
-			affected = affected[1:]
-		}
-		if _, ok := q.unanswered[cluster]; ok {
-			key.unanswered = cluster
-		}
-
-		class := byKey[key]
-		if class == nil {
-			class = &intentClass{intentClassKey: key}
-			byKey[key] = class
-			classes = append(classes, class)
-		}
-		class.members = append(class.members, cluster)
-	}
-
-	for _, class := range classes {
-		class.earlierRevisions, class.knownSince = q.earlierRevisions(class.clusterClass, class.members)
-	}
-	return classes
-}
-
 // deliveries yields sets of equivalent clusters together with their delivery status. It skips clusters that
-// neither need nor have the intent. listed is the argument of [intentQuery.classify].
+// neither need nor have the intent. listed is the argument of [intentQuery.groupRecipients].
 func (q *intentQuery) deliveries(listed []intent.Path) iter.Seq2[[]intent.Path, response.IntentDelivery] {
 	return func(yield func([]intent.Path, response.IntentDelivery) bool) {
-		for _, class := range q.classify(listed) {
-			parts := [][]intent.Path{class.members}
-			for _, revision := range class.earlierRevisions { // clusters that are equivalent now may have differed at that revision
+		for _, r := range q.groupRecipients(listed) {
+			parts := [][]intent.Path{r.members}
+			for _, revision := range r.earlierRevisions { // clusters that are equivalent now may have differed at that revision
 				parts = plan.SplitByIntent(q.history.stateAt(revision), q.path, parts)
 			}
 			for _, part := range parts {
-				d := q.delivery(class, part[0])
-				isListed := class.isAffected || d.Sync.State != response.StateInSync || len(d.StillInEffect) > 0
+				d := q.delivery(r, part[0])
+				isListed := r.isAffected || d.Sync.State != response.StateInSync || len(d.StillInEffect) > 0
 				if isListed && !yield(part, d) {
 					return
 				}
@@ -118,93 +71,99 @@ func (q *intentQuery) deliveries(listed []intent.Path) iter.Seq2[[]intent.Path, 
 	}
 }
 
-// heldBy returns the rollout that keeps cluster from receiving the stored version of the intent, or "". A cluster that
-// is in none of a rollout's steps is not affected by its change, unless the cluster is newer than the rollout.
-func (q *intentQuery) heldBy(cluster intent.Path) intent.Path {
-	for _, o := range q.rollouts {
-		progress := &o.RolloutSpec().Progress
-		name := cluster.ClusterName()
-		isAffected := slices.ContainsFunc(progress.Steps, func(s waves.Step) bool { return s.Has(name) })
-		record := q.state.Get(cluster)
-		isNewer := record != nil && record.Metadata.CreatedAt.After(o.Metadata.CreatedAt)
-		if progress.Holds(name) && (isAffected || isNewer) {
-			return o.Path
+// delivery returns the intent's delivery status on cluster, which is a member of r.
+func (q *intentQuery) delivery(r *recipients, cluster intent.Path) response.IntentDelivery {
+	if q.omitsObjects {
+		if sync, isKnown := q.syncWithoutObjects(r, cluster); isKnown {
+			return response.IntentDelivery{
+				Sync:     sync,
+				Health:   r.health.Condition(q.path),
+				Objects:  []response.ObjectRef{},
+				Problems: []response.IntentProblem{},
+			}
 		}
-	}
-	return ""
-}
-
-// delivery returns the intent's delivery status on cluster, which belongs to class.
-func (q *intentQuery) delivery(class *intentClass, cluster intent.Path) response.IntentDelivery {
-	d := response.IntentDelivery{
-		Sync: response.Condition{State: response.StateInSync}, Health: class.health.Condition(q.path),
-		Objects: []response.ObjectRef{}, Problems: []response.IntentProblem{},
-	}
-	isWithheld := class.unanswered != "" || class.heldBy != ""
-	isComplete := class.isInSync && class.summary.Problems == 0 && !isWithheld
-	if q.omitsObjects && isComplete {
-		return d
-	}
-	if q.omitsObjects && q.awaitsFirstContact(class, cluster) {
-		d.Sync = response.Sync(response.ReasonNeverSeen, "")
-		return d
 	}
 	q.Deliveries++
 
-	var objects objectList
-	if class.isAffected {
-		snap := q.observation.Snapshots.Snapshot(cluster)
-		if snap == nil || class.evidence == nil || snap.Summary().View() != class.summary.View() {
-			snap = q.unit.snapshotAt(q.state.Revision(), cluster)
-		}
-		objects = snap.ObjectsOf(q.path)
-		d.Problems = readableProblems(snap.Problems(q.path), q.canRead)
-		for _, o := range objects {
-			d.Objects = append(d.Objects, refOf(o))
-		}
+	objects, problems := q.currentObjects(r, cluster)
+	refs := []response.ObjectRef{}
+	for _, o := range objects {
+		refs = append(refs, refOf(o))
 	}
 
+	current := q.checkCurrentObjects(r, cluster, objects, problems)
+	removal := q.checkFormerObjects(r, cluster, refs, current)
+	sync := r.withRolloutHold(removal.sync)
+	if unanswered, ok := q.unanswered[cluster]; ok && !isWorse(sync.Reason, unanswered.Sync.Reason) {
+		sync = unanswered.Sync
+		problems = append(problems, unanswered.Problems...)
+	}
+	if r.evidence != nil {
+		sync = r.withNeverSeen(sync)
+	}
+
+	return response.IntentDelivery{
+		Sync:          sync,
+		Health:        removal.health,
+		Objects:       refs,
+		Problems:      problems,
+		StillInEffect: removal.stillInEffect,
+	}
+}
+
+// syncWithoutObjects returns the intent's sync condition on cluster, if it is known without building the objects.
+func (q *intentQuery) syncWithoutObjects(r *recipients, cluster intent.Path) (sync response.Condition, isKnown bool) {
+	isWithheld := r.unanswered != "" || r.heldBy != ""
+	if r.isInSync && r.summary.Problems == 0 && !isWithheld {
+		return response.Condition{State: response.StateInSync}, true
+	}
+	if q.awaitsFirstContact(r, cluster) {
+		return response.Sync(response.ReasonNeverSeen, ""), true
+	}
+	return response.Condition{}, false
+}
+
+// currentObjects returns the objects that the intent generates for cluster, and the problems in generating them.
+func (q *intentQuery) currentObjects(r *recipients, cluster intent.Path) (objectList, []response.IntentProblem) {
+	if !r.isAffected {
+		return nil, []response.IntentProblem{}
+	}
+
+	snap := q.observation.Snapshots.Snapshot(cluster)
+	if snap == nil || r.evidence == nil || snap.Summary().View() != r.summary.View() {
+		snap = q.unit.snapshotAt(q.state.Revision(), cluster)
+	}
+	return snap.ObjectsOf(q.path), readableProblems(snap.Problems(q.path), q.canRead)
+}
+
+// checkCurrentObjects returns the sync condition for the results of [intentQuery.currentObjects].
+func (q *intentQuery) checkCurrentObjects(
+	r *recipients,
+	cluster intent.Path,
+	objects objectList,
+	problems []response.IntentProblem,
+) response.Condition {
 	switch {
-	case len(d.Problems) > 0:
-		d.Sync = response.Sync(response.ReasonIncomplete, "some of the intent's objects could not be generated: see problems")
-	case class.evidence == nil:
-		d.Sync = response.Sync(response.ReasonBuilding, notBuiltMessage)
+	case len(problems) > 0:
+		return response.Sync(response.ReasonIncomplete, "some of the intent's objects could not be generated: see problems")
+	case r.evidence == nil:
+		return response.Sync(response.ReasonBuilding, notBuiltMessage)
 	case len(objects) == 0:
-		d.Sync.Message = "the intent requires no objects on this cluster"
-	default:
-		d.Sync = class.sync(q.requireObjects(class, cluster, objects)).worst()
+		return response.Condition{State: response.StateInSync, Message: "the intent requires no objects on this cluster"}
 	}
-	if class.evidence != nil {
-		q.addFormerObjects(&d, class, cluster)
-	}
-
-	isUnexplained := d.Sync.Reason == response.ReasonBehind && isOnlyDelay(d.Sync)
-	if class.heldBy != "" && (d.Sync.State == response.StateInSync || isUnexplained) {
-		d.Sync = response.Sync(response.ReasonBehind, "rollout "+class.heldBy.Name()+" has not reached the cluster")
-		if class.evidence != nil && !class.isOnline() {
-			d.Sync = response.Sync(response.ReasonDisconnected, d.Sync.Message)
-		}
-	}
-	if u, ok := q.unanswered[cluster]; ok && !isWorse(d.Sync.Reason, u.Sync.Reason) {
-		d.Sync = u.Sync
-		d.Problems = append(d.Problems, u.Problems...)
-	}
-	if class.evidence != nil {
-		d.Sync = class.withNeverSeen(d.Sync)
-	}
-	return d
+	return r.sync(q.requireObjects(r, cluster, objects)).worst()
 }
 
 // awaitsFirstContact reports whether the intent has objects on cluster, and their only obstacle is that the cluster has
 // never contacted the hub. The cache keeps no objects for such a cluster, but they need not be built: a service has
 // objects on each of its clusters, unless the cluster has a problem. If that doesn't settle it, the result is false.
-func (q *intentQuery) awaitsFirstContact(class *intentClass, cluster intent.Path) bool {
-	e := class.evidence
+func (q *intentQuery) awaitsFirstContact(r *recipients, cluster intent.Path) bool {
+	e := r.evidence
 	isNeverSeen := e != nil && e.xds.Connectivity == response.NeverSeen
 	if !isNeverSeen || e.installer != nil || e.agent != nil {
 		return false
 	}
-	if !class.isAffected || len(q.rollouts) > 0 {
+	if !r.isAffected || len(q.rollouts) > 0 {
 		return false
 	}
 	if e.summary.Problems > 0 || e.summary.NeedsInstaller() {
@@ -219,8 +178,8 @@ func (q *intentQuery) awaitsFirstContact(class *intentClass, cluster intent.Path
 }
 
 // requireObjects returns the requirement that the cluster has the intent's current objects.
-func (q *intentQuery) requireObjects(class *intentClass, cluster intent.Path, objects objectList) requirement {
-	e := class.evidence
+func (q *intentQuery) requireObjects(r *recipients, cluster intent.Path, objects objectList) requirement {
+	e := r.evidence
 	s := requirement{failures: objects}
 	byType := map[*resource.Type]objectList{}
 	hasOnlyNamespaces := !slices.ContainsFunc(objects, func(o *resource.Resource) bool { return o.Type.ID != resource.Namespace })
@@ -247,13 +206,13 @@ func (q *intentQuery) requireObjects(class *intentClass, cluster intent.Path, ob
 			then := q.unit.snapshotAt(revision, cluster)
 			return then == nil || then.Delivery != e.summary.Delivery || !byType[t].isIn(then)
 		}
-		if since < class.knownSince || since > q.state.Revision() || differs(since) {
+		if since < r.knownSince || since > q.state.Revision() || differs(since) {
 			return false
 		}
 		if slices.Contains(s.inBundle, t) && !q.history.hasInstalled(e, t) {
 			return false
 		}
-		return !slices.ContainsFunc(class.earlierRevisions, func(revision intent.Revision) bool {
+		return !slices.ContainsFunc(r.earlierRevisions, func(revision intent.Revision) bool {
 			return revision > since && differs(revision)
 		})
 	}

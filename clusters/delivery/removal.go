@@ -115,21 +115,38 @@ func (q *intentQuery) earlierRevisions(c *clusterClass, members []intent.Path) (
 	return revisions, knownSince
 }
 
-// addFormerObjects adds to d the objects that are still in effect even though the intent no longer generates
+// A removalStatus is an intent's status on a cluster, taking the intent's former objects into account.
+type removalStatus struct {
+	sync, health  response.Condition
+	stillInEffect []response.ObjectRef
+}
+
+// checkFormerObjects finds the objects that are still in effect even though the intent no longer generates
 // them, because the intent was deleted or because all or part of it no longer applies to the cluster.
-func (q *intentQuery) addFormerObjects(d *response.IntentDelivery, class *intentClass, cluster intent.Path) {
-	if d.Sync.State != response.StateInSync && class.xds.Connectivity == response.Connected {
-		return // the change is still being delivered
+// current lists the intent's current objects, and sync is their condition.
+func (q *intentQuery) checkFormerObjects(
+	r *recipients,
+	cluster intent.Path,
+	current []response.ObjectRef,
+	sync response.Condition,
+) removalStatus {
+	out := removalStatus{sync: sync, health: r.health.Condition(q.path)}
+	if r.evidence == nil {
+		return out
 	}
-	enforcement := class.health.Enforcement(q.path)
-	areProxiesBehind := q.deletedAt > 0 && !response.IsReady(d.Sync, enforcement)
+	if sync.State != response.StateInSync && r.xds.Connectivity == response.Connected {
+		return out // the change is still being delivered
+	}
+
+	enforcement := r.health.Enforcement(q.path)
+	areProxiesBehind := q.deletedAt > 0 && !response.IsReady(sync, enforcement)
 	isListed := map[response.ObjectRef]bool{}
-	for _, ref := range d.Objects {
+	for _, ref := range current {
 		isListed[ref] = true
 	}
 
 	var found obstacles
-	for _, revision := range class.earlierRevisions {
+	for _, revision := range r.earlierRevisions {
 		then := q.unit.snapshotAt(revision, cluster)
 		if then == nil {
 			continue
@@ -138,26 +155,28 @@ func (q *intentQuery) addFormerObjects(d *response.IntentDelivery, class *intent
 			if isListed[refOf(o)] || o.Type.ID == resource.Namespace { // namespaces are never deleted
 				continue
 			}
-			c := class.sync(class.requireRemoval(o, then)).worst()
+			c := r.sync(r.requireRemoval(o, then)).worst()
 			isGone := c.State == response.StateInSync && !areProxiesBehind
 			if isGone || q.isLeftoverRoute(o, then) || q.isStillWanted(o, cluster) {
 				continue
 			}
-			d.StillInEffect = append(d.StillInEffect, refOf(o))
+			out.stillInEffect = append(out.stillInEffect, refOf(o))
 			isListed[refOf(o)] = true
 			found.add(c.Reason, "still in effect: "+cmp.Or(c.Message, "istiod has received the removal, but some proxies may not have"))
 		}
 	}
-	if class.isBeyondHistory {
+	if r.isBeyondHistory {
 		found.add(response.ReasonHistoryExpired,
 			"the intent may still be in effect: the last configuration that the cluster acknowledged is no longer in the history")
 	}
-	if len(found) > 0 && d.Sync.State == response.StateInSync {
-		d.Sync = found.worst()
+
+	if len(found) > 0 && sync.State == response.StateInSync {
+		out.sync = found.worst()
 	}
 	if areProxiesBehind {
-		d.Health = enforcement
+		out.health = enforcement
 	}
+	return out
 }
 
 // requireRemoval returns the requirement that o, an object from the earlier snapshot then, is absent. The
