@@ -80,7 +80,7 @@ func (o *Observer) Cluster(
 	canReadOne := func(p intent.Path) bool { return canRead(p) }
 	out.Problems = readableProblems(problems, canReadOne)
 	out.Warnings = ReadableWarnings(slices.Concat(e.dataPlaneWarnings(), snap.Warnings(st),
-		o.describeDrainingRoutes(ctx, st, "", cluster)), canReadOne)
+		o.describeRoutesAwaiting(ctx, st, cluster)), canReadOne)
 	return out
 }
 

@@ -38,42 +38,50 @@ func (o *Observer) Awaited(ctx context.Context, st *state.State) AwaitedFunc {
 
 // DrainingRouteWarnings returns warnings that describe the draining routes to the services at or below p: which
 // clusters each route is kept for, and until when.
-func (o *Observer) DrainingRouteWarnings(ctx context.Context, st *state.State, p intent.Path) []plan.Problem {
-	return o.describeDrainingRoutes(ctx, st, p, "")
+func (o *Observer) DrainingRouteWarnings(ctx context.Context, st *state.State, p intent.Path) (out []plan.Problem) {
+	awaited := o.Awaited(ctx, st)
+	isUnrelated := func(service *intent.Object) bool { return !service.Path.IsWithin(p) && !p.IsWithin(service.Path) }
+	for route := range st.List(intent.KindDrainingRoute, "") {
+		spec := route.DrainingRouteSpec()
+		services := slices.DeleteFunc(st.ServicesOfPods(spec.Pods), isUnrelated)
+		if len(services) == 0 {
+			continue
+		}
+		if callers := awaited(route, st.DrainingRouteCallers(spec)...); len(callers) > 0 {
+			out = append(out, describeDrainingRoute(st, route, services, callers)...)
+		}
+	}
+	return out
 }
 
-// describeDrainingRoutes is like DrainingRouteWarnings, but if cluster is not empty, it describes only the
-// draining routes that are waiting for that cluster.
-func (o *Observer) describeDrainingRoutes(ctx context.Context, st *state.State, p, cluster intent.Path) (out []plan.Problem) {
+// describeRoutesAwaiting returns warnings that describe the draining routes that are waiting for cluster.
+func (o *Observer) describeRoutesAwaiting(ctx context.Context, st *state.State, cluster intent.Path) (out []plan.Problem) {
 	awaited := o.Awaited(ctx, st)
 	for route := range st.List(intent.KindDrainingRoute, "") {
-		r := route.DrainingRouteSpec()
-		services := slices.DeleteFunc(st.ServicesOfPods(r.Pods), func(in *intent.Object) bool {
-			return !in.Path.IsWithin(p) && !p.IsWithin(in.Path)
-		})
-		if len(services) == 0 || cluster != "" && len(awaited(route, cluster)) == 0 {
+		spec := route.DrainingRouteSpec()
+		services := st.ServicesOfPods(spec.Pods)
+		if len(services) == 0 || len(awaited(route, cluster)) == 0 {
 			continue
 		}
-		callers := st.DrainingRouteCallers(r)
-		if cluster != "" {
-			if _, isCaller := slices.BinarySearch(callers, cluster); !isCaller {
-				continue
-			}
-			callers = []intent.Path{cluster}
+		if _, isCaller := slices.BinarySearch(st.DrainingRouteCallers(spec), cluster); isCaller {
+			out = append(out, describeDrainingRoute(st, route, services, []intent.Path{cluster})...)
 		}
-		if callers = awaited(route, callers...); len(callers) == 0 {
-			continue
-		}
-		limit := "at least until rollout " + r.Rollout.Name() + " has ended"
-		if _, until := st.DrainingRouteWait(route); !until.IsZero() {
-			limit = "at most until " + until.Format(time.RFC3339)
-		}
-		for _, service := range services {
-			if routes := plan.DescribeDrainingRoute(st, route, service); len(routes) > 0 {
-				out = append(out, plan.NewProblem(warning.GatewayRoutesDraining, service.Path,
-					"gateways keep the routes to %s until revision %s is acknowledged by %s, %s",
-					strings.Join(routes, " and "), route.Revision(), st.DescribeClusters(callers), limit))
-			}
+	}
+	return out
+}
+
+// describeDrainingRoute returns a warning for each of the services to which gateways keep routes for callers.
+func describeDrainingRoute(st *state.State, route *intent.Object, services []*intent.Object, callers []intent.Path) (out []plan.Problem) {
+	limit := "at least until rollout " + route.DrainingRouteSpec().Rollout.Name() + " has ended"
+	if _, until := st.DrainingRouteWait(route); !until.IsZero() {
+		limit = "at most until " + until.Format(time.RFC3339)
+	}
+
+	for _, service := range services {
+		if routes := plan.DescribeDrainingRoute(st, route, service); len(routes) > 0 {
+			out = append(out, plan.NewProblem(warning.GatewayRoutesDraining, service.Path,
+				"gateways keep the routes to %s until revision %s is acknowledged by %s, %s",
+				strings.Join(routes, " and "), route.Revision(), st.DescribeClusters(callers), limit))
 		}
 	}
 	return out
