@@ -15,7 +15,7 @@ import (
 func TestSilentClusters(t *testing.T) {
 	store := fleettest.Fleet(t, 2)
 	rollout := start(t, store, firstWave("c0"), split(t, "v1"))
-	if d := Decide(store.State(), specOf(store.State(), rollout), nil, fleettest.Epoch); d.Action != waves.Pause {
+	if d := decideFromStates(store.State(), specOf(store.State(), rollout), nil, fleettest.Epoch); d.Action != waves.Pause {
 		t.Errorf("without its first wave: %v", d)
 	}
 	var w watch
@@ -24,7 +24,7 @@ func TestSilentClusters(t *testing.T) {
 		flapping := map[string]response.RolloutCluster{"edge/c0": {Sync: response.Condition{State: []response.State{response.StateOffline, response.StatePending}[i%2]}}}
 		states = w.observe(waves.Progressing, flapping, fleettest.Epoch.Add(time.Duration(i)*time.Minute))
 	}
-	if d := Decide(store.State(), specOf(store.State(), rollout), states, fleettest.Epoch); d.Action != waves.Abort {
+	if d := decideFromStates(store.State(), specOf(store.State(), rollout), states, fleettest.Epoch); d.Action != waves.Abort {
 		t.Errorf("after half an hour of flapping: %v", d)
 	}
 }
@@ -105,7 +105,7 @@ func TestDegradedCluster(t *testing.T) {
 	rollout := start(t, store, firstWave("c0"), split(t, "v1"))
 	for lasted, want := range map[time.Duration]waves.Action{time.Minute: "", 10 * time.Minute: waves.Abort} {
 		states := map[string]ClusterState{"edge/c0": {State: response.StateDegraded, For: lasted}}
-		if d := Decide(store.State(), specOf(store.State(), rollout), states, fleettest.Epoch); d.Action != want {
+		if d := decideFromStates(store.State(), specOf(store.State(), rollout), states, fleettest.Epoch); d.Action != want {
 			t.Errorf("after %s the decision is %v, want %q", lasted, d, want)
 		}
 	}

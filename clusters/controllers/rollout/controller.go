@@ -102,6 +102,7 @@ func (c *Controller) check(ctx context.Context) {
 	}
 }
 
+// decide returns the next action for the rollout o, considering later writes, its clusters, failed calls and its metric.
 func (c *Controller) decide(ctx context.Context, st *state.State, o *intent.Object, w *watch) Decision {
 	r := o.RolloutSpec()
 	if r.Progress.Phase == waves.Paused {
@@ -117,7 +118,7 @@ func (c *Controller) decide(ctx context.Context, st *state.State, o *intent.Obje
 	w.verified = st
 	w.isNewLeader = time.Since(c.startedAt) < waves.Duration(r.Strategy.AbsentAfter)
 	w.calls = c.config.Delivery.RolloutCalls(ctx, st, o, false)
-	d := w.decide(st, r, c.config.Delivery.Rollout(ctx, st, o), w.calls, time.Now())
+	d := w.decideWithCalls(st, r, c.config.Delivery.Rollout(ctx, st, o), w.calls, time.Now())
 
 	isStopped := d.Action == waves.Abort || d.Action == waves.Pause
 	needsMetric := r.Progress.Phase == waves.Soaking && r.Strategy.Metric != nil

@@ -24,10 +24,9 @@ func wait(format string, args ...any) Decision { return Decision{Reason: fmt.Spr
 // maxRollbackWait is how long a rollback waits for a connected cluster that no other cluster depends on.
 const maxRollbackWait = 30 * time.Second
 
-// Decide returns the next action for an active rollout, given the states of the clusters that have received its
-// change. It does not consider the strategy's metric. It has no side effects, and uses st only for cluster
-// labels.
-func Decide(st *state.State, r *intent.RolloutSpec, states map[string]ClusterState, now time.Time) Decision {
+// decideFromStates returns the next action for an active rollout, given the states of the clusters that have received
+// its change. It does not consider the strategy's metric. It has no side effects, and uses st only for cluster labels.
+func decideFromStates(st *state.State, r *intent.RolloutSpec, states map[string]ClusterState, now time.Time) Decision {
 	p := &r.Progress
 	switch p.Phase {
 	case waves.Paused:
@@ -61,8 +60,9 @@ func isWaveAbsent(r *intent.RolloutSpec, states map[string]ClusterState) bool {
 	})
 }
 
-// decide is like [Decide], but records the states of the clusters first, and also considers the calls that fail.
-func (w *watch) decide(
+// decideWithCalls records the states of the clusters, and returns the next action. Unlike [decideFromStates], it also
+// considers the calls that fail.
+func (w *watch) decideWithCalls(
 	st *state.State,
 	r *intent.RolloutSpec,
 	states map[string]response.RolloutCluster,
@@ -78,7 +78,7 @@ func (w *watch) decide(
 		}
 	}
 
-	d := Decide(st, r, observed, now)
+	d := decideFromStates(st, r, observed, now)
 	if d.Action == waves.Abort || r.Progress.Phase == waves.Paused {
 		return d
 	}
@@ -101,7 +101,7 @@ func Explain(
 	calls []response.RolloutCall,
 	now time.Time,
 ) string {
-	d := new(watch).decide(st, r, states, calls, now)
+	d := new(watch).decideWithCalls(st, r, states, calls, now)
 	if d.Action == waves.Promote && r.Progress.Phase == waves.Soaking && r.Strategy.Metric != nil {
 		return "waiting for a metric value"
 	}

@@ -47,7 +47,7 @@ func TestDecide(t *testing.T) {
 			t.Fatal(err)
 		}
 		r.Strategy.Normalize()
-		if got := fmt.Sprint(Decide(nil, r, map[string]ClusterState{"a": tc.a, "b": tc.b}, time.Time{})); got != tc.want {
+		if got := fmt.Sprint(decideFromStates(nil, r, map[string]ClusterState{"a": tc.a, "b": tc.b}, time.Time{})); got != tc.want {
 			t.Errorf("%s with %v and %v: got %s, want %s", tc.strategy, tc.a, tc.b, got, tc.want)
 		}
 	}
@@ -74,7 +74,7 @@ func TestDecideWithFailedCalls(t *testing.T) {
 		states := map[string]response.RolloutCluster{"a": {Sync: response.Condition{State: response.StateInSync}}}
 		calls, w := []response.RolloutCall{{Message: "Calls fail.", Effect: tc.effect, Clusters: []string{tc.cluster}, RecentRate: 7}}, &watch{}
 		for i, want := range tc.want {
-			if got := fmt.Sprint(w.decide(nil, r, states, calls, time.Unix(int64(i)*600, 0))); got != want {
+			if got := fmt.Sprint(w.decideWithCalls(nil, r, states, calls, time.Unix(int64(i)*600, 0))); got != want {
 				t.Errorf("%s on %s: got %s, want %s", tc.effect, tc.cluster, got, want)
 			}
 		}
@@ -84,7 +84,7 @@ func TestDecideWithFailedCalls(t *testing.T) {
 func TestClosedCanaryPauses(t *testing.T) {
 	for last, want := range map[waves.Action]waves.Action{waves.Start: waves.Pause, waves.Resume: waves.Promote} {
 		progress := waves.Progress{Phase: waves.Progressing, Reached: 1, Steps: []waves.Step{{Wave: 1, Clusters: []string{"a"}}}, Events: []waves.Event{{Action: last}}}
-		if got := Decide(nil, &intent.RolloutSpec{Progress: progress}, nil, time.Time{}); got.Action != want {
+		if got := decideFromStates(nil, &intent.RolloutSpec{Progress: progress}, nil, time.Time{}); got.Action != want {
 			t.Errorf("after %s: got %v, want %s", last, got, want)
 		}
 	}
@@ -118,7 +118,7 @@ func TestSoak(t *testing.T) {
 		}
 		r.Strategy.Normalize()
 		states := map[string]response.RolloutCluster{"a": inSync, "b": test.b, "c": test.c}
-		if got := fmt.Sprint(new(watch).decide(nil, r, states, test.calls, time.Time{})); got != test.want {
+		if got := fmt.Sprint(new(watch).decideWithCalls(nil, r, states, test.calls, time.Time{})); got != test.want {
 			t.Errorf("got %s, want %s", got, test.want)
 		}
 	}

@@ -5,7 +5,7 @@
 // receives the change before the service that it calls is ready for it. The store keeps the plan and its
 // progress (package api/intent/waves), and every node generates each cluster's objects accordingly.
 //
-// The [Controller] on the leader watches the clusters, calls [Decide] for the next action, and proposes that
+// The [Controller] on the leader watches the clusters, decides on the next action (decide.go), and proposes that
 // action. Each proposal names the version of the rollout that it was based on, so a former leader can't advance
 // a rollout twice. A new leader needs no state from the old leader; it simply restarts the timeouts.
 package rollout

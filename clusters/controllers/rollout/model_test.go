@@ -68,7 +68,7 @@ func (m *explorer) decide(w world, lasted time.Duration) waves.Action {
 		}
 		states[fleettest.ClusterPath(i).ClusterName()] = ClusterState{State: state, For: lasted}
 	}
-	return Decide(w.state, specOf(w.state, m.rollout), states, m.progress(w).Since.Add(lasted)).Action
+	return decideFromStates(w.state, specOf(w.state, m.rollout), states, m.progress(w).Since.Add(lasted)).Action
 }
 
 // successors returns all worlds that can directly follow w.
