@@ -73,7 +73,7 @@ type Config struct {
 	// For tests.
 	newestFormat intent.Format // the newest format that this node can read, to simulate another release
 	disk         disk
-	minLogStep   int64         // see [logGrowth]
+	minLogGrowth int64         // see [logGrowth]
 	clockOffset  time.Duration // the skew of this node's clock
 }
 
@@ -103,7 +103,7 @@ func DefaultConfig() Config {
 		SnapshotThreshold:  8192,
 		RecentTransactions: 10_000,
 		newestFormat:       state.NewestFormat,
-		minLogStep:         16 << 20,
+		minLogGrowth:       16 << 20,
 		Network:            network.TCP,
 		disk:               disk{wrapLog: func(log logstore.Store) logstore.Store { return log }, freeSpace: logstore.FreeSpace},
 	}

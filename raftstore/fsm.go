@@ -43,7 +43,7 @@ func newFSM(closing context.Context, c Config, m *metrics, fail func(error)) *fs
 		closing: closing, newestFormat: c.newestFormat, maxTransactions: c.RecentTransactions,
 		metrics: m, results: newApplyResults(), fail: fail,
 	}
-	f.growth.minStep = c.minLogStep
+	f.growth.minThreshold = c.minLogGrowth
 	f.growth.isDue = make(chan struct{}, 1)
 	f.view.Store(&view{state: state.Initial(), changed: make(chan struct{})})
 	return f

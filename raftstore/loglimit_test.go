@@ -15,7 +15,7 @@ import (
 func TestLogIsTrimmedBySize(t *testing.T) {
 	start := func(join ...*Store) (*Store, Config) {
 		c := peerConfig(t, join...)
-		c.minLogStep = 16 << 10
+		c.minLogGrowth = 16 << 10
 		return mustBeReady(t, c), c
 	}
 	leader, _ := start()
