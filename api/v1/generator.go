@@ -23,7 +23,7 @@ type Generator struct {
 }
 
 // GeneratorSpec registers an external generator: a gRPC server that supplies additional objects for clusters.
-// Package clusters/controllers/plugin requests the objects from it.
+// Package clusters/controllers/generators requests the objects from it.
 type GeneratorSpec struct {
 	// The host name or IP address of the generator.
 	Host string `json:"host"`

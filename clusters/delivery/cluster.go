@@ -12,7 +12,7 @@ import (
 	"github.com/meshwright/meshwright/api/response"
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/api/warning"
-	"github.com/meshwright/meshwright/clusters/controllers/plugin"
+	"github.com/meshwright/meshwright/clusters/controllers/generators"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot"
 	"github.com/meshwright/meshwright/snapshot/plan"
@@ -40,7 +40,7 @@ func (o *Observer) Cluster(
 		summary = snap.Summary()
 	}
 	problems := snap.Problems("")
-	for _, f := range o.generatorReport(ctx, st, plugin.Query{Cluster: cluster}).Failures {
+	for _, f := range o.generatorReport(ctx, st, generators.Query{Cluster: cluster}).Failures {
 		problems = append(problems, describeFailure(f))
 	}
 	v := o.observe(ctx, st, cluster)

@@ -9,7 +9,7 @@ import (
 	"github.com/meshwright/meshwright/api/natural"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/api/warning"
-	"github.com/meshwright/meshwright/clusters/controllers/plugin"
+	"github.com/meshwright/meshwright/clusters/controllers/generators"
 	"github.com/meshwright/meshwright/internal/state"
 )
 
@@ -26,7 +26,7 @@ func (o *Observer) VisitFleet(
 
 func (v *observation) visitFleet(ctx context.Context, visit func(*intent.Object, *response.ClusterStatus, int)) (silent []string) {
 	isBuilt := v.isBuilt(v.state.Revision())
-	failures := v.generatorReport(ctx, v.state, plugin.Query{}).FailureCounts
+	failures := v.generatorReport(ctx, v.state, generators.Query{}).FailureCounts
 	var status response.ClusterStatus // reused for every cluster, so visit must not retain it
 	for cluster := range v.state.List(intent.KindCluster, "") {
 		var problems int

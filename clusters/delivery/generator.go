@@ -8,16 +8,16 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/api/warning"
-	"github.com/meshwright/meshwright/clusters/controllers/plugin"
+	"github.com/meshwright/meshwright/clusters/controllers/generators"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
 // generatorReport returns the leader's report on external generators, or an empty report if none are
 // configured.
-func (o *Observer) generatorReport(ctx context.Context, st *state.State, q plugin.Query) plugin.Report {
+func (o *Observer) generatorReport(ctx context.Context, st *state.State, q generators.Query) generators.Report {
 	if o.Generators == nil || st.Len(intent.KindGenerator) == 0 {
-		return plugin.Report{}
+		return generators.Report{}
 	}
 	q.Revision = st.Revision()
 	return o.Generators.GeneratorReport(ctx, q)
@@ -32,7 +32,7 @@ func (o *Observer) generatorStates(ctx context.Context, st *state.State, generat
 			out[cluster] = response.IntentDelivery{Sync: response.Sync(reason, message), Problems: problems}
 		}
 	}
-	report := o.generatorReport(ctx, st, plugin.Query{Generator: generator})
+	report := o.generatorReport(ctx, st, generators.Query{Generator: generator})
 	if !report.IsLeader {
 		for cluster := range st.List(intent.KindCluster, "") {
 			add(cluster.Path, response.ReasonBuilding, "the store's leader is not responding: try again")
@@ -49,7 +49,7 @@ func (o *Observer) generatorStates(ctx context.Context, st *state.State, generat
 }
 
 // describeFailure converts an external generator's failure to a problem of the affected cluster.
-func describeFailure(f plugin.Failure) plan.Problem {
+func describeFailure(f generators.Failure) plan.Problem {
 	return plan.Problem{
 		Name:   warning.GeneratorFailed,
 		Intent: f.Generator,

@@ -9,7 +9,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/clusters"
-	"github.com/meshwright/meshwright/clusters/controllers/plugin"
+	"github.com/meshwright/meshwright/clusters/controllers/generators"
 	"github.com/meshwright/meshwright/clusters/health"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot"
@@ -25,7 +25,7 @@ type OtherMembers interface {
 // Generators reports which external generators are failing, and which have not responded yet.
 type Generators interface {
 	// GeneratorReport returns the report of the store's leader.
-	GeneratorReport(context.Context, plugin.Query) plugin.Report
+	GeneratorReport(context.Context, generators.Query) generators.Report
 }
 
 // Observer compares each cluster's configuration with the cluster's reports. Its only state is its caches, and

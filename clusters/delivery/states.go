@@ -8,7 +8,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
-	"github.com/meshwright/meshwright/clusters/controllers/plugin"
+	"github.com/meshwright/meshwright/clusters/controllers/generators"
 	"github.com/meshwright/meshwright/clusters/health"
 	"github.com/meshwright/meshwright/internal/state"
 )
@@ -46,7 +46,7 @@ func (o *Observer) NewStates(ctx context.Context, st *state.State, canRead func(
 	}
 	s := o.newStatesWithoutObservation(st, canRead)
 	s.observation = o.observe(ctx, st, only...)
-	s.failures = o.generatorReport(ctx, st, plugin.Query{}).FailureCounts
+	s.failures = o.generatorReport(ctx, st, generators.Query{}).FailureCounts
 	return s
 }
 

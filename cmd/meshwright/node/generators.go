@@ -4,33 +4,33 @@ import (
 	"context"
 	"slices"
 
-	"github.com/meshwright/meshwright/clusters/controllers/plugin"
+	"github.com/meshwright/meshwright/clusters/controllers/generators"
 	"github.com/meshwright/meshwright/intentapi/secrets"
 	"github.com/meshwright/meshwright/raftstore"
 )
 
 // newGenerators creates the updater that calls the external generators.
 func (n *Node) newGenerators(context.Context) error {
-	gc := plugin.DefaultConfig()
+	gc := generators.DefaultConfig()
 	gc.Store = n.store
 	gc.Logger = n.componentLogger("generators")
 	gc.Registerer = n.registry
 	gc.Redact = secrets.RedactKeys
 	gc.AllowPlaintext = n.config.accepts(plaintextGenerators)
-	n.generators = plugin.New(gc)
+	n.generators = generators.New(gc)
 	raftstore.HandleQuery(n.store, generatorsTopic, n.generators.Report)
 	return nil
 }
 
 // GeneratorReport returns the leader's report on external generators. The report
 // is empty if no leader answers.
-func (n *Node) GeneratorReport(ctx context.Context, q plugin.Query) plugin.Report {
+func (n *Node) GeneratorReport(ctx context.Context, q generators.Query) generators.Report {
 	if own := n.generators.Report(q); own.IsLeader {
 		return own
 	}
-	reports, _ := raftstore.QueryMembers[plugin.Report](ctx, n.store, generatorsTopic, q)
-	if i := slices.IndexFunc(reports, func(r plugin.Report) bool { return r.IsLeader }); i >= 0 {
+	reports, _ := raftstore.QueryMembers[generators.Report](ctx, n.store, generatorsTopic, q)
+	if i := slices.IndexFunc(reports, func(r generators.Report) bool { return r.IsLeader }); i >= 0 {
 		return reports[i]
 	}
-	return plugin.Report{}
+	return generators.Report{}
 }

@@ -32,7 +32,7 @@ import (
 
 	"github.com/meshwright/meshwright/clusters"
 	"github.com/meshwright/meshwright/clusters/controllers/dnsupdate"
-	"github.com/meshwright/meshwright/clusters/controllers/plugin"
+	"github.com/meshwright/meshwright/clusters/controllers/generators"
 	"github.com/meshwright/meshwright/clusters/delivery"
 	"github.com/meshwright/meshwright/intentapi"
 	"github.com/meshwright/meshwright/internal/access"
@@ -59,7 +59,7 @@ type Node struct {
 	tracker       *clusters.Tracker
 	delivery      *delivery.Observer
 	dns           *dnsupdate.Updater
-	generators    *plugin.Updater
+	generators    *generators.Updater
 	authenticator *access.Authenticator
 	authorities   access.CACache
 	enrollment    *enrollment.Server

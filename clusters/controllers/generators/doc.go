@@ -1,4 +1,4 @@
-// Package plugin calls external generators to obtain additional objects for clusters.
+// Package generators calls external generators to obtain additional objects for clusters.
 //
 // An external generator is a gRPC server that an administrator has registered; see [v1.GeneratorSpec].
 // Package generatorpb defines the protocol, and docs/integrations/generators.md is the guide for generator
@@ -12,4 +12,4 @@
 // The [Updater] runs one worker per generator, so that a slow generator does not delay the others. Each worker
 // has a queue of clusters, which receives the clusters affected by each store change and, periodically, all
 // other clusters. A new leader sends one request for every cluster.
-package plugin
+package generators
