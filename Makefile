@@ -252,6 +252,8 @@ test-istiod: build build-example-istiod install-kubernetes ## Test the path from
 .PHONY: test-integrations
 test-integrations: build build-istiod build-telemetry install-cosign install-kubernetes install-prometheus install-chromium ## Test with Prometheus, Jaeger, cosign, a DNS server and an OpenID provider.
 	$(TEST_SYSTEM) -count=1 -timeout=20m $$(go list ./... | grep -Ev '/(test|ambient|console|contract|demo|exampleistiod|faults|kubernetes|pods|traffic)$$')
+	@# Istio's test server needs the validators that disable_pgv omits.
+	$(TEST_SYSTEM) -count=1 -timeout=20m -tags=nomsgpack ./gatewayapi
 
 .PHONY: test-traffic
 test-traffic: build install-mesh ## Make real calls through Envoy on unmodified Istio. Requires root. TESTFLAGS=-short uses only the shared mesh.

@@ -1,3 +1,5 @@
+//go:build !disable_pgv
+
 package gatewayapi
 
 import (
