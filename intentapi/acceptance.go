@@ -88,8 +88,15 @@ func (r *request) clustersToAccept() (clusters []intent.Path, err error) {
 	if len(names) > 0 {
 		return slices.Compact(slices.Sorted(slices.Values(clusters))), nil
 	}
+
 	for o := range r.State.List(intent.KindCluster, "") {
-		if r.State.HasAgent(o.Path) && (!onlyPaused || pausedUpdateOf(r.State, o.Path) != nil) && selector.Matches(labels.Set(o.Metadata.Labels)) {
+		if !r.State.HasAgent(o.Path) {
+			continue
+		}
+		if onlyPaused && pausedUpdateOf(r.State, o.Path) == nil {
+			continue
+		}
+		if selector.Matches(labels.Set(o.Metadata.Labels)) {
 			clusters = append(clusters, o.Path)
 		}
 	}
@@ -98,7 +105,8 @@ func (r *request) clustersToAccept() (clusters []intent.Path, err error) {
 
 // pausedUpdateOf returns the update from the store's current timeline that a cluster's agent has paused, or nil.
 func pausedUpdateOf(st *state.State, cluster intent.Path) *intent.PausedUpdate {
-	if report := st.AgentStatus(cluster).Report; report != nil && report.PausedUpdate != nil && report.PausedUpdate.Timeline == st.Timeline().ID {
+	report := st.AgentStatus(cluster).Report
+	if report != nil && report.PausedUpdate != nil && report.PausedUpdate.Timeline == st.Timeline().ID {
 		return report.PausedUpdate
 	}
 	return nil
@@ -110,7 +118,8 @@ const maxListedAdmissions = 50
 // admissionConsent parses the confirm and readmit parameters of an acceptance.
 func (r *request) admissionConsent() (isConfirmed bool, readmitted []string, err error) {
 	readmitted = strings.FieldsFunc(r.Gin.Query("readmit"), func(c rune) bool { return c == ',' })
-	if len(readmitted) > maxListedAdmissions || slices.ContainsFunc(readmitted, func(domain string) bool { return field.CheckHost(domain) != "" }) {
+	isInvalid := func(domain string) bool { return field.CheckHost(domain) != "" }
+	if len(readmitted) > maxListedAdmissions || slices.ContainsFunc(readmitted, isInvalid) {
 		return false, nil, rest.InvalidParameter("readmit",
 			fmt.Sprintf("must list up to %d trust domains, separated by commas", maxListedAdmissions))
 	}

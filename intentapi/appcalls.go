@@ -29,7 +29,9 @@ func getAppCalls(r *request) (*rest.Response, error) {
 
 	out.FailedCalls = []response.FailedCall{}
 	if r.Present != nil {
-		out.Clusters, out.Verdict, out.Notes = []response.ClusterEvidence{}, r.verdictOfApp(out), r.pastNotes()
+		out.Verdict = r.verdictOfApp(out)
+		out.Notes = r.pastNotes()
+		out.Clusters = []response.ClusterEvidence{}
 		return &rest.Response{Status: http.StatusOK, Body: out}, nil
 	}
 
@@ -47,7 +49,8 @@ func getAppCalls(r *request) (*rest.Response, error) {
 	slices.SortStableFunc(out.FailedCalls, func(a, b response.FailedCall) int {
 		return slices.Index(response.Levels, a.Level) - slices.Index(response.Levels, b.Level)
 	})
-	out.Reporting, out.Verdict = examiner.Report(intent.ParseClusterName(out.Cluster)).Reporting(r.State), r.verdictOfApp(out)
+	out.Reporting = examiner.Report(intent.ParseClusterName(out.Cluster)).Reporting(r.State)
+	out.Verdict = r.verdictOfApp(out)
 	return &rest.Response{Status: http.StatusOK, Body: out}, nil
 }
 

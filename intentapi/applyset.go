@@ -109,8 +109,9 @@ func pruneSet(st *state.State, c *ChangeSet, canRead func(intent.Path) bool) (de
 
 	keptFor := map[intent.Path]intent.Path{}
 	for _, p := range slices.Backward(slices.Compact(paths)) { // children first
+		isUndescribedEntry := !isDescribed[p] && p.IsEntry()
 		switch {
-		case !isDescribed[p] && p.IsEntry() && (isReplaced[p.Service()] || !isCandidate[p]):
+		case isUndescribedEntry && (isReplaced[p.Service()] || !isCandidate[p]):
 			continue // it is deleted or kept with its service
 		case !isCandidate[p] && p.Kind() == intent.KindGeneratorResult:
 			continue // it is deleted with its generator
@@ -147,7 +148,9 @@ func (r *request) describeSetApply(st *state.State, name string, ops []intent.Op
 			}
 		}
 		for _, revocation := range record.Revoked {
-			if p := revocation.Path.Document(); isWritten[p] && revocation.AwaitsApply() || coversAll && !revocation.IsSettled {
+			p := revocation.Path.Document()
+			isAwaitedApply := isWritten[p] && revocation.AwaitsApply()
+			if isAwaitedApply || coversAll && !revocation.IsSettled {
 				a.Settled = append(a.Settled, p)
 			}
 		}
@@ -160,7 +163,9 @@ func (r *request) describeSetApply(st *state.State, name string, ops []intent.Op
 // warnOfEscaped warns of the documents that an apply would have pruned, had they not left the apply set by other means.
 func warnOfEscaped(st *state.State, command rules.Command) (warnings []warning.Warning) {
 	for _, p := range command.Set.Settled {
-		if o := st.Get(p); o != nil && o.ApplySet() == "" && !slices.ContainsFunc(command.Ops, func(op intent.Op) bool { return op.Path == p }) {
+		o := st.Get(p)
+		hasLeftSet := o != nil && o.ApplySet() == ""
+		if hasLeftSet && !slices.ContainsFunc(command.Ops, func(op intent.Op) bool { return op.Path == p }) {
 			warnings = append(warnings, warning.New(warning.NotPruned, p, document.Name(p)+" was not pruned, because it was last applied without the apply set: delete it if it is no longer needed"))
 		}
 	}
@@ -183,9 +188,11 @@ const maxHeldRevocations = 20
 func (r *request) nameHeldRevocations(refusal error, items []parse.Item) error {
 	p := problem.From(refusal)
 	st := r.Store.State()
-	if p.Status >= http.StatusTooManyRequests || p.Status == http.StatusPreconditionFailed || p.Rollout != nil {
+	isRetryable := p.Status >= http.StatusTooManyRequests || p.Status == http.StatusPreconditionFailed
+	if isRetryable || p.Rollout != nil {
 		return refusal
 	}
+
 	byDocument := map[intent.Path][]parse.Item{}
 	for _, item := range items {
 		byDocument[item.Path.Document()] = append(byDocument[item.Path.Document()], item)
@@ -195,7 +202,8 @@ func (r *request) nameHeldRevocations(refusal error, items []parse.Item) error {
 	for _, item := range items {
 		stored := r.readableIn(st)(item.Path)
 		hasClients := item.Path.Kind() == intent.KindService || item.Path.Kind() == intent.KindGroup
-		if !hasClients || stored == nil || item.Object == nil || r.Context.Err() != nil {
+		isUpdate := stored != nil && item.Object != nil
+		if !hasClients || !isUpdate || r.Context.Err() != nil {
 			continue
 		}
 		if stored.Document == nil || !bytes.Equal(stored.Document, item.Object.Document) {

@@ -52,8 +52,14 @@ func getApplySet(r *request) (*rest.Response, error) {
 
 // readableApplySets returns the records of [state.State.ApplySets] that the caller may read.
 func (r *request) readableApplySets(name string) (records []*state.ApplySet) {
+	canRead := func(record *state.ApplySet) bool {
+		if record.Project == "" {
+			return r.Caller.HasRole(r.State, intent.ViewAllProjects)
+		}
+		return r.CanRead(anyGroupOf(record.Project))
+	}
 	for record := range r.State.ApplySets(name) {
-		if record.Project == "" && r.Caller.HasRole(r.State, intent.ViewAllProjects) || record.Project != "" && r.CanRead(anyGroupOf(record.Project)) {
+		if canRead(record) {
 			records = append(records, record)
 		}
 	}
@@ -160,8 +166,10 @@ func (r *request) rolloutOfSet(set *response.ApplySet, documents []intent.Path, 
 	}
 	isDrifted := last != nil && len(set.Drifted) > 0
 	for _, o := range r.State.ActiveRollouts() {
+		spec := o.RolloutSpec()
 		// After an abort, the set is not drifted if a later apply has accepted the reversal.
-		if spec := o.RolloutSpec(); slices.ContainsFunc(spec.Hold.Versions, isOwn) && (isDrifted || spec.Progress.Phase != waves.RollingBack) {
+		isAcceptedReversal := !isDrifted && spec.Progress.Phase == waves.RollingBack
+		if slices.ContainsFunc(spec.Hold.Versions, isOwn) && !isAcceptedReversal {
 			return o
 		}
 	}

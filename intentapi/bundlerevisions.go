@@ -40,21 +40,28 @@ func getBundleRevisions(r *request) (*rest.Response, error) {
 	if snap == nil {
 		return nil, rest.NotFound(p)
 	}
+
 	page := []response.BundleRevision{}
 	since, isBeginning := st.ExactSince(p)
 	for range maxRevisionsPerPage {
 		last := st.LastChange()
-		isExhausted := last == nil || last.Revision < since || (last.Revision == since && !isBeginning)
+		isExhausted := last == nil ||
+			last.Revision < since ||
+			(last.Revision == since && !isBeginning)
 		if isExhausted || r.Context.Err() != nil {
 			return &rest.Response{Status: http.StatusOK, Body: page}, r.Context.Err()
 		}
 		if len(page) == limit {
 			break
 		}
+
 		earlier, changes := st.AsOf(last.Revision - 1)
 		before := r.Snapshots.Rebuild(snap, st, earlier, changes)
 		hash := q.Version(snap)
-		if before == nil || q.Version(before) != hash || before.Summary().Version(q.IncludesKind) != snap.Summary().Version(q.IncludesKind) {
+		hasChanged := before == nil ||
+			q.Version(before) != hash ||
+			before.Summary().Version(q.IncludesKind) != snap.Summary().Version(q.IncludesKind)
+		if hasChanged {
 			page = append(page, response.BundleRevision{Revision: last.Revision, At: last.At, Hash: hash, Objects: q.Count(snap)})
 		}
 		if before == nil { // the cluster was registered at this revision

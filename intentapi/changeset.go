@@ -89,15 +89,21 @@ func newWrite(d *parse.Item, set string, stored *intent.Object) (*emco.Write, er
 		return nil, intent.Errorf(intent.Malformed, "%s can be written only by the hub", document.Name(d.Path))
 	}
 
+	w.Object = d.Object
 	// The entries in a service's document belong to the document's apply set.
-	if w.Object = d.Object; set != "" && d.Object != nil && (d.EMCO != nil || !d.Path.IsEntry()) {
+	isDocumentEntry := d.EMCO == nil && d.Path.IsEntry()
+	if set != "" && d.Object != nil && !isDocumentEntry {
 		w.Object = new(*d.Object)
 		w.Object.Metadata.Labels = maps.Clone(d.Object.Metadata.Labels)
 		w.Object.Metadata.AddLabel(intent.SetLabel, set)
 	}
-	// Setting the state requires the admin role, so include it only where it has an effect.
-	if err := w.Validate(stored); err != nil || d.State == nil || stored != nil && !isResult {
+	if err := w.Validate(stored); err != nil {
 		return &w, err
+	}
+
+	// Setting the state requires the admin role, so include it only where it has an effect.
+	if d.State == nil || stored != nil && !isResult {
+		return &w, nil
 	}
 	w.State = d.State
 	if err := intent.ValidateState(w.State, d.Path); err != nil {
@@ -155,8 +161,10 @@ func LocateRejection(err error, sources []*parse.Item) (*parse.Item, error) {
 	}
 
 	p := problem.From(rejection)
-	isGroupMissing := rejection.Kind == intent.NotFound && slices.ContainsFunc(rejection.Mentions, func(m field.Mention) bool { return m.Path == string(rejection.Path.Parent()) })
-	if d != nil && d.Object != nil && d.EMCO == nil && isGroupMissing {
+	isParent := func(m field.Mention) bool { return m.Path == string(rejection.Path.Parent()) }
+	isGroupMissing := rejection.Kind == intent.NotFound && slices.ContainsFunc(rejection.Mentions, isParent)
+	isNativeDocument := d != nil && d.Object != nil && d.EMCO == nil
+	if isNativeDocument && isGroupMissing {
 		p.Detail = document.Name(d.Path.Group()) + " not found"
 		p.Errors = []field.Violation{d.Place.Violation("/metadata/group",
 			"correct metadata.project and metadata.group, or add a Group document")}

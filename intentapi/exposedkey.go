@@ -27,8 +27,12 @@ func exposedKeys(ctx context.Context, st *state.State, cluster intent.Path) ([]r
 	}
 	earlier := st
 	for e := range st.History() {
+		if e.Revision > earlier.Revision() {
+			continue
+		}
 		kind := e.Path.Kind()
-		if e.Revision <= earlier.Revision() && (e.Path == cluster || kind == intent.KindGroup || kind == intent.KindRollout || secrets.HasPrivateKey(e.Before)) {
+		mayChangePlacement := e.Path == cluster || kind == intent.KindGroup || kind == intent.KindRollout
+		if mayChangePlacement || secrets.HasPrivateKey(e.Before) {
 			if err := ctx.Err(); err != nil {
 				return nil, err
 			}

@@ -36,12 +36,13 @@ func compareFields(path []string, before, after any) []response.FieldChange {
 
 	old, oldIsObject := before.(map[string]any)
 	updated, newIsObject := after.(map[string]any)
+	areObjects := oldIsObject && newIsObject
 	switch {
 	case before == nil && !newIsObject:
 		return []response.FieldChange{{Field: path, Effect: response.FieldSet, After: after}}
 	case after == nil && !oldIsObject:
 		return []response.FieldChange{{Field: path, Effect: response.FieldUnset, Before: before}}
-	case before != nil && after != nil && (!oldIsObject || !newIsObject):
+	case before != nil && after != nil && !areObjects:
 		return []response.FieldChange{{Field: path, Effect: response.FieldChanged, Before: before, After: after}}
 	}
 

@@ -49,7 +49,9 @@ func (f *fleetFeed) advance(a *API) *fleetMoment {
 	if f.latest != nil && time.Since(f.computed) < f.pause {
 		return f.latest
 	}
-	ctx, st := context.Background(), a.Store.State() // both calls have their own timeouts
+
+	ctx := context.Background() // WaitForBuild and newFleetMoment have their own timeouts
+	st := a.Store.State()
 	a.Delivery.WaitForBuild(ctx, st.Revision())
 	start := time.Now()
 	next := newFleetMoment(ctx, a.Delivery, st)
@@ -97,7 +99,8 @@ func (m *fleetMoment) eventTo(next *fleetMoment) []byte {
 			e.Removed = append(e.Removed, name)
 		}
 	}
-	if len(e.Clusters)+len(e.Removed) == 0 && m.revision == next.revision && slices.Equal(m.silent, next.silent) {
+	hasSameClusters := len(e.Clusters)+len(e.Removed) == 0
+	if hasSameClusters && m.revision == next.revision && slices.Equal(m.silent, next.silent) {
 		return nil
 	}
 	return encodeFleetEvent(e)

@@ -98,7 +98,8 @@ var localSuffixes = []string{".localhost", ".local", ".svc"}
 func checkReportedAddresses(addresses []string) string {
 	for _, address := range addresses {
 		ip, err := netip.ParseAddr(address)
-		isLocalName := !strings.Contains(address, ".") || slices.ContainsFunc(localSuffixes, func(suffix string) bool { return strings.HasSuffix(address, suffix) })
+		hasSuffix := func(suffix string) bool { return strings.HasSuffix(address, suffix) }
+		isLocalName := !strings.Contains(address, ".") || slices.ContainsFunc(localSuffixes, hasSuffix)
 		switch message := field.CheckHostOrIP(address); {
 		case message != "":
 			return message

@@ -86,7 +86,10 @@ func (r *request) historyPage(top intent.Path) (*rest.Response, error) {
 	if err != nil {
 		return nil, err
 	}
-	revision, nth := intent.Revision(math.MaxUint64), 0 // the position of the previous page's last entry
+
+	// The position of the previous page's last entry.
+	revision := intent.Revision(math.MaxUint64)
+	nth := 0
 	if token := r.Gin.Query("continue"); token != "" {
 		position, ok := rest.DecodePageToken(token)
 		if _, err := fmt.Sscanf(position, "%d.%d", &revision, &nth); err != nil || !ok {

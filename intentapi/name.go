@@ -57,7 +57,8 @@ func (r *request) objectParameter(name string) (intent.Path, error) {
 	}
 	word, objectName, _ := strings.Cut(text, "/")
 	if word == "" {
-		if isOnlyEMCOs := strings.HasPrefix(text, "/v2/projects/") && !slices.Contains([]string{"", "groups", "logical-clouds"}, intent.Path(text).Segment(3)); isOnlyEMCOs {
+		nativeCollections := []string{"", "groups", "logical-clouds"}
+		if strings.HasPrefix(text, "/v2/projects/") && !slices.Contains(nativeCollections, intent.Path(text).Segment(3)) {
 			return "", rest.InvalidParameter(name,
 				"must name a project, a group or an object in a group, such as service/shop/prod/catalog")
 		}

@@ -40,7 +40,10 @@ func (r *request) addPendingCalls(cluster intent.Path, pending *response.Pending
 		if caller == cluster {
 			return r.CanSee(cluster, intents...)
 		}
-		return r.CanSee("", intents...) && (serves(from, service, cluster, caller) || serves(to, service, cluster, caller))
+		if !r.CanSee("", intents...) {
+			return false
+		}
+		return serves(from, service, cluster, caller) || serves(to, service, cluster, caller)
 	}
 
 	var preview response.Preview

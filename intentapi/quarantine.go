@@ -108,7 +108,8 @@ func (a *API) isClusterInUse(ctx context.Context, cluster intent.Path) bool {
 func retirementWarnings(d *diff.Diff) (out []warning.Warning) {
 	isChecked := map[string]bool{}
 	for _, c := range d.Changes {
-		if c.Old == nil || c.Old.IsRetired() || !c.New.IsRetired() || isChecked[c.New.ClusterSpec().TrustDomain] {
+		isRetirement := c.Old != nil && !c.Old.IsRetired() && c.New.IsRetired()
+		if !isRetirement || isChecked[c.New.ClusterSpec().TrustDomain] {
 			continue
 		}
 		isChecked[c.New.ClusterSpec().TrustDomain] = true
@@ -240,9 +241,11 @@ func otherBindingsOfSubjects(st *state.State, cluster intent.Path) (names []stri
 			isExposed[subject] = true
 		}
 	}
+
+	isExposedSubject := func(s v1.Subject) bool { return isExposed[s] }
 	for o := range st.List(intent.KindRoleBinding, "") {
 		b := o.RoleBindingSpec()
-		if len(names) < most && st.IsInEffect(b) && slices.ContainsFunc(b.Subjects, func(s v1.Subject) bool { return isExposed[s] }) {
+		if len(names) < most && st.IsInEffect(b) && slices.ContainsFunc(b.Subjects, isExposedSubject) {
 			names = append(names, o.Path.Name())
 		}
 	}

@@ -94,7 +94,8 @@ func (s *search) nameFilter(match string) (func(intent.Path) bool, error) {
 	case match == "prefix":
 		first, _, _ := strings.Cut(name, "/")
 		return func(p intent.Path) bool {
-			return strings.Contains(string(p), first) && slices.ContainsFunc(document.Spellings(p), func(spelling string) bool { return strings.HasPrefix(spelling, name) })
+			hasPrefix := func(spelling string) bool { return strings.HasPrefix(spelling, name) }
+			return strings.Contains(string(p), first) && slices.ContainsFunc(document.Spellings(p), hasPrefix)
 		}, nil
 	}
 	return s.reference.Matches, nil
@@ -125,12 +126,16 @@ func (s *search) candidates(matchesName func(intent.Path) bool) iter.Seq[respons
 			lower := strings.ToLower(string(p))
 			return slices.ContainsFunc(s.words, func(word string) bool { return !strings.Contains(lower, word) })
 		}
-		return matchesName(p) && s.reference.IsInScope(p) && !lacksWord() && s.CanRead(p)
+		return matchesName(p) &&
+			s.reference.IsInScope(p) &&
+			!lacksWord() &&
+			s.CanRead(p)
 	}
 	return func(yield func(response.FoundObject) bool) {
 		for _, k := range s.kinds {
 			top := s.top
-			if top == "" && s.reference.Project != "" && strings.HasPrefix(k.Template(), intent.KindProject.Template()+"/") {
+			isProjectScoped := strings.HasPrefix(k.Template(), intent.KindProject.Template()+"/")
+			if top == "" && s.reference.Project != "" && isProjectScoped {
 				top = intent.Path("/v2/projects/" + s.reference.Project)
 			}
 			for o := range s.listInOwnProjects(k, top) {

@@ -206,7 +206,8 @@ func (r *request) clusterDNSNames(cluster *intent.Object) []response.DNSName {
 	var services []*intent.Object
 	for _, unit := range plan.ClusterUnits(r.State, cluster.Path) {
 		o := r.State.Get(unit)
-		if o.Kind() != intent.KindService || !r.CanSee(cluster.Path, unit) || !zone.Contains(r.State.ExternalHost(o)) {
+		isVisibleService := o.Kind() == intent.KindService && r.CanSee(cluster.Path, unit)
+		if !isVisibleService || !zone.Contains(r.State.ExternalHost(o)) {
 			continue
 		}
 		if r.State.IsAppOnCluster(unit.Group(), o.ServiceSpec().App, cluster) { // otherwise only the service's clients run there

@@ -45,10 +45,11 @@ func getExplanation(r *request) (*rest.Response, error) {
 	case q.Method == "" && q.Path == "":
 	case field.CheckToken(q.Method) != "" || strings.Contains(q.Method, "*") || len(q.Method) > 32:
 		return nil, rest.InvalidParameter("method", "must be a single HTTP method, such as GET")
-	case !strings.HasPrefix(q.Path, "/") || len(q.Path) > maxCallPathBytes || strings.ContainsAny(q.Path, " #") || field.CheckText(q.Path) != "":
+	case !isRequestPath(q.Path):
 		return nil, rest.InvalidParameter("path",
 			"must be a request path, such as /items/7, of at most "+strconv.Itoa(maxCallPathBytes)+" bytes")
 	}
+
 	in, examiner := r.queryContext()
 	e, err := traffic.Explain(r.Context, in, q)
 	if err != nil {
@@ -90,7 +91,8 @@ func (r *request) serviceQuestion() (q traffic.Question, err error) {
 		}
 	}
 	_, kind, _ := intent.ParsePath(string(q.Service))
-	if kind != intent.KindService && kind != intent.KindExternalService && (q.Service != "" || !parseAddress(service, &q)) {
+	isService := kind == intent.KindService || kind == intent.KindExternalService
+	if !isService && (q.Service != "" || !parseAddress(service, &q)) {
 		return q, rest.InvalidParameter("service",
 			"must be a service such as service/catalog, an external service, a host name with an optional port such as catalog.shop:8080, or a URL")
 	}
@@ -107,7 +109,15 @@ func (r *request) serviceQuestion() (q traffic.Question, err error) {
 func namesObject(service string) bool {
 	word, _, hasSlash := strings.Cut(service, "/")
 	noun, _ := document.ParseNoun(field.Clip(word))
-	return hasSlash && (word == "" || noun.Kind == intent.KindService || noun.Kind == intent.KindExternalService)
+	isServiceNoun := noun.Kind == intent.KindService || noun.Kind == intent.KindExternalService
+	return hasSlash && (word == "" || isServiceNoun)
+}
+
+func isRequestPath(path string) bool {
+	return strings.HasPrefix(path, "/") &&
+		len(path) <= maxCallPathBytes &&
+		!strings.ContainsAny(path, " #") &&
+		field.CheckText(path) == ""
 }
 
 // defaultPorts maps the URL schemes that name an HTTP request to their ports.

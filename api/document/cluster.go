@@ -28,7 +28,8 @@ func (d *decoder) expandSelector(at string, selector v1.ClusterSelector, emco v1
 
 // addSelectorSources records that the stored selector at pointer comes from the document's fields at the pointer at.
 func (d *Decoded) addSelectorSources(pointer, at string, selector v1.ClusterSelector, emco v1.EMCOSelector) {
-	d.sources[pointer], d.sources[pointer+"/selector/matchLabels"] = at, at+"/selector"
+	d.sources[pointer] = at
+	d.sources[pointer+"/selector/matchLabels"] = at + "/selector"
 	for i := range emco.Clusters {
 		d.sources[pointer+"/clusters/"+strconv.Itoa(len(selector.Clusters)+i)] = at + "/emco/clusters/" + strconv.Itoa(i)
 	}

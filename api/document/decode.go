@@ -159,7 +159,9 @@ func (d *decoder) addEntry(kind intent.Kind, parent *Decoded, at, name string, m
 		return nil
 	}
 	o := d.newObject(parent.Object.Path.Child(kind, name), metadata)
-	o.sources[""], o.sources["/metadata"], o.sources["/spec"] = at, at, at
+	o.sources[""] = at
+	o.sources["/metadata"] = at
+	o.sources["/spec"] = at
 	o.sources["/metadata/labels"] = at + "/emco/labels"
 	d.setSpec(o, spec, at)
 	return o

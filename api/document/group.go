@@ -21,7 +21,8 @@ func (d *decoder) expandGroup(o *Decoded, spec *v1.GroupSpec) *intent.GroupSpec 
 		SidecarScope: spec.SidecarScope, GatewayAPI: spec.GatewayAPI, AppContexts: spec.EMCO.AppContexts,
 		Placements: d.expandPlacements(o, spec.Placements),
 	}
-	o.sources["/spec/logicalCloud"], o.sources["/spec/appContexts"] = "/spec/emco/logicalCloud", "/spec/emco/appContexts"
+	o.sources["/spec/logicalCloud"] = "/spec/emco/logicalCloud"
+	o.sources["/spec/appContexts"] = "/spec/emco/appContexts"
 	if spec.Namespace == "" && spec.EMCO.LogicalCloud == "" {
 		group.Namespace = o.Object.Path.Project().Name()
 		o.Defaults["/spec/namespace"] = "the name of the project"
@@ -42,8 +43,10 @@ func (d *decoder) expandGroup(o *Decoded, spec *v1.GroupSpec) *intent.GroupSpec 
 		}
 		app := spec.Apps[name]
 		at := "/spec/apps/" + name
-		o.sources["/spec/appLabels/"+name], o.sources["/spec/serviceAccounts/"+name] = at+"/labels", at+"/serviceAccount"
-		if accounts[name] = cmp.Or(app.ServiceAccount, name); app.Labels != nil {
+		o.sources["/spec/appLabels/"+name] = at + "/labels"
+		o.sources["/spec/serviceAccounts/"+name] = at + "/serviceAccount"
+		accounts[name] = cmp.Or(app.ServiceAccount, name)
+		if app.Labels != nil {
 			labels[name] = app.Labels
 		}
 	}
@@ -59,7 +62,8 @@ func (d *decoder) expandGroup(o *Decoded, spec *v1.GroupSpec) *intent.GroupSpec 
 
 // expandPlacements returns a placement for each app in entries.
 func (d *decoder) expandPlacements(o *Decoded, entries []v1.Placement) (placements []intent.Placement) {
-	entryOf, size := map[string]int{}, 0 // the index in entries, keyed by app name
+	entryOf := map[string]int{} // the index in entries, keyed by app name
+	size := 0
 	for i, entry := range entries {
 		at := "/spec/placements/" + strconv.Itoa(i)
 		if len(entry.Apps) == 0 {
@@ -82,7 +86,8 @@ func (d *decoder) expandPlacements(o *Decoded, entries []v1.Placement) (placemen
 			pointer := "/spec/placements/" + strconv.Itoa(len(placements))
 			source := at + "/apps/" + strconv.Itoa(j)
 			o.addSelectorSources(pointer, at, entry.ClusterSelector, entry.EMCO.EMCOSelector)
-			o.sources[pointer+"/app"], o.sources[pointer+"/placementIntent"] = source, at+"/emco/placementIntent"
+			o.sources[pointer+"/app"] = source
+			o.sources[pointer+"/placementIntent"] = at + "/emco/placementIntent"
 			if fault := field.CheckName(app); fault != "" {
 				d.refuse(source, "%s", fault)
 			} else if first, isPlaced := entryOf[app]; isPlaced {

@@ -38,8 +38,10 @@ func (d *decoder) expandRules(client *Decoded, action v1.Action, rules []v1.Rule
 			}
 		}
 		spec := d.expandLongRule(action, rule, at)
-		if o := d.addEntry(intent.KindAccessPoint, client, at, rule.Name, joinMetadata(rule.EntryMetadata, rule.EMCO.EMCOEntry), spec); o != nil {
-			o.sources["/spec/access"], o.sources["/spec/url"] = at+"/methods", at+"/paths"
+		metadata := joinMetadata(rule.EntryMetadata, rule.EMCO.EMCOEntry)
+		if o := d.addEntry(intent.KindAccessPoint, client, at, rule.Name, metadata, spec); o != nil {
+			o.sources["/spec/access"] = at + "/methods"
+			o.sources["/spec/url"] = at + "/paths"
 		}
 	}
 }
@@ -173,7 +175,8 @@ func longRule(point *intent.Object) v1.Rule {
 		}
 		return values
 	}
-	rule.Methods, rule.Paths = shortenList(spec.Access, "access"), shortenList(spec.URL, "url")
+	rule.Methods = shortenList(spec.Access, "access")
+	rule.Paths = shortenList(spec.URL, "url")
 	if !hasCriteria(rule) {
 		rule.Paths = []string{wildcard}
 	}

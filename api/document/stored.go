@@ -45,7 +45,8 @@ func Compose(service *intent.Object, entries []*intent.Object) (cbor.RawMessage,
 		return nil, err
 	}
 	old, next := groupEntries(before), groupEntries(entries)
-	if service.Document != nil && intent.IsSameEncoded(spec, service.Spec) && maps.EqualFunc(old, next, isSameEntry) {
+	hasSameSpec := service.Document != nil && intent.IsSameEncoded(spec, service.Spec)
+	if hasSameSpec && maps.EqualFunc(old, next, isSameEntry) {
 		return service.Document, nil
 	}
 

@@ -142,7 +142,8 @@ func (d *strictDecoder) assignObject(at string, members map[string]any, out refl
 }
 
 func (d *strictDecoder) assignFields(at string, members map[string]any, out reflect.Value) {
-	fields, isMeant := FieldsOf(out.Type()), map[string]bool{} // a misspelled field is not also reported as missing
+	fields := FieldsOf(out.Type())
+	isMeant := map[string]bool{} // a misspelled field is not also reported as missing
 	for _, name := range slices.Sorted(maps.Keys(members)) {
 		switch f, isKnown := fields[name]; {
 		case len(d.violations) == MaxViolations:

@@ -69,7 +69,8 @@ func yamlNode(value any) *yaml.Node {
 	switch value := value.(type) {
 	case map[string]any:
 		node.Kind = yaml.MappingNode
-		for _, name := range slices.SortedFunc(maps.Keys(value), func(a, b string) int { return cmp.Or(fieldRank(a)-fieldRank(b), cmp.Compare(a, b)) }) {
+		byRank := func(a, b string) int { return cmp.Or(fieldRank(a)-fieldRank(b), cmp.Compare(a, b)) }
+		for _, name := range slices.SortedFunc(maps.Keys(value), byRank) {
 			node.Content = append(node.Content, yamlNode(name), yamlNode(value[name]))
 		}
 	case []any:

@@ -25,13 +25,16 @@ type CallSet struct {
 func Covers(outer []CallSet, inner ...CallSet) bool {
 	for _, set := range inner {
 		candidates := slices.DeleteFunc(slices.Clone(outer), func(o CallSet) bool {
-			return !coversAll(o.Ports, set.Ports, coversPattern) || !coversAll(o.Users, set.Users, coversPattern) || !impliesAll(set.When, o.When)
+			return !coversAll(o.Ports, set.Ports, coversPattern) ||
+				!coversAll(o.Users, set.Users, coversPattern) ||
+				!impliesAll(set.When, o.When)
 		})
 		for _, method := range eachAlone(set.Methods) {
 			for _, path := range eachAlone(set.Paths) {
-				if !slices.ContainsFunc(candidates, func(o CallSet) bool {
+				coversCall := func(o CallSet) bool {
 					return coversAll(o.Methods, method, coversPattern) && coversAll(o.Paths, path, CoversPath)
-				}) {
+				}
+				if !slices.ContainsFunc(candidates, coversCall) {
 					return false
 				}
 			}

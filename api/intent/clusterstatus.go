@@ -62,7 +62,11 @@ type FactsStatus struct {
 
 // IsEmpty reports whether s contains no report.
 func (s ClusterStatus) IsEmpty() bool {
-	return len(s.Types) == 0 && s.Snapshot == nil && s.Installer == nil && s.Agent == nil && s.Facts == nil
+	return len(s.Types) == 0 &&
+		s.Snapshot == nil &&
+		s.Installer == nil &&
+		s.Agent == nil &&
+		s.Facts == nil
 }
 
 // LatestRevision returns the highest revision of any report.

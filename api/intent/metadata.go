@@ -23,7 +23,10 @@ type Metadata struct {
 
 // HasSameText reports whether the fields that users write are equal.
 func (m *Metadata) HasSameText(other *Metadata) bool {
-	return m.Name == other.Name && m.Description == other.Description && maps.Equal(m.Labels, other.Labels) && maps.Equal(m.Annotations, other.Annotations)
+	return m.Name == other.Name &&
+		m.Description == other.Description &&
+		maps.Equal(m.Labels, other.Labels) &&
+		maps.Equal(m.Annotations, other.Annotations)
 }
 
 // AddLabel sets a label. m must not belong to a stored object.

@@ -43,7 +43,9 @@ func (s Settings) Validate() error {
 	} else {
 		v.In("vipv4").Check(checkRange(s.VIPv4))
 	}
-	if !s.VIPv6.IsValid() || !s.VIPv6.Addr().Is6() || s.VIPv6.Addr().Is4In6() || s.VIPv6.Bits() > 104 {
+
+	isIPv6 := s.VIPv6.IsValid() && s.VIPv6.Addr().Is6() && !s.VIPv6.Addr().Is4In6()
+	if !isIPv6 || s.VIPv6.Bits() > 104 {
 		v.In("vipv6").Add("must be an IPv6 range of /104 or wider")
 	} else {
 		v.In("vipv6").Check(checkRange(s.VIPv6))

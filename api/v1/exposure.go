@@ -118,7 +118,10 @@ func (s *ServiceSpec) Exposures() (exposed []Exposure, unreachable []ServicePort
 // Certificates returns the certificates that gateways present to clients
 // outside the mesh, or nil if there are none.
 func (s *ServiceSpec) Certificates() *Certificates {
-	if s.External == nil || s.External.ExternalCerts == nil || *s.External.ExternalCerts == (Certificates{}) {
+	if s.External == nil || s.External.ExternalCerts == nil {
+		return nil
+	}
+	if *s.External.ExternalCerts == (Certificates{}) {
 		return nil
 	}
 	return s.External.ExternalCerts
@@ -185,7 +188,8 @@ func (s *ServiceSpec) validateExternal(v *field.Violations) {
 	if x.ExternalCerts != nil {
 		x.ExternalCerts.validateServer(v.In("externalCerts"))
 	}
-	if x.PathPrefix != "" && (!pathPrefixRE.MatchString(x.PathPrefix) || path.Clean(x.PathPrefix) != x.PathPrefix) {
+	isCleanPath := func(p string) bool { return pathPrefixRE.MatchString(p) && path.Clean(p) == p }
+	if x.PathPrefix != "" && !isCleanPath(x.PathPrefix) {
 		v.In("pathPrefix").Add("%q is not a valid path such as /api/v1: segments may contain only letters, digits and -._~",
 			field.Clip(x.PathPrefix))
 	}

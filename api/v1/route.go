@@ -336,7 +336,8 @@ func (r *Retries) Validate(v *field.Violations) {
 	}
 	for on := range strings.SplitSeq(r.On, ",") {
 		status, err := strconv.Atoi(on)
-		if !retryConditions[on] && (err != nil || status < 100 || status > 599) {
+		isStatusCode := err == nil && 100 <= status && status <= 599
+		if !retryConditions[on] && !isStatusCode {
 			v.In("on").Add("%q is neither a status code nor one of %s",
 				field.Clip(on), strings.Join(slices.Sorted(maps.Keys(retryConditions)), ", "))
 		}

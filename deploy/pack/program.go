@@ -39,7 +39,9 @@ func readProgram(path string) (*program, error) {
 		return nil, fmt.Errorf("%s: %w", path, err)
 	}
 	p := &program{file: file{tar.Header{Name: filepath.Base(path), Mode: 0o755}, content}, path: path, build: build}
-	p.goos, p.goarch, p.isStatic = p.setting("GOOS"), p.setting("GOARCH"), p.setting("CGO_ENABLED") == "0"
+	p.goos = p.setting("GOOS")
+	p.goarch = p.setting("GOARCH")
+	p.isStatic = p.setting("CGO_ENABLED") == "0"
 	return p, nil
 }
 

@@ -168,7 +168,8 @@ func GatewayValues(record *v1.ClusterSpec, name string) (Values, error) {
 		// The chart's networkGateway value would set the same label and variable, but it also exposes istiod's
 		// ports to other networks, and does not support node ports.
 		if record.NetworkName() != "" {
-			labels[networkLabel], labels[gatewayPortLabel] = record.NetworkName(), strconv.Itoa(tls.Port)
+			labels[networkLabel] = record.NetworkName()
+			labels[gatewayPortLabel] = strconv.Itoa(tls.Port)
 			values.set(networkViewKey, record.NetworkName())
 		}
 	case v1.Ingress:

@@ -51,7 +51,9 @@ func (c *Config) readToken(base *url.URL) (string, error) {
 			return "", fmt.Errorf("--token-file: %w", err)
 		}
 	}
-	if (token != "" || c.TokenSource != nil) && base.Scheme != "https" && !access.IsLocalHost(base.Hostname()) {
+
+	hasToken := token != "" || c.TokenSource != nil
+	if hasToken && base.Scheme != "https" && !access.IsLocalHost(base.Hostname()) {
 		return "", fmt.Errorf("a token can be sent only over https or to this machine, but --server is %s", c.Server)
 	}
 	return token, nil

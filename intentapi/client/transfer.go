@@ -28,7 +28,8 @@ func (c *Client) StartTransfer(ctx context.Context) *Transfer {
 	limit := c.http.Timeout
 	client := *c
 	http := *c.http
-	http.Timeout, client.http = 0, &http
+	http.Timeout = 0
+	client.http = &http
 	return &Transfer{&client, ctx, limit, time.AfterFunc(limit, func() { cancel(errStalled) })}
 }
 

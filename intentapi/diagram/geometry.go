@@ -92,7 +92,10 @@ func hasValidFrames(in *dagro.LayoutInput, out *dagro.LayoutOutput, boxes int) b
 	for i := boxes; i < len(out.Nodes); i++ {
 		for j, other := range out.Nodes {
 			isMember := in.Nodes[j].Parent == i
-			if isMember && !contains(out.Nodes[i], other) || !isMember && j != i && overlap(out.Nodes[i], other) {
+			if isMember && !contains(out.Nodes[i], other) {
+				return false
+			}
+			if !isMember && j != i && overlap(out.Nodes[i], other) {
 				return false
 			}
 		}
@@ -108,7 +111,8 @@ func overlap(a, b rect) bool {
 }
 
 func contains(outer, inner rect) bool {
-	return math.Abs(outer.X-inner.X) < (outer.Width-inner.Width)/2+tolerance && math.Abs(outer.Y-inner.Y) < (outer.Height-inner.Height)/2+tolerance
+	return math.Abs(outer.X-inner.X) < (outer.Width-inner.Width)/2+tolerance &&
+		math.Abs(outer.Y-inner.Y) < (outer.Height-inner.Height)/2+tolerance
 }
 
 // addHeadingSpace moves everything below the top of a frame down, because dagro leaves no room for a heading.
@@ -237,7 +241,8 @@ func (g *geometry) route(arrows []arrow, edges []dagro.EdgeLayout) {
 			route = append(route, point{X: p.X - half, Y: p.Y}, point{X: p.X + half, Y: p.Y})
 		}
 		last := len(route) - 1
-		route[0].X, route[last].X = from.X+direction*from.Width/2, to.X-direction*to.Width/2
+		route[0].X = from.X + direction*from.Width/2
+		route[last].X = to.X - direction*to.Width/2
 		route[1].X += direction * stubLength
 		route[last-1].X -= direction * stubLength
 		g.routes = append(g.routes, route)
@@ -253,7 +258,8 @@ func (g *geometry) route(arrows []arrow, edges []dagro.EdgeLayout) {
 		b := g.boxes[s.box]
 		for i, e := range all {
 			y := b.Y - b.Height/2 + b.Height*float64(i+1)/float64(len(all)+1)
-			e.points[0].Y, e.points[1].Y = y, y
+			e.points[0].Y = y
+			e.points[1].Y = y
 		}
 	}
 }

@@ -13,12 +13,14 @@ import (
 )
 
 // style is the style sheet of an SVG file. The web console styles the same classes in pages.css.
-const style = `.graph{background:#fff}text{font-family:system-ui,'Segoe UI','Liberation Sans',Helvetica,Arial,sans-serif;font-size:11.5px;fill:#52606d}
+const style = `.graph{background:#fff}` +
+	`text{font-family:system-ui,'Segoe UI','Liberation Sans',Helvetica,Arial,sans-serif;font-size:11.5px;fill:#52606d}
 .name{font-size:15px;font-weight:600;fill:#1c2733}.node rect{fill:#f3f5f7;stroke:#8795a3;stroke-width:1.5;stroke-dasharray:4 3}
 .node.app rect{fill:#fff;stroke:#3b6ea5;stroke-dasharray:none}.arrow rect{fill:#fff}.arrow path{fill:none;stroke:#3b6ea5;stroke-width:1.4}
 .arrow.refused path{stroke:#c0392b;stroke-dasharray:5 4}#tip{fill:#3b6ea5}#tip-refused{fill:#c0392b}
 .arrow.unknown path{stroke:#b9770e;stroke-dasharray:2 3}#tip-unknown{fill:#b9770e}
-.frame rect{fill:#f3f5f7;stroke:#c3ccd5}.heading text{text-anchor:start;stroke:#f3f5f7;stroke-width:6;stroke-linejoin:round;paint-order:stroke}`
+.frame rect{fill:#f3f5f7;stroke:#c3ccd5}` +
+	`.heading text{text-anchor:start;stroke:#f3f5f7;stroke-width:6;stroke-linejoin:round;paint-order:stroke}`
 
 // SVG returns the drawing of the call graph as an SVG file. It lays out a graph that has no drawing yet, and fails
 // if that graph is too large.
@@ -30,7 +32,8 @@ func SVG(g *response.Traffic) (file string, err error) {
 		}
 	}
 	root := &response.SVGElement{Name: drawing.Name, Attributes: maps.Clone(drawing.Attributes), Children: slices.Clone(drawing.Children)}
-	root.Attributes["xmlns"], root.Attributes["role"] = "http://www.w3.org/2000/svg", "img"
+	root.Attributes["xmlns"] = "http://www.w3.org/2000/svg"
+	root.Attributes["role"] = "img"
 	root.Children = slices.Insert(root.Children, 0, response.SVGElement{Name: "title", Text: "Call graph"},
 		response.SVGElement{Name: "style", Text: style})
 

@@ -23,9 +23,13 @@ func DOT(g *response.Traffic) string {
 		fmt.Fprintf(&out, "  subgraph cluster_%d { label=%s; fontname=\"Helvetica\"; style=rounded; %s }\n",
 			i, quote(f.project, f.clusters), listBoxes(f, "; "))
 	}
+
+	styles := map[response.Verdict]string{
+		response.VerdictRefused: ", style=dashed, color=red",
+		response.VerdictUnknown: ", style=dotted, color=darkorange",
+	}
 	for _, a := range d.arrows {
-		style := map[response.Verdict]string{response.VerdictRefused: ", style=dashed, color=red", response.VerdictUnknown: ", style=dotted, color=darkorange"}[a.verdict()]
-		fmt.Fprintf(&out, "  n%d -> n%d [label=%s%s]\n", a.from, a.to, quote(a.lines...), style)
+		fmt.Fprintf(&out, "  n%d -> n%d [label=%s%s]\n", a.from, a.to, quote(a.lines...), styles[a.verdict()])
 	}
 	out.WriteString("}\n")
 	return out.String()
@@ -37,7 +41,8 @@ func Mermaid(g *response.Traffic) string {
 	var out strings.Builder
 	out.WriteString("flowchart LR\n")
 	quote := func(lines ...string) string {
-		text := strings.NewReplacer("&", "#amp;", `"`, "#quot;", "<", "#lt;", ">", "#gt;", "*", "#42;", "\n", " ").Replace(strings.Join(lines, "\x00"))
+		escaper := strings.NewReplacer("&", "#amp;", `"`, "#quot;", "<", "#lt;", ">", "#gt;", "*", "#42;", "\n", " ")
+		text := escaper.Replace(strings.Join(lines, "\x00"))
 		return `"` + strings.ReplaceAll(text, "\x00", "<br>") + `"`
 	}
 	for i, b := range d.boxes {

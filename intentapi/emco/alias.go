@@ -116,7 +116,8 @@ func (n aliasNames) restoreIn(violations []field.Violation) {
 // convertPort turns a port that is a string of digits into a number.
 func convertPort(object map[string]any) {
 	text, ok := object["port"].(string)
-	if !ok || text == "" || len(text) > 9 || strings.Trim(text, "0123456789") != "" {
+	isNumber := ok && text != "" && strings.Trim(text, "0123456789") == ""
+	if !isNumber || len(text) > 9 {
 		return
 	}
 	n, _ := strconv.Atoi(text) // can't fail: text contains only digits

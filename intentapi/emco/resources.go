@@ -54,7 +54,10 @@ var unsupported = map[string]string{
 // IsOwnURL reports whether url is in a part of the tree that only EMCO has.
 func IsOwnURL(url string) bool {
 	p := intent.Path(url)
-	return p.Segment(3) == "composite-apps" || p.Segment(3) == "logical-clouds" || p.Segment(1) == "cluster-providers" || unsupported[p.Segment(1)] == noControllers
+	return p.Segment(3) == "composite-apps" ||
+		p.Segment(3) == "logical-clouds" ||
+		p.Segment(1) == "cluster-providers" ||
+		unsupported[p.Segment(1)] == noControllers
 }
 
 // ExplainUnsupported returns why Meshwright does not support the resource at path. isKnown is false if path is

@@ -94,7 +94,9 @@ func ExpandDeletions(st *state.State, ops []intent.Op) ([]intent.Op, error) {
 // expand returns the operations that carry out op.
 func (v *view) expand(op intent.Op) (steps []intent.Op, _ *intent.Error) {
 	isNewMember := op.Method != intent.Delete && slices.Contains(memberKinds, op.Path.Kind()) && v.get(op.Path) == nil
-	if parent := ParentOf(op.Path); isNewMember && v.get(op.Path.Group()) != nil && v.get(parent) == nil && !v.hasMembers(parent) {
+	parent := ParentOf(op.Path)
+	needsParent := isNewMember && v.get(op.Path.Group()) != nil
+	if needsParent && v.get(parent) == nil && !v.hasMembers(parent) {
 		return nil, intent.Errorf(intent.Conflict, "its parent, %s, does not exist: create it first", document.Mention(parent))
 	}
 	if op.Path.Kind() == intent.KindTrafficGroup && v.matchesWithoutRecord(op) {
@@ -124,7 +126,8 @@ func (v *view) matchesWithoutRecord(op intent.Op) bool {
 		return false
 	}
 	o := Get(v.state, op.Path)
-	return slices.Contains(op.IfMatch, "*") || o != nil && slices.Contains(op.IfMatch, o.Metadata.ResourceVersion)
+	matchesVersion := o != nil && slices.Contains(op.IfMatch, o.Metadata.ResourceVersion)
+	return slices.Contains(op.IfMatch, "*") || matchesVersion
 }
 
 func (v *view) hasMembers(trafficGroup intent.Path) bool {

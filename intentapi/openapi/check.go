@@ -69,7 +69,10 @@ func (s *Schema) compareObject(object map[string]any, violations *[]field.Violat
 }
 
 func (s *Schema) allowsType(value any) bool {
-	return len(s.Types) == 0 || slices.Contains(s.Types, typeOf(value)) || slices.Contains(s.Types, "integer") && isWhole(value)
+	if len(s.Types) == 0 || slices.Contains(s.Types, typeOf(value)) {
+		return true
+	}
+	return slices.Contains(s.Types, "integer") && isWhole(value)
 }
 
 // isWhole reports whether value is an integer, even if it is written as 1.0 or 1e3.

@@ -66,7 +66,8 @@ func parseDocument(text []byte) (*Document, error) {
 		return nil, err
 	}
 	d := &Document{operations: map[string]Operation{}, schemas: schemas}
-	d.page, d.jsonSchema = sync.OnceValues(d.renderPage), sync.OnceValues(d.renderJSONSchema)
+	d.page = sync.OnceValues(d.renderPage)
+	d.jsonSchema = sync.OnceValues(d.renderJSONSchema)
 	d.yaml = sync.OnceValues(func() ([]byte, error) { return addDerivedSchemas(text) })
 	d.json = sync.OnceValues(func() ([]byte, error) {
 		whole, err := d.YAML()

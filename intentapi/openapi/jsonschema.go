@@ -55,16 +55,27 @@ func (s *Schema) keywords() map[string]any {
 	put("required", s.Required, len(s.Required) > 0)
 	put("enum", s.Enum, len(s.Enum) > 0)
 	put("pattern", s.Pattern, s.Pattern != "")
-	for keyword, number := range map[string]string{"minimum": s.Minimum, "maximum": s.Maximum, "minLength": s.MinLength, "maxLength": s.MaxLength, "minItems": s.MinItems, "minProperties": s.MinProperties} {
+
+	limits := map[string]string{
+		"minimum":       s.Minimum,
+		"maximum":       s.Maximum,
+		"minLength":     s.MinLength,
+		"maxLength":     s.MaxLength,
+		"minItems":      s.MinItems,
+		"minProperties": s.MinProperties,
+	}
+	for keyword, number := range limits {
 		put(keyword, json.Number(number), number != "")
 	}
+
 	if slices.Contains(s.Types, "string") {
 		put("default", s.Default, s.Default != "")
 	} else {
 		put("default", json.RawMessage(s.Default), s.Default != "")
 	}
 	if len(s.AnyCase) > 0 { // editors suggest the examples, and the pattern accepts them in any case
-		out["examples"], out["pattern"] = s.AnyCase, anyCasePattern(s.AnyCase)
+		out["examples"] = s.AnyCase
+		out["pattern"] = anyCasePattern(s.AnyCase)
 		out["patternErrorMessage"] = "The value must be one of " + strings.Join(s.AnyCase, ", ") + "."
 	}
 	if s.Items != nil {

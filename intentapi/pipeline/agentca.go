@@ -33,7 +33,8 @@ func (w *write) strandedAgents(confirmed []intent.Path) (report traffic.LossRepo
 
 	for cluster := range st.List(intent.KindCluster, "") {
 		hasMovedOn := firstRemoved > 0 && st.AgentStatus(cluster.Path).Revision >= old.Revision() // the first CA signs
-		if !hasMovedOn && st.HasJoinedAgent(cluster.Path) && !cluster.IsShutOut() && !slices.Contains(confirmed, cluster.Path) {
+		isStranded := !hasMovedOn && st.HasJoinedAgent(cluster.Path) && !cluster.IsShutOut()
+		if isStranded && !slices.Contains(confirmed, cluster.Path) {
 			report.Objects = append(report.Objects, cluster.Path)
 		}
 	}

@@ -50,7 +50,8 @@ func (w *write) overwrites(consented []intent.Path) (report traffic.LossReport) 
 	var taken []intent.Path
 	for _, c := range w.diff.Changes {
 		from, to := c.Old.ApplySet(), c.New.ApplySet()
-		if isMove := from != "" && to != "" && from != to; isMove && w.command.Set != nil && !slices.ContainsFunc(consented, c.Path.IsWithin) {
+		isMove := from != "" && to != "" && from != to
+		if isMove && w.command.Set != nil && !slices.ContainsFunc(consented, c.Path.IsWithin) {
 			taken = append(taken, c.Path)
 			report.Effects = append(report.Effects, document.Name(c.Path)+" would be taken over from apply set "+from)
 		}
@@ -81,7 +82,8 @@ func (w *write) emptiedSet(consented []intent.Path) (report traffic.LossReport) 
 
 // prunesAny reports whether the write applies a set, and deletes one of the given documents.
 func (w *write) prunesAny(documents []intent.Path) bool {
-	return w.command.Set != nil && slices.ContainsFunc(documents, func(p intent.Path) bool { return !p.IsEntry() && w.diff.New.Get(p) == nil })
+	isPruned := func(p intent.Path) bool { return !p.IsEntry() && w.diff.New.Get(p) == nil }
+	return w.command.Set != nil && slices.ContainsFunc(documents, isPruned)
 }
 
 // warnOfRevokedSets names the apply sets whose files still grant the access that the write revokes.

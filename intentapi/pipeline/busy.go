@@ -70,7 +70,8 @@ func (w *write) postpone(ctx context.Context, busy *rules.BusyError, operations 
 // rollout's change, so it also drops those that are waiting.
 func (w *write) cancel(ctx context.Context, rollout intent.Path, operations Operations) error {
 	_, err := w.Store.Update(ctx, state.NormalPriority, func(st *state.State) (*state.Outcome, error) {
-		if o := st.Get(rollout); o == nil || !slices.Contains([]waves.Phase{waves.Progressing, waves.Soaking, waves.Paused}, o.RolloutSpec().Progress.Phase) {
+		runningPhases := []waves.Phase{waves.Progressing, waves.Soaking, waves.Paused}
+		if o := st.Get(rollout); o == nil || !slices.Contains(runningPhases, o.RolloutSpec().Progress.Phase) {
 			return nil, nil // it has just ended or failed
 		}
 		if _, err := w.plan(ctx, st, w.caller, operations, w.Options); err != nil {

@@ -20,7 +20,10 @@ const maxClusterBatch = 10
 func (w *write) addLargeBatch(ctx context.Context, report *traffic.LossReport, consented []intent.Path) error {
 	edits := slices.DeleteFunc(slices.Clone(w.diff.Changes), func(c state.Change) bool {
 		isEdit := c.Path.Kind() == intent.KindCluster && c.Effect() == intent.Updated
-		return !isEdit || c.New.IsShutOut() || c.Old.ClusterSpec().Planned || slices.Contains(consented, c.Path)
+		if !isEdit {
+			return true
+		}
+		return c.New.IsShutOut() || c.Old.ClusterSpec().Planned || slices.Contains(consented, c.Path)
 	})
 	if len(edits) <= maxClusterBatch || w.command.Kind != rules.Transact {
 		return nil

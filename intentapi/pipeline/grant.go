@@ -15,7 +15,10 @@ import (
 // reveal other projects' hosts and groups.
 func (w *write) preferMissingGrant(err error) error {
 	rejection, ok := errors.AsType[*intent.Error](err)
-	if !ok || !w.command.Confined || rejection.Kind == intent.Precondition || rejection.Kind == intent.Forbidden {
+	if !ok || !w.command.Confined {
+		return err
+	}
+	if rejection.Kind == intent.Precondition || rejection.Kind == intent.Forbidden {
 		return err
 	}
 	return cmp.Or(grant.CheckOperations(w.state, w.command.Ops), err)
@@ -39,7 +42,8 @@ func checkObjectGrants(ctx context.Context, w *write) error {
 
 // checkRolloutGrants rejects a tenant's rollout if the project has no grant for the rollout's metric query.
 func checkRolloutGrants(_ context.Context, w *write) error {
-	if w.decision.Repeated || !w.command.Confined || w.Strategy == nil || w.Strategy.Metric == nil {
+	hasMetric := w.Strategy != nil && w.Strategy.Metric != nil
+	if w.decision.Repeated || !w.command.Confined || !hasMetric {
 		return nil
 	}
 	return grant.CheckMetricQuery(w.state, w.command.Ops, w.Strategy.Metric.Query)

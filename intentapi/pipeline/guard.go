@@ -29,7 +29,9 @@ type Consent struct {
 // cuts off a connected istiod or an agent, edits many cluster records, empties an apply set, overrules a change from outside its apply set, or restores a backup over newer objects, unless
 // its author has confirmed that. It never examines a quarantine.
 func guardLosses(ctx context.Context, w *write) error {
-	isGuarded := w.command.Kind == rules.Transact || w.command.Kind == rules.Restore || slices.ContainsFunc(w.diff.Changes, isRetirement)
+	isGuarded := w.command.Kind == rules.Transact ||
+		w.command.Kind == rules.Restore ||
+		slices.ContainsFunc(w.diff.Changes, isRetirement)
 	if !isGuarded || w.Consent.ToAll && w.command.Kind != rules.Transact {
 		return nil
 	}
@@ -68,7 +70,8 @@ func guardLosses(ctx context.Context, w *write) error {
 
 // unconfirmedLosses returns the write's losses that consent does not cover.
 func (w *write) unconfirmedLosses(ctx context.Context, consent Consent) (report traffic.LossReport, err error) {
-	isOnlyRevert := w.decision.Reverted != "" && !slices.ContainsFunc(w.userChanges(), func(c state.Change) bool { return !rules.CanHold(c) })
+	cannotBeHeld := func(c state.Change) bool { return !rules.CanHold(c) }
+	isOnlyRevert := w.decision.Reverted != "" && !slices.ContainsFunc(w.userChanges(), cannotBeHeld)
 	if !consent.ToAll && (!isOnlyRevert || w.EmptiesSet) { // an abort needs no confirmation either
 		if report, err = traffic.Losses(ctx, w.diff, consent.ToObjects, w.caller.CanSee); err != nil {
 			return report, err

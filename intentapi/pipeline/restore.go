@@ -65,7 +65,8 @@ func warnOfRestoredClusters(_ context.Context, w *write) (out []warning.Warning,
 // changesTrustDomain reports whether old and next are versions of a cluster record with different trust domains.
 // old may be nil.
 func changesTrustDomain(old, next *intent.Object) bool {
-	return old != nil && old.Kind() == intent.KindCluster && old.ClusterSpec().TrustDomain != next.ClusterSpec().TrustDomain
+	isCluster := old != nil && old.Kind() == intent.KindCluster
+	return isCluster && old.ClusterSpec().TrustDomain != next.ClusterSpec().TrustDomain
 }
 
 // maxUndoneWrites limits the number of objects that guardLosses lists for a restore.

@@ -14,7 +14,8 @@ import (
 func (w *write) addLiveRetirements(ctx context.Context, report *traffic.LossReport) {
 	var clusters []intent.Path
 	for _, op := range w.command.Ops {
-		if op.Retires() && w.IsInUse != nil && !slices.Contains(w.Consent.ToObjects, op.Path) && w.IsInUse(ctx, op.Path) {
+		isUnconfirmed := op.Retires() && !slices.Contains(w.Consent.ToObjects, op.Path)
+		if isUnconfirmed && w.IsInUse != nil && w.IsInUse(ctx, op.Path) {
 			clusters = append(clusters, op.Path)
 		}
 	}
@@ -30,7 +31,8 @@ func (w *write) addLiveRetirements(ctx context.Context, report *traffic.LossRepo
 func warnOfKeptRetirements(_ context.Context, w *write) ([]warning.Warning, error) {
 	var clusters []intent.Path
 	for _, op := range w.command.Ops {
-		if op.Object != nil && op.Path.Kind() == intent.KindCluster && !op.Retires() && w.diff.New.Get(op.Path).IsRetired() {
+		writesCluster := op.Object != nil && op.Path.Kind() == intent.KindCluster
+		if writesCluster && !op.Retires() && w.diff.New.Get(op.Path).IsRetired() {
 			clusters = append(clusters, op.Path)
 		}
 	}

@@ -43,7 +43,8 @@ func planRollout(ctx context.Context, w *write) (err error) {
 	plan := w.command.Rollout
 	inWaves := w.diffInWaves()
 	projects := intent.ProjectsOf(state.ChangedPaths(inWaves.Changes))
-	if overlapping := rollout.FindOverlapping(w.decision.Next, inWaves.Units(), projects, w.decision.Next.ActiveRollouts()); len(overlapping) > 0 {
+	overlapping := rollout.FindOverlapping(w.decision.Next, inWaves.Units(), projects, w.decision.Next.ActiveRollouts())
+	if len(overlapping) > 0 {
 		return rules.HeldConflict(w.command, overlapping[0])
 	}
 	steps, warnings, err := rollout.Plan(ctx, inWaves, w.Strategy)
@@ -104,9 +105,13 @@ func checkHeldStates(ctx context.Context, w *write) error {
 	for _, o := range related {
 		d := diff.New(w.state, next, w.decision.Changes).WithHold(o.Path)
 		changes := slices.DeleteFunc(slices.Clone(d.Changes), func(c state.Change) bool { return !rules.CanHold(c) })
-		if len(changes) == 0 || w.decision.RevokesInGroups && !slices.ContainsFunc(w.decision.Changes, addsDenial) {
+		if len(changes) == 0 {
 			continue
 		}
+		if w.decision.RevokesInGroups && !slices.ContainsFunc(w.decision.Changes, addsDenial) {
+			continue
+		}
+
 		err := w.checkHeldState(ctx, d, changes)
 		if _, isRejection := errors.AsType[*intent.Error](err); isRejection { // its message may name another project's objects
 			return rules.HeldConflict(w.command, o)
@@ -144,7 +149,10 @@ func (w *write) runningRollouts() (names []string) {
 	paths := intent.PathsOf(w.command.Ops)
 	for _, o := range w.decision.Next.RolloutsAt(paths...) {
 		r := o.RolloutSpec()
-		if o.Path != w.decision.Rollout && r.Progress.Phase != waves.RollingBack && slices.ContainsFunc(paths, r.Hold.HasWithin) {
+		if o.Path == w.decision.Rollout || r.Progress.Phase == waves.RollingBack {
+			continue
+		}
+		if slices.ContainsFunc(paths, r.Hold.HasWithin) {
 			names = append(names, o.Path.Name())
 		}
 	}

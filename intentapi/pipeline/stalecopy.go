@@ -31,7 +31,8 @@ func warnOfStaleCopies(ctx context.Context, w *write) ([]warning.Warning, error)
 			continue
 		}
 		for _, cluster := range clusters {
-			if w.diff.New.MayUseAmbient() && w.hasDirectIstiod(cluster) && slices.ContainsFunc(e.Objects, func(c resource.Change) bool { return w.bypassesXDS(c, cluster) }) {
+			bypassesXDS := func(c resource.Change) bool { return w.bypassesXDS(c, cluster) }
+			if w.diff.New.MayUseAmbient() && w.hasDirectIstiod(cluster) && slices.ContainsFunc(e.Objects, bypassesXDS) {
 				ambient = append(ambient, cluster)
 			}
 		}
@@ -107,7 +108,8 @@ func lacksAny(configs, wanted []resource.Config) bool {
 func (w *write) hasDirectIstiod(cluster intent.Path) bool {
 	spec := w.diff.New.Get(cluster).ClusterSpec()
 	// An istiod that has a credential, or that connects to a hub on loopback, doesn't need allowUnauthenticated.
-	return len(spec.Authorities) > 0 && spec.AllowUnauthenticated || w.diff.New.AcknowledgedSnapshot(cluster).Version != ""
+	allowsUnauthenticated := len(spec.Authorities) > 0 && spec.AllowUnauthenticated
+	return allowsUnauthenticated || w.diff.New.AcknowledgedSnapshot(cluster).Version != ""
 }
 
 // isPruned reports whether a cluster has an agent or an installer. Its status then shows stale objects.
@@ -121,8 +123,11 @@ func needsPruning(c resource.Change) bool {
 	if c.New != nil || c.Old.Annotations[resource.DryRunAnnotation] == "true" {
 		return false
 	}
+	if c.Old.Type.IsSecurityPolicy() {
+		return true
+	}
 	isExternal := func(origin intent.Path) bool { return origin.Kind() == intent.KindExternalService }
-	return c.Old.Type.IsSecurityPolicy() || c.Old.Type.ID == resource.ServiceEntry && slices.ContainsFunc(c.Old.Origins, isExternal)
+	return c.Old.Type.ID == resource.ServiceEntry && slices.ContainsFunc(c.Old.Origins, isExternal)
 }
 
 // bypassesXDS reports whether c changes a policy for ztunnel.
@@ -144,7 +149,8 @@ func (w *write) bypassesXDS(c resource.Change, cluster intent.Path) bool {
 func warnOfLeftoverCopies(_ context.Context, w *write) ([]warning.Warning, error) {
 	var clusters []intent.Path
 	for _, c := range w.diff.Changes {
-		if c.Path.Kind() != intent.KindCluster || c.Old == nil || c.New == nil || w.isPruned(c.Path) {
+		isClusterEdit := c.Path.Kind() == intent.KindCluster && c.Effect() == intent.Updated
+		if !isClusterEdit || w.isPruned(c.Path) {
 			continue
 		}
 		if c.Old.ClusterSpec().Delivery != v1.DeliverXDS && c.New.ClusterSpec().Delivery == v1.DeliverXDS {
@@ -155,6 +161,6 @@ func warnOfLeftoverCopies(_ context.Context, w *write) ([]warning.Warning, error
 		return nil, nil
 	}
 	slices.Sort(clusters)
-	return []warning.Warning{warning.New(warning.LeftoverBundleCopies, "", "on "+w.describeClusters(clusters)+": if an earlier bundle was applied, delete its Istio objects from the API server, "+
-		"because they would stay in effect after you delete their intents; see `meshwright help integrations/istiod#remove-copies-from-the-api-server`")}, nil
+	message := "on " + w.describeClusters(clusters) + ": if an earlier bundle was applied, delete its Istio objects from the API server, because they would stay in effect after you delete their intents; see `meshwright help integrations/istiod#remove-copies-from-the-api-server`"
+	return []warning.Warning{warning.New(warning.LeftoverBundleCopies, "", message)}, nil
 }

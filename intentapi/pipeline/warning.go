@@ -123,7 +123,8 @@ func warnOfFacts(_ context.Context, w *write) (out []warning.Warning, _ error) {
 			for _, message := range evaluator.Errors(cluster, written, canSee) {
 				if !isListed[message] && len(out) < maxFactWarnings {
 					isListed[message] = true
-					out = append(out, warning.New(warning.ClusterReportsError, cluster, message).WithSubject(cluster.ShortClusterName()+" reports"))
+					subject := cluster.ShortClusterName() + " reports"
+					out = append(out, warning.New(warning.ClusterReportsError, cluster, message).WithSubject(subject))
 				}
 			}
 		}
@@ -183,7 +184,10 @@ func warnOfIgnoredFields(_ context.Context, w *write) ([]warning.Warning, error)
 // warnOfExpiredCertificates warns if a written intent has a certificate that has expired.
 func warnOfExpiredCertificates(_ context.Context, w *write) (out []warning.Warning, _ error) {
 	for _, c := range w.diff.Changes {
-		if c.New == nil || w.SkipLint || !w.isValidated() || w.caller.CanRead != nil && !w.caller.CanRead(c.Path) {
+		if c.New == nil || w.SkipLint || !w.isValidated() {
+			continue
+		}
+		if w.caller.CanRead != nil && !w.caller.CanRead(c.Path) {
 			continue
 		}
 		for _, d := range expiry.OfIntent(c.New) {

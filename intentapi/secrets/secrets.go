@@ -32,7 +32,8 @@ func RedactKeys(o *intent.Object) *intent.Object {
 	}
 	if spec, ok := o.Spec.(*intent.MeshCASpec); ok {
 		open := *spec
-		open.Current.PrivateKey, open.Next.PrivateKey = "", ""
+		open.Current.PrivateKey = ""
+		open.Next.PrivateKey = ""
 		return withSpec(o, &open)
 	}
 	if key := privateKey(o); key != "" {

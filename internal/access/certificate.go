@@ -35,7 +35,8 @@ func identityFromCertificate(cert *x509.Certificate) (*Identity, error) {
 			return nil, CredentialError("the client certificate has an invalid SPIFFE ID: " + err.Error())
 		}
 		id.Name = spiffe.String()
-		if cluster := strings.TrimPrefix(spiffe.Path(), clusterIDPrefix); cluster != spiffe.Path() && intent.ParseClusterName(cluster) != "" {
+		cluster, isClusterID := strings.CutPrefix(spiffe.Path(), clusterIDPrefix)
+		if isClusterID && intent.ParseClusterName(cluster) != "" {
 			id.certifiedCluster = cluster
 		}
 		return id, nil

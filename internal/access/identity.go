@@ -94,7 +94,8 @@ func (i *Identity) Authorization(required ...intent.RoleRequirement) *state.Auth
 // HasClusterRole reports whether cluster is one of the identity's BoundClusters. It avoids building that list, which may
 // contain hundreds of clusters.
 func (i *Identity) HasClusterRole(st *state.State, cluster intent.Path) bool {
-	return i.certifiedCluster != "" && i.certifiedCluster == cluster.ClusterName() || st.HasClusterRole(i.Name, i.Groups, cluster)
+	isCertified := i.certifiedCluster != "" && i.certifiedCluster == cluster.ClusterName()
+	return isCertified || st.HasClusterRole(i.Name, i.Groups, cluster)
 }
 
 // BoundClusters returns the clusters, as provider/cluster, for which the identity has

@@ -182,7 +182,8 @@ func isURL(s string) bool { return strings.Contains(s, "://") }
 // attacker on the network could replace an issuer's keys or read its tokens.
 func CheckURL(s string) error {
 	u, err := url.Parse(s)
-	if err != nil || u.Host == "" || u.Scheme != "https" && u.Scheme != "http" {
+	isHTTP := err == nil && (u.Scheme == "https" || u.Scheme == "http")
+	if !isHTTP || u.Host == "" {
 		return fmt.Errorf("%q is not a URL such as https://login.example", s)
 	}
 	if u.Scheme == "https" || IsLocalHost(u.Hostname()) {

@@ -48,7 +48,8 @@ func withAddressLimit(service *intent.Object) *v1.ServiceSpec {
 // clientWithoutLimit returns the client whose last ALLOW access point was removed by c, if the client's access
 // field is unset. Otherwise it returns nil.
 func (tx *txn) clientWithoutLimit(c state.Change) *intent.Object {
-	if c.Old == nil || c.Path.Kind() != intent.KindAccessPoint || c.Old.AccessPointSpec().Action != v1.Allow {
+	changesRule := c.Old != nil && c.Path.Kind() == intent.KindAccessPoint
+	if !changesRule || c.Old.AccessPointSpec().Action != v1.Allow {
 		return nil
 	}
 	client := tx.next.Stored(c.Path.Parent())

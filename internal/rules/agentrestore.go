@@ -19,7 +19,8 @@ func (tx *txn) mergeAgents(backup *state.State, o, own *intent.Object) *intent.O
 	switch spec := o.Spec.(type) {
 	case *v1.ClusterSpec:
 		// Re-registering a cluster revokes its earlier agents, unless they belong to an unrelated store.
-		if own != nil && own.Metadata.CreatedAt.After(o.Metadata.CreatedAt) && tx.base.Timeline().IsRelated(backup.Timeline()) {
+		isReregistered := own != nil && own.Metadata.CreatedAt.After(o.Metadata.CreatedAt)
+		if isReregistered && tx.base.Timeline().IsRelated(backup.Timeline()) {
 			merged.Metadata.CreatedAt = own.Metadata.CreatedAt
 		}
 	case *intent.AgentSpec:
@@ -53,16 +54,19 @@ func mergeCAs(own, backup *v1.AgentCASpec, retired []string) *v1.AgentCASpec {
 	if len(first) == 0 || len(second) == 0 {
 		return own
 	}
+
 	merged := *own
 	merged.PrivateKey = joinKeys(own, backup)
 	hasKey := !isRetired(first[0])
 	offersKey := !isRetired(second[0])
 	switch {
 	case offersKey && (!hasKey || !slices.Contains(first, second[0])):
-		first, second, merged.PrivateKey = second, first, joinKeys(backup, own)
+		first, second = second, first
+		merged.PrivateKey = joinKeys(backup, own)
 	case !hasKey:
 		return own
 	}
+
 	var all []certificate
 	for _, c := range slices.Concat(first, second) {
 		if !isRetired(c) && !slices.Contains(all, c) {

@@ -49,7 +49,8 @@ func (c clientVersion) covers(other clientVersion, action v1.Action) bool {
 }
 
 func containsRule(rules []*v1.AccessPointSpec, rule *v1.AccessPointSpec) bool {
-	return slices.Contains(rules, rule) || slices.ContainsFunc(rules, func(other *v1.AccessPointSpec) bool { return reflect.DeepEqual(other, rule) })
+	isEqual := func(other *v1.AccessPointSpec) bool { return reflect.DeepEqual(other, rule) }
+	return slices.Contains(rules, rule) || slices.ContainsFunc(rules, isEqual)
 }
 
 // allowsNothing reports whether the client admits no caller. CIDRs admit callers to an ingress gateway even without rules.

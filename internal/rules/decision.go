@@ -102,14 +102,25 @@ func Decide(st *state.State, c Command) (*Decision, error) {
 // updateDocuments writes the command's changes into the documents of their services. It rejects an edit that makes a
 // document too large, unless the edit must not fail, like a revocation or an abort.
 func (tx *txn) updateDocuments(c Command, d *Decision) error {
-	if err := tx.UpdateDocuments(); err != nil || c.Kind != Transact || d.IsRevocation {
+	if err := tx.UpdateDocuments(); err != nil {
 		return err
 	}
+	if c.Kind != Transact || d.IsRevocation {
+		return nil
+	}
+
 	for _, change := range tx.DocumentChanges() {
-		if service := change.New; service != nil && service.Document != nil && (change.Old == nil || len(service.Document) > len(change.Old.Document)) {
-			if err := document.CheckSize(service, len(slices.Collect(tx.next.Entries(service.Path)))); err != nil {
-				return withOp(err, max(0, slices.IndexFunc(c.Ops, func(op intent.Op) bool { return op.Path.IsWithin(service.Path) })), "")
-			}
+		service := change.New
+		if service == nil || service.Document == nil {
+			continue
+		}
+		hasGrown := change.Old == nil || len(service.Document) > len(change.Old.Document)
+		if !hasGrown {
+			continue
+		}
+		if err := document.CheckSize(service, len(slices.Collect(tx.next.Entries(service.Path)))); err != nil {
+			firstOp := slices.IndexFunc(c.Ops, func(op intent.Op) bool { return op.Path.IsWithin(service.Path) })
+			return withOp(err, max(0, firstOp), "")
 		}
 	}
 	return nil

@@ -26,10 +26,14 @@ func (tx *txn) checkGroup(c state.Change, spec *intent.GroupSpec) error {
 // samePlacement reports whether two versions of a group have the same
 // namespace, placements and sidecar scope.
 func samePlacement(a, b *intent.GroupSpec) bool {
-	return a.Namespace == b.Namespace && a.SidecarScope == b.SidecarScope && reflect.DeepEqual(a.Placements, b.Placements)
+	return a.Namespace == b.Namespace &&
+		a.SidecarScope == b.SidecarScope &&
+		reflect.DeepEqual(a.Placements, b.Placements)
 }
 
 // affectsIntents reports whether the intents of a group must be validated again after a change of the group.
 func affectsIntents(before, after *intent.GroupSpec) bool {
-	return !samePlacement(before, after) || before.IsLeftToEMCO() != after.IsLeftToEMCO() || !maps.EqualFunc(before.AppLabels, after.AppLabels, maps.Equal)
+	return !samePlacement(before, after) ||
+		before.IsLeftToEMCO() != after.IsLeftToEMCO() ||
+		!maps.EqualFunc(before.AppLabels, after.AppLabels, maps.Equal)
 }

@@ -31,8 +31,9 @@ func (tx *txn) changeQuarantine(q *QuarantineChange) error {
 
 	record := *old
 	m := &record.Metadata
+	keepsTrustDomain := q.IsRelease && !q.NeedsNewTrustDomain
 	switch {
-	case q.IsRelease && old.IsQuarantined() && old.IsRetired() && !q.NeedsNewTrustDomain:
+	case keepsTrustDomain && old.IsQuarantined() && old.IsRetired():
 		return intent.Errorf(intent.Conflict,
 			"the retired cluster is also quarantined, so releasing it would trust its stolen mesh CA again: add --new-trust-domain")
 	case q.IsRelease:

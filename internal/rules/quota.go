@@ -39,13 +39,14 @@ func (tx *txn) checkQuotas(isRevocation bool) error {
 			continue
 		}
 		used := tx.base.Usage(project)
+		maxAddresses := cmp.Or(quota.Addresses, size/projectsPerRange, 1)
 		for _, m := range []struct {
 			noun, field       string
 			used, more, limit int
 		}{
 			{"intents", "intents", used.Intents, more.Intents, cmp.Or(quota.Intents, defaultIntents)},
 			{"bytes of intents", "intentBytes", used.Bytes, more.Bytes, cmp.Or(quota.IntentBytes, defaultIntentBytes)},
-			{"intents with a virtual address", "addresses", used.Addresses, more.Addresses, cmp.Or(quota.Addresses, size/projectsPerRange, 1)},
+			{"intents with a virtual address", "addresses", used.Addresses, more.Addresses, maxAddresses},
 			{"jwt entries with a jwksUri", "keySets", used.KeySets, more.KeySets, cmp.Or(quota.KeySets, defaultKeySets)},
 		} {
 			if m.more > 0 && m.used+m.more > factor*m.limit {

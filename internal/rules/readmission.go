@@ -28,7 +28,10 @@ func Readmissions(old, next *state.State, changes []state.Change) (undone []stat
 			}
 		}
 		implies := func(outer state.Revocation) bool {
-			return p.IsWithin(outer.Path) && (old.Get(outer.Path) == nil || outer.Path == p.Group() && next.IsInherited(p))
+			if !p.IsWithin(outer.Path) {
+				return false
+			}
+			return old.Get(outer.Path) == nil || outer.Path == p.Group() && next.IsInherited(p)
 		}
 		if r.Revision == 0 || !mayGrantAccess(old, next, p) {
 			continue
@@ -159,7 +162,8 @@ func changedGrants(old, next *state.State, changes []state.Change) (paths []inte
 			paths = append(paths, p)
 		}
 		isUpdate := c.Old != nil && c.New != nil
-		changesGroupClients := c.Path.Kind() == intent.KindGroup && isUpdate && !intent.IsSameEncoded(c.Old.GroupSpec().Clients, c.New.GroupSpec().Clients)
+		isGroupUpdate := c.Path.Kind() == intent.KindGroup && isUpdate
+		changesGroupClients := isGroupUpdate && !intent.IsSameEncoded(c.Old.GroupSpec().Clients, c.New.GroupSpec().Clients)
 		if changesGroupClients || c.Path.Kind() == intent.KindService && !isUpdate {
 			for _, st := range []*state.State{old, next} {
 				for client := range st.List(intent.KindClient, c.Path) {
@@ -194,7 +198,10 @@ func mayGrantAccess(old, next *state.State, p intent.Path) bool {
 	if before == nil || after == nil {
 		return after != nil
 	}
-	return p.Kind() == intent.KindGroup && widensGroupClients(before, after) || !isSubset(grantsOf(after), grantsOf(before))
+	if p.Kind() == intent.KindGroup && widensGroupClients(before, after) {
+		return true
+	}
+	return !isSubset(grantsOf(after), grantsOf(before))
 }
 
 // grantsOf returns a key for each setting of a document that may give access, other than its clients.

@@ -42,7 +42,8 @@ func (tx *txn) retainRoutes(c Command, d *Decision) {
 		for _, r := range all {
 			r.Rollout = rollout
 			r.Servers = slices.DeleteFunc(r.Servers, func(cluster intent.Path) bool { // these clusters never ran the app
-				return !progress.HasReached(cluster.ClusterName()) && !slices.Contains(tx.next.ClustersOfApp(r.Pods.Group, r.Pods.App), cluster)
+				return !progress.HasReached(cluster.ClusterName()) &&
+					!slices.Contains(tx.next.ClustersOfApp(r.Pods.Group, r.Pods.App), cluster)
 			})
 		}
 	default:
@@ -71,7 +72,8 @@ func findRemovedRoutes(old, next *state.State, changes []state.Change) (out []*i
 		r := &intent.DrainingRouteSpec{Pods: pods}
 		addRemovedServers(r, old, next, relabeled)
 		for _, before := range old.ServicesOfPods(pods) {
-			if after := next.Successor(old, before); after != nil && next.PodsOf(after) == pods && old.IntentsOfService(before)[0] == before {
+			after := next.Successor(old, before)
+			if after != nil && next.PodsOf(after) == pods && old.IntentsOfService(before)[0] == before {
 				addRemovedNames(r, old, next, before, after)
 			}
 		}

@@ -75,7 +75,8 @@ func validateBackup(s *state.State, backup *state.State) error {
 			"the backup has format %d, but this store is at format %d: try again after upgrading all members to a release that supports the backup's format",
 			backup.Format(), s.Format())
 	}
-	if before, after := backup.Settings(), s.Settings(); before.HostSuffix != after.HostSuffix || before.VIPv4 != after.VIPv4 || before.VIPv6 != after.VIPv6 {
+	before, after := backup.Settings(), s.Settings()
+	if before.HostSuffix != after.HostSuffix || before.VIPv4 != after.VIPv4 || before.VIPv6 != after.VIPv6 {
 		return intent.Errorf(intent.Conflict,
 			"the backup is from a store with host suffix %s and address ranges %s and %s, but this store has %s, %s and %s: start the nodes with the backup's settings, and then restore it",
 			before.HostSuffix, before.VIPv4, before.VIPv6, after.HostSuffix, after.VIPv4, after.VIPv6)

@@ -58,7 +58,10 @@ func RevokedAccess(old, next *state.State, changes []state.Change) (paths []inte
 	for _, p := range changedGrants(old, next, changes) {
 		service := next.Get(p.Service())
 		isMoot := p.Kind() == intent.KindClient && (service == nil || !intent.RestrictsCallers(service))
-		if p.Group() != "" && !isMoot && mayGrantAccess(next, old, p) && !groupKeepsAccess(old, next, p) {
+		if p.Group() == "" || isMoot {
+			continue
+		}
+		if mayGrantAccess(next, old, p) && !groupKeepsAccess(old, next, p) {
 			paths = append(paths, p)
 		}
 	}
@@ -69,7 +72,8 @@ func RevokedAccess(old, next *state.State, changes []state.Change) (paths []inte
 // current clusters, however its placements select them.
 func groupKeepsAccess(old, next *state.State, p intent.Path) bool {
 	before, after := old.Get(p), next.Get(p)
-	if p.Kind() != intent.KindGroup || before == nil || after == nil || widensGroupClients(after, before) {
+	isGroupUpdate := p.Kind() == intent.KindGroup && before != nil && after != nil
+	if !isGroupUpdate || widensGroupClients(after, before) {
 		return false
 	}
 	for _, placement := range before.GroupSpec().Placements {
@@ -105,7 +109,8 @@ func WidensClients(old, next *state.State, service intent.Path) bool {
 
 // onlyGrantsAccess reports whether o is a client or an ALLOW rule.
 func onlyGrantsAccess(o *intent.Object) bool {
-	return o.Kind() == intent.KindClient || o.Kind() == intent.KindAccessPoint && o.AccessPointSpec().Action == v1.Allow
+	isAllowRule := o.Kind() == intent.KindAccessPoint && o.AccessPointSpec().Action == v1.Allow
+	return o.Kind() == intent.KindClient || isAllowRule
 }
 
 // widensGroupClients reports whether a group-wide client of current may make a call that it may not make according to previous.

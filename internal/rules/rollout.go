@@ -110,7 +110,8 @@ func addKnownProblems(r *intent.RolloutSpec, hashes []uint32) {
 // versions in stored.
 func checkRolloutSize(r *intent.RolloutSpec, held, stored *state.State) error {
 	aborted := *r
-	aborted.Hold, aborted.Aborted = &intent.Hold{Keys: r.Hold.Keys}, abortedEdits(held, stored, r.Hold.Paths())
+	aborted.Hold = &intent.Hold{Keys: r.Hold.Keys}
+	aborted.Aborted = abortedEdits(held, stored, r.Hold.Paths())
 	for _, p := range r.Hold.Paths() {
 		aborted.Hold.Versions = append(aborted.Hold.Versions, intent.HeldVersion{Path: p, Object: stored.Stored(p)})
 	}

@@ -111,7 +111,9 @@ func checkShape(op intent.Op) error {
 	default:
 		return intent.Errorf(intent.Malformed, "method %q is not one of POST, PUT, DELETE", field.Clip(string(op.Method)))
 	}
-	if op.Object == nil || reflect.TypeOf(op.Object.Spec) != reflect.TypeOf(intent.NewSpec(kind)) || reflect.ValueOf(op.Object.Spec).IsNil() {
+
+	hasSpecOfKind := op.Object != nil && reflect.TypeOf(op.Object.Spec) == reflect.TypeOf(intent.NewSpec(kind))
+	if !hasSpecOfKind || reflect.ValueOf(op.Object.Spec).IsNil() {
 		return intent.Errorf(intent.Malformed, "a %s operation requires a complete %s object", op.Method, kind.Noun())
 	}
 	return nil
@@ -179,8 +181,10 @@ func (tx *txn) put(op intent.Op, old *intent.Object) *intent.Object {
 	m.UpdatedAt = time.Time{}
 	m.QuarantinedAt = time.Time{}
 	m.RetiredAt = time.Time{}
+
 	sameSpec := old != nil && reflect.DeepEqual(old.Spec, o.Spec)
-	if sameSpec && old.Metadata.HasSameText(m) && (o.Document == nil || bytes.Equal(o.Document, old.Document)) {
+	sameContent := sameSpec && old.Metadata.HasSameText(m)
+	if sameContent && (o.Document == nil || bytes.Equal(o.Document, old.Document)) {
 		return old
 	}
 	if sameSpec {

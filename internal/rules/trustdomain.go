@@ -109,7 +109,8 @@ func NewTrustDomain(st *state.State, cluster intent.Path) string {
 // cluster. Such a restore records no identity in a tombstone.
 func wasDroppedByRestore(st *state.State, cluster intent.Path, domain string) bool {
 	former := st.FormerDomain(domain)
-	if former == nil || former.Cluster != cluster || former.IsStolen || former.IsRetired {
+	belongedToCluster := former != nil && former.Cluster == cluster
+	if !belongedToCluster || former.IsStolen || former.IsRetired {
 		return false
 	}
 	tombstone, _ := st.Tombstone(cluster)

@@ -110,7 +110,8 @@ func (tx *txn) validateChange(c state.Change, services, resources affectedObject
 	case *v1.AccessPointSpec:
 		return tx.checkUsers(c.New, spec)
 	case *intent.ClientSpec:
-		if spec.Group != nil && spec.Group.Path().Project() == c.Path.Project() && tx.next.Get(spec.Group.Path()) == nil {
+		namesGroupOfProject := spec.Group != nil && spec.Group.Path().Project() == c.Path.Project()
+		if namesGroupOfProject && tx.next.Get(spec.Group.Path()) == nil {
 			var v field.Violations
 			v.In("spec").In("group").AddMissing(string(spec.Group.Path()), "%s not found", document.Mention(spec.Group.Path()))
 			return conflictError(&v, "the client's group does not exist: create it first")

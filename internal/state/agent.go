@@ -20,7 +20,8 @@ func (s *State) Agent(cluster intent.Path) intent.AgentSpec {
 func (s *State) HasAgent(cluster intent.Path) bool {
 	agent := s.Agent(cluster)
 	hasOnlyRevocation := !agent.CertificatesValidFrom.IsZero() && len(agent.JoinTokens) == 0 && agent.Accepted.At.IsZero()
-	return s.AgentStatus(cluster).Report != nil || s.Get(intent.AgentPath(cluster)) != nil && !hasOnlyRevocation
+	hasReported := s.AgentStatus(cluster).Report != nil
+	return hasReported || s.Get(intent.AgentPath(cluster)) != nil && !hasOnlyRevocation
 }
 
 // HasPausedUpdates reports whether the cluster's agent last reported that it has paused updates.

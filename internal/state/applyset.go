@@ -105,7 +105,8 @@ func (set *ApplySet) ClientDeletedAt(r Revocation) intent.Revision {
 // MayHaveLost reports whether the set's files may describe the document at p, although it lacks the set's label.
 func (set *ApplySet) MayHaveLost(p intent.Path) bool {
 	isListed := func(d DriftedDocument) bool { return d.Path == p }
-	return p.Project() == set.Project && (len(set.Drifted) == maxDriftedDocuments || slices.ContainsFunc(set.Drifted, isListed))
+	isListFull := len(set.Drifted) == maxDriftedDocuments
+	return p.Project() == set.Project && (isListFull || slices.ContainsFunc(set.Drifted, isListed))
 }
 
 // A DriftedDocument differs from the version that its apply set last wrote.
@@ -328,10 +329,13 @@ func (tx *Txn) updateApplySet(name string, project intent.Path, edit func(*Apply
 // noteChange records a change that was made by other means. A document that changes back is no longer drifted.
 func (set *ApplySet) noteChange(c Change) {
 	i := slices.IndexFunc(set.Drifted, func(d DriftedDocument) bool { return d.Path == c.Path })
-	switch before, after := set.hashOf(c.Old), set.hashOf(c.New); {
+	hasRoom := len(set.Drifted) < maxDriftedDocuments
+	before, after := set.hashOf(c.Old), set.hashOf(c.New)
+	startsToDiffer := i < 0 && before != after
+	switch {
 	case i >= 0 && set.Drifted[i].Hash == after:
 		set.Drifted = slices.Delete(set.Drifted, i, i+1)
-	case i < 0 && before != after && !fillsOmittedValues(c) && len(set.Drifted) < maxDriftedDocuments:
+	case startsToDiffer && !fillsOmittedValues(c) && hasRoom:
 		set.Drifted = append(set.Drifted, DriftedDocument{c.Path, before})
 	}
 }

@@ -35,7 +35,8 @@ type Transaction struct {
 
 // isOnlyDocumentChange reports whether c gives a service a new document, and keeps the rest of the service.
 func (c Change) isOnlyDocumentChange() bool {
-	if c.Old == nil || c.New == nil || c.Path.Kind() != intent.KindService || c.Old.Spec != c.New.Spec {
+	isServiceUpdate := c.Effect() == intent.Updated && c.Path.Kind() == intent.KindService
+	if !isServiceUpdate || c.Old.Spec != c.New.Spec {
 		return false
 	}
 	return c.Old.Metadata.HasSameText(&c.New.Metadata) && c.Old.Metadata.CreatedAt.Equal(c.New.Metadata.CreatedAt)

@@ -66,7 +66,8 @@ func (tx *Txn) updateStatus(update intent.ClusterStatus) {
 		s.Agent = a
 		// An exact report also acknowledges its snapshot. Record that separately, because the next report may
 		// not be exact. A cluster can't acknowledge a revision that the store has not reached.
-		if a.Report.IsExact() && tx.next.AcknowledgedSnapshot(s.Cluster).Revision < a.Revision && a.Revision <= tx.base.revision {
+		acknowledgesNewer := a.Report.IsExact() && tx.next.AcknowledgedSnapshot(s.Cluster).Revision < a.Revision
+		if acknowledgesNewer && a.Revision <= tx.base.revision {
 			s.Snapshot = new(a.Acknowledgment)
 		}
 		// An agent's bundle report is obsolete once the agent has lost its permissions.

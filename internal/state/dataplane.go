@@ -47,7 +47,8 @@ func hasAmbientFields(o *intent.Object) bool {
 	case *v1.ClusterSpec:
 		return spec != nil && spec.DataPlane != ""
 	case *intent.GroupSpec:
-		return spec != nil && (spec.DataPlane != "" || slices.ContainsFunc(spec.Placements, func(p intent.Placement) bool { return p.DataPlane != "" }))
+		setsDataPlane := func(p intent.Placement) bool { return p.DataPlane != "" }
+		return spec != nil && (spec.DataPlane != "" || slices.ContainsFunc(spec.Placements, setsDataPlane))
 	}
 	return false
 }

@@ -132,7 +132,9 @@ func (tx *Txn) replaceDocument(p intent.Path, o *intent.Object) error {
 	isListed := make(map[intent.Path]bool, len(entries))
 	for _, entry := range entries {
 		isListed[entry.Path] = true
-		if old := tx.base.Stored(entry.Path); old != nil && old.Metadata.CreatedAt.Equal(entry.Metadata.CreatedAt) && document.HaveSameContent(old, entry) {
+		old := tx.base.Stored(entry.Path)
+		isSameEntry := old != nil && old.Metadata.CreatedAt.Equal(entry.Metadata.CreatedAt)
+		if isSameEntry && document.HaveSameContent(old, entry) {
 			entry = old
 		}
 		if tx.next.Stored(entry.Path) != entry {

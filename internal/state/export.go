@@ -25,7 +25,11 @@ func (s *State) StateOf(o *intent.Object) *v1.ObjectState {
 // and logical clouds, then each group with its descendants, then the rest. Parents come before their children.
 func (s *State) Exported() iter.Seq[*intent.Object] {
 	return func(yield func(*intent.Object) bool) {
-		for _, k := range []intent.Kind{intent.KindCluster, intent.KindProject, intent.KindLogicalCloud, intent.KindGroup, intent.KindRoleBinding, intent.KindGenerator, intent.KindAgentCA} {
+		topKinds := []intent.Kind{
+			intent.KindCluster, intent.KindProject, intent.KindLogicalCloud, intent.KindGroup,
+			intent.KindRoleBinding, intent.KindGenerator, intent.KindAgentCA,
+		}
+		for _, k := range topKinds {
 			for top := range s.List(k, "") {
 				if !yield(top) {
 					return

@@ -54,7 +54,8 @@ func dividesHostWith(a *intent.Object) func(b *intent.Object) bool {
 	project := a.Path.Project()
 	return func(b *intent.Object) bool {
 		other := b.ServiceSpec().HTTPExposure()
-		return one != nil && other != nil && one.IngressPort == other.IngressPort && project == b.Path.Project()
+		sharesPort := one != nil && other != nil && one.IngressPort == other.IngressPort
+		return sharesPort && project == b.Path.Project()
 	}
 }
 
@@ -112,7 +113,8 @@ func (f *conflictFinder) findSameDNSName() {
 	for other := range f.state.ServicesWithExternalHost(host) {
 		theirs := other.ServiceSpec()
 		sharesByPath := canDivide(other) && spec.PathPrefix() != theirs.PathPrefix()
-		sharesByPort := f.own.Path.Project() == other.Path.Project() && exposesOnlyPlainTCP(spec) && exposesOnlyPlainTCP(theirs)
+		isSameProject := f.own.Path.Project() == other.Path.Project()
+		sharesByPort := isSameProject && exposesOnlyPlainTCP(spec) && exposesOnlyPlainTCP(theirs)
 		if !intent.IsSameService(f.own, other) && !sharesByPath && !sharesByPort {
 			f.findSameZone(host, other)
 		}
@@ -212,7 +214,7 @@ func (f *conflictFinder) findSameExternalName(e *v1.Exposure) {
 				claimed(e.IngressPort, "choose another externalName")
 			case isHTTP && spec.RedirectsToHTTPS() && usesPort(theirs, v1.IngressHTTP):
 				claimed(v1.IngressHTTP, "choose another externalName, or omit external.httpsRedirect")
-			case f.own.Path.Project() != other.Path.Project() && (usesPort(theirs, v1.IngressHTTP) || usesPort(theirs, v1.IngressHTTPS)):
+			case f.own.Path.Project() != other.Path.Project() && usesBrowserPort(theirs):
 				// A browser tries the HTTP port of an HTTPS site first, and sends the site's cookies there.
 				v.In("externalName").Add("%q on cluster %s is claimed by %s, and a name can belong to only one project across all ports: choose another externalName",
 					host, cluster, document.Mention(other.Path))
@@ -224,8 +226,12 @@ func (f *conflictFinder) findSameExternalName(e *v1.Exposure) {
 // usesPort reports whether gateways serve the service's external host on the given port.
 func usesPort(spec *v1.ServiceSpec, port v1.IngressPort) bool {
 	exposures, _ := spec.Exposures()
-	return port == v1.IngressHTTP && spec.RedirectsToHTTPS() ||
-		slices.ContainsFunc(exposures, func(e v1.Exposure) bool { return e.IngressPort == port })
+	redirectsFromPort := port == v1.IngressHTTP && spec.RedirectsToHTTPS()
+	return redirectsFromPort || slices.ContainsFunc(exposures, func(e v1.Exposure) bool { return e.IngressPort == port })
+}
+
+func usesBrowserPort(spec *v1.ServiceSpec) bool {
+	return usesPort(spec, v1.IngressHTTP) || usesPort(spec, v1.IngressHTTPS)
 }
 
 // findSameExternalPort checks a plain TCP port against other services, and against the gateways' own ports.
@@ -332,12 +338,16 @@ func (s *State) publishedZone(cluster intent.Path, host string) *v1.DNSZone {
 // the mesh in the same way.
 func (s *State) HasSameExposure(a, b *intent.Object, e *v1.Exposure) bool {
 	one, other := a.ServiceSpec(), b.ServiceSpec()
-	if e.Port.Protocol.IsHTTP() && (one.PathPrefix() != other.PathPrefix() || one.RedirectsToHTTPS() != other.RedirectsToHTTPS()) {
+	differsInHTTP := one.PathPrefix() != other.PathPrefix() || one.RedirectsToHTTPS() != other.RedirectsToHTTPS()
+	if e.Port.Protocol.IsHTTP() && differsInHTTP {
 		return false
 	}
+
 	exposures, _ := other.Exposures()
-	return s.ExternalHost(a) == s.ExternalHost(b) && reflect.DeepEqual(one.Certificates(), other.Certificates()) &&
-		slices.ContainsFunc(exposures, func(theirs v1.Exposure) bool {
-			return theirs.IngressPort == e.IngressPort && theirs.Port.Port == e.Port.Port
-		})
+	hasSamePorts := func(theirs v1.Exposure) bool {
+		return theirs.IngressPort == e.IngressPort && theirs.Port.Port == e.Port.Port
+	}
+	return s.ExternalHost(a) == s.ExternalHost(b) &&
+		reflect.DeepEqual(one.Certificates(), other.Certificates()) &&
+		slices.ContainsFunc(exposures, hasSamePorts)
 }

@@ -92,7 +92,8 @@ func checkSharedEntry(o *v1.ExternalServiceSpec, v *field.Violations, other *int
 func checkSharedPort(o *v1.ExternalServiceSpec, v *field.Violations, other *intent.Object, cluster string) {
 	theirs := other.ExternalServiceSpec()
 	// An external service without labels applies only to the pods that no other one selects.
-	selectSamePods := (o.Labels == nil) == (theirs.Labels == nil) && intent.AreNestedLabels(intent.FormatLabels(o.Labels), intent.FormatLabels(theirs.Labels))
+	selectSamePods := (o.Labels == nil) == (theirs.Labels == nil) &&
+		intent.AreNestedLabels(intent.FormatLabels(o.Labels), intent.FormatLabels(theirs.Labels))
 	switch {
 	case o.Protocol != theirs.Protocol:
 		v.In("protocol").Add("%s uses %s for port %d on cluster %s: a port can have only one protocol in a namespace",
@@ -110,7 +111,8 @@ func checkSharedPort(o *v1.ExternalServiceSpec, v *field.Violations, other *inte
 // port.
 func (f *conflictFinder) findSameAddresses(spec *v1.ExternalServiceSpec) {
 	for i, address := range spec.Addresses() {
-		for other := range f.state.objectsAt(f.state.Lookup(ByExternalServiceAddress, externalServiceAddressKey(f.state.Namespace(f.own.Path), address, spec.Port))) {
+		key := externalServiceAddressKey(f.state.Namespace(f.own.Path), address, spec.Port)
+		for other := range f.state.objectsAt(f.state.Lookup(ByExternalServiceAddress, key)) {
 			if other.ExternalServiceSpec().ExternalServiceName == spec.ExternalServiceName {
 				continue
 			}

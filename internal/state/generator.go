@@ -63,7 +63,8 @@ func (s *State) OwnerOf(result *intent.Object, o *v1.KubernetesObject) intent.Pa
 		}
 	}
 	for other := range s.GeneratorResults(cluster) {
-		if _, given := get(s.index, indexKey(ByGenerated, o.Key(namespace), other.Path)); given && s.precedes(other.Path.Parent(), result.Path.Parent()) {
+		_, given := get(s.index, indexKey(ByGenerated, o.Key(namespace), other.Path))
+		if given && s.precedes(other.Path.Parent(), result.Path.Parent()) {
 			return other.Path.Parent()
 		}
 	}

@@ -205,7 +205,10 @@ func (s *State) LastDeletion(p intent.Path) *HistoryEntry {
 		return other == p || other.Kind() == intent.KindGroup && other.IsWithin(p)
 	}
 	for e := range s.History() {
-		if e.Effect == intent.Deleted && isIntent(e.Path) || e.Path == p.Service() && slices.Contains(e.DeletedEntries, p) {
+		if e.Effect == intent.Deleted && isIntent(e.Path) {
+			return e
+		}
+		if e.Path == p.Service() && slices.Contains(e.DeletedEntries, p) {
 			return e
 		}
 	}
@@ -247,10 +250,12 @@ func (s *State) ExactSince(cluster intent.Path) (since intent.Revision, isBeginn
 	gap := max(s.LastGap(""), s.LastGap(cluster), horizon)
 	oldest := s.revision
 	for e := range s.History() {
-		if e.Path == cluster && e.Before == nil && e.Revision >= gap && e.Revision > horizon {
+		isRegistration := e.Path == cluster && e.Before == nil
+		if isRegistration && e.Revision >= gap && e.Revision > horizon {
 			return e.Revision, true
 		}
-		if oldest = e.Revision; oldest <= gap {
+		oldest = e.Revision
+		if oldest <= gap {
 			return gap, false
 		}
 	}

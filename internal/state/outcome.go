@@ -186,7 +186,8 @@ func (s *State) Apply(o *Outcome, appendedAt time.Time) (*State, Result, error) 
 func (tx *Txn) apply(o *Outcome) (Result, error) {
 	for _, stored := range o.Objects {
 		stamped := tx.stamp(stored.Body, o)
-		lacksHold := stored.Path.Kind() == intent.KindRollout && IsActiveRollout(stamped) && stamped.RolloutSpec().Hold == nil
+		isActiveRollout := stored.Path.Kind() == intent.KindRollout && IsActiveRollout(stamped)
+		lacksHold := isActiveRollout && stamped.RolloutSpec().Hold == nil
 		if stored.Path.Kind() == "" || stored.Path.IsEntry() || lacksHold {
 			return Result{}, fmt.Errorf("the log entry contains an object at %q that has an invalid kind, or is an active rollout without its held versions",
 				stored.Path)

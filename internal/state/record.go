@@ -164,9 +164,11 @@ func (s *State) Records() iter.Seq[Record] {
 				}
 			}
 		}
+
+		registrationRecord := func(_ intent.Path, c *intent.RegistrationStatus) Record { return Record{Registration: c} }
 		_ = yieldTree(s.vips, yield, func(host string, vip v1.VIP) Record { return Record{VIP: &StoredVIP{host, vip}} }) &&
 			yieldTree(s.statuses, yield, func(_ intent.Path, c intent.ClusterStatus) Record { return Record{Status: &c} }) &&
-			yieldTree(s.registrations, yield, func(_ intent.Path, c *intent.RegistrationStatus) Record { return Record{Registration: c} }) &&
+			yieldTree(s.registrations, yield, registrationRecord) &&
 			yieldTree(s.tombstones, yield, func(_ intent.Path, t Tombstone) Record { return Record{Tombstone: &t} }) &&
 			yieldTree(s.leases, yield, func(_ string, l intent.Lease) Record { return Record{Lease: &l} }) &&
 			yieldTree(s.applySets, yield, func(_ string, set *ApplySet) Record { return Record{ApplySet: set} }) &&

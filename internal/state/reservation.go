@@ -56,7 +56,8 @@ func (r reservations) contains(id string) bool {
 func (r reservations) findBlocker(write *queuedWrite, keys Keys, now time.Time) *activeReservation {
 	i := slices.IndexFunc(r.active, func(a activeReservation) bool {
 		isAhead := a.number <= write.lastReservation && a.ID != write.reservationID
-		return isAhead && a.Priority >= write.priority && now.Before(a.expiresAt) && a.Reads.intersects(keys)
+		takesPrecedence := isAhead && a.Priority >= write.priority
+		return takesPrecedence && now.Before(a.expiresAt) && a.Reads.intersects(keys)
 	})
 	if i < 0 {
 		return nil

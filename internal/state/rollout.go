@@ -67,7 +67,8 @@ func (s *State) RolloutsHolding(p intent.Path) []*intent.Object {
 		hold := o.RolloutSpec().Hold
 		_, holdsGroup := hold.Version(p.Group())
 		_, holdsService := hold.Version(p.Service())
-		holdsParent := (holdsGroup || holdsService) && (s.Get(p) != nil || s.WithHold(o).Get(p) != nil)
+		holdsGroupOrService := holdsGroup || holdsService
+		holdsParent := holdsGroupOrService && (s.Get(p) != nil || s.WithHold(o).Get(p) != nil)
 		return !holdsParent && !hold.HasWithin(p)
 	})
 }

@@ -17,7 +17,10 @@ func selectsWorkloads(o *v1.KubernetesObject) bool {
 			Labels map[string]string `json:"labels"`
 		} `json:"workloadSelector"`
 	}
-	return json.Unmarshal(o.Spec, &spec) == nil && spec.WorkloadSelector != nil && len(spec.WorkloadSelector.Labels) > 0
+	if json.Unmarshal(o.Spec, &spec) != nil {
+		return false
+	}
+	return spec.WorkloadSelector != nil && len(spec.WorkloadSelector.Labels) > 0
 }
 
 const networkingAPI = "networking.istio.io"

@@ -132,7 +132,8 @@ func (tx *Txn) forgetVersions() {
 		s = s.MapAcknowledgments(func(a intent.Acknowledgment) intent.Acknowledgment { return intent.Acknowledgment{At: a.At} })
 		if s.Agent != nil && s.Agent.Report != nil { // clearing the digest makes the agent resend the whole report
 			report := *s.Agent.Report
-			report.Digest, s.Agent.Report = "", &report
+			report.Digest = ""
+			s.Agent.Report = &report
 		}
 		open(tx.next.statuses).Set(cluster, s)
 	}

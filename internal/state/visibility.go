@@ -98,7 +98,9 @@ func (r Visibility) RemoteCallersOf(client *intent.Object, server intent.Path) [
 // splitCallers returns [Visibility.CallersOf] without the [Visibility.drainingCallers], in two parts: a list
 // that servers share, and whether server itself must be added to that list.
 func (r Visibility) splitCallers(client *intent.Object, server intent.Path) (shared []intent.Path, hasOwn bool) {
-	if !contains(r.state.SelectClusters(r.servers), server) && (!r.isDrainingOn(server) || len(r.ServersFor(server)) == 0) {
+	isServer := contains(r.state.SelectClusters(r.servers), server)
+	receivesCalls := isServer || r.isDrainingOn(server) && len(r.ServersFor(server)) > 0
+	if !receivesCalls {
 		return nil, false
 	}
 	return r.callersInScope(r.state.clientPlacement(client), server)

@@ -133,7 +133,10 @@ func (w *Writer) commit(ctx context.Context, write *queuedWrite, outcome *Outcom
 		}
 		switch result, err := w.log.Propose(ctx, outcome); {
 		case errors.Is(err, ErrStale):
-		case err == nil, errors.Is(err, intent.ErrUnavailable), errors.Is(err, intent.ErrUnknownOutcome), errors.As(err, new(*intent.Error)):
+		case err == nil,
+			errors.Is(err, intent.ErrUnavailable),
+			errors.Is(err, intent.ErrUnknownOutcome),
+			errors.As(err, new(*intent.Error)):
 			return result, err
 		default:
 			return result, errors.Join(intent.ErrUnknownOutcome, err)

@@ -61,7 +61,8 @@ func CheckConditionKey(key string) string {
 	}
 	if name, ok := strings.CutPrefix(key, "experimental.envoy.filters."); ok {
 		filter, member, ok := strings.Cut(name, "[")
-		if ok && filter != "" && isBracketed("["+member) && strings.Count(member, "[") == 0 {
+		hasOneMember := isBracketed("["+member) && strings.Count(member, "[") == 0
+		if ok && filter != "" && hasOneMember {
 			return ""
 		}
 	}

@@ -65,7 +65,8 @@ func CheckAuthority(s string) string {
 // CheckHTTPURL checks that s is an absolute http or https URL.
 func CheckHTTPURL(s string) string {
 	u, err := url.Parse(s)
-	if err != nil || u.Scheme != "https" && u.Scheme != "http" || u.Host == "" {
+	isHTTP := err == nil && (u.Scheme == "https" || u.Scheme == "http")
+	if !isHTTP || u.Host == "" {
 		return fmt.Sprintf("%q is not an http or https URL", Clip(s))
 	}
 	return ""

@@ -11,7 +11,9 @@ const InvalidName = "(invalid)"
 
 // isNameCharacter reports whether r occurs in object names, addresses, versions, label selectors or xDS node IDs.
 func isNameCharacter(r rune) bool {
-	return 'a' <= r && r <= 'z' || 'A' <= r && r <= 'Z' || '0' <= r && r <= '9' || strings.ContainsRune("-_.:/=,*+~%[]", r)
+	isLetter := 'a' <= r && r <= 'z' || 'A' <= r && r <= 'Z'
+	isDigit := '0' <= r && r <= '9'
+	return isLetter || isDigit || strings.ContainsRune("-_.:/=,*+~%[]", r)
 }
 
 // SanitizeName returns a name that a cluster has reported, or [InvalidName] if it contains spaces, quotes,

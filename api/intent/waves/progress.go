@@ -182,7 +182,7 @@ func (p *Progress) promote(revision uint64, s *Strategy) {
 		p.Phase = RolledBack
 	case p.Phase == RollingBack:
 		p.rollBackStep(revision)
-	case p.Phase == Progressing && p.IsAtEndOfWave() && (s.Soak != "" || s.Metric != nil):
+	case p.Phase == Progressing && p.IsAtEndOfWave() && s.needsSoak():
 		p.Phase = Soaking
 	case p.Reached == len(p.Steps):
 		p.Phase = Succeeded

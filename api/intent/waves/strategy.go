@@ -90,3 +90,6 @@ func Duration(text string) time.Duration {
 	d, _ := time.ParseDuration(text)
 	return d
 }
+
+// needsSoak reports whether each wave is observed before the next wave starts.
+func (s *Strategy) needsSoak() bool { return s.Soak != "" || s.Metric != nil }

@@ -142,7 +142,9 @@ func readCA(certFile, keyFile string) (*meshca.CA, error) {
 
 // settleNewRoot removes a root that the hub has refused, and announces any other. After a timeout, the hub may use it.
 func settleNewRoot(notes io.Writer, file string, err error) {
-	if p, isProblem := errors.AsType[*client.Problem](err); isProblem && p.Status < http.StatusInternalServerError && os.Remove(file) == nil {
+	p, isProblem := errors.AsType[*client.Problem](err)
+	isRejected := isProblem && p.Status < http.StatusInternalServerError
+	if isRejected && os.Remove(file) == nil {
 		return
 	}
 	fmt.Fprintf(notes, "Created a root in %s. Keep this file secret and offline: it is the only copy of the root's key.\n", file)

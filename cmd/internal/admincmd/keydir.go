@@ -113,7 +113,8 @@ func (d keyDir) issue(name, issuer string, template *x509.Certificate, hosts []s
 	if !now.Before(ca.Leaf.NotAfter) {
 		return fmt.Errorf("%s.crt expired on %s: replace the CA", issuer, ca.Leaf.NotAfter.Format(time.DateOnly))
 	}
-	template.SerialNumber, template.NotBefore = nil, now.Add(-time.Hour) // the clocks of the nodes may be behind
+	template.SerialNumber = nil
+	template.NotBefore = now.Add(-time.Hour) // the clocks of the nodes may be behind
 	template.NotAfter = slices.MinFunc([]time.Time{now.Add(leafLifetime), ca.Leaf.NotAfter}, time.Time.Compare)
 	for _, host := range hosts {
 		switch ip := net.ParseIP(host); {

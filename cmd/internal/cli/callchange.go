@@ -61,9 +61,13 @@ func writeCallChanges(out io.Writer, p *response.Preview, combines bool) {
 // callers other than its clients.
 func sharedEffect(c *response.CallChange, groups []response.ClusterGroup, keepsIntents bool) string {
 	isApp := c.From.Kind == response.NodeApp
-	if !isApp && !keepsIntents || len(c.Clusters) == 0 || slices.Contains(c.Clusters, "") {
+	if !isApp && !keepsIntents {
 		return ""
 	}
+	if len(c.Clusters) == 0 || slices.Contains(c.Clusters, "") {
+		return ""
+	}
+
 	from := "from "
 	now := strings.Join(c.Now, "; ")
 	before := strings.Join(c.Before, "; ")

@@ -96,7 +96,10 @@ func CheckVariables(root *cobra.Command, env Environment) error {
 func (env Environment) isOfKubernetes(name string) bool {
 	for other := range env {
 		service, ok := strings.CutSuffix(other, "_SERVICE_HOST")
-		if ok && (strings.HasPrefix(name, service+"_SERVICE_") || strings.HasPrefix(name+"_", service+"_PORT_")) {
+		if !ok {
+			continue
+		}
+		if strings.HasPrefix(name, service+"_SERVICE_") || strings.HasPrefix(name+"_", service+"_PORT_") {
 			return true
 		}
 	}

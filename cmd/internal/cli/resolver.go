@@ -130,7 +130,8 @@ func (r *Resolver) Parse(args []string) (references []document.Reference, err er
 // isRESTPath reports whether an argument is meant as a REST path. EMCO's users leave out the leading /v2.
 func isRESTPath(arg string) bool {
 	top, _, hasSlash := strings.Cut(strings.TrimPrefix(arg, "v2/"), "/")
-	return hasSlash && (top == "" || top == "projects" || top == "cluster-providers" || emco.KindOf(emco.AnchorURL(arg)) != "")
+	startsAtRoot := top == "" || top == "projects" || top == "cluster-providers"
+	return hasSlash && (startsAtRoot || emco.KindOf(emco.AnchorURL(arg)) != "")
 }
 
 // parseRESTPath returns the object that arg names by its path, as in the output of -o json, or by its URL in EMCO's tree.

@@ -181,7 +181,8 @@ func (f *adder) printToken(cmd *cobra.Command, name string) error {
 	}
 	cli.PrintWarnings(cmd.ErrOrStderr(), token.Warnings)
 	fmt.Fprintf(cmd.ErrOrStderr(), "This token lets one agent join as cluster %s until %s. Start the agent in the cluster:\n"+
-		"  meshwright agent --hub HOST:PORT --join-token-file FILE\nHOST:PORT is the address at which the cluster reaches the hub's --xds-tls-addr.\n", intent.FormatClusters(token.Cluster), cli.FormatTime(token.ExpiresAt))
+		"  meshwright agent --hub HOST:PORT --join-token-file FILE\nHOST:PORT is the address at which the cluster reaches the hub's --xds-tls-addr.\n",
+		intent.FormatClusters(token.Cluster), cli.FormatTime(token.ExpiresAt))
 	_, err = fmt.Fprintln(cmd.OutOrStdout(), token.Token)
 	return err
 }

@@ -105,7 +105,9 @@ func pollSet(ctx context.Context, c *client.Client, name string, limit time.Dura
 	deadline := time.Now().Add(limit)
 	for isFirst := true; ; isFirst = false {
 		set, err := c.ApplySet(ctx, name)
-		isTransient := err == nil && mayBecomeReady(set.State) || !isFirst && cli.ExitCode(err) == cli.ExitUnreachable
+		isPending := err == nil && mayBecomeReady(set.State)
+		hasLostHub := !isFirst && cli.ExitCode(err) == cli.ExitUnreachable
+		isTransient := isPending || hasLostHub
 		if !isTransient || time.Now().After(deadline) {
 			return set, err
 		}

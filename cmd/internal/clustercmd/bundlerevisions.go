@@ -10,10 +10,9 @@ import (
 	"github.com/meshwright/meshwright/intentapi/client"
 )
 
-const bundleRevisionsLong = `List the revisions at which a cluster's bundle changed, newest first, with the number of objects at each revision.
-
-To print the bundle at revision N, run ` + "`meshwright bundle CLUSTER --revision N`" + `. The hub can reconstruct an
-earlier bundle as long as it retains all changes since that revision.`
+const bundleRevisionsLong = "List the revisions at which a cluster's bundle changed, newest first, with the number of objects at each revision.\n\n" +
+	"To print the bundle at revision N, run `meshwright bundle CLUSTER --revision N`. The hub can reconstruct an\n" +
+	"earlier bundle as long as it retains all changes since that revision."
 
 func newBundleRevisions(conn *cli.Connection) *cobra.Command {
 	f := cli.FormatTable

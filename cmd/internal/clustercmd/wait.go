@@ -282,7 +282,10 @@ func waitForDeleteEvent(ctx context.Context, c *client.Client, path intent.Path,
 			Path intent.Path   `json:"path"`
 			Type intent.Method `json:"type"`
 		}
-		if isData && json.Unmarshal([]byte(data), &event) == nil && event.Path.IsWithin(path) && event.Type == intent.Delete {
+		if !isData || json.Unmarshal([]byte(data), &event) != nil {
+			continue
+		}
+		if event.Path.IsWithin(path) && event.Type == intent.Delete {
 			return nil
 		}
 	}

@@ -27,19 +27,21 @@ func (c *Cluster) findObstacle(t *resource.Type, o *unstructured.Unstructured) s
 	allocated, _, _ := unstructured.NestedSlice(o.Object, "status", "addresses")
 	// An object without a UID was written by hand, so its missing status means nothing.
 	worksWithoutAddress := isEntry && len(allocated) == 0 && o.GetUID() != ""
+	config := &resource.Config{Type: t, Labels: o.GetLabels(), Annotations: o.GetAnnotations(), Spec: spec}
 	// The release doesn't matter, because the object must keep working after Istio is upgraded.
-	limitation := resource.XDSLimitation(&resource.Config{Type: t, Labels: o.GetLabels(), Annotations: o.GetAnnotations(), Spec: spec}, math.MaxInt)
+	limitation := resource.XDSLimitation(config, math.MaxInt)
 
 	isNotHTTP := func(p *networking.ServicePort) bool { return !v1.Protocol(strings.ToUpper(p.Protocol)).IsHTTP() }
 	isRolloutController := func(f metav1.ManagedFieldsEntry) bool { return slices.Contains(rolloutControllers, f.Manager) }
 	gateway, _ := spec.(*networking.Gateway)
 	hasWildcard := func(s *networking.Server) bool { return len(resource.PassthroughWildcards(s)) > 0 }
+	mayNeedAddress := isEntry && !worksWithoutAddress
 	switch {
 	case slices.ContainsFunc(gateway.GetServers(), hasWildcard):
 		return "its wildcard overlaps Meshwright's Gateways, so an east-west gateway with both on one port rejects its listener, and all calls through it fail after its next restart: delete it before other clusters call this cluster"
 	case limitation != "" && !worksWithoutAddress:
 		return limitation
-	case isEntry && !worksWithoutAddress && resource.ReceivesAddress(entry, o.GetLabels()) && slices.ContainsFunc(entry.Ports, isNotHTTP):
+	case mayNeedAddress && resource.ReceivesAddress(entry, o.GetLabels()) && slices.ContainsFunc(entry.Ports, isNotHTTP):
 		return "it would lose the address that istiod has allocated, and calls without a TLS server name would no longer match it: to move it, set addresses"
 	case t.ID == resource.EnvoyFilter:
 		return "istiod would apply it twice while there are two copies: to move it, delete it from the cluster and write it as an IstioResource"

@@ -77,14 +77,22 @@ func (c *Cluster) findMissingHosts(objects []unstructured.Unstructured) map[obje
 	}
 	add(objects)
 	add(c.Bundle)
-	isTold := map[string]bool{}
-	for _, f := range analysis.Analyze(known, false) {
-		isTold[f.Kind+f.Namespace+f.Name+f.Message] = true
+
+	type findingKey struct {
+		object  objectID
+		message string
 	}
+	isReported := map[findingKey]bool{}
+	for _, f := range analysis.Analyze(known, false) {
+		id := objectID{f.Kind, f.Namespace, f.Name}
+		isReported[findingKey{id, f.Message}] = true
+	}
+
 	add(c.Services)
 	out := map[objectID]string{}
 	for _, f := range analysis.Analyze(known, true) {
-		if id := (objectID{f.Kind, f.Namespace, f.Name}); f.Code == missingReference && !isTold[f.Kind+f.Namespace+f.Name+f.Message] && out[id] == "" {
+		id := objectID{f.Kind, f.Namespace, f.Name}
+		if f.Code == missingReference && !isReported[findingKey{id, f.Message}] && out[id] == "" {
 			out[id] = f.Code + ": " + f.Message
 		}
 	}

@@ -184,7 +184,8 @@ func (s *scanner) mayHoldDocuments(path string) bool {
 			return false
 		}
 		entries, err := os.ReadDir(path)
-		return err != nil || slices.ContainsFunc(entries, func(e fs.DirEntry) bool { return s.mayHoldDocuments(filepath.Join(path, e.Name())) })
+		mayHoldDocuments := func(e fs.DirEntry) bool { return s.mayHoldDocuments(filepath.Join(path, e.Name())) }
+		return err != nil || slices.ContainsFunc(entries, mayHoldDocuments)
 	case !info.Mode().IsRegular() || !s.visit(path):
 		return false
 	}

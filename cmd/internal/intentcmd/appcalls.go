@@ -63,7 +63,14 @@ func writeDeclaredCalls(w io.Writer, calls []response.DeclaredCall) {
 }
 
 func writeFailedCall(w io.Writer, c *response.FailedCall, app string) {
-	result := cmp.Or(map[intent.FailureReason]string{intent.FailureDenied: "refused", intent.FailurePlaintext: "refused", intent.FailureAudited: "audited"}[c.Reason], "failed")
+	result := "failed"
+	switch c.Reason {
+	case intent.FailureDenied, intent.FailurePlaintext:
+		result = "refused"
+	case intent.FailureAudited:
+		result = "audited"
+	}
+
 	call := "from " + cmp.Or(c.Client, c.Identity, c.Source, "a gateway")
 	switch {
 	case c.Client != app:

@@ -156,7 +156,8 @@ func (a *applier) applyWhenFree(cmd *cobra.Command, c *client.Client, files []do
 			a.SubmittedAt = awaited.SubmittedAt
 			announced = awaited.Name
 			p, _ := errors.AsType[*client.Problem](err)
-			for _, line := range append([]string{fmt.Sprintf("waiting for up to %s, because %s", (a.maxWait - waited).Round(time.Second), p.Detail)}, p.Violations()...) {
+			headline := fmt.Sprintf("waiting for up to %s, because %s", (a.maxWait - waited).Round(time.Second), p.Detail)
+			for _, line := range append([]string{headline}, p.Violations()...) {
 				writeLine(cmd.ErrOrStderr(), "%s", line)
 			}
 		}

@@ -77,7 +77,8 @@ func ListClusters(conn *cli.Connection) *cobra.Command {
 	cmd.Example = "  meshwright cluster list -l tier=shop"
 	cmd.Args = cobra.NoArgs
 	cmd.ValidArgsFunction = cobra.NoFileCompletions
-	cmd.Flag("project").Hidden, cmd.Flag("group").Hidden = true, true
+	cmd.Flag("project").Hidden = true
+	cmd.Flag("group").Hidden = true
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error { return get(cmd, []string{"clusters"}) }
 	return cmd
 }
@@ -172,7 +173,8 @@ func (g *getter) listAll(cmd *cobra.Command, c *client.Client) error {
 		return cli.Usagef("to print all documents, run `meshwright export`")
 	}
 	isEmpty := true
-	for _, kind := range []intent.Kind{intent.KindCluster, intent.KindGroup, intent.KindService, intent.KindExternalService, intent.KindIstioResource} {
+	kinds := []intent.Kind{intent.KindCluster, intent.KindGroup, intent.KindService, intent.KindExternalService, intent.KindIstioResource}
+	for _, kind := range kinds {
 		table, err := readTable(cmd, c, kind, g.tableOptions(""))
 		if err != nil {
 			return err
@@ -292,7 +294,8 @@ func printName(w io.Writer, p intent.Path) {
 
 // printRollouts prints the rollouts at paths, or the latest rollouts if paths is nil.
 func (g *getter) printRollouts(cmd *cobra.Command, c *client.Client, paths []intent.Path) error {
-	if g.selector != "" || g.resolver.Project != "" || g.resolver.Group != "" || cmd.Flags().Changed("at") {
+	hasFilter := g.selector != "" || g.resolver.Project != "" || g.resolver.Group != ""
+	if hasFilter || cmd.Flags().Changed("at") {
 		return cli.Usagef("--selector, --project, --group and --at cannot be used with rollouts")
 	}
 	all, err := readRollouts(cmd.Context(), c, paths)

@@ -55,14 +55,22 @@ func printPlan(w io.Writer, p *response.Preview, failure error) error {
 	addLines(&warnings.text, warning.Strings(p.Warnings))
 	cli.PrintSteps(&waves.text, p)
 
-	effects, err := formatEffects(&response.Preview{Objects: p.Objects, Traffic: p.Traffic, Drains: p.Drains, Notes: p.Notes, ClusterGroups: p.ClusterGroups}, cli.ScreenLines)
+	callsOnly := &response.Preview{
+		Objects:       p.Objects,
+		Traffic:       p.Traffic,
+		Drains:        p.Drains,
+		Notes:         p.Notes,
+		ClusterGroups: p.ClusterGroups,
+	}
+	effects, err := formatEffects(callsOnly, cli.ScreenLines)
 	if err != nil {
 		return err
 	}
 	for line := range strings.Lines(strings.TrimPrefix(effects, "calls\n")) {
 		calls.text.WriteString(strings.TrimPrefix(line, "  ")) // diff highlighting requires the sign in the first column
 	}
-	if effects, err = formatEffects(&response.Preview{Clusters: p.Clusters, ClusterGroups: p.ClusterGroups}, maxFoldedLines); err != nil {
+	clustersOnly := &response.Preview{Clusters: p.Clusters, ClusterGroups: p.ClusterGroups}
+	if effects, err = formatEffects(clustersOnly, maxFoldedLines); err != nil {
 		return err
 	}
 	clusters.text.WriteString(effects)

@@ -62,13 +62,13 @@ func newWhy(conn *cli.Connection) *cobra.Command {
 			"  meshwright why --callers catalog\n" +
 			"  meshwright why --callers catalog --at 1",
 		Args: func(_ *cobra.Command, args []string) error {
-			isURLWithMethod := len(args) == 3 && strings.Contains(args[1], "://")
+			lacksPath := len(args) == 3 && !strings.Contains(args[1], "://") // a URL contains the path
 			switch {
 			case listsCallers && len(args) != 1:
 				return errors.New("with --callers, specify only the service")
 			case !listsCallers && len(args) == 1 && q.Port != 0:
 				return errors.New("--port requires a service")
-			case len(args) == 0 || len(args) > 4 || len(args) == 3 && !isURLWithMethod:
+			case len(args) == 0 || len(args) > 4 || lacksPath:
 				return errors.New("specify a client, optionally a service, and optionally a method and a path: `meshwright why frontend catalog GET /items`")
 			}
 			return nil

@@ -107,7 +107,8 @@ func (g *group) addCallers(workloads []*workload) {
 		switch i := slices.IndexFunc(apps, func(a *app) bool { return w.hasLabels(a.labels) }); {
 		case w.app != nil:
 		case i >= 0:
-			w.app, apps[i].workloads = apps[i], append(apps[i].workloads, w)
+			w.app = apps[i]
+			apps[i].workloads = append(apps[i].workloads, w)
 		case w.skipsInjection():
 			g.todos.add("%s %s was skipped, because its pods have no sidecar.", w.kind, w.name)
 		default:

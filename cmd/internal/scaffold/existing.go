@@ -84,7 +84,8 @@ func (e *existing) adoptNames(g *group) {
 		for _, name := range slices.Sorted(maps.Keys(e.group.Spec.Apps)) {
 			if !e.hasApp(a.name) && g.apps[name] == nil && e.selects(name, a) {
 				delete(g.apps, a.name)
-				a.name, g.apps[name] = name, a
+				a.name = name
+				g.apps[name] = a
 			}
 		}
 	}

@@ -69,7 +69,8 @@ func decodeManifests(objects []unstructured.Unstructured, namespace string) (*ma
 			m.objects = append(m.objects, &o)
 		}
 		isElsewhere := o.GetNamespace() != "" && o.GetNamespace() != cmp.Or(m.namespace, o.GetNamespace())
-		if isElsewhere && namespace != "" || isRedundant(&o) || isHelmTest(&o) {
+		isFilteredOut := isElsewhere && namespace != ""
+		if isFilteredOut || isRedundant(&o) || isHelmTest(&o) {
 			continue
 		}
 
@@ -175,7 +176,9 @@ func (m *manifests) bindingsOf(account string) iter.Seq2[*unstructured.Unstructu
 	return func(yield func(*unstructured.Unstructured, object) bool) {
 		for _, o := range m.objects {
 			for _, subject := range find(o.Object, "subjects") {
-				isAccount := text(subject, "kind") == "ServiceAccount" && text(subject, "name") == account && m.isLocal(cmp.Or(text(subject, "namespace"), o.GetNamespace()))
+				isAccount := text(subject, "kind") == "ServiceAccount" &&
+					text(subject, "name") == account &&
+					m.isLocal(cmp.Or(text(subject, "namespace"), o.GetNamespace()))
 				if isAccount && strings.HasSuffix(o.GetKind(), "RoleBinding") && !yield(o, maps.Clone(subject)) {
 					return
 				}
@@ -190,7 +193,8 @@ func (m *manifests) podWithSidecar(address string) string {
 	for _, o := range m.objects {
 		hasSidecar := slices.ContainsFunc(slices.Concat(find(o.Object, "spec", "containers"),
 			find(o.Object, "spec", "initContainers")), isProxy)
-		if o.GetKind() == "Pod" && address != "" && text(o.Object, "status", "podIP") == address && hasSidecar {
+		hasAddress := address != "" && text(o.Object, "status", "podIP") == address
+		if o.GetKind() == "Pod" && hasAddress && hasSidecar {
 			return o.GetName()
 		}
 	}

@@ -31,11 +31,14 @@ type portChange struct {
 func (g *group) planPatch(m *manifests) *patch {
 	p := &patch{accounts: map[*app]string{}}
 	isTaken := func(account string) bool {
-		return account == "default" || m.findAccount(account) != nil || slices.Contains(slices.Collect(maps.Values(p.accounts)), account) ||
+		return account == "default" ||
+			m.findAccount(account) != nil ||
+			slices.Contains(slices.Collect(maps.Values(p.accounts)), account) ||
 			slices.ContainsFunc(m.workloads, func(w *workload) bool { return w.account() == account })
 	}
 	for _, a := range g.sortedApps() {
-		if keepsAccount := a.account == a.name && a.account != "default"; !g.hasOwnAccount(a) && !keepsAccount && len(a.patchableWorkloads()) > 0 {
+		keepsAccount := a.account == a.name && a.account != "default"
+		if !g.hasOwnAccount(a) && !keepsAccount && len(a.patchableWorkloads()) > 0 {
 			name := a.name
 			for n := 2; isTaken(name); n++ {
 				name = fmt.Sprintf("%s-%d", a.name, n)
@@ -56,8 +59,11 @@ func (g *group) planPatch(m *manifests) *patch {
 // patchableWorkloads returns the workloads whose service account a patch can change.
 func (a *app) patchableWorkloads() []*workload {
 	return slices.DeleteFunc(slices.Clone(a.workloads), func(w *workload) bool {
+		if w.isOwned() || len(w.Template.Spec.Containers) == 0 {
+			return true
+		}
 		// Helm passes no hooks to a post-renderer, and creates some of them before the chart's service accounts.
-		return w.isOwned() || len(w.Template.Spec.Containers) == 0 || w.source.GetAnnotations()["helm.sh/hook"] != ""
+		return w.source.GetAnnotations()["helm.sh/hook"] != ""
 	})
 }
 
@@ -207,7 +213,8 @@ func (p *patch) files(g *group, m *manifests) (map[string][]byte, error) {
 	}
 	// Renaming the port would also work, but Ingresses, ServiceMonitors and SRV lookups refer to the name.
 	for _, change := range p.ports {
-		if err := add(change.source.object, fmt.Sprintf("/spec/ports/%d/appProtocol", change.source.indexOfPort(change.port)), "tcp"); err != nil {
+		pointer := fmt.Sprintf("/spec/ports/%d/appProtocol", change.source.indexOfPort(change.port))
+		if err := add(change.source.object, pointer, "tcp"); err != nil {
 			return nil, err
 		}
 	}

@@ -29,12 +29,14 @@ func (g *group) addReferences(m *manifests) {
 			g.openToAPIServer(name, find(o.Object, "spec", "service"))
 		case "Ingress.networking.k8s.io":
 			g.addIngress(o, name, namespace)
-		case "HTTPRoute.gateway.networking.k8s.io", "GRPCRoute.gateway.networking.k8s.io", "TLSRoute.gateway.networking.k8s.io", "TCPRoute.gateway.networking.k8s.io":
+		case "HTTPRoute.gateway.networking.k8s.io", "GRPCRoute.gateway.networking.k8s.io",
+			"TLSRoute.gateway.networking.k8s.io", "TCPRoute.gateway.networking.k8s.io":
 			g.addRoute(o, name, namespace)
 		case "VirtualService.networking.istio.io":
 			g.addVirtualService(m, o, name, namespace)
 		case "DestinationRule.networking.istio.io":
-			if s := g.serviceOfHost(text(o.Object, "spec", "host"), namespace); s != nil && len(find(o.Object, "spec", "trafficPolicy")) > 0 {
+			s := g.serviceOfHost(text(o.Object, "spec", "host"), namespace)
+			if s != nil && len(find(o.Object, "spec", "trafficPolicy")) > 0 {
 				s.todos.add("%s applies only to callers in the same cluster, and conflicts with trafficPolicy. For callers in other clusters, move its settings to trafficPolicy.",
 					name)
 			}
@@ -71,7 +73,9 @@ func (g *group) openToAPIServer(caller string, references []object) {
 
 func (g *group) addIngress(o *unstructured.Unstructured, name, namespace string) {
 	class := cmp.Or(text(o.Object, "spec", "ingressClassName"), o.GetAnnotations()["kubernetes.io/ingress.class"])
-	for _, ref := range slices.Concat(find(o.Object, "spec", "defaultBackend", "service"), find(o.Object, "spec", "rules", "http", "paths", "backend", "service")) {
+	defaultBackends := find(o.Object, "spec", "defaultBackend", "service")
+	ruleBackends := find(o.Object, "spec", "rules", "http", "paths", "backend", "service")
+	for _, ref := range slices.Concat(defaultBackends, ruleBackends) {
 		switch s := g.service(text(ref, "name"), namespace); {
 		case s == nil:
 		case class == "istio":
@@ -163,7 +167,8 @@ func (s *service) noteOwnRoutes(object string) {
 func (g *group) addMonitor(o *unstructured.Unstructured, name, namespace string) {
 	namespaces, _, _ := unstructured.NestedStringSlice(o.Object, "spec", "namespaceSelector", "matchNames")
 	isAny, _, _ := unstructured.NestedBool(o.Object, "spec", "namespaceSelector", "any")
-	if !isAny && !slices.Contains(namespaces, g.namespace) && (len(namespaces) > 0 || namespace != g.namespace) {
+	selectsOwnNamespace := len(namespaces) == 0 && namespace == g.namespace
+	if !isAny && !slices.Contains(namespaces, g.namespace) && !selectsOwnNamespace {
 		return
 	}
 
@@ -174,8 +179,10 @@ func (g *group) addMonitor(o *unstructured.Unstructured, name, namespace string)
 				for _, p := range s.source.Spec.Ports {
 					podPort := resolveTargetPort(p, a.workloads)
 					target := text(endpoint, "targetPort")
-					isScraped := p.Name != "" && p.Name == text(endpoint, "port") ||
-						target != "" && (target == strconv.Itoa(podPort) || slices.Contains(namedPorts(target, a.workloads), podPort))
+					matchesName := p.Name != "" && p.Name == text(endpoint, "port")
+					matchesTarget := target != "" &&
+						(target == strconv.Itoa(podPort) || slices.Contains(namedPorts(target, a.workloads), podPort))
+					isScraped := matchesName || matchesTarget
 					if isScraped && selector.Matches(labels.Set(s.source.Labels)) {
 						s.noteScrapedPort(a, podPort, name)
 					}
@@ -184,7 +191,9 @@ func (g *group) addMonitor(o *unstructured.Unstructured, name, namespace string)
 		}
 		for _, endpoint := range find(o.Object, "spec", "podMetricsEndpoints") {
 			for _, p := range a.workloads[0].containerPorts() {
-				isScraped := p.Name != "" && p.Name == text(endpoint, "port") || strconv.Itoa(int(p.ContainerPort)) == text(endpoint, "portNumber")
+				matchesName := p.Name != "" && p.Name == text(endpoint, "port")
+				matchesNumber := strconv.Itoa(int(p.ContainerPort)) == text(endpoint, "portNumber")
+				isScraped := matchesName || matchesNumber
 				if isScraped && len(a.services) > 0 && selector.Matches(labels.Set(a.workloads[0].Template.Labels)) {
 					a.services[0].noteScrapedPort(a, int(p.ContainerPort), name)
 				}

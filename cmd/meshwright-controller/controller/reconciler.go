@@ -162,8 +162,11 @@ func (r *reconciler) readStatus(ctx context.Context, set *IntentSet) (*response.
 // isLastApplyOf reports whether the hub has applied this generation, which the status lacks if the controller was
 // stopped in between. It checks the author, because any writer can choose the key.
 func (s *IntentSet) isLastApplyOf(status *response.ApplySet) bool {
-	return status != nil && status.LastApply != nil && status.LastApply.IdempotencyKey == s.idempotencyKey() &&
-		strings.HasSuffix(status.LastApply.By, "#system:serviceaccount:"+s.Namespace+":"+s.Spec.ServiceAccountName)
+	if status == nil || status.LastApply == nil {
+		return false
+	}
+	accountSuffix := "#system:serviceaccount:" + s.Namespace + ":" + s.Spec.ServiceAccountName
+	return status.LastApply.IdempotencyKey == s.idempotencyKey() && strings.HasSuffix(status.LastApply.By, accountSuffix)
 }
 
 // apply sends the files to the hub.

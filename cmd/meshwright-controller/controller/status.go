@@ -39,7 +39,11 @@ const (
 
 // isStalled reports whether waiting is useless, because someone has to act.
 func (s state) isStalled() bool {
-	return s == rejected || s == unauthorized || s == drifted || s == state(response.SetFailed) || s == state(response.SetRolledBack)
+	switch s {
+	case rejected, unauthorized, drifted, state(response.SetFailed), state(response.SetRolledBack):
+		return true
+	}
+	return false
 }
 
 // isChanging reports whether the state is expected to end by itself.

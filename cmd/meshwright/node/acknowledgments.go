@@ -42,10 +42,12 @@ func (n *Node) writeAcknowledgments(ctx context.Context) {
 	pending := n.tracker.TakeAcknowledgments()
 	// An agent may have received its configuration from a node that is ahead of this node.
 	st := n.store.State()
-	if slices.ContainsFunc(pending, func(a intent.ClusterStatus) bool { return a.LatestRevision() > st.Revision() }) && n.store.Barrier(ctx) != nil {
+	isBehind := slices.ContainsFunc(pending, func(a intent.ClusterStatus) bool { return a.LatestRevision() > st.Revision() })
+	if isBehind && n.store.Barrier(ctx) != nil {
 		n.tracker.ReturnAcknowledgments(pending)
 		return
 	}
+
 	pending = n.delivery.Verify(n.store.State(), pending...)
 	for len(pending) > 0 {
 		batch := pending[:min(len(pending), maxBatchClusters)]

@@ -14,9 +14,11 @@ func (n *Node) serveEMCO(srv *http.Server) {
 	if c.EMCOEtcd == "" {
 		return
 	}
-	if c.EMCOEtcdUser != "" && slices.ContainsFunc(splitList(c.EMCOEtcd), func(address string) bool { return strings.HasPrefix(address, "http:") }) && !c.isLocal() {
+	isPlaintext := func(address string) bool { return strings.HasPrefix(address, "http:") }
+	if c.EMCOEtcdUser != "" && slices.ContainsFunc(splitList(c.EMCOEtcd), isPlaintext) && !c.isLocal() {
 		n.log.Warn("the password for --emco-etcd-user is sent to the orchestrator's etcd without TLS; protect the connection with a mesh or a tunnel")
 	}
+
 	calls := contextupdate.NewServer(contextupdate.Config{
 		API:    n.api,
 		Store:  n.store,

@@ -31,7 +31,10 @@ func (n *Node) listenXDS(context.Context) error {
 	sc.ClientCAFile = c.XDSClientCA
 	sc.Authenticator = n.authenticator
 	sc.RequireCredentials = c.requiresXDSCredentials()
-	sc.MaxStreams, sc.MaxConnections = c.MaxStreams, c.MaxStreams+sc.MaxConnections-sc.MaxStreams
+	spareConnections := sc.MaxConnections - sc.MaxStreams
+	sc.MaxStreams = c.MaxStreams
+	sc.MaxConnections = c.MaxStreams + spareConnections
+
 	n.serveAgents(&sc)
 	if n.xds, err = server.New(sc); err != nil {
 		return err

@@ -157,7 +157,8 @@ func (o *Orchestrator) writeContext(ctx context.Context, id string, g *Group) er
 		values[root+"app/"+app+"/"] = app
 		for _, cluster := range clusters {
 			at := root + "app/" + app + "/cluster/" + cluster + "/"
-			values[at], values[at+"!@#metaGrp/"] = cluster, "1"
+			values[at] = cluster
+			values[at+"!@#metaGrp/"] = "1"
 			values[at+"resource/"+app+"+Deployment/"] = "kind: Deployment"
 			values[at+"resource/"+app+"+Service/"] = "kind: Service"
 			values[at+"resource/instruction/order/"] = `{"resorder":[]}`

@@ -71,7 +71,8 @@ func (o *Orchestrator) writeStatusKeys(ctx context.Context, g *Group) error {
 	for app, clusters := range g.Clusters {
 		for _, cluster := range clusters {
 			at := "/context/" + g.contexts[0] + "/app/" + app + "/cluster/" + cluster + "/"
-			values[at], values[at+"reference/"] = cluster, g.contexts[len(g.contexts)-1]
+			values[at] = cluster
+			values[at+"reference/"] = g.contexts[len(g.contexts)-1]
 			values[at+"resource/"+app+"+Deployment/status/"] = map[string]string{"Status": "Applied"}
 		}
 	}

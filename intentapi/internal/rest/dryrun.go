@@ -23,7 +23,8 @@ var platformKinds = []intent.Kind{intent.KindCluster, intent.KindProject, intent
 // because the result of a patch or a rollback would reveal the stored role binding.
 func (r *Request) PlanAsAdmin(written []intent.Path) {
 	isAdmin := r.Caller.HasRole(r.State, intent.RoleRequirement{Roles: []v1.Role{v1.Admin}})
-	r.isAdminPlan = !isAdmin && r.IsDryRun() && r.Caller.HasRole(r.State, intent.ViewAllProjects) && slices.ContainsFunc(written, isPlatformObject)
+	isViewersDryRun := !isAdmin && r.IsDryRun() && r.Caller.HasRole(r.State, intent.ViewAllProjects)
+	r.isAdminPlan = isViewersDryRun && slices.ContainsFunc(written, isPlatformObject)
 }
 
 // IsAdminPlan reports whether [Request.PlanAsAdmin] has taken effect.
@@ -31,7 +32,10 @@ func (r *Request) IsAdminPlan() bool { return r.isAdminPlan }
 
 // PlansAsAdmin reports whether [Request.PlanAsAdmin] lets the caller plan a write to the object at p.
 func (r *Request) PlansAsAdmin(p intent.Path) bool {
-	return r.isAdminPlan && (isPlatformObject(p) || p.Group() != "" && r.CanRead(p))
+	if !r.isAdminPlan {
+		return false
+	}
+	return isPlatformObject(p) || p.Group() != "" && r.CanRead(p)
 }
 
 func isPlatformObject(p intent.Path) bool { return slices.Contains(platformKinds, p.Kind()) }

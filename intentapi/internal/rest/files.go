@@ -52,9 +52,14 @@ const curlDefault = "application/x-www-form-urlencoded"
 // comment would be valid, and empty.
 func (r *Request) checkLineBreaks(body []byte) error {
 	body = bytes.TrimSpace(body)
-	if r.Gin.ContentType() == "application/json" || len(body) == 0 || bytes.ContainsAny(body[:1], "{[") || bytes.ContainsRune(body, '\n') {
+	if len(body) == 0 {
 		return nil
 	}
+	isJSON := r.Gin.ContentType() == "application/json" || bytes.ContainsAny(body[:1], "{[")
+	if isJSON || bytes.ContainsRune(body, '\n') {
+		return nil
+	}
+
 	isFileName := r.Gin.ContentType() == curlDefault && !bytes.ContainsAny(body, ": #")
 	if !isFileName && !joinedLines.Match(body) {
 		return nil
@@ -72,7 +77,8 @@ func (r *Request) IsForDocuments() bool {
 	req := r.Gin.Request
 	if r.Route.Method != http.MethodPut {
 		accepted := strings.ReplaceAll(req.Header.Get("Accept"), " ", "")
-		return strings.Contains(accepted, "application/yaml") || strings.Contains(accepted, document.MediaType) || r.query.Has("watch") || r.query.Has("at")
+		acceptsDocuments := strings.Contains(accepted, "application/yaml") || strings.Contains(accepted, document.MediaType)
+		return acceptsDocuments || r.query.Has("watch") || r.query.Has("at")
 	}
 	start, _ := io.ReadAll(io.LimitReader(req.Body, r.server.MaxBody)) // the handler reads on, and receives the error again
 	req.Body = io.NopCloser(io.MultiReader(bytes.NewReader(start), req.Body))

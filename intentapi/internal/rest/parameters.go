@@ -161,7 +161,8 @@ func (r *Request) IdempotencyKey() (string, error) {
 		return "", nil
 	}
 	key := given[0]
-	if key == "" || len(key) > rules.MaxIdempotencyKeyBytes || strings.IndexFunc(key, func(c rune) bool { return c <= ' ' || c > '~' }) >= 0 {
+	isNotVisibleASCII := func(c rune) bool { return c <= ' ' || c > '~' }
+	if key == "" || len(key) > rules.MaxIdempotencyKeyBytes || strings.ContainsFunc(key, isNotVisibleASCII) {
 		return "", problem.New(http.StatusBadRequest,
 			"Idempotency-Key: must be 1 to "+strconv.Itoa(rules.MaxIdempotencyKeyBytes)+" visible ASCII characters without spaces")
 	}

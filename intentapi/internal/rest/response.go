@@ -70,7 +70,13 @@ func (r *Request) writeResponse(resp *Response) error {
 
 func (r *Request) writeHeader(resp *Response) {
 	h := r.Gin.Writer.Header()
-	for name, value := range map[string]string{"Content-Type": resp.ContentType, "Location": resp.Location, "Link": resp.Link, "WWW-Authenticate": r.challenge} {
+	headers := map[string]string{
+		"Content-Type":     resp.ContentType,
+		"Location":         resp.Location,
+		"Link":             resp.Link,
+		"WWW-Authenticate": r.challenge,
+	}
+	for name, value := range headers {
 		if value != "" {
 			h.Set(name, value)
 		}

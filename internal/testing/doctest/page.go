@@ -106,8 +106,10 @@ func startSession(t *testing.T, steps []step) *Session {
 
 func hasOwnServer(steps []step) bool {
 	return slices.ContainsFunc(steps, func(s step) bool {
-		return s.kind == runHidden && (strings.Contains(s.text, "meshwright server") || isServer(s.text)) ||
-			s.kind == runBlock && slices.ContainsFunc(s.block.Commands, func(c *Command) bool { return isServer(c.Text) })
+		if s.kind == runHidden {
+			return strings.Contains(s.text, "meshwright server") || isServer(s.text)
+		}
+		return s.kind == runBlock && slices.ContainsFunc(s.block.Commands, func(c *Command) bool { return isServer(c.Text) })
 	})
 }
 

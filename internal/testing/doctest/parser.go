@@ -3,6 +3,7 @@ package doctest
 import (
 	"fmt"
 	"regexp"
+	"slices"
 	"strings"
 )
 
@@ -72,7 +73,7 @@ func (p *Page) parseBlock(first int, marks map[string]string) (last int, err err
 		return 0, fmt.Errorf("%d: the code block is never closed", b.line)
 	case marks["file"] != "":
 		p.steps = append(p.steps, step{kind: saveBlock, text: marks["file"], block: b})
-	case language == "sh" || language == "bash" || language == "shell" || language == "zsh":
+	case slices.Contains([]string{"sh", "bash", "shell", "zsh"}, language):
 		return 0, fmt.Errorf("%d: a block that is tagged %q is not tested: tag it \"console\", and start each command with \"$ \" (see internal/testing/doctest/doc.go)",
 			b.line, language)
 	case language == "console":

@@ -204,7 +204,8 @@ func skipWithoutPrograms(t *testing.T, command string) {
 		if !testing.Short() || !p.usedBy.MatchString(command) {
 			continue
 		}
-		if version, err := exec.Command(p.version[0], p.version[1:]...).Output(); err != nil || !strings.HasPrefix(string(version), p.name) {
+		version, err := exec.Command(p.version[0], p.version[1:]...).Output()
+		if err != nil || !strings.HasPrefix(string(version), p.name) {
 			t.Skipf("the remaining commands need %s", p.name)
 		}
 	}
@@ -231,7 +232,10 @@ func (s *Session) runCommand(t *testing.T, c *Command, canRetry bool) (output st
 	c.hasRun = true
 	for deadline := time.Now().Add(s.timeout); ; time.Sleep(100 * time.Millisecond) {
 		output, code = s.Try(t, c.Text)
-		if !canRetry || time.Now().After(deadline) || code == 0 && (len(c.Output) == 0 || s.matches(c, output)) {
+		if !canRetry || time.Now().After(deadline) {
+			return output, code
+		}
+		if code == 0 && (len(c.Output) == 0 || s.matches(c, output)) {
 			return output, code
 		}
 	}

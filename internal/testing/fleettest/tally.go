@@ -13,9 +13,12 @@ import (
 // Tally counts how often each field is used in random fleets, so that a test can detect fields that are never
 // set or never accepted.
 type Tally struct {
-	rows     map[[2]string]*row // by kind and field; field "" is the kind itself
-	proposed map[string]bool    // fields of specs that were ever set, as Type.Field
+	rows     map[rowKey]*row
+	proposed map[string]bool // fields of specs that were ever set, as Type.Field
 }
+
+// rowKey identifies a field of a kind, or the kind itself if field is empty.
+type rowKey struct{ kind, field string }
 
 // row counts the intents of one kind, or the uses of one field.
 type row struct {
@@ -26,11 +29,11 @@ type row struct {
 // NewTally returns an empty Tally.
 func NewTally() *Tally {
 	neverStored := map[string]bool{"ClusterSpec.Retired": true} // no generated object can depend on these fields
-	return &Tally{rows: map[[2]string]*row{}, proposed: neverStored}
+	return &Tally{rows: map[rowKey]*row{}, proposed: neverStored}
 }
 
 func (t *Tally) row(kind, field string) *row {
-	key := [2]string{kind, field}
+	key := rowKey{kind, field}
 	if t.rows[key] == nil {
 		t.rows[key] = &row{}
 	}
@@ -48,16 +51,17 @@ func (t *Tally) Check(tb testing.TB) {
 	tb.Helper()
 	var lines []string
 	for key, r := range t.rows {
-		lines = append(lines, fmt.Sprintf("%-22s %-28s %5d accepted %5d refused", key[0], key[1], r.accepted, r.refused))
+		lines = append(lines, fmt.Sprintf("%-22s %-28s %5d accepted %5d refused", key.kind, key.field, r.accepted, r.refused))
 		if r.accepted == 0 {
-			tb.Errorf("%s %s was never accepted, for example because %v", key[0], key[1], r.lastRejection)
+			tb.Errorf("%s %s was never accepted, for example because %v", key.kind, key.field, r.lastRejection)
 		}
 	}
 	slices.Sort(lines)
 	tb.Logf("contents of the fleets:\n%s", strings.Join(lines, "\n"))
+
+	kindsWithoutOutput := []intent.Kind{intent.KindProject, intent.KindRoleBinding, intent.KindGenerator, intent.KindLogicalCloud}
 	for _, kind := range intent.Kinds {
-		// nothing is generated for these
-		if !slices.Contains([]intent.Kind{intent.KindProject, intent.KindRoleBinding, intent.KindGenerator, intent.KindLogicalCloud}, kind) {
+		if !slices.Contains(kindsWithoutOutput, kind) {
 			t.checkSet(tb, reflect.TypeOf(intent.NewSpec(kind)).Elem())
 		}
 	}

@@ -159,7 +159,8 @@ func (w *Network) connect(from, to string) (here, there *memoryConn) {
 	here = &memoryConn{network: w, from: from, to: to, out: newByteQueue(), in: newByteQueue(), done: done, hangUp: hangUp}
 	there = &memoryConn{network: w, from: to, to: from, out: newByteQueue(), in: newByteQueue(), done: done, hangUp: hangUp}
 	w.mu.Lock()
-	w.open[here], w.open[there] = struct{}{}, struct{}{}
+	w.open[here] = struct{}{}
+	w.open[there] = struct{}{}
 	w.mu.Unlock()
 	w.carrying.Go(func() { here.carry(there) })
 	w.carrying.Go(func() { there.carry(here) })
