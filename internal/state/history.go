@@ -7,14 +7,12 @@ import (
 	"time"
 
 	"github.com/meshwright/meshwright/api/intent"
-	"github.com/meshwright/meshwright/api/intent/waves"
 )
 
 // The history drops its oldest entries when it exceeds maxHistoryBytes.
 const (
 	maxHistoryBytes   = 64 << 20
 	historyEntryBytes = 1 << 10 // estimated size of an entry without its object
-	releasedVIPBytes  = 256
 	deletedEntryBytes = 256
 )
 
@@ -33,7 +31,7 @@ func (h *history) append(e HistoryEntry) {
 	h.last++
 	e.number = h.last
 	e.size = historyEntryBytes + len(e.Message) + sizeOfVersion(e.Before)
-	e.size += releasedVIPBytes * len(e.sideEffects.ReleasedVIPs)
+	e.size += e.sideEffects.size()
 	e.size += deletedEntryBytes * len(e.DeletedEntries)
 	entries := open(h.entries)
 	entries.Set(e.number, &e)
@@ -72,92 +70,31 @@ type HistoryEntry struct {
 	size        int
 }
 
-// SideEffects holds a command's changes to anything other than objects, so that [State.AsOf] can undo the
-// command.
-type SideEffects struct {
-	ReleasedVIPs []StoredVIP `json:"releasedVips,omitempty"`
-}
-
-// HistoryGap is the revision of the last change that affects a cluster's objects but is not recorded in the
-// history. If Cluster is empty, the gap applies to all clusters.
-type HistoryGap struct {
-	Cluster  intent.Path     `json:"cluster,omitempty"`
-	Revision intent.Revision `json:"revision"`
-}
-
 // recordHistory adds the changes of a command to the history.
 func (tx *Txn) recordHistory(o *Outcome, r Result) {
-	deleted := map[intent.Path][]intent.Path{}
-	for _, c := range r.Changes {
-		if c.New == nil && c.Path.IsEntry() {
-			deleted[c.Path.Service()] = append(deleted[c.Path.Service()], c.Path)
-		}
-	}
+	tx.recordGaps(r.Documents)
 
-	sideEffects := SideEffects{ReleasedVIPs: tx.releasedVIPs}
+	deleted := deletedEntries(r.Changes)
+	sideEffects := tx.sideEffects
 	for i, c := range r.Documents {
-		if c.Path.Kind() == intent.KindGeneratorResult { // users don't edit these, and they would crowd user edits out of the history
-			if cluster := c.Path.ResultCluster(); tx.next.Get(cluster) != nil {
-				writable(tx, &tx.next.gaps).Set(cluster, tx.next.revision)
-			}
+		if isOmittedFromHistory(c) {
 			continue
-		}
-		if c.New == nil && c.Path.Kind() == intent.KindCluster {
-			writable(tx, &tx.next.gaps).Delete(c.Path)
 		}
 		writable(tx, &tx.next.history.entries)
 		tx.next.history.append(HistoryEntry{
-			Revision: tx.next.revision, Nth: i, At: tx.next.at, By: o.By, Message: o.Message,
-			Path: c.Path, Effect: c.Effect(), Before: compactVersion(c), DeletedEntries: deleted[c.Path], sideEffects: sideEffects,
+			Revision:       tx.next.revision,
+			Nth:            i,
+			At:             tx.next.at,
+			By:             o.By,
+			Message:        o.Message,
+			Path:           c.Path,
+			Effect:         c.Effect(),
+			Before:         compactVersion(c),
+			DeletedEntries: deleted[c.Path],
+			sideEffects:    sideEffects,
 		})
 		sideEffects = SideEffects{}
 	}
-}
-
-// compactVersion returns the version of an object that the history keeps for a change. Each step of a rollout
-// replaces the rollout, whose size depends on the fleet, so a few rollouts would otherwise fill the history. The
-// result lacks the clusters of the steps that the change keeps, and the data for judging the next wave.
-func compactVersion(c Change) *intent.Object {
-	if c.Path.Kind() != intent.KindRollout || c.Old == nil {
-		return c.Old
-	}
-	o := *c.Old
-	r := *c.Old.RolloutSpec()
-	o.Spec = &r
-	r.KnownFailures = nil
-	r.KnownProblems = nil
-	if c.New != nil && slices.EqualFunc(r.Progress.Steps, c.New.RolloutSpec().Progress.Steps, haveSameClusters) {
-		r.Progress.Steps = slices.Clone(r.Progress.Steps)
-		for i := range r.Progress.Steps {
-			r.Progress.Steps[i].Clusters = nil
-			r.Progress.Steps[i].Required = nil
-		}
-	}
-	return &o
-}
-
-func haveSameClusters(a, b waves.Step) bool {
-	return slices.Equal(a.Clusters, b.Clusters) && maps.EqualFunc(a.Required, b.Required, slices.Equal)
-}
-
-// before returns the object before the change, given the object after it. It restores the clusters that
-// compactVersion has omitted.
-func (e *HistoryEntry) before(after *intent.Object) *intent.Object {
-	if e.Path.Kind() != intent.KindRollout || e.Before == nil || after == nil {
-		return e.Before
-	}
-	o := *e.Before
-	r := *e.Before.RolloutSpec()
-	later := after.RolloutSpec().Progress.Steps
-	o.Spec = &r
-	r.Progress.Steps = slices.Clone(r.Progress.Steps)
-	for i := range min(len(r.Progress.Steps), len(later)) {
-		if step := &r.Progress.Steps[i]; len(step.Clusters) == 0 {
-			step.Clusters = later[i].Clusters
-			step.Required = later[i].Required
-		}
-	}
-	return &o
 }
 
 // History yields the retained entries for all objects, newest first. Entries at or before
@@ -198,23 +135,6 @@ func (s *State) HistoryMatching(includes func(intent.Path) bool) iter.Seq2[*Hist
 	}
 }
 
-// LastDeletion returns the entry that deleted the intent or project at p, or nil if the history has none.
-// No object may currently exist at p.
-func (s *State) LastDeletion(p intent.Path) *HistoryEntry {
-	isIntent := func(other intent.Path) bool {
-		return other == p || other.Kind() == intent.KindGroup && other.IsWithin(p)
-	}
-	for e := range s.History() {
-		if e.Effect == intent.Deleted && isIntent(e.Path) {
-			return e
-		}
-		if e.Path == p.Service() && slices.Contains(e.DeletedEntries, p) {
-			return e
-		}
-	}
-	return nil
-}
-
 // Version returns the object at p with the given resourceVersion, or nil if that version is not in the history.
 func (s *State) Version(p intent.Path, version string) *intent.Object {
 	if o := s.Stored(p); o != nil && o.Metadata.ResourceVersion == version {
@@ -226,40 +146,6 @@ func (s *State) Version(p intent.Path, version string) *intent.Object {
 		}
 	}
 	return nil
-}
-
-// breakHistory records that the history lacks a change that affects all clusters' objects, such as a change to
-// the settings.
-func (tx *Txn) breakHistory() {
-	if tx.next.revision > 0 {
-		writable(tx, &tx.next.gaps).Set("", tx.next.revision)
-	}
-}
-
-// LastGap returns the revision of the cluster's [HistoryGap], or 0 if there is none.
-func (s *State) LastGap(cluster intent.Path) intent.Revision {
-	revision, _ := open(s.gaps).Get(cluster)
-	return revision
-}
-
-// ExactSince returns the earliest revision for which [State.AsOf] exactly reproduces everything that the
-// cluster's objects depend on or, if cluster is "", all intents. isBeginning is true if the cluster was
-// registered at that revision.
-func (s *State) ExactSince(cluster intent.Path) (since intent.Revision, isBeginning bool) {
-	horizon := s.history.horizon
-	gap := max(s.LastGap(""), s.LastGap(cluster), horizon)
-	oldest := s.revision
-	for e := range s.History() {
-		isRegistration := e.Path == cluster && e.Before == nil
-		if isRegistration && e.Revision >= gap && e.Revision > horizon {
-			return e.Revision, true
-		}
-		oldest = e.Revision
-		if oldest <= gap {
-			return gap, false
-		}
-	}
-	return max(oldest, gap), false
 }
 
 // AsOf returns a read-only State with the objects of the earlier revision r, and the changes that lead from s
@@ -279,9 +165,7 @@ func (s *State) AsOf(r intent.Revision) (*State, []Change) {
 			after = tx.base.Stored(e.Path)
 		}
 		objects[e.Path] = e.before(after)
-		for _, v := range e.sideEffects.ReleasedVIPs {
-			writable(tx, &tx.next.vips).Set(v.Host, v.VIP)
-		}
+		tx.undoSideEffects(e.sideEffects)
 	}
 	for _, p := range slices.Sorted(maps.Keys(objects)) {
 		_ = tx.replaceDocument(p, objects[p]) // the document has been decoded before

@@ -13,9 +13,9 @@ type Txn struct {
 	base, next *State
 	copied     []any // the trees that belong to next
 
-	written      []Change            // from base to next, in the order of the first write; Old and New may be the same
-	positions    map[intent.Path]int // in written
-	releasedVIPs []StoredVIP
+	written     []Change            // from base to next, in the order of the first write; Old and New may be the same
+	positions   map[intent.Path]int // in written
+	sideEffects SideEffects
 
 	outcome Outcome // without the objects
 	writes  *keySet // nil unless the Txn is from [State.Begin]

@@ -97,7 +97,7 @@ func (tx *Txn) SetVIP(host string, vip v1.VIP) {
 	}
 	if old.V4.IsValid() {
 		writable(tx, &tx.next.vips).Delete(host)
-		tx.releasedVIPs = append(tx.releasedVIPs, StoredVIP{host, old})
+		tx.sideEffects.ReleasedVIPs = append(tx.sideEffects.ReleasedVIPs, StoredVIP{host, old})
 		for _, key := range vipKeys(old, host) {
 			tx.setIndex(key, "")
 		}
