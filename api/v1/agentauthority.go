@@ -5,10 +5,8 @@ import (
 	"crypto/elliptic"
 	"crypto/tls"
 	"crypto/x509"
-	"encoding/pem"
 	"errors"
 	"fmt"
-	"slices"
 
 	"github.com/meshwright/meshwright/api/intent/field"
 )
@@ -70,53 +68,4 @@ func (a *AgentCASpec) Parse() ([]*x509.Certificate, *ecdsa.PrivateKey, error) {
 		certificates = append(certificates, c)
 	}
 	return certificates, key, nil
-}
-
-// Keys returns all private keys that can be parsed.
-func (a *AgentCASpec) Keys() (keys []*ecdsa.PrivateKey) {
-	for _, k := range parseKeys(a.PrivateKey) {
-		keys = append(keys, k.key)
-	}
-	return keys
-}
-
-// WithKeysOf returns the CA with only the private keys that match its certificates, taken from a or from
-// earlier. The hub uses the older keys to authenticate itself to agents that were offline during a CA rotation.
-// If a cannot be parsed, it is returned unchanged.
-func (a *AgentCASpec) WithKeysOf(earlier *AgentCASpec) *AgentCASpec {
-	certificates, _, err := a.Parse()
-	if err != nil {
-		return a
-	}
-	known := slices.Concat(parseKeys(a.PrivateKey), parseKeys(earlier.PrivateKey))
-	text := ""
-	for _, c := range certificates {
-		if i := slices.IndexFunc(known, func(k pemKey) bool { return k.key.PublicKey.Equal(c.PublicKey) }); i >= 0 {
-			text += string(pem.EncodeToMemory(known[i].block))
-		}
-	}
-	next := &AgentCASpec{Certificate: a.Certificate, PrivateKey: text}
-	if slices.EqualFunc(a.Keys(), next.Keys(), func(a, b *ecdsa.PrivateKey) bool { return a.Equal(b) }) {
-		return a // preserve the original PEM formatting
-	}
-	return next
-}
-
-// pemKey is a private key and the PEM block that it was parsed from.
-type pemKey struct {
-	key   *ecdsa.PrivateKey
-	block *pem.Block
-}
-
-func parseKeys(text string) (keys []pemKey) {
-	for block, rest := pem.Decode([]byte(text)); block != nil; block, rest = pem.Decode(rest) {
-		parsed, err := x509.ParsePKCS8PrivateKey(block.Bytes)
-		if err != nil {
-			parsed, err = x509.ParseECPrivateKey(block.Bytes)
-		}
-		if key, ok := parsed.(*ecdsa.PrivateKey); ok && err == nil {
-			keys = append(keys, pemKey{key, block})
-		}
-	}
-	return keys
 }

@@ -17,6 +17,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
+	"github.com/meshwright/meshwright/internal/agentca"
 	"github.com/meshwright/meshwright/internal/meshca"
 	"github.com/meshwright/meshwright/internal/state"
 )
@@ -70,7 +71,7 @@ func ParseCA(spec *v1.AgentCASpec) (*CA, error) {
 	if err != nil {
 		return nil, fmt.Errorf("parse the agent CA: %w", err)
 	}
-	return &CA{Certificates: certificates, key: key, keys: spec.Keys()}, nil
+	return &CA{Certificates: certificates, key: key, keys: agentca.Keys(spec)}, nil
 }
 
 // Spec returns the CA in the form that an admin writes. It includes only the first certificate's key.

@@ -9,6 +9,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
+	"github.com/meshwright/meshwright/internal/agentca"
 	"github.com/meshwright/meshwright/internal/state"
 )
 
@@ -80,7 +81,7 @@ func mergeCAs(own, backup *v1.AgentCASpec, retired []string) *v1.AgentCASpec {
 	for _, c := range all {
 		merged.Certificate += c.text
 	}
-	return merged.WithKeysOf(own) // drop the keys of retired certificates
+	return agentca.InheritKeys(&merged, own) // drop the keys of retired certificates
 }
 
 // joinKeys returns the private keys of both CAs as PEM, without duplicates. The first key is the signer.
@@ -145,6 +146,6 @@ func splitCertificates(spec *v1.AgentCASpec) (all []certificate) {
 // it still lists.
 func keepCAKeys(o, old *intent.Object) {
 	if spec, ok := o.Spec.(*v1.AgentCASpec); ok && old != nil {
-		o.Spec = spec.WithKeysOf(old.AgentCASpec())
+		o.Spec = agentca.InheritKeys(spec, old.AgentCASpec())
 	}
 }
