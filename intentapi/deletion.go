@@ -6,6 +6,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/natural"
 	"github.com/meshwright/meshwright/api/problem"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/api/warning"
@@ -48,8 +49,9 @@ func (r *request) deletionStatus(p intent.Path, marksOffline bool) (*response.In
 		out.Message = fmt.Sprintf("deleted at revision %s, but still in effect on these clusters", last.Revision)
 	}
 	if gone := delivery.DeletedClusters(r.State, p, last.Revision); len(gone) > 0 {
+		names := response.AbbreviateClusters(intent.ClusterNames(natural.Sorted(gone)))
 		out.Warnings = append(out.Warnings, warning.About(warning.DeletionNotDelivered, p,
-			"the deleted intent may remain in effect on "+nameSome(gone)+", because a deleted cluster keeps its configuration"))
+			"the deleted intent may remain in effect on "+names+", because a deleted cluster keeps its configuration"))
 	}
 	return out, nil
 }

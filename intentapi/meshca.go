@@ -94,7 +94,7 @@ func (r *request) advanceRotation(otherwise string, isNext func(*intent.MeshCASp
 		var waits []string
 		for reason, clusters := range meshca.Blockers(r.State, settledBefore) {
 			if clusters = slices.DeleteFunc(clusters, func(c intent.Path) bool { return isLeftBehind[c] }); len(clusters) > 0 {
-				waits = append(waits, listClusters(r.State, clusters)+" ("+reason+")")
+				waits = append(waits, r.State.DescribeClusterNames(intent.ClusterNames(clusters))+" ("+reason+")")
 			}
 		}
 		if len(waits) > 0 {
@@ -181,7 +181,8 @@ func describeMeshCA(st *state.State, now time.Time) response.MeshCA {
 		}
 	}
 	if len(undecided) > 0 {
-		out.Warnings = append(out.Warnings, warning.New(warning.MeshCANotIssued, "", "the hub does not issue the mesh CA for "+listClusters(st, undecided)+"; set `meshCA: hub` in the cluster record to change that, or `meshCA: cluster` to silence this warning"))
+		names := st.DescribeClusterNames(intent.ClusterNames(undecided))
+		out.Warnings = append(out.Warnings, warning.New(warning.MeshCANotIssued, "", "the hub does not issue the mesh CA for "+names+"; set `meshCA: hub` in the cluster record to change that, or `meshCA: cluster` to silence this warning"))
 	}
 	return out
 }

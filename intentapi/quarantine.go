@@ -181,7 +181,7 @@ func sharedDomainWarnings(st *state.State, record *intent.Object) []warning.Warn
 		return []warning.Warning{
 			warning.New(warning.TrustDomainShared, record.Path,
 				fmt.Sprintf("the cluster shares trust domain %s with %s, so services can't distinguish its workloads from theirs, and continue to allow its calls",
-					domain, listClusters(st, twins))),
+					domain, st.DescribeClusterNames(intent.ClusterNames(twins)))),
 		}
 	case domain == intent.IstioTrustDomain:
 		return []warning.Warning{warning.New(warning.TrustDomainShared, record.Path,
@@ -206,7 +206,7 @@ func quarantineGaps(st *state.State, record *intent.Object) []warning.Warning {
 	if len(holding) > 0 {
 		gaps = append(gaps, warning.New(warning.UpdatesPaused, "",
 			fmt.Sprintf("the quarantine does not reach %s, where updates are paused; see `meshwright cluster resume --help`",
-				listClusters(st, holding))))
+				st.DescribeClusterNames(intent.ClusterNames(holding)))))
 	}
 	if spec.DNS != nil && !spec.DNS.IsRFC2136() {
 		gaps = append(gaps, warning.New(warning.DNSRecordsRemain, record.Path,
@@ -250,16 +250,4 @@ func otherBindingsOfSubjects(st *state.State, cluster intent.Path) (names []stri
 		}
 	}
 	return names
-}
-
-// listClusters returns the clusters' names or, if there are many, a description based on their labels.
-func listClusters(st *state.State, clusters []intent.Path) string {
-	if len(clusters) > response.MaxNamedClusters {
-		return st.DescribeClusters(clusters)
-	}
-	var names []string
-	for _, cluster := range clusters {
-		names = append(names, cluster.ClusterName())
-	}
-	return intent.FormatClusters(names...)
 }

@@ -52,7 +52,7 @@ func groupSteps(
 		step.Clusters = nil
 		step.Required = maps.Clone(step.Required)
 		for _, c := range order {
-			for _, name := range st.NameClusters(groups, rollout.ClusterPaths(byState[c])) {
+			for _, name := range st.NameClusters(groups, intent.ClusterPaths(byState[c])) {
 				step.Clusters = append(step.Clusters, name)
 				if c.Sync.State != "" {
 					named[name] = c
@@ -61,7 +61,7 @@ func groupSteps(
 		}
 		slices.SortFunc(step.Clusters, natural.Compare)
 		for _, phase := range slices.Sorted(maps.Keys(step.Required)) {
-			step.Required[phase] = st.NameClusters(groups, rollout.ClusterPaths(step.Required[phase]))
+			step.Required[phase] = st.NameClusters(groups, intent.ClusterPaths(step.Required[phase]))
 		}
 	}
 	return steps, named
@@ -207,7 +207,7 @@ func (r *request) observeRollout(o *intent.Object) *response.Rollout {
 	out := describeRollout(r.State, o, rollout.WithFailedCalls(states, calls))
 	out.Message = rollout.Explain(r.State, o.RolloutSpec(), states, calls, r.Now())
 	for _, c := range calls[:min(len(calls), maxRolloutCalls)] {
-		c.Clusters = r.State.NameClusters(&out.ClusterGroups, rollout.ClusterPaths(c.Clusters))
+		c.Clusters = r.State.NameClusters(&out.ClusterGroups, intent.ClusterPaths(c.Clusters))
 		out.FailedCalls = append(out.FailedCalls, c)
 	}
 	out.Warnings = r.Delivery.Evaluator(r.Context, r.State).RolloutWarnings(o.RolloutSpec())

@@ -93,7 +93,8 @@ func (r *request) trafficSource(cluster intent.Path) (st *state.State, note stri
 	}
 	if cluster == "" {
 		if behind := r.Delivery.Behind(r.Context, r.State); len(behind) > 0 {
-			note = "this graph shows the calls that the stored intents allow, but they have not been acknowledged by " + nameSome(behind) + "; specify a cluster to see the calls that are in effect there"
+			names := response.AbbreviateClusters(intent.ClusterNames(natural.Sorted(behind)))
+			note = "this graph shows the calls that the stored intents allow, but they have not been acknowledged by " + names + "; specify a cluster to see the calls that are in effect there"
 		}
 		return r.State, note
 	}
@@ -120,16 +121,4 @@ func (r *request) pastTrafficSource(cluster intent.Path) (st *state.State, note 
 		st = st.ForCluster(cluster)
 	}
 	return st, strings.Join(notes, " ")
-}
-
-// nameSome lists the names of the first few clusters, followed by the number of remaining clusters.
-func nameSome(clusters []intent.Path) string {
-	var names []string
-	for _, cluster := range natural.Sorted(clusters)[:min(len(clusters), response.MaxNamedClusters)] {
-		names = append(names, cluster.ClusterName())
-	}
-	if more := len(clusters) - len(names); more > 0 {
-		return fmt.Sprintf("%s and %d more", intent.FormatClusters(names...), more)
-	}
-	return intent.FormatClusters(names...)
 }

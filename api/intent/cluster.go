@@ -1,6 +1,7 @@
 package intent
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/meshwright/meshwright/api/intent/field"
@@ -56,6 +57,24 @@ func ParseClusterName(s string) Path {
 		return ""
 	}
 	return ClusterPath(provider, cluster)
+}
+
+// ClusterPaths converts names of the form provider/cluster to paths in path order.
+func ClusterPaths(names []string) []Path {
+	paths := make([]Path, len(names))
+	for i, name := range names {
+		paths[i] = ParseClusterName(name)
+	}
+	slices.Sort(paths)
+	return paths
+}
+
+// ClusterNames returns the [Path.ClusterName] of each cluster, in the same order.
+func ClusterNames(clusters []Path) (names []string) {
+	for _, cluster := range clusters {
+		names = append(names, cluster.ClusterName())
+	}
+	return names
 }
 
 // IstioDefaults returns the values of a cluster record that describe an Istio installation with Istio's own defaults.

@@ -1,6 +1,7 @@
 package response
 
 import (
+	"fmt"
 	"slices"
 
 	"github.com/meshwright/meshwright/api/intent"
@@ -43,4 +44,12 @@ func DescribeClusters(groups []ClusterGroup, names ...string) string {
 		}
 	}
 	return intent.FormatClusters(words...)
+}
+
+// AbbreviateClusters is like [intent.FormatClusters], but only counts the names after the first [MaxNamedClusters].
+func AbbreviateClusters(names []string) string {
+	if more := len(names) - MaxNamedClusters; more > 0 {
+		return fmt.Sprintf("%s and %d more", intent.FormatClusters(names[:MaxNamedClusters]...), more)
+	}
+	return intent.FormatClusters(names...)
 }

@@ -45,7 +45,8 @@ func (v *Evaluator) DenialWarnings(service *intent.Object) (out []warning.Warnin
 		return cmp.Or(len(clusters[b])-len(clusters[a]), cmp.Compare(a, b))
 	})
 	for _, m := range messages[:min(len(messages), maxDenialWarnings)] {
-		text := fmt.Sprintf("%s on %s. %s", strings.TrimSuffix(m, "."), v.nameClusters(clusters[m]), describeReport(reportedAt[m]))
+		where := v.state.DescribeClusters(clusters[m])
+		text := fmt.Sprintf("%s on %s. %s", strings.TrimSuffix(m, "."), where, describeReport(reportedAt[m]))
 		out = append(out, warning.About(warning.ClientDenied, service.Path, text))
 	}
 	if more := len(messages) - len(out); more > 0 {

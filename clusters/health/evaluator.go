@@ -70,13 +70,6 @@ func (v *Evaluator) Report(cluster intent.Path, isAgentConnected bool) *Report {
 	return r
 }
 
-// nameClusters names a few clusters, or describes many. The clusters must be in path order.
-func (v *Evaluator) nameClusters(paths []intent.Path) string {
-	var groups []response.ClusterGroup
-	names := v.state.NameClusters(&groups, paths)
-	return response.DescribeClusters(groups, names...)
-}
-
 // clockSkew returns the clock of a cluster's agent minus the hub's.
 func (v *Evaluator) clockSkew(cluster intent.Path) time.Duration {
 	if report := v.state.AgentStatus(cluster).Report; report != nil {

@@ -211,7 +211,7 @@ func (f *failingCall) judge(v *Evaluator, r *intent.RolloutSpec, isReached func(
 	shouldHaveRecovered := hasArrived && v.now.Sub(r.Progress.Since) >= recoveryTime
 	switch {
 	case f.mayAbort && isWidespread(isNewOutage):
-		return response.CallDegrades, fullNames(f.clusters(isNewOutage))
+		return response.CallDegrades, intent.ClusterNames(f.clusters(isNewOutage))
 	case f.mayAbort && isWidespread(isNewAndSettled):
 		return response.CallDegrades, nil
 	case isWidespread(isNewAndSettled), shouldHaveRecovered && isWidespread(isAnyOutage):
@@ -228,7 +228,7 @@ func (f *failingCall) summarize() response.RolloutCall {
 	gravest := slices.MaxFunc(f.failures, func(a, b clusterFailure) int { return cmp.Compare(a.trend, b.trend) }).trend
 	isGravest := func(c clusterFailure) bool { return c.trend == gravest }
 	if !f.isForeign { // the rollout's readers must not learn where another project's apps run
-		out.Clusters = fullNames(f.clusters(isGravest))
+		out.Clusters = intent.ClusterNames(f.clusters(isGravest))
 	}
 
 	rates := map[intent.Path]intent.FailureRate{} // by reporter, because its records of all paths have the same rate
@@ -248,13 +248,6 @@ func (f *failingCall) summarize() response.RolloutCall {
 		}
 	}
 	return out
-}
-
-func fullNames(clusters []intent.Path) (names []string) {
-	for _, cluster := range clusters {
-		names = append(names, cluster.ClusterName())
-	}
-	return names
 }
 
 // learnsOfFailedCalls reports whether the hub currently learns of the calls that fail on a cluster.

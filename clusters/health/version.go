@@ -126,7 +126,7 @@ func (v *Evaluator) RolloutWarnings(r *intent.RolloutSpec) (out []warning.Warnin
 		for _, version := range routedVersions(v.state, p) {
 			if lacking := v.serversWithout(version, podsOfService(v.state, service), v.state.ServerClusters(service)); len(lacking) > 0 {
 				message := fmt.Sprintf("route %s sends calls to %s, which has no pods on %s",
-					version.route, version.labels, v.nameClusters(lacking))
+					version.route, version.labels, v.state.DescribeClusters(lacking))
 				out = append(out, warning.About(warning.VersionWithoutPods, p, message))
 			}
 		}

@@ -58,10 +58,7 @@ type AcceptOptions struct {
 
 // Accept lets the specified clusters' agents resume paused updates, even if that deletes or reverts objects.
 func (c *Client) Accept(ctx context.Context, o AcceptOptions) (done response.Acceptance, err error) {
-	var names []string
-	for _, cluster := range o.Clusters {
-		names = append(names, cluster.ClusterName())
-	}
+	names := intent.ClusterNames(o.Clusters)
 	query := newQuery(map[string]string{
 		"cluster": strings.Join(names, ","), "labelSelector": o.Selector, "paused": strconv.FormatBool(o.OnlyPaused),
 		"confirm": strconv.FormatBool(o.Confirm), "readmit": strings.Join(o.Readmit, ","),

@@ -25,10 +25,19 @@ import (
 // Disjoint lists always have different descriptions.
 func (s *State) DescribeClusters(clusters []intent.Path) string {
 	if len(clusters) <= response.MaxNamedClusters {
-		return clusterNames(clusters)
+		return intent.FormatClusters(sortedNames(clusters)...)
 	}
 	selector, matching := s.narrowestSelector(s.commonLabels(clusters))
 	return s.describeSelection(clusters, selector, matching)
+}
+
+// DescribeClusterNames is like [State.DescribeClusters] for names of the form provider/cluster, in any order. If it
+// lists the names, it keeps their order.
+func (s *State) DescribeClusterNames(names []string) string {
+	if len(names) <= response.MaxNamedClusters {
+		return intent.FormatClusters(names...)
+	}
+	return s.DescribeClusters(intent.ClusterPaths(names))
 }
 
 // describeSelection describes many clusters, given the result of [State.narrowestSelector]. It may modify matching.
@@ -46,7 +55,7 @@ func (s *State) describeSelection(clusters []intent.Path, selector string, match
 		return fmt.Sprintf("%d clusters with %s", len(clusters), selector)
 	case others <= response.MaxNamedClusters:
 		missing := slices.DeleteFunc(matching, func(p intent.Path) bool { return contains(clusters, p) })
-		return fmt.Sprintf("%d clusters with %s (not %s)", len(clusters), selector, clusterNames(missing))
+		return fmt.Sprintf("%d clusters with %s (not %s)", len(clusters), selector, intent.FormatClusters(sortedNames(missing)...))
 	}
 	if regions := s.regionsOf(clusters, matching); regions != "" {
 		return fmt.Sprintf("%d clusters with %s in %s", len(clusters), selector, regions)
@@ -177,10 +186,6 @@ func (s *State) narrowestSelector(labels map[string]string) (selector string, ma
 		}
 	}
 	return strings.Join(terms, ","), matching
-}
-
-func clusterNames(clusters []intent.Path) string {
-	return intent.FormatClusters(sortedNames(clusters)...)
 }
 
 // sortedNames returns the names of clusters in natural order.

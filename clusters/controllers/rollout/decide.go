@@ -38,7 +38,7 @@ func decideFromStates(st *state.State, r *intent.RolloutSpec, states map[string]
 		return Decision{waves.Abort, reason}
 	}
 	if names := degraded(r, states); len(names) > 0 {
-		return wait("waiting for %s to recover: %s", listClusters(st, names), states[names[0]].Message)
+		return wait("waiting for %s to recover: %s", st.DescribeClusterNames(names), states[names[0]].Message)
 	}
 	if p.Phase == waves.Progressing {
 		return decideStep(st, r, states)
@@ -153,7 +153,7 @@ func decideStep(st *state.State, r *intent.RolloutSpec, states map[string]Cluste
 	s := &r.Strategy
 	step := r.Progress.CurrentStep()
 	if servers := unconfirmed(step.Required[waves.Progressing], states); len(servers) > 0 {
-		return wait("waiting for %s, which clients on other clusters depend on", listClusters(st, servers))
+		return wait("waiting for %s, which clients on other clusters depend on", st.DescribeClusterNames(servers))
 	}
 	// Until at least one cluster has acknowledged the change, there is no evidence that it works.
 	isTested := slices.ContainsFunc(p.Steps[:p.Reached], func(reached waves.Step) bool {
@@ -165,7 +165,7 @@ func decideStep(st *state.State, r *intent.RolloutSpec, states map[string]Cluste
 	})
 	switch {
 	case len(awaited) > 0:
-		return wait("waiting for %s", listClusters(st, awaited))
+		return wait("waiting for %s", st.DescribeClusterNames(awaited))
 	case !isTested && len(missing) == 0 && p.Events[len(p.Events)-1].Action == waves.Resume:
 		return Decision{waves.Promote, fmt.Sprintf("wave %d has no clusters left", step.Wave)}
 	case !isTested && len(missing) == 0:
@@ -178,12 +178,13 @@ func decideStep(st *state.State, r *intent.RolloutSpec, states map[string]Cluste
 	case len(missing) > 0:
 		return Decision{
 			waves.Promote,
-			fmt.Sprintf("wave %d continues without %s", step.Wave, listClusters(st, missing)) + describeEvidence(st, step.Clusters, states),
+			fmt.Sprintf("wave %d continues without %s", step.Wave, st.DescribeClusterNames(missing)) +
+				describeEvidence(st, step.Clusters, states),
 		}
 	}
 	return Decision{
 		waves.Promote,
-		listClusters(st, step.Clusters) + " acknowledged the change" + describeEvidence(st, step.Clusters, states),
+		st.DescribeClusterNames(step.Clusters) + " acknowledged the change" + describeEvidence(st, step.Clusters, states),
 	}
 }
 
@@ -204,7 +205,7 @@ func describeEvidence(st *state.State, names []string, states map[string]Cluster
 	for _, evidence := range slices.Sorted(maps.Keys(byEvidence)) {
 		part := string(evidence)
 		if clusters := byEvidence[evidence]; len(clusters) < len(names) {
-			part += " on " + listClusters(st, clusters)
+			part += " on " + st.DescribeClusterNames(clusters)
 		}
 		parts = append(parts, part)
 	}
@@ -215,7 +216,7 @@ func describeEvidence(st *state.State, names []string, states map[string]Cluster
 func decideRollback(st *state.State, r *intent.RolloutSpec, states map[string]ClusterState) Decision {
 	step := r.Progress.CurrentStep()
 	if servers := unconfirmed(step.Required[waves.RollingBack], states); len(servers) > 0 {
-		return wait("waiting for %s to roll back, which clients on other clusters depend on", listClusters(st, servers))
+		return wait("waiting for %s to roll back, which clients on other clusters depend on", st.DescribeClusterNames(servers))
 	}
 	missing := unconfirmed(step.Clusters, states)
 	awaited := slices.DeleteFunc(slices.Clone(missing), func(name string) bool {
@@ -223,11 +224,11 @@ func decideRollback(st *state.State, r *intent.RolloutSpec, states map[string]Cl
 	})
 	switch {
 	case len(awaited) > 0:
-		return wait("waiting for %s to roll back", listClusters(st, awaited))
+		return wait("waiting for %s to roll back", st.DescribeClusterNames(awaited))
 	case len(missing) > 0:
-		return Decision{waves.Promote, "the rollback continues without " + listClusters(st, missing)}
+		return Decision{waves.Promote, "the rollback continues without " + st.DescribeClusterNames(missing)}
 	}
-	return Decision{waves.Promote, listClusters(st, step.Clusters) + " rolled back"}
+	return Decision{waves.Promote, st.DescribeClusterNames(step.Clusters) + " rolled back"}
 }
 
 // unconfirmed returns the clusters in names that are not in sync. It skips deleted and quarantined clusters,

@@ -86,7 +86,7 @@ func newOrder(st *state.State, clusters []intent.Path, chosen map[intent.Path]in
 			return nil, intent.Errorf(intent.Invalid,
 				"%s and %s are in different waves, and calls to %s would fail regardless of which cluster receives the change first: "+
 					"roll out the additions first and the removals afterward, or put %s in the same wave", e.client.clusters[0],
-				e.server.clusters[0], e.Host, listClusters(st, a.clusters))
+				e.server.clusters[0], e.Host, st.DescribeClusterNames(a.clusters))
 		}
 		if _, isKnown := a.after[b]; a != b && !isKnown {
 			a.after[b] = e.IsAdded
@@ -253,17 +253,17 @@ func (o *order) warnings(st *state.State) (out []warning.Warning) {
 	const risk = " and receive the change together: calls between them may fail until all of them have it"
 	if len(circles) > response.MaxNamedClusters {
 		out = append(out, warning.New(warning.NoSafeOrder, "",
-			fmt.Sprintf("%s depend on each other in %d groups,%s", listClusters(st, slices.Concat(circles...)), len(circles), risk)))
+			fmt.Sprintf("%s depend on each other in %d groups,%s", st.DescribeClusterNames(slices.Concat(circles...)), len(circles), risk)))
 	} else {
 		for _, names := range circles {
-			out = append(out, warning.New(warning.NoSafeOrder, "", listClusters(st, names)+" depend on each other"+risk))
+			out = append(out, warning.New(warning.NoSafeOrder, "", st.DescribeClusterNames(names)+" depend on each other"+risk))
 		}
 	}
 	for wave, names := range moved {
 		slices.Sort(names)
 		out = append(out, warning.New(warning.WaveExtended, "",
 			fmt.Sprintf("wave %d also includes %s, so that clients and the services that they call change in a safe order",
-				wave, listClusters(st, names))))
+				wave, st.DescribeClusterNames(names))))
 	}
 	slices.SortFunc(out, func(a, b warning.Warning) int { return strings.Compare(a.Message, b.Message) })
 	return out

@@ -11,7 +11,6 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/waves"
-	"github.com/meshwright/meshwright/api/response"
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/internal/state"
@@ -137,7 +136,7 @@ func Plan(ctx context.Context, d *diff.Diff, s *waves.Strategy) (steps []waves.S
 	steps, warnings, err = change.order(old, chosen)
 	if err == nil && steps[0].Wave > 1 {
 		return nil, nil, intent.Errorf(intent.Invalid, "no cluster in the first wave can safely receive the change first: choose from %s",
-			listClusters(old, steps[0].Clusters))
+			old.DescribeClusterNames(steps[0].Clusters))
 	}
 	if !affectsFirstWave {
 		return steps, warnings, err
@@ -347,23 +346,4 @@ func verifyCalls(ctx context.Context, d *diff.Diff, confirmed []intent.Path, isI
 		}
 	}
 	return err
-}
-
-// listClusters formats names for a message. It lists a few clusters by name, and describes a larger set by its
-// labels.
-func listClusters(st *state.State, names []string) string {
-	if len(names) <= response.MaxNamedClusters {
-		return intent.FormatClusters(names...)
-	}
-	return st.DescribeClusters(ClusterPaths(names))
-}
-
-// ClusterPaths converts cluster names, as used in steps, to paths in path order.
-func ClusterPaths(names []string) []intent.Path {
-	paths := make([]intent.Path, len(names))
-	for i, name := range names {
-		paths[i] = intent.ParseClusterName(name)
-	}
-	slices.Sort(paths)
-	return paths
 }

@@ -104,10 +104,7 @@ func describeChange(e *response.HistoryEntry) string {
 func describeRolloutUpdate(u *response.RolloutUpdate) string {
 	text := string(u.Phase)
 	if u.Wave > 0 {
-		clusters := cmp.Or(intent.FormatClusters(u.Clusters[:min(len(u.Clusters), response.MaxNamedClusters)]...), "some clusters")
-		if more := len(u.Clusters) - response.MaxNamedClusters; more > 0 {
-			clusters += fmt.Sprintf(" and %d more", more)
-		}
+		clusters := cmp.Or(response.AbbreviateClusters(u.Clusters), "some clusters")
 		verb := "reaches"
 		if u.IsRollback {
 			verb = "is reverted on"
