@@ -38,7 +38,7 @@ linters:
         linters: [bodyclose, errcheck, ineffassign, lll, nilerr, unparam]
       # Comments and struct tags may be longer.
       - linters: [lll]
-        source: '^\s*//|`(json|cbor|yaml):.*`'
+        source: '^\s*//|^.{1,100} // |`(json|cbor|yaml):.*`'
       # So may a line that ends with a long string, because a message is never split.
       - linters: [lll]
         source: '^[^"]*("([^"\\]|\\.)*"[^"]*)*"([^"\\]|\\.){60,}"[,)} +]*$|`[^`]{60,}`[,)} +]*$'

@@ -73,7 +73,7 @@ func (r *request) drawGraph(st *state.State, q traffic.Query) (*response.Traffic
 	if err != nil {
 		return nil, err
 	}
-	if isTooLarge := diagram.CheckSize(size.Boxes, size.Arrows) != nil; isTooLarge {
+	if !diagram.Fits(size.Boxes, size.Arrows) {
 		return &response.Traffic{Nodes: []response.TrafficNode{}, Calls: []response.Call{}, TooLarge: size}, nil
 	}
 

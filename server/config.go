@@ -93,10 +93,9 @@ type Config struct {
 	// them. Unauthenticated clients of a cluster that has an agent are always refused.
 	RequireCredentials bool
 
-	CatchUpTimeout   time.Duration // how long a stream waits while this node is not up to date
-	AdmissionTimeout time.Duration // how long a stream waits while its cluster is unknown or full
-	// how many streams may wait, counted separately with and without a credential; more are refused immediately
-	MaxWaitingStreams int
+	CatchUpTimeout    time.Duration // how long a stream waits while this node is not up to date
+	AdmissionTimeout  time.Duration // how long a stream waits while its cluster is unknown or full
+	MaxWaitingStreams int           // how many streams may wait, counted separately with and without a credential; more are refused immediately
 
 	MaxConnections       int // on each listener
 	MaxStreams           int // across all clusters; an authenticated client displaces an unauthenticated client

@@ -22,14 +22,13 @@ type stream struct {
 	subscribeDeadline    time.Time // until this time, first responses wait for more subscriptions; zero if they don't wait
 	removal              removalWindow
 	warmUp               warmUp
-	acknowledgedRevision intent.Revision // the revision of the last snapshot that the client acknowledged in full
-	sentState            *sentState      // nil before the first request
-	sentRecord           sentRecord      // this stream's copy of the record in sentState
-	hasResumed           bool            // see resume
-	// The snapshot whose routes the client may have until this stream sends its first routes; nil if unknown.
-	previous    *snapshot.Snapshot
-	pushAgain   bool        // a response may be ready to send, but no event would trigger it
-	wakeUpTimer *time.Timer // nil before its first use
+	acknowledgedRevision intent.Revision    // the revision of the last snapshot that the client acknowledged in full
+	sentState            *sentState         // nil before the first request
+	sentRecord           sentRecord         // this stream's copy of the record in sentState
+	hasResumed           bool               // see resume
+	previous             *snapshot.Snapshot // the snapshot whose routes the client may have until this stream sends its first routes; nil if unknown
+	pushAgain            bool               // a response may be ready to send, but no event would trigger it
+	wakeUpTimer          *time.Timer        // nil before its first use
 }
 
 // serveClient serves an istiod, or any other client that needs its resources in dependency order.

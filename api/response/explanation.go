@@ -216,20 +216,17 @@ const (
 	CauseNoReadyPod          Cause = "NoReadyPod"          // the service has no ready pod
 	CauseNoKubernetesService Cause = "NoKubernetesService" // the Service is absent, lacks the port, or selects other pods
 	CauseWrongPort           Cause = "WrongPort"           // the Service port's target or protocol differs from the intent
-	// The east-west gateway lacks a ready pod, its Service or its port, or the waypoint lacks a ready pod.
-	CauseGatewayDown    Cause = "GatewayDown"
-	CauseNoSidecar      Cause = "NoSidecar"      // the pods at one end are not in the mesh, or their ztunnel is not ready
-	CauseDifferentRoots Cause = "DifferentRoots" // the two meshes don't trust each other's root CA
-	// A mesh's trust domain differs from its cluster record, or the mesh refuses the client's trust domain.
-	CauseTrustDomain    Cause = "TrustDomain"
-	CauseServiceAccount Cause = "ServiceAccount" // the service account of the pods at one end differs from their intent
-	CauseProxyOutOfSync Cause = "ProxyOutOfSync" // a proxy on the path has not received its configuration, or rejects it
-	CauseForeignPolicy  Cause = "ForeignPolicy"  // a security policy from another source applies
-	// A VirtualService, DestinationRule, Sidecar or Gateway from another source changes the call.
-	CauseForeignRouting Cause = "ForeignRouting"
-	CauseWrongLabels    Cause = "WrongLabels"   // the policies and the Service select different pods
-	CauseCAExpired      Cause = "CAExpired"     // the mesh CA has expired
-	CauseProbeFailed    Cause = "ProbeFailed"   // an agent can't get through the gateway
-	CauseCallsFailing   Cause = "CallsFailing"  // proxies report that such calls keep failing
-	CauseMisconfigured  Cause = "Misconfigured" // istiod's cluster domain or root namespace differs from the cluster record
+	CauseGatewayDown         Cause = "GatewayDown"         // the east-west gateway lacks a ready pod, its Service or its port, or the waypoint lacks a ready pod
+	CauseNoSidecar           Cause = "NoSidecar"           // the pods at one end are not in the mesh, or their ztunnel is not ready
+	CauseDifferentRoots      Cause = "DifferentRoots"      // the two meshes don't trust each other's root CA
+	CauseTrustDomain         Cause = "TrustDomain"         // a mesh's trust domain differs from its cluster record, or the mesh refuses the client's trust domain
+	CauseServiceAccount      Cause = "ServiceAccount"      // the service account of the pods at one end differs from their intent
+	CauseProxyOutOfSync      Cause = "ProxyOutOfSync"      // a proxy on the path has not received its configuration, or rejects it
+	CauseForeignPolicy       Cause = "ForeignPolicy"       // a security policy from another source applies
+	CauseForeignRouting      Cause = "ForeignRouting"      // a VirtualService, DestinationRule, Sidecar or Gateway from another source changes the call
+	CauseWrongLabels         Cause = "WrongLabels"         // the policies and the Service select different pods
+	CauseCAExpired           Cause = "CAExpired"           // the mesh CA has expired
+	CauseProbeFailed         Cause = "ProbeFailed"         // an agent can't get through the gateway
+	CauseCallsFailing        Cause = "CallsFailing"        // proxies report that such calls keep failing
+	CauseMisconfigured       Cause = "Misconfigured"       // istiod's cluster domain or root namespace differs from the cluster record
 )

@@ -44,6 +44,5 @@ type DeletedObjects string
 const (
 	WithoutDeleted      DeletedObjects = "exclude"
 	DeletedAsLastResort DeletedObjects = "fallback" // only if no existing object has the name
-	// treat deleted objects like existing ones, so that a deleted object's name never resolves to a different object
-	WithDeleted DeletedObjects = "include"
+	WithDeleted         DeletedObjects = "include"  // treat deleted objects like existing ones, so that a deleted object's name never resolves to a different object
 )

@@ -82,10 +82,8 @@ type FailureEffect string
 // Valid values of [FailureEffect].
 const (
 	CallDegrades FailureEffect = "degrades" // its clusters count as Degraded, so the rollout waits, and fails unless the call recovers
-	// The call is refused, involves another project or an outside caller, or was failing before, so someone must decide.
-	CallPauses FailureEffect = "pauses"
-	// Its clusters have just reconnected, or it was failing before, so the rollout waits for newer reports.
-	CallDelays   FailureEffect = "delays"
+	CallPauses   FailureEffect = "pauses"   // the call is refused, involves another project or an outside caller, or was failing before, so someone must decide
+	CallDelays   FailureEffect = "delays"   // its clusters have just reconnected, or it was failing before, so the rollout waits for newer reports
 	CallIgnored  FailureEffect = "ignored"  // the call fails on too few clusters, or its clusters are still receiving the change
 	CallAccepted FailureEffect = "accepted" // someone has resumed the rollout despite the call
 	CallUsual    FailureEffect = "usual"    // the call fails no more than usual

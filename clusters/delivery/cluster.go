@@ -308,7 +308,7 @@ func (e *evidence) lag() (lag response.Lag) {
 	isBundleBehind := e.installer != nil && e.installer.State != response.StateInSync
 	lacksInstaller := e.installer == nil && e.summary.HasAmbientPods()
 	if isBundleBehind || lacksInstaller {
-		lag.Types = lag.Types + 1
+		lag.Types++
 		revisions = append(revisions, e.bundleRevision())
 	}
 	if lag.Types > 0 {

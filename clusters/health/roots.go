@@ -89,7 +89,7 @@ func (e *checks) compareRoots(v *Evaluator) {
 				agree += g.size
 			default:
 				different = cmp.Or(different, g.first)
-				disagree = disagree + g.size
+				disagree += g.size
 			}
 		}
 		isOutlier = isOutlier || disagree >= max(agree, 1)

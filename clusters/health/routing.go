@@ -163,13 +163,13 @@ func hiddenName(c *callee, sidecar *intent.RoutingFacts, from intent.Workload, n
 	case c.isExternal():
 		p.level = response.LevelUnknown
 		p.verdict = response.VerdictUnknown
-		p.message = p.message + " bypass the external service's settings, and may fail."
+		p.message += " bypass the external service's settings, and may fail."
 	case name.calls&byKubernetesName != 0 && !c.requiresMutualTLS():
 		p.message += " don't use mutual TLS."
 	default:
 		p.level = errorIf(hidesAll || isGlobalName && c.server == nil)
 		p.verdict = response.VerdictRefused
-		p.message = p.message + " fail."
+		p.message += " fail."
 	}
 	return p
 }

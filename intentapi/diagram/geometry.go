@@ -18,9 +18,12 @@ const (
 	maxArrows = 300
 )
 
+// Fits reports whether a graph of the given size can be drawn.
+func Fits(boxes, arrows int) bool { return boxes <= maxBoxes && arrows <= maxArrows }
+
 // CheckSize returns an error if a graph of the given size is too large to draw.
 func CheckSize(boxes, arrows int) error {
-	if boxes > maxBoxes || arrows > maxArrows {
+	if !Fits(boxes, arrows) {
 		return fmt.Errorf("the call graph is too large to draw: it has %d boxes and %d arrows, and the limits are %d and %d",
 			boxes, arrows, maxBoxes, maxArrows)
 	}

@@ -206,7 +206,7 @@ func (w *Writer) awaitTurn(ctx context.Context, write *queuedWrite, outcome *Out
 			done = blocker.done
 		case reservation != nil && reservedFor < reservation.Duration:
 			recheck = time.After(reservationCheckInterval)
-			reservedFor = reservedFor + reservationCheckInterval
+			reservedFor += reservationCheckInterval
 		default:
 			return nil
 		}

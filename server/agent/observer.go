@@ -28,8 +28,7 @@ type observer struct {
 	facts           []byte // as CBOR; nil before the first reading
 	factsDigest     string
 
-	// takes the observed facts, and returns the mesh CA facts to add
-	renewMeshCA func(context.Context, *intent.ClusterFacts) *intent.MeshCAFacts
+	renewMeshCA func(context.Context, *intent.ClusterFacts) *intent.MeshCAFacts // takes the observed facts, and returns the mesh CA facts to add
 }
 
 func newObserver(c Config, s storage) (o *observer, err error) {

@@ -22,13 +22,12 @@ import (
 
 // Terms are the parts of a checkpoint that can change while the cluster's resources stay the same.
 type Terms struct {
-	Timeline string // the ID of the store's timeline
-	// snapshots of earlier revisions belong to another timeline, predate the Authority, or still admit one of the StolenDomains
-	MinRevision   intent.Revision
-	Accepted      time.Time      // see agentpb.Checkpoint
-	Authority     *intent.Object // the CA that signs the checkpoints
-	MeshCAVersion string         // see agentpb.Checkpoint
-	StolenDomains string         // separated by spaces, so that Terms can be compared
+	Timeline      string          // the ID of the store's timeline
+	MinRevision   intent.Revision // snapshots of earlier revisions belong to another timeline, predate the Authority, or still admit one of the StolenDomains
+	Accepted      time.Time       // see agentpb.Checkpoint
+	Authority     *intent.Object  // the CA that signs the checkpoints
+	MeshCAVersion string          // see agentpb.Checkpoint
+	StolenDomains string          // separated by spaces, so that Terms can be compared
 }
 
 // New returns the checkpoint of snap for an agent that supports the given types. revision is the store revision

@@ -65,6 +65,6 @@ func (all *limiters) get(key limiterKey) *limiter {
 func (all *limiters) release(l *limiter) {
 	all.mu.Lock()
 	defer all.mu.Unlock()
-	l.users = l.users - 1
+	l.users--
 	l.lastUsed = time.Now()
 }

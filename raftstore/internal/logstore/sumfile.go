@@ -99,7 +99,7 @@ func (f *sumFile) commit(changed map[uint64]uint32, transact func() error) error
 		return err
 	}
 
-	f.tx = f.tx + 1
+	f.tx++
 	f.sum = r.After
 	for index, c := range changed {
 		if f.checksums[index] = c; c == 0 {

@@ -74,7 +74,7 @@ func (t *callTable) add(k intent.FailedCallKey, trustDomain string, now time.Tim
 		e.minutes = e.recentMinutes(now) | 1
 		e.hasOtherDomains = e.hasOtherDomains || e.count > 0 && e.trustDomain != trustDomain
 		e.trustDomain = trustDomain
-		e.count = e.count + 1
+		e.count++
 		e.lastSeen = now
 		e.history.add(now)
 	}

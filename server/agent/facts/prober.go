@@ -119,7 +119,7 @@ func (r *prober) update(ctx context.Context, planned []plannedProbe, c probeCond
 }
 
 func (r *prober) start(ctx context.Context, p *probe, h handshake) {
-	r.running = r.running + 1
+	r.running++
 	p.isRunning = true
 	go func() {
 		result, err := r.run(ctx, h)

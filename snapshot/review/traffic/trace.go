@@ -17,8 +17,7 @@ const maxDestinations, maxShown = 64, 6
 type trace struct {
 	*callQuery
 	*subject
-	// The State that all clusters are assumed to have; if nil, each uses the State that it has acknowledged.
-	assumed     *state.State
+	assumed     *state.State                    // the State that all clusters are assumed to have; if nil, each uses the State that it has acknowledged
 	revisions   map[intent.Path]intent.Revision // replaces the acknowledged revisions of some clusters
 	skipsFacts  bool
 	isAtZtunnel bool // evaluate the pods as ztunnel does, which sees only connections
