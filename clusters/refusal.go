@@ -8,7 +8,8 @@ import (
 )
 
 // RecordRefusal records, in memory only, that this node refused a connection from cluster. It ignores clusters
-// that are not registered. The reason must be a constant, because one refusal is retained per distinct reason.
+// that are not registered. The reason must be a constant, and the host must be empty. That bounds the list, which keeps one
+// verified and one unverified refusal for each reason.
 func (t *Tracker) RecordRefusal(cluster intent.Path, refusal response.Refusal) {
 	if t.store.State().Get(cluster) == nil {
 		return

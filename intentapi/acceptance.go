@@ -53,7 +53,7 @@ func acceptTimeline(r *request) (*rest.Response, error) {
 			return nil, err
 		}
 		answer.Revision = done.Revision
-		warnings = warning.Strings(done.Warnings)
+		warnings = warning.Strings(done.Warnings) // they describe the whole store, so the last batch has the current ones
 	}
 	answer.Clusters = r.State.NameClusters(&answer.ClusterGroups, clusters)
 	return &rest.Response{Status: http.StatusOK, Body: answer, Revision: answer.Revision, Warnings: warnings}, nil
@@ -72,7 +72,10 @@ func (r *request) clustersToAccept() (clusters []intent.Path, err error) {
 	if err != nil {
 		return nil, err
 	}
-	if isSelecting := hasSelector || onlyPaused; isSelecting == (len(names) > 0) {
+	isSelecting := hasSelector || onlyPaused
+	hasBoth := isSelecting && len(names) > 0
+	hasNeither := !isSelecting && len(names) == 0
+	if hasBoth || hasNeither {
 		return nil, rest.InvalidParameter("cluster", "specify either this parameter, or labelSelector or paused=true")
 	}
 	for _, name := range names {
@@ -112,16 +115,18 @@ func pausedUpdateOf(st *state.State, cluster intent.Path) *intent.PausedUpdate {
 	return nil
 }
 
-// maxListedAdmissions limits the trust domains that an acceptance may name, and the identities that its refusal lists.
-const maxListedAdmissions = 50
+const (
+	maxReadmitted       = 50 // the trust domains that an acceptance may name
+	maxListedAdmissions = 50 // the identities that its refusal lists
+)
 
 // admissionConsent parses the confirm and readmit parameters of an acceptance.
 func (r *request) admissionConsent() (isConfirmed bool, readmitted []string, err error) {
 	readmitted = strings.FieldsFunc(r.Gin.Query("readmit"), func(c rune) bool { return c == ',' })
 	isInvalid := func(domain string) bool { return field.CheckHost(domain) != "" }
-	if len(readmitted) > maxListedAdmissions || slices.ContainsFunc(readmitted, isInvalid) {
+	if len(readmitted) > maxReadmitted || slices.ContainsFunc(readmitted, isInvalid) {
 		return false, nil, rest.InvalidParameter("readmit",
-			fmt.Sprintf("must list up to %d trust domains, separated by commas", maxListedAdmissions))
+			fmt.Sprintf("must list up to %d trust domains, separated by commas", maxReadmitted))
 	}
 	isConfirmed, err = r.BoolParameter("confirm")
 	return isConfirmed, readmitted, err

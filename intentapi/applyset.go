@@ -1,7 +1,6 @@
 package intentapi
 
 import (
-	"bytes"
 	"cmp"
 	"fmt"
 	"maps"
@@ -12,7 +11,6 @@ import (
 
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
-	"github.com/meshwright/meshwright/api/intent/field"
 	"github.com/meshwright/meshwright/api/problem"
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/api/warning"
@@ -35,19 +33,25 @@ func (r *request) claimSet(st *state.State, name string, described []intent.Path
 	for _, p := range documents {
 		areas.Insert(areaOf(p))
 	}
-	mayWriteAll := !slices.ContainsFunc(areas.UnsortedList(), func(area intent.Path) bool { return !r.mayWriteIn(st, area) })
-	isOtherTeam := caller.IsTenant != owner.IsTenant && !r.IsDryRun() // a viewer plans for any team
-	hasOtherArea := slices.ContainsFunc(described, func(p intent.Path) bool { return !areas.Has(areaOf(p)) })
+	isForbidden := func(area intent.Path) bool { return !r.mayWriteIn(st, area) }
+	mayWriteAll := !slices.ContainsFunc(areas.UnsortedList(), isForbidden)
+	isSameTeam := caller.IsTenant == owner.IsTenant || r.IsDryRun() // a viewer plans for any team
+	staysInAreas := !slices.ContainsFunc(described, func(p intent.Path) bool { return !areas.Has(areaOf(p)) })
 
-	isOtherDirectory := isOtherTeam || hasOtherArea
+	// Decide whether the apply comes from the set's own directory. For another author, that takes two of three signs: a
+	// common document, the same team, and the same areas.
+	var isSameDirectory bool
 	switch {
 	case caller.Name == owner.Name, len(described) == 0: // emptying a set needs confirmation, and frees its name
-		isOtherDirectory = false
+		isSameDirectory = true
 	case sets.New(documents...).HasAny(described...):
-		isOtherDirectory = isOtherTeam && hasOtherArea
+		isSameDirectory = isSameTeam || staysInAreas
+	default:
+		isSameDirectory = isSameTeam && staysInAreas
 	}
+
 	switch {
-	case mayWriteAll && !isOtherDirectory:
+	case mayWriteAll && isSameDirectory:
 		return owner, nil
 	case caller.IsTenant:
 		return owner, problem.New(http.StatusConflict, "apply set "+name+" belongs to another team: choose another name, or ask an admin")
@@ -130,6 +134,8 @@ func pruneSet(st *state.State, c *ChangeSet, canRead func(intent.Path) bool) (de
 }
 
 // describeSetApply returns what the records of an apply set must note about a write with the given operations.
+// An apply settles the changes that were made to its documents by other means, because the files decide again. An apply
+// that prunes also settles the changes to the documents that it omits.
 func (r *request) describeSetApply(st *state.State, name string, ops []intent.Op, prunes bool) *state.SetApply {
 	a := &state.SetApply{Name: name}
 	isWritten := map[intent.Path]bool{}
@@ -178,60 +184,4 @@ func (r *request) mayWriteIn(st *state.State, project intent.Path) bool {
 		return r.IsAdminPlan() || r.Caller.HasRole(st, intent.RoleRequirement{Roles: []v1.Role{v1.Admin}})
 	}
 	return r.Caller.HasRole(st, r.RoleFor(intent.Op{Method: intent.Put, Path: anyGroupOf(project)}))
-}
-
-// maxHeldRevocations limits the clients that a refusal names.
-const maxHeldRevocations = 20
-
-// nameHeldRevocations adds to the refusal of an apply the clients that items would have revoked. It tries each changed
-// document on its own, because the apply as a whole may be invalid.
-func (r *request) nameHeldRevocations(refusal error, items []parse.Item) error {
-	p := problem.From(refusal)
-	st := r.Store.State()
-	isRetryable := p.Status >= http.StatusTooManyRequests || p.Status == http.StatusPreconditionFailed
-	if isRetryable || p.Rollout != nil {
-		return refusal
-	}
-
-	byDocument := map[intent.Path][]parse.Item{}
-	for _, item := range items {
-		byDocument[item.Path.Document()] = append(byDocument[item.Path.Document()], item)
-	}
-
-	var clients []intent.Path
-	for _, item := range items {
-		stored := r.readableIn(st)(item.Path)
-		hasClients := item.Path.Kind() == intent.KindService || item.Path.Kind() == intent.KindGroup
-		isUpdate := stored != nil && item.Object != nil
-		if !hasClients || !isUpdate || r.Context.Err() != nil {
-			continue
-		}
-		if stored.Document == nil || !bytes.Equal(stored.Document, item.Object.Document) {
-			clients = append(clients, r.clientsRevokedBy(st, byDocument[item.Path])...)
-		}
-	}
-	if len(clients) == 0 {
-		return refusal
-	}
-
-	names := joinNames(slices.Compact(slices.Sorted(slices.Values(clients))), maxHeldRevocations)
-	text := "this refusal also holds back the revocation of " + names + ": to revoke a client now, run `meshwright delete client`"
-	p.Errors = append(p.Errors, field.Violation{Message: text})
-	if p.Losses != nil {
-		p.Losses.Effects = append(p.Losses.Effects, text)
-	}
-	return p
-}
-
-// clientsRevokedBy returns the clients that the items of one document remove or narrow, or nil if they are invalid.
-func (r *request) clientsRevokedBy(st *state.State, items []parse.Item) []intent.Path {
-	change, err := NewChangeSet(items, "", r.readableIn(st))
-	if err != nil {
-		return nil
-	}
-	resolved, err := change.Resolve(st)
-	if err != nil {
-		return nil
-	}
-	return slices.DeleteFunc(rules.RevokedBy(st, resolved.Command.Ops), func(p intent.Path) bool { return p.Kind() != intent.KindClient })
 }

@@ -20,7 +20,7 @@ import (
 func (tx *txn) writeLimits(ops []intent.Op) (written []intent.Path) {
 	write := func(o *intent.Object, spec intent.Spec) {
 		if !slices.ContainsFunc(ops, func(op intent.Op) bool { return op.Path == o.Path && !op.IsIncidental }) {
-			tx.put(intent.Op{Path: o.Path, Object: &intent.Object{Metadata: o.Metadata, Spec: spec, Document: o.Document}}, o)
+			tx.applyPut(intent.Op{Path: o.Path, Object: &intent.Object{Metadata: o.Metadata, Spec: spec, Document: o.Document}}, o)
 			written = append(written, o.Path)
 		}
 	}

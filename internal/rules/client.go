@@ -185,7 +185,7 @@ func (tx *txn) putClient(original clientVersion, spec intent.ClientSpec, rules [
 	spec.Access = v1.AccessListed
 	op := intent.PutOp(original.path, &spec)
 	op.Object.Metadata.Description = "Narrowed by a revocation during a rollout."
-	tx.put(op, nil)
+	tx.applyPut(op, nil)
 
 	unused := slices.Collect(original.state.List(intent.KindAccessPoint, original.path))
 	for n, rule := range rules {
@@ -196,6 +196,6 @@ func (tx *txn) putClient(original clientVersion, spec intent.ClientSpec, rules [
 			p = unused[i].Path
 			unused = slices.Delete(unused, i, i+1)
 		}
-		tx.put(intent.PutOp(p, rule), nil)
+		tx.applyPut(intent.PutOp(p, rule), nil)
 	}
 }

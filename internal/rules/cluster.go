@@ -34,7 +34,7 @@ func (tx *txn) putCluster(op intent.Op, old *intent.Object) (*intent.Object, err
 		*spec = *spec.WithOmittedFrom(intent.IstioDefaults())
 	}
 
-	if o := tx.put(op, old); !retires {
+	if o := tx.applyPut(op, old); !retires {
 		return o, nil
 	}
 	err := tx.changeQuarantine(&QuarantineChange{Cluster: op.Path, IsRetirement: true})

@@ -72,7 +72,7 @@ func (tx *txn) revokeCredentials(cluster intent.Path) {
 	agent := tx.next.Agent(cluster)
 	agent.JoinTokens = nil
 	agent.CertificatesValidFrom = tx.next.NextRevocation(cluster, tx.at)
-	tx.put(intent.PutOp(intent.AgentPath(cluster), &agent), tx.next.Get(intent.AgentPath(cluster)))
+	tx.applyPut(intent.PutOp(intent.AgentPath(cluster), &agent), tx.next.Get(intent.AgentPath(cluster)))
 	for _, o := range slices.Collect(tx.next.List(intent.KindJoinRequest, intent.JoinRequestsOf(cluster))) {
 		tx.Delete(o.Path)
 	}

@@ -53,7 +53,7 @@ func (tx *txn) retainRoutes(c Command, d *Decision) {
 	for _, r := range all {
 		earlier := slices.Collect(tx.next.Lookup(state.ByDrainingPods, r.Pods.Key()))
 		if p := intent.DrainingRoutePath(tx.revision, r); len(earlier) < maxDrainingRoutesOfPods {
-			tx.put(intent.PutOp(p, r), tx.next.Get(p))
+			tx.applyPut(intent.PutOp(p, r), tx.next.Get(p))
 		}
 	}
 }

@@ -11,53 +11,25 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// restore replaces the stored objects with those in a backup, without validating them again.
-//
-// Restoring a backup from this store's own history is an ordinary write, which never widens access to the hub, and
-// keeps the clusters that were registered after the backup. It ends all rollouts, and omits the changes that were
-// still being rolled out at the time of the backup, because they may have been aborted since.
-// Restoring any other backup starts a new timeline, and also restores role bindings, projects, rollouts and
-// addresses. In both cases, quarantines and credential revocations remain in effect.
+// restore replaces the stored objects with those in a backup, without validating them again. Quarantines and credential
+// revocations remain in effect.
 func (tx *txn) restore(c Command) error {
-	backup := c.Backup
-	if err := validateBackup(tx.base, backup); err != nil {
+	if err := validateBackup(tx.base, c.Backup); err != nil {
 		return err
 	}
-	r := restorer{txn: tx, backup: backup, isInPlace: tx.base.Continues(backup)}
-	if r.isInPlace {
-		backup = backup.BeforeRollouts()
-		r.backup = backup
-	} else {
-		tx.Fork(backup)
-		tx.revision = tx.next.Revision()
-		tx.SetRetiredCAs(mergeRetired(tx.base.RetiredCAs(), backup.RetiredCAs()))
+	if tx.base.Continues(c.Backup) {
+		return tx.restoreInPlace(c)
 	}
+	tx.restoreOnNewTimeline(c.Backup)
+	return nil
+}
 
-	for _, kind := range slices.Backward(intent.AllKinds) { // children before parents
-		for own := range tx.base.ListStored(kind, "") {
-			if r.deletes(own) {
-				r.deleteObject(own)
-			}
-		}
-	}
-	for _, kind := range intent.AllKinds {
-		for o := range backup.ListStored(kind, "") {
-			if own := tx.base.Stored(o.Path); r.restores(kind, own) {
-				r.putObject(o, own)
-			}
-		}
-	}
-	r.releaseAuthorities()
-	for o := range backup.List(intent.KindFormerDomain, "") {
-		tx.putFormerDomain(*o.FormerDomainSpec())
-	}
-	tx.recordFormerDomains()
-
-	if !r.isInPlace {
-		r.adoptVIPs()
-		r.pauseRollouts()
-		return nil
-	}
+// restoreInPlace restores a backup from this store's own history, as an ordinary write. It never widens access to the hub
+// (see [restorer.restores]), and keeps the clusters that were registered after the backup. It ends all rollouts, and omits
+// the changes that were still being rolled out at the time of the backup, because they may have been aborted since.
+func (tx *txn) restoreInPlace(c Command) error {
+	r := restorer{txn: tx, backup: c.Backup.BeforeRollouts(), isInPlace: true}
+	r.replaceObjects()
 	if err := r.endRollouts(c); err != nil {
 		return err
 	}
@@ -66,6 +38,18 @@ func (tx *txn) restore(c Command) error {
 	}
 	_, err := tx.allocateVIPs()
 	return err
+}
+
+// restoreOnNewTimeline restores any other backup, including its role bindings, projects, rollouts and addresses.
+func (tx *txn) restoreOnNewTimeline(backup *state.State) {
+	tx.Fork(backup)
+	tx.revision = tx.next.Revision()
+	tx.SetRetiredCAs(mergeRetired(tx.base.RetiredCAs(), backup.RetiredCAs()))
+
+	r := restorer{txn: tx, backup: backup}
+	r.replaceObjects()
+	r.adoptVIPs()
+	r.pauseRollouts()
 }
 
 // validateBackup returns an [intent.Error] if the backup can't be restored to s.
@@ -89,6 +73,29 @@ type restorer struct {
 	*txn
 	backup    *state.State
 	isInPlace bool // see [state.State.Continues]
+}
+
+func (r restorer) replaceObjects() {
+	for _, kind := range slices.Backward(intent.AllKinds) { // children before parents
+		for own := range r.base.ListStored(kind, "") {
+			if r.deletes(own) {
+				r.deleteObject(own)
+			}
+		}
+	}
+	for _, kind := range intent.AllKinds {
+		for o := range r.backup.ListStored(kind, "") {
+			if own := r.base.Stored(o.Path); r.restores(kind, own) {
+				r.putObject(o, own)
+			}
+		}
+	}
+
+	r.releaseAuthorities()
+	for o := range r.backup.List(intent.KindFormerDomain, "") {
+		r.putFormerDomain(*o.FormerDomainSpec())
+	}
+	r.recordFormerDomains()
 }
 
 // restores reports whether the backup's version of an object takes precedence over the store's. own is the
@@ -183,8 +190,8 @@ func (r restorer) keepExclusions(restored, own *intent.Object) {
 	}
 }
 
-// hasSameState reports whether the store's and the backup's versions of an object are equal apart from their
-// specs.
+// hasSameState reports whether the store's and the backup's versions of an object agree on what a restore
+// would change besides the spec: the user's metadata, a quarantine or retirement, a cluster's age, and virtual addresses.
 func (r restorer) hasSameState(own, saved *intent.Object) bool {
 	switch {
 	case !own.Metadata.HasSameText(&saved.Metadata), own.IsQuarantined() != saved.IsQuarantined(), own.IsRetired() != saved.IsRetired():
@@ -202,7 +209,7 @@ func (r restorer) releaseAuthorities() {
 		spec := *own.ClusterSpec()
 		if own.IsShutOut() && r.backup.Get(own.Path) == nil {
 			spec.Authorities = nil
-			r.put(intent.Op{Path: own.Path, Object: &intent.Object{Metadata: own.Metadata, Spec: &spec}}, own)
+			r.applyPut(intent.Op{Path: own.Path, Object: &intent.Object{Metadata: own.Metadata, Spec: &spec}}, own)
 		}
 	}
 }
@@ -212,7 +219,7 @@ func (r restorer) releaseAuthorities() {
 func (r restorer) checkNewerClusters() error {
 	checked := map[string]bool{}
 	for restored := range r.backup.List(intent.KindCluster, "") {
-		// Only these lookups detect a cluster that is registered concurrently.
+		// Index lookups enter the read set, so a cluster that is registered concurrently makes the restore start again.
 		spec := r.next.Get(restored.Path).ClusterSpec()
 		for _, authority := range spec.Authorities {
 			for other := range r.next.Lookup(state.ByAuthority, authority) {
@@ -245,7 +252,7 @@ func newerClusterError(newer, restored intent.Path, shared string) error {
 // adoptVIPs assigns every host the addresses that it has in the backup.
 func (r restorer) adoptVIPs() {
 	for _, p := range r.pathsWithHosts() {
-		for _, host := range []string{hostWithVIP(r.base, p), hostWithVIP(r.next, p)} {
+		for _, host := range []string{vipHostAt(r.base, p), vipHostAt(r.next, p)} {
 			r.SetVIP(host, r.backup.VIP(host))
 		}
 	}

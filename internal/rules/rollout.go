@@ -209,5 +209,5 @@ func (tx *txn) putRollout(p intent.Path, r intent.RolloutSpec) {
 	if len(r.KnownFailures) == 0 {
 		r.KnownFailures = nil // as after decoding
 	}
-	tx.put(intent.PutOp(p, &r), tx.next.Get(p))
+	tx.applyPut(intent.PutOp(p, &r), tx.next.Get(p))
 }

@@ -76,7 +76,7 @@ func (tx *txn) applyOp(op intent.Op) (*intent.Object, intent.Effect, error) {
 	if op.Path.Kind() == intent.KindCluster {
 		o, err = tx.putCluster(op, old)
 	} else {
-		o = tx.put(op, old)
+		o = tx.applyPut(op, old)
 	}
 	switch {
 	case err != nil:
@@ -168,9 +168,9 @@ func inheritedError(p intent.Path) error {
 		document.Mention(p))
 }
 
-// put stores the operation's object and fills in the read-only metadata. It
+// applyPut stores the operation's object and fills in the read-only metadata. It
 // returns the old object when nothing differs.
-func (tx *txn) put(op intent.Op, old *intent.Object) *intent.Object {
+func (tx *txn) applyPut(op intent.Op, old *intent.Object) *intent.Object {
 	o := *op.Object
 	o.Path = op.Path
 	keepCAKeys(&o, old)

@@ -222,5 +222,5 @@ func (tx *txn) putFormerDomain(former intent.FormerDomainSpec) {
 	}
 	former.IsStolen = former.IsStolen || tx.stolenDomain(former.TrustDomain) != nil
 	p := intent.FormerDomainPath(former.TrustDomain)
-	tx.put(intent.PutOp(p, &former), tx.next.Get(p))
+	tx.applyPut(intent.PutOp(p, &former), tx.next.Get(p))
 }

@@ -2,6 +2,7 @@ package rules
 
 import (
 	"cmp"
+	"errors"
 	"maps"
 	"reflect"
 	"slices"
@@ -41,7 +42,7 @@ func (tx *txn) validateChanges(ops []intent.Op) error {
 			return resources.attribute(err, ops, p)
 		}
 	}
-	affected := services
+	affected := maps.Clone(services)
 	maps.Copy(affected, resources)
 	if p, err := tx.allocateVIPs(); err != nil {
 		return affected.attribute(err, ops, p)
@@ -65,14 +66,14 @@ func (a affectedObjects) add(p, cause intent.Path) {
 // object, its body does not contain the invalid fields, so the violations are folded into the error's detail.
 func (a affectedObjects) attribute(err error, ops []intent.Op, p intent.Path) error {
 	cause := a[p]
-	if e, ok := err.(*intent.Error); ok && cause != p {
+	if e, ok := errors.AsType[*intent.Error](err); ok && cause != p {
 		err = intent.Errorf(e.Kind, "with this change, %s: %s", document.Mention(p), e)
 	}
 	return withOp(err, lastOpOn(ops, cause), cause)
 }
 
 // lastOpOn returns the index of the last operation that changed or deleted the
-// object at a path.
+// object at a path. If the object changed only as a side effect, the error is attributed to the first operation.
 func lastOpOn(ops []intent.Op, p intent.Path) int {
 	for i, op := range slices.Backward(ops) {
 		if op.Path == p || op.Cascade && p.IsDeletedWith(op.Path) {
@@ -92,10 +93,8 @@ func (tx *txn) validateChange(c state.Change, services, resources affectedObject
 	case *v1.ClusterSpec:
 		return cmp.Or(tx.checkAuthorities(c.New, spec), tx.checkTrustDomain(c.New, spec))
 	case *intent.GroupSpec:
-		if c.Old == nil || affectsIntents(c.Old.GroupSpec(), spec) {
-			tx.addAffected(c.New, c.Path, services, resources)
-		}
-		if c.Old != nil && !reflect.DeepEqual(c.Old.GroupSpec().Clients, spec.Clients) {
+		changesClients := c.Old != nil && !reflect.DeepEqual(c.Old.GroupSpec().Clients, spec.Clients)
+		if c.Old == nil || changesClients || affectsIntents(c.Old.GroupSpec(), spec) {
 			tx.addAffected(c.New, c.Path, services, resources)
 		}
 		return tx.checkGroup(c, spec)

@@ -16,13 +16,13 @@ import (
 func (tx *txn) allocateVIPs() (intent.Path, error) {
 	paths := tx.pathsWithHosts()
 	for _, p := range paths {
-		if host := hostWithVIP(tx.base, p); host != "" && !tx.next.NeedsVIP(host) {
+		if host := vipHostAt(tx.base, p); host != "" && !tx.next.NeedsVIP(host) {
 			tx.SetVIP(host, v1.VIP{})
 		}
 	}
 	tx.allocateWantedVIPs()
 	for _, p := range paths {
-		host := hostWithVIP(tx.next, p)
+		host := vipHostAt(tx.next, p)
 		if host == "" || tx.next.VIP(host).V4.IsValid() {
 			continue
 		}
@@ -53,8 +53,8 @@ func (tx *txn) pathsWithHosts() (paths []intent.Path) {
 	return slices.Compact(paths)
 }
 
-// hostWithVIP is [state.State.HostWithVIP] for an object that may not exist.
-func hostWithVIP(st *state.State, p intent.Path) string {
+// vipHostAt is [state.State.HostWithVIP] for an object that may not exist.
+func vipHostAt(st *state.State, p intent.Path) string {
 	if o := st.Get(p); o != nil {
 		return st.HostWithVIP(o)
 	}
@@ -65,7 +65,7 @@ func hostWithVIP(st *state.State, p intent.Path) string {
 func (tx *txn) previousVIPs() map[string]v1.VIP {
 	vips := map[string]v1.VIP{}
 	for _, p := range tx.pathsWithHosts() {
-		if host := hostWithVIP(tx.base, p); host != "" {
+		if host := vipHostAt(tx.base, p); host != "" {
 			vips[host] = tx.base.VIP(host)
 		}
 	}
@@ -90,7 +90,7 @@ func (tx *txn) shareVIPs() {
 // addresses are free.
 func (tx *txn) allocateWantedVIPs() {
 	for _, p := range slices.Sorted(maps.Keys(tx.wantedVIPs)) {
-		host := hostWithVIP(tx.next, p)
+		host := vipHostAt(tx.next, p)
 		vip := tx.wantedVIPs[p]
 		if host == "" || tx.next.VIP(host).V4.IsValid() {
 			continue

@@ -142,7 +142,7 @@ func applySetKey(name string, project intent.Path) string { return name + "\x00"
 // ApplySets yields the records of the apply set with the given name, or of all apply sets if name is "". They are
 // ordered by name and project. The read is not tracked.
 //
-//go:noinline
+//go:noinline // see tree.go
 func (s *State) ApplySets(name string) iter.Seq[*ApplySet] {
 	return func(yield func(*ApplySet) bool) {
 		open(s.applySets).Ascend(name, func(key string, set *ApplySet) bool {

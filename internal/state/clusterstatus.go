@@ -10,7 +10,7 @@ import (
 // ClusterStatus returns a cluster's reports, which the caller must not modify. The result is empty if the
 // cluster is unknown or has never reported anything.
 //
-//go:noinline
+//go:noinline // see tree.go
 func (s *State) ClusterStatus(cluster intent.Path) intent.ClusterStatus {
 	status, _ := get(s.statuses, cluster)
 	return status
@@ -19,7 +19,7 @@ func (s *State) ClusterStatus(cluster intent.Path) intent.ClusterStatus {
 // HasAcknowledgments reports whether cluster has ever acknowledged or reported anything. If cluster is "", it
 // reports whether any cluster has.
 //
-//go:noinline
+//go:noinline // see tree.go
 func (s *State) HasAcknowledgments(cluster intent.Path) bool {
 	if cluster == "" {
 		return open(s.statuses).Len() > 0

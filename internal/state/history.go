@@ -44,7 +44,7 @@ func (h *history) append(e HistoryEntry) {
 	}
 }
 
-//go:noinline
+//go:noinline // see tree.go
 func (h *history) scanBackward(yield func(*HistoryEntry) bool) {
 	open(h.entries).Descend(h.last, func(_ uint64, e *HistoryEntry) bool { return yield(e) })
 }

@@ -105,7 +105,7 @@ func (s *State) lookupPrefix(c Index, prefix string) iter.Seq[intent.Path] {
 	return func(yield func(intent.Path) bool) { s.scanIndex(indexKeyPrefix(c, prefix), yield) }
 }
 
-//go:noinline
+//go:noinline // see tree.go
 func (s *State) scanIndex(prefix string, yield func(intent.Path) bool) {
 	open(s.index).Ascend(prefix, func(key string, p intent.Path) bool {
 		return strings.HasPrefix(key, prefix) && yield(p)

@@ -38,7 +38,7 @@ func (s *State) KeySetURIs() []string {
 
 // nextKeySetURI returns the first URI in the index that sorts after after, or "".
 //
-//go:noinline
+//go:noinline // see tree.go
 func (s *State) nextKeySetURI(after string) (uri string) {
 	open(s.index).Ascend(indexKeyAfter(ByKeySet, after), func(key string, _ intent.Path) bool {
 		if index, value := parseIndexKey(key); index == ByKeySet {

@@ -10,7 +10,7 @@ import (
 
 // Lease returns a lease by name, even if it has expired.
 //
-//go:noinline
+//go:noinline // see tree.go
 func (s *State) Lease(name string) (intent.Lease, bool) {
 	track(s.reads, leaseSpace, name)
 	return get(s.leases, name)
@@ -18,12 +18,12 @@ func (s *State) Lease(name string) (intent.Lease, bool) {
 
 // LeaseCount returns the number of leases, including expired ones.
 //
-//go:noinline
+//go:noinline // see tree.go
 func (s *State) LeaseCount() int { return open(s.leases).Len() }
 
 // Leases yields all leases, ordered by name.
 //
-//go:noinline
+//go:noinline // see tree.go
 func (s *State) Leases() iter.Seq[intent.Lease] {
 	return func(yield func(intent.Lease) bool) {
 		open(s.leases).Scan(func(_ string, l intent.Lease) bool { return yield(l) })

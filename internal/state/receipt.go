@@ -82,7 +82,7 @@ func (s *State) addReceipt(c Receipt) {
 
 // scanReceipts yields each tenant's receipts, oldest first.
 //
-//go:noinline
+//go:noinline // see tree.go
 func (s *State) scanReceipts(yield func(Receipt) bool) {
 	open(s.bySeq).Scan(func(_, id string) bool {
 		c, _ := open(s.byID).Get(id)

@@ -144,7 +144,7 @@ type StoredHistoryEntry struct {
 // Records yields the whole State, for [FromRecords] to read. The order is the
 // same on every node.
 //
-//go:noinline
+//go:noinline // see tree.go
 func (s *State) Records() iter.Seq[Record] {
 	return func(yield func(Record) bool) {
 		header := &Header{Format: s.format, Revision: s.revision, At: s.at, Settings: s.settings, StoreID: s.storeID}
@@ -225,7 +225,7 @@ func (s *State) yieldHistory(yield func(Record) bool) bool {
 
 // ForBackup returns s without the data that only writes in progress need.
 //
-//go:noinline
+//go:noinline // see tree.go
 func (s *State) ForBackup() *State {
 	next := *s
 	next.chunks = nil

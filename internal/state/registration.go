@@ -34,7 +34,7 @@ func (s *State) IgnoredFields(cluster intent.Path) []string {
 
 // Registration returns the result of the last write by a cluster's installer, or nil.
 //
-//go:noinline
+//go:noinline // see tree.go
 func (s *State) Registration(cluster intent.Path) *intent.RegistrationStatus {
 	track(s.reads, registrationSpace, cluster)
 	status, _ := get(s.registrations, cluster)

@@ -67,7 +67,7 @@ func (s *State) NewTombstone(cluster intent.Path) Tombstone {
 
 // Tombstone returns the tombstone of a cluster, and whether there is one.
 //
-//go:noinline
+//go:noinline // see tree.go
 func (s *State) Tombstone(cluster intent.Path) (Tombstone, bool) {
 	track(s.reads, tombstoneSpace, cluster)
 	return get(s.tombstones, cluster)

@@ -69,7 +69,7 @@ func (s *State) DeclaredAccounts(o *intent.Object) (accounts []AppAccount) {
 // AppsSharing returns the project's other apps that run under the same service account, ordered by name. An app
 // with the same name in another group, such as another version, counts as the same app.
 //
-//go:noinline
+//go:noinline // see tree.go
 func (s *State) AppsSharing(account AppAccount) (apps []App) {
 	prefix := account.indexPrefix()
 	s.reads.add(prefixKey(ByAccount, prefix))

@@ -102,7 +102,7 @@ func (s *State) Revision() intent.Revision { return s.revision }
 // Len returns the number of objects of kind k. The result is added to the read set only if it is 0, which is
 // enough for skipping work for unused features. To enforce a limit, use [State.List].
 //
-//go:noinline
+//go:noinline // see tree.go
 func (s *State) Len(k intent.Kind) int {
 	n := open(s.tree(k)).Len()
 	if n == 0 && s.reads != nil {
@@ -170,7 +170,7 @@ func (s *State) ListStored(k intent.Kind, prefix intent.Path) iter.Seq[*intent.O
 	return func(yield func(*intent.Object) bool) { s.listAfter(k, prefix, "", yield) }
 }
 
-//go:noinline
+//go:noinline // see tree.go
 func (s *State) listAfter(k intent.Kind, prefix, after intent.Path, yield func(*intent.Object) bool) {
 	start := strings.TrimSuffix(string(prefix), "/") + "/"
 	if s.reads != nil {

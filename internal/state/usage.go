@@ -11,7 +11,7 @@ type Usage struct{ Intents, Bytes, Addresses, KeySets int }
 
 // Usage returns the usage of a project.
 //
-//go:noinline
+//go:noinline // see tree.go
 func (s *State) Usage(project intent.Path) Usage {
 	track(s.reads, usageSpace, project)
 	u, _ := get(s.usage, project)

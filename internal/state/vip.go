@@ -10,7 +10,7 @@ import (
 
 // VIP returns the virtual addresses of a host, or the zero VIP if it has none.
 //
-//go:noinline
+//go:noinline // see tree.go
 func (s *State) VIP(host string) v1.VIP {
 	track(s.reads, addressSpace, host)
 	vip, _ := get(s.vips, host)

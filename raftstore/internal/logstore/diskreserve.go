@@ -61,8 +61,8 @@ func (r *DiskReserve) fill() error {
 // IsFull reports whether the disk is full, in which case the node must not accept proposals.
 func (r *DiskReserve) IsFull() bool { return r.full.Load() }
 
-// release deletes the reserve file and marks the disk as full. It returns false if the disk was already marked
-// as full.
+// release deletes the reserve file and marks the disk as full. It reports whether it has freed any space.
+// It frees none if the disk was already marked as full, or if the deletion fails. The caller then reports the full disk.
 func (r *DiskReserve) release() bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()

@@ -49,14 +49,17 @@ func (i *Installer) checkAgent(o metav1.Object) error {
 
 // checkOwner returns an error if the live object belongs to another tool. isOurs reports whether the object is
 // owned by this installer or by an installer that it takes over from, or is a generated object without an owner.
+// An object that no tool has claimed is not ours, but causes no error.
 func (a *application) checkOwner(kind string, live metav1.Object) (isOurs bool, err error) {
 	appliedBy := live.GetLabels()[appliedByLabel]
 	partOf := live.GetLabels()[partOfLabel]
-	if appliedBy != "" && appliedBy != a.record.id() {
-		if !a.canTakeOver() || live.GetAnnotations()[agentAnnotation] != "" && !a.isOfAgent(live) {
+	isOfOtherInstaller := appliedBy != "" && appliedBy != a.record.id()
+	if isOfOtherInstaller {
+		isOfOtherAgent := live.GetAnnotations()[agentAnnotation] != "" && !a.isOfAgent(live)
+		if isOfOtherAgent || !a.canTakeOver() {
 			return false, errors.New("the object is managed by another installer or agent: stop it, and use its namespace")
 		}
-		if partOf == appliedBy {
+		if partOf == appliedBy { // the ApplySet is the other installer's own
 			return true, nil
 		}
 	}
@@ -64,5 +67,8 @@ func (a *application) checkOwner(kind string, live metav1.Object) (isOurs bool, 
 		return false, errors.New("the object belongs to another ApplySet: stop applying that set, and remove the object's label " +
 			partOfLabel)
 	}
-	return partOf != "" || appliedBy == "" && isGenerated(kind, live), nil
+	if partOf == a.record.id() {
+		return true, nil
+	}
+	return appliedBy == "" && isGenerated(kind, live), nil
 }

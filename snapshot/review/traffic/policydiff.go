@@ -67,20 +67,22 @@ type rawNamespace struct {
 
 // policiesOf returns the policies of an Istio resource or a generator's result.
 func (c *policyDiff) policiesOf(st *state.State, unit *intent.Object) []rawPolicy {
-	key := rawUnit{unit: unit}
-	var objects []plan.RawObject
-	if unit.Kind() == intent.KindIstioResource {
-		key.namespace = st.ResourceNamespace(unit)
+	if unit.Kind() != intent.KindIstioResource { // not cached, because the owners of a generator's objects depend on the State
+		hasOtherOwner := func(o plan.RawObject) bool { return st.OwnerOf(unit, o.Object) != "" }
+		return decodePolicies(unit, slices.DeleteFunc(plan.GeneratedObjects(unit), hasOtherOwner)...)
 	}
-	out, isKnown := c.decoded[key]
-	switch {
-	case isKnown:
-		return out
-	case unit.Kind() == intent.KindIstioResource:
-		objects = append(objects, plan.IstioResource(st, unit))
-	default:
-		objects = slices.DeleteFunc(plan.GeneratedObjects(unit), func(o plan.RawObject) bool { return st.OwnerOf(unit, o.Object) != "" })
+
+	key := rawUnit{unit: unit, namespace: st.ResourceNamespace(unit)}
+	policies, isKnown := c.decoded[key]
+	if !isKnown {
+		policies = decodePolicies(unit, plan.IstioResource(st, unit))
+		c.decoded[key] = policies
 	}
+	return policies
+}
+
+// decodePolicies returns the valid policies among a unit's objects.
+func decodePolicies(unit *intent.Object, objects ...plan.RawObject) (out []rawPolicy) {
 	for _, raw := range objects {
 		if t, ok := resource.TypeByGroupKind(raw.Object.Group(), raw.Object.Kind); !ok || !slices.Contains(protectionTypes, t.ID) {
 			continue
@@ -89,9 +91,6 @@ func (c *policyDiff) policiesOf(st *state.State, unit *intent.Object) []rawPolic
 			o := object{Config: config, unit: unit.Path}
 			out = append(out, rawPolicy{o, labelsOf(o)})
 		}
-	}
-	if unit.Kind() == intent.KindIstioResource { // the owners of a generator's objects depend on the State
-		c.decoded[key] = out
 	}
 	return out
 }
@@ -207,76 +206,100 @@ func (c *policyDiff) changedClusters(st *state.State, path intent.Path) (out []i
 	return out
 }
 
-// allNamespaces is the namespace of the pods that only policies in Istio's root namespace select.
+// allNamespaces is the namespace of the pods that only policies in Istio's root namespace select. No real
+// namespace contains a space.
 const allNamespaces = "all namespaces"
+
+// An addTargetFunc records the pods with labels in a namespace of some clusters.
+type addTargetFunc func(namespace string, labels []string, clusters []intent.Path)
+
+// A policyReach says where a policy applies. A cluster whose root namespace changes can be both local and mesh-wide.
+type policyReach struct {
+	all        []intent.Path
+	local      []intent.Path // the clusters on which the policy applies to its own namespace
+	meshWide   []intent.Path // the clusters on which it applies to all namespaces
+	namespaces []string      // the namespaces whose policies can select pods in the policy's namespace
+}
+
+func (c *policyDiff) reachOf(policy rawPolicy, clusters []intent.Path) policyReach {
+	isRoot := func(record *intent.Object) bool {
+		return record != nil && rootOf(record) == policy.Namespace && policy.Type.ID != resource.NetworkPolicy
+	}
+	reach := policyReach{all: clusters, namespaces: []string{policy.Namespace}}
+	for i, r := range c.recordsOf(clusters) {
+		if !isRoot(r.before) {
+			reach.local = append(reach.local, clusters[i])
+		}
+		if isRoot(r.before) || isRoot(r.after) {
+			reach.meshWide = append(reach.meshWide, clusters[i])
+		}
+		if r.before != nil && !slices.Contains(reach.namespaces, rootOf(r.before)) {
+			reach.namespaces = append(reach.namespaces, rootOf(r.before))
+		}
+	}
+	return reach
+}
 
 // addSelected adds the pods that policy selects on clusters. Pods that have their own policies become separate
 // targets, because policy may override those policies.
-func (c *policyDiff) addSelected(
-	policy rawPolicy,
-	clusters []intent.Path,
-	add func(namespace string, labels []string, clusters []intent.Path),
-) {
-	var local, meshWide []intent.Path
-	namespaces := []string{policy.Namespace} // the namespaces whose policies can select pods in policy's namespace
-	for i, r := range c.recordsOf(clusters) {
-		isRoot := func(record *intent.Object) bool {
-			return record != nil && rootOf(record) == policy.Namespace && policy.Type.ID != resource.NetworkPolicy
-		}
-		if !isRoot(r.before) {
-			local = append(local, clusters[i])
-		}
-		if r.before != nil && !slices.Contains(namespaces, rootOf(r.before)) {
-			namespaces = append(namespaces, rootOf(r.before))
-		}
-		if isRoot(r.before) || isRoot(r.after) {
-			meshWide = append(meshWide, clusters[i])
-		}
-	}
+func (c *policyDiff) addSelected(policy rawPolicy, clusters []intent.Path, add addTargetFunc) {
 	addIfSelected := func(namespace string, labels []string, clusters []intent.Path) {
 		if len(clusters) > 0 && (&target{labels: labels}).isSelectedBy(policy.labels) {
 			add(namespace, labels, clusters)
 		}
 	}
-	addIfSelected(policy.Namespace, policy.labels, local)
-	addIfSelected(allNamespaces, policy.labels, meshWide)
-	for _, namespace := range namespaces {
+	reach := c.reachOf(policy, clusters)
+	addIfSelected(policy.Namespace, policy.labels, reach.local)
+	addIfSelected(allNamespaces, policy.labels, reach.meshWide)
+	c.addPodsOfResources(policy, reach, addIfSelected)
+	c.addPodsOfServices(policy, reach, addIfSelected)
+}
+
+// addPodsOfResources adds the pods of the IstioResources' policies that are within the reach of policy.
+func (c *policyDiff) addPodsOfResources(policy rawPolicy, reach policyReach, add addTargetFunc) {
+	for _, namespace := range reach.namespaces {
 		for _, other := range c.resourcesIn(c.old, namespace) {
-			addIfSelected(policy.Namespace, other.labels, local)
+			add(policy.Namespace, other.labels, reach.local)
 		}
 	}
-	if len(meshWide) > 0 {
-		for unit := range c.old.List(intent.KindIstioResource, "") {
-			for _, other := range c.policiesOf(c.old, unit) {
-				if other.Namespace == policy.Namespace && other.Type.ID != resource.NetworkPolicy {
-					addIfSelected(allNamespaces, other.labels, meshWide)
-				} else {
-					addIfSelected(other.Namespace, other.labels, state.CommonClusters(plan.UnitClusters(c.old, unit), meshWide))
-				}
+	if len(reach.meshWide) == 0 {
+		return
+	}
+
+	for unit := range c.old.List(intent.KindIstioResource, "") {
+		for _, other := range c.policiesOf(c.old, unit) {
+			if other.Namespace == policy.Namespace && other.Type.ID != resource.NetworkPolicy {
+				add(allNamespaces, other.labels, reach.meshWide)
+			} else {
+				add(other.Namespace, other.labels, state.CommonClusters(plan.UnitClusters(c.old, unit), reach.meshWide))
 			}
 		}
 	}
-	addServices := func(services iter.Seq[*intent.Object], on []intent.Path) {
+}
+
+// addPodsOfServices adds the pods of the services that are within the reach of policy.
+func (c *policyDiff) addPodsOfServices(policy rawPolicy, reach policyReach, add addTargetFunc) {
+	if len(reach.all) == 0 {
+		return
+	}
+	addServices := func(services iter.Seq[*intent.Object], clusters []intent.Path) {
 		for service := range services {
-			addIfSelected(c.old.Namespace(service.Path), intent.LabelPairs(c.old.PodLabels(service)),
-				state.CommonClusters(c.old.ServerClusters(service), on))
+			labels := intent.LabelPairs(c.old.PodLabels(service))
+			add(c.old.Namespace(service.Path), labels, state.CommonClusters(c.old.ServerClusters(service), clusters))
 		}
 	}
-	switch {
-	case len(clusters) == 0:
-		return
-	case len(meshWide) == 0 && len(policy.labels) > 0:
-		addServices(c.old.ServicesWithLabel(policy.Namespace, policy.labels[0]), local)
+	if len(reach.meshWide) == 0 && len(policy.labels) > 0 { // an index has the candidates
+		addServices(c.old.ServicesWithLabel(policy.Namespace, policy.labels[0]), reach.local)
 		return
 	}
+
 	for group := range c.old.List(intent.KindGroup, "") {
-		namespace := group.GroupSpec().Namespace
-		on := meshWide
-		if namespace == policy.Namespace {
-			on = clusters
+		clusters := reach.meshWide
+		if group.GroupSpec().Namespace == policy.Namespace {
+			clusters = reach.all
 		}
-		if len(on) > 0 {
-			addServices(c.old.List(intent.KindService, group.Path), on)
+		if len(clusters) > 0 {
+			addServices(c.old.List(intent.KindService, group.Path), clusters)
 		}
 	}
 }
@@ -350,6 +373,9 @@ func (c *policyDiff) contributorsOf(st *state.State, t *target, root string) []c
 
 // classesOf partitions t's clusters so that, within a class, the pods have the same policies in each State. It
 // omits new clusters, which have no pods yet.
+//
+// A cluster's key lists, for each State, its root namespace and then the class ID of each contributor. A zero byte follows
+// each ID, which is never 0 itself. A cluster with policies from a generator also adds its path, and so stands alone.
 func (c *policyDiff) classesOf(t *target) (classes [][]intent.Path) {
 	states := [2]*state.State{c.old, c.next}
 	contributors := [2]map[string][]contributor{{}, {}} // by root namespace
