@@ -19,7 +19,7 @@ func IsInstallerReportDue(st *state.State, cluster intent.Path, next intent.Inst
 	isSameTime := func(a, b intent.Repair) bool { return a.At.Equal(b.At) }
 
 	switch age := now.Sub(last.At); {
-	case next.Version != last.Version || last.Revision == 0 && next.Revision > 0:
+	case next.Version != last.Version || (last.Revision == 0 && next.Revision > 0):
 		return true
 	case next.Failed != last.Failed || !slices.Equal(next.Failures, last.Failures):
 		return true

@@ -79,7 +79,7 @@ func (r *request) verdictOfApp(app *response.AppCalls) response.Verdict {
 		switch isLocal := call.Cluster == app.Cluster; {
 		case call.Reason == intent.FailureAudited:
 		case call.IsDeclared: // as in the explanation of one call
-			isUncertain = isUncertain || call.IsPersistent && (isOwn || isLocal)
+			isUncertain = isUncertain || (call.IsPersistent && (isOwn || isLocal))
 		case !isOwn || !isRecent:
 		case call.Reason == intent.FailureDenied && isLocal && isSameProject: // other clusters may share the trust domain
 			isRefused = true

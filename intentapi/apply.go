@@ -327,14 +327,15 @@ func documentResponse(c *rest.Committed, existing ...intent.Path) *rest.Response
 		p := op.Path
 		effect := c.Effects[i]
 		if p.IsEntry() && isWhole[p.Service()] {
-			if p = p.Service(); effect != intent.Unchanged {
+			p = p.Service()
+			if effect != intent.Unchanged {
 				effect = intent.Updated
 			}
 		}
 		if j, isListed := indexOf[p]; !isListed {
 			indexOf[p] = len(out.Results)
 			out.Results = append(out.Results, response.OperationResult{Name: document.Name(p), Path: p, Effect: effect})
-		} else if out.Results[j].Effect == intent.Unchanged || op.Path == p && effect == intent.Deleted {
+		} else if out.Results[j].Effect == intent.Unchanged || (op.Path == p && effect == intent.Deleted) {
 			out.Results[j].Effect = effect
 		}
 	}

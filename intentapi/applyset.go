@@ -149,14 +149,14 @@ func (r *request) describeSetApply(st *state.State, name string, ops []intent.Op
 			a.Projects = append(a.Projects, record.Project)
 		}
 		for _, d := range record.Drifted {
-			if coversAll || record.Name == name && isWritten[d.Path] {
+			if coversAll || (record.Name == name && isWritten[d.Path]) {
 				a.Settled = append(a.Settled, d.Path)
 			}
 		}
 		for _, revocation := range record.Revoked {
 			p := revocation.Path.Document()
 			isAwaitedApply := isWritten[p] && revocation.AwaitsApply()
-			if isAwaitedApply || coversAll && !revocation.IsSettled {
+			if isAwaitedApply || (coversAll && !revocation.IsSettled) {
 				a.Settled = append(a.Settled, p)
 			}
 		}

@@ -25,7 +25,8 @@ func (r *request) earlierState(cluster intent.Path, revision intent.Revision) (*
 		if err := r.Barrier(); err != nil {
 			return nil, err
 		}
-		if r.State = r.Store.State(); revision > r.State.Revision() {
+		r.State = r.Store.State()
+		if revision > r.State.Revision() {
 			return nil, intent.Errorf(intent.NotFound, "revision %s does not exist yet; the latest revision is %s",
 				revision, r.State.Revision())
 		}

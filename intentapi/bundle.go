@@ -26,7 +26,8 @@ import (
 func (r *request) bundleQuery() (bundle.Query, error) {
 	q := bundle.Query{Format: bundle.Formats[0]}
 	if accept := strings.Join(r.Gin.Request.Header.Values("Accept"), ","); accept != "" {
-		if q.Format = goautoneg.Negotiate(accept, bundle.Formats); q.Format == "" {
+		q.Format = goautoneg.Negotiate(accept, bundle.Formats)
+		if q.Format == "" {
 			return q, problem.New(http.StatusNotAcceptable, "a bundle is available only as "+strings.Join(bundle.Formats, ", "))
 		}
 	}

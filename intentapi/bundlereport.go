@@ -40,7 +40,8 @@ func postReport(r *request) (*rest.Response, error) {
 		if err := r.catchUp(); err != nil {
 			return nil, err
 		}
-		if st = r.State; next.Revision > st.Revision() {
+		st = r.State
+		if next.Revision > st.Revision() {
 			return nil, problem.New(http.StatusUnprocessableEntity, "the report is about a bundle that was never sent",
 				field.Violation{Field: "/revision", Message: "is later than the store's revision; use the bundle's Meshwright-Revision header"})
 		}

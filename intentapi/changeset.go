@@ -44,7 +44,7 @@ type changeEntry struct {
 func NewChangeSet(items []parse.Item, set string, stored func(intent.Path) *intent.Object) (*ChangeSet, error) {
 	isDescribed := map[intent.Path]bool{}
 	for _, d := range items {
-		isDescribed[d.Path] = isDescribed[d.Path] || !d.IsPart && !d.IfAbsent
+		isDescribed[d.Path] = isDescribed[d.Path] || (!d.IsPart && !d.IfAbsent)
 	}
 
 	c := &ChangeSet{set: set}
@@ -102,7 +102,7 @@ func newWrite(d *parse.Item, set string, stored *intent.Object) (*emco.Write, er
 	}
 
 	// Setting the state requires the admin role, so include it only where it has an effect.
-	if d.State == nil || stored != nil && !isResult {
+	if d.State == nil || (stored != nil && !isResult) {
 		return &w, nil
 	}
 	w.State = d.State

@@ -147,7 +147,7 @@ func versionBody(o *intent.Object) *response.Object {
 // checkDocumentVersion evaluates the request's If-Match and If-None-Match headers for a document.
 func (r *request) checkDocumentVersion(st *state.State, p intent.Path) error {
 	ifMatch, ifNoneMatch, err := r.ReadConditions()
-	if err != nil || len(ifMatch) == 0 && !ifNoneMatch {
+	if err != nil || (len(ifMatch) == 0 && !ifNoneMatch) {
 		return err
 	}
 	switch o := st.Versioned(p); {

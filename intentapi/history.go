@@ -72,7 +72,7 @@ func (r *request) historyQuery(top intent.Path) (q historyQuery, err error) {
 }
 
 func (q *historyQuery) covers(p intent.Path) bool {
-	return q.cascade && p.IsWithin(q.top) || p.Document() == q.top
+	return (q.cascade && p.IsWithin(q.top)) || p.Document() == q.top
 }
 
 // historyPage returns a page of the changes within top that the caller may read, newest first. Unlike an object
@@ -104,8 +104,8 @@ func (r *request) historyPage(top intent.Path) (*rest.Response, error) {
 		if e.Revision <= q.since {
 			break
 		}
-		isOnEarlierPage := e.Revision > revision || e.Revision == revision && e.Nth >= nth
-		if isOnEarlierPage || q.hasAuthor && e.By != q.author {
+		isOnEarlierPage := e.Revision > revision || (e.Revision == revision && e.Nth >= nth)
+		if isOnEarlierPage || (q.hasAuthor && e.By != q.author) {
 			continue
 		}
 		entry, isShown := r.describeEntry(&q, e, after)
@@ -172,8 +172,8 @@ func listAgentEvents(before, after *intent.Object) (events []response.AgentEvent
 		wasUsed := slices.ContainsFunc(previous.JoinTokens, func(old intent.JoinToken) bool {
 			return old.UsedAt.Equal(token.UsedAt) && old.UsedBy == token.UsedBy
 		})
-		isIssued = isIssued || token.UsedAt.IsZero() && !existed
-		isAdmitted = isAdmitted || token.UsedBy != "" && !wasUsed
+		isIssued = isIssued || (token.UsedAt.IsZero() && !existed)
+		isAdmitted = isAdmitted || (token.UsedBy != "" && !wasUsed)
 	}
 
 	if now.CertificatesValidFrom.After(previous.CertificatesValidFrom) {
@@ -211,7 +211,7 @@ func (r *request) describeRolloutEntry(
 	entry.Rollout = update
 
 	isRequested := func(p intent.Path) bool { return q.covers(p) && r.CanRead(p) }
-	hasProgressed := update.Wave > 0 || update.Phase != previous.Progress.Phase && update.Phase != waves.Soaking
+	hasProgressed := update.Wave > 0 || (update.Phase != previous.Progress.Phase && update.Phase != waves.Soaking)
 	switch {
 	case q.covers(entry.Path):
 		return entry, (q.top != "" || entry.By != rollout.Author) && r.canReadRollout(after)

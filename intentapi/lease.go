@@ -85,7 +85,8 @@ func deleteLease(r *request) (*rest.Response, error) {
 // submitLease acquires or releases a lease. byToken reports whether the request specified the lease's token.
 func (r *request) submitLease(kind rules.CommandKind, lease intent.Lease) (done *pipeline.Result, byToken bool, err error) {
 	if tags := r.Gin.Request.Header.Values("If-Match"); len(tags) > 0 {
-		if lease.Token = parseLeaseToken(strings.Trim(tags[0], `"`)); lease.Token == 0 {
+		lease.Token = parseLeaseToken(strings.Trim(tags[0], `"`))
+		if lease.Token == 0 {
 			return done, true, problem.New(http.StatusBadRequest, "If-Match: must be the lease's token, which is its ETag")
 		}
 	}

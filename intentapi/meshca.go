@@ -93,7 +93,8 @@ func (r *request) advanceRotation(otherwise string, isNext func(*intent.MeshCASp
 		}
 		var waits []string
 		for reason, clusters := range meshca.Blockers(r.State, settledBefore) {
-			if clusters = slices.DeleteFunc(clusters, func(c intent.Path) bool { return isLeftBehind[c] }); len(clusters) > 0 {
+			clusters = slices.DeleteFunc(clusters, func(c intent.Path) bool { return isLeftBehind[c] })
+			if len(clusters) > 0 {
 				waits = append(waits, r.State.DescribeClusterNames(intent.ClusterNames(clusters))+" ("+reason+")")
 			}
 		}

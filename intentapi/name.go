@@ -93,7 +93,7 @@ func resolveName(r *request) (*rest.Response, error) {
 
 	exists := r.State.Get(p) != nil
 	if !exists && p.Kind() == intent.KindProject { // a project can exist without a Project object
-		exists = r.State.HasObjectsIn(p) || deleted != response.WithoutDeleted && r.State.LastDeletion(p) != nil
+		exists = r.State.HasObjectsIn(p) || (deleted != response.WithoutDeleted && r.State.LastDeletion(p) != nil)
 	}
 	if !exists {
 		_, err = r.findUnique(referenceTo(p), deleted)
@@ -109,7 +109,7 @@ func (r *request) findUnique(reference document.Reference, deleted response.Dele
 	s := &search{request: r, kinds: []intent.Kind{reference.Kind}, reference: reference, includesAbsent: true}
 	all := slices.Collect(s.candidates(reference.Matches))
 	found := slices.DeleteFunc(slices.Clone(all), func(o response.FoundObject) bool { return o.Absence == response.WasDeleted })
-	if deleted == response.WithDeleted || deleted == response.DeletedAsLastResort && len(found) == 0 {
+	if deleted == response.WithDeleted || (deleted == response.DeletedAsLastResort && len(found) == 0) {
 		found = all
 	}
 

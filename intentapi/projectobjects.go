@@ -45,7 +45,7 @@ func (r *request) projectObjects(cluster intent.Path, project string, q bundle.Q
 	isForeign := func(origin intent.Path) bool { return !origin.IsWithin(intent.ProjectPath(project)) }
 	for o := range snap.Objects() {
 		origins := snap.Origins(o)
-		isOwn := isAll || len(origins) > 0 && !slices.ContainsFunc(origins, isForeign)
+		isOwn := isAll || (len(origins) > 0 && !slices.ContainsFunc(origins, isForeign))
 		if !isOwn || o.Type.ID == resource.Secret || !q.IncludesKind(o.Type) {
 			continue
 		}

@@ -63,7 +63,8 @@ func (r *request) findRollback(p intent.Path, moment string, withChildren bool) 
 		if err != nil {
 			return nil, err
 		}
-		if old = earlier.Stored(p); old == nil {
+		old = earlier.Stored(p)
+		if old == nil {
 			return nil, intent.Errorf(intent.NotFound, "%s did not exist at revision %s: see its history",
 				document.Name(p), earlier.Revision())
 		}

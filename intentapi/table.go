@@ -39,7 +39,8 @@ func (r *request) listQuery() (q listQuery, err error) {
 	}
 	if token := r.Gin.Query("continue"); token != "" {
 		position, ok := rest.DecodePagePosition(token)
-		if q.after = intent.Path(position); !ok || q.after.Kind() != q.scope.Kind {
+		q.after = intent.Path(position)
+		if !ok || q.after.Kind() != q.scope.Kind {
 			return q, rest.InvalidPageToken()
 		}
 	}

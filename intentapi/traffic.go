@@ -117,7 +117,8 @@ func (r *request) pastTrafficSource(cluster intent.Path) (st *state.State, note 
 	if slices.ContainsFunc(r.State.ActiveRollouts(), r.isAffectedBy) {
 		notes = append(notes, "A rollout was in progress, so an arrow's rules may not have applied on every cluster. Run `meshwright why` for the rules that did.")
 	}
-	if st = r.State; cluster != "" {
+	st = r.State
+	if cluster != "" {
 		st = st.ForCluster(cluster)
 	}
 	return st, strings.Join(notes, " ")

@@ -161,7 +161,8 @@ func (r *request) encodeEvents(t state.Transaction) eventSeq {
 					yield(nil, fmt.Errorf("encode the event for %s: %w", c.Path, err))
 					return
 				}
-				if left--; left == 0 {
+				left--
+				if left == 0 {
 					fmt.Fprintf(&b, "id: %d\n", t.Revision)
 				}
 				fmt.Fprintf(&b, "data: %s\n", data) // data already ends with a newline

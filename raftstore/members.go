@@ -288,7 +288,7 @@ func (s *Store) addMember(ctx context.Context, c memberChange) error {
 			return err
 		}
 	}
-	votes := c.Voter || current.Suffrage == raft.Voter && current.ID != ""
+	votes := c.Voter || (current.Suffrage == raft.Voter && current.ID != "")
 	s.log.Info("adding or updating member", "node", string(c.ID), "addr", address, "votes", votes, "new", current.ID == "")
 	if votes {
 		return waitForChange(s.raft.AddVoter(c.ID, c.Address, 0, membershipTimeout))

@@ -217,7 +217,8 @@ func (s *Server) releaseStream(c client, cluster intent.Path) {
 	defer s.mu.Unlock()
 	group := streamGroupOf(c, cluster)
 	s.streamCount--
-	if s.clusterStreams[group]--; s.clusterStreams[group] == 0 {
+	s.clusterStreams[group]--
+	if s.clusterStreams[group] == 0 {
 		delete(s.clusterStreams, group)
 	}
 }

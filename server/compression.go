@@ -96,7 +96,8 @@ func (c *compressedResponses) sender(transport grpc.ServerStream) sendFunc {
 		}
 		defer runtime.KeepAlive(&shared[0])
 		r := c.entryOf(shared)
-		if r.once.Do(func() { r.err = r.message.Encode(transport, shared) }); r.err != nil {
+		r.once.Do(func() { r.err = r.message.Encode(transport, shared) })
+		if r.err != nil {
 			return r.err
 		}
 		return transport.SendMsg(&r.message)

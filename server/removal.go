@@ -105,7 +105,7 @@ func (s *stream) releaseForRoutes(snap *snapshot.Snapshot) {
 	// the window retains still needs its DestinationRule and Sidecar.
 	for sub := range s.ordered(orderSidecars, orderHosts) {
 		set := snap.XDSResources(sub.resourceType.ID)
-		if s.removal.open && sub.usedByLastRoutes != set || set.SwitchesToDNS(sub.usedByLastRoutes) {
+		if (s.removal.open && sub.usedByLastRoutes != set) || set.SwitchesToDNS(sub.usedByLastRoutes) {
 			s.openRemovalWindow(snap)
 			return
 		}
@@ -176,7 +176,7 @@ func (s *stream) releaseForHosts(snap *snapshot.Snapshot) (due bool) {
 		if current {
 			sub.usedByHosts = snap.XDSResources(sub.resourceType.ID).RetainFrom(sub.usedByRoutes)
 			s.saveInUse(sub)
-			due = due || sub.sent != s.desired(sub, snap) && s.canSend(sub, snap)
+			due = due || (sub.sent != s.desired(sub, snap) && s.canSend(sub, snap))
 		}
 	}
 	return due

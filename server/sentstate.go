@@ -110,7 +110,8 @@ func (s *stream) resume(snap *snapshot.Snapshot) {
 	}
 	s.hasResumed = true
 	guess := s.server.config.PreviousSnapshot
-	if s.previous = s.sentRecord.snapshot; s.previous != nil || guess == nil {
+	s.previous = s.sentRecord.snapshot
+	if s.previous != nil || guess == nil {
 		return
 	}
 	previous := guess(snap)

@@ -69,7 +69,8 @@ func (s *Server) serveStream(transport grpc.ServerStream, p *protocol, serve ser
 			if r, received = p.receive(transport); received != nil {
 				return
 			}
-			if received = listed.add(r.initialVersions); received != nil {
+			received = listed.add(r.initialVersions)
+			if received != nil {
 				return
 			}
 			select {

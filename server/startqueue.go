@@ -39,7 +39,8 @@ func (q *startQueue) wait(ctx context.Context, cluster intent.Path) (done func()
 	defer func() {
 		q.mu.Lock()
 		defer q.mu.Unlock()
-		if close(own); q.last[cluster] == own {
+		close(own)
+		if q.last[cluster] == own {
 			delete(q.last, cluster)
 		}
 	}()

@@ -27,7 +27,7 @@ func (s *Snapshot) RoutesToNewDestination(routes, hosts, rules *ResourceSet) boo
 	nextRoutes := s.XDSResources(resource.VirtualService)
 	nextHosts := s.XDSResources(resource.ServiceEntry)
 	nextRules := s.XDSResources(resource.DestinationRule)
-	if nextRoutes == routes || nextHosts == hosts && nextRules == rules {
+	if nextRoutes == routes || (nextHosts == hosts && nextRules == rules) {
 		return false
 	}
 

@@ -147,7 +147,7 @@ func (s *ResourceSet) differingNames(old *ResourceSet) (names []string) {
 	hasOld, hasNew := theirs.First(), ours.First()
 	for hasOld || hasNew {
 		switch {
-		case !hasNew || hasOld && theirs.Key() < ours.Key():
+		case !hasNew || (hasOld && theirs.Key() < ours.Key()):
 			names = append(names, theirs.Key())
 			hasOld = theirs.Next()
 		case !hasOld || ours.Key() < theirs.Key():
@@ -164,7 +164,7 @@ func (s *ResourceSet) differingNames(old *ResourceSet) (names []string) {
 }
 
 func sameObject(a, b *resource.Resource) bool {
-	return a == b || a != nil && b != nil && a.Hash == b.Hash
+	return a == b || (a != nil && b != nil && a.Hash == b.Hash)
 }
 
 // namesFromDeltas returns the names of all objects that may differ between old and s, provided that one set was

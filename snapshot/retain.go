@@ -92,7 +92,7 @@ func retainPolicies(old, next *ResourceSet) (kept []resource.Change) {
 	for _, name := range next.differingNames(old) {
 		before, after := old.Get(name), next.Get(name)
 		switch {
-		case before == nil || after != nil && after.Workloads == before.Workloads:
+		case before == nil || (after != nil && after.Workloads == before.Workloads):
 		case !onlyDenies(before) && next.hasPolicyFor(before.Namespace, before.Workloads):
 		case after == nil:
 			kept = append(kept, resource.Change{New: before})

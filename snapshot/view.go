@@ -58,7 +58,7 @@ type clusterDelta []unitChange
 func (d *clusterDelta) add(unit intent.Path, parts plan.Parts, before, after unitOutput) {
 	for i, part := range outputParts {
 		if parts.Has(part) && before[i].orNothing().hash != after[i].orNothing().hash {
-			*d = append(*d, unitChange{unit, i, before[i], after[i]})
+			*d = append(*d, unitChange{unit: unit, part: i, old: before[i], new: after[i]})
 		}
 	}
 }

@@ -68,7 +68,8 @@ func shortenCluster(record *v1.ClusterSpec, isRetired bool) v1.ClusterSpec {
 	for i, g := range record.Gateways {
 		usual := defaults.Gateways[i]
 		usual.Name = ""
-		if g = withoutDefaults(g, usual); g.Ports != nil {
+		g = withoutDefaults(g, usual)
+		if g.Ports != nil {
 			g.Ports = new(withoutDefaults(*g.Ports, *usual.Ports))
 		}
 		spec.Gateways = append(spec.Gateways, g)

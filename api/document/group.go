@@ -77,7 +77,8 @@ func (d *decoder) expandPlacements(o *Decoded, entries []v1.Placement) (placemen
 			Selector:        selector.Selector,
 		}
 		text, _ := json.Marshal(placement) //nolint:errchkjson // A placement always encodes.
-		if size += len(text) * len(entry.Apps); size > MaxBytes {
+		size += len(text) * len(entry.Apps)
+		if size > MaxBytes {
 			d.refuse(at, "makes the group larger than %d MiB, because the clusters are stored for each app: use a selector", MaxBytes>>20)
 			return nil
 		}

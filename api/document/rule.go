@@ -33,7 +33,8 @@ func (d *decoder) expandRules(client *Decoded, action v1.Action, rules []v1.Rule
 			continue
 		}
 		for rule.Name == "" {
-			if number++; !isTaken[numberedRuleName(action, number)] {
+			number++
+			if !isTaken[numberedRuleName(action, number)] {
 				rule.Name = numberedRuleName(action, number)
 			}
 		}

@@ -20,7 +20,8 @@ func (s Scope) split(value any) (segments []string, fault string) {
 	case s.kind != intent.KindCluster:
 		segments = []string{text}
 	default:
-		if segments = strings.Split(intent.FullClusterName(text), "/"); len(segments) != 2 {
+		segments = strings.Split(intent.FullClusterName(text), "/")
+		if len(segments) != 2 {
 			return nil, clusterSyntax
 		}
 	}
@@ -71,7 +72,8 @@ func (f *Form) addScopes(metadata map[string]any, p intent.Path) {
 	names := namesOf(p)
 	for _, s := range f.Scopes {
 		value := names[0]
-		if names = names[1:]; s.kind == intent.KindCluster {
+		names = names[1:]
+		if s.kind == intent.KindCluster {
 			value = intent.ClusterPath(value, names[0]).ShortClusterName()
 		}
 		if value != s.Default {

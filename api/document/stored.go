@@ -91,7 +91,7 @@ func isSameEntry(a, b []*intent.Object) bool { return slices.EqualFunc(a, b, Hav
 
 // HaveSameContent reports whether two objects are equal in everything that users write.
 func HaveSameContent(a, b *intent.Object) bool {
-	return a == b || a.Metadata.HasSameText(&b.Metadata) && intent.IsSameEncoded(a.Spec, b.Spec)
+	return a == b || (a.Metadata.HasSameText(&b.Metadata) && intent.IsSameEncoded(a.Spec, b.Spec))
 }
 
 // updateList returns a list of entries that expands to the objects of the given kind in next. old is the expansion of

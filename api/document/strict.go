@@ -260,7 +260,11 @@ func FieldsOf(t reflect.Type) map[string]Field {
 	fields := map[string]Field{}
 	for _, f := range reflect.VisibleFields(t) {
 		if name, options, _ := strings.Cut(f.Tag.Get("json"), ","); name != "" && name != "-" {
-			fields[name] = Field{f, options == "", slices.Contains(strings.Split(f.Tag.Get("jsonschema"), ","), "minLength=1")}
+			fields[name] = Field{
+				StructField:  f,
+				IsRequired:   options == "",
+				rejectsEmpty: slices.Contains(strings.Split(f.Tag.Get("jsonschema"), ","), "minLength=1"),
+			}
 		}
 	}
 	knownFields.Store(t, fields)

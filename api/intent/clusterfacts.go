@@ -332,7 +332,8 @@ func sanitizeAllNames(v reflect.Value) {
 		}
 	case reflect.Struct:
 		if at, isTime := v.Addr().Interface().(*time.Time); isTime {
-			if *at = at.UTC(); at.Year() < 1 || at.Year() > 9999 { // no member could decode the log entry
+			*at = at.UTC()
+			if at.Year() < 1 || at.Year() > 9999 { // no member could decode the log entry
 				*at = time.Time{}
 			}
 			return

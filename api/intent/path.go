@@ -130,7 +130,7 @@ func (p Path) IsWithin(root Path) bool {
 // IsDeletedWith reports whether p is root or would be removed by a cascading deletion of root. Deleting a
 // project does not cascade to the objects in it.
 func (p Path) IsDeletedWith(root Path) bool {
-	return p == root || p.IsWithin(root) && root.Kind() != KindProject
+	return p == root || (p.IsWithin(root) && root.Kind() != KindProject)
 }
 
 // Name returns the last segment.

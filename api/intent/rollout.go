@@ -90,7 +90,8 @@ func (v *HeldVersion) UnmarshalCBOR(data []byte) error {
 		Object cbor.RawMessage `json:"object"`
 	}
 	err := CBORDecoding.Unmarshal(data, &encoded)
-	if v.Path = encoded.Path; err == nil && len(encoded.Object) > 0 {
+	v.Path = encoded.Path
+	if err == nil && len(encoded.Object) > 0 {
 		v.Object, err = DecodeObjectWith(v.Path, encoded.Object, CBORDecoding.Unmarshal)
 	}
 	return err

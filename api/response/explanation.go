@@ -46,7 +46,7 @@ type Outcome struct {
 
 // IsPassable reports whether the call is allowed, or whether nothing but its method and path can refuse it.
 func (o *Outcome) IsPassable() bool {
-	return o.Verdict == VerdictAllowed || o.Verdict == VerdictUnknown && o.Cause == CauseDependsOnRequest
+	return o.Verdict == VerdictAllowed || (o.Verdict == VerdictUnknown && o.Cause == CauseDependsOnRequest)
 }
 
 // Severity orders outcomes: it is 0 for a passable call, 1 for any other unknown verdict, and 2 for a refused call.

@@ -62,7 +62,7 @@ func (a *AgentCASpec) Parse() ([]*x509.Certificate, *ecdsa.PrivateKey, error) {
 		if err != nil {
 			return nil, nil, fmt.Errorf("certificate %d cannot be parsed", i)
 		}
-		if !c.IsCA || c.KeyUsage != 0 && c.KeyUsage&x509.KeyUsageCertSign == 0 {
+		if !c.IsCA || (c.KeyUsage != 0 && c.KeyUsage&x509.KeyUsageCertSign == 0) {
 			return nil, nil, fmt.Errorf("certificate %d is not a CA certificate: it is not allowed to sign certificates", i)
 		}
 		certificates = append(certificates, c)

@@ -170,7 +170,8 @@ func (s *ServiceSpec) validateExternalName(v *field.Violations) {
 		}
 		return
 	}
-	if v.Check(field.CheckHost(domain)); !strings.Contains(domain, ".") {
+	v.Check(field.CheckHost(domain))
+	if !strings.Contains(domain, ".") {
 		v.Add("%q matches an entire top-level domain: specify a domain, as in *.example.com", field.Clip(s.ExternalName))
 	}
 	exposures, _ := s.Exposures()

@@ -99,7 +99,7 @@ func (p *storedProgress) isSettled(cluster intent.Path) bool {
 		return false
 	}
 
-	key := progressKey{wantedKey{summary.View(), summary.Delivery}, xds.Version, bundle.Version}
+	key := progressKey{wantedKey: wantedKey{summary.View(), summary.Delivery}, xdsHash: xds.Version, bundleHash: bundle.Version}
 	isSettled, isKnown := p.known[key]
 	if !isKnown {
 		installer := newInstallerReport(p.state, summary)
@@ -234,7 +234,8 @@ func (e *evidence) pendingChanges(h *history, current *snapshot.Snapshot, canRea
 	if out.AcknowledgedRevision == e.state.Revision() {
 		return nil
 	}
-	if out.Message = ExplainUnknownRevision(e.state, current.Cluster, out.AcknowledgedRevision); out.Message != "" {
+	out.Message = ExplainUnknownRevision(e.state, current.Cluster, out.AcknowledgedRevision)
+	if out.Message != "" {
 		return out
 	}
 	acknowledged := h.snapshotAt(out.AcknowledgedRevision, current.Cluster)

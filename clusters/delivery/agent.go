@@ -40,7 +40,7 @@ func newAgentReport(st *state.State, cluster intent.Path) *agentReport {
 // isViaAgent reports whether the acknowledgments come from an agent rather than from istiod itself. For a
 // cluster that is not connected, any record of an agent in the store counts.
 func (e *evidence) isViaAgent() bool {
-	hasAgent := e.xds.ViaAgent || e.xds.Connectivity != response.Connected && e.state.HasAgent(e.summary.Cluster)
+	hasAgent := e.xds.ViaAgent || (e.xds.Connectivity != response.Connected && e.state.HasAgent(e.summary.Cluster))
 	return hasAgent && e.summary.Delivery != v1.DeliverBundle
 }
 

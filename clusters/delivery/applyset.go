@@ -91,7 +91,7 @@ func (s *States) ApplySet(ctx context.Context, documents []intent.Path, pruned [
 
 // isDelivered reports whether clusters receive objects for the document at p.
 func isDelivered(p intent.Path) bool {
-	return p.Kind() == intent.KindGenerator || p.Group() != "" && p.Kind() != intent.KindTrafficGroup
+	return p.Kind() == intent.KindGenerator || (p.Group() != "" && p.Kind() != intent.KindTrafficGroup)
 }
 
 // mayBeInEffect reports whether a pruned document needs to be looked for on the clusters, which is expensive.

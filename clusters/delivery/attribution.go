@@ -43,7 +43,7 @@ func (a *attribution) changesKind(kind string) bool {
 func (a *attribution) includes(f intent.FailedObject) bool {
 	awaitsApp := f.IsPending && f.AwaitsService // pipelines deploy an app after its intents
 	isOld := !f.IsPending && slices.Contains(a.known.Objects, f)
-	if awaitsApp || isOld && !isMissingKind(f) {
+	if awaitsApp || (isOld && !isMissingKind(f)) {
 		return false
 	}
 	if f.Name == "*" { // the failure applies to a whole kind or to the whole bundle

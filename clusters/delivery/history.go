@@ -87,7 +87,7 @@ func (h *history) rewritesOf(p intent.Path, clusters []intent.Path, since intent
 		rollout, isRollout := cmp.Or(e.Before, &intent.Object{}).Spec.(*intent.RolloutSpec)
 		if isWrittenLater[e.Path] {
 			revisions = append(revisions, e.Revision)
-		} else if isRelated(e.Path) || isRollout && slices.ContainsFunc(rollout.Paths(), isRelated) {
+		} else if isRelated(e.Path) || (isRollout && slices.ContainsFunc(rollout.Paths(), isRelated)) {
 			isWrittenLater[e.Path] = true
 		}
 	}

@@ -186,11 +186,11 @@ func (q *intentQuery) requireObjects(r *recipients, cluster intent.Path, objects
 	for _, o := range objects {
 		t := o.Type
 		byType[t] = append(byType[t], o)
-		if len(byType[t]) > 1 || t.ID == resource.Namespace && !hasOnlyNamespaces { // a namespace in which apps run already exists
+		if len(byType[t]) > 1 || (t.ID == resource.Namespace && !hasOnlyNamespaces) { // a namespace in which apps run already exists
 			continue
 		}
 
-		isInstalled := e.summary.NeedsBundle(t) || e.installer != nil && e.installer.hasAll
+		isInstalled := e.summary.NeedsBundle(t) || (e.installer != nil && e.installer.hasAll)
 		canUseXDS := t.IsXDS() && e.usesXDS()
 		awaitsXDS := canUseXDS && (e.xds.Connectivity == response.Connected || !isInstalled)
 		if awaitsXDS {

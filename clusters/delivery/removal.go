@@ -80,7 +80,7 @@ const maxRewrites = 16
 // and any changes to the intent that a later write may have reverted. Revisions before knownSince may be missing.
 func (q *intentQuery) earlierRevisions(c *clusterClass, members []intent.Path) (revisions []intent.Revision, knownSince intent.Revision) {
 	knownSince = q.state.Revision()
-	if c.evidence == nil || c.isInSync && q.deletedAt == 0 {
+	if c.evidence == nil || (c.isInSync && q.deletedAt == 0) {
 		return nil, knownSince
 	}
 
@@ -191,9 +191,9 @@ func (e *evidence) requireRemoval(o *resource.Resource, then *snapshot.Snapshot)
 	}
 
 	// The snapshot may contain only one intent's objects, so it may not reveal ambient pods.
-	needsBundle := then.Summary().NeedsBundle(o.Type) || e.summary.NeedsBundle(o.Type) && e.installer != nil
+	needsBundle := then.Summary().NeedsBundle(o.Type) || (e.summary.NeedsBundle(o.Type) && e.installer != nil)
 	hasOwnInstaller := e.installer != nil && !e.state.InstallerStatus(e.summary.Cluster).IsFromAgent
-	mayBeInstalled := !e.usesXDS() || hasOwnInstaller && e.summary.Delivery != v1.DeliverXDS
+	mayBeInstalled := !e.usesXDS() || (hasOwnInstaller && e.summary.Delivery != v1.DeliverXDS)
 	// After a policy is removed over xDS, istiod uses the agent's copy in the API server until that copy is
 	// deleted too.
 	canBeCopied := e.installer != nil && o.ControlsAccess()

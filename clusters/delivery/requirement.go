@@ -39,7 +39,7 @@ type failureFilter interface {
 // types.
 func (r *requirement) counts(revision intent.Revision, types []*resource.Type) bool {
 	hasChanged := func(t *resource.Type) bool { return r.isUnchanged == nil || !r.isUnchanged(t, revision) }
-	return r.isRecent(revision) || revision > 0 && !slices.ContainsFunc(types, hasChanged)
+	return r.isRecent(revision) || (revision > 0 && !slices.ContainsFunc(types, hasChanged))
 }
 
 func (r *requirement) isRecent(revision intent.Revision) bool {

@@ -136,7 +136,7 @@ func (s *States) classOf(cluster intent.Path) *clusterClass {
 		}
 	}
 
-	key := classKey{wantedKey{summary.View(), summary.Delivery}, c.health.Key(), string(reports)}
+	key := classKey{wantedKey: wantedKey{summary.View(), summary.Delivery}, health: c.health.Key(), reports: string(reports)}
 	if s.byKey[key] == nil {
 		c.isInSync = (isSettled || e.xds.Connectivity == response.Connected) && len(e.sync(e.requireAll())) == 0
 		s.byKey[key] = c

@@ -25,7 +25,7 @@ func (o obstacles) worst() response.Condition {
 	worst := response.Condition{State: response.StateInSync}
 	for _, c := range o {
 		saysMore := c.Message != "" && isOnlyDelay(worst)
-		if isWorse(c.Reason, worst.Reason) || c.Reason == worst.Reason && saysMore {
+		if isWorse(c.Reason, worst.Reason) || (c.Reason == worst.Reason && saysMore) {
 			worst = c
 		}
 	}
@@ -120,7 +120,7 @@ func (c *syncCheck) checkAcknowledgment(typ *resource.Type) bool {
 
 // isReported reports whether the agent's report, and the facts that came with it, cover the required objects.
 func (c *syncCheck) isReported() bool {
-	return c.isReportCurrent || c.agent != nil && c.counts(c.agent.Revision, c.overXDS)
+	return c.isReportCurrent || (c.agent != nil && c.counts(c.agent.Revision, c.overXDS))
 }
 
 // checkAgentRelease checks that the agent is new enough for the required objects.
@@ -135,7 +135,7 @@ func (c *syncCheck) checkAgentRelease() {
 		}
 		lacksRequiredKind := isMissingKind(f) && c.failures != nil && c.failures.includes(f)
 		predatesRollout := c.agent.Revision < c.since && !c.isReportCurrent // the rollout may remove the kind
-		if c.isWhole || lacksRequiredKind && !predatesRollout {
+		if c.isWhole || (lacksRequiredKind && !predatesRollout) {
 			c.add(response.ReasonRejected, f.Kind+": "+intent.UnknownToAgent)
 			return
 		}

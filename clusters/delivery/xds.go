@@ -31,7 +31,7 @@ func (v *observation) wantedVersions(summary *snapshot.Summary) []wantedVersion 
 		for _, t := range resource.XDSTypes {
 			version, objects := summary.XDSVersion(t.ID)
 			v.wanted[key] = append(v.wanted[key], wantedVersion{
-				t.GroupKind(), version, objects > 0 && summary.Delivery != v1.DeliverBundle,
+				typeName: t.GroupKind(), version: version, isRequired: objects > 0 && summary.Delivery != v1.DeliverBundle,
 			})
 		}
 	}

@@ -56,7 +56,7 @@ var (
 
 // Examine updates the hops of d according to the findings. It returns notes about missing facts.
 func (x *CallExaminer) Examine(leg traffic.Leg, d *response.Destination) (notes []string) {
-	if x.State.Get(leg.From) == nil || leg.To != "" && x.State.Get(leg.To) == nil {
+	if x.State.Get(leg.From) == nil || (leg.To != "" && x.State.Get(leg.To) == nil) {
 		return nil
 	}
 	c := &examinedCall{CallExaminer: x, Leg: leg, destination: d, client: x.Report(leg.From), isRemote: leg.From != leg.To}
@@ -177,7 +177,7 @@ func (c *examinedCall) selectAtClient() {
 			e.failsAll = f.isTotal
 		case checkDNSCapture:
 			lacksCapture := func(p intent.PodFacts) bool { return !p.DNSCapture && p.DataPlane == v1.Sidecar }
-			if c.UsesKubernetesService || len(pods) > 0 && !slices.ContainsFunc(pods, lacksCapture) {
+			if c.UsesKubernetesService || (len(pods) > 0 && !slices.ContainsFunc(pods, lacksCapture)) {
 				continue
 			}
 			e.failsAll = c.isRemote && all(pods, lacksCapture)

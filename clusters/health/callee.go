@@ -129,8 +129,8 @@ type hostName struct {
 
 // namesFor returns the names by which a caller in namespace can call c.
 func (c *callee) namesFor(namespace string) []hostName {
-	global := hostName{c.globalName, namespace, byGlobalName}
-	kubernetes := hostName{c.kubernetesName, namespace, byKubernetesName}
+	global := hostName{host: c.globalName, namespace: namespace, calls: byGlobalName}
+	kubernetes := hostName{host: c.kubernetesName, namespace: namespace, calls: byKubernetesName}
 	if c.server != nil {
 		kubernetes.namespace = c.namespace
 		if c.server.isHeadless { // its entry selects the pods

@@ -42,7 +42,7 @@ func (c *failedCall) hash(m mark, cluster intent.Path) uint32 {
 // mayBeRaised reports whether a record can have another trend than [trendUsual].
 func mayBeRaised(c intent.FailedCallFacts) bool {
 	mayBeNew := !c.Rate.HasHistory || c.HasOtherTrustDomains
-	return c.Rate.IsRaised || c.IsPersistent && mayBeNew
+	return c.Rate.IsRaised || (c.IsPersistent && mayBeNew)
 }
 
 // hasNotableFailures reports whether a record has any [failedCall.priorMarks].

@@ -105,7 +105,8 @@ func (x *changedCalls) removes(c *changedCall) bool {
 	if before == nil || before.Kind() == intent.KindExternalService {
 		return after == nil
 	}
-	if after = cmp.Or(after, x.New.Successor(x.Old, before)); after == nil {
+	after = cmp.Or(after, x.New.Successor(x.Old, before))
+	if after == nil {
 		return true
 	}
 	if !intent.RestrictsCallers(after) {
@@ -129,7 +130,7 @@ func findAdmittedClient(st *state.State, service *intent.Object, app appName) *i
 // admitsUndeclared reports whether a placed app may call service without being its client.
 func admitsUndeclared(st *state.State, service *intent.Object, app appName) bool {
 	isPeer := app == appOfService(service) && plan.PeerAccessOf(st, service).IsAllowed
-	return isPeer || app.name != "" && !intent.RestrictsCallers(service)
+	return isPeer || (app.name != "" && !intent.RestrictsCallers(service))
 }
 
 func appOfService(service *intent.Object) appName {
@@ -186,7 +187,7 @@ func matchReceivedCall(st *state.State, service *intent.Object, cluster intent.P
 
 	for client := range st.List(intent.KindClient, service.Path) {
 		from := c.clusterOfCaller(st, cluster, service, client)
-		if from == "" || c.Reason == intent.FailureDenied && !c.mayBeAllowedBy(st, client.Path) {
+		if from == "" || (c.Reason == intent.FailureDenied && !c.mayBeAllowedBy(st, client.Path)) {
 			continue
 		}
 		c.client = appOfClient(client)
@@ -248,5 +249,5 @@ func (c *failedCall) mayBeAllowedBy(st *state.State, client intent.Path) bool {
 // mayStartWith reports whether a path pattern may match a path with the given prefix.
 func mayStartWith(pattern, prefix string) bool {
 	wildcard := strings.IndexAny(pattern, "*{")
-	return strings.HasPrefix(pattern, prefix) || wildcard >= 0 && strings.HasPrefix(prefix, pattern[:wildcard])
+	return strings.HasPrefix(pattern, prefix) || (wildcard >= 0 && strings.HasPrefix(prefix, pattern[:wildcard]))
 }

@@ -122,7 +122,7 @@ func (v *Evaluator) Errors(cluster intent.Path, paths []intent.Path, canSee func
 			continue
 		}
 		isAboutRecord := !f.isAboutApp() && slices.Contains(paths, cluster)
-		if isAboutRecord || f.intents != nil && slices.ContainsFunc(paths, f.concerns) {
+		if isAboutRecord || (f.intents != nil && slices.ContainsFunc(paths, f.concerns)) {
 			messages = append(messages, f.message+" "+f.fix)
 		}
 	}

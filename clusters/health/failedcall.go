@@ -203,7 +203,8 @@ func (e *checks) matchIncoming(st *state.State, c *failedCall, a *app) {
 			c.service = service.Path
 			c.port = port.Port
 			c.reporter = served
-			if e.findClient(st, c, service); c.allowedBy != "" {
+			e.findClient(st, c, service)
+			if c.allowedBy != "" {
 				return
 			}
 		}
@@ -298,7 +299,8 @@ func (e *checks) checkFailedCalls(v *Evaluator, clockSkew time.Duration) {
 		c.lastSeen = state.NormalizeTime(c.LastSeen.Add(-clockSkew))
 		c.isRecent = c.IsPersistent || v.now.Sub(c.lastSeen) < intent.RecentFailedCallAge
 		c.fix = v.blameVersion(e.cluster, c)
-		if c.level = c.judge(v, e.cluster); c.level == response.LevelInfo {
+		c.level = c.judge(v, e.cluster)
+		if c.level == response.LevelInfo {
 			continue
 		}
 		message, fix := c.describe()

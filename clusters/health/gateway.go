@@ -77,7 +77,7 @@ func (e *checks) checkGateway(w *workload, f *intent.WorkloadFacts) {
 				"The Service of gateway %s has no port %d, so calls to that port fail.",
 				name, port)
 		}
-		usesNodePort = usesNodePort || i >= 0 && f.Service.Ports[i].NodePort == port
+		usesNodePort = usesNodePort || (i >= 0 && f.Service.Ports[i].NodePort == port)
 	}
 	if g.Role != v1.Egress {
 		e.checkAddresses(w, f.Service, usesNodePort)

@@ -53,7 +53,7 @@ func (p *peers) add(own intent.Path, c *call, list []intent.Path) {
 
 // isLocal reports whether list contains no cluster other than own.
 func isLocal(own intent.Path, list []intent.Path) bool {
-	return len(list) == 0 || len(list) == 1 && list[0] == own
+	return len(list) == 0 || (len(list) == 1 && list[0] == own)
 }
 
 type placedApp struct {
@@ -404,7 +404,13 @@ func addCall(calls []*call, st *state.State, in, client *intent.Object) []*call 
 	if !spec.HasSidecar() {
 		return calls
 	}
-	key := callKey{in.Path.Group(), intent.ClientGroup(client), spec.App, client.ClientSpec().App, visibility.Scope()}
+	key := callKey{
+		serverGroup: in.Path.Group(),
+		clientGroup: intent.ClientGroup(client),
+		serverApp:   spec.App,
+		clientApp:   client.ClientSpec().App,
+		scope:       visibility.Scope(),
+	}
 	if i := slices.IndexFunc(calls, func(c *call) bool { return c.key == key }); i >= 0 {
 		calls[i].clients = append(calls[i].clients, client.Path)
 		return calls

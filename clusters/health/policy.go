@@ -12,7 +12,7 @@ import (
 // result of a call to a workload. The hub knows only the ports on which their rules can match. See
 // https://istio.io/latest/docs/reference/config/security/authorization-policy/.
 func (e *checks) checkForeignPolicies(w *workload, f *intent.WorkloadFacts) {
-	if len(f.ForeignPolicies) == 0 || w.gateway != nil && w.gateway.Role == v1.EastWest { // Istio applies no policy to AUTO_PASSTHROUGH
+	if len(f.ForeignPolicies) == 0 || (w.gateway != nil && w.gateway.Role == v1.EastWest) { // Istio applies no policy to AUTO_PASSTHROUGH
 		return
 	}
 	const deleteOrImport = "Delete the policy, or manage it with Meshwright: see `meshwright cluster import --help`."

@@ -376,7 +376,7 @@ func (c *examinedCall) selectProbes() {
 		if p == nil {
 			continue
 		}
-		if remote == nil || p.Result.IsSuccess() && !remote.Result.IsSuccess() {
+		if remote == nil || (p.Result.IsSuccess() && !remote.Result.IsSuccess()) {
 			remote = p
 		}
 	}

@@ -142,7 +142,7 @@ func (r *Report) condition(includes func(*finding) bool) response.Condition {
 	var names, summaries []string
 	for _, f := range r.findings {
 		state := healthOfLevel[f.level]
-		if state == "" || len(names) > 0 && state != out.State {
+		if state == "" || (len(names) > 0 && state != out.State) {
 			break
 		}
 		if !slices.Contains(names, f.check.name) && includes(f) {

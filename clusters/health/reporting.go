@@ -36,7 +36,8 @@ func cannotReport(release string) bool { return !v1.ReportingProxies.MatchString
 func hasOnlySilentProxies(facts *intent.ClusterFacts) (isSilent bool) {
 	for _, w := range cmp.Or(facts.Kubernetes, &intent.KubernetesFacts{}).Workloads {
 		for _, release := range w.ProxyReleases {
-			if isSilent = cannotReport(release); !isSilent {
+			isSilent = cannotReport(release)
+			if !isSilent {
 				return false
 			}
 		}

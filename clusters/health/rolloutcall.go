@@ -94,7 +94,7 @@ func (v *Evaluator) RolloutCalls(rollout *intent.Object, listsAll bool) (out []r
 			continue
 		}
 		c := changed().match(cluster, record)
-		if c == nil || !isReached(cluster) && !slices.ContainsFunc(c.otherEnd, isReached) {
+		if c == nil || (!isReached(cluster) && !slices.ContainsFunc(c.otherEnd, isReached)) {
 			continue
 		}
 		level := v.levelOfEnds(min(callGrace, age), cluster, c)

@@ -167,7 +167,7 @@ func hiddenName(c *callee, sidecar *intent.RoutingFacts, from intent.Workload, n
 	case name.calls&byKubernetesName != 0 && !c.requiresMutualTLS():
 		p.message += " don't use mutual TLS."
 	default:
-		p.level = errorIf(hidesAll || isGlobalName && c.server == nil)
+		p.level = errorIf(hidesAll || (isGlobalName && c.server == nil))
 		p.verdict = response.VerdictRefused
 		p.message += " fail."
 	}
@@ -220,7 +220,7 @@ func (r routingChecks) findDestinationRules(c *callee, from intent.Workload, nam
 	for _, o := range visible {
 		namesHost := slices.Contains(o.Hosts, name.host)
 		isReplaced := usesOwn && !slices.Contains(used, o) && namesHost
-		decidesPolicy := o == policy || policy == nil && o == first(used)
+		decidesPolicy := o == policy || (policy == nil && o == first(used))
 		plainPorts := filter(c.ports, func(p v1.ServicePort) bool { return !isMutual(o.TLSMode(p.Port)) })
 
 		switch {
@@ -374,7 +374,8 @@ func (r routingChecks) findAtIngressGateways(c *callee) (out []routingProblem) {
 	for _, g := range r.record.GatewaysOf(v1.Ingress) {
 		isExposed, isAdmitted := r.admitsGateway(c, g)
 		if isExposed || r.intents.GatewayClient(c.Path) != nil {
-			for _, p := range r.findDestinationRules(c, gatewayWorkload(g), hostName{c.kubernetesName, c.namespace, fromGateway}) {
+			called := hostName{host: c.kubernetesName, namespace: c.namespace, calls: fromGateway}
+			for _, p := range r.findDestinationRules(c, gatewayWorkload(g), called) {
 				p.message = strings.Replace(p.message, callersPlaceholder, "gateway "+g.Name, 1)
 				out = append(out, p)
 			}

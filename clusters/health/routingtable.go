@@ -55,7 +55,7 @@ func (t *routingTable) hides(w intent.Workload, namespace, name string) bool {
 		entry, isExclusion := strings.CutPrefix(entry, "~")
 		in, pattern, _ := strings.Cut(entry, "/")
 		isAnyNamespace := in == "" || in == "*"
-		namesNamespace := in == namespace || in == "." && w.Namespace == namespace
+		namesNamespace := in == namespace || (in == "." && w.Namespace == namespace)
 		if (isAnyNamespace || namesNamespace) && intent.MatchesHost(name, pattern) {
 			if isExclusion {
 				return true
@@ -110,7 +110,8 @@ func (t *routingTable) destinationRules(w intent.Workload, hostNamespace, name s
 	best := slices.MinFunc(visible, compare)
 	candidates := filter(visible, func(o *intent.RoutingFacts) bool { return compare(o, best) == 0 })
 	visible = filter(visible, func(o *intent.RoutingFacts) bool { return !o.HasSelector || selects(o, w) })
-	if used = filter(candidates, func(o *intent.RoutingFacts) bool { return selects(o, w) }); len(used) > 0 {
+	used = filter(candidates, func(o *intent.RoutingFacts) bool { return selects(o, w) })
+	if len(used) > 0 {
 		return visible, used
 	}
 

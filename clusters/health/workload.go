@@ -83,7 +83,7 @@ func (e *checks) checkInjection(w *workload, pods []intent.PodFacts, plane v1.Da
 	injectsByRevision := namespaces[i].Injection == "" && namespaces[i].Revision != ""
 	injects := namespaces[i].Injection == "enabled" || injectsByRevision
 	hasWrongPlane := slices.ContainsFunc(pods, func(p intent.PodFacts) bool {
-		return p.DataPlane == "" || plane != v1.Mixed && p.DataPlane != plane
+		return p.DataPlane == "" || (plane != v1.Mixed && p.DataPlane != plane)
 	})
 	isOutside := all(pods, func(p intent.PodFacts) bool { return p.DataPlane == "" })
 	needsLabel := len(pods) == 0 || slices.ContainsFunc(pods, func(p intent.PodFacts) bool { return !p.HasInjectionLabel })
@@ -241,7 +241,7 @@ func (e *checks) checkClosedPorts(w *workload, service string, ports []intent.Po
 func (w *workload) listsPort(service string, port, target int) bool {
 	return slices.Contains(w.openPorts, target) ||
 		slices.ContainsFunc(w.ports, func(p v1.ServicePort) bool {
-			return p.PodPort() == target || w.Service == service && p.Port == port
+			return p.PodPort() == target || (w.Service == service && p.Port == port)
 		})
 }
 
@@ -320,7 +320,7 @@ func (e *checks) checkPort(w *workload, service string, want v1.ServicePort, got
 	}
 
 	needsHTTP2 := want.Protocol == "GRPC" || want.Protocol == "HTTP2"
-	isWrong := got.Protocol.IsHTTP() != want.Protocol.IsHTTP() || needsHTTP2 && got.Protocol == "HTTP"
+	isWrong := got.Protocol.IsHTTP() != want.Protocol.IsHTTP() || (needsHTTP2 && got.Protocol == "HTTP")
 	if got.Protocol != "" && !isWrong {
 		return
 	}

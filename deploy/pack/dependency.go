@@ -122,7 +122,8 @@ func (d *dependency) readNotices(root string, directories []string) error {
 			d.licenses = append(d.licenses, findLicenses(content)...)
 		}
 	}
-	if d.licenses = slices.Compact(slices.Sorted(slices.Values(d.licenses))); len(d.licenses) == 0 {
+	d.licenses = slices.Compact(slices.Sorted(slices.Values(d.licenses)))
+	if len(d.licenses) == 0 {
 		return fmt.Errorf("%s %s has no recognized license and cannot be included in a release: use a different module", d.path, d.version)
 	}
 	return nil

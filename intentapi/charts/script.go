@@ -102,7 +102,7 @@ func (s script) render(name string, record *v1.ClusterSpec, in Invitation) (stri
 		if err != nil {
 			return "", err
 		}
-		s.Gateways = append(s.Gateways, gateway{g.Name, g.Namespace, values.yaml()})
+		s.Gateways = append(s.Gateways, gateway{Name: g.Name, Namespace: g.Namespace, Values: values.yaml()})
 	}
 	s.Name = strings.TrimPrefix(s.FullName, intent.DefaultProvider+"/")
 	s.Hubs = strings.Join(in.Hubs, ",")

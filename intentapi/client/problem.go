@@ -28,7 +28,7 @@ func IsNotFound(err error) bool { return HasStatus(err, http.StatusNotFound) }
 // from a proxy, its text is used as the detail.
 func parseProblem(status int, body []byte) *Problem {
 	p := &Problem{}
-	if err := json.Unmarshal(body, p); err != nil || p.Title == "" && p.Detail == "" {
+	if err := json.Unmarshal(body, p); err != nil || (p.Title == "" && p.Detail == "") {
 		p = &Problem{Problem: problem.Problem{Detail: strings.TrimSpace(truncate(string(body)))}}
 	}
 	p.Status = status

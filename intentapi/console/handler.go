@@ -64,7 +64,11 @@ func Handler(issuer string) (http.Handler, error) {
 			return fmt.Errorf("console: unknown media type for %s: add its extension to contentTypes", name)
 		}
 		hash := sha256.Sum256(content)
-		files[strings.TrimPrefix(name, "static/")] = file{content, contentType, `"` + hex.EncodeToString(hash[:16]) + `"`}
+		files[strings.TrimPrefix(name, "static/")] = file{
+			content:     content,
+			contentType: contentType,
+			etag:        `"` + hex.EncodeToString(hash[:16]) + `"`,
+		}
 		return nil
 	})
 	if err != nil {

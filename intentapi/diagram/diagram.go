@@ -44,7 +44,7 @@ type arrow struct {
 // verdict is refused if all of the arrow's calls fail, and allowed if all of them work.
 func (a *arrow) verdict() response.Verdict {
 	switch {
-	case a.isUncertain || a.works && a.fails:
+	case a.isUncertain || (a.works && a.fails):
 		return response.VerdictUnknown
 	case a.fails:
 		return response.VerdictRefused
@@ -153,7 +153,7 @@ func (a *arrow) add(c *response.Call, from, to box) {
 		for _, o := range w.Outcomes {
 			works = works || o.IsPassable()
 			fails = fails || o.Verdict == response.VerdictRefused
-			isUncertain = isUncertain || o.Verdict == response.VerdictUnknown && !o.IsPassable()
+			isUncertain = isUncertain || (o.Verdict == response.VerdictUnknown && !o.IsPassable())
 		}
 		for _, access := range w.Access {
 			for _, p := range access.Allow {

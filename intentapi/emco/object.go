@@ -89,7 +89,8 @@ func (w *Write) decodeObject(body any, isNameInBody bool) error {
 	}
 
 	m := &decoded.Metadata
-	if w.nameFault = field.CheckName(m.Name); w.nameFault == "" && isNameInBody {
+	w.nameFault = field.CheckName(m.Name)
+	if w.nameFault == "" && isNameInBody {
 		w.Path = intent.Path(strings.TrimSuffix(string(w.Path), placeholderName) + m.Name)
 	} else if w.nameFault == "" && m.Name != w.Path.BaseName() {
 		w.nameFault = describeNameMismatch(m.Name, w.Path.BaseName())

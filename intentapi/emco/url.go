@@ -50,7 +50,8 @@ func matchURL(url string) (kind intent.Kind, names []string) {
 kinds:
 	for _, kind := range intent.AllKinds {
 		template := Template(kind)
-		if names = nil; strings.Count(template, "/")+1 != len(segments) {
+		names = nil
+		if strings.Count(template, "/")+1 != len(segments) {
 			continue
 		}
 		for i, want := range strings.Split(template, "/") {

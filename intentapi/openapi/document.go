@@ -85,7 +85,8 @@ func parseDocument(text []byte) (*Document, error) {
 			}
 			for _, p := range given.Parameters {
 				if name, isRef := strings.CutPrefix(p.Ref, "#/components/parameters/"); isRef {
-					if p = source.Components.Parameters[name]; p.Name == "" {
+					p = source.Components.Parameters[name]
+					if p.Name == "" {
 						return nil, fmt.Errorf("%s %s: the parameter %s is not in components", method, template, name)
 					}
 				}

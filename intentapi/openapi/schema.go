@@ -112,7 +112,8 @@ func (r schemaReader) read(node *yaml.Node, s *Schema) (*Schema, error) {
 		case "$ref":
 			return r.readReference(value.Value, s.Description)
 		case "type":
-			if s.Types = []string{value.Value}; value.Kind == yaml.SequenceNode {
+			s.Types = []string{value.Value}
+			if value.Kind == yaml.SequenceNode {
 				err = value.Decode(&s.Types)
 			}
 		case "properties":

@@ -232,7 +232,8 @@ func (d *parser) addDocument(place Place, fields map[string]any) error {
 		item.Place.defaults = o.Defaults
 		for _, v := range o.Violations {
 			located := place.Violation(v.Field, v.Message)
-			if item.Violations = append(item.Violations, located); !v.IsOmitted {
+			item.Violations = append(item.Violations, located)
+			if !v.IsOmitted {
 				d.malformed = append(d.malformed, located)
 			}
 		}

@@ -38,7 +38,8 @@ func (w *write) addLargeBatch(ctx context.Context, report *traffic.LossReport, c
 		_, hasChangedObjects := slices.BinarySearch(changed, c.Path)
 		return !hasChangedObjects && intent.IsSameEncoded(c.Old.Spec, c.New.Spec)
 	})
-	if w.isLargeBatch = len(edits) > maxClusterBatch; w.isLargeBatch {
+	w.isLargeBatch = len(edits) > maxClusterBatch
+	if w.isLargeBatch {
 		clusters := slices.Sorted(slices.Values(state.ChangedPaths(edits)))
 		effect := fmt.Sprintf("on %s: the edited records would take effect at once, without waves: edit at most %d records at a time",
 			w.describeClusters(clusters), maxClusterBatch)

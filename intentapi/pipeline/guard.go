@@ -32,7 +32,7 @@ func guardLosses(ctx context.Context, w *write) error {
 	isGuarded := w.command.Kind == rules.Transact ||
 		w.command.Kind == rules.Restore ||
 		slices.ContainsFunc(w.diff.Changes, isRetirement)
-	if !isGuarded || w.Consent.ToAll && w.command.Kind != rules.Transact {
+	if !isGuarded || (w.Consent.ToAll && w.command.Kind != rules.Transact) {
 		return nil
 	}
 	report, err := w.unconfirmedLosses(ctx, w.Consent)

@@ -40,7 +40,8 @@ func warnOfStaleCopies(ctx context.Context, w *write) ([]warning.Warning, error)
 
 	var warnings []warning.Warning
 	warn := func(name warning.Name, clusters []intent.Path, text string) {
-		if slices.Sort(clusters); len(clusters) > 0 {
+		slices.Sort(clusters)
+		if len(clusters) > 0 {
 			warnings = append(warnings, warning.New(name, "", "on "+w.describeClusters(clusters)+": "+text))
 		}
 	}
@@ -84,7 +85,7 @@ func (w *write) mayLeaveStaleCopies(unit intent.Path) bool {
 	var last struct{ old, next *diff.Class } // consecutive clusters are usually in the same classes
 	for _, cluster := range servers {
 		old, next := oldClassOf(cluster), newClassOf(cluster)
-		if old == last.old && next == last.next || !w.mayHaveStaleCopies(cluster) {
+		if (old == last.old && next == last.next) || !w.mayHaveStaleCopies(cluster) {
 			continue
 		}
 		if next == nil || lacksAny(next.Output().Configs, old.Output().Configs) {

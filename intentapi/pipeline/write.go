@@ -172,7 +172,7 @@ func validateObjects(ctx context.Context, w *write) error {
 // quarantine.
 func (w *write) isValidated() bool {
 	c := &w.command
-	return c.Kind == rules.Transact || c.Kind == rules.Quarantine && c.Quarantine.IsRelease
+	return c.Kind == rules.Transact || (c.Kind == rules.Quarantine && c.Quarantine.IsRelease)
 }
 
 func (w *write) result(applied state.Result) *Result {

@@ -19,5 +19,5 @@ func ParseHost(addr string) (string, error) {
 // the machine.
 func IsLocalHost(host string) bool {
 	addr, err := netip.ParseAddr(host)
-	return host == "localhost" || err == nil && addr.IsLoopback()
+	return host == "localhost" || (err == nil && addr.IsLoopback())
 }

@@ -75,7 +75,8 @@ func measure(n *yaml.Node, depth int, left *int64) error {
 	if n.Kind != yaml.ScalarNode || n.ShortTag() == "!!str" {
 		*left -= 2 // brackets or quotes
 	}
-	if *left -= int64(len(n.Value)); *left < 0 {
+	*left -= int64(len(n.Value))
+	if *left < 0 {
 		return nil
 	}
 	for i, child := range n.Content {

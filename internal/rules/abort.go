@@ -99,7 +99,8 @@ func (tx *txn) checkNotAborted(changes []state.Change) error {
 				names = append(names, document.Mention(c.Path.Document()).Name) // the author may read what the write changes
 			}
 		}
-		if names = slices.Compact(slices.Sorted(slices.Values(names))); len(names) > maxAbortedNames {
+		names = slices.Compact(slices.Sorted(slices.Values(names)))
+		if len(names) > maxAbortedNames {
 			names = append(names[:maxAbortedNames], fmt.Sprintf("and %d more", len(names)-maxAbortedNames))
 		}
 		if len(names) > 0 {

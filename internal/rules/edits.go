@@ -53,7 +53,7 @@ func hashFields(o *intent.Object) map[string]sets.Set[uint64] {
 // edit. So is creating a client or a rule, because fields such as its app or its action stay the same in any correction.
 func describeEdits(previous, current *intent.Object) (edits intent.Edits) {
 	before, after := hashFields(previous), hashFields(current)
-	isWhole := current == nil || previous == nil && clientOf(current.Path) != ""
+	isWhole := current == nil || (previous == nil && clientOf(current.Path) != "")
 	for name := range sets.KeySet(before).Union(sets.KeySet(after)) {
 		switch added := after[name].Difference(before[name]); {
 		case (name == wholeObject) != isWhole:

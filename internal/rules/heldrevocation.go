@@ -171,7 +171,8 @@ func withNarrowedClients(held *intent.Object, c state.Change) *intent.Object {
 		case len(client.Allow) == 0:
 			client = *after
 		default:
-			if client.Allow = commonGroupCalls(client.Allow, after.Allow); len(client.Allow) == 0 { // an empty list would allow all calls
+			client.Allow = commonGroupCalls(client.Allow, after.Allow)
+			if len(client.Allow) == 0 { // an empty list would allow all calls
 				continue
 			}
 		}

@@ -137,13 +137,14 @@ func (tx *txn) repeatIn(o *intent.Object, changes []state.Change, isRevoking boo
 	held := begin(tx.base.WithHold(o), tx.at)
 	copies := versions{}
 	for _, c := range changes {
-		if !CanHold(c) || changesContent(c) && !isRevoking {
+		if !CanHold(c) || (changesContent(c) && !isRevoking) {
 			copies[c.Path] = c.New
 		}
 	}
 	held.replaceObjects(copies)
 	if isRevoking {
-		heldRevocation{tx.base, tx.next, o.RolloutSpec().Hold, held}.apply(tx.changesInGroups(), tx.heldDeletions)
+		revocation := heldRevocation{before: tx.base, after: tx.next, hold: o.RolloutSpec().Hold, held: held}
+		revocation.apply(tx.changesInGroups(), tx.heldDeletions)
 	}
 	return held
 }

@@ -79,7 +79,7 @@ func findRepeated(st *state.State, c Command) (*Decision, error) {
 // putReceipt stores the result of a command with an idempotency key. An installer's write that changes no object
 // gets no receipt, so that it adds nothing to the log.
 func (tx *txn) putReceipt(c Command, r Result) {
-	if c.ID == "" || IsRegistration(tx.base, c) && len(tx.Changes()) == 0 {
+	if c.ID == "" || (IsRegistration(tx.base, c) && len(tx.Changes()) == 0) {
 		return
 	}
 	recorded := r.Effects

@@ -93,7 +93,8 @@ func (tx *txn) makeRoomForRollout(r *intent.RolloutSpec) error {
 		isBlocking := func(o *intent.Object) bool { return o.RolloutSpec().Aborted != nil }
 		newer := map[bool]int{}
 		for _, o := range slices.Backward(ended) {
-			if newer[isBlocking(o)]++; newer[isBlocking(o)] > kept {
+			newer[isBlocking(o)]++
+			if newer[isBlocking(o)] > kept {
 				tx.Delete(o.Path)
 			}
 		}

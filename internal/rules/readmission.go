@@ -31,7 +31,7 @@ func Readmissions(old, next *state.State, changes []state.Change) (undone []stat
 			if !p.IsWithin(outer.Path) {
 				return false
 			}
-			return old.Get(outer.Path) == nil || outer.Path == p.Group() && next.IsInherited(p)
+			return old.Get(outer.Path) == nil || (outer.Path == p.Group() && next.IsInherited(p))
 		}
 		if r.Revision == 0 || !mayGrantAccess(old, next, p) {
 			continue
@@ -164,7 +164,7 @@ func changedGrants(old, next *state.State, changes []state.Change) (paths []inte
 		isUpdate := c.Old != nil && c.New != nil
 		isGroupUpdate := c.Path.Kind() == intent.KindGroup && isUpdate
 		changesGroupClients := isGroupUpdate && !intent.IsSameEncoded(c.Old.GroupSpec().Clients, c.New.GroupSpec().Clients)
-		if changesGroupClients || c.Path.Kind() == intent.KindService && !isUpdate {
+		if changesGroupClients || (c.Path.Kind() == intent.KindService && !isUpdate) {
 			for _, st := range []*state.State{old, next} {
 				for client := range st.List(intent.KindClient, c.Path) {
 					paths = append(paths, client.Path)

@@ -101,7 +101,7 @@ func checkShape(op intent.Op) error {
 	}
 	isReadOnly := kind == intent.KindRollout || kind == intent.KindFormerDomain
 	isDeleteOnly := kind == intent.KindDrainingRoute
-	if isReadOnly || isDeleteOnly && op.Method != intent.Delete {
+	if isReadOnly || (isDeleteOnly && op.Method != intent.Delete) {
 		return intent.Errorf(intent.Malformed, "a %s can be written only by the hub", kind.Noun())
 	}
 	switch op.Method {
@@ -264,7 +264,8 @@ func (tx *txn) checkChildLimit(p intent.Path) error {
 	}
 	n := 0
 	for range tx.next.ListStored(p.Kind(), p.Parent()) {
-		if n++; n == most {
+		n++
+		if n == most {
 			where := "in the store"
 			if parent := p.Parent(); parent != "" {
 				where = "in this " + parent.Kind().Noun()

@@ -76,7 +76,7 @@ func (a affectedObjects) attribute(err error, ops []intent.Op, p intent.Path) er
 // object at a path. If the object changed only as a side effect, the error is attributed to the first operation.
 func lastOpOn(ops []intent.Op, p intent.Path) int {
 	for i, op := range slices.Backward(ops) {
-		if op.Path == p || op.Cascade && p.IsDeletedWith(op.Path) {
+		if op.Path == p || (op.Cascade && p.IsDeletedWith(op.Path)) {
 			return i
 		}
 	}

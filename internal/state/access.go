@@ -17,7 +17,7 @@ func (s *State) RestrictsAddresses(service *intent.Object) bool {
 // enforces the restriction.
 func (s *State) ListsAddresses(service *intent.Object) bool {
 	x := service.ServiceSpec().External
-	return x != nil && x.ClientsOnly || len(s.ClientsWithCIDRs(service.Path)) > 0
+	return (x != nil && x.ClientsOnly) || len(s.ClientsWithCIDRs(service.Path)) > 0
 }
 
 // RestrictsClient reports whether a client is limited to the calls that match its ALLOW access points. The

@@ -21,7 +21,7 @@ func (s *State) HasAgent(cluster intent.Path) bool {
 	agent := s.Agent(cluster)
 	hasOnlyRevocation := !agent.CertificatesValidFrom.IsZero() && len(agent.JoinTokens) == 0 && agent.Accepted.At.IsZero()
 	hasReported := s.AgentStatus(cluster).Report != nil
-	return hasReported || s.Get(intent.AgentPath(cluster)) != nil && !hasOnlyRevocation
+	return hasReported || (s.Get(intent.AgentPath(cluster)) != nil && !hasOnlyRevocation)
 }
 
 // HasPausedUpdates reports whether the cluster's agent last reported that it has paused updates.

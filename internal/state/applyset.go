@@ -64,7 +64,7 @@ type Revocation struct {
 
 // matches reports whether r has the path or the call of other.
 func (r Revocation) matches(other Revocation) bool {
-	return r.Path == other.Path || r.Call != "" && r.Call == other.Call
+	return r.Path == other.Path || (r.Call != "" && r.Call == other.Call)
 }
 
 // AwaitsApply reports whether the next apply of the revoked document ends or settles r.
@@ -370,7 +370,7 @@ func (set *ApplySet) notePruned(p intent.Path, revision intent.Revision) {
 		return
 	}
 	set.Pruned = slices.DeleteFunc(set.Pruned, func(d PrunedDocument) bool {
-		return d.Path == p || d.Revision == revision && d.Path.IsWithin(p)
+		return d.Path == p || (d.Revision == revision && d.Path.IsWithin(p))
 	})
 	set.Pruned = append(set.Pruned, PrunedDocument{p, revision})
 	set.Pruned = set.Pruned[max(0, len(set.Pruned)-maxPrunedDocuments):]

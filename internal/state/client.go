@@ -102,7 +102,8 @@ const fewClients = 256
 // have thousands.
 func (s *State) clientsNaming(namespace string, cluster intent.Path) (paths []intent.Path) {
 	for p := range s.lookupPrefix(ByClientNamespace, namespace+"/") {
-		if paths = append(paths, p); len(paths) > fewClients {
+		paths = append(paths, p)
+		if len(paths) > fewClients {
 			break
 		}
 	}

@@ -70,7 +70,7 @@ func (s *State) LostConflicts(o *intent.Object, cluster intent.Path) (lost []Con
 // IsLeftOut reports whether part of the intent o is omitted on cluster.
 func (s *State) IsLeftOut(o *intent.Object, part Part, cluster intent.Path) bool {
 	return slices.ContainsFunc(s.LostConflicts(o, cluster), func(c Conflict) bool {
-		return c.Part == part || c.Part == ServicePart && part == ExposurePart
+		return c.Part == part || (c.Part == ServicePart && part == ExposurePart)
 	})
 }
 

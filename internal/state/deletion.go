@@ -21,7 +21,7 @@ func deletedEntries(changes []Change) map[intent.Path][]intent.Path {
 // No object may currently exist at p.
 func (s *State) LastDeletion(p intent.Path) *HistoryEntry {
 	isIntent := func(other intent.Path) bool {
-		return other == p || other.Kind() == intent.KindGroup && other.IsWithin(p)
+		return other == p || (other.Kind() == intent.KindGroup && other.IsWithin(p))
 	}
 	for e := range s.History() {
 		if e.Effect == intent.Deleted && isIntent(e.Path) {

@@ -82,7 +82,7 @@ func (s *State) NameClusters(groups *[]response.ClusterGroup, clusters []intent.
 	isExact := len(matching) == len(clusters) && strings.Contains(selector, "=") // a key alone could be a cluster's name
 	description := s.describeSelection(clusters, selector, matching)
 	group := response.ClusterGroup{Name: selector, Description: description, Clusters: names}
-	for n := 1; n == 1 && !isExact || isTaken(group.Name); n++ {
+	for n := 1; (n == 1 && !isExact) || isTaken(group.Name); n++ {
 		group.Name = fmt.Sprintf("%s#%d", cmp.Or(selector, "group"), n)
 	}
 	for n := 2; isTaken(group.Description); n++ {
@@ -125,7 +125,8 @@ func (s *State) regionsOf(clusters, among []intent.Path) string {
 	var regions []string
 	for _, o := range s.RecordsOf(clusters) {
 		if region := o.ClusterSpec().Region; !slices.Contains(regions, region) {
-			if regions = append(regions, region); region == "" || len(regions) > response.MaxNamedClusters {
+			regions = append(regions, region)
+			if region == "" || len(regions) > response.MaxNamedClusters {
 				return ""
 			}
 		}

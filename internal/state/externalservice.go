@@ -40,7 +40,7 @@ func addExternalServiceKeys(namespace string, o *v1.ExternalServiceSpec, add fun
 // service in any cluster domain, or "".
 func ServiceOfHost(host string) string {
 	words := strings.SplitN(host, ".", 4)
-	if len(words) == 2 || len(words) > 2 && words[2] == "svc" {
+	if len(words) == 2 || (len(words) > 2 && words[2] == "svc") {
 		return words[1] + "/" + words[0]
 	}
 	return ""

@@ -23,7 +23,7 @@ func (s *State) GeneratorResults(cluster intent.Path) iter.Seq[*intent.Object] {
 // precedes reports whether generator a takes precedence over generator b when both supply the same object.
 func (s *State) precedes(a, b intent.Path) bool {
 	first, second := s.Get(a).GeneratorSpec().Priority, s.Get(b).GeneratorSpec().Priority
-	return first < second || first == second && a < b
+	return first < second || (first == second && a < b)
 }
 
 // OwnerOf returns the intent or other generator that owns o, an object in a generator's result, on the result's

@@ -225,7 +225,8 @@ func (s *State) RelatedByHost(o *intent.Object, most int) (related []intent.Path
 	}
 	for _, paths := range lookups {
 		for p := range paths {
-			if related = append(related, p); len(related) > most {
+			related = append(related, p)
+			if len(related) > most {
 				return nil, false
 			}
 		}

@@ -38,5 +38,5 @@ func (s *State) JoinRequests(collection intent.Path, now time.Time) iter.Seq2[*i
 // deleted when later requests arrive.
 func (s *State) HasLapsed(request *intent.Object, now time.Time) bool {
 	spec := request.JoinRequestSpec()
-	return !now.Before(spec.ExpiresAt) || spec.SharedToken != "" && s.SharedToken(spec.SharedToken) == nil
+	return !now.Before(spec.ExpiresAt) || (spec.SharedToken != "" && s.SharedToken(spec.SharedToken) == nil)
 }

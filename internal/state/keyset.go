@@ -57,7 +57,7 @@ func (s *State) ProjectOfKeySet(uri string) (project intent.Path) {
 		services = slices.AppendSeq(services, s.WithHold(rollout).ServicesWithKeySet(uri))
 	}
 	for _, p := range services {
-		if project != "" && p.Project() != project || s.Project(p) == nil {
+		if (project != "" && p.Project() != project) || s.Project(p) == nil {
 			return ""
 		}
 		project = p.Project()

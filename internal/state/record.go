@@ -108,7 +108,8 @@ func (o *StoredObject) UnmarshalCBOR(data []byte) error {
 func (o *StoredObject) decode(data []byte) (entries []*intent.Object, err error) {
 	var encoded encodedObject[cbor.RawMessage]
 	err = intent.CBORDecoding.Unmarshal(data, &encoded)
-	if o.Path = encoded.Path; err != nil || encoded.Metadata == nil {
+	o.Path = encoded.Path
+	if err != nil || encoded.Metadata == nil {
 		return nil, err
 	}
 

@@ -80,7 +80,7 @@ func (s *State) OnlyHeld(p intent.Path) *intent.Object {
 		return nil
 	}
 	for _, o := range s.RolloutsAt(p) {
-		if held := s.WithHold(o); held.Stored(p) != nil || p.Kind() == intent.KindClient && held.Get(p) != nil {
+		if held := s.WithHold(o); held.Stored(p) != nil || (p.Kind() == intent.KindClient && held.Get(p) != nil) {
 			return held.Get(p)
 		}
 	}

@@ -255,7 +255,8 @@ func mergeClusters(long, short []intent.Path) []intent.Path {
 	for _, p := range short {
 		i, isInBoth := slices.BinarySearch(long, p)
 		out = append(append(out, long[:i]...), p)
-		if long = long[i:]; isInBoth {
+		long = long[i:]
+		if isInBoth {
 			long = long[1:]
 		}
 	}

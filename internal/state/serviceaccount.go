@@ -31,7 +31,7 @@ func (a AppAccount) indexPrefix() string {
 func (s *State) ServerAccount(service *intent.Object) AppAccount {
 	app := App{service.Path.Group(), service.ServiceSpec().App}
 	group := s.Get(app.Group).GroupSpec()
-	return AppAccount{app, group.Namespace, group.ServiceAccounts[app.Name]}
+	return AppAccount{App: app, Namespace: group.Namespace, Name: group.ServiceAccounts[app.Name]}
 }
 
 // ClientAccounts returns the service account of a client in each of its namespaces, or nil if the account is unknown.
@@ -45,7 +45,7 @@ func (s *State) ClientAccounts(client *intent.Object) (accounts []AppAccount) {
 		return nil
 	}
 	for _, namespace := range s.ClientNamespaces(client) {
-		accounts = append(accounts, AppAccount{app, namespace, name})
+		accounts = append(accounts, AppAccount{App: app, Namespace: namespace, Name: name})
 	}
 	return accounts
 }
@@ -56,7 +56,7 @@ func (s *State) DeclaredAccounts(o *intent.Object) (accounts []AppAccount) {
 	switch spec := o.Spec.(type) {
 	case *intent.GroupSpec:
 		for app, name := range spec.ServiceAccounts {
-			accounts = append(accounts, AppAccount{App{o.Path, app}, spec.Namespace, name})
+			accounts = append(accounts, AppAccount{App: App{o.Path, app}, Namespace: spec.Namespace, Name: name})
 		}
 	case *intent.ClientSpec:
 		if spec.ServiceAccount != "" && intent.ClientGroup(o).Project() == o.Path.Project() {

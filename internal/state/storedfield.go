@@ -112,7 +112,7 @@ func storedFields(t reflect.Type) (fields []storedField) {
 				fields = append(fields, embedded)
 			}
 		case f.IsExported() && name != "-":
-			fields = append(fields, storedField{cmp.Or(name, f.Name), options, f.Index})
+			fields = append(fields, storedField{name: cmp.Or(name, f.Name), options: options, index: f.Index})
 		}
 	}
 	return fields

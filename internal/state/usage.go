@@ -20,10 +20,10 @@ func (s *State) Usage(project intent.Path) Usage {
 
 func (u Usage) plus(other Usage, sign int) Usage {
 	return Usage{
-		u.Intents + sign*other.Intents,
-		u.Bytes + sign*other.Bytes,
-		u.Addresses + sign*other.Addresses,
-		u.KeySets + sign*other.KeySets,
+		Intents:   u.Intents + sign*other.Intents,
+		Bytes:     u.Bytes + sign*other.Bytes,
+		Addresses: u.Addresses + sign*other.Addresses,
+		KeySets:   u.KeySets + sign*other.KeySets,
 	}
 }
 

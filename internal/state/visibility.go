@@ -82,7 +82,8 @@ func (r Visibility) CanReach(caller, server intent.Path) bool {
 // inverse of [Visibility.ServersFor], plus the calls that a draining route keeps possible.
 func (r Visibility) CallersOf(client *intent.Object, server intent.Path) []intent.Path {
 	shared, hasOwn := r.splitCallers(client, server)
-	if shared = UniteClusters(shared, r.drainingCallers(client, server)); hasOwn {
+	shared = UniteClusters(shared, r.drainingCallers(client, server))
+	if hasOwn {
 		return UniteClusters(shared, []intent.Path{server})
 	}
 	return shared
@@ -99,7 +100,7 @@ func (r Visibility) RemoteCallersOf(client *intent.Object, server intent.Path) [
 // that servers share, and whether server itself must be added to that list.
 func (r Visibility) splitCallers(client *intent.Object, server intent.Path) (shared []intent.Path, hasOwn bool) {
 	isServer := contains(r.state.SelectClusters(r.servers), server)
-	receivesCalls := isServer || r.isDrainingOn(server) && len(r.ServersFor(server)) > 0
+	receivesCalls := isServer || (r.isDrainingOn(server) && len(r.ServersFor(server)) > 0)
 	if !receivesCalls {
 		return nil, false
 	}

@@ -58,7 +58,7 @@ func (t Timeline) Replaces(id string) bool {
 // Includes reports whether p is on t, or is on an ancestor at or before the point where t forked from it.
 func (t Timeline) Includes(p Point) bool {
 	fork, isAncestor := find(t.Ancestors, p.Timeline)
-	return p.Timeline == t.ID || isAncestor && p.Revision <= fork
+	return p.Timeline == t.ID || (isAncestor && p.Revision <= fork)
 }
 
 // IsRelated reports whether t and other are the same, one is an ancestor of the other, or they share an

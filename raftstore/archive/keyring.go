@@ -43,7 +43,8 @@ func ReadKeyring(path string) (Keyring, error) {
 	}
 	var keys Keyring
 	for i, line := range strings.Split(string(text), "\n") {
-		if line = strings.TrimSpace(line); line == "" {
+		line = strings.TrimSpace(line)
+		if line == "" {
 			continue
 		}
 		secret, err := base64.StdEncoding.DecodeString(line)

@@ -75,7 +75,7 @@ func callersOf(policies iter.Seq[*resource.Resource]) (map[policyTarget]map[stri
 			return nil, err
 		}
 		policy := spec.(*security.AuthorizationPolicy)
-		target := policyTarget{o.Namespace, o.Workloads, policy.Action == security.AuthorizationPolicy_ALLOW}
+		target := policyTarget{namespace: o.Namespace, workloads: o.Workloads, isAllow: policy.Action == security.AuthorizationPolicy_ALLOW}
 		isDryRun := o.Annotations[resource.DryRunAnnotation] == "true"
 		allowsOrDenies := target.isAllow || policy.Action == security.AuthorizationPolicy_DENY
 		if isDryRun || !allowsOrDenies {

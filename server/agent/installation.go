@@ -117,7 +117,8 @@ func (in *installation) await(ctx context.Context, isMet func() bool) bool {
 func (in *installation) Fetch(ctx context.Context, etag string) (*installer.Bundle, error) {
 	var v *version
 	isNew := func() bool {
-		if v = in.desired; v == nil || v.checkpoint.BundleVersion == etag && hasSameSecrets(in.fetched, v) {
+		v = in.desired
+		if v == nil || (v.checkpoint.BundleVersion == etag && hasSameSecrets(in.fetched, v)) {
 			return false
 		}
 		in.fetched = v

@@ -99,7 +99,7 @@ func (j *joiner) unusedToken() string {
 			j.log.Warn("the join token can't be read", "error", text)
 		}
 	}
-	if id := j.identity.current.Load(); token == j.unusableToken || id != nil && id.tokenHash == hashToken(token) {
+	if id := j.identity.current.Load(); token == j.unusableToken || (id != nil && id.tokenHash == hashToken(token)) {
 		return ""
 	}
 	return token

@@ -111,7 +111,8 @@ func (r *renewer) tryRenewal(ctx context.Context, isRefused bool) {
 		return
 	}
 	// After a final rejection, more attempts would only use up the hub's limit for this address.
-	if r.isCheckComplete = isFinalRejection(err); r.isCheckComplete {
+	r.isCheckComplete = isFinalRejection(err)
+	if r.isCheckComplete {
 		r.hopeless = id
 	}
 	if reason := reasonOf(err); reason != r.failure { // each reason is logged once

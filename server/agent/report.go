@@ -70,7 +70,8 @@ func (a *Agent) report(ctx context.Context, observer *observer) error {
 		}
 
 		if next.ReadError != failure && ctx.Err() == nil { // each reason is logged once
-			if failure = next.ReadError; failure != "" {
+			failure = next.ReadError
+			if failure != "" {
 				a.log.Warn("the agent can't read back an istiod's configuration", "error", failure)
 			}
 		}

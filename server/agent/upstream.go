@@ -171,7 +171,8 @@ func (u *upstream) join(ctx context.Context, pin string, failures int, invoke fu
 func (u *upstream) release(conn *grpc.ClientConn) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
-	if u.users[conn]--; u.users[conn] == 0 && conn != u.conn {
+	u.users[conn]--
+	if u.users[conn] == 0 && conn != u.conn {
 		u.closeConnection(conn)
 	}
 }

@@ -54,7 +54,7 @@ func createRequest(st *state.State, a *applicant, request *intent.JoinRequestSpe
 			}
 		}
 	}
-	if ofCluster >= maxRequestsPerCluster || request.SharedToken != "" && ofToken >= maxRequestsPerToken {
+	if ofCluster >= maxRequestsPerCluster || (request.SharedToken != "" && ofToken >= maxRequestsPerToken) {
 		return admission{}, refusef(codes.ResourceExhausted,
 			"%s, and too many agents are waiting for approval: an admin must first approve or deny the requests listed by `meshwright cluster requests`",
 			request.Reason)

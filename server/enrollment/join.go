@@ -24,7 +24,8 @@ func NewJoinRequest(token string, certificateRequest []byte) *agentpb.JoinReques
 func (s *Server) Join(ctx context.Context, r *agentpb.JoinRequest) (*agentpb.Credentials, error) {
 	return s.answer(ctx, "join", r.CertificateRequest, func(st *state.State, a *applicant) (admission, error) {
 		hash, isSigned := access.VerifyJoin(r.Cluster, r.TokenKey, r.Signature, r.CertificateRequest)
-		if a.cluster = intent.ParseClusterName(r.Cluster); a.cluster == "" || !isSigned {
+		a.cluster = intent.ParseClusterName(r.Cluster)
+		if a.cluster == "" || !isSigned {
 			return admission{}, refusef(codes.InvalidArgument,
 				"invalid join token: create one with `meshwright cluster add --token-only CLUSTER`; in a shared token, replace %s or ${CLUSTER} with the cluster's name",
 				access.AnyCluster)

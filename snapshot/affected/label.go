@@ -18,7 +18,7 @@ func WithoutUnusedLabels(old, next *state.State, changes []state.Change) []state
 		if c.Path.Kind() != intent.KindCluster || !changesOnlyMetadata(c) {
 			return false
 		}
-		return !changesLabels(c) || !usesChangedLabels(old, c) && !usesChangedLabels(next, c)
+		return !changesLabels(c) || (!usesChangedLabels(old, c) && !usesChangedLabels(next, c))
 	})
 }
 

@@ -163,7 +163,7 @@ func (f *finder) foundIn(states []*state.State) iter.Seq2[*state.State, *intent.
 // addCluster adds the units that depend on a cluster record, except for those that select the cluster by label.
 func (f *finder) addCluster(old, next *state.State, c state.Change) {
 	isReplaced := c.Old != nil && c.New != nil
-	if c.ChangesShutOut() || !isReplaced && next.IsChosenByName(c.Path) {
+	if c.ChangesShutOut() || (!isReplaced && next.IsChosenByName(c.Path)) {
 		f.addChoosers(old.SelectingCluster(c.Path))
 		f.addChoosers(next.SelectingCluster(c.Path))
 	}

@@ -30,7 +30,7 @@ func AgentObjects(snap *snapshot.Snapshot) (manifests []map[string]any, altered 
 
 // AgentApplies reports whether the cluster's agent writes o to the API server.
 func AgentApplies(cluster *snapshot.Summary, o *resource.Resource) bool {
-	return cluster.NeedsBundle(o.Type) || cluster.HasPolicyCopies() && o.ControlsAccess()
+	return cluster.NeedsBundle(o.Type) || (cluster.HasPolicyCopies() && o.ControlsAccess())
 }
 
 // AgentVersion returns a version that changes whenever [AgentObjects] does.

@@ -97,7 +97,7 @@ func (t *Translation) valueMatches(of map[string]v1.StringMatch, maxValue int) [
 	var out []valueMatch
 	seen := map[string]bool{}
 	for _, name := range slices.Sorted(maps.Keys(of)) {
-		c := valueMatch{gatewayv1.HTTPHeaderName(name), "Exact", of[name].Exact}
+		c := valueMatch{name: gatewayv1.HTTPHeaderName(name), match: "Exact", value: of[name].Exact}
 		if regex := of[name].Regex; regex != "" {
 			c.match = "RegularExpression"
 			c.value = regex

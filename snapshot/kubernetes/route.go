@@ -248,7 +248,7 @@ func (t *Translation) redirect(d *v1.Redirect) *gatewayv1.HTTPRequestRedirectFil
 // is the whole path if the match is exact.
 func (t *Translation) rewrite(r *v1.Rewrite, blocks []plan.RouteMatch) *gatewayv1.HTTPURLRewriteFilter {
 	isPart := func(m plan.RouteMatch) bool { return m.Path.Exact == "" }
-	t.require(r.URI == "" || len(blocks) > 0 && !slices.ContainsFunc(blocks, isPart))
+	t.require(r.URI == "" || (len(blocks) > 0 && !slices.ContainsFunc(blocks, isPart)))
 	return &gatewayv1.HTTPURLRewriteFilter{Hostname: t.hostname(r.Authority), Path: t.fullPath(r.URI)}
 }
 

@@ -243,7 +243,7 @@ func clientAddresses(p *service, c *Client, out *report) *Addresses {
 	}
 	services := p.servicesWithCommonPods()
 	if p.Ambient.IsServed() { // ztunnel drops a rule that has a condition on the server name
-		if p.Ambient.Plane == v1.Ambient || !p.hasRemoteClients && len(services) == 1 {
+		if p.Ambient.Plane == v1.Ambient || (!p.hasRemoteClients && len(services) == 1) {
 			return a
 		}
 		out.problem(warning.AmbientCIDRsIgnored, c.Path,

@@ -256,7 +256,7 @@ func checkAmbientRules(p *service, out *report) {
 
 func checkAmbientAccessPoint(p *service, ap AccessPoint, out *report) {
 	for _, c := range ap.Spec.When {
-		if c.Key == "connection.sni" || c.Key == "destination.ip" && p.Ambient.Waypoint.Name != "" {
+		if c.Key == "connection.sni" || (c.Key == "destination.ip" && p.Ambient.Waypoint.Name != "") {
 			out.problem(warning.WaypointConditionUnsupported, ap.Path,
 				"the condition on %s behaves differently at a waypoint, which sees the service's address and no server name: remove the condition",
 				c.Key)

@@ -293,7 +293,7 @@ func (r *CallerRoutes) NetworkPorts(path intent.Path) []v1.ServicePort {
 	switch {
 	case !hasNetworkPolicy(p.intent), c == nil && p.spec.Authorization == v1.AuthorizeOpen:
 		return p.Ports
-	case c == nil || !p.IsLocal && len(c.Spec.CIDRs) == 0: // calls from other clusters can be identified only by address
+	case c == nil || (!p.IsLocal && len(c.Spec.CIDRs) == 0): // calls from other clusters can be identified only by address
 		return nil
 	}
 	n := newNetworkClient(p, c, nil)
@@ -345,7 +345,7 @@ func readRoutes(p *service, t *RouteTable, caller Caller, host string, servers [
 		for _, r := range t.HTTP {
 			match, canMatch := r.matchesOf(caller, port.Port)
 			// A route for the caller's namespace takes precedence over the same rule's route for all namespaces.
-			if !canMatch || len(out) > 0 && out[len(out)-1].Rule == r.Path {
+			if !canMatch || (len(out) > 0 && out[len(out)-1].Rule == r.Path) {
 				continue
 			}
 			out = add(CallRoute{Rule: r.Path, Spec: r.Spec, Match: match, IsRedirect: r.Spec.Redirect != nil}, r.Destinations...)

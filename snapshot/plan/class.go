@@ -271,7 +271,7 @@ func serviceIntentClasses(st *state.State, svc *intent.Object, parts Parts) Clas
 		s := relatedService{servers: st.ServerClusters(in), scope: st.Visibility(in).Scope(), isExposed: spec.ExternalSupport}
 		hasPeers := s.scope != v1.ScopeDefault && s.scope != v1.ScopeCluster
 		listsPeers := parts.Has(RoutingPart) || s.isExposed // policies list the ingress gateways of the service's other clusters
-		s.isUnique = !isComplete || hasPeers && listsPeers
+		s.isUnique = !isComplete || (hasPeers && listsPeers)
 		addApp(in.Path.Group(), spec.App)
 		for client := range st.List(intent.KindClient, in.Path) {
 			addApp(intent.ClientGroup(client), client.ClientSpec().App)
@@ -320,7 +320,7 @@ func (r serviceClassRule) classOf(cluster *intent.Object) ClusterClass {
 		value, hasValue := intent.ScopeValue(s.scope, cluster)
 		t = t.addText(value).addBool(hasValue)
 		if _, runsHere := slices.BinarySearch(s.servers, cluster.Path); runsHere {
-			if s.isUnique || s.isExposed && spec.DNS != nil {
+			if s.isUnique || (s.isExposed && spec.DNS != nil) {
 				return OwnClass(cluster)
 			}
 			serves = true

@@ -56,7 +56,7 @@ func newEntry(p *service, namespace string, endpoints []Endpoint) Entry {
 		e.Endpoints[0].Locality = ""
 	}
 	// For these services, sidecars have no endpoint list for the Kubernetes name.
-	lacksEndpointList := p.IsHeadless || p.usesCalledAddress() && selectsVersions(p)
+	lacksEndpointList := p.IsHeadless || (p.usesCalledAddress() && selectsVersions(p))
 	if !e.CrossesClusters() && lacksEndpointList {
 		e.SelectsPods = true
 		e.Namespace = p.Namespace
@@ -259,7 +259,7 @@ func (e *Entry) HasPodsAndGateways() bool { return hasLocalEndpoint(e.Endpoints)
 // NeedsDNS reports whether the entry needs DNS resolution. An aggregate needs it even for IP addresses, because
 // a patch can't remove an Envoy cluster's EDS settings.
 func (e *Entry) NeedsDNS() bool {
-	return hasLocalEndpoint(e.Endpoints) && !e.SelectsPods || hasGatewayHostName(e.Endpoints)
+	return (hasLocalEndpoint(e.Endpoints) && !e.SelectsPods) || hasGatewayHostName(e.Endpoints)
 }
 
 // AddressWeights returns, for each endpoint, the weight of each of its addresses, so that an endpoint receives

@@ -94,7 +94,10 @@ func newExternalService(st *state.State, unit, cluster *intent.Object) *External
 		if other.Path == unit.Path || !st.IsLeftOut(other, state.WholeIntent, cluster.Path) {
 			spec := other.ExternalServiceSpec()
 			e.Calls = append(e.Calls, ExternalCall{
-				sourceOf(other), spec, intent.FormatLabels(spec.Labels), serviceAccountOf(st, other.Path.Group(), spec.App),
+				Source:    sourceOf(other),
+				Spec:      spec,
+				PodLabels: intent.FormatLabels(spec.Labels),
+				account:   serviceAccountOf(st, other.Path.Group(), spec.App),
 			})
 		}
 	}
@@ -147,7 +150,7 @@ func (e *ExternalService) gatewayCallers(out *report) (callers []Identity) {
 		out.problem(warning.EgressCallerUnknown, e.Own.Path, "%s", reason)
 	}
 	for _, o := range e.Calls {
-		id := Identity{OwnTrustDomain, e.Namespace, cmp.Or(o.account, AnyAccount)}
+		id := Identity{TrustDomain: OwnTrustDomain, Namespace: e.Namespace, ServiceAccount: cmp.Or(o.account, AnyAccount)}
 		sharesSettings := o.Spec.Port == e.Own.Spec.Port && o.PodLabels == e.Own.PodLabels
 		if sharesSettings && o.gatewayRejection() == "" && !slices.Contains(callers, id) {
 			callers = append(callers, id)

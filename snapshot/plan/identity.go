@@ -37,7 +37,7 @@ func identities(domains, namespaces []string, account string) []Identity {
 	out := slices.Grow([]Identity(nil), len(domains)*len(namespaces))
 	for _, domain := range domains {
 		for _, namespace := range namespaces {
-			out = append(out, Identity{domain, namespace, account})
+			out = append(out, Identity{TrustDomain: domain, Namespace: namespace, ServiceAccount: account})
 		}
 	}
 	return out

@@ -107,7 +107,7 @@ func (l callerLocation) sourceNamespace() string {
 // report returns the report that should receive problems with calls from l. It returns nil, which discards
 // problems, for undeclared callers: callers outside the mesh, and namespaces that merely see shared routes.
 func (l callerLocation) report(out *report) *report {
-	if l.isOutsideMesh || l.isShared && l.namespace == "" {
+	if l.isOutsideMesh || (l.isShared && l.namespace == "") {
 		return nil
 	}
 	return out

@@ -88,7 +88,7 @@ func usesAutoMTLS(p *service) bool {
 	})
 	// If callers choose the pod's address, Istio decides for all pods at once, so one pod without a sidecar would fail
 	// all calls.
-	dialsPods := p.IsHeadless || p.LoadBalancing != nil && p.LoadBalancing.Type == "PASSTHROUGH"
+	dialsPods := p.IsHeadless || (p.LoadBalancing != nil && p.LoadBalancing.Type == "PASSTHROUGH")
 	insists := cmp.Or(statesMode, dialsPods, p.AdmitsAddresses, p.HasServiceInAggregate())
 	return !insists
 }

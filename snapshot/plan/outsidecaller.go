@@ -145,7 +145,7 @@ func (s Scope) operationsAt(port string) []Operation {
 		return []Operation{{}}
 	}
 	return slices.DeleteFunc(slices.Clone(s.Operations), func(op Operation) bool {
-		return len(op.Ports) > 0 && !slices.Contains(op.Ports, port) || slices.Contains(op.NotPorts, port)
+		return (len(op.Ports) > 0 && !slices.Contains(op.Ports, port)) || slices.Contains(op.NotPorts, port)
 	})
 }
 

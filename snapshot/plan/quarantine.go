@@ -56,7 +56,7 @@ func quarantinePolicies(p *service) []Policy {
 			return prefix == pattern.Prefix || !strings.HasPrefix(prefix, pattern.Prefix)
 		})
 		policy.Rules = append(policy.Rules, AccessRule{
-			Callers{Remote: &RemoteCallers{hosts, pattern.Excluded, sorted.Unique(exempt)}},
+			Callers{Remote: &RemoteCallers{Hosts: hosts, Prefixes: pattern.Excluded, ExceptPrefixes: sorted.Unique(exempt)}},
 			[]Scope{{}},
 		})
 	}

@@ -58,7 +58,7 @@ type ConnectionRoute struct {
 func entryRoutes(p *service, e *Entry, out *report) (global, alias *RouteTable) {
 	var hosts []string
 	caller := entryLocation(p, e)
-	needsRoutes := caller.host != p.Host || e.HasPodsAndGateways() && p.Locality.Mode != "local-first"
+	needsRoutes := caller.host != p.Host || (e.HasPodsAndGateways() && p.Locality.Mode != "local-first")
 	if (len(p.rules) > 0 || needsRoutes) && !p.hasOwnVirtualService() {
 		hosts = append(hosts, p.Host)
 	}
@@ -169,7 +169,7 @@ func repeatsDefault(p *service, host string, route *ConnectionRoute) bool {
 // proxies without a route accept any server name at the host's addresses, whereas a route accepts only the
 // listed names.
 func tlsHosts(p *service, hosts []string, route *ConnectionRoute) []string {
-	if connectionRule(p.rules) != defaultRule || hosts[0] == p.Host && len(route.Destinations) > 1 {
+	if connectionRule(p.rules) != defaultRule || (hosts[0] == p.Host && len(route.Destinations) > 1) {
 		return hosts
 	}
 	return slices.DeleteFunc(slices.Clone(hosts), func(h string) bool { return h != p.Alias() })

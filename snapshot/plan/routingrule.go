@@ -90,7 +90,7 @@ func connectionRule(rules []RoutingRule) RoutingRule {
 }
 
 func hasTimeout(r RoutingRule) bool {
-	return r.Spec.Timeout != "" || r.Spec.Retries != nil && r.Spec.Retries.PerTryTimeout != ""
+	return r.Spec.Timeout != "" || (r.Spec.Retries != nil && r.Spec.Retries.PerTryTimeout != "")
 }
 
 func rulePaths(rules []RoutingRule) []intent.Path {

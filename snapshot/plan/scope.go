@@ -34,7 +34,7 @@ func (op Operation) isUnlimited() bool {
 
 // operations returns one operation with these limits, or none if there are no limits.
 func operations(methods, paths, ports, notPorts []string) []Operation {
-	if op := (Operation{methods, paths, sorted.Unique(ports), notPorts}); !op.isUnlimited() {
+	if op := (Operation{Methods: methods, Paths: paths, Ports: sorted.Unique(ports), NotPorts: notPorts}); !op.isUnlimited() {
 		return []Operation{op}
 	}
 	return nil

@@ -117,7 +117,11 @@ func (p *service) checksTokens() bool {
 
 // waypointIdentity returns the identity of svc's waypoint, which runs in p's namespace.
 func waypointIdentity(p *service, svc *intent.Object) Identity {
-	return Identity{p.clusterSpec.TrustDomain, p.Namespace, naming.Object(svc.Path.Group(), naming.Waypoint)}
+	return Identity{
+		TrustDomain:    p.clusterSpec.TrustDomain,
+		Namespace:      p.Namespace,
+		ServiceAccount: naming.Object(svc.Path.Group(), naming.Waypoint),
+	}
 }
 
 // ingressUsesWaypoint reports whether ingress gateways send calls through the waypoint. Gateways do their own
@@ -298,7 +302,7 @@ func directPolicies(p *service, policies []Policy, out *report) []Policy {
 	usesWaypoint := map[intent.Path]bool{}
 	for _, c := range p.clients {
 		callsByAddress := len(c.Spec.CIDRs) > 0 && !p.callsOnlyThroughIngress(&c)
-		isDirect := callsByAddress || c.runsHere && p.planeOf(&c).HasSidecars()
+		isDirect := callsByAddress || (c.runsHere && p.planeOf(&c).HasSidecars())
 		if isDirect && needsWaypointFor(p, &c) {
 			out.problem(warning.WaypointRequired, c.Path,
 				"the client's calls from sidecars and from outside the mesh are refused, because they don't go through the waypoint that checks requests: move app %s to ambient first, and keep app %s on sidecars until then",

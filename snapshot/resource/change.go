@@ -9,7 +9,7 @@ func Compare(old, next []*Resource) (changes []Change) {
 		id              TypeID
 		namespace, name string
 	}
-	keyOf := func(o *Resource) key { return key{o.Type.ID, o.Namespace, o.Name} }
+	keyOf := func(o *Resource) key { return key{id: o.Type.ID, namespace: o.Namespace, name: o.Name} }
 	removed := make(map[key]*Resource, len(old))
 	for _, o := range old {
 		removed[keyOf(o)] = o

@@ -170,7 +170,7 @@ func writeDefault(fields protoreflect.FieldDescriptors, object map[string]any) {
 	var chosen protoreflect.FieldDescriptor
 	for i := range fields.Len() {
 		field := fields.Get(i)
-		isPreferred := chosen == nil || chosen.Enum() == nil && field.Enum() != nil
+		isPreferred := chosen == nil || (chosen.Enum() == nil && field.Enum() != nil)
 		if defaultValue(field) != nil && isPreferred {
 			chosen = field
 		}

@@ -208,5 +208,5 @@ func VisibleNamespaces(namespace string, exportTo []string) []string {
 
 // ControlsAccess reports whether the object is a security policy, or a filter that such a policy depends on.
 func (o *Resource) ControlsAccess() bool {
-	return o.Type.IsSecurityPolicy() || o.Type.ID == EnvoyFilter && o.Labels[PolicyFilterLabel] != ""
+	return o.Type.IsSecurityPolicy() || (o.Type.ID == EnvoyFilter && o.Labels[PolicyFilterLabel] != "")
 }

@@ -120,7 +120,7 @@ func CanVerify(key *jose.JSONWebKey) bool {
 	switch public := key.Key.(type) {
 	case *rsa.PublicKey:
 		hasValidModulus := 1024 <= public.N.BitLen() && public.N.BitLen() <= 8192 && public.N.Bit(0) == 1
-		if !hasValidModulus || public.E != 3 && public.E != 65537 {
+		if !hasValidModulus || (public.E != 3 && public.E != 65537) {
 			return false
 		}
 		algorithms = []string{"RS256", "RS384", "RS512", "PS256", "PS384", "PS512"}

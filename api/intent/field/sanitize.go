@@ -11,7 +11,7 @@ const InvalidName = "(invalid)"
 
 // isNameCharacter reports whether r occurs in object names, addresses, versions, label selectors or xDS node IDs.
 func isNameCharacter(r rune) bool {
-	isLetter := 'a' <= r && r <= 'z' || 'A' <= r && r <= 'Z'
+	isLetter := ('a' <= r && r <= 'z') || ('A' <= r && r <= 'Z')
 	isDigit := '0' <= r && r <= '9'
 	return isLetter || isDigit || strings.ContainsRune("-_.:/=,*+~%[]", r)
 }

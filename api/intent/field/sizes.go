@@ -105,7 +105,7 @@ func fieldBounds(t reflect.Type) []fieldBound {
 		if name == "" || name == "-" {
 			continue
 		}
-		b := fieldBound{name, i, MaxEntries, MaxText}
+		b := fieldBound{name: name, index: i, entries: MaxEntries, text: MaxText}
 		if most, err := strconv.Atoi(f.Tag.Get("max")); err == nil {
 			b.entries = most
 			b.text = most

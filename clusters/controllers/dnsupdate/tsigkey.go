@@ -59,5 +59,9 @@ func readKey(file string) (tsigKey, error) {
 	if raw, err := base64.StdEncoding.DecodeString(string(secret[1])); err != nil || len(raw) == 0 {
 		return tsigKey{}, fmt.Errorf("%s: the secret is not valid base64", file)
 	}
-	return tsigKey{dns.CanonicalName(clause[1]), tsigAlgorithms[strings.ToLower(algorithm[1])], string(secret[1])}, nil
+	return tsigKey{
+		name:      dns.CanonicalName(clause[1]),
+		algorithm: tsigAlgorithms[strings.ToLower(algorithm[1])],
+		secret:    string(secret[1]),
+	}, nil
 }

@@ -202,7 +202,7 @@ func (z *zone) adopt(found *content, compared map[string]bool) {
 		}
 		records := found.records[name]
 		hasOtherOwner := !n.isOurs && (mark != "" || len(records) > 0)
-		n.isTaken = hasOtherOwner || isAlias(n.records) && found.others[name]
+		n.isTaken = hasOtherOwner || (isAlias(n.records) && found.others[name])
 		switch {
 		case len(n.records) == 0:
 			if !n.isOurs {

@@ -84,7 +84,7 @@ func (c *Controller) check(ctx context.Context) {
 		p := known[o].update(st, o, awaited, now)
 		c.progress[o] = p
 		isAcknowledged := p.awaited == "" && now.Sub(p.acknowledgedAt) >= c.config.Delay
-		if len(ops) == intent.MaxOps || !isAcknowledged && now.Before(until) {
+		if len(ops) == intent.MaxOps || (!isAcknowledged && now.Before(until)) {
 			continue
 		}
 		if p.awaited != "" {

@@ -57,7 +57,7 @@ func (u *Updater) connect(spec *v1.GeneratorSpec) *grpc.ClientConn {
 // credentials returns the transport credentials for the connection to a generator.
 func (u *Updater) credentials(spec *v1.GeneratorSpec) credentials.TransportCredentials {
 	address, err := netip.ParseAddr(spec.Host)
-	isLocal := spec.Host == "localhost" || err == nil && address.IsLoopback()
+	isLocal := spec.Host == "localhost" || (err == nil && address.IsLoopback())
 	if spec.TLS == nil && (isLocal || u.config.AllowPlaintext) {
 		return insecure.NewCredentials()
 	}

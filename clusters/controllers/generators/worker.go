@@ -220,5 +220,5 @@ func (w *worker) hasOutcome(cluster intent.Path, revision intent.Revision) bool 
 	defer w.mu.Unlock()
 	last, isAnswered := w.answered[cluster]
 	_, isFailing := w.failures[cluster]
-	return isFailing || isAnswered && last.revision <= revision
+	return isFailing || (isAnswered && last.revision <= revision)
 }

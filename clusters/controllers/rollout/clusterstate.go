@@ -105,7 +105,7 @@ const rebootTime = 10 * time.Second
 // reboot, a cluster has the whole timeout again, but its time of absence still adds up, so that a cluster that
 // keeps rebooting becomes absent instead of failing. A rollback restarts the timers.
 func (w *watch) observe(phase waves.Phase, states map[string]response.RolloutCluster, now time.Time) map[string]ClusterState {
-	if w.lasted == nil || phase == waves.RollingBack && w.phase != phase {
+	if w.lasted == nil || (phase == waves.RollingBack && w.phase != phase) {
 		w.lasted = map[string]map[response.State]time.Duration{}
 		w.offline = map[string]time.Time{}
 	}

@@ -161,7 +161,7 @@ func decideStep(st *state.State, r *intent.RolloutSpec, states map[string]Cluste
 	})
 	missing := unconfirmed(step.Clusters, states)
 	awaited := slices.DeleteFunc(slices.Clone(missing), func(name string) bool {
-		return states[name].failure(s) != "" || isTested && states[name].isAbsent(s)
+		return states[name].failure(s) != "" || (isTested && states[name].isAbsent(s))
 	})
 	switch {
 	case len(awaited) > 0:

@@ -27,7 +27,7 @@ func newPrometheus(url string) (promapi.API, error) {
 		return nil, nil
 	}
 	client, err := api.NewClient(api.Config{Address: url})
-	if err != nil || !strings.HasPrefix(url, "http://") && !strings.HasPrefix(url, "https://") {
+	if err != nil || (!strings.HasPrefix(url, "http://") && !strings.HasPrefix(url, "https://")) {
 		return nil, errors.New("must be a URL such as http://prometheus:9090") // err may contain the password
 	}
 	return promapi.NewAPI(client), nil

@@ -140,7 +140,7 @@ func (o *order) findParts(clusters []intent.Path, chosen map[intent.Path]int, de
 				if client == server {
 					client.isCircle = len(client.clusters) > 1
 				} else {
-					o.links = append(o.links, link{&dependencies[i], client, server})
+					o.links = append(o.links, link{Dependency: &dependencies[i], client: client, server: server})
 				}
 			}
 		}
@@ -181,14 +181,14 @@ func (o *order) findComponents() {
 func (o *order) moveComponents() {
 	for _, c := range slices.Backward(o.components) {
 		for next, isClient := range c.after {
-			if c.successors > next.predecessors || c.successors == next.predecessors && isClient {
+			if c.successors > next.predecessors || (c.successors == next.predecessors && isClient) {
 				c.wave = min(c.wave, next.wave)
 			}
 		}
 	}
 	for _, c := range o.components {
 		for next := range c.after {
-			if next.wave < c.wave || next.wave == c.wave && next.depth <= c.depth {
+			if next.wave < c.wave || (next.wave == c.wave && next.depth <= c.depth) {
 				next.wave = c.wave
 				next.depth = c.depth + 1
 			}

@@ -324,7 +324,8 @@ func Verify(ctx context.Context, st *state.State, rollout *intent.Object) error 
 
 	for _, d := range change.neededAtLeast(traffic.Always) {
 		firsts, seconds := inOrder(&d, d.Clients, d.Servers)
-		if firsts = slices.DeleteFunc(slices.Clone(firsts), isNew); len(firsts) == 0 {
+		firsts = slices.DeleteFunc(slices.Clone(firsts), isNew)
+		if len(firsts) == 0 {
 			continue
 		}
 		first := slices.MaxFunc(firsts, byStep)

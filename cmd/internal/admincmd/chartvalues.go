@@ -99,7 +99,8 @@ func (v *chartValues) setAddress(a hubAddress) {
 func (v *chartValues) get(key string) string {
 	node := v.document.Content[0]
 	for name := range strings.SplitSeq(key, ".") {
-		if node = findChild(node, name); node == nil {
+		node = findChild(node, name)
+		if node == nil {
 			return ""
 		}
 	}

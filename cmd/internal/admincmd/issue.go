@@ -86,7 +86,7 @@ func (i *issuer) run(cmd *cobra.Command, c *client.Client, dir, name string) err
 	}
 	isRenewal := previous != nil
 
-	user := leaf{userLeaf, "ca", []x509.ExtKeyUsage{x509.ExtKeyUsageClientAuth}}
+	user := leaf{name: userLeaf, issuer: "ca", usages: []x509.ExtKeyUsage{x509.ExtKeyUsageClientAuth}}
 	if err := files.addLeaf(user, name, nil, time.Now()); err != nil {
 		return err
 	}

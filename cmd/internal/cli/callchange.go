@@ -92,7 +92,8 @@ func sharedEffect(c *response.CallChange, groups []response.ClusterGroup, keepsI
 		}
 		return from + " are not evaluated: " + strings.Join(reasons, "; ")
 	case c.Effect == response.CallsDiffer:
-		if from += " change."; now != "" {
+		from += " change."
+		if now != "" {
 			from += " Now: " + now + "."
 		}
 		if before != "" {

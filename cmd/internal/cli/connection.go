@@ -75,7 +75,8 @@ duration before now such as 36h or 7d. The default time zone is UTC.`
 // AddAtFlag adds the --at flag, which makes all of cmd's requests read from the history.
 func (c *Connection) AddAtFlag(cmd *cobra.Command) {
 	cmd.Flags().Func("at", "Answer for this earlier `moment`: a revision, a date, a time or a duration.", func(moment string) error {
-		if c.config.At = moment; moment == "" { // an unset shell variable must not silently select the present
+		c.config.At = moment
+		if moment == "" { // an unset shell variable must not silently select the present
 			return errors.New("must not be empty")
 		}
 		return nil

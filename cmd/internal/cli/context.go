@@ -45,7 +45,8 @@ func (c *Connection) Context() (name string, selected contexts.Context, err erro
 	case err != nil:
 		return "", selected, Usagef("%w", err)
 	}
-	if name = cmp.Or(c.context, set.Current); name == "" {
+	name = cmp.Or(c.context, set.Current)
+	if name == "" {
 		return "", selected, nil
 	}
 	if selected, err = set.Get(name); err != nil {
@@ -88,7 +89,8 @@ func (c *Connection) Flags() (config client.Config, contextName string, err erro
 	if err := c.ReadVariables(c.flags); err != nil {
 		return config, "", err
 	}
-	if config = c.config; !c.flags.Changed("server") {
+	config = c.config
+	if !c.flags.Changed("server") {
 		config.Server = ""
 	}
 	return config, c.context, nil

@@ -90,7 +90,8 @@ func FormatEffects(p *response.Preview, maxLines int) (text string, isSummary bo
 		if err := writeEffects(&out, p, b); err != nil {
 			return "", false, err
 		}
-		if text = out.String(); b == complete {
+		text = out.String()
+		if b == complete {
 			all = text
 		}
 		if strings.Count(text, "\n") <= maxLines {

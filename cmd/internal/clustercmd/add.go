@@ -116,7 +116,8 @@ func newAdd(conn *cli.Connection) *cobra.Command {
 
 func (f *adder) run(cmd *cobra.Command, args []string) error {
 	if !cmd.Flags().Changed("valid-for") {
-		if f.options.ValidFor = time.Hour; f.isShared {
+		f.options.ValidFor = time.Hour
+		if f.isShared {
 			f.options.ValidFor = 7 * 24 * time.Hour
 		}
 	}

@@ -146,10 +146,10 @@ func printChangedRecords(cmd *cobra.Command, c *client.Client, gateways []respon
 	for _, s := range addressStates {
 		var omitted []string
 		for _, g := range gatewaysIn(gateways, s.state) {
-			if g.State == response.AddressNew || g.State == response.AddressDiffers && replace {
+			if g.State == response.AddressNew || (g.State == response.AddressDiffers && replace) {
 				cluster := intent.ParseClusterName(g.Cluster)
 				changes[cluster] = append(changes[cluster], g)
-			} else if s.isListed || g.State == response.AddressUnassigned && len(g.Recorded) == 0 {
+			} else if s.isListed || (g.State == response.AddressUnassigned && len(g.Recorded) == 0) {
 				omitted = append(omitted, g.Cluster)
 			}
 		}

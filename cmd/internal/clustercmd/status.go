@@ -90,7 +90,7 @@ func ReadStatus(ctx context.Context, c *client.Client, path intent.Path, f cli.F
 // hasDeliveryStatus reports whether objects of the given kind have a per-cluster status. A project's status is
 // the status of its intents.
 func hasDeliveryStatus(kind intent.Kind) bool {
-	return kind == intent.KindProject || cli.IsDelivered(kind) && slices.Contains(intent.Kinds, kind)
+	return kind == intent.KindProject || (cli.IsDelivered(kind) && slices.Contains(intent.Kinds, kind))
 }
 
 // maxClusterRows limits a table of clusters, so that the status fits on one screen.
@@ -361,7 +361,7 @@ func writeRefusals(w io.Writer, refusals []response.Refusal) {
 // sent and has not acknowledged.
 func writeTypes(w io.Writer, types []response.TypeStatus, f cli.Format) {
 	types = slices.DeleteFunc(slices.Clone(types), func(t response.TypeStatus) bool {
-		isAnswered := t.Sent == nil || t.Acknowledged != nil && t.Acknowledged.Version == t.Sent.Version
+		isAnswered := t.Sent == nil || (t.Acknowledged != nil && t.Acknowledged.Version == t.Sent.Version)
 		return f != cli.FormatWide && t.Rejected == nil && isAnswered
 	})
 	if len(types) > 0 {

@@ -224,7 +224,7 @@ func (w *waiter) explainTimeout(ctx context.Context) string {
 	printStatus(w.stderr, &status)
 
 	awaited := status.Progress(w.condition).Awaited
-	if len(awaited) == 0 || w.forDeletion && status.Deleted == nil {
+	if len(awaited) == 0 || (w.forDeletion && status.Deleted == nil) {
 		return ""
 	}
 	degraded := slices.IndexFunc(awaited, func(d response.IntentDelivery) bool { return d.Health.State == response.StateDegraded })

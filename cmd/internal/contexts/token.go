@@ -43,7 +43,8 @@ func (f File) renew(ctx context.Context, name, server string, timeout time.Durat
 	err := f.Update(ctx, func(set *Set) error {
 		stored := set.Contexts[name]
 		// The user may have pointed the context at another hub since this command started.
-		if session = stored.Session; session == nil || !stored.IsFor(server) {
+		session = stored.Session
+		if session == nil || !stored.IsFor(server) {
 			return fmt.Errorf("you have signed out of %s: run `meshwright auth login %[1]s`", server)
 		}
 		if time.Until(session.ExpiresAt) > renewalMargin {

@@ -89,7 +89,10 @@ func routeParents(objects []unstructured.Unstructured) map[objectKey]bool {
 				return fallback
 			}
 			parents[objectKey{
-				get("group", resource.GatewayAPI), get("kind", "Gateway"), get("namespace", o.GetNamespace()), get("name", ""),
+				group:     get("group", resource.GatewayAPI),
+				kind:      get("kind", "Gateway"),
+				namespace: get("namespace", o.GetNamespace()),
+				name:      get("name", ""),
 			}] = true
 		}
 	}

@@ -84,14 +84,14 @@ func (c *Cluster) findMissingHosts(objects []unstructured.Unstructured) map[obje
 	}
 	isReported := map[findingKey]bool{}
 	for _, f := range analysis.Analyze(known, false) {
-		id := objectID{f.Kind, f.Namespace, f.Name}
+		id := objectID{kind: f.Kind, namespace: f.Namespace, name: f.Name}
 		isReported[findingKey{id, f.Message}] = true
 	}
 
 	add(c.Services)
 	out := map[objectID]string{}
 	for _, f := range analysis.Analyze(known, true) {
-		id := objectID{f.Kind, f.Namespace, f.Name}
+		id := objectID{kind: f.Kind, namespace: f.Namespace, name: f.Name}
 		if f.Code == missingReference && !isReported[findingKey{id, f.Message}] && out[id] == "" {
 			out[id] = f.Code + ": " + f.Message
 		}

@@ -80,7 +80,7 @@ func NewPlan(objects []unstructured.Unstructured, cluster Cluster) Plan {
 		}
 		if item.Intent != "" {
 			item.addRemark(cluster.findNoWorkload(item.Object))
-			item.addRemark(missingHosts[objectID{key.kind, key.namespace, key.name}])
+			item.addRemark(missingHosts[objectID{kind: key.kind, namespace: key.namespace, name: key.name}])
 		}
 		plan = append(plan, item)
 	}
@@ -104,7 +104,7 @@ type objectKey struct{ group, kind, namespace, name string }
 
 func keyOf(o *unstructured.Unstructured) objectKey {
 	kind := o.GroupVersionKind()
-	return objectKey{kind.Group, kind.Kind, o.GetNamespace(), o.GetName()}
+	return objectKey{group: kind.Group, kind: kind.Kind, namespace: o.GetNamespace(), name: o.GetName()}
 }
 
 func typeOf(o *unstructured.Unstructured) (*resource.Type, bool) {
@@ -124,7 +124,7 @@ func typeOrder(o *unstructured.Unstructured) resource.TypeID {
 func (c *Cluster) plan(o, delivered *unstructured.Unstructured) Item {
 	item := Item{Object: o, Decision: Leave}
 	t, isKnown := typeOf(o)
-	if !isKnown || !t.IsXDS() && t.Group != resource.GatewayAPI {
+	if !isKnown || (!t.IsXDS() && t.Group != resource.GatewayAPI) {
 		item.Reason = "it is not Istio configuration"
 		return item
 	}
@@ -136,7 +136,8 @@ func (c *Cluster) plan(o, delivered *unstructured.Unstructured) Item {
 		item.Reason = fmt.Sprintf("it is owned by %s %s, which would recreate it", owners[0].Kind, owners[0].Name)
 		return item
 	}
-	if item.Reason = c.findObstacle(t, o); item.Reason != "" {
+	item.Reason = c.findObstacle(t, o)
+	if item.Reason != "" {
 		// Objects of these kinds are always left, whatever the bundle contains.
 		isAlwaysLeft := slices.Contains([]resource.TypeID{resource.EnvoyFilter, resource.WasmPlugin, resource.WorkloadGroup}, t.ID)
 		if delivered != nil && !isAlwaysLeft {

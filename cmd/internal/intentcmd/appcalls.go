@@ -74,7 +74,7 @@ func writeFailedCall(w io.Writer, c *response.FailedCall, app string) {
 	call := "from " + cmp.Or(c.Client, c.Identity, c.Source, "a gateway")
 	switch {
 	case c.Client != app:
-	case c.Host != "" || c.Reporter != "" && c.IsIncoming:
+	case c.Host != "" || (c.Reporter != "" && c.IsIncoming):
 		call = fmt.Sprintf("to %s:%d", cmp.Or(c.Host, c.Reporter), c.Port)
 	default:
 		call = fmt.Sprintf("to port %d", c.Port)

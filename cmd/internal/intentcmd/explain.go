@@ -163,7 +163,7 @@ func findField(text string) (schemaField, error) {
 		}
 		schema = elementOf(schema).Properties[name]
 	}
-	return schemaField{form.Name, strings.Join(names[1:], "."), schema}, nil
+	return schemaField{kind: form.Name, path: strings.Join(names[1:], "."), schema: schema}, nil
 }
 
 // property is a field of an object.

@@ -46,7 +46,8 @@ func addListFileFlag(cmd *cobra.Command, list *[]string, name, usage string) {
 		text, err := os.ReadFile(file)
 		*list = append([]string{}, *list...)
 		for line := range strings.Lines(string(text)) {
-			if line = strings.TrimSpace(line); line != "" && !strings.HasPrefix(line, "#") {
+			line = strings.TrimSpace(line)
+			if line != "" && !strings.HasPrefix(line, "#") {
 				*list = append(*list, line)
 			}
 		}

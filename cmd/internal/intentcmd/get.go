@@ -84,7 +84,8 @@ func ListClusters(conn *cli.Connection) *cobra.Command {
 }
 
 func (g *getter) run(cmd *cobra.Command, args []string) error {
-	if args = strings.Fields(strings.Join(args, " ")); len(args) == 0 { // a script may pass a printed name as one argument
+	args = strings.Fields(strings.Join(args, " "))
+	if len(args) == 0 { // a script may pass a printed name as one argument
 		return cli.PrintValue(cmd.OutOrStdout(), cli.FormatTable, nil, writeNouns)
 	}
 	c, err := g.conn.Open()

@@ -82,7 +82,8 @@ func (v *validator) addDocument(d parse.Item) {
 	if d.Object != nil && secrets.HasFingerprint(d.Object) {
 		v.unchecked = append(v.unchecked, fmt.Sprintf("%s: the certificates, because the private key is given as a fingerprint and only the hub has the key",
 			d.Place))
-		if d.Object = secrets.WithoutCertificates(d.Object, unknown+"secret"); d.Object == nil {
+		d.Object = secrets.WithoutCertificates(d.Object, unknown+"secret")
+		if d.Object == nil {
 			return
 		}
 	}

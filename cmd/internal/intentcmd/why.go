@@ -241,7 +241,7 @@ func splitDestinations(e *response.Explanation) (shown []response.Destination, u
 		isFine[c.Cluster] = c.IsCurrent && c.Health.State == response.StateHealthy
 	}
 	isDoubtful := func(h response.Hop) bool {
-		return h.Verdict != response.VerdictAllowed || h.Probe != nil && h.Probe.Result != intent.ProbeVerified
+		return h.Verdict != response.VerdictAllowed || (h.Probe != nil && h.Probe.Result != intent.ProbeVerified)
 	}
 	for i, d := range e.Destinations {
 		if i == 0 || d.Cluster == e.Cluster || slices.ContainsFunc(d.Hops, isDoubtful) {

@@ -110,7 +110,8 @@ func login(cmd *cobra.Command, conn *cli.Connection, args []string, useDevice bo
 // chooseContext returns the context to sign in to, which may be new. name and server may be "".
 func chooseContext(set *contexts.Set, name, server string) (string, contexts.Context, error) {
 	if server == "" {
-		if name = cmp.Or(name, set.Current); name == "" {
+		name = cmp.Or(name, set.Current)
+		if name == "" {
 			return "", contexts.Context{}, errors.New("no current context is set; specify the hub's URL, as in `meshwright auth login https://hub.example:9018`")
 		}
 		c, err := set.Get(name)

@@ -225,7 +225,7 @@ func (g *group) addNetworkPolicy(o *unstructured.Unstructured, name string) {
 	types, _, _ := unstructured.NestedStringSlice(o.Object, "spec", "policyTypes")
 	rules := find(o.Object, "spec", "ingress")
 	admitsAll := slices.ContainsFunc(rules, func(rule object) bool { return len(find(rule, "from")) == 0 })
-	if admitsAll || len(types) > 0 && !slices.Contains(types, "Ingress") {
+	if admitsAll || (len(types) > 0 && !slices.Contains(types, "Ingress")) {
 		return
 	}
 	for _, a := range g.apps {

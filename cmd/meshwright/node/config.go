@@ -214,7 +214,8 @@ func (c Config) logOutput() io.Writer {
 func splitList(s string) []string {
 	var out []string
 	for item := range strings.SplitSeq(s, ",") {
-		if item = strings.TrimSpace(item); item != "" {
+		item = strings.TrimSpace(item)
+		if item != "" {
 			out = append(out, item)
 		}
 	}

@@ -182,7 +182,13 @@ func (c Config) listeners() []listener {
 	}
 	out := []listener{rest, raft}
 	for _, addr := range splitList(c.XDSAddr) {
-		out = append(out, listener{"xds-addr", addr, "TLS", "use --xds-tls-addr for other machines", plaintextXDS})
+		out = append(out, listener{
+			flag:   "xds-addr",
+			addr:   addr,
+			lacks:  "TLS",
+			remedy: "use --xds-tls-addr for other machines",
+			risk:   plaintextXDS,
+		})
 	}
 	if c.XDSTLSAddr != "" || c.XDSCert != "" {
 		out = append(out, listener{flag: "xds-tls-addr", addr: c.XDSTLSAddr})
@@ -214,7 +220,7 @@ func (c Config) isLocal() bool {
 
 func isWildcard(host string) bool {
 	addr, err := netip.ParseAddr(host)
-	return host == "" || err == nil && addr.IsUnspecified()
+	return host == "" || (err == nil && addr.IsUnspecified())
 }
 
 // settingFlags maps the JSON pointer of each store setting to its flag.

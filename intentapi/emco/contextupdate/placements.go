@@ -119,7 +119,7 @@ func narrowPlacements(st *state.State, placements, needed []intent.Placement) (o
 		p.Selector = nil
 		for _, ref := range needed[i].Clusters {
 			cluster := st.Get(ref.Path())
-			if slices.Contains(placed.Clusters, ref) || cluster != nil && placed.Includes(cluster) {
+			if slices.Contains(placed.Clusters, ref) || (cluster != nil && placed.Includes(cluster)) {
 				p.Clusters = append(p.Clusters, ref)
 			}
 		}

@@ -148,7 +148,8 @@ func (s *Server) finish(ctx context.Context, method, id, text string, err error)
 	result := "refused"
 	if p, ok := errors.AsType[*problem.Problem](err); ok {
 		text = describe(p)
-		if failure = callerStatus(p); failure != nil {
+		failure = callerStatus(p)
+		if failure != nil {
 			result = "failed"
 		}
 	}

@@ -77,7 +77,8 @@ func (r *Request) decodeTransaction(operations []any) (writes []*emco.Write, _ e
 	var form, values []field.Violation
 	for i, item := range operations {
 		w, err := r.decodeOperation(item.(map[string]any))
-		if writes = append(writes, w); err == nil {
+		writes = append(writes, w)
+		if err == nil {
 			continue
 		}
 		p := problem.From(err)

@@ -35,7 +35,7 @@ func (r *Request) PlansAsAdmin(p intent.Path) bool {
 	if !r.isAdminPlan {
 		return false
 	}
-	return isPlatformObject(p) || p.Group() != "" && r.CanRead(p)
+	return isPlatformObject(p) || (p.Group() != "" && r.CanRead(p))
 }
 
 func isPlatformObject(p intent.Path) bool { return slices.Contains(platformKinds, p.Kind()) }

@@ -51,7 +51,8 @@ func ParseIfNoneMatch(text string) (bool, error) {
 func SplitETags(header string) []string {
 	var tags []string
 	for tag := range strings.SplitSeq(header, ",") {
-		if tag = strings.TrimSpace(tag); tag != "" {
+		tag = strings.TrimSpace(tag)
+		if tag != "" {
 			tags = append(tags, tag)
 		}
 	}

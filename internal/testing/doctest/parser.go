@@ -36,7 +36,8 @@ func parsePage(file, text string) (*Page, error) {
 func (p *Page) parseComment(first int, marks map[string]string) (last int, err error) {
 	last = first
 	for !strings.Contains(p.lines[last], "-->") {
-		if last++; last == len(p.lines) {
+		last++
+		if last == len(p.lines) {
 			return 0, fmt.Errorf("%d: the HTML comment is never closed", first+1)
 		}
 	}

@@ -26,7 +26,7 @@ var startsServer = regexp.MustCompile(`^([A-Z_0-9]+=\S* +)*meshwright server\b`)
 const makeRun = "make run"
 
 func isServer(command string) bool {
-	return command == makeRun || startsServer.MatchString(command) && !strings.Contains(command, "--help")
+	return command == makeRun || (startsServer.MatchString(command) && !strings.Contains(command, "--help"))
 }
 
 // startServer runs a command in the background, and waits until the node or the example has started, or the command

@@ -142,7 +142,8 @@ func (b *FleetBuilder) service(g, i int) {
 	b.children(p, spec)
 	if b.roll("another intent of the service", 4) == 0 {
 		more := fill(b, p, CopySpec(p, spec), sameServiceFields)
-		if p += "-more"; b.put(p, more, nil) {
+		p += "-more"
+		if b.put(p, more, nil) {
 			b.children(p, more)
 		}
 	}

@@ -56,7 +56,7 @@ func RandomEdits(t testing.TB, attempts int) iter.Seq[Edit] {
 				}
 				changes := transactions[0].Changes
 				name := fmt.Sprintf("RAPID_SEED=%d, write %d of %v", seed, i, state.ChangedPaths(changes))
-				if !yield(Edit{name, fleet.Store, old, fleet.Store.State(), changes}) {
+				if !yield(Edit{Name: name, Store: fleet.Store, Old: old, New: fleet.Store.State(), Changes: changes}) {
 					return
 				}
 			}

@@ -55,9 +55,9 @@ type Fault struct {
 // WebhookDown returns the fault of an admission webhook that intercepts a URL, but can't be called.
 func WebhookDown(url, cause string) Fault {
 	return Fault{
-		http.MethodPatch,
-		url,
-		apierrors.NewInternalError(fmt.Errorf(`failed calling webhook "validation.istio.io": failed to call webhook: %s`, cause)),
+		Method: http.MethodPatch,
+		URL:    url,
+		Err:    apierrors.NewInternalError(fmt.Errorf(`failed calling webhook "validation.istio.io": failed to call webhook: %s`, cause)),
 	}
 }
 

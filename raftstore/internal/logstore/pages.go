@@ -115,7 +115,7 @@ func (c *pageChecker) checkElements(page []byte, bucket string) error {
 	kind := binary.NativeEndian.Uint16(page[8:])
 	count := int(binary.NativeEndian.Uint16(page[10:]))
 	at := headSize + count*elementSize // the offset of the next key
-	if kind != branchPage && kind != leafPage || at > len(page) {
+	if (kind != branchPage && kind != leafPage) || at > len(page) {
 		return errElements
 	}
 
@@ -139,12 +139,12 @@ func (c *pageChecker) checkElements(page []byte, bucket string) error {
 		// A corrupt page ID can refer to a free page, which is well formed but may come from another bucket.
 		// Only the root contains buckets, and the key of an entry is its 8-byte index.
 		isBucket := kind == leafPage && field(0) != 0
-		if isBucket != (bucket == "") || bucket == "logs" && keySize != 8 {
+		if isBucket != (bucket == "") || (bucket == "logs" && keySize != 8) {
 			return errElements
 		}
 		key := page[at:value]
 		// A page's first key may equal the key in the branch that points to the page.
-		if order := bytes.Compare(key, c.last); order < 0 || order == 0 && i > 0 {
+		if order := bytes.Compare(key, c.last); order < 0 || (order == 0 && i > 0) {
 			return errElements
 		}
 		c.last = key
@@ -171,7 +171,7 @@ func (c *pageChecker) checkElements(page []byte, bucket string) error {
 // checkBucket checks a bucket: the id of its first page (8 bytes), 8 bytes that
 // raft-boltdb does not use, and the page itself if the id is 0.
 func (c *pageChecker) checkBucket(name string, b []byte) error {
-	if name != "conf" && name != "logs" || len(b) < 16 {
+	if (name != "conf" && name != "logs") || len(b) < 16 {
 		return errElements // raft-boltdb would silently create new buckets
 	}
 	outer := c.last

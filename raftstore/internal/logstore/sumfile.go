@@ -102,7 +102,8 @@ func (f *sumFile) commit(changed map[uint64]uint32, transact func() error) error
 	f.tx++
 	f.sum = r.After
 	for index, c := range changed {
-		if f.checksums[index] = c; c == 0 {
+		f.checksums[index] = c
+		if c == 0 {
 			delete(f.checksums, index)
 		}
 	}

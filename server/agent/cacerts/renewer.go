@@ -54,7 +54,8 @@ func (r *Renewer) Reconcile(ctx context.Context, version string, observed *inten
 		r.failedAt = now // After istiod has loaded the root, the proxies have retryInterval to receive it.
 	} else if r.failure == nil || now.Sub(r.failedAt).Abs() >= retryInterval {
 		renewed := secret{s.DeepCopy()}
-		if r.failure = r.renew(ctx, renewed, version, observed); r.failure == nil {
+		r.failure = r.renew(ctx, renewed, version, observed)
+		if r.failure == nil {
 			r.Logger.Info("stored a new mesh CA in the cacerts Secret", "notAfter", renewed.facts().ExpiresAt)
 			return renewed.facts()
 		}
@@ -198,7 +199,7 @@ func runningRevisions(observed *intent.ClusterFacts) (revisions []string) {
 // takes over a cluster's CA without this opt-in.
 func (r *Renewer) read(ctx context.Context) (secret, error) {
 	o, err := r.Secrets.Get(ctx, "cacerts", metav1.GetOptions{})
-	if apierrors.IsNotFound(err) || err == nil && o.GetLabels()[ownerLabel] != "hub" {
+	if apierrors.IsNotFound(err) || (err == nil && o.GetLabels()[ownerLabel] != "hub") {
 		err = fmt.Errorf("the Secret cacerts was not found in namespace %s, or is not labeled %s=hub", r.Namespace, ownerLabel)
 	}
 	return secret{o}, err

@@ -127,7 +127,7 @@ func (h *callHistory) judge() {
 	}
 	judged := h.last(judgedMinutes)
 	recentlyBad := h.countBad(h.last(recentMinutes))
-	h.isRaised = h.countBad(judged) >= needed || h.isRaised && recentlyBad > 0
+	h.isRaised = h.countBad(judged) >= needed || (h.isRaised && recentlyBad > 0)
 
 	// Scattered failures must become usual even if they have raised the call, or they would raise it again and again.
 	if h.isRaised && recentlyBad == recentMinutes {

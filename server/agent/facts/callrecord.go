@@ -68,7 +68,7 @@ func (r callRecord) key(from netip.Addr, known endpoints) (k intent.FailedCallKe
 	k.Port = int(destination.Port())
 
 	// A sidecar's outgoing calls come from its own pod.
-	isOwn := func(a netip.Addr) bool { return a == from || a.Is4() != from.Is4() && known[a] == reporter }
+	isOwn := func(a netip.Addr) bool { return a == from || (a.Is4() != from.Is4() && known[a] == reporter) }
 	k.IsIncoming = !reporter.isGateway && isOwn(destination.Addr())
 	k.Reason = r.reason(k.IsIncoming)
 	if methodRE.MatchString(r["method"]) {

@@ -60,7 +60,7 @@ func (e *callEntry) recentMinutes(now time.Time) uint8 {
 // minutes without any. Otherwise a call that fails every other minute would change the summary every minute.
 func (e *callEntry) updatePersistence(now time.Time) {
 	recent := e.recentMinutes(now)
-	e.isPersistent = bits.OnesCount8(recent) >= 3 || e.isPersistent && recent&0b111 != 0
+	e.isPersistent = bits.OnesCount8(recent) >= 3 || (e.isPersistent && recent&0b111 != 0)
 }
 
 func (t *callTable) add(k intent.FailedCallKey, trustDomain string, now time.Time) {
@@ -72,7 +72,7 @@ func (t *callTable) add(k intent.FailedCallKey, trustDomain string, now time.Tim
 	}
 	if e := t.entryFor(k, now); e != nil {
 		e.minutes = e.recentMinutes(now) | 1
-		e.hasOtherDomains = e.hasOtherDomains || e.count > 0 && e.trustDomain != trustDomain
+		e.hasOtherDomains = e.hasOtherDomains || (e.count > 0 && e.trustDomain != trustDomain)
 		e.trustDomain = trustDomain
 		e.count++
 		e.lastSeen = now
@@ -142,7 +142,7 @@ func (t *callTable) evict(k intent.FailedCallKey, from intent.Pods) bool {
 	isUnfair := len(entries) > len(t.workloads[k.Reporter])+1
 	var victim intent.FailedCallKey
 	for other, e := range entries {
-		isCandidate := isUnfair || isUnsolicited(other) && !isUnsolicited(k)
+		isCandidate := isUnfair || (isUnsolicited(other) && !isUnsolicited(k))
 		if isCandidate && (entries[victim] == nil || e.lastSeen.Before(entries[victim].lastSeen)) {
 			victim = other
 		}

@@ -42,7 +42,11 @@ type namespaceLabels struct{ name, injection, revision, network, waypoint string
 func (n namespaceObject) summary() namespaceLabels {
 	labels := n.Metadata.Labels
 	return namespaceLabels{
-		n.Metadata.Name, labels["istio-injection"], labels[revisionLabel], labels["topology.istio.io/network"], labels[waypointLabel],
+		name:      n.Metadata.Name,
+		injection: labels["istio-injection"],
+		revision:  labels[revisionLabel],
+		network:   labels["topology.istio.io/network"],
+		waypoint:  labels[waypointLabel],
 	}
 }
 

@@ -115,7 +115,7 @@ func (p podObject) summary() *pod {
 	isIstiod := m.Labels["app"] == "istiod"
 	isTerminating := m.DeletionTimestamp != ""
 	hasFinished := p.Status.Phase == "Succeeded" || p.Status.Phase == "Failed"
-	if hasFinished || isTerminating && !isIstiod {
+	if hasFinished || (isTerminating && !isIstiod) {
 		return nil
 	}
 

@@ -44,7 +44,7 @@ func mtlsDisabledBy(namespace string, seen istiod.Observation) string {
 		if p.NamespaceMode == "" {
 			continue
 		}
-		if p.Namespace == namespace || decisive.Namespace == "" && isRootNamespace(p.Namespace, seen) {
+		if p.Namespace == namespace || (decisive.Namespace == "" && isRootNamespace(p.Namespace, seen)) {
 			decisive = p
 		}
 	}

@@ -111,7 +111,7 @@ func (r *Reader) Probe(
 		return pool
 	}
 	return r.prober.update(ctx, r.latest.planProbes(gateways), probeConditions{
-		now, roots, isOnline, r.receiver.calls.isFailingToConnect(now),
+		now: now, roots: roots, isOnline: isOnline, isHurried: r.receiver.calls.isFailingToConnect(now),
 	})
 }
 
@@ -175,7 +175,8 @@ func (r *Reader) addKubernetesFacts(
 		}
 	}
 	r.proxies.prune(now)
-	if k.Routing = c.routingFacts(seen); !intent.IsRoutingWithinLimits(k.Routing) {
+	k.Routing = c.routingFacts(seen)
+	if !intent.IsRoutingWithinLimits(k.Routing) {
 		k.Routing = nil
 		k.OmitsRouting = true
 	}
@@ -264,7 +265,7 @@ func newMeshFacts(c istiod.MeshConfig, hasOneRoot bool) intent.MeshFacts {
 	// at a different one.
 	out.CAExpiry = c.CA.ChainExpiry
 	rootExpiresFirst := !c.CA.RootExpiry.IsZero() && c.CA.RootExpiry.Before(out.CAExpiry)
-	if out.CAExpiry.IsZero() || hasOneRoot && rootExpiresFirst {
+	if out.CAExpiry.IsZero() || (hasOneRoot && rootExpiresFirst) {
 		out.CAExpiry = c.CA.RootExpiry
 	}
 	for _, source := range c.ConfigSources {

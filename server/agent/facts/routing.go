@@ -114,7 +114,8 @@ func (c *cluster) describeRouting(
 			f.Gateways = append(f.Gateways, selector)
 		}
 	}
-	if f.Gateways = distinct(f.Gateways); len(f.Gateways) > 0 {
+	f.Gateways = distinct(f.Gateways)
+	if len(f.Gateways) > 0 {
 		f.Destinations = declaredAmong(o.Destinations)
 	}
 	return f, len(f.Hosts)+len(f.Destinations) > 0

@@ -49,9 +49,9 @@ func (a *application) foreignSelector() string {
 
 // isLeftover reports whether another tool has applied a live object from a bundle, and the current bundle lacks it.
 func (a *application) isLeftover(t *resource.Type, live metav1.Object) bool {
-	key := objectKey{groupKindOf(t), live.GetNamespace(), live.GetName()}
+	key := objectKey{GroupKind: groupKindOf(t), namespace: live.GetNamespace(), name: live.GetName()}
 	appliedBy := live.GetLabels()[appliedByLabel]
-	isListed := appliedBy == a.record.id() || appliedBy != "" && a.isOfAgent(live) // by listApplied
+	isListed := appliedBy == a.record.id() || (appliedBy != "" && a.isOfAgent(live)) // by listApplied
 	if isListed || !isFromBundle(live) {
 		return false
 	}
@@ -73,7 +73,7 @@ func isPolicyType(t *resource.Type) bool {
 // protectsPods reports whether deleting o could admit more calls.
 func protectsPods(o *unstructured.Unstructured) bool {
 	t, isKnown := resource.TypeByGroupKind(o.GroupVersionKind().Group, o.GetKind())
-	return isKnown && isPolicyType(t) || isPolicyFilter(o)
+	return (isKnown && isPolicyType(t)) || isPolicyFilter(o)
 }
 
 // listLeftovers returns the generated objects that other tools have left behind, and that the installer may delete. It

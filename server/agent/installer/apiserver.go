@@ -213,7 +213,7 @@ func (a *APIServer) list(
 		}
 		options.Continue = page.Continue
 		if page.Continue == "" {
-			return listing{kind, namespace, page.ResourceVersion}, nil
+			return listing{kind: kind, namespace: namespace, resourceVersion: page.ResourceVersion}, nil
 		}
 	}
 }

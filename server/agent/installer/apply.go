@@ -42,7 +42,7 @@ type objectKey struct {
 }
 
 func keyOf(o *unstructured.Unstructured) objectKey {
-	return objectKey{o.GroupVersionKind().GroupKind(), o.GetNamespace(), o.GetName()}
+	return objectKey{GroupKind: o.GroupVersionKind().GroupKind(), namespace: o.GetNamespace(), name: o.GetName()}
 }
 
 // String returns the value of objectAnnotation. It distinguishes an applied object from those to which controllers
@@ -100,7 +100,8 @@ func (i *Installer) apply(ctx context.Context, b *Bundle, dryRun bool) ([]Result
 	if err != nil {
 		return nil, err
 	}
-	if i.isPaused = pause != nil; i.isPaused {
+	i.isPaused = pause != nil
+	if i.isPaused {
 		return []Result{*pause}, nil
 	}
 	last.cluster = i.Cluster
@@ -195,7 +196,7 @@ func (a *application) listApplied(ctx context.Context) (extraneous []*unstructur
 
 	var rejection error
 	visit := func(kind schema.GroupVersionKind, live metav1.Object) {
-		key := objectKey{kind.GroupKind(), live.GetNamespace(), live.GetName()}
+		key := objectKey{GroupKind: kind.GroupKind(), namespace: live.GetNamespace(), name: live.GetName()}
 		if live.GetAnnotations()[objectAnnotation] != key.String() {
 			return
 		}
@@ -443,7 +444,7 @@ func (a *application) reconcileObject(ctx context.Context, o *unstructured.Unstr
 		}
 	}
 	a.mu.Lock()
-	a.applied[key] = appliedObject{manifest, fingerprintOf(after), a.stateOf(o, after, isOurs)}
+	a.applied[key] = appliedObject{manifest: manifest, live: fingerprintOf(after), state: a.stateOf(o, after, isOurs)}
 	a.mu.Unlock()
 	wasApplied := last.manifest == manifest
 	switch {
@@ -454,7 +455,7 @@ func (a *application) reconcileObject(ctx context.Context, o *unstructured.Unstr
 	case isUnchanged(live, after):
 		return Result{Effect: Unchanged}, nil
 	}
-	if managers := overruledManagers(live, after); wasApplied || isOurs && len(managers) > 0 {
+	if managers := overruledManagers(live, after); wasApplied || (isOurs && len(managers) > 0) {
 		return Result{Effect: Repaired, Message: "the object was changed by " + joinManagers(managers)}, nil
 	}
 	return Result{Effect: effect}, nil
@@ -509,7 +510,7 @@ func (a *application) applyObject(
 	o, live *unstructured.Unstructured,
 	isOurs bool,
 ) (*unstructured.Unstructured, Effect, error) {
-	options := applyOptions{force: a.ForceConflicts || isOurs && live != nil, dryRun: a.dryRun}
+	options := applyOptions{force: a.ForceConflicts || (isOurs && live != nil), dryRun: a.dryRun}
 	after, isNew, err := a.api.apply(ctx, a.withLabels(o, live, isOurs), options)
 	switch {
 	case live != nil:

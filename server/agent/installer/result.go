@@ -100,9 +100,11 @@ func orderForReport(b *Bundle, results []Result) []Result {
 	type resultKey struct{ kind, namespace, name string }
 	projects := map[resultKey]intent.Path{}
 	for _, o := range b.Objects {
-		projects[resultKey{o.GetKind(), o.GetNamespace(), o.GetName()}] = resource.ProjectOf(o.GetAnnotations())
+		projects[resultKey{kind: o.GetKind(), namespace: o.GetNamespace(), name: o.GetName()}] = resource.ProjectOf(o.GetAnnotations())
 	}
-	projectOf := func(r Result) intent.Path { return projects[resultKey{r.Kind, r.Namespace, r.Name}] }
+	projectOf := func(r Result) intent.Path {
+		return projects[resultKey{kind: r.Kind, namespace: r.Namespace, name: r.Name}]
+	}
 
 	var failures, pending, rest []Result
 	for _, r := range results {

@@ -87,7 +87,7 @@ func (i *Installer) awaitChange(ctx context.Context, l listing) error {
 		if !isObject {
 			break // the API server no longer has the changes since the list
 		}
-		applied, isKnown := i.applied[objectKey{l.kind.GroupKind(), o.GetNamespace(), o.GetName()}]
+		applied, isKnown := i.applied[objectKey{GroupKind: l.kind.GroupKind(), namespace: o.GetNamespace(), name: o.GetName()}]
 		if isKnown && (event.Type == watch.Deleted || fingerprintOf(o) != applied.live) {
 			break
 		}

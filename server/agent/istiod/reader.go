@@ -189,7 +189,7 @@ func (r *Reader) findIstiods(ctx context.Context) (found []*istiod, err error) {
 		if i == nil {
 			i = &istiod{address: address}
 		}
-		i.pages = &pages{r.client, address, token, r.config.Timeout}
+		i.pages = &pages{client: r.client, address: address, token: token, timeout: r.config.Timeout}
 		r.istiods[address] = i
 		found = append(found, i)
 	}

@@ -155,7 +155,8 @@ func (c *cluster) Report(_ config.GroupVersionKind, m diag.Message) {
 	}
 	if m.Resource != nil {
 		for code := range strings.SplitSeq(m.Resource.Metadata.Annotations[suppressAnnotation], ",") {
-			if code = strings.TrimSpace(code); code == "*" || code == m.Type.Code() {
+			code = strings.TrimSpace(code)
+			if code == "*" || code == m.Type.Code() {
 				return
 			}
 		}

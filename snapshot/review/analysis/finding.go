@@ -31,7 +31,7 @@ type Finding struct {
 type findingID struct{ code, kind, namespace, name, message string }
 
 func (f *Finding) id() findingID {
-	id := findingID{f.Code, f.Kind, f.Namespace, f.Name, f.Message}
+	id := findingID{code: f.Code, kind: f.Kind, namespace: f.Namespace, name: f.Name, message: f.Message}
 	if len(f.others) > 0 {
 		id.message = ""
 	}

@@ -109,14 +109,14 @@ func (gatewayConflictAnalyzer) Analyze(c analysis.Context) {
 	}
 	eachServer(func(r *istioresource.Instance, selector string, server *networking.Server) {
 		for _, host := range server.Hosts {
-			key := gatewayHost{selector, server.GetPort().GetNumber(), server.Bind, host}
+			key := gatewayHost{selector: selector, port: server.GetPort().GetNumber(), bind: server.Bind, host: host}
 			users[key] = append(users[key], r.Metadata.FullName.String())
 		}
 	})
 	eachServer(func(r *istioresource.Instance, selector string, server *networking.Server) {
 		var others []string
 		for _, host := range server.Hosts {
-			names := users[gatewayHost{selector, server.GetPort().GetNumber(), server.Bind, host}]
+			names := users[gatewayHost{selector: selector, port: server.GetPort().GetNumber(), bind: server.Bind, host: host}]
 			others = append(others, names[:min(len(names), maxNames+1)]...)
 		}
 		slices.Sort(others)

@@ -47,7 +47,7 @@ func (o *object) add(fault string) {
 const maxFaults = 1000
 
 func (o *object) check() {
-	if o.kind.fields == nil || o.kind.isGeneratedOnly && o.scope == nil {
+	if o.kind.fields == nil || (o.kind.isGeneratedOnly && o.scope == nil) {
 		o.add("can affect namespaces other than its own" + ungrantable)
 		return
 	}

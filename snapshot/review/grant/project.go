@@ -60,7 +60,7 @@ func (p *project) hasCluster(cluster *intent.Object) bool {
 func (p *project) checkCluster(name string) string {
 	record := p.state.Get(intent.ParseClusterName(name))
 	isListed := p.clusters[v1.AllClusters] || p.clusters[name]
-	isGranted := isListed || record != nil && p.hasCluster(record)
+	isGranted := isListed || (record != nil && p.hasCluster(record))
 	return p.require(isGranted, "cluster", name, "clusters")
 }
 
@@ -151,7 +151,8 @@ func (p *project) checkJWKS(uri string) string {
 // checkConsent checks that the project is allowed to refer to group. The result does not reveal whether the
 // group or its project exists.
 func (p *project) checkConsent(group intent.Path) string {
-	if other := p.state.Project(group); group.Project() == p.path || other != nil && slices.Contains(other.ClientProjects, p.path.Name()) {
+	other := p.state.Project(group)
+	if group.Project() == p.path || (other != nil && slices.Contains(other.ClientProjects, p.path.Name())) {
 		return ""
 	}
 	return fmt.Sprintf("needs the other project's consent: an admin must add %q to spec.clientProjects of %s",

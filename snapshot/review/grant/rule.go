@@ -45,7 +45,7 @@ func ownHost(o *object, _, value string) string {
 	host := strings.ToLower(value)
 	alias, ok := strings.CutSuffix(host, "."+naming.EgressDomain)
 	isOwnAlias := ok && o.hasName(alias, naming.Egress)
-	if isOwnAlias || o.scope != nil && o.scope.hasHost(host) {
+	if isOwnAlias || (o.scope != nil && o.scope.hasHost(host)) {
 		return ""
 	}
 	return o.project.checkHost(host)

@@ -184,7 +184,7 @@ func ownPolicyWarnings(st *state.State, unit *intent.Object) clusterWarner {
 		return nil
 	}
 	r, violation := generate.Decode(plan.IstioResource(st, unit))
-	if violation != nil || r.Type.ID != resource.AuthorizationPolicy && len(ambient.Targets(r.Spec)) == 0 {
+	if violation != nil || (r.Type.ID != resource.AuthorizationPolicy && len(ambient.Targets(r.Spec)) == 0) {
 		return nil
 	}
 

@@ -64,7 +64,7 @@ func otherPortWarnings(st *state.State, unit *intent.Object) []plan.Problem {
 // ambientNeighborWarnings warns of an external service that changes the calls of other apps, too.
 func ambientNeighborWarnings(st *state.State, unit *intent.Object) clusterWarner {
 	spec := unit.ExternalServiceSpec()
-	if !st.MayUseAmbient() || spec.IsPlain() && !spec.NeedsVIP() {
+	if !st.MayUseAmbient() || (spec.IsPlain() && !spec.NeedsVIP()) {
 		return nil
 	}
 	return func(cluster *intent.Object) []clusterWarning {

@@ -252,7 +252,7 @@ func comparedParts(configs []resource.Config) []comparedPart {
 	var out []comparedPart
 	for i := range configs {
 		if o := &configs[i]; o.Type.IsXDS() && o.Type.Group != resource.Types[resource.AuthorizationPolicy].Group {
-			out = append(out, comparedPart{o.Type.Kind, o.Namespace, o.Name, resource.MustMarshal(o.Spec)})
+			out = append(out, comparedPart{kind: o.Type.Kind, namespace: o.Namespace, name: o.Name, spec: resource.MustMarshal(o.Spec)})
 		}
 	}
 	return out

@@ -20,7 +20,8 @@ func (w *accessPointWarner) warnOfEncodedPaths(ap *plan.AccessPoint) {
 
 	consequence := ""
 	for _, path := range ap.Spec.URL {
-		if consequence = describeBypass(path); consequence != "" {
+		consequence = describeBypass(path)
+		if consequence != "" {
 			break
 		}
 	}

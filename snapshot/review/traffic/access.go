@@ -82,7 +82,7 @@ func (c *serviceCalls) verdictAt(r *plan.CallerRoutes, cluster intent.Path, port
 		}
 	}
 
-	key := verdictKey{c.service.Path, cluster, port.Port, id, usesZtunnel}
+	key := verdictKey{service: c.service.Path, cluster: cluster, port: port.Port, id: id, usesZtunnel: usesZtunnel}
 	v, isKnown := c.verdicts[key]
 	if !isKnown {
 		p := c.podsCalledBy(usesZtunnel, c.service, cluster)
@@ -262,7 +262,7 @@ func (e *evaluation) verdictOf(policies []object) (v verdict) {
 }
 
 func isSameAccess(a, b response.Access) bool {
-	return !allowsAny(&a) && !allowsAny(&b) || reflect.DeepEqual(a, b)
+	return (!allowsAny(&a) && !allowsAny(&b)) || reflect.DeepEqual(a, b)
 }
 
 // allowsAny reports whether a allows at least one call that it does not also deny.

@@ -142,7 +142,7 @@ type viewpoint struct {
 // for callers in every region, whereas "the fleet without my region" is not.
 func (v viewpoint) name(servers []string, earlier ...[]string) (names []string, words string) {
 	own := slices.Index(servers, v.caller)
-	if len(servers) <= response.MaxNamedClusters || own >= 0 && len(servers) == response.MaxNamedClusters+1 {
+	if len(servers) <= response.MaxNamedClusters || (own >= 0 && len(servers) == response.MaxNamedClusters+1) {
 		names = natural.Sorted(servers)
 		if own >= 0 {
 			names[slices.Index(names, v.caller)] = response.OwnCluster

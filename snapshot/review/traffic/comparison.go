@@ -198,7 +198,7 @@ func (c *comparison) findUnits(changes []state.Change, records []intent.Path) {
 		case intent.KindGeneratorResult:
 			add(plan.ClusterUnits(next, path.ResultCluster()))
 		case intent.KindIstioResource:
-			if before != after || before != nil && old.ResourceNamespace(before) != next.ResourceNamespace(after) {
+			if before != after || (before != nil && old.ResourceNamespace(before) != next.ResourceNamespace(after)) {
 				add(c.unitsConcernedBy(old, before), c.unitsConcernedBy(next, after))
 			}
 		}

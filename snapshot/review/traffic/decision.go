@@ -68,7 +68,7 @@ func (t *trace) enterPods(d *departure, server intent.Path, tlsMode string, id i
 		a.eval.isHTTP = false
 	}
 	for _, o := range s.policiesOf(a.pods) {
-		o.isHidden = o.isHidden || !o.isRaw() && !t.CanSee(server, o.Origins...)
+		o.isHidden = o.isHidden || (!o.isRaw() && !t.CanSee(server, o.Origins...))
 		if o.doubt == "" {
 			a.policies = append(a.policies, o)
 		} else {
@@ -187,7 +187,7 @@ func (a *arrival) decide(e *evaluation, policies []object, q request) (d decisio
 			result, cause := q.matchPermission(&p)
 			isTie := result == best.truth && result != never
 			winsTie := isOwn && best.policy.Config != o.Config
-			if result > best.truth || isTie && winsTie {
+			if result > best.truth || (isTie && winsTie) {
 				*best = match{result, cause, o, p}
 			}
 		}

@@ -103,7 +103,7 @@ func (all entrances) missingIn(others entrances, f *fleet, isAdded bool) []Depen
 		for client, need := range clients {
 			d := Dependency{Clients: f.members[client], Servers: f.members[e.server], Host: e.host, IsAdded: isAdded, Need: need}
 			pair := clusterPair{client, e.server}
-			if known := byPair[pair]; need > known.Need || need == known.Need && d.Host < known.Host {
+			if known := byPair[pair]; need > known.Need || (need == known.Need && d.Host < known.Host) {
 				byPair[pair] = d
 			}
 		}

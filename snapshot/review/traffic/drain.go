@@ -93,7 +93,7 @@ func (c *comparison) drains() (out []response.Drain) {
 
 	for _, path := range c.units {
 		previous, current := old.Get(path), next.Get(path)
-		if path.Kind() != intent.KindService || previous == nil && current == nil {
+		if path.Kind() != intent.KindService || (previous == nil && current == nil) {
 			continue
 		}
 		s := after
@@ -109,7 +109,7 @@ func (c *comparison) drains() (out []response.Drain) {
 		var servers, drained []string
 		for _, cluster := range s.among(s.state.ServerClusters(service)) {
 			record := old.Get(cluster)
-			isNewPlace := record == nil || previous != nil && !old.IsAppOnCluster(path.Group(), previous.ServiceSpec().App, record)
+			isNewPlace := record == nil || (previous != nil && !old.IsAppOnCluster(path.Group(), previous.ServiceSpec().App, record))
 			if isNewPlace || next.Get(cluster) == nil || !s.canSee(cluster, path) {
 				continue
 			}

@@ -26,7 +26,7 @@ func (c *serviceCalls) admitsIdentity(id identity, cluster intent.Path, port v1.
 		v := c.verdictAt(c.from(server), server, port, id, plan.Caller{})
 		return allowsAny(&v.Access)
 	}
-	return contains(c.servers, cluster) && admits(cluster) || slices.ContainsFunc(c.exposedServers(), admits)
+	return (contains(c.servers, cluster) && admits(cluster)) || slices.ContainsFunc(c.exposedServers(), admits)
 }
 
 // exposedServers returns one representative of each class of serving cluster whose east-west gateway routes to

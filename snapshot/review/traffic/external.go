@@ -60,7 +60,7 @@ func (in *callQuery) findExternalService(s *subject) {
 		s.service = externals[0]
 		s.port = v1.ServicePort{Port: spec.Port, Protocol: spec.Protocol}
 	case s.service != nil && s.service.ExternalServiceSpec().Port == s.port.Port:
-	case s.port.Port == 80 || s.port.Port != 443 && s.request.path != "":
+	case s.port.Port == 80 || (s.port.Port != 443 && s.request.path != ""):
 		s.port = v1.ServicePort{Port: cmp.Or(s.port.Port, 80), Protocol: "HTTP"}
 	case s.port.Port == 0 || s.port.Port == 443:
 		s.port = v1.ServicePort{Port: 443, Protocol: "HTTPS"}
@@ -145,7 +145,7 @@ func (s *subject) isOwn(external *intent.Object) bool {
 // app. Only egress gateways and credentials distinguish between apps.
 func (s *subject) mayUse(st *state.State, external *intent.Object) bool {
 	spec := external.ExternalServiceSpec()
-	if s.isOwn(external) || !spec.EgressGateway && !spec.HasCredentials() {
+	if s.isOwn(external) || (!spec.EgressGateway && !spec.HasCredentials()) {
 		return true
 	}
 	account := st.Get(external.Path.Group()).GroupSpec().ServiceAccounts[spec.App]

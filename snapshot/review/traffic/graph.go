@@ -237,7 +237,7 @@ func unitsWithin(st *state.State, p intent.Path) []intent.Path {
 		}
 	}
 	isService := p.Kind() == intent.KindService || p.Kind() == intent.KindExternalService
-	if unit := p.Document(); unit != p || st.Get(p) != nil && isService {
+	if unit := p.Document(); unit != p || (st.Get(p) != nil && isService) {
 		return append(out, unit)
 	}
 	groups := slices.Collect(st.List(intent.KindGroup, p))

@@ -112,7 +112,7 @@ func (s *graphBuilder) add(key callKey, of intent.Path, protocol v1.Protocol, cl
 		call = &callWays{intent: of, protocol: protocol, ways: map[string]response.Way{}}
 		s.calls[key] = call
 	}
-	if known, exists := call.ways[cluster.ClusterName()]; !exists || !known.Possible && way.Possible {
+	if known, exists := call.ways[cluster.ClusterName()]; !exists || (!known.Possible && way.Possible) {
 		call.ways[cluster.ClusterName()] = way
 	}
 }

@@ -75,7 +75,8 @@ func (x *graphExplainer) divideAll() {
 	ways := 0
 	for _, call := range x.graph.Calls {
 		for _, way := range call.Ways {
-			if ways++; x.lists[listKeyOf(&way)] != nil {
+			ways++
+			if x.lists[listKeyOf(&way)] != nil {
 				continue
 			}
 			list := &callerList{names: map[string][]string{}}

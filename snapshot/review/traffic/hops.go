@@ -198,7 +198,7 @@ func hidingGroup(st *state.State, cluster *intent.Object, namespace, hostNamespa
 
 	for _, entry := range planned.SidecarScope.Hosts {
 		in, name, _ := strings.Cut(entry, "/")
-		coversNamespace := in == "*" || in == hostNamespace || in == "." && namespace == hostNamespace
+		coversNamespace := in == "*" || in == hostNamespace || (in == "." && namespace == hostNamespace)
 		if coversNamespace && matchesHost(host, name) {
 			return ""
 		}
@@ -218,7 +218,7 @@ func (t *trace) explainNoRoute(c *serviceCalls, r *plan.CallerRoutes, isClient b
 		for _, cluster := range shutOutClusters(c.state, c.state.Placement(service.Group(), app)) {
 			value, _ := intent.ScopeValue(scope, c.state.Get(cluster))
 			isFleetWide := scope == v1.ScopeDefault || scope == v1.ScopeFleet
-			if isFleetWide || hasValue && value == own {
+			if isFleetWide || (hasValue && value == own) {
 				return atRoute(shutOut(c.state.Get(cluster)))
 			}
 		}
@@ -481,7 +481,7 @@ func (t *trace) arrive(d *departure, share *plan.CallShare, to response.Destinat
 		if trustDomain == "" {
 			tlsMode = v1.TLSNone
 		}
-		hops := copied.enterPods(d, server, tlsMode, identity{trustDomain, t.app.namespace, account}, seen)
+		hops := copied.enterPods(d, server, tlsMode, identity{trustDomain: trustDomain, namespace: t.app.namespace, account: account}, seen)
 		return hops[len(hops)-1]
 	}
 	leg.NeedsWaypoint = func() bool {
@@ -546,5 +546,9 @@ func (s *subject) serviceIdentity(st *state.State, server intent.Path) identity 
 		return identity{}
 	}
 	spec := group.GroupSpec()
-	return identity{clusterSpec(st, server).TrustDomain, spec.Namespace, spec.ServiceAccounts[s.service.ServiceSpec().App]}
+	return identity{
+		trustDomain: clusterSpec(st, server).TrustDomain,
+		namespace:   spec.Namespace,
+		account:     spec.ServiceAccounts[s.service.ServiceSpec().App],
+	}
 }

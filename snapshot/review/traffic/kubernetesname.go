@@ -19,7 +19,7 @@ type kubernetesName struct {
 // parseKubernetesName returns nil if host doesn't have the form of a Kubernetes name.
 func parseKubernetesName(host string) *kubernetesName {
 	labels := strings.SplitN(host, ".", 4)
-	if len(labels) < 2 || len(labels) > 2 && labels[2] != "svc" {
+	if len(labels) < 2 || (len(labels) > 2 && labels[2] != "svc") {
 		return nil
 	}
 	name := &kubernetesName{service: labels[0], namespace: labels[1]}

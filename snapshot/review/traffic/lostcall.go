@@ -180,7 +180,7 @@ func (c *comparison) lostCalls(tooLarge sets.Set[intent.Path], canRead func(inte
 			if !isLost {
 				continue
 			}
-			id := sentence{lost.Declaration, lost.caller, lost.outcome}
+			id := sentence{declaration: lost.Declaration, caller: lost.caller, outcome: lost.outcome}
 			if _, isKnown := indexes[id]; !isKnown {
 				indexes[id] = len(out)
 				out = append(out, lost)
@@ -263,14 +263,14 @@ func (c *comparison) lostCall(key callKey, successors []callKey, cluster string,
 func (c *comparison) changesRules(service *intent.Object, app *response.TrafficNode) bool {
 	clientsIn := func(st *state.State) (out []plan.Client) {
 		for o := range st.List(intent.KindClient, service.Path) {
-			if o.ClientSpec().App == app.Name || o.ClientSpec().IngressGateway && app.Kind == response.NodeGateway {
+			if o.ClientSpec().App == app.Name || (o.ClientSpec().IngressGateway && app.Kind == response.NodeGateway) {
 				out = append(out, plan.NewClient(st, o))
 			}
 		}
 		return out
 	}
 	before := c.before.state.Get(service.Path)
-	startsEnforcing := before == nil || !intent.RestrictsCallers(before) && intent.RestrictsCallers(service)
+	startsEnforcing := before == nil || (!intent.RestrictsCallers(before) && intent.RestrictsCallers(service))
 	return startsEnforcing || !reflect.DeepEqual(clientsIn(c.before.state), clientsIn(c.after.state))
 }
 

@@ -119,17 +119,30 @@ func portNotes(before, after *graphBuilder, service *intent.Object, cluster inte
 	current, open := after.otherPorts(namespace, labels, cluster)
 	if current != "" && current != previous {
 		out = append(out, note{
-			"the other ports", labels, namespace, "are closed to " + current + ": to keep a port open, list it in openPorts",
+			subject:   "the other ports",
+			appLabel:  labels,
+			namespace: namespace,
+			predicate: "are closed to " + current + ": to keep a port open, list it in openPorts",
 		})
 	}
 	for _, port := range open {
 		if current != "" && !slices.Contains(wasOpen, port) {
-			out = append(out, note{"port " + strconv.Itoa(port), labels, namespace, "is open to every caller"})
+			out = append(out, note{
+				subject:   "port " + strconv.Itoa(port),
+				appLabel:  labels,
+				namespace: namespace,
+				predicate: "is open to every caller",
+			})
 		}
 	}
 	for _, port := range wasOpen {
 		if current != "" && !slices.Contains(open, port) {
-			out = append(out, note{"port " + strconv.Itoa(port), labels, namespace, "is no longer open to every caller"})
+			out = append(out, note{
+				subject:   "port " + strconv.Itoa(port),
+				appLabel:  labels,
+				namespace: namespace,
+				predicate: "is no longer open to every caller",
+			})
 		}
 	}
 	return out

@@ -264,7 +264,7 @@ func (p *protection) lostEffect(o object, next *protection, ports []int) string 
 		action := actionOf(o)
 		_, mayCall := next.grants[clientOf(o)]
 		canRefuse := action == security.AuthorizationPolicy_DENY || action == security.AuthorizationPolicy_CUSTOM
-		if !canRefuse || !o.isRaw() && !mayCall {
+		if !canRefuse || (!o.isRaw() && !mayCall) {
 			return ""
 		}
 		isSuccessor := func(other object) bool {
@@ -272,7 +272,7 @@ func (p *protection) lostEffect(o object, next *protection, ports []int) string 
 				return false
 			}
 			hasSameName := other.Namespace == o.Namespace && other.Name == o.Name
-			return proto.Equal(o.Spec, other.Spec) || hasSameName && p.matchesAll(other, o, ports)
+			return proto.Equal(o.Spec, other.Spec) || (hasSameName && p.matchesAll(other, o, ports))
 		}
 		if !slices.ContainsFunc(others, isSuccessor) {
 			return "refuse some calls to"

@@ -158,7 +158,7 @@ func hasTargets(o object) bool {
 	single, ok := o.Spec.(interface {
 		GetTargetRef() *apitype.PolicyTargetReference
 	})
-	return len(ambient.Targets(o.Spec)) > 0 || ok && single.GetTargetRef() != nil
+	return len(ambient.Targets(o.Spec)) > 0 || (ok && single.GetTargetRef() != nil)
 }
 
 // selectorOf returns the labels of the pods that o selects. An empty result means all pods.

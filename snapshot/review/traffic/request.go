@@ -68,7 +68,7 @@ func (q request) normalized(normalization string) request {
 		code, _ := strconv.ParseUint(escape[1:], 16, 8) // it has two hexadecimal digits
 		c := string(rune(code))
 		isSlash := c == "/" || c == `\`
-		if unreservedText.MatchString(c) || decodesSlashes && isSlash {
+		if unreservedText.MatchString(c) || (decodesSlashes && isSlash) {
 			return c
 		}
 		return escape

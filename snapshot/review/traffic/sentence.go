@@ -145,7 +145,7 @@ func listFacts(w *response.Way, v viewpoint) (out []routeFact) {
 			for i, together := range s.Clusters {
 				if verb := []string{goesTo(&r), "fails over to ", "finally fails over to "}[min(i, 2)]; len(together) > 0 {
 					out = append(out, routeFact{
-						fact{response.AspectRoutes, prefix + sharePrefix(&s) + verb, shareSuffix(&s)},
+						fact{aspect: response.AspectRoutes, text: prefix + sharePrefix(&s) + verb, suffix: shareSuffix(&s)},
 						together,
 						s.Clusters[:i],
 					})
@@ -352,7 +352,7 @@ func callerTitle(n *response.TrafficNode, id string, hasSeveral bool) string {
 	case id == "":
 	case account == plan.AnyAccount && (hasSeveral || n.Kind != response.NodeApp):
 		return n.Title() + " in namespace " + namespace
-	case hasSeveral || account != plan.AnyAccount && account != n.Name:
+	case hasSeveral || (account != plan.AnyAccount && account != n.Name):
 		return n.Title() + " as " + id
 	}
 	return n.Title()

@@ -266,7 +266,7 @@ func (c *serviceCalls) addRawRoutes(way *response.Way, r *plan.CallerRoutes, fro
 func (c *serviceCalls) wayFromAddresses(client *intent.Object, port v1.ServicePort) response.Way {
 	spec := client.ClientSpec()
 	isOutside := len(spec.CIDRs) > 0 && len(spec.Namespaces) == 0
-	usesPlaintext := spec.Plaintext || isOutside && c.service.ServiceSpec().TLSMode() != v1.TLSMutual
+	usesPlaintext := spec.Plaintext || (isOutside && c.service.ServiceSpec().TLSMode() != v1.TLSMutual)
 	if !usesPlaintext || len(c.servers) == 0 {
 		return response.Way{Problems: []string{"the calling app doesn't run on any cluster"}}
 	}

@@ -133,7 +133,7 @@ func (in *callQuery) findService(q *Question) (*subject, error) {
 			if s.known.Host(o) != q.Host || !in.canAskAbout(s.known, o.Path, q) {
 				continue
 			}
-			if s.service == nil || in.isForeign(s) && in.canRead(o.Path) { // prefer a service that the user is allowed to read
+			if s.service == nil || (in.isForeign(s) && in.canRead(o.Path)) { // prefer a service that the user is allowed to read
 				s.service = o
 			}
 		}
@@ -404,7 +404,7 @@ func (in *callQuery) describeApp(s *subject) {
 	w.namespace = cmp.Or(w.namespace, spec.Namespace)
 	w.account = cmp.Or(w.account, spec.ServiceAccounts[w.name])
 	w.appLabel = cmp.Or(w.appLabel, s.known.AppLabels(w.group, w.name))
-	if !in.canRead(w.group) || w.account != "" && w.appLabel != "" {
+	if !in.canRead(w.group) || (w.account != "" && w.appLabel != "") {
 		return
 	}
 	for client := range s.known.List(intent.KindClient, w.group) {

@@ -109,7 +109,7 @@ func (s *graphBuilder) unevaluatedForHost(from pods, use hostUse) (out []respons
 				isForCaller = slices.ContainsFunc(spec.Gateways, func(name string) bool { return name != "mesh" })
 			}
 			competes := isOwn && slices.Contains(spec.Hosts, use.host)
-			isOverridden := use.isDestination || use.hasOwnRoutes && !competes
+			isOverridden := use.isDestination || (use.hasOwnRoutes && !competes)
 			appliesToCaller := isForCaller && isVisible(spec.ExportTo)
 			if appliesToCaller && !isOverridden && matchesHost(use.host, spec.Hosts...) {
 				out = append(out, o.unevaluated("routes calls to "+use.host))
@@ -136,7 +136,7 @@ func setsOtherTLS(policy *networking.TrafficPolicy) bool {
 func matchesHost(host string, names ...string) bool {
 	return slices.ContainsFunc(names, func(name string) bool {
 		suffix, isWildcard := strings.CutPrefix(name, "*")
-		return name == host || isWildcard && strings.HasSuffix(host, suffix)
+		return name == host || (isWildcard && strings.HasSuffix(host, suffix))
 	})
 }
 

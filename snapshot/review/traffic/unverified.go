@@ -63,7 +63,8 @@ func (a *alternatives) find(t *trace) (cluster intent.Path, other *trace) {
 			continue
 		}
 		for _, revision := range t.unverifiedRevisions(c) {
-			if a.tried++; a.tried > maxAlternatives {
+			a.tried++
+			if a.tried > maxAlternatives {
 				return cluster, nil
 			}
 			fixed[cluster] = revision
