@@ -12,12 +12,11 @@
 package contextupdatepb
 
 import (
+	protoreflect "google.golang.org/protobuf/reflect/protoreflect"
+	protoimpl "google.golang.org/protobuf/runtime/protoimpl"
 	reflect "reflect"
 	sync "sync"
 	unsafe "unsafe"
-
-	protoreflect "google.golang.org/protobuf/reflect/protoreflect"
-	protoimpl "google.golang.org/protobuf/runtime/protoimpl"
 )
 
 const (
@@ -442,20 +441,17 @@ func file_api_contextupdatepb_contextupdate_proto_rawDescGZIP() []byte {
 	return file_api_contextupdatepb_contextupdate_proto_rawDescData
 }
 
-var (
-	file_api_contextupdatepb_contextupdate_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
-	file_api_contextupdatepb_contextupdate_proto_msgTypes  = make([]protoimpl.MessageInfo, 6)
-	file_api_contextupdatepb_contextupdate_proto_goTypes   = []any{
-		EventType(0),                  // 0: EventType
-		(*ContextUpdateRequest)(nil),  // 1: ContextUpdateRequest
-		(*ContextUpdateResponse)(nil), // 2: ContextUpdateResponse
-		(*TerminateRequest)(nil),      // 3: TerminateRequest
-		(*TerminateResponse)(nil),     // 4: TerminateResponse
-		(*PostEventRequest)(nil),      // 5: PostEventRequest
-		(*PostEventResponse)(nil),     // 6: PostEventResponse
-	}
-)
-
+var file_api_contextupdatepb_contextupdate_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
+var file_api_contextupdatepb_contextupdate_proto_msgTypes = make([]protoimpl.MessageInfo, 6)
+var file_api_contextupdatepb_contextupdate_proto_goTypes = []any{
+	(EventType)(0),                // 0: EventType
+	(*ContextUpdateRequest)(nil),  // 1: ContextUpdateRequest
+	(*ContextUpdateResponse)(nil), // 2: ContextUpdateResponse
+	(*TerminateRequest)(nil),      // 3: TerminateRequest
+	(*TerminateResponse)(nil),     // 4: TerminateResponse
+	(*PostEventRequest)(nil),      // 5: PostEventRequest
+	(*PostEventResponse)(nil),     // 6: PostEventResponse
+}
 var file_api_contextupdatepb_contextupdate_proto_depIdxs = []int32{
 	0, // 0: PostEventRequest.event_type:type_name -> EventType
 	1, // 1: contextupdate.UpdateAppContext:input_type -> ContextUpdateRequest

@@ -13,7 +13,6 @@ package contextupdatepb
 
 import (
 	context "context"
-
 	grpc "google.golang.org/grpc"
 	codes "google.golang.org/grpc/codes"
 	status "google.golang.org/grpc/status"
@@ -107,11 +106,9 @@ type UnimplementedContextupdateServer struct{}
 func (UnimplementedContextupdateServer) UpdateAppContext(context.Context, *ContextUpdateRequest) (*ContextUpdateResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method UpdateAppContext not implemented")
 }
-
 func (UnimplementedContextupdateServer) TerminateAppContext(context.Context, *TerminateRequest) (*TerminateResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method TerminateAppContext not implemented")
 }
-
 func (UnimplementedContextupdateServer) PostEvent(context.Context, *PostEventRequest) (*PostEventResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method PostEvent not implemented")
 }

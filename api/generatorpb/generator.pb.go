@@ -13,12 +13,11 @@
 package generatorpb
 
 import (
+	protoreflect "google.golang.org/protobuf/reflect/protoreflect"
+	protoimpl "google.golang.org/protobuf/runtime/protoimpl"
 	reflect "reflect"
 	sync "sync"
 	unsafe "unsafe"
-
-	protoreflect "google.golang.org/protobuf/reflect/protoreflect"
-	protoimpl "google.golang.org/protobuf/runtime/protoimpl"
 )
 
 const (
@@ -292,16 +291,13 @@ func file_api_generatorpb_generator_proto_rawDescGZIP() []byte {
 	return file_api_generatorpb_generator_proto_rawDescData
 }
 
-var (
-	file_api_generatorpb_generator_proto_msgTypes = make([]protoimpl.MessageInfo, 4)
-	file_api_generatorpb_generator_proto_goTypes  = []any{
-		(*GenerateRequest)(nil),  // 0: meshwright.generator.v1.GenerateRequest
-		(*Intent)(nil),           // 1: meshwright.generator.v1.Intent
-		(*GenerateResponse)(nil), // 2: meshwright.generator.v1.GenerateResponse
-		(*GeneratedObject)(nil),  // 3: meshwright.generator.v1.GeneratedObject
-	}
-)
-
+var file_api_generatorpb_generator_proto_msgTypes = make([]protoimpl.MessageInfo, 4)
+var file_api_generatorpb_generator_proto_goTypes = []any{
+	(*GenerateRequest)(nil),  // 0: meshwright.generator.v1.GenerateRequest
+	(*Intent)(nil),           // 1: meshwright.generator.v1.Intent
+	(*GenerateResponse)(nil), // 2: meshwright.generator.v1.GenerateResponse
+	(*GeneratedObject)(nil),  // 3: meshwright.generator.v1.GeneratedObject
+}
 var file_api_generatorpb_generator_proto_depIdxs = []int32{
 	1, // 0: meshwright.generator.v1.GenerateRequest.cluster:type_name -> meshwright.generator.v1.Intent
 	1, // 1: meshwright.generator.v1.GenerateRequest.intents:type_name -> meshwright.generator.v1.Intent

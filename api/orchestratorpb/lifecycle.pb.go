@@ -12,13 +12,12 @@
 package orchestratorpb
 
 import (
-	reflect "reflect"
-	sync "sync"
-	unsafe "unsafe"
-
 	protoreflect "google.golang.org/protobuf/reflect/protoreflect"
 	protoimpl "google.golang.org/protobuf/runtime/protoimpl"
 	timestamppb "google.golang.org/protobuf/types/known/timestamppb"
+	reflect "reflect"
+	sync "sync"
+	unsafe "unsafe"
 )
 
 const (
@@ -239,17 +238,14 @@ func file_api_orchestratorpb_lifecycle_proto_rawDescGZIP() []byte {
 	return file_api_orchestratorpb_lifecycle_proto_rawDescData
 }
 
-var (
-	file_api_orchestratorpb_lifecycle_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
-	file_api_orchestratorpb_lifecycle_proto_msgTypes  = make([]protoimpl.MessageInfo, 2)
-	file_api_orchestratorpb_lifecycle_proto_goTypes   = []any{
-		LifecycleEvent_State(0),       // 0: meshwright.orchestrator.v1.LifecycleEvent.State
-		(*LifecycleEvent)(nil),        // 1: meshwright.orchestrator.v1.LifecycleEvent
-		(*LifecycleResponse)(nil),     // 2: meshwright.orchestrator.v1.LifecycleResponse
-		(*timestamppb.Timestamp)(nil), // 3: google.protobuf.Timestamp
-	}
-)
-
+var file_api_orchestratorpb_lifecycle_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
+var file_api_orchestratorpb_lifecycle_proto_msgTypes = make([]protoimpl.MessageInfo, 2)
+var file_api_orchestratorpb_lifecycle_proto_goTypes = []any{
+	(LifecycleEvent_State)(0),     // 0: meshwright.orchestrator.v1.LifecycleEvent.State
+	(*LifecycleEvent)(nil),        // 1: meshwright.orchestrator.v1.LifecycleEvent
+	(*LifecycleResponse)(nil),     // 2: meshwright.orchestrator.v1.LifecycleResponse
+	(*timestamppb.Timestamp)(nil), // 3: google.protobuf.Timestamp
+}
 var file_api_orchestratorpb_lifecycle_proto_depIdxs = []int32{
 	0, // 0: meshwright.orchestrator.v1.LifecycleEvent.state:type_name -> meshwright.orchestrator.v1.LifecycleEvent.State
 	3, // 1: meshwright.orchestrator.v1.LifecycleEvent.time:type_name -> google.protobuf.Timestamp

@@ -29,13 +29,12 @@
 package agentpb
 
 import (
-	reflect "reflect"
-	sync "sync"
-	unsafe "unsafe"
-
 	protoreflect "google.golang.org/protobuf/reflect/protoreflect"
 	protoimpl "google.golang.org/protobuf/runtime/protoimpl"
 	timestamppb "google.golang.org/protobuf/types/known/timestamppb"
+	reflect "reflect"
+	sync "sync"
+	unsafe "unsafe"
 )
 
 const (
@@ -2110,38 +2109,35 @@ func file_internal_agentpb_agent_proto_rawDescGZIP() []byte {
 	return file_internal_agentpb_agent_proto_rawDescData
 }
 
-var (
-	file_internal_agentpb_agent_proto_enumTypes = make([]protoimpl.EnumInfo, 2)
-	file_internal_agentpb_agent_proto_msgTypes  = make([]protoimpl.MessageInfo, 22)
-	file_internal_agentpb_agent_proto_goTypes   = []any{
-		PausedResource_Effect(0),      // 0: meshwright.agent.v1.PausedResource.Effect
-		UnusedResource_State(0),       // 1: meshwright.agent.v1.UnusedResource.State
-		(*MeshCARequest)(nil),         // 2: meshwright.agent.v1.MeshCARequest
-		(*MeshCAResponse)(nil),        // 3: meshwright.agent.v1.MeshCAResponse
-		(*JoinRequest)(nil),           // 4: meshwright.agent.v1.JoinRequest
-		(*RenewRequest)(nil),          // 5: meshwright.agent.v1.RenewRequest
-		(*HubInfoRequest)(nil),        // 6: meshwright.agent.v1.HubInfoRequest
-		(*HubInfo)(nil),               // 7: meshwright.agent.v1.HubInfo
-		(*Credentials)(nil),           // 8: meshwright.agent.v1.Credentials
-		(*Checkpoint)(nil),            // 9: meshwright.agent.v1.Checkpoint
-		(*Timeline)(nil),              // 10: meshwright.agent.v1.Timeline
-		(*SignedCheckpoint)(nil),      // 11: meshwright.agent.v1.SignedCheckpoint
-		(*LastKnownGood)(nil),         // 12: meshwright.agent.v1.LastKnownGood
-		(*StoredType)(nil),            // 13: meshwright.agent.v1.StoredType
-		(*ReportRequest)(nil),         // 14: meshwright.agent.v1.ReportRequest
-		(*Installation)(nil),          // 15: meshwright.agent.v1.Installation
-		(*ObjectResult)(nil),          // 16: meshwright.agent.v1.ObjectResult
-		(*PausedUpdate)(nil),          // 17: meshwright.agent.v1.PausedUpdate
-		(*PausedResource)(nil),        // 18: meshwright.agent.v1.PausedResource
-		(*Istiod)(nil),                // 19: meshwright.agent.v1.Istiod
-		(*ExtraneousResource)(nil),    // 20: meshwright.agent.v1.ExtraneousResource
-		(*UnusedResource)(nil),        // 21: meshwright.agent.v1.UnusedResource
-		(*ReportResponse)(nil),        // 22: meshwright.agent.v1.ReportResponse
-		(*Timeline_Ancestor)(nil),     // 23: meshwright.agent.v1.Timeline.Ancestor
-		(*timestamppb.Timestamp)(nil), // 24: google.protobuf.Timestamp
-	}
-)
-
+var file_internal_agentpb_agent_proto_enumTypes = make([]protoimpl.EnumInfo, 2)
+var file_internal_agentpb_agent_proto_msgTypes = make([]protoimpl.MessageInfo, 22)
+var file_internal_agentpb_agent_proto_goTypes = []any{
+	(PausedResource_Effect)(0),    // 0: meshwright.agent.v1.PausedResource.Effect
+	(UnusedResource_State)(0),     // 1: meshwright.agent.v1.UnusedResource.State
+	(*MeshCARequest)(nil),         // 2: meshwright.agent.v1.MeshCARequest
+	(*MeshCAResponse)(nil),        // 3: meshwright.agent.v1.MeshCAResponse
+	(*JoinRequest)(nil),           // 4: meshwright.agent.v1.JoinRequest
+	(*RenewRequest)(nil),          // 5: meshwright.agent.v1.RenewRequest
+	(*HubInfoRequest)(nil),        // 6: meshwright.agent.v1.HubInfoRequest
+	(*HubInfo)(nil),               // 7: meshwright.agent.v1.HubInfo
+	(*Credentials)(nil),           // 8: meshwright.agent.v1.Credentials
+	(*Checkpoint)(nil),            // 9: meshwright.agent.v1.Checkpoint
+	(*Timeline)(nil),              // 10: meshwright.agent.v1.Timeline
+	(*SignedCheckpoint)(nil),      // 11: meshwright.agent.v1.SignedCheckpoint
+	(*LastKnownGood)(nil),         // 12: meshwright.agent.v1.LastKnownGood
+	(*StoredType)(nil),            // 13: meshwright.agent.v1.StoredType
+	(*ReportRequest)(nil),         // 14: meshwright.agent.v1.ReportRequest
+	(*Installation)(nil),          // 15: meshwright.agent.v1.Installation
+	(*ObjectResult)(nil),          // 16: meshwright.agent.v1.ObjectResult
+	(*PausedUpdate)(nil),          // 17: meshwright.agent.v1.PausedUpdate
+	(*PausedResource)(nil),        // 18: meshwright.agent.v1.PausedResource
+	(*Istiod)(nil),                // 19: meshwright.agent.v1.Istiod
+	(*ExtraneousResource)(nil),    // 20: meshwright.agent.v1.ExtraneousResource
+	(*UnusedResource)(nil),        // 21: meshwright.agent.v1.UnusedResource
+	(*ReportResponse)(nil),        // 22: meshwright.agent.v1.ReportResponse
+	(*Timeline_Ancestor)(nil),     // 23: meshwright.agent.v1.Timeline.Ancestor
+	(*timestamppb.Timestamp)(nil), // 24: google.protobuf.Timestamp
+}
 var file_internal_agentpb_agent_proto_depIdxs = []int32{
 	24, // 0: meshwright.agent.v1.MeshCAResponse.changed_at:type_name -> google.protobuf.Timestamp
 	24, // 1: meshwright.agent.v1.Checkpoint.issued_at:type_name -> google.protobuf.Timestamp

@@ -30,7 +30,6 @@ package agentpb
 
 import (
 	context "context"
-
 	grpc "google.golang.org/grpc"
 	codes "google.golang.org/grpc/codes"
 	status "google.golang.org/grpc/status"
@@ -130,11 +129,9 @@ type UnimplementedEnrollmentServer struct{}
 func (UnimplementedEnrollmentServer) Join(context.Context, *JoinRequest) (*Credentials, error) {
 	return nil, status.Error(codes.Unimplemented, "method Join not implemented")
 }
-
 func (UnimplementedEnrollmentServer) Renew(context.Context, *RenewRequest) (*Credentials, error) {
 	return nil, status.Error(codes.Unimplemented, "method Renew not implemented")
 }
-
 func (UnimplementedEnrollmentServer) GetHubInfo(context.Context, *HubInfoRequest) (*HubInfo, error) {
 	return nil, status.Error(codes.Unimplemented, "method GetHubInfo not implemented")
 }
