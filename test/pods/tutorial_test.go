@@ -82,7 +82,7 @@ func (f *fleet) installHub(t *testing.T) {
 		h.shell.Exec(t, initialize.Text)
 	})
 	h.shell.Run(t, install...)
-	h.follow(t, "Name:      admin")
+	h.shell.Retry(t, h.block(t, "Name:      admin").Commands...) // kube-proxy opens the port after the pod is ready
 }
 
 func (f *fleet) join(t *testing.T) {
