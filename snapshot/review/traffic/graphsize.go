@@ -51,8 +51,8 @@ func MeasureGraph(ctx context.Context, st *state.State, q Query) (*response.Grap
 	return size, nil
 }
 
-// addClientArrow is a [clientCollector]. A graph shows a declared client's calls whether or not they succeed, so one
-// call without details represents them all.
+// addClientArrow is a [clientCollector]. A graph shows a declared client's calls whether or not they succeed, so it adds
+// them from one cluster, without details.
 func (q *Query) addClientArrow(c *serviceCalls, client *intent.Object, ports []v1.ServicePort) {
 	clusters := c.among(c.state.ClientClusters(client))
 	selected := slices.IndexFunc(clusters, func(cluster intent.Path) bool {
@@ -62,9 +62,15 @@ func (q *Query) addClientArrow(c *serviceCalls, client *intent.Object, ports []v
 
 	switch {
 	case selected >= 0 && hasIdentity:
-		from := c.appNode(intent.ClientGroup(client), client.ClientSpec().App)
-		key := callKey{from: from, to: c.to, host: c.state.Host(c.service), port: ports[0].Port}
-		c.add(key, c.service.Path, "", clusters[selected], response.Way{})
+		node := c.appNode(intent.ClientGroup(client), client.ClientSpec().App)
+		key := callKey{from: node, to: c.to, host: c.state.Host(c.service)}
+		for _, from := range c.callersOf(client) {
+			key.identity = from.identityOn(c.state, clusters[selected]).String()
+			for _, port := range ports {
+				key.port = port.Port
+				c.add(key, c.service.Path, "", clusters[selected], response.Way{})
+			}
+		}
 	case q.Cluster == "" || contains(c.servers, q.Cluster): // the routes determine whether the cluster serves the calls
 		c.addClient(client, ports)
 	}

@@ -74,6 +74,19 @@ func checkSizes(t *testing.T, st *state.State, q Query) {
 	}
 }
 
+// Two Services describe one Kubernetes Service, and admit the same app from different namespaces.
+func TestMeasureGraphOfSharedService(t *testing.T) {
+	m := storeWithAccounts(t)
+	spec := m.State().Get(fleettest.ServicePath(0, 0)).ServiceSpec()
+	for i, namespace := range []string{"shop", "batch"} {
+		client := fleettest.ClientSpec()
+		client.Namespaces = []string{namespace}
+		path := fleettest.ServicePath(0, i)
+		m.MustApply(t, fleettest.PutOp(t, path, spec), fleettest.PutOp(t, path+"/clients/c", client))
+	}
+	checkSizes(t, m.State(), Query{})
+}
+
 func TestMeasuringPlansNoRoutes(t *testing.T) {
 	var q Query
 	collect := func(c *serviceCalls, client *intent.Object, ports []v1.ServicePort) {
