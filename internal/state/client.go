@@ -101,7 +101,7 @@ const fewClients = 256
 // group is placed on cluster. When possible, it avoids reading the cluster's groups, because other tenants may
 // have thousands.
 func (s *State) clientsNaming(namespace string, cluster intent.Path) (paths []intent.Path) {
-	for p := range s.lookupPrefix(ByClientNamespace, namespace+"/") {
+	for p := range s.ClientsListing(namespace) {
 		paths = append(paths, p)
 		if len(paths) > fewClients {
 			break
@@ -115,6 +115,11 @@ func (s *State) clientsNaming(namespace string, cluster intent.Path) (paths []in
 		paths = slices.AppendSeq(paths, s.Lookup(ByClientNamespace, namespace+string(group.Path)))
 	}
 	return paths
+}
+
+// ClientsListing yields the clients, of any group and on any cluster, whose namespaces field lists namespace.
+func (s *State) ClientsListing(namespace string) iter.Seq[intent.Path] {
+	return s.lookupPrefix(ByClientNamespace, namespace+"/")
 }
 
 // CrossGroupClients yields the clients whose app belongs to group but that are declared on another group's

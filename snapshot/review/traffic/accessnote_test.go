@@ -189,6 +189,26 @@ func TestSharedAccountNotes(t *testing.T) {
 	expectAccessNotes(t, m, note("p/g0/carts and p/g1/job"), fleettest.PutOp(t, client+"/access-points/ap", fleettest.AccessPointSpec("GET")))
 }
 
+func TestSharedAccountInListedNamespace(t *testing.T) {
+	m := storeWithAccounts(t)
+	client := fleettest.ClientSpec()
+	client.Namespaces = []string{"shop", "batch"}
+	client.ServiceAccount = "" // only the group declares it
+	m.MustApply(t, fleettest.PutOp(t, fleettest.ServicePath(0, 0)+"/clients/c", client))
+
+	jobRunsAs := func(account string) intent.Op {
+		return fleettest.PutOp(t, fleettest.GroupPath(1), &intent.GroupSpec{
+			Namespace:       "batch",
+			ServiceAccounts: map[string]string{"job": account},
+			Placements:      []intent.Placement{{App: "job", Clusters: fleettest.ClusterRefs(1)}}, // not the client's cluster
+		})
+	}
+	want := "p/g1/job can call svc0.shop.mesh.internal with the permissions of app client, through the shared service account batch/client"
+	expectAccessNotes(t, m, nil, jobRunsAs("job"))
+	expectAccessNotes(t, m, []string{want}, jobRunsAs("client"))
+	expectAccessNotes(t, m, nil, jobRunsAs("job"))
+}
+
 func TestPlaintextClient(t *testing.T) {
 	m, path := storeWithAccounts(t), fleettest.ServicePath(0, 0)
 	scraper := func(isPlaintext bool) intent.Op {
