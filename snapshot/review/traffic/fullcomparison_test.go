@@ -57,12 +57,14 @@ func TestGuardFindsWhatFullComparisonFinds(t *testing.T) {
 	}
 }
 
-// isExemptFromGuard reports whether c may be a revocation, or adds a cluster. Neither waits for a confirmation.
+// isExemptFromGuard reports whether c may be a revocation, or adds or quarantines a cluster. None of these waits for a
+// confirmation.
 func isExemptFromGuard(e fleettest.Edit, c state.Change) bool {
 	if kind := c.Path.Kind(); kind == intent.KindClient || kind == intent.KindAccessPoint {
 		return e.Old.Get(c.Path.Service()) != nil && e.New.Get(c.Path.Service()) != nil
 	}
-	return c.Path.Kind() == intent.KindCluster && c.Old == nil
+	isQuarantine := c.ChangesShutOut() && c.New.IsQuarantined()
+	return c.Path.Kind() == intent.KindCluster && (c.Old == nil || isQuarantine)
 }
 
 func TestPlanFindsWhatFullComparisonFinds(t *testing.T) {

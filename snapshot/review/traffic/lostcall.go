@@ -51,7 +51,8 @@ func LostCalls(ctx context.Context, d *diff.Diff, canRead func(intent.Path) bool
 	if canRead == nil {
 		canRead = func(intent.Path) bool { return true }
 	}
-	// A cluster's record can break only the calls from and to that cluster.
+	// A cluster's record can break only the calls from and to that cluster. Another cluster in its trust domain can only lose
+	// access that was meant for a different client, which is a revocation.
 	c := newComparisonWith(newFleet(nil, d.Old, d.New), changes, nil, (*comparison).addCallers)
 	tooLarge, err := c.evaluateCallsAtRisk(ctx)
 	if err != nil {
