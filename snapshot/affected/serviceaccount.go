@@ -32,14 +32,54 @@ func (f *finder) addAppsSharingAccounts(old, next *state.State, changes []state.
 			compare(next.Untracked(), after, before)
 		}
 	}
+	f.add(unitsOfApps(next, apps)...)
+}
 
+// UnitsSharingAccounts returns the units that may admit another app after changes, because that app gains an admitted
+// identity. Their objects can stay the same, so [Units] may omit them. The result is unordered, and may have duplicates.
+func UnitsSharingAccounts(next *state.State, changes []state.Change) []intent.Path {
+	declarers := map[intent.Path]bool{}
+	for _, c := range changes {
+		switch c.Path.Kind() {
+		case intent.KindGroup, intent.KindClient:
+			declarers[c.Path] = true
+		case intent.KindCluster: // its apps may enter another trust domain
+			for o := range next.SelectingCluster(c.Path) {
+				declarers[o.Path] = true
+			}
+		}
+	}
+
+	apps := map[state.App]bool{}
+	namespaces := map[string]bool{}
+	for p := range declarers {
+		for account := range placementsByAccount(next, p) {
+			namespaces[account.Namespace] = true
+			for _, app := range next.AppsSharing(account) {
+				apps[app] = true
+			}
+		}
+	}
+
+	units := unitsOfApps(next, apps)
+	for namespace := range namespaces { // a client can use its group's account there without declaring it
+		for client := range next.ClientsListing(namespace) {
+			units = append(units, client.Service())
+		}
+	}
+	return units
+}
+
+// unitsOfApps returns the units that apps serve or call.
+func unitsOfApps(st *state.State, apps map[state.App]bool) (units []intent.Path) {
 	byGroup := map[intent.Path]map[string][]intent.Path{}
 	for app := range apps {
 		if byGroup[app.Group] == nil {
-			byGroup[app.Group] = unitsByApp(next, app.Group)
+			byGroup[app.Group] = unitsByApp(st, app.Group)
 		}
-		f.add(byGroup[app.Group][app.Name]...)
+		units = append(units, byGroup[app.Group][app.Name]...)
 	}
+	return units
 }
 
 // placementsByAccount returns the service accounts that depend on the group or client at p, each with the

@@ -8,6 +8,7 @@ import (
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/snapshot/affected"
 	"github.com/meshwright/meshwright/snapshot/internal/sorted"
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
@@ -15,7 +16,7 @@ import (
 // accessNotes describes changes to the access that services grant implicitly, beyond the declared calls.
 func (c *comparison) accessNotes() (out []string) {
 	old, next := c.before.state, c.after.state
-	for _, path := range sorted.Unique(slices.Concat(c.units, c.servicesCalledFromChangedNamespaces())) {
+	for _, path := range sorted.Unique(slices.Concat(c.units, affected.UnitsSharingAccounts(next, c.changes))) {
 		if !c.after.canSee("", path) {
 			continue
 		}
@@ -30,27 +31,6 @@ func (c *comparison) accessNotes() (out []string) {
 		out = append(out, c.sharedAccountNotes(before, after)...)
 	}
 	return slices.Compact(out)
-}
-
-// servicesCalledFromChangedNamespaces returns the services that have a client which lists a namespace in which a changed
-// object declares a service account. Their configuration may stay the same, although another app gains the client's identity.
-func (c *comparison) servicesCalledFromChangedNamespaces() (services []intent.Path) {
-	next := c.after.state
-	var namespaces []string
-	for _, change := range c.changes {
-		if change.New == nil {
-			continue
-		}
-		for _, account := range next.DeclaredAccounts(change.New) {
-			namespaces = append(namespaces, account.Namespace)
-		}
-	}
-	for _, namespace := range sorted.Unique(namespaces) {
-		for client := range next.ClientsListing(namespace) {
-			services = append(services, client.Service())
-		}
-	}
-	return services
 }
 
 // enforcedService returns the service at p if it runs on at least one cluster and restricts its callers.

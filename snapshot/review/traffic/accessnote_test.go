@@ -184,6 +184,10 @@ func TestSharedAccountNotes(t *testing.T) {
 	apart.TrustDomain = "apart.example"
 	elsewhere := &intent.GroupSpec{Namespace: "shop", ServiceAccounts: accounts, Placements: []intent.Placement{{App: "job", Clusters: fleettest.ClusterRefs(1)}}}
 	expectAccessNotes(t, m, nil, fleettest.PutOp(t, fleettest.ClusterPath(1), apart), fleettest.PutOp(t, fleettest.GroupPath(1), elsewhere))
+	together := fleettest.ClusterSpec(1)
+	together.TrustDomain = intent.IstioTrustDomain
+	expectAccessNotes(t, m, note("p/g1/job"), fleettest.PutOp(t, fleettest.ClusterPath(1), together))
+	expectAccessNotes(t, m, nil, fleettest.PutOp(t, fleettest.ClusterPath(1), apart))
 	expectAccessNotes(t, m, note("p/g1/job"), accountsOp(t, fleettest.GroupPath(1), "shop", accounts))
 
 	expectAccessNotes(t, m, note("p/g0/carts and p/g1/job"), fleettest.PutOp(t, client+"/access-points/ap", fleettest.AccessPointSpec("GET")))
@@ -207,6 +211,39 @@ func TestSharedAccountInListedNamespace(t *testing.T) {
 	expectAccessNotes(t, m, nil, jobRunsAs("job"))
 	expectAccessNotes(t, m, []string{want}, jobRunsAs("client"))
 	expectAccessNotes(t, m, nil, jobRunsAs("job"))
+}
+
+// A policy admits an ingress gateway by its namespace, and with it a client's neighbors there.
+func TestNeighborsInGatewayNamespace(t *testing.T) {
+	m := fleettest.Clusters(t, 2)
+	server := fleettest.ClusterSpec(0)
+	ingress := server.Gateways[0]
+	ingress.Name = "front"
+	ingress.Role = "ingress"
+	ingress.Namespace = "shop"
+	server.Gateways = append(server.Gateways, ingress)
+	path := fleettest.ServicePath(0, 0)
+	m.MustApply(t, fleettest.GroupOps(t, 0, fleettest.GroupSpec("shop", 0, 1))...)
+	m.MustApply(t,
+		serviceOp(t, func(*v1.ServiceSpec) {}),
+		fleettest.PutOp(t, path+"/clients/c", fleettest.ClientSpec()),
+		fleettest.PutOp(t, path+"/clients/gateway", &intent.ClientSpec{IngressGateway: true}))
+
+	expectOthers := func(want ...string) {
+		t.Helper()
+		var got []string
+		for _, call := range must(NewGraph(t.Context(), m.State(), Query{})).Calls {
+			if call.From == string(response.NodeAnyApp) {
+				got = append(got, call.Identity)
+			}
+		}
+		if diff := cmp.Diff(want, got); diff != "" {
+			t.Errorf("the undeclared callers (-want +got):\n%s", diff)
+		}
+	}
+	expectOthers()
+	m.MustApply(t, fleettest.PutOp(t, fleettest.ClusterPath(0), server))
+	expectOthers("shop/*")
 }
 
 func TestPlaintextClient(t *testing.T) {

@@ -145,6 +145,9 @@ const maxLocalChange = 50
 // callers of both.
 func (c *comparison) addNeighbors(clusters *clusterLists, st *state.State, service *intent.Object, changed []intent.Path) bool {
 	servers := serversNaming(st, service, changed)
+	if c.changesAdmittedAddresses(service) {
+		servers = st.ServerClusters(service)
+	}
 	if len(servers) > maxLocalChange {
 		return false
 	}
@@ -154,6 +157,23 @@ func (c *comparison) addNeighbors(clusters *clusterLists, st *state.State, servi
 		}
 	}
 	return c.addCallers(clusters, st, service, changed)
+}
+
+// changesAdmittedAddresses reports whether a client with CIDRs gains its first cluster or loses its last. While it runs
+// nowhere, all servers admit its addresses. Only cluster records may have changed.
+func (c *comparison) changesAdmittedAddresses(service *intent.Object) bool {
+	old, next := c.before.state, c.after.state
+	for client := range next.List(intent.KindClient, service.Path) {
+		if len(client.ClientSpec().CIDRs) == 0 {
+			continue
+		}
+		wasPlaced := len(old.ClientClusters(client)) > 0
+		isPlaced := len(next.ClientClusters(client)) > 0
+		if wasPlaced != isPlaced {
+			return true
+		}
+	}
+	return false
 }
 
 // addCallers is a [nearbyFunc] that adds the changed clusters, and the clusters that call them.

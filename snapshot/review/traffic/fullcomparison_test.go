@@ -9,6 +9,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/internal/testing/fleettest"
 	"github.com/meshwright/meshwright/internal/testing/seeds"
@@ -69,14 +70,39 @@ func isExemptFromGuard(e fleettest.Edit, c state.Change) bool {
 
 func TestPlanFindsWhatFullComparisonFinds(t *testing.T) {
 	for e := range fleettest.RandomEdits(t, 60) {
-		effects := func(c *comparison) any {
-			var p response.Preview
-			return expandEffects(must(&p, c.addTo(t.Context(), &p)))
-		}
-		got := effects(newComparison(newFleet(nil, e.Old, e.New), e.Changes, nil))
-		if d := cmp.Diff(effects(fullComparison(e)), got, cmpopts.EquateEmpty()); d != "" {
-			t.Fatalf("%s (-full +plan):\n%s", e.Name, d)
-		}
+		checkPlan(t, e)
+	}
+}
+
+// checkPlan checks that the plan of e has the same effects as a full comparison.
+func checkPlan(t *testing.T, e fleettest.Edit) {
+	t.Helper()
+	effects := func(c *comparison) any {
+		var p response.Preview
+		return expandEffects(must(&p, c.addTo(t.Context(), &p)))
+	}
+	got := effects(newComparison(newFleet(nil, e.Old, e.New), e.Changes, nil))
+	if d := cmp.Diff(effects(fullComparison(e)), got, cmpopts.EquateEmpty()); d != "" {
+		t.Fatalf("%s (-full +plan):\n%s", e.Name, d)
+	}
+}
+
+// A client with CIDRs is admitted by its addresses while it runs nowhere, even by servers that it could never reach.
+func TestPlanOfClientsOnlyCluster(t *testing.T) {
+	m := fleettest.Clusters(t, 2)
+	group := fleettest.GroupSpec("shop", 0, 1)
+	group.Placements[1] = intent.Placement{App: "client", Selector: &v1.Selector{MatchLabels: map[string]string{"has": "client"}}}
+	client := fleettest.ClientSpec()
+	client.CIDRs = []string{"10.1.0.0/16"}
+	client.Plaintext = true
+	m.MustApply(t, fleettest.GroupOps(t, 0, group)...)
+	m.MustApply(t, serviceOp(t, func(s *v1.ServiceSpec) { s.Scope = "cluster" }), fleettest.PutOp(t, fleettest.ServicePath(0, 0)+"/clients/c", client))
+
+	for _, label := range []string{"client", "nothing"} {
+		op := fleettest.PutOp(t, fleettest.ClusterPath(1), fleettest.ClusterSpec(1))
+		op.Object.Metadata.Labels = map[string]string{"has": label}
+		old, next, changes := m.MustChange(t, op)
+		checkPlan(t, fleettest.Edit{Name: label, Old: old, New: next, Changes: changes})
 	}
 }
 

@@ -342,6 +342,9 @@ func (c *serviceCalls) addNeighbors(node string, ports []v1.ServicePort) {
 // mayAdmitNeighbors is like mayAdmitOthers, but checks the serving clusters that the evaluated clusters can
 // reach, which may not be evaluated themselves.
 func (c *serviceCalls) mayAdmitNeighbors() bool {
+	if c.service.ServiceSpec().ExternalSupport || c.state.GatewayClient(c.service.Path) != nil {
+		return true // a client may run in the namespace of an ingress gateway, which is admitted as a whole
+	}
 	if !c.hasRawObjects() && !c.isInAnyRootNamespace() { // all serving clusters are equivalent
 		return len(c.servers) > 0 && c.mayAdmitOthers(c.servers[0])
 	}
