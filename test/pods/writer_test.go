@@ -18,7 +18,10 @@ import (
 	"github.com/meshwright/meshwright/internal/testing/wait"
 )
 
-const groupsURL = "https://meshwright.example:9018/v2/projects/load/groups"
+const (
+	restURL    = "https://meshwright.example:9018"
+	groupsPath = "/v2/projects/load/groups"
+)
 
 // writer creates objects through the Kubernetes Service of the hub's REST API, and records the names of the
 // objects whose writes the hub acknowledged.
@@ -55,19 +58,19 @@ func dialFromNewPort(ctx context.Context, network, address string) (net.Conn, er
 	return dialer.DialContext(ctx, network, address)
 }
 
-func (w *writer) send(method, url, body string) (answer string, err error) {
-	r, err := process.Send(context.Background(), w.client, method, url, body, "Content-Type: application/json")
+func (w *writer) send(method, path, body string) (process.Response, error) {
+	r, err := process.Send(context.Background(), w.client, method, restURL+path, body, "Content-Type: application/json")
 	if err == nil && r.Status >= 300 {
-		err = fmt.Errorf("%s %s: %d %s", method, url, r.Status, r.Body)
+		err = fmt.Errorf("%s %s: %d %s", method, path, r.Status, r.Body)
 	}
-	return r.Body, err
+	return r, err
 }
 
 // write creates one object.
 func (w *writer) write() error {
 	w.count++
 	name := fmt.Sprint("group-", w.count)
-	_, err := w.send(http.MethodPut, groupsURL+"/"+name, `{"spec": {}}`)
+	_, err := w.send(http.MethodPut, groupsPath+"/"+name, `{"spec": {}}`)
 	if err == nil {
 		w.acknowledged = append(w.acknowledged, name)
 	}
@@ -102,14 +105,26 @@ func (w *writer) during(t *testing.T, f func()) {
 func (w *writer) check(t *testing.T) {
 	t.Helper()
 	wait.Every(t, time.Second, patience, "a write to be acknowledged", w.write)
-	// The Service may pick a follower, whose local copy may lack the latest writes.
-	list, err := w.send(http.MethodGet, groupsURL+"?consistency=linearizable", "")
-	if err != nil {
-		t.Fatal(err)
-	}
+	list := w.list(t)
 	for _, name := range w.acknowledged {
 		if !strings.Contains(list, `"name":"`+name+`"`) {
 			t.Fatalf("group %s is missing from the store, although its write was acknowledged", name)
 		}
 	}
+}
+
+// list returns the concatenated pages of the list of objects.
+func (w *writer) list(t *testing.T) string {
+	t.Helper()
+	var pages strings.Builder
+	// The Service may pick a follower, whose local copy may lack the latest writes.
+	for next := groupsPath + "?consistency=linearizable"; next != ""; {
+		page, err := w.send(http.MethodGet, next, "")
+		if err != nil {
+			t.Fatal(err)
+		}
+		pages.WriteString(page.Body)
+		next, _, _ = strings.Cut(strings.TrimPrefix(page.Header.Get("Link"), "<"), ">")
+	}
+	return pages.String()
 }
