@@ -215,35 +215,51 @@ func TestSharedAccountInListedNamespace(t *testing.T) {
 
 // A policy admits an ingress gateway by its namespace, and with it a client's neighbors there.
 func TestNeighborsInGatewayNamespace(t *testing.T) {
-	m := fleettest.Clusters(t, 2)
-	server := fleettest.ClusterSpec(0)
-	ingress := server.Gateways[0]
-	ingress.Name = "front"
-	ingress.Role = "ingress"
-	ingress.Namespace = "shop"
-	server.Gateways = append(server.Gateways, ingress)
 	path := fleettest.ServicePath(0, 0)
-	m.MustApply(t, fleettest.GroupOps(t, 0, fleettest.GroupSpec("shop", 0, 1))...)
-	m.MustApply(t,
-		serviceOp(t, func(*v1.ServiceSpec) {}),
-		fleettest.PutOp(t, path+"/clients/c", fleettest.ClientSpec()),
-		fleettest.PutOp(t, path+"/clients/gateway", &intent.ClientSpec{IngressGateway: true}))
+	gatewayClient := fleettest.PutOp(t, path+"/clients/gateway", &intent.ClientSpec{IngressGateway: true})
+	exposure := serviceOp(t, func(s *v1.ServiceSpec) { s.ExternalSupport = true })
+	redirect := fleettest.PutOp(t, path+"/routes/r", &v1.RouteSpec{Redirect: &v1.Redirect{URI: "/"}})
 
-	expectOthers := func(want ...string) {
-		t.Helper()
-		var got []string
-		for _, call := range must(NewGraph(t.Context(), m.State(), Query{})).Calls {
-			if call.From == string(response.NodeAnyApp) {
-				got = append(got, call.Identity)
+	for name, test := range map[string]struct {
+		gatewayNamespace string
+		clientCluster    int // the service runs on cluster 0
+		ops              []intent.Op
+		want             []string
+	}{
+		"a gateway client":               {"shop", 1, []intent.Op{gatewayClient}, []string{"shop/*"}},
+		"an exposed service":             {"shop", 1, []intent.Op{exposure}, []string{"shop/*"}},
+		"on the service's cluster":       {"shop", 0, []intent.Op{gatewayClient}, []string{"shop/*"}},
+		"a gateway that is not admitted": {"shop", 1, nil, nil},
+		"a gateway in its own namespace": {"edge", 1, []intent.Op{gatewayClient}, nil},
+		"a redirect admits nobody":       {"edge", 1, []intent.Op{exposure, redirect}, nil},
+	} {
+		t.Run(name, func(t *testing.T) {
+			server := fleettest.ClusterSpec(0)
+			ingress := server.Gateways[0]
+			ingress.Name = "front"
+			ingress.Role = v1.Ingress
+			ingress.Namespace = test.gatewayNamespace
+			server.Gateways = append(server.Gateways, ingress)
+
+			m := fleettest.Clusters(t, 2)
+			m.MustApply(t, fleettest.PutOp(t, fleettest.ClusterPath(0), server))
+			m.MustApply(t, fleettest.GroupOps(t, 0, fleettest.GroupSpec("shop", 0, test.clientCluster))...)
+			m.MustApply(t, serviceOp(t, func(*v1.ServiceSpec) {}), fleettest.PutOp(t, path+"/clients/c", fleettest.ClientSpec()))
+			for _, op := range test.ops {
+				m.MustApply(t, op)
 			}
-		}
-		if diff := cmp.Diff(want, got); diff != "" {
-			t.Errorf("the undeclared callers (-want +got):\n%s", diff)
-		}
+
+			var got []string
+			for _, call := range must(NewGraph(t.Context(), m.State(), Query{})).Calls {
+				if call.From == string(response.NodeAnyApp) {
+					got = append(got, call.Identity)
+				}
+			}
+			if diff := cmp.Diff(test.want, got); diff != "" {
+				t.Errorf("the undeclared callers (-want +got):\n%s", diff)
+			}
+		})
 	}
-	expectOthers()
-	m.MustApply(t, fleettest.PutOp(t, fleettest.ClusterPath(0), server))
-	expectOthers("shop/*")
 }
 
 func TestPlaintextClient(t *testing.T) {

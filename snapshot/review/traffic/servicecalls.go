@@ -4,6 +4,8 @@ import (
 	"slices"
 	"strconv"
 
+	"k8s.io/apimachinery/pkg/util/sets"
+
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 	v1 "github.com/meshwright/meshwright/api/v1"
@@ -283,7 +285,8 @@ func (c *serviceCalls) plaintextWay(cluster intent.Path, port v1.ServicePort, cl
 // a client.
 func (c *serviceCalls) addOthers(ports []v1.ServicePort) {
 	servers := slices.DeleteFunc(c.amongCallers(c.service, c.servers), func(cluster intent.Path) bool { return !c.mayAdmitOthers(cluster) })
-	if len(servers) == 0 && !c.mayAdmitNeighbors() {
+	mayAdmitAny := len(servers) > 0 || c.mayAdmitNeighbors()
+	if !mayAdmitAny && len(c.gatewayNamespaces()) == 0 {
 		return
 	}
 	node := c.otherNode(response.NodeAnyApp, "any app")
@@ -306,13 +309,16 @@ func (c *serviceCalls) addOthers(ports []v1.ServicePort) {
 			}
 		}
 	}
-	c.addNeighbors(node, ports)
+	c.addNeighbors(node, ports, mayAdmitAny)
 }
 
 // addNeighbors adds the calls of other workloads in the clients' namespaces, from clusters where the service
 // does not run, or where only calls to its global name may carry an identity. It skips namespaces that are
 // admitted as a whole, because all of their workloads are clients.
-func (c *serviceCalls) addNeighbors(node string, ports []v1.ServicePort) {
+//
+// Workloads that share their namespace with an admitted ingress gateway are added on every cluster. Unless mayAdmitAny
+// is set, no others are added.
+func (c *serviceCalls) addNeighbors(node string, ports []v1.ServicePort, mayAdmitAny bool) {
 	var clients []plan.Client
 	var whole []string
 	isMutual := c.service.ServiceSpec().TLSMode() == v1.TLSMutual
@@ -324,14 +330,17 @@ func (c *serviceCalls) addNeighbors(node string, ports []v1.ServicePort) {
 		}
 	}
 
+	gatewayNamespaces := c.gatewayNamespaces()
 	for _, client := range clients {
 		for _, cluster := range c.amongCallers(c.service, c.state.ClientClusters(c.state.Get(client.Path))) {
-			servesMutualTLS := contains(c.servers, cluster) && isMutual
-			if servesMutualTLS || c.work > maxWork || !c.canSee(cluster, c.service.Path, client.Path) {
+			if c.work > maxWork || !c.canSee(cluster, c.service.Path, client.Path) {
 				continue
 			}
+			servesMutualTLS := contains(c.servers, cluster) && isMutual
 			for _, namespace := range client.Namespaces {
-				if !slices.Contains(whole, namespace) {
+				isBesideGateway := gatewayNamespaces.Has(namespace) && c.reachesGatewayIn(namespace, cluster)
+				mayBeAdmitted := isBesideGateway || (mayAdmitAny && !servesMutualTLS)
+				if mayBeAdmitted && !slices.Contains(whole, namespace) {
 					c.addCaller(node, caller{Caller: plan.Caller{Namespace: namespace}}, cluster, ports)
 				}
 			}
@@ -339,12 +348,36 @@ func (c *serviceCalls) addNeighbors(node string, ports []v1.ServicePort) {
 	}
 }
 
+// gatewayNamespaces returns the namespaces that the service's policies may admit as a whole on any of its clusters,
+// because they contain an ingress gateway. The result must not be modified.
+func (c *serviceCalls) gatewayNamespaces() sets.Set[string] {
+	admitsGateways := c.service.ServiceSpec().ExternalSupport || c.state.GatewayClient(c.service.Path) != nil
+	if !admitsGateways || !intent.RestrictsCallers(c.service) {
+		return nil
+	}
+
+	type key struct{}
+	servers := c.state.Placement(c.service.Path.Group(), c.service.ServiceSpec().App)
+	return state.SummarizeClusters(c.state.Untracked(), servers, key{}, func(clusters []*intent.Object) sets.Set[string] {
+		namespaces := sets.New[string]()
+		for _, o := range clusters {
+			namespaces.Insert(plan.GatewayNamespaces(o.ClusterSpec().GatewaysOf(v1.Ingress))...)
+		}
+		return namespaces
+	})
+}
+
+// reachesGatewayIn reports whether calls from cluster may reach a serving cluster with an ingress gateway in namespace.
+func (c *serviceCalls) reachesGatewayIn(namespace string, cluster intent.Path) bool {
+	return slices.ContainsFunc(c.visibility.ServersFor(cluster), func(server intent.Path) bool {
+		gateways := clusterSpec(c.state, server).GatewaysOf(v1.Ingress)
+		return slices.Contains(plan.GatewayNamespaces(gateways), namespace)
+	})
+}
+
 // mayAdmitNeighbors is like mayAdmitOthers, but checks the serving clusters that the evaluated clusters can
 // reach, which may not be evaluated themselves.
 func (c *serviceCalls) mayAdmitNeighbors() bool {
-	if c.service.ServiceSpec().ExternalSupport || c.state.GatewayClient(c.service.Path) != nil {
-		return true // a client may run in the namespace of an ingress gateway, which is admitted as a whole
-	}
 	if !c.hasRawObjects() && !c.isInAnyRootNamespace() { // all serving clusters are equivalent
 		return len(c.servers) > 0 && c.mayAdmitOthers(c.servers[0])
 	}
