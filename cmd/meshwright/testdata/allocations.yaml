@@ -10,7 +10,7 @@ company, add a route: 25159
 company, add an unused label: 2630
 company, first apply: 804212
 company, get services: 24139
-company, graph: 25686
+company, graph: 23543
 company, plan a cluster: 1021941
 company, quarantine: 549828
 company, revoke a client: 16423

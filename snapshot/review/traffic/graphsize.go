@@ -12,6 +12,7 @@ import (
 	"github.com/meshwright/meshwright/api/response"
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
 // An arrow stands for all calls from one node to another.
@@ -64,8 +65,9 @@ func (q *Query) addClientArrow(c *serviceCalls, client *intent.Object, ports []v
 	case selected >= 0 && hasIdentity:
 		node := c.appNode(intent.ClientGroup(client), client.ClientSpec().App)
 		key := callKey{from: node, to: c.to, host: c.state.Host(c.service)}
-		for _, from := range c.callersOf(client) {
-			key.identity = from.identityOn(c.state, clusters[selected]).String()
+		from := plan.NewClient(c.state, client)
+		for _, namespace := range from.Namespaces {
+			key.identity = identity{namespace: namespace, account: from.ServiceAccount}.String()
 			for _, port := range ports {
 				key.port = port.Port
 				c.add(key, c.service.Path, "", clusters[selected], response.Way{})
