@@ -1,6 +1,7 @@
 package affected
 
 import (
+	"maps"
 	"reflect"
 	"slices"
 
@@ -43,7 +44,10 @@ func UnitsSharingAccounts(next *state.State, changes []state.Change) []intent.Pa
 		switch c.Path.Kind() {
 		case intent.KindGroup, intent.KindClient:
 			declarers[c.Path] = true
-		case intent.KindCluster: // its apps may enter another trust domain
+		case intent.KindCluster:
+			if !mayChangeIdentities(c) {
+				continue
+			}
 			for o := range next.SelectingCluster(c.Path) {
 				declarers[o.Path] = true
 			}
@@ -68,6 +72,15 @@ func UnitsSharingAccounts(next *state.State, changes []state.Change) []intent.Pa
 		}
 	}
 	return units
+}
+
+// mayChangeIdentities reports whether a change to a cluster record may move an app into a trust domain, or out of one.
+func mayChangeIdentities(c state.Change) bool {
+	if c.Old == nil || c.New == nil || c.ChangesShutOut() {
+		return true
+	}
+	isRelabeled := !maps.Equal(c.Old.Metadata.Labels, c.New.Metadata.Labels)
+	return isRelabeled || c.Old.ClusterSpec().TrustDomain != c.New.ClusterSpec().TrustDomain
 }
 
 // unitsOfApps returns the units that apps serve or call.
