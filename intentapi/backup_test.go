@@ -50,6 +50,7 @@ func TestRestore(t *testing.T) {
 	s.fleet()
 	backup, content, id := s.backup(), s.content(), s.store.State().StoreID()
 	lastWrite := s.store.State().Time().UTC().Format(time.RFC3339)
+	withVersion := s.must(200, "GET", adapterService, "").body // only EMCO's bodies contain the version
 	s.must(200, "PATCH", servicePath, strings.Replace(serviceBody, "8080", "9090", 1))
 	s.must(200, "DELETE", clientPath+"?cascade=true", "")
 	s.must(201, "PUT", acmePrefix+"new", emptySpec)
@@ -84,6 +85,9 @@ func TestRestore(t *testing.T) {
 	s.must(412, "PUT", servicePath, serviceBody, `If-Match: "8"`)
 	if r := s.must(200, "GET", servicePath, "", `If-None-Match: "5"`); r.header.Get("ETag") != `"11"` {
 		t.Errorf("the service is %s at %s", r.body, r.header.Get("ETag"))
+	}
+	if s.must(200, "GET", adapterService, "").body == withVersion {
+		t.Errorf("the service has its old version: %s", withVersion)
 	}
 
 	again := s.must(200, "POST", s.restorePath()+"&confirm=true", backup)

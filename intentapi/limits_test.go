@@ -260,3 +260,24 @@ func TestScopedGroupsCostLinearly(t *testing.T) {
 		t.Errorf("40 groups allocate %d bytes, and 160 allocate %d", few, many)
 	}
 }
+
+// TestOversizedBodies sends bodies that are too large, as they are or once decoded, to each kind of write.
+func TestOversizedBodies(t *testing.T) {
+	t.Parallel()
+	s := start(t)
+	s.fleet()
+	before := s.store.State().Revision()
+	long := `{"a":"` + strings.Repeat("x", 1<<20) + `"}`
+	manyValues := `{"a":[` + strings.Repeat("1,", 200_000) + `1]}`
+	repeatedByAliases := "a: &a " + strings.Repeat("x", 100_000) + "\nb: [" + strings.Repeat("*a, ", 5000) + "]\n"
+	const media = "Content-Type: application/yaml"
+
+	for _, body := range []string{long, manyValues, repeatedByAliases} {
+		s.must(413, "PATCH", servicePath, body, media)
+		s.must(413, "PUT", clientPath, body, media)
+	}
+	for _, body := range []string{long, repeatedByAliases} {
+		diff(t, "a document", "400 the documents are invalid\nline 1 (document 1): is too large", s.do("PUT", servicePath, body, media).report(t))
+	}
+	diff(t, "the revision", before, s.store.State().Revision())
+}
