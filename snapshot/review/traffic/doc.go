@@ -11,7 +11,8 @@
 // ways if these properties differ between its callers' clusters.
 //
 //	class.go          groups equivalent clusters; fleet.go picks a representative of each class
-//	graphbuilder.go   collects calls; servicecalls.go collects the calls to one service
+//	graphbuilder.go   collects calls; servicecalls.go collects the calls to one service,
+//	                  and undeclaredcalls.go those from workloads that are not its clients
 //	graph.go          selects the requested calls, and merges their equal ways; graphsize.go only counts them
 //	rawobject.go      finds raw objects and the pods that they select
 //	access.go         computes the verdict of a service's pods; evaluation.go evaluates AuthorizationPolicies,
