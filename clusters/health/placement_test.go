@@ -8,6 +8,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/response"
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/clusters/health"
 	"github.com/meshwright/meshwright/internal/testing/fleettest"
@@ -94,5 +95,23 @@ func TestMigration(t *testing.T) {
 		if want := "Degraded Unknown Healthy\n"; got != want {
 			t.Errorf("on cluster %d, the cluster, the service and the rollout are %q, want %q", i, got, want)
 		}
+	}
+}
+
+// TestScaledToZero checks that a service without pods has an unknown health, which degrades no cluster, and holds up neither
+// a rollout nor those who wait for readiness, such as `wait` and an apply set.
+func TestScaledToZero(t *testing.T) {
+	m, cluster, service := newStore(t, nil), fleettest.ClusterPath(0), fleettest.ServicePath(0, 0)
+	facts := healthyFacts(m.State(), cluster)
+	facts.Kubernetes.Workloads[1].Pods = nil
+	acknowledge(t, m, report(cluster, facts, fleettest.Epoch)...)
+
+	r := reportOf(m.State(), cluster)
+	rollout := &intent.RolloutSpec{Changes: []intent.RolloutChange{{Method: intent.Put, Path: service}}}
+	c := r.Condition(service)
+	isReady := response.IsReady(response.Condition{State: response.StateInSync}, c)
+	got := fmt.Sprintln(r.Condition("").State, c.State, c.Reason, r.RolloutCondition(rollout).State, isReady)
+	if want := "Healthy Unknown NoPods Healthy true\n"; got != want {
+		t.Errorf("the cluster, the service, its reason, the rollout and the readiness are %q, want %q", got, want)
 	}
 }
