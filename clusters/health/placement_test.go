@@ -88,7 +88,7 @@ func TestMigration(t *testing.T) {
 	addUnplacedServer(source)
 	acknowledge(t, m, append(report(fleettest.ClusterPath(0), target, fleettest.Epoch), report(fleettest.ClusterPath(1), source, fleettest.Epoch)...)...)
 
-	rollout := &intent.RolloutSpec{Changes: []intent.RolloutChange{{Method: intent.Put, Path: fleettest.GroupPath(0)}}}
+	rollout := &intent.RolloutSpec{Projects: []intent.Path{service.Project()}, Changes: []intent.RolloutChange{{Method: intent.Put, Path: fleettest.GroupPath(0)}}}
 	for i := range 2 {
 		r := reportOf(m.State(), fleettest.ClusterPath(i))
 		got := fmt.Sprintln(r.Condition("").State, r.Condition(service).State, r.RolloutCondition(rollout).State)
@@ -98,20 +98,28 @@ func TestMigration(t *testing.T) {
 	}
 }
 
-// TestScaledToZero checks that a service without pods has an unknown health, which degrades no cluster, and holds up neither
-// a rollout nor those who wait for readiness, such as `wait` and an apply set.
+// TestScaledToZero checks that a service without pods degrades its cluster only if calls to it fail. Otherwise it holds up
+// nobody who waits for readiness, such as `wait` and an apply set. A rollout judges failed calls by its own rule.
 func TestScaledToZero(t *testing.T) {
-	m, cluster, service := newStore(t, nil), fleettest.ClusterPath(0), fleettest.ServicePath(0, 0)
-	facts := healthyFacts(m.State(), cluster)
-	facts.Kubernetes.Workloads[1].Pods = nil
-	acknowledge(t, m, report(cluster, facts, fleettest.Epoch)...)
+	cluster, service := fleettest.ClusterPath(0), fleettest.ServicePath(0, 0)
+	rollout := &intent.RolloutSpec{Projects: []intent.Path{service.Project()}, Changes: []intent.RolloutChange{{Method: intent.Put, Path: service}}}
+	gateway := intent.Pods{Namespace: "istio-system", Selector: "istio=eastwestgateway"}
+	failed := persistent(intent.FailedCallKey{Reporter: gateway, Reason: "NoEndpoint", Host: "svc0.shop.svc.cluster.local", Port: 8080})
+	for want, calls := range map[string][]intent.FailedCallFacts{
+		"Healthy Unknown NoPods Healthy true\n":    nil,
+		"Degraded Degraded NoPods Healthy false\n": failed,
+	} {
+		m := newStore(t, nil)
+		facts := healthyFacts(m.State(), cluster)
+		facts.Kubernetes.Workloads[1].Pods = nil
+		facts.FailedCalls = calls
+		acknowledge(t, m, report(cluster, facts, fleettest.Epoch)...)
 
-	r := reportOf(m.State(), cluster)
-	rollout := &intent.RolloutSpec{Changes: []intent.RolloutChange{{Method: intent.Put, Path: service}}}
-	c := r.Condition(service)
-	isReady := response.IsReady(response.Condition{State: response.StateInSync}, c)
-	got := fmt.Sprintln(r.Condition("").State, c.State, c.Reason, r.RolloutCondition(rollout).State, isReady)
-	if want := "Healthy Unknown NoPods Healthy true\n"; got != want {
-		t.Errorf("the cluster, the service, its reason, the rollout and the readiness are %q, want %q", got, want)
+		r := reportOf(m.State(), cluster)
+		c := r.Condition(service)
+		isReady := response.IsReady(response.Condition{State: response.StateInSync}, c)
+		if got := fmt.Sprintln(r.Condition("").State, c.State, c.Reason, r.RolloutCondition(rollout).State, isReady); got != want {
+			t.Errorf("the cluster, the service, its reason, the rollout and the readiness are %q, want %q", got, want)
+		}
 	}
 }
