@@ -36,6 +36,9 @@ linters:
     rules:
       - path: _test\.go
         linters: [bodyclose, errcheck, ineffassign, lll, nilerr, unparam]
+      # S2 is part of the store's format, so its successor can't replace it.
+      - linters: [staticcheck]
+        text: 'SA1019: .*/s2\.Encode is deprecated'
       # Comments and struct tags may be longer.
       - linters: [lll]
         source: '^\s*//|^.{1,100} // |`(json|cbor|yaml):.*`'

@@ -1,6 +1,8 @@
 package server
 
 import (
+	"bufio"
+	"bytes"
 	"context"
 	"crypto/tls"
 	"fmt"
@@ -11,6 +13,8 @@ import (
 	"time"
 
 	discovery "github.com/envoyproxy/go-control-plane/envoy/service/discovery/v3"
+	"golang.org/x/net/http2"
+	"golang.org/x/net/http2/hpack"
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/credentials"
@@ -20,6 +24,7 @@ import (
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/testing/fleettest"
+	"github.com/meshwright/meshwright/internal/testing/metricstest"
 	"github.com/meshwright/meshwright/internal/testing/wait"
 	"github.com/meshwright/meshwright/internal/testing/xdstest"
 )
@@ -146,6 +151,64 @@ func TestStrangersUseUpNoLimit(t *testing.T) {
 		g.store.apply(t, route(t, "ra", "two", "a"))
 		diff(t, "the update on the oldest connection", []string{"shop/ra"}, xdstest.Names(t, first.Next()))
 	})
+}
+
+// TestStrangerCannotFillHeap fills the flow control windows of waiting streams with frames of one byte. Nothing reads those streams, so
+// gRPC must not keep a buffer for each frame (CVE-2026-84304).
+func TestStrangerCannotFillHeap(t *testing.T) {
+	const streams, framesPerStream, maxGrowth = 4, 250_000, 7 << 20
+	g := startSecureServer(t, func(c *Config) { c.AdmissionTimeout = time.Hour })
+	check := func(err error) {
+		t.Helper()
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	dialer := tls.Dialer{Config: &tls.Config{RootCAs: g.authority.Pool, ServerName: "a.example", NextProtos: []string{"h2"}}}
+	conn, err := dialer.DialContext(t.Context(), "tcp", g.server.TLSAddr().String())
+	check(err)
+	defer conn.Close()
+	check(conn.SetDeadline(time.Now().Add(wait.Limit)))
+
+	var headers bytes.Buffer
+	encoder := hpack.NewEncoder(&headers)
+	for _, field := range []hpack.HeaderField{
+		{Name: ":method", Value: "POST"},
+		{Name: ":scheme", Value: "https"},
+		{Name: ":authority", Value: "a.example"},
+		{Name: ":path", Value: discovery.AggregatedDiscoveryService_StreamAggregatedResources_FullMethodName},
+		{Name: "content-type", Value: "application/grpc"},
+	} {
+		check(encoder.WriteField(field))
+	}
+
+	before := metricstest.HeapSize()
+	out := bufio.NewWriter(conn)
+	_, err = out.WriteString(http2.ClientPreface)
+	check(err)
+	framer := http2.NewFramer(out, conn)
+	check(framer.WriteSettings())
+	for i := range uint32(streams) {
+		id := 2*i + 1
+		err := framer.WriteHeaders(http2.HeadersFrameParam{StreamID: id, BlockFragment: headers.Bytes(), EndHeaders: true})
+		for n := 0; n < framesPerStream && err == nil; n++ {
+			err = framer.WriteData(id, false, []byte{0})
+		}
+		check(err)
+	}
+	check(framer.WritePing(false, [8]byte{})) // the server answers after it has read all frames
+	check(out.Flush())
+	for isAnswered := false; !isAnswered; {
+		frame, err := framer.ReadFrame()
+		check(err)
+		ping, isPing := frame.(*http2.PingFrame)
+		isAnswered = isPing && ping.IsAck()
+	}
+
+	wait.True(t, "all streams wait", func() bool { return g.metric(t, "waiting_streams") == streams })
+	if growth := metricstest.HeapSize() - before; growth > maxGrowth {
+		t.Errorf("%d bytes on waiting streams hold %d bytes of heap, want at most %d", streams*framesPerStream, growth, maxGrowth)
+	}
 }
 
 // TestStrangerCannotStayByNotReading checks that an unauthenticated client's stream is closed even if the

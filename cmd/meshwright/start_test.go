@@ -119,7 +119,7 @@ func TestFailedStart(t *testing.T) {
 		want string
 	}{
 		{"server --no-such-flag", 2, "unknown flag: --no-such-flag\nSee `meshwright server --help`."},
-		{"server --max-streams many", 2, "invalid argument \"many\" for \"--max-streams\" flag: strconv.ParseInt: parsing \"many\": invalid syntax\nSee `meshwright server --help`."},
+		{"server --max-streams many", 2, "invalid argument \"many\" for \"--max-streams\" flag: must be an integer\nSee `meshwright server --help`."},
 		{"server --rest-addr 0.0.0.0:0 --log-level loud", 2, "--rest-addr: other machines could reach 0.0.0.0:0 without authentication: specify --rest-cert and --rest-key, and --rest-client-ca or --oidc-issuer, or accept the risk with --insecure unauthenticated-rest\n--log-level: must be debug, info, warn or error, got \"loud\""},
 		{"server --rest-addr 127.0.0.1:99999", 2, `--rest-addr: "127.0.0.1:99999" is not a host:port`},
 		{"server --config text", 2, "text: yaml: line 1: did not find expected ',' or '}'"},

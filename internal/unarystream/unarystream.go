@@ -24,7 +24,8 @@ func (r Registrar) RegisterService(service *grpc.ServiceDesc, implementation any
 			}
 			return stream.SendMsg(response)
 		}
-		converted.Streams = append(converted.Streams, grpc.StreamDesc{StreamName: method.MethodName, Handler: handler})
+		// gRPC skips the stream interceptors for a method that streams in neither direction.
+		converted.Streams = append(converted.Streams, grpc.StreamDesc{StreamName: method.MethodName, Handler: handler, ServerStreams: true})
 	}
 	converted.Streams = append(converted.Streams, service.Streams...)
 	r.Server.RegisterService(&converted, implementation)

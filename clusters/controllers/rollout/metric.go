@@ -42,7 +42,7 @@ func checkMetric(ctx context.Context, server promapi.API, r *intent.RolloutSpec)
 	ctx, cancel := context.WithTimeout(ctx, queryTimeout)
 	defer cancel()
 	m := r.Strategy.Metric
-	result, _, err := server.Query(ctx, strings.ReplaceAll(m.Query, "$clusters", clustersPattern(&r.Progress)), time.Time{})
+	result, _, _, err := server.Query(ctx, strings.ReplaceAll(m.Query, "$clusters", clustersPattern(&r.Progress)), time.Time{})
 	if rejection, ok := errors.AsType[*promapi.Error](err); ok && rejection.Type == promapi.ErrBadData {
 		return "Prometheus rejected the query: " + rejection.Msg, nil
 	} else if err != nil {

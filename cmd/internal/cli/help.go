@@ -105,7 +105,7 @@ func printFlags(w io.Writer, cmd *cobra.Command) {
 
 	for _, title := range titles {
 		if sections[title].HasAvailableFlags() {
-			fmt.Fprintf(w, "\n%s:\n%s", title, sections[title].FlagUsagesWrapped(helpWidth))
+			fmt.Fprintf(w, "\n%s:\n%s", title, describeFlags(sections[title]))
 		}
 	}
 	if connects {
@@ -113,7 +113,20 @@ func printFlags(w io.Writer, cmd *cobra.Command) {
 	}
 }
 
+// describeFlags returns the help of flags, without the [=true|false] that pflag appends to each switch.
+func describeFlags(flags *pflag.FlagSet) string {
+	shown := &pflag.FlagSet{}
+	flags.VisitAll(func(f *pflag.Flag) {
+		plain := *f
+		if f.Value.Type() == "bool" {
+			plain.Value = struct{ pflag.Value }{f.Value} // hides the method IsBoolFlag
+		}
+		shown.AddFlag(&plain)
+	})
+	return shown.FlagUsagesWrapped(helpWidth)
+}
+
 // PrintFlags prints the help of the connection flags.
 func (c *Connection) PrintFlags(w io.Writer) {
-	fmt.Fprintf(w, "Each command that calls a hub has these flags:\n\n%s", c.flags.FlagUsagesWrapped(helpWidth))
+	fmt.Fprintf(w, "Each command that calls a hub has these flags:\n\n%s", describeFlags(c.flags))
 }
