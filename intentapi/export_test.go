@@ -15,8 +15,8 @@ func groupWithState(project, name, state string) string {
 	return fmt.Sprintf(`{"apiVersion":"meshwright.io/v1","kind":"Group","metadata":{"name":%q,"project":%q},"spec":{"namespace":%[2]q},"state":%s}`, name, project, state)
 }
 
-// TestExportAccess checks that callers export only objects that they may read, and that only admins may export
-// sealed keys or set an object's state.
+// TestExportAccess checks that callers export only objects that they may read, and that only admins may
+// set an object's state.
 func TestExportAccess(t *testing.T) {
 	s, issuer := startWithAccess(t)
 	root, editor := s.withToken(issuer.Token("root")), s.withToken(issuer.Token("editor-elsewhere"))
@@ -37,10 +37,6 @@ func TestExportAccess(t *testing.T) {
 	if got := paths(root, "?labelSelector=none=such"); got != "" {
 		t.Errorf("the export of labels that no object has has %s", got)
 	}
-	const recipient = "age1ql3z7hjy54pw3hyww5ayyfg7zqgvc7w3j2elw8zmrj2kg5sfn9aqmcac8p"
-	editor.must(403, "GET", "/v2/export?sealTo="+recipient, "")
-	root.must(200, "GET", "/v2/export?sealTo="+recipient, "")
-	root.must(400, "GET", "/v2/export?sealTo=age1", "")
 
 	older := groupWithState("bank", "older", `{"createdAt":"2001-02-03T04:05:06Z"}`)
 	editor.must(403, "POST", "/v2/apply", older)

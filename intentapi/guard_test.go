@@ -363,7 +363,6 @@ func TestMoveKeepsClients(t *testing.T) {
 	for _, clients := range []string{"frontend", "", "{name: frontend, project: web, group: prod, serviceAccount: other}", "{name: frontend, project: web, group: prod}"} {
 		out.apply(s, "a move with the clients ["+clients+"]", set, group("web", "frontend"), group("goods", "catalog"), catalog("goods", "clients: ["+clients+"]"))
 	}
-	out.request(s, "earlier private keys", "GET", "/v2/export?at=2&sealTo=age1", "")
 	s.must(200, "POST", "/v2/apply"+set, s.must(200, "GET", "/v2/export?at=2&path=project/web", "").body)
 	diff(t, "the bundle after the undo", before, s.must(200, "GET", "/v2/clusters/c/bundle", "").header.Get("ETag"))
 	out.apply(s, "a move together with the client", set, group("goods", "frontend, catalog"), catalog("goods", exposed+"shop.example"))

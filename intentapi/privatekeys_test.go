@@ -115,7 +115,7 @@ func TestKeyDownloadsAreAudited(t *testing.T) {
 		return []event{{"audit", "INFO", issuer.URL + "#installer", "acme/edge-1", keys}}
 	}
 	ofStore := func(keys ...intent.KeyRef) []event { return []event{{"audit", "INFO", issuer.URL + "#root", "", keys}} }
-	const bundle, sealed = edge1URL + "/bundle", "/v2/export?sealTo=age1ql3z7hjy54pw3hyww5ayyfg7zqgvc7w3j2elw8zmrj2kg5sfn9aqmcac8p"
+	const bundle = edge1URL + "/bundle"
 	etag := installer.must(200, "GET", bundle, "").header.Get("ETag")
 	for i, test := range []struct {
 		caller                     *server
@@ -131,7 +131,6 @@ func TestKeyDownloadsAreAudited(t *testing.T) {
 		{installer, "GET", blobs["latest"], "", "", ofCluster(current)},
 		{installer, "GET", blobs["manifests"], "", "", ofCluster(current)},
 		{installer, "GET", strings.Replace(blobs["latest"], "blobs", "manifests", 1), "", "", ofCluster(current)},
-		{root, "GET", sealed, "", "", ofStore(current)},
 		{root, "GET", "/v2/backup", "", "", ofStore(current, earlier)},
 
 		{installer, "GET", bundle + "?revision=" + revision, "", "", nil},
@@ -140,7 +139,6 @@ func TestKeyDownloadsAreAudited(t *testing.T) {
 		{installer, "GET", bundle + "?kinds=-Secret", "", "", nil},
 		{installer, "GET", blobs["config"], "", "", nil},
 		{root, "GET", "/v2/export", "", "", nil},
-		{root, "GET", sealed + "&path=/v2/role-bindings", "", "", nil},
 	} {
 		id := fmt.Sprint("download-", i, "-")
 		if r := test.caller.raw(test.method, test.path, test.body, "X-Request-Id: "+id, cmp.Or(test.header, "Accept: */*")); r.status >= 400 {
@@ -275,7 +273,7 @@ func TestStoredDocumentHidesPrivateKey(t *testing.T) {
 
 	for _, url := range []string{
 		servicePath, "/v2/services", "/v2/export", "/v2/history", clientPath + "/history", "/v2/diff?from=" + before, "/v2/diff?from=" + written,
-		"/v2/export?sealTo=age1ql3z7hjy54pw3hyww5ayyfg7zqgvc7w3j2elw8zmrj2kg5sfn9aqmcac8p", adapterService, adapterServices,
+		adapterService, adapterServices,
 	} {
 		search(url, s.must(200, "GET", url, "").body, true)
 	}

@@ -21,7 +21,7 @@
 // These parts of an output may vary from run to run:
 //   - A line "..." stands for any number of lines, "..." within a line for any text.
 //   - Times may differ, and so may identifiers, which are 16 or more hexadecimal
-//     digits, or age recipients. A later command that names an identifier of the page
+//     digits. A later command that names an identifier of the page
 //     gets the real one.
 //   - The space between the columns of a table may differ.
 //   - The output of `meshwright status`, `meshwright admin members` and `grep ... FILE.log` may take

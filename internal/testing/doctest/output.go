@@ -7,7 +7,7 @@ import (
 
 const (
 	timePattern       = `\d{4}-\d\d-\d\dT[\d:.]+(?:Z|[+-]\d\d:\d\d)`
-	identifierPattern = `age1[0-9a-z]{58}|[0-9a-f]{16,}`
+	identifierPattern = `[0-9a-f]{16,}`
 	anyLines          = `(?:.*\n)*?`
 )
 
