@@ -161,6 +161,34 @@ func TestKeyRotation(t *testing.T) {
 	step("an issuer that went away", third, alice, 3)
 }
 
+func TestTokenWithoutKeyID(t *testing.T) {
+	issuer := accesstest.NewIssuer(t)
+	now := &clock{now: time.Now()}
+	v := newAuthenticator(t, func(c *access.Config) { c.Issuers, c.Now = []string{issuer.URL}, now.Now })
+	check := func(what string, key any, want string) {
+		t.Helper()
+		if got := authenticateToken(t, v, accesstest.Sign(t, jose.ES256, key, issuer.Claims("alice"))); got != want {
+			t.Errorf("%s: got %q, want %q", what, got, want)
+		}
+	}
+	first := issuer.Key()
+	check("the only key", first.Key, issuer.URL+"#alice")
+	check("another key", accesstest.NewKey(t), "the token's signature is invalid")
+
+	issuer.Rotate()
+	second := issuer.Key()
+	now.advance(10 * time.Second)
+	check("the next key", second.Key, issuer.URL+"#alice")
+	check("the replaced key", first.Key, "the token's signature is invalid")
+
+	both, err := json.Marshal(jose.JSONWebKeySet{Keys: []jose.JSONWebKey{first.Public(), second.Public()}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	v = newAuthenticator(t, func(c *access.Config) { c.Issuers, c.JWKS = []string{issuer.URL}, testfile.Temp(t, string(both)) })
+	check("one of two keys", first.Key, "the token has no key ID (kid), which is required because its issuer publishes several keys")
+}
+
 // TestKeysAreFetchedOnce authenticates many requests with a new token concurrently. No request may be refused
 // because another request has just triggered a key fetch.
 func TestKeysAreFetchedOnce(t *testing.T) {

@@ -54,12 +54,23 @@ func (k *issuerKeys) verify(ctx context.Context, token *jwt.JSONWebToken, into *
 	if set == nil {
 		return nil, ErrKeysUnavailable
 	}
-	err := token.Claims(set, into)
-	if errors.Is(err, jose.ErrJWKSKidNotFound) { // the issuer may have a new key
+	lacksKeyID := token.Headers[0].KeyID == ""
+	decode := func() error {
+		if lacksKeyID && len(set.Keys) == 1 { // OpenID Connect Core 1.0, section 10.1
+			return token.Claims(set.Keys[0], into)
+		}
+		return token.Claims(set, into)
+	}
+
+	err := decode()
+	mayHaveNewKey := errors.Is(err, jose.ErrJWKSKidNotFound) || (err != nil && lacksKeyID)
+	if mayHaveNewKey {
 		set = k.refresh(ctx, set)
-		err = token.Claims(set, into)
+		err = decode()
 	}
 	switch {
+	case errors.Is(err, jose.ErrJWKSKidNotFound) && lacksKeyID:
+		return nil, CredentialError("the token has no key ID (kid), which is required because its issuer publishes several keys")
 	case errors.Is(err, jose.ErrJWKSKidNotFound):
 		return nil, CredentialError("the token is signed with a key that its issuer does not publish")
 	case err != nil:
