@@ -24,7 +24,7 @@ const (
 
 // newImage returns an image that contains programs and documents. The working directory is the data
 // directory, so that the default --data-dir is on the volume mounted there.
-func newImage(programs []*program, documents ...file) (v1.Image, error) {
+func newImage(programs []*program, version string, documents ...file) (v1.Image, error) {
 	var binaries []file
 	for _, p := range programs {
 		if p.goos != "linux" || !p.isStatic {
@@ -42,6 +42,7 @@ func newImage(programs []*program, documents ...file) (v1.Image, error) {
 		Config: v1.Config{
 			User: fmt.Sprintf("%d:%[1]d", userID), Env: []string{"PATH=/usr/local/bin"},
 			WorkingDir: dataDir, Entrypoint: []string{"/usr/local/bin/" + programs[0].Name},
+			Labels: map[string]string{"org.opencontainers.image.version": version},
 		},
 	})
 	if err != nil {

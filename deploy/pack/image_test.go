@@ -56,6 +56,7 @@ func TestPack(t *testing.T) {
 		t.Fatal(err)
 	}
 	want := v1.Config{User: "65532:65532", Env: []string{"PATH=/usr/local/bin"}, WorkingDir: "/var/lib/meshwright", Entrypoint: []string{"/usr/local/bin/program"}}
+	want.Labels = map[string]string{"org.opencontainers.image.version": "1"}
 	if diff := cmp.Diff(want, config.Config); diff != "" || config.Platform().String() != "linux/"+runtime.GOARCH {
 		t.Errorf("the image is for %s, and its configuration differs (-want +got):\n%s", config.Platform(), diff)
 	}

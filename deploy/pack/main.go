@@ -54,7 +54,7 @@ func packImage(paths []string, name, output string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	image, err := newImage(programs)
+	image, err := newImage(programs, ref.tag)
 	if err != nil {
 		return "", err
 	}

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"crypto/sha256"
 	"fmt"
+	"io/fs"
 	"maps"
 	"os"
 	"path/filepath"
@@ -16,7 +17,7 @@ import (
 const product = "meshwright"
 
 // packRelease writes the files of a release into a new directory, and returns the digest of its image.
-// It reads the changelog and the charts from the working directory.
+// It reads the changelog, the license and the charts from the working directory.
 func packRelease(paths []string, name, directory string) (string, error) {
 	ref, err := parseReference(name)
 	if err != nil {
@@ -29,6 +30,10 @@ func packRelease(paths []string, name, directory string) (string, error) {
 	if !bytes.Contains(changelog, []byte("\n## "+ref.tag+"\n")) {
 		return "", fmt.Errorf("CHANGELOG.md has no section for this release: add the heading \"## %s\"", ref.tag)
 	}
+	licenses, err := readLicenses(os.DirFS("."))
+	if err != nil {
+		return "", err
+	}
 	files, err := packCharts(ref)
 	if err != nil {
 		return "", err
@@ -39,7 +44,7 @@ func packRelease(paths []string, name, directory string) (string, error) {
 	}
 	var images []v1.Image
 	for _, dir := range slices.Sorted(maps.Keys(platforms)) {
-		packed, image, err := packPlatform(platforms[dir], ref.tag, changelog)
+		packed, image, err := packPlatform(platforms[dir], ref.tag, changelog, licenses)
 		if err != nil {
 			return "", err
 		}
@@ -58,9 +63,24 @@ func packRelease(paths []string, name, directory string) (string, error) {
 	return digest.String(), writeWithChecksums(directory, append(files, newFile(product+"-"+ref.tag+"-image.tar", layout)))
 }
 
+// readLicenses returns the project's own license and notice files, such as LICENSE or LICENSE.md, if it has any.
+func readLicenses(root fs.FS) (files []file, _ error) {
+	for _, pattern := range []string{"LICENSE*", "NOTICE*"} {
+		names, _ := fs.Glob(root, pattern) // it fails only for an invalid pattern
+		for _, name := range names {
+			content, err := fs.ReadFile(root, name)
+			if err != nil {
+				return nil, err
+			}
+			files = append(files, newFile(name, content))
+		}
+	}
+	return files, nil
+}
+
 // packPlatform returns the archive of a platform's first program, and the SBOM of each program. For Linux, it also returns
 // the image, which contains all programs.
-func packPlatform(paths []string, version string, changelog []byte) (files []file, image v1.Image, err error) {
+func packPlatform(paths []string, version string, changelog []byte, licenses []file) (files []file, image v1.Image, err error) {
 	programs, err := readPrograms(paths)
 	if err != nil {
 		return nil, nil, err
@@ -90,9 +110,13 @@ func packPlatform(paths []string, version string, changelog []byte) (files []fil
 		encode = encodeZip
 		extension = ".zip"
 	}
-	archive, err := encode([]file{first.in(name), newFile("CHANGELOG.md", changelog).in(name), notices[0].in(name)})
+	var contents []file
+	for _, f := range append([]file{first.file, newFile("CHANGELOG.md", changelog), notices[0]}, licenses...) {
+		contents = append(contents, f.in(name))
+	}
+	archive, err := encode(contents)
 	if err == nil && first.goos == "linux" {
-		image, err = newImage(programs, notices...)
+		image, err = newImage(programs, version, slices.Concat(notices, licenses)...)
 	}
 	return append(files, newFile(name+extension, archive)), image, err
 }

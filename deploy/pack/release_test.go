@@ -17,6 +17,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/fstest"
 
 	cdx "github.com/CycloneDX/cyclonedx-go"
 	"github.com/google/go-cmp/cmp"
@@ -160,6 +161,27 @@ func TestRelease(t *testing.T) {
 	t.Run("image", func(t *testing.T) {
 		checkEqual(t, "the platforms", []string{"linux/amd64", "linux/arm64"}, readPlatforms(t, filepath.Join(dir, name+"-image.tar")))
 	})
+}
+
+func TestReleaseContainsLicense(t *testing.T) {
+	licenses, err := readLicenses(fstest.MapFS{"LICENSE": {Data: []byte("terms")}, "NOTICE.md": {}, "README.md": {}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	files, _, err := packPlatform(buildSample(t, "linux/amd64"), "1", nil, licenses)
+	if err != nil {
+		t.Fatal(err)
+	}
+	dir := filepath.Join(t.TempDir(), "release")
+	if err := writeWithChecksums(dir, files); err != nil {
+		t.Fatal(err)
+	}
+
+	const name = "meshwright-1-linux-amd64"
+	contents := unpack(t, filepath.Join(dir, name+".tar.gz"))
+	want := []string{name + "/CHANGELOG.md", name + "/LICENSE", name + "/NOTICE.md", name + "/THIRD-PARTY-NOTICES.txt", name + "/sample"}
+	checkEqual(t, "the files", want, slices.Sorted(maps.Keys(contents)))
+	checkEqual(t, "the license", "terms", contents[name+"/LICENSE"])
 }
 
 // readPlatforms returns the platforms of the images in an archive, which must be complete.
