@@ -80,7 +80,7 @@ func (c Call) UpdateGroups(
 				return command, errUnchanged
 			}
 			return pipeline.Transaction(ops...), nil
-		}, pipeline.Options{Consent: pipeline.Consent{ToAll: true}, SkipLint: true})
+		}, pipeline.Options{Consent: pipeline.Consent{ToAll: true}, SkipLint: true, IsFromEMCO: true})
 		if errors.Is(err, errUnchanged) {
 			return nil
 		}

@@ -5,7 +5,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/clusters"
 	"github.com/meshwright/meshwright/internal/testing/golden"
 )
@@ -101,15 +100,16 @@ func TestClosedNamespace(t *testing.T) {
 		yamlDocument("Group", "name: other, project: shop", "dataPlane: ambient, placements: [{apps: [job], clusters: [acme/edge-1]}]"))
 	gateway := record("gateways: [{name: in, namespace: shop, role: ingress, addresses: [192.0.2.9]}]")
 	out.apply(s, "a gateway's namespace", confirmAll, gateway, closed)
-	out.apply(s, "closing", "", closed)
-	out.apply(s, "closing in waves", withStrategy(`{"waves":[{"percent":100}]}`)+"&confirm=true&dryRun=true", closed)
-	out.apply(s, "closing, confirmed by name", "?confirm=group/shop/production", closed)
-	out.apply(s, "closing again", "", closed)
+	out.apply(s, "closing during the audit", confirmAll, closed)
+	enforced := closableService("basket", "app: basket", "clients")
+	out.apply(s, "closing", "", closed, enforced)
+	out.apply(s, "closing in waves", withStrategy(`{"waves":[{"percent":100}]}`)+"&confirm=true&dryRun=true", closed, enforced)
+	out.apply(s, "closing, confirmed by name", "?confirm=group/shop/production", closed, enforced)
+	out.apply(s, "closing again", "", closed, enforced)
 	show(true)
+	diff(t, "the table says that the group is closed", true, strings.Contains(s.must(200, "GET", "/v2/table/groups", "").body, "the namespace is closed"))
 
-	out.apply(s, "a service that may have the same pods", "", closableService("news", "name: news", "clients"))
-	out.apply(s, "the same, confirmed", plan, closableService("news", "name: news", "clients"))
-	out.apply(s, "a policy that may select the same pods", plan, policy("shop", "selector: {matchLabels: {role: x}}, rules: [{}]"))
+	out.apply(s, "a service with other label keys", "?dryRun=true", closableService("news", "name: news", "clients"))
 	out.apply(s, "a policy that allows all calls", "", policy("shop", "rules: [{}]"))
 	out.apply(s, "the same for the mesh", "", policy("istio-system", "rules: [{}]"))
 	mode := func(mode string) string {
@@ -124,6 +124,8 @@ func TestClosedNamespace(t *testing.T) {
 	out.apply(s, "opening a service", "", closableService("news", "app: news", "open"))
 	out.request(s, "deleting a service", "DELETE", closedGroupURL+"/services/news", "")
 	out.apply(s, "a new open service", "", closableService("news", "app: news", "open"))
+	out.apply(s, "a new audited service", confirmAll, closableService("news", "app: news", "audit"))
+	out.apply(s, "reopening and auditing", plan, closableGroup(""), closableService("basket", "app: basket", "audit"))
 	const withoutSidecar = ", management: {sidecarProxy: 'no'}"
 	out.apply(s, "a service without a sidecar", confirmAll, closableService("web", "app: web", "clients"+withoutSidecar))
 	out.apply(s, "opening that service", "", closableService("web", "app: web", "open"+withoutSidecar))
@@ -138,23 +140,62 @@ func TestClosedNamespace(t *testing.T) {
 	golden.Check(t, "testdata/closed-namespace.txt", out.String())
 }
 
-// TestNeighborChangesExemption writes other intents beside an open service that has no declared client.
-func TestNeighborChangesExemption(t *testing.T) {
+// neighborGroup returns a group that shares the namespace of [closableGroup].
+func neighborGroup(clusters string) string {
+	return yamlDocument("Group", "name: press, project: shop", "namespace: shop, placements: [{apps: [blog], "+clusters+"}]")
+}
+
+func neighborService(authorization string) string {
+	return yamlDocument("Service", "name: blog, project: shop, group: press", "labels: {app: blog}, port: 80, targetPort: 80, authorization: "+authorization)
+}
+
+// TestAuditMeetsClosedNamespace brings an audited service into a closed namespace without editing that service.
+func TestAuditMeetsClosedNamespace(t *testing.T) {
 	s := start(t)
 	out := &transcript{}
-	open := strings.Replace(closableService("basket", "app: basket", "open"), "clients: [web], ", "", 1)
-	out.apply(s, "the start", confirmAll, yamlDocument("Cluster", "name: acme/edge-1", "network: n1"), closableGroup("undeclared: deny"), open)
-	out.apply(s, "a policy in the root namespace", "", yamlDocument("IstioResource", "name: own, project: shop, group: production",
-		`clusters: [acme/edge-1], resource: {apiVersion: security.istio.io/v1, kind: AuthorizationPolicy, metadata: {name: own, namespace: istio-system}, `+
-			`spec: {selector: {matchLabels: {istio: ingressgateway}}, rules: [{}]}}`))
-	out.apply(s, "a service with other pods", "", closableService("web", "app: web", "clients"))
+	record := func(name, tier string) string {
+		return yamlDocument("Cluster", "name: acme/"+name+", labels: {tier: "+tier+"}", "network: n1")
+	}
+	out.apply(s, "on different clusters", confirmAll, record("edge-1", "shop"), record("edge-2", "press"),
+		closableGroup("undeclared: deny"), neighborGroup("selector: {tier: press}"), neighborService("audit"))
+	out.apply(s, "the service's placement grows", confirmAll, neighborGroup("clusters: [acme/edge-1, acme/edge-2]"))
+	out.apply(s, "the closed group's placement grows", confirmAll, strings.Replace(closableGroup("undeclared: deny"), "edge-1", "edge-1, acme/edge-2", 1))
 
-	neighbor := closableService("news", "name: news", "clients")
-	out.apply(s, "a service that may have the same pods", "", neighbor)
-	out.apply(s, "the same, confirmed by name", "?confirm=service/shop/production/basket", neighbor)
-	out.apply(s, "the same again", "", neighbor)
-	out.request(s, "deleting it", "DELETE", closedGroupURL+"/services/news", "")
+	relabeled := record("edge-1", "press")
+	out.apply(s, "a cluster's label", "", relabeled)
+	out.apply(s, "the same, with an unrelated edit of the group", "", relabeled, closableGroup("undeclared: deny, clients: [news]"))
+	out.apply(s, "the same, confirmed by name", "?confirm=cluster/acme/edge-1", relabeled)
+	out.apply(s, "an edit of the service afterward", "", neighborService("audit, openPorts: [9090]"))
+	s.must(200, "PUT", edge1URL+"/quarantine", "")
+	s.must(200, "DELETE", edge1URL+"/quarantine", "")
+	out.apply(s, "enforcing it", "", neighborService("clients"))
 	golden.Check(t, "testdata/closed-namespace-neighbor.txt", out.String())
+}
+
+// TestHeldVersionMeetsClosedNamespace writes one side while a rollout still holds the earlier version of the other side.
+func TestHeldVersionMeetsClosedNamespace(t *testing.T) {
+	open, closed := closableGroup(""), closableGroup("undeclared: deny")
+	out := &transcript{}
+	for _, test := range []struct{ title, group, service, inWaves, next string }{
+		{"closing while a rollout enforces", open, neighborService("audit"), neighborService("clients"), closed},
+		{"auditing while a rollout reopens", closed, neighborService("clients"), open, neighborService("audit")},
+	} {
+		s := start(t)
+		new(transcript).apply(s, "", confirmAll, yamlDocument("Cluster", "name: acme/edge-1", "network: n1"),
+			test.group, neighborGroup("clusters: [acme/edge-1]"), test.service)
+		started := s.must(202, "POST", "/v2/apply"+withStrategy(`{"waves":[{"percent":100}]}`)+"&confirm=true", test.inWaves, "Content-Type: application/yaml")
+		out.apply(s, test.title, confirmAll, test.next)
+		s.must(200, "POST", started.header.Get("Location")+"/abort", "")
+	}
+	golden.Check(t, "testdata/closed-namespace-rollout.txt", out.String())
+}
+
+func TestEMCOWritesIntoClosedNamespace(t *testing.T) {
+	s := start(t)
+	s.fleet()
+	s.must(200, "PATCH", closedGroupURL+confirmAll, `{"spec":{"undeclared":"deny"}}`, mergePatchHeader)
+	s.must(201, "POST", adapterServices+confirmAll, `{"metadata":{"name":"news"},"spec":{"app":"basket","appLabel":"app=news","serviceName":"news",
+		"port":80,"protocol":"HTTP","serviceMesh":"istio","authorization":"open"}}`)
 }
 
 func TestStaleFilesDoNotReopenNamespace(t *testing.T) {
@@ -186,10 +227,9 @@ func TestTenantClosesNamespace(t *testing.T) {
 	root.putSpec(200, "/v2/projects/games", `"clusters":["*"],"namespaces":["bank"]`)
 	put(tenant, 403, "bank", "deny", "edge-2") // the other project may already have pods there
 	root.putSpec(201, "/v2/projects/games/groups/late", `"namespace":"bank","placements":[{"apps":["chess"],"clusters":["acme/edge-1","acme/edge-2"]}]`)
-	root.putSpec(201, "/v2/projects/games/groups/late/services/chess", `"labels":{"app":"chess"},"port":80,"protocol":"HTTP","authorization":"open"`)
-	var e response.Explanation
-	parseInto(t, root.must(200, "GET", "/v2/why?client=*&service=chess.bank&cluster=acme/edge-1", "").body, &e)
-	diff(t, "the verdict for the later service", response.VerdictAllowed, e.Pending.Verdict)
+	const chess = `"labels":{"app":"chess"},"port":80,"protocol":"HTTP"`
+	root.putSpec(409, "/v2/projects/games/groups/late/services/chess", chess+`,"authorization":"open"`)
+	root.putSpec(201, "/v2/projects/games/groups/late/services/chess", chess)
 
 	tenant.must(200, "PATCH", bankGroup, `{"spec":{"clients":["job"]}}`, mergePatchHeader)
 	put(tenant, 403, "bank", "deny", "edge-2")      // it would close the later group's namespace on another cluster

@@ -253,6 +253,11 @@ func (b *rowBuilder) addGroup(o *intent.Object, spec *intent.GroupSpec) {
 	b.add("Apps", fmt.Sprint(len(spec.Placements)))
 	b.add("Services", b.count(intent.KindService, o.Path))
 	b.add("Clusters", b.describeClusters(plan.GroupClusters(b.State, o))...)
+	undeclared := ""
+	if o.ClosesNamespace() {
+		undeclared = "deny (the namespace is closed)"
+	}
+	b.addWide("Undeclared", undeclared)
 	b.addWide("Placements", placements...)
 }
 

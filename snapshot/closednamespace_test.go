@@ -12,8 +12,8 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/internal/testing/fleettest"
-	"github.com/meshwright/meshwright/snapshot/diff"
 	"github.com/meshwright/meshwright/snapshot/plan"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
@@ -34,30 +34,25 @@ func drawClosureDocument(rt *rapid.T, kind, group, name string) string {
 	case "Group":
 		return fleettest.FormatDocument(kind, "name: "+group, "namespace: shop, undeclared: "+one("deny", "allow"),
 			"placements: [{apps: [a], "+clusters()+"}, {apps: [b], "+clusters()+"}, {apps: [web], clusters: [c4]}]")
-	case "Service":
-		return fleettest.FormatDocument(kind, metadata, "app: "+name+", labels: {"+labels+"}, port: 80, protocol: HTTP, clients: [web]",
-			"targetPort: "+one("8080", "9090"), "authorization: "+one("open", "clients", "audit"))
 	}
-	return fleettest.FormatDocument(kind, metadata, clusters(), fmt.Sprintf(
-		"resource: {apiVersion: security.istio.io/v1, kind: AuthorizationPolicy, metadata: {name: %s, namespace: %s}, spec: {%s %s rules: [{to: [{operation: {methods: [GET]}}]}]}}",
-		group+name, one("shop", "mesh", "istio-system"), one("", "action: ALLOW,", "action: 0,", "action: DENY,"),
-		one("selector: {matchLabels: {"+labels+"}},", "selector: {match_labels: {"+labels+"}},", "")))
+	return fleettest.FormatDocument(kind, metadata, "app: "+name+", labels: {"+labels+"}, port: 80, protocol: HTTP, clients: [web]",
+		"targetPort: "+one("8080", "9090"), "authorization: "+one("open", "clients", "audit"))
 }
 
-// TestExemptionsFollowTheirNamespace edits all that the exemptions from a closed namespace depend on. Unlike the random fleets, it
+// TestClosedNamespaceFollowsEdits edits all that the effects of closing a namespace depend on. Unlike the random fleets, it
 // packs these intents into one namespace.
-func TestExemptionsFollowTheirNamespace(t *testing.T) {
+func TestClosedNamespaceFollowsEdits(t *testing.T) {
 	rapid.Check(t, func(rt *rapid.T) {
 		m := fleettest.Clusters(t, 5)
 		cache := newBuiltCache(m)
 		write := func(kind, group, name string) {
 			ops := fleettest.ParseWrites(t, drawClosureDocument(rt, kind, group, name))[0]
-			if kind != "Cluster" && kind != "Group" && rapid.IntRange(0, 4).Draw(rt, "deletion") == 4 {
+			if kind == "Service" && rapid.IntRange(0, 4).Draw(rt, "deletion") == 4 {
 				ops = []intent.Op{fleettest.RemoveOp(ops[0].Path)}
 			}
 			if m.Apply(ops...) == nil {
 				cache.buildAll(m.State())
-				checkExemptions(rt, m, cache)
+				checkClosure(rt, m, cache)
 			}
 		}
 		for _, kind := range []string{"Group", "Service"} {
@@ -66,58 +61,57 @@ func TestExemptionsFollowTheirNamespace(t *testing.T) {
 		}
 		for range 12 {
 			one := func(values ...string) string { return rapid.SampledFrom(values).Draw(rt, "document") }
-			write(one("Service", "Group", "IstioResource", "Cluster"), one("g", "h"), one("a", "b"))
+			write(one("Service", "Group", "Cluster"), one("g", "h"), one("a", "b"))
 		}
 	})
 }
 
-// checkExemptions compares the cached policies with policies that are generated for each cluster alone. It also checks that no
-// exemption can void another policy.
-func checkExemptions(rt *rapid.T, m *fleettest.MemoryStore, cache *Cache) {
+// checkClosure checks that each cluster has the closing policies and the problems that its intents call for, and no policy that allows all calls.
+func checkClosure(rt *rapid.T, m *fleettest.MemoryStore, cache *Cache) {
 	st := m.State()
 	for cluster := range st.List(intent.KindCluster, "") {
-		want, got := map[string]string{}, map[string]string{}
-		for _, unit := range plan.ClusterUnits(st, cluster.Path) {
-			for _, c := range diff.Generate(st, st.Get(unit), cluster).Configs {
-				if c.Type.ID == resource.AuthorizationPolicy {
-					want[c.Name] = resource.MustMarshal(c.Spec)
-				}
+		want, got := map[intent.Path]bool{}, map[intent.Path]bool{} // the groups that close, and the services that are shut off
+		for _, group := range plan.ClosingGroups(st, "shop", cluster) {
+			want[group.Path] = true
+		}
+		for service := range st.ServicesInNamespace("shop") {
+			if plan.IsShutOff(st, service, cluster) {
+				want[service.Path] = true
 			}
 		}
 
-		var exempt, restricted []map[string]string
-		for o := range cache.Snapshot(cluster.Path).Resources(resource.AuthorizationPolicy).All() {
-			policy := specOf[*security.AuthorizationPolicy](o)
-			got[o.Name] = resource.MustMarshal(policy)
-			applies := o.Namespace == "shop" || o.Namespace == plan.RootNamespace(cluster.ClusterSpec())
-			switch {
-			case !applies, onlyDenies(o), isClosingPolicy(o), o.Annotations[resource.DryRunAnnotation] != "":
-			case proto.Size(policy.Rules[0]) == 0:
-				exempt = append(exempt, policy.Selector.GetMatchLabels())
-			default:
-				restricted = append(restricted, policy.Selector.GetMatchLabels())
+		snap := cache.Snapshot(cluster.Path)
+		for _, problem := range snap.Problems("") {
+			if problem.Name == warning.OpenServiceClosed {
+				got[problem.Intent] = true
 			}
 		}
-
+		for o := range snap.Resources(resource.AuthorizationPolicy).All() {
+			if isClosingPolicy(o) {
+				got[o.Origins[0]] = true
+			}
+			if slices.ContainsFunc(specOf[*security.AuthorizationPolicy](o).Rules, func(r *security.Rule) bool { return proto.Size(r) == 0 }) {
+				rt.Fatalf("on %s, the policy %s matches all calls", cluster.Path, o.Name)
+			}
+		}
 		if difference := cmp.Diff(want, got); difference != "" {
-			rt.Fatalf("the policies of %s (-generated alone +cached):\n%s", cluster.Path, difference)
-		}
-		for _, labels := range exempt {
-			if slices.ContainsFunc(restricted, func(other map[string]string) bool { return intent.AreCompatibleLabels(labels, other) }) {
-				rt.Fatalf("on %s, the exemption of %v may void the policies for %v", cluster.Path, labels, restricted)
-			}
+			rt.Fatalf("on %s (-want +cached):\n%s", cluster.Path, difference)
 		}
 	}
 }
 
-// TestClosingOrder checks the first step of the pushes that close a namespace, hand it to another group, and open it.
+// TestClosingOrder checks the first step of the pushes that enforce a service and close its namespace, hand the namespace to another group, and open both.
 func TestClosingOrder(t *testing.T) {
 	m := fleettest.Clusters(t, 1)
 	policies := func(x, y string) *ResourceSet {
 		const spec = "namespace: shop, placements: [{apps: [news], clusters: [c0]}], undeclared: "
+		authorization := "clients"
+		if x == y {
+			authorization = "open"
+		}
 		m.MustApply(t, slices.Concat(fleettest.ParseWrites(t, fleettest.FormatDocument("Group", "name: x1", spec+x)+
 			fleettest.FormatDocument("Group", "name: y1", spec+y)+
-			fleettest.FormatDocument("Service", "name: news, group: x1", "labels: {app: news}, port: 80, protocol: HTTP, authorization: open"))...)...)
+			fleettest.FormatDocument("Service", "name: news, group: x1", "labels: {app: news}, port: 80, protocol: HTTP, authorization: "+authorization))...)...)
 		return newBuiltCache(m).Snapshot(fleettest.ClusterPath(0)).Resources(resource.AuthorizationPolicy)
 	}
 	before := policies("allow", "allow")

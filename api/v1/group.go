@@ -37,6 +37,7 @@ type GroupSpec struct {
 	// `deny` closes the namespace on each cluster where the group has an app: its pods with sidecars then accept only the calls
 	// that an intent or another ALLOW policy admits. This includes the pods of other groups in the namespace.
 	//
+	// All services with sidecars in the namespace must have `authorization: clients`.
 	// You can't close Istio's root namespace, a gateway's namespace, or a namespace in ambient mode.
 	Undeclared UndeclaredMode `json:"undeclared,omitempty" jsonschema:"enum=allow,enum=deny"`
 

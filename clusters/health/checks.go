@@ -24,6 +24,7 @@ var (
 	checkDuplicateAgent    = &check{name: "DuplicateAgent", summary: "more than one agent is connected for the cluster"}
 	checkRelease           = &check{name: "Release"}
 	checkUndeclared        = &check{name: "Undeclared"}
+	checkClosedNamespace   = &check{name: "ClosedNamespace", summary: "a closed namespace refuses calls that should be allowed"}
 	checkNetwork           = &check{name: "Network"}
 	checkLocality          = &check{name: "Locality"}
 	checkClock             = &check{name: "Clock", summary: "a wrong clock prevents the renewal of the mesh CA"}

@@ -240,6 +240,7 @@ func TestFindings(t *testing.T) {
 		}},
 		{"sidecars of an open service that don't capture IPv6", isOpen, uncaptured},
 		{"sidecars of an audited service that don't capture IPv6", func(i *intents) { i.service.Authorization = v1.AuthorizeAudit }, uncaptured},
+		{"an audited service in a closed namespace", func(i *intents) { i.group.Undeclared, i.service.Authorization = "deny", v1.AuthorizeAudit }, func(*facts) {}},
 		{"a client in a closed namespace that doesn't capture IPv6", func(i *intents) { i.group.Undeclared = "deny" }, uncaptured},
 		{"a client that doesn't capture its IPv6 virtual addresses", dualStackClient, func(f *facts) { enableDualStack(f.client); f.caller.Pods[0].HasUncapturedIPv6 = true }},
 		{"an exposed TCP port that the gateway lacks", func(i *intents) { exposed(i); i.service.Protocol = "TCP" }, func(*facts) {}},

@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/api/warning"
@@ -13,7 +14,7 @@ import (
 	"github.com/meshwright/meshwright/snapshot/review/traffic"
 )
 
-// checkNamespaces reports what is left open in each namespace of the cluster's groups.
+// checkNamespaces reports the undeclared Services in each namespace of the cluster's groups, and the effects of closing it.
 func (e *checks) checkNamespaces() {
 	st := e.state.ForCluster(e.cluster)
 	groups := map[string][]intent.Path{} // by namespace
@@ -29,34 +30,34 @@ func (e *checks) checkNamespaces() {
 
 func (e *checks) checkNamespace(st *state.State, namespace string, groups []intent.Path) {
 	services := traffic.ListNames(traffic.UndeclaredServices(st, namespace, e.cluster))
-	voided := traffic.ListNames(traffic.VoidedPolicies(st, namespace, e.cluster))
 	// Each group has a finding, so that the readers of each project see it. A report lists equal messages once.
-	add := func(level response.Level, fix, format, names string) {
+	add := func(level response.Level, fix, format string) {
 		for _, group := range groups {
-			if names != "" {
-				e.add(level, checkUndeclared, &workload{group: group, intents: [][]intent.Path{}}, fix, format, namespace, names)
+			if services != "" {
+				e.add(level, checkUndeclared, &workload{group: group, intents: [][]intent.Path{}}, fix, format, namespace, services)
 			}
 		}
 	}
 
-	const enforceOrImport = "Set `authorization: clients` in those services, or manage the policies with Meshwright: see `meshwright cluster import --help`."
-	if !plan.IsClosed(st, namespace, st.Get(e.cluster)) {
-		add(response.LevelWarning, "Describe them with `meshwright init`, or close the namespace: see `meshwright help tasks/close-namespace`.",
-			"No intent describes these Services in namespace %s, so anyone in the cluster may be able to call them: %s.", services)
-		add(response.LevelInfo, enforceOrImport,
-			"Closing namespace %s would void these ALLOW policies for its open and audited services: %s.", voided)
+	record := st.Get(e.cluster)
+	if !plan.IsClosed(st, namespace, record) {
+		add(response.LevelWarning,
+			"Describe them with `meshwright init`. When all services enforce their clients, you can close the namespace: see `meshwright help tasks/close-namespace`.",
+			"No intent describes these Services in namespace %s, so anyone in the cluster may be able to call them: %s.")
 		return
 	}
 
 	e.checkClosedCapture(namespace)
-	add(response.LevelInfo, "",
-		"Namespace %s is closed, but any pods without a sidecar stay open behind these undeclared Services: %s.", services)
-	add(response.LevelWarning, enforceOrImport,
-		"Namespace %s is closed, which voids these ALLOW policies for its open and audited services: %s.", voided)
-	e.findings = slices.DeleteFunc(e.findings, func(f *finding) bool { // a voided policy can't allow more than the exemption does
-		isAboutAllow := f.check == checkForeignPolicy && f.onlyAllows && f.workload.Namespace == namespace
-		return isAboutAllow && traffic.IsExemptIfClosed(st, f.workload.Workload, e.cluster)
-	})
+	add(response.LevelInfo, "If they have callers, describe them with `meshwright init`.",
+		"Namespace %s is closed, so these undeclared Services refuse the calls that no other policy allows, unless their pods have no sidecar: %s.")
+	for service := range st.ServicesInNamespace(namespace) {
+		if plan.IsShutOff(st, service, record) {
+			pods := intent.Workload{Namespace: namespace, Selector: st.PodLabels(service), Service: service.ServiceSpec().ServiceName}
+			w := &workload{Workload: pods, group: service.Path.Group(), intents: [][]intent.Path{{service.Path}}}
+			e.add(response.LevelError, checkClosedNamespace, w, "Set `authorization: clients` in the service, or remove `undeclared: deny`.",
+				"Namespace %s is closed, so it refuses the calls to %s, which is open or audited.", namespace, document.Name(service.Path))
+		}
+	}
 }
 
 // UndeclaredWarnings names the Services that no intent describes, on the clusters where a group's namespace is open.

@@ -61,6 +61,7 @@ var symptoms = []symptom{
 	{section: "A cluster is `Degraded`", row: "`Version`", provokedBy: "clusters/health TestMissingVersions"},
 	{section: "A cluster is `Degraded`", row: "`Injection`", provokedBy: "clusters/health TestFindings"},
 	{section: "A cluster is `Degraded`", row: "`Undeclared`", provokedBy: "clusters/health TestFindings"},
+	{section: "A cluster is `Degraded`", row: "`ClosedNamespace`", provokedBy: "clusters/health TestFindings"},
 	{section: "A cluster is `Degraded`", row: "`NoPods`", provokedBy: "test/traffic TestGreenMeansCallsWork"},
 	{section: "A cluster is `Degraded`", row: "`Ingress`", provokedBy: "test/traffic TestGreenMeansCallsWork"},
 	{section: "A cluster is `Degraded`", row: "`Capture`", provokedBy: "test/pods TestIPFamiliesInPods"},

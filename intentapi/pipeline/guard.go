@@ -84,9 +84,7 @@ func describeLeftoverPods(d *diff.Diff, path intent.Path) string {
 
 // unconfirmedLosses returns the write's losses that consent does not cover.
 func (w *write) unconfirmedLosses(ctx context.Context, consent Consent) (report traffic.LossReport, err error) {
-	cannotBeHeld := func(c state.Change) bool { return !rules.CanHold(c) }
-	isOnlyRevert := w.decision.Reverted != "" && !slices.ContainsFunc(w.userChanges(), cannotBeHeld)
-	isUrgent := isOnlyRevert || w.decision.IsRevocation // a revert is like an abort, which needs no confirmation either
+	isUrgent := w.isOnlyRevert() || w.decision.IsRevocation // a revert is like an abort, which needs no confirmation either
 	if !consent.ToAll && (!isUrgent || w.EmptiesSet) {
 		if report, err = traffic.Losses(ctx, w.diff, consent.ToObjects, w.caller.CanSee); err != nil {
 			return report, err

@@ -25,6 +25,7 @@ var stages = []func(context.Context, *write) error{
 	validateObjects,
 	checkObjectGrants,
 	checkRolloutGrants,
+	checkClosedNamespaces,
 
 	// Decide how the change is delivered, and whether the author must confirm it.
 	planRollout,

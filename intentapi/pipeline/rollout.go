@@ -100,18 +100,8 @@ func checkHeldStates(ctx context.Context, w *write) error {
 	if w.command.Kind != rules.Transact || len(w.decision.Changes) == 0 {
 		return nil
 	}
-	next := w.decision.Next
-	nearby := w.state.RolloutsAt(state.ChangedPaths(w.decision.Changes)...)
-	var related []*intent.Object // selected first, because the checks add to the read set
-	for _, o := range w.state.ActiveRollouts() {
-		keepsHolding := state.IsActiveRollout(next.Untracked().Get(o.Path)) && o.Path != w.decision.Reverted
-		if keepsHolding && (slices.Contains(nearby, o) || w.state.MayDependOn(o)) {
-			related = append(related, o)
-		}
-	}
-
-	for _, o := range related {
-		d := diff.New(w.state, next, w.decision.Changes).WithHold(o.Path)
+	for _, o := range w.relatedRollouts() {
+		d := diff.New(w.state, w.decision.Next, w.decision.Changes).WithHold(o.Path)
 		changes := slices.DeleteFunc(slices.Clone(d.Changes), func(c state.Change) bool { return !rules.CanHold(c) })
 		if len(changes) == 0 {
 			continue
@@ -128,6 +118,24 @@ func checkHeldStates(ctx context.Context, w *write) error {
 		}
 	}
 	return nil
+}
+
+// relatedRollouts returns the rollouts that keep holding versions which may affect what the stages have read so far.
+func (w *write) relatedRollouts() (related []*intent.Object) {
+	nearby := w.state.RolloutsAt(state.ChangedPaths(w.decision.Changes)...)
+	for _, o := range w.state.ActiveRollouts() {
+		keepsHolding := state.IsActiveRollout(w.decision.Next.Untracked().Get(o.Path)) && o.Path != w.decision.Reverted
+		if keepsHolding && (slices.Contains(nearby, o) || w.state.MayDependOn(o)) {
+			related = append(related, o)
+		}
+	}
+	return related
+}
+
+// isOnlyRevert reports whether the write does nothing but roll back a rollout.
+func (w *write) isOnlyRevert() bool {
+	cannotBeHeld := func(c state.Change) bool { return !rules.CanHold(c) }
+	return w.decision.Reverted != "" && !slices.ContainsFunc(w.userChanges(), cannotBeHeld)
 }
 
 // addsDenial reports whether c writes a DENY rule, which can also refuse callers that other policies allow.

@@ -69,6 +69,7 @@ type Options struct {
 	Confirmations []Confirmation
 
 	EmptiesSet bool // the write prunes an apply set to nothing, so each deletion needs consent
+	IsFromEMCO bool // the author knows nothing of closed namespaces, so they don't reject the write
 
 	Lease *intent.Lease // the write fails unless the lease still has this token
 

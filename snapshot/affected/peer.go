@@ -73,9 +73,6 @@ func (p *peerFinder) peersOfServices(wantsCallersOnly bool, units ...intent.Path
 // an app that runs nowhere, and every caller reports a split destination without an instance.
 func (p *peerFinder) changesEverywhere(service *intent.Object) bool {
 	old, next := p.states[0], p.states[1]
-	if hasDrainingRoutes(old, next) && plan.MayNeedExemption(next, service) { // another service's route may end on any cluster
-		return true
-	}
 	before, after := old.ServerClusters(service), next.ServerClusters(service)
 	if (len(before) == 0) != (len(after) == 0) {
 		return true

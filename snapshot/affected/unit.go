@@ -26,12 +26,12 @@ func (f *finder) find(old, next *state.State, changes []state.Change) (units []i
 	}
 	f.addDependents(old, next)
 
-	// Only the exemptions of services depend on the units that these steps add.
+	// No service depends on the units that these steps add.
+	f.addShutOffServices(old, next)
 	f.addSidecarGroups(old, next)
 	f.addWaypointGroups(old, next)
 	f.addCompetingResults(old, next)
 	f.addDrainingRoutes(old, next)
-	f.addExemptServices(old, next)
 	return slices.Sorted(maps.Keys(f.units)), f.touched
 }
 

@@ -85,7 +85,6 @@ func SidecarAccess(st *state.State, svc, cluster *intent.Object) *Unit {
 	if p.IsInMesh && p.IsLocal {
 		u.ServerConfig.Pods = p.Pods
 		u.ServerConfig.Access = planAccess(p, newIngress(p, nil), nil)
-		u.ServerConfig.Access.Policies = append(u.ServerConfig.Access.Policies, exemptionPolicies(p, nil)...)
 		u.ServerConfig.MutualTLS = planMutualTLS(p, nil)
 		u.ServerConfig.PathFilter = planPathFilter(p, u.ServerConfig.Access)
 	}

@@ -7,7 +7,6 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
-	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/internal/state"
 )
 
@@ -47,92 +46,31 @@ func ClosingObstacle(st *state.State, unit, cluster *intent.Object) string {
 	return ""
 }
 
-// MayNeedExemption reports whether unit is a service that accepts all callers, in a namespace that a group closes on some cluster.
-func MayNeedExemption(st *state.State, unit *intent.Object) bool {
-	return unit.Kind() == intent.KindService && hasOpenSidecars(unit) && st.MayBeClosed(st.Namespace(unit.Path))
-}
-
-func hasOpenSidecars(svc *intent.Object) bool {
-	return svc.ServiceSpec().HasSidecar() && AdmitsAnyIdentity(svc)
-}
-
-// An exemption is the decision whether the pods of an open or audited service receive a policy that allows all calls.
-type exemption struct {
-	isGranted bool
-	blockedBy intent.Path // the intent whose ALLOW policy may select some of the pods, so that the others accept no calls
-}
-
-// IsExemptIfClosed reports whether a policy allows all calls to a service's pods on one of its clusters, if their namespace is closed.
-func IsExemptIfClosed(st *state.State, svc, cluster *intent.Object) bool {
-	return hasOpenSidecars(svc) && exemptionsOf(st, svc)(cluster).isGranted
-}
-
-// ExemptionChanges returns the clusters on which another intent's policy starts or stops blocking the exemption of a service
-// that is the same in both states. It considers only the clusters on which the namespace stays closed.
-func ExemptionChanges(old, next *state.State, svc *intent.Object) (blocked, unblocked []intent.Path) {
-	namespace := next.Namespace(svc.Path)
-	exemptionBefore, exemptionAfter := exemptionsOf(old, svc), exemptionsOf(next, svc)
-	for _, cluster := range next.ServerClusters(svc) {
-		previous, current := old.Get(cluster), next.Get(cluster)
-		if !IsClosed(old, namespace, previous) || !IsClosed(next, namespace, current) ||
-			!old.IsAppOnCluster(svc.Path.Group(), svc.ServiceSpec().App, previous) {
-			continue
-		}
-		switch before, after := exemptionBefore(previous), exemptionAfter(current); {
-		case before.isGranted && after.blockedBy != "":
-			blocked = append(blocked, cluster)
-		case before.blockedBy != "" && after.isGranted:
-			unblocked = append(unblocked, cluster)
-		}
+// MayBeShutOff reports whether unit is an open or audited service with sidecars, in a namespace that a group closes on some cluster.
+// unit may be nil.
+func MayBeShutOff(st *state.State, unit *intent.Object) bool {
+	if unit == nil || unit.Kind() != intent.KindService {
+		return false
 	}
-	return blocked, unblocked
+	return unit.ServiceSpec().HasSidecar() && AdmitsAnyIdentity(unit) && st.MayBeClosed(st.Namespace(unit.Path))
 }
 
-// exemptionsOf returns a function that decides on the exemption of an open or audited service on a cluster where its namespace is closed.
-func exemptionsOf(st *state.State, svc *intent.Object) func(cluster *intent.Object) exemption {
-	namespace := st.Namespace(svc.Path)
-	labels := st.PodLabels(svc)
-	var restricted []*intent.Object
-	for other := range st.ServicesInNamespace(namespace) {
-		hasAllowPolicy := other.ServiceSpec().HasSidecar() && intent.RestrictsCallers(other)
-		if hasAllowPolicy && intent.AreCompatibleLabels(Labels(labels), Labels(st.PodLabels(other))) {
-			restricted = append(restricted, other)
-		}
-	}
-
-	return func(cluster *intent.Object) exemption {
-		policies := RawAllowPolicies(st, svc, cluster)
-		for _, other := range restricted {
-			if st.IsAppOnCluster(other.Path.Group(), other.ServiceSpec().App, cluster) || IsRetainedOn(st, other, cluster) {
-				policies = append(policies, AllowPolicy{Author: other.Path, Selector: Labels(st.PodLabels(other))})
-			}
-		}
-		switch {
-		case len(policies) == 0:
-			return exemption{isGranted: true}
-		case slices.ContainsFunc(policies, func(p AllowPolicy) bool { return p.SelectsAll(labels) }):
-			return exemption{} // the pods already refuse the calls that no policy allows
-		}
-		return exemption{blockedBy: policies[0].Author}
-	}
+// IsShutOff reports whether unit is an open or audited service whose sidecars on a cluster refuse its calls, because their namespace
+// is closed. unit and cluster may be nil, and cluster may come from another State.
+func IsShutOff(st *state.State, unit, cluster *intent.Object) bool {
+	return MayBeShutOff(st, unit) &&
+		IsClosed(st, st.Namespace(unit.Path), cluster) &&
+		st.Placement(unit.Path.Group(), unit.ServiceSpec().App).Includes(cluster)
 }
 
-// exemptionPolicies returns the policy that keeps an open or audited service open in a closed namespace.
-func exemptionPolicies(p *service, out *report) []Policy {
-	if !hasOpenSidecars(p.intent) || !IsClosed(p.state, p.Namespace, p.cluster) {
+// ShutOffClusters returns the clusters for which [IsShutOff] is true, in path order.
+func ShutOffClusters(st *state.State, unit *intent.Object) []intent.Path {
+	if !MayBeShutOff(st, unit) {
 		return nil
 	}
-	e := exemptionsOf(p.state, p.intent)(p.cluster)
-	if e.blockedBy != "" {
-		out.problem(warning.OpenServiceClosed, p.intent.Path,
-			"the closed namespace refuses the service's calls, because allowing them could void the policy of %s, which may select the same pods: give both selectors a common label with different values, or set authorization to clients",
-			e.blockedBy)
-	}
-	if !e.isGranted {
-		return nil
-	}
-	allCalls := AccessRule{Callers{IsEverybody: true}, []Scope{{}}}
-	return []Policy{{Kind: DefaultPolicy, Owner: p.intent.Path, Action: v1.Allow, Rules: []AccessRule{allCalls}}}
+	return slices.DeleteFunc(slices.Clone(st.ServerClusters(unit)), func(cluster intent.Path) bool {
+		return !IsClosed(st, st.Namespace(unit.Path), st.Get(cluster))
+	})
 }
 
 // withClosure refines the classes of a group or a service by the effect that closing its namespace has on the unit.
@@ -141,15 +79,8 @@ func (classOf ClassFunc) withClosure(st *state.State, unit *intent.Object) Class
 	switch {
 	case unit.ClosesNamespace():
 		effectOn = func(cluster *intent.Object) classKey { return classKey(ClosingObstacle(st, unit, cluster)) }
-	case MayNeedExemption(st, unit):
-		exemptionOn := exemptionsOf(st, unit)
-		effectOn = func(cluster *intent.Object) classKey {
-			if !IsClosed(st, st.Namespace(unit.Path), cluster) {
-				return nil
-			}
-			e := exemptionOn(cluster)
-			return classKey(e.blockedBy).addBool(e.isGranted)
-		}
+	case MayBeShutOff(st, unit):
+		effectOn = func(cluster *intent.Object) classKey { return classKey(nil).addBool(IsShutOff(st, unit, cluster)) }
 	default:
 		return classOf
 	}
@@ -166,7 +97,7 @@ func (classOf ClassFunc) withClosure(st *state.State, unit *intent.Object) Class
 type AllowPolicy struct {
 	Author   intent.Path
 	Selector map[string]string // empty for all pods
-	HasRules bool              // set only for a [RawObject]
+	HasRules bool
 
 	hasRevision bool // only the proxies of one Istio revision receive the policy
 }

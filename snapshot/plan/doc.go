@@ -21,7 +21,7 @@
 //	                  gatewayclient.go admits the gateways for routes that Meshwright does not generate
 //	waypoint.go       a waypoint's policies and routes; ambient.go covers the rest of ambient mode
 //	access.go         who may call; scope.go decides which calls, and pods.go on which ports;
-//	                  closednamespace.go keeps open services open in a closed namespace
+//	                  closednamespace.go decides where a namespace is closed
 //	targetport.go     unknown pod ports; openport.go covers the ports that stay open
 //	drainingroute.go  routes kept for clusters that are behind; gatewayroutes.go lists a gateway's routes
 //	jwt.go            the keys that verify end-user tokens

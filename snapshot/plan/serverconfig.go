@@ -1,5 +1,7 @@
 package plan
 
+import "github.com/meshwright/meshwright/api/warning"
+
 // A ServerConfig holds the policies and exposures of one service intent on a cluster that runs the service. If
 // several intents describe the same service, each has its own ServerConfig.
 type ServerConfig struct {
@@ -57,5 +59,9 @@ func planPodPolicies(p *service, in *ServerConfig, out *report) {
 		closeToZtunnel(in.Access)
 	}
 	in.Access.Policies = append(in.Access.Policies, openPortPolicies(p, open)...)
-	in.Access.Policies = append(in.Access.Policies, exemptionPolicies(p, out)...)
+	if IsShutOff(p.state, p.intent, p.cluster) {
+		out.problem(warning.OpenServiceClosed, p.intent.Path,
+			"the service's calls are refused, because namespace %s is closed: set `authorization: clients`, or remove `undeclared: deny`",
+			p.Namespace)
+	}
 }

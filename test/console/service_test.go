@@ -87,16 +87,17 @@ func TestServices(t *testing.T) {
 func TestQualifiedNames(t *testing.T) {
 	node := startExample(t)
 	node.Run(t, `{apiVersion: meshwright.io/v1, kind: Group, metadata: {name: store~v1~test, project: shop},
-  spec: {namespace: test, placements: [{apps: [stock, till], clusters: [shop-1]}]}}
+  spec: {namespace: test, undeclared: deny, placements: [{apps: [stock, till], clusters: [shop-1]}]}}
 ---
 {apiVersion: meshwright.io/v1, kind: Service, metadata: {name: web~stock, project: shop, group: store~v1~test},
-  spec: {labels: {app: stock}, port: 80, clients: [till]}}`, "apply", "-f", "-")
+  spec: {labels: {app: stock}, port: 80, clients: [till]}}`, "apply", "--confirm", "-f", "-")
 
 	p := newPage(t, browser(t), 1400, 900)
 	p.open(node.URL() + "/ui/services")
 	p.see("2 services")
 	p.fill("Group", "shop/store~v1~test")
 	p.see("1 of 2 services")
+	p.see("This group closes its namespace")
 	p.expectValue("location.search", "?group=shop/store~v1~test")
 	p.click("stock")
 	p.expectValue("location.search", "?name=service/shop/store~v1~test/web~stock")

@@ -20,31 +20,37 @@ func TestClosedNamespace(t *testing.T) {
 		return c.Pod(t, mesh.PodConfig{App: app})
 	}
 	catalog, news, web := serve(a, "catalog"), serve(a, "news"), serve(a, "web")
-	legacy, till := serve(b, "legacy"), serve(b, "till")
+	till := serve(b, "till")
+	serve(b, "legacy")
 	serve(a, "refunds")
-	serve(a, "stock")
+	worker := a.Pod(t, mesh.PodConfig{App: "worker"})
 	serve(b, "typo")
 	strangerA := a.Pod(t, mesh.PodConfig{App: "stranger", NoSidecar: true})
 	strangerB := b.Pod(t, mesh.PodConfig{App: "stranger", NoSidecar: true})
 
 	const port = "port: 8080, targetPort: 8080, protocol: HTTP"
-	group := func(undeclared string) string {
-		return groupDoc("undeclared: "+undeclared, "catalog=catalog a", "news a", "stock a", "web a", "legacy b", "till b", "tpyo b")
+	// One write enforces two services and closes the namespace, or reverses both.
+	documents := func(undeclared string) string {
+		open, audit := "open", "audit"
+		if undeclared == "deny" {
+			open, audit = "clients", "clients"
+		}
+		return groupDoc("undeclared: "+undeclared, "catalog=catalog a", "news a", "web a", "legacy b", "till b", "tpyo b") +
+			serviceDoc("news", "news", port+", openPorts: [9090], externalSupport: true, externalName: news.example, authorization: "+open) +
+			clientDoc("news", "till") + clientDoc("news", "web") +
+			serviceDoc("legacy", "legacy", port+", authorization: "+audit) + clientDoc("legacy", "web")
 	}
-	m.Apply(t, group("allow")+
+	m.Apply(t, documents("allow")+
 		serviceDoc("catalog", "catalog", port+", openPorts: [9090]")+clientDoc("catalog", "web")+clientDoc("catalog", "till")+
-		serviceDoc("news", "news", port+", authorization: open, openPorts: [9090], externalSupport: true, externalName: news.example")+clientDoc("news", "till")+
-		serviceDoc("legacy", "legacy", port+", authorization: audit")+clientDoc("legacy", "web")+
 		serviceDoc("typo", "tpyo", port)+
-		serviceDoc("stock", "stock", port+", authorization: open")+
-		intentDoc(prodPath+"/istio-resources/read-only", `clusters: [a], resource: {apiVersion: security.istio.io/v1, kind: AuthorizationPolicy,
-  metadata: {name: read-only}, spec: {selector: {matchLabels: {app: stock}}, rules: [{to: [{operation: {methods: [GET]}}]}]}}`))
+		intentDoc(prodPath+"/istio-resources/metrics", `clusters: [a], resource: {apiVersion: security.istio.io/v1, kind: AuthorizationPolicy,
+  metadata: {name: metrics}, spec: {selector: {matchLabels: {app: worker}}, rules: [{to: [{operation: {ports: ["9090"]}}]}]}}`))
 	a.Gateway(t, "ingress")
 	m.AddName(t, "news.example", a.IngressIP)
 
 	local := func(app string) string { return "DELETE http://" + app + ".${NS}.svc.cluster.local:8080" }
 	global := func(app string) string { return "DELETE http://" + app + ".${NS}.mesh.internal:8080" }
-	exempt := []callCase{{web, local("news"), 200}, {till, global("news"), 200}, {web, global("legacy"), 200}, {strangerB, local("legacy"), 200}}
+	steady := []callCase{{web, local("news"), 200}, {till, global("news"), 200}, {web, global("legacy"), 200}}
 	declared := append([]callCase{
 		{web, local("catalog"), 200},
 		{till, global("catalog"), 200},
@@ -52,11 +58,9 @@ func TestClosedNamespace(t *testing.T) {
 		{news, local("catalog"), 403},
 		{strangerA, "GET http://" + catalog.IP + ":9090", 200},
 		{strangerA, "GET http://" + news.IP + ":9090", 200},
-		{strangerB, "GET http://" + legacy.IP + ":9090", 200},
+		{strangerA, "GET http://" + worker.IP + ":9090", 200},
 		{strangerB, "GET http://news.example", 200},
-		{web, "GET http://stock.${NS}.svc.cluster.local:8080", 200},
-		{web, local("stock"), 403},
-	}, exempt...)
+	}, steady...)
 	expect := func(status int) {
 		t.Helper()
 		expectCases(t, []callCase{
@@ -73,15 +77,16 @@ func TestClosedNamespace(t *testing.T) {
 	}
 	awaitFinding("may be able to call them: refunds and web.")
 
-	load := startSteadyLoad(t, exempt)
+	load := startSteadyLoad(t, steady)
 	for _, mode := range []string{"deny", "allow", "deny", "allow", "deny"} {
 		load.step.Store("undeclared: " + mode)
-		m.Apply(t, group(mode), "--confirm")
+		m.Apply(t, documents(mode), "--confirm")
 		expect(map[string]int{"allow": http.StatusOK, "deny": http.StatusForbidden}[mode])
 	}
-	awaitFinding("behind these undeclared Services: refunds and web.")
+	awaitFinding("unless their pods have no sidecar: refunds and web.")
 	s.expectWhy("till", "catalog", "allowed Verified Verified")
 	strangerA.Expect(t, http.StatusOK, "GET", "http://"+web.IP+":15021/healthz/ready") // as the kubelet does
+	strangerA.Expect(t, http.StatusOK, "GET", "http://"+web.IP+":15020/stats/prometheus")
 	if r := strangerA.Call("GET", "http://"+web.IP+":9090"); r.Status == http.StatusOK {
 		t.Errorf("a port that no Service lists answers %v", r)
 	}

@@ -105,9 +105,13 @@ func (f *randomFleet) change(t *testing.T) {
 	// This PeerAuthentication is written first and never deleted, so it is older than the generated
 	// PeerAuthentications.
 	f.setRaw(t, "PeerAuthentication", "older", "namespace: plan", selector("orders", "stock", "none")+"mtls: "+mode()+f.sometimes(3, ", portLevelMtls: {9090: "+mode()+"}"))
-	f.setGroup(t, f.one("allow", "deny"))
+	undeclared := f.one("allow", "deny")
+	f.setGroup(t, "allow")
 	f.changeService(t, "orders")
 	f.changeService(t, "stock")
+	if strings.Count(f.String(), "authorization: clients") == 2 { // otherwise the namespace can't be closed
+		f.setGroup(t, undeclared)
+	}
 	f.setRaw(t, "PeerAuthentication", "younger", "namespace: plan", f.sometimes(3, selector("orders", "stock")+"mtls: "+mode()))
 	f.setRaw(t, "PeerAuthentication", "default", "namespace: "+f.one("plan", "istio-system"), f.sometimes(2, "mtls: "+mode()))
 	for _, name := range []string{"first", "second", "third"} {

@@ -17,6 +17,7 @@ import (
 type existing struct {
 	group    *v1.Group
 	services []*v1.Service
+	isClosed bool // this group or another one closes the namespace
 }
 
 // findExisting returns the documents of the group for a namespace, or nil if documents is empty. name is the
@@ -37,6 +38,7 @@ func findExisting(documents []*unstructured.Unstructured, namespace, name string
 	e := &existing{}
 	for _, doc := range groups {
 		hasNamespace := cmp.Or(doc.Spec.Namespace, orDefault(doc.Metadata.Project)) == namespace
+		e.isClosed = e.isClosed || (hasNamespace && doc.Spec.Undeclared == v1.UndeclaredDeny)
 		hasName := name == "" || name == doc.Metadata.Name
 		if !hasNamespace || !hasName {
 			continue

@@ -48,6 +48,7 @@ type Result struct {
 // group collects the apps of one namespace.
 type group struct {
 	project, name, namespace string
+	isClosed                 bool // the namespace is closed, so its services can be neither open nor audited
 	apps                     map[string]*app
 	todos, warnings          comments
 	findings                 comments // unlike todos, these are also reported for existing documents
@@ -71,6 +72,7 @@ func Generate(objects []unstructured.Unstructured, options Options) (*Result, er
 	if known != nil {
 		g.project = known.project()
 		g.name = known.name()
+		g.isClosed = known.isClosed
 		known.adoptNames(g)
 	}
 	g.addReferences(m)
@@ -159,6 +161,9 @@ func (g *group) writeChanges(out *stream, known *existing) {
 		for _, s := range a.services {
 			documents := known.documentsOf(s)
 			if len(documents) == 0 {
+				if g.isClosed {
+					s.todos.add("The namespace is closed, so this service can't be audited. List its callers in clients.")
+				}
 				out.write(g.serviceDocument(a, s), comments{"This service is new."}, s.todos)
 			}
 			for _, d := range documents {
@@ -185,7 +190,7 @@ func (g *group) serviceDocument(a *app, s *service) *v1.Service {
 	return &v1.Service{
 		TypeMeta: v1.TypeMeta{APIVersion: v1.APIVersion, Kind: "Service"},
 		Metadata: v1.IntentMetadata{Name: s.source.Name, Project: g.project, Group: g.name},
-		Spec:     s.spec(a),
+		Spec:     s.spec(a, g.isClosed),
 	}
 }
 

@@ -130,3 +130,19 @@ func TestMovedWebhookPort(t *testing.T) {
 	documents := string(generate(t, manifests("10250"), options).Documents)
 	golden.Check(t, "testdata/upgrade/moved.yaml", describe(generate(t, manifests("10260")+documents, options)))
 }
+
+// TestClosedNamespace adds a webhook to a namespace that its own group, or a neighbor, closes.
+func TestClosedNamespace(t *testing.T) {
+	const manifests = `{apiVersion: v1, kind: Pod, metadata: {name: hook, labels: {app: hook}}, spec: {serviceAccountName: hook}}
+---
+{apiVersion: v1, kind: Service, metadata: {name: hook}, spec: {selector: {app: hook}, ports: [{port: 443, targetPort: 10250}]}}
+---
+{apiVersion: apiregistration.k8s.io/v1, kind: APIService, metadata: {name: v1.example.com}, spec: {service: {name: hook}}}
+`
+	group := func(name, undeclared string) string {
+		return "---\n{apiVersion: meshwright.io/v1, kind: Group, metadata: {name: " + name + "}, spec: {namespace: shop, apps: {hook: {labels: {app: hook}}}, undeclared: " + undeclared + "}}\n"
+	}
+	for _, documents := range []string{group("prod", "deny"), group("other", "deny") + group("prod", "allow")} {
+		golden.Check(t, "testdata/upgrade/closed.yaml", describe(generate(t, manifests+documents, Options{Namespace: "shop", Group: "prod"})))
+	}
+}

@@ -56,7 +56,7 @@ func (g *group) addReferences(m *manifests) {
 }
 
 // openToAPIServer keeps the ports in a list of service references open. The API server has no sidecar, and its
-// addresses are not known.
+// addresses are not known. In a closed namespace, only the user may open a port.
 func (g *group) openToAPIServer(caller string, references []object) {
 	for _, ref := range references {
 		s := g.service(text(ref, "name"), cmp.Or(text(ref, "namespace"), g.namespace))
@@ -64,8 +64,13 @@ func (g *group) openToAPIServer(caller string, references []object) {
 			continue
 		}
 		number, _ := strconv.Atoi(cmp.Or(text(ref, "port"), "443"))
-		if i := slices.IndexFunc(s.ports, func(p v1.ServicePort) bool { return p.Port == number }); i >= 0 {
-			s.open = append(s.open, s.ports[i].PodPort())
+		switch port := s.findPort(number); {
+		case port == nil:
+		case g.isClosed:
+			s.todos.add("The API server calls port %d for %s. Admit its addresses as a client with cidrs and plaintext: true: see `meshwright help tasks/infrastructure`.",
+				number, caller)
+		default:
+			s.open = append(s.open, port.PodPort())
 			s.todos.add("Port %d stays open to every caller, because the API server calls it for %s.", number, caller)
 		}
 	}

@@ -98,21 +98,21 @@ func namedPorts(name string, workloads []*workload) (numbers []int) {
 	return numbers
 }
 
-func (s *service) spec(a *app) (spec v1.ServiceDocumentSpec) {
-	ports := slices.DeleteFunc(slices.Clone(s.ports), func(p v1.ServicePort) bool { return slices.Contains(s.open, p.PodPort()) })
-	isOpen := len(ports) == 0 // a document must list a port, and openPorts can't repeat it
-	if isOpen {
-		ports = s.ports
-	}
-	setPorts(&spec, ports)
-
-	spec.Authorization = v1.AuthorizeAudit
+func (s *service) spec(a *app, isClosed bool) (spec v1.ServiceDocumentSpec) {
 	spec.Headless = s.isHeadless
-	if isOpen {
+	spec.Authorization = v1.AuthorizeAudit
+	if isClosed {
+		spec.Authorization = v1.AuthorizeClients
+	}
+
+	ports := slices.DeleteFunc(slices.Clone(s.ports), func(p v1.ServicePort) bool { return slices.Contains(s.open, p.PodPort()) })
+	if len(ports) > 0 {
+		setPorts(&spec, ports)
+		spec.OpenPorts = slices.Compact(slices.Sorted(slices.Values(s.open)))
+	} else { // a document must list a port, and openPorts can't repeat it
+		setPorts(&spec, s.ports)
 		spec.Authorization = v1.AuthorizeOpen
 		spec.Management = &v1.Management{TLSType: v1.TLSNone}
-	} else {
-		spec.OpenPorts = slices.Compact(slices.Sorted(slices.Values(s.open)))
 	}
 	if a.name != s.source.Name {
 		spec.App = a.name

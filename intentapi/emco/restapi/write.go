@@ -103,6 +103,7 @@ func (r *Request) decodeWrite(body any) (*emco.Write, error) {
 // commitWrites commits writes in one transaction. The result's Objects and Effects, and the Op of a rejection, refer to
 // writes. inspect is called with the State of each attempt.
 func (r *Request) commitWrites(writes []*emco.Write, options pipeline.Options, inspect func(*state.State)) (rest.Committed, error) {
+	options.IsFromEMCO = true
 	var warnings []warning.Warning
 	var sources []int // for each operation, the index of its write
 	done, err := r.Commit(func(st *state.State) (_ rules.Command, err error) {

@@ -9,13 +9,16 @@ import (
 )
 
 // serviceNameObject contains the fields of a Service that the agent reads in all namespaces.
-type serviceNameObject struct{ header }
+type serviceNameObject struct {
+	header
+	Spec struct{ Type string }
+}
 
 type serviceName struct{ namespace, name string }
 
-// summary returns the zero value for a Service that Meshwright has created.
+// summary returns the zero value for a Service that Meshwright has created, and for an alias, which has no pods.
 func (s serviceNameObject) summary() (none serviceName) {
-	if s.Metadata.Annotations.Intents != "" {
+	if s.Metadata.Annotations.Intents != "" || s.Spec.Type == "ExternalName" {
 		return none
 	}
 	return serviceName{s.Metadata.Namespace, s.Metadata.Name}

@@ -15,6 +15,7 @@ func TestUnplaced(t *testing.T) {
 	services := []string{
 		"{metadata: {namespace: shop, name: placed}, spec: {selector: {app: placed}}}", "{metadata: {namespace: shop, name: running}, spec: {selector: {app: running}}}",
 		"{metadata: {namespace: shop, name: stub}, spec: {selector: {app: stub, role: server}}}", "{metadata: {namespace: shop, name: ours, annotations: {meshwright.io/intents: x}}}",
+		"{metadata: {namespace: shop, name: mail}, spec: {type: ExternalName, externalName: mail.example.com}}",
 	}
 	v := serveLists(t, map[string][]string{
 		"/api/v1/pods": nil, "/api/v1/nodes": nil, "/api/v1/namespaces": nil,

@@ -2,6 +2,7 @@ package traffic
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"strconv"
 	"strings"
@@ -61,32 +62,7 @@ func isDescribed(st *state.State, fullName string, cluster *intent.Object) bool 
 	return false
 }
 
-// VoidedPolicies returns the ALLOW policies from other sources that restrict nobody if a namespace is closed, because they apply
-// to an exempt service. The names have the form NAMESPACE/NAME, and come from the facts of clusters.
-func VoidedPolicies(st *state.State, namespace string, clusters ...intent.Path) (names []string) {
-	for _, cluster := range clusters {
-		for _, w := range kubernetesFacts(st, cluster).Workloads {
-			for _, p := range w.ForeignPolicies {
-				if p.Action == "ALLOW" && w.Workload.Namespace == namespace && IsExemptIfClosed(st, w.Workload, cluster) {
-					names = append(names, p.Namespace+"/"+p.Name)
-				}
-			}
-		}
-	}
-	return sorted.Unique(names)
-}
-
-// IsExemptIfClosed is like [plan.IsExemptIfClosed], for the Service of a workload.
-func IsExemptIfClosed(st *state.State, w intent.Workload, cluster intent.Path) bool {
-	for p := range st.Lookup(state.ByService, w.Namespace+"/"+w.Service) {
-		if service := st.Get(p); contains(st.ServerClusters(service), cluster) && plan.IsExemptIfClosed(st, service, st.Get(cluster)) {
-			return true
-		}
-	}
-	return false
-}
-
-// ListNames joins the names of Services or policies for a message. It abbreviates a long list.
+// ListNames joins the names of Services for a message. It abbreviates a long list.
 func ListNames(names []string) string {
 	const most = 20
 	if more := len(names) - most; more > 0 {
@@ -140,7 +116,7 @@ func ClosedOnlyIn(st, other *state.State, unit intent.Path) []intent.Path {
 // more clusters is a loss only if their agents report something that it affects.
 func closureLosses(old, next *state.State, unit intent.Path) map[loss][]intent.Path {
 	if unit.Kind() != intent.KindGroup {
-		return exemptionLosses(old, next, unit)
+		return shutOffLosses(old, next, unit)
 	}
 	out := map[loss][]intent.Path{}
 	if opened := ClosedOnlyIn(old, next, unit); len(opened) > 0 {
@@ -160,33 +136,21 @@ func closureLosses(old, next *state.State, unit intent.Path) map[loss][]intent.P
 	}
 	wasSet := old.Get(unit).ClosesNamespace() && old.Namespace(unit) == namespace
 	if !wasSet || len(services) > 0 {
-		out[loss{opening: "the undeclared pods in namespace " + namespace + " would refuse all calls: " + reported +
+		out[loss{opening: "the undeclared pods in namespace " + namespace + " would refuse all calls, if they have a sidecar: " + reported +
 			", but they can't report pods without a Service, or clusters without a connected agent"}] = closed
-	}
-	if voided := VoidedPolicies(next, namespace, closed...); len(voided) > 0 {
-		out[loss{opening: "the open and audited services in namespace " + namespace +
-			" would allow all calls, which voids these ALLOW policies from other sources: " + ListNames(voided)}] = closed
 	}
 	return out
 }
 
-// exemptionLosses returns the clusters on which a change to other intents closes or reopens an open or audited service.
-func exemptionLosses(old, next *state.State, unit intent.Path) map[loss][]intent.Path {
-	service := next.Get(unit)
-	if service == nil || service != old.Get(unit) || !plan.MayNeedExemption(next, service) {
+// shutOffLosses returns the clusters on which an open or audited service newly meets a closed namespace.
+func shutOffLosses(old, next *state.State, unit intent.Path) map[loss][]intent.Path {
+	clusters := withoutClusters(plan.ShutOffClusters(next, next.Get(unit)), plan.ShutOffClusters(old, old.Get(unit)))
+	if len(clusters) == 0 {
 		return nil
 	}
-	out := map[loss][]intent.Path{}
-	blocked, unblocked := plan.ExemptionChanges(old, next, service)
-	if len(blocked) > 0 {
-		out[loss{opening: "the closed namespace would refuse the calls to " + document.Name(unit) +
-			", because another ALLOW policy may select its pods"}] = blocked
-	}
-	if len(unblocked) > 0 {
-		out[loss{opening: "all pods with the labels of " + document.Name(unit) +
-			" would be open, including any that another ALLOW policy has selected until now"}] = unblocked
-	}
-	return out
+	text := fmt.Sprintf("the closed namespace %s would refuse the calls to %s, which is open or audited",
+		next.Namespace(unit), document.Name(unit))
+	return map[loss][]intent.Path{{opening: text}: clusters}
 }
 
 // voidedClosings returns the groups that keep closing the namespace of t on a cluster, while a policy starts to allow all calls

@@ -350,7 +350,8 @@ func (a *arrival) explainNoAllow(d *decision, q request) response.Outcome {
 	st := a.server.state
 	from := a.cluster
 	if areAllClosing(d.restrictions) {
-		return refused(response.CauseClosedNamespace, a.trace.service.Path, "Read the service's status.",
+		return refused(response.CauseClosedNamespace, a.trace.service.Path,
+			"Set `authorization: clients` in the service, or remove `undeclared: deny`.",
 			"namespace %s is closed, and no policy allows calls to the service's pods", a.pods.namespace)
 	}
 	isOfService := func(o object) bool { return !o.isRaw() && !o.closesNamespace() }

@@ -15,10 +15,13 @@ const abbreviate = (items) => items.slice(0, maxItemsPerCell).join(', ') + (item
 const serviceRow = (row) => h('tr', h('th', { scope: 'row' }, h('a', { href: serviceURL(row.path) }, row.cells.Name)),
   columns.map((name) => h(name === 'Host' ? 'td.host' : 'td', abbreviate(row.cells[name]))), h('td.condition', stateOf(row)), h('td.condition', healthOf(row)));
 
-/** Returns a notice about the Kubernetes Services in a group's namespace that no intent describes. */
+/** Returns notices that say whether a group closes its namespace, and which Kubernetes Services there no intent describes. */
 async function readUndeclared(group, signal) {
-  const { warnings } = await get(`${pathOf(`group/${group}`)}/status`, signal);
-  return warnings.filter(({ name }) => name === 'ServicesUndeclared').map(({ message }) => h('p.notice.warned', `${sentence(message)}.`));
+  const path = pathOf(`group/${group}`);
+  const [{ spec }, { warnings }] = await Promise.all([get(path, signal), get(`${path}/status`, signal)]);
+  const notices = warnings.filter(({ name }) => name === 'ServicesUndeclared').map(({ message }) => h('p.notice.warned', `${sentence(message)}.`));
+  if (spec?.undeclared !== 'deny') return notices;
+  return [h('p.notice', 'This group closes its namespace, so undeclared pods with a sidecar refuse all calls.'), ...notices];
 }
 
 export async function render({ main, query, signal }) {

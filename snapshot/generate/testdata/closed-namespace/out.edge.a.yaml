@@ -1,0 +1,164 @@
+apiVersion: v1
+kind: Namespace
+metadata:
+  annotations:
+    argocd.argoproj.io/sync-options: Delete=false,Prune=false
+    helm.sh/resource-policy: keep
+    kustomize.toolkit.fluxcd.io/prune: disabled
+    meshwright.io/intents: group/shop/press
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: shop
+spec: {}
+---
+apiVersion: security.istio.io/v1
+kind: AuthorizationPolicy
+metadata:
+  annotations:
+    meshwright.io/intents: group/shop/prod
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+    meshwright.io/closing-policy: "true"
+  name: mw-shop-prod-closed-qmqrl3lv6g2cmisp
+  namespace: shop
+spec:
+  rules:
+  - from:
+    - source:
+        principals:
+        - nobody.invalid/ns/none/sa/none
+---
+apiVersion: security.istio.io/v1
+kind: PeerAuthentication
+metadata:
+  annotations:
+    meshwright.io/intents: service/shop/press/news
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-press-news-orzqebhy3jcmckgc
+  namespace: shop
+spec:
+  mtls:
+    mode: STRICT
+  selector:
+    matchLabels:
+      app: news
+---
+apiVersion: networking.istio.io/v1
+kind: ServiceEntry
+metadata:
+  annotations:
+    meshwright.io/intents: service/shop/prod/cart
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-cart-bblvyfnmzp2oximd
+  namespace: shop
+spec:
+  addresses:
+  - 240.241.153.115
+  endpoints:
+  - address: cart.shop.svc.cluster.local
+    labels:
+      security.istio.io/tlsMode: istio
+  exportTo:
+  - .
+  hosts:
+  - cart.shop.mesh.internal
+  location: MESH_INTERNAL
+  ports:
+  - name: http-80
+    number: 80
+    protocol: HTTP
+  resolution: DNS
+  subjectAltNames:
+  - spiffe://cluster.local/ns/shop/sa/cart
+---
+apiVersion: networking.istio.io/v1
+kind: DestinationRule
+metadata:
+  annotations:
+    meshwright.io/intents: service/shop/prod/cart
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-cart-bblvyfnmzp2oximd
+  namespace: shop
+spec:
+  exportTo:
+  - .
+  host: cart.shop.mesh.internal
+  trafficPolicy:
+    tls:
+      mode: ISTIO_MUTUAL
+---
+apiVersion: networking.istio.io/v1
+kind: VirtualService
+metadata:
+  annotations:
+    meshwright.io/intents: service/shop/prod/cart
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-cart-bblvyfnmzp2oximd
+  namespace: shop
+spec:
+  exportTo:
+  - .
+  hosts:
+  - cart.shop.mesh.internal
+  http:
+  - match:
+    - port: 80
+    route:
+    - destination:
+        host: cart.shop.svc.cluster.local
+        port:
+          number: 80
+---
+apiVersion: security.istio.io/v1
+kind: PeerAuthentication
+metadata:
+  annotations:
+    meshwright.io/intents: service/shop/prod/cart
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-cart-bblvyfnmzp2oximd
+  namespace: shop
+spec:
+  mtls:
+    mode: STRICT
+  portLevelMtls:
+    "9090":
+      mode: PERMISSIVE
+  selector:
+    matchLabels:
+      app: cart
+---
+apiVersion: security.istio.io/v1
+kind: AuthorizationPolicy
+metadata:
+  annotations:
+    meshwright.io/intents: service/shop/prod/cart
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-cart-allow-t7jdsitp2zalpvlp
+  namespace: shop
+spec:
+  rules:
+  - from:
+    - source:
+        principals:
+        - cluster.local/ns/shop/sa/web
+    to:
+    - operation:
+        ports:
+        - "8080"
+  - from:
+    - source:
+        principals:
+        - cluster.local/ns/shop/sa/cart
+  - to:
+    - operation:
+        ports:
+        - "9090"
+  selector:
+    matchLabels:
+      app: cart
