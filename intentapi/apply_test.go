@@ -12,6 +12,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent/field"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/intentapi"
+	"github.com/meshwright/meshwright/internal/testing/golden"
 	"github.com/meshwright/meshwright/raftstore"
 )
 
@@ -235,7 +236,7 @@ func TestApplyLimitsTenants(t *testing.T) {
 func TestDeleteWithMisplacedName(t *testing.T) {
 	s := start(t)
 	const group = `{"apiVersion":"meshwright.io/v1","kind":"Group","metadata":{"name":"prod"}%s}`
-	s.must(200, "POST", "/v2/apply", fmt.Sprintf(group, ""))
+	s.must(200, "POST", "/v2/apply", fmt.Sprintf(group, `,"spec":{"namespace":"shop"}`))
 	s.must(400, "POST", "/v2/delete", fmt.Sprintf(group, `,"spec":{"project":"shop"}`))
 	s.must(200, "POST", "/v2/delete", fmt.Sprintf(group, ""))
 }
@@ -265,4 +266,28 @@ func TestDeleteByNames(t *testing.T) {
 	diff(t, "a group with its service", "deleted service shop/production/basket\ndeleted group shop/production",
 		root.do("POST", "/v2/delete?cascade=true", namesDocument("group/shop/production", basket)).report(t))
 	diff(t, "the refusal when the objects are absent", refusal, bank.do("POST", "/v2/delete", namesDocument(basket, web, route)).report(t))
+}
+
+// TestGroupNamespace checks that no group receives its namespace silently.
+func TestGroupNamespace(t *testing.T) {
+	s := start(t)
+	out := &transcript{}
+	unstated := yamlDocument("Group", "name: payments", "")
+	out.apply(s, "in the default project", "", unstated)
+	out.apply(s, "without a spec", "", "{apiVersion: meshwright.io/v1, kind: Group, metadata: {name: payments, project: default}}")
+	out.apply(s, "with a logical cloud", "", yamlDocument("LogicalCloud", "name: cloud", "namespace: bank"),
+		yamlDocument("Group", "name: bank", "emco: {logicalCloud: cloud}"))
+	out.apply(s, "stated", "", yamlDocument("Group", "name: payments", "namespace: default"))
+	const payments = "/v2/projects/default/groups/payments"
+	diff(t, "the stored spec", map[string]any{"namespace": "default"}, s.must(200, "GET", payments, "").member(t, "spec"))
+	s.must(200, "PATCH", payments, `{"spec":{"sidecarScope":true}}`, mergePatchHeader)
+	s.must(400, "PATCH", payments, `{"spec":{"namespace":null}}`, mergePatchHeader)
+	out.request(s, "a deletion needs no namespace", "POST", "/v2/delete", unstated)
+
+	inProject := yamlDocument("Group", "name: payments, project: shop", "")
+	out.apply(s, "a dry run in another project", "?dryRun=true", inProject)
+	out.apply(s, "in another project", "", inProject)
+	out.apply(s, "the same again", "", inProject)
+	out.request(s, "by its URL", "PUT", "/v2/projects/shop/groups/other", "spec: {}")
+	golden.Check(t, "testdata/group-namespace.txt", out.String())
 }

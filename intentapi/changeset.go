@@ -124,11 +124,15 @@ func (c *ChangeSet) Resolve(st *state.State) (ResolvedChange, error) {
 			writes = append(writes, e.write)
 			resolved.Sources = append(resolved.Sources, e.Item)
 		}
+		if e.Place.IsDefaulted("/spec/namespace") && st.Get(e.Path) == nil {
+			resolved.Warnings = append(resolved.Warnings, warning.About(warning.NamespaceDefaulted, e.Path,
+				"the group uses namespace "+e.Object.GroupSpec().Namespace+", which is named after its project: if its apps run elsewhere, set spec.namespace"))
+		}
 	}
 
 	ops, warnings, err := emco.Resolve(st, writes)
 	resolved.Command = pipeline.Transaction(append(ops, st.DeleteOmittedEntries(ops)...)...)
-	resolved.Warnings = warnings
+	resolved.Warnings = append(resolved.Warnings, warnings...)
 	return resolved, err
 }
 

@@ -34,7 +34,9 @@ func TestListDocuments(t *testing.T) {
 	page := func(names ...string) any {
 		items := []any{}
 		for _, name := range names {
-			items = append(items, parse(t, groupDocuments("bank", name)))
+			group := parse(t, groupDocuments("bank", name)).(map[string]any)
+			group["spec"] = map[string]any{"namespace": "bank"}
+			items = append(items, group)
 		}
 		return map[string]any{"kind": "List", "items": items}
 	}

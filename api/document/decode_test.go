@@ -16,9 +16,9 @@ func TestDecodeRefuses(t *testing.T) {
 	client := func(spec string) string {
 		return "kind: Service, metadata: {name: s}, spec: {port: 1, protocol: HTTP, clients: [{name: c, " + spec + "}]}"
 	}
-	groupSpec := func(spec string) string { return "kind: Group, metadata: {name: g}, spec: {" + spec + "}" }
+	groupSpec := func(spec string) string { return "kind: Group, metadata: {name: g, project: p}, spec: {" + spec + "}" }
 	group := func(placement string) string {
-		return "kind: Group, metadata: {name: g}, spec: {placements: [{" + placement + "}]}"
+		return "kind: Group, metadata: {name: g, project: p}, spec: {placements: [{" + placement + "}]}"
 	}
 	external := func(spec string) string {
 		return "kind: ExternalService, metadata: {name: e}, spec: {port: 443, " + spec + "}"
@@ -107,7 +107,7 @@ func FuzzDecode(f *testing.F) {
 
 func TestGroupClients(t *testing.T) {
 	group := func(clients string) string {
-		return "{apiVersion: meshwright.io/v1, kind: Group, metadata: {name: g}, spec: {clients: [" + clients + "]}}"
+		return "{apiVersion: meshwright.io/v1, kind: Group, metadata: {name: g, project: p}, spec: {clients: [" + clients + "]}}"
 	}
 	text := group("backup, {name: scraper, allow: [GET /metrics]}")
 	for range 2 { // the second round reads the output of the first

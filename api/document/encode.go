@@ -74,7 +74,7 @@ func shortenSpec(o *intent.Object) any {
 	case *v1.ClusterSpec:
 		return shortenCluster(spec, !o.Metadata.RetiredAt.IsZero())
 	case *intent.GroupSpec:
-		return shortenGroup(o.Path, spec)
+		return shortenGroup(spec)
 	case *v1.ExternalServiceSpec:
 		return shortenExternalService(o.Path, spec)
 	case *intent.IstioResourceSpec:

@@ -24,8 +24,7 @@ func (d *decoder) expandGroup(o *Decoded, spec *v1.GroupSpec) *intent.GroupSpec 
 	o.sources["/spec/logicalCloud"] = "/spec/emco/logicalCloud"
 	o.sources["/spec/appContexts"] = "/spec/emco/appContexts"
 	if spec.Namespace == "" && spec.EMCO.LogicalCloud == "" {
-		group.Namespace = o.Object.Path.Project().Name()
-		o.Defaults["/spec/namespace"] = "the name of the project"
+		d.defaultNamespace(o, group)
 	}
 	for _, client := range spec.Clients {
 		group.Clients = append(group.Clients, intent.GroupClient(client))
@@ -58,6 +57,19 @@ func (d *decoder) expandGroup(o *Decoded, spec *v1.GroupSpec) *intent.GroupSpec 
 		group.AppLabels = labels
 	}
 	return group
+}
+
+// defaultNamespace names a group's namespace after its project. It refuses to do so for the default project, which nobody has chosen.
+func (d *decoder) defaultNamespace(o *Decoded, group *intent.GroupSpec) {
+	const at = "/spec/namespace"
+	group.Namespace = o.Object.Path.Project().Name()
+	isReported := slices.ContainsFunc(d.violations, func(v field.Violation) bool { return isWithin(at, v.Field) })
+	switch {
+	case group.Namespace != intent.DefaultName:
+		o.Defaults[at] = "the name of the project"
+	case !isReported:
+		d.addViolation(field.Violation{Field: at, IsOmitted: true, Message: "is missing: specify the Kubernetes namespace of the group's apps"})
+	}
 }
 
 // expandPlacements returns a placement for each app in entries.
@@ -103,15 +115,12 @@ func (d *decoder) expandPlacements(o *Decoded, entries []v1.Placement) (placemen
 	return placements
 }
 
-// shortenGroup is the inverse of expandGroup.
-func shortenGroup(p intent.Path, group *intent.GroupSpec) *v1.GroupSpec {
+// shortenGroup is the inverse of expandGroup. It always states the namespace.
+func shortenGroup(group *intent.GroupSpec) *v1.GroupSpec {
 	spec := &v1.GroupSpec{
 		Namespace: group.Namespace, DataPlane: group.DataPlane, SidecarScope: group.SidecarScope, GatewayAPI: group.GatewayAPI,
 		EMCO:       v1.EMCOGroup{LogicalCloud: group.LogicalCloud, AppContexts: group.AppContexts},
 		Placements: shortenPlacements(group.Placements), Apps: shortenApps(group), Undeclared: group.Undeclared,
-	}
-	if group.LogicalCloud == "" && group.Namespace == p.Project().Name() {
-		spec.Namespace = ""
 	}
 	for _, client := range group.Clients {
 		spec.Clients = append(spec.Clients, v1.GroupClient(client))

@@ -21,8 +21,8 @@ type GroupMetadata struct {
 
 // GroupSpec is the spec of a [Group].
 type GroupSpec struct {
-	// The Kubernetes namespace in which the group's apps run. Must be a DNS-1123 label. Defaults to the name of the
-	// project.
+	// The Kubernetes namespace in which the group's apps run. Must be a DNS-1123 label. It is required in the project
+	// `default`. In any other project, it defaults to the name of the project.
 	Namespace string `json:"namespace,omitempty" jsonschema:"minLength=1"`
 	// The pods of each app, keyed by app name.
 	Apps map[string]App `json:"apps,omitempty"`

@@ -18,6 +18,8 @@ const (
 	AppUnused Name = "AppUnused"
 	// ClusterNotFound means that an intent refers to a cluster that has been deleted.
 	ClusterNotFound Name = "ClusterNotFound"
+	// NamespaceDefaulted means that a new group states no namespace, and uses the name of its project.
+	NamespaceDefaulted Name = "NamespaceDefaulted"
 	// NoClusterSelected means that a placement or an Istio resource selects no cluster.
 	NoClusterSelected Name = "NoClusterSelected"
 	// OnlyPlannedClusters means that a service runs only on planned clusters, which receive no calls.
@@ -506,7 +508,7 @@ const (
 
 // Names lists all names, in the order of their declarations.
 var Names = []Name{
-	AppMisspelled, AppNotPlaced, AppUnused, ClusterNotFound, NoClusterSelected, OnlyPlannedClusters, ClientOutOfScope,
+	AppMisspelled, AppNotPlaced, AppUnused, ClusterNotFound, NamespaceDefaulted, NoClusterSelected, OnlyPlannedClusters, ClientOutOfScope,
 
 	AllAddressesAllowed, AllowConditionOptional, AllowConditionShadowed, AllowRuleWidened, AuditIncomplete,
 	AuditUnsupported, ClaimNotNested, ClientIdentifiedByNamespace, ClientInherited, DenyBypassByPath, DenyBypassByValue,

@@ -194,7 +194,7 @@ func TestLargeFolder(t *testing.T) {
 	compare("a removed client rule", changed, 1)
 	compare("a service in a new group", stored+group("test")+service("test", "GET /a"), 1)
 
-	got := run(strings.NewReplacer("kind: Cluster", "kind: Group", "spec: {}", "spec: {placements: []}").Replace(filler.String())+changed, rollout)
+	got := run(strings.NewReplacer("kind: Cluster", "kind: Group", "spec: {}", "spec: {namespace: default}").Replace(filler.String())+changed, rollout)
 	got.Stderr = varying.ReplaceAllString(got.Stderr, "")
 	want := result{cli.ExitRefused, "", "meshwright: 409 Conflict: a rollout can change at most 2000 objects, and this write changes 2001: change fewer objects at a time, or apply them without a rollout\n"}
 	if diff := cmp.Diff(want, got); diff != "" {

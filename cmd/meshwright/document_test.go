@@ -8,7 +8,7 @@ import (
 	"github.com/meshwright/meshwright/cmd/internal/cli"
 )
 
-const shortGroup = "{apiVersion: meshwright.io/v1, kind: Group, metadata: {name: default}}\n"
+const shortGroup = "{apiVersion: meshwright.io/v1, kind: Group, metadata: {name: default}, spec: {namespace: default}}\n"
 
 // TestConcurrentReplacements creates and replaces one service from several concurrent writers. Every write must
 // succeed, and the final service must match one writer's document.

@@ -127,7 +127,7 @@ func TestValidateExport(t *testing.T) {
 	server, keys := "--server=http://"+mustStart(t).RESTAddr(), fleettest.KeyPair()
 	mustRun(t, fmt.Sprintf(`
 - {apiVersion: meshwright.io/v1, kind: Cluster, metadata: {name: a}, spec: {gateways: [{name: in, role: ingress, addresses: [192.0.2.1]}]}}
-- {apiVersion: meshwright.io/v1, kind: Group, metadata: {name: default}, spec: {apps: {web: {labels: {app: web}}}, placements: [{apps: [web], clusters: [a]}]}}
+- {apiVersion: meshwright.io/v1, kind: Group, metadata: {name: default}, spec: {namespace: default, apps: {web: {labels: {app: web}}}, placements: [{apps: [web], clusters: [a]}]}}
 - apiVersion: meshwright.io/v1
   kind: Service
   metadata: {name: web}

@@ -4,6 +4,7 @@ apiVersion: meshwright.io/v1
 kind: Group
 metadata: {name: prod, project: shop}
 spec:
+  namespace: shop
   apps:
     catalog: {labels: {app: catalog}}
     frontend: {labels: {app: frontend}}

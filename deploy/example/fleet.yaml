@@ -43,12 +43,13 @@ spec:
   gateways:
   - {name: eastwestgateway, role: eastwest, addresses: [198.51.100.10]}
 ---
-# The labels of each app's pods, and the clusters that run them. By default, the namespace
-# is named after the project, and each app's service account is named after the app.
+# The apps' namespace, the labels of each app's pods, and the clusters that run them.
+# By default, each app's service account is named after the app.
 apiVersion: meshwright.io/v1
 kind: Group
 metadata: {name: prod, project: shop}
 spec:
+  namespace: shop
   apps:
     catalog: {labels: {app: catalog}}
     frontend: {labels: {app: frontend}}

@@ -31,6 +31,9 @@ func (p Place) DocumentStart() field.Position {
 	return field.Position{File: p.file, Line: p.node.Line, Document: p.index}
 }
 
+// IsDefaulted reports whether the document omits the field at pointer, which has received a default.
+func (p Place) IsDefaulted(pointer string) bool { return p.defaults[pointer] != "" }
+
 var pointerUnescapes = strings.NewReplacer("~1", "/", "~0", "~")
 
 // Violation returns a violation for the field at pointer, a JSON pointer into the object's body. The field is

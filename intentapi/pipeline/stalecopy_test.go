@@ -81,7 +81,7 @@ func TestChangesThatNeedPruning(t *testing.T) {
 	const documents = `{apiVersion: meshwright.io/v1, kind: Cluster, metadata: {name: mill}, spec: {authorities: [mill.example], allowUnauthenticated: true, dataPlane: PLANE}}
 ---
 {apiVersion: meshwright.io/v1, kind: Group, metadata: {name: default},
-  spec: {apps: {ledger: {labels: {app: ledger}}}, placements: [{apps: [ledger, till, intern], clusters: [mill]}]}}
+  spec: {namespace: default, apps: {ledger: {labels: {app: ledger}}}, placements: [{apps: [ledger, till, intern], clusters: [mill]}]}}
 ---
 {apiVersion: meshwright.io/v1, kind: Service, metadata: {name: ledger}, spec: {port: 80, targetPort: 80, protocol: HTTP, FIELDS}}`
 	pruning := []warning.Name{warning.PruningRequired}

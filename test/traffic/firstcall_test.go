@@ -25,7 +25,7 @@ func TestFirstCall(t *testing.T) {
 			intents = append(intents, document)
 		}
 	}
-	m.Apply(t, strings.NewReplacer("shop-1", "a", "shop-2", "b", "project: shop", "project: ${NS}").Replace(strings.Join(intents, "\n---\n")))
+	m.Apply(t, strings.NewReplacer("shop-1", "a", "shop-2", "b", "project: shop", "project: ${NS}", "namespace: shop", "namespace: ${NS}").Replace(strings.Join(intents, "\n---\n")))
 
 	url := mesh.Expand(t, "http://catalog.${NS}.mesh.internal:8080/items")
 	if got := frontend.Expect(t, http.StatusOK, "GET", url); got.Echo.Server != catalog.Name {

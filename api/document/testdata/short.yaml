@@ -65,6 +65,7 @@ spec:
       serviceAccount: '*'
     stock: {serviceAccount: inventory}
     till: {serviceAccount: '*'}
+  namespace: shop
   placements:
   - apps: [catalog, stock]
     clusters: [shop-1, acme/center]

@@ -27,7 +27,7 @@ func TestOtherPortWarnings(t *testing.T) {
 		documents := func(external string) string {
 			text := `
 - {apiVersion: meshwright.io/v1, kind: Cluster, metadata: {name: a}, spec: {` + test.cluster + `}}
-- {apiVersion: meshwright.io/v1, kind: Group, metadata: {name: default}, spec: {placements: [{apps: [till], clusters: [a]}]}}`
+- {apiVersion: meshwright.io/v1, kind: Group, metadata: {name: default}, spec: {namespace: default, placements: [{apps: [till], clusters: [a]}]}}`
 			if external == "" {
 				return text
 			}

@@ -117,7 +117,7 @@ func shopDocuments(group, service string) string {
 - apiVersion: meshwright.io/v1
   kind: Group
   metadata: {name: default}
-  spec: {apps: {catalog: {labels: {app: catalog}}}, placements: [{apps: [catalog, till, scraper], clusters: [a, b]}], ` + group + `}
+  spec: {namespace: default, apps: {catalog: {labels: {app: catalog}}}, placements: [{apps: [catalog, till, scraper], clusters: [a, b]}], ` + group + `}
 - {apiVersion: meshwright.io/v1, kind: Service, metadata: {name: catalog}, spec: {port: 80, targetPort: 80, ` + service + `}}`
 }
 
