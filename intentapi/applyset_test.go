@@ -489,3 +489,21 @@ func TestEditOutsideSetWarns(t *testing.T) {
 		}
 	}
 }
+
+// TestEditOfFleetDocumentWarns is like TestEditOutsideSetWarns, for the documents outside groups.
+func TestEditOfFleetDocumentWarns(t *testing.T) {
+	s := start(t)
+	files := yamlDocument("Cluster", "name: c", "") + "\n---\n" + yamlDocument("LogicalCloud", "name: l, project: p", "namespace: p")
+	s.must(200, "POST", "/v2/apply?set=fleet", files, "Content-Type: application/yaml")
+	for _, test := range []struct {
+		url, spec string
+		isDrift   bool
+	}{
+		{"/v2/clusters/c", `{"network":"n1"}`, false}, // the next apply keeps a value that its files omit
+		{"/v2/clusters/c", `{"planned":true}`, true},
+		{"/v2/projects/p/logical-clouds/l", `{"namespace":"q"}`, true},
+	} {
+		r := s.must(200, "PATCH", test.url, `{"spec":`+test.spec+`}`, mergePatchHeader)
+		diff(t, "a warning for "+test.spec, test.isDrift, strings.Contains(r.body, `"name":"SetMustFollow"`))
+	}
+}

@@ -115,7 +115,7 @@ func warnOfDrift(_ context.Context, w *write) (out []warning.Warning, _ error) {
 	for _, c := range w.diff.Changes {
 		p := c.Path.Document()
 		set := w.diff.Old.Get(p).ApplySet()
-		if set != "" && p.Group() != "" && len(w.decision.Outcome.Revoked[set]) == 0 {
+		if set != "" && !c.FillsOmittedValues() && len(w.decision.Outcome.Revoked[set]) == 0 {
 			edited[set] = append(edited[set], p)
 		}
 	}

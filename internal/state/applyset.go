@@ -335,13 +335,13 @@ func (set *ApplySet) noteChange(c Change) {
 	switch {
 	case i >= 0 && set.Drifted[i].Hash == after:
 		set.Drifted = slices.Delete(set.Drifted, i, i+1)
-	case startsToDiffer && !fillsOmittedValues(c) && hasRoom:
+	case startsToDiffer && !c.FillsOmittedValues() && hasRoom:
 		set.Drifted = append(set.Drifted, DriftedDocument{c.Path, before})
 	}
 }
 
-// fillsOmittedValues reports whether c only sets fields that a cluster record had omitted. The next apply keeps them.
-func fillsOmittedValues(c Change) bool {
+// FillsOmittedValues reports whether c only sets fields that a cluster record had omitted. The next apply keeps them.
+func (c Change) FillsOmittedValues() bool {
 	if c.Path.Kind() != intent.KindCluster || c.Old == nil || c.New == nil {
 		return false
 	}
