@@ -114,3 +114,26 @@ func TestServersOfMirrorAreNotSkipped(t *testing.T) {
 		t.Errorf("the mirrored service is regenerated only on %v", got)
 	}
 }
+
+// A conflict can depend on one client, and apply to all callers.
+func TestCallersOfServiceInConflictAreNotSkipped(t *testing.T) {
+	const service = "/v2/projects/p/groups/g/services/api"
+	m := fleettest.Clusters(t, 3)
+	apply := func(documents string) { m.MustApply(t, slices.Concat(fleettest.ParseWrites(t, documents)...)...) }
+	apply(fleettest.FormatDocument("Group", "name: g, project: p",
+		"placements: [{apps: [api], clusters: [c0]}, {apps: [web], clusters: [c1]}, {apps: [till], clusters: [c2]}]") +
+		fleettest.FormatDocument("Service", "name: api, project: p, group: g",
+			"labels: {app: api}, port: 80, protocol: HTTP, clients: [web, till], routes: [{name: slow, timeout: 9s}]") +
+		fleettest.FormatDocument("IstioResource", "name: own, project: p, group: g", "selector: {own: routes}",
+			"resource: {apiVersion: networking.istio.io/v1, kind: VirtualService, metadata: {name: own}, "+
+				"spec: {hosts: [api.p.mesh.internal], http: [{directResponse: {status: 418}}]}}"))
+	apply(fleettest.FormatDocument("Cluster", "name: c1, labels: {own: routes}", ""))
+
+	old, next, changes := m.MustChange(t, fleettest.RemoveOp(service+"/clients/till"))
+	if len(next.Conflicts(next.Get(service))) == 0 {
+		t.Fatal("the service has no conflict")
+	}
+	if clusters, areKnown := findCallerChanges(old, next, changes).clustersOf(service); areKnown {
+		t.Errorf("the service is regenerated only on %v", clusters)
+	}
+}
