@@ -97,7 +97,8 @@ func serviceSubsets(p *service) (ofCallers, ofGateway []Subset) {
 // callers then need no rule for the gateway's sake, which would hide a mesh-wide rule from them.
 //
 // A rule in the gateway's namespace hides the app's own rule from all proxies there, and Istio has no way to limit that.
-// An app's own routes fail without its subsets, so the gateway shares the callers' rule if a client there may use such routes.
+// An app's own routes fail without its subsets, so the gateway shares the callers' rule if a caller there may use such routes.
+// An open or audited service doesn't declare its callers, so it always shares the rule.
 func hasGatewayRule(p *service) bool {
 	namespace := p.EastWestGateway.Namespace
 	switch {
@@ -105,6 +106,8 @@ func hasGatewayRule(p *service) bool {
 		return false
 	case p.IsPassthrough(): // a subset can't override it, and the gateway would have no endpoints
 		return true
+	case slices.ContainsFunc(p.intents, AdmitsAnyIdentity):
+		return false
 	}
 	hasIngress := slices.Contains(GatewayNamespaces(p.clusterSpec.GatewaysOf(v1.Ingress)), namespace)
 	hasGatewayClient := hasIngress && slices.ContainsFunc(p.clients, func(c Client) bool { return c.Spec.IngressGateway })

@@ -298,8 +298,9 @@ func (s *chartMesh) admitsOwnGateway() {
 	s.expectFindings(s.a)
 
 	s.declare("clients: [frontend, till], authorization: open")
-	expect("POST", "/public", http.StatusServiceUnavailable)
-	s.expectFindings(s.a, "Unknown: DestinationRule NS/versions is replaced by Meshwright's rule, so the calls from gateway istio-ingressgateway to catalog.NS.svc.cluster.local fail if a route refers to its subsets.")
+	s.expectCall(s.till, s.global, http.StatusOK)
+	expect("POST", "/public", http.StatusOK)
+	s.expectFindings(s.a)
 
 	s.declare("clients: [frontend], externalSupport: true, externalName: shop.example")
 	expect("GET", "/admin", http.StatusOK)

@@ -51,11 +51,31 @@ metadata:
     meshwright.io/intents: service/shop/prod/db
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-db-gateway-j7kxilcjs44kthxu
-  namespace: istio-system
+  name: mw-shop-prod-db-ouc57a7hvdn36f2e
+  namespace: shop
 spec:
   exportTo:
   - .
+  host: cart.shop.mesh.internal
+  trafficPolicy:
+    connectionPool:
+      tcp:
+        maxConnections: 9
+    loadBalancer:
+      simple: LEAST_REQUEST
+    tls:
+      mode: ISTIO_MUTUAL
+---
+apiVersion: networking.istio.io/v1
+kind: DestinationRule
+metadata:
+  annotations:
+    meshwright.io/intents: service/shop/prod/db
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-db-service-bfgpimlgzrv2djqy
+  namespace: shop
+spec:
   host: cart.shop.svc.cluster.local
   subsets:
   - name: remote
@@ -89,50 +109,6 @@ spec:
         consecutive5xxErrors: 0
       tls:
         mode: ISTIO_MUTUAL
-  trafficPolicy:
-    connectionPool:
-      tcp:
-        maxConnections: 9
-    loadBalancer:
-      simple: LEAST_REQUEST
----
-apiVersion: networking.istio.io/v1
-kind: DestinationRule
-metadata:
-  annotations:
-    meshwright.io/intents: service/shop/prod/db
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-db-ouc57a7hvdn36f2e
-  namespace: shop
-spec:
-  exportTo:
-  - .
-  host: cart.shop.mesh.internal
-  trafficPolicy:
-    connectionPool:
-      tcp:
-        maxConnections: 9
-    loadBalancer:
-      simple: LEAST_REQUEST
-    tls:
-      mode: ISTIO_MUTUAL
----
-apiVersion: networking.istio.io/v1
-kind: DestinationRule
-metadata:
-  annotations:
-    meshwright.io/intents: service/shop/prod/db
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-db-service-bfgpimlgzrv2djqy
-  namespace: shop
-spec:
-  host: cart.shop.svc.cluster.local
-  subsets:
-  - labels:
-      version: v2
-    name: version-v2
   trafficPolicy:
     connectionPool:
       tcp:
