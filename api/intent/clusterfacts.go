@@ -91,12 +91,15 @@ type KubernetesFacts struct {
 	IPFamilies []v1.IPFamily `json:"ipFamilies,omitempty"`
 
 	// OtherServices lists, as namespace/name, the Services in any namespace that belong to no placed workload,
-	// and that Meshwright did not create.
+	// and that neither Meshwright nor istiod has created.
 	OtherServices []string `json:"otherServices,omitempty"`
 	// Unplaced lists the workloads with IsUnplaced that have pods.
 	Unplaced []Workload `json:"unplaced,omitempty"`
 	// OmitsServices is true if OtherServices or Unplaced was truncated.
 	OmitsServices bool `json:"omitsServices,omitempty"`
+
+	// Gateways lists the gateways that istiod has deployed in any namespace, without waypoints.
+	Gateways []GatewayFacts `json:"gateways,omitempty"`
 
 	// Routing lists the objects from other sources that can affect declared calls, and Meshwright's own objects
 	// for the same hosts. Unlike the other lists, it is sorted by age, oldest first.
@@ -106,6 +109,17 @@ type KubernetesFacts struct {
 
 	// IsIstiodDown is true if no istiod pod is ready or starting, and no other istiod is in contact with the agent.
 	IsIstiodDown bool `json:"isIstiodDown,omitempty"`
+}
+
+// GatewayFacts describe a gateway that istiod has deployed for a Gateway of the Kubernetes Gateway API.
+type GatewayFacts struct {
+	Namespace      string `json:"namespace"`
+	Name           string `json:"name"` // of the Gateway
+	Service        string `json:"service"`
+	ServiceAccount string `json:"serviceAccount,omitempty"` // "" if the gateway has no pod
+
+	// HasAllowRule is true if a rule of an ALLOW policy may match calls to the gateway. Otherwise, a closed namespace refuses them all.
+	HasAllowRule bool `json:"hasAllowRule,omitempty"`
 }
 
 // IstiodFacts are the settings read from an istiod pod.
@@ -164,6 +178,8 @@ type WorkloadFacts struct {
 	Versions []string `json:"versions,omitempty"`
 	// Waypoint is set if the Service is attached to a waypoint that has no ready pod.
 	Waypoint Outage `json:"waypoint,omitempty"`
+	// ForeignWaypoint names a waypoint that Meshwright does not manage, and to which the Service, its pods or its namespace is attached.
+	ForeignWaypoint string `json:"foreignWaypoint,omitempty"`
 	// Ztunnel is set if a ready ambient pod runs on a Kubernetes node that has no ready ztunnel.
 	Ztunnel Outage `json:"ztunnel,omitempty"`
 	// Proxies has at most one entry for each kind of problem.
@@ -289,7 +305,7 @@ func DecodeClusterFacts(data []byte) (*ClusterFacts, error) {
 		lengths = append(lengths, len(m.TrustDomainAliases), len(m.OtherTrustDomains), len(m.OtherRoots))
 	}
 	if k := f.Kubernetes; k != nil {
-		if max(len(k.Workloads), len(k.Namespaces), len(k.OtherServices), len(k.Unplaced)) > MaxFactWorkloads {
+		if max(len(k.Workloads), len(k.Namespaces), len(k.OtherServices), len(k.Unplaced), len(k.Gateways)) > MaxFactWorkloads {
 			return nil, fmt.Errorf("the facts contain more than %d workloads, namespaces or Services", MaxFactWorkloads)
 		}
 		if !IsRoutingWithinLimits(k.Routing) {

@@ -3,6 +3,8 @@ package intent
 import (
 	"slices"
 	"strings"
+
+	v1 "github.com/meshwright/meshwright/api/v1"
 )
 
 // FormatLabels returns the canonical form of pod labels: key=value pairs, sorted and separated by commas.
@@ -41,6 +43,11 @@ func AreCompatibleLabels(a, b map[string]string) bool {
 		}
 	}
 	return true
+}
+
+// SelectsGateway reports whether a selector in canonical form is for the pods that istiod deploys for a Gateway.
+func SelectsGateway(selector string) bool {
+	return strings.Contains(","+selector, ","+v1.GatewayNameLabel+"=")
 }
 
 // SplitLabel splits a label of the form key=value.

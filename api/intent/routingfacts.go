@@ -34,6 +34,8 @@ type RoutingFacts struct {
 	// hosts that it routes those gateways' calls to.
 	Gateways     []string `json:"gateways,omitempty"`
 	Destinations []string `json:"destinations,omitempty"`
+	// GatewayServices is like Gateways for the Gateway API, whose Gateways have no selector. It lists their Services as NAMESPACE/NAME.
+	GatewayServices []string `json:"gatewayServices,omitempty"`
 
 	// These fields describe a DestinationRule.
 	HasSubsets bool      `json:"hasSubsets,omitempty"`
@@ -60,7 +62,8 @@ func (f *RoutingFacts) TLSMode(port int) string {
 func IsRoutingWithinLimits(objects []RoutingFacts) bool {
 	values := 0
 	for _, f := range objects {
-		values += len(f.Hosts) + len(f.ExportTo) + len(f.Selects) + len(f.Gateways) + len(f.Destinations) + len(f.TLS)
+		values += len(f.Hosts) + len(f.ExportTo) + len(f.Selects) + len(f.Destinations) + len(f.TLS)
+		values += len(f.Gateways) + len(f.GatewayServices)
 	}
 	return len(objects) <= MaxFactWorkloads && values <= maxRoutingValues
 }

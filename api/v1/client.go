@@ -54,7 +54,8 @@ type ClientSpec struct {
 	// `cidrs` don't apply to calls through an ingress gateway.
 	Plaintext bool `json:"plaintext,omitempty"`
 	// Makes the client stand for the ingress gateways of each cluster that runs the service, instead of an app. These
-	// are the gateways with `role: ingress` in the cluster record, and they are identified by their namespace.
+	// are the gateways with `role: ingress` in the cluster record, and they are identified by their `serviceAccount`
+	// there, or else by their namespace.
 	//
 	// No route is generated, so callers outside the mesh reach only what your own Gateways and VirtualServices route
 	// to the service. To let Meshwright generate the routes instead, use `externalSupport`. A service can't use both.

@@ -163,6 +163,10 @@ func IsWithinWildcard(host, wildcard string) bool {
 }
 
 func (s *ServiceSpec) validateExternalName(v *field.Violations) {
+	if s.ExternalName == "*" {
+		v.Add("* would take over all hosts of a shared gateway: to serve callers that send no server name, write the app's own Gateway and route, and replace externalSupport with a client that has ingressGateway: true")
+		return
+	}
 	domain, isWildcard := strings.CutPrefix(s.ExternalName, "*.")
 	if !isWildcard {
 		if domain != "" {

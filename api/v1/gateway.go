@@ -19,6 +19,16 @@ const (
 	Egress   GatewayRole = "egress"
 )
 
+// These labels are on the pods and the Service that istiod deploys for a Gateway of the Kubernetes Gateway API, including a waypoint.
+// See https://istio.io/latest/docs/tasks/traffic-management/ingress/gateway-api/#automated-deployment.
+const (
+	GatewayNameLabel    = "gateway.networking.k8s.io/gateway-name"
+	GatewayManagedLabel = "gateway.istio.io/managed"
+)
+
+// GatewayController is the value of [GatewayManagedLabel] for a gateway that is not a waypoint.
+const GatewayController = "istio.io-gateway-controller"
+
 // Gateway describes one of a cluster's gateway workloads.
 type Gateway struct {
 	// The name of the gateway's Kubernetes Service, such as istio-egressgateway.
@@ -30,8 +40,11 @@ type Gateway struct {
 	Namespace string `json:"namespace,omitempty" jsonschema:"default=istio-system"`
 	// The labels of the gateway's pods. Defaults to the label that Istio's Helm charts set: the key `istio`, with the
 	// gateway's name minus the `istio-` prefix as the value. For example, istio-egressgateway defaults to `istio:
-	// egressgateway`.
+	// egressgateway`. For a gateway that istiod deploys for a Gateway, use `gateway.networking.k8s.io/gateway-name: NAME`.
 	Selector map[string]string `json:"selector,omitempty"`
+	// The service account of an ingress gateway's pods. If it is omitted, a service that admits the gateway admits every
+	// pod in the gateway's namespace.
+	ServiceAccount string `json:"serviceAccount,omitempty"`
 	// The addresses at which callers reach the gateway: a list of IP addresses, or a single host name.
 	Addresses []string `json:"addresses,omitempty"`
 	// The ports that callers connect to at the gateway's addresses. If a port is in the NodePort range (30000 to
@@ -52,6 +65,9 @@ type PortMapping struct {
 	// The port on the gateway's pods that `port` forwards to.
 	TargetPort int `json:"targetPort" jsonschema:"minimum=1,maximum=65535"`
 }
+
+// IsDeployedByIstiod reports whether the gateway belongs to a Gateway of the Kubernetes Gateway API, instead of a Helm release.
+func (g *Gateway) IsDeployedByIstiod() bool { return g.Selector[GatewayNameLabel] != "" }
 
 // TargetPort returns the port of the gateway's pods for a plain TCP port, or 0 if it is unknown.
 func (g *Gateway) TargetPort(port int) int {
@@ -99,6 +115,12 @@ func (g *Gateway) validate(v *field.Violations) {
 	}
 	v.In("namespace").Check(field.CheckDNSLabel(g.Namespace))
 	v.In("selector").CheckLabels(g.Selector)
+	if g.ServiceAccount != "" {
+		v.In("serviceAccount").Check(field.CheckDNSName(g.ServiceAccount))
+		if g.Role != Ingress {
+			v.In("serviceAccount").Add("applies only to an ingress gateway: remove it")
+		}
+	}
 	hosts := 0
 	for i, a := range g.Addresses {
 		v.In("addresses").At(i).Check(field.CheckHostOrIP(a))

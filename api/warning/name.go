@@ -63,6 +63,8 @@ const (
 	EncodedSlashBypass Name = "EncodedSlashBypass"
 	// ExposedPortShared means that clients outside the mesh can call two services that expose the same pod port.
 	ExposedPortShared Name = "ExposedPortShared"
+	// GatewayNamespaceShared means that apps can call as an ingress gateway, because only their common namespace identifies it.
+	GatewayNamespaceShared Name = "GatewayNamespaceShared"
 	// GlobalNamePublic means that anyone can register the domain of a service's global name, and may then receive its calls.
 	GlobalNamePublic Name = "GlobalNamePublic"
 	// IdentityNotEnforced means that only a NetworkPolicy protects a service, because its pods have no sidecar.
@@ -136,6 +138,8 @@ const (
 	OpenPortIgnored Name = "OpenPortIgnored"
 	// OtherPortsUnreachable means that an external service gives its host a virtual address, at which only declared ports work.
 	OtherPortsUnreachable Name = "OtherPortsUnreachable"
+	// SecretAccessRequired means that an app's sidecars receive a client certificate only if its service account may list Secrets.
+	SecretAccessRequired Name = "SecretAccessRequired"
 	// OutsideCallersRefused means that all calls from outside the mesh are refused, because the service's pods can't check
 	// them.
 	OutsideCallersRefused Name = "OutsideCallersRefused"
@@ -512,7 +516,7 @@ var Names = []Name{
 
 	AllAddressesAllowed, AllowConditionOptional, AllowConditionShadowed, AllowRuleWidened, AuditIncomplete,
 	AuditUnsupported, ClaimNotNested, ClientIdentifiedByNamespace, ClientInherited, DenyBypassByPath, DenyBypassByValue,
-	DenyBypassWithoutToken, DenyRuleNarrowed, EgressOpenToNamespace, EncodedSlashBypass, ExposedPortShared,
+	DenyBypassWithoutToken, DenyRuleNarrowed, EgressOpenToNamespace, EncodedSlashBypass, ExposedPortShared, GatewayNamespaceShared,
 	GlobalNamePublic, IdentityNotEnforced, NamespaceNotClosed, OpenServiceClosed, OutsideCallersUnrestricted, PodLabelsOverlap,
 	PodPortShared, PoliciesOmitted, RuleIgnored, RuleNeedsSidecar, RulePortIgnored, ServiceAccountShared, ServicesUndeclared,
 
@@ -520,7 +524,8 @@ var Names = []Name{
 	DenyRuleWidened, EgressCallerUnknown,
 	GatewayClientRefused, GroupClientSkipped, JWKSStale, JWKSUnavailable, MethodUnknown, MutualTLSRequired, NoAllowRules,
 	NoClients, NoOutsideClients,
-	OpenPortIgnored, OtherPortsUnreachable, OutsideCallersRefused,
+	OpenPortIgnored, OtherPortsUnreachable,
+	SecretAccessRequired, OutsideCallersRefused,
 	PathPatternUnsupported, PeersRefused, PlaintextClientsRefused, PodPortRestricted, PreflightRefused,
 	SimpleTLSOnHTTPPort, TargetPortUnknown, TLSModeOverridden, TokenNeedsHTTP,
 

@@ -266,7 +266,8 @@ func (c *examinedCall) selectAtServer() {
 		case checkHBONE, checkWaypoint: // only the calls of ambient pods are affected
 			callers := c.client.podsOf(intent.Workload{Namespace: c.Namespace, Selector: c.AppLabel})
 			mayApply := applies && !c.isRemote && !c.hasSidecars()
-			applies = mayApply && !all(callers, func(p intent.PodFacts) bool { return p.DataPlane == v1.Sidecar })
+			gatewayUsesWaypoint := f.check == checkWaypoint && intent.SelectsGateway(c.AppLabel)
+			applies = mayApply && (gatewayUsesWaypoint || !all(callers, func(p intent.PodFacts) bool { return p.DataPlane == v1.Sidecar }))
 			e.failsAll = f.isTotal && all(callers, func(p intent.PodFacts) bool { return p.DataPlane == v1.Ambient })
 		case checkServiceAccount:
 			applies = applies && c.isRemote
@@ -326,7 +327,7 @@ func (c *examinedCall) selectAmbientPods() {
 		f.fix = "Restart the pods with sidecars."
 		f.message = fmt.Sprintf("Pods with the label %s run in ambient mode, so they can't accept calls from other clusters.",
 			describePods(service))
-	case slices.ContainsFunc(callers, hasSidecar) && c.NeedsWaypoint():
+	case slices.ContainsFunc(callers, hasSidecar) && !intent.SelectsGateway(c.AppLabel) && c.NeedsWaypoint():
 		f.check = checkWaypointBypass
 		f.fix = "Move the caller to ambient mode, or keep the service on sidecars."
 		f.message = fmt.Sprintf("Pods with the label %s run in ambient mode, and the caller's sidecar bypasses the waypoint that authorizes requests to them.",

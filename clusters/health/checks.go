@@ -146,6 +146,12 @@ var (
 		cause:    response.CauseForeignPolicy,
 		mayAllow: true,
 	}
+	checkForeignWaypoint = &check{
+		name:     "ForeignWaypoint",
+		summary:  "a service uses a waypoint that Meshwright does not manage",
+		cause:    response.CauseForeignPolicy,
+		mayAllow: true,
+	}
 	checkForeignRouting = &check{
 		name:    "ForeignRouting",
 		summary: "a VirtualService, DestinationRule, Sidecar or Gateway that Meshwright does not manage interferes with declared calls",

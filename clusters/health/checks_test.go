@@ -171,6 +171,16 @@ func TestFindings(t *testing.T) {
 		atGateway = ourRule + ", namespace: istio-system, exportTo: [.]"
 		public    = "kind: VirtualService, gateways: [istio=eastwestgateway], destinations: [svc0.shop.svc.cluster.local]"
 	)
+	// httpRoute adds a gateway that istiod has deployed beside the apps, and its route to the service.
+	httpRoute := func(f *facts) {
+		f.k.Gateways = []intent.GatewayFacts{{Namespace: "shop", Name: "door", Service: "door-istio", ServiceAccount: "door-istio"}}
+		routing("kind: VirtualService, parent: HTTPRoute/web, gatewayServices: [shop/door-istio], destinations: [svc0.shop.svc.cluster.local]")(f)
+	}
+	gatewayClient := func(i *intents) {
+		i.more = []intent.Op{fleettest.PutOp(t, fleettest.ServicePath(0, 0)+"/clients/door",
+			&intent.ClientSpec{App: "client", ServiceAccount: "door-istio", Namespaces: []string{}, CIDRs: []string{}})}
+	}
+	closedBesideGateway := func(i *intents) { gatewayClient(i); i.group.Undeclared = v1.UndeclaredDeny }
 	ownGateway := func(i *intents) { local(i); i.server.Gateways[0].Role = v1.Ingress }
 	dualStackClient := func(i *intents) { i.client.IPFamilies = []v1.IPFamily{v1.IPv4, v1.IPv6} }
 	enableDualStack := func(f *intent.ClusterFacts) { f.Meshes[0].DualStack, f.Kubernetes.Istiods[0].DualStack = true, true }
@@ -459,6 +469,27 @@ func TestFindings(t *testing.T) {
 			ownGateway(i)
 			i.more = []intent.Op{fleettest.PutOp(t, fleettest.ServicePath(0, 0)+"/clients/gateway", &intent.ClientSpec{IngressGateway: true, Namespaces: []string{}, CIDRs: []string{}})}
 		}, routing(public)},
+		{"an HTTPRoute to a service that refuses its gateway", nil, httpRoute},
+		{"an HTTPRoute to a service that admits its gateway", gatewayClient, httpRoute},
+		{"an HTTPRoute whose gateway a foreign policy may admit", nil, func(f *facts) { httpRoute(f); policy("AuthorizationPolicy", "ALLOW", true)(f) }},
+		{"an HTTPRoute of a gateway with the same name elsewhere", nil, func(f *facts) { httpRoute(f); f.k.Gateways[0].Namespace = "bank" }},
+		{"an HTTPRoute at the recorded gateway", ownGateway, routing(
+			"kind: VirtualService, parent: HTTPRoute/web, gatewayServices: [istio-system/eastwestgateway], destinations: [svc0.shop.svc.cluster.local]")},
+		{"an undeclared Service beside a gateway", gatewayClient, func(f *facts) { httpRoute(f); f.k.OtherServices = []string{"shop/other"} }},
+		{"an undeclared Service in ambient mode", migrating, func(f *facts) { f.k.OtherServices = []string{"shop/other"} }},
+		{"a gateway in a closed namespace", closedBesideGateway, httpRoute},
+		{"a gateway with its own policy in a closed namespace", closedBesideGateway, func(f *facts) { httpRoute(f); f.k.Gateways[0].HasAllowRule = true }},
+		{"a deployed gateway with the default selector", ingress, func(f *facts) {
+			f.gateway.HasReadyPod = false
+			f.k.Gateways = []intent.GatewayFacts{{Namespace: "istio-system", Name: "door", Service: "eastwestgateway"}}
+		}},
+		{"a deployed gateway without a ready pod", func(i *intents) {
+			ingress(i)
+			i.server.Gateways[0].Selector = map[string]string{v1.GatewayNameLabel: "door"}
+		}, func(f *facts) { f.gateway.HasReadyPod = false }},
+		{"a gateway with another service account", func(i *intents) { ingress(i); i.server.Gateways[0].ServiceAccount = "door" }, func(*facts) {}},
+		{"a user's own waypoint", migrating, ambient(func(f *facts) { f.service.ForeignWaypoint = "waypoint" })},
+		{"a user's own waypoint, and only sidecars", local, func(f *facts) { f.service.ForeignWaypoint = "waypoint" }},
 		{"too many routing objects", nil, func(f *facts) { f.k.OmitsRouting = true }},
 		{"a headless Service with an HTTP port", func(i *intents) { i.service.Headless = true }, func(f *facts) { f.service.Service.IsHeadless = true }},
 		{"a foreign PeerAuthentication", nil, policy("PeerAuthentication", "", false)},

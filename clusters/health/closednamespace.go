@@ -41,8 +41,11 @@ func (e *checks) checkNamespace(st *state.State, namespace string, groups []inte
 
 	record := st.Get(e.cluster)
 	if !plan.IsClosed(st, namespace, record) {
-		add(response.LevelWarning,
-			"Describe them with `meshwright init`. When all services enforce their clients, you can close the namespace: see `meshwright help tasks/close-namespace`.",
+		fix := "Describe them with `meshwright init`."
+		if services != "" && canClose(st, groups, record) {
+			fix += " When all services enforce their clients, you can close the namespace: see `meshwright help tasks/close-namespace`."
+		}
+		add(response.LevelWarning, fix,
 			"No intent describes these Services in namespace %s, so anyone in the cluster may be able to call them: %s.")
 		return
 	}
@@ -50,6 +53,13 @@ func (e *checks) checkNamespace(st *state.State, namespace string, groups []inte
 	e.checkClosedCapture(namespace)
 	add(response.LevelInfo, "If they have callers, describe them with `meshwright init`.",
 		"Namespace %s is closed, so these undeclared Services refuse the calls that no other policy allows, unless their pods have no sidecar: %s.")
+	for _, gateway := range traffic.UnadmittedGateways(st, namespace, e.cluster) {
+		for _, group := range groups {
+			e.add(response.LevelError, checkClosedNamespace, &workload{group: group, intents: [][]intent.Path{{group}}},
+				"Remove `undeclared: deny`, move the Gateway to another namespace, or add an ALLOW policy for the gateway's ports.",
+				"Namespace %s is closed, so gateway %s refuses all calls from outside.", namespace, gateway).detail = gateway
+		}
+	}
 	for service := range st.ServicesInNamespace(namespace) {
 		if plan.IsShutOff(st, service, record) {
 			pods := intent.Workload{Namespace: namespace, Selector: st.PodLabels(service), Service: service.ServiceSpec().ServiceName}
@@ -58,6 +68,12 @@ func (e *checks) checkNamespace(st *state.State, namespace string, groups []inte
 				"Namespace %s is closed, so it refuses the calls to %s, which is open or audited.", namespace, document.Name(service.Path))
 		}
 	}
+}
+
+// canClose reports whether the hub would let groups close their common namespace on a cluster, and no gateway would refuse its calls.
+func canClose(st *state.State, groups []intent.Path, cluster *intent.Object) bool {
+	hasObstacle := func(group intent.Path) bool { return plan.NamespaceObstacle(st, st.Get(group), cluster) != "" }
+	return !slices.ContainsFunc(groups, hasObstacle) && len(traffic.UnadmittedGateways(st, st.Namespace(groups[0]), cluster.Path)) == 0
 }
 
 // UndeclaredWarnings names the Services that no intent describes, on the clusters where a group's namespace is open.
@@ -71,6 +87,6 @@ func UndeclaredWarnings(st *state.State, group *intent.Object) []warning.Warning
 		return nil
 	}
 	return []warning.Warning{warning.About(warning.ServicesUndeclared, group.Path, fmt.Sprintf(
-		"no intent describes these Services in namespace %s on %s, so anyone there may be able to call them: %s; see `meshwright help tasks/close-namespace`",
+		"no intent describes these Services in namespace %s on %s, so anyone there may be able to call them: %s; see `meshwright help tasks/init`",
 		namespace, st.DescribeClusters(clusters), traffic.ListNames(traffic.UndeclaredServices(st, namespace, clusters...))))}
 }

@@ -1,6 +1,7 @@
 package health
 
 import (
+	"fmt"
 	"net"
 	"slices"
 	"strings"
@@ -22,6 +23,7 @@ func (e *checks) checkGateways() {
 			e.addUnreported(g)
 		} else {
 			e.checkGateway(g, f)
+			e.checkGatewayAccount(g, f.Pods)
 			e.checkProxies(g, f)
 			e.checkForeignPolicies(g, f)
 		}
@@ -43,11 +45,43 @@ func gatewayPorts(g *v1.Gateway) []int {
 	return ports
 }
 
+// gatewayFix says how to make a gateway agree with the cluster record. A Helm release would compete with istiod for a gateway that
+// istiod deploys.
+func (e *checks) gatewayFix(g *v1.Gateway) string {
+	name := g.Selector[v1.GatewayNameLabel]
+	if deployed := e.findDeployed(g); deployed != nil && deployed.Name != name {
+		return fmt.Sprintf("istiod deploys this gateway, so set its selector to `%s: %s` in the cluster record.",
+			v1.GatewayNameLabel, deployed.Name)
+	}
+	if g.IsDeployedByIstiod() {
+		return "Check the listeners and the status of Gateway " + g.Namespace + "/" + name + ", or correct the cluster record."
+	}
+	return "Install the gateway with the output of `meshwright cluster values " +
+		e.cluster.ShortClusterName() + " --gateway " + g.Name + "`, or correct the cluster record."
+}
+
+// findDeployed returns the gateway that istiod has deployed behind the Service of g, or nil.
+func (e *checks) findDeployed(g *v1.Gateway) *intent.GatewayFacts {
+	all := e.facts.Kubernetes.Gateways
+	if i := slices.IndexFunc(all, func(d intent.GatewayFacts) bool { return d.Namespace == g.Namespace && d.Service == g.Name }); i >= 0 {
+		return &all[i]
+	}
+	return nil
+}
+
+func (e *checks) checkGatewayAccount(w *workload, pods []intent.PodFacts) {
+	want := w.gateway.ServiceAccount
+	if i := slices.IndexFunc(pods, func(p intent.PodFacts) bool { return p.ServiceAccount != want }); want != "" && i >= 0 {
+		e.add(response.LevelError, checkServiceAccount, w, "Correct the gateway's serviceAccount in the cluster record.",
+			"Gateway %s/%s runs as service account %s, but the cluster record specifies %s, so its calls fail with 403.",
+			w.Namespace, w.Service, pods[i].ServiceAccount, want)
+	}
+}
+
 func (e *checks) checkGateway(w *workload, f *intent.WorkloadFacts) {
 	g := w.gateway
 	name := g.Namespace + "/" + g.Name
-	install := "Install the gateway with the output of `meshwright cluster values " +
-		e.cluster.ShortClusterName() + " --gateway " + g.Name + "`, or correct the cluster record."
+	install := e.gatewayFix(g)
 	switch {
 	case !f.HasReadyPod:
 		e.add(unreadyLevel(f), checkGateway, w, install, "Gateway %s has no ready pod with the label %s, so calls through it fail.",

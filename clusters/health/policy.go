@@ -15,7 +15,15 @@ func (e *checks) checkForeignPolicies(w *workload, f *intent.WorkloadFacts) {
 	if len(f.ForeignPolicies) == 0 || (w.gateway != nil && w.gateway.Role == v1.EastWest) { // Istio applies no policy to AUTO_PASSTHROUGH
 		return
 	}
-	const deleteOrImport = "Delete the policy, or manage it with Meshwright: see `meshwright cluster import --help`."
+	// Deleting a policy that refuses calls would allow them, so only an enforced service's ALLOW policy may be deleted.
+	const (
+		importIt        = "If the policy is intended, manage it with Meshwright: see `meshwright cluster import --help`."
+		replaceOrImport = "Check that the clients allow no more than you intend. Then remove the rules that they replace, and import the rest: see `meshwright help tasks/init`."
+	)
+	keepIt := "Keep the policy until the service enforces its clients. To turn its rules into clients, see `meshwright help tasks/init`."
+	if w.gateway != nil {
+		keepIt = importIt
+	}
 	add := func(level response.Level, p intent.PolicyFacts, fix, effect string) *finding {
 		return e.add(level, checkForeignPolicy, w, fix,
 			"%s %s/%s is not managed by Meshwright. It applies to the pods with the label %s, and %s.",
@@ -28,20 +36,22 @@ func (e *checks) checkForeignPolicies(w *workload, f *intent.WorkloadFacts) {
 	for _, p := range f.ForeignPolicies {
 		switch {
 		case p.Kind == "RequestAuthentication":
-			add(response.LevelWarning, p, deleteOrImport, "may change which tokens are valid")
+			add(response.LevelWarning, p, importIt, "may change which tokens are valid")
 		case p.Kind == "PeerAuthentication":
-			add(response.LevelUnknown, p, deleteOrImport, "may override the mutual TLS mode")
+			add(response.LevelUnknown, p, importIt, "may override the mutual TLS mode")
 		case p.Action != "ALLOW":
 			if mayMatch(p, declared) || mayMatch(p, w.openPorts) {
-				add(response.LevelUnknown, p, deleteOrImport, "may refuse declared calls")
+				add(response.LevelUnknown, p, importIt, "may refuse declared calls")
 			}
 		case !w.isEnforced && !f.HasManagedAllow:
 			allows = append(allows, p)
 		case !mayMatch(p, declared): // the pods already refuse whatever no policy allows
 		case w.isEnforced:
-			add(response.LevelError, p, deleteOrImport, "may allow callers that no intent allows").onlyAllows = true
+			add(response.LevelError, p, replaceOrImport,
+				"may allow callers that no intent allows, while the service's clients may make calls that the policy would refuse",
+			).onlyAllows = true
 		default:
-			add(response.LevelUnknown, p, deleteOrImport, "may allow calls that Meshwright's policies refuse").onlyAllows = true
+			add(response.LevelUnknown, p, keepIt, "may allow calls that Meshwright's policies refuse, and the reverse").onlyAllows = true
 		}
 	}
 	if len(allows) == 0 {
@@ -53,10 +63,10 @@ func (e *checks) checkForeignPolicies(w *workload, f *intent.WorkloadFacts) {
 		switch i := slices.IndexFunc(allows, func(p intent.PolicyFacts) bool { return mayMatch(p, numbers) }); {
 		case i < 0:
 			add(response.LevelError, allows[0],
-				"Add an ALLOW policy for the ports of these pods, or change the policy so that it doesn't select them.",
+				"If the pods should accept calls, admit their callers with an ALLOW policy, or as the clients of a service with `authorization: clients`.",
 				"refuses their calls, because no ALLOW policy covers their ports")
 		case !slices.ContainsFunc(allows, func(p intent.PolicyFacts) bool { return alwaysMatches(p, numbers) }):
-			add(response.LevelUnknown, allows[i], deleteOrImport, "may refuse declared calls")
+			add(response.LevelUnknown, allows[i], keepIt, "may refuse declared calls")
 		}
 	}
 }

@@ -49,6 +49,18 @@ func (e *checks) checkProxies(w *workload, f *intent.WorkloadFacts) {
 	}
 }
 
+// checkForeignWaypoint reports a service behind a user's own waypoint, which the generated objects know nothing about.
+func (e *checks) checkForeignWaypoint(w *workload, f *intent.WorkloadFacts) {
+	hasAmbientPod := slices.ContainsFunc(f.Pods, func(p intent.PodFacts) bool { return p.DataPlane == v1.Ambient })
+	if f.ForeignWaypoint != "" && (hasAmbientPod || e.hasAmbientPods()) { // sidecars ignore waypoints
+		e.add(response.LevelError, checkForeignWaypoint, w,
+			"Move the waypoint's policies into the clients' rules, and then remove the label istio.io/use-waypoint="+f.ForeignWaypoint+
+				". To keep the waypoint instead, delete the Service document.",
+			"Service %s/%s is labeled for waypoint %s, which Meshwright does not manage, so calls may bypass the waypoint's policies, and the pods may refuse its calls.",
+			w.Namespace, w.Service, f.ForeignWaypoint)
+	}
+}
+
 // checkAmbientProxies checks that the proxies that run outside a workload's pods are ready.
 func (e *checks) checkAmbientProxies(w *workload, f *intent.WorkloadFacts, plane v1.DataPlane) {
 	if f.Ztunnel == "" && f.Waypoint == "" {

@@ -46,8 +46,9 @@ const callersPlaceholder = "{callers}"
 // does not manage. See docs/design/foreign-routing.md.
 type routingChecks struct {
 	*checks
-	table   *routingTable
-	intents *state.State // as the cluster receives them
+	table     *routingTable
+	intents   *state.State // as the cluster receives them
+	ingresses []ingressGateway
 }
 
 func (e *checks) checkRouting(k *intent.KubernetesFacts) {
@@ -73,6 +74,7 @@ func (e *checks) compareRouting(k *intent.KubernetesFacts) bool {
 		e,
 		&routingTable{objects: k.Routing, rootNamespace: plan.RootNamespace(e.record)},
 		e.cache.state.ForCluster(e.cluster),
+		e.ingressGateways(),
 	}
 	for _, c := range e.needs.declaredCallees(r.intents) {
 		r.checkCallers(c)
@@ -372,63 +374,6 @@ func (r routingChecks) findWildcardGateways(c *callee) (out []routingProblem) {
 		out = append(out, p)
 	}
 	return out
-}
-
-// findAtIngressGateways returns the DestinationRules that affect the ingress gateways' calls. It also returns the
-// app's own gateway routes, if the service refuses their calls or publishes more.
-func (r routingChecks) findAtIngressGateways(c *callee) (out []routingProblem) {
-	const addClient = "`{name: gateway, ingressGateway: true}` to the service's clients."
-	for _, g := range r.record.GatewaysOf(v1.Ingress) {
-		isExposed, isAdmitted := r.admitsGateway(c, g)
-		isAtGateway := func(selector string) bool { return intent.AreNestedLabels(selector, intent.FormatLabels(g.Selector)) }
-		routes := r.table.find("VirtualService", func(o *intent.RoutingFacts) bool {
-			return slices.Contains(o.Destinations, c.kubernetesName) && slices.ContainsFunc(o.Gateways, isAtGateway)
-		})
-
-		isCalled := isExposed || (isAdmitted && len(routes) > 0)
-		if isCalled || r.intents.GatewayClient(c.Path) != nil {
-			called := hostName{host: c.kubernetesName, namespace: c.namespace, calls: fromGateway}
-			called.hasNoForeignRoutes = isExposed && len(routes) == 0
-			for _, p := range r.findDestinationRules(c, gatewayWorkload(g), called) {
-				p.message = strings.Replace(p.message, callersPlaceholder, "gateway "+g.Name, 1)
-				out = append(out, p)
-			}
-		}
-
-		for _, o := range routes {
-			switch {
-			case isExposed:
-				out = append(out, newProblem(o, fromGateway, response.LevelWarning,
-					"To publish only its routes, remove externalSupport, and add "+addClient,
-					"routes calls from outside the mesh to %s, but externalSupport publishes the service regardless of those routes.",
-					c.kubernetesName))
-			case !isAdmitted:
-				out = append(out, newProblem(o, fromGateway, response.LevelWarning,
-					"If the service should be reachable through those routes, add "+addClient,
-					"routes calls from gateway %s to %s, which refuses them.", g.Name, c.kubernetesName))
-			case r.hasRoutes(c):
-				out = append(out, newProblem(o, fromGateway, response.LevelWarning,
-					"Repeat the rules that outside callers need in the VirtualService.",
-					"routes calls from gateway %s to %s, so those calls bypass the service's routes.", g.Name, c.kubernetesName))
-			}
-		}
-	}
-	return out
-}
-
-// admitsGateway reports whether any intent for c's Kubernetes Service exposes it, and whether one admits g's calls.
-func (r routingChecks) admitsGateway(c *callee, g *v1.Gateway) (isExposed, isAdmitted bool) {
-	coversGateway := func(client *intent.Object) bool {
-		return client.ClientSpec().IngressGateway || slices.Contains(r.intents.ClientNamespaces(client), g.Namespace)
-	}
-	for _, service := range r.intents.IntentsOfService(c.Object) {
-		isExposed = isExposed || service.ServiceSpec().ExternalSupport
-		isAdmitted = isAdmitted || !intent.RestrictsCallers(service)
-		for client := range r.intents.List(intent.KindClient, service.Path) {
-			isAdmitted = isAdmitted || coversGateway(client)
-		}
-	}
-	return isExposed, isAdmitted
 }
 
 func (r routingChecks) hasRoutes(c *callee) bool {

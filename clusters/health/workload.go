@@ -69,6 +69,7 @@ func (e *checks) checkWorkload(w *workload, f *intent.WorkloadFacts, plane v1.Da
 		e.checkAmbientProxies(w, f, plane)
 	}
 	if w.isInMesh && isService {
+		e.checkForeignWaypoint(w, f)
 		e.checkForeignPolicies(w, f)
 		e.checkHBONE(w, f.Pods, plane)
 		e.checkVersions(w, f)
@@ -84,6 +85,9 @@ func (e *checks) checkInjection(w *workload, pods []intent.PodFacts, plane v1.Da
 	i := slices.IndexFunc(namespaces, func(n intent.NamespaceFacts) bool { return n.Name == w.Namespace })
 	if i < 0 {
 		return // the namespace doesn't exist, so there are no pods
+	}
+	if intent.SelectsGateway(w.Selector) {
+		return // a gateway is its own proxy, in any data plane
 	}
 
 	// The revision label may name a revision tag, so accept any value.

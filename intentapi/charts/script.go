@@ -98,6 +98,9 @@ func SharedScript(token *intent.SharedTokenSpec, in Invitation) (string, error) 
 func (s script) render(name string, record *v1.ClusterSpec, in Invitation) (string, error) {
 	istiod := IstiodValues(name, record, ConfigSource{Address: agentService})
 	for _, g := range record.Gateways {
+		if g.IsDeployedByIstiod() {
+			continue
+		}
 		values, err := GatewayValues(record, g.Name)
 		if err != nil {
 			return "", err

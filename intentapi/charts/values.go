@@ -155,8 +155,15 @@ func GatewayValues(record *v1.ClusterSpec, name string) (Values, error) {
 		return nil, fmt.Errorf("the cluster record has no gateway %q; its gateways are %q", name, names)
 	}
 	g := record.Gateways[slices.Index(names, name)]
+	if g.IsDeployedByIstiod() {
+		return nil, fmt.Errorf("istiod deploys gateway %q, so it has no Helm chart: edit the Gateway %s/%s instead",
+			name, g.Namespace, g.Selector[v1.GatewayNameLabel])
+	}
 	labels := maps.Clone(g.Selector)
 	values := Values{"name": g.Name, "labels": labels}
+	if g.ServiceAccount != "" {
+		values.set("serviceAccount.name", g.ServiceAccount)
+	}
 	// The chart's placeholder image "auto" has no tag, so Kubernetes defaults to the pull policy Always.
 	// The gateway then could not start while the registry is unreachable.
 	values.set("imagePullPolicy", "IfNotPresent")

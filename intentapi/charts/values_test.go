@@ -3,6 +3,7 @@ package charts
 import (
 	"encoding/json"
 	"regexp"
+	"strings"
 	"testing"
 
 	"google.golang.org/protobuf/encoding/protojson"
@@ -33,5 +34,22 @@ func TestIstiodValues(t *testing.T) {
 	}
 	if err := protojson.Unmarshal(values.MeshConfig, &meshconfig.MeshConfig{}); err != nil {
 		t.Errorf("istiod would ignore a setting: %v", err)
+	}
+}
+
+// TestDeployedGatewayHasNoChart checks that neither the values nor the script install a release over a gateway that istiod deploys.
+func TestDeployedGatewayHasNoChart(t *testing.T) {
+	record := &v1.ClusterSpec{Gateways: []v1.Gateway{
+		{Name: "door-istio", Role: v1.Ingress, Namespace: "shop", Selector: map[string]string{v1.GatewayNameLabel: "door"}},
+		{Name: "ingress", Role: v1.Ingress, ServiceAccount: "porter"},
+	}}
+	record.Normalize()
+	const want = `istiod deploys gateway "door-istio", so it has no Helm chart: edit the Gateway shop/door instead`
+	if _, err := GatewayValues(record, "door-istio"); err == nil || err.Error() != want {
+		t.Errorf("got the error %v, want %s", err, want)
+	}
+	text, err := script{}.render("depot", record, Invitation{})
+	if err != nil || strings.Contains(text, "door") || !strings.Contains(text, "serviceAccount:\n  name: porter") {
+		t.Errorf("the script installs the wrong gateways: %v\n%s", err, text)
 	}
 }

@@ -94,11 +94,11 @@ func parseAppLabel(text string) (labels map[string]string, fault string) {
 	}
 	labels = map[string]string{}
 	for pair := range strings.SplitSeq(text, ",") {
-		key, value := intent.SplitLabel(pair)
-		if value == "" {
+		key, value, isPair := strings.Cut(pair, "=")
+		if !isPair {
 			return nil, fmt.Sprintf("%q must be a label in the form key=value", field.Clip(pair))
 		}
-		if labels[key] != "" {
+		if _, isRepeated := labels[key]; isRepeated {
 			return nil, fmt.Sprintf("%q is specified more than once", field.Clip(key))
 		}
 		labels[key] = value

@@ -20,7 +20,7 @@ func auditPolicies(p *service, x *Ingress, out *report) []Policy {
 	}
 	if slices.ContainsFunc(p.podServices(), func(o *intent.Object) bool { return ServedPlane(p.state, o, p.cluster).HasZtunnel() }) {
 		out.problem(warning.AuditUnsupported, p.intent.Path,
-			"calls are neither refused nor audited, because ztunnel has no reliable dry-run mode: keep app %s and its clients on sidecars during the audit, or set authorization to clients or open",
+			"calls are neither refused nor audited, because ztunnel has no reliable dry-run mode: list the clients and set authorization to clients, or keep app %s and its clients on sidecars during the audit",
 			p.spec.App)
 		return openPolicies(p)
 	}

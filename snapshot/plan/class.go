@@ -426,7 +426,8 @@ func (t classKey) addGateways(cluster *intent.Object) classKey {
 	t = t.addNumber(len(gateways))
 	for i := range gateways {
 		g := &gateways[i]
-		t = t.addText(string(g.Role)).addText(g.Name).addText(g.Namespace).addBool(len(g.Addresses) > 0).addBool(g.Ports != nil)
+		t = t.addText(string(g.Role)).addText(g.Name).addText(g.Namespace).addText(g.ServiceAccount)
+		t = t.addBool(len(g.Addresses) > 0).addBool(g.Ports != nil)
 		if g.Ports != nil {
 			t = t.addNumber(g.Ports.TLS).addNumber(g.Ports.HTTP).addNumber(g.Ports.HTTPS)
 		}

@@ -33,14 +33,19 @@ func ClosingObstacle(st *state.State, unit, cluster *intent.Object) string {
 	if !unit.ClosesNamespace() {
 		return ""
 	}
-	namespace := unit.GroupSpec().Namespace
+	return NamespaceObstacle(st, unit, cluster)
+}
+
+// NamespaceObstacle is like [ClosingObstacle], for a group that may not have tried to close its namespace yet.
+func NamespaceObstacle(st *state.State, group, cluster *intent.Object) string {
+	namespace := group.GroupSpec().Namespace
 	record := cluster.ClusterSpec()
 	switch {
 	case namespace == RootNamespace(record):
 		return "it is Istio's root namespace, whose policies apply to the whole mesh"
 	case slices.ContainsFunc(record.Gateways, func(g v1.Gateway) bool { return g.Namespace == namespace }):
 		return "it contains a gateway, which would refuse all calls"
-	case ConfiguresZtunnel(st, unit, cluster):
+	case ConfiguresZtunnel(st, group, cluster):
 		return "the cluster or the group uses ambient mode"
 	}
 	return ""

@@ -1,17 +1,30 @@
 package plan
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/api/warning"
+	"github.com/meshwright/meshwright/internal/state"
 )
 
 // gatewayCallers returns the Callers for a client with ingressGateway. Unlike externalSupport, such a client
 // generates no routes, and admits only the gateways of the cluster that runs the pods.
 func gatewayCallers(p *service, c *Client, out *report) Callers {
-	return Callers{Identities: identities([]string{p.ownTrustDomain()}, GatewayNamespaces(admittedGateways(p, c, out)), AnyAccount)}
+	return Callers{Identities: gatewayIdentities(p.ownTrustDomain(), admittedGateways(p, c, out))}
+}
+
+// gatewayIdentities returns the sorted identities of gateways. A gateway without a service account stands for its whole namespace.
+func gatewayIdentities(trustDomain string, gateways []*v1.Gateway) (out []Identity) {
+	for _, g := range gateways {
+		out = append(out, Identity{trustDomain, g.Namespace, cmp.Or(g.ServiceAccount, AnyAccount)})
+	}
+	slices.SortFunc(out, func(a, b Identity) int {
+		return cmp.Or(cmp.Compare(a.Namespace, b.Namespace), cmp.Compare(a.ServiceAccount, b.ServiceAccount))
+	})
+	return slices.Compact(out)
 }
 
 // admittedGateways returns the gateways that a client with ingressGateway stands for on this cluster.
@@ -37,7 +50,20 @@ func admittedGateways(p *service, c *Client, out *report) []*v1.Gateway {
 	return gateways
 }
 
-// hasGatewayClient reports whether a service with the same pods has a client with ingressGateway.
+// hasGatewayClient reports whether a service with the same pods has a client for which [IsGatewayClient] is true.
 func (p *service) hasGatewayClient() bool {
-	return slices.ContainsFunc(p.podServices(), func(o *intent.Object) bool { return p.state.GatewayClient(o.Path) != nil })
+	for _, in := range p.podServices() {
+		for client := range p.state.List(intent.KindClient, in.Path) {
+			if IsGatewayClient(p.state, client) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// IsGatewayClient reports whether a client is the ingress gateways, or a gateway that istiod deploys. A gateway has neither
+// a sidecar nor a ztunnel, and uses a waypoint only if the Service asks for that.
+func IsGatewayClient(st *state.State, client *intent.Object) bool {
+	return client.ClientSpec().IngressGateway || intent.SelectsGateway(st.PodLabels(client))
 }

@@ -197,6 +197,12 @@ func chooseCertificates(p *service, x *Ingress, exposures []v1.Exposure, out *re
 	return exposures
 }
 
+// WholeGatewayNamespaces returns the namespaces in which every pod can call as an ingress gateway, because the cluster record names no
+// service account for a gateway there.
+func WholeGatewayNamespaces(record *v1.ClusterSpec) []string {
+	return GatewayNamespaces(slices.DeleteFunc(record.GatewaysOf(v1.Ingress), func(g *v1.Gateway) bool { return g.ServiceAccount != "" }))
+}
+
 // GatewayNamespaces returns the gateways' namespaces, sorted and without duplicates.
 func GatewayNamespaces(gateways []*v1.Gateway) []string {
 	var out []string

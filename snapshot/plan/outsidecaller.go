@@ -206,13 +206,9 @@ func IsOutsideRule(r AccessRule) bool {
 	return slices.ContainsFunc(r.Scopes[0].Conditions, func(c v1.Condition) bool { return c.Key == remoteIPKey })
 }
 
-// ingressCallers returns a Callers value that matches the ingress gateways. The gateways are identified by
-// namespace, because a cluster record does not include their service accounts.
+// ingressCallers returns a Callers value that matches the ingress gateways.
 func ingressCallers(p *service) Callers {
-	return Callers{
-		Identities: addRemoteIngresses(p, identities([]string{p.ownTrustDomain()},
-			GatewayNamespaces(p.clusterSpec.GatewaysOf(v1.Ingress)), AnyAccount)),
-	}
+	return Callers{Identities: addRemoteIngresses(p, gatewayIdentities(p.ownTrustDomain(), p.clusterSpec.GatewaysOf(v1.Ingress)))}
 }
 
 // ingressPolicies returns the policy that lets the ingress gateways call the exposed ports of a service that

@@ -24,12 +24,12 @@ func TestPlainExternalService(t *testing.T) {
 	}
 	m.Apply(t, document("Group", "prod", appsField("pay", "old")+
 		", placements: [{apps: [pay], dataPlane: ambient, clusters: [a]}, {apps: [old], dataPlane: sidecar, clusters: [a]}]")+
-		external("http", "app: pay, protocol: HTTP")+external("tcp", "app: pay")+external("old-http", "app: old, protocol: HTTP"))
+		external("http", "app: pay, protocol: HTTP")+external("tcp", "app: pay, protocol: TCP")+external("old-http", "app: old, protocol: HTTP"))
 	waitForSync(t, m)
 
 	// This external service cannot be confined to the group's namespace. When it takes effect, ztunnel has also
 	// received the earlier write.
-	expectWarning(t, m.Apply(t, external("old-tcp", "app: old")), "can't reach the other ports")
+	expectWarning(t, m.Apply(t, external("old-tcp", "app: old, protocol: TCP")), "can't reach the other ports")
 	mesh.Await(t, "a virtual address", func() error {
 		addresses, err := foreign.Lookup(t.Context(), mesh.Expand(t, "old-tcp.${NS}.example"))
 		if slices.Contains(addresses, outside.IP) {

@@ -13,7 +13,8 @@ import (
 )
 
 // TestMigration migrates a cluster with its own CA from sidecars to ambient mode and back, following
-// docs/tasks/ambient.md. No allowed call may fail or be misrouted, and no forbidden call may succeed.
+// docs/tasks/ambient.md. No forbidden call may succeed. No allowed call may fail or be misrouted, except while the services are
+// detached from their waypoint, as the page says.
 //
 // It does not run in parallel, because other tests could delay istiod for longer than the pause between two
 // stages of a change.
@@ -41,9 +42,15 @@ func TestMigration(t *testing.T) {
 	s.step("restoring the servers' sidecars", func() { s.restartServers(false) })
 	s.step("restoring the clients' sidecars", func() { s.restartClients(false) })
 	s.step("setting sidecar", func() {
+		s.steady.mayLoseCalls.Store(true)
+		s.visitor.mayLoseCalls.Store(true)
 		s.setPlane("sidecar")
 		awaitNoWaypoint(t, s.cluster)
 	})
+	s.steady.mayLoseCalls.Store(false)
+	s.visitor.mayLoseCalls.Store(false)
+	s.visitor.awaitRounds(t)
+	s.steady.awaitRounds(t)
 }
 
 // migration is a group that receives continuous calls. The service catalog has path rules and a route, db has
@@ -56,7 +63,7 @@ type migration struct {
 
 	servers, clients []*mesh.Pod
 	calls            []call // the current clients' calls, except calls that depend on a token
-	steady           *steadyCalls
+	steady, visitor  *steadyCalls
 }
 
 func startMigration(t *testing.T) *migration {
@@ -174,5 +181,5 @@ func (s *migration) startVisitor() {
 		{from: from, method: "GET", url: url, headers: []string{"Host: orders.example"}},
 	}
 	awaitProbes(s.t, all)
-	startSteadyCalls(s.t, all)
+	s.visitor = startSteadyCalls(s.t, all)
 }

@@ -74,6 +74,8 @@ func awaitProbes(t *testing.T, probes []probe) {
 type steadyCalls struct {
 	rounds atomic.Int64
 	stop   func()
+
+	mayLoseCalls atomic.Bool // a failure of an allowed call is only logged
 }
 
 // startSteadyCalls makes up to 20 rounds of calls per second, until the test stops them or ends.
@@ -88,7 +90,11 @@ func startSteadyCalls(t *testing.T, probes []probe) *steadyCalls {
 		for ticks := time.Tick(50 * time.Millisecond); ctx.Err() == nil; <-ticks {
 			for _, p := range probes {
 				// When the test ends, its pods are deleted while the last calls are in flight.
-				if err := p.check(); err != nil && t.Context().Err() == nil {
+				switch err := p.check(); {
+				case err == nil || t.Context().Err() != nil:
+				case p.isAllowed && s.mayLoseCalls.Load():
+					t.Logf("a tolerated failure: %v", err)
+				default:
 					t.Errorf("at %s: %v", time.Now().UTC().Format("15:04:05.000"), err)
 				}
 			}

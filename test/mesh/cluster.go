@@ -34,7 +34,8 @@ type ClusterConfig struct {
 	ConfigSource string // istiod's configuration source; default: the hub, at NAME.edge.example
 	HasAgent     bool   // At most one cluster in a mesh from [NewReplicated] may have an agent.
 
-	HasOwnCA bool // istiod creates its own root, so other clusters do not trust it.
+	HasGatewayAPI bool // istiod deploys Gateways, as it always does in ambient mode.
+	HasOwnCA      bool // istiod creates its own root, so other clusters do not trust it.
 
 	// ReportsFailedCalls makes the proxies report failed calls to the agent on the node. It requires a mesh from
 	// [NewWithFacts].

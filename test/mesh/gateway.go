@@ -35,8 +35,10 @@ func (c *Cluster) startGateway(t testing.TB, role string) *Pod {
 	case v1.Ingress:
 		settings = []string{"service.externalIPs={" + c.IngressIP + "}", "service.externalTrafficPolicy=Local"}
 	}
-	chart := renderChart(t, "gateway", c.values(t, "--gateway", gateway.Name), settings, "service.yaml", "deployment.yaml")
-	c.Apply(t, chart["Service"])
+	chart := renderChart(t, "gateway", c.values(t, "--gateway", gateway.Name), settings, "service.yaml", "deployment.yaml", "role.yaml")
+	for _, kind := range []string{"Role", "RoleBinding", "Service"} {
+		c.Apply(t, chart[kind])
+	}
 	template := podTemplate(t, chart["Deployment"])
 	pod := c.createPod(t, PodConfig{Namespace: "istio-system", App: template.Labels["app"], ServiceAccount: template.Spec.ServiceAccountName, Labels: template.Labels})
 	pod.startProxy(t, "router", literalEnv(template.Spec.Containers[0])...)

@@ -46,8 +46,10 @@ func (c *Cluster) installIstio(t testing.TB) {
 	bootstrap := testfile.Read(t, IstioFile(t, "tools/packaging/common/envoy_bootstrap.json"))
 	if c.record.DataPlane.HasZtunnel() {
 		bootstrap = bootstrapEdits.Replace(bootstrap)
+	}
+	if c.HasGatewayAPI || c.record.DataPlane.HasZtunnel() {
 		c.InstallGatewayAPI(t)
-		c.Apply(t, render("istiod-injector-configmap.yaml")["ConfigMap"]) // This ConfigMap contains the waypoint template.
+		c.Apply(t, render("istiod-injector-configmap.yaml")["ConfigMap"]) // This ConfigMap contains the templates of gateways and waypoints.
 		// The garbage collector deletes a waypoint's Deployment and Service when its Gateway is deleted.
 		c.Host.start(t, "kube-controller-manager --kubeconfig kubeconfig --leader-elect=false --secure-port 0 --controllers garbagecollector")
 	}

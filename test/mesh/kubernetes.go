@@ -45,7 +45,7 @@ func (c *Cluster) startKubernetes(t testing.TB) {
 	c.Run(t, "openssl ecparam -genkey -noout -name prime256v1 -out service-accounts.key")
 	c.Host.start(t, "etcd --data-dir etcd --unsafe-no-fsync --log-level warn")
 	apiServer := c.Host.start(t, `kube-apiserver --etcd-servers http://127.0.0.1:2379 --advertise-address `+nodeIP+` --cert-dir certificates
-		--service-cluster-ip-range 10.96.0.0/16 --token-auth-file tokens.csv --enable-priority-and-fairness=false
+		--service-cluster-ip-range 10.96.0.0/16 --token-auth-file tokens.csv --authorization-mode RBAC --enable-priority-and-fairness=false
 		--service-account-key-file service-accounts.key --service-account-signing-key-file service-accounts.key
 		--service-account-issuer https://kubernetes.default.svc.cluster.local`)
 	poll(t, "the API server", func() error {

@@ -169,6 +169,8 @@ func TestExternal(t *testing.T) {
 	}
 	a.Apply(t, fmt.Sprintf(`{apiVersion: v1, kind: Secret, metadata: {name: web, namespace: "${NS}"}, data: {ca.crt: %s, tls.crt: %s, tls.key: %s}}`,
 		bank.file(t, "ca.crt"), bank.file(t, "web.crt"), bank.file(t, "web.key")))
+	a.Kubectl(t, "create role secrets -n ${NS} --verb list --resource secrets") // as docs/tasks/outside-host.md says
+	a.Kubectl(t, "create rolebinding secrets -n ${NS} --role secrets --serviceaccount ${NS}:pay --serviceaccount ${NS}:web")
 	a.Service(t, "web", mesh.Port{Name: "tcp", Port: 5432, TargetPort: 5432})
 	pay, web, job := a.Pod(t, mesh.PodConfig{App: "pay"}), a.Pod(t, mesh.PodConfig{App: "web", Ports: []int{5432}}), a.Pod(t, mesh.PodConfig{App: "job"})
 	impostor := a.Pod(t, mesh.PodConfig{App: "pay", ServiceAccount: "impostor"})

@@ -295,3 +295,20 @@ func checkIngressRoutes(t *testing.T, s *ingressApp, kinds string) {
 	expectAtIngress(t, client, http.StatusForbidden, 0, url+"admin")
 	expectAtIngress(t, client, http.StatusMovedPermanently, 0, "http://www.${NS}.example/")
 }
+
+// TestCentralIngress follows the recipe in docs/tasks/expose.md that publishes a service from another cluster.
+func TestCentralIngress(t *testing.T) {
+	t.Parallel()
+	m := mesh.Shared(t)
+	a, b := m.Cluster(t, "a"), m.Cluster(t, "b")
+	a.Gateway(t, "ingress")
+	b.Service(t, "catalog")
+	b.Pod(t, mesh.PodConfig{App: "catalog"})
+	m.Apply(t, groupDoc("", "catalog b", "ingress a")+serviceDoc("catalog", "catalog", `port: 8080, targetPort: 8080, protocol: HTTP,
+  clients: [{name: ingress, namespaces: [istio-system], serviceAccount: istio-ingressgateway, allow: [GET /items]}]`))
+	a.Apply(t, strings.NewReplacer("ROW}", "istio-system}", "ROW", "${NS}").Replace(ownIngress(`host: "catalog.${NS}.mesh.internal"`)))
+
+	browser := m.Outside(t, "")
+	browser.Expect(t, http.StatusOK, "GET", "http://"+a.IngressIP+"/items", mesh.Expand(t, "Host: ${NS}.example"))
+	browser.Expect(t, http.StatusForbidden, "GET", "http://"+a.IngressIP+"/admin", mesh.Expand(t, "Host: ${NS}.example"))
+}

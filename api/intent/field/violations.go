@@ -146,9 +146,6 @@ func (v *Violations) CheckPodLabels(labels map[string]string) {
 	if labels != nil && len(labels) == 0 {
 		v.Add("must contain at least one label")
 	}
-	for _, key := range slices.Sorted(maps.Keys(labels)) {
-		v.In(key).Check(CheckNotEmpty(labels[key]))
-	}
 }
 
 // maxAnnotationBytes bounds the value of an annotation.

@@ -81,7 +81,7 @@ func analyzeClusters(cmd *cobra.Command, conn *cli.Connection, args []string) (f
 
 // analyzeFiles analyzes the Kubernetes objects in files.
 func analyzeFiles(cmd *cobra.Command, files input.Input) (response.FindingList, error) {
-	manifests, err := readManifests(cmd, files)
+	manifests, err := readManifests(cmd, files, "default")
 	if err != nil {
 		return response.FindingList{}, err
 	}

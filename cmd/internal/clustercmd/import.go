@@ -35,6 +35,7 @@ An object that can't be imported is listed with the reason and remains in the cl
 
 func newImport(conn *cli.Connection) *cobra.Command {
 	var files input.Input
+	var namespace string
 	var kubernetes cli.KubernetesFlags
 	i := importCommand{format: cli.FormatTable}
 	cmd := &cobra.Command{
@@ -47,10 +48,11 @@ func newImport(conn *cli.Connection) *cobra.Command {
 		Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if len(files.Names) > 0 {
-				var err error
-				if i.objects, err = readManifests(cmd, files); err != nil {
+				if err := i.readFiles(cmd, files, namespace); err != nil {
 					return err
 				}
+			} else if namespace != "" {
+				return cli.Usagef("--namespace requires -f")
 			} else if server, err := openAPIServer(&kubernetes); err != nil {
 				return err
 			} else if err := i.readCluster(cmd.Context(), server); err != nil {
@@ -63,6 +65,7 @@ func newImport(conn *cli.Connection) *cobra.Command {
 		},
 	}
 	cli.AddInputFlags(cmd, &files)
+	cmd.Flags().StringVarP(&namespace, "namespace", "n", "", "With -f, the `namespace` of the objects that specify none.")
 	kubernetes.AddTo(cmd)
 	cmd.Flags().BoolVar(&i.dryRun, "dry-run", false, "Show the decision for each object without changing anything.")
 	cli.AddConfirmFlag(cmd.Flags(), &i.confirm)
@@ -82,6 +85,17 @@ type importCommand struct {
 	objects []unstructured.Unstructured
 	plan    importer.Plan
 	losses  []string // the effects that need confirmation, after a dry run
+}
+
+// readFiles reads the objects from files. It doesn't guess a missing namespace, because a policy would then protect other pods.
+func (i *importCommand) readFiles(cmd *cobra.Command, files input.Input, namespace string) (err error) {
+	i.objects, err = readManifests(cmd, files, namespace)
+	for _, o := range i.objects {
+		if o.GetNamespace() == "" && strings.HasSuffix(o.GroupVersionKind().Group, ".istio.io") {
+			return cli.Usagef("%s %q has no namespace: specify it with --namespace", o.GetKind(), o.GetName())
+		}
+	}
+	return err
 }
 
 // open fetches the cluster's record and objects, and computes the import plan.

@@ -9,9 +9,9 @@ import (
 )
 
 // readManifests reads Kubernetes objects from in, and prints the skipped files to stderr.
-func readManifests(cmd *cobra.Command, in input.Input) ([]unstructured.Unstructured, error) {
+func readManifests(cmd *cobra.Command, in input.Input, defaultNamespace string) ([]unstructured.Unstructured, error) {
 	in.Stdin = cmd.InOrStdin()
-	objects, omissions, err := input.ReadManifests(in, "default")
+	objects, omissions, err := input.ReadManifests(in, defaultNamespace)
 	if err != nil {
 		return nil, cli.Usagef("%w", err)
 	}

@@ -40,7 +40,8 @@ func (c *Cluster) findNoWorkload(o *unstructured.Unstructured) string {
 	for _, w := range c.Workloads {
 		isSelected := true
 		for k, v := range selector {
-			isSelected = isSelected && w.Labels[k] == v
+			value, isSet := w.Labels[k]
+			isSelected = isSelected && isSet && value == v
 		}
 		if !isSelected {
 			continue

@@ -39,4 +39,11 @@ func (s selector) matches(labels labelSet) bool {
 	return !slices.ContainsFunc(s, func(label string) bool { return !strings.Contains(labels.Value(), label) })
 }
 
+// label returns the value of one of the pod's labels, or "".
+func (p *pod) label(key string) string {
+	_, rest, _ := strings.Cut(p.labels.Value(), ","+key+"=")
+	value, _, _ := strings.Cut(rest, ",")
+	return value
+}
+
 func (s selector) selects(p *pod) bool { return s.matches(p.labels) }

@@ -32,7 +32,7 @@ func (n *namespace) waypointOutage(w intent.Workload, now time.Time) intent.Outa
 	if !isAttached || isInOtherNamespace {
 		return ""
 	}
-	return outageOf(n.selectPods(newSelector(map[string]string{gatewayNameLabel: name})), now)
+	return outageOf(n.selectPods(newSelector(map[string]string{v1.GatewayNameLabel: name})), now)
 }
 
 // ztunnelOutage checks the ztunnels on the Kubernetes nodes of pods. It ignores pods that are not ready, so that a

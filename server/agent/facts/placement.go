@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 )
 
 // serviceNameObject contains the fields of a Service that the agent reads in all namespaces.
@@ -16,9 +17,10 @@ type serviceNameObject struct {
 
 type serviceName struct{ namespace, name string }
 
-// summary returns the zero value for a Service that Meshwright has created, and for an alias, which has no pods.
+// summary returns the zero value for a Service that Meshwright or istiod has created, and for an alias, which has no pods.
 func (s serviceNameObject) summary() (none serviceName) {
-	if s.Metadata.Annotations.Intents != "" || s.Spec.Type == "ExternalName" {
+	isGenerated := s.Metadata.Annotations.Intents != "" || s.Metadata.Labels[v1.GatewayManagedLabel] != ""
+	if isGenerated || s.Spec.Type == "ExternalName" {
 		return none
 	}
 	return serviceName{s.Metadata.Namespace, s.Metadata.Name}

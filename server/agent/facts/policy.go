@@ -4,11 +4,9 @@ import (
 	"slices"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/server/agent/istiod"
 )
-
-// gatewayNameLabel is on the pods of a Gateway API gateway, such as a waypoint.
-const gatewayNameLabel = "gateway.networking.k8s.io/gateway-name"
 
 // A policyTarget is a service or a gateway to which security policies may apply.
 type policyTarget struct {
@@ -67,7 +65,7 @@ func (t policyTarget) isSubjectTo(p istiod.Policy, isInRoot bool) bool {
 		case "Service":
 			return isLocal && hasWaypoint && ref.Name == t.Service
 		case "Gateway":
-			return isLocal && (ref.Name == t.waypoint || t.hasLabels(map[string]string{gatewayNameLabel: ref.Name}))
+			return isLocal && (ref.Name == t.waypoint || t.hasLabels(map[string]string{v1.GatewayNameLabel: ref.Name}))
 		case "GatewayClass":
 			return isInRoot && hasWaypoint && ref.Name == "istio-waypoint"
 		}

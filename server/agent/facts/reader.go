@@ -195,6 +195,8 @@ func (r *Reader) addKubernetesFacts(
 		k.Routing = nil
 		k.OmitsRouting = true
 	}
+	k.Gateways, err = v.readGateways(ctx, seen)
+	addError(out, "the agent can't list the cluster's gateways", err)
 	addError(out, "the agent can't list the cluster's Services", v.addUnplaced(ctx, k, c, workloads))
 	addError(out, "the agent can't read why a service has no pods", r.stalls.addStalledControllers(ctx, v, k.Workloads, now))
 	out.Kubernetes = k
@@ -214,6 +216,7 @@ func (r *Reader) readWorkload(c *cluster, w intent.Workload, seen istiod.Observa
 
 	target := policyTarget{w, pods, c.labels[w.Namespace].waypoint}
 	if s := n.services[w.Service]; s != nil {
+		out.ForeignWaypoint = foreignWaypoint(s.Metadata.Labels[waypointLabel], target.waypoint, pods)
 		target.waypoint = cmp.Or(s.Metadata.Labels[waypointLabel], target.waypoint)
 	}
 	out.ForeignPolicies, out.HasManagedAllow = target.foreignPolicies(seen)

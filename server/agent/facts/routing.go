@@ -31,10 +31,10 @@ func (c *cluster) routingFacts(seen istiod.Observation) []intent.RoutingFacts {
 			}
 		}
 	}
-	gateways := map[string]string{}
-	for _, o := range objects {
-		if o.Kind == "Gateway" && o.HasSelector {
-			gateways[o.Namespace+"/"+o.Name] = intent.FormatLabels(o.Selector)
+	gateways := map[string]*istiod.RoutingObject{}
+	for i, o := range objects {
+		if o.Kind == "Gateway" {
+			gateways[o.Namespace+"/"+o.Name] = &objects[i]
 		} else if o.Kind == "ServiceEntry" && o.IsManaged {
 			declared = append(declared, o.Hosts...)
 		}
@@ -60,12 +60,12 @@ func (c *cluster) routingFacts(seen istiod.Observation) []intent.RoutingFacts {
 }
 
 // describeRouting returns the facts about o, and whether o can affect the workloads' calls to the declared hosts.
-// gateways maps each Gateway's NAMESPACE/NAME to its selector.
+// gateways contains the Gateways by NAMESPACE/NAME.
 func (c *cluster) describeRouting(
 	o *istiod.RoutingObject,
 	domain string,
 	declared []string,
-	gateways map[string]string,
+	gateways map[string]*istiod.RoutingObject,
 	isInRoot bool,
 ) (f intent.RoutingFacts, isRelevant bool) {
 	f = o.RoutingFacts
@@ -110,12 +110,17 @@ func (c *cluster) describeRouting(
 	f.Gateways = nil
 	f.Destinations = nil
 	for _, name := range o.Gateways {
-		if selector := gateways[name]; selector != "" && !f.IsManaged {
-			f.Gateways = append(f.Gateways, selector)
+		switch g := gateways[name]; {
+		case g == nil || f.IsManaged:
+		case g.HasSelector:
+			f.Gateways = append(f.Gateways, intent.FormatLabels(g.Selector))
+		default:
+			f.GatewayServices = append(f.GatewayServices, g.GatewayServices...)
 		}
 	}
 	f.Gateways = distinct(f.Gateways)
-	if len(f.Gateways) > 0 {
+	f.GatewayServices = distinct(f.GatewayServices)
+	if len(f.Gateways)+len(f.GatewayServices) > 0 {
 		f.Destinations = declaredAmong(o.Destinations)
 	}
 	return f, len(f.Hosts)+len(f.Destinations) > 0

@@ -167,6 +167,9 @@ type Object struct {
 		Namespace, Name, ResourceVersion string
 		CreationTimestamp                time.Time
 		Annotations                      map[string]string
+		Labels                           struct {
+			ClosingPolicy string `json:"meshwright.io/closing-policy"` // see [resource.ClosingPolicyLabel]
+		}
 	}
 	Spec json.RawMessage
 }

@@ -119,14 +119,15 @@ func summarizeRules(rules []rule) (ports []int, isUnconditional bool) {
 	return ports, isUnconditional
 }
 
-// allowTargets collects the distinct sets of workloads to which ALLOW policies apply. A service has a policy for
-// each of its clients.
+// allowTargets collects the distinct sets of workloads and ports to which ALLOW policies apply. The policy that closes a namespace
+// counts as having no rules.
 type allowTargets map[string]Policy
 
 func (a allowTargets) add(t *resource.Type, o *Object) {
 	if p, ok := parsePolicy(t, o); ok && p.Action == "ALLOW" {
-		a[fmt.Sprint(p.Namespace, p.Selector, p.TargetRefs)] = Policy{
-			PolicyFacts: intent.PolicyFacts{Namespace: p.Namespace},
+		facts := intent.PolicyFacts{Namespace: p.Namespace, HasRules: p.HasRules && o.Metadata.Labels.ClosingPolicy == "", Ports: p.Ports}
+		a[fmt.Sprint(facts, p.Selector, p.TargetRefs)] = Policy{
+			PolicyFacts: facts,
 			Selector:    p.Selector,
 			TargetRefs:  p.TargetRefs,
 		}

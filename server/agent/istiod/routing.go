@@ -26,6 +26,9 @@ type RoutingObject struct {
 // KIND/NAME.NAMESPACE.
 const parentsAnnotation = "internal.istio.io/parents"
 
+// servicesAnnotation lists the host names of a converted Gateway's Services.
+const servicesAnnotation = "internal.istio.io/gateway-service"
+
 // parseRoutingObject converts o to a [RoutingObject]. It returns false for other kinds.
 func parseRoutingObject(snap *snapshot.Snapshot, t *resource.Type, o *Object, isManaged bool) (RoutingObject, bool) {
 	kinds := []resource.TypeID{resource.VirtualService, resource.DestinationRule, resource.Sidecar, resource.Gateway, resource.ServiceEntry}
@@ -52,7 +55,7 @@ func parseRoutingObject(snap *snapshot.Snapshot, t *resource.Type, o *Object, is
 		r.Selector = spec.GetWorkloadSelector().GetLabels()
 		r.Hosts = importedHosts(spec)
 	case *networking.Gateway:
-		r.setGateway(spec)
+		r.setGateway(spec, o.Metadata.Annotations[servicesAnnotation])
 	case *networking.ServiceEntry:
 		r.Hosts = spec.Hosts
 	}
@@ -86,8 +89,13 @@ func importedHosts(spec *networking.Sidecar) (hosts []string) {
 	return hosts
 }
 
-func (r *RoutingObject) setGateway(spec *networking.Gateway) {
+func (r *RoutingObject) setGateway(spec *networking.Gateway, services string) {
 	r.Selector = spec.Selector
+	for host := range strings.SplitSeq(services, ",") {
+		if parts := strings.Split(host, "."); len(parts) > 2 {
+			r.GatewayServices = append(r.GatewayServices, parts[1]+"/"+parts[0])
+		}
+	}
 	for _, server := range spec.Servers {
 		if hosts := resource.PassthroughWildcards(server); len(hosts) > 0 {
 			r.Hosts = append(r.Hosts, hosts...)

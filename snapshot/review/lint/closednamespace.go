@@ -9,7 +9,7 @@ import (
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
-const removeOrEnforce = ": remove the policy, or set `authorization: clients` in the services that it selects"
+const enforceInstead = ": list the clients of the services that it selects, and set `authorization: clients`"
 
 // defeatedServiceWarnings warns about an open or audited service whose calls an allow-nothing policy refuses.
 func defeatedServiceWarnings(st *state.State, service *intent.Object) clusterWarner {
@@ -21,7 +21,7 @@ func defeatedServiceWarnings(st *state.State, service *intent.Object) clusterWar
 			return nil
 		}
 		return []clusterWarning{
-			{warning.OpenServiceClosed, "an allow-nothing policy in an IstioResource refuses the service's calls" + removeOrEnforce},
+			{warning.OpenServiceClosed, "an allow-nothing policy in an IstioResource refuses the service's calls" + enforceInstead},
 		}
 	}
 }
@@ -39,7 +39,7 @@ func allowNothingWarnings(st *state.State, unit *intent.Object) clusterWarner {
 			return nil
 		}
 		return []clusterWarning{
-			{warning.OpenServiceClosed, "this policy also refuses the calls to open and audited services" + removeOrEnforce},
+			{warning.OpenServiceClosed, "this policy also refuses the calls to open and audited services" + enforceInstead},
 		}
 	}
 }

@@ -45,6 +45,18 @@ func egressCallerWarnings(st *state.State, unit *intent.Object) []plan.Problem {
 	}
 }
 
+// secretAccessWarnings warns that istiod sends a Secret only to a proxy whose service account may list the Secrets of its namespace. A
+// gateway's chart grants that. Meshwright generates no Role, because it would reveal all Secrets of the namespace to the app.
+func secretAccessWarnings(st *state.State, unit *intent.Object) []plan.Problem {
+	spec := unit.ExternalServiceSpec()
+	if spec.EgressGateway || !spec.HasClientCertificate() {
+		return nil
+	}
+	return []plan.Problem{plan.NewProblem(warning.SecretAccessRequired, unit.Path,
+		"calls fail with 503 unless the service account of app %s may list the Secrets of namespace %s, because its sidecars need the client certificate: grant that with a Role, or set egressGateway",
+		spec.App, st.Namespace(unit.Path))}
+}
+
 // otherPortWarnings warns of an external service that cuts off the undeclared ports of its host.
 func otherPortWarnings(st *state.State, unit *intent.Object) []plan.Problem {
 	cutsPorts := func(cluster intent.Path) bool { return plan.HasVirtualAddress(st, unit, st.Get(cluster)) }

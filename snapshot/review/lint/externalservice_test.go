@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-func TestOtherPortWarnings(t *testing.T) {
+func TestExternalServiceWarnings(t *testing.T) {
 	const (
 		cut      = "mq.example.com receives a virtual address, so all pods of namespace default can reach only its declared ports: if they call other ports, add an ExternalService for each"
 		plainCut = cut + ", or set the protocol if it is HTTP or TLS"
@@ -16,6 +16,8 @@ func TestOtherPortWarnings(t *testing.T) {
 		{after: "port: 443, endpoints: [other.example.com]", want: cut},
 		{after: "port: 80, tls: {}", cluster: "delivery: bundle", want: cut},
 		{before: "port: 80", after: "port: 81", want: plainCut},
+		{after: "port: 80, labels: {app: till}, tls: {mode: MUTUAL, credentialName: mq}", want: "calls fail with 503 unless the service account of app till " +
+			"may list the Secrets of namespace default, because its sidecars need the client certificate: grant that with a Role, or set egressGateway"},
 
 		{before: "port: 5672", after: "port: 5673"},
 		{after: "port: 80"},

@@ -52,7 +52,7 @@ var warners = map[intent.Kind][]func(st *state.State, unit *intent.Object) []pla
 // warning reports it, so that it does not clutter the status.
 var oneTimeWarners = map[intent.Kind][]func(st *state.State, unit *intent.Object) []plan.Problem{
 	intent.KindService:         {peerWarnings, preflightWarnings, selectorWarnings},
-	intent.KindExternalService: {otherPortWarnings},
+	intent.KindExternalService: {otherPortWarnings, secretAccessWarnings},
 }
 
 // oneTimeWarnings returns the warnings of the oneTimeWarners that a unit has in next, but not in old.
@@ -81,10 +81,11 @@ type clusterWarning struct {
 // doesn't apply to the unit on any cluster.
 var clusterWarners = map[intent.Kind][]func(st *state.State, unit *intent.Object) clusterWarner{
 	intent.KindService: {
-		enforcementWarnings, waypointRouteWarnings, remoteCallerWarnings, defeatedServiceWarnings, planLimitations,
+		enforcementWarnings, waypointRouteWarnings, remoteCallerWarnings, defeatedServiceWarnings, admittedNeighborWarnings,
+		planLimitations,
 	},
 	intent.KindExternalService: {ambientNeighborWarnings},
-	intent.KindGroup:           {sidecarScopeWarnings},
+	intent.KindGroup:           {sidecarScopeWarnings, gatewayNeighborWarnings},
 	intent.KindIstioResource:   {xdsWarnings, limitationWarnings, ownPolicyWarnings, allowNothingWarnings},
 }
 

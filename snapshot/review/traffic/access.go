@@ -77,7 +77,7 @@ func (c *serviceCalls) verdictAt(r *plan.CallerRoutes, cluster intent.Path, port
 	usesZtunnel := id != identity{} // an undeclared caller in the mesh may have either data plane
 	if from.Client != "" && c.state.MayUseAmbient() && c.state.Get(from.Client) != nil {
 		client := c.state.Get(from.Client)
-		if usesZtunnel && !client.ClientSpec().IngressGateway {
+		if usesZtunnel && !plan.IsGatewayClient(c.state, client) {
 			usesZtunnel = plan.ClientPlane(c.state, client, c.state.Get(cluster)).HasZtunnel()
 		}
 	}

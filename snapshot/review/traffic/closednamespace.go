@@ -43,6 +43,19 @@ func UndeclaredServices(st *state.State, namespace string, clusters ...intent.Pa
 	return sorted.Unique(names)
 }
 
+// UnadmittedGateways returns the sorted names of the Gateways in a namespace that refuse all calls if it is closed, as the agents of
+// clusters report them.
+func UnadmittedGateways(st *state.State, namespace string, clusters ...intent.Path) (names []string) {
+	for _, cluster := range clusters {
+		for _, g := range kubernetesFacts(st, cluster).Gateways {
+			if g.Namespace == namespace && !g.HasAllowRule {
+				names = append(names, g.Name)
+			}
+		}
+	}
+	return sorted.Unique(names)
+}
+
 // kubernetesFacts returns an empty value if the facts are unknown.
 func kubernetesFacts(st *state.State, cluster intent.Path) *intent.KubernetesFacts {
 	if facts := st.Untracked().Facts(cluster).Facts; facts != nil && facts.Kubernetes != nil {
@@ -138,6 +151,10 @@ func closureLosses(old, next *state.State, unit intent.Path) map[loss][]intent.P
 	if !wasSet || len(services) > 0 {
 		out[loss{opening: "the undeclared pods in namespace " + namespace + " would refuse all calls, if they have a sidecar: " + reported +
 			", but they can't report pods without a Service, or clusters without a connected agent"}] = closed
+	}
+	if gateways := UnadmittedGateways(next, namespace, closed...); len(gateways) > 0 {
+		text := "these gateways in namespace " + namespace + " would refuse all calls from outside: " + ListNames(gateways)
+		out[loss{opening: text}] = closed
 	}
 	return out
 }

@@ -40,7 +40,8 @@ func (t *trace) enterPods(d *departure, server intent.Path, tlsMode string, id i
 		record := s.state.Get(server)
 		callerPlane := s.state.DataPlane(t.app.group, t.app.name, record)
 		spec = a.service.ServiceSpec()
-		a.pods = s.podsCalledBy((callerPlane.HasZtunnel() || t.app.isGateway) && tlsMode == v1.TLSMutual, a.service, server)
+		isGateway := t.app.isGateway || intent.SelectsGateway(t.app.appLabel)
+		a.pods = s.podsCalledBy((callerPlane.HasZtunnel() || isGateway) && tlsMode == v1.TLSMutual, a.service, server)
 		mayBeAmbient := s.state.DataPlane(a.service.Path.Group(), spec.App, record).HasZtunnel()
 		hasWaypoint := a.pods.isTarget && !a.pods.bypassesWaypoint
 		isFromSidecar := callerPlane.HasSidecars() && !t.app.isGateway

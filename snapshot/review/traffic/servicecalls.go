@@ -123,7 +123,10 @@ func (c *serviceCalls) addGatewayClient(client *intent.Object, ports []v1.Servic
 				c.add(key, c.service.Path, port.Protocol, cluster, response.Way{Problems: []string{"the cluster has no ingress gateway"}})
 			}
 			for _, g := range gateways {
-				from := caller{Caller: plan.Caller{Client: client.Path, Namespace: g.Namespace, Labels: g.Selector}}
+				from := caller{
+					Caller:  plan.Caller{Client: client.Path, Namespace: g.Namespace, Labels: g.Selector},
+					account: g.ServiceAccount,
+				}
 				routes := directRoutes(cluster, r.Service.TLSMode())
 				way := c.newWay(r, routes, port, cluster, from.identityOn(c.state, cluster), from.Caller)
 				c.add(key, c.service.Path, port.Protocol, cluster, way)
@@ -294,7 +297,7 @@ func (c *serviceCalls) addIngress() {
 		}
 		r := c.from(cluster)
 		for _, in := range r.Ingresses() {
-			id := identity{trustDomain: clusterSpec(c.state, cluster).TrustDomain, namespace: in.Gateway.Namespace}
+			id := identity{clusterSpec(c.state, cluster).TrustDomain, in.Gateway.Namespace, in.Gateway.ServiceAccount}
 			routes := r.OfIngress(in.Service)
 			way := c.newWay(r, routes, in.Service, cluster, id, plan.Caller{})
 			way.Gateways = []string{string(v1.Ingress)}

@@ -380,6 +380,7 @@ func (in *callQuery) describeApp(s *subject) {
 		s.host = s.service.ServiceSpec().ServiceName + "." + s.known.Namespace(s.service.Path) + ".svc." + record.ClusterDomain
 		if g := record.Gateway(v1.Ingress); g != nil {
 			w.namespace = g.Namespace
+			w.account = g.ServiceAccount
 			w.appLabel = intent.FormatLabels(g.Selector)
 		}
 		return

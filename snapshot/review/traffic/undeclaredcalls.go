@@ -93,7 +93,7 @@ func (c *serviceCalls) gatewayNamespaces() sets.Set[string] {
 	return state.SummarizeClusters(c.state.Untracked(), servers, key{}, func(clusters []*intent.Object) sets.Set[string] {
 		namespaces := sets.New[string]()
 		for _, o := range clusters {
-			namespaces.Insert(plan.GatewayNamespaces(o.ClusterSpec().GatewaysOf(v1.Ingress))...)
+			namespaces.Insert(plan.WholeGatewayNamespaces(o.ClusterSpec())...)
 		}
 		return namespaces
 	})
@@ -102,8 +102,7 @@ func (c *serviceCalls) gatewayNamespaces() sets.Set[string] {
 // reachesGatewayIn reports whether calls from cluster may reach a serving cluster with an ingress gateway in namespace.
 func (c *serviceCalls) reachesGatewayIn(namespace string, cluster intent.Path) bool {
 	return slices.ContainsFunc(c.visibility.ServersFor(cluster), func(server intent.Path) bool {
-		gateways := clusterSpec(c.state, server).GatewaysOf(v1.Ingress)
-		return slices.Contains(plan.GatewayNamespaces(gateways), namespace)
+		return slices.Contains(plan.WholeGatewayNamespaces(clusterSpec(c.state, server)), namespace)
 	})
 }
 
