@@ -23,6 +23,9 @@ const initLong = `Generate Group and Service documents from the workloads and Ku
 The command reads rendered manifests or the output of kubectl get. TODO comments in the output mark what it could not
 determine.
 
+The rules of ALLOW AuthorizationPolicies become clients, if a client can express them. Pods that such a policy selects
+receive no other access. Comments say which policies you can delete after the clients are enforced.
+
 Each service starts with "authorization: audit", so its sidecars record undeclared callers instead of refusing them.
 To add those callers as clients, run the command again with --audited-calls, which asks the hub about all clusters, or
 with --audit-log, which reads the sidecars' logs. The command contacts the hub only with --audited-calls.
@@ -96,10 +99,11 @@ func newInit(conn *cli.Connection) *cobra.Command {
 	cli.AddInputFlags(cmd, &files)
 	flags := cmd.Flags()
 	flags.StringVarP(&options.Namespace, "namespace", "n", "",
-		"The apps' `namespace`. Objects in other namespaces are ignored. Defaults to the namespace in the manifests.")
+		"The apps' `namespace`. Workloads in other namespaces are ignored. Defaults to the namespace in the manifests.")
 	flags.StringVarP(&options.Project, "project", "p", "default", "The `project` to set in the generated documents.")
 	flags.StringVarP(&options.Group, "group", "g", "", "The name of the generated `group`. Defaults to the namespace.")
 	flags.StringSliceVar(&options.Clusters, "cluster", nil, "A `cluster` that runs the apps. Can be repeated.")
+	flags.StringVar(&options.RootNamespace, "root-namespace", "istio-system", "Istio's root `namespace`, whose policies also apply to the apps.")
 	flags.StringVar(&auditLog, "audit-log", "", "A `file` with sidecar logs. The callers in its audit lines are added as clients.")
 	flags.StringVar(&patchDir, "patch", "", "A new `directory` for a kustomize component with the changes that the manifests need.")
 	flags.BoolVar(&asksHub, "audited-calls", false, "Add the callers that the fleet's sidecars have reported to the hub as clients.")

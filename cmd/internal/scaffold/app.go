@@ -19,18 +19,49 @@ type app struct {
 	workloads     []*workload
 	services      []*service
 	statefulPods  int // the total replicas of the app's StatefulSets
-	allowsPeers   bool
+	peers         string
+	namespace     string // set only for a caller in another namespace
+	hasDocument   bool   // the input has a document for one of its services
+
+	// policies are the ALLOW policies that may select the pods. If there are any, only their rules give access to the app.
+	policies []*policy
 }
 
-func (a *app) spec() v1.App { return v1.App{Labels: a.labels, ServiceAccount: a.account} }
+func (a *app) spec() v1.App {
+	if a.namespace != "" && a.account != v1.AnyAccount { // its clients name the account, because the group's accounts are in its own namespace
+		return v1.App{Labels: a.labels}
+	}
+	return v1.App{Labels: a.labels, ServiceAccount: a.account}
+}
+
+func (a *app) isRestricted() bool { return len(a.policies) > 0 }
+
+// ports returns the ports of all of the app's services.
+func (a *app) ports() (ports []v1.ServicePort) {
+	for _, s := range a.services {
+		ports = append(ports, s.ports...)
+	}
+	return ports
+}
+
+// uniqueName returns a valid name that resembles name, and is not taken.
+func uniqueName(name string, isTaken func(string) bool) string {
+	name = shorten(name, 60)
+	unique := name
+	for n := 2; isTaken(unique); n++ {
+		unique = fmt.Sprintf("%s-%d", name, n)
+	}
+	return unique
+}
+
+func shorten(name string, length int) string {
+	return strings.TrimRight(name[:min(len(name), length)], "-.")
+}
 
 // addApp adds an app for workloads that have the same service account. It adjusts name to be valid and unique.
 func (g *group) addApp(name string, selector labels.Set, workloads ...*workload) {
-	name = strings.TrimRight(fmt.Sprintf("%.60s", name), "-.")
+	name = uniqueName(name, func(name string) bool { return g.apps[name] != nil })
 	a := &app{name: name, account: workloads[0].account(), labels: selector, workloads: workloads}
-	for n := 2; g.apps[a.name] != nil; n++ {
-		a.name = fmt.Sprintf("%s-%d", name, n)
-	}
 	g.apps[a.name] = a
 
 	for _, w := range workloads {
@@ -67,7 +98,7 @@ func (g *group) addServices(m *manifests) {
 		}
 
 		a := workloads[0].app
-		s := newService(source, workloads)
+		s := newService(a, source, workloads)
 		if len(workloads) < len(selected[widest[a]]) {
 			s.todos.add("Clients of this service can reach its ports on all pods of Service %s. If the other pods use the same ports, limit each client with access rules.",
 				widest[a].Name)
@@ -147,14 +178,18 @@ func (g *group) siblingsOf(a *app) []*app {
 
 // addPeers sets "peers: allow" to keep replication working for StatefulSets without a dedicated service
 // account. The audit log may not show calls between replicas, because some replicas call each other only after
-// a failover.
+// a failover. For a restricted app, it denies the peers that no rule has allowed.
 func (g *group) addPeers() {
 	for _, a := range g.apps {
+		if a.isRestricted() || a.peers == v1.PeersDeny {
+			a.peers = cmp.Or(a.peers, v1.PeersDeny)
+			continue
+		}
 		if g.hasOwnAccount(a) || a.statefulPods == 0 || len(a.services) == 0 {
 			continue
 		}
 		if a.statefulPods > 1 || len(g.siblingsOf(a)) > 0 {
-			a.allowsPeers = true
+			a.peers = v1.PeersAllow
 			a.services[0].todos.add("\"peers: allow\" allows calls from every pod with service account %s. Check that no unrelated app uses that account.",
 				a.account)
 		} else {

@@ -71,6 +71,9 @@ func (g *group) addClient(c call) {
 	callers := g.appsWithAccount(c.account)
 	for _, s := range services {
 		switch {
+		case server.isRestricted() && c.account != "":
+			s.findings.add("The audit shows calls from service account %s/%s that no client allows. They add no client, because your policies may refuse them too.",
+				c.namespace, c.account)
 		case c.podWithSidecar != "":
 			s.findings.add("Pod %s has a sidecar, but called port %d without an Istio identity, probably by IP address. %s",
 				c.podWithSidecar, c.port, byAddress)

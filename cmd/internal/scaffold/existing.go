@@ -15,9 +15,10 @@ import (
 // existing holds the documents that already describe the namespace. They have no defaults, so that an updated
 // document has the fields that its author wrote and no others.
 type existing struct {
-	group    *v1.Group
-	services []*v1.Service
-	isClosed bool // this group or another one closes the namespace
+	group     *v1.Group
+	services  []*v1.Service
+	neighbors []*v1.Service // of the other groups in the namespace
+	isClosed  bool          // this group or another one closes the namespace
 }
 
 // findExisting returns the documents of the group for a namespace, or nil if documents is empty. name is the
@@ -40,7 +41,11 @@ func findExisting(documents []*unstructured.Unstructured, namespace, name string
 		hasNamespace := cmp.Or(doc.Spec.Namespace, orDefault(doc.Metadata.Project)) == namespace
 		e.isClosed = e.isClosed || (hasNamespace && doc.Spec.Undeclared == v1.UndeclaredDeny)
 		hasName := name == "" || name == doc.Metadata.Name
-		if !hasNamespace || !hasName {
+		if !hasNamespace {
+			continue
+		}
+		if !hasName {
+			e.neighbors = append(e.neighbors, servicesOfGroup(services, doc)...)
 			continue
 		}
 		if e.group != nil {
@@ -54,12 +59,14 @@ func findExisting(documents []*unstructured.Unstructured, namespace, name string
 			namespace)
 	}
 
-	for _, doc := range services {
-		if orDefault(doc.Metadata.Group) == e.name() && orDefault(doc.Metadata.Project) == e.project() {
-			e.services = append(e.services, doc)
-		}
-	}
+	e.services = servicesOfGroup(services, e.group)
 	return e, nil
+}
+
+func servicesOfGroup(services []*v1.Service, group *v1.Group) []*v1.Service {
+	return slices.DeleteFunc(slices.Clone(services), func(doc *v1.Service) bool {
+		return orDefault(doc.Metadata.Group) != group.Metadata.Name || orDefault(doc.Metadata.Project) != orDefault(group.Metadata.Project)
+	})
 }
 
 func (e *existing) name() string { return e.group.Metadata.Name }
@@ -80,8 +87,21 @@ func (e *existing) selects(name string, a *app) bool {
 	return a.workloads[0].hasLabels(e.group.Spec.Apps[name].Labels)
 }
 
-// adoptNames gives the apps the names that they have in the existing group.
-func (e *existing) adoptNames(g *group) {
+// hasOtherApp reports whether the group uses name for an app with another service account than spec has. e may be nil.
+func (e *existing) hasOtherApp(name string, spec v1.App) bool {
+	return e != nil && e.hasApp(name) && cmp.Or(e.group.Spec.Apps[name].ServiceAccount, name) != cmp.Or(spec.ServiceAccount, name)
+}
+
+// documentsOfApp returns the documents of a's services in any group, including services that the manifests no longer have.
+func (e *existing) documentsOfApp(a *app) []*v1.Service {
+	return slices.DeleteFunc(slices.Concat(e.services, e.neighbors), func(doc *v1.Service) bool {
+		describesService := slices.ContainsFunc(a.services, func(s *service) bool { return serviceNameOf(doc) == s.source.Name })
+		return !describesService && cmp.Or(doc.Spec.App, doc.Metadata.Name) != a.name
+	})
+}
+
+// adoptApps gives the apps the names and labels that they have in the existing group, and the restrictions of their Service documents.
+func (e *existing) adoptApps(g *group) {
 	for _, a := range g.sortedApps() {
 		for _, name := range slices.Sorted(maps.Keys(e.group.Spec.Apps)) {
 			if !e.hasApp(a.name) && g.apps[name] == nil && e.selects(name, a) {
@@ -90,7 +110,34 @@ func (e *existing) adoptNames(g *group) {
 				g.apps[name] = a
 			}
 		}
+		if e.selects(a.name, a) {
+			a.labels = e.group.Spec.Apps[a.name].Labels
+		}
+
+		documents := e.documentsOfApp(a)
+		a.hasDocument = len(documents) > 0
+		if slices.ContainsFunc(documents, func(doc *v1.Service) bool { return doc.Spec.Peers == v1.PeersDeny }) {
+			a.peers = v1.PeersDeny
+		}
+		isEnforced := slices.ContainsFunc(documents, func(doc *v1.Service) bool { return doc.Spec.RestrictsCallers() })
+		for _, s := range a.services {
+			s.joinsEnforcedApp = isEnforced && len(e.documentsOf(s)) == 0
+		}
 	}
+}
+
+// withoutGroupClients returns the clients of s, with an entry that allows nothing for each client that s would inherit from the group.
+func (e *existing) withoutGroupClients(clients []v1.ClientEntry, s *service) []v1.ClientEntry {
+	for _, inherited := range e.group.Spec.Clients {
+		if !slices.ContainsFunc(clients, func(c v1.ClientEntry) bool { return c.Name == inherited.Name }) {
+			entry := v1.ClientEntry{Name: inherited.Name}
+			entry.Allow = []v1.Rule{}
+			clients = append(clients, entry)
+			s.todos.add("The group's client %s may make no calls, because your policies may refuse them. To admit it, remove its entry.",
+				entry.Name)
+		}
+	}
+	return clients
 }
 
 // updateGroup adds the new apps to the Group document, and corrects the others. It returns what it has changed.
@@ -100,13 +147,17 @@ func (e *existing) updateGroup(g *group) (changes comments) {
 		spec.Apps = map[string]v1.App{}
 	}
 	placement := mainPlacement(spec.Placements, g)
-	for _, a := range g.sortedApps() {
+	for _, a := range g.appsToPlace() {
 		if !e.hasApp(a.name) {
 			spec.Apps[a.name] = a.spec()
 			if placement != nil {
 				placement.Apps = append(placement.Apps, a.name)
 			}
 			changes.add("App %s is new.", a.name)
+			continue
+		}
+
+		if len(a.workloads) == 0 {
 			continue
 		}
 
@@ -188,6 +239,12 @@ func warnOfRefusedCallers(spec *v1.ServiceDocumentSpec, s *service) {
 		if port := s.findPort(p.Port); port != nil && slices.Contains(s.open, port.PodPort()) {
 			s.findings.add("The API server calls port %d, which the document restricts. Move pod port %d to openPorts.",
 				port.Port, port.PodPort())
+		}
+	}
+	for _, g := range s.granted {
+		if !slices.ContainsFunc(spec.Clients, g.isCoveredBy) {
+			s.findings.add("%s allows calls from %s that the document doesn't list. Add them to the document, or remove them from the policy.",
+				g.policy, g.name())
 		}
 	}
 	for _, c := range uniqueClients(s.declared) {

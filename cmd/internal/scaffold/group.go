@@ -26,6 +26,8 @@ type Options struct {
 	Clusters  []string  // the clusters on which all apps are placed; ignored if the input has a Group document
 	AuditLog  io.Reader // the logs of sidecars, or nil
 
+	RootNamespace string // Istio's root namespace, whose policies apply to all pods
+
 	// WantsPatch requests [Result.Patch]. The documents then describe the patched manifests.
 	WantsPatch bool
 
@@ -50,6 +52,10 @@ type group struct {
 	project, name, namespace string
 	isClosed                 bool // the namespace is closed, so its services can be neither open nor audited
 	apps                     map[string]*app
+	absentApps               map[identity]*app // the callers that policies or routes name, and that have no workload in the manifests
+	known                    *existing         // nil unless the input has documents
+	replacedAccounts         []identity        // by the patch
+	isOnOneCluster           bool
 	todos, warnings          comments
 	findings                 comments // unlike todos, these are also reported for existing documents
 }
@@ -62,7 +68,14 @@ func Generate(objects []unstructured.Unstructured, options Options) (*Result, er
 	}
 	g := &group{project: options.Project, namespace: cmp.Or(m.namespace, "default"), apps: map[string]*app{}}
 	g.name = cmp.Or(options.Group, g.namespace)
+	g.absentApps = map[identity]*app{}
 	known, err := findExisting(m.documents, g.namespace, options.Group)
+	if err != nil {
+		return nil, err
+	}
+	g.known = known
+	g.isOnOneCluster = known == nil && len(options.Clusters) == 1
+	policies, err := findPolicies(m, g.namespace, options.RootNamespace)
 	if err != nil {
 		return nil, err
 	}
@@ -73,9 +86,11 @@ func Generate(objects []unstructured.Unstructured, options Options) (*Result, er
 		g.project = known.project()
 		g.name = known.name()
 		g.isClosed = known.isClosed
-		known.adoptNames(g)
+		known.adoptApps(g)
 	}
+	g.restrictApps(m, policies)
 	g.addReferences(m)
+	g.warnOfAmbientMode(m)
 
 	result := &Result{}
 	needed := g.planPatch(m)
@@ -91,6 +106,9 @@ func Generate(objects []unstructured.Unstructured, options Options) (*Result, er
 		needed.suggest()
 	}
 	g.warnOfSharedAccounts(needed)
+	for _, p := range policies { // after the patch, which changes accounts and protocols
+		g.convertPolicy(m, p)
+	}
 	g.addPeers()
 	if err := g.addAuditedClients(m, options); err != nil {
 		return nil, err
@@ -128,13 +146,31 @@ func (g *group) sortedApps() []*app {
 	return slices.SortedFunc(maps.Values(g.apps), func(a, b *app) int { return cmp.Compare(a.name, b.name) })
 }
 
+// appsToPlace returns the apps of the manifests, followed by the absent apps that are clients in a new document.
+func (g *group) appsToPlace() []*app {
+	apps := g.sortedApps()
+	for _, a := range g.sortedApps() {
+		for _, s := range a.services {
+			if g.known != nil && len(g.known.documentsOf(s)) > 0 {
+				continue
+			}
+			for _, c := range s.clients() {
+				if c.app != nil && !slices.Contains(apps, c.app) {
+					apps = append(apps, c.app)
+				}
+			}
+		}
+	}
+	return apps
+}
+
 func (g *group) writeAll(out *stream, m *manifests, clusters []string) {
 	if m.namespace == "" {
 		g.todos.add("The manifests specify no namespace. If the apps don't run in the default namespace, use --namespace.")
 	}
 	apps := map[string]v1.App{}
-	for name, a := range g.apps {
-		apps[name] = a.spec()
+	for _, a := range g.appsToPlace() {
+		apps[a.name] = a.spec()
 	}
 	spec := v1.GroupSpec{Namespace: g.namespace, Apps: apps}
 	if len(clusters) == 0 {
@@ -146,7 +182,8 @@ func (g *group) writeAll(out *stream, m *manifests, clusters []string) {
 	out.write(g.groupDocument(spec), nil, slices.Concat(g.todos, g.findings))
 	for _, a := range g.sortedApps() {
 		for _, s := range a.services {
-			out.write(g.serviceDocument(a, s), nil, slices.Concat(s.todos, s.findings))
+			doc := g.serviceDocument(s)
+			out.write(doc, s.notes, slices.Concat(s.todos, s.findings))
 		}
 	}
 }
@@ -161,10 +198,8 @@ func (g *group) writeChanges(out *stream, known *existing) {
 		for _, s := range a.services {
 			documents := known.documentsOf(s)
 			if len(documents) == 0 {
-				if g.isClosed {
-					s.todos.add("The namespace is closed, so this service can't be audited. List its callers in clients.")
-				}
-				out.write(g.serviceDocument(a, s), comments{"This service is new."}, s.todos)
+				doc := g.serviceDocument(s)
+				out.write(doc, append(comments{"This service is new."}, s.notes...), s.todos)
 			}
 			for _, d := range documents {
 				if changes := known.updateService(d, s); len(changes) > 0 {
@@ -186,11 +221,33 @@ func (g *group) groupDocument(spec v1.GroupSpec) *v1.Group {
 	}
 }
 
-func (g *group) serviceDocument(a *app, s *service) *v1.Service {
+// serviceDocument returns a new document for s, and adds the comments that explain its settings to s.
+func (g *group) serviceDocument(s *service) *v1.Service {
+	mode := v1.AuthorizeClients
+	switch {
+	case g.isClosed:
+		s.todos.add("The namespace is closed, so this service can't be audited. List its callers in clients.")
+	case s.joinsEnforcedApp:
+		s.todos.add("Another service of these pods is enforced, so an audit would let anyone call this service. List its callers in clients.")
+	default:
+		mode = v1.AuthorizeAudit
+	}
+
+	spec := s.spec(mode)
+	if s.app.isRestricted() {
+		s.explainPolicies(mode)
+		if len(spec.Clients) > 0 && !g.isOnOneCluster {
+			spec.Scope = v1.ScopeCluster
+			s.notes.add("The scope keeps calls within each cluster. Remove it to let the clients call this service in other clusters.")
+		}
+	}
+	if g.known != nil && s.app.isRestricted() {
+		spec.Clients = g.known.withoutGroupClients(spec.Clients, s)
+	}
 	return &v1.Service{
 		TypeMeta: v1.TypeMeta{APIVersion: v1.APIVersion, Kind: "Service"},
 		Metadata: v1.IntentMetadata{Name: s.source.Name, Project: g.project, Group: g.name},
-		Spec:     s.spec(a, g.isClosed),
+		Spec:     spec,
 	}
 }
 

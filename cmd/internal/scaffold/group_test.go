@@ -40,6 +40,7 @@ func describe(r *Result) string {
 func generate(t *testing.T, manifests string, options Options) *Result {
 	t.Helper()
 	options.Project = "shop"
+	options.RootNamespace = "istio-system"
 	result, err := Generate(parseManifests(t, manifests), options)
 	if err != nil {
 		t.Fatal(err)
@@ -59,6 +60,8 @@ func TestGenerate(t *testing.T) {
 		"unusual":    {Namespace: "shop", Clusters: clusters},
 		"audit":      {Namespace: "shop", Clusters: clusters},
 		"references": {Namespace: "shop", Clusters: clusters},
+		"policies":   {Namespace: "shop", Clusters: clusters},
+		"gateways":   {Namespace: "shop", Clusters: clusters},
 		"gossip":     {Namespace: "shop", Clusters: clusters},
 		"metrics":    {Namespace: "shop", Clusters: clusters},
 		"shared":     {Namespace: "shop", Clusters: clusters},
@@ -144,5 +147,16 @@ func TestClosedNamespace(t *testing.T) {
 	}
 	for _, documents := range []string{group("prod", "deny"), group("other", "deny") + group("prod", "allow")} {
 		golden.Check(t, "testdata/upgrade/closed.yaml", describe(generate(t, manifests+documents, Options{Namespace: "shop", Group: "prod"})))
+	}
+}
+
+// Kubernetes and Istio accept a label with an empty value, and dropping it would select other pods.
+func TestEmptyLabelValue(t *testing.T) {
+	const manifests = `{apiVersion: v1, kind: Pod, metadata: {name: store, labels: {app: store, part: ""}}}
+---
+{apiVersion: v1, kind: Service, metadata: {name: store}, spec: {selector: {app: store, part: ""}, ports: [{name: http, port: 80}]}}`
+	policies := generatedPolicies(t, endAudit(string(generate(t, manifests, Options{Namespace: "shop", Clusters: []string{"a"}}).Documents)))
+	if len(policies) != 1 || !maps.Equal(policies[0].Selector.MatchLabels, map[string]string{"app": "store", "part": ""}) {
+		t.Errorf("got the policies %v", policies)
 	}
 }

@@ -16,6 +16,7 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 
 	v1 "github.com/meshwright/meshwright/api/v1"
+	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
 // manifests contains the Services and workloads of one namespace.
@@ -23,6 +24,10 @@ type manifests struct {
 	namespace string // "" if it is unknown
 	services  []*kubernetesService
 	workloads []*workload // controllers before pods
+	gateways  []gateway   // including those in other namespaces
+
+	// otherPods belong to no app, but a policy may protect them: they are created by istiod, or by a kind that is unknown here.
+	otherPods []*workload
 
 	documents []*unstructured.Unstructured // Meshwright's documents
 	objects   []*unstructured.Unstructured // all Kubernetes objects, including those in other namespaces
@@ -53,6 +58,8 @@ type workload struct {
 
 func (w *workload) String() string { return w.kind + " " + w.name }
 
+func (w *workload) isJob() bool { return w.kind == "Job" || w.kind == "CronJob" }
+
 // isOwned reports whether a controller manages the workload, and would undo any change to it.
 func (w *workload) isOwned() bool { return metav1.GetControllerOf(w.source) != nil }
 
@@ -65,18 +72,19 @@ func decodeManifests(objects []unstructured.Unstructured, namespace string) (*ma
 			m.documents = append(m.documents, &o)
 			continue
 		}
-		if !isHelmTest(&o) {
-			m.objects = append(m.objects, &o)
+		if isHelmTest(&o) || isGenerated(&o) {
+			continue
 		}
+		m.objects = append(m.objects, &o)
 		isElsewhere := o.GetNamespace() != "" && o.GetNamespace() != cmp.Or(m.namespace, o.GetNamespace())
 		isFilteredOut := isElsewhere && namespace != ""
-		if isFilteredOut || isRedundant(&o) || isHelmTest(&o) {
+		if isFilteredOut || isRedundant(&o) {
 			continue
 		}
 
 		var err error
 		w := &workload{kind: o.GetKind(), name: o.GetName(), source: &o, podSpecPointer: "/spec/template/spec"}
-		switch o.GroupVersionKind().GroupKind().String() {
+		switch groupKindOf(&o) {
 		case "Service":
 			s := &kubernetesService{object: &o}
 			m.services = append(m.services, s)
@@ -93,6 +101,9 @@ func decodeManifests(objects []unstructured.Unstructured, namespace string) (*ma
 			m.workloads = append(m.workloads, w)
 			err = decodeField(&o, w, "spec", "jobTemplate", "spec")
 		default:
+			if w.Template.Labels = podLabelsOf(&o); len(w.Template.Labels) > 0 && !isElsewhere {
+				m.otherPods = append(m.otherPods, w)
+			}
 			continue
 		}
 		if err != nil {
@@ -109,7 +120,40 @@ func decodeManifests(objects []unstructured.Unstructured, namespace string) (*ma
 	if len(m.workloads) == 0 {
 		return nil, errors.New("no workloads found in the namespace: include its Deployments, StatefulSets or pods")
 	}
+	m.findGateways()
 	return m, nil
+}
+
+// podLabelsOf returns the labels that the pods of any kind of controller may have. istiod copies them from a Gateway.
+func podLabelsOf(o *unstructured.Unstructured) labels.Set {
+	if groupKindOf(o) == gatewayKind {
+		stated, _, _ := unstructured.NestedStringMap(o.Object, "spec", "infrastructure", "labels")
+		return labels.Merge(o.GetLabels(), stated)
+	}
+	stated, _, _ := unstructured.NestedStringMap(o.Object, "spec", "template", "metadata", "labels")
+	return stated
+}
+
+// groupKindOf returns the kind of o, qualified by its API group, such as Deployment.apps.
+func groupKindOf(o *unstructured.Unstructured) string {
+	return o.GroupVersionKind().GroupKind().String()
+}
+
+// isGenerated reports whether Meshwright has generated o, which a running cluster then lists among the user's objects.
+func isGenerated(o *unstructured.Unstructured) bool {
+	return strings.HasPrefix(o.GetName(), v1.GeneratedPrefix) && o.GetAnnotations()[resource.IntentsAnnotation] != ""
+}
+
+// importedObjects returns the objects in the IstioResource documents, marked as they are in a cluster.
+func (m *manifests) importedObjects() (objects []*unstructured.Unstructured) {
+	for _, doc := range m.documents {
+		for _, fields := range find(doc.Object, "spec", "resource") {
+			o := (&unstructured.Unstructured{Object: fields}).DeepCopy()
+			o.SetAnnotations(labels.Merge(o.GetAnnotations(), labels.Set{resource.IntentsAnnotation: doc.GetName()}))
+			objects = append(objects, o)
+		}
+	}
+	return objects
 }
 
 // isRedundant reports whether an object is one revision or one run of another workload.
@@ -144,15 +188,13 @@ func decodeField(o *unstructured.Unstructured, into any, path ...string) error {
 
 // selectedBy returns the workloads behind Service s, in any version. It excludes Jobs, which often have the
 // same labels but serve no traffic.
-func (m *manifests) selectedBy(s *kubernetesService) (selected []*workload) {
-	selector := stableLabels(s.Spec.Selector)
-	for _, w := range m.workloads {
-		isJob := w.kind == "Job" || w.kind == "CronJob"
-		if !isJob && w.hasLabels(selector) {
-			selected = append(selected, w)
-		}
-	}
-	return selected
+func (m *manifests) selectedBy(s *kubernetesService) []*workload {
+	return slices.DeleteFunc(m.workloadsWith(stableLabels(s.Spec.Selector)), (*workload).isJob)
+}
+
+// workloadsWith returns the workloads whose pods match a selector.
+func (m *manifests) workloadsWith(selector labels.Set) []*workload {
+	return slices.DeleteFunc(slices.Clone(m.workloads), func(w *workload) bool { return !w.hasLabels(selector) })
 }
 
 // isLocal reports whether namespace, which an object or a reference may omit, is the namespace of the workloads.
@@ -168,6 +210,16 @@ func (m *manifests) findAccount(name string) *unstructured.Unstructured {
 		}
 	}
 	return nil
+}
+
+// policiesNaming returns the names of the AuthorizationPolicies that seem to name a service account.
+func (m *manifests) policiesNaming(account string) (names []string) {
+	for _, o := range slices.Concat(m.objects, m.importedObjects()) {
+		if o.GetKind() == "AuthorizationPolicy" && strings.Contains(fmt.Sprint(o.Object["spec"]), "/"+account) {
+			names = append(names, o.GetName())
+		}
+	}
+	return names
 }
 
 // bindingsOf yields the RoleBindings and ClusterRoleBindings of a service account, each with a copy of the subject
@@ -202,8 +254,12 @@ func (m *manifests) podWithSidecar(address string) string {
 }
 
 // volatileLabels differ between the versions, replicas or runs of one app.
-var volatileLabels = []string{
+var volatileLabels = append([]string{
 	"version", "app.kubernetes.io/version", "service.istio.io/canonical-revision", "helm.sh/chart", "chart",
+}, controllerLabels...)
+
+// controllerLabels are added to a pod by its controller, so the manifests don't show them.
+var controllerLabels = []string{
 	"pod-template-hash", "rollouts-pod-template-hash", "controller-revision-hash", "pod-template-generation",
 	"statefulset.kubernetes.io/pod-name", "apps.kubernetes.io/pod-index", "controller-uid", "batch.kubernetes.io/controller-uid",
 }

@@ -33,17 +33,14 @@ func (g *group) planPatch(m *manifests) *patch {
 	isTaken := func(account string) bool {
 		return account == "default" ||
 			m.findAccount(account) != nil ||
+			len(m.policiesNaming(account)) > 0 || // the pods would gain that policy's access
 			slices.Contains(slices.Collect(maps.Values(p.accounts)), account) ||
 			slices.ContainsFunc(m.workloads, func(w *workload) bool { return w.account() == account })
 	}
 	for _, a := range g.sortedApps() {
 		keepsAccount := a.account == a.name && a.account != "default"
 		if !g.hasOwnAccount(a) && !keepsAccount && len(a.patchableWorkloads()) > 0 {
-			name := a.name
-			for n := 2; isTaken(name); n++ {
-				name = fmt.Sprintf("%s-%d", a.name, n)
-			}
-			p.accounts[a] = name
+			p.accounts[a] = uniqueName(a.name, isTaken)
 		}
 		for _, s := range a.services {
 			for _, port := range s.ports {
@@ -77,11 +74,8 @@ func (p *patch) apply(g *group, m *manifests) {
 			a.services[0].todos.add("This app shared a service account with %s. If they replicate data, declare them as each other's clients, because some replicas connect only after a failover.",
 				listApps(siblings))
 		}
-		for _, o := range m.objects {
-			if o.GetKind() == "AuthorizationPolicy" && strings.Contains(fmt.Sprint(o.Object["spec"]), "/"+a.account) {
-				g.warnings.add("AuthorizationPolicy %s seems to name service account %s, and must also name the new accounts",
-					o.GetName(), a.account)
-			}
+		for _, name := range m.policiesNaming(a.account) {
+			g.warnings.add("AuthorizationPolicy %s seems to name service account %s, and must also name the new accounts", name, a.account)
 		}
 		if old := m.findAccount(a.account); old == nil || len(old.GetAnnotations()) > 0 {
 			g.warnings.add("anything outside the manifests that is granted to service account %s, such as a role, an image pull secret or a cloud identity, must also be granted to the new accounts",
@@ -89,6 +83,7 @@ func (p *patch) apply(g *group, m *manifests) {
 		}
 	}
 	for a, account := range p.accounts {
+		g.replacedAccounts = append(g.replacedAccounts, identity{g.namespace, a.account})
 		a.account = account
 	}
 	for _, change := range p.ports {

@@ -20,7 +20,7 @@ func (g *group) addReferences(m *manifests) {
 	for _, o := range m.objects {
 		name := o.GetKind() + " " + o.GetName()
 		namespace := cmp.Or(o.GetNamespace(), g.namespace)
-		switch o.GroupVersionKind().GroupKind().String() {
+		switch groupKindOf(o) {
 		case "ValidatingWebhookConfiguration.admissionregistration.k8s.io", "MutatingWebhookConfiguration.admissionregistration.k8s.io":
 			g.openToAPIServer(name, find(o.Object, "webhooks", "clientConfig", "service"))
 		case "CustomResourceDefinition.apiextensions.k8s.io":
@@ -31,7 +31,7 @@ func (g *group) addReferences(m *manifests) {
 			g.addIngress(o, name, namespace)
 		case "HTTPRoute.gateway.networking.k8s.io", "GRPCRoute.gateway.networking.k8s.io",
 			"TLSRoute.gateway.networking.k8s.io", "TCPRoute.gateway.networking.k8s.io":
-			g.addRoute(o, name, namespace)
+			g.addRoute(m, o, name, namespace)
 		case "VirtualService.networking.istio.io":
 			g.addVirtualService(m, o, name, namespace)
 		case "DestinationRule.networking.istio.io":
@@ -42,6 +42,10 @@ func (g *group) addReferences(m *manifests) {
 			}
 		case "ServiceMonitor.monitoring.coreos.com", "PodMonitor.monitoring.coreos.com":
 			g.addMonitor(o, name, namespace)
+		case "PeerAuthentication.security.istio.io":
+			if namespace == g.namespace {
+				g.addPermissivePorts(o, name)
+			}
 		case "Sidecar.networking.istio.io":
 			if namespace == g.namespace {
 				g.todos.add("%s limits the hosts that its pods can call. To let them call global names, it must import \"./*.mesh.internal\".",
@@ -56,7 +60,7 @@ func (g *group) addReferences(m *manifests) {
 }
 
 // openToAPIServer keeps the ports in a list of service references open. The API server has no sidecar, and its
-// addresses are not known. In a closed namespace, only the user may open a port.
+// addresses are not known. Only the user may open a port that a policy or a closed namespace restricts.
 func (g *group) openToAPIServer(caller string, references []object) {
 	for _, ref := range references {
 		s := g.service(text(ref, "name"), cmp.Or(text(ref, "namespace"), g.namespace))
@@ -66,7 +70,7 @@ func (g *group) openToAPIServer(caller string, references []object) {
 		number, _ := strconv.Atoi(cmp.Or(text(ref, "port"), "443"))
 		switch port := s.findPort(number); {
 		case port == nil:
-		case g.isClosed:
+		case g.isClosed || s.isRestricted():
 			s.todos.add("The API server calls port %d for %s. Admit its addresses as a client with cidrs and plaintext: true: see `meshwright help tasks/infrastructure`.",
 				number, caller)
 		default:
@@ -84,7 +88,7 @@ func (g *group) addIngress(o *unstructured.Unstructured, name, namespace string)
 		switch s := g.service(text(ref, "name"), namespace); {
 		case s == nil:
 		case class == "istio":
-			s.admitGateway(name)
+			s.admitRoute(name, client{})
 		default:
 			s.todos.add("%s routes calls to this service. Admit its ingress controller before you turn off audit mode: see `meshwright help tasks/infrastructure`.",
 				name)
@@ -93,15 +97,24 @@ func (g *group) addIngress(o *unstructured.Unstructured, name, namespace string)
 }
 
 // addRoute handles a route of the Kubernetes Gateway API.
-func (g *group) addRoute(o *unstructured.Unstructured, name, namespace string) {
+func (g *group) addRoute(m *manifests, o *unstructured.Unstructured, name, namespace string) {
+	backends := find(o.Object, "spec", "rules", "backendRefs")
+	mirrors := find(o.Object, "spec", "rules", "filters", "requestMirror", "backendRef")
 	for _, parent := range find(o.Object, "spec", "parentRefs") {
 		parentName, parentNamespace := text(parent, "name"), cmp.Or(text(parent, "namespace"), namespace)
 		if text(parent, "kind") == "Service" {
 			g.service(parentName, parentNamespace).noteOwnRoutes(name)
 			continue
 		}
-		for _, ref := range find(o.Object, "spec", "rules", "backendRefs") {
-			if s := g.service(text(ref, "name"), cmp.Or(text(ref, "namespace"), namespace)); s != nil {
+		for _, ref := range slices.Concat(backends, mirrors) {
+			s := g.service(text(ref, "name"), cmp.Or(text(ref, "namespace"), namespace))
+			switch gw := m.findGateway(parentNamespace, parentName); {
+			case s == nil || cmp.Or(text(ref, "kind"), "Service") != "Service":
+			case gw != nil:
+				s.admitRoute(name, g.clientFor(m, gw.identity))
+			case s.isRestricted():
+				s.withholdRoute(name)
+			default:
 				s.todos.add("%s routes calls from Gateway %s/%s to this service. Admit that gateway before you turn off audit mode: see `meshwright help tasks/infrastructure`.",
 					name, parentNamespace, parentName)
 			}
@@ -129,9 +142,9 @@ func (g *group) addVirtualService(m *manifests, o *unstructured.Unstructured, na
 				switch s := g.serviceOfHost(text(destination, "host"), namespace); {
 				case s == nil:
 				case own != nil:
-					s.declared = append(s.declared, client{app: own})
+					s.admitRoute(name, client{app: own})
 				default:
-					s.admitGateway(name)
+					s.admitRoute(name, client{})
 				}
 			}
 		}
@@ -153,9 +166,21 @@ func (g *group) appOfGateway(m *manifests, reference string) *app {
 	return nil
 }
 
-func (s *service) admitGateway(route string) {
-	s.declared = append(s.declared, client{})
-	s.todos.add("The ingress gateway is a client, because %s routes its calls to this service. The gateway must be in the cluster record.",
+// admitRoute admits the gateway from which a route sends calls to s, unless policies restrict the pods.
+func (s *service) admitRoute(route string, gateway client) {
+	if s.isRestricted() {
+		s.withholdRoute(route)
+		return
+	}
+	s.declared = append(s.declared, gateway)
+	if gateway.app == nil {
+		s.todos.add("The ingress gateway is a client, because %s routes its calls to this service. The gateway must be in the cluster record.",
+			route)
+	}
+}
+
+func (s *service) withholdRoute(route string) {
+	s.todos.add("%s routes a gateway's calls to this service, but adds no client, because your policies decide which of those calls are allowed.",
 		route)
 }
 
@@ -224,6 +249,23 @@ func (s *service) noteScrapedPort(a *app, podPort int, monitor string) {
 	}
 	s.todos.add("Prometheus scrapes pod port %d for %s, and its calls carry no identity. %s: see `meshwright help tasks/infrastructure`.",
 		podPort, monitor, advice)
+}
+
+// addPermissivePorts handles a PeerAuthentication. It opens no port, because accepting plaintext doesn't say who may call.
+func (g *group) addPermissivePorts(o *unstructured.Unstructured, name string) {
+	selector := selectorAt(o, "spec", "selector")
+	modes, _, _ := unstructured.NestedMap(o.Object, "spec", "portLevelMtls")
+	for _, a := range g.apps {
+		if len(a.services) == 0 || !selector.Matches(labels.Set(a.workloads[0].Template.Labels)) {
+			continue
+		}
+		for port := range modes {
+			if mode := text(modes, port, "mode"); mode == "PERMISSIVE" || mode == "DISABLE" {
+				a.services[0].todos.add("%s accepts plaintext on pod port %s, and enforcing may refuse those calls. To admit them, see `meshwright help tasks/infrastructure`.",
+					name, port)
+			}
+		}
+	}
 }
 
 func (g *group) addNetworkPolicy(o *unstructured.Unstructured, name string) {

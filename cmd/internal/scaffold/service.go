@@ -3,6 +3,7 @@ package scaffold
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 
@@ -12,18 +13,23 @@ import (
 
 // service is the content of a Service document.
 type service struct {
+	app        *app
 	source     *kubernetesService
 	ports      []v1.ServicePort // an unknown protocol or target port is empty
 	isHeadless bool
 	open       []int // the pod ports that must stay open to every caller
 
+	joinsEnforcedApp bool // the service is new, and an existing document already makes its pods refuse all other calls
+
 	// These are the callers that the manifests name, and the callers that the audit shows. Both may contain duplicates.
 	declared, audited []client
-	todos, findings   comments
+	granted           []grant // from the policies of a restricted app
+
+	notes, todos, findings comments
 }
 
-func newService(source *kubernetesService, workloads []*workload) *service {
-	s := &service{source: source, isHeadless: source.Spec.ClusterIP == corev1.ClusterIPNone}
+func newService(a *app, source *kubernetesService, workloads []*workload) *service {
+	s := &service{app: a, source: source, isHeadless: source.Spec.ClusterIP == corev1.ClusterIPNone}
 	hasNodePorts := source.Spec.Type == corev1.ServiceTypeNodePort || source.Spec.Type == corev1.ServiceTypeLoadBalancer
 	if hasNodePorts || len(source.Spec.ExternalIPs) > 0 {
 		s.todos.add("This Service is exposed outside the cluster. Before you turn off audit mode, allow the external callers' addresses with cidrs and plaintext: true.")
@@ -59,6 +65,9 @@ func newService(source *kubernetesService, workloads []*workload) *service {
 	}
 	return s
 }
+
+// isRestricted reports whether the pods already refuse some calls, so that a route or a webhook is no reason to admit a caller.
+func (s *service) isRestricted() bool { return s.app.isRestricted() || s.joinsEnforcedApp }
 
 func isTCP(p corev1.ServicePort) bool { return p.Protocol == "" || p.Protocol == corev1.ProtocolTCP }
 
@@ -98,12 +107,11 @@ func namedPorts(name string, workloads []*workload) (numbers []int) {
 	return numbers
 }
 
-func (s *service) spec(a *app, isClosed bool) (spec v1.ServiceDocumentSpec) {
+// spec returns the spec of a new document with the given authorization mode. A service that has only open ports is always open.
+func (s *service) spec(mode string) (spec v1.ServiceDocumentSpec) {
 	spec.Headless = s.isHeadless
-	spec.Authorization = v1.AuthorizeAudit
-	if isClosed {
-		spec.Authorization = v1.AuthorizeClients
-	}
+	spec.Authorization = mode
+	spec.Peers = s.app.peers
 
 	ports := slices.DeleteFunc(slices.Clone(s.ports), func(p v1.ServicePort) bool { return slices.Contains(s.open, p.PodPort()) })
 	if len(ports) > 0 {
@@ -114,16 +122,76 @@ func (s *service) spec(a *app, isClosed bool) (spec v1.ServiceDocumentSpec) {
 		spec.Authorization = v1.AuthorizeOpen
 		spec.Management = &v1.Management{TLSType: v1.TLSNone}
 	}
-	if a.name != s.source.Name {
-		spec.App = a.name
+	if s.app.name != s.source.Name {
+		spec.App = s.app.name
 	}
-	if a.allowsPeers {
-		spec.Peers = v1.PeersAllow
-	}
-	for _, c := range uniqueClients(slices.Concat(s.declared, s.audited)) {
-		spec.Clients = append(spec.Clients, c.entry())
+	for _, c := range s.clients() {
+		entry := c.entry()
+		entry.Allow = uniteGrants(s.granted, c)
+		spec.Clients = append(spec.Clients, entry)
 	}
 	return spec
+}
+
+// clients returns the clients of a new document, in name order.
+func (s *service) clients() (clients []client) {
+	switch {
+	case !s.app.isRestricted():
+		clients = slices.Concat(s.declared, s.audited)
+	case !s.app.hasDocument: // otherwise the user may have revoked the policies' callers
+		for _, g := range s.granted {
+			clients = append(clients, g.client)
+		}
+	}
+	return uniqueClients(clients)
+}
+
+// explainPolicies adds the comments for a service of a restricted app: where its clients come from, and what enforcing them changes.
+func (s *service) explainPolicies(mode string) {
+	if mode == v1.AuthorizeAudit && len(s.app.services) > 1 {
+		var names []string
+		for _, other := range s.app.services {
+			names = append(names, other.source.Name)
+		}
+		s.todos.add("End the audit of the services %s in one write. They share their pods, so enforcing one lets anyone call the ports of those that are still audited.",
+			enumerate(names))
+	}
+	s.notes.add("Enforcing refuses plaintext calls, even those that a policy allows. Clients reach only the ports that are listed here.")
+	if s.app.hasDocument {
+		return
+	}
+
+	for _, p := range s.app.policies {
+		var names comments
+		for _, g := range s.granted {
+			if g.policy == p {
+				names.add("%s", g.name())
+			}
+		}
+		if len(names) > 0 {
+			s.notes.add("These clients come from %s: %s.", p, enumerate(names.sorted()))
+		}
+	}
+
+	hasPath := func(r v1.Rule) bool { return len(r.Paths) > 0 || (r.Call != "" && !strings.HasSuffix(r.Call, " *")) }
+	for _, g := range s.granted {
+		if slices.ContainsFunc(g.allow, hasPath) {
+			s.notes.add("Enforcing rules with paths makes the port refuse all paths with an encoded slash (%%2F).")
+		}
+		if g.app.account == v1.AnyAccount {
+			s.notes.add("Client %s admits its namespace only in this cluster's trust domain, so callers in other clusters lose their access.",
+				g.name())
+		}
+	}
+}
+
+// numberInRule returns the number by which a client's rule refers to p. That is the pod port, unless the rule would take
+// that number for another port of the service.
+func (s *service) numberInRule(p v1.ServicePort) int {
+	if s.findPort(p.TargetPort) != nil {
+		return p.Port
+	}
+	return p.TargetPort
 }
 
 // findPort returns the port of s with the given number, or nil.

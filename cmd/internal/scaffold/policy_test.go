@@ -1,0 +1,270 @@
+package scaffold
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	security "istio.io/api/security/v1beta1"
+	"k8s.io/apimachinery/pkg/labels"
+	"pgregory.net/rapid"
+	"sigs.k8s.io/yaml"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/testing/fleettest"
+	"github.com/meshwright/meshwright/internal/testing/golden"
+	"github.com/meshwright/meshwright/snapshot/diff"
+	"github.com/meshwright/meshwright/snapshot/plan"
+	"github.com/meshwright/meshwright/snapshot/resource"
+)
+
+// storeManifests has an app with two versions, and everything but a policy that could give access to it. Port 8080 of
+// the Service leads to another pod port than 8080.
+const storeManifests = `
+{apiVersion: v1, kind: Pod, metadata: {name: store-1, labels: {app: store, version: v1}}, spec: {serviceAccountName: store}}
+---
+{apiVersion: v1, kind: Pod, metadata: {name: store-2, labels: {app: store, version: v2}}, spec: {serviceAccountName: store}}
+---
+{apiVersion: v1, kind: Pod, metadata: {name: web, labels: {app: web}}, spec: {serviceAccountName: web}}
+---
+{apiVersion: v1, kind: Service, metadata: {name: store}, spec: {selector: {app: store},
+  ports: [{name: http, port: 80, targetPort: 8080}, {name: http-admin, port: 8080, targetPort: 8081}, {name: tcp, port: 5432}]}}
+---
+{apiVersion: networking.istio.io/v1, kind: VirtualService, metadata: {name: store}, spec: {gateways: [in], http: [{route: [{destination: {host: store}}]}]}}
+---
+{apiVersion: apiregistration.k8s.io/v1, kind: APIService, metadata: {name: v1.example.com}, spec: {service: {name: store, port: 8080}}}
+`
+
+const secondService = `---
+{apiVersion: v1, kind: Service, metadata: {name: store-peers}, spec: {selector: {app: store}, ports: [{name: tcp, port: 7000}]}}
+`
+
+const auditOfWeb = "[2026-03-01T14:00:00.000Z] meshwright audit: would refuse spiffe://cluster.local/ns/shop/sa/web from 10.0.0.1 to shop/store at port 8080"
+
+func policyManifest(namespace, name, spec string) string {
+	return fmt.Sprintf("---\n{apiVersion: security.istio.io/v1, kind: AuthorizationPolicy, metadata: {name: %s, namespace: %s}, spec: %s}\n", name, namespace, spec)
+}
+
+func endAudit(documents string) string {
+	return strings.ReplaceAll(documents, "authorization: audit", "authorization: clients")
+}
+
+// generatedPolicies returns the policies that cluster a enforces for documents. Cluster b has another trust domain.
+func generatedPolicies(t *testing.T, documents string) (policies []*security.AuthorizationPolicy) {
+	const gateways = "gateways: [{name: in, role: ingress, addresses: [192.0.2.1]}, {name: east, role: eastwest, addresses: [192.0.2.2]}]"
+	st := fleettest.ApplyDocuments(t, state.New(), fleettest.FormatDocument("Cluster", "name: a", "trustDomain: cluster.local, network: a", gateways)+
+		fleettest.FormatDocument("Cluster", "name: b", "trustDomain: b.example, network: b")+"\n---\n"+documents)
+	cluster := intent.ClusterPath(intent.DefaultProvider, "a")
+	for _, unit := range plan.ClusterUnits(st, cluster) {
+		for _, c := range diff.Generate(st, st.Get(unit), st.Get(cluster)).Configs {
+			if policy, ok := c.Spec.(*security.AuthorizationPolicy); ok && c.Annotations[resource.DryRunAnnotation] == "" {
+				policies = append(policies, policy)
+			}
+		}
+	}
+	return policies
+}
+
+// A request is a call to a pod of the store. It has no method on a TCP port.
+type request struct{ version, principal, port, method, path string }
+
+func allRequests() (all []request) {
+	for _, version := range []string{"v1", "v2"} {
+		for _, principal := range []string{
+			"", "cluster.local/ns/shop/sa/web", "cluster.local/ns/shop/sa/store", "cluster.local/ns/shop/sa/job", "cluster.local/ns/bank/sa/web",
+			"cluster.local/ns/shop/sa/bank-web", "cluster.local/ns/istio-system/sa/in", "cluster.local/ns/istio-system/sa/other", "b.example/ns/shop/sa/web",
+		} {
+			for _, port := range []string{"5432", "7000"} {
+				all = append(all, request{version, principal, port, "", ""})
+			}
+			for _, port := range []string{"8080", "8081", "9999"} {
+				for _, call := range []string{"GET /items", "GET /items/1", "GET /admin", "POST /items", "DELETE /admin"} {
+					method, path, _ := strings.Cut(call, " ")
+					all = append(all, request{version, principal, port, method, path})
+				}
+			}
+		}
+	}
+	return all
+}
+
+// evaluate applies ALLOW policies as a sidecar does, for the fields that drawPolicy and the generated policies use. It shares no code with
+// the product. TestAdoption checks the conversion with real sidecars.
+func (r request) evaluate(policies []*security.AuthorizationPolicy) (isAllowed, isSelected bool) {
+	pod := labels.Set{"app": "store", "version": r.version, "security.istio.io/tlsMode": "istio"}
+	for _, p := range policies {
+		if labels.SelectorFromValidatedSet(p.Selector.GetMatchLabels()).Matches(pod) {
+			isSelected = true
+			isAllowed = isAllowed || slices.ContainsFunc(p.Rules, r.matches)
+		}
+	}
+	return isAllowed || !isSelected, isSelected
+}
+
+func (r request) matches(rule *security.Rule) bool {
+	listed := func(patterns []string, value string) bool {
+		return value != "" && slices.ContainsFunc(patterns, func(p string) bool {
+			return p == value || (p[0] == '*' && strings.HasSuffix(value, p[1:])) || (p[len(p)-1] == '*' && strings.HasPrefix(value, p[:len(p)-1]))
+		})
+	}
+	match := func(patterns, excluded []string, value string) bool {
+		return (len(patterns) == 0 || listed(patterns, value)) && !listed(excluded, value)
+	}
+	namespace := strings.Split(r.principal+"//", "/")[2]
+	hasSource, hasOperation := len(rule.From) == 0, len(rule.To) == 0
+	for _, from := range rule.From {
+		s := from.Source
+		hasSource = hasSource || (match(s.Principals, s.NotPrincipals, r.principal) && match(s.Namespaces, s.NotNamespaces, namespace))
+	}
+	for _, to := range rule.To {
+		op := to.Operation
+		if r.method == "" && len(op.Methods)+len(op.Paths)+len(op.NotPaths) > 0 {
+			return false
+		}
+		hasOperation = hasOperation || (match(op.Methods, nil, r.method) && match(op.Paths, op.NotPaths, r.path) && match(op.Ports, op.NotPorts, r.port))
+	}
+	return hasSource && hasOperation && len(rule.When) == 0
+}
+
+// drawPolicy returns the spec of an ALLOW policy. Most of its rules can be converted.
+func drawPolicy(rt *rapid.T) string {
+	one := func(values ...string) string { return rapid.SampledFrom(values).Draw(rt, "field") }
+	list := func(least int, element func() string) string {
+		var elements []string
+		for range rapid.IntRange(least, 2).Draw(rt, "length") {
+			elements = append(elements, element())
+		}
+		return "[" + strings.Join(elements, ", ") + "]"
+	}
+	source := func() string {
+		return "{source: {" + one("principals: [cluster.local/ns/shop/sa/web]", "principals: [cluster.local/ns/shop/sa/store]", "namespaces: [shop]",
+			"principals: [cluster.local/ns/bank/sa/web, cluster.local/ns/shop/sa/job]", "principals: [cluster.local/ns/istio-system/sa/in]", "namespaces: [bank]",
+			one("principals: [b.example/ns/shop/sa/web]", `principals: ["*/sa/web"]`, "namespaces: [shop], notPrincipals: [cluster.local/ns/shop/sa/web]",
+				"namespaces: [shop], principals: [cluster.local/ns/bank/sa/web]")) + "}}"
+	}
+	operation := func() string {
+		return "{operation: {" + one("methods: [GET]", `ports: ["8080"]`, `methods: [GET, POST], paths: ["/items*"]`, `methods: ["*"]`, "paths: [/items]",
+			`ports: ["8081"], methods: [POST]`, `ports: ["5432", "7000"]`, `ports: ["5432"]`, `paths: ["*"]`,
+			one("methods: [get]", `ports: ["80"]`, `ports: ["9999"]`, `ports: ["5432"], methods: [GET]`, "notPaths: [/admin]")) + "}}"
+	}
+	rule := func() string {
+		from, to := "from: "+list(1, source), "to: "+list(1, operation)
+		return "{" + one(from+", "+to, from+", "+to, from, one(to, from+`, when: [{key: "request.headers[a]", values: [b]}]`)) + "}"
+	}
+	selector := one("app: store", "app: store", "app: store", "", "version: v1", "security.istio.io/tlsMode: istio")
+	return "{selector: {matchLabels: {" + selector + "}}, rules: " + list(0, rule) + "}"
+}
+
+// TestConversionKeepsVerdicts follows docs/tasks/init.md with random policies. No refused call may become allowed. A call that a policy has
+// allowed must stay allowed, if it comes from the cluster's own mesh and goes to a Service's port.
+func TestConversionKeepsVerdicts(t *testing.T) {
+	requests := allRequests()
+	replacedRules := 0
+	rapid.Check(t, func(rt *rapid.T) {
+		manifests := storeManifests + rapid.SampledFrom([]string{"", secondService}).Draw(rt, "second Service")
+		var originals []*security.AuthorizationPolicy
+		for i := range rapid.IntRange(1, 3).Draw(rt, "policies") {
+			spec := drawPolicy(rt)
+			manifests += policyManifest(rapid.SampledFrom([]string{"shop", "shop", "istio-system"}).Draw(rt, "namespace"), fmt.Sprint("p", i), spec)
+			originals = append(originals, &security.AuthorizationPolicy{})
+			if err := yaml.Unmarshal([]byte(spec), originals[i]); err != nil {
+				rt.Fatal(err)
+			}
+		}
+		clusters := rapid.SampledFrom([][]string{{"a"}, {"a", "b"}}).Draw(rt, "clusters")
+		documents := string(generate(t, manifests, Options{Namespace: "shop", Clusters: clusters, AuditLog: strings.NewReader(auditOfWeb)}).Documents)
+
+		var kept []*security.AuthorizationPolicy
+		for i, p := range originals {
+			rest := &security.AuthorizationPolicy{Selector: p.Selector, Rules: p.Rules}
+			says := func(text string) bool {
+				return strings.Contains(strings.ReplaceAll(documents, "\n#", ""), fmt.Sprintf("shop/p%d is %s", i, text))
+			}
+			for n := range p.Rules {
+				if says(fmt.Sprintf("partly converted. After the clients are enforced, remove its converted rules (%d)", n+1)) {
+					rest.Rules = slices.Delete(slices.Clone(p.Rules), n, n+1)
+				}
+			}
+			if says("covered") {
+				replacedRules += len(p.Rules)
+			} else {
+				kept = append(kept, rest)
+			}
+		}
+
+		enforced := generatedPolicies(t, endAudit(documents))
+		for step, policies := range [][]*security.AuthorizationPolicy{
+			slices.Concat(originals, generatedPolicies(t, documents)), slices.Concat(originals, enforced), slices.Concat(kept, enforced),
+		} {
+			for _, r := range requests {
+				before, isSelected := r.evaluate(originals)
+				after, _ := r.evaluate(policies)
+				isServicePort := r.port != "9999" && (r.port != "7000" || strings.Contains(manifests, secondService))
+				mustStay := step == 0 || (isSelected && isServicePort && strings.HasPrefix(r.principal, "cluster.local/"))
+				if after != before && (after || mustStay) {
+					rt.Fatalf("after step %d, %+v is allowed: %t\n%s---\n%s", step+1, r, after, manifests, documents)
+				}
+			}
+		}
+	})
+	if replacedRules == 0 {
+		t.Error("no policy with a rule was covered")
+	}
+}
+
+// TestPolicyBesideDocuments passes documents whose client was revoked, with a policy that still has it, and a new Service for the same pods.
+func TestPolicyBesideDocuments(t *testing.T) {
+	options := Options{Namespace: "shop", Clusters: []string{"a"}}
+	withRules := func(rules string) string {
+		return storeManifests + policyManifest("shop", "store", "{selector: {matchLabels: {app: store}}, rules: ["+rules+"]}")
+	}
+	documents := endAudit(string(generate(t, withRules(""), options).Documents))
+	manifests := withRules("{from: [{source: {principals: [cluster.local/ns/shop/sa/web, cluster.local/ns/shop/sa/job]}}]}") + secondService
+	options.AuditLog = strings.NewReader(auditOfWeb)
+	golden.Check(t, "testdata/policies/revoked.yaml", describe(generate(t, manifests+"---\n"+documents, options)))
+}
+
+// TestSurroundingsGiveNoAccess has the inputs in which something beside a policy would widen its access, or depends on the policy.
+func TestSurroundingsGiveNoAccess(t *testing.T) {
+	pod := func(name, labels, account string) string {
+		return fmt.Sprintf("---\n{apiVersion: v1, kind: Pod, metadata: {name: %s, labels: {%s}}, spec: {serviceAccountName: %s, containers: [{name: a}]}}\n", name, labels, account)
+	}
+	service := func(name string, port int) string {
+		return fmt.Sprintf("---\n{apiVersion: v1, kind: Service, metadata: {name: %s}, spec: {selector: {app: api}, ports: [{name: http, port: %d}]}}\n", name, port)
+	}
+	admit := func(selector, account string) string {
+		return policyManifest("shop", "p", "{selector: {matchLabels: {"+selector+"}}, rules: [{from: [{source: {principals: [cluster.local/ns/shop/sa/"+account+"]}}]}]}")
+	}
+	group := func(name, apiLabels, webAccount string, spec ...string) string {
+		return fleettest.FormatDocument("Group", "name: "+name, append(spec, "namespace: shop",
+			"apps: {api: {labels: {"+apiLabels+"}}, web: {serviceAccount: "+webAccount+"}}, placements: [{apps: [api, web, mon], clusters: [a]}]")...)
+	}
+	ofAPI, ofPart := admit("app: api", "web"), admit("part: shop", "web")
+	enforced := service("admin", 90) + group("shop", "app: api", "web") + fleettest.FormatDocument("Service", "name: api, group: shop", "port: 80, targetPort: 80, protocol: HTTP, peers: deny")
+	const ingress = "---\n{apiVersion: networking.k8s.io/v1, kind: Ingress, metadata: {name: in}, spec: {ingressClassName: istio, defaultBackend: {service: {name: admin}}}}\n"
+
+	for name, test := range map[string]struct {
+		input   string
+		options Options
+	}{
+		"gateway":      {input: ofPart + "---\n{apiVersion: gateway.networking.k8s.io/v1, kind: Gateway, metadata: {name: door, labels: {part: shop}}, spec: {gatewayClassName: istio}}"},
+		"waypoint-pod": {input: ofPart + pod("waypoint", "part: shop, gateway.istio.io/managed: istio.io-mesh-controller", "waypoint")},
+		"unknown-kind": {input: ofPart + "---\n{apiVersion: apps.kruise.io/v1alpha1, kind: CloneSet, metadata: {name: db}, spec: {template: {metadata: {labels: {part: shop}}}}}"},
+
+		"narrower-labels": {input: ofAPI + pod("api-2", "app: api", "api") + group("shop", "app: api, part: shop", "web")},
+		"wider-labels":    {input: ofAPI + pod("db", "part: shop", "db") + group("shop", "part: shop", "web")},
+		"any-account":     {input: ofAPI + group("shop", "app: api", `"*"`)},
+		"group-client":    {input: ofAPI + group("shop", "app: api", "web", "clients: [web, mon]")},
+		"enforced-pods":   {input: ingress + enforced},
+		"other-group":     {ofAPI + enforced + group("other", "app: api", "web"), Options{Group: "other"}},
+
+		"patch-into-policy":   {admit("app: api", "job") + pod("job", "app: job", "default"), Options{WantsPatch: true}},
+		"patch-out-of-policy": {admit("app: api", "default") + pod("job", "app: job", "default"), Options{WantsPatch: true}},
+	} {
+		test.options.Namespace, test.options.Clusters = "shop", []string{"a"}
+		manifests := pod("api", "app: api, part: shop", "api") + pod("web", "app: web", "web") + service("api", 80) + test.input
+		golden.Check(t, "testdata/policies/"+name+".yaml", describe(generate(t, manifests, test.options)))
+	}
+}

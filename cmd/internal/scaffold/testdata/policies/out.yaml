@@ -1,0 +1,129 @@
+# TODO: AuthorizationPolicy shop/web was not converted, because it selects no pods that have a Service document. Keep
+#       it.
+apiVersion: meshwright.io/v1
+kind: Group
+metadata: {name: shop, project: shop}
+spec:
+  apps:
+    cart:
+      labels: {app: cart}
+      serviceAccount: cart
+    istio-system-ingress: {}
+    job: {serviceAccount: job}
+    legacy:
+      labels: {app: legacy}
+      serviceAccount: legacy
+    monitoring-namespace: {serviceAccount: '*'}
+    news:
+      labels: {app: news}
+      serviceAccount: news
+    store:
+      labels: {app: store}
+      serviceAccount: store
+    vault:
+      labels: {app: vault}
+      serviceAccount: vault
+    web:
+      labels: {app: web}
+      serviceAccount: web
+  namespace: shop
+  placements:
+  - apps:
+    - cart
+    - istio-system-ingress
+    - job
+    - legacy
+    - monitoring-namespace
+    - news
+    - store
+    - vault
+    - web
+    clusters: [shop-1]
+---
+# AuthorizationPolicy shop/cart is covered. Delete it after the clients are enforced.
+# Enforcing refuses plaintext calls, even those that a policy allows. Clients reach only the ports that are listed here.
+# These clients come from AuthorizationPolicy shop/cart: cart, istio-system-ingress, job, monitoring-namespace and web.
+# Enforcing rules with paths makes the port refuse all paths with an encoded slash (%2F).
+# Client monitoring-namespace admits its namespace only in this cluster's trust domain, so callers in other clusters
+# lose their access.
+apiVersion: meshwright.io/v1
+kind: Service
+metadata: {name: cart, project: shop, group: shop}
+spec:
+  port: 80
+  protocol: HTTP
+  authorization: audit
+  peers: allow
+  targetPort: 8080
+  clients:
+  - cart
+  - name: istio-system-ingress
+    namespaces: [istio-system]
+    serviceAccount: ingress
+  - job
+  - name: monitoring-namespace
+    namespaces: [monitoring]
+    allow:
+    - ports: [8080]
+  - name: web
+    allow:
+    - GET /items/*
+    - methods: [PUT, POST]
+---
+# AuthorizationPolicy shop/legacy is not covered, because it has no converted rule. Keep it.
+# Enforcing refuses plaintext calls, even those that a policy allows. Clients reach only the ports that are listed here.
+# TODO: Rule 1 of AuthorizationPolicy shop/legacy was not converted, because port 80 declares no protocol (set its
+#       appProtocol, and run this command again).
+apiVersion: meshwright.io/v1
+kind: Service
+metadata: {name: legacy, project: shop, group: shop}
+spec:
+  port: 80
+  authorization: audit
+  peers: deny
+  targetPort: 8080
+---
+apiVersion: meshwright.io/v1
+kind: Service
+metadata: {name: news, project: shop, group: shop}
+spec:
+  port: 80
+  protocol: HTTP
+  authorization: audit
+  targetPort: 8080
+---
+# AuthorizationPolicy shop/store is partly converted. After the clients are enforced, remove its converted rules (2),
+# and import the rest.
+# Enforcing refuses plaintext calls, even those that a policy allows. Clients reach only the ports that are listed here.
+# These clients come from AuthorizationPolicy shop/store: web.
+# TODO: PeerAuthentication store accepts plaintext on pod port 9090, and enforcing may refuse those calls. To admit
+#       them, see `meshwright help tasks/infrastructure`.
+# TODO: Rule 1 of AuthorizationPolicy shop/store was not converted, because it has the field to[0].operation.hosts.
+# TODO: Rule 3 of AuthorizationPolicy shop/store was not converted, because it admits any caller.
+# TODO: VirtualService store routes a gateway's calls to this service, but adds no client, because your policies decide
+#       which of those calls are allowed.
+apiVersion: meshwright.io/v1
+kind: Service
+metadata: {name: store, project: shop, group: shop}
+spec:
+  port: 80
+  protocol: HTTP
+  authorization: audit
+  peers: deny
+  targetPort: 8080
+  clients: [web]
+---
+# AuthorizationPolicy istio-system/vault is not covered, because it also applies to other pods. Keep it. While it admits
+# a client, revoking that client has no effect.
+# Enforcing refuses plaintext calls, even those that a policy allows. Clients reach only the ports that are listed here.
+# These clients come from AuthorizationPolicy istio-system/vault: web.
+apiVersion: meshwright.io/v1
+kind: Service
+metadata: {name: vault, project: shop, group: shop}
+spec:
+  port: 80
+  protocol: HTTP
+  authorization: audit
+  peers: deny
+  targetPort: 8080
+  clients: [web]

@@ -1,0 +1,30 @@
+apiVersion: meshwright.io/v1
+kind: Group
+metadata: {name: shop, project: shop}
+spec:
+  apps:
+    api:
+      labels: {app: api}
+      serviceAccount: api
+    web:
+      labels: {app: web}
+      serviceAccount: web
+  namespace: shop
+  placements:
+  - apps: [api, web]
+    clusters: [a]
+---
+# AuthorizationPolicy shop/p is not covered, because no Service document describes CloneSet db. Keep it. While it admits
+# a client, revoking that client has no effect.
+# Enforcing refuses plaintext calls, even those that a policy allows. Clients reach only the ports that are listed here.
+# These clients come from AuthorizationPolicy shop/p: web.
+apiVersion: meshwright.io/v1
+kind: Service
+metadata: {name: api, project: shop, group: shop}
+spec:
+  port: 80
+  protocol: HTTP
+  authorization: audit
+  peers: deny
+  targetPort: 80
+  clients: [web]
