@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"net/url"
 	"slices"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -98,6 +99,7 @@ type API struct {
 	templates    []string                                    // of all routes, sorted
 	repositories *lru.Cache[intent.Path, *bundle.Repository] // by cluster
 	restoring    atomic.Bool                                 // a restore is running
+	staticFiles  sync.Map                                    // an http.Handler for each path; see [staticFile]
 	fleet        fleetFeed
 }
 

@@ -7,21 +7,19 @@ import (
 	"github.com/meshwright/meshwright/api/problem"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
 	"github.com/meshwright/meshwright/intentapi/openapi"
+	"github.com/meshwright/meshwright/internal/httpgzip"
 )
 
 func getOpenAPIYAML(r *request) (*rest.Response, error) {
-	text, err := r.contract.YAML()
-	return &rest.Response{Status: http.StatusOK, Raw: text, ContentType: "text/yaml; charset=utf-8"}, err
+	return staticFile(r, "text/yaml; charset=utf-8", r.contract.YAML)
 }
 
 func getOpenAPIJSON(r *request) (*rest.Response, error) {
-	text, err := r.contract.JSON()
-	return &rest.Response{Status: http.StatusOK, Raw: text, ContentType: "application/json"}, err
+	return staticFile(r, "application/json", r.contract.JSON)
 }
 
 func getDocumentSchema(r *request) (*rest.Response, error) {
-	text, err := r.contract.JSONSchema()
-	return &rest.Response{Status: http.StatusOK, Raw: text, ContentType: "application/json"}, err
+	return staticFile(r, "application/json", r.contract.JSONSchema)
 }
 
 // getDocumentation returns the OpenAPI document as a web page.
@@ -41,6 +39,22 @@ func getDocumentationAsset(r *request) (*rest.Response, error) {
 	if !exists {
 		return nil, problem.New(http.StatusNotFound, "the API's page has no such file")
 	}
-	text, err := asset.Read()
-	return &rest.Response{Status: http.StatusOK, Raw: text, ContentType: asset.MediaType + "; charset=utf-8"}, err
+	return staticFile(r, asset.MediaType+"; charset=utf-8", asset.Read)
+}
+
+// staticFile returns the response for a path whose content never changes while the node runs.
+func staticFile(r *request, contentType string, read func() ([]byte, error)) (*rest.Response, error) {
+	path := r.Gin.Request.URL.Path
+	file, isKnown := r.staticFiles.Load(path)
+	if !isKnown {
+		content, err := read()
+		if err != nil {
+			return nil, err
+		}
+		file, _ = r.staticFiles.LoadOrStore(path, httpgzip.File(contentType, content))
+	}
+	return &rest.Response{Stream: func(w http.ResponseWriter) error {
+		file.(http.Handler).ServeHTTP(w, r.Gin.Request)
+		return nil
+	}}, nil
 }

@@ -55,7 +55,7 @@ func (r *request) projectObjects(cluster intent.Path, project string, q bundle.Q
 		}
 		out.Objects = append(out.Objects, manifest)
 	}
-	return &rest.Response{Status: http.StatusOK, Body: out}, nil
+	return &rest.Response{Status: http.StatusOK, Body: out, MayCompress: true}, nil
 }
 
 // viewedSnapshot returns the cluster's snapshot at the requested revision, or its current snapshot.

@@ -33,28 +33,28 @@ func routes() []route {
 		{rest.Route{Method: "GET", Template: "/schema.json", BeforeReady: true, Public: true}, getDocumentSchema},
 		{rest.Route{Method: "GET", Template: "/docs", BeforeReady: true, Public: true}, getDocumentation},
 		{rest.Route{Method: "GET", Template: "/docs/{asset}", BeforeReady: true, Public: true}, getDocumentationAsset},
-		{rest.Route{Method: "GET", Template: "/v2/status"}, getFleetStatus},
+		{rest.Route{Method: "GET", Template: "/v2/status"}, compressed(getFleetStatus)},
 		{rest.Route{Method: "GET", Template: "/v2/analysis"}, getFleetAnalysis},
 		{rest.Route{Method: "GET", Template: "/v2/status/watch", Stream: true}, watchFleet},
 		{rest.Route{Method: "GET", Template: "/v2/caller"}, getCaller},
 		{rest.Route{Method: "GET", Template: "/v2/login", BeforeReady: true, Public: true}, getLogin},
 		{rest.Route{Method: "GET", Template: "/v2/watch", Stream: true}, watchChanges},
-		{rest.Route{Method: "GET", Template: "/v2/history"}, listHistory},
+		{rest.Route{Method: "GET", Template: "/v2/history"}, compressed(listHistory)},
 		{rest.Route{Method: "GET", Template: "/v2/export"}, atMoment(getExport)},
-		{rest.Route{Method: "GET", Template: "/v2/objects"}, searchObjects},
+		{rest.Route{Method: "GET", Template: "/v2/objects"}, compressed(searchObjects)},
 		{rest.Route{Method: "GET", Template: "/v2/resolve"}, atMoment(resolveName)},
-		{rest.Route{Method: "GET", Template: "/v2/table/{kind}"}, atMoment(getTable)},
-		{rest.Route{Method: "GET", Template: "/v2/traffic"}, atMoment(getTraffic)},
+		{rest.Route{Method: "GET", Template: "/v2/table/{kind}"}, compressed(atMoment(getTable))},
+		{rest.Route{Method: "GET", Template: "/v2/traffic"}, compressed(atMoment(getTraffic))},
 		{rest.Route{Method: "GET", Template: "/v2/why"}, atMoment(getExplanation)},
-		{rest.Route{Method: "GET", Template: "/v2/callers"}, atMoment(getCallers)},
-		{rest.Route{Method: "GET", Template: "/v2/calls"}, atMoment(getAppCalls)},
-		{rest.Route{Method: "GET", Template: "/v2/audited-calls"}, getAuditedCalls},
+		{rest.Route{Method: "GET", Template: "/v2/callers"}, compressed(atMoment(getCallers))},
+		{rest.Route{Method: "GET", Template: "/v2/calls"}, compressed(atMoment(getAppCalls))},
+		{rest.Route{Method: "GET", Template: "/v2/audited-calls"}, compressed(getAuditedCalls)},
 		{rest.Route{Method: "POST", Template: "/v2/apply"}, applyDocuments},
 		{rest.Route{Method: "GET", Template: "/v2/apply-sets"}, listApplySets},
 		{rest.Route{Method: "GET", Template: "/v2/apply-sets/{applySet}"}, getApplySet},
 		{rest.Route{Method: "POST", Template: "/v2/delete"}, deleteDocuments},
 		{rest.Route{Method: "GET", Template: "/v2/diff"}, getDiff},
-		{rest.Route{Method: "GET", Template: "/v2/rollouts"}, listRollouts},
+		{rest.Route{Method: "GET", Template: "/v2/rollouts"}, compressed(listRollouts)},
 		{rest.Route{Method: "GET", Template: intent.KindRollout.Template(), Kind: intent.KindRollout}, getRollout},
 		{rest.Route{Method: "GET", Template: "/v2/leases"}, listLeases},
 		{rest.Route{Method: "GET", Template: leaseTemplate}, getLease},
@@ -89,7 +89,7 @@ func routes() []route {
 		{rest.Route{Method: "POST", Template: intent.KindJoinRequest.Template() + "/approve", Kind: intent.KindJoinRequest}, approveAgent},
 		{rest.Route{Method: "POST", Template: intent.KindJoinRequest.Template() + "/deny", Kind: intent.KindJoinRequest}, denyAgent},
 		{rest.Route{Method: "POST", Template: "/v2/approve"}, approveExpectedAgents},
-		{rest.Route{Method: "GET", Template: "/v2/gateway-addresses"}, listGatewayAddresses},
+		{rest.Route{Method: "GET", Template: "/v2/gateway-addresses"}, compressed(listGatewayAddresses)},
 		{rest.Route{Method: "PUT", Template: clusterTemplate + "/quarantine", Kind: intent.KindCluster}, quarantineCluster},
 		{rest.Route{Method: "DELETE", Template: clusterTemplate + "/quarantine", Kind: intent.KindCluster}, releaseCluster},
 		{rest.Route{Method: "PUT", Template: clusterTemplate + "/retirement", Kind: intent.KindCluster}, retireCluster},
@@ -139,9 +139,9 @@ func objectRoutes() (all []route) {
 		}
 		add("GET", url, atMoment(getDocument))
 		add("DELETE", url, deleteDocument)
-		add("GET", url+"/history", getHistory)
+		add("GET", url+"/history", compressed(getHistory))
 		if kind.IsDelivered() {
-			add("GET", url+"/status", getStatus)
+			add("GET", url+"/status", compressed(getStatus))
 		}
 		if entryLists[kind] != "" {
 			add("PUT", url, putEntry)
@@ -154,10 +154,21 @@ func objectRoutes() (all []route) {
 		add("PATCH", url, patchDocument)
 		add("POST", url+"/rollback", rollBack)
 		for _, list := range slices.Compact([]string{kind.ListURL(), path.Dir(url)}) {
-			add("GET", list, atMoment(listDocuments))
+			add("GET", list, compressed(atMoment(listDocuments)))
 		}
 	}
 	return all
+}
+
+// compressed sets [rest.Response.MayCompress] for the responses of h.
+func compressed(h handler) handler {
+	return func(r *request) (*rest.Response, error) {
+		resp, err := h(r)
+		if err == nil {
+			resp.MayCompress = true
+		}
+		return resp, err
+	}
 }
 
 // shareWithEMCO returns the handler of a URL that is also one of EMCO's, as for projects and logical clouds. EMCO's

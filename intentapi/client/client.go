@@ -117,9 +117,20 @@ func (c *Client) Do(ctx context.Context, r Request) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
+	return c.readBody(ctx, r, resp)
+}
+
+// maxDecompressedSize is more than ten times the size of a bundle with 2,000 services, in bytes.
+const maxDecompressedSize = 256 << 20
+
+// readBody reads and closes the body of the response to r.
+func (c *Client) readBody(ctx context.Context, r Request, resp *http.Response) ([]byte, error) {
 	defer resp.Body.Close()
 	body, err := io.ReadAll(resp.Body)
-	if err != nil {
+	if errors.As(err, new(*http.MaxBytesError)) {
+		return nil, fmt.Errorf("the response from %s decompresses to more than %d MiB; check that this is the hub's address",
+			c.base, maxDecompressedSize>>20)
+	} else if err != nil {
 		return nil, c.unanswered(ctx, r, err)
 	}
 	return body, nil
@@ -161,11 +172,13 @@ func (c *Client) Send(ctx context.Context, r Request) (*http.Response, error) {
 	if err != nil {
 		return nil, err
 	}
+	if resp.Uncompressed { // net/http asks for gzip, and decompresses without a limit
+		resp.Body = http.MaxBytesReader(nil, resp.Body, maxDecompressedSize)
+	}
 	if resp.StatusCode < 200 || resp.StatusCode > 299 {
-		defer resp.Body.Close()
-		body, err := io.ReadAll(resp.Body)
+		body, err := c.readBody(ctx, r, resp)
 		if err != nil {
-			return nil, c.unanswered(ctx, r, err)
+			return nil, err
 		}
 		return nil, parseProblem(resp.StatusCode, body)
 	}

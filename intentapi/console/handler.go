@@ -1,17 +1,15 @@
 package console
 
 import (
-	"bytes"
-	"crypto/sha256"
 	"embed"
-	"encoding/hex"
 	"fmt"
 	"io/fs"
 	"net/http"
 	"net/url"
 	"path"
 	"strings"
-	"time"
+
+	"github.com/meshwright/meshwright/internal/httpgzip"
 )
 
 //go:embed static
@@ -39,18 +37,11 @@ func contentSecurityPolicy(issuer string) string {
 		"base-uri 'none'; form-action 'none'; frame-ancestors 'none'; require-trusted-types-for 'script'; trusted-types 'none'"
 }
 
-// file is one embedded file.
-type file struct {
-	content     []byte
-	contentType string
-	etag        string
-}
-
 // Handler serves the files below [Path], and redirects / there. A path that matches no file
 // returns index.html, whose script renders the page for that path. issuer is the OIDC provider at which users sign in, or "".
 func Handler(issuer string) (http.Handler, error) {
 	policy := contentSecurityPolicy(issuer)
-	files := map[string]file{}
+	files := map[string]http.Handler{}
 	err := fs.WalkDir(static, "static", func(name string, entry fs.DirEntry, err error) error {
 		if err != nil || entry.IsDir() {
 			return err
@@ -63,12 +54,7 @@ func Handler(issuer string) (http.Handler, error) {
 		if !ok {
 			return fmt.Errorf("console: unknown media type for %s: add its extension to contentTypes", name)
 		}
-		hash := sha256.Sum256(content)
-		files[strings.TrimPrefix(name, "static/")] = file{
-			content:     content,
-			contentType: contentType,
-			etag:        `"` + hex.EncodeToString(hash[:16]) + `"`,
-		}
+		files[strings.TrimPrefix(name, "static/")] = httpgzip.File(contentType, content)
 		return nil
 	})
 	if err != nil {
@@ -94,18 +80,8 @@ func Handler(issuer string) (http.Handler, error) {
 			f = files["index.html"]
 		}
 		w.Header().Set("Content-Security-Policy", policy)
-		f.serve(w, r)
+		w.Header().Set("Referrer-Policy", "no-referrer")
+		w.Header().Set("X-Content-Type-Options", "nosniff")
+		f.ServeHTTP(w, r)
 	}), nil
-}
-
-// serve writes the file. Browsers must revalidate it on every use, so that a page never mixes
-// files from two releases after an upgrade.
-func (f file) serve(w http.ResponseWriter, r *http.Request) {
-	h := w.Header()
-	h.Set("Cache-Control", "no-cache")
-	h.Set("Content-Type", f.contentType)
-	h.Set("ETag", f.etag)
-	h.Set("Referrer-Policy", "no-referrer")
-	h.Set("X-Content-Type-Options", "nosniff")
-	http.ServeContent(w, r, "", time.Time{}, bytes.NewReader(f.content))
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/problem"
+	"github.com/meshwright/meshwright/internal/httpgzip"
 	"github.com/meshwright/meshwright/internal/manifest"
 )
 
@@ -23,7 +24,14 @@ type Response struct {
 	Warnings    []string                          // sent as Warning headers, for a response without a body
 	Revision    intent.Revision                   // the revision that the response reflects; 0 means the revision of the request's State
 	Stream      func(w http.ResponseWriter) error // writes the body after the header
+
+	// MayCompress allows gzip for a large Body or Raw. Never set it for a response with a private key or a token, because the compressed
+	// length can reveal a secret to someone who controls other parts of the response (BREACH).
+	MayCompress bool
 }
+
+// minCompressedSize is about the size of a packet, in bytes.
+const minCompressedSize = 1400
 
 // maxWarningHeaders keeps the header short enough for proxies.
 const maxWarningHeaders = 5
@@ -49,6 +57,14 @@ func (r *Request) writeResponse(resp *Response) error {
 		resp.Raw = raw
 		resp.ContentType = cmp.Or(resp.ContentType, "application/json")
 	}
+	if resp.MayCompress {
+		r.Gin.Header("Vary", "Accept, Accept-Encoding")
+		if len(resp.Raw) >= minCompressedSize && httpgzip.IsAccepted(r.received) {
+			r.Gin.Header("Content-Encoding", "gzip")
+			resp.Raw = httpgzip.Compress(resp.Raw)
+		}
+	}
+
 	r.writeHeader(resp)
 	w := &deadlineWriter{r.Gin.Writer, r.server.WriteTimeout}
 	w.extend() // for a response without a body
