@@ -6,15 +6,15 @@ import (
 	"log/slog"
 	"net/http"
 	"net/url"
+	"runtime"
 	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
 
 	"github.com/gin-gonic/gin"
-	lru "github.com/hashicorp/golang-lru/v2"
+	"golang.org/x/sync/semaphore"
 
-	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/clusters/delivery"
 	"github.com/meshwright/meshwright/intentapi/emco"
@@ -92,15 +92,16 @@ func DefaultConfig() Config {
 // API serves the REST API. It implements http.Handler.
 type API struct {
 	Config
-	contract     *openapi.Document
-	server       *rest.Server
-	writes       *pipeline.Pipeline
-	engine       *gin.Engine
-	templates    []string                                    // of all routes, sorted
-	repositories *lru.Cache[intent.Path, *bundle.Repository] // by cluster
-	restoring    atomic.Bool                                 // a restore is running
-	staticFiles  sync.Map                                    // an http.Handler for each path; see [staticFile]
-	fleet        fleetFeed
+	contract    *openapi.Document
+	server      *rest.Server
+	writes      *pipeline.Pipeline
+	engine      *gin.Engine
+	templates   []string // of all routes, sorted
+	bundles     *bundle.Cache
+	bundleQueue *semaphore.Weighted // see [withCurrentSnapshot]
+	restoring   atomic.Bool         // a restore is running
+	staticFiles sync.Map            // an http.Handler for each path; see [staticFile]
+	fleet       fleetFeed
 }
 
 // New returns an API.
@@ -109,11 +110,10 @@ func New(config Config) (*API, error) {
 	if err != nil {
 		return nil, err
 	}
-	repositories, err := lru.New[intent.Path, *bundle.Repository](maxRepositories)
-	if err != nil {
-		return nil, err
+	a := &API{
+		Config: config, contract: doc, server: rest.New(config.Config, doc),
+		bundles: bundle.NewCache(config.SigningKey), bundleQueue: semaphore.NewWeighted(int64(runtime.GOMAXPROCS(0))),
 	}
-	a := &API{Config: config, contract: doc, server: rest.New(config.Config, doc), repositories: repositories}
 	warnUnencrypted := func() bool { return config.WarnUnencryptedKeys && !config.IsStoreEncrypted() }
 	a.writes = &pipeline.Pipeline{
 		Store: config.Store, Now: config.Now, HasSuccessor: config.HasSuccessor, WarnUnencryptedKeys: warnUnencrypted,

@@ -2,21 +2,16 @@ package intentapi
 
 import (
 	"cmp"
-	"crypto/ed25519"
-	"encoding/base64"
 	"fmt"
 	"net/http"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/munnerz/goautoneg"
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/problem"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
-	"github.com/meshwright/meshwright/internal/access"
-	"github.com/meshwright/meshwright/internal/timeline"
 	"github.com/meshwright/meshwright/snapshot"
 	"github.com/meshwright/meshwright/snapshot/bundle"
 	"github.com/meshwright/meshwright/snapshot/resource"
@@ -70,76 +65,43 @@ func getBundle(r *request) (*rest.Response, error) {
 	if id := r.Gin.Query("timeline"); id != "" && id != r.State.Timeline().ID {
 		known = nil // send the bundle anyway, so that the installer learns that the new timeline has the same objects
 	}
+
+	d := download{request: r, cluster: p, query: q, knownETags: strings.Join(known, ",")}
 	if isEarlier {
 		if hold {
 			return nil, rest.InvalidParameter("watch", "cannot be used with revision, because an earlier bundle never changes")
 		}
-		return r.buildEarlierBundle(p, q, known, revision)
+		return d.earlier(revision)
 	}
 	if err := r.requireBuild(r.State.Revision()); err != nil {
 		return nil, err
 	}
 	if hold && len(known) > 0 {
-		return r.waitForNewBundle(p, q, known)
+		return d.next()
 	}
-	return r.buildBundle(p, q, known)
+	return d.current()
 }
 
-// waitForNewBundle waits until the bundle's ETag is not in known. After HoldTimeout, it returns a 304.
-func (r *request) waitForNewBundle(p intent.Path, q bundle.Query, known []string) (*rest.Response, error) {
-	release, err := r.AddWatcher()
-	if err != nil {
-		return nil, err
+// withCurrentSnapshot waits for its turn, and calls encode with the cluster's snapshot, which includes all writes up to the revision built.
+//
+// One request for each core runs at a time, so that a change that wakes all installers neither exhausts the memory nor starves probes and
+// Raft. The wait may be long, so the snapshot is chosen and the checks are made after it. encode must not write to the client.
+func withCurrentSnapshot[T any](
+	r *request,
+	cluster intent.Path,
+	encode func(snap *snapshot.Snapshot, built intent.Revision) (T, error),
+) (none T, _ error) {
+	if err := r.bundleQueue.Acquire(r.Context, 1); err != nil {
+		return none, err
 	}
-	defer release()
-	defer r.LimitToCredential()()
-	limit := time.NewTimer(r.HoldTimeout)
-	defer limit.Stop()
-	watch := r.Snapshots.Watch(p) // keeps the snapshot in the cache, so that the next bundle needs no build from scratch
-	defer watch.Stop()
-	var last *snapshot.Summary
-	var unchanged *rest.Response
-	for {
-		advanced := r.Snapshots.Advanced()
-		if summary := r.Snapshots.Summary(p); summary == nil || summary != last || r.Store.State().IsShutOut(p) {
-			resp, err := r.buildBundle(p, q, known)
-			if err != nil || resp.Status != http.StatusNotModified {
-				return resp, err
-			}
-			last = summary
-			unchanged = resp
-		}
-		select {
-		case <-advanced:
-		case <-limit.C:
-			unchanged.Revision = r.Snapshots.Revision()
-			return unchanged, r.checkNotCutOff()
-		case <-r.Context.Done():
-			return nil, r.Context.Err()
-		}
-	}
-}
+	defer r.bundleQueue.Release(1)
 
-// buildBundle returns the cluster's requested objects, or a 304 if their ETag is in known. The ETag is a hash
-// of the objects, so detecting that nothing has changed is cheap, and the status can show whether an installer
-// has the latest bundle.
-func (r *request) buildBundle(p intent.Path, q bundle.Query, known []string) (*rest.Response, error) {
-	revision := r.Snapshots.Revision()
-	if summary := r.deliverableSummary(p); summary != nil && rest.MatchesETag(strings.Join(known, ","), q.ETag(summary)) {
-		if err := r.checkNotCutOff(); err != nil {
-			return nil, err
-		}
-		if _, err := r.setBundleHeaders(summary, revision); err != nil {
-			return nil, err
-		}
-		return &rest.Response{Status: http.StatusNotModified, ETag: q.ETag(summary), Revision: revision}, nil
+	built := r.Snapshots.Revision()
+	snap, err := r.deliverableSnapshot(cluster)
+	if err := cmp.Or(r.checkNotCutOff(), err, r.Authorize(r.Store.State())); err != nil {
+		return none, err
 	}
-
-	snap, err := r.deliverableSnapshot(p)
-	if err := cmp.Or(r.checkNotCutOff(), err); err != nil {
-		return nil, err
-	}
-	return r.bundleResponse(snap, q, known, revision)
+	return encode(snap, built)
 }
 
 // deliverableSummary returns the summary of the cluster's [request.deliverableSnapshot] if it is known without a build.
@@ -165,7 +127,10 @@ func (r *request) deliverableSnapshot(p intent.Path) (*snapshot.Snapshot, error)
 	if err := r.requireBuild(record.Revision()); err != nil { // this revision may have released the cluster from quarantine
 		return nil, err
 	}
-	snap := r.Delivery.Snapshot(st, p)
+	snap := r.Snapshots.Snapshot(p)
+	if snap == nil {
+		snap = r.bundles.Snapshot(r.Snapshots.Summary(p), func() *snapshot.Snapshot { return r.Snapshots.Build(st, p) })
+	}
 	if snap == nil {
 		return nil, rest.NotFound(p)
 	}
@@ -179,63 +144,4 @@ func (r *request) checkNotCutOff() error {
 		return problem.Unavailable(1, "this node's bundles may be outdated: "+err.Error()+"; use another node")
 	}
 	return nil
-}
-
-// setBundleHeaders checks that the caller may still have the summarized bundle, and sets the headers that tell how recent it is.
-func (r *request) setBundleHeaders(summary *snapshot.Summary, revision intent.Revision) (timeline.Position, error) {
-	st := r.Store.State()                   // read after the summary, so that st is at least as new
-	if err := r.Authorize(st); err != nil { // the caller may have lost its role while it waited
-		return timeline.Position{}, err
-	}
-	position := timeline.Position{Timeline: st.Timeline(), Revision: max(revision, summary.Revision), Changed: summary.Revision}
-	if position.Revision < position.Timeline.Start {
-		return position, problem.Unavailable(1, "the store was just restored, and the bundle has not been built yet")
-	}
-	if kept := r.Snapshots.Summary(summary.Cluster); kept != nil && kept.View() == summary.View() && kept.Delivery == summary.Delivery {
-		// A snapshot built for this request doesn't record when the objects last changed.
-		position.Changed = min(position.Changed, kept.Revision)
-	}
-	r.Gin.Header("Meshwright-Store", st.StoreID())
-	r.Gin.Header("Meshwright-Position", position.String())
-	r.Gin.Header("Vary", "Accept")
-	return position, nil
-}
-
-// bundleResponse returns the requested objects of a snapshot, or a 304.
-func (r *request) bundleResponse(
-	snap *snapshot.Snapshot,
-	q bundle.Query,
-	known []string,
-	revision intent.Revision,
-) (*rest.Response, error) {
-	position, err := r.setBundleHeaders(snap.Summary(), revision)
-	if err != nil {
-		return nil, err
-	}
-	etag := q.ETag(snap.Summary())
-	if rest.MatchesETag(strings.Join(known, ","), etag) {
-		return &rest.Response{Status: http.StatusNotModified, ETag: etag, Revision: revision}, nil
-	}
-	keys, err := q.PrivateKeys(snap)
-	if err != nil {
-		return nil, err
-	}
-	objects, err := q.Objects(snap)
-	if err != nil {
-		return nil, err
-	}
-	raw, err := bundle.Encode(q.Format, snap.Cluster, objects)
-	if err != nil {
-		return nil, fmt.Errorf("write the bundle of cluster %s: %w", snap.Cluster.ShortClusterName(), err)
-	}
-	r.AuditKeys(snap.Cluster, keys)
-	if r.SigningKey != nil {
-		sign := func(text []byte) string { return base64.StdEncoding.EncodeToString(ed25519.Sign(r.SigningKey, text)) }
-		signature := sign(raw)
-		shown := max(revision, r.State.Revision())
-		r.Gin.Header("Meshwright-Signature", signature)
-		r.Gin.Header("Meshwright-Delivery-Signature",
-			sign(access.DeliveryText(snap.Cluster.ClusterName(), position.String(), shown.String(), signature)))
-	}
-	return &rest.Response{Status: http.StatusOK, Raw: raw, ContentType: q.Format, ETag: etag, Revision: revision}, nil
 }

@@ -70,7 +70,7 @@ func TestBundleFormats(t *testing.T) {
 	refused := s.must(406, "GET", edge1URL+"/bundle", "", "Accept: image/png")
 	diff(t, "refusal", parse(t, `{"type":"urn:meshwright:problem:not-acceptable","title":"Not Acceptable","status":406,
 		"detail":"a bundle is available only as application/json, application/yaml, application/vnd.cncf.helm.chart.content.v1.tar+gzip, application/gzip"}`), refused.problem(t))
-	diff(t, "Vary", "Accept", list.header.Get("Vary"))
+	diff(t, "Vary", "Accept, Accept-Encoding", list.header.Get("Vary"))
 }
 
 func TestBundleConditions(t *testing.T) {

@@ -9,7 +9,6 @@ import (
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot"
-	"github.com/meshwright/meshwright/snapshot/bundle"
 )
 
 // maxRevisionsPerPage limits the number of revisions for which one request builds a bundle.
@@ -87,33 +86,15 @@ func (r *request) continuedState(cluster intent.Path) (*state.State, error) {
 	return r.earlierState(cluster, intent.Revision(revision))
 }
 
-// earlierSnapshot returns the State at revision, and the cluster's snapshot in that State.
-func (r *request) earlierSnapshot(cluster intent.Path, revision intent.Revision) (*state.State, *snapshot.Snapshot, error) {
+// earlierSnapshot returns the cluster's snapshot at revision.
+func (r *request) earlierSnapshot(cluster intent.Path, revision intent.Revision) (*snapshot.Snapshot, error) {
 	st, err := r.earlierState(cluster, revision)
-	if err != nil {
-		return nil, nil, err
-	}
-	snap := r.Snapshots.Build(st, cluster)
-	if snap == nil {
-		return nil, nil, rest.NotFound(cluster)
-	}
-	return st, snap, nil
-}
-
-// buildEarlierBundle returns the cluster's bundle at revision. It omits the private keys that the cluster no
-// longer receives, because the cluster may have changed hands since then.
-func (r *request) buildEarlierBundle(p intent.Path, q bundle.Query, known []string, revision intent.Revision) (*rest.Response, error) {
-	st, snap, err := r.earlierSnapshot(p, revision)
 	if err != nil {
 		return nil, err
 	}
-	current := r.Snapshots.Build(r.Store.State(), p)
-	q.WithholdOldSecrets(snap, current)
-	r.State = st
-	resp, err := r.bundleResponse(snap, q, known, revision)
-	if err == nil && len(q.Withheld) > 0 {
-		resp.Warnings = append(resp.Warnings,
-			"Secrets omitted from the bundle because the cluster no longer receives them: "+strconv.Itoa(len(q.Withheld)))
+	snap := r.Snapshots.Build(st, cluster)
+	if snap == nil {
+		return nil, rest.NotFound(cluster)
 	}
-	return resp, err
+	return snap, nil
 }

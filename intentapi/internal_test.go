@@ -1,6 +1,10 @@
 package intentapi
 
-import "strings"
+import (
+	"context"
+	"runtime"
+	"strings"
+)
 
 // ServedRoutes returns gin's routes as "METHOD template", without HEAD.
 func ServedRoutes() map[string]bool {
@@ -20,3 +24,13 @@ func ServedRoutes() map[string]bool {
 	}
 	return out
 }
+
+// BlockBundleQueue occupies all turns of the queue for bundles, until the result is called.
+func (a *API) BlockBundleQueue() (release func()) {
+	all := int64(runtime.GOMAXPROCS(0))
+	_ = a.bundleQueue.Acquire(context.Background(), all)
+	return func() { a.bundleQueue.Release(all) }
+}
+
+// IsBundleQueued reports whether a request is waiting for its turn.
+func (a *API) IsBundleQueued() bool { return !a.bundleQueue.TryAcquire(0) }

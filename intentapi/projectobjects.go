@@ -65,8 +65,7 @@ func (r *request) viewedSnapshot(cluster intent.Path) (*snapshot.Snapshot, error
 		return nil, err
 	}
 	if isEarlier {
-		_, snap, err := r.earlierSnapshot(cluster, revision)
-		return snap, err
+		return r.earlierSnapshot(cluster, revision)
 	}
 	if err := r.requireBuild(r.State.Revision()); err != nil {
 		return nil, err

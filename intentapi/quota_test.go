@@ -86,7 +86,7 @@ func TestFullHistory(t *testing.T) {
 }
 
 func TestWatchQuota(t *testing.T) {
-	c, issuer := startWithQuota(t, "", func(c *intentapi.Config, _ *raftstore.Config) { c.MaxWatchers = 256 + 16 + 1 })
+	c, issuer := startWithQuota(t, "", func(c *intentapi.Config, _ *raftstore.Config) { c.MaxWatchers = 256 + 1 })
 	first, stop := context.WithCancel(t.Context())
 	defer stop()
 	open := func(ctx context.Context, s *server, path string) {
@@ -105,6 +105,7 @@ func TestWatchQuota(t *testing.T) {
 	c.root.connect("edge-1", "sotw") // this istiod never responds
 	diff(t, "a wait for a project that it only views", full, c.alias.rejection(429, "GET", servicePath+"/status?wait=true", ""))
 
+	open(t.Context(), c.shop, "/v2/watch") // the last one for projects
 	installer := c.root.withToken(issuer.Token("installer"))
 	held := edge1URL + "/bundle?watch=true&etag=" + strings.Trim(installer.must(200, "GET", edge1URL+"/bundle", "").header.Get("ETag"), `"`)
 	for range 16 {
@@ -115,12 +116,11 @@ func TestWatchQuota(t *testing.T) {
 		}()
 	}
 	wait.True(t, "the held requests", func() bool {
-		return strings.Contains(c.root.raw("GET", "/metrics", "").body, "meshwright_rest_watchers 272")
+		return strings.Contains(c.root.raw("GET", "/metrics", "").body, "meshwright_rest_watchers 273")
 	})
 	diff(t, "an installer", "cluster acme/edge-1 has reached 16 open watches on this node, which is the limit for a cluster; close a watch, or use another node", installer.rejection(429, "GET", held, ""))
 
-	open(t.Context(), c.shop, "/v2/watch")
-	diff(t, "all tenants together", "this node has reached its limit of 273 watches; use another node, or try again later", c.shop.rejection(429, "GET", "/v2/watch", ""))
+	diff(t, "all tenants together", "this node has reached its limit of 257 watches; use another node, or try again later", c.shop.rejection(429, "GET", "/v2/watch", ""))
 	open(t.Context(), c.root, "/v2/watch")
 
 	stop()

@@ -59,7 +59,7 @@ func postBundle(r *request) (*rest.Response, error) {
 	if err := r.requireBuild(done.Revision); err != nil {
 		return nil, err
 	}
-	resp, err := r.buildBundle(p, q, nil)
+	resp, err := download{request: r, cluster: p, query: q}.current()
 	if err != nil {
 		return nil, err
 	}

@@ -1,7 +1,6 @@
 package intentapi
 
 import (
-	"cmp"
 	"encoding/json"
 	"fmt"
 	"net/http"
@@ -15,6 +14,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/problem"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
+	"github.com/meshwright/meshwright/snapshot"
 	"github.com/meshwright/meshwright/snapshot/bundle"
 )
 
@@ -23,9 +23,6 @@ import (
 // signature that cosign can verify.
 
 const registryTemplate = "/v2/bundles/{provider}/{cluster}"
-
-// maxRepositories is the size of the node's LRU cache of packed bundles, in clusters.
-const maxRepositories = 256
 
 // pingRegistry tells a client that this is a registry, and that its credential is valid.
 func pingRegistry(r *request) (*rest.Response, error) {
@@ -111,33 +108,8 @@ func (r *request) repository() (intent.Path, *bundle.Repository, error) {
 	if err := r.requireBuild(r.State.Revision()); err != nil {
 		return "", nil, err
 	}
-	snap, err := r.deliverableSnapshot(p)
-	if err := cmp.Or(r.checkNotCutOff(), err); err != nil {
-		return "", nil, err
-	}
-	var q bundle.Query
-	version := q.Version(snap.Summary())
-	old, isKept := r.repositories.Get(p)
-	if isKept && old.Version == version {
-		return p, old, nil
-	}
-	keys, err := q.PrivateKeys(snap)
-	if err != nil {
-		return "", nil, err
-	}
-	objects, err := q.Objects(snap)
-	if err != nil {
-		return "", nil, err
-	}
-	repo, err := bundle.NewRepository(p, objects, keys, r.SigningKey)
-	if err != nil {
-		return "", nil, fmt.Errorf("pack the bundle of cluster %s: %w", p.ShortClusterName(), err)
-	}
-	repo.Version = version
-	repo.SecretsVersion = (&bundle.Query{Kinds: []string{"Secret"}}).Version(snap.Summary())
-	if isKept && old.SecretsVersion == repo.SecretsVersion { // otherwise old may contain a key that the cluster should no longer receive
-		repo.Keep(old)
-	}
-	r.repositories.Add(p, repo)
-	return p, repo, nil
+	repo, err := withCurrentSnapshot(r, p, func(snap *snapshot.Snapshot, _ intent.Revision) (*bundle.Repository, error) {
+		return r.bundles.Repository(snap)
+	})
+	return p, repo, err
 }

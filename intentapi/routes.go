@@ -68,7 +68,10 @@ func routes() []route {
 		{rest.Route{Method: "POST", Template: "/v2/backup"}, postBackup},
 		{rest.Route{Method: "POST", Template: "/v2/resume"}, acceptTimeline},
 		{
-			rest.Route{Method: "GET", Template: clusterTemplate + "/bundle", Kind: intent.KindCluster, BasicAuth: true, ProjectView: true},
+			rest.Route{
+				Method: "GET", Template: clusterTemplate + "/bundle", Kind: intent.KindCluster,
+				BasicAuth: true, ProjectView: true, ForInstallers: true,
+			},
 			getBundle,
 		},
 		{rest.Route{Method: "POST", Template: clusterTemplate + "/bundle", Kind: intent.KindCluster}, postBundle},

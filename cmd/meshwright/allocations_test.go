@@ -138,7 +138,10 @@ func chainOperations() []operation {
 	service := documentWith("name: local-0, project: retail")
 	return []operation{
 		{name: "first apply", command: apply, input: all},
+		{name: "first download", command: "bundle shop-1"},
 		{name: "add a rule", command: apply, input: strings.Replace(service, "GET /0", "GET /0, POST /orders", 1)},
+		{name: "changed download", command: "bundle shop-1"},
+		{name: "equal download", command: "bundle shop-2"},
 		{name: "change a group", command: apply, input: strings.Replace(group, "central-0: {", "central-0: {serviceAccount: other, ", 1)},
 		{name: "add an unused label", command: apply, input: strings.Replace(shop, "tier: shop", "tier: shop, owner: platform", 1)},
 		{name: "add a shop", command: apply, input: strings.ReplaceAll(shop, "shop-1", "shop-new")},

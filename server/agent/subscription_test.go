@@ -186,17 +186,13 @@ func TestFirstSyncCost(t *testing.T) {
 		f.store.MustApply(t, fleettest.PutOp(t, cluster, spec, "index", "0"))
 		h := f.waitBuilt(f.startHub(""), cluster)
 		costs = append(costs, connectionCost(t, withKubernetes(t, f.config(cluster, h)), h.addr, withoutReport).messages)
-		objects, err := new(bundle.Query).Objects(h.snapshots.Build(f.store.State(), cluster))
+		body, err := bundle.NewCache(nil).Body(h.snapshots.Build(f.store.State(), cluster), bundle.Query{Format: bundle.Formats[0]}, false)
 		if err != nil {
 			t.Fatal(err)
 		}
-		text, err := bundle.Encode(bundle.Formats[0], cluster, objects)
-		if err != nil {
-			t.Fatal(err)
-		}
-		t.Logf("the bundle has %d bytes", len(text))
-		if got := costs[len(costs)-1]; got > len(text)/8 || got > costs[0]+costs[0]/10 {
-			t.Errorf("the first updates cost %d bytes, and the bundle %d", costs, len(text))
+		t.Logf("the bundle has %d bytes", body.Len())
+		if got := costs[len(costs)-1]; got > body.Len()/8 || got > costs[0]+costs[0]/10 {
+			t.Errorf("the first updates cost %d bytes, and the bundle %d", costs, body.Len())
 		}
 	}
 }

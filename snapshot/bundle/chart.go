@@ -8,12 +8,10 @@ import (
 	"encoding/binary"
 	"encoding/hex"
 	"strconv"
-	"strings"
 
 	"sigs.k8s.io/yaml"
 
 	"github.com/meshwright/meshwright/api/intent"
-	"github.com/meshwright/meshwright/internal/manifest"
 )
 
 // chartMediaType is the media type of a packaged Helm chart.
@@ -38,16 +36,12 @@ type chartMetadata struct {
 
 // newChart packages objects as a chart named after the cluster. Each object has its own template, because some
 // Helm versions limit the size of a file.
-func newChart(cluster intent.Path, objects []map[string]any) (*chart, error) {
-	files := make([]packedFile, 1, len(objects)+1) // files[0] is reserved for Chart.yaml
+func newChart(cluster intent.Path, objects []file) (*chart, error) {
+	files := make([]file, 1, len(objects)+1) // files[0] is reserved for Chart.yaml
 	sum := sha256.New()
 	for _, object := range objects {
-		text, err := yaml.Marshal(object)
-		if err != nil {
-			return nil, err
-		}
-		sum.Write(text)
-		files = append(files, packedFile{cluster.Name() + "/templates/" + manifest.FileName(object), escapeTemplate(text)})
+		sum.Write(object.content)
+		files = append(files, file{cluster.Name() + "/templates/" + object.name, escapeTemplate(object.content)})
 	}
 	c := &chart{metadata: chartMetadata{
 		APIVersion: "v2", Name: cluster.Name(), Type: "application",
@@ -58,7 +52,7 @@ func newChart(cluster intent.Path, objects []map[string]any) (*chart, error) {
 	if err != nil {
 		return nil, err
 	}
-	files[0] = packedFile{cluster.Name() + "/Chart.yaml", text}
+	files[0] = file{cluster.Name() + "/Chart.yaml", text}
 	c.archive, err = packFiles(files)
 	return c, err
 }
@@ -72,17 +66,17 @@ func chartVersion(sum []byte) string {
 
 // escapeTemplate returns a Helm template that renders as the given text.
 func escapeTemplate(text []byte) []byte {
-	return []byte(strings.ReplaceAll(string(text), "{{", `{{"{{"}}`))
+	return bytes.ReplaceAll(text, []byte("{{"), []byte(`{{"{{"}}`))
 }
 
-// packedFile is a file in an archive.
-type packedFile struct {
+// file is an encoded object, or another file in an archive.
+type file struct {
 	name    string
 	content []byte
 }
 
 // packFiles returns a compressed tar archive without timestamps or file owners.
-func packFiles(files []packedFile) ([]byte, error) {
+func packFiles(files []file) ([]byte, error) {
 	var b bytes.Buffer
 	compressed := gzip.NewWriter(&b)
 	archive := tar.NewWriter(compressed)
@@ -100,5 +94,5 @@ func packFiles(files []packedFile) ([]byte, error) {
 	if err := compressed.Close(); err != nil {
 		return nil, err
 	}
-	return b.Bytes(), nil
+	return bytes.Clone(b.Bytes()), nil // without the spare capacity, which the cache would not count
 }

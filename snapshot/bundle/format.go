@@ -1,35 +1,56 @@
 package bundle
 
 import (
+	"bytes"
+
 	"sigs.k8s.io/yaml"
 
-	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/manifest"
+	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// Encode encodes objects in format, which must be one of the Formats.
-func Encode(format string, cluster intent.Path, objects []map[string]any) ([]byte, error) {
-	switch format {
-	case "application/json":
-		return manifest.EncodeJSON(map[string]any{"apiVersion": "v1", "kind": "List", "items": objects})
-	case "application/yaml":
-		return encodeYAML(objects)
-	}
-	c, err := newChart(cluster, objects)
+const (
+	jsonMediaType = "application/json"
+	yamlMediaType = "application/yaml"
+)
+
+// Formats lists the media types in which a bundle is available. The first is the default. Helm requests a chart
+// as application/gzip.
+var Formats = []string{jsonMediaType, yamlMediaType, chartMediaType, "application/gzip"}
+
+// etagSuffixes distinguishes the ETags of a bundle's formats. JSON has no suffix.
+var etagSuffixes = map[string]string{yamlMediaType: ".yaml", chartMediaType: ".tgz", "application/gzip": ".tgz"}
+
+// encodeObject returns the manifest of o as JSON or YAML, with its file name in a chart.
+func encodeObject(o *resource.Resource, format string) (file, error) {
+	object, err := o.Manifest()
 	if err != nil {
-		return nil, err
+		return file{}, err
 	}
-	return c.archive, nil
+	if format == jsonMediaType {
+		text, err := manifest.EncodeJSON(object)
+		return file{content: bytes.TrimSuffix(text, []byte("\n"))}, err
+	}
+	text, err := yaml.Marshal(object)
+	return file{manifest.FileName(object), text}, err
 }
 
-// encodeYAML writes objects as the documents of one YAML stream.
-func encodeYAML(objects []map[string]any) ([]byte, error) {
-	documents := make([][]byte, len(objects))
-	for i, object := range objects {
-		var err error
-		if documents[i], err = yaml.Marshal(object); err != nil {
-			return nil, err
+// listParts returns the parts of a JSON List or a YAML stream of objects, without copying their content.
+func listParts(objects []file, format string) [][]byte {
+	start, separator, end := `{"apiVersion":"v1","items":[`, []byte(","), `],"kind":"List"}`+"\n"
+	if format == yamlMediaType {
+		if len(objects) == 0 {
+			return [][]byte{manifest.JoinDocuments(nil)}
 		}
+		start, separator, end = "---\n", []byte("---\n"), ""
 	}
-	return manifest.JoinDocuments(documents), nil
+
+	parts := append(make([][]byte, 0, 2*len(objects)+2), []byte(start))
+	for i, object := range objects {
+		if i > 0 {
+			parts = append(parts, separator)
+		}
+		parts = append(parts, object.content)
+	}
+	return append(parts, []byte(end))
 }

@@ -13,20 +13,15 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// Formats lists the media types in which a bundle is available. The first is the default. Helm requests a chart
-// as application/gzip.
-var Formats = []string{"application/json", "application/yaml", chartMediaType, "application/gzip"}
-
-// etagSuffixes distinguishes the ETags of a bundle's formats. JSON has no suffix.
-var etagSuffixes = map[string]string{"application/yaml": ".yaml", chartMediaType: ".tgz", "application/gzip": ".tgz"}
-
 // Query specifies which of a bundle's objects are requested, and in which format.
 type Query struct {
 	Format string
 	Kinds  []string // kinds to include; a leading minus sign excludes the kind
 
-	Withheld []*resource.Resource // objects that [Query.Objects] omits
+	Withheld []*resource.Resource // objects that the bundle omits
 }
+
+func (q *Query) isChart() bool { return q.Format != jsonMediaType && q.Format != yamlMediaType }
 
 // ETag returns the entity tag of a bundle in the requested format.
 func (q *Query) ETag(summary *snapshot.Summary) string {
@@ -95,23 +90,6 @@ func (q *Query) IncludesKind(t *resource.Type) bool {
 		}
 	}
 	return isRequested
-}
-
-// Objects returns the manifests of the requested objects, in the order in which
-// they have to be applied.
-func (q *Query) Objects(snap *snapshot.Snapshot) ([]map[string]any, error) {
-	summary := snap.Summary()
-	objects := []map[string]any{}
-	for o := range snap.Objects() {
-		if q.Includes(summary, o.Type) && !slices.Contains(q.Withheld, o) {
-			object, err := o.Manifest()
-			if err != nil {
-				return nil, fmt.Errorf("write the bundle of cluster %s: %w", snap.Cluster.ShortClusterName(), err)
-			}
-			objects = append(objects, object)
-		}
-	}
-	return objects, nil
 }
 
 // PrivateKeys returns references to the private keys in the requested objects.

@@ -1,6 +1,7 @@
 package bundle
 
 import (
+	"bytes"
 	"crypto/ed25519"
 	"encoding/base64"
 	"encoding/json"
@@ -38,8 +39,8 @@ const (
 
 // Repository is the registry's content for one cluster. It is immutable.
 type Repository struct {
-	Version        string                   // changes whenever the objects change
-	SecretsVersion string                   // changes whenever the Secrets change
+	version        string                   // changes whenever the objects change
+	secretsVersion string                   // changes whenever the Secrets change
 	tags           map[string]digest.Digest // maps each tag to a manifest digest
 	blobs          map[digest.Digest]Blob   // includes the manifests
 	signatures     map[digest.Digest]oci.Descriptor
@@ -88,9 +89,9 @@ func (repo *Repository) Signature(manifest digest.Digest) (signature oci.Descrip
 	return signature, false
 }
 
-// Keep retains previous, the version of the repository from before the bundle changed, so that pulls in
+// keep retains previous, the version of the repository from before the bundle changed, so that pulls in
 // progress can finish.
-func (repo *Repository) Keep(previous *Repository) {
+func (repo *Repository) keep(previous *Repository) {
 	kept := *previous
 	kept.previous = nil
 	repo.previous = &kept
@@ -104,14 +105,19 @@ func (repo *Repository) versions() []*Repository {
 	return []*Repository{repo, repo.previous}
 }
 
-// NewRepository packages a cluster's objects as OCI artifacts. privateKeys identifies the private keys that the
+// size returns about how many bytes the repository holds.
+func (repo *Repository) size() (size int) {
+	for _, version := range repo.versions() {
+		for _, b := range version.blobs {
+			size += len(b.Content) + entryOverhead
+		}
+	}
+	return size
+}
+
+// newRepository packages a cluster's objects as OCI artifacts. privateKeys identifies the private keys that the
 // objects contain. If key is not nil, the artifacts are signed with it.
-func NewRepository(
-	cluster intent.Path,
-	objects []map[string]any,
-	privateKeys []intent.KeyRef,
-	key ed25519.PrivateKey,
-) (*Repository, error) {
+func newRepository(cluster intent.Path, objects []file, privateKeys []intent.KeyRef, key ed25519.PrivateKey) (*Repository, error) {
 	repo := &Repository{tags: map[string]digest.Digest{}, blobs: map[digest.Digest]Blob{}, signatures: map[digest.Digest]oci.Descriptor{}}
 	c, err := newChart(cluster, objects)
 	if err != nil {
@@ -128,11 +134,7 @@ func NewRepository(
 	if err != nil {
 		return nil, err
 	}
-	text, err := encodeYAML(objects)
-	if err != nil {
-		return nil, err
-	}
-	archive, err := packFiles([]packedFile{{"bundle.yaml", text}})
+	archive, err := packFiles([]file{{"bundle.yaml", bytes.Join(listParts(objects, yamlMediaType), nil)}})
 	if err != nil {
 		return nil, err
 	}

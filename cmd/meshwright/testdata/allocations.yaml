@@ -18,7 +18,10 @@ chain, add a rule: 8365
 chain, add a shop: 96425
 chain, add an unused label: 2331
 chain, change a group: 21097
+chain, changed download: 21930
+chain, equal download: 1572
 chain, first apply: 135593
+chain, first download: 118202
 chain, get services: 40677
 chain, graph: 60966
 chain, status: 2260

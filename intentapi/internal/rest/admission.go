@@ -113,13 +113,19 @@ func (r *Request) AddWatcher() (release func(), err error) {
 		return nil, tooManyRequests(5, "%s has reached %d open watches on this node, which is %s; close a watch, or use another node",
 			r.limiterName(), r.limiter.watchers, name)
 	}
-	if all.watchers[r.isTenant] >= r.server.MaxWatchers {
-		return nil, tooManyRequests(5, "this node has reached its limit of %d watches; use another node, or try again later",
-			r.server.MaxWatchers)
+
+	pool := watchPool{isTenant: r.isTenant, isInstaller: r.Route.ForInstallers}
+	poolLimit := r.server.MaxWatchers
+	if pool.isInstaller {
+		poolLimit = r.server.MaxInstallers
 	}
+	if all.watchers[pool] >= poolLimit {
+		return nil, tooManyRequests(5, "this node has reached its limit of %d watches; use another node, or try again later", poolLimit)
+	}
+
 	count := func(n int) {
 		r.limiter.watchers += n
-		all.watchers[r.isTenant] += n
+		all.watchers[pool] += n
 		r.server.metrics.watchers.Add(float64(n))
 	}
 	count(1)

@@ -28,6 +28,7 @@ type Config struct {
 	MaxBody         int64         // maximum size of a request body, in bytes
 	MaxPage         int           // maximum number of items on one page of a list
 	MaxWatchers     int           // maximum concurrent watches of all tenants combined; non-tenants have a separate limit of the same size
+	MaxInstallers   int           // like MaxWatchers, for the long polls of bundles
 	QueueTimeout    time.Duration // how long a tenant's request waits for the concurrency limit
 	TenantTimeout   time.Duration // how long a tenant's request may run, unless it is a watch
 	MaxRoleAge      time.Duration // how long a caller that has lost a role may still read
@@ -43,6 +44,7 @@ func DefaultConfig() Config {
 		MaxBody:         1 << 20,
 		MaxPage:         1000,
 		MaxWatchers:     4096,
+		MaxInstallers:   20_000,
 		QueueTimeout:    15 * time.Second,
 		TenantTimeout:   time.Minute,
 		MaxRoleAge:      10 * time.Second,

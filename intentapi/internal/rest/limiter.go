@@ -39,8 +39,11 @@ type limiters struct {
 	mu       sync.Mutex // guards the rest
 	byKey    map[limiterKey]*limiter
 	sweptAt  time.Time
-	watchers map[bool]int // by isTenant
+	watchers map[watchPool]int
 }
+
+// watchPool identifies the watches that share a limit. Tenants can't use up the watches of admins, nor projects those of installers.
+type watchPool struct{ isTenant, isInstaller bool }
 
 // get returns a limiter, which the caller must release.
 func (all *limiters) get(key limiterKey) *limiter {

@@ -2,6 +2,7 @@ package rest
 
 import (
 	"cmp"
+	"maps"
 	"net/http"
 	"strconv"
 	"time"
@@ -21,6 +22,7 @@ type Response struct {
 	ETag        string // without quotes
 	Location    string
 	Link        string
+	Header      http.Header                       // further headers, which take precedence
 	Warnings    []string                          // sent as Warning headers, for a response without a body
 	Revision    intent.Revision                   // the revision that the response reflects; 0 means the revision of the request's State
 	Stream      func(w http.ResponseWriter) error // writes the body after the header
@@ -106,6 +108,7 @@ func (r *Request) writeHeader(resp *Response) {
 	h.Set("X-Request-Id", r.ID)
 	h.Set("X-Content-Type-Options", "nosniff")
 	h.Set("Meshwright-Revision", max(resp.Revision, r.stateRevision()).String())
+	maps.Copy(h, resp.Header)
 	if len(resp.Raw) > 0 {
 		h.Set("Content-Length", strconv.Itoa(len(resp.Raw)))
 	}

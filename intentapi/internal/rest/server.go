@@ -57,21 +57,22 @@ type Server struct {
 func New(config Config, document *openapi.Document) *Server {
 	return &Server{
 		Config: config, document: document, metrics: newMetrics(config.Registerer),
-		limiters: limiters{rateLimit: config.RateLimit, byKey: map[limiterKey]*limiter{}, watchers: map[bool]int{}},
+		limiters: limiters{rateLimit: config.RateLimit, byKey: map[limiterKey]*limiter{}, watchers: map[watchPool]int{}},
 	}
 }
 
 // Route is one operation of the OpenAPI document.
 type Route struct {
-	Method      string
-	Template    string      // the path, with {names}
-	Kind        intent.Kind // the kind of the objects at the path, if any
-	BeforeReady bool        // served before the store is ready
-	Public      bool        // served without authentication
-	Stream      bool        // the response never ends, so HEAD is not supported
-	WithFile    bool        // accepts a multipart form with the body and a file, as EMCO's clients send it, and ignores the file
-	BasicAuth   bool        // also accepts a token as a basic auth password, which is all that Helm and registry clients can send
-	ProjectView bool        // with ?project=, serves only that project's data, and so requires a role in that project instead
+	Method        string
+	Template      string      // the path, with {names}
+	Kind          intent.Kind // the kind of the objects at the path, if any
+	BeforeReady   bool        // served before the store is ready
+	Public        bool        // served without authentication
+	Stream        bool        // the response never ends, so HEAD is not supported
+	WithFile      bool        // accepts a multipart form with the body and a file, as EMCO's clients send it, and ignores the file
+	BasicAuth     bool        // also accepts a token as a basic auth password, which is all that Helm and registry clients can send
+	ProjectView   bool        // with ?project=, serves only that project's data, and so requires a role in that project instead
+	ForInstallers bool        // its watches count against MaxInstallers instead of MaxWatchers
 }
 
 // Handler serves one request. A returned error is converted to a problem response.
