@@ -40,9 +40,10 @@ type Client struct {
 
 // New creates a client. It does not send a request. Its errors refer to the flags of the meshwright command.
 func New(c Config) (*Client, error) {
-	if c.Timeout <= 0 {
-		return nil, fmt.Errorf("--timeout must be greater than 0, got %s", c.Timeout)
+	if c.Timeout < 0 {
+		return nil, fmt.Errorf("the timeout must not be negative, got %s", c.Timeout)
 	}
+	c.Timeout = cmp.Or(c.Timeout, DefaultTimeout)
 	base, err := url.Parse(strings.TrimSuffix(c.Server, "/"))
 	isHTTP := err == nil && (base.Scheme == "http" || base.Scheme == "https")
 	if !isHTTP || base.Host == "" {
@@ -96,6 +97,8 @@ type Request struct {
 	IdempotencyKey string // see [WriteOptions]
 
 	IsLong bool // the hub's work grows with the number of services, and may take minutes
+
+	isLongPoll bool
 }
 
 // isWrite reports whether the request may change something.
@@ -175,7 +178,8 @@ func (c *Client) Send(ctx context.Context, r Request) (*http.Response, error) {
 	if resp.Uncompressed { // net/http asks for gzip, and decompresses without a limit
 		resp.Body = http.MaxBytesReader(nil, resp.Body, maxDecompressedSize)
 	}
-	if resp.StatusCode < 200 || resp.StatusCode > 299 {
+	isUnchanged := r.isLongPoll && resp.StatusCode == http.StatusNotModified
+	if resp.StatusCode/100 != 2 && !isUnchanged {
 		body, err := c.readBody(ctx, r, resp)
 		if err != nil {
 			return nil, err
@@ -207,8 +211,11 @@ func (c *Client) awaitResponse(req *http.Request, r Request) (*http.Response, er
 }
 
 func (c *Client) timeoutOf(r Request) time.Duration {
-	if r.IsLong {
+	switch {
+	case r.IsLong:
 		return max(c.http.Timeout, c.longTimeout)
+	case r.isLongPoll:
+		return c.http.Timeout + holdTime
 	}
 	return c.http.Timeout
 }

@@ -15,13 +15,13 @@ import (
 // Config specifies the hub that a client connects to, and the client's credentials. Each field except the
 // functions corresponds to a flag of the client commands.
 type Config struct {
-	Server    string // URL of the REST API
+	Server    string // URL of the REST API; the only required field
 	CAFile    string // PEM file; "" uses the system's CAs
 	CertFile  string
 	KeyFile   string
 	Token     string
 	TokenFile string
-	Timeout   time.Duration // per request
+	Timeout   time.Duration // per request; 0 means [DefaultTimeout]
 	At        string        // if set, reads answer for this earlier moment: a revision, a date, a time or a duration
 
 	// LongTimeout replaces a shorter Timeout for a request that [Request.IsLong]. Connecting never takes that long.
@@ -37,6 +37,12 @@ type Config struct {
 	// OnWait, if it is set, is called before each long request. Its result is called when the wait ends.
 	OnWait func() (done func())
 }
+
+// holdTime is slightly longer than the hub keeps a long poll open.
+const holdTime = time.Minute
+
+// DefaultTimeout outlasts a long poll.
+const DefaultTimeout = 2 * holdTime
 
 // DefaultLongTimeout is a [Config.LongTimeout] that suffices for the largest apply that the hub accepts.
 const DefaultLongTimeout = 10 * time.Minute

@@ -4,23 +4,24 @@ import (
 	"context"
 	"fmt"
 	"log"
-	"time"
 
 	"github.com/meshwright/meshwright/api/document"
-	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/intentapi/client"
 )
 
 // This example previews the registration of a cluster, commits it, and reads the cluster back.
 func Example() {
 	ctx := context.Background()
-	c, err := client.New(client.Config{Server: "http://127.0.0.1:9018", Timeout: 30 * time.Second})
+	c, err := client.New(client.Config{Server: "http://127.0.0.1:9018"})
 	if err != nil {
 		log.Fatal(err)
 	}
 	defer c.Close()
 
-	path := intent.ClusterPath("edge", "shop-1")
+	path, err := client.ClusterPath("shop-1")
+	if err != nil {
+		log.Fatal(err)
+	}
 	files := []document.File{{Data: []byte("{apiVersion: meshwright.io/v1, kind: Cluster, metadata: {name: shop-1, labels: {tier: shop}}}")}}
 
 	dryRun, err := c.Apply(ctx, files, client.ApplyOptions{WriteOptions: client.WriteOptions{DryRun: true}})

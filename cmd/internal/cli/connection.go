@@ -108,6 +108,9 @@ func (c *Connection) Config() (client.Config, error) {
 		return client.Config{}, err
 	}
 	config := c.config
+	if config.Timeout <= 0 {
+		return client.Config{}, Usagef("--timeout must be greater than 0, got %s", config.Timeout)
+	}
 	if name != "" {
 		config = c.applyContext(name, selected)
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/intentapi/client"
 )
 
 // CheckIsDocument returns a usage error if p is a client, a client rule or a route. The error suggests the same
@@ -56,9 +57,9 @@ func ParseCluster(arg string) (intent.Path, error) {
 	} else if p, _ := parseRESTPath(arg); p.Kind() == intent.KindCluster {
 		return p, nil
 	}
-	p, err := document.Reference{Kind: intent.KindCluster, Name: name}.Path()
+	p, err := client.ClusterPath(name)
 	if err != nil {
-		return "", Usagef("invalid cluster name %q: specify a name such as shop-1, or acme/shop-1 to include the provider", arg)
+		return "", Usagef("%w", err)
 	}
 	return p, nil
 }

@@ -93,7 +93,7 @@ func newBundle(conn *cli.Connection) *cobra.Command {
 			}
 			if signature != "" {
 				if signed == nil {
-					return errUnsigned
+					return client.ErrUnsigned
 				}
 				if err := os.WriteFile(signature, signed, 0o644); err != nil {
 					return err
@@ -133,8 +133,8 @@ func readSigned(
 	if body, err = io.ReadAll(resp.Body); err != nil {
 		return nil, nil, err
 	}
-	cli.Warn(stderr, warningsOf(resp)...)
-	signature = bundleSignature(resp)
+	cli.Warn(stderr, client.Warnings(resp.Header)...)
+	signature = client.Signature(resp.Header)
 	if keyFile != "" {
 		err = verifyBundle(keyFile, body, signature)
 	}
