@@ -79,15 +79,15 @@ func (h *connectionHistory) hasAgent() bool {
 	return false
 }
 
-// establishedAfter is the age at which an agent's connection is known not to be left over from a restart or a
+// EstablishedAfter is the age at which a connection is known not to be left over from a restart or a
 // failover. The server's keepalive closes such a connection within a minute.
-const establishedAfter = 3 * time.Minute
+const EstablishedAfter = 3 * time.Minute
 
-// establishedAgents counts the cluster's agent connections to this node that have lasted for establishedAfter.
+// establishedAgents counts the cluster's agent connections to this node that have lasted for EstablishedAfter.
 // Each node measures its own connections, so the nodes' clocks may differ.
 func (h *connectionHistory) establishedAgents(now func() time.Time) (count int) {
 	for c := range h.connections {
-		if c.peer.Protocol == AgentProtocol && now().Sub(c.since) >= establishedAfter {
+		if c.peer.Protocol == AgentProtocol && now().Sub(c.since) >= EstablishedAfter {
 			count++
 		}
 	}

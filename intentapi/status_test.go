@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -531,4 +532,37 @@ func TestClusterSeesNoOtherSite(t *testing.T) {
 		status := s.withToken(issuer.Token(caller)).must(200, "GET", edge1URL+"/status", "")
 		diff(t, caller, want, strings.Contains(status.body, "other.example"))
 	}
+}
+
+func TestHubListedTwice(t *testing.T) {
+	var ahead atomic.Int64
+	s := start(t, func(c *intentapi.Config, _ *raftstore.Config) {
+		c.Now = func() time.Time { return time.Now().Add(time.Duration(ahead.Load())) }
+	})
+	s.fleet()
+	connect := func(protocol, node string) *clusters.Connection {
+		return s.tracker.Connect(keyOf(edge1URL), response.Peer{Address: "192.0.2.50:1234", Protocol: protocol, Node: node})
+	}
+	statusAfter := func(age time.Duration) (status response.ClusterStatus) {
+		ahead.Store(int64(age))
+		parseInto(t, s.must(200, "GET", edge1URL+"/status", "").body, &status)
+		return status
+	}
+	usual := statusAfter(0).Warnings
+
+	for _, node := range []string{"istiod-1", "istiod-2", "", ""} {
+		connect("sotw", node)
+	}
+	replicas := statusAfter(3 * time.Minute)
+	diff(t, "replicas", usual, replicas.Warnings)
+
+	second := connect("delta", "istiod-1")
+	diff(t, "a stream that may be left over", usual, statusAfter(time.Minute).Warnings)
+	twice := statusAfter(3 * time.Minute)
+	diff(t, "two lasting streams", "the istiod at 192.0.2.50:1234 has several streams to the hub, and would keep revoked clients if the first one failed: "+
+		"list Meshwright only once in configSources, by one address that reaches all nodes", twice.Warnings[0].Message)
+	diff(t, "sync and health", []response.Condition{replicas.Sync, replicas.Health}, []response.Condition{twice.Sync, twice.Health})
+
+	second.Close()
+	diff(t, "one stream again", usual, statusAfter(3*time.Minute).Warnings)
 }

@@ -446,6 +446,8 @@ const (
 	DNSRecordsRemain Name = "DNSRecordsRemain"
 	// ExposedKeysIncomplete means that a quarantined cluster may have received more private keys than the response lists.
 	ExposedKeysIncomplete Name = "ExposedKeysIncomplete"
+	// HubListedTwice means that an istiod has several streams to the hub, and may keep a revoked policy when one of them fails.
+	HubListedTwice Name = "HubListedTwice"
 	// HubNotReachable means that a join script contains a loopback address of the hub.
 	HubNotReachable Name = "HubNotReachable"
 	// InstallerChangeIgnored means that an installer's change to a cluster record was ignored.
@@ -560,8 +562,8 @@ var Names = []Name{
 
 	ClientConsentMissing, GrantExceeded, GrantsMissing, GrantsOverlap, IstioNamespaceGranted,
 
-	CredentialStillValid, DNSRecordsRemain, ExposedKeysIncomplete, HubNotReachable, InstallerChangeIgnored, AgentTooOld,
-	CertificateExpiring,
+	CredentialStillValid, DNSRecordsRemain, ExposedKeysIncomplete, HubListedTwice, HubNotReachable, InstallerChangeIgnored,
+	AgentTooOld, CertificateExpiring,
 	RotationInProgress, MeshCANotIssued, MeshCAUnconstrained, RecordValuesKept, RetirementKept, RoleBindingReactivated,
 	TrustDomainChanged, TrustDomainReused, TrustDomainShared,
 

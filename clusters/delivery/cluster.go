@@ -12,6 +12,7 @@ import (
 	"github.com/meshwright/meshwright/api/response"
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/api/warning"
+	"github.com/meshwright/meshwright/clusters"
 	"github.com/meshwright/meshwright/clusters/controllers/generators"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot"
@@ -79,7 +80,7 @@ func (o *Observer) Cluster(
 	}
 	canReadOne := func(p intent.Path) bool { return canRead(p) }
 	out.Problems = readableProblems(problems, canReadOne)
-	out.Warnings = ReadableWarnings(slices.Concat(e.dataPlaneWarnings(), snap.Warnings(st),
+	out.Warnings = ReadableWarnings(slices.Concat(e.dataPlaneWarnings(), e.streamWarnings(), snap.Warnings(st),
 		o.describeRoutesAwaiting(ctx, st, cluster)), canReadOne)
 	return out
 }
@@ -192,6 +193,27 @@ func (e *evidence) dataPlaneWarnings() (out []plan.Problem) {
 			"the cluster runs ztunnel, but the intents declare that all apps have sidecars: set dataPlane for apps without sidecars, or they are unprotected")
 	}
 	return out
+}
+
+// streamWarnings warns of an istiod that has had several streams for minutes. istiod prefers the objects of its first config source, even
+// after that source has failed. A client chooses its node ID, so this changes neither sync nor health.
+func (e *evidence) streamWarnings() []plan.Problem {
+	hasStream := map[string]bool{} // by node ID
+	for _, c := range e.xds.Connections {
+		isIstiod := c.Protocol != clusters.AgentProtocol && c.Node != ""
+		if !isIstiod || e.now.Sub(c.Since) < clusters.EstablishedAfter {
+			continue
+		}
+		if hasStream[c.Node] {
+			return []plan.Problem{{
+				Name: warning.HubListedTwice, Intent: e.summary.Cluster,
+				Message: "the istiod at " + c.Address + " has several streams to the hub, and would keep revoked clients if the first one failed: " +
+					"list Meshwright only once in configSources, by one address that reaches all nodes",
+			}}
+		}
+		hasStream[c.Node] = true
+	}
+	return nil
 }
 
 // clusterSync returns the cluster's sync condition. problems is the number of generation problems. The message
