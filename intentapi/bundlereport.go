@@ -48,7 +48,7 @@ func postReport(r *request) (*rest.Response, error) {
 	}
 	updates := r.Delivery.Verify(st, intent.ClusterStatus{Cluster: p, Installer: &next})
 	done := &rest.Response{Status: http.StatusNoContent}
-	if !clusters.IsInstallerReportDue(st, p, *updates[0].Installer, next.At) {
+	if !clusters.IsInstallerReportDue(st, p, *updates[0].Installer, next.At) && !r.Delivery.AwaitsInstaller(r.Context, st, p) {
 		return done, nil
 	}
 	_, err = r.Submit(r.writes, pipeline.Fixed(rules.Command{Kind: rules.Acknowledge, Acknowledgments: updates}), pipeline.Options{})

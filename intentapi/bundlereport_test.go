@@ -3,10 +3,14 @@ package intentapi_test
 import (
 	"fmt"
 	"strings"
+	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/intentapi"
+	"github.com/meshwright/meshwright/raftstore"
 )
 
 // A sentBundle is the revision and hash that identify a bundle in a report.
@@ -84,4 +88,40 @@ func TestReportEndsNoDrainingRouteAndCompletesNoDeletion(t *testing.T) {
 	}
 	installer.reportBundle(204, edge2, installer.fetchBundle(edge2), "")
 	diff(t, "after the honest report", []bool{false, false}, progress())
+}
+
+func TestMoveFromIstiodToInstaller(t *testing.T) {
+	for name, test := range map[string]struct {
+		delivery string
+		hasAgent bool
+		want     response.State
+	}{
+		"only an installer":        {"bundle", false, response.StateInSync},
+		"istiod is still expected": {"both", false, response.StateOffline},
+		"an agent is expected":     {"bundle", true, response.StateOffline},
+	} {
+		var ahead atomic.Int64
+		s := start(t, func(c *intentapi.Config, _ *raftstore.Config) {
+			c.Now = func() time.Time { return time.Now().Add(time.Duration(ahead.Load())) }
+		})
+		s.fleet()
+		state := func() response.State {
+			var status response.ClusterStatus
+			parseInto(t, s.must(200, "GET", edge1URL+"/status", "").body, &status)
+			return status.Sync.State
+		}
+		istiod := s.connect("edge-1", "sotw")
+		s.patchSpec(edge1URL, `"delivery":"`+test.delivery+`"`)
+		if test.hasAgent {
+			s.must(201, "POST", edge1URL+"/join-tokens", "{}")
+		}
+		applied := s.fetchBundle(edge1URL)
+		s.reportBundle(204, edge1URL, applied, "")
+
+		istiod.Close()
+		diff(t, name+": the whole site may be down", response.StateOffline, state())
+		ahead.Store(int64(time.Minute))
+		s.reportBundle(204, edge1URL, applied, "")
+		diff(t, name+": the installer repeats its report", test.want, state())
+	}
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/clusters"
 	"github.com/meshwright/meshwright/clusters/controllers/generators"
 	"github.com/meshwright/meshwright/clusters/health"
@@ -151,7 +152,31 @@ func (v *observation) xdsStatus(cluster intent.Path) response.XDSStatus {
 		hasConnected := out.Connectivity == response.Connected || r.At.Before(out.Since)
 		return hasConnected || record == nil || r.At.Before(record.Metadata.CreatedAt)
 	})
+
+	if hasLeftXDS(v.state, cluster, &out) && v.state.InstallerStatus(cluster).At.After(out.Since) {
+		// Its old streams no longer matter, so it looks like a cluster that has always had only an installer.
+		out.Connectivity = response.NeverSeen
+		out.Since = time.Time{}
+		out.Types = []response.TypeStatus{}
+	}
 	return out
+}
+
+// hasLeftXDS reports whether a cluster has moved from a direct istiod to "delivery: bundle", and its last stream has ended.
+func hasLeftXDS(st *state.State, cluster intent.Path, xds *response.XDSStatus) bool {
+	if xds.Connectivity != response.Disconnected {
+		return false
+	}
+	record := st.Get(cluster)
+	return record != nil && record.ClusterSpec().Delivery == v1.DeliverBundle && !st.HasAgent(cluster)
+}
+
+// AwaitsInstaller reports whether a cluster has left xDS, and counts as offline until the store has another report from its installer.
+func (o *Observer) AwaitsInstaller(ctx context.Context, st *state.State, cluster intent.Path) bool {
+	if local := o.Tracker.Status(cluster); !hasLeftXDS(st, cluster, &local) { // spares the other nodes
+		return false
+	}
+	return o.observe(ctx, st, cluster).xdsStatus(cluster).Connectivity == response.Disconnected
 }
 
 // maxUnknownIstiodAge is how long an istiod that belongs to no cluster is listed after its last attempt. It is longer
