@@ -15,6 +15,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/meshwright/meshwright/api/response"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/cmd/internal/cli"
 	"github.com/meshwright/meshwright/intentapi/client"
 )
@@ -22,8 +23,8 @@ import (
 const bundleLong = `Print a cluster's bundle, which contains the objects to apply to the cluster's API server.
 
 The field delivery in the cluster record determines which objects these are. With "delivery: xds", the bundle contains
-only the kinds that xDS can't deliver. Otherwise it contains all of the cluster's objects. With the default, "both",
-the command warns you, because an applied copy of a policy stays in effect after the hub has deleted the policy.
+only the kinds that xDS can't deliver. Otherwise it contains all of the cluster's objects. Prune what you apply,
+because an applied copy of a policy stays in effect after the hub has deleted the policy.
 
 The output is YAML for ` + "`kubectl apply -f -`" + `, a JSON List, or a table of names. A cluster that is behind still runs
 an older bundle. To print that bundle, pass the acknowledged revision from the cluster's status to --revision.
@@ -99,7 +100,15 @@ func newBundle(conn *cli.Connection) *cobra.Command {
 					return err
 				}
 			}
-			return printBundle(cmd.OutOrStdout(), f, body)
+			if err := printBundle(cmd.OutOrStdout(), f, body); err != nil || r.Query.Has("revision") {
+				return err
+			}
+			spec, err := c.ClusterSpec(cmd.Context(), path) // the caller may lack the role
+			if err == nil && spec.Delivery == v1.DeliverXDS {
+				fmt.Fprintf(cmd.ErrOrStderr(), "The other objects are delivered over xDS. To read them, run: meshwright bundle %s --project '*'\n",
+					path.ShortClusterName())
+			}
+			return nil
 		},
 	}
 	cli.AddOutputFlag(cmd, &f, "The output format.")
