@@ -339,7 +339,7 @@ test-faults: build ## Kill, stop, disconnect and flood real nodes, and break the
 
 .PHONY: test-benchmarks
 test-benchmarks: build build-istiod ## Run small cases of the benchmarks, to check that they still work (3 minutes).
-	$(TEST_BENCH) -name check -shops 20 -services 60 -rounds 1 -run 'TestCompany/with_agents|TestCarrier/100_sites,_no_agents|TestB6/Meshwright|TestB10/no_gateways,_100_shops|TestB11/200_services|TestCapacityAgents/one_node'
+	$(TEST_BENCH) -name check -shops 20 -services 60 -rounds 1 -run 'TestCompany/with_agents|TestCarrier/100_sites,_no_agents|TestB6/Meshwright|TestB10/no_gateways,_100_shops|TestB11/200_services|TestCapacityAgents/one_node|TestCapacityInstallers/shops'
 
 .PHONY: test-linearizability
 test-linearizability: ## Check random histories of the store for linearizability. HISTORIES sets the number (default: 1000).

@@ -26,7 +26,7 @@ var (
 	outDir       = flag.String("out", "", "the directory for tables, JSON, plots and profiles")
 	outName      = flag.String("name", "peers", "the name of the table and the JSON file")
 	profiles     = flag.Bool("profile", false, "take a CPU profile of Meshwright after some measurements")
-	shopsFlag    = flag.Int("shops", 10_000, "the number of shops in TestCapacityAgents and TestCapacityOutage")
+	shopsFlag    = flag.Int("shops", 10_000, "the number of shops in TestCapacityAgents, TestCapacityInstallers and TestCapacityOutage")
 	servicesFlag = flag.Int("services", 0, "the number of services in TestCompany, a multiple of 20 from 60 (default: 500 and 2,000)")
 	baseline     = flag.String("baseline", "", "the absolute path of another meshwright binary, which TestCompany and TestCarrier measure too")
 	rounds       = flag.Int("rounds", 3, "how often TestCompany, TestCarrier and TestB5Rules repeat their measurements")
@@ -42,6 +42,8 @@ func TestMain(m *testing.M) {
 	switch flag.Arg(0) {
 	case "peer":
 		err = peers.Serve(flag.Arg(1), flag.Arg(2), flag.Arg(3))
+	case "file":
+		err = serveFile(flag.Arg(1), flag.Arg(2), flag.Arg(3), flag.Arg(4))
 	case "store":
 		nodes, _ := strconv.Atoi(flag.Arg(2)) // TestB5 passes a valid number
 		err = stores.Measure(flag.Arg(1), nodes, os.Stdout)

@@ -29,6 +29,13 @@ func (r row) memory(pid int) float64 {
 	return r.numberAfter("RssAnon:", string(status)) * 1024 / 1e6
 }
 
+// peakResident returns the most resident memory that a process has had, including mapped files, in MB.
+func (r row) peakResident(pid int) float64 {
+	status, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", pid))
+	r.check(err)
+	return r.numberAfter("VmHWM:", string(status)) * 1024 / 1e6
+}
+
 // written returns the amount of data that a process has written to disk, in MB.
 func (r row) written(pid int) float64 {
 	counters, err := os.ReadFile(fmt.Sprintf("/proc/%d/io", pid))
