@@ -98,7 +98,7 @@ type API struct {
 	engine      *gin.Engine
 	templates   []string // of all routes, sorted
 	bundles     *bundle.Cache
-	bundleQueue *semaphore.Weighted // see [withCurrentSnapshot]
+	bundleQueue *semaphore.Weighted // see [awaitBundleTurn]
 	restoring   atomic.Bool         // a restore is running
 	staticFiles sync.Map            // an http.Handler for each path; see [staticFile]
 	fleet       fleetFeed

@@ -82,24 +82,47 @@ func getBundle(r *request) (*rest.Response, error) {
 	return d.current()
 }
 
-// withCurrentSnapshot waits for its turn, and calls encode with the cluster's snapshot, which includes all writes up to the revision built.
+// awaitBundleTurn waits until the request may build and encode the cluster's bundle. Call endTurn before writing to the client.
 //
-// One request for each core runs at a time, so that a change that wakes all installers neither exhausts the memory nor starves probes and
-// Raft. The wait may be long, so the snapshot is chosen and the checks are made after it. encode must not write to the client.
+// One request for each core has a turn, so that a change that wakes all installers neither exhausts the memory nor starves probes and Raft.
+func awaitBundleTurn(r *request, cluster intent.Path) (endTurn func(), _ error) {
+	endTurn = func() { r.bundleQueue.Release(1) }
+	for {
+		if err := r.bundleQueue.Acquire(r.Context, 1); err != nil {
+			return nil, err
+		}
+		record := r.Store.State().Get(cluster)
+		if record == nil || record.Revision() <= r.Snapshots.Revision() {
+			return endTurn, nil
+		}
+
+		endTurn() // other clusters need not wait for the build of this record
+		if err := r.requireBuild(record.Revision()); err != nil {
+			return nil, err
+		}
+	}
+}
+
+// withCurrentSnapshot calls encode with the cluster's snapshot, which includes all writes up to the revision built. It chooses the snapshot
+// and makes the checks after [awaitBundleTurn], which may take long.
 func withCurrentSnapshot[T any](
 	r *request,
 	cluster intent.Path,
 	encode func(snap *snapshot.Snapshot, built intent.Revision) (T, error),
 ) (none T, _ error) {
-	if err := r.bundleQueue.Acquire(r.Context, 1); err != nil {
+	endTurn, err := awaitBundleTurn(r, cluster)
+	if err != nil {
 		return none, err
 	}
-	defer r.bundleQueue.Release(1)
+	defer endTurn()
 
 	built := r.Snapshots.Revision()
 	snap, err := r.deliverableSnapshot(cluster)
 	if err := cmp.Or(r.checkNotCutOff(), err, r.Authorize(r.Store.State())); err != nil {
 		return none, err
+	}
+	if !snap.IsComplete() { // an installer would delete the missing policies
+		return none, problem.Unavailable(60, "some of the cluster's objects could not be generated; see the problems in the cluster's status")
 	}
 	return encode(snap, built)
 }

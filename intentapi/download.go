@@ -69,9 +69,19 @@ func (d download) next() (*rest.Response, error) {
 // earlier returns the bundle at revision. It omits the private keys that the cluster no longer receives, because the cluster may have
 // changed hands since then.
 func (d download) earlier(revision intent.Revision) (*rest.Response, error) {
-	snap, err := d.earlierSnapshot(d.cluster, revision)
+	st, err := d.earlierState(d.cluster, revision)
 	if err != nil {
 		return nil, err
+	}
+	endTurn, err := awaitBundleTurn(d.request, d.cluster)
+	if err != nil {
+		return nil, err
+	}
+	defer endTurn()
+
+	snap := d.Snapshots.Build(st, d.cluster)
+	if snap == nil {
+		return nil, rest.NotFound(d.cluster)
 	}
 	latest := d.Store.State()
 	if err := d.Authorize(latest); err != nil {

@@ -13,12 +13,15 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	oci "github.com/opencontainers/image-spec/specs-go/v1"
+	"google.golang.org/protobuf/proto"
 	"sigs.k8s.io/yaml"
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/intentapi"
+	"github.com/meshwright/meshwright/intentapi/client"
 	"github.com/meshwright/meshwright/intentapi/emco"
 	"github.com/meshwright/meshwright/internal/access/accesstest"
 	"github.com/meshwright/meshwright/internal/manifest"
@@ -27,6 +30,7 @@ import (
 	"github.com/meshwright/meshwright/raftstore"
 	"github.com/meshwright/meshwright/snapshot"
 	"github.com/meshwright/meshwright/snapshot/bundle"
+	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
 const acceptGzip = "Accept-Encoding: gzip"
@@ -235,4 +239,84 @@ func TestStalledDownloadsBlockNobody(t *testing.T) {
 		}
 	}
 	s.must(200, "GET", edge1URL+"/bundle", "")
+}
+
+// TestClientLearnsOfMissedRevocation grants and revokes access between two polls. The bundle is then the same, but the client must refuse
+// the one in between.
+func TestClientLearnsOfMissedRevocation(t *testing.T) {
+	s := start(t, func(c *intentapi.Config, _ *raftstore.Config) { c.HoldTimeout = time.Millisecond })
+	s.fleet()
+	hub, err := client.New(client.Config{Server: s.url})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer hub.Close()
+	poll := func(last client.BundleVersion) *client.Bundle {
+		b, err := hub.Bundle(t.Context(), keyOf(edge1URL), last, client.BundleOptions{Wait: true})
+		if err != nil {
+			t.Fatal(err)
+		}
+		return b
+	}
+	want := poll(client.BundleVersion{})
+	last := want.Version
+
+	for _, entry := range []string{`{"name":"web","labels":{"app":"web"}}`, webEntry} {
+		s.must(200, "POST", "/v2/apply?confirm=true", basketDocument(entry), "Content-Type: application/yaml")
+		s.fetchBundle(edge1URL)
+	}
+	want.Version.Position.Revision, want.Version.Position.Changed = 9, 9
+	diff(t, "the next poll", want, poll(last))
+	diff(t, "another poll", (*client.Bundle)(nil), poll(want.Version))
+}
+
+func TestEarlierBundleIsQueued(t *testing.T) {
+	s := start(t)
+	s.fleet()
+	api := s.handler.(*intentapi.API)
+	release := api.BlockBundleQueue()
+	answer := make(chan reply, 1)
+	go func() { answer <- s.raw("GET", edge1URL+"/bundle?revision=6", "") }()
+	wait.True(t, "the queued request", api.IsBundleQueued)
+	release()
+	diff(t, "the revision", "6", (<-answer).header.Get("Meshwright-Revision"))
+}
+
+func TestIncompleteBundleIsWithheld(t *testing.T) {
+	s := start(t)
+	s.fleet()
+	s.must(200, "POST", "/v2/apply", yamlDocument("IstioResource", "name: x, project: shop, group: production", `clusters: [acme/edge-1], resource: {
+  apiVersion: networking.istio.io/v1, kind: VirtualService, metadata: {name: x}, spec: {hosts: [x], http: [{route: [{destination: {host: x}}]}]}}`),
+		"Content-Type: application/yaml")
+	wait.True(t, "the build", func() bool { return s.snapshots.Revision() == s.store.State().Revision() && s.snapshots.IsComplete() })
+
+	routes := resource.Types[resource.VirtualService]
+	newSpec := routes.NewSpec
+	routes.NewSpec = func() proto.Message { panic("a defect") }
+	during := []int{s.raw("GET", edge1URL+"/bundle", "").status, s.raw("GET", "/v2/bundles/acme/edge-1/manifests/latest", "").status}
+	routes.NewSpec = newSpec
+	diff(t, "the statuses", []int{503, 503}, during)
+	s.must(200, "GET", edge1URL+"/bundle", "")
+}
+
+// TestUnbuiltRecordHoldsNoTurn changes a record while a request for its bundle is in the queue.
+func TestUnbuiltRecordHoldsNoTurn(t *testing.T) {
+	s, gate := startWithGate(t)
+	s.delivery.BuildTimeout = time.Hour
+	s.fleet()
+	s.fetchBundle(edge1URL)
+	api := s.handler.(*intentapi.API)
+	release := api.BlockBundleQueue()
+	answer := make(chan reply, 1)
+	go func() { answer <- s.raw("GET", edge1URL+"/bundle", "") }()
+	wait.True(t, "the queued request", api.IsBundleQueued)
+
+	gate.mu.Lock()
+	gate.isClosed = true
+	gate.mu.Unlock()
+	s.patchSpec(edge1URL, `"region":"north"`)
+	release()
+	api.BlockBundleQueue()() // returns only if all turns are free
+	gate.open()
+	diff(t, "the revision", "8", (<-answer).header.Get("Meshwright-Revision"))
 }
