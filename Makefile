@@ -304,6 +304,10 @@ test-silent-link: build install-mesh ## Measure failover from a link that drops 
 bench-data-center: build install-mesh ## Measure the load that up to 10,000 shop clusters put on a data center's Envoy and istiod. Requires root and an idle machine.
 	$(TEST_SYSTEM) $(MANUAL) -count=1 -v -run '^TestPatternFigures$$' ./traffic
 
+.PHONY: bench-cluster
+bench-cluster: build install-mesh ## Measure what the generated objects cost istiod, a sidecar and the agent (50 minutes). Requires root. PART=shop runs some cases.
+	$(TEST_SYSTEM) $(MANUAL) -count=1 -v -parallel=1 -timeout=0 -run '^TestCostFigures$$/./$(PART)' ./traffic $(BENCHFLAGS)
+
 .PHONY: test-kubernetes
 test-kubernetes: build build-controller build-istiod install-kubernetes install-argocd ## Test bundles, IntentSets and Helm charts with a Kubernetes API server.
 	$(TEST_SYSTEM) -count=1 -timeout=60m $(TESTFLAGS) ./kubernetes

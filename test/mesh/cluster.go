@@ -60,9 +60,9 @@ var standardClusters = map[string]ClusterConfig{
 type Cluster struct {
 	ClusterConfig // with defaults applied
 	*Host
-	Agent     *meshwright.Agent // nil without HasAgent
-	killAgent func()            // for the agent on the cluster's node
-	WANIP     string            // the node's address, which is the source of the pods' calls to other clusters
+	Agent      *meshwright.Agent // nil without HasAgent
+	localAgent *process.Process  // the agent on the cluster's node
+	WANIP      string            // the node's address, which is the source of the pods' calls to other clusters
 
 	mesh      *Mesh
 	record    *v1.ClusterSpec // as of the cluster's start

@@ -71,7 +71,7 @@ func (c *Cluster) startLocalAgent(t testing.TB) {
 	}
 	agent := c.Host.start(t, fmt.Sprintf(`%s agent %s --join-token-file join-token --xds-addr %s --http-addr 127.0.0.1:15020
 		--kubeconfig kubeconfig --istiod http://127.0.0.1:15014%s`, c.withClock(t, meshwright.Binary(t)), strings.Join(c.mesh.agentFlags, " "), localAgentAddr, flags))
-	c.killAgent = agent.Kill
+	c.localAgent = agent
 	poll(t, "the agent to be ready", func() error {
 		if agent.HasExited() {
 			t.Fatalf("the agent has exited:\n%s", agent.Logs())
@@ -81,17 +81,20 @@ func (c *Cluster) startLocalAgent(t testing.TB) {
 	})
 }
 
+// AgentPID returns the process ID of the agent on the cluster's node.
+func (c *Cluster) AgentPID() int { return c.localAgent.PID() }
+
 // RestartAgent restarts the agent on the cluster's node, without a new join token.
 func (c *Cluster) RestartAgent(t testing.TB) {
 	t.Helper()
-	c.killAgent()
+	c.localAgent.Kill()
 	c.startLocalAgent(t)
 }
 
 // Reboot restarts the agent and istiod, and replaces pods. The cluster must belong to a mesh from [NewWithFacts].
 func (c *Cluster) Reboot(t testing.TB, pods ...*Pod) {
 	t.Helper()
-	c.killAgent()
+	c.localAgent.Kill()
 	for _, p := range pods {
 		p.Delete(t)
 	}

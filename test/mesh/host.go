@@ -65,11 +65,15 @@ func (h *Host) Run(t testing.TB, script string) string {
 	return strings.TrimSpace(string(out))
 }
 
+// GOGC is the garbage collection target of the servers that hosts start. The default spends memory to save CPU time, so a
+// measurement must set it to "", which leaves each program its own default.
+var GOGC = "400"
+
 // start starts a server with env and a minimal base environment. command is split at white space.
 func (h *Host) start(t testing.TB, command string, env ...string) *process.Process {
 	t.Helper()
 	cmd := h.Command(strings.Fields(command)...)
-	cmd.Env = append([]string{"PATH=" + runDir + "/bin:" + os.Getenv("PATH"), "HOME=" + h.Dir, "GOGC=400"}, env...)
+	cmd.Env = append([]string{"PATH=" + runDir + "/bin:" + os.Getenv("PATH"), "HOME=" + h.Dir, "GOGC=" + GOGC}, env...)
 	return process.Start(t, cmd)
 }
 

@@ -44,11 +44,11 @@ func TestPatternFigures(t *testing.T) {
 	measure := func(policy string, calls int) float64 {
 		port++
 		c.awaitPush(t, port)
-		perCall, control := c.cpuPerCall(t, calls)
+		perCall, control := cpuPerCall(t, c.till, c.catalog, mesh.Expand(t, chainCatalogURL), calls)
 		idle, listener := istiodCost(""), c.inboundListener(t)
 		newShop := istiodCost(chainShopDoc(shops))
 		t.Logf("%5d shops, %s: the catalog's proxy takes %v a call, and the till's %v; istiod has %s, and takes %v for a new shop and %v idle; the listener changes: %t",
-			shops, policy, perCall, control, residentMemory(t, istiod), newShop, idle, c.inboundListener(t) != listener)
+			shops, policy, perCall, control, processStatus(t, istiod, "VmRSS"), newShop, idle, c.inboundListener(t) != listener)
 		shops++
 		return float64(perCall) / float64(control)
 	}
@@ -70,18 +70,18 @@ func TestPatternFigures(t *testing.T) {
 	measure("list", 50)
 }
 
-// cpuPerCall returns the CPU time that the catalog's Envoy and the till's Envoy use per call on an open
-// connection. Each value is the median of five rounds. The till's CPU time does not depend on the fleet.
-func (c *chain) cpuPerCall(t *testing.T, calls int) (catalog, till time.Duration) {
+// cpuPerCall returns the CPU time that the Envoys of a server and its caller use per call on an open
+// connection. Each value is the median of five rounds.
+func cpuPerCall(t *testing.T, caller, server *mesh.Pod, url string, calls int) (inServer, inCaller time.Duration) {
 	t.Helper()
-	client := c.till.Client()
+	client := caller.Client()
 	client.Transport.(*http.Transport).DisableKeepAlives = false
 	defer client.CloseIdleConnections()
-	pids, rounds := [2]int{envoyPID(t, c.catalog), envoyPID(t, c.till)}, [2][]time.Duration{}
+	pids, rounds := [2]int{envoyPID(t, server), envoyPID(t, caller)}, [2][]time.Duration{}
 	for range 5 {
 		start := [2]time.Duration{cpuTime(t, pids[0]), cpuTime(t, pids[1])}
 		for range calls {
-			if got := mesh.Call(client, "GET", mesh.Expand(t, chainCatalogURL)); got.Status != http.StatusOK {
+			if got := mesh.Call(client, "GET", url); got.Status != http.StatusOK {
 				t.Fatalf("a call got %v", got)
 			}
 		}
@@ -131,13 +131,14 @@ func firstNumbers(t *testing.T, pattern string) (numbers []int) {
 	return numbers
 }
 
-func residentMemory(t *testing.T, pid int) string {
+// processStatus returns a field of /proc/PID/status.
+func processStatus(t *testing.T, pid int, field string) string {
 	t.Helper()
 	status, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", pid))
 	if err != nil {
 		t.Fatal(err)
 	}
-	_, rest, _ := strings.Cut(string(status), "VmRSS:")
+	_, rest, _ := strings.Cut(string(status), field+":")
 	value, _, _ := strings.Cut(rest, "\n")
 	return strings.TrimSpace(value)
 }
