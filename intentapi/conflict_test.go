@@ -74,14 +74,14 @@ func TestClusterWriteLeavesOutNewerIntent(t *testing.T) {
 	exposed := func(name string) rival {
 		return serviceRival(serviceSpec("PROJECT", httpPort, `,"externalSupport":true,"externalName":"`+name+`"`), ingress)
 	}
-	routed := serviceRival(serviceSpec("db", httpPort, `,"routes":[{"name":"r","timeout":"1s"}]`), "VirtualService")
+	routed := serviceRival(serviceSpec("db", httpPort, `,"routes":[{"name":"r","timeout":"1s"}]`), "EnvoyFilter VirtualService")
 	const jwt = `"app":"web","labels":{"app":"web"},"serviceName":"PROJECT",` + httpPort + `,"jwt":[{"issuer":"i","jwksUri":"https://PROJECT.example/keys"}]`
 
 	for name, sides := range map[string][]rival{
 		"external name":   {exposed("www.mall.example")},
 		"wildcards":       {exposed("*.mall.example"), exposed("*.a.mall.example")},
 		"TCP port":        {serviceRival(serviceSpec("PROJECT", tcpPort, ""), ingress)},
-		"Kubernetes name": {serviceRival(serviceSpec("db", httpPort, `,"globalName":"PROJECT.mall.example"`), "DestinationRule ServiceEntry VirtualService")},
+		"Kubernetes name": {serviceRival(serviceSpec("db", httpPort, `,"globalName":"PROJECT.mall.example"`), "DestinationRule EnvoyFilter ServiceEntry VirtualService")},
 		"issuer keys":     {serviceRival(jwt, "RequestAuthentication")},
 		"resource name":   {resourceRival("networking", "DestinationRule", `{"host":"PROJECT.example"}`)},
 		"routes":          {routed, resourceRival("networking", "VirtualService", `{"hosts":["db"],"http":[{"route":[{"destination":{"host":"db"}}]}]}`)},

@@ -46,7 +46,7 @@ func compareAddresses(cluster intent.Path, g v1.Gateway, facts *intent.ClusterFa
 	out.Reported = canonicalAddresses(service.Addresses)
 
 	actual := slices.Concat(out.Reported, service.NodeAddresses)
-	isMissing := func(address string) bool { return !slices.Contains(actual, address) }
+	isMissing := func(address string) bool { return !slices.Contains(actual, relativeName(address)) }
 	switch invalid := checkReportedAddresses(out.Reported); {
 	case len(g.Addresses) > 0 && !slices.ContainsFunc(g.Addresses, isMissing):
 		out.State = response.AddressMatches
@@ -112,7 +112,10 @@ func checkReportedAddresses(addresses []string) string {
 	return ""
 }
 
-func isHostName(address string) bool { return field.CheckHost(address) == "" }
+func isHostName(address string) bool { return field.CheckHost(relativeName(address)) == "" }
+
+// relativeName removes the trailing dot that a record's address may have, and that Kubernetes never reports.
+func relativeName(address string) string { return strings.TrimSuffix(address, ".") }
 
 // markConflicts marks the gateways whose record would receive an address that another cluster also claims. A
 // gateway whose record already has the address is not marked, because an admin has accepted that claim.
@@ -120,6 +123,7 @@ func markConflicts(gateways []response.GatewayAddresses) {
 	claimants := map[string][]string{} // the first two clusters for each address
 	for _, g := range gateways {
 		for _, address := range slices.Concat(g.Recorded, g.Reported) {
+			address = relativeName(address)
 			if known := claimants[address]; len(known) < 2 && !slices.Contains(known, g.Cluster) {
 				claimants[address] = append(known, g.Cluster)
 			}

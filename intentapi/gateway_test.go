@@ -57,6 +57,10 @@ func TestGatewayAddresses(t *testing.T) {
 		{"", reporting("db.bank.svc.cluster.local"), "Invalid db.bank.svc.cluster.local db.bank.svc.cluster.local" + unreachable},
 		{"", reporting("a.example 192.0.2.18"), "Invalid 192.0.2.18,a.example a gateway has either IP addresses or exactly one host name"},
 		{"", reporting("\x1b[2J"), `Invalid (invalid) "(invalid)" is neither an IP address nor a host name`},
+
+		20: {"dot.cloud.example.", reporting("dot.cloud.example"), "Matches dot.cloud.example"},
+		21: {"dot.shop.example.", reporting("192.0.2.21"), "HostName 192.0.2.21"},
+		22: {"", reporting("dot.shop.example"), "Conflict dot.shop.example acme/c21"},
 	} {
 		add(fmt.Sprint("c", i), c.recorded, c.service)
 		want = append(want, fmt.Sprint("acme/c", i, " gw ", c.want))

@@ -155,8 +155,7 @@ func (e *newerEntry) retainResolution(from *networking.ServiceEntry) {
 		e.changed = true
 	case hadStaticEndpoints && leadsToService && hasSamePorts(from, e.spec):
 		// The service has moved to this cluster. Without the old endpoints, proxies would have none until they
-		// resolve the service's DNS name.
-		e.spec.Resolution = static
+		// resolve the service's DNS name. The resolution changes at once, because the new EnvoyFilter needs it.
 		e.spec.Endpoints = from.Endpoints
 		e.spec.SubjectAltNames = from.SubjectAltNames
 		e.changed = true

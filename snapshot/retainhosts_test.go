@@ -90,7 +90,7 @@ func TestRetainResolution(t *testing.T) {
 		"a name and a new port":                 {entry(static, gateway), with(newPort), with(newPort)},
 		"a name and a new identity":             {entry(static, gateway), with(newIdentity), with(newIdentity)},
 		"a name for an entry without endpoints": {&networking.ServiceEntry{Resolution: static}, entry(dns, hostName), entry(dns, hostName)},
-		"the service moves here":                {entry(static, gateway), entry(dns, service), entry(static, gateway)},
+		"the service moves here":                {entry(static, gateway), entry(dns, service), entry(dns, gateway)},
 		"failover begins":                       {entry(static, gateway), entry(dns, other), entry(dns, other)},
 		"failover ends":                         {entry(dns, gateway), entry(static, other), entry(dns, other)},
 		"another gateway":                       {entry(static, gateway), entry(static, other), entry(static, other)},

@@ -56,7 +56,7 @@ func CanonicalGatewayKey(key string) (string, bool) {
 // precedence over InternalPort.
 var gatewayKeys = map[string]func(gs gatewayFinder, value string, v *field.Violations){
 	"istioIngressGatewayAddress": func(gs gatewayFinder, value string, v *field.Violations) {
-		v.Check(field.CheckHostOrIP(value))
+		v.Check(field.CheckDialedHost(value))
 		for _, g := range gs.both() {
 			g.Addresses = []string{value}
 		}

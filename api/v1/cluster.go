@@ -475,7 +475,7 @@ func (c *ClusterSpec) validateFailedCalls(v *field.Violations) {
 	if c.FailedCallsAddress == "" {
 		return
 	}
-	if host, port := c.FailedCallsReceiver(); !isHostOrIP(host) || field.CheckPort(port) != "" {
+	if host, port := c.FailedCallsReceiver(); field.CheckDialedHost(host) != "" || field.CheckPort(port) != "" {
 		v.In("failedCallsAddress").Add("%q must be a host and port, such as agent.istio-system.svc:%d",
 			field.Clip(c.FailedCallsAddress), FailedCallsPort)
 	}
@@ -486,9 +486,4 @@ func splitHostPort(address string) (host string, port int) {
 	host, portText, _ := net.SplitHostPort(address)
 	port, _ = strconv.Atoi(portText)
 	return host, port
-}
-
-// isHostOrIP reports whether host is an IP address, or a host name that may end with a dot.
-func isHostOrIP(host string) bool {
-	return field.CheckHostOrIP(host) == "" || field.CheckHost(strings.TrimSuffix(host, ".")) == ""
 }

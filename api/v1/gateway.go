@@ -45,7 +45,8 @@ type Gateway struct {
 	// The service account of an ingress gateway's pods. If it is omitted, a service that admits the gateway admits every
 	// pod in the gateway's namespace.
 	ServiceAccount string `json:"serviceAccount,omitempty"`
-	// The addresses at which callers reach the gateway: a list of IP addresses, or a single host name.
+	// The addresses at which callers reach the gateway: a list of IP addresses, or a single host name. A trailing dot
+	// keeps proxies from trying their search domains first, which saves most of their DNS queries.
 	Addresses []string `json:"addresses,omitempty"`
 	// The ports that callers connect to at the gateway's addresses. If a port is in the NodePort range (30000 to
 	// 32767), Meshwright assumes that it forwards to the following port of the gateway's Service: 15443 for `tls`, 80
@@ -123,7 +124,7 @@ func (g *Gateway) validate(v *field.Violations) {
 	}
 	hosts := 0
 	for i, a := range g.Addresses {
-		v.In("addresses").At(i).Check(field.CheckHostOrIP(a))
+		v.In("addresses").At(i).Check(field.CheckDialedHost(a))
 		addr, err := netip.ParseAddr(a)
 		if err != nil {
 			hosts++

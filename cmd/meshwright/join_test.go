@@ -73,7 +73,7 @@ func TestAddCluster(t *testing.T) {
 	t.Parallel()
 	h := startHub(t)
 	script := h.mustRun("", "cluster", "add", "edge/depot", "--label", "tier=depot", "--region", "north", "--zone", "north-1",
-		"--trust-domain", "depot.example", "--gateway-address", "192.0.2.99")
+		"--trust-domain", "depot.example", "--gateway-address", "gateway.depot.example.")
 	h.checkScript("depot.sh", script)
 	h.startWithToken(t.TempDir(), tokenOf(script, "")).waitUntilConnected("edge/depot")
 	waitForPage(t, h.url()+"/v2/cluster-providers/edge/clusters/depot", `"labels":{"tier":"depot"}`)

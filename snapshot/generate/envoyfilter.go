@@ -17,10 +17,11 @@ const (
 	tcpUserTimeout = 18
 )
 
-// addClusterFilters adds an EnvoyFilter for each entry whose calls can go to other clusters.
+// addClusterFilters adds an EnvoyFilter for each entry whose Envoy clusters need one.
 func addClusterFilters(s *plan.Service, out output) {
 	for _, e := range slices.Concat(s.Entries, s.IngressEntries) {
 		if !e.CrossesClusters() {
+			addForwardingFilter(s, &e, out)
 			continue
 		}
 		spec := &networking.EnvoyFilter{ConfigPatches: []*networking.EnvoyFilter_EnvoyConfigObjectPatch{userTimeoutPatch(&e)}}
@@ -37,6 +38,20 @@ func addClusterFilters(s *plan.Service, out output) {
 	}
 }
 
+// addForwardingFilter adds the EnvoyFilter for [plan.Entry.ForwardedPorts]. It is an aggregate with one member, because
+// an aggregate resolves no name. It has the name of a remote service's filter, so that a move replaces it.
+func addForwardingFilter(s *plan.Service, e *plan.Entry, out output) {
+	if len(e.ForwardedPorts) == 0 {
+		return
+	}
+	spec := &networking.EnvoyFilter{}
+	aggregate := plan.Aggregate{Members: []plan.Destination{{Host: s.KubernetesHost}}}
+	for _, port := range e.ForwardedPorts {
+		spec.ConfigPatches = append(spec.ConfigPatches, aggregatePatch(e, aggregate, port))
+	}
+	out.add(resource.EnvoyFilter, e.VisibleTo, entryRole(e), spec, e.Clients...)
+}
+
 // userTimeoutPatch returns a patch that makes callers close a connection if sent data is not acknowledged in
 // time. Keepalive only probes connections that have no unacknowledged data, so a call over a link that drops
 // packets would otherwise hang for 15 minutes. A DestinationRule has no field for this socket option.
@@ -47,9 +62,9 @@ func userTimeoutPatch(e *plan.Entry) *networking.EnvoyFilter_EnvoyConfigObjectPa
 	return clusterPatch(e, "", map[string]any{"upstream_bind_config": map[string]any{"socket_options": []any{option}}})
 }
 
-// aggregatePatch returns a patch that makes one port of a subset fail over between a Kubernetes Service and
-// remote gateways. Istio's API can only prioritize the endpoints within a single host. Without the patch, the
-// subset routes to the gateways.
+// aggregatePatch returns a patch that makes one port of a subset use the endpoints of the aggregate's members, in their
+// order. Istio's API can only prioritize the endpoints within a single host. Without the patch, the subset uses the
+// entry's own endpoints.
 func aggregatePatch(e *plan.Entry, aggregate plan.Aggregate, port int) *networking.EnvoyFilter_EnvoyConfigObjectPatch {
 	name := func(host, subset string) string { return fmt.Sprintf("outbound|%d|%s|%s", port, subset, host) }
 	var members []any

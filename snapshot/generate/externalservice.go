@@ -59,7 +59,7 @@ func addExternalEntry(e *plan.ExternalService, out output) {
 	case e.Gateway != nil:
 		spec.Resolution = networking.ServiceEntry_DNS
 		toGateway := &networking.WorkloadEntry{
-			Address: e.Gateway.Name + out.cluster.ServiceDomain(e.Gateway.Namespace),
+			Address: absoluteName(e.Gateway.Name + out.cluster.ServiceDomain(e.Gateway.Namespace)),
 			Ports:   map[string]uint32{},
 		}
 		for i, port := range spec.Ports {

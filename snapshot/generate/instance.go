@@ -16,6 +16,7 @@ func addInstances(s *plan.Service, out output) {
 		addEntries(&own, instance.Entries, out)
 		addEntryRules(&own, instance.Entries, out)
 		for _, e := range instance.Entries {
+			addForwardingFilter(s, &e, out)
 			if e.Routes != nil && len(e.Routes.HTTP) > 0 {
 				spec := virtualService(e.Routes)
 				spec.ExportTo = []string{"."}

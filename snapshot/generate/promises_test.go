@@ -28,7 +28,7 @@ var promises = []struct {
 }{
 	{
 		"client and server in one cluster",
-		[]string{"DestinationRule/service version-v2", "no DestinationRule/service DISABLE", "AuthorizationPolicy/allow", "PeerAuthentication STRICT", "VirtualService/service version-v2", "no Gateway", "no EnvoyFilter/main"},
+		[]string{"DestinationRule/service version-v2", "no DestinationRule/service DISABLE", "AuthorizationPolicy/allow", "PeerAuthentication STRICT", "VirtualService/service version-v2", "no Gateway", "no EnvoyFilter/main TCP_USER_TIMEOUT"},
 		map[string]string{"HTTP": "same-cluster-http", "GRPC": "same-cluster-grpc", "TCP": "same-cluster-tcp", "TLS": "same-cluster-tls"},
 	},
 	{

@@ -178,6 +178,9 @@ func workloadEntries(s *plan.Service, e *plan.Entry) []*networking.WorkloadEntry
 		}
 		labels := endpointLabels(e, &endpoint)
 		for _, address := range endpoint.Addresses {
+			if endpoint.IsLocal() {
+				address = absoluteName(address)
+			}
 			out = append(out, &networking.WorkloadEntry{
 				Address:  address,
 				Ports:    ports,
@@ -190,6 +193,10 @@ func workloadEntries(s *plan.Service, e *plan.Entry) []*networking.WorkloadEntry
 	}
 	return out
 }
+
+// absoluteName returns a Service's DNS name with a trailing dot, so that a proxy doesn't first try each of its pod's
+// search domains. It is valid only as an endpoint's address.
+func absoluteName(name string) string { return name + "." }
 
 // endpointLabels returns the labels by which subsets select an endpoint.
 //

@@ -107,7 +107,7 @@ func newDNSRecords(name string, addresses []string) (records []DNSRecord, omitte
 	for _, a := range addresses {
 		switch addr, err := netip.ParseAddr(a); {
 		case err != nil:
-			hosts = append(hosts, a)
+			hosts = append(hosts, strings.TrimSuffix(a, "."))
 		case addr.Unmap().Is4():
 			v4 = append(v4, addr.Unmap().String())
 		default:

@@ -15,8 +15,8 @@ import (
 // The Kubernetes Service selects the pods, so an entry normally does not list them. See docs/design/routing.md.
 //
 //   - If the service runs only on other clusters, the endpoints are their east-west gateways.
-//   - If calls stay on this cluster, routes send them to the Kubernetes name. Calls that match no route go to
-//     the ClusterIP.
+//   - If calls stay on this cluster, routes send them to the Kubernetes name. For calls that match no route, see
+//     [Entry.ForwardedPorts].
 //   - If calls can go to both, the endpoints are the gateways, and [Entry.Aggregates] give the Kubernetes name
 //     priority over them.
 type Entry struct {
@@ -38,6 +38,10 @@ type Entry struct {
 	Aggregates    []Aggregate
 	Routes        *RouteTable // routes for the global name and possibly the alias; may be nil
 	AliasRoutes   *RouteTable // routes for the alias, if Routes doesn't cover it; may be nil
+
+	// ForwardedPorts are the ports for which sidecars use the endpoints of the Kubernetes name, so that they don't keep
+	// resolving that name. Other proxies resolve it, and send the calls to the ClusterIP.
+	ForwardedPorts []int
 }
 
 // An Aggregate makes a subset of an entry's host fail over between other destinations.
@@ -221,6 +225,20 @@ func planEntry(p *service, e *Entry, out *report) {
 	if !e.IsForIngress {
 		e.Routes, e.AliasRoutes = entryRoutes(p, e, out)
 	}
+	e.ForwardedPorts = forwardedPorts(p, e)
+}
+
+// forwardedPorts returns the ports whose calls generated routes send to the Kubernetes name. Only for these is that name known
+// to work in the callers' sidecars. A TLS port has no such route, because a route would refuse unknown server names.
+func forwardedPorts(p *service, e *Entry) (ports []int) {
+	isRouted := e.Routes != nil && entryLocation(p, e).host != e.Host
+	isMeshWide := e.VisibleTo == RootNamespace(p.clusterSpec) // the filter would apply to all proxies, and the caller is usually a gateway
+	for _, port := range p.Ports {
+		if isRouted && !isMeshWide && !port.Protocol.IsTLS() {
+			ports = append(ports, port.Port)
+		}
+	}
+	return ports
 }
 
 func entryLoadBalancing(p *service, e *Entry, out *report) *v1.LoadBalancing {

@@ -60,6 +60,7 @@ func planInstances(p *service, out *report) (instances []Instance) {
 					}
 				}
 			}
+			e.ForwardedPorts = forwardedPorts(p, &e)
 			instance.Entries = append(instance.Entries, e)
 		}
 		instances = append(instances, instance)

@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/meshwright/meshwright/internal/testing/doctest"
 	"github.com/meshwright/meshwright/internal/testing/testfile"
 	"github.com/meshwright/meshwright/test/mesh"
 )
@@ -114,6 +115,40 @@ func TestSteadyCalls(t *testing.T) {
 		m.Hub.Delete(t, mesh.Expand(t, servicePath("catalog")+"/clients/batch"))
 		batch.Expect(t, http.StatusForbidden, "GET", mesh.Expand(t, batchCall[len("GET "):]))
 	}, v1, v2)
+}
+
+// TestMoveByInstaller moves a service out of a cluster and back, while the installer delivers that cluster's objects one kind
+// after another.
+func TestMoveByInstaller(t *testing.T) {
+	m := mesh.New(t)
+	a, b := m.AddCluster(t, mesh.ClusterConfig{Name: "a", Fields: "meshCA: cluster, delivery: bundle"}), m.Cluster(t, "b")
+	a.SetConfigSource(t, "")
+	servers := map[string]*mesh.Pod{}
+	for _, c := range []*mesh.Cluster{a, b} {
+		c.Service(t, "catalog", servicePort("http", 80, 8080))
+		servers[c.Name] = c.Pod(t, mesh.PodConfig{App: "catalog"})
+	}
+	// Envoy keeps its old cluster if it receives a STATIC entry before that entry's filter.
+	frontend := a.Pod(t, mesh.PodConfig{App: "frontend", MayReject: true})
+	shell := m.Hub.NewSession(t, doctest.Config{Env: []string{"KUBECONFIG=" + testfile.Temp(t, m.Kubeconfig()+"current-context: a\n")}})
+	place := func(clusters string) {
+		m.Apply(t, groupDoc("", "catalog "+clusters, "frontend a", "witness c"))
+		shell.Exec(t, "meshwright bundle install a --once")
+	}
+
+	// A client in a third cluster keeps the route in b's gateway, so that only a's objects decide.
+	m.Apply(t, "{apiVersion: meshwright.io/v1, kind: Cluster, metadata: {name: c}, spec: {network: c}}")
+	m.Apply(t, groupDoc("", "catalog a b", "frontend a", "witness c")+
+		serviceDoc("catalog", "catalog", "port: 80, targetPort: 8080, protocol: HTTP")+clientDoc("catalog", "frontend")+clientDoc("catalog", "witness"))
+	place("a b")
+	cases := []callCase{{frontend, "POST http://catalog.${NS}.mesh.internal", 200}}
+	expectCases(t, cases)
+	load := startSteadyLoad(t, cases)
+	for _, clusters := range []string{"b", "a b", "b", "a b"} {
+		load.step.Store("placing the service on " + clusters)
+		place(clusters)
+		load.awaitAnswers(t, []*mesh.Pod{servers[clusters[:1]]})
+	}
 }
 
 // steadyLoad repeats calls, and fails the test for each one that does not succeed.

@@ -36,6 +36,14 @@ func CheckFullHost(s string) string {
 	return ""
 }
 
+// CheckDialedHost is like [CheckHostOrIP], but also accepts an absolute name, which ends with a dot (RFC 1034, section 3.1).
+func CheckDialedHost(s string) string {
+	if CheckHost(strings.TrimSuffix(s, ".")) == "" {
+		return ""
+	}
+	return CheckHostOrIP(s)
+}
+
 // CheckHostOrIP checks a host name or an IP address.
 func CheckHostOrIP(s string) string {
 	if addr, err := netip.ParseAddr(s); err == nil {

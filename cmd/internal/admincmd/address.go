@@ -31,7 +31,7 @@ func parseHubAddress(hosts []string, agentAddr string) (a hubAddress, err error)
 	if len(hosts) == 0 {
 		return a, cli.Usagef("--host is required: specify the DNS name or the address that the hub will have")
 	}
-	if a.hosts, a.port, err = cli.SplitPort("--host", hosts); err != nil {
+	if a.hosts, a.port, err = cli.SplitPort("--host", hosts, field.CheckHostOrIP); err != nil {
 		return a, err
 	}
 	a.port = cmp.Or(a.port, defaultRESTPort)

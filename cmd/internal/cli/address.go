@@ -10,7 +10,7 @@ import (
 
 // SplitPort parses a flag's addresses, which have the form HOST or HOST:PORT. All stated ports must be equal. port is 0
 // if no address states one.
-func SplitPort(flag string, addresses []string) (hosts []string, port int, _ error) {
+func SplitPort(flag string, addresses []string, checkHost func(string) string) (hosts []string, port int, _ error) {
 	for _, address := range addresses {
 		if strings.Contains(address, "/") {
 			return nil, 0, Usagef("%s: %q must be HOST or HOST:PORT, and not a URL", flag, address)
@@ -38,7 +38,7 @@ func SplitPort(flag string, addresses []string) (hosts []string, port int, _ err
 		if host == "" {
 			return nil, 0, Usagef("%s: %q has no host: if it comes from a shell variable, check that the variable is set", flag, address)
 		}
-		if fault := field.CheckHostOrIP(host); fault != "" {
+		if fault := checkHost(host); fault != "" {
 			return nil, 0, Usagef("%s: %s", flag, fault)
 		}
 		hosts = append(hosts, host)

@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/intent/field"
 	"github.com/meshwright/meshwright/api/response"
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/cmd/internal/cli"
@@ -48,7 +49,7 @@ func (f recordFlags) record(name string) (*intent.Object, error) {
 		return nil, nil
 	}
 	if len(f.gateway) > 0 {
-		hosts, port, err := cli.SplitPort("--gateway-address", f.gateway)
+		hosts, port, err := cli.SplitPort("--gateway-address", f.gateway, field.CheckDialedHost)
 		if err != nil {
 			return nil, err
 		}

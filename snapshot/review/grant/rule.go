@@ -68,7 +68,8 @@ func serverHost(o *object, path, value string) string {
 }
 
 func address(o *object, _, value string) string {
-	if o.scope != nil && (o.scope.hasHost(value) || o.scope.hasAddress(value)) {
+	name := strings.TrimSuffix(value, ".")
+	if o.scope != nil && (o.scope.hasHost(name) || o.scope.hasAddress(name)) {
 		return ""
 	}
 	return o.project.checkAddress(value)

@@ -113,7 +113,7 @@ func (s *unitScope) hasAddress(address string) bool {
 		for _, server := range st.RecordsOf(st.ServerClusters(s.unit)) {
 			for _, g := range server.ClusterSpec().Gateways {
 				for _, a := range g.Addresses {
-					s.serverAddresses[a] = true
+					s.serverAddresses[strings.TrimSuffix(a, ".")] = true
 				}
 			}
 		}

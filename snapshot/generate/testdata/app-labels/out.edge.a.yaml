@@ -40,7 +40,7 @@ spec:
   addresses:
   - 240.241.212.221
   endpoints:
-  - address: api.shop.svc.cluster.local
+  - address: api.shop.svc.cluster.local.
     labels:
       security.istio.io/tlsMode: istio
   exportTo:
@@ -143,6 +143,34 @@ spec:
         host: api.shop.svc.cluster.local
         port:
           number: 80
+---
+apiVersion: networking.istio.io/v1alpha3
+kind: EnvoyFilter
+metadata:
+  annotations:
+    meshwright.io/intents: service/shop/prod/api
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-api-o35ng3v4rmupqzxw
+  namespace: shop
+spec:
+  configPatches:
+  - applyTo: CLUSTER
+    match:
+      cluster:
+        name: outbound|80||api.shop.mesh.internal
+        service: api.shop.mesh.internal
+      context: SIDECAR_OUTBOUND
+    patch:
+      operation: MERGE
+      value:
+        cluster_type:
+          name: envoy.clusters.aggregate
+          typed_config:
+            '@type': type.googleapis.com/envoy.extensions.clusters.aggregate.v3.ClusterConfig
+            clusters:
+            - outbound|80||api.shop.svc.cluster.local
+        lb_policy: CLUSTER_PROVIDED
 ---
 apiVersion: security.istio.io/v1
 kind: PeerAuthentication

@@ -60,7 +60,7 @@ metadata:
   namespace: shop
 spec:
   endpoints:
-  - address: istio-egressgateway.istio-egress.svc.cluster.local
+  - address: istio-egressgateway.istio-egress.svc.cluster.local.
     ports:
       http-80: 443
   exportTo:

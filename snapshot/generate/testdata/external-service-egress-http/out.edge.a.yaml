@@ -44,7 +44,7 @@ metadata:
   namespace: shop
 spec:
   endpoints:
-  - address: istio-egressgateway.istio-egress.svc.cluster.local
+  - address: istio-egressgateway.istio-egress.svc.cluster.local.
     ports:
       http-8080: 443
   exportTo:

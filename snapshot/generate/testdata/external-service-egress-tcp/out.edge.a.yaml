@@ -46,7 +46,7 @@ spec:
   addresses:
   - 192.0.2.1
   endpoints:
-  - address: istio-egressgateway.istio-egress.svc.cluster.local
+  - address: istio-egressgateway.istio-egress.svc.cluster.local.
     ports:
       tcp-5432: 443
   exportTo:

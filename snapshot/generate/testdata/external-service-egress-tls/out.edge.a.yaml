@@ -44,7 +44,7 @@ metadata:
   namespace: shop
 spec:
   endpoints:
-  - address: egress.istio-system.svc.k8s.local
+  - address: egress.istio-system.svc.k8s.local.
     ports:
       tls-443: 8443
   exportTo:

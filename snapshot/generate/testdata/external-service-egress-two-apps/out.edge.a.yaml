@@ -45,7 +45,7 @@ metadata:
   namespace: shop
 spec:
   endpoints:
-  - address: istio-egressgateway.istio-system.svc.cluster.local
+  - address: istio-egressgateway.istio-system.svc.cluster.local.
     ports:
       http-80: 443
   exportTo:
@@ -382,7 +382,7 @@ spec:
   addresses:
   - 240.241.220.61
   endpoints:
-  - address: istio-egressgateway.istio-system.svc.cluster.local
+  - address: istio-egressgateway.istio-system.svc.cluster.local.
     ports:
       tcp-5432: 443
   exportTo:

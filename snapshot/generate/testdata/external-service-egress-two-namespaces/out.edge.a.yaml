@@ -35,7 +35,7 @@ metadata:
   namespace: bank
 spec:
   endpoints:
-  - address: istio-egressgateway.istio-egress.svc.cluster.local
+  - address: istio-egressgateway.istio-egress.svc.cluster.local.
     ports:
       http-80: 443
   exportTo:
@@ -241,7 +241,7 @@ metadata:
   namespace: shop
 spec:
   endpoints:
-  - address: istio-egressgateway.istio-egress.svc.cluster.local
+  - address: istio-egressgateway.istio-egress.svc.cluster.local.
     ports:
       http-80: 443
       http-443: 443

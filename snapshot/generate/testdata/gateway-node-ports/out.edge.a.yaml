@@ -24,7 +24,7 @@ spec:
   addresses:
   - 240.241.140.154
   endpoints:
-  - address: stock.shop.svc.cluster.local
+  - address: stock.shop.svc.cluster.local.
     labels:
       security.istio.io/tlsMode: istio
   exportTo:
@@ -136,6 +136,34 @@ spec:
         port:
           number: 80
 ---
+apiVersion: networking.istio.io/v1alpha3
+kind: EnvoyFilter
+metadata:
+  annotations:
+    meshwright.io/intents: service/shop/prod/stock
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-stock-3dpo5witx5eylhiu
+  namespace: shop
+spec:
+  configPatches:
+  - applyTo: CLUSTER
+    match:
+      cluster:
+        name: outbound|80||stock.shop.mesh.internal
+        service: stock.shop.mesh.internal
+      context: SIDECAR_OUTBOUND
+    patch:
+      operation: MERGE
+      value:
+        cluster_type:
+          name: envoy.clusters.aggregate
+          typed_config:
+            '@type': type.googleapis.com/envoy.extensions.clusters.aggregate.v3.ClusterConfig
+            clusters:
+            - outbound|80||stock.shop.svc.cluster.local
+        lb_policy: CLUSTER_PROVIDED
+---
 apiVersion: security.istio.io/v1
 kind: PeerAuthentication
 metadata:
@@ -184,7 +212,7 @@ spec:
   addresses:
   - 240.241.159.152
   endpoints:
-  - address: web.shop.svc.cluster.local
+  - address: web.shop.svc.cluster.local.
     labels:
       security.istio.io/tlsMode: istio
   exportTo:
@@ -318,6 +346,34 @@ spec:
         host: web.shop.svc.cluster.local
         port:
           number: 80
+---
+apiVersion: networking.istio.io/v1alpha3
+kind: EnvoyFilter
+metadata:
+  annotations:
+    meshwright.io/intents: service/shop/prod/web
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-web-pqdo5gtxf5qbckxn
+  namespace: shop
+spec:
+  configPatches:
+  - applyTo: CLUSTER
+    match:
+      cluster:
+        name: outbound|80||web.shop.mesh.internal
+        service: web.shop.mesh.internal
+      context: SIDECAR_OUTBOUND
+    patch:
+      operation: MERGE
+      value:
+        cluster_type:
+          name: envoy.clusters.aggregate
+          typed_config:
+            '@type': type.googleapis.com/envoy.extensions.clusters.aggregate.v3.ClusterConfig
+            clusters:
+            - outbound|80||web.shop.svc.cluster.local
+        lb_policy: CLUSTER_PROVIDED
 ---
 apiVersion: security.istio.io/v1
 kind: PeerAuthentication

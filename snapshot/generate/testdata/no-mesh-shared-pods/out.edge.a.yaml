@@ -24,7 +24,7 @@ spec:
   addresses:
   - 240.241.139.88
   endpoints:
-  - address: dns.shop.svc.cluster.local
+  - address: dns.shop.svc.cluster.local.
     labels:
       security.istio.io/tlsMode: istio
   exportTo:
@@ -77,6 +77,34 @@ spec:
         host: dns.shop.svc.cluster.local
         port:
           number: 53
+---
+apiVersion: networking.istio.io/v1alpha3
+kind: EnvoyFilter
+metadata:
+  annotations:
+    meshwright.io/intents: service/shop/prod/dns
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-dns-yrggtodtnu6s6nfr
+  namespace: shop
+spec:
+  configPatches:
+  - applyTo: CLUSTER
+    match:
+      cluster:
+        name: outbound|53||dns.shop.mesh.internal
+        service: dns.shop.mesh.internal
+      context: SIDECAR_OUTBOUND
+    patch:
+      operation: MERGE
+      value:
+        cluster_type:
+          name: envoy.clusters.aggregate
+          typed_config:
+            '@type': type.googleapis.com/envoy.extensions.clusters.aggregate.v3.ClusterConfig
+            clusters:
+            - outbound|53||dns.shop.svc.cluster.local
+        lb_policy: CLUSTER_PROVIDED
 ---
 apiVersion: security.istio.io/v1
 kind: PeerAuthentication

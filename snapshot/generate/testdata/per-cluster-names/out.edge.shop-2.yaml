@@ -40,7 +40,7 @@ spec:
   addresses:
   - 240.241.38.177
   endpoints:
-  - address: printer.shop.svc.cluster.local
+  - address: printer.shop.svc.cluster.local.
     labels:
       security.istio.io/tlsMode: istio
   exportTo:
@@ -143,6 +143,34 @@ spec:
         host: printer.shop.svc.cluster.local
         port:
           number: 8080
+---
+apiVersion: networking.istio.io/v1alpha3
+kind: EnvoyFilter
+metadata:
+  annotations:
+    meshwright.io/intents: service/retail/prod/printer
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-retail-prod-printer-q473kh3boqw6h44s
+  namespace: shop
+spec:
+  configPatches:
+  - applyTo: CLUSTER
+    match:
+      cluster:
+        name: outbound|8080||printer.shop.mesh.internal
+        service: printer.shop.mesh.internal
+      context: SIDECAR_OUTBOUND
+    patch:
+      operation: MERGE
+      value:
+        cluster_type:
+          name: envoy.clusters.aggregate
+          typed_config:
+            '@type': type.googleapis.com/envoy.extensions.clusters.aggregate.v3.ClusterConfig
+            clusters:
+            - outbound|8080||printer.shop.svc.cluster.local
+        lb_policy: CLUSTER_PROVIDED
 ---
 apiVersion: security.istio.io/v1
 kind: PeerAuthentication

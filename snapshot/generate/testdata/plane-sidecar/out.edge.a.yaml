@@ -191,7 +191,7 @@ spec:
   addresses:
   - 240.241.121.81
   endpoints:
-  - address: local.shop.svc.cluster.local
+  - address: local.shop.svc.cluster.local.
     labels:
       security.istio.io/tlsMode: istio
   exportTo:
@@ -330,6 +330,34 @@ spec:
         port:
           number: 80
 ---
+apiVersion: networking.istio.io/v1alpha3
+kind: EnvoyFilter
+metadata:
+  annotations:
+    meshwright.io/intents: service/shop/prod/local
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-local-chj6ki5aqxdvacxs
+  namespace: shop
+spec:
+  configPatches:
+  - applyTo: CLUSTER
+    match:
+      cluster:
+        name: outbound|80||local.shop.mesh.internal
+        service: local.shop.mesh.internal
+      context: SIDECAR_OUTBOUND
+    patch:
+      operation: MERGE
+      value:
+        cluster_type:
+          name: envoy.clusters.aggregate
+          typed_config:
+            '@type': type.googleapis.com/envoy.extensions.clusters.aggregate.v3.ClusterConfig
+            clusters:
+            - outbound|80||local.shop.svc.cluster.local
+        lb_policy: CLUSTER_PROVIDED
+---
 apiVersion: security.istio.io/v1
 kind: PeerAuthentication
 metadata:
@@ -386,7 +414,7 @@ spec:
   addresses:
   - 240.241.177.69
   endpoints:
-  - address: plain.shop.svc.cluster.local
+  - address: plain.shop.svc.cluster.local.
   exportTo:
   - .
   hosts:
@@ -459,6 +487,34 @@ spec:
         port:
           number: 80
 ---
+apiVersion: networking.istio.io/v1alpha3
+kind: EnvoyFilter
+metadata:
+  annotations:
+    meshwright.io/intents: service/shop/prod/plain
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-plain-gkvufqoss476f223
+  namespace: shop
+spec:
+  configPatches:
+  - applyTo: CLUSTER
+    match:
+      cluster:
+        name: outbound|80||plain.shop.mesh.internal
+        service: plain.shop.mesh.internal
+      context: SIDECAR_OUTBOUND
+    patch:
+      operation: MERGE
+      value:
+        cluster_type:
+          name: envoy.clusters.aggregate
+          typed_config:
+            '@type': type.googleapis.com/envoy.extensions.clusters.aggregate.v3.ClusterConfig
+            clusters:
+            - outbound|80||plain.shop.svc.cluster.local
+        lb_policy: CLUSTER_PROVIDED
+---
 apiVersion: security.istio.io/v1
 kind: PeerAuthentication
 metadata:
@@ -488,7 +544,7 @@ spec:
   addresses:
   - 240.241.169.204
   endpoints:
-  - address: public.shop.svc.cluster.local
+  - address: public.shop.svc.cluster.local.
     labels:
       security.istio.io/tlsMode: istio
   exportTo:
@@ -586,6 +642,34 @@ spec:
         host: public.shop.svc.cluster.local
         port:
           number: 80
+---
+apiVersion: networking.istio.io/v1alpha3
+kind: EnvoyFilter
+metadata:
+  annotations:
+    meshwright.io/intents: service/shop/prod/public
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-public-qokb26evdc7qwkxn
+  namespace: shop
+spec:
+  configPatches:
+  - applyTo: CLUSTER
+    match:
+      cluster:
+        name: outbound|80||public.shop.mesh.internal
+        service: public.shop.mesh.internal
+      context: SIDECAR_OUTBOUND
+    patch:
+      operation: MERGE
+      value:
+        cluster_type:
+          name: envoy.clusters.aggregate
+          typed_config:
+            '@type': type.googleapis.com/envoy.extensions.clusters.aggregate.v3.ClusterConfig
+            clusters:
+            - outbound|80||public.shop.svc.cluster.local
+        lb_policy: CLUSTER_PROVIDED
 ---
 apiVersion: security.istio.io/v1
 kind: PeerAuthentication
@@ -971,7 +1055,7 @@ metadata:
   namespace: shop
 spec:
   endpoints:
-  - address: egress.istio-system.svc.cluster.local
+  - address: egress.istio-system.svc.cluster.local.
     ports:
       tls-443: 443
   exportTo:

@@ -354,7 +354,7 @@ spec:
   addresses:
   - 240.241.201.163
   endpoints:
-  - address: bare.shop.svc.cluster.local
+  - address: bare.shop.svc.cluster.local.
   exportTo:
   - .
   hosts:
@@ -445,6 +445,34 @@ spec:
         port:
           number: 80
     timeout: 5s
+---
+apiVersion: networking.istio.io/v1alpha3
+kind: EnvoyFilter
+metadata:
+  annotations:
+    meshwright.io/intents: service/shop/prod/bare
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-bare-mrsropy2tigphvwm
+  namespace: shop
+spec:
+  configPatches:
+  - applyTo: CLUSTER
+    match:
+      cluster:
+        name: outbound|80||bare.shop.mesh.internal
+        service: bare.shop.mesh.internal
+      context: SIDECAR_OUTBOUND
+    patch:
+      operation: MERGE
+      value:
+        cluster_type:
+          name: envoy.clusters.aggregate
+          typed_config:
+            '@type': type.googleapis.com/envoy.extensions.clusters.aggregate.v3.ClusterConfig
+            clusters:
+            - outbound|80||bare.shop.svc.cluster.local
+        lb_policy: CLUSTER_PROVIDED
 ---
 apiVersion: v1
 kind: Service

@@ -24,7 +24,7 @@ spec:
   addresses:
   - 192.0.0.8
   endpoints:
-  - address: reviews.shop.svc.a.local
+  - address: reviews.shop.svc.a.local.
     labels:
       security.istio.io/tlsMode: istio
   exportTo:

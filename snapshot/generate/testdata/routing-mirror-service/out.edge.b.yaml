@@ -24,7 +24,7 @@ spec:
   addresses:
   - 240.241.198.194
   endpoints:
-  - address: ratings.shop.svc.cluster.local
+  - address: ratings.shop.svc.cluster.local.
     labels:
       security.istio.io/tlsMode: istio
   exportTo:
@@ -127,6 +127,34 @@ spec:
         host: ratings.shop.svc.cluster.local
         port:
           number: 9080
+---
+apiVersion: networking.istio.io/v1alpha3
+kind: EnvoyFilter
+metadata:
+  annotations:
+    meshwright.io/intents: service/shop/prod/ratings
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-ratings-n7o2pinmoy2vi4t6
+  namespace: front
+spec:
+  configPatches:
+  - applyTo: CLUSTER
+    match:
+      cluster:
+        name: outbound|9080||ratings.shop.mesh.internal
+        service: ratings.shop.mesh.internal
+      context: SIDECAR_OUTBOUND
+    patch:
+      operation: MERGE
+      value:
+        cluster_type:
+          name: envoy.clusters.aggregate
+          typed_config:
+            '@type': type.googleapis.com/envoy.extensions.clusters.aggregate.v3.ClusterConfig
+            clusters:
+            - outbound|9080||ratings.shop.svc.cluster.local
+        lb_policy: CLUSTER_PROVIDED
 ---
 apiVersion: security.istio.io/v1
 kind: PeerAuthentication

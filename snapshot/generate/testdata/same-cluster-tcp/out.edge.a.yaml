@@ -24,7 +24,7 @@ spec:
   addresses:
   - 240.241.83.116
   endpoints:
-  - address: reviews.shop.svc.cluster.local
+  - address: reviews.shop.svc.cluster.local.
     labels:
       security.istio.io/tlsMode: istio
   exportTo:
@@ -135,6 +135,34 @@ spec:
           number: 9080
         subset: version-v2
       weight: 10
+---
+apiVersion: networking.istio.io/v1alpha3
+kind: EnvoyFilter
+metadata:
+  annotations:
+    meshwright.io/intents: service/shop/prod/reviews
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-reviews-h4eydzdcwgj3t4nq
+  namespace: shop
+spec:
+  configPatches:
+  - applyTo: CLUSTER
+    match:
+      cluster:
+        name: outbound|9080||reviews.shop.mesh.internal
+        service: reviews.shop.mesh.internal
+      context: SIDECAR_OUTBOUND
+    patch:
+      operation: MERGE
+      value:
+        cluster_type:
+          name: envoy.clusters.aggregate
+          typed_config:
+            '@type': type.googleapis.com/envoy.extensions.clusters.aggregate.v3.ClusterConfig
+            clusters:
+            - outbound|9080||reviews.shop.svc.cluster.local
+        lb_policy: CLUSTER_PROVIDED
 ---
 apiVersion: security.istio.io/v1
 kind: PeerAuthentication

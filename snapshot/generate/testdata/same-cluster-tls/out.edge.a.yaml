@@ -24,7 +24,7 @@ spec:
   addresses:
   - 240.241.83.116
   endpoints:
-  - address: reviews.shop.svc.cluster.local
+  - address: reviews.shop.svc.cluster.local.
     labels:
       security.istio.io/tlsMode: istio
   exportTo:

@@ -24,7 +24,7 @@ spec:
   addresses:
   - 240.241.232.242
   endpoints:
-  - address: catalog-metrics.shop.svc.cluster.local
+  - address: catalog-metrics.shop.svc.cluster.local.
   exportTo:
   - .
   hosts:
@@ -91,6 +91,34 @@ spec:
         port:
           number: 9090
 ---
+apiVersion: networking.istio.io/v1alpha3
+kind: EnvoyFilter
+metadata:
+  annotations:
+    meshwright.io/intents: service/ops/watch~v1~prod/metrics
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-ops-prod-metrics-yvolilfjgs3lnipw
+  namespace: shop
+spec:
+  configPatches:
+  - applyTo: CLUSTER
+    match:
+      cluster:
+        name: outbound|9090||catalog-metrics.shop.mesh.internal
+        service: catalog-metrics.shop.mesh.internal
+      context: SIDECAR_OUTBOUND
+    patch:
+      operation: MERGE
+      value:
+        cluster_type:
+          name: envoy.clusters.aggregate
+          typed_config:
+            '@type': type.googleapis.com/envoy.extensions.clusters.aggregate.v3.ClusterConfig
+            clusters:
+            - outbound|9090||catalog-metrics.shop.svc.cluster.local
+        lb_policy: CLUSTER_PROVIDED
+---
 apiVersion: security.istio.io/v1
 kind: PeerAuthentication
 metadata:
@@ -146,7 +174,7 @@ spec:
   addresses:
   - 240.241.172.185
   endpoints:
-  - address: catalog.shop.svc.cluster.local
+  - address: catalog.shop.svc.cluster.local.
     labels:
       security.istio.io/tlsMode: istio
   exportTo:
@@ -199,6 +227,34 @@ spec:
         host: catalog.shop.svc.cluster.local
         port:
           number: 80
+---
+apiVersion: networking.istio.io/v1alpha3
+kind: EnvoyFilter
+metadata:
+  annotations:
+    meshwright.io/intents: service/shop/prod/catalog
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-catalog-l4nd4rgwvfhqmzge
+  namespace: shop
+spec:
+  configPatches:
+  - applyTo: CLUSTER
+    match:
+      cluster:
+        name: outbound|80||catalog.shop.mesh.internal
+        service: catalog.shop.mesh.internal
+      context: SIDECAR_OUTBOUND
+    patch:
+      operation: MERGE
+      value:
+        cluster_type:
+          name: envoy.clusters.aggregate
+          typed_config:
+            '@type': type.googleapis.com/envoy.extensions.clusters.aggregate.v3.ClusterConfig
+            clusters:
+            - outbound|80||catalog.shop.svc.cluster.local
+        lb_policy: CLUSTER_PROVIDED
 ---
 apiVersion: networking.istio.io/v1alpha3
 kind: EnvoyFilter

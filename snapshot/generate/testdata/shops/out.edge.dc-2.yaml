@@ -236,7 +236,7 @@ spec:
   addresses:
   - 240.241.231.9
   endpoints:
-  - address: orders.shop.svc.cluster.local
+  - address: orders.shop.svc.cluster.local.
     labels:
       security.istio.io/tlsMode: istio
   exportTo:
@@ -340,6 +340,34 @@ spec:
         port:
           number: 8080
 ---
+apiVersion: networking.istio.io/v1alpha3
+kind: EnvoyFilter
+metadata:
+  annotations:
+    meshwright.io/intents: service/retail/prod/orders
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-retail-prod-orders-d6tvo7qi7xuilmo5
+  namespace: shop
+spec:
+  configPatches:
+  - applyTo: CLUSTER
+    match:
+      cluster:
+        name: outbound|8080||orders.shop.mesh.internal
+        service: orders.shop.mesh.internal
+      context: SIDECAR_OUTBOUND
+    patch:
+      operation: MERGE
+      value:
+        cluster_type:
+          name: envoy.clusters.aggregate
+          typed_config:
+            '@type': type.googleapis.com/envoy.extensions.clusters.aggregate.v3.ClusterConfig
+            clusters:
+            - outbound|8080||orders.shop.svc.cluster.local
+        lb_policy: CLUSTER_PROVIDED
+---
 apiVersion: security.istio.io/v1
 kind: PeerAuthentication
 metadata:
@@ -392,7 +420,7 @@ spec:
   addresses:
   - 240.241.228.92
   endpoints:
-  - address: payments.shop.svc.cluster.local
+  - address: payments.shop.svc.cluster.local.
     labels:
       security.istio.io/tlsMode: istio
   exportTo:
@@ -445,6 +473,34 @@ spec:
         host: payments.shop.svc.cluster.local
         port:
           number: 8080
+---
+apiVersion: networking.istio.io/v1alpha3
+kind: EnvoyFilter
+metadata:
+  annotations:
+    meshwright.io/intents: service/retail/prod/payments
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-retail-prod-payments-5ha3kn74rjlblknm
+  namespace: shop
+spec:
+  configPatches:
+  - applyTo: CLUSTER
+    match:
+      cluster:
+        name: outbound|8080||payments.shop.mesh.internal
+        service: payments.shop.mesh.internal
+      context: SIDECAR_OUTBOUND
+    patch:
+      operation: MERGE
+      value:
+        cluster_type:
+          name: envoy.clusters.aggregate
+          typed_config:
+            '@type': type.googleapis.com/envoy.extensions.clusters.aggregate.v3.ClusterConfig
+            clusters:
+            - outbound|8080||payments.shop.svc.cluster.local
+        lb_policy: CLUSTER_PROVIDED
 ---
 apiVersion: security.istio.io/v1
 kind: PeerAuthentication
@@ -579,7 +635,7 @@ spec:
   addresses:
   - 240.241.71.121
   endpoints:
-  - address: reports.shop.svc.cluster.local
+  - address: reports.shop.svc.cluster.local.
     labels:
       security.istio.io/tlsMode: istio
   exportTo:
@@ -632,6 +688,34 @@ spec:
         host: reports.shop.svc.cluster.local
         port:
           number: 8080
+---
+apiVersion: networking.istio.io/v1alpha3
+kind: EnvoyFilter
+metadata:
+  annotations:
+    meshwright.io/intents: service/retail/prod/reports
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-retail-prod-reports-gmsniedzrhrtki4g
+  namespace: shop
+spec:
+  configPatches:
+  - applyTo: CLUSTER
+    match:
+      cluster:
+        name: outbound|8080||reports.shop.mesh.internal
+        service: reports.shop.mesh.internal
+      context: SIDECAR_OUTBOUND
+    patch:
+      operation: MERGE
+      value:
+        cluster_type:
+          name: envoy.clusters.aggregate
+          typed_config:
+            '@type': type.googleapis.com/envoy.extensions.clusters.aggregate.v3.ClusterConfig
+            clusters:
+            - outbound|8080||reports.shop.svc.cluster.local
+        lb_policy: CLUSTER_PROVIDED
 ---
 apiVersion: security.istio.io/v1
 kind: PeerAuthentication

@@ -24,7 +24,7 @@ spec:
   addresses:
   - 240.241.248.126
   endpoints:
-  - address: catalog.istio-system.svc.cluster.local
+  - address: catalog.istio-system.svc.cluster.local.
     labels:
       security.istio.io/tlsMode: istio
   exportTo:

@@ -57,7 +57,7 @@ spec:
   addresses:
   - 240.241.115.27
   endpoints:
-  - address: ledger.depot.svc.cluster.local
+  - address: ledger.depot.svc.cluster.local.
     labels:
       security.istio.io/tlsMode: istio
   exportTo:
@@ -161,6 +161,34 @@ spec:
         port:
           number: 5432
 ---
+apiVersion: networking.istio.io/v1alpha3
+kind: EnvoyFilter
+metadata:
+  annotations:
+    meshwright.io/intents: service/shop/depot/ledger
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-depot-ledger-yigfeaftjno3ynbu
+  namespace: shop
+spec:
+  configPatches:
+  - applyTo: CLUSTER
+    match:
+      cluster:
+        name: outbound|5432||ledger.depot.mesh.internal
+        service: ledger.depot.mesh.internal
+      context: SIDECAR_OUTBOUND
+    patch:
+      operation: MERGE
+      value:
+        cluster_type:
+          name: envoy.clusters.aggregate
+          typed_config:
+            '@type': type.googleapis.com/envoy.extensions.clusters.aggregate.v3.ClusterConfig
+            clusters:
+            - outbound|5432||ledger.depot.svc.cluster.local
+        lb_policy: CLUSTER_PROVIDED
+---
 apiVersion: security.istio.io/v1
 kind: PeerAuthentication
 metadata:
@@ -209,7 +237,7 @@ spec:
   addresses:
   - 240.241.86.110
   endpoints:
-  - address: stock.depot.svc.cluster.local
+  - address: stock.depot.svc.cluster.local.
     labels:
       security.istio.io/tlsMode: istio
   exportTo:
@@ -312,6 +340,34 @@ spec:
         host: stock.depot.svc.cluster.local
         port:
           number: 80
+---
+apiVersion: networking.istio.io/v1alpha3
+kind: EnvoyFilter
+metadata:
+  annotations:
+    meshwright.io/intents: service/shop/depot/stock
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-depot-stock-wncwrnptzuiqtf4k
+  namespace: shop
+spec:
+  configPatches:
+  - applyTo: CLUSTER
+    match:
+      cluster:
+        name: outbound|80||stock.depot.mesh.internal
+        service: stock.depot.mesh.internal
+      context: SIDECAR_OUTBOUND
+    patch:
+      operation: MERGE
+      value:
+        cluster_type:
+          name: envoy.clusters.aggregate
+          typed_config:
+            '@type': type.googleapis.com/envoy.extensions.clusters.aggregate.v3.ClusterConfig
+            clusters:
+            - outbound|80||stock.depot.svc.cluster.local
+        lb_policy: CLUSTER_PROVIDED
 ---
 apiVersion: security.istio.io/v1
 kind: PeerAuthentication

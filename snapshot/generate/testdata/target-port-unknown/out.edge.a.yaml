@@ -51,7 +51,7 @@ spec:
   addresses:
   - 240.241.177.69
   endpoints:
-  - address: plain.shop.svc.cluster.local
+  - address: plain.shop.svc.cluster.local.
   exportTo:
   - .
   hosts:
@@ -118,6 +118,34 @@ spec:
         port:
           number: 80
 ---
+apiVersion: networking.istio.io/v1alpha3
+kind: EnvoyFilter
+metadata:
+  annotations:
+    meshwright.io/intents: service/shop/prod/plain
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-plain-gkvufqoss476f223
+  namespace: shop
+spec:
+  configPatches:
+  - applyTo: CLUSTER
+    match:
+      cluster:
+        name: outbound|80||plain.shop.mesh.internal
+        service: plain.shop.mesh.internal
+      context: SIDECAR_OUTBOUND
+    patch:
+      operation: MERGE
+      value:
+        cluster_type:
+          name: envoy.clusters.aggregate
+          typed_config:
+            '@type': type.googleapis.com/envoy.extensions.clusters.aggregate.v3.ClusterConfig
+            clusters:
+            - outbound|80||plain.shop.svc.cluster.local
+        lb_policy: CLUSTER_PROVIDED
+---
 apiVersion: networking.istio.io/v1
 kind: ServiceEntry
 metadata:
@@ -131,7 +159,7 @@ spec:
   addresses:
   - 240.241.102.98
   endpoints:
-  - address: several.shop.svc.cluster.local
+  - address: several.shop.svc.cluster.local.
     labels:
       security.istio.io/tlsMode: istio
   exportTo:
@@ -205,6 +233,66 @@ spec:
         host: several.shop.svc.cluster.local
         port:
           number: 82
+---
+apiVersion: networking.istio.io/v1alpha3
+kind: EnvoyFilter
+metadata:
+  annotations:
+    meshwright.io/intents: service/shop/prod/several
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-several-4lkg247n6wvyanmh
+  namespace: shop
+spec:
+  configPatches:
+  - applyTo: CLUSTER
+    match:
+      cluster:
+        name: outbound|80||several.shop.mesh.internal
+        service: several.shop.mesh.internal
+      context: SIDECAR_OUTBOUND
+    patch:
+      operation: MERGE
+      value:
+        cluster_type:
+          name: envoy.clusters.aggregate
+          typed_config:
+            '@type': type.googleapis.com/envoy.extensions.clusters.aggregate.v3.ClusterConfig
+            clusters:
+            - outbound|80||several.shop.svc.cluster.local
+        lb_policy: CLUSTER_PROVIDED
+  - applyTo: CLUSTER
+    match:
+      cluster:
+        name: outbound|81||several.shop.mesh.internal
+        service: several.shop.mesh.internal
+      context: SIDECAR_OUTBOUND
+    patch:
+      operation: MERGE
+      value:
+        cluster_type:
+          name: envoy.clusters.aggregate
+          typed_config:
+            '@type': type.googleapis.com/envoy.extensions.clusters.aggregate.v3.ClusterConfig
+            clusters:
+            - outbound|81||several.shop.svc.cluster.local
+        lb_policy: CLUSTER_PROVIDED
+  - applyTo: CLUSTER
+    match:
+      cluster:
+        name: outbound|82||several.shop.mesh.internal
+        service: several.shop.mesh.internal
+      context: SIDECAR_OUTBOUND
+    patch:
+      operation: MERGE
+      value:
+        cluster_type:
+          name: envoy.clusters.aggregate
+          typed_config:
+            '@type': type.googleapis.com/envoy.extensions.clusters.aggregate.v3.ClusterConfig
+            clusters:
+            - outbound|82||several.shop.svc.cluster.local
+        lb_policy: CLUSTER_PROVIDED
 ---
 apiVersion: networking.istio.io/v1alpha3
 kind: EnvoyFilter
@@ -320,7 +408,7 @@ spec:
   addresses:
   - 240.241.158.202
   endpoints:
-  - address: single.shop.svc.cluster.local
+  - address: single.shop.svc.cluster.local.
     labels:
       security.istio.io/tlsMode: istio
   exportTo:
@@ -416,6 +504,34 @@ spec:
         host: single.shop.svc.cluster.local
         port:
           number: 80
+---
+apiVersion: networking.istio.io/v1alpha3
+kind: EnvoyFilter
+metadata:
+  annotations:
+    meshwright.io/intents: service/shop/prod/single
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-single-aqkw7p4dp7vvgvb6
+  namespace: shop
+spec:
+  configPatches:
+  - applyTo: CLUSTER
+    match:
+      cluster:
+        name: outbound|80||single.shop.mesh.internal
+        service: single.shop.mesh.internal
+      context: SIDECAR_OUTBOUND
+    patch:
+      operation: MERGE
+      value:
+        cluster_type:
+          name: envoy.clusters.aggregate
+          typed_config:
+            '@type': type.googleapis.com/envoy.extensions.clusters.aggregate.v3.ClusterConfig
+            clusters:
+            - outbound|80||single.shop.svc.cluster.local
+        lb_policy: CLUSTER_PROVIDED
 ---
 apiVersion: security.istio.io/v1
 kind: PeerAuthentication

@@ -24,7 +24,7 @@ spec:
   addresses:
   - 240.241.254.138
   endpoints:
-  - address: db.shop.svc.cluster.local
+  - address: db.shop.svc.cluster.local.
     labels:
       security.istio.io/tlsMode: istio
   exportTo:
@@ -87,6 +87,50 @@ spec:
         host: db.shop.svc.cluster.local
         port:
           number: 5433
+---
+apiVersion: networking.istio.io/v1alpha3
+kind: EnvoyFilter
+metadata:
+  annotations:
+    meshwright.io/intents: service/shop/prod/db
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-db-ouc57a7hvdn36f2e
+  namespace: shop
+spec:
+  configPatches:
+  - applyTo: CLUSTER
+    match:
+      cluster:
+        name: outbound|5432||db.shop.mesh.internal
+        service: db.shop.mesh.internal
+      context: SIDECAR_OUTBOUND
+    patch:
+      operation: MERGE
+      value:
+        cluster_type:
+          name: envoy.clusters.aggregate
+          typed_config:
+            '@type': type.googleapis.com/envoy.extensions.clusters.aggregate.v3.ClusterConfig
+            clusters:
+            - outbound|5432||db.shop.svc.cluster.local
+        lb_policy: CLUSTER_PROVIDED
+  - applyTo: CLUSTER
+    match:
+      cluster:
+        name: outbound|5433||db.shop.mesh.internal
+        service: db.shop.mesh.internal
+      context: SIDECAR_OUTBOUND
+    patch:
+      operation: MERGE
+      value:
+        cluster_type:
+          name: envoy.clusters.aggregate
+          typed_config:
+            '@type': type.googleapis.com/envoy.extensions.clusters.aggregate.v3.ClusterConfig
+            clusters:
+            - outbound|5433||db.shop.svc.cluster.local
+        lb_policy: CLUSTER_PROVIDED
 ---
 apiVersion: security.istio.io/v1
 kind: PeerAuthentication

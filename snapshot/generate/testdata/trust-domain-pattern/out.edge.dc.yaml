@@ -24,7 +24,7 @@ spec:
   addresses:
   - 240.241.172.185
   endpoints:
-  - address: catalog.shop.svc.cluster.local
+  - address: catalog.shop.svc.cluster.local.
     labels:
       security.istio.io/tlsMode: istio
   exportTo:
@@ -127,6 +127,34 @@ spec:
         host: catalog.shop.svc.cluster.local
         port:
           number: 8080
+---
+apiVersion: networking.istio.io/v1alpha3
+kind: EnvoyFilter
+metadata:
+  annotations:
+    meshwright.io/intents: service/shop/prod/catalog
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-catalog-l4nd4rgwvfhqmzge
+  namespace: shop
+spec:
+  configPatches:
+  - applyTo: CLUSTER
+    match:
+      cluster:
+        name: outbound|8080||catalog.shop.mesh.internal
+        service: catalog.shop.mesh.internal
+      context: SIDECAR_OUTBOUND
+    patch:
+      operation: MERGE
+      value:
+        cluster_type:
+          name: envoy.clusters.aggregate
+          typed_config:
+            '@type': type.googleapis.com/envoy.extensions.clusters.aggregate.v3.ClusterConfig
+            clusters:
+            - outbound|8080||catalog.shop.svc.cluster.local
+        lb_policy: CLUSTER_PROVIDED
 ---
 apiVersion: networking.istio.io/v1alpha3
 kind: EnvoyFilter
