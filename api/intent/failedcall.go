@@ -51,6 +51,9 @@ type FailureRate struct {
 	IsRaised bool `json:"isRaised,omitempty"`
 	// IsOutage is true if the call has failed more than usual for [OutageMinutes], and still does.
 	IsOutage bool `json:"isOutage,omitempty"`
+	// IsFrequent becomes true in the third minute of about five failures a minute, and false after three minutes with at most
+	// one. It is set only for [FailureNoEndpoint] and [FailureNoConnection], and doesn't depend on what is usual.
+	IsFrequent bool `json:"isFrequent,omitempty"`
 }
 
 // IsSevereOutage reports whether a call has an outage with at least ten failures a minute. Only such an outage of timeouts,

@@ -49,7 +49,7 @@ func (r *Report) callKey() string {
 	var failing []string
 	for _, c := range r.calls {
 		if c.isUnexpected() {
-			failing = append(failing, fmt.Sprint(c.allowedBy, c.port, c.IsPersistent))
+			failing = append(failing, fmt.Sprint(c.subject(), c.port, c.IsPersistent, c.failsAnyCaller(), c.isAtIngress))
 		}
 	}
 	fmt.Fprintln(&key, slices.Compact(slices.Sorted(slices.Values(failing))))

@@ -27,7 +27,7 @@ const clearsSoon = "clears about three minutes after the last failure"
 // A failedCall is an entry of the agent's summary, matched with the intents. See docs/design/evidence.md.
 type failedCall struct {
 	*intent.FailedCallFacts
-	reporter    *workload // nil if the pods belong to no placed app and to no gateway
+	reporter    *workload // for an ingress gateway, the service that it called; nil if the pods belong to no placed app
 	reporterApp appName   // zero for a gateway
 	isAtIngress bool      // the reporter is an ingress gateway
 
@@ -92,8 +92,10 @@ func (e *checks) matchFailedCalls() {
 		c := failedCall{FailedCallFacts: &e.facts.FailedCalls[i]}
 		a, w := e.findApp(isWorkloadOf(c.Reporter))
 		switch {
-		case a == nil: // a gateway can't tell calls from probes and scans, so its records alone don't affect health
-			c.isAtIngress = e.isGateway(v1.Ingress, c.Reporter)
+		case a == nil && e.isGateway(v1.Ingress, c.Reporter):
+			c.isAtIngress = true
+			e.matchAtIngress(st, &c)
+		case a == nil: // an east-west gateway can't tell calls from probes, so its records alone don't affect health
 		case c.IsIncoming:
 			c.reporter = w
 			c.reporterApp = a.name
@@ -113,6 +115,23 @@ func (n *needs) isGateway(role v1.GatewayRole, pods intent.Pods) bool {
 		w := gatewayWorkload(&g)
 		return g.Role == role && pods == intent.Pods{Namespace: w.Namespace, Selector: w.Selector}
 	})
+}
+
+// matchAtIngress finds the exposed service to which an ingress gateway has routed c.
+func (e *checks) matchAtIngress(st *state.State, c *failedCall) {
+	for _, a := range e.apps {
+		for _, p := range a.viaGateway[v1.Ingress] {
+			service := st.Get(p.Service())
+			_, isNamed := namesService(st, service, c.Host, "")
+			failsOver := c.Host == plan.IngressHost(service.ServiceSpec().ServiceName, st.Namespace(service.Path))
+			if (isNamed || failsOver) && hasPort(service, c.Port) {
+				_, c.reporter = e.findApp(func(w *workload) bool { return w.Service != "" && w.intents[0][0] == service.Path })
+				c.service = service.Path
+				c.port = c.Port
+				return
+			}
+		}
+	}
 }
 
 // matchOutgoing finds the client intent of the app a that declares c.
@@ -305,9 +324,9 @@ func (e *checks) checkFailedCalls(v *Evaluator, clockSkew time.Duration) {
 		}
 		message, fix := c.describe()
 		f := e.add(c.level, checkFailedCalls, c.reporter, fix, "%s", message)
-		f.intents = [][]intent.Path{{c.allowedBy}}
+		f.intents = [][]intent.Path{{c.subject()}}
 		f.call = c
-		f.detail = fmt.Sprint(c.IsIncoming, c.allowedBy, c.port)
+		f.detail = fmt.Sprint(c.IsIncoming, c.subject(), c.port)
 	}
 }
 
@@ -343,18 +362,33 @@ func (c *failedCall) judge(v *Evaluator, cluster intent.Path) response.Level {
 		}
 	}
 
-	// A client in another project must not be able to degrade a service by calling it incorrectly.
-	isFromOtherProject := c.IsIncoming && c.client.group.Project() != c.reporterApp.group.Project()
-	canProvoke := isFromOtherProject && c.Reason != intent.FailureNoConnection
-	if level != response.LevelInfo && (!c.IsPersistent || canProvoke) {
+	if level != response.LevelInfo && (!c.IsPersistent || c.mayBeProvoked()) {
 		return response.LevelWarning
 	}
 	return level
 }
 
-// isUnexpected reports whether the intents allow the call, and it has failed recently.
+// isUnexpected reports whether the call should work, and has failed recently.
 func (c *failedCall) isUnexpected() bool {
-	return c.allowedBy != "" && c.isRecent && c.Reason != intent.FailureAudited
+	return (c.allowedBy != "" || c.failsAnyCaller()) && c.isRecent && c.Reason != intent.FailureAudited
+}
+
+// failsAnyCaller reports whether a record shows that its service is down, whoever has called: the app's own sidecar keeps
+// failing to connect to a declared port, or the ingress keeps finding no endpoint.
+func (c *failedCall) failsAnyCaller() bool {
+	isAppDown := c.IsIncoming && c.Reason == intent.FailureNoConnection
+	hasNoPods := c.isAtIngress && c.Reason == intent.FailureNoEndpoint
+	return (isAppDown || hasNoPods) && c.port != 0 && c.IsPersistent && c.Rate.IsFrequent
+}
+
+// subject returns the intent whose health the call affects.
+func (c *failedCall) subject() intent.Path { return cmp.Or(c.allowedBy, c.service) }
+
+// mayBeProvoked reports whether a caller outside the service's project can cause an incoming failure by calling incorrectly.
+// That must not degrade the service.
+func (c *failedCall) mayBeProvoked() bool {
+	isFromOtherProject := c.IsIncoming && c.client.group.Project() != c.reporterApp.group.Project()
+	return isFromOtherProject && c.Reason != intent.FailureNoConnection
 }
 
 // mayPredateRules reports whether a call may have been denied before its cluster received the current rules. Only a
@@ -565,7 +599,8 @@ func (r *Report) FailedCalls(canSee func(intent.Path) bool) []response.FailedCal
 // the verdict unknown, whether or not it affects a cluster's health. Any other failure is only mentioned.
 func (c *examinedCall) selectFailedCalls() {
 	isAbout := func(call *failedCall) bool {
-		isSameCall := call.service == c.Service.Path && call.port == c.Port && call.client == appName{c.Group, c.App}
+		isSameCaller := call.failsAnyCaller() || call.client == appName{c.Group, c.App}
+		isSameCall := call.service == c.Service.Path && call.port == c.Port && isSameCaller
 		// A persistent denial has an unknown cause, which may also affect other requests.
 		isUnrelated := call.mayPredateRules() && !call.mayInclude(c.Method, c.Path)
 		return isSameCall && call.isUnexpected() && !isUnrelated
@@ -574,12 +609,13 @@ func (c *examinedCall) selectFailedCalls() {
 		isFromHere := call.HasOtherTrustDomains || call.TrustDomain == c.State.Get(c.From).ClusterSpec().TrustDomain
 		isLocalPlaintext := call.Caller.Name == "" && !c.isRemote
 		mayBeOwn := isFromHere || isLocalPlaintext || call.Reason == intent.FailureNoConnection
-		if call.IsIncoming && isAbout(&call) && mayBeOwn {
+		isFromGateway := call.isAtIngress && c.IsFromGateway
+		if isAbout(&call) && ((call.IsIncoming && mayBeOwn) || isFromGateway) {
 			c.addFailedCall(&call, c.server, serverHops)
 		}
 	}
 	for _, call := range c.client.calls {
-		if !call.IsIncoming && isAbout(&call) {
+		if !call.IsIncoming && !call.isAtIngress && isAbout(&call) {
 			c.addFailedCall(&call, c.client, clientHops)
 		}
 	}
@@ -600,7 +636,7 @@ func (c *examinedCall) addFailedCall(call *failedCall, r *Report, hops []respons
 		level:    response.LevelError,
 		check:    checkFailedCalls,
 		workload: call.reporter,
-		intents:  [][]intent.Path{{call.allowedBy}},
+		intents:  [][]intent.Path{{call.subject()}},
 		call:     call,
 	}
 	f.message, f.fix = call.describe()

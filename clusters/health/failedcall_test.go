@@ -79,6 +79,15 @@ func TestFailedCalls(t *testing.T) {
 			e.server.FailedCalls = persistent(intent.FailedCallKey{Reporter: gateway, Reason: "NoCertificate", Host: host, Port: 443})
 		}
 	}
+	atIngress := func(reason intent.FailureReason, host string) func(*evidence) {
+		gateway := intent.Pods{Namespace: "istio-system", Selector: "istio=ingressgateway"}
+		return func(e *evidence) {
+			e.server.FailedCalls = persistent(intent.FailedCallKey{Reporter: gateway, Reason: reason, Host: host, Port: 8080})
+		}
+	}
+	frequent := func(fail func(*evidence)) func(*evidence) {
+		return with(fail, func(e *evidence) { e.server.FailedCalls[0].Rate.IsFrequent = true })
+	}
 	const global = "svc0.shop.mesh.internal"
 	noEndpoint := sent("NoEndpoint", global, 8080)
 	local := func(i *intents) { i.group.Placements[1].Clusters = fleettest.ClusterRefs(0) }
@@ -150,6 +159,17 @@ func TestFailedCalls(t *testing.T) {
 		})},
 		{"a request with an incomplete path is refused", onlyGET, request("Denied", "client", "GET", "/items/*")},
 		{"the app does not listen", nil, request("NoConnection", "client", "GET", "/")},
+		{"the app refuses an unknown caller now and then", nil, received(intent.FailedCallKey{Reason: "NoConnection", Port: 8080})},
+		{"the app keeps refusing unknown callers", nil, frequent(received(intent.FailedCallKey{Reason: "NoConnection", Port: 8080}))},
+		{"the app keeps refusing an undeclared port", nil, frequent(received(intent.FailedCallKey{Reason: "NoConnection", Port: 9090}))},
+		{"the ingress finds no endpoint now and then", wildcard, with(noPods, atIngress("NoEndpoint", "svc0.shop.svc.cluster.local"))},
+		{"the ingress keeps finding no endpoint", wildcard, with(noPods, frequent(atIngress("NoEndpoint", "svc0.shop.svc.cluster.local")))},
+		{"the ingress finds no endpoint in any cluster", wildcard, with(noPods, frequent(atIngress("NoEndpoint", "svc0.shop.ingress.meshwright")))},
+		{"the ingress keeps failing to connect", wildcard, frequent(atIngress("NoConnection", "svc0.shop.svc.cluster.local"))},
+		{
+			"the ingress finds no endpoint for a service that is not exposed", func(i *intents) { wildcard(i); i.service = fleettest.ServiceSpec(0) },
+			with(noPods, frequent(atIngress("NoEndpoint", "svc0.shop.svc.cluster.local"))),
+		},
 		{"a client calls a pod's address", local, received(intent.FailedCallKey{Reason: "Plaintext", Peer: clientPods, Port: 8080})},
 		{"the pods call each other's addresses", nil, received(intent.FailedCallKey{Reason: "Plaintext", Peer: serverPods, Port: 8080})},
 		{"a scanner", nil, received(intent.FailedCallKey{Reason: "Plaintext", Port: 8080})},

@@ -159,16 +159,17 @@ func findIngressEntries(p *service) []Entry {
 	var out []Entry
 	for _, namespace := range GatewayNamespaces(p.clusterSpec.GatewaysOf(v1.Ingress)) {
 		e := newEntry(p, namespace, p.Endpoints)
-		e.Host = p.ingressHost()
+		e.Host = IngressHost(p.Name, p.Namespace)
 		e.IsForIngress = true
 		out = append(out, e)
 	}
 	return out
 }
 
-// ingressHost returns the host of the entries for ingress gateways. It does not resolve in DNS.
-func (p *service) ingressHost() string {
-	return p.Name + "." + p.Namespace + "." + naming.IngressDomain
+// IngressHost returns the host through which ingress gateways reach the Service name in all of its clusters. The host does
+// not resolve in DNS.
+func IngressHost(name, namespace string) string {
+	return name + "." + namespace + "." + naming.IngressDomain
 }
 
 // ingressReachesOtherClusters reports whether calls through this cluster's ingress gateways can go

@@ -95,7 +95,7 @@ func canLeaveKubernetesHost(p *service, out *report) bool {
 // cluster. They come from no declared client.
 func ingressLocation(p *service) callerLocation {
 	if p.ingressReachesOtherClusters() {
-		return callerLocation{host: p.ingressHost(), reachesOtherClusters: true, isOutsideMesh: true}
+		return callerLocation{host: IngressHost(p.Name, p.Namespace), reachesOtherClusters: true, isOutsideMesh: true}
 	}
 	return callerLocation{host: p.KubernetesHost, isOutsideMesh: true}
 }

@@ -21,12 +21,14 @@ import (
 
 // A fault breaks all calls to a service of its own, which runs on the serving cluster.
 type fault struct {
-	name   string // of the service
-	fields string // of the Service document
-	inject func(*fault) (repair func())
+	name     string // of the service
+	protocol string // default HTTP
+	fields   string // of the Service document
+	inject   func(*fault) (repair func())
 
 	isRemote   bool   // the caller is in the other cluster
 	outsideURL string // the caller is outside the mesh, and calls this URL
+	isAppDown  bool   // callers in the mesh would fail too, although only outsideURL is called
 	isIdle     bool   // nobody calls, except to confirm the fault
 
 	want  string // the state of the service's health, and one of its reasons
@@ -42,6 +44,9 @@ type faultSite struct {
 	*evidenceSite
 	web, till, outsider *mesh.Pod
 }
+
+// notListening is the iptables rule that makes an app refuse its sidecar.
+const notListening = "-p tcp --dport 7000 -j REJECT --reject-with tcp-reset"
 
 // agentMaturity is the age from which an agent knows how often calls usually fail.
 const agentMaturity = 15 * time.Minute
@@ -68,8 +73,17 @@ func TestGreenMeansCallsWork(t *testing.T) {
 			name: "port", inject: closeIngressPort, want: "Degraded Ingress", outsideURL: "http://port.example:1883",
 			fields: "externalSupport: true, ports: [{name: tcp, port: 1883, targetPort: 9090, protocol: TCP}]",
 		},
+		{
+			name: "exposed", inject: deletePod, want: "Degraded FailedCalls", outsideURL: "http://exposed.example", isAppDown: true,
+			fields: "externalSupport: true, externalName: exposed.example",
+		},
+		{
+			name: "dead", inject: firewall(notListening), want: "Degraded FailedCalls", outsideURL: "http://dead.example", isAppDown: true,
+			fields: "externalSupport: true, externalName: dead.example",
+		},
+		{name: "database", isRemote: true, protocol: "TCP", inject: firewall(notListening), want: "Degraded FailedCalls"},
 		{name: "denied", inject: install("security", "AuthorizationPolicy", "selector: {matchLabels: {app: denied}}, action: DENY, rules: [{}]"), want: "Degraded FailedCalls"},
-		{name: "deaf", inject: firewall("-p tcp --dport 7000 -j REJECT --reject-with tcp-reset"), want: "Degraded FailedCalls"},
+		{name: "deaf", inject: firewall(notListening), want: "Degraded FailedCalls"},
 		{name: "buggy", inject: serve(http.NotFound), limit: "your app's own errors"},
 
 		{name: "selector", inject: changeService("nobody", "http", 7000), want: "Degraded Service"},
@@ -179,7 +193,8 @@ func (f *fault) caller() *mesh.Pod {
 }
 
 func (f *fault) document(fields string) string {
-	return serviceDoc(f.name, f.name, "port: 80, targetPort: 7000, protocol: HTTP, "+fields) + clientDoc(f.name, f.caller().App)
+	return serviceDoc(f.name, f.name, "port: 80, targetPort: 7000, protocol: "+cmp.Or(f.protocol, "HTTP")+", "+fields) +
+		clientDoc(f.name, f.caller().App)
 }
 
 func (f *fault) url() string {
@@ -187,7 +202,7 @@ func (f *fault) url() string {
 }
 
 func (f *fault) createService() {
-	ports := []mesh.Port{servicePort("http", 80, 7000)}
+	ports := []mesh.Port{servicePort(strings.ToLower(cmp.Or(f.protocol, "HTTP")), 80, 7000)}
 	if strings.Contains(f.fields, "1883") {
 		ports = append(ports, servicePort("tcp", 1883, 9090))
 	}
@@ -223,7 +238,11 @@ func (f *fault) keepCalling() {
 }
 
 func (f *fault) why() (string, error) {
-	return f.site.mesh.Hub.TryRun(f.site.t, "", "why", f.caller().App, f.url())
+	target := f.url()
+	if f.protocol == "TCP" {
+		target = f.name
+	}
+	return f.site.mesh.Hub.TryRun(f.site.t, "", "why", f.caller().App, target)
 }
 
 func (f *fault) checkWorks() error {
@@ -248,7 +267,7 @@ func (f *fault) checkFails() error {
 		return nil
 	}
 	// The question is about a caller in the mesh, whom a fault of the ingress must not affect.
-	if out, err := f.why(); (err == nil) != (f.outsideURL != "") {
+	if out, err := f.why(); (err == nil) != (f.outsideURL != "" && !f.isAppDown) {
 		return fmt.Errorf("why answers: %s", out)
 	}
 	return f.checkHealth(f.want)

@@ -18,6 +18,11 @@ const (
 
 	// maxNoise is the number of failures by which a usual minute may exceed three times the upper quartile.
 	maxNoise = 5
+
+	// A call becomes frequent at minFrequent failures a minute, and stops being so at maxRare. The gap keeps a call near
+	// either number from causing a report every few minutes.
+	minFrequent = 5
+	maxRare     = 1
 )
 
 // A callHistory counts the failures of one call in each minute, and decides whether they are more than usual.
@@ -26,8 +31,9 @@ type callHistory struct {
 	minutes []minute  // the oldest first, up to the current minute
 	end     time.Time // of the current minute
 
-	usual    baseline
-	isRaised bool
+	usual      baseline
+	isRaised   bool
+	isFrequent bool
 }
 
 type minute struct {
@@ -116,8 +122,19 @@ func (h *callHistory) countBad(minutes []minute) (count int) {
 	return count
 }
 
-// judge updates isRaised, and keeps the minutes of an outage out of the baseline.
+// updateFrequency needs only one failure in the current minute, so that an outage becomes frequent and persistent in the
+// same report.
+func (h *callHistory) updateFrequency() {
+	recent := h.last(recentMinutes)
+	isSteady := len(recent) == recentMinutes && !slices.ContainsFunc(recent, func(m minute) bool { return m.count == 0 })
+	hasBegun := isSteady && recent[0].count+recent[1].count >= 2*minFrequent
+	continues := slices.ContainsFunc(recent, func(m minute) bool { return m.count > maxRare })
+	h.isFrequent = hasBegun || (h.isFrequent && continues)
+}
+
+// judge updates isFrequent and isRaised, and keeps the minutes of an outage out of the baseline.
 func (h *callHistory) judge() {
+	h.updateFrequency()
 	if !h.usual.isKnown {
 		return
 	}

@@ -67,7 +67,7 @@ func (t *callTable) add(k intent.FailedCallKey, trustDomain string, now time.Tim
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.startedAt = cmp.Or(t.startedAt, now)
-	if k.Host != "" && (k.Reason == intent.FailureNoConnection || k.Reason == intent.FailureNoEndpoint) {
+	if k.Host != "" && isConnectFailure(k.Reason) {
 		t.connectFailedAt = now
 	}
 	if e := t.entryFor(k, now); e != nil {
@@ -78,6 +78,10 @@ func (t *callTable) add(k intent.FailedCallKey, trustDomain string, now time.Tim
 		e.lastSeen = now
 		e.history.add(now)
 	}
+}
+
+func isConnectFailure(r intent.FailureReason) bool {
+	return r == intent.FailureNoConnection || r == intent.FailureNoEndpoint
 }
 
 // entryFor returns the entry in which to count a call, or nil if there is no room.
@@ -215,6 +219,8 @@ func (t *callTable) summarize(now time.Time) []intent.FailedCallFacts {
 		t.expire(pods, now.Add(-callRetention))
 		for k, e := range entries {
 			e.updatePersistence(now)
+			rate := e.history.rate(now)
+			rate.IsFrequent = e.history.isFrequent && isConnectFailure(k.Reason) // any other change of it isn't worth a write
 			next = append(next, intent.FailedCallFacts{
 				FailedCallKey:        k,
 				TrustDomain:          e.trustDomain,
@@ -223,7 +229,7 @@ func (t *callTable) summarize(now time.Time) []intent.FailedCallFacts {
 				IsPersistent:         e.isPersistent,
 				FirstSeen:            e.firstSeen.UTC().Truncate(time.Second),
 				LastSeen:             e.lastSeen.UTC().Truncate(time.Second),
-				Rate:                 e.history.rate(now),
+				Rate:                 rate,
 			})
 		}
 	}
@@ -247,5 +253,6 @@ func (t *callTable) summarize(now time.Time) []intent.FailedCallFacts {
 func hasSameFlags(a, b intent.FailedCallFacts) bool {
 	isSameCall := a.FailedCallKey == b.FailedCallKey && a.HasOtherTrustDomains == b.HasOtherTrustDomains
 	isSameOutage := a.Rate.IsOutage == b.Rate.IsOutage && a.Rate.IsSevereOutage() == b.Rate.IsSevereOutage()
-	return isSameCall && isSameOutage && a.Rate.IsRaised == b.Rate.IsRaised && a.IsPersistent == b.IsPersistent
+	isSameRate := a.Rate.IsRaised == b.Rate.IsRaised && a.Rate.IsFrequent == b.Rate.IsFrequent
+	return isSameCall && isSameOutage && isSameRate && a.IsPersistent == b.IsPersistent
 }

@@ -71,6 +71,34 @@ func TestPersistence(t *testing.T) {
 	}
 }
 
+// TestFrequency gives the failures in each minute, and lists the minutes at whose end the call is reported as frequent.
+func TestFrequency(t *testing.T) {
+	for name, c := range map[string]struct {
+		key          intent.FailedCallKey
+		counts, want string
+	}{
+		"an outage":             {noEndpoint, "999990000", "--FFFFF--"},
+		"one failure a minute":  {noEndpoint, "111111111", "---------"},
+		"just below the floor":  {noEndpoint, "444444444", "---------"},
+		"around the floor":      {noEndpoint, "556434523", "--FFFFFFF"},
+		"a trickle remains":     {noEndpoint, "999111111", "--FFF----"},
+		"two bursts":            {noEndpoint, "990099000", "---------"},
+		"a stranger is refused": {denied, "999999999", "---------"},
+	} {
+		r, got := &tableRun{now: epoch}, ""
+		for _, digit := range c.counts {
+			for range digit - '0' {
+				r.table.add(c.key, "", r.now)
+			}
+			r.advance(time.Minute, func() {})
+			got += map[bool]string{true: "F", false: "-"}[r.summary[0].Rate.IsFrequent]
+		}
+		if got != c.want {
+			t.Errorf("%s: got %s, want %s", name, got, c.want)
+		}
+	}
+}
+
 // TestPeriodicFailure checks that a call that fails every other minute does not keep changing the summary.
 func TestPeriodicFailure(t *testing.T) {
 	r := &tableRun{now: epoch}
